@@ -1,0 +1,82 @@
+"""Makes the calls of the conformance suite with the client for Python: README.md."""
+
+import json
+import sys
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "python"))
+import meridian  # noqa: E402
+
+MERGES = {"joined": lambda values: "+".join(sorted(values))}
+OPTIONS = {"from": "first", "to": "end"}
+CALLS = {"has": "__contains__"}
+
+
+def client_of(told):
+    timeout, return_after = told.pop("timeout_ms", 5000), told.pop("return_after_ms", 10000)
+    return meridian.Client(**told, timeout=timeout / 1000, return_after=return_after / 1000)
+
+
+def namespace_of(client, name="default", codec="text", merge=None, policy=None):
+    return client.namespace(name, codec=getattr(meridian, codec.upper()), merge=MERGES.get(merge), policy=policy)
+
+
+def plain(returned):
+    """What a call returns, as JSON has it."""
+    if isinstance(returned, meridian.Found):
+        return {name: getattr(returned, name) for name in ("values", "count", "context", "expires_in")}
+    if hasattr(returned, "__next__") or isinstance(returned, tuple):
+        return [plain(entry) for entry in returned]
+    return returned
+
+
+def make(client, request, sessions):
+    user = client.session(sessions.get("token")) if request.get("session") else client
+    try:
+        return make_as(user, client, request)
+    finally:
+        if user is not client:
+            sessions["token"] = user.token
+
+
+def make_as(user, client, request):
+    target = namespace_of(user, **request.get("namespace", {}))
+    if request["call"] == "region":
+        target.get("any")
+        return client.region
+    for kind, key in request.get("on", []):
+        target = getattr(target, kind)(key)
+    given = request.get("arguments", [])
+    if request["call"] == "value_of":
+        return target.get(*given).value
+    if "append" in request:
+        given = [*given, lambda value: (value or "") + request["append"]]
+    options = {OPTIONS.get(name, name): value for name, value in request.get("options", {}).items()}
+    returned = getattr(target, CALLS.get(request["call"], request["call"]))(*given, **options)
+    return {"context": returned} if request["call"] == "put" else plain(returned)
+
+
+def answer(client, request, sessions):
+    returned = None
+    try:
+        for _ in range(request.get("repeat", 1)):
+            returned = make(client, request, sessions)
+        return {"returned": returned}
+    except meridian.MeridianError as error:
+        return {"error": error.code, "message": str(error)}
+
+
+def main():
+    client, sessions = None, {}
+    for line in sys.stdin:
+        request = json.loads(line)
+        if "client" in request:
+            client = client_of(request["client"])
+            print("{}", flush=True)
+        else:
+            print(json.dumps(answer(client, request, sessions)), flush=True)
+
+
+if __name__ == "__main__":
+    main()

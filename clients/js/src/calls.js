@@ -1,0 +1,145 @@
+// Gets a request answered by whatever node can, within its time.
+//
+// A request that no node can have seen, or that was refused for certain, is sent to another node. One that
+// was sent and not answered may have been done. It is sent again only if it `mayRepeat`; else, and also when
+// the time is over, a write ends with a MaybeError.
+
+import { errorOf, MaybeError, NotYetError, OverloadedError, TimedOutError, UnavailableError } from "./errors.js";
+import { pause } from "./pause.js";
+import { NoAnswer } from "./transport.js";
+
+const LONGEST_FIRST_TRY_MS = 1000;
+const TRIES_IN_THE_TIME = 5;
+const FIRST_PAUSE_MS = 10;
+const LONGEST_PAUSE_MS = 500;
+
+// One request on its way from node to node.
+class Call {
+  tried = [];
+  silences = 0;
+  isUnsure = false; // a try may have been done
+  trouble;
+  constructor(request, timeoutMs) {
+    this.request = request;
+    this.timeoutMs = timeoutMs;
+    this.deadline = performance.now() + timeoutMs;
+  }
+  get timeLeft() {
+    return Math.max(1, Math.floor(this.deadline - performance.now()));
+  }
+  // One that is not repeated has all the time there is. Others get more after each two silent nodes.
+  get timeOfTry() {
+    if (!this.request.mayRepeat) return this.timeLeft;
+    const first = Math.min(LONGEST_FIRST_TRY_MS, Math.ceil(this.timeoutMs / TRIES_IN_THE_TIME));
+    return Math.min(this.timeLeft, first * 2 ** Math.floor(this.silences / 2));
+  }
+  fail(error, isUnsure) {
+    this.trouble = error;
+    this.isUnsure ||= isUnsure && this.request.isWrite;
+  }
+  get isOver() {
+    return performance.now() >= this.deadline || (this.isUnsure && !this.request.mayRepeat);
+  }
+  get error() {
+    if (!this.isUnsure) return this.trouble;
+    return new MaybeError(`this may have been done, or may still be: ${this.trouble.message}`, {
+      cause: this.trouble,
+    });
+  }
+}
+
+// Nodes that are busy, and those that were asked before, get some time. A call that has none left ends: a
+// last try that nobody could answer would leave it in doubt.
+async function pauseBefore(node, call) {
+  const again = call.tried.includes(node);
+  if (!again && !(call.trouble instanceof OverloadedError)) return;
+  const longest = Math.min(FIRST_PAUSE_MS * 2 ** Math.min(call.tried.length, 6), LONGEST_PAUSE_MS);
+  if (longest >= call.timeLeft) throw call.error;
+  await pause(longest * (0.5 + Math.random() / 2));
+}
+
+// Not URLSearchParams: nodes take its '+' for a plus.
+function queryOf(parameters) {
+  const given = Object.entries(parameters).filter(([, value]) => value !== undefined);
+  return given.map(([name, value]) => `${name}=${encodeURIComponent(value)}`).join("&");
+}
+
+export class Calls {
+  #underWay = 0;
+  constructor({ regions, survey, transport, token, timeoutMs, maxInFlight }) {
+    Object.assign(this, { regions, survey, transport, token, timeoutMs, maxInFlight });
+  }
+
+  // The body of the answer, which may be that of a 404.
+  async make(request) {
+    return (await this.ask(request)).body;
+  }
+
+  // With the session, if the request has one.
+  async ask(request) {
+    if (this.#underWay >= this.maxInFlight) {
+      throw new OverloadedError(`${this.maxInFlight} calls of this client are under way: wait for some to end`);
+    }
+    ++this.#underWay;
+    try {
+      return await this.#run(new Call(request, this.timeoutMs));
+    } finally {
+      --this.#underWay;
+    }
+  }
+
+  async #run(call) {
+    await this.survey.refresh(performance.now(), call.timeLeft / 2);
+    for (;;) {
+      const node = this.regions.pick(call.tried, performance.now());
+      await pauseBefore(node, call);
+      call.tried.push(node);
+      const answer = await this.#try(node, call);
+      if (answer !== undefined) return answer;
+      if (call.isOver) throw call.error;
+    }
+  }
+
+  // Undefined if another node may do better.
+  async #try(node, call) {
+    let answer;
+    try {
+      answer = await this.transport.send(this.#messageTo(node, call));
+    } catch (error) {
+      if (!(error instanceof NoAnswer)) throw error;
+      node.fail();
+      call.silences += Number(error.wasSent);
+      const type = error.wasSent ? TimedOutError : UnavailableError;
+      return call.fail(new type(error.message), error.wasSent);
+    }
+    node.isSuspect = false;
+    if (answer.status <= 300 || answer.status === 404) return answer;
+    call.fail(errorOf(answer), answer.body.maybe === true || answer.status === 500);
+    // What is not there yet may be when it is asked for again.
+    if (answer.status < 500 && !(call.trouble instanceof NotYetError)) throw call.error;
+    return undefined;
+  }
+
+  // The node gives up a little earlier than this client, so that its own reason arrives.
+  #messageTo(node, call) {
+    const { method, path, query, body, session } = call.request;
+    const timeoutMs = call.timeOfTry;
+    const parameters = queryOf({ ...query, "Timeout-Ms": Math.ceil(timeoutMs * 0.9) });
+    return {
+      method,
+      url: `${node.address}${path}?${parameters}`,
+      headers: this.#headers(body, session),
+      body: body && JSON.stringify(body),
+      timeoutMs,
+    };
+  }
+
+  #headers(body, session) {
+    const token = typeof this.token === "function" ? this.token() : this.token;
+    return {
+      ...(body && { "Content-Type": "application/json" }),
+      ...(session && { "X-Meridian-Session": session }),
+      ...(token && { Authorization: `Bearer ${token.trim()}` }),
+    };
+  }
+}

@@ -1,0 +1,66 @@
+// Values, whether they are under a key or in a field of a map.
+
+import { BadRequestError, SiblingsError } from "./errors.js";
+import { fromBody, toBody } from "./codecs.js";
+
+// A name as a part of a path.
+export function encodeName(name) {
+  if (typeof name !== "string" || name === "") throw new BadRequestError("a name must be a string that is not empty");
+  if (name !== "." && name !== "..") return encodeURIComponent(name);
+  throw new BadRequestError(`a name cannot be "${name}": URLs have another meaning for it`);
+}
+
+// What a read has found.
+export class Found {
+  #merge;
+  constructor(body, { codec, merge }) {
+    this.#merge = merge;
+    const versions = body.versions ?? (body.value === undefined ? [] : [body]);
+    this.values = versions.map((version) => codec.decode(fromBody(version)));
+    this.count = body.count;
+    this.context = body.context;
+    this.expiresIn = body.expires_in;
+  }
+  get value() {
+    if (this.values.length < 2) return this.values[0];
+    if (this.#merge) return this.#merge(this.values);
+    throw new SiblingsError(`${this.values.length} values were written concurrently: look at "values", or give a merge`);
+  }
+}
+
+export class Values {
+  constructor(calls, root, options) {
+    Object.assign(this, { calls, root, options });
+  }
+  #request(method, name, options, more) {
+    const query = { Consistency: options.consistency };
+    return { method, path: this.root + encodeName(name), query, ...more };
+  }
+
+  async get(name, options = {}) {
+    const body = await this.calls.make(this.#request("GET", name, options, { mayRepeat: true }));
+    return new Found(body, this.options);
+  }
+
+  // Repeated only where nothing can be overwritten by it: values that are there stay beside this one.
+  async put(name, value, options = {}) {
+    const { context, expiresIn } = options;
+    const body = { ...toBody(this.options.codec.encode(value)), context, expires_in: expiresIn };
+    const more = { body, isWrite: true, mayRepeat: this.options.policy === "siblings" };
+    return (await this.calls.make(this.#request("PUT", name, options, more))).context;
+  }
+
+  // With a context it removes what that covers, however often. Without one whatever is there by then.
+  async delete(name, options = {}) {
+    const { context } = options;
+    const more = { body: context && { context }, isWrite: true, mayRepeat: context !== undefined };
+    await this.calls.make(this.#request("DELETE", name, options, more));
+  }
+
+  async update(name, change, options = {}) {
+    const found = await this.get(name, options);
+    const value = change(found.value);
+    await this.put(name, value, { ...options, context: found.context });
+    return value;
+  }
+}

@@ -1,0 +1,41 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Calls } from "../src/calls.js";
+import { MaybeError, OverloadedError, UnavailableError } from "../src/errors.js";
+import { Regions } from "../src/regions.js";
+import { NoAnswer } from "../src/transport.js";
+
+const ADD = { method: "POST", path: "/counter/a", body: {}, isWrite: true, mayRepeat: true };
+
+// Calls to one node, which does with each request what `send` says.
+function callsTo(send, more = {}) {
+  const regions = new Regions({ here: ["http://node"] }, 0);
+  const survey = { refresh: async () => {} };
+  return new Calls({ regions, survey, transport: { send }, timeoutMs: 150, maxInFlight: 10, ...more });
+}
+
+test("A write that was refused until the end has not happened", async () => {
+  const calls = callsTo(async ({ url, timeoutMs }) => {
+    if (timeoutMs < 5) throw new NoAnswer(url, "no time for an answer", true);
+    return { status: 503, body: { error: "unavailable", message: "too few nodes are up" } };
+  });
+  await assert.rejects(calls.make(ADD), UnavailableError);
+});
+
+test("A write that was once left without an answer may have happened, whatever is said later", async () => {
+  let tries = 0;
+  const calls = callsTo(async ({ url }) => {
+    if (++tries === 1) throw new NoAnswer(url, "the connection broke", true);
+    return { status: 403, body: { error: "forbidden", message: "not yours" } };
+  });
+  await assert.rejects(calls.make(ADD), MaybeError);
+});
+
+test("More calls at a time than are allowed end at once", async () => {
+  let answer;
+  const calls = callsTo(() => new Promise((resolve) => (answer = resolve)), { maxInFlight: 1 });
+  const first = calls.make(ADD);
+  await assert.rejects(calls.make(ADD), OverloadedError);
+  answer({ status: 200, body: { value: 1 } });
+  assert.deepEqual(await first, { value: 1 });
+});

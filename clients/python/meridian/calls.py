@@ -1,0 +1,175 @@
+"""Gets a request answered by whatever node can, within its time.
+
+A request that no node can have seen, or that was refused for certain, is sent to another node. One that was
+sent and not answered may have been done. It is sent again only if it `may_repeat`; else, and also when the
+time is over, a write ends with a MaybeError.
+"""
+
+import json
+import math
+import random
+import threading
+import time
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from typing import Any
+from urllib.parse import quote
+
+from .errors import MaybeError, MeridianError, NotYetError, OverloadedError, TimedOutError, UnavailableError, error_of
+from .regions import Node, Regions
+from .survey import Survey
+from .transport import Answer, Message, NoAnswer, Transport
+
+LONGEST_FIRST_TRY_SECONDS = 1.0
+TRIES_IN_THE_TIME = 5
+FIRST_PAUSE_SECONDS = 0.01
+LONGEST_PAUSE_SECONDS = 0.5
+
+
+@dataclass
+class Request:
+    method: str
+    path: str
+    query: dict[str, str | int | None] = field(default_factory=dict)
+    body: dict[str, Any] | None = None
+    is_write: bool = False
+    may_repeat: bool = True
+    session: str | None = None
+
+
+class Call:
+    """One request on its way from node to node."""
+
+    def __init__(self, request: Request, timeout: float) -> None:
+        self.request = request
+        self.timeout = timeout
+        self.deadline = time.monotonic() + timeout
+        self.tried: list[Node] = []
+        self.silences = 0
+        self.is_unsure = False  # a try may have been done
+        self.trouble = MeridianError("nothing was tried")
+
+    @property
+    def time_left(self) -> float:
+        return max(0.001, self.deadline - time.monotonic())
+
+    @property
+    def time_of_try(self) -> float:
+        """One that is not repeated has all the time there is. Others get more after each two silent nodes."""
+        if not self.request.may_repeat:
+            return self.time_left
+        first = min(LONGEST_FIRST_TRY_SECONDS, self.timeout / TRIES_IN_THE_TIME)
+        return min(self.time_left, first * 2.0 ** (self.silences // 2))
+
+    def fail(self, error: MeridianError, is_unsure: bool) -> None:
+        self.trouble = error
+        self.is_unsure = self.is_unsure or (is_unsure and self.request.is_write)
+
+    @property
+    def is_over(self) -> bool:
+        return time.monotonic() >= self.deadline or (self.is_unsure and not self.request.may_repeat)
+
+    def end(self) -> MeridianError:
+        if not self.is_unsure:
+            return self.trouble
+        error = MaybeError(f"this may have been done, or may still be: {self.trouble}")
+        error.__cause__ = self.trouble
+        return error
+
+    def pause_before(self, node: Node) -> None:
+        """Nodes that are busy, and those that were asked before, get some time.
+
+        A call that has none left ends: a last try that nobody could answer would leave it in doubt.
+        """
+        if node not in self.tried and not isinstance(self.trouble, OverloadedError):
+            return
+        longest = min(FIRST_PAUSE_SECONDS * 2 ** min(len(self.tried), 6), LONGEST_PAUSE_SECONDS)
+        if longest >= self.time_left:
+            raise self.end()
+        time.sleep(longest * random.uniform(0.5, 1))
+
+
+class Calls:
+    """Threads may share it."""
+
+    def __init__(
+        self,
+        regions: Regions,
+        transport: Transport,
+        token: str | Callable[[], str] | None,
+        timeout: float,
+        max_in_flight: int,
+    ) -> None:
+        self.regions = regions
+        self.transport = transport
+        self._survey = Survey(regions, transport)
+        self._token = token
+        self._timeout = timeout
+        self._max_in_flight = max_in_flight
+        self._places = threading.BoundedSemaphore(max_in_flight)
+
+    def make(self, request: Request) -> dict[str, Any]:
+        """The body of the answer, which may be that of a 404."""
+        return self.ask(request).body
+
+    def ask(self, request: Request) -> Answer:
+        """With the session, if the request has one."""
+        if not self._places.acquire(blocking=False):
+            raise OverloadedError(f"{self._max_in_flight} calls of this client are under way: wait for some to end")
+        try:
+            return self._run(Call(request, self._timeout))
+        finally:
+            self._places.release()
+
+    def _run(self, call: Call) -> Answer:
+        self._survey.refresh(time.monotonic(), call.time_left / 2)
+        while True:
+            node = self.regions.pick(call.tried, time.monotonic())
+            call.pause_before(node)
+            call.tried.append(node)
+            answer = self._try(node, call)
+            if answer is not None:
+                return answer
+            if call.is_over:
+                raise call.end()
+
+    def _try(self, node: Node, call: Call) -> Answer | None:
+        """None if another node may do better."""
+        try:
+            answer = self.transport.send(self._message_to(node, call))
+        except NoAnswer as error:
+            node.fail()
+            call.silences += error.was_sent
+            kind = TimedOutError if error.was_sent else UnavailableError
+            call.fail(kind(str(error)), error.was_sent)
+            return None
+        node.is_suspect = False
+        if answer.status <= 300 or answer.status == 404:
+            return answer
+        call.fail(error_of(answer.status, answer.body), answer.body.get("maybe", answer.status == 500))
+        # What is not there yet may be when it is asked for again.
+        if answer.status < 500 and not isinstance(call.trouble, NotYetError):
+            raise call.end()
+        return None
+
+    def _message_to(self, node: Node, call: Call) -> Message:
+        """The node gives up a little earlier than this client, so that its own reason arrives."""
+        request = call.request
+        timeout = call.time_of_try
+        query = query_of({**request.query, "Timeout-Ms": math.ceil(timeout * 900)})
+        body = None if request.body is None else json.dumps(request.body).encode()
+        target = f"{request.path}?{query}"
+        return Message(request.method, node.address, target, timeout, self._headers(body, request.session), body)
+
+    def _headers(self, body: bytes | None, session: str | None) -> dict[str, str]:
+        token = self._token() if callable(self._token) else self._token
+        headers = {} if body is None else {"Content-Type": "application/json"}
+        if session is not None:
+            headers["X-Meridian-Session"] = session
+        return headers if token is None else {**headers, "Authorization": f"Bearer {token.strip()}"}
+
+
+def query_of(parameters: dict[str, str | int | None]) -> str:
+    """Not urlencode: nodes take its '+' for a plus."""
+    given = {name: value for name, value in parameters.items() if value is not None}
+    return "&".join(f"{name}={quote(str(value), safe='')}" for name, value in given.items())

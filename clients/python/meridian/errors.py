@@ -1,0 +1,100 @@
+"""What can go wrong, a class each. `code` is the word that the HTTP API has for it."""
+
+from typing import Any
+
+
+class MeridianError(Exception):
+    code = "error"
+
+
+class BadRequestError(MeridianError):
+    """The request is wrong; the message says what."""
+
+    code = "bad_request"
+
+
+class UnauthorizedError(MeridianError):
+    """No access token, or one that is not good."""
+
+    code = "unauthorized"
+
+
+class ForbiddenError(MeridianError):
+    """The access token does not grant this."""
+
+    code = "forbidden"
+
+
+class ConflictError(MeridianError):
+    """The key has too many siblings: read it, and write one value with the context."""
+
+    code = "conflict"
+
+
+class NotYetError(MeridianError):
+    """The region that answered may lack what the session has seen in another one."""
+
+    code = "not_yet"
+
+
+class TooLargeError(MeridianError):
+    code = "too_large"
+
+
+class OverloadedError(MeridianError):
+    """Too much is under way, here or there."""
+
+    code = "overloaded"
+
+
+class UnavailableError(MeridianError):
+    """No region could do it in time."""
+
+    code = "unavailable"
+
+
+class TimedOutError(MeridianError):
+    """Nobody answered in time."""
+
+    code = "timeout"
+
+
+class MaybeError(MeridianError):
+    """A write that may have happened, and may still surface. `__cause__` says what went wrong."""
+
+    code = "maybe"
+
+
+class SiblingsError(MeridianError):
+    """One value was asked for where several were written concurrently."""
+
+    code = "siblings"
+
+
+class UnreadableError(MeridianError):
+    """What is stored is not what the codec reads."""
+
+    code = "unreadable"
+
+
+TOLD_BY_NODES = {
+    kind.code: kind
+    for kind in (
+        BadRequestError,
+        UnauthorizedError,
+        ForbiddenError,
+        ConflictError,
+        NotYetError,
+        TooLargeError,
+        OverloadedError,
+        UnavailableError,
+        TimedOutError,
+    )
+}
+
+
+def error_of(status: int, body: dict[str, Any]) -> MeridianError:
+    """The error that a node's answer tells of."""
+    otherwise = BadRequestError if status < 500 else UnavailableError
+    kind = TOLD_BY_NODES.get(body.get("error", ""), otherwise)
+    return kind(body.get("message", f"the node answered with status {status}"))

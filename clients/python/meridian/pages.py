@@ -1,0 +1,36 @@
+"""Lists, which come in pages."""
+
+from collections.abc import Iterator
+from typing import Any
+
+from .calls import Calls, Request
+
+
+def entries_of(calls: Calls, path: str, name: str, query: dict[str, str | int | None]) -> Iterator[Any]:
+    """What is in the list `name` of each page, one after the other."""
+    after = None
+    while True:
+        page = calls.make(Request("GET", path, {**query, "after": after}))
+        yield from page[name]
+        after = page.get("next")
+        if after is None:
+            return
+
+
+def range_query(first: str | None, end: str | None, reverse: bool) -> dict[str, str | int | None]:
+    return {"from": first, "to": end, "reverse": "true" if reverse else None}
+
+
+def remove_all(calls: Calls, path: str) -> int:
+    """How many were removed.
+
+    The first page removes whatever is there, so it is not repeated; later ones spare what was added since.
+    """
+    removed, after = 0, None
+    while True:
+        request = Request("DELETE", path, {"after": after}, is_write=True, may_repeat=after is not None)
+        page = calls.make(request)
+        removed += page["removed"]
+        after = page.get("next")
+        if after is None:
+            return removed

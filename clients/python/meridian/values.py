@@ -1,0 +1,110 @@
+"""Values, whether they are under a key or in a field of a map."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any, Generic, Literal, TypeVar
+from urllib.parse import quote
+
+from .calls import Calls, Request
+from .codecs import Codec, from_body, to_body
+from .errors import BadRequestError, SiblingsError
+
+V = TypeVar("V")
+Merge = Callable[[list[V]], V]
+Consistency = Literal["one", "local_quorum", "all", "each_quorum"]
+
+
+@dataclass
+class Reading(Generic[V]):
+    """How the values of a namespace are read and written."""
+
+    codec: Codec[V]
+    merge: Merge[V] | None = None
+    keeps_siblings: bool = False
+
+
+def encode_name(name: str) -> str:
+    """A name as a part of a path."""
+    if isinstance(name, str) and name:
+        return quote(name, safe="")
+    raise BadRequestError("a name must be a str that is not empty")
+
+
+def what_is_given(members: dict[str, Any]) -> dict[str, Any]:
+    return {name: value for name, value in members.items() if value is not None}
+
+
+class Found(Generic[V]):
+    """What a read has found."""
+
+    def __init__(self, body: dict[str, Any], reading: Reading[V]) -> None:
+        versions = body.get("versions", [body] if "value" in body else [])
+        self._merge = reading.merge
+        self.values = [reading.codec.decode(from_body(version)) for version in versions]
+        self.count: int | None = body.get("count")
+        self.context: str | None = body.get("context")
+        self.expires_in: int | None = body.get("expires_in")
+
+    @property
+    def value(self) -> V | None:
+        """None if nothing is there."""
+        if len(self.values) < 2:
+            return self.values[0] if self.values else None
+        if self._merge:
+            return self._merge(self.values)
+        raise SiblingsError(f'{len(self.values)} values were written concurrently: look at "values", or give a merge')
+
+
+class Values(Generic[V]):
+    def __init__(self, calls: Calls, root: str, reading: Reading[V]) -> None:
+        self._calls = calls
+        self._root = root
+        self._reading = reading
+
+    def get(self, name: str, *, consistency: Consistency | None = None) -> Found[V]:
+        request = Request("GET", self._root + encode_name(name), {"Consistency": consistency})
+        return Found(self._calls.make(request), self._reading)
+
+    def put(
+        self,
+        name: str,
+        value: V,
+        *,
+        context: str | None = None,
+        expires_in: int | None = None,
+        consistency: Consistency | None = None,
+    ) -> str:
+        """The context of what was written.
+
+        It is repeated only where nothing can be overwritten by it: values that are there stay beside it.
+        """
+        content = to_body(self._reading.codec.encode(value))
+        request = Request(
+            "PUT",
+            self._root + encode_name(name),
+            {"Consistency": consistency},
+            what_is_given(content | {"context": context, "expires_in": expires_in}),
+            is_write=True,
+            may_repeat=self._reading.keeps_siblings,
+        )
+        written: str = self._calls.make(request)["context"]
+        return written
+
+    def delete(self, name: str, *, context: str | None = None, consistency: Consistency | None = None) -> None:
+        """With a context it removes what that covers, however often. Without one whatever is there by then."""
+        request = Request(
+            "DELETE",
+            self._root + encode_name(name),
+            {"Consistency": consistency},
+            None if context is None else {"context": context},
+            is_write=True,
+            may_repeat=context is not None,
+        )
+        self._calls.make(request)
+
+    def update(self, name: str, change: Callable[[V | None], V], *, expires_in: int | None = None) -> V:
+        """Writes what `change` makes of the present value, in place of what was read."""
+        found = self.get(name)
+        value = change(found.value)
+        self.put(name, value, context=found.context, expires_in=expires_in)
+        return value
