@@ -1,0 +1,203 @@
+# When somebody has to look, and the page of docs/runbooks that says what to do then.
+#
+# `critical` is worth waking somebody: clients are refused, or data is in danger. `warning` can wait
+# for the morning. What a restart or a short cut does is over before `for` is. alerts_test.yml shows
+# each alert firing and not firing: `promtool test rules config/prometheus/alerts_test.yml`.
+
+groups:
+  - name: requests
+    rules:
+      - alert: MeridianProcessDown
+        expr: up{job=~"meridian-.*"} == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $labels.process }} does not answer. Clients hardly notice one node, but the next may
+            cost a quorum.
+          runbook: docs/runbooks/a-node-is-down.md
+
+      - alert: MeridianQuorumLost
+        expr: max by (region) (meridian_node_serves) == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            Some keys cannot be read in {{ $labels.region }}: too few of the nodes that hold them
+            are up.
+          runbook: docs/runbooks/a-node-is-down.md
+
+      - alert: MeridianNodeNotReady
+        expr: meridian_node_ready == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $labels.process }} runs but does not serve: it waits for its disk, or for the ring to
+            take it in.
+          runbook: docs/runbooks/a-process-does-not-start.md
+
+      - alert: MeridianProcessRestarts
+        expr: changes(process_start_time_seconds{job=~"meridian-.*"}[30m]) > 2
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $labels.process }} was started {{ $value }} times in half an hour. Its log says why
+            it ends.
+          runbook: docs/runbooks/a-process-does-not-start.md
+
+      # A status has no series before the first request that ends with it.
+      - alert: MeridianRequestsFail
+        expr: >-
+          sum by (region)
+          (rate(meridian_node_requests_total{status=~"overloaded|timeout|unavailable"}[5m]))
+          / sum by (region) (rate(meridian_node_requests_total[5m])) > 0.02
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            {{ $value | humanizePercentage }} of the requests in {{ $labels.region }} fail: nodes
+            are down, slow or full, or a region that they wait for is.
+          runbook: docs/runbooks/a-node-is-down.md
+
+      - alert: MeridianHintsDoNotDrain
+        expr: meridian_node_hints_oldest_seconds > 900
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $labels.process }} has kept writes for another node for
+            {{ $value | humanizeDuration }}. They are safe, but room for them is limited.
+          runbook: docs/runbooks/hints-do-not-drain.md
+
+      - alert: MeridianDiskNearlyFull
+        expr: meridian_node_disk_room > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.process }} is nearly full: the node refuses new values."
+          runbook: docs/runbooks/a-disk-is-full.md
+
+      - alert: MeridianDiskFills
+        expr: >-
+          predict_linear(meridian_node_disk_free_bytes[6h], 4 * 86400) < 0
+          and on (process) time() - process_start_time_seconds > 21600
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The disk of {{ $labels.process }} will be full within four days if it goes on like this.
+            `meridian status` says whether a region or a node that is away makes it grow.
+          runbook: docs/runbooks/a-disk-is-full.md
+
+      - alert: MeridianChangeDoesNotEnd
+        expr: max by (region) (meridian_node_ring_stage) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            For an hour {{ $labels.region }} has been changing its topology. Clients see nothing of
+            it.
+          runbook: docs/runbooks/a-change-does-not-end.md
+
+  - name: regions
+    rules:
+      # Where there are only two regions, a cut between them looks the same.
+      - alert: MeridianRegionLost
+        expr: min by (origin) (meridian_gateway_lag_unknown) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            No other region hears of {{ $labels.origin }}: it is lost or cut off, and its clients
+            may have to move.
+          runbook: docs/runbooks/a-region-is-lost.md
+
+      # 0 while the lag is unknown, which is the next alert.
+      - alert: MeridianLagGrows
+        expr: >-
+          max by (region, origin)
+          (meridian_gateway_lag_seconds * (1 - meridian_gateway_lag_unknown)) > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $labels.region }} is {{ $value | humanizeDuration }} behind {{ $labels.origin }}.
+          runbook: docs/runbooks/lag-grows.md
+
+      - alert: MeridianLagUnknown
+        expr: max by (region, origin) (meridian_gateway_lag_unknown) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $labels.region }} does not hear of {{ $labels.origin }}: nobody knows how far behind
+            it is.
+          runbook: docs/runbooks/lag-grows.md
+
+      - alert: MeridianLinkDown
+        expr: meridian_link_connected == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $labels.process }} has no connection to {{ $labels.peer }}. What is written is sent
+            when it is back.
+          runbook: docs/runbooks/lag-grows.md
+
+      - alert: MeridianRegionsNotCompared
+        expr: max by (region, with) (meridian_gateway_region_audit_age_seconds) > 900
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $labels.region }} and {{ $labels.with }} were last compared
+            {{ $value | humanizeDuration }} ago. That needs a link, and nodes that answer.
+          runbook: docs/runbooks/lag-grows.md
+
+  # Only where there are keys. Once it has ended Prometheus cannot read the process any more.
+  - name: keys
+    rules:
+      - alert: MeridianCertificateEnds
+        expr: meridian_certificate_end_timestamp_seconds - time() < 30 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "A certificate of {{ $labels.process }} ends in {{ $value | humanizeDuration }}."
+          runbook: docs/runbooks/certificates-end.md
+
+      - alert: MeridianCertificateEndsSoon
+        expr: meridian_certificate_end_timestamp_seconds - time() < 7 * 86400
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            A certificate of {{ $labels.process }} ends in {{ $value | humanizeDuration }}. Then
+            nobody connects to it by TLS any more: no client over HTTPS, no other region.
+          runbook: docs/runbooks/certificates-end.md
+
+  - name: data
+    rules:
+      - alert: MeridianAuditFoundSomething
+        expr: increase(meridian_node_audit_findings_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $labels.process }} found copies that are wrong ({{ $labels.cause }}). On a healthy
+            system there are none.
+          runbook: docs/runbooks/the-audit-found-something.md
+
+      - alert: MeridianRegionsDiffer
+        expr: increase(meridian_gateway_region_audit_findings_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Rows are wrong in all of {{ $labels.region }} or of {{ $labels.with }}
+            ({{ $labels.cause }}).
+          runbook: docs/runbooks/the-audit-found-something.md
+
+      # Until the process ends: a disk that has lost rows stays in doubt.
+      - alert: MeridianRowsLost
+        expr: meridian_node_dangling_log_rows_total > 0
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            The disk of {{ $labels.process }} has lost rows. Keep it, and have all rows compared.
+          runbook: docs/runbooks/the-audit-found-something.md

@@ -1,0 +1,342 @@
+# Each alert of alerts.yml: not firing, firing, not firing again.
+#
+#     promtool test rules config/prometheus/alerts_test.yml
+#
+# A series has a value a minute: `1+0x10` is a 1 and ten more, `0+60x20` a 0 and twenty steps of 60.
+
+rule_files: [alerts.yml]
+evaluation_interval: 1m
+
+tests:
+  - interval: 1m
+    input_series:
+      - series: 'up{job="meridian-node",region="us-east",process="us-east-1"}'
+        values: 1+0x10 0+0x10 1+0x10
+      - {series: 'up{job="meridian-node",region="us-east",process="us-east-2"}', values: 1+0x30}
+    alert_rule_test:
+      - {alertname: MeridianProcessDown, eval_time: 9m}
+      - alertname: MeridianProcessDown
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: meridian-node, region: us-east, process: us-east-1}
+            exp_annotations:
+              summary: >-
+                us-east-1 does not answer. Clients hardly notice one node, but the next may cost a
+                quorum.
+              runbook: docs/runbooks/a-node-is-down.md
+      - {alertname: MeridianProcessDown, eval_time: 25m}
+
+  # One starts anew, then no quorum is left.
+  - interval: 1m
+    input_series:
+      - series: 'meridian_node_serves{region="us-east",process="us-east-1"}'
+        values: 1+0x10 0+0x10 1+0x10
+      - series: 'meridian_node_serves{region="us-east",process="us-east-2"}'
+        values: 1+0x15 0+0x5 1+0x10
+    alert_rule_test:
+      - {alertname: MeridianQuorumLost, eval_time: 14m}
+      - alertname: MeridianQuorumLost
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {severity: critical, region: us-east}
+            exp_annotations:
+              summary: >-
+                Some keys cannot be read in us-east: too few of the nodes that hold them are up.
+              runbook: docs/runbooks/a-node-is-down.md
+      - {alertname: MeridianQuorumLost, eval_time: 25m}
+
+  - interval: 1m
+    input_series:
+      - series: 'meridian_node_ready{region="us-east",process="us-east-1"}'
+        values: 1+0x10 0+0x10 1+0x10
+    alert_rule_test:
+      - {alertname: MeridianNodeNotReady, eval_time: 9m}
+      - alertname: MeridianNodeNotReady
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, region: us-east, process: us-east-1}
+            exp_annotations:
+              summary: >-
+                us-east-1 runs but does not serve: it waits for its disk, or for the ring to take it
+                in.
+              runbook: docs/runbooks/a-process-does-not-start.md
+      - {alertname: MeridianNodeNotReady, eval_time: 25m}
+
+  # Two starts may be somebody at work.
+  - interval: 1m
+    input_series:
+      - series: >-
+          process_start_time_seconds{job="meridian-node",region="us-east",process="us-east-1"}
+        values: 1+0x10 2 3 3+0x40 4 5 6 6+0x60
+    alert_rule_test:
+      - {alertname: MeridianProcessRestarts, eval_time: 40m}
+      - alertname: MeridianProcessRestarts
+        eval_time: 57m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: meridian-node, region: us-east, process: us-east-1}
+            exp_annotations:
+              summary: "us-east-1 was started 3 times in half an hour. Its log says why it ends."
+              runbook: docs/runbooks/a-process-does-not-start.md
+      - {alertname: MeridianProcessRestarts, eval_time: 100m}
+
+  # One request of a hundred fails, then one of ten.
+  - interval: 1m
+    input_series:
+      - series: 'meridian_node_requests_total{region="us-east",status="ok"}'
+        values: 0+99x10 1080+90x10 1989+99x10
+      - series: 'meridian_node_requests_total{region="us-east",status="timeout"}'
+        values: 0+1x10 20+10x10 121+1x10
+    alert_rule_test:
+      - {alertname: MeridianRequestsFail, eval_time: 9m}
+      - alertname: MeridianRequestsFail
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, region: us-east}
+            exp_annotations:
+              summary: >-
+                10% of the requests in us-east fail: nodes are down, slow or full, or a region that
+                they wait for is.
+              runbook: docs/runbooks/a-node-is-down.md
+      - {alertname: MeridianRequestsFail, eval_time: 30m}
+
+  - interval: 1m
+    input_series:
+      - series: 'meridian_node_hints_oldest_seconds{region="us-east",process="us-east-1"}'
+        values: 0+0x10 0+60x20 0+0x10
+    alert_rule_test:
+      - {alertname: MeridianHintsDoNotDrain, eval_time: 20m}
+      - alertname: MeridianHintsDoNotDrain
+        eval_time: 29m
+        exp_alerts:
+          - exp_labels: {severity: warning, region: us-east, process: us-east-1}
+            exp_annotations:
+              summary: >-
+                us-east-1 has kept writes for another node for 18m 0s. They are safe, but room for
+                them is limited.
+              runbook: docs/runbooks/hints-do-not-drain.md
+      - {alertname: MeridianHintsDoNotDrain, eval_time: 35m}
+
+  - interval: 1m
+    input_series:
+      - series: 'meridian_node_disk_room{region="us-east",process="us-east-1"}'
+        values: 0+0x10 1+0x10 0+0x10
+    alert_rule_test:
+      - {alertname: MeridianDiskNearlyFull, eval_time: 9m}
+      - alertname: MeridianDiskNearlyFull
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical, region: us-east, process: us-east-1}
+            exp_annotations:
+              summary: "The disk of us-east-1 is nearly full: the node refuses new values."
+              runbook: docs/runbooks/a-disk-is-full.md
+      - {alertname: MeridianDiskNearlyFull, eval_time: 25m}
+
+  # 1.2 GB an hour are 115 in four days.
+  - interval: 1m
+    input_series:
+      - series: 'meridian_node_disk_free_bytes{region="us-east",process="us-east-1"}'
+        values: 110000000000-20000000x600
+      - series: 'meridian_node_disk_free_bytes{region="us-east",process="us-east-2"}'
+        values: 110000000000-10000000x600
+      - series: 'process_start_time_seconds{process="us-east-1"}'
+        values: 0+0x600
+      - series: 'process_start_time_seconds{process="us-east-2"}'
+        values: 0+0x600
+    alert_rule_test:
+      - {alertname: MeridianDiskFills, eval_time: 5h}
+      - alertname: MeridianDiskFills
+        eval_time: 9h
+        exp_alerts:
+          - exp_labels: {severity: warning, region: us-east, process: us-east-1}
+            exp_annotations:
+              summary: >-
+                The disk of us-east-1 will be full within four days if it goes on like this.
+                `meridian status` says whether a region or a node that is away makes it grow.
+              runbook: docs/runbooks/a-disk-is-full.md
+
+  # Half an hour is no reason to look.
+  - interval: 1m
+    input_series:
+      - series: 'meridian_node_ring_stage{region="us-east",process="us-east-1"}'
+        values: 0+0x10 1+0x30 0+0x10 1+0x90 0+0x10
+    alert_rule_test:
+      - {alertname: MeridianChangeDoesNotEnd, eval_time: 40m}
+      - alertname: MeridianChangeDoesNotEnd
+        eval_time: 130m
+        exp_alerts:
+          - exp_labels: {severity: warning, region: us-east}
+            exp_annotations:
+              summary: >-
+                For an hour us-east has been changing its topology. Clients see nothing of it.
+              runbook: docs/runbooks/a-change-does-not-end.md
+      - {alertname: MeridianChangeDoesNotEnd, eval_time: 145m}
+
+  # One of two others does not hear of it, then neither does.
+  - interval: 1m
+    input_series:
+      - series: 'meridian_gateway_lag_unknown{region="eu-west",origin="us-east"}'
+        values: 0+0x5 1+0x13 0+0x10
+      - series: 'meridian_gateway_lag_unknown{region="ap-south",origin="us-east"}'
+        values: 0+0x13 1+0x4 0+0x10
+    alert_rule_test:
+      - {alertname: MeridianRegionLost, eval_time: 9m}
+      - alertname: MeridianRegionLost
+        eval_time: 17m
+        exp_alerts:
+          - exp_labels: {severity: critical, origin: us-east}
+            exp_annotations:
+              summary: >-
+                No other region hears of us-east: it is lost or cut off, and its clients may have to
+                move.
+              runbook: docs/runbooks/a-region-is-lost.md
+      - {alertname: MeridianRegionLost, eval_time: 25m}
+
+  - interval: 1m
+    input_series:
+      - series: 'meridian_gateway_lag_seconds{region="eu-west",origin="us-east"}'
+        values: 1+0x10 100+0x10 1+0x10
+      - {series: 'meridian_gateway_lag_unknown{region="eu-west",origin="us-east"}', values: 0+0x30}
+    alert_rule_test:
+      - {alertname: MeridianLagGrows, eval_time: 9m}
+      - alertname: MeridianLagGrows
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {severity: warning, region: eu-west, origin: us-east}
+            exp_annotations:
+              summary: "eu-west is 1m 40s behind us-east."
+              runbook: docs/runbooks/lag-grows.md
+      - {alertname: MeridianLagGrows, eval_time: 25m}
+
+  - interval: 1m
+    input_series:
+      - series: 'meridian_gateway_lag_unknown{region="eu-west",origin="us-east"}'
+        values: 0+0x10 1+0x10 0+0x10
+    alert_rule_test:
+      - {alertname: MeridianLagUnknown, eval_time: 9m}
+      - alertname: MeridianLagUnknown
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {severity: warning, region: eu-west, origin: us-east}
+            exp_annotations:
+              summary: "eu-west does not hear of us-east: nobody knows how far behind it is."
+              runbook: docs/runbooks/lag-grows.md
+      - {alertname: MeridianLagUnknown, eval_time: 25m}
+
+  - interval: 1m
+    input_series:
+      - series: 'meridian_link_connected{process="us-east-gw-1",peer="eu-west-gw-1"}'
+        values: 1+0x10 0+0x10 1+0x10
+    alert_rule_test:
+      - {alertname: MeridianLinkDown, eval_time: 9m}
+      - alertname: MeridianLinkDown
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, process: us-east-gw-1, peer: eu-west-gw-1}
+            exp_annotations:
+              summary: >-
+                us-east-gw-1 has no connection to eu-west-gw-1. What is written is sent when it is
+                back.
+              runbook: docs/runbooks/lag-grows.md
+      - {alertname: MeridianLinkDown, eval_time: 25m}
+
+  - interval: 1m
+    input_series:
+      - series: 'meridian_gateway_region_audit_age_seconds{region="us-east",with="eu-west"}'
+        values: 0+60x25 0+0x10
+    alert_rule_test:
+      - {alertname: MeridianRegionsNotCompared, eval_time: 14m}
+      - alertname: MeridianRegionsNotCompared
+        eval_time: 22m
+        exp_alerts:
+          - exp_labels: {severity: warning, region: us-east, with: eu-west}
+            exp_annotations:
+              summary: >-
+                us-east and eu-west were last compared 22m 0s ago. That needs a link, and nodes that
+                answer.
+              runbook: docs/runbooks/lag-grows.md
+      - {alertname: MeridianRegionsNotCompared, eval_time: 30m}
+
+  # The clock of these tests begins at 0. Certificates end after 35, 20 and 35 days.
+  - interval: 1m
+    input_series:
+      - series: >-
+          meridian_certificate_end_timestamp_seconds{region="us-east",process="us-east-1"}
+        values: 3024000+0x10 1728900+0x10 3024000+0x10
+    alert_rule_test:
+      - {alertname: MeridianCertificateEnds, eval_time: 9m}
+      - alertname: MeridianCertificateEnds
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, region: us-east, process: us-east-1}
+            exp_annotations:
+              summary: "A certificate of us-east-1 ends in 20d 0h 0m 0s."
+              runbook: docs/runbooks/certificates-end.md
+      - {alertname: MeridianCertificateEndsSoon, eval_time: 15m}
+      - {alertname: MeridianCertificateEnds, eval_time: 25m}
+
+  # After 20, 5 and 20 days.
+  - interval: 1m
+    input_series:
+      - series: >-
+          meridian_certificate_end_timestamp_seconds{region="us-east",process="us-east-1"}
+        values: 1728000+0x10 432900+0x10 1728000+0x10
+    alert_rule_test:
+      - {alertname: MeridianCertificateEndsSoon, eval_time: 9m}
+      - alertname: MeridianCertificateEndsSoon
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical, region: us-east, process: us-east-1}
+            exp_annotations:
+              summary: >-
+                A certificate of us-east-1 ends in 5d 0h 0m 0s. Then nobody connects to it by TLS any
+                more: no client over HTTPS, no other region.
+              runbook: docs/runbooks/certificates-end.md
+      - {alertname: MeridianCertificateEndsSoon, eval_time: 25m}
+
+  # Over an hour after the last finding, though the counter stays.
+  - interval: 1m
+    input_series:
+      - series: 'meridian_node_audit_findings_total{process="us-east-1",cause="content"}'
+        values: 0+0x10 3+0x90
+    alert_rule_test:
+      - {alertname: MeridianAuditFoundSomething, eval_time: 9m}
+      - alertname: MeridianAuditFoundSomething
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, process: us-east-1, cause: content}
+            exp_annotations:
+              summary: >-
+                us-east-1 found copies that are wrong (content). On a healthy system there are none.
+              runbook: docs/runbooks/the-audit-found-something.md
+      - {alertname: MeridianAuditFoundSomething, eval_time: 90m}
+
+  - interval: 1m
+    input_series:
+      - series: >-
+          meridian_gateway_region_audit_findings_total{region="us-east",with="eu-west",cause="tree"}
+        values: 0+0x10 3+0x90
+    alert_rule_test:
+      - {alertname: MeridianRegionsDiffer, eval_time: 9m}
+      - alertname: MeridianRegionsDiffer
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, region: us-east, with: eu-west, cause: tree}
+            exp_annotations:
+              summary: "Rows are wrong in all of us-east or of eu-west (tree)."
+              runbook: docs/runbooks/the-audit-found-something.md
+      - {alertname: MeridianRegionsDiffer, eval_time: 90m}
+
+  - interval: 1m
+    input_series:
+      - series: 'meridian_node_dangling_log_rows_total{region="us-east",process="us-east-1"}'
+        values: 0+0x10 1+0x10 0+0x10
+    alert_rule_test:
+      - {alertname: MeridianRowsLost, eval_time: 9m}
+      - alertname: MeridianRowsLost
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: critical, region: us-east, process: us-east-1}
+            exp_annotations:
+              summary: "The disk of us-east-1 has lost rows. Keep it, and have all rows compared."
+              runbook: docs/runbooks/the-audit-found-something.md
+      - {alertname: MeridianRowsLost, eval_time: 25m}
