@@ -27,6 +27,7 @@ meridian_library(node     meridian_wan meridian_local meridian_api meridian_topo
                           meridian_base third_party_json)
 meridian_library(io       meridian_api meridian_base third_party_rocksdb third_party_zmq
                           third_party_zstd third_party_openssl third_party_curl third_party_boost
+                          third_party_hiredis
                           third_party_spdlog third_party_prometheus third_party_json
                           Threads::Threads)
 meridian_library(sim      meridian_node meridian_wan meridian_local meridian_api meridian_topology
@@ -38,6 +39,7 @@ meridian_library(cli      meridian_client meridian_io meridian_api meridian_topo
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS docs/openapi.yaml)
 file(READ docs/openapi.yaml MERIDIAN_OPENAPI)
 configure_file(src/io/http/openapi_description.h.in generated/io/http/openapi_description.h @ONLY)
+include(cmake/console.cmake)
 target_include_directories(meridian_io PUBLIC ${PROJECT_BINARY_DIR}/generated)
 # g++ 12 warns falsely about text that is assembled with string::replace (GCC bug 105651).
 target_compile_options(meridian_cli PRIVATE -Wno-restrict)
@@ -45,12 +47,15 @@ target_compile_options(meridian_cli PRIVATE -Wno-restrict)
 set_source_files_properties(src/io/security/hmac_signer.cc PROPERTIES
                             SKIP_UNITY_BUILD_INCLUSION ON)
 
+# It has the console's page in it: who edits that compiles this file alone.
+set_source_files_properties(src/io/http/console_file.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+
 # What the mains of servers share.
 file(GLOB wiring CONFIGURE_DEPENDS apps/wiring/*.cc)
 add_library(meridian_wiring STATIC ${wiring})
 target_include_directories(meridian_wiring PUBLIC apps)
 target_link_libraries(meridian_wiring PUBLIC meridian_io meridian_api meridian_topology
-                      meridian_crdt meridian_base)
+                      meridian_crdt meridian_base third_party_cli11 third_party_json)
 
 meridian_app(meridian         meridian_cli)
 meridian_app(meridian_bench   meridian_cli)

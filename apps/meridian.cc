@@ -4,13 +4,20 @@
 
 #include "cli/admin/audit_command.h"
 #include "cli/admin/conflicts_command.h"
+#include "cli/admin/credentials_command.h"
+#include "cli/admin/hot_command.h"
+#include "cli/admin/region_command.h"
+#include "cli/admin/repair_command.h"
 #include "cli/admin/ring_command.h"
 #include "cli/admin/topology_command.h"
 #include "cli/admin/view_commands.h"
+#include "cli/admin/where_command.h"
 #include "cli/choice_option.h"
 #include "cli/command_line.h"
+#include "cli/connect.h"
 #include "cli/data/bulk_command.h"
 #include "cli/data/data_command.h"
+#include "cli/data/redis_command.h"
 #include "cli/data/type_commands.h"
 #include "cli/exit_codes.h"
 #include "cli/help_formatter.h"
@@ -22,17 +29,30 @@ namespace cli = meridian::cli;
 
 namespace {
 
+// Before any command runs. Those that make credentials must not need any.
+void RequireCredentials(const CLI::App& app, const cli::CommonOptions& common) {
+  const auto used = cli::UseCredentials(common);
+  if (used || app.got_subcommand("credentials") || app.got_subcommand("dev")) return;
+  throw CLI::ValidationError("--credentials", used.error().message);
+}
+
 int Run(int argc, char** argv) {
   CLI::App app{"Meridian: an active-active key-value store for several regions", "meridian"};
   app.set_version_flag("--version", MERIDIAN_VERSION);
   app.require_subcommand(1);
   app.formatter(std::make_shared<cli::HelpFormatter>());
   cli::CommonOptions common;
-  app.add_option("--topology,-t", common.topology,
-                 "Topology file (default: that of the last dev up, else the sandbox's)");
+  app.add_option(
+      "--topology,-t", common.topology,
+      "Topology file (default: that of the last dev up, else /etc/meridian/topology.yaml, else "
+      "the sandbox's)");
   app.add_option("--data,-d", common.home,
                  "Where a sandbox keeps its data, logs and pids (default: $MERIDIAN_HOME, "
                  "else ./.meridian)");
+  app.add_option("--credentials", common.credentials,
+                 "Keys of an encrypted system, as admin.keys (default: the sandbox's, else those "
+                 "of $MERIDIAN_CREDENTIALS)");
+  app.parse_complete_callback([&app, &common] { RequireCredentials(app, common); });
   cli::AddChoice<cli::Color>(
       app, "--color", common.color,
       {{"auto", cli::Color::kAuto}, {"always", cli::Color::kAlways}, {"never", cli::Color::kNever}},
@@ -49,12 +69,19 @@ int Run(int argc, char** argv) {
   cli::AddSetCommand(app, common, exit_code);
   cli::AddMapCommand(app, common, exit_code);
   cli::AddKeysCommand(app, common, exit_code);
+  cli::AddBatchCommand(app, common, exit_code);
   cli::AddBulkCommands(app, common, exit_code);
+  cli::AddRedisCommands(app, common, exit_code);
   cli::AddViewCommands(app, common, exit_code);
   cli::AddTopologyCommand(app, common, exit_code);
+  cli::AddRegionCommand(app, common, exit_code);
   cli::AddRingCommand(app, common, exit_code);
   cli::AddConflictsCommand(app, common, exit_code);
+  cli::AddWhereCommand(app, common, exit_code);
+  cli::AddHotCommand(app, common, exit_code);
+  cli::AddCredentialsCommand(app, common, exit_code);
   cli::AddAuditCommand(app, common, exit_code);
+  cli::AddRepairCommand(app, common, exit_code);
   return cli::RunCommandLine(app, argc, argv, exit_code);
 }
 

@@ -17,8 +17,10 @@ namespace {
 struct Arguments {
   std::string topology;
   std::string name;
-  std::string secret;
+  KeyOptions keys;
+  unsigned speaks = kNewestProtocol;
   std::vector<std::string> dial;
+  double link_mbit = 0;
 };
 
 constexpr int kCannotStart = 2;
@@ -52,15 +54,15 @@ Endpoints RemoteGateways(const topology::Topology& topology, RegionId own) {
 }
 
 // "eu-west-gw-1=127.0.0.1:7401": dial that gateway there instead of where the topology says.
-bool Override(const topology::Topology& topology, const std::string& text, Endpoints& endpoints) {
+bool Override(const topology::Topology& topology, RegionId own, const std::string& text,
+              Endpoints& endpoints) {
   const std::size_t equals = text.find('=');
   if (equals == std::string::npos) return false;
   const auto [region, gateway] = FindGateway(topology, text.substr(0, equals));
-  if (gateway == nullptr) return false;
-  const auto at = endpoints.find({region->id, Role::kGateway, gateway->id});
+  if (gateway == nullptr || region->id == own) return false;
   const auto there = SplitHostPort(ByteView(text).substr(equals + 1));
-  if (at == endpoints.end() || !there) return false;
-  at->second = {there->host, there->port};
+  if (!there) return false;
+  endpoints[{region->id, Role::kGateway, gateway->id}] = {there->host, there->port};
   return true;
 }
 
@@ -71,12 +73,15 @@ std::string LinksJson(const topology::Topology& topology, const io::WanLink& wan
     links.push_back({{"peer", topology.NameOf(link.peer)},
                      {"region", topology.FindRegion(link.peer.region)->name},
                      {"connected", link.connected},
+                     {"protocol", link.protocol},
                      {"reconnects", link.reconnects},
                      {"bytes_sent", link.bytes_sent},
                      {"plain_bytes_sent", link.plain_bytes_sent},
                      {"messages_sent", link.messages_sent},
+                     {"compression", link.compression},
                      {"drops", link.drops},
                      {"queued_bytes", link.queued_bytes},
+                     {"cap_mbit", static_cast<double>(link.cap_bits_per_second) / 1e6},
                      {"bytes_received", link.bytes_received},
                      {"plain_bytes_received", link.plain_bytes_received},
                      {"messages_received", link.messages_received},
@@ -95,6 +100,9 @@ api::MetricSet LinkMetrics(const topology::Topology& topology, const io::WanLink
     };
     const auto counter = api::MetricKind::kCounter;
     add(api::MetricKind::kGauge, "connected", "1 when our connection stands.", link.connected);
+    add(api::MetricKind::kGauge, "cap_bytes_per_second",
+        "What this region's gateways together may send to the peer's; 0: no cap.",
+        link.cap_bits_per_second / 8);
     add(counter, "reconnects_total", "Connections after the first.", link.reconnects);
     add(counter, "sent_bytes_total", "TCP payload sent.", link.bytes_sent);
     add(counter, "sent_plain_bytes_total", "The same before compression.", link.plain_bytes_sent);
@@ -104,8 +112,26 @@ api::MetricSet LinkMetrics(const topology::Topology& topology, const io::WanLink
   return set;
 }
 
+// Where to dial whom: by the topology, but for those that the command line names.
+Endpoints WhomToDial(const topology::Topology& topology, RegionId own,
+                     const Endpoints& overridden) {
+  Endpoints endpoints = RemoteGateways(topology, own);
+  for (auto& [peer, endpoint] : endpoints) {
+    if (const auto other = overridden.find(peer); other != overridden.end())
+      endpoint = other->second;
+  }
+  return endpoints;
+}
+
+io::WanSecurity SecurityOf(const io::LiveCredentials& credentials,
+                           const wan::GatewayNode& machine) {
+  return {[&credentials] { return credentials.tls(io::TlsPeer::kGateway); },
+          [&machine](ProcessId process) { return machine.ring().topology().NameOf(process); }};
+}
+
 int RunGateway(const topology::Topology& topology, const topology::Region& region,
-               const topology::Gateway& gateway, Endpoints dial, Random random) {
+               const topology::Gateway& gateway, const Endpoints& overridden,
+               const Arguments& arguments, Security& security, Random random) {
   const ProcessId self{region.id, Role::kGateway, gateway.id};
   io::ConsoleLog log(gateway.name);
   wan::GatewayOptions options;
@@ -116,24 +142,38 @@ int RunGateway(const topology::Topology& topology, const topology::Region& regio
 
   io::Driver::Options driver;
   driver.self = self;
-  Process process(gateway.name, machine, std::move(driver));
+  Process process(gateway.name, machine, std::move(driver), security);
+  process.Speak(static_cast<Protocol>(arguments.speaks));
   io::WanLink::Options link;
   link.system = topology.system;
   link.self = self;
   link.epoch = topology.epoch;
-  link.listen = {gateway.wan.host, gateway.wan.port};
-  link.peers = std::move(dial);
+  link.speaks = static_cast<Protocol>(arguments.speaks);
+  const topology::Address listen = Listening(gateway.wan);
+  link.listen = {listen.host, listen.port};
+  link.exposure = security.exposure;
+  if (security.credentials) link.security = SecurityOf(*security.credentials, machine);
+  link.peers = WhomToDial(topology, region.id, overridden);
+  link.cap_bits_per_second = static_cast<std::uint64_t>(arguments.link_mbit * 1e6);
   io::WanLink wan(
       process.loop(), std::move(link),
       [&](Message message) { process.driver().Deliver(std::move(message)); }, random.Fork(), log);
   process.driver().UseWan(wan);
+  machine.UseLinks(wan);
+  // Until nodes have told, all gateways of the region count.
+  wan.SetSharing(region.gateways.size());
+  process.driver().AfterTurn([&, view = std::uint64_t{0}]() mutable {
+    if (machine.sharing() > 0) wan.SetSharing(machine.sharing());
+    if (std::exchange(view, machine.ring().view()) == machine.ring().view()) return;
+    wan.SetPeers(WhomToDial(machine.ring().topology(), region.id, overridden));
+  });
   if (const auto started = wan.Start(); !started) {
     return Refuse("wan address", started.error().message);
   }
   if (!process.OpenRing(machine.ring(), gateway.ring)) return kCannotStart;
   io::HttpExtras extras;
-  extras.status = [&] { return LinksJson(topology, wan); };
-  extras.metrics = [&] { return LinkMetrics(topology, wan); };
+  extras.status = [&] { return LinksJson(machine.ring().topology(), wan); };
+  extras.metrics = [&] { return LinkMetrics(machine.ring().topology(), wan); };
   if (!process.OpenHttp(topology, gateway.http, std::move(extras))) return kCannotStart;
   machine.Start(io::Now());
   return process.Run();
@@ -147,15 +187,18 @@ int Main(const Arguments& arguments) {
   if (gateway == nullptr) {
     return Refuse(arguments.name, "there is no such gateway in " + arguments.topology);
   }
-  Endpoints dial = RemoteGateways(*topology, region->id);
+  Endpoints overridden;
   for (const std::string& text : arguments.dial) {
-    if (!Override(*topology, text, dial)) {
+    if (!Override(*topology, region->id, text, overridden)) {
       return Refuse("--dial " + text, "give GATEWAY=HOST:PORT with a gateway of another region");
     }
   }
+  Result<Security> security = Security::Of(arguments.keys, topology->system, gateway->name);
+  if (!security) return Refuse("keys", security.error().message);
   const Result<Bytes> seed = io::SecretRandomBytes(8);
   if (!seed) return Refuse("random seed", seed.error().message);
-  return RunGateway(*topology, *region, *gateway, std::move(dial), Random(HashOf(*seed)));
+  return RunGateway(*topology, *region, *gateway, overridden, arguments, *security,
+                    Random(HashOf(*seed)));
 }
 
 }  // namespace
@@ -170,12 +213,17 @@ int main(int argc, char** argv) {
   app.add_option("--topology", arguments.topology, "The topology file")->required();
   app.add_option("--name", arguments.name, "This gateway's name in it, such as us-east-gw-1")
       ->required();
-  app.add_option("--secret", arguments.secret,
-                 "Accepted for symmetry with meridiand; not used yet");
+  meridian::apps::AddKeyOptions(app, arguments.keys);
+  meridian::apps::AddProtocolOption(app, arguments.speaks);
   app.add_option(
       "--dial", arguments.dial,
       "GATEWAY=HOST:PORT: dial that gateway there instead of where the topology says; an IPv6 "
       "address in brackets");
+  app.add_option("--link-mbit", arguments.link_mbit,
+                 "All gateways of this region together send no more than so many megabits a second "
+                 "to each other region, for instance 20; 0: no cap (default 0)")
+      ->check(CLI::Range(0.0, 1e6))
+      ->envname("MERIDIAN_LINK_MBIT");
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {

@@ -18,6 +18,7 @@ struct Arguments {
   std::int64_t storm_seconds = 20;
   std::string plant;
   bool trace = false;
+  bool ordered = false;
   bool twice = false;
   bool detection = false;
   bool detection_plot = false;
@@ -39,6 +40,14 @@ const std::map<std::string, sim::Plant> kPlants{
     {"delete-again", sim::Plant::kDeleteAgain},
     {"forget-ids", sim::Plant::kForgetIds},
     {"add-versions-up", sim::Plant::kAddVersionsUp},
+    {"cut-unasked", sim::Plant::kCutUnasked},
+    {"add-pages", sim::Plant::kAddPages},
+    {"forget-ends", sim::Plant::kForgetEnds},
+    {"see-the-future", sim::Plant::kSeeTheFuture},
+    {"ack-without-list", sim::Plant::kAckWithoutList},
+    {"count-one-layout", sim::Plant::kCountOneLayout},
+    {"open-early", sim::Plant::kOpenEarly},
+    {"hide-votes", sim::Plant::kHideVotes},
 };
 
 constexpr const char* kFooter =
@@ -59,6 +68,7 @@ sim::RunOptions OptionsOf(const Arguments& arguments) {
   sim::RunOptions options;
   options.storm = std::chrono::seconds(arguments.storm_seconds);
   if (!arguments.plant.empty()) options.plant = kPlants.at(arguments.plant);
+  if (arguments.ordered) options.ordered = true;
   if (arguments.trace) {
     options.show = [](const std::string& line) { std::printf("%s\n", line.c_str()); };
   }
@@ -71,6 +81,7 @@ std::string CommandOf(const Arguments& arguments, std::uint64_t seed) {
     command += " --storm " + std::to_string(arguments.storm_seconds);
   }
   if (!arguments.plant.empty()) command += " --plant " + arguments.plant;
+  if (arguments.ordered) command += " --ordered";
   return command + " --trace";
 }
 
@@ -87,12 +98,14 @@ bool RunOne(const Arguments& arguments, std::uint64_t seed) {
   std::printf("  drawn   %s\n", report.drawn.c_str());
   std::printf(
       "  figures %zu operations, %zu acknowledged, %zu maybe, %llu messages, %llu crashes, "
-      "%zu hints to bring home, at rest after %.0f s, %.0f virtual s, trace %s\n",
+      "%zu hints to bring home, %zu log rows trimmed, at rest after %.0f s, %.0f virtual s, "
+      "%zu writes under conditions, trace %s\n",
       figures.operations, figures.acknowledged, figures.maybe,
       static_cast<unsigned long long>(figures.messages),
-      static_cast<unsigned long long>(figures.crashes), figures.hints,
+      static_cast<unsigned long long>(figures.crashes), figures.hints, figures.trimmed,
       static_cast<double>(figures.quiet_after.count()) / 1e6,
-      static_cast<double>(figures.virtual_time.count()) / 1e6, sim::Hex(report.trace_hash).c_str());
+      static_cast<double>(figures.virtual_time.count()) / 1e6, figures.ordered,
+      sim::Hex(report.trace_hash).c_str());
   for (const std::string& violation : report.violations) {
     std::printf("  BROKEN  %s\n", violation.c_str());
   }
@@ -182,6 +195,8 @@ int main(int argc, char** argv) {
   app.add_option("--storm", arguments.storm_seconds,
                  "virtual seconds in which faults strike and clients work (default 20)");
   app.add_flag("--trace", arguments.trace, "print every event, one line each");
+  app.add_flag("--ordered", arguments.ordered,
+               "clients also write under conditions in every run (default: in one of three)");
   app.add_flag("--twice", arguments.twice, "run each seed twice and compare the traces");
   app.add_flag("--detection", arguments.detection,
                "measure failure detection in simulated rings of 3 to 100 nodes: three tables");

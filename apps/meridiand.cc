@@ -9,7 +9,6 @@
 #include "io/rocksdb/lasting_storage.h"
 #include "io/rocksdb/rocksdb_storage.h"
 #include "io/rocksdb/unsynced_env.h"
-#include "io/security/hmac_signer.h"
 #include "io/zmq/client_port.h"
 #include "local/transfer/disk_owner.h"
 #include "node/ring_node.h"
@@ -22,7 +21,8 @@ struct Arguments {
   std::string topology;
   std::string name;
   std::string data;
-  std::string secret;
+  KeyOptions keys;
+  unsigned speaks = kNewestProtocol;
   bool discard_unsynced = false;
   std::uint64_t reserve_mb = 512;
   std::uint64_t fill_mb = 100;  // a second
@@ -95,7 +95,7 @@ void AddLimits(CLI::App& app, Arguments& arguments) {
 // Runs the node until it is told to stop; the committer ends before the disk closes.
 int RunNode(const topology::Topology& topology, const topology::Region& region,
             const topology::Node& node, const Arguments& arguments, io::LastingStorage& disk,
-            const Signer& signer, std::uint64_t chance) {
+            Security& security, std::uint64_t chance) {
   const ProcessId self = NodeProcess(region.id, node.id);
   io::ConsoleLog log(node.name);
   node::RingNodeOptions options;
@@ -104,26 +104,37 @@ int RunNode(const topology::Topology& topology, const topology::Region& region,
   options.chance = chance;
   options.gauge = &disk;
   Tune(arguments, options);
-  node::RingNode machine(std::move(options), disk, signer, log);
+  node::RingNode machine(std::move(options), disk, *security.signer, log);
 
   std::unique_ptr<io::Committer> committer;
   io::Driver::Options driver;
   driver.self = self;
   driver.apply = [&](const WriteBatch& batch) { return disk.Apply(batch); };
   driver.commit = [&](BatchId up_to) { committer->Request(up_to); };
-  Process process(node.name, machine, std::move(driver));
+  Process process(node.name, machine, std::move(driver), security);
   committer = std::make_unique<io::Committer>(
       [&] { return disk.Sync(); },
       [&](Result<Done> synced, BatchId up_to) { process.driver().Committed(synced, up_to); });
 
+  process.Speak(static_cast<Protocol>(arguments.speaks));
   if (!process.OpenRing(machine.ring(), node.ring)) return kCannotStart;
-  auto clients = io::ClientPort::Open(
-      process.loop(), process.zmq(), {topology.system, topology.epoch, ZmqEndpoint(node.client)},
-      [&](Bytes request, std::function<void(Bytes)> answered) {
-        process.driver().Submit(std::move(request), std::move(answered));
-      });
+  io::ClientPort::Options port{topology.system, topology.epoch,
+                               ZmqEndpoint(Listening(node.client))};
+  port.keys = process.client_keys();
+  port.check = process.token_check();
+  port.refused = [&process](const std::string& who, const std::string& why) {
+    process.TellRefusal("client", who, why);
+  };
+  port.exposure = security.exposure;
+  auto clients =
+      io::ClientPort::Open(process.loop(), process.zmq(), std::move(port),
+                           [&](Bytes request, std::function<void(Bytes)> answered) {
+                             process.driver().Submit(std::move(request), std::move(answered));
+                           });
   if (!clients) return Refuse("client address", clients.error().message);
+  process.OnClientKeys([&] { (*clients)->Rebind(*process.client_keys()); });
   process.driver().AfterTurn([&] { (*clients)->Flush(); });
+  if (!process.OpenRedis(topology, node.redis)) return kCannotStart;
   if (!process.OpenHttp(topology, node.http, {})) return kCannotStart;
 
   machine.Start(io::Now());
@@ -141,8 +152,9 @@ int Main(const Arguments& arguments) {
   if (node == nullptr) {
     return Refuse(arguments.name, "there is no such node in " + arguments.topology);
   }
-  const auto signer = io::HmacSigner::FromFile(arguments.secret);
-  if (!signer) return Refuse("secret", signer.error().message);
+  Result<Security> security = Security::Of(arguments.keys, topology->system, node->name);
+  if (!security) return Refuse("keys", security.error().message);
+  if (!security->signer) return Refuse("keys", "give --credentials FILE, or --secret FILE");
   const Result<Bytes> chance = io::SecretRandomBytes(8);
   if (!chance) return Refuse("random number", chance.error().message);
   io::UnsyncedEnv unsynced;
@@ -160,7 +172,7 @@ int Main(const Arguments& arguments) {
   io::LastingStorage lasting(**disk, arguments.data,
                              {.low_bytes = reserve, .none_bytes = reserve / 4});
   const int status =
-      RunNode(*topology, *region, *node, arguments, lasting, **signer, HashOf(*chance));
+      RunNode(*topology, *region, *node, arguments, lasting, *security, HashOf(*chance));
   if (const auto closed = (*disk)->Close(); !closed && status == 0) {
     std::fprintf(stderr, "meridiand: closing the disk: %s\n", closed.error().message.c_str());
     return 1;
@@ -187,8 +199,8 @@ int main(int argc, char** argv) {
   app.add_option("--name", arguments.name, "This node's name in it, such as us-east-1")->required();
   app.add_option("--data", arguments.data, "Directory of this node's data; made if missing")
       ->required();
-  app.add_option("--secret", arguments.secret, "File with the secret all regions share (mode 600)")
-      ->required();
+  meridian::apps::AddKeyOptions(app, arguments.keys);
+  meridian::apps::AddProtocolOption(app, arguments.speaks);
   meridian::apps::AddLimits(app, arguments);
   // For tests: what is not synced is lost at kill -9 (io/rocksdb/unsynced_env.h).
   app.add_flag("--testing-discard-unsynced", arguments.discard_unsynced)->group("");

@@ -4,7 +4,9 @@
 #   fuzz      tests/fuzz/*.cc          -> a binary each: a bounded, seeded run; libFuzzer if asked
 #   sim       tests/sim, tests/scenario -> sim_tests
 #   io        tests/io                 -> io_tests
-#   process   tests/process, tests/fault -> process_tests, which start the real binaries
+#   process   tests/process, tests/fault -> process_tests, which start the real binaries;
+#             tests/package, which installs them
+#             clients/conformance, which plays the same cases to each client
 #   tidy      scripts/tidy.py, its own test, and clang-format where it is installed
 #
 # `ninja unit_all` builds what the labels unit and fuzz run, `ninja system_all` what the others do, and
@@ -95,10 +97,13 @@ foreach(folder IN ITEMS base topology api local)
   meridian_test(unit_${folder} LABEL unit TIMEOUT 60 FOLDERS unit/${folder}
                 LIBRARIES meridian_${folder})
 endforeach()
-foreach(folder IN ITEMS wan node io sim client cli)
+foreach(folder IN ITEMS wan node sim client cli)
   meridian_test(unit_${folder} LABEL unit TIMEOUT 60 FOLDERS unit/${folder}
                 LIBRARIES meridian_test_support meridian_${folder})
 endforeach()
+# Clients of Redis converse with a whole node.
+meridian_test(unit_io LABEL unit TIMEOUT 60 FOLDERS unit/io
+              LIBRARIES meridian_test_support meridian_io meridian_node)
 meridian_test(property_tests LABEL unit TIMEOUT 300 OPTIMISED FOLDERS property
               LIBRARIES meridian_test_support meridian_sim meridian_node)
 meridian_test(sim_tests LABEL sim TIMEOUT 600 OPTIMISED FOLDERS sim scenario
@@ -156,6 +161,44 @@ target_link_libraries(alter_rows PRIVATE ${MERIDIAN_ALL_LIBRARIES} meridian_test
 add_dependencies(system_all alter_rows)
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
+foreach(name IN ITEMS package hosts)
+  add_test(NAME ${name}
+           COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/tests/${name}/${name}_test.py
+                   ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+  # 77: this machine does not let it install anything.
+  set_tests_properties(${name} PROPERTIES LABELS "process" TIMEOUT 300 RUN_SERIAL TRUE
+                                          SKIP_RETURN_CODE 77)
+endforeach()
+
+# The clients for other languages. `clients_browser` is the one for JavaScript without anything of Node.
+find_program(MERIDIAN_NODE NAMES node nodejs REQUIRED)
+mark_as_advanced(MERIDIAN_NODE)
+set(clients ${PROJECT_SOURCE_DIR}/clients)
+set(conformance ${Python3_EXECUTABLE} ${clients}/conformance/conformance.py)
+set(binaries ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+add_test(NAME clients_javascript
+         COMMAND ${conformance} ${binaries} ${MERIDIAN_NODE} ${clients}/conformance/runner.mjs)
+add_test(NAME clients_browser
+         COMMAND ${conformance} --only values,types ${binaries}
+                 ${MERIDIAN_NODE} ${clients}/conformance/runner.mjs browser)
+add_test(NAME clients_python
+         COMMAND ${conformance} ${binaries} ${Python3_EXECUTABLE} ${clients}/conformance/runner.py)
+add_test(NAME clients_pages
+         COMMAND ${Python3_EXECUTABLE} ${clients}/conformance/pages.py ${binaries})
+set_tests_properties(clients_javascript clients_browser clients_python clients_pages PROPERTIES
+                     LABELS "process" TIMEOUT 300 RESOURCE_LOCK loopback)
+add_test(NAME clients_javascript_unit COMMAND ${MERIDIAN_NODE} --test WORKING_DIRECTORY ${clients}/js)
+add_test(NAME clients_python_unit COMMAND ${Python3_EXECUTABLE} -B -m unittest discover tests
+         WORKING_DIRECTORY ${clients}/python)
+set_tests_properties(clients_javascript_unit clients_python_unit PROPERTIES LABELS "unit" TIMEOUT 60)
+
+# The page at /console: what it makes of what processes say, and the whole of it in Chromium.
+add_test(NAME console_unit COMMAND ${MERIDIAN_NODE} --test ${PROJECT_SOURCE_DIR}/tests/console/judge.test.mjs)
+set_tests_properties(console_unit PROPERTIES LABELS "unit" TIMEOUT 60)
+add_test(NAME console COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/tests/console/console_test.py
+                              ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+set_tests_properties(console PROPERTIES LABELS "process" TIMEOUT 300 RESOURCE_LOCK loopback)
+
 if(EXISTS ${PROJECT_SOURCE_DIR}/scripts/tidy.py)
   add_test(NAME tidy
            COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/scripts/tidy.py)
@@ -163,6 +206,8 @@ if(EXISTS ${PROJECT_SOURCE_DIR}/scripts/tidy.py)
            COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/tests/tidy/tidy_test.py)
   set_tests_properties(tidy tidy_test PROPERTIES LABELS "tidy" TIMEOUT 60)
 endif()
+add_test(NAME clients_types COMMAND ${PROJECT_SOURCE_DIR}/scripts/lint --types)
+set_tests_properties(clients_types PROPERTIES LABELS "tidy" TIMEOUT 120)
 find_program(MERIDIAN_CLANG_FORMAT NAMES clang-format-14 clang-format)
 if(MERIDIAN_CLANG_FORMAT AND EXISTS ${PROJECT_SOURCE_DIR}/scripts/lint)
   add_test(NAME format COMMAND ${PROJECT_SOURCE_DIR}/scripts/lint --format)

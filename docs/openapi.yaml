@@ -6,6 +6,15 @@ info:
     An active-active, geo-distributed key-value store. docs/http.md explains what this lists.
     Every GET may be a HEAD. Keys, members and fields are percent-encoded; one that is not UTF-8 is
     {"value": "...", "encoding": "base64"} in JSON.
+
+    Web pages may use it if the topology lists their origins (`cors`). Browsers' questions (OPTIONS) are answered for
+    every path; writes of other pages are refused with 403.
+
+    A system with keys serves HTTPS and wants an access token: 401 without a good one, 403 where it does not grant
+    the request. A system in clear needs none.
+security:
+  - accessToken: []
+  - {}
 servers:
   - url: http://127.0.0.1:7101
     description: a node of the sandbox, namespace "default"
@@ -29,6 +38,7 @@ paths:
       - $ref: '#/components/parameters/Consistency'
       - $ref: '#/components/parameters/Sloppy'
       - $ref: '#/components/parameters/TimeoutMs'
+      - $ref: '#/components/parameters/Session'
     get:
       tags: [values]
       summary: Read a key
@@ -45,6 +55,8 @@ paths:
         - $ref: '#/components/parameters/W'
         - $ref: '#/components/parameters/TTL'
         - $ref: '#/components/parameters/Context'
+        - $ref: '#/components/parameters/IfMatch'
+        - $ref: '#/components/parameters/IfNoneMatch'
       requestBody: &put
         required: true
         content:
@@ -52,6 +64,7 @@ paths:
           application/octet-stream: {schema: {type: string, format: binary}}
       responses: &written
         '200': {$ref: '#/components/responses/Written'}
+        '412': {$ref: '#/components/responses/Error'}
         default: {$ref: '#/components/responses/Error'}
     delete:
       tags: [values]
@@ -59,6 +72,7 @@ paths:
       parameters: &delete
         - $ref: '#/components/parameters/W'
         - $ref: '#/components/parameters/Context'
+        - $ref: '#/components/parameters/IfMatch'
       responses: *written
 
   /counter/{key}:
@@ -67,6 +81,7 @@ paths:
       - $ref: '#/components/parameters/Consistency'
       - $ref: '#/components/parameters/Sloppy'
       - $ref: '#/components/parameters/TimeoutMs'
+      - $ref: '#/components/parameters/Session'
     get:
       tags: [counters]
       summary: Read a counter
@@ -150,6 +165,7 @@ paths:
       - $ref: '#/components/parameters/Consistency'
       - $ref: '#/components/parameters/Sloppy'
       - $ref: '#/components/parameters/TimeoutMs'
+      - $ref: '#/components/parameters/Session'
     get:
       tags: [sets]
       summary: Ask whether this is a member
@@ -218,6 +234,7 @@ paths:
       - $ref: '#/components/parameters/Consistency'
       - $ref: '#/components/parameters/Sloppy'
       - $ref: '#/components/parameters/TimeoutMs'
+      - $ref: '#/components/parameters/Session'
     get:
       tags: [maps]
       summary: Read a field, its value or its counter
@@ -323,9 +340,16 @@ paths:
       parameters: [$ref: '#/components/parameters/Key']
       responses: *report
   /health:
-    get: {tags: [operations], summary: Whether the process runs, responses: *report}
+    get: {tags: [operations], summary: Whether the process runs, security: [], responses: *report}
   /ready:
-    get: {tags: [operations], summary: Whether requests would succeed, responses: *report}
+    get: {tags: [operations], summary: Whether requests would succeed, security: [], responses: *report}
+  /ready/region:
+    get: {tags: [operations], summary: Whether clients should come to this region, security: [], responses: *report}
+  /region/rescue:
+    post:
+      tags: [operations]
+      summary: To a gateway of a region that was removed and has returned; it brings in what only it has
+      responses: *report
   /status:
     get: {tags: [operations], summary: What the process knows about itself, responses: *report}
   /metrics:
@@ -361,18 +385,72 @@ paths:
         - {name: placement, in: path, required: true, schema: {type: integer}}
         - {name: partition, in: path, required: true, schema: {type: integer}}
       responses: *report
+  /topology/plan:
+    post:
+      tags: [operations]
+      summary: Of a node. What the body, a topology file, would change and move; nothing is changed
+      requestBody:
+        required: true
+        content: {application/yaml: {schema: {type: string}}}
+      responses: *report
+  /hot:
+    get: {tags: [operations], summary: Of a node. The keys that it is asked for most, responses: *report}
+  /system:
+    get: {tags: [operations], summary: What every process of the system says of itself, responses: *report}
+  /at/{process}/{path}:
+    get:
+      tags: [operations]
+      summary: What another process answers to GET /{path}, which may have slashes
+      parameters:
+        - {name: process, in: path, required: true, schema: {type: string}, description: its name in the topology}
+        - {name: path, in: path, required: true, schema: {type: string}}
+      responses: *report
+  /console:
+    get:
+      tags: [operations]
+      summary: The page for people that shows all this
+      security: []
+      responses:
+        '200': {description: The page, content: {text/html: {schema: {type: string}}}}
   /audit:
     post: {tags: [operations], summary: Compare what this node holds with other replicas, responses: *report}
   /audit/rebuild:
     post: {tags: [operations], summary: The same after every row was read from disk, responses: *report}
+  /repair:
+    post:
+      tags: [operations]
+      summary: Of a gateway. Compare what its region holds with another one
+      parameters:
+        - {name: region, in: query, required: true, schema: {type: string}}
+        - {name: namespace, in: query, schema: {type: string}, description: only its rows}
+        - {name: prefix, in: query, schema: {type: string}, description: only keys that begin so}
+        - {name: mend, in: query, schema: {type: boolean, default: false}, description: put right what is wrong}
+        - {name: bytes_per_second, in: query, schema: {type: integer}, description: between the regions}
+      responses: *report
+  /repair/{number}:
+    get:
+      tags: [operations]
+      summary: How far that comparison is, and once it has ended the rows that differed
+      parameters:
+        - {name: number, in: path, required: true, schema: {type: integer}}
+        - {name: from, in: query, schema: {type: integer, default: 0}, description: first row of the page}
+      responses: *report
   /openapi.yaml:
     get:
       tags: [operations]
       summary: This description
+      security: []
       responses:
         '200': {description: This file, content: {application/yaml: {schema: {type: string}}}}
 
 components:
+  securitySchemes:
+    accessToken:
+      type: http
+      scheme: bearer
+      bearerFormat: JWT
+      description: made by `meridian credentials token`
+
   parameters:
     Key: {name: key, in: path, required: true, schema: {type: string}}
     Consistency:
@@ -389,7 +467,18 @@ components:
       in: query
       description: seconds until what is written expires; never, if left out
       schema: {type: integer, minimum: 1, maximum: 315360000}
+    Session: {name: X-Meridian-Session, in: header, schema: {type: string}, description: of the last answer to the same user; "new" begins one}
     Context: {name: X-Meridian-Context, in: header, schema: {type: string}}
+    IfMatch:
+      name: If-Match
+      in: header
+      description: "* or a context; only if there is a value, or nothing was written since; else 412. Holds in one region"
+      schema: {type: string}
+    IfNoneMatch:
+      name: If-None-Match
+      in: header
+      description: only if there is no value; else 412. Holds in one region
+      schema: {type: string, enum: ['*']}
     Limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000, default: 1000}}
     After: {name: after, in: query, schema: {type: string}, description: what next of the page before says}
 
@@ -476,7 +565,16 @@ components:
           schema: {type: object, properties: {removed: {type: integer}, next: {$ref: '#/components/schemas/Next'}}}
     AllDone:
       description: All were done
-      content: {application/json: {schema: {type: object, properties: {done: {type: integer}}}}}
+      content:
+        application/json:
+          schema:
+            type: object
+            properties:
+              done: {type: integer}
+              contexts:
+                type: object
+                description: of the fields that were written
+                additionalProperties: {$ref: '#/components/schemas/Context'}
     Report:
       description: A report
       content: {application/json: {schema: {type: object}}}

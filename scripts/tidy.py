@@ -38,7 +38,7 @@ RESTRICTED_INCLUDES = [
     (r"zmq\.hpp?|zmq_addon\.hpp", ["io"], "go through io/loop/transport.h"),
     (r"rocksdb/.*", ["io"], "take a Storage (base/ports.h)"),
     # What UTF-8 is, Boost.Locale says in a header without I/O.
-    (r"(openssl|curl|boost(?!/locale/utf\.hpp)|spdlog|prometheus)/.*|zstd\.h", ["io"],
+    (r"(openssl|curl|hiredis|boost(?!/locale/utf\.hpp)|spdlog|prometheus)/.*|zstd\.h", ["io"],
      "keep it behind src/io"),
     (rf"({THREADING})", ["io"], "machines are single-threaded; threads live in src/io"),
     (r"mutex|future", ["io", "client", "cli"], "machines are single-threaded; threads live in src/io"),
@@ -75,6 +75,7 @@ UNTESTED_FOLDERS = {"io": "tests/io", "sim": "tests/sim", "client": "tests/proce
 UNTESTED_FILES = {
     # A line a message; the test goes through all of them.
     "local/messages/*_messages.cc": "tests/unit/local/messages/ring_message_test.cc",
+    "wan/*_messages.cc": "tests/unit/wan/messages_test.cc",
 }
 
 # Files of a folder are compiled at once (MERIDIAN_UNITY); some with those of another, some apart.

@@ -5,20 +5,51 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <nlohmann/json.hpp>
 
 #include "io/loop/clocks.h"
 #include "io/process/files.h"
 #include "io/process/signals.h"
-#include "io/security/loopback.h"
+#include "io/security/certificate.h"
 #include "topology/topology_text.h"
+#include "wiring/system_map.h"
 
 namespace meridian::apps {
 namespace {
 
 constexpr Duration kDrainFor = std::chrono::seconds(10);
 constexpr rlim_t kFilesWanted = 65536;
-// HTTP gets this part of them; the database takes 512, the ring and the client library the rest.
-constexpr std::size_t kPartForHttp = 4;
+// HTTP gets this part of them, and clients of Redis as much; the database takes 512, the ring and
+// the client library the rest.
+constexpr std::size_t kPartForClients = 4;
+
+constexpr auto kLookAtKeys = std::chrono::seconds(2);
+constexpr auto kBetweenRebinds = std::chrono::seconds(4);
+constexpr auto kWarnBefore = std::chrono::days(30);
+constexpr auto kWarnEach = std::chrono::hours(24);
+
+// Of this region: whom the ring listens to.
+std::map<ProcessId, std::string> NamesInRing(const topology::Ring& ring) {
+  std::map<ProcessId, std::string> names;
+  for (const auto& [process, endpoint] : RingPeers(ring)) {
+    names[process] = ring.topology().NameOf(process);
+    const topology::Topology* former = ring.former_topology();
+    if (names[process] != ToString(process) || former == nullptr) continue;
+    names[process] = former->NameOf(process);  // it leaves
+  }
+  return names;
+}
+
+// Those of which a client of Redis is right to expect what it does: one value, that can be
+// replaced.
+std::vector<io::redis::Database> DatabasesIn(const topology::Topology& topology) {
+  std::vector<io::redis::Database> databases;
+  for (const topology::Namespace& space : topology.namespaces) {
+    if (space.policy != topology::Policy::kLww || space.grow_only) continue;
+    databases.push_back({space.name, space.placement.value});
+  }
+  return databases;
+}
 
 bool Say(const std::string& what, const Error& error) {
   std::fprintf(stderr, "%s: %s\n", what.c_str(), error.message.c_str());
@@ -45,6 +76,15 @@ std::string ZmqEndpoint(const topology::Address& address) {
   return "tcp://" + ToString(address);
 }
 
+void AddProtocolOption(CLI::App& app, unsigned& speaks) {
+  app.add_option("--protocol", speaks,
+                 "Speak no newer protocol than this, while processes of the release before are to "
+                 "understand it; the newest is " +
+                     std::to_string(kNewestProtocol))
+      ->check(CLI::Range(unsigned{kOldestProtocol}, unsigned{kNewestProtocol}))
+      ->envname("MERIDIAN_PROTOCOL");
+}
+
 std::map<ProcessId, std::string> RingPeers(const topology::Ring& ring) {
   std::map<ProcessId, std::string> peers;
   const RegionId here = ring.self().region;
@@ -62,8 +102,14 @@ std::map<ProcessId, std::string> RingPeers(const topology::Ring& ring) {
   return peers;
 }
 
-Process::Process(std::string name, Machine& machine, io::Driver::Options options)
-    : log_(std::move(name)), signals_(loop_, SIGINT, SIGTERM) {
+Process::Process(std::string name, Machine& machine, io::Driver::Options options,
+                 Security& security)
+    : name_(name),
+      security_(security),
+      log_(std::move(name)),
+      signals_(loop_, SIGINT, SIGTERM),
+      key_timer_(loop_),
+      rebind_timer_(loop_) {
   options.fatal = [this](const Error& error) {
     log_.Write(Severity::kError, "stopping: " + error.message);
     status_ = 1;
@@ -74,16 +120,18 @@ Process::Process(std::string name, Machine& machine, io::Driver::Options options
 
 // The ring, the port and the server refer to the driver in what they have under way.
 Process::~Process() {
+  redis_.reset();
   http_.reset();
   ring_.reset();
   driver_.reset();
 }
 
 bool Process::OpenRing(const topology::Ring& ring, const topology::Address& bind) {
-  if (const auto allowed = io::RequireLoopback(bind.host); !allowed) {
-    return Say("ring address", allowed.error());
-  }
-  io::ZmqRing::Options options{ring.self(), ZmqEndpoint(bind), RingPeers(ring)};
+  if (security_.credentials && !UseRingKeys(ring)) return false;
+  io::ZmqRing::Options options{ring.self(), ZmqEndpoint(Listening(bind)), RingPeers(ring)};
+  options.keys = ring_keys_;
+  options.exposure = security_.exposure;
+  options.speaks = speaks_;
   options.system = ring.topology().system;
   options.met_foreign = [this, own = options.system](const std::string& system, ProcessId from) {
     log_.Write(Severity::kError, "messages of system \"" + system + "\" (" + ToString(from) +
@@ -95,6 +143,7 @@ bool Process::OpenRing(const topology::Ring& ring, const topology::Address& bind
   });
   if (!opened) return Say("ring address", opened.error());
   ring_ = std::move(*opened);
+  in_force_ = &ring;
   view_ = ring.view();
   driver_->UseRing(*ring_);
   driver_->AfterTurn([this, &ring] { FollowView(ring); });
@@ -102,26 +151,198 @@ bool Process::OpenRing(const topology::Ring& ring, const topology::Address& bind
 }
 
 void Process::FollowView(const topology::Ring& ring) {
-  if (std::exchange(view_, ring.view()) != ring.view()) ring_->SetPeers(RingPeers(ring));
+  if (std::exchange(view_, ring.view()) == ring.view()) return;
+  if (ring_keys_) ring_keys_->SetProcesses(NamesInRing(ring));
+  ring_->SetPeers(RingPeers(ring));
+}
+
+// Before any socket binds: nobody would judge who connects.
+bool Process::UseRingKeys(const topology::Ring& ring) {
+  ring_keys_ = std::make_shared<io::RingKeys>(security_.credentials->now().ring_secrets, name_);
+  ring_keys_->SetProcesses(NamesInRing(ring));
+  auto doorkeeper = io::ZapHandler::Open(
+      loop_, zmq_, [this](const io::ZapRequest& request) { return Identify(request); });
+  if (!doorkeeper) return Say("ring address", doorkeeper.error());
+  doorkeeper_ = std::move(*doorkeeper);
+  NoteKeysInUse();
+  WatchKeys();
+  return true;
+}
+
+std::optional<std::string> Process::Identify(const io::ZapRequest& request) {
+  if (request.domain == io::kClientDomain) return "client";  // its token says who it is
+  if (const auto process = ring_keys_->WhoHas(request.key)) return ToString(*process);
+  refusals_.Tell("ring", request.address, "its key is not that of a process of this region");
+  return std::nullopt;
+}
+
+std::optional<io::CurveKeys> Process::client_keys() const {
+  return ring_keys_ ? std::optional(ring_keys_->client_ports()) : std::nullopt;
+}
+
+io::CheckToken Process::token_check() const {
+  return [this](std::string_view token) { return security_.credentials->Check(token); };
+}
+
+void Process::WatchKeys() {
+  WarnOfEnd();
+  key_timer_.expires_after(kLookAtKeys);
+  key_timer_.async_wait([this](const boost::system::error_code& error) {
+    if (error) return;
+    RefreshKeys();
+    WatchKeys();
+  });
+}
+
+void Process::RefreshKeys() {
+  const Result<bool> changed = security_.credentials->Refresh();
+  const std::string trouble = changed ? "" : changed.error().message;
+  if (std::exchange(key_trouble_, trouble) != trouble && !trouble.empty()) {
+    log_.Write(Severity::kError, "the keys stay as they were: " + trouble);
+  }
+  if (!changed || !*changed) return;
+  const io::Credentials& now = security_.credentials->now();
+  security_.signer->Use(now.signing_secrets);
+  const io::CurveKeys before = ring_keys_->own();
+  ring_keys_->SetSecrets(now.ring_secrets);
+  if (ring_keys_->own() != before) {
+    RebindInTurn();
+  } else {
+    NoteKeysInUse();
+  }
+  warned_at_.reset();
+  log_.Write(Severity::kInfo, "new keys are in use");
+}
+
+// Its peers lose their connections for a moment: that must not happen to all of a region at once.
+void Process::RebindInTurn() {
+  const auto peers = NamesInRing(*in_force_);
+  const auto before = std::distance(peers.begin(), peers.lower_bound(in_force_->self()));
+  rebind_timer_.expires_after(before * kBetweenRebinds);
+  rebind_timer_.async_wait([this](const boost::system::error_code& error) {
+    if (error) return;
+    ring_->Rebind();
+    rebind_clients_();
+    NoteKeysInUse();
+    log_.Write(Severity::kInfo, "the ring and its clients connect with the new keys");
+  });
+}
+
+void Process::NoteKeysInUse() {
+  const auto facts = io::DescribeCertificate(security_.credentials->now().certificate);
+  if (facts) certificate_ = facts->fingerprint;
+}
+
+void Process::WarnOfEnd() {
+  const Moment now = io::Now();
+  const Duration left =
+      security_.credentials->ends_at().time_since_epoch() - now.wall.time_since_epoch();
+  const bool was_warned = warned_at_ && now.monotonic - *warned_at_ < kWarnEach;
+  if (left > kWarnBefore || was_warned) return;
+  warned_at_ = now.monotonic;
+  const auto facts = io::DescribeCertificate(security_.credentials->now().certificate);
+  const bool is_own = facts && facts->ends == security_.credentials->ends_at();
+  const std::string whose = is_own ? "its certificate " : "the certificate of its authority ";
+  const std::string act =
+      std::string(": `meridian credentials ") + (is_own ? "issue" : "rotate") + "` makes a new one";
+  const auto days = std::chrono::duration_cast<std::chrono::days>(left).count();
+  log_.Write(Severity::kWarning,
+             left.count() > 0 ? whose + "ends in " + std::to_string(days) + " days" + act
+                              : whose +
+                                    "has ended, and neither other regions nor clients of HTTP "
+                                    "can connect" +
+                                    act);
+}
+
+// What /status and /metrics tell of every process: its protocol, and when its certificates end.
+void Process::AddFacts(io::HttpExtras& extras) {
+  extras.status = [this, others = std::move(extras.status)] {
+    nlohmann::json status = others ? nlohmann::json::parse(others()) : nlohmann::json::object();
+    status["protocol"] = speaks_;
+    if (security_.credentials) {
+      const std::chrono::milliseconds end = security_.credentials->ends_at().time_since_epoch();
+      status["keys"] = {{"certificate", certificate_}, {"end_ms", end.count()}};
+    }
+    return status.dump();
+  };
+  extras.metrics = [this, others = std::move(extras.metrics)] {
+    api::MetricSet set = others ? others() : api::MetricSet();
+    const auto add = [&](const char* name, const char* help, std::int64_t value) {
+      set.metrics.push_back({api::MetricKind::kGauge, name, help, {}, value});
+    };
+    if (redis_) redis_->AddMetrics(set);
+    add("meridian_protocol", "The newest protocol that this process speaks.", speaks_);
+    if (!security_.credentials) return set;
+    add("meridian_certificate_end_timestamp_seconds",
+        "When the first of this process's certificates ends.",
+        security_.credentials->ends_at().time_since_epoch().count());
+    return set;
+  };
+}
+
+std::size_t Process::ConnectionsMax(std::size_t wanted, const std::string& over) {
+  const std::size_t files = AllowManyFiles();
+  const std::size_t most = files / kPartForClients;
+  if (most >= wanted) return wanted;
+  log_.Write(Severity::kWarning, "only " + std::to_string(files) +
+                                     " files may be open (ulimit -Hn): at most " +
+                                     std::to_string(most) + " connections over " + over);
+  return most;
+}
+
+std::optional<io::ServerAccess> Process::AccessOf(const std::string& door) {
+  if (!security_.credentials) return std::nullopt;
+  return io::ServerAccess{[this] { return security_.credentials->tls(io::TlsPeer::kClient); },
+                          token_check(),
+                          [this, door](const std::string& who, const std::string& why) {
+                            refusals_.Tell(door, who, why);
+                          }};
+}
+
+bool Process::OpenRedis(const topology::Topology& topology, const topology::Address& bind) {
+  if (bind.port == 0) return true;
+  io::redis::RedisOptions options;
+  const topology::Address own = Listening(bind);
+  options.host = own.host;
+  options.port = own.port;
+  options.node = name_;
+  options.exposure = security_.exposure;
+  options.value_bytes_max = topology.limits.value_bytes;
+  options.connections_max = ConnectionsMax(options.connections_max, "Redis' protocol");
+  const io::Serve serve = [this](Bytes request, std::function<void(Bytes)> answered) {
+    driver_->Submit(std::move(request), std::move(answered));
+  };
+  redis_ = std::make_unique<io::redis::RedisServer>(
+      loop_, std::move(options), serve, [this] { return DatabasesIn(in_force_->topology()); },
+      AccessOf("redis"));
+  redis_->UseCluster([this] { return in_force_->topology().redis_cluster; });
+  driver_->OnNotice([this](const Notice& notice) { redis_->OnNotice(notice); });
+  if (const auto started = redis_->Start(); !started) return Say("redis address", started.error());
+  return true;
 }
 
 bool Process::OpenHttp(const topology::Topology& topology, const topology::Address& bind,
                        io::HttpExtras extras) {
   io::HttpOptions options;
-  options.host = bind.host;
-  options.port = bind.port;
+  const topology::Address own = Listening(bind);
+  options.host = own.host;
+  options.port = own.port;
+  options.exposure = security_.exposure;
   options.value_bytes_max = topology.limits.value_bytes;
   options.file_bytes_max = topology::kTopologyBytesMax;
-  const std::size_t files = AllowManyFiles();
-  if (files / kPartForHttp < options.connections_max) {
-    options.connections_max = files / kPartForHttp;
-    log_.Write(Severity::kWarning,
-               "only " + std::to_string(files) + " files may be open (ulimit -Hn): at most " +
-                   std::to_string(options.connections_max) + " connections over HTTP");
-  }
+  options.connections_max = ConnectionsMax(options.connections_max, "HTTP");
   const io::Serve serve = [this](Bytes request, std::function<void(Bytes)> answered) {
     driver_->Submit(std::move(request), std::move(answered));
   };
+  extras.cors = [this] { return in_force_->topology().cors; };
+  AddFacts(extras);
+  extras.neighbours = {[this] { return MapOf(*in_force_); },
+                       [this] {
+                         return security_.credentials
+                                    ? security_.credentials->tls(io::TlsPeer::kGateway)
+                                    : io::TlsContext();
+                       }};
+  extras.security = AccessOf("http");
   http_ = std::make_unique<io::HttpServer>(loop_, options, serve, std::move(extras));
   if (const auto started = http_->Start(); !started) return Say("http address", started.error());
   return true;
@@ -131,17 +352,20 @@ void Process::OnSignal(int signal) {
   log_.Write(Severity::kInfo, std::string(signal == SIGTERM ? "SIGTERM" : "SIGINT") +
                                   ": finishing what is in flight");
   // An answer that the machine has given may still be on its way to the client.
-  http_->Stop([this] {
-    http_is_done_ = true;
+  const auto stopped = [this] {
+    --open_servers_;
     driver_->CheckDrainedSoon();
-  });
+  };
+  open_servers_ = redis_ ? 2 : 1;
+  http_->Stop(stopped);
+  if (redis_) redis_->Stop(stopped);
   driver_->Drain(
       io::Now().monotonic + kDrainFor,
       [this](bool clean) {
         log_.Write(clean ? Severity::kInfo : Severity::kWarning,
                    clean ? "stopped" : "stopped with requests unanswered");
       },
-      [this] { return http_is_done_; });
+      [this] { return open_servers_ == 0; });
 }
 
 void BecomeServer() {

@@ -1,11 +1,13 @@
-// What meridiand and meridian-gateway have in common: the command line, the topology, the sockets
-// of the region, HTTP, and the end by signal.
+// What meridiand and meridian-gateway have in common: the topology, the sockets of the region,
+// HTTP, keys that are replaced while it runs, and the end by signal.
 //
 //     exit status: 0 drained, 1 failed while running, 2 cannot start as asked
 
 #pragma once
 
+#include <CLI/CLI.hpp>
 #include <boost/asio/signal_set.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <csignal>
 #include <cstddef>
 #include <functional>
@@ -16,11 +18,18 @@
 #include <zmq.hpp>
 
 #include "base/ports.h"
+#include "base/protocol.h"
 #include "io/http/http_server.h"
 #include "io/loop/driver.h"
 #include "io/process/console_log.h"
+#include "io/redis/redis_server.h"
+#include "io/security/refusal_log.h"
+#include "io/security/ring_keys.h"
+#include "io/zmq/client_port.h"
+#include "io/zmq/zap_handler.h"
 #include "io/zmq/zmq_ring.h"
 #include "topology/ring.h"
+#include "wiring/security.h"
 
 namespace meridian::apps {
 
@@ -41,21 +50,41 @@ std::size_t AllowManyFiles();
 
 std::string ZmqEndpoint(const topology::Address& address);
 
+// --protocol: for as long as some processes of the system are still of the release before.
+void AddProtocolOption(CLI::App& app, unsigned& speaks);
+
 // The parts of a running process around its machine, in the order they must go.
 class Process {
  public:
-  Process(std::string name, Machine& machine, io::Driver::Options options);
+  // `security` outlives it.
+  Process(std::string name, Machine& machine, io::Driver::Options options, Security& security);
   ~Process();
 
+  // Before the ring opens: no newer protocol than this one.
+  void Speak(Protocol protocol) { speaks_ = protocol; }
   // Each says on stderr why when it fails.
   bool OpenRing(const topology::Ring& ring, const topology::Address& bind);
+  // After OpenRing, which says what is in force.
   bool OpenHttp(const topology::Topology& topology, const topology::Address& bind,
                 io::HttpExtras extras);
+
+  // For clients of Redis. After OpenRing, and before OpenHttp, which shows its figures.
+  bool OpenRedis(const topology::Topology& topology, const topology::Address& bind);
 
   boost::asio::io_context& loop() { return loop_; }
   zmq::context_t& zmq() { return zmq_; }
   io::Driver& driver() { return *driver_; }
   io::ConsoleLog& log() { return log_; }
+  // Of the client ports of this region; nothing: all is in clear.
+  std::optional<io::CurveKeys> client_keys() const;
+  // Called when those are others, and it is this process's turn to use them.
+  void OnClientKeys(std::function<void()> rebind) { rebind_clients_ = std::move(rebind); }
+  // Logs who was refused at which listener (io/security/refusal_log.h).
+  void TellRefusal(const std::string& door, const std::string& who, const std::string& why) {
+    refusals_.Tell(door, who, why);
+  }
+  // For whoever shows a token.
+  io::CheckToken token_check() const;
 
   // Until SIGTERM or SIGINT and the drain after it, or a failure. The exit status.
   int Run();
@@ -63,17 +92,43 @@ class Process {
  private:
   void OnSignal(int signal);
   void FollowView(const topology::Ring& ring);
+  bool UseRingKeys(const topology::Ring& ring);
+  std::optional<std::string> Identify(const io::ZapRequest& request);
+  void WatchKeys();
+  void RefreshKeys();
+  void RebindInTurn();
+  void NoteKeysInUse();
+  void WarnOfEnd();
+  void AddFacts(io::HttpExtras& extras);
+  // How many connections of clients one of its servers may have, of so many wanted.
+  std::size_t ConnectionsMax(std::size_t wanted, const std::string& over);
+  // Of clients that use TLS and show tokens at this door; nothing: all is in clear.
+  std::optional<io::ServerAccess> AccessOf(const std::string& door);
 
+  const std::string name_;
+  Security& security_;
   io::ConsoleLog log_;
+  io::RefusalLog refusals_{log_};
   boost::asio::io_context loop_{1};
   zmq::context_t zmq_{1};
   boost::asio::signal_set signals_;
+  Protocol speaks_ = kNewestProtocol;
   int status_ = 0;
-  bool http_is_done_ = false;
+  int open_servers_ = 0;  // that have answers on their way, once the process ends
+  boost::asio::steady_timer key_timer_;
+  boost::asio::steady_timer rebind_timer_;
+  std::function<void()> rebind_clients_ = [] {};
+  std::string key_trouble_;  // that was told
+  std::string certificate_;  // the fingerprint of the one whose keys all listeners use
+  std::optional<Instant> warned_at_;
+  std::shared_ptr<io::RingKeys> ring_keys_;  // null: all is in clear
+  std::unique_ptr<io::ZapHandler> doorkeeper_;
   std::unique_ptr<io::Driver> driver_;
   std::unique_ptr<io::ZmqRing> ring_;
-  std::uint64_t view_ = 0;  // whose peers ring_ has
+  const topology::Ring* in_force_ = nullptr;  // as the machine has it
+  std::uint64_t view_ = 0;                    // whose peers ring_ has
   std::unique_ptr<io::HttpServer> http_;
+  std::unique_ptr<io::redis::RedisServer> redis_;  // null: the topology names no port for it
 };
 
 }  // namespace meridian::apps

@@ -9,6 +9,7 @@
 #   node 1..3   http               710n     720n     730n     clients over HTTP, /metrics, /status
 #   node 1..3   ring               711n     721n     731n     nodes and gateways of the region
 #   node 1..3   client             712n     722n     732n     the C++ client library
+#   node 1..3   redis              713n     723n     733n     clients of Redis; without it they are not served
 #   gateway     http, ring, wan    7109, 7119, 7129 and so on; wan is for the other regions
 
 # The name of the system, fixed for its life. Give staging and production different ones: a node does
@@ -28,27 +29,27 @@ regions:
     nodes:
       # weight: the share of partitions, relative to the other nodes of the region.
       # host: an address, or a name; one of IPv6 in quotes and without brackets: "::1".
-      us-east-1: {id: 1, rack: a, host: 127.0.0.1, http: 7101, ring: 7111, client: 7121, weight: 100}
-      us-east-2: {id: 2, rack: b, host: 127.0.0.1, http: 7102, ring: 7112, client: 7122, weight: 100}
-      us-east-3: {id: 3, rack: c, host: 127.0.0.1, http: 7103, ring: 7113, client: 7123, weight: 100}
+      us-east-1: {id: 1, rack: a, host: 127.0.0.1, http: 7101, ring: 7111, client: 7121, redis: 7131, weight: 100}
+      us-east-2: {id: 2, rack: b, host: 127.0.0.1, http: 7102, ring: 7112, client: 7122, redis: 7132, weight: 100}
+      us-east-3: {id: 3, rack: c, host: 127.0.0.1, http: 7103, ring: 7113, client: 7123, redis: 7133, weight: 100}
     gateways:
       us-east-gw-1: {id: 1, host: 127.0.0.1, http: 7109, ring: 7119, wan: 7129}
 
   eu-west:
     id: 2
     nodes:
-      eu-west-1: {id: 1, rack: a, host: 127.0.0.1, http: 7201, ring: 7211, client: 7221, weight: 100}
-      eu-west-2: {id: 2, rack: b, host: 127.0.0.1, http: 7202, ring: 7212, client: 7222, weight: 100}
-      eu-west-3: {id: 3, rack: c, host: 127.0.0.1, http: 7203, ring: 7213, client: 7223, weight: 100}
+      eu-west-1: {id: 1, rack: a, host: 127.0.0.1, http: 7201, ring: 7211, client: 7221, redis: 7231, weight: 100}
+      eu-west-2: {id: 2, rack: b, host: 127.0.0.1, http: 7202, ring: 7212, client: 7222, redis: 7232, weight: 100}
+      eu-west-3: {id: 3, rack: c, host: 127.0.0.1, http: 7203, ring: 7213, client: 7223, redis: 7233, weight: 100}
     gateways:
       eu-west-gw-1: {id: 1, host: 127.0.0.1, http: 7209, ring: 7219, wan: 7229}
 
   ap-south:
     id: 3
     nodes:
-      ap-south-1: {id: 1, rack: a, host: 127.0.0.1, http: 7301, ring: 7311, client: 7321, weight: 100}
-      ap-south-2: {id: 2, rack: b, host: 127.0.0.1, http: 7302, ring: 7312, client: 7322, weight: 100}
-      ap-south-3: {id: 3, rack: c, host: 127.0.0.1, http: 7303, ring: 7313, client: 7323, weight: 100}
+      ap-south-1: {id: 1, rack: a, host: 127.0.0.1, http: 7301, ring: 7311, client: 7321, redis: 7331, weight: 100}
+      ap-south-2: {id: 2, rack: b, host: 127.0.0.1, http: 7302, ring: 7312, client: 7322, redis: 7332, weight: 100}
+      ap-south-3: {id: 3, rack: c, host: 127.0.0.1, http: 7303, ring: 7313, client: 7323, redis: 7333, weight: 100}
     gateways:
       ap-south-gw-1: {id: 1, host: 127.0.0.1, http: 7309, ring: 7319, wan: 7329}
 
@@ -66,3 +67,10 @@ namespaces:
 
 # The largest key and value a write may have; beyond them it is answered with 413.
 limits: {key_bytes: 1024, value_bytes: 1048576}
+
+# Web pages of these origins may read and write over HTTP from a browser (docs/http.md); "*": all pages.
+# Without it none may.
+# cors: [https://app.example.com]
+
+# Clients of Redis are told which node holds what, as by a cluster of Redis (docs/redis.md).
+# redis_cluster: true

@@ -8,7 +8,7 @@
 namespace meridian::api {
 namespace {
 
-constexpr std::uint8_t kAnswerVersion = 2;  // 1 had no expiry
+constexpr std::uint8_t kAnswerVersion = 3;  // 1 had no expiry, 2 no session
 
 }  // namespace
 
@@ -34,7 +34,7 @@ Bytes EncodeAnswer(const ClientAnswer& answer) {
 
 Result<ClientAnswer> DecodeAnswer(ByteView bytes) {
   Result<ClientAnswer> answer = DecodeVersioned<ClientAnswer>(kAnswerVersion, bytes);
-  if (answer && answer->status > Status::kConflict) {
+  if (answer && answer->status > Status::kPreconditionFailed) {
     return Fail(ErrorCode::kCorrupt, "unknown status");
   }
   return answer;
@@ -56,6 +56,9 @@ std::string_view CodeOf(Status status) {
     case Status::kUnavailable: return "unavailable";
     case Status::kTimeout: return "timeout";
     case Status::kConflict: return "conflict";
+    case Status::kForbidden: return "forbidden";
+    case Status::kNotYet: return "not_yet";
+    case Status::kPreconditionFailed: return "precondition_failed";
   }
   return "unknown";
 }
@@ -71,6 +74,9 @@ int HttpStatusOf(Status status) {
     case Status::kUnavailable: return 503;
     case Status::kTimeout: return 504;
     case Status::kConflict: return 409;
+    case Status::kForbidden: return 403;
+    case Status::kNotYet: return 409;
+    case Status::kPreconditionFailed: return 412;
   }
   return 500;
 }

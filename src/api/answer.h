@@ -29,6 +29,9 @@ enum class Status : std::uint8_t {
   kUnavailable,  // 503: not enough replicas can be reached
   kTimeout,      // 504: no quorum answered in time
   kConflict,     // 409: the key has too many siblings; read it and write one value with the context
+  kForbidden,    // 403: the access token is not good, or does not grant this
+  kNotYet,       // 409: this region still lacks what the session has seen in another one
+  kPreconditionFailed,  // 412: the condition of a write does not hold; nothing was written
 };
 
 struct ClientAnswer {
@@ -39,10 +42,11 @@ struct ClientAnswer {
   // A write that failed may surface later all the same: it was sent to some replicas.
   bool maybe = false;
   std::uint64_t expires_in_ms = 0;  // of a get: until the first of the values does; 0: none does
+  Bytes session{};                  // of a request that had one: for the user's next
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(status, values, context, message, maybe, expires_in_ms);
+    archive(status, values, context, message, maybe, expires_in_ms, session);
   }
 };
 

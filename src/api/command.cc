@@ -90,6 +90,8 @@ ByteView ContextOf(const KeyCommand& command) {
                    [](const Delete& erase) { return ByteView(erase.context); },
                    [](const Increment&) { return ByteView(); },
                    [](const Clear&) { return ByteView(); },
+                   [](const WriteIf& write) { return ByteView(write.context); },
+                   [](const Expire&) { return ByteView(); },
                },
                command);
 }
@@ -105,6 +107,10 @@ bool IsOnce(const KeyCommand& command) {
                    [](const Increment& increment) { return increment.contributor.empty(); },
                    // The first page covers whatever it finds; later ones name what was there then.
                    [](const Clear& clear) { return clear.after.empty(); },
+                   // A second attempt would meet the first one's value.
+                   [](const WriteIf&) { return true; },
+                   // Once more, it would take back an end that somebody else has given since.
+                   [](const Expire&) { return true; },
                },
                command);
 }

@@ -11,7 +11,9 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <type_traits>
 #include <variant>
 #include <vector>
@@ -21,10 +23,13 @@
 #include "base/result.h"
 #include "crdt/element.h"
 #include "crdt/partition_key.h"
+#include "crdt/types/new_end.h"
 
 namespace meridian::api {
 
 enum class Level : std::uint8_t { kLocalQuorum, kOne, kAll, kEachQuorum };
+
+inline constexpr std::string_view kNewSession = "new";
 
 // How many replicas have to take part in a read or a write, and for how long it may try.
 struct RequestOptions {
@@ -36,10 +41,13 @@ struct RequestOptions {
   // (GetClock): met later, the command is refused. So a write that is tried again has not been
   // done again when its client has gone on. 0: no such end.
   std::uint64_t begin_by_us = 0;
+  // Of the last answer to the same user, wherever that was; kNewSession begins one; empty: none.
+  // Then the answer shows nothing older than what the user was shown or has written before.
+  Bytes session{};
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(level, replicas, timeout_ms, sloppy, begin_by_us);
+    archive(level, replicas, timeout_ms, sloppy, begin_by_us, session);
   }
 };
 
@@ -67,7 +75,8 @@ inline constexpr std::uint32_t kPageMax = 10'000;    // entries of a page
 inline constexpr std::size_t kContributorMax = 256;  // bytes of an increment's id
 
 // Each command has a number, which stands for it in the encoding: it is never changed, and never
-// given to another command. Reads have 0x01 to 0x1f, writes 0x20 to 0x3f, the rest 0x40 to 0x7f.
+// given to another command. Reads have 0x01 to 0x1f, writes 0x20 to 0x3f and from 0x60 on, the rest
+// what is between; what clients of Redis brought is from 0x68 on.
 
 // Answered with all live values and their context. A member of a set has one, which is empty.
 struct Get : OnKey {
@@ -81,7 +90,8 @@ struct GetConflicts : OnKey {
 };
 
 // A page of the members of a set or the fields of a map, in the order of their bytes. One value: an
-// encoded ElementPage (api/pages.h).
+// encoded ElementPage (api/pages.h). Of one field alone, whose name and a zero byte is `to`, it
+// also tells when it was deleted: then it has no value, and the context for its next one.
 struct List : OnKey {
   static constexpr std::uint8_t kNumber = 0x03;
   Kind kind = Kind::kSet;  // or kMap
@@ -112,10 +122,11 @@ struct Put : OnKey {
   Bytes value;
   Bytes context;                    // empty: none
   std::uint64_t expires_in_ms = 0;  // 0: never
+  bool keeps_end = false;           // that of the value it replaces; as Expire, in "lww" only
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(space, key, options, element, value, context, expires_in_ms);
+    archive(space, key, options, element, value, context, expires_in_ms, keeps_end);
   }
 };
 
@@ -163,7 +174,51 @@ struct Clear : OnKey {
   }
 };
 
-using WriteCommand = std::variant<Put, Delete, Increment, Clear>;
+// When a write is to be done.
+enum class Condition : std::uint8_t {
+  kAlways,
+  kAbsent,     // there is no value
+  kPresent,    // there is one
+  kUnchanged,  // nothing was written that `context`, of an earlier answer about the element, lacks
+};
+
+// Writes a value or a field, or deletes it, if the condition holds, in order with all others of its
+// kind: of two clients of one region at most one is told that it has replaced the same state. In
+// the place of what was there, siblings as well. Not met: kPreconditionFailed. Regions do not wait
+// for each other: in two of them both may win, and then the type reconciles them.
+struct WriteIf : OnKey {
+  static constexpr std::uint8_t kNumber = 0x60;
+  Condition condition = Condition::kAbsent;
+  Bytes context;                    // of kUnchanged
+  std::optional<Bytes> value;       // none: delete
+  std::uint64_t expires_in_ms = 0;  // 0: never
+  bool returns_before = false;      // the values that were there, whether it is met or not
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(space, key, options, element, condition, context, value, expires_in_ms, returns_before);
+    codec::Require(condition <= Condition::kUnchanged, "unknown condition");
+  }
+};
+
+using crdt::EndRule;
+
+// Gives the value of a register another end, and leaves it as it is: what others write at the same
+// time stays. Only in namespaces with policy lww. One value, the register's; none when the rule did
+// not allow it.
+struct Expire : OnKey {
+  static constexpr std::uint8_t kNumber = 0x68;
+  std::uint64_t expires_in_ms = 0;  // 0: never
+  EndRule rule = EndRule::kAlways;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(space, key, options, element, expires_in_ms, rule);
+    codec::Require(rule <= EndRule::kIfSooner, "unknown rule");
+  }
+};
+
+using WriteCommand = std::variant<Put, Delete, Increment, Clear, WriteIf, Expire>;
 
 // Served by any node of the region: who is no primary of the key forwards it.
 using KeyCommand = std::variant<ReadCommand, WriteCommand>;
@@ -301,10 +356,104 @@ struct GetClock : NoFields {
   static constexpr std::uint8_t kNumber = 0x4a;
 };
 
-// About one process and for its operators; a gateway serves the first three only.
+// Has a gateway compare what its region holds with another one, row by row where they differ. One
+// value: JSON with the number of the comparison.
+struct BeginComparison {
+  static constexpr std::uint8_t kNumber = 0x50;
+  std::string region;
+  std::string space;  // only rows of this namespace; empty: of all
+  Bytes prefix;       // and of keys that begin so
+  bool mends = false;
+  std::uint64_t bytes_per_second = 0;  // between the regions; 0: no bound
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(region, space, prefix, mends, bytes_per_second);
+  }
+};
+
+// One value: JSON of how far the comparison is; once it has ended with a page of the rows that
+// differed, from this place on.
+struct GetComparison {
+  static constexpr std::uint8_t kNumber = 0x51;
+  std::uint64_t id = 0;
+  std::uint64_t from = 0;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(id, from);
+  }
+};
+
+// Whether clients should come to this process's region.
+struct GetRegionReadiness : NoFields {
+  static constexpr std::uint8_t kNumber = 0x4b;
+};
+
+// To a gateway of a region that was removed and has returned: brings in what only it has. Again and
+// again until nothing is missing, for gateways keep nothing.
+struct RescueRegion : NoFields {
+  static constexpr std::uint8_t kNumber = 0x4c;
+};
+
+// Hands `body` to the server of every node of the region that listens for such notices and is up
+// (base/ports.h). As many values: what each has answered in time, in no order.
+struct Broadcast {
+  static constexpr std::uint8_t kNumber = 0x69;
+  Bytes body;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(body);
+  }
+};
+
+// One value: an encoded ClusterMap (api/cluster_map.h) of the namespace.
+struct GetClusterMap {
+  static constexpr std::uint8_t kNumber = 0x6b;
+  std::string space = "default";
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(space);
+  }
+};
+
+// What this process's server answers to a notice.
+struct AnswerNotice {
+  static constexpr std::uint8_t kNumber = 0x6a;
+  std::uint64_t notice = 0;
+  Bytes body;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(notice, body);
+  }
+};
+
+// One value: JSON of what a change to `file`, a topology file, would do. Nothing is changed.
+struct PlanTopology {
+  static constexpr std::uint8_t kNumber = 0x70;
+  Bytes file;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(file);
+  }
+};
+
+// One value: JSON of the keys that this node is asked for most.
+struct GetHotKeys : NoFields {
+  static constexpr std::uint8_t kNumber = 0x71;
+};
+
+// About one process and for its operators. A gateway serves the first three, comparisons and
+// rescues; a node all but these.
 using AdminCommand =
     std::variant<GetStatus, GetMetrics, GetReadiness, GetCopy, BeginAudit, GetTopology,
-                 GetPartitionSizes, GetLayout, ApplyTopology, TakeBackTopology, GetClock>;
+                 GetPartitionSizes, GetLayout, ApplyTopology, TakeBackTopology, GetClock,
+                 BeginComparison, GetComparison, GetRegionReadiness, RescueRegion, Broadcast,
+                 AnswerNotice, GetClusterMap, PlanTopology, GetHotKeys>;
 
 using Command = std::variant<KeyCommand, ManyKeysCommand, AdminCommand>;
 

@@ -1,6 +1,7 @@
 #include "api/request_rules.h"
 
 #include "api/missing_namespace.h"
+#include "api/region_rules.h"
 #include "base/overloaded.h"
 
 namespace meridian::api {
@@ -20,8 +21,10 @@ std::optional<ClientAnswer> KeySizeObjection(const topology::Limits& limits, con
 
 std::size_t ValueBytesOf(const KeyCommand& command) {
   const auto* const write = std::get_if<WriteCommand>(&command);
-  const auto* const put = write == nullptr ? nullptr : std::get_if<Put>(write);
-  return put == nullptr ? 0 : put->value.size();
+  if (write == nullptr) return 0;
+  if (const auto* const put = std::get_if<Put>(write)) return put->value.size();
+  const auto* const write_if = std::get_if<WriteIf>(write);
+  return write_if == nullptr || !write_if->value ? 0 : write_if->value->size();
 }
 
 using Objected = std::optional<ClientAnswer>;
@@ -41,11 +44,30 @@ Objected RowObjection(const OnKey& on, ByteView value, ByteView context) {
 }
 
 // Added to the present time, a number without bounds would lie in the past.
+Objected EndObjection(std::uint64_t expires_in_ms) {
+  if (expires_in_ms <= kExpiresInMsMax) return std::nullopt;
+  return BadRequest("what expires does so within ten years; leave it out to keep it for good");
+}
+
 Objected PutObjection(const Put& put) {
-  if (put.expires_in_ms > kExpiresInMsMax) {
-    return BadRequest("what expires does so within ten years; leave it out to keep it for good");
+  if (auto objection = EndObjection(put.expires_in_ms)) return objection;
+  if (put.keeps_end && (put.expires_in_ms != 0 || !put.element.empty())) {
+    return BadRequest("only a register keeps its end, and then it is given no other");
   }
   return RowObjection(put, put.value, put.context);
+}
+
+Objected ExpireObjection(const Expire& expire) {
+  if (!expire.element.empty()) return BadRequest("only a register is given another end");
+  return EndObjection(expire.expires_in_ms);
+}
+
+// Of several values that are shown side by side, none is the one whose end is meant.
+bool TakesOneValue(const KeyCommand& command) {
+  const auto* const write = std::get_if<WriteCommand>(&command);
+  if (write == nullptr) return false;
+  const auto* const put = std::get_if<Put>(write);
+  return std::holds_alternative<Expire>(*write) || (put != nullptr && put->keeps_end);
 }
 
 Objected CounterObjection(const OnKey& on) {
@@ -58,6 +80,22 @@ Objected CounterObjection(const OnKey& on) {
 Objected WholeObjection(const OnKey& on, std::uint32_t limit) {
   if (!on.element.empty()) return BadRequest("this is about the whole of a key");
   return PageObjection(limit);
+}
+
+// Whether a page of this list may have ended there (node/element_lister.h).
+bool IsPlaceIn(const List& list) {
+  const auto start =
+      list.reverse ? crdt::ElementBefore(list.after) : std::optional<Bytes>(list.after);
+  const auto element = start ? crdt::ParseElement(*start) : std::nullopt;
+  return element && element->kind == list.kind && element->owner.empty();
+}
+
+Objected ListObjection(const List& list) {
+  if (auto objection = WholeObjection(list, list.limit)) return objection;
+  if (list.after.empty() || IsPlaceIn(list)) return std::nullopt;
+  return BadRequest(
+      "a list goes on after what \"next\" of its last page says, in the same direction; this is "
+      "something else");
 }
 
 bool IsContributor(ByteView id) {
@@ -93,16 +131,38 @@ Objected ClearObjection(const Clear& clear) {
   return BadRequest("this names nothing that could be cleared");
 }
 
+Objected WriteIfObjection(const WriteIf& write) {
+  const std::optional<crdt::Element> element = crdt::ParseElement(write.element);
+  if (!element || element->IsCell() || element->kind == Kind::kSet ||
+      element->kind == Kind::kCounter) {
+    return BadRequest("only values and fields can be written under a condition");
+  }
+  if (write.expires_in_ms > kExpiresInMsMax) {
+    return BadRequest("what expires does so within ten years; leave it out to keep it for good");
+  }
+  if ((write.condition == Condition::kUnchanged) == write.context.empty()) {
+    return BadRequest(
+        "a context belongs to the condition that nothing has changed since, and to "
+        "no other");
+  }
+  if (write.options.level != Level::kLocalQuorum || write.options.replicas != 0) {
+    return BadRequest("a write under a condition is always at local_quorum; leave level and w out");
+  }
+  return std::nullopt;
+}
+
 Objected ElementObjection(const KeyCommand& command) {
   return Visit(Overloaded{
                    [](const Get& get) { return RowObjection(get, {}, {}); },
                    [](const GetConflicts& get) { return RowObjection(get, {}, {}); },
-                   [](const List& list) { return WholeObjection(list, list.limit); },
+                   [](const List& list) { return ListObjection(list); },
                    [](const GetCounter& get) { return CounterObjection(get); },
                    [](const Put& put) { return PutObjection(put); },
                    [](const Delete& erase) { return RowObjection(erase, {}, erase.context); },
                    [](const Increment& increment) { return IncrementObjection(increment); },
                    [](const Clear& clear) { return ClearObjection(clear); },
+                   [](const WriteIf& write) { return WriteIfObjection(write); },
+                   [](const Expire& expire) { return ExpireObjection(expire); },
                },
                command);
 }
@@ -129,6 +189,8 @@ bool GoesDown(const KeyCommand& command) {
           [&](const Delete& erase) { return is_member(erase); },
           [](const Increment& increment) { return increment.by < 0 || increment.total < 0; },
           [](const Clear&) { return true; },
+          [](const WriteIf&) { return false; },
+          [](const Expire&) { return false; },
       },
       command);
 }
@@ -194,6 +256,13 @@ std::optional<ClientAnswer> Objection(const topology::Ring& ring, const KeyComma
                    "namespace '" + on.space +
                        "' is grow_only: counters do not go down there, and sets lose no members");
   }
+  if (TakesOneValue(command) && space->policy != topology::Policy::kLww) {
+    return Refused(Status::kBadRequest,
+                   "namespace '" + on.space +
+                       "' keeps values side by side (policy siblings), and an end is given to one; "
+                       "read the key, and write it with the context you get");
+  }
+  if (auto objection = RegionObjection(ring, *space, AccessOf(command))) return objection;
   const std::uint32_t copies =
       topology.FindPlacement(space->placement)->replicas.at(ring.self().region);
   if (on.options.replicas > copies) {

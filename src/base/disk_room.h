@@ -20,10 +20,16 @@ inline const char* NameOf(DiskRoom room) {
   return kNames[static_cast<std::size_t>(room)];
 }
 
+struct DiskSpace {
+  std::uint64_t free_bytes = 0;  // for this process
+  std::uint64_t all_bytes = 0;   // 0: unknown
+};
+
 class DiskGauge {
  public:
   virtual ~DiskGauge() = default;
   virtual DiskRoom Room() const = 0;
+  virtual DiskSpace Space() const { return {}; }
 };
 
 }  // namespace meridian

@@ -1,8 +1,15 @@
 #include "base/host_port.h"
 
+#include <algorithm>
 #include <charconv>
 
 namespace meridian {
+
+bool IsAddress(ByteView host) {
+  if (host.find(':') != ByteView::npos) return true;
+  return host.find_first_not_of("0123456789.") == ByteView::npos &&
+         std::count(host.begin(), host.end(), '.') == 3;
+}
 
 std::string JoinHostPort(const std::string& host, std::uint16_t port) {
   const bool is_v6 = host.find(':') != std::string::npos;

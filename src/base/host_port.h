@@ -22,6 +22,9 @@ struct HostPort {
   friend bool operator==(const HostPort&, const HostPort&) = default;
 };
 
+// Whether a host is written as an address, of IPv4 or IPv6, and not as a name.
+bool IsAddress(ByteView host);
+
 std::string JoinHostPort(const std::string& host, std::uint16_t port);
 
 // Nothing when it has no host, no port from 1 to 65535, or an IPv6 address without brackets.

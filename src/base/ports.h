@@ -71,10 +71,18 @@ struct Answer {
   BatchId after;  // as in Outgoing
 };
 
+// Something that the clients of this process's own servers are to know at once, such as what
+// somebody has published. The server answers it by a request (api::AnswerNotice).
+struct Notice {
+  std::uint64_t id = 0;
+  Bytes body;
+};
+
 struct Output {
   WriteBatch writes;
   std::vector<Outgoing> messages;
   std::vector<Answer> replies;
+  std::vector<Notice> notices;  // of no batch: they are about nothing that is stored
 };
 
 class Machine {
@@ -125,6 +133,10 @@ class Signer {
  public:
   virtual ~Signer() = default;
   virtual std::uint64_t Sign(ByteView bytes) const = 0;
+  // Also with a secret that is being replaced.
+  virtual bool HasSigned(ByteView bytes, std::uint64_t signature) const {
+    return Sign(bytes) == signature;
+  }
 };
 
 // Where a machine tells people what happened. The simulator's is its trace.

@@ -29,6 +29,7 @@ class Turn final : public Storage {
   // What messages bear from now on.
   void SetView(std::uint64_t number) { view_ = number; }
   void Reply(RequestTag tag, Bytes body, BatchId after = {});
+  void Tell(Notice notice) { output_.notices.push_back(std::move(notice)); }
 
   // The batch that the open turn's writes will be.
   BatchId Open() const { return {last_taken_.value + 1}; }

@@ -13,6 +13,7 @@ namespace {
 
 using nlohmann::json;
 
+constexpr const char* kInstalledTopology = "/etc/meridian/topology.yaml";
 constexpr const char* kSandboxTopology = "config/topologies/three-regions.yaml";
 
 // The sandbox's topology: below this directory, or below the repository that this binary is in.
@@ -67,15 +68,15 @@ std::optional<Settings> Home::LoadSettings() const {
   settings.wan_delay_ms = number("wan_delay_ms", settings.wan_delay_ms);
   settings.wan_mbit = number("wan_mbit", settings.wan_mbit);
   settings.wan_port = static_cast<std::uint16_t>(number("wan_port", settings.wan_port));
+  settings.encrypted = number("encrypted", 0) != 0;
   return settings;
 }
 
 Result<Done> Home::SaveSettings(const Settings& settings) const {
-  const json text = {{"topology", settings.topology},
-                     {"emulate_wan", settings.emulate_wan ? 1 : 0},
-                     {"wan_delay_ms", settings.wan_delay_ms},
-                     {"wan_mbit", settings.wan_mbit},
-                     {"wan_port", settings.wan_port}};
+  const json text = {
+      {"topology", settings.topology},         {"emulate_wan", settings.emulate_wan ? 1 : 0},
+      {"wan_delay_ms", settings.wan_delay_ms}, {"wan_mbit", settings.wan_mbit},
+      {"wan_port", settings.wan_port},         {"encrypted", settings.encrypted ? 1 : 0}};
   return io::WriteFile(root_ + "/settings.json", text.dump(2) + '\n');
 }
 
@@ -92,10 +93,13 @@ Result<Done> Home::Prepare() const {
 Result<std::string> Home::TopologyFile() const {
   if (!wanted_topology_.empty()) return io::AbsolutePath(wanted_topology_);
   if (const auto settings = LoadSettings()) return settings->topology;
+  if (io::FileExists(kInstalledTopology)) return std::string(kInstalledTopology);
   if (const auto sandbox = FindSandboxTopology()) return *sandbox;
+  const bool is_closed = io::FileExists(io::ParentOf(kInstalledTopology));
   return Fail(ErrorCode::kInvalidArgument,
-              std::string("no topology: give one with --topology FILE, or run this where ") +
-                  kSandboxTopology + " is");
+              "no topology: give one with --topology FILE" +
+                  (is_closed ? std::string("; this user may not read ") + kInstalledTopology
+                             : std::string(", or run this where ") + kSandboxTopology + " is"));
 }
 
 Result<topology::Topology> LoadTopology(const std::string& file) {

@@ -2,6 +2,7 @@
 //
 //     .meridian/                     --data DIR, or MERIDIAN_HOME
 //       secret                       shared by all regions; mode 600
+//       credentials/                 instead, if it was made with --encrypted
 //       settings.json                what `dev up` was told; outlives `dev down`
 //       data/us-east-1/              RocksDB of a node
 //       logs/us-east-1.log
@@ -24,8 +25,9 @@ namespace meridian::cli {
 
 // The options that every command of `meridian` takes.
 struct CommonOptions {
-  std::string home;      // empty: MERIDIAN_HOME, else ./.meridian
-  std::string topology;  // empty: see above
+  std::string home;         // empty: MERIDIAN_HOME, else ./.meridian
+  std::string topology;     // empty: see above
+  std::string credentials;  // empty: see cli/connect.h
   Color color = Color::kAuto;
 };
 
@@ -36,6 +38,7 @@ struct Settings {
   std::uint64_t wan_delay_ms = 40;
   std::uint64_t wan_mbit = 100;
   std::uint16_t wan_port = 7400;  // of the emulator's control; its links listen on those after it
+  bool encrypted = false;
 };
 
 class Home {
@@ -45,6 +48,10 @@ class Home {
   // Canonical: what runs is known by it.
   const std::string& root() const { return root_; }
   std::string SecretFile() const { return root_ + "/secret"; }
+  std::string CredentialsFolder() const { return root_ + "/credentials"; }
+  std::string CredentialsOf(const std::string& name) const {
+    return CredentialsFolder() + '/' + name + ".keys";
+  }
   std::string DataOf(const std::string& process) const { return root_ + "/data/" + process; }
   std::string LogOf(const std::string& process) const {
     return root_ + "/logs/" + process + ".log";

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/base64url.h"
+#include "cli/connect.h"
 #include "io/http/http_client.h"
 #include "io/loop/clocks.h"
 #include "topology/start_file.h"
@@ -26,8 +27,7 @@ std::optional<InForce> AskOneOf(const std::vector<const topology::Node*>& nodes)
   for (const milliseconds patience : {kFirstPatience, kSecondPatience}) {
     for (const topology::Node* node : nodes) {
       if (io::Now().monotonic > deadline) return std::nullopt;
-      io::HttpClient client("http://" + node->http.host + ':' + std::to_string(node->http.port),
-                            patience);
+      io::HttpClient client(UrlOf(node->http), patience);
       const auto reply = client.Fetch({.method = "GET", .path = "/topology"});
       if (!reply || reply->status != 200) continue;
       if (auto told = ParseInForce(reply->body)) return told;
@@ -82,20 +82,18 @@ std::optional<InForce> AskInForce(const topology::Topology& known) {
   return AskOneOf(nodes);
 }
 
-const topology::Region* DecidingRegion(const topology::Topology& topology) {
-  const auto found = std::ranges::find_if(
-      topology.regions, [](const topology::Region& region) { return !region.nodes.empty(); });
-  return found == topology.regions.end() ? nullptr : &*found;
+std::optional<InForce> AskRegion(const topology::Region& region) {
+  return AskOneOf(PointersTo(region.nodes));
 }
 
 std::optional<InForce> AskDecidingRegion(const topology::Topology& known) {
-  const topology::Region* region = DecidingRegion(known);
+  const topology::Region* region = known.DecidingRegion();
   if (region == nullptr) return std::nullopt;
-  if (auto told = AskOneOf(PointersTo(region->nodes))) return told;
+  if (auto told = AskRegion(*region)) return told;
   // They may all be others by now, of whom another region knows.
   const auto elsewhere = AskInForce(known);
-  const topology::Region* now = elsewhere ? DecidingRegion(elsewhere->everybody) : nullptr;
-  return now == nullptr ? std::nullopt : AskOneOf(PointersTo(now->nodes));
+  const topology::Region* now = elsewhere ? elsewhere->everybody.DecidingRegion() : nullptr;
+  return now == nullptr ? std::nullopt : AskRegion(*now);
 }
 
 std::optional<std::string> MismatchWithRing(const std::string& name,

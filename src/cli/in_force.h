@@ -27,9 +27,10 @@ struct InForce {
 // Of the first node that answers, of any region; nothing when none does.
 std::optional<InForce> AskInForce(const topology::Topology& known);
 
-// The region whose nodes decide about changes: the first that has any. Null when there is none.
-const topology::Region* DecidingRegion(const topology::Topology& topology);
-// Of a node there.
+// Of a node of this region.
+std::optional<InForce> AskRegion(const topology::Region& region);
+
+// Of a node of the region that decides about changes.
 std::optional<InForce> AskDecidingRegion(const topology::Topology& known);
 
 // Reads the body of GET /topology. Nothing for that of a node that is not told yet.

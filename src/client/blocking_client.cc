@@ -6,7 +6,7 @@ namespace meridian::client {
 
 Result<std::unique_ptr<BlockingClient>> BlockingClient::Open(const topology::Topology& topology,
                                                              const ClientSettings& settings) {
-  std::unique_ptr<BlockingClient> blocking(new BlockingClient);
+  std::unique_ptr<BlockingClient> blocking(new BlockingClient(settings.max_in_flight));
   std::promise<Result<Done>> opened;
   blocking->thread_.Post([&] {
     auto client = Client::Open(blocking->thread_.context(), topology, settings);
@@ -73,16 +73,21 @@ std::vector<api::ClientAnswer> BlockingClient::DoAll(const std::vector<CallComma
                                                      Duration timeout) {
   std::vector<api::ClientAnswer> answers(commands.size());
   if (commands.empty()) return answers;
-  std::size_t awaited = commands.size();
+  std::size_t begun = 0;
+  std::size_t done = 0;
   std::promise<void> ended;
-  thread_.Post([&] {
-    for (std::size_t i = 0; i < commands.size(); ++i) {
+  // One in any case, whatever other threads have in flight: its end begins the next.
+  const std::function<void()> begin = [&] {
+    while (begun < commands.size() && (begun == done || client_->in_flight() < max_in_flight_)) {
+      const std::size_t i = begun++;
       client_->Do(commands[i], timeout, [&, i](api::ClientAnswer answer, CallFigures) {
         answers[i] = std::move(answer);
-        if (--awaited == 0) ended.set_value();
+        if (++done == commands.size()) return ended.set_value();
+        begin();
       });
     }
-  });
+  };
+  thread_.Post([&] { begin(); });
   ended.get_future().wait();
   return answers;
 }

@@ -30,18 +30,19 @@ class BlockingClient {
   api::ClientAnswer Increment(const std::string& space, const Bytes& key, std::int64_t by,
                               const Options& options = {});
   api::ClientAnswer Do(const CallCommand& command, Duration timeout = Options().timeout);
-  // Begins them together and waits for all: an answer for each, in their order. They travel in as
-  // few frames as there are nodes, and each is tried again for itself. Beyond `max_in_flight` they
-  // end with kOverloaded.
+  // A batch: an answer for each, in their order. They are begun together, as many at a time as may
+  // be in flight, travel in as few frames as there are nodes, and are each tried again for
+  // themselves. `timeout` is for each, from its beginning.
   std::vector<api::ClientAnswer> DoAll(const std::vector<CallCommand>& commands,
                                        Duration timeout = Options().timeout);
   ClientFigures Figures();
 
  private:
-  BlockingClient() = default;
+  explicit BlockingClient(std::size_t max_in_flight) : max_in_flight_(max_in_flight) {}
   // Runs `start` on the thread inside, with a callback, and waits for that.
   api::ClientAnswer Await(const std::function<void(Client&, Callback)>& start);
 
+  const std::size_t max_in_flight_;
   io::LoopThread thread_;
   std::unique_ptr<Client> client_;  // belongs to thread_
 };

@@ -90,7 +90,7 @@ topology::PreferenceList AllNodes(const topology::Topology& topology, RegionId r
 
 bool IsWorthRetrying(Status status) {
   return status == Status::kUnavailable || status == Status::kOverloaded ||
-         status == Status::kTimeout;
+         status == Status::kTimeout || status == Status::kNotYet;
 }
 
 Calls::Calls(topology::Topology topology, RegionId region, std::size_t max_in_flight, Random random,
@@ -304,7 +304,7 @@ void Calls::Undeliverable(Instant now, NodeId to, std::uint64_t id) {
   health_[to] = {true, now + kAvoidFor};
   Refused(now, at,
           Failed(Status::kUnavailable, "no node of region " + topology_.FindRegion(region_)->name +
-                                           " can be reached; see `meridian dev status`"));
+                                           " can be reached; see `meridian status`"));
 }
 
 void Calls::Lost(Instant now, NodeId node) {
@@ -319,10 +319,9 @@ void Calls::Lost(Instant now, NodeId node) {
   for (const std::uint64_t id : lost) {
     const auto at = calls_.find(id);
     at->second.uncertain |= at->second.sent;
-    Refused(
-        now, at,
-        Failed(Status::kUnavailable, topology_.NameOf(NodeProcess(region_, node)) +
-                                         " ended before it answered; see `meridian dev status`"));
+    Refused(now, at,
+            Failed(Status::kUnavailable, topology_.NameOf(NodeProcess(region_, node)) +
+                                             " ended before it answered; see `meridian status`"));
   }
 }
 
@@ -359,7 +358,7 @@ void Calls::Expire(CallMap::iterator at) {
     names += topology_.NameOf(NodeProcess(region_, node));
   }
   Finish(at, Failed(Status::kTimeout, "no answer in time from " + names +
-                                          "; see `meridian dev status`, or allow more time"));
+                                          "; see `meridian status`, or allow more time"));
 }
 
 void Calls::Finish(CallMap::iterator at, ClientAnswer answer) {

@@ -24,7 +24,7 @@ std::string EndpointOf(const topology::Node& node) {
 api::OnKey OnKeyOf(std::string space, Bytes key, const Options& options) {
   return {std::move(space),
           std::move(key),
-          {options.level, options.replicas, 0, options.sloppy},
+          {options.level, options.replicas, 0, options.sloppy, 0, options.session},
           options.element};
 }
 
@@ -41,6 +41,21 @@ Result<Contributor> NewContributor() {
   return Contributor(std::move(name));
 }
 
+// What the nodes of the region want to see.
+Result<std::optional<io::ClientAccess>> AccessTo(const std::string& region,
+                                                 const std::string& file) {
+  if (file.empty()) return std::optional<io::ClientAccess>();
+  const Result<io::Credentials> credentials = io::ReadCredentials(file);
+  if (!credentials) return credentials.failure();
+  io::ClientAccess access{credentials->token, {}};
+  for (const io::RegionKey& key : credentials->region_keys) {
+    if (key.region == region) access.server_keys.push_back(io::Z85Of(key.key));
+  }
+  if (!access.server_keys.empty() && !access.token.empty()) return std::optional(access);
+  return Fail(ErrorCode::kInvalidArgument, file + " is not for region " + region +
+                                               ": make it again with `meridian credentials token`");
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Client>> Client::Open(io::asio::io_context& loop,
@@ -52,6 +67,8 @@ Result<std::unique_ptr<Client>> Client::Open(io::asio::io_context& loop,
   }
   Result<Contributor> contributor = NewContributor();
   if (!contributor) return contributor.failure();
+  auto access = AccessTo(region->name, settings.credentials);
+  if (!access) return access.failure();
   std::map<NodeId, std::string> endpoints;
   for (const topology::Node& node : region->nodes) endpoints[node.id] = EndpointOf(node);
   std::unique_ptr<Client> client(new Client(loop, topology, settings, std::move(*contributor)));
@@ -62,7 +79,7 @@ Result<std::unique_ptr<Client>> Client::Open(io::asio::io_context& loop,
         raw->calls_.Receive(io::Now().monotonic, from, id, body);
       },
       [raw = client.get()](NodeId node) { raw->Lose(node); },
-      [raw = client.get()] { raw->EndTurn(); });
+      [raw = client.get()] { raw->EndTurn(); }, std::move(*access));
   if (!link) return link.failure();
   client->link_ = std::move(*link);
   client->SetAlarm();
@@ -74,6 +91,7 @@ Client::Client(io::asio::io_context& loop, const topology::Topology& topology,
     : loop_(loop),
       topology_(topology),
       region_(settings.region),
+      credentials_(settings.credentials),
       ask_at_(io::Now().monotonic),
       calls_(topology, settings.region, settings.max_in_flight, Random(settings.seed),
              std::move(contributor)),
@@ -140,8 +158,16 @@ void Client::ReturnUnsent(Instant now) {
   }
 }
 
+// What cannot be read leaves all as it is.
+void Client::RefreshCredentials() {
+  if (credentials_.empty()) return;
+  auto access = AccessTo(topology_.FindRegion(region_)->name, credentials_);
+  if (access) link_->SetAccess(std::move(**access));
+}
+
 void Client::AskForLayout(Instant now) {
   if (now < ask_at_) return;
+  RefreshCredentials();
   asked_at_ = now;
   ask_at_ = now + kAskForLayout;
   const auto& nodes = topology_.FindRegion(region_)->nodes;

@@ -22,11 +22,13 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "client/calls.h"
 #include "io/loop/event_loop.h"
+#include "io/security/credentials.h"
 #include "io/zmq/client_link.h"
 
 namespace meridian::client {
@@ -39,18 +41,23 @@ struct Options {
   bool sloppy = true;  // other nodes may stand in for primaries that are down
   Bytes element{};     // api::MemberElement("milk"), api::FieldElement("name"); empty: the value
   std::chrono::milliseconds expires_in{};  // of a put: it is gone after that; 0: never
+  // Of the last answer to the same user, from any region; api::kNewSession begins one; empty: none.
+  Bytes session{};
 };
 
 struct ClientSettings {
   RegionId region;
   std::size_t max_in_flight = 4096;  // beyond it calls end at once with kOverloaded
   std::uint64_t seed = 1;            // of the jitter
+  // Of an encrypted system: a file that `meridian credentials token` made, which is read again when
+  // it changes. Empty: all is in clear.
+  std::string credentials = {};
 };
 
 class Client {
  public:
-  // kInvalidArgument when the topology does not have the region; kIo when sockets or random bytes
-  // cannot be had.
+  // kInvalidArgument when the topology does not have the region, or the credentials are not for it;
+  // kIo when sockets or random bytes cannot be had.
   static Result<std::unique_ptr<Client>> Open(io::asio::io_context& loop,
                                               const topology::Topology& topology,
                                               const ClientSettings& settings);
@@ -83,10 +90,12 @@ class Client {
   // Whether the ring is another one: asked of one node after the other.
   void AskForLayout(Instant now);
   void OnLayout(ByteView body);
+  void RefreshCredentials();
 
   io::asio::io_context& loop_;
   topology::Topology topology_;  // as it is known
   RegionId region_;
+  const std::string credentials_;
   std::uint64_t view_ = 0;  // 0: nobody has told
   std::size_t asked_ = 0;
   Instant asked_at_;

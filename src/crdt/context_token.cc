@@ -45,7 +45,7 @@ Result<ContextToken> OpenToken(ByteView text, const RowKey& key, const Signer& s
   if (!sealed || sealed->size() < 8) return refuse("is not one that a region has given out");
   const ByteView signed_part = ByteView(*sealed).substr(0, sealed->size() - 8);
   const Result<Fixed64> signature = Decode<Fixed64>(ByteView(*sealed).substr(signed_part.size()));
-  if (!signature || signature->value != signer.Sign(signed_part)) {
+  if (!signature || !signer.HasSigned(signed_part, signature->value)) {
     return refuse("is damaged or was signed with another secret");
   }
   Result<Content> content = DecodeVersioned<Content>(kTokenVersion, signed_part);

@@ -104,4 +104,12 @@ Bytes EndOfElement(ByteView element) {
   return Bytes(element) + '\0';
 }
 
+std::optional<Bytes> ElementBefore(ByteView end) {
+  if (end.size() < 2) return std::nullopt;
+  Bytes element(end.substr(0, end.size() - 1));
+  if (end.front() == kMapTag) element += kEndOfField.back();
+  if (!ParseElement(element) || EndOfElement(element) != end) return std::nullopt;
+  return element;
+}
+
 }  // namespace meridian::crdt

@@ -50,5 +50,7 @@ Bytes FirstOf(Kind kind);
 Bytes EndOf(Kind kind);
 // All that belongs to a member or field, cells included, lies before this, and the next name after.
 Bytes EndOfElement(ByteView element);
+// The member or field of which EndOfElement says this; nothing when there is none.
+std::optional<Bytes> ElementBefore(ByteView end);
 
 }  // namespace meridian::crdt

@@ -21,6 +21,11 @@ std::uint64_t PrintUnder(std::uint64_t row_hash, const Version& version) {
   return HashOf({bytes.data(), bytes.size()}, row_hash);
 }
 
+// What expires goes at its own time on each replica.
+bool Counts(const Version& version) {
+  return version.value && version.expires_ms == 0;
+}
+
 }  // namespace
 
 std::size_t LeafOf(Token token, unsigned partition_bits) {
@@ -56,16 +61,16 @@ std::uint64_t SumChange(ByteView storage_key, const Row& before, const Row& afte
   auto old = before.versions.begin();
   for (const Version& version : after.versions) {
     for (; old != before.versions.end() && old->dot < version.dot; ++old) {
-      if (old->value) change -= PrintUnder(row_hash, *old);
+      if (Counts(*old)) change -= PrintUnder(row_hash, *old);
     }
     if (old != before.versions.end() && old->dot == version.dot && *old == version) {
       ++old;
-    } else if (version.value) {
+    } else if (Counts(version)) {
       change += PrintUnder(row_hash, version);
     }
   }
   for (; old != before.versions.end(); ++old) {
-    if (old->value) change -= PrintUnder(row_hash, *old);
+    if (Counts(*old)) change -= PrintUnder(row_hash, *old);
   }
   return change;
 }

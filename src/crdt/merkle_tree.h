@@ -1,12 +1,12 @@
-// The Merkle tree of one partition: what its live versions add up to.
+// The Merkle tree of one partition: what its live versions add up to, but for those that expire.
 //
 //     root ── 32 branches ── 1024 leaves     a leaf: the ten bits of a token below its partition's
 //     leaf = sum mod 2^64 over its rows' live versions of XXH3(storage key, dot, stamp, value)
 //
 // Sums, so a write changes a leaf by new minus old and nothing is read for it; not XOR, in which
 // two equal mistakes vanish. Values are part of it because rot changes them under the same dot.
-// Tombstones and contexts are not: replicas collect them at different times. The same in every
-// region, whatever its ring; Q is the same everywhere.
+// Tombstones, contexts and what expires are not: replicas collect them at different times. The same
+// in every region, whatever its ring; Q is the same everywhere.
 
 #pragma once
 

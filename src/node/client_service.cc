@@ -2,18 +2,28 @@
 
 #include <algorithm>
 
+#include "api/region_rules.h"
 #include "api/request_rules.h"
 #include "base/overloaded.h"
+#include "local/hints/stand_ins.h"
 
 namespace meridian::node {
 namespace {
 
 constexpr int kRoundsOfATurn = 16;
+constexpr Duration kLookAgain = std::chrono::milliseconds(50);
 constexpr const char* kTooLate =
     "this node met the request when its sender had turned to another; nothing was done";
 
-std::uint64_t ExpiryOf(Moment now, const api::Put& put) {
-  return put.expires_in_ms == 0 ? 0 : EpochMilliseconds(now.wall) + put.expires_in_ms;
+std::uint64_t EndIn(Moment now, std::uint64_t milliseconds) {
+  return milliseconds == 0 ? 0 : EpochMilliseconds(now.wall) + milliseconds;
+}
+
+// Nothing when it is no Expire.
+std::optional<crdt::NewEnd> NewEndOf(Moment now, const api::KeyCommand& command) {
+  const auto* const expire = std::get_if<api::Expire>(&std::get<api::WriteCommand>(command));
+  if (expire == nullptr) return std::nullopt;
+  return crdt::NewEnd{EndIn(now, expire->expires_in_ms), expire->rule};
 }
 
 Instant BeginByOf(const api::KeyCommand& command) {
@@ -24,16 +34,19 @@ Instant BeginByOf(const api::KeyCommand& command) {
 }  // namespace
 
 ClientService::ClientService(const RingNodeOptions& options, const topology::Ring& ring, Turn& turn,
-                             local::Coordinator& coordinator, const local::Liveness& liveness,
-                             const Signer& signer)
+                             local::Coordinator& coordinator, local::BatchProposer& proposer,
+                             const local::Liveness& liveness, const Signer& signer)
     : options_(options),
       ring_(ring),
       turn_(turn),
       coordinator_(coordinator),
+      proposer_(proposer),
+      liveness_(liveness),
       signer_(signer),
       forwarder_(ring, turn, liveness),
       paged_(ring, coordinator, signer, tickets_),
-      lister_(ring, coordinator, signer, tickets_) {}
+      lister_(ring, coordinator, signer, tickets_),
+      sessions_(ring) {}
 
 void ClientService::Serve(Moment now, RequestTag tag, api::KeyCommand command) {
   Waiting waiting{tag, BeginByOf(command)};
@@ -52,6 +65,10 @@ void ClientService::ServeMany(Moment now, RequestTag tag, api::ManyKeysCommand c
 void ClientService::ListKeys(Moment now, RequestTag tag, api::ListKeys command) {
   std::optional<api::ClientAnswer> refusal = WhyNotServing();
   if (!refusal) refusal = api::SpaceObjection(ring_, command.space);
+  if (!refusal) {
+    const topology::Namespace& space = *ring_.topology().FindNamespace(command.space);
+    refusal = api::RegionObjection(ring_, space, {.reads = true});
+  }
   if (!refusal) refusal = api::PageObjection(command.limit);
   if (!refusal && !KeyLister::IsPlace(command.after)) {
     refusal = Refused(api::Status::kBadRequest, "this is no place where a list of keys goes on");
@@ -140,7 +157,8 @@ void ClientService::Admit(Moment now, Waiting waiting, api::KeyCommand command,
   KeyRequest& request = std::get<KeyRequest>(resolved);
   const topology::PreferenceList& list = *request.list;
   const bool is_filling = coordinator_.IsIncomplete(request.partition);
-  const bool may_run = list.IsPrimary(Self()) && !is_filling;
+  const bool is_anothers = IsOrdered(request.command) && !left && !ProposesFor(list);
+  const bool may_run = list.IsPrimary(Self()) && !is_filling && !is_anothers;
   const bool is_listed = std::ranges::find(list.nodes, Self()) != list.nodes.end();
   if (!may_run && !coordinator_.IsReady()) {
     return RefuseTo(waiting.origin, api::Status::kUnavailable, "this node is starting; try again");
@@ -150,6 +168,10 @@ void ClientService::Admit(Moment now, Waiting waiting, api::KeyCommand command,
     return RefuseTo(waiting.origin, api::Status::kUnavailable,
                     is_filling ? "the primaries of the key are being filled; try again"
                                : "forwarded to a node that does not hold it");
+  }
+  if (may_run || left) {
+    const auto refusal = OpenSessionOf(now, waiting, request);
+    if (refusal) return AnswerTo(waiting.origin, api::EncodeAnswer(*refusal));
   }
   const Duration timeout = std::min(TimeoutOf(request.options()), left.value_or(Duration::max()));
   waiting.deadline = now.monotonic + timeout;
@@ -169,40 +191,48 @@ void ClientService::Run(Moment now, std::uint64_t id, KeyRequest request) {
     refusal->maybe = waiting.may_have_acted;
     return Finish(id, *refusal);
   }
-  const auto run_paged = [&] {
-    const Instant deadline = waiting.deadline;
-    paged_.Start(now, id, std::move(request), deadline);
-    EndPaged();
+  hot_keys_.Count(now.monotonic,
+                  api::IsWrite(request.command) ? HotKeys::Use::kWrite : HotKeys::Use::kRead,
+                  request.row);
+  const auto write = [&] {
+    if (!waiting.lacks.empty()) return ReadBeforeWrite(now, id, std::move(request));
+    Write(now, id, std::move(request));
   };
+  const auto run_paged = [&] { RunPaged(now, id, std::move(request)); };
   Visit(Overloaded{
             [&](const api::Get&) { Read(now, id, std::move(request)); },
             [&](const api::GetConflicts&) { Read(now, id, std::move(request)); },
-            [&](api::Put& put) {
-              std::optional<Bytes> value = std::move(put.value);
-              Write(now, id, std::move(request), std::move(value), ExpiryOf(now, put));
-            },
-            [&](const api::Delete&) { Write(now, id, std::move(request), std::nullopt, 0); },
+            [&](const api::Put&) { write(); },
+            [&](const api::Delete&) { write(); },
+            [&](const api::Expire&) { write(); },
             [&](const api::List&) { run_paged(); },
             [&](const api::GetCounter&) { run_paged(); },
             [&](const api::Increment&) { run_paged(); },
             [&](const api::Clear&) { run_paged(); },
+            [&](const api::WriteIf&) { RunOrdered(now, id, std::move(request)); },
         },
         request.command);
 }
 
 void ClientService::Read(Moment now, std::uint64_t id, KeyRequest request) {
   const api::RequestOptions& options = request.options();
+  const Waiting& waiting = requests_.at(id);
   coordinator_.Get(now, {{id},
                          std::move(request.row),
                          api::ReplicasAsked(options, request.list->primaries),
-                         requests_.at(id).deadline - now.monotonic,
+                         waiting.deadline - now.monotonic,
                          options.level == api::Level::kEachQuorum,
-                         options.sloppy});
+                         options.sloppy,
+                         waiting.lacks});
 }
 
 void ClientService::Write(Moment now, std::uint64_t id, KeyRequest request,
-                          std::optional<Bytes> value, std::uint64_t expires_ms) {
+                          std::optional<crdt::Row> observed) {
   const api::RequestOptions& options = request.options();
+  auto* const put = std::get_if<api::Put>(&std::get<api::WriteCommand>(request.command));
+  const std::optional<crdt::NewEnd> expire = NewEndOf(now, request.command);
+  std::optional<Bytes> value;
+  if (put != nullptr) value = std::move(put->value);
   local::PutOrder order{{id},
                         std::move(request.row),
                         std::move(value),
@@ -212,15 +242,135 @@ void ClientService::Write(Moment now, std::uint64_t id, KeyRequest request,
                         options.sloppy,
                         options.level == api::Level::kEachQuorum,
                         requests_.at(id).begin_by};
-  order.expires_ms = expires_ms;
+  if (put != nullptr) {
+    order.expires_ms = EndIn(now, put->expires_in_ms);
+    order.keeps_end = put->keeps_end;
+  }
+  if (expire) order.new_end = expire;
+  if (observed) order.observed.emplace(*std::move(observed));
   coordinator_.Put(now, std::move(order));
+}
+
+// So that it replaces, and comes after, what the session has written elsewhere.
+void ClientService::ReadBeforeWrite(Moment now, std::uint64_t id, KeyRequest request) {
+  const Waiting& waiting = requests_.at(id);
+  const local::GetOrder order{{tickets_.Next()},
+                              request.row,
+                              request.list->primaries / 2 + 1,
+                              waiting.deadline - now.monotonic,
+                              false,
+                              false,
+                              waiting.lacks};
+  reading_.emplace(order.ticket.value, Delayed{id, std::move(request)});
+  coordinator_.Get(now, order);
+}
+
+void ClientService::WriteAfterRead(Moment now, Delayed delayed, local::Outcome read) {
+  const auto at = requests_.find(delayed.id);
+  if (at == requests_.end()) return;
+  if (read.status != local::OutcomeStatus::kDone || !coordinator_.MayRun(read.key) ||
+      now.monotonic >= at->second.deadline) {
+    return Finish(delayed.id, NotYet(now, at->second));
+  }
+  delayed.request.list = ring_.ListOf(delayed.request.partition);
+  Write(now, delayed.id, std::move(delayed.request), std::move(read.row));
+}
+
+void ClientService::RunPaged(Moment now, std::uint64_t id, KeyRequest request) {
+  const Waiting& waiting = requests_.at(id);
+  const auto* const write = std::get_if<api::WriteCommand>(&request.command);
+  const auto* const increment = write == nullptr ? nullptr : std::get_if<api::Increment>(write);
+  const bool shows_nothing = increment != nullptr && !increment->returns_value;
+  if (!waiting.lacks.empty() && !shows_nothing) {
+    too_early_.push_back({id, std::move(request)});
+    look_again_ = std::min(look_again_, now.monotonic + kLookAgain);
+    return;
+  }
+  const Instant deadline = waiting.deadline;
+  paged_.Start(now, id, std::move(request), deadline);
+  EndPaged(now);
+}
+
+void ClientService::LookAgain(Moment now) {
+  if (now.monotonic < look_again_) return;
+  look_again_ = kNever;
+  for (Delayed& delayed : std::exchange(too_early_, {})) {
+    Waiting& waiting = requests_.at(delayed.id);
+    // The ring may be another one by now, and lists of the one before are gone.
+    if (!coordinator_.MayRun(delayed.request.row)) {
+      Finish(delayed.id, Refused(api::Status::kUnavailable, "the ring has changed; try again"));
+      continue;
+    }
+    delayed.request.list = ring_.ListOf(delayed.request.partition);
+    waiting.lacks =
+        sessions_.MissingFrom(now, *waiting.session, delayed.request.partition.placement);
+    if (!waiting.lacks.empty() && now.monotonic >= waiting.deadline) {
+      Finish(delayed.id, NotYet(now, waiting));
+    } else {
+      RunPaged(now, delayed.id, std::move(delayed.request));
+    }
+  }
+}
+
+api::ClientAnswer ClientService::NotYet(Moment now, const Waiting& waiting) const {
+  return Refused(api::Status::kNotYet,
+                 "this region may still lack what the session has seen in " +
+                     sessions_.LagText(now, *waiting.session, waiting.lacks) +
+                     "; try again, or leave the session out to be shown what is here");
+}
+
+std::optional<api::ClientAnswer> ClientService::OpenSessionOf(Moment now, Waiting& waiting,
+                                                              KeyRequest& request) {
+  api::RequestOptions& options = api::OnKeyOf(request.command).options;
+  if (options.session.empty()) return std::nullopt;
+  waiting.session.emplace();
+  if (options.session != api::kNewSession) {
+    Result<SessionToken> token = OpenSession(options.session, signer_);
+    if (!token) return Refused(api::Status::kBadRequest, token.error().message);
+    waiting.session = std::move(*token);
+  }
+  // Quorums of primaries meet in one of them; with those of stand-ins they may not.
+  options.sloppy = false;
+  const std::size_t quorum = request.list->primaries / 2 + 1;
+  if (api::ReplicasAsked(options, request.list->primaries) < quorum) {
+    options.level = api::Level::kLocalQuorum;
+    options.replicas = 0;
+  }
+  waiting.lacks = sessions_.MissingFrom(now, *waiting.session, request.partition.placement);
+  return std::nullopt;
+}
+
+void ClientService::RunOrdered(Moment now, std::uint64_t id, KeyRequest request) {
+  const Waiting& waiting = requests_.at(id);
+  if (!waiting.lacks.empty()) return Finish(id, NotYet(now, waiting));
+  auto& write = std::get<api::WriteIf>(std::get<api::WriteCommand>(request.command));
+  const topology::Namespace& space = *ring_.topology().FindNamespace(request.row.space);
+  const ConditionalWrite conditional(now.wall, std::move(write), std::move(request.read),
+                                     crdt::TypeOf(space.policy, request.row.element));
+  conditional_.emplace(id, conditional);
+  proposer_.Run(now, {{id},
+                      {std::move(request.row)},
+                      [conditional](const std::vector<crdt::Row>& rows) {
+                        return conditional.Decide(rows.front());
+                      },
+                      waiting.deadline - now.monotonic,
+                      waiting.begin_by});
+}
+
+bool ClientService::ProposesFor(const topology::PreferenceList& list) const {
+  const std::vector<NodeId> primaries = local::HealthyOf(list, liveness_, Self()).primaries;
+  return !primaries.empty() && primaries.front() == Self();
 }
 
 // For primaries that are down or silent.
 void ClientService::StandIn(Moment now, std::uint64_t id, api::KeyCommand command) {
   auto resolved = Resolve(ring_, signer_, std::move(command));
   if (const auto* refusal = std::get_if<api::ClientAnswer>(&resolved)) return Finish(id, *refusal);
-  Run(now, id, std::move(std::get<KeyRequest>(resolved)));
+  KeyRequest& request = std::get<KeyRequest>(resolved);
+  if (const auto refusal = OpenSessionOf(now, requests_.at(id), request)) {
+    return Finish(id, *refusal);
+  }
+  Run(now, id, std::move(request));
 }
 
 void ClientService::EndForwarded(Moment now) {
@@ -254,6 +404,7 @@ void ClientService::FollowView(Moment now) {
 }
 
 void ClientService::Tick(Moment now) {
+  LookAgain(now);
   forwarder_.Tick(now);
   EndForwarded(now);
 }
@@ -270,13 +421,20 @@ std::optional<api::ClientAnswer> ClientService::NoRoomFor(const api::KeyCommand&
 }
 
 Duration ClientService::TimeoutOf(const api::RequestOptions& options) const {
-  if (options.timeout_ms == 0) return options_.timeout_default;
+  if (options.timeout_ms == 0) {
+    return options.session.empty() ? options_.timeout_default : options_.session_timeout_default;
+  }
   return std::min<Duration>(std::chrono::milliseconds(options.timeout_ms), options_.timeout_max);
 }
 
 // What is read from this node's own disk alone is there at once, and may lead to more of the same:
 // a turn does some of it, and the next one goes on.
 void ClientService::Settle(Moment now) {
+  for (const local::BatchOutcome& outcome : proposer_.TakeOutcomes()) {
+    const auto conditional = conditional_.extract(outcome.ticket.value);
+    MERIDIAN_CHECK(!conditional.empty());
+    End(now, outcome.ticket.value, conditional.mapped().AnswerTo(outcome, signer_), {}, nullptr);
+  }
   is_settled_ = false;
   for (int round = 0; round < kRoundsOfATurn && !is_settled_; ++round) {
     std::vector<local::Outcome> outcomes = coordinator_.TakeOutcomes(now);
@@ -288,35 +446,52 @@ void ClientService::Settle(Moment now) {
 
 void ClientService::SettleOnce(Moment now, std::vector<local::Outcome> outcomes,
                                std::vector<local::RangeOutcome> ranges) {
-  for (const local::Outcome& outcome : outcomes) {
+  for (local::Outcome& outcome : outcomes) {
     const auto at = requests_.find(outcome.ticket.value);
-    if (at == requests_.end()) {
-      paged_.OnWritten(now, outcome);
+    if (at != requests_.end()) {
+      EndOutcome(now, at->first, outcome);
+    } else if (auto read = reading_.extract(outcome.ticket.value)) {
+      WriteAfterRead(now, std::move(read.mapped()), std::move(outcome));
     } else {
-      const Shown shown = at->second.shown;
-      End(at->first, AnswerOf(now.wall, outcome, shown, ring_.topology(), signer_), outcome.after);
+      paged_.OnWritten(now, outcome);
     }
   }
   for (local::RangeOutcome& range : ranges) {
     if (!lister_.OnRange(now, range)) paged_.OnRange(now, std::move(range));
   }
-  EndPaged();
+  EndPaged(now);
 }
 
-void ClientService::EndPaged() {
+void ClientService::EndOutcome(Moment now, std::uint64_t id, const local::Outcome& outcome) {
+  const Waiting& waiting = requests_.at(id);
+  const bool only_elsewhere = outcome.status == local::OutcomeStatus::kTimedOut &&
+                              outcome.reached >= outcome.needed && !outcome.missing.empty();
+  End(now, id,
+      only_elsewhere && !waiting.lacks.empty()
+          ? NotYet(now, waiting)
+          : AnswerOf(now.wall, outcome, waiting.shown, ring_.topology(), signer_),
+      outcome.after, &outcome.row);
+}
+
+void ClientService::EndPaged(Moment now) {
   for (EndedRequest& ended : paged_.TakeEnded()) {
-    End(ended.id, std::move(ended.answer), ended.after);
+    End(now, ended.id, std::move(ended.answer), ended.after, nullptr);
   }
   for (EndedRequest& ended : lister_.TakeEnded()) {
-    End(ended.id, std::move(ended.answer), ended.after);
+    End(now, ended.id, std::move(ended.answer), ended.after, nullptr);
   }
 }
 
 // Primaries that were silent before this node stood in may have written it.
-void ClientService::End(std::uint64_t id, api::ClientAnswer answer, BatchId after) {
+void ClientService::End(Moment now, std::uint64_t id, api::ClientAnswer answer, BatchId after,
+                        const crdt::Row* shown) {
   const Waiting& waiting = requests_.at(id);
-  const bool writes = waiting.shown == Shown::kNothing;
+  const bool writes = Writes(waiting.shown);
   answer.maybe |= writes && waiting.may_have_acted && answer.status != api::Status::kOk;
+  const bool is_done = answer.status <= api::Status::kNotFound || answer.maybe;
+  if (waiting.session && is_done) {
+    answer.session = SealSession(sessions_.After(now, *waiting.session, shown), signer_);
+  }
   Finish(id, answer, after);
 }
 

@@ -5,6 +5,8 @@
 //                             ├── it is not ──> Forwarder ──> a primary ──> answer
 //                             └── none can be had ──> this node stands in: Coordinator, as above
 //
+//                             (a write under a condition: BatchProposer of the first primary)
+//
 // Everything a client can get wrong is answered here, with what to do about it. What another node
 // has forwarded is served or refused, never forwarded on: two nodes that disagree on the owner
 // would play ball.
@@ -23,16 +25,20 @@
 #include "local/coordinator/coordinator.h"
 #include "local/messages/forward_messages.h"
 #include "local/messages/message.h"
+#include "local/ordered/batch_proposer.h"
 #include "local/part.h"
 #include "node/batches.h"
 #include "node/forwarder.h"
+#include "node/hot_keys.h"
 #include "node/key_lister.h"
 #include "node/key_request.h"
 #include "node/machine_options.h"
 #include "node/outcome_answer.h"
 #include "node/paged_requests.h"
 #include "node/recent_ids.h"
+#include "node/sessions.h"
 #include "node/tickets.h"
+#include "node/write_condition.h"
 
 namespace meridian::node {
 
@@ -40,8 +46,8 @@ class ClientService final : public local::Part {
  public:
   // All outlive this.
   ClientService(const RingNodeOptions& options, const topology::Ring& ring, Turn& turn,
-                local::Coordinator& coordinator, const local::Liveness& liveness,
-                const Signer& signer);
+                local::Coordinator& coordinator, local::BatchProposer& proposer,
+                const local::Liveness& liveness, const Signer& signer);
 
   // Once the replica has started as this actor.
   void Start(Actor actor) {
@@ -63,15 +69,21 @@ class ClientService final : public local::Part {
   void OnPeerIncarnation(ProcessId peer, std::uint64_t incarnation) {
     forwarder_.OnPeerIncarnation(peer, incarnation);
   }
+  // How much of other regions is here, for sessions.
+  void OnRegionMarks(Moment now, ProcessId gateway, const local::RegionMarks& marks) {
+    sessions_.OnMarks(now, gateway, marks);
+  }
   void FollowView(Moment now) override;
   // Answers what the coordinator has decided, and orders what follows from it.
   void Settle(Moment now);
   void Tick(Moment now) override;
   Instant NextDeadline() const override {
-    return is_settled_ ? forwarder_.NextDeadline() : Instant{};
+    return is_settled_ ? std::min(forwarder_.NextDeadline(), look_again_) : Instant{};
   }
   void Describe(Moment now, api::Report& report) const override;
 
+  // Of the requests that this node coordinates.
+  const HotKeys& hot_keys() const { return hot_keys_; }
   // Requests not answered yet.
   std::size_t waiting() const { return requests_.size(); }
 
@@ -93,26 +105,49 @@ class ClientService final : public local::Part {
     Instant deadline;
     Shown shown = Shown::kValues;
     bool may_have_acted = false;  // a primary that was asked before this node stood in
+    std::optional<SessionToken> session = std::nullopt;
+    std::vector<RegionId> lacks{};  // what the session saw there is read there, as it may lack here
+  };
+  // What needs more of another region than can be read of it row by row, until that is here; or a
+  // write, until its row has been read there.
+  struct Delayed {
+    std::uint64_t id;
+    KeyRequest request;
   };
 
   std::optional<api::ClientAnswer> WhyNotServing() const;
   // `left` is of a request that was forwarded here.
   void Admit(Moment now, Waiting waiting, api::KeyCommand command, std::optional<Duration> left);
+  // Why the request's session cannot be kept, if so.
+  std::optional<api::ClientAnswer> OpenSessionOf(Moment now, Waiting& waiting, KeyRequest& request);
   // By this node's coordinator.
   void Run(Moment now, std::uint64_t id, KeyRequest request);
   void Read(Moment now, std::uint64_t id, KeyRequest request);
-  void Write(Moment now, std::uint64_t id, KeyRequest request, std::optional<Bytes> value,
-             std::uint64_t expires_ms);
+  // `observed`: what another region has of the row.
+  void Write(Moment now, std::uint64_t id, KeyRequest request,
+             std::optional<crdt::Row> observed = std::nullopt);
+  void ReadBeforeWrite(Moment now, std::uint64_t id, KeyRequest request);
+  void WriteAfterRead(Moment now, Delayed delayed, local::Outcome read);
+  void RunPaged(Moment now, std::uint64_t id, KeyRequest request);
+  void LookAgain(Moment now);
+  api::ClientAnswer NotYet(Moment now, const Waiting& waiting) const;
+  // Of a write under a condition.
+  void RunOrdered(Moment now, std::uint64_t id, KeyRequest request);
+  // Whether this node proposes for the list while it is up: then others do not outbid it.
+  bool ProposesFor(const topology::PreferenceList& list) const;
   void StandIn(Moment now, std::uint64_t id, api::KeyCommand command);
   void EndForwarded(Moment now);
-  void EndPaged();
+  void EndOutcome(Moment now, std::uint64_t id, const local::Outcome& outcome);
+  void EndPaged(Moment now);
   void ListKeys(Moment now, RequestTag tag, api::ListKeys command);
   void RunBatch(Moment now, RequestTag tag, api::Batch batch);
   void SettleOnce(Moment now, std::vector<local::Outcome> outcomes,
                   std::vector<local::RangeOutcome> ranges);
   std::optional<api::ClientAnswer> NoRoomFor(const api::KeyCommand& command) const;
   Duration TimeoutOf(const api::RequestOptions& options) const;
-  void End(std::uint64_t id, api::ClientAnswer answer, BatchId after);
+  // `shown`: the row that the answer shows; null: more than one.
+  void End(Moment now, std::uint64_t id, api::ClientAnswer answer, BatchId after,
+           const crdt::Row* shown);
   void Finish(std::uint64_t id, const api::ClientAnswer& answer, BatchId after = {});
   void AnswerTo(const Origin& origin, Bytes answer, BatchId after = {});
   void RefuseTo(const Origin& origin, api::Status status, std::string why);
@@ -123,15 +158,23 @@ class ClientService final : public local::Part {
   const topology::Ring& ring_;
   Turn& turn_;
   local::Coordinator& coordinator_;
+  local::BatchProposer& proposer_;
+  const local::Liveness& liveness_;
   const Signer& signer_;
   Forwarder forwarder_;
   Tickets tickets_;
   PagedRequests paged_;
   KeyLister lister_;
   Batches batches_;
-  bool is_settled_ = true;                     // else the next turn has more to settle
+  HotKeys hot_keys_;
+  bool is_settled_ = true;                                 // else the next turn has more to settle
+  std::map<std::uint64_t, ConditionalWrite> conditional_;  // by ticket of the proposer
   std::map<std::uint64_t, Waiting> requests_;  // by ticket of the coordinator, and id of forward
-  std::uint64_t incarnation_ = 0;              // the own one, in Forwards of others
+  Sessions sessions_;
+  std::map<std::uint64_t, Delayed> reading_;  // writes, by the ticket of their read
+  std::vector<Delayed> too_early_;
+  Instant look_again_ = kNever;
+  std::uint64_t incarnation_ = 0;  // the own one, in Forwards of others
   RecentIds forwarded_here_;
   bool leaving_ = false;
 };

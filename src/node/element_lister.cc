@@ -48,7 +48,7 @@ void ElementLister::AddRow(const crdt::Element& name, ByteView element, const cr
   }
   const crdt::Type type = crdt::TypeOf(options_.policy, element);
   std::vector<Bytes> values = crdt::ValuesOf(type, row, options_.now_ms);
-  if (values.empty()) return;
+  if (values.empty() && !options_.with_deleted) return;
   is_live_ = true;
   listed_.expires_in_ms = crdt::ExpiresInMs(type, row, options_.now_ms);
   if (name.kind != crdt::Kind::kMap) return;

@@ -7,7 +7,7 @@
 //     page    name: "Ada"          visits: 7
 //
 // A field's rows follow each other, so one element is open at a time. What was deleted or has
-// expired is left out.
+// expired is left out, unless the context of a deleted field is wanted.
 
 #pragma once
 
@@ -30,6 +30,7 @@ class ElementLister {
     std::size_t limit = 1000;
     bool backward = false;
     std::uint64_t now_ms = 0;
+    bool with_deleted = false;  // fields whose value is gone, without one
   };
 
   // `signer` outlives this.

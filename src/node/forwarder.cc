@@ -204,8 +204,8 @@ void Forwarder::OnRefused(Moment now, ProcessId from, const local::ForwardRefuse
     return Send(now, at->first, request);
   }
   Refuse(at, api::Status::kUnavailable,
-         "a primary of the key restarted; whether it deleted the key first is not known: read it "
-         "and try again",
+         "a primary of the key restarted; whether it did this first is not known: read the key and "
+         "try again",
          true);
 }
 

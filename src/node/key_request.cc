@@ -15,6 +15,8 @@ std::variant<KeyRequest, api::ClientAnswer> Resolve(const topology::Ring& ring,
   request.row = {space->placement, space->id, std::move(on.key), std::move(on.element)};
   request.partition = ring.PartitionOfToken(space->placement, request.row.token());
   request.list = ring.ListOf(request.partition);
+  // Only primaries have votes, so nobody stands in for them.
+  if (IsOrdered(request.command)) on.options.sloppy = false;
   const ByteView context = api::ContextOf(request.command);
   if (context.empty()) return request;
   Result<crdt::ContextToken> token = crdt::OpenToken(context, request.row, signer);
@@ -28,6 +30,11 @@ crdt::PartitionKey PlaceOf(const topology::Ring& ring, const api::OnKey& on) {
   return ring.PartitionOfToken(space->placement, TokenOf(space->id, on.key));
 }
 
+bool IsOrdered(const api::KeyCommand& command) {
+  const auto* const write = std::get_if<api::WriteCommand>(&command);
+  return write != nullptr && std::holds_alternative<api::WriteIf>(*write);
+}
+
 DiskRoom LeastRoomFor(const api::KeyCommand& command) {
   return Visit(Overloaded{
                    [](const api::Get&) { return DiskRoom::kNone; },
@@ -38,6 +45,10 @@ DiskRoom LeastRoomFor(const api::KeyCommand& command) {
                    [](const api::Delete&) { return DiskRoom::kLow; },
                    [](const api::Increment&) { return DiskRoom::kPlenty; },
                    [](const api::Clear&) { return DiskRoom::kLow; },
+                   [](const api::WriteIf& write) {
+                     return write.value ? DiskRoom::kPlenty : DiskRoom::kLow;
+                   },
+                   [](const api::Expire&) { return DiskRoom::kPlenty; },
                },
                command);
 }

@@ -35,6 +35,9 @@ std::variant<KeyRequest, api::ClientAnswer> Resolve(const topology::Ring& ring,
 // Of a key whose namespace is held here.
 crdt::PartitionKey PlaceOf(const topology::Ring& ring, const api::OnKey& on);
 
+// Whether the command is run by a local::BatchProposer.
+bool IsOrdered(const api::KeyCommand& command);
+
 // The least room on a disk with which a command is served. Deletes make room in the end, and so go
 // on while there is some for them.
 DiskRoom LeastRoomFor(const api::KeyCommand& command);

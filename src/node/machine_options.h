@@ -6,11 +6,14 @@
 
 #include "base/disk_room.h"
 #include "base/ids.h"
+#include "local/collection/loser_sweeper.h"
+#include "local/collection/stable_cut.h"
 #include "local/coordinator/coordinator.h"
 #include "local/hints/hint_store.h"
 #include "local/hints/hinted_handoff.h"
 #include "local/membership/failure_detector.h"
 #include "local/membership/view_change.h"
+#include "local/ordered/batch_proposer.h"
 #include "local/repair/audit.h"
 #include "local/repair/catch_up.h"
 #include "local/transfer/disk_check.h"
@@ -37,11 +40,18 @@ struct RingNodeOptions {
   local::ViewChangeOptions view_change;
   local::PartitionBootstrapOptions filling;
   local::PartitionHandoffOptions partition_handoff;
+  local::StableCutOptions stable_cut;
+  local::LogTrimmerOptions trimming;
+  local::LoserSweeperOptions losers;
+  local::BatchProposerOptions batches;
   Duration timeout_default = std::chrono::seconds(2);
+  // What a session has seen elsewhere may take some seconds to arrive.
+  Duration session_timeout_default = std::chrono::seconds(5);
   Duration timeout_max = std::chrono::seconds(60);
   Duration checkpoint_interval = std::chrono::seconds(10);
 
   DiskRoom Room() const { return gauge == nullptr ? DiskRoom::kPlenty : gauge->Room(); }
+  DiskSpace Space() const { return gauge == nullptr ? DiskSpace{} : gauge->Space(); }
 };
 
 }  // namespace meridian::node

@@ -37,6 +37,12 @@ api::ClientAnswer Success(WallTime now, const local::Outcome& outcome, Shown sho
   api::ClientAnswer answer;
   switch (shown) {
     case Shown::kNothing: break;
+    case Shown::kNewEnd:
+      answer.values =
+          crdt::ValuesOf(TypeIn(outcome, topology), outcome.row, EpochMilliseconds(now));
+      if (answer.values.empty()) answer.status = api::Status::kNotFound;
+      if (outcome.dot == crdt::Dot{}) answer.values.clear();
+      break;
     case Shown::kConflicts:
       answer.values = {ConflictsJson(topology, outcome.key, outcome.row)};
       break;
@@ -58,6 +64,19 @@ api::ClientAnswer Success(WallTime now, const local::Outcome& outcome, Shown sho
   return answer;
 }
 
+api::ClientAnswer NothingObserved(const local::Outcome& outcome, Shown shown) {
+  const bool gives_end = shown == Shown::kNewEnd;
+  return Refused(
+      api::Status::kUnavailable,
+      std::to_string(outcome.reached) + " primaries of the key could be read, and " +
+          (gives_end ? "another end for its value"
+                     : "a delete without a context, or a value that keeps its end,") +
+          " needs " + std::to_string(outcome.needed) +
+          (gives_end ? "; nothing was changed: try again"
+                     : "; nothing was deleted or written: try again, or delete with the context of "
+                       "a read"));
+}
+
 }  // namespace
 
 Shown ShownTo(const api::KeyCommand& command) {
@@ -70,6 +89,8 @@ Shown ShownTo(const api::KeyCommand& command) {
                    [](const api::Delete&) { return Shown::kNothing; },
                    [](const api::Increment&) { return Shown::kNothing; },
                    [](const api::Clear&) { return Shown::kNothing; },
+                   [](const api::WriteIf&) { return Shown::kNothing; },
+                   [](const api::Expire&) { return Shown::kNewEnd; },
                },
                command);
 }
@@ -77,7 +98,7 @@ Shown ShownTo(const api::KeyCommand& command) {
 api::ClientAnswer AnswerOf(WallTime now, const local::Outcome& outcome, Shown shown,
                            const topology::Topology& topology, const Signer& signer) {
   using local::OutcomeStatus;
-  const bool writes = shown == Shown::kNothing;
+  const bool writes = Writes(shown);
   switch (outcome.status) {
     case OutcomeStatus::kDone: break;
     case OutcomeStatus::kTimedOut: {
@@ -117,13 +138,7 @@ api::ClientAnswer AnswerOf(WallTime now, const local::Outcome& outcome, Shown sh
       answer.maybe = true;
       return answer;
     }
-    case OutcomeStatus::kNothingObserved:
-      return Refused(api::Status::kUnavailable,
-                     std::to_string(outcome.reached) +
-                         " primaries of the key could be read, and a delete without a context "
-                         "needs " +
-                         std::to_string(outcome.needed) +
-                         "; nothing was deleted: try again, or delete with the context of a read");
+    case OutcomeStatus::kNothingObserved: return NothingObserved(outcome, shown);
     case OutcomeStatus::kOwnWriteMissing:
       return Refused(api::Status::kUnavailable,
                      "the write that the context names has not come here yet; nothing was deleted: "

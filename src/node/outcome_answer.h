@@ -22,7 +22,11 @@ enum class Shown : std::uint8_t {
   kNothing,    // it writes
   kValues,     // the live values, byte-equal ones once
   kConflicts,  // all concurrent versions, as JSON
+  kNewEnd,     // it gives the value another end, and shows it if it did
 };
+constexpr bool Writes(Shown shown) {
+  return shown == Shown::kNothing || shown == Shown::kNewEnd;
+}
 Shown ShownTo(const api::KeyCommand& command);
 
 api::ClientAnswer AnswerOf(WallTime now, const local::Outcome& outcome, Shown shown,

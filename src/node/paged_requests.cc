@@ -61,9 +61,13 @@ void PagedRequests::Prepare(Moment now, Request& request, const api::List& list)
           list.reverse ? list.after : crdt::EndOf(list.kind));
   }
   request.backward = list.reverse;
+  // One more says where the next page begins.
+  request.rows_max = std::min(kRowsAtOnce, list.limit + 1);
   const topology::Namespace* const space = ring_.topology().FindNamespace(request.what.row.space);
+  // Who asks for one field wants to know what its next value is to follow.
+  const bool is_one = list.kind == api::Kind::kMap && list.to == list.from + '\0';
   request.lister.emplace(ElementLister::Options{request.what.row, space->policy, list.limit,
-                                                list.reverse, EpochMilliseconds(now.wall)},
+                                                list.reverse, EpochMilliseconds(now.wall), is_one},
                          signer_);
 }
 
@@ -74,7 +78,7 @@ std::optional<api::ClientAnswer> PagedRequests::Prepare(Request& request, const 
   } else {
     Limit(request, element, crdt::EndOfElement(element));
   }
-  request.rows_max = std::min(request.rows_max, clear.limit);
+  request.rows_max = std::min(kRowsAtOnce, clear.limit);
   request.clears = request.sees = true;
   if (clear.after.empty()) return std::nullopt;
   Result<ClearPlace> place = Decode<ClearPlace>(clear.after);
@@ -122,6 +126,8 @@ void PagedRequests::Start(Moment now, std::uint64_t id, KeyRequest request, Inst
             [&](const api::GetConflicts& command) { belongs_elsewhere(command); },
             [&](const api::Put& command) { belongs_elsewhere(command); },
             [&](const api::Delete& command) { belongs_elsewhere(command); },
+            [&](const api::WriteIf& command) { belongs_elsewhere(command); },
+            [&](const api::Expire& command) { belongs_elsewhere(command); },
         },
         started.what.command);
 }
@@ -184,6 +190,7 @@ void PagedRequests::AddToList(Moment now, RequestMap::iterator at,
   }
   if (!is_full && !page.next.empty()) {
     // Much that was deleted may lie ahead; the client goes on where this ends.
+    request.rows_max = std::min(kRowsAtOnce, 2 * request.rows_max);
     if (now.monotonic < request.stops || !lister.StopEarly())
       return ReadOn(now, at->first, request);
   } else if (!is_full) {
@@ -232,6 +239,7 @@ void PagedRequests::ClearPage(Moment now, RequestMap::iterator at,
       order.cell = crdt::CellWrite{0, cell, true};
     } else {
       order.only = observed;
+      order.observed.emplace(row.row);  // this node's own copy may lack what others showed
     }
   }
   if (!orders.empty() && !MayWrite(at)) return;

@@ -43,6 +43,8 @@ class PagedRequests {
   std::vector<EndedRequest> TakeEnded() { return std::exchange(ended_, {}); }
 
  private:
+  static constexpr std::uint32_t kRowsAtOnce = 1000;  // read at once, at most
+
   struct Request {
     KeyRequest what;
     Instant deadline;
@@ -52,7 +54,7 @@ class PagedRequests {
     Bytes from;   // what is left to be read
     Bytes to;
     bool backward = false;
-    std::uint32_t rows_max = 1000;  // read at once
+    std::uint32_t rows_max = kRowsAtOnce;
     BatchId after;
 
     std::optional<ElementLister> lister;

@@ -14,8 +14,10 @@ std::string_view LabelOf(const api::KeyCommand& command) {
                    [](const api::GetCounter&) { return std::string_view("get_counter"); },
                    [](const api::Increment&) { return std::string_view("increment"); },
                    [](const api::Clear&) { return std::string_view("clear"); },
+                   [](const api::Expire&) { return std::string_view("expire"); },
                    [](const api::Put&) { return std::string_view("put"); },
                    [](const api::Delete&) { return std::string_view("delete"); },
+                   [](const api::WriteIf&) { return std::string_view("write_if"); },
                },
                command);
 }
@@ -53,6 +55,7 @@ void RequestMeter::OnDurable(Moment now, BatchId up_to) {
 }
 
 void RequestMeter::Count(Instant now, const UnderWay& request, api::Status status) {
+  recent_.Add(now, now - request.began);
   Ended& ended = ended_[request.operation];
   const std::int64_t took = std::max<std::int64_t>((now - request.began).count(), 0);
   const auto bound = std::ranges::lower_bound(kBounds, static_cast<std::uint64_t>(took));

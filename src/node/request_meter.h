@@ -18,6 +18,7 @@
 #include "api/answer.h"
 #include "api/command.h"
 #include "base/ports.h"
+#include "base/recent_times.h"
 #include "local/part.h"
 
 namespace meridian::node {
@@ -36,6 +37,9 @@ class RequestMeter final : public local::Part {
   // Answers that waited for the disk leave.
   void OnDurable(Moment now, BatchId up_to) override;
   void Describe(Moment now, api::Report& report) const override;
+
+  // Of the last five to ten seconds; zero without requests.
+  Duration RecentP99(Instant now) { return recent_.Percentile(now, 99); }
 
  private:
   // In microseconds. Above the last is what nothing but a deadline ends.
@@ -60,6 +64,7 @@ class RequestMeter final : public local::Part {
 
   std::map<RequestTag, UnderWay> under_way_;
   std::vector<Waiting> waiting_;  // answered, but not yet durable
+  RecentTimes recent_;
   std::map<std::string_view, Ended> ended_{{"get", {}}, {"put", {}}, {"delete", {}}};
 };
 

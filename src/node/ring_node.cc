@@ -8,8 +8,11 @@
 #include "local/messages/ring_message.h"
 #include "local/transfer/disk_owner.h"
 #include "node/status/audit_status.h"
+#include "node/status/cluster_map.h"
 #include "node/status/copy_json.h"
+#include "node/status/hot_keys_json.h"
 #include "node/status/node_status.h"
+#include "node/status/plan_json.h"
 #include "node/status/sizes_json.h"
 #include "node/status/topology_json.h"
 
@@ -18,6 +21,10 @@ namespace {
 
 // Checkpoints carry trees, 8 KiB a partition, so they are spread over their interval.
 constexpr std::size_t kCheckpointParts = 16;
+
+api::ClientAnswer ForGateways() {
+  return Refused(api::Status::kBadRequest, "this is a node; ask a gateway of the region");
+}
 
 }  // namespace
 
@@ -40,8 +47,14 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
       bootstrap_(ring_, turn_, replica_, receiver_, options_.filling),
       partition_handoff_(ring_, turn_, replica_, options_.partition_handoff),
       feed_(ring_, turn_, replica_),
-      clients_(options_, ring_, turn_, coordinator_, liveness_, signer),
-      log_(log) {}
+      clients_(options_, ring_, turn_, coordinator_, batches_, liveness_, signer),
+      log_(log) {
+  const auto note = [this](const Bytes& storage_key, const crdt::Row& row) {
+    loser_sweeper_.OnRow(storage_key, row);
+  };
+  audit_.WatchRows(note);
+  trimmer_.collector().Watch(note);
+}
 
 void RingNode::Start(Moment now) {
   now_ = now;
@@ -51,6 +64,8 @@ void RingNode::Start(Moment now) {
   partition_handoff_.Load();
   replica_.Start();
   hints_.Load();
+  last_words_.Load();
+  voter_.Load(now);
   next_checkpoint_ = now.monotonic + options_.checkpoint_interval / kCheckpointParts;
   disk_check_.Start(now);
   BeginWhenJudged(now);
@@ -67,6 +82,7 @@ void RingNode::Begin(Moment now) {
   if (disk_check_.must_fill()) {
     for (const crdt::PartitionKey key : replica_.log().partitions()) {
       replica_.log().MarkIncomplete(key);
+      voter_.LoseVotes(key);
     }
     log_.Write(Severity::kWarning,
                std::string(disk_check_.is_empty() ? "this disk is empty" : "this disk is old") +
@@ -76,11 +92,14 @@ void RingNode::Begin(Moment now) {
   disk_check_.Begin(now);
   coordinator_.Start();
   clients_.Start(replica_.actor());
+  broadcasts_.Start(replica_.actor());
   catch_up_.Start(now);
   audit_.Start(now);
   bootstrap_.Start(local::FirstIdOf(replica_.actor()));
   partition_handoff_.FollowView(now);
   bootstrap_.Follow(now);
+  stable_cut_.Start(now);
+  learner_.Follow(now);
   log_.Write(Severity::kInfo, "started as " + ToString(replica_.actor()) + ", holding " +
                                   std::to_string(replica_.log().partitions().size()) +
                                   " partitions");
@@ -122,7 +141,8 @@ void RingNode::TellProgress(Moment now) {
   if (partition_handoff_.TakeKept()) bootstrap_.Follow(now);
   view_change_.SetAbstains(bootstrap_.LacksOwn());
   const bool has_hints = !ring_.HasSelf() && hints_.total().rows() != 0;  // it may not be stopped
-  const bool is_filled = bootstrap_.IsDone() && !partition_handoff_.ErasesWanted();
+  const bool is_filled =
+      bootstrap_.IsDone() && !partition_handoff_.ErasesWanted() && learner_.HasLearned();
   view_change_.SetProgress(now, is_filled, partition_handoff_.IsDone() && !has_hints);
 }
 
@@ -144,6 +164,7 @@ auto RingNode::ForCopies(Moment now, ProcessId from) {
       [=, this](const local::ReplicateAck& m) {
         for (const std::uint64_t id : m.ids) {
           if (handoff_.OnReplicateAck(now, node, id)) continue;
+          if (batches_.OnReplicateAck(now, node, id)) continue;
           coordinator_.OnReplicateAck(node, id);
         }
       },
@@ -153,13 +174,25 @@ auto RingNode::ForCopies(Moment now, ProcessId from) {
       [=, this](const local::ReadRefused& m) { coordinator_.OnReadRefused(now, node, m); },
       [=, this](const local::HintRefused& m) { coordinator_.OnHintRefused(now, node, m); },
       [=, this](const local::RowElsewhere& m) { coordinator_.OnRowElsewhere(now, m); },
+      [=, this](local::OrderCall& m) { OnOrderCall(now, from, std::move(m)); },
       [=, this](const local::SeenProbe& m) {
         clients_.OnPeerIncarnation(from, m.incarnation);
+        stable_cut_.OnPeerIncarnation(node, m.incarnation);
         catch_up_.OnProbe(now, node, m);
       },
       [=, this](const local::CatchUpRequest& m) { catch_up_.OnAsk(now, node, m); },
       [=, this](local::CatchUpRows& m) { catch_up_.OnRows(now, node, std::move(m)); },
   };
+}
+
+void RingNode::OnOrderCall(Moment now, ProcessId from, local::OrderCall call) {
+  using Kind = local::OrderCallKind;
+  if (call.kind == Kind::kVotes) return learner_.OnVotes(now, {from.number}, call);
+  if (call.kind == Kind::kPromise || call.kind == Kind::kAccepted || call.kind == Kind::kRefuse) {
+    return batches_.OnAnswer(now, {from.number}, std::move(call));
+  }
+  const std::optional<local::OrderCall> answer = voter_.Answer(now, call);
+  if (answer) turn_.Send(from, Pack(*answer), turn_.Barrier());
 }
 
 // Of requests that are another's to answer, and of other regions.
@@ -171,7 +204,11 @@ auto RingNode::ForClients(Moment now, ProcessId from) {
       [=, this](local::Forwarded& m) { clients_.OnForwarded(now, from, std::move(m)); },
       [=, this](const local::ForwardRefused& m) { clients_.OnForwardRefused(now, from, m); },
       [=, this](const local::HeldEverywhere& m) { coordinator_.OnHeldEverywhere(m); },
-      [=, this](const local::FeedOrder& m) { feed_.OnOrder(now, from, m); },
+      [=, this](local::Notify& m) { broadcasts_.OnNotify(now, from, std::move(m)); },
+      [=, this](local::Notified& m) { broadcasts_.OnNotified(from, std::move(m)); },
+      [=, this](const local::FeedOrder& m) { OnFeedOrder(now, from, m); },
+      [=, this](const local::LastWords& m) { last_words_.OnWords(m); },
+      [=, this](const local::RegionMarks& m) { clients_.OnRegionMarks(now, from, m); },
       [=, this](const local::LogRead& m) { feed_.OnLogRead(from, m); },
       // These are for gateways.
       [=, this](const local::FeedRows&) { ++corrupt_messages_; },
@@ -180,6 +217,14 @@ auto RingNode::ForClients(Moment now, ProcessId from) {
       [=, this](const local::HeldRequest&) { ++corrupt_messages_; },
       [=, this](const local::ReadElsewhere&) { ++corrupt_messages_; },
   };
+}
+
+void RingNode::OnFeedOrder(Moment now, ProcessId gateway, const local::FeedOrder& order) {
+  last_words_.OnOrder(gateway, order);
+  wan::GatewayFeed::News news;
+  for (const auto& [key, rows] : hints_.partitions()) news.hinted.push_back(key);
+  news.p99 = meter_.RecentP99(now.monotonic);
+  feed_.OnOrder(now, gateway, order, news);
 }
 
 auto RingNode::ForLiveness(Moment now, NodeId from) {
@@ -192,7 +237,8 @@ auto RingNode::ForLiveness(Moment now, NodeId from) {
   };
 }
 
-auto RingNode::ForAudit(Moment now, NodeId from) {
+auto RingNode::ForAudit(Moment now, ProcessId process) {
+  const NodeId from{process.number};
   return Overloaded{
       [=, this](const local::AuditRoots& m) { audit_.OnRoots(now, from, m); },
       [=, this](const local::AuditBranches& m) { audit_.OnBranches(now, from, m); },
@@ -202,6 +248,11 @@ auto RingNode::ForAudit(Moment now, NodeId from) {
       [=, this](local::AuditRows& m) { audit_.OnRows(now, from, std::move(m)); },
       [=, this](const local::AuditMend& m) { audit_.peer().OnMend(m); },
       [=, this](const local::AuditRestore& m) { audit_.peer().OnRestore(from, m); },
+      [=, this](const local::CopyRead& m) { copy_teller_.OnRead(process, m); },
+      [=, this](const local::CopyMend& m) { copy_teller_.OnMend(process, m); },
+      // These are for gateways.
+      [=, this](const local::CopyTold&) { ++corrupt_messages_; },
+      [=, this](const local::CopyMended&) { ++corrupt_messages_; },
   };
 }
 
@@ -229,6 +280,21 @@ auto RingNode::ForMoves(Moment now, ProcessId from) {
   };
 }
 
+// Of what everybody holds, and of what is gone from logs since.
+auto RingNode::ForCollection(Moment now, ProcessId from) {
+  return Overloaded{
+      [=, this](const local::CutQuestion& m) { stable_cut_.OnQuestion(now, from, m); },
+      [=, this](const local::CutAnswer& m) { stable_cut_.OnAnswer(now, from, m); },
+      [=, this](const local::Trimmed& m) {
+        for (const crdt::PartitionSeen& one : m.partitions) {
+          // What is being filled may show what was collected, and has to be shown first.
+          const bool is_whole = !replica_.Lacks(one.key) && replica_.log().Holds(one.key);
+          if (is_whole) replica_.log().TakeTrimmed(one.key, one.seen);
+        }
+      },
+  };
+}
+
 auto RingNode::ForViews(Moment now, ProcessId from) {
   return Overloaded{
       [=, this](local::PaxosCall& m) { view_change_.OnCall(now, {from.number}, std::move(m)); },
@@ -236,6 +302,8 @@ auto RingNode::ForViews(Moment now, ProcessId from) {
       [=, this](const local::ViewRequest& m) { view_change_.OnAsk(now, from, m); },
       [=, this](local::ViewTold& m) { view_change_.OnTold(now, std::move(m)); },
       [=, this](local::LayoutTold& m) { view_change_.OnLayout(now, std::move(m)); },
+      [=, this](const local::AllHeld& m) { view_change_.OnAllHeld(now, m); },
+      [=, this](const local::RegionReturn& m) { region_readiness_.OnReturn(m); },
   };
 }
 
@@ -244,7 +312,8 @@ void RingNode::Dispatch(Moment now, ProcessId from, local::RingMessage message) 
   if (!begun_ && local::NeedsOf(message).incarnation) return;
   const NodeId node{from.number};
   std::visit(Overloaded{ForCopies(now, from), ForClients(now, from), ForLiveness(now, node),
-                        ForAudit(now, node), ForMoves(now, from), ForViews(now, from)},
+                        ForAudit(now, from), ForMoves(now, from), ForCollection(now, from),
+                        ForViews(now, from)},
              message);
 }
 
@@ -305,6 +374,27 @@ void RingNode::Administer(RequestTag tag, const api::AdminCommand& command) {
           [&](const api::ApplyTopology& m) { view_change_.Apply(now_, tag, m); },
           [&](const api::TakeBackTopology& m) { view_change_.TakeBack(now_, tag, m); },
           [&](const api::GetClock&) { reply(api::AnswerWithClock(now_.monotonic)); },
+          [&](const api::BeginComparison&) { reply(ForGateways()); },
+          [&](const api::GetComparison&) { reply(ForGateways()); },
+          [&](const api::GetRegionReadiness&) {
+            if_member([&] {
+              return region_readiness_.Answer(ring_, ReadyAnswer(now_, ring_, replica_, detector_));
+            });
+          },
+          [&](const api::RescueRegion&) { reply(ForGateways()); },
+          [&](const api::Broadcast& m) { broadcasts_.Begin(now_, tag, m); },
+          [&](const api::GetClusterMap& m) {
+            if_member([&] { return ClusterMapAnswer(ring_, liveness_, m.space); });
+          },
+          [&](const api::AnswerNotice& m) {
+            broadcasts_.OnAnswer(m);
+            reply({});
+          },
+          [&](const api::PlanTopology& m) { reply(PlanAnswer(view_change_.view(), m.file)); },
+          [&](const api::GetHotKeys&) {
+            show(HotKeysJson(ring_.topology().NameOf(ring_.self()), ring_.topology(),
+                             clients_.hot_keys(), now_.monotonic));
+          },
       },
       command);
 }
@@ -335,10 +425,23 @@ void RingNode::DescribeSelf(api::Report& report) const {
   report.Show({"dangling_log_rows"}, dangling);
   report.Show({"disk_room"}, NameOf(room));
   report.Show({"reads", "expired_requests_dropped"}, ages_.expired());
-  report.Gauge("ready", "1 when the node serves.", is_ready ? 1 : 0);
+  report.Gauge("ready", "1 when the node has started.", is_ready ? 1 : 0);
+  const api::ClientAnswer serves = ReadyAnswer(now_, ring_, replica_, detector_);
+  report.Show({"serves"}, serves.status == api::Status::kOk);
+  if (serves.status != api::Status::kOk) report.Show({"why_not"}, serves.message);
+  report.Gauge("serves", "1 when requests at local_quorum would succeed here: what /ready says.",
+               serves.status == api::Status::kOk ? 1 : 0);
   report.Gauge("disk_room",
                "0 plenty, 1 low: new values of clients are refused, 2 none: nothing is written.",
                static_cast<std::uint64_t>(room));
+  const DiskSpace space = options_.Space();
+  if (space.all_bytes != 0) {
+    report.Show({"disk", "free_bytes"}, space.free_bytes);
+    report.Show({"disk", "all_bytes"}, space.all_bytes);
+    report.Gauge("disk_free_bytes", "Free space of the file system that has the data.",
+                 space.free_bytes);
+    report.Gauge("disk_bytes", "All space of the file system that has the data.", space.all_bytes);
+  }
   report.Counter("dangling_log_rows_total", "Log rows whose data row is missing.", dangling);
   report.Counter("corrupt_messages_total", "Messages that could not be decoded.",
                  corrupt_messages_);
@@ -404,6 +507,7 @@ Instant RingNode::NextDeadline() const {
 Output RingNode::TakeOutput() {
   clients_.Settle(now_);
   feed_.Push(now_, coordinator_.TakeMinted());
+  feed_.Push(now_, batches_.TakeMinted());
   TellOfPeers();
   replica_server_.SendAcks();
   for (std::string& line : audit_.TakeLines()) log_.Write(Severity::kWarning, std::move(line));

@@ -14,6 +14,9 @@
 
 #include "base/ports.h"
 #include "base/turn.h"
+#include "local/collection/log_trimmer.h"
+#include "local/collection/loser_sweeper.h"
+#include "local/collection/stable_cut.h"
 #include "local/coordinator/coordinator.h"
 #include "local/coordinator/replica_server.h"
 #include "local/hints/hint_store.h"
@@ -23,18 +26,24 @@
 #include "local/membership/view_change.h"
 #include "local/messages/message.h"
 #include "local/messages/request_deadline.h"
+#include "local/ordered/batch_proposer.h"
+#include "local/ordered/vote_learner.h"
 #include "local/repair/audit.h"
 #include "local/repair/catch_up.h"
+#include "local/repair/copy_teller.h"
 #include "local/replica/replica.h"
 #include "local/transfer/disk_check.h"
 #include "local/transfer/partition_bootstrap.h"
 #include "local/transfer/partition_handoff.h"
 #include "local/transfer/partition_receiver.h"
 #include "local/transfer/partition_sender.h"
+#include "node/broadcasts.h"
 #include "node/client_service.h"
 #include "node/machine_options.h"
 #include "node/request_meter.h"
+#include "node/status/region_readiness.h"
 #include "wan/gateway_feed.h"
+#include "wan/last_word_store.h"
 
 namespace meridian::node {
 
@@ -76,14 +85,17 @@ class RingNode final : public Machine {
   auto ForCopies(Moment now, ProcessId from);
   auto ForClients(Moment now, ProcessId from);
   auto ForLiveness(Moment now, NodeId from);
-  auto ForAudit(Moment now, NodeId from);
+  auto ForAudit(Moment now, ProcessId from);
   auto ForMoves(Moment now, ProcessId from);
+  auto ForCollection(Moment now, ProcessId from);
+  void OnOrderCall(Moment now, ProcessId from, local::OrderCall call);
   auto ForViews(Moment now, ProcessId from);
   // Nothing when nobody waits for the request any more: then it is dropped, and counted.
   template <class Request>
   std::optional<Duration> TimeLeft(ProcessId from, const Request& request) {
     return ages_.Left(now_.monotonic, from, request.id >> 32, request.deadline);
   }
+  void OnFeedOrder(Moment now, ProcessId gateway, const local::FeedOrder& order);
   void BeginWhenJudged(Moment now);
   void Begin(Moment now);
   void Administer(RequestTag tag, const api::AdminCommand& command);
@@ -103,21 +115,32 @@ class RingNode final : public Machine {
   local::DiskCheck disk_check_;
   local::ReplicaServer replica_server_;
   local::Coordinator coordinator_;
+  local::SlotVoter voter_{ring_, turn_, replica_};
+  local::VoteLearner learner_{ring_, turn_, replica_, voter_};
+  local::BatchProposer batches_{ring_, turn_, replica_, voter_, liveness_, options_.batches};
   local::CatchUp catch_up_;
   local::HintedHandoff handoff_;
   local::Audit audit_;
+  local::CopyTeller copy_teller_{ring_, turn_, replica_, audit_.peer()};
   local::PartitionSender sender_;
   local::PartitionReceiver receiver_;
   local::PartitionBootstrap bootstrap_;
   local::PartitionHandoff partition_handoff_;
+  local::LogTrimmer trimmer_{turn_, replica_, options_.trimming};
+  local::StableCut stable_cut_{ring_, turn_, replica_, hints_, trimmer_, options_.stable_cut};
+  local::LoserSweeper loser_sweeper_{ring_, replica_, coordinator_, options_.losers};
   wan::GatewayFeed feed_;
+  wan::LastWordStore last_words_{turn_};
   ClientService clients_;
+  Broadcasts broadcasts_{ring_, turn_, liveness_};
   RequestMeter meter_;
+  RegionReadiness region_readiness_;
   // Each event goes through them in this order: what is held here, then who serves from it.
   const std::vector<local::Part*> parts_{
-      &disk_check_, &partition_handoff_, &receiver_,    &sender_,  &bootstrap_,
-      &catch_up_,   &detector_,          &coordinator_, &clients_, &handoff_,
-      &audit_,      &view_change_,       &meter_};
+      &disk_check_, &partition_handoff_, &receiver_,      &sender_,      &bootstrap_,
+      &catch_up_,   &detector_,          &coordinator_,   &learner_,     &batches_,
+      &clients_,    &handoff_,           &audit_,         &view_change_, &meter_,
+      &trimmer_,    &stable_cut_,        &loser_sweeper_, &broadcasts_};
   Log& log_;
   Moment now_;  // of the latest event
   bool begun_ = false;

@@ -19,8 +19,9 @@ constexpr LinkQuality kNear{microseconds(200), microseconds(200), 0, 0, 0, {}, t
 constexpr LinkQuality kFar{milliseconds(30), milliseconds(30), 0, 0, 0, {}, true};
 constexpr Duration kQuietWithin = seconds(120);
 
-ClusterOptions OptionsFor(const TopologyShape& shape, unsigned hedge_percent) {
+ClusterOptions OptionsFor(const TopologyShape& shape, unsigned hedge_percent, Plant plant) {
   ClusterOptions options;
+  options.plant = plant;
   options.hedge_percent = hedge_percent;
   options.topology = MakeTopology(shape);
   return options;
@@ -32,8 +33,8 @@ api::OnKey OnKeyFor(const Bytes& key, const Asking& asking) {
 
 }  // namespace
 
-Scenario::Scenario(const TopologyShape& shape, unsigned hedge_percent)
-    : options_(OptionsFor(shape, hedge_percent)),
+Scenario::Scenario(const TopologyShape& shape, unsigned hedge_percent, Plant plant)
+    : options_(OptionsFor(shape, hedge_percent, plant)),
       dots_(options_.topology.partition_bits, violations_),
       holes_(options_.topology),
       audits_(violations_),

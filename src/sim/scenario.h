@@ -38,7 +38,8 @@ struct Asking {
 class Scenario {
  public:
   static TopologyShape SmallShape() { return {3, 1, 1, 3, 0}; }
-  explicit Scenario(const TopologyShape& shape = SmallShape(), unsigned hedge_percent = 5);
+  explicit Scenario(const TopologyShape& shape = SmallShape(), unsigned hedge_percent = 5,
+                    Plant plant = Plant::kNothing);
 
   // Node 2 of region 1; gateway 1 of region 3.
   static ProcessId Node(std::uint16_t region, std::uint32_t number) {

@@ -9,12 +9,17 @@
 #include "sim/checkers/hint_checker.h"
 #include "sim/checkers/history_checker.h"
 #include "sim/checkers/hole_checker.h"
+#include "sim/checkers/order_checker.h"
 #include "sim/checkers/owner_checker.h"
+#include "sim/checkers/region_checker.h"
 #include "sim/checkers/rest_checker.h"
 #include "sim/checkers/type_checker.h"
 #include "sim/checkers/watchers.h"
+#include "sim/checkers/watermark_checker.h"
 #include "sim/faults/fault_plan.h"
 #include "sim/faults/member_plan.h"
+#include "sim/faults/region_plan.h"
+#include "sim/order_workload.h"
 #include "sim/type_workload.h"
 #include "sim/workload.h"
 #include "sim/world/sim_topology.h"
@@ -37,20 +42,36 @@ ClusterOptions DrawOptions(Random& random, Plant plant) {
   options.audit.interval = seconds(random.Between(1, 6));
   options.audit.settle = std::chrono::milliseconds(300);
   options.audit.rebuild.rows_per_step = 20;
+  // Else what a primary lacks is there within a second, and hardly ever read before.
+  if (plant == Plant::kCountOneLayout) options.catch_up_interval = seconds(20);
   return options;
 }
 
-// From the seed, beside what all else is drawn from.
-MemberChanges DrawChangesOf(std::uint64_t seed) {
+// From the seed, beside what all else is drawn from. A bug that shows only while partitions move
+// gets a run in which they do.
+MemberChanges DrawChangesOf(std::uint64_t seed, Plant plant) {
   Random random(HashOf("members", seed));
-  return DrawMemberChanges(random);
+  MemberChanges changes = DrawMemberChanges(random);
+  if (plant == Plant::kCountOneLayout && !changes.is_on()) changes.every = seconds(2);
+  return changes;
+}
+
+// In one run of three links between regions are slow: bytes a second, else 0.
+std::uint64_t DrawLinkRateOf(std::uint64_t seed) {
+  Random random(HashOf("links", seed));
+  return random.OneIn(3) ? random.Between(50'000, 2'000'000) : 0;
+}
+
+RegionChanges DrawRegionsOf(std::uint64_t seed) {
+  Random random(HashOf("regions", seed));
+  return DrawRegionChanges(random);
 }
 
 // A topology file has at least so many partitions.
-ClusterOptions WithRoomFor(const MemberChanges& changes, ClusterOptions options) {
+ClusterOptions WithRoomFor(bool changes, ClusterOptions options) {
   constexpr unsigned kBitsInAFile = 4;
   unsigned& bits = options.topology.partition_bits;
-  if (changes.is_on()) bits = std::max(bits, kBitsInAFile);
+  if (changes) bits = std::max(bits, kBitsInAFile);
   return options;
 }
 
@@ -88,8 +109,11 @@ class Run {
       : options_(options),
         random_(seed),
         trace_(options.show),
-        member_changes_(DrawChangesOf(seed)),
-        cluster_options_(WithRoomFor(member_changes_, DrawOptions(random_, options.plant))),
+        member_changes_(DrawChangesOf(seed, options.plant)),
+        link_rate_(DrawLinkRateOf(seed)),
+        region_changes_(DrawRegionsOf(seed)),
+        cluster_options_(WithRoomFor(member_changes_.is_on() || region_changes_.is_on(),
+                                     DrawOptions(random_, options.plant))),
         workload_options_(DrawWorkload(random_)),
         fault_options_(DrawFaults(random_)),
         dots_(cluster_options_.topology.partition_bits, violations_),
@@ -99,8 +123,13 @@ class Run {
         cluster_(cluster_options_, random_.Fork(), trace_, watchers_),
         workload_(cluster_, dots_, workload_options_, random_.Fork()),
         type_workload_(cluster_, Random(HashOf("types", seed))),
+        order_workload_(cluster_, Random(HashOf("order", seed))),
+        is_ordered_(options.ordered.value_or(HashOf("ordered", seed) % 3 == 0)),
+        rot_(HashOf("rot", seed)),
         faults_(cluster_, fault_options_, random_.Fork()),
-        members_(cluster_, member_changes_, random_.Fork()) {
+        members_(cluster_, member_changes_, random_.Fork()),
+        regions_(cluster_, region_changes_, Random(HashOf("comer", seed)), violations_) {
+    cluster_.network().SetRate(link_rate_);
     if (!member_changes_.is_on()) return;
     workload_.ExpectRepeats();
     type_workload_.ExpectRepeats();
@@ -112,17 +141,30 @@ class Run {
     cluster_.StartAll();
     workload_.Start();
     type_workload_.Start();
+    if (is_ordered_) order_workload_.Start();
     members_.Start();
-    cluster_.RunFor(options_.storm);
+    regions_.Start();
+    Storm();
     workload_.Stop();
     type_workload_.Stop();
+    order_workload_.Stop();
     members_.Stop();
     faults_.Heal();
+    regions_.Heal();
     if (AwaitRest()) Judge();
     return Report(seed, cluster_.queue().now() - begin);
   }
 
  private:
+  void Storm() {
+    const Instant end = cluster_.queue().now() + options_.storm;
+    while (cluster_.queue().now() < end) {
+      cluster_.RunFor(std::min<Duration>(kPoll, end - cluster_.queue().now()));
+      watermarks_.Look(cluster_, violations_);
+      watchers_.collection().Look(cluster_, violations_);
+    }
+  }
+
   bool AwaitRest() {
     const Instant healed = cluster_.queue().now();
     std::string left;
@@ -130,6 +172,8 @@ class Run {
     while (cluster_.queue().now() - healed < options_.quiet_within) {
       cluster_.RunFor(kPoll);
       hints_.Look(cluster_, violations_);
+      watermarks_.Look(cluster_, violations_);
+      watchers_.collection().Look(cluster_, violations_);
       quiet_after_ = cluster_.queue().now() - healed;
       const auto complaint = WhyNotAtRest();
       if (!complaint) return true;
@@ -142,9 +186,14 @@ class Run {
   }
 
   std::optional<std::string> WhyNotAtRest() {
-    if (!workload_.idle() || !type_workload_.idle()) return "clients still wait";
+    if (!workload_.idle() || !type_workload_.idle() || !order_workload_.idle()) {
+      return "clients still wait";
+    }
+    if (auto complaint = regions_.Complaint()) return complaint;
     if (auto complaint = ComplaintOfOwners(cluster_)) return complaint;
     if (auto difference = DifferenceOfReplicas(cluster_)) return difference;
+    if (auto complaint = ComplaintOfLogs(cluster_)) return complaint;
+    if (auto complaint = ComplaintOfDeleted(cluster_)) return complaint;
     return ComplaintOfFigures(cluster_);
   }
 
@@ -156,14 +205,32 @@ class Run {
     TypeChecker types(type_workload_.history(), adds_up ? SumOfVersions : WorthOf);
     types.Check(cluster_, violations_);
     types.CheckAnswers(cluster_, violations_);
+    CheckOrder();
+    regions_.Check();
     audits_.Check(cluster_);
+    CheckRegionsAreEqual(cluster_, violations_);
+    if (!violations_.empty() || !rot_.OneIn(4)) return;
+    audits_.ExpectFindings();
+    CheckRotIsMended(cluster_, rot_, violations_);
+  }
+
+  // Where as many nodes of a region lost their disks as acknowledge a write, it may be lost, and
+  // its place in the order with it.
+  void CheckOrder() {
+    const topology::Placement& everywhere = cluster_options_.topology.placements.front();
+    OrderChecker order(order_workload_.history());
+    for (const auto& [region, copies] : everywhere.replicas) {
+      if (cluster_.DisksReplaced(region) < copies / 2 + 1) order.Check(region, violations_);
+    }
   }
 
   RunReport Report(std::uint64_t seed, Duration virtual_time) const {
     RunReport report;
     report.seed = seed;
     report.drawn = Describe(cluster_options_.topology, workload_options_) +
-                   fault_options_.ToString() + member_changes_.ToString();
+                   fault_options_.ToString() + member_changes_.ToString() +
+                   region_changes_.ToString();
+    if (link_rate_ > 0) report.drawn += "; links of " + std::to_string(link_rate_) + " bytes/s";
     report.violations = violations_.list();
     report.trace_hash = trace_.hash();
     const History& history = workload_.history();
@@ -176,6 +243,8 @@ class Run {
     report.figures.messages = cluster_.network_counters().sent;
     report.figures.crashes = faults_.crashes();
     report.figures.hints = hints_.seen();
+    report.figures.ordered = order_workload_.history().size();
+    report.figures.trimmed = watchers_.collection().trimmed();
     report.figures.quiet_after = quiet_after_;
     report.figures.virtual_time = virtual_time;
     return report;
@@ -186,6 +255,8 @@ class Run {
   Trace trace_;
   Violations violations_;
   MemberChanges member_changes_;
+  const std::uint64_t link_rate_;
+  RegionChanges region_changes_;
   ClusterOptions cluster_options_;
   WorkloadOptions workload_options_;
   Faults fault_options_;
@@ -193,12 +264,17 @@ class Run {
   HoleChecker holes_;
   HintChecker hints_;
   AuditChecker audits_;
+  WatermarkChecker watermarks_;
   Watchers watchers_;
   SimCluster cluster_;
   Workload workload_;
   TypeWorkload type_workload_;
+  OrderWorkload order_workload_;
+  const bool is_ordered_;
+  Random rot_;
   FaultPlan faults_;
   MemberPlan members_;
+  RegionPlan regions_;
   Duration quiet_after_{};
 };
 

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,8 @@ namespace meridian::sim {
 
 struct RunOptions {
   Plant plant = Plant::kNothing;
+  // Whether clients also write under conditions; nothing: in one run of three.
+  std::optional<bool> ordered = std::nullopt;
   Duration storm = std::chrono::seconds(20);          // while faults strike and clients work
   Duration quiet_within = std::chrono::seconds(120);  // of the healing
   Trace::Show show;                                   // gets every line of the trace
@@ -28,8 +31,10 @@ struct RunFigures {
   std::size_t maybe = 0;
   std::uint64_t messages = 0;
   std::uint64_t crashes = 0;
-  std::size_t hints = 0;   // that had to go home after the healing
-  Duration quiet_after{};  // of the healing
+  std::size_t hints = 0;    // that had to go home after the healing
+  std::size_t ordered = 0;  // writes under conditions
+  std::size_t trimmed = 0;  // log rows of overwritten mutations that were erased
+  Duration quiet_after{};   // of the healing
   Duration virtual_time{};
 };
 

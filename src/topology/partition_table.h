@@ -49,6 +49,11 @@ class PartitionTable {
   // The partitions of a placement that `node` holds as a primary, ascending.
   std::vector<PartitionId> PartitionsOf(PlacementId placement, NodeId node) const;
 
+  // Takes the lists of a placement over from another table of the region.
+  void TakeOver(PlacementId placement, const PartitionTable& from) {
+    lists_.insert_or_assign(placement, from.lists_.at(placement));
+  }
+
   // Whether it is a table for this topology: the right placements, partitions and copies.
   bool Fits(const Topology& topology, RegionId region) const;
   // Nothing is held: of a process that has not been told the table.

@@ -26,6 +26,8 @@ void Ring::Adopt(const View& view) {
   now_ = part_of(view.layout);
   former_.reset();
   if (view.former) former_ = part_of(*view.former);
+  joining_ = view.joining;
+  removed_ = view.removed;
 }
 
 const PreferenceList* Ring::AlsoWrittenTo(crdt::PartitionKey key) const {

@@ -9,6 +9,7 @@
 
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <vector>
 
@@ -78,6 +79,13 @@ class Ring {
     return stage_ == Stage::kStaging && IsPrimary(AlsoWrittenTo(key), node) &&
            !IsPrimary(ListOf(key), node);
   }
+  // Whether the region does not hold all rows of the placement yet: then nobody reads them here.
+  bool IsJoining(PlacementId placement) const {
+    return std::ranges::find(joining_, placement) != joining_.end();
+  }
+  bool IsJoining() const { return !joining_.empty(); }
+  // The epoch at which this region was removed from the system; 0: it was not.
+  Epoch removed() const { return removed_; }
   // All partitions of the placements that this region holds, ascending.
   std::vector<crdt::PartitionKey> Partitions() const;
   // Nodes of the present and the former topology in this region, ascending.
@@ -97,6 +105,8 @@ class Ring {
   Stage stage_ = Stage::kStable;
   Part now_;
   std::optional<Part> former_;
+  std::vector<PlacementId> joining_;
+  Epoch removed_;
 };
 
 }  // namespace meridian::topology

@@ -14,12 +14,32 @@ const Item* Find(const std::vector<Item>& items, Member Item::*member, const Mem
 
 }  // namespace
 
+Address Listening(const Address& address) {
+  const bool is_name = !IsAddress(address.host) && address.host != "localhost";
+  const std::string own = is_name ? "0.0.0.0" : address.host;
+  return {address.listen_host.empty() ? own : address.listen_host,
+          address.listen_port == 0 ? address.port : address.listen_port};
+}
+
 const Region* Topology::FindRegion(RegionId id) const {
   return Find(regions, &Region::id, id);
 }
 
 const Region* Topology::FindRegion(const std::string& name) const {
   return Find(regions, &Region::name, name);
+}
+
+const Region* Topology::DecidingRegion() const {
+  const Region* named = FindRegion(decided_by);
+  if (named != nullptr && Serves(*named)) return named;
+  const auto found = std::ranges::find_if(
+      regions, [](const Region& region) { return !region.nodes.empty() && Serves(region); });
+  return found == regions.end() ? nullptr : &*found;
+}
+
+bool Topology::IsRemoved(RegionId id) const {
+  const Region* region = FindRegion(id);
+  return region != nullptr && region->state == RegionState::kRemoved;
 }
 
 const Placement* Topology::FindPlacement(PlacementId id) const {
@@ -50,6 +70,12 @@ std::string Topology::NameOf(ProcessId process) const {
     }
   }
   return ToString(process);
+}
+
+Epoch TakeOverEpoch(Epoch present, RegionId region) {
+  constexpr std::uint64_t kEpochsOfOne = 1'000'000;
+  constexpr std::uint64_t kApart = 900;  // of 1023 regions
+  return {(present.value / kEpochsOfOne + 1) * kEpochsOfOne + region.value * kApart};
 }
 
 }  // namespace meridian::topology

@@ -25,15 +25,23 @@
 
 namespace meridian::topology {
 
+// Where others reach something, and where the process itself listens when that is another place:
+// behind a translation of addresses, in a container, or under a name.
 struct Address {
   std::string host;  // a name or an address; IPv6 without brackets
   std::uint16_t port = 0;
+  std::string listen_host = {};   // an address of the process's own machine; empty: see Listening
+  std::uint16_t listen_port = 0;  // 0: `port`
 
+  friend bool operator==(const Address&, const Address&) = default;
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(host, port);
+    archive(host, port, listen_host, listen_port);
   }
 };
+
+// Where the process listens: at the host itself if that is an address, else on all of its machine.
+Address Listening(const Address& address);
 
 // "127.0.0.1:7101", "[::1]:7101"
 inline std::string ToString(const Address& address) {
@@ -48,10 +56,20 @@ struct Node {
   Address http;
   Address ring;    // ZeroMQ, for peers and gateways of the region
   Address client;  // ZeroMQ, for the client library
+  Address redis;   // for clients of Redis; port 0: they are not served
 
+  // A weight that no node has tells that `redis` follows: so the bytes of all others, on disks and
+  // between processes, are as they were before there was one.
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(id, name, rack, weight, http, ring, client);
+    constexpr std::uint32_t kHasRedis = 1U << 16;
+    std::uint32_t marked = weight + (redis.port == 0 ? 0 : kHasRedis);
+    archive(id, name, rack, marked, http, ring, client);
+    if (marked >= kHasRedis) {
+      archive(redis);
+      codec::Require(redis.port != 0, "a port for clients of Redis that is none");
+    }
+    if (weight != marked % kHasRedis) weight = marked % kHasRedis;  // never while it is written
   }
 };
 
@@ -68,15 +86,24 @@ struct Gateway {
   }
 };
 
+enum class RegionState : std::uint8_t {
+  kServing,
+  kDrained,  // serves as before, and says that clients should go elsewhere
+  kLeaving,  // refuses writes, until the others hold all that it has
+  kRemoved,  // for good: it holds no placement, and its id is never used again
+};
+
 struct Region {
   RegionId id;
   std::string name;
+  RegionState state = RegionState::kServing;
   std::vector<Node> nodes;        // ascending id
   std::vector<Gateway> gateways;  // ascending id
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(id, name, nodes, gateways);
+    archive(id, name, state, nodes, gateways);
+    codec::Require(state <= RegionState::kRemoved, "unknown state of a region");
   }
 };
 
@@ -125,15 +152,26 @@ struct Topology {
   Epoch epoch{1};
   unsigned partition_bits = 8;  // Q = 2^bits, fixed at creation
   Limits limits;
+  RegionId decided_by;                // 0: the first region that serves
   std::vector<Region> regions;        // ascending id
   std::vector<Placement> placements;  // ascending id
   std::vector<Namespace> namespaces;  // ascending id
+  // Web pages of these origins may use HTTP (topology/web_origin.h); {"*"}: all pages.
+  std::vector<std::string> cors;
+  // Clients of Redis are told who holds what, as by a cluster of Redis.
+  bool redis_cluster = false;
 
   std::uint32_t partitions() const { return 1U << partition_bits; }
 
   // Null when there is none of that name or id.
   const Region* FindRegion(RegionId id) const;
   const Region* FindRegion(const std::string& name) const;
+  // The region whose nodes decide about the next topology. Null when no region serves.
+  const Region* DecidingRegion() const;
+  bool IsRemoved(RegionId id) const;
+
+  // Whether the region serves, drained or not.
+  static bool Serves(const Region& region) { return region.state < RegionState::kLeaving; }
   const Placement* FindPlacement(PlacementId id) const;
   const Namespace* FindNamespace(NamespaceId id) const;
   const Namespace* FindNamespace(const std::string& name) const;
@@ -144,9 +182,15 @@ struct Topology {
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(system, epoch, partition_bits, limits, regions, placements, namespaces);
+    archive(system, epoch, partition_bits, limits, decided_by, regions, placements, namespaces,
+            cors, redis_cluster);
     codec::Require(partition_bits <= kSlotBits, "too many partitions");
   }
 };
+
+// The epoch with which `region` takes the decisions over from a region that is lost, above all that
+// the lost one may still decide: epochs go up by a million and then belong to who took over. Of two
+// that do it at once the higher one lasts everywhere.
+Epoch TakeOverEpoch(Epoch present, RegionId region);
 
 }  // namespace meridian::topology

@@ -50,7 +50,8 @@ void CompareNodes(const Region& before, const Region& after, TopologyPlan& plan)
       plan.changes.push_back("node " + is.name + " stands in rack " + is.rack + ", stood in " +
                              was.rack);
     }
-    if (!Same(was.http, is.http) || !Same(was.ring, is.ring) || !Same(was.client, is.client)) {
+    if (!Same(was.http, is.http) || !Same(was.ring, is.ring) || !Same(was.client, is.client) ||
+        !Same(was.redis, is.redis)) {
       plan.changes.push_back("node " + is.name + " has other addresses");
     }
   });
@@ -62,11 +63,91 @@ void CompareNodes(const Region& before, const Region& after, TopologyPlan& plan)
       });
 }
 
+const char* NameOf(RegionState state) {
+  constexpr const char* kNames[] = {"serving", "drained", "leaving", "removed"};
+  return kNames[static_cast<std::size_t>(state)];
+}
+
+// A region comes by being named, and goes in two steps: what it is told last, it must be told.
+void CompareStates(const Region& was, const Region& is, TopologyPlan& plan) {
+  if (was.state == is.state) return;
+  plan.changes.push_back("region " + is.name + " is " + NameOf(is.state) + ", was " +
+                         NameOf(was.state));
+  if (was.state == RegionState::kRemoved) {
+    plan.refusals.push_back("region " + QuotedName(is.name) +
+                            " was removed, and that is for good: its nodes would bring back what "
+                            "has been deleted since; let its machines join under another name "
+                            "and id");
+  } else if (is.state == RegionState::kLeaving) {
+    plan.notes.push_back("region " + is.name +
+                         " refuses writes from then on, and goes on shipping what it has; "
+                         "`meridian region status` says when the others hold all of it");
+  } else if (is.state == RegionState::kRemoved) {
+    plan.risks.push_back(
+        "region " + is.name + " goes for good: what only it has " +
+        (was.state == RegionState::kLeaving
+             ? "is lost, unless `meridian region status` says that the others hold all of it"
+             : "stays on its disks; `meridian region rescue` brings it in if they return"));
+  }
+}
+
+void CompareRegions(const Topology& present, const Topology& next, TopologyPlan& plan) {
+  CompareLists("region", present.regions, next.regions, plan,
+               [&](const Region& was, const Region& is) {
+                 CompareStates(was, is, plan);
+                 CompareNodes(was, is, plan);
+               });
+  for (const Region& region : present.regions) {
+    if (next.FindRegion(region.id) != nullptr) continue;
+    plan.refusals.push_back("region " + QuotedName(region.name) +
+                            " would go without being told; keep it in the file with `state: "
+                            "leaving`, and later with `state: removed`");
+  }
+  for (const Region& region : next.regions) {
+    if (present.FindRegion(region.id) != nullptr) continue;
+    if (region.state != RegionState::kServing) {
+      plan.refusals.push_back("region " + QuotedName(region.name) + " is new, and cannot be " +
+                              NameOf(region.state));
+    }
+  }
+  const Region* decided = present.DecidingRegion();
+  const Region* decides = next.DecidingRegion();
+  if (decides == nullptr) {
+    plan.refusals.push_back("no region would be left that serves");
+  } else if (decided != nullptr && decided->id != decides->id) {
+    plan.changes.push_back("changes are decided in region " + decides->name + ", were in " +
+                           decided->name);
+  }
+}
+
+// Which regions hold a placement: who comes is filled by the others, who goes must be removed.
+void CompareHolders(const Topology& next, const Placement& was, const Placement& is,
+                    TopologyPlan& plan) {
+  for (const auto& [region, copies] : was.replicas) {
+    if (is.replicas.contains(region) || next.IsRemoved(region)) continue;
+    const Region* holder = next.FindRegion(region);
+    if (holder == nullptr) continue;  // refused for that
+    plan.refusals.push_back("placement " + is.name + " would leave region " + holder->name +
+                            ", which serves; only a region that is removed gives its rows up");
+  }
+  for (const auto& [region, copies] : is.replicas) {
+    if (was.replicas.contains(region)) continue;
+    plan.notes.push_back("region " + next.FindRegion(region)->name + " is to hold placement " +
+                         is.name + ": it refuses reads there until the others have filled it");
+  }
+}
+
 void ComparePlacements(const Topology& present, const Topology& next, TopologyPlan& plan) {
+  for (const Placement& placement : present.placements) {
+    if (ById(next.placements, placement.id) != nullptr) continue;
+    plan.refusals.push_back("placement " + placement.name +
+                            " would go; keep it, for it costs nothing without namespaces");
+  }
   CompareLists("placement", present.placements, next.placements, plan,
                [&](const Placement& was, const Placement& is) {
                  if (was.replicas == is.replicas) return;
                  plan.changes.push_back("placement " + is.name + " has other numbers of copies");
+                 CompareHolders(next, was, is, plan);
                  for (const auto& [region, copies] : is.replicas) {
                    const auto former = was.replicas.find(region);
                    if (former == was.replicas.end() || former->second == copies) continue;
@@ -117,28 +198,10 @@ void ComparePlacements(const Topology& present, const Topology& next, TopologyPl
   }
 }
 
-// Regions and copies are not changed while the system runs.
-void RefuseOutsideOfRing(const Topology& present, const Topology& next, TopologyPlan& plan) {
-  for (const Region& region : next.regions) {
-    if (present.FindRegion(region.id) != nullptr) continue;
-    plan.refusals.push_back("region " + QuotedName(region.name) +
-                            " would come; this release changes nodes and racks only");
-  }
-  for (const Region& region : present.regions) {
-    if (next.FindRegion(region.id) != nullptr) continue;
-    plan.refusals.push_back("region " + QuotedName(region.name) +
-                            " would go; a region is not taken out by a change of epoch");
-  }
-  const bool same = std::ranges::equal(present.placements, next.placements,
-                                       [](const Placement& a, const Placement& b) {
-                                         return a.id == b.id && a.replicas == b.replicas;
-                                       });
-  if (same) return;
-  plan.refusals.push_back("placements would change; this release changes nodes and racks only");
-}
-
 void RefuseOtherEpoch(const Topology& present, const Topology& next, TopologyPlan& plan) {
   if (next.epoch.value == present.epoch.value + 1) return;
+  const Region* decides = next.DecidingRegion();
+  if (decides != nullptr && next.epoch == TakeOverEpoch(present.epoch, decides->id)) return;
   plan.refusals.push_back("the file is epoch " + std::to_string(next.epoch.value) +
                           " and the system runs epoch " + std::to_string(present.epoch.value) +
                           "; the next is " + std::to_string(present.epoch.value + 1));
@@ -159,9 +222,15 @@ void CompareSystems(const Topology& present, const Topology& next, TopologyPlan&
       present.limits.value_bytes != next.limits.value_bytes) {
     plan.changes.push_back("limits differ");
   }
-  RefuseOutsideOfRing(present, next, plan);
-  CompareLists("region", present.regions, next.regions, plan,
-               [&](const Region& was, const Region& is) { CompareNodes(was, is, plan); });
+  if (present.cors != next.cors) {
+    plan.changes.push_back("other web pages may use HTTP (\"cors\")");
+  }
+  if (present.redis_cluster != next.redis_cluster) {
+    plan.changes.push_back(std::string("clients of Redis are ") +
+                           (next.redis_cluster ? "told" : "no longer told") +
+                           " who holds what (\"redis_cluster\")");
+  }
+  CompareRegions(present, next, plan);
   ComparePlacements(present, next, plan);
 }
 
@@ -295,6 +364,20 @@ void AddRisksAndNotes(const RegionPlan& region, const Topology& next, TopologyPl
   }
 }
 
+// What a region is given by others has no former layout to take the change back to.
+void RefuseTwoAtOnce(const Topology& present, const RegionPlan& region, TopologyPlan& plan) {
+  if (present.FindRegion(region.id) == nullptr) return;
+  const auto is_new = [&](const Move& move) {
+    const Placement* before = present.FindPlacement(move.key.placement);
+    return before != nullptr && !before->replicas.contains(region.id);
+  };
+  const auto comes = std::ranges::count_if(region.moves, is_new);
+  if (comes == 0 || comes == std::ssize(region.moves)) return;
+  plan.refusals.push_back("region " + region.name +
+                          " would be given a placement and move partitions at once; make two "
+                          "changes of it");
+}
+
 }  // namespace
 
 bool TopologyPlan::MovesAnything() const {
@@ -322,6 +405,7 @@ TopologyPlan PlanChange(const Topology& present, const Tables& tables, const Top
     RegionPlanner planner(next, present.FindRegion(region.id), region);
     plan.regions.push_back(planner.Plan(before, after, placements));
     AddRisksAndNotes(plan.regions.back(), next, plan);
+    RefuseTwoAtOnce(present, plan.regions.back(), plan);
   }
   return plan;
 }

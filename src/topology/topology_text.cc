@@ -7,6 +7,7 @@
 
 #include "base/name.h"
 #include "base/utf8.h"
+#include "topology/web_origin.h"
 #include "topology/yaml_documents.h"
 #include "topology/yaml_map.h"
 
@@ -30,6 +31,7 @@ constexpr std::size_t kNodesMax = 512;  // in all regions together
 constexpr std::size_t kGatewaysMax = 64;
 constexpr std::size_t kPlacementsMax = 64;
 constexpr std::size_t kNamespacesMax = 1024;
+constexpr std::size_t kWebOriginsMax = 64;
 
 template <class Item>
 void SortById(std::vector<Item>& items) {
@@ -75,6 +77,9 @@ class Reader {
                    "default: {id: 1, placement: ...}");
     }
     ReadLimits(top);
+    ReadCors(top);
+    topology_.redis_cluster = top.Choice("redis_cluster", {"false", "true"}, 0) == 1;
+    ReadDecidingRegion(top);
     top.Finish();
     SortById(topology_.regions);
     SortById(topology_.placements);
@@ -123,6 +128,8 @@ class Reader {
     region.name = entry.key;
     ClaimName(map, "region", region.name);
     region.id = {static_cast<std::uint16_t>(ReadId(map, kRegionIds, "region"))};
+    region.state = static_cast<RegionState>(
+        map.Choice("state", {"serving", "drained", "leaving", "removed"}, 0));
     const std::size_t before = nodes_;
     for (const YamlEntry& each : map.Entries("nodes", true, kNodesMax)) {
       region.nodes.push_back(ReadNode(each, region.name));
@@ -150,10 +157,11 @@ class Reader {
     node.id = {static_cast<std::uint32_t>(ReadId(map, kProcessIds, "node in " + region))};
     node.rack = map.Name("rack");
     node.weight = static_cast<std::uint32_t>(map.Number("weight", kWeights, 100));
-    const std::string host = ReadHost(map);
-    node.http = ReadAddress(map, host, "http");
-    node.ring = ReadAddress(map, host, "ring");
-    node.client = ReadAddress(map, host, "client");
+    const Hosts hosts = ReadHosts(map);
+    node.http = ReadAddress(map, hosts, "http");
+    node.ring = ReadAddress(map, hosts, "ring");
+    node.client = ReadAddress(map, hosts, "client");
+    if (map.Find("redis") != nullptr) node.redis = ReadAddress(map, hosts, "redis");
     map.Finish();
     return node;
   }
@@ -164,31 +172,63 @@ class Reader {
     gateway.name = entry.key;
     ClaimName(map, "process", gateway.name);
     gateway.id = static_cast<std::uint32_t>(ReadId(map, kProcessIds, "gateway in " + region));
-    const std::string host = ReadHost(map);
-    gateway.http = ReadAddress(map, host, "http");
-    gateway.ring = ReadAddress(map, host, "ring");
-    gateway.wan = ReadAddress(map, host, "wan");
+    const Hosts hosts = ReadHosts(map);
+    gateway.http = ReadAddress(map, hosts, "http");
+    gateway.ring = ReadAddress(map, hosts, "ring");
+    gateway.wan = ReadAddress(map, hosts, "wan");
     map.Finish();
     return gateway;
   }
 
-  std::string ReadHost(YamlMap& map) {
-    std::string host = map.Word("host", "a host name or an address, such as 127.0.0.1");
-    if (!host.empty() && !IsHost(host)) {
-      map.Complain(map.LineOf("host"), "\"host\" is " + Quoted(host) +
-                                           "; it must be a host name or an address, such as "
-                                           "127.0.0.1 or \"::1\"");
+  // Of a process: where others reach it, and on which of its own addresses it listens.
+  struct Hosts {
+    std::string host;
+    std::string listen;  // empty: not said
+  };
+
+  Hosts ReadHosts(YamlMap& map) {
+    Hosts hosts{map.Word("host", "a host name or an address, such as 127.0.0.1"),
+                map.Word("listen", "an address of the process's own machine", "")};
+    CheckHost(map, "host", hosts.host);
+    if (!hosts.listen.empty() && !(IsHost(hosts.listen) && IsAddress(hosts.listen))) {
+      map.Complain(map.LineOf("listen"), "\"listen\" is " + Quoted(hosts.listen) +
+                                             "; it must be an address of the process's own "
+                                             "machine, such as 10.0.0.7, or 0.0.0.0 for all");
     }
-    return host;
+    return hosts;
   }
 
-  Address ReadAddress(YamlMap& map, const std::string& host, const std::string& key) {
-    const auto port = static_cast<std::uint16_t>(map.Number(key, kPorts));
-    if (port != 0 && !host.empty()) {
-      const std::string where = host == "localhost" ? "127.0.0.1" : host;
-      Claim(map, map.LineOf(key), "port " + std::to_string(port) + " of " + Quoted(where));
+  static void CheckHost(YamlMap& map, const std::string& key, const std::string& host) {
+    if (host.empty() || IsHost(host)) return;
+    map.Complain(map.LineOf(key), '"' + key + "\" is " + Quoted(host) +
+                                      "; it must be a host name or an address, such as "
+                                      "127.0.0.1 or \"::1\"");
+  }
+
+  // A port, or {host: gw.example.com, port: 443, listen: 7129} where others come another way.
+  Address ReadAddress(YamlMap& map, const Hosts& hosts, const std::string& key) {
+    Address address{hosts.host, 0, hosts.listen, 0};
+    const YamlEntry* entry = map.Find(key);
+    if (entry != nullptr && entry->value.IsMap()) {
+      YamlMap way(*entry, map.what() + ", " + key, mistakes_);
+      address.host = way.Word("host", "a host name or an address", hosts.host);
+      CheckHost(way, "host", address.host);
+      address.port = static_cast<std::uint16_t>(way.Number("port", kPorts));
+      const std::uint64_t listen = way.Number("listen", kPorts, address.port);
+      if (listen != address.port) address.listen_port = static_cast<std::uint16_t>(listen);
+      // The machine's own address is what the process has apart from this.
+      if (address.host != hosts.host && address.listen_host.empty()) {
+        address.listen_host = Listening({hosts.host}).host;
+      }
+      way.Finish();
+    } else {
+      address.port = static_cast<std::uint16_t>(map.Number(key, kPorts));
     }
-    return {host, port};
+    if (address.port != 0 && !address.host.empty()) {
+      const std::string where = address.host == "localhost" ? "127.0.0.1" : address.host;
+      Claim(map, map.LineOf(key), "port " + std::to_string(address.port) + " of " + Quoted(where));
+    }
+    return address;
   }
 
   void ReadPlacement(const YamlEntry& entry) {
@@ -216,6 +256,10 @@ class Reader {
       copies.Complain(line, "there is no region " + Quoted(name) +
                                 Otherwise(Suggestion(name, NamesOf(topology_.regions)),
                                           "; name one of \"regions\""));
+      return;
+    }
+    if (region->state == RegionState::kRemoved) {
+      copies.Complain(line, "region " + name + " is removed and holds nothing; take it out here");
       return;
     }
     if (region->nodes.empty()) return;  // complained about there
@@ -257,6 +301,19 @@ class Reader {
     topology_.namespaces.push_back(std::move(space));
   }
 
+  void ReadDecidingRegion(YamlMap& top) {
+    const std::string name = top.Word("decided_by", "the name of one of \"regions\"", "");
+    if (name.empty()) return;
+    const Region* region = topology_.FindRegion(name);
+    if (region != nullptr && Topology::Serves(*region)) {
+      topology_.decided_by = region->id;
+    } else {
+      top.Complain(top.LineOf("decided_by"), "no region " + Quoted(name) +
+                                                 " serves, so it cannot "
+                                                 "decide; name another one of \"regions\"");
+    }
+  }
+
   void ReadLimits(YamlMap& top) {
     const YamlEntry* entry = top.Find("limits");
     if (entry == nullptr) return;
@@ -267,6 +324,32 @@ class Reader {
     limits.value_bytes =
         static_cast<std::uint32_t>(map.Number("value_bytes", kValueBytes, limits.value_bytes));
     map.Finish();
+  }
+
+  // One origin or a list of them.
+  void ReadCors(YamlMap& top) {
+    const YamlEntry* entry = top.Find("cors");
+    if (entry == nullptr) return;
+    const YAML::Node& value = entry->value;
+    if (value.IsScalar()) return AddWebOrigin(top, value, entry->line);
+    if (!value.IsSequence() || value.size() > kWebOriginsMax) {
+      return top.Complain(entry->line, "\"cors\" must be a list of at most " +
+                                           std::to_string(kWebOriginsMax) +
+                                           " origins, such as [https://app.example.com], or \"*\"");
+    }
+    for (const YAML::Node& each : value) AddWebOrigin(top, each, entry->line);
+    if (topology_.cors.size() > 1 && std::ranges::count(topology_.cors, "*") > 0) {
+      top.Complain(entry->line, "\"cors\" has \"*\", which is all pages, and others; keep one");
+    }
+  }
+
+  void AddWebOrigin(YamlMap& top, const YAML::Node& value, int line) {
+    const YAML::Mark mark = value.Mark();
+    if (!mark.is_null()) line = mark.line + 1;
+    const std::string text = value.IsScalar() ? value.Scalar() : "";
+    const std::string objection = text == "*" ? "" : ObjectionToWebOrigin(text);
+    if (!objection.empty()) top.Complain(line, "\"cors\": " + Quoted(text) + ' ' + objection);
+    topology_.cors.push_back(text);
   }
 
   template <class Item>

@@ -1,5 +1,7 @@
 #include "topology/topology_writer.h"
 
+#include <set>
+
 namespace meridian::topology {
 namespace {
 
@@ -8,34 +10,80 @@ std::string Text(Number number) {
   return std::to_string(number);
 }
 
-// Hands out ports for addresses that have none.
-class Ports {
- public:
-  std::string Of(const Address& address) {
-    return Text(address.port != 0 ? address.port : ++spare_);
-  }
-
- private:
-  std::uint16_t spare_ = 1024;
-};
-
+// In quotes: that of IPv6 is no plain word of YAML.
 std::string HostOf(const Address& address) {
+  if (address.host.find(':') != std::string::npos) return '"' + address.host + '"';
   return address.host.empty() ? "127.0.0.1" : address.host;
 }
 
+std::string ListenText(const Address& address) {
+  return address.listen_host.empty() ? "" : ", listen: \"" + address.listen_host + '"';
+}
+
+// Hands out ports for addresses that have none: such as no other address has.
+class Ports {
+ public:
+  explicit Ports(const Topology& topology) {
+    for (const Region& region : topology.regions) {
+      for (const Node& node : region.nodes) {
+        taken_.insert({node.http.port, node.ring.port, node.client.port, node.redis.port});
+      }
+      for (const Gateway& gateway : region.gateways) {
+        taken_.insert({gateway.http.port, gateway.ring.port, gateway.wan.port});
+      }
+    }
+  }
+
+  // `of`: the process's first address, whose host is written before the ports.
+  std::string Of(const Address& address, const Address& of) {
+    const std::string port = Text(address.port != 0 ? address.port : Spare());
+    const bool is_same = address.host == of.host && address.listen_port == 0;
+    if (is_same) return port;
+    return "{host: " + HostOf(address) + ", port: " + port +
+           (address.listen_port == 0 ? "" : ", listen: " + Text(address.listen_port)) + '}';
+  }
+
+ private:
+  std::uint16_t Spare() {
+    while (taken_.contains(++spare_)) {
+    }
+    return spare_;
+  }
+
+  std::set<std::uint16_t> taken_;
+  std::uint16_t spare_ = 1024;
+};
+
+const char* StateText(RegionState state) {
+  switch (state) {
+    case RegionState::kServing: return "";
+    case RegionState::kDrained: return "    state: drained\n";
+    case RegionState::kLeaving: return "    state: leaving\n";
+    case RegionState::kRemoved: return "    state: removed\n";
+  }
+  return "";
+}
+
 std::string RegionText(const Region& region, Ports& ports) {
-  std::string text = "  " + region.name + ":\n    id: " + Text(region.id.value) + "\n    nodes:\n";
+  std::string text = "  " + region.name + ":\n    id: " + Text(region.id.value) + '\n' +
+                     StateText(region.state) + "    nodes:\n";
   for (const Node& node : region.nodes) {
     text += "      " + node.name + ": {id: " + Text(node.id.value) +
             ", rack: " + (node.rack.empty() ? "r" : node.rack) + ", weight: " + Text(node.weight) +
-            ", host: " + HostOf(node.http) + ", http: " + ports.Of(node.http);
-    text += ", ring: " + ports.Of(node.ring) + ", client: " + ports.Of(node.client) + "}\n";
+            ", host: " + HostOf(node.http) + ListenText(node.http) +
+            ", http: " + ports.Of(node.http, node.http);
+    text += ", ring: " + ports.Of(node.ring, node.http) +
+            ", client: " + ports.Of(node.client, node.http);
+    if (node.redis.port != 0) text += ", redis: " + ports.Of(node.redis, node.http);
+    text += "}\n";
   }
   if (!region.gateways.empty()) text += "    gateways:\n";
   for (const Gateway& gateway : region.gateways) {
     text += "      " + gateway.name + ": {id: " + Text(gateway.id) +
-            ", host: " + HostOf(gateway.http) + ", http: " + ports.Of(gateway.http);
-    text += ", ring: " + ports.Of(gateway.ring) + ", wan: " + ports.Of(gateway.wan) + "}\n";
+            ", host: " + HostOf(gateway.http) + ListenText(gateway.http) +
+            ", http: " + ports.Of(gateway.http, gateway.http);
+    text += ", ring: " + ports.Of(gateway.ring, gateway.http) +
+            ", wan: " + ports.Of(gateway.wan, gateway.http) + "}\n";
   }
   return text;
 }
@@ -58,12 +106,23 @@ std::string NamespaceText(const Topology& topology, const Namespace& space) {
          (space.grow_only ? ", grow_only: true" : "") + "}\n";
 }
 
+std::string CorsText(const std::vector<std::string>& origins) {
+  std::string text;
+  for (const std::string& each : origins)
+    text += (text.empty() ? "cors: [\"" : ", \"") + each + '"';
+  return text.empty() ? "" : text + "]\n";
+}
+
 }  // namespace
 
 std::string WriteTopology(const Topology& topology) {
   std::string text = "system: " + topology.system + "\nepoch: " + Text(topology.epoch.value) +
-                     "\npartitions: " + Text(topology.partitions()) + "\nregions:\n";
-  Ports ports;
+                     "\npartitions: " + Text(topology.partitions()) + '\n';
+  if (const Region* decides = topology.FindRegion(topology.decided_by)) {
+    text += "decided_by: " + decides->name + '\n';
+  }
+  text += "regions:\n";
+  Ports ports(topology);
   for (const Region& region : topology.regions) text += RegionText(region, ports);
   text += "placements:\n";
   for (const Placement& placement : topology.placements) {
@@ -72,7 +131,8 @@ std::string WriteTopology(const Topology& topology) {
   text += "namespaces:\n";
   for (const Namespace& space : topology.namespaces) text += NamespaceText(topology, space);
   return text + "limits: {key_bytes: " + Text(topology.limits.key_bytes) +
-         ", value_bytes: " + Text(topology.limits.value_bytes) + "}\n";
+         ", value_bytes: " + Text(topology.limits.value_bytes) + "}\n" + CorsText(topology.cors) +
+         (topology.redis_cluster ? "redis_cluster: true\n" : "");
 }
 
 }  // namespace meridian::topology

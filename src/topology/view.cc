@@ -33,6 +33,24 @@ View FirstView(Topology topology, Bytes text) {
   return view;
 }
 
+View FirstViewOfComer(Layout layout) {
+  constexpr std::uint64_t kViewsAnEpoch = 1000;  // more than one change can take
+  View view;
+  view.number = layout.epoch().value * kViewsAnEpoch;
+  for (const Placement& placement : layout.topology.placements) {
+    if (placement.replicas.size() > 1) view.joining.push_back(placement.id);
+  }
+  view.layout = std::move(layout);
+  return view;
+}
+
+View ViewWhenJoined(const View& view) {
+  View after = view;
+  ++after.number;
+  after.joining.clear();
+  return after;
+}
+
 const Layout& ServingLayout(const View& view) {
   return view.stage == Stage::kStaging ? *view.former : view.layout;
 }
@@ -45,7 +63,84 @@ bool AnyComes(const Layout& next, const Layout& serving, RegionId region) {
   });
 }
 
+// Regions that came with the change, and what regions hold since.
+void TakeRegionsOver(const Layout& from, Layout& to) {
+  for (const Region& region : from.topology.regions) {
+    auto& regions = to.topology.regions;
+    const auto known = std::ranges::find(regions, region.id, &Region::id);
+    if (known != regions.end()) {
+      known->state = region.state;
+      continue;
+    }
+    regions.push_back(region);
+    std::ranges::sort(regions, {}, &Region::id);
+    to.tables.emplace(region.id, PartitionTable());
+  }
+  for (Placement& placement : to.topology.placements) {
+    const Placement* latest = from.topology.FindPlacement(placement.id);
+    if (latest == nullptr) continue;
+    for (const auto& [region, copies] : latest->replicas) {
+      if (!placement.replicas.emplace(region, copies).second) continue;
+      to.tables.at(region).TakeOver(placement.id, from.tables.at(region));
+    }
+  }
+}
+
+Layout PresentLayout(const View& view) {
+  Layout present = ServingLayout(view);
+  present.topology.epoch = view.layout.epoch();
+  present.topology.decided_by = view.layout.topology.decided_by;
+  if (view.stage == Stage::kStaging) TakeRegionsOver(view.layout, present);
+  return present;
+}
+
+// What the region is to hold by `next` and does not hold yet. A placement that nobody had has no
+// rows anywhere.
+std::vector<PlacementId> JoiningIn(const View& view, RegionId region, const Layout& next) {
+  std::vector<PlacementId> joining;
+  for (const Placement& placement : next.topology.placements) {
+    if (!placement.replicas.contains(region) || placement.replicas.size() < 2) continue;
+    const Placement* before = ServingLayout(view).topology.FindPlacement(placement.id);
+    const bool comes = before != nullptr && !before->replicas.contains(region);
+    const bool is_joining = std::ranges::find(view.joining, placement.id) != view.joining.end();
+    if (comes || is_joining) joining.push_back(placement.id);
+  }
+  return joining;
+}
+
+// A placement that nobody had begins in both layouts.
+void BeginPlacement(const Placement& placement, const Layout& next, Layout& serving) {
+  serving.topology.placements.push_back(placement);
+  std::ranges::sort(serving.topology.placements, {}, &Placement::id);
+  for (const auto& [region, copies] : placement.replicas) {
+    const auto table = serving.tables.find(region);
+    if (table != serving.tables.end()) table->second.TakeOver(placement.id, TableIn(next, region));
+  }
+}
+
+// `serving` as if the region had held the placements already that it is to hold now. No node of it
+// has rows of these to fill others from, so they need not move: other regions fill them.
+Layout WithComers(Layout serving, RegionId region, const Layout& next) {
+  for (const Placement& placement : next.topology.placements) {
+    const auto copies = placement.replicas.find(region);
+    const auto before =
+        std::ranges::find(serving.topology.placements, placement.id, &Placement::id);
+    if (before == serving.topology.placements.end()) {
+      BeginPlacement(placement, next, serving);
+    } else if (copies != placement.replicas.end() && before->replicas.insert(*copies).second) {
+      serving.tables.at(region).TakeOver(placement.id, TableIn(next, region));
+    }
+  }
+  return serving;
+}
+
 Result<View> ViewForLayout(const View& view, RegionId region, Layout next) {
+  if (next.topology.IsRemoved(region)) {
+    View last = view;
+    ++last.number;
+    last.removed = next.epoch();
+    return last;
+  }
   if (view.stage == Stage::kTransitional) {
     return Fail(ErrorCode::kInvalidArgument,
                 "the change to epoch " + std::to_string(view.layout.epoch().value) +
@@ -53,12 +148,13 @@ Result<View> ViewForLayout(const View& view, RegionId region, Layout next) {
   }
   View after;
   after.number = view.number + 1;
-  const Layout& serving = ServingLayout(view);
+  const Layout serving = WithComers(ServingLayout(view), region, next);
   const bool moves =
       TableIn(next, region) != TableIn(serving, region) || AnyComes(next, serving, region);
   after.stage = moves ? Stage::kStaging : Stage::kStable;
   // Who is given up hands on what it has: it stays a peer while nobody else has to.
   after.former = moves ? serving : view.layout;
+  after.joining = JoiningIn(view, region, next);
   after.layout = std::move(next);
   return after;
 }

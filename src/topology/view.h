@@ -5,6 +5,9 @@
 //     view 3  epoch 2  transitional  writes to both, reads to the new one
 //     view 4  epoch 2  stable        the former layout is over
 //
+// A region that comes into a running system begins with view 1000 * epoch and holds nothing: the
+// others fill it. Until it has everything its view says which placements are joining.
+//
 // An epoch is the topology's number, the same in the whole system; views number the steps of one
 // region. Each is decided by the nodes of the one before (local/membership/paxos.h), so all who
 // know a number know the same of it. Steps that follow each other agree on where a read finds what
@@ -50,18 +53,32 @@ struct View {
   Stage stage = Stage::kStable;
   Layout layout;
   std::optional<Layout> former;  // before the change to `layout`
+  // Placements that this region does not hold all rows of yet, ascending: nobody reads them here.
+  std::vector<PlacementId> joining;
+  // The epoch at which this region was removed from the system; 0: it was not. The layout is then
+  // the last one that it was part of, for its rows stay where they are.
+  Epoch removed;
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(number, stage, layout, former);
+    archive(number, stage, layout, former, joining, removed);
     codec::Require(stage <= Stage::kTransitional, "unknown stage");
   }
 };
 
 // View 1, in which all processes begin that were given the same topology file of a new system.
 View FirstView(Topology topology, Bytes text);
+// The first view of a region that comes into a running system by this layout. Later epochs give
+// higher numbers, so that two that were made for one region do not pass for the same.
+View FirstViewOfComer(Layout layout);
+// The view after `view` when the region has been given all that it was to hold.
+View ViewWhenJoined(const View& view);
 // The layout that serves reads and has all rows: the former one while the view is staging.
 const Layout& ServingLayout(const View& view);
+// What the next change is made from, under the present epoch: where the rows are, and all regions
+// as they were decided last. A change that is given up takes nodes and partitions back, but no
+// region.
+Layout PresentLayout(const View& view);
 // The view after `view` when `next` is applied to it in `region`. A change that is filling is given
 // up for it: reads go by the serving layout before and after, and every write is in that one as
 // well. kInvalidArgument once reads have moved, until the change is complete.

@@ -74,7 +74,7 @@ YamlMap::YamlMap(const YamlEntry& entry, std::string what, std::vector<TopologyM
 }
 
 const YamlEntry* YamlMap::Find(const std::string& key) {
-  asked_.push_back(key);
+  if (std::ranges::find(asked_, key) == asked_.end()) asked_.push_back(key);
   const auto found = std::ranges::find(entries_, key, &YamlEntry::key);
   return found == entries_.end() ? nullptr : &*found;
 }

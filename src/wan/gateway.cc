@@ -7,32 +7,19 @@
 #include "base/overloaded.h"
 #include "local/membership/quorum_health.h"
 #include "local/messages/ring_message.h"
+#include "wan/region_audit_status.h"
+#include "wan/region_status.h"
 
 namespace meridian::wan {
 namespace {
 
 constexpr Duration kHeldQuestionLife = std::chrono::seconds(60);
 constexpr std::size_t kHeldQuestionsMax = 8192;
+constexpr Duration kRescueLife = std::chrono::seconds(5);
 constexpr Duration kNodeAliveFor = std::chrono::seconds(4);
-
-// Lag of what another region has minted, as this region holds it.
-nlohmann::json LagJson(const std::string& origin, const std::string& target, const Lag& lag,
-                       Moment now) {
-  const LagNow state = lag.Now(now);
-  nlohmann::json json{{"origin", origin},
-                      {"target", target},
-                      {"heard", state.heard},
-                      {"unknown", state.unknown || !state.heard},
-                      {"mutations", state.mutations},
-                      {"bytes", state.bytes}};
-  if (state.heard) json["seconds"] = static_cast<double>(state.age.count()) / 1e6;
-  const Histogram& held = lag.held_ms();
-  json["held"] = held.count();
-  json["p50_ms"] = held.Percentile(50);
-  json["p99_ms"] = held.Percentile(99);
-  json["max_ms"] = held.max();
-  return json;
-}
+// Nodes are told what other regions said last in the first beats of a silence, and now and then.
+constexpr std::size_t kBeatsOfSilence = 3;
+constexpr std::size_t kBeatsPerWords = 60;
 
 api::ClientAnswer NotForGateways() {
   return Refused(api::Status::kBadRequest, "this is a gateway; ask a node of the region");
@@ -67,11 +54,28 @@ GatewayNode::GatewayNode(GatewayOptions options, Log& log)
       turn_(options_.self, *no_storage_),
       view_change_(ring_, turn_, log),
       view_(ring_),
+      life_(ring_, view_, turn_),
       writer_(ring_, turn_, options_.boot_id),
       reader_(ring_, turn_, options_.boot_id),
+      copies_(ring_, turn_, options_.boot_id),
+      audit_peer_(turn_, copies_),
+      audit_(ring_, copies_, options_.boot_id, options_.audit,
+             [this](Moment now, RegionId region, const WanMessage& message) {
+               const auto remote = remotes_.find(region);
+               if (remote != remotes_.end()) remote->second.Ask(now, message);
+             }),
       log_(log) {
-  for (const topology::Region& region : ring_.topology().regions) {
+  FollowRegions();
+}
+
+void GatewayNode::FollowRegions() {
+  const topology::Topology& topology = ring_.topology();
+  std::erase_if(remotes_, [&](const auto& remote) {
+    return topology.FindRegion(remote.first) == nullptr || topology.IsRemoved(remote.first);
+  });
+  for (const topology::Region& region : topology.regions) {
     if (region.id == options_.self.region || region.gateways.empty()) continue;
+    if (region.state == topology::RegionState::kRemoved) continue;
     remotes_.try_emplace(region.id, ring_, region.id, view_, turn_, options_.boot_id,
                          options_.outbox);
   }
@@ -81,7 +85,7 @@ GatewayNode::~GatewayNode() = default;
 
 void GatewayNode::Start(Moment now) {
   now_ = now;
-  next_beat_ = now.monotonic;
+  next_beat_ = next_order_ = now.monotonic;
   log_.Write(Severity::kInfo, "started; " + std::to_string(remotes_.size()) + " other regions");
 }
 
@@ -95,30 +99,51 @@ void GatewayNode::Receive(Moment now, Message message) {
   if (message.from.region == options_.self.region) {
     Result<local::RingMessage> decoded = local::UnpackRingMessage(message.body);
     if (!decoded) return refuse(decoded.error());
-    FromNode(now, message.from, std::move(*decoded));
+    FromNode(now, message.from, message.view, std::move(*decoded));
     if (view_change_.TakeAdopted()) FollowView();
   } else {
     Result<WanMessage> decoded = UnpackWanMessage(message.body);
     if (!decoded) return refuse(decoded.error());
-    if (ring_.IsKnown()) FromGateway(now, message.from, std::move(*decoded));
+    if (!ring_.IsKnown()) return TakeBeforeView(message.from, *decoded);
+    FromGateway(now, message.from, std::move(*decoded));
   }
 }
 
 // Batches and reads under way were meant for the primaries of another view; who wants them sends
 // them again.
 void GatewayNode::FollowView() {
+  FollowRegions();
+  life_.FollowView();
+  proof_.Reset();
+  source_.Reset();
   writer_.Forget();
   reader_.Forget();
   view_.FollowRing();
+  audit_.FollowView(now_);
+  copies_.Forget(now_);
 }
 
-void GatewayNode::FromNode(Moment now, ProcessId from, local::RingMessage message) {
+// Only what may bring the first view: to the nodes of a region that joins.
+void GatewayNode::TakeBeforeView(ProcessId from, const WanMessage& message) {
+  if (const auto* beat = std::get_if<wan::Heartbeat>(&message)) {
+    view_change_.OnHeartbeat(from, *beat);
+  } else {
+    view_change_.Take(message, from);
+  }
+}
+
+void GatewayNode::FromNode(Moment now, ProcessId from, std::uint64_t view,
+                           local::RingMessage message) {
   const NodeId node{from.number};
   heard_[node] = now.monotonic;
+  copies_.OnHeard(node);
   if (view_change_.Take(message, from) || !ring_.IsKnown()) return;
   std::visit(Overloaded{
                  [&](const local::FeedRows& m) { OnFeed(m); },
-                 [&](const local::SeenReport& m) { view_.OnReport(node, m); },
+                 [&](const local::SeenReport& m) {
+                   view_.OnReport(node, m, view == ring_.view());
+                   FollowShares(now);
+                 },
                  [&](const local::ReplicateAck& m) {
                    for (const std::uint64_t id : m.ids) writer_.OnAck(node, id);
                  },
@@ -126,9 +151,26 @@ void GatewayNode::FromNode(Moment now, ProcessId from, local::RingMessage messag
                    dangling_ += m.dangling;
                    for (auto& [id, remote] : remotes_) remote.OnLogRows(m);
                  },
+                 [&](const local::Trimmed& m) {
+                   for (auto& [id, remote] : remotes_) remote.OnTrimmed(now, m);
+                 },
+                 [&](const local::CutQuestion& m) {
+                   cuts_.OnQuestion(from, m, [&](RegionId region, const WanMessage& question) {
+                     const auto remote = remotes_.find(region);
+                     if (remote != remotes_.end()) remote->second.Ask(now, question);
+                   });
+                 },
                  [&](const local::HeldRequest& m) { OnHeldRequest(now, from, m); },
                  [&](const local::ReadElsewhere& m) { OnReadElsewhere(now, from, m); },
                  [&](local::RowRead& m) { reader_.OnRowRead(node, std::move(m)); },
+                 [&](const local::LastWords& m) {
+                   for (const local::LastWord& word : m.words) {
+                     const auto remote = remotes_.find(word.origin);
+                     if (remote != remotes_.end()) remote->second.lag().Remember(word);
+                   }
+                 },
+                 [&](local::CopyTold& m) { copies_.OnTold(now, node, std::move(m)); },
+                 [&](const local::CopyMended& m) { copies_.OnMended(now, node, m); },
                  // All primaries are asked anyway.
                  [&](const local::ReadRefused&) {},
                  [&](const auto&) { ++corrupt_messages_; },
@@ -157,7 +199,10 @@ void GatewayNode::OnHeldRequest(Moment now, ProcessId from, const local::HeldReq
 
 void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message) {
   const auto at = remotes_.find(from.region);
-  if (at == remotes_.end()) return;
+  if (at == remotes_.end()) {
+    if (ring_.topology().IsRemoved(from.region)) FromRemovedRegion(now, from, std::move(message));
+    return;
+  }
   RemoteRegion& remote = at->second;
   remote.OnHeard(now, from);
   if (view_change_.Take(message, from)) return;
@@ -178,17 +223,67 @@ void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message) {
                  },
                  [&](const RowRequest& m) { reader_.Read(now, from, m); },
                  [&](RowAnswer& m) { OnRowAnswer(from.region, std::move(m)); },
+                 [&](const BatchPiece& m) { OnPiece(now, from, m); },
+                 [&](const PiecesWanted& m) { remote.OnPiecesWanted(m); },
+                 [&](const Credit& m) { remote.OnCredit(from, m); },
+                 [&](const RootsRequest& m) { audit_peer_.OnRoots(now, from, m); },
+                 [&](const SumsRequest& m) { audit_peer_.OnSums(now, from, m); },
+                 [&](CopiesRequest& m) { audit_peer_.OnCopies(now, from, std::move(m)); },
+                 [&](const RootsAnswer&) { audit_.OnAnswer(now, from.region, message); },
+                 [&](const SumsAnswer&) { audit_.OnAnswer(now, from.region, message); },
+                 [&](const CopiesAnswer&) { audit_.OnAnswer(now, from.region, message); },
                  [&](const LayoutRequest&) {},
                  [&](const LayoutAnswer&) {},
+                 [&](const HoldingsRequest& m) {
+                   remote.SetBootstraps(now, m.is_joining);
+                   if (view_.ready()) turn_.Send(from, Pack(life_.Holdings(from.region)));
+                 },
+                 [&](const HoldingsAnswer& m) { life_.OnHoldings(now, from.region, m); },
+                 [&](const RescueNotice&) {},  // it has not been removed, as this region knows
+                 [&](const FillNotice& m) { remote.OnFillNotice(now, m); },
+                 [&](const RegionCutQuestion& m) { cuts_.OnRegionQuestion(from, m); },
+                 [&](const RegionCutAnswer& m) { cuts_.OnRegionAnswer(from.region, m); },
+                 [&](const RegionTrimmed& m) { cuts_.OnRegionTrimmed(m); },
              },
              message);
+}
+
+void GatewayNode::OnPiece(Moment now, ProcessId from, const BatchPiece& piece) {
+  PieceGatherer::Outcome outcome = pieces_.Take(now.monotonic, from, piece);
+  if (const auto* wanted = std::get_if<PiecesWanted>(&outcome)) turn_.Send(from, Pack(*wanted));
+  if (auto* batch = std::get_if<Batch>(&outcome)) {
+    writer_.Write(now, {from, batch->boot_id, batch->number}, std::move(batch->rows));
+  }
+}
+
+// It is told that it was removed, and nothing is taken from it unless it is being rescued.
+void GatewayNode::FromRemovedRegion(Moment now, ProcessId from, WanMessage message) {
+  if (std::holds_alternative<wan::Heartbeat>(message)) return view_change_.OnRemoved(from);
+  if (std::holds_alternative<RescueNotice>(message)) {
+    rescued_until_[from.region] = now.monotonic + kRescueLife;
+    return;
+  }
+  const auto rescued = rescued_until_.find(from.region);
+  if (rescued == rescued_until_.end() || now.monotonic >= rescued->second || !view_.ready()) return;
+  if (auto* batch = std::get_if<Batch>(&message)) {
+    writer_.Write(now, {from, batch->boot_id, batch->number}, std::move(batch->rows));
+  } else if (const auto* piece = std::get_if<BatchPiece>(&message)) {
+    OnPiece(now, from, *piece);
+  } else if (std::holds_alternative<HoldingsRequest>(message)) {
+    turn_.Send(from, Pack(life_.Holdings(from.region)));
+  } else if (std::holds_alternative<HeldDotsRequest>(message)) {
+    HeldDots held{{}, life_.Holdings(from.region).partitions};
+    for (const topology::Region& region : ring_.topology().regions)
+      held.origins.push_back(region.id);
+    turn_.Send(from, Pack(held));
+  }
 }
 
 void GatewayNode::OnReadElsewhere(Moment now, ProcessId from, const local::ReadElsewhere& ask) {
   for (const RegionId region : ask.regions) {
     const auto remote = remotes_.find(region);
     if (remote == remotes_.end()) continue;
-    remote->second.AskRow(now, {{from.number}, ask.id, ask.key, ask.timeout_ms});
+    remote->second.Ask(now, RowRequest{{from.number}, ask.id, ask.key, ask.timeout_ms});
   }
 }
 
@@ -200,28 +295,134 @@ void GatewayNode::OnRowAnswer(RegionId from, RowAnswer answer) {
              local::Pack(local::RowElsewhere{answer.id, from, std::move(answer.row)}));
 }
 
+// Twice a beat: who does not renew its order loses its share to the others (wan/gateway_feed.h).
+void GatewayNode::Order(Moment now) {
+  next_order_ = now.monotonic + options_.beat / 2;
+  if (!ring_.IsKnown()) return;
+  // First, so that a node's clock has passed this one when it reports.
+  const Bytes marks = local::Pack(MarksOfRegions(now));
+  for (const NodeId node : ring_.Nodes()) {
+    turn_.Send(ring_.Process(node), marks);
+    turn_.Send(ring_.Process(node), local::Pack(view_.OrderFor(node, now.monotonic)));
+  }
+}
+
+local::RegionMarks GatewayNode::MarksOfRegions(Moment now) const {
+  local::RegionMarks marks{EpochMilliseconds(now.wall), {}};
+  for (const auto& [id, remote] : remotes_) {
+    const std::uint64_t until = remote.lag().Now(now).complete_until_ms;
+    if (until != 0) marks.marks.push_back({id, until});
+  }
+  return marks;
+}
+
+void GatewayNode::FollowShares(Moment now) {
+  const std::vector<std::uint32_t>& sharing = view_.gateways();
+  const auto mine = std::ranges::find(sharing, options_.self.number);
+  if (mine == sharing.end()) return;
+  const auto index = static_cast<std::size_t>(mine - sharing.begin());
+  for (auto& [id, remote] : remotes_) remote.SetShare(now, index, sharing.size());
+}
+
 void GatewayNode::Beat(Moment now) {
   view_change_.Beat();
   if (!ring_.IsKnown()) return;
   ++beats_;
+  pieces_.Tick(now.monotonic);
   // Every other beat: what another region says it holds is up to two beats old, so what counts as
   // settled here must be older, or under load all that is in flight would be sent again.
   if (beats_ % 2 == 0) view_.Advance();
-  for (const NodeId node : ring_.Nodes()) {
-    turn_.Send(ring_.Process(node), local::Pack(view_.OrderFor(node)));
+  std::size_t senders = 0;
+  for (const auto& [id, remote] : remotes_) senders += remote.GatewaysAlive(now);
+  for (auto& [id, remote] : remotes_) {
+    remote.SendCredit(writer_.CreditOf(senders));
+    if (Ships()) remote.Beat(now);
+  }
+  const bool fills =
+      std::ranges::any_of(remotes_, [&](const auto& remote) { return remote.second.bootstraps(); });
+  pace_.OnBeat(view_.SlowestP99(), fills);
+  for (auto& [id, remote] : remotes_) remote.SetFillRate(pace_.bytes_per_second());
+  stored_.Sample(now.monotonic, writer_.bytes_stored());
+  BeatOfRegion(now);
+  KeepLastWords(now);
+  // They all know the same of this region, so one of them asks for all.
+  if (beats_ % options_.beats_per_held_dots == 0 && view_.ready() && IsFirst())
+    ExchangeHeldDots(now);
+  if (view_.ready()) BeatOfAudit(now);
+}
+
+bool GatewayNode::IsFirst() const {
+  const std::vector<std::uint32_t>& sharing = view_.gateways();
+  const auto mine = std::ranges::find(sharing, options_.self.number);
+  return mine == sharing.end() || mine == sharing.begin();
+}
+
+void GatewayNode::BeatOfAudit(Moment now) {
+  std::vector<RegionAudit::Neighbour> neighbours;
+  for (auto& [id, remote] : remotes_) {
+    const Duration lag =
+        std::max({remote.outbox().round_trip(), remote.backlog().age, remote.lag().Now(now).age});
+    neighbours.push_back({id, remote.Alive(now), lag});
   }
   const std::vector<std::uint32_t>& sharing = view_.gateways();
   const auto mine = std::ranges::find(sharing, options_.self.number);
-  for (auto& [id, remote] : remotes_) {
-    if (mine != sharing.end()) {
-      remote.SetShare(static_cast<std::size_t>(mine - sharing.begin()), sharing.size());
-    }
-    remote.Beat(now);
+  if (mine == sharing.end()) return audit_.OnBeat(now, 0, 1, neighbours);
+  audit_.OnBeat(now, static_cast<std::uint32_t>(mine - sharing.begin()),
+                static_cast<std::uint32_t>(sharing.size()), neighbours);
+}
+
+std::vector<FillSource::Candidate> GatewayNode::Sources(Moment now) const {
+  std::vector<FillSource::Candidate> sources;
+  for (const auto& [id, remote] : remotes_) {
+    const std::optional<Duration> round_trip = life_.RoundTripToSource(id);
+    if (round_trip && remote.Alive(now)) sources.push_back({id, *round_trip});
   }
-  // They all know the same of this region, so one of them asks for all.
-  const bool is_first = mine == sharing.end() || mine == sharing.begin();
-  if (beats_ % options_.beats_per_held_dots == 0 && view_.ready() && is_first)
-    ExchangeHeldDots(now);
+  std::ranges::stable_sort(sources, {}, &FillSource::Candidate::round_trip);
+  return sources;
+}
+
+void GatewayNode::BeatOfRegion(Moment now) {
+  const auto ask = [&](RegionId region, const WanMessage& message) {
+    const auto remote = remotes_.find(region);
+    if (remote == remotes_.end()) return false;
+    remote->second.Ask(now, message);
+    return remote->second.Alive(now);
+  };
+  life_.Beat(now, ask, [&] {
+    std::vector<RegionId> others;
+    for (const FillSource::Candidate& one : Sources(now)) others.push_back(one.id);
+    return proof_.Advance(now, others);
+  });
+  ChooseSource(now);
+  if (!life_.rescues()) return;
+  for (auto& [id, remote] : remotes_) remote.AskAll(RescueNotice{});
+}
+
+// One gateway chooses for all. Whom it has chosen is asked for rows of all origins.
+void GatewayNode::ChooseSource(Moment now) {
+  if (life_.figures().phase != RegionPhase::kJoining || !IsFirst()) return source_.Reset();
+  const std::optional<RegionId> before = source_.current();
+  source_.Choose(now, Sources(now), life_.figures().missing);
+  const std::optional<RegionId> source = source_.current();
+  if (!source) return;
+  for (auto& [id, remote] : remotes_) remote.AskAll(FillNotice{*source});
+  if (source == before) return;
+  log_.Write(Severity::kInfo, "this region is filled by " + remotes_.at(*source).region().name);
+  remotes_.at(*source).SendHeldDots(OriginsToAsk(now, *source, true), std::nullopt);
+}
+
+void GatewayNode::KeepLastWords(Moment now) {
+  const auto silent = static_cast<std::size_t>(std::ranges::count_if(
+      remotes_, [&](const auto& remote) { return !remote.second.Alive(now); }));
+  if (silent > std::exchange(silent_regions_, silent)) words_due_ = kBeatsOfSilence;
+  if (words_due_ == 0 && beats_ % kBeatsPerWords != 0) return;
+  words_due_ -= words_due_ == 0 ? 0 : 1;
+  local::LastWords words;
+  for (const auto& [id, remote] : remotes_) {
+    if (const auto word = remote.lag().LastWordOf(id, now)) words.words.push_back(*word);
+  }
+  if (words.words.empty()) return;
+  for (const NodeId node : ring_.Nodes()) turn_.Send(ring_.Process(node), local::Pack(words));
 }
 
 // One neighbour at a time is asked for what its own origin does not bring.
@@ -245,6 +446,12 @@ void GatewayNode::ExchangeHeldDots(Moment now) {
 std::vector<RegionId> GatewayNode::OriginsToAsk(Moment now, RegionId neighbour,
                                                 bool is_helper) const {
   std::vector<RegionId> origins{neighbour};
+  if (source_.current() == neighbour) {
+    for (const topology::Region& region : ring_.topology().regions) {
+      if (region.id != neighbour) origins.push_back(region.id);
+    }
+    return origins;
+  }
   if (!is_helper) return origins;
   origins.push_back(options_.self.region);
   for (const topology::Region& region : ring_.topology().regions) {
@@ -256,9 +463,11 @@ std::vector<RegionId> GatewayNode::OriginsToAsk(Moment now, RegionId neighbour,
 }
 
 void GatewayNode::AckWritten(Moment now) {
-  std::map<ProcessId, BatchAck> acks;
+  // A gateway that has started anew counts from 1 again: what is of its former life is not an
+  // answer to the present one.
+  std::map<std::pair<ProcessId, std::uint64_t>, BatchAck> acks;
   for (const QuorumWriter::Written& written : writer_.TakeWritten()) {
-    BatchAck& ack = acks[written.ticket.from];
+    BatchAck& ack = acks[{written.ticket.from, written.ticket.boot_id}];
     ack.boot_id = written.ticket.boot_id;
     if (written.left.empty()) {
       ack.numbers.push_back(written.ticket.number);
@@ -270,7 +479,7 @@ void GatewayNode::AckWritten(Moment now) {
       if (origin != remotes_.end()) origin->second.lag().OnHeld(now, newest.stamp);
     }
   }
-  for (const auto& [gateway, ack] : acks) turn_.Send(gateway, Pack(ack));
+  for (const auto& [asked, ack] : acks) turn_.Send(asked.first, Pack(ack));
 }
 
 void GatewayNode::AnswerHeldQuestions(Moment now) {
@@ -302,11 +511,26 @@ void GatewayNode::Serve(Moment now, Request request) {
   turn_.Reply(request.tag, api::EncodeAnswer(answer));
 }
 
-api::ClientAnswer GatewayNode::Administer(Moment now, const api::AdminCommand& command) const {
+api::ClientAnswer GatewayNode::BeginRescue() {
+  if (ring_.removed() == Epoch{}) {
+    return Refused(api::Status::kBadRequest,
+                   "region " + ring_.region().name +
+                       " was not removed, as far as its nodes know: there is nothing to rescue");
+  }
+  life_.Rescue();
+  api::ClientAnswer answer;
+  answer.values = {StateJson(ring_.topology(), life_.figures(), 0).dump()};
+  return answer;
+}
+
+api::ClientAnswer GatewayNode::Administer(Moment now, const api::AdminCommand& command) {
   api::ClientAnswer answer;
   std::visit(
       Overloaded{
-          [&](const api::GetStatus&) { answer.values = {StatusJson(now)}; },
+          [&](const api::GetStatus&) {
+            for (auto& [id, remote] : remotes_) remote.Measure(now);
+            answer.values = {StatusJson(now)};
+          },
           [&](const api::GetMetrics&) { answer.values = {api::EncodeMetrics(Metrics(now))}; },
           [&](const api::GetReadiness&) { answer = ReadyAnswer(now); },
           [&](const api::GetCopy&) { answer = NotForGateways(); },
@@ -317,6 +541,17 @@ api::ClientAnswer GatewayNode::Administer(Moment now, const api::AdminCommand& c
           [&](const api::ApplyTopology&) { answer = NotForGateways(); },
           [&](const api::TakeBackTopology&) { answer = NotForGateways(); },
           [&](const api::GetClock&) { answer = NotForGateways(); },
+          [&](const api::BeginComparison& m) { answer = BeginComparison(ring_, audit_, now, m); },
+          [&](const api::GetComparison& m) {
+            answer = ShowComparison(ring_.topology(), audit_, m);
+          },
+          [&](const api::GetRegionReadiness&) { answer = NotForGateways(); },
+          [&](const api::RescueRegion&) { answer = BeginRescue(); },
+          [&](const api::Broadcast&) { answer = NotForGateways(); },
+          [&](const api::AnswerNotice&) { answer = NotForGateways(); },
+          [&](const api::GetClusterMap&) { answer = NotForGateways(); },
+          [&](const api::PlanTopology&) { answer = NotForGateways(); },
+          [&](const api::GetHotKeys&) { answer = NotForGateways(); },
       },
       command);
   return answer;
@@ -326,14 +561,18 @@ void GatewayNode::Tick(Moment now) {
   now_ = now;
   writer_.Tick(now);
   reader_.Tick(now);
+  copies_.Tick(now);
+  audit_.Tick(now);
   if (now.monotonic >= next_beat_) {
     next_beat_ = now.monotonic + options_.beat;
     Beat(now);
   }
+  if (now.monotonic >= next_order_) Order(now);
 }
 
 Instant GatewayNode::NextDeadline() const {
-  Instant next = std::min({next_beat_, writer_.NextDeadline(), reader_.NextDeadline()});
+  Instant next = std::min({next_beat_, next_order_, writer_.NextDeadline(), reader_.NextDeadline(),
+                           copies_.NextDeadline(), audit_.NextDeadline()});
   for (const auto& [id, remote] : remotes_) next = std::min(next, remote.NextDeadline());
   return next;
 }
@@ -341,7 +580,10 @@ Instant GatewayNode::NextDeadline() const {
 Output GatewayNode::TakeOutput() {
   AckWritten(now_);
   if (!held_questions_.empty()) AnswerHeldQuestions(now_);
-  for (auto& [id, remote] : remotes_) remote.Pump(now_);
+  if (Ships()) {
+    for (auto& [id, remote] : remotes_) remote.Pump(now_, links_);
+  }
+  for (std::string& line : audit_.TakeLines()) log_.Write(Severity::kWarning, std::move(line));
   return turn_.Take();
 }
 
@@ -352,22 +594,17 @@ std::string GatewayNode::StatusJson(Moment now) const {
   json["region"] = ring_.region().name;
   json["epoch"] = ring_.topology().epoch.value;
   json["ready"] = view_.ready();
+  json["region_state"] = StateJson(ring_.topology(), life_.figures(), stored_.PerSecond());
+  json["region_state"]["bytes_stored"] = writer_.bytes_stored();
   json["rows_fed"] = rows_fed_;
   json["dangling_log_rows"] = dangling_;
   json["lag"] = nlohmann::json::array();
   json["outbound"] = nlohmann::json::array();
   for (const auto& [id, remote] : remotes_) {
-    json["lag"].push_back(LagJson(remote.region().name, ring_.region().name, remote.lag(), now));
-    json["outbound"].push_back(
-        {{"target", remote.region().name},
-         {"alive", remote.Alive(now)},
-         {"knows_extent", remote.outbox().knows_held_dots()},
-         {"behind_seconds", static_cast<double>(remote.backlog().age.count()) / 1e6},
-         {"behind_mutations", remote.backlog().mutations},
-         {"waiting_bytes", remote.backlog().bytes},
-         {"resent_batches", remote.outbox().resent_batches()},
-         {"round_trip_ms", Milliseconds(remote.outbox().round_trip())}});
+    json["lag"].push_back(LagJson(remote, ring_.region().name, now));
+    json["outbound"].push_back(OutboundJson(remote, now));
   }
+  json["audits"] = AuditsJson(ring_.topology(), audit_, now);
   return json.dump();
 }
 
@@ -384,24 +621,8 @@ api::MetricSet GatewayNode::Metrics(Moment now) const {
   add(counter, "dangling_log_rows_total", "Log rows whose data row is missing.", {}, dangling_);
   add(counter, "corrupt_messages_total", "Messages that could not be used.", {}, corrupt_messages_);
   add(gauge, "ready", "1 when a quorum of nodes has reported.", {}, view_.ready() ? 1 : 0);
-  for (const auto& [id, remote] : remotes_) {
-    const std::map<std::string, std::string> to{{"target", remote.region().name}};
-    const std::map<std::string, std::string> from{{"origin", remote.region().name}};
-    const LagNow lag = remote.lag().Now(now);
-    add(gauge, "lag_seconds", "Age of the oldest mutation of the origin not held here.", from,
-        static_cast<std::uint64_t>(Milliseconds(lag.age)));
-    set.metrics.back().scale = api::kMilliseconds;
-    add(gauge, "lag_unknown", "1 when the origin has not been heard of for three seconds.", from,
-        lag.unknown || !lag.heard ? 1 : 0);
-    add(gauge, "behind_mutations", "Mutations of this region the target is not known to hold.", to,
-        remote.backlog().mutations);
-    add(gauge, "waiting_bytes", "Bytes of those mutations, about, before compression.", to,
-        remote.backlog().bytes);
-    add(counter, "resent_batches_total", "Batches sent again for want of an ack.", to,
-        remote.outbox().resent_batches());
-    add(counter, "rows_too_large_total", "Rows that no message to the target can carry.", to,
-        remote.outbox().rows_too_large());
-  }
+  for (const auto& [id, remote] : remotes_) AddRemoteMetrics(remote, now, set);
+  AddAuditMetrics(ring_.topology(), audit_, now, set);
   return set;
 }
 

@@ -18,8 +18,17 @@
 #include "base/ports.h"
 #include "base/turn.h"
 #include "topology/ring.h"
+#include "wan/byte_rate.h"
+#include "wan/cut_relay.h"
+#include "wan/fill_pace.h"
+#include "wan/fill_source.h"
+#include "wan/join_proof.h"
+#include "wan/piece_gatherer.h"
 #include "wan/quorum_reader.h"
 #include "wan/quorum_writer.h"
+#include "wan/region_audit.h"
+#include "wan/region_audit_peer.h"
+#include "wan/region_life.h"
 #include "wan/remote_region.h"
 #include "wan/replica_progress.h"
 #include "wan/view_follower.h"
@@ -33,6 +42,7 @@ struct GatewayOptions {
   OutboxOptions outbox;
   Duration beat = std::chrono::seconds(1);
   std::size_t beats_per_held_dots = 10;
+  RegionAuditOptions audit;
 };
 
 class GatewayNode final : public Machine {
@@ -41,6 +51,8 @@ class GatewayNode final : public Machine {
   GatewayNode(GatewayOptions options, Log& log);
   ~GatewayNode() override;
 
+  // What the links to other regions can take; without it all is sent at once. It outlives this.
+  void UseLinks(const LinkGauge& links) { links_ = &links; }
   // Once, before anything else.
   void Start(Moment now);
 
@@ -52,6 +64,11 @@ class GatewayNode final : public Machine {
   Output TakeOutput() override;
 
   const topology::Ring& ring() const { return ring_; }
+  // How many gateways of this region share its work; 0 until a node has told.
+  std::size_t sharing() const { return view_.gateways().size(); }
+  const RegionAudit& audit() const { return audit_; }
+  const RegionLifeFigures& life() const { return life_.figures(); }
+  const std::map<RegionId, RemoteRegion>& remotes() const { return remotes_; }
 
  private:
   class NoStorage;
@@ -64,20 +81,39 @@ class GatewayNode final : public Machine {
   };
 
   void FollowView();
+  // One RemoteRegion for each region of the topology that was not removed.
+  void FollowRegions();
+  void TakeBeforeView(ProcessId from, const WanMessage& message);
   // Whether batches of other regions could be stored and rows be read for them now.
   api::ClientAnswer ReadyAnswer(Moment now) const;
-  void FromNode(Moment now, ProcessId from, local::RingMessage message);
+  // `view`: of the sender.
+  void FromNode(Moment now, ProcessId from, std::uint64_t view, local::RingMessage message);
   void FromGateway(Moment now, ProcessId from, WanMessage message);
+  void FromRemovedRegion(Moment now, ProcessId from, WanMessage message);
+  void BeatOfRegion(Moment now);
+  void ChooseSource(Moment now);
+  // Regions that hold what this one joins to hold, and can be heard; the nearest first.
+  std::vector<FillSource::Candidate> Sources(Moment now) const;
+  void KeepLastWords(Moment now);
+  bool IsFirst() const;
+  // A region that was removed is silent, unless it is being rescued.
+  bool Ships() const { return ring_.removed() == Epoch{} || life_.rescues(); }
   void OnFeed(const local::FeedRows& rows);
+  void OnPiece(Moment now, ProcessId from, const BatchPiece& piece);
   void OnReadElsewhere(Moment now, ProcessId from, const local::ReadElsewhere& ask);
   void OnRowAnswer(RegionId from, RowAnswer answer);
   void OnHeldRequest(Moment now, ProcessId from, const local::HeldRequest& ask);
+  void Order(Moment now);
+  local::RegionMarks MarksOfRegions(Moment now) const;
+  void FollowShares(Moment now);
   void Beat(Moment now);
   void ExchangeHeldDots(Moment now);
+  void BeatOfAudit(Moment now);
   std::vector<RegionId> OriginsToAsk(Moment now, RegionId neighbour, bool is_helper) const;
   void AckWritten(Moment now);
   void AnswerHeldQuestions(Moment now);
-  api::ClientAnswer Administer(Moment now, const api::AdminCommand& command) const;
+  api::ClientAnswer Administer(Moment now, const api::AdminCommand& command);
+  api::ClientAnswer BeginRescue();
   std::string StatusJson(Moment now) const;
   api::MetricSet Metrics(Moment now) const;
 
@@ -87,15 +123,30 @@ class GatewayNode final : public Machine {
   Turn turn_;
   ViewFollower view_change_;
   ReplicaProgress view_;
+  RegionLife life_;
+  CutRelay cuts_{ring_, view_, turn_};
   QuorumWriter writer_;
   QuorumReader reader_;
+  PieceGatherer pieces_;
+  const LinkGauge* links_ = nullptr;
   std::map<RegionId, RemoteRegion> remotes_;
+  RingCopies copies_;
+  RegionAuditPeer audit_peer_;
+  RegionAudit audit_;
+  JoinProof proof_{audit_};
+  FillSource source_;
+  FillPace pace_;
+  ByteRate stored_;  // of what other regions bring
   std::vector<HeldQuestion> held_questions_;
+  std::map<RegionId, Instant> rescued_until_;  // regions that were removed, by their last notice
   std::map<NodeId, Instant> heard_;  // nodes of this region; each answers the order of every beat
   Log& log_;
   Moment now_;
   Instant next_beat_ = kNever;
+  Instant next_order_ = kNever;
   std::size_t beats_ = 0;
+  std::size_t silent_regions_ = 0;
+  std::size_t words_due_ = 0;  // beats in which nodes are told the last words
   std::uint64_t rows_fed_ = 0;
   std::uint64_t dangling_ = 0;
   std::uint64_t corrupt_messages_ = 0;

@@ -1,16 +1,22 @@
 #include "wan/gateway_feed.h"
 
 #include <algorithm>
+#include <limits>
+
+#include "local/messages/collection_messages.h"
 
 namespace meridian::wan {
 namespace {
 
-constexpr Duration kOrderLifetime = std::chrono::seconds(5);
+// Three orders that did not come. Longer, and a dead gateway's share waits for longer than three
+// seconds; shorter, and one that is late loses its share, which costs rows that are sent twice.
+constexpr Duration kOrderLifetime = std::chrono::milliseconds(1600);
 constexpr std::size_t kBytesPerLogRead = 256 * 1024;
 
 }  // namespace
 
-void GatewayFeed::OnOrder(Moment now, ProcessId gateway, const local::FeedOrder& order) {
+void GatewayFeed::OnOrder(Moment now, ProcessId gateway, const local::FeedOrder& order,
+                          const News& news) {
   Order& standing = orders_[gateway];
   standing.renewed = now.monotonic;
   // The last report has not left yet: the disk is full, and they would pile up.
@@ -21,9 +27,17 @@ void GatewayFeed::OnOrder(Moment now, ProcessId gateway, const local::FeedOrder&
   report.incarnation = replica_.actor().incarnation();
   report.since = order.incarnation == report.incarnation ? order.since : 0;
   report.number = log.changes();
+  report.asked_at_us = order.asked_at_us;
+  report.hinted = news.hinted;
+  report.clock_ms = EpochMilliseconds(now.wall);
+  report.p99_us = static_cast<std::uint32_t>(
+      std::min<Duration::rep>(news.p99.count(), std::numeric_limits<std::uint32_t>::max()));
   for (const ProcessId each : StandingOrders(now)) report.gateways.push_back(each.number);
   for (const crdt::PartitionKey key : log.partitions()) {
-    if (log.IsIncomplete(key)) continue;  // counts for nobody's quorum (rule 9)
+    if (log.IsIncomplete(key)) {  // counts for nobody's quorum (rule 9)
+      report.hinted.push_back(key);
+      continue;
+    }
     const bool changed = log.ChangedAt(key) > report.since || report.since == 0;
     if (changed && !log.Seen(key).empty()) report.partitions.push_back({key, log.Seen(key)});
   }
@@ -38,6 +52,9 @@ void GatewayFeed::OnLogRead(ProcessId gateway, const local::LogRead& read) {
     replica_.log().Read(wanted.key, wanted.seen, kBytesPerLogRead, slice);
   }
   dangling_ += slice.dangling;
+  if (!slice.trimmed.empty()) {
+    turn_.Send(gateway, local::Pack(local::Trimmed{read.id, std::move(slice.trimmed)}));
+  }
   turn_.Send(
       gateway,
       local::Pack(local::LogRows{read.id, std::move(slice.rows), slice.dangling, slice.more}),

@@ -5,9 +5,9 @@
 //     on order      SeenReport   seen vectors that changed since the gateway's last report
 //     on LogRead    LogRows      rows of the dots that a remote region lacks
 //
-// Gateways keep nothing: each renews its order every second, and an order that was not renewed for
-// five lapses. Standing orders share the partitions, so a dead gateway's part goes to the others. A
-// row that no gateway took is found by comparing reports; the push only makes it quick.
+// Gateways keep nothing: each renews its order twice a second, and one that was not renewed for
+// 1.6 s lapses. Standing orders share the partitions, so a dead gateway's part goes to the others.
+// A row that no gateway took is found by comparing reports; the push only makes it quick.
 
 #pragma once
 
@@ -26,7 +26,13 @@ class GatewayFeed {
   GatewayFeed(const topology::Ring& ring, Turn& turn, local::Replica& replica)
       : ring_(ring), turn_(turn), replica_(replica) {}
 
-  void OnOrder(Moment now, ProcessId gateway, const local::FeedOrder& order);
+  // What the node knows besides, for the report.
+  struct News {
+    std::vector<crdt::PartitionKey> hinted;  // with writes that it keeps for others
+    Duration p99{};                          // of its clients' requests lately
+  };
+  void OnOrder(Moment now, ProcessId gateway, const local::FeedOrder& order,
+               const News& news = {{}, {}});
   void OnLogRead(ProcessId gateway, const local::LogRead& read);
   void Push(Moment now, std::vector<local::PutCoordinator::Minted> minted);
 

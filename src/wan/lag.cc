@@ -19,7 +19,33 @@ void Lag::OnHeartbeat(Moment now, std::uint32_t gateway, const Heartbeat& beat) 
   words_[gateway] = {beat, now};
   std::erase_if(words_,
                 [&](const auto& word) { return now.monotonic - word.second.at.monotonic > kGone; });
-  if (HasAllShares(now)) complete_at_ = now.monotonic;
+  if (!HasAllShares(now)) return;
+  complete_at_ = now.monotonic;
+  std::uint64_t until = UINT64_MAX;
+  for (const auto& [from, word] : words_) until = std::min(until, word.beat.complete_until_ms);
+  if (until != 0) complete_until_ms_ = until;
+}
+
+void Lag::Remember(const local::LastWord& word) {
+  if (words_.empty()) remembered_ = word;
+}
+
+std::optional<local::LastWord> Lag::LastWordOf(RegionId origin, Moment now) const {
+  if (words_.empty()) return remembered_;
+  const LagNow lag = Now(now);
+  if (lag.complete_until_ms == 0) return std::nullopt;
+  return local::LastWord{origin, lag.complete_until_ms, lag.mutations};
+}
+
+LagNow Lag::Remembered(Moment now) const {
+  LagNow lag;
+  if (!remembered_) return lag;
+  lag.heard = lag.unknown = true;
+  lag.mutations = remembered_->mutations;
+  lag.complete_until_ms = remembered_->complete_until_ms;
+  const auto until = std::chrono::milliseconds(static_cast<std::int64_t>(lag.complete_until_ms));
+  lag.age = std::max<Duration>(now.wall - WallTime(until), kLeastAge);
+  return lag;
 }
 
 // As many as anyone says there are.
@@ -41,7 +67,9 @@ void Lag::OnHeld(Moment now, crdt::Stamp stamp) {
 }
 
 LagNow Lag::Now(Moment now) const {
+  if (words_.empty()) return Remembered(now);
   LagNow lag;
+  lag.complete_until_ms = complete_until_ms_;
   lag.unknown = !complete_at_;
   const Duration incomplete = complete_at_ ? now.monotonic - *complete_at_ : Duration{};
   if (incomplete > kFresh) {

@@ -14,6 +14,10 @@
 // over its share; while they have not, as when only its links are cut, nobody speaks for that share
 // and the lag is unknown.
 //
+// What the origin's gateways say of their watermarks (wan/watermark.h) tells up to when everything
+// is here. Nodes keep that over restarts of the gateways (wan/last_word_store.h): the origin may be
+// gone for good.
+//
 // Beside it, how long every mutation took from mint to held here.
 // The two clocks are the two regions' wall clocks; their offset is part of the figure.
 
@@ -26,6 +30,7 @@
 #include "base/histogram.h"
 #include "base/time.h"
 #include "crdt/hybrid_clock.h"
+#include "local/messages/feed_messages.h"
 #include "wan/messages.h"
 
 namespace meridian::wan {
@@ -36,6 +41,7 @@ struct LagNow {
   Duration age{};
   std::uint64_t mutations = 0;
   std::uint64_t bytes = 0;
+  std::uint64_t complete_until_ms = 0;  // by the origin's clock; 0: unknown
 };
 
 class Lag {
@@ -43,6 +49,11 @@ class Lag {
   void OnHeartbeat(Moment now, std::uint32_t gateway, const Heartbeat& beat);
   // A mutation of this stamp is now held by a quorum here.
   void OnHeld(Moment now, crdt::Stamp stamp);
+
+  // What nodes have kept of the origin's last word. It counts until there is a new one.
+  void Remember(const local::LastWord& word);
+  // For them to keep; nothing when the origin has not been heard of by anybody.
+  std::optional<local::LastWord> LastWordOf(RegionId origin, Moment now) const;
 
   LagNow Now(Moment now) const;
   const Histogram& held_ms() const { return held_ms_; }
@@ -53,9 +64,12 @@ class Lag {
     Moment at;
   };
   bool HasAllShares(Moment now) const;
+  LagNow Remembered(Moment now) const;
 
   std::map<std::uint32_t, Word> words_;  // the last of each gateway
   std::optional<Instant> complete_at_;   // when all shares were last spoken for
+  std::uint64_t complete_until_ms_ = 0;  // as of then
+  std::optional<local::LastWord> remembered_;
   Histogram held_ms_;
 };
 

@@ -13,6 +13,16 @@ template struct TaggedCodec<wan::RowRequest>;
 template struct TaggedCodec<wan::RowAnswer>;
 template struct TaggedCodec<wan::LayoutRequest>;
 template struct TaggedCodec<wan::LayoutAnswer>;
+template struct TaggedCodec<wan::BatchPiece>;
+template struct TaggedCodec<wan::PiecesWanted>;
+template struct TaggedCodec<wan::Credit>;
+template struct TaggedCodec<wan::HoldingsRequest>;
+template struct TaggedCodec<wan::HoldingsAnswer>;
+template struct TaggedCodec<wan::RescueNotice>;
+template struct TaggedCodec<wan::FillNotice>;
+template struct TaggedCodec<wan::RegionCutQuestion>;
+template struct TaggedCodec<wan::RegionCutAnswer>;
+template struct TaggedCodec<wan::RegionTrimmed>;
 
 namespace wan {
 

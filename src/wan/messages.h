@@ -14,6 +14,8 @@
 #include "base/tagged.h"
 #include "crdt/partition_key.h"
 #include "crdt/row_update.h"
+#include "local/messages/collection_messages.h"
+#include "wan/region_audit_messages.h"
 
 namespace meridian::wan {
 
@@ -96,10 +98,13 @@ struct Heartbeat {
   std::uint64_t epoch = 0;   // that the sender's region is at
   std::uint32_t share = 0;   // from 0
   std::uint32_t shares = 1;  // 0: the sender does not know yet what the receiver holds
+  // What the sender's region had acknowledged by then, by its clock, the receiver holds; 0:
+  // unknown.
+  std::uint64_t complete_until_ms = 0;
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(oldest_ms, mutations, bytes, digest, epoch, share, shares);
+    archive(oldest_ms, mutations, bytes, digest, epoch, share, shares, complete_until_ms);
   }
 };
 
@@ -155,8 +160,140 @@ struct LayoutAnswer {
   }
 };
 
-using WanMessage = std::variant<Batch, BatchAck, HeldDotsRequest, HeldDots, Heartbeat, RowRequest,
-                                RowAnswer, LayoutRequest, LayoutAnswer>;
+// A batch that others would wait behind for too long travels in pieces: `bytes` are those of the
+// packed Batch from `offset` on, of `size` in all. They go to one gateway in their order; one that
+// finds a gap asks for what it lacks, from an offset on.
+struct BatchPiece {
+  static constexpr std::uint8_t kNumber = 73;
+
+  std::uint64_t boot_id = 0;
+  std::uint64_t number = 0;  // of the batch
+  std::uint64_t size = 0;
+  std::uint64_t offset = 0;
+  Bytes bytes;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(boot_id, number, size, offset, bytes);
+  }
+};
+struct PiecesWanted {
+  static constexpr std::uint8_t kNumber = 74;
+
+  std::uint64_t boot_id = 0;
+  std::uint64_t number = 0;
+  std::uint64_t from = 0;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(boot_id, number, from);
+  }
+};
+
+// "I take rows of so many bytes from you beyond those that I have acknowledged." Every second, from
+// each gateway to all that send to it: together they never bring more than it can write at a time.
+struct Credit {
+  static constexpr std::uint8_t kNumber = 75;
+
+  std::uint64_t bytes = 0;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(bytes);
+  }
+};
+
+// "What does your region hold?" From a region that joins or leaves: of all origins, as one answer
+// with the epoch that the region is at.
+struct HoldingsRequest {
+  static constexpr std::uint8_t kNumber = 83;
+
+  bool is_joining = false;  // rows for it are a first filling
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(is_joining);
+  }
+};
+struct HoldingsAnswer {
+  static constexpr std::uint8_t kNumber = 84;
+
+  std::uint64_t epoch = 0;
+  bool is_joining = false;  // it is being filled itself
+  std::vector<crdt::PartitionSeen> partitions;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(epoch, is_joining, partitions);
+  }
+};
+
+// Of a region that was removed and has returned, each second while an operator has it bring in what
+// only it has: "take my rows, and tell me what you hold".
+struct RescueNotice {
+  static constexpr std::uint8_t kNumber = 85;
+
+  template <class Archive>
+  void serialize(Archive&) {}
+};
+
+// "That region fills mine from its logs; you others wait with yours." Each second, from a region
+// that joins to all others.
+struct FillNotice {
+  static constexpr std::uint8_t kNumber = 86;
+
+  RegionId source;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(source);
+  }
+};
+
+// "Do all primaries of your region hold all of this?" (local/messages/collection_messages.h). The
+// answer names those partitions of which it is so; it comes back to the node that asks.
+struct RegionCutQuestion {
+  static constexpr std::uint8_t kNumber = 87;
+
+  NodeId node;
+  std::vector<crdt::PartitionSeen> partitions;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(node, partitions);
+  }
+};
+struct RegionCutAnswer {
+  static constexpr std::uint8_t kNumber = 88;
+
+  NodeId node;
+  std::vector<local::PartitionDigest> held;
+  std::uint64_t clock_ms = 0;  // the earliest of the region's nodes, since 1970
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(node, held, clock_ms);
+  }
+};
+
+// Dots that the receiver's region lacks, and that are in no log any more: they were overwritten.
+struct RegionTrimmed {
+  static constexpr std::uint8_t kNumber = 89;
+
+  std::vector<crdt::PartitionSeen> partitions;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(partitions);
+  }
+};
+
+using WanMessage =
+    std::variant<Batch, BatchAck, HeldDotsRequest, HeldDots, Heartbeat, RowRequest, RowAnswer,
+                 LayoutRequest, LayoutAnswer, BatchPiece, PiecesWanted, Credit, RootsRequest,
+                 RootsAnswer, SumsRequest, SumsAnswer, CopiesRequest, CopiesAnswer, HoldingsRequest,
+                 HoldingsAnswer, RescueNotice, FillNotice, RegionCutQuestion, RegionCutAnswer,
+                 RegionTrimmed>;
 
 template <ListedIn<WanMessage> Message>
 Bytes Pack(const Message& message) {

@@ -1,12 +1,22 @@
 #include "wan/outbox.h"
 
 #include <algorithm>
+#include <numeric>
 
 namespace meridian::wan {
 namespace {
 
 constexpr unsigned kDoublingsMax = 5;
 constexpr std::size_t kAssumedRowBytes = 200;  // before any was seen
+// A link with little room gets at least this much at a time: smaller ones compress badly.
+constexpr std::size_t kParcelBytesMin = 16 * 1024;
+
+// Places in SendOrder. A live row that travels in pieces has a line of its own, so that small ones
+// need not wait until all of it has left.
+constexpr std::size_t kLive = 0;
+constexpr std::size_t kLargeLive = 1;
+constexpr std::size_t kCatchUp = 2;
+constexpr std::array<std::size_t, kAllPriorities.size()> kLineOf{kLive, kCatchUp, 3, 4};
 
 // The dots that a region holds once it has applied the row.
 crdt::SeenVector DotsOf(const crdt::RowUpdate& update) {
@@ -32,49 +42,43 @@ void Outbox::Believe(crdt::PartitionKey partition, const crdt::SeenVector& held,
   if (!denied.empty()) ours = ours.Without(denied);
 }
 
-bool Outbox::Offer(OutgoingRow row) {
+std::size_t Outbox::LineOf(const OutgoingRow& row, Priority priority) const {
+  const bool is_large = row.update.ApproximateBytes() > options_.piece_bytes;
+  return priority == Priority::kLive && is_large ? kLargeLive
+                                                 : kLineOf[static_cast<std::size_t>(priority)];
+}
+
+// More is written than the link carries, or it was down: who comes now would wait behind all of it.
+// What one batch carries is soon gone, and may stay.
+void Outbox::LeaveLateOnesToTheLog(Line& line) {
+  while (IsFull(line) && now_ > line.pending.front().since + options_.live_wait_max) {
+    const OutgoingRow& row = line.pending.front().row;
+    NotOnWay(row);
+    line.pending_bytes -= row.update.ApproximateBytes();
+    line.pending.pop_front();
+  }
+}
+
+bool Outbox::Offer(OutgoingRow row, Priority priority) {
   const crdt::SeenVector dots = DotsOf(row.update);
   if (Rests(row.partition)) return false;
-  if (Missing(row.partition, dots).empty()) return true;
+  // An audit knows better than we do what is held there.
+  const bool is_repair = priority == Priority::kRepair;
+  const crdt::SeenVector lacking =
+      is_repair ? dots.Without(OnWay(row.partition)) : Missing(row.partition, dots);
+  if (lacking.empty()) return true;
   const std::size_t bytes = row.update.ApproximateBytes();
   ++offered_rows_;
   offered_bytes_ += bytes;
-  if (bytes > options_.row_bytes_max) {
-    // Neither held nor missing: it shows as behind, and is not read from the log without end.
-    too_large_[row.partition].Merge(dots);
-    KeepLarge(row, bytes);
-    ++rows_too_large_;
-    return true;
+  Line& line = lines_[LineOf(row, priority)];
+  if (priority == Priority::kLive) LeaveLateOnesToTheLog(line);
+  if (line.pending_bytes + bytes > options_.pending_bytes_max && !line.pending.empty()) {
+    return false;
   }
-  if (pending_bytes_ + bytes > options_.pending_bytes_max && !pending_.empty()) return false;
   on_way_[row.partition].Merge(dots);
-  pending_bytes_ += bytes;
-  pending_.push_back(std::move(row));
+  line.pending_bytes += bytes;
+  line.pending.push_back({std::move(row), now_});
   return true;
-}
-
-void Outbox::KeepLarge(const OutgoingRow& row, std::size_t bytes) {
-  LargeRow large{row.partition, {}, bytes};
-  for (const crdt::Version& version : row.update.row.versions) {
-    large.versions.emplace_back(version.dot, version.stamp);
-  }
-  large_rows_.insert_or_assign(row.update.key, std::move(large));
-}
-
-bool Outbox::IsHeld(const LargeRow& row) const {
-  return std::ranges::all_of(
-      row.versions, [&](const auto& version) { return Holds(row.partition, version.first); });
-}
-
-std::size_t Outbox::LargeBytes() const {
-  std::size_t bytes = 0;
-  for (const auto& [key, row] : large_rows_) bytes += IsHeld(row) ? 0 : row.bytes;
-  return bytes;
-}
-
-void Outbox::RetryTooLarge() {
-  too_large_.clear();
-  std::erase_if(large_rows_, [&](const auto& row) { return IsHeld(row.second); });
 }
 
 std::size_t Outbox::usual_row_bytes() const {
@@ -86,9 +90,8 @@ const crdt::SeenVector& Outbox::OnWay(crdt::PartitionKey partition) const {
 }
 
 crdt::SeenVector Outbox::Missing(crdt::PartitionKey partition, const crdt::SeenVector& seen) const {
-  crdt::SeenVector missing = NotHeld(partition, seen);
-  if (!missing.empty()) missing = missing.Without(Find(on_way_, partition));
-  return missing.empty() ? missing : missing.Without(Find(too_large_, partition));
+  const crdt::SeenVector missing = NotHeld(partition, seen);
+  return missing.empty() ? missing : missing.Without(Find(on_way_, partition));
 }
 
 crdt::SeenVector Outbox::NotHeld(crdt::PartitionKey partition, const crdt::SeenVector& seen) const {
@@ -99,23 +102,119 @@ bool Outbox::Holds(crdt::PartitionKey partition, const crdt::Dot& dot) const {
   return Find(held_, partition).Contains(dot);
 }
 
-std::optional<Batch> Outbox::Next(Instant now) {
+bool Outbox::HasRoom(Priority priority) const {
+  const Line& line = lines_[kLineOf[static_cast<std::size_t>(priority)]];
+  return line.pending_bytes < options_.pending_bytes_max / 2;
+}
+
+std::size_t Outbox::pending_bytes() const {
+  return std::accumulate(
+      lines_.begin(), lines_.end(), std::size_t{0},
+      [](std::size_t bytes, const Line& line) { return bytes + line.pending_bytes; });
+}
+
+std::size_t Outbox::in_flight_bytes() const {
+  return std::accumulate(
+      lines_.begin(), lines_.end(), std::size_t{0},
+      [](std::size_t bytes, const Line& line) { return bytes + line.in_flight_bytes; });
+}
+
+std::size_t Outbox::waiting_bytes() const {
+  return pending_bytes() + in_flight_bytes();
+}
+
+std::size_t Outbox::waiting_bytes(Priority priority) const {
+  const auto of = [this](std::size_t line) {
+    return lines_[line].pending_bytes + lines_[line].in_flight_bytes;
+  };
+  return of(kLineOf[static_cast<std::size_t>(priority)]) +
+         (priority == Priority::kLive ? of(kLargeLive) : 0);
+}
+
+bool Outbox::IsFull(const Line& line) const {
+  return line.pending_bytes >= options_.batch_bytes;
+}
+
+// Whether another batch may be under way.
+bool Outbox::IsOpen(const Line& line) const {
+  const std::size_t credit = &line == &lines_[kLive] ? credit_ : credit_ - credit_ / 4;
+  return line.in_flight_bytes < options_.window_bytes && in_flight_bytes() < credit;
+}
+
+Instant Outbox::DueAt(const Line& line) const {
+  if (!line.unsent.empty()) return Instant{};
+  if (line.pending.empty() || !IsOpen(line)) return kNever;
+  return IsFull(line) ? Instant{} : line.last_batch + options_.gather;
+}
+
+bool Outbox::IsDue(const Line& line, Instant now) const {
+  const Instant due = DueAt(line);
+  return due != kNever && now >= due;
+}
+
+std::optional<Outbox::Parcel> Outbox::Next(Instant now, std::size_t room) {
+  now_ = now;
   std::erase_if(resting_, [&](const auto& one) { return now >= one.second; });
-  if (pending_.empty() || !WindowOpen()) return std::nullopt;
-  const bool full = pending_bytes_ >= options_.batch_bytes;
-  if (!full && now < last_batch_ + options_.gather) return std::nullopt;
-  InFlight flight;
-  while (!pending_.empty() && flight.bytes < options_.batch_bytes) {
-    const std::size_t bytes = pending_.front().update.ApproximateBytes();
-    flight.bytes += bytes;
-    pending_bytes_ -= bytes;
-    flight.rows.push_back(std::move(pending_.front()));
-    pending_.pop_front();
+  if (room == 0) {
+    held_up_ = true;
+    return std::nullopt;
   }
-  flight.first_sent = flight.last_sent = last_batch_ = now;
-  in_flight_bytes_ += flight.bytes;
-  const auto [at, is_new] = in_flight_.emplace(++last_number_, std::move(flight));
-  return MakeBatch(at->first, at->second);
+  if (std::exchange(held_up_, false)) OnRoom(now);
+  had_room_ = now;
+  FindOverdue(now);
+  SendOrder::Ready ready{};
+  std::ranges::transform(lines_, ready.begin(), [&](const Line& line) { return IsDue(line, now); });
+  const std::optional<std::size_t> line = order_.Choose(ready);
+  if (!line) return std::nullopt;
+  const std::uint64_t number =
+      lines_[*line].unsent.empty() ? BeginBatch(now, *line, room) : lines_[*line].unsent.front();
+  Parcel parcel = Send(now, number, room);
+  order_.OnSent(*line, parcel.bytes, ready);
+  return parcel;
+}
+
+// Takes what is pending into flight: rows that fit one message, or one that travels in pieces.
+std::uint64_t Outbox::BeginBatch(Instant now, std::size_t of, std::size_t room) {
+  Line& line = lines_[of];
+  const std::size_t limit = std::min(options_.batch_bytes, std::max(room, kParcelBytesMin));
+  InFlight flight{of, {}};
+  do {
+    const std::size_t bytes = line.pending.front().row.update.ApproximateBytes();
+    const bool is_large = bytes > options_.piece_bytes;
+    if (is_large && !flight.rows.empty()) break;
+    flight.bytes += bytes;
+    flight.rows.push_back(std::move(line.pending.front().row));
+    line.pending.pop_front();
+    if (!is_large) continue;
+    flight.packed = Pack(MakeBatch(last_number_ + 1, flight));
+    break;
+  } while (!line.pending.empty() && flight.bytes < limit);
+  line.pending_bytes -= flight.bytes;
+  line.in_flight_bytes += flight.bytes;
+  line.last_batch = now;
+  in_flight_.emplace(++last_number_, std::move(flight));
+  line.unsent.push_back(last_number_);
+  return last_number_;
+}
+
+Outbox::Parcel Outbox::Send(Instant now, std::uint64_t number, std::size_t room) {
+  InFlight& flight = in_flight_.at(number);
+  Parcel parcel = flight.packed.empty() ? Parcel{MakeBatch(number, flight), flight.bytes}
+                                        : SendPiece(number, flight, room);
+  if (flight.offset < flight.packed.size()) return parcel;  // there is more of it
+  std::erase(lines_[flight.line].unsent, number);
+  flight.sent = now;
+  if (++flight.times_sent > 1) ++resent_batches_;
+  return parcel;
+}
+
+Outbox::Parcel Outbox::SendPiece(std::uint64_t number, InFlight& flight, std::size_t room) const {
+  const std::size_t most = std::min(options_.piece_bytes, std::max(room, kParcelBytesMin));
+  BatchPiece piece{boot_id_, number, flight.packed.size(), flight.offset,
+                   flight.packed.substr(flight.offset, most)};
+  flight.offset += piece.bytes.size();
+  const std::size_t bytes = piece.bytes.size();
+  return {std::move(piece), bytes};
 }
 
 Batch Outbox::MakeBatch(std::uint64_t number, const InFlight& flight) const {
@@ -130,32 +229,63 @@ Duration Outbox::ResendAfter() const {
   return std::max(options_.resend_after, 4 * round_trip_) * (1 << doublings_);
 }
 
-std::vector<Batch> Outbox::Overdue(Instant now) {
-  std::vector<Batch> overdue;
+bool Outbox::IsUnsent(std::uint64_t number, const InFlight& flight) const {
+  return std::ranges::find(lines_[flight.line].unsent, number) != lines_[flight.line].unsent.end();
+}
+
+// What was sent since there last was room has been waiting behind the link's queue until now.
+void Outbox::OnRoom(Instant now) {
   for (auto& [number, flight] : in_flight_) {
-    if (now < flight.last_sent + ResendAfter()) continue;
+    if (flight.sent >= had_room_) flight.sent = now;
+  }
+}
+
+void Outbox::FindOverdue(Instant now) {
+  for (auto& [number, flight] : in_flight_) {
+    if (IsUnsent(number, flight) || now < flight.sent + ResendAfter()) continue;
     // Batches that were sent together count as one silence.
-    if (flight.last_sent >= doubled_at_ && doublings_ < kDoublingsMax) {
+    if (flight.sent >= doubled_at_ && doublings_ < kDoublingsMax) {
       ++doublings_;
       doubled_at_ = now;
     }
-    flight.last_sent = now;
-    ++resent_batches_;
-    overdue.push_back(MakeBatch(number, flight));
+    // Of pieces the last one: who lacks others says so.
+    const std::size_t size = flight.packed.size();
+    SendAgain(number, flight, size - std::min(size, options_.piece_bytes));
   }
-  return overdue;
+}
+
+// What was live is no longer fresh: after an outage there may be much of it, and it goes with the
+// other rows that are late.
+void Outbox::SendAgain(std::uint64_t number, InFlight& flight, std::size_t from) {
+  flight.offset = from;
+  if (IsUnsent(number, flight)) return;
+  if (flight.line == kLive) {
+    lines_[kLive].in_flight_bytes -= flight.bytes;
+    lines_[kCatchUp].in_flight_bytes += flight.bytes;
+    flight.line = kCatchUp;
+  }
+  lines_[flight.line].unsent.push_back(number);
+}
+
+void Outbox::SendAllAgain() {
+  for (auto& [number, flight] : in_flight_) SendAgain(number, flight, 0);
+}
+
+void Outbox::OnPiecesWanted(const PiecesWanted& wanted) {
+  const auto flight = in_flight_.find(wanted.number);
+  if (wanted.boot_id != boot_id_ || flight == in_flight_.end()) return;
+  if (wanted.from >= flight->second.packed.size()) return;
+  SendAgain(wanted.number, flight->second, wanted.from);
 }
 
 Instant Outbox::NextDeadline() const {
   Instant next = kNever;
-  if (!pending_.empty() && WindowOpen()) {
-    const bool full = pending_bytes_ >= options_.batch_bytes;
-    next = full ? Instant{} : last_batch_ + options_.gather;
-  }
+  for (const Line& line : lines_) next = std::min(next, DueAt(line));
   for (const auto& [number, flight] : in_flight_) {
-    next = std::min(next, flight.last_sent + ResendAfter());
+    if (!IsUnsent(number, flight)) next = std::min(next, flight.sent + ResendAfter());
   }
-  return next;
+  // Nothing tells when the link has room again.
+  return held_up_ ? std::max(next, now_ + options_.gather) : next;
 }
 
 void Outbox::OnAck(Instant now, const BatchAck& ack) {
@@ -164,8 +294,8 @@ void Outbox::OnAck(Instant now, const BatchAck& ack) {
     const auto at = in_flight_.find(number);
     if (at == in_flight_.end()) continue;
     const InFlight& flight = at->second;
-    if (flight.first_sent == flight.last_sent) {
-      const Duration sample = now - flight.first_sent;
+    if (flight.times_sent == 1) {
+      const Duration sample = now - flight.sent;
       round_trip_ = round_trip_ == Duration{} ? sample : (7 * round_trip_ + sample) / 8;
       doublings_ = 0;
     }
@@ -182,7 +312,9 @@ void Outbox::OnAck(Instant now, const BatchAck& ack) {
 void Outbox::End(Instant now, std::uint64_t number, const std::vector<std::uint32_t>& left) {
   const auto flight = in_flight_.extract(number);
   if (!flight) return;
-  in_flight_bytes_ -= flight.mapped().bytes;
+  Line& line = lines_[flight.mapped().line];
+  line.in_flight_bytes -= flight.mapped().bytes;
+  std::erase(line.unsent, number);
   std::uint32_t place = 0;
   for (const OutgoingRow& row : flight.mapped().rows) {
     NotOnWay(row);
@@ -202,30 +334,30 @@ void Outbox::NotOnWay(const OutgoingRow& row) {
 // What is pending of it would only come back as well.
 void Outbox::LetRest(Instant now, crdt::PartitionKey partition) {
   if (!resting_.insert_or_assign(partition, now + options_.rest).second) return;
-  std::erase_if(pending_, [&](const OutgoingRow& row) {
-    if (row.partition != partition) return false;
-    NotOnWay(row);
-    pending_bytes_ -= row.update.ApproximateBytes();
-    return true;
-  });
+  for (Line& line : lines_) {
+    std::erase_if(line.pending, [&](const Pending& pending) {
+      if (pending.row.partition != partition) return false;
+      NotOnWay(pending.row);
+      line.pending_bytes -= pending.row.update.ApproximateBytes();
+      return true;
+    });
+  }
 }
 
 std::optional<crdt::Stamp> Outbox::OldestStamp(RegionId origin) const {
   std::optional<crdt::Stamp> oldest;
-  const auto consider = [&](crdt::PartitionKey key, const crdt::Dot& dot, crdt::Stamp stamp) {
-    if (oldest && !(stamp < *oldest)) return;
-    if (dot.actor.region() == origin && !Holds(key, dot)) oldest = stamp;
-  };
-  const auto consider_row = [&](const OutgoingRow& row) {
+  const auto consider = [&](const OutgoingRow& row) {
     for (const crdt::Version& version : row.update.row.versions) {
-      consider(row.partition, version.dot, version.stamp);
+      if (oldest && !(version.stamp < *oldest)) continue;
+      if (version.dot.actor.region() == origin && !Holds(row.partition, version.dot)) {
+        oldest = version.stamp;
+      }
     }
   };
   // Rows from logs come after fresh ones, so the oldest may be anywhere.
-  for (const auto& [number, flight] : in_flight_) std::ranges::for_each(flight.rows, consider_row);
-  std::ranges::for_each(pending_, consider_row);
-  for (const auto& [key, row] : large_rows_) {
-    for (const auto& [dot, stamp] : row.versions) consider(row.partition, dot, stamp);
+  for (const auto& [number, flight] : in_flight_) std::ranges::for_each(flight.rows, consider);
+  for (const Line& line : lines_) {
+    for (const Pending& pending : line.pending) consider(pending.row);
   }
   return oldest;
 }

@@ -1,13 +1,21 @@
 // One remote region, seen from a gateway: what it holds, what is on its way there, what comes next.
 //
-//     Offer ──> pending ──Next──> in flight ──OnAck──> held
-//                  ^                  │
-//                  └── from the log   └─ silent too long: sent again; not stored: missing again
+//     Offer ──> pending, by class ──Next──> in flight ──OnAck──> held
+//                  ^                            │
+//                  └── from the log             └─ silent too long: sent again; not stored: missing
 //
-// Batches are self-clocked: while the window is open a batch leaves as soon as the last one is a
-// few milliseconds old; while it is closed rows gather. What does not fit into `pending` is dropped
-// here: it is in the region's logs, Missing() finds it and it is read from there. Nothing in here
-// needs to survive the process: a new one asks the region what it holds.
+// Everything waits in here and nothing behind it: Next gives no more than the link has room for, in
+// the order of wan/send_order. Each class has a window of its own, so a backlog never fills the one
+// that live rows need. Batches are self-clocked: while the window is open a batch leaves as soon as
+// the last one is a few milliseconds old; while it is closed rows gather.
+//
+// A row that others would wait behind for too long travels in pieces, each a turn of its own, and
+// is put together there (wan/piece_gatherer).
+//
+// What does not fit into `pending` is dropped here: it is in the region's logs, Missing() finds it
+// and it is read from there, as catch-up. So are live rows that have waited for a second when a
+// fresh one comes: whatever the link carries, that one is soon there. Nothing in here needs to
+// survive the process: a new one asks the region what it holds.
 //
 // A pure core: no socket, no clock.
 
@@ -20,16 +28,19 @@
 
 #include "base/time.h"
 #include "wan/messages.h"
+#include "wan/priority.h"
+#include "wan/send_order.h"
 
 namespace meridian::wan {
 
 struct OutboxOptions {
-  std::size_t window_bytes = 4 << 20;    // in flight, before compression
-  std::size_t batch_bytes = 256 * 1024;  // one live batch
-  std::size_t pending_bytes_max = 8 << 20;
-  std::size_t row_bytes_max = 7 << 20;             // a message between regions carries 8 MiB
-  Duration rest = std::chrono::seconds(5);         // of a partition that the region could not store
-  Duration gather = std::chrono::milliseconds(5);  // between batches that are not full
+  std::size_t window_bytes = 4 << 20;                // in flight, before compression; of each line
+  std::size_t batch_bytes = 256 * 1024;              // one batch
+  std::size_t piece_bytes = 64 * 1024;               // larger rows travel in pieces of this size
+  std::size_t pending_bytes_max = 8 << 20;           // of each line
+  Duration live_wait_max = std::chrono::seconds(1);  // a fed row that waits longer gives way
+  Duration rest = std::chrono::seconds(5);           // of a partition that was not stored there
+  Duration gather = std::chrono::milliseconds(5);    // between batches that are not full
   Duration resend_after = std::chrono::milliseconds(1500);
 };
 
@@ -41,6 +52,12 @@ struct OutgoingRow {
 
 class Outbox {
  public:
+  // Something to send, and how large it is about, before compression.
+  struct Parcel {
+    WanMessage message;
+    std::size_t bytes = 0;
+  };
+
   // `boot_id` differs at every start of the gateway.
   Outbox(std::uint64_t boot_id, OutboxOptions options) : boot_id_(boot_id), options_(options) {}
 
@@ -55,13 +72,9 @@ class Outbox {
   void HeldDotsKnown() { knows_held_dots_ = true; }
   void ForgetHeldDots() { knows_held_dots_ = false; }
 
-  // Queues a row unless all its dots are held or on their way. False, and it is not queued, when
-  // `pending` is full or the partition rests. A row that no message can carry is counted and left:
-  // in flight it would keep the window closed for ever.
-  bool Offer(OutgoingRow row);
-  // Rows that were too large are missing again: they may have been overwritten by smaller ones.
-  // Until they are held they stay as old as they are.
-  void RetryTooLarge();
+  // Queues a row unless all its dots are held or on their way; to repair, also if they are held.
+  // False, and it is not queued, when its class is full or the partition rests.
+  bool Offer(OutgoingRow row, Priority priority = Priority::kLive);
 
   // What of `seen` is neither held there nor on its way.
   crdt::SeenVector Missing(crdt::PartitionKey partition, const crdt::SeenVector& seen) const;
@@ -71,81 +84,105 @@ class Outbox {
   // Pending or in flight.
   const crdt::SeenVector& OnWay(crdt::PartitionKey partition) const;
 
-  // The next batch, if one is due now.
-  std::optional<Batch> Next(Instant now);
-  // Batches that were not acknowledged for too long; each counts as sent again now. While nothing
+  // What is to be sent now, if anything is due, to a link that takes `room` bytes. That is a batch,
+  // a piece of one, or either again because it was not acknowledged for too long. While nothing
   // that was sent once is acknowledged, that takes twice as long each time (Karn's rule, as in
-  // TCP).
-  std::vector<Batch> Overdue(Instant now);
+  // TCP). Without room time stands still for what was sent: it may not have left yet.
+  std::optional<Parcel> Next(Instant now, std::size_t room = SIZE_MAX);
+  // The other side takes no more than this before it acknowledges; live rows have a quarter of it
+  // to themselves.
+  void SetCredit(std::size_t bytes) { credit_ = bytes; }
   // The region is there again after a silence: what waits is sent again soon.
   void OnReturn() { doublings_ = 0; }
-  // When Next or Overdue is next worth calling.
+  // Who it was sent to is gone: all that is in flight is sent again, to another.
+  void SendAllAgain();
+  // When Next is next worth calling.
   Instant NextDeadline() const;
 
   void OnAck(Instant now, const BatchAck& ack);
+  void OnPiecesWanted(const PiecesWanted& wanted);
 
   // The region has no quorum of the partition's nodes: its rows are not taken for a while, lest
   // they fill the window that the others need. They are in the log.
   bool Rests(crdt::PartitionKey partition) const { return resting_.contains(partition); }
 
-  bool HasRoom() const { return pending_bytes_ < options_.pending_bytes_max / 2; }
-  bool idle() const { return pending_.empty() && in_flight_.empty(); }
+  bool HasRoom(Priority priority) const;
+  bool idle() const { return pending_bytes() == 0 && in_flight_.empty(); }
   // The oldest stamp of what this region minted and the other does not hold, of all rows that are
-  // pending, in flight or too large; nothing when there is none.
+  // pending or in flight; nothing when there is none.
   std::optional<crdt::Stamp> OldestStamp(RegionId origin) const;
-  // Of the rows that are pending, in flight or too large.
-  std::size_t waiting_bytes() const { return pending_bytes_ + in_flight_bytes_ + LargeBytes(); }
+  // Of the rows that are pending or in flight.
+  std::size_t waiting_bytes() const;
+  std::size_t waiting_bytes(Priority priority) const;
   // Of the rows that were offered so far, on average.
   std::size_t usual_row_bytes() const;
   std::uint64_t resent_batches() const { return resent_batches_; }
-  std::uint64_t rows_too_large() const { return rows_too_large_; }
   Duration round_trip() const { return round_trip_; }
 
  private:
+  struct Pending {
+    OutgoingRow row;
+    Instant since;
+  };
+  // What has a turn of its own in the SendOrder.
+  struct Line {
+    std::deque<Pending> pending;
+    std::size_t pending_bytes = 0;
+    std::size_t in_flight_bytes = 0;
+    std::deque<std::uint64_t> unsent;  // batches in flight of which something is to be sent (again)
+    Instant last_batch{};
+  };
   struct InFlight {
+    std::size_t line = 0;
     std::vector<OutgoingRow> rows;
     std::size_t bytes = 0;
-    Instant first_sent;
-    Instant last_sent;
+    Bytes packed = {};        // the whole message, if it travels in pieces
+    std::size_t offset = 0;   // of the next piece
+    unsigned times_sent = 0;  // the whole of it
+    Instant sent{};           // the last of it, last
   };
-  // A row that no message can carry, while a version of it is not held there.
-  struct LargeRow {
-    crdt::PartitionKey partition;
-    std::vector<std::pair<crdt::Dot, crdt::Stamp>> versions;
-    std::size_t bytes = 0;
-  };
-  void KeepLarge(const OutgoingRow& row, std::size_t bytes);
-  bool IsHeld(const LargeRow& row) const;
-  std::size_t LargeBytes() const;
+  std::size_t LineOf(const OutgoingRow& row, Priority priority) const;
+  void LeaveLateOnesToTheLog(Line& line);
+  bool IsDue(const Line& line, Instant now) const;
+  bool IsFull(const Line& line) const;
+  bool IsOpen(const Line& line) const;
+  Instant DueAt(const Line& line) const;
+  std::uint64_t BeginBatch(Instant now, std::size_t line, std::size_t room);
+  Parcel Send(Instant now, std::uint64_t number, std::size_t room);
+  Parcel SendPiece(std::uint64_t number, InFlight& flight, std::size_t room) const;
   Batch MakeBatch(std::uint64_t number, const InFlight& flight) const;
+  void OnRoom(Instant now);
+  void FindOverdue(Instant now);
+  void SendAgain(std::uint64_t number, InFlight& flight, std::size_t from);
+  bool IsUnsent(std::uint64_t number, const InFlight& flight) const;
   // Its rows at the places `left` (ascending) are not stored there.
   void End(Instant now, std::uint64_t number, const std::vector<std::uint32_t>& left);
   void LetRest(Instant now, crdt::PartitionKey partition);
   void NotOnWay(const OutgoingRow& row);
-  bool WindowOpen() const { return in_flight_bytes_ < options_.window_bytes; }
   Duration ResendAfter() const;
+  std::size_t pending_bytes() const;
+  std::size_t in_flight_bytes() const;
 
   std::uint64_t boot_id_;
   OutboxOptions options_;
   bool knows_held_dots_ = false;
   std::map<crdt::PartitionKey, crdt::SeenVector> held_;
-  std::map<crdt::PartitionKey, crdt::SeenVector> on_way_;     // pending and in flight
-  std::map<crdt::PartitionKey, crdt::SeenVector> too_large_;  // not to be read from logs for now
-  std::map<crdt::RowKey, LargeRow> large_rows_;
+  std::map<crdt::PartitionKey, crdt::SeenVector> on_way_;  // pending and in flight
   std::uint64_t offered_rows_ = 0;
   std::uint64_t offered_bytes_ = 0;
   std::map<crdt::PartitionKey, Instant> resting_;  // and until when
-  std::deque<OutgoingRow> pending_;
-  std::size_t pending_bytes_ = 0;
+  SendOrder order_;
+  std::array<Line, SendOrder::kLines> lines_;
   std::map<std::uint64_t, InFlight> in_flight_;  // by batch number
-  std::size_t in_flight_bytes_ = 0;
   std::uint64_t last_number_ = 0;
-  Instant last_batch_{};
+  std::size_t credit_ = SIZE_MAX;
+  Instant now_{};           // of the last Next
+  Instant had_room_{};      // when the link last had room
+  bool held_up_ = false;    // it has had none since
   Duration round_trip_{};   // smoothed, of batches that were sent once
   unsigned doublings_ = 0;  // of the time before a batch is sent again
   Instant doubled_at_{};
   std::uint64_t resent_batches_ = 0;
-  std::uint64_t rows_too_large_ = 0;
 };
 
 }  // namespace meridian::wan

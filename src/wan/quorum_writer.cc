@@ -37,9 +37,13 @@ void QuorumWriter::Write(Moment now, Ticket ticket, std::vector<crdt::RowUpdate>
   std::map<Holders, std::vector<std::uint32_t>> groups;
   for (std::uint32_t place = 0; place < rows.size(); ++place) {
     const crdt::RowUpdate& row = rows[place];
+    pending.size += row.ApproximateBytes();
     const auto key = ring_.PartitionOfToken(row.key.placement, row.key.token());
     const topology::PreferenceList* list = ring_.ListOf(key);
-    if (list == nullptr) continue;
+    if (list == nullptr) {
+      pending.without_list.push_back(place);
+      continue;
+    }
     groups[{PrimariesOf(list), PrimariesOf(ring_.AlsoWrittenTo(key))}].push_back(place);
   }
   std::map<NodeId, local::Replicate> messages;
@@ -67,6 +71,16 @@ void QuorumWriter::Write(Moment now, Ticket ticket, std::vector<crdt::RowUpdate>
   Settle(batches_.emplace(id, std::move(pending)).first);
 }
 
+// A row is kept once for each node that is to have it.
+std::size_t QuorumWriter::CreditOf(std::size_t senders) const {
+  std::size_t copies = 1;
+  for (const topology::Placement& placement : ring_.topology().placements) {
+    const auto here = placement.replicas.find(ring_.self().region);
+    if (here != placement.replicas.end()) copies = std::max<std::size_t>(copies, here->second);
+  }
+  return kBatchBytesMax / copies / std::max<std::size_t>(1, senders);
+}
+
 void QuorumWriter::OnAck(NodeId from, std::uint64_t id) {
   const auto batch = batches_.find(id);
   if (batch == batches_.end()) return;
@@ -82,12 +96,13 @@ void QuorumWriter::Settle(Batches::iterator batch) {
     return quorum.verdict() == local::WriteQuorum::Verdict::kAcked;
   });
   if (!done) return;
+  bytes_stored_ += batch->second.size;
   written_.push_back(Result(batch->second));
   Forget(batch);
 }
 
 QuorumWriter::Written QuorumWriter::Result(const Pending& pending) {
-  Written result{pending.ticket, {}, {}};
+  Written result{pending.ticket, {}, pending.without_list};
   for (const RowPlace& row : pending.rows) {
     if (pending.quorums[row.quorum].verdict() != local::WriteQuorum::Verdict::kAcked) {
       result.left.push_back(row.place);
@@ -95,6 +110,7 @@ QuorumWriter::Written QuorumWriter::Result(const Pending& pending) {
       result.newest.push_back(*row.newest);
     }
   }
+  std::ranges::sort(result.left);
   return result;
 }
 

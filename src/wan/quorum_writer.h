@@ -48,8 +48,8 @@ class QuorumWriter {
   QuorumWriter(const topology::Ring& ring, Turn& turn, std::uint64_t boot_id)
       : ring_(ring), turn_(turn), last_id_(boot_id) {}
 
-  // Ignored when the same batch is being written or too many are. Rows of placements that this
-  // region does not hold count as done.
+  // Ignored when the same batch is being written or too many are. Rows of partitions that have no
+  // primaries in this region, by the view that it has now, are left.
   void Write(Moment now, Ticket ticket, std::vector<crdt::RowUpdate> rows);
   void OnAck(NodeId from, std::uint64_t id);
   // What is under way is given up; its senders will send it again.
@@ -58,6 +58,12 @@ class QuorumWriter {
   Instant NextDeadline() const;
   std::vector<Written> TakeWritten() { return std::exchange(written_, {}); }
 
+  // How much each of so many senders may bring before it waits for an ack: together no more than
+  // can be kept here.
+  std::size_t CreditOf(std::size_t senders) const;
+
+  // Of all rows that were stored since the start of this process, as they came.
+  std::uint64_t bytes_stored() const { return bytes_stored_; }
   std::size_t in_flight() const { return batches_.size(); }
   std::size_t bytes() const { return bytes_; }
 
@@ -69,9 +75,11 @@ class QuorumWriter {
   };
   struct Pending {
     Ticket ticket;
+    std::size_t size = 0;
     std::vector<RowPlace> rows;               // ascending places
     std::vector<local::WriteQuorum> quorums;  // one for every set of primaries
     std::map<NodeId, Bytes> messages;         // what each primary was sent
+    std::vector<std::uint32_t> without_list;  // places of rows that nobody here is to hold
     Instant next_resend;
     Instant deadline;
   };
@@ -85,6 +93,7 @@ class QuorumWriter {
   std::uint64_t last_id_;
   Batches batches_;
   std::size_t bytes_ = 0;  // of all messages of all batches
+  std::uint64_t bytes_stored_ = 0;
   std::map<Ticket, std::uint64_t> ids_;
   std::vector<Written> written_;
 };

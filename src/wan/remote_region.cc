@@ -5,10 +5,14 @@
 namespace meridian::wan {
 namespace {
 
-constexpr Duration kAliveFor = std::chrono::seconds(5);
+constexpr Duration kAliveFor = std::chrono::seconds(3);
 constexpr Duration kReadTimeout = std::chrono::seconds(2);
 constexpr Duration kSilentFor = std::chrono::seconds(20);
-constexpr std::uint64_t kBeatsPerRetry = 60;  // of rows that were too large
+constexpr Duration kTakesOverFor = std::chrono::seconds(3);
+// So often it is looked how far the watermark has come, while anything happens.
+constexpr Duration kMarkEvery = std::chrono::milliseconds(250);
+// Who joins says each second by whom it is filled, and has so long to say it first.
+constexpr Duration kFilledElsewhereFor = std::chrono::seconds(4);
 
 }  // namespace
 
@@ -20,16 +24,18 @@ RemoteRegion::RemoteRegion(const topology::Ring& ring, RegionId id, ReplicaProgr
       turn_(turn),
       outbox_(boot_id, options),
       // The ids of one gateway's reads, for all its remote regions, must differ.
-      last_read_id_(boot_id + (std::uint64_t{id.value} << 48)) {}
+      last_read_id_(boot_id + (std::uint64_t{id.value} << 48)),
+      watermark_(view, outbox_) {}
 
 bool RemoteRegion::Concerns(crdt::PartitionKey key) const {
   const topology::Placement* placement = ring_.topology().FindPlacement(key.placement);
   return placement != nullptr && placement->replicas.contains(id_);
 }
 
-bool RemoteRegion::Alive(Moment now) const {
-  return std::ranges::any_of(
+std::size_t RemoteRegion::GatewaysAlive(Moment now) const {
+  const auto alive = std::ranges::count_if(
       heard_, [&](const auto& gateway) { return now.monotonic - gateway.second < kAliveFor; });
+  return static_cast<std::size_t>(alive);
 }
 
 // After a silence it is believed nothing until it has said what it holds: it may have lost what it
@@ -43,22 +49,47 @@ void RemoteRegion::OnHeard(Moment now, ProcessId gateway) {
   Send(now, HeldDotsRequest{ring_.self().region});
 }
 
-// To one of the region's gateways that is alive, in turn; to any in turn when none is known to be.
-void RemoteRegion::Send(Moment now, const WanMessage& message) {
-  std::vector<ProcessId> targets;
+// The region's gateways that are alive; all of them when none is known to be.
+std::vector<ProcessId> RemoteRegion::Listening(Moment now) const {
+  std::vector<ProcessId> all;
   for (const topology::Gateway& gateway : region().gateways) {
-    const ProcessId process{id_, Role::kGateway, gateway.id};
+    all.push_back({id_, Role::kGateway, gateway.id});
+  }
+  std::vector<ProcessId> alive = all;
+  std::erase_if(alive, [&](ProcessId process) {
     const auto heard = heard_.find(process);
-    if (heard != heard_.end() && now.monotonic - heard->second < kAliveFor) {
-      targets.push_back(process);
-    }
-  }
-  if (targets.empty()) {
-    for (const topology::Gateway& gateway : region().gateways) {
-      targets.push_back({id_, Role::kGateway, gateway.id});
-    }
-  }
+    return heard == heard_.end() || now.monotonic - heard->second >= kAliveFor;
+  });
+  return alive.empty() ? all : alive;
+}
+
+void RemoteRegion::Send(Moment now, const WanMessage& message) {
+  const std::vector<ProcessId> targets = Listening(now);
   if (!targets.empty()) turn_.Send(targets[rotation_++ % targets.size()], Pack(message));
+}
+
+// One gateway there, so that pieces meet; those of all regions spread over those of each.
+std::optional<ProcessId> RemoteRegion::WayForRows(Moment now, const LinkGauge* links) const {
+  std::vector<ProcessId> targets = Listening(now);
+  if (links != nullptr) {
+    std::erase_if(targets, [&](ProcessId process) { return !links->RoomTo(process); });
+  }
+  if (targets.empty()) return std::nullopt;
+  return targets[(ring_.self().region.value + ring_.self().number) % targets.size()];
+}
+
+void RemoteRegion::SendRows(Moment now, const LinkGauge* links) {
+  const std::optional<ProcessId> way = WayForRows(now, links);
+  // What is in flight may have been lost with the connection, or with the gateway there.
+  if (way && way != way_) outbox_.SendAllAgain();
+  way_ = way;
+  if (way_ && credits_.contains(*way_)) outbox_.SetCredit(credits_.at(*way_));
+  std::size_t room = way_ ? SIZE_MAX : 0;
+  if (way_ && links != nullptr) room = *links->RoomTo(*way_);
+  while (auto parcel = outbox_.Next(now.monotonic, room)) {
+    turn_.Send(*way_, Pack(parcel->message));
+    room -= std::min(room, parcel->bytes);
+  }
 }
 
 void RemoteRegion::SendToAll(const WanMessage& message) {
@@ -68,11 +99,13 @@ void RemoteRegion::SendToAll(const WanMessage& message) {
   }
 }
 
-void RemoteRegion::SetShare(std::size_t index, std::size_t count) {
+void RemoteRegion::SetShare(Moment now, std::size_t index, std::size_t count) {
   if (index == share_index_ && count == share_count_) return;
   share_index_ = index;
   share_count_ = count;
+  takes_over_until_ = now.monotonic + kTakesOverFor;
   outbox_.ForgetHeldDots();
+  Send(now, HeldDotsRequest{ring_.self().region});
   measured_at_ = UINT64_MAX;
 }
 
@@ -107,6 +140,7 @@ void RemoteRegion::OnHeldDots(const HeldDots& held_dots) {
     const crdt::SeenVector held = at == theirs.end() ? crdt::SeenVector{} : *at->second;
     // What is settled here and not in their word is lacking there, whatever was acked before.
     const crdt::SeenVector lacking = view_.Settled(key).Only(named).Without(held);
+    if (outbox_.NotHeld(key, lacking) != lacking) watermark_.Doubt(key);
     outbox_.Believe(key, held, lacking);
     if (asks_for_others) owed_[key] = lacking.Only([this](Actor actor) { return !IsOwn(actor); });
   }
@@ -132,7 +166,6 @@ void RemoteRegion::SendHeldDots(std::vector<RegionId> origins, std::optional<Pro
 }
 
 void RemoteRegion::Beat(Moment now) {
-  if (++beats_ % kBeatsPerRetry == 0) outbox_.RetryTooLarge();
   if (!outbox_.knows_held_dots()) Send(now, HeldDotsRequest{ring_.self().region});
   look_ = true;
   Measure(now);
@@ -146,6 +179,9 @@ void RemoteRegion::Beat(Moment now) {
   beat.epoch = ring_.topology().epoch.value;
   // Who does not know what either side holds has no word on how far they are apart.
   const bool knows = view_.ready() && outbox_.knows_held_dots();
+  if (const auto complete = CompleteFor(now); knows && complete) {
+    beat.complete_until_ms = EpochMilliseconds(now.wall - *complete);
+  }
   beat.share = knows ? static_cast<std::uint32_t>(share_index_) : 0;
   beat.shares = knows ? static_cast<std::uint32_t>(share_count_) : 0;
   // To all of them: each tells its operators how far its region is behind.
@@ -155,6 +191,7 @@ void RemoteRegion::Beat(Moment now) {
 // Of the partitions that this gateway ships: what the others ship, only they know of. What was fed
 // here may be on its way before a node reports it; what is reported may not have been fed.
 void RemoteRegion::Measure(Moment now) {
+  UpdateWatermark();
   const bool nothing_waits = backlog_.mutations == 0 && outbox_.idle();
   if (measured_at_ == view_.changes() && nothing_waits) return;
   measured_at_ = view_.changes();
@@ -182,6 +219,28 @@ void RemoteRegion::Measure(Moment now) {
   backlog_.age = now.wall - *backlog_.oldest;
 }
 
+void RemoteRegion::UpdateWatermark() {
+  watermark_.Update(ring_.self().region,
+                    [this](crdt::PartitionKey key) { return Concerns(key) && IsMyShare(key); });
+}
+
+std::optional<Duration> RemoteRegion::CompleteFor(Moment now) const {
+  const std::optional<Instant> reached = watermark_.Lowest();
+  if (!reached || !outbox_.knows_held_dots()) return std::nullopt;
+  return std::max<Duration>(now.monotonic - *reached, {});
+}
+
+void RemoteRegion::SetBootstraps(Moment now, bool bootstraps) {
+  if (bootstraps == this->bootstraps()) return;
+  from_log_ = bootstraps ? Priority::kBootstrap : Priority::kCatchUp;
+  waits_until_ = bootstraps ? now.monotonic + kFilledElsewhereFor : Instant{};
+}
+
+void RemoteRegion::OnFillNotice(Moment now, const FillNotice& notice) {
+  const bool is_mine = notice.source == ring_.self().region;
+  waits_until_ = is_mine ? Instant{} : now.monotonic + kFilledElsewhereFor;
+}
+
 // In turn, so that a dot whose row is gone on one node is asked of the next.
 std::optional<NodeId> RemoteRegion::HolderOf(Moment now, crdt::PartitionKey key,
                                              const crdt::SeenVector& missing) const {
@@ -194,10 +253,25 @@ std::optional<NodeId> RemoteRegion::HolderOf(Moment now, crdt::PartitionKey key,
   return holders[last_read_id_ % holders.size()];
 }
 
+// What is not settled yet was in the hands of another gateway when the share was taken over from
+// it.
+crdt::SeenVector RemoteRegion::Fresh(crdt::PartitionKey key) const {
+  return view_.Union(key)
+      .Only([this](Actor actor) { return IsOwn(actor); })
+      .Without(view_.Settled(key));
+}
+
+void RemoteRegion::LookForMissing(Moment now) {
+  const bool takes_over = now.monotonic < takes_over_until_;
+  if (takes_over && Read(now, Priority::kLive)) return;
+  if (bootstraps() && !MayFill()) return;
+  if (outbox_.HasRoom(from_log_)) Read(now, from_log_);
+}
+
 // One node is asked for all that it has of what is missing. Which one, the first partition says; so
 // each look begins behind the one that said so last, or a partition whose rows nobody can give
 // would keep the others waiting.
-void RemoteRegion::LookForMissing(Moment now) {
+bool RemoteRegion::Read(Moment now, Priority priority) {
   look_ = false;
   local::LogRead read{last_read_id_ + 1, {}};
   std::optional<NodeId> from;
@@ -206,7 +280,8 @@ void RemoteRegion::LookForMissing(Moment now) {
   for (std::size_t i = 0; i < keys.size(); ++i) {
     const auto key = keys[(static_cast<std::size_t>(first) + i) % keys.size()];
     if (!Concerns(key) || !IsMyShare(key) || outbox_.Rests(key)) continue;
-    crdt::SeenVector missing = outbox_.Missing(key, Wanted(key));
+    crdt::SeenVector missing =
+        outbox_.Missing(key, priority == Priority::kLive ? Fresh(key) : Wanted(key));
     if (missing.empty()) continue;
     const std::optional<NodeId> holder = HolderOf(now, key, missing);
     if (!holder || (from && *from != *holder)) continue;
@@ -214,11 +289,26 @@ void RemoteRegion::LookForMissing(Moment now) {
     from = holder;
     read.wanted.push_back({key, std::move(missing)});
   }
-  if (!from) return;
+  if (!from) return false;
   read_id_ = ++last_read_id_;
+  read_at_ = now.monotonic;
   read_from_ = *from;
+  read_as_ = priority;
   read_deadline_ = now.monotonic + kReadTimeout;
   turn_.Send(ring_.Process(*from), local::Pack(read));
+  return true;
+}
+
+// What is of other origins the region names again if it still lacks it.
+void RemoteRegion::OnTrimmed(Moment now, const local::Trimmed& trimmed) {
+  if (read_id_ == 0 || trimmed.id != read_id_) return;
+  Send(now, RegionTrimmed{trimmed.partitions});
+  for (const crdt::PartitionSeen& one : trimmed.partitions) {
+    if (const auto owed = owed_.find(one.key); owed != owed_.end()) {
+      owed->second = owed->second.Without(one.seen);
+    }
+  }
+  outbox_.ForgetHeldDots();
 }
 
 void RemoteRegion::OnLogRows(const local::LogRows& rows) {
@@ -227,9 +317,11 @@ void RemoteRegion::OnLogRows(const local::LogRows& rows) {
   read_deadline_ = kNever;
   silent_until_.erase(read_from_);
   bool taken = false;
+  std::size_t bytes = 0;
   for (const crdt::RowUpdate& update : rows.rows) {
+    bytes += update.ApproximateBytes();
     const auto key = ring_.PartitionOfToken(update.key.placement, update.key.token());
-    if (!Concerns(key) || !outbox_.Offer({key, update})) continue;
+    if (!Concerns(key) || !outbox_.Offer({key, update}, read_as_)) continue;
     taken = true;
     for (const crdt::Version& version : update.row.versions) {
       if (IsOwn(version.dot.actor)) log_ages_.OnRead(key, version.dot, version.stamp.wall());
@@ -237,24 +329,33 @@ void RemoteRegion::OnLogRows(const local::LogRows& rows) {
   }
   // Nothing but orphans, or no room: asking again at once would bring the same.
   look_ = taken;
+  if (!bootstraps()) return;
+  const std::chrono::duration<double> takes(static_cast<double>(bytes) /
+                                            static_cast<double>(fill_rate_));
+  fills_after_ = read_at_ + std::chrono::duration_cast<Duration>(takes);
 }
 
-void RemoteRegion::Pump(Moment now) {
+void RemoteRegion::Pump(Moment now, const LinkGauge* links) {
+  pumped_at_ = now.monotonic;
+  if (now.monotonic >= next_mark_) {
+    next_mark_ = now.monotonic + kMarkEvery;
+    UpdateWatermark();
+  }
   if (now.monotonic >= read_deadline_) {
     silent_until_[read_from_] = now.monotonic + kSilentFor;
     read_id_ = 0;
     read_deadline_ = kNever;
     look_ = true;
   }
-  if (look_ && read_id_ == 0 && outbox_.knows_held_dots() && view_.ready() && outbox_.HasRoom()) {
-    LookForMissing(now);
-  }
-  while (auto batch = outbox_.Next(now.monotonic)) Send(now, *batch);
-  for (const Batch& batch : outbox_.Overdue(now.monotonic)) Send(now, batch);
+  if (look_ && read_id_ == 0 && outbox_.knows_held_dots() && view_.ready()) LookForMissing(now);
+  SendRows(now, links);
 }
 
 Instant RemoteRegion::NextDeadline() const {
-  return std::min(outbox_.NextDeadline(), read_deadline_);
+  // Without a way there is nothing to wait for; a heartbeat or the next beat looks again.
+  const bool is_paced = look_ && bootstraps() && read_id_ == 0 && fills_after_ > pumped_at_;
+  if (way_ && is_paced) return std::min(fills_after_, outbox_.NextDeadline());
+  return way_ ? std::min(outbox_.NextDeadline(), read_deadline_) : read_deadline_;
 }
 
 }  // namespace meridian::wan

@@ -5,6 +5,9 @@
 namespace meridian::wan {
 namespace {
 
+// A node whose answer is so much older than another's is down.
+constexpr Duration kReportsLiveFor = std::chrono::seconds(3);
+
 // A sum, so that partitions can be added in any order; the key keeps two of them from being
 // swapped.
 std::uint64_t DigestOf(crdt::PartitionKey key, const crdt::SeenVector& seen) {
@@ -19,26 +22,34 @@ ReplicaProgress::ReplicaProgress(const topology::Ring& ring) : ring_(ring) {
 
 void ReplicaProgress::FindKeys() {
   keys_.clear();
+  // A region that was removed may be rescued, and asks what of its own is here: also of the only
+  // one that is left.
+  const bool may_be_asked =
+      std::ranges::any_of(ring_.topology().regions, [](const topology::Region& region) {
+        return region.state == topology::RegionState::kRemoved;
+      });
   for (const topology::Placement& placement : ring_.topology().placements) {
-    if (placement.replicas.size() < 2 || !placement.replicas.contains(ring_.self().region))
-      continue;
+    const bool is_shared = placement.replicas.size() > 1 || may_be_asked;
+    if (!is_shared || !placement.replicas.contains(ring_.self().region)) continue;
     for (std::uint32_t p = 0; p < ring_.topology().partitions(); ++p) {
       keys_.push_back({placement.id, {static_cast<std::uint16_t>(p)}});
     }
   }
 }
 
-local::FeedOrder ReplicaProgress::OrderFor(NodeId node) const {
+local::FeedOrder ReplicaProgress::OrderFor(NodeId node, Instant now) const {
+  const auto asked_at = static_cast<std::uint64_t>(now.time_since_epoch().count());
   const auto reports = reports_.find(node);
-  if (reports == reports_.end()) return {};
-  return {reports->second.incarnation, reports->second.number};
+  if (reports == reports_.end()) return {0, 0, asked_at};
+  return {reports->second.incarnation, reports->second.number, asked_at};
 }
 
-void ReplicaProgress::OnReport(NodeId from, const local::SeenReport& report) {
+void ReplicaProgress::OnReport(NodeId from, const local::SeenReport& report, bool same_view) {
   const auto known = reports_.find(from);
-  const Reports before = known == reports_.end()
-                             ? Reports{}
-                             : Reports{known->second.incarnation, known->second.number, {}};
+  const Reports before =
+      known == reports_.end()
+          ? Reports{}
+          : Reports{known->second.incarnation, known->second.number, {}, known->second.asked_at};
   if (report.incarnation == before.incarnation && report.number < before.number)
     return;  // overtaken
   // A report that builds on one we do not have would leave holes.
@@ -54,6 +65,13 @@ void ReplicaProgress::OnReport(NodeId from, const local::SeenReport& report) {
   reports.incarnation = report.incarnation;
   reports.number = report.number;
   gateways_ = report.gateways;
+  // In another view it may not know yet which partitions it is to answer for.
+  reports.asked_at = same_view ? Instant(Duration(static_cast<Duration::rep>(report.asked_at_us)))
+                               : before.asked_at;
+  reports.hinted = report.hinted;
+  reports.p99 = Duration(report.p99_us);
+  reports.clock_ms = report.clock_ms;
+  asked_last_ = std::max(asked_last_, reports.asked_at);
   for (const crdt::PartitionSeen& partition : report.partitions) {
     reports.seen[partition.key] = partition.seen;
     changed_at_[partition.key] = ++changes_;
@@ -67,6 +85,7 @@ void ReplicaProgress::FollowRing() {
   std::erase_if(reports_, [&](const auto& reports) {
     return std::ranges::find(nodes, reports.first) == nodes.end();
   });
+  for (auto& [node, reports] : reports_) reports.asked_at = {};  // that was for other partitions
   for (const crdt::PartitionKey key : keys_) changed_at_[key] = ++changes_;
   if (!ready_) CheckReady();
 }
@@ -97,6 +116,44 @@ void ReplicaProgress::Advance() {
   }
 }
 
+bool ReplicaProgress::IsLive(const Reports& reports) const {
+  return reports.asked_at != Instant{} && asked_last_ - reports.asked_at < kReportsLiveFor;
+}
+
+std::uint64_t ReplicaProgress::changed_at(crdt::PartitionKey key) const {
+  const auto at = changed_at_.find(key);
+  return at == changed_at_.end() ? 0 : at->second;
+}
+
+// N - W + 1 primaries overlap every quorum. Any other node may keep what they lack, so all that
+// live have to be asked.
+std::optional<Instant> ReplicaProgress::AcknowledgedUntil(crdt::PartitionKey key) const {
+  const topology::PreferenceList* list = ring_.ListOf(key);
+  if (list == nullptr) return std::nullopt;
+  Instant until = asked_last_;
+  for (const auto& [node, reports] : reports_) {
+    if (!IsLive(reports)) continue;
+    if (std::ranges::find(reports.hinted, key) != reports.hinted.end()) return std::nullopt;
+    until = std::min(until, reports.asked_at);
+  }
+  std::size_t live = 0;
+  for (std::uint32_t i = 0; i < list->primaries; ++i) {
+    const auto reports = reports_.find(list->nodes[i]);
+    live += reports != reports_.end() && IsLive(reports->second) ? 1U : 0U;
+  }
+  const std::size_t quorum = list->primaries / 2 + 1;
+  if (live < list->primaries - quorum + 1) return std::nullopt;
+  return until;
+}
+
+Duration ReplicaProgress::SlowestP99() const {
+  Duration slowest{};
+  for (const auto& [node, reports] : reports_) {
+    if (IsLive(reports)) slowest = std::max(slowest, reports.p99);
+  }
+  return slowest;
+}
+
 std::vector<const crdt::SeenVector*> ReplicaProgress::VectorsOf(crdt::PartitionKey key) const {
   std::vector<const crdt::SeenVector*> vectors;
   const topology::PreferenceList* list = ring_.ListOf(key);
@@ -117,6 +174,29 @@ crdt::SeenVector ReplicaProgress::Union(crdt::PartitionKey key) const {
 crdt::SeenVector ReplicaProgress::Held(crdt::PartitionKey key) const {
   const topology::PreferenceList* list = ring_.ListOf(key);
   return crdt::HeldBy(VectorsOf(key), list == nullptr ? 1 : list->primaries / 2 + 1);
+}
+
+bool ReplicaProgress::IsHeldByAll(crdt::PartitionKey key, const crdt::SeenVector& dots) const {
+  if (ring_.ListOf(key) == nullptr) return false;
+  return std::ranges::all_of(ring_.Nodes(), [&](NodeId node) {
+    const auto reports = reports_.find(node);
+    if (reports == reports_.end() || !IsLive(reports->second)) return false;
+    if (std::ranges::find(reports->second.hinted, key) != reports->second.hinted.end()) {
+      return false;
+    }
+    if (!ring_.IsWritten(key, node)) return true;
+    const auto seen = reports->second.seen.find(key);
+    return seen != reports->second.seen.end() && seen->second.Covers(dots);
+  });
+}
+
+std::uint64_t ReplicaProgress::EarliestClock() const {
+  std::uint64_t earliest = UINT64_MAX;
+  for (const NodeId node : ring_.Nodes()) {
+    const auto reports = reports_.find(node);
+    earliest = std::min(earliest, reports == reports_.end() ? 0 : reports->second.clock_ms);
+  }
+  return earliest;
 }
 
 const crdt::SeenVector& ReplicaProgress::Settled(crdt::PartitionKey key) const {

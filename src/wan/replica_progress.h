@@ -4,12 +4,16 @@
 //     held      dots that a quorum of the partition's primaries holds: what may be called held
 //     settled   the union two advances ago: what is not merely in flight
 //
+// An order says when it was sent, and the report that answers it repeats that. So it is known of
+// each partition up to when all that was acknowledged is in the union, by this process's own clock.
+//
 // Rebuilt from nothing in a second after a start. Until enough nodes have reported it says it is
 // not ready: an answer from half the region would make others send everything again.
 
 #pragma once
 
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "crdt/settled.h"
@@ -23,8 +27,9 @@ class ReplicaProgress {
   explicit ReplicaProgress(const topology::Ring& ring);
 
   // The order to renew with this node now.
-  local::FeedOrder OrderFor(NodeId node) const;
-  void OnReport(NodeId from, const local::SeenReport& report);
+  local::FeedOrder OrderFor(NodeId node, Instant now = {}) const;
+  // `same_view`: of the ring, as this process has it.
+  void OnReport(NodeId from, const local::SeenReport& report, bool same_view = true);
   // Every now and then: what was new two advances ago is settled.
   void Advance();
   // The ring has changed: other nodes' reports say what is held.
@@ -41,7 +46,18 @@ class ReplicaProgress {
   const std::vector<crdt::PartitionKey>& partitions() const { return keys_; }
   crdt::SeenVector Union(crdt::PartitionKey key) const;
   crdt::SeenVector Held(crdt::PartitionKey key) const;
+  // Whether every node that the partition is written to holds all of these dots.
+  bool IsHeldByAll(crdt::PartitionKey key, const crdt::SeenVector& dots) const;
+  // What the clocks of all nodes have passed, in milliseconds since 1970.
+  std::uint64_t EarliestClock() const;
   const crdt::SeenVector& Settled(crdt::PartitionKey key) const;
+  std::uint64_t changed_at(crdt::PartitionKey key) const;  // in terms of changes()
+  // What was acknowledged at a quorum here before that instant is in the union. Nothing while a
+  // node keeps writes for primaries that lack them, or while so few primaries report that a write
+  // may have been acknowledged without them.
+  std::optional<Instant> AcknowledgedUntil(crdt::PartitionKey key) const;
+  // The 99th percentile of what clients' requests took lately, of the slowest node.
+  Duration SlowestP99() const;
   // Of the partitions that both this region and `other` hold: what is settled here, what is held
   // here. Equal to the other's when the two have seen the same.
   std::uint64_t SettledDigest(RegionId other) const;
@@ -55,9 +71,14 @@ class ReplicaProgress {
     std::uint64_t incarnation = 0;
     std::uint64_t number = 0;
     std::map<crdt::PartitionKey, crdt::SeenVector> seen;
+    Instant asked_at{};
+    std::vector<crdt::PartitionKey> hinted;
+    Duration p99{};
+    std::uint64_t clock_ms = 0;
   };
   using Digests = std::map<RegionId, std::uint64_t>;  // of what is shared with each region
   std::vector<const crdt::SeenVector*> VectorsOf(crdt::PartitionKey key) const;
+  bool IsLive(const Reports& reports) const;
   void CheckReady();
   void FindKeys();
   void AddDigest(Digests& digests, crdt::PartitionKey key, const crdt::SeenVector& seen) const;
@@ -65,6 +86,7 @@ class ReplicaProgress {
   const topology::Ring& ring_;
   std::vector<crdt::PartitionKey> keys_;
   std::map<NodeId, Reports> reports_;
+  Instant asked_last_{};  // the newest order that was answered
   std::map<crdt::PartitionKey, crdt::Settled> settled_;
   std::map<crdt::PartitionKey, std::uint64_t> changed_at_;
   std::uint64_t changes_ = 0;

@@ -62,14 +62,18 @@ bool ViewFollower::Take(const WanMessage& message, ProcessId from) {
   const auto* answer = std::get_if<LayoutAnswer>(&message);
   if (answer == nullptr) return false;
   auto layout = Decode<topology::Layout>(answer->layout);
-  if (layout && layout->epoch() > ring_.topology().epoch) newer_ = std::move(*layout);
+  if (layout && layout->epoch().value > KnownEpoch()) newer_ = std::move(*layout);
   return true;
 }
 
 void ViewFollower::OnHeartbeat(ProcessId from, const wan::Heartbeat& beat) {
-  if (beat.epoch <= ring_.topology().epoch.value) return;
+  if (beat.epoch <= KnownEpoch()) return;
   if (newer_ && newer_->epoch().value >= beat.epoch) return;
-  turn_.Send(from, Pack(LayoutRequest{ring_.topology().epoch.value}));
+  turn_.Send(from, Pack(LayoutRequest{KnownEpoch()}));
+}
+
+void ViewFollower::OnRemoved(ProcessId from) {
+  if (view_) turn_.Send(from, Pack(LayoutAnswer{Encode(view_->layout)}));
 }
 
 void ViewFollower::Beat() {
@@ -78,8 +82,8 @@ void ViewFollower::Beat() {
   const ProcessId node = ring_.Process(nodes[beats_++ % nodes.size()]);
   if (!ring_.IsKnown()) turn_.Send(node, Pack(local::ViewRequest{0}));
   if (ring_.IsKnown() && beats_ > kBeatsUntilAllSpoke) CompareFile(true);
-  if (newer_ && newer_->epoch() <= ring_.topology().epoch) newer_.reset();
-  if (newer_ && ring_.IsKnown()) turn_.Send(node, Pack(local::LayoutTold{*newer_}));
+  if (newer_ && newer_->epoch().value <= KnownEpoch()) newer_.reset();
+  if (newer_) turn_.Send(node, Pack(local::LayoutTold{*newer_}));
 }
 
 }  // namespace meridian::wan

@@ -6,6 +6,7 @@
 //
 // It has no vote and no disk, so a new process goes by nothing until a node has told it what is in
 // force. Its file only says where the nodes are: it may have been edited since it was applied.
+// Nodes that have no view either, of a region that joins, get their first one in the same way.
 
 #pragma once
 
@@ -30,6 +31,8 @@ class ViewFollower {
   bool Take(const local::RingMessage& message, ProcessId from);
   bool Take(const WanMessage& message, ProcessId from);
   void OnHeartbeat(ProcessId from, const Heartbeat& beat);
+  // A region that was removed is told so, whenever it speaks.
+  void OnRemoved(ProcessId from);
   // Once a second.
   void Beat();
 
@@ -37,6 +40,12 @@ class ViewFollower {
   bool TakeAdopted() { return std::exchange(adopted_, false); }
 
  private:
+  // 0 until a node has told: the file's own epoch may not be known to the nodes either.
+  // To a region that was removed nothing is new any more.
+  std::uint64_t KnownEpoch() const {
+    if (ring_.removed() != Epoch{}) return UINT64_MAX;
+    return ring_.IsKnown() ? ring_.topology().epoch.value : 0;
+  }
   void Adopt(const topology::View& view);
   void CompareFile(bool nodes_had_time);
 

@@ -94,9 +94,15 @@ Bytes TextOf(const crdt::ContextToken& token) {
 
 std::vector<api::Command> Commands() {
   const api::OnKey on{"default", "user:1", {.level = api::Level::kAll, .timeout_ms = 1500}};
-  return {api::Get{on},        api::Put{on, Bytes(300, 'v'), "token"},
-          api::GetStatus{},    api::GetPartitionSizes{{{1}, {40}}},
-          api::GetLayout{300}, api::ApplyTopology{2, "epoch: 2"}};
+  return {api::Get{on},
+          api::Put{on, Bytes(300, 'v'), "token"},
+          api::GetStatus{},
+          api::GetPartitionSizes{{{1}, {40}}},
+          api::GetLayout{300},
+          api::ApplyTopology{2, "epoch: 2"},
+          api::PlanTopology{"epoch: 2"},
+          api::BeginComparison{"eu-west", "default", "user:", true, 5000},
+          api::GetComparison{7, 1000}};
 }
 
 std::vector<api::ClientAnswer> Answers() {
@@ -149,8 +155,25 @@ Result<api::ClientLayout> DecodeLayout(ByteView bytes) {
 
 std::vector<local::RingMessage> ViewMessages() {
   return {local::PaxosCall{local::PaxosCallKind::kPromise, 4, {3, {2}}, {1, {1}}, "view"},
-          local::ViewNotice{4, true, false}, local::ViewRequest{4}, local::ViewTold{Views()[1]},
-          local::LayoutTold{Views()[0].layout}};
+          local::ViewNotice{4, true, false},
+          local::ViewRequest{4},
+          local::ViewTold{Views()[1]},
+          local::LayoutTold{Views()[0].layout},
+          local::AllHeld{4},
+          local::RegionReturn{true, 0},
+          local::LastWords{{{{2}, 300, 5}}},
+          local::RegionMarks{300, {{{2}, 300}}},
+          local::OrderCall{local::OrderCallKind::kPromise,
+                           {{1}, 300},
+                           {7, kActors[0]},
+                           {kKey},
+                           {Rows()[2]},
+                           {{300, {7, kActors[0]}, {6, kActors[0]}, true, RowUpdates()}}}};
+}
+
+local::FillRows FillAnswer(const crdt::PartitionSeen& seen) {
+  const local::FillPage page{"to", seen.seen, {{{5}, {{kActors[0], 3}}}}, true};
+  return {7, seen.key, RowUpdates(), page, seen.seen, true, true};
 }
 
 std::vector<local::RingMessage> RingMessages() {
@@ -170,7 +193,7 @@ std::vector<local::RingMessage> RingMessages() {
           local::CatchUpRows{7, RowUpdates(), true},
           local::FeedOrder{5, 6},
           local::FeedRows{RowUpdates()},
-          local::SeenReport{5, 6, 7, {1, 2}, {seen}},
+          local::SeenReport{5, 6, 7, {1, 2}, {seen}, 300, {seen.key}, 300, 300},
           local::LogRead{7, {seen}},
           local::LogRows{7, RowUpdates(), 2, true},
           local::HeldRequest{7, seen.key, {kActors[0], 3}},
@@ -192,12 +215,13 @@ std::vector<local::RingMessage> RingMessages() {
           local::AuditLeaves{7, {{seen.key, 31, {{{1}, {2}}}}}},
           local::AuditDiffering{7, {leaf}},
           local::AuditList{7, {{leaf, "from"}}},
-          local::AuditRows{7, {{{leaf, "from"}, "to", true, {print}}}, {seen}},
+          local::AuditRows{
+              7, {{{leaf, "from"}, "to", true, {print}}}, {{seen.key, seen.seen, seen.seen}}},
           local::AuditMend{{2}, {mend}},
           local::AuditRestore{{{mend, RowUpdates()[1]}}, {leaf}},
           local::RowDigest{7, {5}},
           local::FillRequest{7, seen.key, seen.seen, "after", true},
-          local::FillRows{7, RowUpdates(), "after", true, true},
+          FillAnswer(seen),
           local::DiskRequest{300, 5, 6},
           local::DiskKnown{300, 5, 6, true},
           local::IncarnationMark{5, 300},
@@ -207,16 +231,69 @@ std::vector<local::RingMessage> RingMessages() {
           local::RootDigestRequest{7, seen.key},
           local::RootDigest{7, {5}, {6}},
           local::HandOn{seen},
-          local::HeldHere{seen.key, {5}}};
+          local::HeldHere{seen.key, {5}},
+          local::CutQuestion{true, {seen}, 300},
+          local::CutAnswer{{2}, true, {{seen.key, {5}}}, 300},
+          local::Trimmed{7, {seen}}};
+}
+
+std::vector<local::RingMessage> CopyMessages() {
+  const crdt::PartitionSeen seen{{{1}, {2}}, SeenVectors()[1]};
+  const local::LeafName leaf{seen.key, 1023};
+  const local::Mend mend{"row", {5}, local::AuditCause::kContent, true};
+  const local::RowPrint print{
+      "row", {5}, true, Rows()[2].context, {{{kActors[0], 300}, {6}, true}}};
+  return {
+      local::CopyRead{7, {seen.key}, {seen.key}, {{seen.key, 31}}, {leaf}, {{leaf, "a"}}, {"b"}},
+      local::CopyTold{7,
+                      {{seen.key, {8}}},
+                      {{seen.key, {{{1}, {2}}}}},
+                      {{seen.key, 31, {{{1}, {2}}}}},
+                      {{leaf, {5}}},
+                      {{{leaf, "from"}, "to", true, {print}}},
+                      {{seen.key, seen.seen, seen.seen}},
+                      RowUpdates()},
+      local::CopyMend{7, {{mend, RowUpdates()[1]}}}, local::CopyMended{7, {0, 300}}};
 }
 
 std::vector<wan::WanMessage> WanMessages() {
   const crdt::PartitionSeen seen{{{1}, {2}}, SeenVectors()[1]};
-  return {wan::Batch{5, 6, RowUpdates()},    wan::BatchAck{5, {6, 7}},
-          wan::HeldDotsRequest{{2}},         wan::HeldDots{{{1}, {2}}, {seen}},
-          wan::Heartbeat{1, 2, 3, {4}, 5},   wan::RowRequest{{3}, 7, kKey, 2000},
-          wan::RowAnswer{{3}, 7, Rows()[2]}, wan::LayoutRequest{4},
-          wan::LayoutAnswer{"layout"}};
+  return {wan::Batch{5, 6, RowUpdates()},
+          wan::BatchAck{5, {6, 7}},
+          wan::HeldDotsRequest{{2}},
+          wan::HeldDots{{{1}, {2}}, {seen}},
+          wan::Heartbeat{1, 2, 3, {4}, 5},
+          wan::RowRequest{{3}, 7, kKey, 2000},
+          wan::RowAnswer{{3}, 7, Rows()[2]},
+          wan::LayoutRequest{4},
+          wan::LayoutAnswer{"layout"},
+          wan::BatchPiece{5, 6, 70'000, 4, "piece"},
+          wan::PiecesWanted{5, 6, 4},
+          wan::Credit{300},
+          wan::FillNotice{{2}},
+          wan::RegionCutQuestion{{3}, {seen}},
+          wan::RegionCutAnswer{{3}, {{seen.key, {5}}}, 300},
+          wan::RegionTrimmed{{seen}}};
+}
+
+std::vector<wan::WanMessage> AuditMessages() {
+  const crdt::PartitionSeen seen{{{1}, {2}}, SeenVectors()[1]};
+  const local::LeafName leaf{seen.key, 1023};
+  const local::Mend mend{"row", {5}, local::AuditCause::kContent, true};
+  const local::RowPrint print{
+      "row", {5}, true, Rows()[2].context, {{{kActors[0], 300}, {6}, true}}};
+  return {
+      wan::RootsRequest{7, {1}, 1, 2, {5}},
+      wan::RootsAnswer{7, false, {{seen.key, {8}}}},
+      wan::SumsRequest{7, {{seen.key, {{{1}, {2}}}}}, {{leaf, {5}}}},
+      wan::SumsAnswer{7, {{seen.key, 31, {{{1}, {2}}}}}, {leaf}},
+      wan::CopiesRequest{
+          7, {{{leaf, "from"}, "to", {{8}}}}, {{mend, RowUpdates()[1]}}, {{{2}, {"row"}}}},
+      wan::CopiesAnswer{7,
+                        {{{leaf, "from"}, "to", {{8}}, {{1}, {2}}, {0, 1}, {{{print}, {0, 1}}}}},
+                        {{{2}, {{seen.key, seen.seen, seen.seen}}}},
+                        {"row"},
+                        RowUpdates()}};
 }
 
 std::vector<local::Hint> Hints() {
@@ -250,7 +327,10 @@ std::vector<Target> Targets() {
       Canonical("UnpackRingMessage", local::UnpackRingMessage, local::Pack, RingMessages()),
       Canonical("UnpackRingMessage of views", local::UnpackRingMessage, local::Pack,
                 ViewMessages()),
+      Canonical("UnpackRingMessage of copies", local::UnpackRingMessage, local::Pack,
+                CopyMessages()),
       Canonical("UnpackWanMessage", wan::UnpackWanMessage, wan::Pack, WanMessages()),
+      Canonical("UnpackWanMessage of audits", wan::UnpackWanMessage, wan::Pack, AuditMessages()),
       Of("DecodeMetrics", api::DecodeMetrics, api::EncodeMetrics, MetricSets()),
   };
 }

@@ -3,8 +3,8 @@
 
 #include "base/codec.h"
 #include "fuzz/fuzzing.h"
+#include "io/compression/zstd_stream.h"
 #include "io/wan/wan_frame.h"
-#include "io/wan/zstd_stream.h"
 #include "io/zmq/frame.h"
 
 namespace meridian::fuzz {
@@ -16,8 +16,14 @@ constexpr std::size_t kUnzippedMax = std::size_t{1} << 20;
 
 const std::vector<Bytes> kBodies = {"one", Bytes(300, 'x'), Bytes("\0\xff", 2)};
 
+Result<io::PeerFrame> DecodePeers(ByteView bytes) {
+  return io::DecodePeerFrame(bytes);
+}
+
+// Compressed, if one of the bodies is large.
 Bytes EncodePeers(const io::PeerFrame& frame) {
-  return io::EncodePeerFrame(frame.system, frame.view, frame.from, frame.bodies);
+  return io::EncodePeerFrame(frame.system, frame.view, frame.from, frame.bodies,
+                             {frame.speaks, kNewestProtocol});
 }
 
 template <FrameKind kKind>
@@ -27,7 +33,9 @@ Result<io::ClientFrame> DecodeItems(ByteView bytes) {
 
 template <FrameKind kKind>
 Bytes EncodeItems(const io::ClientFrame& frame) {
-  return io::EncodeClientFrame(kKind, frame.system, frame.epoch, frame.items);
+  return frame.token.empty()
+             ? io::EncodeClientFrame(kKind, frame.system, frame.epoch, frame.items)
+             : io::EncodeTokenFrame(frame.system, frame.token, frame.epoch, frame.items);
 }
 
 // A hello that is not whole yet is refused here: the connection would wait for the rest.
@@ -83,6 +91,14 @@ Bytes WriteLink(const std::vector<Bytes>& bodies) {
   return sent;
 }
 
+// Each has a stream of its own, which takes a while to make.
+Target CompressedPeers(ProcessId node) {
+  const io::PeerFrame frame{"system", 7, node, {Bytes(io::kCompressedFrom, 'z')}};
+  Target target = Of("Compressed frames", DecodePeers, EncodePeers, {frame});
+  target.cost = 20;
+  return target;
+}
+
 Target Link() {
   return {"ReadLink",
           {WriteLink(kBodies), WriteLink({Bytes(100'000, 'z')})},
@@ -94,11 +110,14 @@ Target Link() {
 
 std::vector<Target> Targets() {
   const ProcessId node = NodeProcess({1}, {2});
-  const io::ClientFrame items{"system", {7}, {{1, "one"}, {UINT64_MAX, Bytes(300, 'x')}}};
+  const io::ClientFrame items{"system", "", {7}, {{1, "one"}, {UINT64_MAX, Bytes(300, 'x')}}};
+  io::ClientFrame proven = items;
+  proven.token = "a.b.c";
   return {
-      Of("DecodePeerFrame", io::DecodePeerFrame, EncodePeers, {{"system", 7, node, kBodies}}),
+      Of("DecodePeerFrame", DecodePeers, EncodePeers, {{"system", 7, node, kBodies}}),
+      CompressedPeers(node),
       Of("DecodeRequests", DecodeItems<FrameKind::kRequests>, EncodeItems<FrameKind::kRequests>,
-         {items}),
+         {items, proven}),
       Of("DecodeAnswers", DecodeItems<FrameKind::kAnswers>, EncodeItems<FrameKind::kAnswers>,
          {items}),
       Of("DecodeHello", DecodeHello, io::EncodeHello, {{node, NodeProcess({2}, {1}), {7}}}),

@@ -1,8 +1,10 @@
 // Damaged files of records, as `meridian load` reads them. What is refused must say in which line;
-// what is accepted must have no key twice and count its bytes.
+// what is accepted must have no key twice and count its bytes. And damaged files of operations, as
+// `meridian batch` reads them.
 
 #include <set>
 
+#include "cli/data/operations.h"
 #include "cli/data/records.h"
 #include "fuzz/fuzzing.h"
 
@@ -28,6 +30,18 @@ bool Parses(ByteView bytes) {
   return true;
 }
 
+// What is accepted must be understood by a node.
+bool ParsesOperations(ByteView bytes) {
+  const auto parsed = cli::ParseOperations(bytes, {});
+  if (!parsed) return false;
+  for (const io::Operation& operation : *parsed) {
+    if (!api::DecodeCommand(api::EncodeKeyCommand(operation.command))) {
+      Stop("ParseOperations", "makes a command that nobody reads", bytes);
+    }
+  }
+  return true;
+}
+
 }  // namespace
 
 std::vector<Target> Targets() {
@@ -42,7 +56,14 @@ std::vector<Target> Targets() {
             "\n"
             R"({"key": "br\u00e4d", "value": "//4=", "encoding": "base64"})"
             "\n"},
-           Parses<RecordFormat::kJsonLines>}};
+           Parses<RecordFormat::kJsonLines>},
+          {"ParseOperations",
+           {R"({"operations": [{"op": "put", "key": "a", "value": "x", "expires_in": 9}]})",
+            R"({"op": "add", "key": "cart", "member": "milk"})"
+            "\n"
+            R"({"op": "increment", "key": "visits", "by": 2, "id": "0.order-17"})"
+            "\n"},
+           ParsesOperations}};
 }
 
 }  // namespace meridian::fuzz

@@ -61,10 +61,12 @@ TEST_F(ClientLinkTest, ANodeThatIsElsewhereNowIsFoundThere) {
   EXPECT_EQ(answers_[1], kElsewhere);
 }
 
-TEST_F(ClientLinkTest, AnAddressThatIsNoneIsRefusedAndCanBeTriedAgain) {
+TEST_F(ClientLinkTest, ANodeWhoseAddressIsNoneIsLostUntilItHasAnother) {
   const auto here = OpenNode(kHere);
   OpenLink();
-  EXPECT_FALSE(link_->Connect({2}, "nonsense"));
+  ASSERT_TRUE(link_->Connect({2}, "nonsense"));
+  ASSERT_TRUE(RunUntil([&] { return !lost_.empty(); }));
+  EXPECT_EQ(lost_, std::vector<NodeId>{{2}});
   EXPECT_TRUE(link_->Connect({2}, kElsewhere));
 }
 

@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <thread>
@@ -260,6 +261,29 @@ TEST_F(ClientTest, TheBlockingClientWaitsForItsAnswer) {
   EXPECT_EQ((*client)->Figures().calls, 3U);
   loop_.Stop();
   server.join();
+}
+
+TEST_F(ClientTest, ABatchMayBeLargerThanWhatMayBeInFlight) {
+  StartAll();
+  std::thread server([this] {
+    const auto guard = io::asio::make_work_guard(loop_.context());
+    loop_.context().run();
+  });
+  auto client = BlockingClient::Open(topology_, {.region = kRegion, .max_in_flight = 8});
+  ASSERT_TRUE(client);
+  std::vector<CallCommand> commands;
+  for (int i = 0; i < 100; ++i) {
+    commands.emplace_back(api::Put{{"default", std::to_string(i)}, "value"});
+  }
+  commands.emplace_back(api::Get{{"default", "absent"}});
+  const std::vector<ClientAnswer> answers = (*client)->DoAll(commands);
+  ASSERT_EQ(answers.size(), 101U);
+  EXPECT_EQ(answers.back().status, Status::kNotFound);
+  EXPECT_EQ(std::ranges::count(answers, Status::kOk, &ClientAnswer::status), 100);
+  EXPECT_EQ((*client)->Figures().refused, 0U);
+  loop_.Stop();
+  server.join();
+  EXPECT_EQ(values_.size(), 100U);
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/codec.h"
+#include "base/random.h"
 
 namespace meridian::io {
 namespace {
@@ -38,12 +39,12 @@ TEST(FrameTest, AClientFrameIsReadBackAsItWasWritten) {
 
 TEST(FrameTest, TheBytesOfTheFirstVersionNeverChange) {
   const std::vector<Bytes> bodies{"ab", ""};
-  EXPECT_EQ(PeerFrameOf(bodies), Bytes("\x01\x01\x03sys\x09\x02\x01\xac\x02\x02\x02"
+  EXPECT_EQ(PeerFrameOf(bodies), Bytes("\x01\x01\x02\x03sys\x09\x02\x01\xac\x02\x02\x02"
                                        "ab\x00",
-                                       16));
+                                       17));
   const std::vector<ClientItem> items{{300, "q"}};
   EXPECT_EQ(EncodeClientFrame(FrameKind::kRequests, "sys", {1}, items),
-            Bytes("\x01\x02\x03sys\x01\x01\xac\x02\x01q", 12));
+            Bytes("\x01\x02\x02\x03sys\x01\x01\xac\x02\x01q", 13));
 }
 
 TEST(FrameTest, AFrameThatIsCutShortAnywhereIsCorrupt) {
@@ -67,10 +68,36 @@ TEST(FrameTest, BytesLeftOverAreCorrupt) {
 TEST(FrameTest, AnotherVersionIsNotTakenForCorruption) {
   const std::vector<Bytes> bodies{"one"};
   Bytes bytes = PeerFrameOf(bodies);
-  bytes[0] = 2;
+  bytes[0] = kNewestProtocol + 1;
   const Result<PeerFrame> frame = DecodePeerFrame(bytes);
   ASSERT_FALSE(frame);
   EXPECT_EQ(frame.error().code, ErrorCode::kUnsupportedVersion);
+}
+
+TEST(FrameTest, LargeBodiesAreCompressedForWhoUnderstandsIt) {
+  const std::vector<Bytes> bodies{"one", Bytes(kCompressedFrom, 'x')};
+  const auto written = [&](Protocol ours, Protocol theirs) {
+    return EncodePeerFrame("sys", 9, kSender, bodies, {ours, theirs});
+  };
+  const Bytes compressed = written(2, 2);
+  EXPECT_LT(compressed.size(), 1000U);
+  const Result<PeerFrame> frame = DecodePeerFrame(compressed);
+  ASSERT_TRUE(frame);
+  EXPECT_EQ(frame->bodies, bodies);
+  EXPECT_EQ(DecodePeerFrame(compressed, 1).error().code, ErrorCode::kUnsupportedVersion);
+  for (const Bytes& plain : {written(1, 2), written(2, 1)}) {
+    EXPECT_GT(plain.size(), kCompressedFrom);
+    EXPECT_TRUE(DecodePeerFrame(plain, 1));
+  }
+  EXPECT_EQ(DecodePeerFrame(written(1, 2))->speaks, 1);
+}
+
+TEST(FrameTest, WhatDoesNotBecomeShorterIsSentAsItIs) {
+  Random random(1);
+  Bytes noise;
+  while (noise.size() < kCompressedFrom) noise += static_cast<char>(random.Next());
+  const Bytes frame = EncodePeerFrame("sys", 9, kSender, std::vector<Bytes>{noise}, {2, 2});
+  EXPECT_TRUE(DecodePeerFrame(frame, 1));
 }
 
 TEST(FrameTest, AFrameOfAnotherKindIsRefused) {
@@ -82,8 +109,8 @@ TEST(FrameTest, AFrameOfAnotherKindIsRefused) {
 TEST(FrameTest, ARoleThatDoesNotExistIsCorrupt) {
   const std::vector<Bytes> bodies{"one"};
   Bytes bytes = PeerFrameOf(bodies);
-  ASSERT_EQ(bytes[8], 1);
-  bytes[8] = 2;
+  ASSERT_EQ(bytes[9], 1);
+  bytes[9] = 2;
   EXPECT_FALSE(DecodePeerFrame(bytes));
 }
 
@@ -99,7 +126,7 @@ TEST(FrameTest, ASystemThatNoTopologyCouldNameIsCorrupt) {
 }
 
 TEST(FrameTest, MoreItemsThanAreAllowedAreRefusedThoughTheBytesAreThere) {
-  Bytes bytes("\x01\x01\x00\x01\x01\x00\x01", 7);
+  Bytes bytes("\x01\x01\x01\x00\x01\x01\x00\x01", 8);
   codec::Writer writer(bytes);
   writer.Varint(kFrameItemsMax + 1);
   bytes.append(kFrameItemsMax + 1, '\0');

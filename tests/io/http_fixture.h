@@ -188,6 +188,21 @@ class RawClient {
     reply.status = std::stoi(reply.head.substr(9, 3));
     return reply;
   }
+  void EndSending() { ::shutdown(socket_, SHUT_WR); }
+  // Throws away all until these bytes have come. False: they do not.
+  bool ReadUntil(ByteView last) {
+    while (!received_.ends_with(last)) {
+      if (!Receive()) return false;
+    }
+    received_.clear();
+    return true;
+  }
+  // All that comes until the other end closes.
+  std::string ReadAll() {
+    while (Receive()) {
+    }
+    return std::exchange(received_, {});
+  }
   // True if the other end closes, or has closed, without another byte.
   bool Ends() { return received_.empty() && !Receive() && !timed_out_; }
 

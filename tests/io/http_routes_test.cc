@@ -258,7 +258,7 @@ TEST(HttpRoutesTest, WhatIsWrongWithAnAddressOrAParameterIsSaid) {
       {"/kv/a?Consistency=quorum", "local_quorum"},
       {"/kv/a?Consistency=one&R=1", "exclude"},
       {"/kv/a?TTL=5", "TTL belongs to a PUT"},
-      {"/kv/a?X-Meridian-Session=x", "not in this release"},
+      {"/kv/a?X-Meridian-Session=", "begin a session"},
       {"/kv/a?consistncy=one", "unknown query parameter"},
       {"/kv/a?R=%g0", "%25"},
       {"/kv/a?R=1&r=2", "twice"},
@@ -330,8 +330,10 @@ TEST(HttpRoutesTest, AHeaderThatAsksForWhatIsNotOfferedIsRefused) {
   const auto put = http::verb::put;
   const auto del = http::verb::delete_;
   const Case cases[] = {
-      {put, {{"If-None-Match", "*"}}, 501, "If-None-Match is not offered"},
-      {put, {{"if-match", "\"v1\""}}, 501, "If-Match is not offered"},
+      {put, {{"If-None-Match", "\"v1\""}}, 400, "the only If-None-Match of a write is *"},
+      {put, {{"If-Match", "a"}, {"If-None-Match", "*"}}, 400, "exclude each other"},
+      {put, {{"If-Match", "a"}, {"X-Meridian-Context", "a"}}, 400, "nowhere else"},
+      {get, {{"If-Match", "a"}}, 501, "If-Match is not offered"},
       {del, {{"If-Unmodified-Since", "Tue, 01 Dec 2026 10:00:00 GMT"}}, 501, "conditional"},
       {get, {{"If-None-Match", "*"}}, 501, "conditional"},
       {get, {{"Range", "bytes=0-3"}}, 501, "as a whole"},
@@ -356,6 +358,26 @@ TEST(HttpRoutesTest, AHeaderThatAsksForWhatIsNotOfferedIsRefused) {
   }
   const HttpResponse coded = Refused(put, "/topology?version=2", "x", {{"Content-Encoding", "br"}});
   EXPECT_EQ(coded[http::field::accept_encoding], "identity");
+}
+
+TEST(HttpRoutesTest, WritesMayHaveConditions) {
+  const auto write = [](http::verb method, const char* target, const char* body, Headers headers) {
+    const Route route = Routed(method, target, body, headers);
+    const auto& on_key = std::get<api::KeyCommand>(route.command);
+    return std::get<api::WriteIf>(std::get<api::WriteCommand>(on_key));
+  };
+  const std::string body = R"({"value": "x", "expires_in": 3})";
+  const auto absent = write(http::verb::put, "/kv/a", body.c_str(), {{"If-None-Match", "*"}});
+  EXPECT_EQ(absent.condition, api::Condition::kAbsent);
+  EXPECT_EQ(absent.value, "x");
+  EXPECT_EQ(absent.expires_in_ms, 3000U);
+  const auto unchanged = write(http::verb::delete_, "/kv/a", "", {{"if-match", "\"AbX\""}});
+  EXPECT_EQ(unchanged.condition, api::Condition::kUnchanged);
+  EXPECT_EQ(unchanged.context, "AbX");
+  EXPECT_FALSE(unchanged.value);
+  const auto field = write(http::verb::put, "/map/a/f", body.c_str(), {{"If-Match", "*"}});
+  EXPECT_EQ(field.condition, api::Condition::kPresent);
+  EXPECT_EQ(field.element, api::FieldElement("f"));
 }
 
 TEST(HttpRoutesTest, HeadersThatAnyAnswerSatisfiesAreServed) {

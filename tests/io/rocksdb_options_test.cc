@@ -1,6 +1,7 @@
 #include "io/rocksdb/rocksdb_options.h"
 
 #include <gtest/gtest.h>
+#include <rocksdb/table.h>
 
 #include <algorithm>
 #include <cstddef>
@@ -23,6 +24,13 @@ TEST(StaggeredBufferTest, NeighboursAreFullAtDifferentMoments) {
       EXPECT_GE(sizes[i] - sizes[i - 1], kMegabyte) << "of " << first << " and four more";
     }
   }
+}
+
+// A filter has 10 bits a row, and a file of the smallest rows more than a million of them.
+TEST(ColumnFamiliesTest, TheCacheHasRoomForTheLargestFilter) {
+  const auto data = ColumnFamilies({}).front();
+  const std::string options = data.options.table_factory->GetPrintableOptions();
+  EXPECT_NE(options.find("num_shard_bits : 0"), std::string::npos) << options;
 }
 
 }  // namespace

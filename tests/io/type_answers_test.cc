@@ -58,6 +58,14 @@ void ExpectBodies(const std::vector<TypeAnswerCase>& cases) {
   }
 }
 
+TEST(TypeAnswersTest, ADeletedFieldIsNotFoundAndHasItsContext) {
+  api::ElementPage page;
+  page.elements = {Field("name", {}, "AbX")};
+  const HttpResponse response = TypeResponse(ShapeShowing(Shown::kField), WithPage(page));
+  EXPECT_EQ(response.result_int(), 404U);
+  EXPECT_NE(response.body().find("\"context\":\"AbX\""), std::string::npos) << response.body();
+}
+
 TEST(TypeAnswersTest, CountersAlwaysSayTheirGeneration) {
   ExpectBodies({
       {Shown::kCount, Answering(Status::kOk, {"-12"}), 200, R"({"value":-12,"generation":0})"},
@@ -132,6 +140,17 @@ TEST(TypeAnswersTest, ABatchHasAResultForEach) {
             R"({"status":404,"error":"not_found","message":"this is no member of the set"}]})"
             "\n");
   EXPECT_EQ(TypeResponse(shape, Answering(Status::kOk)).result_int(), 500U);
+}
+
+TEST(TypeAnswersTest, FieldsThatWereWrittenTogetherHaveTheirContexts) {
+  Shape shape = ShapeShowing(Shown::kAll);
+  shape.names = {"email", "name"};
+  api::ClientAnswer written = Answering(Status::kOk);
+  written.context = "AbX";
+  const std::vector<Bytes> answers = {api::EncodeAnswer(Answering(Status::kOk)),
+                                      api::EncodeAnswer(written)};
+  EXPECT_EQ(TypeResponse(shape, Answering(Status::kOk, answers)).body(),
+            "{\"done\":2,\"contexts\":{\"name\":\"AbX\"}}\n");
 }
 
 TEST(TypeAnswersTest, OneErrorIsThatOfTheWhole) {

@@ -6,9 +6,9 @@
 #include <boost/asio/write.hpp>
 #include <memory>
 
+#include "io/compression/zstd_stream.h"
 #include "io/emulator/wan_emulator.h"
 #include "io/wan/wan_frame.h"
-#include "io/wan/zstd_stream.h"
 #include "run_until.h"
 
 namespace meridian::io {
@@ -44,14 +44,16 @@ class WanLinkTest : public testing::Test {
   std::unique_ptr<Gateway> Start(ProcessId self, ProcessId peer, std::uint16_t listen,
                                  std::uint16_t dial,
                                  std::size_t queue_bytes_max = std::size_t{32} << 20,
-                                 const std::string& system = "production") {
+                                 const std::string& system = "production",
+                                 std::uint64_t cap_bits_per_second = 0) {
     auto gateway = std::make_unique<Gateway>(
         io_, WanLink::Options{.system = system,
                               .self = self,
                               .epoch = Epoch{1},
                               .listen = {"127.0.0.1", listen},
                               .peers = {{peer, Endpoint{"127.0.0.1", dial}}},
-                              .queue_bytes_max = queue_bytes_max});
+                              .queue_bytes_max = queue_bytes_max,
+                              .cap_bits_per_second = cap_bits_per_second});
     const Result<Done> started = gateway->link.Start();
     EXPECT_TRUE(started) << started.error().message;
     return gateway;
@@ -211,6 +213,73 @@ TEST_F(WanLinkTest, AQueueThatIsFullDropsAndCounts) {
   EXPECT_TRUE(RunUntil(io_, [&] { return eu->got.size() == 9; }));
 }
 
+// us-east may send 8 Mbit/s, and has much more to send: values that do not compress.
+class CappedLinkTest : public WanLinkTest {
+ protected:
+  static constexpr std::uint64_t kBytesPerSecond = 1'000'000;
+
+  void SetUp() override {
+    us_ = Start(kUs, kEu, us_port_, eu_port_, std::size_t{32} << 20, "production",
+                8 * kBytesPerSecond);
+    eu_ = StartEu();
+    ASSERT_TRUE(RunUntil(io_, [&] { return us_->figures().connected; }));
+  }
+  // As the machine does: as much as the link takes, and every few milliseconds again.
+  void Fill() {
+    std::size_t room = us_->link.RoomTo(kEu).value_or(0);
+    for (; room > 0; room -= std::min<std::size_t>(room, kMessageBytes)) {
+      Bytes body(kMessageBytes, '\0');
+      for (char& byte : body) byte = static_cast<char>(random_.Next());
+      us_->link.Send({kUs, kEu, std::move(body)});
+    }
+    us_->link.Flush();
+  }
+  void FillFor(std::chrono::milliseconds time) {
+    const auto end = std::chrono::steady_clock::now() + time;
+    EXPECT_TRUE(RunUntil(io_, [&] {
+      Fill();
+      return std::chrono::steady_clock::now() >= end;
+    }));
+  }
+
+  static constexpr std::size_t kMessageBytes = 4000;
+  Random random_{3};
+  std::unique_ptr<Gateway> us_;
+  std::unique_ptr<Gateway> eu_;
+};
+
+TEST_F(CappedLinkTest, NoMoreThanTheCapLeavesAndHardlyLess) {
+  FillFor(std::chrono::milliseconds(200));
+  const std::uint64_t before = us_->figures().bytes_sent;
+  const auto begun = std::chrono::steady_clock::now();
+  FillFor(std::chrono::milliseconds(2000));
+  const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begun;
+  const auto sent = static_cast<double>(us_->figures().bytes_sent - before);
+  EXPECT_LT(sent, 1.05 * kBytesPerSecond * took.count());
+  EXPECT_GT(sent, 0.8 * kBytesPerSecond * took.count()) << "unless this machine stood still";
+}
+
+TEST_F(CappedLinkTest, AMessageNeverWaitsLongBehindTheOthers) {
+  FillFor(std::chrono::milliseconds(300));
+  us_->link.Send({kUs, kEu, "urgent"});
+  us_->link.Flush();
+  const auto begun = std::chrono::steady_clock::now();
+  ASSERT_TRUE(RunUntil(io_, [&] {
+    Fill();
+    return !eu_->got.empty() && std::ranges::any_of(eu_->got, [](const Message& message) {
+      return message.body == "urgent";
+    });
+  }));
+  EXPECT_LT(std::chrono::steady_clock::now() - begun, std::chrono::milliseconds(500));
+}
+
+TEST_F(CappedLinkTest, WhoIsNotConnectedHasNoRoom) {
+  EXPECT_FALSE(us_->link.RoomTo(kStranger));
+  EXPECT_TRUE(us_->link.RoomTo(kEu));
+  eu_.reset();
+  ASSERT_TRUE(RunUntil(io_, [&] { return !us_->link.RoomTo(kEu); }));
+}
+
 TEST_F(WanLinkTest, AMessageToAStrangerIsCounted) {
   const auto us = StartUs();
   us->link.Send({kUs, kStranger, "hello?"});
@@ -239,14 +308,25 @@ TEST_F(WanLinkTest, AWrongHelloIsRefusedAndLogged) {
             verdict(WanVerdict::kUnknown));
   EXPECT_EQ(Say(eu_port_, EncodeHello({kUs, kStranger, Epoch{1}, "production"})),
             verdict(WanVerdict::kNotMe));
-  Bytes newer = EncodeHello({kUs, kEu, Epoch{1}, "production"});
-  newer[4] = 9;
-  EXPECT_EQ(Say(eu_port_, newer), verdict(WanVerdict::kOtherVersion));
+  EXPECT_EQ(Say(eu_port_, EncodeHello({kUs, kEu, Epoch{1}, "production", 0})),
+            verdict(WanVerdict::kOtherVersion));
   EXPECT_EQ(Say(eu_port_, "GET / HTTP/1.1\r\n\r\n"), "");
   EXPECT_EQ(eu->link.refused(), 4U);
   EXPECT_TRUE(eu->log.Has("its hello was from 9.gw1 to 2.gw1, and this is 2.gw1"));
-  EXPECT_TRUE(eu->log.Has("version 9"));
+  EXPECT_TRUE(eu->log.Has("protocol 0"));
   EXPECT_TRUE(eu->log.Has("no hello of a gateway"));
+}
+
+TEST_F(WanLinkTest, TheOlderOfTwoProtocolsIsSpoken) {
+  const auto eu = StartEu();
+  const auto answer_to = [&](Protocol speaks) {
+    return Say(eu_port_, EncodeHello({kUs, kEu, Epoch{1}, "production", speaks}) + Bytes(1, '\0'));
+  };
+  EXPECT_EQ(answer_to(1), Bytes("\0\x01", 2));
+  EXPECT_EQ(answer_to(kNewestProtocol + 1), Bytes("\0\x02", 2));
+  const auto us = StartUs();
+  ASSERT_TRUE(RunUntil(io_, [&] { return us->figures().connected; }));
+  EXPECT_EQ(us->figures().protocol, kNewestProtocol);
 }
 
 TEST_F(WanLinkTest, ADialerThatIsRefusedSaysWhy) {
@@ -269,7 +349,7 @@ TEST_F(WanLinkTest, GatewaysOfTwoSystemsRefuseEachOtherAndSaySoOnce) {
 
 TEST_F(WanLinkTest, WhatCannotBeReadClosesTheConnectionAndIsCounted) {
   const auto eu = StartEu();
-  const Bytes welcome(1, '\0');
+  const Bytes welcome{'\0', static_cast<char>(kNewestProtocol)};
   Bytes bomb;
   AppendMessage(bomb, Bytes(kBatchBytesMax + 1, '\0'));
   EXPECT_EQ(SayFrames(eu_port_, EncodeFrameLength(5) + "nonse"), welcome);
@@ -299,13 +379,15 @@ TEST_F(WanLinkTest, AFrameThatArrivesByteByByteIsTaken) {
   EXPECT_EQ(eu->got[0].body, "hello");
 }
 
-TEST_F(WanLinkTest, AConnectionTooManyIsRefused) {
+TEST_F(WanLinkTest, SilentStrangersKeepNoGatewayOut) {
   const auto eu = StartEu();
   std::vector<tcp::socket> idle;
   for (int i = 0; i < 70; ++i) {
     idle.emplace_back(io_).connect({asio::ip::address_v4::loopback(), eu_port_});
   }
-  EXPECT_TRUE(RunUntil(io_, [&] { return eu->link.refused() == 6; }));
+  EXPECT_TRUE(RunUntil(io_, [&] { return eu->link.refused() == 6; })) << "the oldest";
+  const auto us = StartUs();
+  EXPECT_TRUE(RunUntil(io_, [&] { return us->figures().connected; }));
 }
 
 TEST_F(WanLinkTest, ItListensOnLoopbackOnly) {

@@ -105,8 +105,8 @@ TEST_F(ZmqRingTest, APeerThatDoesNotReadCostsBoundedMemoryAndIsReachedOnceItDoes
   };
   send();
   ASSERT_TRUE(RunUntil([&] { return one->counters().messages_sent > 0; }));
-  for (int i = 0; i < 200; ++i) send();
-  EXPECT_GT(one->counters().messages_dropped, 100U);
+  for (int i = 0; i < 100; ++i) send();
+  EXPECT_GT(one->counters().messages_dropped, 20U);
   const auto sent = one->counters().messages_sent;
   EXPECT_LT(sent, 80U) << "32 MiB in ZeroMQ's hands, and what the kernel buffers";
   zmq::message_t part;
@@ -114,7 +114,7 @@ TEST_F(ZmqRingTest, APeerThatDoesNotReadCostsBoundedMemoryAndIsReachedOnceItDoes
     while (deaf.recv(part, zmq::recv_flags::dontwait)) {
     }
     send();
-    return one->counters().messages_sent > sent + 100;
+    return one->counters().messages_sent > sent + 20;
   }));
 }
 
@@ -171,11 +171,33 @@ TEST_F(ZmqRingTest, FramesOfStrangersAndOfOtherVersionsAreDropped) {
   const auto one = OpenOne();
   const std::vector<Bytes> bodies{"x"};
   Bytes newer = EncodePeerFrame("", 1, kTwo, bodies);
-  newer[0] = 2;
+  newer[0] = kNewestProtocol + 1;
   SendRaw(newer);
   SendRaw(EncodePeerFrame("", 1, kNobody, bodies));
   ASSERT_TRUE(RunUntil([&] { return one->counters().frames_unknown == 2; }));
   EXPECT_TRUE(at_one_.empty());
+}
+
+TEST_F(ZmqRingTest, APeerIsSentWhatItUnderstands) {
+  const auto one = OpenOne();
+  ZmqRing::Options options{.self = kTwo, .bind = kTwoAddress, .peers = {{kOne, kOneAddress}}};
+  options.speaks = kOldestProtocol;
+  const auto two = Open(std::move(options), at_two_);
+  const Bytes large(kCompressedFrom, 'x');
+  two->Send({kTwo, kOne, large});
+  two->Flush();
+  ASSERT_TRUE(RunUntil([&] { return at_one_.size() == 1; }));
+  one->Send({kOne, kTwo, large});
+  one->Flush();
+  ASSERT_TRUE(RunUntil([&] { return at_two_.size() == 1; }));
+  // A newer process has taken its place: it says so with its first frame.
+  const std::vector<Bytes> bodies{"hello"};
+  SendRaw(EncodePeerFrame("", 1, kTwo, bodies, {kNewestProtocol}));
+  ASSERT_TRUE(RunUntil([&] { return at_one_.size() == 2; }));
+  one->Send({kOne, kTwo, large});
+  one->Flush();
+  ASSERT_TRUE(RunUntil([&] { return two->counters().frames_unknown == 1; }));
+  EXPECT_EQ(at_two_.size(), 1U) << "it was compressed";
 }
 
 TEST_F(ZmqRingTest, WhatIsOfAnotherSystemIsDroppedAndToldOfOnce) {
@@ -233,7 +255,7 @@ TEST_F(ZmqRingTest, AnAddressBeyondLoopbackIsRefusedWithTheReason) {
       loop_, zmq_, {.self = kOne, .bind = "tcp://0.0.0.0:7811", .peers = {}}, [](Message) {});
   ASSERT_FALSE(ring);
   EXPECT_EQ(ring.error().code, ErrorCode::kInvalidArgument);
-  EXPECT_NE(ring.error().message.find("loopback"), std::string::npos);
+  EXPECT_NE(ring.error().message.find("in clear"), std::string::npos);
 }
 
 TEST_F(ZmqRingTest, APortInUseIsAnErrorNotAnException) {

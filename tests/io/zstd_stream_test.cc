@@ -1,4 +1,4 @@
-#include "io/wan/zstd_stream.h"
+#include "io/compression/zstd_stream.h"
 
 #include <gtest/gtest.h>
 #include <zstd.h>
@@ -36,6 +36,23 @@ TEST(ZstdStreamTest, EachBatchCanBeReadAsSoonAsItIsThere) {
       Bytes wire;
       zip.Compress(batch, wire);
       Bytes back = "left over";
+      ASSERT_TRUE(unzip.Decompress(wire, back));
+      ASSERT_EQ(back, batch);
+    }
+  }
+}
+
+TEST(ZstdStreamTest, TheLevelChangesWhileTheStreamGoesOn) {
+  Random random(1);
+  Compressor zip;
+  Decompressor unzip;
+  for (const int level : {3, 9, 9, 1, 19, 3}) {
+    zip.SetLevel(level);
+    for (const std::size_t size : {1UL, 300'000UL, 5'000UL}) {
+      const Bytes batch = RandomBytes(random, size) + Bytes(size, 'x');
+      Bytes wire;
+      zip.Compress(batch, wire);
+      Bytes back;
       ASSERT_TRUE(unzip.Decompress(wire, back));
       ASSERT_EQ(back, batch);
     }

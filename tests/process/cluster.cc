@@ -54,10 +54,11 @@ bool Eventually(const std::function<bool()>& condition, std::chrono::seconds pat
   }
 }
 
-Cluster::Cluster(std::vector<std::string> regions, std::size_t nodes)
+Cluster::Cluster(std::vector<std::string> regions, std::size_t nodes, std::size_t gateways)
     : directory_(NewDirectory()),
       regions_(std::move(regions)),
       nodes_(nodes),
+      gateways_(gateways),
       base_port_(FreePorts()) {
   std::ofstream(topology_file()) << TopologyText();
 }
@@ -94,9 +95,13 @@ std::string Cluster::TopologyText() const {
                  ", rack: r" + std::to_string(n) + ", host: 127.0.0.1, http: " + port(0, n) +
                  ", ring: " + port(1, n) + ", client: " + port(2, n) + ", weight: 100}\n";
     }
-    regions += "    gateways:\n      " + name +
-               "-gw-1: {id: 1, host: 127.0.0.1, http: " + port(0, 9) + ", ring: " + port(1, 9) +
-               ", wan: " + port(2, 9) + "}\n";
+    regions += "    gateways:\n";
+    for (std::size_t g = 1; g <= gateways_; ++g) {
+      const std::size_t place = 10 - g;  // behind the nodes
+      regions += "      " + name + "-gw-" + std::to_string(g) + ": {id: " + std::to_string(g) +
+                 ", host: 127.0.0.1, http: " + port(0, place) + ", ring: " + port(1, place) +
+                 ", wan: " + port(2, place) + "}\n";
+    }
     replicas += (r == 0 ? "" : ", ") + name + ": 3";
   }
   return "system: test\nepoch: 1\npartitions: 64\nregions:\n" + regions +
@@ -107,9 +112,11 @@ std::string Cluster::TopologyText() const {
          "limits: {key_bytes: 1024, value_bytes: 1048576}\n";
 }
 
-bool Cluster::Up() {
-  const Ended up =
-      Meridian({"dev", "up", "--wan-delay-ms", "5", "--wan-port", std::to_string(base_port_ + 90)});
+bool Cluster::Up(const std::vector<std::string>& options) {
+  std::vector<std::string> arguments = {"dev", "up",         "--wan-delay-ms",
+                                        "5",   "--wan-port", std::to_string(base_port_ + 90)};
+  arguments.insert(arguments.end(), options.begin(), options.end());
+  const Ended up = Meridian(arguments);
   EXPECT_EQ(up.code, 0) << up.output;
   return up.code == 0;
 }
@@ -139,12 +146,15 @@ Cluster::Ended Cluster::Execute(const std::string& command) {
   return ended;
 }
 
-io::HttpReply Cluster::Fetch(const std::string& region, const io::HttpCall& call,
-                             std::size_t node) const {
+std::string Cluster::Address(const std::string& region, std::size_t node) const {
   const auto found = std::find(regions_.begin(), regions_.end(), region);
   const auto index = static_cast<std::size_t>(found - regions_.begin());
-  const std::size_t port = base_port_ + index * kPortsARegion + node;
-  io::HttpClient client("http://127.0.0.1:" + std::to_string(port), 5s);
+  return "http://127.0.0.1:" + std::to_string(base_port_ + index * kPortsARegion + node);
+}
+
+io::HttpReply Cluster::Fetch(const std::string& region, const io::HttpCall& call,
+                             std::size_t node) const {
+  io::HttpClient client(Address(region, node), 5s);
   Result<io::HttpReply> reply = client.Fetch(call);
   return reply ? std::move(*reply) : io::HttpReply{};
 }

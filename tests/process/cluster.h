@@ -40,13 +40,14 @@ class Cluster {
   };
 
   explicit Cluster(std::vector<std::string> regions = {"us-east", "eu-west", "ap-south"},
-                   std::size_t nodes = 3);
+                   std::size_t nodes = 3, std::size_t gateways = 1);
   ~Cluster();
   Cluster(const Cluster&) = delete;
   Cluster& operator=(const Cluster&) = delete;
 
-  // Starts what does not run and waits until it is ready. The WAN is 5 ms long.
-  bool Up();
+  // Starts what does not run and waits until it is ready. The WAN is 5 ms long. `options` are more
+  // of `meridian dev up`, such as --encrypted; then Shell and Meridian reach it, and nothing below.
+  bool Up(const std::vector<std::string>& options = {});
   // Runs `meridian` to its end.
   Ended Meridian(const std::vector<std::string>& arguments) const {
     return Run("meridian", arguments);
@@ -66,7 +67,9 @@ class Cluster {
   io::HttpReply Delete(const std::string& region, const std::string& key,
                        const std::string& context = "") const;
 
-  // Asks a node, counted from 1.
+  // Where a node, counted from 1, serves HTTP: "http://127.0.0.1:7101".
+  std::string Address(const std::string& region, std::size_t node) const;
+  // Asks a node, over a connection of its own.
   io::HttpReply Ask(const std::string& region, std::size_t node, const io::HttpCall& call) const {
     return Fetch(region, call, node);
   }
@@ -93,6 +96,7 @@ class Cluster {
   std::string directory_;
   std::vector<std::string> regions_;
   std::size_t nodes_;
+  std::size_t gateways_;
   std::uint16_t base_port_ = 0;
 };
 

@@ -15,7 +15,7 @@ const std::vector<std::string> kWhereClientsAre = {"us-east", "eu-west", "ap-sou
 constexpr int kClientsARegion = 16;
 constexpr int kAskedTwiceEvery = 20;  // 5 %, though the first try was done
 
-// MERIDIAN_INCREMENTS: how many each region makes; 10,000 take a minute.
+// MERIDIAN_INCREMENTS: how many each region makes; 10,000 take half a minute.
 int IncrementsARegion() {
   const char* const wanted = std::getenv("MERIDIAN_INCREMENTS");
   return wanted == nullptr ? 960 : std::atoi(wanted);
@@ -25,27 +25,36 @@ class DataTypesTest : public testing::Test {
  protected:
   void SetUp() override { ASSERT_TRUE(cluster_.Up()); }
 
+  // One client's increments, over connections that it keeps, one a node.
+  void MakeIncrements(const std::string& region, int client) const {
+    std::vector<io::HttpClient> nodes;
+    for (std::size_t node = 1; node <= 3; ++node) {
+      nodes.emplace_back(cluster_.Address(region, node), std::chrono::seconds(5));
+    }
+    for (int i = 0; i < IncrementsARegion() / kClientsARegion; ++i) {
+      const std::string id = region + "-" + std::to_string(client) + "-" + std::to_string(i);
+      Increment(nodes, id, i + client);
+    }
+  }
   // Until it is known to be done, at one node after the other; some once more after that.
-  void Increment(const std::string& region, const std::string& id, int number) const {
+  static void Increment(std::vector<io::HttpClient>& nodes, const std::string& id, int number) {
     const io::HttpCall call{.method = "POST",
-                            .path = "/counter/visits",
+                            .path = "/counter/visits?return=none",
                             .headers = {},
                             .body = R"({"by": 1, "id": "0.)" + id + "\"}"};
-    std::size_t node = static_cast<std::size_t>(number) % 3;
-    for (int left = number % kAskedTwiceEvery == 0 ? 2 : 1; left > 0; node = (node + 1) % 3) {
-      if (cluster_.Ask(region, node + 1, call).status == 200) --left;
+    std::size_t node = static_cast<std::size_t>(number) % nodes.size();
+    for (int left = number % kAskedTwiceEvery == 0 ? 2 : 1; left > 0;
+         node = (node + 1) % nodes.size()) {
+      const Result<io::HttpReply> reply = nodes[node].Fetch(call);
+      if (reply && reply->status == 200) --left;
     }
   }
   std::vector<std::future<void>> BeginIncrements() const {
     std::vector<std::future<void>> clients;
     for (const std::string& region : kWhereClientsAre) {
       for (int client = 0; client < kClientsARegion; ++client) {
-        clients.push_back(std::async(std::launch::async, [this, region, client] {
-          for (int i = 0; i < IncrementsARegion() / kClientsARegion; ++i) {
-            const std::string id = region + "-" + std::to_string(client) + "-" + std::to_string(i);
-            Increment(region, id, i + client);
-          }
-        }));
+        clients.push_back(std::async(std::launch::async,
+                                     [this, region, client] { MakeIncrements(region, client); }));
       }
     }
     return clients;
@@ -56,9 +65,8 @@ class DataTypesTest : public testing::Test {
   }
   std::string Addresses() const {
     std::string addresses;
-    for (std::size_t region = 0; region < kWhereClientsAre.size(); ++region) {
-      const std::size_t port = cluster_.base_port() + region * 30 + 1;
-      addresses += (region == 0 ? "" : " ") + ("http://127.0.0.1:" + std::to_string(port));
+    for (const std::string& region : kWhereClientsAre) {
+      addresses += (addresses.empty() ? "" : " ") + cluster_.Address(region, 1);
     }
     return addresses;
   }
@@ -92,10 +100,12 @@ TEST_F(DataTypesTest, EveryIncrementCountsOnceWhileALinkIsCutAndANodeDies) {
 TEST_F(DataTypesTest, TheExamplesSurviveTheLossOfTheNearestRegion) {
   EXPECT_EQ(Example("python3 visits.py visit home").output, "1\n");
   EXPECT_EQ(Example("node cart.mjs ada add milk 2").output, "2 milk\n");
-  EXPECT_TRUE(Eventually([&] {
-    return cluster_.Page("eu-west", 1, "/map/cart:ada/milk").status == 200 &&
-           cluster_.Page("eu-west", 1, "/counter/visits:home").status == 200;
-  }));
+  for (const char* const region : {"eu-west", "ap-south"}) {  // either may be the nearest one next
+    EXPECT_TRUE(Eventually([&] {
+      return cluster_.Page(region, 1, "/map/cart:ada/milk").status == 200 &&
+             cluster_.Page(region, 1, "/counter/visits:home").status == 200;
+    }));
+  }
   for (const char* const node : {"us-east-1", "us-east-2", "us-east-3"}) {
     Do(std::string("kill ") + node);
   }

@@ -47,12 +47,15 @@ TEST(HttpTypesTest, AMapHasValuesAndCounters) {
                        const std::string& body = "") {
     return Answer(cluster, "us-east", method, path, body);
   };
-  EXPECT_EQ(ask("PATCH", "/map/ada", R"({"name": "Ada", "city": "London"})"), R"({"done":2})");
+  const std::string patched = ask("PATCH", "/map/ada", R"({"name": "Ada", "city": "London"})");
+  EXPECT_EQ(patched.substr(0, 31), R"({"done":2,"contexts":{"city":"A)") << patched;
   EXPECT_EQ(ask("POST", "/map/ada/visits"), R"({"value":1,"generation":0})");
   EXPECT_EQ(ask("GET", "/map/ada/visits"), R"({"count":1,"generation":0})");
   EXPECT_EQ(ask("GET", "/map/ada/name").substr(0, 14), R"({"value":"Ada")");
   EXPECT_EQ(ask("DELETE", "/map/ada/name"), R"({"removed":1})");
-  EXPECT_EQ(ask("GET", "/map/ada/name"), "404");
+  const auto deleted = cluster.Page("us-east", 2, "/map/ada/name");
+  EXPECT_EQ(deleted.status, 404);
+  EXPECT_NE(deleted.body.find("\"context\":\"A"), std::string::npos) << deleted.body;
   EXPECT_EQ(ask("GET", "/keys"), R"({"keys":[{"key":"ada","types":["map"]}]})");
   const std::string operations = R"({"operations": [{"op": "increment", "key": "n"},)"
                                  R"({"op": "contains", "key": "s", "member": "m"}]})";

@@ -107,5 +107,14 @@ TEST_F(RunbooksTest, AChangeDoesNotEnd) {
   Runbook("a-change-does-not-end").RunAll(cluster);
 }
 
+TEST_F(RunbooksTest, CertificatesEnd) {
+  Cluster cluster({"us-east"});
+  ASSERT_TRUE(cluster.Up({"--encrypted"}));
+  const auto issued = cluster.Meridian(
+      {"credentials", "issue", "--days", "5", "--dir", cluster.directory() + "/home/credentials"});
+  ASSERT_EQ(issued.code, 0) << issued.output;
+  Runbook("certificates-end").RunAll(cluster);
+}
+
 }  // namespace
 }  // namespace meridian::process_tests

@@ -72,5 +72,19 @@ TEST_F(TopologyInForceTest, CommandsGoByWhatWasAppliedFromAnotherFile) {
   EXPECT_EQ(loaded.code, 0) << loaded.output;
 }
 
+TEST_F(TopologyInForceTest, AWebPageMayWriteOnceItsOriginIsApplied) {
+  const io::HttpCall write{"PUT",
+                           "/kv/cart",
+                           {"Origin: https://app.example.com", "Content-Type: text/plain"},
+                           R"({"value": "milk"})"};
+  EXPECT_EQ(cluster_.Ask("eu-west", 1, write).status, 403);
+  const std::string next = cluster_.directory() + "/next.yaml";
+  std::ofstream(next) << WithCarts(2) + "cors: [https://app.example.com]\n";
+  EXPECT_THAT(cluster_.Meridian({"topology", "plan", next}).output, HasSubstr("cors"));
+  const auto applied = cluster_.Meridian({"topology", "apply", next, "--version", "2", "--watch"});
+  ASSERT_EQ(applied.code, 0) << applied.output;
+  EXPECT_TRUE(Eventually([&] { return cluster_.Ask("eu-west", 1, write).status == 200; }));
+}
+
 }  // namespace
 }  // namespace meridian::process_tests

@@ -93,6 +93,31 @@ TEST_F(TypesTest, WhatHasATimeToLiveIsGoneAfterIt) {
   EXPECT_NE(Say("get stays").find("expires in"), std::string::npos);
 }
 
+TEST_F(TypesTest, ABatchOfAnyLengthIsDoneAndTellsOfEach) {
+  const auto batch = [&](const std::string& operations) {
+    return cluster_.Shell("echo '" + operations + "' | meridian batch -");
+  };
+  const auto some = batch(R"({"operations": [{"op": "add", "key": "cart", "member": "milk"},)"
+                          R"( {"op": "increment", "key": "visits", "by": 2}]})");
+  EXPECT_EQ(some.output, "{\"status\":200}\n{\"status\":200,\"value\":2,\"generation\":0}\n");
+  EXPECT_EQ(some.code, 0);
+  const auto nothing = batch(R"({"op": "get", "key": "nothing"})");
+  EXPECT_NE(nothing.output.find("\"status\":404"), std::string::npos) << nothing.output;
+  EXPECT_EQ(nothing.code, 1);
+  const auto wrong =
+      batch("{\"op\": \"add\", \"key\": \"cart\", \"member\": \"tea\"}\n{\"op\": 1}");
+  EXPECT_NE(wrong.output.find("line 2"), std::string::npos) << wrong.output;
+  EXPECT_EQ(wrong.code, 2);
+  EXPECT_EQ(Say("set list cart"), "milk\n");
+
+  const auto many = cluster_.Shell(
+      R"(seq 2500 | sed 's/.*/{"op": "add", "key": "many", "member": "&"}/' > many.json;)"
+      " meridian batch many.json 2>progress | sort | uniq -c; cat progress");
+  EXPECT_NE(many.output.find("2500 {\"status\":200}"), std::string::npos) << many.output;
+  EXPECT_NE(many.output.find("2,500"), std::string::npos) << many.output;
+  EXPECT_EQ(cluster_.Shell("meridian set list many | wc -l").output, "2500\n");
+}
+
 // Adds to one counter, 32 increments at a time, until it is stopped. Returns what has to be
 // counted: all but what was refused for certain.
 std::int64_t IncrementUntil(const std::atomic<bool>& stop, client::BlockingClient& client,

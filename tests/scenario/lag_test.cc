@@ -86,7 +86,7 @@ TEST_F(LagScenarioTest, IsNeverZeroWhileARegionThatReturnedLacksAnything) {
 }
 
 // Both sides write siblings until the joined row is larger than any message between regions.
-TEST_F(LagScenarioTest, ARowThatIsTooLargeToShipIsBehindWithItsAge) {
+TEST_F(LagScenarioTest, ARowLargerThanAMessageIsShippedAllTheSame) {
   s.CutRegions(1, 2);
   s.CutRegions(2, 3);
   for (int i = 0; i < 5; ++i) {
@@ -97,24 +97,10 @@ TEST_F(LagScenarioTest, ARowThatIsTooLargeToShipIsBehindWithItsAge) {
   }
   s.Heal();
   s.RunFor(seconds(30));
-  const std::size_t there =
-      s.Get(Scenario::Node(2, 1), "cart", {.timeout_ms = 30'000}).values.size();
-  const std::size_t here =
-      s.Get(Scenario::Node(1, 1), "cart", {.timeout_ms = 30'000}).values.size();
-  ASSERT_LT(std::min(there, here), 10U) << "it was shipped: this shows nothing";
-  double before = 0;
-  for (int minute = 0; minute < 3; ++minute) {
-    double least = 1e9;
-    for (int second = 0; second < 60; ++second) {
-      s.RunFor(seconds(1));
-      double most = 0;
-      for (std::uint16_t region = 1; region <= 3; ++region) {
-        most = std::max(most, OldestAt(region));
-      }
-      least = std::min(least, most);
-    }
-    EXPECT_GT(least, before) << "minute " << minute;
-    before = least + 30;
+  for (std::uint16_t region = 1; region <= 3; ++region) {
+    const auto cart = s.Get(Scenario::Node(region, 1), "cart", {.timeout_ms = 30'000});
+    EXPECT_EQ(cart.values.size(), 10U) << region;
+    EXPECT_EQ(OldestAt(region), 0) << region;
   }
 }
 

@@ -20,7 +20,10 @@ std::vector<Bytes> LastValues(const Bytes& key, bool nodes_are_told_the_end) {
   TopologyShape shape = Scenario::SmallShape();
   shape.nodes = 4;
   Scenario s(shape);
-  if (!nodes_are_told_the_end) s.cluster().network().SetRewrite(ForgetEnds);
+  if (!nodes_are_told_the_end) {
+    s.cluster().network().SetRewrite(
+        [](const Message& message) { return ForgetEnds(message.body); });
+  }
   const Asking last{.space = "last"};
   const ProcessId stranger = s.NonPrimariesOf(1, key, "last").front();
   const auto primaries = s.PrimariesOf(1, key, "last");

@@ -27,6 +27,7 @@ std::string RunApart(std::uint64_t seed, Plant plant) {
     if (std::freopen("/dev/null", "w", stderr) == nullptr) _exit(2);
     RunOptions options;
     options.plant = plant;
+    if (plant == Plant::kHideVotes) options.ordered = true;
     options.quiet_within = std::chrono::seconds(60);
     const RunReport report = RunSeed(seed, options);
     const std::string said = report.violations.empty() ? "" : report.violations.front();
@@ -43,9 +44,10 @@ std::string RunApart(std::uint64_t seed, Plant plant) {
   return said;
 }
 
-// Found in these words, by the checker that is to find it.
-void ExpectFound(Plant plant, const std::string& words = "") {
-  for (std::uint64_t seed = 1; seed <= kSeeds; ++seed) {
+// Found in these words, by the checker that is to find it. `first` is where to begin: few seeds
+// show some bugs, and under the sanitizers each takes seconds.
+void ExpectFound(Plant plant, const std::string& words = "", std::uint64_t first = 1) {
+  for (std::uint64_t seed = first; seed < first + kSeeds; ++seed) {
     const std::string said = RunApart(seed, plant);
     if (said.empty() || said.find(words) == std::string::npos) continue;
     std::printf("found by seed %llu: %s\n", static_cast<unsigned long long>(seed), said.c_str());
@@ -67,7 +69,7 @@ TEST(PlantedBugsTest, MarkingSeenFromAContextIsFound) {
 }
 
 TEST(PlantedBugsTest, AHintThatIsDroppedBeforeItIsHomeIsFound) {
-  ExpectFound(Plant::kLoseRows, "was dropped when");
+  ExpectFound(Plant::kLoseRows, "was dropped when", 31);
 }
 
 TEST(PlantedBugsTest, WritesThatAreSeenAndNotKeptAreFoundByTheAudit) {
@@ -75,7 +77,7 @@ TEST(PlantedBugsTest, WritesThatAreSeenAndNotKeptAreFoundByTheAudit) {
 }
 
 TEST(PlantedBugsTest, ReadsThatDoNotShowWhatAQuorumHoldsAreFound) {
-  ExpectFound(Plant::kHideRows, "stale: ");
+  ExpectFound(Plant::kHideRows, "stale: ", 55);
 }
 
 TEST(PlantedBugsTest, DeletesThatCoverLessThanAQuorumHoldsAreFound) {
@@ -112,6 +114,30 @@ TEST(PlantedBugsTest, RemovalsThatCoverWhatNobodyObservedAreFound) {
 
 TEST(PlantedBugsTest, IncrementsThatCountAsOftenAsTheyAreTriedAreFound) {
   ExpectFound(Plant::kForgetIds, "miscounted: ");
+}
+
+TEST(PlantedBugsTest, TrimmingWhatNotAllRegionsHaveOverwrittenIsFound) {
+  ExpectFound(Plant::kCutUnasked, "trimmed: ");
+}
+
+TEST(PlantedBugsTest, TakingARowInFlightForALostOneIsFound) {
+  ExpectFound(Plant::kSeeTheFuture, "the audit between regions has");
+}
+
+TEST(PlantedBugsTest, RowsThatAreAcknowledgedWithoutAListForThemAreFound) {
+  ExpectFound(Plant::kAckWithoutList, "claimed: ", 41);
+}
+
+TEST(PlantedBugsTest, AMajorityOfOneLayoutWhilePartitionsMoveIsFound) {
+  ExpectFound(Plant::kCountOneLayout, "", 41);
+}
+
+TEST(PlantedBugsTest, ARegionThatAnswersReadsBeforeItIsCompleteIsFound) {
+  ExpectFound(Plant::kOpenEarly, "early: ");
+}
+
+TEST(PlantedBugsTest, VotesThatAreNotToldAreFound) {
+  ExpectFound(Plant::kHideVotes, "unordered: ", 216);
 }
 
 TEST(PlantedBugsTest, ConcurrentVersionsOfACellThatAreAddedUpAreFound) {

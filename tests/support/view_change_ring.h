@@ -118,6 +118,9 @@ struct ViewChangeRing {
     now.monotonic += time;
     for (auto& [number, member] : members) {
       if (!member.up) continue;
+      // What was voted on is learned at once.
+      const bool moves = ViewOf(number).stage == topology::Stage::kTransitional;
+      if (moves) member.view_change->SetProgress(now, true, false);
       member.view_change->Tick(now);
       Settle(number);
     }

@@ -52,7 +52,7 @@ std::string AllAddresses(const Tried& tried) {
 // Why it cannot be reached; nothing when it can.
 std::optional<std::string> TroubleWith(const Tried& tried) {
   const std::string at = AddressText(tried.http);
-  io::HttpClient client("http://" + at, kAnswerTimeout);
+  io::HttpClient client(UrlOf(tried.http), kAnswerTimeout);
   const auto reply = client.Fetch({.method = "GET", .path = "/status"});
   if (!reply) return "nobody answers at " + at + " (http)";
   const json status = json::parse(reply->body, nullptr, false);

@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "api/partition_name.h"
+#include "cli/connect.h"
 #include "io/http/http_client.h"
 
 namespace meridian::cli {
@@ -20,7 +21,7 @@ std::uint64_t NumberOr0(const json& object, const char* name) {
 }
 
 void AskNode(const topology::Node& node, RegionSizes& sizes) {
-  io::HttpClient client("http://" + ToString(node.http), kPageTimeout);
+  io::HttpClient client(UrlOf(node.http), kPageTimeout);
   std::string path = kFirstPage;
   std::optional<crdt::PartitionKey> place;
   for (;;) {

@@ -8,8 +8,10 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/admin/consent.h"
+#include "cli/admin/order.h"
 #include "cli/admin/reachability.h"
 #include "cli/admin/region_progress.h"
+#include "cli/connect.h"
 #include "cli/exit_codes.h"
 #include "cli/in_force.h"
 #include "cli/text.h"
@@ -24,7 +26,6 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::chrono::milliseconds kDecisionTimeout = std::chrono::seconds(15);
 constexpr std::chrono::milliseconds kLookTimeout{1000};
 constexpr Duration kBetweenLooks = std::chrono::milliseconds(500);
 
@@ -37,51 +38,12 @@ struct ChangeOptions {
   std::uint64_t timeout_s = 600;
 };
 
-io::HttpClient ClientOf(const topology::Node& node, std::chrono::milliseconds timeout) {
-  return {"http://" + ToString(node.http), timeout};
-}
-
-std::string MessageIn(const Bytes& body) {
-  const json answer = json::parse(body, nullptr, false);
-  return answer.is_object() ? answer.value("message", body) : body;
-}
-
-// Asks the nodes of the first region, where changes begin, one after the other.
-int Order(const topology::Topology& topology, const io::HttpCall& call) {
-  for (const topology::Region& region : topology.regions) {
-    if (region.nodes.empty()) continue;
-    std::string last = "no node of " + region.name + " answers";
-    bool was_silent = false;  // a node that may have done it all the same
-    for (const topology::Node& node : region.nodes) {
-      const Result<io::HttpReply> reply = ClientOf(node, kDecisionTimeout).Fetch(call);
-      if (!reply) {
-        was_silent = true;
-        continue;
-      }
-      if (reply->status == 200) {
-        const json answer = json::parse(reply->body, nullptr, false);
-        const json epoch = answer.is_object() ? answer.value("epoch", json()) : json();
-        std::printf("epoch %s is decided\n", epoch.dump().c_str());
-        return kExitOk;
-      }
-      last = MessageIn(reply->body);
-      if (reply->status == 409 && was_silent) {
-        last +=
-            "; a node that was asked first gave no answer, so that change may be yours: see "
-            "`meridian topology status`";
-      }
-      if (reply->status != 503) return Complain(last), kExitNo;
-    }
-    return Complain(last), kExitUnavailable;
-  }
-  return Complain("the topology has no nodes"), kExitUsage;
-}
-
 // How far the region is, as all its nodes tell; null when none answers.
 json LookAt(const topology::Region& region) {
   std::vector<json> pages;
   for (const topology::Node& node : region.nodes) {
-    const auto reply = ClientOf(node, kLookTimeout).Fetch({.method = "GET", .path = "/topology"});
+    io::HttpClient client(UrlOf(node.http), kLookTimeout);
+    const auto reply = client.Fetch({.method = "GET", .path = "/topology"});
     if (reply && reply->status == 200) pages.push_back(json::parse(reply->body, nullptr, false));
   }
   return RegionProgress(pages);
@@ -93,12 +55,14 @@ bool Show(const topology::Topology& topology, const ChangeOptions& options, std:
   std::uint64_t newest = options.version;
   json all = json::object();
   for (const topology::Region& region : topology.regions) {
+    if (region.state == topology::RegionState::kRemoved) continue;
     all[region.name] = LookAt(region);
     newest = std::max(newest, EpochOf(all[region.name]));
   }
   bool complete = true;
   std::string text;
   for (const topology::Region& region : topology.regions) {
+    if (region.state == topology::RegionState::kRemoved) continue;
     const json& look = all[region.name];
     complete =
         complete && !look.is_null() && look.value("complete", false) && EpochOf(look) == newest;
@@ -153,7 +117,7 @@ std::optional<InForce> DecidersOrComplain(const CommonOptions& common, int& exit
   auto told = AskDecidingRegion(*known);
   if (told) return told;
   exit_code = kExitUnavailable;
-  const topology::Region* region = DecidingRegion(*known);
+  const topology::Region* region = known->DecidingRegion();
   Complain("no node of " + (region == nullptr ? std::string("the topology") : region->name) +
            " answers, where changes are decided");
   return std::nullopt;
@@ -173,10 +137,7 @@ int Apply(const CommonOptions& common, const ChangeOptions& options) {
   if (!plan.refusals.empty()) return kExitNo;
   if (const auto refused = RefusalFor(RisksOf(*told, plan, *next), options.yes)) return *refused;
   const int ordered =
-      Order(told->everybody, {.method = "PUT",
-                              .path = "/topology?version=" + std::to_string(options.version),
-                              .headers = {"Content-Type: application/yaml"},
-                              .body = *text});
+      GiveOrder(*told->everybody.DecidingRegion(), ApplyCall(options.version, *text));
   if (ordered != kExitOk || !options.watch) return ordered;
   return Watch(*next, options);
 }
@@ -187,9 +148,9 @@ int Back(const CommonOptions& common, const ChangeOptions& options) {
   if (!told) return exit_code;
   const auto risks = topology::Compare(told->topology, told->serving.topology).risks;
   if (const auto refused = RefusalFor(risks, options.yes)) return *refused;
-  const int ordered =
-      Order(told->everybody,
-            {.method = "DELETE", .path = "/topology?version=" + std::to_string(options.version)});
+  const int ordered = GiveOrder(
+      *told->everybody.DecidingRegion(),
+      {.method = "DELETE", .path = "/topology?version=" + std::to_string(options.version)});
   if (ordered != kExitOk || !options.watch) return ordered;
   return Watch(told->serving.topology, options);
 }

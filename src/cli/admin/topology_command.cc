@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "cli/admin/size_survey.h"
+#include "cli/admin/take_over_command.h"
 #include "cli/admin/topology_change.h"
 #include "cli/admin/topology_report.h"
 #include "cli/exit_codes.h"
@@ -76,7 +77,7 @@ Present PresentOf(const topology::Topology& file, bool offline) {
     return {std::move(told->serving), true, ""};
   }
   if (auto told = offline ? std::nullopt : AskInForce(file)) {
-    const std::string deciding = DecidingRegion(told->topology)->name;
+    const std::string deciding = told->topology.DecidingRegion()->name;
     return {std::move(told->serving), true,
             "no node of " + deciding +
                 " answers, where changes are decided: nothing can be applied until they do"};
@@ -136,6 +137,7 @@ void AddTopologyCommand(CLI::App& app, const CommonOptions& common, int& exit_co
       "Example:\n  meridian topology plan next.yaml");
   plan->callback([&common, &exit_code, planned] { exit_code = Plan(common, *planned); });
   AddTopologyChanges(*topology, common, exit_code);
+  AddTakeOverCommand(*topology, common, exit_code);
 }
 
 }  // namespace meridian::cli

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/admin/disk_growth.h"
 #include "cli/admin/peer_views.h"
 #include "cli/exit_codes.h"
 #include "cli/sandbox/probe.h"
@@ -53,24 +54,41 @@ struct Page {
   std::string name;
   std::string region;
   bool ready = false;
-  std::optional<json> status;
+  std::optional<json> status = {};
+  std::string refusal = {};  // why it does not say how it is
 };
 
-std::vector<Page> AskAll(const topology::Topology& topology) {
+std::vector<Page> PagesOf(const topology::Topology& topology) {
   std::vector<Page> pages;
-  const auto ask = [&](const std::string& name, const std::string& region,
-                       const topology::Address& http) {
-    Page page{name, region, false, StatusOf(http)};
-    page.ready = page.status && IsReady(http);
-    pages.push_back(std::move(page));
+  std::vector<topology::Address> addresses;
+  const auto add = [&](const auto& process, const std::string& region) {
+    pages.push_back({process.name, region});
+    addresses.push_back(process.http);
   };
   for (const topology::Region& region : topology.regions) {
-    for (const topology::Node& node : region.nodes) ask(node.name, region.name, node.http);
-    for (const topology::Gateway& gateway : region.gateways) {
-      ask(gateway.name, region.name, gateway.http);
-    }
+    for (const topology::Node& node : region.nodes) add(node, region.name);
+    for (const topology::Gateway& gateway : region.gateways) add(gateway, region.name);
+  }
+  std::vector<Answer> answers = AskAll(addresses);
+  for (std::size_t i = 0; i < pages.size(); ++i) {
+    pages[i].ready = answers[i].is_ready;
+    pages[i].status = std::move(answers[i].status);
+    pages[i].refusal = std::move(answers[i].refusal);
   }
   return pages;
+}
+
+// One line for each reason.
+std::string RefusalsText(const std::vector<Page>& pages) {
+  std::map<std::string, std::string> names;
+  for (const Page& page : pages) {
+    if (page.refusal.empty()) continue;
+    std::string& of = names[page.refusal];
+    of += (of.empty() ? "" : ", ") + page.name;
+  }
+  std::string text;
+  for (const auto& [refusal, of] : names) text += '\n' + of + ": " + refusal + '\n';
+  return text;
 }
 
 // "12 s ago, 3 found": when its last audit ended, and what it has found since its start.
@@ -89,8 +107,9 @@ std::string AuditOf(const json& status) {
 
 void AddProcess(Table& table, const Page& page) {
   if (!page.status) {
+    const char* const state = page.refusal.empty() ? "down" : "refuses";
     table.Add(
-        {page.name, page.region, Wrong("down"), Wrong("no"), "-", "-", "-", "-", "-", "-", "-"});
+        {page.name, page.region, Wrong(state), Wrong("no"), "-", "-", "-", "-", "-", "-", "-"});
     return;
   }
   const json& status = *page.status;
@@ -102,12 +121,17 @@ void AddProcess(Table& table, const Page& page) {
              CellOf(status, {"dangling_log_rows"}), AuditOf(status)});
 }
 
-// What the nodes of a region say of each other.
-std::string NodesText(const std::vector<Page>& pages) {
+// Of the processes that answer, by name.
+std::map<std::string, json> StatusesOf(const std::vector<Page>& pages) {
   std::map<std::string, json> statuses;
   for (const Page& page : pages) {
     if (page.status) statuses[page.name] = *page.status;
   }
+  return statuses;
+}
+
+// What the nodes of a region say of each other.
+std::string NodesText(const std::map<std::string, json>& statuses) {
   Table table({"node", "for its region", "incarnation", "heard s ago", "phi", "load", "disk room"});
   const auto seen = GatherViews(statuses);
   for (const auto& [name, node] : seen) {
@@ -143,7 +167,7 @@ std::string FillsText(const std::vector<Page>& pages) {
 }
 
 View StatusView(const topology::Topology& topology, bool as_json) {
-  const std::vector<Page> pages = AskAll(topology);
+  const std::vector<Page> pages = PagesOf(topology);
   View view;
   if (as_json) {
     view.json = json::object();
@@ -157,13 +181,12 @@ View StatusView(const topology::Topology& topology, bool as_json) {
   Table table({"process", "region", "state", "ready", "epoch", "partitions", "mutations", "waiting",
                "hints", "orphans", "audit"});
   for (const Page& page : pages) AddProcess(table, page);
-  view.text = table.Text() + NodesText(pages);
-  for (const Page& page : pages) {
-    if (page.status) view.text += HintsText(page.name, *page.status);
-  }
-  view.text += FillsText(pages);
+  const std::map<std::string, json> statuses = StatusesOf(pages);
+  view.text = table.Text() + RefusalsText(pages) + NodesText(statuses);
+  for (const auto& [name, status] : statuses) view.text += HintsText(name, status);
+  view.text += FillsText(pages) + DiskGrowthText(statuses);
   if (std::ranges::all_of(pages, [](const Page& page) { return page.ready; })) return view;
-  view.complaints = {"not all are ready; `meridian dev up` starts what does not run"};
+  view.complaints = {"not all are ready; in a sandbox `meridian dev up` starts what does not run"};
   view.code = kExitNo;
   return view;
 }
@@ -225,7 +248,7 @@ View LagView(const topology::Topology& topology) {
   const WanFigures figures = AskGateways(topology);
   View view{.text = LagText(figures), .json = LagJson(figures)};
   for (const std::string& gateway : figures.silent) {
-    view.complaints.push_back(gateway + " does not answer; see `meridian dev status`");
+    view.complaints.push_back(gateway + " does not answer; see `meridian status`");
     view.code = kExitNo;
   }
   return view;

@@ -7,6 +7,7 @@
 #include "api/missing_namespace.h"
 #include "cli/bench/bench_report.h"
 #include "cli/command_line.h"
+#include "cli/connect.h"
 #include "cli/exit_codes.h"
 #include "cli/help_formatter.h"
 #include "cli/home.h"
@@ -38,16 +39,29 @@ void AddLoadOptions(CLI::App& app, Arguments& arguments) {
   BenchOptions& bench = arguments.bench;
   app.add_option("--region,-r", arguments.region, "Where (default: the topology's first)");
   app.add_option("--namespace,-n", bench.space, "Of the keys")->capture_default_str();
-  AddChoice<BenchOperation>(
-      app, "--operation,-o", bench.operation,
-      {{"put", BenchOperation::kPut}, {"get", BenchOperation::kGet}, {"mix", BenchOperation::kMix}},
-      "put (default), get or mix");
+  AddChoice<BenchOperation>(app, "--operation,-o", bench.operation,
+                            {{"put", BenchOperation::kPut},
+                             {"get", BenchOperation::kGet},
+                             {"mix", BenchOperation::kMix},
+                             {"increment", BenchOperation::kIncrement},
+                             {"add", BenchOperation::kAdd},
+                             {"members", BenchOperation::kMembers},
+                             {"fields", BenchOperation::kFields}},
+                            "put (default), get or mix; increment: of counters; add: a member to a "
+                            "set; members, fields: a "
+                            "page of a set, of a map");
   app.add_option("--read-fraction", bench.read_fraction, "Of a mix")
       ->capture_default_str()
       ->check(CLI::Range(0.0, 1.0));
   app.add_option("--keys", bench.keys, "How many different ones")
       ->capture_default_str()
       ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{100'000'000}));
+  app.add_option("--elements", bench.elements, "Of each set or map (add, members, fields)")
+      ->capture_default_str()
+      ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{99'999'999}));
+  app.add_option("--page", bench.page, "Members or fields that a call reads")
+      ->capture_default_str()
+      ->check(CLI::Range(std::uint32_t{1}, api::kPageMax));
   app.add_option("--value-bytes", bench.value_bytes, "Random, so they do not compress")
       ->capture_default_str();
   AddLevelOption(app, bench.call.level);
@@ -66,7 +80,7 @@ void AddLoadOptions(CLI::App& app, Arguments& arguments) {
       ->delimiter(',')
       ->check(CLI::PositiveNumber);
   app.add_option("--seed", bench.seed, "Of keys and values")->capture_default_str();
-  app.add_flag("--no-fill", arguments.no_fill, "Do not write all keys first (get and mix do)");
+  app.add_flag("--no-fill", arguments.no_fill, "Do not write first what is read or added again");
 }
 
 void AddOptions(CLI::App& app, Arguments& arguments) {
@@ -86,6 +100,8 @@ void AddOptions(CLI::App& app, Arguments& arguments) {
                          "  meridian-bench -o get --level one --seconds 5\n"
                          "  meridian-bench --in-flight 1 --fsync-probe\n"
                          "  meridian-bench --rate 2000 --keys 1000000\n"
+                         "  meridian-bench -o increment\n"
+                         "  meridian-bench -o members --keys 1 --elements 1000000 --page 1000\n"
                          "  meridian-bench --idle 10\n\n") +
              kExitCodesHelp);
 }
@@ -128,13 +144,15 @@ int Fill(const topology::Topology& topology, const BenchOptions& bench) {
   if (!fill) return Complain(fill.error().message), kExitNo;
   if (fill->interrupted) return kExitInterrupted;
   if (fill->missing == 0) return kExitOk;
-  Complain(FormatCount(fill->missing) + " keys could not be written; see `meridian dev status`");
+  Complain(FormatCount(fill->missing) + " rows could not be written; see `meridian status`");
   return kExitUnavailable;
 }
 
 int Load(const Arguments& arguments, const topology::Topology& topology,
          const BenchOptions& bench) {
-  if (bench.operation != BenchOperation::kPut && !arguments.no_fill) {
+  const bool needs_nothing =
+      bench.operation == BenchOperation::kPut || bench.operation == BenchOperation::kIncrement;
+  if (!needs_nothing && !arguments.no_fill) {
     if (const int exit = Fill(topology, bench); exit != kExitOk) return exit;
   }
   BenchReport report;
@@ -165,6 +183,9 @@ int Load(const Arguments& arguments, const topology::Topology& topology,
 
 int RunWith(Arguments& arguments) {
   if (arguments.idle_seconds > 0) return Idle(arguments);
+  if (const auto used = UseCredentials(arguments.common); !used) {
+    return Complain(used.error().message), kExitUsage;
+  }
   const auto topology = TopologyOrComplain(arguments.common);
   if (!topology) return kExitUsage;
   const topology::Region* region = RegionOrComplain(*topology, arguments.region);

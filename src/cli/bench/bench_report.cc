@@ -28,6 +28,23 @@ nlohmann::json LatencyJson(const Histogram& histogram) {
           {"max_us", histogram.max()}};
 }
 
+// What writes and reads are called, in tables and as members of the JSON.
+const char* WriteName(const BenchOptions& options) {
+  switch (options.operation) {
+    case BenchOperation::kIncrement: return "increment";
+    case BenchOperation::kAdd: return "add";
+    default: return "put";
+  }
+}
+
+const char* ReadName(const BenchOptions& options) {
+  switch (options.operation) {
+    case BenchOperation::kMembers: return "members";
+    case BenchOperation::kFields: return "fields";
+    default: return "get";
+  }
+}
+
 // Where a phase ends and the next begins, in seconds.
 std::vector<double> EndsOf(const BenchOptions& options, Duration took) {
   std::vector<double> ends;
@@ -46,8 +63,8 @@ void PrintPhases(const BenchOptions& options, const BenchOutcome& outcome) {
                 FormatNumber(ends[i], 1).c_str(), FormatCount(phase.errors).c_str(),
                 FormatCount(phase.again).c_str());
     Table latency({"latency", "calls", "p50", "p90", "p99", "p99.9", "max"});
-    AddLatency(latency, "put", phase.puts_us);
-    AddLatency(latency, "get", phase.gets_us);
+    AddLatency(latency, WriteName(options), phase.puts_us);
+    AddLatency(latency, ReadName(options), phase.gets_us);
     std::printf("%s", latency.Text().c_str());
   }
 }
@@ -60,8 +77,8 @@ nlohmann::json PhasesJson(const BenchOptions& options, const BenchOutcome& outco
     phases.push_back({{"until_seconds", ends[i]},
                       {"errors", phase.errors},
                       {"in_several_attempts", phase.again},
-                      {"put", LatencyJson(phase.puts_us)},
-                      {"get", LatencyJson(phase.gets_us)}});
+                      {WriteName(options), LatencyJson(phase.puts_us)},
+                      {ReadName(options), LatencyJson(phase.gets_us)}});
   }
   return phases;
 }
@@ -112,8 +129,8 @@ void PrintReport(const BenchOptions& options, const BenchReport& report) {
               FormatDuration(outcome.took).c_str(),
               FormatCount(static_cast<std::uint64_t>(rate)).c_str());
   Table latency({"latency", "calls", "p50", "p90", "p99", "p99.9", "max"});
-  AddLatency(latency, "put", outcome.puts_us);
-  AddLatency(latency, "get", outcome.gets_us);
+  AddLatency(latency, WriteName(options), outcome.puts_us);
+  AddLatency(latency, ReadName(options), outcome.gets_us);
   std::printf("\n%s", latency.Text().c_str());
   std::printf(
       "\nerrors %s, not found %s, siblings %s; retries %s, timeouts %s, lost %s, maybe %s\n",
@@ -138,8 +155,8 @@ nlohmann::json ReportJson(const BenchOptions& options, const BenchReport& report
   json["seconds"] = std::chrono::duration<double>(outcome.took).count();
   json["calls"] = outcome.Calls();
   json["ended"] = outcome.ended;
-  json["put"] = LatencyJson(outcome.puts_us);
-  json["get"] = LatencyJson(outcome.gets_us);
+  json[WriteName(options)] = LatencyJson(outcome.puts_us);
+  json[ReadName(options)] = LatencyJson(outcome.gets_us);
   json["errors"] = outcome.errors;
   json["first_error"] = outcome.first_error;
   json["in_several_attempts"] = outcome.again;

@@ -1,8 +1,9 @@
 #include "cli/bench/bench_run.h"
 
 #include <algorithm>
-#include <cstdio>
 
+#include "cli/bench/bench_calls.h"
+#include "cli/connect.h"
 #include "cli/data/pump.h"
 #include "io/loop/clocks.h"
 
@@ -17,35 +18,24 @@ constexpr std::size_t kBurst = 1024;
 // Of an open loop; beyond it the system is hopelessly behind and the client refuses.
 constexpr std::size_t kOpenLoopInFlightMax = 16384;
 
-Bytes KeyOf(std::uint64_t number) {
-  char key[32];
-  std::snprintf(key, sizeof key, "bench/%08llu", static_cast<unsigned long long>(number));
-  return key;
-}
-
-Bytes ValueOf(std::size_t size, Random& random) {
-  Bytes value(size, '\0');
-  for (char& byte : value) byte = static_cast<char>(random.Next() >> 56);
-  return value;
-}
-
 class BenchRun {
  public:
   BenchRun(const topology::Topology& topology, const BenchOptions& options,
            const std::function<void(bool)>& measured)
       : topology_(topology),
         options_(options),
+        calls_(options),
         measured_(measured),
         random_(options.seed),
         phase_(loop_.context()),
         pacer_(loop_.context()),
-        keep_contexts_(topology.FindNamespace(options.space)->policy ==
-                       topology::Policy::kSiblings),
+        keep_contexts_(!IsOnElements(options.operation) &&
+                       topology.FindNamespace(options.space)->policy ==
+                           topology::Policy::kSiblings),
         contexts_(keep_contexts_ ? options.keys : 0) {}
 
   Result<BenchOutcome> Run() {
-    client::ClientSettings settings;
-    settings.region = options_.region;
+    client::ClientSettings settings = ClientSettingsFor(options_.region);
     settings.seed = options_.seed;
     settings.max_in_flight =
         options_.rate > 0 ? kOpenLoopInFlightMax : std::max<std::size_t>(options_.in_flight, 1);
@@ -110,18 +100,14 @@ class BenchRun {
   void StartOne(Instant due) {
     ++in_flight_;
     const std::uint64_t number = random_.Below(options_.keys);
-    const bool read =
-        options_.operation == BenchOperation::kGet ||
-        (options_.operation == BenchOperation::kMix && random_.Chance(options_.read_fraction));
-    client::Options call = options_.call;
-    if (!read && keep_contexts_) call.context = contexts_[number];
-    auto callback = [this, due, number, read](const ClientAnswer& answer,
-                                              client::CallFigures figures) {
-      Ended(due, number, read, answer, figures);
-    };
-    if (read) return client_->Get(options_.space, KeyOf(number), std::move(call), callback);
-    client_->Put(options_.space, KeyOf(number), ValueOf(options_.value_bytes, random_),
-                 std::move(call), callback);
+    const bool read = IsRead(options_.operation) || (options_.operation == BenchOperation::kMix &&
+                                                     random_.Chance(options_.read_fraction));
+    client_->Do(
+        calls_.Next(number, read, !read && keep_contexts_ ? contexts_[number] : Bytes(), random_),
+        options_.call.timeout,
+        [this, due, number, read](const ClientAnswer& answer, client::CallFigures figures) {
+          Ended(due, number, read, answer, figures);
+        });
   }
   void Ended(Instant due, std::uint64_t number, bool read, const ClientAnswer& answer,
              client::CallFigures figures) {
@@ -159,6 +145,7 @@ class BenchRun {
 
   const topology::Topology& topology_;
   const BenchOptions& options_;
+  const BenchCalls calls_;
   const std::function<void(bool)>& measured_;
   Random random_;
   io::EventLoop loop_;
@@ -182,18 +169,20 @@ class BenchRun {
 
 Result<FillOutcome> FillKeys(const topology::Topology& topology, const BenchOptions& options) {
   Random random(options.seed + 1);
+  const BenchCalls calls(options);
+  const std::uint64_t size = calls.FillSize();
   std::uint64_t stored = 0;
   Pump pump(topology, {options.region, 256}, "fill");
-  const auto figures = pump.Run(options.keys, [&](client::Client& client, std::size_t number,
-                                                  std::function<void()> done) {
-    client.Put(options.space, KeyOf(number), ValueOf(options.value_bytes, random), {},
-               [&stored, done = std::move(done)](const ClientAnswer& answer, client::CallFigures) {
-                 if (answer.status == Status::kOk) ++stored;
-                 done();
-               });
+  const auto figures = pump.Run(size, [&](client::Client& client, std::size_t nth,
+                                          std::function<void()> done) {
+    client.Do(calls.Fill(nth, random), client::Options().timeout,
+              [&stored, done = std::move(done)](const ClientAnswer& answer, client::CallFigures) {
+                if (answer.status == Status::kOk) ++stored;
+                done();
+              });
   });
   if (!figures) return figures.failure();
-  return FillOutcome{options.keys - stored, figures->interrupted};
+  return FillOutcome{size - stored, figures->interrupted};
 }
 
 Result<BenchOutcome> RunBench(const topology::Topology& topology, const BenchOptions& options,

@@ -11,8 +11,9 @@
 // With marks the measured time falls into phases, each with its own figures: a call belongs to the
 // phase in which it was due, however late it ended.
 //
-// Keys are "bench/00000042", even over `keys`; values are random bytes, which do not compress. In a
-// `siblings` namespace a put hands on the context of the last answer about its key.
+// Keys are "bench/00000042", even over `keys`; values are random bytes, which do not compress
+// (cli/bench/bench_calls.h). In a `siblings` namespace a put hands on the context of the last
+// answer about its key.
 
 #pragma once
 
@@ -26,7 +27,15 @@
 
 namespace meridian::cli {
 
-enum class BenchOperation : std::uint8_t { kPut, kGet, kMix };
+enum class BenchOperation : std::uint8_t {
+  kPut,
+  kGet,
+  kMix,
+  kIncrement,
+  kAdd,      // a member to a set
+  kMembers,  // a page of a set
+  kFields    // a page of a map
+};
 
 struct BenchOptions {
   RegionId region;
@@ -34,6 +43,8 @@ struct BenchOptions {
   BenchOperation operation = BenchOperation::kPut;
   double read_fraction = 0.5;  // of a mix
   std::uint64_t keys = 10'000;
+  std::uint64_t elements = 10;  // of each set or map
+  std::uint32_t page = 100;     // members or fields that a call reads
   std::size_t value_bytes = 100;
   std::size_t in_flight = 64;
   double rate = 0;  // calls a second; 0: closed loop
@@ -46,8 +57,8 @@ struct BenchOptions {
 
 // A part of the measured time, or all of it.
 struct BenchPhase {
-  Histogram puts_us;
-  Histogram gets_us;
+  Histogram puts_us;  // and whatever else writes
+  Histogram gets_us;  // and whatever else reads
   std::uint64_t errors = 0;
   std::uint64_t again = 0;  // calls that took more than one attempt
 
@@ -69,7 +80,7 @@ struct FillOutcome {
   std::uint64_t missing = 0;  // keys that were not written, or not surely
   bool interrupted = false;
 };
-// Writes every key once, so that gets find them.
+// Writes once what the calls are about, so that it is there.
 Result<FillOutcome> FillKeys(const topology::Topology& topology, const BenchOptions& options);
 
 // `measured(true)` is called when the warm-up is over, `measured(false)` at the end.

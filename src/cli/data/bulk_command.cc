@@ -126,7 +126,7 @@ int TellVerify(const BulkJob& job, const std::string& region,
     return Complain("interrupted; not all was compared"), kExitInterrupted;
   }
   if (outcome->figures.gave_up) {
-    Complain("gave up: region " + region + " does not answer; see `meridian dev status`");
+    Complain("gave up: region " + region + " does not answer; see `meridian status`");
     if (outcome->Mismatches() == outcome->failed) return kExitUnavailable;
   }
   if (outcome->Mismatches() == 0) return kExitOk;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cli/connect.h"
 #include "io/loop/clocks.h"
 #include "io/loop/event_loop.h"
 
@@ -24,8 +25,7 @@ class PumpRun {
         clock_(loop_.context()) {}
 
   Result<Done> Open(const topology::Topology& topology, RegionId region) {
-    client::ClientSettings settings;
-    settings.region = region;
+    client::ClientSettings settings = ClientSettingsFor(region);
     settings.max_in_flight = std::max(window_, settings.max_in_flight);
     auto client = client::Client::Open(loop_.context(), topology, settings);
     if (!client) return client.failure();

@@ -2,9 +2,11 @@
 
 #include <cstdio>
 
+#include "cli/connect.h"
 #include "cli/exit_codes.h"
 #include "cli/level_option.h"
 #include "cli/text.h"
+#include "io/process/files.h"
 
 namespace meridian::cli {
 namespace {
@@ -43,13 +45,36 @@ std::unique_ptr<Session> Session::Open(const CommonOptions& common, const KeyOpt
   session->call.replicas = options.replicas;
   session->call.timeout = std::chrono::milliseconds(options.timeout_ms);
   session->call.sloppy = options.sloppy;
-  auto client = client::BlockingClient::Open(*topology, {.region = region->id});
+  session->session_file = options.session_file;
+  if (!session->TakeUp()) return nullptr;
+  auto client = client::BlockingClient::Open(*topology, ClientSettingsFor(region->id));
   if (!client) {
     Complain(client.error().message);
     return nullptr;
   }
   session->client = std::move(*client);
   return session;
+}
+
+bool Session::TakeUp() {
+  if (session_file.empty()) return true;
+  call.session = api::kNewSession;
+  if (!io::FileExists(session_file)) return true;
+  const Result<Bytes> text = io::ReadFile(session_file);
+  if (!text) {
+    Complain(text.error().message);
+    return false;
+  }
+  const ByteView line = ByteView(*text).substr(0, text->find('\n'));
+  if (!line.empty()) call.session = line;
+  return true;
+}
+
+api::ClientAnswer Session::Keep(api::ClientAnswer answer) const {
+  if (session_file.empty() || answer.session.empty()) return answer;
+  const Result<Done> written = io::WriteFile(session_file, answer.session + "\n", 0600);
+  if (!written) Complain("the session is not kept: " + written.error().message);
+  return answer;
 }
 
 std::string Session::PlaceWords() const {
@@ -63,6 +88,7 @@ int Failed(const ClientAnswer& answer) {
     return kExitMaybe;
   }
   switch (answer.status) {
+    case Status::kPreconditionFailed:
     case Status::kNotFound: return kExitNo;
     case Status::kBadRequest:
     case Status::kTooLarge: return kExitUsage;
@@ -138,7 +164,7 @@ void AddCountOptions(CLI::App& command, std::int64_t& by, std::string& id) {
 
 bool IsEmptyContext(const CLI::Option& option, const std::string& context) {
   if (option.count() == 0 || !context.empty()) return false;
-  Complain("--context is empty; leave it out to write without one");
+  Complain(option.get_name() + " is empty; leave it out to write without one");
   return true;
 }
 
@@ -152,11 +178,18 @@ void AddPlaceOptions(CLI::App& command, KeyOptions& options) {
 
 void AddKeyOptions(CLI::App& command, KeyOptions& options) {
   command.add_option("KEY", options.key, "Any bytes")->required();
+  AddCallOptions(command, options);
+}
+
+void AddCallOptions(CLI::App& command, KeyOptions& options) {
   AddPlaceOptions(command, options);
   AddLevelOption(command, options.level);
   command.add_option("--replicas", options.replicas, "How many must answer; overrides --level");
   command.add_flag("--sloppy", options.sloppy,
                    "Others may stand in for nodes that are down; --sloppy=false: fail then");
+  command.add_option("--session", options.session_file,
+                     "File that remembers what a user was shown, in any region: nothing older is "
+                     "shown after that. Begins when there is no such file");
 }
 
 void AddTtlOption(CLI::App& command, std::uint64_t& seconds) {

@@ -26,11 +26,14 @@ struct KeyOptions {
   std::uint8_t replicas = 0;
   std::uint32_t timeout_ms = 5000;
   bool sloppy = true;
+  std::string session_file;  // empty: none
 };
 
-// KEY, --region, --namespace, --level, --replicas, --sloppy and --timeout-ms.
+// KEY, --region, --namespace, --level, --replicas, --sloppy, --timeout-ms and --session.
 void AddKeyOptions(CLI::App& command, KeyOptions& options);
-// The two of them that say where, for what is about no key.
+// The same without KEY, for what is about many.
+void AddCallOptions(CLI::App& command, KeyOptions& options);
+// Those that say where and how long, for what is about no key.
 void AddPlaceOptions(CLI::App& command, KeyOptions& options);
 // --ttl, in seconds.
 void AddTtlOption(CLI::App& command, std::uint64_t& seconds);
@@ -41,11 +44,18 @@ struct Session {
 
   // The key, or an element of it, for a command of api/command.h.
   api::OnKey On(Bytes element = {}) const {
-    return {space, key, {call.level, call.replicas, 0, call.sloppy}, std::move(element)};
+    return {space,
+            key,
+            {call.level, call.replicas, 0, call.sloppy, 0, call.session},
+            std::move(element)};
   }
   api::ClientAnswer Do(const client::CallCommand& command) const {
-    return client->Do(command, call.timeout);
+    return Keep(client->Do(command, call.timeout));
   }
+  // Reads --session's file; a new session begins when there is none. False after telling why not.
+  bool TakeUp();
+  // Writes what the answer says of the session to --session's file, for the next command.
+  api::ClientAnswer Keep(api::ClientAnswer answer) const;
   // " --region us-east", and the namespace unless it is the default: for a command that is
   // proposed.
   std::string PlaceWords() const;
@@ -55,6 +65,7 @@ struct Session {
   std::string space;
   Bytes key;
   client::Options call;
+  std::string session_file;
 };
 
 // How a command that was not done ends, after telling why.

@@ -1,4 +1,5 @@
-// `meridian counter|set|map|keys`: what a key can have beside its value, and which keys there are.
+// `meridian counter|set|map|keys|batch`: what a key can have beside its value, which keys there
+// are, and many operations at once.
 
 #pragma once
 
@@ -12,5 +13,6 @@ void AddCounterCommand(CLI::App& app, const CommonOptions& common, int& exit_cod
 void AddSetCommand(CLI::App& app, const CommonOptions& common, int& exit_code);
 void AddMapCommand(CLI::App& app, const CommonOptions& common, int& exit_code);
 void AddKeysCommand(CLI::App& app, const CommonOptions& common, int& exit_code);
+void AddBatchCommand(CLI::App& app, const CommonOptions& common, int& exit_code);
 
 }  // namespace meridian::cli

@@ -3,6 +3,7 @@
 #include <cstdio>
 #include <memory>
 
+#include "cli/connect.h"
 #include "cli/exit_codes.h"
 #include "cli/sandbox/dev_up.h"
 #include "cli/sandbox/probe.h"
@@ -55,7 +56,7 @@ bool IsDown(const Home& home) {
 }
 
 int Purge(const Home& home) {
-  for (const char* part : {"/data", "/logs", "/run", "/secret", "/settings.json"}) {
+  for (const char* part : {"/data", "/logs", "/run", "/secret", "/credentials", "/settings.json"}) {
     const Result<Done> removed = io::Remove(home.root() + part);
     if (!removed) return Failed(removed.error());
   }
@@ -102,9 +103,9 @@ bool AddWanted(Table& table, const Sandbox& sandbox, const ProcessSpec& process)
   const auto pid = sandbox.PidOf(process);
   const bool up = pid && io::StateOf(*pid) != io::ProcessState::kStopped;
   const bool ready = up && (!process.role || IsReady(process.http));
-  AddProcess(table, process.name, pid, ready ? "yes" : "no",
-             process.role ? "http://" + ToString(process.http)
-                          : "127.0.0.1:" + std::to_string(process.ports[0].number));
+  AddProcess(
+      table, process.name, pid, ready ? "yes" : "no",
+      process.role ? UrlOf(process.http) : "127.0.0.1:" + std::to_string(process.ports[0].number));
   return ready;
 }
 
@@ -216,6 +217,10 @@ void AddUp(CLI::App& dev, const CommonOptions& common, int& exit_code) {
   CLI::App* up = dev.add_subcommand("up", "Start what does not run; wait until all is ready");
   const auto options = std::make_shared<UpOptions>();
   const auto emulate_wan = std::make_shared<bool>(true);
+  const auto encrypted = std::make_shared<bool>(true);
+  const CLI::Option* encryption =
+      up->add_flag("--encrypted,!--in-clear", *encrypted,
+                   "With keys for every process, as between hosts, or without (default)");
   const CLI::Option* emulation =
       up->add_flag("--wan-emulation,!--no-wan-emulation", *emulate_wan,
                    "Put an emulated WAN between the regions (default), or let gateways dial each "
@@ -230,7 +235,8 @@ void AddUp(CLI::App& dev, const CommonOptions& common, int& exit_code) {
       "What is not given is as at the last `dev up` here, until `dev down --purge`.\n"
       "Examples:\n  meridian dev up\n  meridian dev up --wan-delay-ms 150 --wan-mbit 10\n"
       "  meridian dev up --topology config/topologies/one-region.yaml --data /tmp/one");
-  up->callback([&common, &exit_code, options, emulation, emulate_wan] {
+  up->callback([&common, &exit_code, options, emulation, emulate_wan, encryption, encrypted] {
+    if (encryption->count() != 0) options->encrypted = *encrypted;
     if (emulation->count() != 0) options->emulate_wan = *emulate_wan;
     exit_code = DevUp(common, *options);
   });

@@ -4,6 +4,9 @@
 #include <cstdio>
 #include <set>
 
+#include "base/host_port.h"
+#include "cli/connect.h"
+#include "cli/credentials_folder.h"
 #include "cli/exit_codes.h"
 #include "cli/in_force.h"
 #include "cli/sandbox/probe.h"
@@ -21,11 +24,15 @@ namespace {
 constexpr Duration kReadyPoll = std::chrono::milliseconds(50);
 constexpr std::size_t kLogLines = 8;
 
-std::string HttpUrlOf(const ProcessSpec& process) {
-  if (process.role) {
-    return "http://" + ToString(process.http);
+// Where clients find it: HTTP, and Redis' protocol if it serves that.
+std::string WaysInto(const ProcessSpec& process, const Settings& settings) {
+  if (!process.role) {
+    return "control on 127.0.0.1:" + std::to_string(process.ports.at(0).number);
   }
-  return "control on 127.0.0.1:" + std::to_string(process.ports.at(0).number);
+  const auto redis = std::ranges::find(process.ports, "redis", &ProcessSpec::Port::use);
+  if (redis == process.ports.end()) return UrlOf(process.http);
+  return UrlOf(process.http) + (settings.encrypted ? "  rediss://" : "  redis://") +
+         JoinHostPort(process.http.host, redis->number);
 }
 
 bool Answers(const ProcessSpec& process, Awaited awaited) {
@@ -55,12 +62,14 @@ Result<Settings> SettingsFor(const Home& home, const UpOptions& options) {
   settings.wan_delay_ms = options.wan_delay_ms.value_or(settings.wan_delay_ms);
   settings.wan_mbit = options.wan_mbit.value_or(settings.wan_mbit);
   settings.wan_port = options.wan_port.value_or(settings.wan_port);
+  settings.encrypted = options.encrypted.value_or(settings.encrypted);
   return settings;
 }
 
 bool SameSystem(const Settings& a, const Settings& b) {
   return a.topology == b.topology && a.emulate_wan == b.emulate_wan &&
-         a.wan_delay_ms == b.wan_delay_ms && a.wan_mbit == b.wan_mbit && a.wan_port == b.wan_port;
+         a.wan_delay_ms == b.wan_delay_ms && a.wan_mbit == b.wan_mbit && a.wan_port == b.wan_port &&
+         a.encrypted == b.encrypted;
 }
 
 // A running system keeps what it was started with: half of it under other settings would not fit,
@@ -70,9 +79,10 @@ Result<Done> MayChange(const Sandbox& wanted) {
   if (running.empty()) return Done{};
   const auto before = wanted.home().LoadSettings();
   if (before && !SameSystem(*before, wanted.settings())) {
-    return Fail(ErrorCode::kIo,
-                running.front().name + " runs with other settings (topology or WAN) in " +
-                    wanted.home().root() + "; stop all first with `meridian dev down`");
+    return Fail(ErrorCode::kIo, running.front().name +
+                                    " runs with other settings (topology, WAN or encryption) in " +
+                                    wanted.home().root() +
+                                    "; stop all first with `meridian dev down`");
   }
   for (const RunningProcess& process : running) {
     if (wanted.Find(process.name) != nullptr) continue;
@@ -83,10 +93,19 @@ Result<Done> MayChange(const Sandbox& wanted) {
   return Done{};
 }
 
+// An emulated WAN that was started before a region came has no links for it.
+bool LacksLinks(const ProcessSpec& process) {
+  return !process.role && std::ranges::any_of(process.ports, [](const ProcessSpec::Port& port) {
+    return !io::ListenerOf(port.number);
+  });
+}
+
 // Starts what does not run.
 Result<Done> StartMissing(const Sandbox& sandbox) {
   for (const ProcessSpec& process : sandbox.processes()) {
-    if (const auto pid = sandbox.PidOf(process)) {
+    if (const auto pid = sandbox.PidOf(process); pid && LacksLinks(process)) {
+      Stop(sandbox.home(), {{process.name, *pid}});
+    } else if (pid) {
       if (io::StateOf(*pid) != io::ProcessState::kStopped) continue;
       return Fail(ErrorCode::kIo,
                   process.name + " is paused; `meridian dev resume " + process.name + "` goes on");
@@ -94,6 +113,24 @@ Result<Done> StartMissing(const Sandbox& sandbox) {
     if (const Result<io::Pid> pid = sandbox.Start(process); !pid) return pid.failure();
   }
   return Done{};
+}
+
+// Also of processes that the topology has got since.
+Result<Done> PrepareCredentials(const Sandbox& sandbox) {
+  if (!sandbox.settings().encrypted) return Done{};
+  const CredentialsFolder folder(sandbox.home().CredentialsFolder());
+  constexpr io::Days kLast{365};
+  if (!folder.HasAuthority()) return InitCredentials(folder, sandbox.topology(), kLast);
+  std::vector<std::string> missing;
+  for (const ProcessSpec& process : sandbox.processes()) {
+    if (process.role && !io::FileExists(folder.FileOf(process.name)))
+      missing.push_back(process.name);
+  }
+  if (missing.empty()) return Done{};
+  Result<io::Authority> authority = folder.LoadAuthority();
+  if (!authority) return authority.failure();
+  const auto issued = folder.Issue(*authority, sandbox.topology(), missing, kLast);
+  return issued ? folder.ReissueClients(*authority, kLast) : issued.failure();
 }
 
 // All of it that must not happen twice at once. kInvalidArgument: what is wanted is not right.
@@ -107,6 +144,7 @@ Result<Sandbox> StartAsWanted(const Home& home, const UpOptions& options) {
   Sandbox sandbox(home, std::move(*topology), *settings);
   if (const auto may = MayChange(sandbox); !may) return may.failure();
   if (const auto prepared = home.Prepare(); !prepared) return prepared.failure();
+  if (const auto prepared = PrepareCredentials(sandbox); !prepared) return prepared.failure();
   if (const auto saved = home.SaveSettings(*settings); !saved) return saved.failure();
   if (const auto started = StartMissing(sandbox); !started) return started.failure();
   return sandbox;
@@ -120,15 +158,26 @@ bool AwaitReady(const Sandbox& sandbox, const std::vector<const ProcessSpec*>& p
   std::vector<const ProcessSpec*> waiting = processes;
   // A process that has just begun may be nobody's for a moment: only the second look counts.
   std::set<const ProcessSpec*> missed;
+  // A region that is to join has no node in a ring, and so nothing for its gateways to serve.
+  std::set<std::string> joining;
+  std::set<std::string> serving;
   while (!waiting.empty()) {
     for (const ProcessSpec*& process : waiting) {
       if (Answers(*process, awaited)) {
         const auto pid = sandbox.PidOf(*process);
         std::printf("%-16s ready  pid %-7s %s\n", process->name.c_str(),
-                    pid ? std::to_string(*pid).c_str() : "-", HttpUrlOf(*process).c_str());
+                    pid ? std::to_string(*pid).c_str() : "-",
+                    WaysInto(*process, sandbox.settings()).c_str());
         std::fflush(stdout);
+        serving.insert(process->region);
+        process = nullptr;
+      } else if (process->role == Role::kGateway && joining.contains(process->region) &&
+                 !serving.contains(process->region)) {
+        std::printf("%-16s waits for its region to join: meridian topology apply\n",
+                    process->name.c_str());
         process = nullptr;
       } else if (process->role == Role::kNode && AwaitsPlace(process->http)) {
+        joining.insert(process->region);
         std::printf("%-16s waits for its place in the ring: meridian topology apply\n",
                     process->name.c_str());
         std::fflush(stdout);
@@ -161,6 +210,10 @@ int DevUp(const CommonOptions& common, const UpOptions& options) {
     return Complain(error.message),
            error.code == ErrorCode::kInvalidArgument ? kExitUsage : kExitNo;
   }
+  // They may have been made just now.
+  if (const auto used = UseCredentials(common); !used) {
+    return Complain(used.error().message), kExitUsage;
+  }
   std::vector<const ProcessSpec*> all;
   for (const ProcessSpec& process : sandbox->processes()) all.push_back(&process);
   const auto patience = std::chrono::seconds(options.patience_s);
@@ -173,6 +226,8 @@ int DevUp(const CommonOptions& common, const UpOptions& options) {
   } else {
     std::printf("up: %zu processes\n", all.size());
   }
+  const topology::Address& http = sandbox->topology().regions.front().nodes.front().http;
+  std::printf("to look at it: %s/console\n", UrlOf(http).c_str());
   const std::string& file = sandbox->settings().topology;
   if (const auto mismatch = MismatchWithRing(file, sandbox->topology())) Complain(*mismatch);
   return kExitOk;

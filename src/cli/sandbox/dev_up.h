@@ -12,6 +12,7 @@ namespace meridian::cli {
 
 struct UpOptions {
   // What is not given is as at the last `dev up` here, else the default of Settings.
+  std::optional<bool> encrypted;
   std::optional<bool> emulate_wan;
   std::optional<std::uint64_t> wan_delay_ms;
   std::optional<std::uint64_t> wan_mbit;

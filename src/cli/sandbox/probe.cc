@@ -1,17 +1,15 @@
 #include "cli/sandbox/probe.h"
 
 #include <chrono>
+#include <future>
 
+#include "cli/connect.h"
 #include "io/http/http_client.h"
 
 namespace meridian::cli {
 namespace {
 
 using nlohmann::json;
-
-std::string UrlOf(const topology::Address& http) {
-  return "http://" + ToString(http);
-}
 
 template <class T>
 std::optional<T> NumberIn(const json& object, const char* name) {
@@ -47,24 +45,41 @@ void AddFrom(const std::string& gateway, const json& status, WanFigures& figures
 
 }  // namespace
 
-bool IsReady(const topology::Address& http) {
-  io::HttpClient client(UrlOf(http), std::chrono::milliseconds(500));
-  const Result<io::HttpReply> reply =
-      client.Fetch({.method = "GET", .path = "/ready", .headers = {}, .body = {}});
+namespace {
+
+// From another continent the handshakes of TCP and TLS alone take most of a second.
+constexpr std::chrono::seconds kProbeTimeout{3};
+
+bool IsReadyOver(io::HttpClient& client) {
+  const Result<io::HttpReply> reply = client.Fetch({.path = "/ready"});
   return reply && reply->status == 200;
 }
 
-namespace {
+json JsonIn(const io::HttpReply& reply) {
+  json object = json::parse(reply.body, nullptr, false);
+  return object.is_object() ? object : json();
+}
 
 std::optional<json> ObjectAt(const topology::Address& http, std::string path,
                              const std::string& method = "GET") {
-  io::HttpClient client(UrlOf(http), std::chrono::milliseconds(1000));
-  const Result<io::HttpReply> reply =
-      client.Fetch({.method = method, .path = std::move(path), .headers = {}, .body = {}});
+  io::HttpClient client(UrlOf(http), kProbeTimeout);
+  const Result<io::HttpReply> reply = client.Fetch({.method = method, .path = std::move(path)});
   if (!reply || reply->status != 200) return std::nullopt;
-  json status = json::parse(reply->body, nullptr, false);
-  if (!status.is_object()) return std::nullopt;
-  return status;
+  json object = JsonIn(*reply);
+  return object.is_object() ? std::optional(std::move(object)) : std::nullopt;
+}
+
+Answer Ask(const topology::Address& http) {
+  io::HttpClient client(UrlOf(http), kProbeTimeout);
+  const Result<io::HttpReply> reply = client.Fetch({.path = "/status"});
+  if (!reply) return {};
+  json told = JsonIn(*reply);
+  if (reply->status != 200) {
+    const std::string why = told.is_object() ? TextIn(told, "message") : "";
+    return {{}, false, why.empty() ? "HTTP status " + std::to_string(reply->status) : why};
+  }
+  if (!told.is_object()) return {};
+  return {std::move(told), IsReadyOver(client), {}};
 }
 
 // Every byte but letters, digits and what RFC 3986 calls unreserved.
@@ -86,6 +101,21 @@ std::string PercentEncoded(ByteView text) {
 
 }  // namespace
 
+bool IsReady(const topology::Address& http) {
+  io::HttpClient client(UrlOf(http), kProbeTimeout);
+  return IsReadyOver(client);
+}
+
+std::vector<Answer> AskAll(const std::vector<topology::Address>& http) {
+  std::vector<std::future<Answer>> asked;
+  for (const topology::Address& each : http) {
+    asked.push_back(std::async(std::launch::async, [&each] { return Ask(each); }));
+  }
+  std::vector<Answer> answers;
+  for (std::future<Answer>& each : asked) answers.push_back(each.get());
+  return answers;
+}
+
 std::optional<json> BeginAudit(const topology::Address& http, bool rebuild) {
   return ObjectAt(http, rebuild ? "/audit/rebuild" : "/audit", "POST");
 }
@@ -104,6 +134,10 @@ std::optional<json> StatusOf(const topology::Address& http) {
   return ObjectAt(http, "/status");
 }
 
+std::optional<json> HotKeysOf(const topology::Address& http) {
+  return ObjectAt(http, "/hot");
+}
+
 std::optional<json> CopyOf(const topology::Address& http, const std::string& space, ByteView key) {
   return ObjectAt(http, "/ns/" + PercentEncoded(space) + "/ring/" + PercentEncoded(key));
 }
@@ -114,14 +148,21 @@ std::optional<json> ConflictsOf(const topology::Address& http, const std::string
 }
 
 WanFigures AskGateways(const topology::Topology& topology) {
-  WanFigures figures;
+  std::vector<std::string> names;
+  std::vector<topology::Address> addresses;
   for (const topology::Region& region : topology.regions) {
     for (const topology::Gateway& gateway : region.gateways) {
-      if (const auto status = StatusOf(gateway.http)) {
-        AddFrom(gateway.name, *status, figures);
-      } else {
-        figures.silent.push_back(gateway.name);
-      }
+      names.push_back(gateway.name);
+      addresses.push_back(gateway.http);
+    }
+  }
+  WanFigures figures;
+  const std::vector<Answer> answers = AskAll(addresses);
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    if (answers[i].status) {
+      AddFrom(names[i], *answers[i].status, figures);
+    } else {
+      figures.silent.push_back(names[i]);
     }
   }
   return figures;
@@ -131,7 +172,7 @@ std::optional<bool> AllHold(const topology::Topology& topology, const WanFigures
                             const std::string& origin) {
   bool all = true;
   for (const topology::Region& region : topology.regions) {
-    if (region.name == origin) continue;
+    if (region.name == origin || region.state == topology::RegionState::kRemoved) continue;
     bool told = false;
     for (const Lag& lag : figures.lags) {
       if (lag.origin != origin || lag.target != region.name || !lag.mutations) continue;

@@ -24,6 +24,15 @@ bool AwaitsPlace(const topology::Address& http);
 // Nothing if it does not answer with a JSON object.
 std::optional<nlohmann::json> StatusOf(const topology::Address& http);
 
+// What a process says of itself, or why it says nothing.
+struct Answer {
+  std::optional<nlohmann::json> status;
+  bool is_ready = false;
+  std::string refusal;  // empty: it did not refuse; without `status` it does not answer
+};
+// Asks all of them at once, for one that is far away takes its time. In their order.
+std::vector<Answer> AskAll(const std::vector<topology::Address>& http);
+
 // What a node itself holds of a key. Nothing if it does not answer so.
 std::optional<nlohmann::json> CopyOf(const topology::Address& http, const std::string& space,
                                      ByteView key);
@@ -31,6 +40,9 @@ std::optional<nlohmann::json> CopyOf(const topology::Address& http, const std::s
 // The concurrent versions of a key as a quorum holds them. Nothing if the node does not answer so.
 std::optional<nlohmann::json> ConflictsOf(const topology::Address& http, const std::string& space,
                                           ByteView key);
+
+// The keys that a node is asked for most. Nothing if it does not answer so.
+std::optional<nlohmann::json> HotKeysOf(const topology::Address& http);
 
 // Begins an audit of what the node holds; its figures then. Nothing if it does not begin.
 std::optional<nlohmann::json> BeginAudit(const topology::Address& http, bool rebuild);

@@ -32,10 +32,18 @@ bool IsNamed(const std::vector<std::string>& command, const std::string& name) {
          OptionOf(command, "--name") == name;
 }
 
-// By whatever path it was told. The emulator has no secret, but is told the home itself.
+// The home that a process was told by the path of its keys, or, as the emulator has none, itself.
+std::string HomeToldIn(const std::vector<std::string>& command) {
+  if (const std::string secret = OptionOf(command, "--secret"); !secret.empty()) {
+    return io::ParentOf(secret);
+  }
+  const std::string credentials = OptionOf(command, "--credentials");
+  return credentials.empty() ? OptionOf(command, "--data")
+                             : io::ParentOf(io::ParentOf(credentials));
+}
+
 bool IsOfHome(const std::vector<std::string>& command, const Home& home) {
-  const std::string secret = OptionOf(command, "--secret");
-  const std::string told = secret.empty() ? OptionOf(command, "--data") : io::ParentOf(secret);
+  const std::string told = HomeToldIn(command);
   return !told.empty() && io::CanonicalPath(told) == home.root();
 }
 

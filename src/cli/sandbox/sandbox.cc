@@ -13,12 +13,16 @@ std::vector<EmulatedLink> EmulatedLinks(const topology::Topology& topology,
                                         const Settings& settings) {
   std::vector<EmulatedLink> links;
   std::uint16_t port = settings.wan_port;
-  for (const topology::Region& from : topology.regions) {
-    for (const topology::Region& to : topology.regions) {
-      if (from.id == to.id) continue;
-      for (const topology::Gateway& gateway : to.gateways) {
-        links.push_back({from.name, to.name, gateway.name, ++port, gateway.wan});
-      }
+  const auto add = [&](const topology::Region& from, const topology::Region& to) {
+    for (const topology::Gateway& gateway : to.gateways) {
+      links.push_back({from.name, to.name, gateway.name, ++port, gateway.wan});
+    }
+  };
+  // A region that comes later leaves the ports of the others as they are.
+  for (auto one = topology.regions.begin(); one != topology.regions.end(); ++one) {
+    for (auto other = topology.regions.begin(); other != one; ++other) {
+      add(*one, *other);
+      add(*other, *one);
     }
   }
   return links;
@@ -74,12 +78,21 @@ void Sandbox::AddEmulator() {
   processes_.push_back(std::move(spec));
 }
 
+void Sandbox::AddKeys(ProcessSpec& spec) const {
+  const std::string option = settings_.encrypted ? "--credentials" : "--secret";
+  const std::string file =
+      settings_.encrypted ? home_.CredentialsOf(spec.name) : home_.SecretFile();
+  spec.arguments.insert(spec.arguments.end(), {option, file});
+}
+
 ProcessSpec Sandbox::NodeSpec(const topology::Region& region, const topology::Node& node) const {
   ProcessSpec spec{node.name, region.name, Role::kNode, node.http, {}, {}};
   spec.ports = {{"http", node.http.port}, {"ring", node.ring.port}, {"client", node.client.port}};
+  if (node.redis.port != 0) spec.ports.push_back({"redis", node.redis.port});
   spec.arguments = {
       binaries_ + "/meridiand", "--topology", settings_.topology, "--name", node.name, "--data",
-      home_.DataOf(node.name),  "--secret",   home_.SecretFile()};
+      home_.DataOf(node.name)};
+  AddKeys(spec);
   return spec;
 }
 
@@ -88,13 +101,9 @@ ProcessSpec Sandbox::GatewaySpec(const topology::Region& region,
   ProcessSpec spec{gateway.name, region.name, Role::kGateway, gateway.http, {}, {}};
   spec.ports = {
       {"http", gateway.http.port}, {"ring", gateway.ring.port}, {"wan", gateway.wan.port}};
-  spec.arguments = {binaries_ + "/meridian-gateway",
-                    "--topology",
-                    settings_.topology,
-                    "--name",
-                    gateway.name,
-                    "--secret",
-                    home_.SecretFile()};
+  spec.arguments = {binaries_ + "/meridian-gateway", "--topology", settings_.topology, "--name",
+                    gateway.name};
+  AddKeys(spec);
   if (!settings_.emulate_wan) return spec;
   for (const EmulatedLink& link : EmulatedLinks(topology_, settings_)) {
     if (link.from != region.name) continue;

@@ -68,6 +68,7 @@ class Sandbox {
 
  private:
   void AddEmulator();
+  void AddKeys(ProcessSpec& spec) const;
   ProcessSpec NodeSpec(const topology::Region& region, const topology::Node& node) const;
   ProcessSpec GatewaySpec(const topology::Region& region, const topology::Gateway& gateway) const;
 

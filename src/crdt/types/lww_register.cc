@@ -28,4 +28,12 @@ bool LwwRegister::Shows(const Row& row, const Version& version, std::uint64_t no
          });
 }
 
+const Version* LwwRegister::WinnerOf(const Row& row) {
+  const Version* winner = nullptr;
+  for (const Version& version : row.versions) {
+    if (version.value && (winner == nullptr || IsBefore(*winner, version))) winner = &version;
+  }
+  return winner;
+}
+
 }  // namespace meridian::crdt

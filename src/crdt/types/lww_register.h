@@ -23,6 +23,8 @@ struct LwwRegister {
   static std::optional<Change> ChangeOf(const Row& held, WriteRequest request,
                                         const RowLimits& limits);
   static bool Shows(const Row& row, const Version& version, std::uint64_t now_ms = 0);
+  // The live version that all others have lost against; null: there is none.
+  static const Version* WinnerOf(const Row& row);
 };
 
 }  // namespace meridian::crdt

@@ -13,11 +13,6 @@ namespace {
 
 using OperationJson = nlohmann::json;
 
-struct Operation {
-  api::KeyCommand command;
-  Shown shown;
-};
-
 Result<Done> CheckCount(std::size_t count) {
   if (count <= api::Batch::kCommandsMax) return Done{};
   return Bad("these are " + std::to_string(count) + " operations: send at most " +
@@ -135,20 +130,6 @@ Result<Operation> ReadOnField(std::string_view op, OperationJson& body, api::OnK
   return Operation{api::WriteCommand(std::move(*increment)), Shown::kCount};
 }
 
-Result<Operation> ReadOperation(OperationJson& body, const BatchOptions& options) {
-  if (!body.is_object()) return Bad(R"(this is no object like {"op": "get", "key": "cart"})");
-  const Result<std::string_view> named = OperationIn(body);
-  if (!named) return named.failure();
-  const std::string_view op = *named;
-  if (const auto known = CheckMembers(op, body); !known) return known.failure();
-  Result<Bytes> key = TakeNamed(body, "key", /*is_needed=*/true);
-  if (!key) return key.failure();
-  api::OnKey on{
-      options.space, std::move(*key), IsReadOperation(op) ? options.read : options.write, {}};
-  const bool on_member = op == "contains" || op == "add" || op == "remove";
-  return on_member ? ReadOnMember(op, body, std::move(on)) : ReadOnField(op, body, std::move(on));
-}
-
 // Answered as a whole.
 Route RouteOfAll(const std::vector<api::KeyCommand>& commands) {
   api::Batch batch;
@@ -193,6 +174,20 @@ Result<api::KeyCommand> ReadPatch(OperationJson& value, const api::OnKey& map, c
 }
 
 }  // namespace
+
+Result<Operation> ReadOperation(OperationJson& body, const BatchOptions& options) {
+  if (!body.is_object()) return Bad(R"(this is no object like {"op": "get", "key": "cart"})");
+  const Result<std::string_view> named = OperationIn(body);
+  if (!named) return named.failure();
+  const std::string_view op = *named;
+  if (const auto known = CheckMembers(op, body); !known) return known.failure();
+  Result<Bytes> key = TakeNamed(body, "key", /*is_needed=*/true);
+  if (!key) return key.failure();
+  api::OnKey on{
+      options.space, std::move(*key), IsReadOperation(op) ? options.read : options.write, {}};
+  const bool on_member = op == "contains" || op == "add" || op == "remove";
+  return on_member ? ReadOnMember(op, body, std::move(on)) : ReadOnField(op, body, std::move(on));
+}
 
 Result<Route> RouteOperations(ByteView body, const BatchOptions& options) {
   constexpr std::string_view kForm = R"(the body must be JSON, {"operations": [{"op": ...}, ...]})";
@@ -257,7 +252,9 @@ Result<Route> RouteFields(ByteView body, const api::OnKey& map) {
     if (!command) return Bad("field \"" + field + "\": " + command.error().message);
     commands.push_back(std::move(*command));
   }
-  return RouteOfAll(commands);
+  Route route = RouteOfAll(commands);
+  for (const auto& field : read->items()) route.shape.names.push_back(field.key());
+  return route;
 }
 
 }  // namespace meridian::io

@@ -9,6 +9,8 @@
 
 #pragma once
 
+#include <nlohmann/json.hpp>
+
 #include "api/command.h"
 #include "io/http/http_routes.h"
 
@@ -20,6 +22,15 @@ struct BatchOptions {
   api::RequestOptions read;
   api::RequestOptions write;
 };
+
+// One operation, and what its result tells.
+struct Operation {
+  api::KeyCommand command;
+  Shown shown = Shown::kValue;
+};
+
+// {"op": "add", "key": "cart", "member": "milk"}. Leaves the strings in it empty.
+Result<Operation> ReadOperation(nlohmann::json& operation, const BatchOptions& options);
 
 Result<Route> RouteOperations(ByteView body, const BatchOptions& options);
 Result<Route> RouteMembers(ByteView body, const api::OnKey& set);

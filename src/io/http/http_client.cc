@@ -4,6 +4,8 @@
 
 #include <boost/beast/core/string.hpp>
 
+#include "io/security/environment_credentials.h"
+
 namespace meridian::io {
 namespace {
 
@@ -67,9 +69,15 @@ Result<HttpReply> HttpClient::Fetch(const HttpCall& call) {
   CurlHeaders headers;
   Append(headers, "Expect:");  // no round trip before the body
   for (const std::string& line : call.headers) Append(headers, line);
+  const Credentials* own = url.starts_with("https:") ? EnvironmentCredentials() : nullptr;
+  if (own != nullptr) Append(headers, "Authorization: Bearer " + own->token);
+  // It keeps no copy: it has to last until the request is done.
+  const std::string authorities = own == nullptr ? "" : PemOf(own->authorities);
+  curl_blob trusted{const_cast<char*>(authorities.data()), authorities.size(), CURL_BLOB_NOCOPY};
+  if (own != nullptr) curl_easy_setopt(curl, CURLOPT_CAINFO_BLOB, &trusted);
 
   curl_easy_setopt(curl, CURLOPT_URL, url.c_str());
-  curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http");
+  curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
   curl_easy_setopt(curl, CURLOPT_PATH_AS_IS, 1L);  // a key may be ".."
   curl_easy_setopt(curl, CURLOPT_NOPROXY, "*");
   curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);

@@ -6,7 +6,9 @@
 //     R"({"value":"x"})"});
 //
 // A reply of any status is a value; an Error means that there was none. It goes to no proxy,
-// follows no redirect and speaks nothing but HTTP. Not for a machine's thread.
+// follows no redirect and speaks nothing but HTTP. Over https it shows the access token of
+// io/security/environment_credentials, and believes the authorities there. Not for a machine's
+// thread.
 
 #pragma once
 

@@ -5,9 +5,12 @@
 #include <optional>
 
 #include "api/partition_name.h"
+#include "io/http/console_file.h"
 #include "io/http/http_answers.h"
+#include "io/http/repair_routes.h"
 #include "io/http/type_routes.h"
 #include "io/http/unsupported_headers.h"
+#include "io/http/write_condition.h"
 #include "io/http/written_content.h"
 
 namespace meridian::io {
@@ -18,10 +21,12 @@ namespace http = boost::beast::http;
 struct Path {
   Page page = Page::kKey;
   std::string space = "default";
-  Bytes key;                // of Page::kKey, kRing and kConflicts
-  bool rebuild = false;     // of Page::kAudit
-  crdt::PartitionKey from;  // of Page::kSizes
-  TypePath type;            // of Page::kTypes
+  Bytes key;                          // of Page::kKey, kRing and kConflicts
+  bool rebuild = false;               // of Page::kAudit
+  crdt::PartitionKey from;            // of Page::kSizes
+  Bytes repair;                       // of Page::kRepair: its number
+  const ConsoleFile* file = nullptr;  // of Page::kConsole
+  TypePath type;                      // of Page::kTypes
 };
 
 // Takes `prefix` off the front of `text`, if it is there.
@@ -34,10 +39,18 @@ bool Skip(ByteView& text, ByteView prefix) {
 std::optional<Page> PageAt(ByteView path) {
   if (path == "/health") return Page::kHealth;
   if (path == "/ready") return Page::kReady;
+  if (path == "/ready/region") return Page::kRegionReady;
+  if (path == "/region/rescue") return Page::kRescue;
   if (path == "/metrics") return Page::kMetrics;
   if (path == "/status") return Page::kStatus;
   if (path == "/audit" || path == "/audit/rebuild") return Page::kAudit;
+  if (path == "/repair") return Page::kRepairOrder;
+  if (path.starts_with("/repair/")) return Page::kRepair;
   if (path == "/openapi.yaml") return Page::kOpenApi;
+  if (path == "/hot") return Page::kHot;
+  if (path == "/system") return Page::kSystem;
+  if (FindConsoleFile(path) != nullptr) return Page::kConsole;
+  if (path == "/topology/plan") return Page::kPlan;
   if (path == "/topology") return Page::kTopology;
   if (path == "/topology/sizes" || path.starts_with("/topology/sizes/")) return Page::kSizes;
   return std::nullopt;
@@ -58,6 +71,8 @@ Result<std::optional<Path>> ParsePath(ByteView text) {
   if (const std::optional<Page> page = PageAt(text)) {
     path.page = *page;
     path.rebuild = text == "/audit/rebuild";
+    path.file = FindConsoleFile(text);
+    if (*page == Page::kRepair) path.repair = text.substr(text.find('/', 1) + 1);
     if (*page == Page::kSizes) {
       const Result<crdt::PartitionKey> from = PlaceIn(text);
       if (!from) return from.failure();
@@ -99,14 +114,22 @@ const char* MethodsOf(Page page) {
   switch (page) {
     case Page::kKey:
     case Page::kTopology: return "GET, HEAD, PUT, DELETE";
+    case Page::kRepairOrder:
+    case Page::kRescue:
+    case Page::kPlan:
     case Page::kAudit: return "POST";
+    case Page::kRepair:
     case Page::kHealth:
     case Page::kReady:
+    case Page::kRegionReady:
     case Page::kMetrics:
     case Page::kStatus:
     case Page::kRing:
     case Page::kConflicts:
     case Page::kOpenApi:
+    case Page::kConsole:
+    case Page::kSystem:
+    case Page::kHot:
     case Page::kSizes: return "GET, HEAD";
     case Page::kTypes: break;  // each has its own
   }
@@ -155,6 +178,11 @@ Result<api::Command> ReadKeyCommand(HttpRequest& request, Path path, ByteView qu
   const bool put = request.method() == http::verb::put;
   Result<Content> content = ReadContent(request, *parameters, put);
   if (!content) return content.failure();
+  if (HasCondition(request)) {
+    auto write = ReadConditionalWrite(request, std::move(on_key), std::move(*content));
+    if (!write) return write.failure();
+    return api::Command(std::move(*write));
+  }
   if (!put) return api::Command(api::Delete{std::move(on_key), std::move(content->context)});
   return api::Command(api::Put{std::move(on_key), std::move(content->value),
                                std::move(content->context), content->expires_in_ms});
@@ -167,15 +195,23 @@ Result<api::Command> CommandOf(HttpRequest& request, Path path, ByteView query,
     case Page::kKey: return ReadKeyCommand(request, std::move(path), query, timeout_ms_max);
     case Page::kTypes:  // a Route of their own
     case Page::kOpenApi:
+    case Page::kConsole:
     case Page::kHealth:  // answered without the machine
     case Page::kReady: return api::Command(api::GetReadiness{});
+    case Page::kRegionReady: return api::Command(api::GetRegionReadiness{});
+    case Page::kRescue: return api::Command(api::RescueRegion{});
     case Page::kMetrics: return api::Command(api::GetMetrics{});
+    case Page::kSystem:  // takes what this takes
     case Page::kStatus: return api::Command(api::GetStatus{});
     case Page::kRing: return api::Command(api::GetCopy{std::move(path.space), std::move(path.key)});
     case Page::kConflicts:
       return api::Command(api::GetConflicts{{std::move(path.space), std::move(path.key)}});
     case Page::kAudit: return api::Command(api::BeginAudit{path.rebuild});
     case Page::kSizes: return api::Command(api::GetPartitionSizes{path.from});
+    case Page::kHot: return api::Command(api::GetHotKeys{});
+    case Page::kPlan: return api::Command(api::PlanTopology{std::move(request.body())});
+    case Page::kRepairOrder: return ReadRepairOrder(query);
+    case Page::kRepair: return ReadRepairQuestion(path.repair, query);
     case Page::kTopology: break;
   }
   if (IsRead(request.method())) return api::Command(api::GetTopology{});
@@ -186,12 +222,14 @@ Result<api::Command> CommandOf(HttpRequest& request, Path path, ByteView query,
 // body.
 Result<Done> RefuseExtras(const HttpRequest& request, ByteView query, Page page) {
   const bool changes = page == Page::kTopology && !IsRead(request.method());
-  const bool has_body = page == Page::kKey ? !IsRead(request.method())
-                                           : changes && request.method() == http::verb::put;
+  const bool has_body =
+      page == Page::kKey ? !IsRead(request.method())
+                         : page == Page::kPlan || (changes && request.method() == http::verb::put);
   if (!request.body().empty() && !has_body) {
     return Bad("this request takes no body: leave it out");
   }
-  if (!query.empty() && page != Page::kKey && !changes) {
+  const bool repairs = page == Page::kRepairOrder || page == Page::kRepair;
+  if (!query.empty() && page != Page::kKey && !changes && !repairs) {
     return Bad("this path takes no query parameters");
   }
   return Done{};
@@ -201,7 +239,9 @@ Shape ShapeOf(const HttpRequest& request, Page page) {
   if (page == Page::kKey) return ShapeOfValue(request);
   Shape shape;
   shape.page = page;
-  shape.write = !IsRead(request.method()) && page != Page::kAudit;
+  const bool orders = page == Page::kAudit || page == Page::kRepairOrder || page == Page::kRescue ||
+                      page == Page::kPlan;
+  shape.write = !IsRead(request.method()) && !orders;
   return shape;
 }
 
@@ -236,7 +276,8 @@ Result<Route> RouteOf(HttpRequest& request, Path path, ByteView query,
   if (const auto checked = RefuseExtras(request, query, path.page); !checked) {
     return checked.failure();
   }
-  const Shape shape = ShapeOf(request, path.page);
+  Shape shape = ShapeOf(request, path.page);
+  shape.file = path.file;
   auto command = CommandOf(request, std::move(path), query, timeout_ms_max);
   if (!command) return command.failure();
   return Route{std::move(*command), shape};
@@ -248,14 +289,28 @@ std::vector<OfferedPath> OfferedPaths() {
   std::vector<OfferedPath> paths = {{"/kv/{key}", MethodsOf(Page::kKey)}};
   for (const OfferedPath& path : OfferedTypePaths()) paths.push_back(path);
   const std::pair<const char*, Page> pages[] = {
-      {"/ring/{key}", Page::kRing},      {"/conflicts/{key}", Page::kConflicts},
-      {"/health", Page::kHealth},        {"/ready", Page::kReady},
-      {"/metrics", Page::kMetrics},      {"/status", Page::kStatus},
-      {"/topology", Page::kTopology},    {"/topology/sizes", Page::kSizes},
-      {"/audit", Page::kAudit},          {"/audit/rebuild", Page::kAudit},
+      {"/ring/{key}", Page::kRing},
+      {"/conflicts/{key}", Page::kConflicts},
+      {"/health", Page::kHealth},
+      {"/ready", Page::kReady},
+      {"/metrics", Page::kMetrics},
+      {"/status", Page::kStatus},
+      {"/topology", Page::kTopology},
+      {"/topology/sizes", Page::kSizes},
+      {"/audit", Page::kAudit},
+      {"/audit/rebuild", Page::kAudit},
+      {"/repair", Page::kRepairOrder},
+      {"/repair/{number}", Page::kRepair},
       {"/openapi.yaml", Page::kOpenApi},
+      {"/ready/region", Page::kRegionReady},
+      {"/region/rescue", Page::kRescue},
+      {"/topology/plan", Page::kPlan},
+      {"/console", Page::kConsole},
+      {"/system", Page::kSystem},
+      {"/hot", Page::kHot},
   };
   for (const auto& [path, page] : pages) paths.push_back({path, MethodsOf(page)});
+  paths.push_back({"/at/{process}/{path}", "GET, HEAD"});  // io/http/errand
   return paths;
 }
 
@@ -295,7 +350,11 @@ std::variant<Route, HttpResponse> RouteRequest(HttpRequest request, std::uint32_
   if (!IsOffered(methods, request.method())) {
     return MethodNotAllowed(methods, std::string(request.method_string()));
   }
-  if (auto refusal = RefuseHeaders(request)) return std::move(*refusal);
+  const bool takes_conditions =
+      !IsRead(request.method()) &&
+      ((*path)->page == Page::kKey ||
+       ((*path)->page == Page::kTypes && (*path)->type.page == TypePage::kField));
+  if (auto refusal = RefuseHeaders(request, takes_conditions)) return std::move(*refusal);
   const ByteView query = target.substr(std::min(target.size(), path_text.size() + 1));
   Result<Route> route = RouteOf(request, std::move(**path), query, timeout_ms_max);
   if (!route) return bad(route.error());

@@ -25,20 +25,29 @@ using HttpRequest = boost::beast::http::request<boost::beast::http::string_body>
 using HttpResponse = boost::beast::http::response<boost::beast::http::string_body>;
 
 inline constexpr std::string_view kContextHeader = "X-Meridian-Context";
+inline constexpr std::string_view kSessionHeader = "X-Meridian-Session";
 
 enum class Page : std::uint8_t {
   kKey,
   kHealth,
   kReady,
+  kRegionReady,  // whether clients should come to this region
+  kRescue,       // of a region that was removed
   kMetrics,
   kStatus,
   kRing,
   kConflicts,
   kAudit,
   kTopology,
-  kSizes,  // of partitions
+  kSizes,        // of partitions
+  kRepairOrder,  // of a gateway: has it compare regions
+  kRepair,       // how far that is
+  kHot,          // keys that are asked for most
+  kPlan,         // of a change of the topology
   kOpenApi,
-  kTypes  // counters, sets, maps, lists of keys and batches: `shown` says what
+  kConsole,  // a file of the page for people
+  kSystem,   // what all processes say of themselves
+  kTypes     // counters, sets, maps, lists of keys and batches: `shown` says what
 };
 
 // What an answer about data types tells (io/http/type_answers).
@@ -56,18 +65,22 @@ enum class Shown : std::uint8_t {
   kAll    // of a batch: whether all of it was done
 };
 
+struct ConsoleFile;
+
 // What the answer has to look like.
 struct Shape {
   Page page = Page::kKey;
-  bool write = false;            // a put or a delete
-  bool raw = false;              // Accept: application/octet-stream
-  bool context_header = false;   // the context goes in the header (too)
-  Shown shown = Shown::kValue;   // of Page::kTypes
-  std::vector<Shown> each = {};  // of Shown::kEach
+  const ConsoleFile* file = nullptr;  // of Page::kConsole
+  bool write = false;                 // a put or a delete
+  bool raw = false;                   // Accept: application/octet-stream
+  bool context_header = false;        // the context goes in the header (too)
+  Shown shown = Shown::kValue;        // of Page::kTypes
+  std::vector<Shown> each = {};       // of Shown::kEach
+  std::vector<Bytes> names = {};      // of Shown::kAll: whose contexts are told; empty: nobody's
 };
 
 struct Route {
-  api::Command command;  // no meaning for Page::kHealth and kOpenApi
+  api::Command command;  // no meaning for pages that the machine does not make
   Shape shape;
 };
 

@@ -1,4 +1,4 @@
-// The HTTP endpoint of a process: listens on loopback and hands requests to the machine.
+// The HTTP endpoint of a process: listens and hands requests to the machine.
 //
 //     HttpServer server(context, {.host = "127.0.0.1", .port = 7101}, serve, {});
 //     Result<Done> started = server.Start();
@@ -12,9 +12,9 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/steady_timer.hpp>
 
 #include "io/http/http_session.h"
+#include "io/tcp/accept_loop.h"
 
 namespace meridian::io {
 
@@ -29,29 +29,22 @@ class HttpServer {
   HttpServer(const HttpServer&) = delete;
   HttpServer& operator=(const HttpServer&) = delete;
 
-  // Listens. kInvalidArgument for an address that is not loopback, kIo if the port is taken.
+  // Listens. kInvalidArgument where it may not (io/security/exposure), kIo if the port is taken.
   Result<Done> Start();
   // Stops listening, closes idle connections, lets running requests finish. `drained` is called
   // from the loop when the last one is done; how long that may take is the caller's business.
   void Stop(std::function<void()> drained = {});
 
-  std::uint16_t port() const { return port_; }
+  std::uint16_t port() const { return listener_ ? listener_->port() : 0; }
   std::size_t connections() const { return shared_->sessions.size(); }
 
  private:
-  void Accept();
   void Admit(boost::asio::ip::tcp::socket socket);
-  void RetryAccept();
-  void ScheduleSweep();
-  void Sweep();
+  void DropStranger();
 
   boost::asio::io_context& context_;
-  boost::asio::ip::tcp::acceptor acceptor_;
-  boost::asio::steady_timer sweep_timer_;
-  boost::asio::steady_timer accept_timer_;
   std::shared_ptr<HttpShared> shared_;
-  std::uint16_t port_ = 0;
-  bool sweeping_ = false;  // the timer runs only while there are sessions: idle costs nothing
+  std::shared_ptr<AcceptLoop> listener_;
 };
 
 }  // namespace meridian::io

@@ -6,6 +6,9 @@
 #include <boost/beast/http/read.hpp>
 #include <boost/beast/http/write.hpp>
 
+#include "base/host_port.h"
+#include "io/http/bearer.h"
+#include "io/http/console_file.h"
 #include "io/http/metrics_page.h"
 #include "io/http/openapi_description.h"
 #include "io/http/type_answers.h"
@@ -17,8 +20,14 @@ namespace {
 namespace asio = boost::asio;
 namespace http = boost::beast::http;
 
+// To a client that speaks no TLS where it is spoken.
+constexpr std::string_view kNotInClear =
+    "HTTP/1.1 400 Bad Request\r\nContent-Type: application/json\r\nConnection: close\r\n\r\n"
+    R"({"error":"bad_request","message":"this is encrypted: ask over https, with a token"})"
+    "\n";
 constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
 constexpr std::size_t kReadAhead = 4096;
+constexpr std::chrono::milliseconds kHandshakeTimeout{5'000};
 
 // JSON with base64 takes 4/3 of the value, and some names.
 std::size_t ValueBodyMax(const HttpOptions& options) {
@@ -27,11 +36,16 @@ std::size_t ValueBodyMax(const HttpOptions& options) {
 
 std::size_t BodyMax(const HttpOptions& options, std::string_view target) {
   const std::size_t value = ValueBodyMax(options);
+  target = TargetThere(target);
   return target.starts_with("/topology") ? std::max(value, options.file_bytes_max) : value;
 }
 
 HttpResponse TooLarge(std::string message) {
   return ErrorResponse(http::status::payload_too_large, "too_large", message);
+}
+
+HttpResponse NoNeighboursResponse() {
+  return ErrorResponse(http::status::not_found, "not_found", "this process knows of no others");
 }
 
 api::MetricSet ServerMetrics(const HttpShared& shared) {
@@ -58,6 +72,11 @@ api::MetricSet ServerMetrics(const HttpShared& shared) {
        {},
        shared.refused_total},
       {MetricKind::kCounter,
+       "meridian_http_forbidden_total",
+       "HTTP requests refused because their access token is not good, or does not grant them.",
+       {},
+       shared.forbidden_total},
+      {MetricKind::kCounter,
        "meridian_http_unanswered_total",
        "HTTP requests given up because the machine did not answer.",
        {},
@@ -67,16 +86,79 @@ api::MetricSet ServerMetrics(const HttpShared& shared) {
 
 }  // namespace
 
+std::chrono::milliseconds BetweenSweeps(const HttpOptions& options) {
+  const auto shortest = std::min({options.idle_timeout, options.linger, options.answer_grace});
+  return std::clamp(shortest / 2, std::chrono::milliseconds(10), std::chrono::milliseconds(1'000));
+}
+
 HttpSession::HttpSession(asio::ip::tcp::socket socket, std::shared_ptr<HttpShared> shared)
-    : socket_(std::move(socket)),
+    : stream_(std::move(socket),
+              shared->extras.security ? shared->extras.security->tls() : TlsContext()),
       shared_(std::move(shared)),
-      buffer_(shared_->options.header_bytes_max + kReadAhead) {}
+      buffer_(shared_->options.header_bytes_max + kReadAhead),
+      is_stranger_(stream_.is_encrypted()) {}
 
 void HttpSession::Start() {
-  ReadHeader();
+  Enter(State::kReading, std::min(kHandshakeTimeout, shared_->options.idle_timeout));
+  stream_.Handshake(ByteStream::Side::kAccepted,
+                    [self = shared_from_this()](const std::string& why) {
+                      if (self->state_ == State::kReading) self->OnHandshake(why);
+                    });
+}
+
+void HttpSession::OnHandshake(const std::string& why) {
+  if (why.empty()) return ReadHeader();
+  shared_->extras.security->refused(Remote(), why);
+  // Past TLS, for it may be that the client does not speak it.
+  asio::async_write(stream_.socket(), asio::buffer(kNotInClear),
+                    [self = shared_from_this()](const Code&, std::size_t) { self->Close(); });
+}
+
+std::string HttpSession::Remote() {
+  Code gone;
+  const auto remote = stream_.socket().remote_endpoint(gone);
+  return gone ? "somebody who is gone" : JoinHostPort(remote.address().to_string(), remote.port());
+}
+
+bool HttpSession::RefuseStranger(const HttpRequest& request) {
+  grant_.reset();
+  const auto& security = shared_->extras.security;
+  if (!security || IsForEverybody(request)) return false;
+  const Result<api::Grant> grant = security->check(TokenIn(request));
+  if (grant) {
+    grant_ = *grant;
+    is_stranger_ = false;
+    return false;
+  }
+  ++shared_->forbidden_total;
+  security->refused(Remote(), grant.error().message);
+  Respond(UnauthorizedResponse(grant.error().message));
+  return true;
+}
+
+// Whether the request may go on to the machine.
+bool HttpSession::RefuseUngranted(const Route& route) {
+  if (!shared_->extras.security || IsForEverybody(route.shape.page)) return false;
+  const std::string why =
+      grant_ ? api::ObjectionTo(*grant_, route.command) : std::string("no access token was shown");
+  if (why.empty()) return false;
+  ++shared_->forbidden_total;
+  shared_->extras.security->refused(Remote(), why);
+  Respond(ForbiddenResponse(why));
+  return true;
+}
+
+bool HttpSession::RefuseStrangeBody() {
+  const bool has_body = parser_->chunked() || parser_->content_length().value_or(0) > 0;
+  if (!shared_->extras.security || grant_ || !has_body) return false;
+  ++shared_->forbidden_total;
+  Respond(UnauthorizedResponse("a request with a body takes an access token"));
+  return true;
 }
 
 void HttpSession::Refuse(HttpResponse response) {
+  // Shaking hands with everybody who is too much would be the most that a flood could cost.
+  if (stream_.is_encrypted()) return Close();
   Respond(std::move(response));
 }
 
@@ -90,12 +172,13 @@ void HttpSession::ReadHeader() {
   version_ = 11;
   keep_alive_ = false;  // until a whole request says otherwise
   head_ = false;
+  page_.clear();
   parser_.emplace();
   parser_->header_limit(static_cast<std::uint32_t>(shared_->options.header_bytes_max));
   body_max_ = std::max(ValueBodyMax(shared_->options), shared_->options.file_bytes_max);
   parser_->body_limit(body_max_);
   http::async_read_header(
-      socket_, buffer_, *parser_,
+      stream_, buffer_, *parser_,
       [self = shared_from_this()](Code error, std::size_t) { self->OnHeader(error); });
 }
 
@@ -104,7 +187,9 @@ void HttpSession::OnHeader(Code error) {
   if (error) return OnReadError(error);
   Enter(State::kReading, shared_->options.idle_timeout);  // the wait for the request is over
   const auto& request = parser_->get();
+  page_ = std::string(request[http::field::origin]);
   if (auto refusal = RefuseTransfer(request)) return Respond(std::move(*refusal));
+  if (RefuseStranger(request) || RefuseStrangeBody()) return;
   body_max_ = BodyMax(shared_->options, {request.target().data(), request.target().size()});
   if (parser_->content_length().value_or(0) > body_max_)
     return OnReadError(http::error::body_limit);
@@ -112,7 +197,7 @@ void HttpSession::OnHeader(Code error) {
   if (!ReserveBody()) return;
   const bool waits = boost::beast::iequals(request[http::field::expect], "100-continue");
   if (!waits || request.version() < 11) return ReadBody();
-  asio::async_write(socket_, asio::buffer(kContinue),
+  asio::async_write(stream_, asio::buffer(kContinue),
                     [self = shared_from_this()](Code failed, std::size_t) {
                       if (self->state_ != State::kReading) return;
                       if (failed) return self->Close();
@@ -132,7 +217,7 @@ bool HttpSession::ReserveBody() {
 
 void HttpSession::ReadBody() {
   http::async_read(
-      socket_, buffer_, *parser_,
+      stream_, buffer_, *parser_,
       [self = shared_from_this()](Code error, std::size_t) { self->OnRequest(error); });
 }
 
@@ -163,35 +248,87 @@ void HttpSession::OnRequest(Code error) {
   keep_alive_ = request.keep_alive();
   head_ = request.method() == http::verb::head;
 
+  if (request.target() == "/system") authorization_ = request[http::field::authorization];
+  errand_ = TakeErrand(request);
+  if (!page_.empty()) {
+    if (auto response = AnswerPage(request, Cors())) return Respond(std::move(*response));
+  }
   const auto timeout_max = static_cast<std::uint32_t>(shared_->options.timeout_max.count());
   auto routed = RouteRequest(std::move(request), timeout_max);
   if (auto* response = std::get_if<HttpResponse>(&routed)) return Respond(std::move(*response));
-  Ask(std::get<Route>(routed));
+  const Route& route = std::get<Route>(routed);
+  if (!page_.empty()) {
+    if (auto refusal = RefuseOperation(route.shape)) return Respond(std::move(*refusal));
+  }
+  Ask(route);
 }
 
 void HttpSession::Ask(const Route& route) {
   shape_ = route.shape;
+  if (RefuseUngranted(route)) return;
+  if (errand_) return AskNeighbours(*std::exchange(errand_, std::nullopt));
   if (shape_.page == Page::kHealth) {
     return Respond(PageResponse("application/json", "{\"status\":\"ok\"}\n"));
   }
   if (shape_.page == Page::kOpenApi) {
     return Respond(PageResponse("application/yaml", kOpenApiDescription));
   }
+  if (shape_.page == Page::kConsole) return Respond(ConsoleResponse(*shape_.file));
+  if (shape_.page == Page::kSystem) return AskSystem();
   const HttpOptions& options = shared_->options;
-  if (shared_->requests >= options.requests_max) {
-    ++shared_->refused_total;
-    return Respond(BusyResponse("too many requests at once: try again later"));
-  }
-  ++shared_->requests;
   const auto* on_key = std::get_if<api::KeyCommand>(&route.command);
   const std::uint32_t timeout_ms = on_key ? api::OnKeyOf(*on_key).options.timeout_ms : 0;
   const auto timeout =
       timeout_ms == 0 ? options.timeout_max : std::chrono::milliseconds(timeout_ms);
-  Enter(State::kServing, timeout + options.answer_grace);
+  if (!BeginServing(timeout + options.answer_grace)) return;
   shared_->serve(api::EncodeCommand(route.command),
                  [weak = weak_from_this(), number = ++number_](Bytes answer) {
                    if (const auto self = weak.lock()) self->OnAnswer(number, answer);
                  });
+}
+
+bool HttpSession::BeginServing(std::chrono::milliseconds limit) {
+  if (shared_->requests >= shared_->options.requests_max) {
+    ++shared_->refused_total;
+    Respond(BusyResponse("too many requests at once: try again later"));
+    return false;
+  }
+  ++shared_->requests;
+  Enter(State::kServing, limit);
+  return true;
+}
+
+void HttpSession::AskNeighbours(Errand errand) {
+  if (!shared_->extras.neighbours) return Respond(NoNeighboursResponse());
+  body_share_ = shared_->bodies.Take(kErrandBytesMax);
+  if (!body_share_) {
+    ++shared_->refused_total;
+    return Respond(BusyResponse("too much is being read through this process: try again later"));
+  }
+  if (!BeginServing(shared_->options.timeout_max)) return;
+  RunErrand(stream_.get_executor(), *shared_->extras.neighbours, std::move(errand),
+            [weak = weak_from_this(), number = ++number_](HttpResponse response) {
+              if (const auto self = weak.lock()) self->RespondTo(number, std::move(response));
+            });
+}
+
+void HttpSession::AskSystem() {
+  if (!shared_->extras.neighbours) return Respond(NoNeighboursResponse());
+  if (!BeginServing(shared_->options.timeout_max)) return;
+  if (!shared_->survey) {
+    shared_->survey =
+        std::make_shared<SystemSurvey>(stream_.get_executor(), *shared_->extras.neighbours);
+  }
+  shared_->survey->Ask(authorization_,
+                       [weak = weak_from_this(), number = ++number_](const std::string& page) {
+                         const auto self = weak.lock();
+                         if (self) self->RespondTo(number, PageResponse("application/json", page));
+                       });
+}
+
+void HttpSession::RespondTo(std::uint64_t number, HttpResponse response) {
+  if (state_ != State::kServing || number != number_) return;
+  Respond(std::move(response));
 }
 
 void HttpSession::OnAnswer(std::uint64_t number, ByteView bytes) {
@@ -201,7 +338,9 @@ void HttpSession::OnAnswer(std::uint64_t number, ByteView bytes) {
     return Respond(ErrorResponse(http::status::internal_server_error, "internal",
                                  "the node's answer is damaged: " + answer.error().message));
   }
+  const std::string session = std::exchange(answer->session, {});
   HttpResponse response = ResponseOf(std::move(*answer));
+  if (!session.empty()) response.set({kSessionHeader.data(), kSessionHeader.size()}, session);
   body_share_ = shared_->bodies.Take(response.body().size());
   if (!body_share_ && !shape_.write) {
     ++shared_->refused_total;
@@ -212,19 +351,27 @@ void HttpSession::OnAnswer(std::uint64_t number, ByteView bytes) {
 
 HttpResponse HttpSession::ResponseOf(api::ClientAnswer answer) const {
   switch (shape_.page) {
-    case Page::kReady: return ReadyResponse(answer);
+    case Page::kReady:
+    case Page::kRegionReady: return ReadyResponse(answer);
     case Page::kMetrics: return MetricsResponse(answer);
     case Page::kStatus: {
       const auto& process = shared_->extras.status;
       return StatusResponse(answer, process ? process() : std::string());
     }
     case Page::kAudit:
+    case Page::kRepairOrder:
+    case Page::kRepair:
+    case Page::kRescue:
     case Page::kRing:
     case Page::kConflicts:
     case Page::kTopology:
+    case Page::kPlan:
+    case Page::kHot:
     case Page::kSizes: return StatusResponse(answer, {});
     case Page::kTypes: return TypeResponse(shape_, std::move(answer));
     case Page::kOpenApi:
+    case Page::kConsole:
+    case Page::kSystem:
     case Page::kKey:
     case Page::kHealth: break;
   }
@@ -251,18 +398,20 @@ HttpResponse HttpSession::MetricsResponse(const api::ClientAnswer& answer) const
 void HttpSession::Respond(HttpResponse response) {
   if (state_ == State::kServing) --shared_->requests;
   Enter(State::kWriting, shared_->options.idle_timeout);
-  const bool keep_alive = keep_alive_ && !shared_->draining;
+  const bool keep_alive = keep_alive_ && !shared_->sessions.are_draining();
   response.version(version_);
   response.keep_alive(keep_alive);
+  AllowReading(response, page_, Cors());
   if (head_) response.body().clear();  // its Content-Length stays, as RFC 9110 has it
   response_ = std::move(response);
-  http::async_write(socket_, *response_,
+  http::async_write(stream_, *response_,
                     [self = shared_from_this(), keep_alive](Code error, std::size_t) {
                       if (self->state_ != State::kWriting) return;
                       self->response_.reset();
                       self->body_share_ = {};
                       if (error) return self->Close();
-                      if (!keep_alive || self->shared_->draining) return self->Linger();
+                      const bool ends = !keep_alive || self->shared_->sessions.are_draining();
+                      if (ends) return self->Linger();
                       self->ReadHeader();
                     });
 }
@@ -271,10 +420,10 @@ void HttpSession::Linger() {
   if (state_ != State::kLingering) {
     Enter(State::kLingering, shared_->options.linger);
     Code ignored;
-    socket_.shutdown(asio::ip::tcp::socket::shutdown_send, ignored);
+    stream_.socket().shutdown(asio::ip::tcp::socket::shutdown_send, ignored);
   }
   buffer_.clear();
-  socket_.async_read_some(buffer_.prepare(kReadAhead),
+  stream_.async_read_some(buffer_.prepare(kReadAhead),
                           [self = shared_from_this()](Code error, std::size_t) {
                             if (self->state_ != State::kLingering) return;
                             if (error) return self->Close();
@@ -282,8 +431,8 @@ void HttpSession::Linger() {
                           });
 }
 
-void HttpSession::Sweep(Clock::time_point now) {
-  if (now < deadline_) return;
+void HttpSession::Sweep() {
+  if (Clock::now() < deadline_) return;
   if (state_ != State::kServing) return Close();
   ++shared_->unanswered_total;
   Respond(NoAnswerResponse(shape_));
@@ -300,9 +449,8 @@ void HttpSession::Close() {
   if (state_ == State::kServing) --shared_->requests;
   state_ = State::kClosed;
   Code ignored;
-  socket_.close(ignored);
-  shared_->sessions.erase(shared_from_this());
-  if (shared_->draining && shared_->sessions.empty() && shared_->emptied) shared_->emptied();
+  stream_.socket().close(ignored);
+  shared_->sessions.Remove(shared_from_this());
 }
 
 }  // namespace meridian::io

@@ -1,6 +1,7 @@
 // One connection of the HTTP server: reads a request, has it answered, writes the response,
 // repeats.
 //
+//     shaking hands, if it is encrypted
 //     reading -> serving -> writing -> reading ...        keep-alive; pipelined requests wait their
 //        |                     |                          turn in the kernel and in buffer_
 //        +---- bad request ----+-> lingering -> closed
@@ -20,10 +21,18 @@
 #include <optional>
 #include <set>
 
+#include "api/access.h"
 #include "api/metrics.h"
 #include "base/byte_budget.h"
+#include "io/http/cors.h"
+#include "io/http/errand.h"
 #include "io/http/http_answers.h"
+#include "io/http/system_survey.h"
 #include "io/loop/transport.h"
+#include "io/security/byte_stream.h"
+#include "io/security/exposure.h"
+#include "io/security/server_access.h"
+#include "io/tcp/sessions.h"
 
 namespace meridian::io {
 
@@ -42,37 +51,45 @@ struct HttpOptions {
   // How long past the request's own timeout the machine may take to say so.
   std::chrono::milliseconds answer_grace{5'000};
   std::chrono::milliseconds linger{2'000};
+  Exposure exposure = {};
 };
 
-// What the process adds to the machine's /status and /metrics; either may be empty.
+// What the process knows and the machine does not tell; each may be empty.
 struct HttpExtras {
-  std::function<std::string()> status;  // a JSON object
-  std::function<api::MetricSet()> metrics;
+  std::function<std::string()> status;      // a JSON object, added to /status
+  std::function<api::MetricSet()> metrics;  // added to /metrics
+  std::function<WebOrigins()> cors;         // whose pages may use this server; empty: none
+  std::optional<ServerAccess> security;     // nothing: in clear, for everybody
+  std::optional<Neighbours> neighbours;     // nothing: it is asked about itself only
 };
 
 class HttpSession;
+
+// Often enough for the shortest of what a session may wait for.
+std::chrono::milliseconds BetweenSweeps(const HttpOptions& options);
 
 // What the sessions of one server share.
 struct HttpShared {
   // Bodies up to this size are not counted: there is at most one a connection.
   static constexpr std::size_t kSmallBody = 4096;
 
-  explicit HttpShared(HttpOptions given)
-      : options(std::move(given)), bodies(options.bodies_bytes_max, kSmallBody) {}
+  HttpShared(boost::asio::io_context& context, HttpOptions given)
+      : options(std::move(given)),
+        bodies(options.bodies_bytes_max, kSmallBody),
+        sessions(context, BetweenSweeps(options)) {}
 
   HttpOptions options;
   ByteBudget bodies;
   Serve serve;
   HttpExtras extras;
+  std::shared_ptr<SystemSurvey> survey;  // once somebody has asked
 
-  std::set<std::shared_ptr<HttpSession>> sessions;
+  Sessions<HttpSession> sessions;
   std::size_t requests = 0;  // at the machine
-  bool draining = false;
-  bool abandoned = false;         // the server is gone; only handlers under way hold this
-  std::function<void()> emptied;  // called when the last session closes while draining
 
   std::int64_t requests_total = 0;
   std::int64_t refused_total = 0;  // connections and requests over the limits
+  std::int64_t forbidden_total = 0;
   std::int64_t unanswered_total = 0;
 };
 
@@ -83,9 +100,12 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   HttpSession(boost::asio::ip::tcp::socket socket, std::shared_ptr<HttpShared> shared);
 
   void Start();
+  // Whether it has never shown a good access token where one is needed.
+  bool IsStranger() const { return is_stranger_; }
+  Clock::time_point since() const { return since_; }
   // Instead of Start: says why the connection is not served, and closes it.
   void Refuse(HttpResponse response);
-  void Sweep(Clock::time_point now);
+  void Sweep();
   // Closes if nothing is under way, else after the answer; a request that is still arriving has
   // little time left.
   void Drain();
@@ -97,8 +117,15 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   using Code = boost::beast::error_code;
 
   void Enter(State state, std::chrono::milliseconds limit);
+  void OnHandshake(const std::string& why);
+  // Tells somebody without a good access token so, unless the page is for everybody.
+  bool RefuseStranger(const HttpRequest& request);
+  bool RefuseUngranted(const Route& route);
+  std::string Remote();
   void ReadHeader();
   void OnHeader(Code error);
+  // A page for everybody needs no body: strangers could take all the room there is for bodies.
+  bool RefuseStrangeBody();
   // False, and the client is told, when its body may not be read now.
   bool ReserveBody();
   void ReadBody();
@@ -106,12 +133,18 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   void OnReadError(Code error);
   void Ask(const Route& route);
   void OnAnswer(std::uint64_t number, ByteView bytes);
+  // What only other processes can answer.
+  void AskNeighbours(Errand errand);
+  void AskSystem();
+  void RespondTo(std::uint64_t number, HttpResponse response);
+  bool BeginServing(std::chrono::milliseconds limit);
   HttpResponse ResponseOf(api::ClientAnswer answer) const;
   HttpResponse MetricsResponse(const api::ClientAnswer& answer) const;
   void Respond(HttpResponse response);
   void Linger();
+  WebOrigins Cors() const { return shared_->extras.cors ? shared_->extras.cors() : WebOrigins(); }
 
-  boost::asio::ip::tcp::socket socket_;
+  ByteStream stream_;
   std::shared_ptr<HttpShared> shared_;
   boost::beast::flat_buffer buffer_;
   std::optional<Parser> parser_;
@@ -119,12 +152,18 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   ByteBudget::Share body_share_;          // of the body that is read or written
   std::size_t body_max_ = 0;              // of the request that is read
   State state_ = State::kReading;
+  bool is_stranger_;
+  const Clock::time_point since_ = Clock::now();
   Clock::time_point deadline_;
   std::uint64_t number_ = 0;  // of the request at the machine; an answer to another one is late
   Shape shape_;
   unsigned version_ = 11;
   bool keep_alive_ = false;
   bool head_ = false;
+  std::optional<Errand> errand_;  // the request is for another process
+  std::string authorization_;     // of a request for the whole system, as it is
+  std::string page_;  // the origin of the web page that sent the request; empty: none did
+  std::optional<api::Grant> grant_;  // of the request that is read; nothing: it has shown none
 };
 
 }  // namespace meridian::io

@@ -101,8 +101,9 @@ Result<std::uint32_t> ParseNumber(std::string_view name, std::string_view text,
 Result<api::RequestOptions> ReadOptions(const Parameters& parameters, std::uint32_t timeout_ms_max,
                                         bool read) {
   api::RequestOptions options;
-  if (parameters.Find("X-Meridian-Session")) {
-    return Bad("X-Meridian-Session is not in this release: leave it out");
+  if (auto session = parameters.Find(kSessionHeader)) {
+    if (session->empty()) return Bad("X-Meridian-Session is empty: begin a session with \"new\"");
+    options.session = std::move(*session);
   }
   if (const auto text = parameters.Find("Timeout-Ms")) {
     const Result<std::uint32_t> timeout = ParseNumber("Timeout-Ms", *text, timeout_ms_max);

@@ -79,13 +79,15 @@ OrderedJson FieldBody(api::ListedElement field) {
 Told TellField(const api::ClientAnswer& answer) {
   auto page = PageIn<api::ElementPage>(answer);
   if (!page || page->elements.size() > 1) return Damaged();
-  if (page->elements.empty()) {
+  api::ListedElement field;
+  if (!page->elements.empty()) field = std::move(page->elements.front());
+  if (field.values.empty() && !field.count) {
     api::ClientAnswer nothing;
     nothing.status = api::Status::kNotFound;
+    nothing.context = std::move(field.context);  // if it was deleted
     return Refusal(Shown::kField, nothing);
   }
   Told told;
-  api::ListedElement& field = page->elements.front();
   if (field.values.size() > 1) told.status = http::status::multiple_choices;
   const bool counts = field.count.has_value();
   told.body = FieldBody(std::move(field));
@@ -169,15 +171,18 @@ Told TellOne(Shown shown, api::ClientAnswer answer) {
   return Damaged();
 }
 
+OrderedJson WithStatus(const Told& told) {
+  OrderedJson result = {{"status", static_cast<unsigned>(told.status)}};
+  result.update(told.body);
+  return result;
+}
+
 Told TellEach(const std::vector<Shown>& each, const api::ClientAnswer& answer) {
   if (answer.values.size() != each.size()) return Damaged();
   OrderedJson results = OrderedJson::array();
   for (std::size_t i = 0; i < each.size(); ++i) {
     Result<api::ClientAnswer> one = api::DecodeAnswer(answer.values[i]);
-    Told told = one ? TellOne(each[i], std::move(*one)) : Damaged();
-    OrderedJson result = {{"status", static_cast<unsigned>(told.status)}};
-    result.update(told.body);
-    results.push_back(std::move(result));
+    results.push_back(WithStatus(one ? TellOne(each[i], std::move(*one)) : Damaged()));
   }
   Told told;
   told.body["results"] = std::move(results);
@@ -185,13 +190,15 @@ Told TellEach(const std::vector<Shown>& each, const api::ClientAnswer& answer) {
 }
 
 // The first error is the whole's.
-Told TellAll(const api::ClientAnswer& answer) {
+Told TellAll(const std::vector<Bytes>& names, const api::ClientAnswer& answer) {
   std::optional<api::ClientAnswer> refusal;
+  OrderedJson contexts = OrderedJson::object();
   std::size_t done = 0;
   bool maybe = false;
-  for (const Bytes& value : answer.values) {
-    Result<api::ClientAnswer> one = api::DecodeAnswer(value);
+  for (std::size_t i = 0; i < answer.values.size(); ++i) {
+    Result<api::ClientAnswer> one = api::DecodeAnswer(answer.values[i]);
     if (!one) return Damaged();
+    if (i < names.size() && !one->context.empty()) contexts[names[i]] = one->context;
     maybe |= one->maybe;
     if (one->status == api::Status::kOk) {
       ++done;
@@ -208,6 +215,7 @@ Told TellAll(const api::ClientAnswer& answer) {
     told = Refusal(Shown::kAll, *refusal);
   }
   told.body["done"] = done;
+  if (!contexts.empty()) told.body["contexts"] = std::move(contexts);
   return told;
 }
 
@@ -227,6 +235,10 @@ std::optional<HttpResponse> RawField(const Shape& shape, const api::ClientAnswer
 
 }  // namespace
 
+OrderedJson ResultBody(Shown shown, api::ClientAnswer answer) {
+  return WithStatus(TellOne(shown, std::move(answer)));
+}
+
 HttpResponse TypeResponse(const Shape& shape, api::ClientAnswer answer) {
   const bool good = answer.status == api::Status::kOk;
   if (good && shape.shown == Shown::kField && (shape.raw || shape.context_header)) {
@@ -236,7 +248,7 @@ HttpResponse TypeResponse(const Shape& shape, api::ClientAnswer answer) {
   if (good && shape.shown == Shown::kEach) {
     told = TellEach(shape.each, answer);
   } else if (good && shape.shown == Shown::kAll) {
-    told = TellAll(answer);
+    told = TellAll(shape.names, answer);
   } else {
     told = TellOne(shape.shown, std::move(answer));
   }

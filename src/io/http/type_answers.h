@@ -10,6 +10,8 @@
 
 #pragma once
 
+#include <nlohmann/json.hpp>
+
 #include "api/answer.h"
 #include "io/http/http_routes.h"
 
@@ -17,5 +19,7 @@ namespace meridian::io {
 
 // Of Page::kTypes.
 HttpResponse TypeResponse(const Shape& shape, api::ClientAnswer answer);
+// One of the results of Shown::kEach.
+nlohmann::ordered_json ResultBody(Shown shown, api::ClientAnswer answer);
 
 }  // namespace meridian::io

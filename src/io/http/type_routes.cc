@@ -6,6 +6,7 @@
 #include "io/http/batch_body.h"
 #include "io/http/json_body.h"
 #include "io/http/type_commands.h"
+#include "io/http/write_condition.h"
 #include "io/http/written_content.h"
 
 namespace meridian::io {
@@ -155,6 +156,13 @@ Result<Route> RouteField(const TypeRequest& request) {
   const bool put = method == http::verb::put;
   Result<Content> content = ReadContent(request.http, request.parameters, put);
   if (!content) return content.failure();
+  if (HasCondition(request.http)) {
+    auto write = ReadConditionalWrite(request.http, With(request.on, std::move(element)),
+                                      std::move(*content));
+    if (!write) return write.failure();
+    route.command = api::KeyCommand(api::WriteCommand(std::move(*write)));
+    return route;
+  }
   // Without a context all of the field goes, its counter too.
   if (!put && content->context.empty()) {
     return ReadClear(request, api::Kind::kMap, std::move(element));
@@ -189,7 +197,8 @@ Result<Route> RouteCounter(const TypeRequest& request) {
 }
 
 Result<Route> RouteKeys(const TypeRequest& request) {
-  for (const std::string_view name : {"Consistency", "R", "Sloppy"}) {
+  for (const std::string_view name : {std::string_view("Consistency"), std::string_view("R"),
+                                      std::string_view("Sloppy"), kSessionHeader}) {
     if (request.parameters.Find(name)) {
       return Bad(std::string(name) + " has no meaning for a list of keys: leave it out");
     }
@@ -316,6 +325,9 @@ Result<Route> RouteType(HttpRequest& request, TypePath path, ByteView query,
   }
   const auto of_reads = ReadOptions(*parameters, timeout_ms_max, /*read=*/true);
   if (!of_reads) return of_reads.failure();
+  if (!of_reads->session.empty()) {
+    return Bad("a batch has no session: send what belongs to one by itself");
+  }
   return RouteOperations(request.body(), {read.on.space, *of_reads, *options});
 }
 

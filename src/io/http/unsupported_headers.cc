@@ -17,7 +17,8 @@ struct UnsupportedHeader {
 };
 
 constexpr std::string_view kConditional =
-    "requests cannot be made conditional. A write replaces what was read if it sends its context";
+    "this request cannot be made conditional. A PUT or DELETE of a value or a field can, with "
+    "If-None-Match: * or If-Match";
 constexpr std::string_view kWhole = "values are read and written as a whole";
 constexpr std::string_view kChecksum = "checksums of bodies are not verified";
 constexpr std::string_view kMethod = "send the request with that method itself";
@@ -40,9 +41,10 @@ constexpr std::array<UnsupportedHeader, 14> kUnsupported = {{
 }};
 
 // Each may be sent once: of two values one would be left out.
-constexpr std::array<std::string_view, 9> kSentOnce = {
-    "Content-Type",       "R",           "W", "Consistency", "Sloppy", "Timeout-Ms", "TTL",
-    "X-Meridian-Session", kContextHeader};
+constexpr std::array<std::string_view, 11> kSentOnce = {
+    "If-Match", "If-None-Match",      "Content-Type", "R",
+    "W",        "Consistency",        "Sloppy",       "Timeout-Ms",
+    "TTL",      "X-Meridian-Session", kContextHeader};
 
 // A cache asks whether what it keeps still stands; the answer with the value is always right.
 bool IsCacheValidation(const HttpRequest& request, std::string_view name, std::string_view value) {
@@ -74,10 +76,11 @@ HttpResponse UnsupportedEncoding(std::string_view coding) {
 
 }  // namespace
 
-std::optional<HttpResponse> RefuseHeaders(const HttpRequest& request) {
+std::optional<HttpResponse> RefuseHeaders(const HttpRequest& request, bool takes_conditions) {
   for (const UnsupportedHeader& header : kUnsupported) {
     const auto found = request.find(header.name);
     if (found == request.end() || IsCacheValidation(request, header.name, found->value())) continue;
+    if (takes_conditions && (header.name == "If-Match" || header.name == "If-None-Match")) continue;
     return NotImplemented(header.name, header.reason);
   }
   for (const std::string_view name : kSentOnce) {

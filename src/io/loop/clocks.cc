@@ -1,5 +1,7 @@
 #include "io/loop/clocks.h"
 
+#include <ctime>
+
 #include "base/check.h"
 
 namespace meridian::io {
@@ -10,6 +12,12 @@ Moment Now() {
   const auto system = std::chrono::system_clock::now().time_since_epoch();
   return {Instant(std::chrono::duration_cast<Duration>(steady)),
           WallTime(std::chrono::duration_cast<Duration>(system))};
+}
+
+std::chrono::nanoseconds ThreadTime() {
+  timespec time{};
+  MERIDIAN_CHECK(clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time) == 0);
+  return std::chrono::seconds(time.tv_sec) + std::chrono::nanoseconds(time.tv_nsec);
 }
 
 std::chrono::steady_clock::time_point SteadyTime(Instant instant) {

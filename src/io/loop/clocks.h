@@ -13,6 +13,9 @@ namespace meridian::io {
 
 Moment Now();
 
+// How long a processor has worked for this thread.
+std::chrono::nanoseconds ThreadTime();
+
 // The same instant for timers of the C++ library and Asio. Requires instant != kNever.
 std::chrono::steady_clock::time_point SteadyTime(Instant instant);
 

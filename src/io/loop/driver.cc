@@ -185,6 +185,8 @@ void Driver::Dispatch(Output output) {
       Hold(after, std::move(answer));
     }
   }
+  if (!take_notice_) return;
+  for (Notice& notice : output.notices) take_notice_(std::move(notice));
 }
 
 void Driver::Hold(BatchId after, std::variant<Message, Answer> output) {

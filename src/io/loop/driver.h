@@ -75,6 +75,8 @@ class Driver {
   void UseWan(Transport& wan) { wan_ = &wan; }
   // Called at the end of each turn, in the order added: ClientPort::Flush.
   void AfterTurn(std::function<void()> flush) { after_turn_.push_back(std::move(flush)); }
+  // Who is handed the machine's notices; without anybody they are dropped.
+  void OnNotice(std::function<void(Notice)> take) { take_notice_ = std::move(take); }
 
   // The first turn, which only asks for timers. Run does it, too, and then runs the loop until
   // Stop.
@@ -136,6 +138,7 @@ class Driver {
   Transport* ring_ = nullptr;
   Transport* wan_ = nullptr;
   std::vector<std::function<void()>> after_turn_;
+  std::function<void(Notice)> take_notice_;
 
   std::vector<Message> inbox_;
   std::size_t inbox_bytes_ = 0;

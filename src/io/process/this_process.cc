@@ -29,6 +29,10 @@ std::optional<std::string> EnvironmentVariable(const std::string& name) {
   return value;
 }
 
+void SetEnvironmentVariable(const std::string& name, const std::string& value) {
+  ::setenv(name.c_str(), value.c_str(), 1);
+}
+
 bool IsTerminal() {
   return ::isatty(STDERR_FILENO) == 1;
 }

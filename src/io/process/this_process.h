@@ -15,6 +15,8 @@ namespace meridian::io {
 // The file this process runs from; empty if the kernel does not tell.
 std::string ExecutablePath();
 std::optional<std::string> EnvironmentVariable(const std::string& name);
+// For this process and all that it starts.
+void SetEnvironmentVariable(const std::string& name, const std::string& value);
 // Whether people watch the standard error, and how wide it is.
 bool IsTerminal();
 std::size_t TerminalColumns();

@@ -99,6 +99,12 @@ DiskRoom LastingStorage::Room() const {
   return measured_;
 }
 
+DiskSpace LastingStorage::Space() const {
+  std::error_code unknown;
+  const std::filesystem::space_info space = std::filesystem::space(path_, unknown);
+  return unknown ? DiskSpace{} : DiskSpace{space.available, space.capacity};
+}
+
 Result<std::optional<Bytes>> LastingStorage::Get(Column column, ByteView key) const {
   if (IsWaiting()) {
     const std::scoped_lock lock(mutex_);

@@ -45,6 +45,7 @@ class LastingStorage final : public Storage, public DiskGauge {
   void GiveUp();
 
   DiskRoom Room() const override;
+  DiskSpace Space() const override;
 
   Result<std::optional<Bytes>> Get(Column column, ByteView key) const override;
   Result<std::vector<std::optional<Bytes>>> MultiGet(Column column,

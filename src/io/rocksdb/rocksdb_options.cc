@@ -107,7 +107,10 @@ rocksdb::DBOptions DatabaseOptions(const RocksdbStorage::Options& options) {
 
 std::vector<rocksdb::ColumnFamilyDescriptor> ColumnFamilies(
     const RocksdbStorage::Options& options) {
-  const std::shared_ptr<rocksdb::Cache> cache = rocksdb::NewLRUCache(options.cache_bytes);
+  // In one piece: of 64 shards each has a megabyte, and a filter that is larger, as that of a file
+  // of a million members is, would be read and summed again for every row that is looked up.
+  const std::shared_ptr<rocksdb::Cache> cache =
+      rocksdb::NewLRUCache(options.cache_bytes, /*num_shard_bits=*/0);
   const auto family = [&](const char* name, std::size_t buffer_bytes, bool looked_up_by_key) {
     return rocksdb::ColumnFamilyDescriptor(name,
                                            FamilyOptions(cache, buffer_bytes, looked_up_by_key));

@@ -3,17 +3,15 @@
 // The one-shot SHA-256 calls: their state is a plain struct that can be copied. The EVP interface
 // allocates and copies a provider's context for every signature, several times as slow.
 #define OPENSSL_SUPPRESS_DEPRECATED
-#include <fcntl.h>
 #include <openssl/crypto.h>
 #include <openssl/sha.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
+#include <algorithm>
 #include <array>
-#include <cerrno>
 #include <cstring>
 
 #include "base/check.h"
+#include "io/security/secret_file.h"
 
 namespace meridian::io {
 namespace {
@@ -34,37 +32,6 @@ SHA256_CTX StateAfter(const Block& key, unsigned char pad) {
   return state;
 }
 
-struct Descriptor {
-  int fd;
-  ~Descriptor() {
-    if (fd >= 0) ::close(fd);
-  }
-};
-
-Failure Unreadable(const std::string& path) {
-  return Fail(ErrorCode::kIo, "cannot read secret file " + path + ": " + std::strerror(errno));
-}
-
-// At most kLongestFile + 1 bytes, from the very file that was checked.
-Result<Bytes> ReadSecret(const std::string& path) {
-  const Descriptor file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
-  if (file.fd < 0) return Unreadable(path);
-  struct stat status {};
-  if (::fstat(file.fd, &status) != 0) return Unreadable(path);
-  if (!S_ISREG(status.st_mode)) {
-    return Fail(ErrorCode::kInvalidArgument, "secret file " + path + " is not a regular file");
-  }
-  if ((status.st_mode & S_IRWXO) != 0) {
-    return Fail(ErrorCode::kInvalidArgument,
-                "secret file " + path + " is open to every user; run: chmod 600 " + path);
-  }
-  Bytes secret(kLongestFile + 1, '\0');
-  const ssize_t size = ::read(file.fd, secret.data(), secret.size());
-  if (size < 0) return Unreadable(path);
-  secret.resize(static_cast<std::size_t>(size));
-  return secret;
-}
-
 }  // namespace
 
 struct HmacSigner::Keyed {
@@ -74,6 +41,16 @@ struct HmacSigner::Keyed {
 };
 
 HmacSigner::HmacSigner(ByteView secret) {
+  Use({Bytes(secret)});
+}
+
+void HmacSigner::Use(const std::vector<Bytes>& secrets) {
+  MERIDIAN_CHECK(!secrets.empty());
+  keyed_.clear();
+  for (const Bytes& secret : secrets) keyed_.push_back(KeyedWith(secret));
+}
+
+std::unique_ptr<const HmacSigner::Keyed> HmacSigner::KeyedWith(ByteView secret) {
   MERIDIAN_CHECK(secret.size() >= kShortestSecret);
   Block key{};
   if (secret.size() > kBlock) {
@@ -81,19 +58,20 @@ HmacSigner::HmacSigner(ByteView secret) {
   } else {
     std::memcpy(key.data(), secret.data(), secret.size());
   }
-  keyed_.reset(new Keyed{StateAfter(key, 0x36), StateAfter(key, 0x5c)});
+  std::unique_ptr<const Keyed> keyed(new Keyed{StateAfter(key, 0x36), StateAfter(key, 0x5c)});
   OPENSSL_cleanse(key.data(), key.size());
+  return keyed;
 }
 
 HmacSigner::~HmacSigner() = default;
 
 Result<std::unique_ptr<HmacSigner>> HmacSigner::FromFile(const std::string& path) {
-  Result<Bytes> secret = ReadSecret(path);
+  Result<Bytes> secret = ReadSecretFile(path, kLongestFile);
   if (!secret) return secret.failure();
   while (!secret->empty() && (secret->back() == '\n' || secret->back() == '\r')) {
     secret->pop_back();
   }
-  if (secret->size() > kLongestFile || secret->size() < kShortestSecret) {
+  if (secret->size() < kShortestSecret) {
     return Fail(ErrorCode::kInvalidArgument, "secret file " + path + " must hold at least " +
                                                  std::to_string(kShortestSecret) +
                                                  " bytes, at most " + std::to_string(kLongestFile) +
@@ -105,11 +83,20 @@ Result<std::unique_ptr<HmacSigner>> HmacSigner::FromFile(const std::string& path
 }
 
 std::uint64_t HmacSigner::Sign(ByteView bytes) const {
+  return SignWith(*keyed_.front(), bytes);
+}
+
+bool HmacSigner::HasSigned(ByteView bytes, std::uint64_t signature) const {
+  return std::ranges::any_of(
+      keyed_, [&](const auto& keyed) { return SignWith(*keyed, bytes) == signature; });
+}
+
+std::uint64_t HmacSigner::SignWith(const Keyed& keyed, ByteView bytes) {
   std::array<unsigned char, SHA256_DIGEST_LENGTH> digest;
-  SHA256_CTX state = keyed_->inner;
+  SHA256_CTX state = keyed.inner;
   SHA256_Update(&state, bytes.data(), bytes.size());
   SHA256_Final(digest.data(), &state);
-  state = keyed_->outer;
+  state = keyed.outer;
   SHA256_Update(&state, digest.data(), digest.size());
   SHA256_Final(digest.data(), &state);
 

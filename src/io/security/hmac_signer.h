@@ -9,6 +9,7 @@
 
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "base/ports.h"
 
@@ -24,11 +25,19 @@ class HmacSigner final : public Signer {
   explicit HmacSigner(ByteView secret);
   ~HmacSigner() override;
 
+  // From now on the first of these signs, and what any of them signed is good. Requires one; not
+  // while another thread signs.
+  void Use(const std::vector<Bytes>& secrets);
+
   std::uint64_t Sign(ByteView bytes) const override;
+  bool HasSigned(ByteView bytes, std::uint64_t signature) const override;
 
  private:
   struct Keyed;
-  std::unique_ptr<const Keyed> keyed_;
+  static std::unique_ptr<const Keyed> KeyedWith(ByteView secret);
+  static std::uint64_t SignWith(const Keyed& keyed, ByteView bytes);
+
+  std::vector<std::unique_ptr<const Keyed>> keyed_;
 };
 
 }  // namespace meridian::io

@@ -12,11 +12,16 @@ constexpr std::chrono::milliseconds kPauseAfterError{100};
 
 }  // namespace
 
-AcceptLoop::AcceptLoop(asio::io_context& io, Endpoint endpoint, Take take)
-    : endpoint_(std::move(endpoint)), take_(std::move(take)), acceptor_(io), pause_(io) {}
+AcceptLoop::AcceptLoop(asio::io_context& io, Endpoint endpoint, Take take, Exposure exposure)
+    : endpoint_(std::move(endpoint)),
+      exposure_(std::move(exposure)),
+      take_(std::move(take)),
+      acceptor_(io),
+      pause_(io) {}
 
 Result<Done> AcceptLoop::Start() {
-  if (Result<Done> listening = Listen(acceptor_, endpoint_); !listening) return listening;
+  if (Result<Done> listening = Listen(acceptor_, endpoint_, exposure_); !listening)
+    return listening;
   error_code error;
   port_ = acceptor_.local_endpoint(error).port();
   Accept();

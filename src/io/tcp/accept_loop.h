@@ -1,4 +1,4 @@
-// Listens on a loopback port and hands over every connection that comes, until it is stopped.
+// Listens on a port and hands over every connection that comes, until it is stopped.
 //
 // When the process has no descriptors left it pauses instead of spinning. Owned by a shared_ptr,
 // for handlers under way keep it alive; once stopped it calls nobody.
@@ -17,7 +17,7 @@ class AcceptLoop : public std::enable_shared_from_this<AcceptLoop> {
  public:
   using Take = std::function<void(tcp::socket)>;
 
-  AcceptLoop(asio::io_context& io, Endpoint endpoint, Take take);
+  AcceptLoop(asio::io_context& io, Endpoint endpoint, Take take, Exposure exposure = {});
 
   Result<Done> Start();
   void Stop();
@@ -28,6 +28,7 @@ class AcceptLoop : public std::enable_shared_from_this<AcceptLoop> {
   void Accept();
 
   const Endpoint endpoint_;
+  const Exposure exposure_;
   const Take take_;
   tcp::acceptor acceptor_;
   asio::steady_timer pause_;

@@ -5,7 +5,6 @@
 #include <boost/asio/detail/socket_option.hpp>
 
 #include "base/host_port.h"
-#include "io/security/loopback.h"
 
 namespace meridian::io {
 
@@ -26,8 +25,8 @@ asio::ip::address AddressOf(const std::string& host, error_code& error) {
   return asio::ip::make_address(host == "localhost" ? "127.0.0.1" : host, error);
 }
 
-Result<Done> Listen(tcp::acceptor& acceptor, const Endpoint& endpoint) {
-  if (Result<Done> allowed = RequireLoopback(endpoint.host); !allowed) return allowed;
+Result<Done> Listen(tcp::acceptor& acceptor, const Endpoint& endpoint, const Exposure& exposure) {
+  if (Result<Done> allowed = MayListen(endpoint.host, exposure); !allowed) return allowed;
   const std::string what = "listen on " + ToString(endpoint) + ": ";
   error_code error;
   const auto address = AddressOf(endpoint.host, error);
@@ -54,6 +53,11 @@ void Tune(tcp::socket& socket) {
   socket.set_option(TcpNumber<TCP_KEEPINTVL>(2), ignored);
   socket.set_option(TcpNumber<TCP_KEEPCNT>(3), ignored);
   socket.set_option(TcpNumber<TCP_USER_TIMEOUT>(10'000), ignored);
+}
+
+void LimitUnsent(tcp::socket& socket, int bytes) {
+  error_code ignored;
+  socket.set_option(TcpNumber<TCP_NOTSENT_LOWAT>(bytes), ignored);
 }
 
 void Abort(tcp::socket& socket) {

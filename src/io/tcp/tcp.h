@@ -3,7 +3,7 @@
 //     tcp::acceptor acceptor(io);
 //     if (Result<Done> listening = Listen(acceptor, {"127.0.0.1", 7119}); !listening) ...
 //
-// Listening is refused beyond loopback: nothing is encrypted yet.
+// Beyond loopback only who encrypts may listen (io/security/exposure).
 
 #pragma once
 
@@ -14,6 +14,7 @@
 #include <string>
 
 #include "base/result.h"
+#include "io/security/exposure.h"
 
 namespace meridian::io {
 
@@ -33,12 +34,18 @@ std::string ToString(const Endpoint& endpoint);
 // Nothing is looked up: an address, or localhost, which is 127.0.0.1 wherever we listen.
 asio::ip::address AddressOf(const std::string& host, boost::system::error_code& error);
 
-// Opens, binds and listens. kInvalidArgument beyond loopback, kIo if the port is not to be had.
-Result<Done> Listen(tcp::acceptor& acceptor, const Endpoint& endpoint);
+// Opens, binds and listens. kInvalidArgument when it may not be listened there, kIo if the port is
+// not to be had.
+Result<Done> Listen(tcp::acceptor& acceptor, const Endpoint& endpoint,
+                    const Exposure& exposure = {});
 
 // For a connection between regions: no Nagle, and a peer that is silent for ten seconds is dead,
 // whether there is something to say to it or not.
 void Tune(tcp::socket& socket);
+
+// The system takes no more than about this beyond what is on the wire: the rest waits here, where
+// it may still be overtaken.
+void LimitUnsent(tcp::socket& socket, int bytes);
 
 // Closes at once; the peer sees a reset, and what is still unsent is lost.
 void Abort(tcp::socket& socket);

@@ -1,13 +1,13 @@
 #include "io/wan/wan_dialer.h"
 
 #include <algorithm>
-#include <array>
 #include <boost/asio/connect.hpp>
 #include <boost/asio/read.hpp>
 #include <boost/asio/write.hpp>
 #include <utility>
 
 #include "base/name.h"
+#include "io/loop/clocks.h"
 
 namespace meridian::io {
 
@@ -23,6 +23,13 @@ constexpr auto kWaitMax = 2000ms;
 constexpr auto kStable = 2s;  // a connection that lasted so long was no failed attempt
 constexpr std::size_t kSystemBytesMax = 32;
 constexpr std::size_t kQueueOverhead = 48;  // of a short message, so that a bound in bytes is one
+// How much is queued here and handed to the system, so that the wire is never idle and nothing
+// waits long. Without a cap the system says how much it takes.
+constexpr std::size_t kRoomBytes = std::size_t{512} << 10;
+constexpr int kUnsentBytes = 128 << 10;
+constexpr auto kCappedRoom = 50ms;
+constexpr auto kCappedFrame = 20ms;
+constexpr std::size_t kCappedFrameMin = std::size_t{8} << 10;  // smaller ones compress badly
 
 }  // namespace
 
@@ -32,7 +39,8 @@ WanDialer::WanDialer(asio::io_context& io, Options options, Random random, Log& 
       random_(random),
       log_(log),
       timer_(io),
-      wait_(kWaitMin) {}
+      wait_(kWaitMin),
+      level_(options_.compression) {}
 
 void WanDialer::Start() {
   Dial();
@@ -41,7 +49,7 @@ void WanDialer::Start() {
 void WanDialer::Stop() {
   stopped_ = true;
   error_code ignored;
-  if (connection_) connection_->socket.close(ignored);
+  if (connection_) connection_->stream.socket().close(ignored);
   connection_.reset();
   timer_.cancel();
   figures_.connected = false;
@@ -63,7 +71,8 @@ void WanDialer::Flush() {
 }
 
 void WanDialer::Dial() {
-  const auto connection = std::make_shared<Connection>(io_, options_.compression);
+  const auto connection = std::make_shared<Connection>(
+      io_, level_.level(), options_.security ? options_.security->tls() : TlsContext());
   connection_ = connection;
   timer_.expires_after(kDialLimit);
   timer_.async_wait([this, self = shared_from_this(), connection](const error_code& error) {
@@ -74,20 +83,41 @@ void WanDialer::Dial() {
       [this, self = shared_from_this(), connection](const error_code& error, auto endpoints) {
         if (!IsCurrent(connection)) return;
         if (error) return Lose(error.message());
-        asio::async_connect(connection->socket, endpoints,
+        asio::async_connect(connection->stream.socket(), endpoints,
                             [this, self, connection](const error_code& failed, const auto&) {
                               if (!IsCurrent(connection)) return;
                               if (failed) return Lose(failed.message());
-                              SayHello(connection);
+                              ShakeHands(connection);
                             });
       });
 }
 
+void WanDialer::ShakeHands(const ConnectionPtr& connection) {
+  Tune(connection->stream.socket());
+  LimitUnsent(connection->stream.socket(), kUnsentBytes);
+  connection->stream.Handshake(ByteStream::Side::kDialled, [this, self = shared_from_this(),
+                                                            connection](const std::string& why) {
+    if (!IsCurrent(connection)) return;
+    const std::string objection = why.empty() ? ObjectionToPeer(*connection) : why;
+    if (!objection.empty()) return Lose(objection);
+    SayHello(connection);
+  });
+}
+
+std::string WanDialer::ObjectionToPeer(Connection& connection) const {
+  if (!options_.security) return {};
+  const auto shown = connection.stream.peer();
+  const PeerName expected{options_.hello.system, options_.security->name_of(options_.hello.to)};
+  if (shown == expected) return {};
+  return "it shows the certificate of " +
+         (shown ? shown->name + " of system \"" + shown->system + '"' : "nobody") +
+         ", not that of " + expected.name;
+}
+
 void WanDialer::SayHello(const ConnectionPtr& connection) {
-  Tune(connection->socket);
   connection->hello = EncodeHello(options_.hello);
   asio::async_write(
-      connection->socket, asio::buffer(connection->hello),
+      connection->stream, asio::buffer(connection->hello),
       [this, self = shared_from_this(), connection](const error_code& error, std::size_t bytes) {
         figures_.bytes += bytes;
         if (!IsCurrent(connection)) return;
@@ -98,7 +128,7 @@ void WanDialer::SayHello(const ConnectionPtr& connection) {
 
 void WanDialer::AwaitVerdict(const ConnectionPtr& connection) {
   asio::async_read(
-      connection->socket, asio::buffer(&connection->answer, 1),
+      connection->stream, asio::buffer(&connection->answer, 1),
       [this, self = shared_from_this(), connection](const error_code& error, std::size_t) {
         if (!IsCurrent(connection)) return;
         if (error) return Lose("no welcome: " + error.message());
@@ -108,6 +138,20 @@ void WanDialer::AwaitVerdict(const ConnectionPtr& connection) {
         if (connection->answer != static_cast<std::uint8_t>(WanVerdict::kWelcome)) {
           return Lose(Describe(connection->answer));
         }
+        AskWhichProtocol(connection);
+      });
+}
+
+void WanDialer::AskWhichProtocol(const ConnectionPtr& connection) {
+  asio::async_read(
+      connection->stream, asio::buffer(&connection->answer, 1),
+      [this, self = shared_from_this(), connection](const error_code& error, std::size_t) {
+        if (!IsCurrent(connection)) return;
+        if (error) return Lose("no welcome: " + error.message());
+        figures_.protocol = connection->answer;
+        if (figures_.protocol < kOldestProtocol || figures_.protocol > options_.hello.speaks) {
+          return Lose("it wants to speak protocol " + std::to_string(figures_.protocol));
+        }
         BeginSending(connection);
       });
 }
@@ -116,7 +160,7 @@ void WanDialer::AwaitVerdict(const ConnectionPtr& connection) {
 void WanDialer::AskWhichSystem(const ConnectionPtr& connection) {
   connection->plain.resize(kSystemBytesMax);
   asio::async_read(
-      connection->socket, asio::buffer(connection->plain),
+      connection->stream, asio::buffer(connection->plain),
       [this, self = shared_from_this(), connection](const error_code&, std::size_t size) {
         if (!IsCurrent(connection)) return;
         const std::string theirs = connection->plain.substr(0, size);
@@ -132,14 +176,33 @@ void WanDialer::BeginSending(const ConnectionPtr& connection) {
   ++figures_.connects;
   last_loss_.clear();
   log_.Write(Severity::kInfo, "wan link to " + ToString(options_.hello.to) + " at " +
-                                  ToString(options_.address) + " is up");
+                                  ToString(options_.address) + " is up, protocol " +
+                                  std::to_string(figures_.protocol));
   // Nothing is to come; this is how the connection's end is noticed while nothing is written.
   asio::async_read(
-      connection->socket, asio::buffer(&connection->answer, 1),
+      connection->stream, asio::buffer(&connection->answer, 1),
       [this, self = shared_from_this(), connection](const error_code& error, std::size_t) {
         if (!IsCurrent(connection)) return;
         Lose(error ? error.message() : "it sent what it should not");
       });
+}
+
+// Plain bytes, of which so many leave the wire busy for a moment.
+std::size_t WanDialer::FrameGoal() const {
+  if (!options_.cap->is_set()) return kBatchBytesTarget;
+  return std::clamp(options_.cap->BytesIn(kCappedFrame), kCappedFrameMin, kBatchBytesTarget);
+}
+
+std::optional<std::size_t> WanDialer::Room() const {
+  if (!figures_.connected) return std::nullopt;
+  std::size_t room = kRoomBytes;
+  if (options_.cap->is_set()) {
+    // What compresses well leaves sooner.
+    const std::uint64_t ratio = figures_.plain_bytes / std::max<std::uint64_t>(1, figures_.bytes);
+    room = options_.cap->BytesIn(kCappedRoom) * std::clamp<std::uint64_t>(ratio, 1, 8);
+    room = std::clamp(room, kCappedFrameMin, kRoomBytes);
+  }
+  return room - std::min(room, figures_.queued_bytes);
 }
 
 void WanDialer::WriteFrame() {
@@ -152,23 +215,43 @@ void WanDialer::WriteFrame() {
     AppendMessage(connection->plain, queue_.front());
     queue_.pop_front();
     ++messages;
-  } while (!queue_.empty() &&
-           connection->plain.size() + queue_.front().size() <= kBatchBytesTarget);
-  connection->frame.clear();
-  connection->compressor.Compress(connection->plain, connection->frame);
-  connection->length = EncodeFrameLength(connection->frame.size());
+  } while (!queue_.empty() && connection->plain.size() + queue_.front().size() <= FrameGoal());
+  level_.Judge(steady_clock::now(), ThreadTime());
+  level_.OnBegin(steady_clock::now());
+  figures_.compression = level_.level();
+  connection->compressor.SetLevel(level_.level());
+  connection->compressed.clear();
+  connection->compressor.Compress(connection->plain, connection->compressed);
+  connection->frame = EncodeFrameLength(connection->compressed.size());
+  connection->frame += connection->compressed;
+  connection->written = 0;
   figures_.messages += messages;
   figures_.plain_bytes += connection->plain.size();
   connection->writing = true;
-  const std::array<asio::const_buffer, 2> buffers = {asio::buffer(connection->length),
-                                                     asio::buffer(connection->frame)};
+  WriteOn(connection);
+}
+
+// What the cap allows of the frame now, and the rest when it does.
+void WanDialer::WriteOn(const ConnectionPtr& connection) {
+  const ByteView left = ByteView(connection->frame).substr(connection->written);
+  const std::size_t size = options_.cap->Take(steady_clock::now(), left.size());
+  if (size == 0) {
+    timer_.expires_at(options_.cap->ReadyAt());
+    timer_.async_wait([this, self = shared_from_this(), connection](const error_code& error) {
+      if (!error && IsCurrent(connection)) WriteOn(connection);
+    });
+    return;
+  }
   asio::async_write(
-      connection->socket, buffers,
+      connection->stream, asio::buffer(left.data(), size),
       [this, self = shared_from_this(), connection](const error_code& error, std::size_t bytes) {
         figures_.bytes += bytes;
         if (!IsCurrent(connection)) return;
         if (error) return Lose(error.message());
+        connection->written += bytes;
+        if (connection->written < connection->frame.size()) return WriteOn(connection);
         connection->writing = false;
+        level_.OnEnd(steady_clock::now());
         WriteFrame();
       });
 }
@@ -180,7 +263,7 @@ void WanDialer::Lose(const std::string& reason) {
                                        ToString(options_.address) + " is down: " + reason);
   }
   if (figures_.connected && steady_clock::now() - connection_->since >= kStable) wait_ = kWaitMin;
-  Abort(connection_->socket);
+  Abort(connection_->stream.socket());
   connection_.reset();
   figures_.connected = false;
   figures_.drops += queue_.size();

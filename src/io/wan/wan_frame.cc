@@ -34,6 +34,7 @@ const char* Describe(std::uint8_t verdict) {
     case WanVerdict::kOtherVersion: return "it does not speak this version of the protocol";
     case WanVerdict::kNotMe: return "it is another process than the one at this address should be";
     case WanVerdict::kOtherSystem: return "it is of another system";
+    case WanVerdict::kOtherName: return "the certificate of this process is that of another one";
     case WanVerdict::kUnknown: return "its topology has no such gateway in another region";
   }
   return "it refused for a reason that is unknown here";
@@ -42,7 +43,7 @@ const char* Describe(std::uint8_t verdict) {
 Bytes EncodeHello(const WanHello& hello) {
   const Bytes fields = Encode(hello);
   Bytes out(kMagic);
-  out += static_cast<char>(kWanVersion);
+  out += static_cast<char>(hello.speaks);
   out += static_cast<char>(fields.size());
   return out + fields;
 }
@@ -52,10 +53,10 @@ Result<std::optional<Parsed<WanHello>>> ParseHello(ByteView received) {
     return Fail(ErrorCode::kCorrupt, "this is no hello of a gateway");
   }
   if (received.size() <= kMagic.size()) return std::optional<Parsed<WanHello>>{};
-  const auto version = static_cast<std::uint8_t>(received[kMagic.size()]);
-  if (version != kWanVersion) {
+  const auto speaks = static_cast<Protocol>(received[kMagic.size()]);
+  if (speaks < kOldestProtocol) {
     return Fail(ErrorCode::kUnsupportedVersion,
-                "version " + std::to_string(version) + " of the protocol is not spoken here");
+                "protocol " + std::to_string(speaks) + " is not spoken here");
   }
   const std::size_t fields_at = kMagic.size() + 2;
   if (received.size() < fields_at) return std::optional<Parsed<WanHello>>{};
@@ -70,6 +71,7 @@ Result<std::optional<Parsed<WanHello>>> ParseHello(ByteView received) {
   if (!hello->system.empty() && !IsName(hello->system)) {
     return Fail(ErrorCode::kCorrupt, "a hello of a system whose name is none");
   }
+  hello->speaks = speaks;
   return std::optional(Parsed<WanHello>{*hello, fields_at + size});
 }
 

@@ -1,12 +1,14 @@
 // What goes over a connection between gateways, as bytes. docs/wire.md has the grammar.
 //
-//     dialer   -> acceptor   hello, once, in clear:  "MRDN" version length Encode(WanHello)
-//     acceptor -> dialer     one byte, once:         WanVerdict; after kOtherSystem its own name
+//     both, where there are certificates: TLS 1.3, and all of this within it
+//     dialer   -> acceptor   hello, once, plain:     "MRDN" speaks length Encode(WanHello)
+//     acceptor -> dialer     one byte, once:         WanVerdict; after kWelcome the protocol of all
+//                                                    that follows, after kOtherSystem its own name
 //     dialer   -> acceptor   frames, for ever:       varint(length) bytes of one compressed batch
 //     plain content of a batch:                      (varint(length) body)*
 //
-// All batches of a connection are one compressed stream (io/wan/zstd_stream). Lengths from outside
-// are checked before anything is kept for them.
+// All batches of a connection are one compressed stream (io/compression/zstd_stream). Lengths from
+// outside are checked before anything is kept for them.
 
 #pragma once
 
@@ -18,21 +20,22 @@
 
 #include "base/bytes.h"
 #include "base/ids.h"
+#include "base/protocol.h"
 #include "base/result.h"
 
 namespace meridian::io {
 
-inline constexpr std::uint8_t kWanVersion = 1;
 inline constexpr std::size_t kWanFrameBytesMax = std::size_t{16} << 20;   // compressed
 inline constexpr std::size_t kWanMessageBytesMax = std::size_t{8} << 20;  // so it fits a frame
-inline constexpr std::size_t kBatchBytesTarget = std::size_t{1} << 20;    // plain, if divisible
+inline constexpr std::size_t kBatchBytesTarget = std::size_t{256} << 10;  // plain, if divisible
 inline constexpr std::size_t kBatchBytesMax = std::size_t{16} << 20;      // plain
 
 struct WanHello {
   ProcessId from;
   ProcessId to;
   Epoch epoch;
-  std::string system = {};  // the name in the dialer's topology
+  std::string system = {};            // the name in the dialer's topology
+  Protocol speaks = kNewestProtocol;  // before the fields, whose form never changes
 
   friend bool operator==(const WanHello&, const WanHello&) = default;
   template <class Archive>
@@ -47,6 +50,7 @@ enum class WanVerdict : std::uint8_t {
   kNotMe = 2,         // the acceptor is not the process that the dialer wants
   kUnknown = 3,       // the acceptor knows no such gateway of another region
   kOtherSystem = 4,   // they are of different systems: an address is wrong
+  kOtherName = 5,     // the dialer's certificate is that of another process
 };
 
 // "it knows no such gateway"; for logs.

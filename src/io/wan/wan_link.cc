@@ -4,22 +4,21 @@
 
 namespace meridian::io {
 
-WanLink::WanLink(asio::io_context& io, Options options, Inbox inbox, Random random, Log& log) {
-  std::set<ProcessId> known;
-  for (const auto& [peer, address] : options.peers) {
-    known.insert(peer);
-    const WanDialer::Options dial{.hello = {options.self, peer, options.epoch, options.system},
-                                  .address = address,
-                                  .compression = options.compression,
-                                  .queue_bytes_max = options.queue_bytes_max};
-    dialers_.emplace(peer, std::make_shared<WanDialer>(io, dial, random.Fork(), log));
-  }
-  listener_ = std::make_shared<WanListener>(io,
-                                            WanListener::Options{.system = options.system,
-                                                                 .self = options.self,
-                                                                 .listen = options.listen,
-                                                                 .known = std::move(known)},
-                                            std::move(inbox), log);
+WanLink::WanLink(asio::io_context& io, Options options, Inbox inbox, Random random, Log& log)
+    : io_(io),
+      options_(std::move(options)),
+      random_(random),
+      log_(log),
+      listener_(std::make_shared<WanListener>(io,
+                                              WanListener::Options{.system = options_.system,
+                                                                   .self = options_.self,
+                                                                   .listen = options_.listen,
+                                                                   .exposure = options_.exposure,
+                                                                   .security = options_.security,
+                                                                   .speaks = options_.speaks},
+                                              std::move(inbox), log)) {
+  const auto peers = std::exchange(options_.peers, {});
+  SetPeers(peers);
 }
 
 WanLink::~WanLink() {
@@ -29,8 +28,37 @@ WanLink::~WanLink() {
 
 Result<Done> WanLink::Start() {
   if (Result<Done> listening = listener_->Start(); !listening) return listening;
+  started_ = true;
   for (const auto& [peer, dialer] : dialers_) dialer->Start();
   return Done{};
+}
+
+void WanLink::SetPeers(const std::map<ProcessId, Endpoint>& peers) {
+  std::set<ProcessId> known;
+  for (const auto& [peer, address] : peers) known.insert(peer);
+  listener_->SetKnown(std::move(known));
+  for (const auto& [peer, address] : options_.peers) {
+    const auto now = peers.find(peer);
+    if (now != peers.end() && now->second == address) continue;
+    const auto gone = dialers_.extract(peer);
+    gone.mapped()->Stop();
+  }
+  options_.peers = peers;
+  for (const auto& [peer, address] : peers) {
+    if (dialers_.contains(peer)) continue;
+    std::shared_ptr<ByteCap>& cap = caps_[peer.region];
+    if (!cap) cap = std::make_shared<ByteCap>(options_.cap_bits_per_second);
+    const WanDialer::Options dial{
+        .hello = {options_.self, peer, options_.epoch, options_.system, options_.speaks},
+        .address = address,
+        .compression = options_.compression,
+        .queue_bytes_max = options_.queue_bytes_max,
+        .cap = cap,
+        .security = options_.security};
+    const auto dialer = std::make_shared<WanDialer>(io_, dial, random_.Fork(), log_);
+    dialers_.emplace(peer, dialer);
+    if (started_) dialer->Start();
+  }
 }
 
 void WanLink::Send(Message message) {
@@ -46,6 +74,15 @@ void WanLink::Flush() {
   for (const auto& [peer, dialer] : dialers_) dialer->Flush();
 }
 
+std::optional<std::size_t> WanLink::RoomTo(ProcessId peer) const {
+  const auto dialer = dialers_.find(peer);
+  return dialer == dialers_.end() ? std::nullopt : dialer->second->Room();
+}
+
+void WanLink::SetSharing(std::size_t gateways) {
+  for (const auto& [region, cap] : caps_) cap->SetShares(gateways);
+}
+
 std::vector<LinkFigures> WanLink::Figures() const {
   std::vector<LinkFigures> all;
   for (const auto& [peer, dialer] : dialers_) {
@@ -55,12 +92,15 @@ std::vector<LinkFigures> WanLink::Figures() const {
         found == listener_->figures().end() ? ReceiveFigures{} : found->second;
     all.push_back({.peer = peer,
                    .connected = sent.connected,
+                   .protocol = sent.protocol,
                    .reconnects = sent.connects > 0 ? sent.connects - 1 : 0,
                    .bytes_sent = sent.bytes,
                    .plain_bytes_sent = sent.plain_bytes,
                    .messages_sent = sent.messages,
+                   .compression = sent.compression,
                    .drops = sent.drops,
                    .queued_bytes = sent.queued_bytes,
+                   .cap_bits_per_second = caps_.at(peer.region)->bits_per_second(),
                    .heard = got.connected,
                    .bytes_received = got.bytes,
                    .plain_bytes_received = got.plain_bytes,

@@ -5,6 +5,9 @@
 //
 // So each connection carries one direction, in one compressed stream. A turn's messages for a peer
 // leave in one compressed flush. io/wan/wan_frame has the bytes.
+//
+// All connections to one region share its cap, and so do the gateways of this region, each with an
+// equal part. As a LinkGauge it tells the machine how much a link takes now.
 
 #pragma once
 
@@ -13,6 +16,7 @@
 #include <set>
 #include <vector>
 
+#include "base/link_gauge.h"
 #include "base/ports.h"
 #include "base/random.h"
 #include "io/loop/transport.h"
@@ -26,20 +30,23 @@ namespace meridian::io {
 struct LinkFigures {
   ProcessId peer;
   bool connected = false;  // our connection to it, not its connection to us
+  Protocol protocol = 0;   // of that; 0: it never was
   std::uint64_t reconnects = 0;
   std::uint64_t bytes_sent = 0;  // TCP payload
   std::uint64_t plain_bytes_sent = 0;
   std::uint64_t messages_sent = 0;
+  int compression = 0;      // the level of zstd it has now
   std::uint64_t drops = 0;  // messages never sent
   std::size_t queued_bytes = 0;
-  bool heard = false;  // its connection to us
+  std::uint64_t cap_bits_per_second = 0;  // to its region, of all gateways here; 0: none
+  bool heard = false;                     // its connection to us
   std::uint64_t bytes_received = 0;
   std::uint64_t plain_bytes_received = 0;
   std::uint64_t messages_received = 0;
   std::uint64_t corrupt = 0;  // its connections closed because of what they brought
 };
 
-class WanLink : public Transport {
+class WanLink : public Transport, public LinkGauge {
  public:
   struct Options {
     std::string system = {};  // processes of others are refused
@@ -49,6 +56,10 @@ class WanLink : public Transport {
     std::map<ProcessId, Endpoint> peers;  // every gateway of every other region, and where to dial
     int compression = kDefaultCompression;
     std::size_t queue_bytes_max = std::size_t{32} << 20;  // a peer
+    std::uint64_t cap_bits_per_second = 0;                // to each region; 0: none
+    std::optional<WanSecurity> security = {};             // nothing: in clear
+    Exposure exposure = {};
+    Protocol speaks = kNewestProtocol;
   };
 
   // `io` is run by the machine's thread; `inbox` and `log` must outlive this object only.
@@ -59,17 +70,29 @@ class WanLink : public Transport {
 
   // Listens, and begins to dial.
   Result<Done> Start();
+  // Who there is from now on: connections to others end, and to those who came begin.
+  void SetPeers(const std::map<ProcessId, Endpoint>& peers);
   std::uint16_t port() const { return listener_->port(); }
 
   void Send(Message message) override;
   void Flush() override;
+
+  std::optional<std::size_t> RoomTo(ProcessId peer) const override;
+  // So many gateways of this region send to the others.
+  void SetSharing(std::size_t gateways);
 
   std::vector<LinkFigures> Figures() const;                       // in the order of peers
   std::uint64_t refused() const { return listener_->refused(); }  // connections of strangers
   std::uint64_t unroutable() const { return unroutable_; }        // messages to strangers
 
  private:
+  asio::io_context& io_;
+  Options options_;  // with the peers of now
+  Random random_;
+  Log& log_;
+  bool started_ = false;
   std::map<ProcessId, std::shared_ptr<WanDialer>> dialers_;
+  std::map<RegionId, std::shared_ptr<ByteCap>> caps_;
   std::shared_ptr<WanListener> listener_;
   std::uint64_t unroutable_ = 0;
 };

@@ -1,5 +1,6 @@
 #include "io/wan/wan_listener.h"
 
+#include <algorithm>
 #include <array>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
@@ -7,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "io/wan/zstd_stream.h"
+#include "io/compression/zstd_stream.h"
 
 namespace meridian::io {
 
@@ -16,7 +17,7 @@ namespace {
 using boost::system::error_code;
 using namespace std::chrono_literals;
 
-constexpr std::size_t kConnectionsMax = 64;
+constexpr std::size_t kStrangersMax = 64;
 constexpr std::size_t kRefusalsRemembered = 64;
 constexpr auto kHelloLimit = 5s;
 constexpr std::size_t kReadBytes = std::size_t{64} << 10;
@@ -26,15 +27,24 @@ constexpr std::size_t kReadBytes = std::size_t{64} << 10;
 // One accepted connection. Closed, it touches nothing of its listener any more.
 class WanListener::Accepted : public std::enable_shared_from_this<Accepted> {
  public:
-  Accepted(std::shared_ptr<WanListener> listener, tcp::socket socket)
-      : listener_(std::move(listener)), socket_(std::move(socket)), timer_(listener_->io_) {}
+  Accepted(std::shared_ptr<WanListener> listener, tcp::socket socket, std::uint64_t number)
+      : listener_(std::move(listener)),
+        number_(number),
+        stream_(std::move(socket), TlsOf(listener_->options_)),
+        timer_(listener_->io_) {}
 
   void Start();
   void Close(const std::string& reason);
   // Whether this is a welcomed connection of `peer`.
   bool IsOf(ProcessId peer) const { return peer_ == peer; }
+  bool IsWelcome() const { return peer_.has_value(); }
+  std::uint64_t number() const { return number_; }  // in the order of their coming
 
  private:
+  static TlsContext TlsOf(const Options& options) {
+    return options.security ? options.security->tls() : TlsContext();
+  }
+  void ShakeHands();
   void Read();
   // Takes one hello or frame off `received_`; false when there is none, or the end has come.
   bool Take();
@@ -47,7 +57,8 @@ class WanListener::Accepted : public std::enable_shared_from_this<Accepted> {
   ReceiveFigures& figures() { return listener_->figures_[*peer_]; }
 
   std::shared_ptr<WanListener> listener_;
-  tcp::socket socket_;
+  const std::uint64_t number_;
+  ByteStream stream_;
   asio::steady_timer timer_;  // until the hello
   bool closed_ = false;
   bool refused_ = false;
@@ -61,20 +72,33 @@ class WanListener::Accepted : public std::enable_shared_from_this<Accepted> {
 };
 
 void WanListener::Accepted::Start() {
-  Tune(socket_);
+  Tune(stream_.socket());
   timer_.expires_after(kHelloLimit);
   timer_.async_wait([this, self = shared_from_this()](const error_code& error) {
     if (!error && !closed_ && !peer_) Close("no hello in time");
   });
-  Read();
+  ShakeHands();
+}
+
+void WanListener::Accepted::ShakeHands() {
+  stream_.Handshake(ByteStream::Side::kAccepted,
+                    [this, self = shared_from_this()](const std::string& why) {
+                      if (closed_) return;
+                      if (why.empty()) return Read();
+                      refused_ = true;
+                      listener_->LogRefusal("wan connection from " + Name() + " refused: ", why);
+                      Close(why);
+                    });
 }
 
 void WanListener::Accepted::Close(const std::string& reason) {
   if (closed_) return;
   closed_ = true;
   const auto self = shared_from_this();
-  if (!refused_) {
+  if (peer_) {
     listener_->log_.Write(Severity::kInfo, "wan connection from " + Name() + " closed: " + reason);
+  } else if (!refused_) {
+    listener_->LogRefusal("wan connection from " + Name() + " closed: ", reason);
   }
   if (peer_) {
     figures().connected = false;
@@ -83,7 +107,7 @@ void WanListener::Accepted::Close(const std::string& reason) {
   }
   timer_.cancel();
   error_code ignored;
-  socket_.close(ignored);
+  stream_.socket().close(ignored);
   listener_->connections_.erase(self);
   listener_.reset();
 }
@@ -91,12 +115,12 @@ void WanListener::Accepted::Close(const std::string& reason) {
 std::string WanListener::Accepted::Name() const {
   if (peer_) return ToString(*peer_);
   error_code error;
-  const tcp::endpoint remote = socket_.remote_endpoint(error);
+  const tcp::endpoint remote = stream_.socket().remote_endpoint(error);
   return error ? "a peer that is gone" : ToString({remote.address().to_string(), remote.port()});
 }
 
 void WanListener::Accepted::Read() {
-  socket_.async_read_some(asio::buffer(chunk_), [this, self = shared_from_this()](
+  stream_.async_read_some(asio::buffer(chunk_), [this, self = shared_from_this()](
                                                     const error_code& error, std::size_t bytes) {
     if (closed_ || refused_) return;
     if (error) return Close(error.message());
@@ -128,7 +152,8 @@ bool WanListener::Accepted::TakeHello() {
   if (!*hello) return false;
   const auto& [said, size] = **hello;
   taken_ += size;
-  const WanVerdict verdict = listener_->Judge(said);
+  const auto shown = stream_.peer();
+  const WanVerdict verdict = listener_->Judge(said, shown);
   if (verdict == WanVerdict::kWelcome) {
     Welcome(said);
     return true;
@@ -136,6 +161,12 @@ bool WanListener::Accepted::TakeHello() {
   if (verdict == WanVerdict::kOtherSystem) {
     Refuse(verdict, ToString(said.from) + " is of system \"" + said.system + "\", and this is \"" +
                         listener_->options_.system + '"');
+    return false;
+  }
+  if (verdict == WanVerdict::kOtherName) {
+    Refuse(verdict, "it says that it is " + ToString(said.from) +
+                        ", and its certificate is that of " +
+                        (shown ? shown->name + " of system \"" + shown->system + '"' : "nobody"));
     return false;
   }
   Refuse(verdict, "its hello was from " + ToString(said.from) + " to " + ToString(said.to) +
@@ -153,12 +184,14 @@ void WanListener::Accepted::Welcome(const WanHello& hello) {
   peer_ = hello.from;
   figures().connected = true;
   figures().bytes += received_.size();
+  const Protocol protocol = std::min(hello.speaks, listener_->options_.speaks);
   listener_->log_.Write(Severity::kInfo, "wan connection from " + ToString(hello.from) +
                                              " welcomed, epoch " +
-                                             std::to_string(hello.epoch.value));
+                                             std::to_string(hello.epoch.value) + ", protocol " +
+                                             std::to_string(protocol));
   listener_->refusals_.clear();
-  answer_.assign(1, static_cast<char>(WanVerdict::kWelcome));
-  asio::async_write(socket_, asio::buffer(answer_),
+  answer_ = {static_cast<char>(WanVerdict::kWelcome), static_cast<char>(protocol)};
+  asio::async_write(stream_, asio::buffer(answer_),
                     [self = shared_from_this()](const error_code&, std::size_t) {});
 }
 
@@ -168,7 +201,7 @@ void WanListener::Accepted::Refuse(WanVerdict verdict, const std::string& reason
   answer_.assign(1, static_cast<char>(verdict));
   if (verdict == WanVerdict::kOtherSystem) answer_ += listener_->options_.system;
   asio::async_write(
-      socket_, asio::buffer(answer_),
+      stream_, asio::buffer(answer_),
       [this, self = shared_from_this(), reason](const error_code&, std::size_t) { Close(reason); });
 }
 
@@ -179,6 +212,10 @@ bool WanListener::Accepted::TakeFrame() {
     return false;
   }
   if (!*frame) return false;
+  if (!listener_->known_.contains(*peer_)) {
+    Close("the topology has it no more");
+    return false;
+  }
   const auto& [compressed, size] = **frame;
   if (const auto done = decompressor_.Decompress(compressed, plain_); !done) {
     CloseCorrupt(done.error().message);
@@ -211,7 +248,8 @@ WanListener::WanListener(asio::io_context& io, Options options, Inbox inbox, Log
       inbox_(std::move(inbox)),
       log_(log),
       accept_loop_(std::make_shared<AcceptLoop>(
-          io, options_.listen, [this](tcp::socket socket) { Take(std::move(socket)); })) {}
+          io, options_.listen, [this](tcp::socket socket) { Take(std::move(socket)); },
+          options_.exposure)) {}
 
 Result<Done> WanListener::Start() {
   return accept_loop_->Start();
@@ -226,14 +264,22 @@ void WanListener::Stop() {
 }
 
 void WanListener::Take(tcp::socket socket) {
-  if (connections_.size() >= kConnectionsMax) {
-    ++refused_;
-    log_.Write(Severity::kWarning, "wan connection refused: there are 64 already");
-    return;
-  }
-  const auto connection = std::make_shared<Accepted>(shared_from_this(), std::move(socket));
+  DropStranger();
+  const auto connection =
+      std::make_shared<Accepted>(shared_from_this(), std::move(socket), ++accepted_);
   connections_.insert(connection);
   connection->Start();
+}
+
+void WanListener::DropStranger() {
+  std::size_t strangers = 0;
+  std::shared_ptr<Accepted> oldest;
+  for (const auto& connection : connections_) {
+    if (connection->IsWelcome()) continue;
+    ++strangers;
+    if (!oldest || connection->number() < oldest->number()) oldest = connection;
+  }
+  if (strangers >= kStrangersMax) oldest->Close("too many wait to be welcomed");
 }
 
 void WanListener::LogRefusal(const std::string& who, const std::string& reason) {
@@ -241,10 +287,13 @@ void WanListener::LogRefusal(const std::string& who, const std::string& reason) 
   if (refusals_.insert(reason).second) log_.Write(Severity::kWarning, who + reason);
 }
 
-WanVerdict WanListener::Judge(const WanHello& hello) const {
+WanVerdict WanListener::Judge(const WanHello& hello, const std::optional<PeerName>& shown) const {
   if (hello.system != options_.system) return WanVerdict::kOtherSystem;
   if (hello.to != options_.self) return WanVerdict::kNotMe;
-  return options_.known.contains(hello.from) ? WanVerdict::kWelcome : WanVerdict::kUnknown;
+  if (!known_.contains(hello.from)) return WanVerdict::kUnknown;
+  const bool is_proven =
+      !options_.security || shown == PeerName{hello.system, options_.security->name_of(hello.from)};
+  return is_proven ? WanVerdict::kWelcome : WanVerdict::kOtherName;
 }
 
 }  // namespace meridian::io

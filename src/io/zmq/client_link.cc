@@ -4,6 +4,7 @@
 #include <boost/asio/post.hpp>
 
 #include "base/check.h"
+#include "io/tcp/resolve.h"
 
 namespace meridian::io {
 namespace {
@@ -17,9 +18,11 @@ Result<std::unique_ptr<ClientLink>> ClientLink::Open(asio::io_context& loop, std
                                                      Epoch epoch,
                                                      const std::map<NodeId, std::string>& endpoints,
                                                      Arrived arrived, Lost lost,
-                                                     std::function<void()> turn_over) {
-  std::unique_ptr<ClientLink> link(new ClientLink(
-      loop, std::move(system), epoch, std::move(arrived), std::move(lost), std::move(turn_over)));
+                                                     std::function<void()> turn_over,
+                                                     std::optional<ClientAccess> access) {
+  std::unique_ptr<ClientLink> link(new ClientLink(loop, std::move(system), epoch,
+                                                  std::move(arrived), std::move(lost),
+                                                  std::move(turn_over), std::move(access)));
   for (const auto& [node, endpoint] : endpoints) {
     if (Result<Done> connecting = link->Connect(node, endpoint); !connecting) {
       return connecting.failure();
@@ -33,15 +36,19 @@ Result<Done> ClientLink::Connect(NodeId node, const std::string& endpoint) {
   if (!is_new && at->second.endpoint == endpoint) return Done{};
   at->second.endpoint = endpoint;
   if (!is_new) {
-    // Not now: this may be a call of that very socket.
-    asio::post(loop_, [self = std::weak_ptr<ClientLink*>(self_), node] {
-      if (const auto alive = self.lock()) (*alive)->Redial(node);
-    });
+    RedialSoon(node);
     return Done{};
   }
   Result<Done> dialled = Dial(node, at->second);
   if (!dialled) peers_.erase(at);
   return dialled;
+}
+
+// Not now: this may be a call of that very socket.
+void ClientLink::RedialSoon(NodeId node) {
+  asio::post(loop_, [self = std::weak_ptr<ClientLink*>(self_), node] {
+    if (const auto alive = self.lock()) (*alive)->Redial(node);
+  });
 }
 
 void ClientLink::Redial(NodeId node) {
@@ -54,23 +61,41 @@ void ClientLink::Redial(NodeId node) {
 }
 
 Result<Done> ClientLink::Dial(NodeId node, Peer& peer) {
-  auto socket = ZmqSocket::Open(loop_, context_, {.kind = ZmqSocket::Kind::kDealer});
+  ZmqSocket::Options options{.kind = ZmqSocket::Kind::kDealer};
+  if (access_) {
+    const std::vector<std::string>& keys = access_->server_keys;
+    options.curve = CurveOptions{own_keys_, keys[peer.dials % keys.size()], {}};
+  }
+  auto socket = ZmqSocket::Open(loop_, context_, options);
   if (!socket) return socket.failure();
   (*socket)->OnWake([this, node, &peer] { Drain(node, peer); });
   auto monitor =
       ZmqMonitor::Open(loop_, context_, (*socket)->handle(),
                        [this, node, &peer](bool connected) { OnNews(node, peer, connected); });
   if (!monitor) return monitor.failure();
-  if (auto connecting = (*socket)->Connect(peer.endpoint); !connecting) return connecting;
   peer.socket = std::move(*socket);
   peer.monitor = std::move(*monitor);
   peer.socket->Wait();
+  ResolveThen(loop_, peer.endpoint,
+              [self = std::weak_ptr<ClientLink*>(self_), node,
+               dial = ++peer.dials](const Result<std::string>& endpoint) {
+                if (const auto alive = self.lock()) (*alive)->ConnectTo(node, dial, endpoint);
+              });
   return Done{};
 }
 
+void ClientLink::ConnectTo(NodeId node, std::uint64_t dial, const Result<std::string>& endpoint) {
+  Peer& peer = peers_.at(node);
+  if (peer.dials != dial || !peer.socket) return;
+  if (!endpoint || !peer.socket->Connect(*endpoint)) RedialSoon(node);
+}
+
 ClientLink::ClientLink(asio::io_context& loop, std::string system, Epoch epoch, Arrived arrived,
-                       Lost lost, std::function<void()> turn_over)
+                       Lost lost, std::function<void()> turn_over,
+                       std::optional<ClientAccess> access)
     : loop_(loop),
+      access_(std::move(access)),
+      own_keys_(access_ ? RandomCurveKeys() : CurveKeys{}),
       system_(std::move(system)),
       epoch_(epoch),
       arrived_(std::move(arrived)),
@@ -89,6 +114,11 @@ void ClientLink::Flush() {
   for (auto& [node, peer] : peers_) FlushPeer(node, peer);
 }
 
+Bytes ClientLink::FrameOf(const std::vector<ClientItem>& items) const {
+  return access_ ? EncodeTokenFrame(system_, access_->token, epoch_, items)
+                 : EncodeClientFrame(FrameKind::kRequests, system_, epoch_, items);
+}
+
 void ClientLink::FlushPeer(NodeId node, Peer& peer) {
   if (peer.waiting.empty() || peer.lost) return;
   if (!peer.socket && !Dial(node, peer)) return;  // tried again with the next
@@ -102,8 +132,7 @@ void ClientLink::FlushPeer(NodeId node, Peer& peer) {
     for (std::size_t i = sent; i < sent + count; ++i) {
       items.push_back(std::move(peer.waiting[i].item));
     }
-    Bytes frame = EncodeClientFrame(FrameKind::kRequests, system_, epoch_, items);
-    if (peer.socket->Send(std::move(frame)) != ZmqSocket::Sent::kDone) {
+    if (peer.socket->Send(FrameOf(items)) != ZmqSocket::Sent::kDone) {
       for (std::size_t i = 0; i < count; ++i) peer.waiting[sent + i].item = std::move(items[i]);
       break;
     }
@@ -150,6 +179,7 @@ void ClientLink::OnNews(NodeId node, Peer& peer, bool connected) {
   peer.lost = !connected;
   Drain(node, peer);
   if (connected) return;
+  if (access_ && access_->server_keys.size() > 1) return RedialSoon(node);  // with the next key
   lost_(node);
   turn_over_();
 }

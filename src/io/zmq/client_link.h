@@ -16,6 +16,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -27,6 +28,12 @@
 
 namespace meridian::io {
 
+// What an encrypted region wants to see.
+struct ClientAccess {
+  std::string token;
+  std::vector<std::string> server_keys;  // of its client ports; several while they are replaced
+};
+
 class ClientLink {
  public:
   struct Unsent {
@@ -36,16 +43,21 @@ class ClientLink {
   using Arrived = std::function<void(NodeId from, std::uint64_t id, ByteView body)>;
   using Lost = std::function<void(NodeId node)>;
 
-  // `endpoints`: "tcp://127.0.0.1:7121" of each node. kIo when sockets cannot be had.
+  // `endpoints`: "tcp://127.0.0.1:7121" of each node. Without `access` all is in clear. kIo when
+  // sockets cannot be had.
   static Result<std::unique_ptr<ClientLink>> Open(asio::io_context& loop, std::string system,
                                                   Epoch epoch,
                                                   const std::map<NodeId, std::string>& endpoints,
                                                   Arrived arrived, Lost lost,
-                                                  std::function<void()> turn_over);
+                                                  std::function<void()> turn_over,
+                                                  std::optional<ClientAccess> access = {});
 
   // One more node, or one that is elsewhere now; nothing when it is known there already. What was
   // sent to the former address is lost. kIo when sockets cannot be had.
   Result<Done> Connect(NodeId node, const std::string& endpoint);
+
+  // From the next frame, and the next connection on. Requires that the link has some already.
+  void SetAccess(ClientAccess access) { access_ = std::move(access); }
 
   // Requires a node of the endpoints.
   void Send(NodeId to, std::uint64_t id, Bytes body, Instant keep_until);
@@ -63,19 +75,26 @@ class ClientLink {
     std::string endpoint;
     std::unique_ptr<ZmqSocket> socket;
     std::unique_ptr<ZmqMonitor> monitor;
+    std::uint64_t dials = 0;
     bool lost = false;             // was connected, and is not now
     std::vector<Waiting> waiting;  // in order of Send
   };
 
   ClientLink(asio::io_context& loop, std::string system, Epoch epoch, Arrived arrived, Lost lost,
-             std::function<void()> turn_over);
+             std::function<void()> turn_over, std::optional<ClientAccess> access);
+  // Opens a socket, and connects it as soon as the address is known.
   Result<Done> Dial(NodeId node, Peer& peer);
+  void ConnectTo(NodeId node, std::uint64_t dial, const Result<std::string>& endpoint);
+  Bytes FrameOf(const std::vector<ClientItem>& items) const;
+  void RedialSoon(NodeId node);
   void Redial(NodeId node);
   void OnNews(NodeId node, Peer& peer, bool connected);
   void Drain(NodeId node, Peer& peer);
   void FlushPeer(NodeId node, Peer& peer);
 
   asio::io_context& loop_;
+  std::optional<ClientAccess> access_;
+  const CurveKeys own_keys_;
   const std::string system_;
   const Epoch epoch_;
   Arrived arrived_;

@@ -11,6 +11,7 @@ namespace {
 constexpr int kFramesAWake = 256;
 // Requests take a turn of their own; refusals, of which a frame may cost tens of thousands, do not.
 constexpr std::uint64_t kRequestsAWake = 16384;
+constexpr std::size_t kRefusalsAFrame = 1024;
 constexpr std::size_t kAnswerOverhead = 64;
 constexpr std::size_t kBytesAWake = std::size_t{32} << 20;
 constexpr std::size_t kFrameBytesGoal = std::size_t{1} << 20;
@@ -28,16 +29,20 @@ Result<std::unique_ptr<ClientPort>> ClientPort::Open(asio::io_context& loop,
                                                      zmq::context_t& context, Options options,
                                                      Serve serve) {
   std::unique_ptr<ClientPort> port(new ClientPort(loop, std::move(options), std::move(serve)));
-  auto router = ZmqSocket::Open(loop, context,
-                                {.kind = ZmqSocket::Kind::kRouter,
-                                 .send_mark = 256,
-                                 .receive_mark = 32,
-                                 .linger_ms = kLingerMs,
-                                 .unsent_max = port->options_.unsent_max,
-                                 .frame_max = kRequestFrameMax});
+  const auto& keys = port->options_.keys;
+  auto router = ZmqSocket::Open(
+      loop, context,
+      {.kind = ZmqSocket::Kind::kRouter,
+       .send_mark = 256,
+       .receive_mark = 32,
+       .linger_ms = kLingerMs,
+       .unsent_max = port->options_.unsent_max,
+       .frame_max = kRequestFrameMax,
+       .curve = keys ? std::optional(CurveOptions{*keys, {}, kClientDomain}) : std::nullopt});
   if (!router) return router.failure();
   port->router_ = std::move(*router);
-  if (Result<Done> bound = port->router_->Bind(port->options_.bind); !bound) {
+  if (Result<Done> bound = port->router_->Bind(port->options_.bind, port->options_.exposure);
+      !bound) {
     return bound.failure();
   }
   port->router_->OnWake([raw = port.get()] { raw->Drain(); });
@@ -56,9 +61,9 @@ void ClientPort::Drain() {
   zmq::message_t address;
   zmq::message_t part;
   bool drained = false;
-  const std::uint64_t requests_max = counters_.requests + kRequestsAWake;
-  for (int frames = 0;
-       frames < kFramesAWake && bytes < kBytesAWake && counters_.requests < requests_max;
+  const auto taken = [this] { return counters_.requests + counters_.forbidden; };
+  const std::uint64_t taken_max = taken() + kRequestsAWake;
+  for (int frames = 0; frames < kFramesAWake && bytes < kBytesAWake && taken() < taken_max;
        ++frames) {
     drained = !router_->Receive(address);
     if (drained) break;
@@ -68,7 +73,7 @@ void ClientPort::Drain() {
     }
     router_->SkipRest(part);
     bytes += part.size();
-    TakeFrame(Bytes(address.data<char>(), address.size()), {part.data<char>(), part.size()});
+    TakeFrame(Bytes(address.data<char>(), address.size()), part);
     if (queued_bytes_ > kFrameBytesGoal) Flush();  // refused at once: it must not pile up
   }
   if (drained) {
@@ -89,22 +94,50 @@ void ClientPort::DrainSoon() {
   });
 }
 
-void ClientPort::TakeFrame(Bytes address, ByteView bytes) {
-  Result<ClientFrame> frame = DecodeClientFrame(FrameKind::kRequests, bytes);
+void ClientPort::TakeFrame(Bytes address, zmq::message_t& part) {
+  Result<ClientFrame> frame =
+      DecodeClientFrame(FrameKind::kRequests, {part.data<char>(), part.size()});
   if (!frame) {
     ++counters_.frames_corrupt;
     return;
   }
   Client& client = ClientOf(std::move(address));
   if (frame->system == options_.system) {
+    if (options_.keys) return TakeGranted(client, std::move(*frame), part);
     for (ClientItem& item : frame->items) Start(client, std::move(item));
     return;
   }
-  for (const ClientItem& item : frame->items) {
-    Refuse(client, item.id, api::Status::kBadRequest,
-           "this is system \"" + options_.system + "\", and the client's topology is of \"" +
-               frame->system + "\"; correct its addresses");
+  RefuseAll(client, *frame, api::Status::kBadRequest,
+            "this is system \"" + options_.system + "\", and the client's topology is of \"" +
+                frame->system + "\"; correct its addresses");
+}
+
+void ClientPort::TakeGranted(Client& client, ClientFrame frame, zmq::message_t& part) {
+  const Result<api::Grant> grant = options_.check(frame.token);
+  if (!grant) {
+    options_.refused(AddressOf(part), grant.error().message);
+    return RefuseAll(client, frame, api::Status::kForbidden, grant.error().message);
   }
+  for (ClientItem& item : frame.items) {
+    const auto command = api::DecodeCommand(item.body);
+    // What is no command the machine says.
+    const std::string objection = command ? api::ObjectionTo(*grant, *command) : std::string();
+    if (objection.empty()) {
+      Start(client, std::move(item));
+      continue;
+    }
+    ++counters_.forbidden;
+    options_.refused(AddressOf(part), objection);
+    Refuse(client, item.id, api::Status::kForbidden, objection);
+  }
+}
+
+// Only the first are told: a frame has room for more requests than answers to them would have.
+void ClientPort::RefuseAll(Client& client, const ClientFrame& frame, api::Status status,
+                           const std::string& why) {
+  counters_.forbidden += frame.items.size();
+  const std::size_t told = std::min(frame.items.size(), kRefusalsAFrame);
+  for (std::size_t i = 0; i < told; ++i) Refuse(client, frame.items[i].id, status, why);
 }
 
 void ClientPort::Refuse(Client& client, std::uint64_t id, api::Status status, std::string why) {

@@ -10,22 +10,34 @@
 //
 // Requests for another system are refused with both names: they came to a wrong address.
 //
+// Where the port has keys it is encrypted, and each frame has to bring an access token that grants
+// what its requests ask for. Any key of CURVE may connect: the token says who it is.
+//
 // The port outlives the driver's last turn: `answered` refers to it.
 
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <unordered_map>
 #include <vector>
 
+#include "api/access.h"
 #include "api/answer.h"
 #include "io/loop/transport.h"
 #include "io/zmq/frame.h"
 #include "io/zmq/zmq_socket.h"
 
 namespace meridian::io {
+
+// Of client ports, for the ZapHandler.
+inline constexpr const char* kClientDomain = "clients";
+
+// What a token grants, or why it is not good.
+using CheckToken = std::function<Result<api::Grant>(std::string_view token)>;
 
 class ClientPort {
  public:
@@ -36,12 +48,18 @@ class ClientPort {
     std::size_t requests_max = 4096;
     std::size_t client_unsent_max = std::size_t{16} << 20;
     std::size_t unsent_max = std::size_t{128} << 20;
+    std::optional<CurveKeys> keys = {};  // nothing: in clear, and nobody needs a token
+    CheckToken check = {};
+    std::function<void(const std::string& who, const std::string& why)> refused =
+        [](const std::string&, const std::string&) {};
+    Exposure exposure = {};
   };
   struct Counters {
     std::uint64_t requests = 0;
     std::uint64_t overloaded = 0;
     std::uint64_t answers_dropped = 0;
     std::uint64_t frames_corrupt = 0;
+    std::uint64_t forbidden = 0;
   };
 
   // kInvalidArgument or kIo when the address cannot be bound.
@@ -50,6 +68,9 @@ class ClientPort {
 
   // Sends what was answered since the last one; for the end of each turn (Driver::AfterTurn).
   void Flush();
+
+  // Clients connect anew, to other keys.
+  void Rebind(const CurveKeys& keys) { router_->Rebind(keys); }
 
   std::size_t in_flight() const { return in_flight_; }
   const Counters& counters() const { return counters_; }
@@ -71,8 +92,11 @@ class ClientPort {
   ClientPort(asio::io_context& loop, Options options, Serve serve);
   void Drain();
   void DrainSoon();
-  void TakeFrame(Bytes address, ByteView bytes);
+  void TakeFrame(Bytes address, zmq::message_t& part);
   Client& ClientOf(Bytes address);
+  void TakeGranted(Client& client, ClientFrame frame, zmq::message_t& part);
+  void RefuseAll(Client& client, const ClientFrame& frame, api::Status status,
+                 const std::string& why);
   void Start(Client& client, ClientItem item);
   void Refuse(Client& client, std::uint64_t id, api::Status status, std::string why);
   void Answer(std::uint32_t slot, Bytes body);

@@ -1,21 +1,36 @@
 #include "io/zmq/frame.h"
 
+#include <algorithm>
+
 #include "base/codec.h"
 #include "base/name.h"
+#include "io/compression/zstd_stream.h"
 
 namespace meridian::io {
 namespace {
 
-constexpr std::uint8_t kVersion = 1;
+// Protocol, kind and what the sender speaks.
+constexpr std::size_t kFramePrefixBytes = 3;
+constexpr int kQuickCompression = 1;
 
 Bytes Begin(FrameKind kind, const std::string& system, std::size_t body_bytes, std::size_t count) {
   MERIDIAN_CHECK(count <= kFrameItemsMax);
   Bytes frame;
   frame.reserve(kFrameOverheadMax + body_bytes + count * 20);
-  frame.push_back(static_cast<char>(kVersion));
+  frame.push_back(static_cast<char>(kOldestProtocol));
   frame.push_back(static_cast<char>(kind));
+  frame.push_back(static_cast<char>(kNewestProtocol));
   EncodeTo(frame, system);
   return frame;
+}
+
+// The frame in protocol 2, if that is at least an eighth shorter.
+Bytes CompressedIfShorter(Bytes frame) {
+  Bytes compressed(ByteView(frame).substr(0, kFramePrefixBytes));
+  Compressor(kQuickCompression).Compress(ByteView(frame).substr(kFramePrefixBytes), compressed);
+  if (compressed.size() > frame.size() - frame.size() / 8) return frame;
+  compressed[0] = static_cast<char>(kCompressedFrames);
+  return compressed;
 }
 
 void AppendBody(codec::Writer& writer, const Bytes& body) {
@@ -23,17 +38,35 @@ void AppendBody(codec::Writer& writer, const Bytes& body) {
   writer.Raw(body.data(), body.size());
 }
 
-// Strips version and kind, and refuses what cannot be a frame of `kind`.
-Result<ByteView> Payload(FrameKind kind, ByteView frame) {
+std::size_t BytesOf(std::span<const ClientItem> items) {
+  std::size_t bytes = 0;
+  for (const ClientItem& item : items) bytes += item.body.size();
+  return bytes;
+}
+
+void AppendItems(Bytes& frame, Epoch epoch, std::span<const ClientItem> items) {
+  codec::Writer writer(frame);
+  writer(epoch);
+  writer.Varint(items.size());
+  for (const ClientItem& item : items) {
+    writer.Varint(item.id);
+    AppendBody(writer, item.body);
+  }
+  MERIDIAN_CHECK(frame.size() <= kFrameBytesMax);
+}
+
+// What follows the prefix. Refuses what cannot be a frame of `kind`, or is of a protocol that is
+// not understood.
+Result<ByteView> Payload(FrameKind kind, ByteView frame, Protocol ours) {
   if (frame.size() > kFrameBytesMax) return Fail(ErrorCode::kCorrupt, "frame too large");
-  if (frame.size() < 2) return Fail(ErrorCode::kCorrupt, "frame cut short");
-  const auto version = static_cast<std::uint8_t>(frame[0]);
-  if (version != kVersion) {
-    return Fail(ErrorCode::kUnsupportedVersion, "frame of version " + std::to_string(version) +
-                                                    ", not " + std::to_string(kVersion));
+  if (frame.size() < kFramePrefixBytes) return Fail(ErrorCode::kCorrupt, "frame cut short");
+  const auto protocol = static_cast<Protocol>(frame[0]);
+  if (protocol < kOldestProtocol || protocol > ours) {
+    return Fail(ErrorCode::kUnsupportedVersion, "frame of protocol " + std::to_string(protocol) +
+                                                    ", not of 1 to " + std::to_string(ours));
   }
   if (frame[1] != static_cast<char>(kind)) return Fail(ErrorCode::kCorrupt, "frame of other kind");
-  return frame.substr(2);
+  return frame.substr(kFramePrefixBytes);
 }
 
 // Tools that have no topology name none.
@@ -53,7 +86,7 @@ std::size_t ItemCount(codec::Reader& reader) {
 }  // namespace
 
 Bytes EncodePeerFrame(const std::string& system, std::uint64_t view, ProcessId from,
-                      std::span<const Bytes> bodies) {
+                      std::span<const Bytes> bodies, FrameProtocols protocols) {
   std::size_t body_bytes = 0;
   for (const Bytes& body : bodies) body_bytes += body.size();
   Bytes frame = Begin(FrameKind::kPeer, system, body_bytes, bodies.size());
@@ -62,31 +95,42 @@ Bytes EncodePeerFrame(const std::string& system, std::uint64_t view, ProcessId f
   writer.Varint(bodies.size());
   for (const Bytes& body : bodies) AppendBody(writer, body);
   MERIDIAN_CHECK(frame.size() <= kFrameBytesMax);
-  return frame;
+  frame[kFramePrefixBytes - 1] = static_cast<char>(protocols.ours);
+  const bool is_worth_it =
+      std::ranges::any_of(bodies, [](const Bytes& body) { return body.size() >= kCompressedFrom; });
+  const bool may = std::min(protocols.ours, protocols.theirs) >= kCompressedFrames;
+  return may && is_worth_it ? CompressedIfShorter(std::move(frame)) : frame;
 }
 
 Bytes EncodeClientFrame(FrameKind kind, const std::string& system, Epoch epoch,
                         std::span<const ClientItem> items) {
-  std::size_t body_bytes = 0;
-  for (const ClientItem& item : items) body_bytes += item.body.size();
-  Bytes frame = Begin(kind, system, body_bytes, items.size());
-  codec::Writer writer(frame);
-  writer(epoch);
-  writer.Varint(items.size());
-  for (const ClientItem& item : items) {
-    writer.Varint(item.id);
-    AppendBody(writer, item.body);
-  }
-  MERIDIAN_CHECK(frame.size() <= kFrameBytesMax);
+  Bytes frame = Begin(kind, system, BytesOf(items), items.size());
+  AppendItems(frame, epoch, items);
   return frame;
 }
 
-Result<PeerFrame> DecodePeerFrame(ByteView bytes) {
-  const Result<ByteView> payload = Payload(FrameKind::kPeer, bytes);
+Bytes EncodeTokenFrame(const std::string& system, const std::string& token, Epoch epoch,
+                       std::span<const ClientItem> items) {
+  Bytes frame =
+      Begin(FrameKind::kTokenRequests, system, BytesOf(items) + token.size(), items.size());
+  EncodeTo(frame, token);
+  AppendItems(frame, epoch, items);
+  return frame;
+}
+
+Result<PeerFrame> DecodePeerFrame(ByteView bytes, Protocol ours) {
+  Result<ByteView> payload = Payload(FrameKind::kPeer, bytes, ours);
   if (!payload) return payload.failure();
+  Bytes plain;
+  if (static_cast<Protocol>(bytes[0]) >= kCompressedFrames) {
+    const Result<Done> done = Decompressor(kFrameBytesMax).Decompress(*payload, plain);
+    if (!done) return done.failure();
+    payload = ByteView(plain);
+  }
   try {
     codec::Reader reader(*payload);
     PeerFrame frame;
+    frame.speaks = static_cast<Protocol>(bytes[kFramePrefixBytes - 1]);
     frame.system = SystemName(reader);
     reader(frame.view, frame.from);
     if (frame.from.role > Role::kGateway) return Fail(ErrorCode::kCorrupt, "unknown role");
@@ -102,12 +146,16 @@ Result<PeerFrame> DecodePeerFrame(ByteView bytes) {
 }
 
 Result<ClientFrame> DecodeClientFrame(FrameKind kind, ByteView bytes) {
-  const Result<ByteView> payload = Payload(kind, bytes);
+  const bool has_token = kind == FrameKind::kRequests && bytes.size() > 1 &&
+                         bytes[1] == static_cast<char>(FrameKind::kTokenRequests);
+  const Result<ByteView> payload =
+      Payload(has_token ? FrameKind::kTokenRequests : kind, bytes, kOldestProtocol);
   if (!payload) return payload.failure();
   try {
     codec::Reader reader(*payload);
     ClientFrame frame;
     frame.system = SystemName(reader);
+    if (has_token) reader(frame.token);
     reader(frame.epoch);
     const std::size_t count = ItemCount(reader);
     if (count > kFrameItemsMax) return Fail(ErrorCode::kCorrupt, "too many items in a frame");

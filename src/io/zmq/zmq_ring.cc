@@ -3,6 +3,7 @@
 #include <boost/asio/post.hpp>
 
 #include "base/check.h"
+#include "io/tcp/resolve.h"
 
 namespace meridian::io {
 namespace {
@@ -19,17 +20,29 @@ constexpr std::size_t kRingFrameGoal = std::size_t{1} << 20;
 // Names come from outside: no more than so many are told of, and remembered.
 constexpr std::size_t kForeignTold = 16;
 
+// After so long without a connection another address or key is tried, if there may be one.
+constexpr std::chrono::seconds kLostAfter{1};
+
+std::optional<CurveOptions> CurveOfRing(const ZmqRing::Options& options) {
+  if (!options.keys) return std::nullopt;
+  return CurveOptions{options.keys->own(), {}, kRingDomain};
+}
+
 }  // namespace
 
 Result<std::unique_ptr<ZmqRing>> ZmqRing::Open(asio::io_context& loop, zmq::context_t& context,
                                                Options options, Inbox inbox) {
   std::unique_ptr<ZmqRing> ring(new ZmqRing(loop, context, std::move(options), std::move(inbox)));
   // A finite receive mark is safe here: each connection to a bound socket has its own session.
-  auto router = ZmqSocket::Open(
-      loop, context, {.kind = ZmqSocket::Kind::kRouter, .send_mark = 1, .receive_mark = 256});
+  auto router = ZmqSocket::Open(loop, context,
+                                {.kind = ZmqSocket::Kind::kRouter,
+                                 .send_mark = 1,
+                                 .receive_mark = 256,
+                                 .curve = CurveOfRing(ring->options_)});
   if (!router) return router.failure();
   ring->router_ = std::move(*router);
-  if (Result<Done> bound = ring->router_->Bind(ring->options_.bind); !bound) {
+  const Options& given = ring->options_;
+  if (Result<Done> bound = ring->router_->Bind(given.bind, given.exposure); !bound) {
     return bound.failure();
   }
   ring->router_->OnWake([raw = ring.get()] { raw->Drain(); });
@@ -43,7 +56,7 @@ ZmqRing::ZmqRing(asio::io_context& loop, zmq::context_t& context, Options option
       options_(std::move(options)),
       inbox_(std::move(inbox)),
       self_(std::make_shared<ZmqRing*>(this)) {
-  for (const auto& [process, endpoint] : options_.peers) peers_[process].endpoint = endpoint;
+  SetPeers(options_.peers);
 }
 
 void ZmqRing::SetPeers(const std::map<ProcessId, std::string>& peers) {
@@ -54,7 +67,11 @@ void ZmqRing::SetPeers(const std::map<ProcessId, std::string>& peers) {
     counters_.messages_dropped += known.second.queue.size();
     return true;
   });
-  for (const auto& [process, endpoint] : peers) peers_[process].endpoint = endpoint;
+  for (const auto& [process, endpoint] : peers) {
+    Peer& peer = peers_[process];
+    peer.process = process;
+    peer.endpoint = endpoint;
+  }
 }
 
 void ZmqRing::Send(Message message) {
@@ -64,6 +81,7 @@ void ZmqRing::Send(Message message) {
     return;
   }
   Peer& peer = found->second;
+  if (peer.blocked && IsLost(peer)) Dial(peer);
   if (!peer.queue.empty() && peer.view != message.view) {
     if (!peer.blocked) FlushPeer(peer);
     if (!peer.queue.empty()) DropQueue(peer);  // of a view that is over: it would be refused
@@ -87,24 +105,63 @@ void ZmqRing::Flush() {
   }
 }
 
-bool ZmqRing::Connect(Peer& peer) {
-  auto dealer =
-      ZmqSocket::Open(loop_, context_, {.kind = ZmqSocket::Kind::kDealer, .linger_ms = kGoodbyeMs});
-  if (!dealer || !(*dealer)->Connect(peer.endpoint)) return false;
+void ZmqRing::Block(Peer& peer) {
+  peer.blocked = true;
+  peer.speaks = kOldestProtocol;
+  peer.blocked_at = std::chrono::steady_clock::now();
+}
+
+bool ZmqRing::IsLost(const Peer& peer) const {
+  const bool may_differ =
+      !HasAddress(peer.endpoint) ||
+      (options_.keys != nullptr && options_.keys->KeysOf(peer.process).size() > 1);
+  return may_differ && std::chrono::steady_clock::now() - peer.blocked_at > kLostAfter;
+}
+
+// Sends what is queued once it is connected.
+void ZmqRing::Dial(Peer& peer) {
+  peer.dealer.reset();
+  Block(peer);
+  ResolveThen(loop_, peer.endpoint,
+              [self = std::weak_ptr<ZmqRing*>(self_), process = peer.process,
+               dial = ++peer.dials](const Result<std::string>& endpoint) {
+                const auto alive = self.lock();
+                if (!alive || !endpoint) return;
+                const auto found = (*alive)->peers_.find(process);
+                if (found == (*alive)->peers_.end() || found->second.dials != dial) return;
+                (*alive)->Connect(found->second, *endpoint);
+              });
+}
+
+std::optional<CurveOptions> ZmqRing::CurveTo(const Peer& peer) const {
+  if (!options_.keys) return std::nullopt;
+  const std::vector<std::string>& keys = options_.keys->KeysOf(peer.process);
+  if (keys.empty()) return std::nullopt;
+  return CurveOptions{options_.keys->own(), keys[(peer.dials - 1) % keys.size()], {}};
+}
+
+void ZmqRing::Connect(Peer& peer, const std::string& endpoint) {
+  peer.blocked = false;  // what fails here is tried again with the next message
+  const auto curve = CurveTo(peer);
+  if (options_.keys && !curve) return DropQueue(peer);
+  auto dealer = ZmqSocket::Open(
+      loop_, context_, {.kind = ZmqSocket::Kind::kDealer, .linger_ms = kGoodbyeMs, .curve = curve});
+  if (!dealer || !(*dealer)->Connect(endpoint)) return DropQueue(peer);
   peer.dealer = std::move(*dealer);
   peer.dealer->OnWake([this, &peer] { OnWritable(peer); });
-  return true;
+  FlushPeer(peer);
 }
 
 void ZmqRing::FlushPeer(Peer& peer) {
-  if (!peer.dealer && !Connect(peer)) return DropQueue(peer);
+  if (!peer.dealer) return Dial(peer);
   std::span<const Bytes> rest(peer.queue);
   peer.congested = false;
   while (!rest.empty()) {
     const std::size_t count =
         ItemsForFrame(rest, kRingFrameGoal, [](const Bytes& body) { return body.size(); });
-    const auto sent = peer.dealer->Send(
-        EncodePeerFrame(options_.system, peer.view, options_.self, rest.first(count)));
+    const auto sent =
+        peer.dealer->Send(EncodePeerFrame(options_.system, peer.view, options_.self,
+                                          rest.first(count), {options_.speaks, peer.speaks}));
     peer.congested = sent == ZmqSocket::Sent::kTooMuch;
     if (sent != ZmqSocket::Sent::kDone) break;
     ++counters_.frames_sent;
@@ -112,7 +169,7 @@ void ZmqRing::FlushPeer(Peer& peer) {
     rest = rest.subspan(count);
   }
   if (!rest.empty() && !peer.congested) {
-    peer.blocked = true;
+    Block(peer);
     peer.dealer->Wait();
   }
   const auto left = static_cast<std::ptrdiff_t>(rest.size());
@@ -147,25 +204,31 @@ void ZmqRing::Drain() {
     if (!router_->Receive(part)) return router_->Wait();
     router_->SkipRest(part);
     bytes += part.size();
-    TakeFrame({part.data<char>(), part.size()});
+    TakeFrame({part.data<char>(), part.size()}, UserOf(part));
   }
   asio::post(loop_, [self = std::weak_ptr<ZmqRing*>(self_)] {
     if (const auto alive = self.lock()) (*alive)->Drain();
   });
 }
 
-void ZmqRing::TakeFrame(ByteView bytes) {
-  Result<PeerFrame> frame = DecodePeerFrame(bytes);
+void ZmqRing::TakeFrame(ByteView bytes, const std::string& user) {
+  Result<PeerFrame> frame = DecodePeerFrame(bytes, options_.speaks);
   if (!frame) {
     const bool corrupt = frame.error().code == ErrorCode::kCorrupt;
     ++(corrupt ? counters_.frames_corrupt : counters_.frames_unknown);
     return;
   }
   if (frame->system != options_.system) return RefuseForeign(*frame);
-  if (!peers_.contains(frame->from)) {
+  const auto sender = peers_.find(frame->from);
+  if (sender == peers_.end()) {
     ++counters_.frames_unknown;
     return;
   }
+  if (options_.keys && user != ToString(frame->from)) {
+    ++counters_.frames_forged;
+    return;
+  }
+  sender->second.speaks = frame->speaks;
   ++counters_.frames_received;
   counters_.messages_received += frame->bodies.size();
   for (Bytes& body : frame->bodies) {

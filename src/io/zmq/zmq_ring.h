@@ -10,12 +10,17 @@
 // when more comes the whole queue is dropped and counted, for its oldest messages are of the least
 // use. Nothing ever blocks.
 //
-// What arrives is believed as far as the frame goes: version and form, and that `from` is a process
-// of the topology (CURVE will prove it). The rest is the machine's to judge. What is of another
-// system is dropped, and the first message of each such system is told of.
+// What arrives is believed as far as the frame goes: protocol and form, and that `from` is a
+// process of the topology, which CURVE proves where the ring has keys. The rest is the machine's to
+// judge. What is of another system is dropped, and the first message of each such system is told
+// of.
+//
+// A peer that cannot be reached for a while is dialled anew: its name may stand for another address
+// by now, and its key may have been replaced.
 
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -25,10 +30,14 @@
 #include <vector>
 
 #include "io/loop/transport.h"
+#include "io/security/ring_keys.h"
 #include "io/zmq/frame.h"
 #include "io/zmq/zmq_socket.h"
 
 namespace meridian::io {
+
+// Of the ring's sockets, for the ZapHandler. What it calls a peer is ToString of its ProcessId.
+inline constexpr const char* kRingDomain = "ring";
 
 class ZmqRing final : public Transport {
  public:
@@ -41,6 +50,9 @@ class ZmqRing final : public Transport {
     std::size_t queue_bytes_max = std::size_t{16} << 20;  // a peer
     std::string system = {};                              // whose processes these are
     MetForeign met_foreign = [](const std::string&, ProcessId) {};
+    std::shared_ptr<const RingKeys> keys = nullptr;  // null: in clear
+    Exposure exposure = {};
+    Protocol speaks = kNewestProtocol;
   };
   struct Counters {
     std::uint64_t frames_sent = 0;
@@ -49,8 +61,9 @@ class ZmqRing final : public Transport {
     std::uint64_t messages_received = 0;
     std::uint64_t messages_dropped = 0;  // their peer could not be reached, or is not known
     std::uint64_t frames_corrupt = 0;    // dropped
-    std::uint64_t frames_unknown = 0;    // dropped: from no peer of ours, or of another version
+    std::uint64_t frames_unknown = 0;    // dropped: from no peer of ours, or of a newer protocol
     std::uint64_t frames_foreign = 0;    // dropped: of another system
+    std::uint64_t frames_forged = 0;     // dropped: `from` is not who proved to have sent them
   };
 
   // kInvalidArgument or kIo when the address cannot be bound.
@@ -59,6 +72,8 @@ class ZmqRing final : public Transport {
 
   void Send(Message message) override;
   void Flush() override;
+  // After the keys have changed: peers connect anew.
+  void Rebind() { router_->Rebind(options_.keys->own()); }
   // From now on these are the others; who is new is connected when there is something to say.
   void SetPeers(const std::map<ProcessId, std::string>& peers);
 
@@ -66,23 +81,33 @@ class ZmqRing final : public Transport {
 
  private:
   struct Peer {
+    ProcessId process;
     std::string endpoint;
-    std::unique_ptr<ZmqSocket> dealer;  // none before the first message
+    // None before the first message, and while its name is looked up.
+    std::unique_ptr<ZmqSocket> dealer;
+    std::uint64_t dials = 0;
     std::vector<Bytes> queue;
     std::size_t queue_bytes = 0;
-    std::uint64_t view = 0;  // of all that is queued; a frame has one
-    bool blocked = false;    // waits for the dealer to become writable
+    std::uint64_t view = 0;             // of all that is queued; a frame has one
+    Protocol speaks = kOldestProtocol;  // as its last frame said; it may be another release by now
+    bool blocked = false;               // waits for the dealer to be there and writable, since:
+    std::chrono::steady_clock::time_point blocked_at;
     bool congested = false;  // too much is unsent: tried again at the next flush
     bool listed = false;     // in dirty_
   };
 
   ZmqRing(asio::io_context& loop, zmq::context_t& context, Options options, Inbox inbox);
-  bool Connect(Peer& peer);
+  void Dial(Peer& peer);
+  void Connect(Peer& peer, const std::string& endpoint);
+  std::optional<CurveOptions> CurveTo(const Peer& peer) const;
+  void Block(Peer& peer);
+  // Whether there may be another way to it than the one that was tried for a while.
+  bool IsLost(const Peer& peer) const;
   void FlushPeer(Peer& peer);
   void OnWritable(Peer& peer);
   void DropQueue(Peer& peer);
   void Drain();
-  void TakeFrame(ByteView bytes);
+  void TakeFrame(ByteView bytes, const std::string& user);
   void RefuseForeign(const PeerFrame& frame);
 
   asio::io_context& loop_;

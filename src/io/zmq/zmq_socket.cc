@@ -2,7 +2,6 @@
 
 #include "base/check.h"
 #include "base/host_port.h"
-#include "io/security/loopback.h"
 
 namespace meridian::io {
 namespace {
@@ -10,7 +9,24 @@ namespace {
 // From this size on a frame is handed over instead of copied.
 constexpr std::size_t kHandOverBytes = 16 * 1024;
 
+// Ten seconds in all.
+constexpr std::chrono::milliseconds kBetweenBinds{5};
+constexpr int kBindTries = 2000;
+
+void Encrypt(zmq::socket_t& socket, const CurveOptions& curve) {
+  socket.set(zmq::sockopt::curve_secretkey, curve.own.secret_key);
+  if (curve.server_key.empty()) {
+    socket.set(zmq::sockopt::curve_server, true);
+    // Without a domain ZeroMQ would ask nobody, and take every key.
+    socket.set(zmq::sockopt::zap_domain, curve.domain);
+  } else {
+    socket.set(zmq::sockopt::curve_publickey, curve.own.public_key);
+    socket.set(zmq::sockopt::curve_serverkey, curve.server_key);
+  }
+}
+
 void SetOptions(zmq::socket_t& socket, const ZmqSocket::Options& options) {
+  if (options.curve) Encrypt(socket, *options.curve);
   socket.set(zmq::sockopt::linger, options.linger_ms);
   socket.set(zmq::sockopt::sndhwm, options.send_mark);
   socket.set(zmq::sockopt::rcvhwm, options.receive_mark);
@@ -72,14 +88,23 @@ Failure Refused(const std::string& what, const zmq::error_t& error) {
 
 }  // namespace
 
+std::string AddressOf(zmq::message_t& part) {
+  const char* const address = zmq_msg_gets(part.handle(), "Peer-Address");
+  return address == nullptr ? "" : address;
+}
+
+std::string UserOf(zmq::message_t& part) {
+  const char* const user = zmq_msg_gets(part.handle(), "User-Id");
+  return user == nullptr ? "" : user;
+}
+
 Result<std::unique_ptr<ZmqSocket>> ZmqSocket::Open(asio::io_context& loop, zmq::context_t& context,
                                                    const Options& options) {
   try {
     zmq::socket_t socket(context, options.kind == Kind::kRouter ? ZMQ_ROUTER : ZMQ_DEALER);
     SetOptions(socket, options);
     const int descriptor = socket.get(zmq::sockopt::fd);
-    return std::unique_ptr<ZmqSocket>(
-        new ZmqSocket(loop, std::move(socket), descriptor, options.unsent_max));
+    return std::unique_ptr<ZmqSocket>(new ZmqSocket(loop, std::move(socket), descriptor, options));
   } catch (const zmq::error_t& error) {
     return Refused("cannot open a ZeroMQ socket", error);
   } catch (const boost::system::system_error& error) {
@@ -88,10 +113,12 @@ Result<std::unique_ptr<ZmqSocket>> ZmqSocket::Open(asio::io_context& loop, zmq::
 }
 
 ZmqSocket::ZmqSocket(asio::io_context& loop, zmq::socket_t socket, int descriptor,
-                     std::size_t unsent_max)
+                     const Options& options)
     : socket_(std::move(socket)),
       descriptor_(loop, descriptor),
-      unsent_max_(unsent_max),
+      bind_timer_(loop),
+      unsent_max_(options.unsent_max),
+      is_encrypted_(options.curve.has_value()),
       self_(std::make_shared<ZmqSocket*>(this)) {}
 
 // The descriptor is ZeroMQ's to close.
@@ -99,7 +126,7 @@ ZmqSocket::~ZmqSocket() {
   descriptor_.release();
 }
 
-Result<Done> ZmqSocket::Bind(const std::string& endpoint) {
+Result<Done> ZmqSocket::Bind(const std::string& endpoint, Exposure exposure) {
   constexpr std::string_view kScheme = "tcp://";
   const auto address = endpoint.starts_with(kScheme)
                            ? SplitHostPort(ByteView(endpoint).substr(kScheme.size()))
@@ -107,13 +134,34 @@ Result<Done> ZmqSocket::Bind(const std::string& endpoint) {
   if (!address) {
     return Fail(ErrorCode::kInvalidArgument, "'" + endpoint + "' is not tcp://host:port");
   }
-  if (Result<Done> allowed = RequireLoopback(address->host); !allowed) return allowed;
+  exposure.is_encrypted = is_encrypted_;
+  if (Result<Done> allowed = MayListen(address->host, exposure); !allowed) return allowed;
   try {
     socket_.bind(WithAddress(endpoint));
     return Done{};
   } catch (const zmq::error_t& error) {
     return Refused("cannot bind " + endpoint, error);
   }
+}
+
+void ZmqSocket::Rebind(const CurveKeys& keys) {
+  const std::string endpoint = socket_.get(zmq::sockopt::last_endpoint);
+  socket_.unbind(endpoint);
+  socket_.set(zmq::sockopt::curve_secretkey, keys.secret_key);
+  TryToBind(endpoint, kBindTries);
+}
+
+// ZeroMQ gives the port back in its own time.
+void ZmqSocket::TryToBind(const std::string& endpoint, int tries) {
+  const int failed = zmq_bind(socket_.handle(), endpoint.c_str());
+  if (failed == 0) return;
+  MERIDIAN_CHECK(tries > 0);  // a process whom nobody can reach must not look alive
+  bind_timer_.expires_after(kBetweenBinds);
+  bind_timer_.async_wait([self = std::weak_ptr<ZmqSocket*>(self_), endpoint,
+                          tries](const boost::system::error_code& error) {
+    const auto alive = self.lock();
+    if (alive && !error) (*alive)->TryToBind(endpoint, tries - 1);
+  });
 }
 
 Result<Done> ZmqSocket::Connect(const std::string& endpoint) {

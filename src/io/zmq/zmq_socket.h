@@ -16,18 +16,30 @@
 #include <atomic>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <zmq.hpp>
 
 #include "base/bytes.h"
 #include "base/result.h"
+#include "io/security/curve_keys.h"
+#include "io/security/exposure.h"
 #include "io/zmq/frame.h"
 
 namespace meridian::io {
 
 namespace asio = boost::asio;
+
+// How a socket is encrypted. Who binds asks a ZapHandler about each that connects; who connects
+// knows whom it expects.
+struct CurveOptions {
+  CurveKeys own;
+  std::string server_key;  // of who is dialled; empty: this socket binds
+  std::string domain;      // of who binds, for the ZapHandler
+};
 
 // Bytes of large frames that ZeroMQ has taken and not yet written out; its thread gives them back,
 // maybe after the socket is gone.
@@ -35,6 +47,12 @@ using UnsentBytes = std::shared_ptr<std::atomic<std::size_t>>;
 inline UnsentBytes NoUnsentBytes() {
   return std::make_shared<std::atomic<std::size_t>>(0);
 }
+
+// What the ZapHandler calls the sender of an encrypted message; empty: it came in clear. Only the
+// last part of a message tells it: the address before it may have lost it (ZeroMQ 4.3.4).
+std::string UserOf(zmq::message_t& part);
+// Where its sender connects from: "10.0.0.9".
+std::string AddressOf(zmq::message_t& part);
 
 class ZmqSocket {
  public:
@@ -52,6 +70,7 @@ class ZmqSocket {
     int linger_ms = 0;     // how long a close waits for frames that are still to be sent
     std::size_t unsent_max = std::size_t{32} << 20;  // bytes of large frames, of all peers
     std::size_t frame_max = kFrameBytesMax;          // a larger one ends its connection
+    std::optional<CurveOptions> curve = {};          // nothing: in clear
   };
 
   // kIo when the process is out of file descriptors or sockets.
@@ -61,9 +80,13 @@ class ZmqSocket {
   ZmqSocket(const ZmqSocket&) = delete;
   ZmqSocket& operator=(const ZmqSocket&) = delete;
 
-  // `endpoint` is "tcp://host:port"; Bind refuses what is not loopback.
-  Result<Done> Bind(const std::string& endpoint);
+  // `endpoint` is "tcp://host:port". Encrypted sockets may bind anywhere (io/security/exposure).
+  Result<Done> Bind(const std::string& endpoint, Exposure exposure = {});
   Result<Done> Connect(const std::string& endpoint);
+
+  // Binds again with other keys. Whoever is connected has to connect anew, and what was on its way
+  // to him is lost. Requires a socket that is bound and encrypted.
+  void Rebind(const CurveKeys& keys);
 
   // What Wait calls; to be set before it.
   void OnWake(std::function<void()> wake) { wake_ = std::move(wake); }
@@ -86,16 +109,19 @@ class ZmqSocket {
   Sent SendTo(ByteView peer, Bytes&& frame, const UnsentBytes& of_peer, std::size_t peer_max);
 
  private:
-  ZmqSocket(asio::io_context& loop, zmq::socket_t socket, int descriptor, std::size_t unsent_max);
+  ZmqSocket(asio::io_context& loop, zmq::socket_t socket, int descriptor, const Options& options);
   int Events();
+  void TryToBind(const std::string& endpoint, int tries);
   Sent SendCounted(Bytes&& frame, const UnsentBytes& of_peer);
   Sent SendPart(zmq::message_t& part, int flags);
 
   zmq::socket_t socket_;
   asio::posix::stream_descriptor descriptor_;
+  asio::steady_timer bind_timer_;
   std::function<void()> wake_;
   bool waiting_ = false;
   const std::size_t unsent_max_;
+  const bool is_encrypted_;
   UnsentBytes unsent_ = NoUnsentBytes();
   std::shared_ptr<ZmqSocket*> self_;  // outlived by no handler that still uses the socket
 };

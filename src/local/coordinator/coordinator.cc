@@ -125,7 +125,7 @@ void Coordinator::ReadForDelete(Moment now, PutCoordinator::Delayed waiting) {
     if (order.observed->with_origin || origin == ring_.self().region) {
       return RefuseDelete(order, {});
     }
-    get.also_in = origin;
+    get.also_in = {origin};
   }
   reading_.emplace(order.ticket, std::move(waiting));
   gets_.Get(now, get);

@@ -18,8 +18,8 @@ void EveryRegion::Expect(Moment now, Ticket ticket, Duration timeout) {
 
 void EveryRegion::Pass(Outcome outcome) {
   const auto write = writes_.find(outcome.ticket.value);
-  const bool waits = write != writes_.end() && outcome.status == OutcomeStatus::kDone &&
-                     ring_.LeavesRegion(outcome.key.placement);
+  const bool wrote = outcome.status == OutcomeStatus::kDone && outcome.dot != crdt::Dot{};
+  const bool waits = write != writes_.end() && wrote && ring_.LeavesRegion(outcome.key.placement);
   if (!waits) {
     if (write != writes_.end()) writes_.erase(write);
     return outcomes_.push_back(std::move(outcome));

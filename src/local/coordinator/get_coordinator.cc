@@ -28,7 +28,7 @@ void GetCoordinator::Get(Moment now, const GetOrder& order) {
   const std::uint64_t id = ++last_id_;
   std::vector<RegionId> regions;
   if (order.everywhere) regions = OtherRegions(ring_, order.key.placement);
-  if (order.also_in) regions = {*order.also_in};
+  if (!order.also_in.empty()) regions = order.also_in;
   PendingGet get{ReadQuorum(order.r, std::move(regions)), std::move(outcome), token,
                  now.monotonic + order.timeout, order.timeout / kStepsPerTimeout};
   get.sloppy = order.sloppy;

@@ -13,6 +13,7 @@
 #include "crdt/row.h"
 #include "crdt/row_key.h"
 #include "crdt/types/cell.h"
+#include "crdt/types/new_end.h"
 
 namespace meridian::local {
 
@@ -43,7 +44,13 @@ struct PutOrder {
   // the actor which mints the write.
   std::optional<crdt::CellWrite> cell = std::nullopt;
   bool is_own = false;
+  // Instead of a value: that of the register stays, with another end. Or it is replaced, and its
+  // end stays.
+  std::optional<crdt::NewEnd> new_end = std::nullopt;
+  bool keeps_end = false;
 
+  // Whether what is written follows from what is held, so that a quorum has to be asked for that.
+  bool FollowsFromHeld() const { return new_end || keeps_end; }
   // Whether it names all that it replaces, or replaces nothing.
   bool KnowsWhatItReplaces() const { return value || cell || !only.empty(); }
 };
@@ -53,9 +60,9 @@ struct GetOrder {
   crdt::RowKey key;
   std::size_t r = 1;
   Duration timeout{};
-  bool everywhere = false;  // and a quorum in every other region of the placement
-  bool sloppy = true;       // hints of fallbacks count
-  std::optional<RegionId> also_in = std::nullopt;  // and a quorum in this other region
+  bool everywhere = false;          // and a quorum in every other region of the placement
+  bool sloppy = true;               // hints of fallbacks count
+  std::vector<RegionId> also_in{};  // and a quorum in each of these other regions
 };
 
 enum class OutcomeStatus : std::uint8_t {
@@ -67,7 +74,7 @@ enum class OutcomeStatus : std::uint8_t {
   kTooFewUp,         // W or R cannot be had; nothing was written. `reached`: how many are up
   kHintsFull,        // those who would stand in refuse; a write may surface later
   kNotEverywhere,    // this region holds the write; the others have not confirmed it in time
-  kNothingObserved,  // a delete without context could not read a quorum; nothing was written
+  kNothingObserved,  // what has to read a quorum first could not; nothing was written
   kOwnWriteMissing,  // a delete names a write that could not be found; nothing was written
 };
 
@@ -75,9 +82,9 @@ struct Outcome {
   Ticket ticket;
   OutcomeStatus status = OutcomeStatus::kDone;
   crdt::RowKey key;
-  crdt::Row row;                  // of a get: all that R replicas know
+  crdt::Row row;                  // of a get: all that R replicas know; of a new end: as it is now
   crdt::ContextToken token;       // for the client's next write of the key
-  crdt::Dot dot;                  // of a put
+  crdt::Dot dot;                  // of a put; none when there was nothing to be written
   std::size_t reached = 0;        // replicas that answered
   std::size_t needed = 0;         // W or R
   std::size_t asked = 0;          // of kTooFewUp: how many could have served

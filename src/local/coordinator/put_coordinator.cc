@@ -25,10 +25,13 @@ crdt::ContextToken TokenAfter(const crdt::RowUpdate& update, const crdt::Dot& do
 
 // A delete removes what is known of the row. Its client says what it had read, and then a write of
 // its own that it names must be known as well; or it says nothing, and a quorum has to be asked.
-bool MustReadFirst(const crdt::Row& held, const PutOrder& order) {
+// One that was seen here and is not in the row has been deleted and collected.
+bool MustReadFirst(const crdt::Row& held, const crdt::SeenVector* seen, const PutOrder& order) {
+  if (order.FollowsFromHeld()) return !order.observed;
   if (order.KnowsWhatItReplaces()) return false;
   if (!order.read) return !order.observed;
-  return order.read->own && !held.context.Covers(*order.read->own);
+  if (!order.read->own || held.context.Covers(*order.read->own)) return false;
+  return seen == nullptr || !seen->Contains(*order.read->own);
 }
 
 // The same rows, as a stand-in is asked to keep them.
@@ -130,10 +133,14 @@ void PutCoordinator::Run(Moment now, PutOrder order, const Place& place) {
   crdt::Row joined;
   if (order.observed) joined = crdt::Join(stored, std::move(order.observed->row));
   const crdt::Row& held = order.observed ? joined : stored;
-  if (MustReadFirst(held, order)) {
+  const crdt::SeenVector* const seen =
+      place.stands_in ? nullptr : &replica_.log().Seen(place.partition);
+  if (MustReadFirst(held, seen, order)) {
     const Instant deadline = now.monotonic + order.timeout;
     return unread_.push_back({std::move(order), deadline});
   }
+  std::optional<crdt::Stamp> stamp;
+  if (order.FollowsFromHeld() && !TakeShown(now, held, order, stamp)) return;
   const crdt::Stamp floor =  // rule 7
       std::max(held.MaxStamp(), order.read ? order.read->stamp : crdt::Stamp{});
   std::optional<crdt::Change> change = Decide(held, order, place);
@@ -142,7 +149,7 @@ void PutCoordinator::Run(Moment now, PutOrder order, const Place& place) {
   ++counters_.puts;
   if (place.stands_in) ++counters_.stood_in;
   change->dot = replica_.minter().Mint(place.partition);
-  change->stamp = clock_.Next(now.wall, floor);
+  change->stamp = stamp ? *stamp : clock_.Next(now.wall, floor);
   const crdt::Dot dot = change->dot;
   crdt::Context read = change->read;
   Replicate message{replica_.minter().NewMessageId(),
@@ -155,10 +162,34 @@ void PutCoordinator::Run(Moment now, PutOrder order, const Place& place) {
   outcome.token = TokenAfter(message.rows.front(), dot, std::move(read));
   outcome.dot = dot;
   outcome.needed = order.w;
+  if (order.new_end) outcome.row = message.rows.front().row;
   const std::uint64_t id = message.id;
   Bytes body = Pack(message);
   WriteOwn(now, stored, std::move(message), order, place, std::move(storage_key));
   StartPut(now, order, id, std::move(outcome), std::move(body), place);
+}
+
+bool PutCoordinator::TakeShown(Moment now, const crdt::Row& held, PutOrder& order,
+                               std::optional<crdt::Stamp>& stamp) {
+  const crdt::Version* const shown = crdt::LastWriteIn(held, EpochMilliseconds(now.wall));
+  if (order.keeps_end) {
+    order.expires_ms = shown == nullptr ? 0 : shown->expires_ms;
+    return true;
+  }
+  if (shown == nullptr || !order.new_end->Suits(*shown)) {
+    Outcome outcome;
+    outcome.ticket = order.ticket;
+    outcome.key = order.key;
+    outcome.row = held;
+    outcome.needed = order.w;
+    outcome.after = turn_.Barrier();  // nobody is told what a power cut could take back
+    outcomes_.push_back(std::move(outcome));
+    return false;
+  }
+  order.value = shown->value;
+  order.expires_ms = order.new_end->expires_ms;
+  stamp = shown->stamp;
+  return true;
 }
 
 // A stand-in knows of a row what it keeps of it, which may be nothing. Null: the copy cannot be

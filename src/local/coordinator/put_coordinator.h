@@ -8,7 +8,8 @@
 //
 // A delete covers what is known of the row. Without a context that has to be what a quorum holds,
 // and a write that the context names must be known too. Where more than the own copy is needed, the
-// order is handed back (TakeUnread) and comes again with what was read.
+// order is handed back (TakeUnread) and comes again with what was read. So does a write that
+// depends on what is held: another end for a value that stays.
 //
 // Who has not answered after a quarter of the time is sent it again, so one lost message does not
 // fail a request. A put that fails may have reached some replicas and may surface later.
@@ -74,7 +75,7 @@ class PutCoordinator {
     BatchId batch;
   };
   std::vector<Minted> TakeMinted() { return std::exchange(minted_, {}); }
-  // Deletes that need to know what others hold of their row, each with its deadline.
+  // Those that need to know what others hold of their row, each with its deadline.
   struct Delayed {
     PutOrder order;
     Instant deadline;
@@ -119,6 +120,10 @@ class PutCoordinator {
   // What the order's type makes of it, without dot and stamp: takes the order's value and what its
   // client had read. None, and refused, when it may not be done.
   std::optional<crdt::Change> Decide(const crdt::Row& held, PutOrder& order, const Place& place);
+  // Of a value that is to have another end: takes it over into the order, with its stamp. False,
+  // and the outcome is there, when there is nothing to be done.
+  bool TakeShown(Moment now, const crdt::Row& held, PutOrder& order,
+                 std::optional<crdt::Stamp>& stamp);
   void Refuse(const PutOrder& order, OutcomeStatus status, std::size_t reached = 0,
               std::size_t asked = 0);
   // Takes what the message has to the own copy.

@@ -8,6 +8,7 @@
 #include "local/messages/view_messages.h"
 #include "topology/topology_plan.h"
 #include "topology/topology_text.h"
+#include "topology/topology_writer.h"
 
 namespace meridian::local {
 namespace {
@@ -146,6 +147,7 @@ void ViewChange::OnNotice(Moment now, ProcessId from, const ViewNotice& notice) 
 }
 
 void ViewChange::OnAsk(Moment now, ProcessId from, const ViewRequest& ask) {
+  if (ask.number == 0) viewless_[from] = now.monotonic;
   if (ask.number < view_.number) Tell(now, from);
 }
 
@@ -182,8 +184,35 @@ void ViewChange::Adopt(Moment now, View view) {
   next_notice_ = now.monotonic + options_.interval;
 }
 
+// Of those that would know it if there was one.
+bool ViewChange::NobodyHasView(Moment now, const topology::Region& region) const {
+  return std::ranges::all_of(region.nodes, [&](const topology::Node& node) {
+    const auto said = viewless_.find(ring_.Process(node.id));
+    return node.id.value == ring_.self().number ||
+           (said != viewless_.end() && now.monotonic - said->second <= 3 * options_.interval);
+  });
+}
+
+// One node alone may do it, and only while no other can have been told a view: so there is one
+// first view. A node that has lost its disk finds another that has it.
+void ViewChange::BeginRegion(Moment now, topology::Layout layout) {
+  const RegionId here = ring_.self().region;
+  const topology::Region* region = layout.topology.FindRegion(here);
+  if (!layout.IsComplete(here) || !topology::Topology::Serves(*region)) return;
+  if (region->nodes.front().id.value != ring_.self().number) return;
+  if (!NobodyHasView(now, *region)) return;
+  Adopt(now, topology::FirstViewOfComer(std::move(layout)));
+  for (const ProcessId peer : Peers()) Tell(now, peer);
+}
+
+void ViewChange::OnAllHeld(Moment now, const AllHeld& told) {
+  if (told.view != view_.number || view_.joining.empty() || view_.stage != Stage::kStable) return;
+  if (paxos_.IsVoter() && !paxos_.HasWish()) paxos_.Propose(now, Encode(ViewWhenJoined(view_)));
+}
+
 void ViewChange::OnLayout(Moment now, LayoutTold told) {
-  if (view_.number == 0 || told.layout.epoch() <= view_.layout.epoch()) return;
+  if (view_.number == 0) return BeginRegion(now, std::move(told.layout));
+  if (told.layout.epoch() <= view_.layout.epoch() || view_.removed != Epoch{}) return;
   if (!paxos_.IsVoter() || paxos_.HasWish()) return;
   if (!told.layout.IsComplete(ring_.self().region) || HandsOnStill()) return;
   auto next = ViewForLayout(view_, ring_.self().region, std::move(told.layout));
@@ -267,6 +296,17 @@ bool ViewChange::MostFormerKnow(crdt::PartitionKey key) const {
   return know >= list->primaries - quorum + 1;
 }
 
+// At least so many new primaries have learned how their slots were voted on that every majority of
+// them has one.
+bool ViewChange::MostNewHaveLearned(crdt::PartitionKey key) const {
+  const std::vector<NodeId> primaries = ring_.ListOf(key)->Primaries();
+  const auto know = static_cast<std::size_t>(std::ranges::count_if(primaries, [&](NodeId node) {
+    const auto notice = notices_.find(ring_.Process(node));
+    return notice != notices_.end() && notice->second.filled;
+  }));
+  return know >= primaries.size() - primaries.size() / 2;
+}
+
 bool ViewChange::IsGateOpen() const {
   if (view_.stage == Stage::kStaging) {
     return std::ranges::all_of(gaining_, [&](NodeId node) {
@@ -276,7 +316,8 @@ bool ViewChange::IsGateOpen() const {
   }
   return view_.stage == Stage::kTransitional &&
          std::ranges::all_of(ring_.Partitions(), [&](crdt::PartitionKey key) {
-           return ring_.AlsoWrittenTo(key) == nullptr || MostFormerKnow(key);
+           return ring_.AlsoWrittenTo(key) == nullptr ||
+                  (MostFormerKnow(key) && MostNewHaveLearned(key));
          });
 }
 
@@ -356,17 +397,21 @@ void ViewChange::Refuse(RequestTag tag, api::Status status, std::string why) {
 }
 
 bool ViewChange::CanChange(RequestTag tag, std::uint64_t epoch) {
-  const topology::Region* first = nullptr;
-  for (const topology::Region& region : ring_.topology().regions) {
-    if (first == nullptr && !region.nodes.empty()) first = &region;
-  }
+  const topology::Region* first = ring_.topology().DecidingRegion();
   const auto refuse = [&](api::Status status, const std::string& why) {
     Refuse(tag, status, why);
     return false;
   };
   if (view_.number == 0)
     return refuse(api::Status::kUnavailable, "this node is not in the ring yet");
-  if (first == nullptr || first->id != ring_.self().region) {
+  if (ring_.removed() != Epoch{}) {
+    return refuse(api::Status::kBadRequest, "this region was removed from the system");
+  }
+  // The file must name this region then (RefuseOtherEpoch in topology/topology_plan.cc).
+  if (epoch == topology::TakeOverEpoch(view_.layout.epoch(), ring_.self().region).value) {
+    return paxos_.IsVoter() || refuse(api::Status::kUnavailable, "this node has no vote");
+  }
+  if (first->id != ring_.self().region) {
     return refuse(api::Status::kBadRequest,
                   "changes begin in region " + first->name + "; ask a node there");
   }
@@ -392,16 +437,19 @@ void ViewChange::Apply(Moment now, RequestTag tag, const api::ApplyTopology& com
     return Refuse(tag, api::Status::kBadRequest, topology::FormatMistakes("topology", *mistakes));
   }
   auto& topology = std::get<topology::Topology>(parsed);
-  const topology::Layout& serving = ServingLayout(view_);
-  topology::Topology present = serving.topology;
-  present.epoch = view_.layout.epoch();
-  const topology::TopologyPlan plan = PlanChange(present, serving.tables, topology);
+  if (topology.epoch.value != command.epoch) {
+    return Refuse(tag, api::Status::kBadRequest,
+                  "the file is epoch " + std::to_string(topology.epoch.value) + ", not " +
+                      std::to_string(command.epoch));
+  }
+  const topology::Layout present = PresentLayout(view_);
+  const topology::TopologyPlan plan = PlanChange(present.topology, present.tables, topology);
   if (!plan.refusals.empty()) return Refuse(tag, api::Status::kBadRequest, Lines(plan.refusals));
   topology::Layout next{std::move(topology), command.file, {}};
   for (const topology::Region& region : next.topology.regions) {
-    const auto former = serving.tables.find(region.id);
+    const auto former = present.tables.find(region.id);
     const topology::PartitionTable* before =
-        former == serving.tables.end() ? nullptr : &former->second;
+        former == present.tables.end() ? nullptr : &former->second;
     next.tables.emplace(region.id,
                         topology::PartitionTable::Build(next.topology, region.id, before));
   }
@@ -427,8 +475,9 @@ void ViewChange::TakeBack(Moment now, RequestTag tag, const api::TakeBackTopolog
             : "reads have moved already; wait until the change is complete, then apply "
               "the former file under the next version");
   }
-  topology::Layout next = *view_.former;
-  next.topology.epoch = {view_.layout.epoch().value + 1};
+  topology::Layout next = PresentLayout(view_);
+  ++next.topology.epoch.value;
+  next.text = topology::WriteTopology(next.topology);
   Begin(now, tag, std::move(next));
 }
 

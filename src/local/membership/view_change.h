@@ -4,10 +4,13 @@
 //     operator: apply ──> the next view ──> Paxos ──> chosen: adopted, stored, told to all
 //     each second: ViewNotice to all          a newer one heard of: ViewRequest, ViewTold
 //     staging, and all gaining nodes are filled            ──> proposes "transitional"
-//     transitional, known to enough former primaries    ──> proposes "stable"
+//     transitional, known to enough former primaries, and
+//     enough new ones know the votes on what is ordered ──> proposes "stable"
 //
-// A change begins in the first region that has nodes. Other regions get each layout from their
-// gateways and go through views of their own. Any voter takes the next step when it is due, so no
+// A change begins in the first region that serves. Other regions get each layout from their
+// gateways and go through views of their own. So does a region that the layout has and that has no
+// view yet: once all of its nodes have said that they have none, the first of them makes it. Any
+// voter takes the next step when it is due, so no
 // step depends on the node that began the change. A view that was decided is applied to the ring in
 // place; the node then tells its parts (TakeAdopted).
 
@@ -66,6 +69,7 @@ class ViewChange final : public Part {
   void OnAsk(Moment now, ProcessId from, const ViewRequest& ask);
   void OnTold(Moment now, ViewTold told);
   void OnLayout(Moment now, LayoutTold told);
+  void OnAllHeld(Moment now, const AllHeld& told);
   void OnCall(Moment now, NodeId from, PaxosCall call);
   void OnDurable(Moment now, BatchId up_to) override;
   void Tick(Moment now) override;
@@ -102,6 +106,8 @@ class ViewChange final : public Part {
   };
 
   void Store();
+  void BeginRegion(Moment now, topology::Layout layout);
+  bool NobodyHasView(Moment now, const topology::Region& region) const;
   void CompareFile(const topology::Topology& in_force);
   bool CanChange(RequestTag tag, std::uint64_t epoch);
   // A removed node that still has rows for others, and that the next change would cut off from
@@ -116,6 +122,7 @@ class ViewChange final : public Part {
   void CheckGate(Moment now);
   bool IsGateOpen() const;
   bool MostFormerKnow(crdt::PartitionKey key) const;
+  bool MostNewHaveLearned(crdt::PartitionKey key) const;
   std::vector<ProcessId> Peers() const;
   void SendNotices();
   void ForgetSilent(Moment now);
@@ -135,7 +142,8 @@ class ViewChange final : public Part {
   BatchId own_after_;                      // own_ counts when this is durable
   bool had_time_ = false;                  // everybody who is up has spoken in this view
   std::optional<topology::StartFile> start_file_;
-  std::set<NodeId> gaining_;  // of this view, while it is staging
+  std::map<ProcessId, Instant> viewless_;  // who said last when that it has no view
+  std::set<NodeId> gaining_;               // of this view, while it is staging
   std::map<ProcessId, Instant> told_;
   Instant asked_at_{};
   std::optional<Wish> wish_;

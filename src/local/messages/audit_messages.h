@@ -156,7 +156,7 @@ struct AuditList {
 struct VersionPrint {
   crdt::Dot dot;
   Fixed64 print;
-  bool live = false;  // not a tombstone
+  bool live = false;  // no tombstone, and for ever: the others are not compared
 
   friend bool operator==(const VersionPrint&, const VersionPrint&) = default;
   template <class Archive>
@@ -188,13 +188,26 @@ struct PageRows {
     archive(page, to, deviates, rows);
   }
 };
+// What the absence of a row or a version means where it is listed: its dot may not have been seen,
+// or it may have been collected below the cut, which everybody holds.
+struct ListedSeen {
+  crdt::PartitionKey key;
+  crdt::SeenVector seen;
+  crdt::SeenVector cut;
+
+  friend bool operator==(const ListedSeen&, const ListedSeen&) = default;
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(key, seen, cut);
+  }
+};
 struct AuditRows {
   static constexpr std::uint8_t kNumber = 32;
   static constexpr Needs kNeeds{};
 
   std::uint64_t id = 0;
-  std::vector<PageRows> pages;            // those that fitted, in the order of the list
-  std::vector<crdt::PartitionSeen> seen;  // of their partitions
+  std::vector<PageRows> pages;   // those that fitted, in the order of the list
+  std::vector<ListedSeen> seen;  // of their partitions
 
   template <class Archive>
   void serialize(Archive& archive) {

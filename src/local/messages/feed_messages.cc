@@ -9,5 +9,7 @@ template struct TaggedCodec<local::FeedRows>;
 template struct TaggedCodec<local::SeenReport>;
 template struct TaggedCodec<local::LogRead>;
 template struct TaggedCodec<local::LogRows>;
+template struct TaggedCodec<local::LastWords>;
+template struct TaggedCodec<local::RegionMarks>;
 
 }  // namespace meridian

@@ -7,6 +7,8 @@
 //                       <─         FeedRows, as the node mints them
 //     LogRead           ─>
 //                       <─         LogRows: what another region still lacks
+//     RegionMarks       ─>         up to when all of each other region is here
+//     LastWords         <─>        what a lost region said last, kept by the nodes
 
 #pragma once
 
@@ -28,10 +30,11 @@ struct FeedOrder {
 
   std::uint64_t incarnation = 0;  // of the report that `since` refers to; 0: none yet
   std::uint64_t since = 0;
+  std::uint64_t asked_at_us = 0;  // by the gateway's own clock; it comes back with the report
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(incarnation, since);
+    archive(incarnation, since, asked_at_us);
   }
 };
 
@@ -57,10 +60,17 @@ struct SeenReport {
   std::uint64_t number = 0;       // for the next order
   std::vector<std::uint32_t> gateways;  // whose orders stand, ascending: they share the partitions
   std::vector<crdt::PartitionSeen> partitions;
+  // Of the order: all that this node had acknowledged by then is in here, or was reported before.
+  std::uint64_t asked_at_us = 0;
+  // Of these it cannot tell all: it keeps writes for primaries that lack them, or is being filled.
+  std::vector<crdt::PartitionKey> hinted;
+  std::uint32_t p99_us = 0;    // of its clients' requests in the last seconds
+  std::uint64_t clock_ms = 0;  // its own, since 1970
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(incarnation, since, number, gateways, partitions);
+    archive(incarnation, since, number, gateways, partitions, asked_at_us, hinted, p99_us,
+            clock_ms);
   }
 };
 
@@ -91,6 +101,56 @@ struct LogRows {
   template <class Archive>
   void serialize(Archive& archive) {
     archive(id, rows, dangling, more);
+  }
+};
+
+// What was known of another region when it was last heard of.
+struct LastWord {
+  RegionId origin;
+  std::uint64_t complete_until_ms = 0;  // by its clock: what it had acknowledged by then is here
+  std::uint64_t mutations = 0;          // after that, which are not known to be here
+
+  friend bool operator==(const LastWord&, const LastWord&) = default;
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(origin, complete_until_ms, mutations);
+  }
+};
+// From a gateway to the nodes, which keep it on disk; and back, to a gateway that has just started.
+struct LastWords {
+  static constexpr std::uint8_t kNumber = 57;
+  static constexpr Needs kNeeds{.room = true};
+
+  std::vector<LastWord> words;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(words);
+  }
+};
+
+// How much of another region is here.
+struct RegionMark {
+  RegionId origin;
+  std::uint64_t complete_until_ms = 0;  // by its clock: what it had acknowledged by then is here
+
+  friend bool operator==(const RegionMark&, const RegionMark&) = default;
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(origin, complete_until_ms);
+  }
+};
+// From each gateway to the nodes before each FeedOrder, for sessions (node/sessions.h).
+struct RegionMarks {
+  static constexpr std::uint8_t kNumber = 120;
+  static constexpr Needs kNeeds{};
+
+  std::uint64_t clock_ms = 0;  // the gateway's, since 1970
+  std::vector<RegionMark> marks;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(clock_ms, marks);
   }
 };
 

@@ -1,17 +1,18 @@
 // How a whole partition travels from a node that holds it to one that lacks it.
 //
-//     FillRequest(seen: -, after: -)    ─>  rows in key order from the partition's begin ... after:
-//     k1 FillRequest(seen: -, after: k1)   ─>  the next ones ............................ after: -,
-//     more FillRequest(seen: 1-900, by_log)  ─>  rows of logged dots that are not in `seen` .......
-//     done
+//     FillRequest(seen: -)                 ─>  page: rows in key order from the first ..... to k1
+//     FillRequest(seen: -, after: k1)      ─>  page: the next ones .................... to the end
+//     FillRequest(seen: 1-900, passed)     ─>  rows of logged dots that are not in `seen` ... done
 //
-// The sender keeps nothing: every ask says all. Rows come from the data in its order, which is how
-// disks like to be read and written; what they do not show, overwritten dots, comes from the log.
-// Who lacks little is sent that from the log at once.
+// The sender keeps nothing: every request says all. A page replaces its range: what its sender has
+// seen and does not show there was replaced or collected, and goes at the receiver too. What else
+// there is to know, overwritten dots, comes from the log. Who lacks little, and nothing that was
+// trimmed, is sent that from the log at once.
 
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "base/codec.h"
@@ -28,12 +29,36 @@ struct FillRequest {
   std::uint64_t id = 0;
   crdt::PartitionKey key;
   crdt::SeenVector seen;  // of the asker; while `after` is set, as it was when the pass began
-  Bytes after;            // the last answer's; empty: from the beginning
-  bool by_log = false;    // the rows have been passed: only what is missing now
+  Bytes after;            // where the last page ended; empty: from the beginning
+  bool passed = false;    // all pages have come: only what is missing now
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(id, key, seen, after, by_log);
+    archive(id, key, seen, after, passed);
+  }
+};
+// A row that is not sent: the asker has seen all that it shows.
+struct KnownRow {
+  Fixed64 key;  // hash of its storage key
+  std::vector<crdt::Dot> shown;
+
+  friend bool operator==(const KnownRow&, const KnownRow&) = default;
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(key, shown);
+  }
+};
+// All rows between two keys: those that are sent with it, and those that are known.
+struct FillPage {
+  Bytes to;               // its last key; empty: the partition's end
+  crdt::SeenVector seen;  // of the sender
+  std::vector<KnownRow> known;
+  bool is_whole = true;  // false: a row could not be read, so what is not shown may be there
+
+  friend bool operator==(const FillPage&, const FillPage&) = default;
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(to, seen, known, is_whole);
   }
 };
 // Not answered by who does not hold the partition.
@@ -42,14 +67,16 @@ struct FillRows {
   static constexpr Needs kNeeds{.room = true};
 
   std::uint64_t id = 0;
+  crdt::PartitionKey key;
   std::vector<crdt::RowUpdate> rows;
-  Bytes after;         // for the next ask; empty: the rows are passed
-  bool more = false;   // false: the asker has everything that is here
-  bool sound = false;  // the sender is not being filled itself
+  std::optional<FillPage> page;  // none: the rows are of logged dots
+  crdt::SeenVector trimmed;      // wanted dots that are in no log any more: to be marked as seen
+  bool more = false;             // false: the asker has everything that is here
+  bool sound = false;            // the sender is not being filled itself
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(id, rows, after, more, sound);
+    archive(id, key, rows, page, trimmed, more, sound);
   }
 };
 

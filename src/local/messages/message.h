@@ -56,19 +56,29 @@ using RingMessage = std::variant<
     struct SeenProbe, struct CatchUpRequest, struct CatchUpRows,
     // feed_messages.h
     struct FeedOrder, struct FeedRows, struct SeenReport, struct LogRead, struct LogRows,
+    struct LastWords, struct RegionMarks,
     // liveness_messages.h
     struct LiveGossip, struct Ping, struct PingAck, struct PingFor, struct PingForDone,
     // audit_messages.h
     struct AuditRoots, struct AuditBranches, struct AuditLeaves, struct AuditDiffering,
     struct AuditList, struct AuditRows, struct AuditMend, struct AuditRestore,
+    // copy_messages.h
+    struct CopyRead, struct CopyTold, struct CopyMend, struct CopyMended,
     // disk_messages.h
     struct DiskRequest, struct DiskKnown, struct IncarnationMark,
     // fill_messages.h
     struct FillRequest, struct FillRows,
     // move_messages.h
     struct RootDigestRequest, struct RootDigest, struct HandOn, struct HeldHere,
+    // collection_messages.h
+    struct CutQuestion, struct CutAnswer, struct Trimmed,
+    // order_messages.h
+    struct OrderCall,
+    // notice_messages.h
+    struct Notify, struct Notified,
     // view_messages.h
-    struct PaxosCall, struct ViewNotice, struct ViewRequest, struct ViewTold, struct LayoutTold>;
+    struct PaxosCall, struct ViewNotice, struct ViewRequest, struct ViewTold, struct LayoutTold,
+    struct AllHeld, struct RegionReturn>;
 
 template <ListedIn<RingMessage> Message>
 Bytes Pack(const Message& message) {

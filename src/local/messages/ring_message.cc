@@ -3,8 +3,8 @@
 namespace meridian::local {
 namespace {
 
-// Above are those of other regions (wan/messages.h), so that no body can be taken for one.
-constexpr std::uint8_t kLastNumber = 63;
+// From 64 to 95 are those of other regions (wan/messages.h): no body can be taken for one.
+constexpr std::uint8_t kLastNumber = 127;
 
 }  // namespace
 

@@ -9,6 +9,8 @@
 
 #include "local/messages/audit_messages.h"
 #include "local/messages/catch_up_messages.h"
+#include "local/messages/collection_messages.h"
+#include "local/messages/copy_messages.h"
 #include "local/messages/disk_messages.h"
 #include "local/messages/each_quorum_messages.h"
 #include "local/messages/feed_messages.h"
@@ -18,6 +20,8 @@
 #include "local/messages/liveness_messages.h"
 #include "local/messages/message.h"
 #include "local/messages/move_messages.h"
+#include "local/messages/notice_messages.h"
+#include "local/messages/order_messages.h"
 #include "local/messages/replica_messages.h"
 #include "local/messages/view_messages.h"
 

@@ -9,5 +9,7 @@ template struct TaggedCodec<local::ViewNotice>;
 template struct TaggedCodec<local::ViewRequest>;
 template struct TaggedCodec<local::ViewTold>;
 template struct TaggedCodec<local::LayoutTold>;
+template struct TaggedCodec<local::AllHeld>;
+template struct TaggedCodec<local::RegionReturn>;
 
 }  // namespace meridian

@@ -4,6 +4,8 @@
 //     ViewNotice    each second, to everybody: "this is my view, and so far am I with it"
 //     ViewRequest, ViewTold    who sees a newer number asks; who sees an older one tells at once
 //     LayoutTold    from a gateway: another region has a newer epoch
+//     AllHeld       from a gateway: the region has been given all that it was to hold
+//     RegionReturn  from a gateway, each second: whether the region holds what the others do
 
 #pragma once
 
@@ -57,7 +59,7 @@ struct ViewNotice {
   static constexpr Needs kNeeds{};
 
   std::uint64_t number = 0;
-  bool filled = false;     // all that I am to be given I hold, and it was verified
+  bool filled = false;     // all that I am to be given I hold and know, and it was verified
   bool handed_on = false;  // nothing is left here that is not mine
 
   template <class Archive>
@@ -99,6 +101,31 @@ struct LayoutTold {
   template <class Archive>
   void serialize(Archive& archive) {
     archive(layout);
+  }
+};
+
+struct AllHeld {
+  static constexpr std::uint8_t kNumber = 58;
+  static constexpr Needs kNeeds{};
+
+  std::uint64_t view = 0;  // of which placements were joining
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(view);
+  }
+};
+
+struct RegionReturn {
+  static constexpr std::uint8_t kNumber = 59;
+  static constexpr Needs kNeeds{};
+
+  bool holds_all = false;     // that the other regions held when they were asked
+  std::uint64_t missing = 0;  // mutations; of no meaning when it holds all
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(holds_all, missing);
   }
 };
 

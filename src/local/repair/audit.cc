@@ -14,16 +14,28 @@ constexpr std::size_t kSuspectsMax = 4096;  // more wait for the next round
 constexpr std::size_t kPagesPerListing = 16;
 constexpr int kLooksMax = 3;
 constexpr std::size_t kCountedMax = 10'000;
-constexpr std::size_t kDeferredMax = 4096;
+constexpr std::size_t kDeferredMax = 65'536;
 
 const PageRows* PageOf(const AuditRows& rows, const LeafPage& page) {
   const auto at = std::ranges::find(rows.pages, page, &PageRows::page);
   return at == rows.pages.end() ? nullptr : &*at;
 }
 
-const crdt::SeenVector* SeenOf(const AuditRows& rows, crdt::PartitionKey key) {
-  const auto at = std::ranges::find(rows.seen, key, &crdt::PartitionSeen::key);
-  return at == rows.seen.end() ? nullptr : &at->seen;
+const ListedSeen* SeenOf(const AuditRows& rows, crdt::PartitionKey key) {
+  const auto at = std::ranges::find(rows.seen, key, &ListedSeen::key);
+  return at == rows.seen.end() ? nullptr : &*at;
+}
+
+// What a tree counts of a page. Contexts and tombstones are collected at different times.
+using LiveRow = std::pair<Bytes, std::vector<VersionPrint>>;
+std::vector<LiveRow> LiveOf(const PageRows& page) {
+  std::vector<LiveRow> rows;
+  for (const RowPrint& row : page.rows) {
+    std::vector<VersionPrint> live;
+    std::ranges::copy_if(row.versions, std::back_inserter(live), &VersionPrint::live);
+    if (!live.empty()) rows.emplace_back(row.storage_key, std::move(live));
+  }
+  return rows;
 }
 
 const RowPrint* RowOf(const PageRows& page, const Bytes& storage_key) {
@@ -159,7 +171,10 @@ void Audit::OnDiffering(Moment now, NodeId from, const AuditDiffering& differing
 
 void Audit::Suspect(Instant due, LeafPage page, int times) {
   if (!replica_.log().Holds(page.leaf.key)) return;
-  if (suspects_.size() >= kSuspectsMax) {
+  if (suspects_.size() >= kSuspectsMax && !suspects_.contains(page)) {
+    // Not all of them would be met again: of rows that differ from their tree only a whole pass
+    // over the disk tells.
+    if (deferred_.size() < kDeferredMax) deferred_.push_back(std::move(page));
     overflowed_ = true;
     return;
   }
@@ -246,7 +261,7 @@ struct Audit::PageView {
   struct Side {
     NodeId node;
     const PageRows* page = nullptr;
-    const crdt::SeenVector* seen = nullptr;
+    const ListedSeen* seen = nullptr;
   };
   LeafPage page;
   std::vector<Side> sides;
@@ -276,6 +291,7 @@ void Audit::ListNext(Moment now) {
     // Without other replicas here nothing can be shown to be right.
     for (const LeafPage& page : list.pages) {
       Count({ring_.self().number}, AuditCause::kUndecided, LeafBeginOf(page.leaf));
+      if (ring_.LeavesRegion(page.leaf.key.placement)) peer_.Recount(page.leaf);
     }
     listing_ = {};
     return;
@@ -318,7 +334,7 @@ void Audit::JudgePage(Moment now, const Listing& listing, std::size_t index) {
   bool all_fitted = true;
   for (const auto& [node, rows] : listing.answers) {
     const PageRows* page = PageOf(rows, view.page);
-    const crdt::SeenVector* seen = SeenOf(rows, view.page.leaf.key);
+    const ListedSeen* seen = SeenOf(rows, view.page.leaf.key);
     if (page == nullptr || seen == nullptr) {
       all_fitted = false;
       continue;
@@ -346,14 +362,17 @@ void Audit::JudgePage(Moment now, const Listing& listing, std::size_t index) {
 
 std::size_t Audit::JudgeRows(const PageView& view) {
   std::size_t found = 0;
+  bool is_left = false;
   for (const Bytes& storage_key : view.rows) {
     std::vector<Copy> copies;
     for (const PageView::Side& side : view.sides) {
-      copies.push_back({side.node, RowOf(*side.page, storage_key), side.seen, side.page->deviates});
+      copies.push_back({side.node, RowOf(*side.page, storage_key), &side.seen->seen,
+                        side.page->deviates, &side.seen->cut});
     }
     for (const Finding& finding : Judge(copies)) {
       ++found;
       Count(finding.wrong, finding.cause, storage_key);
+      is_left |= !finding.source && finding.cause != AuditCause::kDangling;
       if (!finding.source) continue;
       const auto wrong = std::ranges::find(copies, finding.wrong, &Copy::node);
       MERIDIAN_CHECK(wrong != copies.end());
@@ -362,29 +381,32 @@ std::size_t Audit::JudgeRows(const PageView& view) {
           {storage_key, {digest}, finding.cause, finding.replaces});
     }
   }
+  // Another region may know what is right, and compares trees: they are to show what is here.
+  if (is_left && ring_.LeavesRegion(view.page.leaf.key.placement)) {
+    for (const PageView::Side& side : view.sides) HaveRecounted(side.node, view.page.leaf);
+  }
   return found;
+}
+
+void Audit::HaveRecounted(NodeId node, const LeafName& leaf) {
+  if (node.value == ring_.self().number) return peer_.Recount(leaf);
+  peer_.Send(node, Pack(AuditRestore{{}, {leaf}}));
 }
 
 // A tree that deviates from rows which are right: its sum is taken from them. Right is what all
 // others show too.
 bool Audit::Settle(const PageView& view) {
   if (!view.page.from.empty() || !view.to.empty()) return false;
-  const auto& first = view.sides.front().page->rows;
+  const std::vector<LiveRow> first = LiveOf(*view.sides.front().page);
   const bool equal = std::ranges::all_of(view.sides, [&](const PageView::Side& side) {
-    return std::ranges::equal(side.page->rows, first, [](const RowPrint& a, const RowPrint& b) {
-      return a.readable && a.storage_key == b.storage_key && a.digest == b.digest;
-    });
+    return std::ranges::all_of(side.page->rows, &RowPrint::readable) && LiveOf(*side.page) == first;
   });
   bool found = false;
   for (const PageView::Side& side : view.sides) {
     if (!equal || !side.page->deviates) continue;
     found = true;
     Count(side.node, AuditCause::kTree, LeafBeginOf(view.page.leaf));
-    if (side.node.value == ring_.self().number) {
-      peer_.Recount(view.page.leaf);
-    } else {
-      peer_.Send(side.node, Pack(AuditRestore{{}, {view.page.leaf}}));
-    }
+    HaveRecounted(side.node, view.page.leaf);
   }
   return found;
 }

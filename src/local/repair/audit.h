@@ -66,6 +66,7 @@ class Audit final : public Part {
   AuditFigures Figures() const;
   const AuditPeer& peer() const { return peer_; }
   const Scrubber& rebuild() const { return rebuild_; }
+  void WatchRows(Scrubber::OnRow on_row) { rebuild_.Watch(std::move(on_row)); }
   std::vector<std::string> TakeLines();
 
  private:
@@ -107,6 +108,8 @@ class Audit final : public Part {
   void JudgePage(Moment now, const Listing& listing, std::size_t index);
   std::size_t JudgeRows(const PageView& view);
   bool Settle(const PageView& view);
+  // Takes the leaf's sum from its rows.
+  void HaveRecounted(NodeId node, const LeafName& leaf);
   Bytes LeafBeginOf(const LeafName& name) const;
   void Count(NodeId wrong, AuditCause cause, const Bytes& storage_key);
   void SendMends();

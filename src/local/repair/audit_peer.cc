@@ -62,7 +62,7 @@ AuditRows AuditPeer::List(const AuditList& list) const {
                                   kListBytesMax - bytes));
     for (const RowPrint& row : rows.pages.back().rows) bytes += ApproximateBytes(row);
     if (rows.seen.empty() || rows.seen.back().key != key) {
-      rows.seen.push_back({key, replica_.log().Seen(key)});
+      rows.seen.push_back({key, replica_.log().Seen(key), replica_.log().Cut(key)});
     }
   }
   return rows;
@@ -97,16 +97,20 @@ void AuditPeer::Give(NodeId to, const std::vector<Mend>& rows) {
 }
 
 void AuditPeer::OnRestore(NodeId from, const AuditRestore& restore) {
-  for (const Restored& one : restore.rows) {
-    if (!replica_.Restore(one.update, one.mend.expected.value, one.mend.replaces)) {
-      ++counters_.overtaken;
-      continue;
-    }
-    ++counters_.repairs[static_cast<std::size_t>(one.mend.cause)];
-    lines_.push_back("audit: key " + one.update.key.key + " repaired (" + NameOf(one.mend.cause) +
-                     ") with the copy of " + ring_.topology().NameOf(ring_.Process(from)));
-  }
+  const std::string source = ring_.topology().NameOf(ring_.Process(from));
+  for (const Restored& one : restore.rows) Take(one, source);
   for (const LeafName& leaf : restore.recount) Recount(leaf);
+}
+
+bool AuditPeer::Take(const Restored& one, const std::string& source) {
+  if (!replica_.Restore(one.update, one.mend.expected.value, one.mend.replaces)) {
+    ++counters_.overtaken;
+    return false;
+  }
+  ++counters_.repairs[static_cast<std::size_t>(one.mend.cause)];
+  lines_.push_back("audit: key " + one.update.key.key + " repaired (" + NameOf(one.mend.cause) +
+                   ") with the copy of " + source);
+  return true;
 }
 
 void AuditPeer::Recount(const LeafName& leaf) {

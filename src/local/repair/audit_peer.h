@@ -34,6 +34,9 @@ class AuditPeer {
   void OnList(NodeId from, const AuditList& list);
   void OnMend(const AuditMend& mend);
   void OnRestore(NodeId from, const AuditRestore& restore);
+  // Puts one copy right with a row of `source`, a name for people. False when the copy is not the
+  // one that was judged any more.
+  bool Take(const Restored& one, const std::string& source);
 
   // The same list as OnList answers with, for the copies of the auditing node itself.
   AuditRows List(const AuditList& list) const;

@@ -8,8 +8,9 @@
 // is a version that a replica has overwritten: then its context covers the dot, and covers more
 // than the context of the replica that still has the version. (Contexts grow by whole joined rows,
 // so a replica whose context covers another's knows every overwriting the other knows; if it still
-// has the version, the other lost it.) A tombstone that has no row elsewhere is no finding either,
-// because replicas collect rows at different times.
+// has the version, the other lost it.) Nor is a row or a tombstone that a replica has collected:
+// that lies below the stable cut, which everybody holds. Who does not hold it in what it lists has
+// listed its rows earlier, and says nothing about what was collected since.
 
 #pragma once
 
@@ -27,6 +28,7 @@ struct Copy {
   const RowPrint* row = nullptr;  // null: it has none
   const crdt::SeenVector* seen = nullptr;
   bool deviates = false;  // its leaf is not what its tree says: its disk is in doubt
+  const crdt::SeenVector* cut = nullptr;  // below it rows were collected; null: none were
 };
 
 struct Finding {

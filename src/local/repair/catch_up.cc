@@ -1,5 +1,7 @@
 #include "local/repair/catch_up.h"
 
+#include "local/messages/collection_messages.h"
+
 namespace meridian::local {
 
 CatchUp::CatchUp(const topology::Ring& ring, Turn& turn, Replica& replica, CatchUpOptions options)
@@ -104,6 +106,9 @@ void CatchUp::OnAsk(Moment, NodeId from, const CatchUpRequest& ask) {
   }
   counters_.rows_sent += slice.rows.size();
   counters_.dangling += slice.dangling;
+  if (!slice.trimmed.empty()) {
+    turn_.Send(ring_.Process(from), Pack(Trimmed{ask.id, std::move(slice.trimmed)}));
+  }
   turn_.Send(ring_.Process(from), Pack(CatchUpRows{ask.id, std::move(slice.rows), slice.more}),
              turn_.Barrier());
 }

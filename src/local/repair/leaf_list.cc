@@ -14,8 +14,9 @@ RowPrint PrintOfRow(ByteView storage_key, ByteView stored) {
   if (!print.readable) return print;
   print.context = row->context;
   for (const crdt::Version& version : row->versions) {
-    print.versions.push_back(
-        {version.dot, {crdt::PrintOf(storage_key, version)}, version.value.has_value()});
+    print.versions.push_back({version.dot,
+                              {crdt::PrintOf(storage_key, version)},
+                              version.value.has_value() && version.expires_ms == 0});
   }
   return print;
 }

@@ -93,6 +93,7 @@ void Scrubber::ReadRow(crdt::PartitionKey key, const Entry& entry) {
   const Result<crdt::Row> row = crdt::DecodeRow(entry.value);
   if (row) {
     sum_ += crdt::SumOf(entry.key, *row);
+    if (on_row_ && row->versions.size() > 1) on_row_(Bytes(entry.key), *row);
   } else {
     unreadable_ = true;
   }

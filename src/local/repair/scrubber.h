@@ -13,6 +13,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <vector>
 
@@ -33,6 +34,10 @@ class Scrubber {
  public:
   // All of these must outlive this object.
   Scrubber(const topology::Ring& ring, Turn& turn, Replica& replica, RebuildOptions options);
+
+  // Is called with every row that has several versions, for whoever has something to look for.
+  using OnRow = std::function<void(const Bytes& storage_key, const crdt::Row& row)>;
+  void Watch(OnRow on_row) { on_row_ = std::move(on_row); }
 
   void Start(Moment now) { next_step_ = now.monotonic + options_.interval; }
   // Starts a pass from the first row on, at full speed.
@@ -68,6 +73,7 @@ class Scrubber {
   Turn& turn_;
   Replica& replica_;
   RebuildOptions options_;
+  OnRow on_row_;
   std::size_t partition_ = 0;                  // index of what is being read
   std::optional<crdt::PartitionKey> reading_;  // its name; none: at the end of all
   Bytes position_;                             // rows of the partition below this are in the sums

@@ -9,6 +9,7 @@ namespace {
 constexpr char kLogVersion = 1;
 constexpr std::size_t kPartitionBytes = 4;
 constexpr std::size_t kLogKeyBytes = kPartitionBytes + 16;
+constexpr std::size_t kExpiryKeyBytes = kPartitionBytes + 24;
 constexpr std::size_t kPlacementAndToken = 10;
 
 void AppendPartition(Bytes& out, crdt::PartitionKey partition) {
@@ -35,6 +36,24 @@ crdt::Dot DotOfLogKey(ByteView log_key) {
   MERIDIAN_CHECK(log_key.size() == kLogKeyBytes);
   return {{ReadBigEndian<std::uint64_t>(log_key.substr(kPartitionBytes))},
           ReadBigEndian<std::uint64_t>(log_key.substr(kPartitionBytes + 8))};
+}
+
+Bytes ExpiryKey(crdt::PartitionKey partition, const Expiry& expiry) {
+  Bytes key;
+  key.reserve(kExpiryKeyBytes);
+  AppendPartition(key, partition);
+  AppendBigEndian(key, expiry.expires_ms);
+  AppendBigEndian(key, expiry.dot.actor.packed);
+  AppendBigEndian(key, expiry.dot.sequence);
+  return key;
+}
+
+Expiry ExpiryOfKey(ByteView key) {
+  MERIDIAN_CHECK(key.size() == kExpiryKeyBytes);
+  const auto number = [&](std::size_t place) {
+    return ReadBigEndian<std::uint64_t>(key.substr(kPartitionBytes + 8 * place));
+  };
+  return {number(0), {{number(1)}, number(2)}};
 }
 
 Bytes LogValue(ByteView storage_key) {

@@ -1,7 +1,9 @@
-// Keys and values of the `log` column and of the seen vectors' checkpoints in `meta`.
+// Keys and values of the `log` and `dead` columns and of the seen vectors' checkpoints in `meta`.
 //
 //     log   placement (2) | partition (2) | actor (8) | sequence (8)
 //           -> version (1) | the row's storage key without placement and token
+//     dead  placement (2) | partition (2) | expires, ms (8) | actor (8) | sequence (8)
+//           -> as in `log`
 //     meta  "seen" | placement (2) | partition (2)  ->  version (1) | seen vector
 //           "filling" | placement (2) | partition (2)  ->  nothing: the partition lacks rows
 //
@@ -26,6 +28,15 @@ crdt::Dot DotOfLogKey(ByteView log_key);
 Bytes LogValue(ByteView storage_key);
 // The row's storage key; kCorrupt when `value` is no log value.
 Result<Bytes> StorageKeyOfLog(crdt::PartitionKey partition, ByteView value);
+
+// Where it is noted when a version expires: those of a partition in that order.
+struct Expiry {
+  std::uint64_t expires_ms = 0;
+  crdt::Dot dot;
+};
+Bytes ExpiryKey(crdt::PartitionKey partition, const Expiry& expiry);
+// Requires a key made by ExpiryKey.
+Expiry ExpiryOfKey(ByteView key);
 
 Bytes SeenCheckpointKey(crdt::PartitionKey partition);
 Bytes IncompleteKey(crdt::PartitionKey partition);

@@ -30,6 +30,8 @@ void Minter::Begin(WallTime now, std::uint32_t known, std::uint64_t chance) {
   start_ = Draw(TermKind::kPrimary);
   renewed_.clear();
   minted_.clear();
+  ordered_start_ = {};
+  ordered_.clear();
 }
 
 Minter::Term Minter::Draw(TermKind kind) {
@@ -53,6 +55,18 @@ crdt::Dot Minter::Mint(crdt::PartitionKey key) {
 void Minter::Renew(crdt::PartitionKey key, TermKind kind) {
   renewed_[key] = Draw(kind);
   minted_.erase(key);
+  if (ordered_.contains(key)) EndOrdered(key);
+}
+
+Minter::Ordered& Minter::OrderedOf(crdt::PartitionKey key) {
+  if (ordered_start_.drawn_in == kNotDrawn) ordered_start_ = Draw(TermKind::kPrimary);
+  return ordered_.try_emplace(key, Ordered{ordered_start_, 0}).first->second;
+}
+
+crdt::Dot Minter::MintOrdered(crdt::PartitionKey key) {
+  MERIDIAN_CHECK(MayMintOrdered(key));
+  Ordered& ordered = OrderedOf(key);
+  return {ordered.term.actor, ++ordered.minted};
 }
 
 void Minter::EndStandIn(crdt::PartitionKey key) {

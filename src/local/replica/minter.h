@@ -69,6 +69,16 @@ class Minter {
   // another actor.
   void EndStandIn(crdt::PartitionKey key);
 
+  // What is proposed in an order (local/ordered) may be decided late, or never. Its dots have an
+  // actor of their own, so that a dot which is never written is the last of its actor and leaves no
+  // gap. The caller mints the next one when it knows what became of the one before, or ends this
+  // actor.
+  bool MayMintOrdered(crdt::PartitionKey key) {
+    return turn_.durable() >= OrderedOf(key).term.drawn_in;
+  }
+  crdt::Dot MintOrdered(crdt::PartitionKey key);
+  void EndOrdered(crdt::PartitionKey key) { ordered_[key] = {Draw(TermKind::kPrimary), 0}; }
+
   // For messages: unique to this start. Requires HasStarted().
   std::uint64_t NewMessageId() {
     return (std::uint64_t{start_.actor.incarnation()} << 32) + ++messages_;
@@ -81,7 +91,12 @@ class Minter {
     BatchId drawn_in = kNotDrawn;  // the batch that makes its incarnation durable
     TermKind kind = TermKind::kPrimary;
   };
+  struct Ordered {
+    Term term;
+    std::uint64_t minted = 0;
+  };
   Term Draw(TermKind kind);
+  Ordered& OrderedOf(crdt::PartitionKey key);
   const Term& TermOf(crdt::PartitionKey key) const;
 
   const topology::Ring& ring_;
@@ -90,6 +105,8 @@ class Minter {
   std::uint64_t messages_ = 0;
   Term start_;
   std::map<crdt::PartitionKey, Term> renewed_;
+  Term ordered_start_;  // who mints first what is ordered, in each partition
+  std::map<crdt::PartitionKey, Ordered> ordered_;
   std::map<crdt::PartitionKey, std::uint64_t> minted_;  // highest sequence of the partition's actor
 };
 

@@ -27,6 +27,15 @@ crdt::RowUpdate MakeUpdate(const Bytes& storage_key, ByteView bytes,
   return update;
 }
 
+// Up to the bound.
+void Note(const crdt::Dot& dot, std::vector<crdt::Dot>& noted, bool& is_all) {
+  if (noted.size() < PartitionLog::kNotedMost) {
+    noted.push_back(dot);
+  } else {
+    is_all = false;
+  }
+}
+
 }  // namespace
 
 // The log rows of wanted dots, grouped by the row they point at.
@@ -89,6 +98,7 @@ void PartitionLog::Load() {
 void PartitionLog::LoadOne(crdt::PartitionKey key, State& state) {
   const auto stored = OrStop(turn_.Get(Column::kMeta, SeenCheckpointKey(key)));
   if (stored) state.seen = OrStop(DecodeVersioned<crdt::SeenVector>(kSeenVersion, *stored));
+  state.checkpoint = state.seen;
   state.filling = OrStop(turn_.Get(Column::kMeta, IncompleteKey(key))).has_value();
   const bool follows =
       follower_ == nullptr || follower_->OnCheckpointRead(key, state.seen.Digest());
@@ -185,12 +195,53 @@ void PartitionLog::MarkFilled(crdt::PartitionKey key) {
 void PartitionLog::Checkpoint(std::size_t part, std::size_t parts) {
   for (std::size_t i = part; i < keys_.size(); i += parts) {
     State& state = states_[i];
-    if (state.checkpointed_at == state.changed_at) continue;
-    state.checkpointed_at = state.changed_at;
-    turn_.Put(Column::kMeta, SeenCheckpointKey(keys_[i]),
-              EncodeVersioned(kSeenVersion, state.seen));
-    if (follower_ != nullptr) follower_->OnCheckpoint(keys_[i], Digest(keys_[i]));
+    if (state.checkpointed_at != state.changed_at) WriteCheckpoint(keys_[i], state);
   }
+}
+
+void PartitionLog::WriteCheckpoint(crdt::PartitionKey key, State& state) {
+  state.checkpointed_at = state.changed_at;
+  state.checkpoint = state.seen;
+  state.checkpoint_in = turn_.Open();
+  turn_.Put(Column::kMeta, SeenCheckpointKey(key), EncodeVersioned(kSeenVersion, state.seen));
+  if (follower_ != nullptr) follower_->OnCheckpoint(key, Digest(key));
+}
+
+void PartitionLog::NoteOverwritten(crdt::PartitionKey key, const crdt::Dot& dot) {
+  Overwritten& noted = At(key).overwritten;
+  Note(dot, noted.dots, noted.is_all);
+}
+
+void PartitionLog::NoteDead(crdt::PartitionKey key, const crdt::Dot& dot) {
+  Overwritten& noted = At(key).overwritten;
+  Note(dot, noted.dead, noted.is_all);
+}
+
+void PartitionLog::LogAgain(crdt::PartitionKey key, const crdt::Dot& dot, ByteView storage_key) {
+  turn_.Put(Column::kLog, LogKey(key, dot), LogValue(storage_key));
+}
+
+std::size_t PartitionLog::Trim(crdt::PartitionKey key, std::vector<crdt::Dot>& dots,
+                               std::size_t most) {
+  const State& state = At(key);
+  if (!HasCheckpoint(state)) return 0;
+  const auto first = dots.end() - static_cast<std::ptrdiff_t>(std::min(most, dots.size()));
+  const auto kept = std::partition(
+      first, dots.end(), [&](const crdt::Dot& dot) { return !state.checkpoint.Contains(dot); });
+  const auto count = static_cast<std::size_t>(dots.end() - kept);
+  std::for_each(kept, dots.end(),
+                [&](const crdt::Dot& dot) { turn_.Erase(Column::kLog, LogKey(key, dot)); });
+  dots.erase(kept, dots.end());
+  std::rotate(dots.begin(), first, dots.end());  // those that wait are not looked at first again
+  return count;
+}
+
+void PartitionLog::TakeTrimmed(crdt::PartitionKey key, const crdt::SeenVector& trimmed) {
+  State& state = At(key);
+  if (state.seen.Covers(trimmed)) return;
+  state.seen.Merge(trimmed);
+  state.changed_at = ++changes_;
+  WriteCheckpoint(key, state);
 }
 
 void PartitionLog::Read(crdt::PartitionKey key, const crdt::SeenVector& wanted,
@@ -199,16 +250,30 @@ void PartitionLog::Read(crdt::PartitionKey key, const crdt::SeenVector& wanted,
   crdt::SeenVector left = wanted;
   for (int reads = 1;; ++reads) {
     const std::size_t rows = slice.rows.size();
-    AppendRows(logged, bytes_max, slice);
+    AppendRows(key, logged, bytes_max, slice);
     const bool brought = slice.rows.size() > rows;
     if (!logged.more || slice.more || brought || reads == kReadsMax) break;
     left = left.Without(logged.Dots());
     logged = Logged::Gather(turn_, key, left, dots_max);
   }
   slice.more = slice.more || logged.more;
+  const State& state = At(key);
+  if (logged.more || !HasCheckpoint(state)) return;
+  crdt::SeenVector trimmed = left.Without(logged.Dots()).Common(state.checkpoint);
+  if (!trimmed.empty()) slice.trimmed.push_back({key, std::move(trimmed)});
 }
 
-void PartitionLog::AppendRows(const Logged& logged, std::size_t bytes_max, Slice& slice) const {
+// Log rows of a row that was collected may outlive it for a while. Nothing is collected before a
+// checkpoint has it.
+bool PartitionLog::WasCollected(crdt::PartitionKey key, ByteView storage_key,
+                                const std::vector<crdt::Dot>& dots) const {
+  const auto may_be = [&](const crdt::Dot& dot) { return MayTrim(key, dot); };
+  return std::ranges::all_of(dots, may_be) && follower_ != nullptr &&
+         follower_->WasCollected(key, storage_key);
+}
+
+void PartitionLog::AppendRows(crdt::PartitionKey key, const Logged& logged, std::size_t bytes_max,
+                              Slice& slice) const {
   std::size_t fetch = kRowsFirstFetched;
   auto row = logged.dots_of_row.begin();
   while (row != logged.dots_of_row.end()) {
@@ -226,6 +291,10 @@ void PartitionLog::AppendRows(const Logged& logged, std::size_t bytes_max, Slice
       if (bytes && crdt::DecodeRow(*bytes)) {
         slice.rows.push_back(MakeUpdate(row->first, *bytes, row->second));
         slice.bytes += slice.rows.back().ApproximateBytes();
+      } else if (!bytes && WasCollected(key, row->first, row->second)) {
+        crdt::PartitionSeen& trimmed = slice.trimmed.emplace_back();
+        trimmed.key = key;
+        for (const crdt::Dot& dot : row->second) trimmed.seen.Add(dot);
       } else {
         slice.dangling += row->second.size();
       }

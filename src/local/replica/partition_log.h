@@ -9,10 +9,17 @@
 // in memory, and checkpoints spare the next start reading most of the log. Log rows and checkpoints
 // are written in the same batch as the data that they describe, so log, vector and data agree after
 // a crash.
+//
+// The log rows of mutations that were overwritten go once nobody needs them (local/collection), and
+// those of deletes go with the rows that they leave. What stays of such a mutation is its place in
+// the seen vector: a dot that is in the last checkpoint and has no log row shows nothing anywhere,
+// and everybody knows that.
 
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
+#include <utility>
 #include <vector>
 
 #include "base/turn.h"
@@ -34,6 +41,9 @@ class LogFollower {
   // Called while loading, for each row that has taken a dot since the checkpoint. An empty key
   // stands for a log row that cannot be read.
   virtual void OnTail(crdt::PartitionKey key, ByteView storage_key) = 0;
+  // No row of this key is stored: whether there was nothing live in it, so that it was collected,
+  // and not lost.
+  virtual bool WasCollected(crdt::PartitionKey key, ByteView storage_key) const = 0;
   // A checkpoint is being written in this turn.
   virtual void OnCheckpoint(crdt::PartitionKey key, std::uint64_t digest) = 0;
 };
@@ -81,6 +91,47 @@ class PartitionLog {
     return state != nullptr && state->filling;
   }
 
+  // Its row does not show this dot, which is logged here: the log row may go one day.
+  void NoteOverwritten(crdt::PartitionKey key, const crdt::Dot& dot);
+  // With this dot its row came to show nothing that is live: the row may go one day, too.
+  void NoteDead(crdt::PartitionKey key, const crdt::Dot& dot);
+  struct Overwritten {
+    std::vector<crdt::Dot> dots;
+    std::vector<crdt::Dot> dead;
+    bool is_all = true;    // false: more were than are kept in mind, and only the log knows them
+    bool is_anew = false;  // what was noted before the last call is void
+  };
+  // Those that were noted since the last call.
+  Overwritten TakeOverwritten(crdt::PartitionKey key) {
+    return std::exchange(At(key).overwritten, {});
+  }
+  const Overwritten& NotedOverwritten(crdt::PartitionKey key) const { return At(key).overwritten; }
+  // A row may show again what it did not show.
+  void DoubtOverwritten(crdt::PartitionKey key) { At(key).overwritten = {{}, {}, false, true}; }
+  // Erases the log rows of the last of these dots, at most `most`, and takes them off the list. No
+  // dot is erased before a checkpoint on disk has it; such ones stay on the list.
+  std::size_t Trim(crdt::PartitionKey key, std::vector<crdt::Dot>& dots, std::size_t most);
+  // Whether the dot's log row may be erased: a checkpoint on disk has it.
+  bool MayTrim(crdt::PartitionKey key, const crdt::Dot& dot) const {
+    const State& state = At(key);
+    return HasCheckpoint(state) && state.checkpoint.Contains(dot);
+  }
+  // Its row shows the dot again, which was seen before: what is shown has a log row.
+  void LogAgain(crdt::PartitionKey key, const crdt::Dot& dot, ByteView storage_key);
+
+  // The stable cut, as far as this node was told: everybody holds these dots. Whatever was
+  // collected here lies below it. Empty after a start.
+  const crdt::SeenVector& Cut(crdt::PartitionKey key) const { return At(key).cut; }
+  // With it comes a moment that every replica's clock has passed, in milliseconds since 1970.
+  std::uint64_t PassedMs(crdt::PartitionKey key) const { return At(key).passed_ms; }
+  void RaiseCut(crdt::PartitionKey key, const crdt::SeenVector& cut, std::uint64_t passed_ms) {
+    State& state = At(key);
+    state.cut.Merge(cut);
+    state.passed_ms = std::max(state.passed_ms, passed_ms);
+  }
+  // Marks as seen what was trimmed elsewhere. No log rows speak of it, so a checkpoint is written.
+  void TakeTrimmed(crdt::PartitionKey key, const crdt::SeenVector& trimmed);
+
   // Writes the vectors that have changed since the last checkpoint, for every `parts`-th partition
   // from `part` on, so that a timer can spread the work.
   void Checkpoint(std::size_t part = 0, std::size_t parts = 1);
@@ -88,10 +139,12 @@ class PartitionLog {
   struct Slice {
     std::vector<crdt::RowUpdate> rows;
     std::size_t bytes = 0;       // of `rows`, roughly
-    std::uint64_t dangling = 0;  // dots whose data row is missing: not in `rows`, counted
+    std::uint64_t dangling = 0;  // dots whose data row is lost: not in `rows`, counted
     bool more = false;           // a limit was reached before all wanted dots were read
+    std::vector<crdt::PartitionSeen> trimmed;  // wanted dots that nobody needs any more
   };
   static constexpr std::size_t kDotsPerRead = 4096;
+  static constexpr std::size_t kNotedMost = 16384;  // overwritten dots of a partition
   // Appends the rows of the wanted dots that are logged here, until the slice has about
   // `bytes_max`. At most `dots_max` dots are looked at in one step, which bounds the memory. If the
   // log rows of a whole step are dangling, the next step follows, at most eight times, so that rows
@@ -107,6 +160,11 @@ class PartitionLog {
     bool filling = false;
     mutable std::uint64_t digest = 0;
     mutable std::uint64_t digest_at = UINT64_MAX;  // `changed_at` when it was computed
+    crdt::SeenVector checkpoint;  // the last one: all of it is logged on disk, or was trimmed
+    BatchId checkpoint_in;        // the batch that has it
+    crdt::SeenVector cut;
+    std::uint64_t passed_ms = 0;
+    Overwritten overwritten;
   };
   struct Logged;
   const State* Find(crdt::PartitionKey key) const;
@@ -115,7 +173,13 @@ class PartitionLog {
   void LoadOne(crdt::PartitionKey key, State& state);
   // Whether the log had dots that are not in the checkpoint.
   bool LoadTail(crdt::PartitionKey key, State& state);
-  void AppendRows(const Logged& logged, std::size_t bytes_max, Slice& slice) const;
+  void AppendRows(crdt::PartitionKey key, const Logged& logged, std::size_t bytes_max,
+                  Slice& slice) const;
+  bool WasCollected(crdt::PartitionKey key, ByteView storage_key,
+                    const std::vector<crdt::Dot>& dots) const;
+  void WriteCheckpoint(crdt::PartitionKey key, State& state);
+  // Whether the last checkpoint is on disk, and with it the log rows that it stands for.
+  bool HasCheckpoint(const State& state) const { return state.checkpoint_in < turn_.Open(); }
 
   Turn& turn_;
   LogFollower* follower_;

@@ -108,6 +108,13 @@ void PartitionTrees::OnTail(crdt::PartitionKey key, ByteView storage_key) {
   state.dirty.set(crdt::LeafOf(token, ring_.topology().partition_bits));
 }
 
+// A tree counts what is live. Were such a row missing on the disk, its leaf would tell.
+bool PartitionTrees::WasCollected(crdt::PartitionKey key, ByteView storage_key) const {
+  const Token token{ReadBigEndian<std::uint64_t>(storage_key.substr(2))};
+  const std::size_t leaf = crdt::LeafOf(token, ring_.topology().partition_bits);
+  return Recount(key, leaf) == LeafOf(key, leaf);
+}
+
 void PartitionTrees::FinishLoad() {
   for (const Place& place : places_) {
     State& state = *place.state;
@@ -225,7 +232,13 @@ void PartitionTrees::Adopt(crdt::PartitionKey key, std::size_t leaf, std::uint64
   State& state = At(key);
   state.tree.Set(leaf, sum);
   state.changed.set(leaf / MerkleTree::kLeavesPerBranch);
+  state.adopted.set(leaf);
   Mark(key, leaf);
+}
+
+bool PartitionTrees::IsAdopted(crdt::PartitionKey key, std::size_t leaf) const {
+  const auto found = std::ranges::lower_bound(places_, key, {}, &Place::key);
+  return found != places_.end() && found->key == key && found->state->adopted.test(leaf);
 }
 
 // Marks of this turn are not on disk yet, and after a restart only the disk knows of any.

@@ -33,6 +33,7 @@ class PartitionTrees final : public LogFollower {
 
   bool OnCheckpointRead(crdt::PartitionKey key, std::uint64_t digest) override;
   void OnTail(crdt::PartitionKey key, ByteView storage_key) override;
+  bool WasCollected(crdt::PartitionKey key, ByteView storage_key) const override;
   void OnCheckpoint(crdt::PartitionKey key, std::uint64_t digest) override;
   // After the log has loaded: recounts what may have changed.
   void FinishLoad();
@@ -51,8 +52,10 @@ class PartitionTrees final : public LogFollower {
   std::uint64_t LeafOf(crdt::PartitionKey key, std::size_t leaf) const;
   // What the leaf's rows on disk add up to, this turn's included.
   std::uint64_t Recount(crdt::PartitionKey key, std::size_t leaf) const;
-  // What is on disk is right.
+  // What is on disk is right, as far as this region can tell.
   void Adopt(crdt::PartitionKey key, std::size_t leaf, std::uint64_t sum);
+  // Whether that was done since the start: another region may know better.
+  bool IsAdopted(crdt::PartitionKey key, std::size_t leaf) const;
   // The leaf's rows change behind this tree's back: recount it at the next start.
   void Mark(crdt::PartitionKey key, std::size_t leaf);
   // The partition is no longer held here.
@@ -67,6 +70,7 @@ class PartitionTrees final : public LogFollower {
     crdt::MerkleTree tree;
     std::bitset<crdt::MerkleTree::kLeaves> dirty;   // while loading: not to be trusted
     std::bitset<crdt::MerkleTree::kLeaves> marked;  // marks on disk
+    std::bitset<crdt::MerkleTree::kLeaves> adopted;
   };
   // Beside each other, where nodes of a map that big would each be far away: every put looks one
   // up.

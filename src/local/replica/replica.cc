@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <functional>
 
+#include "base/big_endian.h"
 #include "base/fail_stop.h"
 #include "base/hash.h"
+#include "local/replica/log_keys.h"
 
 namespace meridian::local {
 
@@ -69,6 +71,11 @@ bool Replica::Restore(const crdt::RowUpdate& update, std::uint64_t expected, boo
   // A tree that disagrees with the disk has what the disk should have.
   const bool tree_is_right = trees_.Recount(key, leaf) != trees_.LeafOf(key, leaf);
   RecordAll(key, {update.key, row, update.listed}, storage_key);
+  for (const crdt::Version& version : row.versions) {
+    log_.LogAgain(key, version.dot, storage_key);
+    NoteExpiry(key, version, storage_key);
+  }
+  log_.DoubtOverwritten(key);  // it may show again what it did not show
   if (!tree_is_right) {
     trees_.Change(key, token, storage_key, stored ? *stored : crdt::Row{}, row, false);
   }
@@ -126,17 +133,32 @@ void Replica::Erase(Bytes storage_key, Token token) {
   turn_.Erase(Column::kData, std::move(storage_key));
 }
 
+void Replica::Hide(const Bytes& storage_key, const crdt::Row& before, crdt::Row after) {
+  const Token token = OrStop(crdt::ParseStorageKey(storage_key)).token();
+  const PlacementId placement{ReadBigEndian<std::uint16_t>(storage_key)};
+  const crdt::PartitionKey key = ring_.PartitionOfToken(placement, token);
+  trees_.Change(key, token, storage_key, before, after, false);
+  recorded_.clear();
+  NoteOverwritten(key, before, after);
+  turn_.Put(Column::kData, storage_key, crdt::EncodeRow(after));
+  cache_.Store(crdt::RowHash(storage_key, token), storage_key, std::move(after));
+}
+
 // `stored` may be in the cache, so it is gone once the joined row is.
 void Replica::ApplyOver(Bytes storage_key, const crdt::Row& stored, crdt::RowUpdate update,
                         Token token) {
   const crdt::PartitionKey key = ring_.PartitionOfToken(update.key.placement, token);
   const std::uint64_t hash = crdt::RowHash(update.key, token);
-  DropOverwritten(update.row, stored, log_.Seen(key));
+  DropOverwritten(update, stored, key, storage_key);
   const bool recorded = RecordAll(key, update, storage_key);
   // A row that was collected here leaves no trace when it arrives late, not even its context.
   const bool collected = stored.context.empty() && update.row.versions.empty() && !recorded;
   crdt::Row joined = crdt::Join(stored, std::move(update.row));
   const bool changed = joined != stored && !collected;
+  NoteOverwritten(key, stored, joined);
+  for (const crdt::Dot& dot : recorded_) {
+    if (const crdt::Version* const shown = joined.Find(dot)) NoteExpiry(key, *shown, storage_key);
+  }
   if (changed) {
     const std::size_t versions = joined.versions.size();
     if (versions > 1 && versions > stored.versions.size()) ++counters_.conflicts;
@@ -151,22 +173,54 @@ void Replica::ApplyOver(Bytes storage_key, const crdt::Row& stored, crdt::RowUpd
 
 // Rule 4: a version whose dot is seen here but which the stored row no longer has was overwritten
 // or collected here; joined again it would come back from the dead.
-void Replica::DropOverwritten(crdt::Row& incoming, const crdt::Row& stored,
-                              const crdt::SeenVector& seen) {
-  counters_.versions_dropped += std::erase_if(incoming.versions, [&](const auto& version) {
-    return !stored.Has(version.dot) && seen.Contains(version.dot);
+void Replica::DropOverwritten(crdt::RowUpdate& incoming, const crdt::Row& stored,
+                              crdt::PartitionKey key, ByteView storage_key) {
+  const crdt::SeenVector& seen = log_.Seen(key);
+  const auto found = passed_.empty() ? passed_.end() : passed_.find(key);
+  const Passed* const passed =
+      found != passed_.end() && storage_key <= found->second.to ? &found->second : nullptr;
+  counters_.versions_dropped += std::erase_if(incoming.row.versions, [&](const auto& version) {
+    if (stored.Has(version.dot)) return false;
+    if (seen.Contains(version.dot)) return true;
+    const bool was_passed = passed != nullptr && passed->seen.Contains(version.dot);
+    if (was_passed) incoming.listed.push_back(version.dot);  // from now on it is seen here as well
+    return was_passed;
   });
 }
 
 // Rule 3: exactly the dots that the sender listed and those present as versions.
 bool Replica::RecordAll(crdt::PartitionKey key, const crdt::RowUpdate& update,
                         ByteView storage_key) {
-  bool recorded = false;
+  recorded_.clear();
   for (const crdt::Version& version : update.row.versions) {
-    recorded |= log_.Record(key, version.dot, storage_key);
+    if (log_.Record(key, version.dot, storage_key)) recorded_.push_back(version.dot);
   }
-  for (const crdt::Dot& dot : update.listed) recorded |= log_.Record(key, dot, storage_key);
-  return recorded;
+  for (const crdt::Dot& dot : update.listed) {
+    if (log_.Record(key, dot, storage_key)) recorded_.push_back(dot);
+  }
+  return !recorded_.empty();
+}
+
+void Replica::NoteExpiry(crdt::PartitionKey key, const crdt::Version& version,
+                         ByteView storage_key) {
+  if (version.expires_ms == 0) return;
+  turn_.Put(Column::kDead, ExpiryKey(key, {version.expires_ms, version.dot}),
+            LogValue(storage_key));
+}
+
+// What the row showed and shows no more, and what came and is not shown at all. A tombstone, or
+// what was the last version, may take the row along.
+void Replica::NoteOverwritten(crdt::PartitionKey key, const crdt::Row& before,
+                              const crdt::Row& after) {
+  const auto note = [&](const crdt::Dot& dot) {
+    const crdt::Version* const shown = after.Find(dot);
+    if (shown != nullptr ? !shown->value : after.versions.empty()) return log_.NoteDead(key, dot);
+    if (shown == nullptr) log_.NoteOverwritten(key, dot);
+  };
+  for (const crdt::Version& version : before.versions) {
+    if (!after.Has(version.dot)) note(version.dot);
+  }
+  for (const crdt::Dot& dot : recorded_) note(dot);
 }
 
 }  // namespace meridian::local

@@ -3,8 +3,8 @@
 //     client, peer, catch-up, another region ──> Apply ──> data row + log rows, in one batch
 //
 // Apply joins what arrives with what is stored. It is idempotent, commutative and associative, and
-// it never refuses; limits bind where a dot is minted. There is no second way to change a row, but
-// for the audit's Restore.
+// it never refuses; limits bind where a dot is minted. There are two other ways to change a row:
+// the audit's Restore, and Hide, which takes away what nobody is to see.
 //
 // A row whose bytes cannot be decoded is no copy: it is not answered with, nothing is minted over
 // it and nothing is joined with it, for a join would take its versions for overwritten. It waits
@@ -13,6 +13,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <utility>
@@ -98,6 +99,18 @@ class Replica {
   // now, or the partition is not held, nothing is done. `replaces`: what is stored is worthless.
   bool Restore(const crdt::RowUpdate& update, std::uint64_t expected, bool replaces);
 
+  // Leaves `after` of a row that is `before`: fewer versions under the same context.
+  void Hide(const Bytes& storage_key, const crdt::Row& before, crdt::Row after);
+
+  // While a partition is being filled: up to a key, its source has shown all that is live of what
+  // it had seen. Whatever else of that still arrives for these rows was replaced long ago.
+  struct Passed {
+    Bytes to;  // the last of these keys
+    crdt::SeenVector seen;
+  };
+  void SetPassed(crdt::PartitionKey key, Passed passed) { passed_[key] = std::move(passed); }
+  void ForgetPassed(crdt::PartitionKey key) { passed_.erase(key); }
+
   // Rows that were found unreadable since the last call.
   bool HasUnreadable() const { return !unreadable_.empty(); }
   std::set<Bytes> TakeUnreadable() { return std::exchange(unreadable_, {}); }
@@ -109,9 +122,10 @@ class Replica {
   bool WaitsForRoom(BatchId after) const { return read_only_ && after != BatchId{}; }
   // Begins with one partition more; see PartitionLog::Add.
   void Keep(crdt::PartitionKey key, bool from_nothing = false);
-  // Takes a row off the disk: its partition is no longer kept here.
+  // Takes a row off the disk that shows nothing, or whose partition is no longer kept here.
   void Erase(Bytes storage_key, Token token);
 
+  const topology::Ring& ring() const { return ring_; }
   const PartitionLog& log() const { return log_; }
   PartitionLog& log() { return log_; }
   const PartitionTrees& trees() const { return trees_; }
@@ -119,8 +133,11 @@ class Replica {
   const ReplicaCounters& counters() const { return counters_; }
 
  private:
-  void DropOverwritten(crdt::Row& incoming, const crdt::Row& stored, const crdt::SeenVector& seen);
+  void DropOverwritten(crdt::RowUpdate& incoming, const crdt::Row& stored, crdt::PartitionKey key,
+                       ByteView storage_key);
   bool RecordAll(crdt::PartitionKey key, const crdt::RowUpdate& update, ByteView storage_key);
+  void NoteOverwritten(crdt::PartitionKey key, const crdt::Row& before, const crdt::Row& after);
+  void NoteExpiry(crdt::PartitionKey key, const crdt::Version& version, ByteView storage_key);
 
   const topology::Ring& ring_;
   Turn& turn_;
@@ -129,7 +146,9 @@ class Replica {
   PartitionLog log_;  // tells trees_
   DirtyFilter dirty_;
   RowCache cache_;
+  std::map<crdt::PartitionKey, Passed> passed_;
   std::set<Bytes> unreadable_;
+  std::vector<crdt::Dot> recorded_;  // by the last RecordAll
   ReplicaCounters counters_;
   bool read_only_ = false;
 };

@@ -130,8 +130,12 @@ bool PartitionHandoff::EraseSome(crdt::PartitionKey key, Leaving& leaving, std::
         const Token token = OrStop(crdt::ParseStorageKey(row)).token();
         replica_.Erase(std::move(row), token);
       });
-  return no_rows && erase(Column::kLog, LogKey(key, {}), LogEnd(key), leaving.log_to,
-                          [&](Bytes row) { turn_.Erase(Column::kLog, std::move(row)); });
+  const auto erase_all = [&](Column column, Bytes begin, Bytes& to) {
+    return erase(column, std::move(begin), LogEnd(key), to,
+                 [&](Bytes row) { turn_.Erase(column, std::move(row)); });
+  };
+  return no_rows && erase_all(Column::kLog, LogKey(key, {}), leaving.log_to) &&
+         erase_all(Column::kDead, ExpiryKey(key, {}), leaving.expiries_to);
 }
 
 void PartitionHandoff::EraseAll(Moment now) {

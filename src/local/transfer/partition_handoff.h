@@ -63,6 +63,7 @@ class PartitionHandoff final : public Part {
     // Erased up to here; what is behind would be stepped over once more each time.
     Bytes rows_to;
     Bytes log_to;
+    Bytes expiries_to;
   };
   void Note(crdt::PartitionKey key, const Leaving& leaving);
   void AskAll(crdt::PartitionKey key, Leaving& leaving);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/fail_stop.h"
+#include "base/hash.h"
 #include "local/replica/partition_range.h"
 
 namespace meridian::local {
@@ -22,25 +23,24 @@ bool HasAll(const crdt::SeenVector& seen, const crdt::Row& row) {
       row.versions, [&](const crdt::Version& version) { return seen.Contains(version.dot); });
 }
 
+KnownRow Known(ByteView storage_key, const crdt::Row& row) {
+  KnownRow known{{HashOf(storage_key)}, {}};
+  for (const crdt::Version& version : row.versions) known.shown.push_back(version.dot);
+  return known;
+}
+
 }  // namespace
 
 void PartitionSender::OnAsk(ProcessId from, const FillRequest& ask, bool sound) {
   if (!replica_.log().Holds(ask.key)) return;
   FillRows answer;
   answer.id = ask.id;
+  answer.key = ask.key;
   answer.sound = sound;
   const bool gently = from.role == Role::kNode && ring_.GainsPartition(ask.key, {from.number});
   const std::size_t parts = gently ? kPiecesOfWhole : 1;
   const Piece piece{bytes_per_answer_ / parts, kRowsLookedAt / parts};
-  if (!ask.after.empty()) {
-    FillFromData(ask, piece, answer);
-  } else {
-    const crdt::SeenVector& seen = replica_.log().Seen(ask.key);
-    const crdt::SeenVector missing = seen.Without(ask.seen);
-    const bool few = ask.by_log || missing.Count() < seen.Count() / kFewOf;
-    if (few && !missing.empty()) FillFromLog(ask, piece, missing, answer);
-    if (!few) FillFromData(ask, piece, answer);
-  }
+  if (!FillFromLog(ask, piece, answer)) FillFromData(ask, piece, answer);
   rows_sent_ += answer.rows.size();
   turn_.Send(from, Pack(std::move(answer)));
 }
@@ -48,6 +48,8 @@ void PartitionSender::OnAsk(ProcessId from, const FillRequest& ask, bool sound) 
 void PartitionSender::FillFromData(const FillRequest& ask, const Piece& piece, FillRows& answer) {
   const PartitionRange range = PartitionRange::Of(ask.key, ring_.topology().partition_bits);
   const Bytes from = ask.after.empty() ? range.begin : std::max(range.begin, ask.after + '\0');
+  FillPage page;
+  page.seen = replica_.log().Seen(ask.key);
   answer.more = true;
   std::size_t bytes = 0;
   std::size_t looked_at = 0;
@@ -56,25 +58,42 @@ void PartitionSender::FillFromData(const FillRequest& ask, const Piece& piece, F
     crdt::RowUpdate update{OrStop(crdt::ParseStorageKey(entry.key)), {}, {}};
     if (!row) {
       ++dangling_;  // another node has it; the audit mends this copy
-    } else if (update.row = std::move(*row); !HasAll(ask.seen, update.row)) {
+      page.is_whole = false;
+    } else if (HasAll(ask.seen, *row)) {
+      page.known.push_back(Known(entry.key, *row));
+    } else {
+      update.row = std::move(*row);
       bytes += update.ApproximateBytes();
       answer.rows.push_back(std::move(update));
     }
     if (bytes < piece.bytes && ++looked_at < piece.rows_looked_at) return true;
-    answer.after = Bytes(entry.key);
+    page.to = Bytes(entry.key);
     return false;
   }));
+  answer.page = std::move(page);
 }
 
-void PartitionSender::FillFromLog(const FillRequest& ask, const Piece& piece,
-                                  const crdt::SeenVector& missing, FillRows& answer) {
+// False when that is not the way: much is missing, or something that no log has any more. Then the
+// asker may show what was collected since.
+bool PartitionSender::FillFromLog(const FillRequest& ask, const Piece& piece, FillRows& answer) {
+  if (!ask.after.empty()) return false;
+  const crdt::SeenVector& seen = replica_.log().Seen(ask.key);
+  const crdt::SeenVector missing = seen.Without(ask.seen);
+  if (!ask.passed && missing.Count() >= seen.Count() / kFewOf) return false;
+  if (missing.empty()) return true;
   PartitionLog::Slice slice;
   replica_.log().Read(ask.key, missing, piece.bytes, slice);
+  for (crdt::PartitionSeen& trimmed : slice.trimmed) answer.trimmed = std::move(trimmed.seen);
+  if (!ask.passed && !answer.trimmed.empty()) {
+    answer.trimmed = {};
+    return false;
+  }
   dangling_ += slice.dangling;
   answer.rows = std::move(slice.rows);
   // Without rows the next answer would be the same. Then what is left may be on another node only.
   answer.more = slice.more && !answer.rows.empty();
   answer.sound = answer.sound && (answer.more || !slice.more);
+  return true;
 }
 
 void PartitionSender::Describe(Moment, api::Report& report) const {

@@ -1,8 +1,8 @@
 // Sends whole partitions to nodes that lack them: the answering side of
 // local/transfer/partition_receiver.
 //
-//     FillRequest ──> much is missing: the rows in key order, from `after` on
-//                 little is:       the rows of the logged dots that the asker lacks
+//     FillRequest ──> much is missing, or what was trimmed: pages of rows in key order
+//                     little is:  the rows of the logged dots that the asker lacks
 //
 // No state is kept between two requests, so a restart of either side costs one request. Everything
 // that was seen is sent, even if it is not settled yet, because the receiver counts for no read and
@@ -38,8 +38,7 @@ class PartitionSender final : public Part {
     std::size_t rows_looked_at;
   };
   void FillFromData(const FillRequest& ask, const Piece& piece, FillRows& answer);
-  void FillFromLog(const FillRequest& ask, const Piece& piece, const crdt::SeenVector& missing,
-                   FillRows& answer);
+  bool FillFromLog(const FillRequest& ask, const Piece& piece, FillRows& answer);
 
   const topology::Ring& ring_;
   Turn& turn_;

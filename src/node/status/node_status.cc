@@ -31,6 +31,13 @@ api::ClientAnswer ReadyAnswer(Moment now, const topology::Ring& ring, const loca
   if (!replica.HasStarted()) {
     return api::Refused(api::Status::kUnavailable, "this node is starting");
   }
+  if (ring.removed() != Epoch{}) {
+    return api::Refused(api::Status::kUnavailable, "this region was removed from the system");
+  }
+  if (ring.IsJoining()) {
+    return api::Refused(api::Status::kUnavailable,
+                        "this region joins the system and is being filled by the others");
+  }
   std::set<NodeId> alive;
   for (const local::PeerView& peer : detector.View(now.monotonic)) {
     if (peer.state == local::PeerState::kAlive && peer.incarnation != 0) alive.insert(peer.node);

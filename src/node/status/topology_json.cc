@@ -73,9 +73,8 @@ std::string TopologyJson(const topology::Ring& ring, const local::ViewChange& vi
   json["topology"] = ToBase64Url(Encode(view.layout.topology));
   if (!complete) json["everybody"] = ToBase64Url(Encode(WithFormerProcesses(view)));
   // By which a further change is planned: where the rows are, under the present number.
-  const topology::Layout& serving = ServingLayout(view);
-  topology::Layout layout{serving.topology, {}, serving.tables};
-  layout.topology.epoch = view.layout.epoch();
+  topology::Layout layout = PresentLayout(view);
+  layout.text.clear();
   json["layout"] = ToBase64Url(Encode(layout));
   // A view that was applied by an older release may hold a file that is not UTF-8.
   return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);

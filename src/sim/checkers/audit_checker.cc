@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "local/messages/audit_messages.h"
+#include "local/messages/copy_messages.h"
 #include "sim/world/sim_cluster.h"
 
 namespace meridian::sim {
@@ -19,7 +19,8 @@ std::uint64_t FindingsOf(const local::AuditFigures& figures) {
 }  // namespace
 
 void AuditChecker::OnSent(const Message& message) {
-  if (message.from.role != Role::kNode || message.to.role != Role::kNode) return;
+  if (message.to.role != Role::kNode || !expects_nothing_) return;
+  if (message.from.role == Role::kGateway) return OnMend(message);
   const auto mend = UnpackIf<local::AuditMend>(message.body);
   const auto restore = UnpackIf<local::AuditRestore>(message.body);
   if (!mend && !restore) return;
@@ -33,6 +34,14 @@ void AuditChecker::OnSent(const Message& message) {
                       NameOf(restore->rows.front().mend.cause);
   }
   violations_.Add(what);
+}
+
+void AuditChecker::OnMend(const Message& message) {
+  const auto mend = UnpackIf<local::CopyMend>(message.body);
+  if (!mend || mend->rows.empty()) return;
+  const local::Restored& row = mend->rows.front();
+  violations_.Add("the audit between regions has " + ToString(message.to) + " take " +
+                  row.update.key.key + " for " + NameOf(row.mend.cause));
 }
 
 void AuditChecker::Check(SimCluster& cluster) {

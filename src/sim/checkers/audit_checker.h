@@ -24,9 +24,14 @@ class AuditChecker final : public Observer {
 
   // At rest: has every node read all its rows and compare them with its peers. Runs the cluster.
   void Check(SimCluster& cluster);
+  // From now on disks do rot.
+  void ExpectFindings() { expects_nothing_ = false; }
 
  private:
+  void OnMend(const Message& message);
+
   Violations& violations_;
+  bool expects_nothing_ = true;
 };
 
 }  // namespace meridian::sim

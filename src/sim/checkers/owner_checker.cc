@@ -19,15 +19,15 @@ std::optional<crdt::PartitionKey> PartitionOf(const topology::Ring& ring, Column
       const crdt::RowKey row = OrStop(crdt::ParseStorageKey(key));
       return ring.PartitionOfToken(row.placement, row.token());
     }
-    case Column::kLog: return PlaceAt(key, 0);
+    case Column::kLog:
+    case Column::kDead: return PlaceAt(key, 0);
     case Column::kTree: return PlaceAt(key, 4);  // after "snap", "leaf" or "mark"
     case Column::kMeta:
       for (const ByteView kind : {"seen", "filling", "leaving"}) {
         if (key.starts_with(kind)) return PlaceAt(key, kind.size());
       }
       return std::nullopt;
-    case Column::kHint:
-    case Column::kDead: return std::nullopt;
+    case Column::kHint: return std::nullopt;
   }
   return std::nullopt;
 }
@@ -44,7 +44,8 @@ const char* WhatIsIn(Column column) {
 std::optional<std::string> ForeignOn(const SimCluster& cluster, ProcessId process,
                                      const topology::Ring& newest) {
   std::optional<std::string> foreign;
-  for (const Column column : {Column::kData, Column::kLog, Column::kTree, Column::kMeta}) {
+  for (const Column column :
+       {Column::kData, Column::kLog, Column::kTree, Column::kMeta, Column::kDead}) {
     OrStop(cluster.at(process).disk().Scan(column, {}, {}, [&](const Entry& entry) {
       const auto key = PartitionOf(newest, column, entry.key);
       const topology::PreferenceList* list = key ? newest.ListOf(*key) : nullptr;

@@ -37,14 +37,18 @@ std::vector<ProcessId> HoldersOf(const SimCluster& cluster, crdt::PartitionKey k
   return holders;
 }
 
-using Rows = std::map<Bytes, Bytes>;
+// What each row shows. Replicas collect tombstones, and contexts with them, at different times.
+using Rows = std::map<Bytes, std::vector<crdt::Version>>;
 
 Rows RowsOf(const Storage& disk, crdt::PartitionKey key, unsigned partition_bits) {
   Rows rows;
   OrStop(disk.Scan(Column::kData, {}, {}, [&](const Entry& entry) {
     const crdt::RowKey row = OrStop(crdt::ParseStorageKey(entry.key));
     const crdt::PartitionKey of{row.placement, PartitionOf(row.token(), partition_bits)};
-    if (of == key) rows.emplace(entry.key, entry.value);
+    if (of != key) return true;
+    std::vector<crdt::Version> live = OrStop(crdt::DecodeRow(entry.value)).versions;
+    std::erase_if(live, [](const crdt::Version& version) { return !version.value; });
+    if (!live.empty()) rows.emplace(entry.key, std::move(live));
     return true;
   }));
   return rows;
@@ -56,7 +60,7 @@ std::string FirstOdd(const Rows& one, const Rows& other) {
   std::string text = "key " + OrStop(crdt::ParseStorageKey(key)).key + ": ";
   for (const Rows* rows : {&one, &other}) {
     const auto at = rows->find(key);
-    text += at == rows->end() ? "none" : OrStop(crdt::DecodeRow(at->second)).context.ToString();
+    text += at == rows->end() ? "none" : ToString(at->second.front().dot) + "...";
     text += rows == &one ? " against " : "";
   }
   return text;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "sim/checkers/audit_checker.h"
+#include "sim/checkers/collection_checker.h"
 #include "sim/checkers/dot_checker.h"
 #include "sim/checkers/epoch_checker.h"
 #include "sim/checkers/hole_checker.h"
@@ -23,6 +24,7 @@ class Watchers final : public Observer {
   void OnApplied(ProcessId process, const WriteBatch& batch) override {
     dots_.OnApplied(process, batch);
     epochs_.OnApplied(process, batch);
+    collection_.OnApplied(process, batch);
   }
   void OnDiskGone(ProcessId process, const SimStorage& disk) override {
     lost_.OnDiskGone(process, disk);
@@ -30,13 +32,17 @@ class Watchers final : public Observer {
   void OnDiskReplaced(ProcessId process, const SimStorage& disk) override {
     holes_.OnDiskReplaced(process, disk);
     epochs_.OnRestart(process, disk);
+    collection_.OnRestart(process, disk);
   }
   void OnCrashed(ProcessId node, Actor actor, const SimStorage& disk) override {
     holes_.OnCrashed(node, actor, disk);
     epochs_.OnRestart(node, disk);
+    collection_.OnRestart(node, disk);
   }
 
   const LostCopies& lost() const { return lost_; }
+  CollectionChecker& collection() { return collection_; }
+  const CollectionChecker& collection() const { return collection_; }
 
  private:
   DotChecker& dots_;
@@ -44,6 +50,7 @@ class Watchers final : public Observer {
   AuditChecker& audits_;
   EpochChecker epochs_;
   LostCopies lost_;
+  CollectionChecker collection_;
 };
 
 }  // namespace meridian::sim

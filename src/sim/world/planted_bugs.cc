@@ -6,10 +6,15 @@
 #include "base/hash.h"
 #include "crdt/context_token.h"
 #include "crdt/row.h"
+#include "local/messages/collection_messages.h"
+#include "local/messages/copy_messages.h"
 #include "local/messages/disk_messages.h"
+#include "local/messages/fill_messages.h"
 #include "local/messages/forward_messages.h"
+#include "local/messages/order_messages.h"
 #include "local/messages/replica_messages.h"
 #include "local/messages/view_messages.h"
+#include "wan/messages.h"
 
 namespace meridian::sim {
 
@@ -49,6 +54,63 @@ Bytes HideRows(const Bytes& body) {
   if (!read) return body;
   read->row = {};
   return local::Pack(*read);
+}
+
+Bytes SeeTheFuture(const Bytes& body) {
+  std::optional<local::CopyTold> told = UnpackIf<local::CopyTold>(body);
+  if (!told || told->seen.empty()) return body;
+  for (local::ListedSeen& partition : told->seen) {
+    const std::vector<crdt::SeenVector::Entry> entries = partition.seen.entries();
+    for (const crdt::SeenVector::Entry& entry : entries) {
+      partition.seen.Add(entry.actor, crdt::IntervalSet({1, entry.sequences.Max() + 1000}));
+    }
+  }
+  return local::Pack(*told);
+}
+
+Bytes AckAll(const Bytes& body) {
+  Result<wan::WanMessage> message = wan::UnpackWanMessage(body);
+  auto* const ack = message ? std::get_if<wan::BatchAck>(&*message) : nullptr;
+  if (ack == nullptr || ack->parts.empty()) return body;
+  for (const wan::BatchPart& part : ack->parts) ack->numbers.push_back(part.number);
+  ack->parts.clear();
+  return wan::Pack(*ack);
+}
+
+Bytes DropWhatMoves(const Message& message, const topology::Ring& ring) {
+  std::optional<local::Replicate> replicate = UnpackIf<local::Replicate>(message.body);
+  if (!replicate || replicate->id == 0 || !ring.IsKnown()) return message.body;
+  std::erase_if(replicate->rows, [&](const crdt::RowUpdate& update) {
+    return ring.GainsPartition(ring.PartitionOfToken(update.key.placement, update.key.token()),
+                               {message.to.number});
+  });
+  return local::Pack(*replicate);
+}
+
+Bytes CallItTheCut(const Bytes& body) {
+  std::optional<local::CutQuestion> question = UnpackIf<local::CutQuestion>(body);
+  if (!question) return body;
+  question->is_cut = true;
+  return local::Pack(*question);
+}
+
+Bytes AddPages(const Bytes& body) {
+  std::optional<local::FillRows> rows = UnpackIf<local::FillRows>(body);
+  if (!rows || !rows->page) return body;
+  rows->page->seen = {};
+  return local::Pack(*rows);
+}
+
+Bytes HideVotes(const Bytes& body) {
+  std::optional<local::OrderCall> call = UnpackIf<local::OrderCall>(body);
+  if (!call || call->kind != local::OrderCallKind::kPromise) return body;
+  call->votes = {{call->slot.slot, call->ballot, {}, false, {}}};
+  return local::Pack(*call);
+}
+
+Bytes OpenAtOnce(const Bytes& body, const topology::Ring& ring) {
+  if (!UnpackIf<local::RegionReturn>(body) || !ring.IsKnown() || !ring.IsJoining()) return body;
+  return local::Pack(local::AllHeld{ring.view()});
 }
 
 Bytes AlterViews(const Bytes& body) {

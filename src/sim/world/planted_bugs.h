@@ -8,6 +8,7 @@
 #include "base/bytes.h"
 #include "base/ports.h"
 #include "sim/world/sim_storage.h"
+#include "topology/ring.h"
 #include "topology/topology.h"
 
 namespace meridian::sim {
@@ -40,6 +41,30 @@ Bytes HideRows(const Bytes& body);
 // A forwarded request does not say when it is another node's to do: who stood still with it does it
 // as well.
 Bytes ForgetEnds(const Bytes& body);
+
+// Nodes tell gateways that they have seen more of each actor than there is yet: what is on its way
+// to them then looks as if it was lost there.
+Bytes SeeTheFuture(const Bytes& body);
+
+// Of a batch that is partly stored, a gateway says that all of it is: also rows of partitions for
+// which it knows of no node yet.
+Bytes AckAll(const Bytes& body);
+
+// Rows of partitions that the receiving node gains by a change are lost on their way, but
+// acknowledged: so only the former owners count. `ring` is the region's.
+Bytes DropWhatMoves(const Message& message, const topology::Ring& ring);
+
+// Nobody is asked what it holds: what the first primary of a partition has seen is the stable cut.
+Bytes CallItTheCut(const Bytes& body);
+
+// Pages that fill a partition say nothing of what they do not show.
+Bytes AddPages(const Bytes& body);
+
+// The same: who promises says that it has voted for nothing yet.
+Bytes HideVotes(const Bytes& body);
+
+// A region that joins is told at once that it holds everything.
+Bytes OpenAtOnce(const Bytes& body, const topology::Ring& ring);
 
 // Who is told a view by another gets one that was decided nowhere.
 Bytes AlterViews(const Bytes& body);

@@ -9,7 +9,8 @@ namespace meridian::sim {
 
 namespace {
 
-SimNetwork::Rewrite RewriteOf(Plant plant) {
+// What is done to every message, whoever sends it.
+Bytes (*AlterationOf(Plant plant))(const Bytes&) {
   switch (plant) {
     case Plant::kSeenFromContext: return ListWhatTheContextCovers;
     case Plant::kAckBeforeSync:
@@ -19,7 +20,14 @@ SimNetwork::Rewrite RewriteOf(Plant plant) {
     case Plant::kHideRows: return HideRows;
     case Plant::kAlterViews: return AlterViews;
     case Plant::kForgetEnds: return ForgetEnds;
+    case Plant::kSeeTheFuture: return SeeTheFuture;
+    case Plant::kAckWithoutList: return AckAll;
+    case Plant::kCutUnasked: return CallItTheCut;
+    case Plant::kAddPages: return AddPages;
+    case Plant::kHideVotes: return HideVotes;
     case Plant::kNothing:
+    case Plant::kCountOneLayout:
+    case Plant::kOpenEarly:
     case Plant::kKeepRows:
     case Plant::kKeepLogRows:
     case Plant::kKeepTrees:
@@ -74,6 +82,54 @@ void SimCluster::Join(ProcessId process, const topology::Topology& file) {
   Start(process);
 }
 
+void SimCluster::JoinRegion(const topology::Topology& next, RegionId id) {
+  const topology::Region& region = *next.FindRegion(id);
+  options_.topology.regions.push_back(region);
+  for (topology::Placement& placement : options_.topology.placements) {
+    const auto& replicas = next.FindPlacement(placement.id)->replicas;
+    if (const auto copies = replicas.find(id); copies != replicas.end()) {
+      placement.replicas.insert(*copies);
+    }
+  }
+  rings_.try_emplace(id, next, NodeProcess(id, region.nodes.front().id));
+  for (const topology::Node& node : region.nodes) Join(NodeProcess(id, node.id), next);
+  for (const topology::Gateway& gateway : region.gateways) {
+    const ProcessId process{id, Role::kGateway, gateway.id};
+    gateways_.push_back(process);
+    Add(process, next);
+    Start(process);
+  }
+}
+
+void SimCluster::Forget(RegionId id) {
+  std::erase_if(options_.topology.regions, [&](const auto& region) { return region.id == id; });
+  for (topology::Placement& placement : options_.topology.placements) placement.replicas.erase(id);
+  for (auto* const all : {&nodes_, &gateways_}) {
+    std::erase_if(*all, [&](ProcessId process) { return process.region == id; });
+  }
+}
+
+// Of bugs that depend on who is told.
+SimNetwork::Rewrite SimCluster::RewriteOf(Plant plant) const {
+  switch (plant) {
+    case Plant::kCountOneLayout:
+      return [this](const Message& message) {
+        const bool is_ours =
+            message.to.role == Role::kNode && message.to.region == message.from.region;
+        return is_ours ? DropWhatMoves(message, ring(message.to.region)) : message.body;
+      };
+    case Plant::kOpenEarly:
+      return [this](const Message& message) {
+        return message.to.role == Role::kNode ? OpenAtOnce(message.body, ring(message.to.region))
+                                              : message.body;
+      };
+    default: break;
+  }
+  const auto alter = AlterationOf(plant);
+  if (alter == nullptr) return nullptr;
+  return [alter](const Message& message) { return alter(message.body); };
+}
+
 const topology::Ring& SimCluster::ring(RegionId region) const {
   const topology::Ring* newest = &rings_.at(region);
   for (const ProcessId process : nodes_) {
@@ -112,7 +168,10 @@ SimProcess::Factory SimCluster::FactoryOf(ProcessId process, const topology::Top
       options.self = process;
       options.boot_id = HashOf(ToString(process), ++starts_) | 1;
       options.beats_per_held_dots = options_.beats_per_held_dots;
+      options.audit.interval = options_.audit.interval;
+      options.audit.settle = options_.audit.settle;
       auto machine = std::make_unique<wan::GatewayNode>(std::move(options), log);
+      machine->UseLinks(links_.try_emplace(process, network_, process).first->second);
       machine->Start(now);
       return machine;
     };
@@ -128,6 +187,10 @@ SimProcess::Factory SimCluster::FactoryOf(ProcessId process, const topology::Top
         options.catch_up.interval = options_.catch_up_interval;
         options.audit = options_.audit;
         options.partition_handoff.erase_at_once = options_.erase_at_once;
+        options.stable_cut.interval = options_.cut_interval;
+        options.trimming.erased_at_once = options_.erase_at_once;
+        options.trimming.looked_at_once = options_.erase_at_once;
+        options.trimming.collected_at_once = options_.erase_at_once;
         options.coordinator.siblings_max = options_.siblings_max;
         options.coordinator.hedge_percent = options_.hedge_percent;
         if (options_.plant == Plant::kReuseIncarnation) options.chance = 0;
@@ -209,6 +272,11 @@ std::vector<NodeId> SimCluster::ReturnedSince(RegionId region, Instant since) co
 const node::RingNode& SimCluster::ring_node(ProcessId process) const {
   MERIDIAN_CHECK(process.role == Role::kNode);
   return static_cast<const node::RingNode&>(at(process).machine());
+}
+
+const wan::GatewayNode& SimCluster::gateway(ProcessId process) const {
+  MERIDIAN_CHECK(process.role == Role::kGateway);
+  return static_cast<const wan::GatewayNode&>(at(process).machine());
 }
 
 api::Command SimCluster::Altered(ProcessId process, const api::Command& command) const {

@@ -42,6 +42,13 @@ enum class Plant {
   kDeleteAgain,       // a member's removal is done once more, and covers what nobody had observed
   kForgetIds,         // increments reach nodes without their ids
   kAddVersionsUp,     // whoever reads a cell takes its versions for parts of it
+  kSeeTheFuture,      // the audit between regions takes what is on its way for lost
+  kAckWithoutList,    // gateways acknowledge rows of partitions that nobody there is to hold
+  kCountOneLayout,    // while partitions move, nodes that gain them acknowledge what they drop
+  kAddPages,          // pages that fill a partition replace nothing of what is there
+  kCutUnasked,        // nodes are told that all hold what only the first primary had seen
+  kHideVotes,         // voters that are asked for a promise do not tell what they voted for
+  kOpenEarly,         // a region that joins answers reads before it is complete
 };
 
 struct ClusterOptions {
@@ -52,6 +59,7 @@ struct ClusterOptions {
   local::AuditOptions audit;
   std::size_t siblings_max = 100;
   unsigned hedge_percent = 5;
+  Duration cut_interval = std::chrono::seconds(2);
   std::size_t erase_at_once = 4;  // so that what leaves is not gone in one turn
   Plant plant = Plant::kNothing;
 };
@@ -65,6 +73,11 @@ class SimCluster {
 
   // A node that the cluster was not made with: it starts with `file`, which is not applied yet.
   void Join(ProcessId process, const topology::Topology& file);
+  // All processes of a region that the cluster was not made with, likewise.
+  void JoinRegion(const topology::Topology& next, RegionId id);
+  // A region that was removed: what is asked of all regions is not asked of it any more. Its
+  // processes run on.
+  void Forget(RegionId id);
   void StartAll();
   void Start(ProcessId process);
   void Crash(ProcessId process, bool torn);
@@ -94,6 +107,7 @@ class SimCluster {
 
   void RunFor(Duration duration) { queue_.RunUntil(queue_.now() + duration); }
 
+  Instant now() const { return queue_.now(); }
   EventQueue& queue() { return queue_; }
   Trace& trace() { return trace_; }
   SimNetwork& network() { return network_; }
@@ -102,6 +116,7 @@ class SimCluster {
   const SimProcess& at(ProcessId process) const { return *processes_.at(process); }
   // Requires that the node is up.
   const node::RingNode& ring_node(ProcessId process) const;
+  const wan::GatewayNode& gateway(ProcessId process) const;
 
   const topology::Topology& topology() const { return options_.topology; }
   // As the node of the region sees it that has the newest view; the first one when none is up.
@@ -114,6 +129,7 @@ class SimCluster {
 
  private:
   void Add(ProcessId process, const topology::Topology& file);
+  SimNetwork::Rewrite RewriteOf(Plant plant) const;
   api::Command Altered(ProcessId process, const api::Command& command) const;
   SimProcess::Factory FactoryOf(ProcessId process, const topology::Topology& file);
 
@@ -127,6 +143,7 @@ class SimCluster {
   std::map<RegionId, topology::Ring> rings_;
   std::vector<ProcessId> nodes_;
   std::vector<ProcessId> gateways_;
+  std::map<ProcessId, SimLinks> links_;
   std::map<ProcessId, std::unique_ptr<SimProcess>> processes_;
   std::map<ProcessId, SimStorage> backups_;
   std::set<ProcessId> replaced_;

@@ -13,6 +13,10 @@ Duration Between(Random& random, Duration low, Duration high) {
                      static_cast<std::uint64_t>(std::max(low, high).count()))));
 }
 
+// As real links: little more than what is on the wire (io/wan/wan_dialer.cc).
+constexpr Duration kQueued = std::chrono::milliseconds(50);
+constexpr std::uint64_t kSecond = 1'000'000;
+
 constexpr std::array kRingNames{"replicate",
                                 "replicate-ack",
                                 "read",
@@ -48,8 +52,9 @@ constexpr std::array kRingNames{"replicate",
                                 "sum",
                                 "hand-on",
                                 "held-here"};
-constexpr std::array kWanNames{"batch",   "batch-ack",  "held-ask",   "held",         "heartbeat",
-                               "row-ask", "row-answer", "layout-ask", "layout-answer"};
+constexpr std::array kWanNames{"batch",         "batch-ack", "held-ask",      "held",
+                               "heartbeat",     "row-ask",   "row-answer",    "layout-ask",
+                               "layout-answer", "piece",     "pieces-wanted", "credit"};
 
 }  // namespace
 
@@ -76,7 +81,7 @@ void SimNetwork::SetQuality(LinkQuality in_region, LinkQuality between_regions) 
 void SimNetwork::Send(Message message) {
   ++counters_.sent;
   observer_.OnSent(message);
-  if (rewrite_) message.body = rewrite_(message.body);
+  if (rewrite_) message.body = rewrite_(message);
   const Link link{message.from, message.to};
   if (const auto held = held_.find(link); held != held_.end()) {
     held->second.push_back(std::move(message));
@@ -99,8 +104,26 @@ void SimNetwork::Send(Message message) {
   }
 }
 
+std::size_t SimNetwork::RoomOf(ProcessId from, ProcessId to) const {
+  if (rate_ == 0) return SIZE_MAX;
+  const std::size_t most = rate_ * static_cast<std::uint64_t>(kQueued.count()) / kSecond;
+  const auto busy = busy_until_.find({from, to});
+  if (busy == busy_until_.end() || busy->second <= queue_.now()) return most;
+  const auto wait = static_cast<std::uint64_t>((busy->second - queue_.now()).count());
+  return most - std::min<std::size_t>(most, rate_ * wait / kSecond);
+}
+
+Duration SimNetwork::Carry(const Message& message) {
+  if (rate_ == 0 || message.from.region == message.to.region) return {};
+  Instant& busy = busy_until_[{message.from, message.to}];
+  busy = std::max(busy, queue_.now()) +
+         Duration(static_cast<Duration::rep>(message.body.size() * kSecond / rate_));
+  return busy - queue_.now();
+}
+
 void SimNetwork::Schedule(const Message& message, const LinkQuality& quality, bool is_repeat) {
-  Instant arrival = queue_.now() + Between(random_, quality.delay_min, quality.delay_max);
+  Instant arrival =
+      queue_.now() + Carry(message) + Between(random_, quality.delay_min, quality.delay_max);
   const bool is_late = quality.late > 0 && random_.Chance(quality.late);
   if (is_late || is_repeat) {
     arrival += Between(random_, Duration{}, quality.late_max);

@@ -7,8 +7,10 @@
 //
 // A repetition comes of a connection that broke, so it may be seconds late, and reach a receiver
 // that has restarted since.
-// Links are directed. A cut drops what is sent while it lasts; what is on its way arrives, however
-// late. Nothing is ever altered, except by the rewrite that plants a bug.
+// Between regions a link may have a rate: messages then leave one after the other, and a gateway
+// sees how much room there is, as it does of real ones. Links are directed. A cut drops what is
+// sent while it lasts; what is on its way arrives, however late. Nothing is ever altered, except by
+// the rewrite that plants a bug.
 
 #pragma once
 
@@ -18,6 +20,7 @@
 #include <set>
 #include <utility>
 
+#include "base/link_gauge.h"
 #include "base/ports.h"
 #include "base/random.h"
 #include "sim/world/event_queue.h"
@@ -39,7 +42,7 @@ struct LinkQuality {
 class SimNetwork {
  public:
   using Deliver = std::function<void(Message)>;
-  using Rewrite = std::function<Bytes(const Bytes&)>;
+  using Rewrite = std::function<Bytes(const Message&)>;
   struct Counters {
     std::uint64_t sent = 0;
     std::uint64_t lost = 0;
@@ -51,6 +54,9 @@ class SimNetwork {
   SimNetwork(EventQueue& queue, Random random, Trace& trace, Observer& observer, Deliver deliver);
 
   void SetQuality(LinkQuality in_region, LinkQuality between_regions);
+  // Of each link between two gateways of different regions, in bytes; 0: without bound.
+  void SetRate(std::uint64_t bytes_per_second) { rate_ = bytes_per_second; }
+  std::size_t RoomOf(ProcessId from, ProcessId to) const;
   void SetRewrite(Rewrite rewrite) { rewrite_ = std::move(rewrite); }
 
   void Send(Message message);
@@ -67,6 +73,8 @@ class SimNetwork {
  private:
   using Link = std::pair<ProcessId, ProcessId>;
   void Schedule(const Message& message, const LinkQuality& quality, bool is_repeat);
+  // How long it takes until the last byte of it is on the wire.
+  Duration Carry(const Message& message);
 
   EventQueue& queue_;
   Random random_;
@@ -79,7 +87,22 @@ class SimNetwork {
   std::set<Link> cut_;
   std::map<Link, std::deque<Message>> held_;
   std::map<Link, Instant> last_;  // arrival of the latest message in order
+  std::uint64_t rate_ = 0;
+  std::map<Link, Instant> busy_until_;
   Counters counters_;
+};
+
+// What one gateway sees of its links.
+class SimLinks final : public LinkGauge {
+ public:
+  SimLinks(const SimNetwork& network, ProcessId self) : network_(network), self_(self) {}
+  std::optional<std::size_t> RoomTo(ProcessId peer) const override {
+    return network_.RoomOf(self_, peer);
+  }
+
+ private:
+  const SimNetwork& network_;
+  ProcessId self_;
 };
 
 // What a message is, for people: "replicate", "batch", ...

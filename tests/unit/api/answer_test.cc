@@ -28,7 +28,7 @@ TEST(AnswerTest, AClockComesBackAsItWas) {
 
 TEST(AnswerTest, AStatusThatDoesNotExistIsRefused) {
   ClientAnswer answer;
-  answer.status = static_cast<Status>(9);
+  answer.status = static_cast<Status>(10);
   EXPECT_EQ(DecodeAnswer(EncodeAnswer(answer)).error().code, ErrorCode::kCorrupt);
 }
 

@@ -18,10 +18,11 @@ const std::map<std::string, Command>& EveryCommand() {
       {"get_conflicts", GetConflicts{kOnKey}},
       {"list", List{kOnKey, Kind::kMap, "from", "to", "after", 300, true}},
       {"get_counter", GetCounter{kOnKey}},
-      {"put", Put{kOnKey, "value", "context", 10'000}},
+      {"put", Put{kOnKey, "value", "context", 10'000, true}},
       {"delete", Delete{kOnKey, "context"}},
       {"increment", Increment{kOnKey, -5, "0.order-17", 2, -7, false}},
       {"clear", Clear{kOnKey, Kind::kMap, "after", 300}},
+      {"write_if", WriteIf{kOnKey, Condition::kUnchanged, "context", "value", 10'000, true}},
       {"list_keys", ListKeys{"packages", "prefix", "after", 300, 1500}},
       {"batch", Batch{{"one", "two"}}},
       {"get_status", GetStatus{}},
@@ -35,6 +36,16 @@ const std::map<std::string, Command>& EveryCommand() {
       {"apply_topology", ApplyTopology{2, "file"}},
       {"take_back_topology", TakeBackTopology{3}},
       {"get_clock", GetClock{}},
+      {"plan_topology", PlanTopology{"epoch: 2"}},
+      {"get_hot_keys", GetHotKeys{}},
+      {"begin_comparison", BeginComparison{"eu-west", "packages", "prefix", true, 300}},
+      {"get_comparison", GetComparison{7, 300}},
+      {"get_region_readiness", GetRegionReadiness{}},
+      {"rescue_region", RescueRegion{}},
+      {"expire", Expire{kOnKey, 10'000, EndRule::kIfLater}},
+      {"broadcast", Broadcast{"body"}},
+      {"answer_notice", AnswerNotice{300, "body"}},
+      {"get_cluster_map", GetClusterMap{"packages"}},
   };
   return kCommands;
 }
@@ -100,7 +111,8 @@ TEST(CommandTest, WhatThisReleaseDoesNotKnowIsRefused) {
   EXPECT_EQ(DecodeCommand(EncodeCommand(get)).error().code, ErrorCode::kCorrupt);
 }
 
-TEST(CommandTest, OnlyADeleteWithoutContextMustNotBeDoneTwice) {
+TEST(CommandTest, WhatCoversWhateverItFindsMustNotBeDoneTwice) {
+  EXPECT_TRUE(IsOnce(WriteIf{{"default", "key"}}));
   EXPECT_TRUE(IsOnce(Delete{{"default", "key"}}));
   EXPECT_FALSE(IsOnce(Delete{{"default", "key"}, "context"}));
   EXPECT_FALSE(IsOnce(Put{{"default", "key"}, "value"}));

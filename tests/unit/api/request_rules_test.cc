@@ -46,6 +46,24 @@ TEST_F(RequestRulesTest, KeysAndValuesHaveLimits) {
   EXPECT_EQ(StatusOfObjection(), Status::kBadRequest);
 }
 
+TEST_F(RequestRulesTest, AListGoesOnWhereOneOfItsKindAndDirectionEnded) {
+  List list{{"default", "key"}};
+  const auto is_refused = [&](const Bytes& after) {
+    list.after = after;
+    return Objection(ring, KeyCommand(ReadCommand(list))).has_value();
+  };
+  EXPECT_FALSE(is_refused({}));
+  EXPECT_FALSE(is_refused(MemberElement("milk")));
+  EXPECT_TRUE(is_refused("milk"));
+  EXPECT_TRUE(is_refused(FieldElement("name")));
+  list.reverse = true;
+  EXPECT_TRUE(is_refused(MemberElement("milk")));
+  EXPECT_FALSE(is_refused(crdt::EndOfElement(MemberElement("milk"))));
+  list.kind = Kind::kMap;
+  EXPECT_FALSE(is_refused(crdt::EndOfElement(FieldElement("name"))));
+  EXPECT_TRUE(is_refused(crdt::EndOfElement(MemberElement("milk"))));
+}
+
 TEST_F(RequestRulesTest, WhatExpiresDoesSoWithinTenYears) {
   put.expires_in_ms = 315'360'000'000;
   EXPECT_EQ(StatusOfObjection(), Status::kOk);

@@ -25,5 +25,14 @@ TEST(HostPortTest, WhatIsNoAddressIsNothing) {
   }
 }
 
+TEST(HostPortTest, TellsAddressesFromNames) {
+  for (const char* const address : {"127.0.0.1", "10.0.0.7", "::1", "fe80::1"}) {
+    EXPECT_TRUE(IsAddress(address)) << address;
+  }
+  for (const char* const name : {"localhost", "node-1.example.com", "7", ""}) {
+    EXPECT_FALSE(IsAddress(name)) << name;
+  }
+}
+
 }  // namespace
 }  // namespace meridian

@@ -52,6 +52,17 @@ TEST(ElementTest, AMemberEndsWhereTheNextBegins) {
   EXPECT_LE(EndOfElement(MemberElement("milk")), MemberElement(Bytes("milk\0", 5)));
 }
 
+TEST(ElementTest, AnElementIsFoundByItsEnd) {
+  for (const Bytes& element :
+       {MemberElement("milk"), FieldElement("name"), FieldElement(Bytes("a\0", 2))}) {
+    EXPECT_EQ(ElementBefore(EndOfElement(element)), element);
+  }
+  for (const Bytes& other : {Bytes(), Bytes("s"), Bytes("smilk"), Bytes("mname"), Bytes("x\0", 2),
+                             FieldElement("name")}) {
+    EXPECT_FALSE(ElementBefore(other)) << other;
+  }
+}
+
 TEST(ElementTest, NodesAndContributorsOwnDifferentCells) {
   const Bytes packed = OwnerOf(kOwner).substr(1);
   EXPECT_NE(OwnerOf(kOwner), OwnerOf(packed));

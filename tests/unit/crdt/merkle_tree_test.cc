@@ -97,5 +97,13 @@ TEST(MerkleTreeTest, TombstonesDoNotCount) {
   EXPECT_EQ(SumOf("k", RowOf({kGone})), 0U);
 }
 
+TEST(MerkleTreeTest, WhatExpiresDoesNotCount) {
+  Version session = kMilk;
+  session.expires_ms = 5000;
+  EXPECT_EQ(SumOf("k", RowOf({session})), 0U);
+  EXPECT_EQ(SumChange("k", RowOf({session}), RowOf({kMilk})), SumOf("k", RowOf({kMilk})));
+  EXPECT_EQ(SumChange("k", RowOf({kMilk}), RowOf({session})), 0 - SumOf("k", RowOf({kMilk})));
+}
+
 }  // namespace
 }  // namespace meridian::crdt

@@ -53,6 +53,31 @@ TEST_F(PagedRequestsTest, ARangeOfFieldsHasItsFirstAndNotItsEnd) {
   EXPECT_THAT(Names(back), ElementsAre("c", "b"));
 }
 
+TEST_F(PagedRequestsTest, ASmallPageGoesPastMuchThatWasDeleted) {
+  for (char name = 'a'; name <= 'z'; ++name) {
+    lone_.Put("key", api::MemberElement(Bytes(1, name)));
+  }
+  api::Clear clear{On(), api::Kind::kSet};
+  clear.limit = 25;
+  Run(api::WriteCommand(clear));
+  api::List list{On()};
+  list.limit = 1;
+  EXPECT_THAT(Names(list), ElementsAre("z"));
+}
+
+TEST_F(PagedRequestsTest, ADeletedFieldIsToldOfWithItsContextWhenItAloneIsAskedFor) {
+  lone_.Put("key", api::FieldElement("a"), "value");
+  Run(api::WriteCommand(api::Clear{On(api::FieldElement("a")), api::Kind::kMap}));
+  EXPECT_THAT(Names({On(), api::Kind::kMap}), ElementsAre());
+  const api::List one{On(), api::Kind::kMap, "a", Bytes("a\0", 2)};
+  const auto answer = Run(api::KeyCommand(api::ReadCommand(one)));
+  const auto page = Decode<api::ElementPage>(answer.values.at(0));
+  ASSERT_EQ(page->elements.size(), 1U);
+  EXPECT_TRUE(page->elements[0].values.empty());
+  EXPECT_FALSE(page->elements[0].context.empty());
+  EXPECT_THAT(Names({On(), api::Kind::kMap, "b", Bytes("b\0", 2)}), ElementsAre());
+}
+
 TEST_F(PagedRequestsTest, AnIncrementIsDoneWhateverBecomesOfItsSum) {
   const api::Increment increment{On(api::CounterElement()), 5};
   EXPECT_THAT(Run(api::WriteCommand(increment)).values, ElementsAre("5"));

@@ -286,7 +286,7 @@ TEST_F(LostDiskTest, IsFilledByItsPeersAndThenServes) {
       asked = !asks.empty();
       Output next;
       for (const auto& [to, ask] : asks) {
-        Receive(At(1s), to, local::FillRows{ask.id, {}, {}, false, true});
+        Receive(At(1s), to, local::FillRows{.id = ask.id, .key = ask.key, .sound = true});
         std::ranges::move(last.messages, std::back_inserter(next.messages));
       }
       last = std::move(next);

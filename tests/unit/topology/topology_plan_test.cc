@@ -142,24 +142,51 @@ TEST_F(TopologyPlanTest, ANamespaceKeepsItsPlacement) {
   EXPECT_THAT(Plan().refusals, Contains(HasSubstr("would change its placement")));
 }
 
-TEST_F(TopologyPlanTest, NothingIsAddedThatARunningSystemDoesNotTake) {
+TEST_F(TopologyPlanTest, APlacementStaysAndItsNumbersMayChange) {
   next.placements.back().id = {9};
-  EXPECT_THAT(Plan().refusals, Contains(HasSubstr("placements would change")));
+  EXPECT_THAT(Plan().refusals, Contains(HasSubstr("would go; keep it")));
   next = present;
   next.epoch = {2};
   next.placements.front().replicas.begin()->second += 1;
-  EXPECT_THAT(Plan().refusals, Contains(HasSubstr("placements would change")));
-  next = present;
-  next.epoch = {2};
-  next.regions.push_back(next.regions.back());
-  next.regions.back().id = {9};
-  EXPECT_THAT(Plan().refusals, Contains(HasSubstr("would come")));
+  EXPECT_THAT(Plan().refusals, IsEmpty());
+  EXPECT_THAT(Plan().risks, Contains(HasSubstr("changes from 3 to 4")));
+  next.placements.front().replicas.erase({1});
+  EXPECT_THAT(Plan().refusals, Contains(HasSubstr("would leave region us-east, which serves")));
 }
 
-TEST_F(TopologyPlanTest, ARegionDoesNotGo) {
+TEST_F(TopologyPlanTest, ARegionComesAndIsFilledByTheOthers) {
+  next.regions.push_back(next.regions.back());
+  next.regions.back().id = {9};
+  next.regions.back().name = "sa-east";
+  next.placements.front().replicas[{9}] = 3;
+  EXPECT_THAT(Plan().refusals, IsEmpty());
+  EXPECT_THAT(Plan().notes, Contains(HasSubstr("refuses reads there until")));
+  next.regions.back().state = RegionState::kLeaving;
+  EXPECT_THAT(Plan().refusals, Contains(HasSubstr("is new, and cannot be leaving")));
+}
+
+TEST_F(TopologyPlanTest, ARegionGoesByBeingToldAndForGood) {
   next.regions.pop_back();
-  for (Placement& placement : next.placements) placement.replicas.erase(RegionId{3});
-  EXPECT_THAT(Plan().refusals, Contains(HasSubstr("a region is not taken out")));
+  EXPECT_THAT(Plan().refusals, Contains(HasSubstr("would go without being told")));
+  next = present;
+  next.epoch = {2};
+  next.regions[2].state = RegionState::kRemoved;
+  next.placements.front().replicas.erase({3});
+  EXPECT_THAT(Plan().refusals, IsEmpty());
+  EXPECT_THAT(Plan().risks, Contains(HasSubstr("ap-south goes for good")));
+  std::swap(present, next);
+  present.epoch = {1};
+  next.epoch = {2};
+  EXPECT_THAT(Plan().refusals, Contains(HasSubstr("that is for good")));
+}
+
+TEST_F(TopologyPlanTest, WhoTakesOverMayLeapToItsOwnEpochs) {
+  next.decided_by = {2};
+  next.epoch = TakeOverEpoch(present.epoch, {2});
+  EXPECT_THAT(Plan().refusals, IsEmpty());
+  EXPECT_THAT(Plan().changes, Contains(HasSubstr("decided in region eu-west")));
+  next.decided_by = {3};
+  EXPECT_THAT(Plan().refusals, Contains(HasSubstr("the next is 2")));
 }
 
 }  // namespace

@@ -13,7 +13,7 @@ Topology TwoRegions() {
   Gateway gateway;
   gateway.id = 1;
   gateway.name = "us-east-gw-1";
-  topology.regions = {{{1}, "us-east", {node}, {gateway}}, {{2}, "eu-west", {}, {}}};
+  topology.regions = {{{1}, "us-east", {}, {node}, {gateway}}, {{2}, "eu-west", {}, {}, {}}};
   topology.placements = {{{4}, "everywhere", {{RegionId{1}, 1}}}};
   topology.namespaces = {{{7}, "default", {4}}, {{9}, "packages", {4}, Policy::kLww}};
   return topology;

@@ -129,7 +129,7 @@ TEST(TopologyTextTest, AnUnknownKeyIsAnsweredWithTheNearest) {
   EXPECT_EQ(
       MistakesAfter("weight: 50", "colour: red"),
       "f:8: node us-east-1: unknown key \"colour\"; the keys here are id, rack, weight, host, "
-      "http, ring or client\n");
+      "listen, http, ring, client or redis\n");
 }
 
 TEST(TopologyTextTest, AMissingKeyIsToldWithWhatToAdd) {
@@ -173,6 +173,37 @@ TEST(TopologyTextTest, AHostMayBeAnIpv6AddressWithoutBrackets) {
   EXPECT_EQ(MistakesAfter(node, "rack: a, host: 2001:db8::7, http: 7201"), "");
   EXPECT_NE(MistakesAfter(node, "rack: a, host: \"[::1]\", http: 7201"), "");
   EXPECT_NE(MistakesAfter(node, "rack: a, host: \"127.0.0.1:80\", http: 7201"), "");
+}
+
+TEST(TopologyTextTest, AProcessMayListenElsewhereThanOthersReachIt) {
+  const auto node = [](const std::string& hosts) {
+    const auto parsed = ParseTopology(Replaced("rack: b, host: 127.0.0.1", "rack: b, " + hosts));
+    const Topology* topology = std::get_if<Topology>(&parsed);
+    EXPECT_NE(topology, nullptr) << hosts;
+    return topology == nullptr ? Node() : topology->regions.at(0).nodes.at(1);
+  };
+  EXPECT_EQ(Listening(node("host: 10.0.0.7").http), (Address{"10.0.0.7", 7102}));
+  EXPECT_EQ(Listening(node("host: node-2.example.com").ring), (Address{"0.0.0.0", 7112}));
+  const Node translated = node("host: 203.0.113.8, listen: 10.0.0.8");
+  EXPECT_EQ(ToString(translated.client), "203.0.113.8:7122");
+  EXPECT_EQ(Listening(translated.client), (Address{"10.0.0.8", 7122}));
+}
+
+TEST(TopologyTextTest, APortMayBeReachedAnotherWay) {
+  const std::string text =
+      Replaced("wan: 7129", "wan: {host: gw.example.com, port: 443, listen: 7129}");
+  const auto parsed = ParseTopology(text);
+  const Topology* topology = std::get_if<Topology>(&parsed);
+  ASSERT_NE(topology, nullptr) << MistakesIn(text);
+  const Gateway& gateway = topology->regions.at(0).gateways.at(0);
+  EXPECT_EQ(ToString(gateway.wan), "gw.example.com:443");
+  EXPECT_EQ(Listening(gateway.wan), (Address{"127.0.0.1", 7129}));
+  EXPECT_EQ(ToString(gateway.ring), "127.0.0.1:7119");
+}
+
+TEST(TopologyTextTest, ItListensAtAddressesAndNotAtNames) {
+  EXPECT_NE(
+      MistakesAfter("rack: b, host: 127.0.0.1", "rack: b, host: a.example, listen: b.example"), "");
 }
 
 TEST(TopologyTextTest, ARepeatedKeyIsAMistake) {
@@ -246,6 +277,28 @@ TEST(TopologyTextTest, WordsOfNamespacesAreChecked) {
             "f:21: namespace packages: \"policy\" is \"last\"; it must be siblings or lww\n");
   EXPECT_EQ(MistakesAfter("durability: os", "durability: none"),
             "f:21: namespace packages: \"durability\" is \"none\"; it must be sync or os\n");
+}
+
+std::vector<std::string> CorsOf(const std::string& value) {
+  const auto parsed = ParseTopology(Replaced("limits:", "cors: " + value + "\nlimits:"));
+  const Topology* topology = std::get_if<Topology>(&parsed);
+  return topology == nullptr ? std::vector<std::string>() : topology->cors;
+}
+
+TEST(TopologyTextTest, WebPagesAreAllowedByTheirOrigins) {
+  using Origins = std::vector<std::string>;
+  EXPECT_EQ(CorsOf("[https://app.example.com, http://localhost:3000]"),
+            (Origins{"https://app.example.com", "http://localhost:3000"}));
+  EXPECT_EQ(CorsOf("https://app.example.com"), Origins{"https://app.example.com"});
+  EXPECT_EQ(CorsOf("\"*\""), Origins{"*"});
+  EXPECT_EQ(MistakesAfter("limits:", "cors: [https://app.example.com/]\nlimits:"),
+            "f:22: topology: \"cors\": \"https://app.example.com/\" has more than scheme, host and "
+            "port; leave out the rest, also a '/' at the end\n");
+  EXPECT_EQ(MistakesAfter("limits:", "cors: [\"*\", https://a.example]\nlimits:"),
+            "f:22: topology: \"cors\" has \"*\", which is all pages, and others; keep one\n");
+  EXPECT_NE(MistakesAfter("limits:", "cors: {a: b}\nlimits:").find("f:22: "), std::string::npos);
+  EXPECT_NE(MistakesAfter("limits:", "cors:\n  - https://a.example\n  - b\nlimits:").find("f:24: "),
+            std::string::npos);
 }
 
 TEST(TopologyTextTest, NamesAndHostsAreChecked) {

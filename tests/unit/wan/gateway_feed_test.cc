@@ -4,10 +4,10 @@
 
 #include "support/local_node.h"
 
-using namespace meridian::local;  // NOLINT: the tests' own words
-
-namespace meridian::wan {
+namespace meridian::local {
 namespace {
+
+using wan::GatewayFeed;
 
 class GatewayFeedTest : public testing::Test {
  protected:
@@ -123,15 +123,15 @@ TEST_F(GatewayFeedTest, StandingOrdersShareThePartitions) {
   EXPECT_EQ(rows, 40U);
 }
 
-TEST_F(GatewayFeedTest, AnOrderLapsesAfterFiveSeconds) {
+TEST_F(GatewayFeedTest, AnOrderThatIsNotRenewedLapses) {
   OrderAt(0, 1);
-  OrderAt(1000, 2);
-  EXPECT_EQ(NumbersOf(PushAt(5000, ManyRows())), (std::vector<std::uint32_t>{1, 2}));
-  const auto pushed = PushAt(5001, ManyRows());
+  OrderAt(500, 2);
+  EXPECT_EQ(NumbersOf(PushAt(1600, ManyRows())), (std::vector<std::uint32_t>{1, 2}));
+  const auto pushed = PushAt(1601, ManyRows());
   ASSERT_EQ(NumbersOf(pushed), std::vector<std::uint32_t>{2});
   EXPECT_EQ(pushed[0].message.rows.size(), 40U);
-  OrderAt(5500, 1);  // back again
-  EXPECT_EQ(NumbersOf(PushAt(6000, ManyRows())), (std::vector<std::uint32_t>{1, 2}));
+  OrderAt(1700, 1);  // back again
+  EXPECT_EQ(NumbersOf(PushAt(2000, ManyRows())), (std::vector<std::uint32_t>{1, 2}));
   EXPECT_TRUE(PushAt(20'000, ManyRows()).empty());
 }
 
@@ -199,4 +199,4 @@ TEST_F(GatewayFeedLogReadTest, OrphansAreCountedAndNotShown) {
 }
 
 }  // namespace
-}  // namespace meridian::wan
+}  // namespace meridian::local

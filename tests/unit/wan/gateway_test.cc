@@ -9,15 +9,26 @@ using namespace meridian::test;  // NOLINT: the tests' own words
 
 class GatewayTest : public GatewayFixture {};
 
-TEST_F(GatewayTest, OrdersTheFeedOfEveryNodeOnceASecond) {
+TEST_F(GatewayTest, OrdersTheFeedOfEveryNodeTwiceASecond) {
   Tick(At(0s));
   EXPECT_EQ(Sent<local::FeedOrder>(last).size(), 3U);
-  EXPECT_EQ(gateway->NextDeadline(), At(1s).monotonic);
-  Report(At(500ms), 2, {{kPartition, Seen(kA, 1, 5)}});
-  Tick(At(1s));
+  EXPECT_EQ(gateway->NextDeadline(), At(500ms).monotonic);
+  Report(At(100ms), 2, {{kPartition, Seen(kA, 1, 5)}});
+  Tick(At(500ms));
+  ASSERT_EQ(Sent<local::FeedOrder>(last).size(), 3U);
   for (const auto& [to, order] : Sent<local::FeedOrder>(last)) {
     EXPECT_EQ(order.since, to == Node(2) ? 1U : 0U);
   }
+}
+
+TEST_F(GatewayTest, TellsItsSendersHowMuchItTakesOfEach) {
+  FromGateway(At(0s), Gateway(kEu), Heartbeat{});
+  Tick(At(1s));
+  const std::uint64_t alone = SentTo<Credit>(kEu).at(0).bytes;
+  FromGateway(At(1s), Gateway(kAp), Heartbeat{});
+  Tick(At(2s));
+  EXPECT_EQ(SentTo<Credit>(kEu).at(0).bytes, alone / 2);
+  EXPECT_EQ(SentTo<Credit>(kAp).at(0).bytes, alone / 2);
 }
 
 TEST_F(GatewayTest, RowsOfTheFeedGoToEveryOtherRegionAtOnce) {
@@ -43,6 +54,20 @@ TEST_F(GatewayTest, ABatchIsAcknowledgedWhenItsRowsAreHeldByAQuorum) {
   EXPECT_EQ(acks[0].first, Gateway(kEu));
   EXPECT_EQ(acks[0].second.boot_id, 55U);
   EXPECT_EQ(acks[0].second.numbers, std::vector<std::uint64_t>{8});
+}
+
+// Both count from 1. Were they answered as one, the present life would take for held what the
+// former one had sent.
+TEST_F(GatewayTest, TwoLivesOfAGatewayAreAnsweredApart) {
+  FromGateway(At(1s), Gateway(kEu), Batch{55, 8, {Row(1, kB)}});
+  const std::uint64_t first = Sent<local::Replicate>(last).at(0).second.id;
+  FromGateway(At(1s), Gateway(kEu), Batch{56, 1, {Row(2, kB)}});
+  const std::uint64_t second = Sent<local::Replicate>(last).at(0).second.id;
+  FromNode(At(1s), Node(1), local::ReplicateAck{{first, second}});
+  FromNode(At(1s), Node(2), local::ReplicateAck{{first, second}});
+  std::map<std::uint64_t, std::vector<std::uint64_t>> numbers;
+  for (const auto& [to, ack] : Sent<BatchAck>(last)) numbers[ack.boot_id] = ack.numbers;
+  EXPECT_EQ(numbers, (std::map<std::uint64_t, std::vector<std::uint64_t>>{{55, {8}}, {56, {1}}}));
 }
 
 TEST_F(GatewayTest, IsReadyWhenAQuorumOfNodesHasReported) {

@@ -2,6 +2,10 @@
 
 #include <gtest/gtest.h>
 
+#include <fstream>
+#include <map>
+#include <sstream>
+
 #include "support/three_regions.h"
 
 namespace meridian::wan {
@@ -15,11 +19,21 @@ TEST(WanMessagesTest, EveryMessageComesBackAsItWas) {
       BatchAck{7, {3, 4}},
       HeldDotsRequest{kEu},
       HeldDots{{kUs, kAp}, {{{kEverywhere, {3}}, Seen(kA, 1, 9)}}},
-      Heartbeat{1'700'000'000'000, 5, 600, {9}, 4},
+      Heartbeat{1'700'000'000'000, 5, 600, {9}, 4, 0, 1, 1'700'000'000'000},
       RowRequest{{4}, 300, Key("milk"), 2000},
       RowAnswer{{4}, 300, Written(Key("milk"), {kA, 5}).row},
       LayoutRequest{4},
-      LayoutAnswer{"layout"}};
+      LayoutAnswer{"layout"},
+      BatchPiece{7, 3, 100'000, 65'536, "bytes"},
+      PiecesWanted{7, 3, 65'536},
+      Credit{1'000'000},
+      HoldingsRequest{true},
+      HoldingsAnswer{3, true, {{{{1}, {2}}, Seen(kA, 1, 40)}}},
+      RescueNotice{},
+      FillNotice{kEu},
+      RegionCutQuestion{{4}, {{{kEverywhere, {3}}, Seen(kA, 1, 9)}}},
+      RegionCutAnswer{{4}, {{{kEverywhere, {3}}, {9}}}},
+      RegionTrimmed{{{{kEverywhere, {3}}, Seen(kA, 1, 9)}}}};
   for (const WanMessage& message : messages) {
     const Bytes body = Pack(message);
     const Result<WanMessage> back = UnpackWanMessage(body);
@@ -41,13 +55,85 @@ TEST(WanMessagesTest, TagsAreFixedAndNoneIsOneOfTheRings) {
   EXPECT_EQ(Pack(RowAnswer{})[0], 70);
   EXPECT_EQ(Pack(LayoutRequest{})[0], 71);
   EXPECT_EQ(Pack(LayoutAnswer{})[0], 72);
+  EXPECT_EQ(Pack(BatchPiece{})[0], 73);
+  EXPECT_EQ(Pack(PiecesWanted{})[0], 74);
+  EXPECT_EQ(Pack(Credit{})[0], 75);
+  EXPECT_EQ(Pack(RegionCutQuestion{})[0], 87);
+  EXPECT_EQ(Pack(RegionCutAnswer{})[0], 88);
+  EXPECT_EQ(Pack(RegionTrimmed{})[0], 89);
   for (char tag = 0; tag < 64; ++tag)
     EXPECT_FALSE(UnpackWanMessage(Bytes(1, tag) + Bytes(3, '\1')));
 }
 
+// One of each that the audit between regions has, by name, with every field set.
+std::map<std::string, WanMessage> AuditExamples() {
+  const crdt::PartitionKey key{{1}, {2}};
+  const local::LeafName leaf{key, 1023};
+  constexpr Actor kOne = Actor::Of({2}, {1}, 1);
+  constexpr Actor kTwo = Actor::Of({2}, {2}, 5);
+  const crdt::Row row = crdt::Updated({}, {{kOne, 3}, {3 << 16}, "v", {}, {}});
+  const crdt::RowUpdate update{Key("milk"), row, {{kOne, 1}, {kTwo, 2}}};
+  crdt::PartitionSeen seen{key, Seen(kOne, 1, 40)};
+  seen.seen.Add({kOne, 42});
+  const local::Mend mend{"row", {5}, local::AuditCause::kContent, true};
+  const local::RowPrint print{"row", {5}, true, row.context, {{{kOne, 3}, {6}, true}}};
+  const PageCopies page{{leaf, "from"}, "to", {{8}}, {{1}, {2}}, {0, 1}, {{{print}, {0, 1}}}};
+  return {{"roots_request", RootsRequest{7, {1}, 1, 2, {5}}},
+          {"roots_answer", RootsAnswer{7, false, {{key, {8}}}}},
+          {"sums_request", SumsRequest{7, {{key, {{{1}, {2}}}}}, {{leaf, {5}}}}},
+          {"sums_answer", SumsAnswer{7, {{key, 31, {{{1}, {2}}}}}, {leaf}}},
+          {"copies_request",
+           CopiesRequest{7, {{{leaf, "from"}, "to", {{8}}}}, {{mend, update}}, {{{2}, {"row"}}}}},
+          {"copies_answer",
+           CopiesAnswer{7, {page}, {{{2}, {{key, seen.seen, seen.seen}}}}, {"row"}, {update}}}};
+}
+
+std::string HexOfBody(const Bytes& body) {
+  constexpr std::string_view kDigits = "0123456789abcdef";
+  std::string text;
+  for (const char c : body) {
+    const auto byte = static_cast<unsigned char>(c);
+    text += {kDigits[byte >> 4], kDigits[byte & 15]};
+  }
+  return text;
+}
+
+TEST(WanMessagesTest, MessagesOfTheAuditAreAsTheyEverWere) {
+  std::ifstream in(MERIDIAN_GOLDEN_DIR "/region_audit_messages.txt");
+  std::map<std::string, std::string> golden;
+  for (std::string line; std::getline(in, line);) {
+    std::istringstream fields(line);
+    std::string name, hex;
+    fields >> name;
+    while (name != "#" && fields >> hex) {
+      if (hex != "|") golden[name] += hex;
+    }
+  }
+  std::map<std::string, std::string> found;
+  for (const auto& [name, message] : AuditExamples()) {
+    const Bytes body = Pack(message);
+    found[name] = HexOfBody(body);
+    EXPECT_EQ(Pack(*UnpackWanMessage(body)), body) << name;
+    for (std::size_t size = 1; size < body.size(); ++size) {
+      EXPECT_FALSE(UnpackWanMessage(ByteView(body).substr(0, size))) << name << ' ' << size;
+    }
+  }
+  EXPECT_EQ(found, golden);
+}
+
+TEST(WanMessagesTest, CopiesThatNobodyToldOfAreCorrupt) {
+  PageCopies page{{}, {}, {}, {{1}}, {0}, {{{local::RowPrint{}}, {2}}}};
+  EXPECT_FALSE(UnpackWanMessage(Pack(CopiesAnswer{7, {page}, {}, {}, {}})));
+  page.rows[0].of = {1, 1};
+  EXPECT_FALSE(UnpackWanMessage(Pack(CopiesAnswer{7, {page}, {}, {}, {}})));
+  page.rows[0].of = {1};
+  EXPECT_TRUE(UnpackWanMessage(Pack(CopiesAnswer{7, {page}, {}, {}, {}})));
+}
+
 TEST(WanMessagesTest, WhatNoPeerSendsIsRefused) {
   EXPECT_FALSE(UnpackWanMessage(""));
-  EXPECT_EQ(UnpackWanMessage(Bytes(1, 73)).error().code, ErrorCode::kUnsupportedVersion);
+  EXPECT_EQ(UnpackWanMessage(Bytes(1, 127)).error().code, ErrorCode::kUnsupportedVersion);
+  EXPECT_EQ(UnpackWanMessage(Bytes(1, 90)).error().code, ErrorCode::kUnsupportedVersion);
   const Bytes body = Pack(Batch{7, 3, {Written(Key("milk"), {kA, 5})}});
   for (std::size_t size = 1; size < body.size(); ++size) {
     EXPECT_FALSE(UnpackWanMessage(ByteView(body).substr(0, size))) << size;

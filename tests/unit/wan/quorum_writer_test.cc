@@ -178,6 +178,20 @@ TEST_F(QuorumWriterTest, TakesOnNoMoreBytesThanItCanKeep) {
   EXPECT_EQ(writer.bytes(), 0U);
 }
 
+TEST_F(QuorumWriterTest, WhatItTakesOfAllSendersTogetherItCanKeep) {
+  for (std::uint32_t senders = 1; senders <= 20; ++senders) {
+    const std::size_t credit = writer.CreditOf(senders);
+    for (std::uint32_t sender = 1; sender <= senders; ++sender) {
+      const crdt::RowUpdate row = Written(Key("key"), {kB, sender}, Bytes(credit - 1000, 'v'));
+      writer.Write(At(0s), {Gateway(kEu, sender), 5, 1}, {row});
+    }
+    EXPECT_EQ(writer.in_flight(), senders);
+    EXPECT_LE(writer.bytes(), 64U << 20);
+    writer.Forget();
+    turn.Take();
+  }
+}
+
 TEST_F(QuorumWriterTest, RowsForOneNodeTravelTogether) {
   writer.Write(At(0s), ticket,
                {Written(KeyIn(ring, 0, 0), {kB, 1}), Written(KeyIn(ring, 0, 1), {kB, 2})});

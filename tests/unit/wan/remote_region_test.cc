@@ -240,6 +240,26 @@ TEST_F(RemoteRegionTest, MutationsThatAreGoneAreNotBehindForEver) {
   EXPECT_EQ(SentTo<Heartbeat>(kEu).at(0).oldest_ms, 0U);
 }
 
+TEST_F(RemoteRegionTest, WhatIsReadForARegionThatIsFilledForTheFirstTimeComesLast) {
+  ReplicaProgress view(ring);
+  for (std::uint32_t node = 1; node <= 3; ++node) {
+    view.OnReport({node}, {1, 0, 1, {1}, {{kPartition, Seen(kA, 1, 2)}}});
+  }
+  MemoryDisk disk;
+  Turn turn(Gateway(kUs), disk);
+  RemoteRegion region(ring, kEu, view, turn, 1, {.window_bytes = 0});  // all waits here
+  for (const bool bootstraps : {true, false}) {
+    region.SetBootstraps(At(0s), bootstraps);
+    region.OnFillNotice(At(0s), {kUs});  // it is this region that fills it
+    region.OnHeldDots({{kUs}, {{kPartition, Seen(kA, bootstraps ? 2 : 1, bootstraps ? 2 : 1)}}});
+    region.Pump(At(0s));
+    const std::uint64_t id = Sent<local::LogRead>(turn.Take()).at(0).second.id;
+    region.OnLogRows({id, {Row(bootstraps ? 1 : 2)}, 0, false});
+  }
+  EXPECT_GT(region.outbox().waiting_bytes(Priority::kBootstrap), 0U);
+  EXPECT_GT(region.outbox().waiting_bytes(Priority::kCatchUp), 0U);
+}
+
 // us-east and the others have two gateways each.
 class TwoGatewaysTest : public RemoteRegionTest {
  protected:
@@ -317,6 +337,68 @@ TEST_F(TwoGatewaysTest, OneOfARegionsGatewaysExchangesForAll) {
     Tick(now);
     EXPECT_TRUE(Sent<HeldDots>(last).empty());
   }
+}
+
+// What the links take is said by the test.
+class LinksTest : public TwoGatewaysTest {
+ protected:
+  struct Links : LinkGauge {
+    std::optional<std::size_t> RoomTo(ProcessId peer) const override {
+      const auto at = room.find(peer);
+      return at == room.end() ? std::nullopt : std::optional(at->second);
+    }
+    std::map<ProcessId, std::size_t> room;
+  };
+
+  LinksTest() {
+    gateway->UseLinks(links);
+    for (const std::uint32_t number : {1U, 2U}) links.room[Gateway(kEu, number)] = 100'000;
+  }
+  void Feed(Moment now, std::uint64_t sequence) {
+    FromNode(now, Node(1), local::FeedRows{{Row(sequence)}});
+  }
+  // Where the rows of the last turn went; number 0: nowhere.
+  std::uint32_t Way() {
+    const auto batches = Sent<Batch>(last);
+    return batches.empty() ? 0 : batches[0].first.number;
+  }
+  Links links;
+};
+
+TEST_F(LinksTest, RowsKeepToOneGatewayAndMoveOnWhenItsConnectionIsLost) {
+  Feed(At(1s), 1);
+  const std::uint32_t way = Way();
+  ASSERT_NE(way, 0U);
+  Feed(At(2s), 2);
+  EXPECT_EQ(Way(), way);
+  links.room.erase(Gateway(kEu, way));
+  Feed(At(2100ms), 3);
+  EXPECT_EQ(Way(), 3 - way);
+  std::size_t rows = 0;
+  for (const Batch& batch : SentTo<Batch>(kEu)) rows += batch.rows.size();
+  EXPECT_EQ(rows, 3U) << "what had not been acknowledged went along";
+}
+
+TEST_F(LinksTest, WithoutRoomRowsWaitAndEverythingElseDoesNot) {
+  for (auto& [peer, room] : links.room) room = 0;
+  Tick(At(1s));
+  Feed(At(1s), 1);
+  EXPECT_EQ(Way(), 0U);
+  EXPECT_EQ(gateway->NextDeadline(), At(1005ms).monotonic);
+  Tick(At(2s));
+  EXPECT_FALSE(SentTo<Heartbeat>(kEu).empty());
+  EXPECT_EQ(Way(), 0U);
+  for (auto& [peer, room] : links.room) room = 1;
+  Tick(At(2005ms));
+  EXPECT_NE(Way(), 0U);
+}
+
+TEST_F(LinksTest, WithoutAConnectionNothingIsTriedAgainAndAgain) {
+  links.room.clear();
+  Tick(At(1s));
+  Feed(At(1s), 1);
+  EXPECT_EQ(Way(), 0U);
+  EXPECT_GE(gateway->NextDeadline(), At(1500ms).monotonic);
 }
 
 }  // namespace

@@ -97,6 +97,47 @@ TEST_F(CoordinatorTest, ADeleteWithContextAsksNobody) {
   EXPECT_EQ(TakeOutcome().status, OutcomeStatus::kDone);
 }
 
+// What a quorum holds is given another end, whatever the own copy has.
+TEST_F(CoordinatorTest, AnotherEndIsGivenToWhatAQuorumHolds) {
+  const crdt::RowKey key = KeyOf("milk", kLast);
+  PutNow("old", {}, key);
+  const crdt::Stamp late{node_.Read(key).MaxStamp().packed + 100};
+  crdt::Row elsewhere;
+  elsewhere.context.Add({kA, 1});
+  elsewhere.versions = {{{kA, 1}, late, "new", 0}};
+  PutOrder order = PutOf(std::nullopt, {}, 1, key);
+  const std::uint64_t end = EpochMilliseconds(At(5000).wall);
+  order.new_end = crdt::NewEnd{end};
+  coordinator_.Put(At(0), std::move(order));
+  EXPECT_TRUE(Undecided()) << "it reads first";
+  const auto asked = SentOf<ReadRow>(node_.End());
+  ASSERT_EQ(asked.size(), 1U);
+  coordinator_.OnRowRead(At(0), {asked[0].to.number}, {asked[0].message.id, elsewhere});
+  EXPECT_TRUE(Undecided());
+  Sync();
+  EXPECT_EQ(TakeOutcome().status, OutcomeStatus::kDone);
+  const crdt::Row row = node_.Read(key);
+  ASSERT_EQ(row.versions.size(), 1U);
+  EXPECT_EQ(row.versions[0].value, "new");
+  EXPECT_EQ(row.versions[0].expires_ms, end);
+  EXPECT_EQ(row.versions[0].stamp, late) << "a value written meanwhile elsewhere would lose to it";
+  EXPECT_NE(row.versions[0].dot, (crdt::Dot{kA, 1}));
+}
+
+TEST_F(CoordinatorTest, WhatIsNotThereIsGivenNoEnd) {
+  PutOrder order = PutOf(std::nullopt, {}, 1, KeyOf("milk", kLast));
+  order.new_end = crdt::NewEnd{EpochMilliseconds(At(5000).wall)};
+  coordinator_.Put(At(0), std::move(order));
+  EXPECT_TRUE(Undecided());
+  const auto asked = SentOf<ReadRow>(node_.End());
+  ASSERT_EQ(asked.size(), 1U);
+  coordinator_.OnRowRead(At(0), {asked[0].to.number}, {asked[0].message.id, {}});
+  const Outcome outcome = TakeOutcome();
+  EXPECT_EQ(outcome.status, OutcomeStatus::kDone);
+  EXPECT_EQ(outcome.dot, crdt::Dot{});
+  EXPECT_TRUE(node_.End().writes.writes.empty());
+}
+
 // Of another region's making: asked for here, and when it is not found, there.
 TEST_F(CoordinatorTest, ADeleteLooksForTheWriteThatItNames) {
   PutNow("milk");

@@ -67,9 +67,6 @@ TEST_F(ViewChangeOrdersTest, WhatIsWrongIsRefused) {
   topology::Topology fewer = ViewChangeRing::WithNodes(3, 2);
   fewer.partition_bits = 5;
   EXPECT_EQ(Applied(1, fewer, 2), api::Status::kBadRequest);
-  topology::Topology copies = ViewChangeRing::WithNodes(3, 2);
-  copies.placements.front().replicas[{1}] = 2;
-  EXPECT_EQ(Applied(1, copies, 2), api::Status::kBadRequest);
   topology::Topology same_epoch = ViewChangeRing::WithNodes(3, 1);
   EXPECT_EQ(Applied(1, same_epoch, 2), api::Status::kBadRequest);
 }

@@ -62,6 +62,21 @@ TEST_F(ViewChangeTest, StepsFollowWhenWhatTheyWaitForIsDone) {
   EXPECT_TRUE(ring.members.at(1).view_change->Awaited().empty());
 }
 
+TEST_F(ViewChangeTest, AChangeWaitsUntilTheVotesOnWhatIsOrderedAreKnown) {
+  ApplyFourth();
+  ring.Progress(4, true, true);
+  for (int i = 0; i < 5 && ring.ViewOf(1).stage == Stage::kStaging; ++i) ring.Pass(seconds(1));
+  ASSERT_EQ(ring.ViewOf(1).stage, Stage::kTransitional);
+  for (const std::uint32_t number : {1U, 2U, 3U, 4U}) ring.Progress(number, false, false);
+  for (auto& [number, member] : ring.members) {
+    ring.now.monotonic += seconds(3);
+    member.view_change->Tick(ring.now);
+    ring.Settle(number);
+    ring.Run();
+  }
+  EXPECT_EQ(ring.ViewOf(1).stage, Stage::kTransitional);
+}
+
 TEST_F(ViewChangeTest, ANodeOfWeightZeroHasNoVoteBeforeItIsThere) {
   topology::Topology four = ViewChangeRing::WithNodes(4, 2);
   four.regions[0].nodes[3].weight = 0;

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "local/messages/ring_message.h"
 #include "support/memory_disk.h"
 
 namespace meridian::local {

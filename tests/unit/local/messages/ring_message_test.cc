@@ -21,6 +21,17 @@ crdt::PartitionSeen SomeSeen() {
   return seen;
 }
 
+ListedSeen SomeListed() {
+  const crdt::PartitionSeen seen = SomeSeen();
+  return {seen.key, seen.seen, seen.seen};
+}
+
+FillRows SomeFillRows() {
+  const crdt::PartitionSeen seen = SomeSeen();
+  return {7,         seen.key, {kUpdate}, FillPage{"to", seen.seen, {{{5}, {{kA, 3}}}}, true},
+          seen.seen, true,     true};
+}
+
 const LeafName kLeaf{{{1}, {2}}, 1023};
 const RowPrint kPrint{"row", {5}, true, kUpdate.row.context, {{{kA, 3}, {6}, true}}};
 const Mend kMend{"row", {5}, AuditCause::kContent, true};
@@ -32,18 +43,54 @@ topology::Layout TinyLayout(std::uint64_t epoch) {
   layout.topology.partition_bits = 0;
   topology::Node node{{1}, "n", "r", 100, {"h", 1}, {"h", 2}, {"h", 3}};
   topology::Gateway gateway{1, "g", {"h", 4}, {"h", 5}, {"h", 6}};
-  layout.topology.regions = {{{1}, "here", {node}, {gateway}}};
+  layout.topology.regions = {{{1}, "here", {}, {node}, {gateway}}};
   layout.topology.placements = {{{1}, "all", {{RegionId{1}, 1}}}};
   layout.topology.namespaces = {
       {{1}, "default", {1}, topology::Policy::kLww, topology::Durability::kOs}};
+  layout.topology.cors = {"*"};
   layout.text = "file";
   layout.tables.emplace(RegionId{1}, topology::PartitionTable::Build(layout.topology, {1}));
   return layout;
 }
 
-// One of each, by name, with every field set.
-const std::map<std::string, RingMessage>& Examples() {
-  static const std::map<std::string, RingMessage> kExamples = {
+// What gateways that compare regions and their nodes say.
+std::map<std::string, RingMessage> CopyExamples() {
+  return {
+      {"copy_read",
+       CopyRead{
+           7, {{{1}, {2}}}, {{{1}, {2}}}, {{{{1}, {2}}, 31}}, {kLeaf}, {{kLeaf, "from"}}, {"row"}}},
+      {"copy_told", CopyTold{7,
+                             {{{{1}, {2}}, {5}}},
+                             {{{{1}, {2}}, {{{1}, {2}}}}},
+                             {{{{1}, {2}}, 31, {{{1}, {2}}}}},
+                             {{kLeaf, {6}}},
+                             {{{kLeaf, "from"}, "to", true, {kPrint}}},
+                             {SomeListed()},
+                             {kUpdate}}},
+      {"copy_mend", CopyMend{7, {{kMend, kUpdate}}}},
+      {"copy_mended", CopyMended{7, {0, 300}}},
+  };
+}
+
+// Of what everybody holds, and what is gone from logs.
+std::map<std::string, RingMessage> CollectionExamples() {
+  return {{"cut_question", CutQuestion{true, {SomeSeen()}, 300}},
+          {"cut_answer", CutAnswer{{2}, true, {{{{1}, {2}}, {0xff00ff00ff00ff00}}}, 300}},
+          {"trimmed", Trimmed{7, {SomeSeen()}}}};
+}
+
+// What a gateway says of its region.
+std::map<std::string, RingMessage> RegionExamples() {
+  return {{"all_held", AllHeld{3000}},
+          {"region_return", RegionReturn{false, 300}},
+          {"notify", Notify{300, "body"}},
+          {"notified", Notified{300, "body"}},
+          {"last_words", LastWords{{{{2}, 300, 5}}}},
+          {"region_marks", RegionMarks{300, {{{2}, 300}}}}};
+}
+
+std::map<std::string, RingMessage> OtherExamples() {
+  return {
       {"replicate", Replicate{7, {kUpdate}, {1000, 500}}},
       {"replicate_ack", ReplicateAck{{300}}},
       {"read_row", ReadRow{7, KeyOf("milk"), true, {1000, 500}}},
@@ -53,9 +100,9 @@ const std::map<std::string, RingMessage>& Examples() {
       {"seen_probe", SeenProbe{{{1}, {0xff00ff00ff00ff00}}, 300}},
       {"catch_up_ask", CatchUpRequest{7, {SomeSeen()}}},
       {"catch_up_rows", CatchUpRows{7, {kUpdate}, true}},
-      {"feed_order", FeedOrder{5, 6}},
+      {"feed_order", FeedOrder{5, 6, 300}},
       {"feed_rows", FeedRows{{kUpdate}}},
-      {"seen_report", SeenReport{5, 6, 7, {1, 2}, {SomeSeen()}}},
+      {"seen_report", SeenReport{5, 6, 7, {1, 2}, {SomeSeen()}, 300, {{{1}, {2}}}, 300, 300}},
       {"log_read", LogRead{7, {SomeSeen()}}},
       {"log_rows", LogRows{7, {kUpdate}, 2, true}},
       {"held_ask", HeldRequest{7, {{1}, {2}}, {kA, 3}}},
@@ -78,7 +125,7 @@ const std::map<std::string, RingMessage>& Examples() {
       {"audit_leaves", AuditLeaves{7, {{{{1}, {2}}, 31, {{{1}, {2}}}}}}},
       {"audit_differing", AuditDiffering{7, {kLeaf}}},
       {"audit_list", AuditList{7, {{kLeaf, "from"}}}},
-      {"audit_rows", AuditRows{7, {{{kLeaf, "from"}, "to", true, {kPrint}}}, {SomeSeen()}}},
+      {"audit_rows", AuditRows{7, {{{kLeaf, "from"}, "to", true, {kPrint}}}, {SomeListed()}}},
       {"audit_mend", AuditMend{{2}, {kMend}}},
       {"audit_restore", AuditRestore{{{kMend, kUpdate}}, {kLeaf}}},
       {"row_digest", RowDigest{7, {0xff00ff00ff00ff00}}},
@@ -89,7 +136,7 @@ const std::map<std::string, RingMessage>& Examples() {
       {"read_refused", ReadRefused{7}},
       {"read_range", ReadRange{7, {{1}, {2}}, "from", "to", true, 300, true, {}}},
       {"range_read", RangeRead{7, {{"key", kUpdate.row}}, true, SomeSeen().seen}},
-      {"fill_rows", FillRows{7, {kUpdate}, "after", true, true}},
+      {"fill_rows", SomeFillRows()},
       {"decree_call", PaxosCall{PaxosCallKind::kPromise, 4, {3, {2}}, {1, {1}}, "view"}},
       {"view_notice", ViewNotice{4, true, false}},
       {"view_ask", ViewRequest{4}},
@@ -100,6 +147,28 @@ const std::map<std::string, RingMessage>& Examples() {
       {"hand_on", HandOn{SomeSeen()}},
       {"held_here", HeldHere{{{1}, {2}}, {0xff00ff00ff00ff00}}},
   };
+}
+
+std::map<std::string, RingMessage> OrderExamples() {
+  const OrderBallot ballot{300, kA};
+  return {{"order_call", OrderCall{OrderCallKind::kPromise,
+                                   {{1}, 12182},
+                                   ballot,
+                                   {KeyOf("milk")},
+                                   {kUpdate.row},
+                                   {{12182, ballot, {299, kB}, true, {kUpdate}}}}}};
+}
+
+// One of each, by name, with every field set.
+const std::map<std::string, RingMessage>& Examples() {
+  static const std::map<std::string, RingMessage> kExamples = [] {
+    std::map<std::string, RingMessage> all = OtherExamples();
+    all.merge(CopyExamples());
+    all.merge(RegionExamples());
+    all.merge(CollectionExamples());
+    all.merge(OrderExamples());
+    return all;
+  }();
   return kExamples;
 }
 
@@ -178,8 +247,10 @@ TEST(MessagesTest, CopiesNeedRoomAndForwardsAnIncarnation) {
 }
 
 TEST(MessagesTest, AnUnknownTagIsOfANewerVersion) {
-  constexpr std::size_t kKnown = std::variant_size_v<RingMessage>;
-  for (std::size_t tag = kKnown; tag < 256; ++tag) {
+  std::set<char> known;
+  for (const auto& [name, message] : Examples()) known.insert(Pack(message).front());
+  for (std::size_t tag = 0; tag < 256; ++tag) {
+    if (known.contains(static_cast<char>(tag))) continue;
     const Result<RingMessage> read = UnpackRingMessage(Bytes(1, static_cast<char>(tag)));
     ASSERT_FALSE(read) << tag;
     EXPECT_EQ(read.error().code, ErrorCode::kUnsupportedVersion) << tag;

@@ -104,5 +104,23 @@ TEST_F(AuditTest, APartitionIsAuditedWithoutItsFirstPrimary) {
   EXPECT_GT(ring.Found(AuditCause::kMissingRow), 0U);
 }
 
+TEST_F(AuditTest, MoreLeavesThanFitAtOnceAreLookedAtInTheRoundsThatFollow) {
+  constexpr std::uint64_t kRows = 10'000;  // in more than 5000 leaves
+  for (std::uint64_t n = 1; n <= kRows; ++n) {
+    const crdt::RowKey key = KeyOf("key" + std::to_string(n), n % 2 == 0 ? kPlain : kHome);
+    for (const std::uint32_t number : {1U, 2U, 3U}) {
+      ring.node(number).local.replica.Apply({key, Written({}, {kA, n}, "v"), {}});
+    }
+  }
+  for (const std::uint32_t number : {1U, 2U, 3U}) ring.node(number).local.Sync();
+  for (std::uint64_t n = 1; n <= kRows; ++n) {
+    ring.Rot(2, KeyOf("key" + std::to_string(n), n % 2 == 0 ? kPlain : kHome), std::nullopt);
+  }
+  // Before the next pass over the disk comes by, which reads a thousand rows a second.
+  ring.node(2).audit.Begin(At(0), true);
+  ring.RunFor(3'000);
+  EXPECT_EQ(ring.Mended(2, AuditCause::kMissingRow), kRows);
+}
+
 }  // namespace
 }  // namespace meridian::local

@@ -144,5 +144,24 @@ TEST_F(AuditVerdictTest, EveryCauseHasAName) {
   EXPECT_FALSE(names.contains(""));
 }
 
+// Node 2 has collected what node 1 listed as live, a moment before it was deleted.
+TEST_F(AuditVerdictTest, WhatWasCollectedSinceTheOtherListedIsNotLost) {
+  crdt::SeenVector before, cut;
+  before.Add(kOne);
+  for (const crdt::Dot& dot : {kOne, kTwo}) cut.Add(dot);
+  const std::vector<Copy> copies{{{1}, &right, &before, false, nullptr},
+                                 {{2}, nullptr, &all_seen, false, &cut}};
+  EXPECT_THAT(Judge(copies), IsEmpty());
+  const std::vector<Copy> later{{{1}, &right, &all_seen, false, nullptr},
+                                {{2}, nullptr, &all_seen, false, &cut}};
+  ExpectOne(Judge(later), 2, AuditCause::kMissingRow, 1);
+}
+
+TEST_F(AuditVerdictTest, ATombstoneThatIsMissingIsNoFinding) {
+  const RowPrint deleted = PrintOf({{kTwo, {8}, false}, {kOther, {9}, true}});
+  const RowPrint other = PrintOf({{kOther, {9}, true}});
+  EXPECT_THAT(Verdict({&deleted, &other, &deleted}), IsEmpty());
+}
+
 }  // namespace
 }  // namespace meridian::local

@@ -135,5 +135,23 @@ TEST_F(MinterTest, ATermThatEndedMintsNothing) {
   EXPECT_FALSE(minter.MayMint(partition));
 }
 
+TEST_F(MinterTest, WhatIsProposedHasAnActorOfItsOwn) {
+  Minter& minter = node_.replica.minter();
+  const crdt::PartitionKey one{{1}, {0}};
+  const crdt::PartitionKey other{{1}, {1}};
+  EXPECT_FALSE(minter.MayMintOrdered(one)) << "its incarnation is not durable yet";
+  node_.Sync();
+  const crdt::Dot first = minter.MintOrdered(one);
+  EXPECT_NE(first.actor, minter.Mint(one).actor);
+  EXPECT_EQ(minter.MintOrdered(one), (crdt::Dot{first.actor, 2}));
+  EXPECT_TRUE(minter.MayMintOrdered(other));
+  EXPECT_EQ(minter.MintOrdered(other), (crdt::Dot{first.actor, 1}));
+  minter.EndOrdered(one);
+  EXPECT_FALSE(minter.MayMintOrdered(one));
+  node_.Sync();
+  EXPECT_GT(minter.MintOrdered(one).actor, first.actor);
+  EXPECT_EQ(minter.MintOrdered(other), (crdt::Dot{first.actor, 2}));
+}
+
 }  // namespace
 }  // namespace meridian::local

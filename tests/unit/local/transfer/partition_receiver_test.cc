@@ -184,9 +184,51 @@ TEST_F(PartitionReceiverTest, AnswersOfOthersAndOfOldAsksLeadNowhere) {
   const Asks asks = TickAt(0);
   ASSERT_EQ(asks.size(), 1U) << "one ask a partition";
   receiver_.OnRows(At(0), {asks[0].to.number == 2 ? 3U : 2U},
-                   {asks[0].message.id, {}, {}, false, true});
-  receiver_.OnRows(At(0), {asks[0].to.number}, {asks[0].message.id + 9, {}, {}, false, true});
+                   {.id = asks[0].message.id, .key = key_, .sound = true});
+  receiver_.OnRows(At(0), {asks[0].to.number},
+                   {.id = asks[0].message.id + 9, .key = key_, .sound = true});
   EXPECT_TRUE(SentOf<FillRequest>(node_.End()).empty());
+}
+
+// An older copy of the disk shows what was deleted and collected meanwhile.
+TEST_F(PartitionReceiverTest, WhatTheSourceHasSeenAndDoesNotShowGoes) {
+  node_.replica.Apply({keys_[0], Written({}, {kB, 1}, "deleted since"), {}});
+  node_.replica.Apply({keys_[1], Written({}, {kB, 2}, "not seen there"), {}});
+  node_.End();
+  crdt::SeenVector collected;
+  collected.Add({kB, 1});
+  two_.node.replica.log().TakeTrimmed(key_, collected);
+  Give(two_, 10, 60);
+  Add(1);
+  three_.silent = true;
+  Asks asks = TickAt(100);
+  if (asks.at(0).to.number == 3) asks = TickAt(3100);
+  Converse(asks);
+  EXPECT_TRUE(Filled());
+  EXPECT_TRUE(node_.Read(keys_[0]).versions.empty());
+  EXPECT_EQ(ValuesOf(node_.Read(keys_[1])), std::vector<Bytes>{"not seen there"});
+}
+
+// It was on its way to the disk that was lost.
+TEST_F(PartitionReceiverTest, WhatArrivesLateBehindAPageStaysOut) {
+  crdt::SeenVector collected;
+  collected.Add({kB, 1});
+  two_.node.replica.log().TakeTrimmed(key_, collected);
+  Give(two_, 1, 60);
+  Add(1);
+  three_.silent = true;
+  Asks asks = TickAt(100);
+  if (asks.at(0).to.number == 3) asks = TickAt(3100);
+  asks = Answer(asks.at(0));
+  ASSERT_FALSE(asks.empty());
+  ASSERT_FALSE(asks[0].message.after.empty()) << "in the midst of it";
+  crdt::RowKey passed = *std::ranges::min_element(
+      keys_, {}, [](const crdt::RowKey& key) { return crdt::StorageKey(key); });
+  node_.replica.Apply({passed, Written({}, {kB, 1}, "deleted since"), {}});
+  node_.End();
+  EXPECT_EQ(node_.Read(passed).Find({kB, 1}), nullptr);
+  Converse(asks);
+  EXPECT_TRUE(node_.Seen(passed).Contains({kB, 1}));
 }
 
 TEST_F(PartitionReceiverTest, TheRateIsKept) {

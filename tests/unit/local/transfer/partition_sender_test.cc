@@ -46,7 +46,8 @@ TEST_F(PartitionSenderTest, WhoHasNothingIsSentTheRowsInKeyOrder) {
     ASSERT_TRUE(rows);
     EXPECT_TRUE(rows->more) << "the log has to be asked yet";
     for (const auto& update : rows->rows) got.push_back(update.key);
-    ask.after = rows->after;
+    ASSERT_TRUE(rows->page);
+    ask.after = rows->page->to;
     if (ask.after.empty()) break;
     EXPECT_EQ(ask.after, crdt::StorageKey(got.back()));
   }
@@ -71,14 +72,18 @@ TEST_F(PartitionSenderTest, RowsThatTheAskerHasAreLeftOut) {
   seen.Add(kA, crdt::IntervalSet({1, 30}));
   FillRequest ask{0, Partition(), seen, {}, false};
   std::size_t rows = 0;
+  std::size_t known = 0;
   do {
     const auto answer = Ask(ask);
     ASSERT_TRUE(answer);
     for (const auto& update : answer->rows) EXPECT_GT(update.row.versions[0].dot.sequence, 30U);
     rows += answer->rows.size();
-    ask.after = answer->after;
+    ASSERT_TRUE(answer->page);
+    known += answer->page->known.size();
+    ask.after = answer->page->to;
   } while (!ask.after.empty());
   EXPECT_EQ(rows, 30U);
+  EXPECT_EQ(known, 30U) << "they are not taken for deleted";
 }
 
 TEST_F(PartitionSenderTest, WhoLacksLittleIsSentThatFromTheLog) {
@@ -103,6 +108,23 @@ TEST_F(PartitionSenderTest, OverwrittenDotsComeListedFromTheLog) {
   ASSERT_EQ(answer->rows.size(), 1U);
   EXPECT_EQ(answer->rows[0].listed, (std::vector<crdt::Dot>{{kA, 1}}));
   EXPECT_FALSE(answer->more);
+}
+
+TEST_F(PartitionSenderTest, WhoLacksWhatWasTrimmedIsSentPages) {
+  ApplyAll();
+  crdt::SeenVector trimmed;
+  trimmed.Add({kB, 1});
+  node_.replica.log().TakeTrimmed(Partition(), trimmed);
+  node_.End();
+  crdt::SeenVector seen;
+  seen.Add(kA, crdt::IntervalSet({1, 60}));
+  const auto answer = Ask({0, Partition(), seen, {}, false});
+  ASSERT_TRUE(answer && answer->page);
+  EXPECT_TRUE(answer->page->seen.Contains({kB, 1}));
+  EXPECT_TRUE(answer->trimmed.empty());
+  const auto rest = Ask({0, Partition(), seen, {}, true});
+  ASSERT_TRUE(rest && !rest->page);
+  EXPECT_EQ(rest->trimmed, trimmed);
 }
 
 TEST_F(PartitionSenderTest, WhoHasEverythingIsDone) {
@@ -131,6 +153,8 @@ TEST_F(PartitionSenderTest, ACursorThatIsNoKeyOfThePartitionDoesNoHarm) {
 
 TEST_F(PartitionSenderTest, OrphansEndInSilenceNotInALoop) {
   ApplyAll();
+  node_.replica.log().Checkpoint();  // the tree knows what there was
+  node_.End();
   for (const crdt::RowKey& key : keys_) node_.disk.Erase(Column::kData, crdt::StorageKey(key));
   LocalNode again(1, node_.disk);
   PartitionSender source(again.ring, again.turn, again.replica, 1000);

@@ -1,0 +1,38 @@
+// What a process of the system proves and asks of others: keys, or an unencrypted life on loopback.
+//
+//     KeyOptions given;                     --credentials FILE | --secret FILE, --trusted-network
+//     AddKeyOptions(app, given);
+//     auto security = Security::Of(given, topology.system, "us-east-1");
+
+#pragma once
+
+#include <CLI/CLI.hpp>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "io/security/exposure.h"
+#include "io/security/hmac_signer.h"
+#include "io/security/live_credentials.h"
+
+namespace meridian::apps {
+
+struct KeyOptions {
+  std::string credentials;
+  std::string secret;
+  std::vector<std::string> trusted;
+};
+
+void AddKeyOptions(CLI::App& app, KeyOptions& options);
+
+struct Security {
+  std::unique_ptr<io::LiveCredentials> credentials;  // null: all is in clear
+  std::unique_ptr<io::HmacSigner> signer;            // null: a gateway without a secret
+  io::Exposure exposure;
+
+  // kInvalidArgument when they are not those of this process.
+  static Result<Security> Of(const KeyOptions& options, const std::string& system,
+                             const std::string& process);
+};
+
+}  // namespace meridian::apps

@@ -1,0 +1,87 @@
+#include "wiring/system_map.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+namespace meridian::apps {
+namespace {
+
+using nlohmann::json;
+
+void AddProcess(io::SystemMap& map, const topology::Address& http, json facts) {
+  const std::string name = facts["name"];
+  const bool is_there =
+      std::ranges::find(map.processes, name, &io::Neighbour::name) != map.processes.end();
+  if (is_there) return;
+  facts["http"] = ToString(http);
+  map.processes.push_back({name, {http.host, http.port}, facts.dump()});
+}
+
+void AddProcesses(io::SystemMap& map, const topology::Topology& topology, bool leaves) {
+  for (const topology::Region& region : topology.regions) {
+    for (const topology::Node& node : region.nodes) {
+      AddProcess(map, node.http,
+                 {{"name", node.name},
+                  {"role", "node"},
+                  {"region", region.name},
+                  {"rack", node.rack},
+                  {"leaves", leaves}});
+    }
+    for (const topology::Gateway& gateway : region.gateways) {
+      AddProcess(map, gateway.http,
+                 {{"name", gateway.name},
+                  {"role", "gateway"},
+                  {"region", region.name},
+                  {"leaves", leaves}});
+    }
+  }
+}
+
+const char* StateOf(const topology::Region& region) {
+  switch (region.state) {
+    case topology::RegionState::kServing: return "serving";
+    case topology::RegionState::kDrained: return "drained";
+    case topology::RegionState::kLeaving: return "leaving";
+    case topology::RegionState::kRemoved: return "removed";
+  }
+  return "";
+}
+
+json RegionsOf(const topology::Topology& topology) {
+  json regions = json::array();
+  for (const topology::Region& region : topology.regions) {
+    regions.push_back({{"name", region.name}, {"state", StateOf(region)}});
+  }
+  return regions;
+}
+
+// With how many copies in each region.
+json NamespacesOf(const topology::Topology& topology) {
+  json namespaces = json::array();
+  for (const topology::Namespace& space : topology.namespaces) {
+    json copies = json::object();
+    for (const auto& [id, count] : topology.FindPlacement(space.placement)->replicas) {
+      copies[topology.FindRegion(id)->name] = count;
+    }
+    namespaces.push_back({{"name", space.name}, {"copies", copies}});
+  }
+  return namespaces;
+}
+
+}  // namespace
+
+io::SystemMap MapOf(const topology::Ring& ring) {
+  const topology::Topology& topology = ring.topology();
+  const json facts{{"system", topology.system},
+                   {"epoch", topology.epoch.value},
+                   {"asked", topology.NameOf(ring.self())},
+                   {"regions", RegionsOf(topology)},
+                   {"namespaces", NamespacesOf(topology)}};
+  io::SystemMap map{topology.system, facts.dump(), {}};
+  AddProcesses(map, topology, false);
+  if (ring.former_topology() != nullptr) AddProcesses(map, *ring.former_topology(), true);
+  return map;
+}
+
+}  // namespace meridian::apps

@@ -1,0 +1,111 @@
+#include "api/access.h"
+
+#include <algorithm>
+
+#include "base/overloaded.h"
+
+namespace meridian::api {
+namespace {
+
+// What a command takes.
+struct Need {
+  Role role = Role::kRead;
+  const std::string* space = nullptr;  // null: it is about the whole system
+  bool for_everybody = false;          // whatever the namespaces of the grant
+};
+
+Need Everybody() {
+  return {Role::kRead, nullptr, true};
+}
+Need System(Role role) {
+  return {role, nullptr, false};
+}
+
+Need NeedOf(const KeyCommand& command) {
+  return {IsWrite(command) ? Role::kWrite : Role::kRead, &OnKeyOf(command).space};
+}
+
+Need NeedOf(const AdminCommand& command) {
+  return Visit(Overloaded{
+                   [](const GetStatus&) { return System(Role::kRead); },
+                   [](const GetMetrics&) { return System(Role::kRead); },
+                   [](const GetReadiness&) { return Everybody(); },
+                   [](const GetCopy& get) {
+                     return Need{Role::kRead, &get.space};
+                   },
+                   [](const BeginAudit&) { return System(Role::kAdmin); },
+                   [](const GetTopology&) { return System(Role::kRead); },
+                   [](const GetPartitionSizes&) { return System(Role::kRead); },
+                   // By these two the client library finds its way.
+                   [](const GetLayout&) { return Everybody(); },
+                   [](const ApplyTopology&) { return System(Role::kAdmin); },
+                   [](const TakeBackTopology&) { return System(Role::kAdmin); },
+                   [](const GetClock&) { return Everybody(); },
+                   [](const BeginComparison&) { return System(Role::kAdmin); },
+                   [](const GetComparison&) { return System(Role::kAdmin); },
+                   [](const GetRegionReadiness&) { return Everybody(); },
+                   [](const RescueRegion&) { return System(Role::kAdmin); },
+                   [](const Broadcast&) { return System(Role::kWrite); },
+                   [](const AnswerNotice&) { return System(Role::kAdmin); },
+                   [](const GetClusterMap&) { return Everybody(); },
+                   [](const PlanTopology&) { return System(Role::kRead); },
+                   [](const GetHotKeys&) { return System(Role::kRead); },
+               },
+               command);
+}
+
+std::string Judge(const Grant& grant, const Need& need) {
+  if (grant.role < need.role) {
+    return '"' + grant.holder + "\" has the role " + NameOf(grant.role) + "; this takes " +
+           NameOf(need.role);
+  }
+  if (need.for_everybody || grant.spaces.empty()) return {};
+  if (need.space == nullptr) {
+    return '"' + grant.holder + "\" is for some namespaces only; this is about the whole system";
+  }
+  if (std::ranges::find(grant.spaces, *need.space) != grant.spaces.end()) return {};
+  return '"' + grant.holder + "\" may not use the namespace \"" + *need.space + '"';
+}
+
+// What else somebody puts into a batch is refused where it is served.
+std::string JudgeBatch(const Grant& grant, const Batch& batch) {
+  for (const Bytes& encoded : batch.commands) {
+    const Result<Command> command = DecodeCommand(encoded);
+    const auto* on_key = command ? std::get_if<KeyCommand>(&*command) : nullptr;
+    if (on_key == nullptr) continue;
+    if (std::string objection = Judge(grant, NeedOf(*on_key)); !objection.empty()) return objection;
+  }
+  return {};
+}
+
+std::string JudgeMany(const Grant& grant, const ManyKeysCommand& command) {
+  return std::visit(Overloaded{
+                        [&](const ListKeys& list) {
+                          return Judge(grant, {Role::kRead, &list.space});
+                        },
+                        [&](const Batch& batch) { return JudgeBatch(grant, batch); },
+                    },
+                    command);
+}
+
+}  // namespace
+
+const char* NameOf(Role role) {
+  switch (role) {
+    case Role::kRead: return "read";
+    case Role::kWrite: return "write";
+    case Role::kAdmin: return "admin";
+  }
+  return "?";
+}
+
+std::string ObjectionTo(const Grant& grant, const Command& command) {
+  return std::visit(Overloaded{
+                        [&](const KeyCommand& on_key) { return Judge(grant, NeedOf(on_key)); },
+                        [&](const ManyKeysCommand& many) { return JudgeMany(grant, many); },
+                        [&](const AdminCommand& admin) { return Judge(grant, NeedOf(admin)); },
+                    },
+                    command);
+}
+
+}  // namespace meridian::api

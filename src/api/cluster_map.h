@@ -1,0 +1,53 @@
+// Who holds which slots of a namespace, as clients of a cluster of Redis want to know it.
+//
+//     slots 0 to 63        us-east-2, us-east-1, us-east-3       the first is asked first
+//     slots 64 to 127      us-east-3, ...
+//
+// Only nodes that serve clients of Redis. Those that are up come first, so that nobody is sent to
+// one that is down while another copy can be had.
+
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "base/codec.h"
+
+namespace meridian::api {
+
+struct ClusterNode {
+  std::string name;
+  std::string host;
+  std::uint16_t port = 0;
+  bool is_up = true;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(name, host, port, is_up);
+  }
+};
+
+struct SlotRange {
+  std::uint16_t first = 0;
+  std::uint16_t last = 0;
+  std::vector<std::uint32_t> nodes;  // places in ClusterMap::nodes; at least one
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(first, last, nodes);
+  }
+};
+
+struct ClusterMap {
+  std::uint64_t epoch = 0;  // of the topology
+  std::vector<ClusterNode> nodes;
+  std::vector<SlotRange> ranges;  // ascending, without gaps
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(epoch, nodes, ranges);
+  }
+};
+
+}  // namespace meridian::api

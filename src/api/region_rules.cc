@@ -1,0 +1,52 @@
+#include "api/region_rules.h"
+
+#include "api/request_rules.h"
+#include "base/overloaded.h"
+
+namespace meridian::api {
+
+std::optional<ClientAnswer> RegionObjection(const topology::Ring& ring,
+                                            const topology::Namespace& space, Access access) {
+  const std::string region = "region " + ring.region().name;
+  if (ring.removed() != Epoch{}) {
+    return Refused(Status::kUnavailable, region + " was removed from the system at epoch " +
+                                             std::to_string(ring.removed().value) +
+                                             "; ask another region");
+  }
+  if (access.reads && ring.IsJoining(space.placement)) {
+    return Refused(Status::kUnavailable,
+                   region + " does not hold all of namespace '" + space.name +
+                       "' yet: it is being filled; ask another region until then");
+  }
+  if (access.writes && ring.region().state == topology::RegionState::kLeaving) {
+    return Refused(Status::kUnavailable,
+                   region + " is leaving and takes no writes; write to another region");
+  }
+  return std::nullopt;
+}
+
+Access AccessOf(const KeyCommand& command) {
+  return Visit(Overloaded{
+                   [](const Get&) { return Access{.reads = true}; },
+                   [](const GetConflicts&) { return Access{.reads = true}; },
+                   [](const List&) { return Access{.reads = true}; },
+                   [](const GetCounter&) { return Access{.reads = true}; },
+                   [](const Put&) { return Access{.writes = true}; },
+                   [](const Increment&) { return Access{.writes = true}; },
+                   [](const Delete&) {
+                     return Access{true, true};
+                   },
+                   [](const Clear&) {
+                     return Access{true, true};
+                   },
+                   [](const WriteIf&) {
+                     return Access{true, true};
+                   },
+                   [](const Expire&) {
+                     return Access{true, true};
+                   },
+               },
+               command);
+}
+
+}  // namespace meridian::api

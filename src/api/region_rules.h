@@ -1,0 +1,32 @@
+// What a region may do for a client while it comes, goes or is gone.
+//
+//     joining     the others fill it: nobody reads there, for much may be missing; writes go on
+//     leaving     it ships what it has: nobody writes there
+//     removed     neither: what it has is of the day on which it was removed
+//
+// Each refusal says which region to ask instead, or where to look.
+
+#pragma once
+
+#include <optional>
+
+#include "api/answer.h"
+#include "api/command.h"
+#include "topology/ring.h"
+
+namespace meridian::api {
+
+// A deletion does both: it covers what others wrote.
+struct Access {
+  bool reads = false;
+  bool writes = false;
+};
+
+// Why the region of `ring` does not serve this for now; nothing when it does. Requires a namespace
+// of the topology.
+std::optional<ClientAnswer> RegionObjection(const topology::Ring& ring,
+                                            const topology::Namespace& space, Access access);
+
+Access AccessOf(const KeyCommand& command);
+
+}  // namespace meridian::api

@@ -1,0 +1,24 @@
+// The protocol: what processes say to each other, as one number. A release that says something new
+// gets the next number and still speaks the one before, so that the processes of a running system
+// are replaced one by one.
+//
+//     1   the first
+//     2   large messages within a region are compressed
+//
+// Both ends of a connection tell the newest that they speak; what is sent is of the older of the
+// two, or of an earlier one that says the same.
+
+#pragma once
+
+#include <cstdint>
+
+namespace meridian {
+
+using Protocol = std::uint8_t;
+
+inline constexpr Protocol kOldestProtocol = 1;
+inline constexpr Protocol kNewestProtocol = 2;
+// The first that has compressed frames.
+inline constexpr Protocol kCompressedFrames = 2;
+
+}  // namespace meridian

@@ -1,0 +1,174 @@
+#include "cli/admin/region_command.h"
+
+#include <cstdio>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "cli/admin/region_orders.h"
+#include "cli/admin/region_states.h"
+#include "cli/credentials_folder.h"
+#include "cli/exit_codes.h"
+#include "cli/in_force.h"
+#include "cli/text.h"
+#include "cli/view.h"
+#include "io/process/files.h"
+#include "io/security/environment_credentials.h"
+#include "topology/region_change.h"
+#include "topology/topology_writer.h"
+
+namespace meridian::cli {
+namespace {
+
+struct RegionChangeOptions {
+  topology::NewRegion region;
+  std::string out;
+  std::string authority;  // the folder; empty: see AuthorityFolder
+  bool for_good = false;
+};
+
+// What the next topology is made from: that which is in force, not a file that may be older.
+std::optional<topology::Topology> PresentOrComplain(const CommonOptions& common, int& exit_code) {
+  exit_code = kExitUsage;
+  const auto known = FileOrComplain(common);
+  if (!known) return std::nullopt;
+  exit_code = kExitUnavailable;
+  const auto told = AskDecidingRegion(*known);
+  if (told) return told->topology;
+  Complain(
+      "no node answers of the region where changes are decided; a topology made without them "
+      "could not be applied");
+  return std::nullopt;
+}
+
+int WriteNext(const Result<topology::Topology>& next, const std::string& out,
+              const std::string& before) {
+  if (!next) return Complain(next.error().message), kExitUsage;
+  const std::string epoch = std::to_string(next->epoch.value);
+  const std::string file = out.empty() ? "topology-" + epoch + ".yaml" : out;
+  const auto written = io::WriteFile(file, topology::WriteTopology(*next));
+  if (!written) return Complain(written.error().message), kExitUnavailable;
+  std::printf("%s is the next topology, epoch %s. Nothing has changed yet. Then:\n%s", file.c_str(),
+              epoch.c_str(), before.c_str());
+  std::printf("  meridian topology plan %s\n  meridian topology apply %s --version %s\n",
+              ShellQuoted(file).c_str(), ShellQuoted(file).c_str(), epoch.c_str());
+  std::printf("  meridian region status --watch\n");
+  return kExitOk;
+}
+
+// Makes the keys of the region's processes, where the system has keys, and says what to do with
+// them.
+Result<std::string> KeysFor(const CommonOptions& common, const topology::Topology& next,
+                            const RegionChangeOptions& options) {
+  if (io::EnvironmentCredentials() == nullptr) return std::string();
+  const CredentialsFolder folder(options.authority.empty() ? AuthorityFolder(common)
+                                                           : options.authority);
+  Result<io::Authority> authority = folder.LoadAuthority();
+  if (!authority) return authority.failure();
+  std::vector<std::string> names;
+  const topology::Region& region = *next.FindRegion(options.region.name);
+  for (const topology::Node& node : region.nodes) names.push_back(node.name);
+  for (const topology::Gateway& gateway : region.gateways) names.push_back(gateway.name);
+  constexpr io::Days kLast{365};
+  const auto issued = folder.Issue(*authority, next, names, kLast);
+  if (!issued) return issued.failure();
+  if (const auto done = folder.ReissueClients(*authority, kLast); !done) return done.failure();
+  std::string text = "  copy to its machine the keys of each:";
+  for (const std::string& name : *issued) text += ' ' + folder.FileOf(name);
+  return text + "\n  give clients that will use it their files anew: they have its key now\n";
+}
+
+int AddOne(const CommonOptions& common, const RegionChangeOptions& options) {
+  int exit_code = kExitOk;
+  const auto present = PresentOrComplain(common, exit_code);
+  if (!present) return exit_code;
+  const auto next = topology::WithRegion(*present, options.region);
+  if (!next) return Complain(next.error().message), kExitUsage;
+  const Result<std::string> keys = KeysFor(common, *next, options);
+  if (!keys) return Complain(keys.error().message), kExitUsage;
+  return WriteNext(next, options.out,
+                   *keys + "  start the nodes and gateways of " + options.region.name +
+                       " with this file; they wait for their place\n");
+}
+
+int RemoveOne(const CommonOptions& common, const RegionChangeOptions& options) {
+  int exit_code = kExitOk;
+  const auto present = PresentOrComplain(common, exit_code);
+  if (!present) return exit_code;
+  const topology::Region* region = present->FindRegion(options.region.name);
+  const bool leaves = region != nullptr && region->state == topology::RegionState::kLeaving;
+  return WriteNext(
+      topology::WithoutRegion(*present, options.region.name, leaves || options.for_good),
+      options.out, "");
+}
+
+View StatesView(const topology::Topology& topology) {
+  View view;
+  view.json = nlohmann::json::object();
+  Table table({"region", "state", "to hold", "missing", "done", "received", "left", "waits for"});
+  for (const topology::Region& region : topology.regions) {
+    const RegionLook look = LookAtRegion(region);
+    view.json[region.name] = look.ToJson();
+    table.Add(look.Cells(region.name));
+    if (!look.IsSettled()) view.code = kExitNo;
+  }
+  view.text = table.Text();
+  return view;
+}
+
+int ShowStates(const CommonOptions& common, const ViewOptions& options) {
+  const auto topology = TopologyOrComplain(common);
+  if (!topology) return kExitUsage;
+  return Show([&] { return StatesView(*topology); }, options, common.color);
+}
+
+void AddChanges(CLI::App& region, const CommonOptions& common, int& exit_code) {
+  const auto options = std::make_shared<RegionChangeOptions>();
+  const auto writes = [&](CLI::App* command) {
+    command->add_option("NAME", options->region.name)->required();
+    command->add_option("--out", options->out, "The file to write; else topology-EPOCH.yaml");
+  };
+  CLI::App* add = region.add_subcommand("add", "Write the next topology, with one region more");
+  writes(add);
+  add->add_option("--like", options->region.like,
+                  "The region whose nodes, copies and gateways it gets")
+      ->required();
+  add->add_option("--hosts", options->region.hosts, "Of its nodes, in order; else those of --like")
+      ->delimiter(',');
+  add->add_option("--authority", options->authority,
+                  "The folder of the authority, which makes its keys where the system has keys "
+                  "(default: credentials, else the sandbox's)");
+  add->footer(
+      "The others fill it while they serve, and it refuses reads until it holds everything.\n"
+      "Example:\n  meridian region add sa-east --like eu-west --hosts 10.4.0.1,10.4.0.2,10.4.0.3");
+  add->callback([&common, &exit_code, options] { exit_code = AddOne(common, *options); });
+
+  CLI::App* remove = region.add_subcommand("remove", "Write the next topology, without a region");
+  writes(remove);
+  remove->add_flag("--dead", options->for_good, "It does not run any more: remove it in one step");
+  remove->footer(
+      "In two steps: first the region leaves, which means that it takes no more writes and ships\n"
+      "what it has. When `meridian region status` says that the others hold all of it, the same\n"
+      "command writes the topology that removes it for good.\n"
+      "Example:\n  meridian region remove eu-west");
+  remove->callback([&common, &exit_code, options] { exit_code = RemoveOne(common, *options); });
+}
+
+}  // namespace
+
+void AddRegionCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
+  CLI::App* region = app.add_subcommand("region", "Regions that come and go");
+  region->require_subcommand(1);
+  AddChanges(*region, common, exit_code);
+  AddRegionOrders(*region, common, exit_code);
+  CLI::App* status =
+      region->add_subcommand("status", "How far each region is in joining or leaving");
+  const auto options = std::make_shared<ViewOptions>();
+  AddViewOptions(*status, *options, "The same as JSON");
+  status->footer(
+      "`to hold` counts mutations: those that a region that joins is to be given, or that the\n"
+      "others must hold before one that leaves may go. Exit status 1: one is under way.");
+  status->callback([&common, &exit_code, options] { exit_code = ShowStates(common, *options); });
+}
+
+}  // namespace meridian::cli

@@ -1,0 +1,188 @@
+#include "cli/admin/region_orders.h"
+
+#include <cstdio>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "cli/admin/order.h"
+#include "cli/admin/region_check.h"
+#include "cli/admin/region_states.h"
+#include "cli/connect.h"
+#include "cli/exit_codes.h"
+#include "cli/in_force.h"
+#include "cli/sandbox/probe.h"
+#include "cli/text.h"
+#include "io/http/http_client.h"
+#include "io/loop/clocks.h"
+#include "io/process/this_process.h"
+#include "topology/region_change.h"
+#include "topology/topology_writer.h"
+
+namespace meridian::cli {
+namespace {
+
+using topology::RegionState;
+
+constexpr Duration kBetweenPolls = std::chrono::milliseconds(500);
+constexpr std::chrono::milliseconds kOrderTimeout{2000};
+
+struct RegionOrderOptions {
+  std::string region;
+  std::uint64_t timeout_s = 600;
+  bool as_json = false;
+};
+
+// Null after telling which there are.
+const topology::Region* NamedOrComplain(const topology::Topology& topology,
+                                        const std::string& name) {
+  const topology::Region* region = topology.FindRegion(name);
+  if (region != nullptr) return region;
+  std::string names;
+  for (const topology::Region& each : topology.regions) names += ' ' + each.name;
+  Complain("there is no region '" + name + "'; there are" + names);
+  return nullptr;
+}
+
+int Check(const CommonOptions& common, const RegionOrderOptions& options) {
+  const auto topology = TopologyOrComplain(common);
+  if (!topology || NamedOrComplain(*topology, options.region) == nullptr) return kExitUsage;
+  const RegionVerdict verdict = CheckRegion(options.region, AskGatewayPages(*topology));
+  std::fputs((options.as_json ? verdict.json.dump(2) + "\n" : verdict.text).c_str(), stdout);
+  return verdict.is_safe ? kExitOk : kExitNo;
+}
+
+// Until `is_done` says so, or time is over. False then, after telling.
+bool Await(const std::function<bool()>& is_done, std::uint64_t timeout_s, const char* what) {
+  const Instant deadline = io::Now().monotonic + std::chrono::seconds(timeout_s);
+  while (!is_done()) {
+    if (io::Now().monotonic >= deadline) return Complain(what), false;
+    io::SleepFor(kBetweenPolls);
+  }
+  return true;
+}
+
+// Makes it the region's state by a change of the topology, so that all its processes know.
+int SetState(const CommonOptions& common, const std::string& name, RegionState state) {
+  const auto known = FileOrComplain(common);
+  if (!known) return kExitUsage;
+  const auto told = AskDecidingRegion(*known);
+  if (!told) {
+    return Complain("no node answers of the region where changes are decided"), kExitUnavailable;
+  }
+  const topology::Region* region = NamedOrComplain(told->topology, name);
+  if (region == nullptr) return kExitUsage;
+  if (region->state == state) return kExitOk;
+  const auto next = topology::WithState(told->topology, name, state);
+  if (!next) return Complain(next.error().message), kExitNo;
+  return GiveOrder(*told->everybody.DecidingRegion(),
+                   ApplyCall(next->epoch.value, topology::WriteTopology(*next)));
+}
+
+int Drain(const CommonOptions& common, const RegionOrderOptions& options) {
+  if (const int set = SetState(common, options.region, RegionState::kDrained); set != kExitOk) {
+    return set;
+  }
+  const auto topology = TopologyOrComplain(common);
+  if (!topology) return kExitUsage;
+  std::printf("/ready/region of %s says no now; waiting until the others hold all that it has\n",
+              options.region.c_str());
+  std::fflush(stdout);
+  const auto all_hold = [&] {
+    return AllHold(*topology, AskGateways(*topology), options.region).value_or(false);
+  };
+  // Twice, for a client that was under way may have written in between.
+  const auto holds_still = [&] {
+    if (!all_hold()) return false;
+    io::SleepFor(kBetweenPolls * 3);
+    return all_hold();
+  };
+  if (!Await(holds_still, options.timeout_s,
+             "not safe yet: clients still write there, or a link is down; see `meridian lag`")) {
+    return kExitNo;
+  }
+  std::printf("safe: every other region holds all that %s has\n", options.region.c_str());
+  return kExitOk;
+}
+
+int Undrain(const CommonOptions& common, const RegionOrderOptions& options) {
+  const auto topology = TopologyOrComplain(common);
+  if (!topology || NamedOrComplain(*topology, options.region) == nullptr) return kExitUsage;
+  const RegionVerdict verdict = CheckRegion(options.region, AskGatewayPages(*topology));
+  if (!verdict.is_safe) {
+    std::fputs(verdict.text.c_str(), stdout);
+    return Complain("it stays drained until `meridian region check` says that it holds everything"),
+           kExitNo;
+  }
+  return SetState(common, options.region, RegionState::kServing);
+}
+
+int Rescue(const CommonOptions& common, const RegionOrderOptions& options) {
+  const auto topology = TopologyOrComplain(common);
+  const topology::Region* region = topology ? NamedOrComplain(*topology, options.region) : nullptr;
+  if (region == nullptr) return kExitUsage;
+  if (region->state != RegionState::kRemoved) {
+    return Complain(options.region + " was not removed: it ships what it has by itself"),
+           kExitUsage;
+  }
+  std::string shown;
+  const auto is_in = [&] {
+    for (const topology::Gateway& gateway : region->gateways) {
+      io::HttpClient client(UrlOf(gateway.http), kOrderTimeout);
+      const auto reply = client.Fetch({.method = "POST", .path = "/region/rescue"});
+      if (!reply || reply->status != 200) continue;
+      const RegionLook look(RegionState::kServing,
+                            nlohmann::json::parse(reply->body, nullptr, false));
+      const std::string line = look.Sentence();
+      if (line != shown) std::printf("%s\n", line.c_str());
+      std::fflush(stdout);
+      shown = line;
+      return look.State() == "left";
+    }
+    return false;
+  };
+  if (!Await(is_in, options.timeout_s,
+             "not all is in; its gateways and nodes must run, and the others must hear them")) {
+    return kExitNo;
+  }
+  std::printf("the others hold all that %s has; its machines are free now\n",
+              options.region.c_str());
+  return kExitOk;
+}
+
+}  // namespace
+
+void AddRegionOrders(CLI::App& region, const CommonOptions& common, int& exit_code) {
+  using Run = int (*)(const CommonOptions&, const RegionOrderOptions&);
+  const auto add = [&](const char* name, const char* help, const char* footer, Run run) {
+    const auto options = std::make_shared<RegionOrderOptions>();
+    CLI::App* command = region.add_subcommand(name, help);
+    command->add_option("NAME", options->region)->required();
+    command->footer(footer);
+    command->callback([&common, &exit_code, options, run] { exit_code = run(common, *options); });
+    return std::pair(command, options);
+  };
+  const auto [check, checked] =
+      add("check", "What is lost if it dies, what is left if it has, whether it holds everything",
+          "Exit status 0: it runs and holds everything that the others do. `meridian repair diff`\n"
+          "compares two regions row by row.\nExample:\n  meridian region check us-east",
+          Check);
+  check->add_flag("--json", checked->as_json, "The same as JSON");
+  const auto [drain, drained] =
+      add("drain", "Send its clients elsewhere, and wait until nothing is left to ship",
+          "/ready/region answers 503 there from then on; requests are still served.\n"
+          "Example:\n  meridian region drain us-east",
+          Drain);
+  drain->add_option("--timeout", drained->timeout_s, "How long to wait, in seconds");
+  add("undrain", "Let clients come back, once it holds everything",
+      "Example:\n  meridian region undrain us-east", Undrain);
+  const auto [rescue, rescued] =
+      add("rescue", "Bring in what only a removed region has, now that it runs again",
+          "Its nodes and gateways must run, with their disks. Nothing that was overwritten or\n"
+          "deleted since comes back, and to do it twice adds nothing.\n"
+          "Example:\n  meridian region rescue us-east",
+          Rescue);
+  rescue->add_option("--timeout", rescued->timeout_s, "How long to wait, in seconds");
+}
+
+}  // namespace meridian::cli

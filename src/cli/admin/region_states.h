@@ -1,0 +1,47 @@
+// How far a region is in joining or leaving, as its gateways tell it, for people.
+//
+//     sa-east   joining   200,114   48,220   75 %   31 MB, 2.6 MB/s   12 s   -
+//
+// A gateway counts mutations for the whole region, so the first that answers speaks for all. Bytes
+// are those that each of them has stored, so they are added up.
+
+#pragma once
+
+#include <nlohmann/json.hpp>
+#include <string>
+#include <vector>
+
+#include "topology/topology.h"
+
+namespace meridian::cli {
+
+class RegionLook {
+ public:
+  // `told`: `region_state` of a gateway's /status; null when none answered.
+  RegionLook(topology::RegionState state, nlohmann::json told)
+      : state_(state), told_(std::move(told)) {}
+
+  // "ready", "returning", "joining", "leaving", "rescuing", "left" (the others hold all it has),
+  // "removed", "silent".
+  std::string State() const;
+  // Whether nothing is under way in it.
+  bool IsSettled() const;
+  std::vector<std::string> Cells(const std::string& name) const;
+  // "rescuing: 120 of 3,400 mutations are missing".
+  std::string Sentence() const;
+  nlohmann::json ToJson() const;
+
+ private:
+  std::uint64_t Number(const char* field) const;
+  bool HasCount() const {
+    return State() == "joining" || State() == "leaving" || State() == "left";
+  }
+
+  topology::RegionState state_;
+  nlohmann::json told_;
+};
+
+// Asks its gateways.
+RegionLook LookAtRegion(const topology::Region& region);
+
+}  // namespace meridian::cli

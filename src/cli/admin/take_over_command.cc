@@ -1,0 +1,94 @@
+#include "cli/admin/take_over_command.h"
+
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "cli/admin/order.h"
+#include "cli/exit_codes.h"
+#include "cli/in_force.h"
+#include "cli/text.h"
+#include "topology/topology_writer.h"
+
+namespace meridian::cli {
+namespace {
+
+struct TakeOverOptions {
+  std::string region;
+  bool alone = false;
+};
+
+// What the regions say that answer: the newest topology, and which they are.
+struct RegionAnswers {
+  std::optional<topology::Topology> newest;
+  std::vector<std::string> regions;
+};
+
+RegionAnswers AskRegions(const topology::Topology& known) {
+  RegionAnswers answers;
+  for (const topology::Region& region : known.regions) {
+    const auto told = AskRegion(region);
+    if (!told) continue;
+    answers.regions.push_back(region.name);
+    if (!answers.newest || told->topology.epoch > answers.newest->epoch) {
+      answers.newest = told->topology;
+    }
+  }
+  return answers;
+}
+
+// Why it must not be done; empty when it may.
+std::string Refusal(const RegionAnswers& answers, const TakeOverOptions& options) {
+  const topology::Topology& present = *answers.newest;
+  const topology::Region* region = present.FindRegion(options.region);
+  const std::string decides = present.DecidingRegion()->name;
+  const auto answered = [&](const std::string& name) {
+    return std::ranges::find(answers.regions, name) != answers.regions.end();
+  };
+  if (region == nullptr || !topology::Topology::Serves(*region)) {
+    return "there is no region '" + options.region + "' that serves";
+  }
+  if (decides == options.region) return "changes are decided in " + decides + " already";
+  if (answered(decides)) {
+    return decides + " answers, so it can decide itself: apply a topology with `decided_by: " +
+           options.region + "` instead";
+  }
+  const auto serving = std::ranges::count_if(present.regions, &topology::Topology::Serves);
+  if (options.alone || 2 * std::ssize(answers.regions) > serving) return {};
+  return "only " + std::to_string(answers.regions.size()) + " of " + std::to_string(serving) +
+         " regions answer, so it may be this side that is cut off; if you know that the others are "
+         "lost, say --alone";
+}
+
+int TakeOver(const CommonOptions& common, const TakeOverOptions& options) {
+  const auto known = FileOrComplain(common);
+  if (!known) return kExitUsage;
+  const RegionAnswers answers = AskRegions(*known);
+  if (!answers.newest) return Complain("no node answers"), kExitUnavailable;
+  if (const std::string why = Refusal(answers, options); !why.empty()) {
+    return Complain(why), kExitNo;
+  }
+  topology::Topology next = *answers.newest;
+  const topology::Region& region = *next.FindRegion(options.region);
+  next.decided_by = region.id;
+  next.epoch = topology::TakeOverEpoch(next.epoch, region.id);
+  return GiveOrder(region, ApplyCall(next.epoch.value, topology::WriteTopology(next)));
+}
+
+}  // namespace
+
+void AddTakeOverCommand(CLI::App& topology, const CommonOptions& common, int& exit_code) {
+  const auto options = std::make_shared<TakeOverOptions>();
+  CLI::App* command = topology.add_subcommand(
+      "take-over", "Let another region decide about changes, because the one that did is lost");
+  command->add_option("REGION", options->region, "The region that is to decide")->required();
+  command->add_flag("--alone", options->alone, "Although most regions do not answer");
+  command->footer(
+      "Nothing else changes. What the lost region has decided and told nobody is void when it\n"
+      "returns. Epochs go on above a million, so that they outrank its own.\n"
+      "Example:\n  meridian topology take-over eu-west");
+  command->callback([&common, &exit_code, options] { exit_code = TakeOver(common, *options); });
+}
+
+}  // namespace meridian::cli

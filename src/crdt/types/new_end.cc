@@ -1,0 +1,33 @@
+#include "crdt/types/new_end.h"
+
+#include <limits>
+
+#include "crdt/types/lww_register.h"
+
+namespace meridian::crdt {
+namespace {
+
+std::uint64_t Reach(std::uint64_t expires_ms) {
+  return expires_ms == 0 ? std::numeric_limits<std::uint64_t>::max() : expires_ms;
+}
+
+}  // namespace
+
+bool NewEnd::Suits(const Version& version) const {
+  switch (rule) {
+    case EndRule::kAlways: return true;
+    case EndRule::kIfNone: return version.expires_ms == 0;
+    case EndRule::kIfSome: return version.expires_ms != 0;
+    case EndRule::kIfLater: return Reach(expires_ms) > Reach(version.expires_ms);
+    case EndRule::kIfEarlier: return Reach(expires_ms) < Reach(version.expires_ms);
+    case EndRule::kIfSooner: return version.expires_ms != 0 && expires_ms < version.expires_ms;
+  }
+  return false;
+}
+
+const Version* LastWriteIn(const Row& row, std::uint64_t now_ms) {
+  const Version* const winner = LwwRegister::WinnerOf(row);
+  return winner == nullptr || winner->HasExpired(now_ms) ? nullptr : winner;
+}
+
+}  // namespace meridian::crdt

@@ -1,0 +1,34 @@
+// Asks the process that this page came from, and through it all others: with the access token that was given,
+// if the system wants one.
+
+const KEPT = "meridian-token";
+
+export class Refused extends Error {}
+
+export function useToken(token) {
+  sessionStorage.setItem(KEPT, token);
+}
+
+export async function ask(path, options = {}) {
+  const token = sessionStorage.getItem(KEPT);
+  const headers = token ? { Authorization: `Bearer ${token}` } : {};
+  const reply = await fetch(path, { cache: "no-store", ...options, headers });
+  const body = await reply.json().catch(() => ({}));
+  if (reply.status === 401) throw new Refused(token ? body.message : "");
+  return { status: reply.status, body };
+}
+
+// What another process answers.
+export function askAt(process, path, options) {
+  return ask(`at/${process}${path}`, options);
+}
+
+// The answer of the first of them that gives one, and who it was.
+export async function askOneOf(processes, path, options) {
+  let last = { status: 502, body: { message: "none of its nodes answers" } };
+  for (const { name } of processes) {
+    last = { ...await askAt(name, path, options), name };
+    if (last.status !== 502 && last.status !== 503) return last;
+  }
+  return last;
+}

@@ -1,0 +1,71 @@
+// What all processes say of themselves, put together: regions, their nodes, and how far each region is
+// behind each other one. Pure: JSON in, objects out.
+
+// A gateway has a share of the partitions: together they are as late as the latest, and all that waits waits.
+function sum(parts, figure) {
+  return parts.reduce((total, part) => total + (part[figure] ?? 0), 0);
+}
+
+function largest(parts, figure) {
+  const known = parts.map((part) => part[figure]).filter((value) => value !== undefined);
+  return known.length ? Math.max(...known) : undefined;
+}
+
+function partsOf(region, list, key, name) {
+  return region.gateways.flatMap((gateway) => gateway.status?.[list] ?? []).filter((part) => part[key] === name);
+}
+
+// What a link has carried since `before`, per second.
+function flow(link, gateway, before) {
+  const then = before?.processes.find(({ name }) => name === gateway.name)?.status?.links;
+  const last = then?.find(({ peer }) => peer === link.peer);
+  const seconds = before ? (gateway.at - before.at) / 1000 : 0;
+  const sent = last ? link.bytes_sent - last.bytes_sent : -1;
+  return sent >= 0 && seconds > 0 ? sent / seconds : undefined;
+}
+
+function linkBetween(from, to, before) {
+  const sockets = from.gateways.flatMap((gateway) => (gateway.status?.links ?? [])
+    .filter(({ region }) => region === to.name)
+    .map((link) => ({ ...link, gateway: gateway.name, rate: flow(link, gateway, before) })));
+  const outbound = partsOf(from, "outbound", "target", to.name);
+  const lag = partsOf(to, "lag", "origin", from.name);
+  const isHeard = lag.length > 0 && lag.every(({ unknown }) => !unknown);
+  const heardAgo = largest(lag.filter(({ heard }) => heard), "seconds");
+  // The origin knows what is missing there. While it says nothing, all that is known is since when.
+  const isTold = outbound.length > 0;
+  return {
+    from: from.name,
+    to: to.name,
+    sockets,
+    isHeard,
+    isTold,
+    isConnected: sockets.some(({ connected }) => connected),
+    behind: isTold ? largest(outbound, "behind_seconds") : heardAgo,
+    silentFor: isHeard ? 0 : heardAgo, // undefined: the region that should hear it does not say
+    mutations: sum(outbound, "behind_mutations"),
+    bytes: sum(outbound, "waiting_bytes"),
+    roundTrip: largest(outbound, "round_trip_ms"),
+    rate: sockets.some(({ rate }) => rate !== undefined) ? sum(sockets, "rate") : undefined,
+    cap: sum(sockets, "cap_mbit") * 125_000,
+    packed: sum(sockets, "plain_bytes_sent") / Math.max(sum(sockets, "bytes_sent"), 1),
+    completeUntil: largest(lag, "complete_until_ms"),
+  };
+}
+
+// `system`: of GET /system, `at`: when it came. `before`: the one before that.
+export function modelOf(system, before) {
+  const processes = system.processes.map((process) => ({ ...process, at: system.at }));
+  const regions = system.regions.filter(({ state }) => state !== "removed").map((region) => {
+    const own = processes.filter((process) => process.region === region.name);
+    return {
+      ...region,
+      nodes: own.filter(({ role }) => role === "node"),
+      gateways: own.filter(({ role }) => role === "gateway"),
+      answers: own.some(({ status, refused }) => status || refused),
+    };
+  });
+  const links = regions.flatMap((from) =>
+    regions.filter((to) => to !== from).map((to) => linkBetween(from, to, before)));
+  return { ...system, regions, links };
+}

@@ -1,0 +1,89 @@
+// A card for each region: its ring, what moves, what is kept for others, what was compared.
+
+import { make, table } from "./dom.js";
+import { bytes, count, duration, list, plural } from "./format.js";
+import { comparisonsOf } from "./judge.js";
+
+function stateOf({ status, silent, refused, name }, peers) {
+  if (refused) return ["refuses", "warn"];
+  if (!status) {
+    const views = peers.map((peer) => peer.status?.peers?.[name]?.state).filter(Boolean);
+    return [silent && views.length ? `${views[0] === "alive" ? "no answer" : views[0]}` : "no answer", "bad"];
+  }
+  if (!status.ready) return ["starting", "warn"];
+  return status.stage && status.stage !== "stable" ? [status.stage, "warn"] : ["up", "good"];
+}
+
+function partitionsOf({ status }, most) {
+  if (!status) return "–";
+  const meter = make("meter", { min: 0, max: most, value: status.partitions, "aria-hidden": "true" });
+  return make("span", { class: "share" }, meter, count(status.partitions));
+}
+
+function hintsOf({ status }) {
+  return status?.hints?.rows ? [count(status.hints.rows), "warn"] : status ? "0" : "–";
+}
+
+function ringOf(region) {
+  const most = Math.max(1, ...region.nodes.map(({ status }) => status?.partitions ?? 0));
+  return table(["Node", "State", "Partitions", "Waiting", "Hints"], region.nodes.map((node) => [
+    node.name, stateOf(node, region.nodes), partitionsOf(node, most),
+    node.status ? count(node.status.requests_waiting) : "–", hintsOf(node),
+  ]));
+}
+
+function movesOf({ nodes, gateways }) {
+  const fills = nodes.filter(({ status }) => status?.filling).map(({ name, status: { filling } }) => {
+    const left = filling.left_ms === undefined ? "" : `, ${duration(filling.left_ms / 1000)} left`;
+    return `${name} is being filled: ${filling.filled} of ${filling.partitions} partitions, ${filling.percent ?? 0} %${left}.`;
+  });
+  const lives = gateways.map(({ status }) => status?.region_state).filter((life) => life && life.state !== "ready").slice(0, 1)
+    .map((life) => `The region is ${life.state}: ${plural(life.missing ?? 0, "mutation")} to come${life.left_ms ? `, ${duration(life.left_ms / 1000)} left` : ""}.`);
+  return [...fills, ...lives];
+}
+
+function hintsText(nodes) {
+  const keepers = nodes.filter(({ status }) => status?.hints?.rows);
+  if (nodes.every(({ status }) => !status)) return "nobody tells";
+  if (!keepers.length) return "none: every node has its own writes";
+  return keepers.map(({ name, status: { hints } }) =>
+    `${name} keeps ${count(hints.rows)} (${bytes(hints.bytes)}, the oldest ${duration(hints.oldest_seconds)}) for ${list(Object.keys(hints.for))}`).join("; ");
+}
+
+function auditsText(region, model) {
+  const inside = region.nodes.map(({ status }) => status?.audit).filter(Boolean);
+  if (!inside.length) return "nobody tells";
+  const found = inside.flatMap(({ findings }) => Object.values(findings)).reduce((sum, each) => sum + each, 0);
+  const last = Math.max(...inside.map(({ age_seconds }) => age_seconds));
+  const others = comparisonsOf(region, model).map(({ name, age }) => `${name} ${duration(age)} ago`);
+  return `copies compared ${duration(last)} ago, ${found ? `${count(found)} wrong since the start` : "none was wrong"}`
+    + (others.length ? `; with ${list(others)}` : "");
+}
+
+function cutText(nodes) {
+  if (nodes.every(({ status }) => !status)) return "nobody tells";
+  const held = nodes.map(({ status }) => status?.stable_cut).filter((cut) => cut?.held_up_by)
+    .sort((a, b) => b.held_up_ms - a.held_up_ms)[0];
+  return held ? `waits for ${held.held_up_by}, for ${duration(held.held_up_ms / 1000)}` : "moves on: everybody holds what is old";
+}
+
+function disksText(nodes) {
+  const share = ({ status: { disk } }) => disk.free_bytes / disk.all_bytes;
+  const [fullest] = nodes.filter(({ status }) => status?.disk?.all_bytes).sort((a, b) => share(a) - share(b));
+  return fullest ? `${Math.floor(100 * share(fullest))} % free (${bytes(fullest.status.disk.free_bytes)}) at ${fullest.name}, which has least` : "nobody tells";
+}
+
+function gatewaysText(gateways) {
+  return gateways.map(({ name, status, silent, refused }) =>
+    `${name} ${status ? (status.ready ? "up" : "starting") : refused ? "refuses" : `does not answer: ${silent}`}`).join(", ");
+}
+
+export function regionCard(region, level, model) {
+  const facts = [["Gateways", gatewaysText(region.gateways)], ["Hints", hintsText(region.nodes)],
+    ["Audits", auditsText(region, model)], ["Stable cut", cutText(region.nodes)], ["Disks", disksText(region.nodes)]];
+  return make("article", { id: `region-${region.name}`, class: `region ${level}`, tabindex: "-1" },
+    make("h2", {}, region.name, make("small", {}, region.state === "serving" ? "" : ` ${region.state}`)),
+    ringOf(region),
+    make("ul", { class: "moves" }, movesOf(region).map((text) => make("li", {}, text))),
+    make("dl", {}, facts.flatMap(([name, text]) => [make("dt", {}, name), make("dd", {}, text)])));
+}

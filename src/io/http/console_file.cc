@@ -1,0 +1,31 @@
+#include "io/http/console_file.h"
+
+#include <algorithm>
+
+#include "io/http/console_files.h"
+#include "io/http/http_answers.h"
+
+namespace meridian::io {
+namespace {
+
+constexpr const char* kOnlyFromHere =
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
+    "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+}  // namespace
+
+const ConsoleFile* FindConsoleFile(std::string_view path) {
+  if (!path.starts_with("/console")) return nullptr;  // nearly every request
+  const auto* const found = std::ranges::find(kConsoleFiles, path, &ConsoleFile::path);
+  return found == std::end(kConsoleFiles) ? nullptr : found;
+}
+
+HttpResponse ConsoleResponse(const ConsoleFile& file) {
+  HttpResponse response = PageResponse(file.type, std::string(file.text));
+  response.set("Content-Security-Policy", kOnlyFromHere);
+  response.set("X-Content-Type-Options", "nosniff");
+  response.set("Referrer-Policy", "no-referrer");
+  return response;
+}
+
+}  // namespace meridian::io

@@ -1,0 +1,91 @@
+#include "io/http/errand.h"
+
+#include <algorithm>
+
+#include "io/http/http_answers.h"
+#include "io/http/http_fetch.h"
+
+namespace meridian::io {
+namespace {
+
+namespace http = boost::beast::http;
+
+constexpr std::string_view kAt = "/at/";
+constexpr std::chrono::milliseconds kErrandPatience{10'000};
+
+// Whom the target is for; empty: this process.
+std::string_view ProcessIn(std::string_view target) {
+  if (!target.starts_with(kAt)) return {};
+  const std::size_t end = target.find('/', kAt.size());
+  return end == std::string_view::npos ? std::string_view() : target.substr(0, end);
+}
+
+// What the other process is shown: neither an origin nor anything else that is about us.
+HttpRequest Onward(const HttpRequest& request) {
+  const bool is_head = request.method() == http::verb::head;  // the answer loses its body here
+  HttpRequest onward(is_head ? http::verb::get : request.method(), request.target(), 11);
+  for (const auto field : {http::field::authorization, http::field::accept}) {
+    if (!request[field].empty()) onward.set(field, request[field]);
+  }
+  onward.body() = request.body();
+  return onward;
+}
+
+bool ChangesSomething(const HttpRequest& request) {
+  return request.method() != http::verb::get &&
+         !(request.method() == http::verb::post && request.target() == "/topology/plan");
+}
+
+HttpResponse ReplyOf(const std::string& process, const Result<HttpResponse>& reply) {
+  if (!reply) {
+    return ErrorResponse(http::status::bad_gateway, "unreachable",
+                         process + ": " + reply.error().message);
+  }
+  HttpResponse response(reply->result(), 11);
+  response.set(http::field::content_type, (*reply)[http::field::content_type]);
+  response.body() = reply->body();
+  response.prepare_payload();
+  return response;
+}
+
+}  // namespace
+
+std::string_view TargetThere(std::string_view target) {
+  target.remove_prefix(ProcessIn(target).size());
+  return target;
+}
+
+std::optional<Errand> TakeErrand(HttpRequest& request) {
+  if (!std::string_view(request.target()).starts_with(kAt)) return std::nullopt;
+  const std::string target(request.target());
+  const std::string_view process = ProcessIn(target);
+  if (process.empty()) return std::nullopt;
+  request.target(TargetThere(target));
+  return Errand{std::string(process.substr(kAt.size())), Onward(request)};
+}
+
+void RunErrand(const asio::any_io_executor& loop, const Neighbours& neighbours, Errand errand,
+               std::function<void(HttpResponse)> done) {
+  if (ChangesSomething(errand.request)) {
+    return done(ErrorResponse(http::status::forbidden, "forbidden",
+                              "only what changes nothing is asked of another process through this "
+                              "one: ask " +
+                                  errand.process + " itself"));
+  }
+  const SystemMap map = neighbours.map();
+  const auto there = std::ranges::find(map.processes, errand.process, &Neighbour::name);
+  if (there == map.processes.end()) {
+    return done(ErrorResponse(http::status::not_found, "not_found",
+                              "there is no process " + errand.process + " in this system"));
+  }
+  FetchOrder order{there->http, {map.system, there->name}, neighbours.tls()};
+  order.timeout = kErrandPatience;
+  order.body_bytes_max = kErrandBytesMax;
+  order.request = std::move(errand.request);
+  Fetch(loop, std::move(order),
+        [name = there->name, done = std::move(done)](const Result<HttpResponse>& reply) {
+          done(ReplyOf(name, reply));
+        });
+}
+
+}  // namespace meridian::io

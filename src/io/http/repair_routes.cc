@@ -1,0 +1,78 @@
+#include "io/http/repair_routes.h"
+
+#include <algorithm>
+#include <charconv>
+#include <map>
+
+#include "io/http/http_routes.h"
+#include "io/http/request_parameters.h"
+
+namespace meridian::io {
+namespace {
+
+using Named = std::map<Bytes, Bytes>;
+
+// The parameters by their names, of which there are no others than `known`.
+Result<Named> ParseNamed(ByteView query, std::initializer_list<std::string_view> known) {
+  Named named;
+  while (!query.empty()) {
+    const ByteView pair = query.substr(0, query.find('&'));
+    query.remove_prefix(std::min(query.size(), pair.size() + 1));
+    const std::size_t equals = std::min(pair.size(), pair.find('='));
+    const Bytes name(pair.substr(0, equals));
+    Result<Bytes> value = PercentDecode(pair.substr(std::min(pair.size(), equals + 1)));
+    if (!value) return value.failure();
+    if (std::ranges::find(known, name) == known.end()) {
+      std::string message = "unknown query parameter \"" + name + "\": known are";
+      for (const std::string_view one : known) message += ' ' + std::string(one);
+      return Bad(message);
+    }
+    if (!named.emplace(name, std::move(*value)).second) {
+      return Bad(name + " is in the query twice: send one");
+    }
+  }
+  return named;
+}
+
+Result<std::uint64_t> NumberOf(const std::string& what, ByteView text) {
+  std::uint64_t number = 0;
+  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (parsed.ec == std::errc() && parsed.ptr == text.data() + text.size()) return number;
+  return Bad(what + " must be a whole number");
+}
+
+}  // namespace
+
+Result<api::Command> ReadRepairOrder(ByteView query) {
+  Result<Named> named =
+      ParseNamed(query, {"region", "namespace", "prefix", "mend", "bytes_per_second"});
+  if (!named) return named.failure();
+  api::BeginComparison order;
+  order.region = (*named)["region"];
+  order.space = (*named)["namespace"];
+  order.prefix = (*named)["prefix"];
+  if (order.region.empty()) return Bad("which region? Use /repair?region=eu-west");
+  const Bytes mend = (*named)["mend"];
+  if (!mend.empty() && mend != "true" && mend != "false") return Bad("mend must be true or false");
+  order.mends = mend == "true";
+  if (const Bytes& rate = (*named)["bytes_per_second"]; !rate.empty()) {
+    const Result<std::uint64_t> number = NumberOf("bytes_per_second", rate);
+    if (!number) return number.failure();
+    order.bytes_per_second = *number;
+  }
+  return api::Command(order);
+}
+
+Result<api::Command> ReadRepairQuestion(ByteView id, ByteView query) {
+  Result<Named> named = ParseNamed(query, {"from"});
+  if (!named) return named.failure();
+  const Result<std::uint64_t> number = NumberOf("what follows /repair/", id);
+  if (!number) return number.failure();
+  const Bytes from = (*named)["from"];
+  const Result<std::uint64_t> first =
+      NumberOf("from", from.empty() ? ByteView("0") : ByteView(from));
+  if (!first) return first.failure();
+  return api::Command(api::GetComparison{*number, *first});
+}
+
+}  // namespace meridian::io

@@ -1,0 +1,96 @@
+// What several commands of Redis have to know of a key, read through the types that it has here.
+//
+//     string   a register and a counter: a whole number in the register and the counter add up
+//     hash     a map, whose fields are the same each
+//     set      a set
+//
+// A key may have all of them, for regions may have made each at the same time; each command then
+// sees its own. Who finds nothing of its own and something else answers WRONGTYPE, as Redis does.
+
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <vector>
+
+#include "api/pages.h"
+#include "io/redis/call.h"
+
+namespace meridian::io::redis {
+
+inline constexpr ByteView kWrongType =
+    "WRONGTYPE Operation against a key holding the wrong kind of value";
+inline constexpr ByteView kNoInteger = "ERR value is not an integer or out of range";
+inline constexpr ByteView kSyntax = "ERR syntax error";
+
+inline constexpr ByteView kCannotEnd =
+    "ERR what expires cannot be incremented yet: its counter would stay when it ends";
+
+inline constexpr ByteView kCounterStays =
+    "ERR what was incremented cannot be given an end yet: its counter would stay when it ends";
+
+enum class Shape : std::uint8_t { kString, kHash, kSet };
+
+// What a key has.
+struct KeyState {
+  bool has_string = false;
+  bool has_hash = false;
+  bool has_set = false;
+  std::uint64_t expires_in_ms = 0;  // the string; 0: never
+
+  bool Exists() const { return has_string || has_hash || has_set; }
+};
+void LookAt(Call& call, const std::vector<Bytes>& keys,
+            std::function<void(Call&, const std::vector<KeyState>&)> then);
+
+// Asks these, and goes on unless the key has something of another shape: that is answered with
+// WRONGTYPE.
+void AskUnlessOther(Call& call, const Bytes& key, Shape own, std::vector<api::Command> commands,
+                    Call::Then then);
+
+// The first member of a set or field of a map, and whether its answer has one.
+api::List FirstElementOf(const Call& call, const Bytes& key, api::Kind kind);
+bool HasElements(const api::ClientAnswer& answer);
+api::GetCounter CounterOf(const Call& call, const Bytes& key);
+// Whether a register or counter is there.
+bool IsFound(const api::ClientAnswer& answer);
+
+using Texts = std::vector<std::optional<Bytes>>;
+using TextsThen = std::function<void(Call&, const Texts&)>;
+// The values of strings; nothing for a key that has none, whatever else it has.
+void ReadStrings(Call& call, std::vector<Bytes> keys, TextsThen then);
+// Of one, with WRONGTYPE if it has none and something else.
+void ReadString(Call& call, const Bytes& key,
+                std::function<void(Call&, const std::optional<Bytes>&)> then);
+// The values of fields of a hash; nothing for those that are not there.
+void ReadFields(Call& call, const Bytes& key, const std::vector<Bytes>& fields, TextsThen then);
+// A list of one field alone, and what is in its answer.
+api::List FieldIn(const Call& call, const Bytes& key, const Bytes& field);
+std::optional<api::ListedElement> OnlyElementIn(const api::ClientAnswer& answer);
+// Nothing when the field is not there.
+std::optional<Bytes> TextOf(const api::ListedElement& field);
+
+using Elements = std::vector<api::ListedElement>;
+// All members of a set or fields of a hash. WRONGTYPE if there are none and the key has something
+// else; an error if they have more than 64 MiB.
+void CollectPages(Call& call, const Bytes& key, Shape shape,
+                  std::function<void(Call&, const Elements&)> then);
+// Replies with their number.
+void CountPages(Call& call, const Bytes& key, Shape shape);
+
+// Deletes all that these name, page after page; `then` gets how many each has removed. `beside` is
+// asked together with the first pages.
+using ClearedThen = std::function<void(Call&, const std::vector<std::uint64_t>&)>;
+void ClearAll(Call& call, std::vector<api::Clear> clears, ClearedThen then,
+              std::vector<api::Command> beside = {});
+api::Clear ClearOf(const Call& call, const Bytes& key, api::Kind kind, Bytes element = {});
+// With the sum of these; WRONGTYPE if that is 0 and the key has something of another shape.
+void ReplyWithRemoved(Call& call, const Bytes& key, Shape own,
+                      const std::vector<std::uint64_t>& removed);
+
+// Both as whole numbers, or nothing: `text` is none, or the sum is beyond 64 bits.
+std::optional<std::int64_t> Sum(ByteView text, std::int64_t by);
+// After an increment whose answer is the counter: what it is with the register beside it.
+void ReplyWithSum(Call& call, ByteView base);
+
+}  // namespace meridian::io::redis

@@ -1,0 +1,210 @@
+#include "io/redis/redis_session.h"
+
+#include <algorithm>
+#include <boost/asio/post.hpp>
+#include <boost/asio/write.hpp>
+
+#include "base/host_port.h"
+#include "io/loop/clocks.h"
+#include "io/tcp/tcp.h"
+
+namespace meridian::io::redis {
+namespace {
+
+constexpr std::string_view kTooMany = "-ERR max number of clients reached\r\n";
+// To a client that speaks no TLS where it is spoken.
+constexpr std::string_view kEncrypted =
+    "-ERR this port is encrypted: connect with TLS (rediss://), and log in with an access "
+    "token\r\n";
+constexpr std::size_t kRequestsLeast = 4;        // that a connection may always have at the node
+constexpr std::size_t kWordsBeside = 64 * 1024;  // names and options beside a value
+
+std::string RemoteOf(const tcp::socket& socket) {
+  boost::system::error_code gone;
+  const auto remote = socket.remote_endpoint(gone);
+  return gone ? "?" : JoinHostPort(remote.address().to_string(), remote.port());
+}
+
+Client NewClient(const tcp::socket& socket, std::uint64_t id, Subscriber& subscriber) {
+  Client client;
+  client.subscriber = &subscriber;
+  client.id = id;
+  client.address = RemoteOf(socket);
+  client.since = Now().monotonic;
+  return client;
+}
+
+RespLimits LimitsOf(const RedisOptions& options) {
+  RespLimits limits;
+  limits.word_bytes_max = options.value_bytes_max + 1;  // the node says that it is too large
+  limits.command_bytes_max = limits.command_bytes_max + options.value_bytes_max + kWordsBeside;
+  return limits;
+}
+
+}  // namespace
+
+RedisSession::RedisSession(tcp::socket socket, std::shared_ptr<RedisShared> shared)
+    : stream_(std::move(socket), shared->security ? shared->security->tls() : TlsContext()),
+      shared_(std::move(shared)),
+      conversation_(shared_->around, NewClient(stream_.socket(), ++shared_->last_id, *this),
+                    LimitsOf(shared_->options)) {}
+
+void RedisSession::Start() {
+  if (shared_->security) deadline_ = Now().monotonic + shared_->options.login_timeout;
+  stream_.Handshake(ByteStream::Side::kAccepted, [self = shared_from_this()](const auto& why) {
+    if (!self->is_closed_) self->OnHandshake(why);
+  });
+}
+
+void RedisSession::OnHandshake(const std::string& why) {
+  if (why.empty()) return Read();
+  shared_->security->refused(client().address, why);
+  SayLast(kEncrypted);
+}
+
+void RedisSession::Refuse() {
+  // Shaking hands with everybody who is too much would be the most that a flood could cost.
+  if (stream_.is_encrypted()) return Close();
+  SayLast(kTooMany);
+}
+
+// In clear, past TLS.
+void RedisSession::SayLast(std::string_view line) {
+  asio::async_write(stream_.socket(), asio::buffer(line),
+                    [self = shared_from_this()](const Code&, std::size_t) { self->Close(); });
+}
+
+void RedisSession::Read() {
+  if (is_reading_ || is_closed_ || is_lingering_ || !conversation_.MayRead()) return;
+  is_reading_ = true;
+  stream_.async_read_some(
+      asio::buffer(buffer_),
+      [self = shared_from_this()](Code error, std::size_t size) { self->OnRead(error, size); });
+}
+
+void RedisSession::OnRead(Code error, std::size_t size) {
+  is_reading_ = false;
+  if (is_closed_) return;
+  if (error && (is_lingering_ || error != asio::error::eof)) return Close();
+  if (error) {
+    has_all_ = is_reading_ = true;
+    return GoOn();
+  }
+  if (is_lingering_) return Linger();
+  conversation_.Receive(Now(), {buffer_.data(), size});
+  if (!IsStranger()) deadline_ = kNever;
+  GoOn();
+}
+
+void RedisSession::GoOnSoon() {
+  if (std::exchange(goes_on_, true)) return;
+  asio::post(stream_.get_executor(), [self = shared_from_this()] {
+    self->goes_on_ = false;
+    self->GoOn();
+  });
+}
+
+void RedisSession::GoOn() {
+  if (is_closed_ || is_lingering_) return;
+  if (conversation_.HasMissed()) {
+    ++shared_->refused_total;
+    return Close();
+  }
+  Ask();
+  shared_->commands_total += static_cast<std::int64_t>(conversation_.commands() - commands_);
+  commands_ = conversation_.commands();
+  if (!CountBytes()) return;
+  Write();
+  Read();
+}
+
+// What is refused at once is answered within the call.
+void RedisSession::Ask() {
+  if (std::exchange(is_asking_, true)) return;
+  const std::size_t share = std::clamp(shared_->options.requests_max / shared_->sessions.size(),
+                                       kRequestsLeast, Conversation::kRequestsMax);
+  for (auto requests = conversation_.TakeRequests(share); !requests.empty();
+       requests = conversation_.TakeRequests(share)) {
+    for (Conversation::Request& request : requests) {
+      shared_->serve(std::move(request.command), [weak = weak_from_this(), call = request.call,
+                                                  place = request.place](const Bytes& answer) {
+        if (const auto self = weak.lock()) self->OnAnswer(call, place, answer);
+      });
+    }
+  }
+  is_asking_ = false;
+}
+
+void RedisSession::OnAnswer(std::uint64_t call, std::size_t place, ByteView answer) {
+  if (is_closed_) return;
+  conversation_.OnAnswer(Now(), call, place, answer);
+  GoOnSoon();
+}
+
+bool RedisSession::CountBytes() {
+  share_ = {};
+  share_ = shared_->bytes.Take(conversation_.bytes() + writing_.size());
+  if (share_) return true;
+  ++shared_->refused_total;
+  Close();
+  return false;
+}
+
+void RedisSession::Write() {
+  if (!writing_.empty()) return;
+  writing_ = conversation_.TakeReplies();
+  if (writing_.empty()) {
+    if (conversation_.IsOver()) return Linger();
+    if (has_all_ && !conversation_.IsBusy()) Close();
+    return;
+  }
+  asio::async_write(stream_, asio::buffer(writing_),
+                    [self = shared_from_this()](Code error, std::size_t) {
+                      if (self->is_closed_) return;
+                      if (error) return self->Close();
+                      self->writing_.clear();
+                      self->conversation_.Receive(Now(), {});  // more may be begun now
+                      self->GoOn();
+                    });
+}
+
+void RedisSession::Linger() {
+  if (!std::exchange(is_lingering_, true)) {
+    deadline_ = Now().monotonic + shared_->options.linger;
+    Code ignored;
+    stream_.socket().shutdown(tcp::socket::shutdown_send, ignored);
+  }
+  if (std::exchange(is_reading_, true)) return;
+  stream_.async_read_some(
+      asio::buffer(buffer_),
+      [self = shared_from_this()](Code error, std::size_t size) { self->OnRead(error, size); });
+}
+
+// A token that has ended, or was replaced, keeps nobody listening.
+void RedisSession::Sweep() {
+  if (Now().monotonic > deadline_ || conversation_.ListensUnasked()) Close();
+}
+
+void RedisSession::Hear(const Heard& heard) {
+  if (is_closed_ || is_lingering_) return;
+  conversation_.Hear(heard);
+  GoOnSoon();
+}
+
+void RedisSession::Drain() {
+  if (is_lingering_) return;
+  if (conversation_.IsIdle() && writing_.empty()) return Close();
+  conversation_.Leave();
+  GoOn();
+}
+
+void RedisSession::Close() {
+  if (std::exchange(is_closed_, true)) return;
+  Code ignored;
+  stream_.socket().close(ignored);
+  share_ = {};
+  shared_->subscriptions.Drop(*this);
+  shared_->sessions.Remove(shared_from_this());
+}
+
+}  // namespace meridian::io::redis

@@ -1,0 +1,128 @@
+// One connection of the server for clients of Redis: a socket around a Conversation.
+//
+//     shaking hands, if it is encrypted
+//     reading and writing at the same time: what arrives is one turn, its replies are one write
+//        `- QUIT, bad bytes, the process ends -> the last reply -> lingering -> closed
+//
+// Lingering: our end is shut, and what the client still sends is thrown away for a moment; closing
+// at once would reset the connection and could take the reply with it. All on the machine's thread.
+
+#pragma once
+
+#include <array>
+#include <boost/asio/ip/tcp.hpp>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "api/metrics.h"
+#include "base/byte_budget.h"
+#include "io/loop/transport.h"
+#include "io/redis/conversation.h"
+#include "io/redis/scan_places.h"
+#include "io/redis/subscriptions.h"
+#include "io/security/byte_stream.h"
+#include "io/security/exposure.h"
+#include "io/security/server_access.h"
+#include "io/tcp/sessions.h"
+
+namespace meridian::io::redis {
+
+struct RedisOptions {
+  std::string host = "127.0.0.1";
+  std::uint16_t port = 0;  // 0: any free one
+  std::string node;        // its name
+  std::size_t value_bytes_max = std::size_t{1} << 20;
+  std::size_t connections_max = 1024;
+  std::size_t requests_max = 4096;  // at the machine, of all connections; the others wait
+  // Of all words and replies together that wait for something.
+  std::size_t bytes_max = std::size_t{256} << 20;
+  std::chrono::seconds login_timeout{10};  // to shake hands and to log in, where there are keys
+  std::chrono::seconds linger{2};
+  Exposure exposure = {};
+};
+
+class RedisSession;
+
+// What the sessions of one server share.
+struct RedisShared {
+  // A connection may keep so much uncounted: their number is bounded.
+  static constexpr std::size_t kSmall = 64 * 1024;
+
+  static constexpr std::chrono::milliseconds kBetweenSweeps{1'000};
+
+  RedisShared(boost::asio::io_context& context, RedisOptions given, Moment now)
+      : options(std::move(given)),
+        bytes(options.bytes_max, kSmall),
+        places(now.wall),
+        sessions(context, kBetweenSweeps) {}
+
+  RedisOptions options;
+  ByteBudget bytes;
+  ScanPlaces places;
+  Subscriptions subscriptions;
+  Serve serve;
+  std::optional<ServerAccess> security;  // nothing: in clear, for everybody
+  Surroundings around;
+
+  Sessions<RedisSession> sessions;
+  std::uint64_t last_id = 0;
+
+  std::int64_t commands_total = 0;
+  std::int64_t refused_total = 0;  // connections over the limits
+};
+
+class RedisSession final : public Subscriber, public std::enable_shared_from_this<RedisSession> {
+ public:
+  RedisSession(boost::asio::ip::tcp::socket socket, std::shared_ptr<RedisShared> shared);
+
+  void Start();
+  // Instead of Start: there are too many connections.
+  void Refuse();
+  const Client& client() const { return conversation_.client(); }
+  // Whether it has never shown a good access token where one is needed.
+  bool IsStranger() const { return conversation_.IsStranger(); }
+  // Closes what has waited too long.
+  void Sweep();
+  // Closes once all that has begun is answered.
+  void Drain();
+  void Close();
+
+  std::uint64_t id() const override { return conversation_.client().id; }
+  void Hear(const Heard& heard) override;
+
+ private:
+  static constexpr std::size_t kReadBytes = 16 * 1024;
+  using Code = boost::system::error_code;
+
+  void OnHandshake(const std::string& why);
+  void Read();
+  void OnRead(Code error, std::size_t size);
+  void OnAnswer(std::uint64_t call, std::size_t place, ByteView answer);
+  // Once for all answers of a turn.
+  void GoOnSoon();
+  void GoOn();
+  void Ask();
+  void Write();
+  void SayLast(std::string_view line);
+  void Linger();
+  // False, and the connection is closed, when all together keep too much.
+  bool CountBytes();
+
+  ByteStream stream_;
+  std::shared_ptr<RedisShared> shared_;
+  Conversation conversation_;
+  std::array<char, kReadBytes> buffer_;
+  Bytes writing_;
+  ByteBudget::Share share_;
+  std::uint64_t commands_ = 0;  // that were counted
+  Instant deadline_ = kNever;
+  bool is_reading_ = false;
+  bool has_all_ = false;  // the client sends no more, and may still want to read
+  bool is_asking_ = false;
+  bool goes_on_ = false;  // soon
+  bool is_lingering_ = false;
+  bool is_closed_ = false;
+};
+
+}  // namespace meridian::io::redis

@@ -1,0 +1,234 @@
+// GET, SET, INCR and their kin: a register and a counter of one key (io/redis/lookups).
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+#include "io/redis/command_table.h"
+#include "io/redis/conditional_strings.h"
+#include "io/redis/expiry.h"
+#include "io/redis/lookups.h"
+#include "io/redis/replacing.h"
+#include "io/redis/text.h"
+
+namespace meridian::io::redis {
+namespace {
+
+constexpr ByteView kOverflow = "ERR increment or decrement would overflow";
+
+void GetString(Call& call) {
+  ReadString(call, call.words[1], [](Call& read, const std::optional<Bytes>& text) {
+    text ? read.reply.Text(*text) : read.reply.Null();
+  });
+}
+
+void ReplyWithText(Call& call, const std::optional<Bytes>& text) {
+  text ? call.reply.Text(*text) : call.reply.Null();
+}
+
+// Not above 0 it has ended already: what would be written is deleted instead.
+StringWrite WriteOf(api::Condition condition, const Bytes& value, const Expiry& expiry) {
+  StringWrite write{condition, value};
+  if (expiry.in_ms && *expiry.in_ms <= 0) {
+    write.value.reset();
+  } else {
+    write.expires_in_ms = static_cast<std::uint64_t>(expiry.in_ms.value_or(0));
+  }
+  return write;
+}
+
+void SetUnderCondition(Call& call, api::Condition condition, const Expiry& expiry,
+                       bool returns_before) {
+  StringWrite write = WriteOf(condition, call.words[2], expiry);
+  write.wants_string = returns_before;
+  WriteString(call, call.words[1], std::move(write),
+              [returns_before](Call& done, const StringBefore& before) {
+                if (returns_before) return ReplyWithText(done, before.text);
+                before.is_written ? done.reply.Ok() : done.reply.Null();
+              });
+}
+
+void SetIfAbsent(Call& call) {
+  WriteString(call, call.words[1], {api::Condition::kAbsent, call.words[2]},
+              [](Call& done, const StringBefore& before) {
+                done.reply.Integer(before.is_written ? 1 : 0);
+              });
+}
+
+void GetAndSet(Call& call) {
+  SetUnderCondition(call, api::Condition::kAlways, {}, true);
+}
+
+void GetAndDelete(Call& call) {
+  WriteString(call, call.words[1], {api::Condition::kAlways, std::nullopt, 0, true},
+              [](Call& done, const StringBefore& before) { ReplyWithText(done, before.text); });
+}
+
+void SetString(Call& call) {
+  Expiry expiry;
+  api::Condition condition = api::Condition::kAlways;
+  bool returns_before = false;
+  for (std::size_t i = 3; i < call.words.size(); ++i) {
+    const Bytes& option = call.words[i];
+    const bool is_first = !expiry.in_ms && !expiry.keeps;
+    if (IsExpiry(option) && i + 1 < call.words.size() && is_first) {
+      expiry = ExpiryOf(call, option, call.words[++i]);
+      if (!expiry.error.empty()) return call.reply.Error(expiry.error);
+    } else if ((IsWord(option, "nx") || IsWord(option, "xx")) &&
+               condition == api::Condition::kAlways) {
+      condition = IsWord(option, "nx") ? api::Condition::kAbsent : api::Condition::kPresent;
+    } else if (IsWord(option, "get")) {
+      returns_before = true;
+    } else if (IsWord(option, "keepttl") && is_first) {
+      expiry.keeps = true;
+    } else {
+      return call.reply.Error(kSyntax);
+    }
+  }
+  if (condition != api::Condition::kAlways || returns_before) {
+    if (expiry.keeps) {
+      return call.reply.Error(
+          "ERR SET with KEEPTTL and NX, XX or GET is not offered: give the time with EX");
+    }
+    return SetUnderCondition(call, condition, expiry, returns_before);
+  }
+  ReplaceStrings(call, {{call.words[1], call.words[2]}}, expiry);
+}
+
+void SetExpiring(Call& call, ByteView unit) {
+  const Expiry expiry = ExpiryOf(call, unit, call.words[2]);
+  if (!expiry.error.empty()) return call.reply.Error(expiry.error);
+  ReplaceStrings(call, {{call.words[1], call.words[3]}}, expiry);
+}
+void SetSeconds(Call& call) {
+  SetExpiring(call, "ex");
+}
+void SetMilliseconds(Call& call) {
+  SetExpiring(call, "px");
+}
+
+void GetStrings(Call& call) {
+  ReadStrings(call, {call.words.begin() + 1, call.words.end()}, [](Call& read, const Texts& texts) {
+    read.reply.Array(texts.size());
+    for (const auto& text : texts) text ? read.reply.Text(*text) : read.reply.Null();
+  });
+}
+
+void SetStrings(Call& call) {
+  if (call.words.size() % 2 == 0) {
+    return call.reply.Error("ERR wrong number of arguments for 'mset' command");
+  }
+  NewStrings values;  // of a key that is named twice the last one
+  for (std::size_t i = 1; i < call.words.size(); i += 2) values[call.words[i]] = call.words[i + 1];
+  ReplaceStrings(call, values, {});
+}
+
+void StringLength(Call& call) {
+  ReadString(call, call.words[1], [](Call& read, const std::optional<Bytes>& text) {
+    read.reply.Integer(text ? static_cast<std::int64_t>(text->size()) : 0);
+  });
+}
+
+// From the end where it is negative; both ends are part of it.
+Bytes RangeOf(const Bytes& text, std::int64_t first, std::int64_t last) {
+  const auto size = static_cast<std::int64_t>(text.size());
+  if (first < 0 && last < 0 && first > last) return {};
+  if (first < 0) first = std::max<std::int64_t>(first + size, 0);
+  if (last < 0) last = std::max<std::int64_t>(last + size, 0);
+  last = std::min(last, size - 1);
+  if (first > last || size == 0) return {};
+  return text.substr(static_cast<std::size_t>(first), static_cast<std::size_t>(last - first + 1));
+}
+
+void GetRange(Call& call) {
+  const std::optional<std::int64_t> first = IntegerIn(call.words[2]);
+  const std::optional<std::int64_t> last = IntegerIn(call.words[3]);
+  if (!first || !last) return call.reply.Error(kNoInteger);
+  ReadString(call, call.words[1],
+             [first = *first, last = *last](Call& read, const std::optional<Bytes>& text) {
+               read.reply.Text(RangeOf(text.value_or(Bytes()), first, last));
+             });
+}
+
+// The register stays as it is, and the counter beside it grows: so no increment is ever lost.
+void Increase(Call& call, std::int64_t by) {
+  const Bytes key = call.words[1];
+  AskUnlessOther(call, key, Shape::kString, {call.About<api::Get>(key)}, [key, by](Call& read) {
+    const api::ClientAnswer& held = read.answers[0];
+    const Bytes base = held.values.empty() ? "0" : held.values[0];
+    if (!IntegerIn(base)) return read.reply.Error(kNoInteger);
+    if (!Sum(base, by)) return read.reply.Error(kOverflow);
+    if (held.expires_in_ms != 0) return read.reply.Error(kCannotEnd);
+    api::Increment increment = read.About<api::Increment>(key, api::CounterElement());
+    increment.by = by;
+    read.Ask({std::move(increment)}, [base](Call& done) { ReplyWithSum(done, base); });
+  });
+}
+
+void IncreaseByOne(Call& call) {
+  Increase(call, 1);
+}
+void DecreaseByOne(Call& call) {
+  Increase(call, -1);
+}
+void IncreaseBy(Call& call) {
+  const std::optional<std::int64_t> by = IntegerIn(call.words[2]);
+  by ? Increase(call, *by) : call.reply.Error(kNoInteger);
+}
+void DecreaseBy(Call& call) {
+  const std::optional<std::int64_t> by = IntegerIn(call.words[2]);
+  if (!by) return call.reply.Error(kNoInteger);
+  if (*by == std::numeric_limits<std::int64_t>::min()) {
+    return call.reply.Error("ERR decrement would overflow");
+  }
+  Increase(call, -*by);
+}
+
+constexpr ByteView kInOneRegion =
+    "regions add up what each has counted; two clients that count at once may be told the same "
+    "number; not for a string that expires";
+
+constexpr ByteView kOneWins = "of two clients of a region one wins, in two regions both may";
+
+constexpr RedisCommand kStringCommands[] = {
+    {"decr", 2, Use::kWrites, 1, 1, 1, DecreaseByOne, "string",
+     "Decrements the integer value of a key by one.", kInOneRegion},
+    {"decrby", 3, Use::kWrites, 1, 1, 1, DecreaseBy, "string",
+     "Decrements a number from the integer value of a key.", kInOneRegion},
+    {"get", 2, Use::kReads, 1, 1, 1, GetString, "string", "Returns the string value of a key.", ""},
+    {"getdel", 2, Use::kWrites, 1, 1, 1, GetAndDelete, "string",
+     "Returns the string value of a key after deleting the key.", kOneWins},
+    {"getrange", 4, Use::kReads, 1, 1, 1, GetRange, "string",
+     "Returns a substring of the string stored at a key.", ""},
+    {"getset", 3, Use::kWrites, 1, 1, 1, GetAndSet, "string",
+     "Returns the previous string value of a key after setting it to a new value.", kOneWins},
+    {"incr", 2, Use::kWrites, 1, 1, 1, IncreaseByOne, "string",
+     "Increments the integer value of a key by one.", kInOneRegion},
+    {"incrby", 3, Use::kWrites, 1, 1, 1, IncreaseBy, "string",
+     "Increments the integer value of a key by a number.", kInOneRegion},
+    {"mget", -2, Use::kReads, 1, -1, 1, GetStrings, "string",
+     "Returns the string values of one or more keys.", ""},
+    {"mset", -3, Use::kWrites, 1, -1, 2, SetStrings, "string",
+     "Sets the string values of one or more keys.",
+     "each key for itself: others may see some of them before the rest"},
+    {"psetex", 4, Use::kWrites, 1, 1, 1, SetMilliseconds, "string",
+     "Sets the value and expiration time in milliseconds of a key.", "ends within ten years"},
+    {"set", -3, Use::kWrites, 1, 1, 1, SetString, "string", "Sets the string value of a key.",
+     "of two regions the last write stays. With NX, XX or GET, which go without KEEPTTL, one "
+     "client "
+     "of a region wins, in two regions both may"},
+    {"setex", 4, Use::kWrites, 1, 1, 1, SetSeconds, "string",
+     "Sets the value and expiration time of a key.", "ends within ten years"},
+    {"setnx", 3, Use::kWrites, 1, 1, 1, SetIfAbsent, "string",
+     "Sets the string value of a key only when the key doesn't exist.", kOneWins},
+    {"strlen", 2, Use::kReads, 1, 1, 1, StringLength, "string",
+     "Returns the length of a string value.", ""},
+};
+
+}  // namespace
+
+std::span<const RedisCommand> StringCommands() {
+  return kStringCommands;
+}
+
+}  // namespace meridian::io::redis

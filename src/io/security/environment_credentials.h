@@ -1,0 +1,19 @@
+// The credentials that tools show to servers: those of the file that MERIDIAN_CREDENTIALS names.
+//
+//     export MERIDIAN_CREDENTIALS=$PWD/credentials/admin.keys
+//     if (const Credentials* own = EnvironmentCredentials()) ...
+//
+// So whatever a tool starts shows the same.
+
+#pragma once
+
+#include "io/security/credentials.h"
+
+namespace meridian::io {
+
+inline constexpr const char* kCredentialsVariable = "MERIDIAN_CREDENTIALS";
+
+// Null when the variable is not set, or its file cannot be read. Read once, at the first call.
+const Credentials* EnvironmentCredentials();
+
+}  // namespace meridian::io

@@ -1,0 +1,69 @@
+#include "io/security/live_credentials.h"
+
+#include <algorithm>
+
+#include "io/security/certificate.h"
+
+namespace meridian::io {
+namespace {
+
+std::chrono::sys_seconds FirstEnd(const Credentials& credentials) {
+  auto first = std::chrono::sys_seconds::max();
+  std::vector<Bytes> all = credentials.authorities;
+  all.push_back(credentials.certificate);
+  for (const Bytes& certificate : all) {
+    if (const auto facts = DescribeCertificate(certificate)) first = std::min(first, facts->ends);
+  }
+  return first;
+}
+
+}  // namespace
+
+Result<std::unique_ptr<LiveCredentials>> LiveCredentials::Open(const std::string& path) {
+  Result<Credentials> credentials = ReadCredentials(path);
+  if (!credentials) return credentials.failure();
+  if (!credentials->IsOfProcess()) {
+    return Fail(ErrorCode::kInvalidArgument,
+                path +
+                    " is for a client; a process has one of its own, made by `meridian "
+                    "credentials issue`");
+  }
+  std::unique_ptr<LiveCredentials> live(new LiveCredentials(path));
+  if (const auto used = live->Use(std::move(*credentials)); !used) return used.failure();
+  return live;
+}
+
+Result<Done> LiveCredentials::Use(Credentials credentials) {
+  const Result<TlsContext> gateway = MakeTls(credentials, TlsPeer::kGateway);
+  if (!gateway) return Fail(gateway.error().code, path_ + ": " + gateway.error().message);
+  const Result<TlsContext> client = MakeTls(credentials, TlsPeer::kClient);
+  if (!client) return Fail(client.error().code, path_ + ": " + client.error().message);
+  gateway_tls_ = *gateway;
+  client_tls_ = *client;
+  tokens_ = std::make_unique<TokenChecker>(credentials.system, credentials.token_keys);
+  ends_at_ = FirstEnd(credentials);
+  now_ = std::move(credentials);
+  return Done{};
+}
+
+Result<api::Grant> LiveCredentials::Check(std::string_view token) {
+  if (token.empty()) {
+    return Fail(ErrorCode::kInvalidArgument,
+                "no access token was shown; `meridian credentials token` makes one");
+  }
+  const auto now = std::chrono::system_clock::now().time_since_epoch();
+  return tokens_->Check(token, std::chrono::duration_cast<std::chrono::seconds>(now).count());
+}
+
+Result<bool> LiveCredentials::Refresh() {
+  Result<Credentials> credentials = ReadCredentials(path_);
+  if (!credentials) return credentials.failure();
+  if (*credentials == now_) return false;
+  if (credentials->name != now_.name || credentials->system != now_.system) {
+    return Fail(ErrorCode::kInvalidArgument, path_ + " is that of " + credentials->name + " now");
+  }
+  if (const auto used = Use(std::move(*credentials)); !used) return used.failure();
+  return true;
+}
+
+}  // namespace meridian::io

@@ -1,0 +1,52 @@
+// The credentials of this process as they are now: its file is read again while it runs.
+//
+//     auto live = LiveCredentials::Open("us-east-1.keys");
+//     live->tls(TlsPeer::kClient)       for the next connection
+//     live->Check(token)                what a client may do
+//     if (live->Refresh()) ...          the file has changed, and what is in it is good
+//
+// Connections that stand keep what they were made with. A file that cannot be read, or is another
+// process's, changes nothing.
+
+#pragma once
+
+#include <chrono>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "io/security/access_token.h"
+#include "io/security/credentials.h"
+#include "io/security/tls.h"
+
+namespace meridian::io {
+
+class LiveCredentials {
+ public:
+  // kInvalidArgument when the file is not that of a process.
+  static Result<std::unique_ptr<LiveCredentials>> Open(const std::string& path);
+
+  const Credentials& now() const { return now_; }
+  TlsContext tls(TlsPeer peer) const {
+    return peer == TlsPeer::kGateway ? gateway_tls_ : client_tls_;
+  }
+  Result<api::Grant> Check(std::string_view token);
+  // When the first of its certificates ends.
+  std::chrono::sys_seconds ends_at() const { return ends_at_; }
+
+  // Whether others are in force now. An error, with the file's name, leaves all as it was.
+  Result<bool> Refresh();
+
+ private:
+  LiveCredentials(std::string path) : path_(std::move(path)) {}
+  Result<Done> Use(Credentials credentials);
+
+  const std::string path_;
+  Credentials now_;
+  TlsContext gateway_tls_;
+  TlsContext client_tls_;
+  std::unique_ptr<TokenChecker> tokens_;
+  std::chrono::sys_seconds ends_at_;
+};
+
+}  // namespace meridian::io

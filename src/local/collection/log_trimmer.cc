@@ -1,0 +1,187 @@
+#include "local/collection/log_trimmer.h"
+
+#include <algorithm>
+#include <map>
+
+#include "base/fail_stop.h"
+#include "local/replica/log_keys.h"
+
+namespace meridian::local {
+namespace {
+
+// What is ripe and in no checkpoint yet waits for the next one.
+constexpr Duration kTrimLater = std::chrono::seconds(1);
+
+// Log rows one after the other, by the rows that they point at.
+struct LogPage {
+  std::map<Bytes, std::vector<crdt::Dot>> dots_of_row;  // by storage key
+  crdt::Dot last;
+  bool is_last = true;
+};
+
+// Log rows lie side by side on the disk, and those of hot keys point at few others. So what is
+// counted is what they point at.
+constexpr std::size_t kLogRowsOfAPage = 1000;
+
+// The next log rows of the partition, from there on, that point at no more than `most` rows.
+LogPage ReadPage(const Storage& disk, crdt::PartitionKey key, const Bytes& from, std::size_t most) {
+  LogPage page;
+  std::size_t logged = 0;
+  OrStop(disk.Scan(Column::kLog, from, LogEnd(key), [&](const Entry& entry) {
+    page.last = DotOfLogKey(entry.key);
+    page.dots_of_row[OrStop(StorageKeyOfLog(key, entry.value))].push_back(page.last);
+    page.is_last = ++logged < kLogRowsOfAPage && page.dots_of_row.size() < most;
+    return page.is_last;
+  }));
+  return page;
+}
+
+}  // namespace
+
+void LogTrimmer::OnCut(Moment now, crdt::PartitionKey key, const crdt::SeenVector& cut,
+                       std::uint64_t passed_ms) {
+  if (!replica_.log().Holds(key)) return;
+  replica_.log().RaiseCut(key, cut, passed_ms);  // an earlier one may come late
+  Trimming& trimming = trimmings_[key];
+  trimming.dead.insert(trimming.dead.end(), trimming.held.begin(), trimming.held.end());
+  trimming.held.clear();
+  trimming.looks_at_expired = true;
+  trimming.expired_from.clear();
+  next_ = std::min(next_, now.monotonic + options_.interval);
+}
+
+void LogTrimmer::FollowView(Moment) {
+  std::erase_if(trimmings_, [&](const auto& one) { return !replica_.log().Holds(one.first); });
+}
+
+// What waits becomes ripe when the cut covers all that had been seen; then what was overwritten
+// since waits for what has been seen by now, which an idle system holds already.
+void LogTrimmer::Advance(crdt::PartitionKey key, Trimming& trimming) {
+  if (replica_.log().NotedOverwritten(key).is_anew) {
+    for (auto* const dots : {&trimming.waiting, &trimming.ripe, &trimming.dead, &trimming.held}) {
+      dots->clear();
+    }
+  }
+  // While somebody is away, deletes gather here up to a bound; the log has all of them.
+  const auto has_room = [&] { return trimming.held.size() < PartitionLog::kNotedMost; };
+  while (has_room() &&
+         (trimming.waiting.empty() || replica_.log().Cut(key).Covers(trimming.until))) {
+    trimming.ripe.insert(trimming.ripe.end(), trimming.waiting.begin(), trimming.waiting.end());
+    TakeNoted(key, trimming);
+    if (trimming.waiting.empty()) return;
+  }
+}
+
+void LogTrimmer::TakeNoted(crdt::PartitionKey key, Trimming& trimming) {
+  PartitionLog::Overwritten noted = replica_.log().TakeOverwritten(key);
+  trimming.waiting = std::move(noted.dots);
+  trimming.dead.insert(trimming.dead.end(), noted.dead.begin(), noted.dead.end());
+  trimming.until = replica_.log().Seen(key);
+  if (noted.is_all) return;
+  trimming.looks_again = trimming.looks;
+  trimming.looks = true;
+}
+
+bool LogTrimmer::LookThrough(crdt::PartitionKey key, Trimming& trimming, std::size_t& budget) {
+  const PartitionLog::Overwritten& all_noted = replica_.log().NotedOverwritten(key);
+  const std::size_t noted = std::max(all_noted.dots.size(), all_noted.dead.size());
+  if (!trimming.looks || budget == 0 || noted > PartitionLog::kNotedMost / 2) return false;
+  const Bytes from = trimming.looked_to.empty() ? LogKey(key, {}) : trimming.looked_to + '\0';
+  const LogPage page = ReadPage(turn_, key, from, budget);
+  budget -= page.dots_of_row.size();
+  figures_.looked_at += page.dots_of_row.size();
+  std::vector<Bytes> keys;
+  for (const auto& [row, dots] : page.dots_of_row) keys.push_back(row);
+  const auto rows = OrStop(turn_.MultiGet(Column::kData, keys));
+  auto stored = rows.begin();
+  for (const auto& [row, dots] : page.dots_of_row) Note(key, row, *stored++, dots);
+  trimming.looked_to = page.is_last ? Bytes() : LogKey(key, page.last);
+  if (page.is_last) trimming.looks = std::exchange(trimming.looks_again, false);
+  return trimming.looks;
+}
+
+// A row that cannot be read says nothing about its dots. Of one that was collected the log rows
+// were to follow when this node went down; the key may have been written anew since.
+void LogTrimmer::Note(crdt::PartitionKey key, const Bytes& storage_key,
+                      const std::optional<Bytes>& stored, const std::vector<crdt::Dot>& dots) {
+  PartitionLog& log = replica_.log();
+  const Result<crdt::Row> row = stored ? crdt::DecodeRow(*stored) : crdt::Row{};
+  if (!row) return;
+  for (const crdt::Dot& dot : dots) {
+    if (!row->context.Covers(dot)) {
+      const bool was_collected =
+          log.MayTrim(key, dot) && replica_.trees().WasCollected(key, storage_key);
+      if (was_collected) log.NoteOverwritten(key, dot);
+      continue;
+    }
+    const crdt::Version* const shown = row->Find(dot);
+    if (shown != nullptr ? !shown->value : row->versions.empty()) {
+      log.NoteDead(key, dot);
+    } else if (shown == nullptr) {
+      log.NoteOverwritten(key, dot);
+    }
+  }
+}
+
+void LogTrimmer::Tick(Moment now) {
+  if (now.monotonic < next_) return;
+  next_ = kNever;
+  // What a full disk does not take is kept in memory: no more of it before the last has been taken.
+  const bool waits = replica_.IsReadOnly() || turn_.Unless(erased_in_) != BatchId{};
+  std::size_t to_look_at = options_.looked_at_once;
+  std::size_t to_erase = waits ? 0 : options_.erased_at_once;
+  std::size_t to_collect = waits ? 0 : options_.collected_at_once;
+  bool has_more = false;
+  for (auto& [key, trimming] : trimmings_) {
+    if (!replica_.log().Holds(key)) continue;
+    has_more |= LookThrough(key, trimming, to_look_at);
+    Advance(key, trimming);
+    const std::size_t erased = replica_.log().Trim(key, trimming.ripe, to_erase);
+    to_erase -= erased;
+    figures_.trimmed += erased;
+    const std::size_t dead = trimming.dead.size();
+    const bool has_expired = trimming.looks_at_expired && to_collect != 0;
+    if (has_expired) {
+      collector_.HideExpired(key, trimming.expired_from, to_collect);
+      trimming.looks_at_expired = !trimming.expired_from.empty();
+    }
+    collector_.Collect(key, trimming.dead, to_collect, trimming.held);
+    const bool has_progress = erased != 0 || has_expired || trimming.dead.size() != dead;
+    const bool has_left =
+        !trimming.ripe.empty() || !trimming.dead.empty() || trimming.looks_at_expired;
+    has_more |= has_progress && has_left;
+    if (trimming.looks || has_left || has_progress) next_ = now.monotonic + kTrimLater;
+  }
+  const bool has_erased =
+      to_erase < options_.erased_at_once || to_collect < options_.collected_at_once;
+  if (has_erased && !waits) erased_in_ = turn_.Barrier();
+  if (has_more) next_ = now.monotonic + options_.interval;
+}
+
+void LogTrimmer::Describe(Moment, api::Report& report) const {
+  std::uint64_t waiting = 0;
+  std::uint64_t held = 0;
+  for (const auto& [key, trimming] : trimmings_) {
+    waiting += trimming.waiting.size() + trimming.ripe.size();
+    held += trimming.dead.size() + trimming.held.size();
+  }
+  report.Show({"log", "trimmed"}, figures_.trimmed);
+  report.Show({"log", "waiting"}, waiting);
+  report.Show({"deleted", "collected"}, collector_.figures().rows);
+  report.Show({"deleted", "waiting"}, held);
+  report.Show({"deleted", "expired"}, collector_.figures().expired);
+  report.Counter("values_expired_total", "Values that were erased because their time was over.",
+                 collector_.figures().expired);
+  report.Counter("rows_collected_total", "Deleted rows that left nothing behind.",
+                 collector_.figures().rows);
+  report.Gauge("deletes_waiting",
+               "Deletes whose rows go once every region holds all that was known of them.", held);
+  report.Counter("log_rows_trimmed_total", "Log rows of overwritten mutations that were erased.",
+                 figures_.trimmed);
+  report.Gauge("log_rows_waiting",
+               "Log rows of overwritten mutations that go once every region holds what overwrote "
+               "them.",
+               waiting);
+}
+
+}  // namespace meridian::local

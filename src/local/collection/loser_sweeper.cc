@@ -1,0 +1,82 @@
+#include "local/collection/loser_sweeper.h"
+
+#include <algorithm>
+#include <variant>
+
+#include "base/fail_stop.h"
+#include "crdt/types/types.h"
+
+namespace meridian::local {
+
+const crdt::Version* WinnerOverOthers(const topology::Topology& topology, const Bytes& storage_key,
+                                      const crdt::Row& row) {
+  const auto is_live = [](const crdt::Version& version) { return version.value.has_value(); };
+  if (std::ranges::count_if(row.versions, is_live) < 2) return nullptr;
+  const crdt::RowKey key = OrStop(crdt::ParseStorageKey(storage_key));
+  const topology::Namespace* const space = topology.FindNamespace(key.space);
+  if (space == nullptr) return nullptr;
+  const crdt::Type type = crdt::TypeOf(space->policy, key.element);
+  const bool is_lww = std::holds_alternative<crdt::LwwRegister>(type);
+  return is_lww ? crdt::LwwRegister::WinnerOf(row) : nullptr;
+}
+
+// One node in one region, so that it is deleted once.
+bool LoserSweeper::IsMine(crdt::PartitionKey key) const {
+  const topology::Topology& topology = ring_.topology();
+  const auto serves = [&](const auto& replicas) {
+    return topology::Topology::Serves(*topology.FindRegion(replicas.first));
+  };
+  const auto& regions = topology.FindPlacement(key.placement)->replicas;
+  const auto first = std::ranges::find_if(regions, serves);
+  if (first == regions.end() || first->first != ring_.self().region) return false;
+  const topology::PreferenceList* const list = ring_.ListOf(key);
+  return list != nullptr && list->primaries != 0 && list->nodes[0].value == ring_.self().number;
+}
+
+void LoserSweeper::OnRow(const Bytes& storage_key, const crdt::Row& row) {
+  if (noted_.size() >= options_.noted_most) return;
+  if (WinnerOverOthers(ring_.topology(), storage_key, row) == nullptr) return;
+  noted_.push_back(storage_key);
+  next_ = Instant{};
+}
+
+void LoserSweeper::Tick(Moment now) {
+  if (now.monotonic < next_) return;
+  for (std::size_t i = 0; i < options_.deleted_at_once && !noted_.empty(); ++i) {
+    const Bytes storage_key = std::move(noted_.front());
+    noted_.pop_front();
+    Sweep(now, storage_key);
+  }
+  next_ = noted_.empty() ? kNever : now.monotonic + options_.interval;
+}
+
+void LoserSweeper::Sweep(Moment now, const Bytes& storage_key) {
+  const crdt::RowKey key = OrStop(crdt::ParseStorageKey(storage_key));
+  const crdt::PartitionKey partition = ring_.PartitionOfToken(key.placement, key.token());
+  if (!IsMine(partition) || !coordinator_.MayRun(key)) return;
+  const std::optional<crdt::Row> row = replica_.TryRead(key, key.token());
+  if (!row) return;
+  const crdt::Version* const winner = WinnerOverOthers(ring_.topology(), storage_key, *row);
+  if (winner == nullptr) return;
+  const auto now_ms = EpochMilliseconds(now.wall);
+  const bool is_old = winner->stamp.wall() + options_.kept < now.wall;
+  if (!is_old && !winner->HasExpired(now_ms)) return;
+  PutOrder order;
+  order.key = key;
+  for (const crdt::Version& version : row->versions) {
+    if (version.value && version.dot != winner->dot) order.only.push_back(version.dot);
+  }
+  order.w = ring_.ListOf(partition)->primaries / 2 + 1;
+  order.timeout = std::chrono::seconds(5);
+  order.sloppy = false;
+  swept_ += order.only.size();
+  coordinator_.Put(now, std::move(order));
+}
+
+void LoserSweeper::Describe(Moment, api::Report& report) const {
+  report.Show({"conflicts", "swept"}, swept_);
+  report.Counter("conflicts_swept_total",
+                 "Values that had lost against a later one, and were deleted after a day.", swept_);
+}
+
+}  // namespace meridian::local

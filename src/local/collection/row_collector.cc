@@ -1,0 +1,129 @@
+#include "local/collection/row_collector.h"
+
+#include <algorithm>
+
+#include "base/fail_stop.h"
+#include "local/collection/loser_sweeper.h"
+#include "local/replica/log_keys.h"
+
+namespace meridian::local {
+namespace {
+
+bool IsLive(const crdt::Version& version) {
+  return version.value.has_value();
+}
+
+// Whether `cut` has every dot that the context claims.
+bool HasAllOf(const crdt::SeenVector& cut, const crdt::Context& context) {
+  return std::ranges::all_of(context.entries(), [&](const crdt::Dot& last) {
+    const crdt::IntervalSet* const sequences = cut.SequencesOf(last.actor);
+    if (sequences == nullptr) return false;
+    const crdt::Interval& first = sequences->intervals().front();
+    return first.first == 1 && first.last >= last.sequence;
+  });
+}
+
+}  // namespace
+
+void RowCollector::Collect(crdt::PartitionKey key, std::vector<crdt::Dot>& dead,
+                           std::size_t& budget, std::vector<crdt::Dot>& held) {
+  std::vector<crdt::Dot> early;
+  for (; !dead.empty() && budget > 0; --budget) {
+    const crdt::Dot dot = dead.back();
+    dead.pop_back();
+    const Fate fate = replica_.log().MayTrim(key, dot) ? CollectOne(key, dot) : Fate::kEarly;
+    if (fate == Fate::kEarly) early.push_back(dot);
+    if (fate == Fate::kHeld) held.push_back(dot);
+  }
+  dead.insert(dead.begin(), early.begin(), early.end());
+}
+
+RowCollector::Fate RowCollector::CollectOne(crdt::PartitionKey key, const crdt::Dot& dot) {
+  const auto logged = OrStop(turn_.Get(Column::kLog, LogKey(key, dot)));
+  if (!logged) return Fate::kDone;  // it went with another one of its row, or was overwritten
+  const Bytes storage_key = OrStop(StorageKeyOfLog(key, *logged));
+  const auto stored = OrStop(turn_.Get(Column::kData, storage_key));
+  const std::optional<crdt::Row> row =
+      stored ? replica_.Decoded(storage_key, *stored) : crdt::Row{};
+  if (!row) return Fate::kDone;  // the audit is told
+  if (std::ranges::none_of(row->versions, IsLive)) {
+    const Fate fate = FateOf(key, *row);
+    if (fate != Fate::kDone) return fate;
+    Erase(key, storage_key, *row);
+    turn_.Erase(Column::kLog, LogKey(key, dot));
+    return fate;
+  }
+  const crdt::Version* const shown = row->Find(dot);
+  if (shown == nullptr) replica_.log().NoteOverwritten(key, dot);
+  if (shown == nullptr || IsLive(*shown)) return Fate::kDone;
+  if (!replica_.log().Cut(key).Contains(dot)) return Fate::kHeld;
+  crdt::Row without = *row;
+  std::erase_if(without.versions, [&](const crdt::Version& version) { return version.dot == dot; });
+  replica_.Hide(storage_key, *row, std::move(without));
+  ++figures_.tombstones;
+  return Fate::kDone;
+}
+
+RowCollector::Fate RowCollector::FateOf(crdt::PartitionKey key, const crdt::Row& row) const {
+  const PartitionLog& log = replica_.log();
+  if (!HasAllOf(log.Cut(key), row.context)) return Fate::kHeld;
+  const bool is_early = std::ranges::any_of(
+      row.versions, [&](const crdt::Version& version) { return !log.MayTrim(key, version.dot); });
+  return is_early ? Fate::kEarly : Fate::kDone;
+}
+
+void RowCollector::Erase(crdt::PartitionKey key, const Bytes& storage_key, const crdt::Row& row) {
+  for (const crdt::Version& version : row.versions) {
+    turn_.Erase(Column::kLog, LogKey(key, version.dot));
+  }
+  figures_.tombstones += row.versions.size();
+  if (row.context.empty()) return;  // it was gone already
+  replica_.Erase(storage_key, OrStop(crdt::ParseStorageKey(storage_key)).token());
+  ++figures_.rows;
+}
+
+void RowCollector::HideExpired(crdt::PartitionKey key, Bytes& from, std::size_t& budget) {
+  struct Noted {
+    Bytes key;
+    Bytes row;
+  };
+  std::vector<Noted> all;
+  const Bytes begin = from.empty() ? ExpiryKey(key, {}) : from;
+  const Bytes end = ExpiryKey(key, {replica_.log().PassedMs(key), {}});
+  from.clear();
+  if (begin >= end) return;
+  OrStop(turn_.Scan(Column::kDead, begin, end, [&](const Entry& entry) {
+    if (all.size() == budget) {
+      from.assign(entry.key);
+      return false;
+    }
+    all.push_back({Bytes(entry.key), OrStop(StorageKeyOfLog(key, entry.value))});
+    return true;
+  }));
+  budget -= all.size();
+  for (Noted& noted : all) {
+    if (!HideOne(key, ExpiryOfKey(noted.key).dot, noted.row)) continue;
+    turn_.Erase(Column::kDead, std::move(noted.key));
+  }
+}
+
+bool RowCollector::HideOne(crdt::PartitionKey key, const crdt::Dot& dot, const Bytes& storage_key) {
+  if (!replica_.log().Cut(key).Contains(dot)) return false;
+  const auto stored = OrStop(turn_.Get(Column::kData, storage_key));
+  const std::optional<crdt::Row> row =
+      stored ? replica_.Decoded(storage_key, *stored) : crdt::Row{};
+  if (!row || !row->Has(dot)) return true;  // it was overwritten
+  const crdt::Version* const winner =
+      WinnerOverOthers(replica_.ring().topology(), storage_key, *row);
+  if (winner != nullptr && winner->dot == dot) {
+    if (on_hiding_) on_hiding_(storage_key, *row);
+    return false;
+  }
+  crdt::Row without = *row;
+  std::erase_if(without.versions, [&](const crdt::Version& version) { return version.dot == dot; });
+  replica_.Hide(storage_key, *row, std::move(without));
+  ++figures_.expired;
+  return true;
+}
+
+}  // namespace meridian::local

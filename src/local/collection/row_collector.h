@@ -1,0 +1,72 @@
+// Takes away what deletes leave behind: tombstones, and rows that show nothing any more.
+//
+//     milk  {A:7}  [A:7 deleted]        the stable cut holds A:1 .. A:7
+//     (nothing)                         and no log row of it
+//
+// A tombstone is there for those who may still show what it deleted. When everybody holds all that
+// a row was made of, nobody does. "All" means every mutation that the row's context claims, not
+// only the last of each actor: one that is still on its way to somebody would live there for ever.
+// From then on a late copy is kept out by the seen vector, which remembers every dot.
+//
+// What has expired goes like what was deleted, once every replica's clock has passed the instant: a
+// clock that is hours ahead takes nothing away that others still show.
+//
+// Each replica decides by itself, and nothing is sent.
+
+#pragma once
+
+#include <functional>
+#include <vector>
+
+#include "local/replica/replica.h"
+
+namespace meridian::local {
+
+struct RowCollectorFigures {
+  std::uint64_t rows = 0;        // that are gone
+  std::uint64_t tombstones = 0;  // with them, or from rows that show something else
+  std::uint64_t expired = 0;     // versions
+};
+
+class RowCollector {
+ public:
+  // Both must outlive this object.
+  RowCollector(Turn& turn, Replica& replica) : turn_(turn), replica_(replica) {}
+
+  // Looks at the rows of the last of these dots, at most `budget`, which is reduced. Takes them off
+  // the list, but for those that no checkpoint has yet. Dots whose rows have to stay until the cut
+  // has grown are added to `held`.
+  void Collect(crdt::PartitionKey key, std::vector<crdt::Dot>& dead, std::size_t& budget,
+               std::vector<crdt::Dot>& held);
+
+  // Takes versions out of their rows that have expired for everybody, in the order of their ends.
+  // Looks at `budget` of them at most, which is reduced, from the note `from` on. Moves `from`
+  // behind what it has looked at, and clears it at the end of all.
+  void HideExpired(crdt::PartitionKey key, Bytes& from, std::size_t& budget);
+
+  // Under `lww` an expired value stays as long as there are others that it has won against: they
+  // would be shown again. Is called with such rows, so that those are deleted.
+  using OnHiding = std::function<void(const Bytes& storage_key, const crdt::Row& row)>;
+  void Watch(OnHiding on_hiding) { on_hiding_ = std::move(on_hiding); }
+
+  const RowCollectorFigures& figures() const { return figures_; }
+
+ private:
+  enum class Fate {
+    kDone,
+    kEarly,  // no checkpoint has all of it yet
+    kHeld,   // somebody may still lack something of it
+  };
+  Fate CollectOne(crdt::PartitionKey key, const crdt::Dot& dot);
+  Fate FateOf(crdt::PartitionKey key, const crdt::Row& row) const;
+  void Erase(crdt::PartitionKey key, const Bytes& storage_key, const crdt::Row& row);
+  // False when it has to stay until the cut has grown.
+  bool HideOne(crdt::PartitionKey key, const crdt::Dot& dot, const Bytes& storage_key);
+
+  Turn& turn_;
+  Replica& replica_;
+  OnHiding on_hiding_;
+  RowCollectorFigures figures_;
+};
+
+}  // namespace meridian::local

@@ -1,0 +1,11 @@
+#include "local/messages/collection_messages.h"
+
+#include "base/tagged_codec.h"
+
+namespace meridian {
+
+template struct TaggedCodec<local::CutQuestion>;
+template struct TaggedCodec<local::CutAnswer>;
+template struct TaggedCodec<local::Trimmed>;
+
+}  // namespace meridian

@@ -1,0 +1,80 @@
+// What is said so that logs can be trimmed: what everybody holds, and what was trimmed already.
+//
+//     first primary of a partition          its other primaries; gateways, for other regions
+//     CutQuestion (what it had seen)   ─>
+//                                      <─   CutAnswer, from who holds all of that durably
+//     CutQuestion (it is the cut)      ─>   all primaries may trim what it replaces
+//
+//     who lacks rows                        who has them, and a log that was trimmed
+//     CatchUpRequest, LogRead, ...     ─>
+//                                      <─   Trimmed: these dots were overwritten. And the rows
+
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "base/codec.h"
+#include "crdt/partition_key.h"
+#include "local/messages/message.h"
+
+namespace meridian::local {
+
+// Names a seen vector of a partition that its receiver knows.
+struct PartitionDigest {
+  crdt::PartitionKey key;
+  Fixed64 seen;
+
+  friend bool operator==(const PartitionDigest&, const PartitionDigest&) = default;
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(key, seen);
+  }
+};
+
+// "Do you hold all of this?", or, when that was answered by all, "everybody holds all of this".
+struct CutQuestion {
+  static constexpr std::uint8_t kNumber = 60;
+  static constexpr Needs kNeeds{.incarnation = true, .same_view = true};
+
+  bool is_cut = false;
+  std::vector<crdt::PartitionSeen> partitions;
+  std::uint64_t passed_ms = 0;  // of a cut: every replica's clock has passed that
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(is_cut, partitions, passed_ms);
+  }
+};
+// The partitions of which it is so. A gateway passes on what another region answers.
+struct CutAnswer {
+  static constexpr std::uint8_t kNumber = 61;
+  static constexpr Needs kNeeds{};
+
+  RegionId region;
+  bool is_cut = false;
+  std::vector<PartitionDigest> held;
+  std::uint64_t clock_ms = 0;  // of who answers, since 1970; of a region its earliest
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(region, is_cut, held, clock_ms);
+  }
+};
+
+// Dots that were asked for, were overwritten, and are in no log any more: to be marked as seen.
+// What overwrote them comes like every row.
+struct Trimmed {
+  static constexpr std::uint8_t kNumber = 62;
+  static constexpr Needs kNeeds{.room = true, .incarnation = true};
+
+  std::uint64_t id = 0;  // of the question
+  std::vector<crdt::PartitionSeen> partitions;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(id, partitions);
+  }
+};
+
+}  // namespace meridian::local

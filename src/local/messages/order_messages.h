@@ -1,0 +1,116 @@
+// What the primaries of a slot say to put conditional writes in order (local/ordered).
+//
+//     proposer                                    voter
+//     prepare: ballot, keys             ─>       and the latest ballot that is known to be written
+//                                       <─        promise: its vote so far, its rows of the keys
+//     accept: ballot, rows to be written ─>
+//                                       <─        accepted
+//     (the rows are replicated as those of any put are, with Replicate)
+//     done: ballot                      ─>
+//
+//     tell votes: from a slot on        ─>
+//                                       <─        votes: a page of them; empty when none are left
+//
+// A voter that has promised a higher ballot refuses, and says which. All promises and votes are
+// durable before they are sent.
+
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <vector>
+
+#include "base/codec.h"
+#include "base/ids.h"
+#include "crdt/row.h"
+#include "crdt/row_key.h"
+#include "crdt/row_update.h"
+#include "local/messages/message.h"
+
+namespace meridian::local {
+
+// What is decided in order: all keys of a placement whose tokens begin with the same 14 bits.
+struct OrderSlot {
+  PlacementId placement;
+  std::uint16_t slot = 0;  // 0 .. 16383
+
+  static OrderSlot Of(const crdt::RowKey& key) {
+    return {key.placement, static_cast<std::uint16_t>(key.token().value >> kTokenBitsBelow)};
+  }
+  // The lowest token of the slot.
+  Token token() const { return {std::uint64_t{slot} << kTokenBitsBelow}; }
+
+  friend auto operator<=>(const OrderSlot&, const OrderSlot&) = default;
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(placement, slot);
+    codec::Require(slot < kCount, "no such slot");
+  }
+
+  static constexpr std::uint16_t kCount = 16384;
+  static constexpr unsigned kTokenBitsBelow = 50;
+};
+
+// Each start of a node has ballots of its own, so that none is used for two proposals.
+struct OrderBallot {
+  std::uint64_t round = 0;  // 0: none
+  Actor proposer;
+
+  friend auto operator<=>(const OrderBallot&, const OrderBallot&) = default;
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(round, proposer);
+  }
+};
+
+// What a voter must not forget of a slot.
+struct SlotVote {
+  std::uint16_t slot = 0;
+  OrderBallot promised;  // nothing below this is voted for
+  OrderBallot accepted;  // the last proposal that was voted for
+  bool is_open = false;  // it is not known whether its rows are written
+  std::vector<crdt::RowUpdate> rows;
+
+  friend bool operator==(const SlotVote&, const SlotVote&) = default;
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(slot, promised, accepted, is_open, rows);
+    codec::Require(slot < OrderSlot::kCount, "no such slot");
+    codec::Require(is_open || rows.empty(), "rows of a proposal that is done");
+  }
+};
+
+enum class OrderCallKind : std::uint8_t {
+  kPrepare,    // "vote for nothing below this ballot, and tell me what you have of these keys";
+               // `votes` may have one that is written
+  kPromise,    // "I will not"; `votes` has the own one, `held` the rows
+  kAccept,     // "vote for the rows in `votes`"
+  kAccepted,   // "I have"
+  kRefuse,     // "I have promised more", which `votes` says
+  kDone,       // "what had this ballot is written"
+  kTellVotes,  // "tell me your votes from this slot on"; the ballot names the question
+  kVotes,      // the answer, with the question's slot and ballot
+};
+
+struct OrderCall {
+  static constexpr std::uint8_t kNumber = 63;
+  static constexpr Needs kNeeds{.room = true, .incarnation = true, .same_view = true};
+
+  OrderCallKind kind = OrderCallKind::kPrepare;
+  OrderSlot slot;
+  OrderBallot ballot;
+  std::vector<crdt::RowKey> keys;
+  std::vector<crdt::Row> held;  // as many as keys were asked for
+  std::vector<SlotVote> votes;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(kind, slot, ballot, keys, held, votes);
+    codec::Require(kind <= OrderCallKind::kVotes, "unknown call");
+    const bool has_vote = kind == OrderCallKind::kPromise || kind == OrderCallKind::kAccept ||
+                          kind == OrderCallKind::kRefuse;
+    codec::Require(!has_vote || votes.size() == 1, "one vote is expected");
+  }
+};
+
+}  // namespace meridian::local

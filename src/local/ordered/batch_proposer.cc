@@ -1,0 +1,527 @@
+#include "local/ordered/batch_proposer.h"
+
+#include <algorithm>
+#include <ranges>
+
+#include "base/check.h"
+#include "crdt/types/types.h"
+#include "local/hints/stand_ins.h"
+
+namespace meridian::local {
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr Duration kSilentLeast = milliseconds(40);
+constexpr Duration kSilentMost = milliseconds(250);
+constexpr Duration kPauseLeast = milliseconds(5);
+constexpr Duration kPauseSpread = milliseconds(20);  // doubled with each round, up to four times
+constexpr Duration kLookInterval = milliseconds(500);
+constexpr Duration kOrphansApart = milliseconds(400);  // by which voters draw apart
+constexpr Duration kOrphanPatience = std::chrono::seconds(5);
+constexpr std::size_t kOrphansAtOnce = 64;
+
+// Who was outbid waits for a while that differs from the other's.
+Duration PauseOf(const OrderBallot& ballot, unsigned rounds) {
+  const Duration spread = kPauseSpread * (1U << std::min(rounds, 4U));
+  const std::uint64_t mixed =
+      (ballot.round * 2654435761U + ballot.proposer.node().value * 40503U) >> 4;
+  return kPauseLeast +
+         Duration(static_cast<Duration::rep>(mixed % static_cast<std::uint64_t>(spread.count())));
+}
+
+crdt::ContextToken TokenOf(const crdt::Row& row) {
+  return {row.context, row.MaxStamp(), std::nullopt};
+}
+
+enum class Phase {
+  kQueued,     // another batch of the slot runs
+  kPreparing,  // asks for promises
+  kProposing,  // waits until it may mint
+  kAccepting,  // asks for votes
+  kWriting,    // the proposal is decided, and its rows are on their way
+  kPausing,    // was outbid
+};
+
+}  // namespace
+
+// An own proposal. While it is here, it is not known whether it was decided.
+struct BatchProposer::Attempt {
+  std::vector<crdt::RowUpdate> rows;
+  std::vector<std::size_t> keys;  // of the rows, by their place in the order
+  std::vector<crdt::Dot> dots;    // of the rows
+  std::vector<crdt::Row> before;
+};
+struct BatchProposer::Batch {
+  std::uint64_t id = 0;
+  BatchOrder order;  // without keys: only ends what is open in the slot
+  OrderSlot slot;
+  crdt::PartitionKey partition;
+  Instant deadline;
+  Phase phase = Phase::kQueued;
+  OrderBallot ballot;
+  Majorities quorum;
+  std::size_t voters = 0;  // of `quorum`, when it began
+  Bytes message;           // for those who are silent
+  Instant next = kNever;
+  unsigned rounds = 0;
+
+  OrderBallot written;          // the latest proposal that is known to be
+  bool is_even = true;          // whether all promises know the same latest proposal
+  SlotVote latest;              // the proposal with the highest ballot that promises told of
+  std::vector<crdt::Row> held;  // of the keys, by all promises
+  std::vector<Attempt> attempts;
+  BatchDecision decision;  // of the own proposal to come
+
+  std::vector<crdt::RowUpdate> rows;  // that are voted for, or written
+  std::uint64_t write_id = 0;
+  std::optional<BatchOutcome> outcome;  // once the rows are written; none: it begins again
+};
+
+BatchProposer::BatchProposer(const topology::Ring& ring, Turn& turn, Replica& replica,
+                             SlotVoter& voter, const Liveness& liveness,
+                             BatchProposerOptions options)
+    : ring_(ring),
+      turn_(turn),
+      replica_(replica),
+      voter_(voter),
+      liveness_(liveness),
+      options_(options),
+      clock_(options.clock_drift_max) {}
+
+BatchProposer::~BatchProposer() = default;
+
+bool BatchProposer::MayPropose(crdt::PartitionKey partition) const {
+  return replica_.HasStarted() && ring_.IsMine(partition) && !replica_.Lacks(partition);
+}
+
+BatchOutcome BatchProposer::OutcomeOf(const Batch& batch, BatchStatus status) const {
+  BatchOutcome outcome;
+  outcome.ticket = batch.order.ticket;
+  outcome.status = status;
+  outcome.keys = batch.order.keys;
+  outcome.before = batch.held;
+  for (const crdt::Row& row : batch.held) outcome.after.push_back(TokenOf(row));
+  return outcome;
+}
+
+BatchOutcome BatchProposer::Success(BatchOutcome outcome, const Attempt& attempt) {
+  outcome.status = BatchStatus::kDone;
+  outcome.before = attempt.before;
+  for (std::size_t i = 0; i < attempt.rows.size(); ++i) {
+    outcome.after[attempt.keys[i]] = TokenOf(attempt.rows[i].row);
+  }
+  return outcome;
+}
+
+void BatchProposer::Run(Moment now, BatchOrder order) {
+  MERIDIAN_CHECK(!order.keys.empty());
+  auto added = std::make_unique<Batch>();
+  Batch& batch = *added;
+  batch.slot = OrderSlot::Of(order.keys.front());
+  batch.partition = voter_.PartitionOf(batch.slot);
+  batch.deadline = std::min(now.monotonic + order.timeout, order.begin_by);
+  batch.order = std::move(order);
+  const auto refuse = [&](BatchStatus status) { outcomes_.push_back(OutcomeOf(batch, status)); };
+  if (!MayPropose(batch.partition)) return refuse(BatchStatus::kNotReady);
+  if (batches_.size() >= options_.in_flight_max) return refuse(BatchStatus::kOverloaded);
+  const Majorities writers = Majorities::OfWriters(ring_, batch.partition);
+  if (!writers.CanBeMet([&](NodeId node) { return node == self() || liveness_.IsUp(node); })) {
+    const topology::PreferenceList& list = *ring_.ListOf(batch.partition);
+    refuse(BatchStatus::kTooFewUp);
+    outcomes_.back().reached = CountHealthy(list, liveness_, self(), false);
+    outcomes_.back().needed = list.primaries / 2 + 1;
+    return;
+  }
+  ++counters_.batches;
+  Add(now, std::move(added));
+}
+
+void BatchProposer::Add(Moment now, std::unique_ptr<Batch> batch) {
+  const std::uint64_t id = batch->id = ++last_id_;
+  std::deque<std::uint64_t>& queue = slots_[batch->slot];
+  queue.push_back(id);
+  timers_.Arm(batch->deadline, id);
+  Batch& added = *batches_.emplace(id, std::move(batch)).first->second;
+  if (queue.front() == id) Prepare(now, added);
+}
+
+BatchProposer::Batch* BatchProposer::Running(OrderSlot slot) {
+  const auto queue = slots_.find(slot);
+  return queue == slots_.end() ? nullptr : batches_.at(queue->second.front()).get();
+}
+
+void BatchProposer::Prepare(Moment now, Batch& batch) {
+  if (batch.attempts.empty()) LeaveLane(now, batch.id, batch.partition);
+  batch.phase = Phase::kPreparing;
+  ++batch.rounds;
+  highest_round_ = std::max(highest_round_, voter_.PromisedRound(batch.slot)) + 1;
+  batch.ballot = {highest_round_, replica_.actor()};
+  batch.latest = {};
+  batch.is_even = true;
+  batch.held.assign(batch.order.keys.size(), {});
+  batch.outcome.reset();
+  const SlotVote written{batch.slot.slot, {}, batch.written, false, {}};
+  AskVoters(now, batch,
+            {OrderCallKind::kPrepare, batch.slot, batch.ballot, batch.order.keys, {}, {written}});
+}
+
+void BatchProposer::AskVoters(Moment now, Batch& batch, const OrderCall& call) {
+  batch.quorum = Majorities::OfVoters(ring_, batch.partition);
+  batch.voters = batch.quorum.waiting().size();
+  batch.message = Pack(call);
+  AskSilent(now, batch);
+  std::optional<OrderCall> own = voter_.Answer(now, call);
+  // A refusal is no news: others have promised as much, and say so.
+  if (own && own->kind != OrderCallKind::kRefuse) {
+    own_answers_.emplace_back(turn_.Open(), std::move(*own));
+  }
+}
+
+void BatchProposer::AskSilent(Moment now, Batch& batch) {
+  for (const NodeId node : batch.quorum.waiting()) {
+    if (node != self()) turn_.Send(ring_.Process(node), batch.message);
+  }
+  const Duration left = std::max(batch.deadline - now.monotonic, Duration(1));
+  batch.next = now.monotonic + std::clamp(left / 8, kSilentLeast, kSilentMost);
+  timers_.Arm(batch.next, batch.id);
+}
+
+void BatchProposer::OnAnswer(Moment now, NodeId from, OrderCall call) {
+  if (call.kind == OrderCallKind::kRefuse) {
+    highest_round_ = std::max(highest_round_, call.votes.front().promised.round);
+  }
+  Batch* const running = Running(call.slot);
+  if (running == nullptr || running->ballot != call.ballot) return;
+  Batch& batch = *running;
+  if (now.monotonic >= batch.deadline) return Fail(now, batch, BatchStatus::kTimedOut);
+  if (call.kind == OrderCallKind::kPromise) return OnPromise(now, from, batch, std::move(call));
+  if (call.kind == OrderCallKind::kRefuse) return OnRefused(now, batch);
+  if (call.kind != OrderCallKind::kAccepted || batch.phase != Phase::kAccepting) return;
+  batch.quorum.Record(from);
+  if (batch.quorum.IsMet()) WriteRows(now, batch);
+}
+
+void BatchProposer::OnPromise(Moment now, NodeId from, Batch& batch, OrderCall call) {
+  if (batch.phase != Phase::kPreparing || call.held.size() != batch.held.size()) return;
+  SlotVote& vote = call.votes.front();
+  const bool is_first = batch.quorum.waiting().size() == batch.voters;
+  const bool is_same =
+      vote.accepted == batch.latest.accepted && vote.is_open == batch.latest.is_open;
+  batch.is_even = batch.is_even && (is_first || is_same);
+  const bool ends = vote.accepted == batch.latest.accepted && !vote.is_open;
+  if (vote.accepted > batch.latest.accepted || ends) batch.latest = std::move(vote);
+  for (std::size_t i = 0; i < batch.held.size(); ++i) {
+    batch.held[i] = crdt::Join(batch.held[i], std::move(call.held[i]));
+  }
+  batch.quorum.Record(from);
+  if (batch.quorum.IsMet()) Judge(now, batch);
+}
+
+// What is open comes first, and then this batch again, which is to see it.
+void BatchProposer::Judge(Moment now, Batch& batch) {
+  if (batch.latest.is_open) {
+    ++counters_.finished;
+    return AskForVotes(now, batch, std::move(batch.latest.rows));
+  }
+  if (batch.order.keys.empty()) {
+    TellDone(now, batch, batch.latest.accepted);
+    return End(now, batch.id, std::nullopt);
+  }
+  if (!batch.is_even) {
+    batch.written = batch.latest.accepted;
+    return Prepare(now, batch);
+  }
+  if (const Attempt* const decided = Decided(batch)) {
+    BatchOutcome done = Success(OutcomeOf(batch, BatchStatus::kDone), *decided);
+    GiveUpAttempts(batch);
+    return End(now, batch.id, std::move(done));
+  }
+  batch.decision = batch.order.decide(batch.held);
+  if (!batch.decision.writes.empty()) return Propose(now, batch);
+  BatchOutcome outcome =
+      OutcomeOf(batch, batch.decision.is_met ? BatchStatus::kDone : BatchStatus::kNotMet);
+  if (batch.attempts.empty()) return End(now, batch.id, std::move(outcome));
+  // An own proposal may have a vote somewhere. A later one, of nothing, sees that it never wins.
+  AskForVotes(now, batch, {});
+  batch.outcome = std::move(outcome);
+}
+
+const BatchProposer::Attempt* BatchProposer::Decided(const Batch& batch) const {
+  for (const Attempt& attempt : batch.attempts | std::views::reverse) {
+    if (batch.held[attempt.keys.front()].context.Covers(attempt.dots.front())) return &attempt;
+  }
+  return nullptr;
+}
+
+bool BatchProposer::IsFirstInLane(std::uint64_t id, crdt::PartitionKey partition) {
+  std::deque<std::uint64_t>& lane = lanes_[partition];
+  if (std::ranges::find(lane, id) == lane.end()) lane.push_back(id);
+  return lane.front() == id;
+}
+
+void BatchProposer::LeaveLane(Moment now, std::uint64_t id, crdt::PartitionKey partition) {
+  const auto lane = lanes_.find(partition);
+  if (lane == lanes_.end() || std::erase(lane->second, id) == 0) return;
+  if (lane->second.empty()) {
+    lanes_.erase(lane);
+    return;
+  }
+  const std::uint64_t next = lane->second.front();
+  Batch& batch = *batches_.at(next);
+  if (batch.phase == Phase::kProposing) Propose(now, batch);
+}
+
+void BatchProposer::GiveUpAttempts(Batch& batch) {
+  if (!std::exchange(batch.attempts, {}).empty()) {
+    replica_.minter().EndOrdered(batch.partition);
+  }
+}
+
+void BatchProposer::Propose(Moment now, Batch& batch) {
+  batch.phase = Phase::kProposing;
+  if (!IsFirstInLane(batch.id, batch.partition)) return;
+  if (!replica_.minter().MayMintOrdered(batch.partition)) return;  // OnDurable goes on
+  Attempt attempt = Mint(now, batch, batch.decision);
+  std::vector<crdt::RowUpdate> rows = attempt.rows;
+  batch.attempts.push_back(std::move(attempt));
+  AskForVotes(now, batch, std::move(rows));
+  batch.outcome = Success(OutcomeOf(batch, BatchStatus::kDone), batch.attempts.back());
+}
+
+// The rows also list the dots of own proposals that this one replaces: if it wins, those never do.
+BatchProposer::Attempt BatchProposer::Mint(Moment now, const Batch& batch,
+                                           const BatchDecision& decision) {
+  Attempt attempt;
+  attempt.before = batch.held;
+  for (const BatchWrite& write : decision.writes) {
+    const crdt::RowKey& key = batch.order.keys[write.key];
+    const crdt::Row& held = batch.held[write.key];
+    const topology::Namespace& space = *ring_.topology().FindNamespace(key.space);
+    std::optional<crdt::Change> change =
+        crdt::ChangeOf(crdt::TypeOf(space.policy, key.element), held,
+                       {write.value, TokenOf(held), write.expires_ms, {}, {}}, {});
+    MERIDIAN_CHECK(change.has_value());  // it leaves nothing beside itself
+    change->dot = replica_.minter().MintOrdered(batch.partition);
+    change->stamp = clock_.Next(now.wall, held.MaxStamp());
+    attempt.dots.push_back(change->dot);
+    attempt.keys.push_back(write.key);
+    attempt.rows.push_back({key, crdt::Updated(held, *std::move(change)), {}});
+  }
+  std::vector<crdt::Dot>& listed = attempt.rows.front().listed;
+  for (const Attempt& before : batch.attempts) {
+    listed.insert(listed.end(), before.dots.begin(), before.dots.end());
+  }
+  return attempt;
+}
+
+void BatchProposer::AskForVotes(Moment now, Batch& batch, std::vector<crdt::RowUpdate> rows) {
+  batch.phase = Phase::kAccepting;
+  batch.rows = std::move(rows);
+  const SlotVote vote{batch.slot.slot, batch.ballot, batch.ballot, true, batch.rows};
+  AskVoters(now, batch, {OrderCallKind::kAccept, batch.slot, batch.ballot, {}, {}, {vote}});
+}
+
+void BatchProposer::OnRefused(Moment now, Batch& batch) {
+  if (batch.phase != Phase::kPreparing && batch.phase != Phase::kAccepting) return;
+  ++counters_.outbid;
+  batch.phase = Phase::kPausing;
+  batch.next = now.monotonic + PauseOf(batch.ballot, batch.rounds);
+  timers_.Arm(batch.next, batch.id);
+}
+
+// Decided: whoever asks from now on is told of these rows, and would write them as well.
+void BatchProposer::WriteRows(Moment now, Batch& batch) {
+  const bool is_own = batch.outcome && !batch.rows.empty();
+  const bool closes = batch.outcome && batch.rows.empty();
+  batch.phase = Phase::kWriting;
+  batch.quorum = Majorities::OfWriters(ring_, batch.partition);
+  bool is_kept = true;
+  for (const crdt::RowUpdate& row : batch.rows) {
+    if (is_own && ring_.LeavesRegion(row.key.placement)) minted_.push_back({row, turn_.Open()});
+    is_kept = replica_.Apply(row) && is_kept;
+  }
+  if (is_own && is_kept) batch.attempts.clear();  // all their dots are known here now
+  if (closes || (is_own && !is_kept)) GiveUpAttempts(batch);
+  if (batch.attempts.empty()) LeaveLane(now, batch.id, batch.partition);
+  batch.write_id = replica_.minter().NewMessageId();
+  writes_[batch.write_id] = batch.id;
+  batch.message = Pack(
+      Replicate{batch.write_id, batch.rows, RequestDeadline::Until(now.monotonic, batch.deadline)});
+  if (!batch.rows.empty()) AskSilent(now, batch);
+  const BatchId after = turn_.Barrier();
+  if (is_kept && after == BatchId{}) batch.quorum.Record(self());
+  if (is_kept && after != BatchId{}) own_copies_.emplace_back(after, batch.write_id);
+  EndIfWritten(now, batch);
+}
+
+void BatchProposer::EndIfWritten(Moment now, Batch& batch) {
+  if (!batch.quorum.IsMet() && !batch.rows.empty()) return;
+  writes_.erase(batch.write_id);
+  TellDone(now, batch, batch.ballot);
+  if (batch.outcome || batch.order.keys.empty())
+    return End(now, batch.id, std::move(batch.outcome));
+  batch.written = batch.ballot;
+  Prepare(now, batch);
+}
+
+void BatchProposer::TellDone(Moment now, const Batch& batch, OrderBallot ballot) {
+  const OrderCall done{OrderCallKind::kDone, batch.slot, ballot, {}, {}, {}};
+  const Bytes message = Pack(done);
+  const Majorities voters = Majorities::OfVoters(ring_, batch.partition);
+  for (const NodeId node : voters.waiting()) {
+    if (node != self()) turn_.Send(ring_.Process(node), message);
+  }
+  voter_.Answer(now, done);
+}
+
+bool BatchProposer::OnReplicateAck(Moment now, NodeId from, std::uint64_t id) {
+  const auto write = writes_.find(id);
+  if (write == writes_.end()) return false;
+  Batch& batch = *batches_.at(write->second);
+  batch.quorum.Record(from);
+  EndIfWritten(now, batch);
+  return true;
+}
+
+void BatchProposer::OnDurable(Moment now, BatchId up_to) {
+  std::vector<OrderCall> answers;
+  std::erase_if(own_answers_, [&](auto& answer) {
+    if (answer.first > up_to) return false;
+    answers.push_back(std::move(answer.second));
+    return true;
+  });
+  std::vector<std::uint64_t> copies;
+  std::erase_if(own_copies_, [&](const auto& copy) {
+    if (copy.first > up_to) return false;
+    copies.push_back(copy.second);
+    return true;
+  });
+  for (OrderCall& answer : answers) OnAnswer(now, self(), std::move(answer));
+  for (const std::uint64_t copy : copies) OnReplicateAck(now, self(), copy);
+  std::vector<std::uint64_t> first;
+  for (const auto& [partition, lane] : lanes_) first.push_back(lane.front());
+  for (const std::uint64_t id : first) {
+    const auto at = batches_.find(id);
+    if (at != batches_.end() && at->second->phase == Phase::kProposing) {
+      Propose(now, *at->second);
+    }
+  }
+}
+
+// Answers under the view before count for nothing. What was decided is written all the same.
+void BatchProposer::FollowView(Moment now) {
+  std::vector<std::uint64_t> ids;
+  for (const auto& [id, batch] : batches_) ids.push_back(id);
+  for (const std::uint64_t id : ids) {
+    const auto at = batches_.find(id);
+    if (at == batches_.end()) continue;
+    Batch& batch = *at->second;
+    const bool has_spaces = std::ranges::all_of(batch.order.keys, [&](const crdt::RowKey& key) {
+      return ring_.topology().FindNamespace(key.space) != nullptr;
+    });
+    if (!has_spaces || !MayPropose(batch.partition)) {
+      Fail(now, batch, BatchStatus::kNotReady);
+    } else if (batch.phase == Phase::kWriting) {
+      batch.quorum = Majorities::OfWriters(ring_, batch.partition);
+      AskSilent(now, batch);
+      own_copies_.emplace_back(turn_.Open(), batch.write_id);
+    } else if (batch.phase != Phase::kQueued) {
+      Prepare(now, batch);
+    }
+  }
+}
+
+void BatchProposer::Tick(Moment now) {
+  for (const std::uint64_t id : timers_.DueBy(now.monotonic)) {
+    const auto at = batches_.find(id);
+    if (at == batches_.end()) continue;
+    Batch& batch = *at->second;
+    if (now.monotonic >= batch.deadline) {
+      Fail(now, batch, BatchStatus::kTimedOut);
+    } else if (now.monotonic < batch.next || batch.phase == Phase::kQueued) {
+      continue;
+    } else if (batch.phase == Phase::kPausing) {
+      Prepare(now, batch);
+    } else if (batch.phase != Phase::kProposing) {
+      AskSilent(now, batch);
+    }
+  }
+  if (voter_.open() != 0 && now.monotonic >= next_look_) EndOrphans(now);
+}
+
+Instant BatchProposer::NextDeadline() const {
+  return voter_.open() == 0 ? timers_.Next() : std::min(timers_.Next(), next_look_);
+}
+
+// One voter after the other, so that they do not outbid each other.
+void BatchProposer::EndOrphans(Moment now) {
+  next_look_ = now.monotonic + kLookInterval;
+  const auto nodes = ring_.Nodes();
+  const auto rank = std::ranges::find(nodes, self()) - nodes.begin();
+  const Duration patience = options_.orphaned_after + kOrphansApart * (rank % 5);
+  std::size_t begun = 0;
+  for (const OrderSlot slot : voter_.OpenSince(now.monotonic - patience)) {
+    const crdt::PartitionKey partition = voter_.PartitionOf(slot);
+    if (slots_.contains(slot) || !MayPropose(partition)) continue;
+    if (++begun > kOrphansAtOnce) break;
+    auto batch = std::make_unique<Batch>();
+    batch->slot = slot;
+    batch->partition = partition;
+    batch->deadline = now.monotonic + kOrphanPatience;
+    Add(now, std::move(batch));
+  }
+}
+
+void BatchProposer::Fail(Moment now, Batch& batch, BatchStatus status) {
+  if (batch.order.keys.empty()) return End(now, batch.id, std::nullopt);
+  if (status == BatchStatus::kTimedOut) ++counters_.timeouts;
+  const bool is_decided = batch.phase == Phase::kWriting && batch.outcome &&
+                          batch.outcome->status == BatchStatus::kDone;
+  BatchOutcome outcome = OutcomeOf(batch, status);
+  outcome.maybe = is_decided || !batch.attempts.empty();
+  GiveUpAttempts(batch);
+  End(now, batch.id, std::move(outcome));
+}
+
+void BatchProposer::End(Moment now, std::uint64_t id, std::optional<BatchOutcome> outcome) {
+  if (outcome) {
+    if (outcome->status == BatchStatus::kNotMet) ++counters_.not_met;
+    outcomes_.push_back(std::move(*outcome));
+  }
+  const auto at = batches_.find(id);
+  const OrderSlot slot = at->second->slot;
+  const crdt::PartitionKey partition = at->second->partition;
+  writes_.erase(at->second->write_id);
+  batches_.erase(at);
+  LeaveLane(now, id, partition);
+  const auto queue = slots_.find(slot);
+  const bool ran = queue->second.front() == id;
+  std::erase(queue->second, id);
+  if (queue->second.empty()) {
+    slots_.erase(queue);
+  } else if (ran) {
+    Prepare(now, *batches_.at(queue->second.front()));
+  }
+}
+
+void BatchProposer::Describe(Moment, api::Report& report) const {
+  report.Show({"conditional", "writes"}, counters_.batches);
+  report.Show({"conditional", "not_met"}, counters_.not_met);
+  report.Show({"conditional", "outbid"}, counters_.outbid);
+  report.Counter("conditional_writes_total", "Writes under a condition that were run here.",
+                 counters_.batches);
+  report.Counter("conditions_not_met_total", "Of those, how many wrote nothing.",
+                 counters_.not_met);
+  report.Counter("conditional_outbid_total",
+                 "Rounds that ended because another node proposed for the same keys.",
+                 counters_.outbid);
+  report.Counter("conditional_timeouts_total", "Of those, how many found no quorum in time.",
+                 counters_.timeouts);
+  report.Counter("conditional_finished_total",
+                 "Writes of another proposer that were brought to their end here.",
+                 counters_.finished);
+  report.Gauge("conditional_open", "Votes whose outcome is not known here yet.", voter_.open());
+}
+
+}  // namespace meridian::local

@@ -1,0 +1,50 @@
+#include "local/ordered/majorities.h"
+
+#include <algorithm>
+
+namespace meridian::local {
+namespace {
+
+Majorities::Groups GroupsOf(const topology::Ring& ring, crdt::PartitionKey partition,
+                            bool with_other_layout) {
+  const topology::PreferenceList* const list = ring.ListOf(partition);
+  if (list == nullptr) return {};
+  Majorities::Groups groups{list->Primaries()};
+  const topology::PreferenceList* const also = ring.AlsoWrittenTo(partition);
+  if (also != nullptr && with_other_layout) groups.push_back(also->Primaries());
+  return groups;
+}
+
+}  // namespace
+
+Majorities::Majorities(Groups groups) : groups_(std::move(groups)) {
+  for (const std::vector<NodeId>& group : groups_) {
+    waiting_.insert(waiting_.end(), group.begin(), group.end());
+  }
+  std::ranges::sort(waiting_);
+  const auto repeated = std::ranges::unique(waiting_);
+  waiting_.erase(repeated.begin(), repeated.end());
+}
+
+Majorities Majorities::OfVoters(const topology::Ring& ring, crdt::PartitionKey partition) {
+  const bool both = ring.stage() == topology::Stage::kTransitional;
+  return Majorities(GroupsOf(ring, partition, both));
+}
+
+Majorities Majorities::OfWriters(const topology::Ring& ring, crdt::PartitionKey partition) {
+  return Majorities(GroupsOf(ring, partition, true));
+}
+
+void Majorities::Record(NodeId from) {
+  std::erase(waiting_, from);
+}
+
+bool Majorities::IsMet() const {
+  return !groups_.empty() && std::ranges::all_of(groups_, [&](const std::vector<NodeId>& group) {
+    const auto silent = static_cast<std::size_t>(std::ranges::count_if(
+        group, [&](NodeId node) { return std::ranges::binary_search(waiting_, node); }));
+    return group.size() - silent > group.size() / 2;
+  });
+}
+
+}  // namespace meridian::local

@@ -1,0 +1,68 @@
+// What is read, judged and written as one step that is in order with all others of its slot, and
+// how that ended.
+//
+//     BatchOrder{ticket, {milk}, [](const std::vector<crdt::Row>& rows) {
+//       return IsAbsent(rows[0]) ? BatchDecision{true, {{0, "2 litres"}}} : BatchDecision{false,
+//       {}};
+//     }}
+//
+// All keys are of one slot. `decide` gets what a quorum of the primaries holds of them, and may be
+// asked more than once: when another batch came first, it is asked again about what that has left.
+
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <vector>
+
+#include "base/bytes.h"
+#include "base/time.h"
+#include "crdt/context_token.h"
+#include "crdt/row.h"
+#include "crdt/row_key.h"
+#include "local/coordinator/operations.h"
+
+namespace meridian::local {
+
+// Replaces all that was read of the key.
+struct BatchWrite {
+  std::size_t key = 0;           // its place in the order
+  std::optional<Bytes> value;    // none: delete
+  std::uint64_t expires_ms = 0;  // of the value, milliseconds since 1970; 0: never
+};
+
+struct BatchDecision {
+  bool is_met = true;                // false: the condition does not hold
+  std::vector<BatchWrite> writes{};  // each key once at most; all of them are done, or none
+};
+
+struct BatchOrder {
+  Ticket ticket;
+  std::vector<crdt::RowKey> keys;  // at least one
+  std::function<BatchDecision(const std::vector<crdt::Row>&)> decide;
+  Duration timeout{};
+  Instant begin_by = kNever;  // then nothing may be proposed any more
+};
+
+enum class BatchStatus : std::uint8_t {
+  kDone,        // the condition held, and all is written
+  kNotMet,      // the condition did not hold; nothing was written
+  kTimedOut,    // too few primaries answered
+  kNotReady,    // this node cannot propose; another one may
+  kTooFewUp,    // fewer primaries are up than are needed; nothing was written
+  kOverloaded,  // too many are under way here; nothing was written
+};
+
+struct BatchOutcome {
+  Ticket ticket;
+  BatchStatus status = BatchStatus::kDone;
+  bool maybe = false;  // of a failure: it may be written all the same
+  std::vector<crdt::RowKey> keys;
+  std::vector<crdt::Row> before;          // what was judged: a row a key
+  std::vector<crdt::ContextToken> after;  // a key; of those that were not written what was read
+  std::size_t reached = 0;                // of kTooFewUp
+  std::size_t needed = 0;
+};
+
+}  // namespace meridian::local

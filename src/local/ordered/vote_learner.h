@@ -1,0 +1,62 @@
+// Brings a node the votes that others have cast, where its own do not say enough.
+//
+//     its disk was lost              asks the other voters, and has no vote until it has learned
+//     a partition moves              every primary of the new layout asks those of the former one,
+//                                    once nobody votes by the former layout alone; the change is
+//                                    complete when enough have learned (membership/view_change.h)
+//
+// "Enough" of a group of N are N - majority + 1: every majority has one of them. A page of votes at
+// a time, asked for again when no answer comes. Nothing of this is kept over a restart but that
+// votes were lost: what was learned before is on disk, and is learned once more.
+
+#pragma once
+
+#include <map>
+#include <set>
+
+#include "local/ordered/majorities.h"
+#include "local/ordered/slot_voter.h"
+#include "local/part.h"
+
+namespace meridian::local {
+
+class VoteLearner final : public Part {
+ public:
+  // All of these must outlive this object.
+  VoteLearner(const topology::Ring& ring, Turn& turn, Replica& replica, SlotVoter& voter)
+      : ring_(ring), turn_(turn), replica_(replica), voter_(voter) {}
+
+  // Works out what is to be learned. Call this once the node has begun, and after each new view.
+  void Follow(Moment now);
+  void FollowView(Moment now) override {
+    if (replica_.minter().HasBegun()) Follow(now);
+  }
+  void OnVotes(Moment now, NodeId from, const OrderCall& call);
+  void Tick(Moment now) override;
+  Instant NextDeadline() const override { return targets_.empty() ? kNever : next_; }
+  void Describe(Moment now, api::Report& report) const override;
+
+  // Whether this node knows all that a change requires it to know.
+  bool HasLearned() const;
+
+ private:
+  struct Target {
+    bool is_lost = false;
+    Majorities voters;
+    std::map<NodeId, std::uint16_t> next;  // the slot that a page is to begin with
+    std::set<NodeId> told;                 // who has told everything
+  };
+  void Ask(crdt::PartitionKey partition, const Target& target, NodeId node);
+  bool IsEnough(const Target& target) const;
+  void EndIfEnough(crdt::PartitionKey partition);
+
+  const topology::Ring& ring_;
+  Turn& turn_;
+  Replica& replica_;
+  SlotVoter& voter_;
+  std::map<crdt::PartitionKey, Target> targets_;
+  std::uint64_t questions_ = 0;  // names those of this round of learning
+  Instant next_{};
+};
+
+}  // namespace meridian::local

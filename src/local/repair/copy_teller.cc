@@ -1,0 +1,100 @@
+#include "local/repair/copy_teller.h"
+
+#include "base/fail_stop.h"
+#include "local/repair/leaf_list.h"
+
+namespace meridian::local {
+namespace {
+
+constexpr std::size_t kRowBytesTold = std::size_t{4} << 20;  // of whole rows in one answer
+
+}  // namespace
+
+void CopyTeller::OnRead(ProcessId from, const CopyRead& read) {
+  CopyTold told;
+  told.id = read.id;
+  TellSums(read, told);
+  TellPages(read, told);
+  TellRows(read, told);
+  turn_.Send(from, Pack(told), turn_.Barrier());
+}
+
+void CopyTeller::TellSums(const CopyRead& read, CopyTold& told) const {
+  const PartitionTrees& trees = replica_.trees();
+  for (const crdt::PartitionKey key : read.roots) {
+    if (IsWhole(key)) told.roots.push_back({key, {trees.RootOf(key)}});
+  }
+  for (const crdt::PartitionKey key : read.branches) {
+    if (!IsWhole(key)) continue;
+    PartitionBranches& branches = told.branches.emplace_back();
+    branches.key = key;
+    const crdt::MerkleTree* const tree = trees.Find(key);
+    for (std::size_t i = 0; tree != nullptr && i < branches.sums.size(); ++i) {
+      branches.sums[i].value = tree->branches()[i];
+    }
+  }
+  for (const BranchName& name : read.leaves) {
+    if (!IsWhole(name.key)) continue;
+    BranchLeaves& leaves = told.leaves.emplace_back();
+    leaves.key = name.key;
+    leaves.branch = name.branch;
+    const std::size_t first = name.branch * crdt::MerkleTree::kLeavesPerBranch;
+    for (std::size_t i = 0; i < leaves.sums.size(); ++i) {
+      leaves.sums[i].value = trees.LeafOf(name.key, first + i);
+    }
+  }
+  for (const LeafName& leaf : read.sums) {
+    if (IsWhole(leaf.key)) told.sums.push_back({leaf, {trees.LeafOf(leaf.key, leaf.leaf)}});
+  }
+}
+
+void CopyTeller::TellPages(const CopyRead& read, CopyTold& told) const {
+  for (const LeafPage& page : read.pages) {
+    const crdt::PartitionKey key = page.leaf.key;
+    if (!IsWhole(key)) continue;
+    if (told.pages.size() == kCopyPages) break;
+    told.pages.push_back(
+        ListPage(turn_, replica_.trees(), ring_.topology().partition_bits, page, kCopyPageBytes));
+    told.pages.back().deviates |= replica_.trees().IsAdopted(key, page.leaf.leaf);
+    if (told.seen.empty() || told.seen.back().key != key) {
+      told.seen.push_back({key, replica_.log().Seen(key), replica_.log().Cut(key)});
+    }
+  }
+}
+
+// From disk, past the cache: what was judged is what is given.
+void CopyTeller::TellRows(const CopyRead& read, CopyTold& told) const {
+  std::size_t bytes = 0;
+  for (const Bytes& storage_key : read.rows) {
+    const auto key = crdt::ParseStorageKey(storage_key);
+    if (!key || !IsWhole(ring_.PartitionOfToken(key->placement, key->token()))) continue;
+    const auto stored = OrStop(turn_.Get(Column::kData, storage_key));
+    auto row = crdt::DecodeRow(stored.value_or(Bytes()));
+    if (!row) continue;
+    told.rows.push_back({*key, std::move(*row), {}});
+    bytes += told.rows.back().ApproximateBytes();
+    if (bytes >= kRowBytesTold) return;
+  }
+}
+
+void CopyTeller::OnMend(ProcessId from, const CopyMend& mend) {
+  CopyMended mended{mend.id, {}};
+  for (std::uint32_t place = 0; place < mend.rows.size(); ++place) {
+    const Restored& one = mend.rows[place];
+    const crdt::RowKey& key = one.update.key;
+    if (!IsWhole(ring_.PartitionOfToken(key.placement, key.token()))) continue;
+    if (Knows(one.update) || mender_.Take(one, "another region")) mended.done.push_back(place);
+  }
+  turn_.Send(from, Pack(mended), turn_.Barrier());
+}
+
+// Whether this copy is right by now: the same row, or one that has gone on from there.
+bool CopyTeller::Knows(const crdt::RowUpdate& update) const {
+  const auto bytes = OrStop(turn_.Get(Column::kData, crdt::StorageKey(update.key)));
+  const Result<crdt::Row> stored = crdt::DecodeRow(bytes.value_or(Bytes()));
+  if (!stored) return false;
+  if (stored->context == update.row.context) return *stored == update.row;
+  return stored->context.Covers(update.row.context);
+}
+
+}  // namespace meridian::local

@@ -1,0 +1,75 @@
+#include "node/status/cluster_map.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "api/request_rules.h"
+#include "base/cluster_slot.h"
+
+namespace meridian::node {
+namespace {
+
+using Places = std::map<NodeId, std::uint32_t>;  // in ClusterMap::nodes
+
+Places AddNodes(const topology::Ring& ring, const local::Liveness& liveness, api::ClusterMap& map) {
+  Places places;
+  for (const topology::Node& node : ring.region().nodes) {
+    if (node.redis.port == 0) continue;
+    places.emplace(node.id, static_cast<std::uint32_t>(map.nodes.size()));
+    const bool is_up = ring.Process(node.id) == ring.self() || liveness.IsUp(node.id);
+    map.nodes.push_back({node.name, node.redis.host, node.redis.port, is_up});
+  }
+  return places;
+}
+
+// Primaries in their order, those that are up before the others. Where none of them serves clients
+// of Redis anybody does: every node answers for every key.
+std::vector<std::uint32_t> HoldersOf(const topology::PreferenceList& list, const Places& places,
+                                     const api::ClusterMap& map) {
+  std::vector<std::uint32_t> holders;
+  for (std::size_t i = 0; i < list.primaries; ++i) {
+    const auto place = places.find(list.nodes[i]);
+    if (place != places.end()) holders.push_back(place->second);
+  }
+  if (std::ranges::none_of(holders, [&](std::uint32_t at) { return map.nodes[at].is_up; })) {
+    for (std::uint32_t at = 0; at < map.nodes.size(); ++at) {
+      if (std::ranges::find(holders, at) == holders.end()) holders.push_back(at);
+    }
+  }
+  std::ranges::stable_partition(holders, [&](std::uint32_t at) { return map.nodes[at].is_up; });
+  return holders;
+}
+
+}  // namespace
+
+api::ClusterMap ClusterMapOf(const topology::Ring& ring, const local::Liveness& liveness,
+                             PlacementId placement) {
+  api::ClusterMap map;
+  map.epoch = ring.topology().epoch.value;
+  const Places places = AddNodes(ring, liveness, map);
+  const std::uint32_t partitions = ring.topology().partitions();
+  const std::uint32_t slots = (1U << kSlotBits) / partitions;
+  for (std::uint32_t p = 0; p < partitions && !map.nodes.empty(); ++p) {
+    const auto* const list = ring.ListOf({placement, {static_cast<std::uint16_t>(p)}});
+    std::vector<std::uint32_t> holders = HoldersOf(*list, places, map);
+    const auto last = static_cast<std::uint16_t>((p + 1) * slots - 1);
+    if (!map.ranges.empty() && map.ranges.back().nodes == holders) {
+      map.ranges.back().last = last;
+    } else {
+      map.ranges.push_back({static_cast<std::uint16_t>(p * slots), last, std::move(holders)});
+    }
+  }
+  return map;
+}
+
+api::ClientAnswer ClusterMapAnswer(const topology::Ring& ring, const local::Liveness& liveness,
+                                   const std::string& space) {
+  if (auto objection = api::SpaceObjection(ring, space)) return std::move(*objection);
+  api::ClientAnswer answer;
+  const PlacementId placement = ring.topology().FindNamespace(space)->placement;
+  answer.values = {Encode(ClusterMapOf(ring, liveness, placement))};
+  return answer;
+}
+
+}  // namespace meridian::node

@@ -1,0 +1,101 @@
+#include "node/write_condition.h"
+
+#include <algorithm>
+#include <string>
+
+#include "api/request_rules.h"
+
+namespace meridian::node {
+namespace {
+
+// Whether the row is just as the client had read it. After a write that left siblings a context
+// names the client's own version apart, because what its actor wrote before it may not have been
+// read. A row that knows less than the client was deleted and then collected, most likely.
+bool IsAsRead(const crdt::ContextToken& read, const crdt::Row& row) {
+  const auto knows = [&](const crdt::Dot& dot) {
+    return read.context.Covers(dot) || read.own == dot;
+  };
+  return row.context.Covers(read.context) && (!read.own || row.context.Covers(*read.own)) &&
+         std::ranges::all_of(row.context.entries(), knows) &&
+         std::ranges::all_of(row.versions, knows, &crdt::Version::dot);
+}
+
+api::ClientAnswer TooFewUp(const local::BatchOutcome& outcome) {
+  return Refused(api::Status::kUnavailable,
+                 std::to_string(outcome.reached) + " of the key's primaries are up, and a write " +
+                     "under a condition needs " + std::to_string(outcome.needed) +
+                     "; nothing was written: try again when they are back");
+}
+
+}  // namespace
+
+ConditionalWrite::ConditionalWrite(WallTime now, api::WriteIf write,
+                                   std::optional<crdt::ContextToken> read, crdt::Type type)
+    : now_ms_(EpochMilliseconds(now)),
+      write_(std::move(write)),
+      read_(std::move(read)),
+      type_(type) {}
+
+bool ConditionalWrite::IsMet(const crdt::Row& row) const {
+  switch (write_.condition) {
+    case api::Condition::kAlways: return true;
+    case api::Condition::kAbsent: return ValuesOf(row).empty();
+    case api::Condition::kPresent: return !ValuesOf(row).empty();
+    case api::Condition::kUnchanged: return read_ && IsAsRead(*read_, row);
+  }
+  return false;
+}
+
+local::BatchDecision ConditionalWrite::Decide(const crdt::Row& row) const {
+  if (!IsMet(row)) return {false, {}};
+  const bool is_gone = !write_.value && ValuesOf(row).empty();
+  if (is_gone) return {true, {}};
+  const std::uint64_t expires_ms = write_.expires_in_ms == 0 ? 0 : now_ms_ + write_.expires_in_ms;
+  return {true, {{0, write_.value, expires_ms}}};
+}
+
+api::ClientAnswer ConditionalWrite::AnswerTo(const local::BatchOutcome& outcome,
+                                             const Signer& signer) const {
+  using local::BatchStatus;
+  api::ClientAnswer answer;
+  switch (outcome.status) {
+    case BatchStatus::kDone: break;
+    case BatchStatus::kNotMet:
+      answer =
+          Refused(api::Status::kPreconditionFailed,
+                  write_.condition == api::Condition::kAbsent    ? "there is a value already"
+                  : write_.condition == api::Condition::kPresent ? "there is no value"
+                                                                 : "it has changed since; read "
+                                                                   "it again");
+      break;
+    case BatchStatus::kTimedOut:
+      answer = Refused(api::Status::kTimeout,
+                       outcome.maybe ? "too few primaries answered in time; it may have been "
+                                       "written, or be written yet: read the key"
+                                     : "too few primaries answered in time; nothing was written: "
+                                       "try again");
+      break;
+    case BatchStatus::kNotReady:
+      answer = Refused(api::Status::kUnavailable,
+                       "this node is no primary of the key that could "
+                       "propose; try again");
+      break;
+    case BatchStatus::kTooFewUp: answer = TooFewUp(outcome); break;
+    case BatchStatus::kOverloaded:
+      answer = Refused(api::Status::kOverloaded,
+                       "too many conditional writes in flight here; try again later");
+      break;
+  }
+  answer.maybe = outcome.maybe;
+  const bool is_judged =
+      outcome.status == BatchStatus::kDone || outcome.status == BatchStatus::kNotMet;
+  if (is_judged && write_.returns_before) answer.values = ValuesOf(outcome.before.front());
+  const bool shows_context = outcome.status == BatchStatus::kDone ||
+                             (outcome.status == BatchStatus::kNotMet && write_.returns_before);
+  if (shows_context && !outcome.after.front().context.empty()) {
+    answer.context = crdt::SealToken(outcome.after.front(), outcome.keys.front(), signer);
+  }
+  return answer;
+}
+
+}  // namespace meridian::node

@@ -1,0 +1,45 @@
+// A client's write under a condition: whether it may be done, given what the row holds, and what
+// the client is told.
+//
+//     WriteIf{absent, "2 litres"}     row: nothing, or deleted  ->  write it     200 and a context
+//                                     row: "1 litre"            ->  not met      412
+//
+// What the row holds is everything that a quorum of the primaries has. "Unchanged" means that all
+// of it was known to the answer whose context the client shows.
+
+#pragma once
+
+#include <optional>
+
+#include "api/answer.h"
+#include "api/command.h"
+#include "base/ports.h"
+#include "crdt/context_token.h"
+#include "crdt/types/types.h"
+#include "local/ordered/ordered_batch.h"
+
+namespace meridian::node {
+
+class ConditionalWrite {
+ public:
+  // `read`: what the command's context says, if it has one.
+  ConditionalWrite(WallTime now, api::WriteIf write, std::optional<crdt::ContextToken> read,
+                   crdt::Type type);
+
+  local::BatchDecision Decide(const crdt::Row& row) const;
+  // Requires the outcome of an order whose only key is the command's.
+  api::ClientAnswer AnswerTo(const local::BatchOutcome& outcome, const Signer& signer) const;
+
+ private:
+  bool IsMet(const crdt::Row& row) const;
+  std::vector<Bytes> ValuesOf(const crdt::Row& row) const {
+    return crdt::ValuesOf(type_, row, now_ms_);
+  }
+
+  std::uint64_t now_ms_;
+  api::WriteIf write_;
+  std::optional<crdt::ContextToken> read_;
+  crdt::Type type_;
+};
+
+}  // namespace meridian::node

@@ -1,0 +1,146 @@
+#include "sim/checkers/collection_checker.h"
+
+#include <algorithm>
+
+#include "base/big_endian.h"
+#include "base/fail_stop.h"
+#include "crdt/row.h"
+#include "local/replica/log_keys.h"
+#include "sim/world/sim_cluster.h"
+
+namespace meridian::sim {
+namespace {
+
+constexpr ByteView kLeavingNote = "leaving";
+
+crdt::PartitionKey PartitionOfLogKey(ByteView key) {
+  return {{ReadBigEndian<std::uint16_t>(key)}, {ReadBigEndian<std::uint16_t>(key.substr(2))}};
+}
+
+crdt::Row StoredRow(const Storage& disk, const Bytes& key) {
+  const auto stored = OrStop(disk.Get(Column::kData, key));
+  const Result<crdt::Row> row = crdt::DecodeRow(stored.value_or(Bytes()));
+  return row ? *row : crdt::Row{};
+}
+
+bool HidesDot(const crdt::Row& row, const crdt::Dot& dot) {
+  return row.context.Covers(dot) && !row.Has(dot);
+}
+
+bool ShowsLive(const crdt::Row& row, const crdt::Dot& dot) {
+  const crdt::Version* const version = row.Find(dot);
+  return version != nullptr && version->value;
+}
+
+// Whether a row that shows nothing live is made of mutations without a hole. Where an actor died
+// between two of its own, the later one is never known to be the next.
+bool CanBeCollected(const crdt::Row& row, const crdt::SeenVector& seen) {
+  if (std::ranges::any_of(row.versions, [](const auto& version) { return !!version.value; })) {
+    return false;
+  }
+  return std::ranges::all_of(row.context.entries(), [&](const crdt::Dot& last) {
+    const crdt::IntervalSet* const sequences = seen.SequencesOf(last.actor);
+    return sequences != nullptr && sequences->Covers(crdt::IntervalSet({1, last.sequence}));
+  });
+}
+
+// Who must have what overwrote it, as far as the region that trimmed knows: one that was removed
+// may lack it.
+std::vector<ProcessId> JudgedHolders(const SimCluster& cluster, RegionId trimmed_in,
+                                     crdt::PartitionKey key) {
+  std::vector<ProcessId> holders;
+  const topology::Topology& topology = cluster.ring(trimmed_in).topology();
+  for (const topology::Region& region : cluster.topology().regions) {
+    if (!topology.FindPlacement(key.placement)->replicas.contains(region.id)) continue;
+    const topology::Ring& ring = cluster.ring(region.id);
+    const topology::PreferenceList* const list = ring.ListOf(key);
+    if (list == nullptr || ring.IsJoining(key.placement)) continue;
+    for (const NodeId node : list->Primaries()) {
+      const ProcessId process = NodeProcess(region.id, node);
+      if (cluster.WasReplaced(process)) continue;
+      const Storage& disk = cluster.at(process).disk();
+      if (OrStop(disk.Get(Column::kMeta, local::IncompleteKey(key)))) continue;
+      holders.push_back(process);
+    }
+  }
+  return holders;
+}
+
+}  // namespace
+
+void CollectionChecker::OnApplied(ProcessId process, const WriteBatch& batch) {
+  for (const Write& write : batch.writes) {
+    if (write.column == Column::kMeta && write.key.starts_with(kLeavingNote)) {
+      const std::pair<ProcessId, Bytes> place(process, write.key.substr(kLeavingNote.size()));
+      write.value ? void(leaving_.insert(place)) : void(leaving_.erase(place));
+    }
+    if (write.column != Column::kLog) continue;
+    if (!write.value && leaving_.contains({process, write.key.substr(0, 4)})) continue;
+    const crdt::PartitionKey partition = PartitionOfLogKey(write.key);
+    if (write.value) {
+      rows_[write.key] = OrStop(local::StorageKeyOfLog(partition, *write.value));
+    } else {
+      erased_.push_back({process, partition, local::DotOfLogKey(write.key), rows_[write.key]});
+    }
+  }
+}
+
+void CollectionChecker::OnRestart(ProcessId process, const Storage& disk) {
+  const Bytes from(kLeavingNote);
+  OrStop(disk.Scan(Column::kMeta, from, from + "\xff\xff\xff\xff\xff", [&](const Entry& entry) {
+    leaving_.emplace(process, entry.key.substr(kLeavingNote.size()));
+    return true;
+  }));
+}
+
+void CollectionChecker::Look(const SimCluster& cluster, Violations& violations) {
+  for (const Erased& erased : std::exchange(erased_, {})) {
+    const crdt::Row own = StoredRow(cluster.at(erased.node).disk(), erased.row);
+    if (!own.context.empty() && !HidesDot(own, erased.dot)) continue;
+    ++trimmed_;
+    for (const ProcessId other : JudgedHolders(cluster, erased.node.region, erased.partition)) {
+      if (!ShowsLive(StoredRow(cluster.at(other).disk(), erased.row), erased.dot)) continue;
+      violations.Add("trimmed: " + ToString(erased.node) + " has no log row of " +
+                     ToString(erased.dot) + " any more, and " + ToString(other) + " shows it");
+    }
+  }
+}
+
+std::optional<std::string> ComplaintOfLogs(const SimCluster& cluster) {
+  std::optional<std::string> complaint;
+  for (const ProcessId process : cluster.nodes()) {
+    const Storage& disk = cluster.at(process).disk();
+    OrStop(disk.Scan(Column::kLog, {}, {}, [&](const Entry& entry) {
+      const crdt::PartitionKey partition = PartitionOfLogKey(entry.key);
+      const Bytes row = OrStop(local::StorageKeyOfLog(partition, entry.value));
+      const crdt::Dot dot = local::DotOfLogKey(entry.key);
+      if (!HidesDot(StoredRow(disk, row), dot)) return true;
+      complaint = "node " + ToString(process) + " has a log row of " + ToString(dot) +
+                  ", which was overwritten";
+      return false;
+    }));
+    if (complaint) break;
+  }
+  return complaint;
+}
+
+std::optional<std::string> ComplaintOfDeleted(const SimCluster& cluster) {
+  std::optional<std::string> complaint;
+  for (const ProcessId process : cluster.nodes()) {
+    const local::PartitionLog& log = cluster.ring_node(process).replica().log();
+    OrStop(cluster.at(process).disk().Scan(Column::kData, {}, {}, [&](const Entry& entry) {
+      const crdt::RowKey key = OrStop(crdt::ParseStorageKey(entry.key));
+      const crdt::PartitionKey partition{
+          key.placement, PartitionOf(key.token(), cluster.topology().partition_bits)};
+      const crdt::Row row = OrStop(crdt::DecodeRow(entry.value));
+      if (!log.Holds(partition) || !CanBeCollected(row, log.Seen(partition))) return true;
+      complaint = "node " + ToString(process) + " still has a row of the deleted key " + key.key +
+                  ", made of " + row.context.ToString();
+      return false;
+    }));
+    if (complaint) break;
+  }
+  return complaint;
+}
+
+}  // namespace meridian::sim

@@ -1,0 +1,144 @@
+#include "topology/region_change.h"
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+#include <utility>
+
+#include "base/name.h"
+
+namespace meridian::topology {
+namespace {
+
+constexpr std::uint16_t kPortStep = 100;
+constexpr std::uint16_t kPortStepsMax = 300;
+
+using Taken = std::set<std::pair<std::string, std::uint16_t>>;
+
+// Clients of Redis need not be served.
+std::vector<Address*> AddressesOf(Node& node) {
+  std::vector<Address*> all = {&node.http, &node.ring, &node.client};
+  if (node.redis.port != 0) all.push_back(&node.redis);
+  return all;
+}
+
+std::vector<Address*> AddressesOf(Region& region) {
+  std::vector<Address*> all;
+  for (Node& node : region.nodes) std::ranges::copy(AddressesOf(node), std::back_inserter(all));
+  for (Gateway& gateway : region.gateways) {
+    for (Address* address : {&gateway.http, &gateway.ring, &gateway.wan}) all.push_back(address);
+  }
+  return all;
+}
+
+Taken TakenBy(Topology topology) {
+  Taken taken;
+  for (Region& region : topology.regions) {
+    for (const Address* address : AddressesOf(region)) taken.emplace(address->host, address->port);
+  }
+  return taken;
+}
+
+// False when no ports are left on a host.
+bool GiveFreePorts(const Taken& taken, Region& region) {
+  const std::vector<Address*> addresses = AddressesOf(region);
+  for (std::uint16_t step = 0; step < kPortStepsMax; ++step) {
+    const auto port_of = [&](const Address* address) {
+      return static_cast<std::uint32_t>(address->port) + std::uint32_t{step} * kPortStep;
+    };
+    const bool fits = std::ranges::all_of(addresses, [&](const Address* address) {
+      return port_of(address) <= UINT16_MAX &&
+             !taken.contains({address->host, static_cast<std::uint16_t>(port_of(address))});
+    });
+    if (!fits) continue;
+    for (Address* address : addresses) address->port = static_cast<std::uint16_t>(port_of(address));
+    return true;
+  }
+  return false;
+}
+
+// What the other machine's own address was is not this one's.
+void PutOn(const std::string& host, Address& address) {
+  const bool is_any = address.listen_host == "0.0.0.0" || address.listen_host == "::";
+  address.host = host;
+  if (!is_any) address.listen_host.clear();
+}
+
+void PutOn(const std::string& host, Node& node) {
+  for (Address* address : AddressesOf(node)) PutOn(host, *address);
+}
+
+// Gateways stand beside the first nodes.
+void PutOn(const std::string& host, Gateway& gateway) {
+  for (Address* address : {&gateway.http, &gateway.ring, &gateway.wan}) PutOn(host, *address);
+}
+
+Failure Invalid(std::string why) {
+  return Fail(ErrorCode::kInvalidArgument, std::move(why));
+}
+
+}  // namespace
+
+Result<Topology> WithRegion(const Topology& present, const NewRegion& wanted) {
+  const Region* like = present.FindRegion(wanted.like);
+  if (like == nullptr) return Invalid("there is no region \"" + wanted.like + "\" to be like");
+  if (!IsName(wanted.name)) return Invalid('"' + wanted.name + "\" cannot be the name of a region");
+  if (present.FindRegion(wanted.name) != nullptr) {
+    return Invalid("there is a region \"" + wanted.name + "\" already; names are not used again");
+  }
+  if (!wanted.hosts.empty() && wanted.hosts.size() != like->nodes.size()) {
+    return Invalid(wanted.like + " has " + std::to_string(like->nodes.size()) +
+                   " nodes; give as many hosts, not " + std::to_string(wanted.hosts.size()));
+  }
+  Region region = *like;
+  region.name = wanted.name;
+  region.state = RegionState::kServing;
+  region.id = {static_cast<std::uint16_t>(present.regions.back().id.value + 1)};
+  for (std::size_t i = 0; i < region.nodes.size(); ++i) {
+    region.nodes[i].id = {static_cast<std::uint32_t>(i + 1)};
+    region.nodes[i].name = region.name + '-' + std::to_string(i + 1);
+    if (!wanted.hosts.empty()) PutOn(wanted.hosts[i], region.nodes[i]);
+  }
+  for (std::size_t i = 0; i < region.gateways.size(); ++i) {
+    region.gateways[i].id = static_cast<std::uint32_t>(i + 1);
+    region.gateways[i].name = region.name + "-gw-" + std::to_string(i + 1);
+    if (!wanted.hosts.empty()) PutOn(wanted.hosts[i % wanted.hosts.size()], region.gateways[i]);
+  }
+  if (!GiveFreePorts(TakenBy(present), region)) return Invalid("the hosts have no ports left");
+  Topology next = present;
+  ++next.epoch.value;
+  for (Placement& placement : next.placements) {
+    const auto copies = placement.replicas.find(like->id);
+    if (copies != placement.replicas.end()) placement.replicas[region.id] = copies->second;
+  }
+  next.regions.push_back(std::move(region));
+  return next;
+}
+
+Result<Topology> WithoutRegion(const Topology& present, const std::string& name, bool for_good) {
+  Topology next = present;
+  ++next.epoch.value;
+  const auto region = std::ranges::find(next.regions, name, &Region::name);
+  if (region == next.regions.end()) return Invalid("there is no region \"" + name + '"');
+  if (region->state == RegionState::kRemoved) return Invalid(name + " is removed already");
+  region->state = for_good ? RegionState::kRemoved : RegionState::kLeaving;
+  if (!for_good) return next;
+  for (Placement& placement : next.placements) placement.replicas.erase(region->id);
+  const auto lonely = std::ranges::find_if(
+      next.placements, [](const Placement& placement) { return placement.replicas.empty(); });
+  if (lonely == next.placements.end()) return next;
+  return Invalid("placement " + lonely->name + " is held by " + name +
+                 " alone; let another region hold it first, or take its namespaces out");
+}
+
+Result<Topology> WithState(const Topology& present, const std::string& name, RegionState state) {
+  Topology next = present;
+  ++next.epoch.value;
+  const auto region = std::ranges::find(next.regions, name, &Region::name);
+  if (region == next.regions.end()) return Invalid("there is no region \"" + name + '"');
+  if (!Topology::Serves(*region)) return Invalid(name + " does not serve any more");
+  region->state = state;
+  return next;
+}
+
+}  // namespace meridian::topology

@@ -1,0 +1,41 @@
+// What a gateway does so that logs can be trimmed in all regions: it passes questions about the
+// stable cut on (local/collection/stable_cut.h), and answers those of other regions.
+//
+//     node ──CutQuestion──> gateway ──RegionCutQuestion──> gateway of every other region:
+//     node <──CutAnswer──── gateway <──RegionCutAnswer────   do all its primaries hold that?
+//
+// It answers from what the nodes report, so no node is asked. It also passes on which dots were
+// trimmed when a region lacks them. It keeps nothing: who gets no answer asks again.
+
+#pragma once
+
+#include <functional>
+
+#include "base/turn.h"
+#include "wan/messages.h"
+#include "wan/replica_progress.h"
+
+namespace meridian::wan {
+
+class CutRelay {
+ public:
+  // Asks one of the region's gateways.
+  using Ask = std::function<void(RegionId, const WanMessage&)>;
+
+  // All of these must outlive this object.
+  CutRelay(const topology::Ring& ring, const ReplicaProgress& replicas, Turn& turn)
+      : ring_(ring), replicas_(replicas), turn_(turn) {}
+
+  void OnQuestion(ProcessId node, const local::CutQuestion& question, const Ask& ask);
+  void OnRegionQuestion(ProcessId gateway, const RegionCutQuestion& question);
+  void OnRegionAnswer(RegionId region, const RegionCutAnswer& answer);
+  // All nodes of this region that are written a partition are told what was trimmed of it.
+  void OnRegionTrimmed(const RegionTrimmed& trimmed);
+
+ private:
+  const topology::Ring& ring_;
+  const ReplicaProgress& replicas_;
+  Turn& turn_;
+};
+
+}  // namespace meridian::wan

@@ -1,0 +1,167 @@
+#include "wan/region_life.h"
+
+#include <algorithm>
+
+#include "local/messages/view_messages.h"
+
+namespace meridian::wan {
+namespace {
+
+// After which no write of an earlier epoch is under way any more.
+constexpr Duration kEpochIsOld = std::chrono::seconds(5);
+// After which a region that says nothing is down or cut off: who returns does not wait for it.
+constexpr Duration kOthersSpeakWithin = std::chrono::seconds(20);
+
+bool AsksOnce(RegionPhase phase) {
+  return phase == RegionPhase::kJoining || phase == RegionPhase::kReturning;
+}
+
+}  // namespace
+
+const char* NameOf(RegionPhase phase) {
+  constexpr const char* kNames[] = {"ready",   "returning", "joining",
+                                    "leaving", "rescuing",  "removed"};
+  return kNames[static_cast<std::size_t>(phase)];
+}
+
+RegionPhase RegionLife::PhaseNow() const {
+  if (ring_.removed() != Epoch{}) return rescues_ ? RegionPhase::kRescuing : RegionPhase::kRemoved;
+  if (ring_.IsJoining()) return RegionPhase::kJoining;
+  if (ring_.region().state == topology::RegionState::kLeaving) return RegionPhase::kLeaving;
+  return has_returned_ ? RegionPhase::kReady : RegionPhase::kReturning;
+}
+
+// Regions that hold a placement of this one; who joins needs those only that have what it lacks.
+std::vector<RegionId> RegionLife::Others() const {
+  std::vector<RegionId> others;
+  const RegionId self = ring_.self().region;
+  for (const topology::Region& region : ring_.topology().regions) {
+    const bool shares =
+        std::ranges::any_of(ring_.topology().placements, [&](const topology::Placement& placement) {
+          return placement.replicas.contains(region.id) && placement.replicas.contains(self) &&
+                 (figures_.phase != RegionPhase::kJoining || ring_.IsJoining(placement.id));
+        });
+    if (region.id != self && shares) others.push_back(region.id);
+  }
+  return others;
+}
+
+HoldingsAnswer RegionLife::Holdings(RegionId asker) const {
+  HoldingsAnswer answer{ring_.topology().epoch.value, ring_.IsJoining(), {}};
+  const bool was_removed = ring_.topology().IsRemoved(asker);
+  for (const crdt::PartitionKey key : replicas_.partitions()) {
+    const auto& holders = ring_.topology().FindPlacement(key.placement)->replicas;
+    if (!was_removed && !holders.contains(asker)) continue;
+    crdt::SeenVector held = replicas_.Held(key);
+    if (!held.empty()) answer.partitions.push_back({key, std::move(held)});
+  }
+  return answer;
+}
+
+void RegionLife::OnHoldings(Moment now, RegionId from, const HoldingsAnswer& answer) {
+  if (answer.epoch < ring_.topology().epoch.value) return;
+  Told& told = told_.try_emplace(from, Told{now.monotonic, false, false, {}, {}}).first->second;
+  told.is_joining = answer.is_joining;
+  told.round_trip = now.monotonic - asked_at_[from];
+  if (told.counts && AsksOnce(figures_.phase)) return;
+  const bool joins = figures_.phase == RegionPhase::kJoining;
+  told.counts = !joins || answer.is_joining || now.monotonic - told.first >= kEpochIsOld;
+  // Who joins as well is no source of anything.
+  if (told.counts && !(joins && answer.is_joining)) told.held = answer.partitions;
+}
+
+std::optional<Duration> RegionLife::RoundTripToSource(RegionId region) const {
+  const auto told = told_.find(region);
+  if (told == told_.end() || told->second.is_joining) return std::nullopt;
+  return told->second.round_trip;
+}
+
+void RegionLife::FollowView() {
+  told_.clear();
+  began_.reset();
+}
+
+void RegionLife::Beat(Moment now, const Ask& ask, const Prove& prove) {
+  if (!replicas_.ready()) return;
+  if (!started_) started_ = now.monotonic;
+  figures_ = {PhaseNow(), {}, 0, 0, {}};
+  if (figures_.phase != RegionPhase::kReady && figures_.phase != RegionPhase::kRemoved) {
+    AskOthers(now, ask);
+    Measure(now);
+  }
+  TellNodes(prove);
+}
+
+void RegionLife::AskOthers(Moment now, const Ask& ask) {
+  const bool gives_up =
+      figures_.phase == RegionPhase::kReturning && now.monotonic - *started_ >= kOthersSpeakWithin;
+  const HoldingsRequest question{figures_.phase == RegionPhase::kJoining};
+  for (const RegionId other : Others()) {
+    const auto told = told_.find(other);
+    const bool has_told = told != told_.end() && told->second.counts;
+    bool may_speak = true;
+    if (!has_told || !AsksOnce(figures_.phase)) {
+      asked_at_[other] = now.monotonic;
+      may_speak = ask(other, question);
+    }
+    if (!has_told && (may_speak || !gives_up)) figures_.awaited.push_back(other);
+  }
+}
+
+void RegionLife::Measure(Moment now) {
+  if (AsksOnce(figures_.phase)) {
+    CompareHere();
+  } else {
+    for (const auto& [region, told] : told_) CompareThere(region, told.held);
+  }
+  if (figures_.awaited.empty()) EstimateLeft(now);
+}
+
+// What any of them holds and this region does not.
+void RegionLife::CompareHere() {
+  std::map<crdt::PartitionKey, crdt::SeenVector> theirs;
+  for (const auto& [region, told] : told_) {
+    for (const crdt::PartitionSeen& one : told.held) theirs[one.key].Merge(one.seen);
+  }
+  for (const auto& [key, seen] : theirs) {
+    if (figures_.phase == RegionPhase::kJoining && !ring_.IsJoining(key.placement)) continue;
+    figures_.mutations += seen.Count();
+    figures_.missing += seen.Without(replicas_.Held(key)).Count();
+  }
+}
+
+// What any node here has and that region does not hold.
+void RegionLife::CompareThere(RegionId region, const std::vector<crdt::PartitionSeen>& held) {
+  std::map<crdt::PartitionKey, const crdt::SeenVector*> theirs;
+  for (const crdt::PartitionSeen& one : held) theirs[one.key] = &one.seen;
+  for (const crdt::PartitionKey key : replicas_.partitions()) {
+    if (!ring_.topology().FindPlacement(key.placement)->replicas.contains(region)) continue;
+    const crdt::SeenVector ours = replicas_.Union(key);
+    const auto there = theirs.find(key);
+    figures_.mutations += ours.Count();
+    figures_.missing += there == theirs.end() ? ours.Count() : ours.Without(*there->second).Count();
+  }
+}
+
+void RegionLife::EstimateLeft(Moment now) {
+  if (!began_) began_ = {now.monotonic, figures_.missing};
+  const auto [since, missing] = *began_;
+  if (figures_.missing >= missing || now.monotonic <= since) return;
+  const double rate = static_cast<double>(missing - figures_.missing) /
+                      static_cast<double>((now.monotonic - since).count());
+  figures_.left =
+      Duration(static_cast<Duration::rep>(static_cast<double>(figures_.missing) / rate));
+}
+
+void RegionLife::TellNodes(const Prove& prove) {
+  if (figures_.phase == RegionPhase::kReturning && figures_.IsDone()) has_returned_ = true;
+  const bool has_joined = figures_.phase == RegionPhase::kJoining && figures_.IsDone() && prove();
+  const bool holds_all = has_returned_ || has_joined;
+  for (const NodeId node : ring_.Nodes()) {
+    const ProcessId process = ring_.Process(node);
+    if (has_joined) turn_.Send(process, local::Pack(local::AllHeld{ring_.view()}));
+    turn_.Send(process, local::Pack(local::RegionReturn{holds_all, figures_.missing}));
+  }
+}
+
+}  // namespace meridian::wan

@@ -1,0 +1,108 @@
+// How far this region has come in joining the system, in returning to it, or in leaving it.
+//
+//     joining    each other region is asked what it holds; once all of that is held here by a
+//                quorum too, and a comparison of rows has proven it (wan/join_proof.h), the nodes
+//                are told (AllHeld), and open the region for reads
+//     returning  the same after a start of this process: until then clients should stay elsewhere
+//     leaving    each other region is asked again and again; once each holds all that any node here
+//                has, nothing is lost when this region is removed
+//     rescuing   the same for a region that was removed and has returned, when an operator says so
+//
+// Who joins must find what was acknowledged at each_quorum before others counted this region. So an
+// answer counts when it was given five seconds after the first one of this epoch: by then no write
+// of an earlier epoch is under way there. It is then kept, and so is a goal that does not move
+// while clients go on writing. Gateways keep nothing: a new one asks again.
+
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "base/turn.h"
+#include "crdt/seen_vector.h"
+#include "wan/messages.h"
+#include "wan/replica_progress.h"
+
+namespace meridian::wan {
+
+enum class RegionPhase : std::uint8_t {
+  kReady,
+  kReturning,
+  kJoining,
+  kLeaving,
+  kRescuing,
+  kRemoved
+};
+
+// "ready", "returning", ...
+const char* NameOf(RegionPhase phase);
+
+struct RegionLifeFigures {
+  RegionPhase phase = RegionPhase::kReturning;
+  std::vector<RegionId> awaited;  // regions that have not told what they hold
+  std::uint64_t mutations = 0;    // that are to be held here, or there
+  std::uint64_t missing = 0;      // and are not yet
+  std::optional<Duration> left;   // unknown at the beginning, and while nothing comes
+
+  bool IsDone() const { return awaited.empty() && missing == 0; }
+};
+
+class RegionLife {
+ public:
+  // Asks one of the region's gateways; false when none of them has been heard of lately.
+  using Ask = std::function<bool(RegionId, const WanMessage&)>;
+  // Whether rows have been compared; asked again each second while nothing is missing.
+  using Prove = std::function<bool()>;
+
+  // All of these must outlive this object.
+  RegionLife(const topology::Ring& ring, const ReplicaProgress& replicas, Turn& turn)
+      : ring_(ring), replicas_(replicas), turn_(turn) {}
+
+  // What this region holds of the partitions that it shares with `asker`, or did.
+  HoldingsAnswer Holdings(RegionId asker) const;
+  void OnHoldings(Moment now, RegionId from, const HoldingsAnswer& answer);
+  // An operator wants it: what only this region has is brought in, though it was removed.
+  void Rescue() { rescues_ = true; }
+  bool rescues() const { return rescues_; }
+  // Once a second.
+  void Beat(
+      Moment now, const Ask& ask, const Prove& prove = [] { return true; });
+  // How long that region takes to answer; nothing when it has not answered, or joins as well: then
+  // it can give nothing.
+  std::optional<Duration> RoundTripToSource(RegionId region) const;
+  void FollowView();
+
+  const RegionLifeFigures& figures() const { return figures_; }
+
+ private:
+  struct Told {
+    Instant first;  // when it first answered at this epoch
+    bool counts = false;
+    bool is_joining = false;
+    Duration round_trip{};
+    std::vector<crdt::PartitionSeen> held;
+  };
+  RegionPhase PhaseNow() const;
+  std::vector<RegionId> Others() const;
+  void AskOthers(Moment now, const Ask& ask);
+  void Measure(Moment now);
+  void CompareHere();
+  void CompareThere(RegionId region, const std::vector<crdt::PartitionSeen>& held);
+  void EstimateLeft(Moment now);
+  void TellNodes(const Prove& prove);
+
+  const topology::Ring& ring_;
+  const ReplicaProgress& replicas_;
+  Turn& turn_;
+  bool rescues_ = false;
+  bool has_returned_ = false;
+  std::optional<Instant> started_;  // asking
+  std::map<RegionId, Told> told_;
+  std::map<RegionId, Instant> asked_at_;                    // when last
+  std::optional<std::pair<Instant, std::uint64_t>> began_;  // when all had answered; missing then
+  RegionLifeFigures figures_;
+};
+
+}  // namespace meridian::wan

@@ -1,0 +1,59 @@
+#include "wan/watermark.h"
+
+#include <algorithm>
+
+namespace meridian::wan {
+
+void Watermark::Update(RegionId own, const std::function<bool(crdt::PartitionKey)>& is_mine) {
+  for (const crdt::PartitionKey key : replicas_.partitions()) {
+    if (is_mine(key)) {
+      Advance(own, key, marks_[key]);
+    } else {
+      marks_.erase(key);
+    }
+  }
+}
+
+void Watermark::Advance(RegionId own, crdt::PartitionKey key, Mark& mark) const {
+  if (mark.goal_until && outbox_.NotHeld(key, mark.goal).empty()) {
+    mark.reached = mark.goal_until;
+    mark.goal_until.reset();
+  }
+  const std::optional<Instant> until = replicas_.AcknowledgedUntil(key);
+  if (!until || (mark.reached && *until <= *mark.reached)) return;
+  const std::uint64_t state = replicas_.changed_at(key);
+  if (mark.held_at != state) {
+    crdt::SeenVector seen =
+        replicas_.Union(key).Only([own](Actor actor) { return actor.region() == own; });
+    if (!outbox_.NotHeld(key, seen).empty()) {
+      if (!mark.goal_until) {
+        mark.goal_until = until;
+        mark.goal = std::move(seen);
+      }
+      return;
+    }
+    mark.held_at = state;
+  }
+  mark.reached = until;
+  mark.goal_until.reset();
+}
+
+void Watermark::Doubt(crdt::PartitionKey key) {
+  if (const auto mark = marks_.find(key); mark != marks_.end()) mark->second = {};
+}
+
+std::optional<Instant> Watermark::Of(crdt::PartitionKey key) const {
+  const auto mark = marks_.find(key);
+  return mark == marks_.end() ? std::nullopt : mark->second.reached;
+}
+
+std::optional<Instant> Watermark::Lowest() const {
+  std::optional<Instant> lowest;
+  for (const auto& [key, mark] : marks_) {
+    if (!mark.reached) return std::nullopt;
+    lowest = std::min(lowest.value_or(*mark.reached), *mark.reached);
+  }
+  return lowest;
+}
+
+}  // namespace meridian::wan

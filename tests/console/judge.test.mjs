@@ -1,0 +1,101 @@
+// What the console says first, for each thing that can go wrong.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { duration } from "../../src/io/http/console/format.js";
+import { judge } from "../../src/io/http/console/judge.js";
+import { modelOf } from "../../src/io/http/console/model.js";
+import { find, silence, wellSystem } from "./system.mjs";
+
+const judged = (system, before) => judge(modelOf(system, before));
+
+function lag(system, figures) {
+  Object.assign(find(system, "us-east-gw-1").status.outbound[0], figures);
+}
+
+test("says nothing while all is well", () => {
+  assert.deepEqual(judged(wellSystem()), []);
+});
+
+test("names the region that is behind, by how much, and a link that is down as the reason", () => {
+  const system = wellSystem();
+  lag(system, { behind_seconds: 12, behind_mutations: 1204, waiting_bytes: 3_400_000, alive: false });
+  for (const region of ["us-east", "eu-west"]) {
+    find(system, `${region}-gw-1`).status.links[0].connected = false;
+    Object.assign(find(system, `${region}-gw-1`).status.lag[0], { unknown: true, seconds: 12 });
+  }
+  find(system, "eu-west-gw-1").status.outbound[0].behind_mutations = 0;
+  find(system, "eu-west-gw-1").status.outbound[0].behind_seconds = 0;
+  const findings = judged(system);
+  assert.equal(findings.length, 1, "both directions of a cut are one thing");
+  assert.equal(findings[0].what, "eu-west is 12 s behind us-east.");
+  assert.match(findings[0].why, /^The link is down: us-east-gw-1 has no connection to eu-west-gw-1\. 1,204 mutations wait in us-east, 3\.4 MB\./);
+  assert.equal(findings[0].runbook, "lag-grows");
+});
+
+test("says that more was written than a link carries, and what its cap is", () => {
+  const before = wellSystem();
+  const system = { ...wellSystem(), at: before.at + 2000 };
+  Object.assign(find(system, "us-east-gw-1").status.links[0], { bytes_sent: 2_001_000, cap_mbit: 8 });
+  lag(system, { behind_seconds: 30, behind_mutations: 9000, waiting_bytes: 40_000_000 });
+  const [finding] = judged(system, before);
+  assert.equal(finding.what, "eu-west is 30 s behind us-east.");
+  assert.match(finding.why, /it sends 1\.0 MB\/s, its cap is 1\.0 MB\/s/);
+  assert.equal(finding.level, "warn");
+});
+
+test("a region that is lost comes first, with what the others have of it", () => {
+  const system = wellSystem();
+  system.processes.filter(({ region }) => region === "eu-west").forEach(silence);
+  Object.assign(find(system, "us-east-gw-1").status.lag[0], { unknown: true, seconds: 8 });
+  silence(find(system, "us-east-2"));
+  const findings = judged(system);
+  assert.equal(findings[0].what, "eu-west is lost.");
+  assert.match(findings[0].why, /us-east holds everything that eu-west had acknowledged until/);
+  assert.equal(findings[1].what, "us-east-2 does not answer.");
+  assert.equal(findings.length, 2);
+});
+
+test("a region whose gateways are heard is not lost, though nobody reaches it from here", () => {
+  const system = wellSystem();
+  system.processes.filter(({ region }) => region === "eu-west").forEach(silence);
+  assert.equal(judged(system)[0].what, "eu-west cannot be asked from here.");
+});
+
+test("a gateway that is silent is one thing, not one for each link", () => {
+  const system = wellSystem();
+  silence(find(system, "eu-west-gw-1"));
+  Object.assign(find(system, "us-east-gw-1").status.lag[0], { unknown: true, seconds: 8 });
+  lag(system, { behind_seconds: 7, behind_mutations: 1 });
+  const findings = judged(system);
+  assert.deepEqual(findings.map(({ what }) => what), ["eu-west is 7.0 s behind us-east."]);
+  assert.match(findings[0].why, /eu-west-gw-1 does not answer \(nobody listens there\)\. .*1 mutation waits in us-east/);
+});
+
+test("who holds up the logs of everybody is named once", () => {
+  const system = wellSystem();
+  for (const { status } of system.processes.filter(({ role }) => role === "node")) {
+    status.stable_cut = { held_up_ms: 700_000, held_up_by: status.region === "us-east" ? "us-east-3" : "us-east" };
+  }
+  assert.deepEqual(judged(system).map(({ what }) => what), ["Logs grow until us-east-3 has what the others hold."]);
+});
+
+test("a lost quorum, a full disk, old hints and a certificate have their runbooks", () => {
+  const cases = [
+    [{ serves: false, why_not: "2 of 3 primaries are down" }, "Some keys cannot be read in us-east.", "a-node-is-down"],
+    [{ disk_room: "low" }, "The disk of us-east-1 is nearly full.", "a-disk-is-full"],
+    [{ hints: { rows: 3, oldest_seconds: 1000, for: { "us-east-2": {} } } }, "us-east-1 has kept writes for others for 16 min 40 s.", "hints-do-not-drain"],
+    [{ keys: { end_ms: 1_700_000_000_000 + 3 * 86_400_000 } }, "A certificate of us-east-1 ends in 3 d.", "certificates-end"],
+  ];
+  for (const [status, what, runbook] of cases) {
+    const system = wellSystem();
+    Object.assign(find(system, "us-east-1").status, status);
+    const [finding] = judged(system);
+    assert.deepEqual([finding.what, finding.runbook], [what, runbook]);
+  }
+});
+
+test("durations are short at any length", () => {
+  assert.deepEqual([0, 0.25, 1.25, 59, 61, 3600, 90_000].map(duration), ["0 ms", "250 ms", "1.3 s", "59 s", "1 min 1 s", "1 h", "1 d 1 h"]);
+});

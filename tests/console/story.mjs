@@ -1,0 +1,117 @@
+// What somebody sees and does at the console while things go wrong. console_test.py starts the systems.
+
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+
+import { Browser } from "./browser.mjs";
+
+const { MERIDIAN, TOPOLOGY, SCREENSHOTS, TOKEN, PORT_US_EAST } = process.env;
+const SIZES = [[1280, false], [1280, true], [400, false], [400, true]];
+const AT_ONCE = 10_000; // milliseconds; most of it is what a busy machine takes
+
+function meridian(...words) {
+  return execFileSync(MERIDIAN, words, { encoding: "utf8" });
+}
+
+const says = (id, text) => `document.getElementById("${id}").innerText.includes(${JSON.stringify(text)})`;
+const verdict = (text) => `document.querySelector("#verdict h1").innerText.includes(${JSON.stringify(text)})`;
+
+// At each size nothing is wider than the window.
+async function fits(browser, name) {
+  for (const [width, isDark] of SIZES) {
+    await browser.show({ width, height: 900, isDark });
+    await browser.until(`innerWidth === ${width} && document.documentElement.scrollWidth <= ${width}`);
+    if (SCREENSHOTS) await browser.screenshot(`${SCREENSHOTS}/${name}-${width}-${isDark ? "dark" : "light"}.png`);
+  }
+  await browser.show({ width: 1280, height: 900, isDark: false });
+}
+
+async function lookUp(browser, key) {
+  await browser.evaluate(`document.getElementById("wanted").focus()`);
+  await browser.type(key);
+  await browser.press("Enter", "\r");
+}
+
+async function looksUpAKey(browser) {
+  meridian("put", "cart", "milk", "--region", "us-east");
+  meridian("set", "add", "basket", "eggs", "--region", "us-east");
+  await lookUp(browser, "cart");
+  await browser.until(says("found", "milk"));
+  assert.match(await browser.evaluate(`document.getElementById("found").innerText`), /us-east[^]*eu-west/);
+}
+
+async function plans(browser) {
+  const next = readFileSync(TOPOLOGY, "utf8").replace("epoch: 1", "epoch: 2").replace("rack: r3,", "rack: r3, weight: 50,");
+  await browser.evaluate(`{
+    const files = new DataTransfer();
+    files.items.add(new File([${JSON.stringify(next)}], "next.yaml"));
+    document.dispatchEvent(new DragEvent("drop", { dataTransfer: files, bubbles: true, cancelable: true }));
+  }`);
+  await browser.until(says("planned", "meridian topology apply next.yaml --version 2"));
+  assert.match(await browser.evaluate(`document.getElementById("planned").innerText`), /epoch 1 to 2/);
+}
+
+async function showsHotKeys(browser) {
+  for (let times = 0; times < 5; ++times) meridian("get", "cart", "--region", "us-east");
+  await browser.evaluate(`document.getElementById("ask-hot").click()`);
+  await browser.until(says("hottest", "cart"));
+}
+
+async function readsTheRunbookByKeyboard(browser) {
+  await browser.evaluate(`document.activeElement.blur(), document.querySelector("header a").focus()`);
+  for (let steps = 0; steps < 20; ++steps) {
+    if (await browser.evaluate(`document.activeElement.matches("#verdict [data-runbook]")`)) break;
+    await browser.press("Tab");
+  }
+  await browser.press("Enter", "\r");
+  await browser.until(`document.getElementById("runbook").open && ${says("runbook", "Never do")}`);
+  await browser.press("Escape");
+  await browser.until(`!document.getElementById("runbook").open`);
+}
+
+async function outages() {
+  const browser = await Browser.start();
+  await browser.open(`http://127.0.0.1:${PORT_US_EAST}/console`);
+  await browser.until(verdict("All is well."));
+  await fits(browser, "well");
+  await looksUpAKey(browser);
+  await plans(browser);
+  await showsHotKeys(browser);
+
+  meridian("dev", "cut", "us-east", "eu-west");
+  meridian("put", "cart", "tea", "--region", "us-east");
+  await browser.until(`/^eu-west is .* s behind us-east\\.$/.test(document.querySelector("#verdict h1").innerText)`);
+  await browser.until(says("verdict", "The link is down: us-east-gw-1 has no connection to eu-west-gw-1."));
+  await readsTheRunbookByKeyboard(browser);
+  await fits(browser, "cut");
+  meridian("dev", "heal", "us-east", "eu-west");
+  await browser.until(verdict("All is well."));
+
+  for (const name of ["eu-west-1", "eu-west-gw-1"]) meridian("dev", "kill", name);
+  const took = await browser.until(verdict("eu-west is lost."), AT_ONCE);
+  assert.equal(await browser.evaluate(`document.getElementById("region-eu-west").className`), "region bad");
+  await fits(browser, "lost");
+  assert.deepEqual(browser.errors, []);
+  await browser.stop();
+  console.log(`a region that was killed showed after ${took} ms`);
+}
+
+async function token() {
+  const browser = await Browser.start({ acceptsAnyCertificate: true });
+  await browser.open(`https://127.0.0.1:${PORT_US_EAST}/console`);
+  await browser.until(`document.activeElement.id === "token"`);
+  assert.equal(await browser.evaluate(`document.getElementById("overview").hidden`), true);
+  await browser.type("wrong");
+  await browser.press("Enter", "\r");
+  await browser.until(`document.getElementById("refusal").innerText !== ""`);
+  await browser.evaluate(`document.getElementById("token").value = "", document.getElementById("token").focus()`);
+  await browser.type(TOKEN);
+  await browser.press("Enter", "\r");
+  await browser.until(verdict("All is well."));
+  assert.match(await browser.evaluate(`document.getElementById("regions").innerText`), /us-east-gw-1 up/);
+  assert.deepEqual(browser.errors, []);
+  await browser.stop();
+}
+
+await { outages, token }[process.argv[2]]();

@@ -1,0 +1,161 @@
+// The server for clients of Redis with real sockets, in front of a node that has nothing.
+
+#include "io/redis/redis_server.h"
+
+#include <boost/asio/executor_work_guard.hpp>
+
+#include "io/http_fixture.h"
+
+namespace meridian::io {
+namespace {
+
+class EmptyNode {
+ public:
+  explicit EmptyNode(redis::RedisOptions options = {})
+      : server_(std::make_unique<redis::RedisServer>(
+            context_, std::move(options),
+            [this](const Bytes&, auto answered) { Serve(std::move(answered)); },
+            [] {
+              return std::vector<redis::Database>{{"default", 1}};
+            },
+            std::nullopt)) {
+    EXPECT_TRUE(server_->Start());
+    thread_ = std::thread([this] { context_.run(); });
+  }
+  ~EmptyNode() {
+    OnLoop([this] { server_.reset(); });
+    work_.reset();
+    context_.stop();
+    thread_.join();
+  }
+
+  std::uint16_t port() const { return server_->port(); }
+  // From now on requests wait for Release.
+  void Hold() { hold_ = true; }
+  std::size_t held() const { return held_; }
+  void Release() {
+    hold_ = false;
+    OnLoop([this] {
+      for (const auto& answer : std::exchange(waiting_, {})) answer();
+    });
+  }
+  // As the machine does with what somebody has published.
+  void Tell(const Bytes& body) {
+    OnLoop([&] { server_->OnNotice({1, body}); });
+  }
+  std::future<void> Stop() {
+    auto drained = std::make_shared<std::promise<void>>();
+    OnLoop([&] { server_->Stop([drained] { drained->set_value(); }); });
+    return drained->get_future();
+  }
+
+ private:
+  void OnLoop(std::function<void()> action) {
+    std::promise<void> done;
+    boost::asio::post(context_, [&] {
+      action();
+      done.set_value();
+    });
+    done.get_future().wait();
+  }
+  void Serve(std::function<void(Bytes)> answered) {
+    api::ClientAnswer nothing;
+    nothing.status = api::Status::kNotFound;
+    auto answer = [=] { answered(api::EncodeAnswer(nothing)); };
+    if (!hold_) return answer();  // within the call, as a driver that refuses
+    waiting_.push_back(answer);
+    ++held_;
+  }
+
+  boost::asio::io_context context_;
+  boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work_{
+      context_.get_executor()};
+  std::atomic<bool> hold_ = false;
+  std::atomic<std::size_t> held_ = 0;
+  std::vector<std::function<void()>> waiting_;
+  std::unique_ptr<redis::RedisServer> server_;
+  std::thread thread_;
+};
+
+TEST(RedisServerTest, AnswersAPipelineInOrderAndClosesWhenToldTo) {
+  const EmptyNode node;
+  RawClient client(node.port());
+  client.Send("PING\r\nGET a\r\nMGET a b\r\nQUIT\r\nPING\r\n");
+  EXPECT_EQ(client.ReadAll(), "+PONG\r\n$-1\r\n*2\r\n$-1\r\n$-1\r\n+OK\r\n");
+}
+
+TEST(RedisServerTest, ReadsAsMuchAsAClientSendsWithoutReading) {
+  const EmptyNode node;
+  RawClient client(node.port());
+  Bytes lines;
+  for (int i = 0; i < 20'000; ++i) lines += "GET a\r\n";
+  client.Send(lines + "QUIT\r\n");
+  EXPECT_EQ(client.ReadAll().size(), 20'000 * 5U + 5);
+}
+
+TEST(RedisServerTest, WhoHasSentAllIsAnsweredStill) {
+  EmptyNode node;
+  node.Hold();
+  RawClient client(node.port());
+  client.Send("GET a\r\nPING\r\nGE");
+  client.EndSending();
+  EXPECT_TRUE(Eventually([&] { return node.held() == 1; }));
+  node.Release();
+  EXPECT_EQ(client.ReadAll(), "$-1\r\n+PONG\r\n");
+}
+
+TEST(RedisServerTest, WhoListensIsToldAndWhoDoesNotReadIsClosed) {
+  EmptyNode node;
+  RawClient client(node.port());
+  client.Send("SUBSCRIBE a\r\n");
+  const auto tell = [&](const Bytes& message) {
+    node.Tell(Encode(redis::Question{redis::Question::Kind::kTell, {}, {"a", message}}));
+  };
+  EXPECT_TRUE(client.ReadUntil("subscribe\r\n$1\r\na\r\n:1\r\n"));
+  tell("hello");
+  EXPECT_TRUE(client.ReadUntil("*3\r\n$7\r\nmessage\r\n$1\r\na\r\n$5\r\nhello\r\n"));
+  const Bytes megabyte(std::size_t{1} << 20, 'x');
+  for (int i = 0; i < 64; ++i) tell(megabyte);
+  EXPECT_LT(client.ReadAll().size(), 64 * megabyte.size());
+}
+
+TEST(RedisServerTest, ConnectionsBeyondTheLimitAreToldSo) {
+  redis::RedisOptions options;
+  options.connections_max = 1;
+  const EmptyNode node(options);
+  RawClient first(node.port());
+  first.Send("PING\r\n");
+  RawClient second(node.port());
+  EXPECT_EQ(second.ReadAll(), "-ERR max number of clients reached\r\n");
+  first.Send("QUIT\r\n");
+  EXPECT_EQ(first.ReadAll(), "+PONG\r\n+OK\r\n");
+}
+
+TEST(RedisServerTest, WhatHasBegunIsAnsweredBeforeItStops) {
+  EmptyNode node;
+  node.Hold();
+  RawClient idle(node.port());
+  RawClient client(node.port());
+  client.Send("GET a\r\n");
+  EXPECT_TRUE(Eventually([&] { return node.held() == 1; }));
+  const std::future<void> drained = node.Stop();
+  EXPECT_TRUE(idle.Ends());
+  EXPECT_EQ(drained.wait_for(std::chrono::milliseconds(50)), std::future_status::timeout);
+  node.Release();
+  EXPECT_EQ(client.ReadAll(), "$-1\r\n");
+  client.Close();
+  EXPECT_EQ(drained.wait_for(kDeadline), std::future_status::ready);
+}
+
+TEST(RedisServerTest, DoesNotListenBeyondLoopbackInClear) {
+  boost::asio::io_context context;
+  redis::RedisOptions options;
+  options.host = "0.0.0.0";
+  redis::RedisServer server(context, options, {}, {}, std::nullopt);
+  const Result<Done> started = server.Start();
+  ASSERT_FALSE(started);
+  EXPECT_EQ(started.error().code, ErrorCode::kInvalidArgument);
+}
+
+}  // namespace
+}  // namespace meridian::io

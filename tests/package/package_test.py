@@ -1,0 +1,156 @@
+#!/usr/bin/env python3
+"""Makes the Debian package, installs it on a copy of this machine, and uses it as operators do.
+
+    tests/package/package_test.py BINARIES      for instance build/release/bin
+
+Exit status 77: skipped, for this machine cannot be copied; it says why.
+"""
+
+import json
+import shutil
+import signal
+import ssl
+import sys
+import tempfile
+import time
+import unittest
+import urllib.error
+import urllib.request
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+sys.path.append(str(Path(__file__).resolve().parent.parent / "machines"))
+from machine import Machine, make_package, run_on_machines  # noqa: E402
+
+PATIENCE_SECONDS = 20
+NODE = ("meridiand@.service", "us-east-1")
+GATEWAY = ("meridian-gateway@.service", "us-east-gw-1")
+DATA = "/var/lib/meridian/us-east-1"
+SYSTEMCTL = """#!/bin/sh
+echo "$@" >> /asked
+if [ "$1" = list-units ]; then echo "meridiand@us-east-1.service loaded active running"; fi
+"""
+
+
+class PackageTest(unittest.TestCase):
+
+    @classmethod
+    def setUpClass(cls):
+        folder = tempfile.TemporaryDirectory(prefix="meridian-package-")
+        cls.addClassCleanup(folder.cleanup)
+        cls.package = make_package(cls.binaries, Path(folder.name))
+
+    def setUp(self):
+        self.machine = Machine()
+        self.install()
+        self.machine.run("meridian", "credentials", "init", "--dir", "/credentials",
+                         "--topology", "/etc/meridian/topology.yaml")
+        self.token = self.machine.run("meridian", "credentials", "token", "web", "--role", "write",
+                                      "--dir", "/credentials").strip()
+
+    def install(self, package=None):
+        shutil.copy(package or self.package, self.machine.root / "meridian.deb")
+        return self.machine.run("dpkg", "--install", "/meridian.deb")
+
+    def upgrade(self):
+        """Installs the same package as a later version: any epoch is later than none."""
+        self.machine.run("dpkg-deb", "--raw-extract", "/meridian.deb", "/later")
+        control = self.machine.root / "later/DEBIAN/control"
+        control.write_text(control.read_text().replace("\nVersion: ", "\nVersion: 1:"))
+        self.machine.run("dpkg-deb", "-Znone", "--build", "/later", "/later.deb")
+        return self.machine.run("dpkg", "--install", "/later.deb")
+
+    def call(self, port, path, value=None):
+        """Status and body of a GET, or of a PUT of the value; status 0 while nobody listens."""
+        body = None if value is None else json.dumps({"value": value}).encode()
+        request = urllib.request.Request(f"https://127.0.0.1:{port}{path}", data=body,
+                                         headers={"Authorization": f"Bearer {self.token}"},
+                                         method="GET" if body is None else "PUT")
+        trust = ssl.create_default_context(cafile=self.machine.root / "credentials/web.keys")
+        try:
+            with urllib.request.urlopen(request, timeout=PATIENCE_SECONDS, context=trust) as answer:
+                return answer.status, json.load(answer)
+        except urllib.error.HTTPError as refused:
+            return refused.code, refused.read()
+        except urllib.error.URLError as nobody:
+            return 0, nobody.reason
+
+    def start(self, service):
+        """Starts it with its keys and waits until it is ready. Returns the process."""
+        self.machine.run("install", "--group=meridian", "--mode=640",
+                         f"/credentials/{service[1]}.keys", "/etc/meridian")
+        process = self.machine.start(*service)
+        self.addCleanup(self.end, process)
+        port = {NODE: 7101, GATEWAY: 7109}[service]
+        deadline = time.monotonic() + PATIENCE_SECONDS
+        while self.call(port, "/ready")[0] != 200:
+            self.assertIsNone(process.poll(), f"{service[1]} ended instead of being ready")
+            self.assertLess(time.monotonic(), deadline, f"{service[1]}: {self.call(port, '/ready')}")
+            time.sleep(0.05)
+        return process
+
+    def stop(self, process):
+        process.send_signal(signal.SIGTERM)
+        self.assertEqual(process.wait(PATIENCE_SECONDS), 0)
+
+    @staticmethod
+    def end(process):
+        process.kill()
+        process.wait()
+
+    def rights(self, *paths):
+        """Owner, group and mode of each, as the machine names them."""
+        return self.machine.run("stat", "--format=%n %U:%G %a", *paths).splitlines()
+
+    def test_files_owners_and_modes(self):
+        self.assertEqual(
+            self.rights("/etc/meridian", "/etc/meridian/topology.yaml", "/usr/bin/meridiand"),
+            ["/etc/meridian root:meridian 750", "/etc/meridian/topology.yaml root:root 644",
+             "/usr/bin/meridiand root:root 755"])
+        self.machine.run("meridian", "topology", "validate", "/etc/meridian/topology.yaml")
+        version = self.machine.run("dpkg-query", "--show", "--showformat=${Version}", "meridian")
+        self.assertEqual(self.machine.run("meridian", "--version").strip(), version)
+
+    @unittest.skipUnless(shutil.which("systemd-analyze"), "systemd is not installed")
+    def test_systemd_finds_nothing_wrong_with_the_units(self):
+        units = ["meridiand@us-east-1.service", "meridian-gateway@us-east-gw-1.service",
+                 "meridian.target"]
+        said = self.machine.run("systemd-analyze", "verify", "--man=no", *units)
+        self.assertNotIn("meridian", said)
+
+    def test_serves_as_its_units_say(self):
+        node, gateway = self.start(NODE), self.start(GATEWAY)
+        self.assertEqual(self.call(7101, "/kv/cart", "milk")[0], 200)
+        self.assertEqual(self.call(7101, "/kv/cart")[1]["value"], "milk")
+        self.assertEqual(self.rights(DATA), [f"{DATA} meridian:meridian 750"])
+        self.stop(gateway)
+        self.stop(node)
+
+    def test_an_upgrade_leaves_services_running_and_a_removal_stops_them(self):
+        (self.machine.root / "run/systemd/system").mkdir(parents=True)  # as if systemd ran
+        (self.machine.root / "usr/sbin/policy-rc.d").unlink(missing_ok=True)
+        systemctl = self.machine.root / "usr/bin/systemctl"
+        systemctl.write_text(SYSTEMCTL)
+        systemctl.chmod(0o755)
+        self.assertIn("systemctl restart meridiand@us-east-1.service", self.upgrade())
+        asked = self.machine.root / "asked"
+        self.assertNotRegex(asked.read_text(), "stop|restart")
+        self.machine.run("dpkg", "--remove", "meridian")
+        self.assertRegex(asked.read_text(), "stop .*meridiand@")
+
+    def test_data_outlives_upgrade_removal_and_purge(self):
+        node = self.start(NODE)
+        self.call(7101, "/kv/cart", "milk")
+        self.stop(node)
+        self.upgrade()
+        self.machine.run("dpkg", "--remove", "meridian")
+        self.assertTrue((self.machine.root / "etc/meridian/us-east-1.keys").exists())
+        self.assertIn("/var/lib/meridian", self.machine.run("dpkg", "--purge", "meridian"))
+        self.assertFalse((self.machine.root / "etc/meridian").exists())
+        self.install()
+        self.start(NODE)
+        self.assertEqual(self.call(7101, "/kv/cart")[1]["value"], "milk")
+
+
+if __name__ == "__main__":
+    run_on_machines(PackageTest)

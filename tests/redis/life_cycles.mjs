@@ -1,0 +1,151 @@
+// What applications do with the clients of Redis that they have: each client lives through its own
+// case against a real region. Prints a line for each that went well, and ends with 1 at the first
+// that did not.
+//
+//     node life_cycles.mjs 7131 7132 7133        ports of the region's nodes
+
+import assert from "node:assert/strict";
+import { setTimeout as pause } from "node:timers/promises";
+import KeyvRedis from "@keyv/redis";
+import { RedisStore } from "connect-redis";
+import Redis from "ioredis";
+import Keyv from "keyv";
+import { createClient, createCluster } from "redis";
+
+const ports = process.argv.slice(2).map(Number);
+const url = (port) => `redis://127.0.0.1:${port}`;
+
+// Clients tell of lost connections by events; here one is a failure.
+function watched(client) {
+  client.on("error", (error) => {
+    console.error(error);
+    process.exit(1);
+  });
+  return client;
+}
+
+const cases = {
+  async "node-redis"() {
+    const client = await watched(createClient({ url: url(ports[0]), RESP: 3 })).connect();
+    await client.set("nr:name", "Ada", { expiration: { type: "EX", value: 100 } });
+    assert.equal(await client.get("nr:name"), "Ada");
+    assert.equal(await client.expire("nr:name", 50), 1);
+    assert.equal(await client.ttl("nr:name"), 50);
+    assert.equal(await client.getEx("nr:name", { type: "PERSIST" }), "Ada");
+    assert.equal(await client.ttl("nr:name"), -1);
+    assert.equal(await client.hSet("nr:cart", { milk: "2", bread: "1" }), 2);
+    assert.deepEqual({ ...(await client.hGetAll("nr:cart")) }, { bread: "1", milk: "2" });
+    assert.equal(await client.sAdd("nr:tags", ["new", "sale"]), 2);
+    const keys = [];
+    for await (const page of client.scanIterator({ MATCH: "nr:*", COUNT: 100 })) keys.push(...page);
+    assert.deepEqual(keys.sort(), ["nr:cart", "nr:name", "nr:tags"]);
+    const counts = await Promise.all(Array.from({ length: 20 }, () => client.incr("nr:visits")));
+    assert.equal(Math.max(...counts), 20);
+    assert.equal(await client.del(["nr:name", "nr:cart", "nr:tags", "nr:visits"]), 4);
+    await client.close();
+  },
+
+  async "node-redis, published"() {
+    const listener = await watched(createClient({ url: url(ports[0]) })).connect();
+    const speaker = await watched(createClient({ url: url(ports[1]) })).connect();
+    const heard = [];
+    await listener.subscribe("nr:news", (message) => heard.push(message));
+    await listener.pSubscribe("nr:n*", (message, channel) => heard.push(`${channel} ${message}`));
+    assert.equal(await speaker.publish("nr:news", "hello"), 2);
+    assert.equal((await speaker.pubSubNumSub(["nr:news"]))["nr:news"], 1);
+    while (heard.length < 2) await pause(5);
+    assert.deepEqual(heard.sort(), ["hello", "nr:news hello"]);
+    await listener.unsubscribe("nr:news");
+    assert.equal(await speaker.publish("nr:news", "again"), 1);
+    await listener.close();
+    await speaker.close();
+  },
+
+  async "node-redis, cluster"() {
+    const cluster = createCluster({ rootNodes: [{ url: url(ports[0]) }] });
+    await watched(cluster).connect();
+    assert.ok(cluster.masters.length >= 2, "it has found the other nodes");
+    const keys = Array.from({ length: 30 }, (_, i) => `nc:${i}`);
+    await Promise.all(keys.map((key) => cluster.set(key, key)));
+    assert.deepEqual(await Promise.all(keys.map((key) => cluster.get(key))), keys);
+    await Promise.all(keys.map((key) => cluster.del(key)));
+    await cluster.close();
+  },
+
+  async ioredis() {
+    const client = watched(new Redis(ports[0], { maxRetriesPerRequest: 1 }));
+    assert.equal(await client.set("io:name", "Ada", "PX", 100_000), "OK");
+    assert.equal(await client.getBuffer("io:name").then(String), "Ada");
+    const replies = await client.pipeline().incrby("io:n", 5).get("io:n").sadd("io:s", "a").exec();
+    assert.deepEqual(replies, [[null, 5], [null, "5"], [null, 1]]);
+    assert.deepEqual(await client.mget("io:name", "io:none"), ["Ada", null]);
+    await assert.rejects(client.lpush("io:list", "x"), /a queue needs one owner/);
+    assert.equal(await client.unlink("io:name", "io:n", "io:s"), 3);
+    await client.quit();
+  },
+
+  async "ioredis, published"() {
+    const listener = watched(new Redis(ports[2]));
+    const speaker = watched(new Redis(ports[0]));
+    const heard = new Promise((resolve) => {
+      listener.on("message", (channel, message) => resolve([channel, message]));
+    });
+    assert.equal(await listener.subscribe("io:news"), 1);
+    assert.equal(await speaker.publish("io:news", "hello"), 1);
+    assert.deepEqual(await heard, ["io:news", "hello"]);
+    await listener.quit();
+    await speaker.quit();
+  },
+
+  async "ioredis, cluster"() {
+    const cluster = watched(new Redis.Cluster([{ host: "127.0.0.1", port: ports[0] }]));
+    const keys = Array.from({ length: 30 }, (_, i) => `ic:${i}`);
+    await Promise.all(keys.map((key) => cluster.set(key, key)));
+    assert.deepEqual(await Promise.all(keys.map((key) => cluster.get(key))), keys);
+    assert.ok(cluster.nodes("master").length >= 2, "it has found the other nodes");
+    await Promise.all(keys.map((key) => cluster.del(key)));
+    await cluster.quit();
+  },
+
+  async "connect-redis"() {
+    const client = await watched(createClient({ url: url(ports[1]) })).connect();
+    const store = new RedisStore({ client, prefix: "cr:" });
+    const session = { user: "Ada", cookie: { expires: new Date(Date.now() + 60_000) } };
+    await store.set("1", session);
+    assert.equal((await store.get("1")).user, "Ada");
+    session.cookie.expires = new Date(Date.now() + 600_000);
+    await store.touch("1", session);
+    assert.ok((await client.ttl("cr:1")) > 500);
+    assert.equal(await store.length(), 1);
+    assert.equal((await store.all())[0].id, "1");
+    await store.clear();
+    assert.equal(await store.get("1"), null);
+    await client.close();
+  },
+
+  async "@keyv/redis"() {
+    const keyv = watched(new Keyv(new KeyvRedis(url(ports[2])), { namespace: "kv" }));
+    assert.equal(await keyv.set("page", { title: "Home" }, 60_000), true);
+    assert.deepEqual(await keyv.get("page"), { title: "Home" });
+    assert.equal(await keyv.has("page"), true);
+    assert.equal(await keyv.delete("page"), true);
+    assert.equal(await keyv.get("page"), undefined);
+    await keyv.disconnect();
+  },
+};
+
+for (const [name, run] of Object.entries(cases)) {
+  const deadline = setTimeout(() => {
+    console.error(`${name}: not done after 20 seconds`);
+    process.exit(1);
+  }, 20_000);
+  try {
+    await run();
+  } catch (error) {
+    console.error(`${name}:`, error);
+    process.exit(1);
+  }
+  clearTimeout(deadline);
+  console.log(`${name}: well`);
+}
+process.exit(0);

@@ -1,0 +1,154 @@
+#include "local/collection/log_trimmer.h"
+
+#include <gtest/gtest.h>
+
+#include "base/fail_stop.h"
+#include "local/replica/log_keys.h"
+#include "support/local_node.h"
+
+namespace meridian::local {
+namespace {
+
+class LogTrimmerTest : public testing::Test {
+ protected:
+  // Each write replaces the one before it.
+  void Write(std::uint64_t first, std::uint64_t last) {
+    for (std::uint64_t sequence = first; sequence <= last; ++sequence) {
+      const crdt::Row row = node_.Read(kMilk);
+      node_.replica.Apply({kMilk, Written(row, {kA, sequence}, "v", row.context), {}});
+    }
+    node_.Sync();
+  }
+  void Checkpoint() {
+    node_.replica.log().Checkpoint();
+    node_.Sync();
+  }
+  void Cut(std::uint64_t last) {
+    crdt::SeenVector cut;
+    cut.Add(kA, crdt::IntervalSet({1, last}));
+    trimmer_.OnCut(now_, key_, cut, 0);
+  }
+  // As long as there is something to do.
+  void Work() {
+    for (int turns = 0; turns < 100 && trimmer_.NextDeadline() != kNever; ++turns) {
+      now_.monotonic = std::max(now_.monotonic, trimmer_.NextDeadline());
+      trimmer_.Tick(now_);
+      node_.Sync();
+    }
+  }
+  std::vector<std::uint64_t> Logged() const {
+    std::vector<std::uint64_t> logged;
+    OrStop(node_.disk.Scan(Column::kLog, LogKey(key_, {}), LogEnd(key_), [&](const Entry& entry) {
+      logged.push_back(DotOfLogKey(entry.key).sequence);
+      return true;
+    }));
+    return logged;
+  }
+
+  LocalNode node_{1};
+  LogTrimmer trimmer_{node_.turn, node_.replica, {std::chrono::milliseconds(20), 2, 2}};
+  const crdt::PartitionKey key_ = node_.PartitionOf(kMilk);
+  Moment now_ = At(0);
+};
+
+using Sequences = std::vector<std::uint64_t>;
+
+TEST_F(LogTrimmerTest, WhatEverybodyHasOverwrittenLeavesTheLog) {
+  Write(1, 9);
+  Checkpoint();
+  Cut(9);
+  Work();
+  EXPECT_EQ(Logged(), Sequences{9});
+  EXPECT_GE(trimmer_.figures().trimmed, 8U);
+  EXPECT_EQ(node_.Seen(kMilk).Count(), 9U);
+}
+
+TEST_F(LogTrimmerTest, NothingLeavesBeforeAllHoldWhatOverwroteIt) {
+  Write(1, 9);
+  Checkpoint();
+  Cut(8);
+  Work();
+  EXPECT_EQ(Logged().size(), 9U);
+  Cut(9);
+  Work();
+  EXPECT_EQ(Logged(), Sequences{9});
+}
+
+TEST_F(LogTrimmerTest, NothingLeavesThatNoCheckpointHas) {
+  Write(1, 5);
+  Checkpoint();
+  Write(6, 9);
+  Cut(9);
+  Work();
+  EXPECT_EQ(Logged(), (Sequences{6, 7, 8, 9}));
+  Checkpoint();
+  Work();
+  EXPECT_EQ(Logged(), Sequences{9});
+}
+
+TEST_F(LogTrimmerTest, UnderASteadyLoadWhatIsOldLeaves) {
+  Write(1, 4);
+  Cut(3);
+  Work();  // waits for the fourth
+  Write(5, 8);
+  Checkpoint();
+  Cut(6);
+  Work();
+  EXPECT_EQ(Logged(), (Sequences{4, 5, 6, 7, 8}));
+}
+
+TEST_F(LogTrimmerTest, AfterAStartTheLogIsLookedThrough) {
+  Write(1, 9);
+  Checkpoint();
+  LocalNode again(1, node_.disk);
+  LogTrimmer trimmer(again.turn, again.replica, {});
+  trimmer.OnCut(At(0), key_, again.Seen(kMilk), 0);
+  trimmer.Tick(At(1000));
+  again.Sync();
+  EXPECT_EQ(again.disk.Count(Column::kLog), 1U);
+  EXPECT_EQ(LocalNode(1, again.disk).Seen(kMilk).Count(), 9U) << "the checkpoint has them";
+}
+
+TEST_F(LogTrimmerTest, ARowThatTheAuditHasMendedIsLookedAtAnew) {
+  Write(1, 2);
+  Checkpoint();
+  const crdt::Row first = Written({}, {kA, 1}, "v");
+  const auto stored = *node_.disk.Get(Column::kData, crdt::StorageKey(kMilk));
+  ASSERT_TRUE(node_.replica.Restore({kMilk, first, {}}, HashOf(*stored), true));
+  node_.Sync();
+  Cut(2);
+  Work();
+  EXPECT_EQ(Logged(), Sequences{1}) << "it is shown again, and the other nowhere";
+}
+
+TEST_F(LogTrimmerTest, WhoAsksForWhatIsGoneIsToldSo) {
+  Write(1, 9);
+  Checkpoint();
+  Cut(9);
+  Work();
+  PartitionLog::Slice slice;
+  node_.replica.log().Read(key_, node_.Seen(kMilk), 1000, slice);
+  ASSERT_EQ(slice.rows.size(), 1U);
+  ASSERT_EQ(slice.trimmed.size(), 1U);
+  EXPECT_EQ(slice.trimmed[0].seen.ToString(), ToString(kA) + ": 1-8");
+  LocalNode other(2);
+  other.replica.log().TakeTrimmed(key_, slice.trimmed[0].seen);
+  other.replica.Apply(slice.rows[0]);
+  other.Sync();
+  EXPECT_EQ(other.Seen(kMilk), node_.Seen(kMilk));
+  EXPECT_EQ(other.Read(kMilk), node_.Read(kMilk));
+  EXPECT_EQ(LocalNode(2, other.disk).Seen(kMilk), node_.Seen(kMilk)) << "also after a crash";
+}
+
+// Its log row is on the disk only when the turn is over.
+TEST_F(LogTrimmerTest, WhatHasJustComeIsNotTakenForTrimmed) {
+  Write(1, 1);
+  node_.replica.Apply({kMilk, Written(node_.Read(kMilk), {kA, 2}, "v"), {}});
+  node_.replica.log().Checkpoint();
+  PartitionLog::Slice slice;
+  node_.replica.log().Read(key_, node_.Seen(kMilk), 1000, slice);
+  EXPECT_TRUE(slice.trimmed.empty());
+}
+
+}  // namespace
+}  // namespace meridian::local

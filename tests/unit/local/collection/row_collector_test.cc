@@ -1,0 +1,165 @@
+#include "local/collection/row_collector.h"
+
+#include <gtest/gtest.h>
+
+#include "base/fail_stop.h"
+#include "local/replica/log_keys.h"
+#include "support/local_node.h"
+
+namespace meridian::local {
+namespace {
+
+class RowCollectorTest : public testing::Test {
+ protected:
+  // The next write of the row, which replaces all that it shows; nothing: a delete.
+  void Write(crdt::Dot dot, std::optional<Bytes> value = std::nullopt) {
+    const crdt::Row row = node_.Read(kMilk);
+    const crdt::Row next =
+        crdt::Updated(row, {dot, {dot.sequence << 16}, std::move(value), row.context, {}});
+    node_.replica.Apply({kMilk, next, {}});
+    node_.Sync();
+  }
+  // Everybody holds these; then the rows of these dots are looked at.
+  std::vector<crdt::Dot> Collect(const std::vector<crdt::Dot>& cut, std::vector<crdt::Dot> dead) {
+    crdt::SeenVector held_by_all;
+    for (const crdt::Dot& dot : cut) held_by_all.Add(dot);
+    node_.replica.log().RaiseCut(key_, held_by_all, 0);
+    std::vector<crdt::Dot> held;
+    std::size_t budget = 10;
+    collector_.Collect(key_, dead, budget, held);
+    node_.Sync();
+    left_ = dead;
+    return held;
+  }
+  void Checkpoint() {
+    node_.replica.log().Checkpoint();
+    node_.Sync();
+  }
+  bool IsStored() const {
+    return node_.disk.Get(Column::kData, crdt::StorageKey(kMilk))->has_value();
+  }
+
+  LocalNode node_{1};
+  RowCollector collector_{node_.turn, node_.replica};
+  const crdt::PartitionKey key_ = node_.PartitionOf(kMilk);
+  std::vector<crdt::Dot> left_;
+};
+
+using Dots = std::vector<crdt::Dot>;
+
+TEST_F(RowCollectorTest, ADeletedRowLeavesNothingOnceAllHoldTheDelete) {
+  Write({kA, 1}, "v");
+  Write({kA, 2});
+  Checkpoint();
+  EXPECT_EQ(Collect({{kA, 1}}, {{kA, 2}}), (Dots{{kA, 2}}));
+  EXPECT_TRUE(IsStored());
+  EXPECT_TRUE(Collect({{kA, 2}}, {{kA, 2}}).empty());
+  EXPECT_FALSE(IsStored());
+  EXPECT_EQ(collector_.figures().rows, 1U);
+  EXPECT_TRUE(node_.Seen(kMilk).Contains({kA, 2}));
+}
+
+TEST_F(RowCollectorTest, ALateCopyOfWhatWasCollectedLeavesNoTrace) {
+  Write({kA, 1}, "v");
+  const crdt::Row late = node_.Read(kMilk);
+  Write({kA, 2});
+  const crdt::Row deleted = node_.Read(kMilk);
+  Checkpoint();
+  Collect({{kA, 1}, {kA, 2}}, {{kA, 2}});
+  for (const crdt::Row& row : {late, deleted}) {
+    node_.replica.Apply({kMilk, row, {}});
+    node_.Sync();
+    EXPECT_FALSE(IsStored());
+  }
+}
+
+// The context claims B:1 as well, which is still on its way to somebody: it would live there.
+TEST_F(RowCollectorTest, ARowStaysWhileSomebodyLacksAnythingThatItClaims) {
+  Write({kB, 2}, "v");
+  Write({kA, 1});
+  Checkpoint();
+  EXPECT_EQ(Collect({{kB, 2}, {kA, 1}}, {{kA, 1}}), (Dots{{kA, 1}}));
+  EXPECT_TRUE(IsStored());
+  EXPECT_TRUE(Collect({{kB, 1}}, {{kA, 1}}).empty());
+  EXPECT_FALSE(IsStored());
+}
+
+TEST_F(RowCollectorTest, NothingGoesThatNoCheckpointHas) {
+  Write({kA, 1});
+  EXPECT_TRUE(Collect({{kA, 1}}, {{kA, 1}}).empty());
+  EXPECT_EQ(left_, (Dots{{kA, 1}}));
+  EXPECT_TRUE(IsStored());
+}
+
+TEST_F(RowCollectorTest, ATombstoneBesideSomethingLiveGoesAlone) {
+  Write({kA, 1});
+  const crdt::Row concurrent = Written({}, {kB, 1}, "lives");
+  node_.replica.Apply({kMilk, concurrent, {}});
+  node_.Sync();
+  Checkpoint();
+  EXPECT_TRUE(Collect({{kA, 1}}, {{kA, 1}}).empty());
+  EXPECT_EQ(ValuesOf(node_.Read(kMilk)), std::vector<Bytes>{"lives"});
+  EXPECT_TRUE(node_.Read(kMilk).context.Covers(crdt::Dot{kA, 1}));
+}
+
+TEST_F(RowCollectorTest, WhatWasWrittenSinceStays) {
+  Write({kA, 1});
+  Write({kA, 2}, "again");
+  Checkpoint();
+  EXPECT_TRUE(Collect({{kA, 1}, {kA, 2}}, {{kA, 1}}).empty());
+  EXPECT_EQ(ValuesOf(node_.Read(kMilk)), std::vector<Bytes>{"again"});
+}
+
+class ExpiryTest : public RowCollectorTest {
+ protected:
+  // A value with an end, beside what the row shows already.
+  void PutUntil(crdt::Dot dot, std::uint64_t expires_ms) {
+    crdt::Change change{dot, {dot.sequence << 16}, "session", {}, {}};
+    change.expires_ms = expires_ms;
+    node_.replica.Apply({kMilk, crdt::Updated(node_.Read(kMilk), std::move(change)), {}});
+    node_.Sync();
+  }
+  // What everybody's clock has passed, and which dots everybody holds. How many notes are done
+  // with.
+  std::size_t HideAt(std::uint64_t passed_ms, const std::vector<crdt::Dot>& cut) {
+    crdt::SeenVector held_by_all;
+    for (const crdt::Dot& dot : cut) held_by_all.Add(dot);
+    node_.replica.log().RaiseCut(key_, held_by_all, passed_ms);
+    const std::size_t before = node_.disk.Count(Column::kDead);
+    std::size_t budget = 10;
+    Bytes from;
+    collector_.HideExpired(key_, from, budget);
+    EXPECT_EQ(from, "");
+    node_.Sync();
+    return before - node_.disk.Count(Column::kDead);
+  }
+};
+
+TEST_F(ExpiryTest, AValueGoesWhenAllClocksHavePassedItsEndAndAllHoldIt) {
+  PutUntil({kA, 1}, 5000);
+  EXPECT_EQ(HideAt(4999, {{kA, 1}}), 0U);
+  EXPECT_EQ(ValuesOf(node_.Read(kMilk)), std::vector<Bytes>{"session"});
+  EXPECT_EQ(HideAt(6000, {{kA, 1}}), 1U);
+  EXPECT_TRUE(node_.Read(kMilk).versions.empty());
+  Checkpoint();
+  EXPECT_TRUE(Collect({}, {{kA, 1}}).empty());
+  EXPECT_FALSE(IsStored());
+  EXPECT_EQ(node_.disk.Count(Column::kDead), 0U);
+}
+
+TEST_F(ExpiryTest, AValueThatSomebodyMayLackStays) {
+  PutUntil({kA, 1}, 5000);
+  EXPECT_EQ(HideAt(6000, {}), 0U);
+  EXPECT_EQ(ValuesOf(node_.Read(kMilk)), std::vector<Bytes>{"session"});
+  EXPECT_EQ(node_.disk.Count(Column::kDead), 1U);
+}
+
+TEST_F(ExpiryTest, WhatWasWrittenOverItStays) {
+  PutUntil({kA, 1}, 5000);
+  Write({kA, 2}, "renewed");
+  EXPECT_EQ(HideAt(6000, {{kA, 1}, {kA, 2}}), 1U) << "the note goes";
+  EXPECT_EQ(ValuesOf(node_.Read(kMilk)), std::vector<Bytes>{"renewed"});
+}
+
+}  // namespace
+}  // namespace meridian::local

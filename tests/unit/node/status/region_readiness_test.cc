@@ -1,0 +1,44 @@
+#include "node/status/region_readiness.h"
+
+#include <gmock/gmock.h>
+
+#include "support/three_regions.h"
+
+namespace meridian::node {
+namespace {
+
+using namespace meridian::test;  // NOLINT: the tests' own words
+using api::Status;
+using testing::HasSubstr;
+
+TEST(RegionReadinessTest, ARegionIsReadyOnceItHoldsWhatTheOthersHeld) {
+  const topology::Ring ring(ThreeRegions(3), Node(1));
+  RegionReadiness readiness;
+  EXPECT_THAT(readiness.Answer(ring, {}).message, HasSubstr("no gateway"));
+  readiness.OnReturn({false, 12});
+  EXPECT_THAT(readiness.Answer(ring, {}).message, HasSubstr("lacks 12 mutations"));
+  readiness.OnReturn({true, 0});
+  EXPECT_EQ(readiness.Answer(ring, {}).status, Status::kOk);
+  readiness.OnReturn({false, 3});
+  EXPECT_EQ(readiness.Answer(ring, {}).status, Status::kOk) << "only its gateway is new";
+  const api::ClientAnswer lacking{Status::kUnavailable, {}, {}, "no quorum"};
+  EXPECT_EQ(readiness.Answer(ring, lacking).message, "no quorum");
+}
+
+TEST(RegionReadinessTest, ADrainedRegionSendsItsClientsAway) {
+  topology::Topology topology = ThreeRegions(3);
+  topology.regions[0].state = topology::RegionState::kDrained;
+  RegionReadiness readiness;
+  readiness.OnReturn({true, 0});
+  EXPECT_THAT(readiness.Answer(topology::Ring(topology, Node(1)), {}).message,
+              HasSubstr("drained"));
+}
+
+TEST(RegionReadinessTest, OneThatIsAloneNeedsNoWord) {
+  topology::Topology topology = ThreeRegions(3);
+  topology.regions.resize(1);
+  EXPECT_EQ(RegionReadiness().Answer(topology::Ring(topology, Node(1)), {}).status, Status::kOk);
+}
+
+}  // namespace
+}  // namespace meridian::node
