@@ -7,6 +7,8 @@
 namespace meridian::api {
 namespace {
 
+constexpr int kStatuses = static_cast<int>(Status::kPreconditionFailed) + 1;
+
 TEST(AnswerTest, AnAnswerComesBackAsItWas) {
   const ClientAnswer answer{Status::kSiblings, {"milk", "bread"}, "context", "message", true};
   const Result<ClientAnswer> back = DecodeAnswer(EncodeAnswer(answer));
@@ -28,13 +30,13 @@ TEST(AnswerTest, AClockComesBackAsItWas) {
 
 TEST(AnswerTest, AStatusThatDoesNotExistIsRefused) {
   ClientAnswer answer;
-  answer.status = static_cast<Status>(10);
+  answer.status = static_cast<Status>(kStatuses);
   EXPECT_EQ(DecodeAnswer(EncodeAnswer(answer)).error().code, ErrorCode::kCorrupt);
 }
 
 TEST(AnswerTest, AnotherVersionIsRefused) {
   Bytes answer = EncodeAnswer({});
-  answer[0] = 3;
+  ++answer[0];
   EXPECT_EQ(DecodeAnswer(answer).error().code, ErrorCode::kUnsupportedVersion);
   answer[0] = 0;
   EXPECT_FALSE(DecodeAnswer(answer));
@@ -42,11 +44,11 @@ TEST(AnswerTest, AnotherVersionIsRefused) {
 
 TEST(AnswerTest, EveryStatusHasACodeAndAnHttpStatus) {
   std::set<std::string_view> codes;
-  for (int status = 0; status <= static_cast<int>(Status::kConflict); ++status) {
+  for (int status = 0; status < kStatuses; ++status) {
     codes.insert(CodeOf(static_cast<Status>(status)));
     EXPECT_NE(HttpStatusOf(static_cast<Status>(status)), 500) << status;
   }
-  EXPECT_EQ(codes.size(), 9U);
+  EXPECT_EQ(std::ssize(codes), kStatuses);
   EXPECT_FALSE(codes.contains("unknown"));
   EXPECT_EQ(HttpStatusOf(Status::kSiblings), 300);
   EXPECT_EQ(HttpStatusOf(Status::kTimeout), 504);
