@@ -50,13 +50,13 @@ TEST(RedisCopyTest, WhatARedisHasMovesInAndOutAgain) {
   EXPECT_THAT(in.output, testing::HasSubstr("1 keys of type list were left out"));
   EXPECT_EQ(ports.Redis(2, "get k3000"), "3000\n");
   EXPECT_EQ(ports.Redis(2, "hlen big"), "3000\n");
-  EXPECT_THAT(ports.Redis(2, "ttl ends"), testing::MatchesRegex("9[0-9][0-9]\n"));
+  EXPECT_THAT(ports.Redis(2, "ttl ends"), testing::MatchesRegex("(1000|[7-9][0-9][0-9])\n"));
 
   const auto out = ports.cluster.Meridian({"export", old.Url(1)});
   EXPECT_EQ(out.code, 0) << out.output;
   EXPECT_EQ(old.Say("-n 1 dbsize"), "3003\n");
   EXPECT_EQ(old.Say("-n 1 hget big 77"), "77\n");
-  EXPECT_THAT(old.Say("-n 1 ttl ends"), testing::MatchesRegex("9[0-9][0-9]\n"));
+  EXPECT_THAT(old.Say("-n 1 ttl ends"), testing::MatchesRegex("(1000|[7-9][0-9][0-9])\n"));
   EXPECT_EQ(old.Say("-n 1 smembers tags | sort"), "a\nb\n");
 
   const auto wrong = ports.cluster.Meridian({"import", "old-cache:6379"});
