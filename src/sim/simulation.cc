@@ -156,12 +156,17 @@ class Run {
   }
 
  private:
+  void Look() {
+    watermarks_.Look(cluster_, violations_);
+    watchers_.collection().Look(cluster_, violations_);
+    watchers_.twins().Look(cluster_, violations_);
+  }
+
   void Storm() {
     const Instant end = cluster_.queue().now() + options_.storm;
     while (cluster_.queue().now() < end) {
       cluster_.RunFor(std::min<Duration>(kPoll, end - cluster_.queue().now()));
-      watermarks_.Look(cluster_, violations_);
-      watchers_.collection().Look(cluster_, violations_);
+      Look();
     }
   }
 
@@ -172,8 +177,7 @@ class Run {
     while (cluster_.queue().now() - healed < options_.quiet_within) {
       cluster_.RunFor(kPoll);
       hints_.Look(cluster_, violations_);
-      watermarks_.Look(cluster_, violations_);
-      watchers_.collection().Look(cluster_, violations_);
+      Look();
       quiet_after_ = cluster_.queue().now() - healed;
       const auto complaint = WhyNotAtRest();
       if (!complaint) return true;

@@ -8,6 +8,7 @@
 #include "sim/checkers/epoch_checker.h"
 #include "sim/checkers/hole_checker.h"
 #include "sim/checkers/lost_copies.h"
+#include "sim/checkers/twin_checker.h"
 
 namespace meridian::sim {
 
@@ -20,11 +21,13 @@ class Watchers final : public Observer {
   void OnSent(const Message& message) override {
     dots_.OnSent(message);
     audits_.OnSent(message);
+    twins_.OnSent(message);
   }
   void OnApplied(ProcessId process, const WriteBatch& batch) override {
     dots_.OnApplied(process, batch);
     epochs_.OnApplied(process, batch);
     collection_.OnApplied(process, batch);
+    twins_.OnApplied(batch);
   }
   void OnDiskGone(ProcessId process, const SimStorage& disk) override {
     lost_.OnDiskGone(process, disk);
@@ -41,6 +44,7 @@ class Watchers final : public Observer {
   }
 
   const LostCopies& lost() const { return lost_; }
+  const TwinChecker& twins() const { return twins_; }
   CollectionChecker& collection() { return collection_; }
   const CollectionChecker& collection() const { return collection_; }
 
@@ -51,6 +55,7 @@ class Watchers final : public Observer {
   EpochChecker epochs_;
   LostCopies lost_;
   CollectionChecker collection_;
+  TwinChecker twins_;
 };
 
 }  // namespace meridian::sim

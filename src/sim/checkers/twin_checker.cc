@@ -1,0 +1,93 @@
+#include "sim/checkers/twin_checker.h"
+
+#include <algorithm>
+
+#include "base/fail_stop.h"
+#include "local/messages/hint_messages.h"
+#include "local/messages/replica_messages.h"
+#include "sim/world/sim_cluster.h"
+
+namespace meridian::sim {
+namespace {
+
+// What the node has seen of the partition; null while its disk does not have to agree with that.
+const crdt::SeenVector* SeenOnDisk(const SimCluster& cluster, ProcessId node,
+                                   crdt::PartitionKey key) {
+  if (!cluster.at(node).up()) return nullptr;
+  const local::PartitionLog& log = cluster.ring_node(node).replica().log();
+  return log.Holds(key) && !log.IsIncomplete(key) ? &log.Seen(key) : nullptr;
+}
+
+}  // namespace
+
+bool TwinChecker::Mutation::Replaces(const crdt::Dot& dot) const {
+  return context.Covers(dot) && std::ranges::find(kept, dot) == kept.end();
+}
+
+bool TwinChecker::RowHistory::IsReplaced(const crdt::Dot& dot,
+                                         const crdt::SeenVector* by_one_of) const {
+  return std::ranges::any_of(mutations, [&](const auto& one) {
+    return one.second.Replaces(dot) && (by_one_of == nullptr || by_one_of->Contains(one.first));
+  });
+}
+
+std::string TwinChecker::RowHistory::Difference(const crdt::Row& row,
+                                                const crdt::SeenVector& seen) const {
+  for (const crdt::Version& version : row.versions) {
+    if (!version.value || lasting.contains(version.dot)) continue;
+    if (IsReplaced(version.dot, &seen)) return "resurrected: " + ToString(version.dot);
+  }
+  for (const crdt::Dot& dot : lasting) {
+    if (!row.Has(dot) && seen.Contains(dot)) return "vanished: " + ToString(dot);
+  }
+  return {};
+}
+
+void TwinChecker::See(const Bytes& storage_key, const crdt::Row& row) {
+  RowHistory& history = rows_[storage_key];
+  for (const crdt::Version& version : row.versions) {
+    if (history.mutations.contains(version.dot)) continue;
+    Mutation& mutation = history.mutations[version.dot];
+    mutation.context = row.context;
+    for (const crdt::Version& kept : row.versions) mutation.kept.push_back(kept.dot);
+    std::erase_if(history.lasting, [&](const crdt::Dot& dot) { return mutation.Replaces(dot); });
+    const bool lasts = version.value && version.expires_ms == 0;
+    if (lasts && !history.IsReplaced(version.dot, nullptr)) history.lasting.insert(version.dot);
+  }
+}
+
+void TwinChecker::OnSent(const Message& message) {
+  const auto see_all = [&](const auto& sent) {
+    if (!sent) return;
+    for (const crdt::RowUpdate& one : sent->rows) See(crdt::StorageKey(one.key), one.row);
+  };
+  see_all(UnpackIf<local::Replicate>(message.body));
+  see_all(UnpackIf<local::KeepHint>(message.body));
+}
+
+void TwinChecker::OnApplied(const WriteBatch& batch) {
+  for (const Write& write : batch.writes) {
+    if (write.column != Column::kData || !write.value) continue;
+    See(write.key, OrStop(crdt::DecodeRow(*write.value)));
+  }
+}
+
+void TwinChecker::Look(const SimCluster& cluster, Violations& violations) const {
+  for (const auto& [storage_key, history] : rows_) {
+    const crdt::RowKey key = OrStop(crdt::ParseStorageKey(storage_key));
+    const crdt::PartitionKey partition{
+        key.placement, meridian::PartitionOf(key.token(), cluster.topology().partition_bits)};
+    for (const ProcessId node : cluster.nodes()) {
+      const crdt::SeenVector* const seen = SeenOnDisk(cluster, node, partition);
+      if (seen == nullptr) continue;
+      const auto stored = OrStop(cluster.at(node).disk().Get(Column::kData, storage_key));
+      const crdt::Row row = stored ? OrStop(crdt::DecodeRow(*stored)) : crdt::Row{};
+      const std::string difference = history.Difference(row, *seen);
+      if (difference.empty()) continue;
+      violations.Add(difference + " of key " + key.key + " at " + ToString(node) +
+                     ", unlike at its twin that never collects");
+    }
+  }
+}
+
+}  // namespace meridian::sim
