@@ -141,6 +141,7 @@ void GatewayNode::FromNode(Moment now, ProcessId from, std::uint64_t view,
   std::visit(Overloaded{
                  [&](const local::FeedRows& m) { OnFeed(m); },
                  [&](const local::SeenReport& m) {
+                   if (view > ring_.view()) return;  // other nodes may make the quorums by now
                    view_.OnReport(node, m, view == ring_.view());
                    FollowShares(now);
                  },

@@ -155,7 +155,7 @@ void RemoteRegion::SendHeldDots(std::vector<RegionId> origins, std::optional<Pro
     return std::ranges::find(held_dots.origins, actor.region()) != held_dots.origins.end();
   };
   for (const crdt::PartitionKey key : view_.partitions()) {
-    crdt::SeenVector held = view_.Held(key).Only(named);
+    crdt::SeenVector held = view_.HeldInBothLayouts(key).Only(named);
     if (Concerns(key) && !held.empty()) held_dots.partitions.push_back({key, std::move(held)});
   }
   if (to) {

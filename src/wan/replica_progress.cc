@@ -86,7 +86,11 @@ void ReplicaProgress::FollowRing() {
     return std::ranges::find(nodes, reports.first) == nodes.end();
   });
   for (auto& [node, reports] : reports_) reports.asked_at = {};  // that was for other partitions
-  for (const crdt::PartitionKey key : keys_) changed_at_[key] = ++changes_;
+  if (ring_.stage() != topology::Stage::kTransitional) held_before_move_.clear();
+  for (const crdt::PartitionKey key : keys_) {
+    changed_at_[key] = ++changes_;
+    if (ring_.stage() == topology::Stage::kStaging) held_before_move_[key] = Held(key);
+  }
   if (!ready_) CheckReady();
 }
 
@@ -154,9 +158,9 @@ Duration ReplicaProgress::SlowestP99() const {
   return slowest;
 }
 
-std::vector<const crdt::SeenVector*> ReplicaProgress::VectorsOf(crdt::PartitionKey key) const {
+std::vector<const crdt::SeenVector*> ReplicaProgress::VectorsOf(
+    crdt::PartitionKey key, const topology::PreferenceList* list) const {
   std::vector<const crdt::SeenVector*> vectors;
-  const topology::PreferenceList* list = ring_.ListOf(key);
   if (list == nullptr) return vectors;  // this process has not been told the ring yet
   for (std::uint32_t i = 0; i < list->primaries; ++i) {
     const auto reports = reports_.find(list->nodes[i]);
@@ -168,12 +172,25 @@ std::vector<const crdt::SeenVector*> ReplicaProgress::VectorsOf(crdt::PartitionK
 }
 
 crdt::SeenVector ReplicaProgress::Union(crdt::PartitionKey key) const {
-  return crdt::HeldBy(VectorsOf(key), 1);
+  return crdt::HeldBy(VectorsOf(key, ring_.ListOf(key)), 1);
+}
+
+crdt::SeenVector ReplicaProgress::HeldByQuorumOf(crdt::PartitionKey key,
+                                                 const topology::PreferenceList* list) const {
+  return crdt::HeldBy(VectorsOf(key, list), list == nullptr ? 1 : list->primaries / 2 + 1);
 }
 
 crdt::SeenVector ReplicaProgress::Held(crdt::PartitionKey key) const {
-  const topology::PreferenceList* list = ring_.ListOf(key);
-  return crdt::HeldBy(VectorsOf(key), list == nullptr ? 1 : list->primaries / 2 + 1);
+  return HeldByQuorumOf(key, ring_.ListOf(key));
+}
+
+crdt::SeenVector ReplicaProgress::HeldInBothLayouts(crdt::PartitionKey key) const {
+  const topology::PreferenceList* const other = ring_.AlsoWrittenTo(key);
+  if (other == nullptr) return Held(key);
+  crdt::SeenVector there = HeldByQuorumOf(key, other);
+  const auto before = held_before_move_.find(key);
+  if (before != held_before_move_.end()) there.Merge(before->second);
+  return Held(key).Common(there);
 }
 
 bool ReplicaProgress::IsHeldByAll(crdt::PartitionKey key, const crdt::SeenVector& dots) const {

@@ -46,6 +46,9 @@ class ReplicaProgress {
   const std::vector<crdt::PartitionKey>& partitions() const { return keys_; }
   crdt::SeenVector Union(crdt::PartitionKey key) const;
   crdt::SeenVector Held(crdt::PartitionKey key) const;
+  // What is held, and still will be when the partition has moved. Only this may other regions
+  // believe. Requires that no report was of a later view than this process's.
+  crdt::SeenVector HeldInBothLayouts(crdt::PartitionKey key) const;
   // Whether every node that the partition is written to holds all of these dots.
   bool IsHeldByAll(crdt::PartitionKey key, const crdt::SeenVector& dots) const;
   // What the clocks of all nodes have passed, in milliseconds since 1970.
@@ -77,7 +80,10 @@ class ReplicaProgress {
     std::uint64_t clock_ms = 0;
   };
   using Digests = std::map<RegionId, std::uint64_t>;  // of what is shared with each region
-  std::vector<const crdt::SeenVector*> VectorsOf(crdt::PartitionKey key) const;
+  std::vector<const crdt::SeenVector*> VectorsOf(crdt::PartitionKey key,
+                                                 const topology::PreferenceList* list) const;
+  crdt::SeenVector HeldByQuorumOf(crdt::PartitionKey key,
+                                  const topology::PreferenceList* list) const;
   bool IsLive(const Reports& reports) const;
   void CheckReady();
   void FindKeys();
@@ -88,6 +94,8 @@ class ReplicaProgress {
   std::map<NodeId, Reports> reports_;
   Instant asked_last_{};  // the newest order that was answered
   std::map<crdt::PartitionKey, crdt::Settled> settled_;
+  // What was held when a partition began to move. Who gains it is filled with all of that.
+  std::map<crdt::PartitionKey, crdt::SeenVector> held_before_move_;
   std::map<crdt::PartitionKey, std::uint64_t> changed_at_;
   std::uint64_t changes_ = 0;
   mutable Digests held_digests_;

@@ -11,9 +11,6 @@ constexpr std::size_t kNotesMost = 20;
 
 void WatermarkChecker::Look(const SimCluster& cluster, Violations& violations) {
   for (const topology::Region& region : cluster.topology().regions) {
-    View& view = views_[region.id];
-    const std::uint64_t number = cluster.ring(region.id).view();
-    if (view.number != number) view = {number, cluster.now()};
     std::deque<Noted>& notes = noted_[region.id];
     const auto has_returned = [&](const Noted& noted) {
       return !cluster.ReturnedSince(region.id, noted.at).empty();
@@ -27,7 +24,6 @@ void WatermarkChecker::Look(const SimCluster& cluster, Violations& violations) {
     for (const auto& [id, remote] : cluster.gateway(gateway).remotes()) {
       const std::deque<Noted>& notes = noted_[id];
       if (notes.empty() || notes.back().at != cluster.now()) continue;
-      if (cluster.now() - views_[id].since < kCatchesUp) continue;
       ++judged_;
       const auto lack = LackIn(notes.back().held, ClaimOf(cluster, gateway, remote));
       if (!lack) continue;

@@ -5,9 +5,7 @@
 //     each second:   watermarks.Look(cluster, violations);
 //
 // It notes what each region held by quorum. When a gateway says that a region had all of that
-// moment, that region must hold it by quorum, too. Nothing is judged where a node was down since,
-// nor in the first seconds of a new view: who has just become a primary may still lack what was
-// acknowledged by those before it while it was being filled, and catches up.
+// moment, that region must hold it by quorum, too. Nothing is judged where a node was down since.
 
 #pragma once
 
@@ -34,14 +32,7 @@ class WatermarkChecker {
   HeldDots ClaimOf(const SimCluster& cluster, ProcessId gateway,
                    const wan::RemoteRegion& remote) const;
 
-  struct View {
-    std::uint64_t number = 0;
-    Instant since;
-  };
-  static constexpr Duration kCatchesUp = std::chrono::seconds(5);
-
   std::map<RegionId, std::deque<Noted>> noted_;  // oldest first
-  std::map<RegionId, View> views_;
   std::size_t judged_ = 0;
 };
 
