@@ -79,6 +79,12 @@ class Ring {
     return stage_ == Stage::kStaging && IsPrimary(AlsoWrittenTo(key), node) &&
            !IsPrimary(ListOf(key), node);
   }
+  // Whether reads wait for the node to have all that the former primaries hold: it gains the
+  // partition, or keeps it while N goes down. Two that stay of five may both lack a write.
+  bool MustCatchUp(crdt::PartitionKey key, NodeId node) const {
+    if (stage_ != Stage::kStaging || !IsPrimary(AlsoWrittenTo(key), node)) return false;
+    return GainsPartition(key, node) || AlsoWrittenTo(key)->primaries < ListOf(key)->primaries;
+  }
   // Whether the region does not hold all rows of the placement yet: then nobody reads them here.
   bool IsJoining(PlacementId placement) const {
     return std::ranges::find(joining_, placement) != joining_.end();

@@ -98,5 +98,32 @@ TEST_F(PlacementsTest, ANewPlacementWithANamespaceServesAtOnce) {
   EXPECT_THAT(s.Get(Scenario::Node(1, 5), "a", there).values, ElementsAre("b"));
 }
 
+// Three of five acknowledge a write, and only one of them is among the three that stay.
+TEST_F(PlacementsTest, WhenNGoesDownThoseThatStayCatchUpBeforeTheyAreRead) {
+  Change(WithCopies(5, 2));
+  ASSERT_EQ(RunUntilComplete(), "");
+  const topology::PartitionTable fewer =
+      topology::PartitionTable::Build(WithCopies(3, 3), {1}, &s.cluster().ring({1}).table());
+  const crdt::RowKey row{{1}, s.topology().FindNamespace("default")->id, "late", {}};
+  const std::vector<NodeId> stay = fewer.ListOf({1}, PartitionOf(row.token(), 4))->Primaries();
+  const auto node = [&](std::size_t i) { return NodeProcess({1}, stay[i]); };
+  s.Crash(node(1));
+  s.Crash(node(2));
+  ASSERT_EQ(s.Put(node(0), "late", "value", {.sloppy = false}).status, Status::kOk);
+  ASSERT_EQ(s.Apply(node(0), WithCopies(3, 3)).status, Status::kOk);
+  s.RunFor(seconds(10));
+  EXPECT_EQ(s.cluster().ring({1}).stage(), topology::Stage::kStaging) << "reads have moved";
+  s.Crash(node(0));
+  s.Restart(node(1));
+  s.Restart(node(2));
+  for (int i = 0; i < 200; ++i) {
+    ASSERT_NE(s.Get(node(1), "late", {.sloppy = false}).status, Status::kNotFound);
+    s.RunFor(std::chrono::milliseconds(20));
+  }
+  s.Restart(node(0));
+  EXPECT_EQ(RunUntilComplete(), "");
+  EXPECT_THAT(s.Get(node(1), "late").values, ElementsAre("value"));
+}
+
 }  // namespace
 }  // namespace meridian::sim

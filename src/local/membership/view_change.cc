@@ -104,7 +104,7 @@ void ViewChange::OpenSlot(Moment now) {
     const topology::PreferenceList* list = ring_.AlsoWrittenTo(key);
     if (list == nullptr) continue;
     for (const NodeId node : list->Primaries()) {
-      if (ring_.GainsPartition(key, node)) gaining_.insert(node);
+      if (ring_.MustCatchUp(key, node)) gaining_.insert(node);
     }
   }
 }

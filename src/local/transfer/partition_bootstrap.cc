@@ -42,7 +42,7 @@ void PartitionBootstrap::Follow(Moment now) {
 
 void PartitionBootstrap::FollowOne(Moment now, crdt::PartitionKey key) {
   const NodeId self{ring_.self().number};
-  const bool gained = ring_.GainsPartition(key, self);
+  const bool gained = ring_.MustCatchUp(key, self);
   const bool lacks = replica_.log().IsIncomplete(key) && ring_.IsWritten(key, self);
   const auto found = targets_.find(key);
   if (!gained && !lacks) {
@@ -56,13 +56,14 @@ void PartitionBootstrap::FollowOne(Moment now, crdt::PartitionKey key) {
   target.sources = ring_.ListOf(key)->Primaries();
   const std::size_t primaries = target.sources.size();
   target.needed = primaries - (primaries / 2 + 1) + 1;
-  std::erase(target.sources, self);
+  const bool is_own = std::erase(target.sources, self) != 0;
+  target.lost = lacks && (is_own || !gained);
   const bool goes_on = found != targets_.end() && found->second.gained == gained &&
                        found->second.sources == target.sources;
   if (goes_on) return;
   if (!target.sources.empty()) target.source = key.partition.value % target.sources.size();
   const Target& added = targets_.insert_or_assign(key, std::move(target)).first->second;
-  if (!lacks) replica_.log().MarkIncomplete(key);
+  if (!lacks && !is_own) replica_.log().MarkIncomplete(key);
   receiver_.Add(now, key, added.sources, added.needed, gained);
 }
 
@@ -84,7 +85,7 @@ bool PartitionBootstrap::TakeFilled(Moment now) {
 }
 
 bool PartitionBootstrap::LacksOwn() const {
-  return std::ranges::any_of(targets_, [](const auto& target) { return !target.second.gained; });
+  return std::ranges::any_of(targets_, [](const auto& target) { return target.second.lost && target.second.phase != Phase::kDone; });
 }
 
 void PartitionBootstrap::NextSource(Target& target) {

@@ -4,6 +4,7 @@
 //     gained   of a new view, from the former ones:  PartitionReceiver from them, then
 //                                                    compare Merkle roots while both have seen the
 //                                                    same, with enough of the former primaries
+//     kept     while N goes down:                    as gained, but it is read meanwhile
 //     all gained so ─> IsDone() ─> reads may move here
 //
 // Writes reach this node meanwhile as well, so roots can be compared only at moments when both
@@ -76,7 +77,8 @@ class PartitionBootstrap final : public Part {
  private:
   enum class Phase { kReceiving, kSumming, kDone };
   struct Target {
-    bool gained = false;
+    bool gained = false;  // or kept while N goes down
+    bool lost = false;
     std::vector<NodeId> sources;
     std::size_t needed = 1;
     Phase phase = Phase::kReceiving;
