@@ -41,6 +41,8 @@ const std::map<std::string, sim::Plant> kPlants{
     {"forget-ids", sim::Plant::kForgetIds},
     {"add-versions-up", sim::Plant::kAddVersionsUp},
     {"cut-unasked", sim::Plant::kCutUnasked},
+    {"keep-deleted", sim::Plant::kKeepDeleted},
+    {"floor-first", sim::Plant::kFloorFirst},
     {"add-pages", sim::Plant::kAddPages},
     {"forget-ends", sim::Plant::kForgetEnds},
     {"see-the-future", sim::Plant::kSeeTheFuture},

@@ -29,6 +29,7 @@ struct Arguments {
   std::uint64_t move_mb = 24;
   unsigned hedge_percent = 5;
   unsigned grace_ms = 1000;
+  unsigned cut_seconds = 30;
   std::uint64_t hints_mb = 1024;
 };
 
@@ -55,6 +56,7 @@ void Tune(const Arguments& arguments, node::RingNodeOptions& options) {
   options.receiver.bytes_per_second_gently = arguments.move_mb * 1'000'000;
   options.coordinator.hedge_percent = arguments.hedge_percent;
   options.disk_check.grace = std::chrono::milliseconds(arguments.grace_ms);
+  options.stable_cut.interval = std::chrono::seconds(arguments.cut_seconds);
   options.hints.bytes_max = arguments.hints_mb << 20;
 }
 
@@ -85,6 +87,11 @@ void AddLimits(CLI::App& app, Arguments& arguments) {
                  "some are silent (default 1000)")
       ->check(CLI::Range(100, 60'000))
       ->envname("MERIDIAN_DISK_CHECK_GRACE_MS");
+  app.add_option("--cut-seconds", arguments.cut_seconds,
+                 "So often all replicas are asked what they hold, so that logs can be trimmed and "
+                 "deletes collected (default 30)")
+      ->check(CLI::Range(1, 3600))
+      ->envname("MERIDIAN_CUT_SECONDS");
   app.add_option("--hints-mb", arguments.hints_mb,
                  "Of writes for primaries that cannot be had this node keeps no more than this; "
                  "then it refuses to stand in (default 1024)")

@@ -89,6 +89,25 @@ groups:
             `meridian status` says whether a region or a node that is away makes it grow.
           runbook: docs/runbooks/a-disk-is-full.md
 
+      - alert: MeridianCutBudgetHalfUsed
+        expr: >-
+          max by (region) (meridian_node_stable_cut_held_bytes
+          / (meridian_node_stable_cut_budget_bytes > 0)) >= 0.5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Logs in {{ $labels.region }} have used half of their budget. `meridian status` says who holds them.
+          runbook: docs/runbooks/a-region-stays-away.md
+
+      - alert: MeridianRegionAway
+        expr: max(meridian_node_stable_cut_region_away) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A region is away, and reads at each_quorum are refused. `meridian status` names it.
+          runbook: docs/runbooks/a-region-stays-away.md
+
       - alert: MeridianChangeDoesNotEnd
         expr: max by (region) (meridian_node_ring_stage) > 0
         for: 1h

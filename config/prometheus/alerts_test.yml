@@ -154,6 +154,32 @@ tests:
                 `meridian status` says whether a region or a node that is away makes it grow.
               runbook: docs/runbooks/a-disk-is-full.md
 
+  - interval: 1m
+    input_series:
+      - {series: 'meridian_node_stable_cut_held_bytes{region="us-east"}', values: 0+5x20 0+0x20}
+      - {series: 'meridian_node_stable_cut_budget_bytes{region="us-east"}', values: 100+0x40}
+      - {series: 'meridian_node_stable_cut_region_away{region="us-east"}', values: 0+0x20 1+0x10 0+0x10}
+    alert_rule_test:
+      - {alertname: MeridianCutBudgetHalfUsed, eval_time: 9m}
+      - alertname: MeridianCutBudgetHalfUsed
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {severity: warning, region: us-east}
+            exp_annotations:
+              summary: >-
+                Logs in us-east have used half of their budget. `meridian status` says who holds them.
+              runbook: docs/runbooks/a-region-stays-away.md
+      - {alertname: MeridianCutBudgetHalfUsed, eval_time: 25m}
+      - {alertname: MeridianRegionAway, eval_time: 18m}
+      - alertname: MeridianRegionAway
+        eval_time: 29m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: A region is away, and reads at each_quorum are refused. `meridian status` names it.
+              runbook: docs/runbooks/a-region-stays-away.md
+      - {alertname: MeridianRegionAway, eval_time: 35m}
+
   # Half an hour is no reason to look.
   - interval: 1m
     input_series:

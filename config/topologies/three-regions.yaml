@@ -66,6 +66,7 @@ namespaces:
   packages: {id: 2, placement: everywhere, policy: lww}
 
 # The largest key and value a write may have; beyond them it is answered with 413.
+# held_percent (10), or held_bytes: what a disk keeps for a region that is out of reach (docs/operations.md).
 limits: {key_bytes: 1024, value_bytes: 1048576}
 
 # Web pages of these origins may read and write over HTTP from a browser (docs/http.md); "*": all pages.

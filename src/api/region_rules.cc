@@ -25,6 +25,17 @@ std::optional<ClientAnswer> RegionObjection(const topology::Ring& ring,
   return std::nullopt;
 }
 
+std::optional<ClientAnswer> AwayObjection(const topology::Topology& topology,
+                                          const topology::Namespace& space) {
+  for (const auto& [region, copies] : topology.FindPlacement(space.placement)->replicas) {
+    if (!topology.IsAway(region)) continue;
+    return Refused(Status::kUnavailable,
+                   "region " + topology.FindRegion(region)->name +
+                       " is away; read at local_quorum until it has caught up");
+  }
+  return std::nullopt;
+}
+
 Access AccessOf(const KeyCommand& command) {
   return Visit(Overloaded{
                    [](const Get&) { return Access{.reads = true}; },

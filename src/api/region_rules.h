@@ -29,4 +29,9 @@ std::optional<ClientAnswer> RegionObjection(const topology::Ring& ring,
 
 Access AccessOf(const KeyCommand& command);
 
+// Why the namespace cannot be read in all regions at once: one that is away may show what the
+// others have deleted and collected.
+std::optional<ClientAnswer> AwayObjection(const topology::Topology& topology,
+                                          const topology::Namespace& space);
+
 }  // namespace meridian::api

@@ -277,7 +277,8 @@ std::optional<ClientAnswer> Objection(const topology::Ring& ring, const KeyComma
   if (on.options.level == Level::kEachQuorum && on.options.replicas != 0) {
     return Refused(Status::kBadRequest, "each_quorum and a number of replicas exclude each other");
   }
-  return std::nullopt;
+  const bool reads_everywhere = on.options.level == Level::kEachQuorum && !AccessOf(command).writes;
+  return reads_everywhere ? AwayObjection(topology, *space) : std::nullopt;
 }
 
 std::size_t ReplicasAsked(const RequestOptions& options, std::size_t primaries) {

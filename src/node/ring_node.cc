@@ -46,6 +46,7 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
       receiver_(ring_, turn_, replica_, options_.receiver),
       bootstrap_(ring_, turn_, replica_, receiver_, options_.filling),
       partition_handoff_(ring_, turn_, replica_, options_.partition_handoff),
+      budget_(replica_, stable_cut_, view_change_, options_.gauge, log),
       feed_(ring_, turn_, replica_),
       clients_(options_, ring_, turn_, coordinator_, batches_, liveness_, signer),
       log_(log) {
@@ -98,6 +99,7 @@ void RingNode::Begin(Moment now) {
   bootstrap_.Start(local::FirstIdOf(replica_.actor()));
   partition_handoff_.FollowView(now);
   bootstrap_.Follow(now);
+  refill_.Start(replica_.actor());
   stable_cut_.Start(now);
   learner_.Follow(now);
   log_.Write(Severity::kInfo, "started as " + ToString(replica_.actor()) + ", holding " +
@@ -270,7 +272,7 @@ auto RingNode::ForMoves(Moment now, ProcessId from) {
       [=, this](const local::FillRequest& m) {
         sender_.OnAsk(from, m, begun_ && !replica_.log().IsIncomplete(m.key));
       },
-      [=, this](local::FillRows& m) { receiver_.OnRows(now, node, std::move(m)); },
+      [=, this](local::FillRows& m) { OnFillRows(now, from, std::move(m)); },
       [=, this](const local::RootDigestRequest& m) {
         bootstrap_.OnRootDigestRequest(node, m, begun_);
       },
@@ -280,18 +282,22 @@ auto RingNode::ForMoves(Moment now, ProcessId from) {
   };
 }
 
+// Rows without an id come from a node that hands its partition on, and no pages went before them.
+void RingNode::OnFillRows(Moment now, ProcessId from, local::FillRows rows) {
+  if (refill_.OnRows(now, from, rows)) return;
+  if (rows.id == 0) refill_.OnTrimmed(now, from, {0, {{rows.key, rows.trimmed}}, from});
+  receiver_.OnRows(now, {from.number}, std::move(rows));
+}
+
 // Of what everybody holds, and of what is gone from logs since.
 auto RingNode::ForCollection(Moment now, ProcessId from) {
   return Overloaded{
       [=, this](const local::CutQuestion& m) { stable_cut_.OnQuestion(now, from, m); },
       [=, this](const local::CutAnswer& m) { stable_cut_.OnAnswer(now, from, m); },
-      [=, this](const local::Trimmed& m) {
-        for (const crdt::PartitionSeen& one : m.partitions) {
-          // What is being filled may show what was collected, and has to be shown first.
-          const bool is_whole = !replica_.Lacks(one.key) && replica_.log().Holds(one.key);
-          if (is_whole) replica_.log().TakeTrimmed(one.key, one.seen);
-        }
-      },
+      [=, this](const local::Trimmed& m) { refill_.OnTrimmed(now, from, m); },
+      [=, this](const local::FillElsewhere& m) { sender_.OnAsk(from, m); },
+      [=, this](local::FilledElsewhere& m) { refill_.OnRows(now, m.peer, m.answer); },
+      [=, this](const local::CaughtUp& m) { budget_.OnCaughtUp(now, m); },
   };
 }
 

@@ -14,6 +14,7 @@
 
 #include "base/ports.h"
 #include "base/turn.h"
+#include "local/collection/cut_budget.h"
 #include "local/collection/log_trimmer.h"
 #include "local/collection/loser_sweeper.h"
 #include "local/collection/stable_cut.h"
@@ -36,6 +37,7 @@
 #include "local/transfer/partition_bootstrap.h"
 #include "local/transfer/partition_handoff.h"
 #include "local/transfer/partition_receiver.h"
+#include "local/transfer/partition_refill.h"
 #include "local/transfer/partition_sender.h"
 #include "node/broadcasts.h"
 #include "node/client_service.h"
@@ -88,6 +90,7 @@ class RingNode final : public Machine {
   auto ForAudit(Moment now, ProcessId from);
   auto ForMoves(Moment now, ProcessId from);
   auto ForCollection(Moment now, ProcessId from);
+  void OnFillRows(Moment now, ProcessId from, local::FillRows rows);
   void OnOrderCall(Moment now, ProcessId from, local::OrderCall call);
   auto ForViews(Moment now, ProcessId from);
   // Nothing when nobody waits for the request any more: then it is dropped, and counted.
@@ -126,8 +129,10 @@ class RingNode final : public Machine {
   local::PartitionReceiver receiver_;
   local::PartitionBootstrap bootstrap_;
   local::PartitionHandoff partition_handoff_;
+  local::PartitionRefill refill_{turn_, replica_};
   local::LogTrimmer trimmer_{turn_, replica_, options_.trimming};
   local::StableCut stable_cut_{ring_, turn_, replica_, hints_, trimmer_, options_.stable_cut};
+  local::CutBudget budget_;
   local::LoserSweeper loser_sweeper_{ring_, replica_, coordinator_, options_.losers};
   wan::GatewayFeed feed_;
   wan::LastWordStore last_words_{turn_};
@@ -140,7 +145,8 @@ class RingNode final : public Machine {
       &disk_check_, &partition_handoff_, &receiver_,      &sender_,      &bootstrap_,
       &catch_up_,   &detector_,          &coordinator_,   &learner_,     &batches_,
       &clients_,    &handoff_,           &audit_,         &view_change_, &meter_,
-      &trimmer_,    &stable_cut_,        &loser_sweeper_, &broadcasts_};
+      &trimmer_,    &stable_cut_,        &loser_sweeper_, &broadcasts_,  &refill_,
+      &budget_};
   Log& log_;
   Moment now_;  // of the latest event
   bool begun_ = false;

@@ -16,6 +16,7 @@
 #include "sim/checkers/type_checker.h"
 #include "sim/checkers/watchers.h"
 #include "sim/checkers/watermark_checker.h"
+#include "sim/faults/away_plan.h"
 #include "sim/faults/fault_plan.h"
 #include "sim/faults/member_plan.h"
 #include "sim/faults/region_plan.h"
@@ -112,8 +113,10 @@ class Run {
         member_changes_(DrawChangesOf(seed, options.plant)),
         link_rate_(DrawLinkRateOf(seed)),
         region_changes_(DrawRegionsOf(seed)),
-        cluster_options_(WithRoomFor(member_changes_.is_on() || region_changes_.is_on(),
-                                     DrawOptions(random_, options.plant))),
+        absence_(DrawAbsence(Random(HashOf("absence", seed)))),
+        cluster_options_(
+            WithRoomFor(absence_.is_on() || member_changes_.is_on() || region_changes_.is_on(),
+                        DrawOptions(random_, options.plant))),
         workload_options_(DrawWorkload(random_)),
         fault_options_(DrawFaults(random_)),
         dots_(cluster_options_.topology.partition_bits, violations_),
@@ -128,9 +131,10 @@ class Run {
         rot_(HashOf("rot", seed)),
         faults_(cluster_, fault_options_, random_.Fork()),
         members_(cluster_, member_changes_, random_.Fork()),
-        regions_(cluster_, region_changes_, Random(HashOf("comer", seed)), violations_) {
+        regions_(cluster_, region_changes_, Random(HashOf("comer", seed)), violations_),
+        away_(cluster_, absence_, Random(HashOf("away", seed))) {
     cluster_.network().SetRate(link_rate_);
-    if (!member_changes_.is_on()) return;
+    if (!member_changes_.is_on() && !absence_.is_on()) return;
     workload_.ExpectRepeats();
     type_workload_.ExpectRepeats();
   }
@@ -144,11 +148,13 @@ class Run {
     if (is_ordered_) order_workload_.Start();
     members_.Start();
     regions_.Start();
+    away_.Start();
     Storm();
     workload_.Stop();
     type_workload_.Stop();
     order_workload_.Stop();
     members_.Stop();
+    away_.Stop();
     faults_.Heal();
     regions_.Heal();
     if (AwaitRest()) Judge();
@@ -163,7 +169,7 @@ class Run {
   }
 
   void Storm() {
-    const Instant end = cluster_.queue().now() + options_.storm;
+    const Instant end = cluster_.queue().now() + options_.storm + absence_.lasts / 2;
     while (cluster_.queue().now() < end) {
       cluster_.RunFor(std::min<Duration>(kPoll, end - cluster_.queue().now()));
       Look();
@@ -196,6 +202,7 @@ class Run {
     if (auto complaint = regions_.Complaint()) return complaint;
     if (auto complaint = ComplaintOfOwners(cluster_)) return complaint;
     if (auto difference = DifferenceOfReplicas(cluster_)) return difference;
+    if (auto complaint = away_.Complaint()) return complaint;
     if (auto complaint = ComplaintOfLogs(cluster_)) return complaint;
     if (auto complaint = ComplaintOfDeleted(cluster_)) return complaint;
     return ComplaintOfFigures(cluster_);
@@ -233,7 +240,7 @@ class Run {
     report.seed = seed;
     report.drawn = Describe(cluster_options_.topology, workload_options_) +
                    fault_options_.ToString() + member_changes_.ToString() +
-                   region_changes_.ToString();
+                   region_changes_.ToString() + absence_.ToString();
     if (link_rate_ > 0) report.drawn += "; links of " + std::to_string(link_rate_) + " bytes/s";
     report.violations = violations_.list();
     report.trace_hash = trace_.hash();
@@ -261,6 +268,7 @@ class Run {
   MemberChanges member_changes_;
   const std::uint64_t link_rate_;
   RegionChanges region_changes_;
+  Absence absence_;
   ClusterOptions cluster_options_;
   WorkloadOptions workload_options_;
   Faults fault_options_;
@@ -279,6 +287,7 @@ class Run {
   FaultPlan faults_;
   MemberPlan members_;
   RegionPlan regions_;
+  AwayPlan away_;
   Duration quiet_after_{};
 };
 

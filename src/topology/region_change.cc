@@ -93,6 +93,7 @@ Result<Topology> WithRegion(const Topology& present, const NewRegion& wanted) {
   Region region = *like;
   region.name = wanted.name;
   region.state = RegionState::kServing;
+  region.away = false;
   region.id = {static_cast<std::uint16_t>(present.regions.back().id.value + 1)};
   for (std::size_t i = 0; i < region.nodes.size(); ++i) {
     region.nodes[i].id = {static_cast<std::uint32_t>(i + 1)};
@@ -138,6 +139,13 @@ Result<Topology> WithState(const Topology& present, const std::string& name, Reg
   if (region == next.regions.end()) return Invalid("there is no region \"" + name + '"');
   if (!Topology::Serves(*region)) return Invalid(name + " does not serve any more");
   region->state = state;
+  return next;
+}
+
+Result<Topology> WithAway(const Topology& present, const std::string& name, bool away) {
+  const Region* const region = present.FindRegion(name);
+  Result<Topology> next = WithState(present, name, region ? region->state : RegionState{});
+  if (next) std::ranges::find(next->regions, name, &Region::name)->away = away;
   return next;
 }
 

@@ -35,4 +35,7 @@ Result<Topology> WithoutRegion(const Topology& present, const std::string& name,
 // The same with another state that it can have while it serves. kInvalidArgument as above.
 Result<Topology> WithState(const Topology& present, const std::string& name, RegionState state);
 
+// The same with the region taken out of the stable cut, or back in. kInvalidArgument as above.
+Result<Topology> WithAway(const Topology& present, const std::string& name, bool away);
+
 }  // namespace meridian::topology

@@ -42,6 +42,11 @@ bool Topology::IsRemoved(RegionId id) const {
   return region != nullptr && region->state == RegionState::kRemoved;
 }
 
+bool Topology::IsAway(RegionId id) const {
+  const Region* region = FindRegion(id);
+  return region != nullptr && region->away && region->state != RegionState::kRemoved;
+}
+
 const Placement* Topology::FindPlacement(PlacementId id) const {
   return Find(placements, &Placement::id, id);
 }

@@ -99,10 +99,11 @@ struct Region {
   RegionState state = RegionState::kServing;
   std::vector<Node> nodes;        // ascending id
   std::vector<Gateway> gateways;  // ascending id
+  bool away = false;  // the others collect without waiting for it, until it has caught up
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(id, name, state, nodes, gateways);
+    archive(id, name, state, nodes, gateways, away);
     codec::Require(state <= RegionState::kRemoved, "unknown state of a region");
   }
 };
@@ -140,10 +141,14 @@ struct Namespace {
 struct Limits {
   std::uint32_t key_bytes = 1024;
   std::uint32_t value_bytes = 1 << 20;
+  // What log rows that wait for a region may take of a node's disk (local/collection/cut_budget.h).
+  std::uint32_t held_percent = 10;  // 0: no bound
+  std::uint64_t held_bytes = 0;     // in its place, unless 0
 
+  friend bool operator==(const Limits&, const Limits&) = default;
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(key_bytes, value_bytes);
+    archive(key_bytes, value_bytes, held_percent, held_bytes);
   }
 };
 
@@ -169,6 +174,7 @@ struct Topology {
   // The region whose nodes decide about the next topology. Null when no region serves.
   const Region* DecidingRegion() const;
   bool IsRemoved(RegionId id) const;
+  bool IsAway(RegionId id) const;
 
   // Whether the region serves, drained or not.
   static bool Serves(const Region& region) { return region.state < RegionState::kLeaving; }

@@ -91,10 +91,25 @@ void CompareStates(const Region& was, const Region& is, TopologyPlan& plan) {
   }
 }
 
+// Only the region itself can tell that it has caught up.
+void CompareAway(const Region& was, const Region& is, TopologyPlan& plan) {
+  if (was.away == is.away || is.state == RegionState::kRemoved) return;
+  plan.changes.push_back("region " + is.name + (is.away ? " is away" : " is no longer away"));
+  if (is.away) {
+    plan.notes.push_back("the others collect without " + is.name +
+                         "; reads at each_quorum are refused until it has caught up");
+  } else {
+    plan.refusals.push_back(
+        "region " + QuotedName(is.name) +
+        " is away, and comes back by itself when it has caught up; keep `away: true` in the file");
+  }
+}
+
 void CompareRegions(const Topology& present, const Topology& next, TopologyPlan& plan) {
   CompareLists("region", present.regions, next.regions, plan,
                [&](const Region& was, const Region& is) {
                  CompareStates(was, is, plan);
+                 CompareAway(was, is, plan);
                  CompareNodes(was, is, plan);
                });
   for (const Region& region : present.regions) {
@@ -218,10 +233,7 @@ void CompareSystems(const Topology& present, const Topology& next, TopologyPlan&
     plan.refusals.push_back("the number of partitions is fixed for the life of the system: keep " +
                             std::to_string(present.partitions()));
   }
-  if (present.limits.key_bytes != next.limits.key_bytes ||
-      present.limits.value_bytes != next.limits.value_bytes) {
-    plan.changes.push_back("limits differ");
-  }
+  if (present.limits != next.limits) plan.changes.push_back("limits differ");
   if (present.cors != next.cors) {
     plan.changes.push_back("other web pages may use HTTP (\"cors\")");
   }

@@ -130,6 +130,7 @@ class Reader {
     region.id = {static_cast<std::uint16_t>(ReadId(map, kRegionIds, "region"))};
     region.state = static_cast<RegionState>(
         map.Choice("state", {"serving", "drained", "leaving", "removed"}, 0));
+    region.away = map.Choice("away", {"false", "true"}, 0) == 1;
     const std::size_t before = nodes_;
     for (const YamlEntry& each : map.Entries("nodes", true, kNodesMax)) {
       region.nodes.push_back(ReadNode(each, region.name));
@@ -323,6 +324,9 @@ class Reader {
         static_cast<std::uint32_t>(map.Number("key_bytes", kKeyBytes, limits.key_bytes));
     limits.value_bytes =
         static_cast<std::uint32_t>(map.Number("value_bytes", kValueBytes, limits.value_bytes));
+    limits.held_percent =
+        static_cast<std::uint32_t>(map.Number("held_percent", {0, 90}, limits.held_percent));
+    limits.held_bytes = map.Number("held_bytes", {0, std::uint64_t{1} << 50}, 0);
     map.Finish();
   }
 

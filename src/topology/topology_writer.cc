@@ -66,7 +66,8 @@ const char* StateText(RegionState state) {
 
 std::string RegionText(const Region& region, Ports& ports) {
   std::string text = "  " + region.name + ":\n    id: " + Text(region.id.value) + '\n' +
-                     StateText(region.state) + "    nodes:\n";
+                     StateText(region.state) + (region.away ? "    away: true\n" : "") +
+                     "    nodes:\n";
   for (const Node& node : region.nodes) {
     text += "      " + node.name + ": {id: " + Text(node.id.value) +
             ", rack: " + (node.rack.empty() ? "r" : node.rack) + ", weight: " + Text(node.weight) +
@@ -106,6 +107,12 @@ std::string NamespaceText(const Topology& topology, const Namespace& space) {
          (space.grow_only ? ", grow_only: true" : "") + "}\n";
 }
 
+std::string BudgetText(const Limits& limits) {
+  const bool is_usual = limits.held_percent == Limits{}.held_percent;
+  return (is_usual ? "" : ", held_percent: " + Text(limits.held_percent)) +
+         (limits.held_bytes == 0 ? "" : ", held_bytes: " + Text(limits.held_bytes));
+}
+
 std::string CorsText(const std::vector<std::string>& origins) {
   std::string text;
   for (const std::string& each : origins)
@@ -131,8 +138,8 @@ std::string WriteTopology(const Topology& topology) {
   text += "namespaces:\n";
   for (const Namespace& space : topology.namespaces) text += NamespaceText(topology, space);
   return text + "limits: {key_bytes: " + Text(topology.limits.key_bytes) +
-         ", value_bytes: " + Text(topology.limits.value_bytes) + "}\n" + CorsText(topology.cors) +
-         (topology.redis_cluster ? "redis_cluster: true\n" : "");
+         ", value_bytes: " + Text(topology.limits.value_bytes) + BudgetText(topology.limits) +
+         "}\n" + CorsText(topology.cors) + (topology.redis_cluster ? "redis_cluster: true\n" : "");
 }
 
 }  // namespace meridian::topology

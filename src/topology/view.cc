@@ -70,6 +70,7 @@ void TakeRegionsOver(const Layout& from, Layout& to) {
     const auto known = std::ranges::find(regions, region.id, &Region::id);
     if (known != regions.end()) {
       known->state = region.state;
+      known->away = region.away;
       continue;
     }
     regions.push_back(region);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "local/messages/view_messages.h"
+
 namespace meridian::wan {
 
 void CutRelay::OnQuestion(ProcessId node, const local::CutQuestion& question, const Ask& ask) {
@@ -29,21 +31,40 @@ void CutRelay::OnRegionQuestion(ProcessId gateway, const RegionCutQuestion& ques
   if (!answer.held.empty()) turn_.Send(gateway, Pack(answer));
 }
 
-void CutRelay::OnRegionAnswer(RegionId region, const RegionCutAnswer& answer) {
+void CutRelay::Tell(NodeId node, Bytes message) {
   const std::vector<NodeId> nodes = ring_.Nodes();
-  if (std::ranges::find(nodes, answer.node) == nodes.end()) return;
-  turn_.Send(ring_.Process(answer.node),
-             local::Pack(local::CutAnswer{region, false, answer.held, answer.clock_ms}));
+  if (std::ranges::find(nodes, node) == nodes.end()) return;
+  turn_.Send(ring_.Process(node), std::move(message));
 }
 
-void CutRelay::OnRegionTrimmed(const RegionTrimmed& trimmed) {
-  for (const NodeId node : ring_.Nodes()) {
-    local::Trimmed told;
-    for (const crdt::PartitionSeen& one : trimmed.partitions) {
-      if (ring_.IsWritten(one.key, node)) told.partitions.push_back(one);
-    }
-    if (!told.partitions.empty()) turn_.Send(ring_.Process(node), local::Pack(told));
+void CutRelay::OnRegionAnswer(RegionId region, const RegionCutAnswer& answer) {
+  Tell(answer.node, local::Pack(local::CutAnswer{region, false, answer.held, answer.clock_ms}));
+}
+
+void CutRelay::OnRegionTrimmed(RegionId region, const RegionTrimmed& trimmed) {
+  for (const crdt::PartitionSeen& one : trimmed.partitions) {
+    const std::optional<NodeId> node = replicas_.FirstToLack(one.key, one.seen);
+    if (node)
+      Tell(*node, local::Pack(local::Trimmed{0, {one}, NodeProcess(region, trimmed.source)}));
   }
+}
+
+// A region is shown only what it is to hold.
+void CutRelay::OnRegionFill(RegionId region, RegionFillRequest fill) {
+  const auto* const placement = ring_.topology().FindPlacement(fill.request.key.placement);
+  if (placement == nullptr || !placement->replicas.contains(region)) return;
+  Tell(fill.to,
+       local::Pack(local::FillElsewhere{NodeProcess(region, fill.from), std::move(fill.request)}));
+}
+
+void CutRelay::OnRegionFill(RegionId region, RegionFillRows fill) {
+  Tell(fill.to,
+       local::Pack(local::FilledElsewhere{NodeProcess(region, fill.from), std::move(fill.answer)}));
+}
+
+void CutRelay::OnRegionCaughtUp(RegionId region, const RegionCaughtUp& caught_up) {
+  const Bytes message = local::Pack(local::CaughtUp{region, caught_up.epoch});
+  for (const NodeId node : ring_.Nodes()) turn_.Send(ring_.Process(node), message);
 }
 
 }  // namespace meridian::wan

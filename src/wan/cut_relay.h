@@ -5,7 +5,8 @@
 //     node <──CutAnswer──── gateway <──RegionCutAnswer────   do all its primaries hold that?
 //
 // It answers from what the nodes report, so no node is asked. It also passes on which dots were
-// trimmed when a region lacks them. It keeps nothing: who gets no answer asks again.
+// trimmed when a region lacks them, the pages that it then asks for, and that a region which is
+// away has caught up. It keeps nothing: who gets no answer asks again.
 
 #pragma once
 
@@ -29,10 +30,16 @@ class CutRelay {
   void OnQuestion(ProcessId node, const local::CutQuestion& question, const Ask& ask);
   void OnRegionQuestion(ProcessId gateway, const RegionCutQuestion& question);
   void OnRegionAnswer(RegionId region, const RegionCutAnswer& answer);
-  // All nodes of this region that are written a partition are told what was trimmed of it.
-  void OnRegionTrimmed(const RegionTrimmed& trimmed);
+  // One primary of each partition is told, so that its pages cross the link once.
+  void OnRegionTrimmed(RegionId region, const RegionTrimmed& trimmed);
+  void OnRegionFill(RegionId region, RegionFillRequest fill);
+  void OnRegionFill(RegionId region, RegionFillRows fill);
+  void OnRegionCaughtUp(RegionId region, const RegionCaughtUp& caught_up);
 
  private:
+  // Nothing is sent when this ring has no such node.
+  void Tell(NodeId node, Bytes message);
+
   const topology::Ring& ring_;
   const ReplicaProgress& replicas_;
   Turn& turn_;

@@ -138,45 +138,51 @@ void GatewayNode::FromNode(Moment now, ProcessId from, std::uint64_t view,
   heard_[node] = now.monotonic;
   copies_.OnHeard(node);
   if (view_change_.Take(message, from) || !ring_.IsKnown()) return;
-  std::visit(Overloaded{
-                 [&](const local::FeedRows& m) { OnFeed(m); },
-                 [&](const local::SeenReport& m) {
-                   if (view > ring_.view()) return;  // other nodes may make the quorums by now
-                   view_.OnReport(node, m, view == ring_.view());
-                   FollowShares(now);
-                 },
-                 [&](const local::ReplicateAck& m) {
-                   for (const std::uint64_t id : m.ids) writer_.OnAck(node, id);
-                 },
-                 [&](const local::LogRows& m) {
-                   dangling_ += m.dangling;
-                   for (auto& [id, remote] : remotes_) remote.OnLogRows(m);
-                 },
-                 [&](const local::Trimmed& m) {
-                   for (auto& [id, remote] : remotes_) remote.OnTrimmed(now, m);
-                 },
-                 [&](const local::CutQuestion& m) {
-                   cuts_.OnQuestion(from, m, [&](RegionId region, const WanMessage& question) {
-                     const auto remote = remotes_.find(region);
-                     if (remote != remotes_.end()) remote->second.Ask(now, question);
-                   });
-                 },
-                 [&](const local::HeldRequest& m) { OnHeldRequest(now, from, m); },
-                 [&](const local::ReadElsewhere& m) { OnReadElsewhere(now, from, m); },
-                 [&](local::RowRead& m) { reader_.OnRowRead(node, std::move(m)); },
-                 [&](const local::LastWords& m) {
-                   for (const local::LastWord& word : m.words) {
-                     const auto remote = remotes_.find(word.origin);
-                     if (remote != remotes_.end()) remote->second.lag().Remember(word);
-                   }
-                 },
-                 [&](local::CopyTold& m) { copies_.OnTold(now, node, std::move(m)); },
-                 [&](const local::CopyMended& m) { copies_.OnMended(now, node, m); },
-                 // All primaries are asked anyway.
-                 [&](const local::ReadRefused&) {},
-                 [&](const auto&) { ++corrupt_messages_; },
-             },
-             message);
+  const auto ask = [&](RegionId region, const WanMessage& question) {
+    const auto remote = remotes_.find(region);
+    if (remote != remotes_.end()) remote->second.Ask(now, question);
+  };
+  std::visit(
+      Overloaded{
+          [&](const local::FeedRows& m) { OnFeed(m); },
+          [&](const local::SeenReport& m) {
+            if (view > ring_.view()) return;  // other nodes may make the quorums by now
+            view_.OnReport(node, m, view == ring_.view());
+            FollowShares(now);
+          },
+          [&](const local::ReplicateAck& m) {
+            for (const std::uint64_t id : m.ids) writer_.OnAck(node, id);
+          },
+          [&](const local::LogRows& m) {
+            dangling_ += m.dangling;
+            for (auto& [id, remote] : remotes_) remote.OnLogRows(m);
+          },
+          [&](const local::Trimmed& m) {
+            for (auto& [id, remote] : remotes_) remote.OnTrimmed(now, m);
+          },
+          [&](const local::CutQuestion& m) { cuts_.OnQuestion(from, m, ask); },
+          [&](local::FillElsewhere& m) {
+            ask(m.peer.region, RegionFillRequest{node, {m.peer.number}, std::move(m.request)});
+          },
+          [&](local::FilledElsewhere& m) {
+            ask(m.peer.region, RegionFillRows{node, {m.peer.number}, std::move(m.answer)});
+          },
+          [&](const local::HeldRequest& m) { OnHeldRequest(now, from, m); },
+          [&](const local::ReadElsewhere& m) { OnReadElsewhere(now, from, m); },
+          [&](local::RowRead& m) { reader_.OnRowRead(node, std::move(m)); },
+          [&](const local::LastWords& m) {
+            for (const local::LastWord& word : m.words) {
+              const auto remote = remotes_.find(word.origin);
+              if (remote != remotes_.end()) remote->second.lag().Remember(word);
+            }
+          },
+          [&](local::CopyTold& m) { copies_.OnTold(now, node, std::move(m)); },
+          [&](const local::CopyMended& m) { copies_.OnMended(now, node, m); },
+          // All primaries are asked anyway.
+          [&](const local::ReadRefused&) {},
+          [&](const auto&) { ++corrupt_messages_; },
+      },
+      message);
 }
 
 void GatewayNode::OnFeed(const local::FeedRows& rows) {
@@ -222,7 +228,10 @@ void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message) {
                    view_change_.OnHeartbeat(from, m);
                    remote.OnHeartbeat(now, from, m);
                  },
-                 [&](const RowRequest& m) { reader_.Read(now, from, m); },
+                 [&](const RowRequest& m) {
+                   // A row that was collected here would not take back what it still shows.
+                   if (!ring_.topology().IsAway(from.region)) reader_.Read(now, from, m);
+                 },
                  [&](RowAnswer& m) { OnRowAnswer(from.region, std::move(m)); },
                  [&](const BatchPiece& m) { OnPiece(now, from, m); },
                  [&](const PiecesWanted& m) { remote.OnPiecesWanted(m); },
@@ -244,7 +253,10 @@ void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message) {
                  [&](const FillNotice& m) { remote.OnFillNotice(now, m); },
                  [&](const RegionCutQuestion& m) { cuts_.OnRegionQuestion(from, m); },
                  [&](const RegionCutAnswer& m) { cuts_.OnRegionAnswer(from.region, m); },
-                 [&](const RegionTrimmed& m) { cuts_.OnRegionTrimmed(m); },
+                 [&](const RegionTrimmed& m) { cuts_.OnRegionTrimmed(from.region, m); },
+                 [&](RegionFillRequest& m) { cuts_.OnRegionFill(from.region, std::move(m)); },
+                 [&](RegionFillRows& m) { cuts_.OnRegionFill(from.region, std::move(m)); },
+                 [&](const RegionCaughtUp& m) { cuts_.OnRegionCaughtUp(from.region, m); },
              },
              message);
 }
@@ -395,8 +407,17 @@ void GatewayNode::BeatOfRegion(Moment now) {
     return proof_.Advance(now, others);
   });
   ChooseSource(now);
+  if (life_.HasCaughtUp()) TellCaughtUp(now);
   if (!life_.rescues()) return;
   for (auto& [id, remote] : remotes_) remote.AskAll(RescueNotice{});
+}
+
+void GatewayNode::TellCaughtUp(Moment now) {
+  const RegionCaughtUp word{ring_.topology().epoch};
+  const RegionId decides = ring_.topology().DecidingRegion()->id;
+  if (decides == options_.self.region) return cuts_.OnRegionCaughtUp(decides, word);
+  const auto remote = remotes_.find(decides);
+  if (remote != remotes_.end()) remote->second.Ask(now, word);
 }
 
 // One gateway chooses for all. Whom it has chosen is asked for rows of all origins.

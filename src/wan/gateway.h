@@ -91,6 +91,7 @@ class GatewayNode final : public Machine {
   void FromGateway(Moment now, ProcessId from, WanMessage message);
   void FromRemovedRegion(Moment now, ProcessId from, WanMessage message);
   void BeatOfRegion(Moment now);
+  void TellCaughtUp(Moment now);
   void ChooseSource(Moment now);
   // Regions that hold what this one joins to hold, and can be heard; the nearest first.
   std::vector<FillSource::Candidate> Sources(Moment now) const;

@@ -53,7 +53,8 @@ void GatewayFeed::OnLogRead(ProcessId gateway, const local::LogRead& read) {
   }
   dangling_ += slice.dangling;
   if (!slice.trimmed.empty()) {
-    turn_.Send(gateway, local::Pack(local::Trimmed{read.id, std::move(slice.trimmed)}));
+    turn_.Send(gateway,
+               local::Pack(local::Trimmed{read.id, std::move(slice.trimmed), ring_.self()}));
   }
   turn_.Send(
       gateway,

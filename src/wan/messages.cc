@@ -23,6 +23,9 @@ template struct TaggedCodec<wan::FillNotice>;
 template struct TaggedCodec<wan::RegionCutQuestion>;
 template struct TaggedCodec<wan::RegionCutAnswer>;
 template struct TaggedCodec<wan::RegionTrimmed>;
+template struct TaggedCodec<wan::RegionFillRequest>;
+template struct TaggedCodec<wan::RegionFillRows>;
+template struct TaggedCodec<wan::RegionCaughtUp>;
 
 namespace wan {
 

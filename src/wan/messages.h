@@ -15,6 +15,7 @@
 #include "crdt/partition_key.h"
 #include "crdt/row_update.h"
 #include "local/messages/collection_messages.h"
+#include "local/messages/fill_messages.h"
 #include "wan/region_audit_messages.h"
 
 namespace meridian::wan {
@@ -276,15 +277,55 @@ struct RegionCutAnswer {
   }
 };
 
-// Dots that the receiver's region lacks, and that are in no log any more: they were overwritten.
+// Some of the dots that the receiver's region lacks, and that the node `source` has trimmed.
 struct RegionTrimmed {
   static constexpr std::uint8_t kNumber = 89;
 
   std::vector<crdt::PartitionSeen> partitions;
+  NodeId source;
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(partitions);
+    archive(partitions, source);
+  }
+};
+
+// The ring's own fill (local/messages/fill_messages.h) between nodes of two regions. Both ends are
+// named, so that gateways keep nothing.
+struct RegionFillRequest {
+  static constexpr std::uint8_t kNumber = 90;
+
+  NodeId from;
+  NodeId to;
+  local::FillRequest request;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(from, to, request);
+  }
+};
+struct RegionFillRows {
+  static constexpr std::uint8_t kNumber = 91;
+
+  NodeId from;
+  NodeId to;
+  local::FillRows answer;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(from, to, answer);
+  }
+};
+
+// From a region that is away to the one that decides: "all my nodes hold what the others do".
+struct RegionCaughtUp {
+  static constexpr std::uint8_t kNumber = 92;
+
+  Epoch epoch;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(epoch);
   }
 };
 
@@ -293,7 +334,7 @@ using WanMessage =
                  LayoutRequest, LayoutAnswer, BatchPiece, PiecesWanted, Credit, RootsRequest,
                  RootsAnswer, SumsRequest, SumsAnswer, CopiesRequest, CopiesAnswer, HoldingsRequest,
                  HoldingsAnswer, RescueNotice, FillNotice, RegionCutQuestion, RegionCutAnswer,
-                 RegionTrimmed>;
+                 RegionTrimmed, RegionFillRequest, RegionFillRows, RegionCaughtUp>;
 
 template <ListedIn<WanMessage> Message>
 Bytes Pack(const Message& message) {

@@ -11,16 +11,19 @@ namespace {
 constexpr Duration kEpochIsOld = std::chrono::seconds(5);
 // After which a region that says nothing is down or cut off: who returns does not wait for it.
 constexpr Duration kOthersSpeakWithin = std::chrono::seconds(20);
+// A third of the age that a mutation has, by default, before it is part of a stable cut.
+constexpr Duration kHoldingsRecentFor = std::chrono::seconds(10);
 
 bool AsksOnce(RegionPhase phase) {
-  return phase == RegionPhase::kJoining || phase == RegionPhase::kReturning;
+  return phase == RegionPhase::kJoining || phase == RegionPhase::kReturning ||
+         phase == RegionPhase::kAway;
 }
 
 }  // namespace
 
 const char* NameOf(RegionPhase phase) {
-  constexpr const char* kNames[] = {"ready",   "returning", "joining",
-                                    "leaving", "rescuing",  "removed"};
+  constexpr const char* kNames[] = {"ready",    "returning", "joining", "leaving",
+                                    "rescuing", "removed",   "away"};
   return kNames[static_cast<std::size_t>(phase)];
 }
 
@@ -28,6 +31,7 @@ RegionPhase RegionLife::PhaseNow() const {
   if (ring_.removed() != Epoch{}) return rescues_ ? RegionPhase::kRescuing : RegionPhase::kRemoved;
   if (ring_.IsJoining()) return RegionPhase::kJoining;
   if (ring_.region().state == topology::RegionState::kLeaving) return RegionPhase::kLeaving;
+  if (ring_.topology().IsAway(ring_.self().region)) return RegionPhase::kAway;
   return has_returned_ ? RegionPhase::kReady : RegionPhase::kReturning;
 }
 
@@ -41,6 +45,8 @@ std::vector<RegionId> RegionLife::Others() const {
           return placement.replicas.contains(region.id) && placement.replicas.contains(self) &&
                  (figures_.phase != RegionPhase::kJoining || ring_.IsJoining(placement.id));
         });
+    // Two regions that are away do not wait for each other: one of them may be dead.
+    if (figures_.phase == RegionPhase::kAway && ring_.topology().IsAway(region.id)) continue;
     if (region.id != self && shares) others.push_back(region.id);
   }
   return others;
@@ -89,6 +95,7 @@ void RegionLife::Beat(Moment now, const Ask& ask, const Prove& prove) {
     AskOthers(now, ask);
     Measure(now);
   }
+  has_caught_up_ = figures_.phase == RegionPhase::kAway && figures_.IsDone() && EndRound(now);
   TellNodes(prove);
 }
 
@@ -151,6 +158,19 @@ void RegionLife::EstimateLeft(Moment now) {
                       static_cast<double>((now.monotonic - since).count());
   figures_.left =
       Duration(static_cast<Duration::rep>(static_cast<double>(figures_.missing) / rate));
+}
+
+// Once every node holds what the others told, they are asked anew. True when that took so little
+// time that they cannot have collected anything newer.
+bool RegionLife::EndRound(Moment now) {
+  bool is_recent = true;
+  for (const auto& [region, told] : told_) {
+    const auto all_hold = [&](const auto& one) { return replicas_.IsHeldByAll(one.key, one.seen); };
+    if (!std::ranges::all_of(told.held, all_hold)) return false;
+    is_recent = is_recent && now.monotonic - told.first <= kHoldingsRecentFor;
+  }
+  FollowView();
+  return is_recent;
 }
 
 void RegionLife::TellNodes(const Prove& prove) {

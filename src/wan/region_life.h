@@ -4,6 +4,8 @@
 //                quorum too, and a comparison of rows has proven it (wan/join_proof.h), the nodes
 //                are told (AllHeld), and open the region for reads
 //     returning  the same after a start of this process: until then clients should stay elsewhere
+//     away       the others collect without this region. They are asked what they hold, again and
+//                again, until every node here has all of a recent answer: then it has caught up
 //     leaving    each other region is asked again and again; once each holds all that any node here
 //                has, nothing is lost when this region is removed
 //     rescuing   the same for a region that was removed and has returned, when an operator says so
@@ -33,7 +35,8 @@ enum class RegionPhase : std::uint8_t {
   kJoining,
   kLeaving,
   kRescuing,
-  kRemoved
+  kRemoved,
+  kAway
 };
 
 // "ready", "returning", ...
@@ -74,6 +77,8 @@ class RegionLife {
   std::optional<Duration> RoundTripToSource(RegionId region) const;
   void FollowView();
 
+  // Of a region that is away, as of the last beat.
+  bool HasCaughtUp() const { return has_caught_up_; }
   const RegionLifeFigures& figures() const { return figures_; }
 
  private:
@@ -91,6 +96,7 @@ class RegionLife {
   void CompareHere();
   void CompareThere(RegionId region, const std::vector<crdt::PartitionSeen>& held);
   void EstimateLeft(Moment now);
+  bool EndRound(Moment now);
   void TellNodes(const Prove& prove);
 
   const topology::Ring& ring_;
@@ -98,6 +104,7 @@ class RegionLife {
   Turn& turn_;
   bool rescues_ = false;
   bool has_returned_ = false;
+  bool has_caught_up_ = false;
   std::optional<Instant> started_;  // asking
   std::map<RegionId, Told> told_;
   std::map<RegionId, Instant> asked_at_;                    // when last

@@ -166,7 +166,10 @@ void RemoteRegion::SendHeldDots(std::vector<RegionId> origins, std::optional<Pro
 }
 
 void RemoteRegion::Beat(Moment now) {
-  if (!outbox_.knows_held_dots()) Send(now, HeldDotsRequest{ring_.self().region});
+  if (!outbox_.knows_held_dots() || trimmed_.WasTold()) {
+    Send(now, HeldDotsRequest{ring_.self().region});
+  }
+  TellTrimmed(now);
   look_ = true;
   Measure(now);
   wan::Heartbeat beat;
@@ -179,7 +182,9 @@ void RemoteRegion::Beat(Moment now) {
   beat.epoch = ring_.topology().epoch.value;
   // Who does not know what either side holds has no word on how far they are apart.
   const bool knows = view_.ready() && outbox_.knows_held_dots();
-  if (const auto complete = CompleteFor(now); knows && complete) {
+  // In a region that is away, one node outside the quorum may still show what was collected.
+  const bool is_away = ring_.topology().IsAway(id_);
+  if (const auto complete = CompleteFor(now); knows && complete && !is_away) {
     beat.complete_until_ms = EpochMilliseconds(now.wall - *complete);
   }
   beat.share = knows ? static_cast<std::uint32_t>(share_index_) : 0;
@@ -280,8 +285,8 @@ bool RemoteRegion::Read(Moment now, Priority priority) {
   for (std::size_t i = 0; i < keys.size(); ++i) {
     const auto key = keys[(static_cast<std::size_t>(first) + i) % keys.size()];
     if (!Concerns(key) || !IsMyShare(key) || outbox_.Rests(key)) continue;
-    crdt::SeenVector missing =
-        outbox_.Missing(key, priority == Priority::kLive ? Fresh(key) : Wanted(key));
+    crdt::SeenVector missing = trimmed_.Logged(
+        key, outbox_.Missing(key, priority == Priority::kLive ? Fresh(key) : Wanted(key)));
     if (missing.empty()) continue;
     const std::optional<NodeId> holder = HolderOf(now, key, missing);
     if (!holder || (from && *from != *holder)) continue;
@@ -299,16 +304,21 @@ bool RemoteRegion::Read(Moment now, Priority priority) {
   return true;
 }
 
-// What is of other origins the region names again if it still lacks it.
 void RemoteRegion::OnTrimmed(Moment now, const local::Trimmed& trimmed) {
   if (read_id_ == 0 || trimmed.id != read_id_) return;
-  Send(now, RegionTrimmed{trimmed.partitions});
-  for (const crdt::PartitionSeen& one : trimmed.partitions) {
-    if (const auto owed = owed_.find(one.key); owed != owed_.end()) {
-      owed->second = owed->second.Without(one.seen);
-    }
+  for (const auto& one : trimmed.partitions) trimmed_.Note(now.monotonic, read_from_, one);
+}
+
+// What is of other origins the region names again if it still lacks it.
+void RemoteRegion::TellTrimmed(Moment now) {
+  const auto is_shipped = [&](crdt::PartitionKey key) {
+    return trimmed_.Logged(key, outbox_.NotHeld(key, Wanted(key))).empty();
+  };
+  for (const RegionTrimmed& due : trimmed_.TakeDue(now.monotonic, is_shipped)) {
+    const auto owed = owed_.find(due.partitions.front().key);
+    if (owed != owed_.end()) owed->second = trimmed_.Logged(owed->first, owed->second);
+    Send(now, due);
   }
-  outbox_.ForgetHeldDots();
 }
 
 void RemoteRegion::OnLogRows(const local::LogRows& rows) {

@@ -21,6 +21,7 @@
 #include "wan/log_ages.h"
 #include "wan/outbox.h"
 #include "wan/replica_progress.h"
+#include "wan/trimmed_dots.h"
 #include "wan/watermark.h"
 
 namespace meridian::wan {
@@ -60,8 +61,7 @@ class RemoteRegion {
   void OnHeldDots(const HeldDots& held_dots);
   // Ignored unless this had asked for them.
   void OnLogRows(const local::LogRows& rows);
-  // The same: what it asked a node for and what was trimmed there is passed on at once. No ack says
-  // that it has arrived, so the region is asked what it holds.
+  // The same, of what it asked a node for and what was trimmed there.
   void OnTrimmed(Moment now, const local::Trimmed& trimmed);
   void OnHeartbeat(Moment now, ProcessId gateway, const Heartbeat& beat) {
     remote_digest_ = beat.digest.value;
@@ -115,6 +115,7 @@ class RemoteRegion {
   std::vector<ProcessId> Listening(Moment now) const;
   std::optional<ProcessId> WayForRows(Moment now, const LinkGauge* links) const;
   void SendRows(Moment now, const LinkGauge* links);
+  void TellTrimmed(Moment now);
   void LookForMissing(Moment now);
   // Asks for rows to ship in that class; false when none is missing.
   bool Read(Moment now, Priority priority);
@@ -160,6 +161,7 @@ class RemoteRegion {
   Backlog backlog_;
   std::uint64_t measured_at_ = UINT64_MAX;  // changes of the view at that time
   LogAges log_ages_;
+  TrimmedDots trimmed_;
   Watermark watermark_;
   Instant next_mark_{};
 };

@@ -52,6 +52,10 @@ void ReplicaProgress::OnReport(NodeId from, const local::SeenReport& report, boo
           : Reports{known->second.incarnation, known->second.number, {}, known->second.asked_at};
   if (report.incarnation == before.incarnation && report.number < before.number)
     return;  // overtaken
+  // A late one of an earlier start would put an old vector under a new time.
+  const Instant asked_at(Duration(static_cast<Duration::rep>(report.asked_at_us)));
+  const bool is_same_start = report.incarnation == before.incarnation;
+  if (!is_same_start && asked_at < before.asked_at) return;
   // A report that builds on one we do not have would leave holes.
   if (report.since != 0 &&
       (report.incarnation != before.incarnation || report.since > before.number))
@@ -66,8 +70,7 @@ void ReplicaProgress::OnReport(NodeId from, const local::SeenReport& report, boo
   reports.number = report.number;
   gateways_ = report.gateways;
   // In another view it may not know yet which partitions it is to answer for.
-  reports.asked_at = same_view ? Instant(Duration(static_cast<Duration::rep>(report.asked_at_us)))
-                               : before.asked_at;
+  if (same_view || !is_same_start) reports.asked_at = same_view ? asked_at : Instant{};
   reports.hinted = report.hinted;
   reports.p99 = Duration(report.p99_us);
   reports.clock_ms = report.clock_ms;
@@ -205,6 +208,21 @@ bool ReplicaProgress::IsHeldByAll(crdt::PartitionKey key, const crdt::SeenVector
     const auto seen = reports->second.seen.find(key);
     return seen != reports->second.seen.end() && seen->second.Covers(dots);
   });
+}
+
+std::optional<NodeId> ReplicaProgress::FirstToLack(crdt::PartitionKey key,
+                                                   const crdt::SeenVector& dots) const {
+  const topology::PreferenceList* const list = ring_.ListOf(key);
+  if (list == nullptr) return std::nullopt;
+  std::optional<NodeId> first;
+  for (const NodeId node : list->Primaries()) {
+    const auto reports = reports_.find(node);
+    if (reports == reports_.end() || !IsLive(reports->second)) continue;
+    const auto seen = reports->second.seen.find(key);
+    if (seen != reports->second.seen.end() && seen->second.Covers(dots)) return std::nullopt;
+    if (!first) first = node;
+  }
+  return first;
 }
 
 std::uint64_t ReplicaProgress::EarliestClock() const {

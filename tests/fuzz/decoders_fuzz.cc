@@ -237,6 +237,14 @@ std::vector<local::RingMessage> RingMessages() {
           local::Trimmed{7, {seen}}};
 }
 
+std::vector<local::RingMessage> RefillMessages() {
+  const crdt::SeenVector seen = SeenVectors()[1];
+  return {
+      local::FillElsewhere{{}, {7, {{1}, {2}}, seen, "after"}},
+      local::FilledElsewhere{{}, {.id = 7, .page = local::FillPage{"to", seen, {}, true, seen}}},
+      local::CaughtUp{{2}, {5}}};
+}
+
 std::vector<local::RingMessage> CopyMessages() {
   const crdt::PartitionSeen seen{{{1}, {2}}, SeenVectors()[1]};
   const local::LeafName leaf{seen.key, 1023};
@@ -273,7 +281,10 @@ std::vector<wan::WanMessage> WanMessages() {
           wan::FillNotice{{2}},
           wan::RegionCutQuestion{{3}, {seen}},
           wan::RegionCutAnswer{{3}, {{seen.key, {5}}}, 300},
-          wan::RegionTrimmed{{seen}}};
+          wan::RegionTrimmed{{seen}},
+          wan::RegionFillRequest{{1}, {2}, {7, seen.key, seen.seen, "after"}},
+          wan::RegionFillRows{{2}, {1}, {.id = 7, .page = local::FillPage{"to", seen.seen}}},
+          wan::RegionCaughtUp{{5}}};
 }
 
 std::vector<wan::WanMessage> AuditMessages() {
@@ -329,6 +340,8 @@ std::vector<Target> Targets() {
                 ViewMessages()),
       Canonical("UnpackRingMessage of copies", local::UnpackRingMessage, local::Pack,
                 CopyMessages()),
+      Canonical("UnpackRingMessage of refills", local::UnpackRingMessage, local::Pack,
+                RefillMessages()),
       Canonical("UnpackWanMessage", wan::UnpackWanMessage, wan::Pack, WanMessages()),
       Canonical("UnpackWanMessage of audits", wan::UnpackWanMessage, wan::Pack, AuditMessages()),
       Of("DecodeMetrics", api::DecodeMetrics, api::EncodeMetrics, MetricSets()),

@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include <cstdlib>
+
 #include "process/cluster.h"
 #include "process/runbook.h"
 
@@ -52,6 +54,39 @@ TEST_F(RegionRunbooksTest, ARegionIsAddedAndRemoved) {
   ExpectRecordsIn("sa-east");
   Runbook("remove-a-region").RunAll(cluster_);
   ExpectRecordsIn("eu-west");
+}
+
+TEST_F(RegionRunbooksTest, ARegionStaysAwayWhileADeleteIsCollected) {
+  setenv("MERIDIAN_CUT_SECONDS", "1", 1);
+  Start();
+  unsetenv("MERIDIAN_CUT_SECONDS");
+  ASSERT_FALSE(HasFatalFailure());
+  ASSERT_EQ(cluster_.Put("us-east", "deleted-meanwhile", "old").status, 200);
+  ASSERT_TRUE(
+      Eventually([&] { return cluster_.Get("ap-south", "deleted-meanwhile").status == 200; }));
+  const auto set_links = [&](const char* verb) {
+    for (const char* other : {"us-east", "eu-west"}) {
+      EXPECT_EQ(cluster_.Meridian({"dev", verb, "ap-south", other}).code, 0);
+    }
+  };
+  set_links("cut");
+  ASSERT_EQ(cluster_.Delete("us-east", "deleted-meanwhile").status, 200);
+  ASSERT_EQ(cluster_.Put("ap-south", "written-meanwhile", "only ap-south had this").status, 200);
+  const Runbook page("a-region-stays-away");
+  for (const char* section : {"Confirm", "Why", "Act"}) page.Run(cluster_, section);
+  for (const char* node :
+       {"us-east-1", "us-east-2", "us-east-3", "eu-west-1", "eu-west-2", "eu-west-3"}) {
+    ASSERT_TRUE(Eventually([&] { return cluster_.StatusNumber(node, "deleted/collected") != 0; },
+                           std::chrono::seconds(60)));
+  }
+  EXPECT_EQ(cluster_.Get("ap-south", "deleted-meanwhile").status, 200);
+  set_links("heal");
+  page.Run(cluster_, "Verify");
+  EXPECT_TRUE(Eventually([&] { return cluster_.StatusNumber("ap-south-1", "epoch") == 3; }));
+  for (const char* region : {"us-east", "eu-west", "ap-south"}) {
+    EXPECT_EQ(cluster_.Get(region, "deleted-meanwhile").status, 404) << region;
+  }
+  ExpectRecordsIn("ap-south");
 }
 
 }  // namespace

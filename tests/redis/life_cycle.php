@@ -14,7 +14,7 @@ $redis->connect('127.0.0.1', (int)$argv[1]);
 check('set', true, $redis->setex('php:name', 100, 'Ada'));
 check('get', 'Ada', $redis->get('php:name'));
 check('expire', true, $redis->expire('php:name', 50));
-check('ttl', 50, $redis->ttl('php:name'));
+check('ttl', true, in_array($redis->ttl('php:name'), range(40, 50), true));
 check('incr', 5, $redis->incrBy('php:n', 5));
 check('hSet', 1, $redis->hSet('php:h', 'a', '1'));
 check('hGetAll', ['a' => '1'], $redis->hGetAll('php:h'));

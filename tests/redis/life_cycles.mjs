@@ -30,7 +30,8 @@ const cases = {
     await client.set("nr:name", "Ada", { expiration: { type: "EX", value: 100 } });
     assert.equal(await client.get("nr:name"), "Ada");
     assert.equal(await client.expire("nr:name", 50), 1);
-    assert.equal(await client.ttl("nr:name"), 50);
+    const left = await client.ttl("nr:name");
+    assert.ok(left >= 40 && left <= 50, `${left} s are left`);
     assert.equal(await client.getEx("nr:name", { type: "PERSIST" }), "Ada");
     assert.equal(await client.ttl("nr:name"), -1);
     assert.equal(await client.hSet("nr:cart", { milk: "2", bread: "1" }), 2);

@@ -144,5 +144,13 @@ TEST(PlantedBugsTest, ConcurrentVersionsOfACellThatAreAddedUpAreFound) {
   ExpectFound(Plant::kAddVersionsUp, "miscounted: ");
 }
 
+TEST(PlantedBugsTest, ARegionThatReturnsAndKeepsWhatWasDeletedIsFound) {
+  ExpectFound(Plant::kKeepDeleted, "resurrected: ");
+}
+
+TEST(PlantedBugsTest, AFillThatTakesTheFloorFirstIsFound) {
+  ExpectFound(Plant::kFloorFirst, "vanished: ");
+}
+
 }  // namespace
 }  // namespace meridian::sim

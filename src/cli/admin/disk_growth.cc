@@ -11,30 +11,42 @@ using nlohmann::json;
 
 constexpr std::uint64_t kWorthTellingMs = 120'000;
 
-std::uint64_t NumberIn(const json& status, const char* section, const char* name) {
-  const json part = status.value(section, json::object());
+std::uint64_t CutFigure(const json& status, const char* name) {
+  const json part = status.value("stable_cut", json::object());
   return part.value(name, std::uint64_t{0});
+}
+
+// The status of the node whose stable cut has the highest of that figure. Requires one.
+const json& Highest(const std::map<std::string, json>& statuses, const char* name) {
+  const auto figure = [&](const auto& status) { return CutFigure(status.second, name); };
+  return std::ranges::max_element(statuses, {}, figure)->second;
+}
+
+std::string HeldText(const std::map<std::string, json>& statuses) {
+  const json& longest = Highest(statuses, "held_up_ms");
+  const std::uint64_t held_ms = CutFigure(longest, "held_up_ms");
+  if (held_ms <= kWorthTellingMs) return {};
+  const json& fullest = Highest(statuses, "held_bytes");
+  const std::uint64_t budget = CutFigure(fullest, "budget_bytes");
+  return "\nthe stable cut is held for " + FormatCount(held_ms / 60'000) + " min by " +
+         longest.at("stable_cut").value("held_up_by", "") + ": " +
+         FormatCount(CutFigure(fullest, "held_log_rows")) + " log rows, " +
+         FormatBytes(CutFigure(fullest, "held_bytes")) +
+         (budget == 0 ? "" : " of a budget of " + FormatBytes(budget)) + '\n';
+}
+
+std::string AwayText(const std::map<std::string, json>& statuses) {
+  for (const auto& [name, status] : statuses) {
+    const std::string away = status.value("stable_cut", json::object()).value("away", "");
+    if (!away.empty()) return "\naway, and not waited for until caught up: " + away + '\n';
+  }
+  return {};
 }
 
 }  // namespace
 
 std::string DiskGrowthText(const std::map<std::string, json>& statuses) {
-  std::uint64_t longest = 0;
-  std::uint64_t log_rows = 0;
-  std::uint64_t deletes = 0;
-  std::string by;
-  for (const auto& [name, status] : statuses) {
-    log_rows = std::max(log_rows, NumberIn(status, "log", "waiting"));
-    deletes = std::max(deletes, NumberIn(status, "deleted", "waiting"));
-    const std::uint64_t held_ms = NumberIn(status, "stable_cut", "held_up_ms");
-    if (held_ms <= longest) continue;
-    longest = held_ms;
-    by = status.at("stable_cut").value("held_up_by", "");
-  }
-  if (longest <= kWorthTellingMs) return {};
-  return "\ndisks keep what was overwritten or deleted: for " + FormatCount(longest / 60'000) +
-         " min, because of " + by + ": " + FormatCount(log_rows) + " log rows and " +
-         FormatCount(deletes) + " deletes\n";
+  return statuses.empty() ? "" : HeldText(statuses) + AwayText(statuses);
 }
 
 }  // namespace meridian::cli

@@ -1,8 +1,8 @@
 // Says who makes disks grow: a node or region that is away keeps what was overwritten and deleted
 // on the disks of all others.
 //
-//     disks keep what was overwritten or deleted: for 14 min, because of eu-west: 1,204,311 log
-//     rows and 20 deletes
+//     the stable cut is held for 14 min by eu-west: 1,204,311 log rows, 88 MB of a budget of 25 GB
+//     away, and not waited for until caught up: ap-south
 
 #pragma once
 
@@ -12,8 +12,8 @@
 
 namespace meridian::cli {
 
-// From what each node's /status says. Empty when nobody has been waited for longer than two
-// minutes, which a node that restarts may take.
+// From what each node's /status says. Empty when nobody is away or has been waited for longer than
+// two minutes, which a node that restarts may take.
 std::string DiskGrowthText(const std::map<std::string, nlohmann::json>& statuses);
 
 }  // namespace meridian::cli

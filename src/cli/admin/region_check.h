@@ -26,7 +26,7 @@ namespace meridian::cli {
 using GatewayPages = std::map<std::string, std::vector<nlohmann::json>>;
 
 struct RegionVerdict {
-  // "serves", "returning", "joining", "leaving", "rescuing", "removed", or "silent".
+  // "serves", "returning", "away", "joining", "leaving", "rescuing", "removed", or "silent".
   std::string state;
   bool is_safe = false;  // it serves, and holds what the others do
   std::string text;      // for people, some sentences

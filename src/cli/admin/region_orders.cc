@@ -62,8 +62,10 @@ bool Await(const std::function<bool()>& is_done, std::uint64_t timeout_s, const 
   return true;
 }
 
-// Makes it the region's state by a change of the topology, so that all its processes know.
-int SetState(const CommonOptions& common, const std::string& name, RegionState state) {
+// Changes the region by the next epoch, so that all processes know; by none when it is so already.
+int ChangeRegion(
+    const CommonOptions& common, const std::string& name,
+    const std::function<Result<topology::Topology>(const topology::Topology&)>& change) {
   const auto known = FileOrComplain(common);
   if (!known) return kExitUsage;
   const auto told = AskDecidingRegion(*known);
@@ -72,11 +74,27 @@ int SetState(const CommonOptions& common, const std::string& name, RegionState s
   }
   const topology::Region* region = NamedOrComplain(told->topology, name);
   if (region == nullptr) return kExitUsage;
-  if (region->state == state) return kExitOk;
-  const auto next = topology::WithState(told->topology, name, state);
+  const auto next = change(told->topology);
   if (!next) return Complain(next.error().message), kExitNo;
+  const topology::Region& after = *next->FindRegion(name);
+  if (after.state == region->state && after.away == region->away) return kExitOk;
   return GiveOrder(*told->everybody.DecidingRegion(),
                    ApplyCall(next->epoch.value, topology::WriteTopology(*next)));
+}
+
+int SetState(const CommonOptions& common, const std::string& name, RegionState state) {
+  return ChangeRegion(common, name,
+                      [&](const auto& present) { return WithState(present, name, state); });
+}
+
+int CallAway(const CommonOptions& common, const RegionOrderOptions& options) {
+  const int code = ChangeRegion(common, options.region, [&](const auto& present) {
+    return WithAway(present, options.region, true);
+  });
+  if (code != kExitOk) return code;
+  std::printf("the others collect without %s now; it counts again when it has caught up\n",
+              options.region.c_str());
+  return kExitOk;
 }
 
 int Drain(const CommonOptions& common, const RegionOrderOptions& options) {
@@ -176,6 +194,11 @@ void AddRegionOrders(CLI::App& region, const CommonOptions& common, int& exit_co
   drain->add_option("--timeout", drained->timeout_s, "How long to wait, in seconds");
   add("undrain", "Let clients come back, once it holds everything",
       "Example:\n  meridian region undrain us-east", Undrain);
+  add("away", "Stop keeping log rows and tombstones for a region that is out of reach",
+      "It stays part of the system. When it returns, what only it has is kept, what was deleted\n"
+      "meanwhile goes there too, and it counts again by itself. Until then reads at each_quorum\n"
+      "are refused.\nExample:\n  meridian region away eu-west",
+      CallAway);
   const auto [rescue, rescued] =
       add("rescue", "Bring in what only a removed region has, now that it runs again",
           "Its nodes and gateways must run, with their disks. Nothing that was overwritten or\n"

@@ -24,7 +24,8 @@ const crdt::Version* WinnerOverOthers(const topology::Topology& topology, const 
 bool LoserSweeper::IsMine(crdt::PartitionKey key) const {
   const topology::Topology& topology = ring_.topology();
   const auto serves = [&](const auto& replicas) {
-    return topology::Topology::Serves(*topology.FindRegion(replicas.first));
+    return topology::Topology::Serves(*topology.FindRegion(replicas.first)) &&
+           !topology.IsAway(replicas.first);
   };
   const auto& regions = topology.FindPlacement(key.placement)->replicas;
   const auto first = std::ranges::find_if(regions, serves);

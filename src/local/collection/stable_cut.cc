@@ -28,6 +28,7 @@ std::vector<NodeId> StableCut::HoldersOf(crdt::PartitionKey key) const {
 std::vector<RegionId> StableCut::RegionsOf(crdt::PartitionKey key) const {
   std::vector<RegionId> regions;
   for (const auto& [region, n] : ring_.topology().FindPlacement(key.placement)->replicas) {
+    if (ring_.topology().IsAway(region) && !ring_.region().away) continue;
     if (region != ring_.self().region) regions.push_back(region);
   }
   return regions;
@@ -160,6 +161,20 @@ void StableCut::OnAnswer(Moment now, ProcessId from, const CutAnswer& answer) {
 void StableCut::OnPeerIncarnation(NodeId node, std::uint64_t incarnation) {
   if (std::exchange(incarnations_[node], incarnation) == incarnation) return;
   for (auto& [key, round] : rounds_) round.nodes.erase(node);
+}
+
+std::set<RegionId> StableCut::RegionsInTheWay(Moment now) const {
+  constexpr int kIntervals = 2;  // more than a restart takes
+  std::set<RegionId> regions;
+  for (const auto& [key, round] : rounds_) {
+    if (round.is_cut || !round.since) continue;
+    if (now.monotonic - *round.since < kIntervals * options_.interval) continue;
+    if (round.nodes.size() < Others().size()) continue;
+    for (const RegionId region : RegionsOf(key)) {
+      if (!round.regions.contains(region)) regions.insert(region);
+    }
+  }
+  return regions;
 }
 
 std::string StableCut::WhoLacks(crdt::PartitionKey key, const Round& round) const {

@@ -13,6 +13,8 @@
 // partition moves, the nodes of both layouts are asked, and who is being filled has nothing.
 // Nothing of this is on disk: after a start the first primary asks anew, and tells who has started
 // since.
+//
+// A region that the topology calls away is not waited for (cut_budget.h). It waits for all others.
 
 #pragma once
 
@@ -53,6 +55,9 @@ class StableCut final : public Part {
   void OnAnswer(Moment now, ProcessId from, const CutAnswer& answer);
   // Another incarnation of a node has lost what it was told, and maybe what it held.
   void OnPeerIncarnation(NodeId node, std::uint64_t incarnation);
+
+  // The regions that alone have held the cut of some partition for several intervals.
+  std::set<RegionId> RegionsInTheWay(Moment now) const;
 
   void FollowView(Moment) override { rounds_.clear(); }
   void Tick(Moment now) override;

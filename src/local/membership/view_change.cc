@@ -463,6 +463,14 @@ void ViewChange::Apply(Moment now, RequestTag tag, const api::ApplyTopology& com
   Begin(now, tag, std::move(next));
 }
 
+bool ViewChange::Propose(Moment now, topology::Topology next) {
+  if (view_.number == 0 || view_.stage != Stage::kStable || paxos_.HasWish()) return false;
+  if (ring_.topology().DecidingRegion()->id != ring_.self().region) return false;
+  Bytes text = topology::WriteTopology(next);
+  OnLayout(now, {{std::move(next), std::move(text), view_.layout.tables}});
+  return paxos_.HasWish();
+}
+
 // Everything as before, under the next number.
 void ViewChange::TakeBack(Moment now, RequestTag tag, const api::TakeBackTopology& command) {
   if (!CanChange(tag, command.epoch)) return;

@@ -81,6 +81,10 @@ class ViewChange final : public Part {
   void Apply(Moment now, RequestTag tag, const api::ApplyTopology& command);
   void TakeBack(Moment now, RequestTag tag, const api::TakeBackTopology& command);
 
+  // Proposes the next epoch without an operator: one that moves no partition. False when this node
+  // may not, or a change is under way. Whether it was chosen shows in the next view.
+  bool Propose(Moment now, topology::Topology next);
+
   // A node whose disk was lost has forgotten its votes, so it abstains until it is refilled. By
   // then every slot that it may have voted in is decided.
   void SetAbstains(bool abstains) { paxos_.SetAbstains(abstains); }

@@ -62,18 +62,19 @@ struct CutAnswer {
   }
 };
 
-// Dots that were asked for, were overwritten, and are in no log any more: to be marked as seen.
-// What overwrote them comes like every row.
+// Dots that were asked for, were replaced, and are in no log any more. Who lacks one is below the
+// floor of `source`, and has itself filled by that node (local/transfer/partition_refill.h).
 struct Trimmed {
   static constexpr std::uint8_t kNumber = 62;
   static constexpr Needs kNeeds{.room = true, .incarnation = true};
 
   std::uint64_t id = 0;  // of the question
   std::vector<crdt::PartitionSeen> partitions;
+  ProcessId source;
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(id, partitions);
+    archive(id, partitions, source);
   }
 };
 

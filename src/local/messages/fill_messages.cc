@@ -6,5 +6,7 @@ namespace meridian {
 
 template struct TaggedCodec<local::FillRequest>;
 template struct TaggedCodec<local::FillRows>;
+template struct TaggedCodec<local::FillElsewhere>;
+template struct TaggedCodec<local::FilledElsewhere>;
 
 }  // namespace meridian

@@ -53,12 +53,13 @@ struct FillPage {
   Bytes to;               // its last key; empty: the partition's end
   crdt::SeenVector seen;  // of the sender
   std::vector<KnownRow> known;
-  bool is_whole = true;  // false: a row could not be read, so what is not shown may be there
+  bool is_whole = true;    // false: a row could not be read, so what is not shown may be there
+  crdt::SeenVector floor;  // of the sender: what it collected lies below
 
   friend bool operator==(const FillPage&, const FillPage&) = default;
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(to, seen, known, is_whole);
+    archive(to, seen, known, is_whole, floor);
   }
 };
 // Not answered by who does not hold the partition.
@@ -77,6 +78,32 @@ struct FillRows {
   template <class Archive>
   void serialize(Archive& archive) {
     archive(id, key, rows, page, trimmed, more, sound);
+  }
+};
+
+// The same two between a node and a gateway, when the node at the far end is of another region.
+struct FillElsewhere {
+  static constexpr std::uint8_t kNumber = 110;
+  static constexpr Needs kNeeds{.room = true, .incarnation = true};
+
+  ProcessId peer;  // the node of the other region
+  FillRequest request;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(peer, request);
+  }
+};
+struct FilledElsewhere {
+  static constexpr std::uint8_t kNumber = 111;
+  static constexpr Needs kNeeds{.room = true, .incarnation = true};
+
+  ProcessId peer;
+  FillRows answer;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(peer, answer);
   }
 };
 

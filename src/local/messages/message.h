@@ -67,7 +67,7 @@ using RingMessage = std::variant<
     // disk_messages.h
     struct DiskRequest, struct DiskKnown, struct IncarnationMark,
     // fill_messages.h
-    struct FillRequest, struct FillRows,
+    struct FillRequest, struct FillRows, struct FillElsewhere, struct FilledElsewhere,
     // move_messages.h
     struct RootDigestRequest, struct RootDigest, struct HandOn, struct HeldHere,
     // collection_messages.h
@@ -78,7 +78,7 @@ using RingMessage = std::variant<
     struct Notify, struct Notified,
     // view_messages.h
     struct PaxosCall, struct ViewNotice, struct ViewRequest, struct ViewTold, struct LayoutTold,
-    struct AllHeld, struct RegionReturn>;
+    struct AllHeld, struct RegionReturn, struct CaughtUp>;
 
 template <ListedIn<RingMessage> Message>
 Bytes Pack(const Message& message) {

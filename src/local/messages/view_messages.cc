@@ -11,5 +11,6 @@ template struct TaggedCodec<local::ViewTold>;
 template struct TaggedCodec<local::LayoutTold>;
 template struct TaggedCodec<local::AllHeld>;
 template struct TaggedCodec<local::RegionReturn>;
+template struct TaggedCodec<local::CaughtUp>;
 
 }  // namespace meridian

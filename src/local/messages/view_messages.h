@@ -6,6 +6,7 @@
 //     LayoutTold    from a gateway: another region has a newer epoch
 //     AllHeld       from a gateway: the region has been given all that it was to hold
 //     RegionReturn  from a gateway, each second: whether the region holds what the others do
+//     CaughtUp      from a gateway: a region that is away holds what the others do again
 
 #pragma once
 
@@ -126,6 +127,19 @@ struct RegionReturn {
   template <class Archive>
   void serialize(Archive& archive) {
     archive(holds_all, missing);
+  }
+};
+
+struct CaughtUp {
+  static constexpr std::uint8_t kNumber = 112;
+  static constexpr Needs kNeeds{};
+
+  RegionId region;
+  Epoch epoch;  // at which it found that; it says nothing about another one
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(region, epoch);
   }
 };
 

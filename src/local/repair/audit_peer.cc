@@ -62,7 +62,7 @@ AuditRows AuditPeer::List(const AuditList& list) const {
                                   kListBytesMax - bytes));
     for (const RowPrint& row : rows.pages.back().rows) bytes += ApproximateBytes(row);
     if (rows.seen.empty() || rows.seen.back().key != key) {
-      rows.seen.push_back({key, replica_.log().Seen(key), replica_.log().Cut(key)});
+      rows.seen.push_back({key, replica_.log().Seen(key), replica_.log().Floor(key)});
     }
   }
   return rows;

@@ -22,7 +22,6 @@ bool Covers(const Copy& copy, const crdt::Dot& dot) {
 bool HasLost(const Copy& copy, const Copy& holder, const VersionPrint& version) {
   if (!version.live) return false;
   if (VersionOf(copy, version.dot) != nullptr || !copy.seen->Contains(version.dot)) return false;
-  if (copy.cut != nullptr && !holder.seen->Covers(*copy.cut)) return false;
   if (copy.row == nullptr) return true;
   return !Covers(copy, version.dot) || holder.row->context.Covers(copy.row->context);
 }
@@ -45,6 +44,13 @@ class Case {
   void Out(std::size_t i, AuditCause cause) {
     out_[i] = true;
     findings_.push_back({copies_[i].node, cause, std::nullopt, true});
+  }
+
+  // Such a copy may show what was deleted and collected, so it proves no loss and mends nobody.
+  bool IsBelowAFloor(const Copy& copy) const {
+    return std::ranges::any_of(copies_, [&](const Copy& other) {
+      return other.cut != nullptr && !copy.seen->Covers(*other.cut);
+    });
   }
 
   void FindUnreadable() {
@@ -120,7 +126,7 @@ class Case {
         for (std::size_t j = 0; j < copies_.size(); ++j) {
           if (j == i || out_[j] || copies_[j].deviates) continue;
           elsewhere |= VersionOf(copies_[j], version.dot) != nullptr;
-          missed |= HasLost(copies_[j], copy, version);
+          missed |= !IsBelowAFloor(copy) && HasLost(copies_[j], copy, version);
         }
         if (elsewhere || !missed) continue;
         Out(i, AnyOtherRow(i) ? AuditCause::kContent : AuditCause::kDangling);
@@ -142,7 +148,7 @@ class Case {
       if (out_[i]) continue;
       const bool lost = std::ranges::any_of(copies_, [&](const Copy& holder) {
         const auto h = static_cast<std::size_t>(&holder - copies_.data());
-        if (out_[h] || holder.row == nullptr) return false;
+        if (out_[h] || holder.row == nullptr || IsBelowAFloor(holder)) return false;
         return std::ranges::any_of(holder.row->versions, [&](const VersionPrint& version) {
           return HasLost(copies_[i], holder, version);
         });
@@ -169,6 +175,7 @@ class Case {
     for (const bool right_only : {true, false}) {
       for (std::size_t i = 0; i < copies_.size() && !best; ++i) {
         if (out_[i] || copies_[i].row == nullptr || (right_only && IsWrong(i))) continue;
+        if (IsBelowAFloor(copies_[i])) continue;
         const bool knows_all = std::ranges::all_of(copies_, [&](const Copy& other) {
           const auto o = static_cast<std::size_t>(&other - copies_.data());
           return out_[o] || other.row == nullptr || IsWrong(o) ||

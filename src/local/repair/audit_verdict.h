@@ -10,7 +10,7 @@
 // so a replica whose context covers another's knows every overwriting the other knows; if it still
 // has the version, the other lost it.) Nor is a row or a tombstone that a replica has collected:
 // that lies below the stable cut, which everybody holds. Who does not hold it in what it lists has
-// listed its rows earlier, and says nothing about what was collected since.
+// listed its rows earlier, or was away, and says nothing about what was collected since.
 
 #pragma once
 

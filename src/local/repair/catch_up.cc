@@ -107,7 +107,7 @@ void CatchUp::OnAsk(Moment, NodeId from, const CatchUpRequest& ask) {
   counters_.rows_sent += slice.rows.size();
   counters_.dangling += slice.dangling;
   if (!slice.trimmed.empty()) {
-    turn_.Send(ring_.Process(from), Pack(Trimmed{ask.id, std::move(slice.trimmed)}));
+    turn_.Send(ring_.Process(from), Pack(Trimmed{ask.id, std::move(slice.trimmed), ring_.self()}));
   }
   turn_.Send(ring_.Process(from), Pack(CatchUpRows{ask.id, std::move(slice.rows), slice.more}),
              turn_.Barrier());

@@ -57,7 +57,7 @@ void CopyTeller::TellPages(const CopyRead& read, CopyTold& told) const {
         ListPage(turn_, replica_.trees(), ring_.topology().partition_bits, page, kCopyPageBytes));
     told.pages.back().deviates |= replica_.trees().IsAdopted(key, page.leaf.leaf);
     if (told.seen.empty() || told.seen.back().key != key) {
-      told.seen.push_back({key, replica_.log().Seen(key), replica_.log().Cut(key)});
+      told.seen.push_back({key, replica_.log().Seen(key), replica_.log().Floor(key)});
     }
   }
 }

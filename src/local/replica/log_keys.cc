@@ -83,6 +83,12 @@ Bytes SeenCheckpointKey(crdt::PartitionKey partition) {
   return key;
 }
 
+Bytes FloorKey(crdt::PartitionKey partition) {
+  Bytes key = "floor";
+  AppendPartition(key, partition);
+  return key;
+}
+
 Bytes IncompleteKey(crdt::PartitionKey partition) {
   Bytes key = "filling";
   AppendPartition(key, partition);

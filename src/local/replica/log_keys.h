@@ -5,6 +5,7 @@
 //     dead  placement (2) | partition (2) | expires, ms (8) | actor (8) | sequence (8)
 //           -> as in `log`
 //     meta  "seen" | placement (2) | partition (2)  ->  version (1) | seen vector
+//           "floor" | placement (2) | partition (2)  ->  version (1) | seen vector
 //           "filling" | placement (2) | partition (2)  ->  nothing: the partition lacks rows
 //
 // Big endian, so a partition's log is contiguous and an actor's dots are in order. The token is
@@ -39,6 +40,7 @@ Bytes ExpiryKey(crdt::PartitionKey partition, const Expiry& expiry);
 Expiry ExpiryOfKey(ByteView key);
 
 Bytes SeenCheckpointKey(crdt::PartitionKey partition);
+Bytes FloorKey(crdt::PartitionKey partition);
 Bytes IncompleteKey(crdt::PartitionKey partition);
 
 }  // namespace meridian::local

@@ -17,14 +17,27 @@ constexpr std::size_t kRowsPerFetch = 64;
 
 constexpr int kReadsMax = 8;  // one after the other that bring nothing but orphans
 
-crdt::RowUpdate MakeUpdate(const Bytes& storage_key, ByteView bytes,
-                           const std::vector<crdt::Dot>& dots) {
-  crdt::RowUpdate update{
-      OrStop(crdt::ParseStorageKey(storage_key)), OrStop(crdt::DecodeRow(bytes)), {}};
+constexpr std::uint64_t kUsualLogRowBytes = 48;
+
+void AddTrimmed(crdt::PartitionKey key, const crdt::SeenVector& dots, PartitionLog::Slice& slice) {
+  if (dots.empty()) return;
+  if (slice.trimmed.empty() || slice.trimmed.back().key != key) slice.trimmed.push_back({key, {}});
+  slice.trimmed.back().seen.Merge(dots);
+}
+
+// A replaced dot below the floor is as good as trimmed: its row may have been collected and written
+// anew, and then says nothing of what the dot had replaced.
+void AddRow(crdt::PartitionKey key, crdt::RowUpdate update, const std::vector<crdt::Dot>& dots,
+            const crdt::SeenVector& floor, PartitionLog::Slice& slice) {
+  crdt::SeenVector trimmed;
   for (const crdt::Dot& dot : dots) {
-    if (!update.row.Has(dot)) update.listed.push_back(dot);
+    if (update.row.Has(dot)) continue;
+    floor.Contains(dot) ? void(trimmed.Add(dot)) : update.listed.push_back(dot);
   }
-  return update;
+  AddTrimmed(key, trimmed, slice);
+  if (trimmed.Count() == dots.size()) return;
+  slice.bytes += update.ApproximateBytes();
+  slice.rows.push_back(std::move(update));
 }
 
 // Up to the bound.
@@ -98,6 +111,8 @@ void PartitionLog::Load() {
 void PartitionLog::LoadOne(crdt::PartitionKey key, State& state) {
   const auto stored = OrStop(turn_.Get(Column::kMeta, SeenCheckpointKey(key)));
   if (stored) state.seen = OrStop(DecodeVersioned<crdt::SeenVector>(kSeenVersion, *stored));
+  const auto floor = OrStop(turn_.Get(Column::kMeta, FloorKey(key)));
+  if (floor) state.floor = OrStop(DecodeVersioned<crdt::SeenVector>(kSeenVersion, *floor));
   state.checkpoint = state.seen;
   state.filling = OrStop(turn_.Get(Column::kMeta, IncompleteKey(key))).has_value();
   const bool follows =
@@ -176,7 +191,11 @@ bool PartitionLog::Record(crdt::PartitionKey key, const crdt::Dot& dot, ByteView
   State& state = At(key);
   if (!state.seen.Add(dot)) return false;
   state.changed_at = ++changes_;
-  turn_.Put(Column::kLog, LogKey(key, dot), LogValue(storage_key));
+  Bytes log_key = LogKey(key, dot);
+  Bytes value = LogValue(storage_key);
+  ++logged_.rows;
+  logged_.bytes += log_key.size() + value.size();
+  turn_.Put(Column::kLog, std::move(log_key), std::move(value));
   return true;
 }
 
@@ -236,6 +255,19 @@ std::size_t PartitionLog::Trim(crdt::PartitionKey key, std::vector<crdt::Dot>& d
   return count;
 }
 
+void PartitionLog::RaiseFloor(crdt::PartitionKey key, const crdt::SeenVector& floor) {
+  State& state = At(key);
+  if (state.floor.Covers(floor)) return;
+  state.floor.Merge(floor);
+  turn_.Put(Column::kMeta, FloorKey(key), EncodeVersioned(kSeenVersion, state.floor));
+}
+
+PartitionLog::Untrimmed PartitionLog::AboveFloors() const {
+  std::uint64_t rows = 0;
+  for (const State& state : states_) rows += state.seen.Without(state.floor).Count();
+  return {rows, rows * (logged_.rows == 0 ? kUsualLogRowBytes : logged_.bytes / logged_.rows)};
+}
+
 void PartitionLog::TakeTrimmed(crdt::PartitionKey key, const crdt::SeenVector& trimmed) {
   State& state = At(key);
   if (state.seen.Covers(trimmed)) return;
@@ -259,8 +291,7 @@ void PartitionLog::Read(crdt::PartitionKey key, const crdt::SeenVector& wanted,
   slice.more = slice.more || logged.more;
   const State& state = At(key);
   if (logged.more || !HasCheckpoint(state)) return;
-  crdt::SeenVector trimmed = left.Without(logged.Dots()).Common(state.checkpoint);
-  if (!trimmed.empty()) slice.trimmed.push_back({key, std::move(trimmed)});
+  AddTrimmed(key, left.Without(logged.Dots()).Common(state.checkpoint), slice);
 }
 
 // Log rows of a row that was collected may outlive it for a while. Nothing is collected before a
@@ -288,13 +319,13 @@ void PartitionLog::AppendRows(crdt::PartitionKey key, const Logged& logged, std:
         return;
       }
       // A row that cannot be read is none to send.
-      if (bytes && crdt::DecodeRow(*bytes)) {
-        slice.rows.push_back(MakeUpdate(row->first, *bytes, row->second));
-        slice.bytes += slice.rows.back().ApproximateBytes();
+      if (Result<crdt::Row> stored = crdt::DecodeRow(bytes ? ByteView(*bytes) : ByteView())) {
+        AddRow(key, {OrStop(crdt::ParseStorageKey(row->first)), std::move(*stored), {}},
+               row->second, Floor(key), slice);
       } else if (!bytes && WasCollected(key, row->first, row->second)) {
-        crdt::PartitionSeen& trimmed = slice.trimmed.emplace_back();
-        trimmed.key = key;
-        for (const crdt::Dot& dot : row->second) trimmed.seen.Add(dot);
+        crdt::SeenVector trimmed;
+        for (const crdt::Dot& dot : row->second) trimmed.Add(dot);
+        AddTrimmed(key, trimmed, slice);
       } else {
         slice.dangling += row->second.size();
       }

@@ -128,8 +128,20 @@ class PartitionLog {
     State& state = At(key);
     state.cut.Merge(cut);
     state.passed_ms = std::max(state.passed_ms, passed_ms);
+    RaiseFloor(key, cut);
   }
+  // Every cut that has shaped this copy: its own, and those of the nodes that filled it. A replica
+  // that has not seen all of it may show what was deleted and collected. It survives restarts.
+  const crdt::SeenVector& Floor(crdt::PartitionKey key) const { return At(key).floor; }
+  void RaiseFloor(crdt::PartitionKey key, const crdt::SeenVector& floor);
+  // Log rows of all partitions that lie above their floors, and so cannot be trimmed yet.
+  struct Untrimmed {
+    std::uint64_t rows = 0;
+    std::uint64_t bytes = 0;  // before compression, judged by those logged since the start
+  };
+  Untrimmed AboveFloors() const;
   // Marks as seen what was trimmed elsewhere. No log rows speak of it, so a checkpoint is written.
+  // Requires that this copy shows nothing that these dots replaced (local/transfer/fill_pass.h).
   void TakeTrimmed(crdt::PartitionKey key, const crdt::SeenVector& trimmed);
 
   // Writes the vectors that have changed since the last checkpoint, for every `parts`-th partition
@@ -163,6 +175,7 @@ class PartitionLog {
     crdt::SeenVector checkpoint;  // the last one: all of it is logged on disk, or was trimmed
     BatchId checkpoint_in;        // the batch that has it
     crdt::SeenVector cut;
+    crdt::SeenVector floor;
     std::uint64_t passed_ms = 0;
     Overwritten overwritten;
   };
@@ -186,6 +199,7 @@ class PartitionLog {
   std::vector<crdt::PartitionKey> keys_;  // ascending
   std::vector<State> states_;             // of keys_
   std::uint64_t changes_ = 0;
+  Untrimmed logged_;  // since the start
   bool loaded_ = false;
 };
 

@@ -66,6 +66,12 @@ bool Replica::Restore(const crdt::RowUpdate& update, std::uint64_t expected, boo
   if ((bytes ? HashOf(*bytes) : 0) != expected) return false;
   const Result<crdt::Row> stored = bytes ? crdt::DecodeRow(*bytes) : crdt::Row{};
   const bool anew = !stored || replaces;
+  // A page has said since the verdict that this version is rightly gone.
+  const auto was_replaced = [&](const crdt::Version& version) {
+    return version.value && stored->context.Covers(version.dot) && !stored->Has(version.dot) &&
+           WasPassed(key, storage_key, version.dot);
+  };
+  if (!anew && std::ranges::any_of(update.row.versions, was_replaced)) return false;
   const crdt::Row row = anew ? update.row : Mended(*stored, update.row);
   const std::size_t leaf = crdt::LeafOf(token, ring_.topology().partition_bits);
   // A tree that disagrees with the disk has what the disk should have.
@@ -171,18 +177,29 @@ void Replica::ApplyOver(Bytes storage_key, const crdt::Row& stored, crdt::RowUpd
   ++(changed ? counters_.rows_applied : counters_.rows_known);
 }
 
+void Replica::KeepOut(crdt::PartitionKey key, std::weak_ptr<const Passed> passed) {
+  std::erase_if(passed_, [](const auto& one) { return one.second.expired(); });
+  passed_.emplace(key, std::move(passed));
+}
+
+bool Replica::WasPassed(crdt::PartitionKey key, ByteView storage_key, const crdt::Dot& dot) {
+  for (auto [at, end] = passed_.equal_range(key); at != end;) {
+    const std::shared_ptr<const Passed> passed = at->second.lock();
+    if (passed && storage_key <= passed->to && passed->seen.Contains(dot)) return true;
+    at = passed ? std::next(at) : passed_.erase(at);
+  }
+  return false;
+}
+
 // Rule 4: a version whose dot is seen here but which the stored row no longer has was overwritten
 // or collected here; joined again it would come back from the dead.
 void Replica::DropOverwritten(crdt::RowUpdate& incoming, const crdt::Row& stored,
                               crdt::PartitionKey key, ByteView storage_key) {
   const crdt::SeenVector& seen = log_.Seen(key);
-  const auto found = passed_.empty() ? passed_.end() : passed_.find(key);
-  const Passed* const passed =
-      found != passed_.end() && storage_key <= found->second.to ? &found->second : nullptr;
   counters_.versions_dropped += std::erase_if(incoming.row.versions, [&](const auto& version) {
     if (stored.Has(version.dot)) return false;
     if (seen.Contains(version.dot)) return true;
-    const bool was_passed = passed != nullptr && passed->seen.Contains(version.dot);
+    const bool was_passed = !passed_.empty() && WasPassed(key, storage_key, version.dot);
     if (was_passed) incoming.listed.push_back(version.dot);  // from now on it is seen here as well
     return was_passed;
   });

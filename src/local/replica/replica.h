@@ -14,6 +14,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <utility>
@@ -108,8 +109,8 @@ class Replica {
     Bytes to;  // the last of these keys
     crdt::SeenVector seen;
   };
-  void SetPassed(crdt::PartitionKey key, Passed passed) { passed_[key] = std::move(passed); }
-  void ForgetPassed(crdt::PartitionKey key) { passed_.erase(key); }
+  // It binds for as long as its owner keeps it, beside those of other sources.
+  void KeepOut(crdt::PartitionKey key, std::weak_ptr<const Passed> passed);
 
   // Rows that were found unreadable since the last call.
   bool HasUnreadable() const { return !unreadable_.empty(); }
@@ -133,6 +134,7 @@ class Replica {
   const ReplicaCounters& counters() const { return counters_; }
 
  private:
+  bool WasPassed(crdt::PartitionKey key, ByteView storage_key, const crdt::Dot& dot);
   void DropOverwritten(crdt::RowUpdate& incoming, const crdt::Row& stored, crdt::PartitionKey key,
                        ByteView storage_key);
   bool RecordAll(crdt::PartitionKey key, const crdt::RowUpdate& update, ByteView storage_key);
@@ -146,7 +148,7 @@ class Replica {
   PartitionLog log_;  // tells trees_
   DirtyFilter dirty_;
   RowCache cache_;
-  std::map<crdt::PartitionKey, Passed> passed_;
+  std::multimap<crdt::PartitionKey, std::weak_ptr<const Passed>> passed_;
   std::set<Bytes> unreadable_;
   std::vector<crdt::Dot> recorded_;  // by the last RecordAll
   ReplicaCounters counters_;

@@ -85,7 +85,9 @@ bool PartitionBootstrap::TakeFilled(Moment now) {
 }
 
 bool PartitionBootstrap::LacksOwn() const {
-  return std::ranges::any_of(targets_, [](const auto& target) { return target.second.lost && target.second.phase != Phase::kDone; });
+  return std::ranges::any_of(targets_, [](const auto& target) {
+    return target.second.lost && target.second.phase != Phase::kDone;
+  });
 }
 
 void PartitionBootstrap::NextSource(Target& target) {

@@ -149,6 +149,7 @@ void PartitionHandoff::EraseAll(Moment now) {
     replica_.trees().Drop(key);
     turn_.Erase(Column::kMeta, SeenCheckpointKey(key));
     turn_.Erase(Column::kMeta, IncompleteKey(key));
+    turn_.Erase(Column::kMeta, FloorKey(key));
     turn_.Erase(Column::kMeta, NoteKey(key));
     replica_.minter().Renew(key);
     if (ring_.IsWritten(key, {ring_.self().number})) {

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "local/replica/partition_range.h"
-
 namespace meridian::local {
 namespace {
 
@@ -32,7 +30,7 @@ void PartitionReceiver::Add(Moment now, crdt::PartitionKey key, std::vector<Node
   Job job;
   job.sound_needed = sound_needed;
   job.gently = gently;
-  for (const NodeId node : nodes) job.sources.emplace_back().node = node;
+  for (const NodeId node : nodes) job.sources.push_back({node, FillPass(key)});
   // Partitions begin with different nodes, so that all of them share the work.
   if (!nodes.empty()) {
     const std::size_t first = key.partition.value % nodes.size();
@@ -85,44 +83,20 @@ bool PartitionReceiver::Choose(Moment now, Job& job) const {
 
 void PartitionReceiver::Ask(Moment now, crdt::PartitionKey key, Job& job) {
   Source& source = job.sources[job.at];
-  if (source.after.empty()) source.seen = replica_.log().Seen(key);
   job.ask_id = ++last_id_;
   job.asked_at = now.monotonic;
   asks_.emplace(job.ask_id, key);
-  const FillRequest ask{job.ask_id, key, source.seen, source.after, source.pages_came};
-  turn_.Send(ring_.Process(source.node), Pack(ask));
-}
-
-// What the source shows from its first page on is what it had seen then, or later. One that has
-// lost a part of that meanwhile is another source, and begins anew.
-void PartitionReceiver::TakePage(crdt::PartitionKey key, Source& source, const PageRange& range,
-                                 const FillPage& page) {
-  if (source.after.empty()) source.shown = page.seen;
-  source.is_whole = source.is_whole && page.is_whole;
-  if (!source.is_whole) source.shown = {};
-  if (!page.seen.Covers(source.shown)) {
-    source.after.clear();
-    return replica_.ForgetPassed(key);
-  }
-  source.after = range.HideUnshown(turn_, replica_);
-  source.pages_came = source.after.empty();
-  Bytes end = PartitionRange::Of(key, ring_.topology().partition_bits).end;
-  if (end.empty()) end = Bytes(1, '\xff') + Bytes(10, '\xff');  // behind all placements there are
-  replica_.SetPassed(key, {source.pages_came ? end : source.after, source.shown});
+  turn_.Send(ring_.Process(source.node), Pack(source.pass.Request(job.ask_id, replica_.log())));
 }
 
 // The next ask waits for as long as these rows should have taken.
-void PartitionReceiver::Apply(Moment now, FillRows& rows) {
+void PartitionReceiver::Apply(Moment now, FillRows& rows, FillPass* pass) {
   const auto ask = asks_.find(rows.id);
   const auto job = ask == asks_.end() ? jobs_.end() : jobs_.find(ask->second);
   const bool gently = job != jobs_.end() && job->second.gently;
   const std::uint64_t applied = replica_.counters().rows_applied;
-  std::uint64_t bytes = 0;
-  const std::vector<bool> absent = replica_.AbsentOf(rows.rows);
-  for (std::size_t i = 0; i < rows.rows.size(); ++i) {
-    const std::size_t size = rows.rows[i].ApproximateBytes();
-    if (replica_.Apply(std::move(rows.rows[i]), absent[i])) bytes += size;
-  }
+  const std::uint64_t bytes =
+      pass != nullptr ? pass->Take(turn_, replica_, rows) : ApplyAll(replica_, rows.rows);
   rows_ += rows.rows.size();
   rows_new_ += replica_.counters().rows_applied - applied;
   bytes_ += bytes;
@@ -138,7 +112,7 @@ void PartitionReceiver::OnRows(Moment now, NodeId from, FillRows rows) {
   if (job != jobs_.end() && job->second.ask_id == rows.id) {
     Source& source = job->second.sources[job->second.at];
     if (source.node != from) return Apply(now, rows);
-    TakeAnswer(now, job->first, source, rows);
+    Apply(now, rows, &source.pass);
     job->second.ask_id = 0;
     if (job->second.gently) {
       const Duration rest = kRest * (now.monotonic - job->second.asked_at);
@@ -148,41 +122,18 @@ void PartitionReceiver::OnRows(Moment now, NodeId from, FillRows rows) {
     EndIfFilled(now, job);
   } else {
     Apply(now, rows);
-    const bool is_whole = replica_.log().Holds(rows.key) && !replica_.log().IsIncomplete(rows.key);
-    if (is_whole) replica_.log().TakeTrimmed(rows.key, rows.trimmed);
   }
   if (ask == asks_.end()) return;
   asks_.erase(ask);
   Pump(now);
 }
 
-// What was trimmed is marked as seen only when pages have shown what became of it.
-void PartitionReceiver::TakeAnswer(Moment now, crdt::PartitionKey key, Source& source,
-                                   FillRows& rows) {
-  std::optional<PageRange> range;
-  if (rows.page) {
-    range.emplace(PartitionRange::Of(key, ring_.topology().partition_bits), source.after, rows.rows,
-                  *rows.page);
-  }
-  Apply(now, rows);
-  if (range) {
-    TakePage(key, source, *range, *rows.page);
-  } else if (source.pages_came && source.is_whole) {
-    replica_.log().TakeTrimmed(key, rows.trimmed);
-  }
-}
-
 // Asked again later when it was not sound: by then it may be.
 void PartitionReceiver::OnPassed(Moment now, crdt::PartitionKey key, Source& source, bool sound) {
-  replica_.ForgetPassed(key);
   source.passed = true;
-  source.sound = sound && source.is_whole;
+  source.sound = sound && source.pass.is_whole();
   source.not_before = now.monotonic + options_.pause;
-  source.after.clear();
-  source.pages_came = false;
-  source.is_whole = true;
-  source.seen = {};
-  source.shown = {};
+  source.pass = FillPass(key);
 }
 
 bool PartitionReceiver::EndIfFilled(Moment now, Jobs::iterator job) {
@@ -192,7 +143,6 @@ bool PartitionReceiver::EndIfFilled(Moment now, Jobs::iterator job) {
   const bool filled =
       sound >= job->second.sound_needed || std::ranges::all_of(sources, &Source::passed);
   if (!filled) return false;
-  replica_.ForgetPassed(job->first);
   filled_.push_back(job->first);
   jobs_.erase(job);
   ++ended_;
@@ -231,10 +181,7 @@ ReceiveProgress PartitionReceiver::Progress(Moment now) const {
   for (const auto& [key, job] : jobs_) {
     double share = 0;
     for (const Source& source : job.sources) {
-      const double of_rows =
-          source.passed || source.pages_came
-              ? 1
-              : PartitionRange::ShareBefore(source.after, ring_.topology().partition_bits);
+      const double of_rows = source.passed ? 1 : source.pass.Share(ring_.topology().partition_bits);
       share = std::max(share, of_rows);
     }
     done += share;

@@ -9,10 +9,7 @@
 // (A source that is being filled itself is not sound: it may lack what was lost, so it counts only
 // when no better one is left.) Sources that are silent or not sound are asked again after a pause.
 //
-// Rows go through Replica::Apply like all others. But a page says more than its rows: what its
-// source had seen and does not show was replaced, or deleted and collected, and this disk or a late
-// message may still have it. So a page replaces its range, and keeps such things out until the
-// source is passed (Replica::Passed).
+// What is asked of one source, and what its answers mean, is in fill_pass.h.
 //
 // The progress is kept in memory: after a restart the caller, partition_bootstrap, adds the
 // partitions again, and rows that are here already are not sent again.
@@ -26,7 +23,7 @@
 #include "local/messages/fill_messages.h"
 #include "local/part.h"
 #include "local/replica/replica.h"
-#include "local/transfer/page_range.h"
+#include "local/transfer/fill_pass.h"
 
 namespace meridian::local {
 
@@ -71,10 +68,7 @@ class PartitionReceiver final : public Part {
   // source is spared.
   void Add(Moment now, crdt::PartitionKey key, std::vector<NodeId> nodes, std::size_t sound_needed,
            bool gently = false);
-  void Drop(crdt::PartitionKey key) {
-    added_ -= jobs_.erase(key);
-    replica_.ForgetPassed(key);
-  }
+  void Drop(crdt::PartitionKey key) { added_ -= jobs_.erase(key); }
   bool IsReceiving(crdt::PartitionKey key) const { return jobs_.contains(key); }
   bool idle() const { return jobs_.empty(); }
 
@@ -91,15 +85,10 @@ class PartitionReceiver final : public Part {
  private:
   struct Source {
     NodeId node;
+    FillPass pass;
     bool passed = false;
     bool sound = false;
     Instant not_before{};
-    // Where its pass is, and what we had seen when its rows began.
-    Bytes after;
-    bool pages_came = false;
-    bool is_whole = true;  // no page of it had a row that could not be read
-    crdt::SeenVector seen;
-    crdt::SeenVector shown;  // what the source had seen at its first page
   };
   struct Job {
     std::vector<Source> sources;
@@ -111,10 +100,8 @@ class PartitionReceiver final : public Part {
   };
   using Jobs = std::map<crdt::PartitionKey, Job>;
 
-  void Apply(Moment now, FillRows& rows);
-  void TakeAnswer(Moment now, crdt::PartitionKey key, Source& source, FillRows& rows);
-  void TakePage(crdt::PartitionKey key, Source& source, const PageRange& range,
-                const FillPage& page);
+  // Without a pass, of an answer that nobody waits for, only the rows are taken.
+  void Apply(Moment now, FillRows& rows, FillPass* pass = nullptr);
   void Pump(Moment now);
   bool MayAsk(Moment now, const Job& job) const;
   bool Choose(Moment now, Job& job) const;

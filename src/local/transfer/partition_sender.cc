@@ -33,16 +33,24 @@ KnownRow Known(ByteView storage_key, const crdt::Row& row) {
 
 void PartitionSender::OnAsk(ProcessId from, const FillRequest& ask, bool sound) {
   if (!replica_.log().Holds(ask.key)) return;
-  FillRows answer;
-  answer.id = ask.id;
-  answer.key = ask.key;
-  answer.sound = sound;
   const bool gently = from.role == Role::kNode && ring_.GainsPartition(ask.key, {from.number});
+  turn_.Send(from, Pack(AnswerTo(ask, sound, gently)));
+}
+
+void PartitionSender::OnAsk(ProcessId gateway, const FillElsewhere& ask) {
+  const crdt::PartitionKey key = ask.request.key;
+  if (!replica_.log().Holds(key) || replica_.Lacks(key)) return;
+  turn_.Send(gateway, Pack(FilledElsewhere{ask.peer, AnswerTo(ask.request, true, false)}),
+             turn_.Barrier());
+}
+
+FillRows PartitionSender::AnswerTo(const FillRequest& ask, bool sound, bool gently) {
+  FillRows answer{.id = ask.id, .key = ask.key, .sound = sound};
   const std::size_t parts = gently ? kPiecesOfWhole : 1;
   const Piece piece{bytes_per_answer_ / parts, kRowsLookedAt / parts};
   if (!FillFromLog(ask, piece, answer)) FillFromData(ask, piece, answer);
   rows_sent_ += answer.rows.size();
-  turn_.Send(from, Pack(std::move(answer)));
+  return answer;
 }
 
 void PartitionSender::FillFromData(const FillRequest& ask, const Piece& piece, FillRows& answer) {
@@ -50,6 +58,7 @@ void PartitionSender::FillFromData(const FillRequest& ask, const Piece& piece, F
   const Bytes from = ask.after.empty() ? range.begin : std::max(range.begin, ask.after + '\0');
   FillPage page;
   page.seen = replica_.log().Seen(ask.key);
+  page.floor = replica_.log().Floor(ask.key);
   answer.more = true;
   std::size_t bytes = 0;
   std::size_t looked_at = 0;

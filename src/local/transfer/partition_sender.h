@@ -26,6 +26,8 @@ class PartitionSender final : public Part {
 
   // `sound` says that this node is not being filled with that partition itself.
   void OnAsk(ProcessId from, const FillRequest& ask, bool sound);
+  // For a node of another region. Answered only from a whole copy, once what it tells is durable.
+  void OnAsk(ProcessId gateway, const FillElsewhere& ask);
 
   void Describe(Moment now, api::Report& report) const override;
 
@@ -37,6 +39,7 @@ class PartitionSender final : public Part {
     std::size_t bytes;
     std::size_t rows_looked_at;
   };
+  FillRows AnswerTo(const FillRequest& ask, bool sound, bool gently);
   void FillFromData(const FillRequest& ask, const Piece& piece, FillRows& answer);
   bool FillFromLog(const FillRequest& ask, const Piece& piece, FillRows& answer);
 

@@ -20,6 +20,7 @@ api::ClientAnswer RegionReadiness::Answer(const topology::Ring& ring,
     return no("this region is drained; `meridian region undrain` brings its clients back");
   }
   if (ring.region().state != topology::RegionState::kServing) return no("this region leaves");
+  if (ring.region().away) return no("this region was away, and has not caught up yet");
   if (holds_all_ || ring.topology().regions.size() == 1) return here;
   if (!was_told_) return no("no gateway of this region has compared it with the others yet");
   return no("this region has returned and lacks " + std::to_string(missing_) +

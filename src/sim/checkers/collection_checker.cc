@@ -94,11 +94,17 @@ void CollectionChecker::OnRestart(ProcessId process, const Storage& disk) {
 }
 
 void CollectionChecker::Look(const SimCluster& cluster, Violations& violations) {
+  for (const topology::Region& judge : cluster.topology().regions) {
+    for (const topology::Region& region : cluster.ring(judge.id).topology().regions) {
+      if (region.away) were_away_.insert(region.id);
+    }
+  }
   for (const Erased& erased : std::exchange(erased_, {})) {
     const crdt::Row own = StoredRow(cluster.at(erased.node).disk(), erased.row);
     if (!own.context.empty() && !HidesDot(own, erased.dot)) continue;
     ++trimmed_;
     for (const ProcessId other : JudgedHolders(cluster, erased.node.region, erased.partition)) {
+      if (other.region != erased.node.region && were_away_.contains(other.region)) continue;
       if (!ShowsLive(StoredRow(cluster.at(other).disk(), erased.row), erased.dot)) continue;
       violations.Add("trimmed: " + ToString(erased.node) + " has no log row of " +
                      ToString(erased.dot) + " any more, and " + ToString(other) + " shows it");

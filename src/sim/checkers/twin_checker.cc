@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/fail_stop.h"
+#include "local/messages/feed_messages.h"
 #include "local/messages/hint_messages.h"
 #include "local/messages/replica_messages.h"
 #include "sim/world/sim_cluster.h"
@@ -46,9 +47,12 @@ std::string TwinChecker::RowHistory::Difference(const crdt::Row& row,
 void TwinChecker::See(const Bytes& storage_key, const crdt::Row& row) {
   RowHistory& history = rows_[storage_key];
   for (const crdt::Version& version : row.versions) {
-    if (history.mutations.contains(version.dot)) continue;
-    Mutation& mutation = history.mutations[version.dot];
-    mutation.context = row.context;
+    const auto [known, is_new] = history.mutations.try_emplace(version.dot);
+    Mutation& mutation = known->second;
+    // A batch has a row as it was at the end of its turn; a message has it as it was minted.
+    const bool is_earlier = mutation.context != row.context && mutation.context.Covers(row.context);
+    if (!is_new && !is_earlier) continue;
+    mutation = {row.context, {}};
     for (const crdt::Version& kept : row.versions) mutation.kept.push_back(kept.dot);
     std::erase_if(history.lasting, [&](const crdt::Dot& dot) { return mutation.Replaces(dot); });
     const bool lasts = version.value && version.expires_ms == 0;
@@ -63,6 +67,7 @@ void TwinChecker::OnSent(const Message& message) {
   };
   see_all(UnpackIf<local::Replicate>(message.body));
   see_all(UnpackIf<local::KeepHint>(message.body));
+  see_all(UnpackIf<local::FeedRows>(message.body));
 }
 
 void TwinChecker::OnApplied(const WriteBatch& batch) {

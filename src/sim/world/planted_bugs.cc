@@ -101,6 +101,30 @@ Bytes AddPages(const Bytes& body) {
   return local::Pack(*rows);
 }
 
+Bytes KeepDeleted(const Bytes& body, const SimStorage& disk) {
+  std::optional<local::FilledElsewhere> filled = UnpackIf<local::FilledElsewhere>(body);
+  if (!filled || !filled->answer.page) return body;
+  OrStop(disk.Scan(Column::kData, {}, {}, [&](const Entry& entry) {
+    local::KnownRow known{{HashOf(entry.key)}, {}};
+    const crdt::Row row = OrStop(crdt::DecodeRow(entry.value));
+    for (const crdt::Version& version : row.versions) known.shown.push_back(version.dot);
+    filled->answer.page->known.push_back(std::move(known));
+    return true;
+  }));
+  return local::Pack(*filled);
+}
+
+Bytes TakeFloorFirst(const Bytes& body) {
+  std::optional<local::FillRows> rows = UnpackIf<local::FillRows>(body);
+  if (!rows || !rows->page) return body;
+  for (crdt::RowUpdate& update : rows->rows) {
+    std::erase_if(update.row.versions, [&](const crdt::Version& version) {
+      return rows->page->floor.Contains(version.dot);
+    });
+  }
+  return local::Pack(*rows);
+}
+
 Bytes HideVotes(const Bytes& body) {
   std::optional<local::OrderCall> call = UnpackIf<local::OrderCall>(body);
   if (!call || call->kind != local::OrderCallKind::kPromise) return body;

@@ -60,7 +60,14 @@ Bytes CallItTheCut(const Bytes& body);
 // Pages that fill a partition say nothing of what they do not show.
 Bytes AddPages(const Bytes& body);
 
-// The same: who promises says that it has voted for nothing yet.
+// Pages from another region confirm every row that this disk, their receiver's, has.
+Bytes KeepDeleted(const Bytes& body, const SimStorage& disk);
+
+// Pages lose the versions below their floor, as they would at a node that had marked the floor as
+// seen before they came.
+Bytes TakeFloorFirst(const Bytes& body);
+
+// Who promises says that it has voted for nothing yet.
 Bytes HideVotes(const Bytes& body);
 
 // A region that joins is told at once that it holds everything.

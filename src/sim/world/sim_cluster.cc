@@ -24,9 +24,11 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kAckWithoutList: return AckAll;
     case Plant::kCutUnasked: return CallItTheCut;
     case Plant::kAddPages: return AddPages;
+    case Plant::kFloorFirst: return TakeFloorFirst;
     case Plant::kHideVotes: return HideVotes;
     case Plant::kNothing:
     case Plant::kCountOneLayout:
+    case Plant::kKeepDeleted:
     case Plant::kOpenEarly:
     case Plant::kKeepRows:
     case Plant::kKeepLogRows:
@@ -122,6 +124,12 @@ SimNetwork::Rewrite SimCluster::RewriteOf(Plant plant) const {
       return [this](const Message& message) {
         return message.to.role == Role::kNode ? OpenAtOnce(message.body, ring(message.to.region))
                                               : message.body;
+      };
+    case Plant::kKeepDeleted:
+      return [this](const Message& message) {
+        const auto to = processes_.find(message.to);
+        return to == processes_.end() ? message.body
+                                      : KeepDeleted(message.body, to->second->disk());
       };
     default: break;
   }

@@ -46,6 +46,8 @@ enum class Plant {
   kAckWithoutList,    // gateways acknowledge rows of partitions that nobody there is to hold
   kCountOneLayout,    // while partitions move, nodes that gain them acknowledge what they drop
   kAddPages,          // pages that fill a partition replace nothing of what is there
+  kKeepDeleted,       // a region that returns takes the floor, and keeps what it showed
+  kFloorFirst,        // a fill takes the floor before any row has come
   kCutUnasked,        // nodes are told that all hold what only the first primary had seen
   kHideVotes,         // voters that are asked for a promise do not tell what they voted for
   kOpenEarly,         // a region that joins answers reads before it is complete

@@ -49,11 +49,23 @@ TEST_F(CutRelayTest, ItAnswersWhenEveryPrimaryHoldsItAndEveryNodeIsHeard) {
   EXPECT_TRUE(Sent<RegionCutAnswer>(last).empty()) << "a hint may be older";
 }
 
-TEST_F(CutRelayTest, WhatWasTrimmedElsewhereIsToldToThePrimaries) {
-  FromGateway(At(0s), Gateway(kEu), RegionTrimmed{{seen}});
-  std::vector<ProcessId> told;
-  for (const auto& [to, trimmed] : Sent<local::Trimmed>(last)) told.push_back(to);
-  EXPECT_EQ(told.size(), ring.ListOf(seen.key)->primaries);
+TEST_F(CutRelayTest, WhatWasTrimmedElsewhereIsToldToOnePrimaryUntilOneHasIt) {
+  for (const NodeId node : ring.Nodes()) {
+    FromNode(At(0s), Node(node.value), local::SeenReport{1, 0, 1, {1}, {}, 1});
+  }
+  FromGateway(At(0s), Gateway(kEu), RegionTrimmed{{seen}, {2}});
+  ASSERT_EQ(Sent<local::Trimmed>(last).size(), 1U);
+  EXPECT_EQ(Sent<local::Trimmed>(last)[0].second.source, NodeProcess(kEu, {2}));
+  FromNode(At(0s), Node(3), local::SeenReport{1, 0, 2, {1}, {seen}, 1});
+  FromGateway(At(0s), Gateway(kEu), RegionTrimmed{{seen}, {2}});
+  EXPECT_TRUE(Sent<local::Trimmed>(last).empty());
+}
+
+TEST_F(CutRelayTest, ARegionGetsPagesOnlyOfWhatItIsToHold) {
+  FromGateway(At(0s), Gateway(kEu), RegionFillRequest{{1}, {2}, {7, seen.key}});
+  EXPECT_EQ(Sent<local::FillElsewhere>(last).at(0).first, Node(2));
+  FromGateway(At(0s), Gateway(kEu), RegionFillRequest{{1}, {2}, {7, {{2}, {3}}}});
+  EXPECT_TRUE(Sent<local::FillElsewhere>(last).empty());
 }
 
 // No ack says that it has arrived, so the region is asked what it holds.
@@ -61,14 +73,16 @@ TEST_F(CutRelayTest, WhatANodeHasTrimmedIsToldToTheRegionThatLacksIt) {
   AllReport(At(0s), Seen(kA, 1, 5));
   TellHeld(At(0s), kEu, {});
   const std::uint64_t id = Sent<local::LogRead>(last).at(0).second.id;
-  const crdt::PartitionSeen trimmed{kPartition, Seen(kA, 1, 4)};
+  const crdt::PartitionSeen trimmed{kPartition, Seen(kA, 1, 5)};
   FromNode(At(0s), Node(1), local::Trimmed{id + 1, {trimmed}});
+  Tick(At(0s));
   EXPECT_TRUE(Sent<RegionTrimmed>(last).empty()) << "an answer to another question";
   FromNode(At(0s), Node(1), local::Trimmed{id, {trimmed}});
-  ASSERT_EQ(SentTo<RegionTrimmed>(kEu).size(), 1U);
-  EXPECT_EQ(SentTo<RegionTrimmed>(kEu)[0].partitions, std::vector{trimmed});
-  EXPECT_TRUE(SentTo<RegionTrimmed>(kAp).empty());
   Tick(At(1s));
+  ASSERT_EQ(SentTo<RegionTrimmed>(kEu).size(), 1U);
+  EXPECT_EQ(SentTo<RegionTrimmed>(kEu)[0].partitions.at(0).seen, Seen(kA, 5, 5));
+  EXPECT_TRUE(SentTo<RegionTrimmed>(kAp).empty());
+  Tick(At(2s));
   EXPECT_EQ(SentTo<HeldDotsRequest>(kEu).size(), 1U);
 }
 

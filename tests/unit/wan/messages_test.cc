@@ -33,6 +33,9 @@ TEST(WanMessagesTest, EveryMessageComesBackAsItWas) {
       FillNotice{kEu},
       RegionCutQuestion{{4}, {{{kEverywhere, {3}}, Seen(kA, 1, 9)}}},
       RegionCutAnswer{{4}, {{{kEverywhere, {3}}, {9}}}},
+      RegionFillRequest{{1}, {2}, {7, {kEverywhere, {3}}, Seen(kA, 1, 9), "after"}},
+      RegionFillRows{{2}, {1}, {.id = 7, .trimmed = Seen(kA, 1, 9)}},
+      RegionCaughtUp{{5}},
       RegionTrimmed{{{{kEverywhere, {3}}, Seen(kA, 1, 9)}}}};
   for (const WanMessage& message : messages) {
     const Bytes body = Pack(message);
@@ -61,6 +64,9 @@ TEST(WanMessagesTest, TagsAreFixedAndNoneIsOneOfTheRings) {
   EXPECT_EQ(Pack(RegionCutQuestion{})[0], 87);
   EXPECT_EQ(Pack(RegionCutAnswer{})[0], 88);
   EXPECT_EQ(Pack(RegionTrimmed{})[0], 89);
+  EXPECT_EQ(Pack(RegionFillRequest{})[0], 90);
+  EXPECT_EQ(Pack(RegionFillRows{})[0], 91);
+  EXPECT_EQ(Pack(RegionCaughtUp{})[0], 92);
   for (char tag = 0; tag < 64; ++tag)
     EXPECT_FALSE(UnpackWanMessage(Bytes(1, tag) + Bytes(3, '\1')));
 }

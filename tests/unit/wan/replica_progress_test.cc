@@ -172,5 +172,24 @@ TEST_F(ReplicaProgressTest, WhatIsHeldFollowsThePrimariesOfTheView) {
   EXPECT_EQ(view.Held(kFirstPartition), Seen(kA, 1, 9));
 }
 
+TEST_F(ReplicaProgressTest, ALateReportOfAnEarlierStartTakesNothingBack) {
+  view.OnReport({1}, {2, 0, 1, {1}, {{kFirstPartition, Seen(kA, 1, 9)}}, 2000});
+  view.OnReport({1}, {1, 0, 7, {1}, {{kFirstPartition, Seen(kA, 1, 5)}}, 1000}, false);
+  EXPECT_EQ(view.Union(kFirstPartition), Seen(kA, 1, 9));
+}
+
+// Node 4 takes the place of node 3.
+TEST_F(ReplicaProgressTest, WhatComesWhileAPartitionMovesIsHeldWhenBothLayoutsHoldIt) {
+  for (const std::uint32_t node : {1U, 3U}) Report(node, 5);
+  topology::Topology next = ring.topology();
+  next.regions[0].nodes[2].id = {4};
+  ring.Adopt(*ViewForLayout(FirstView(ring.topology(), {}), kUs, FirstView(next, {}).layout));
+  view.FollowRing();
+  for (const std::uint32_t node : {1U, 3U}) Report(node, 9, 2);
+  EXPECT_EQ(view.HeldInBothLayouts(kFirstPartition), Seen(kA, 1, 5));
+  Report(4, 9);
+  EXPECT_EQ(view.HeldInBothLayouts(kFirstPartition), Seen(kA, 1, 9));
+}
+
 }  // namespace
 }  // namespace meridian::wan

@@ -8,17 +8,20 @@ namespace {
 using nlohmann::json;
 
 json StatusOf(std::uint64_t held_ms, const char* by, std::uint64_t log_rows) {
-  return {{"stable_cut", {{"held_up_ms", held_ms}, {"held_up_by", by}}},
-          {"log", {{"waiting", log_rows}}},
-          {"deleted", {{"waiting", 20}}}};
+  return {{"stable_cut",
+           {{"held_up_ms", held_ms},
+            {"held_up_by", by},
+            {"held_log_rows", log_rows},
+            {"held_bytes", log_rows * 50},
+            {"budget_bytes", 2'000'000'000}}}};
 }
 
 TEST(DiskGrowthTest, WhoIsWaitedForLongestIsNamedWithWhatThatCostsADisk) {
   EXPECT_EQ(DiskGrowthText({{"a", StatusOf(1000, "b", 1'204'311)},
                             {"b", StatusOf(840'000, "eu-west", 7)},
                             {"gw", json::object()}}),
-            "\ndisks keep what was overwritten or deleted: for 14 min, because of eu-west: "
-            "1,204,311 log rows and 20 deletes\n");
+            "\nthe stable cut is held for 14 min by eu-west: 1,204,311 log rows, 60.2 MB of a "
+            "budget of 2.0 GB\n");
 }
 
 TEST(DiskGrowthTest, ARestartIsNotWorthTelling) {

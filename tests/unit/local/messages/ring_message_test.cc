@@ -28,8 +28,10 @@ ListedSeen SomeListed() {
 
 FillRows SomeFillRows() {
   const crdt::PartitionSeen seen = SomeSeen();
-  return {7,         seen.key, {kUpdate}, FillPage{"to", seen.seen, {{{5}, {{kA, 3}}}}, true},
-          seen.seen, true,     true};
+  return {7,         seen.key,
+          {kUpdate}, FillPage{"to", seen.seen, {{{5}, {{kA, 3}}}}, true, seen.seen},
+          seen.seen, true,
+          true};
 }
 
 const LeafName kLeaf{{{1}, {2}}, 1023};
@@ -76,7 +78,11 @@ std::map<std::string, RingMessage> CopyExamples() {
 std::map<std::string, RingMessage> CollectionExamples() {
   return {{"cut_question", CutQuestion{true, {SomeSeen()}, 300}},
           {"cut_answer", CutAnswer{{2}, true, {{{{1}, {2}}, {0xff00ff00ff00ff00}}}, 300}},
-          {"trimmed", Trimmed{7, {SomeSeen()}}}};
+          {"trimmed", Trimmed{7, {SomeSeen()}, NodeProcess({2}, {3})}},
+          {"fill_elsewhere",
+           FillElsewhere{NodeProcess({2}, {3}), {7, {{1}, {2}}, SomeSeen().seen, "after", true}}},
+          {"filled_elsewhere", FilledElsewhere{NodeProcess({2}, {3}), SomeFillRows()}},
+          {"caught_up", CaughtUp{{2}, {5}}}};
 }
 
 // What a gateway says of its region.

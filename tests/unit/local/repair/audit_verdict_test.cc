@@ -163,5 +163,15 @@ TEST_F(AuditVerdictTest, ATombstoneThatIsMissingIsNoFinding) {
   EXPECT_THAT(Verdict({&deleted, &other, &deleted}), IsEmpty());
 }
 
+TEST_F(AuditVerdictTest, ACopyBelowAnothersFloorMendsNobody) {
+  crdt::SeenVector before;
+  before.Add(kOne);
+  RowPrint rotten;
+  rotten.readable = false;
+  const auto findings = Judge({{{1}, &right, &before}, {{2}, &rotten, &all_seen, true, &all_seen}});
+  ASSERT_EQ(findings.size(), 1U);
+  EXPECT_EQ(findings[0].source, std::nullopt);
+}
+
 }  // namespace
 }  // namespace meridian::local

@@ -1,0 +1,64 @@
+#include "local/transfer/fill_pass.h"
+
+#include <optional>
+
+#include "local/replica/partition_range.h"
+
+namespace meridian::local {
+
+std::uint64_t ApplyAll(Replica& replica, std::vector<crdt::RowUpdate>& rows) {
+  std::uint64_t bytes = 0;
+  const std::vector<bool> absent = replica.AbsentOf(rows);
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    const std::size_t size = rows[i].ApproximateBytes();
+    if (replica.Apply(std::move(rows[i]), absent[i])) bytes += size;
+  }
+  return bytes;
+}
+
+FillRequest FillPass::Request(std::uint64_t id, const PartitionLog& log) {
+  if (after_.empty()) seen_ = log.Seen(key_);
+  if (pages_came_) seen_.Merge(BelowFloor());
+  return {id, key_, seen_, after_, pages_came_};
+}
+
+std::uint64_t FillPass::Take(const Turn& turn, Replica& replica, FillRows& answer) {
+  std::optional<PageRange> range;
+  if (answer.page) {
+    range.emplace(PartitionRange::Of(key_, replica.ring().topology().partition_bits), after_,
+                  answer.rows, *answer.page);
+  }
+  const std::uint64_t bytes = ApplyAll(replica, answer.rows);
+  if (range) TakePage(turn, replica, *range, *answer.page);
+  floor_.Merge(answer.trimmed);
+  if (!answer.more && pages_came_) replica.log().TakeTrimmed(key_, BelowFloor());
+  return bytes;
+}
+
+// What the source shows from its first page on is what it had seen then, or later.
+void FillPass::Begin(Replica& replica, const FillPage& first) {
+  passed_ = std::make_shared<Replica::Passed>(Replica::Passed{{}, first.seen});
+  replica.KeepOut(key_, passed_);
+}
+
+void FillPass::TakePage(const Turn& turn, Replica& replica, const PageRange& range,
+                        const FillPage& page) {
+  if (after_.empty()) Begin(replica, page);
+  is_whole_ = is_whole_ && page.is_whole;
+  if (!is_whole_) passed_->seen = {};
+  if (!page.seen.Covers(passed_->seen)) {  // it has lost something, and is another source now
+    *this = FillPass(key_);
+    return;
+  }
+  floor_.Merge(page.floor);
+  replica.log().RaiseFloor(key_, page.floor);
+  after_ = range.HideUnshown(turn, replica);
+  pages_came_ = after_.empty();
+  passed_->to = pages_came_ ? Bytes(11, '\xff') : after_;  // behind all placements and tokens
+}
+
+double FillPass::Share(unsigned partition_bits) const {
+  return pages_came_ ? 1 : PartitionRange::ShareBefore(after_, partition_bits);
+}
+
+}  // namespace meridian::local

@@ -1,0 +1,101 @@
+#include "local/transfer/partition_refill.h"
+
+#include <algorithm>
+
+namespace meridian::local {
+namespace {
+
+// Pages between regions share their link with live rows, which wait behind them.
+constexpr std::ptrdiff_t kRefillsAtOnce = 2;
+constexpr int kTriesOfRequest = 3;
+constexpr Duration kFirstPatience = std::chrono::seconds(2);  // each try waits that much longer
+constexpr Duration kEndedKeptFor = std::chrono::seconds(60);
+constexpr Duration kRefillTick = std::chrono::milliseconds(500);
+
+}  // namespace
+
+// PartitionReceiver gets the same kind of answers, and counts in the lower half of the ids.
+void PartitionRefill::Start(Actor actor) {
+  last_id_ = FirstIdOf(actor) + (std::uint64_t{1} << 31);
+  FollowView({});
+}
+
+// A partition may be erased and begin anew, and then no page has passed any of it.
+void PartitionRefill::FollowView(Moment) {
+  jobs_.clear();
+  ended_.clear();
+}
+
+// What is incomplete is PartitionBootstrap's to fill.
+bool PartitionRefill::IsWhole(crdt::PartitionKey key) const {
+  const topology::Ring& ring = replica_.ring();
+  return ring.IsWritten(key, {ring.self().number}) && !replica_.Lacks(key);
+}
+
+void PartitionRefill::OnTrimmed(Moment now, ProcessId from, const Trimmed& trimmed) {
+  if (!replica_.HasStarted()) return;  // ids are of an incarnation that may be lost
+  for (const auto& [key, dots] : trimmed.partitions) {
+    if (!IsWhole(key) || replica_.log().Seen(key).Covers(dots)) continue;
+    const auto known = jobs_.find(key);
+    if (known != jobs_.end() && known->second.id != 0) continue;
+    jobs_.insert_or_assign(key, Job{trimmed.source, from, FillPass(key)});
+  }
+  Pump(now);
+}
+
+bool PartitionRefill::OnRows(Moment now, ProcessId source, FillRows& rows) {
+  const auto found = jobs_.find(rows.key);
+  if (found == jobs_.end() || rows.id == 0) return false;
+  Job& job = found->second;
+  if (job.id != rows.id || job.source != source) return false;
+  job.pass.Take(turn_, replica_, rows);
+  job.tries = 0;
+  if (rows.more) return Ask(now, job), true;
+  ++refilled_;
+  ended_.emplace_back(now.monotonic + kEndedKeptFor, std::move(job.pass));
+  jobs_.erase(found);
+  Pump(now);
+  return true;
+}
+
+// A request keeps its id when it is repeated, so that an answer counts however slow the link is.
+void PartitionRefill::Ask(Moment now, Job& job) {
+  if (job.tries++ == 0) job.id = ++last_id_;
+  job.ask_again = now.monotonic + kFirstPatience * job.tries;
+  const FillRequest request = job.pass.Request(job.id, replica_.log());
+  turn_.Send(job.way,
+             job.way == job.source ? Pack(request) : Pack(FillElsewhere{job.source, request}));
+}
+
+void PartitionRefill::Pump(Moment now) {
+  auto running = std::ranges::count_if(jobs_, [](const auto& job) { return job.second.id != 0; });
+  for (auto& [key, job] : jobs_) {
+    if (job.id == 0 && running++ < kRefillsAtOnce) Ask(now, job);
+  }
+  if (!jobs_.empty() || !ended_.empty()) next_ = std::min(next_, now.monotonic + kRefillTick);
+}
+
+void PartitionRefill::Tick(Moment now) {
+  if (now.monotonic < next_) return;
+  next_ = kNever;
+  while (!ended_.empty() && ended_.front().first <= now.monotonic) ended_.pop_front();
+  std::erase_if(jobs_, [&](const auto& job) {
+    return job.second.tries == kTriesOfRequest && now.monotonic >= job.second.ask_again;
+  });
+  for (auto& [key, job] : jobs_) {
+    if (job.id != 0 && now.monotonic >= job.ask_again) Ask(now, job);
+  }
+  Pump(now);
+}
+
+void PartitionRefill::Describe(Moment, api::Report& report) const {
+  report.Show({"refilling"}, jobs_.size());
+  report.Gauge(
+      "partitions_refilling",
+      "Partitions that lack what others have trimmed, and are compared with them row by row.",
+      jobs_.size());
+  report.Counter("partitions_refilled_total", "Such comparisons that came to their end.",
+                 refilled_);
+}
+
+}  // namespace meridian::local

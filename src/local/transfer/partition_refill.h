@@ -1,0 +1,62 @@
+// Brings a copy up to date that logs cannot catch up any more: it is below another node's floor.
+//
+//     this region is away           the others delete milk, and collect the tombstone B:7
+//     it returns, and lacks B:7     Trimmed: no log has that any more
+//     a pass from that node         its page does not show milk: milk goes here, and B:7 is seen
+//
+// To believe "trimmed" without the pages would keep milk for ever. The source is a node of this
+// ring, or of another region by way of the gateways. The copy serves meanwhile, as any that lags.
+// Nothing of this is on disk: who still lacks the dots is told so again.
+
+#pragma once
+
+#include <deque>
+#include <map>
+
+#include "local/messages/collection_messages.h"
+#include "local/part.h"
+#include "local/transfer/fill_pass.h"
+
+namespace meridian::local {
+
+class PartitionRefill final : public Part {
+ public:
+  // Both must outlive this object.
+  PartitionRefill(Turn& turn, Replica& replica) : turn_(turn), replica_(replica) {}
+
+  // Call this each time the node begins.
+  void Start(Actor actor);
+  // `from` is the source itself, or a gateway that leads to it.
+  void OnTrimmed(Moment now, ProcessId from, const Trimmed& trimmed);
+  // False, with the rows untouched, when they answer no request of this object.
+  bool OnRows(Moment now, ProcessId source, FillRows& rows);
+
+  void FollowView(Moment) override;
+  void Tick(Moment now) override;
+  Instant NextDeadline() const override { return next_; }
+  void Describe(Moment now, api::Report& report) const override;
+
+ private:
+  struct Job {
+    ProcessId source;
+    ProcessId way;  // the source, or a gateway
+    FillPass pass;
+    std::uint64_t id = 0;  // of the request that is out; 0: it waits for its turn
+    int tries = 0;
+    Instant ask_again{};
+  };
+  bool IsWhole(crdt::PartitionKey key) const;
+  void Pump(Moment now);
+  void Ask(Moment now, Job& job);
+
+  Turn& turn_;
+  Replica& replica_;
+  std::map<crdt::PartitionKey, Job> jobs_;
+  // Kept until then, against repairs that an audit had ordered before the pages came.
+  std::deque<std::pair<Instant, FillPass>> ended_;
+  std::uint64_t last_id_ = 0;
+  std::uint64_t refilled_ = 0;
+  Instant next_ = kNever;
+};
+
+}  // namespace meridian::local
