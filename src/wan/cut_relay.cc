@@ -43,9 +43,12 @@ void CutRelay::OnRegionAnswer(RegionId region, const RegionCutAnswer& answer) {
 
 void CutRelay::OnRegionTrimmed(RegionId region, const RegionTrimmed& trimmed) {
   for (const crdt::PartitionSeen& one : trimmed.partitions) {
+    constexpr int kTimesLeftToRing = 5;
+    int& times = left_to_ring_[one.key];
+    times = replicas_.HoldersOf(one.key, one.seen).empty() ? 0 : times + 1;
     const std::optional<NodeId> node = replicas_.FirstToLack(one.key, one.seen);
-    if (node)
-      Tell(*node, local::Pack(local::Trimmed{0, {one}, NodeProcess(region, trimmed.source)}));
+    if (!node || times % kTimesLeftToRing != 0) continue;
+    Tell(*node, local::Pack(local::Trimmed{0, {one}, NodeProcess(region, trimmed.source)}));
   }
 }
 
@@ -58,6 +61,7 @@ void CutRelay::OnRegionFill(RegionId region, RegionFillRequest fill) {
 }
 
 void CutRelay::OnRegionFill(RegionId region, RegionFillRows fill) {
+  for (const crdt::RowUpdate& row : fill.answer.rows) page_bytes_ += row.ApproximateBytes();
   Tell(fill.to,
        local::Pack(local::FilledElsewhere{NodeProcess(region, fill.from), std::move(fill.answer)}));
 }

@@ -11,6 +11,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 
 #include "base/turn.h"
 #include "wan/messages.h"
@@ -30,11 +31,15 @@ class CutRelay {
   void OnQuestion(ProcessId node, const local::CutQuestion& question, const Ask& ask);
   void OnRegionQuestion(ProcessId gateway, const RegionCutQuestion& question);
   void OnRegionAnswer(RegionId region, const RegionCutAnswer& answer);
-  // One primary of each partition is told, so that its pages cross the link once.
+  // One primary of each partition is told, so that its pages cross the link once. The next one is
+  // when the ring does not pass them on.
   void OnRegionTrimmed(RegionId region, const RegionTrimmed& trimmed);
   void OnRegionFill(RegionId region, RegionFillRequest fill);
   void OnRegionFill(RegionId region, RegionFillRows fill);
   void OnRegionCaughtUp(RegionId region, const RegionCaughtUp& caught_up);
+
+  // Of rows that came in pages, roughly.
+  std::uint64_t page_bytes() const { return page_bytes_; }
 
  private:
   // Nothing is sent when this ring has no such node.
@@ -43,6 +48,8 @@ class CutRelay {
   const topology::Ring& ring_;
   const ReplicaProgress& replicas_;
   Turn& turn_;
+  std::map<crdt::PartitionKey, int> left_to_ring_;  // how often in a row
+  std::uint64_t page_bytes_ = 0;
 };
 
 }  // namespace meridian::wan

@@ -139,8 +139,7 @@ void GatewayNode::FromNode(Moment now, ProcessId from, std::uint64_t view,
   copies_.OnHeard(node);
   if (view_change_.Take(message, from) || !ring_.IsKnown()) return;
   const auto ask = [&](RegionId region, const WanMessage& question) {
-    const auto remote = remotes_.find(region);
-    if (remote != remotes_.end()) remote->second.Ask(now, question);
+    AskRegion(now, region, question);
   };
   std::visit(
       Overloaded{
@@ -164,9 +163,7 @@ void GatewayNode::FromNode(Moment now, ProcessId from, std::uint64_t view,
           [&](local::FillElsewhere& m) {
             ask(m.peer.region, RegionFillRequest{node, {m.peer.number}, std::move(m.request)});
           },
-          [&](local::FilledElsewhere& m) {
-            ask(m.peer.region, RegionFillRows{node, {m.peer.number}, std::move(m.answer)});
-          },
+          [&](local::FilledElsewhere& m) { OfferPage(now, node, std::move(m)); },
           [&](const local::HeldRequest& m) { OnHeldRequest(now, from, m); },
           [&](const local::ReadElsewhere& m) { OnReadElsewhere(now, from, m); },
           [&](local::RowRead& m) { reader_.OnRowRead(node, std::move(m)); },
@@ -183,6 +180,21 @@ void GatewayNode::FromNode(Moment now, ProcessId from, std::uint64_t view,
           [&](const auto&) { ++corrupt_messages_; },
       },
       message);
+}
+
+// A removed region is asked only while it is being rescued.
+void GatewayNode::AskRegion(Moment now, RegionId region, const WanMessage& question) {
+  const auto remote = remotes_.find(region);
+  if (remote != remotes_.end()) return remote->second.Ask(now, question);
+  const auto rescue = rescues_.find(region);
+  if (rescue == rescues_.end() || now.monotonic >= rescue->second.until) return;
+  turn_.Send(rescue->second.gateway, Pack(question));
+}
+
+void GatewayNode::OfferPage(Moment now, NodeId from, local::FilledElsewhere page) {
+  const auto remote = remotes_.find(page.peer.region);
+  if (remote == remotes_.end()) return;
+  remote->second.OfferPage(now, {from, {page.peer.number}, std::move(page.answer)});
 }
 
 void GatewayNode::OnFeed(const local::FeedRows& rows) {
@@ -273,15 +285,19 @@ void GatewayNode::OnPiece(Moment now, ProcessId from, const BatchPiece& piece) {
 void GatewayNode::FromRemovedRegion(Moment now, ProcessId from, WanMessage message) {
   if (std::holds_alternative<wan::Heartbeat>(message)) return view_change_.OnRemoved(from);
   if (std::holds_alternative<RescueNotice>(message)) {
-    rescued_until_[from.region] = now.monotonic + kRescueLife;
+    rescues_[from.region] = {from, now.monotonic + kRescueLife};
     return;
   }
-  const auto rescued = rescued_until_.find(from.region);
-  if (rescued == rescued_until_.end() || now.monotonic >= rescued->second || !view_.ready()) return;
+  const auto rescued = rescues_.find(from.region);
+  if (rescued == rescues_.end() || now.monotonic >= rescued->second.until || !view_.ready()) return;
   if (auto* batch = std::get_if<Batch>(&message)) {
     writer_.Write(now, {from, batch->boot_id, batch->number}, std::move(batch->rows));
   } else if (const auto* piece = std::get_if<BatchPiece>(&message)) {
     OnPiece(now, from, *piece);
+  } else if (const auto* trimmed = std::get_if<RegionTrimmed>(&message)) {
+    cuts_.OnRegionTrimmed(from.region, *trimmed);
+  } else if (auto* page = std::get_if<RegionFillRows>(&message)) {
+    cuts_.OnRegionFill(from.region, std::move(*page));
   } else if (std::holds_alternative<HoldingsRequest>(message)) {
     turn_.Send(from, Pack(life_.Holdings(from.region)));
   } else if (std::holds_alternative<HeldDotsRequest>(message)) {
@@ -355,7 +371,7 @@ void GatewayNode::Beat(Moment now) {
       std::ranges::any_of(remotes_, [&](const auto& remote) { return remote.second.bootstraps(); });
   pace_.OnBeat(view_.SlowestP99(), fills);
   for (auto& [id, remote] : remotes_) remote.SetFillRate(pace_.bytes_per_second());
-  stored_.Sample(now.monotonic, writer_.bytes_stored());
+  stored_.Sample(now.monotonic, writer_.bytes_stored() + cuts_.page_bytes());
   BeatOfRegion(now);
   KeepLastWords(now);
   // They all know the same of this region, so one of them asks for all.
@@ -416,8 +432,7 @@ void GatewayNode::TellCaughtUp(Moment now) {
   const RegionCaughtUp word{ring_.topology().epoch};
   const RegionId decides = ring_.topology().DecidingRegion()->id;
   if (decides == options_.self.region) return cuts_.OnRegionCaughtUp(decides, word);
-  const auto remote = remotes_.find(decides);
-  if (remote != remotes_.end()) remote->second.Ask(now, word);
+  AskRegion(now, decides, word);
 }
 
 // One gateway chooses for all. Whom it has chosen is asked for rows of all origins.
@@ -617,7 +632,7 @@ std::string GatewayNode::StatusJson(Moment now) const {
   json["epoch"] = ring_.topology().epoch.value;
   json["ready"] = view_.ready();
   json["region_state"] = StateJson(ring_.topology(), life_.figures(), stored_.PerSecond());
-  json["region_state"]["bytes_stored"] = writer_.bytes_stored();
+  json["region_state"]["bytes_stored"] = writer_.bytes_stored() + cuts_.page_bytes();
   json["rows_fed"] = rows_fed_;
   json["dangling_log_rows"] = dangling_;
   json["lag"] = nlohmann::json::array();

@@ -91,6 +91,8 @@ class GatewayNode final : public Machine {
   void FromGateway(Moment now, ProcessId from, WanMessage message);
   void FromRemovedRegion(Moment now, ProcessId from, WanMessage message);
   void BeatOfRegion(Moment now);
+  void AskRegion(Moment now, RegionId region, const WanMessage& question);
+  void OfferPage(Moment now, NodeId from, local::FilledElsewhere page);
   void TellCaughtUp(Moment now);
   void ChooseSource(Moment now);
   // Regions that hold what this one joins to hold, and can be heard; the nearest first.
@@ -139,7 +141,11 @@ class GatewayNode final : public Machine {
   FillPace pace_;
   ByteRate stored_;  // of what other regions bring
   std::vector<HeldQuestion> held_questions_;
-  std::map<RegionId, Instant> rescued_until_;  // regions that were removed, by their last notice
+  struct Rescue {
+    ProcessId gateway;
+    Instant until;
+  };
+  std::map<RegionId, Rescue> rescues_;  // regions that were removed, by their last notice
   std::map<NodeId, Instant> heard_;  // nodes of this region; each answers the order of every beat
   Log& log_;
   Moment now_;

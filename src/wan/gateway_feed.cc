@@ -49,6 +49,12 @@ void GatewayFeed::OnLogRead(ProcessId gateway, const local::LogRead& read) {
   local::PartitionLog::Slice slice;
   for (const crdt::PartitionSeen& wanted : read.wanted) {
     if (slice.more || !replica_.log().Holds(wanted.key)) continue;
+    // Rows from a log with gaps would leave as many gaps in the other region's seen vector.
+    if (const auto dot = replica_.log().FirstTrimmed(wanted.key, wanted.seen)) {
+      slice.trimmed.push_back({wanted.key, {}});
+      slice.trimmed.back().seen.Add(*dot);
+      continue;
+    }
     replica_.log().Read(wanted.key, wanted.seen, kBytesPerLogRead, slice);
   }
   dangling_ += slice.dangling;

@@ -13,6 +13,9 @@ constexpr Duration kTakesOverFor = std::chrono::seconds(3);
 constexpr Duration kMarkEvery = std::chrono::milliseconds(250);
 // Who joins says each second by whom it is filled, and has so long to say it first.
 constexpr Duration kFilledElsewhereFor = std::chrono::seconds(4);
+// After that a region that still lacks what was trimmed is told again.
+constexpr Duration kPagedFor = std::chrono::seconds(3);
+constexpr Duration kPagesLookForRoom = std::chrono::milliseconds(10);
 
 }  // namespace
 
@@ -90,6 +93,15 @@ void RemoteRegion::SendRows(Moment now, const LinkGauge* links) {
     turn_.Send(*way_, Pack(parcel->message));
     room -= std::min(room, parcel->bytes);
   }
+  if (way_) SendPages(now, room);
+}
+
+void RemoteRegion::SendPages(Moment now, std::size_t room) {
+  while (auto page = pages_.Next(now.monotonic, room != 0 && now.monotonic >= fills_after_)) {
+    room -= std::min(room, page->size());
+    Pace(now.monotonic, page->size());
+    turn_.Send(*way_, std::move(*page));
+  }
 }
 
 void RemoteRegion::SendToAll(const WanMessage& message) {
@@ -166,10 +178,10 @@ void RemoteRegion::SendHeldDots(std::vector<RegionId> origins, std::optional<Pro
 }
 
 void RemoteRegion::Beat(Moment now) {
-  if (!outbox_.knows_held_dots() || trimmed_.WasTold()) {
+  if (!outbox_.knows_held_dots() || !paged_until_.empty()) {
     Send(now, HeldDotsRequest{ring_.self().region});
   }
-  TellTrimmed(now);
+  std::erase_if(paged_until_, [&](const auto& one) { return now.monotonic >= one.second; });
   look_ = true;
   Measure(now);
   wan::Heartbeat beat;
@@ -285,8 +297,9 @@ bool RemoteRegion::Read(Moment now, Priority priority) {
   for (std::size_t i = 0; i < keys.size(); ++i) {
     const auto key = keys[(static_cast<std::size_t>(first) + i) % keys.size()];
     if (!Concerns(key) || !IsMyShare(key) || outbox_.Rests(key)) continue;
-    crdt::SeenVector missing = trimmed_.Logged(
-        key, outbox_.Missing(key, priority == Priority::kLive ? Fresh(key) : Wanted(key)));
+    if (priority != Priority::kLive && paged_until_.contains(key)) continue;
+    crdt::SeenVector missing =
+        outbox_.Missing(key, priority == Priority::kLive ? Fresh(key) : Wanted(key));
     if (missing.empty()) continue;
     const std::optional<NodeId> holder = HolderOf(now, key, missing);
     if (!holder || (from && *from != *holder)) continue;
@@ -304,20 +317,13 @@ bool RemoteRegion::Read(Moment now, Priority priority) {
   return true;
 }
 
+// What is of other origins the region names again if it still lacks it.
 void RemoteRegion::OnTrimmed(Moment now, const local::Trimmed& trimmed) {
   if (read_id_ == 0 || trimmed.id != read_id_) return;
-  for (const auto& one : trimmed.partitions) trimmed_.Note(now.monotonic, read_from_, one);
-}
-
-// What is of other origins the region names again if it still lacks it.
-void RemoteRegion::TellTrimmed(Moment now) {
-  const auto is_shipped = [&](crdt::PartitionKey key) {
-    return trimmed_.Logged(key, outbox_.NotHeld(key, Wanted(key))).empty();
-  };
-  for (const RegionTrimmed& due : trimmed_.TakeDue(now.monotonic, is_shipped)) {
-    const auto owed = owed_.find(due.partitions.front().key);
-    if (owed != owed_.end()) owed->second = trimmed_.Logged(owed->first, owed->second);
-    Send(now, due);
+  Send(now, RegionTrimmed{trimmed.partitions, read_from_});
+  for (const crdt::PartitionSeen& one : trimmed.partitions) {
+    paged_until_[one.key] = now.monotonic + kPagedFor;
+    owed_.erase(one.key);
   }
 }
 
@@ -339,10 +345,14 @@ void RemoteRegion::OnLogRows(const local::LogRows& rows) {
   }
   // Nothing but orphans, or no room: asking again at once would bring the same.
   look_ = taken;
+  Pace(read_at_, bytes);
+}
+
+void RemoteRegion::Pace(Instant since, std::size_t bytes) {
   if (!bootstraps()) return;
   const std::chrono::duration<double> takes(static_cast<double>(bytes) /
                                             static_cast<double>(fill_rate_));
-  fills_after_ = read_at_ + std::chrono::duration_cast<Duration>(takes);
+  fills_after_ = std::max(fills_after_, since) + std::chrono::duration_cast<Duration>(takes);
 }
 
 void RemoteRegion::Pump(Moment now, const LinkGauge* links) {
@@ -363,6 +373,8 @@ void RemoteRegion::Pump(Moment now, const LinkGauge* links) {
 
 Instant RemoteRegion::NextDeadline() const {
   // Without a way there is nothing to wait for; a heartbeat or the next beat looks again.
+  if (way_ && !pages_.empty())
+    return std::min(pumped_at_ + kPagesLookForRoom, outbox_.NextDeadline());
   const bool is_paced = look_ && bootstraps() && read_id_ == 0 && fills_after_ > pumped_at_;
   if (way_ && is_paced) return std::min(fills_after_, outbox_.NextDeadline());
   return way_ ? std::min(outbox_.NextDeadline(), read_deadline_) : read_deadline_;

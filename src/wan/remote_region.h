@@ -20,8 +20,8 @@
 #include "wan/lag.h"
 #include "wan/log_ages.h"
 #include "wan/outbox.h"
+#include "wan/page_queue.h"
 #include "wan/replica_progress.h"
-#include "wan/trimmed_dots.h"
 #include "wan/watermark.h"
 
 namespace meridian::wan {
@@ -61,8 +61,10 @@ class RemoteRegion {
   void OnHeldDots(const HeldDots& held_dots);
   // Ignored unless this had asked for them.
   void OnLogRows(const local::LogRows& rows);
-  // The same, of what it asked a node for and what was trimmed there.
+  // The same, of what it asked a node for and what was trimmed there. The region is told, asks for
+  // pages of these partitions, and is asked what it holds, since no ack will say it.
   void OnTrimmed(Moment now, const local::Trimmed& trimmed);
+  void OfferPage(Moment now, const RegionFillRows& page) { pages_.Add(now.monotonic, page); }
   void OnHeartbeat(Moment now, ProcessId gateway, const Heartbeat& beat) {
     remote_digest_ = beat.digest.value;
     lag_.OnHeartbeat(now, gateway.number, beat);
@@ -115,7 +117,8 @@ class RemoteRegion {
   std::vector<ProcessId> Listening(Moment now) const;
   std::optional<ProcessId> WayForRows(Moment now, const LinkGauge* links) const;
   void SendRows(Moment now, const LinkGauge* links);
-  void TellTrimmed(Moment now);
+  void SendPages(Moment now, std::size_t room);
+  void Pace(Instant since, std::size_t bytes);
   void LookForMissing(Moment now);
   // Asks for rows to ship in that class; false when none is missing.
   bool Read(Moment now, Priority priority);
@@ -161,7 +164,8 @@ class RemoteRegion {
   Backlog backlog_;
   std::uint64_t measured_at_ = UINT64_MAX;  // changes of the view at that time
   LogAges log_ages_;
-  TrimmedDots trimmed_;
+  std::map<crdt::PartitionKey, Instant> paged_until_;  // these are not read from logs before
+  PageQueue pages_;
   Watermark watermark_;
   Instant next_mark_{};
 };

@@ -214,15 +214,13 @@ std::optional<NodeId> ReplicaProgress::FirstToLack(crdt::PartitionKey key,
                                                    const crdt::SeenVector& dots) const {
   const topology::PreferenceList* const list = ring_.ListOf(key);
   if (list == nullptr) return std::nullopt;
-  std::optional<NodeId> first;
   for (const NodeId node : list->Primaries()) {
     const auto reports = reports_.find(node);
     if (reports == reports_.end() || !IsLive(reports->second)) continue;
     const auto seen = reports->second.seen.find(key);
-    if (seen != reports->second.seen.end() && seen->second.Covers(dots)) return std::nullopt;
-    if (!first) first = node;
+    if (seen == reports->second.seen.end() || !seen->second.Covers(dots)) return node;
   }
-  return first;
+  return std::nullopt;
 }
 
 std::uint64_t ReplicaProgress::EarliestClock() const {

@@ -51,8 +51,7 @@ class ReplicaProgress {
   crdt::SeenVector HeldInBothLayouts(crdt::PartitionKey key) const;
   // Whether every node that the partition is written to holds all of these dots.
   bool IsHeldByAll(crdt::PartitionKey key, const crdt::SeenVector& dots) const;
-  // The first primary that is up and lacks some of these dots. Nobody when one that is up has all:
-  // then the ring mends itself.
+  // The first primary that is up and lacks some of these dots.
   std::optional<NodeId> FirstToLack(crdt::PartitionKey key, const crdt::SeenVector& dots) const;
   // What the clocks of all nodes have passed, in milliseconds since 1970.
   std::uint64_t EarliestClock() const;

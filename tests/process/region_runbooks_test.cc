@@ -80,6 +80,8 @@ TEST_F(RegionRunbooksTest, ARegionStaysAwayWhileADeleteIsCollected) {
                            std::chrono::seconds(60)));
   }
   EXPECT_EQ(cluster_.Get("ap-south", "deleted-meanwhile").status, 200);
+  // The gateway still has the tombstone in its queue.
+  ASSERT_EQ(cluster_.Meridian({"dev", "restart", "us-east-gw-1"}).code, 0);
   set_links("heal");
   page.Run(cluster_, "Verify");
   EXPECT_TRUE(Eventually([&] { return cluster_.StatusNumber("ap-south-1", "epoch") == 3; }));

@@ -39,6 +39,8 @@ class AwayTest : public ChangingRing {
     ASSERT_FALSE(s.Stored(kHere, "deleted"));
   }
   void Return() {
+    s.Crash(Scenario::Gateway(1));  // it still has the tombstone in its queue
+    s.Restart(Scenario::Gateway(1));
     s.Heal();
     s.RunFor(seconds(30));
     EXPECT_EQ(s.RunUntilQuiet(), "");
@@ -120,6 +122,28 @@ TEST_F(AwayTest, NobodyReadsItAtEachQuorumOrCallsItBack) {
 TEST_F(AwayTest, ANewRegionLikeItIsNotAway) {
   CallAway();
   EXPECT_FALSE(WithRegion(InForce(), {"new", "r3", {}})->regions.back().away);
+}
+
+// Each side of a split has given the other up.
+TEST_F(AwayTest, ARemovedRegionIsRescuedThoughItHadCollectedWithoutTheOther) {
+  CallAway();
+  ASSERT_EQ(s.Put(kHere, "own", "only here").status, Status::kOk);
+  DeleteAndCollect();
+  s.CutRegions(1, 2);
+  topology::Topology next = s.topology();
+  next.epoch = topology::TakeOverEpoch(next.epoch, {3});
+  next.decided_by = {3};
+  ASSERT_EQ(s.Apply(kThere, next).status, Status::kOk);
+  ASSERT_EQ(s.Apply(kThere, *WithoutRegion(next, "r1", true)).status, Status::kOk);
+  s.Crash(Scenario::Gateway(1));
+  s.Crash(Scenario::Gateway(2));
+  s.Restart(Scenario::Gateway(1));
+  s.Heal();
+  s.RunFor(seconds(10));
+  ASSERT_EQ(s.Ask(Scenario::Gateway(1), api::RescueRegion{}).status, Status::kOk);
+  s.RunFor(seconds(30));
+  EXPECT_THAT(s.Get(kThere, "own").values, ElementsAre("only here"));
+  EXPECT_EQ(s.Get(kThere, "deleted").status, Status::kNotFound);
 }
 
 }  // namespace

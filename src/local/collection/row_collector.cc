@@ -67,6 +67,8 @@ RowCollector::Fate RowCollector::CollectOne(crdt::PartitionKey key, const crdt::
 RowCollector::Fate RowCollector::FateOf(crdt::PartitionKey key, const crdt::Row& row) const {
   const PartitionLog& log = replica_.log();
   if (!HasAllOf(log.Cut(key), row.context)) return Fate::kHeld;
+  // A page may have emptied it. Then its context hides what peers show that are below that floor.
+  if (!log.Cut(key).Covers(log.Floor(key))) return Fate::kHeld;
   const bool is_early = std::ranges::any_of(
       row.versions, [&](const crdt::Version& version) { return !log.MayTrim(key, version.dot); });
   return is_early ? Fate::kEarly : Fate::kDone;

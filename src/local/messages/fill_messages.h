@@ -37,7 +37,7 @@ struct FillRequest {
     archive(id, key, seen, after, passed);
   }
 };
-// A row that is not sent: the asker has seen all that it shows.
+// A row that is not sent: the asker has seen all that it shows, or it is too large for the way.
 struct KnownRow {
   Fixed64 key;  // hash of its storage key
   std::vector<crdt::Dot> shown;
@@ -53,7 +53,7 @@ struct FillPage {
   Bytes to;               // its last key; empty: the partition's end
   crdt::SeenVector seen;  // of the sender
   std::vector<KnownRow> known;
-  bool is_whole = true;    // false: a row could not be read, so what is not shown may be there
+  bool is_whole = true;    // false: a row is lost or unreadable, so absence says nothing
   crdt::SeenVector floor;  // of the sender: what it collected lies below
 
   friend bool operator==(const FillPage&, const FillPage&) = default;

@@ -294,6 +294,29 @@ void PartitionLog::Read(crdt::PartitionKey key, const crdt::SeenVector& wanted,
   AddTrimmed(key, left.Without(logged.Dots()).Common(state.checkpoint), slice);
 }
 
+std::optional<crdt::Dot> PartitionLog::FirstTrimmed(crdt::PartitionKey key,
+                                                    const crdt::SeenVector& wanted) const {
+  const State& state = At(key);
+  if (!HasCheckpoint(state)) return std::nullopt;
+  const crdt::SeenVector old = wanted.Common(state.floor).Common(state.checkpoint);
+  std::size_t budget = kDotsPerRead;
+  for (const auto& [actor, sequences] : old.entries()) {
+    for (const crdt::Interval& interval : sequences.intervals()) {
+      crdt::Dot next{actor, interval.first};
+      const auto follow = [&](const Entry& entry) {
+        if (DotOfLogKey(entry.key) != next) return false;
+        ++next.sequence;
+        return --budget != 0;
+      };
+      OrStop(turn_.Scan(Column::kLog, LogKey(key, next), LogKey(key, {actor, interval.last + 1}),
+                        follow));
+      if (budget == 0) return std::nullopt;
+      if (next.sequence <= interval.last) return next;
+    }
+  }
+  return std::nullopt;
+}
+
 // Log rows of a row that was collected may outlive it for a while. Nothing is collected before a
 // checkpoint has it.
 bool PartitionLog::WasCollected(crdt::PartitionKey key, ByteView storage_key,

@@ -19,6 +19,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -163,6 +164,9 @@ class PartitionLog {
   // behind missing ones are found.
   void Read(crdt::PartitionKey key, const crdt::SeenVector& wanted, std::size_t bytes_max,
             Slice& slice, std::size_t dots_max = kDotsPerRead) const;
+  // A trimmed one among the first kDotsPerRead of these dots that lie below the floor.
+  std::optional<crdt::Dot> FirstTrimmed(crdt::PartitionKey key,
+                                        const crdt::SeenVector& wanted) const;
 
  private:
   struct State {

@@ -66,12 +66,12 @@ bool Replica::Restore(const crdt::RowUpdate& update, std::uint64_t expected, boo
   if ((bytes ? HashOf(*bytes) : 0) != expected) return false;
   const Result<crdt::Row> stored = bytes ? crdt::DecodeRow(*bytes) : crdt::Row{};
   const bool anew = !stored || replaces;
-  // A page has said since the verdict that this version is rightly gone.
+  // The verdict may be older than a page that took this version away. If not, it comes again.
   const auto was_replaced = [&](const crdt::Version& version) {
-    return version.value && stored->context.Covers(version.dot) && !stored->Has(version.dot) &&
+    return version.value && !(stored && stored->Has(version.dot)) &&
            WasPassed(key, storage_key, version.dot);
   };
-  if (!anew && std::ranges::any_of(update.row.versions, was_replaced)) return false;
+  if (std::ranges::any_of(update.row.versions, was_replaced)) return false;
   const crdt::Row row = anew ? update.row : Mended(*stored, update.row);
   const std::size_t leaf = crdt::LeafOf(token, ring_.topology().partition_bits);
   // A tree that disagrees with the disk has what the disk should have.

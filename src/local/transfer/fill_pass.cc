@@ -19,12 +19,19 @@ std::uint64_t ApplyAll(Replica& replica, std::vector<crdt::RowUpdate>& rows) {
 FillRequest FillPass::Request(std::uint64_t id, const PartitionLog& log) {
   if (after_.empty()) seen_ = log.Seen(key_);
   if (pages_came_) seen_.Merge(BelowFloor());
+  if (pages_came_ && until_ == Until::kFirstPageIsCovered) {
+    seen_.Merge(withheld_);
+    for (const auto& [actor, sequences] : passed_->seen.entries()) {
+      seen_.Add(actor, crdt::IntervalSet({sequences.Max() + 1, UINT64_MAX / 2}));
+    }
+  }
   return {id, key_, seen_, after_, pages_came_};
 }
 
 std::uint64_t FillPass::Take(const Turn& turn, Replica& replica, FillRows& answer) {
   std::optional<PageRange> range;
   if (answer.page) {
+    answer.page->is_whole = is_whole_ = is_whole_ && answer.page->is_whole;
     range.emplace(PartitionRange::Of(key_, replica.ring().topology().partition_bits), after_,
                   answer.rows, *answer.page);
   }
@@ -44,17 +51,26 @@ void FillPass::Begin(Replica& replica, const FillPage& first) {
 void FillPass::TakePage(const Turn& turn, Replica& replica, const PageRange& range,
                         const FillPage& page) {
   if (after_.empty()) Begin(replica, page);
-  is_whole_ = is_whole_ && page.is_whole;
   if (!is_whole_) passed_->seen = {};
   if (!page.seen.Covers(passed_->seen)) {  // it has lost something, and is another source now
-    *this = FillPass(key_);
+    *this = FillPass(key_, until_);
     return;
   }
+  NoteWithheld(page);
   floor_.Merge(page.floor);
   replica.log().RaiseFloor(key_, page.floor);
   after_ = range.HideUnshown(turn, replica);
   pages_came_ = after_.empty();
   passed_->to = pages_came_ ? Bytes(11, '\xff') : after_;  // behind all placements and tokens
+}
+
+void FillPass::NoteWithheld(const FillPage& page) {
+  for (const KnownRow& row : page.known) {
+    for (const crdt::Dot& dot : row.shown) {
+      if (!seen_.Contains(dot)) withheld_.Add(dot);
+    }
+  }
+  if (!withheld_.empty()) passed_->seen = passed_->seen.Without(withheld_);
 }
 
 double FillPass::Share(unsigned partition_bits) const {

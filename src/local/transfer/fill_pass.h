@@ -26,7 +26,10 @@ std::uint64_t ApplyAll(Replica& replica, std::vector<crdt::RowUpdate>& rows);
 
 class FillPass {
  public:
-  explicit FillPass(crdt::PartitionKey key) : key_(key) {}
+  // When the pass is over. Far from a busy source, only the second is sure to come.
+  enum class Until { kNothingLacks, kFirstPageIsCovered };
+  explicit FillPass(crdt::PartitionKey key, Until until = Until::kNothingLacks)
+      : key_(key), until_(until) {}
 
   // Both require that the partition is held here.
   FillRequest Request(std::uint64_t id, const PartitionLog& log);
@@ -41,15 +44,18 @@ class FillPass {
  private:
   void Begin(Replica& replica, const FillPage& first);
   void TakePage(const Turn& turn, Replica& replica, const PageRange& range, const FillPage& page);
+  void NoteWithheld(const FillPage& page);
   // What the pages have accounted for, so that no log has to.
   crdt::SeenVector BelowFloor() const { return floor_.Common(passed_->seen); }
 
   crdt::PartitionKey key_;
+  Until until_;
   Bytes after_;  // where the last page ended
   bool pages_came_ = false;
   bool is_whole_ = true;
   crdt::SeenVector seen_;                    // here, when the pages began
   crdt::SeenVector floor_;                   // of the source, and what else it has trimmed
+  crdt::SeenVector withheld_;                // of rows too large for a page: they come from logs
   std::shared_ptr<Replica::Passed> passed_;  // null before the first page
 };
 

@@ -57,6 +57,7 @@ void PartitionBootstrap::FollowOne(Moment now, crdt::PartitionKey key) {
   const std::size_t primaries = target.sources.size();
   target.needed = primaries - (primaries / 2 + 1) + 1;
   const bool is_own = std::erase(target.sources, self) != 0;
+  if (is_own && !lacks && target.needed > 1) --target.needed;  // its own copy is one of them
   target.lost = lacks && (is_own || !gained);
   const bool goes_on = found != targets_.end() && found->second.gained == gained &&
                        found->second.sources == target.sources;

@@ -5,11 +5,11 @@
 namespace meridian::local {
 namespace {
 
-// Pages between regions share their link with live rows, which wait behind them.
+// A seen vector is full of gaps while its pages come.
 constexpr std::ptrdiff_t kRefillsAtOnce = 2;
-constexpr int kTriesOfRequest = 3;
+constexpr int kTriesOfRequest = 10;
+constexpr int kTriesOfSource = 5;  // after these another one may take its place
 constexpr Duration kFirstPatience = std::chrono::seconds(2);  // each try waits that much longer
-constexpr Duration kEndedKeptFor = std::chrono::seconds(60);
 constexpr Duration kRefillTick = std::chrono::milliseconds(500);
 
 }  // namespace
@@ -17,13 +17,13 @@ constexpr Duration kRefillTick = std::chrono::milliseconds(500);
 // PartitionReceiver gets the same kind of answers, and counts in the lower half of the ids.
 void PartitionRefill::Start(Actor actor) {
   last_id_ = FirstIdOf(actor) + (std::uint64_t{1} << 31);
-  FollowView({});
+  jobs_.clear();
 }
 
 // A partition may be erased and begin anew, and then no page has passed any of it.
 void PartitionRefill::FollowView(Moment) {
   jobs_.clear();
-  ended_.clear();
+  std::erase_if(ended_, [&](const auto& one) { return !IsWhole(one.first); });
 }
 
 // What is incomplete is PartitionBootstrap's to fill.
@@ -36,9 +36,11 @@ void PartitionRefill::OnTrimmed(Moment now, ProcessId from, const Trimmed& trimm
   if (!replica_.HasStarted()) return;  // ids are of an incarnation that may be lost
   for (const auto& [key, dots] : trimmed.partitions) {
     if (!IsWhole(key) || replica_.log().Seen(key).Covers(dots)) continue;
-    const auto known = jobs_.find(key);
-    if (known != jobs_.end() && known->second.id != 0) continue;
-    jobs_.insert_or_assign(key, Job{trimmed.source, from, FillPass(key)});
+    const Job fresh{trimmed.source, from, FillPass(key, FillPass::Until::kFirstPageIsCovered)};
+    Job& job = jobs_.try_emplace(key, fresh).first->second;
+    const bool is_near = job.way == job.source;
+    if (!is_near && from != trimmed.source) job.way = from;  // that gateway runs
+    if (job.source != fresh.source && (job.id == 0 || job.tries > kTriesOfSource)) job = fresh;
   }
   Pump(now);
 }
@@ -52,13 +54,14 @@ bool PartitionRefill::OnRows(Moment now, ProcessId source, FillRows& rows) {
   job.tries = 0;
   if (rows.more) return Ask(now, job), true;
   ++refilled_;
-  ended_.emplace_back(now.monotonic + kEndedKeptFor, std::move(job.pass));
+  ended_.insert_or_assign(rows.key,
+                          std::pair(now.monotonic + kRepairsWaitAfterRefill, std::move(job.pass)));
   jobs_.erase(found);
   Pump(now);
   return true;
 }
 
-// A request keeps its id when it is repeated, so that an answer counts however slow the link is.
+// A request keeps its id when it is repeated, so that a slow answer counts.
 void PartitionRefill::Ask(Moment now, Job& job) {
   if (job.tries++ == 0) job.id = ++last_id_;
   job.ask_again = now.monotonic + kFirstPatience * job.tries;
@@ -78,7 +81,7 @@ void PartitionRefill::Pump(Moment now) {
 void PartitionRefill::Tick(Moment now) {
   if (now.monotonic < next_) return;
   next_ = kNever;
-  while (!ended_.empty() && ended_.front().first <= now.monotonic) ended_.pop_front();
+  std::erase_if(ended_, [&](const auto& one) { return one.second.first <= now.monotonic; });
   std::erase_if(jobs_, [&](const auto& job) {
     return job.second.tries == kTriesOfRequest && now.monotonic >= job.second.ask_again;
   });

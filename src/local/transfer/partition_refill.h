@@ -10,7 +10,6 @@
 
 #pragma once
 
-#include <deque>
 #include <map>
 
 #include "local/messages/collection_messages.h"
@@ -18,6 +17,9 @@
 #include "local/transfer/fill_pass.h"
 
 namespace meridian::local {
+
+// So long the audit may not put back what a pass has spoken of: it may have judged before that.
+inline constexpr Duration kRepairsWaitAfterRefill = std::chrono::seconds(20);
 
 class PartitionRefill final : public Part {
  public:
@@ -52,8 +54,7 @@ class PartitionRefill final : public Part {
   Turn& turn_;
   Replica& replica_;
   std::map<crdt::PartitionKey, Job> jobs_;
-  // Kept until then, against repairs that an audit had ordered before the pages came.
-  std::deque<std::pair<Instant, FillPass>> ended_;
+  std::map<crdt::PartitionKey, std::pair<Instant, FillPass>> ended_;  // kept until then
   std::uint64_t last_id_ = 0;
   std::uint64_t refilled_ = 0;
   Instant next_ = kNever;

@@ -29,6 +29,17 @@ KnownRow Known(ByteView storage_key, const crdt::Row& row) {
   return known;
 }
 
+// A message between regions is bounded. Gateways ship such rows in pieces.
+void WithholdLargeRows(FillRows& answer) {
+  constexpr std::size_t kRowBytesMost = std::size_t{5} << 20;  // more than any one value
+  std::erase_if(answer.rows, [&](const crdt::RowUpdate& update) {
+    if (update.ApproximateBytes() <= kRowBytesMost) return false;
+    if (answer.page) answer.page->known.push_back(Known(crdt::StorageKey(update.key), update.row));
+    return true;
+  });
+  if (!answer.page && answer.rows.empty()) answer.more = false;
+}
+
 }  // namespace
 
 void PartitionSender::OnAsk(ProcessId from, const FillRequest& ask, bool sound) {
@@ -40,8 +51,9 @@ void PartitionSender::OnAsk(ProcessId from, const FillRequest& ask, bool sound) 
 void PartitionSender::OnAsk(ProcessId gateway, const FillElsewhere& ask) {
   const crdt::PartitionKey key = ask.request.key;
   if (!replica_.log().Holds(key) || replica_.Lacks(key)) return;
-  turn_.Send(gateway, Pack(FilledElsewhere{ask.peer, AnswerTo(ask.request, true, false)}),
-             turn_.Barrier());
+  FillRows answer = AnswerTo(ask.request, true, false);
+  WithholdLargeRows(answer);
+  turn_.Send(gateway, Pack(FilledElsewhere{ask.peer, std::move(answer)}), turn_.Barrier());
 }
 
 FillRows PartitionSender::AnswerTo(const FillRequest& ask, bool sound, bool gently) {
@@ -79,7 +91,27 @@ void PartitionSender::FillFromData(const FillRequest& ask, const Piece& piece, F
     page.to = Bytes(entry.key);
     return false;
   }));
+  const bool has_old_rows = !ask.seen.Common(page.floor).empty();
+  if (has_old_rows && HasLostRows(ask.key, ask.after, page.to)) page.is_whole = false;
   answer.page = std::move(page);
+}
+
+// Of the leaves that begin in the page. A row that this disk has lost would pass for a collected
+// one, and go at the asker too; but the tree still counts it.
+bool PartitionSender::HasLostRows(crdt::PartitionKey key, const Bytes& after,
+                                  const Bytes& to) const {
+  const auto leaf_behind = [&](const Bytes& row) {
+    return crdt::LeafOf(OrStop(crdt::ParseStorageKey(row)).token(),
+                        ring_.topology().partition_bits) +
+           1;
+  };
+  const std::size_t end = to.empty() ? crdt::MerkleTree::kLeaves : leaf_behind(to);
+  for (std::size_t leaf = crdt::ParseStorageKey(after) ? leaf_behind(after) : 0; leaf < end;
+       ++leaf) {
+    const std::uint64_t sum = replica_.trees().LeafOf(key, leaf);
+    if (sum != 0 && replica_.trees().Recount(key, leaf) != sum) return true;
+  }
+  return false;
 }
 
 // False when that is not the way: much is missing, or something that no log has any more. Then the

@@ -40,6 +40,7 @@ class PartitionSender final : public Part {
     std::size_t rows_looked_at;
   };
   FillRows AnswerTo(const FillRequest& ask, bool sound, bool gently);
+  bool HasLostRows(crdt::PartitionKey key, const Bytes& after, const Bytes& to) const;
   void FillFromData(const FillRequest& ask, const Piece& piece, FillRows& answer);
   bool FillFromLog(const FillRequest& ask, const Piece& piece, FillRows& answer);
 

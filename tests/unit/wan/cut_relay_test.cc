@@ -59,6 +59,8 @@ TEST_F(CutRelayTest, WhatWasTrimmedElsewhereIsToldToOnePrimaryUntilOneHasIt) {
   FromNode(At(0s), Node(3), local::SeenReport{1, 0, 2, {1}, {seen}, 1});
   FromGateway(At(0s), Gateway(kEu), RegionTrimmed{{seen}, {2}});
   EXPECT_TRUE(Sent<local::Trimmed>(last).empty());
+  for (int i = 0; i < 4; ++i) FromGateway(At(0s), Gateway(kEu), RegionTrimmed{{seen}, {2}});
+  EXPECT_EQ(Sent<local::Trimmed>(last).size(), 1U) << "the ring has not passed it on";
 }
 
 TEST_F(CutRelayTest, ARegionGetsPagesOnlyOfWhatItIsToHold) {
@@ -75,14 +77,12 @@ TEST_F(CutRelayTest, WhatANodeHasTrimmedIsToldToTheRegionThatLacksIt) {
   const std::uint64_t id = Sent<local::LogRead>(last).at(0).second.id;
   const crdt::PartitionSeen trimmed{kPartition, Seen(kA, 1, 5)};
   FromNode(At(0s), Node(1), local::Trimmed{id + 1, {trimmed}});
-  Tick(At(0s));
   EXPECT_TRUE(Sent<RegionTrimmed>(last).empty()) << "an answer to another question";
   FromNode(At(0s), Node(1), local::Trimmed{id, {trimmed}});
-  Tick(At(1s));
   ASSERT_EQ(SentTo<RegionTrimmed>(kEu).size(), 1U);
-  EXPECT_EQ(SentTo<RegionTrimmed>(kEu)[0].partitions.at(0).seen, Seen(kA, 5, 5));
+  EXPECT_EQ(SentTo<RegionTrimmed>(kEu)[0].partitions.at(0).seen, trimmed.seen);
   EXPECT_TRUE(SentTo<RegionTrimmed>(kAp).empty());
-  Tick(At(2s));
+  Tick(At(1s));
   EXPECT_EQ(SentTo<HeldDotsRequest>(kEu).size(), 1U);
 }
 

@@ -65,5 +65,41 @@ TEST_F(FillPassTest, ALateRepairDoesNotBringBackWhatAPageTookAway) {
   EXPECT_FALSE(stale.replica.Restore({keys[0], before, {}}, judged, false));
 }
 
+TEST_F(FillPassTest, ARowThatTheSourceHasLostIsNotTakenForCollected) {
+  stale.replica.Apply({keys[5], source.Read(keys[5]), {}});
+  source.turn.Erase(Column::kData, crdt::StorageKey(keys[5]));
+  source.Sync();
+  Finish();
+  EXPECT_EQ(stale.Read(keys[5]).versions.size(), 1U);
+  EXPECT_FALSE(stale.Seen(keys[0]).Contains({kB, 2})) << "another source has to be asked";
+}
+
+TEST_F(FillPassTest, ItEndsThoughTheSourceIsWrittenFasterThanItAnswers) {
+  pass = FillPass(key, FillPass::Until::kFirstPageIsCovered);
+  for (std::uint64_t sequence = 30; Step();) {
+    ASSERT_LT(sequence, 1000U);
+    for (std::size_t i = 2; i < keys.size(); ++i) {
+      source.replica.Apply({keys[i], Written({}, {kA, ++sequence}, Bytes(100, 'w')), {}});
+    }
+    source.Sync();
+  }
+  EXPECT_TRUE(stale.Seen(keys[0]).Covers(collected));
+}
+
+TEST_F(FillPassTest, ARowTooLargeForTheWayIsLeftToTheGateways) {
+  const crdt::RowUpdate large{keys[1], Written({}, {kB, 3}, Bytes(9 << 20, 'v')), {}};
+  source.replica.Apply(large);
+  CollectUpTo(3);
+  for (FillRows answer{.more = true}; answer.more; stale.Sync()) {
+    sender.OnAsk({}, FillElsewhere{{}, pass.Request(1, stale.replica.log())});
+    answer = SentOf<FilledElsewhere>(source.End()).at(0).message.answer;
+    pass.Take(stale.turn, stale.replica, answer);
+  }
+  EXPECT_TRUE(stale.Seen(keys[0]).Contains({kB, 2}));
+  EXPECT_FALSE(stale.Seen(keys[0]).Contains({kB, 3}));
+  stale.replica.Apply(large);
+  EXPECT_TRUE(stale.Read(keys[1]).Has({kB, 3}));
+}
+
 }  // namespace
 }  // namespace meridian::local

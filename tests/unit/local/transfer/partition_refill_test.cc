@@ -37,10 +37,10 @@ TEST_F(PartitionRefillTest, ANodeOfAnotherRegionIsAskedThroughTheGatewayThatTold
   EXPECT_EQ(asked.message.peer, NodeProcess({2}, {3}));
 }
 
-TEST_F(PartitionRefillTest, ASilentSourceIsAskedThreeTimes) {
+TEST_F(PartitionRefillTest, ASilentSourceIsGivenUpInTheEnd) {
   Tell();
-  for (int second = 1; second < 60; ++second) refill.Tick(At(second * 1000));
-  EXPECT_EQ(Asked().size(), 3U);
+  for (int second = 1; second < 200; ++second) refill.Tick(At(second * 1000));
+  EXPECT_EQ(Asked().size(), 10U);
   EXPECT_EQ(refill.NextDeadline(), kNever);
 }
 
