@@ -132,6 +132,7 @@ void LogTrimmer::Tick(Moment now) {
   std::size_t to_erase = waits ? 0 : options_.erased_at_once;
   std::size_t to_collect = waits ? 0 : options_.collected_at_once;
   bool has_more = false;
+  bool is_busy = waits && !replica_.IsReadOnly();  // with a sync, or with some partition
   for (auto& [key, trimming] : trimmings_) {
     if (!replica_.log().Holds(key)) continue;
     has_more |= LookThrough(key, trimming, to_look_at);
@@ -149,7 +150,8 @@ void LogTrimmer::Tick(Moment now) {
     const bool has_progress = erased != 0 || has_expired || trimming.dead.size() != dead;
     const bool has_left =
         !trimming.ripe.empty() || !trimming.dead.empty() || trimming.looks_at_expired;
-    has_more |= has_progress && has_left;
+    is_busy |= has_progress;
+    has_more |= is_busy && has_left;
     if (trimming.looks || has_left || has_progress) next_ = now.monotonic + kTrimLater;
   }
   const bool has_erased =

@@ -150,5 +150,23 @@ TEST_F(LogTrimmerTest, WhatHasJustComeIsNotTakenForTrimmed) {
   EXPECT_TRUE(slice.trimmed.empty());
 }
 
+TEST_F(LogTrimmerTest, ItDoesNotRestWhileAnotherPartitionHasWorkOrTheDiskSyncs) {
+  Write(1, 3);
+  const crdt::RowKey other = KeyOf("other", kHome);
+  for (std::uint64_t sequence = 1; sequence <= 3; ++sequence) {
+    const crdt::Row row = node_.Read(other);
+    node_.replica.Apply({other, Written(row, {kA, sequence}, "v", row.context), {}});
+  }
+  Checkpoint();
+  Cut(3);
+  trimmer_.OnCut(now_, node_.PartitionOf(other), node_.Seen(other), 0);
+  for (int turn = 0; trimmer_.figures().trimmed < 8; ++turn) {  // each is noted, and found again
+    now_.monotonic = trimmer_.NextDeadline();
+    ASSERT_LT(now_.monotonic, At(1000).monotonic);
+    trimmer_.Tick(now_);
+    turn % 2 == 0 ? node_.End() : node_.Sync();
+  }
+}
+
 }  // namespace
 }  // namespace meridian::local
