@@ -37,7 +37,8 @@ struct Settings {
   bool emulate_wan = true;
   std::uint64_t wan_delay_ms = 40;
   std::uint64_t wan_mbit = 100;
-  std::uint16_t wan_port = 7400;  // of the emulator's control; its links listen on those after it
+  // Below the ports of the sandbox: regions that are added take the hundreds above them.
+  std::uint16_t wan_port = 6900;  // of the emulator's control; its links listen on those after it
   bool encrypted = false;
 };
 

@@ -228,7 +228,7 @@ void AddUp(CLI::App& dev, const CommonOptions& common, int& exit_code) {
   up->add_option("--wan-delay-ms", options->wan_delay_ms, "One way, between regions (default 40)");
   up->add_option("--wan-mbit", options->wan_mbit, "Of each direction of a link (default 100)");
   up->add_option("--wan-port", options->wan_port,
-                 "The emulator's control; its links take the ports after it (default 7400)");
+                 "The emulator's control; its links take the ports after it (default 6900)");
   up->add_option("--patience", options->patience_s, "Seconds to wait for all to be ready")
       ->capture_default_str();
   up->footer(
