@@ -23,6 +23,7 @@ std::string Summary(const ReceiveProgress& done) {
 void PartitionReceiver::Add(Moment now, crdt::PartitionKey key, std::vector<NodeId> nodes,
                             std::size_t sound_needed, bool gently) {
   MERIDIAN_CHECK(replica_.log().Holds(key));
+  std::erase(filled_, key);  // a fill that has ended in this turn is not the one that is wanted now
   if (jobs_.empty()) {
     began_ = now.monotonic;
     added_ = ended_ = 0;

@@ -292,5 +292,13 @@ TEST_F(PartitionReceiverTest, GentleAsksAreOneAtATimeAndRestEightTimesAsLongAsOn
   EXPECT_EQ(TickAt(90).size(), 1U);
 }
 
+// The view changes in the turn in which the last rows come.
+TEST_F(PartitionReceiverTest, AFillThatHasJustEndedDoesNotCountForTheNext) {
+  Add();
+  Converse(TickAt(0));
+  Add();
+  EXPECT_FALSE(Filled());
+}
+
 }  // namespace
 }  // namespace meridian::local
