@@ -6,6 +6,7 @@
 #include <rocksdb/listener.h>
 #include <rocksdb/table.h>
 
+#include <rocksdb/utilities/table_properties_collectors.h>
 #include <algorithm>
 
 #include "io/rocksdb/log_memtable.h"
@@ -37,6 +38,9 @@ rocksdb::ColumnFamilyOptions FamilyOptions(const std::shared_ptr<rocksdb::Cache>
   family.max_write_buffer_number = 3;
   family.compression = HasLz4() ? rocksdb::kLZ4Compression : rocksdb::kNoCompression;
   family.level_compaction_dynamic_level_bytes = true;
+  // Else what was collected stays on the disk until enough new files have gathered.
+  family.table_properties_collector_factories.push_back(
+      rocksdb::NewCompactOnDeletionCollectorFactory(0, 0, /*deletion_ratio=*/0.5));
   if (looked_up_by_key) {
     // Every put first reads its row, and most rows of a growing store are new: a filter answers for
     // the memtable as well as for the files.
