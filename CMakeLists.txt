@@ -27,7 +27,7 @@ meridian_library(node     meridian_wan meridian_local meridian_api meridian_topo
                           meridian_base third_party_json)
 meridian_library(io       meridian_api meridian_base third_party_rocksdb third_party_zmq
                           third_party_zstd third_party_openssl third_party_curl third_party_boost
-                          third_party_hiredis
+                          third_party_hiredis third_party_lua
                           third_party_spdlog third_party_prometheus third_party_json
                           Threads::Threads)
 meridian_library(sim      meridian_node meridian_wan meridian_local meridian_api meridian_topology

@@ -12,6 +12,7 @@
 #include "cli/admin/topology_command.h"
 #include "cli/admin/view_commands.h"
 #include "cli/admin/where_command.h"
+#include "cli/backup/backup_commands.h"
 #include "cli/choice_option.h"
 #include "cli/command_line.h"
 #include "cli/connect.h"
@@ -69,6 +70,7 @@ int Run(int argc, char** argv) {
   cli::AddSetCommand(app, common, exit_code);
   cli::AddMapCommand(app, common, exit_code);
   cli::AddKeysCommand(app, common, exit_code);
+  cli::AddChangesCommand(app, common, exit_code);
   cli::AddBatchCommand(app, common, exit_code);
   cli::AddBulkCommands(app, common, exit_code);
   cli::AddRedisCommands(app, common, exit_code);
@@ -82,6 +84,7 @@ int Run(int argc, char** argv) {
   cli::AddCredentialsCommand(app, common, exit_code);
   cli::AddAuditCommand(app, common, exit_code);
   cli::AddRepairCommand(app, common, exit_code);
+  cli::AddBackupCommands(app, common, exit_code);
   return cli::RunCommandLine(app, argc, argv, exit_code);
 }
 

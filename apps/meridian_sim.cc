@@ -40,6 +40,7 @@ const std::map<std::string, sim::Plant> kPlants{
     {"delete-again", sim::Plant::kDeleteAgain},
     {"forget-ids", sim::Plant::kForgetIds},
     {"add-versions-up", sim::Plant::kAddVersionsUp},
+    {"close-in-one-round", sim::Plant::kCloseInOneRound},
     {"cut-unasked", sim::Plant::kCutUnasked},
     {"keep-deleted", sim::Plant::kKeepDeleted},
     {"floor-first", sim::Plant::kFloorFirst},

@@ -6,6 +6,7 @@
 #include "io/loop/clocks.h"
 #include "io/loop/committer.h"
 #include "io/process/this_process.h"
+#include "io/redis/program.h"
 #include "io/rocksdb/lasting_storage.h"
 #include "io/rocksdb/rocksdb_storage.h"
 #include "io/rocksdb/unsynced_env.h"
@@ -57,6 +58,8 @@ void Tune(const Arguments& arguments, node::RingNodeOptions& options) {
   options.coordinator.hedge_percent = arguments.hedge_percent;
   options.disk_check.grace = std::chrono::milliseconds(arguments.grace_ms);
   options.stable_cut.interval = std::chrono::seconds(arguments.cut_seconds);
+  options.line_beat = options.stable_cut.interval / 2;
+  options.interpreter = io::redis::RunProgram;
   options.hints.bytes_max = arguments.hints_mb << 20;
 }
 

@@ -35,6 +35,8 @@ third_party(zmq HEADER zmq.hpp LIBRARIES zmq)
 third_party(zstd HEADER zstd.h LIBRARIES zstd)
 third_party(openssl HEADER openssl/ssl.h LIBRARIES OpenSSL::SSL OpenSSL::Crypto)
 third_party(hiredis HEADER hiredis/hiredis.h LIBRARIES hiredis)
+# Built as C++: its errors are exceptions, so they pass through our code without a leak.
+third_party(lua HEADER lua5.1/lua.hpp LIBRARIES lua5.1-c++)
 third_party(curl HEADER curl/curl.h LIBRARIES CURL::libcurl)
 third_party(boost HEADER boost/asio.hpp LIBRARIES Threads::Threads)
 third_party(spdlog HEADER spdlog/spdlog.h LIBRARIES spdlog fmt)

@@ -89,6 +89,12 @@ paths:
       responses: &count
         '200': {$ref: '#/components/responses/Count'}
         default: {$ref: '#/components/responses/Error'}
+    put:
+      tags: [counters]
+      summary: Give the whole counter an end
+      parameters: &end
+        - {name: TTL, in: header, required: true, schema: {type: string}, description: 'seconds, or never'}
+      responses: *written
     post:
       tags: [counters]
       summary: Add to a counter
@@ -111,6 +117,7 @@ paths:
 
   /set/{key}:
     parameters: *ofKey
+    put: {tags: [sets], summary: Give the whole set an end, parameters: *end, responses: *written}
     get:
       tags: [sets]
       summary: List members, in the order of their bytes
@@ -192,6 +199,7 @@ paths:
 
   /map/{key}:
     parameters: *ofKey
+    put: {tags: [maps], summary: Give the whole map an end, parameters: *end, responses: *written}
     get:
       tags: [maps]
       summary: List fields, in the order of their bytes
@@ -261,6 +269,16 @@ paths:
         - $ref: '#/components/parameters/After'
       responses: *removed
 
+  /changes:
+    get:
+      tags: [several keys]
+      summary: What has changed since a cursor
+      parameters:
+        - {name: after, in: query, schema: {type: string}, description: 'next of the page before, or now'}
+        - {name: wait, in: query, schema: {type: integer, minimum: 0, maximum: 50}, description: seconds}
+      responses:
+        '200': {description: A line for each change and one with the cursor, content: {application/x-ndjson: {schema: {type: string}}}}
+        default: {$ref: '#/components/responses/Error'}
   /keys:
     get:
       tags: [several keys]
@@ -393,6 +411,13 @@ paths:
         required: true
         content: {application/yaml: {schema: {type: string}}}
       responses: *report
+  /backup:
+    post:
+      tags: [operations]
+      summary: Of a node. An encoded command of meridian backup or meridian restore
+      responses:
+        '200': {description: Its encoded answer, content: {application/octet-stream: {schema: {type: string}}}}
+        default: {$ref: '#/components/responses/Error'}
   /hot:
     get: {tags: [operations], summary: Of a node. The keys that it is asked for most, responses: *report}
   /system:

@@ -38,7 +38,7 @@ RESTRICTED_INCLUDES = [
     (r"zmq\.hpp?|zmq_addon\.hpp", ["io"], "go through io/loop/transport.h"),
     (r"rocksdb/.*", ["io"], "take a Storage (base/ports.h)"),
     # What UTF-8 is, Boost.Locale says in a header without I/O.
-    (r"(openssl|curl|hiredis|boost(?!/locale/utf\.hpp)|spdlog|prometheus)/.*|zstd\.h", ["io"],
+    (r"(openssl|curl|hiredis|lua5\.1|boost(?!/locale/utf\.hpp)|spdlog|prometheus)/.*|zstd\.h", ["io"],
      "keep it behind src/io"),
     (rf"({THREADING})", ["io"], "machines are single-threaded; threads live in src/io"),
     (r"mutex|future", ["io", "client", "cli"], "machines are single-threaded; threads live in src/io"),
@@ -76,6 +76,17 @@ UNTESTED_FILES = {
     # A line a message; the test goes through all of them.
     "local/messages/*_messages.cc": "tests/unit/local/messages/ring_message_test.cc",
     "wan/*_messages.cc": "tests/unit/wan/messages_test.cc",
+    # What these promise is about several nodes, so whole ones are run.
+    "local/collection/lines.cc": "tests/scenario/lines_test.cc",
+    "local/collection/*_sweep.cc": "tests/scenario/lines_test.cc",
+    "local/collection/type_sweeper.cc": "tests/scenario/lines_test.cc",
+    "local/coordinator/cell_choice.cc": "tests/scenario/lines_test.cc",
+    "local/replica/change_journal.cc": "tests/scenario/change_feed_test.cc",
+    "node/change_feed.cc": "tests/scenario/change_feed_test.cc",
+    "node/backup_service.cc": "tests/scenario/backup_test.cc",
+    # Through their programs, and through the readers of rows.
+    "node/transaction*.cc": "tests/unit/io/redis/transactions_test.cc",
+    "crdt/types/presence.cc": "tests/unit/crdt/types/fold_test.cc",
 }
 
 # Files of a folder are compiled at once (MERIDIAN_UNITY); some with those of another, some apart.

@@ -60,6 +60,7 @@ placements:
 # policy siblings: concurrent writes are all kept and shown to the reader, who merges them.
 # policy lww: the last writer wins.
 # grow_only true: counters never go down there, and sets lose no members.
+# changes 24h: the namespace has a feed of changes that reaches back so far (docs/changes.md).
 # durability sync (unless said otherwise): an answer waits until the write is on disk; os: it does not.
 namespaces:
   default: {id: 1, placement: everywhere, policy: siblings, durability: sync}

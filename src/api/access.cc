@@ -22,7 +22,9 @@ Need System(Role role) {
 }
 
 Need NeedOf(const KeyCommand& command) {
-  return {IsWrite(command) ? Role::kWrite : Role::kRead, &OnKeyOf(command).space};
+  const auto* const transact = WriteIn<Transact>(command);
+  const bool writes = transact != nullptr ? transact->writes : IsWrite(command);
+  return {writes ? Role::kWrite : Role::kRead, &OnKeyOf(command).space};
 }
 
 Need NeedOf(const AdminCommand& command) {
@@ -50,6 +52,8 @@ Need NeedOf(const AdminCommand& command) {
                    [](const GetClusterMap&) { return Everybody(); },
                    [](const PlanTopology&) { return System(Role::kRead); },
                    [](const GetHotKeys&) { return System(Role::kRead); },
+                   [](const ReadBackup&) { return System(Role::kAdmin); },
+                   [](const RestoreBackup&) { return System(Role::kAdmin); },
                },
                command);
 }
@@ -82,6 +86,9 @@ std::string JudgeMany(const Grant& grant, const ManyKeysCommand& command) {
   return std::visit(Overloaded{
                         [&](const ListKeys& list) {
                           return Judge(grant, {Role::kRead, &list.space});
+                        },
+                        [&](const ReadChanges& read) {
+                          return Judge(grant, {Role::kRead, &read.space});
                         },
                         [&](const Batch& batch) { return JudgeBatch(grant, batch); },
                     },

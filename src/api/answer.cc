@@ -8,7 +8,7 @@
 namespace meridian::api {
 namespace {
 
-constexpr std::uint8_t kAnswerVersion = 3;  // 1 had no expiry, 2 no session
+constexpr std::uint8_t kAnswerVersion = 4;  // 1 had no expiry, 2 no session, 3 no generation
 
 }  // namespace
 
@@ -34,7 +34,7 @@ Bytes EncodeAnswer(const ClientAnswer& answer) {
 
 Result<ClientAnswer> DecodeAnswer(ByteView bytes) {
   Result<ClientAnswer> answer = DecodeVersioned<ClientAnswer>(kAnswerVersion, bytes);
-  if (answer && answer->status > Status::kPreconditionFailed) {
+  if (answer && answer->status > Status::kGone) {
     return Fail(ErrorCode::kCorrupt, "unknown status");
   }
   return answer;
@@ -59,6 +59,7 @@ std::string_view CodeOf(Status status) {
     case Status::kForbidden: return "forbidden";
     case Status::kNotYet: return "not_yet";
     case Status::kPreconditionFailed: return "precondition_failed";
+    case Status::kGone: return "gone";
   }
   return "unknown";
 }
@@ -77,6 +78,7 @@ int HttpStatusOf(Status status) {
     case Status::kForbidden: return 403;
     case Status::kNotYet: return 409;
     case Status::kPreconditionFailed: return 412;
+    case Status::kGone: return 410;
   }
   return 500;
 }

@@ -32,6 +32,7 @@ enum class Status : std::uint8_t {
   kForbidden,    // 403: the access token is not good, or does not grant this
   kNotYet,       // 409: this region still lacks what the session has seen in another one
   kPreconditionFailed,  // 412: the condition of a write does not hold; nothing was written
+  kGone,                // 410: the id of an increment, or the cursor of a feed, is too old
 };
 
 struct ClientAnswer {
@@ -41,12 +42,16 @@ struct ClientAnswer {
   std::string message;        // for people when status is an error: what happened and what to do
   // A write that failed may surface later all the same: it was sent to some replicas.
   bool maybe = false;
-  std::uint64_t expires_in_ms = 0;  // of a get: until the first of the values does; 0: none does
-  Bytes session{};                  // of a request that had one: for the user's next
+  // Until the first of the values does, or the whole set, map or counter; 0: nothing does.
+  std::uint64_t expires_in_ms = 0;
+  Bytes session{};               // of a request that had one: for the user's next
+  std::uint64_t generation = 0;  // of an answer about counters: what new ids begin with
+  std::uint64_t written_ms = 0;  // of a read: the latest stamp among the rows that it has met
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(status, values, context, message, maybe, expires_in_ms, session);
+    archive(status, values, context, message, maybe, expires_in_ms, session, generation,
+            written_ms);
   }
 };
 

@@ -92,6 +92,7 @@ ByteView ContextOf(const KeyCommand& command) {
                    [](const Clear&) { return ByteView(); },
                    [](const WriteIf& write) { return ByteView(write.context); },
                    [](const Expire&) { return ByteView(); },
+                   [](const Transact&) { return ByteView(); },
                },
                command);
 }
@@ -111,6 +112,7 @@ bool IsOnce(const KeyCommand& command) {
                    [](const WriteIf&) { return true; },
                    // Once more, it would take back an end that somebody else has given since.
                    [](const Expire&) { return true; },
+                   [](const Transact& transact) { return transact.writes; },
                },
                command);
 }

@@ -23,6 +23,7 @@
 #include "base/result.h"
 #include "crdt/element.h"
 #include "crdt/partition_key.h"
+#include "crdt/seen_vector.h"
 #include "crdt/types/new_end.h"
 
 namespace meridian::api {
@@ -206,19 +207,42 @@ using crdt::EndRule;
 // Gives the value of a register another end, and leaves it as it is: what others write at the same
 // time stays. Only in namespaces with policy lww. One value, the register's; none when the rule did
 // not allow it.
+//
+// With another `kind`, in every namespace: gives the whole set, map or counter an end, by one
+// write. Then the value is empty.
 struct Expire : OnKey {
   static constexpr std::uint8_t kNumber = 0x68;
   std::uint64_t expires_in_ms = 0;  // 0: never
   EndRule rule = EndRule::kAlways;
+  Kind kind = Kind::kRegister;
+  bool if_empty = false;  // only a set, map or counter that has nothing; else only one that has
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(space, key, options, element, expires_in_ms, rule);
+    archive(space, key, options, element, expires_in_ms, rule, kind, if_empty);
+    codec::Require(kind <= Kind::kCounter, "unknown kind");
     codec::Require(rule <= EndRule::kIfSooner, "unknown rule");
   }
 };
 
-using WriteCommand = std::variant<Put, Delete, Increment, Clear, WriteIf, Expire>;
+// Runs a program on keys of one slot, as one step in the order of conditional writes
+// (api/transaction.h). One value: what the program has returned.
+struct Transact : OnKey {
+  static constexpr std::uint8_t kNumber = 0x6c;
+  static constexpr std::size_t kBytesMax = 8
+                                           << 20;  // of the program, and of what it reads or writes
+
+  std::vector<Bytes> more_keys;  // that it is likely to need
+  Bytes program;
+  bool writes = true;  // false: its writes are refused, and the role `read` is enough
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(space, key, options, element, more_keys, program, writes);
+  }
+};
+
+using WriteCommand = std::variant<Put, Delete, Increment, Clear, WriteIf, Expire, Transact>;
 
 // Served by any node of the region: who is no primary of the key forwards it.
 using KeyCommand = std::variant<ReadCommand, WriteCommand>;
@@ -253,8 +277,26 @@ struct Batch {
   }
 };
 
+// The next page of a namespace's feed of changes (node/change_feed.h). Values: an encoded
+// ChangePage (api/pages.h), and for each of its rows the encoded answer to a read of it.
+struct ReadChanges {
+  static constexpr std::uint8_t kNumber = 0x06;
+  static constexpr std::uint32_t kWaitMsMax = 50'000;
+
+  std::string space = "default";
+  Bytes after;                // `next` of the page before; empty: all that is there comes first
+  bool from_now = false;      // without `after`: that is left out
+  std::uint32_t wait_ms = 0;  // for a change, if there is none
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(space, after, from_now, wait_ms);
+    codec::Require(wait_ms <= kWaitMsMax, "waits too long");
+  }
+};
+
 // About several keys at once: served by the node that is asked.
-using ManyKeysCommand = std::variant<ListKeys, Batch>;
+using ManyKeysCommand = std::variant<ListKeys, Batch, ReadChanges>;
 
 // Commands without fields.
 struct NoFields {
@@ -447,13 +489,45 @@ struct GetHotKeys : NoFields {
   static constexpr std::uint8_t kNumber = 0x71;
 };
 
+// A page of this node's copy of a partition. One value: an encoded BackupPage (api/backup.h).
+// kNotFound: it is no primary of it.
+struct ReadBackup {
+  static constexpr std::uint8_t kNumber = 0x72;
+
+  crdt::PartitionKey partition;
+  bool with_rows = true;
+  Bytes after;             // `to` of the page before
+  crdt::SeenVector known;  // the values of these versions are sent empty
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(partition, with_rows, after, known);
+  }
+};
+
+// A piece of an encoded BackupPage that is to be joined with this node's copy. The last piece is
+// answered with one value: the storage key after which the next page begins, or nothing at the end.
+struct RestoreBackup {
+  static constexpr std::uint8_t kNumber = 0x73;
+
+  std::uint64_t checksum = 0;  // HashOf the whole page
+  std::uint64_t offset = 0;
+  Bytes piece;
+  bool is_last = true;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(checksum, offset, piece, is_last);
+  }
+};
+
 // About one process and for its operators. A gateway serves the first three, comparisons and
 // rescues; a node all but these.
 using AdminCommand =
     std::variant<GetStatus, GetMetrics, GetReadiness, GetCopy, BeginAudit, GetTopology,
                  GetPartitionSizes, GetLayout, ApplyTopology, TakeBackTopology, GetClock,
                  BeginComparison, GetComparison, GetRegionReadiness, RescueRegion, Broadcast,
-                 AnswerNotice, GetClusterMap, PlanTopology, GetHotKeys>;
+                 AnswerNotice, GetClusterMap, PlanTopology, GetHotKeys, ReadBackup, RestoreBackup>;
 
 using Command = std::variant<KeyCommand, ManyKeysCommand, AdminCommand>;
 
@@ -493,6 +567,18 @@ ByteView ContextOf(const KeyCommand& command);
 inline bool IsWrite(const KeyCommand& command) {
   return std::holds_alternative<WriteCommand>(command);
 }
+// A read that one copy answers alone. Such reads are spread, so a hot key has all its copies.
+inline bool IsForAnyCopy(const KeyCommand& command) {
+  const RequestOptions& options = OnKeyOf(command).options;
+  return !IsWrite(command) && options.replicas == 0 && options.level == Level::kOne;
+}
+
+// Null when the command is another one.
+template <class Write>
+const Write* WriteIn(const KeyCommand& command) {
+  return std::get_if<Write>(std::get_if<WriteCommand>(&command));
+}
+
 // Whether a second attempt, or a first that comes late, could undo what others wrote meanwhile: a
 // delete without a context covers whatever it finds. Such a command is sent again only if nothing
 // can have come of it before.

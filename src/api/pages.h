@@ -73,4 +73,31 @@ struct KeyPage {
   }
 };
 
+// A register, a member, a field or a counter.
+struct ChangedRow {
+  Bytes key;
+  crdt::Kind kind = crdt::Kind::kRegister;
+  Bytes name;             // of the member or field
+  bool is_whole = false;  // instead: the end of the set or map has changed
+
+  friend auto operator<=>(const ChangedRow&, const ChangedRow&) = default;
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(key, kind, name, is_whole);
+    codec::Require(kind <= crdt::Kind::kCounter, "unknown kind");
+  }
+};
+
+// A feed never ends, so `next` is never empty.
+struct ChangePage {
+  std::vector<ChangedRow> rows;
+  Bytes next;
+  bool has_more = false;  // right now
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(rows, next, has_more);
+  }
+};
+
 }  // namespace meridian::api

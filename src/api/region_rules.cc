@@ -53,6 +53,9 @@ Access AccessOf(const KeyCommand& command) {
                    [](const WriteIf&) {
                      return Access{true, true};
                    },
+                   [](const Transact& transact) {
+                     return Access{true, transact.writes};
+                   },
                    [](const Expire&) {
                      return Access{true, true};
                    },

@@ -58,7 +58,7 @@ Objected PutObjection(const Put& put) {
 }
 
 Objected ExpireObjection(const Expire& expire) {
-  if (!expire.element.empty()) return BadRequest("only a register is given another end");
+  if (!expire.element.empty()) return BadRequest("members and fields are given no other end");
   return EndObjection(expire.expires_in_ms);
 }
 
@@ -67,7 +67,9 @@ bool TakesOneValue(const KeyCommand& command) {
   const auto* const write = std::get_if<WriteCommand>(&command);
   if (write == nullptr) return false;
   const auto* const put = std::get_if<Put>(write);
-  return std::holds_alternative<Expire>(*write) || (put != nullptr && put->keeps_end);
+  const auto* const expire = std::get_if<Expire>(write);
+  return (expire != nullptr && expire->kind == Kind::kRegister) ||
+         (put != nullptr && put->keeps_end);
 }
 
 Objected CounterObjection(const OnKey& on) {
@@ -117,8 +119,8 @@ Objected IncrementObjection(const Increment& increment) {
                       std::to_string(kContributorMax) +
                       " bytes at most; answers about counters say the generation");
   }
-  if (id.substr(0, id.find('.')) != "0") {
-    return BadRequest("the generation is 0; begin the id with \"0.\"");
+  if (id.substr(0, id.find('.')) != std::to_string(crdt::GenerationOf(crdt::OwnerOf(id)))) {
+    return BadRequest("a generation is the seconds since 1970, or 0, without zeros before it");
   }
   if (increment.nth == 0) return BadRequest("increments of a contributor are counted from 1");
   return std::nullopt;
@@ -151,6 +153,16 @@ Objected WriteIfObjection(const WriteIf& write) {
   return std::nullopt;
 }
 
+Objected TransactObjection(const Transact& transact) {
+  if (transact.program.size() > Transact::kBytesMax || transact.more_keys.size() > kPageMax) {
+    return Refused(Status::kTooLarge, "a transaction has at most 8 MiB and 10,000 keys");
+  }
+  if (transact.options.level != Level::kLocalQuorum || transact.options.replicas != 0) {
+    return BadRequest("a transaction is always at local_quorum; leave level and w out");
+  }
+  return WholeObjection(transact, 1);
+}
+
 Objected ElementObjection(const KeyCommand& command) {
   return Visit(Overloaded{
                    [](const Get& get) { return RowObjection(get, {}, {}); },
@@ -163,6 +175,7 @@ Objected ElementObjection(const KeyCommand& command) {
                    [](const Clear& clear) { return ClearObjection(clear); },
                    [](const WriteIf& write) { return WriteIfObjection(write); },
                    [](const Expire& expire) { return ExpireObjection(expire); },
+                   [](const Transact& transact) { return TransactObjection(transact); },
                },
                command);
 }
@@ -181,16 +194,14 @@ bool GoesDown(const KeyCommand& command) {
   };
   return Visit(
       Overloaded{
-          [](const Get&) { return false; },
-          [](const GetConflicts&) { return false; },
-          [](const List&) { return false; },
-          [](const GetCounter&) { return false; },
+          [](const Get&) { return false; }, [](const GetConflicts&) { return false; },
+          [](const List&) { return false; }, [](const GetCounter&) { return false; },
           [&](const Put& put) { return put.expires_in_ms != 0 && is_member(put); },
           [&](const Delete& erase) { return is_member(erase); },
           [](const Increment& increment) { return increment.by < 0 || increment.total < 0; },
-          [](const Clear&) { return true; },
-          [](const WriteIf&) { return false; },
-          [](const Expire&) { return false; },
+          [](const Clear&) { return true; }, [](const WriteIf&) { return false; },
+          [](const Expire& expire) { return expire.kind != Kind::kRegister; },
+          [](const Transact&) { return false; },  // each of its commands is judged
       },
       command);
 }

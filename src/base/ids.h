@@ -47,6 +47,8 @@ struct Actor {
   constexpr NodeId node() const { return {static_cast<std::uint32_t>((packed >> 32) & 0x3fffff)}; }
   constexpr std::uint32_t incarnation() const { return static_cast<std::uint32_t>(packed); }
 
+  constexpr bool IsOfSameNode(Actor other) const { return packed >> 32 == other.packed >> 32; }
+
   friend auto operator<=>(const Actor&, const Actor&) = default;
   template <class Archive>
   void serialize(Archive& archive) {

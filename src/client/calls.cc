@@ -167,6 +167,10 @@ void Calls::Start(Instant now, CallCommand command, Duration timeout, Callback c
                    ? timeout
                    : std::clamp(timeout / kShares, Duration(1), kLongestFirstShare);
   call.contributes = contributes;
+  const auto* const about_key = std::get_if<KeyCommand>(&call.command);
+  if (about_key != nullptr && api::IsForAnyCopy(*about_key) && list->primaries != 0) {
+    call.preferred = list->nodes[random_.Below(list->primaries)];
+  }
   Attempt(now, calls_.emplace(next_id_++, std::move(call)).first);
 }
 
@@ -178,7 +182,8 @@ bool Calls::Avoided(Instant now, NodeId node) const {
 // The best node: not avoided, least tried by this call, first in the list.
 NodeId Calls::Pick(Instant now, const Call& call) const {
   const auto rank = [&](NodeId node) {
-    return std::tuple(Avoided(now, node), std::count(call.tried.begin(), call.tried.end(), node));
+    return std::tuple(Avoided(now, node), std::count(call.tried.begin(), call.tried.end(), node),
+                      node != call.preferred);
   };
   return *std::min_element(call.list->nodes.begin(), call.list->nodes.end(),
                            [&](NodeId a, NodeId b) { return rank(a) < rank(b); });

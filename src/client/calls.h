@@ -90,6 +90,8 @@ class Calls {
   Calls(topology::Topology topology, RegionId region, std::size_t max_in_flight, Random random,
         Contributor contributor);
 
+  Contributor& contributor() { return contributor_; }
+
   // The ring is another one; calls in flight go on by it. Requires that the topology has the
   // region.
   void Follow(topology::Topology topology, topology::PartitionTable table);
@@ -131,6 +133,7 @@ class Calls {
     bool sent = false;          // to that one; else its clock is being asked for
     std::vector<NodeId> tried;  // in order, repeats included
     bool uncertain = false;     // an attempt may have taken effect
+    NodeId preferred;           // of a read that any copy may answer
     bool contributes = false;   // an increment in the name of this client
     api::ClientAnswer refusal;  // the last one, told at the deadline
     std::optional<api::ClientAnswer> success;  // of an earlier attempt: told when this one is over

@@ -136,7 +136,9 @@ void Client::Increment(std::string space, Bytes key, std::int64_t by, Options op
 }
 
 void Client::Do(CallCommand command, Duration timeout, Callback callback) {
-  calls_.Start(io::Now().monotonic, std::move(command), timeout, std::move(callback));
+  const Moment now = io::Now();
+  calls_.contributor().SetClock(EpochMilliseconds(now.wall) / 1000);
+  calls_.Start(now.monotonic, std::move(command), timeout, std::move(callback));
   if (turn_due_) return;
   turn_due_ = true;
   io::Post(loop_, [self = std::weak_ptr<Client*>(self_)] {

@@ -14,8 +14,14 @@ bool IsWithinBounds(std::int64_t amount) {
 }  // namespace
 
 Bytes Contributor::PresentName(bool goes_down) const {
-  const Bytes name = "0." + name_ + (goes_down ? "-down" : "");
+  const Bytes name = std::to_string(generation_) + '.' + name_ + (goes_down ? "-down" : "");
   return names_ == 1 ? name : name + '-' + std::to_string(names_);
+}
+
+void Contributor::SetClock(std::uint64_t seconds) {
+  constexpr std::uint64_t kSecondsOfAName = 300;
+  clock_s_ = seconds;
+  if (seconds + behind_s_ - generation_ >= kSecondsOfAName) generation_ = seconds + behind_s_;
 }
 
 bool Contributor::ForgetEnded() {
@@ -27,7 +33,7 @@ Result<Done> Contributor::Begin(api::Increment& increment) {
   if (!IsWithinBounds(increment.by)) {
     return Fail(ErrorCode::kInvalidArgument, "a counter is changed by 2^53 at most");
   }
-  const Counter counter = CounterOf(increment);
+  const Counter counter = CounterOf(increment, generation_);
   auto at = parts_.find(counter);
   if (at != parts_.end() && !IsWithinBounds(at->second.total + increment.by)) {
     if (at->second.under_way > 0) {
@@ -56,7 +62,11 @@ Result<Done> Contributor::Begin(api::Increment& increment) {
 }
 
 void Contributor::End(const api::Increment& increment, api::ClientAnswer& answer) {
-  const auto at = parts_.find(CounterOf(increment));
+  const bool may_be_clock =
+      answer.status == api::Status::kGone || answer.status == api::Status::kBadRequest;
+  if (may_be_clock && answer.generation != 0) behind_s_ = answer.generation - clock_s_;
+  const auto at =
+      parts_.find(CounterOf(increment, crdt::GenerationOf(crdt::OwnerOf(increment.contributor))));
   MERIDIAN_CHECK(at != parts_.end() && at->second.under_way > 0);
   Part& part = at->second;
   --part.under_way;

@@ -38,6 +38,11 @@ class Contributor {
   // Requires that no other client has this name.
   explicit Contributor(Bytes name) : name_(std::move(name)) {}
 
+  // This client's clock, in seconds since 1970. Names are changed every five minutes, long before
+  // they could be refused; what was `maybe` is not carried into the next name. After a refusal they
+  // go by the clock of the node.
+  void SetClock(std::uint64_t seconds);
+
   // Fills in the contributor, `nth` and the total. kInvalidArgument if the amount is too large;
   // kOverloaded if increments that are under way have to end first.
   Result<Done> Begin(api::Increment& increment);
@@ -50,10 +55,11 @@ class Contributor {
     Bytes key;
     Bytes element;
     bool goes_down = false;
+    std::uint64_t generation = 0;
     auto operator<=>(const Counter&) const = default;
   };
-  static Counter CounterOf(const api::Increment& increment) {
-    return {increment.space, increment.key, increment.element, increment.by < 0};
+  static Counter CounterOf(const api::Increment& increment, std::uint64_t generation) {
+    return {increment.space, increment.key, increment.element, increment.by < 0, generation};
   }
   struct Part {
     Bytes name;
@@ -69,6 +75,9 @@ class Contributor {
 
   Bytes name_;
   std::uint64_t names_ = 1;  // used so far
+  std::uint64_t generation_ = 0;
+  std::uint64_t clock_s_ = 0;
+  std::uint64_t behind_s_ = 0;  // modulo 2^64
   PartMap parts_;
 };
 

@@ -10,14 +10,23 @@ constexpr std::size_t kFewEntries = 8;
 
 }  // namespace
 
+bool Context::IsClosedAt(Position position, Actor actor) const {
+  return position != entries_.end() && IsClosing(*position) && position->actor.IsOfSameNode(actor);
+}
+
 void Context::Add(const Dot& dot) {
   MERIDIAN_CHECK(dot.sequence > 0);
   const auto position = std::ranges::lower_bound(entries_, dot.actor, {}, &Dot::actor);
+  if (IsClosedAt(position, dot.actor)) return;
   if (position == entries_.end() || position->actor != dot.actor) {
     entries_.insert(position, dot);
   } else {
     position->sequence = std::max(position->sequence, dot.sequence);
   }
+  if (!IsClosing(dot)) return;
+  std::erase_if(entries_, [last = dot.actor](const Dot& entry) {
+    return entry.actor < last && entry.actor.IsOfSameNode(last);
+  });
 }
 
 void Context::Merge(const Context& other) {
@@ -39,6 +48,7 @@ void Context::Merge(const Context& other) {
 
 std::uint64_t Context::SequenceOf(Actor actor) const {
   const auto position = std::ranges::lower_bound(entries_, actor, {}, &Dot::actor);
+  if (IsClosedAt(position, actor)) return Dot::kSequenceMax;
   return position == entries_.end() || position->actor != actor ? 0 : position->sequence;
 }
 
@@ -50,7 +60,7 @@ std::string Context::ToString() const {
   std::string text = "{";
   for (const Dot& dot : entries_) {
     if (text.size() > 1) text += ' ';
-    text += crdt::ToString(dot);
+    text += IsClosing(dot) ? meridian::ToString(dot.actor) + ":*" : crdt::ToString(dot);
   }
   return text + '}';
 }

@@ -1,4 +1,6 @@
 #include "crdt/element.h"
+#include <charconv>
+#include "base/big_endian.h"
 
 namespace meridian::crdt {
 namespace {
@@ -6,6 +8,8 @@ namespace {
 constexpr char kSetTag = 's';
 constexpr char kMapTag = 'm';
 constexpr char kCounterTag = 'c';
+constexpr char kLifeTag = 'a';
+constexpr char kRegionOwner = 'r';
 constexpr char kNodeOwner = 'a';
 constexpr char kContributorOwner = 'i';
 constexpr ByteView kEscapedZero{"\x00\xff", 2};
@@ -76,16 +80,47 @@ std::optional<Element> ParseElement(ByteView element) {
   }
 }
 
-Bytes OwnerOf(Actor actor) {
+Bytes OwnerOf(Actor actor, std::uint64_t generation) {
   Bytes owner(1, kNodeOwner);
-  for (int shift = 56; shift >= 0; shift -= 8) {
-    owner.push_back(static_cast<char>(actor.packed >> shift & 0xff));
-  }
-  return owner;
+  AppendBigEndian(owner, actor.packed);
+  return generation == 0 ? owner : owner + std::to_string(generation);
+}
+
+Bytes OwnerOf(RegionId region, std::uint64_t generation) {
+  return kRegionOwner + std::to_string(generation) + '.' + std::to_string(region.value);
 }
 
 Bytes OwnerOf(ByteView contributor) {
   return kContributorOwner + Bytes(contributor);
+}
+
+bool IsContributor(ByteView owner) {
+  return owner.starts_with(kContributorOwner);
+}
+
+std::uint64_t GenerationOf(ByteView owner) {
+  const std::size_t before = owner.starts_with(kNodeOwner) ? 1 + sizeof(Actor) : 1;
+  std::uint64_t generation = 0;
+  if (owner.size() > before)
+    std::from_chars(&owner[before], owner.data() + owner.size(), generation);
+  return generation;
+}
+
+Bytes LifeElement(Kind kind) {
+  return {kLifeTag, TagOf(kind)};
+}
+
+std::optional<Kind> KindOfLife(ByteView element) {
+  if (element.size() != 2 || element.front() != kLifeTag) return std::nullopt;
+  const Kind kind = KindOf(element.substr(1));
+  return kind == Kind::kRegister ? std::nullopt : std::optional(kind);
+}
+
+Kind KindOf(ByteView element) {
+  for (const Kind kind : {Kind::kSet, Kind::kMap, Kind::kCounter}) {
+    if (element.starts_with(TagOf(kind))) return kind;
+  }
+  return Kind::kRegister;
 }
 
 Bytes FirstOf(Kind kind) {

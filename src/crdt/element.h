@@ -5,6 +5,8 @@
 //     field "name" of a map     "m" "name" 00 01                 a register
 //     a counter                 "c" + owner                      one row a cell
 //     a counter in a field      "m" "visits" 00 01 + owner       one row a cell
+//     what a counter has folded "c" "F", or as above in a field  crdt/types/fold.h
+//     when the set ends         "a" "s", likewise "m" and "c"    crdt/types/life.h
 //
 // Rows of one key lie in the order of these bytes, so members and fields can be read in theirs: in
 // a field's name 00 is written 00 ff, and what follows 00 01 belongs to the field. A counter is
@@ -41,9 +43,23 @@ Bytes CounterElement();
 std::optional<Element> ParseElement(ByteView element);
 
 // Who increments in its own name: a node under one of its incarnations.
-Bytes OwnerOf(Actor actor);
+Bytes OwnerOf(Actor actor, std::uint64_t generation = 0);
+// The transactions of a region: they run one after the other, so they share a cell.
+Bytes OwnerOf(RegionId region, std::uint64_t generation);
 // Who increments under a name that it brings, wherever it is served.
 Bytes OwnerOf(ByteView contributor);
+// In the place of an owner, before all of them.
+inline constexpr ByteView kFoldOwner = "F";
+bool IsContributor(ByteView owner);
+// Seconds since 1970: cells are folded in this order. 0: this one never is.
+std::uint64_t GenerationOf(ByteView owner);
+
+// The row that says when a key's set, map or counter ends. Clients cannot name it.
+Bytes LifeElement(Kind kind);
+// Nothing when the element is no life.
+std::optional<Kind> KindOfLife(ByteView element);
+// Of a member, a field or a cell; kRegister for every other row.
+Kind KindOf(ByteView element);
 
 // All elements of the kind lie from the first (inclusive) to the second (exclusive).
 Bytes FirstOf(Kind kind);

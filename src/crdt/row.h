@@ -101,7 +101,8 @@ void Row::save(Archive& archive) const {
   const std::vector<Dot>& entries = context.entries();
   for (const Version& version : versions) {
     const auto at = std::ranges::lower_bound(entries, version.dot.actor, {}, &Dot::actor);
-    MERIDIAN_CHECK(at != entries.end() && context.Covers(version.dot));
+    MERIDIAN_CHECK(at != entries.end() && at->actor == version.dot.actor &&
+                   at->sequence >= version.dot.sequence);
     const std::uint8_t flags =
         static_cast<std::uint8_t>((version.value ? 1U : 0U) | (version.expires_ms != 0 ? 2U : 0U));
     archive(static_cast<std::uint64_t>(at - entries.begin()), at->sequence - version.dot.sequence,
@@ -125,6 +126,7 @@ void Row::load(Archive& archive) {
     archive(index, distance, version.stamp, flags);
     codec::Require(index < entries.size() && flags < 4, "version is not of this row");
     const Dot& entry = entries[index];
+    codec::Require(!IsClosing(entry), "version of a closed actor");
     codec::Require(distance < entry.sequence, "version is below its actor's first");
     version.dot = {entry.actor, entry.sequence - distance};
     if ((flags & 1U) != 0) archive(version.value.emplace());

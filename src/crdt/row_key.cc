@@ -53,4 +53,11 @@ Result<RowKey> ParseStorageKey(ByteView bytes) {
   return key;
 }
 
+ByteView ElementOf(ByteView storage_key) {
+  constexpr std::size_t kLengthPlace = 12;
+  if (storage_key.size() < kLengthPlace + 2) return {};
+  const std::size_t key_bytes = ReadBigEndian<std::uint16_t>(storage_key.substr(kLengthPlace));
+  return storage_key.substr(std::min(storage_key.size(), kLengthPlace + 2 + key_bytes));
+}
+
 }  // namespace meridian::crdt

@@ -27,6 +27,8 @@ struct RowKey {
   Bytes element;  // of a set, map or counter; empty for a register
 
   Token token() const { return TokenOf(space, key); }
+  // Another row of the same key.
+  RowKey With(Bytes other) const { return {placement, space, key, std::move(other)}; }
 
   friend auto operator<=>(const RowKey&, const RowKey&) = default;
   template <class Archive>
@@ -53,5 +55,8 @@ std::uint64_t RowHash(ByteView storage_key, Token token);
 
 // kCorrupt when the bytes are not a row's key or the token in it is not the key's.
 Result<RowKey> ParseStorageKey(ByteView bytes);
+
+// The element that a storage key ends with; empty when it has none, or is no storage key.
+ByteView ElementOf(ByteView storage_key);
 
 }  // namespace meridian::crdt

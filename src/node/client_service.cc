@@ -6,6 +6,7 @@
 #include "api/request_rules.h"
 #include "base/overloaded.h"
 #include "local/hints/stand_ins.h"
+#include "node/transaction.h"
 
 namespace meridian::node {
 namespace {
@@ -35,7 +36,8 @@ Instant BeginByOf(const api::KeyCommand& command) {
 
 ClientService::ClientService(const RingNodeOptions& options, const topology::Ring& ring, Turn& turn,
                              local::Coordinator& coordinator, local::BatchProposer& proposer,
-                             const local::Liveness& liveness, const Signer& signer)
+                             const local::Liveness& liveness, const local::ChangeJournal& journal,
+                             const Signer& signer)
     : options_(options),
       ring_(ring),
       turn_(turn),
@@ -46,6 +48,7 @@ ClientService::ClientService(const RingNodeOptions& options, const topology::Rin
       forwarder_(ring, turn, liveness),
       paged_(ring, coordinator, signer, tickets_),
       lister_(ring, coordinator, signer, tickets_),
+      changes_(ring, turn, coordinator, liveness, journal, tickets_),
       sessions_(ring) {}
 
 void ClientService::Serve(Moment now, RequestTag tag, api::KeyCommand command) {
@@ -58,23 +61,41 @@ void ClientService::ServeMany(Moment now, RequestTag tag, api::ManyKeysCommand c
   std::visit(Overloaded{
                  [&](api::ListKeys& list) { ListKeys(now, tag, std::move(list)); },
                  [&](api::Batch& batch) { RunBatch(now, tag, std::move(batch)); },
+                 [&](const api::ReadChanges& read) {
+                   const auto refusal = WhyNotListing(read.space);
+                   refusal ? AnswerTo(tag, api::EncodeAnswer(*refusal))
+                           : changes_.Start(now, tag, read);
+                 },
              },
              command);
 }
 
-void ClientService::ListKeys(Moment now, RequestTag tag, api::ListKeys command) {
-  std::optional<api::ClientAnswer> refusal = WhyNotServing();
-  if (!refusal) refusal = api::SpaceObjection(ring_, command.space);
-  if (!refusal) {
-    const topology::Namespace& space = *ring_.topology().FindNamespace(command.space);
-    refusal = api::RegionObjection(ring_, space, {.reads = true});
+std::optional<api::ClientAnswer> ClientService::WhyNotListing(const std::string& space) const {
+  if (auto refusal = WhyNotServing()) return refusal;
+  if (auto refusal = api::SpaceObjection(ring_, space)) return refusal;
+  if (!coordinator_.IsReady())
+    return Refused(api::Status::kUnavailable, "this node is starting; try again");
+  return api::RegionObjection(ring_, *ring_.topology().FindNamespace(space), {.reads = true});
+}
+
+void ClientService::ReadChanged(Moment now, ChangeFeed::Ended ended) {
+  const auto* const page = std::get_if<api::ChangePage>(&ended.page);
+  if (page == nullptr)
+    return AnswerTo(ended.tag, api::EncodeAnswer(std::get<api::ClientAnswer>(ended.page)));
+  BatchPlace at{tickets_.Next(), 0};
+  batches_.Begin(at.batch, ended.tag, 1 + page->rows.size());
+  AnswerTo(at, Encode(*page), turn_.Barrier());
+  for (const api::ChangedRow& row : page->rows) {
+    ++at.place;
+    Admit(now, Waiting{at}, ChangeFeed::ReadOf(ended.space, row), std::nullopt);
   }
+}
+
+void ClientService::ListKeys(Moment now, RequestTag tag, api::ListKeys command) {
+  std::optional<api::ClientAnswer> refusal = WhyNotListing(command.space);
   if (!refusal) refusal = api::PageObjection(command.limit);
   if (!refusal && !KeyLister::IsPlace(command.after)) {
     refusal = Refused(api::Status::kBadRequest, "this is no place where a list of keys goes on");
-  }
-  if (!refusal && !coordinator_.IsReady()) {
-    refusal = Refused(api::Status::kUnavailable, "this node is starting; try again");
   }
   if (refusal) return AnswerTo(tag, api::EncodeAnswer(*refusal));
   api::RequestOptions options;
@@ -204,7 +225,10 @@ void ClientService::Run(Moment now, std::uint64_t id, KeyRequest request) {
             [&](const api::GetConflicts&) { Read(now, id, std::move(request)); },
             [&](const api::Put&) { write(); },
             [&](const api::Delete&) { write(); },
-            [&](const api::Expire&) { write(); },
+            [&](const api::Expire& expire) {
+              expire.kind == api::Kind::kRegister ? write() : run_paged();
+            },
+            [&](const api::Transact&) { run_paged(); },
             [&](const api::List&) { run_paged(); },
             [&](const api::GetCounter&) { run_paged(); },
             [&](const api::Increment&) { run_paged(); },
@@ -216,14 +240,17 @@ void ClientService::Run(Moment now, std::uint64_t id, KeyRequest request) {
 
 void ClientService::Read(Moment now, std::uint64_t id, KeyRequest request) {
   const api::RequestOptions& options = request.options();
-  const Waiting& waiting = requests_.at(id);
-  coordinator_.Get(now, {{id},
-                         std::move(request.row),
-                         api::ReplicasAsked(options, request.list->primaries),
-                         waiting.deadline - now.monotonic,
-                         options.level == api::Level::kEachQuorum,
-                         options.sloppy,
-                         waiting.lacks});
+  Waiting& waiting = requests_.at(id);
+  const local::GetOrder order{{id},
+                              std::move(request.row),
+                              api::ReplicasAsked(options, request.list->primaries),
+                              waiting.deadline - now.monotonic,
+                              options.level == api::Level::kEachQuorum,
+                              options.sloppy,
+                              waiting.lacks};
+  if (!order.key.element.empty())
+    waiting.element = std::make_unique<ElementRead>(order, std::nullopt);
+  coordinator_.Get(now, order);
 }
 
 void ClientService::Write(Moment now, std::uint64_t id, KeyRequest request,
@@ -286,6 +313,7 @@ void ClientService::RunPaged(Moment now, std::uint64_t id, KeyRequest request) {
     look_again_ = std::min(look_again_, now.monotonic + kLookAgain);
     return;
   }
+  if (IsOrdered(request.command)) return RunTransaction(now, id, std::move(request));
   const Instant deadline = waiting.deadline;
   paged_.Start(now, id, std::move(request), deadline);
   EndPaged(now);
@@ -348,13 +376,29 @@ void ClientService::RunOrdered(Moment now, std::uint64_t id, KeyRequest request)
   const ConditionalWrite conditional(now.wall, std::move(write), std::move(request.read),
                                      crdt::TypeOf(space.policy, request.row.element));
   conditional_.emplace(id, conditional);
+  std::vector<crdt::RowKey> keys = {request.row};
+  if (!request.row.element.empty())
+    keys.push_back(request.row.With(crdt::LifeElement(api::Kind::kMap)));
   proposer_.Run(now, {{id},
-                      {std::move(request.row)},
+                      std::move(keys),
                       [conditional](const std::vector<crdt::Row>& rows) {
-                        return conditional.Decide(rows.front());
+                        return conditional.Decide(
+                            rows[0], rows.size() > 1 ? crdt::LifeOf(rows[1]) : crdt::Life{});
                       },
                       waiting.deadline - now.monotonic,
                       waiting.begin_by});
+}
+
+void ClientService::RunTransaction(Moment now, std::uint64_t id, KeyRequest request) {
+  if (!options_.interpreter)
+    return Finish(id, Refused(api::Status::kBadRequest, "this node runs no transactions"));
+  auto& transact = std::get<api::Transact>(std::get<api::WriteCommand>(request.command));
+  local::BatchOrder order =
+      OrderOf(std::move(transact), request.row, ring_, signer_, options_.interpreter);
+  order.ticket = {id};
+  order.timeout = requests_.at(id).deadline - now.monotonic;
+  order.begin_by = requests_.at(id).begin_by;
+  proposer_.Run(now, std::move(order));
 }
 
 bool ClientService::ProposesFor(const topology::PreferenceList& list) const {
@@ -405,6 +449,7 @@ void ClientService::FollowView(Moment now) {
 
 void ClientService::Tick(Moment now) {
   LookAgain(now);
+  changes_.Tick(now);
   forwarder_.Tick(now);
   EndForwarded(now);
 }
@@ -432,11 +477,14 @@ Duration ClientService::TimeoutOf(const api::RequestOptions& options) const {
 void ClientService::Settle(Moment now) {
   for (const local::BatchOutcome& outcome : proposer_.TakeOutcomes()) {
     const auto conditional = conditional_.extract(outcome.ticket.value);
-    MERIDIAN_CHECK(!conditional.empty());
-    End(now, outcome.ticket.value, conditional.mapped().AnswerTo(outcome, signer_), {}, nullptr);
+    End(now, outcome.ticket.value,
+        conditional ? conditional.mapped().AnswerTo(outcome, signer_)
+                    : AnswerOfTransaction(outcome),
+        {}, nullptr);
   }
   is_settled_ = false;
   for (int round = 0; round < kRoundsOfATurn && !is_settled_; ++round) {
+    for (ChangeFeed::Ended& ended : changes_.TakeEnded()) ReadChanged(now, std::move(ended));
     std::vector<local::Outcome> outcomes = coordinator_.TakeOutcomes(now);
     std::vector<local::RangeOutcome> ranges = coordinator_.TakeRanges();
     is_settled_ = outcomes.empty() && ranges.empty();
@@ -449,7 +497,7 @@ void ClientService::SettleOnce(Moment now, std::vector<local::Outcome> outcomes,
   for (local::Outcome& outcome : outcomes) {
     const auto at = requests_.find(outcome.ticket.value);
     if (at != requests_.end()) {
-      EndOutcome(now, at->first, outcome);
+      if (ApplyLife(now, at->second, outcome)) EndOutcome(now, at->first, outcome);
     } else if (auto read = reading_.extract(outcome.ticket.value)) {
       WriteAfterRead(now, std::move(read.mapped()), std::move(outcome));
     } else {
@@ -457,9 +505,34 @@ void ClientService::SettleOnce(Moment now, std::vector<local::Outcome> outcomes,
     }
   }
   for (local::RangeOutcome& range : ranges) {
-    if (!lister_.OnRange(now, range)) paged_.OnRange(now, std::move(range));
+    if (lister_.OnRange(now, range) || changes_.OnRange(now, range)) continue;
+    paged_.OnRange(now, std::move(range));
   }
   EndPaged(now);
+}
+
+bool ClientService::ApplyLife(Moment now, Waiting& waiting, local::Outcome& outcome) {
+  if (!waiting.element || outcome.status != local::OutcomeStatus::kDone) return true;
+  ElementRead& read = *waiting.element;
+  if (read.row) {
+    const std::uint64_t horizon_ms =
+        crdt::LifeOf(outcome.row).HorizonAt(EpochMilliseconds(now.wall));
+    read.row->after = std::max(read.row->after, outcome.after);
+    outcome = *std::move(read.row);
+    outcome.row = crdt::WithoutEnded(std::move(outcome.row), horizon_ms);
+    return true;
+  }
+  if (outcome.row.versions.empty()) return true;
+  if (!coordinator_.MayRun(outcome.key)) {
+    outcome.status = local::OutcomeStatus::kNotReady;
+    return true;
+  }
+  read.order.key.element = crdt::LifeElement(crdt::KindOf(outcome.key.element));
+  read.order.timeout =
+      std::max<Duration>(waiting.deadline - now.monotonic, std::chrono::milliseconds(1));
+  read.row = std::move(outcome);
+  coordinator_.Get(now, read.order);
+  return false;
 }
 
 void ClientService::EndOutcome(Moment now, std::uint64_t id, const local::Outcome& outcome) {

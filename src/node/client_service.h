@@ -28,6 +28,7 @@
 #include "local/ordered/batch_proposer.h"
 #include "local/part.h"
 #include "node/batches.h"
+#include "node/change_feed.h"
 #include "node/forwarder.h"
 #include "node/hot_keys.h"
 #include "node/key_lister.h"
@@ -47,7 +48,8 @@ class ClientService final : public local::Part {
   // All outlive this.
   ClientService(const RingNodeOptions& options, const topology::Ring& ring, Turn& turn,
                 local::Coordinator& coordinator, local::BatchProposer& proposer,
-                const local::Liveness& liveness, const Signer& signer);
+                const local::Liveness& liveness, const local::ChangeJournal& journal,
+                const Signer& signer);
 
   // Once the replica has started as this actor.
   void Start(Actor actor) {
@@ -58,7 +60,13 @@ class ClientService final : public local::Part {
   void Serve(Moment now, RequestTag tag, api::KeyCommand command);
   void ServeMany(Moment now, RequestTag tag, api::ManyKeysCommand command);
   // The process ends: what peers forward from now on is for others.
-  void Leave() { leaving_ = true; }
+  void Leave() {
+    leaving_ = true;
+    changes_.Leave();
+  }
+  void OnJournalPage(Moment now, NodeId from, local::JournalPage page) {
+    changes_.OnPage(now, from, std::move(page));
+  }
   // `left` is what is left of the sender's time.
   void OnForward(Moment now, ProcessId from, local::Forward forward, Duration left);
   // Not done: one of the two has an older view of the ring.
@@ -78,7 +86,8 @@ class ClientService final : public local::Part {
   void Settle(Moment now);
   void Tick(Moment now) override;
   Instant NextDeadline() const override {
-    return is_settled_ ? std::min(forwarder_.NextDeadline(), look_again_) : Instant{};
+    return is_settled_ ? std::min({forwarder_.NextDeadline(), look_again_, changes_.NextDeadline()})
+                       : Instant{};
   }
   void Describe(Moment now, api::Report& report) const override;
 
@@ -99,6 +108,11 @@ class ClientService final : public local::Part {
   };
   using Origin = std::variant<RequestTag, Peer, BatchPlace>;
 
+  // A member or field is shown only once the life of its set or map has been read as well.
+  struct ElementRead {
+    local::GetOrder order;
+    std::optional<local::Outcome> row;
+  };
   struct Waiting {
     Origin origin;
     Instant begin_by = kNever;  // then whoever asked has turned to another node
@@ -107,6 +121,7 @@ class ClientService final : public local::Part {
     bool may_have_acted = false;  // a primary that was asked before this node stood in
     std::optional<SessionToken> session = std::nullopt;
     std::vector<RegionId> lacks{};  // what the session saw there is read there, as it may lack here
+    std::unique_ptr<ElementRead> element{};
   };
   // What needs more of another region than can be read of it row by row, until that is here; or a
   // write, until its row has been read there.
@@ -133,13 +148,18 @@ class ClientService final : public local::Part {
   api::ClientAnswer NotYet(Moment now, const Waiting& waiting) const;
   // Of a write under a condition.
   void RunOrdered(Moment now, std::uint64_t id, KeyRequest request);
+  void RunTransaction(Moment now, std::uint64_t id, KeyRequest request);
   // Whether this node proposes for the list while it is up: then others do not outbid it.
   bool ProposesFor(const topology::PreferenceList& list) const;
   void StandIn(Moment now, std::uint64_t id, api::KeyCommand command);
   void EndForwarded(Moment now);
+  // Leaves out of the outcome what has ended. False when that has to be read first.
+  bool ApplyLife(Moment now, Waiting& waiting, local::Outcome& outcome);
   void EndOutcome(Moment now, std::uint64_t id, const local::Outcome& outcome);
   void EndPaged(Moment now);
   void ListKeys(Moment now, RequestTag tag, api::ListKeys command);
+  std::optional<api::ClientAnswer> WhyNotListing(const std::string& space) const;
+  void ReadChanged(Moment now, ChangeFeed::Ended ended);
   void RunBatch(Moment now, RequestTag tag, api::Batch batch);
   void SettleOnce(Moment now, std::vector<local::Outcome> outcomes,
                   std::vector<local::RangeOutcome> ranges);
@@ -165,6 +185,7 @@ class ClientService final : public local::Part {
   Tickets tickets_;
   PagedRequests paged_;
   KeyLister lister_;
+  ChangeFeed changes_;
   Batches batches_;
   HotKeys hot_keys_;
   bool is_settled_ = true;                                 // else the next turn has more to settle

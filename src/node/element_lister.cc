@@ -38,14 +38,11 @@ bool ElementLister::Add(ByteView element, const crdt::Row& row) {
   return true;
 }
 
-void ElementLister::AddRow(const crdt::Element& name, ByteView element, const crdt::Row& row) {
-  if (name.IsCell()) {
-    const crdt::Cell cell = crdt::CellOf(row);
-    if (!cell.IsLive()) return;
-    listed_.count = crdt::AddWithinBounds(listed_.count.value_or(0), cell.Value());
-    is_live_ = true;
-    return;
-  }
+void ElementLister::AddRow(const crdt::Element& name, ByteView element, const crdt::Row& stored) {
+  const std::uint64_t horizon_ms = life_.HorizonAt(options_.now_ms);
+  if (name.IsCell()) return sum_.Add(name.owner, stored, horizon_ms);
+  const crdt::Row younger = horizon_ms == 0 ? crdt::Row{} : crdt::WithoutEnded(stored, horizon_ms);
+  const crdt::Row& row = horizon_ms == 0 ? stored : younger;
   const crdt::Type type = crdt::TypeOf(options_.policy, element);
   std::vector<Bytes> values = crdt::ValuesOf(type, row, options_.now_ms);
   if (values.empty() && !options_.with_deleted) return;
@@ -59,7 +56,8 @@ void ElementLister::AddRow(const crdt::Element& name, ByteView element, const cr
 }
 
 void ElementLister::Push() {
-  if (open_ && is_live_) {
+  listed_.count = std::exchange(sum_, {}).Value();
+  if (open_ && (is_live_ || listed_.count)) {
     listed_.name = std::move(open_->name);
     bytes_ += BytesOf(listed_);
     page_.elements.push_back(std::move(listed_));

@@ -19,6 +19,8 @@
 #include "crdt/policy.h"
 #include "crdt/row.h"
 #include "crdt/row_key.h"
+#include "crdt/types/fold.h"
+#include "crdt/types/life.h"
 
 namespace meridian::node {
 
@@ -40,6 +42,8 @@ class ElementLister {
   // The next row, in the order of the page; `element` as in its key. False when the page is full:
   // then the row is not on it.
   bool Add(ByteView element, const crdt::Row& row);
+  // Before the first row: when the whole set or map ends.
+  void SetLife(crdt::Life life) { life_ = std::move(life); }
   // There are no more rows.
   void Close();
   // Ends the page before the element that is open; false when nothing would be on it.
@@ -59,6 +63,8 @@ class ElementLister {
   std::size_t bytes_ = 0;
   std::optional<crdt::Element> open_;
   api::ListedElement listed_;
+  crdt::Life life_;
+  crdt::CounterSum sum_;  // of the field that is open
   bool is_live_ = false;
 };
 

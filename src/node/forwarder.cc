@@ -4,6 +4,7 @@
 #include <iterator>
 
 #include "api/request_rules.h"
+#include "base/hash.h"
 #include "local/hints/stand_ins.h"
 
 namespace meridian::node {
@@ -44,6 +45,7 @@ void Forwarder::Start(Moment now, std::uint64_t id, KeyRequest request, Duration
   api::OnKeyOf(started.command).element = std::move(request.row.element);
   started.view = ring_.view();
   started.partition = request.partition;
+  started.turn = HashOf("copy", id);
   started.deadline = now.monotonic + timeout;
   const bool sloppy = api::OnKeyOf(started.command).options.sloppy;
   const std::uint32_t tries = request.list->primaries + (sloppy ? 1 : 0);
@@ -56,6 +58,10 @@ void Forwarder::Start(Moment now, std::uint64_t id, KeyRequest request, Duration
 std::vector<NodeId> Forwarder::CandidatesFor(const Request& request) const {
   local::Healthy healthy = local::HealthyOf(*ring_.ListOf(request.partition), liveness_, Self());
   std::erase(healthy.primaries, Self());  // a primary only while it is being filled
+  if (api::IsForAnyCopy(request.command) && !healthy.primaries.empty()) {
+    const auto first = static_cast<std::ptrdiff_t>(request.turn % healthy.primaries.size());
+    std::ranges::rotate(healthy.primaries, healthy.primaries.begin() + first);
+  }
   // Who has no room would refuse a new value.
   if (LeastRoomFor(request.command) == DiskRoom::kPlenty) {
     std::ranges::stable_partition(healthy.primaries,

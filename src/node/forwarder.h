@@ -71,7 +71,8 @@ class Forwarder {
     std::uint64_t view = 0;  // of the ring when the partition was looked up
     crdt::PartitionKey partition;
     Instant deadline;
-    Duration share{};  // of the time, for a try
+    std::uint64_t turn = 0;  // which primary is asked first, where any will do
+    Duration share{};        // of the time, for a try
 
     std::vector<NodeId> tried;
     bool may_have_acted = false;  // one of those before the present try

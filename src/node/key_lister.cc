@@ -15,12 +15,6 @@ constexpr std::uint32_t kPartsAtOnce = 16;
 constexpr std::uint32_t kRowsOfAPart = 1000;
 constexpr std::size_t kTokenEnd = 10;  // of a storage key: placement and token
 
-bool IsLive(const topology::Namespace& space, const crdt::Element& name, ByteView element,
-            const crdt::Row& row, std::uint64_t now_ms) {
-  if (name.IsCell()) return crdt::CellOf(row).IsLive();
-  return !crdt::ValuesOf(crdt::TypeOf(space.policy, element), row, now_ms).empty();
-}
-
 }  // namespace
 
 void KeyLister::Start(Moment now, std::uint64_t id, api::ListKeys command, Instant deadline) {
@@ -131,11 +125,12 @@ bool KeyLister::AddRow(std::uint64_t now_ms, Listing& listing, const local::Stor
       return false;
     }
     listing.open = {key->key, {}};
+    listing.presence = {space->policy, now_ms};
   }
   std::vector<crdt::Kind>& kinds = listing.open->kinds;
-  const std::optional<crdt::Element> name = crdt::ParseElement(key->element);
-  if (!name || std::ranges::find(kinds, name->kind) != kinds.end()) return true;
-  if (IsLive(*space, *name, key->element, row.row, now_ms)) kinds.push_back(name->kind);
+  const crdt::Kind kind = crdt::KindOf(key->element);
+  const bool shows = listing.presence.Shows(key->element, row.row);
+  if (shows && std::ranges::find(kinds, kind) == kinds.end()) kinds.push_back(kind);
   return true;
 }
 

@@ -16,6 +16,7 @@
 #include "api/answer.h"
 #include "api/command.h"
 #include "api/pages.h"
+#include "crdt/types/presence.h"
 #include "local/coordinator/coordinator.h"
 #include "node/ended_request.h"
 #include "node/tickets.h"
@@ -57,6 +58,7 @@ class KeyLister {
     api::KeyPage page;
     std::optional<api::ListedKey> open;  // the key whose rows are being read
     Bytes open_start;                    // of its rows
+    crdt::Presence presence;             // likewise
   };
   using ListingMap = std::map<std::uint64_t, Listing>;
 

@@ -31,8 +31,8 @@ crdt::PartitionKey PlaceOf(const topology::Ring& ring, const api::OnKey& on) {
 }
 
 bool IsOrdered(const api::KeyCommand& command) {
-  const auto* const write = std::get_if<api::WriteCommand>(&command);
-  return write != nullptr && std::holds_alternative<api::WriteIf>(*write);
+  return api::WriteIn<api::WriteIf>(command) != nullptr ||
+         api::WriteIn<api::Transact>(command) != nullptr;
 }
 
 DiskRoom LeastRoomFor(const api::KeyCommand& command) {
@@ -49,6 +49,9 @@ DiskRoom LeastRoomFor(const api::KeyCommand& command) {
                      return write.value ? DiskRoom::kPlenty : DiskRoom::kLow;
                    },
                    [](const api::Expire&) { return DiskRoom::kPlenty; },
+                   [](const api::Transact& transact) {
+                     return transact.writes ? DiskRoom::kPlenty : DiskRoom::kLow;
+                   },
                },
                command);
 }

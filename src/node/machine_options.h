@@ -4,10 +4,12 @@
 
 #pragma once
 
+#include "api/transaction.h"
 #include "base/disk_room.h"
 #include "base/ids.h"
 #include "local/collection/loser_sweeper.h"
 #include "local/collection/stable_cut.h"
+#include "local/collection/type_sweeper.h"
 #include "local/coordinator/coordinator.h"
 #include "local/hints/hint_store.h"
 #include "local/hints/hinted_handoff.h"
@@ -43,7 +45,10 @@ struct RingNodeOptions {
   local::StableCutOptions stable_cut;
   local::LogTrimmerOptions trimming;
   local::LoserSweeperOptions losers;
+  local::TypeSweeperOptions sweeps;
+  Duration line_beat = std::chrono::seconds(15);
   local::BatchProposerOptions batches;
+  api::Interpreter interpreter;  // of transactions; empty: they are refused
   Duration timeout_default = std::chrono::seconds(2);
   // What a session has seen elsewhere may take some seconds to arrive.
   Duration session_timeout_default = std::chrono::seconds(5);

@@ -50,6 +50,7 @@ api::ClientAnswer Success(WallTime now, const local::Outcome& outcome, Shown sho
       const crdt::Type type = TypeIn(outcome, topology);
       const std::uint64_t now_ms = EpochMilliseconds(now);
       answer.values = crdt::ValuesOf(type, outcome.row, now_ms);
+      answer.written_ms = EpochMilliseconds(outcome.row.MaxStamp().wall());
       answer.expires_in_ms = crdt::ExpiresInMs(type, outcome.row, now_ms);
       answer.status = answer.values.empty()       ? api::Status::kNotFound
                       : answer.values.size() == 1 ? api::Status::kOk
@@ -77,6 +78,12 @@ api::ClientAnswer NothingObserved(const local::Outcome& outcome, Shown shown) {
                        "a read"));
 }
 
+api::ClientAnswer IdTooOld() {
+  return Refused(api::Status::kGone,
+                 "the generation of this id is over, and this try did not count; an earlier "
+                 "one may have. Begin new ids with the generation of this answer");
+}
+
 }  // namespace
 
 Shown ShownTo(const api::KeyCommand& command) {
@@ -91,6 +98,7 @@ Shown ShownTo(const api::KeyCommand& command) {
                    [](const api::Clear&) { return Shown::kNothing; },
                    [](const api::WriteIf&) { return Shown::kNothing; },
                    [](const api::Expire&) { return Shown::kNewEnd; },
+                   [](const api::Transact&) { return Shown::kNothing; },
                },
                command);
 }
@@ -98,15 +106,14 @@ Shown ShownTo(const api::KeyCommand& command) {
 api::ClientAnswer AnswerOf(WallTime now, const local::Outcome& outcome, Shown shown,
                            const topology::Topology& topology, const Signer& signer) {
   using local::OutcomeStatus;
-  const bool writes = Writes(shown);
   switch (outcome.status) {
     case OutcomeStatus::kDone: break;
     case OutcomeStatus::kTimedOut: {
       api::ClientAnswer answer =
           Refused(api::Status::kTimeout,
-                  Reached(topology, outcome) +
-                      (writes ? "; the write may surface later" : "; try again or ask for fewer"));
-      answer.maybe = writes;
+                  Reached(topology, outcome) + (Writes(shown) ? "; the write may surface later"
+                                                              : "; try again or ask for fewer"));
+      answer.maybe = Writes(shown);
       return answer;
     }
     case OutcomeStatus::kTooManySiblings:
@@ -143,6 +150,11 @@ api::ClientAnswer AnswerOf(WallTime now, const local::Outcome& outcome, Shown sh
       return Refused(api::Status::kUnavailable,
                      "the write that the context names has not come here yet; nothing was deleted: "
                      "try again, or read the key and delete with the context you get");
+    case OutcomeStatus::kIdTooOld: return IdTooOld();
+    case OutcomeStatus::kFoldUnknown:
+      return Refused(api::Status::kUnavailable,
+                     "only a primary that holds all of the counter can do this, and none can be "
+                     "had here; nothing was written: try again");
     case OutcomeStatus::kOverloaded:
       return Refused(api::Status::kOverloaded, "too many requests in flight here; try again later");
   }

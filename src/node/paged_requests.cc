@@ -14,10 +14,11 @@ namespace {
 struct ClearPlace {
   Bytes from;
   crdt::SeenVector seen;
+  std::uint64_t began_ms = 0;
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(from, seen);
+    archive(from, seen, began_ms);
   }
 };
 
@@ -61,6 +62,7 @@ void PagedRequests::Prepare(Moment now, Request& request, const api::List& list)
           list.reverse ? list.after : crdt::EndOf(list.kind));
   }
   request.backward = list.reverse;
+  request.kind = list.kind;
   // One more says where the next page begins.
   request.rows_max = std::min(kRowsAtOnce, list.limit + 1);
   const topology::Namespace* const space = ring_.topology().FindNamespace(request.what.row.space);
@@ -80,11 +82,13 @@ std::optional<api::ClientAnswer> PagedRequests::Prepare(Request& request, const 
   }
   request.rows_max = std::min(kRowsAtOnce, clear.limit);
   request.clears = request.sees = true;
+  request.kind = clear.kind;
   if (clear.after.empty()) return std::nullopt;
   Result<ClearPlace> place = Decode<ClearPlace>(clear.after);
   if (!place) return Refused(api::Status::kBadRequest, "this is no place where a deletion goes on");
   Limit(request, place->from, crdt::EndOf(clear.kind));
   request.seen = std::move(place->seen);
+  request.began_ms = place->began_ms;
   request.sees = false;
   return std::nullopt;
 }
@@ -106,6 +110,9 @@ void PagedRequests::Start(Moment now, std::uint64_t id, KeyRequest request, Inst
   whole.element.clear();
   started.start = crdt::StorageKey(whole);
   started.from = started.start;
+  started.kind = crdt::KindOf(started.what.row.element);
+  started.now_ms = started.began_ms = EpochMilliseconds(now.wall);
+  started.presence = {ring_.topology().FindNamespace(whole.space)->policy, started.now_ms};
   started.to = started.start + '\xff';
   const auto belongs_elsewhere = [](const auto&) { MERIDIAN_CHECK(false); };
   Visit(Overloaded{
@@ -127,13 +134,26 @@ void PagedRequests::Start(Moment now, std::uint64_t id, KeyRequest request, Inst
             [&](const api::Put& command) { belongs_elsewhere(command); },
             [&](const api::Delete& command) { belongs_elsewhere(command); },
             [&](const api::WriteIf& command) { belongs_elsewhere(command); },
-            [&](const api::Expire& command) { belongs_elsewhere(command); },
+            [&](const api::Transact& command) { belongs_elsewhere(command); },
+            [&](const api::Expire& expire) {
+              started.kind = expire.kind;
+              started.rows_max = 2;
+              Limit(started, crdt::FirstOf(expire.kind), crdt::EndOf(expire.kind));
+              ReadOn(now, id, started);
+            },
         },
         started.what.command);
 }
 
 void PagedRequests::Increase(Moment now, RequestMap::iterator at, const api::Increment& increment) {
   Request& request = at->second;
+  constexpr std::uint64_t kSecondsAheadMax = 24 * 3600;
+  if (crdt::GenerationOf(crdt::OwnerOf(increment.contributor)) >
+      request.now_ms / 1000 + kSecondsAheadMax) {
+    return End(at,
+               Refused(api::Status::kBadRequest,
+                       "the generation of this id is yet to come; it is the seconds since 1970"));
+  }
   local::PutOrder order = WriteOf(now, request, request.what.row.element);
   if (increment.contributor.empty()) {
     order.cell = crdt::CellWrite{increment.by, {}, false};
@@ -158,6 +178,7 @@ void PagedRequests::ReadOn(Moment now, std::uint64_t id, Request& request) {
   order.r = request.replicas;
   order.timeout = std::max(request.deadline - now.monotonic, Duration{1});
   order.with_seen = request.sees;
+  if (!request.life) order.life = request.start + crdt::LifeElement(request.kind);
   steps_.emplace(order.ticket.value, id);
   coordinator_.ReadRange(now, std::move(order));
 }
@@ -174,9 +195,50 @@ void PagedRequests::OnRange(Moment now, local::RangeOutcome outcome) {
   }
   request.after = std::max(request.after, outcome.end.after);
   (request.backward ? request.to : request.from) = outcome.next;
+  if (!request.life) TakeLife(request, std::move(outcome.life));
+  for (const local::StoredRow& row : outcome.rows)
+    request.written = std::max(request.written, row.row.MaxStamp());
   if (request.lister) return AddToList(now, at, outcome);
   if (request.counts) return AddToSum(now, at, outcome);
-  ClearPage(now, at, outcome);
+  request.clears ? ClearPage(now, at, outcome) : ExpireIfThere(now, at, outcome);
+}
+
+void PagedRequests::TakeLife(Request& request, crdt::Row life) {
+  request.horizon_ms = crdt::LifeOf(life).HorizonAt(request.now_ms);
+  request.presence.Shows(crdt::LifeElement(request.kind), life);
+  if (request.lister) request.lister->SetLife(crdt::LifeOf(life));
+  request.life = std::move(life);
+}
+
+void PagedRequests::ExpireIfThere(Moment now, RequestMap::iterator at,
+                                  const local::RangeOutcome& page) {
+  Request& request = at->second;
+  const bool is_there = std::ranges::any_of(page.rows, [&](const local::StoredRow& row) {
+    return request.presence.Shows(crdt::ElementOf(row.key), row.row);
+  });
+  request.rows_max = kRowsAtOnce;
+  if (!is_there && !page.next.empty()) return ReadOn(now, at->first, request);
+  const api::Expire& expire = *api::WriteIn<api::Expire>(request.what.command);
+  if (is_there == expire.if_empty) return End(at, Refused(api::Status::kNotFound, {}));
+  const crdt::NewEnd end{expire.expires_in_ms == 0 ? 0 : request.now_ms + expire.expires_in_ms,
+                         expire.rule};
+  if (!end.Follows(crdt::LifeOf(*request.life).EndAt(request.now_ms))) return End(at, {});
+  WriteLife(now, at, end.expires_ms, AnswerWith({}));
+}
+
+void PagedRequests::WriteLife(Moment now, RequestMap::iterator at, std::uint64_t end_ms,
+                              api::ClientAnswer answer) {
+  if (!MayWrite(at)) return;
+  Request& request = at->second;
+  crdt::WriteRequest write = crdt::EndOfLife(crdt::LifeOf(*request.life), end_ms, request.now_ms);
+  local::PutOrder order = WriteOf(now, request, crdt::LifeElement(request.kind));
+  order.value = std::move(write.value);
+  order.expires_ms = write.expires_ms;
+  order.observed.emplace(*std::exchange(request.life, std::nullopt));
+  order.yields = request.clears || api::WriteIn<api::Expire>(request.what.command)->if_empty;
+  request.answer = std::move(answer);
+  steps_.emplace(order.ticket.value, at->first);
+  coordinator_.Put(now, std::move(order));
 }
 
 void PagedRequests::AddToList(Moment now, RequestMap::iterator at,
@@ -202,15 +264,38 @@ void PagedRequests::AddToList(Moment now, RequestMap::iterator at,
 void PagedRequests::AddToSum(Moment now, RequestMap::iterator at, const local::RangeOutcome& page) {
   Request& request = at->second;
   for (const local::StoredRow& row : page.rows) {
-    const crdt::Cell cell = crdt::CellOf(row.row);
-    request.sum = crdt::AddWithinBounds(request.sum, cell.Value());
-    request.is_live |= cell.IsLive();
+    const ByteView owner = crdt::ElementOf(row.key).substr(request.what.row.element.size());
+    request.sum.Add(owner, row.row, request.horizon_ms);
   }
   if (!page.next.empty()) return ReadOn(now, at->first, request);
-  if (!request.is_live && !request.has_increased) {
+  const std::optional<std::int64_t> sum = request.sum.Value();
+  if (!sum && !request.has_increased) {
     return End(at, Refused(api::Status::kNotFound, {}));
   }
-  End(at, AnswerWith(std::to_string(request.sum)));
+  End(at, AnswerWith(std::to_string(sum.value_or(0))));
+}
+
+std::optional<local::PutOrder> PagedRequests::DeleteOf(Moment now, Request& request,
+                                                       const crdt::Element& name,
+                                                       const local::StoredRow& row) const {
+  const ByteView element = crdt::ElementOf(row.key);
+  if (name.IsCell() && !request.presence.Shows(element, row.row)) return std::nullopt;
+  local::PutOrder order = WriteOf(now, request, Bytes(element));
+  if (name.owner == crdt::kFoldOwner) {
+    const crdt::Fold fold = crdt::FoldOf(row.row);
+    if (Observed(row.row, request.seen).empty() && fold.last_ms >= request.began_ms)
+      return std::nullopt;
+    order.cell = crdt::CellWrite{0, {}, true};
+    order.fold = crdt::Fold{.deleted = fold.complete};
+  } else if (name.IsCell()) {
+    order.cell = crdt::CellWrite{0, ObservedCell(row.row, request.seen), true};
+    if (!order.cell->reached.IsLive()) return std::nullopt;
+  } else {
+    order.only = Observed(row.row, request.seen);  // also what has ended, for that may be put off
+    if (order.only.empty()) return std::nullopt;
+    order.observed.emplace(row.row);  // this node's own copy may lack what others showed
+  }
+  return order;
 }
 
 void PagedRequests::ClearPage(Moment now, RequestMap::iterator at,
@@ -220,13 +305,11 @@ void PagedRequests::ClearPage(Moment now, RequestMap::iterator at,
   request.sees = false;
   std::vector<local::PutOrder> orders;
   for (const local::StoredRow& row : page.rows) {
-    Bytes element = row.key.substr(request.start.size());
-    const std::optional<crdt::Element> name = crdt::ParseElement(element);
-    if (!name) continue;
-    const std::vector<crdt::Dot> observed = Observed(row.row, request.seen);
-    const crdt::Cell cell = name->IsCell() ? ObservedCell(row.row, request.seen) : crdt::Cell{};
-    if (observed.empty() || (name->IsCell() && !cell.IsLive())) continue;
-    if (request.last_cleared != name->name) {
+    const std::optional<crdt::Element> name = crdt::ParseElement(crdt::ElementOf(row.key));
+    std::optional<local::PutOrder> order = name ? DeleteOf(now, request, *name, row) : std::nullopt;
+    if (!order) continue;
+    const bool has_ended = EpochMilliseconds(row.row.MaxStamp().wall()) < request.horizon_ms;
+    if (request.last_cleared != name->name && !has_ended) {
       if (HasClearedEnough(request)) {
         request.from = row.key;  // the next page begins here
         break;
@@ -234,13 +317,7 @@ void PagedRequests::ClearPage(Moment now, RequestMap::iterator at,
       ++request.cleared.removed;
       request.last_cleared = name->name;
     }
-    local::PutOrder& order = orders.emplace_back(WriteOf(now, request, std::move(element)));
-    if (name->IsCell()) {
-      order.cell = crdt::CellWrite{0, cell, true};
-    } else {
-      order.only = observed;
-      order.observed.emplace(row.row);  // this node's own copy may lack what others showed
-    }
+    orders.push_back(*std::move(order));
   }
   if (!orders.empty() && !MayWrite(at)) return;
   request.writing = orders.size();
@@ -274,8 +351,15 @@ void PagedRequests::GoOnClearing(Moment now, RequestMap::iterator at) {
     return ReadOn(now, at->first, request);
   }
   if (!request.from.empty()) {
-    request.cleared.next =
-        Encode(ClearPlace{request.from.substr(request.start.size()), std::move(request.seen)});
+    request.cleared.next = Encode(ClearPlace{request.from.substr(request.start.size()),
+                                             std::move(request.seen), request.began_ms});
+  }
+  // What is added from now on begins without an end, unless that was given since.
+  const bool is_whole = request.kind == api::Kind::kCounter || request.what.row.element.empty();
+  const bool has_end = crdt::LifeOf(*request.life).EndAt(request.now_ms) != 0;
+  if (is_whole && has_end && request.from.empty() &&
+      !Observed(*request.life, request.seen).empty()) {
+    return WriteLife(now, at, 0, AnswerWith(Encode(request.cleared)));
   }
   End(at, AnswerWith(Encode(request.cleared)));
 }
@@ -287,6 +371,11 @@ bool PagedRequests::OnWritten(Moment now, const local::Outcome& outcome) {
   if (at == requests_.end()) return true;
   Request& request = at->second;
   const bool done = outcome.status == local::OutcomeStatus::kDone;
+  if (request.answer) {
+    End(at, done ? *request.answer
+                 : AnswerOf(now.wall, outcome, Shown::kNothing, ring_.topology(), signer_));
+    return true;
+  }
   if (request.counts) {
     OnIncreased(now, at, outcome);
     return true;
@@ -333,6 +422,10 @@ local::PutOrder PagedRequests::WriteOf(Moment now, const Request& request, Bytes
 // A deletion that fails on a later page has removed what was on those before.
 void PagedRequests::End(RequestMap::iterator at, api::ClientAnswer answer) {
   answer.maybe |= answer.status != api::Status::kOk && at->second.cleared.removed != 0;
+  const Request& request = at->second;
+  if (request.life) answer.expires_in_ms = crdt::LifeOf(*request.life).LeftAt(request.now_ms);
+  answer.written_ms = EpochMilliseconds(request.written.wall());
+  answer.generation = request.now_ms / 1000;
   ended_.push_back({at->first, std::move(answer), at->second.after});
   requests_.erase(at);
 }

@@ -5,6 +5,7 @@
 //     GetCounter  ──> pages of cells ──> their sum
 //     Increment   ──> a write of one cell ──> as GetCounter
 //     Clear       ──> a page ──> a write for each row that had something then ──> Cleared
+//     Expire      ──> pages, until something is there ──> a write of the life
 //
 // Deleting names dots. `next` of the first page carries what a quorum had seen when it began, so
 // later pages, and a page that is tried again, remove nothing that was added since. A cell has no
@@ -19,6 +20,7 @@
 
 #include "api/answer.h"
 #include "base/ports.h"
+#include "crdt/types/presence.h"
 #include "local/coordinator/coordinator.h"
 #include "node/element_lister.h"
 #include "node/ended_request.h"
@@ -34,7 +36,7 @@ class PagedRequests {
                 Tickets& tickets)
       : ring_(ring), coordinator_(coordinator), signer_(signer), tickets_(tickets) {}
 
-  // Of a List, GetCounter, Clear or Increment.
+  // Of a List, GetCounter, Clear, Increment, or the Expire of a set, map or counter.
   void Start(Moment now, std::uint64_t id, KeyRequest request, Instant deadline);
   void OnRange(Moment now, local::RangeOutcome outcome);
   // False when the write was none of these requests'.
@@ -57,15 +59,23 @@ class PagedRequests {
     std::uint32_t rows_max = kRowsAtOnce;
     BatchId after;
 
+    crdt::Kind kind = crdt::Kind::kRegister;
+    std::uint64_t now_ms = 0;       // all pages are read as of one moment
+    std::optional<crdt::Row> life;  // and by the life that came with the first
+    std::uint64_t horizon_ms = 0;
+    crdt::Presence presence;
+    crdt::Stamp written;                      // the latest so far
+    std::optional<api::ClientAnswer> answer;  // to be given once the life is written
+
     std::optional<ElementLister> lister;
     bool counts = false;         // sums cells up
     bool has_increased = false;  // and that is done, whatever becomes of the sum
-    bool is_live = false;
-    std::int64_t sum = 0;
+    crdt::CounterSum sum;
 
     bool clears = false;
     bool sees = false;  // the next page is to say what was seen
     crdt::SeenVector seen;
+    std::uint64_t began_ms = 0;  // the first page of the deletion
     api::Cleared cleared;
     std::optional<Bytes> last_cleared;  // its name: a field may be many rows
     std::size_t writing = 0;
@@ -83,6 +93,13 @@ class PagedRequests {
   void AddToList(Moment now, RequestMap::iterator at, const local::RangeOutcome& page);
   void AddToSum(Moment now, RequestMap::iterator at, const local::RangeOutcome& page);
   void ClearPage(Moment now, RequestMap::iterator at, const local::RangeOutcome& page);
+  // Nothing when the deletion has seen nothing of the row.
+  std::optional<local::PutOrder> DeleteOf(Moment now, Request& request, const crdt::Element& name,
+                                          const local::StoredRow& row) const;
+  static void TakeLife(Request& request, crdt::Row life);
+  void ExpireIfThere(Moment now, RequestMap::iterator at, const local::RangeOutcome& page);
+  void WriteLife(Moment now, RequestMap::iterator at, std::uint64_t end_ms,
+                 api::ClientAnswer answer);
   static bool HasClearedEnough(const Request& request);
   static bool IsOne(const Request& request);
   static const api::Clear& ClearOf(const Request& request);

@@ -18,6 +18,7 @@ std::string_view LabelOf(const api::KeyCommand& command) {
                    [](const api::Put&) { return std::string_view("put"); },
                    [](const api::Delete&) { return std::string_view("delete"); },
                    [](const api::WriteIf&) { return std::string_view("write_if"); },
+                   [](const api::Transact&) { return std::string_view("transaction"); },
                },
                command);
 }
@@ -25,6 +26,7 @@ std::string_view LabelOf(const api::KeyCommand& command) {
 std::string_view LabelOf(const api::ManyKeysCommand& command) {
   return std::visit(Overloaded{
                         [](const api::ListKeys&) { return std::string_view("list_keys"); },
+                        [](const api::ReadChanges&) { return std::string_view("changes"); },
                         [](const api::Batch&) { return std::string_view("batch"); },
                     },
                     command);

@@ -48,10 +48,12 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
       partition_handoff_(ring_, turn_, replica_, options_.partition_handoff),
       budget_(replica_, stable_cut_, view_change_, options_.gauge, log),
       feed_(ring_, turn_, replica_),
-      clients_(options_, ring_, turn_, coordinator_, batches_, liveness_, signer),
+      clients_(options_, ring_, turn_, coordinator_, batches_, liveness_, journal_, signer),
       log_(log) {
   const auto note = [this](const Bytes& storage_key, const crdt::Row& row) {
     loser_sweeper_.OnRow(storage_key, row);
+    type_sweeper_.OnCell(storage_key);
+    type_sweeper_.OnLife(now_, storage_key, row);
   };
   audit_.WatchRows(note);
   trimmer_.collector().Watch(note);
@@ -64,6 +66,7 @@ void RingNode::Start(Moment now) {
   view_change_.SetAbstains(true);  // until it is known that this disk remembers its votes
   partition_handoff_.Load();
   replica_.Start();
+  journal_.Load(now);
   hints_.Load();
   last_words_.Load();
   voter_.Load(now);
@@ -81,6 +84,7 @@ void RingNode::BeginWhenJudged(Moment now) {
 void RingNode::Begin(Moment now) {
   begun_ = true;
   if (disk_check_.must_fill()) {
+    journal_.Renew();
     for (const crdt::PartitionKey key : replica_.log().partitions()) {
       replica_.log().MarkIncomplete(key);
       voter_.LoseVotes(key);
@@ -101,6 +105,7 @@ void RingNode::Begin(Moment now) {
   bootstrap_.Follow(now);
   refill_.Start(replica_.actor());
   stable_cut_.Start(now);
+  lines_.Start(now);
   learner_.Follow(now);
   log_.Write(Severity::kInfo, "started as " + ToString(replica_.actor()) + ", holding " +
                                   std::to_string(replica_.log().partitions().size()) +
@@ -206,6 +211,12 @@ auto RingNode::ForClients(Moment now, ProcessId from) {
       [=, this](local::Forwarded& m) { clients_.OnForwarded(now, from, std::move(m)); },
       [=, this](const local::ForwardRefused& m) { clients_.OnForwardRefused(now, from, m); },
       [=, this](const local::HeldEverywhere& m) { coordinator_.OnHeldEverywhere(m); },
+      [=, this](const local::JournalRead& m) {
+        if (const auto page = journal_.Read(m)) turn_.Send(from, Pack(*page), turn_.Barrier());
+      },
+      [=, this](local::JournalPage& m) {
+        clients_.OnJournalPage(now, {from.number}, std::move(m));
+      },
       [=, this](local::Notify& m) { broadcasts_.OnNotify(now, from, std::move(m)); },
       [=, this](local::Notified& m) { broadcasts_.OnNotified(from, std::move(m)); },
       [=, this](const local::FeedOrder& m) { OnFeedOrder(now, from, m); },
@@ -298,6 +309,7 @@ auto RingNode::ForCollection(Moment now, ProcessId from) {
       [=, this](const local::FillElsewhere& m) { sender_.OnAsk(from, m); },
       [=, this](local::FilledElsewhere& m) { refill_.OnRows(now, m.peer, m.answer); },
       [=, this](const local::CaughtUp& m) { budget_.OnCaughtUp(now, m); },
+      [=, this](const local::LineCall& m) { lines_.OnCall(now, m); },
   };
 }
 
@@ -337,7 +349,10 @@ void RingNode::Serve(Moment now, Request request) {
                    clients_.Serve(now, request.tag, std::move(on_key));
                  },
                  [&](api::ManyKeysCommand& many) {
-                   meter_.Begin(now.monotonic, request.tag, LabelOf(many));
+                   // Waiting for a change is not slowness, by which fills would be throttled.
+                   if (!std::holds_alternative<api::ReadChanges>(many)) {
+                     meter_.Begin(now.monotonic, request.tag, LabelOf(many));
+                   }
                    clients_.ServeMany(now, request.tag, std::move(many));
                  },
                  [&](const api::AdminCommand& admin) { Administer(request.tag, admin); },
@@ -345,15 +360,22 @@ void RingNode::Serve(Moment now, Request request) {
              *command);
 }
 
+auto RingNode::ForBackups(RequestTag tag) {
+  const auto reply = [tag, this](const api::ClientAnswer& answer) {
+    turn_.Reply(tag, api::EncodeAnswer(answer),
+                answer.status == api::Status::kOk ? turn_.Barrier() : BatchId{});
+  };
+  return Overloaded{
+      [=, this](const api::ReadBackup& m) { reply(backups_.Read(m)); },
+      [=, this](const api::RestoreBackup& m) { reply(backups_.Restore(m)); },
+  };
+}
+
 void RingNode::Administer(RequestTag tag, const api::AdminCommand& command) {
   const auto reply = [&](const api::ClientAnswer& answer) {
     turn_.Reply(tag, api::EncodeAnswer(answer));
   };
-  const auto show = [&](Bytes value) {
-    api::ClientAnswer answer;
-    answer.values = {std::move(value)};
-    reply(answer);
-  };
+  const auto show = [&](Bytes value) { reply({.values = {std::move(value)}}); };
   const auto if_member = [&](const auto& answer) {
     if (ring_.IsKnown() && ring_.HasSelf()) return reply(answer());
     reply(Refused(api::Status::kUnavailable, "this node is not part of the ring"));
@@ -397,6 +419,7 @@ void RingNode::Administer(RequestTag tag, const api::AdminCommand& command) {
             reply({});
           },
           [&](const api::PlanTopology& m) { reply(PlanAnswer(view_change_.view(), m.file)); },
+          ForBackups(tag),
           [&](const api::GetHotKeys&) {
             show(HotKeysJson(ring_.topology().NameOf(ring_.self()), ring_.topology(),
                              clients_.hot_keys(), now_.monotonic));

@@ -39,6 +39,7 @@
 #include "local/transfer/partition_receiver.h"
 #include "local/transfer/partition_refill.h"
 #include "local/transfer/partition_sender.h"
+#include "node/backup_service.h"
 #include "node/broadcasts.h"
 #include "node/client_service.h"
 #include "node/machine_options.h"
@@ -73,6 +74,7 @@ class RingNode final : public Machine {
   const local::Liveness& liveness() const { return liveness_; }
   // Writes kept here for primaries that could not be had.
   std::uint64_t hint_count() const { return hints_.total().rows(); }
+  const local::TypeSweeper& type_sweeper() const { return type_sweeper_; }
   const local::Audit& audit() const { return audit_; }
   const topology::Ring& ring() const { return ring_; }
 
@@ -102,6 +104,7 @@ class RingNode final : public Machine {
   void BeginWhenJudged(Moment now);
   void Begin(Moment now);
   void Administer(RequestTag tag, const api::AdminCommand& command);
+  auto ForBackups(RequestTag tag);
   // All parts, and the machine itself.
   api::Report Describe() const;
   void DescribeSelf(api::Report& report) const;
@@ -134,19 +137,30 @@ class RingNode final : public Machine {
   local::StableCut stable_cut_{ring_, turn_, replica_, hints_, trimmer_, options_.stable_cut};
   local::CutBudget budget_;
   local::LoserSweeper loser_sweeper_{ring_, replica_, coordinator_, options_.losers};
+  local::Lines lines_{turn_, replica_, hints_, voter_, options_.line_beat};
+  local::TypeSweeper type_sweeper_{turn_, replica_, coordinator_, lines_, options_.sweeps};
   wan::GatewayFeed feed_;
   wan::LastWordStore last_words_{turn_};
+  local::ChangeJournal journal_{turn_, replica_, options_.chance};
+  BackupService backups_{turn_, replica_};
   ClientService clients_;
   Broadcasts broadcasts_{ring_, turn_, liveness_};
   RequestMeter meter_;
   RegionReadiness region_readiness_;
   // Each event goes through them in this order: what is held here, then who serves from it.
-  const std::vector<local::Part*> parts_{
-      &disk_check_, &partition_handoff_, &receiver_,      &sender_,      &bootstrap_,
-      &catch_up_,   &detector_,          &coordinator_,   &learner_,     &batches_,
-      &clients_,    &handoff_,           &audit_,         &view_change_, &meter_,
-      &trimmer_,    &stable_cut_,        &loser_sweeper_, &broadcasts_,  &refill_,
-      &budget_};
+  const std::vector<local::Part*> parts_{&disk_check_,   &partition_handoff_,
+                                         &receiver_,     &sender_,
+                                         &bootstrap_,    &catch_up_,
+                                         &detector_,     &coordinator_,
+                                         &learner_,      &batches_,
+                                         &clients_,      &handoff_,
+                                         &audit_,        &view_change_,
+                                         &meter_,        &trimmer_,
+                                         &stable_cut_,   &loser_sweeper_,
+                                         &broadcasts_,   &refill_,
+                                         &budget_,       &lines_,
+                                         &type_sweeper_, &journal_,
+                                         &backups_};
   Log& log_;
   Moment now_;  // of the latest event
   bool begun_ = false;

@@ -46,28 +46,26 @@ bool ConditionalWrite::IsMet(const crdt::Row& row) const {
   return false;
 }
 
-local::BatchDecision ConditionalWrite::Decide(const crdt::Row& row) const {
+local::BatchDecision ConditionalWrite::Decide(const crdt::Row& stored,
+                                              const crdt::Life& life) const {
+  const crdt::Row row = crdt::WithoutEnded(stored, life.HorizonAt(now_ms_));
   if (!IsMet(row)) return {false, {}};
   const bool is_gone = !write_.value && ValuesOf(row).empty();
   if (is_gone) return {true, {}};
   const std::uint64_t expires_ms = write_.expires_in_ms == 0 ? 0 : now_ms_ + write_.expires_in_ms;
-  return {true, {{0, write_.value, expires_ms}}};
+  local::BatchWrite write{0, write_.value, expires_ms};
+  if (EpochMilliseconds(life.Begin().wall()) > now_ms_) {
+    write.stamp = {std::max(life.Begin(), stored.MaxStamp()).packed + 1};
+  }
+  return {true, {std::move(write)}};
 }
 
-api::ClientAnswer ConditionalWrite::AnswerTo(const local::BatchOutcome& outcome,
-                                             const Signer& signer) const {
+api::ClientAnswer FailureOf(const local::BatchOutcome& outcome) {
   using local::BatchStatus;
   api::ClientAnswer answer;
   switch (outcome.status) {
-    case BatchStatus::kDone: break;
-    case BatchStatus::kNotMet:
-      answer =
-          Refused(api::Status::kPreconditionFailed,
-                  write_.condition == api::Condition::kAbsent    ? "there is a value already"
-                  : write_.condition == api::Condition::kPresent ? "there is no value"
-                                                                 : "it has changed since; read "
-                                                                   "it again");
-      break;
+    case BatchStatus::kDone:
+    case BatchStatus::kNotMet: break;
     case BatchStatus::kTimedOut:
       answer = Refused(api::Status::kTimeout,
                        outcome.maybe ? "too few primaries answered in time; it may have been "
@@ -87,9 +85,27 @@ api::ClientAnswer ConditionalWrite::AnswerTo(const local::BatchOutcome& outcome,
       break;
   }
   answer.maybe = outcome.maybe;
+  return answer;
+}
+
+api::ClientAnswer ConditionalWrite::AnswerTo(const local::BatchOutcome& outcome,
+                                             const Signer& signer) const {
+  using local::BatchStatus;
+  api::ClientAnswer answer = FailureOf(outcome);
+  if (outcome.status == BatchStatus::kNotMet) {
+    answer = Refused(api::Status::kPreconditionFailed,
+                     write_.condition == api::Condition::kAbsent    ? "there is a value already"
+                     : write_.condition == api::Condition::kPresent ? "there is no value"
+                                                                    : "it has changed since; read "
+                                                                      "it again");
+  }
   const bool is_judged =
       outcome.status == BatchStatus::kDone || outcome.status == BatchStatus::kNotMet;
-  if (is_judged && write_.returns_before) answer.values = ValuesOf(outcome.before.front());
+  if (is_judged && write_.returns_before) {
+    const crdt::Life life =
+        outcome.before.size() > 1 ? crdt::LifeOf(outcome.before[1]) : crdt::Life{};
+    answer.values = ValuesOf(crdt::WithoutEnded(outcome.before.front(), life.HorizonAt(now_ms_)));
+  }
   const bool shows_context = outcome.status == BatchStatus::kDone ||
                              (outcome.status == BatchStatus::kNotMet && write_.returns_before);
   if (shows_context && !outcome.after.front().context.empty()) {

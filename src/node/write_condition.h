@@ -15,10 +15,14 @@
 #include "api/command.h"
 #include "base/ports.h"
 #include "crdt/context_token.h"
+#include "crdt/types/life.h"
 #include "crdt/types/types.h"
 #include "local/ordered/ordered_batch.h"
 
 namespace meridian::node {
+
+// What a client is told of an ordered batch that could not be judged; kOk if it was.
+api::ClientAnswer FailureOf(const local::BatchOutcome& outcome);
 
 class ConditionalWrite {
  public:
@@ -26,8 +30,9 @@ class ConditionalWrite {
   ConditionalWrite(WallTime now, api::WriteIf write, std::optional<crdt::ContextToken> read,
                    crdt::Type type);
 
-  local::BatchDecision Decide(const crdt::Row& row) const;
-  // Requires the outcome of an order whose only key is the command's.
+  // `life`: of the map, if the row is a field.
+  local::BatchDecision Decide(const crdt::Row& stored, const crdt::Life& life = {}) const;
+  // Requires the outcome of an order whose keys are the command's and, of a field, its map's life.
   api::ClientAnswer AnswerTo(const local::BatchOutcome& outcome, const Signer& signer) const;
 
  private:

@@ -1,6 +1,7 @@
 #include "sim/order_workload.h"
 
 #include "base/peer_clock.h"
+#include "sim/world/sim_programs.h"
 
 namespace meridian::sim {
 namespace {
@@ -58,7 +59,7 @@ api::WriteIf OrderWorkload::Draw(const Client& client, OrderOp& op) {
   op.condition = kind < 2 ? api::Condition::kAlways : api::Condition::kAbsent;
   if (deletes) op.condition = api::Condition::kAlways;
   api::WriteIf command;
-  if (kind >= 5 && known != client.known.end()) {
+  if (kind >= 5 && known != client.known.end() && !known->second.context.empty()) {
     op.condition = api::Condition::kUnchanged;
     op.expected = known->second.value;
     command.context = known->second.context;
@@ -85,7 +86,10 @@ void OrderWorkload::Send(std::size_t client, std::size_t op, const api::WriteIf&
   cluster_.queue().After(patience, [this, client, op] { End(client, op, nullptr); });
   if (random_.Chance(loss_)) return;
   cluster_.queue().After(DrawUpTo(random_, 1), [this, client, op, node, command] {
-    cluster_.Ask(node, command, [this, client, op](const api::ClientAnswer& answer) {
+    const bool is_inside = command.context.empty() && op % 3 == 0;
+    const api::Command sent = is_inside ? api::Command(InTransaction(command)) : command;
+    cluster_.Ask(node, sent, [this, client, op, is_inside](const api::ClientAnswer& told) {
+      const api::ClientAnswer answer = is_inside ? AnswerInside(told) : told;
       if (random_.Chance(loss_)) return;
       cluster_.queue().After(DrawUpTo(random_, 1),
                              [this, client, op, answer] { End(client, op, &answer); });

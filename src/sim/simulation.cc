@@ -32,8 +32,15 @@ using std::chrono::seconds;
 
 constexpr Duration kPoll = std::chrono::milliseconds(995);
 
-ClusterOptions DrawOptions(Random& random, Plant plant) {
+// In one run of three counters are folded as soon as they can be, and in the others never.
+bool Sweeps(std::uint64_t seed, Plant plant) {
+  return HashOf("sweeps", seed) % 3 == 0 || plant == Plant::kCloseInOneRound;
+}
+
+ClusterOptions DrawOptions(Random& random, Plant plant, bool sweeps) {
   ClusterOptions options;
+  options.folds = {sweeps ? 2 : SIZE_MAX, 1};
+  options.line_beat = std::chrono::milliseconds(200);
   options.topology = MakeTopology(DrawShape(random));
   options.checkpoint_interval = seconds(random.Between(1, 10));
   options.beats_per_held_dots = random.Between(2, 6);
@@ -44,7 +51,8 @@ ClusterOptions DrawOptions(Random& random, Plant plant) {
   options.audit.settle = std::chrono::milliseconds(300);
   options.audit.rebuild.rows_per_step = 20;
   // Else what a primary lacks is there within a second, and hardly ever read before.
-  if (plant == Plant::kCountOneLayout) options.catch_up_interval = seconds(20);
+  if (plant == Plant::kCountOneLayout || plant == Plant::kCloseInOneRound)
+    options.catch_up_interval = seconds(20);
   return options;
 }
 
@@ -90,12 +98,13 @@ std::string Describe(const topology::Topology& topology, const WorkloadOptions& 
          " keys a namespace; ";
 }
 
-std::int64_t WorthOf(const crdt::Row& row) {
-  return crdt::CellOf(row).Value();
+std::int64_t WorthOf(const crdt::Row& row, std::uint64_t horizon_ms) {
+  return crdt::CellOf(row, horizon_ms).Value();
 }
 
 // A planted bug: concurrent versions are states of one cell, and no parts of it.
-std::int64_t SumOfVersions(const crdt::Row& row) {
+std::int64_t SumOfVersions(const crdt::Row& row, std::uint64_t horizon_ms) {
+  if (horizon_ms != 0) return WorthOf(row, horizon_ms);
   std::int64_t sum = 0;
   for (const crdt::Version& version : row.versions) {
     if (version.value) sum += OrStop(crdt::DecodeCell(*version.value)).Value();
@@ -116,7 +125,7 @@ class Run {
         absence_(DrawAbsence(Random(HashOf("absence", seed)))),
         cluster_options_(
             WithRoomFor(absence_.is_on() || member_changes_.is_on() || region_changes_.is_on(),
-                        DrawOptions(random_, options.plant))),
+                        DrawOptions(random_, options.plant, Sweeps(seed, options.plant)))),
         workload_options_(DrawWorkload(random_)),
         fault_options_(DrawFaults(random_)),
         dots_(cluster_options_.topology.partition_bits, violations_),
@@ -134,6 +143,8 @@ class Run {
         regions_(cluster_, region_changes_, Random(HashOf("comer", seed)), violations_),
         away_(cluster_, absence_, Random(HashOf("away", seed))) {
     cluster_.network().SetRate(link_rate_);
+    const bool clocks_agree = fault_options_.clock_steps.every == Duration{} && !absence_.is_on();
+    if (Sweeps(seed, options.plant) && clocks_agree) type_workload_.GiveEnds();
     if (!member_changes_.is_on() && !absence_.is_on()) return;
     workload_.ExpectRepeats();
     type_workload_.ExpectRepeats();
@@ -203,6 +214,7 @@ class Run {
     if (auto complaint = ComplaintOfOwners(cluster_)) return complaint;
     if (auto difference = DifferenceOfReplicas(cluster_)) return difference;
     if (auto complaint = away_.Complaint()) return complaint;
+    if (auto complaint = ComplaintOfSweeps(cluster_)) return complaint;
     if (auto complaint = ComplaintOfLogs(cluster_)) return complaint;
     if (auto complaint = ComplaintOfDeleted(cluster_)) return complaint;
     return ComplaintOfFigures(cluster_);

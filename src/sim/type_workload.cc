@@ -4,6 +4,7 @@
 #include "api/request_rules.h"
 #include "base/fail_stop.h"
 #include "base/peer_clock.h"
+#include "sim/world/sim_programs.h"
 
 namespace meridian::sim {
 namespace {
@@ -20,9 +21,9 @@ Duration DrawMilliseconds(Random& random, std::uint64_t most) {
   return Duration(static_cast<Duration::rep>(random.Below(most * 1000 + 1)));
 }
 
-Bytes NameOfClient(std::size_t client) {
-  return "0.client-" + std::to_string(client);
-}
+constexpr ByteView kOfClient = ".client-";
+// Clocks that never step are less apart.
+constexpr Duration kClocksApart = std::chrono::seconds(1);
 
 api::KeyCommand CommandOf(const TypeOp& op, api::OnKey on, std::uint32_t page, bool returns) {
   switch (op.kind) {
@@ -31,6 +32,12 @@ api::KeyCommand CommandOf(const TypeOp& op, api::OnKey on, std::uint32_t page, b
                       op.of == crdt::Kind::kMap ? "field " + std::to_string(op.id) : Bytes(),
                       {}};
     case TypeOpKind::kDelete:
+      if (op.ttl != Duration{}) {
+        return api::Expire{{on.space, on.key, on.options},
+                           static_cast<std::uint64_t>(Milliseconds(op.ttl)),
+                           api::EndRule::kAlways,
+                           op.of};
+      }
       if (op.of == crdt::Kind::kSet && !op.element.empty()) return api::Delete{std::move(on), {}};
       return api::Clear{std::move(on), op.of, {}, page};
     case TypeOpKind::kIncrement: break;
@@ -78,6 +85,7 @@ void TypeWorkload::Begin(std::size_t client) {
   op.id = attempt.op;
   op.region = clients_[client].region;
   DrawWhat(op);
+  if (gives_ends_ && random_.OneIn(3)) DrawEnd(op);
   if (op.kind == TypeOpKind::kIncrement) DrawContributor(client, op);
   const api::RequestOptions options = DrawOptions();
   op.copies = api::ReplicasAsked(options, ReplicasIn(op.region));
@@ -85,6 +93,9 @@ void TypeWorkload::Begin(std::size_t client) {
   const auto page = static_cast<std::uint32_t>(random_.Between(1, 3));
   attempt.command =
       CommandOf(op, {op.key.first, op.key.second, options, op.element}, page, random_.OneIn(2));
+  if (op.contributor.empty() && options.level == api::Level::kLocalQuorum && random_.OneIn(4)) {
+    attempt.command = InTransaction(attempt.command);
+  }
   op.invoked = cluster_.queue().now();
   tries_.push_back(0);
   ++busy_;
@@ -114,17 +125,31 @@ void TypeWorkload::DrawWhat(TypeOp& op) {
   if (op.kind == TypeOpKind::kDelete && random_.OneIn(4)) op.element.clear();
 }
 
+void TypeWorkload::DrawEnd(TypeOp& op) {
+  if (op.kind == TypeOpKind::kDelete) return;
+  op.key.second = "types-ending";
+  if (!random_.OneIn(3) || !ended_.insert(op.of).second) return;
+  op.kind = TypeOpKind::kDelete;
+  op.element.clear();
+  op.ttl = kClocksApart + DrawMilliseconds(random_, 2000);
+}
+
 void TypeWorkload::DrawContributor(std::size_t client, TypeOp& op) {
   const std::uint64_t kind = random_.Below(4);
   if (kind == 0) return;
+  const WallTime clock = cluster_.at(AnyNode(op)).Now().wall;
+  const Bytes generation = std::to_string(random_.OneIn(4) ? 0 : EpochMilliseconds(clock) / 1000);
   if (kind == 1) {  // an id for this one alone
-    op.contributor = "0.op-" + std::to_string(op.id);
+    op.contributor = generation + ".op-" + std::to_string(op.id);
     op.nth = 1;
     op.total = op.by;
     return;
   }
-  const Contribution& before = clients_[client].contributions[{op.key, op.element}];
-  op.contributor = NameOfClient(client);
+  Contribution& before = clients_[client].contributions[{op.key, op.element}];
+  if (before.name.empty() || random_.OneIn(4)) {
+    before = {0, 0, generation + Bytes(kOfClient) + std::to_string(op.id)};
+  }
+  op.contributor = before.name;
   op.nth = before.nth + 1;
   op.total = before.total + op.by;
 }
@@ -182,7 +207,8 @@ void TypeWorkload::Send(Try attempt) {
   Deliver(attempt, node, [this, attempt](const api::ClientAnswer& answer) {
     if (random_.Chance(loss_)) return;
     cluster_.queue().After(DrawMilliseconds(random_, 1), [this, attempt, answer] {
-      if (IsCurrent(attempt)) OnAnswer(attempt, answer);
+      const bool is_inside = api::WriteIn<api::Transact>(attempt.command) != nullptr;
+      if (IsCurrent(attempt)) OnAnswer(attempt, is_inside ? AnswerInside(answer) : answer);
     });
   });
 }
@@ -225,6 +251,10 @@ void TypeWorkload::OnAnswer(Try attempt, const api::ClientAnswer& answer) {
   }
   op.fate = Fate::kAcked;
   op.message.clear();
+  if (op.ttl != Duration{} && answer.status == api::Status::kNotFound) {
+    op.fate = Fate::kFailed;
+    ended_.erase(op.of);
+  }
   if (!op.contributor.empty() && random_.Chance(again_)) SendOnceMore(attempt);
   Finish(attempt);
 }
@@ -233,10 +263,13 @@ void TypeWorkload::Finish(const Try& attempt) {
   ++tries_[attempt.op];  // whatever still comes is too late
   TypeOp& op = history_[attempt.op];
   op.ended = cluster_.queue().now();
-  if (op.contributor == NameOfClient(attempt.client) && op.may_be_done()) {
-    clients_[attempt.client].contributions[{op.key, op.element}] = {op.nth, op.total};
+  if (op.contributor.find(kOfClient) != Bytes::npos && op.may_be_done()) {
+    clients_[attempt.client].contributions[{op.key, op.element}] = {op.nth, op.total,
+                                                                    op.contributor};
   }
   cluster_.trace().Add(op.ended, "client of types ends " + ToString(op));
+  if (op.ttl != Duration{}) op.ended += op.ttl + kClocksApart;
+  last_end_ = std::max(last_end_, op.ended);
   --busy_;
   Think(attempt.client);
 }

@@ -28,9 +28,11 @@ class TypeWorkload {
   void Start();
   // Nodes may disagree for a moment on who is a primary: any request may be forwarded.
   void ExpectRepeats() { repeats_ = true; }
+  // Requires that no clock steps: sets, maps and counters of "types-ending" are given an end, once.
+  void GiveEnds() { gives_ends_ = true; }
   // No new operations; those that run come to their end.
   void Stop() { stopped_ = true; }
-  bool idle() const { return busy_ == 0; }
+  bool idle() const { return busy_ == 0 && cluster_.queue().now() >= last_end_; }
 
   const TypeHistory& history() const { return history_; }
 
@@ -39,6 +41,7 @@ class TypeWorkload {
   struct Contribution {
     std::uint64_t nth = 0;
     std::int64_t total = 0;
+    Bytes name{};
   };
   struct Client {
     RegionId region;
@@ -56,6 +59,7 @@ class TypeWorkload {
   void Think(std::size_t client);
   void Begin(std::size_t client);
   void DrawWhat(TypeOp& op);
+  void DrawEnd(TypeOp& op);
   void DrawContributor(std::size_t client, TypeOp& op);
   api::RequestOptions DrawOptions();
   std::size_t ReplicasIn(RegionId region) const;
@@ -80,6 +84,9 @@ class TypeWorkload {
   std::vector<Client> clients_;
   std::vector<std::size_t> tries_;  // by op: the number of the try that counts
   std::size_t busy_ = 0;
+  bool gives_ends_ = false;
+  std::set<crdt::Kind> ended_;
+  Instant last_end_{};
   bool stopped_ = false;
   bool repeats_ = false;
 };

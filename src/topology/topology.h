@@ -128,11 +128,12 @@ struct Namespace {
   PlacementId placement;
   Policy policy = Policy::kSiblings;
   Durability durability = Durability::kSync;
-  bool grow_only = false;  // counters refuse to go down, and sets to lose members
+  bool grow_only = false;       // counters refuse to go down, and sets to lose members
+  std::uint32_t changes_s = 0;  // for how long its feed of changes reaches back; 0: it has none
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(id, name, placement, policy, durability, grow_only);
+    archive(id, name, placement, policy, durability, grow_only, changes_s);
     codec::Require(policy <= Policy::kLww, "unknown policy");
     codec::Require(durability <= Durability::kOs, "unknown durability");
   }

@@ -152,6 +152,17 @@ void CompareHolders(const Topology& next, const Placement& was, const Placement&
   }
 }
 
+void CompareSettings(const Namespace& was, const Namespace& is, TopologyPlan& plan) {
+  if (was.changes_s != is.changes_s) {
+    plan.changes.push_back("namespace " + is.name + " keeps its changes for " +
+                           std::to_string(is.changes_s) + " s");
+  }
+  if (was.grow_only != is.grow_only) {
+    plan.changes.push_back("namespace " + is.name +
+                           (is.grow_only ? " only grows from now on" : " may shrink"));
+  }
+}
+
 void ComparePlacements(const Topology& present, const Topology& next, TopologyPlan& plan) {
   for (const Placement& placement : present.placements) {
     if (ById(next.placements, placement.id) != nullptr) continue;
@@ -196,10 +207,7 @@ void ComparePlacements(const Topology& present, const Topology& next, TopologyPl
                                " does not wait for disks any more: a loss of power may take writes "
                                "that were acknowledged");
         }
-        if (was.grow_only != is.grow_only) {
-          plan.changes.push_back("namespace " + is.name +
-                                 (is.grow_only ? " only grows from now on" : " may shrink"));
-        }
+        CompareSettings(was, is, plan);
         if (was.name != is.name) {
           plan.risks.push_back("namespace " + was.name + " is called " + is.name +
                                ": nobody can reach its rows under the former name");

@@ -298,6 +298,7 @@ class Reader {
     space.policy = static_cast<Policy>(map.Choice("policy", {"siblings", "lww"}, 0));
     space.durability = static_cast<Durability>(map.Choice("durability", {"sync", "os"}, 0));
     space.grow_only = map.Choice("grow_only", {"false", "true"}, 0) == 1;
+    space.changes_s = map.Seconds("changes");
     map.Finish();
     topology_.namespaces.push_back(std::move(space));
   }

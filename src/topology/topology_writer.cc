@@ -104,7 +104,9 @@ std::string NamespaceText(const Topology& topology, const Namespace& space) {
          ", placement: " + topology.FindPlacement(space.placement)->name +
          ", policy: " + (space.policy == Policy::kLww ? "lww" : "siblings") +
          ", durability: " + (space.durability == Durability::kOs ? "os" : "sync") +
-         (space.grow_only ? ", grow_only: true" : "") + "}\n";
+         (space.grow_only ? ", grow_only: true" : "") +
+         (space.changes_s == 0 ? "" : ", changes: " + std::to_string(space.changes_s) + "s") +
+         "}\n";
 }
 
 std::string BudgetText(const Limits& limits) {

@@ -199,4 +199,19 @@ std::string Suggestion(const std::string& text, const std::vector<std::string>& 
   return distance(*nearest) <= near_enough ? "; did you mean \"" + *nearest + "\"?" : "";
 }
 
+std::uint32_t YamlMap::Seconds(const std::string& key) {
+  constexpr std::pair<std::string_view, std::uint64_t> kUnits[] = {
+      {"s", 1}, {"m", 60}, {"h", 3600}, {"d", 86400}};
+  const std::string text = Word(key, "a time, such as 24h", "0s");
+  std::uint32_t count = 0;
+  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), count);
+  for (const auto& [unit, seconds] : kUnits) {
+    const bool fits = parsed.ec == std::errc() && count * seconds <= 365 * 86400;
+    if (fits && unit == parsed.ptr) return static_cast<std::uint32_t>(count * seconds);
+  }
+  Complain(LineOf(key), key + " of " + what_ + " is " + Quoted(text) +
+                            "; give up to a year, as 90s, 30m, 24h or 7d");
+  return 0;
+}
+
 }  // namespace meridian::topology

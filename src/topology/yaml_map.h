@@ -48,6 +48,8 @@ class YamlMap {
   std::string Word(const std::string& key, const std::string& hint,
                    std::optional<std::string> otherwise = {});
   std::string Name(const std::string& key);
+  // Of "90s", "30m", "24h" or "7d"; 0 when the key is not there.
+  std::uint32_t Seconds(const std::string& key);
   // The number that the chosen word stands for.
   std::size_t Choice(const std::string& key, const std::vector<std::string>& words,
                      std::size_t otherwise);

@@ -71,4 +71,8 @@ void CutRelay::OnRegionCaughtUp(RegionId region, const RegionCaughtUp& caught_up
   for (const NodeId node : ring_.Nodes()) turn_.Send(ring_.Process(node), message);
 }
 
+void CutRelay::OnRegionLine(RegionId region, const local::LineCall& call) {
+  if (call.from.region == region) Tell({call.to.number}, local::Pack(call));
+}
+
 }  // namespace meridian::wan

@@ -160,6 +160,10 @@ void GatewayNode::FromNode(Moment now, ProcessId from, std::uint64_t view,
             for (auto& [id, remote] : remotes_) remote.OnTrimmed(now, m);
           },
           [&](const local::CutQuestion& m) { cuts_.OnQuestion(from, m, ask); },
+          [&](local::LineCall& m) {
+            const RegionId to = m.to.region;
+            ask(to, RegionLineCall{std::move(m)});
+          },
           [&](local::FillElsewhere& m) {
             ask(m.peer.region, RegionFillRequest{node, {m.peer.number}, std::move(m.request)});
           },
@@ -269,6 +273,7 @@ void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message) {
                  [&](RegionFillRequest& m) { cuts_.OnRegionFill(from.region, std::move(m)); },
                  [&](RegionFillRows& m) { cuts_.OnRegionFill(from.region, std::move(m)); },
                  [&](const RegionCaughtUp& m) { cuts_.OnRegionCaughtUp(from.region, m); },
+                 [&](const RegionLineCall& m) { cuts_.OnRegionLine(from.region, m.call); },
              },
              message);
 }
@@ -589,6 +594,8 @@ api::ClientAnswer GatewayNode::Administer(Moment now, const api::AdminCommand& c
           [&](const api::GetClusterMap&) { answer = NotForGateways(); },
           [&](const api::PlanTopology&) { answer = NotForGateways(); },
           [&](const api::GetHotKeys&) { answer = NotForGateways(); },
+          [&](const api::ReadBackup&) { answer = NotForGateways(); },
+          [&](const api::RestoreBackup&) { answer = NotForGateways(); },
       },
       command);
   return answer;

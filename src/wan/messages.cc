@@ -26,6 +26,7 @@ template struct TaggedCodec<wan::RegionTrimmed>;
 template struct TaggedCodec<wan::RegionFillRequest>;
 template struct TaggedCodec<wan::RegionFillRows>;
 template struct TaggedCodec<wan::RegionCaughtUp>;
+template struct TaggedCodec<wan::RegionLineCall>;
 
 namespace wan {
 

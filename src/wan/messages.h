@@ -277,6 +277,18 @@ struct RegionCutAnswer {
   }
 };
 
+// On its way from a node of one region to a node of another.
+struct RegionLineCall {
+  static constexpr std::uint8_t kNumber = 93;
+
+  local::LineCall call;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(call);
+  }
+};
+
 // Some of the dots that the receiver's region lacks, and that the node `source` has trimmed.
 struct RegionTrimmed {
   static constexpr std::uint8_t kNumber = 89;
@@ -334,7 +346,7 @@ using WanMessage =
                  LayoutRequest, LayoutAnswer, BatchPiece, PiecesWanted, Credit, RootsRequest,
                  RootsAnswer, SumsRequest, SumsAnswer, CopiesRequest, CopiesAnswer, HoldingsRequest,
                  HoldingsAnswer, RescueNotice, FillNotice, RegionCutQuestion, RegionCutAnswer,
-                 RegionTrimmed, RegionFillRequest, RegionFillRows, RegionCaughtUp>;
+                 RegionTrimmed, RegionFillRequest, RegionFillRows, RegionCaughtUp, RegionLineCall>;
 
 template <ListedIn<WanMessage> Message>
 Bytes Pack(const Message& message) {

@@ -242,7 +242,11 @@ std::vector<local::RingMessage> RefillMessages() {
   return {
       local::FillElsewhere{{}, {7, {{1}, {2}}, seen, "after"}},
       local::FilledElsewhere{{}, {.id = 7, .page = local::FillPage{"to", seen, {}, true, seen}}},
-      local::CaughtUp{{2}, {5}}};
+      local::CaughtUp{{2}, {5}},
+      local::LineCall{
+          7, {{1}, Role::kNode, 2}, {{2}, Role::kNode, 3}, {5}, true, 99, {{{{1}, {2}}, {}}}},
+      local::JournalRead{7, {2}, {9, 40}, 100},
+      local::JournalPage{7, {9, 42}, {{"cart", crdt::Kind::kSet, "milk"}}, false, true}};
 }
 
 std::vector<local::RingMessage> CopyMessages() {
@@ -284,7 +288,9 @@ std::vector<wan::WanMessage> WanMessages() {
           wan::RegionTrimmed{{seen}},
           wan::RegionFillRequest{{1}, {2}, {7, seen.key, seen.seen, "after"}},
           wan::RegionFillRows{{2}, {1}, {.id = 7, .page = local::FillPage{"to", seen.seen}}},
-          wan::RegionCaughtUp{{5}}};
+          wan::RegionCaughtUp{{5}},
+          wan::RegionLineCall{local::LineCall{
+              7, {{1}, Role::kNode, 2}, {{2}, Role::kNode, 3}, {5}, true, 99, {{{{1}, {2}}, {}}}}}};
 }
 
 std::vector<wan::WanMessage> AuditMessages() {

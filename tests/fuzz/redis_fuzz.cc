@@ -17,6 +17,8 @@ const std::vector<Bytes> kPipelines = {
     "HELLO 3 AUTH default x SETNAME y\r\nCLIENT REPLY SKIP\r\nMSET a 1 b 2\r\nMGET a b\r\nDEL "
     "a\r\n",
     "SET a 1 KEEPTTL\r\nEXPIRE a 10 NX\r\nPERSIST a\r\nGETEX a PX 100\r\nPEXPIREAT a 1\r\n",
+    "WATCH a\r\nMULTI\r\nINCR a\r\nPING\r\nEXEC\r\nMULTI\r\nDEL a b\r\nSPOP c 2\r\nEXEC\r\n",
+    "EVAL 'return 1' 1 a\r\nSCRIPT LOAD x\r\nRENAME a b\r\nSINTERCARD 2 a b LIMIT 1\r\n",
     "PUBLISH a b\r\nPUBSUB NUMSUB a b\r\nPUBSUB CHANNELS\r\nSUBSCRIBE a\r\nCLUSTER SLOTS\r\n",
     "COMMAND DOCS get\r\nINFO server\r\nCONFIG GET *\r\nSELECT 0\r\nRESET\r\nGETRANGE a 0 -1\r\n"};
 
@@ -37,7 +39,7 @@ std::size_t CountReplies(ByteView bytes) {
     }
     if (open == 0) ++count;
     if (open > 0) --open;
-    if (line[0] == '*' || line[0] == '~') open += number;
+    if (line[0] == '*' || line[0] == '~') open += std::max<std::int64_t>(number, 0);
     if (line[0] == '%') open += 2 * number;
   }
   return count;

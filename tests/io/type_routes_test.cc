@@ -266,9 +266,9 @@ TEST(TypeRoutesTest, WhatIsWrongIsSaid) {
 }
 
 TEST(TypeRoutesTest, AMethodThatIsNotOfferedIsToldWhichAre) {
-  const HttpResponse response = Refused(kPutVerb, "/counter/a");
+  const HttpResponse response = Refused(kPatchVerb, "/counter/a");
   EXPECT_EQ(response.result_int(), 405U);
-  EXPECT_EQ(response[http::field::allow], "GET, HEAD, POST, DELETE");
+  EXPECT_EQ(response[http::field::allow], "GET, HEAD, PUT, POST, DELETE");
 }
 
 }  // namespace

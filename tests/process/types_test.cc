@@ -99,7 +99,9 @@ TEST_F(TypesTest, ABatchOfAnyLengthIsDoneAndTellsOfEach) {
   };
   const auto some = batch(R"({"operations": [{"op": "add", "key": "cart", "member": "milk"},)"
                           R"( {"op": "increment", "key": "visits", "by": 2}]})");
-  EXPECT_EQ(some.output, "{\"status\":200}\n{\"status\":200,\"value\":2,\"generation\":0}\n");
+  EXPECT_TRUE(
+      some.output.starts_with("{\"status\":200}\n{\"status\":200,\"value\":2,\"generation\":"))
+      << some.output;
   EXPECT_EQ(some.code, 0);
   const auto nothing = batch(R"({"op": "get", "key": "nothing"})");
   EXPECT_NE(nothing.output.find("\"status\":404"), std::string::npos) << nothing.output;

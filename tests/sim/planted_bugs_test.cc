@@ -120,6 +120,10 @@ TEST(PlantedBugsTest, TrimmingWhatNotAllRegionsHaveOverwrittenIsFound) {
   ExpectFound(Plant::kCutUnasked, "trimmed: ");
 }
 
+TEST(PlantedBugsTest, ClosingInOneRoundIsFound) {
+  ExpectFound(Plant::kCloseInOneRound, "miscounted: ", 39);
+}
+
 TEST(PlantedBugsTest, TakingARowInFlightForALostOneIsFound) {
   ExpectFound(Plant::kSeeTheFuture, "the audit between regions has");
 }

@@ -41,10 +41,11 @@ inline topology::Topology TopologyOfOne() {
 
 class LoneMachine {
  public:
-  LoneMachine() {
+  explicit LoneMachine(api::Interpreter interpreter = {}) {
     node::RingNodeOptions options;
     options.topology = TopologyOfOne();
     options.self = Node(1);
+    options.interpreter = std::move(interpreter);
     node_ = std::make_unique<node::RingNode>(std::move(options), disk_, signer_, log_);
     node_->Start(now_);
     for (int i = 0; i < 20; ++i) Pass(std::chrono::milliseconds(100));

@@ -3,9 +3,11 @@
 #include <cstdio>
 #include <memory>
 
+#include "cli/connect.h"
 #include "cli/exit_codes.h"
 #include "cli/sandbox/probe.h"
 #include "cli/text.h"
+#include "io/http/http_client.h"
 
 namespace meridian::cli {
 namespace {
@@ -49,6 +51,25 @@ void ShowVersions(const json& versions) {
   table.Print();
 }
 
+// As clients of Redis call them, for whom a key has one.
+std::vector<std::string> RedisTypesOf(const topology::Address& http,
+                                      const ConflictsOptions& options) {
+  io::HttpClient client(UrlOf(http), std::chrono::seconds(5));
+  const auto has = [&](const std::string& type, const char* entries) {
+    std::string path = io::KeyPath(options.space, options.key);
+    path.replace(path.rfind("/kv/") + 1, 2, type);
+    const auto reply = client.Fetch({.path = entries == nullptr ? path : path + "?limit=1"});
+    if (!reply || reply->status != 200) return false;
+    const json page = json::parse(reply->body, nullptr, false);
+    return entries == nullptr || (page.is_object() && !page.value(entries, json()).empty());
+  };
+  std::vector<std::string> types;
+  if (has("kv", nullptr) || has("counter", nullptr)) types.emplace_back("string");
+  if (has("map", "fields")) types.emplace_back("hash");
+  if (has("set", "members")) types.emplace_back("set");
+  return types;
+}
+
 int ShowConflicts(const CommonOptions& common, const ConflictsOptions& options) {
   const auto topology = TopologyOrComplain(common);
   if (!topology) return kExitUsage;
@@ -57,7 +78,11 @@ int ShowConflicts(const CommonOptions& common, const ConflictsOptions& options) 
   std::optional<json> page;
   for (const topology::Node& node : region->nodes) {
     page = ConflictsOf(node.http, options.space, options.key);
-    if (page) break;
+    if (!page) continue;
+    const bool serves_redis = page->contains("policy") && page->at("policy") == "lww";
+    const auto types = serves_redis ? RedisTypesOf(node.http, options) : std::vector<std::string>();
+    if (types.size() > 1) (*page)["types"] = types;
+    break;
   }
   if (!page || !page->contains("versions")) {
     Complain("no node of " + region->name +
@@ -65,10 +90,15 @@ int ShowConflicts(const CommonOptions& common, const ConflictsOptions& options) 
     return kExitUnavailable;
   }
   const json& versions = page->at("versions");
-  const int code = versions.size() > 1 ? kExitSiblings : kExitOk;
+  const int code = versions.size() > 1 || page->contains("types") ? kExitSiblings : kExitOk;
   if (options.as_json) {
     std::printf("%s\n", page->dump(2).c_str());
     return code;
+  }
+  if (page->contains("types")) {
+    std::printf("'%s' has several types, of which TYPE of Redis names the later one: %s\n",
+                Escaped(options.key).c_str(), page->at("types").dump().c_str());
+    if (versions.size() < 2) return code;
   }
   if (versions.size() < 2) {
     std::printf("no conflict: '%s' of namespace %s has %s in %s\n", Escaped(options.key).c_str(),

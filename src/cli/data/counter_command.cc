@@ -62,6 +62,7 @@ void AddCounterCommand(CLI::App& app, const CommonOptions& common, int& exit_cod
   AddKeyOptions(*del, *options);
   del->footer("Example:\n  meridian counter delete visits");
   del->callback([&common, &exit_code, options] { exit_code = DeleteCounter(common, *options); });
+  AddExpireCommand(*counter, api::Kind::kCounter, common, exit_code);
 }
 
 }  // namespace meridian::cli

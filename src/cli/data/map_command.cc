@@ -140,6 +140,7 @@ void AddMapCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
   MapCommands commands(*map, common, exit_code);
   commands.AddThoseOfAField();
   commands.AddThoseOfTheWhole();
+  AddExpireCommand(*map, api::Kind::kMap, common, exit_code);
 }
 
 }  // namespace meridian::cli

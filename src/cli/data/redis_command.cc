@@ -81,7 +81,7 @@ int TellCopied(const RedisCopy::Figures& figures) {
   std::printf("copied %s keys\n", FormatCount(figures.copied).c_str());
   if (figures.endless > 0) {
     Complain(FormatCount(figures.endless) +
-             " hashes or sets were to end, which they do not here: delete them in time");
+             " hashes or sets could not be given their end: delete them in time");
   }
   for (const auto& [type, count] : figures.other) {
     Complain(FormatCount(count) + " keys of type " + type + " were left out: there is none here");

@@ -90,6 +90,7 @@ int Failed(const ClientAnswer& answer) {
   switch (answer.status) {
     case Status::kPreconditionFailed:
     case Status::kNotFound: return kExitNo;
+    case Status::kGone:
     case Status::kBadRequest:
     case Status::kTooLarge: return kExitUsage;
     default: return kExitUnavailable;
@@ -153,10 +154,9 @@ int AddToCounter(const Session& session, Bytes element, std::int64_t by, const s
 void AddCountOptions(CLI::App& command, std::int64_t& by, std::string& id) {
   command.add_option("BY", by, "How much; less than 0 takes away")->capture_default_str();
   command
-      .add_option(
-          "--id", id,
-          "\"0.\" and a name for this increment: under it, it counts once, however often it is "
-          "repeated")
+      .add_option("--id", id,
+                  "GENERATION.NAME: under it, it counts once, however often it is repeated. The "
+                  "generation is `date +%s` for ten minutes, or 0 for ever")
       ->check([](const std::string& text) {
         return text.empty() ? "is empty; leave it out to count each time" : std::string();
       });

@@ -124,6 +124,7 @@ void AddSetCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
   AddListOptions(*list, options->list);
   add_command("delete", "Remove all members that are there now",
               "Example:\n  meridian set delete cart", DeleteSet);
+  AddExpireCommand(*set, api::Kind::kSet, common, exit_code);
 }
 
 }  // namespace meridian::cli

@@ -6,6 +6,19 @@
 #include "base/codec.h"
 
 namespace meridian::crdt {
+namespace {
+
+struct LongCell {
+  Cell cell;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(cell, cell.ended);
+    codec::Require(cell.ended.n != 0, "nothing has ended");
+  }
+};
+
+}  // namespace
 
 std::int64_t AddWithinBounds(std::int64_t one, std::int64_t other) {
   std::int64_t sum = 0;
@@ -22,6 +35,7 @@ std::int64_t Cell::Value() const {
 }
 
 void Cell::Merge(const Cell& other) {
+  ended = std::max(ended, other.ended);
   if (std::tie(n, sum) < std::tie(other.n, other.sum))
     std::tie(n, sum) = std::tie(other.n, other.sum);
   if (std::tie(n0, sum0) < std::tie(other.n0, other.sum0)) {
@@ -30,11 +44,14 @@ void Cell::Merge(const Cell& other) {
 }
 
 Bytes EncodeCell(const Cell& cell) {
-  return Encode(cell);
+  return cell.ended.n == 0 ? Encode(cell) : Encode(LongCell{cell});
 }
 
 Result<Cell> DecodeCell(ByteView bytes) {
-  return Decode<Cell>(bytes);
+  if (Result<Cell> cell = Decode<Cell>(bytes)) return cell;
+  const Result<LongCell> whole = Decode<LongCell>(bytes);
+  if (!whole) return whole.failure();
+  return whole->cell;
 }
 
 }  // namespace meridian::crdt

@@ -16,11 +16,26 @@
 
 namespace meridian::crdt {
 
+// What an owner had added when a life of its counter ended (crdt/types/life.h). For readers whose
+// horizon has reached that end it is as good as deleted.
+struct EndedPart {
+  std::uint64_t n = 0;
+  std::int64_t sum = 0;
+  std::uint64_t at_ms = 0;
+
+  friend auto operator<=>(const EndedPart&, const EndedPart&) = default;
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(n, sum, at_ms);
+  }
+};
+
 struct Cell {
   std::uint64_t n = 0;    // increments of the owner
   std::int64_t sum = 0;   // their total
   std::uint64_t n0 = 0;   // of these, covered by deletes
   std::int64_t sum0 = 0;  // their total
+  EndedPart ended{};      // stored behind the rest, and only if there is one
 
   std::int64_t Value() const;
   // Whether anything was added that no delete has covered.
@@ -37,9 +52,10 @@ struct Cell {
 
 // What is to be made of a cell.
 struct CellWrite {
-  std::int64_t by = 0;     // of the owner's next increment, if `reached` says nothing
-  Cell reached;            // at least this: an increment that brings its place, or a delete
-  bool is_delete = false;  // covers `reached`
+  std::int64_t by = 0;           // of the owner's next increment, if `reached` says nothing
+  Cell reached;                  // at least this: an increment that brings its place, or a delete
+  bool is_delete = false;        // covers `reached`
+  std::uint64_t horizon_ms = 0;  // of the counter's life, at the stamp of this write
 };
 
 // The sum as far as 64 bits go: a counter stays at its end rather than jump to the other.

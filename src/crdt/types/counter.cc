@@ -1,13 +1,16 @@
 #include "crdt/types/counter.h"
 
 #include "base/check.h"
+#include "crdt/types/life.h"
 
 namespace meridian::crdt {
 
-std::optional<Change> Counter::ChangeOf(const Row& held, WriteRequest request, const RowLimits&) {
-  MERIDIAN_CHECK(request.cell.has_value());
-  const CellWrite& write = *request.cell;
+Cell CellAfter(const Row& held, const CellWrite& write) {
   Cell cell = CellOf(held);
+  const Cell shown = CellOf(held, write.horizon_ms);
+  if (shown.n0 > std::max(cell.n0, cell.ended.n)) {
+    cell.Merge({0, 0, cell.ended.n, cell.ended.sum, {shown.n0, shown.sum0, write.horizon_ms}});
+  }
   if (write.is_delete) {
     cell.Merge({write.reached.n, write.reached.sum, write.reached.n, write.reached.sum});
   } else if (write.reached.n != 0) {
@@ -16,9 +19,15 @@ std::optional<Change> Counter::ChangeOf(const Row& held, WriteRequest request, c
     ++cell.n;
     cell.sum = AddWithinBounds(cell.sum, write.by);
   }
+  return cell;
+}
+
+std::optional<Change> Counter::ChangeOf(const Row& held, WriteRequest request, const RowLimits&) {
+  MERIDIAN_CHECK(request.cell || request.value);
   Change change;
   change.replaces_all = true;
-  change.value = EncodeCell(cell);
+  change.value =
+      request.cell ? EncodeCell(CellAfter(held, *request.cell)) : *std::move(request.value);
   return change;
 }
 
@@ -27,11 +36,15 @@ bool Counter::Shows(const Row&, const Version& version, std::uint64_t) {
 }
 
 // A version that cannot be decoded was written by nobody, and the audit will mend the row.
-Cell CellOf(const Row& row) {
+Cell CellOf(const Row& row, std::uint64_t horizon_ms) {
   Cell cell;
   for (const Version& version : row.versions) {
     if (!version.value) continue;
-    if (const Result<Cell> one = DecodeCell(*version.value)) cell.Merge(*one);
+    const Result<Cell> one = DecodeCell(*version.value);
+    if (!one) continue;
+    cell.Merge(*one);
+    if (HasEnded(version, horizon_ms)) cell.Merge({0, 0, one->n, one->sum});
+    if (one->ended.at_ms <= horizon_ms) cell.Merge({0, 0, one->ended.n, one->ended.sum});
   }
   return cell;
 }

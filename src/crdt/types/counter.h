@@ -20,13 +20,15 @@
 namespace meridian::crdt {
 
 struct Counter {
-  // Requires `request.cell`. Never refuses.
+  // Requires `request.cell`, or a value that was made of `held`. Never refuses.
   static std::optional<Change> ChangeOf(const Row& held, WriteRequest request,
                                         const RowLimits& limits);
   static bool Shows(const Row& row, const Version& version, std::uint64_t now_ms = 0);
 };
 
-// What the row's versions say together.
-Cell CellOf(const Row& row);
+// What the row's versions say together. What was added before the horizon counts as deleted.
+Cell CellOf(const Row& row, std::uint64_t horizon_ms = 0);
+// What the write makes of the cell.
+Cell CellAfter(const Row& held, const CellWrite& write);
 
 }  // namespace meridian::crdt

@@ -13,14 +13,14 @@ std::uint64_t Reach(std::uint64_t expires_ms) {
 
 }  // namespace
 
-bool NewEnd::Suits(const Version& version) const {
+bool NewEnd::Follows(std::uint64_t end_ms) const {
   switch (rule) {
     case EndRule::kAlways: return true;
-    case EndRule::kIfNone: return version.expires_ms == 0;
-    case EndRule::kIfSome: return version.expires_ms != 0;
-    case EndRule::kIfLater: return Reach(expires_ms) > Reach(version.expires_ms);
-    case EndRule::kIfEarlier: return Reach(expires_ms) < Reach(version.expires_ms);
-    case EndRule::kIfSooner: return version.expires_ms != 0 && expires_ms < version.expires_ms;
+    case EndRule::kIfNone: return end_ms == 0;
+    case EndRule::kIfSome: return end_ms != 0;
+    case EndRule::kIfLater: return Reach(expires_ms) > Reach(end_ms);
+    case EndRule::kIfEarlier: return Reach(expires_ms) < Reach(end_ms);
+    case EndRule::kIfSooner: return end_ms != 0 && expires_ms < end_ms;
   }
   return false;
 }

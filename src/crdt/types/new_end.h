@@ -29,7 +29,9 @@ struct NewEnd {
   std::uint64_t expires_ms = 0;  // absolute, milliseconds since 1970; 0: never
   EndRule rule = EndRule::kAlways;
 
-  bool Suits(const Version& version) const;
+  bool Suits(const Version& version) const { return Follows(version.expires_ms); }
+  // Whether it is taken in the place of this end.
+  bool Follows(std::uint64_t end_ms) const;
 };
 
 // The version of a row that its readers are shown. Null: none is.

@@ -8,6 +8,7 @@ namespace meridian::crdt {
 
 Type TypeOf(Policy policy, ByteView element) {
   if (!element.empty()) {
+    if (KindOfLife(element)) return OrSet{};  // all concurrent versions count
     const std::optional<Element> name = ParseElement(element);
     if (name && name->IsCell()) return Counter{};
     if (name && name->kind == Kind::kSet) return OrSet{};

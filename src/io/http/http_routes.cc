@@ -47,6 +47,7 @@ std::optional<Page> PageAt(ByteView path) {
   if (path == "/repair") return Page::kRepairOrder;
   if (path.starts_with("/repair/")) return Page::kRepair;
   if (path == "/openapi.yaml") return Page::kOpenApi;
+  if (path == "/backup") return Page::kBackup;
   if (path == "/hot") return Page::kHot;
   if (path == "/system") return Page::kSystem;
   if (FindConsoleFile(path) != nullptr) return Page::kConsole;
@@ -117,6 +118,7 @@ const char* MethodsOf(Page page) {
     case Page::kRepairOrder:
     case Page::kRescue:
     case Page::kPlan:
+    case Page::kBackup:
     case Page::kAudit: return "POST";
     case Page::kRepair:
     case Page::kHealth:
@@ -188,6 +190,15 @@ Result<api::Command> ReadKeyCommand(HttpRequest& request, Path path, ByteView qu
                                std::move(content->context), content->expires_in_ms});
 }
 
+Result<api::Command> ReadBackupCommand(ByteView body) {
+  Result<api::Command> command = api::DecodeCommand(body);
+  const auto* const admin = command ? std::get_if<api::AdminCommand>(&*command) : nullptr;
+  if (std::get_if<api::ReadBackup>(admin) != nullptr ||
+      std::get_if<api::RestoreBackup>(admin) != nullptr)
+    return command;
+  return Bad("this path is for `meridian backup` and `meridian restore`");
+}
+
 // Requires a method that the page offers.
 Result<api::Command> CommandOf(HttpRequest& request, Path path, ByteView query,
                                std::uint32_t timeout_ms_max) {
@@ -210,6 +221,7 @@ Result<api::Command> CommandOf(HttpRequest& request, Path path, ByteView query,
     case Page::kSizes: return api::Command(api::GetPartitionSizes{path.from});
     case Page::kHot: return api::Command(api::GetHotKeys{});
     case Page::kPlan: return api::Command(api::PlanTopology{std::move(request.body())});
+    case Page::kBackup: return ReadBackupCommand(request.body());
     case Page::kRepairOrder: return ReadRepairOrder(query);
     case Page::kRepair: return ReadRepairQuestion(path.repair, query);
     case Page::kTopology: break;
@@ -222,9 +234,9 @@ Result<api::Command> CommandOf(HttpRequest& request, Path path, ByteView query,
 // body.
 Result<Done> RefuseExtras(const HttpRequest& request, ByteView query, Page page) {
   const bool changes = page == Page::kTopology && !IsRead(request.method());
-  const bool has_body =
-      page == Page::kKey ? !IsRead(request.method())
-                         : page == Page::kPlan || (changes && request.method() == http::verb::put);
+  const bool has_body = page == Page::kKey ? !IsRead(request.method())
+                                           : page == Page::kPlan || page == Page::kBackup ||
+                                                 (changes && request.method() == http::verb::put);
   if (!request.body().empty() && !has_body) {
     return Bad("this request takes no body: leave it out");
   }
@@ -240,7 +252,7 @@ Shape ShapeOf(const HttpRequest& request, Page page) {
   Shape shape;
   shape.page = page;
   const bool orders = page == Page::kAudit || page == Page::kRepairOrder || page == Page::kRescue ||
-                      page == Page::kPlan;
+                      page == Page::kPlan || page == Page::kBackup;
   shape.write = !IsRead(request.method()) && !orders;
   return shape;
 }
@@ -308,6 +320,7 @@ std::vector<OfferedPath> OfferedPaths() {
       {"/console", Page::kConsole},
       {"/system", Page::kSystem},
       {"/hot", Page::kHot},
+      {"/backup", Page::kBackup},
   };
   for (const auto& [path, page] : pages) paths.push_back({path, MethodsOf(page)});
   paths.push_back({"/at/{process}/{path}", "GET, HEAD"});  // io/http/errand

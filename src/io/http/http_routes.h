@@ -44,6 +44,7 @@ enum class Page : std::uint8_t {
   kRepair,       // how far that is
   kHot,          // keys that are asked for most
   kPlan,         // of a change of the topology
+  kBackup,       // encoded commands of `meridian backup` and `restore`
   kOpenApi,
   kConsole,  // a file of the page for people
   kSystem,   // what all processes say of themselves
@@ -61,6 +62,7 @@ enum class Shown : std::uint8_t {
   kFields,
   kRemoved,  // how many were
   kKeys,
+  kChanges,
   kEach,  // of a batch: every answer
   kAll    // of a batch: whether all of it was done
 };

@@ -368,6 +368,7 @@ HttpResponse HttpSession::ResponseOf(api::ClientAnswer answer) const {
     case Page::kPlan:
     case Page::kHot:
     case Page::kSizes: return StatusResponse(answer, {});
+    case Page::kBackup: return KeyResponse({.raw = true}, std::move(answer));
     case Page::kTypes: return TypeResponse(shape_, std::move(answer));
     case Page::kOpenApi:
     case Page::kConsole:

@@ -13,8 +13,6 @@ namespace {
 
 namespace http = boost::beast::http;
 
-constexpr int kGeneration = 0;  // of counters: ids of increments begin with it
-
 // A response that may also be one of many in a batch.
 struct Told {
   http::status status = http::status::ok;
@@ -38,7 +36,7 @@ std::string_view NothingThere(Shown shown) {
 Told Refusal(Shown shown, const api::ClientAnswer& answer) {
   Told told{HttpStatus(answer), RefusalBody(answer, NothingThere(shown))};
   if (!answer.context.empty()) told.body["context"] = answer.context;
-  if (shown == Shown::kCount) told.body["generation"] = kGeneration;
+  if (shown == Shown::kCount) told.body["generation"] = answer.generation;
   return told;
 }
 
@@ -65,7 +63,8 @@ Told TellCount(const api::ClientAnswer& answer) {
     if (parsed.ec != std::errc() || parsed.ptr != end) return Damaged();
     told.body["value"] = value;
   }
-  told.body["generation"] = kGeneration;
+  told.body["generation"] = answer.generation;
+  AddExpiry(told.body, answer.expires_in_ms);
   return told;
 }
 
@@ -91,7 +90,7 @@ Told TellField(const api::ClientAnswer& answer) {
   if (field.values.size() > 1) told.status = http::status::multiple_choices;
   const bool counts = field.count.has_value();
   told.body = FieldBody(std::move(field));
-  if (counts) told.body["generation"] = kGeneration;
+  if (counts) told.body["generation"] = answer.generation;
   return told;
 }
 
@@ -111,6 +110,7 @@ Told TellElements(Shown shown, const api::ClientAnswer& answer) {
   }
   Told told;
   told.body[shown == Shown::kMembers ? "members" : "fields"] = std::move(list);
+  AddExpiry(told.body, answer.expires_in_ms);
   AddNext(told.body, page->next);
   return told;
 }
@@ -165,6 +165,7 @@ Told TellOne(Shown shown, api::ClientAnswer answer) {
     case Shown::kFields: return TellElements(shown, answer);
     case Shown::kRemoved: return TellRemoved(answer);
     case Shown::kKeys: return TellKeys(answer);
+    case Shown::kChanges:
     case Shown::kEach:
     case Shown::kAll: break;  // of a batch as a whole
   }
@@ -233,6 +234,50 @@ std::optional<HttpResponse> RawField(const Shape& shape, const api::ClientAnswer
   return KeyResponse(shape, std::move(value));
 }
 
+// A value that does not fit into the page is left to the reader; every other failure is the page's.
+Told TellChange(api::ChangedRow row, ByteView read) {
+  constexpr Shown kShown[] = {Shown::kValue, Shown::kMember, Shown::kField, Shown::kCount};
+  Result<api::ClientAnswer> answer = api::DecodeAnswer(read);
+  if (row.is_whole && answer && answer->status == api::Status::kOk) {
+    Told whole{
+        http::status::ok,
+        {{"key", NameBody(std::move(row.key))}, {"type", NameOf(row.kind)}, {"whole", true}}};
+    AddExpiry(whole.body, answer->expires_in_ms);
+    return whole;
+  }
+  Told now =
+      answer ? TellOne(kShown[static_cast<std::size_t>(row.kind)], std::move(*answer)) : Damaged();
+  if (now.status == http::status::not_found) now = {http::status::ok, {{"deleted", true}}};
+  if (now.status == http::status::payload_too_large)
+    now = {http::status::ok, {{"too_large", true}}};
+  if (now.status > http::status::multiple_choices) return now;
+  Told told{http::status::ok, {{"key", NameBody(std::move(row.key))}, {"type", NameOf(row.kind)}}};
+  if (row.kind == api::Kind::kSet) told.body["member"] = NameBody(std::move(row.name));
+  if (row.kind == api::Kind::kMap) told.body["field"] = NameBody(std::move(row.name));
+  told.body.update(now.body);
+  told.body.erase("context");
+  told.body.erase("generation");
+  return told;
+}
+
+HttpResponse ChangesResponse(const api::ClientAnswer& answer) {
+  auto page = Decode<api::ChangePage>(answer.values.empty() ? ByteView() : answer.values[0]);
+  if (!page || page->rows.size() + 1 != answer.values.size())
+    return JsonResponse(Damaged().status, Damaged().body);
+  std::string lines;
+  for (std::size_t i = 0; i < page->rows.size(); ++i) {
+    const Told told = TellChange(std::move(page->rows[i]), answer.values[i + 1]);
+    if (told.status != http::status::ok) return JsonResponse(told.status, told.body);
+    lines += told.body.dump() + '\n';
+  }
+  HttpResponse response =
+      JsonResponse(http::status::ok, {{"next", ToBase64Url(page->next)}, {"more", page->has_more}});
+  response.body() = lines + response.body();
+  response.set(http::field::content_type, "application/x-ndjson");
+  response.prepare_payload();
+  return response;
+}
+
 }  // namespace
 
 OrderedJson ResultBody(Shown shown, api::ClientAnswer answer) {
@@ -241,6 +286,7 @@ OrderedJson ResultBody(Shown shown, api::ClientAnswer answer) {
 
 HttpResponse TypeResponse(const Shape& shape, api::ClientAnswer answer) {
   const bool good = answer.status == api::Status::kOk;
+  if (good && shape.shown == Shown::kChanges) return ChangesResponse(answer);
   if (good && shape.shown == Shown::kField && (shape.raw || shape.context_header)) {
     if (auto response = RawField(shape, answer)) return std::move(*response);
   }

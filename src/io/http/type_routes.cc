@@ -20,12 +20,14 @@ constexpr std::array<std::string_view, 2> kOfRemovals = {"limit", "after"};
 constexpr std::array<std::string_view, 1> kOfOneRemoval = {"after"};
 constexpr std::array<std::string_view, 1> kOfIncrements = {"return"};
 constexpr std::array<std::string_view, 3> kOfKeys = {"prefix", "limit", "after"};
+constexpr std::array<std::string_view, 2> kOfChanges = {"after", "wait"};
 
 // What may be in the query besides what is known everywhere.
 Names OwnParameters(TypePage page, http::verb method) {
   const bool whole = page == TypePage::kSet || page == TypePage::kMap;
   const bool counts = page == TypePage::kCounter || page == TypePage::kField;
   if (page == TypePage::kKeys) return kOfKeys;
+  if (page == TypePage::kChanges) return kOfChanges;
   if (whole && IsRead(method)) return kOfLists;
   if (whole && method == http::verb::delete_) return kOfRemovals;
   if (counts && method == http::verb::delete_) return kOfOneRemoval;
@@ -180,10 +182,23 @@ Result<Route> RouteField(const TypeRequest& request) {
   return route;
 }
 
+// PUT gives a whole set, map or counter an end.
+Result<Route> ReadEnd(const TypeRequest& request, api::Kind kind) {
+  const auto ttl = request.parameters.Find("TTL");
+  if (!ttl || !request.http.body().empty()) {
+    return Bad("PUT gives the whole of this an end: send TTL, seconds or \"never\", and no body");
+  }
+  const Result<std::uint64_t> in_ms =
+      *ttl == "never" ? std::uint64_t{0} : ReadExpiry(request.parameters);
+  if (!in_ms) return in_ms.failure();
+  return Writes(Shown::kWritten, api::Expire{request.on, *in_ms, api::EndRule::kAlways, kind});
+}
+
 // Of a whole set or map.
 Result<Route> RouteWhole(const TypeRequest& request, api::Kind kind) {
   const http::verb method = request.http.method();
   if (IsRead(method)) return ReadList(request, kind);
+  if (method == http::verb::put) return ReadEnd(request, kind);
   if (method == http::verb::delete_) return ReadClear(request, kind, {});
   return kind == api::Kind::kSet ? RouteMembers(request.http.body(), request.on)
                                  : RouteFields(request.http.body(), request.on);
@@ -193,16 +208,36 @@ Result<Route> RouteCounter(const TypeRequest& request) {
   const http::verb method = request.http.method();
   if (IsRead(method)) return ReadCount(request, api::CounterElement());
   if (method == http::verb::post) return ReadIncrement(request, api::CounterElement());
+  if (method == http::verb::put) return ReadEnd(request, api::Kind::kCounter);
   return ReadClear(request, api::Kind::kCounter, api::CounterElement());
 }
 
-Result<Route> RouteKeys(const TypeRequest& request) {
+Result<Done> RefuseLevels(const TypeRequest& request) {
   for (const std::string_view name : {std::string_view("Consistency"), std::string_view("R"),
                                       std::string_view("Sloppy"), kSessionHeader}) {
     if (request.parameters.Find(name)) {
       return Bad(std::string(name) + " has no meaning for a list of keys: leave it out");
     }
   }
+  return Done{};
+}
+
+Result<Route> RouteChanges(const TypeRequest& request) {
+  if (const auto plain = RefuseLevels(request); !plain) return plain.failure();
+  const std::string after = request.parameters.InQuery("after").value_or("");
+  const std::optional<Bytes> cursor = FromBase64Url(after == "now" ? "" : after);
+  if (!cursor) return Bad("after must be what \"next\" of the page before says, or now");
+  const std::string wait = request.parameters.InQuery("wait").value_or("0");
+  const Result<std::uint32_t> seconds =
+      wait == "0" ? 0U : ParseNumber("wait", wait, api::ReadChanges::kWaitMsMax / 1000);
+  if (!seconds) return seconds.failure();
+  return Answered(Shown::kChanges,
+                  api::ReadChanges{request.on.space, *cursor, after == "now", *seconds * 1000},
+                  /*write=*/false);
+}
+
+Result<Route> RouteKeys(const TypeRequest& request) {
+  if (const auto plain = RefuseLevels(request); !plain) return plain.failure();
   api::ListKeys list;
   list.space = request.on.space;
   list.prefix = request.parameters.InQuery("prefix").value_or("");
@@ -270,12 +305,13 @@ Result<std::optional<TypePath>> ParseTypePath(ByteView text) {
   }
   TypePath path;
   path.page = text == "/batch" ? TypePage::kBatch : TypePage::kKeys;
-  if (text != "/batch" && text != "/keys") return std::optional<TypePath>();
+  if (text == "/changes") path.page = TypePage::kChanges;
+  if (path.page == TypePage::kKeys && text != "/keys") return std::optional<TypePath>();
   return std::optional<TypePath>(std::move(path));
 }
 
 std::span<const OfferedPath> OfferedTypePaths() {
-  static const std::array<OfferedPath, 7> kPaths = {{
+  static const std::array<OfferedPath, 8> kPaths = {{
       {"/counter/{key}", MethodsOf(TypePage::kCounter)},
       {"/set/{key}", MethodsOf(TypePage::kSet)},
       {"/set/{key}/{member}", MethodsOf(TypePage::kMember)},
@@ -283,6 +319,7 @@ std::span<const OfferedPath> OfferedTypePaths() {
       {"/map/{key}/{field}", MethodsOf(TypePage::kField)},
       {"/keys", MethodsOf(TypePage::kKeys)},
       {"/batch", MethodsOf(TypePage::kBatch)},
+      {"/changes", MethodsOf(TypePage::kChanges)},
   }};
   return kPaths;
 }
@@ -290,10 +327,11 @@ std::span<const OfferedPath> OfferedTypePaths() {
 const char* MethodsOf(TypePage page) {
   switch (page) {
     case TypePage::kCounter:
-    case TypePage::kSet: return "GET, HEAD, POST, DELETE";
+    case TypePage::kSet: return "GET, HEAD, PUT, POST, DELETE";
     case TypePage::kMember: return "GET, HEAD, PUT, DELETE";
-    case TypePage::kMap: return "GET, HEAD, PATCH, DELETE";
+    case TypePage::kMap: return "GET, HEAD, PUT, PATCH, DELETE";
     case TypePage::kField: return "GET, HEAD, PUT, POST, DELETE";
+    case TypePage::kChanges:
     case TypePage::kKeys: return "GET, HEAD";
     case TypePage::kBatch: return "POST";
   }
@@ -321,6 +359,7 @@ Result<Route> RouteType(HttpRequest& request, TypePath path, ByteView query,
     case TypePage::kMap: return RouteWhole(read, api::Kind::kMap);
     case TypePage::kField: return RouteField(read);
     case TypePage::kKeys: return RouteKeys(read);
+    case TypePage::kChanges: return RouteChanges(read);
     case TypePage::kBatch: break;
   }
   const auto of_reads = ReadOptions(*parameters, timeout_ms_max, /*read=*/true);

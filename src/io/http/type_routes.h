@@ -16,7 +16,16 @@
 
 namespace meridian::io {
 
-enum class TypePage : std::uint8_t { kCounter, kSet, kMember, kMap, kField, kKeys, kBatch };
+enum class TypePage : std::uint8_t {
+  kCounter,
+  kSet,
+  kMember,
+  kMap,
+  kField,
+  kKeys,
+  kBatch,
+  kChanges
+};
 
 struct TypePath {
   TypePage page = TypePage::kKeys;

@@ -128,4 +128,13 @@ std::vector<std::string> LastLines(const std::string& path, std::size_t count) {
   return {lines.begin(), lines.end()};
 }
 
+Result<Done> SyncFiles(const std::string& directory) {
+  const int file = ::open(directory.c_str(), O_RDONLY | O_CLOEXEC);
+  if (file < 0) return Failed("sync", directory);
+  const int error = ::syncfs(file) == 0 ? 0 : errno;
+  ::close(file);
+  if (error != 0) return Failed("sync", directory, std::strerror(error));
+  return Done{};
+}
+
 }  // namespace meridian::io

@@ -1,6 +1,6 @@
 // Whole files, for tools: what `meridian` reads, writes and removes.
 //
-// Nothing here is for data that must survive a power cut; that is RocksDB's.
+// What is written survives a power cut only after SyncFiles.
 
 #pragma once
 
@@ -33,5 +33,8 @@ std::string CanonicalPath(const std::string& path);
 std::string ParentOf(const std::string& path);
 // The last lines of a text file, oldest first; empty if it cannot be read.
 std::vector<std::string> LastLines(const std::string& path, std::size_t count);
+
+// Returns once all that was written to the file system of this directory would survive a power cut.
+Result<Done> SyncFiles(const std::string& directory);
 
 }  // namespace meridian::io

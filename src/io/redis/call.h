@@ -12,17 +12,22 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "api/answer.h"
 #include "api/command.h"
+#include "api/transaction.h"
+#include "base/random.h"
 #include "io/redis/client.h"
 
 namespace meridian::io::redis {
 
 struct RedisCommand;
+
+struct Queued;
 
 struct Call {
   using Then = std::function<void(Call&)>;
@@ -34,6 +39,9 @@ struct Call {
   const Surroundings* around = nullptr;
   Moment now;  // of the last event
   Reply reply;
+  api::Transaction* transaction = nullptr;  // in which it runs, at the node that proposes
+  std::shared_ptr<Queued> queued;           // of EXEC and WATCH
+  bool takes_failures = false;              // `then` is called whatever the node has answered
 
   // In the order of what was asked. kOk, kNotFound, kSiblings or kPreconditionFailed: the others
   // end the command.
@@ -54,6 +62,17 @@ struct Call {
     return about;
   }
 
+  // For commands that choose by chance.
+  Random Dice() const {
+    return Random((number << 40) ^ static_cast<std::uint64_t>(now.wall.time_since_epoch().count()));
+  }
+  // Goes on with `answers`, or ends with the first failure among them.
+  void Resume();
+  // Ends it with this error, whatever it has replied so far.
+  void Fail(ByteView error);
+  // Another command of the same client, which this one runs.
+  Call Inner(std::vector<Bytes> inner_words) const;
+
   // For who runs it (io/redis/conversation).
   std::uint64_t number = 0;
   std::vector<api::Command> asked;
@@ -65,5 +84,8 @@ struct Call {
   bool is_done = false;
   bool is_silent = false;  // the client does not want the reply
 };
+
+// What the client is told when the node has refused; empty when it has not.
+std::string ErrorOf(const api::ClientAnswer& answer, const RedisCommand& command);
 
 }  // namespace meridian::io::redis

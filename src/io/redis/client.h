@@ -42,6 +42,8 @@ struct Client {
   std::optional<api::Grant> grant;  // what the token grants
   Bytes last_command;
   UserSession session;
+  Duration script_time = std::chrono::milliseconds(200);  // of CPU, left to a transaction
+  Bytes refusal;                     // in a transaction: why nothing of it is written
   Subscriber* subscriber = nullptr;  // who is told what is published; null: nobody can be
 };
 
@@ -51,6 +53,7 @@ inline bool IsForSomeSpaces(const Client& client) {
 }
 
 class ScanPlaces;
+class ScriptCache;
 class Subscriptions;
 
 // Each may be empty, but for `databases` and `places`.
@@ -62,6 +65,7 @@ struct Surroundings {
   std::function<void(const std::string& who, const std::string& why)> refused;
   std::function<std::vector<Client>()> clients;  // all that are connected
   ScanPlaces* places = nullptr;                  // where SSCAN and HSCAN go on
+  ScriptCache* scripts = nullptr;                // null: none is kept
   Subscriptions* subscriptions = nullptr;        // null: nothing is published here
   // Whether clients are told who holds what, as by a cluster of Redis; empty: they are not.
   std::function<bool()> is_cluster;

@@ -8,15 +8,8 @@
 namespace meridian::io::redis {
 namespace {
 
-constexpr ByteView kNeedsOneOwner =
-    "it reads and writes at once, and nothing keeps another client from writing between the two";
-
 constexpr NotOffered kNotOffered[] = {
-    {"append hincrbyfloat hsetnx incrbyfloat msetnx renamenx setrange smove spop", kNeedsOneOwner},
-    {"copy rename", "it would have to copy all that the key has, and others would see a part"},
-    {"discard exec multi unwatch watch", "commands are not done as one; send them one by one"},
-    {"eval eval_ro evalsha evalsha_ro fcall fcall_ro function script",
-     "scripts read and write at once, and nothing keeps another client from writing between"},
+    {"fcall fcall_ro function", "no library of functions is kept; send scripts with EVAL"},
     {"blmove blmpop blpop brpop brpoplpush lindex linsert llen lmove lmpop lpop lpos lpush lpushx "
      "lrange lrem lset ltrim rpop rpoplpush rpush rpushx",
      "there are no lists: a queue needs one owner, and regions have none in common"},
@@ -28,9 +21,6 @@ constexpr NotOffered kNotOffered[] = {
     {"xack xadd xautoclaim xclaim xdel xgroup xinfo xlen xpending xrange xread xreadgroup "
      "xrevrange xsetid xtrim",
      "there are no streams: regions have no order of entries in common"},
-    {"hrandfield randomkey sdiff sdiffstore sinter sintercard sinterstore srandmember sunion "
-     "sunionstore",
-     "read the sets or names with SMEMBERS, HKEYS or SCAN, and choose in the client"},
     {"bitcount bitfield bitfield_ro bitop bitpos getbit lcs pfadd pfcount pfmerge setbit",
      "single bits of a value cannot be changed or counted here"},
     {"geoadd geodist geohash geopos georadius georadius_ro georadiusbymember "
@@ -58,10 +48,24 @@ std::vector<RedisCommand> TableOfCommands() {
   std::vector<RedisCommand> all;
   for (const auto group :
        {ClusterCommands(), ConnectionCommands(), ServerCommands(), KeyCommands(), ExpiryCommands(),
-        StringCommands(), HashCommands(), SetCommands(), PubSubCommands()}) {
+        StringCommands(), HashCommands(), SetCommands(), SetAlgebraCommands(), SamplingCommands(),
+        EditingCommands(), CopyingCommands(), MultiCommands(), ScriptCommands(),
+        PubSubCommands()}) {
     all.insert(all.end(), group.begin(), group.end());
   }
   return all;
+}
+
+constexpr std::size_t kWordShown = 128;
+
+// Word for word as Redis says it: clients look for this.
+std::string UnknownCommand(const std::vector<Bytes>& words) {
+  std::string arguments;
+  for (std::size_t i = 1; i < words.size() && arguments.size() < kWordShown; ++i) {
+    arguments += '\'' + words[i].substr(0, kWordShown - arguments.size()) + "' ";
+  }
+  return "ERR unknown command '" + words[0].substr(0, kWordShown) +
+         "', with args beginning with: " + arguments;
 }
 
 }  // namespace
@@ -96,11 +100,33 @@ std::vector<ByteView> KeysOf(const RedisCommand& command, const std::vector<Byte
   std::vector<ByteView> keys;
   if (command.first_key == 0) return keys;
   const auto size = static_cast<int>(words.size());
-  const int last = command.last_key < 0 ? size + command.last_key : command.last_key;
+  int last = command.last_key < 0 ? size + command.last_key : command.last_key;
+  if (command.last_key == 0) {
+    const auto count = IntegerIn(words.at(static_cast<std::size_t>(command.first_key - 1)));
+    last = command.first_key - 1 +
+           static_cast<int>(std::clamp<std::int64_t>(count.value_or(0), 0, size));
+  }
   for (int i = command.first_key; i <= last && i < size; i += command.key_step) {
     keys.emplace_back(words[static_cast<std::size_t>(i)]);
   }
   return keys;
+}
+
+std::string ObjectionToWords(const RedisCommand* command, const std::vector<Bytes>& words) {
+  if (command == nullptr) {
+    const auto why = WhyNotOffered(words[0]);
+    return why ? "ERR " + Upper(words[0]) + " is not offered: " + std::string(*why)
+               : UnknownCommand(words);
+  }
+  const int arity = command->arity;
+  const auto count = static_cast<int>(words.size());
+  if (arity < 0 ? count < -arity : count != arity) {
+    return "ERR wrong number of arguments for '" + std::string(command->name) + "' command";
+  }
+  // Each member or field becomes a request that repeats the key.
+  if (command->last_key == 1 && words[1].size() * words.size() > 64 << 20)
+    return "ERR the key is too long";
+  return {};
 }
 
 }  // namespace meridian::io::redis

@@ -30,7 +30,8 @@ struct RedisCommand {
   std::string_view name;  // lower case
   int arity;              // words with the name; -3: at least three
   Use use;
-  // Which words are keys; -1: to the last; 0: none.
+  // Which words are keys; none if the first is 0. The last may be -1, the last word, or 0: the word
+  // before the first key says how many there are.
   int first_key;
   int last_key;
   int key_step;
@@ -52,6 +53,9 @@ std::span<const NotOffered> CommandsNotOffered();
 // Nothing for what Redis does not know either.
 std::optional<std::string_view> WhyNotOffered(ByteView name);
 
+// Why these words are no command, as a reply; empty: they are. `command`: found by the first.
+std::string ObjectionToWords(const RedisCommand* command, const std::vector<Bytes>& words);
+
 // The keys that a command names.
 std::vector<ByteView> KeysOf(const RedisCommand& command, const std::vector<Bytes>& words);
 
@@ -64,5 +68,11 @@ std::span<const RedisCommand> StringCommands();
 std::span<const RedisCommand> KeyCommands();
 std::span<const RedisCommand> HashCommands();
 std::span<const RedisCommand> SetCommands();
+std::span<const RedisCommand> SetAlgebraCommands();
+std::span<const RedisCommand> SamplingCommands();
+std::span<const RedisCommand> EditingCommands();
+std::span<const RedisCommand> CopyingCommands();
+std::span<const RedisCommand> MultiCommands();
+std::span<const RedisCommand> ScriptCommands();
 
 }  // namespace meridian::io::redis

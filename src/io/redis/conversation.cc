@@ -9,31 +9,6 @@ namespace meridian::io::redis {
 namespace {
 
 constexpr std::size_t kAnswersBytesMax = std::size_t{64} << 20;  // of one command
-constexpr std::size_t kWordShown = 128;
-
-bool IsFailure(const api::ClientAnswer& answer) {
-  return answer.status != api::Status::kOk && answer.status != api::Status::kNotFound &&
-         answer.status != api::Status::kSiblings &&
-         answer.status != api::Status::kPreconditionFailed;
-}
-
-// Clients repeat whatever was answered with CLUSTERDOWN: so only what has changed nothing is.
-std::string ErrorOf(const api::ClientAnswer& answer, Use use) {
-  const bool may_repeat = use != Use::kWrites && (answer.status == api::Status::kUnavailable ||
-                                                  answer.status == api::Status::kOverloaded);
-  if (answer.status == api::Status::kForbidden) return "NOPERM " + answer.message;
-  return (may_repeat ? "CLUSTERDOWN " : "ERR ") + answer.message;
-}
-
-// Word for word as Redis says it: clients look for this.
-std::string UnknownCommand(const std::vector<Bytes>& words) {
-  std::string arguments;
-  for (std::size_t i = 1; i < words.size() && arguments.size() < kWordShown; ++i) {
-    arguments += '\'' + words[i].substr(0, kWordShown - arguments.size()) + "' ";
-  }
-  return "ERR unknown command '" + words[0].substr(0, kWordShown) +
-         "', with args beginning with: " + arguments;
-}
 
 bool IsForStrangers(const RedisCommand& command) {
   return command.name == "auth" || command.name == "hello" || command.name == "quit" ||
@@ -46,10 +21,16 @@ bool IsForListeners(const RedisCommand& command) {
          command.name == "reset";
 }
 
+// What a client reads after WATCH must not be older than what is watched.
+Use UseOf(const Call& call) {
+  if (!call.queued) return call.command->use;
+  return call.command->name == "watch" ? Use::kAllKeys : call.queued->use();
+}
+
 // Of two databases, the same key is two.
 std::vector<Bytes> KeysInSpace(const Call& call) {
   std::vector<Bytes> keys;
-  for (const ByteView key : KeysOf(*call.command, call.words)) {
+  for (const ByteView key : call.queued ? call.queued->Keys() : KeysOf(*call.command, call.words)) {
     keys.push_back(call.database.space + '/' + Bytes(key));
   }
   return keys;
@@ -128,11 +109,14 @@ void Conversation::Admit(Call& call, RespParser::Command command) {
   if (client_.database < databases_.size()) call.database = databases_[client_.database];
   if (const std::string objection = ObjectionTo(call, command.is_too_large); !objection.empty()) {
     call.reply.Error(objection);
+    multi_.Spoil();
     call.is_done = true;
     return;
   }
   client_.last_command = call.command->name;
-  if (call.command->use != Use::kConnection) return;
+  call.is_done = multi_.Admit(call);
+  if (call.queued) waiting_bytes_ += call.queued->bytes;
+  if (call.is_done || call.command->use != Use::kConnection) return;
   call.command->run(call);
   call.is_done = true;
   ends_ |= call.command->name == "quit";
@@ -144,16 +128,7 @@ std::string Conversation::ObjectionTo(const Call& call, bool is_too_large) const
            " bytes, or all of them more than " + std::to_string(limits_.command_bytes_max) +
            "; nothing was done";
   }
-  if (call.command == nullptr) {
-    const auto why = WhyNotOffered(call.words[0]);
-    return why ? "ERR " + Upper(call.words[0]) + " is not offered: " + std::string(*why)
-               : UnknownCommand(call.words);
-  }
-  const int arity = call.command->arity;
-  const auto words = static_cast<int>(call.words.size());
-  if (arity < 0 ? words < -arity : words != arity) {
-    return "ERR wrong number of arguments for '" + std::string(call.command->name) + "' command";
-  }
+  if (std::string why = ObjectionToWords(call.command, call.words); !why.empty()) return why;
   if (IsStranger() && !IsForStrangers(*call.command)) return "NOAUTH Authentication required.";
   if (client_.resp == Resp::k2 && !IsForListeners(*call.command) && IsListening()) {
     return "ERR Can't execute '" + std::string(call.command->name) +
@@ -170,7 +145,7 @@ bool Conversation::BeginNext(Moment now) {
   if (begun_ == calls_.size()) return false;
   Call& call = calls_[begun_];
   if (!call.is_done) {
-    if (!running_.Take(call.command->use, KeysInSpace(call))) return false;
+    if (!running_.Take(UseOf(call), KeysInSpace(call))) return false;
     call.now = now;
     call.command->run(call);
     Advance(call);
@@ -205,7 +180,11 @@ void Conversation::Advance(Call& call) {
     auto* const on_key = std::get_if<api::KeyCommand>(&call.asked[i]);
     if (on_key != nullptr) api::OnKeyOf(*on_key).options.session = call.session;
     requests_.push_back({call.number, i, api::EncodeCommand(call.asked[i])});
+    // A few bytes of EVALSHA may stand for a long script.
+    if (on_key != nullptr && api::WriteIn<api::Transact>(*on_key) != nullptr)
+      call.answer_bytes += requests_.back().command.size();
   }
+  waiting_bytes_ += call.answer_bytes;
   call.asked.clear();
 }
 
@@ -215,8 +194,7 @@ bool Conversation::MayAsk(Call& call) const {
     const std::string why =
         client_.grant ? api::ObjectionTo(*client_.grant, command) : "the access token has ended";
     if (why.empty()) continue;
-    call.reply = Reply(call.reply.resp());
-    call.reply.Error("NOPERM " + why);
+    call.Fail("NOPERM " + why);
     return false;
   }
   return true;
@@ -224,7 +202,7 @@ bool Conversation::MayAsk(Call& call) const {
 
 // What its reply takes is counted until it is written.
 void Conversation::End(Call& call) {
-  running_.GiveBack(call.command->use, KeysInSpace(call));
+  running_.GiveBack(UseOf(call), KeysInSpace(call));
   waiting_bytes_ -= call.answer_bytes;
   call.answer_bytes = call.reply.bytes().size();
   waiting_bytes_ += call.answer_bytes;
@@ -232,6 +210,7 @@ void Conversation::End(Call& call) {
   call.asked.clear();
   call.answers.clear();
   call.words.clear();
+  if (call.queued) waiting_bytes_ -= std::exchange(call.queued, nullptr)->bytes;
   call.is_done = true;
 }
 
@@ -267,13 +246,7 @@ void Conversation::OnAnswer(Moment now, std::uint64_t number, std::size_t place,
 }
 
 void Conversation::OnAllAnswered(Call& call) {
-  const auto failure = std::ranges::find_if(call.answers, IsFailure);
-  if (failure != call.answers.end()) {
-    call.reply = Reply(call.reply.resp());
-    call.reply.Error(ErrorOf(*failure, call.command->use));
-    return End(call);
-  }
-  std::exchange(call.then, nullptr)(call);
+  call.Resume();
   Advance(call);
 }
 

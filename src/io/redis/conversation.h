@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "io/redis/call.h"
+#include "io/redis/multi.h"
 #include "io/redis/resp_parser.h"
 #include "io/redis/running_keys.h"
 #include "io/redis/subscriptions.h"
@@ -67,7 +68,9 @@ class Conversation {
   bool IsStranger() const { return static_cast<bool>(around_.check) && !client_.grant; }
   const Client& client() const { return client_; }
   // What it keeps of words and replies.
-  std::size_t bytes() const { return parser_.bytes() + replies_.size() + waiting_bytes_; }
+  std::size_t bytes() const {
+    return parser_.bytes() + multi_.bytes() + replies_.size() + waiting_bytes_;
+  }
   std::uint64_t commands() const { return commands_; }
 
  private:
@@ -99,6 +102,7 @@ class Conversation {
   const RespLimits limits_;
   RespParser parser_;
   RunningKeys running_;
+  Multi multi_;
   std::deque<Call> calls_;        // not replied to yet, in order
   std::uint64_t first_call_ = 0;  // the number of calls_.front()
   std::size_t begun_ = 0;         // so many of calls_, from the front

@@ -22,12 +22,17 @@ Expiry ExpiryOf(const Call& call, ByteView unit, ByteView number, bool may_have_
   const std::int64_t from =
       is_instant ? static_cast<std::int64_t>(EpochMilliseconds(call.now.wall)) : 0;
   std::int64_t ms = 0;
-  if ((*count <= 0 && !may_have_ended) || __builtin_mul_overflow(*count, factor, &ms)) {
+  if ((*count <= 0 && !may_have_ended) || __builtin_mul_overflow(*count, factor, &ms) ||
+      (!is_instant &&
+       ms > INT64_MAX - static_cast<std::int64_t>(EpochMilliseconds(call.now.wall)))) {
     return {.error =
                 "ERR invalid expire time in '" + std::string(call.command->name) + "' command"};
   }
   // So long ago that it could not be said in milliseconds.
   if (__builtin_sub_overflow(ms, from, &ms)) ms = -1;
+  constexpr std::int64_t kTenYearsMs = 315'360'000'000;
+  if (ms > kTenYearsMs)
+    return {.error = "ERR what expires does so within ten years; leave it out to keep it for good"};
   return {.in_ms = ms};
 }
 

@@ -1,8 +1,7 @@
-// EXPIRE, PERSIST, GETEX and their kin: another end for a string that stays as it is.
+// EXPIRE, PERSIST, GETEX and their kin: another end for a key that stays as it is.
 //
-// The node that has it gives it the new end at once (api::Expire), so what another client sets at
-// the same time is not undone. What is a counter, a hash or a set has no end yet: each of its parts
-// would have one of its own, and what is added later none.
+// It is one write (api::Expire), so what another client sets at the same time is not undone. A
+// string that is a register and a counter gets its two in one ordered step.
 
 #include <utility>
 
@@ -10,44 +9,29 @@
 #include "io/redis/deleting.h"
 #include "io/redis/expiry.h"
 #include "io/redis/lookups.h"
+#include "io/redis/program.h"
 #include "io/redis/text.h"
 
 namespace meridian::io::redis {
 namespace {
 
-constexpr ByteView kOnlyStrings =
-    "ERR only strings can be given an end so far: what is added to a hash or a set later would "
-    "stay";
-
-struct Ending {
-  std::int64_t in_ms = 0;  // 0 with kIfSome: never
-  api::EndRule rule = api::EndRule::kAlways;
-};
-
-using ThenEnd = std::function<void(Call&, const api::ClientAnswer&)>;
-
-void ChangeEnd(Call& call, const Bytes& key, std::uint64_t in_ms, api::EndRule rule, ThenEnd then) {
-  api::Expire expire = call.About<api::Expire>(key);
-  expire.expires_in_ms = in_ms;
-  expire.rule = rule;
-  call.Ask({std::move(expire)},
-           [then = std::move(then)](Call& asked) { then(asked, asked.answers[0]); });
+// `then` is told whether the rule allowed it.
+void GiveEnd(Call& call, const KeyState& state, std::uint64_t in_ms, api::EndRule rule,
+             std::function<void(Call&, bool)> then) {
+  if (state.kinds.size() > 1 && SendInOrder(call)) return;
+  std::vector<api::Command> ends;
+  for (const api::Kind kind : state.kinds) {
+    ends.emplace_back(api::Expire{call.About<api::OnKey>(call.words[1]), in_ms, rule, kind});
+  }
+  call.Ask(std::move(ends),
+           [then](Call& done) { then(done, std::ranges::any_of(done.answers, IsFound)); });
 }
 
-// Unless the key has something that cannot end.
-void GiveEnd(Call& call, const Bytes& key, std::uint64_t in_ms, api::EndRule rule, ThenEnd then) {
-  call.Ask({CounterOf(call, key), FirstElementOf(call, key, api::Kind::kMap),
-            FirstElementOf(call, key, api::Kind::kSet)},
-           [=, then = std::move(then)](Call& looked) {
-             if (IsFound(looked.answers[0])) return looked.reply.Error(kCounterStays);
-             const bool has_elements =
-                 HasElements(looked.answers[1]) || HasElements(looked.answers[2]);
-             ChangeEnd(looked, key, in_ms, rule, [=](Call& done, const api::ClientAnswer& answer) {
-               const bool is_string = answer.status != api::Status::kNotFound;
-               if (has_elements && !is_string) return done.reply.Error(kOnlyStrings);
-               then(done, answer);
-             });
-           });
+void ChangeEnd(Call& call, std::uint64_t in_ms, api::EndRule rule) {
+  LookAtOne(call, call.words[1], [=](Call& looked, const KeyState& state) {
+    GiveEnd(looked, state, in_ms, rule,
+            [](Call& done, bool is_taken) { done.reply.Integer(is_taken ? 1 : 0); });
+  });
 }
 
 // Whether a key that ends at once is to do so.
@@ -110,21 +94,13 @@ void ExpireKey(Call& call, ByteView unit) {
   if (!rule) return;
   const Bytes key = call.words[1];
   if (*expiry.in_ms <= 0) return EndNow(call, key, *rule);
-  GiveEnd(call, key, static_cast<std::uint64_t>(*expiry.in_ms), *rule,
-          [](Call& done, const api::ClientAnswer& answer) {
-            done.reply.Integer(answer.values.empty() ? 0 : 1);
-          });
+  // An instant is exact only by the clock of the node that writes it.
+  if (unit.ends_with("at") && SendInOrder(call)) return;
+  ChangeEnd(call, static_cast<std::uint64_t>(*expiry.in_ms), *rule);
 }
 
 void KeepForGood(Call& call) {
-  ChangeEnd(call, call.words[1], 0, api::EndRule::kIfSome,
-            [](Call& done, const api::ClientAnswer& answer) {
-              done.reply.Integer(answer.values.empty() ? 0 : 1);
-            });
-}
-
-void ReplyWithValue(Call& call, const api::ClientAnswer& answer) {
-  answer.values.empty() ? call.reply.Null() : call.reply.Text(answer.values[0]);
+  ChangeEnd(call, 0, api::EndRule::kIfSome);
 }
 
 void ReadAndDelete(Call& call, const Bytes& key) {
@@ -149,35 +125,30 @@ void GetAndExpire(Call& call) {
   if (!expiry.error.empty()) return call.reply.Error(expiry.error);
   if (!persists && *expiry.in_ms <= 0) return ReadAndDelete(call, key);
   const auto in_ms = static_cast<std::uint64_t>(*expiry.in_ms);
-  AskUnlessOther(call, key, Shape::kString, {CounterOf(call, key)}, [=](Call& looked) {
-    if (!IsFound(looked.answers[0])) {
-      return ChangeEnd(looked, key, in_ms, api::EndRule::kAlways, ReplyWithValue);
-    }
-    if (!persists) return looked.reply.Error(kCounterStays);
-    ReadString(looked, key, [](Call& read, const std::optional<Bytes>& text) {
-      text ? read.reply.Text(*text) : read.reply.Null();
-    });
+  LookAtOne(call, key, [in_ms](Call& looked, const KeyState& state) {
+    if (state.HasOnlyOther(Shape::kString)) return looked.Fail(kWrongType);
+    GiveEnd(looked, state, in_ms, api::EndRule::kAlways,
+            [text = state.text](Call& done, bool) { ReplyWithText(done, text); });
   });
 }
 
-constexpr ByteView kStrings =
-    "strings only, and not what was incremented; within ten years; what is deleted at the same "
-    "time "
-    "in another region stays until then";
+constexpr ByteView kWithinTenYears =
+    "within ten years; a string that is deleted at the same time in another region stays until "
+    "then";
 
 constexpr RedisCommand kExpiryCommands[] = {
     {"expire", -3, Use::kWrites, 1, 1, 1, [](Call& call) { ExpireKey(call, "ex"); }, "generic",
-     "Sets the expiration time of a key in seconds.", kStrings},
+     "Sets the expiration time of a key in seconds.", kWithinTenYears},
     {"expireat", -3, Use::kWrites, 1, 1, 1, [](Call& call) { ExpireKey(call, "exat"); }, "generic",
-     "Sets the expiration time of a key to a Unix timestamp.", kStrings},
+     "Sets the expiration time of a key to a Unix timestamp.", kWithinTenYears},
     {"getex", -2, Use::kWrites, 1, 1, 1, GetAndExpire, "string",
-     "Returns the string value of a key after setting its expiration time.", kStrings},
+     "Returns the string value of a key after setting its expiration time.", kWithinTenYears},
     {"persist", 2, Use::kWrites, 1, 1, 1, KeepForGood, "generic",
      "Removes the expiration time of a key.", ""},
     {"pexpire", -3, Use::kWrites, 1, 1, 1, [](Call& call) { ExpireKey(call, "px"); }, "generic",
-     "Sets the expiration time of a key in milliseconds.", kStrings},
+     "Sets the expiration time of a key in milliseconds.", kWithinTenYears},
     {"pexpireat", -3, Use::kWrites, 1, 1, 1, [](Call& call) { ExpireKey(call, "pxat"); }, "generic",
-     "Sets the expiration time of a key to a Unix milliseconds timestamp.", kStrings},
+     "Sets the expiration time of a key to a Unix milliseconds timestamp.", kWithinTenYears},
 };
 
 }  // namespace

@@ -135,9 +135,10 @@ void IncreaseField(Call& call) {
     const Bytes base = held.values.empty() ? "0" : held.values[0];
     if (!IntegerIn(base)) return read.reply.Error("ERR hash value is not an integer");
     if (!Sum(TextOf(held).value_or("0"), *by)) {
-      return read.reply.Error("ERR increment or decrement would overflow");
+      return read.reply.Error(kOverflow);
     }
-    if (held.expires_in_ms != 0) return read.reply.Error(kCannotEnd);
+    if (held.expires_in_ms != 0)
+      return read.Fail("ERR a field with an end of its own cannot be incremented");
     api::Increment increment = read.About<api::Increment>(key, api::FieldElement(field));
     increment.by = *by;
     read.Ask({std::move(increment)}, [base](Call& done) { ReplyWithSum(done, base); });

@@ -36,10 +36,8 @@ void CountNamedKeys(Call& call) {
 void TypeOfKey(Call& call) {
   LookAt(call, NamedKeys(call), [](Call& looked, const std::vector<KeyState>& states) {
     const KeyState& key = states[0];
-    looked.reply.Simple(key.has_string ? "string"
-                        : key.has_hash ? "hash"
-                        : key.has_set  ? "set"
-                                       : "none");
+    constexpr ByteView kNames[] = {"string", "hash", "set"};
+    looked.reply.Simple(key.Exists() ? kNames[static_cast<std::size_t>(key.shown)] : "none");
   });
 }
 
@@ -62,12 +60,15 @@ void MillisecondsLeft(Call& call) {
   ReplyWithEnd(call,
                [](const Call&, std::uint64_t left) { return static_cast<std::int64_t>(left); });
 }
+// At the node whose clock says how much is left, so that the instant is exact.
 void EndInSeconds(Call& call) {
+  if (SendInOrder(call)) return;
   ReplyWithEnd(call, [](const Call& looked, std::uint64_t left) {
     return Rounded(EpochMilliseconds(looked.now.wall) + left);
   });
 }
 void EndInMilliseconds(Call& call) {
+  if (SendInOrder(call)) return;
   ReplyWithEnd(call, [](const Call& looked, std::uint64_t left) {
     return static_cast<std::int64_t>(EpochMilliseconds(looked.now.wall) + left);
   });
@@ -90,6 +91,8 @@ constexpr RedisCommand kKeyCommands[] = {
      "Returns the expiration time of a key as a Unix milliseconds timestamp.", ""},
     {"pttl", 2, Use::kReads, 1, 1, 1, MillisecondsLeft, "generic",
      "Returns the expiration time in milliseconds of a key.", ""},
+    {"randomkey", 1, Use::kAllKeys, 0, 0, 0, AnyKey, "generic", "Returns a random key name.",
+     "not all keys are equally likely"},
     {"scan", -2, Use::kAllKeys, 0, 0, 0, ScanKeys, "generic",
      "Iterates over the key names in the database.",
      "any node of the region goes on with a cursor"},
@@ -99,7 +102,7 @@ constexpr RedisCommand kKeyCommands[] = {
      "Returns the expiration time in seconds of a key.", ""},
     {"type", 2, Use::kReads, 1, 1, 1, TypeOfKey, "generic",
      "Determines the type of value stored at a key.",
-     "a key that two regions made as two types at once is shown as a string, then as a hash"},
+     "a key that two regions made as two types at once keeps both, and is shown as the later one"},
     {"unlink", -2, Use::kWrites, 1, -1, 1, DeleteKeys, "generic", "Deletes one or more keys.",
      kObserved},
 };

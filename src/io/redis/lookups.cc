@@ -81,6 +81,30 @@ void ClearOn(Call& call, std::vector<api::Clear> clears, std::vector<std::size_t
   });
 }
 
+// From the answers about its register, counter, map and set.
+KeyState StateOf(const api::ClientAnswer* about) {
+  constexpr std::pair<api::Kind, Shape> kLooks[] = {{api::Kind::kRegister, Shape::kString},
+                                                    {api::Kind::kCounter, Shape::kString},
+                                                    {api::Kind::kMap, Shape::kHash},
+                                                    {api::Kind::kSet, Shape::kSet}};
+  const bool has[] = {IsFound(about[0]), IsFound(about[1]), HasElements(about[2]),
+                      HasElements(about[3])};
+  KeyState state{has[0] || has[1], has[2], has[3]};
+  state.text = Together(has[0] ? std::optional(about[0].values[0]) : std::nullopt,
+                        has[1] ? IntegerIn(about[1].values[0]) : std::nullopt);
+  std::uint64_t last_ms = 0;
+  for (std::size_t i = 0; i < kLooksAKey; ++i) {
+    if (!has[i]) continue;
+    if (state.kinds.empty() || (about[i].written_ms > last_ms && kLooks[i].second != state.shown)) {
+      state.shown = kLooks[i].second;
+      state.expires_in_ms = about[i].expires_in_ms;
+    }
+    last_ms = std::max(last_ms, about[i].written_ms);
+    state.kinds.push_back(kLooks[i].first);
+  }
+  return state;
+}
+
 }  // namespace
 
 // Much that was deleted may lie before the first of them: then there is a next page.
@@ -113,9 +137,11 @@ std::optional<std::int64_t> Sum(ByteView text, std::int64_t by) {
 
 void ReplyWithSum(Call& call, ByteView base) {
   const auto& values = call.answers[0].values;
-  const std::optional<std::int64_t> count = values.empty() ? 0 : IntegerIn(values[0]);
+  if (values.empty())
+    return call.reply.Error("ERR the increment is done, but the sum could not be read");
+  const std::optional<std::int64_t> count = IntegerIn(values[0]);
   const std::optional<std::int64_t> sum = Sum(base, count.value_or(0));
-  sum ? call.reply.Integer(*sum) : call.reply.Error("ERR increment or decrement would overflow");
+  sum ? call.reply.Integer(*sum) : call.reply.Error(kOverflow);
 }
 
 void LookAt(Call& call, const std::vector<Bytes>& keys,
@@ -130,9 +156,7 @@ void LookAt(Call& call, const std::vector<Bytes>& keys,
   call.Ask(std::move(looks), [then = std::move(then)](Call& asked) {
     std::vector<KeyState> states;
     for (std::size_t i = 0; i < asked.answers.size(); i += kLooksAKey) {
-      const api::ClientAnswer* const key = &asked.answers[i];
-      states.push_back({IsFound(key[0]) || IsFound(key[1]), HasElements(key[2]),
-                        HasElements(key[3]), key[0].expires_in_ms});
+      states.push_back(StateOf(&asked.answers[i]));
     }
     then(asked, states);
   });
@@ -148,14 +172,51 @@ void AskUnlessOther(Call& call, const Bytes& key, Shape own, std::vector<api::Co
     commands.emplace_back(call.About<api::Get>(key));
     commands.emplace_back(CounterOf(call, key));
   }
-  call.Ask(std::move(commands), [wanted, lists, then = std::move(then)](Call& asked) {
+  call.Ask(std::move(commands), [key, own, wanted, lists, then = std::move(then)](Call& asked) {
+    bool has_other = false;
     for (std::size_t i = wanted; i < asked.answers.size(); ++i) {
-      const api::ClientAnswer& answer = asked.answers[i];
-      if (i < lists ? HasElements(answer) : IsFound(answer)) return asked.reply.Error(kWrongType);
+      has_other |= i < lists ? HasElements(asked.answers[i]) : IsFound(asked.answers[i]);
     }
     asked.answers.resize(wanted);
-    then(asked);
+    if (!has_other) return then(asked);
+    LookAtOne(asked, key,
+              [own, then, answers = asked.answers](Call& looked, const KeyState& state) {
+                looked.answers = answers;
+                state.HasOnlyOther(own) ? looked.Fail(kWrongType) : then(looked);
+              });
   });
+}
+
+void LookAtOne(Call& call, const Bytes& key, std::function<void(Call&, const KeyState&)> then) {
+  LookAt(call, {key}, [then = std::move(then)](Call& looked, const std::vector<KeyState>& states) {
+    then(looked, states[0]);
+  });
+}
+
+api::Expire ExpireOf(const Call& call, const Bytes& key, api::Kind kind, std::uint64_t in_ms) {
+  return {call.About<api::OnKey>(key), in_ms,
+          in_ms == 0 ? api::EndRule::kIfSome : api::EndRule::kAlways, kind};
+}
+
+api::Put PutOf(const Call& call, const Bytes& key, Bytes element, Bytes value) {
+  return {call.About<api::OnKey>(key, std::move(element)), std::move(value), {}};
+}
+
+void ReplyWithAll(Call& call, const std::vector<Bytes>& texts, bool is_set) {
+  is_set ? call.reply.Set(texts.size()) : call.reply.Array(texts.size());
+  for (const Bytes& text : texts) call.reply.Text(text);
+}
+
+void ReplyWithText(Call& call, const std::optional<Bytes>& text) {
+  text ? call.reply.Text(*text) : call.reply.Null();
+}
+
+void ForgetEndIfEmpty(Call& call, const Bytes& key, Shape own, Call::Then then) {
+  if (call.answers.empty() || call.answers[0].expires_in_ms == 0) return then(call);
+  api::Expire forget =
+      ExpireOf(call, key, own == Shape::kSet ? api::Kind::kSet : api::Kind::kMap, 0);
+  forget.if_empty = true;
+  call.Ask({std::move(forget)}, std::move(then));
 }
 
 void ReadStrings(Call& call, std::vector<Bytes> keys, TextsThen then) {
@@ -234,7 +295,7 @@ void CollectPages(Call& call, const Bytes& key, Shape shape,
       all->push_back(std::move(element));
     }
     if (bytes <= kCollectedBytesMax) return true;
-    read.reply.Error("ERR this has more than 64 MiB; read it in parts, with SSCAN or HSCAN");
+    read.Fail("ERR this has more than 64 MiB; read it in parts, with SSCAN or HSCAN");
     return false;
   };
   ReadPages(call, WholeOf(call, key, shape), take, [=](Call& read) {
@@ -258,8 +319,8 @@ void CountPages(Call& call, const Bytes& key, Shape shape) {
 void ReplyWithRemoved(Call& call, const Bytes& key, Shape own,
                       const std::vector<std::uint64_t>& removed) {
   const std::uint64_t sum = std::accumulate(removed.begin(), removed.end(), std::uint64_t{0});
-  if (sum != 0) return call.reply.Integer(static_cast<std::int64_t>(sum));
-  AskUnlessOther(call, key, own, {}, [](Call& none) { none.reply.Integer(0); });
+  const auto reply = [sum](Call& done) { done.reply.Integer(static_cast<std::int64_t>(sum)); };
+  sum != 0 ? ForgetEndIfEmpty(call, key, own, reply) : AskUnlessOther(call, key, own, {}, reply);
 }
 
 void ClearAll(Call& call, std::vector<api::Clear> clears, ClearedThen then,

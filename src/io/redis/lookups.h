@@ -23,11 +23,9 @@ inline constexpr ByteView kWrongType =
 inline constexpr ByteView kNoInteger = "ERR value is not an integer or out of range";
 inline constexpr ByteView kSyntax = "ERR syntax error";
 
-inline constexpr ByteView kCannotEnd =
-    "ERR what expires cannot be incremented yet: its counter would stay when it ends";
-
-inline constexpr ByteView kCounterStays =
-    "ERR what was incremented cannot be given an end yet: its counter would stay when it ends";
+inline constexpr ByteView kOverflow = "ERR increment or decrement would overflow";
+inline constexpr ByteView kOneWins = "of two clients of a region one wins, in two regions both may";
+inline constexpr ByteView kStepByStep = "one step for keys of one slot; else others may see a part";
 
 enum class Shape : std::uint8_t { kString, kHash, kSet };
 
@@ -36,14 +34,29 @@ struct KeyState {
   bool has_string = false;
   bool has_hash = false;
   bool has_set = false;
-  std::uint64_t expires_in_ms = 0;  // the string; 0: never
+  std::uint64_t expires_in_ms = 0;  // of what is shown; 0: never
+  Shape shown = Shape::kString;     // of several the one that was written last
+  std::optional<Bytes> text{};      // of the string
+  std::vector<api::Kind> kinds{};
 
   bool Exists() const { return has_string || has_hash || has_set; }
+  bool Has(Shape shape) const {
+    return shape == Shape::kString ? has_string : shape == Shape::kHash ? has_hash : has_set;
+  }
+  bool HasOnlyOther(Shape own) const { return Exists() && !Has(own); }
 };
 void LookAt(Call& call, const std::vector<Bytes>& keys,
             std::function<void(Call&, const std::vector<KeyState>&)> then);
 
-// Asks these, and goes on unless the key has something of another shape: that is answered with
+void LookAtOne(Call& call, const Bytes& key, std::function<void(Call&, const KeyState&)> then);
+
+api::Expire ExpireOf(const Call& call, const Bytes& key, api::Kind kind, std::uint64_t in_ms);
+api::Put PutOf(const Call& call, const Bytes& key, Bytes element, Bytes value = {});
+// As an array, or as a set.
+void ReplyWithAll(Call& call, const std::vector<Bytes>& texts, bool is_set);
+void ReplyWithText(Call& call, const std::optional<Bytes>& text);
+
+// Asks these, and goes on unless the key has only something of another shape: that is answered with
 // WRONGTYPE.
 void AskUnlessOther(Call& call, const Bytes& key, Shape own, std::vector<api::Command> commands,
                     Call::Then then);
@@ -84,6 +97,8 @@ using ClearedThen = std::function<void(Call&, const std::vector<std::uint64_t>&)
 void ClearAll(Call& call, std::vector<api::Clear> clears, ClearedThen then,
               std::vector<api::Command> beside = {});
 api::Clear ClearOf(const Call& call, const Bytes& key, api::Kind kind, Bytes element = {});
+// Right after ClearAll of members or fields: a set or hash that has become empty has no end.
+void ForgetEndIfEmpty(Call& call, const Bytes& key, Shape own, Call::Then then);
 // With the sum of these; WRONGTYPE if that is 0 and the key has something of another shape.
 void ReplyWithRemoved(Call& call, const Bytes& key, Shape own,
                       const std::vector<std::uint64_t>& removed);

@@ -22,6 +22,7 @@ RedisServer::RedisServer(asio::io_context& context, RedisOptions options, Serve 
   Surroundings& around = shared_->around;
   around.databases = std::move(databases);
   around.places = &shared_->places;
+  around.scripts = &shared_->scripts;
   around.subscriptions = &shared_->subscriptions;
   around.node = shared_->options.node;
   around.started = Now().monotonic;

@@ -20,6 +20,7 @@
 #include "io/loop/transport.h"
 #include "io/redis/conversation.h"
 #include "io/redis/scan_places.h"
+#include "io/redis/script_cache.h"
 #include "io/redis/subscriptions.h"
 #include "io/security/byte_stream.h"
 #include "io/security/exposure.h"
@@ -60,6 +61,7 @@ struct RedisShared {
   RedisOptions options;
   ByteBudget bytes;
   ScanPlaces places;
+  ScriptCache scripts;
   Subscriptions subscriptions;
   Serve serve;
   std::optional<ServerAccess> security;  // nothing: in clear, for everybody

@@ -22,7 +22,6 @@ api::Command WriteOf(const Call& call, const Bytes& key, const Bytes& value, con
   api::Put put = call.About<api::Put>(key);
   put.value = value;
   put.expires_in_ms = static_cast<std::uint64_t>(expiry.in_ms.value_or(0));
-  put.keeps_end = expiry.keeps;
   return put;
 }
 
@@ -39,7 +38,7 @@ bool IsLeft(const api::ClientAnswer& answer, bool was_deleted) {
 
 }  // namespace
 
-void ReplaceStrings(Call& call, const NewStrings& strings, const Expiry& expiry) {
+void ReplaceStrings(Call& call, const NewStrings& strings, const Expiry& expiry, Call::Then then) {
   std::vector<api::Command> commands;
   std::vector<std::pair<Bytes, bool>> keys;  // and whether a number is set
   for (const auto& [key, value] : strings) {
@@ -53,7 +52,7 @@ void ReplaceStrings(Call& call, const NewStrings& strings, const Expiry& expiry)
     commands.emplace_back(InOneCopy(FirstElementOf(call, key, api::Kind::kMap)));
     commands.emplace_back(InOneCopy(FirstElementOf(call, key, api::Kind::kSet)));
   }
-  call.Ask(std::move(commands), [keys = std::move(keys)](Call& written) {
+  call.Ask(std::move(commands), [keys = std::move(keys), then = std::move(then)](Call& written) {
     std::vector<api::Clear> clears;
     for (std::size_t i = 0; i < keys.size(); ++i) {
       const auto& [key, is_number] = keys[i];
@@ -62,8 +61,12 @@ void ReplaceStrings(Call& call, const NewStrings& strings, const Expiry& expiry)
       if (HasElements(about[2])) clears.push_back(ClearOf(written, key, api::Kind::kMap));
       if (HasElements(about[3])) clears.push_back(ClearOf(written, key, api::Kind::kSet));
     }
-    ClearAll(written, std::move(clears), [](Call& done, const auto&) { done.reply.Ok(); });
+    ClearAll(written, std::move(clears), [then](Call& done, const auto&) { then(done); });
   });
+}
+
+Expiry EndOf(const KeyState& state) {
+  return state.expires_in_ms == 0 ? Expiry{} : Expiry{.in_ms = state.expires_in_ms};
 }
 
 }  // namespace meridian::io::redis

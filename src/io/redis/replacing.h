@@ -14,12 +14,18 @@
 
 #include "io/redis/call.h"
 #include "io/redis/expiry.h"
+#include "io/redis/lookups.h"
 
 namespace meridian::io::redis {
 
 using NewStrings = std::map<Bytes, Bytes>;
 
 // Where they have ended, the keys are deleted.
-void ReplaceStrings(Call& call, const NewStrings& strings, const Expiry& expiry);
+void ReplaceStrings(
+    Call& call, const NewStrings& strings, const Expiry& expiry,
+    Call::Then then = [](Call& done) { done.reply.Ok(); });
+
+// The end that the key has, for the string that takes its place.
+Expiry EndOf(const KeyState& state);
 
 }  // namespace meridian::io::redis

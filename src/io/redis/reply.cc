@@ -45,6 +45,10 @@ void Reply::Null() {
   bytes_ += resp_ == Resp::k3 ? "_\r\n" : "$-1\r\n";
 }
 
+void Reply::NullArray() {
+  bytes_ += resp_ == Resp::k3 ? "_\r\n" : "*-1\r\n";
+}
+
 void Reply::Array(std::size_t entries) {
   Line('*', std::to_string(entries));
 }

@@ -30,6 +30,9 @@ class Reply {
   // Text for people, such as that of INFO.
   void Page(ByteView text);
   void Null();
+  void NullArray();
+  // A whole reply that was made elsewhere, in the same protocol.
+  void Append(ByteView reply) { bytes_ += reply; }
   void Array(std::size_t entries);
   void Map(std::size_t pairs);
   void Set(std::size_t members);

@@ -22,6 +22,9 @@ constexpr std::int64_t kElementsLeast = 512;  // as Redis, which returns small o
 constexpr std::size_t kNamesBytesMax = std::size_t{64} << 20;
 constexpr ByteView kNoCursor = "ERR invalid cursor";
 
+constexpr ByteView kNoCursorInside =
+    "ERR transactions and scripts have no cursors; give a COUNT for all of it";
+
 struct ScanOptions {
   std::uint64_t cursor = 0;
   Bytes pattern = "*";
@@ -119,6 +122,7 @@ api::ListKeys AllKeysOf(const Call& call, Bytes prefix) {
 
 void ReplyWithElements(Call& call, const ScanOptions& options, Shape shape,
                        const api::ElementPage& page) {
+  if (!page.next.empty() && call.around->places == nullptr) return call.Fail(kNoCursorInside);
   std::vector<Bytes> entries;
   for (const api::ListedElement& element : page.elements) {
     if (!Matches(options.pattern, element.name)) continue;
@@ -189,6 +193,20 @@ void CountKeys(Call& call) {
               [count](Call& asked) { asked.reply.Integer(*count); });
 }
 
+void AnyKey(Call& call) {
+  api::ListKeys list = AllKeysOf(call, {});
+  list.limit = kKeysLeast;
+  const auto take = [](Call& asked, const api::KeyPage& page) {
+    if (!page.keys.empty()) asked.reply.Text(asked.Dice().Pick(page.keys).key);
+    return page.keys.empty();
+  };
+  const auto from_the_start = [list, take](Call& asked) {
+    ReadAllKeys(asked, list, take, [](Call& none) { none.reply.Null(); });
+  };
+  list.after = PlaceOf(call.Dice().Between(1, kCursorMax), call.database.placement);
+  ReadAllKeys(call, std::move(list), take, from_the_start);
+}
+
 void ScanElements(Call& call, Shape shape) {
   const std::optional<ScanOptions> options = OptionsOf(call, 2, false, shape == Shape::kHash);
   if (!options) return;
@@ -196,6 +214,7 @@ void ScanElements(Call& call, Shape shape) {
   list.kind = shape == Shape::kSet ? api::Kind::kSet : api::Kind::kMap;
   list.limit = LimitOf(options->count, kElementsLeast);
   if (options->cursor != 0) {
+    if (call.around->places == nullptr) return call.Fail(kNoCursorInside);
     const std::optional<Bytes> place = call.around->places->Find(options->cursor);
     if (!place) {
       return call.reply.Error(

@@ -16,6 +16,7 @@ namespace meridian::io::redis {
 void ScanKeys(Call& call);
 void KeysMatching(Call& call);
 void CountKeys(Call& call);
+void AnyKey(Call& call);
 void ScanElements(Call& call, Shape shape);
 
 // Below 2^63, for many clients read no larger ones; 0 only for the end.

@@ -5,16 +5,15 @@
 #include <utility>
 
 #include "io/redis/command_table.h"
-#include "io/redis/conditional_strings.h"
+#include "io/redis/deleting.h"
 #include "io/redis/expiry.h"
 #include "io/redis/lookups.h"
+#include "io/redis/program.h"
 #include "io/redis/replacing.h"
 #include "io/redis/text.h"
 
 namespace meridian::io::redis {
 namespace {
-
-constexpr ByteView kOverflow = "ERR increment or decrement would overflow";
 
 void GetString(Call& call) {
   ReadString(call, call.words[1], [](Call& read, const std::optional<Bytes>& text) {
@@ -22,37 +21,40 @@ void GetString(Call& call) {
   });
 }
 
-void ReplyWithText(Call& call, const std::optional<Bytes>& text) {
-  text ? call.reply.Text(*text) : call.reply.Null();
-}
-
-// Not above 0 it has ended already: what would be written is deleted instead.
-StringWrite WriteOf(api::Condition condition, const Bytes& value, const Expiry& expiry) {
-  StringWrite write{condition, value};
-  if (expiry.in_ms && *expiry.in_ms <= 0) {
-    write.value.reset();
-  } else {
-    write.expires_in_ms = static_cast<std::uint64_t>(expiry.in_ms.value_or(0));
-  }
-  return write;
-}
-
 void SetUnderCondition(Call& call, api::Condition condition, const Expiry& expiry,
                        bool returns_before) {
-  StringWrite write = WriteOf(condition, call.words[2], expiry);
-  write.wants_string = returns_before;
-  WriteString(call, call.words[1], std::move(write),
-              [returns_before](Call& done, const StringBefore& before) {
-                if (returns_before) return ReplyWithText(done, before.text);
-                before.is_written ? done.reply.Ok() : done.reply.Null();
-              });
+  if (SendInOrder(call)) return;
+  LookAtOne(call, call.words[1], [=](Call& looked, const KeyState& state) {
+    if (returns_before && state.HasOnlyOther(Shape::kString)) return looked.Fail(kWrongType);
+    const bool is_met =
+        condition != (state.Exists() ? api::Condition::kAbsent : api::Condition::kPresent);
+    if (!is_met) return ReplyWithText(looked, returns_before ? state.text : std::nullopt);
+    ReplaceStrings(
+        looked, {{looked.words[1], looked.words[2]}}, expiry.keeps ? EndOf(state) : expiry,
+        [=](Call& done) { returns_before ? ReplyWithText(done, state.text) : done.reply.Ok(); });
+  });
+}
+
+// Of a key that is named twice the last one. Empty, and the client is told, if a value lacks.
+NewStrings PairsOf(Call& call) {
+  NewStrings values;
+  if (call.words.size() % 2 == 0) {
+    call.Fail("ERR wrong number of arguments for '" + Bytes(call.command->name) + "' command");
+    return values;
+  }
+  for (std::size_t i = 1; i < call.words.size(); i += 2) values[call.words[i]] = call.words[i + 1];
+  return values;
 }
 
 void SetIfAbsent(Call& call) {
-  WriteString(call, call.words[1], {api::Condition::kAbsent, call.words[2]},
-              [](Call& done, const StringBefore& before) {
-                done.reply.Integer(before.is_written ? 1 : 0);
-              });
+  const NewStrings values = PairsOf(call);
+  if (values.empty() || SendInOrder(call)) return;
+  std::vector<Bytes> keys;
+  for (const auto& [key, value] : values) keys.push_back(key);
+  LookAt(call, keys, [values](Call& looked, const std::vector<KeyState>& states) {
+    if (std::ranges::any_of(states, &KeyState::Exists)) return looked.reply.Integer(0);
+    ReplaceStrings(looked, values, {}, [](Call& done) { done.reply.Integer(1); });
+  });
 }
 
 void GetAndSet(Call& call) {
@@ -60,8 +62,11 @@ void GetAndSet(Call& call) {
 }
 
 void GetAndDelete(Call& call) {
-  WriteString(call, call.words[1], {api::Condition::kAlways, std::nullopt, 0, true},
-              [](Call& done, const StringBefore& before) { ReplyWithText(done, before.text); });
+  if (SendInOrder(call)) return;
+  ReadString(call, call.words[1], [](Call& read, const std::optional<Bytes>& text) {
+    DeleteAll(read, {read.words[1]},
+              [text](Call& done, std::int64_t) { ReplyWithText(done, text); });
+  });
 }
 
 void SetString(Call& call) {
@@ -85,11 +90,7 @@ void SetString(Call& call) {
       return call.reply.Error(kSyntax);
     }
   }
-  if (condition != api::Condition::kAlways || returns_before) {
-    if (expiry.keeps) {
-      return call.reply.Error(
-          "ERR SET with KEEPTTL and NX, XX or GET is not offered: give the time with EX");
-    }
+  if (condition != api::Condition::kAlways || returns_before || expiry.keeps) {
     return SetUnderCondition(call, condition, expiry, returns_before);
   }
   ReplaceStrings(call, {{call.words[1], call.words[2]}}, expiry);
@@ -115,12 +116,8 @@ void GetStrings(Call& call) {
 }
 
 void SetStrings(Call& call) {
-  if (call.words.size() % 2 == 0) {
-    return call.reply.Error("ERR wrong number of arguments for 'mset' command");
-  }
-  NewStrings values;  // of a key that is named twice the last one
-  for (std::size_t i = 1; i < call.words.size(); i += 2) values[call.words[i]] = call.words[i + 1];
-  ReplaceStrings(call, values, {});
+  const NewStrings values = PairsOf(call);
+  if (!values.empty()) ReplaceStrings(call, values, {});
 }
 
 void StringLength(Call& call) {
@@ -151,18 +148,41 @@ void GetRange(Call& call) {
 }
 
 // The register stays as it is, and the counter beside it grows: so no increment is ever lost.
-void Increase(Call& call, std::int64_t by) {
+// The first one is done in order, so that one client alone is told that it was the first.
+void Increase(Call& call, std::int64_t by, const Bytes& id = {}) {
   const Bytes key = call.words[1];
-  AskUnlessOther(call, key, Shape::kString, {call.About<api::Get>(key)}, [key, by](Call& read) {
-    const api::ClientAnswer& held = read.answers[0];
-    const Bytes base = held.values.empty() ? "0" : held.values[0];
-    if (!IntegerIn(base)) return read.reply.Error(kNoInteger);
-    if (!Sum(base, by)) return read.reply.Error(kOverflow);
-    if (held.expires_in_ms != 0) return read.reply.Error(kCannotEnd);
-    api::Increment increment = read.About<api::Increment>(key, api::CounterElement());
-    increment.by = by;
-    read.Ask({std::move(increment)}, [base](Call& done) { ReplyWithSum(done, base); });
-  });
+  AskUnlessOther(
+      call, key, Shape::kString, {call.About<api::Get>(key), CounterOf(call, key)},
+      [=](Call& read) {
+        const api::ClientAnswer& held = read.answers[0];
+        const api::ClientAnswer& counted = read.answers[1];
+        const Bytes base = held.values.empty() ? "0" : held.values[0];
+        if (!IntegerIn(base)) return read.reply.Error(kNoInteger);
+        const auto before =
+            Sum(base, IsFound(counted) ? IntegerIn(counted.values[0]).value_or(0) : 0);
+        if (!before || !Sum(std::to_string(*before), by)) return read.reply.Error(kOverflow);
+        const bool lacks_end = held.expires_in_ms != 0 && counted.expires_in_ms == 0;
+        constexpr std::uint64_t kSoonMs = 3000;  // by the time it is written it may be the first
+        const bool ends_soon = counted.expires_in_ms != 0 && counted.expires_in_ms < kSoonMs;
+        if (ends_soon && id.empty() && SendInOrder(read)) return;
+        std::vector<api::Command> ends;  // the counter ends with the register
+        if (!IsFound(counted) || lacks_end) {
+          if (id.empty() && SendInOrder(read)) return;
+          if (held.expires_in_ms != counted.expires_in_ms)
+            ends.emplace_back(ExpireOf(read, key, api::Kind::kCounter, held.expires_in_ms));
+        }
+        read.Ask({api::Increment{CounterOf(read, key), by, id, 1, by}}, [base, ends](Call& done) {
+          ReplyWithSum(done, base);
+          done.Ask(ends, [](Call&) {});
+        });
+      });
+}
+
+void IncreaseOnce(Call& call) {
+  const std::optional<std::int64_t> by = IntegerIn(call.words[2]);
+  if (!by) return call.Fail(kNoInteger);
+  if (!IsWord(call.words[3], "id") || call.words[4].empty()) return call.Fail(kSyntax);
+  Increase(call, *by, call.words[4]);
 }
 
 void IncreaseByOne(Call& call) {
@@ -186,9 +206,7 @@ void DecreaseBy(Call& call) {
 
 constexpr ByteView kInOneRegion =
     "regions add up what each has counted; two clients that count at once may be told the same "
-    "number; not for a string that expires";
-
-constexpr ByteView kOneWins = "of two clients of a region one wins, in two regions both may";
+    "number (not for a new key, and not in MULTI or a script)";
 
 constexpr RedisCommand kStringCommands[] = {
     {"decr", 2, Use::kWrites, 1, 1, 1, DecreaseByOne, "string",
@@ -206,17 +224,21 @@ constexpr RedisCommand kStringCommands[] = {
      "Increments the integer value of a key by one.", kInOneRegion},
     {"incrby", 3, Use::kWrites, 1, 1, 1, IncreaseBy, "string",
      "Increments the integer value of a key by a number.", kInOneRegion},
+    {"meridian.incrby", 5, Use::kWrites, 1, 1, 1, IncreaseOnce, "string",
+     "Increments once, however often it is sent.",
+     "not one of Redis' own: KEY N ID GENERATION.NAME counts once"},
     {"mget", -2, Use::kReads, 1, -1, 1, GetStrings, "string",
      "Returns the string values of one or more keys.", ""},
     {"mset", -3, Use::kWrites, 1, -1, 2, SetStrings, "string",
      "Sets the string values of one or more keys.",
      "each key for itself: others may see some of them before the rest"},
+    {"msetnx", -3, Use::kWrites, 1, -1, 2, SetIfAbsent, "string",
+     "Sets the string values of keys when none exists.", "keys of one slot"},
     {"psetex", 4, Use::kWrites, 1, 1, 1, SetMilliseconds, "string",
      "Sets the value and expiration time in milliseconds of a key.", "ends within ten years"},
     {"set", -3, Use::kWrites, 1, 1, 1, SetString, "string", "Sets the string value of a key.",
-     "of two regions the last write stays. With NX, XX or GET, which go without KEEPTTL, one "
-     "client "
-     "of a region wins, in two regions both may"},
+     "of two regions the last write stays. With NX, XX or GET one client of a region wins, in two "
+     "regions both may"},
     {"setex", 4, Use::kWrites, 1, 1, 1, SetSeconds, "string",
      "Sets the value and expiration time of a key.", "ends within ten years"},
     {"setnx", 3, Use::kWrites, 1, 1, 1, SetIfAbsent, "string",

@@ -20,18 +20,18 @@ const crdt::Version* WinnerOverOthers(const topology::Topology& topology, const 
   return is_lww ? crdt::LwwRegister::WinnerOf(row) : nullptr;
 }
 
-// One node in one region, so that it is deleted once.
-bool LoserSweeper::IsMine(crdt::PartitionKey key) const {
-  const topology::Topology& topology = ring_.topology();
+bool IsSweeper(const topology::Ring& ring, crdt::PartitionKey key) {
+  const topology::Topology& topology = ring.topology();
+  if (topology.FindPlacement(key.placement) == nullptr) return false;
   const auto serves = [&](const auto& replicas) {
     return topology::Topology::Serves(*topology.FindRegion(replicas.first)) &&
            !topology.IsAway(replicas.first);
   };
   const auto& regions = topology.FindPlacement(key.placement)->replicas;
   const auto first = std::ranges::find_if(regions, serves);
-  if (first == regions.end() || first->first != ring_.self().region) return false;
-  const topology::PreferenceList* const list = ring_.ListOf(key);
-  return list != nullptr && list->primaries != 0 && list->nodes[0].value == ring_.self().number;
+  if (first == regions.end() || first->first != ring.self().region) return false;
+  const topology::PreferenceList* const list = ring.ListOf(key);
+  return list != nullptr && list->primaries != 0 && list->nodes[0].value == ring.self().number;
 }
 
 void LoserSweeper::OnRow(const Bytes& storage_key, const crdt::Row& row) {
@@ -54,7 +54,7 @@ void LoserSweeper::Tick(Moment now) {
 void LoserSweeper::Sweep(Moment now, const Bytes& storage_key) {
   const crdt::RowKey key = OrStop(crdt::ParseStorageKey(storage_key));
   const crdt::PartitionKey partition = ring_.PartitionOfToken(key.placement, key.token());
-  if (!IsMine(partition) || !coordinator_.MayRun(key)) return;
+  if (!IsSweeper(ring_, partition) || !coordinator_.MayRun(key)) return;
   const std::optional<crdt::Row> row = replica_.TryRead(key, key.token());
   if (!row) return;
   const crdt::Version* const winner = WinnerOverOthers(ring_.topology(), storage_key, *row);

@@ -24,6 +24,9 @@ namespace meridian::local {
 const crdt::Version* WinnerOverOthers(const topology::Topology& topology, const Bytes& storage_key,
                                       const crdt::Row& row);
 
+// Whether this node deletes what nobody needs of the partition: one node in one region does.
+bool IsSweeper(const topology::Ring& ring, crdt::PartitionKey key);
+
 struct LoserSweeperOptions {
   Duration kept = std::chrono::hours(24);       // since the winner was written
   Duration interval = std::chrono::seconds(1);  // while there is something to do
@@ -46,7 +49,6 @@ class LoserSweeper final : public Part {
   void Describe(Moment now, api::Report& report) const override;
 
  private:
-  bool IsMine(crdt::PartitionKey key) const;
   void Sweep(Moment now, const Bytes& storage_key);
 
   const topology::Ring& ring_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/fail_stop.h"
+#include "crdt/element.h"
 #include "local/collection/loser_sweeper.h"
 #include "local/replica/log_keys.h"
 
@@ -13,9 +14,15 @@ bool IsLive(const crdt::Version& version) {
   return version.value.has_value();
 }
 
+bool HasAllClosed(const crdt::SeenVector& cut, const crdt::SeenVector& seen, Actor last) {
+  return cut.Covers(seen.Only([&](Actor one) { return one <= last && one.IsOfSameNode(last); }));
+}
+
 // Whether `cut` has every dot that the context claims.
-bool HasAllOf(const crdt::SeenVector& cut, const crdt::Context& context) {
+bool HasAllOf(const crdt::SeenVector& cut, const crdt::SeenVector& seen,
+              const crdt::Context& context) {
   return std::ranges::all_of(context.entries(), [&](const crdt::Dot& last) {
+    if (crdt::IsClosing(last)) return HasAllClosed(cut, seen, last.actor);
     const crdt::IntervalSet* const sequences = cut.SequencesOf(last.actor);
     if (sequences == nullptr) return false;
     const crdt::Interval& first = sequences->intervals().front();
@@ -66,7 +73,7 @@ RowCollector::Fate RowCollector::CollectOne(crdt::PartitionKey key, const crdt::
 
 RowCollector::Fate RowCollector::FateOf(crdt::PartitionKey key, const crdt::Row& row) const {
   const PartitionLog& log = replica_.log();
-  if (!HasAllOf(log.Cut(key), row.context)) return Fate::kHeld;
+  if (!HasAllOf(log.Cut(key), log.Seen(key), row.context)) return Fate::kHeld;
   // A page may have emptied it. Then its context hides what peers show that are below that floor.
   if (!log.Cut(key).Covers(log.Floor(key))) return Fate::kHeld;
   const bool is_early = std::ranges::any_of(
@@ -117,7 +124,8 @@ bool RowCollector::HideOne(crdt::PartitionKey key, const crdt::Dot& dot, const B
   if (!row || !row->Has(dot)) return true;  // it was overwritten
   const crdt::Version* const winner =
       WinnerOverOthers(replica_.ring().topology(), storage_key, *row);
-  if (winner != nullptr && winner->dot == dot) {
+  const bool is_life = crdt::KindOfLife(crdt::ElementOf(storage_key)).has_value();
+  if (is_life || (winner != nullptr && winner->dot == dot)) {
     if (on_hiding_) on_hiding_(storage_key, *row);
     return false;
   }

@@ -45,7 +45,8 @@ class RowCollector {
   void HideExpired(crdt::PartitionKey key, Bytes& from, std::size_t& budget);
 
   // Under `lww` an expired value stays as long as there are others that it has won against: they
-  // would be shown again. Is called with such rows, so that those are deleted.
+  // would be shown again. So does the life of a set, map or counter. Is called with such rows, so
+  // that what they hide is deleted.
   using OnHiding = std::function<void(const Bytes& storage_key, const crdt::Row& row)>;
   void Watch(OnHiding on_hiding) { on_hiding_ = std::move(on_hiding); }
 

@@ -13,6 +13,7 @@
 #include "crdt/row.h"
 #include "crdt/row_key.h"
 #include "crdt/types/cell.h"
+#include "crdt/types/fold.h"
 #include "crdt/types/new_end.h"
 
 namespace meridian::local {
@@ -44,15 +45,20 @@ struct PutOrder {
   // the actor which mints the write.
   std::optional<crdt::CellWrite> cell = std::nullopt;
   bool is_own = false;
+  bool is_exact =
+      false;  // a delete that must cover no more than it names, whatever is being folded
   // Instead of a value: that of the register stays, with another end. Or it is replaced, and its
   // end stays.
   std::optional<crdt::NewEnd> new_end = std::nullopt;
   bool keeps_end = false;
+  bool yields = false;  // it is left out if more than `observed` has been written here since
+  // Instead of a value: this is merged into the fold that the key names.
+  std::optional<crdt::Fold> fold = std::nullopt;
 
   // Whether what is written follows from what is held, so that a quorum has to be asked for that.
   bool FollowsFromHeld() const { return new_end || keeps_end; }
   // Whether it names all that it replaces, or replaces nothing.
-  bool KnowsWhatItReplaces() const { return value || cell || !only.empty(); }
+  bool KnowsWhatItReplaces() const { return value || cell || fold || !only.empty(); }
 };
 
 struct GetOrder {
@@ -76,6 +82,8 @@ enum class OutcomeStatus : std::uint8_t {
   kNotEverywhere,    // this region holds the write; the others have not confirmed it in time
   kNothingObserved,  // what has to read a quorum first could not; nothing was written
   kOwnWriteMissing,  // a delete names a write that could not be found; nothing was written
+  kIdTooOld,         // the generation of an increment is closed; nothing was written
+  kFoldUnknown,      // this node cannot know whether it is; nothing was written
 };
 
 struct Outcome {

@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "crdt/element.h"
+#include "crdt/types/life.h"
 #include "crdt/types/types.h"
+#include "local/coordinator/cell_choice.h"
 
 namespace meridian::local {
 namespace {
@@ -75,6 +77,10 @@ bool PutCoordinator::CanBeHad(const PutOrder& order, const Place& place) {
 
 std::optional<crdt::Change> PutCoordinator::Decide(const crdt::Row& held, PutOrder& order,
                                                    const Place& place) {
+  if (order.fold) {
+    order.fold->Merge(crdt::FoldOf(held));
+    order.value = Encode(*order.fold);
+  }
   const std::size_t added = order.value ? order.value->size() : 0;
   std::optional<crdt::Change> change =
       crdt::ChangeOf(crdt::TypeOf(place.space.policy, order.key.element), held,
@@ -120,9 +126,9 @@ void PutCoordinator::Put(Moment now, PutOrder order) {
 }
 
 void PutCoordinator::Run(Moment now, PutOrder order, const Place& place) {
-  if (order.is_own) {
-    order.key.element += crdt::OwnerOf(replica_.minter().ActorOf(place.partition));
-    order.is_own = false;  // it may run again, when it has waited
+  if (order.cell && !order.is_exact) {
+    const OutcomeStatus chosen = ChooseCell(now.wall, replica_, place.token, order);
+    if (chosen != OutcomeStatus::kDone) return Refuse(order, chosen);
   }
   crdt::Row scratch;
   Bytes storage_key = crdt::StorageKey(order.key, place.token);
@@ -130,6 +136,8 @@ void PutCoordinator::Run(Moment now, PutOrder order, const Place& place) {
   // Over a copy that cannot be read nothing may be minted (rule 2); another primary can.
   if (copy == nullptr) return Refuse(order, OutcomeStatus::kNotReady);
   const crdt::Row& stored = *copy;
+  if (order.yields && !order.observed->row.context.Covers(stored.context))
+    return Refuse(order, OutcomeStatus::kDone);
   crdt::Row joined;
   if (order.observed) joined = crdt::Join(stored, std::move(order.observed->row));
   const crdt::Row& held = order.observed ? joined : stored;
@@ -141,21 +149,23 @@ void PutCoordinator::Run(Moment now, PutOrder order, const Place& place) {
   }
   std::optional<crdt::Stamp> stamp;
   if (order.FollowsFromHeld() && !TakeShown(now, held, order, stamp)) return;
-  const crdt::Stamp floor =  // rule 7
-      std::max(held.MaxStamp(), order.read ? order.read->stamp : crdt::Stamp{});
+  if (!stamp) stamp = StampFor(now, held, order, place);
   std::optional<crdt::Change> change = Decide(held, order, place);
   if (!change) return;
 
   ++counters_.puts;
   if (place.stands_in) ++counters_.stood_in;
   change->dot = replica_.minter().Mint(place.partition);
-  change->stamp = stamp ? *stamp : clock_.Next(now.wall, floor);
+  change->stamp = *stamp;
   const crdt::Dot dot = change->dot;
   crdt::Context read = change->read;
   Replicate message{replica_.minter().NewMessageId(),
                     {},
                     RequestDeadline::Until(now.monotonic, now.monotonic + order.timeout)};
   message.rows.push_back({order.key, crdt::Updated(held, *std::move(change)), {}});
+  if (!place.stands_in) {
+    replica_.minter().ShortenContext(now.wall, place.partition, message.rows.front().row);
+  }
   Outcome outcome;
   outcome.ticket = order.ticket;
   outcome.key = order.key;
@@ -167,6 +177,19 @@ void PutCoordinator::Run(Moment now, PutOrder order, const Place& place) {
   Bytes body = Pack(message);
   WriteOwn(now, stored, std::move(message), order, place, std::move(storage_key));
   StartPut(now, order, id, std::move(outcome), std::move(body), place);
+}
+
+crdt::Stamp PutCoordinator::StampFor(Moment now, const crdt::Row& held, PutOrder& order,
+                                     const Place& place) {
+  const crdt::Stamp floor =  // rule 7
+      std::max(held.MaxStamp(), order.read ? order.read->stamp : crdt::Stamp{});
+  const crdt::Kind kind = crdt::KindOf(order.key.element);
+  if (kind == crdt::Kind::kRegister || place.stands_in) return clock_.Next(now.wall, floor);
+  const crdt::Life life =
+      crdt::LifeOf(replica_.Read(order.key.With(crdt::LifeElement(kind)), place.token));
+  const crdt::Stamp stamp = clock_.Next(now.wall, std::max(floor, life.Begin()));
+  if (order.cell) order.cell->horizon_ms = life.HorizonAt(EpochMilliseconds(stamp.wall()));
+  return stamp;
 }
 
 bool PutCoordinator::TakeShown(Moment now, const crdt::Row& held, PutOrder& order,

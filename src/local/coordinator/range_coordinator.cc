@@ -44,7 +44,8 @@ void RangeCoordinator::ReadOwn(Pending& read) {
                                             order.backward,
                                             order.rows_max,
                                             order.with_seen,
-                                            {}});
+                                            {},
+                                            order.life});
   if (!page || replica_.WaitsForRoom(page->after)) return;
   read.after = page->after;
   read.answers.push_back({self(), std::move(page->read)});
@@ -54,9 +55,9 @@ void RangeCoordinator::Ask(Moment now, std::uint64_t id, Pending& read, std::siz
   const topology::PreferenceList* const list = ring_.ListOf(read.order.partition);
   if (list == nullptr || count == 0) return;
   const RangeOrder& order = read.order;
-  const Bytes body =
-      Pack(ReadRange{id, order.partition, order.from, order.to, order.backward, order.rows_max,
-                     order.with_seen, RequestDeadline::Until(now.monotonic, read.deadline)});
+  const Bytes body = Pack(
+      ReadRange{id, order.partition, order.from, order.to, order.backward, order.rows_max,
+                order.with_seen, RequestDeadline::Until(now.monotonic, read.deadline), order.life});
   for (const NodeId node : HealthyOf(*list, liveness_, self()).primaries) {
     if (count == 0) return;
     if (node == self() || std::ranges::find(read.asked, node) != read.asked.end()) continue;
@@ -139,6 +140,7 @@ void RangeCoordinator::Merge(Pending& read, RangeOutcome& outcome) {
   std::map<Bytes, crdt::Row> rows;
   for (Answer& answer : read.answers) {
     outcome.seen.Merge(answer.read.seen);
+    outcome.life = crdt::Join(outcome.life, std::move(answer.read.life));
     for (StoredRow& row : answer.read.rows) {
       if (last && (order.backward ? row.key < *last : *last < row.key)) break;
       const auto [known, is_new] = rows.try_emplace(std::move(row.key));

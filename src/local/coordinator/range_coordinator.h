@@ -34,6 +34,7 @@ struct RangeOrder {
   std::size_t r = 1;
   Duration timeout{};
   bool with_seen = false;
+  Bytes life{};  // the storage key of the row that says when these end; empty: it is not wanted
 };
 
 struct RangeOutcome {
@@ -43,6 +44,7 @@ struct RangeOutcome {
   // last.
   Bytes next;
   crdt::SeenVector seen;  // what R primaries have seen of the partition, if that was asked for
+  crdt::Row life{};
 };
 
 class RangeCoordinator {

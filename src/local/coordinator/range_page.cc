@@ -4,12 +4,24 @@
 
 #include "base/big_endian.h"
 #include "base/fail_stop.h"
+#include "crdt/element.h"
 #include "local/replica/partition_range.h"
 
 namespace meridian::local {
 namespace {
 
 constexpr std::size_t kPageBytesMax = 1 << 20;
+
+bool AddLife(Replica& replica, const Bytes& storage_key, RangePage& page) {
+  if (!crdt::KindOfLife(crdt::ElementOf(storage_key))) return false;
+  const Token token{ReadBigEndian<std::uint64_t>(ByteView(storage_key).substr(2))};
+  crdt::Row scratch;
+  const crdt::Row* const life = replica.Look(storage_key, token, scratch);
+  if (life == nullptr) return false;
+  page.read.life = *life;
+  page.after = replica.DurabilityOf(crdt::RowHash(storage_key, token));
+  return true;
+}
 
 }  // namespace
 
@@ -26,6 +38,7 @@ std::optional<RangePage> ReadPage(const topology::Ring& ring, const Turn& turn, 
   const std::size_t common = CommonStart(range.from, range.to).size();
   RangePage page{{range.id, {}, true, {}}, {}};
   if (range.with_seen) page.read.seen = replica.log().Seen(range.partition);
+  if (!range.life.empty() && !AddLife(replica, range.life, page)) return std::nullopt;
   if (from >= to) return page;
   std::size_t bytes = 0;
   bool is_readable = true;

@@ -7,5 +7,6 @@ namespace meridian {
 template struct TaggedCodec<local::CutQuestion>;
 template struct TaggedCodec<local::CutAnswer>;
 template struct TaggedCodec<local::Trimmed>;
+template struct TaggedCodec<local::LineCall>;
 
 }  // namespace meridian

@@ -78,4 +78,25 @@ struct Trimmed {
   }
 };
 
+// One round of a line (local/collection/lines.h), between two nodes of any regions; gateways pass
+// it on. The question is "do you hold all of this?". The answer names the partitions of which it is
+// so, each with what was seen besides.
+struct LineCall {
+  static constexpr std::uint8_t kNumber = 113;
+  static constexpr Needs kNeeds{.room = true, .incarnation = true};
+
+  std::uint64_t round = 0;  // never used twice by one node
+  ProcessId from;
+  ProcessId to;
+  Epoch epoch;
+  bool is_answer = false;
+  std::uint64_t clock_ms = 0;  // of who answers, since 1970
+  std::vector<crdt::PartitionSeen> partitions;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(round, from, to, epoch, is_answer, clock_ms, partitions);
+  }
+};
+
 }  // namespace meridian::local

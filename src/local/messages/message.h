@@ -78,7 +78,8 @@ using RingMessage = std::variant<
     struct Notify, struct Notified,
     // view_messages.h
     struct PaxosCall, struct ViewNotice, struct ViewRequest, struct ViewTold, struct LayoutTold,
-    struct AllHeld, struct RegionReturn, struct CaughtUp>;
+    struct AllHeld, struct RegionReturn, struct CaughtUp, struct LineCall, struct JournalRead,
+    struct JournalPage>;
 
 template <ListedIn<RingMessage> Message>
 Bytes Pack(const Message& message) {

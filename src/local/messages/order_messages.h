@@ -26,6 +26,7 @@
 #include "crdt/row_key.h"
 #include "crdt/row_update.h"
 #include "local/messages/message.h"
+#include "local/messages/replica_messages.h"
 
 namespace meridian::local {
 
@@ -80,6 +81,20 @@ struct SlotVote {
   }
 };
 
+// Rows of one slot, by their storage keys. A promise repeats it with its rows, and ends it where
+// they do if there are more.
+struct OrderRange {
+  Bytes from;
+  Bytes to;  // exclusive
+  std::uint32_t rows_max = 0;
+  std::vector<StoredRow> rows{};
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(from, to, rows_max, rows);
+  }
+};
+
 enum class OrderCallKind : std::uint8_t {
   kPrepare,    // "vote for nothing below this ballot, and tell me what you have of these keys";
                // `votes` may have one that is written
@@ -102,10 +117,11 @@ struct OrderCall {
   std::vector<crdt::RowKey> keys;
   std::vector<crdt::Row> held;  // as many as keys were asked for
   std::vector<SlotVote> votes;
+  std::vector<OrderRange> ranges{};  // of a prepare and its promise
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(kind, slot, ballot, keys, held, votes);
+    archive(kind, slot, ballot, keys, held, votes, ranges);
     codec::Require(kind <= OrderCallKind::kVotes, "unknown call");
     const bool has_vote = kind == OrderCallKind::kPromise || kind == OrderCallKind::kAccept ||
                           kind == OrderCallKind::kRefuse;

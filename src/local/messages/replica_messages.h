@@ -123,10 +123,11 @@ struct ReadRange {
   std::uint32_t rows_max = 0;
   bool with_seen = false;  // the answer is to say which dots were seen here
   RequestDeadline deadline;
+  Bytes life{};  // the storage key of one more row that is wanted; empty: none
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(id, partition, from, to, backward, rows_max, with_seen, deadline);
+    archive(id, partition, from, to, backward, rows_max, with_seen, deadline, life);
   }
 };
 
@@ -138,10 +139,11 @@ struct RangeRead {
   std::vector<StoredRow> rows;  // in the order asked for
   bool is_last = false;         // there are none beyond
   crdt::SeenVector seen;
+  crdt::Row life{};
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(id, rows, is_last, seen);
+    archive(id, rows, is_last, seen, life);
   }
 };
 

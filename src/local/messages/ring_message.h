@@ -17,6 +17,7 @@
 #include "local/messages/fill_messages.h"
 #include "local/messages/forward_messages.h"
 #include "local/messages/hint_messages.h"
+#include "local/messages/journal_messages.h"
 #include "local/messages/liveness_messages.h"
 #include "local/messages/message.h"
 #include "local/messages/move_messages.h"

@@ -51,6 +51,7 @@ struct BatchProposer::Attempt {
   std::vector<std::size_t> keys;  // of the rows, by their place in the order
   std::vector<crdt::Dot> dots;    // of the rows
   std::vector<crdt::Row> before;
+  Bytes result;
 };
 struct BatchProposer::Batch {
   std::uint64_t id = 0;
@@ -70,6 +71,7 @@ struct BatchProposer::Batch {
   bool is_even = true;          // whether all promises know the same latest proposal
   SlotVote latest;              // the proposal with the highest ballot that promises told of
   std::vector<crdt::Row> held;  // of the keys, by all promises
+  RangeRows ranges;             // likewise
   std::vector<Attempt> attempts;
   BatchDecision decision;  // of the own proposal to come
 
@@ -108,6 +110,7 @@ BatchOutcome BatchProposer::OutcomeOf(const Batch& batch, BatchStatus status) co
 BatchOutcome BatchProposer::Success(BatchOutcome outcome, const Attempt& attempt) {
   outcome.status = BatchStatus::kDone;
   outcome.before = attempt.before;
+  outcome.result = attempt.result;
   for (std::size_t i = 0; i < attempt.rows.size(); ++i) {
     outcome.after[attempt.keys[i]] = TokenOf(attempt.rows[i].row);
   }
@@ -160,10 +163,17 @@ void BatchProposer::Prepare(Moment now, Batch& batch) {
   batch.latest = {};
   batch.is_even = true;
   batch.held.assign(batch.order.keys.size(), {});
+  batch.ranges = RangeRows(batch.order.ranges);
   batch.outcome.reset();
   const SlotVote written{batch.slot.slot, {}, batch.written, false, {}};
   AskVoters(now, batch,
-            {OrderCallKind::kPrepare, batch.slot, batch.ballot, batch.order.keys, {}, {written}});
+            {OrderCallKind::kPrepare,
+             batch.slot,
+             batch.ballot,
+             batch.order.keys,
+             {},
+             {written},
+             batch.order.ranges});
 }
 
 void BatchProposer::AskVoters(Moment now, Batch& batch, const OrderCall& call) {
@@ -204,6 +214,8 @@ void BatchProposer::OnAnswer(Moment now, NodeId from, OrderCall call) {
 
 void BatchProposer::OnPromise(Moment now, NodeId from, Batch& batch, OrderCall call) {
   if (batch.phase != Phase::kPreparing || call.held.size() != batch.held.size()) return;
+  if (call.ranges.size() != batch.order.ranges.size()) return;
+  batch.ranges.Add(std::move(call.ranges));
   SlotVote& vote = call.votes.front();
   const bool is_first = batch.quorum.waiting().size() == batch.voters;
   const bool is_same =
@@ -237,14 +249,38 @@ void BatchProposer::Judge(Moment now, Batch& batch) {
     GiveUpAttempts(batch);
     return End(now, batch.id, std::move(done));
   }
-  batch.decision = batch.order.decide(batch.held);
+  if (!Decide(now, batch)) return Prepare(now, batch);
   if (!batch.decision.writes.empty()) return Propose(now, batch);
   BatchOutcome outcome =
       OutcomeOf(batch, batch.decision.is_met ? BatchStatus::kDone : BatchStatus::kNotMet);
+  outcome.result = std::move(batch.decision.result);
   if (batch.attempts.empty()) return End(now, batch.id, std::move(outcome));
   // An own proposal may have a vote somewhere. A later one, of nothing, sees that it never wins.
   AskForVotes(now, batch, {});
   batch.outcome = std::move(outcome);
+}
+
+// Rows that are written become keys of the batch: by them it learns whether its proposal has won.
+bool BatchProposer::Decide(Moment now, Batch& batch) {
+  BatchOrder& order = batch.order;
+  if (!order.decide_ranges) {
+    batch.decision = order.decide(batch.held);
+    return true;
+  }
+  RangeDecision decided = order.decide_ranges(now, batch.ranges);
+  order.ranges.insert(order.ranges.end(), decided.more.begin(), decided.more.end());
+  std::map<crdt::RowKey, std::size_t> places;
+  for (const crdt::RowKey& key : order.keys) places.emplace(key, places.size());
+  for (BatchWrite& write : decided.decision.writes) {
+    const auto [place, is_new] = places.try_emplace(decided.keys[write.key], places.size());
+    write.key = place->second;
+    if (!is_new) continue;
+    const auto row = batch.ranges.rows().find(crdt::StorageKey(place->first));
+    batch.held.push_back(row == batch.ranges.rows().end() ? crdt::Row{} : row->second);
+    order.keys.push_back(place->first);
+  }
+  batch.decision = std::move(decided.decision);
+  return decided.more.empty();
 }
 
 const BatchProposer::Attempt* BatchProposer::Decided(const Batch& batch) const {
@@ -294,6 +330,7 @@ BatchProposer::Attempt BatchProposer::Mint(Moment now, const Batch& batch,
                                            const BatchDecision& decision) {
   Attempt attempt;
   attempt.before = batch.held;
+  attempt.result = decision.result;
   for (const BatchWrite& write : decision.writes) {
     const crdt::RowKey& key = batch.order.keys[write.key];
     const crdt::Row& held = batch.held[write.key];
@@ -303,10 +340,11 @@ BatchProposer::Attempt BatchProposer::Mint(Moment now, const Batch& batch,
                        {write.value, TokenOf(held), write.expires_ms, {}, {}}, {});
     MERIDIAN_CHECK(change.has_value());  // it leaves nothing beside itself
     change->dot = replica_.minter().MintOrdered(batch.partition);
-    change->stamp = clock_.Next(now.wall, held.MaxStamp());
+    change->stamp = write.stamp ? *write.stamp : clock_.Next(now.wall, held.MaxStamp());
     attempt.dots.push_back(change->dot);
     attempt.keys.push_back(write.key);
     attempt.rows.push_back({key, crdt::Updated(held, *std::move(change)), {}});
+    replica_.minter().ShortenContext(now.wall, batch.partition, attempt.rows.back().row);
   }
   std::vector<crdt::Dot>& listed = attempt.rows.front().listed;
   for (const Attempt& before : batch.attempts) {

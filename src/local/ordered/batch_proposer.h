@@ -93,6 +93,8 @@ class BatchProposer final : public Part {
   void AskSilent(Moment now, Batch& batch);
   void OnPromise(Moment now, NodeId from, Batch& batch, OrderCall call);
   void Judge(Moment now, Batch& batch);
+  // False when more has to be read first.
+  static bool Decide(Moment now, Batch& batch);
   // The own proposal that turned out to be decided; null when none was.
   const Attempt* Decided(const Batch& batch) const;
   void Propose(Moment now, Batch& batch);

@@ -22,6 +22,7 @@
 #include "crdt/row.h"
 #include "crdt/row_key.h"
 #include "local/coordinator/operations.h"
+#include "local/ordered/range_rows.h"
 
 namespace meridian::local {
 
@@ -30,11 +31,20 @@ struct BatchWrite {
   std::size_t key = 0;           // its place in the order
   std::optional<Bytes> value;    // none: delete
   std::uint64_t expires_ms = 0;  // of the value, milliseconds since 1970; 0: never
+  std::optional<crdt::Stamp> stamp = std::nullopt;  // none: that of the moment when it is minted
 };
 
 struct BatchDecision {
   bool is_met = true;                // false: the condition does not hold
   std::vector<BatchWrite> writes{};  // each key once at most; all of them are done, or none
+  Bytes result{};  // comes back with the outcome, if this decision is the one that counts
+};
+
+// Of a batch that learns only as it runs which rows it reads and writes.
+struct RangeDecision {
+  std::vector<OrderRange> more;    // not empty: it is to be asked again, with these as well
+  std::vector<crdt::RowKey> keys;  // that the writes name by their place; all in known ranges
+  BatchDecision decision;
 };
 
 struct BatchOrder {
@@ -43,6 +53,9 @@ struct BatchOrder {
   std::function<BatchDecision(const std::vector<crdt::Row>&)> decide;
   Duration timeout{};
   Instant begin_by = kNever;  // then nothing may be proposed any more
+  // In the place of `decide`. Then `keys` only names the slot.
+  std::vector<OrderRange> ranges{};
+  std::function<RangeDecision(Moment, const RangeRows&)> decide_ranges{};
 };
 
 enum class BatchStatus : std::uint8_t {
@@ -63,6 +76,7 @@ struct BatchOutcome {
   std::vector<crdt::ContextToken> after;  // a key; of those that were not written what was read
   std::size_t reached = 0;                // of kTooFewUp
   std::size_t needed = 0;
+  Bytes result;
 };
 
 }  // namespace meridian::local

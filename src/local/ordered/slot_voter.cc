@@ -102,6 +102,8 @@ std::optional<OrderCall> SlotVoter::OnPrepare(const OrderCall& call) {
     if (!row) return std::nullopt;  // others can read theirs; the audit mends this copy
     held.push_back(std::move(*row));
   }
+  std::vector<OrderRange> ranges = call.ranges;
+  if (!Fill(ranges)) return std::nullopt;
   if (!call.votes.empty()) MarkWritten(call.slot, call.votes.front().accepted);
   if (call.ballot > vote.promised) {
     vote.promised = call.ballot;
@@ -109,7 +111,29 @@ std::optional<OrderCall> SlotVoter::OnPrepare(const OrderCall& call) {
   }
   OrderCall promise = answer(OrderCallKind::kPromise, vote);
   promise.held = std::move(held);
+  promise.ranges = std::move(ranges);
   return promise;
+}
+
+bool SlotVoter::Fill(std::vector<OrderRange>& ranges) {
+  constexpr std::size_t kPromiseBytesMax = 24 << 20;
+  std::size_t bytes = 0;
+  bool is_readable = true;
+  for (OrderRange& range : ranges) {
+    const Bytes to = range.to;
+    if (range.from >= to || !is_readable) return false;
+    OrStop(turn_.Scan(Column::kData, range.from, to, [&](const Entry& entry) {
+      if (range.rows.size() >= range.rows_max || bytes >= kPromiseBytesMax) {
+        range.to = entry.key;
+        return false;
+      }
+      bytes += entry.key.size() + entry.value.size();
+      std::optional<crdt::Row> row = replica_.Decoded(entry.key, entry.value);
+      if (row) range.rows.push_back({Bytes(entry.key), *std::move(row)});
+      return is_readable = row.has_value();
+    }));
+  }
+  return is_readable;
 }
 
 OrderCall SlotVoter::OnAccept(Moment now, const OrderCall& call) {

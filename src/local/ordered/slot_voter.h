@@ -65,6 +65,8 @@ class SlotVoter {
 
  private:
   std::optional<OrderCall> OnPrepare(const OrderCall& call);
+  // Adds the rows; false when one cannot be read.
+  bool Fill(std::vector<OrderRange>& ranges);
   OrderCall OnAccept(Moment now, const OrderCall& call);
   // What had this ballot is written at a majority, and so is all that was decided before.
   void MarkWritten(OrderSlot slot, OrderBallot ballot);

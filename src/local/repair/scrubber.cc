@@ -93,7 +93,8 @@ void Scrubber::ReadRow(crdt::PartitionKey key, const Entry& entry) {
   const Result<crdt::Row> row = crdt::DecodeRow(entry.value);
   if (row) {
     sum_ += crdt::SumOf(entry.key, *row);
-    if (on_row_ && row->versions.size() > 1) on_row_(Bytes(entry.key), *row);
+    const bool may_be_swept = row->versions.size() > 1 || !crdt::ElementOf(entry.key).empty();
+    if (on_row_ && may_be_swept) on_row_(Bytes(entry.key), *row);
   } else {
     unreadable_ = true;
   }

@@ -28,6 +28,8 @@ void Minter::Begin(WallTime now, std::uint32_t known, std::uint64_t chance) {
   incarnation_ = std::max({incarnation_, known, SecondsOf(now)});
   incarnation_ += static_cast<std::uint32_t>(chance % kStepsMost);
   start_ = Draw(TermKind::kPrimary);
+  begun_s_ = SecondsOf(now);
+  closed_below_.clear();
   renewed_.clear();
   minted_.clear();
   ordered_start_ = {};
@@ -73,6 +75,28 @@ void Minter::EndStandIn(crdt::PartitionKey key) {
   const auto term = renewed_.find(key);
   if (term == renewed_.end() || term->second.kind != TermKind::kStandIn) return;
   term->second.kind = TermKind::kEnded;
+}
+
+void Minter::ShortenContext(WallTime now, crdt::PartitionKey key, crdt::Row& row) {
+  constexpr std::size_t kWorthClosing = 2;
+  if (row.context.entries().size() <= kWorthClosing) return;
+  std::vector<Actor> dead;
+  for (const crdt::Dot& entry : row.context.entries()) {
+    if (!entry.actor.IsOfSameNode(actor())) continue;
+    const auto is_its = [&](const crdt::Version& one) { return one.dot.actor == entry.actor; };
+    const bool is_over = entry.actor < actor() && entry.actor.incarnation() < SecondsOf(now);
+    if (!is_over || std::ranges::any_of(row.versions, is_its)) break;
+    dead.push_back(entry.actor);
+  }
+  if (dead.size() < kWorthClosing) return;
+  const auto is_open = [&](Actor one) { return one.incarnation() >= closed_below_[key]; };
+  if (std::erase_if(dead, is_open) != 0) unclosed_.insert(key);
+  if (!dead.empty()) row.context.Add(crdt::Closing(dead.back()));
+}
+
+void Minter::CloseEarlierStarts(crdt::PartitionKey key, std::uint64_t passed_s) {
+  closed_below_[key] = passed_s;
+  unclosed_.erase(key);
 }
 
 }  // namespace meridian::local

@@ -16,9 +16,11 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 
 #include "base/turn.h"
 #include "crdt/dot.h"
+#include "crdt/row.h"
 #include "topology/ring.h"
 
 namespace meridian::local {
@@ -79,6 +81,18 @@ class Minter {
   crdt::Dot MintOrdered(crdt::PartitionKey key);
   void EndOrdered(crdt::PartitionKey key) { ordered_[key] = {Draw(TermKind::kPrimary), 0}; }
 
+  // When this start began, in seconds since 1970.
+  std::uint32_t begun_s() const { return begun_s_; }
+
+  // Of a row that is being minted by a primary: puts one entry in the place of those that its
+  // context has for closed incarnations of this node. Notes the partition if more could be closed.
+  void ShortenContext(WallTime now, crdt::PartitionKey key, crdt::Row& row);
+  // The partitions that were noted: they need a line (local/collection/lines.h).
+  const std::set<crdt::PartitionKey>& unclosed() const { return unclosed_; }
+  // This copy has all that earlier starts wrote, and every clock has passed that second. Only
+  // incarnations below it are closed: even a node that has lost its disk draws a higher one.
+  void CloseEarlierStarts(crdt::PartitionKey key, std::uint64_t passed_s);
+
   // For messages: unique to this start. Requires HasStarted().
   std::uint64_t NewMessageId() {
     return (std::uint64_t{start_.actor.incarnation()} << 32) + ++messages_;
@@ -103,6 +117,9 @@ class Minter {
   Turn& turn_;
   std::uint32_t incarnation_ = 0;  // the last one drawn
   std::uint64_t messages_ = 0;
+  std::uint32_t begun_s_ = 0;
+  std::map<crdt::PartitionKey, std::uint64_t> closed_below_;  // incarnations
+  std::set<crdt::PartitionKey> unclosed_;
   Term start_;
   std::map<crdt::PartitionKey, Term> renewed_;
   Term ordered_start_;  // who mints first what is ordered, in each partition

@@ -86,6 +86,7 @@ bool Replica::Restore(const crdt::RowUpdate& update, std::uint64_t expected, boo
     trees_.Change(key, token, storage_key, stored ? *stored : crdt::Row{}, row, false);
   }
   trees_.Mark(key, leaf);
+  if (on_change_) on_change_(storage_key);
   const std::uint64_t hash = crdt::RowHash(storage_key, token);
   cache_.Store(hash, storage_key, row);
   turn_.Put(Column::kData, storage_key, crdt::EncodeRow(row));
@@ -144,6 +145,7 @@ void Replica::Hide(const Bytes& storage_key, const crdt::Row& before, crdt::Row 
   const PlacementId placement{ReadBigEndian<std::uint16_t>(storage_key)};
   const crdt::PartitionKey key = ring_.PartitionOfToken(placement, token);
   trees_.Change(key, token, storage_key, before, after, false);
+  if (on_change_) on_change_(storage_key);
   recorded_.clear();
   NoteOverwritten(key, before, after);
   turn_.Put(Column::kData, storage_key, crdt::EncodeRow(after));
@@ -166,6 +168,8 @@ void Replica::ApplyOver(Bytes storage_key, const crdt::Row& stored, crdt::RowUpd
     if (const crdt::Version* const shown = joined.Find(dot)) NoteExpiry(key, *shown, storage_key);
   }
   if (changed) {
+    if (!update.key.element.empty() && stored.context.empty() && on_new_) on_new_(storage_key);
+    if (on_change_) on_change_(storage_key);
     const std::size_t versions = joined.versions.size();
     if (versions > 1 && versions > stored.versions.size()) ++counters_.conflicts;
     trees_.Change(key, token, storage_key, stored, joined, recorded);

@@ -13,6 +13,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -112,6 +113,14 @@ class Replica {
   // It binds for as long as its owner keeps it, beside those of other sources.
   void KeepOut(crdt::PartitionKey key, std::weak_ptr<const Passed> passed);
 
+  // Is called with the storage key of each member, field or cell that is new here.
+  void WatchNewRows(std::function<void(const Bytes&)> on_new) { on_new_ = std::move(on_new); }
+
+  // And with that of each row whose versions change.
+  void WatchChanges(std::function<void(const Bytes&)> on_change) {
+    on_change_ = std::move(on_change);
+  }
+
   // Rows that were found unreadable since the last call.
   bool HasUnreadable() const { return !unreadable_.empty(); }
   std::set<Bytes> TakeUnreadable() { return std::exchange(unreadable_, {}); }
@@ -151,6 +160,8 @@ class Replica {
   std::multimap<crdt::PartitionKey, std::weak_ptr<const Passed>> passed_;
   std::set<Bytes> unreadable_;
   std::vector<crdt::Dot> recorded_;  // by the last RecordAll
+  std::function<void(const Bytes&)> on_new_;
+  std::function<void(const Bytes&)> on_change_;
   ReplicaCounters counters_;
   bool read_only_ = false;
 };

@@ -39,6 +39,7 @@ bool CanBeCollected(const crdt::Row& row, const crdt::SeenVector& seen) {
     return false;
   }
   return std::ranges::all_of(row.context.entries(), [&](const crdt::Dot& last) {
+    if (crdt::IsClosing(last)) return true;
     const crdt::IntervalSet* const sequences = seen.SequencesOf(last.actor);
     return sequences != nullptr && sequences->Covers(crdt::IntervalSet({1, last.sequence}));
   });
@@ -147,6 +148,19 @@ std::optional<std::string> ComplaintOfDeleted(const SimCluster& cluster) {
     if (complaint) break;
   }
   return complaint;
+}
+
+std::optional<std::string> ComplaintOfSweeps(const SimCluster& cluster) {
+  for (const ProcessId process : cluster.nodes()) {
+    bool has_left = cluster.ring_node(process).type_sweeper().waiting() != 0;
+    OrStop(cluster.at(process).disk().Scan(Column::kData, {}, {}, [&](const Entry& entry) {
+      has_left |= crdt::KindOfLife(crdt::ElementOf(entry.key)) == crdt::Kind::kSet &&
+                  crdt::LifeOf(OrStop(crdt::DecodeRow(entry.value))).ends_ms != 0;
+      return !has_left;
+    }));
+    if (has_left) return "node " + ToString(process) + " has something left to be swept";
+  }
+  return std::nullopt;
 }
 
 }  // namespace meridian::sim

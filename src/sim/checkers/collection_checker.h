@@ -57,4 +57,7 @@ std::optional<std::string> ComplaintOfLogs(const SimCluster& cluster);
 // A row that shows nothing but that it was deleted, and might be gone.
 std::optional<std::string> ComplaintOfDeleted(const SimCluster& cluster);
 
+// A counter that is still to be folded, or a set whose life has ended and is still there.
+std::optional<std::string> ComplaintOfSweeps(const SimCluster& cluster);
+
 }  // namespace meridian::sim

@@ -6,6 +6,7 @@
 
 #include "api/pages.h"
 #include "base/fail_stop.h"
+#include "crdt/types/life.h"
 #include "crdt/types/types.h"
 
 namespace meridian::sim {
@@ -78,16 +79,22 @@ std::vector<ProcessId> OneOfEachRegion(const SimCluster& cluster, const std::str
 
 void TypeChecker::Add(const topology::Namespace& space, const crdt::RowKey& key,
                       const crdt::Row& row) {
+  const KeyName of{space.name, key.key};
+  if (const auto kind = crdt::KindOfLife(key.element))
+    horizons_ms_[{of, *kind}] = crdt::LifeOf(row).ends_ms;
   const std::optional<crdt::Element> element = crdt::ParseElement(key.element);
   if (!element || element->kind == crdt::Kind::kRegister) return;
-  const KeyName of{space.name, key.key};
-  if (element->IsCell()) {
-    const bool is_field = element->kind == crdt::Kind::kMap;
-    counts_[{of, is_field ? crdt::FieldElement(element->name) : crdt::CounterElement()}] +=
-        worth_(row);
-  } else {
-    is_there_[{of, key.element}] =
-        !crdt::ValuesOf(crdt::TypeOf(space.policy, key.element), row).empty();
+  const std::uint64_t horizon_ms = horizons_ms_[{of, element->kind}];
+  const Name name{of, key.element.substr(0, key.element.size() - element->owner.size())};
+  if (element->owner == crdt::kFoldOwner) {
+    const crdt::Fold& fold = folds_[name] = crdt::FoldOf(row);
+    counts_[name] += fold.IsLive(horizon_ms) ? fold.sum : 0;
+  } else if (!element->IsCell()) {
+    is_there_[name] =
+        !crdt::ValuesOf(crdt::TypeOf(space.policy, key.element), WithoutEnded(row, horizon_ms))
+             .empty();
+  } else if (!folds_[name].Hides(crdt::GenerationOf(element->owner))) {
+    counts_[name] += worth_(row, horizon_ms);
   }
 }
 

@@ -30,6 +30,7 @@
 #include <vector>
 
 #include "crdt/row.h"
+#include "crdt/types/fold.h"
 #include "sim/checkers/type_history.h"
 #include "sim/checkers/violations.h"
 #include "sim/world/sim_cluster.h"
@@ -39,7 +40,7 @@ namespace meridian::sim {
 class TypeChecker {
  public:
   // What a row of a counter is worth.
-  using Worth = std::function<std::int64_t(const crdt::Row&)>;
+  using Worth = std::function<std::int64_t(const crdt::Row&, std::uint64_t horizon_ms)>;
 
   // `history` outlives this.
   TypeChecker(const TypeHistory& history, Worth worth)
@@ -78,6 +79,8 @@ class TypeChecker {
   std::vector<SimCluster::DiskLoss> disks_lost_;
   std::set<KeyName> keys_;
   std::map<Name, std::int64_t> counts_;
+  std::map<Name, crdt::Fold> folds_;
+  std::map<std::pair<KeyName, crdt::Kind>, std::uint64_t> horizons_ms_;
   std::map<Name, bool> is_there_;
 };
 

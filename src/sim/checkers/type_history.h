@@ -33,6 +33,7 @@ struct TypeOp {
   Bytes contributor;  // of an increment; empty: none
   std::uint64_t nth = 0;
   std::int64_t total = 0;
+  Duration ttl{};           // of a delete that is the end of a whole set, map or counter
   std::size_t copies = 0;   // that must have it before it is acknowledged
   bool sloppy = true;       // they may be those of stand-ins
   bool may_repeat = false;  // forwarded or tried again: may have been done more than once

@@ -23,6 +23,7 @@ Bytes ListWhatTheContextCovers(const Bytes& body) {
   if (!replicate) return body;
   for (crdt::RowUpdate& update : replicate->rows) {
     for (const crdt::Dot& entry : update.row.context.entries()) {
+      if (crdt::IsClosing(entry)) continue;
       for (std::uint64_t sequence = 1; sequence <= entry.sequence; ++sequence) {
         const crdt::Dot dot{entry.actor, sequence};
         if (!update.row.Has(dot)) update.listed.push_back(dot);
@@ -92,6 +93,13 @@ Bytes CallItTheCut(const Bytes& body) {
   if (!question) return body;
   question->is_cut = true;
   return local::Pack(*question);
+}
+
+Bytes CloseInOneRound(const Bytes& body) {
+  std::optional<local::LineCall> call = UnpackIf<local::LineCall>(body);
+  if (!call) return body;
+  for (crdt::PartitionSeen& partition : call->partitions) partition.seen = {};
+  return local::Pack(*call);
 }
 
 Bytes AddPages(const Bytes& body) {

@@ -57,6 +57,10 @@ Bytes DropWhatMoves(const Message& message, const topology::Ring& ring);
 // Nobody is asked what it holds: what the first primary of a partition has seen is the stable cut.
 Bytes CallItTheCut(const Bytes& body);
 
+// A line is drawn as soon as everybody has answered: nobody is asked to hold what was closed, and
+// nobody tells what it has besides.
+Bytes CloseInOneRound(const Bytes& body);
+
 // Pages that fill a partition say nothing of what they do not show.
 Bytes AddPages(const Bytes& body);
 

@@ -4,6 +4,7 @@
 
 #include "base/fail_stop.h"
 #include "sim/world/planted_bugs.h"
+#include "sim/world/sim_programs.h"
 
 namespace meridian::sim {
 
@@ -23,6 +24,7 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kSeeTheFuture: return SeeTheFuture;
     case Plant::kAckWithoutList: return AckAll;
     case Plant::kCutUnasked: return CallItTheCut;
+    case Plant::kCloseInOneRound: return CloseInOneRound;
     case Plant::kAddPages: return AddPages;
     case Plant::kFloorFirst: return TakeFloorFirst;
     case Plant::kHideVotes: return HideVotes;
@@ -196,6 +198,10 @@ SimProcess::Factory SimCluster::FactoryOf(ProcessId process, const topology::Top
         options.audit = options_.audit;
         options.partition_handoff.erase_at_once = options_.erase_at_once;
         options.stable_cut.interval = options_.cut_interval;
+        options.line_beat = options_.line_beat;
+        options.sweeps.folds = options_.folds;
+        options.sweeps.rows_at_once = options_.erase_at_once;
+        options.interpreter = RunSimProgram;
         options.trimming.erased_at_once = options_.erase_at_once;
         options.trimming.looked_at_once = options_.erase_at_once;
         options.trimming.collected_at_once = options_.erase_at_once;

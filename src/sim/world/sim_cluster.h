@@ -48,9 +48,10 @@ enum class Plant {
   kAddPages,          // pages that fill a partition replace nothing of what is there
   kKeepDeleted,       // a region that returns takes the floor, and keeps what it showed
   kFloorFirst,        // a fill takes the floor before any row has come
-  kCutUnasked,        // nodes are told that all hold what only the first primary had seen
-  kHideVotes,         // voters that are asked for a promise do not tell what they voted for
-  kOpenEarly,         // a region that joins answers reads before it is complete
+  kCloseInOneRound,  // who answers about a line neither waits for the promise nor tells what it has
+  kCutUnasked,       // nodes are told that all hold what only the first primary had seen
+  kHideVotes,        // voters that are asked for a promise do not tell what they voted for
+  kOpenEarly,        // a region that joins answers reads before it is complete
 };
 
 struct ClusterOptions {
@@ -62,6 +63,8 @@ struct ClusterOptions {
   std::size_t siblings_max = 100;
   unsigned hedge_percent = 5;
   Duration cut_interval = std::chrono::seconds(2);
+  Duration line_beat = std::chrono::milliseconds(400);
+  local::FoldOptions folds;
   std::size_t erase_at_once = 4;  // so that what leaves is not gone in one turn
   Plant plant = Plant::kNothing;
 };

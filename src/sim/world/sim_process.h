@@ -72,6 +72,7 @@ class SimProcess final : private Log, public DiskGauge {
   // `answered` is never called when the process crashes first.
   void Serve(Bytes request, Answered answered);
 
+  Moment Now() const;
   void StepWallClock(Duration step) { wall_offset_ += step; }
   // What its monotonic clock shows then.
   Instant ClockAt(Instant then) const { return then + monotonic_offset_; }
@@ -90,7 +91,6 @@ class SimProcess final : private Log, public DiskGauge {
   };
   // Runs it unless the process has crashed in between.
   void Later(Instant when, std::function<void()> what);
-  Moment Now() const;
   void ScheduleTurn();
   void Turn();
   void Feed(Moment now);

@@ -7,7 +7,7 @@
 namespace meridian::api {
 namespace {
 
-constexpr int kStatuses = static_cast<int>(Status::kPreconditionFailed) + 1;
+constexpr int kStatuses = static_cast<int>(Status::kGone) + 1;
 
 TEST(AnswerTest, AnAnswerComesBackAsItWas) {
   const ClientAnswer answer{Status::kSiblings, {"milk", "bread"}, "context", "message", true};

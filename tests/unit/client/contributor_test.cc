@@ -149,5 +149,20 @@ TEST(ContributorLawTest, WhatIsToldIsWhatTheCounterHas) {
   }
 }
 
+TEST(ContributorClockTest, NamesFollowTheClockAndAfterARefusalThatOfTheNode) {
+  Contributor contributor("me");
+  const auto name_at = [&](std::uint64_t seconds, api::ClientAnswer answer = {}) {
+    api::Increment increment;
+    contributor.SetClock(seconds);
+    EXPECT_TRUE(contributor.Begin(increment));
+    contributor.End(increment, answer);
+    return increment.contributor + ' ' + std::to_string(increment.total);
+  };
+  EXPECT_EQ(name_at(1000), "1000.me 1");
+  EXPECT_EQ(name_at(1299), "1000.me 2");
+  EXPECT_EQ(name_at(1300, {.status = api::Status::kGone, .generation = 9000}), "1300.me 1");
+  EXPECT_EQ(name_at(1301), "9001.me 1");
+}
+
 }  // namespace
 }  // namespace meridian::client

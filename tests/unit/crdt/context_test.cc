@@ -91,5 +91,21 @@ TEST(ContextTest, DecodingRefusesSequencesThatNobodyMints) {
   EXPECT_FALSE(Decode<Context>(Encode(std::vector<Dot>{{kA, UINT64_MAX}})));
 }
 
+TEST(ContextTest, OneEntryStandsForAllClosedIncarnationsOfANode) {
+  const auto of = [](std::uint32_t node, std::uint32_t incarnation) {
+    return Actor::Of({1}, {node}, incarnation);
+  };
+  Context open, closed;
+  for (const Actor actor : {of(1, 9), of(2, 3), of(2, 5), of(2, 8)}) open.Add({actor, 4});
+  closed.Add(Closing(of(2, 5)));
+  EXPECT_TRUE(closed.Covers(Dot{of(2, 1), 99}));
+  EXPECT_FALSE(closed.Covers(Dot{of(1, 1), 1}));
+  Context both = open;
+  both.Merge(closed);
+  closed.Merge(open);
+  EXPECT_EQ(both, closed);
+  EXPECT_EQ(both.ToString(), "{1.1#9:4 1.2#5:* 1.2#8:4}");
+}
+
 }  // namespace
 }  // namespace meridian::crdt

@@ -36,6 +36,8 @@ TEST(WanMessagesTest, EveryMessageComesBackAsItWas) {
       RegionFillRequest{{1}, {2}, {7, {kEverywhere, {3}}, Seen(kA, 1, 9), "after"}},
       RegionFillRows{{2}, {1}, {.id = 7, .trimmed = Seen(kA, 1, 9)}},
       RegionCaughtUp{{5}},
+      RegionLineCall{local::LineCall{
+          7, {{1}, Role::kNode, 2}, {{2}, Role::kNode, 3}, {5}, true, 99, {{{{1}, {2}}, {}}}}},
       RegionTrimmed{{{{kEverywhere, {3}}, Seen(kA, 1, 9)}}}};
   for (const WanMessage& message : messages) {
     const Bytes body = Pack(message);
@@ -67,6 +69,7 @@ TEST(WanMessagesTest, TagsAreFixedAndNoneIsOneOfTheRings) {
   EXPECT_EQ(Pack(RegionFillRequest{})[0], 90);
   EXPECT_EQ(Pack(RegionFillRows{})[0], 91);
   EXPECT_EQ(Pack(RegionCaughtUp{})[0], 92);
+  EXPECT_EQ(Pack(RegionLineCall{})[0], 93);
   for (char tag = 0; tag < 64; ++tag)
     EXPECT_FALSE(UnpackWanMessage(Bytes(1, tag) + Bytes(3, '\1')));
 }

@@ -65,14 +65,30 @@ TEST_F(RedisDataTest, AnInstantThatHasPassedDeletes) {
   EXPECT_EQ(Say("SET a tea EX"), "-ERR syntax error\r\n");
 }
 
-TEST_F(RedisDataTest, WhatWouldOutlastItsEndIsNotCounted) {
-  Say("SET a 1 EX 10");
-  EXPECT_THAT(Say("INCR a"), testing::HasSubstr("-ERR what expires cannot be incremented yet"));
-  EXPECT_EQ(Say("GET a"), Text("1"));
+TEST_F(RedisDataTest, WhatIsCountedEndsWithItsString) {
+  EXPECT_EQ(Say("SET a 1 EX 10\r\nINCR a"), kOk + Number(2));
+  node.Pass(std::chrono::seconds(10));
+  EXPECT_EQ(Say("GET a"), kNone);
 }
 
-TEST_F(RedisDataTest, WhatNeedsAnAnswerFirstIsRefusedWithTheReason) {
-  for (const char* const line : {"SET a 1 NX KEEPTTL", "APPEND a 1", "MULTI", "LPUSH a b"}) {
+TEST_F(RedisDataTest, ValuesAreEditedAndKeepTheirEnd) {
+  EXPECT_EQ(
+      Say("SET a 1 EX 9\r\nINCR a\r\nAPPEND a 0\r\nSETRANGE a 0 3\r\nINCRBYFLOAT a .5\r\nTTL a"),
+      kOk + Number(2) + Number(2) + Number(2) + Text("30.5") + Number(9));
+  EXPECT_EQ(Say("HSETNX h f 1\r\nHSETNX h f 2\r\nHINCRBYFLOAT h f 1e1\r\nHRANDFIELD h -2"),
+            Number(1) + Number(0) + Text("11") + Texts({"f", "f"}));
+}
+
+TEST_F(RedisDataTest, SetsAreCombinedAndMembersMoved) {
+  Say("SADD a x y\r\nSADD {a}b y z");
+  EXPECT_EQ(Say("SDIFF a {a}b\r\nSINTERCARD 2 a {a}b\r\nSUNIONSTORE c a {a}b"),
+            Texts({"x"}) + Number(1) + Number(3));
+  EXPECT_EQ(Say("SMOVE a {a}b x\r\nSPOP a\r\nDEL {a}b\r\nRANDOMKEY"),
+            Number(1) + Text("y") + Number(1) + Text("c"));
+}
+
+TEST_F(RedisDataTest, WhatIsNotOfferedIsRefusedWithTheReason) {
+  for (const char* const line : {"ZADD a 1 b", "SETBIT a 1 1", "LPUSH a b"}) {
     EXPECT_THAT(Say(line), testing::StartsWith("-ERR ")) << line;
     EXPECT_THAT(conversation->IsOver(), false) << line;
   }

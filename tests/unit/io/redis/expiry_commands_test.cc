@@ -83,14 +83,13 @@ TEST_F(RedisExpiryTest, ReadingMayChangeTheEnd) {
   EXPECT_EQ(Say("GETEX h EX 10"), kWrong);
 }
 
-TEST_F(RedisExpiryTest, WhatCannotEndIsRefusedWithTheReason) {
-  Say("INCR n\r\nHSET h f v\r\nSADD s m");
-  EXPECT_THAT(Say("EXPIRE n 10"), testing::HasSubstr("its counter would stay"));
-  EXPECT_THAT(Say("GETEX n EX 10"), testing::HasSubstr("its counter would stay"));
-  EXPECT_THAT(Say("EXPIRE h 10"), testing::HasSubstr("only strings can be given an end so far"));
-  EXPECT_THAT(Say("EXPIRE s 10"), testing::HasSubstr("only strings can be given an end so far"));
-  EXPECT_EQ(Say("PERSIST h"), Number(0));
-  EXPECT_EQ(Say("EXISTS n h s"), Number(3));
+TEST_F(RedisExpiryTest, CountersHashesAndSetsEndAsAWhole) {
+  Say("INCR n\r\nHSET h f v\r\nSADD s m\r\nGETEX n EX 10\r\nEXPIRE h 10\r\nEXPIRE s 10");
+  node.Pass(std::chrono::seconds(9));
+  Say("INCR n\r\nHINCRBY h g 1\r\nSADD s later");
+  EXPECT_EQ(Say("EXPIRE s 50 NX\r\nEXISTS n h s"), Number(0) + Number(3));
+  node.Pass(std::chrono::seconds(1));
+  EXPECT_EQ(Say("EXISTS n h s\r\nSISMEMBER s m\r\nPERSIST h"), Number(0) + Number(0) + Number(0));
 }
 
 }  // namespace

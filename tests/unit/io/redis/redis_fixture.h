@@ -11,7 +11,9 @@
 #include <memory>
 
 #include "io/redis/conversation.h"
+#include "io/redis/program.h"
 #include "io/redis/scan_places.h"
+#include "io/redis/script_cache.h"
 #include "io/redis/subscriptions.h"
 #include "support/lone_machine.h"
 
@@ -36,6 +38,7 @@ class RedisFixture : public testing::Test {
   RedisFixture() {
     around.databases = [] { return std::vector<Database>{{"first", 1}, {"last", 1}}; };
     around.clients = [this] { return std::vector<Client>{conversation->client()}; };
+    around.scripts = &scripts;
     around.places = &places;
     around.subscriptions = &subscriptions;
     around.node = "us-east-1";
@@ -76,7 +79,8 @@ class RedisFixture : public testing::Test {
     }
   }
 
-  test::LoneMachine node;
+  test::LoneMachine node{RunProgram};
+  ScriptCache scripts;
   ScanPlaces places{node.now().wall};
   Subscriptions subscriptions;
   Listener self{7};

@@ -76,13 +76,19 @@ std::map<std::string, RingMessage> CopyExamples() {
 
 // Of what everybody holds, and what is gone from logs.
 std::map<std::string, RingMessage> CollectionExamples() {
-  return {{"cut_question", CutQuestion{true, {SomeSeen()}, 300}},
-          {"cut_answer", CutAnswer{{2}, true, {{{{1}, {2}}, {0xff00ff00ff00ff00}}}, 300}},
-          {"trimmed", Trimmed{7, {SomeSeen()}, NodeProcess({2}, {3})}},
-          {"fill_elsewhere",
-           FillElsewhere{NodeProcess({2}, {3}), {7, {{1}, {2}}, SomeSeen().seen, "after", true}}},
-          {"filled_elsewhere", FilledElsewhere{NodeProcess({2}, {3}), SomeFillRows()}},
-          {"caught_up", CaughtUp{{2}, {5}}}};
+  return {
+      {"cut_question", CutQuestion{true, {SomeSeen()}, 300}},
+      {"cut_answer", CutAnswer{{2}, true, {{{{1}, {2}}, {0xff00ff00ff00ff00}}}, 300}},
+      {"trimmed", Trimmed{7, {SomeSeen()}, NodeProcess({2}, {3})}},
+      {"fill_elsewhere",
+       FillElsewhere{NodeProcess({2}, {3}), {7, {{1}, {2}}, SomeSeen().seen, "after", true}}},
+      {"filled_elsewhere", FilledElsewhere{NodeProcess({2}, {3}), SomeFillRows()}},
+      {"caught_up", CaughtUp{{2}, {5}}},
+      {"line_call",
+       LineCall{
+           7, {{1}, Role::kNode, 2}, {{2}, Role::kNode, 3}, {5}, true, 99, {{{{1}, {2}}, {}}}}},
+      {"journal_read", JournalRead{7, {2}, {9, 40}, 100}},
+      {"journal_page", JournalPage{7, {9, 42}, {{"cart", crdt::Kind::kSet, "milk"}}, false, true}}};
 }
 
 // What a gateway says of its region.

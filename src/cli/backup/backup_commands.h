@@ -1,0 +1,13 @@
+// `meridian backup` and `meridian restore` (docs/backup.md).
+
+#pragma once
+
+#include <CLI/CLI.hpp>
+
+#include "cli/home.h"
+
+namespace meridian::cli {
+
+void AddBackupCommands(CLI::App& app, const CommonOptions& common, int& exit_code);
+
+}  // namespace meridian::cli

@@ -1,0 +1,74 @@
+// The backups of one region, in a directory.
+//
+//     1/manifest   1/1-0.zst  1/1-1.zst ...      the first: a file for each partition that has rows
+//     2/manifest   2/1-7.zst                     the next: what has changed, where something has
+//
+// A manifest names the files of all backups that it builds on, each with its checksum, and has one
+// itself. It is written last, so a backup that was interrupted is none. One partition at a time is
+// in memory.
+
+#pragma once
+
+#include <map>
+
+#include "api/backup.h"
+#include "base/result.h"
+#include "topology/topology.h"
+
+namespace meridian::cli {
+
+struct PartitionCopy {
+  crdt::SeenVector seen;
+  std::map<Bytes, crdt::Row> rows;  // by storage key
+};
+
+struct BackupFile {
+  std::uint64_t backup = 0;
+  crdt::PartitionKey partition;
+  std::uint64_t bytes = 0;  // before compression
+  std::uint64_t checksum = 0;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(backup, partition, bytes, checksum);
+  }
+};
+
+struct Manifest {
+  std::uint64_t number = 0;
+  std::string system;
+  std::string region;
+  std::uint32_t partitions = 0;
+  std::uint64_t began_ms = 0;     // it has all that the region had acknowledged by then
+  std::vector<BackupFile> files;  // oldest first
+
+  std::vector<crdt::PartitionKey> Partitions() const;
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(number, system, region, partitions, began_ms, files);
+  }
+};
+
+class BackupFolder {
+ public:
+  explicit BackupFolder(std::string path) : path_(std::move(path)) {}
+
+  // Of those that are complete, ascending.
+  std::vector<std::uint64_t> Numbers() const;
+  // Errors name the file that is missing or damaged.
+  Result<Manifest> Open(std::uint64_t number) const;
+  Result<PartitionCopy> Read(const Manifest& manifest, crdt::PartitionKey partition) const;
+
+  // Writes in what `now` differs from `before`, and adds that to the manifest. Returns its bytes.
+  Result<std::uint64_t> Add(Manifest& manifest, crdt::PartitionKey partition,
+                            const PartitionCopy& before, const PartitionCopy& now) const;
+  Result<Done> Complete(const Manifest& manifest) const;
+
+ private:
+  std::string PathOf(const BackupFile& file) const;
+  std::string ManifestOf(std::uint64_t number) const;
+
+  std::string path_;
+};
+
+}  // namespace meridian::cli

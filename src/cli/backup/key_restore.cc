@@ -1,0 +1,110 @@
+#include "cli/backup/key_restore.h"
+
+#include "base/fail_stop.h"
+#include "crdt/types/fold.h"
+#include "crdt/types/life.h"
+#include "crdt/types/types.h"
+#include "io/loop/clocks.h"
+
+namespace meridian::cli {
+namespace {
+
+using CallCommands = std::vector<client::CallCommand>;
+
+// A value, a member, a field or a counter, as the backup shows it now.
+struct Saved {
+  api::OnKey on;
+  bool is_counter = false;
+  std::vector<Bytes> values{};
+  std::uint64_t expires_in_ms = 0;
+  std::uint64_t whole_ends_in_ms = 0;  // its set, map or counter
+  crdt::CounterSum sum{};
+};
+
+std::vector<Saved> SavedIn(const Session& session, const topology::Namespace& space,
+                           const PartitionCopy& copy) {
+  const std::uint64_t now_ms = EpochMilliseconds(io::Now().wall);
+  std::vector<Saved> all;
+  for (const auto& [storage_key, row] : copy.rows) {
+    const crdt::RowKey key = OrStop(crdt::ParseStorageKey(storage_key));
+    const std::optional<crdt::Element> name = crdt::ParseElement(key.element);
+    if (!name || key.space != space.id || (!session.key.empty() && key.key != session.key))
+      continue;
+    const auto life_row = copy.rows.find(StorageKey(key.With(crdt::LifeElement(name->kind))));
+    const crdt::Life life =
+        life_row == copy.rows.end() ? crdt::Life{} : crdt::LifeOf(life_row->second);
+    const api::OnKey on{
+        space.name, key.key, {}, key.element.substr(0, key.element.size() - name->owner.size())};
+    const bool goes_on = !all.empty() && all.back().is_counter && all.back().on.key == on.key &&
+                         all.back().on.element == on.element;
+    if (!goes_on) all.push_back({on, name->IsCell(), {}, 0, life.LeftAt(now_ms)});
+    if (name->IsCell()) {
+      all.back().sum.Add(name->owner, row, life.HorizonAt(now_ms));
+      continue;
+    }
+    const crdt::Type type = crdt::TypeOf(space.policy, key.element);
+    all.back().values = crdt::ValuesOf(type, WithoutEnded(row, life.HorizonAt(now_ms)), now_ms);
+    all.back().expires_in_ms = crdt::ExpiresInMs(type, row, now_ms);
+  }
+  for (Saved& saved : all) {
+    if (const auto sum = saved.sum.Value()) saved.values = {std::to_string(*sum)};
+  }
+  std::erase_if(all, [](const Saved& saved) { return saved.values.empty(); });
+  return all;
+}
+
+void AddWritesOf(const Saved& saved, const api::ClientAnswer& present, CallCommands& writes) {
+  if (saved.is_counter) {
+    const crdt::Cell difference{0, *saved.sum.Value(), 0,
+                                present.values.empty() ? 0 : std::stoll(present.values[0])};
+    writes.emplace_back(api::Increment{saved.on, difference.Value()});
+    return;
+  }
+  for (const Bytes& value : saved.values)
+    writes.emplace_back(api::Put{saved.on, value, present.context, saved.expires_in_ms});
+}
+
+Result<std::vector<api::ClientAnswer>> DoAllOrFail(const Session& session,
+                                                   const CallCommands& commands) {
+  std::vector<api::ClientAnswer> answers = session.client->DoAll(commands, session.call.timeout);
+  for (const api::ClientAnswer& answer : answers) {
+    if (answer.status > api::Status::kNotFound) return Fail(ErrorCode::kIo, answer.message);
+  }
+  return answers;
+}
+
+}  // namespace
+
+Result<Done> RestoreKeys(const Session& session, const topology::Namespace& space,
+                         const PartitionCopy& copy, bool undeletes, KeysRestored& figures) {
+  const std::vector<Saved> all = SavedIn(session, space, copy);
+  CallCommands reads, writes, ends;
+  for (const Saved& saved : all) {
+    reads.push_back(saved.is_counter ? api::KeyCommand(api::GetCounter{saved.on})
+                                     : api::Get{saved.on});
+  }
+  const auto present = DoAllOrFail(session, reads);
+  if (!present) return present.failure();
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    const bool is_equal = std::ranges::is_permutation((*present)[i].values, all[i].values);
+    const bool is_deleted = (*present)[i].values.empty();
+    if (is_equal || (is_deleted && !undeletes)) {
+      ++(is_equal ? figures.equal : figures.left_deleted);
+      continue;
+    }
+    ++figures.written;
+    AddWritesOf(all[i], (*present)[i], writes);
+    if (!is_deleted || all[i].whole_ends_in_ms == 0) continue;
+    ends.emplace_back(api::Expire{{space.name, all[i].on.key},
+                                  all[i].whole_ends_in_ms,
+                                  api::EndRule::kIfNone,
+                                  crdt::KindOf(all[i].on.element),
+                                  /*if_empty=*/true});
+  }
+  for (const CallCommands* const commands : {&ends, &writes}) {
+    if (const auto done = DoAllOrFail(session, *commands); !done) return done.failure();
+  }
+  return Done{};
+}
+
+}  // namespace meridian::cli

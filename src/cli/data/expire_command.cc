@@ -1,0 +1,39 @@
+// `meridian counter|set|map expire`: one end for all that it has.
+
+#include "cli/data/session.h"
+#include "cli/data/type_commands.h"
+#include "cli/exit_codes.h"
+#include "cli/text.h"
+
+namespace meridian::cli {
+namespace {
+
+struct ExpireOptions : KeyOptions {
+  std::uint64_t ttl_s = 0;
+};
+
+int ExpireWhole(const Session& session, api::Kind kind, const ExpireOptions& options) {
+  const api::ClientAnswer answer =
+      session.Do(api::Expire{session.On(), options.ttl_s * 1000, api::EndRule::kAlways, kind});
+  if (answer.status != api::Status::kNotFound) return ShowWritten(answer, true);
+  Complain("nothing to be given an end: '" + Escaped(options.key) + "' in " + session.region);
+  return kExitNo;
+}
+
+}  // namespace
+
+void AddExpireCommand(CLI::App& type, api::Kind kind, const CommonOptions& common, int& exit_code) {
+  const auto options = std::make_shared<ExpireOptions>();
+  CLI::App* expire =
+      type.add_subcommand("expire", "Give all of it an end; without --ttl, take its end away");
+  AddKeyOptions(*expire, *options);
+  AddTtlOption(*expire, options->ttl_s);
+  expire->footer("What is added until then ends with it.\nExample:\n  meridian " + type.get_name() +
+                 " expire cart --ttl 3600");
+  expire->callback([&common, &exit_code, options, kind] {
+    const auto session = Session::Open(common, *options);
+    exit_code = session ? ExpireWhole(*session, kind, *options) : kExitUsage;
+  });
+}
+
+}  // namespace meridian::cli

@@ -1,0 +1,50 @@
+// A state of Lua 5.1 for code that is not trusted.
+//
+//     LuaSandbox sandbox(200ms);
+//     sandbox.Run([](lua_State* lua) { ...load and call... })      the error, if there is one
+//     sandbox.is_spent()                                           it ran out of time or memory
+//
+// It has strings, tables and arithmetic, and nothing that reaches files, loads code or runs where
+// it cannot be stopped (finalizers, handlers of errors, coroutines). A function of the library
+// cannot be stopped either, so those that could take long are refused beforehand by their
+// arguments.
+
+#pragma once
+
+#include <functional>
+#include <optional>
+
+#include "base/bytes.h"
+#include "base/time.h"
+
+struct lua_State;
+struct lua_Debug;
+
+namespace meridian::io::redis {
+
+class LuaSandbox {
+ public:
+  static constexpr std::size_t kBytesMax = 32 << 20;
+
+  // `time` is of this thread's CPU, so a busy machine stops no script.
+  explicit LuaSandbox(Duration time);
+
+  // In a new state. Errors of Lua in `body` end it, and are returned: of a table its field `err`.
+  std::optional<Bytes> Run(const std::function<void(lua_State*)>& body);
+  bool is_spent() const { return is_spent_; }
+  Duration left() const;
+
+ private:
+  static void* Allocate(void* self, void* block, std::size_t before, std::size_t after);
+  static void Watch(lua_State* lua, lua_Debug*);
+
+  lua_State* lua_ = nullptr;  // while it runs
+  Duration until_;
+  std::size_t bytes_ = 0;
+  bool is_spent_ = false;
+};
+
+// Of a string or a number; empty for everything else.
+ByteView TextAt(lua_State* lua, int index);
+
+}  // namespace meridian::io::redis

@@ -1,0 +1,145 @@
+#include "local/collection/lines.h"
+
+#include "base/hash.h"
+
+namespace meridian::local {
+
+void Lines::Start(Moment now) {
+  drawing_.clear();
+  next_ = now.monotonic + beat_;
+}
+
+Instant Lines::NextDeadline() const {
+  return wanted_.empty() && replica_.minter().unclosed().empty() ? kNever : next_;
+}
+
+void Lines::Tick(Moment now) {
+  if (now.monotonic < NextDeadline()) return;
+  next_ = now.monotonic + beat_;
+  if (!replica_.HasStarted() || replica_.IsReadOnly()) return;
+  if (drawing_.empty()) return Begin();
+  if (silent_.empty() && rounds_ == kRounds) return Conclude();
+  if (silent_.empty()) NextRound(now);
+  AskSilent();
+}
+
+void Lines::Begin() {
+  for (const crdt::PartitionKey key : replica_.minter().unclosed()) Want(key);
+  std::erase_if(wanted_, [&](const auto& one) { return !replica_.log().Holds(one.first); });
+  for (const auto& [key, after] : wanted_) {
+    const auto is_away = [&](const topology::Region& one) {
+      return one.away && Concerns(key, one.id);
+    };
+    if (!ring_.IsMine(key) || std::ranges::any_of(ring_.topology().regions, is_away)) continue;
+    drawing_[key].seen = replica_.log().Seen(key);
+  }
+  ++begun_;
+  rounds_ = 0;
+  passed_ms_ = UINT64_MAX;
+  silent_.clear();
+}
+
+bool Lines::Concerns(crdt::PartitionKey key, RegionId region) const {
+  const topology::Placement* const placement = ring_.topology().FindPlacement(key.placement);
+  return placement != nullptr && placement->replicas.contains(region);
+}
+
+void Lines::NextRound(Moment now) {
+  ++rounds_;
+  round_id_ = replica_.minter().NewMessageId();
+  for (auto& [key, drawing] : drawing_) drawing.besides = {};
+  for (const topology::Region& region : ring_.topology().regions) {
+    const auto holds = [&](const auto& one) { return Concerns(one.first, region.id); };
+    if (std::ranges::none_of(drawing_, holds)) continue;
+    for (const topology::Node& node : region.nodes) silent_.insert(NodeProcess(region.id, node.id));
+  }
+  OnAnswer(AnswerTo(now, QuestionFor(ring_.self())));
+}
+
+LineCall Lines::QuestionFor(ProcessId node) const {
+  LineCall question{round_id_, ring_.self(), node, ring_.topology().epoch, false, 0, {}};
+  for (const auto& [key, drawing] : drawing_) {
+    if (Concerns(key, node.region)) question.partitions.push_back({key, drawing.seen});
+  }
+  return question;
+}
+
+void Lines::AskSilent() {
+  for (const ProcessId node : silent_) Send(QuestionFor(node));
+}
+
+// Gateways are drawn, not taken in turn: else the same node might be asked by a dead one each time.
+void Lines::Send(const LineCall& call) {
+  const std::vector<topology::Gateway>& gateways = ring_.region().gateways;
+  ProcessId next = call.to;
+  if (next.region != ring_.self().region) {
+    if (gateways.empty()) return;
+    next = {ring_.self().region, Role::kGateway,
+            gateways[HashOf("line", ++sent_) % gateways.size()].id};
+  }
+  turn_.Send(next, Pack(call), turn_.Barrier());
+}
+
+void Lines::OnCall(Moment now, const LineCall& call) {
+  if (!ring_.IsKnown() || call.epoch != ring_.topology().epoch) return;
+  call.is_answer ? OnAnswer(call) : Send(AnswerTo(now, call));
+}
+
+bool Lines::Holds(Moment now, const crdt::PartitionSeen& asked) const {
+  if (ring_.stage() != topology::Stage::kStable || ring_.ListOf(asked.key) == nullptr) return false;
+  if (hints_.partitions().contains(asked.key)) return false;
+  for (const OrderSlot slot : voter_.OpenSince(now.monotonic - beat_ / 2)) {
+    if (voter_.PartitionOf(slot) == asked.key) return false;
+  }
+  if (!ring_.IsMine(asked.key)) return !replica_.log().Holds(asked.key);
+  return !replica_.Lacks(asked.key) && replica_.log().Seen(asked.key).Covers(asked.seen);
+}
+
+LineCall Lines::AnswerTo(Moment now, const LineCall& question) const {
+  LineCall answer{question.round,
+                  ring_.self(),
+                  question.from,
+                  question.epoch,
+                  true,
+                  EpochMilliseconds(now.wall),
+                  {}};
+  for (const crdt::PartitionSeen& one : question.partitions) {
+    if (!Concerns(one.key, question.from.region) || !Holds(now, one)) continue;
+    answer.partitions.push_back({one.key, {}});
+    if (ring_.IsMine(one.key))
+      answer.partitions.back().seen = replica_.log().Seen(one.key).Without(one.seen);
+  }
+  return answer;
+}
+
+// A partition that somebody does not hold is left to the next line, and holds no other one up.
+void Lines::OnAnswer(const LineCall& answer) {
+  if (answer.round != round_id_ || silent_.erase(answer.from) == 0) return;
+  passed_ms_ = std::min(passed_ms_, answer.clock_ms);
+  std::set<crdt::PartitionKey> held;
+  for (const crdt::PartitionSeen& one : answer.partitions) {
+    held.insert(one.key);
+    if (drawing_.contains(one.key)) drawing_[one.key].besides.Merge(one.seen);
+  }
+  std::erase_if(drawing_, [&](const auto& one) {
+    return Concerns(one.first, answer.from.region) && !held.contains(one.first);
+  });
+}
+
+void Lines::Conclude() {
+  for (const auto& [key, drawing] : std::exchange(drawing_, {})) {
+    if (replica_.Lacks(key) || !replica_.log().Seen(key).Covers(drawing.besides)) continue;
+    ++drawn_;
+    if (wanted_.at(key) < begun_) wanted_.erase(key);
+    replica_.minter().CloseEarlierStarts(key, passed_ms_ / 1000);
+    if (on_drawn_) on_drawn_(key, {begun_, passed_ms_});
+  }
+}
+
+void Lines::Describe(Moment, api::Report& report) const {
+  report.Show({"lines", "drawn"}, drawn_);
+  report.Show({"lines", "wanted"}, wanted_.size());
+  report.Counter("lines_drawn_total", "Lines of partitions that were drawn here.", drawn_);
+}
+
+}  // namespace meridian::local

@@ -1,0 +1,53 @@
+#include "local/coordinator/cell_choice.h"
+
+#include "crdt/element.h"
+
+namespace meridian::local {
+namespace {
+
+std::optional<crdt::Fold> KnownFold(Replica& replica, const crdt::RowKey& key, Token token) {
+  const crdt::PartitionKey partition = replica.ring().PartitionOfToken(key.placement, token);
+  if (!replica.ring().IsMine(partition) || replica.Lacks(partition)) return std::nullopt;
+  if (replica.ring().IsJoining(key.placement)) return std::nullopt;
+  const std::optional<crdt::Row> row = replica.TryRead(key, token);
+  return row ? std::optional(crdt::FoldOf(*row)) : std::nullopt;
+}
+
+Bytes OwnCell(Replica& replica, crdt::PartitionKey partition,
+              const std::optional<crdt::Fold>& fold) {
+  const Minter& minter = replica.minter();
+  const std::uint64_t generation =
+      fold ? std::max<std::uint64_t>(fold->closed, minter.begun_s()) : 0;
+  return crdt::OwnerOf(minter.ActorOf(partition), generation);
+}
+
+}  // namespace
+
+OutcomeStatus ChooseCell(WallTime now, Replica& replica, Token token, PutOrder& order) {
+  const Bytes owner = crdt::ParseElement(order.key.element).value().owner;
+  crdt::RowKey fold_key = order.key;
+  fold_key.element.resize(fold_key.element.size() - owner.size());
+  fold_key.element += crdt::kFoldOwner;
+  const std::optional<crdt::Fold> fold = KnownFold(replica, fold_key, token);
+  if (std::exchange(order.is_own, false)) {
+    order.key.element +=
+        OwnCell(replica, replica.ring().PartitionOfToken(order.key.placement, token), fold);
+    return OutcomeStatus::kDone;
+  }
+  const std::uint64_t generation = crdt::GenerationOf(owner);
+  if (generation == 0 && owner != crdt::kFoldOwner) return OutcomeStatus::kDone;
+  if (!fold) return OutcomeStatus::kFoldUnknown;
+  if (!order.cell->is_delete) {
+    const bool is_old = generation + crdt::kIdSecondsMax < EpochMilliseconds(now) / 1000;
+    return is_old || fold->Refuses(generation) ? OutcomeStatus::kIdTooOld : OutcomeStatus::kDone;
+  }
+  if (owner == crdt::kFoldOwner || fold->Deletes(generation)) {
+    order.fold =
+        crdt::Fold{.deleted = std::max(fold->complete, order.fold ? order.fold->deleted : 0)};
+    order.key = std::move(fold_key);
+    order.cell.reset();
+  }
+  return OutcomeStatus::kDone;
+}
+
+}  // namespace meridian::local

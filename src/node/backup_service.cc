@@ -1,0 +1,94 @@
+#include "node/backup_service.h"
+
+#include "api/request_rules.h"
+#include "base/fail_stop.h"
+#include "base/hash.h"
+#include "local/replica/partition_range.h"
+
+namespace meridian::node {
+namespace {
+
+constexpr std::size_t kRestoredPageBytesMax = 64 << 20;
+
+api::ClientAnswer OutOfTurn() {
+  return Refused(
+      api::Status::kConflict,
+      "this does not follow what came before: the node has restarted, or another restore runs");
+}
+
+}  // namespace
+
+std::optional<api::ClientAnswer> BackupService::ObjectionTo(crdt::PartitionKey partition) const {
+  const topology::Ring& ring = replica_.ring();
+  if (!replica_.HasStarted() || replica_.IsReadOnly())
+    return Refused(api::Status::kUnavailable, "this node is starting, or its disk is full");
+  if (!replica_.log().Holds(partition) || !ring.IsMine(partition))
+    return Refused(api::Status::kNotFound, "this node is no primary of it");
+  if (!replica_.Lacks(partition)) return std::nullopt;
+  return Refused(api::Status::kUnavailable, "this node is being filled");
+}
+
+api::ClientAnswer BackupService::Read(const api::ReadBackup& read) {
+  if (auto objection = ObjectionTo(read.partition)) return *objection;
+  api::BackupPage page{read.partition, replica_.log().Seen(read.partition), read.after, {}, {}};
+  if (!read.with_rows) return {.values = {Encode(page)}};
+  if (replica_.ring().IsJoining(read.partition.placement))
+    return Refused(api::Status::kUnavailable, "this region is still joining");
+  const auto range =
+      local::PartitionRange::Of(read.partition, replica_.ring().topology().partition_bits);
+  std::size_t bytes = 0;
+  bool is_readable = true;
+  OrStop(turn_.Scan(
+      Column::kData, std::max(range.begin, read.after + '\0'), range.end, [&](const Entry& entry) {
+        std::optional<crdt::Row> row = replica_.Decoded(entry.key, entry.value);
+        if (!row) return is_readable = false;
+        for (crdt::Version& version : row->versions) {
+          if (version.value && read.known.Contains(version.dot)) version.value->clear();
+        }
+        page.rows.push_back({OrStop(crdt::ParseStorageKey(entry.key)), *std::move(row), {}});
+        bytes += entry.key.size() + entry.value.size();
+        if (bytes >= api::BackupPage::kBytes) page.to = entry.key;
+        return page.to.empty();
+      }));
+  if (!is_readable)
+    return Refused(api::Status::kUnavailable, "a row cannot be read until the audit has mended it");
+  return {.values = {Encode(page)}};
+}
+
+api::ClientAnswer BackupService::Restore(const api::RestoreBackup& restore) {
+  if (restore.offset == 0) pieces_.clear();
+  if (restore.offset != pieces_.size() || restore.offset > kRestoredPageBytesMax)
+    return OutOfTurn();
+  pieces_ += restore.piece;
+  if (!restore.is_last) return {.values = {{}}};
+  const Bytes whole = std::exchange(pieces_, {});
+  Result<api::BackupPage> page = Decode<api::BackupPage>(whole);
+  return page && HashOf(whole) == restore.checksum ? Take(std::move(*page)) : OutOfTurn();
+}
+
+api::ClientAnswer BackupService::Take(api::BackupPage page) {
+  if (auto objection = ObjectionTo(page.partition)) return *objection;
+  const auto belongs = [&](const crdt::RowKey& key) {
+    return replica_.ring().PartitionOfToken(key.placement, key.token()) == page.partition;
+  };
+  const bool ends_at_row =
+      page.to.empty() || (!page.rows.empty() && page.to == StorageKey(page.rows.back().key));
+  if (!ends_at_row || !std::ranges::all_of(page.rows, belongs, &crdt::RowUpdate::key)) {
+    return Refused(api::Status::kBadRequest, "these rows are not of that partition");
+  }
+  if (page.after.empty()) {
+    pass_.emplace(page.partition);
+    expected_ = {page.partition, page.seen, {}, {}, {}};
+  }
+  if (!pass_ || page.partition != expected_.partition || page.seen != expected_.seen ||
+      page.after != expected_.after)
+    return OutOfTurn();
+  local::FillRows rows{0, page.partition, std::move(page.rows),
+                       local::FillPage{page.to, page.seen, {}, true, page.seen}};
+  pass_->Take(turn_, replica_, rows);
+  expected_.after = pass_->Request(0, replica_.log()).after;
+  if (expected_.after.empty()) pass_.reset();
+  return {.values = {expected_.after}};
+}
+
+}  // namespace meridian::node

@@ -1,0 +1,25 @@
+// Runs the program of an api::Transact as an ordered batch, and answers its commands from the rows.
+//
+//     proposer.Run(now, OrderOf(transact, ...))     promises ──> program ──> writes ──> votes
+//     AnswerOfTransaction(outcome)                  what the run that counted has returned
+//
+// Commands mean what they mean outside. Increments stay increments, so those of other regions add
+// up. The clock stands still during a run.
+
+#pragma once
+
+#include "api/transaction.h"
+#include "base/ports.h"
+#include "local/ordered/ordered_batch.h"
+#include "topology/ring.h"
+
+namespace meridian::node {
+
+// Without ticket and times. `key` is that of `transact`. The last three outlive the batch.
+local::BatchOrder OrderOf(api::Transact transact, const crdt::RowKey& key,
+                          const topology::Ring& ring, const Signer& signer,
+                          const api::Interpreter& interpreter);
+
+api::ClientAnswer AnswerOfTransaction(const local::BatchOutcome& outcome);
+
+}  // namespace meridian::node

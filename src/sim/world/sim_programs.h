@@ -1,0 +1,19 @@
+// The programs that simulated nodes run as transactions (api/transaction.h): one command each.
+//
+//     InTransaction(Increment{...})      the same increment, in the order of its slot
+//     InTransaction(WriteIf{kAbsent})    a get, and a put if that finds nothing
+//
+// So the checkers of types and of order judge transactions by the same rules as all else.
+
+#pragma once
+
+#include "api/transaction.h"
+
+namespace meridian::sim {
+
+api::Transact InTransaction(const api::KeyCommand& command);
+// What the command inside was answered, or why the transaction failed.
+api::ClientAnswer AnswerInside(const api::ClientAnswer& answer);
+Bytes RunSimProgram(ByteView program, Moment now, api::Transaction& data);
+
+}  // namespace meridian::sim
