@@ -183,9 +183,16 @@ add_test(NAME clients_browser
                  ${MERIDIAN_NODE} ${clients}/conformance/runner.mjs browser)
 add_test(NAME clients_python
          COMMAND ${conformance} ${binaries} ${Python3_EXECUTABLE} ${clients}/conformance/runner.py)
+add_executable(conformance_runner ${clients}/conformance/runner.cc)
+target_link_libraries(conformance_runner PRIVATE meridian_cli)
+target_compile_options(conformance_runner PRIVATE -O0)
+add_dependencies(system_all conformance_runner)
+add_test(NAME clients_cpp
+         COMMAND ${conformance} --only values,types,faults --without regions,http,conveniences
+                 ${binaries} $<TARGET_FILE:conformance_runner>)
 add_test(NAME clients_pages
          COMMAND ${Python3_EXECUTABLE} ${clients}/conformance/pages.py ${binaries})
-set_tests_properties(clients_javascript clients_browser clients_python clients_pages PROPERTIES
+set_tests_properties(clients_javascript clients_browser clients_python clients_cpp clients_pages PROPERTIES
                      LABELS "process" TIMEOUT 300 RESOURCE_LOCK loopback)
 add_test(NAME clients_javascript_unit COMMAND ${MERIDIAN_NODE} --test WORKING_DIRECTORY ${clients}/js)
 add_test(NAME clients_python_unit COMMAND ${Python3_EXECUTABLE} -B -m unittest discover tests

@@ -11,6 +11,7 @@ words of cases and of runners.
 
 import argparse
 import json
+import os
 import subprocess
 import sys
 import time
@@ -26,8 +27,9 @@ PATIENCE_SECONDS = 30
 class Runner:
     """The client's side."""
 
-    def __init__(self, command):
-        self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+    def __init__(self, command, topology):
+        self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
+                                        env={**os.environ, "MERIDIAN_TOPOLOGY": str(topology)})
 
     def begin(self, request):
         self.process.stdin.write(json.dumps(request) + "\n")
@@ -106,12 +108,15 @@ def play_case(case, runner, system):
     return None
 
 
-def play_files(paths, binaries, command, is_encrypted=False):
+def play_files(paths, binaries, command, without, is_encrypted=False):
     """How many cases failed."""
     failed = 0
     with System(binaries, is_encrypted) as system:
-        runner = Runner(command)
+        runner = Runner(command, system.folder / "topology.yaml")
         for case in (case for path in paths for case in json.loads(path.read_text(encoding="utf-8"))):
+            if case.get("needs") in without.split(","):
+                print(f"left out     {case['name']}", flush=True)
+                continue
             begun = time.monotonic()
             trouble = play_case(case, runner, system)
             print(f"{'failed' if trouble else 'ok'}  {time.monotonic() - begun:5.2f} s  {case['name']}", flush=True)
@@ -126,14 +131,15 @@ def play_files(paths, binaries, command, is_encrypted=False):
 def main():
     arguments = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     arguments.add_argument("--only", default="values,types,faults,encrypted", help="files of cases")
+    arguments.add_argument("--without", default="", help="leaves out the cases that need one of these")
     arguments.add_argument("binaries", help="the folder of `meridian`")
     arguments.add_argument("runner", nargs=argparse.REMAINDER)
     told = arguments.parse_args()
     paths = [FOLDER / f"{name}.json" for name in told.only.split(",")]
     encrypted = [path for path in paths if path.stem == "encrypted"]
-    failed = play_files([path for path in paths if path not in encrypted], told.binaries, told.runner)
+    failed = play_files([path for path in paths if path not in encrypted], told.binaries, told.runner, told.without)
     if encrypted:
-        failed += play_files(encrypted, told.binaries, told.runner, is_encrypted=True)
+        failed += play_files(encrypted, told.binaries, told.runner, told.without, is_encrypted=True)
     if failed:
         sys.exit(f"{failed} failed")
 

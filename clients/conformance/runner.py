@@ -53,6 +53,8 @@ def make_as(user, client, request):
     if "append" in request:
         given = [*given, lambda value: (value or "") + request["append"]]
     options = {OPTIONS.get(name, name): value for name, value in request.get("options", {}).items()}
+    if "max_age_ms" in options:
+        options["max_age"] = options.pop("max_age_ms") / 1000
     returned = getattr(target, CALLS.get(request["call"], request["call"]))(*given, **options)
     return {"context": returned} if request["call"] == "put" else plain(returned)
 

@@ -83,7 +83,8 @@ export interface Found<V> {
 }
 
 interface Values<V> {
-  get(name: string, options?: ReadOptions): Promise<Found<V>>;
+  /** With `maxAgeMs` an answer that this client got less than so long ago will do, but not in a session. */
+  get(name: string, options?: ReadOptions & { maxAgeMs?: number }): Promise<Found<V>>;
   /** The context of what was written. */
   put(name: string, value: V, options?: PutOptions): Promise<string>;
   delete(name: string, options?: DeleteOptions): Promise<void>;

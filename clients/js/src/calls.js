@@ -4,6 +4,7 @@
 // was sent and not answered may have been done. It is sent again only if it `mayRepeat`; else, and also when
 // the time is over, a write ends with a MaybeError.
 
+import { KeptAnswers } from "./kept_answers.js";
 import { errorOf, MaybeError, NotYetError, OverloadedError, TimedOutError, UnavailableError } from "./errors.js";
 import { pause } from "./pause.js";
 import { NoAnswer } from "./transport.js";
@@ -66,6 +67,7 @@ function queryOf(parameters) {
 
 export class Calls {
   #underWay = 0;
+  #kept = new KeptAnswers();
   constructor({ regions, survey, transport, token, timeoutMs, maxInFlight }) {
     Object.assign(this, { regions, survey, transport, token, timeoutMs, maxInFlight });
   }
@@ -75,8 +77,18 @@ export class Calls {
     return (await this.ask(request)).body;
   }
 
-  // With the session, if the request has one.
+  // With the session, if the request has one: then it is never given an answer that was kept.
   async ask(request) {
+    const { path, maxAgeMs, session } = request;
+    if (!maxAgeMs || session !== undefined) return this.#send(request);
+    const found = this.#kept.find(path, maxAgeMs, performance.now());
+    if (found) return found;
+    const place = this.#kept.reserve(path, performance.now());
+    place.answer = await this.#send(request);
+    return place.answer;
+  }
+
+  async #send(request) {
     if (this.#underWay >= this.maxInFlight) {
       throw new OverloadedError(`${this.maxInFlight} calls of this client are under way: wait for some to end`);
     }
@@ -85,6 +97,7 @@ export class Calls {
       return await this.#run(new Call(request, this.timeoutMs));
     } finally {
       --this.#underWay;
+      if (request.isWrite) this.#kept.forget(request.path);
     }
   }
 

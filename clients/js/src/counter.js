@@ -8,17 +8,27 @@ function newId() {
   return digits.join("");
 }
 
+const seconds = () => Math.floor(Date.now() / 1000);
+
 export class Counter {
-  #generation = 0; // of its ids, as the last answer had it
+  #behind = 0; // seconds by which this clock is behind that of the last answer
   constructor(calls, path) {
     Object.assign(this, { calls, path });
   }
 
   // With an id it counts once, however often it is sent. The new value, if it could be read.
-  async add(by = 1, { id = newId(), exactlyOnce = true } = {}) {
-    const body = exactlyOnce ? { by, id: `${this.#generation}.${id}` } : { by };
+  async add(by = 1, { id, exactlyOnce = true } = {}) {
+    // A name of the caller's may come again at any time, so it is of the generation that never ends.
+    const whole = id === undefined ? `${seconds() + this.#behind}.${newId()}` : `0.${id}`;
+    const body = exactlyOnce ? { by, id: whole } : { by };
     const request = { method: "POST", path: this.path, body, isWrite: true, mayRepeat: exactlyOnce };
-    return this.#read(await this.calls.make(request)).value;
+    try {
+      return this.#read(await this.calls.make(request)).value;
+    } catch (error) {
+      // This clock may be wrong: the next id goes by the node's.
+      if (error.message.includes("generation")) await this.value().catch(() => {});
+      throw error;
+    }
   }
   async value() {
     const told = this.#read(await this.calls.make({ method: "GET", path: this.path, mayRepeat: true }));
@@ -28,7 +38,7 @@ export class Counter {
     return removeAll(this.calls, this.path);
   }
   #read(told) {
-    this.#generation = told.generation ?? this.#generation;
+    if (told.generation) this.#behind = told.generation - seconds();
     return told;
   }
 }

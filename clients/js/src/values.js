@@ -38,7 +38,8 @@ export class Values {
   }
 
   async get(name, options = {}) {
-    const body = await this.calls.make(this.#request("GET", name, options, { mayRepeat: true }));
+    const more = { mayRepeat: true, maxAgeMs: options.maxAgeMs };
+    const body = await this.calls.make(this.#request("GET", name, options, more));
     return new Found(body, this.options);
   }
 

@@ -16,6 +16,7 @@ from typing import Any
 from urllib.parse import quote
 
 from .errors import MaybeError, MeridianError, NotYetError, OverloadedError, TimedOutError, UnavailableError, error_of
+from .kept_answers import KeptAnswers
 from .regions import Node, Regions
 from .survey import Survey
 from .transport import Answer, Message, NoAnswer, Transport
@@ -35,6 +36,7 @@ class Request:
     is_write: bool = False
     may_repeat: bool = True
     session: str | None = None
+    max_age: float = 0
 
 
 class Call:
@@ -106,6 +108,7 @@ class Calls:
         self._token = token
         self._timeout = timeout
         self._max_in_flight = max_in_flight
+        self._kept = KeptAnswers()
         self._places = threading.BoundedSemaphore(max_in_flight)
 
     def make(self, request: Request) -> dict[str, Any]:
@@ -113,13 +116,24 @@ class Calls:
         return self.ask(request).body
 
     def ask(self, request: Request) -> Answer:
-        """With the session, if the request has one."""
+        """With the session, if the request has one: then it is never given an answer that was kept."""
+        if not request.max_age or request.session is not None:
+            return self._send(request)
+        if found := self._kept.find(request.path, request.max_age, time.monotonic()):
+            return found
+        place = self._kept.reserve(request.path, time.monotonic())
+        place.answer = self._send(request)
+        return place.answer
+
+    def _send(self, request: Request) -> Answer:
         if not self._places.acquire(blocking=False):
             raise OverloadedError(f"{self._max_in_flight} calls of this client are under way: wait for some to end")
         try:
             return self._run(Call(request, self._timeout))
         finally:
             self._places.release()
+            if request.is_write:
+                self._kept.forget(request.path)
 
     def _run(self, call: Call) -> Answer:
         self._survey.refresh(time.monotonic(), call.time_left / 2)

@@ -1,9 +1,12 @@
 """A counter, under a key or in a field of a map."""
 
+import time
 import uuid
+from contextlib import suppress
 from typing import Any
 
 from .calls import Calls, Request
+from .errors import MeridianError
 from .pages import remove_all
 
 
@@ -11,15 +14,22 @@ class Counter:
     def __init__(self, calls: Calls, path: str) -> None:
         self._calls = calls
         self._path = path
-        self._generation = 0  # of its ids, as the last answer had it
+        self._behind = 0  # seconds by which this clock is behind that of the last answer
 
     def add(self, by: int = 1, *, id: str | None = None, exactly_once: bool = True) -> int | None:
         """With an id it counts once, however often it is sent. The new value, if it could be read."""
         body: dict[str, Any] = {"by": by}
         if exactly_once:
-            body["id"] = f"{self._generation}.{id or uuid.uuid4().hex}"
+            # A name of the caller's may come again at any time, so it is of the generation that never ends.
+            body["id"] = f"0.{id}" if id else f"{int(time.time()) + self._behind}.{uuid.uuid4().hex}"
         request = Request("POST", self._path, body=body, is_write=True, may_repeat=exactly_once)
-        return self._read(self._calls.make(request)).get("value")
+        try:
+            return self._read(self._calls.make(request)).get("value")
+        except MeridianError as error:
+            if "generation" in str(error):  # this clock may be wrong: the next id goes by the node's
+                with suppress(MeridianError):
+                    self.value()
+            raise
 
     def value(self) -> int:
         """0 if nobody has added anything."""
@@ -31,5 +41,6 @@ class Counter:
         return remove_all(self._calls, self._path)
 
     def _read(self, told: dict[str, Any]) -> dict[str, Any]:
-        self._generation = told.get("generation", self._generation)
+        if told.get("generation"):
+            self._behind = told["generation"] - int(time.time())
         return told

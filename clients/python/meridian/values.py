@@ -61,8 +61,9 @@ class Values(Generic[V]):
         self._root = root
         self._reading = reading
 
-    def get(self, name: str, *, consistency: Consistency | None = None) -> Found[V]:
-        request = Request("GET", self._root + encode_name(name), {"Consistency": consistency})
+    def get(self, name: str, *, consistency: Consistency | None = None, max_age: float = 0) -> Found[V]:
+        """With `max_age` an answer that this client got less than so many seconds ago will do, but not in a session."""
+        request = Request("GET", self._root + encode_name(name), {"Consistency": consistency}, max_age=max_age)
         return Found(self._calls.make(request), self._reading)
 
     def put(
