@@ -37,5 +37,21 @@ TEST(RedisClientsTest, LiveTheirLives) {
       "ada\n");
 }
 
+TEST(RedisClientsTest, KeyvsSuitePassesAndTheExporterFindsItUp) {
+  RedisPorts ports;
+  ASSERT_TRUE(ports.cluster.Up());
+  const std::string port = std::to_string(ports.PortOf(1));
+  const auto keyv =
+      ports.cluster.Shell("timeout 120 node " + std::string(kScripts) + "keyv_suite.mjs " + port);
+  EXPECT_EQ(keyv.code, 0) << keyv.output;
+
+  const std::string web = "127.0.0.1:" + std::to_string(ports.PortOf(9));
+  const auto scraped = ports.cluster.Shell(
+      "prometheus-redis-exporter -redis.addr 127.0.0.1:" + port + " -web.listen-address " + web +
+      " & curl -s --noproxy '*' --retry 20 --retry-delay 1 --retry-connrefused " + web +
+      "/metrics; kill $!");
+  EXPECT_NE(scraped.output.find("\nredis_up 1\n"), std::string::npos) << scraped.output;
+}
+
 }  // namespace
 }  // namespace meridian::process_tests

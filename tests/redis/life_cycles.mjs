@@ -6,11 +6,17 @@
 
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
+import rateLimit from "@fastify/rate-limit";
 import KeyvRedis from "@keyv/redis";
 import { RedisStore } from "connect-redis";
+import Fastify from "fastify";
 import Redis from "ioredis";
 import Keyv from "keyv";
+import koaRedis from "koa-redis";
+import { RedisStore as LimitStore } from "rate-limit-redis";
+import flexible from "rate-limiter-flexible";
 import { createClient, createCluster } from "redis";
+import Redlock from "redlock";
 
 const ports = process.argv.slice(2).map(Number);
 const url = (port) => `redis://127.0.0.1:${port}`;
@@ -23,6 +29,9 @@ function watched(client) {
   });
   return client;
 }
+
+const atEachNode = () => ports.map((port) => watched(new Redis(port)));
+const times = (count, act) => Promise.all(Array.from({ length: count }, (_, i) => act(i)));
 
 const cases = {
   async "node-redis"() {
@@ -132,6 +141,64 @@ const cases = {
     assert.equal(await keyv.delete("page"), true);
     assert.equal(await keyv.get("page"), undefined);
     await keyv.disconnect();
+  },
+
+  async "ioredis, transactions"() {
+    const clients = atEachNode();
+    await times(3, async (i) => {
+      for (let done = 0; done < 10; ) {
+        const [, before] = await Promise.all([clients[i].watch("tx:n"), clients[i].get("tx:n")]);
+        if (await clients[i].multi().set("tx:n", Number(before) + 1).exec()) ++done;
+      }
+    });
+    assert.equal(await clients[0].get("tx:n"), "30");
+  },
+
+  async "koa-redis"() {
+    const store = koaRedis({ port: ports[1] });
+    await store.set("koa:1", { user: "Ada" }, 60_000);
+    assert.deepEqual(await store.get("koa:1"), { user: "Ada" });
+    await store.destroy("koa:1");
+    assert.equal(await store.get("koa:1"), null);
+  },
+
+  async "rate-limit-redis"() {
+    const stores = atEachNode().map((client) => new LimitStore({ sendCommand: (...words) => client.call(...words) }));
+    for (const store of stores) store.init({ windowMs: 60_000 });
+    const hits = await times(30, async (i) => (await stores[i % 3].increment("ada")).totalHits);
+    assert.deepEqual(hits.sort((a, b) => a - b), await times(30, (i) => i + 1));
+    await stores[0].decrement("ada");
+    assert.equal((await stores[1].get("ada")).totalHits, 29);
+    await stores[2].resetKey("ada");
+    assert.equal((await stores[0].increment("ada")).totalHits, 1);
+  },
+
+  async "rate-limiter-flexible"() {
+    const limiters = atEachNode().map((storeClient) => new flexible.RateLimiterRedis({ storeClient, points: 10, duration: 60 }));
+    const refused = (why) => (why instanceof Error ? Promise.reject(why) : false);
+    const passed = await times(30, (i) => limiters[i % 3].consume("ada").catch(refused));
+    assert.equal(passed.filter(Boolean).length, 10);
+    assert.equal((await limiters[0].get("ada")).consumedPoints, 30);
+    await limiters[1].block("ada", 1);
+    while (await limiters[2].get("ada")) await pause(50);
+    assert.equal((await limiters[0].consume("ada")).remainingPoints, 9);
+  },
+
+  async "@fastify/rate-limit"() {
+    const app = Fastify();
+    await app.register(rateLimit, { max: 2, timeWindow: 2000, redis: atEachNode()[1] });
+    app.get("/", async () => "hello");
+    const visit = async () => (await app.inject("/")).statusCode;
+    assert.deepEqual((await times(3, visit)).sort(), [200, 200, 429]);
+    while ((await visit()) !== 200) await pause(100);
+  },
+
+  async redlock() {
+    const [first, second] = atEachNode().map((client) => new Redlock([client], { retryCount: 0 }));
+    const lock = await first.lock("lock:stock", 30_000);
+    await assert.rejects(second.lock("lock:stock", 30_000), /attempts to lock/);
+    await (await lock.extend(60_000)).unlock();
+    await (await second.lock("lock:stock", 30_000)).unlock();
   },
 };
 

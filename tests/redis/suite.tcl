@@ -18,3 +18,26 @@ proc ::redis::__method__config {id fd args} {
 }
 # A test of hashes asks for it on the way, outside of any case.
 proc ::redis::__method__memory {id fd args} { return 0 }
+
+# With several ports each command goes to the next node. A connection that has a state of its own stays
+# where it is: from WATCH, MULTI or a scan of a set to its end, and for good once it sends without waiting.
+rename ::redis::__dispatch__raw__ ::redis::dispatch_here
+proc ::redis::__dispatch__raw__ {id method argv} {
+    upvar #0 ::redis::others($id) others ::redis::stays($id) stays
+    if {![info exists others]} {
+        set others {}
+        set stays 0
+        foreach port [lrange [split $::env(MERIDIAN_PORTS) ,] 1 end] {
+            lappend others [socket 127.0.0.1 $port]
+            fconfigure [lindex $others end] -translation binary
+        }
+    }
+    set name [string tolower $method]
+    if {$name in {watch multi} || ($name eq "hello" && $argv ne 2)} { set stays 1 }
+    set is_command [expr {[info command ::redis::__method__$method] eq {} && $name ni {sscan hscan hello}}]
+    if {$is_command && !$stays && !$::redis::deferred($id)} {
+        set others [lassign [list {*}$others $::redis::fd($id)] ::redis::fd($id)]
+    }
+    if {$name in {exec discard} || ($name eq "hello" && $argv eq 2)} { set stays 0 }
+    ::redis::dispatch_here $id $method $argv
+}
