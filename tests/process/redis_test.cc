@@ -47,6 +47,13 @@ TEST_F(RedisTest, RedisCliFindsItsWay) {
   EXPECT_THAT(ports_->Redis(1, "info server"), testing::HasSubstr("redis_version:7."));
 }
 
+TEST_F(RedisTest, AScanOfASetGoesOnAtAnotherNode) {
+  ports_->Redis(1, "sadd large $(seq 1000 1512)");
+  EXPECT_EQ(ports_->Redis(
+                2, "sscan large " + std::to_string(std::stoull(ports_->Redis(1, "sscan large 0")))),
+            "0\n1512\n");
+}
+
 TEST_F(RedisTest, RedisBenchmarkRuns) {
   const auto ended =
       ports_->cluster.Shell("redis-benchmark -p " + std::to_string(ports_->PortOf(1)) +

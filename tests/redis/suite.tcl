@@ -20,7 +20,7 @@ proc ::redis::__method__config {id fd args} {
 proc ::redis::__method__memory {id fd args} { return 0 }
 
 # With several ports each command goes to the next node. A connection that has a state of its own stays
-# where it is: from WATCH, MULTI or a scan of a set to its end, and for good once it sends without waiting.
+# where it is: from WATCH or MULTI to EXEC, and while it speaks RESP3 or sends without waiting.
 rename ::redis::__dispatch__raw__ ::redis::dispatch_here
 proc ::redis::__dispatch__raw__ {id method argv} {
     upvar #0 ::redis::others($id) others ::redis::stays($id) stays
@@ -34,7 +34,7 @@ proc ::redis::__dispatch__raw__ {id method argv} {
     }
     set name [string tolower $method]
     if {$name in {watch multi} || ($name eq "hello" && $argv ne 2)} { set stays 1 }
-    set is_command [expr {[info command ::redis::__method__$method] eq {} && $name ni {sscan hscan hello}}]
+    set is_command [expr {[info command ::redis::__method__$method] eq {} && $name ne "hello"}]
     if {$is_command && !$stays && !$::redis::deferred($id)} {
         set others [lassign [list {*}$others $::redis::fd($id)] ::redis::fd($id)]
     }

@@ -169,7 +169,7 @@ constexpr RedisCommand kHashCommands[] = {
     {"hmset", -4, Use::kWrites, 1, 1, 1, SetFieldsOldWay, "hash", "Sets the values of fields.",
      kFieldByField},
     {"hscan", -3, Use::kReads, 1, 1, 1, ScanFields, "hash", "Iterates over fields and values.",
-     "a cursor is known to the node that gave it"},
+     "another node takes a cursor only from a client that may write everywhere"},
     {"hset", -4, Use::kWrites, 1, 1, 1, SetFields, "hash", "Sets the values of fields.",
      kFieldByField},
     {"hstrlen", 3, Use::kReads, 1, 1, 1, FieldLength, "hash", "Returns the length of a value.", ""},

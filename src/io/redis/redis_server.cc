@@ -78,8 +78,8 @@ void RedisServer::DropStranger() {
 void RedisServer::OnNotice(const Notice& notice) {
   const Result<Question> question = Decode<Question>(notice.body);
   const Finding finding = question ? Find(shared_->subscriptions, *question) : Finding();
-  shared_->serve(api::EncodeCommand(api::AnswerNotice{notice.id, Encode(finding)}),
-                 [](const Bytes&) {});
+  const Bytes answer = shared_->places.AnswerTo(notice.body).value_or(Encode(finding));
+  shared_->serve(api::EncodeCommand(api::AnswerNotice{notice.id, answer}), [](const Bytes&) {});
 }
 
 void RedisServer::Stop(std::function<void()> drained) {

@@ -3,11 +3,13 @@
 //     const std::uint64_t cursor = places.Note("smilk");      told to the client
 //     places.Find(cursor)                                     "smilk"
 //
-// The node that gave a cursor knows it, until it has given ten thousand others.
+// The node that gave a cursor knows it, until it has given ten thousand others. Another node asks
+// all for it.
 
 #pragma once
 
 #include <cstdint>
+#include <cstdlib>
 #include <map>
 #include <optional>
 
@@ -15,6 +17,11 @@
 #include "base/time.h"
 
 namespace meridian::io::redis {
+
+// What a node asks all others, as api::Broadcast. No question about channels begins so.
+inline Bytes PlaceQuestion(std::uint64_t cursor) {
+  return "cursor " + std::to_string(cursor);
+}
 
 class ScanPlaces {
  public:
@@ -32,6 +39,11 @@ class ScanPlaces {
   std::optional<Bytes> Find(std::uint64_t cursor) const {
     const auto at = places_.find(cursor);
     return at == places_.end() ? std::nullopt : std::optional(at->second);
+  }
+  // The place, or no bytes if it is not known here. Nothing when that is no PlaceQuestion.
+  std::optional<Bytes> AnswerTo(const Bytes& question) const {
+    if (!question.starts_with("cursor ")) return std::nullopt;
+    return Find(std::strtoull(&question[question.find(' ')], nullptr, 10)).value_or(Bytes());
   }
 
  private:

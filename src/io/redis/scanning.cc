@@ -133,6 +133,24 @@ void ReplyWithElements(Call& call, const ScanOptions& options, Shape shape,
   ReplyWithPage(call, page.next.empty() ? 0 : call.around->places->Note(page.next), entries);
 }
 
+// Behind a balancer of load the cursor may be another node's.
+void FindPlace(Call& call, std::uint64_t cursor,
+               const std::function<void(Call&, const Bytes&)>& then) {
+  constexpr ByteView kUnknown =
+      "ERR this node does not know the cursor, or not any more: begin again with 0";
+  if (cursor == 0) return then(call, {});
+  if (call.around->places == nullptr) return call.Fail(kNoCursorInside);
+  if (const auto place = call.around->places->Find(cursor)) return then(call, *place);
+  const api::Broadcast question{PlaceQuestion(cursor)};
+  if (call.client->grant && !api::ObjectionTo(*call.client->grant, question).empty())
+    return call.Fail(kUnknown);
+  call.Ask({question}, [then, kUnknown](Call& asked) {
+    const std::vector<Bytes>& places = asked.answers[0].values;
+    const auto found = std::ranges::find_if_not(places, &Bytes::empty);
+    found == places.end() ? asked.Fail(kUnknown) : then(asked, *found);
+  });
+}
+
 }  // namespace
 
 std::uint64_t CursorOf(ByteView place) {
@@ -213,21 +231,15 @@ void ScanElements(Call& call, Shape shape) {
   api::List list = call.About<api::List>(call.words[1]);
   list.kind = shape == Shape::kSet ? api::Kind::kSet : api::Kind::kMap;
   list.limit = LimitOf(options->count, kElementsLeast);
-  if (options->cursor != 0) {
-    if (call.around->places == nullptr) return call.Fail(kNoCursorInside);
-    const std::optional<Bytes> place = call.around->places->Find(options->cursor);
-    if (!place) {
-      return call.reply.Error(
-          "ERR this node does not know the cursor, or not any more: begin again with 0");
-    }
-    list.after = *place;
-  }
-  AskUnlessOther(call, call.words[1], shape, {std::move(list)},
-                 [options = *options, shape](Call& asked) {
-                   const auto& values = asked.answers[0].values;
-                   auto page = Decode<api::ElementPage>(values.empty() ? Bytes() : values[0]);
-                   ReplyWithElements(asked, options, shape, page ? *page : api::ElementPage{});
-                 });
+  FindPlace(call, options->cursor, [=](Call& found, const Bytes& place) mutable {
+    list.after = place;
+    AskUnlessOther(found, found.words[1], shape, {std::move(list)},
+                   [options = *options, shape](Call& asked) {
+                     const auto& values = asked.answers[0].values;
+                     auto page = Decode<api::ElementPage>(values.empty() ? Bytes() : values[0]);
+                     ReplyWithElements(asked, options, shape, page ? *page : api::ElementPage{});
+                   });
+  });
 }
 
 }  // namespace meridian::io::redis

@@ -102,7 +102,7 @@ constexpr RedisCommand kSetCommands[] = {
     {"srem", -3, Use::kWrites, 1, 1, 1, RemoveMembers, "set",
      "Removes one or more members from a set.", "what is added at the same time stays"},
     {"sscan", -3, Use::kReads, 1, 1, 1, ScanMembers, "set", "Iterates over members of a set.",
-     "a cursor is known to the node that gave it"},
+     "another node takes a cursor only from a client that may write everywhere"},
 };
 
 }  // namespace

@@ -42,8 +42,10 @@ class RedisFixture : public testing::Test {
     around.places = &places;
     around.subscriptions = &subscriptions;
     around.node = "us-east-1";
-    node.OnNotice(
-        [this](const Bytes& body) { return Encode(Find(subscriptions, *Decode<Question>(body))); });
+    node.OnNotice([this](const Bytes& body) {
+      if (const auto place = places.AnswerTo(body)) return *place;
+      return Encode(Find(subscriptions, *Decode<Question>(body)));
+    });
     Connect();
   }
 
