@@ -109,7 +109,8 @@ std::optional<JournalPage> ChangeJournal::Read(const JournalRead& read) const {
   const std::uint64_t after = is_same ? read.after.position : 0;
   page.has_gap = after < trimmed.position || (!is_same && read.after.journal != 0);
   if (after == last) return page;
-  OrStop(turn_.Scan(Column::kMeta, JournalKey(read.space, std::max(after, trimmed.position) + 1),
+  page.end.position = std::max(after, trimmed.position);  // a scan does not see this turn's entries
+  OrStop(turn_.Scan(Column::kMeta, JournalKey(read.space, page.end.position + 1),
                     JournalKey(read.space, UINT64_MAX), [&](const Entry& entry) {
                       page.rows.push_back(
                           OrStop(DecodeVersioned<api::ChangedRow>(kJournalVersion, entry.value)));
