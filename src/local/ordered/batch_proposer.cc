@@ -376,8 +376,8 @@ void BatchProposer::WriteRows(Moment now, Batch& batch) {
   batch.quorum = Majorities::OfWriters(ring_, batch.partition);
   bool is_kept = true;
   for (const crdt::RowUpdate& row : batch.rows) {
-    if (is_own && ring_.LeavesRegion(row.key.placement)) minted_.push_back({row, turn_.Open()});
-    is_kept = replica_.Apply(row) && is_kept;
+    is_kept = replica_.Apply(row) && is_kept;  // writes nothing if another proposer has brought it
+    if (is_own && ring_.LeavesRegion(row.key.placement)) minted_.push_back({row, turn_.Barrier()});
   }
   if (is_own && is_kept) batch.attempts.clear();  // all their dots are known here now
   if (closes || (is_own && !is_kept)) GiveUpAttempts(batch);
