@@ -67,7 +67,7 @@ class LinesTest : public testing::Test {
   Scenario s{{3, 1, 1, 3, 0, 2}};
 };
 
-// MERIDIAN_INCREMENTS=1000000 for the figure of docs/adr/0027-lines.md.
+// MERIDIAN_INCREMENTS=10000 for the figure of docs/adr/0027-lines.md.
 TEST_F(LinesTest, ACounterRaisedThroughAHundredRestartsTakesLessThanAKilobyte) {
   const char* const wanted = std::getenv("MERIDIAN_INCREMENTS");
   const int each = wanted == nullptr ? 2 : std::atoi(wanted) / 100;

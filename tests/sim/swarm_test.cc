@@ -65,5 +65,14 @@ TEST(SeedsThatFailedTest, KeepThePromisesNow) {
   EXPECT_GT(seeds, 0U);
 }
 
+// 56: a proposer whose rows another had brought waited for a batch that it never wrote.
+// 1486: cells of a clock that is ahead asked for a line again and again.
+TEST(SeedsThatFailedTest, AlsoThoseThatNeedConditionalWrites) {
+  RunOptions options;
+  options.ordered = true;
+  for (const std::uint64_t seed : {56U, 1486U})
+    EXPECT_TRUE(RunSeed(seed, options).violations.empty()) << seed;
+}
+
 }  // namespace
 }  // namespace meridian::sim

@@ -36,7 +36,9 @@ void FoldSweep::OnRow(ByteView element, const crdt::Row& row, Writes& writes) {
     pass_.has_folded_cells = true;
     if (pass_.is_everywhere) Erase(element, row, Any, writes);
   } else if (generation >= pass_.fold.complete) {
-    if (generation <= pass_.passed_s + options_.id_seconds) ++pass_.open;
+    const bool is_future = generation > pass_.passed_s + options_.id_seconds;
+    pass_.has_future_cells |= is_future;
+    if (!is_future) ++pass_.open;
     if (generation < ClosableBelow()) ++pass_.old;
   } else if (cell.IsLive() && !pass_.fold.Hides(generation)) {
     pass_.summed.sum = crdt::AddWithinBounds(pass_.summed.sum, cell.Value());

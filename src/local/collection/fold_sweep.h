@@ -28,6 +28,7 @@ class FoldSweep final : public Sweep {
   void OnRow(ByteView element, const crdt::Row& row, Writes& writes) override;
   bool End(const Held& held, Writes& writes) override;
   void Await(const Held& held) override { expected_ = held.fold; }
+  bool MustRest() const override { return pass_.has_future_cells; }
 
  private:
   struct Pass {
@@ -39,6 +40,7 @@ class FoldSweep final : public Sweep {
     std::size_t open = 0;  // cells that can be closed, now or soon
     std::size_t old = 0;   // now
     bool has_folded_cells = false;
+    bool has_future_cells = false;  // of a clock that is ahead
   };
   std::uint64_t ClosableBelow() const;
   crdt::Fold NextStep(const Held& held) const;

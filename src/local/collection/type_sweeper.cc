@@ -2,6 +2,7 @@
 
 #include "base/big_endian.h"
 #include "base/fail_stop.h"
+#include "crdt/types/counter.h"
 #include "local/collection/life_sweep.h"
 #include "local/collection/loser_sweeper.h"
 
@@ -32,7 +33,7 @@ crdt::PartitionKey TypeSweeper::PartitionOf(ByteView storage_key) const {
 
 bool TypeSweeper::MayNote(const Bytes& storage_key) const {
   return waiting() < options_.noted_most && IsSweeper(replica_.ring(), PartitionOf(storage_key)) &&
-         !noted_.contains(storage_key);
+         !noted_.contains(storage_key) && !resting_.contains(storage_key);
 }
 
 void TypeSweeper::OnCell(const Bytes& storage_key) {
@@ -45,7 +46,7 @@ void TypeSweeper::OnCell(const Bytes& storage_key) {
 void TypeSweeper::OnLife(Moment now, const Bytes& storage_key, const crdt::Row& row) {
   const std::optional<crdt::Kind> kind = crdt::KindOfLife(crdt::ElementOf(storage_key));
   if (now.monotonic >= rest_ends_) resting_.clear();
-  if (!kind || !MayNote(storage_key) || resting_.contains(storage_key)) return;
+  if (!kind || !MayNote(storage_key)) return;
   if (std::ranges::none_of(row.versions, [](const auto& one) { return one.value.has_value(); }))
     return;
   const crdt::Life life = crdt::LifeOf(row);
@@ -55,12 +56,24 @@ void TypeSweeper::OnLife(Moment now, const Bytes& storage_key, const crdt::Row& 
 
 // Most counters have few cells, and cost no line.
 void TypeSweeper::LookAtCounter(const Bytes& storage_key) {
-  std::size_t rows = 0;
-  OrStop(turn_.Scan(Column::kData, storage_key + '\0', storage_key + '\xff',
-                    [&](const Entry&) { return ++rows < options_.folds.cells_least; }));
-  if (rows < options_.folds.cells_least || !MayNote(storage_key)) return;
+  constexpr std::size_t kRowsLookedAt = 100;  // of more, a pass finds out
   const crdt::RowKey key = OrStop(crdt::ParseStorageKey(storage_key));
-  Await({key, std::make_unique<FoldSweep>(key.element, options_.folds)});
+  const crdt::Fold fold =
+      crdt::FoldOf(replica_.Read(key.With(key.element + Bytes(crdt::kFoldOwner)), key.token()));
+  std::size_t rows = 0;
+  std::size_t foldable = 0;
+  bool is_due = false;
+  OrStop(
+      turn_.Scan(Column::kData, storage_key + '\0', storage_key + '\xff', [&](const Entry& entry) {
+        const std::uint64_t generation = crdt::GenerationOf(entry.key.substr(storage_key.size()));
+        const Result<crdt::Row> row = crdt::DecodeRow(entry.value);
+        const bool counts = generation != 0 && row && crdt::CellOf(*row).n != 0;
+        is_due = ++rows == kRowsLookedAt ||
+                 (counts && (fold.Refuses(generation) || ++foldable >= options_.folds.cells_least));
+        return !is_due;
+      }));
+  if (is_due && MayNote(storage_key))
+    Await({key, std::make_unique<FoldSweep>(key.element, options_.folds)});
 }
 
 std::optional<Sweep::Held> TypeSweeper::HeldOf(const Task& task) {

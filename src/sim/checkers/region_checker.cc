@@ -57,8 +57,10 @@ std::optional<Bytes> AnySharedRow(SimCluster& cluster, RegionId region, Random& 
   OrStop(disk.Scan(Column::kData, {}, {}, [&](const Entry& entry) {
     const crdt::RowKey key = OrStop(crdt::ParseStorageKey(entry.key));
     const crdt::Row row = OrStop(crdt::DecodeRow(entry.value));
-    const bool is_live = std::ranges::any_of(
-        row.versions, [](const crdt::Version& version) { return version.value.has_value(); });
+    // What expires is in no Merkle tree (docs/adr/0023-collection.md).
+    const bool is_live = std::ranges::any_of(row.versions, [](const crdt::Version& version) {
+      return version.value && version.expires_ms == 0;
+    });
     if (is_live && cluster.ring(region).LeavesRegion(key.placement)) rows.emplace_back(entry.key);
     return true;
   }));
