@@ -76,7 +76,12 @@ bool Converses(ByteView bytes) {
     }
     replies += conversation.TakeReplies();
   }
-  if (conversation.bytes() > bytes.size()) Stop("redis", "keeps more than it was sent", bytes);
+  // Each word that is queued or watched also counts with the string that holds it.
+  const bool may_queue = replies.find("+QUEUED") != Bytes::npos ||
+                         io::redis::Lower(bytes).find("watch") != Bytes::npos;
+  const std::size_t overhead = may_queue ? bytes.size() / 2 * sizeof(Bytes) : 0;
+  if (conversation.bytes() > bytes.size() + overhead)
+    Stop("redis", "keeps more than it was sent", bytes);
   if (CountReplies(replies) > conversation.commands() + 1) Stop("redis", "replies twice", bytes);
   return !conversation.IsOver();
 }
