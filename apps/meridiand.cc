@@ -1,14 +1,20 @@
 // meridiand: a ring node. Wiring only: options, disk, machine, sockets.
 
 #include <CLI/CLI.hpp>
+#include <boost/asio/signal_set.hpp>
+#include <csignal>
 #include <cstdio>
 
+#include "base/fail_stop.h"
+#include "disk/own_disk.h"
 #include "io/loop/clocks.h"
 #include "io/loop/committer.h"
+#include "io/process/files.h"
 #include "io/process/this_process.h"
 #include "io/redis/program.h"
 #include "io/rocksdb/lasting_storage.h"
 #include "io/rocksdb/rocksdb_storage.h"
+#include "io/rocksdb/table_verifier.h"
 #include "io/rocksdb/unsynced_env.h"
 #include "io/zmq/client_port.h"
 #include "local/transfer/disk_owner.h"
@@ -24,6 +30,8 @@ struct Arguments {
   std::string data;
   KeyOptions keys;
   unsigned speaks = kNewestProtocol;
+  std::vector<std::string> command_line;
+  bool salvage = false;
   bool discard_unsynced = false;
   std::uint64_t reserve_mb = 512;
   std::uint64_t fill_mb = 100;  // a second
@@ -103,10 +111,30 @@ void AddLimits(CLI::App& app, Arguments& arguments) {
       ->envname("MERIDIAN_HINTS_MB");
 }
 
+auto OpenClientPort(Process& process, const topology::Topology& topology,
+                    const topology::Node& node, const Security& security) {
+  io::ClientPort::Options port{topology.system, topology.epoch,
+                               ZmqEndpoint(Listening(node.client))};
+  port.keys = process.client_keys();
+  port.check = process.token_check();
+  port.refused = [&process](const std::string& who, const std::string& why) {
+    process.TellRefusal("client", who, why);
+  };
+  port.exposure = security.exposure;
+  return io::ClientPort::Open(process.loop(), process.zmq(), std::move(port),
+                              [&process](Bytes request, std::function<void(Bytes)> answered) {
+                                process.driver().Submit(std::move(request), std::move(answered));
+                              });
+}
+
 // Runs the node until it is told to stop; the committer ends before the disk closes.
 int RunNode(const topology::Topology& topology, const topology::Region& region,
-            const topology::Node& node, const Arguments& arguments, io::LastingStorage& disk,
+            const topology::Node& node, const Arguments& arguments, OwnDisk& own,
             Security& security, std::uint64_t chance) {
+  const std::uint64_t reserve = arguments.reserve_mb << 20;
+  io::LastingStorage disk(own.storage(), arguments.data,
+                          {.low_bytes = reserve, .none_bytes = reserve / 4});
+  const io::TableVerifier verifier(own.storage(), {}, StopOnDiskError);
   const ProcessId self = NodeProcess(region.id, node.id);
   io::ConsoleLog log(node.name);
   node::RingNodeOptions options;
@@ -120,7 +148,11 @@ int RunNode(const topology::Topology& topology, const topology::Region& region,
   std::unique_ptr<io::Committer> committer;
   io::Driver::Options driver;
   driver.self = self;
-  driver.apply = [&](const WriteBatch& batch) { return disk.Apply(batch); };
+  driver.apply = [&](const WriteBatch& batch) {
+    Result<Done> applied = disk.Apply(batch);
+    if (applied) own.OnApplied(batch, disk);
+    return applied;
+  };
   driver.commit = [&](BatchId up_to) { committer->Request(up_to); };
   Process process(node.name, machine, std::move(driver), security);
   committer = std::make_unique<io::Committer>(
@@ -129,24 +161,17 @@ int RunNode(const topology::Topology& topology, const topology::Region& region,
 
   process.Speak([&machine] { return machine.formats().speaks(); });
   if (!process.OpenRing(machine.ring(), node.ring)) return kCannotStart;
-  io::ClientPort::Options port{topology.system, topology.epoch,
-                               ZmqEndpoint(Listening(node.client))};
-  port.keys = process.client_keys();
-  port.check = process.token_check();
-  port.refused = [&process](const std::string& who, const std::string& why) {
-    process.TellRefusal("client", who, why);
-  };
-  port.exposure = security.exposure;
-  auto clients =
-      io::ClientPort::Open(process.loop(), process.zmq(), std::move(port),
-                           [&](Bytes request, std::function<void(Bytes)> answered) {
-                             process.driver().Submit(std::move(request), std::move(answered));
-                           });
+  auto clients = OpenClientPort(process, topology, node, security);
   if (!clients) return Refuse("client address", clients.error().message);
   process.OnClientKeys([&] { (*clients)->Rebind(*process.client_keys()); });
   process.driver().AfterTurn([&] { (*clients)->Flush(); });
   if (!process.OpenRedis(topology, node.redis)) return kCannotStart;
-  if (!process.OpenHttp(topology, node.http, {})) return kCannotStart;
+  io::HttpExtras extras;
+  extras.status = [&own] { return own.Status(); };
+  extras.metrics = [&own] { return own.Metrics(); };
+  if (!process.OpenHttp(topology, node.http, std::move(extras))) return kCannotStart;
+  boost::asio::signal_set stop(process.loop(), SIGINT, SIGTERM);
+  stop.async_wait([](const boost::system::error_code&, int) { OwnDisk::StayDown(); });
 
   machine.Start(io::Now());
   const int status = process.Run();
@@ -155,20 +180,30 @@ int RunNode(const topology::Topology& topology, const topology::Region& region,
   return status;
 }
 
-// Opening a disk rewrites some of its files, so it is first judged without being touched. If it
-// cannot be read that way, it is missing, in use or damaged, and the real opening says which.
-Result<std::unique_ptr<io::RocksdbStorage>> OpenOwnDisk(const io::RocksdbStorage::Options& options,
-                                                        const local::DiskOwner& owner) {
-  const auto refusal = [&](const Result<Done>& own) {
-    return Fail(own.error().code, options.path + ' ' + own.error().message);
-  };
-  if (const auto untouched = io::RocksdbStorage::OpenReadOnly(options.path, {Column::kMeta})) {
-    if (const auto own = local::RequireOwnDisk(**untouched, owner); !own) return refusal(own);
+DiskSetup DiskSetupOf(const Arguments& arguments, const topology::Topology& topology,
+                      ProcessId self) {
+  DiskSetup setup;
+  setup.topology = topology;
+  setup.owner = local::DiskOwner::Of(topology, self);
+  setup.options.path = arguments.data;
+  setup.options.data_buffer_bytes = io::StaggeredBufferBytes(self.number);
+  setup.reserve_bytes = (arguments.reserve_mb << 20) / 4;
+  setup.is_salvage_ordered = arguments.salvage;
+  setup.salvage_command = "meridiand --topology " + arguments.topology + " --name " +
+                          arguments.name + " --data " + arguments.data + " --salvage";
+  setup.command_line = arguments.command_line;
+  return setup;
+}
+
+int SalvageAndExit(const Arguments& arguments, DiskSetup setup) {
+  if (!io::FileExists(arguments.data)) return Refuse(arguments.data, "there is no such directory");
+  io::ConsoleLog log(arguments.name);
+  OwnDisk disk(std::move(setup), log);
+  if (const auto opened = disk.Open(); !opened) {
+    return Refuse("data directory", opened.error().message);
   }
-  auto disk = io::RocksdbStorage::Open(options);
-  if (!disk) return disk;
-  if (const auto own = local::RequireOwnDisk(**disk, owner); !own) return refusal(own);
-  return disk;
+  if (disk.was_salvaged()) return 0;
+  return Refuse(arguments.data, "no damage is known here; start the node without --salvage");
 }
 
 int Main(const Arguments& arguments) {
@@ -179,25 +214,23 @@ int Main(const Arguments& arguments) {
   if (node == nullptr) {
     return Refuse(arguments.name, "there is no such node in " + arguments.topology);
   }
+  DiskSetup setup = DiskSetupOf(arguments, *topology, NodeProcess(region->id, node->id));
+  if (arguments.salvage) return SalvageAndExit(arguments, std::move(setup));
   Result<Security> security = Security::Of(arguments.keys, topology->system, node->name);
   if (!security) return Refuse("keys", security.error().message);
   if (!security->signer) return Refuse("keys", "give --credentials FILE, or --secret FILE");
   const Result<Bytes> chance = io::SecretRandomBytes(8);
   if (!chance) return Refuse("random number", chance.error().message);
   io::UnsyncedEnv unsynced;
-  io::RocksdbStorage::Options options;
-  options.path = arguments.data;
-  options.data_buffer_bytes = io::StaggeredBufferBytes(node->id.value);
-  if (arguments.discard_unsynced) options.env = unsynced.env();
-  auto disk =
-      OpenOwnDisk(options, local::DiskOwner::Of(*topology, NodeProcess(region->id, node->id)));
-  if (!disk) return Refuse("data directory", disk.error().message);
-  const std::uint64_t reserve = arguments.reserve_mb << 20;
-  io::LastingStorage lasting(**disk, arguments.data,
-                             {.low_bytes = reserve, .none_bytes = reserve / 4});
+  if (arguments.discard_unsynced) setup.options.env = unsynced.env();
+  io::ConsoleLog log(node->name);
+  OwnDisk disk(std::move(setup), log);
+  if (const auto opened = disk.Open(); !opened) {
+    return Refuse("data directory", opened.error().message);
+  }
   const int status =
-      RunNode(*topology, *region, *node, arguments, lasting, *security, HashOf(*chance));
-  if (const auto closed = (*disk)->Close(); !closed && status == 0) {
+      RunNode(*topology, *region, *node, arguments, disk, *security, HashOf(*chance));
+  if (const auto closed = disk.storage().Close(); !closed && status == 0) {
     std::fprintf(stderr, "meridiand: closing the disk: %s\n", closed.error().message.c_str());
     return 1;
   }
@@ -223,6 +256,10 @@ int main(int argc, char** argv) {
   app.add_option("--name", arguments.name, "This node's name in it, such as us-east-1")->required();
   app.add_option("--data", arguments.data, "Directory of this node's data; made if missing")
       ->required();
+  app.add_flag("--salvage", arguments.salvage,
+               "Rebuild a damaged data directory from the rows that can still be read, keep the "
+               "damaged files, and exit. A node that has peers to refill it does this by itself");
+  arguments.command_line.assign(argv, argv + argc);
   meridian::apps::AddKeyOptions(app, arguments.keys);
   meridian::apps::AddProtocolOption(app, arguments.speaks);
   meridian::apps::AddLimits(app, arguments);

@@ -27,6 +27,15 @@ groups:
             are up.
           runbook: docs/runbooks/a-node-is-down.md
 
+      # The alert above needs a node that still answers.
+      - alert: MeridianAllNodesDown
+        expr: max by (region) (up{job="meridian-node"}) == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: No node of {{ $labels.region }} answers, so it serves no client.
+          runbook: docs/runbooks/a-node-is-down.md
+
       - alert: MeridianNodeNotReady
         expr: meridian_node_ready == 0
         for: 2m
@@ -211,6 +220,16 @@ groups:
             Rows are wrong in all of {{ $labels.region }} or of {{ $labels.with }}
             ({{ $labels.cause }}).
           runbook: docs/runbooks/the-audit-found-something.md
+
+      # Until an operator deletes the damaged files.
+      - alert: MeridianDiskDamaged
+        expr: meridian_node_damaged_stores > 0
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $labels.process }} found damaged files and salvaged what could be read. Check its
+            disk.
+          runbook: docs/runbooks/a-disk-is-damaged.md
 
       # Until the process ends: a disk that has lost rows stays in doubt.
       - alert: MeridianRowsLost

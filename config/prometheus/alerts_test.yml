@@ -366,3 +366,39 @@ tests:
               summary: "The disk of us-east-1 has lost rows. Keep it, and have all rows compared."
               runbook: docs/runbooks/the-audit-found-something.md
       - {alertname: MeridianRowsLost, eval_time: 25m}
+
+  # One node is down, then both, and their other series end. Gateways and other regions are up.
+  - interval: 1m
+    input_series:
+      - series: 'up{job="meridian-node",region="us-east",process="us-east-1"}'
+        values: 1+0x5 0+0x15 1+0x10
+      - series: 'up{job="meridian-node",region="us-east",process="us-east-2"}'
+        values: 1+0x10 0+0x20
+      - series: 'up{job="meridian-gateway",region="us-east",process="us-east-gw-1"}'
+        values: 1+0x30
+      - {series: 'up{job="meridian-node",region="eu-west",process="eu-west-1"}', values: 1+0x30}
+    alert_rule_test:
+      - {alertname: MeridianAllNodesDown, eval_time: 9m}
+      - alertname: MeridianAllNodesDown
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {severity: critical, region: us-east}
+            exp_annotations:
+              summary: No node of us-east answers, so it serves no client.
+              runbook: docs/runbooks/a-node-is-down.md
+      - {alertname: MeridianAllNodesDown, eval_time: 25m}
+
+  - interval: 1m
+    input_series:
+      - series: 'meridian_node_damaged_stores{region="us-east",process="us-east-1"}'
+        values: 0+0x10 1+0x10 0+0x10
+    alert_rule_test:
+      - {alertname: MeridianDiskDamaged, eval_time: 9m}
+      - alertname: MeridianDiskDamaged
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, region: us-east, process: us-east-1}
+            exp_annotations:
+              summary: us-east-1 found damaged files and salvaged what could be read. Check its disk.
+              runbook: docs/runbooks/a-disk-is-damaged.md
+      - {alertname: MeridianDiskDamaged, eval_time: 25m}

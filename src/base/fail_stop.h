@@ -15,7 +15,16 @@
 
 namespace meridian {
 
-[[noreturn]] inline void StopOnDiskError(const Error& error) {
+// A program may end in its own way, for example by a restart that repairs the disk. It sets the
+// handler before it starts any thread. If the handler returns, the process aborts.
+using DiskErrorHandler = void (*)(const Error&);
+inline DiskErrorHandler& OnDiskError() {
+  static DiskErrorHandler handler = nullptr;
+  return handler;
+}
+
+[[noreturn, gnu::cold]] inline void StopOnDiskError(const Error& error) {
+  if (OnDiskError() != nullptr) OnDiskError()(error);
   std::fprintf(stderr, "fatal: this process's disk cannot be trusted: %s\n", error.message.c_str());
   std::abort();
 }

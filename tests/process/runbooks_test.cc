@@ -69,9 +69,7 @@ TEST_F(RunbooksTest, ADiskIsLost) {
   ASSERT_TRUE(cluster.Up());
   Load(cluster, 1000);
   Kill(cluster, "us-east-2");
-  for (const auto& file : fs::directory_iterator(DataOf2(cluster))) {
-    if (file.path().filename().string().starts_with("MANIFEST")) fs::resize_file(file.path(), 20);
-  }
+  fs::remove_all(DataOf2(cluster));
   Runbook("a-disk-is-lost").RunAll(cluster);
 }
 

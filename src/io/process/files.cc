@@ -102,6 +102,22 @@ Result<Done> MakeDirectories(const std::string& path) {
   return Done{};
 }
 
+Result<Done> MoveFile(const std::string& from, const std::string& to) {
+  if (::rename(from.c_str(), to.c_str()) != 0) return Failed("move", from);
+  if (auto synced = SyncNameOf(to); !synced) return synced;
+  return SyncNameOf(from);
+}
+
+Result<Done> TruncateFile(const std::string& path, std::uint64_t size) {
+  const int file = ::open(path.c_str(), O_WRONLY | O_CLOEXEC);
+  if (file < 0) return Failed("truncate", path);
+  const bool is_cut = ::ftruncate(file, static_cast<off_t>(size)) == 0 && ::fsync(file) == 0;
+  const int error = errno;
+  ::close(file);
+  if (!is_cut) return Failed("truncate", path, std::strerror(error));
+  return Done{};
+}
+
 Result<Done> Remove(const std::string& path) {
   std::error_code error;
   fs::remove_all(path, error);

@@ -1,7 +1,7 @@
 // Whole files, for tools: what `meridian` reads, writes and removes.
 //
-// What WriteFile and MakeDirectories have done survives a power cut. scripts/tidy.py keeps other
-// code from replacing files by itself.
+// What WriteFile, MakeDirectories, MoveFile and TruncateFile have done survives a power cut.
+// scripts/tidy.py keeps other code from replacing files by itself.
 
 #pragma once
 
@@ -22,6 +22,10 @@ Result<Bytes> ReadStandardInput();
 // chmod; the file has it before it has its content.
 Result<Done> WriteFile(const std::string& path, ByteView content, unsigned mode = 0644);
 Result<Done> MakeDirectories(const std::string& path);
+// Gives a file or a directory another path on its file system, as one step.
+Result<Done> MoveFile(const std::string& from, const std::string& to);
+// Cuts off what lies behind the first `size` bytes.
+Result<Done> TruncateFile(const std::string& path, std::uint64_t size);
 // The file or the whole directory; no error if there is none.
 Result<Done> Remove(const std::string& path);
 

@@ -76,7 +76,8 @@ rocksdb::DBOptions DatabaseOptions(const RocksdbStorage::Options& options) {
   database.create_if_missing = true;
   database.create_missing_column_families = true;
 
-  // A torn last record was never promised to anyone; damage before it was, and is refused.
+  // A torn last record was never promised to anyone; damage before it was, and is refused. What
+  // this mode gets wrong is found before a node opens its store (store_inspection.h).
   database.wal_recovery_mode = rocksdb::WALRecoveryMode::kTolerateCorruptedTailRecords;
   // Stale records after recycling (fixed in 9.2), a recovery bug (8.0), false "missing WAL" with
   // SyncWAL (7.10), no automatic resume past a hole in the log.

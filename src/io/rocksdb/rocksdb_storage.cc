@@ -10,6 +10,7 @@
 #include <atomic>
 
 #include "io/process/files.h"
+#include "io/rocksdb/damage_status.h"
 #include "io/rocksdb/log_file_watch.h"
 #include "io/rocksdb/rocksdb_options.h"
 
@@ -21,11 +22,7 @@ rocksdb::Slice SliceOf(ByteView bytes) {
 }
 
 ErrorCode CodeOf(const rocksdb::Status& status) {
-  return status.IsCorruption() ? ErrorCode::kCorrupt : ErrorCode::kIo;
-}
-
-bool Mentions(const rocksdb::Status& status, std::string_view words) {
-  return status.ToString().find(words) != std::string::npos;
+  return MeansDamage(status) ? ErrorCode::kCorrupt : ErrorCode::kIo;
 }
 
 // A file is not touched again once it failed; why it did was told then.
@@ -43,12 +40,8 @@ Failure OpenFailed(const std::string& path, const rocksdb::Status& status) {
                                     "one a directory of its own" +
                                     cause);
   }
-  if (status.IsCorruption()) {
-    return Fail(ErrorCode::kCorrupt,
-                "data directory " + path +
-                    " is damaged; move it away and start the node again: on an empty "
-                    "directory its peers fill it (docs/operations.md)" +
-                    cause);
+  if (MeansDamage(status)) {
+    return Fail(ErrorCode::kCorrupt, "data directory " + path + " is damaged" + cause);
   }
   if (status.IsInvalidArgument() && Mentions(status, "Column families not opened")) {
     return Fail(ErrorCode::kUnsupportedVersion,
@@ -84,6 +77,9 @@ class RocksdbStorage::Watch final : public rocksdb::EventListener {
   // not be synced.
   void OnBackgroundError(Reason reason, rocksdb::Status* error) override {
     if (reason != Reason::kCompaction) has_failed_ = true;
+    if (on_damage_ && MeansDamage(*error)) {
+      on_damage_({ErrorCode::kCorrupt, "compacting or flushing: " + error->ToString()});
+    }
     if (!LacksRoom(*error)) return;
     // The others are of a compaction, which may fail beside the flush that was ordered.
     const bool stops =
@@ -111,6 +107,10 @@ class RocksdbStorage::Watch final : public rocksdb::EventListener {
     is_syncing_.notify_all();
   }
 
+  // Before the store is opened.
+  void TellDamage(std::function<void(const Error&)> on_damage) {
+    on_damage_ = std::move(on_damage);
+  }
   bool has_failed() const { return has_failed_; }
   void SetFailed(bool failed) { has_failed_ = failed; }
 
@@ -139,6 +139,7 @@ class RocksdbStorage::Watch final : public rocksdb::EventListener {
   }
 
  private:
+  std::function<void(const Error&)> on_damage_;
   std::atomic<bool> has_failed_ = false;
   std::atomic<bool> is_syncing_ = false;
   std::atomic<bool> flushes_stop_ = false;
@@ -167,6 +168,7 @@ Result<std::unique_ptr<RocksdbStorage>> RocksdbStorage::Open(const Options& opti
   std::unique_ptr<RocksdbStorage> storage(new RocksdbStorage(options.path));
   rocksdb::DB* db = nullptr;
   rocksdb::DBOptions database = DatabaseOptions(options);
+  storage->watch_->TellDamage(options.on_damage);
   storage->env_ =
       NewLogWatchingEnv(options.env, [watch = storage->watch_] { watch->OnLogFailing(); });
   database.env = storage->env_.get();
@@ -346,6 +348,15 @@ Result<bool> RocksdbStorage::Recover() {
   if (!room) return room;
   if (!*room) watch_->SetFailed(true);
   return !watch_->has_failed();
+}
+
+std::vector<std::string> RocksdbStorage::Tables() const {
+  std::vector<rocksdb::LiveFileMetaData> files;
+  db_->GetLiveFilesMetaData(&files);
+  std::vector<std::string> paths;
+  paths.reserve(files.size());
+  for (const rocksdb::LiveFileMetaData& file : files) paths.push_back(path_ + file.name);
+  return paths;
 }
 
 Result<Done> RocksdbStorage::Close() {

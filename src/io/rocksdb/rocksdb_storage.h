@@ -16,8 +16,10 @@
 
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "base/ports.h"
 
@@ -42,6 +44,8 @@ class RocksdbStorage final : public Storage {
     std::size_t cache_bytes = 64UL << 20;        // blocks, filters and indexes, of all columns
     std::size_t data_buffer_bytes = 32UL << 20;  // one memtable of `data`; half of it for `log`
     rocksdb::Env* env = nullptr;                 // tests: io/rocksdb/unsynced_env.h. Outlives this
+    // Is called, in a thread of RocksDB, when a flush or a compaction meets damage.
+    std::function<void(const Error&)> on_damage = nullptr;
   };
 
   // kIo when the directory cannot be used or another process has it, kCorrupt when what is in it
@@ -69,6 +73,9 @@ class RocksdbStorage final : public Storage {
   Result<bool> TryApply(const WriteBatch& batch);
   Result<bool> TrySync();
   Result<bool> Recover();
+
+  // The paths of the table files that are in use. Any thread may ask.
+  std::vector<std::string> Tables() const;
 
   // Syncs and lets go of the directory. Nothing else may be called afterwards.
   Result<Done> Close();

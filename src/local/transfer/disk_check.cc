@@ -76,7 +76,8 @@ void DiskCheck::Judge(Moment now) {
 bool DiskCheck::must_fill() const {
   if (known_mark_ > stored_mark_ || known_incarnation_ > stored_incarnation_) return true;
   const bool new_ring = std::ranges::all_of(peers_, [](const auto& p) { return p.second.is_new; });
-  return is_empty() && !new_ring;
+  // Every start writes a mark, so only an empty disk and a salvaged one have none.
+  return stored_mark_ == 0 && !new_ring;
 }
 
 void DiskCheck::Begin(Moment now) {

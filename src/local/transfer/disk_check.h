@@ -9,6 +9,7 @@
 //     empty        anything, or hold anything,  lost, or of a node that joins: it lacks what
 //                  or do not answer             it is to hold
 //     empty        nothing, and are empty       a new ring's
+//     no mark      as for an empty one          salvaged from a damaged one (local/salvage)
 //
 // A disk that lacks something must be filled before it counts for reads (rule 9). Peers that did
 // not answer in time are asked again, and a later answer may still reveal that the disk is an old

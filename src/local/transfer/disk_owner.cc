@@ -6,7 +6,6 @@
 namespace meridian::local {
 namespace {
 
-constexpr ByteView kOwnerKey = "owner";
 // The record's first byte is 1 in format 2. From format 3 on it is the format, then the revision.
 constexpr std::uint8_t kOwnerVersion = 1;
 using RevisedOwner = std::pair<std::uint32_t, DiskOwner>;
@@ -55,7 +54,11 @@ Result<Done> RequireOwnDisk(const Storage& disk, const DiskOwner& self) {
                 "has format 1, which placed keys differently; start the node on an empty "
                 "directory, and copy the data into the running system with `meridian migrate`");
   }
-  const auto owner = DecodeOwner(**stored);
+  return RequireOwner(**stored, self);
+}
+
+Result<Done> RequireOwner(ByteView record, const DiskOwner& self) {
+  const auto owner = DecodeOwner(record);
   if (!owner) return owner.failure();
   if (owner->system == self.system && owner->region == self.region && owner->node == self.node) {
     return Done{};

@@ -36,6 +36,9 @@ struct DiskOwner {
 // kInvalidArgument with what to do when the disk is another's, or of a format or revision that
 // this release does not run on.
 Result<Done> RequireOwnDisk(const Storage& disk, const DiskOwner& self);
+// The same of the record alone, which is stored under this key. kCorrupt when it is none.
+inline constexpr ByteView kOwnerKey = "owner";
+Result<Done> RequireOwner(ByteView record, const DiskOwner& self);
 
 // Once, at the start: writes the name on a disk that has none. Returns the disk's format.
 Format ClaimDisk(Turn& turn, const DiskOwner& self);

@@ -76,7 +76,8 @@ TEST_F(DiskOwnerTest, ADiskKeepsTheFormatThatItHasLearned) {
     EXPECT_EQ(ClaimDisk(turn, self), format);
     EXPECT_EQ(Refusal(self), "");
   }
-  EXPECT_EQ(**disk.Get(Column::kMeta, "owner"), "\3\1\4test\1\1\4r1-1");
+  EXPECT_EQ(**disk.Get(Column::kMeta, "owner"),
+            "\3" + Encode(kFormatRevision) + "\4test\1\1\4r1-1");
 }
 
 TEST_F(DiskOwnerTest, ANewerFormatAndAnotherRevisionAreRefusedByName) {

@@ -1,0 +1,56 @@
+#include "io/rocksdb/table_verifier.h"
+
+#include <rocksdb/env.h>
+#include <rocksdb/sst_file_reader.h>
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "io/rocksdb/damage_status.h"
+
+namespace meridian::io {
+
+TableVerifier::TableVerifier(const RocksdbStorage& disk, Options options, OnDamage on_damage)
+    : disk_(disk),
+      options_(options),
+      on_damage_(std::move(on_damage)),
+      thread_([this] { Run(); }) {}
+
+TableVerifier::~TableVerifier() {
+  {
+    const std::scoped_lock lock(mutex_);
+    is_stopping_ = true;
+  }
+  woken_.notify_one();
+  thread_.join();
+}
+
+bool TableVerifier::Wait(std::chrono::milliseconds duration) {
+  std::unique_lock lock(mutex_);
+  return !woken_.wait_for(lock, duration, [this] { return is_stopping_; });
+}
+
+void TableVerifier::Run() {
+  for (auto pause = options_.first; Wait(pause); pause = options_.between) {
+    for (const std::string& path : disk_.Tables()) {
+      std::uint64_t bytes = 0;
+      rocksdb::Env::Default()->GetFileSize(path, &bytes).PermitUncheckedError();
+      rocksdb::Status status;
+      {
+        rocksdb::SstFileReader table{rocksdb::Options()};
+        status = table.Open(path);
+        if (status.ok()) status = table.VerifyChecksum();
+      }
+      // A compaction may have replaced the file since.
+      if (MeansDamage(status) && std::ranges::count(disk_.Tables(), path) != 0) {
+        return on_damage_({ErrorCode::kCorrupt, "verifying " + path + ": " + status.ToString()});
+      }
+      const auto rest = static_cast<std::int64_t>(1000 * bytes / options_.bytes_per_second);
+      if (!Wait(std::chrono::milliseconds(rest))) return;
+    }
+  }
+}
+
+}  // namespace meridian::io

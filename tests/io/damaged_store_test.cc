@@ -1,0 +1,199 @@
+// Real stores with flipped bits and missing files: what is noticed, and what can still be read.
+
+#include "io/rocksdb/damaged_store.h"
+
+#include <gmock/gmock.h>
+
+#include <chrono>
+#include <cstdint>
+#include <filesystem>
+#include <future>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "base/big_endian.h"
+#include "base/random.h"
+#include "io/rocksdb/rocksdb_storage.h"
+#include "io/rocksdb/store_inspection.h"
+#include "io/rocksdb/table_verifier.h"
+#include "io/scratch_directory.h"
+#include "support/flip_bit.h"
+
+namespace meridian::io {
+namespace {
+
+using testing::HasSubstr;
+
+// A table of 500 rows, a table that deletes one of them, and a log that deletes another and adds
+// 100 more.
+class DamagedStoreTest : public testing::Test {
+ protected:
+  void SetUp() override {
+    PutRows(500);
+    Delete(rows_.begin()->first);
+    Delete(rows_.rbegin()->first, 100);
+    ASSERT_EQ(directory_.Tables().size(), 2U);
+    table_ = directory_.Tables().front();
+    log_ = directory_.Logs().back();
+  }
+  // Each opening turns the log into a table.
+  std::unique_ptr<RocksdbStorage> Open() {
+    const auto tell = [this](const Error& error) { Tell(error); };
+    return std::move(RocksdbStorage::Open({.path = directory_.path(), .on_damage = tell}).value());
+  }
+  void PutRows(int count, std::unique_ptr<RocksdbStorage> disk = nullptr) {
+    if (!disk) disk = Open();
+    for (int i = 0; i < count; ++i) {
+      Bytes key;
+      AppendBigEndian(key, random_.Next());
+      Bytes& value = rows_[key];
+      while (value.size() < 200) AppendBigEndian(value, random_.Next());
+      ASSERT_TRUE(disk->Apply({{1}, {{Column::kData, key, value}}}));
+    }
+  }
+  void Delete(const Bytes& key, int more_rows = 0) {
+    auto disk = Open();
+    ASSERT_TRUE(disk->Apply({{1}, {{Column::kData, key, std::nullopt}}}));
+    deleted_.insert(rows_.extract(key));
+    PutRows(more_rows, std::move(disk));
+  }
+
+  // How many rows are missing from what can be read.
+  std::size_t Lost() {
+    const auto before = test::ContentsOfFiles(directory_.path());
+    std::set<Bytes> found;
+    resurrected_ = 0;
+    DamagedStore(directory_).Read(Column::kData, [&](const Entry& entry) {
+      const Bytes key(entry.key);
+      if (deleted_.contains(key)) {
+        ++resurrected_;
+      } else {
+        EXPECT_TRUE(rows_.contains(key) && rows_.at(key) == entry.value);
+        found.insert(key);
+      }
+    });
+    EXPECT_TRUE(before == test::ContentsOfFiles(directory_.path())) << "a file has changed";
+    return rows_.size() - found.size();
+  }
+  std::string Damage() const { return InspectStore(directory_).damage; }
+  std::string Manifest() const {
+    const Bytes current = ReadFile(scratch_ / "CURRENT").value();
+    return scratch_ / current.substr(0, current.size() - 1);
+  }
+
+  void Tell(const Error& error) {
+    std::call_once(is_told_, [&] { told_.set_value(error.message); });
+  }
+  std::string Told() {
+    std::future<std::string> told = told_.get_future();
+    return told.wait_for(std::chrono::seconds(60)) == std::future_status::ready ? told.get() : "";
+  }
+
+  test::ScratchDirectory scratch_;
+  StoreDirectory directory_{scratch_.path()};
+  Random random_{1};
+  std::map<Bytes, Bytes> rows_;
+  std::map<Bytes, Bytes> deleted_;
+  std::size_t resurrected_ = 0;  // by the last Lost
+  std::string table_;
+  std::string log_;
+  std::once_flag is_told_;
+  std::promise<std::string> told_;
+};
+
+TEST_F(DamagedStoreTest, AHealthyStoreIsReadExactly) {
+  EXPECT_EQ(Damage() + DamageOfFamilies(directory_), "");
+  EXPECT_EQ(Lost(), 0U);
+  EXPECT_EQ(resurrected_, 0U);
+}
+
+// A block has 19 rows, and the steps over it may pass as many again.
+TEST_F(DamagedStoreTest, ADamagedBlockCostsLittleMoreThanItsRows) {
+  for (const std::uint64_t offset : {20U, 50'000U, 108'000U}) {
+    test::FlipBit(table_, offset);
+    EXPECT_THAT(Lost(), testing::AllOf(testing::Gt(0U), testing::Lt(60U))) << offset;
+    EXPECT_EQ(resurrected_, 0U);
+    test::FlipBit(table_, offset);
+  }
+}
+
+TEST_F(DamagedStoreTest, ADamagedFilterIndexOrFooterCostsAtMostItsTable) {
+  const std::uint64_t size = std::filesystem::file_size(table_);
+  for (std::uint64_t back = 1; back < 2500; back += back < 54 ? 3 : 297) {
+    test::FlipBit(table_, size - back, 7);
+    EXPECT_LE(Lost(), 498U) << back;
+    test::FlipBit(table_, size - back, 7);
+  }
+}
+
+TEST_F(DamagedStoreTest, AMissingTableIsDamageAndCostsOnlyItsRows) {
+  std::filesystem::remove(table_);
+  EXPECT_EQ(Lost(), 498U);
+  const auto opened = RocksdbStorage::Open({.path = directory_.path()});
+  EXPECT_TRUE(!opened && opened.error().code == ErrorCode::kCorrupt);
+}
+
+TEST_F(DamagedStoreTest, ADamagedLogCostsOneRecord) {
+  test::FlipBit(log_, std::filesystem::file_size(log_) / 2);
+  EXPECT_THAT(Damage(), HasSubstr(log_));
+  EXPECT_EQ(Lost(), 1U);
+  EXPECT_EQ(resurrected_, 0U);
+}
+
+TEST_F(DamagedStoreTest, ATornLogIsDamageOnlyBeforeALaterOne) {
+  std::filesystem::copy_file(log_, scratch_ / "kept");
+  std::filesystem::resize_file(log_, std::filesystem::file_size(log_) - 7);
+  EXPECT_EQ(Damage(), "");
+  EXPECT_EQ(InspectStore(directory_).torn.size(), 1U);
+  std::filesystem::copy_file(scratch_ / "kept", scratch_ / "999999.log");
+  EXPECT_THAT(Damage(), HasSubstr("a later log has records"));
+}
+
+TEST_F(DamagedStoreTest, AMissingLogIsNoticed) {
+  std::filesystem::remove(log_);
+  EXPECT_THAT(Damage(), HasSubstr("log is missing"));
+}
+
+// Without a MANIFEST, tables cannot hide each other's rows. The log still can.
+TEST_F(DamagedStoreTest, ADamagedOrMissingManifestCostsNoRow) {
+  const std::string manifest = Manifest();
+  const auto expect_all = [&](const std::string& words) {
+    EXPECT_THAT(Damage(), HasSubstr(words));
+    EXPECT_EQ(Lost(), 0U);
+    EXPECT_EQ(resurrected_, 1U);
+  };
+  std::filesystem::resize_file(manifest, std::filesystem::file_size(manifest) - 3);
+  expect_all(manifest);
+  test::FlipBit(manifest, 10);
+  expect_all("byte 0 of " + manifest);
+  std::filesystem::remove(manifest);
+  expect_all("No such file");
+  test::FlipBit(scratch_ / "CURRENT", 2);
+  expect_all("names no MANIFEST");
+  std::filesystem::remove(scratch_ / "CURRENT");
+  expect_all("CURRENT: No such file");
+}
+
+TEST_F(DamagedStoreTest, TheVerifierFindsDamageThatNoReadReports) {
+  const std::uint64_t in_filter = std::filesystem::file_size(table_) - 1900;
+  test::FlipBit(table_, in_filter);
+  ASSERT_EQ(Lost(), 0U);
+  const auto disk = Open();
+  const TableVerifier verifier(*disk, {.first = {}}, [this](const Error& error) { Tell(error); });
+  EXPECT_THAT(Told(), HasSubstr("verifying " + table_));
+}
+
+// With four tables RocksDB only moves the oldest down a level; the fifth starts a compaction.
+TEST_F(DamagedStoreTest, ACompactionTellsOfDamageThoughNothingIsWritten) {
+  for (int table = 4; table <= 5; ++table) PutRows(100);
+  test::FlipBit(table_, 50'000);
+  const auto disk = Open();
+  EXPECT_THAT(Told(), HasSubstr("checksum mismatch"));
+}
+
+}  // namespace
+}  // namespace meridian::io
