@@ -21,9 +21,8 @@ std::uint64_t PrintUnder(std::uint64_t row_hash, const Version& version) {
   return HashOf({bytes.data(), bytes.size()}, row_hash);
 }
 
-// What expires goes at its own time on each replica.
-bool Counts(const Version& version) {
-  return version.value && version.expires_ms == 0;
+std::uint64_t& SumFor(const Version& version, Sums& sums) {
+  return version.expires_ms == 0 ? sums.lasting : sums.expiring;
 }
 
 }  // namespace
@@ -51,26 +50,26 @@ std::uint64_t PrintOf(ByteView storage_key, const Version& version) {
   return PrintUnder(HashOf(storage_key), version);
 }
 
-std::uint64_t SumOf(ByteView storage_key, const Row& row) {
+Sums SumsOf(ByteView storage_key, const Row& row) {
   return SumChange(storage_key, {}, row);
 }
 
-std::uint64_t SumChange(ByteView storage_key, const Row& before, const Row& after) {
+Sums SumChange(ByteView storage_key, const Row& before, const Row& after) {
   const std::uint64_t row_hash = HashOf(storage_key);
-  std::uint64_t change = 0;
+  Sums change;
   auto old = before.versions.begin();
   for (const Version& version : after.versions) {
     for (; old != before.versions.end() && old->dot < version.dot; ++old) {
-      if (Counts(*old)) change -= PrintUnder(row_hash, *old);
+      if (old->value) SumFor(*old, change) -= PrintUnder(row_hash, *old);
     }
     if (old != before.versions.end() && old->dot == version.dot && *old == version) {
       ++old;
-    } else if (Counts(version)) {
-      change += PrintUnder(row_hash, version);
+    } else if (version.value) {
+      SumFor(version, change) += PrintUnder(row_hash, version);
     }
   }
   for (; old != before.versions.end(); ++old) {
-    if (Counts(*old)) change -= PrintUnder(row_hash, *old);
+    if (old->value) SumFor(*old, change) -= PrintUnder(row_hash, *old);
   }
   return change;
 }

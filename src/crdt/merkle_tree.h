@@ -1,12 +1,13 @@
-// The Merkle tree of one partition: what its live versions add up to, but for those that expire.
+// The Merkle trees of one partition: what its live versions add up to. One tree is for the versions
+// that have a TTL, and one for those that last.
 //
 //     root ── 32 branches ── 1024 leaves     a leaf: the ten bits of a token below its partition's
 //     leaf = sum mod 2^64 over its rows' live versions of XXH3(storage key, dot, stamp, value)
 //
 // Sums, so a write changes a leaf by new minus old and nothing is read for it; not XOR, in which
 // two equal mistakes vanish. Values are part of it because rot changes them under the same dot.
-// Tombstones, contexts and what expires are not: replicas collect them at different times. The same
-// in every region, whatever its ring; Q is the same everywhere.
+// Tombstones and contexts are not: replicas collect them at different times. The same in every
+// region, whatever its ring; Q is the same everywhere.
 
 #pragma once
 
@@ -15,6 +16,7 @@
 #include <cstdint>
 
 #include "base/bytes.h"
+#include "base/codec.h"
 #include "crdt/partition_key.h"
 #include "crdt/row.h"
 
@@ -56,9 +58,53 @@ Bytes LeafBegin(PartitionKey key, std::size_t leaf, unsigned partition_bits);
 
 // What one version stands for in a row.
 std::uint64_t PrintOf(ByteView storage_key, const Version& version);
+
+// A sum for each of a partition's two trees.
+struct Sums {
+  std::uint64_t lasting = 0;
+  std::uint64_t expiring = 0;
+
+  Sums& operator+=(const Sums& other) {
+    lasting += other.lasting;
+    expiring += other.expiring;
+    return *this;
+  }
+  friend bool operator==(const Sums&, const Sums&) = default;
+};
 // What a row adds to its leaf.
-std::uint64_t SumOf(ByteView storage_key, const Row& row);
-// SumOf(after) - SumOf(before); versions of both cost nothing.
-std::uint64_t SumChange(ByteView storage_key, const Row& before, const Row& after);
+Sums SumsOf(ByteView storage_key, const Row& row);
+// The same for the tree of lasting versions alone.
+inline std::uint64_t SumOf(ByteView storage_key, const Row& row) {
+  return SumsOf(storage_key, row).lasting;
+}
+// SumsOf(after) - SumsOf(before); versions of both cost nothing.
+Sums SumChange(ByteView storage_key, const Row& before, const Row& after);
+
+// Which versions with a TTL a comparison adds to the lasting ones. By default it adds none, which
+// is all that format 2 knows. Otherwise it adds those that are stored, and those that were erased
+// and expired at `erased_from_ms` or later (local/replica/recent_erasures.h).
+//
+// It must be the last field of a message. The default takes no bytes there, so the message is then
+// what release 8fd20b4 sends and reads.
+struct TtlScope {
+  std::uint64_t erased_from_ms = 0;
+
+  static TtlScope StoredOnly() { return {UINT64_MAX}; }
+  bool IsOn() const { return erased_from_ms != 0; }
+  TtlScope OnlyIf(bool condition) const { return condition ? *this : TtlScope{}; }
+
+  template <class Archive>
+  void save(Archive& archive) const {
+    if (IsOn()) archive(Fixed64{erased_from_ms});
+  }
+  template <class Archive>
+  void load(Archive& archive) {
+    if (archive.empty()) return;
+    Fixed64 from;
+    archive(from);
+    codec::Require(from.value != 0, "a scope of nothing");
+    erased_from_ms = from.value;
+  }
+};
 
 }  // namespace meridian::crdt

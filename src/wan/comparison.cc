@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "local/replica/recent_erasures.h"
 #include "wan/region_audit_peer.h"
 
 namespace meridian::wan {
@@ -77,12 +78,22 @@ Comparison::Comparison(const topology::Ring& ring, RingCopies& copies, Compariso
       last_id_(first_id) {}
 
 void Comparison::Start(Moment now) {
+  const crdt::TtlScope ttl = local::ScopeWithErasures(EpochMilliseconds(now.wall));
+  ReadRoots(now, ttl.OnlyIf(ring_.format() > kOldestFormat));
+}
+
+void Comparison::ReadRoots(Moment now, crdt::TtlScope ttl) {
+  ttl_ = ttl;
   const auto keys = copies_.SharedWith(order_.with, order_.placement, order_.share, order_.shares);
   figures_.partitions = keys.size();
-  copies_.ReadRoots(now, keys,
-                    Step([this](Moment later, const std::vector<local::PartitionRoot>& mine) {
-                      CompareRoots(later, mine);
+  copies_.ReadRoots(now, keys, ttl, Step([this](Moment later, const local::CopyTold& mine) {
+                      if (ttl_.IsOn() && !mine.ttl.IsOn()) return ReadRoots(later, {});
+                      CompareRoots(later, mine.roots);
                     }));
+}
+
+void Comparison::CheckScope(crdt::TtlScope told) {
+  if (ttl_.IsOn() && !told.IsOn()) figures_.complete = figures_.ttl_values = false;
 }
 
 // ---- questions to the other region
@@ -196,9 +207,12 @@ void Comparison::Abort(Moment) {
 
 void Comparison::CompareRoots(Moment now, const std::vector<local::PartitionRoot>& mine) {
   figures_.complete &= mine.size() == figures_.partitions;
-  const RootsRequest ask{0, order_.placement, order_.share, order_.shares, DigestOfRoots(mine)};
+  const RootsRequest ask{0,   order_.placement, order_.share, order_.shares, DigestOfRoots(mine),
+                         ttl_};
   Ask(now, {0, 1}, ask, [this, mine](Moment later, WanMessage& message) {
     const auto& answer = std::get<RootsAnswer>(message);
+    if (ttl_.IsOn() && !answer.ttl.IsOn()) return ReadRoots(later, {});
+    figures_.ttl_values = ttl_.IsOn();
     if (answer.equal) {
       figures_.partitions_done = mine.size();
       return;
@@ -226,10 +240,12 @@ void Comparison::CompareBranches(Moment now, const std::vector<crdt::PartitionKe
                                  Path path) {
   local::CopyRead read;
   read.branches = keys;
+  read.ttl = ttl_;
   const std::size_t count = keys.size();
   copies_.ReadSums(now, read, Step([=, this](Moment later, const local::CopyTold& mine) {
                      figures_.complete &= mine.branches.size() == count;
-                     Ask(later, path, SumsRequest{0, mine.branches, {}},
+                     CheckScope(mine.ttl);
+                     Ask(later, path, SumsRequest{0, mine.branches, {}, ttl_},
                          [=, this](Moment then, WanMessage& answer) {
                            CompareLeaves(then, std::get<SumsAnswer>(answer), count, path);
                          });
@@ -238,7 +254,9 @@ void Comparison::CompareBranches(Moment now, const std::vector<crdt::PartitionKe
 
 void Comparison::CompareLeaves(Moment now, const SumsAnswer& theirs, std::size_t partitions,
                                Path path) {
+  CheckScope(theirs.ttl);
   local::CopyRead read;
+  read.ttl = ttl_;
   std::map<local::BranchName, local::BranchLeaves> by_name;
   for (const local::BranchLeaves& branch : theirs.branches) {
     read.leaves.push_back({branch.key, branch.branch});
@@ -247,6 +265,7 @@ void Comparison::CompareLeaves(Moment now, const SumsAnswer& theirs, std::size_t
   copies_.ReadSums(now, read, Step([=, this](Moment later, const local::CopyTold& mine) {
                      figures_.partitions_done += partitions;
                      figures_.complete &= mine.leaves.size() == by_name.size();
+                     CheckScope(mine.ttl);
                      Leaves differing;
                      for (const local::BranchLeaves& branch : mine.leaves) {
                        const auto other = by_name.find({branch.key, branch.branch});
@@ -271,10 +290,15 @@ void Comparison::LookAgain(Moment now, const Leaves& leaves, Path path) {
 void Comparison::CompareAgain(Moment now, const Leaves& leaves, Path path) {
   local::CopyRead read;
   read.sums = leaves;
+  // A node that has restarted, or was filled, does not know all that was erased recently.
+  const crdt::TtlScope stored = crdt::TtlScope::StoredOnly().OnlyIf(ttl_.IsOn());
+  read.ttl = stored;
   copies_.ReadSums(now, read, Step([=, this](Moment later, const local::CopyTold& mine) {
                      figures_.complete &= mine.sums.size() == leaves.size();
-                     const SumsRequest ask{0, {}, mine.sums};
+                     CheckScope(mine.ttl);
+                     const SumsRequest ask{0, {}, mine.sums, stored};
                      Ask(later, path, ask, [=, this](Moment then, WanMessage& answer) {
+                       CheckScope(std::get<SumsAnswer>(answer).ttl);
                        Pages pages;
                        for (const local::LeafName& leaf : std::get<SumsAnswer>(answer).leaves) {
                          pages.push_back({leaf, {}});
@@ -300,7 +324,7 @@ void Comparison::ListNext(Moment now) {
     const auto [pages, path] = std::move(to_list_.front());
     to_list_.pop_front();
     ++listings_;
-    copies_.List(now, pages,
+    copies_.List(now, pages, ttl_,
                  Step([this, pages = pages, path = path](Moment later, const NodeAnswers& answers) {
                    CompareRows(later, pages, answers, path);
                  }));
@@ -311,6 +335,7 @@ void Comparison::ListNext(Moment now) {
 void Comparison::CompareRows(Moment now, const Pages& pages, const NodeAnswers& answers,
                              Path path) {
   CopiesRequest ask;
+  ask.ttl = ttl_;
   std::vector<PageCopies> mine;
   for (const local::LeafPage& page : pages) {
     auto copies = CopiesOf(page, {}, answers);
@@ -375,7 +400,8 @@ std::vector<local::Copy> Comparison::Side::CopiesOf(const RowCopies* row) const 
     const auto known = seen.find(page->nodes[i]);
     if (known == seen.end()) continue;
     copies.push_back({page->nodes[i], row == nullptr ? nullptr : CopyAt(*row, i),
-                      &known->second->seen, page->doubt[i] != 0, &known->second->cut});
+                      &known->second->seen, page->doubt[i] != 0, &known->second->cut,
+                      page->now_ms[i]});
   }
   return copies;
 }

@@ -12,6 +12,9 @@
 // together; `round_trips` is the longest chain of them. A region that falls silent, and nodes that
 // do, leave the comparison incomplete and nothing else: it holds nothing that may not be lost.
 //
+// Versions with a TTL are compared if the nodes of both regions cover them; otherwise the roots are
+// asked for again without them. The first look adds the recent erasures, and later looks do not.
+//
 // Must not go before is_done(): its questions, here and there, still come back to it.
 
 #pragma once
@@ -49,7 +52,8 @@ struct DifferingRow {
 };
 
 struct ComparisonFigures {
-  bool complete = true;  // until a part of it could not be compared
+  bool complete = true;     // until a part of it could not be compared
+  bool ttl_values = false;  // Versions with a TTL were compared as well.
   std::uint64_t partitions = 0;
   std::uint64_t partitions_done = 0;
   std::uint64_t leaves = 0;  // that differed, each time that they did
@@ -137,6 +141,9 @@ class Comparison {
   void Count(Moment now, const WanMessage& message);
   void GiveUp(std::map<std::uint64_t, Question>::iterator question);
 
+  void ReadRoots(Moment now, crdt::TtlScope ttl);
+  // Takes the scope of sums that came after the roots.
+  void CheckScope(crdt::TtlScope told);
   void CompareRoots(Moment now, const std::vector<local::PartitionRoot>& mine);
   void CompareBranches(Moment now, const std::vector<crdt::PartitionKey>& keys, Path path);
   void CompareLeaves(Moment now, const SumsAnswer& theirs, std::size_t partitions, Path path);
@@ -174,6 +181,7 @@ class Comparison {
   Instant free_at_;           // by bytes_per_second
   std::size_t steps_ = 0;     // that are not over
   bool aborted_ = false;
+  crdt::TtlScope ttl_;
   ComparisonFigures figures_;
   std::vector<DifferingRow> rows_;
   std::map<std::pair<RegionId, Bytes>, std::size_t> known_;  // where a row is in rows_

@@ -60,6 +60,7 @@ std::optional<PageCopies> CopiesOf(const local::LeafPage& page, const Bytes& to,
     listed.push_back(&*at);
     copies.nodes.push_back(node);
     copies.doubt.push_back(at->deviates ? 1 : 0);
+    copies.now_ms.push_back(at->now_ms);
     if (!at->to.empty() && (copies.to.empty() || at->to < copies.to)) copies.to = at->to;
   }
   if (listed.empty()) return std::nullopt;

@@ -136,7 +136,10 @@ void RegionAudit::Count(Moment now, const Comparison& comparison) {
   PairFigures& pair = pairs_[comparison.order().with];
   const ComparisonFigures& figures = comparison.figures();
   ++(figures.complete ? pair.rounds : pair.incomplete);
-  if (figures.complete) pair.last_end = now.monotonic;
+  if (figures.complete) {
+    pair.last_end = now.monotonic;
+    pair.ttl_values = figures.ttl_values;
+  }
   pair.left_to_ring += figures.left_to_ring;
   pair.bytes += figures.bytes;
   std::vector<DifferingRow> news;

@@ -31,6 +31,7 @@ struct RegionAuditOptions {
 struct PairFigures {
   std::uint64_t rounds = 0;      // that compared everything they were to
   std::uint64_t incomplete = 0;  // others
+  bool ttl_values = false;       // The last whole round compared versions with a TTL.
   Instant last_end;              // of a whole round; of the start, before the first
   std::uint64_t left_to_ring = 0;
   std::uint64_t bytes = 0;

@@ -11,6 +11,9 @@
 //                       <──         CopiesAnswer: what was mended, whole rows
 //
 // Whoever is asked keeps nothing from one message to the next. An id is the asker's and comes back.
+// From format 3 on, `ttl` in a request has versions with a TTL compared as well. An answer with
+// sums repeats it if all nodes behind them cover such versions, and a SumsAnswer only if none was
+// silent.
 
 #pragma once
 
@@ -32,14 +35,15 @@ struct RootsRequest {
   std::uint32_t share = 0;
   std::uint32_t shares = 1;
   Fixed64 digest;
+  crdt::TtlScope ttl;
 
   template <class Archive>
   void save(Archive& archive) const {
-    archive(id, placement, share, shares, digest);
+    archive(id, placement, share, shares, digest, ttl);
   }
   template <class Archive>
   void load(Archive& archive) {
-    archive(id, placement, share, shares, digest);
+    archive(id, placement, share, shares, digest, ttl);
     codec::Require(share < shares, "no such share");
   }
 };
@@ -49,10 +53,11 @@ struct RootsAnswer {
   std::uint64_t id = 0;
   bool equal = false;
   std::vector<local::PartitionRoot> roots;  // none when equal
+  crdt::TtlScope ttl;
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(id, equal, roots);
+    archive(id, equal, roots, ttl);
   }
 };
 
@@ -62,10 +67,11 @@ struct SumsRequest {
   std::uint64_t id = 0;
   std::vector<local::PartitionBranches> branches;
   std::vector<local::LeafSum> leaves;
+  crdt::TtlScope ttl;
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(id, branches, leaves);
+    archive(id, branches, leaves, ttl);
   }
 };
 struct SumsAnswer {
@@ -74,10 +80,11 @@ struct SumsAnswer {
   std::uint64_t id = 0;
   std::vector<local::BranchLeaves> branches;  // those that differ, as they are here
   std::vector<local::LeafName> leaves;        // those that differ
+  crdt::TtlScope ttl;
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(id, branches, leaves);
+    archive(id, branches, leaves, ttl);
   }
 };
 
@@ -109,10 +116,11 @@ struct CopiesRequest {
   std::vector<MarkedPage> pages;
   std::vector<local::Restored> mends;  // to be put over wrong copies there
   std::vector<WantedRows> wanted;
+  crdt::TtlScope ttl;
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(id, pages, mends, wanted);
+    archive(id, pages, mends, wanted, ttl);
   }
 };
 
@@ -134,19 +142,29 @@ struct RowCopies {
 };
 struct PageCopies {
   local::LeafPage page;
-  Bytes to;                         // as in MarkedPage; may end earlier
-  std::vector<Fixed64> unmatched;   // marks of the asker that no row here has
-  std::vector<NodeId> nodes;        // whose copies are told
-  std::vector<std::uint8_t> doubt;  // for each: 1 when its disk is in doubt
-  std::vector<RowCopies> rows;      // ascending keys
+  Bytes to;                           // as in MarkedPage; may end earlier
+  std::vector<Fixed64> unmatched;     // marks of the asker that no row here has
+  std::vector<NodeId> nodes;          // whose copies are told
+  std::vector<std::uint8_t> doubt;    // for each: 1 when its disk is in doubt
+  std::vector<RowCopies> rows;        // ascending keys
+  std::vector<std::uint64_t> now_ms;  // for each node: as in local::PageRows
 
   template <class Archive>
   void save(Archive& archive) const {
-    archive(page, to, unmatched, nodes, doubt, rows);
+    std::vector<local::FlagAndTime> both;
+    for (std::size_t i = 0; i < doubt.size(); ++i) {
+      both.push_back({doubt[i] != 0, i < now_ms.size() ? now_ms[i] : 0});
+    }
+    archive(page, to, unmatched, nodes, both, rows);
   }
   template <class Archive>
   void load(Archive& archive) {
-    archive(page, to, unmatched, nodes, doubt, rows);
+    std::vector<local::FlagAndTime> both;
+    archive(page, to, unmatched, nodes, both, rows);
+    for (const local::FlagAndTime& one : both) {
+      doubt.push_back(one.flag ? 1 : 0);
+      now_ms.push_back(one.ms);
+    }
     codec::Require(doubt.size() == nodes.size(), "not every node's doubt");
     for (const RowCopies& row : rows) {
       codec::Require(row.of.size() == nodes.size(), "not every node's copy");

@@ -12,7 +12,7 @@ constexpr std::size_t kPartitionsAsked = 1024;
 constexpr std::size_t kLeavesAsked = 16'384;
 
 SumsAnswer DifferingFrom(const SumsRequest& ask, const local::CopyTold& mine) {
-  SumsAnswer answer{ask.id, {}, {}};
+  SumsAnswer answer{ask.id, {}, {}, mine.ttl};
   answer.branches = mine.leaves;
   std::map<local::LeafName, std::uint64_t> sums;
   for (const local::LeafSum& leaf : mine.sums) sums[leaf.leaf] = leaf.sum.value;
@@ -59,9 +59,9 @@ void RegionAuditPeer::Reply(ProcessId to, const Answer& answer) {
 void RegionAuditPeer::OnRoots(Moment now, ProcessId from, const RootsRequest& ask) {
   if (!under_way_.emplace(from, ask.id).second) return;
   const auto keys = copies_.SharedWith(from.region, ask.placement, ask.share, ask.shares);
-  copies_.ReadRoots(now, keys, [this, from, ask](Moment, std::vector<local::PartitionRoot> roots) {
-    RootsAnswer answer{ask.id, DigestOfRoots(roots) == ask.digest, {}};
-    if (!answer.equal) answer.roots = std::move(roots);
+  copies_.ReadRoots(now, keys, ask.ttl, [this, from, ask](Moment, local::CopyTold mine) {
+    RootsAnswer answer{ask.id, DigestOfRoots(mine.roots) == ask.digest, {}, mine.ttl};
+    if (!answer.equal) answer.roots = std::move(mine.roots);
     Reply(from, answer);
   });
 }
@@ -70,18 +70,24 @@ void RegionAuditPeer::OnSums(Moment now, ProcessId from, const SumsRequest& ask)
   if (ask.branches.size() > kPartitionsAsked || ask.leaves.size() > kLeavesAsked) return;
   if (!under_way_.emplace(from, ask.id).second) return;
   local::CopyRead read;
+  read.ttl = ask.ttl;
   for (const local::PartitionBranches& branches : ask.branches) {
     read.branches.push_back(branches.key);
   }
   for (const local::LeafSum& leaf : ask.leaves) read.sums.push_back(leaf.leaf);
   copies_.ReadSums(now, read, [this, from, ask](Moment later, local::CopyTold mine) {
+    mine.ttl = mine.ttl.OnlyIf(mine.branches.size() == ask.branches.size() &&
+                               mine.sums.size() == ask.leaves.size());
     local::CopyRead leaves;
+    leaves.ttl = ask.ttl;
     leaves.leaves = DifferingBranches(ask.branches, mine.branches);
     if (leaves.leaves.empty()) {
       Reply(from, DifferingFrom(ask, mine));
       return;
     }
-    copies_.ReadSums(later, leaves, [this, from, ask, mine](Moment, local::CopyTold told) {
+    const std::size_t count = leaves.leaves.size();
+    copies_.ReadSums(later, leaves, [this, from, ask, mine, count](Moment, local::CopyTold told) {
+      told.ttl = told.ttl.OnlyIf(mine.ttl.IsOn() && told.leaves.size() == count);
       told.sums = mine.sums;
       Reply(from, DifferingFrom(ask, told));
     });
@@ -106,7 +112,7 @@ void RegionAuditPeer::OnCopies(Moment now, ProcessId from, CopiesRequest ask) {
 void RegionAuditPeer::Compare(Moment now, ProcessId from, const CopiesRequest& ask) {
   std::vector<local::LeafPage> pages;
   for (const MarkedPage& page : ask.pages) pages.push_back(page.page);
-  copies_.List(now, pages, [this, from, ask](Moment, const NodeAnswers& answers) {
+  copies_.List(now, pages, ask.ttl, [this, from, ask](Moment, const NodeAnswers& answers) {
     CopiesAnswer answer;
     answer.id = ask.id;
     std::set<crdt::PartitionKey> differing;

@@ -66,6 +66,7 @@ json AuditsJson(const topology::Topology& topology, const RegionAudit& audit, Mo
                       {"running", audit.IsComparing(region)},
                       {"rounds", pair.rounds},
                       {"incomplete", pair.incomplete},
+                      {"ttl_values", pair.ttl_values},
                       {"age_seconds", AgeOf(pair, now)},
                       {"findings", CausesJson(pair.found)},
                       {"repairs", CausesJson(pair.mended)},
@@ -151,6 +152,7 @@ api::ClientAnswer ShowComparison(const topology::Topology& topology, const Regio
   const ComparisonFigures& figures = comparison->figures();
   json shown{{"running", !comparison->is_done()},
              {"complete", figures.complete},
+             {"ttl_values", figures.ttl_values},
              {"partitions", figures.partitions},
              {"partitions_done", figures.partitions_done},
              {"leaves", figures.leaves},

@@ -43,12 +43,13 @@ NodeId RingCopies::SpeakerOf(crdt::PartitionKey key) const {
   return primaries.empty() ? NodeId{} : primaries.front();
 }
 
-void RingCopies::Ask(Moment now, std::map<NodeId, local::CopyRead> reads, Duration patience,
-                     Then<NodeAnswers> then) {
+void RingCopies::Ask(Moment now, std::map<NodeId, local::CopyRead> reads, crdt::TtlScope ttl,
+                     Duration patience, Then<NodeAnswers> then) {
   const std::uint64_t id = ++last_id_;
   std::map<NodeId, Bytes> messages;
   for (auto& [node, read] : reads) {
     read.id = id;
+    read.ttl = ttl;
     messages[node] = local::Pack(read);
   }
   readings_[id] = {Send(now, std::move(messages), patience), {}, std::move(then)};
@@ -76,18 +77,19 @@ bool RingCopies::Rests(Moment now, NodeId node) const {
 }
 
 void RingCopies::ReadRoots(Moment now, const std::vector<crdt::PartitionKey>& keys,
-                           Then<std::vector<local::PartitionRoot>> then) {
+                           crdt::TtlScope ttl, Then<local::CopyTold> then) {
   std::map<NodeId, local::CopyRead> reads;
   for (const crdt::PartitionKey key : keys) {
     for (const NodeId node : PrimariesOf(key)) reads[node].roots.push_back(key);
   }
-  Ask(now, std::move(reads), kRootsPatience,
-      [this, keys, then](Moment later, const NodeAnswers& answers) {
+  Ask(now, std::move(reads), ttl, kRootsPatience,
+      [this, keys, ttl, then](Moment later, const NodeAnswers& answers) {
         std::map<crdt::PartitionKey, std::map<NodeId, Fixed64>> told;
         for (const auto& [node, answer] : answers) {
           for (const local::PartitionRoot& root : answer.roots) told[root.key][node] = root.root;
         }
-        std::vector<local::PartitionRoot> roots;
+        local::CopyTold all;
+        all.ttl = ttl;
         for (const crdt::PartitionKey key : keys) {
           const auto by_node = told.find(key);
           if (by_node == told.end()) continue;
@@ -95,11 +97,12 @@ void RingCopies::ReadRoots(Moment now, const std::vector<crdt::PartitionKey>& ke
             const auto root = by_node->second.find(node);
             if (root == by_node->second.end()) continue;
             speakers_[key] = node;
-            roots.push_back({key, root->second});
+            all.roots.push_back({key, root->second});
+            all.ttl = all.ttl.OnlyIf(answers.at(node).ttl.IsOn());
             break;
           }
         }
-        then(later, std::move(roots));
+        then(later, std::move(all));
       });
 }
 
@@ -108,9 +111,12 @@ void RingCopies::ReadSums(Moment now, const local::CopyRead& wanted, Then<local:
   for (const auto& key : wanted.branches) reads[SpeakerOf(key)].branches.push_back(key);
   for (const auto& name : wanted.leaves) reads[SpeakerOf(name.key)].leaves.push_back(name);
   for (const auto& leaf : wanted.sums) reads[SpeakerOf(leaf.key)].sums.push_back(leaf);
-  Ask(now, std::move(reads), kPatience, [then](Moment later, NodeAnswers answers) {
+  const crdt::TtlScope ttl = wanted.ttl;
+  Ask(now, std::move(reads), ttl, kPatience, [ttl, then](Moment later, NodeAnswers answers) {
     local::CopyTold all;
+    all.ttl = ttl;
     for (auto& [node, told] : answers) {
+      all.ttl = all.ttl.OnlyIf(told.ttl.IsOn());
       MoveTo(all.branches, told.branches);
       MoveTo(all.leaves, told.leaves);
       MoveTo(all.sums, told.sums);
@@ -119,13 +125,13 @@ void RingCopies::ReadSums(Moment now, const local::CopyRead& wanted, Then<local:
   });
 }
 
-void RingCopies::List(Moment now, const std::vector<local::LeafPage>& pages,
+void RingCopies::List(Moment now, const std::vector<local::LeafPage>& pages, crdt::TtlScope ttl,
                       Then<NodeAnswers> then) {
   std::map<NodeId, local::CopyRead> reads;
   for (const local::LeafPage& page : pages) {
     for (const NodeId node : PrimariesOf(page.leaf.key)) reads[node].pages.push_back(page);
   }
-  Ask(now, std::move(reads), kPatience, std::move(then));
+  Ask(now, std::move(reads), ttl, kPatience, std::move(then));
 }
 
 void RingCopies::Fetch(Moment now, const std::vector<WantedRows>& wanted,
@@ -137,7 +143,7 @@ void RingCopies::Fetch(Moment now, const std::vector<WantedRows>& wanted,
     std::vector<Bytes>& keys = reads[rows.node].rows;
     keys.insert(keys.end(), rows.keys.begin(), rows.keys.end());
   }
-  Ask(now, std::move(reads), kPatience, [then](Moment later, NodeAnswers answers) {
+  Ask(now, std::move(reads), {}, kPatience, [then](Moment later, NodeAnswers answers) {
     std::vector<crdt::RowUpdate> rows;
     for (auto& [node, told] : answers) MoveTo(rows, told.rows);
     then(later, std::move(rows));

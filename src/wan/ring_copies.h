@@ -1,7 +1,6 @@
 // Asks the nodes of this region about their copies, for a gateway that compares regions.
 //
-//     copies.ReadRoots(now, keys, [&](Moment now, std::vector<local::PartitionRoot> roots) { ...
-//     });
+//     copies.ReadRoots(now, keys, ttl, [&](Moment now, local::CopyTold told) { ... });
 //
 // A node that does not answer in time is left out for a while, lest each question wait for it. One
 // primary speaks for each partition: the first that answered when roots were last read, or the
@@ -37,13 +36,15 @@ class RingCopies {
   // Who speaks for a partition.
   NodeId SpeakerOf(crdt::PartitionKey key) const;
 
-  // In the order of the keys; those are missing that no primary has wholly.
-  void ReadRoots(Moment now, const std::vector<crdt::PartitionKey>& keys,
-                 Then<std::vector<local::PartitionRoot>> then);
+  // In the order of the keys; those are missing that no primary has wholly. Here and in ReadSums,
+  // the result repeats `ttl` if all who speak in it have done so.
+  void ReadRoots(Moment now, const std::vector<crdt::PartitionKey>& keys, crdt::TtlScope ttl,
+                 Then<local::CopyTold> then);
   // Branches, leaves and sums, from who speaks for each; the id has no meaning.
   void ReadSums(Moment now, const local::CopyRead& wanted, Then<local::CopyTold> then);
   // Rows of these pages, at most kCopyPages, from all primaries.
-  void List(Moment now, const std::vector<local::LeafPage>& pages, Then<NodeAnswers> then);
+  void List(Moment now, const std::vector<local::LeafPage>& pages, crdt::TtlScope ttl,
+            Then<NodeAnswers> then);
   // Whole rows of certain nodes.
   void Fetch(Moment now, const std::vector<WantedRows>& wanted,
              Then<std::vector<crdt::RowUpdate>> then);
@@ -89,8 +90,8 @@ class RingCopies {
   // All that are due now, but not what is asked meanwhile.
   template <class States>
   void EndDue(Moment now, States& states);
-  void Ask(Moment now, std::map<NodeId, local::CopyRead> reads, Duration patience,
-           Then<NodeAnswers> then);
+  void Ask(Moment now, std::map<NodeId, local::CopyRead> reads, crdt::TtlScope ttl,
+           Duration patience, Then<NodeAnswers> then);
   void End(Moment now, std::map<std::uint64_t, Reading>::iterator reading);
   void End(Moment now, std::map<std::uint64_t, Mending>::iterator mending);
 

@@ -105,6 +105,7 @@ TEST_F(RegionAuditScenario, ARegionThatIsCutOffDuringAComparisonIsComparedLater)
   ASSERT_EQ(s.Ask(Scenario::Gateway(1), order).status, api::Status::kOk);
   s.RunFor(std::chrono::milliseconds(100));
   s.CutRegions(1, 2);
+  s.CutRegions(3, 2);
   s.RunFor(seconds(10));
   const wan::Comparison* const cut = s.cluster().gateway(Scenario::Gateway(1)).audit().Find(1);
   ASSERT_NE(cut, nullptr);

@@ -165,6 +165,10 @@ int CodeFor(const std::vector<Audited>& all) {
     Complain("peers did not answer " + FormatCount(silent) +
              " times, so not all was compared; see `meridian status`, and audit again");
   }
+  const auto has_ttl = [](const Audited& audited) {
+    return audited.now.value("ttl_values", false);
+  };
+  if (!std::ranges::all_of(all, has_ttl)) Complain(kTtlNotCompared);
   if (found != 0) return kExitNo;
   return silent == 0 ? kExitOk : kExitUnavailable;
 }

@@ -4,7 +4,10 @@
 #include <cstdio>
 #include <map>
 #include <memory>
+#include <optional>
 
+#include "base/format.h"
+#include "cli/admin/audit_command.h"
 #include "cli/connect.h"
 #include "cli/exit_codes.h"
 #include "cli/progress.h"
@@ -209,6 +212,8 @@ int CodeOfRepair(const json& ended) {
   }
   if (!ended.value("complete", false)) {
     Complain("not everything could be compared: nodes or a region fell silent; begin again");
+  } else if (!ended.value("ttl_values", false)) {
+    Complain(kTtlNotCompared);
   }
   if (number("rows_differing") != number("rows_repaired") || number("left_to_ring") != 0) {
     return kExitNo;
@@ -256,6 +261,12 @@ struct PairState {
   std::map<std::string, std::uint64_t> findings;
   std::uint64_t found = 0;
   std::uint64_t repaired = 0;
+  // Whether all last rounds compared values with a TTL: of the gateways that ask each minute, and
+  // of those that were only ordered to. Nothing while none of them has had a round.
+  std::optional<bool> ttl_of_asking;
+  std::optional<bool> ttl_of_ordered;
+
+  bool HasTtlValues() const { return ttl_of_asking.value_or(ttl_of_ordered.value_or(false)); }
 };
 
 void AddTo(PairState& pair, const json& audit, bool asks) {
@@ -265,6 +276,10 @@ void AddTo(PairState& pair, const json& audit, bool asks) {
   pair.left_to_ring += audit.value("left_to_ring", std::uint64_t{0});
   if (asks)
     pair.age_seconds = std::max(pair.age_seconds, audit.value("age_seconds", std::int64_t{0}));
+  if (audit.value("rounds", std::uint64_t{0}) != 0) {
+    std::optional<bool>& ttl = asks ? pair.ttl_of_asking : pair.ttl_of_ordered;
+    ttl = ttl.value_or(true) && audit.value("ttl_values", false);
+  }
   const json findings = audit.value("findings", json::object());
   const json repairs = audit.value("repairs", json::object());
   for (const auto& [cause, count] : findings.items()) {
@@ -284,9 +299,15 @@ std::string CausesOf(const PairState& pair) {
   return text.empty() ? "-" : text;
 }
 
+// Release 8fd20b4 shows no format.
+bool IsFinalized(const json& status) {
+  return status.value("format", json::object()).value("in_force", 0U) > kOldestFormat;
+}
+
 View RepairView(const topology::Topology& topology) {
   View view{.text = {}, .complaints = {}, .json = {{"pairs", json::array()}}, .code = kExitOk};
   std::map<std::pair<std::string, std::string>, PairState> pairs;
+  bool lacks_ttl = false;
   for (const topology::Region& region : topology.regions) {
     for (const topology::Gateway& gateway : region.gateways) {
       const auto status = StatusOf(gateway.http);
@@ -295,6 +316,7 @@ View RepairView(const topology::Topology& topology) {
         view.code = kExitUnavailable;
         continue;
       }
+      lacks_ttl = lacks_ttl || !IsFinalized(*status);
       for (const json& audit : status->value("audits", json::array())) {
         const topology::Region* const other =
             topology.FindRegion(audit.value("region", std::string()));
@@ -309,6 +331,7 @@ View RepairView(const topology::Topology& topology) {
   Table table({"regions", "rounds", "last", "incomplete", "found", "repaired", "sent"});
   for (const auto& [names, pair] : pairs) {
     if (pair.found != pair.repaired && view.code == kExitOk) view.code = kExitNo;
+    lacks_ttl = lacks_ttl || (pair.rounds != 0 && !pair.HasTtlValues());
     table.Add({names.first + ", " + names.second, FormatCount(pair.rounds),
                pair.rounds == 0
                    ? "-"
@@ -318,12 +341,14 @@ View RepairView(const topology::Topology& topology) {
     view.json["pairs"].push_back({{"regions", {names.first, names.second}},
                                   {"rounds", pair.rounds},
                                   {"incomplete", pair.incomplete},
+                                  {"ttl_values", pair.HasTtlValues()},
                                   {"age_seconds", pair.age_seconds},
                                   {"findings", pair.findings},
                                   {"repaired", pair.repaired},
                                   {"left_to_ring", pair.left_to_ring},
                                   {"bytes", pair.bytes}});
   }
+  if (lacks_ttl) view.complaints.emplace_back(kTtlNotCompared);
   view.text = table.Text();
   return view;
 }

@@ -133,6 +133,7 @@ bool RowCollector::HideOne(crdt::PartitionKey key, const crdt::Dot& dot, const B
   if (would_hide && !HasAllLosers(key, *row->Find(dot))) return false;
   crdt::Row without = *row;
   std::erase_if(without.versions, [&](const crdt::Version& version) { return version.dot == dot; });
+  replica_.trees().NoteErased(key, storage_key, *row->Find(dot));
   replica_.Hide(storage_key, *row, std::move(without));
   ++figures_.expired;
   return true;

@@ -11,9 +11,13 @@
 //                                   AuditRestore ──> to the one that is wrong
 //
 // All are bounded; what does not fit waits for the next round.
+//
+// From format 3 on, `ttl` in a question has versions with a TTL compared as well. An answer with
+// sums repeats it if the sender's trees cover all such versions.
 
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <vector>
@@ -44,10 +48,11 @@ struct AuditRoots {
 
   std::uint64_t id = 0;
   std::vector<PartitionRoot> partitions;
+  crdt::TtlScope ttl;
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(id, partitions);
+    archive(id, partitions, ttl);
   }
 };
 
@@ -66,10 +71,11 @@ struct AuditBranches {
 
   std::uint64_t id = 0;
   std::vector<PartitionBranches> differing;
+  crdt::TtlScope ttl;
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(id, differing);
+    archive(id, differing, ttl);
   }
 };
 
@@ -94,10 +100,11 @@ struct AuditLeaves {
 
   std::uint64_t id = 0;
   std::vector<BranchLeaves> branches;
+  crdt::TtlScope ttl;
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(id, branches);
+    archive(id, branches, ttl);
   }
 };
 
@@ -122,10 +129,11 @@ struct AuditDiffering {
 
   std::uint64_t id = 0;
   std::vector<LeafName> leaves;
+  crdt::TtlScope ttl;
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(id, leaves);
+    archive(id, leaves, ttl);
   }
 };
 
@@ -146,22 +154,52 @@ struct AuditList {
 
   std::uint64_t id = 0;
   std::vector<LeafPage> pages;
+  crdt::TtlScope ttl;
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(id, pages);
+    archive(id, pages, ttl);
+  }
+};
+
+// A flag and an instant in one number. Without an instant it has the byte of the flag alone, which
+// is what release 8fd20b4 sends and reads.
+struct FlagAndTime {
+  bool flag = false;
+  std::uint64_t ms = 0;
+
+  template <class Archive>
+  void save(Archive& archive) const {
+    archive((std::min<std::uint64_t>(ms, INT64_MAX) << 1U) | (flag ? 1U : 0U));
+  }
+  template <class Archive>
+  void load(Archive& archive) {
+    archive(ms);
+    flag = (ms & 1U) != 0;
+    ms >>= 1U;
   }
 };
 
 struct VersionPrint {
   crdt::Dot dot;
   Fixed64 print;
-  bool live = false;  // no tombstone, and for ever: the others are not compared
+  bool live = false;  // It has a value, and either lasts or was asked for with `ttl`.
+  // From this instant on, a replica may erase the version by itself. 0: it never may.
+  std::uint64_t erasable_ms = 0;
+
+  bool IsErasable(std::uint64_t now_ms) const { return erasable_ms != 0 && erasable_ms <= now_ms; }
 
   friend bool operator==(const VersionPrint&, const VersionPrint&) = default;
   template <class Archive>
-  void serialize(Archive& archive) {
-    archive(dot, print, live);
+  void save(Archive& archive) const {
+    archive(dot, print, FlagAndTime{live, erasable_ms});
+  }
+  template <class Archive>
+  void load(Archive& archive) {
+    FlagAndTime both;
+    archive(dot, print, both);
+    live = both.flag;
+    erasable_ms = both.ms;
   }
 };
 // A row as a replica has it on disk.
@@ -182,10 +220,18 @@ struct PageRows {
   Bytes to;               // the page ends before this key; empty: with the leaf
   bool deviates = false;  // the leaf on disk is not what the replica's tree says
   std::vector<RowPrint> rows;
+  std::uint64_t now_ms = 0;  // The replica's clock, if the rows were asked for with `ttl`.
 
   template <class Archive>
-  void serialize(Archive& archive) {
-    archive(page, to, deviates, rows);
+  void save(Archive& archive) const {
+    archive(page, to, FlagAndTime{deviates, now_ms}, rows);
+  }
+  template <class Archive>
+  void load(Archive& archive) {
+    FlagAndTime both;
+    archive(page, to, both, rows);
+    deviates = both.flag;
+    now_ms = both.ms;
   }
 };
 // What the absence of a row or a version means where it is listed: its dot may not have been seen,

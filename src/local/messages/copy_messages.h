@@ -8,7 +8,7 @@
 //
 // A CopyRead may want several things at once, and all of one CopyTold are of one turn of the node:
 // rows and the seen vector that says what their absence means. What the node does not hold, or not
-// wholly yet, is missing in the answer.
+// wholly yet, is missing in the answer. audit_messages.h explains `ttl`.
 
 #pragma once
 
@@ -63,10 +63,11 @@ struct CopyRead {
   std::vector<LeafName> sums;
   std::vector<LeafPage> pages;
   std::vector<Bytes> rows;  // storage keys
+  crdt::TtlScope ttl;
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(id, roots, branches, leaves, sums, pages, rows);
+    archive(id, roots, branches, leaves, sums, pages, rows, ttl);
   }
 };
 
@@ -82,10 +83,11 @@ struct CopyTold {
   std::vector<PageRows> pages;
   std::vector<ListedSeen> seen;  // of the partitions of `pages`
   std::vector<crdt::RowUpdate> rows;
+  crdt::TtlScope ttl;
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(id, roots, branches, leaves, sums, pages, seen, rows);
+    archive(id, roots, branches, leaves, sums, pages, seen, rows, ttl);
   }
 };
 

@@ -15,6 +15,7 @@ constexpr std::size_t kPagesPerListing = 16;
 constexpr int kLooksMax = 3;
 constexpr std::size_t kCountedMax = 10'000;
 constexpr std::size_t kDeferredMax = 65'536;
+constexpr Duration kTtlCountInterval = std::chrono::milliseconds(20);
 
 const PageRows* PageOf(const AuditRows& rows, const LeafPage& page) {
   const auto at = std::ranges::find(rows.pages, page, &PageRows::page);
@@ -26,13 +27,16 @@ const ListedSeen* SeenOf(const AuditRows& rows, crdt::PartitionKey key) {
   return at == rows.seen.end() ? nullptr : &*at;
 }
 
-// What a tree counts of a page. Contexts and tombstones are collected at different times.
+// What a tree counts of a page. Contexts, tombstones and what has expired are collected at
+// different times.
 using LiveRow = std::pair<Bytes, std::vector<VersionPrint>>;
-std::vector<LiveRow> LiveOf(const PageRows& page) {
+std::vector<LiveRow> LiveOf(const PageRows& page, std::uint64_t now_ms) {
   std::vector<LiveRow> rows;
   for (const RowPrint& row : page.rows) {
     std::vector<VersionPrint> live;
-    std::ranges::copy_if(row.versions, std::back_inserter(live), &VersionPrint::live);
+    std::ranges::copy_if(row.versions, std::back_inserter(live), [&](const VersionPrint& version) {
+      return version.live && !version.IsErasable(now_ms);
+    });
     if (!live.empty()) rows.emplace_back(row.storage_key, std::move(live));
   }
   return rows;
@@ -60,6 +64,7 @@ void Audit::Start(Moment now) {
   next_round_ = now.monotonic + Duration(static_cast<std::int64_t>(random_.Below(spread + 1)));
   figures_.last_end = now.monotonic;
   rebuild_.Start(now);
+  peer_.SetClock(EpochMilliseconds(now.wall));
 }
 
 std::vector<NodeId> Audit::PrimariesOf(crdt::PartitionKey key) const {
@@ -71,6 +76,7 @@ std::vector<NodeId> Audit::PrimariesOf(crdt::PartitionKey key) const {
 void Audit::Begin(Moment now, bool rebuild) {
   counted_.clear();
   in_round_ = true;
+  round_covers_ttl_ = replica_.trees().CoversTtl();
   compare_after_rebuild_ = rebuild;
   if (rebuild) return rebuild_.Hurry(now);
   Compare(now, true);
@@ -93,47 +99,65 @@ void Audit::Compare(Moment now, bool all) {
     }
   }
   for (const LeafPage& page : std::exchange(deferred_, {})) Suspect(now.monotonic, page, 0);
+  const crdt::TtlScope ttl = ScopeWithErasures(EpochMilliseconds(now.wall));
   for (auto& [node, keys] : shared) {
-    dialogues_[node] = {std::move(keys), {}, 0, {}};
+    dialogues_[node] = {std::move(keys), {}, 0, {}, ttl.OnlyIf(round_covers_ttl_), {}, {}};
     SendNext(now, node, dialogues_[node]);
   }
 }
 
 // What differs is descended first; then the next group of roots.
 void Audit::SendNext(Moment now, NodeId node, Dialogue& dialogue) {
-  if (dialogue.left.empty() && dialogue.branches.empty()) {
+  if (dialogue.left.empty() && dialogue.branches.empty() && dialogue.doubted.empty()) {
     dialogues_.erase(node);
     return;
   }
   dialogue.awaited = ++last_id_;
   dialogue.sent_at = now.monotonic;
+  if (!dialogue.doubted.empty()) return peer_.Send(node, Pack(DoubtedLeaves(dialogue)));
   if (dialogue.branches.empty()) return peer_.Send(node, Pack(NextRoots(dialogue)));
   peer_.Send(node, Pack(NextLeaves(dialogue)));
 }
 
 AuditRoots Audit::NextRoots(Dialogue& dialogue) {
-  AuditRoots roots{dialogue.awaited, {}};
+  AuditRoots roots{dialogue.awaited, {}, dialogue.ttl};
+  dialogue.asked.clear();
   while (!dialogue.left.empty() && roots.partitions.size() < kAuditGroup) {
     const crdt::PartitionKey key = dialogue.left.back();
     dialogue.left.pop_back();
-    roots.partitions.push_back({key, {replica_.trees().RootOf(key)}});
+    dialogue.asked.push_back(key);
+    roots.partitions.push_back({key, {replica_.trees().Compared(key, dialogue.ttl).root()}});
     ++figures_.partitions_compared;
   }
   return roots;
 }
 
+BranchLeaves Audit::LeavesOf(crdt::PartitionKey key, std::size_t branch, crdt::TtlScope ttl) const {
+  BranchLeaves leaves{key, static_cast<std::uint8_t>(branch), {}};
+  const SummedTrees tree = replica_.trees().Compared(key, ttl);
+  const std::size_t first = branch * crdt::MerkleTree::kLeavesPerBranch;
+  for (std::size_t i = 0; i < leaves.sums.size(); ++i) leaves.sums[i] = {tree.leaf(first + i)};
+  return leaves;
+}
+
 AuditLeaves Audit::NextLeaves(Dialogue& dialogue) const {
-  AuditLeaves leaves{dialogue.awaited, {}};
+  AuditLeaves leaves{dialogue.awaited, {}, dialogue.ttl};
   while (!dialogue.branches.empty() && leaves.branches.size() < kAuditGroup) {
     const auto [key, number] = dialogue.branches.back();
     dialogue.branches.pop_back();
-    BranchLeaves& branch = leaves.branches.emplace_back();
-    branch.key = key;
-    branch.branch = static_cast<std::uint8_t>(number);
-    const std::size_t first = number * crdt::MerkleTree::kLeavesPerBranch;
-    for (std::size_t i = 0; i < branch.sums.size(); ++i) {
-      branch.sums[i].value = replica_.trees().LeafOf(key, first + i);
-    }
+    leaves.branches.push_back(LeavesOf(key, number, dialogue.ttl));
+  }
+  return leaves;
+}
+
+// A replica that has restarted, or was filled, does not know all that was erased recently.
+AuditLeaves Audit::DoubtedLeaves(const Dialogue& dialogue) const {
+  AuditLeaves leaves{dialogue.awaited, {}, crdt::TtlScope::StoredOnly()};
+  for (const LeafName& name : dialogue.doubted) {
+    const std::size_t branch = name.leaf / crdt::MerkleTree::kLeavesPerBranch;
+    const bool is_there = !leaves.branches.empty() && leaves.branches.back().key == name.key &&
+                          leaves.branches.back().branch == branch;
+    if (!is_there) leaves.branches.push_back(LeavesOf(name.key, branch, leaves.ttl));
   }
   return leaves;
 }
@@ -149,24 +173,39 @@ void Audit::OnRoots(Moment now, NodeId from, const AuditRoots& roots) {
 void Audit::OnBranches(Moment now, NodeId from, const AuditBranches& branches) {
   const auto found = dialogues_.find(from);
   if (found == dialogues_.end() || found->second.awaited != branches.id) return;
+  Dialogue& dialogue = found->second;
+  if (dialogue.ttl.IsOn() && !branches.ttl.IsOn()) {
+    // The peer cannot compare versions with a TTL yet, so it is asked again without them.
+    round_covers_ttl_ = false;
+    dialogue.ttl = {};
+    dialogue.left.insert(dialogue.left.end(), dialogue.asked.begin(), dialogue.asked.end());
+    figures_.partitions_compared -= dialogue.asked.size();
+    return SendNext(now, from, dialogue);
+  }
   for (const PartitionBranches& theirs : branches.differing) {
-    const crdt::MerkleTree* tree = replica_.trees().Find(theirs.key);
+    const SummedTrees mine = replica_.trees().Compared(theirs.key, dialogue.ttl);
     for (std::size_t i = 0; i < crdt::MerkleTree::kBranches; ++i) {
-      const std::uint64_t mine = tree == nullptr ? 0 : tree->branches()[i];
-      if (mine != theirs.sums[i].value) found->second.branches.emplace_back(theirs.key, i);
+      if (mine.branch(i) != theirs.sums[i].value) dialogue.branches.emplace_back(theirs.key, i);
     }
   }
-  SendNext(now, from, found->second);
+  SendNext(now, from, dialogue);
 }
 
 void Audit::OnDiffering(Moment now, NodeId from, const AuditDiffering& differing) {
   const auto found = dialogues_.find(from);
   if (found == dialogues_.end() || found->second.awaited != differing.id) return;
-  // Most of it is in flight, and gone when it is looked at again.
+  Dialogue& dialogue = found->second;
+  round_covers_ttl_ = round_covers_ttl_ && differing.ttl.IsOn();
+  const std::set<LeafName> doubted = std::exchange(dialogue.doubted, {});
   for (const LeafName& leaf : differing.leaves) {
-    Suspect(now.monotonic + options_.settle, {leaf, {}}, 0);
+    if (dialogue.ttl.IsOn() && doubted.empty()) {
+      dialogue.doubted.insert(leaf);
+    } else if (doubted.empty() || doubted.contains(leaf)) {
+      // Most of it is in flight, and gone when it is looked at again.
+      Suspect(now.monotonic + options_.settle, {leaf, {}}, 0);
+    }
   }
-  SendNext(now, from, found->second);
+  SendNext(now, from, dialogue);
 }
 
 void Audit::Suspect(Instant due, LeafPage page, int times) {
@@ -207,8 +246,16 @@ bool Audit::IsComparing() const {
   return !dialogues_.empty() || compare_after_rebuild_ || !suspects_.empty() || listing_.id != 0;
 }
 
+void Audit::CountTtlValues(Moment now) {
+  if (!replica_.trees().IsCounting() || now.monotonic < next_count_) return;
+  next_count_ = now.monotonic + kTtlCountInterval;
+  replica_.trees().Count(options_.rebuild.rows_per_step, options_.rebuild.bytes_per_step);
+}
+
 void Audit::Tick(Moment now) {
   if (next_round_ == kNever) return;  // not started
+  peer_.SetClock(EpochMilliseconds(now.wall));
+  CountTtlValues(now);
   rebuild_.Tick(now);
   GatherSuspects(now);
   if (compare_after_rebuild_ && !rebuild_.hurries()) {
@@ -218,8 +265,10 @@ void Audit::Tick(Moment now) {
   GiveUpOnSilent(now);
   if (now.monotonic >= next_round_) {
     next_round_ = now.monotonic + options_.interval;
+    replica_.trees().ForgetOldErasures(EpochMilliseconds(now.wall));
     if (!in_round_) {
       counted_.clear();
+      round_covers_ttl_ = replica_.trees().CoversTtl();
       Compare(now, false);
     }
   }
@@ -227,6 +276,7 @@ void Audit::Tick(Moment now) {
   if (in_round_ && !IsComparing()) {
     in_round_ = false;
     ++figures_.rounds;
+    figures_.ttl_values = round_covers_ttl_ && replica_.trees().CoversTtl();
     figures_.last_end = now.monotonic;
     if (std::exchange(overflowed_, false)) next_round_ = now.monotonic;
   }
@@ -236,6 +286,7 @@ Instant Audit::NextDeadline() const {
   if (next_round_ == kNever) return kNever;
   Instant next = std::min(next_round_, rebuild_.NextDeadline());
   if (replica_.HasUnreadable()) return Instant{};
+  if (replica_.trees().IsCounting()) next = std::min(next, next_count_);
   for (const auto& [node, dialogue] : dialogues_) {
     next = std::min(next, dialogue.sent_at + options_.answer_timeout);
   }
@@ -272,7 +323,7 @@ struct Audit::PageView {
 void Audit::ListNext(Moment now) {
   if (listing_.id != 0) return;
   std::vector<NodeId> nodes;
-  AuditList list{0, {}};
+  AuditList list{0, {}, crdt::TtlScope::StoredOnly().OnlyIf(ring_.format() > kOldestFormat)};
   for (auto suspect = suspects_.begin();
        suspect != suspects_.end() && list.pages.size() < kPagesPerListing;) {
     std::vector<NodeId> primaries = PrimariesOf(suspect->first.leaf.key);
@@ -300,6 +351,7 @@ void Audit::ListNext(Moment now) {
   listing_.id = list.id;
   listing_.pages = list.pages;
   listing_.nodes = nodes;
+  listing_.ttl = list.ttl;
   listing_.sent_at = now.monotonic;
   for (const NodeId node : nodes) peer_.Send(node, Pack(list));
 }
@@ -322,7 +374,7 @@ void Audit::EndListing(Moment now) {
     }
     return;
   }
-  listing.answers[{ring_.self().number}] = peer_.List({listing.id, listing.pages});
+  listing.answers[{ring_.self().number}] = peer_.List({listing.id, listing.pages, listing.ttl});
   for (std::size_t i = 0; i < listing.pages.size(); ++i) JudgePage(now, listing, i);
   SendMends();
   ListNext(now);
@@ -367,7 +419,7 @@ std::size_t Audit::JudgeRows(const PageView& view) {
     std::vector<Copy> copies;
     for (const PageView::Side& side : view.sides) {
       copies.push_back({side.node, RowOf(*side.page, storage_key), &side.seen->seen,
-                        side.page->deviates, &side.seen->cut});
+                        side.page->deviates, &side.seen->cut, side.page->now_ms});
     }
     for (const Finding& finding : Judge(copies)) {
       ++found;
@@ -397,9 +449,12 @@ void Audit::HaveRecounted(NodeId node, const LeafName& leaf) {
 // others show too.
 bool Audit::Settle(const PageView& view) {
   if (!view.page.from.empty() || !view.to.empty()) return false;
-  const std::vector<LiveRow> first = LiveOf(*view.sides.front().page);
+  std::uint64_t now_ms = UINT64_MAX;
+  for (const PageView::Side& side : view.sides) now_ms = std::min(now_ms, side.page->now_ms);
+  const std::vector<LiveRow> first = LiveOf(*view.sides.front().page, now_ms);
   const bool equal = std::ranges::all_of(view.sides, [&](const PageView::Side& side) {
-    return std::ranges::all_of(side.page->rows, &RowPrint::readable) && LiveOf(*side.page) == first;
+    return std::ranges::all_of(side.page->rows, &RowPrint::readable) &&
+           LiveOf(*side.page, now_ms) == first;
   });
   bool found = false;
   for (const PageView::Side& side : view.sides) {
@@ -446,6 +501,7 @@ void Audit::Describe(Moment now, api::Report& report) const {
   show("running", figures.running);
   show("rounds", figures.rounds);
   show("age_seconds", age);
+  show("ttl_values", figures.ttl_values);
   show("partitions_compared", figures.partitions_compared);
   show("peers_silent", figures.peers_silent);
   show("leaves_open", figures.leaves_open);

@@ -9,6 +9,9 @@
 // On a healthy ring the audit finds nothing, whatever is in flight. A partition is audited by its
 // first primary, or by another one when the first has not been heard for three rounds. Only
 // Replica::Restore may bypass rule 4, and only the audit calls it. docs/adr/0010 has the figures.
+//
+// Versions with a TTL are compared with each peer whose trees cover them, if this node's do. A leaf
+// is then listed only if it differs both with and without the recent erasures.
 
 #pragma once
 
@@ -39,6 +42,7 @@ struct AuditFigures {
   std::uint64_t partitions_compared = 0;  // with a peer, ever
   std::uint64_t peers_silent = 0;
   CountByCause findings{};
+  bool ttl_values = false;        // The last completed round compared versions with a TTL.
   std::uint64_t leaves_open = 0;  // still to be listed
   Instant last_end;               // of a round; of the start, before the first
 };
@@ -77,6 +81,9 @@ class Audit final : public Part {
         branches;               // that differ, to be descended
     std::uint64_t awaited = 0;  // id of the message that is out; 0: none
     Instant sent_at;
+    crdt::TtlScope ttl;
+    std::vector<crdt::PartitionKey> asked;  // in the last group of roots
+    std::set<LeafName> doubted;             // They differ with the recent erasures.
   };
   struct Look {
     Instant due;
@@ -88,6 +95,7 @@ class Audit final : public Part {
     std::vector<LeafPage> pages;
     std::vector<int> times;
     std::vector<NodeId> nodes;
+    crdt::TtlScope ttl;
     std::map<NodeId, AuditRows> answers;
     Instant sent_at;
   };
@@ -100,6 +108,9 @@ class Audit final : public Part {
   void SendNext(Moment now, NodeId node, Dialogue& dialogue);
   AuditRoots NextRoots(Dialogue& dialogue);
   AuditLeaves NextLeaves(Dialogue& dialogue) const;
+  AuditLeaves DoubtedLeaves(const Dialogue& dialogue) const;
+  BranchLeaves LeavesOf(crdt::PartitionKey key, std::size_t branch, crdt::TtlScope ttl) const;
+  void CountTtlValues(Moment now);
   void Suspect(Instant due, LeafPage page, int times);
   void GatherSuspects(Moment now);
   void GiveUpOnSilent(Moment now);
@@ -132,6 +143,8 @@ class Audit final : public Part {
   Instant next_round_ = kNever;
   bool compare_after_rebuild_ = false;
   bool in_round_ = false;
+  bool round_covers_ttl_ = false;
+  Instant next_count_{};
   std::uint64_t last_id_ = 0;
   AuditFigures figures_;
   std::vector<std::string> lines_;

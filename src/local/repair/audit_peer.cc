@@ -1,5 +1,7 @@
 #include "local/repair/audit_peer.h"
 
+#include <algorithm>
+
 #include "base/fail_stop.h"
 #include "local/repair/leaf_list.h"
 
@@ -20,35 +22,41 @@ void AuditPeer::Send(NodeId to, Bytes message) {
 }
 
 void AuditPeer::OnRoots(NodeId from, const AuditRoots& roots) {
-  AuditBranches answer{roots.id, {}};
+  AuditBranches answer{roots.id, {}, roots.ttl.OnlyIf(replica_.trees().CoversTtl())};
   for (const PartitionRoot& theirs : roots.partitions) {
     if (!replica_.log().Holds(theirs.key)) continue;
-    if (replica_.trees().RootOf(theirs.key) == theirs.root.value) continue;
+    const SummedTrees mine = replica_.trees().Compared(theirs.key, roots.ttl);
+    if (mine.root() == theirs.root.value) continue;
     if (replica_.log().IsIncomplete(theirs.key)) continue;  // differs until it is filled
     if (answer.differing.size() == kAuditGroup) break;
     PartitionBranches& differing = answer.differing.emplace_back();
     differing.key = theirs.key;
-    const MerkleTree* tree = replica_.trees().Find(theirs.key);
-    for (std::size_t i = 0; tree != nullptr && i < MerkleTree::kBranches; ++i) {
-      differing.sums[i].value = tree->branches()[i];
-    }
+    for (std::size_t i = 0; i < MerkleTree::kBranches; ++i) differing.sums[i] = {mine.branch(i)};
   }
   Send(from, Pack(answer));
 }
 
 void AuditPeer::OnLeaves(NodeId from, const AuditLeaves& leaves) {
-  AuditDiffering answer{leaves.id, {}};
+  AuditDiffering answer{leaves.id, {}, leaves.ttl.OnlyIf(replica_.trees().CoversTtl())};
   for (const BranchLeaves& theirs : leaves.branches) {
     if (!replica_.log().Holds(theirs.key)) continue;
+    const SummedTrees mine = replica_.trees().Compared(theirs.key, leaves.ttl);
     for (std::size_t i = 0; i < MerkleTree::kLeavesPerBranch; ++i) {
       const std::size_t leaf = theirs.branch * MerkleTree::kLeavesPerBranch + i;
-      const bool differs = replica_.trees().LeafOf(theirs.key, leaf) != theirs.sums[i].value;
+      const bool differs = mine.leaf(leaf) != theirs.sums[i].value;
       if (differs && answer.leaves.size() < kLeavesAnswered) {
         answer.leaves.push_back({theirs.key, static_cast<std::uint16_t>(leaf)});
       }
     }
   }
   Send(from, Pack(answer));
+}
+
+// The clock may have been set back since this replica erased something.
+PageRows AuditPeer::ListOne(const LeafPage& page, crdt::TtlScope ttl, std::size_t bytes_max) const {
+  const auto now_ms = std::max<std::uint64_t>({now_ms_, replica_.log().PassedMs(page.leaf.key), 1});
+  return ListPage(turn_, replica_.trees(), ring_.topology().partition_bits, page, bytes_max,
+                  ttl.IsOn() ? now_ms : 0);
 }
 
 AuditRows AuditPeer::List(const AuditList& list) const {
@@ -58,8 +66,7 @@ AuditRows AuditPeer::List(const AuditList& list) const {
     const crdt::PartitionKey key = page.leaf.key;
     if (!replica_.log().Holds(key)) continue;
     if (bytes >= kListBytesMax) break;
-    rows.pages.push_back(ListPage(turn_, replica_.trees(), ring_.topology().partition_bits, page,
-                                  kListBytesMax - bytes));
+    rows.pages.push_back(ListOne(page, list.ttl, kListBytesMax - bytes));
     for (const RowPrint& row : rows.pages.back().rows) bytes += ApproximateBytes(row);
     if (rows.seen.empty() || rows.seen.back().key != key) {
       rows.seen.push_back({key, replica_.log().Seen(key), replica_.log().Floor(key)});
@@ -115,9 +122,9 @@ bool AuditPeer::Take(const Restored& one, const std::string& source) {
 
 void AuditPeer::Recount(const LeafName& leaf) {
   if (!replica_.log().Holds(leaf.key)) return;
-  const std::uint64_t sum = replica_.trees().Recount(leaf.key, leaf.leaf);
-  if (sum == replica_.trees().LeafOf(leaf.key, leaf.leaf)) return;
-  replica_.trees().Adopt(leaf.key, leaf.leaf, sum);
+  const crdt::Sums sums = replica_.trees().Recount(leaf.key, leaf.leaf);
+  if (replica_.trees().LeafMatches(leaf.key, leaf.leaf, sums)) return;
+  replica_.trees().Adopt(leaf.key, leaf.leaf, sums);
   ++counters_.repairs[static_cast<std::size_t>(AuditCause::kTree)];
   lines_.push_back("audit: the sum of a leaf was wrong and is taken from its rows");
 }

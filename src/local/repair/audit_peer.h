@@ -29,6 +29,9 @@ class AuditPeer {
   AuditPeer(const topology::Ring& ring, Turn& turn, Replica& replica)
       : ring_(ring), turn_(turn), replica_(replica) {}
 
+  // Listings tell this time, in milliseconds since 1970.
+  void SetClock(std::uint64_t now_ms) { now_ms_ = now_ms; }
+
   void OnRoots(NodeId from, const AuditRoots& roots);
   void OnLeaves(NodeId from, const AuditLeaves& leaves);
   void OnList(NodeId from, const AuditList& list);
@@ -40,6 +43,8 @@ class AuditPeer {
 
   // The same list as OnList answers with, for the copies of the auditing node itself.
   AuditRows List(const AuditList& list) const;
+  // One page of such a list. Requires that its partition is held.
+  PageRows ListOne(const LeafPage& page, crdt::TtlScope ttl, std::size_t bytes_max) const;
   // Sends this node's rows to one whose copies are wrong.
   void Give(NodeId to, const std::vector<Mend>& rows);
   // Recomputes the leaf's sum from its rows.
@@ -54,6 +59,7 @@ class AuditPeer {
   const topology::Ring& ring_;
   Turn& turn_;
   Replica& replica_;
+  std::uint64_t now_ms_ = 0;
   AuditPeerCounters counters_;
   std::vector<std::string> lines_;
 };

@@ -20,7 +20,7 @@ bool Covers(const Copy& copy, const crdt::Dot& dot) {
 // Whether `copy` lost the version that `holder` has. A tombstone is none to lose: without it, what
 // it deleted is kept out by the seen vector.
 bool HasLost(const Copy& copy, const Copy& holder, const VersionPrint& version) {
-  if (!version.live) return false;
+  if (!version.live || version.IsErasable(std::max(copy.now_ms, holder.now_ms))) return false;
   if (VersionOf(copy, version.dot) != nullptr || !copy.seen->Contains(version.dot)) return false;
   if (copy.row == nullptr) return true;
   return !Covers(copy, version.dot) || holder.row->context.Covers(copy.row->context);

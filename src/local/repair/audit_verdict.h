@@ -11,6 +11,10 @@
 // has the version, the other lost it.) Nor is a row or a tombstone that a replica has collected:
 // that lies below the stable cut, which everybody holds. Who does not hold it in what it lists has
 // listed its rows earlier, or was away, and says nothing about what was collected since.
+//
+// Nor is a version that has expired by the clock of the replica that lacks it, or of the one that
+// has it: it is erased only when all clocks have passed its expiry. No third clock has a say, so
+// one that is far ahead does not keep the other replicas from being compared.
 
 #pragma once
 
@@ -29,6 +33,7 @@ struct Copy {
   const crdt::SeenVector* seen = nullptr;
   bool deviates = false;  // its leaf is not what its tree says: its disk is in doubt
   const crdt::SeenVector* cut = nullptr;  // below it rows were collected; null: none were
+  std::uint64_t now_ms = 0;               // Its clock when it listed the row.
 };
 
 struct Finding {

@@ -1,7 +1,6 @@
 #include "local/repair/copy_teller.h"
 
 #include "base/fail_stop.h"
-#include "local/repair/leaf_list.h"
 
 namespace meridian::local {
 namespace {
@@ -21,17 +20,16 @@ void CopyTeller::OnRead(ProcessId from, const CopyRead& read) {
 
 void CopyTeller::TellSums(const CopyRead& read, CopyTold& told) const {
   const PartitionTrees& trees = replica_.trees();
+  told.ttl = read.ttl.OnlyIf(trees.CoversTtl());
   for (const crdt::PartitionKey key : read.roots) {
-    if (IsWhole(key)) told.roots.push_back({key, {trees.RootOf(key)}});
+    if (IsWhole(key)) told.roots.push_back({key, {trees.Compared(key, read.ttl).root()}});
   }
   for (const crdt::PartitionKey key : read.branches) {
     if (!IsWhole(key)) continue;
     PartitionBranches& branches = told.branches.emplace_back();
     branches.key = key;
-    const crdt::MerkleTree* const tree = trees.Find(key);
-    for (std::size_t i = 0; tree != nullptr && i < branches.sums.size(); ++i) {
-      branches.sums[i].value = tree->branches()[i];
-    }
+    const SummedTrees tree = trees.Compared(key, read.ttl);
+    for (std::size_t i = 0; i < branches.sums.size(); ++i) branches.sums[i] = {tree.branch(i)};
   }
   for (const BranchName& name : read.leaves) {
     if (!IsWhole(name.key)) continue;
@@ -39,12 +37,12 @@ void CopyTeller::TellSums(const CopyRead& read, CopyTold& told) const {
     leaves.key = name.key;
     leaves.branch = name.branch;
     const std::size_t first = name.branch * crdt::MerkleTree::kLeavesPerBranch;
-    for (std::size_t i = 0; i < leaves.sums.size(); ++i) {
-      leaves.sums[i].value = trees.LeafOf(name.key, first + i);
-    }
+    const SummedTrees tree = trees.Compared(name.key, read.ttl);
+    for (std::size_t i = 0; i < leaves.sums.size(); ++i) leaves.sums[i] = {tree.leaf(first + i)};
   }
   for (const LeafName& leaf : read.sums) {
-    if (IsWhole(leaf.key)) told.sums.push_back({leaf, {trees.LeafOf(leaf.key, leaf.leaf)}});
+    if (!IsWhole(leaf.key)) continue;
+    told.sums.push_back({leaf, {trees.Compared(leaf.key, read.ttl).leaf(leaf.leaf)}});
   }
 }
 
@@ -53,8 +51,7 @@ void CopyTeller::TellPages(const CopyRead& read, CopyTold& told) const {
     const crdt::PartitionKey key = page.leaf.key;
     if (!IsWhole(key)) continue;
     if (told.pages.size() == kCopyPages) break;
-    told.pages.push_back(
-        ListPage(turn_, replica_.trees(), ring_.topology().partition_bits, page, kCopyPageBytes));
+    told.pages.push_back(mender_.ListOne(page, read.ttl, kCopyPageBytes));
     told.pages.back().deviates |= replica_.trees().IsAdopted(key, page.leaf.leaf);
     if (told.seen.empty() || told.seen.back().key != key) {
       told.seen.push_back({key, replica_.log().Seen(key), replica_.log().Floor(key)});

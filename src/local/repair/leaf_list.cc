@@ -2,10 +2,13 @@
 
 #include "base/fail_stop.h"
 #include "base/hash.h"
+#include "crdt/element.h"
 
 namespace meridian::local {
+namespace {
 
-RowPrint PrintOfRow(ByteView storage_key, ByteView stored) {
+// Adds the row's share of its leaf to `sums`.
+RowPrint PrintAndSum(ByteView storage_key, ByteView stored, bool with_ttl, crdt::Sums& sums) {
   RowPrint print;
   print.storage_key = Bytes(storage_key);
   print.digest = {HashOf(stored)};
@@ -13,12 +16,24 @@ RowPrint PrintOfRow(ByteView storage_key, ByteView stored) {
   print.readable = row.has_value() && crdt::ParseStorageKey(storage_key).has_value();
   if (!print.readable) return print;
   print.context = row->context;
+  // The life of a collection hides its elements after it has expired, and only a delete removes it.
+  const bool is_life = crdt::KindOfLife(crdt::ElementOf(storage_key)).has_value();
   for (const crdt::Version& version : row->versions) {
-    print.versions.push_back({version.dot,
-                              {crdt::PrintOf(storage_key, version)},
-                              version.value.has_value() && version.expires_ms == 0});
+    const std::uint64_t hash = crdt::PrintOf(storage_key, version);
+    const bool lasts = version.expires_ms == 0;
+    const bool live = version.value && (lasts || with_ttl);
+    print.versions.push_back(
+        {version.dot, {hash}, live, live && !is_life ? version.expires_ms : 0});
+    if (version.value) (lasts ? sums.lasting : sums.expiring) += hash;
   }
   return print;
+}
+
+}  // namespace
+
+RowPrint PrintOfRow(ByteView storage_key, ByteView stored, bool with_ttl) {
+  crdt::Sums unused;
+  return PrintAndSum(storage_key, stored, with_ttl, unused);
 }
 
 std::size_t ApproximateBytes(const RowPrint& print) {
@@ -27,13 +42,14 @@ std::size_t ApproximateBytes(const RowPrint& print) {
 }
 
 PageRows ListPage(const Turn& turn, const PartitionTrees& trees, unsigned partition_bits,
-                  const LeafPage& page, std::size_t bytes_max) {
+                  const LeafPage& page, std::size_t bytes_max, std::uint64_t now_ms) {
   const auto [key, leaf] = page.leaf;
-  PageRows listed{page, {}, false, {}};
+  PageRows listed{page, {}, false, {}, now_ms};
+  const bool with_ttl = now_ms != 0;
   const Bytes begin = crdt::LeafBegin(key, leaf, partition_bits);
   const Bytes end = crdt::LeafBegin(key, leaf + 1U, partition_bits);
   std::size_t bytes = 0;
-  std::uint64_t sum = 0;
+  crdt::Sums sums;
   const Bytes& from = std::max(begin, page.from);
   if (!end.empty() && from >= end) return listed;
   OrStop(turn.Scan(Column::kData, from, end, [&](const Entry& entry) {
@@ -41,16 +57,16 @@ PageRows ListPage(const Turn& turn, const PartitionTrees& trees, unsigned partit
       listed.to = Bytes(entry.key);
       return false;
     }
-    RowPrint print = PrintOfRow(entry.key, entry.value);
-    for (const VersionPrint& version : print.versions)
-      sum += version.live ? version.print.value : 0;
+    RowPrint print = PrintAndSum(entry.key, entry.value, with_ttl, sums);
     bytes += ApproximateBytes(print);
     listed.deviates |= !print.readable;
     listed.rows.push_back(std::move(print));
     return true;
   }));
   const bool whole = page.from.empty() && listed.to.empty();
-  listed.deviates |= whole && sum != trees.LeafOf(key, leaf);
+  const bool matches =
+      with_ttl ? trees.LeafMatches(key, leaf, sums) : sums.lasting == trees.LeafOf(key, leaf);
+  listed.deviates |= whole && !matches;
   return listed;
 }
 

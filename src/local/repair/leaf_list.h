@@ -12,11 +12,11 @@
 namespace meridian::local {
 
 // Returns a page of about `bytes_max`, but at least one row. `deviates` is set only if the whole
-// leaf fits in one page.
+// leaf fits in one page. Versions with a TTL count as live unless `now_ms` is 0.
 PageRows ListPage(const Turn& turn, const PartitionTrees& trees, unsigned partition_bits,
-                  const LeafPage& page, std::size_t bytes_max);
+                  const LeafPage& page, std::size_t bytes_max, std::uint64_t now_ms = 0);
 
-RowPrint PrintOfRow(ByteView storage_key, ByteView stored);
+RowPrint PrintOfRow(ByteView storage_key, ByteView stored, bool with_ttl = false);
 // Bytes of the print in a message, roughly.
 std::size_t ApproximateBytes(const RowPrint& print);
 

@@ -11,8 +11,8 @@ using crdt::MerkleTree;
 
 Scrubber::Scrubber(const topology::Ring& ring, Turn& turn, Replica& replica, RebuildOptions options)
     : ring_(ring), turn_(turn), replica_(replica), options_(options) {
-  replica_.trees().Watch(
-      [this](crdt::PartitionKey key, std::size_t leaf, ByteView storage_key, std::uint64_t change) {
+  replica_.trees().WatchSums(
+      [this](crdt::PartitionKey key, std::size_t leaf, ByteView storage_key, crdt::Sums change) {
         OnChange(key, leaf, storage_key, change);
       });
 }
@@ -24,8 +24,8 @@ void Scrubber::Hurry(Moment now) {
 }
 
 void Scrubber::OnChange(crdt::PartitionKey key, std::size_t leaf, ByteView storage_key,
-                        std::uint64_t change) {
-  if (reading_ == key && leaf == leaf_ && storage_key < position_) sum_ += change;
+                        crdt::Sums change) {
+  if (reading_ == key && leaf == leaf_ && storage_key < position_) sums_ += change;
 }
 
 void Scrubber::MoveTo(std::size_t partition) {
@@ -35,7 +35,7 @@ void Scrubber::MoveTo(std::size_t partition) {
   if (partition < keys.size()) reading_ = keys[partition];
   position_.clear();
   leaf_ = 0;
-  sum_ = 0;
+  sums_ = {};
   unreadable_ = false;
 }
 
@@ -92,7 +92,7 @@ void Scrubber::ReadRow(crdt::PartitionKey key, const Entry& entry) {
   CloseLeavesBelow(key, crdt::LeafOf(token, ring_.topology().partition_bits));
   const Result<crdt::Row> row = crdt::DecodeRow(entry.value);
   if (row) {
-    sum_ += crdt::SumOf(entry.key, *row);
+    sums_ += crdt::SumsOf(entry.key, *row);
     const bool may_be_swept = row->versions.size() > 1 || !crdt::ElementOf(entry.key).empty();
     if (on_row_ && may_be_swept) on_row_(Bytes(entry.key), *row);
   } else {
@@ -105,10 +105,10 @@ void Scrubber::ReadRow(crdt::PartitionKey key, const Entry& entry) {
 
 void Scrubber::CloseLeavesBelow(crdt::PartitionKey key, std::size_t leaf) {
   for (; leaf_ < leaf; ++leaf_) {
-    if (unreadable_ || sum_ != replica_.trees().LeafOf(key, leaf_)) {
+    if (unreadable_ || !replica_.trees().LeafMatches(key, leaf_, sums_)) {
       deviating_.push_back({key, static_cast<std::uint16_t>(leaf_)});
     }
-    sum_ = 0;
+    sums_ = {};
     unreadable_ = false;
   }
 }

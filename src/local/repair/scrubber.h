@@ -61,8 +61,7 @@ class Scrubber {
     std::size_t bytes = 0;
     bool cut = false;
   };
-  void OnChange(crdt::PartitionKey key, std::size_t leaf, ByteView storage_key,
-                std::uint64_t change);
+  void OnChange(crdt::PartitionKey key, std::size_t leaf, ByteView storage_key, crdt::Sums change);
   void MoveTo(std::size_t partition);
   void FindPlace();
   void ReadSome(crdt::PartitionKey key, Step& step);
@@ -78,7 +77,7 @@ class Scrubber {
   std::optional<crdt::PartitionKey> reading_;  // its name; none: at the end of all
   Bytes position_;                             // rows of the partition below this are in the sums
   std::size_t leaf_ = 0;                       // the one whose sum is being made
-  std::uint64_t sum_ = 0;
+  crdt::Sums sums_;
   bool unreadable_ = false;  // the leaf has such a row
   bool hurries_ = false;
   Instant next_step_ = kNever;

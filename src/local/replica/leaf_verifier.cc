@@ -11,16 +11,16 @@ LeafVerifier::LeafVerifier(const topology::Ring& ring, const Turn& turn, Partiti
                            LeafVerifierOptions options)
     : ring_(ring), turn_(turn), trees_(trees), options_(options) {
   // A change to a row that has been read goes into the sum, so the comparison is exact under load.
-  trees.Watch(
-      [this](crdt::PartitionKey key, std::size_t leaf, ByteView storage_key, std::uint64_t change) {
+  trees.WatchSums(
+      [this](crdt::PartitionKey key, std::size_t leaf, ByteView storage_key, crdt::Sums change) {
         const bool was_read =
             cursor_ && cursor_->leaf == Leaf{key, leaf} && storage_key < cursor_->position;
-        if (was_read) cursor_->sum += change;
+        if (was_read) cursor_->sums += change;
       });
 }
 
 LeafVerifier::Cursor LeafVerifier::CursorOf(Leaf leaf) const {
-  return {leaf, crdt::LeafBegin(leaf.first, leaf.second, ring_.topology().partition_bits), 0};
+  return {leaf, crdt::LeafBegin(leaf.first, leaf.second, ring_.topology().partition_bits), {}};
 }
 
 RowAbsence LeafVerifier::WhyAbsent(crdt::PartitionKey key, ByteView storage_key) {
@@ -49,12 +49,12 @@ bool LeafVerifier::Advance(Cursor& cursor, std::size_t& budget) {
       return has_ended = false;
     }
     --budget;
-    if (const auto row = crdt::DecodeRow(entry.value)) cursor.sum += crdt::SumOf(entry.key, *row);
+    if (const auto row = crdt::DecodeRow(entry.value)) cursor.sums += crdt::SumsOf(entry.key, *row);
     return true;
   }));
   if (!has_ended) return false;
   budget -= std::min<std::size_t>(budget, 1);  // An empty leaf costs a seek.
-  const bool adds_up = cursor.sum == trees_.LeafOf(key, leaf);
+  const bool adds_up = trees_.LeafMatches(key, leaf, cursor.sums);
   verdicts_[cursor.leaf] = adds_up ? RowAbsence::kCollected : RowAbsence::kLost;
   judged_.push_back(cursor.leaf);
   return true;

@@ -44,8 +44,8 @@ class LeafVerifier final : public Part {
   using Leaf = std::pair<crdt::PartitionKey, std::size_t>;
   struct Cursor {
     Leaf leaf;
-    Bytes position;  // The rows below this key are in the sum.
-    std::uint64_t sum = 0;
+    Bytes position;  // The rows below this key are in the sums.
+    crdt::Sums sums;
   };
 
   Cursor CursorOf(Leaf leaf) const;

@@ -215,7 +215,8 @@ void PartitionLog::MarkFilled(crdt::PartitionKey key) {
 void PartitionLog::Checkpoint(std::size_t part, std::size_t parts) {
   for (std::size_t i = part; i < keys_.size(); i += parts) {
     State& state = states_[i];
-    if (state.checkpointed_at != state.changed_at) WriteCheckpoint(keys_[i], state);
+    const bool is_wanted = follower_ != nullptr && follower_->WantsCheckpoint(keys_[i]);
+    if (state.checkpointed_at != state.changed_at || is_wanted) WriteCheckpoint(keys_[i], state);
   }
 }
 

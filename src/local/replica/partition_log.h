@@ -45,6 +45,8 @@ class LogFollower {
   virtual void OnTail(crdt::PartitionKey key, ByteView storage_key) = 0;
   // A checkpoint is being written in this turn.
   virtual void OnCheckpoint(crdt::PartitionKey key, std::uint64_t digest) = 0;
+  // Whether a checkpoint is due even if no dot has been logged since the last one.
+  virtual bool WantsCheckpoint(crdt::PartitionKey key) const = 0;
 };
 
 // Why a log row points at a row that is not stored.

@@ -5,6 +5,7 @@
 #include "base/big_endian.h"
 #include "base/fail_stop.h"
 #include "crdt/row_key.h"
+#include "local/replica/log_keys.h"
 
 namespace meridian::local {
 namespace {
@@ -32,11 +33,16 @@ Bytes KeyIn(ByteView kind, crdt::PartitionKey key) {
   AppendBigEndian(bytes, key.partition.value);
   return bytes;
 }
-Bytes HeadKey(crdt::PartitionKey key) {
-  return KeyIn("snap", key);
-}
-Bytes BranchKey(crdt::PartitionKey key, std::size_t branch) {
-  return KeyIn("leaf", key) + static_cast<char>(branch);
+// How the keys of a tree's snapshot begin.
+struct SnapshotNames {
+  ByteView head;
+  ByteView branch;
+};
+constexpr SnapshotNames kLastingNames{"snap", "leaf"};
+constexpr SnapshotNames kExpiringNames{"ttls", "ttll"};
+
+Bytes BranchKey(SnapshotNames names, crdt::PartitionKey key, std::size_t branch) {
+  return KeyIn(names.branch, key) + static_cast<char>(branch);
 }
 Bytes MarkKey(crdt::PartitionKey key, std::size_t leaf) {
   Bytes bytes = KeyIn("mark", key);
@@ -45,12 +51,98 @@ Bytes MarkKey(crdt::PartitionKey key, std::size_t leaf) {
 }
 
 // Rows that cannot be read add nothing.
-std::uint64_t ShareOf(const Entry& entry) {
+crdt::Sums ShareOf(const Entry& entry) {
   const auto row = crdt::DecodeRow(entry.value);
-  return row ? crdt::SumOf(entry.key, *row) : 0;
+  return row ? crdt::SumsOf(entry.key, *row) : crdt::Sums{};
+}
+
+bool ReadSnapshot(const Turn& turn, SnapshotNames names, crdt::PartitionKey key,
+                  std::uint64_t digest, MerkleTree& tree) {
+  const auto stored = OrStop(turn.Get(Column::kTree, KeyIn(names.head, key)));
+  if (!stored) return false;
+  const auto head = DecodeVersioned<SnapshotHead>(kSnapshotVersion, *stored);
+  if (!head || head->seen.value != digest) return false;
+  bool whole = true;
+  const Bytes end = BranchKey(names, key, MerkleTree::kBranches);
+  OrStop(turn.Scan(Column::kTree, BranchKey(names, key, 0), end, [&](const Entry& entry) {
+    const auto branch = DecodeVersioned<SnapshotBranch>(kSnapshotVersion, entry.value);
+    if (!branch) return whole = false;
+    const auto first = static_cast<std::uint8_t>(entry.key.back()) * MerkleTree::kLeavesPerBranch;
+    for (std::size_t i = 0; i < branch->size(); ++i) tree.Add(first + i, (*branch)[i].value);
+    return true;
+  }));
+  return whole && tree.root() == head->root.value;
+}
+
+void WriteHead(Turn& turn, SnapshotNames names, crdt::PartitionKey key, SnapshotHead head) {
+  turn.Put(Column::kTree, KeyIn(names.head, key), EncodeVersioned(kSnapshotVersion, head));
+}
+
+// Writes the branches that have changed, and clears the set.
+void WriteBranches(Turn& turn, SnapshotNames names, crdt::PartitionKey key, const MerkleTree& tree,
+                   std::bitset<MerkleTree::kBranches>& changed) {
+  for (std::size_t branch = 0; branch < MerkleTree::kBranches; ++branch) {
+    if (!changed.test(branch)) continue;
+    SnapshotBranch leaves;
+    for (std::size_t i = 0; i < leaves.size(); ++i) {
+      leaves[i].value = tree.leaf(branch * MerkleTree::kLeavesPerBranch + i);
+    }
+    turn.Put(Column::kTree, BranchKey(names, key, branch),
+             EncodeVersioned(kSnapshotVersion, leaves));
+  }
+  changed.reset();
+}
+
+bool HasAnyEntry(const Turn& turn, Column column, ByteView from, ByteView to) {
+  bool has = false;
+  OrStop(turn.Scan(column, from, to, [&](const Entry&) {
+    has = true;
+    return false;
+  }));
+  return has;
 }
 
 }  // namespace
+
+std::uint64_t SummedTrees::root() const {
+  std::uint64_t sum = 0;
+  for (const MerkleTree* tree : trees_) sum += tree->root();
+  return sum;
+}
+
+std::uint64_t SummedTrees::branch(std::size_t branch) const {
+  std::uint64_t sum = 0;
+  for (const MerkleTree* tree : trees_) sum += tree->branches()[branch];
+  return sum;
+}
+
+std::uint64_t SummedTrees::leaf(std::size_t leaf) const {
+  std::uint64_t sum = 0;
+  for (const MerkleTree* tree : trees_) sum += tree->leaf(leaf);
+  return sum;
+}
+
+void PartitionTrees::Kept::Add(std::size_t leaf, std::uint64_t change) {
+  if (change == 0) return;
+  tree.Add(leaf, change);
+  changed.set(leaf / MerkleTree::kLeavesPerBranch);
+}
+
+crdt::Sums PartitionTrees::State::SumsAt(std::size_t leaf) const {
+  return {lasting.tree.leaf(leaf), expiring ? expiring->tree.leaf(leaf) : 0};
+}
+
+void PartitionTrees::State::Add(std::size_t leaf, crdt::Sums change) {
+  lasting.Add(leaf, change.lasting);
+  if (change.expiring == 0) return;
+  if (!expiring) expiring = std::make_unique<Kept>();
+  expiring->Add(leaf, change.expiring);
+}
+
+void PartitionTrees::State::Set(std::size_t leaf, crdt::Sums sums) {
+  const crdt::Sums now = SumsAt(leaf);
+  Add(leaf, {sums.lasting - now.lasting, sums.expiring - now.expiring});
+}
 
 PartitionTrees::State& PartitionTrees::At(crdt::PartitionKey key) {
   auto found = std::ranges::lower_bound(places_, key, {}, &Place::key);
@@ -60,22 +152,32 @@ PartitionTrees::State& PartitionTrees::At(crdt::PartitionKey key) {
   return *found->state;
 }
 
-bool PartitionTrees::LoadSnapshot(crdt::PartitionKey key, std::uint64_t digest,
-                                  State& state) const {
-  const auto stored = OrStop(turn_.Get(Column::kTree, HeadKey(key)));
-  if (!stored) return false;
-  const auto head = DecodeVersioned<SnapshotHead>(kSnapshotVersion, *stored);
-  if (!head || head->seen.value != digest) return false;
-  bool whole = true;
-  const Bytes end = BranchKey(key, MerkleTree::kBranches);
-  OrStop(turn_.Scan(Column::kTree, BranchKey(key, 0), end, [&](const Entry& entry) {
-    const auto branch = DecodeVersioned<SnapshotBranch>(kSnapshotVersion, entry.value);
-    if (!branch) return whole = false;
-    const auto first = static_cast<std::uint8_t>(entry.key.back()) * MerkleTree::kLeavesPerBranch;
-    for (std::size_t i = 0; i < branch->size(); ++i) state.tree.Add(first + i, (*branch)[i].value);
-    return true;
-  }));
-  return whole && state.tree.root() == head->root.value;
+const PartitionTrees::State* PartitionTrees::Find(crdt::PartitionKey key) const {
+  const auto found = std::ranges::lower_bound(places_, key, {}, &Place::key);
+  return found == places_.end() || found->key != key ? nullptr : found->state.get();
+}
+
+std::size_t PartitionTrees::LeafOfRow(ByteView storage_key) const {
+  const Token token{ReadBigEndian<std::uint64_t>(storage_key.substr(2))};
+  return crdt::LeafOf(token, ring_.topology().partition_bits);
+}
+
+// Every stored version with a TTL has a note of its expiry, so without notes the tree is empty.
+void PartitionTrees::LoadExpiring(crdt::PartitionKey key, std::uint64_t digest, State& state) {
+  auto kept = std::make_unique<Kept>();
+  state.has_ttl_snapshot = ReadSnapshot(turn_, kExpiringNames, key, digest, kept->tree);
+  if (state.has_ttl_snapshot) {
+    if (kept->tree.root() != 0) state.expiring = std::move(kept);
+    return;
+  }
+  const Bytes last_note = ExpiryKey(key, {UINT64_MAX, {}});
+  const bool has_notes = HasAnyEntry(turn_, Column::kDead, ExpiryKey(key, {}), last_note);
+  if (has_notes) uncounted_[key] = {};
+  if (has_notes || HasAnyEntry(turn_, Column::kTree, BranchKey(kExpiringNames, key, 0),
+                               BranchKey(kExpiringNames, key, kBranches))) {
+    state.expiring = std::make_unique<Kept>();
+    state.expiring->changed.set();
+  }
 }
 
 void PartitionTrees::LoadMarks(crdt::PartitionKey key, State& state) const {
@@ -89,11 +191,12 @@ void PartitionTrees::LoadMarks(crdt::PartitionKey key, State& state) const {
 bool PartitionTrees::OnCheckpointRead(crdt::PartitionKey key, std::uint64_t digest) {
   State& state = At(key);
   LoadMarks(key, state);
-  if (LoadSnapshot(key, digest, state)) {
+  LoadExpiring(key, digest, state);
+  if (ReadSnapshot(turn_, kLastingNames, key, digest, state.lasting.tree)) {
     state.dirty = state.marked;
     return true;
   }
-  state.tree = {};
+  state.lasting.tree = {};
   state.dirty.set();
   return false;
 }
@@ -104,8 +207,7 @@ void PartitionTrees::OnTail(crdt::PartitionKey key, ByteView storage_key) {
     state.dirty.set();
     return;
   }
-  const Token token{ReadBigEndian<std::uint64_t>(storage_key.substr(2))};
-  state.dirty.set(crdt::LeafOf(token, ring_.topology().partition_bits));
+  state.dirty.set(LeafOfRow(storage_key));
 }
 
 void PartitionTrees::FinishLoad() {
@@ -124,13 +226,13 @@ void PartitionTrees::FinishLoad() {
 void PartitionTrees::RecountDirty(crdt::PartitionKey key, State& state) {
   for (std::size_t leaf = 0; leaf < MerkleTree::kLeaves; ++leaf) {
     if (!state.dirty.test(leaf)) continue;
-    std::uint64_t sum = 0;
+    crdt::Sums sums;
     VisitLeaf(key, leaf, [&](const Entry& entry) {
-      sum += ShareOf(entry);
+      sums += ShareOf(entry);
       ++recounted_rows_;
     });
-    state.tree.Set(leaf, sum);
-    state.changed.set(leaf / MerkleTree::kLeavesPerBranch);
+    if (uncounted_.contains(key)) sums.expiring = 0;
+    state.Set(leaf, sums);
   }
 }
 
@@ -138,30 +240,97 @@ void PartitionTrees::RecountDirty(crdt::PartitionKey key, State& state) {
 // audit to find.
 void PartitionTrees::RecountAll(crdt::PartitionKey key, State& state) {
   const unsigned bits = ring_.topology().partition_bits;
-  MerkleTree counted;
+  std::vector<crdt::Sums> counted(MerkleTree::kLeaves);
   OrStop(turn_.Scan(Column::kData, crdt::LeafBegin(key, 0, bits),
                     crdt::LeafBegin(key, MerkleTree::kLeaves, bits), [&](const Entry& entry) {
-                      const Token token{ReadBigEndian<std::uint64_t>(entry.key.substr(2))};
-                      counted.Add(crdt::LeafOf(token, bits), ShareOf(entry));
+                      counted[LeafOfRow(entry.key)] += ShareOf(entry);
                       ++recounted_rows_;
                       return true;
                     }));
+  const bool was_uncounted = uncounted_.erase(key) != 0;
   for (std::size_t leaf = 0; leaf < MerkleTree::kLeaves; ++leaf) {
-    if (state.dirty.test(leaf)) state.tree.Set(leaf, counted.leaf(leaf));
+    if (state.dirty.test(leaf)) {
+      state.Set(leaf, counted[leaf]);
+    } else if (was_uncounted) {
+      state.Add(leaf, {0, counted[leaf].expiring});
+    }
   }
-  state.changed.set();
+  state.lasting.changed.set();
+}
+
+void PartitionTrees::Count(std::size_t rows_max, std::size_t bytes_max) {
+  const unsigned bits = ring_.topology().partition_bits;
+  std::size_t rows = 0;
+  std::size_t bytes = 0;
+  for (bool has_room = true; has_room && !uncounted_.empty();) {
+    const auto first = uncounted_.begin();
+    State& state = At(first->first);
+    const Bytes from = std::max(first->second, crdt::LeafBegin(first->first, 0, bits));
+    const Bytes end = crdt::LeafBegin(first->first, MerkleTree::kLeaves, bits);
+    OrStop(turn_.Scan(Column::kData, from, end, [&](const Entry& entry) {
+      if (rows >= rows_max || bytes >= bytes_max) {
+        first->second = entry.key;
+        return has_room = false;
+      }
+      ++rows;
+      bytes += entry.key.size() + entry.value.size();
+      state.Add(LeafOfRow(entry.key), {0, ShareOf(entry).expiring});
+      return true;
+    }));
+    if (!has_room) return;
+    uncounted_.erase(first);
+    has_room = ++rows < rows_max;  // An empty partition costs a seek.
+  }
 }
 
 void PartitionTrees::Change(crdt::PartitionKey key, Token token, ByteView storage_key,
                             const crdt::Row& before, const crdt::Row& after, bool logged) {
-  const std::uint64_t change = crdt::SumChange(storage_key, before, after);
-  if (change == 0) return;
+  Apply(key, token, storage_key, crdt::SumChange(storage_key, before, after), logged);
+}
+
+void PartitionTrees::Apply(crdt::PartitionKey key, Token token, ByteView storage_key,
+                           crdt::Sums change, bool logged) {
+  if (change == crdt::Sums{}) return;
   State& state = At(key);
   const std::size_t leaf = crdt::LeafOf(token, ring_.topology().partition_bits);
-  for (const Watcher& watcher : watchers_) watcher(key, leaf, storage_key, change);
-  state.tree.Add(leaf, change);
-  state.changed.set(leaf / MerkleTree::kLeavesPerBranch);
-  if (!logged) Mark(key, leaf);
+  for (const SumsWatcher& watcher : watchers_) watcher(key, leaf, storage_key, change);
+  if (change.expiring != 0) {
+    const auto counted_to = uncounted_.find(key);
+    if (counted_to != uncounted_.end() && storage_key >= counted_to->second) change.expiring = 0;
+  }
+  state.Add(leaf, change);
+  if (!logged && (change.lasting != 0 || state.has_ttl_snapshot)) Mark(key, leaf);
+}
+
+void PartitionTrees::Repair(crdt::PartitionKey key, Token token, ByteView storage_key,
+                            const crdt::Row& before, const crdt::Row& after) {
+  const std::size_t leaf = LeafOfRow(storage_key);
+  const crdt::Sums on_disk = Recount(key, leaf);
+  const crdt::Sums in_trees = At(key).SumsAt(leaf);
+  crdt::Sums change = crdt::SumChange(storage_key, before, after);
+  if (on_disk.lasting != in_trees.lasting) change.lasting = 0;
+  if (on_disk.expiring != in_trees.expiring && !uncounted_.contains(key)) change.expiring = 0;
+  Apply(key, token, storage_key, change, false);
+  Mark(key, leaf);
+}
+
+void PartitionTrees::NoteErased(crdt::PartitionKey key, ByteView storage_key,
+                                const crdt::Version& version) {
+  if (!version.value) return;
+  At(key).erasures.Add(LeafOfRow(storage_key), version.expires_ms,
+                       crdt::PrintOf(storage_key, version));
+}
+
+void PartitionTrees::ForgetOldErasures(std::uint64_t now_ms) {
+  for (const Place& place : places_) place.state->erasures.Forget(now_ms);
+}
+
+void PartitionTrees::Watch(
+    std::function<void(crdt::PartitionKey, std::size_t, ByteView, std::uint64_t)> watcher) {
+  WatchSums([watcher = std::move(watcher)](crdt::PartitionKey key, std::size_t leaf,
+                                           ByteView storage_key, crdt::Sums change) {
+    watcher(key, leaf, storage_key, change.lasting);
+  });
 }
 
 void PartitionTrees::Mark(crdt::PartitionKey key, std::size_t leaf) {
@@ -171,38 +340,62 @@ void PartitionTrees::Mark(crdt::PartitionKey key, std::size_t leaf) {
   turn_.Put(Column::kTree, MarkKey(key, leaf), {});
 }
 
+bool PartitionTrees::KeepsTtlSnapshot(crdt::PartitionKey key, const State& state) const {
+  return state.has_ttl_snapshot || (MayCoverTtl() && !uncounted_.contains(key));
+}
+
+// Neither erasing an expired version nor counting logs a dot.
+bool PartitionTrees::WantsCheckpoint(crdt::PartitionKey key) const {
+  const State* const state = Find(key);
+  return state != nullptr && state->expiring && state->expiring->changed.any() &&
+         KeepsTtlSnapshot(key, *state);
+}
+
 void PartitionTrees::OnCheckpoint(crdt::PartitionKey key, std::uint64_t digest) {
   State& state = At(key);
-  for (std::size_t branch = 0; branch < kBranches; ++branch) {
-    if (!state.changed.test(branch)) continue;
-    SnapshotBranch leaves;
-    for (std::size_t i = 0; i < leaves.size(); ++i) {
-      leaves[i].value = state.tree.leaf(branch * MerkleTree::kLeavesPerBranch + i);
-    }
-    turn_.Put(Column::kTree, BranchKey(key, branch), EncodeVersioned(kSnapshotVersion, leaves));
+  WriteBranches(turn_, kLastingNames, key, state.lasting.tree, state.lasting.changed);
+  WriteHead(turn_, kLastingNames, key, {{state.lasting.tree.root()}, {digest}});
+  if (KeepsTtlSnapshot(key, state)) {
+    Kept* const kept = state.expiring.get();
+    if (kept != nullptr) WriteBranches(turn_, kExpiringNames, key, kept->tree, kept->changed);
+    WriteHead(turn_, kExpiringNames, key, {{kept == nullptr ? 0 : kept->tree.root()}, {digest}});
+    state.has_ttl_snapshot = true;
   }
-  turn_.Put(Column::kTree, HeadKey(key),
-            EncodeVersioned(kSnapshotVersion, SnapshotHead{{state.tree.root()}, {digest}}));
   for (std::size_t leaf = 0; leaf < MerkleTree::kLeaves; ++leaf) {
     if (state.marked.test(leaf)) turn_.Erase(Column::kTree, MarkKey(key, leaf));
   }
-  state.changed.reset();
   state.marked.reset();
 }
 
-const MerkleTree* PartitionTrees::Find(crdt::PartitionKey key) const {
-  const auto found = std::ranges::lower_bound(places_, key, {}, &Place::key);
-  return found == places_.end() || found->key != key ? nullptr : &found->state->tree;
+SummedTrees PartitionTrees::Compared(crdt::PartitionKey key, crdt::TtlScope scope) const {
+  std::vector<const MerkleTree*> trees;
+  if (const State* const state = Find(key)) {
+    trees.push_back(&state->lasting.tree);
+    if (scope.IsOn() && state->expiring) trees.push_back(&state->expiring->tree);
+    state->erasures.AppendTo(trees, scope);
+  }
+  return SummedTrees(std::move(trees));
 }
 
 std::uint64_t PartitionTrees::RootOf(crdt::PartitionKey key) const {
-  const MerkleTree* tree = Find(key);
-  return tree == nullptr ? 0 : tree->root();
+  const State* const state = Find(key);
+  return state == nullptr ? 0 : state->lasting.tree.root();
 }
 
 std::uint64_t PartitionTrees::LeafOf(crdt::PartitionKey key, std::size_t leaf) const {
-  const MerkleTree* tree = Find(key);
-  return tree == nullptr ? 0 : tree->leaf(leaf);
+  const State* const state = Find(key);
+  return state == nullptr ? 0 : state->lasting.tree.leaf(leaf);
+}
+
+bool PartitionTrees::LeafMatches(crdt::PartitionKey key, std::size_t leaf, crdt::Sums sums) const {
+  const State* const state = Find(key);
+  const crdt::Sums kept = state == nullptr ? crdt::Sums{} : state->SumsAt(leaf);
+  return CoversTtl() ? sums == kept : sums.lasting == kept.lasting;
+}
+
+bool PartitionTrees::RootMatches(crdt::PartitionKey key, crdt::Sums sums) const {
+  const std::uint64_t both = Compared(key, crdt::TtlScope::StoredOnly()).root();
+  return sums.lasting == RootOf(key) && (!CoversTtl() || sums.lasting + sums.expiring == both);
 }
 
 void PartitionTrees::VisitLeaf(crdt::PartitionKey key, std::size_t leaf,
@@ -215,23 +408,23 @@ void PartitionTrees::VisitLeaf(crdt::PartitionKey key, std::size_t leaf,
                     }));
 }
 
-std::uint64_t PartitionTrees::Recount(crdt::PartitionKey key, std::size_t leaf) const {
-  std::uint64_t sum = 0;
-  VisitLeaf(key, leaf, [&](const Entry& entry) { sum += ShareOf(entry); });
-  return sum;
+crdt::Sums PartitionTrees::Recount(crdt::PartitionKey key, std::size_t leaf) const {
+  crdt::Sums sums;
+  VisitLeaf(key, leaf, [&](const Entry& entry) { sums += ShareOf(entry); });
+  return sums;
 }
 
-void PartitionTrees::Adopt(crdt::PartitionKey key, std::size_t leaf, std::uint64_t sum) {
+void PartitionTrees::Adopt(crdt::PartitionKey key, std::size_t leaf, crdt::Sums sums) {
   State& state = At(key);
-  state.tree.Set(leaf, sum);
-  state.changed.set(leaf / MerkleTree::kLeavesPerBranch);
+  if (uncounted_.contains(key)) sums.expiring = state.SumsAt(leaf).expiring;
+  state.Set(leaf, sums);
   state.adopted.set(leaf);
   Mark(key, leaf);
 }
 
 bool PartitionTrees::IsAdopted(crdt::PartitionKey key, std::size_t leaf) const {
-  const auto found = std::ranges::lower_bound(places_, key, {}, &Place::key);
-  return found != places_.end() && found->key == key && found->state->adopted.test(leaf);
+  const State* const state = Find(key);
+  return state != nullptr && state->adopted.test(leaf);
 }
 
 // Marks of this turn are not on disk yet, and after a restart only the disk knows of any.
@@ -250,9 +443,12 @@ void PartitionTrees::EraseMarks(crdt::PartitionKey key) {
 void PartitionTrees::Drop(crdt::PartitionKey key) {
   EraseMarks(key);
   std::erase_if(places_, [&](const Place& place) { return place.key == key; });
-  turn_.Erase(Column::kTree, HeadKey(key));
-  for (std::size_t branch = 0; branch < kBranches; ++branch) {
-    turn_.Erase(Column::kTree, BranchKey(key, branch));
+  uncounted_.erase(key);
+  for (const SnapshotNames names : {kLastingNames, kExpiringNames}) {
+    turn_.Erase(Column::kTree, KeyIn(names.head, key));
+    for (std::size_t branch = 0; branch < kBranches; ++branch) {
+      turn_.Erase(Column::kTree, BranchKey(names, key, branch));
+    }
   }
 }
 

@@ -4,12 +4,17 @@
 //     tree   "snap" | placement (2) | partition (2)               -> version | root | seen digest
 //            "leaf" | placement (2) | partition (2) | branch (1)  -> version | its 32 leaves
 //            "mark" | placement (2) | partition (2) | leaf (2)    -> nothing: recount this leaf
+//            "ttls" and "ttll": as "snap" and "leaf", for the tree of versions with a TTL
 //
 // A snapshot is written in the batch of its partition's seen checkpoint, branches that changed
 // only. What changed since then is named by the log's tail, so a write costs no write here: at the
 // start the leaves of those rows are recounted from disk. The rare change of a row that logs no dot
 // marks its leaf. A snapshot that is missing, of another checkpoint or damaged: the partition is
 // recounted.
+//
+// The tree of versions with a TTL has snapshots only from format 3 on, because release 8fd20b4
+// would not keep them up to date. Where a start finds such versions and no snapshot of them, a
+// cursor counts them once format 3 is in force. Until it has ended, that tree proves nothing.
 
 #pragma once
 
@@ -17,14 +22,29 @@
 #include <bitset>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <vector>
 
 #include "base/turn.h"
 #include "crdt/merkle_tree.h"
 #include "local/replica/partition_log.h"
+#include "local/replica/recent_erasures.h"
 
 namespace meridian::local {
+
+// The sum of several trees. It is valid until one of them changes.
+class SummedTrees {
+ public:
+  explicit SummedTrees(std::vector<const crdt::MerkleTree*> trees) : trees_(std::move(trees)) {}
+
+  std::uint64_t root() const;
+  std::uint64_t branch(std::size_t branch) const;
+  std::uint64_t leaf(std::size_t leaf) const;
+
+ private:
+  std::vector<const crdt::MerkleTree*> trees_;
+};
 
 class PartitionTrees final : public LogFollower {
  public:
@@ -34,25 +54,47 @@ class PartitionTrees final : public LogFollower {
   bool OnCheckpointRead(crdt::PartitionKey key, std::uint64_t digest) override;
   void OnTail(crdt::PartitionKey key, ByteView storage_key) override;
   void OnCheckpoint(crdt::PartitionKey key, std::uint64_t digest) override;
+  bool WantsCheckpoint(crdt::PartitionKey key) const override;
   // After the log has loaded: recounts what may have changed.
   void FinishLoad();
 
   // A row is being changed in this turn. `logged`: a dot was logged for it in the same batch.
   void Change(crdt::PartitionKey key, Token token, ByteView storage_key, const crdt::Row& before,
               const crdt::Row& after, bool logged);
-  // Told of every change of a row's share of its leaf, before the tree has it.
-  using Watcher = std::function<void(crdt::PartitionKey, std::size_t leaf, ByteView storage_key,
-                                     std::uint64_t change)>;
-  void Watch(Watcher watcher) { watchers_.push_back(std::move(watcher)); }
+  // A row is being repaired in this turn. A tree that disagrees with the disk has what the disk
+  // should have, and stays as it is.
+  void Repair(crdt::PartitionKey key, Token token, ByteView storage_key, const crdt::Row& before,
+              const crdt::Row& after);
+  // The version is being erased because it has expired.
+  void NoteErased(crdt::PartitionKey key, ByteView storage_key, const crdt::Version& version);
+  void ForgetOldErasures(std::uint64_t now_ms);
 
-  // Null: no row of it was ever stored.
-  const crdt::MerkleTree* Find(crdt::PartitionKey key) const;
+  // Told of every change of a row's share of its leaf, before the trees have it.
+  using SumsWatcher =
+      std::function<void(crdt::PartitionKey, std::size_t leaf, ByteView storage_key, crdt::Sums)>;
+  void WatchSums(SumsWatcher watcher) { watchers_.push_back(std::move(watcher)); }
+  // The same for the tree of lasting versions alone.
+  void Watch(std::function<void(crdt::PartitionKey, std::size_t, ByteView, std::uint64_t)> watcher);
+
+  // Whether format 3 is in force, and the versions with a TTL of all partitions have been counted.
+  bool CoversTtl() const { return MayCoverTtl() && uncounted_.empty(); }
+  bool IsCounting() const { return MayCoverTtl() && !uncounted_.empty(); }
+  // Goes on with that count for about so many rows or bytes.
+  void Count(std::size_t rows_max, std::size_t bytes_max);
+
+  // What a comparison of this scope compares.
+  SummedTrees Compared(crdt::PartitionKey key, crdt::TtlScope scope) const;
+  // Of the lasting versions.
   std::uint64_t RootOf(crdt::PartitionKey key) const;
   std::uint64_t LeafOf(crdt::PartitionKey key, std::size_t leaf) const;
+  // Whether rows with these sums are what the trees have for the leaf, or for the whole partition.
+  // Versions with a TTL are checked only if CoversTtl().
+  bool LeafMatches(crdt::PartitionKey key, std::size_t leaf, crdt::Sums sums) const;
+  bool RootMatches(crdt::PartitionKey key, crdt::Sums sums) const;
   // What the leaf's rows on disk add up to, this turn's included.
-  std::uint64_t Recount(crdt::PartitionKey key, std::size_t leaf) const;
+  crdt::Sums Recount(crdt::PartitionKey key, std::size_t leaf) const;
   // What is on disk is right, as far as this region can tell.
-  void Adopt(crdt::PartitionKey key, std::size_t leaf, std::uint64_t sum);
+  void Adopt(crdt::PartitionKey key, std::size_t leaf, crdt::Sums sums);
   // Whether that was done since the start: another region may know better.
   bool IsAdopted(crdt::PartitionKey key, std::size_t leaf) const;
   // The leaf's rows change behind this tree's back: recount it at the next start.
@@ -64,12 +106,24 @@ class PartitionTrees final : public LogFollower {
 
  private:
   static constexpr std::size_t kBranches = crdt::MerkleTree::kBranches;
-  struct State {
+  struct Kept {
     std::bitset<kBranches> changed;  // since the snapshot
     crdt::MerkleTree tree;
+
+    void Add(std::size_t leaf, std::uint64_t change);
+  };
+  struct State {
+    Kept lasting;
+    std::unique_ptr<Kept> expiring;  // It is null until it is needed.
+    bool has_ttl_snapshot = false;
+    RecentErasures erasures;
     std::bitset<crdt::MerkleTree::kLeaves> dirty;   // while loading: not to be trusted
     std::bitset<crdt::MerkleTree::kLeaves> marked;  // marks on disk
     std::bitset<crdt::MerkleTree::kLeaves> adopted;
+
+    crdt::Sums SumsAt(std::size_t leaf) const;
+    void Add(std::size_t leaf, crdt::Sums change);
+    void Set(std::size_t leaf, crdt::Sums sums);
   };
   // Beside each other, where nodes of a map that big would each be far away: every put looks one
   // up.
@@ -77,8 +131,14 @@ class PartitionTrees final : public LogFollower {
     crdt::PartitionKey key;
     std::unique_ptr<State> state;
   };
-  State& At(crdt::PartitionKey key);  // made when it is not there
-  bool LoadSnapshot(crdt::PartitionKey key, std::uint64_t digest, State& state) const;
+  State& At(crdt::PartitionKey key);                // made when it is not there
+  const State* Find(crdt::PartitionKey key) const;  // Null: no row of it was ever stored.
+  bool MayCoverTtl() const { return ring_.format() > kOldestFormat; }
+  std::size_t LeafOfRow(ByteView storage_key) const;
+  void Apply(crdt::PartitionKey key, Token token, ByteView storage_key, crdt::Sums change,
+             bool logged);
+  void LoadExpiring(crdt::PartitionKey key, std::uint64_t digest, State& state);
+  bool KeepsTtlSnapshot(crdt::PartitionKey key, const State& state) const;
   void LoadMarks(crdt::PartitionKey key, State& state) const;
   void EraseMarks(crdt::PartitionKey key);
   void VisitLeaf(crdt::PartitionKey key, std::size_t leaf,
@@ -89,7 +149,10 @@ class PartitionTrees final : public LogFollower {
   const topology::Ring& ring_;
   Turn& turn_;
   std::vector<Place> places_;  // ascending keys
-  std::vector<Watcher> watchers_;
+  // Of these partitions, only the rows below the storage key are in the tree of versions with a
+  // TTL.
+  std::map<crdt::PartitionKey, Bytes> uncounted_;
+  std::vector<SumsWatcher> watchers_;
   std::uint64_t recounted_rows_ = 0;
 };
 

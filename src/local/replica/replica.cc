@@ -73,19 +73,13 @@ bool Replica::Restore(const crdt::RowUpdate& update, std::uint64_t expected, boo
   };
   if (std::ranges::any_of(update.row.versions, was_replaced)) return false;
   const crdt::Row row = anew ? update.row : Mended(*stored, update.row);
-  const std::size_t leaf = crdt::LeafOf(token, ring_.topology().partition_bits);
-  // A tree that disagrees with the disk has what the disk should have.
-  const bool tree_is_right = trees_.Recount(key, leaf) != trees_.LeafOf(key, leaf);
   RecordAll(key, {update.key, row, update.listed}, storage_key);
   for (const crdt::Version& version : row.versions) {
     log_.LogAgain(key, version.dot, storage_key);
     NoteExpiry(key, version, storage_key);
   }
   log_.DoubtOverwritten(key);  // it may show again what it did not show
-  if (!tree_is_right) {
-    trees_.Change(key, token, storage_key, stored ? *stored : crdt::Row{}, row, false);
-  }
-  trees_.Mark(key, leaf);
+  trees_.Repair(key, token, storage_key, stored ? *stored : crdt::Row{}, row);
   if (on_change_) on_change_(storage_key);
   const std::uint64_t hash = crdt::RowHash(storage_key, token);
   cache_.Store(hash, storage_key, row);

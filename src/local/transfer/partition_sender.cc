@@ -108,8 +108,9 @@ bool PartitionSender::HasLostRows(crdt::PartitionKey key, const Bytes& after,
   const std::size_t end = to.empty() ? crdt::MerkleTree::kLeaves : leaf_behind(to);
   for (std::size_t leaf = crdt::ParseStorageKey(after) ? leaf_behind(after) : 0; leaf < end;
        ++leaf) {
-    const std::uint64_t sum = replica_.trees().LeafOf(key, leaf);
-    if (sum != 0 && replica_.trees().Recount(key, leaf) != sum) return true;
+    const PartitionTrees& trees = replica_.trees();
+    const bool is_empty = trees.LeafMatches(key, leaf, {});
+    if (!is_empty && !trees.LeafMatches(key, leaf, trees.Recount(key, leaf))) return true;
   }
   return false;
 }

@@ -51,21 +51,35 @@ void AuditRegion(SimCluster& cluster, RegionId region) {
 }
 
 // A live row that the region shares with another one; nothing when there is none.
-std::optional<Bytes> AnySharedRow(SimCluster& cluster, RegionId region, Random& random) {
+std::optional<Bytes> AnySharedRow(SimCluster& cluster, RegionId region, bool with_ttl,
+                                  Random& random) {
   std::vector<Bytes> rows;
   const SimStorage& disk = cluster.at(NodesOf(cluster, region).front()).disk();
   OrStop(disk.Scan(Column::kData, {}, {}, [&](const Entry& entry) {
     const crdt::RowKey key = OrStop(crdt::ParseStorageKey(entry.key));
     const crdt::Row row = OrStop(crdt::DecodeRow(entry.value));
-    // What expires is in no Merkle tree (docs/adr/0023-collection.md).
-    const bool is_live = std::ranges::any_of(row.versions, [](const crdt::Version& version) {
-      return version.value && version.expires_ms == 0;
+    // What may expire during the check need not be repaired.
+    const bool is_live = std::ranges::any_of(row.versions, [&](const crdt::Version& version) {
+      const auto far_ms = static_cast<std::uint64_t>(version.stamp.milliseconds()) + kLongTtlMs / 2;
+      return version.value && (with_ttl ? version.expires_ms > far_ms : version.expires_ms == 0);
     });
     if (is_live && cluster.ring(region).LeavesRegion(key.placement)) rows.emplace_back(entry.key);
     return true;
   }));
   if (rows.empty()) return std::nullopt;
   return rows[random.Below(rows.size())];
+}
+
+// Not every run has values with a TTL that outlive it.
+void PutLongLived(SimCluster& cluster, RegionId region) {
+  for (int i = 0; i < 4; ++i) {
+    const api::Put put{{"last", "rots-" + std::to_string(i), {}}, "login", {}, kLongTtlMs};
+    cluster.Ask(NodesOf(cluster, region).front(), put, [](const api::ClientAnswer&) {});
+  }
+  const Instant until = cluster.queue().now() + kComparisonPatience;
+  do {
+    cluster.RunFor(std::chrono::seconds(1));
+  } while (DifferenceOfReplicas(cluster) && cluster.queue().now() < until);
 }
 
 Bytes WithOtherValues(const Bytes& stored) {
@@ -116,6 +130,8 @@ void CheckRegionsAreEqual(SimCluster& cluster, Violations& violations) {
         violations.Add("the comparison of " + pair + " does not end");
       } else if (!compared->first.complete) {
         violations.Add("the comparison of " + pair + " leaves something out");
+      } else if (!compared->first.ttl_values && cluster.ring(region.id).format() > kOldestFormat) {
+        violations.Add("the comparison of " + pair + " leaves values with a TTL out");
       } else if (compared->first.rows_differing != 0 || compared->first.left_to_ring != 0) {
         violations.Add("the audit says that " + pair + " differ");
       }
@@ -126,7 +142,9 @@ void CheckRegionsAreEqual(SimCluster& cluster, Violations& violations) {
 void CheckRotIsMended(SimCluster& cluster, Random random, Violations& violations) {
   const auto& regions = cluster.topology().regions;
   const topology::Region& region = regions[random.Below(regions.size())];
-  const auto row = AnySharedRow(cluster, region.id, random);
+  const bool with_ttl = random.OneIn(2) && cluster.ring(region.id).format() > kOldestFormat;
+  if (with_ttl) PutLongLived(cluster, region.id);
+  const auto row = AnySharedRow(cluster, region.id, with_ttl, random);
   if (!row) return;
   const bool erases = random.OneIn(2);
   for (const ProcessId node : NodesOf(cluster, region.id)) {

@@ -2,6 +2,8 @@
 
 #include <string>
 
+#include "sim/checkers/region_checker.h"
+
 namespace meridian::sim {
 
 void ExpiryPlan::Start() {
@@ -21,6 +23,8 @@ void ExpiryPlan::Race() {
   const auto ignore = [](const api::ClientAnswer&) {};
   cluster_.Delay(value, cluster_.now() + milliseconds(random_.Between(3000, 12'000)));
   cluster_.Ask(loser, api::Put{on, value, {}}, ignore);
+  const api::OnKey login{"last", "login-" + std::to_string(races_ % 4), {}};
+  cluster_.Ask(winner, api::Put{login, "login of " + on.key, {}, kLongTtlMs}, ignore);
   const api::Put put{on, "winner of " + on.key, {}, random_.Between(100, 1500)};
   cluster_.queue().After(milliseconds(random_.Between(5, 300)),
                          [this, winner, put, ignore] { cluster_.Ask(winner, put, ignore); });

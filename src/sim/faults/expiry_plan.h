@@ -5,7 +5,8 @@
 //     meanwhile the network drops rows of that key from the first region, for some seconds
 //
 // Everything else gets through, as on a link with a backlog, so collection goes on. The twin
-// checker judges the outcome.
+// checker judges the outcome. Each race also writes a value whose TTL outlasts the run, so that the
+// audits have such values to compare through all faults.
 
 #pragma once
 

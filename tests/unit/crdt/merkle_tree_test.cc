@@ -67,7 +67,7 @@ TEST(MerkleTreeTest, AChangeIsNewMinusOld) {
   const Row gone = RowOf({kGone});
   for (const Row* before : {&none, &one, &two, &gone}) {
     for (const Row* after : {&none, &one, &two, &gone}) {
-      EXPECT_EQ(SumChange("k", *before, *after), SumOf("k", *after) - SumOf("k", *before));
+      EXPECT_EQ(SumChange("k", *before, *after).lasting, SumOf("k", *after) - SumOf("k", *before));
     }
   }
 }
@@ -97,12 +97,23 @@ TEST(MerkleTreeTest, TombstonesDoNotCount) {
   EXPECT_EQ(SumOf("k", RowOf({kGone})), 0U);
 }
 
-TEST(MerkleTreeTest, WhatExpiresDoesNotCount) {
+TEST(MerkleTreeTest, WhatExpiresCountsInATreeOfItsOwn) {
   Version session = kMilk;
   session.expires_ms = 5000;
+  const std::uint64_t lasting = PrintOf("k", kMilk);
+  const std::uint64_t expiring = PrintOf("k", session);
   EXPECT_EQ(SumOf("k", RowOf({session})), 0U);
-  EXPECT_EQ(SumChange("k", RowOf({session}), RowOf({kMilk})), SumOf("k", RowOf({kMilk})));
-  EXPECT_EQ(SumChange("k", RowOf({kMilk}), RowOf({session})), 0 - SumOf("k", RowOf({kMilk})));
+  EXPECT_EQ(SumsOf("k", RowOf({session})), (Sums{0, expiring}));
+  EXPECT_EQ(SumChange("k", RowOf({session}), RowOf({kMilk})), (Sums{lasting, 0 - expiring}));
+  EXPECT_EQ(SumChange("k", RowOf({kMilk}), RowOf({session})), (Sums{0 - lasting, expiring}));
+}
+
+TEST(MerkleTreeTest, OnlyAScopeThatIsOnTakesBytes) {
+  EXPECT_EQ(Encode(TtlScope{}), "");
+  EXPECT_EQ(Encode(TtlScope{0x0102}), Bytes("\2\1\0\0\0\0\0\0", 8));
+  EXPECT_FALSE(Decode<TtlScope>("").value().IsOn());
+  EXPECT_EQ(Decode<TtlScope>(Encode(TtlScope{7})).value().erased_from_ms, 7U);
+  EXPECT_FALSE(Decode<TtlScope>(Bytes(8, '\0')));
 }
 
 }  // namespace

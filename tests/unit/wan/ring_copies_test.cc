@@ -34,7 +34,7 @@ TEST_F(RingCopiesTest, WhoAnswersForARootSpeaksForThePartition) {
   const NodeId first = copies.SpeakerOf(partition);
   both.cut = {Node(first.value)};
   std::vector<local::PartitionRoot> roots;
-  copies.ReadRoots(both.now, {partition}, [&](Moment, auto told) { roots = std::move(told); });
+  copies.ReadRoots(both.now, {partition}, {}, [&](Moment, auto told) { roots = told.roots; });
   both.Carry();
   EXPECT_TRUE(roots.empty());
   Wait(2s);
@@ -51,10 +51,10 @@ TEST_F(RingCopiesTest, WhoWasSilentIsLeftOutForAWhile) {
     EXPECT_EQ(answers.size(), 2U);
   };
   const std::vector<local::LeafPage> pages{{{partition, TwoRegions::LeafOf(milk)}, {}}};
-  copies.List(both.now, pages, count);
+  copies.List(both.now, pages, {}, count);
   both.Carry();
   Wait(10s);
-  copies.List(both.now, pages, count);
+  copies.List(both.now, pages, {}, count);
   both.Carry();
   EXPECT_EQ(told, 2) << "nobody waits for it again";
 }
@@ -80,7 +80,7 @@ TEST_F(RingCopiesTest, ARowIsMendedWhenAQuorumHasIt) {
 
 TEST_F(RingCopiesTest, EverybodyIsCalledWhenTheRingIsAnotherOne) {
   bool called = false;
-  copies.ReadRoots(both.now, {partition}, [&](Moment, const auto&) { called = true; });
+  copies.ReadRoots(both.now, {partition}, {}, [&](Moment, const auto&) { called = true; });
   copies.Forget(both.now);
   EXPECT_TRUE(called);
   EXPECT_EQ(copies.NextDeadline(), kNever);

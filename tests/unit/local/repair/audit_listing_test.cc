@@ -59,11 +59,11 @@ TEST_F(AuditListingTest, AWrongSumIsTakenFromTheRows) {
   PartitionTrees& trees = ring.node(2).local.replica.trees();
   const crdt::PartitionKey partition = ring.node(2).local.PartitionOf(key);
   const std::size_t leaf = crdt::LeafOf(key.token(), 2);
-  trees.Adopt(partition, leaf, 42);
+  trees.Adopt(partition, leaf, {42, 0});
   ring.node(2).local.Sync();
   ring.Audit(2, true);
   EXPECT_EQ(ring.Found(AuditCause::kTree), 1U);
-  EXPECT_EQ(trees.LeafOf(partition, leaf), trees.Recount(partition, leaf));
+  EXPECT_EQ(trees.LeafOf(partition, leaf), trees.Recount(partition, leaf).lasting);
 }
 
 TEST_F(AuditListingTest, ALeafOfManyRowsIsListedInPages) {

@@ -173,5 +173,18 @@ TEST_F(AuditVerdictTest, ACopyBelowAnothersFloorMendsNobody) {
   EXPECT_EQ(findings[0].source, std::nullopt);
 }
 
+TEST_F(AuditVerdictTest, AValueWithATtlIsLostUntilItExpiresForItsHolderOrForWhoLacksIt) {
+  const RowPrint login = PrintOf({{kOne, {7}, true, 5000}});
+  const auto verdict = [&](std::uint64_t first, std::uint64_t second, std::uint64_t lacking) {
+    return Judge({{{1}, &login, &all_seen, false, nullptr, first},
+                  {{2}, &login, &all_seen, false, nullptr, second},
+                  {{3}, nullptr, &all_seen, false, nullptr, lacking}});
+  };
+  ExpectOne(verdict(4999, 4999, 4999), 3, AuditCause::kMissingRow, 1);
+  ExpectOne(verdict(9000, 4999, 4999), 3, AuditCause::kMissingRow, 1);
+  EXPECT_THAT(verdict(4999, 4999, 5000), IsEmpty());
+  EXPECT_THAT(verdict(5000, 5000, 4999), IsEmpty());
+}
+
 }  // namespace
 }  // namespace meridian::local

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "crdt/element.h"
 #include "support/local_node.h"
 
 namespace meridian::local {
@@ -56,6 +57,20 @@ TEST_F(LeafListTest, APrintHasNoValueButTellsValuesApart) {
   EXPECT_NE(one.versions[0].print.value, two.versions[0].print.value);
   EXPECT_NE(one.digest.value, two.digest.value);
   EXPECT_FALSE(PrintOfRow(name, "garbage").readable);
+}
+
+TEST(PrintOfRowTest, AValueWithATtlIsLiveOnlyOnRequestAndALifeIsNeverErasable) {
+  const Bytes row =
+      crdt::EncodeRow(crdt::Updated({}, {{kA, 1}, {1}, "token", {}, {}, false, 5000}));
+  crdt::RowKey key = KeyOf("login");
+  const VersionPrint unasked = PrintOfRow(crdt::StorageKey(key), row).versions.at(0);
+  EXPECT_EQ(Encode(unasked), Encode(unasked.dot) + Encode(unasked.print) + Encode(false));
+  const VersionPrint asked = PrintOfRow(crdt::StorageKey(key), row, true).versions.at(0);
+  EXPECT_TRUE(asked.live && asked.IsErasable(5000) && !asked.IsErasable(4999));
+  EXPECT_EQ(Decode<VersionPrint>(Encode(asked)).value(), asked);
+  key.element = crdt::LifeElement(crdt::Kind::kSet);
+  const VersionPrint life = PrintOfRow(crdt::StorageKey(key), row, true).versions.at(0);
+  EXPECT_TRUE(life.live && !life.IsErasable(UINT64_MAX));
 }
 
 }  // namespace

@@ -16,7 +16,7 @@ void ExpectExact(LocalNode& node) {
   const PartitionTrees& trees = node.replica.trees();
   for (const crdt::PartitionKey key : node.replica.log().partitions()) {
     for (std::size_t leaf = 0; leaf < MerkleTree::kLeaves; ++leaf) {
-      ASSERT_EQ(trees.LeafOf(key, leaf), trees.Recount(key, leaf)) << leaf;
+      ASSERT_EQ(trees.LeafOf(key, leaf), trees.Recount(key, leaf).lasting) << leaf;
     }
   }
 }
@@ -150,7 +150,98 @@ TEST(PartitionTreesTest, ARowAlteredBehindTheNodesBackDeviatesFromItsTree) {
   const std::size_t leaf = crdt::LeafOf(key.token(), again.ring.topology().partition_bits);
   const PartitionTrees& trees = again.replica.trees();
   EXPECT_NE(trees.LeafOf(again.PartitionOf(key), leaf),
-            trees.Recount(again.PartitionOf(key), leaf));
+            trees.Recount(again.PartitionOf(key), leaf).lasting);
+}
+
+void RaiseFormat(LocalNode& node) {
+  const topology::View first = topology::FirstView(node.ring.topology(), {});
+  node.ring.Adopt(topology::ViewWithFormat(first, kNewestFormat));
+}
+
+void PutWithTtl(LocalNode& node, int number, std::uint64_t sequence) {
+  const crdt::RowKey key = KeyOf("login" + std::to_string(number));
+  const crdt::Change change{{kB, sequence}, {sequence << 16}, "token", {}, {}, true, 5000};
+  ASSERT_TRUE(node.replica.Apply({key, crdt::Updated(node.Read(key), change), {}}));
+}
+
+void EraseAsExpired(LocalNode& node, int number) {
+  const crdt::RowKey key = KeyOf("login" + std::to_string(number));
+  const crdt::Row row = node.Read(key);
+  node.replica.Hide(crdt::StorageKey(key), row, {row.context, {}});
+}
+
+void ExpectExactWithTtl(LocalNode& node) {
+  const PartitionTrees& trees = node.replica.trees();
+  ASSERT_TRUE(trees.CoversTtl());
+  for (const crdt::PartitionKey key : node.replica.log().partitions()) {
+    crdt::Sums all;
+    for (std::size_t leaf = 0; leaf < MerkleTree::kLeaves; ++leaf) {
+      const crdt::Sums sums = trees.Recount(key, leaf);
+      ASSERT_TRUE(trees.LeafMatches(key, leaf, sums)) << leaf;
+      all += sums;
+    }
+    EXPECT_TRUE(trees.RootMatches(key, all));
+    EXPECT_FALSE(trees.RootMatches(key, {all.lasting, all.expiring + 1}));
+  }
+}
+
+TEST(PartitionTreesTest, AtFormat2ValuesWithATtlLeaveTheStoredTreesAsTheyWere) {
+  LocalNode node(1);
+  for (int i = 0; i < 50; ++i) PutWithTtl(node, i, static_cast<std::uint64_t>(i) + 1);
+  node.replica.log().Checkpoint();
+  EraseAsExpired(node, 3);
+  node.Sync();
+  EXPECT_FALSE(node.replica.trees().CoversTtl());
+  EXPECT_EQ(node.replica.trees().RootOf(node.PartitionOf(KeyOf("login1"))), 0U);
+  EXPECT_TRUE(node.disk.Scan(Column::kTree, {}, {}, [](const Entry& entry) {
+    EXPECT_TRUE(entry.key.starts_with("snap") || entry.key.starts_with("leaf"));
+    return true;
+  }));
+}
+
+TEST(PartitionTreesTest, AfterAnUpgradeValuesWithATtlAreCountedInStepsAndUnderWrites) {
+  LocalNode old(1);
+  std::uint64_t sequence = 0;
+  for (int i = 0; i < 300; ++i) PutWithTtl(old, i, ++sequence);
+  old.replica.log().Checkpoint();
+  old.Sync();
+  LocalNode node(1, old.disk);
+  PartitionTrees& trees = node.replica.trees();
+  EXPECT_FALSE(trees.IsCounting());
+  RaiseFormat(node);
+  int steps = 0;
+  for (; trees.IsCounting(); ++steps) {
+    EXPECT_FALSE(trees.CoversTtl());
+    trees.Count(10, 1000);
+    PutWithTtl(node, steps * 7, ++sequence);
+    EraseAsExpired(node, steps * 5 + 1);
+    node.End();
+  }
+  EXPECT_GE(steps, 30);
+  ExpectExactWithTtl(node);
+  node.replica.log().Checkpoint();
+  node.Sync();
+  LocalNode again(1, node.disk);
+  RaiseFormat(again);
+  EXPECT_EQ(again.replica.trees().recounted_rows(), 0U);
+  ExpectExactWithTtl(again);
+}
+
+TEST(PartitionTreesTest, AnExpiredValueThatWasErasedIsOutOfTheTreeAfterACrash) {
+  LocalNode node(1);
+  RaiseFormat(node);
+  for (int i = 0; i < 50; ++i) PutWithTtl(node, i, static_cast<std::uint64_t>(i) + 1);
+  node.replica.log().Checkpoint();
+  EraseAsExpired(node, 3);
+  node.Sync();
+  LocalNode again(1, node.disk);
+  RaiseFormat(again);
+  EXPECT_EQ(again.replica.trees().recounted_rows(), 1U);
+  ExpectExactWithTtl(again);
+  // No dot was logged, and yet the next checkpoint takes the mark away.
+  node.replica.log().Checkpoint();
+  node.Sync();
+  EXPECT_EQ(LocalNode(1, node.disk).replica.trees().recounted_rows(), 0U);
 }
 
 TEST(PartitionTreesTest, NothingOfADroppedTreeStaysOnDisk) {
@@ -158,6 +249,8 @@ TEST(PartitionTreesTest, NothingOfADroppedTreeStaysOnDisk) {
   Random random(5);
   std::uint64_t sequence = 0;
   ApplySome(node, random, sequence, 200);
+  RaiseFormat(node);
+  for (int i = 0; i < 50; ++i) PutWithTtl(node, i, ++sequence);
   const crdt::PartitionKey key = node.PartitionOf(KeyOf("key1"));
   node.replica.log().Checkpoint(0, 1);
   node.replica.trees().Mark(key, 7);

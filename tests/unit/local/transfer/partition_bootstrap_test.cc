@@ -67,7 +67,7 @@ TEST_F(PartitionBootstrapTest, ACopyThatDiffersKeepsItOpen) {
   nodes.Write(kRows);
   // The tree of node 1 says something else, and node 3 is away: both others must agree.
   for (const crdt::PartitionKey key : nodes.at(1).node.replica.log().partitions()) {
-    nodes.at(1).node.replica.trees().Adopt(key, 0, 12345);
+    nodes.at(1).node.replica.trees().Adopt(key, 0, {12345, 0});
   }
   nodes.at(1).node.Sync();
   nodes.at(3).up = false;
