@@ -7,9 +7,12 @@
 
 #pragma once
 
+#include "base/format.h"
+#include "crdt/merkle_tree.h"
 #include "crdt/partition_key.h"
 #include "crdt/row_update.h"
 #include "crdt/seen_vector.h"
+#include "topology/view.h"
 
 namespace meridian::api {
 
@@ -25,6 +28,42 @@ struct BackupPage {
   template <class Archive>
   void serialize(Archive& archive) {
     archive(partition, seen, after, to, rows);
+  }
+};
+
+// What a row adds to the root that a backup records. This is its sum in a Merkle tree that covers
+// values with a TTL, whatever the format in force, so backups of all formats are checked alike.
+inline std::uint64_t RootShareOf(ByteView storage_key, const crdt::Row& row) {
+  std::uint64_t share = 0;
+  for (const crdt::Version& version : row.versions) {
+    if (version.value) share += crdt::PrintOf(storage_key, version);
+  }
+  return share;
+}
+
+struct RootedPage {
+  BackupPage page;
+  // What its rows add to the root, with the values that were left out. The node sends the last page
+  // only if the rows of all pages match its Merkle tree.
+  std::uint64_t root_share = 0;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(page, root_share);
+  }
+};
+
+// What a region is to go by while it is restored without its gateways.
+struct RestoredLayout {
+  topology::Layout layout;
+  Format format = kOldestFormat;
+  // Whether another region goes by it. Only then may it follow a view that the region has already.
+  bool is_in_force = false;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(layout, format, is_in_force);
+    codec::Require(format >= kOldestFormat && format <= kNewestFormat, "unknown format");
   }
 };
 

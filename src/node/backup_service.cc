@@ -22,25 +22,43 @@ api::ClientAnswer OutOfTurn() {
       "this does not follow what came before: the node has restarted, or another restore runs");
 }
 
+bool IsUsableBy(const api::RestoredLayout& sent, const topology::Ring& ring) {
+  const topology::Topology& given = sent.layout.topology;
+  const auto is_placed = [&](const topology::Namespace& space) {
+    return given.FindPlacement(space.placement) != nullptr;
+  };
+  const auto has_regions = [&](const topology::Placement& placement) {
+    return std::ranges::all_of(placement.replicas, [&](const auto& copies) {
+      return given.FindRegion(copies.first) != nullptr;
+    });
+  };
+  return given.system == ring.topology().system && given.epoch != Epoch{} &&
+         given.partition_bits == ring.topology().partition_bits &&
+         (sent.format == kNewestFormat || !given.UsesFormat3()) &&
+         std::ranges::all_of(given.namespaces, is_placed) &&
+         std::ranges::all_of(given.placements, has_regions) && given.DecidingRegion() != nullptr &&
+         sent.layout.IsComplete(ring.self().region);
+}
+
 }  // namespace
 
 BackupService::BackupService(const Turn& turn, local::Replica& replica)
     : turn_(turn), replica_(replica) {
-  replica_.trees().Watch(
-      [this](crdt::PartitionKey key, std::size_t, ByteView storage_key, std::uint64_t change) {
+  replica_.trees().WatchSums(
+      [this](crdt::PartitionKey key, std::size_t, ByteView storage_key, crdt::Sums change) {
         for (Reading& reading : readings_) {
           if (reading.partition == key && storage_key <= reading.last) reading.sum += change;
         }
       });
 }
 
-std::optional<std::uint64_t> BackupService::Resume(const api::ReadBackup& read) {
-  if (read.after.empty()) return 0;
+std::optional<crdt::Sums> BackupService::Resume(const api::ReadBackup& read) {
+  if (read.after.empty()) return crdt::Sums{};
   const auto at = std::ranges::find_if(readings_, [&](const Reading& reading) {
     return reading.partition == read.partition && reading.last == read.after;
   });
   if (at == readings_.end()) return std::nullopt;
-  const std::uint64_t sum = at->sum;
+  const crdt::Sums sum = at->sum;
   readings_.erase(at);
   return sum;
 }
@@ -68,12 +86,26 @@ std::optional<api::ClientAnswer> BackupService::ObjectionTo(crdt::PartitionKey p
 }
 
 api::ClientAnswer BackupService::Read(const api::ReadBackup& read) {
-  if (auto objection = ObjectionTo(read.partition)) return *objection;
-  api::BackupPage page{read.partition, replica_.log().Seen(read.partition), read.after, {}, {}};
-  if (!read.with_rows) return {.values = {Encode(page)}};
+  api::RootedPage rooted;
+  if (auto refusal = ReadInto(read, rooted)) return *refusal;
+  return {.values = {Encode(rooted.page)}};
+}
+
+api::ClientAnswer BackupService::ReadWithRoot(const api::ReadRootedBackup& read) {
+  api::RootedPage rooted;
+  if (auto refusal = ReadInto(read, rooted)) return *refusal;
+  return {.values = {Encode(rooted)}};
+}
+
+std::optional<api::ClientAnswer> BackupService::ReadInto(const api::ReadBackup& read,
+                                                         api::RootedPage& rooted) {
+  if (auto objection = ObjectionTo(read.partition)) return objection;
+  api::BackupPage& page = rooted.page;
+  page = {read.partition, replica_.log().Seen(read.partition), read.after, {}, {}};
+  if (!read.with_rows) return std::nullopt;
   if (replica_.ring().IsJoining(read.partition.placement))
     return Refused(api::Status::kUnavailable, "this region is still joining");
-  std::optional<std::uint64_t> sum = Resume(read);
+  std::optional<crdt::Sums> sum = Resume(read);
   if (!sum) {
     return Refused(api::Status::kUnavailable,
                    "this node cannot vouch for the earlier pages; read the partition again");
@@ -86,7 +118,8 @@ api::ClientAnswer BackupService::Read(const api::ReadBackup& read) {
       Column::kData, std::max(range.begin, read.after + '\0'), range.end, [&](const Entry& entry) {
         std::optional<crdt::Row> row = replica_.Decoded(entry.key, entry.value);
         if (!row) return is_readable = false;
-        *sum += crdt::SumOf(entry.key, *row);
+        *sum += crdt::SumsOf(entry.key, *row);
+        rooted.root_share += api::RootShareOf(entry.key, *row);
         for (crdt::Version& version : row->versions) {
           if (version.value && read.known.Contains(version.dot)) version.value->clear();
         }
@@ -100,24 +133,51 @@ api::ClientAnswer BackupService::Read(const api::ReadBackup& read) {
     return Refused(api::Status::kUnavailable, "a row cannot be read until the audit has mended it");
   if (!page.to.empty()) {
     Suspend({read.partition, page.to, *sum});
-  } else if (*sum != replica_.trees().RootOf(read.partition)) {
+  } else if (!replica_.trees().RootMatches(read.partition, *sum)) {
     return Refused(
         api::Status::kUnavailable,
         "the rows of partition " + std::to_string(read.partition.partition.value) +
             " on this disk do not match its Merkle tree; run `meridian audit --rebuild`");
   }
-  return {.values = {Encode(page)}};
+  return std::nullopt;
+}
+
+std::optional<api::ClientAnswer> BackupService::Gather(const api::RestoreBackup& piece,
+                                                       Bytes& whole) {
+  if (piece.offset == 0) pieces_.clear();
+  if (piece.offset != pieces_.size() || piece.offset > kRestoredPageBytesMax) return OutOfTurn();
+  pieces_ += piece.piece;
+  if (!piece.is_last) return api::ClientAnswer{.values = {{}}};
+  whole = std::exchange(pieces_, {});
+  if (HashOf(whole) != piece.checksum) return OutOfTurn();
+  return std::nullopt;
 }
 
 api::ClientAnswer BackupService::Restore(const api::RestoreBackup& restore) {
-  if (restore.offset == 0) pieces_.clear();
-  if (restore.offset != pieces_.size() || restore.offset > kRestoredPageBytesMax)
-    return OutOfTurn();
-  pieces_ += restore.piece;
-  if (!restore.is_last) return {.values = {{}}};
-  const Bytes whole = std::exchange(pieces_, {});
+  Bytes whole;
+  if (auto answer = Gather(restore, whole)) return *answer;
   Result<api::BackupPage> page = Decode<api::BackupPage>(whole);
-  return page && HashOf(whole) == restore.checksum ? Take(std::move(*page)) : OutOfTurn();
+  return page ? Take(std::move(*page)) : OutOfTurn();
+}
+
+api::ClientAnswer BackupService::TakeLayout(Moment now, const api::RestoreLayout& restore,
+                                            local::ViewChange& view_change) {
+  Bytes whole;
+  if (auto answer = Gather(restore, whole)) return *answer;
+  Result<api::RestoredLayout> sent = Decode<api::RestoredLayout>(whole);
+  const topology::Ring& ring = replica_.ring();
+  if (!sent || !IsUsableBy(*sent, ring))
+    return Refused(api::Status::kBadRequest, "this is no layout of this node's system and region");
+  if (ring.IsKnown()) {
+    if (sent->is_in_force) view_change.OnLayout(now, {std::move(sent->layout)});
+    return {.values = {{}}};
+  }
+  // It does not join, for it is filled from the backup, and there may be no other region.
+  topology::View first = topology::FirstViewOfComer(std::move(sent->layout));
+  first.joining.clear();
+  first.format = sent->format;
+  if (view_change.BeginWith(now, std::move(first))) return {.values = {{}}};
+  return Refused(api::Status::kUnavailable, "not all nodes of the region are up and empty");
 }
 
 api::ClientAnswer BackupService::Take(api::BackupPage page) {

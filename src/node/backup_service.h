@@ -9,6 +9,9 @@
 // The rows of all pages are summed, and the last page is refused unless the sum is the root of the
 // partition's Merkle tree. A change to a row that was already sent is added to the sum, so the
 // comparison is exact under load. A page that continues no known reading is refused too.
+//
+// Empty nodes that start after epoch 1 have no view, and wait for a gateway to bring one. A restore
+// runs without gateways, so it brings the layout itself (TakeLayout).
 
 #pragma once
 
@@ -17,6 +20,7 @@
 #include "api/answer.h"
 #include "api/backup.h"
 #include "api/command.h"
+#include "local/membership/view_change.h"
 #include "local/part.h"
 #include "local/transfer/fill_pass.h"
 
@@ -27,9 +31,13 @@ class BackupService final : public local::Part {
   // Both outlive this.
   BackupService(const Turn& turn, local::Replica& replica);
 
-  // The answers of both must wait until all that is written is durable.
+  // All of these answers must wait until all that is written is durable.
   api::ClientAnswer Read(const api::ReadBackup& read);
+  api::ClientAnswer ReadWithRoot(const api::ReadRootedBackup& read);
   api::ClientAnswer Restore(const api::RestoreBackup& restore);
+  // A view may have been adopted when this returns.
+  api::ClientAnswer TakeLayout(Moment now, const api::RestoreLayout& restore,
+                               local::ViewChange& view_change);
 
   void FollowView(Moment) override { pass_.reset(); }
 
@@ -37,12 +45,16 @@ class BackupService final : public local::Part {
   // A backup that is between two pages of a partition.
   struct Reading {
     crdt::PartitionKey partition;
-    Bytes last;             // The storage key of the last row that was sent.
-    std::uint64_t sum = 0;  // What the rows up to `last` add to the tree.
+    Bytes last;      // The storage key of the last row that was sent.
+    crdt::Sums sum;  // What the rows up to `last` add to the trees.
   };
 
+  // Fills the page in, or returns why it cannot.
+  std::optional<api::ClientAnswer> ReadInto(const api::ReadBackup& read, api::RootedPage& rooted);
   // Returns the sum of the pages before this one, and forgets their reading.
-  std::optional<std::uint64_t> Resume(const api::ReadBackup& read);
+  std::optional<crdt::Sums> Resume(const api::ReadBackup& read);
+  // Adds a piece. Returns the answer, unless all pieces have come and are in `whole`.
+  std::optional<api::ClientAnswer> Gather(const api::RestoreBackup& piece, Bytes& whole);
   void Suspend(Reading reading);
   std::optional<api::ClientAnswer> ObjectionTo(crdt::PartitionKey partition) const;
   api::ClientAnswer Take(api::BackupPage page);

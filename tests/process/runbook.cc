@@ -41,11 +41,16 @@ const std::vector<std::string>& Runbook::Sections() {
   return kSections;
 }
 
-Runbook::Runbook(const std::string& name) {
-  std::ifstream file(std::string(MERIDIAN_SOURCE_DIR) + "/docs/runbooks/" + name + ".md");
-  EXPECT_TRUE(file) << name;
-  for (std::string line; std::getline(file, line);) Read(line);
+Runbook::Runbook(const std::string& name) : Runbook(OfManual("runbooks/" + name)) {
   EXPECT_EQ(titles(), Sections());
+}
+
+Runbook Runbook::OfManual(const std::string& name) {
+  std::ifstream file(std::string(MERIDIAN_SOURCE_DIR) + "/docs/" + name + ".md");
+  EXPECT_TRUE(file) << name;
+  Runbook page;
+  for (std::string line; std::getline(file, line);) page.Read(line);
+  return page;
 }
 
 void Runbook::Read(const std::string& line) {

@@ -22,6 +22,8 @@ class Runbook {
   static const std::vector<std::string>& Sections();
 
   explicit Runbook(const std::string& name);
+  // Another page of the manual, such as "backup", whose sections are its own.
+  static Runbook OfManual(const std::string& name);
 
   // A failure of the running test for each command that does not do as the page says.
   void Run(const Cluster& cluster, const std::string& section) const;
@@ -39,6 +41,7 @@ class Runbook {
     std::string title;
     std::vector<Command> commands;
   };
+  Runbook() = default;
   void Read(const std::string& line);
   static void RunOne(const Cluster& cluster, const Command& command);
 

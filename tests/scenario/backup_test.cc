@@ -6,6 +6,7 @@
 #include "base/fail_stop.h"
 #include "base/hash.h"
 #include "sim/scenario.h"
+#include "support/fourth_region.h"
 
 namespace meridian::sim {
 namespace {
@@ -144,6 +145,29 @@ TEST_F(WholeBackupTest, WritesBetweenThePagesOfTwoBackupsAreNoDamage) {
   EXPECT_EQ(ReadOn(kWest, other).status, Status::kOk);
 }
 
+TEST_F(WholeBackupTest, ThePagesAddUpToTheRootAlsoWithoutTheirValues) {
+  s.Ask(kWest, api::Put{{"default", "login"}, "brief", {}, 3'600'000});
+  s.RunFor(seconds(1));
+  std::uint64_t of_rows = 0;
+  const auto root_with = [&](const crdt::SeenVector& known) {
+    api::ReadRootedBackup read{{{{1}, {0}}, true, {}, known}};
+    std::uint64_t root = 0;
+    do {
+      const auto rooted = Decode<api::RootedPage>(s.Ask(kWest, read).values.at(0)).value();
+      root += rooted.root_share;
+      for (const crdt::RowUpdate& one : rooted.page.rows)
+        of_rows += known.empty() ? api::RootShareOf(StorageKey(one.key), one.row) : 0;
+      read.after = rooted.page.to;
+    } while (!read.after.empty());
+    return root;
+  };
+  const std::uint64_t root = root_with({});
+  EXPECT_EQ(root, of_rows);
+  EXPECT_EQ(root_with(Decode<api::BackupPage>(Save()).value().seen), root);
+  s.Ask(kWest, api::Put{{"default", "other login"}, "brief", {}, 3'600'000});
+  EXPECT_NE(root_with({}), root) << "values with a TTL count";
+}
+
 TEST_F(WholeBackupTest, AfterARestartThePartitionIsReadFromItsBeginning) {
   const Bytes after = EndOfPage(PageAt(kWest, {}));
   s.Crash(kWest);
@@ -151,6 +175,112 @@ TEST_F(WholeBackupTest, AfterARestartThePartitionIsReadFromItsBeginning) {
   s.RunFor(seconds(5));
   EXPECT_THAT(PageAt(kWest, after).message, testing::HasSubstr("read the partition again"));
   EXPECT_EQ(ReadOn(kWest).status, Status::kOk);
+}
+
+// The fourth region's processes start with the file of epoch 2, so empty disks wait for a view.
+class LaterEpochBackupTest : public FourthRegion {
+ protected:
+  void SetUp() override {
+    Fill(kKeys);
+    Join();
+    ASSERT_TRUE(BecomesComplete(kComer));
+    ASSERT_EQ(s.RunUntilQuiet(), "");
+  }
+  // Each partition is one page.
+  std::vector<Bytes> Save(std::uint16_t region) {
+    std::vector<Bytes> pages;
+    for (std::uint16_t partition = 0; partition < 16; ++partition) {
+      pages.push_back(
+          s.Ask(Scenario::Node(region, 1), api::ReadBackup{{{1}, {partition}}}).values.at(0));
+    }
+    return pages;
+  }
+  void Destroy(std::uint16_t region) {
+    s.Crash(Scenario::Gateway(region));
+    for (const auto act : {&Scenario::Crash, &Scenario::LoseDisk}) {
+      for (std::uint32_t node = 1; node <= 3; ++node) (s.*act)(Scenario::Node(region, node));
+    }
+  }
+  void StartNodes(std::uint16_t region, std::uint32_t first = 1, std::uint32_t last = 3) {
+    for (std::uint32_t node = first; node <= last; ++node) s.Restart(Scenario::Node(region, node));
+    s.RunFor(seconds(3));
+  }
+  Status Hand(ProcessId node, const topology::Topology& topology, bool is_in_force = true) {
+    const Bytes bytes = Encode(
+        api::RestoredLayout{topology::FirstView(topology, {}).layout, kNewestFormat, is_in_force});
+    const Status status = s.Ask(node, api::RestoreLayout{{HashOf(bytes), 0, bytes, true}}).status;
+    s.RunFor(seconds(3));
+    return status;
+  }
+  void Restore(std::uint16_t region, const std::vector<Bytes>& pages) {
+    for (std::uint32_t node = 1; node <= 3; ++node) {
+      for (const Bytes& page : pages) {
+        const api::ClientAnswer answer =
+            s.Ask(Scenario::Node(region, node), api::RestoreBackup{HashOf(page), 0, page, true});
+        ASSERT_EQ(answer.status, Status::kOk) << answer.message;
+      }
+    }
+  }
+  void ExpectKeysIn(std::uint16_t region, int first = 0) {
+    for (int i = first; i < kKeys; ++i) {
+      EXPECT_THAT(s.Get(Scenario::Node(region, 2), Key(i)).values,
+                  ElementsAre("v" + std::to_string(i)))
+          << "region " << region;
+    }
+  }
+
+  static constexpr int kKeys = 24;
+  static constexpr ProcessId kFirst{kComer, Role::kNode, 1};
+};
+
+TEST_F(LaterEpochBackupTest, EmptyNodesAreHandedOneFirstViewAndServeTheBackupWithoutAGateway) {
+  const std::vector<Bytes> backup = Save(4);
+  Destroy(4);
+  s.Put(Scenario::Node(1, 1), "since", "new");
+  StartNodes(4, 1, 2);
+  EXPECT_EQ(Hand(kFirst, four), Status::kUnavailable) << "the third may have a view";
+  StartNodes(4, 3, 3);
+  EXPECT_EQ(Hand(Scenario::Node(4, 2), four), Status::kUnavailable) << "only the first may";
+  topology::Topology other = four;
+  other.system = "another";
+  EXPECT_EQ(Hand(kFirst, other), Status::kBadRequest);
+  ASSERT_EQ(Hand(kFirst, four), Status::kOk);
+  other = four;
+  other.epoch = {3};
+  Hand(kFirst, other, false);
+  EXPECT_EQ(s.cluster().ring(kComer).topology().epoch, Epoch{2}) << "a file changes no view";
+  EXPECT_EQ(s.cluster().ring(kComer).format(), kNewestFormat);
+
+  Restore(4, backup);
+  ExpectKeysIn(4);
+  s.Restart(Scenario::Gateway(4));
+  EXPECT_EQ(s.RunUntilQuiet(), "");
+  EXPECT_THAT(s.Get(kFirst, "since").values, ElementsAre("new"));
+}
+
+TEST_F(LaterEpochBackupTest, BackupsOfTwoAgesBringAllRegionsBackFromNothing) {
+  const std::vector<Bytes> older = Save(1);
+  s.Delete(kFirst, Key(0));
+  s.Put(Scenario::Node(2, 1), "between", "new");
+  s.RunFor(seconds(40));
+  ASSERT_FALSE(s.Stored(kFirst, Key(0)));
+  const std::vector<Bytes> newer = Save(4);
+  for (std::uint16_t region = 1; region <= 4; ++region) Destroy(region);
+  for (std::uint16_t region = 1; region <= 4; ++region) StartNodes(region);
+
+  ASSERT_EQ(Hand(kFirst, four, false), Status::kOk);
+  Restore(4, newer);
+  ASSERT_EQ(Hand(Scenario::Node(1, 1), four), Status::kOk);
+  EXPECT_EQ(s.cluster().ring({1}).topology().epoch, Epoch{2}) << "it began with the first file";
+  Restore(1, older);
+  for (std::uint16_t region = 1; region <= 4; ++region) s.Restart(Scenario::Gateway(region));
+  s.RunFor(seconds(30));
+  EXPECT_EQ(s.RunUntilQuiet(), "");
+  for (std::uint16_t region = 1; region <= 4; ++region) {
+    ExpectKeysIn(region, 1);
+    EXPECT_EQ(s.Get(Scenario::Node(region, 1), Key(0)).status, Status::kNotFound);
+    EXPECT_THAT(s.Get(Scenario::Node(region, 1), "between").values, ElementsAre("new"));
+  }
 }
 
 }  // namespace

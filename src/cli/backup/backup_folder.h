@@ -6,10 +6,15 @@
 // A manifest names the files of all backups that it builds on, each with its checksum, and has one
 // itself. It is written last, so a backup that was interrupted is none. One partition at a time is
 // in memory.
+//
+// Beside each manifest lies a `description`, with the topology and the Merkle roots. It is a file
+// of its own so that release 8fd20b4 can read the backups of a system that is not finalized. Those
+// of a finalized system have a manifest of version 2, which is refused without its description.
 
 #pragma once
 
 #include <map>
+#include <optional>
 
 #include "api/backup.h"
 #include "base/result.h"
@@ -20,6 +25,11 @@ namespace meridian::cli {
 struct PartitionCopy {
   crdt::SeenVector seen;
   std::map<Bytes, crdt::Row> rows;  // by storage key
+  // As the node that sent the rows had it. Nodes of release 8fd20b4 tell none.
+  std::optional<std::uint64_t> root = {};
+
+  // Also true without a root.
+  bool MatchesRoot() const;
 };
 
 struct BackupFile {
@@ -34,6 +44,17 @@ struct BackupFile {
   }
 };
 
+struct BackupDescription {
+  topology::Topology topology;  // What the region went by when the last row had been read.
+  Format format = kOldestFormat;
+  std::map<crdt::PartitionKey, std::uint64_t> roots;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(topology, format, roots);
+  }
+};
+
 struct Manifest {
   std::uint64_t number = 0;
   std::string system;
@@ -41,7 +62,9 @@ struct Manifest {
   std::uint32_t partitions = 0;
   std::uint64_t began_ms = 0;     // it has all that the region had acknowledged by then
   std::vector<BackupFile> files;  // oldest first
+  std::optional<BackupDescription> description = {};  // Nothing if release 8fd20b4 made it.
 
+  // Those that have a file or a root, ascending.
   std::vector<crdt::PartitionKey> Partitions() const;
   template <class Archive>
   void serialize(Archive& archive) {
@@ -55,11 +78,12 @@ class BackupFolder {
 
   // Of those that are complete, ascending.
   std::vector<std::uint64_t> Numbers() const;
-  // Errors name the file that is missing or damaged.
+  // Errors name the file that is missing or damaged, or the partition that differs from its root.
   Result<Manifest> Open(std::uint64_t number) const;
   Result<PartitionCopy> Read(const Manifest& manifest, crdt::PartitionKey partition) const;
 
-  // Writes in what `now` differs from `before`, and adds that to the manifest. Returns its bytes.
+  // Both require a manifest with a description. Add writes in what `now` differs from `before`,
+  // adds that and its root to the manifest, and returns the bytes written.
   Result<std::uint64_t> Add(Manifest& manifest, crdt::PartitionKey partition,
                             const PartitionCopy& before, const PartitionCopy& now) const;
   Result<Done> Complete(const Manifest& manifest) const;
@@ -67,6 +91,7 @@ class BackupFolder {
  private:
   std::string PathOf(const BackupFile& file) const;
   std::string ManifestOf(std::uint64_t number) const;
+  std::string DescriptionOf(std::uint64_t number) const;
 
   std::string path_;
 };

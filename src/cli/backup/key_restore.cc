@@ -1,5 +1,7 @@
 #include "cli/backup/key_restore.h"
 
+#include <algorithm>
+
 #include "base/fail_stop.h"
 #include "crdt/types/fold.h"
 #include "crdt/types/life.h"
@@ -9,6 +11,8 @@
 namespace meridian::cli {
 namespace {
 
+constexpr std::int64_t kRestoredStepMax = std::int64_t{1} << 53;  // What one increment may add.
+
 using CallCommands = std::vector<client::CallCommand>;
 
 // A value, a member, a field or a counter, as the backup shows it now.
@@ -16,10 +20,22 @@ struct Saved {
   api::OnKey on;
   bool is_counter = false;
   std::vector<Bytes> values{};
-  std::uint64_t expires_in_ms = 0;
-  std::uint64_t whole_ends_in_ms = 0;  // its set, map or counter
+  std::vector<std::uint64_t> expires_in_ms{};  // of each value
+  std::uint64_t whole_ends_in_ms = 0;          // its set, map or counter
   crdt::CounterSum sum{};
 };
+
+// Siblings expire each at its own time. Of equal values the longest-lived counts.
+std::uint64_t LifeLeftOf(const Bytes& value, const crdt::Type& type, const crdt::Row& row,
+                         std::uint64_t now_ms) {
+  std::uint64_t last_ms = now_ms;
+  for (const crdt::Version& version : row.versions) {
+    if (version.value != value || !crdt::Shows(type, row, version, now_ms)) continue;
+    if (version.expires_ms == 0) return 0;
+    last_ms = std::max(last_ms, version.expires_ms);
+  }
+  return last_ms - now_ms;
+}
 
 std::vector<Saved> SavedIn(const Session& session, const topology::Namespace& space,
                            const PartitionCopy& copy) {
@@ -37,14 +53,16 @@ std::vector<Saved> SavedIn(const Session& session, const topology::Namespace& sp
         space.name, key.key, {}, key.element.substr(0, key.element.size() - name->owner.size())};
     const bool goes_on = !all.empty() && all.back().is_counter && all.back().on.key == on.key &&
                          all.back().on.element == on.element;
-    if (!goes_on) all.push_back({on, name->IsCell(), {}, 0, life.LeftAt(now_ms)});
+    if (!goes_on) all.push_back({on, name->IsCell(), {}, {}, life.LeftAt(now_ms)});
     if (name->IsCell()) {
       all.back().sum.Add(name->owner, row, life.HorizonAt(now_ms));
       continue;
     }
     const crdt::Type type = crdt::TypeOf(space.policy, key.element);
-    all.back().values = crdt::ValuesOf(type, WithoutEnded(row, life.HorizonAt(now_ms)), now_ms);
-    all.back().expires_in_ms = crdt::ExpiresInMs(type, row, now_ms);
+    const crdt::Row shown = WithoutEnded(row, life.HorizonAt(now_ms));
+    all.back().values = crdt::ValuesOf(type, shown, now_ms);
+    for (const Bytes& value : all.back().values)
+      all.back().expires_in_ms.push_back(LifeLeftOf(value, type, shown, now_ms));
   }
   for (Saved& saved : all) {
     if (const auto sum = saved.sum.Value()) saved.values = {std::to_string(*sum)};
@@ -57,11 +75,26 @@ void AddWritesOf(const Saved& saved, const api::ClientAnswer& present, CallComma
   if (saved.is_counter) {
     const crdt::Cell difference{0, *saved.sum.Value(), 0,
                                 present.values.empty() ? 0 : std::stoll(present.values[0])};
-    writes.emplace_back(api::Increment{saved.on, difference.Value()});
+    std::int64_t left = difference.Value();
+    do {
+      const std::int64_t step = std::clamp(left, -kRestoredStepMax, kRestoredStepMax);
+      writes.emplace_back(api::Increment{saved.on, step});
+      left -= step;
+    } while (left != 0);
     return;
   }
-  for (const Bytes& value : saved.values)
-    writes.emplace_back(api::Put{saved.on, value, present.context, saved.expires_in_ms});
+  for (std::size_t i = 0; i < saved.values.size(); ++i)
+    writes.emplace_back(
+        api::Put{saved.on, saved.values[i], present.context, saved.expires_in_ms[i]});
+}
+
+// Whether it is to be written. Counts it either way.
+bool IsToBeWritten(const Saved& saved, const api::ClientAnswer& present, KeyRules rules,
+                   KeysRestored& figures) {
+  if (std::ranges::is_permutation(present.values, saved.values)) return ++figures.equal, false;
+  if (present.values.empty() && !rules.fills) return ++figures.left_deleted, false;
+  if (!present.values.empty() && !rules.overwrites) return ++figures.left_different, false;
+  return ++figures.written, true;
 }
 
 Result<std::vector<api::ClientAnswer>> AllOrFailure(std::vector<api::ClientAnswer> answers) {
@@ -73,9 +106,9 @@ Result<std::vector<api::ClientAnswer>> AllOrFailure(std::vector<api::ClientAnswe
 
 }  // namespace
 
-Result<Done> RestoreKeys(const Session& session, const topology::Namespace& space,
-                         const PartitionCopy& copy, bool undeletes, KeysRestored& figures) {
-  const std::vector<Saved> all = SavedIn(session, space, copy);
+Result<Done> RestoreKeys(const Session& session, const api::NamespaceMatch& space,
+                         const PartitionCopy& copy, KeyRules rules, KeysRestored& figures) {
+  const std::vector<Saved> all = SavedIn(session, space.saved, copy);
   CallCommands reads, writes, ends;
   for (const Saved& saved : all) {
     reads.push_back(saved.is_counter ? api::KeyCommand(api::GetCounter{saved.on})
@@ -84,16 +117,12 @@ Result<Done> RestoreKeys(const Session& session, const topology::Namespace& spac
   const auto present = AllOrFailure(session.client->DoAll(reads, session.call.timeout));
   if (!present) return present.failure();
   for (std::size_t i = 0; i < all.size(); ++i) {
-    const bool is_equal = std::ranges::is_permutation((*present)[i].values, all[i].values);
-    const bool is_deleted = (*present)[i].values.empty();
-    if (is_equal || (is_deleted && !undeletes)) {
-      ++(is_equal ? figures.equal : figures.left_deleted);
-      continue;
-    }
-    ++figures.written;
+    if (!IsToBeWritten(all[i], (*present)[i], rules, figures)) continue;
+    if (all[i].values.size() > 1 && space.target.policy == crdt::Policy::kLww)
+      ++figures.lost_siblings;
     AddWritesOf(all[i], (*present)[i], writes);
-    if (!is_deleted || all[i].whole_ends_in_ms == 0) continue;
-    ends.emplace_back(api::Expire{{space.name, all[i].on.key},
+    if (!(*present)[i].values.empty() || all[i].whole_ends_in_ms == 0) continue;
+    ends.emplace_back(api::Expire{{space.target.name, all[i].on.key},
                                   all[i].whole_ends_in_ms,
                                   api::EndRule::kIfNone,
                                   crdt::KindOf(all[i].on.element),

@@ -8,20 +8,28 @@
 
 #pragma once
 
+#include "api/restore_plan.h"
 #include "cli/backup/backup_folder.h"
 #include "cli/data/session.h"
 
 namespace meridian::cli {
 
+struct KeyRules {
+  bool fills = false;       // What is absent now is written.
+  bool overwrites = false;  // What has another value now is written.
+};
+
 struct KeysRestored {
   std::uint64_t written = 0;  // values, members, fields and counters
   std::uint64_t equal = 0;
   std::uint64_t left_deleted = 0;
-  bool may_have_written = false;  // This is also set when the restore fails.
+  std::uint64_t left_different = 0;
+  std::uint64_t lost_siblings = 0;  // Written, but under a policy that keeps one value.
+  bool may_have_written = false;    // This is also set when the restore fails.
 };
 
-// Of the session's key, or of all in `space` if it has none. Adds to `figures`.
-Result<Done> RestoreKeys(const Session& session, const topology::Namespace& space,
-                         const PartitionCopy& copy, bool undeletes, KeysRestored& figures);
+// Of the session's key, or of all in the namespace if it has none. Adds to `figures`.
+Result<Done> RestoreKeys(const Session& session, const api::NamespaceMatch& space,
+                         const PartitionCopy& copy, KeyRules rules, KeysRestored& figures);
 
 }  // namespace meridian::cli

@@ -2,23 +2,11 @@
 
 #include "base/fail_stop.h"
 #include "base/hash.h"
+#include "cli/backup/patience.h"
 #include "cli/connect.h"
-#include "io/loop/clocks.h"
-#include "io/process/this_process.h"
 
 namespace meridian::cli {
 namespace {
-
-// kInvalidArgument is not tried again.
-template <class Try>
-auto Patiently(Try once) {
-  const Instant until = io::Now().monotonic + std::chrono::seconds(30);
-  for (;; io::SleepFor(std::chrono::milliseconds(100))) {
-    auto result = once();
-    if (result || result.error().code == ErrorCode::kInvalidArgument || io::Now().monotonic > until)
-      return result;
-  }
-}
 
 // False when a value that was left out is not in `before`.
 bool AddKnownValues(crdt::RowUpdate& update, const crdt::SeenVector& known,
@@ -69,6 +57,18 @@ Result<api::BackupPage> RegionCopies::PageOf(Peer& peer, const api::ReadBackup& 
   return Decode<api::BackupPage>(*answer);
 }
 
+Result<api::RootedPage> RegionCopies::RootedPageOf(Peer& peer, const api::ReadBackup& read) {
+  if (peer.tells_roots) {
+    const Result<Bytes> answer = Ask(peer, api::ReadRootedBackup{read});
+    if (answer) return Decode<api::RootedPage>(*answer);
+    if (answer.error().code != ErrorCode::kInvalidArgument) return answer.failure();
+    peer.tells_roots = false;
+  }
+  Result<api::BackupPage> page = PageOf(peer, read);
+  if (!page) return page.failure();
+  return api::RootedPage{std::move(*page), 0};
+}
+
 Result<RegionCopies::Primaries> RegionCopies::FindPrimaries(crdt::PartitionKey partition) {
   Primaries found;
   for (Peer& peer : peers_) {
@@ -90,21 +90,29 @@ Result<RegionCopies::Primaries> RegionCopies::FindPrimaries(crdt::PartitionKey p
 Result<PartitionCopy> RegionCopies::FetchFrom(Peer& peer, api::ReadBackup read,
                                               const crdt::SeenVector& least,
                                               const PartitionCopy& before) {
+  const auto with_all_values = [&] {
+    return FetchFrom(peer, {read.partition, true, {}, {}}, least, before);
+  };
   PartitionCopy copy{least, {}};
+  std::uint64_t root = 0;
   do {
-    Result<api::BackupPage> page = PageOf(peer, read);
-    if (!page) return page.failure();
-    if (!page->seen.Covers(copy.seen))
+    Result<api::RootedPage> rooted = RootedPageOf(peer, read);
+    if (!rooted) return rooted.failure();
+    api::BackupPage& page = rooted->page;
+    if (!page.seen.Covers(copy.seen))
       return Fail(ErrorCode::kIo, peer.name + " is behind its peers");
-    if (read.after.empty()) copy.seen = page->seen;
-    for (crdt::RowUpdate& one : page->rows) {
-      if (!AddKnownValues(one, read.known, before))
-        return FetchFrom(peer, {read.partition, true, {}, {}}, least, before);
+    if (read.after.empty()) copy.seen = page.seen;
+    for (crdt::RowUpdate& one : page.rows) {
+      if (!AddKnownValues(one, read.known, before)) return with_all_values();
       copy.rows.emplace(StorageKey(one.key), std::move(one.row));
     }
-    read.after = page->to;
+    root += rooted->root_share;
+    read.after = page.to;
   } while (!read.after.empty());
-  return copy;
+  if (peer.tells_roots) copy.root = root;
+  if (copy.MatchesRoot()) return copy;
+  if (!read.known.empty()) return with_all_values();
+  return Fail(ErrorCode::kIo, "the rows that " + peer.name + " sent do not match its Merkle root");
 }
 
 Result<PartitionCopy> RegionCopies::Fetch(crdt::PartitionKey partition,
@@ -113,7 +121,7 @@ Result<PartitionCopy> RegionCopies::Fetch(crdt::PartitionKey partition,
   return Patiently([&]() -> Result<PartitionCopy> {
     const Result<Primaries> primaries = FindPrimaries(partition);
     if (!primaries) return primaries.failure();
-    if (primaries->seen == before.seen) return before;
+    if (primaries->seen == before.seen && before.root) return before;
     least = least.value_or(primaries->seen).Common(primaries->seen);
     const std::size_t count = primaries->peers.size();
     for (std::size_t tries = 1;; ++tries) {
@@ -126,20 +134,42 @@ Result<PartitionCopy> RegionCopies::Fetch(crdt::PartitionKey partition,
 }
 
 // A node takes no request that is much larger than a value, and a row may have many.
+template <class Piece>
+Result<Bytes> RegionCopies::SendInPieces(Peer& peer, const Bytes& whole) const {
+  const std::size_t size = std::max<std::size_t>(topology_.limits.value_bytes, 1024);
+  const std::uint64_t checksum = HashOf(whole);
+  for (std::size_t at = 0;; at += size) {
+    const api::RestoreBackup piece{checksum, at, whole.substr(at, size), at + size >= whole.size()};
+    Result<Bytes> answer = Ask(peer, Piece{piece});
+    if (!answer || piece.is_last) return answer;
+  }
+}
+
 Result<Done> RegionCopies::RestoreAt(Peer& peer, crdt::PartitionKey partition,
                                      const PartitionCopy& copy) const {
-  const std::size_t piece = std::max<std::size_t>(topology_.limits.value_bytes, 1024);
   Result<Bytes> after = Bytes();
   do {
-    const Bytes page = Encode(PageAfter(partition, copy, *after));
-    const std::uint64_t checksum = HashOf(page);
-    for (std::size_t at = 0; at < page.size(); at += piece) {
-      after = Ask(peer, api::RestoreBackup{checksum, at, page.substr(at, piece),
-                                           at + piece >= page.size()});
-      if (!after) return after.failure();
-    }
+    after = SendInPieces<api::RestoreBackup>(peer, Encode(PageAfter(partition, copy, *after)));
+    if (!after) return after.failure();
   } while (!after->empty());
   return Done{};
+}
+
+Result<crdt::SeenVector> RegionCopies::SeenOf(crdt::PartitionKey partition) {
+  Result<Primaries> primaries = FindPrimaries(partition);
+  if (!primaries) return primaries.failure();
+  return std::move(primaries->seen);
+}
+
+// Only a region's first node may make its first view. Any node can propose a later one.
+Result<Done> RegionCopies::HandLayout(const api::RestoredLayout& layout) {
+  const Bytes encoded = Encode(layout);
+  const Result<Bytes> first = SendInPieces<api::RestoreLayout>(peers_.front(), encoded);
+  if (first) return Done{};
+  for (std::size_t i = 1; i < peers_.size() && peers_.front().was_silent; ++i) {
+    if (SendInPieces<api::RestoreLayout>(peers_[i], encoded)) return Done{};
+  }
+  return first.failure();
 }
 
 Result<Done> RegionCopies::Restore(crdt::PartitionKey partition, const PartitionCopy& copy) {

@@ -22,6 +22,9 @@ class RegionCopies {
   // Values that `before` has do not travel again.
   Result<PartitionCopy> Fetch(crdt::PartitionKey partition, const PartitionCopy& before);
   Result<Done> Restore(crdt::PartitionKey partition, const PartitionCopy& copy);
+  // These two try once. The first returns what any of a quorum of the primaries has seen.
+  Result<crdt::SeenVector> SeenOf(crdt::PartitionKey partition);
+  Result<Done> HandLayout(const api::RestoredLayout& layout);
   // Whether Restore has sent rows to any node.
   bool may_have_written() const { return may_have_written_; }
 
@@ -30,6 +33,7 @@ class RegionCopies {
     std::string name;
     io::HttpClient client;
     bool was_silent = false;  // it is asked again only when the others are too few
+    bool tells_roots = true;  // Release 8fd20b4 does not.
   };
   struct Primaries {
     std::vector<Peer*> peers;
@@ -38,6 +42,10 @@ class RegionCopies {
 
   static Result<Bytes> Ask(Peer& peer, const api::AdminCommand& command);
   static Result<api::BackupPage> PageOf(Peer& peer, const api::ReadBackup& read);
+  static Result<api::RootedPage> RootedPageOf(Peer& peer, const api::ReadBackup& read);
+  // Returns the answer to the last piece.
+  template <class Piece>
+  Result<Bytes> SendInPieces(Peer& peer, const Bytes& whole) const;
   Result<Primaries> FindPrimaries(crdt::PartitionKey partition);
   static Result<PartitionCopy> FetchFrom(Peer& peer, api::ReadBackup read,
                                          const crdt::SeenVector& least,

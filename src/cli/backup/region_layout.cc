@@ -1,0 +1,65 @@
+#include "cli/backup/region_layout.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "cli/backup/patience.h"
+#include "cli/backup/region_copies.h"
+#include "cli/in_force.h"
+#include "topology/topology_writer.h"
+
+namespace meridian::cli {
+namespace {
+
+// While partitions move, `present` has the tables from before the change. The deciding region has
+// built the next ones from these in the same way.
+topology::Layout LayoutAfter(topology::Topology next, const topology::Tables& present) {
+  topology::Layout layout{std::move(next), {}, {}};
+  layout.text = topology::WriteTopology(layout.topology);
+  for (const topology::Region& region : layout.topology.regions) {
+    const auto before = present.find(region.id);
+    layout.tables.emplace(region.id, topology::PartitionTable::Build(
+                                         layout.topology, region.id,
+                                         before == present.end() ? nullptr : &before->second));
+  }
+  return layout;
+}
+
+}  // namespace
+
+bool AllRegionsAnswer(const topology::Topology& topology) {
+  return std::ranges::all_of(topology.regions, [&](const topology::Region& region) {
+    return topology.IsRemoved(region.id) || IsReachable(region);
+  });
+}
+
+api::RestoredLayout LayoutForRestore(const topology::Topology& file, const api::SavedRegion& backup,
+                                     Format backup_format) {
+  if (const auto told = AskAllRegions(file).newest)
+    return {LayoutAfter(told->topology, told->serving.tables), told->format, true};
+  return {LayoutAfter(api::TopologyFromNothing(file, backup), {}), backup_format, false};
+}
+
+Result<topology::Topology> GiveLayout(api::RestoredLayout layout, RegionId region) {
+  const topology::Topology& given = layout.layout.topology;
+  const topology::Region& restored = *given.FindRegion(region);
+  if (given.UsesFormat3()) layout.format = kNewestFormat;
+  RegionCopies copies(given, restored);
+  return Patiently([&]() -> Result<topology::Topology> {
+    auto told = AskRegion(restored);
+    if (told && (!layout.is_in_force || told->topology.epoch >= given.epoch))
+      return std::move(told->everybody);
+    if (auto handed = copies.HandLayout(layout); !handed) return handed.failure();
+    return Fail(ErrorCode::kIo, restored.name + " does not take up epoch " +
+                                    std::to_string(given.epoch.value) + "; see `meridian status`");
+  });
+}
+
+Result<InForce> InForceIn(const topology::Region& region) {
+  return Patiently([&]() -> Result<InForce> {
+    if (auto told = AskRegion(region)) return std::move(*told);
+    return Fail(ErrorCode::kIo, "no node of " + region.name + " tells its topology");
+  });
+}
+
+}  // namespace meridian::cli

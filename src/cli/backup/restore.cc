@@ -1,0 +1,260 @@
+#include "cli/backup/restore.h"
+
+#include <algorithm>
+#include <bit>
+#include <cstdio>
+#include <optional>
+#include <utility>
+
+#include "api/restore_plan.h"
+#include "base/fail_stop.h"
+#include "base/hash.h"
+#include "cli/backup/key_restore.h"
+#include "cli/backup/partition_walk.h"
+#include "cli/backup/region_copies.h"
+#include "cli/backup/region_layout.h"
+#include "cli/exit_codes.h"
+#include "cli/text.h"
+#include "io/loop/clocks.h"
+#include "topology/topology_writer.h"
+
+namespace meridian::cli {
+namespace {
+
+struct OpenBackup {
+  BackupFolder folder;
+  Manifest manifest;
+  api::SavedRegion saved;
+};
+
+int RestoreFailed(const Error& error, bool may_have_written) {
+  const int exit_code = BackupFailed(error);
+  if (!may_have_written) return exit_code;
+  Complain("a part of the backup may have been restored");
+  return exit_code == kExitUnavailable ? kExitMaybe : exit_code;
+}
+
+Result<api::SavedRegion> SavedRegionOf(const Manifest& manifest, const std::string& file) {
+  api::SavedRegion saved{manifest.system, manifest.region, manifest.partitions, {}, false, {}};
+  if (manifest.description && !file.empty()) {
+    return Fail(ErrorCode::kInvalidArgument,
+                "this backup holds its topology; leave --saved-topology out");
+  }
+  if (manifest.description) {
+    saved.topology = manifest.description->topology;
+    saved.has_own_topology = true;
+  } else if (!file.empty()) {
+    Result<topology::Topology> given = LoadTopology(file);
+    if (!given) return Fail(ErrorCode::kInvalidArgument, given.error().message);
+    saved.topology = std::move(*given);
+  }
+  return saved;
+}
+
+// Reads all of it, and notes which namespaces it has values of.
+int CheckBackup(OpenBackup& backup) {
+  const Manifest& manifest = backup.manifest;
+  const std::vector<crdt::PartitionKey> partitions = manifest.Partitions();
+  const std::uint64_t now_ms = EpochMilliseconds(io::Now().wall);
+  const auto is_value = [&](const crdt::Version& one) {
+    return one.value && !one.HasExpired(now_ms);
+  };
+  std::uint64_t rows = 0;
+  std::size_t rooted = 0;
+  const auto count = [&](crdt::PartitionKey partition, const PartitionCopy& copy) {
+    rows += copy.rows.size();
+    rooted += copy.root ? 1U : 0U;
+    for (const auto& [key, row] : copy.rows) {
+      if (std::ranges::any_of(row.versions, is_value))
+        backup.saved.filled.emplace(OrStop(crdt::ParseStorageKey(key)).space, partition.placement);
+    }
+    return Done{};
+  };
+  const auto done = ForPartitions("check", backup.folder, manifest, partitions, count);
+  if (!done) return Complain(done.error().message), kExitNo;
+  const Duration age = io::Now().wall - WallTime(std::chrono::milliseconds(manifest.began_ms));
+  std::printf("backup %s of %s is whole: %s rows, made %s ago\n",
+              std::to_string(manifest.number).c_str(), manifest.region.c_str(),
+              FormatCount(rows).c_str(), FormatDuration(age).c_str());
+  if (rooted == 0) {
+    std::printf("verified checksums only: it holds no Merkle roots\n");
+  } else if (rooted == partitions.size()) {
+    std::printf("its rows match the Merkle roots of all %zu partitions\n", rooted);
+  } else {
+    std::printf("its rows match %zu Merkle roots; verified checksums only for %zu partitions\n",
+                rooted, partitions.size() - rooted);
+  }
+  return kExitOk;
+}
+
+int ShowSavedTopology(const Manifest& manifest) {
+  if (!manifest.description)
+    return Complain("this backup was made by release 8fd20b4, and holds no topology"), kExitNo;
+  std::fputs(topology::WriteTopology(manifest.description->topology).c_str(), stdout);
+  return kExitOk;
+}
+
+// Ids are all that connects a backup without names with the system, so the operator must see them.
+void ShowMatchesById(const OpenBackup& backup, const api::RestorePlan& plan) {
+  if (backup.saved.topology) return;
+  std::printf("the backup has no names, so its ids are read as this system's:\n");
+  for (const api::NamespaceMatch& match : plan.matches)
+    std::printf("  id %u -> namespace %s\n", unsigned{match.saved.id.value},
+                match.target.name.c_str());
+}
+
+std::vector<crdt::PartitionKey> PartitionsToRestore(const Manifest& manifest,
+                                                    const api::RestorePlan& plan) {
+  std::vector<crdt::PartitionKey> partitions = manifest.Partitions();
+  std::erase_if(partitions, [&](crdt::PartitionKey one) { return !plan.Covers(one.placement); });
+  return partitions;
+}
+
+int RestoreRows(const OpenBackup& backup, const api::RestorePlan& plan,
+                const topology::Topology& target) {
+  const topology::Region& region = *target.FindRegion(plan.region);
+  RegionCopies copies(target, region);
+  std::uint64_t rows = 0;
+  const auto restore = [&](crdt::PartitionKey partition, PartitionCopy copy) -> Result<Done> {
+    if (copy.seen.empty()) return Done{};
+    std::erase_if(copy.rows, [&](const auto& row) {
+      return !plan.Keeps(partition.placement, OrStop(crdt::ParseStorageKey(row.first)).space);
+    });
+    rows += copy.rows.size();
+    return copies.Restore(partition, copy);
+  };
+  const auto done = ForPartitions("restore " + region.name, backup.folder, backup.manifest,
+                                  PartitionsToRestore(backup.manifest, plan), restore);
+  if (!done) return RestoreFailed(done.error(), copies.may_have_written());
+  std::printf(
+      "%s holds the backup: %s rows at epoch %s\nstart its gateways; `meridian region check %s` "
+      "says when it has the rest\n",
+      region.name.c_str(), FormatCount(rows).c_str(), std::to_string(target.epoch.value).c_str(),
+      region.name.c_str());
+  return kExitOk;
+}
+
+// A system that was made anew from the same file has the same ids, and has deleted nothing. It is
+// known by the fact that no region has seen any of the saved writes.
+bool IsProvedNew(const topology::Topology& target, RegionId first, crdt::PartitionKey partition,
+                 const crdt::SeenVector& saved) {
+  const auto has_none = [&](RegionId region) {
+    const auto seen = RegionCopies(target, *target.FindRegion(region)).SeenOf(partition);
+    return seen && seen->Common(saved).empty();
+  };
+  return has_none(first) && std::ranges::all_of(target.FindPlacement(partition.placement)->replicas,
+                                                [&](const auto& one) {
+                                                  return one.first == first || has_none(one.first);
+                                                });
+}
+
+int ReportWritten(const KeysRestored& figures) {
+  std::printf("%s written anew, %s unchanged, %s deleted since%s\n",
+              FormatCount(figures.written).c_str(), FormatCount(figures.equal).c_str(),
+              FormatCount(figures.left_deleted).c_str(),
+              figures.left_deleted == 0 ? "" : " (--undelete brings them back)");
+  if (figures.left_different != 0) {
+    Complain(FormatCount(figures.left_different) +
+             " have another value here, and were left so; --namespace overwrites them");
+  }
+  if (figures.lost_siblings != 0) {
+    Complain(FormatCount(figures.lost_siblings) +
+             " had concurrent values, of which the policy lww keeps only one");
+  }
+  return figures.left_different + figures.lost_siblings == 0 ? kExitOk : kExitNo;
+}
+
+int RestoreByWrites(const CommonOptions& common, RestoreOptions options, const OpenBackup& backup,
+                    const api::RestorePlan& plan, const topology::Topology& target) {
+  options.region = target.FindRegion(plan.region)->name;
+  const auto session = Session::Open(common, options);
+  if (!session) return kExitUsage;
+  std::vector<crdt::PartitionKey> partitions = PartitionsToRestore(backup.manifest, plan);
+  if (!options.key.empty()) {
+    const auto bits = static_cast<unsigned>(std::countr_zero(backup.manifest.partitions));
+    const PartitionId of_key = PartitionOf(TokenOf(plan.matches[0].saved.id, options.key), bits);
+    std::erase_if(partitions, [&](crdt::PartitionKey one) { return one.partition != of_key; });
+  }
+  KeysRestored figures;
+  std::optional<bool> is_new;  // The first partition with rows decides.
+  const auto restore = [&](crdt::PartitionKey partition,
+                           const PartitionCopy& copy) -> Result<Done> {
+    for (const api::NamespaceMatch& match : plan.matches) {
+      if (match.saved.placement != partition.placement || copy.rows.empty()) continue;
+      const bool fills = !options.is_of_keys || options.undeletes || !match.has_same_ids;
+      if (!fills && !is_new) is_new = IsProvedNew(target, plan.region, partition, copy.seen);
+      const KeyRules rules{fills || *is_new, options.is_of_keys};
+      if (auto done = RestoreKeys(*session, match, copy, rules, figures); !done) return done;
+    }
+    return Done{};
+  };
+  const auto done =
+      ForPartitions("restore " + (options.is_of_keys ? options.space : options.region),
+                    backup.folder, backup.manifest, partitions, restore);
+  if (!done) return RestoreFailed(done.error(), figures.may_have_written);
+  if (options.is_of_keys && figures.written + figures.equal + figures.left_deleted == 0)
+    return Complain("the backup has nothing of it"), kExitNo;
+  return ReportWritten(figures);
+}
+
+int RestoreRegion(const CommonOptions& common, const RestoreOptions& options, OpenBackup& backup) {
+  const auto file = FileOrComplain(common);
+  if (!file) return kExitUsage;
+  if (const int code = CheckBackup(backup); code != kExitOk) return code;
+  const std::optional<BackupDescription>& description = backup.manifest.description;
+  api::RestoredLayout layout =
+      LayoutForRestore(*file, backup.saved, description ? description->format : kOldestFormat);
+  const api::RestoreRequest request{options.region,
+                                    {options.without.begin(), options.without.end()},
+                                    AllRegionsAnswer(layout.layout.topology)};
+  // A restore that is refused leaves the nodes as they are, so it is planned before they are told.
+  Result<api::RestorePlan> plan = PlanRegionRestore(backup.saved, layout.layout.topology, request);
+  if (!plan) return BackupFailed(plan.error());
+  if (!layout.is_in_force) {
+    std::printf("no node tells a topology, so the file's is used: epoch %s\n",
+                std::to_string(layout.layout.epoch().value).c_str());
+  }
+  const Result<topology::Topology> target = GiveLayout(std::move(layout), plan->region);
+  if (!target) return BackupFailed(target.error());
+  plan = PlanRegionRestore(backup.saved, *target, request);
+  if (!plan) return BackupFailed(plan.error());
+  ShowMatchesById(backup, *plan);
+  for (const std::string& name : options.without) std::printf("left out: %s\n", name.c_str());
+  if (plan->method == api::RestoreMethod::kRows) return RestoreRows(backup, *plan, *target);
+  std::printf("ids or partitions differ from the backup's, so its values are written by name\n");
+  return RestoreByWrites(common, options, backup, *plan, *target);
+}
+
+int RestoreNamespace(const CommonOptions& common, const RestoreOptions& options,
+                     const OpenBackup& backup) {
+  const auto target = TopologyOrComplain(common);
+  if (!target) return kExitUsage;
+  const auto plan = PlanNamespaceRestore(backup.saved, *target, options.space, options.region);
+  if (!plan) return BackupFailed(plan.error());
+  ShowMatchesById(backup, *plan);
+  return RestoreByWrites(common, options, backup, *plan, *target);
+}
+
+}  // namespace
+
+int RestoreFromBackup(const CommonOptions& common, const RestoreOptions& options) {
+  const BackupFolder folder(options.directory);
+  if (folder.Numbers().empty())
+    return Complain("there is no backup in " + options.directory), kExitUsage;
+  if (options.undeletes && !options.is_of_keys)
+    return Complain("--undelete goes with --key or --namespace"), kExitUsage;
+  Result<Manifest> manifest =
+      folder.Open(options.number != 0 ? options.number : folder.Numbers().back());
+  if (!manifest) return Complain(manifest.error().message), kExitNo;
+  if (options.shows_topology) return ShowSavedTopology(*manifest);
+  Result<api::SavedRegion> saved = SavedRegionOf(*manifest, options.saved_topology);
+  if (!saved) return BackupFailed(saved.error());
+  if (const auto renamed = api::RenameSaved(*saved, options.renames); !renamed)
+    return BackupFailed(renamed.error());
+  OpenBackup backup{folder, std::move(*manifest), std::move(*saved)};
+  if (options.only_checks) return CheckBackup(backup);
+  return options.is_of_keys ? RestoreNamespace(common, options, backup)
+                            : RestoreRegion(common, options, backup);
+}
+
+}  // namespace meridian::cli

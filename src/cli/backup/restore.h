@@ -1,0 +1,32 @@
+// `meridian restore`: checks a backup, or brings back a region, a namespace or a key from it.
+//
+// api/restore_plan.h decides what goes where. This reads the backup, carries the plan out and
+// reports. It exits 0 only if all that was asked for has been restored.
+
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "cli/data/session.h"
+#include "cli/home.h"
+
+namespace meridian::cli {
+
+struct RestoreOptions : KeyOptions {
+  std::string directory;
+  std::uint64_t number = 0;    // 0: the latest
+  std::string saved_topology;  // The file, for a backup that has none.
+  std::vector<std::string> without;
+  std::vector<std::string> renames;
+  bool only_checks = false;
+  bool shows_topology = false;
+  bool is_of_keys = false;
+  bool undeletes = false;
+};
+
+// Returns the exit code.
+int RestoreFromBackup(const CommonOptions& common, const RestoreOptions& options);
+
+}  // namespace meridian::cli
