@@ -11,6 +11,7 @@
 #include "io/process/files.h"
 #include "io/process/signals.h"
 #include "io/security/certificate.h"
+#include "topology/databases.h"
 #include "topology/topology_text.h"
 #include "wiring/system_map.h"
 
@@ -40,13 +41,13 @@ std::map<ProcessId, std::string> NamesInRing(const topology::Ring& ring) {
   return names;
 }
 
-// Those of which a client of Redis is right to expect what it does: one value, that can be
-// replaced.
+// By number. One that no namespace serves has no name.
 std::vector<io::redis::Database> DatabasesIn(const topology::Topology& topology) {
   std::vector<io::redis::Database> databases;
-  for (const topology::Namespace& space : topology.namespaces) {
-    if (space.policy != topology::Policy::kLww || space.grow_only) continue;
-    databases.push_back({space.name, space.placement.value});
+  for (const topology::Namespace* space : DatabasesOf(topology)) {
+    databases.emplace_back();
+    if (space == nullptr || !ServesRedis(*space)) continue;
+    databases.back() = {space->name, space->placement.value};
   }
   return databases;
 }

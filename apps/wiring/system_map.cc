@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <set>
+#include <string>
 #include <utility>
 
 namespace meridian::apps {
@@ -69,6 +71,23 @@ json NamespacesOf(const topology::Topology& topology) {
   return namespaces;
 }
 
+void AddResidency(io::SystemMap& map, const topology::Topology& topology, RegionId here) {
+  map.may_enter.emplace();
+  for (const topology::Namespace& space : topology.namespaces) {
+    map.may_enter->emplace(space.name, topology.MayEnter(space.placement, here));
+  }
+  std::set<std::string> holders;
+  for (const topology::Placement& placement : topology.placements) {
+    if (topology.MayEnter(placement.id, here)) continue;
+    for (const auto& [id, copies] : placement.replicas)
+      holders.insert(topology.FindRegion(id)->name);
+  }
+  if (holders.empty()) return;
+  for (io::Neighbour& process : map.processes) {
+    process.holds_restricted = holders.contains(json::parse(process.facts).value("region", ""));
+  }
+}
+
 }  // namespace
 
 io::SystemMap MapOf(const topology::Ring& ring) {
@@ -81,6 +100,7 @@ io::SystemMap MapOf(const topology::Ring& ring) {
   io::SystemMap map{topology.system, facts.dump(), {}};
   AddProcesses(map, topology, false);
   if (ring.former_topology() != nullptr) AddProcesses(map, *ring.former_topology(), true);
+  AddResidency(map, topology, ring.self().region);
   return map;
 }
 

@@ -56,7 +56,7 @@ export const text: Codec<string>;
 export const json: Codec<any>;
 export const bytes: Codec<Uint8Array>;
 
-export type Consistency = "one" | "local_quorum" | "all" | "each_quorum";
+export type Consistency = "one" | "local_quorum" | "all" | "each_quorum" | "global_quorum";
 export interface ReadOptions {
   consistency?: Consistency;
 }

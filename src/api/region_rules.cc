@@ -25,6 +25,19 @@ std::optional<ClientAnswer> RegionObjection(const topology::Ring& ring,
   return std::nullopt;
 }
 
+ClientAnswer NotHeldHere(const topology::Ring& ring, const topology::Namespace& space) {
+  const topology::Placement& placement = *ring.topology().FindPlacement(space.placement);
+  ClientAnswer answer =
+      Refused(Status::kBadRequest, "namespace '" + space.name + "' is not held in region " +
+                                       ring.region().name + "; ask a region of placement '" +
+                                       placement.name + "'");
+  for (const auto& [region, copies] : placement.replicas) {
+    answer.values.push_back(ring.topology().FindRegion(region)->name);
+    answer.message += (answer.values.size() == 1 ? ": " : ", ") + answer.values.back();
+  }
+  return answer;
+}
+
 std::optional<ClientAnswer> AwayObjection(const topology::Topology& topology,
                                           const topology::Namespace& space) {
   for (const auto& [region, copies] : topology.FindPlacement(space.placement)->replicas) {

@@ -27,6 +27,9 @@ struct Access {
 std::optional<ClientAnswer> RegionObjection(const topology::Ring& ring,
                                             const topology::Namespace& space, Access access);
 
+// The answer in a region that does not hold the namespace. Its values name the regions that do.
+ClientAnswer NotHeldHere(const topology::Ring& ring, const topology::Namespace& space);
+
 Access AccessOf(const KeyCommand& command);
 
 // Why the namespace cannot be read in all regions at once: one that is away may show what the

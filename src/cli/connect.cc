@@ -28,6 +28,7 @@ std::string UrlOf(const topology::Address& http) {
 client::ClientSettings ClientSettingsFor(RegionId region) {
   client::ClientSettings settings;
   settings.region = region;
+  settings.follow_placements = false;  // A command works in the region that it names.
   settings.credentials = io::EnvironmentVariable(io::kCredentialsVariable).value_or("");
   return settings;
 }

@@ -1,6 +1,8 @@
 #include "cli/home.h"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
+#include <vector>
 
 #include "cli/in_force.h"
 #include "cli/text.h"
@@ -127,7 +129,10 @@ std::optional<topology::Topology> TopologyOrComplain(const CommonOptions& option
 
 const topology::Region* RegionOrComplain(const topology::Topology& topology,
                                          const std::string& name) {
-  if (name.empty()) return &topology.regions.front();
+  if (name.empty()) {
+    const auto first = std::ranges::find_if(topology.regions, &topology::Topology::Serves);
+    return first == topology.regions.end() ? &topology.regions.front() : &*first;
+  }
   if (const topology::Region* region = topology.FindRegion(name)) return region;
   std::string names;
   for (const topology::Region& region : topology.regions) {
@@ -135,6 +140,27 @@ const topology::Region* RegionOrComplain(const topology::Topology& topology,
   }
   Complain("no region '" + name + "' in the topology; there are " + names);
   return nullptr;
+}
+
+const topology::Region* DataRegionOrComplain(const topology::Topology& topology,
+                                             const std::string& name, const std::string& space) {
+  const topology::Namespace* found = topology.FindNamespace(space);
+  if (!name.empty() || found == nullptr) return RegionOrComplain(topology, name);
+  std::vector<const topology::Region*> holders;
+  for (const auto& [id, copies] : topology.FindPlacement(found->placement)->replicas) {
+    const topology::Region* region = topology.FindRegion(id);
+    if (topology::Topology::Serves(*region)) holders.push_back(region);
+  }
+  if (holders.empty()) return RegionOrComplain(topology, name);
+  if (holders.size() == 1) return holders.front();
+  for (const topology::Region* region : holders) {
+    if (!IsReachable(*region)) continue;
+    if (region != holders.front()) {
+      Complain("no node of " + holders.front()->name + " answers; this goes to " + region->name);
+    }
+    return region;
+  }
+  return holders.front();
 }
 
 }  // namespace meridian::cli

@@ -90,8 +90,13 @@ std::optional<topology::Topology> FileOrComplain(const CommonOptions& options);
 // yet; what the file says when none answers. Nothing after telling why.
 std::optional<topology::Topology> TopologyOrComplain(const CommonOptions& options);
 
-// A region by name, the first if the name is empty; null after telling which there are.
+// A region by name, or the first that serves if the name is empty; null after telling which there
+// are.
 const topology::Region* RegionOrComplain(const topology::Topology& topology,
                                          const std::string& name);
+// The same for a command about the data of a namespace. Without a name it is the first region that
+// serves, holds the namespace and answers; passing a silent one over is told.
+const topology::Region* DataRegionOrComplain(const topology::Topology& topology,
+                                             const std::string& name, const std::string& space);
 
 }  // namespace meridian::cli

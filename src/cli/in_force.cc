@@ -2,13 +2,16 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
+#include <future>
+#include <map>
 #include <nlohmann/json.hpp>
-#include <vector>
 
 #include "base/base64url.h"
 #include "cli/connect.h"
 #include "io/http/http_client.h"
 #include "io/loop/clocks.h"
+#include "io/process/this_process.h"
 #include "topology/start_file.h"
 
 namespace meridian::cli {
@@ -21,25 +24,84 @@ using std::chrono::milliseconds;
 constexpr milliseconds kFirstPatience{200};
 constexpr milliseconds kSecondPatience{1000};
 constexpr Duration kAskAtMost = std::chrono::seconds(3);
+constexpr Duration kGlanceAtMost = std::chrono::milliseconds(350);
+// For news of a change to reach the region that decides from then on.
+constexpr Duration kNewsTravelFor = std::chrono::seconds(5);
 
-std::optional<InForce> AskOneOf(const std::vector<const topology::Node*>& nodes) {
-  const Instant deadline = io::Now().monotonic + kAskAtMost;
+enum class Effort : std::uint8_t { kGlance, kPatient };
+
+// Asks one node after the other, until `take` accepts a reply.
+bool AskNodes(const topology::Region& region, const std::string& path, Effort effort,
+              const std::function<bool(const io::HttpReply&)>& take) {
+  const bool is_glance = effort == Effort::kGlance;
+  const Instant deadline = io::Now().monotonic + (is_glance ? kGlanceAtMost : kAskAtMost);
   for (const milliseconds patience : {kFirstPatience, kSecondPatience}) {
-    for (const topology::Node* node : nodes) {
-      if (io::Now().monotonic > deadline) return std::nullopt;
-      io::HttpClient client(UrlOf(node->http), patience);
-      const auto reply = client.Fetch({.method = "GET", .path = "/topology"});
-      if (!reply || reply->status != 200) continue;
-      if (auto told = ParseInForce(reply->body)) return told;
+    for (const topology::Node& node : region.nodes) {
+      if (io::Now().monotonic > deadline) return false;
+      io::HttpClient client(UrlOf(node.http), patience);
+      const auto reply = client.Fetch({.method = "GET", .path = path});
+      if (reply && take(*reply)) return true;
     }
+    if (is_glance) break;
   }
-  return std::nullopt;
+  return false;
 }
 
-std::vector<const topology::Node*> PointersTo(const std::vector<topology::Node>& nodes) {
-  std::vector<const topology::Node*> pointers;
-  for (const topology::Node& node : nodes) pointers.push_back(&node);
-  return pointers;
+std::optional<InForce> AskOneOf(const topology::Region& region, Effort effort) {
+  std::optional<InForce> told;
+  AskNodes(region, "/topology", effort, [&](const io::HttpReply& reply) {
+    if (reply.status == 200) told = ParseInForce(reply.body);
+    return told.has_value();
+  });
+  return told;
+}
+
+// Within one epoch, the region that decides knows best who is still needed.
+bool IsNewer(const InForce& told, RegionId teller, const std::optional<InForce>& newest) {
+  if (!newest) return true;
+  if (told.topology.epoch != newest->topology.epoch) {
+    return told.topology.epoch > newest->topology.epoch;
+  }
+  const topology::Region* decides = told.topology.DecidingRegion();
+  return decides != nullptr && decides->id == teller;
+}
+
+// Asks all regions at once that have not answered yet, at the newest addresses that are known.
+void AskSilentRegions(const topology::Topology& known, Effort effort, RegionSurvey& survey) {
+  const topology::Topology asked_by = survey.newest ? survey.newest->everybody : known;
+  std::map<RegionId, std::future<std::optional<InForce>>> asked;
+  for (const topology::Region& region : asked_by.regions) {
+    if (asked_by.IsRemoved(region.id) || survey.answered.contains(region.id)) continue;
+    asked[region.id] =
+        std::async(std::launch::async, [&region, effort] { return AskOneOf(region, effort); });
+  }
+  for (auto& [region, answer] : asked) {
+    std::optional<InForce> told = answer.get();
+    if (!told) continue;
+    survey.answered.insert(region);
+    if (IsNewer(*told, region, survey.newest)) survey.newest = std::move(told);
+  }
+}
+
+// Whether a newer topology can only be one that was taken over with --alone, or a moment ago.
+bool IsConclusive(const RegionSurvey& survey) {
+  if (!survey.newest) return false;
+  const topology::Topology& newest = survey.newest->topology;
+  const topology::Region* decides = newest.DecidingRegion();
+  std::ptrdiff_t lead = 0;  // of those that have answered over those that have not
+  for (const topology::Region& region : newest.regions) {
+    if (topology::Topology::Serves(region)) lead += survey.answered.contains(region.id) ? 1 : -1;
+  }
+  return decides != nullptr && survey.answered.contains(decides->id) && lead > 0;
+}
+
+// Each newer topology may name regions and nodes that nobody has asked yet.
+void AskUntilNoNews(const topology::Topology& known, RegionSurvey& survey) {
+  const auto epoch = [&] { return survey.newest ? survey.newest->topology.epoch : known.epoch; };
+  for (std::optional<Epoch> asked_by; asked_by != epoch();) {
+    asked_by = epoch();
+    AskSilentRegions(known, Effort::kPatient, survey);
+  }
 }
 
 template <class T>
@@ -66,34 +128,50 @@ std::optional<InForce> ParseInForce(const std::string& body) {
   if (!is_whole) return std::nullopt;
   auto everybody = DecodedField<topology::Topology>(page, "everybody");
   if (!everybody) everybody = topology;
-  return InForce{std::move(*topology), std::move(*everybody), std::move(*serving)};
+  InForce told{std::move(*topology), std::move(*everybody), std::move(*serving)};
+  // The previous release tells no format.
+  if (page.value("format", json()).is_number_unsigned()) told.format = page["format"].get<Format>();
+  if (page.value("file", json()).is_string()) told.file = page["file"].get<std::string>();
+  return told;
 }
 
-// One of each region first: a region that cannot be reached then costs one try.
 std::optional<InForce> AskInForce(const topology::Topology& known) {
-  std::vector<const topology::Node*> nodes;
-  std::size_t most = 0;
-  for (const topology::Region& region : known.regions) most = std::max(most, region.nodes.size());
-  for (std::size_t i = 0; i < most; ++i) {
-    for (const topology::Region& region : known.regions) {
-      if (i < region.nodes.size()) nodes.push_back(&region.nodes[i]);
-    }
-  }
-  return AskOneOf(nodes);
+  RegionSurvey survey;
+  AskSilentRegions(known, Effort::kGlance, survey);
+  if (!IsConclusive(survey)) AskUntilNoNews(known, survey);
+  return std::move(survey.newest);
+}
+
+RegionSurvey AskAllRegions(const topology::Topology& known) {
+  RegionSurvey survey;
+  AskUntilNoNews(known, survey);
+  return survey;
+}
+
+bool IsReachable(const topology::Region& region) {
+  return AskNodes(region, "/health", Effort::kPatient, [](const io::HttpReply&) { return true; });
 }
 
 std::optional<InForce> AskRegion(const topology::Region& region) {
-  return AskOneOf(PointersTo(region.nodes));
+  return AskOneOf(region, Effort::kPatient);
 }
 
 std::optional<InForce> AskDecidingRegion(const topology::Topology& known) {
-  const topology::Region* region = known.DecidingRegion();
-  if (region == nullptr) return std::nullopt;
-  if (auto told = AskRegion(*region)) return told;
-  // They may all be others by now, of whom another region knows.
-  const auto elsewhere = AskInForce(known);
-  const topology::Region* now = elsewhere ? elsewhere->everybody.DecidingRegion() : nullptr;
-  return now == nullptr ? std::nullopt : AskRegion(*now);
+  const Instant deadline = io::Now().monotonic + kNewsTravelFor;
+  std::optional<InForce> newest = AskInForce(known);
+  while (newest) {
+    const topology::Region* decides = newest->everybody.DecidingRegion();
+    std::optional<InForce> told = decides == nullptr ? std::nullopt : AskRegion(*decides);
+    if (!told || told->topology.epoch == newest->topology.epoch) return told;
+    if (told->topology.epoch > newest->topology.epoch) {
+      newest = std::move(told);
+    } else if (io::Now().monotonic < deadline) {
+      io::SleepFor(kFirstPatience);
+    } else {
+      break;
+    }
+  }
+  return std::nullopt;
 }
 
 std::optional<std::string> MismatchWithRing(const std::string& name,

@@ -9,6 +9,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 
 #include "topology/view.h"
@@ -22,15 +23,29 @@ struct InForce {
   topology::Topology everybody;
   // Where the rows are, under the present epoch: what a change is planned from.
   topology::Layout serving;
+  Format format = kOldestFormat;
+  std::string file = {};  // as it was applied; empty at epoch 1
 };
 
-// Of the first node that answers, of any region; nothing when none does.
+// The newest that any region tells; nothing when none answers. A region that was removed, cut off
+// or down may tell an old one. A silent region is not waited for if the one that decides and a
+// majority have answered.
 std::optional<InForce> AskInForce(const topology::Topology& known);
+
+struct RegionSurvey {
+  std::optional<InForce> newest;
+  std::set<RegionId> answered;
+};
+// As AskInForce, but every region that is not removed is waited for.
+RegionSurvey AskAllRegions(const topology::Topology& known);
+
+// Whether any node of the region answers HTTP, be it with a refusal.
+bool IsReachable(const topology::Region& region);
 
 // Of a node of this region.
 std::optional<InForce> AskRegion(const topology::Region& region);
 
-// Of a node of the region that decides about changes.
+// Of a node of the region that decides about changes by the newest topology.
 std::optional<InForce> AskDecidingRegion(const topology::Topology& known);
 
 // Reads the body of GET /topology. Nothing for that of a node that is not told yet.

@@ -377,7 +377,15 @@ void Calls::Finish(CallMap::iterator at, ClientAnswer answer) {
     ++figures_.maybes;
   }
   const CallFigures figures{static_cast<std::uint32_t>(call.tried.size())};
+  const bool is_held_elsewhere =
+      answer.status == Status::kBadRequest && !answer.values.empty() && !answer.maybe;
   finished_.push_back({std::move(call.callback), std::move(answer), figures});
+  if (is_held_elsewhere) {
+    doubt_ = true;
+    if (call.contributes) IncrementIn(call.command)->contributor.clear();
+    finished_.back().unserved = std::move(call.command);
+    finished_.back().deadline = call.deadline;
+  }
   wakes_.erase({call.wake, at->first});
   calls_.erase(at);
 }

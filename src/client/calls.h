@@ -84,6 +84,10 @@ class Calls {
     Callback callback;
     api::ClientAnswer answer;
     CallFigures figures;
+    // Of a call that was refused because other regions hold its namespace: the command, to be sent
+    // there, and when the call ends.
+    std::optional<CallCommand> unserved = {};
+    Instant deadline = {};
   };
 
   // Requires a valid topology that has `region`.

@@ -1,6 +1,7 @@
 #include "client/client.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "api/client_layout.h"
@@ -93,7 +94,7 @@ Client::Client(io::asio::io_context& loop, const topology::Topology& topology,
     : loop_(loop),
       topology_(topology),
       region_(settings.region),
-      credentials_(settings.credentials),
+      settings_(settings),
       ask_at_(io::Now().monotonic),
       calls_(topology, settings.region, settings.max_in_flight, Random(settings.seed),
              std::move(contributor)),
@@ -102,6 +103,7 @@ Client::Client(io::asio::io_context& loop, const topology::Topology& topology,
 
 Client::~Client() {
   self_.reset();
+  std::exchange(elsewhere_, {}).clear();  // Their callbacks may still look at this client.
   if (link_) {
     for (const io::ClientLink::Unsent& unsent : link_->Expired(kNever)) {
       calls_.NeverSent(unsent.to, unsent.id);
@@ -138,6 +140,7 @@ void Client::Increment(std::string space, Bytes key, std::int64_t by, Options op
 }
 
 void Client::Do(CallCommand command, Duration timeout, Callback callback) {
+  if (SendElsewhere(HoldersElsewhere(command), command, timeout, callback)) return;
   const Moment now = io::Now();
   calls_.contributor().SetClock(EpochMilliseconds(now.wall) / 1000);
   calls_.Start(now.monotonic, std::move(command), timeout, std::move(callback));
@@ -146,6 +149,69 @@ void Client::Do(CallCommand command, Duration timeout, Callback callback) {
   io::Post(loop_, [self = std::weak_ptr<Client*>(self_)] {
     if (const auto alive = self.lock()) (*alive)->EndTurn();
   });
+}
+
+std::size_t Client::in_flight() const {
+  std::size_t calls = calls_.in_flight();
+  for (const auto& [region, client] : elsewhere_) calls += client->in_flight();
+  return calls;
+}
+
+std::vector<std::string> Client::HoldersElsewhere(const CallCommand& command) const {
+  if (!settings_.follow_placements) return {};
+  const auto* const about_key = std::get_if<api::KeyCommand>(&command);
+  const topology::Namespace* space =
+      topology_.FindNamespace(about_key != nullptr ? api::OnKeyOf(*about_key).space
+                                                   : std::get<api::ListKeys>(command).space);
+  const topology::Placement* placement =
+      space == nullptr ? nullptr : topology_.FindPlacement(space->placement);
+  if (placement == nullptr || placement->replicas.contains(region_)) return {};
+  std::vector<std::string> names;
+  for (const auto& [id, copies] : placement->replicas) {
+    if (const topology::Region* region = topology_.FindRegion(id)) names.push_back(region->name);
+  }
+  return names;
+}
+
+// The calls stay with one region until one fails there, and then go to the next.
+bool Client::SendElsewhere(const std::vector<std::string>& regions, CallCommand& command,
+                           Duration timeout, Callback& callback) {
+  std::vector<const topology::Region*> holders;
+  for (const std::string& name : regions) {
+    const topology::Region* region = topology_.FindRegion(name);
+    if (region != nullptr && region->id != region_) holders.push_back(region);
+  }
+  std::ranges::stable_sort(holders, {}, [&](const topology::Region* region) {
+    const auto failed = failed_at_.find(region->id);
+    return std::tuple(failed == failed_at_.end() ? Instant::min() : failed->second, region->away,
+                      region->state);
+  });
+  for (const topology::Region* region : holders) {
+    Client* const there = ClientIn(region->id);
+    if (there == nullptr) continue;
+    there->Do(std::move(command), timeout,
+              [this, id = region->id, callback = std::move(callback)](api::ClientAnswer answer,
+                                                                      CallFigures figures) {
+                const bool is_unserved = answer.status == api::Status::kUnavailable ||
+                                         answer.status == api::Status::kTimeout;
+                if (is_unserved) failed_at_[id] = io::Now().monotonic;
+                callback(std::move(answer), figures);
+              });
+    return true;
+  }
+  return false;
+}
+
+// Null if it cannot be opened, as when the credentials are not for that region.
+Client* Client::ClientIn(RegionId region) {
+  if (self_ == nullptr) return nullptr;  // This client is being closed.
+  if (const auto open = elsewhere_.find(region); open != elsewhere_.end())
+    return open->second.get();
+  ClientSettings settings = settings_;
+  settings.region = region;
+  settings.follow_placements = false;
+  auto opened = Open(loop_, topology_, settings);
+  return opened ? (elsewhere_[region] = std::move(*opened)).get() : nullptr;
 }
 
 // What was not sent to it yet goes elsewhere with nothing to doubt; what was sent may have been
@@ -164,8 +230,8 @@ void Client::ReturnUnsent(Instant now) {
 
 // What cannot be read leaves all as it is.
 void Client::RefreshCredentials() {
-  if (credentials_.empty()) return;
-  auto access = AccessTo(topology_.FindRegion(region_)->name, credentials_);
+  if (settings_.credentials.empty()) return;
+  auto access = AccessTo(topology_.FindRegion(region_)->name, settings_.credentials);
   if (access) link_->SetAccess(std::move(**access));
 }
 
@@ -200,6 +266,11 @@ void Client::EndTurn() {
   turn_due_ = true;  // a Start from here on is dealt with below
   ReturnUnsent(now);
   for (Calls::Finished& done : calls_.TakeFinished()) {
+    const bool may_go_on = done.unserved && settings_.follow_placements && now < done.deadline;
+    if (may_go_on &&
+        SendElsewhere(done.answer.values, *done.unserved, done.deadline - now, done.callback)) {
+      continue;
+    }
     done.callback(std::move(done.answer), done.figures);
   }
   if (calls_.TakeDoubt()) ask_at_ = std::min<Instant>(ask_at_, asked_at_ + kAskInDoubt);

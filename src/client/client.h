@@ -16,11 +16,14 @@
 // what they mean to users). Callbacks run on the loop, each exactly once, never inside the call
 // that was given them; they may make more calls, but not end the client. blocking_client.h is the
 // same for code that waits.
+//
+// A call about a namespace that its region does not hold goes to a region that does.
 
 #pragma once
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -53,6 +56,9 @@ struct ClientSettings {
   // Of an encrypted system: a file that `meridian credentials token` made, which is read again when
   // it changes. Empty: all is in clear.
   std::string credentials = {};
+  // False: a call about a namespace that `region` does not hold ends with kBadRequest, and the
+  // answer's values name the regions that do.
+  bool follow_placements = true;
 };
 
 class Client {
@@ -78,12 +84,19 @@ class Client {
   // that names a contributor is sent as it is.
   void Do(CallCommand command, Duration timeout, Callback callback);
 
-  std::size_t in_flight() const { return calls_.in_flight(); }
+  std::size_t in_flight() const;
+  // Of the calls to its own region.
   const ClientFigures& figures() const { return calls_.figures(); }
 
  private:
   Client(io::asio::io_context& loop, const topology::Topology& topology,
          const ClientSettings& settings, Contributor contributor);
+  // The regions that hold the command's namespace; empty if this one does, as far as is known.
+  std::vector<std::string> HoldersElsewhere(const CallCommand& command) const;
+  // Takes the command and the callback, unless none of the regions can be asked.
+  bool SendElsewhere(const std::vector<std::string>& regions, CallCommand& command,
+                     Duration timeout, Callback& callback);
+  Client* ClientIn(RegionId region);
   void EndTurn();
   void Lose(NodeId node);
   void ReturnUnsent(Instant now);
@@ -96,8 +109,10 @@ class Client {
   io::asio::io_context& loop_;
   topology::Topology topology_;  // as it is known
   RegionId region_;
-  const std::string credentials_;
-  std::uint64_t view_ = 0;  // 0: nobody has told
+  const ClientSettings settings_;
+  std::map<RegionId, std::unique_ptr<Client>> elsewhere_;  // opened when they are needed
+  std::map<RegionId, Instant> failed_at_;  // when a call there last found nobody to serve it
+  std::uint64_t view_ = 0;                 // 0: nobody has told
   std::size_t asked_ = 0;
   Instant asked_at_;
   Instant ask_at_;

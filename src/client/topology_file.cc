@@ -1,15 +1,20 @@
 #include "client/topology_file.h"
 
 #include "io/process/files.h"
-#include "topology/topology_text.h"
 
 namespace meridian::client {
 
 Result<topology::Topology> LoadTopology(const std::string& file) {
   const Result<Bytes> text = io::ReadFile(file);
   if (!text) return text.failure();
-  auto parsed = topology::ParseTopology(*text);
-  if (auto* topology = std::get_if<topology::Topology>(&parsed)) return std::move(*topology);
+  Result<topology::TopologyFile> parsed = ParseTopologyFile(file, *text);
+  if (!parsed) return parsed.failure();
+  return std::move(parsed->topology);
+}
+
+Result<topology::TopologyFile> ParseTopologyFile(const std::string& file, const Bytes& text) {
+  auto parsed = topology::ParseTopologyFile(text);
+  if (auto* said = std::get_if<topology::TopologyFile>(&parsed)) return std::move(*said);
   std::string mistakes =
       topology::FormatMistakes(file, std::get<std::vector<topology::TopologyMistake>>(parsed));
   while (mistakes.ends_with('\n')) mistakes.pop_back();

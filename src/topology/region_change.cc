@@ -110,7 +110,8 @@ Result<Topology> WithRegion(const Topology& present, const NewRegion& wanted) {
   ++next.epoch.value;
   for (Placement& placement : next.placements) {
     const auto copies = placement.replicas.find(like->id);
-    if (copies != placement.replicas.end()) placement.replicas[region.id] = copies->second;
+    if (copies == placement.replicas.end() || placement.restricted) continue;
+    placement.replicas[region.id] = copies->second;
   }
   next.regions.push_back(std::move(region));
   return next;

@@ -25,6 +25,7 @@ struct NewRegion {
   std::vector<std::string> hosts;  // of its nodes, in order; empty: those of `like`
 };
 
+// The new region holds what `like` does, except for restricted placements.
 // On a host that has the same ports already, all ports of the region are higher by some hundreds.
 // kInvalidArgument when the name is taken, `like` does not exist, or the hosts are too few.
 Result<Topology> WithRegion(const Topology& present, const NewRegion& wanted);

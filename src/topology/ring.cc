@@ -29,6 +29,7 @@ void Ring::Adopt(const View& view) {
   if (view.former) former_ = part_of(*view.former);
   joining_ = view.joining;
   removed_ = view.removed;
+  left_out_ = view.left_out;
 }
 
 const PreferenceList* Ring::AlsoWrittenTo(crdt::PartitionKey key) const {

@@ -100,6 +100,8 @@ class Ring {
   // Whether the present topology has this process.
   bool HasSelf() const { return self_.role == Role::kGateway || HasNode({self_.number}); }
   bool HasNode(NodeId node) const;
+  // Whether garbage collection goes on without the node (local/collection/dead_nodes.h).
+  bool IsLeftOut(NodeId node) const { return std::ranges::binary_search(left_out_, node); }
 
  private:
   static bool IsPrimary(const PreferenceList* list, NodeId node) {
@@ -115,6 +117,7 @@ class Ring {
   std::optional<Part> former_;
   std::vector<PlacementId> joining_;
   Epoch removed_;
+  std::vector<NodeId> left_out_;
 };
 
 }  // namespace meridian::topology

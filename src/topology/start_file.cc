@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "topology/next_topology.h"
 #include "topology/topology_plan.h"
 
 namespace meridian::topology {
@@ -26,6 +27,7 @@ std::string HowToApply(const TopologyPlan& difference, const Topology& file,
   if (!difference.refusals.empty()) {
     return "It cannot be applied: " + difference.refusals.front();
   }
+  if (file.epoch == Epoch{}) return "To apply it: meridian topology apply " + name;
   const std::string next = std::to_string(in_force.epoch.value + 1);
   return (file.epoch.value == in_force.epoch.value + 1
               ? "To apply it: "
@@ -37,15 +39,16 @@ std::string HowToApply(const TopologyPlan& difference, const Topology& file,
 
 std::optional<std::string> FileMismatch(const Topology& file, const Topology& in_force,
                                         const std::string& name) {
+  const Topology understood = AsUnderstood(file, in_force);
   const std::string epoch = std::to_string(in_force.epoch.value);
-  if (file.epoch < in_force.epoch) {
-    const TopologyPlan since = Compare(file, in_force);
+  if (file.epoch != Epoch{} && file.epoch < in_force.epoch) {
+    const TopologyPlan since = Compare(understood, in_force);
     if (since.changes.empty()) return std::nullopt;
     return "the topology file is of epoch " + std::to_string(file.epoch.value) +
            ", and the ring goes by epoch " + epoch + ". Since then: " + Shortly(since.changes) +
            ". Start processes with the file that was applied last";
   }
-  const TopologyPlan difference = Compare(in_force, file);
+  const TopologyPlan difference = Compare(in_force, understood);
   if (difference.changes.empty()) return std::nullopt;
   return "the topology file says other than epoch " + epoch +
          ", which the ring goes by: " + Shortly(difference.changes) + ". " +
@@ -53,7 +56,9 @@ std::optional<std::string> FileMismatch(const Topology& file, const Topology& in
 }
 
 std::optional<std::string> StartFile::Compare(const Topology& in_force, bool others_had_time) {
-  if (!file_ || (file_->epoch > in_force.epoch && !others_had_time)) return std::nullopt;
+  if (!file_) return std::nullopt;
+  const bool may_be_later = file_->epoch == Epoch{} || file_->epoch > in_force.epoch;
+  if (may_be_later && !others_had_time) return std::nullopt;
   const Topology file = *std::exchange(file_, std::nullopt);
   return FileMismatch(file, in_force);
 }

@@ -5,6 +5,8 @@
 namespace meridian::topology {
 namespace {
 
+constexpr std::uint64_t kEpochsOfOne = 1'000'000;
+
 // The first item whose member equals `wanted`; null when there is none.
 template <class Item, class Member>
 const Item* Find(const std::vector<Item>& items, Member Item::*member, const Member& wanted) {
@@ -51,6 +53,11 @@ const Placement* Topology::FindPlacement(PlacementId id) const {
   return Find(placements, &Placement::id, id);
 }
 
+bool Topology::MayEnter(PlacementId placement, RegionId region) const {
+  const Placement* found = FindPlacement(placement);
+  return found != nullptr && (!found->restricted || found->replicas.contains(region));
+}
+
 const Namespace* Topology::FindNamespace(NamespaceId id) const {
   return Find(namespaces, &Namespace::id, id);
 }
@@ -77,10 +84,18 @@ std::string Topology::NameOf(ProcessId process) const {
   return ToString(process);
 }
 
+bool Topology::UsesFormat3() const {
+  return !retired.empty() || std::ranges::any_of(placements, &Placement::UsesFormat3) ||
+         std::ranges::any_of(namespaces, &Namespace::UsesFormat3);
+}
+
 Epoch TakeOverEpoch(Epoch present, RegionId region) {
-  constexpr std::uint64_t kEpochsOfOne = 1'000'000;
   constexpr std::uint64_t kApart = 900;  // of 1023 regions
-  return {(present.value / kEpochsOfOne + 1) * kEpochsOfOne + region.value * kApart};
+  return {(TakeOversBefore(present) + 1) * kEpochsOfOne + region.value * kApart};
+}
+
+std::uint64_t TakeOversBefore(Epoch epoch) {
+  return epoch.value / kEpochsOfOne;
 }
 
 }  // namespace meridian::topology

@@ -2,18 +2,22 @@
 //
 //     Topology ── regions ── nodes (rack, weight, addresses)
 //         │            └──── gateways
-//         ├────── placements: which regions, N in each
-//         └────── namespaces: placement, policy, durability, grow_only
+//         ├────── placements: which regions, N in each, restricted
+//         └────── namespaces: placement, policy, durability, grow_only, write level
 //
 // An immutable value. Everything in a region that must agree on "who" (preference lists, WAN
 // shares) is a pure function of it. topology/topology_text reads it from YAML and vouches for the
 // invariants: ids and names are unique, references resolve, N is at most the region's nodes with a
 // weight above 0. As bytes it travels between processes that agreed on it, and on disk.
+//
+// Fields of format 3 are encoded only where they are used, behind a mark that makes the previous
+// release refuse the bytes. A topology that uses none of them has the bytes of format 2.
 
 #pragma once
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -108,19 +112,38 @@ struct Region {
   }
 };
 
+// Reads or writes a 16-bit number together with a mark, and returns the mark.
+template <class Archive, class Number>
+bool SerializeMarked(Archive& archive, Number& number, bool is_marked) {
+  const std::uint32_t mark = 1U << 16;
+  std::uint32_t both = number + (is_marked ? mark : 0U);
+  archive(both);
+  codec::Require(both < 2 * mark, "number out of range");
+  if (number != both % mark) number = static_cast<Number>(both % mark);  // Only when reading.
+  return both >= mark;
+}
+
 struct Placement {
   PlacementId id;
   std::string name;
   std::map<RegionId, std::uint32_t> replicas;  // N of each region that holds it; at least 1
+  bool restricted = false;   // Its rows neither reach nor pass through any other region.
+  PlacementId file_id = {};  // See Namespace::file_id.
+
+  bool UsesFormat3() const { return restricted || file_id != PlacementId{}; }
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(id, name, replicas);
+    const bool has_more = SerializeMarked(archive, id.value, UsesFormat3());
+    archive(name, replicas);
+    if (has_more) archive(restricted, file_id);
+    codec::Require(has_more == UsesFormat3(), "a mark without fields");
   }
 };
 
 using Policy = crdt::Policy;
 enum class Durability : std::uint8_t { kSync, kOs };
+enum class WriteLevel : std::uint8_t { kLocalQuorum, kGlobalQuorum };
 
 struct Namespace {
   NamespaceId id;
@@ -130,10 +153,25 @@ struct Namespace {
   Durability durability = Durability::kSync;
   bool grow_only = false;       // counters refuse to go down, and sets to lose members
   std::uint32_t changes_s = 0;  // for how long its feed of changes reaches back; 0: it has none
+  WriteLevel write_level = WriteLevel::kLocalQuorum;  // The default for its writes.
+  // The id in the operator's file, if that might have been used before and the system therefore
+  // chose another `id` to store rows under (topology/stored_ids.h). Otherwise 0.
+  NamespaceId file_id = {};
+  // Its Redis database, unless the order of ids gives it (topology/databases.h).
+  std::optional<std::uint16_t> database = {};
+
+  bool UsesFormat3() const {
+    return write_level != WriteLevel::kLocalQuorum || file_id != NamespaceId{} ||
+           database.has_value();
+  }
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(id, name, placement, policy, durability, grow_only, changes_s);
+    const bool has_more = SerializeMarked(archive, id.value, UsesFormat3());
+    archive(name, placement, policy, durability, grow_only, changes_s);
+    if (has_more) archive(write_level, file_id, database);
+    codec::Require(has_more == UsesFormat3(), "a mark without fields");
+    codec::Require(write_level <= WriteLevel::kGlobalQuorum, "unknown write level");
     codec::Require(policy <= Policy::kLww, "unknown policy");
     codec::Require(durability <= Durability::kOs, "unknown durability");
   }
@@ -154,8 +192,8 @@ struct Limits {
 };
 
 struct Topology {
-  std::string system;  // its name, by which disks and processes of another one are refused
-  Epoch epoch{1};
+  std::string system;           // its name, by which disks and processes of another one are refused
+  Epoch epoch{1};               // 0: a file that leaves it out
   unsigned partition_bits = 8;  // Q = 2^bits, fixed at creation
   Limits limits;
   RegionId decided_by;                // 0: the first region that serves
@@ -166,6 +204,9 @@ struct Topology {
   std::vector<std::string> cors;
   // Clients of Redis are told who holds what, as by a cluster of Redis.
   bool redis_cluster = false;
+  // Namespaces that were taken out, in ascending id. Their rows are still stored, so their ids and
+  // Redis databases go to no other namespace. The system keeps this list; no file has it.
+  std::vector<Namespace> retired = {};
 
   std::uint32_t partitions() const { return 1U << partition_bits; }
 
@@ -180,17 +221,25 @@ struct Topology {
   // Whether the region serves, drained or not.
   static bool Serves(const Region& region) { return region.state < RegionState::kLeaving; }
   const Placement* FindPlacement(PlacementId id) const;
+  // Whether rows of the placement may be sent to the region, if only to be passed on. False for a
+  // placement that this topology does not have.
+  bool MayEnter(PlacementId placement, RegionId region) const;
   const Namespace* FindNamespace(NamespaceId id) const;
   const Namespace* FindNamespace(const std::string& name) const;
   // Whether a write there is acknowledged when it is durable only; of an unknown one, it is.
   bool Syncs(NamespaceId id) const;
   // "us-east-1", "eu-west-gw-1"; "2.7" for a process that the topology does not have.
   std::string NameOf(ProcessId process) const;
+  // Whether the previous release could not read it.
+  bool UsesFormat3() const;
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(system, epoch, partition_bits, limits, decided_by, regions, placements, namespaces,
-            cors, redis_cluster);
+    archive(system, epoch);
+    const bool has_retired = SerializeMarked(archive, partition_bits, !retired.empty());
+    archive(limits, decided_by, regions, placements, namespaces, cors, redis_cluster);
+    if (has_retired) archive(retired);
+    codec::Require(has_retired == !retired.empty(), "a mark without fields");
     codec::Require(partition_bits <= kSlotBits, "too many partitions");
   }
 };
@@ -199,5 +248,7 @@ struct Topology {
 // the lost one may still decide: epochs go up by a million and then belong to who took over. Of two
 // that do it at once the higher one lasts everywhere.
 Epoch TakeOverEpoch(Epoch present, RegionId region);
+// How many take-overs lie behind this epoch.
+std::uint64_t TakeOversBefore(Epoch epoch);
 
 }  // namespace meridian::topology

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include "topology/databases.h"
+
 namespace meridian::topology {
 namespace {
 
@@ -101,7 +103,7 @@ void CompareAway(const Region& was, const Region& is, TopologyPlan& plan) {
   } else {
     plan.refusals.push_back(
         "region " + QuotedName(is.name) +
-        " is away, and comes back by itself when it has caught up; keep `away: true` in the file");
+        " is away, and comes back by itself when it has caught up; leave `away` out of the file");
   }
 }
 
@@ -135,9 +137,35 @@ void CompareRegions(const Topology& present, const Topology& next, TopologyPlan&
   }
 }
 
+// Rows that not all regions hold may be where they are for a reason.
+void JudgeWidening(const Topology& present, const Placement& was, const Placement& is,
+                   const Region& comer, TopologyPlan& plan) {
+  if (was.restricted && is.restricted) {
+    plan.refusals.push_back("placement " + is.name + " is restricted, so region " + comer.name +
+                            " cannot be given its rows; if it may have them, take `restricted` "
+                            "out for this change and put it back in the next");
+    return;
+  }
+  const bool is_everywhere = std::ranges::all_of(present.regions, [&](const Region& region) {
+    return region.state == RegionState::kRemoved || was.replicas.contains(region.id);
+  });
+  if (is_everywhere) return;
+  plan.risks.push_back("placement " + is.name + " is not held by all regions, and all its rows " +
+                       "are copied to " + comer.name + "; that cannot be undone");
+}
+
+void CompareRestriction(const Placement& was, const Placement& is, TopologyPlan& plan) {
+  if (was.restricted == is.restricted) return;
+  plan.changes.push_back("placement " + is.name +
+                         (is.restricted ? " is restricted" : " is no longer restricted"));
+  if (is.restricted) return;
+  plan.risks.push_back("placement " + is.name +
+                       " is no longer restricted: its rows may reach other regions");
+}
+
 // Which regions hold a placement: who comes is filled by the others, who goes must be removed.
-void CompareHolders(const Topology& next, const Placement& was, const Placement& is,
-                    TopologyPlan& plan) {
+void CompareHolders(const Topology& present, const Topology& next, const Placement& was,
+                    const Placement& is, TopologyPlan& plan) {
   for (const auto& [region, copies] : was.replicas) {
     if (is.replicas.contains(region) || next.IsRemoved(region)) continue;
     const Region* holder = next.FindRegion(region);
@@ -147,6 +175,7 @@ void CompareHolders(const Topology& next, const Placement& was, const Placement&
   }
   for (const auto& [region, copies] : is.replicas) {
     if (was.replicas.contains(region)) continue;
+    JudgeWidening(present, was, is, *next.FindRegion(region), plan);
     plan.notes.push_back("region " + next.FindRegion(region)->name + " is to hold placement " +
                          is.name + ": it refuses reads there until the others have filled it");
   }
@@ -161,6 +190,56 @@ void CompareSettings(const Namespace& was, const Namespace& is, TopologyPlan& pl
     plan.changes.push_back("namespace " + is.name +
                            (is.grow_only ? " only grows from now on" : " may shrink"));
   }
+  if (was.write_level == is.write_level) return;
+  const bool is_global = is.write_level == WriteLevel::kGlobalQuorum;
+  plan.changes.push_back("namespace " + is.name + " writes at " +
+                         (is_global ? "global_quorum" : "local_quorum"));
+  if (is_global) return;
+  plan.risks.push_back("namespace " + is.name +
+                       " does not wait for other regions any more: the loss of one may take writes "
+                       "that were acknowledged");
+}
+
+bool HasRedisPort(const Topology& topology) {
+  return std::ranges::any_of(topology.regions, [](const Region& region) {
+    return std::ranges::any_of(region.nodes, [](const Node& node) { return node.redis.port != 0; });
+  });
+}
+
+// Clients of Redis know a namespace by its number only.
+void CompareDatabases(const Topology& present, const Topology& next, TopologyPlan& plan) {
+  const std::vector<const Namespace*> before = DatabasesOf(present);
+  const std::vector<const Namespace*> after = DatabasesOf(next);
+  const auto numbers = DatabaseNumbersOf(present);
+  const bool has_clients = HasRedisPort(present);
+  for (std::size_t number = 0; number < after.size(); ++number) {
+    const Namespace* is = after[number];
+    const Namespace* was = number < before.size() ? before[number] : nullptr;
+    if (is == nullptr || !ServesRedis(*is) || (was != nullptr && was->id == is->id)) continue;
+    const std::string what =
+        "namespace " + is->name + " is Redis database " + std::to_string(number);
+    const auto had = numbers.find(is->id);
+    const std::string moved = had == numbers.end() ? "" : ", was " + std::to_string(had->second);
+    if (!moved.empty()) plan.changes.push_back(what + moved);
+    if (!has_clients) continue;
+    if (was != nullptr) {
+      plan.risks.push_back(what + ": clients that select it for " + was->name +
+                           " then read and write other keys");
+    } else {
+      (moved.empty() ? plan.notes : plan.risks).push_back(what + moved);
+    }
+  }
+}
+
+// A majority of two is both.
+void NoteWriteLevels(const Topology& next, TopologyPlan& plan) {
+  for (const Namespace& space : next.namespaces) {
+    if (space.write_level != WriteLevel::kGlobalQuorum) continue;
+    if (next.FindPlacement(space.placement)->replicas.size() != 2) continue;
+    plan.notes.push_back("warning: namespace " + space.name +
+                         " writes at global_quorum and is held by two regions, so it needs both: "
+                         "its writes fail while either is out of reach");
+  }
 }
 
 void ComparePlacements(const Topology& present, const Topology& next, TopologyPlan& plan) {
@@ -171,9 +250,10 @@ void ComparePlacements(const Topology& present, const Topology& next, TopologyPl
   }
   CompareLists("placement", present.placements, next.placements, plan,
                [&](const Placement& was, const Placement& is) {
+                 CompareRestriction(was, is, plan);
                  if (was.replicas == is.replicas) return;
                  plan.changes.push_back("placement " + is.name + " has other numbers of copies");
-                 CompareHolders(next, was, is, plan);
+                 CompareHolders(present, next, was, is, plan);
                  for (const auto& [region, copies] : is.replicas) {
                    const auto former = was.replicas.find(region);
                    if (former == was.replicas.end() || former->second == copies) continue;
@@ -184,6 +264,9 @@ void ComparePlacements(const Topology& present, const Topology& next, TopologyPl
                        "be looked at");
                  }
                });
+}
+
+void CompareNamespaces(const Topology& present, const Topology& next, TopologyPlan& plan) {
   CompareLists(
       "namespace", present.namespaces, next.namespaces, plan,
       [&](const Namespace& was, const Namespace& is) {
@@ -210,7 +293,8 @@ void ComparePlacements(const Topology& present, const Topology& next, TopologyPl
         CompareSettings(was, is, plan);
         if (was.name != is.name) {
           plan.risks.push_back("namespace " + was.name + " is called " + is.name +
-                               ": nobody can reach its rows under the former name");
+                               ": nobody can reach its rows under the former name, and they show "
+                               "up under the new one; give it another id if it is to be empty");
         }
       });
   for (const Namespace& space : present.namespaces) {
@@ -252,6 +336,8 @@ void CompareSystems(const Topology& present, const Topology& next, TopologyPlan&
   }
   CompareRegions(present, next, plan);
   ComparePlacements(present, next, plan);
+  CompareNamespaces(present, next, plan);
+  CompareDatabases(present, next, plan);
 }
 
 // Whose copies of one partition go to whom, in the order of the lists.
@@ -414,6 +500,7 @@ TopologyPlan PlanChange(const Topology& present, const Tables& tables, const Top
   TopologyPlan plan;
   RefuseOtherEpoch(present, next, plan);
   CompareSystems(present, next, plan);
+  NoteWriteLevels(next, plan);
   if (present.partition_bits != next.partition_bits) return plan;
   std::set<PlacementId> placements;
   for (const Placement& placement : present.placements) placements.insert(placement.id);

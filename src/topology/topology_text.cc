@@ -7,6 +7,7 @@
 
 #include "base/name.h"
 #include "base/utf8.h"
+#include "topology/databases.h"
 #include "topology/web_origin.h"
 #include "topology/yaml_documents.h"
 #include "topology/yaml_map.h"
@@ -59,10 +60,10 @@ class Reader {
  public:
   explicit Reader(Mistakes& mistakes) : mistakes_(mistakes) {}
 
-  Topology Read(const YAML::Node& document) {
+  TopologyFile Read(const YAML::Node& document) {
     YamlMap top({"", 1, document}, "topology", mistakes_);
     topology_.system = top.Find("system") == nullptr ? kDefaultSystem : top.Name("system");
-    topology_.epoch = {top.Number("epoch", kEpochs)};
+    topology_.epoch = {top.Find("epoch") == nullptr ? 0 : top.Number("epoch", kEpochs)};
     ReadPartitions(top);
     for (const YamlEntry& entry : top.Entries("regions", true, kRegionsMax)) ReadRegion(entry);
     for (const YamlEntry& entry : top.Entries("placements", true, kPlacementsMax)) {
@@ -83,7 +84,7 @@ class Reader {
     SortById(topology_.regions);
     SortById(topology_.placements);
     SortById(topology_.namespaces);
-    return std::move(topology_);
+    return {std::move(topology_), std::move(with_state_), std::move(with_away_)};
   }
 
  private:
@@ -130,6 +131,8 @@ class Reader {
     region.state = static_cast<RegionState>(
         map.Choice("state", {"serving", "drained", "leaving", "removed"}, 0));
     region.away = map.Choice("away", {"false", "true"}, 0) == 1;
+    if (map.Find("state") != nullptr) with_state_.insert(region.id);
+    if (map.Find("away") != nullptr) with_away_.insert(region.id);
     const std::size_t before = nodes_;
     for (const YamlEntry& each : map.Entries("nodes", true, kNodesMax)) {
       region.nodes.push_back(ReadNode(each, region.name));
@@ -244,6 +247,7 @@ class Reader {
         ReadCopies(copies, region, copies.Keys().size() > 1, placement);
       }
     }
+    placement.restricted = map.Choice("restricted", {"false", "true"}, 0) == 1;
     map.Finish();
     topology_.placements.push_back(std::move(placement));
   }
@@ -299,6 +303,12 @@ class Reader {
     space.durability = static_cast<Durability>(map.Choice("durability", {"sync", "os"}, 0));
     space.grow_only = map.Choice("grow_only", {"false", "true"}, 0) == 1;
     space.changes_s = map.Seconds("changes");
+    space.write_level =
+        static_cast<WriteLevel>(map.Choice("write_level", {"local_quorum", "global_quorum"}, 0));
+    if (map.Find("database") != nullptr) {
+      space.database = static_cast<std::uint16_t>(map.Number("database", {0, kDatabaseMax}));
+      Claim(map, map.LineOf("database"), "database " + std::to_string(*space.database));
+    }
     map.Finish();
     topology_.namespaces.push_back(std::move(space));
   }
@@ -378,13 +388,15 @@ class Reader {
 
   Mistakes& mistakes_;
   Topology topology_;
+  std::set<RegionId> with_state_;
+  std::set<RegionId> with_away_;
   std::size_t nodes_ = 0;
   std::map<std::string, int> claims_;  // what must be unique -> the line that has it
 };
 
 }  // namespace
 
-std::variant<Topology, Mistakes> ParseTopology(const std::string& text) {
+std::variant<TopologyFile, Mistakes> ParseTopologyFile(const std::string& text) {
   Mistakes mistakes;
   // The file travels in JSON as well. yaml-cpp takes other bytes as they are.
   if (const std::size_t good = Utf8Prefix(text); good != text.size()) {
@@ -408,8 +420,8 @@ std::variant<Topology, Mistakes> ParseTopology(const std::string& text) {
                        "the file is more than one YAML document; keep one (no \"---\", and no "
                        "comma or bracket outside it)"}};
     }
-    Topology topology = Reader(mistakes).Read(YAML::Load(text));
-    if (mistakes.empty()) return topology;
+    TopologyFile file = Reader(mistakes).Read(YAML::Load(text));
+    if (mistakes.empty()) return file;
   } catch (const YAML::Exception& exception) {
     const int line = exception.mark.is_null() ? 1 : exception.mark.line + 1;
     mistakes.push_back({line, "this is not YAML: " + exception.msg +
@@ -417,6 +429,12 @@ std::variant<Topology, Mistakes> ParseTopology(const std::string& text) {
   }
   std::ranges::stable_sort(mistakes, {}, &TopologyMistake::line);
   return mistakes;
+}
+
+std::variant<Topology, Mistakes> ParseTopology(const std::string& text) {
+  auto parsed = ParseTopologyFile(text);
+  if (auto* file = std::get_if<TopologyFile>(&parsed)) return std::move(file->topology);
+  return std::get<Mistakes>(std::move(parsed));
 }
 
 std::string FormatMistakes(const std::string& file, const Mistakes& mistakes) {

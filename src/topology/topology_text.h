@@ -16,6 +16,7 @@
 #pragma once
 
 #include <cstddef>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -34,6 +35,14 @@ struct TopologyMistake {
   std::string text;  // what is wrong; what to do
 };
 
+// What a file says, and what it is silent about. Without `epoch` or `decided_by`, those are 0.
+struct TopologyFile {
+  Topology topology;
+  std::set<RegionId> with_state;  // the regions that have a `state` in it
+  std::set<RegionId> with_away;   // those that have `away`
+};
+
+std::variant<TopologyFile, std::vector<TopologyMistake>> ParseTopologyFile(const std::string& text);
 std::variant<Topology, std::vector<TopologyMistake>> ParseTopology(const std::string& text);
 
 // One line a mistake: "file:line: text\n".

@@ -56,7 +56,7 @@ class Ports {
 
 const char* StateText(RegionState state) {
   switch (state) {
-    case RegionState::kServing: return "";
+    case RegionState::kServing: return "    state: serving\n";
     case RegionState::kDrained: return "    state: drained\n";
     case RegionState::kLeaving: return "    state: leaving\n";
     case RegionState::kRemoved: return "    state: removed\n";
@@ -64,10 +64,19 @@ const char* StateText(RegionState state) {
   return "";
 }
 
-std::string RegionText(const Region& region, Ports& ports) {
+enum class FileUse : std::uint8_t { kOrder, kOperator };
+
+std::string ConditionText(const Region& region, FileUse use) {
+  std::string text = StateText(region.state);
+  if (use == FileUse::kOrder) return text + "    away: " + (region.away ? "true\n" : "false\n");
+  if (region.state == RegionState::kServing) text.clear();
+  if (region.state == RegionState::kDrained) text = "    # state: drained\n";
+  return text + (region.away ? "    # away: true\n" : "");
+}
+
+std::string RegionText(const Region& region, FileUse use, Ports& ports) {
   std::string text = "  " + region.name + ":\n    id: " + Text(region.id.value) + '\n' +
-                     StateText(region.state) + (region.away ? "    away: true\n" : "") +
-                     "    nodes:\n";
+                     ConditionText(region, use) + "    nodes:\n";
   for (const Node& node : region.nodes) {
     text += "      " + node.name + ": {id: " + Text(node.id.value) +
             ", rack: " + (node.rack.empty() ? "r" : node.rack) + ", weight: " + Text(node.weight) +
@@ -96,7 +105,7 @@ std::string PlacementText(const Topology& topology, const Placement& placement) 
         (replicas.empty() ? "" : ", ") + topology.FindRegion(region)->name + ": " + Text(copies);
   }
   return "  " + placement.name + ": {id: " + Text(placement.id.value) + ", replicas: {" + replicas +
-         "}}\n";
+         (placement.restricted ? "}, restricted: true}\n" : "}}\n");
 }
 
 std::string NamespaceText(const Topology& topology, const Namespace& space) {
@@ -106,7 +115,8 @@ std::string NamespaceText(const Topology& topology, const Namespace& space) {
          ", durability: " + (space.durability == Durability::kOs ? "os" : "sync") +
          (space.grow_only ? ", grow_only: true" : "") +
          (space.changes_s == 0 ? "" : ", changes: " + std::to_string(space.changes_s) + "s") +
-         "}\n";
+         (space.write_level == WriteLevel::kGlobalQuorum ? ", write_level: global_quorum" : "") +
+         (space.database ? ", database: " + Text(*space.database) : "") + "}\n";
 }
 
 std::string BudgetText(const Limits& limits) {
@@ -122,17 +132,16 @@ std::string CorsText(const std::vector<std::string>& origins) {
   return text.empty() ? "" : text + "]\n";
 }
 
-}  // namespace
-
-std::string WriteTopology(const Topology& topology) {
+std::string FileText(const Topology& topology, FileUse use) {
   std::string text = "system: " + topology.system + "\nepoch: " + Text(topology.epoch.value) +
                      "\npartitions: " + Text(topology.partitions()) + '\n';
-  if (const Region* decides = topology.FindRegion(topology.decided_by)) {
-    text += "decided_by: " + decides->name + '\n';
+  const Region* decides = topology.FindRegion(topology.decided_by);
+  if (decides != nullptr && Topology::Serves(*decides)) {
+    text += (use == FileUse::kOrder ? "decided_by: " : "# decided_by: ") + decides->name + '\n';
   }
   text += "regions:\n";
   Ports ports(topology);
-  for (const Region& region : topology.regions) text += RegionText(region, ports);
+  for (const Region& region : topology.regions) text += RegionText(region, use, ports);
   text += "placements:\n";
   for (const Placement& placement : topology.placements) {
     text += PlacementText(topology, placement);
@@ -142,6 +151,17 @@ std::string WriteTopology(const Topology& topology) {
   return text + "limits: {key_bytes: " + Text(topology.limits.key_bytes) +
          ", value_bytes: " + Text(topology.limits.value_bytes) + BudgetText(topology.limits) +
          "}\n" + CorsText(topology.cors) + (topology.redis_cluster ? "redis_cluster: true\n" : "");
+}
+
+}  // namespace
+
+std::string WriteTopology(const Topology& topology) {
+  return FileText(topology, FileUse::kOrder);
+}
+
+std::string WriteOperatorFile(const Topology& topology) {
+  return "# The system itself keeps which regions are drained or away, and which one decides.\n" +
+         FileText(topology, FileUse::kOperator);
 }
 
 }  // namespace meridian::topology

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "topology/stored_ids.h"
+
 namespace meridian::topology {
 namespace {
 
@@ -58,6 +60,14 @@ View ViewWithFormat(const View& view, Format format) {
   return after;
 }
 
+View ViewWithLeftOut(const View& view, NodeId node, bool is_left_out) {
+  View after = view;
+  ++after.number;
+  std::erase(after.left_out, node);
+  if (is_left_out) after.left_out.insert(std::ranges::lower_bound(after.left_out, node), node);
+  return after;
+}
+
 const Layout& ServingLayout(const View& view) {
   return view.stage == Stage::kStaging ? *view.former : view.layout;
 }
@@ -99,6 +109,11 @@ Layout PresentLayout(const View& view) {
   present.topology.epoch = view.layout.epoch();
   present.topology.decided_by = view.layout.topology.decided_by;
   if (view.stage == Stage::kStaging) TakeRegionsOver(view.layout, present);
+  if (view.format < kNewestFormat && !view.layout.topology.UsesFormat3()) return present;
+  // A namespace that came with a change that is given up may have rows already. One that went with
+  // the last change before the upgrade was finalized is known only by the former layout.
+  RetireMissing(view.layout.topology, present.topology);
+  if (view.former) RetireMissing(view.former->topology, present.topology);
   return present;
 }
 
@@ -157,6 +172,7 @@ Result<View> ViewForLayout(const View& view, RegionId region, Layout next) {
   View after;
   after.number = view.number + 1;
   after.format = view.format;
+  after.left_out = view.left_out;
   const Layout serving = WithComers(ServingLayout(view), region, next);
   const bool moves =
       TableIn(next, region) != TableIn(serving, region) || AnyComes(next, serving, region);

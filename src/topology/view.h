@@ -60,6 +60,8 @@ struct View {
   // the last one that it was part of, for its rows stay where they are.
   Epoch removed;
   Format format = kOldestFormat;  // It never falls from one view to the next.
+  // Dead nodes that garbage collection does not wait for, ascending. Only from format 3 on.
+  std::vector<NodeId> left_out;
 
   // The format shares a number with the stage. So a view of format 2 has the bytes that it always
   // had, and a release of that format refuses any later one.
@@ -72,6 +74,7 @@ struct View {
     archive(number, both, layout, former, joining, removed);
     codec::Require(both % kStages <= static_cast<unsigned>(Stage::kTransitional), "unknown stage");
     codec::Require(both / kStages <= kNewestFormat - kOldestFormat, "a newer format");
+    if (both >= kStages) archive(left_out);
     if (both == own) return;  // It is being written, or has its defaults.
     stage = static_cast<Stage>(both % kStages);
     format = static_cast<Format>(kOldestFormat + both / kStages);
@@ -87,6 +90,8 @@ View FirstViewOfComer(Layout layout);
 View ViewWhenJoined(const View& view);
 // The view after `view` when an upgrade is finalized.
 View ViewWithFormat(const View& view, Format format);
+// The view after `view` when garbage collection stops waiting for a node, or waits for it again.
+View ViewWithLeftOut(const View& view, NodeId node, bool is_left_out);
 // The layout that serves reads and has all rows: the former one while the view is staging.
 const Layout& ServingLayout(const View& view);
 // What the next change is made from, under the present epoch: where the rows are, and all regions

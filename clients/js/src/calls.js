@@ -3,11 +3,15 @@
 // A request that no node can have seen, or that was refused for certain, is sent to another node. One that
 // was sent and not answered may have been done. It is sent again only if it `mayRepeat`; else, and also when
 // the time is over, a write ends with a MaybeError.
+//
+// A region that does not hold a namespace names those that do. Its calls then go only there, until none of
+// them can serve one.
 
 import { KeptAnswers } from "./kept_answers.js";
 import {
   errorOf,
   isPerhapsDone,
+  MaybeError,
   NotYetError,
   OverloadedError,
   perhapsDone,
@@ -64,6 +68,11 @@ async function pauseBefore(node, call) {
   await pause(longest * (0.5 + Math.random() / 2));
 }
 
+// "/ns/NAME"
+function namespacePathOf(request) {
+  return request.path.split("/", 3).join("/");
+}
+
 // Not URLSearchParams: nodes take its '+' for a plus.
 function queryOf(parameters) {
   const given = Object.entries(parameters).filter(([, value]) => value !== undefined);
@@ -73,6 +82,7 @@ function queryOf(parameters) {
 export class Calls {
   #underWay = 0;
   #kept = new KeptAnswers();
+  #holders = new Map(); // by the path of a namespace
   constructor({ regions, survey, transport, token, timeoutMs, maxInFlight }) {
     Object.assign(this, { regions, survey, transport, token, timeoutMs, maxInFlight });
   }
@@ -100,6 +110,10 @@ export class Calls {
     ++this.#underWay;
     try {
       return await this.#run(new Call(request, this.timeoutMs));
+    } catch (error) {
+      const isUnserved = [UnavailableError, TimedOutError, MaybeError].some((type) => error instanceof type);
+      if (isUnserved) this.#holders.delete(namespacePathOf(request)); // It may have moved.
+      throw error;
     } finally {
       --this.#underWay;
       if (request.isWrite) this.#kept.forget(request.path);
@@ -109,7 +123,8 @@ export class Calls {
   async #run(call) {
     await this.survey.refresh(performance.now(), call.timeLeft / 2);
     for (;;) {
-      const node = this.regions.pick(call.tried, performance.now());
+      const holders = this.#holders.get(namespacePathOf(call.request));
+      const node = this.regions.pick(call.tried, performance.now(), holders);
       await pauseBefore(node, call);
       call.tried.push(node);
       const answer = await this.#try(node, call);
@@ -133,9 +148,18 @@ export class Calls {
     node.isSuspect = false;
     if (answer.status <= 300 || answer.status === 404) return answer;
     call.fail(errorOf(answer), isPerhapsDone(answer));
+    if (answer.status === 400 && this.#learnHolders(call.request, node, answer.body.regions)) return undefined;
     // What is not there yet may be when it is asked for again.
     if (answer.status < 500 && !(call.trouble instanceof NotYetError)) throw call.error;
     return undefined;
+  }
+
+  // Whether the refusal names another region that this client knows.
+  #learnHolders(request, refuser, named) {
+    const others = this.regions.all.filter((region) => region !== refuser.region).map((region) => region.name);
+    const holders = others.filter((name) => Array.isArray(named) && named.includes(name));
+    if (holders.length > 0) this.#holders.set(namespacePathOf(request), holders);
+    return holders.length > 0;
   }
 
   // The node gives up a little earlier than this client, so that its own reason arrives.

@@ -85,9 +85,9 @@ export class Regions {
     return ordered;
   }
 
-  // The node for the next attempt of a call that has already tried some.
-  pick(tried, now) {
-    const order = this.order(now);
+  // The node for the next attempt of a call that has already tried some. `among` names known regions.
+  pick(tried, now, among) {
+    const order = this.order(now).filter((region) => !among || among.includes(region.name));
     const nodes = order.flatMap((region) => region.nodes);
     const turn = this.#turn++;
     const rank = (node) => [

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Calls } from "../src/calls.js";
-import { MaybeError, OverloadedError, UnavailableError } from "../src/errors.js";
+import { BadRequestError, MaybeError, OverloadedError, UnavailableError } from "../src/errors.js";
 import { removeAll } from "../src/pages.js";
 import { Regions } from "../src/regions.js";
 import { NoAnswer } from "../src/transport.js";
@@ -64,4 +64,41 @@ test("More calls at a time than are allowed end at once", async () => {
   await assert.rejects(calls.make(ADD), OverloadedError);
   answer({ status: 200, body: { value: 1 } });
   assert.deepEqual(await first, { value: 1 });
+});
+
+const PUT = { method: "PUT", path: "/ns/patients/kv/a", body: {}, isWrite: true, mayRepeat: false };
+
+// Three regions of one node, whose addresses are their names. Only `world.holder` has the namespace.
+function placedCalls(world) {
+  const send = async ({ url }) => {
+    const [region] = url.split("/");
+    world.asked.push(region);
+    if (region === world.down) return { status: 503, body: { error: "unavailable", message: "down" } };
+    if (region === world.holder || !url.includes("/patients/")) return { status: 200, body: {} };
+    return { status: 400, body: { error: "bad_request", message: "not held", regions: [world.holder] } };
+  };
+  return callsTo(send, { regions: new Regions({ us: ["us"], eu: ["eu"], ap: ["ap"] }, 0), timeoutMs: 500 });
+}
+
+test("Calls go to the named region and stay there, and other namespaces do not", async () => {
+  const world = { holder: "ap", asked: [] };
+  const calls = placedCalls(world);
+  for (const request of [PUT, PUT, { method: "GET", path: "/ns/default/kv/a" }]) await calls.make(request);
+  assert.deepEqual(world.asked, ["us", "ap", "ap", "us"]);
+});
+
+test("A holder that the client does not know ends the call", async () => {
+  const world = { holder: "sa", asked: [] };
+  await assert.rejects(placedCalls(world).make(PUT), BadRequestError);
+  assert.deepEqual(world.asked, ["us"]);
+});
+
+test("A holder that cannot serve is forgotten", async () => {
+  const world = { holder: "ap", asked: [] };
+  const calls = placedCalls(world);
+  await calls.make(PUT);
+  Object.assign(world, { down: "ap", holder: "eu" });
+  await assert.rejects(calls.make(PUT), UnavailableError);
+  await calls.make(PUT);
+  assert.equal(world.asked.at(-1), "eu");
 });

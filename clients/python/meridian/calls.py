@@ -3,6 +3,9 @@
 A request that no node can have seen, or that was refused for certain, is sent to another node. One that was
 sent and not answered may have been done. It is sent again only if it `may_repeat`; else, and also when the
 time is over, a write ends with a MaybeError.
+
+A region that does not hold a namespace names those that do. Its calls then go only there, until none of them
+can serve one.
 """
 
 import json
@@ -16,6 +19,7 @@ from typing import Any
 from urllib.parse import quote
 
 from .errors import (
+    MaybeError,
     MeridianError,
     NotYetError,
     OverloadedError,
@@ -46,6 +50,11 @@ class Request:
     may_repeat: bool = True
     session: str | None = None
     max_age: float = 0
+
+    @property
+    def namespace_path(self) -> str:
+        """ "/ns/NAME"."""
+        return "/".join(self.path.split("/")[:3])
 
 
 class Call:
@@ -114,6 +123,7 @@ class Calls:
         self._timeout = timeout
         self._max_in_flight = max_in_flight
         self._kept = KeptAnswers()
+        self._holders: dict[str, list[str]] = {}  # by the path of a namespace
         self._places = threading.BoundedSemaphore(max_in_flight)
 
     def make(self, request: Request) -> dict[str, Any]:
@@ -142,8 +152,16 @@ class Calls:
 
     def _run(self, call: Call) -> Answer:
         self._survey.refresh(time.monotonic(), call.time_left / 2)
+        try:
+            return self._go_from_node_to_node(call)
+        except (UnavailableError, TimedOutError, MaybeError):
+            self._holders.pop(call.request.namespace_path, None)  # It may have moved.
+            raise
+
+    def _go_from_node_to_node(self, call: Call) -> Answer:
         while True:
-            node = self.regions.pick(call.tried, time.monotonic())
+            holders = self._holders.get(call.request.namespace_path, [])
+            node = self.regions.pick(call.tried, time.monotonic(), holders)
             call.pause_before(node)
             call.tried.append(node)
             answer = self._try(node, call)
@@ -170,10 +188,20 @@ class Calls:
         if answer.status <= 300 or answer.status == 404:
             return answer
         call.fail(error_of(answer.status, answer.body), is_perhaps_done(answer.status, answer.body))
+        if answer.status == 400 and self._learn_holders(call.request, node, answer.body.get("regions")):
+            return None
         # What is not there yet may be when it is asked for again.
         if answer.status < 500 and not isinstance(call.trouble, NotYetError):
             raise call.end()
         return None
+
+    def _learn_holders(self, request: Request, refuser: Node, named: object) -> bool:
+        """Whether the refusal names another region that this client knows."""
+        others = [region.name for region in self.regions.all if region is not refuser.region]
+        holders = [name for name in others if isinstance(named, list) and name in named]
+        if holders:
+            self._holders[request.namespace_path] = holders
+        return bool(holders)
 
     def _message_to(self, node: Node, call: Call) -> Message:
         """The node gives up a little earlier than this client, so that its own reason arrives."""

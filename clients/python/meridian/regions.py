@@ -88,9 +88,9 @@ class Regions:
             self._home = ordered[0]
         return ordered
 
-    def pick(self, tried: Sequence[Node], now: float) -> Node:
-        """The node for the next attempt of a call that has already tried some."""
-        order = self.order(now)
+    def pick(self, tried: Sequence[Node], now: float, among: Sequence[str] = ()) -> Node:
+        """The node for the next attempt of a call that has already tried some. `among` names known regions."""
+        order = [region for region in self.order(now) if not among or region.name in among]
         turn = next(self._turns)
 
         def rank(node: Node) -> tuple[int, bool, bool, int, int]:

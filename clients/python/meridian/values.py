@@ -11,7 +11,7 @@ from .errors import BadRequestError, SiblingsError
 
 V = TypeVar("V")
 Merge = Callable[[list[V]], V]
-Consistency = Literal["one", "local_quorum", "all", "each_quorum"]
+Consistency = Literal["one", "local_quorum", "all", "each_quorum", "global_quorum"]
 
 
 @dataclass

@@ -5,7 +5,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
 from meridian.calls import Calls, Request  # noqa: E402
-from meridian.errors import MaybeError, OverloadedError, UnavailableError  # noqa: E402
+from meridian.errors import BadRequestError, MaybeError, OverloadedError, UnavailableError  # noqa: E402
 from meridian.pages import remove_all  # noqa: E402
 from meridian.regions import Regions  # noqa: E402
 from meridian.transport import Answer, NoAnswer  # noqa: E402
@@ -87,6 +87,45 @@ class CallsTest(unittest.TestCase):
         self.assertRaises(OverloadedError, calls.make, ADD)
         may_answer.set()
         first.join()
+
+
+class PlacementTest(unittest.TestCase):
+    """Three regions of one node, whose addresses are their names. Only `holder` has the namespace."""
+
+    PUT = Request("PUT", "/ns/patients/kv/a", body={}, is_write=True, may_repeat=False)
+
+    def setUp(self):
+        self.holder = "ap"
+        self.down = None
+        self.asked = []
+        regions = Regions({name: [name] for name in ("us", "eu", "ap")}, 0)
+        self.calls = Calls(regions, Node(self.answer), None, 0.5, 10)
+        self.calls._survey.refresh = lambda now, patience: None
+
+    def answer(self, message):
+        self.asked.append(message.address)
+        if message.address == self.down:
+            return Answer(503, {"error": "unavailable", "message": "down"})
+        if message.address == self.holder or "/patients/" not in message.target:
+            return Answer(200, {})
+        return Answer(400, {"error": "bad_request", "message": "not held", "regions": [self.holder]})
+
+    def test_calls_go_to_the_named_region_and_stay_there_and_other_namespaces_do_not(self):
+        for request in (self.PUT, self.PUT, Request("GET", "/ns/default/kv/a")):
+            self.calls.make(request)
+        self.assertEqual(self.asked, ["us", "ap", "ap", "us"])
+
+    def test_a_holder_that_the_client_does_not_know_ends_the_call(self):
+        self.holder = "sa"
+        self.assertRaises(BadRequestError, self.calls.make, self.PUT)
+        self.assertEqual(self.asked, ["us"])
+
+    def test_a_holder_that_cannot_serve_is_forgotten(self):
+        self.calls.make(self.PUT)
+        self.down, self.holder = "ap", "eu"
+        self.assertRaises(UnavailableError, self.calls.make, self.PUT)
+        self.calls.make(self.PUT)
+        self.assertEqual(self.asked[-1], "eu")
 
 
 if __name__ == "__main__":

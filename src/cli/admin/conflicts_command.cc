@@ -73,7 +73,7 @@ std::vector<std::string> RedisTypesOf(const topology::Address& http,
 int ShowConflicts(const CommonOptions& common, const ConflictsOptions& options) {
   const auto topology = TopologyOrComplain(common);
   if (!topology) return kExitUsage;
-  const topology::Region* region = RegionOrComplain(*topology, options.region);
+  const topology::Region* region = DataRegionOrComplain(*topology, options.region, options.space);
   if (region == nullptr) return kExitUsage;
   std::optional<json> page;
   for (const topology::Node& node : region->nodes) {

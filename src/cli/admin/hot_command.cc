@@ -54,7 +54,7 @@ std::vector<HotSum> SumUp(const json& pages, const char* use) {
 View HotView(const topology::Topology& topology, const topology::Region* only) {
   std::vector<std::pair<std::string, std::future<std::optional<json>>>> asked;
   for (const topology::Region& region : topology.regions) {
-    if (only != nullptr && only->id != region.id) continue;
+    if (only != nullptr ? only->id != region.id : topology.IsRemoved(region.id)) continue;
     for (const topology::Node& node : region.nodes) {
       asked.emplace_back(node.name,
                          std::async(std::launch::async, [&node] { return HotKeysOf(node.http); }));

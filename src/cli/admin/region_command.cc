@@ -37,7 +37,7 @@ std::optional<topology::Topology> PresentOrComplain(const CommonOptions& common,
   if (told) return told->topology;
   Complain(
       "no node answers of the region where changes are decided; a topology made without them "
-      "could not be applied");
+      "could not be applied; if that region is lost, run `meridian topology take-over` first");
   return std::nullopt;
 }
 
@@ -46,7 +46,7 @@ int WriteNext(const Result<topology::Topology>& next, const std::string& out,
   if (!next) return Complain(next.error().message), kExitUsage;
   const std::string epoch = std::to_string(next->epoch.value);
   const std::string file = out.empty() ? "topology-" + epoch + ".yaml" : out;
-  const auto written = io::WriteFile(file, topology::WriteTopology(*next));
+  const auto written = io::WriteFile(file, topology::WriteOperatorFile(*next));
   if (!written) return Complain(written.error().message), kExitUnavailable;
   std::printf("%s is the next topology, epoch %s. Nothing has changed yet. Then:\n%s", file.c_str(),
               epoch.c_str(), before.c_str());
@@ -86,6 +86,12 @@ int AddOne(const CommonOptions& common, const RegionChangeOptions& options) {
   if (!next) return Complain(next.error().message), kExitUsage;
   const Result<std::string> keys = KeysFor(common, *next, options);
   if (!keys) return Complain(keys.error().message), kExitUsage;
+  const RegionId like = present->FindRegion(options.region.like)->id;
+  for (const topology::Placement& placement : present->placements) {
+    if (!placement.restricted || !placement.replicas.contains(like)) continue;
+    std::printf("placement %s is restricted, so %s does not get it\n", placement.name.c_str(),
+                options.region.name.c_str());
+  }
   return WriteNext(next, options.out,
                    *keys + "  start the nodes and gateways of " + options.region.name +
                        " with this file; they wait for their place\n");

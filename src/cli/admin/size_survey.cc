@@ -35,6 +35,52 @@ void AskNode(const topology::Node& node, RegionSizes& sizes) {
   }
 }
 
+// Asks each region at most once.
+class SizeSurvey {
+ public:
+  explicit SizeSurvey(const topology::Topology& present) : present_(present) {}
+
+  RegionSizes SizesFor(const topology::RegionPlan& moving) {
+    const bool is_new = present_.FindRegion(moving.id) == nullptr;
+    RegionSizes sizes = is_new ? RegionSizes{.answered = true} : Of(moving.id);
+    for (const topology::Move& move : moving.moves) {
+      const topology::Placement* placement = present_.FindPlacement(move.key.placement);
+      if (placement == nullptr) {
+        sizes.bytes[move.key] = 0;  // A new placement has no rows.
+      } else if (!placement->replicas.contains(moving.id)) {
+        sizes.from_elsewhere.insert(placement->id);
+        sizes.bytes_per_second = 0;  // That limit is for moves within a region.
+        if (const auto bytes = AtHolders(*placement, move.key)) sizes.bytes[move.key] = *bytes;
+      }
+    }
+    return sizes;
+  }
+
+ private:
+  const RegionSizes& Of(RegionId region) {
+    const auto [known, is_first] = asked_.try_emplace(region);
+    if (!is_first) return known->second;
+    for (const topology::Node& node : present_.FindRegion(region)->nodes) {
+      AskNode(node, known->second);
+    }
+    return known->second;
+  }
+
+  std::optional<std::uint64_t> AtHolders(const topology::Placement& placement,
+                                         crdt::PartitionKey key) {
+    std::optional<std::uint64_t> most;
+    for (const auto& [region, copies] : placement.replicas) {
+      const RegionSizes& there = Of(region);
+      const auto size = there.bytes.find(key);
+      if (size != there.bytes.end()) most = std::max(most.value_or(0), size->second);
+    }
+    return most;
+  }
+
+  const topology::Topology& present_;
+  PartitionSizes asked_;
+};
+
 }  // namespace
 
 std::optional<crdt::PartitionKey> AddPage(const std::string& body, RegionSizes& sizes) {
@@ -57,13 +103,10 @@ std::optional<crdt::PartitionKey> AddPage(const std::string& body, RegionSizes& 
 }
 
 PartitionSizes AskSizes(const topology::Topology& present, const topology::TopologyPlan& plan) {
+  SizeSurvey survey(present);
   PartitionSizes all;
   for (const topology::RegionPlan& moving : plan.regions) {
-    const topology::Region* region = present.FindRegion(moving.id);
-    if (region == nullptr || moving.moves.empty()) continue;
-    RegionSizes sizes;
-    for (const topology::Node& node : region->nodes) AskNode(node, sizes);
-    all.emplace(moving.id, std::move(sizes));
+    if (!moving.moves.empty()) all.emplace(moving.id, survey.SizesFor(moving));
   }
   return all;
 }

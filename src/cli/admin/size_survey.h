@@ -1,8 +1,8 @@
 // Asks nodes how much their partitions hold, for a plan: GET /topology/sizes, page by page.
 //
 // Replicas of a partition estimate from the same rows, so whoever answers will do; where they
-// differ, one lacks rows, and the larger figure counts. Regions in which nothing moves are not
-// asked.
+// differ, one lacks rows, and the larger figure counts. A region that is to hold a placement
+// anew has no figures for it, so those that hold it are asked.
 
 #pragma once
 

@@ -1,14 +1,16 @@
 #include "cli/admin/take_over_command.h"
 
 #include <algorithm>
+#include <chrono>
 #include <memory>
 #include <string>
-#include <vector>
 
 #include "cli/admin/order.h"
 #include "cli/exit_codes.h"
 #include "cli/in_force.h"
 #include "cli/text.h"
+#include "io/loop/clocks.h"
+#include "io/process/this_process.h"
 #include "topology/topology_writer.h"
 
 namespace meridian::cli {
@@ -19,58 +21,51 @@ struct TakeOverOptions {
   bool alone = false;
 };
 
-// What the regions say that answer: the newest topology, and which they are.
-struct RegionAnswers {
-  std::optional<topology::Topology> newest;
-  std::vector<std::string> regions;
-};
-
-RegionAnswers AskRegions(const topology::Topology& known) {
-  RegionAnswers answers;
-  for (const topology::Region& region : known.regions) {
-    const auto told = AskRegion(region);
-    if (!told) continue;
-    answers.regions.push_back(region.name);
-    if (!answers.newest || told->topology.epoch > answers.newest->epoch) {
-      answers.newest = told->topology;
-    }
-  }
-  return answers;
-}
-
 // Why it must not be done; empty when it may.
-std::string Refusal(const RegionAnswers& answers, const TakeOverOptions& options) {
-  const topology::Topology& present = *answers.newest;
+std::string Refusal(const RegionSurvey& answers, const TakeOverOptions& options) {
+  const topology::Topology& present = answers.newest->topology;
   const topology::Region* region = present.FindRegion(options.region);
   const std::string decides = present.DecidingRegion()->name;
-  const auto answered = [&](const std::string& name) {
-    return std::ranges::find(answers.regions, name) != answers.regions.end();
-  };
   if (region == nullptr || !topology::Topology::Serves(*region)) {
     return "there is no region '" + options.region + "' that serves";
   }
   if (decides == options.region) return "changes are decided in " + decides + " already";
-  if (answered(decides)) {
+  if (answers.answered.contains(present.DecidingRegion()->id)) {
     return decides + " answers, so it can decide itself: apply a topology with `decided_by: " +
            options.region + "` instead";
   }
   const auto serving = std::ranges::count_if(present.regions, &topology::Topology::Serves);
-  if (options.alone || 2 * std::ssize(answers.regions) > serving) return {};
-  return "only " + std::to_string(answers.regions.size()) + " of " + std::to_string(serving) +
+  const auto answered = std::ranges::count_if(present.regions, [&](const topology::Region& each) {
+    return topology::Topology::Serves(each) && answers.answered.contains(each.id);
+  });
+  if (options.alone || 2 * answered > serving) return {};
+  return "only " + std::to_string(answered) + " of " + std::to_string(serving) +
          " regions answer, so it may be this side that is cut off; if you know that the others are "
          "lost, say --alone";
+}
+
+// The file of the order does not hold the system's records of ids (topology/stored_ids.h). So a
+// region that is behind gets a moment to learn them from the others.
+void AwaitEpoch(const topology::Region& region, Epoch epoch) {
+  const Instant deadline = io::Now().monotonic + std::chrono::seconds(5);
+  while (io::Now().monotonic < deadline) {
+    const auto told = AskRegion(region);
+    if (!told || told->topology.epoch >= epoch) return;
+    io::SleepFor(std::chrono::milliseconds(200));
+  }
 }
 
 int TakeOver(const CommonOptions& common, const TakeOverOptions& options) {
   const auto known = FileOrComplain(common);
   if (!known) return kExitUsage;
-  const RegionAnswers answers = AskRegions(*known);
+  const RegionSurvey answers = AskAllRegions(*known);
   if (!answers.newest) return Complain("no node answers"), kExitUnavailable;
   if (const std::string why = Refusal(answers, options); !why.empty()) {
     return Complain(why), kExitNo;
   }
-  topology::Topology next = *answers.newest;
+  topology::Topology next = answers.newest->topology;
   const topology::Region& region = *next.FindRegion(options.region);
+  AwaitEpoch(region, next.epoch);
   next.decided_by = region.id;
   next.epoch = topology::TakeOverEpoch(next.epoch, region.id);
   return GiveOrder(region, ApplyCall(next.epoch.value, topology::WriteTopology(next)));

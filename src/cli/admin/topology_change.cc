@@ -11,14 +11,18 @@
 #include "cli/admin/order.h"
 #include "cli/admin/reachability.h"
 #include "cli/admin/region_progress.h"
+#include "cli/admin/size_survey.h"
+#include "cli/admin/topology_report.h"
 #include "cli/connect.h"
 #include "cli/exit_codes.h"
 #include "cli/in_force.h"
 #include "cli/text.h"
+#include "client/topology_file.h"
 #include "io/http/http_client.h"
 #include "io/loop/clocks.h"
 #include "io/process/files.h"
 #include "io/process/this_process.h"
+#include "topology/next_topology.h"
 #include "topology/topology_plan.h"
 
 namespace meridian::cli {
@@ -117,29 +121,50 @@ std::optional<InForce> DecidersOrComplain(const CommonOptions& common, int& exit
   auto told = AskDecidingRegion(*known);
   if (told) return told;
   exit_code = kExitUnavailable;
-  const topology::Region* region = known->DecidingRegion();
+  const auto elsewhere = AskInForce(*known);
+  const topology::Region* region = (elsewhere ? elsewhere->topology : *known).DecidingRegion();
   Complain("no node of " + (region == nullptr ? std::string("the topology") : region->name) +
            " answers, where changes are decided");
   return std::nullopt;
 }
 
+// Its risks are shown with the question about them.
+void PrintPlan(const topology::Topology& present, topology::TopologyPlan plan) {
+  plan.risks.clear();
+  std::printf("epoch %s to %s\n%s", std::to_string(present.epoch.value).c_str(),
+              std::to_string(present.epoch.value + 1).c_str(),
+              PlanText(plan, AskSizes(present, plan)).c_str());
+  std::fflush(stdout);
+}
+
 int Apply(const CommonOptions& common, const ChangeOptions& options) {
-  const Result<topology::Topology> next = LoadTopology(options.file);
-  if (!next) return Complain(next.error().message), kExitUsage;
   const Result<Bytes> text = io::ReadFile(options.file);
   if (!text) return Complain(text.error().message), kExitUsage;
+  auto file = client::ParseTopologyFile(options.file, *text);
+  if (!file) return Complain(file.error().message), kExitUsage;
+  const bool has_epoch = file->topology.epoch != Epoch{};
+  if (has_epoch && options.version == 0) {
+    return Complain("--version is required for a file that has an `epoch`"), kExitUsage;
+  }
+  if (!has_epoch) file->topology.epoch = {options.version};
   int exit_code = kExitOk;
   const auto told = DecidersOrComplain(common, exit_code);
   if (!told) return exit_code;
-  const topology::TopologyPlan plan =
-      topology::PlanChange(told->serving.topology, told->serving.tables, *next);
+  const auto [next, plan] = topology::PlanFile(told->serving, told->format, *file);
   for (const std::string& refusal : plan.refusals) Complain(refusal);
   if (!plan.refusals.empty()) return kExitNo;
-  if (const auto refused = RefusalFor(RisksOf(*told, plan, *next), options.yes)) return *refused;
+  if (!has_epoch) PrintPlan(told->serving.topology, plan);
+  if (const auto refused = RefusalFor(RisksOf(*told, plan, next), options.yes)) return *refused;
+  ChangeOptions order = options;
+  if (!has_epoch) order.version = next.epoch.value;
+  // A node of the previous release takes a file literally, so it is sent one that leaves nothing
+  // out. Either node refuses the version if another change has come between.
+  const bool is_literal = told->format < kNewestFormat && !told->topology.UsesFormat3();
   const int ordered =
-      GiveOrder(*told->everybody.DecidingRegion(), ApplyCall(options.version, *text));
+      GiveOrder(*told->everybody.DecidingRegion(),
+                ApplyCall(order.version, is_literal ? topology::CompleteText(next, *text) : *text));
   if (ordered != kExitOk || !options.watch) return ordered;
-  return Watch(*next, options);
+  return Watch(next, order);
 }
 
 int Back(const CommonOptions& common, const ChangeOptions& options) {
@@ -165,14 +190,17 @@ void AddTopologyChanges(CLI::App& topology, const CommonOptions& common, int& ex
   };
   CLI::App* apply = topology.add_subcommand("apply", "Make a topology file the next epoch");
   apply->add_option("FILE", options->file)->required();
-  apply->add_option("--version", options->version, "The epoch it is to be: the present one + 1")
-      ->required();
+  apply->add_option(
+      "--version", options->version,
+      "The epoch it is to be: the present one + 1. Not needed for a file without `epoch`");
   apply->add_flag("--yes,-y", options->yes, kYesHelp);
   watchable(apply);
   apply->footer(
       "Of two who apply at once one wins; the other is told, exit status 1. The new nodes should\n"
       "run, with this file. Partitions then move while the system serves. What may be lost, and\n"
       "new processes that cannot be reached, are shown first: then it asks, or wants --yes.\n"
+      "For a file without `epoch` it shows the plan, and commits only if nothing has come "
+      "between.\n"
       "Example:\n  meridian topology apply next.yaml --version 2 --watch");
   apply->callback([&common, &exit_code, options] { exit_code = Apply(common, *options); });
 

@@ -1,5 +1,6 @@
 #include "cli/admin/topology_command.h"
 
+#include <algorithm>
 #include <cstdio>
 #include <memory>
 
@@ -10,15 +11,20 @@
 #include "cli/exit_codes.h"
 #include "cli/in_force.h"
 #include "cli/text.h"
+#include "client/topology_file.h"
 #include "io/process/files.h"
+#include "topology/next_topology.h"
 #include "topology/topology_text.h"
+#include "topology/topology_writer.h"
 
 namespace meridian::cli {
 namespace {
 
 void Describe(const std::string& file, const topology::Topology& topology) {
-  std::printf("%s is right: epoch %llu, %u partitions\n", file.c_str(),
-              static_cast<unsigned long long>(topology.epoch.value), topology.partitions());
+  const std::string epoch =
+      topology.epoch == Epoch{} ? "no epoch" : "epoch " + std::to_string(topology.epoch.value);
+  std::printf("%s is right: %s, %u partitions\n", file.c_str(), epoch.c_str(),
+              topology.partitions());
   for (const topology::Region& region : topology.regions) {
     std::printf("  region %-12s %zu nodes, %zu gateways\n", region.name.c_str(),
                 region.nodes.size(), region.gateways.size());
@@ -30,6 +36,8 @@ void Describe(const std::string& file, const topology::Topology& topology) {
       where += (where.empty() ? "" : ", ") + topology.FindRegion(id)->name + " x" +
                std::to_string(copies);
     }
+    if (placement->restricted) where += ", restricted";
+    if (space.write_level == topology::WriteLevel::kGlobalQuorum) where += "; global_quorum";
     std::printf("  namespace %-9s %s, %s; %s\n", space.name.c_str(),
                 space.policy == topology::Policy::kLww ? "lww" : "siblings",
                 space.durability == topology::Durability::kSync ? "sync" : "os", where.c_str());
@@ -68,19 +76,21 @@ struct Present {
   topology::Layout layout;
   bool is_in_force = false;
   std::string caveat;  // empty: the nodes that decide say so
+  Format format = kNewestFormat;
 };
 
 // The nodes that decide know best. While none of them answers, those of another region know what
 // was applied; only when nobody answers the file is all there is.
 Present PresentOf(const topology::Topology& file, bool offline) {
   if (auto told = offline ? std::nullopt : AskDecidingRegion(file)) {
-    return {std::move(told->serving), true, ""};
+    return {std::move(told->serving), true, "", told->format};
   }
   if (auto told = offline ? std::nullopt : AskInForce(file)) {
     const std::string deciding = told->topology.DecidingRegion()->name;
     return {std::move(told->serving), true,
             "no node of " + deciding +
-                " answers, where changes are decided: nothing can be applied until they do"};
+                " answers, where changes are decided: nothing can be applied until they do",
+            told->format};
   }
   return {{file, {}, FirstTablesOf(file)},
           false,
@@ -91,24 +101,44 @@ Present PresentOf(const topology::Topology& file, bool offline) {
 int Plan(const CommonOptions& common, const PlanOptions& options) {
   const auto known = FileOrComplain(common);
   if (!known) return kExitUsage;
-  const Result<topology::Topology> next = LoadTopology(options.file);
-  if (!next) return Complain(next.error().message), kExitUsage;
-  const Present present = PresentOf(*known, options.offline);
-  const topology::Topology& before = present.layout.topology;
-  const topology::TopologyPlan plan = topology::PlanChange(before, present.layout.tables, *next);
+  const Result<Bytes> text = io::ReadFile(options.file);
+  if (!text) return Complain(text.error().message), kExitUsage;
+  const auto file = client::ParseTopologyFile(options.file, *text);
+  if (!file) return Complain(file.error().message), kExitUsage;
+  Present present = PresentOf(*known, options.offline);
+  topology::Topology& before = present.layout.topology;
+  // Nobody was asked, and the present file has no epoch: it is taken for the one before.
+  if (before.epoch == Epoch{}) {
+    before.epoch = {std::max<std::uint64_t>(file->topology.epoch.value, 2) - 1};
+  }
+  const auto [next, plan] = topology::PlanFile(present.layout, present.format, *file);
   const PartitionSizes sizes = options.offline ? PartitionSizes{} : AskSizes(before, plan);
   if (options.as_json) {
     nlohmann::json json = PlanJson(plan, sizes);
     json["from_epoch"] = before.epoch.value;
-    json["to_epoch"] = next->epoch.value;
+    json["to_epoch"] = next.epoch.value;
     json["as_the_ring_is"] = present.is_in_force;
     std::printf("%s\n", json.dump(2).c_str());
   } else {
     if (!present.caveat.empty()) std::printf("%s\n", present.caveat.c_str());
     std::printf("epoch %llu to %llu\n%s", static_cast<unsigned long long>(before.epoch.value),
-                static_cast<unsigned long long>(next->epoch.value), PlanText(plan, sizes).c_str());
+                static_cast<unsigned long long>(next.epoch.value), PlanText(plan, sizes).c_str());
   }
   return plan.refusals.empty() ? kExitOk : kExitNo;
+}
+
+int ShowFile(const CommonOptions& common) {
+  const auto known = FileOrComplain(common);
+  if (!known) return kExitUsage;
+  const auto told = AskInForce(*known);
+  if (!told) return Complain("no node tells the topology in force"), kExitUnavailable;
+  // An operator's own text is kept, with its comments. That of an order states too much.
+  Bytes text = topology::CompleteText(told->topology, told->file);
+  if (text == topology::WriteTopology(told->topology)) {
+    text = topology::WriteOperatorFile(told->topology);
+  }
+  std::fwrite(text.data(), 1, text.size(), stdout);
+  return kExitOk;
 }
 
 }  // namespace
@@ -136,6 +166,12 @@ void AddTopologyCommand(CLI::App& app, const CommonOptions& common, int& exit_co
       "while it serves. Nothing is changed. Exit status 1: it would be refused, and why is shown.\n"
       "Example:\n  meridian topology plan next.yaml");
   plan->callback([&common, &exit_code, planned] { exit_code = Plan(common, *planned); });
+
+  CLI::App* show = topology->add_subcommand("show", "Print the topology file that is in force");
+  show->footer(
+      "It is the newest that any region has. To apply it again, raise its epoch or take that out.\n"
+      "Example:\n  meridian topology show > next.yaml");
+  show->callback([&common, &exit_code] { exit_code = ShowFile(common); });
   AddTopologyChanges(*topology, common, exit_code);
   AddTakeOverCommand(*topology, common, exit_code);
 }

@@ -65,6 +65,15 @@ std::optional<double> SecondsAtLeast(const RegionPlan& region, const Flows& flow
   return static_cast<double>(most) / static_cast<double>(known->second.bytes_per_second);
 }
 
+// Each partition crosses the WAN once, however many copies the region makes of it.
+std::uint64_t BytesFromElsewhere(const RegionSizes& sizes) {
+  std::uint64_t sum = 0;
+  for (const auto& [key, bytes] : sizes.bytes) {
+    if (sizes.from_elsewhere.contains(key.placement)) sum += bytes;
+  }
+  return sum;
+}
+
 // "about 61.4 MB; at least 3 s, at 24.0 MB/s to a node", or why that is not known.
 std::string BytesText(const RegionPlan& region, const Flows& flows, const Flow& total,
                       const PartitionSizes& sizes) {
@@ -75,6 +84,9 @@ std::string BytesText(const RegionPlan& region, const Flows& flows, const Flow& 
     return "bytes unknown: of some partitions that move, nobody who holds them answered";
   }
   std::string text = "about " + FormatBytes(*total.bytes);
+  if (!known->second.from_elsewhere.empty()) {
+    text += "; other regions send it about " + FormatBytes(BytesFromElsewhere(known->second));
+  }
   if (const auto seconds = SecondsAtLeast(region, flows, sizes)) {
     text += "; at least " + FormatNumber(*seconds, *seconds < 10 ? 1 : 0) + " s, at " +
             FormatBytes(known->second.bytes_per_second) + "/s to a node";
@@ -183,9 +195,13 @@ json RegionJson(const RegionPlan& region, const PartitionSizes& sizes) {
                      {"after", share.after},
                      {"by_weight", share.by_weight}});
   }
+  const auto known = sizes.find(region.id);
+  std::optional<std::uint64_t> sent;
+  if (total.bytes) sent = known == sizes.end() ? 0 : BytesFromElsewhere(known->second);
   return {{"copies", region.copies},
           {"copies_moving", total.copies},
           {"bytes_moving", JsonOf(total.bytes)},
+          {"bytes_from_other_regions", JsonOf(sent)},
           {"seconds_at_least", JsonOf(SecondsAtLeast(region, flows, sizes))},
           {"flows", moves},
           {"partitions", PartitionsJson(region, sizes)},

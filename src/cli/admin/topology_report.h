@@ -11,6 +11,7 @@
 
 #include <map>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <string>
 
 #include "topology/topology_plan.h"
@@ -22,6 +23,7 @@ struct RegionSizes {
   bool answered = false;
   std::map<crdt::PartitionKey, std::uint64_t> bytes;  // of one copy
   std::uint64_t bytes_per_second = 0;                 // to one node, at most; 0: not told
+  std::set<PlacementId> from_elsewhere = {};  // It is to hold them, and other regions fill it.
 };
 // Regions that were not asked are not in it.
 using PartitionSizes = std::map<RegionId, RegionSizes>;

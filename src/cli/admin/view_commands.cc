@@ -66,6 +66,7 @@ std::vector<Page> PagesOf(const topology::Topology& topology) {
     addresses.push_back(process.http);
   };
   for (const topology::Region& region : topology.regions) {
+    if (topology.IsRemoved(region.id)) continue;
     for (const topology::Node& node : region.nodes) add(node, region.name);
     for (const topology::Gateway& gateway : region.gateways) add(gateway, region.name);
   }
@@ -145,6 +146,15 @@ std::string NodesText(const std::map<std::string, json>& statuses) {
   return seen.empty() ? std::string() : '\n' + table.Text();
 }
 
+std::string DamageText(const std::vector<Page>& pages) {
+  std::string text;
+  for (const Page& page : pages) {
+    if (!page.status || page.status->value("damaged_stores", 0) == 0) continue;
+    text += '\n' + page.name + " has salvaged damaged files: docs/runbooks/a-disk-is-damaged.md\n";
+  }
+  return text;
+}
+
 // Who is being filled, how far it is and how long it takes.
 std::string FillsText(const std::vector<Page>& pages) {
   std::string text;
@@ -184,7 +194,7 @@ View StatusView(const topology::Topology& topology, bool as_json) {
   const std::map<std::string, json> statuses = StatusesOf(pages);
   view.text = table.Text() + RefusalsText(pages) + NodesText(statuses);
   for (const auto& [name, status] : statuses) view.text += HintsText(name, status);
-  view.text += FillsText(pages) + DiskGrowthText(statuses);
+  view.text += DamageText(pages) + FillsText(pages) + DiskGrowthText(statuses);
   if (std::ranges::all_of(pages, [](const Page& page) { return page.ready; })) return view;
   view.complaints = {"not all are ready; in a sandbox `meridian dev up` starts what does not run"};
   view.code = kExitNo;

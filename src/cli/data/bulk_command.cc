@@ -69,7 +69,8 @@ int TellNotStored(const BulkJob& job, const LoadOutcome& outcome) {
 std::unique_ptr<BulkJob> PrepareBulk(const CommonOptions& common, const BulkArguments& arguments) {
   const auto topology = TopologyOrComplain(common);
   if (!topology) return nullptr;
-  const topology::Region* region = RegionOrComplain(*topology, arguments.region);
+  const topology::Region* region =
+      DataRegionOrComplain(*topology, arguments.region, arguments.space);
   if (region == nullptr) return nullptr;
   if (topology->FindNamespace(arguments.space) == nullptr) {
     Complain(api::MissingNamespace(*topology, arguments.space));

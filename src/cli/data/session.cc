@@ -35,7 +35,7 @@ void ShowSiblings(const ClientAnswer& answer, const ShownRead& shown) {
 std::unique_ptr<Session> Session::Open(const CommonOptions& common, const KeyOptions& options) {
   const auto topology = TopologyOrComplain(common);
   if (!topology) return nullptr;
-  const topology::Region* region = RegionOrComplain(*topology, options.region);
+  const topology::Region* region = DataRegionOrComplain(*topology, options.region, options.space);
   if (region == nullptr) return nullptr;
   auto session = std::make_unique<Session>();
   session->region = region->name;
@@ -169,7 +169,8 @@ bool IsEmptyContext(const CLI::Option& option, const std::string& context) {
 }
 
 void AddPlaceOptions(CLI::App& command, KeyOptions& options) {
-  command.add_option("--region,-r", options.region, "Where (default: the topology's first)");
+  command.add_option("--region,-r", options.region,
+                     "Where (default: the first that holds the namespace and answers)");
   command.add_option("--namespace,-n", options.space, "Of the key")->capture_default_str();
   command.add_option("--timeout-ms", options.timeout_ms, "How long to try")
       ->capture_default_str()

@@ -17,6 +17,7 @@
 #include "io/process/files.h"
 #include "io/process/this_process.h"
 #include "io/tcp/line_client.h"
+#include "topology/topology_writer.h"
 
 namespace meridian::cli {
 namespace {
@@ -133,6 +134,22 @@ Result<Done> PrepareCredentials(const Sandbox& sandbox) {
   return issued ? folder.ReissueClients(*authority, kLast) : issued.failure();
 }
 
+// A process whose file has no epoch waits for a running system. A sandbox without data is a new
+// one, so its processes begin with a copy of the file as epoch 1.
+Result<Done> StartNewOrMissing(const Sandbox& sandbox) {
+  const Home& home = sandbox.home();
+  if (sandbox.topology().epoch != Epoch{} || !io::FilesIn(home.root() + "/data").empty()) {
+    return StartMissing(sandbox);
+  }
+  topology::Topology first = sandbox.topology();
+  first.epoch = {1};
+  Settings settings = sandbox.settings();
+  settings.topology = home.PidDirectory() + "/first-topology.yaml";
+  const auto written = io::WriteFile(settings.topology, topology::WriteTopology(first));
+  if (!written) return written.failure();
+  return StartMissing(Sandbox(home, std::move(first), std::move(settings)));
+}
+
 // All of it that must not happen twice at once. kInvalidArgument: what is wanted is not right.
 Result<Sandbox> StartAsWanted(const Home& home, const UpOptions& options) {
   const Result<io::FileLock> lock = LockSandbox(home);
@@ -146,7 +163,7 @@ Result<Sandbox> StartAsWanted(const Home& home, const UpOptions& options) {
   if (const auto prepared = home.Prepare(); !prepared) return prepared.failure();
   if (const auto prepared = PrepareCredentials(sandbox); !prepared) return prepared.failure();
   if (const auto saved = home.SaveSettings(*settings); !saved) return saved.failure();
-  if (const auto started = StartMissing(sandbox); !started) return started.failure();
+  if (const auto started = StartNewOrMissing(sandbox); !started) return started.failure();
   return sandbox;
 }
 
@@ -241,7 +258,7 @@ int DevUp(const CommonOptions& common, const UpOptions& options) {
   } else {
     std::printf("up: %zu processes\n", all.size());
   }
-  const topology::Address& http = sandbox->topology().regions.front().nodes.front().http;
+  const topology::Address& http = RegionOrComplain(sandbox->topology(), {})->nodes.front().http;
   std::printf("to look at it: %s/console\n", UrlOf(http).c_str());
   const std::string& file = sandbox->settings().topology;
   if (const auto mismatch = MismatchWithRing(file, sandbox->topology())) Complain(*mismatch);

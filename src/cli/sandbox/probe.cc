@@ -1,5 +1,6 @@
 #include "cli/sandbox/probe.h"
 
+#include <algorithm>
 #include <chrono>
 #include <future>
 
@@ -151,6 +152,7 @@ WanFigures AskGateways(const topology::Topology& topology) {
   std::vector<std::string> names;
   std::vector<topology::Address> addresses;
   for (const topology::Region& region : topology.regions) {
+    if (topology.IsRemoved(region.id)) continue;
     for (const topology::Gateway& gateway : region.gateways) {
       names.push_back(gateway.name);
       addresses.push_back(gateway.http);
@@ -165,6 +167,10 @@ WanFigures AskGateways(const topology::Topology& topology) {
       figures.silent.push_back(names[i]);
     }
   }
+  // A gateway keeps its link to a removed region, for a rescue.
+  std::erase_if(figures.links, [&](const LinkFigures& link) {
+    return std::ranges::find(names, link.peer) == names.end();
+  });
   return figures;
 }
 

@@ -37,6 +37,10 @@ OrderedJson RefusalBody(const api::ClientAnswer& answer, std::string_view nothin
   }
   OrderedJson body = ErrorBody(api::CodeOf(answer.status), message);
   if (answer.maybe) body["maybe"] = true;
+  // A region that does not hold the namespace names those that do (api/region_rules.h).
+  if (answer.status == api::Status::kBadRequest && !answer.values.empty()) {
+    body["regions"] = answer.values;
+  }
   return body;
 }
 

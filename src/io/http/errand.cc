@@ -1,6 +1,8 @@
 #include "io/http/errand.h"
 
 #include <algorithm>
+#include <cstdint>
+#include <variant>
 
 #include "io/http/http_answers.h"
 #include "io/http/http_fetch.h"
@@ -34,6 +36,43 @@ HttpRequest Onward(const HttpRequest& request) {
 bool ChangesSomething(const HttpRequest& request) {
   return request.method() != http::verb::get &&
          !(request.method() == http::verb::post && request.target() == "/topology/plan");
+}
+
+// The namespace whose rows the command reads; null if it is about none.
+const std::string* SpaceReadBy(const api::Command& command) {
+  if (const auto* on_key = std::get_if<api::KeyCommand>(&command)) {
+    return &api::OnKeyOf(*on_key).space;
+  }
+  const auto* many = std::get_if<api::ManyKeysCommand>(&command);
+  if (const auto* list = std::get_if<api::ListKeys>(many)) return &list->space;
+  if (const auto* changes = std::get_if<api::ReadChanges>(many)) return &changes->space;
+  const auto* copy = std::get_if<api::GetCopy>(std::get_if<api::AdminCommand>(&command));
+  return copy == nullptr ? nullptr : &copy->space;
+}
+
+// Why the answer must not pass through this process; nothing if it may.
+std::optional<HttpResponse> ResidencyRefusal(const SystemMap& map, const Neighbour& there,
+                                             const HttpRequest& request) {
+  if (!map.may_enter) return std::nullopt;
+  auto routed = RouteRequest(request, UINT32_MAX);
+  if (auto* refusal = std::get_if<HttpResponse>(&routed)) return std::move(*refusal);
+  const Route& route = std::get<Route>(routed);
+  const auto forbidden = [&](const std::string& what) {
+    return ErrorResponse(http::status::forbidden, "forbidden",
+                         what + " restricted to other regions: ask " + there.name + " itself");
+  };
+  const bool names_keys = route.shape.page == Page::kHot || route.shape.page == Page::kRepair;
+  if (names_keys && there.holds_restricted) return forbidden("this may name keys that are");
+  const std::string* space = SpaceReadBy(route.command);
+  if (space == nullptr) return std::nullopt;
+  const auto known = map.may_enter->find(*space);
+  // It may be a restricted one of an epoch that has not arrived here.
+  if (known == map.may_enter->end()) {
+    return ErrorResponse(http::status::bad_request, "bad_request",
+                         "there is no namespace '" + *space + "', as far as this process knows");
+  }
+  if (known->second) return std::nullopt;
+  return forbidden("namespace '" + *space + "' is");
 }
 
 HttpResponse ReplyOf(const std::string& process, const Result<HttpResponse>& reply) {
@@ -78,6 +117,8 @@ void RunErrand(const asio::any_io_executor& loop, const Neighbours& neighbours, 
     return done(ErrorResponse(http::status::not_found, "not_found",
                               "there is no process " + errand.process + " in this system"));
   }
+  if (auto refusal = ResidencyRefusal(map, *there, errand.request))
+    return done(std::move(*refusal));
   FetchOrder order{there->http, {map.system, there->name}, neighbours.tls()};
   order.timeout = kErrandPatience;
   order.body_bytes_max = kErrandBytesMax;

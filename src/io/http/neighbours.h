@@ -5,11 +5,14 @@
 //     GET /at/eu-west-1/kv/cart       what eu-west-1 answers to GET /kv/cart      (io/http/errand)
 //
 // Only processes of the topology are asked, only what changes nothing, and with the access token of
-// who asks here: nobody learns more than he would there.
+// who asks here: nobody learns more than he would there. Rows and keys of a restricted placement
+// are carried only by processes of its regions.
 
 #pragma once
 
 #include <functional>
+#include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,13 +24,16 @@ namespace meridian::io {
 struct Neighbour {
   std::string name;  // "eu-west-1"
   Endpoint http;
-  std::string facts;  // a JSON object: what the topology says of it
+  std::string facts;              // a JSON object: what the topology says of it
+  bool holds_restricted = false;  // It has rows that must not enter this process's region.
 };
 
 struct SystemMap {
   std::string system;
   std::string facts;  // a JSON object: regions, placements, namespaces
   std::vector<Neighbour> processes;
+  // For each namespace, whether its rows may enter this process's region. Nothing: all may.
+  std::optional<std::map<std::string, bool>> may_enter = {};
 };
 
 struct Neighbours {

@@ -275,7 +275,7 @@ constexpr RedisCommand kConnectionCommands[] = {
     {"quit", -1, Use::kConnection, 0, 0, 0, Quit, "connection", "Closes the connection.", ""},
     {"reset", 1, Use::kConnection, 0, 0, 0, Reset, "connection", "Resets the connection.", ""},
     {"select", 2, Use::kConnection, 0, 0, 0, Select, "connection", "Changes the selected database.",
-     "a database is a namespace with policy lww, in the order of their ids"},
+     "a database is a namespace with policy lww, and keeps its number"},
 };
 
 }  // namespace

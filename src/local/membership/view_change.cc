@@ -6,7 +6,7 @@
 #include "api/request_rules.h"
 #include "base/fail_stop.h"
 #include "local/messages/view_messages.h"
-#include "topology/topology_plan.h"
+#include "topology/next_topology.h"
 #include "topology/topology_text.h"
 #include "topology/topology_writer.h"
 
@@ -62,6 +62,10 @@ void ViewChange::Start(Moment now, const topology::Topology& file) {
     for (const ProcessId peer : Peers()) {
       if (peer.role == Role::kNode) turn_.Send(peer, Pack(ViewRequest{0}));
     }
+  } else if (file.epoch == Epoch{}) {
+    log_.Write(Severity::kInfo,
+               "waiting until the topology file is applied to the ring; if this is a new system, "
+               "start it with `epoch: 1` in the file");
   } else {
     log_.Write(Severity::kInfo, "waiting until epoch " +
                                     std::to_string(ring_.topology().epoch.value) +
@@ -199,14 +203,16 @@ bool ViewChange::NobodyHasView(Moment now, const topology::Region& region) const
 
 // One node alone may do it, and only while no other can have been told a view: so there is one
 // first view. A node that has lost its disk finds another that has it.
-void ViewChange::BeginRegion(Moment now, topology::Layout layout) {
+bool ViewChange::BeginWith(Moment now, View first) {
   const RegionId here = ring_.self().region;
-  const topology::Region* region = layout.topology.FindRegion(here);
-  if (!layout.IsComplete(here) || !topology::Topology::Serves(*region)) return;
-  if (region->nodes.front().id.value != ring_.self().number) return;
-  if (!NobodyHasView(now, *region)) return;
-  Adopt(now, topology::FirstViewOfComer(std::move(layout)));
+  if (view_.number != 0 || !IsUsableIn(first, here)) return false;
+  const topology::Region& region = *first.layout.topology.FindRegion(here);
+  if (!topology::Topology::Serves(region)) return false;
+  if (region.nodes.front().id.value != ring_.self().number) return false;
+  if (!NobodyHasView(now, region)) return false;
+  Adopt(now, std::move(first));
   for (const ProcessId peer : Peers()) Tell(now, peer);
+  return true;
 }
 
 void ViewChange::OnAllHeld(Moment now, const AllHeld& told) {
@@ -215,7 +221,14 @@ void ViewChange::OnAllHeld(Moment now, const AllHeld& told) {
 }
 
 void ViewChange::OnLayout(Moment now, LayoutTold told) {
-  if (view_.number == 0) return BeginRegion(now, std::move(told.layout));
+  if (view_.number == 0) {
+    View first = topology::FirstViewOfComer(std::move(told.layout));
+    std::erase_if(first.joining, [&](PlacementId id) {
+      return !first.layout.topology.FindPlacement(id)->replicas.contains(ring_.self().region);
+    });
+    BeginWith(now, std::move(first));
+    return;
+  }
   if (told.layout.epoch() <= view_.layout.epoch() || view_.removed != Epoch{}) return;
   if (!paxos_.IsVoter() || paxos_.HasWish()) return;
   if (!told.layout.IsComplete(ring_.self().region) || HandsOnStill()) return;
@@ -436,20 +449,24 @@ bool ViewChange::CanChange(RequestTag tag, std::uint64_t epoch) {
 
 void ViewChange::Apply(Moment now, RequestTag tag, const api::ApplyTopology& command) {
   if (!CanChange(tag, command.epoch)) return;
-  auto parsed = topology::ParseTopology(command.file);
+  auto parsed = topology::ParseTopologyFile(command.file);
   if (const auto* mistakes = std::get_if<std::vector<topology::TopologyMistake>>(&parsed)) {
     return Refuse(tag, api::Status::kBadRequest, topology::FormatMistakes("topology", *mistakes));
   }
-  auto& topology = std::get<topology::Topology>(parsed);
-  if (topology.epoch.value != command.epoch) {
+  auto& file = std::get<topology::TopologyFile>(parsed);
+  if (file.topology.epoch == Epoch{}) file.topology.epoch = {command.epoch};
+  if (file.topology.epoch.value != command.epoch) {
     return Refuse(tag, api::Status::kBadRequest,
-                  "the file is epoch " + std::to_string(topology.epoch.value) + ", not " +
+                  "the file is epoch " + std::to_string(file.topology.epoch.value) + ", not " +
                       std::to_string(command.epoch));
   }
+  if (const auto region = UndrainedByOldOrder(view_.layout.topology, command.file)) {
+    file.with_state.insert(*region);
+  }
   const topology::Layout present = PresentLayout(view_);
-  const topology::TopologyPlan plan = PlanChange(present.topology, present.tables, topology);
+  const auto [wanted, plan] = PlanFile(present, view_.format, file);
   if (!plan.refusals.empty()) return Refuse(tag, api::Status::kBadRequest, Lines(plan.refusals));
-  topology::Layout next{std::move(topology), command.file, {}};
+  topology::Layout next{wanted, CompleteText(wanted, command.file), {}};
   for (const topology::Region& region : next.topology.regions) {
     const auto former = present.tables.find(region.id);
     const topology::PartitionTable* before =
@@ -479,6 +496,14 @@ void ViewChange::ProposeFormat(Moment now, Format format) {
   if (view_.number == 0 || view_.stage != Stage::kStable || view_.format >= format) return;
   if (!paxos_.IsVoter() || paxos_.HasWish()) return;
   paxos_.Propose(now, Encode(ViewWithFormat(view_, format)));
+}
+
+bool ViewChange::ProposeLeftOut(Moment now, NodeId node, bool is_left_out) {
+  if (view_.format < kNewestFormat || view_.stage != Stage::kStable) return false;
+  if (!paxos_.IsVoter() || paxos_.HasWish()) return false;
+  if (!is_left_out && !notices_.contains(ring_.Process(node))) return false;
+  paxos_.Propose(now, Encode(ViewWithLeftOut(view_, node, is_left_out)));
+  return true;
 }
 
 // Everything as before, under the next number.

@@ -87,8 +87,15 @@ class ViewChange final : public Part {
   // may not, or a change is under way. Whether it was chosen shows in the next view.
   bool Propose(Moment now, topology::Topology next);
 
+  // Makes this the region's first view. False unless this is the region's first node, and all its
+  // nodes have just said that they have no view.
+  bool BeginWith(Moment now, topology::View first);
+
   // Proposes the next view with this format, unless a change is under way or this node has no vote.
   void ProposeFormat(Moment now, Format format);
+  // Proposes that garbage collection leaves the node out, or waits for it again. A node comes back
+  // only after it has confirmed the view that left it out. Returns whether anything was proposed.
+  bool ProposeLeftOut(Moment now, NodeId node, bool is_left_out);
 
   // A node whose disk was lost has forgotten its votes, so it abstains until it is refilled. By
   // then every slot that it may have voted in is decided.
@@ -115,7 +122,6 @@ class ViewChange final : public Part {
   };
 
   void Store();
-  void BeginRegion(Moment now, topology::Layout layout);
   bool NobodyHasView(Moment now, const topology::Region& region) const;
   void CompareFile(const topology::Topology& in_force);
   bool CanChange(RequestTag tag, std::uint64_t epoch);

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "api/request_rules.h"
+#include "topology/next_topology.h"
 #include "topology/topology_plan.h"
 #include "topology/topology_text.h"
 
@@ -38,13 +39,13 @@ api::ClientAnswer PlanAnswer(const topology::View& view, const Bytes& file) {
   if (view.number == 0) {
     return api::Refused(api::Status::kUnavailable, "this node does not know the ring yet");
   }
-  const auto parsed = topology::ParseTopology(file);
+  const auto parsed = topology::ParseTopologyFile(file);
   if (const auto* mistakes = std::get_if<std::vector<topology::TopologyMistake>>(&parsed)) {
     return api::Refused(api::Status::kBadRequest, topology::FormatMistakes("topology", *mistakes));
   }
-  const auto& next = std::get<topology::Topology>(parsed);
   const topology::Layout present = PresentLayout(view);
-  const topology::TopologyPlan plan = PlanChange(present.topology, present.tables, next);
+  const auto [next, plan] =
+      PlanFile(present, view.format, std::get<topology::TopologyFile>(parsed));
   json page{{"from_epoch", present.topology.epoch.value},
             {"to_epoch", next.epoch.value},
             {"changes", plan.changes},

@@ -5,6 +5,7 @@
 
 #include "api/client_layout.h"
 #include "base/base64url.h"
+#include "topology/next_topology.h"
 
 namespace meridian::node {
 namespace {
@@ -52,6 +53,7 @@ std::string TopologyJson(const topology::Ring& ring, const local::ViewChange& vi
   json["former_epoch"] = view.former ? view.former->epoch().value : 0;
   json["member"] = ring.IsKnown() && ring.HasSelf();
   json["view"] = view.number;
+  json["format"] = view.format;
   json["stage"] = view.number == 0 ? "waiting" : NameOf(view.stage);
   const bool complete = settled && (awaited.empty() || !view.former);
   json["complete"] = complete;
@@ -85,7 +87,7 @@ api::ClientAnswer NewerLayout(const topology::Ring& ring, std::uint64_t known_vi
   const bool former_reads = ring.stage() == topology::Stage::kStaging;
   const topology::Topology& topology = former_reads ? *ring.former_topology() : ring.topology();
   api::ClientAnswer answer;
-  answer.values = {Encode(api::ClientLayout{ring.view(), topology, ring.table()})};
+  answer.values = {Encode(api::ClientLayout{ring.view(), WithoutFormat3(topology), ring.table()})};
   return answer;
 }
 

@@ -165,6 +165,30 @@ TEST_F(TopologyPlanTest, ARegionComesAndIsFilledByTheOthers) {
   EXPECT_THAT(Plan().refusals, Contains(HasSubstr("is new, and cannot be leaving")));
 }
 
+TEST_F(TopologyPlanTest, WideningAPlacementThatNotAllHoldIsARisk) {
+  next.placements[1].replicas[test::kEu] = 3;
+  EXPECT_THAT(Plan().refusals, IsEmpty());
+  EXPECT_THAT(Plan().risks, Contains(HasSubstr("rows are copied to eu-west")));
+}
+
+TEST_F(TopologyPlanTest, ARestrictedPlacementIsWidenedOnlyWhenItsRestrictionIsLifted) {
+  present.placements[1].restricted = true;
+  next.placements[1].replicas[test::kEu] = 3;
+  EXPECT_THAT(Plan().refusals, IsEmpty());
+  EXPECT_THAT(Plan().risks, Contains(HasSubstr("us-only is no longer restricted")));
+  next.placements[1].restricted = true;
+  EXPECT_THAT(Plan().refusals, Contains(HasSubstr("us-only is restricted, so region eu-west")));
+}
+
+TEST_F(TopologyPlanTest, GlobalQuorumOfTwoRegionsIsWarnedOfAndGivingItUpIsARisk) {
+  next.namespaces[0].write_level = WriteLevel::kGlobalQuorum;
+  EXPECT_THAT(Plan().changes, Contains("namespace default writes at global_quorum"));
+  EXPECT_THAT(Plan().notes, testing::Not(Contains(HasSubstr("needs both"))));
+  next.placements[0].replicas.erase(test::kAp);
+  EXPECT_THAT(Plan().notes, Contains(HasSubstr("needs both")));
+  EXPECT_THAT(Compare(next, present).risks, Contains(HasSubstr("not wait for other regions")));
+}
+
 TEST_F(TopologyPlanTest, ARegionGoesByBeingToldAndForGood) {
   next.regions.pop_back();
   EXPECT_THAT(Plan().refusals, Contains(HasSubstr("would go without being told")));

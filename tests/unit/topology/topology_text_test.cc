@@ -145,12 +145,28 @@ TEST(TopologyTextTest, TheTypeOfFormat1IsAcceptedAndNoOther) {
                   .ends_with("leave it out: every namespace holds all data types\n"));
 }
 
+TEST(TopologyTextTest, AFileMayLeaveItsEpochOutButNotSayZero) {
+  EXPECT_EQ(std::get<Topology>(ParseTopology(Replaced("epoch: 7", ""))).epoch, Epoch{});
+  EXPECT_NE(MistakesAfter("epoch: 7", "epoch: 0"), "");
+}
+
+TEST(TopologyTextTest, ReadsTheFieldsOfFormat3) {
+  std::string text = Replaced("durability: os", "write_level: global_quorum, database: 4");
+  text.replace(text.find("replicas:"), 0, "restricted: true, ");
+  const Topology topology = std::get<Topology>(ParseTopology(text));
+  EXPECT_TRUE(topology.placements.at(0).restricted);
+  EXPECT_EQ(topology.namespaces.at(0).write_level, WriteLevel::kLocalQuorum);
+  EXPECT_EQ(topology.namespaces.at(1).write_level, WriteLevel::kGlobalQuorum);
+  EXPECT_EQ(topology.namespaces.at(1).database, 4);
+  EXPECT_NE(MistakesAfter("durability: os", "write_level: each_quorum"), "");
+  EXPECT_NE(MistakesAfter("durability: os", "database: 4096"), "");
+  text.replace(text.find("durability: sync"), 0, "database: 4, ");
+  EXPECT_NE(MistakesIn(text).find("database 4 is already taken"), std::string::npos);
+}
+
 TEST(TopologyTextTest, AMissingKeyIsToldWithWhatToAdd) {
   EXPECT_EQ(MistakesAfter("{id: 2, rack: b, ", "{rack: b, "),
             "f:7: node us-east-2: \"id\" is missing; add a whole number from 1 to 4194303\n");
-  EXPECT_EQ(MistakesAfter("epoch: 7", ""),
-            "f:1: topology: \"epoch\" is missing; add a whole number from 1 to "
-            "9223372036854775807\n");
   EXPECT_EQ(MistakesAfter("host: 127.0.0.1, http: 7101, ", "http: 7101, "),
             "f:8: node us-east-1: \"host\" is missing; add a host name or an address, such as "
             "127.0.0.1\n");

@@ -1,0 +1,81 @@
+#include "topology/databases.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <set>
+
+namespace meridian::topology {
+namespace {
+
+using DatabaseNumbers = std::map<NamespaceId, std::uint16_t>;
+
+// A topology that states no number has the bytes of format 2.
+void LeaveNumbersToOrder(Topology& topology) {
+  Topology plain = topology;
+  for (Namespace& space : plain.namespaces) space.database.reset();
+  if (DatabaseNumbersOf(plain) == DatabaseNumbersOf(topology)) {
+    topology.namespaces = plain.namespaces;
+  }
+}
+
+}  // namespace
+
+bool ServesRedis(const Namespace& space) {
+  return space.policy == Policy::kLww && !space.grow_only;
+}
+
+std::vector<const Namespace*> DatabasesOf(const Topology& topology) {
+  std::vector<const Namespace*> databases;
+  const auto put = [&](std::size_t number, const Namespace& space) {
+    databases.resize(std::max(databases.size(), number + 1));
+    databases[number] = &space;
+  };
+  for (const Namespace& space : topology.namespaces) {
+    if (space.database) put(*space.database, space);
+  }
+  std::size_t unused = 0;
+  for (const Namespace& space : topology.namespaces) {
+    if (space.database || !ServesRedis(space)) continue;
+    while (unused < databases.size() && databases[unused] != nullptr) ++unused;
+    put(unused, space);
+  }
+  return databases;
+}
+
+DatabaseNumbers DatabaseNumbersOf(const Topology& topology) {
+  DatabaseNumbers numbers;
+  const std::vector<const Namespace*> databases = DatabasesOf(topology);
+  for (std::size_t i = 0; i < databases.size(); ++i) {
+    if (databases[i] != nullptr) numbers[databases[i]->id] = static_cast<std::uint16_t>(i);
+  }
+  return numbers;
+}
+
+void KeepDatabases(const Topology& present, Topology& next) {
+  std::set<std::uint16_t> taken;
+  for (const Namespace& space : next.namespaces) {
+    if (space.database) taken.insert(*space.database);
+  }
+  const auto keep = [&](const DatabaseNumbers& numbers) {
+    for (Namespace& space : next.namespaces) {
+      const auto had = numbers.find(space.id);
+      if (space.database || had == numbers.end()) continue;
+      if (taken.insert(had->second).second) space.database = had->second;
+    }
+    for (const auto& [id, number] : numbers) taken.insert(number);
+  };
+  DatabaseNumbers retired;
+  for (const Namespace& space : present.retired) {
+    if (space.database) retired[space.id] = *space.database;
+  }
+  keep(DatabaseNumbersOf(present));
+  keep(retired);
+  for (Namespace& space : next.namespaces) {
+    if (space.database || !ServesRedis(space)) continue;
+    space.database = static_cast<std::uint16_t>(taken.empty() ? 0 : *taken.rbegin() + 1);
+    taken.insert(*space.database);
+  }
+  LeaveNumbersToOrder(next);
+}
+
+}  // namespace meridian::topology

@@ -1,0 +1,178 @@
+#include "topology/next_topology.h"
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <variant>
+
+#include "topology/databases.h"
+#include "topology/region_change.h"
+#include "topology/stored_ids.h"
+#include "topology/topology_writer.h"
+
+namespace meridian::topology {
+namespace {
+
+void KeepWhatHappened(const Topology& present, const TopologyFile& file, Topology& next) {
+  for (Region& region : next.regions) {
+    const Region* was = present.FindRegion(region.id);
+    if (was == nullptr) continue;
+    const bool stays_drained =
+        was->state == RegionState::kDrained && !file.with_state.contains(region.id);
+    if (stays_drained) region.state = RegionState::kDrained;
+    if (!file.with_away.contains(region.id)) region.away = was->away;
+  }
+  const Region* decided = present.DecidingRegion();
+  if (next.decided_by != RegionId{} || decided == nullptr) return;
+  const Region* still = next.FindRegion(decided->id);
+  if (still == nullptr || !Topology::Serves(*still)) return;
+  // A new region with a lower id would otherwise take its place.
+  if (present.decided_by == decided->id || next.DecidingRegion() != still) {
+    next.decided_by = decided->id;
+  }
+}
+
+// False when no id is left.
+bool KeepRecords(const Topology& present, Topology& next) {
+  if (!AssignStoredIds(present, next)) return false;
+  KeepDatabases(present, next);
+  RetireMissing(present, next);
+  return true;
+}
+
+template <class Item>
+void NoteStoredIds(const std::string& kind, const std::vector<Item>& before,
+                   const std::vector<Item>& after, TopologyPlan& plan) {
+  for (const Item& item : after) {
+    const bool is_new = std::ranges::find(before, item.id, &Item::id) == before.end();
+    if (!is_new || item.file_id.value == 0) continue;
+    plan.notes.push_back(kind + ' ' + item.name + " is stored under id " +
+                         std::to_string(item.id.value) + ", for other rows may have id " +
+                         std::to_string(item.file_id.value) + "; a file may give either");
+  }
+}
+
+void JudgeRecords(const Topology& present, const Topology& next, TopologyPlan& plan) {
+  NoteStoredIds("placement", present.placements, next.placements, plan);
+  NoteStoredIds("namespace", present.namespaces, next.namespaces, plan);
+  for (const Namespace& space : next.namespaces) {
+    if (std::ranges::find(present.retired, space.id, &Namespace::id) != present.retired.end()) {
+      plan.notes.push_back("namespace " + space.name +
+                           " was there before, and has its rows again; give it another id if it "
+                           "is to be empty");
+    }
+    if (space.database.value_or(0) > kDatabaseMax) {
+      plan.refusals.push_back("no new Redis database is left for namespace " + space.name +
+                              "; give it an unused one with `database`");
+    }
+  }
+}
+
+// Until the upgrade is finalized, the system cannot record which ids it has used.
+void JudgeWithoutRecords(const Topology& present, const Topology& next, TopologyPlan& plan) {
+  if (next.UsesFormat3()) {
+    plan.refusals.emplace_back(
+        "`restricted`, `write_level: global_quorum` and `database` need a finalized upgrade; run "
+        "`meridian upgrade finalize`, or give a new system a few seconds to do so by itself");
+  }
+  for (const Namespace& space : present.namespaces) {
+    if (next.FindNamespace(space.id) != nullptr) continue;
+    plan.notes.push_back("never give id " + std::to_string(space.id.value) +
+                         " to another namespace: it would show the rows of " + space.name +
+                         ", for ids are recorded only once the upgrade is finalized");
+  }
+  if (present.epoch == Epoch{1}) return;
+  for (const Namespace& space : next.namespaces) {
+    if (present.FindNamespace(space.id) != nullptr) continue;
+    plan.notes.push_back("warning: namespace " + space.name +
+                         " shows the rows of any removed one that had id " +
+                         std::to_string(space.id.value));
+    if (TakeOversBefore(present.epoch) == 0) continue;
+    plan.risks.push_back("namespace " + space.name +
+                         " shows the rows of another one if the region that was lost gave id " +
+                         std::to_string(space.id.value) +
+                         " away; once the upgrade is finalized, this cannot happen");
+  }
+}
+
+bool SaysAllOf(const Topology& topology, const Bytes& text) {
+  const auto parsed = ParseTopology(text);
+  const Topology* said = std::get_if<Topology>(&parsed);
+  return said != nullptr && said->epoch == topology.epoch &&
+         Compare(topology, *said).changes.empty();
+}
+
+}  // namespace
+
+PlannedFile PlanFile(const Layout& present, Format format, const TopologyFile& file) {
+  const Topology& before = present.topology;
+  Topology next = file.topology;
+  if (next.epoch == Epoch{}) next.epoch = {before.epoch.value + 1};
+  KeepWhatHappened(before, file, next);
+  // The previous release cannot be part of a system that began with fields of format 3.
+  const bool keeps_records = format >= kNewestFormat || before.UsesFormat3();
+  if (keeps_records && !KeepRecords(before, next)) {
+    TopologyPlan refused;
+    refused.refusals.emplace_back(
+        "the system has no ids left to choose from for new namespaces and placements");
+    return {file.topology, std::move(refused)};
+  }
+  TopologyPlan plan = PlanChange(before, present.tables, next);
+  if (keeps_records) {
+    JudgeRecords(before, next, plan);
+  } else {
+    JudgeWithoutRecords(before, next, plan);
+  }
+  return {std::move(next), std::move(plan)};
+}
+
+std::optional<RegionId> UndrainedByOldOrder(const Topology& in_force, const Bytes& text) {
+  for (const Region& region : in_force.regions) {
+    if (region.state != RegionState::kDrained) continue;
+    Bytes order = WriteTopology(*WithState(in_force, region.name, RegionState::kServing));
+    for (const std::string_view line : {"    state: serving\n", "    away: false\n"}) {
+      for (std::size_t at = order.find(line); at != Bytes::npos; at = order.find(line, at)) {
+        order.erase(at, line.size());
+      }
+    }
+    if (order == text) return region.id;
+  }
+  return std::nullopt;
+}
+
+Topology AsUnderstood(const Topology& file, const Topology& in_force) {
+  TopologyFile stated{file, {}, {}};
+  for (const Region& region : file.regions) {
+    if (region.state != RegionState::kServing) stated.with_state.insert(region.id);
+    if (region.away) stated.with_away.insert(region.id);
+  }
+  Topology understood = file;
+  understood.epoch = in_force.epoch;
+  KeepWhatHappened(in_force, stated, understood);
+  if (in_force.UsesFormat3() && !KeepRecords(in_force, understood)) return file;
+  understood.epoch = file.epoch;
+  return understood;
+}
+
+Bytes CompleteText(const Topology& topology, const Bytes& text) {
+  if (SaysAllOf(topology, text)) return text;
+  Bytes numbered = "epoch: " + std::to_string(topology.epoch.value) + '\n' + text;
+  return SaysAllOf(topology, numbered) ? std::move(numbered) : WriteTopology(topology);
+}
+
+Topology WithoutFormat3(Topology topology) {
+  topology.retired.clear();
+  for (Placement& placement : topology.placements) {
+    placement.restricted = false;
+    placement.file_id = {};
+  }
+  for (Namespace& space : topology.namespaces) {
+    space.write_level = WriteLevel::kLocalQuorum;
+    space.file_id = {};
+    space.database.reset();
+  }
+  return topology;
+}
+
+}  // namespace meridian::topology

@@ -1,0 +1,164 @@
+#include "topology/next_topology.h"
+
+#include <gmock/gmock.h>
+
+#include <string>
+
+#include "support/three_regions.h"
+#include "topology/region_change.h"
+#include "topology/start_file.h"
+#include "topology/topology_writer.h"
+
+namespace meridian::topology {
+namespace {
+
+using testing::Contains;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+class NextTopologyTest : public ::testing::Test {
+ protected:
+  NextTopologyTest() {
+    present.partition_bits = 4;
+    present = Read(WriteTopology(present)).topology;  // with addresses
+    wanted = present;
+    wanted.epoch = {2};
+  }
+  static TopologyFile Read(const std::string& text) {
+    return std::get<TopologyFile>(ParseTopologyFile(text));
+  }
+  PlannedFile Planned(const std::string& text, Format format = kNewestFormat) const {
+    return PlanFile(FirstView(present, {}).layout, format, Read(text));
+  }
+  PlannedFile Planned(Format format = kNewestFormat) const {
+    return Planned(WriteOperatorFile(wanted), format);
+  }
+
+  Topology present = test::ThreeRegions();
+  Topology wanted;
+};
+
+TEST_F(NextTopologyTest, ASilentFileLeavesDrainedAwayAndWhoDecides) {
+  present.regions[0].state = RegionState::kDrained;
+  present.regions[2].away = true;
+  present.decided_by = test::kEu;
+  for (const Format format : {kOldestFormat, kNewestFormat}) {
+    const auto [next, plan] = Planned(format);
+    EXPECT_THAT(plan.changes, IsEmpty());
+    EXPECT_THAT(plan.refusals, IsEmpty());
+    EXPECT_EQ(next.decided_by, test::kEu);
+  }
+  EXPECT_EQ(FileMismatch(wanted, present), std::nullopt);
+  EXPECT_EQ(Read(WriteOperatorFile(present)).topology.regions[0].state, RegionState::kServing);
+}
+
+TEST_F(NextTopologyTest, AnOrderSetsAndClearsThem) {
+  present.regions[0].state = RegionState::kDrained;
+  wanted.regions[1].away = true;
+  wanted.decided_by = test::kAp;
+  EXPECT_EQ(Encode(Planned(WriteTopology(wanted)).next), Encode(wanted));
+}
+
+TEST_F(NextTopologyTest, TheUndrainOrderOfThePreviousReleaseIsToldFromASilentFile) {
+  present.regions[1].state = RegionState::kDrained;
+  const std::string silent = WriteOperatorFile(wanted);
+  EXPECT_EQ(UndrainedByOldOrder(present, silent), std::nullopt);
+  EXPECT_EQ(UndrainedByOldOrder(present, silent.substr(silent.find("system:"))), test::kEu);
+}
+
+TEST_F(NextTopologyTest, ANewRegionWithALowerIdDoesNotBecomeTheOneThatDecides) {
+  present.regions.erase(present.regions.begin());
+  present.placements = {{{1}, "everywhere", {{test::kEu, 3}}}};
+  EXPECT_EQ(Planned().next.DecidingRegion()->id, test::kEu);
+}
+
+TEST_F(NextTopologyTest, TheRegionThatTookOverCanLeave) {
+  present.decided_by = test::kEu;
+  const auto [next, plan] = Planned(WriteTopology(*WithoutRegion(present, "eu-west", false)));
+  EXPECT_THAT(plan.refusals, IsEmpty());
+  EXPECT_EQ(next.DecidingRegion()->id, test::kUs);
+}
+
+TEST_F(NextTopologyTest, AFileWithoutAnEpochIsTheNextAndKeepsItsComments) {
+  std::string text = WriteOperatorFile(wanted);
+  text.replace(text.find("epoch: 2"), 8, "# ours");
+  const auto [next, plan] = Planned(text);
+  EXPECT_THAT(plan.refusals, IsEmpty());
+  EXPECT_EQ(CompleteText(next, text), "epoch: 2\n" + text);
+  present.regions[0].state = RegionState::kDrained;
+  EXPECT_THAT(CompleteText(Planned(text).next, text), HasSubstr("    state: drained"));
+}
+
+TEST_F(NextTopologyTest, FieldsOfFormat3WaitForTheUpgradeUnlessTheSystemBeganWithThem) {
+  wanted.placements[2].restricted = true;
+  EXPECT_THAT(Planned(kOldestFormat).plan.refusals, Contains(HasSubstr("upgrade finalize")));
+  EXPECT_THAT(Planned().plan.refusals, IsEmpty());
+  present.namespaces[0].write_level = WriteLevel::kGlobalQuorum;
+  EXPECT_THAT(Planned(kOldestFormat).plan.refusals, IsEmpty());
+}
+
+TEST_F(NextTopologyTest, BeforeTheUpgradeNothingIsRecordedAndThePlanSaysWhatFollows) {
+  present.regions[0].nodes[0].redis = {"127.0.0.1", 6379};
+  for (Namespace& space : present.namespaces) space.policy = Policy::kLww;
+  present.epoch = TakeOverEpoch({1}, test::kUs);
+  wanted = present;
+  ++wanted.epoch.value;
+  wanted.namespaces.erase(wanted.namespaces.begin() + 1);
+  wanted.namespaces.push_back({{9}, "new", test::kEverywhere});
+  const auto [next, plan] = Planned(kOldestFormat);
+  EXPECT_FALSE(next.UsesFormat3());
+  EXPECT_THAT(plan.notes, Contains(HasSubstr("never give id 2")));
+  EXPECT_THAT(plan.notes, Contains(HasSubstr("any removed one that had id 9")));
+  EXPECT_THAT(plan.risks, Contains(HasSubstr("here is Redis database 1")));
+  EXPECT_THAT(plan.risks, Contains(HasSubstr("region that was lost gave id 9")));
+  EXPECT_THAT(Planned().plan.risks, testing::ElementsAre(HasSubstr("namespace fast goes")));
+}
+
+TEST_F(NextTopologyTest, ANamespaceOfAChangeThatIsGivenUpIsRetired) {
+  View view = FirstView(present, {});
+  view.format = kNewestFormat;
+  wanted.namespaces.push_back({{9}, "new", test::kEverywhere});
+  wanted.regions[0].nodes.pop_back();
+  view = *ViewForLayout(view, test::kUs, FirstView(wanted, {}).layout);
+  ASSERT_EQ(view.stage, Stage::kStaging);
+  ASSERT_EQ(PresentLayout(view).topology.retired.size(), 1U);
+  wanted.epoch = {3};
+  const auto id_of = [&](const std::string& name) {
+    wanted.namespaces.back().name = name;
+    const TopologyFile file = Read(WriteOperatorFile(wanted));
+    return PlanFile(PresentLayout(view), view.format, file).next.FindNamespace(name)->id;
+  };
+  EXPECT_EQ(id_of("new"), NamespaceId{9});
+  EXPECT_NE(id_of("other"), NamespaceId{9});
+}
+
+TEST_F(NextTopologyTest, ANamespaceThatWentJustBeforeTheUpgradeIsRetired) {
+  wanted.namespaces.pop_back();
+  const View view = *ViewForLayout(FirstView(present, {}), test::kUs, FirstView(wanted, {}).layout);
+  EXPECT_FALSE(PresentLayout(view).topology.UsesFormat3());
+  EXPECT_EQ(PresentLayout(ViewWithFormat(view, kNewestFormat)).topology.retired.at(0).name,
+            "there");
+}
+
+TEST_F(NextTopologyTest, FieldsOfFormat3AreEncodedOnlyWhereTheyAreUsed) {
+  Topology rich = present;
+  rich.placements[1].restricted = true;
+  rich.placements[2].file_id = {5};
+  rich.namespaces[0].write_level = WriteLevel::kGlobalQuorum;
+  rich.namespaces[1].database = 0;
+  rich.namespaces[2].file_id = {5};
+  rich.retired = {{{8}, "gone", test::kEverywhere}};
+  const Result<Topology> decoded = Decode<Topology>(Encode(rich));
+  ASSERT_TRUE(decoded);
+  EXPECT_EQ(Encode(*decoded), Encode(rich));
+  EXPECT_EQ(decoded->retired.at(0).name, "gone");
+  EXPECT_EQ(WriteTopology(Read(WriteTopology(*decoded)).topology), WriteTopology(rich));
+  EXPECT_FALSE(decoded->MayEnter({2}, test::kEu));
+  EXPECT_TRUE(decoded->MayEnter({2}, test::kUs));
+  EXPECT_EQ(Encode(WithoutFormat3(rich)), Encode(present));
+  EXPECT_EQ(Encode(Namespace{{2}, "a", {1}}), Bytes("\2\1a\1\0\0\0\0", 8));
+  EXPECT_EQ(Encode(Placement{{2}, "a", {{{1}, 3}}}), "\2\1a\1\1\3");
+}
+
+}  // namespace
+}  // namespace meridian::topology
