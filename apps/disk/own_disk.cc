@@ -90,8 +90,11 @@ Result<Done> OwnDisk::Examine() {
   if (auto installed = directory_.Install(); !installed) return installed;
   io::StoreInspection found = io::InspectStore(directory_);
   if (found.damage.empty()) {
-    if (auto own = RequireOwnUntouched(); !own) return own;
-    found.damage = io::DamageOfFamilies(directory_);
+    Result<Done> own = RequireOwnUntouched();
+    // A store without an owner looks like one of format 1, but that never has the copy. The owner
+    // of any other is judged again before a salvage.
+    if (!own && !io::FileExists(directory_.OwnerPath())) return own;
+    found.damage = own ? io::DamageOfFamilies(directory_) : "its owner is missing";
   }
   if (found.damage.empty() && io::FileExists(directory_.NotePath())) {
     const std::vector<std::string> note = io::LastLines(directory_.NotePath(), 1);

@@ -187,10 +187,10 @@ TEST_F(DamagedStoreTest, TheVerifierFindsDamageThatNoReadReports) {
   EXPECT_THAT(Told(), HasSubstr("verifying " + table_));
 }
 
-// With four tables RocksDB only moves the oldest down a level; the fifth starts a compaction.
+// RocksDB moves the first two tables down without reading them, and then merges the next four in.
 TEST_F(DamagedStoreTest, ACompactionTellsOfDamageThoughNothingIsWritten) {
-  for (int table = 4; table <= 5; ++table) PutRows(100);
   test::FlipBit(table_, 50'000);
+  for (int table = 4; table <= 6; ++table) PutRows(100);
   const auto disk = Open();
   EXPECT_THAT(Told(), HasSubstr("checksum mismatch"));
 }

@@ -111,8 +111,10 @@ TEST_F(DamagedDiskTest, AllReplicasAreDamagedAtOnceAndNothingIsLost) {
   Must("meridian dev down");
   FlipMiddle(Store(1).Logs().back());
   std::filesystem::remove(LargestTable(2));
-  LargestTable(3);
-  std::filesystem::remove(Store(3).path() + "/CURRENT");
+  // As when the oldest of several logs is missing.
+  ASSERT_TRUE(io::RocksdbStorage::Open({.path = Store(3).path()})
+                  .value()
+                  ->Apply({{1}, {{Column::kMeta, "owner", std::nullopt}}}));
 
   const auto before = test::ContentsOfFiles(Store(1).path());
   EXPECT_THAT(Refusal("us-east-2"), HasSubstr("belongs to us-east-1"));

@@ -11,6 +11,15 @@
 #include "io/rocksdb/damage_status.h"
 
 namespace meridian::io {
+namespace {
+
+rocksdb::Status VerifyTable(const std::string& path) {
+  rocksdb::SstFileReader table{rocksdb::Options()};
+  const rocksdb::Status opened = table.Open(path);
+  return opened.ok() ? table.VerifyChecksum() : opened;
+}
+
+}  // namespace
 
 TableVerifier::TableVerifier(const RocksdbStorage& disk, Options options, OnDamage on_damage)
     : disk_(disk),
@@ -33,24 +42,31 @@ bool TableVerifier::Wait(std::chrono::milliseconds duration) {
 }
 
 void TableVerifier::Run() {
-  for (auto pause = options_.first; Wait(pause); pause = options_.between) {
-    for (const std::string& path : disk_.Tables()) {
-      std::uint64_t bytes = 0;
-      rocksdb::Env::Default()->GetFileSize(path, &bytes).PermitUncheckedError();
-      rocksdb::Status status;
-      {
-        rocksdb::SstFileReader table{rocksdb::Options()};
-        status = table.Open(path);
-        if (status.ok()) status = table.VerifyChecksum();
-      }
-      // A compaction may have replaced the file since.
-      if (MeansDamage(status) && std::ranges::count(disk_.Tables(), path) != 0) {
-        return on_damage_({ErrorCode::kCorrupt, "verifying " + path + ": " + status.ToString()});
-      }
-      const auto rest = static_cast<std::int64_t>(1000 * bytes / options_.bytes_per_second);
-      if (!Wait(std::chrono::milliseconds(rest))) return;
-    }
+  for (auto pause = options_.first; Wait(pause);) {
+    const std::optional<std::uint64_t> bytes = Pass();
+    if (!bytes) return;
+    const std::chrono::seconds by_size(static_cast<std::int64_t>(*bytes >> 20));
+    pause =
+        std::clamp<std::chrono::seconds>(by_size, std::chrono::seconds(30), std::chrono::days(1));
   }
+}
+
+std::optional<std::uint64_t> TableVerifier::Pass() {
+  std::uint64_t all_bytes = 0;
+  for (const std::string& path : disk_.Tables()) {
+    const rocksdb::Status status = VerifyTable(path);
+    // A compaction may have replaced the file since.
+    if (MeansDamage(status) && std::ranges::count(disk_.Tables(), path) != 0) {
+      on_damage_({ErrorCode::kCorrupt, "verifying " + path + ": " + status.ToString()});
+      return std::nullopt;
+    }
+    std::uint64_t bytes = 0;
+    rocksdb::Env::Default()->GetFileSize(path, &bytes).PermitUncheckedError();
+    all_bytes += bytes;
+    const auto rest = static_cast<std::int64_t>(1000 * bytes / options_.bytes_per_second);
+    if (!Wait(std::chrono::milliseconds(rest))) return std::nullopt;
+  }
+  return all_bytes;
 }
 
 }  // namespace meridian::io

@@ -1,5 +1,6 @@
 // Verifies the checksums of all table files in a thread of its own: soon after the start, and then
-// once a day.
+// again and again. Between two passes it rests a second for each MiB, at least 30 s and at most a
+// day.
 //
 // Without it, damage in a block that nothing reads would lie unnoticed until the other copies are
 // damaged too. The scrubber reads only the rows, and RocksDB passes over a damaged filter.
@@ -11,6 +12,7 @@
 #include <cstdint>
 #include <functional>
 #include <mutex>
+#include <optional>
 #include <thread>
 
 #include "base/result.h"
@@ -22,7 +24,6 @@ class TableVerifier {
  public:
   struct Options {
     std::chrono::milliseconds first = std::chrono::seconds(1);
-    std::chrono::milliseconds between = std::chrono::hours(24);
     std::uint64_t bytes_per_second = 8 << 20;  // on average; a file is read at once
   };
   // It is called at most once, in the verifier's thread.
@@ -36,6 +37,8 @@ class TableVerifier {
 
  private:
   void Run();
+  // The bytes that it has read; nothing when the verifier is to end.
+  std::optional<std::uint64_t> Pass();
   // False when the verifier is to end.
   bool Wait(std::chrono::milliseconds duration);
 
