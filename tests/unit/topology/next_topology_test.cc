@@ -19,92 +19,92 @@ using testing::IsEmpty;
 class NextTopologyTest : public ::testing::Test {
  protected:
   NextTopologyTest() {
-    present.partition_bits = 4;
-    present = Read(WriteTopology(present)).topology;  // with addresses
-    wanted = present;
-    wanted.epoch = {2};
+    present_.partition_bits = 4;
+    present_ = Read(WriteTopology(present_)).topology;  // with addresses
+    wanted_ = present_;
+    wanted_.epoch = {2};
   }
   static TopologyFile Read(const std::string& text) {
     return std::get<TopologyFile>(ParseTopologyFile(text));
   }
   PlannedFile Planned(const std::string& text, Format format = kNewestFormat) const {
-    return PlanFile(FirstView(present, {}).layout, format, Read(text));
+    return PlanFile(FirstView(present_, {}).layout, format, Read(text));
   }
   PlannedFile Planned(Format format = kNewestFormat) const {
-    return Planned(WriteOperatorFile(wanted), format);
+    return Planned(WriteOperatorFile(wanted_), format);
   }
 
-  Topology present = test::ThreeRegions();
-  Topology wanted;
+  Topology present_ = test::ThreeRegions();
+  Topology wanted_;
 };
 
 TEST_F(NextTopologyTest, ASilentFileLeavesDrainedAwayAndWhoDecides) {
-  present.regions[0].state = RegionState::kDrained;
-  present.regions[2].away = true;
-  present.decided_by = test::kEu;
+  present_.regions[0].state = RegionState::kDrained;
+  present_.regions[2].away = true;
+  present_.decided_by = test::kEu;
   for (const Format format : {kOldestFormat, kNewestFormat}) {
     const auto [next, plan] = Planned(format);
     EXPECT_THAT(plan.changes, IsEmpty());
     EXPECT_THAT(plan.refusals, IsEmpty());
     EXPECT_EQ(next.decided_by, test::kEu);
   }
-  EXPECT_EQ(FileMismatch(wanted, present), std::nullopt);
-  EXPECT_EQ(Read(WriteOperatorFile(present)).topology.regions[0].state, RegionState::kServing);
+  EXPECT_EQ(FileMismatch(wanted_, present_), std::nullopt);
+  EXPECT_EQ(Read(WriteOperatorFile(present_)).topology.regions[0].state, RegionState::kServing);
 }
 
 TEST_F(NextTopologyTest, AnOrderSetsAndClearsThem) {
-  present.regions[0].state = RegionState::kDrained;
-  wanted.regions[1].away = true;
-  wanted.decided_by = test::kAp;
-  EXPECT_EQ(Encode(Planned(WriteTopology(wanted)).next), Encode(wanted));
+  present_.regions[0].state = RegionState::kDrained;
+  wanted_.regions[1].away = true;
+  wanted_.decided_by = test::kAp;
+  EXPECT_EQ(Encode(Planned(WriteTopology(wanted_)).next), Encode(wanted_));
 }
 
 TEST_F(NextTopologyTest, TheUndrainOrderOfThePreviousReleaseIsToldFromASilentFile) {
-  present.regions[1].state = RegionState::kDrained;
-  const std::string silent = WriteOperatorFile(wanted);
-  EXPECT_EQ(UndrainedByOldOrder(present, silent), std::nullopt);
-  EXPECT_EQ(UndrainedByOldOrder(present, silent.substr(silent.find("system:"))), test::kEu);
+  present_.regions[1].state = RegionState::kDrained;
+  const std::string silent = WriteOperatorFile(wanted_);
+  EXPECT_EQ(UndrainedByOldOrder(present_, silent), std::nullopt);
+  EXPECT_EQ(UndrainedByOldOrder(present_, silent.substr(silent.find("system:"))), test::kEu);
 }
 
 TEST_F(NextTopologyTest, ANewRegionWithALowerIdDoesNotBecomeTheOneThatDecides) {
-  present.regions.erase(present.regions.begin());
-  present.placements = {{{1}, "everywhere", {{test::kEu, 3}}}};
+  present_.regions.erase(present_.regions.begin());
+  present_.placements = {{{1}, "everywhere", {{test::kEu, 3}}}};
   EXPECT_EQ(Planned().next.DecidingRegion()->id, test::kEu);
 }
 
 TEST_F(NextTopologyTest, TheRegionThatTookOverCanLeave) {
-  present.decided_by = test::kEu;
-  const auto [next, plan] = Planned(WriteTopology(*WithoutRegion(present, "eu-west", false)));
+  present_.decided_by = test::kEu;
+  const auto [next, plan] = Planned(WriteTopology(*WithoutRegion(present_, "eu-west", false)));
   EXPECT_THAT(plan.refusals, IsEmpty());
   EXPECT_EQ(next.DecidingRegion()->id, test::kUs);
 }
 
 TEST_F(NextTopologyTest, AFileWithoutAnEpochIsTheNextAndKeepsItsComments) {
-  std::string text = WriteOperatorFile(wanted);
+  std::string text = WriteOperatorFile(wanted_);
   text.replace(text.find("epoch: 2"), 8, "# ours");
   const auto [next, plan] = Planned(text);
   EXPECT_THAT(plan.refusals, IsEmpty());
   EXPECT_EQ(CompleteText(next, text), "epoch: 2\n" + text);
-  present.regions[0].state = RegionState::kDrained;
+  present_.regions[0].state = RegionState::kDrained;
   EXPECT_THAT(CompleteText(Planned(text).next, text), HasSubstr("    state: drained"));
 }
 
 TEST_F(NextTopologyTest, FieldsOfFormat3WaitForTheUpgradeUnlessTheSystemBeganWithThem) {
-  wanted.placements[2].restricted = true;
+  wanted_.placements[2].restricted = true;
   EXPECT_THAT(Planned(kOldestFormat).plan.refusals, Contains(HasSubstr("upgrade finalize")));
   EXPECT_THAT(Planned().plan.refusals, IsEmpty());
-  present.namespaces[0].write_level = WriteLevel::kGlobalQuorum;
+  present_.namespaces[0].write_level = WriteLevel::kGlobalQuorum;
   EXPECT_THAT(Planned(kOldestFormat).plan.refusals, IsEmpty());
 }
 
 TEST_F(NextTopologyTest, BeforeTheUpgradeNothingIsRecordedAndThePlanSaysWhatFollows) {
-  present.regions[0].nodes[0].redis = {"127.0.0.1", 6379};
-  for (Namespace& space : present.namespaces) space.policy = Policy::kLww;
-  present.epoch = TakeOverEpoch({1}, test::kUs);
-  wanted = present;
-  ++wanted.epoch.value;
-  wanted.namespaces.erase(wanted.namespaces.begin() + 1);
-  wanted.namespaces.push_back({{9}, "new", test::kEverywhere});
+  present_.regions[0].nodes[0].redis = {"127.0.0.1", 6379};
+  for (Namespace& space : present_.namespaces) space.policy = Policy::kLww;
+  present_.epoch = TakeOverEpoch({1}, test::kUs);
+  wanted_ = present_;
+  ++wanted_.epoch.value;
+  wanted_.namespaces.erase(wanted_.namespaces.begin() + 1);
+  wanted_.namespaces.push_back({{9}, "new", test::kEverywhere});
   const auto [next, plan] = Planned(kOldestFormat);
   EXPECT_FALSE(next.UsesFormat3());
   EXPECT_THAT(plan.notes, Contains(HasSubstr("never give id 2")));
@@ -115,17 +115,17 @@ TEST_F(NextTopologyTest, BeforeTheUpgradeNothingIsRecordedAndThePlanSaysWhatFoll
 }
 
 TEST_F(NextTopologyTest, ANamespaceOfAChangeThatIsGivenUpIsRetired) {
-  View view = FirstView(present, {});
+  View view = FirstView(present_, {});
   view.format = kNewestFormat;
-  wanted.namespaces.push_back({{9}, "new", test::kEverywhere});
-  wanted.regions[0].nodes.pop_back();
-  view = *ViewForLayout(view, test::kUs, FirstView(wanted, {}).layout);
+  wanted_.namespaces.push_back({{9}, "new", test::kEverywhere});
+  wanted_.regions[0].nodes.pop_back();
+  view = *ViewForLayout(view, test::kUs, FirstView(wanted_, {}).layout);
   ASSERT_EQ(view.stage, Stage::kStaging);
   ASSERT_EQ(PresentLayout(view).topology.retired.size(), 1U);
-  wanted.epoch = {3};
+  wanted_.epoch = {3};
   const auto id_of = [&](const std::string& name) {
-    wanted.namespaces.back().name = name;
-    const TopologyFile file = Read(WriteOperatorFile(wanted));
+    wanted_.namespaces.back().name = name;
+    const TopologyFile file = Read(WriteOperatorFile(wanted_));
     return PlanFile(PresentLayout(view), view.format, file).next.FindNamespace(name)->id;
   };
   EXPECT_EQ(id_of("new"), NamespaceId{9});
@@ -133,15 +133,16 @@ TEST_F(NextTopologyTest, ANamespaceOfAChangeThatIsGivenUpIsRetired) {
 }
 
 TEST_F(NextTopologyTest, ANamespaceThatWentJustBeforeTheUpgradeIsRetired) {
-  wanted.namespaces.pop_back();
-  const View view = *ViewForLayout(FirstView(present, {}), test::kUs, FirstView(wanted, {}).layout);
+  wanted_.namespaces.pop_back();
+  const View view =
+      *ViewForLayout(FirstView(present_, {}), test::kUs, FirstView(wanted_, {}).layout);
   EXPECT_FALSE(PresentLayout(view).topology.UsesFormat3());
   EXPECT_EQ(PresentLayout(ViewWithFormat(view, kNewestFormat)).topology.retired.at(0).name,
             "there");
 }
 
 TEST_F(NextTopologyTest, FieldsOfFormat3AreEncodedOnlyWhereTheyAreUsed) {
-  Topology rich = present;
+  Topology rich = present_;
   rich.placements[1].restricted = true;
   rich.placements[2].file_id = {5};
   rich.namespaces[0].write_level = WriteLevel::kGlobalQuorum;
@@ -155,7 +156,7 @@ TEST_F(NextTopologyTest, FieldsOfFormat3AreEncodedOnlyWhereTheyAreUsed) {
   EXPECT_EQ(WriteTopology(Read(WriteTopology(*decoded)).topology), WriteTopology(rich));
   EXPECT_FALSE(decoded->MayEnter({2}, test::kEu));
   EXPECT_TRUE(decoded->MayEnter({2}, test::kUs));
-  EXPECT_EQ(Encode(WithoutFormat3(rich)), Encode(present));
+  EXPECT_EQ(Encode(WithoutFormat3(rich)), Encode(present_));
   EXPECT_EQ(Encode(Namespace{{2}, "a", {1}}), Bytes("\2\1a\1\0\0\0\0", 8));
   EXPECT_EQ(Encode(Placement{{2}, "a", {{{1}, 3}}}), "\2\1a\1\1\3");
 }
