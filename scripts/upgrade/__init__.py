@@ -1,4 +1,4 @@
-"""The parts of scripts/upgrade-test. The tests in tests/upgrade use them too.
+"""The parts of scripts/upgrade-test. scripts/drill and the tests in tests/upgrade use them too.
 
     __main__    the command line
     checks      fails a check, or waits for a condition

@@ -26,17 +26,16 @@ REDIS_COUNTER = f"{LATEST}/counter/hits"
 FOUND_OR_NOT = (200, 300, 404)
 
 
-class Worker:
+class Routine:
     """Runs its operations in turn. Each gets a name that no other operation has."""
 
-    def __init__(self, name: str, client: RegionClient, ledger: Ledger) -> None:
+    def __init__(self, name: str, client: RegionClient, pause_seconds: float) -> None:
         self.name = name
         self.client = client
-        self.ledger = ledger
         self.finished = 0
         self.slowest = 0.0
         self.failures: list[str] = []
-        self._claims = itertools.count()
+        self._pause_seconds = pause_seconds
 
     def operations(self) -> Sequence[Callable[[str], None]]:
         raise NotImplementedError
@@ -51,8 +50,15 @@ class Worker:
                 self.failures.append(f"{time.strftime('%T')} {self.name}: {reason}")
             self.slowest = max(self.slowest, time.monotonic() - began)
             self.finished += 1
-            if stop.wait(PAUSE_SECONDS):
+            if stop.wait(self._pause_seconds):
                 return
+
+
+class Worker(Routine):
+    def __init__(self, name: str, client: RegionClient, ledger: Ledger) -> None:
+        super().__init__(name, client, PAUSE_SECONDS)
+        self.ledger = ledger
+        self._claims = itertools.count()
 
     def check(self, query: str, found: object) -> None:
         complaint = self.ledger.judge(query, found)

@@ -105,6 +105,16 @@ class System:
             status = self.await_exit(name)
             require(status == 0, f"{name} exited with {status}: {self.log(name)[-2000:]}")
 
+    def kill(self, *names: str) -> None:
+        self.require_alive()
+        for name in names:
+            self.send_signal(name, signal.SIGKILL)
+        for name in names:
+            self._running.pop(name).wait()
+
+    def is_running(self, name: str) -> bool:
+        return name in self._running
+
     def require_alive(self) -> None:
         for name, running in self._running.items():
             if running.poll() is not None:
