@@ -46,6 +46,10 @@ Need NeedOf(const AdminCommand& command) {
                    [](const BeginComparison&) { return System(Role::kAdmin); },
                    [](const GetComparison&) { return System(Role::kAdmin); },
                    [](const GetRegionReadiness&) { return Everybody(); },
+                   [](const GetRegionReadinessWithin&) { return Everybody(); },
+                   [](const GetNodeReadiness&) { return Everybody(); },
+                   [](const GetEvidence&) { return System(Role::kRead); },
+                   [](const AdmitClients&) { return System(Role::kAdmin); },
                    [](const FinalizeUpgrade&) { return System(Role::kAdmin); },
                    [](const RescueRegion&) { return System(Role::kAdmin); },
                    [](const Broadcast&) { return System(Role::kWrite); },
@@ -55,6 +59,8 @@ Need NeedOf(const AdminCommand& command) {
                    [](const GetHotKeys&) { return System(Role::kRead); },
                    [](const ReadBackup&) { return System(Role::kAdmin); },
                    [](const RestoreBackup&) { return System(Role::kAdmin); },
+                   [](const RestoreLayout&) { return System(Role::kAdmin); },
+                   [](const ReadRootedBackup&) { return System(Role::kAdmin); },
                },
                command);
 }

@@ -74,7 +74,7 @@ Result<Command> DecodeCommand(ByteView bytes) {
       Fail(ErrorCode::kUnsupportedVersion, "this release has no command " + std::to_string(number));
   Numbered<Command>::DecodeInto(command, number, bytes.substr(2));
   const auto* on_key = command ? std::get_if<KeyCommand>(&*command) : nullptr;
-  if (on_key != nullptr && OnKeyOf(*on_key).options.level > Level::kEachQuorum) {
+  if (on_key != nullptr && OnKeyOf(*on_key).options.level > Level::kGlobalQuorum) {
     return Fail(ErrorCode::kCorrupt, "unknown level");
   }
   return command;

@@ -28,7 +28,7 @@
 
 namespace meridian::api {
 
-enum class Level : std::uint8_t { kLocalQuorum, kOne, kAll, kEachQuorum };
+enum class Level : std::uint8_t { kLocalQuorum, kOne, kAll, kEachQuorum, kGlobalQuorum };
 
 inline constexpr std::string_view kNewSession = "new";
 
@@ -432,6 +432,32 @@ struct GetRegionReadiness : NoFields {
   static constexpr std::uint8_t kNumber = 0x4b;
 };
 
+// The same, but also no while the region lags by more than this and another one does not.
+struct GetRegionReadinessWithin {
+  static constexpr std::uint8_t kNumber = 0x4e;
+  std::uint64_t max_lag_ms = 0;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(max_lag_ms);
+  }
+};
+
+// Whether this node can serve as well as its peers.
+struct GetNodeReadiness : NoFields {
+  static constexpr std::uint8_t kNumber = 0x4f;
+};
+
+// One value: an encoded Evidence (api/evidence.h).
+struct GetEvidence : NoFields {
+  static constexpr std::uint8_t kNumber = 0x52;
+};
+
+// An operator wants clients to come, although the region has not caught up since it was down.
+struct AdmitClients : NoFields {
+  static constexpr std::uint8_t kNumber = 0x53;
+};
+
 // To a gateway of a region that was removed and has returned: brings in what only it has. Again and
 // again until nothing is missing, for gateways keep nothing.
 struct RescueRegion : NoFields {
@@ -527,6 +553,16 @@ struct RestoreBackup {
   }
 };
 
+// A piece of an encoded RestoredLayout (api/backup.h), for a region that is about to be restored.
+struct RestoreLayout : RestoreBackup {
+  static constexpr std::uint8_t kNumber = 0x74;
+};
+
+// The same as ReadBackup, but its value is an encoded RootedPage (api/backup.h).
+struct ReadRootedBackup : ReadBackup {
+  static constexpr std::uint8_t kNumber = 0x75;
+};
+
 // About one process and for its operators. A gateway serves the first three, comparisons and
 // rescues; a node all but these.
 using AdminCommand =
@@ -534,7 +570,8 @@ using AdminCommand =
                  GetPartitionSizes, GetLayout, ApplyTopology, TakeBackTopology, GetClock,
                  BeginComparison, GetComparison, GetRegionReadiness, RescueRegion, Broadcast,
                  AnswerNotice, GetClusterMap, PlanTopology, GetHotKeys, ReadBackup, RestoreBackup,
-                 FinalizeUpgrade>;
+                 RestoreLayout, ReadRootedBackup, FinalizeUpgrade, GetRegionReadinessWithin,
+                 GetNodeReadiness, GetEvidence, AdmitClients>;
 
 using Command = std::variant<KeyCommand, ManyKeysCommand, AdminCommand>;
 

@@ -1,5 +1,6 @@
 #include "api/request_rules.h"
 
+#include "api/global_quorum.h"
 #include "api/missing_namespace.h"
 #include "api/region_rules.h"
 #include "base/overloaded.h"
@@ -133,6 +134,11 @@ Objected ClearObjection(const Clear& clear) {
   return BadRequest("this names nothing that could be cleared");
 }
 
+bool SuitsOrdering(const RequestOptions& options) {
+  return options.replicas == 0 &&
+         (options.level == Level::kLocalQuorum || options.level == Level::kGlobalQuorum);
+}
+
 Objected WriteIfObjection(const WriteIf& write) {
   const std::optional<crdt::Element> element = crdt::ParseElement(write.element);
   if (!element || element->IsCell() || element->kind == Kind::kSet ||
@@ -147,8 +153,9 @@ Objected WriteIfObjection(const WriteIf& write) {
         "a context belongs to the condition that nothing has changed since, and to "
         "no other");
   }
-  if (write.options.level != Level::kLocalQuorum || write.options.replicas != 0) {
-    return BadRequest("a write under a condition is always at local_quorum; leave level and w out");
+  if (!SuitsOrdering(write.options)) {
+    return BadRequest(
+        "a write under a condition is always at local_quorum or global_quorum; leave w out");
   }
   return std::nullopt;
 }
@@ -157,8 +164,8 @@ Objected TransactObjection(const Transact& transact) {
   if (transact.program.size() > Transact::kBytesMax || transact.more_keys.size() > kPageMax) {
     return Refused(Status::kTooLarge, "a transaction has at most 8 MiB and 10,000 keys");
   }
-  if (transact.options.level != Level::kLocalQuorum || transact.options.replicas != 0) {
-    return BadRequest("a transaction is always at local_quorum; leave level and w out");
+  if (!SuitsOrdering(transact.options)) {
+    return BadRequest("a transaction is always at local_quorum or global_quorum; leave w out");
   }
   return WholeObjection(transact, 1);
 }
@@ -250,9 +257,7 @@ std::optional<ClientAnswer> SpaceObjection(const topology::Ring& ring,
   }
   const topology::Placement* placement = topology.FindPlacement(space->placement);
   if (placement->replicas.contains(ring.self().region)) return std::nullopt;
-  return Refused(Status::kBadRequest, "namespace '" + space_name + "' is not held in region " +
-                                          ring.region().name + "; ask a region of placement '" +
-                                          placement->name + "'");
+  return NotHeldHere(ring, *space);
 }
 
 std::optional<ClientAnswer> Objection(const topology::Ring& ring, const KeyCommand& command) {
@@ -281,6 +286,7 @@ std::optional<ClientAnswer> Objection(const topology::Ring& ring, const KeyComma
                                             " replicas, but a region has " +
                                             std::to_string(copies) + " of this namespace");
   }
+  if (IsAtGlobalQuorum(*space, command)) return GlobalQuorumObjection(ring, *space, command);
   if (on.options.level == Level::kEachQuorum && ReadsARange(command)) {
     return Refused(Status::kBadRequest,
                    "lists and counters are read in one region; ask each for its own");
@@ -298,6 +304,7 @@ std::size_t ReplicasAsked(const RequestOptions& options, std::size_t primaries) 
     case Level::kOne: return 1;
     case Level::kAll: return primaries;
     case Level::kLocalQuorum:
+    case Level::kGlobalQuorum:
     case Level::kEachQuorum: return primaries / 2 + 1;
   }
   return primaries;

@@ -13,8 +13,9 @@ inline CLI::Option* AddLevelOption(CLI::App& app, api::Level& level) {
                           {{"one", Level::kOne},
                            {"local_quorum", Level::kLocalQuorum},
                            {"all", Level::kAll},
+                           {"global_quorum", Level::kGlobalQuorum},
                            {"each_quorum", Level::kEachQuorum}},
-                          "one, local_quorum (default), all or each_quorum");
+                          "one, local_quorum (default), all, global_quorum or each_quorum");
 }
 
 }  // namespace meridian::cli

@@ -209,8 +209,13 @@ void ClientService::Admit(Moment now, Waiting waiting, api::KeyCommand command,
 }
 
 void ClientService::Run(Moment now, std::uint64_t id, KeyRequest request) {
-  const Waiting& waiting = requests_.at(id);
+  Waiting& waiting = requests_.at(id);
   if (const auto refusal = NoRoomFor(request.command)) return Finish(id, *refusal);
+  if (request.options().level == api::Level::kGlobalQuorum && api::IsWrite(request.command)) {
+    const bool builds_on_others = api::WriteIn<api::Clear>(request.command) != nullptr ||
+                                  api::WriteIn<api::Transact>(request.command) != nullptr;
+    waiting.global = std::make_unique<GlobalWrite>(request.partition, builds_on_others);
+  }
   hot_keys_.Count(now.monotonic,
                   api::IsWrite(request.command) ? HotKeys::Use::kWrite : HotKeys::Use::kRead,
                   request.row);
@@ -246,7 +251,8 @@ void ClientService::Read(Moment now, std::uint64_t id, KeyRequest request) {
                               waiting.deadline - now.monotonic,
                               options.level == api::Level::kEachQuorum,
                               options.sloppy,
-                              waiting.lacks};
+                              waiting.lacks,
+                              options.level == api::Level::kGlobalQuorum};
   if (!order.key.element.empty())
     waiting.element = std::make_unique<ElementRead>(order, std::nullopt);
   coordinator_.Get(now, order);
@@ -449,6 +455,7 @@ void ClientService::FollowView(Moment now) {
 void ClientService::Tick(Moment now) {
   LookAgain(now);
   changes_.Tick(now);
+  majorities_.Tick(now);
   forwarder_.Tick(now);
   EndForwarded(now);
 }
@@ -474,7 +481,11 @@ Duration ClientService::TimeoutOf(const api::RequestOptions& options) const {
 // What is read from this node's own disk alone is there at once, and may lead to more of the same:
 // a turn does some of it, and the next one goes on.
 void ClientService::Settle(Moment now) {
+  for (const EndedRequest& ended : majorities_.TakeEnded()) {
+    Finish(ended.id, ended.answer, ended.after);
+  }
   for (const local::BatchOutcome& outcome : proposer_.TakeOutcomes()) {
+    for (const crdt::Dot& dot : outcome.dots) NoteWritten(outcome.ticket.value, dot);
     const auto conditional = conditional_.extract(outcome.ticket.value);
     End(now, outcome.ticket.value,
         conditional ? conditional.mapped().AnswerTo(outcome, signer_)
@@ -536,6 +547,7 @@ bool ClientService::ApplyLife(Moment now, Waiting& waiting, local::Outcome& outc
 
 void ClientService::EndOutcome(Moment now, std::uint64_t id, const local::Outcome& outcome) {
   const Waiting& waiting = requests_.at(id);
+  if (waiting.global) NoteWritten(id, outcome.dot);
   const bool only_elsewhere = outcome.status == local::OutcomeStatus::kTimedOut &&
                               outcome.reached >= outcome.needed && !outcome.missing.empty();
   End(now, id,
@@ -547,6 +559,7 @@ void ClientService::EndOutcome(Moment now, std::uint64_t id, const local::Outcom
 
 void ClientService::EndPaged(Moment now) {
   for (EndedRequest& ended : paged_.TakeEnded()) {
+    NoteWritten(ended.id, ended.dot);
     End(now, ended.id, std::move(ended.answer), ended.after, nullptr);
   }
   for (EndedRequest& ended : lister_.TakeEnded()) {
@@ -564,7 +577,39 @@ void ClientService::End(Moment now, std::uint64_t id, api::ClientAnswer answer, 
   if (waiting.session && is_done) {
     answer.session = SealSession(sessions_.After(now, *waiting.session, shown), signer_);
   }
+  if (waiting.global && !api::HasFailed(answer.status)) {
+    return AwaitMajority(now, id, std::move(answer), after);
+  }
   Finish(id, answer, after);
+}
+
+void ClientService::NoteWritten(std::uint64_t id, const crdt::Dot& dot) {
+  const Waiting& waiting = requests_.at(id);
+  if (waiting.global && dot != crdt::Dot{}) waiting.global->dots.Add(dot);
+}
+
+// A write that found its work done relies on earlier writes of this region. It waits for all of
+// them in its partition.
+void ClientService::AwaitMajority(Moment now, std::uint64_t id, api::ClientAnswer answer,
+                                  BatchId after) {
+  const Waiting& waiting = requests_.at(id);
+  GlobalWrite& write = *waiting.global;
+  const bool is_acknowledged = answer.status == api::Status::kOk || !write.dots.empty();
+  if (!is_acknowledged || !ring_.LeavesRegion(write.partition.placement)) {
+    return Finish(id, answer, after);
+  }
+  if (write.builds_on_others || write.dots.empty()) {
+    const crdt::SeenVector* const seen = coordinator_.SeenOf(write.partition);
+    if (seen == nullptr) {
+      answer = Refused(api::Status::kUnavailable, "the ring has changed meanwhile");
+      answer.maybe = true;
+      return Finish(id, answer);
+    }
+    write.dots.Merge(
+        seen->Only([&](Actor actor) { return actor.region() == ring_.self().region; }));
+  }
+  majorities_.Add(now, {id, std::move(answer), after}, write.partition, std::move(write.dots),
+                  waiting.deadline);
 }
 
 void ClientService::Finish(std::uint64_t id, const api::ClientAnswer& answer, BatchId after) {

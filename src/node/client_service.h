@@ -34,6 +34,7 @@
 #include "node/key_lister.h"
 #include "node/key_request.h"
 #include "node/machine_options.h"
+#include "node/majority_waits.h"
 #include "node/outcome_answer.h"
 #include "node/paged_requests.h"
 #include "node/recent_ids.h"
@@ -81,12 +82,14 @@ class ClientService final : public local::Part {
   void OnRegionMarks(Moment now, ProcessId gateway, const local::RegionMarks& marks) {
     sessions_.OnMarks(now, gateway, marks);
   }
+  void OnHeldElsewhere(const local::HeldEverywhere& held) { majorities_.OnHeld(held.id); }
   void FollowView(Moment now) override;
   // Answers what the coordinator has decided, and orders what follows from it.
   void Settle(Moment now);
   void Tick(Moment now) override;
   Instant NextDeadline() const override {
-    return is_settled_ ? std::min({forwarder_.NextDeadline(), look_again_, changes_.NextDeadline()})
+    return is_settled_ ? std::min({forwarder_.NextDeadline(), look_again_, changes_.NextDeadline(),
+                                   majorities_.NextDeadline()})
                        : Instant{};
   }
   void Describe(Moment now, api::Report& report) const override;
@@ -113,6 +116,13 @@ class ClientService final : public local::Part {
     local::GetOrder order;
     std::optional<local::Outcome> row;
   };
+  // What a majority of the regions must hold before a write at global_quorum is answered.
+  struct GlobalWrite {
+    crdt::PartitionKey partition;
+    // It leaves out what is done already, perhaps by an earlier try that no other region has yet.
+    bool builds_on_others = false;
+    crdt::SeenVector dots{};
+  };
   struct Waiting {
     Origin origin;
     Instant begin_by = kNever;  // then whoever asked has turned to another node
@@ -122,6 +132,7 @@ class ClientService final : public local::Part {
     std::optional<SessionToken> session = std::nullopt;
     std::vector<RegionId> lacks{};  // what the session saw there is read there, as it may lack here
     std::unique_ptr<ElementRead> element{};
+    std::unique_ptr<GlobalWrite> global{};
   };
   // What needs more of another region than can be read of it row by row, until that is here; or a
   // write, until its row has been read there.
@@ -168,6 +179,8 @@ class ClientService final : public local::Part {
   // `shown`: the row that the answer shows; null: more than one.
   void End(Moment now, std::uint64_t id, api::ClientAnswer answer, BatchId after,
            const crdt::Row* shown);
+  void NoteWritten(std::uint64_t id, const crdt::Dot& dot);
+  void AwaitMajority(Moment now, std::uint64_t id, api::ClientAnswer answer, BatchId after);
   void Finish(std::uint64_t id, const api::ClientAnswer& answer, BatchId after = {});
   void AnswerTo(const Origin& origin, Bytes answer, BatchId after = {});
   void RefuseTo(const Origin& origin, api::Status status, std::string why);
@@ -186,6 +199,7 @@ class ClientService final : public local::Part {
   PagedRequests paged_;
   KeyLister lister_;
   ChangeFeed changes_;
+  MajorityWaits majorities_{ring_, turn_};
   Batches batches_;
   HotKeys hot_keys_;
   bool is_settled_ = true;                                 // else the next turn has more to settle

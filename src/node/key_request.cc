@@ -1,5 +1,6 @@
 #include "node/key_request.h"
 
+#include "api/global_quorum.h"
 #include "api/request_rules.h"
 #include "base/hash.h"
 #include "base/overloaded.h"
@@ -17,6 +18,10 @@ std::variant<KeyRequest, api::ClientAnswer> Resolve(const topology::Ring& ring,
   request.list = ring.ListOf(request.partition);
   // Only primaries have votes, so nobody stands in for them.
   if (IsOrdered(request.command)) on.options.sloppy = false;
+  if (api::IsAtGlobalQuorum(*space, request.command)) {
+    on.options.level = api::Level::kGlobalQuorum;
+    on.options.sloppy = false;
+  }
   const ByteView context = api::ContextOf(request.command);
   if (context.empty()) return request;
   Result<crdt::ContextToken> token = crdt::OpenToken(context, request.row, signer);

@@ -371,6 +371,7 @@ bool PagedRequests::OnWritten(Moment now, const local::Outcome& outcome) {
   if (at == requests_.end()) return true;
   Request& request = at->second;
   const bool done = outcome.status == local::OutcomeStatus::kDone;
+  request.dot = outcome.dot;
   if (request.answer) {
     End(at, done ? *request.answer
                  : AnswerOf(now.wall, outcome, Shown::kNothing, ring_.topology(), signer_));
@@ -426,7 +427,7 @@ void PagedRequests::End(RequestMap::iterator at, api::ClientAnswer answer) {
   if (request.life) answer.expires_in_ms = crdt::LifeOf(*request.life).LeftAt(request.now_ms);
   answer.written_ms = EpochMilliseconds(request.written.wall());
   answer.generation = request.now_ms / 1000;
-  ended_.push_back({at->first, std::move(answer), at->second.after});
+  ended_.push_back({at->first, std::move(answer), request.after, request.dot});
   requests_.erase(at);
 }
 

@@ -58,6 +58,7 @@ class PagedRequests {
     bool backward = false;
     std::uint32_t rows_max = kRowsAtOnce;
     BatchId after;
+    crdt::Dot dot;  // of its last write
 
     crdt::Kind kind = crdt::Kind::kRegister;
     std::uint64_t now_ms = 0;       // all pages are read as of one moment

@@ -39,7 +39,8 @@ Result<api::Level> ParseLevel(std::string_view text) {
   if (text == "local_quorum") return api::Level::kLocalQuorum;
   if (text == "all") return api::Level::kAll;
   if (text == "each_quorum") return api::Level::kEachQuorum;
-  return Bad("Consistency must be one, local_quorum, all or each_quorum");
+  if (text == "global_quorum") return api::Level::kGlobalQuorum;
+  return Bad("Consistency must be one, local_quorum, all, global_quorum or each_quorum");
 }
 
 }  // namespace

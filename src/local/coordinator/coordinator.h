@@ -45,6 +45,10 @@ class Coordinator final : public Part {
   // A primary that is being filled coordinates nothing: a delete would cover too little, a stamp
   // could be too low.
   bool IsIncomplete(crdt::PartitionKey key) const { return replica_.Lacks(key); }
+  // What this node has seen of the partition. Null if it holds no copy.
+  const crdt::SeenVector* SeenOf(crdt::PartitionKey key) const {
+    return replica_.log().Holds(key) ? &replica_.log().Seen(key) : nullptr;
+  }
 
   // Whether the next call's requirement holds for this key: its namespace is there, and this node
   // has a place in its preference list and is not being filled.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "api/global_quorum.h"
 #include "local/hints/stand_ins.h"
 
 namespace meridian::local {
@@ -16,6 +17,17 @@ std::vector<RegionId> OtherRegions(const topology::Ring& ring, PlacementId id) {
   return regions;
 }
 
+ReadQuorum QuorumOfGet(const topology::Ring& ring, const GetOrder& order) {
+  const PlacementId placement = order.key.placement;
+  ReadQuorum quorum(order.r, order.everywhere ? OtherRegions(ring, placement) : order.also_in);
+  if (!order.in_majority) return quorum;
+  std::vector<RegionId> others = OtherRegions(ring, placement);
+  const std::size_t needed = api::MajorityOf(others.size() + 1) - 1;
+  std::erase_if(others, [&](RegionId region) { return ring.topology().IsAway(region); });
+  quorum.RequireSomeOf(std::move(others), needed);
+  return quorum;
+}
+
 }  // namespace
 
 void GetCoordinator::Get(Moment now, const GetOrder& order) {
@@ -26,10 +38,7 @@ void GetCoordinator::Get(Moment now, const GetOrder& order) {
   outcome.key = order.key;
   outcome.needed = order.r;
   const std::uint64_t id = ++last_id_;
-  std::vector<RegionId> regions;
-  if (order.everywhere) regions = OtherRegions(ring_, order.key.placement);
-  if (!order.also_in.empty()) regions = order.also_in;
-  PendingGet get{ReadQuorum(order.r, std::move(regions)), std::move(outcome), token,
+  PendingGet get{QuorumOfGet(ring_, order), std::move(outcome), token,
                  now.monotonic + order.timeout, order.timeout / kStepsPerTimeout};
   get.sloppy = order.sloppy;
   get.list = ring_.ListOf(ring_.PartitionOfToken(order.key.placement, token));
@@ -201,8 +210,9 @@ void GetCoordinator::AskRegions(Moment now, std::uint64_t id, const PendingGet& 
   if (get.quorum.missing().empty() || gateways.empty()) return;
   const topology::Gateway& gateway = gateways[gateway_ % gateways.size()];
   const auto left = static_cast<std::uint32_t>(Milliseconds(get.deadline - now.monotonic));
+  const ReadElsewhere ask{id, get.outcome.key, get.quorum.missing(), left};
   turn_.Send({ring_.self().region, Role::kGateway, gateway.id},
-             Pack(ReadElsewhere{id, get.outcome.key, get.quorum.missing(), left}));
+             get.quorum.NeedsMajority() ? Pack(ReadCompleteElsewhere{ask}) : Pack(ask));
 }
 
 void GetCoordinator::OnHintRead(Moment now, NodeId from, HintRead read) {

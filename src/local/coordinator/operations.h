@@ -69,6 +69,7 @@ struct GetOrder {
   bool everywhere = false;          // and a quorum in every other region of the placement
   bool sloppy = true;               // hints of fallbacks count
   std::vector<RegionId> also_in{};  // and a quorum in each of these other regions
+  bool in_majority = false;         // and in a majority of the placement's regions
 };
 
 enum class OutcomeStatus : std::uint8_t {

@@ -18,6 +18,21 @@ std::size_t BytesOf(const crdt::Row& row) {
 
 }  // namespace
 
+void ReadQuorum::RequireSomeOf(std::vector<RegionId> regions, std::size_t count) {
+  if (count == 0) return;
+  some_of_ = std::move(regions);
+  some_needed_ = count;
+  for (const RegionId region : some_of_) {
+    if (std::ranges::count(missing_, region) == 0) missing_.push_back(region);
+  }
+}
+
+ReadQuorum ReadQuorum::Anew() const {
+  ReadQuorum anew(r_, regions_);
+  anew.RequireSomeOf(some_of_, some_needed_);
+  return anew;
+}
+
 bool ReadQuorum::HasAnswerOf(NodeId node) const {
   return std::ranges::any_of(answers_, [&](const Answer& answer) { return answer.from == node; });
 }
@@ -28,6 +43,7 @@ void ReadQuorum::Merge(const crdt::Row& row) {
 
 void ReadQuorum::Decide() {
   if (verdict_ != Verdict::kPending || answers_.size() < r_ || !missing_.empty()) return;
+  if (some_answered_ < some_needed_) return;
   verdict_ = Verdict::kAnswered;
 }
 
@@ -51,6 +67,10 @@ bool ReadQuorum::RecordDigest(NodeId from, std::uint64_t digest) {
 
 void ReadQuorum::RecordRegion(RegionId from, const crdt::Row& row) {
   if (std::erase(missing_, from) == 0) return;
+  if (std::ranges::count(some_of_, from) != 0 && ++some_answered_ == some_needed_) {
+    std::erase_if(missing_,
+                  [&](RegionId region) { return std::ranges::count(regions_, region) == 0; });
+  }
   Merge(row);
   Decide();
 }

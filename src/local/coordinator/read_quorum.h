@@ -1,7 +1,8 @@
 // One get in flight: what each replica has, merged, and who turned out to be stale.
 //
 //     replicas here:  1 ─ row   2 ─ row   3        R of them
-//     other regions:  eu ─ row  ap                 all of them, of an each_quorum get
+//     other regions:  eu ─ row  ap                 all of them at each_quorum, some at
+//     global_quorum
 //
 // The core of a read, without the read. A replica that has no row reports an empty one: "I have
 // nothing" is an answer. A region's row is what a quorum of its primaries knows. A digest answers
@@ -28,8 +29,11 @@ class ReadQuorum {
   explicit ReadQuorum(std::size_t r, std::vector<RegionId> regions = {})
       : r_(r), regions_(std::move(regions)), missing_(regions_) {}
 
+  // Also waits for any `count` of these regions.
+  void RequireSomeOf(std::vector<RegionId> regions, std::size_t count);
+
   // The same question, without the answers.
-  ReadQuorum Anew() const { return ReadQuorum(r_, regions_); }
+  ReadQuorum Anew() const;
   // Repeats of one replica or region are ignored.
   void Record(NodeId from, crdt::Row row);
   void RecordRegion(RegionId from, const crdt::Row& row);
@@ -44,7 +48,8 @@ class ReadQuorum {
   bool HasAnswerOf(NodeId node) const;
   // Of the rows that are kept, roughly.
   std::size_t bytes() const { return bytes_; }
-  // The regions that have not answered.
+  bool NeedsMajority() const { return !some_of_.empty(); }
+  // The regions that have not answered, and whose answers would still help.
   const std::vector<RegionId>& missing() const { return missing_; }
 
   // Everything the answers know, joined.
@@ -64,6 +69,9 @@ class ReadQuorum {
   std::size_t r_;
   std::vector<RegionId> regions_;
   std::vector<RegionId> missing_;
+  std::vector<RegionId> some_of_;
+  std::size_t some_needed_ = 0;
+  std::size_t some_answered_ = 0;
   std::vector<Answer> answers_;
   std::optional<std::uint64_t> digest_;  // of the first answer's row
   std::size_t bytes_ = 0;

@@ -8,5 +8,7 @@ template struct TaggedCodec<local::HeldRequest>;
 template struct TaggedCodec<local::HeldEverywhere>;
 template struct TaggedCodec<local::ReadElsewhere>;
 template struct TaggedCodec<local::RowElsewhere>;
+template struct TaggedCodec<local::MajorityRequest>;
+template struct TaggedCodec<local::ReadCompleteElsewhere>;
 
 }  // namespace meridian

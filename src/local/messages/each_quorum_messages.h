@@ -1,8 +1,10 @@
-// What a coordinator asks the gateways of its region for requests at `each_quorum`, which need a
-// quorum in every region.
+// What a coordinator asks the gateways of its region for requests at `each_quorum` and
+// `global_quorum`, which need a quorum in every region, or in most.
 //
-//     HeldRequest       ─>     HeldEverywhere, once all other regions hold the dot
-//     ReadElsewhere     ─>     RowElsewhere, one for each region
+//     HeldRequest            ─>  HeldEverywhere, once all other regions hold the dot
+//     MajorityRequest        ─>  HeldEverywhere, once a majority of the regions holds the dots
+//     ReadElsewhere          ─>  RowElsewhere, one for each region
+//     ReadCompleteElsewhere  ─>  the same, from those that are neither joining nor away
 
 #pragma once
 
@@ -13,6 +15,7 @@
 #include "crdt/partition_key.h"
 #include "crdt/row.h"
 #include "crdt/row_key.h"
+#include "crdt/seen_vector.h"
 #include "local/messages/message.h"
 
 namespace meridian::local {
@@ -30,6 +33,21 @@ struct HeldRequest {
   template <class Archive>
   void serialize(Archive& archive) {
     archive(id, key, dot);
+  }
+};
+
+// Only from format 3 on.
+struct MajorityRequest {
+  static constexpr std::uint8_t kNumber = 121;
+  static constexpr Needs kNeeds{};
+
+  std::uint64_t id = 0;
+  crdt::PartitionKey key;
+  crdt::SeenVector dots;  // The asker's region holds them by quorum.
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(id, key, dots);
   }
 };
 
@@ -60,6 +78,11 @@ struct ReadElsewhere {
   void serialize(Archive& archive) {
     archive(id, key, regions, timeout_ms);
   }
+};
+
+// Only from format 3 on.
+struct ReadCompleteElsewhere : ReadElsewhere {
+  static constexpr std::uint8_t kNumber = 122;
 };
 
 struct RowElsewhere {

@@ -52,6 +52,7 @@ using RingMessage = std::variant<
     struct Forward, struct Forwarded, struct ForwardRefused,
     // each_quorum_messages.h
     struct HeldRequest, struct HeldEverywhere, struct ReadElsewhere, struct RowElsewhere,
+    struct MajorityRequest, struct ReadCompleteElsewhere,
     // catch_up_messages.h
     struct SeenProbe, struct CatchUpRequest, struct CatchUpRows,
     // feed_messages.h
@@ -79,7 +80,7 @@ using RingMessage = std::variant<
     // view_messages.h
     struct PaxosCall, struct ViewNotice, struct ViewRequest, struct ViewTold, struct LayoutTold,
     struct AllHeld, struct RegionReturn, struct CaughtUp, struct LineCall, struct JournalRead,
-    struct JournalPage,
+    struct JournalPage, struct RegionStanding,
     // upgrade_messages.h
     struct FormatNotice, struct FormatCall>;
 

@@ -3,8 +3,8 @@
 namespace meridian::local {
 namespace {
 
-// From 64 to 95 are those of other regions (wan/messages.h): no body can be taken for one.
-constexpr std::uint8_t kLastNumber = 127;
+// From 64 to 107 are those of other regions (wan/messages.h): no body can be taken for one.
+constexpr std::uint8_t kLastNumber = 159;
 
 }  // namespace
 

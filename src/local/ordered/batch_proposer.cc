@@ -111,6 +111,7 @@ BatchOutcome BatchProposer::Success(BatchOutcome outcome, const Attempt& attempt
   outcome.status = BatchStatus::kDone;
   outcome.before = attempt.before;
   outcome.result = attempt.result;
+  outcome.dots = attempt.dots;
   for (std::size_t i = 0; i < attempt.rows.size(); ++i) {
     outcome.after[attempt.keys[i]] = TokenOf(attempt.rows[i].row);
   }

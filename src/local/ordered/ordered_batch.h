@@ -77,6 +77,7 @@ struct BatchOutcome {
   std::size_t reached = 0;                // of kTooFewUp
   std::size_t needed = 0;
   Bytes result;
+  std::vector<crdt::Dot> dots;  // of what was written
 };
 
 }  // namespace meridian::local
