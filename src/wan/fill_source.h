@@ -26,8 +26,8 @@ class FillSource {
     Duration round_trip{};
   };
 
-  // `alive`: the regions that hold what is to come and can be heard. `missing`: mutations that are
-  // still to come.
+  // `alive`: the regions that hold what is to come and can be heard. `missing`: a figure that
+  // changes while the source brings anything, such as the mutations that are still to come.
   void Choose(Moment now, const std::vector<Candidate>& alive, std::uint64_t missing);
   std::optional<RegionId> current() const { return current_; }
   void Reset() { *this = {}; }

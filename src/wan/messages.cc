@@ -27,6 +27,10 @@ template struct TaggedCodec<wan::RegionFillRequest>;
 template struct TaggedCodec<wan::RegionFillRows>;
 template struct TaggedCodec<wan::RegionCaughtUp>;
 template struct TaggedCodec<wan::RegionLineCall>;
+template struct TaggedCodec<wan::LinkState>;
+template struct TaggedCodec<wan::Relayed>;
+template struct TaggedCodec<wan::RegionReport>;
+template struct TaggedCodec<wan::CompleteRowRequest>;
 
 namespace wan {
 

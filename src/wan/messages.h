@@ -341,12 +341,63 @@ struct RegionCaughtUp {
   }
 };
 
+// The following messages are sent only from format 3 on.
+
+// Each second, and always on the direct link: how the sender's own links are (wan/relay.h).
+struct LinkState {
+  static constexpr std::uint8_t kNumber = 76;
+
+  bool hears_receiver = true;
+  std::vector<ProcessId> reaches;  // gateways with which its direct link works both ways
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(hears_receiver, reaches);
+  }
+};
+
+// Another message, on its way through a gateway of a third region.
+struct Relayed {
+  static constexpr std::uint8_t kNumber = 94;
+
+  ProcessId from;
+  ProcessId to;
+  Bytes body;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(from, to, body);
+  }
+};
+
+// Each second: how the sender's region is (wan/peer_reports.h).
+struct RegionReport {
+  static constexpr std::uint8_t kNumber = 95;
+
+  bool invites_clients = false;
+  bool misses_a_node = false;  // It has all its quorums, and a node that is down or being filled.
+  std::uint64_t lag_ms = 0;    // behind the regions that it hears
+  std::vector<PlacementId> complete;
+  std::vector<PlacementId> joining;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(invites_clients, misses_a_node, lag_ms, complete, joining);
+  }
+};
+
+// For a global_quorum get. A region that is joining or away does not answer it.
+struct CompleteRowRequest : RowRequest {
+  static constexpr std::uint8_t kNumber = 96;
+};
+
 using WanMessage =
     std::variant<Batch, BatchAck, HeldDotsRequest, HeldDots, Heartbeat, RowRequest, RowAnswer,
                  LayoutRequest, LayoutAnswer, BatchPiece, PiecesWanted, Credit, RootsRequest,
                  RootsAnswer, SumsRequest, SumsAnswer, CopiesRequest, CopiesAnswer, HoldingsRequest,
                  HoldingsAnswer, RescueNotice, FillNotice, RegionCutQuestion, RegionCutAnswer,
-                 RegionTrimmed, RegionFillRequest, RegionFillRows, RegionCaughtUp, RegionLineCall>;
+                 RegionTrimmed, RegionFillRequest, RegionFillRows, RegionCaughtUp, RegionLineCall,
+                 LinkState, Relayed, RegionReport, CompleteRowRequest>;
 
 template <ListedIn<WanMessage> Message>
 Bytes Pack(const Message& message) {

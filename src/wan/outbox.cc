@@ -102,6 +102,10 @@ bool Outbox::Holds(crdt::PartitionKey partition, const crdt::Dot& dot) const {
   return Find(held_, partition).Contains(dot);
 }
 
+bool Outbox::HoldsAll(crdt::PartitionKey partition, const crdt::SeenVector& dots) const {
+  return Find(held_, partition).Covers(dots);
+}
+
 bool Outbox::HasRoom(Priority priority) const {
   const Line& line = lines_[kLineOf[static_cast<std::size_t>(priority)]];
   return line.pending_bytes < options_.pending_bytes_max / 2;
@@ -269,6 +273,19 @@ void Outbox::SendAgain(std::uint64_t number, InFlight& flight, std::size_t from)
 
 void Outbox::SendAllAgain() {
   for (auto& [number, flight] : in_flight_) SendAgain(number, flight, 0);
+}
+
+void Outbox::WithdrawBacklog() {
+  for (const Priority priority : {Priority::kCatchUp, Priority::kBootstrap}) {
+    const std::size_t line = kLineOf[static_cast<std::size_t>(priority)];
+    for (const Pending& pending : lines_[line].pending) NotOnWay(pending.row);
+    std::erase_if(in_flight_, [&](const auto& entry) {
+      if (entry.second.line != line) return false;
+      for (const OutgoingRow& row : entry.second.rows) NotOnWay(row);
+      return true;
+    });
+    lines_[line] = {};
+  }
 }
 
 void Outbox::OnPiecesWanted(const PiecesWanted& wanted) {

@@ -81,6 +81,7 @@ class Outbox {
   // What of `seen` is not held there, on its way or not.
   crdt::SeenVector NotHeld(crdt::PartitionKey partition, const crdt::SeenVector& seen) const;
   bool Holds(crdt::PartitionKey partition, const crdt::Dot& dot) const;
+  bool HoldsAll(crdt::PartitionKey partition, const crdt::SeenVector& dots) const;
   // Pending or in flight.
   const crdt::SeenVector& OnWay(crdt::PartitionKey partition) const;
 
@@ -96,6 +97,8 @@ class Outbox {
   void OnReturn() { doublings_ = 0; }
   // Who it was sent to is gone: all that is in flight is sent again, to another.
   void SendAllAgain();
+  // Another region sends the backlog instead. What waits or is in flight is left to the logs.
+  void WithdrawBacklog();
   // When Next is next worth calling.
   Instant NextDeadline() const;
 

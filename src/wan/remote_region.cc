@@ -258,6 +258,23 @@ void RemoteRegion::OnFillNotice(Moment now, const FillNotice& notice) {
   waits_until_ = is_mine ? Instant{} : now.monotonic + kFilledElsewhereFor;
 }
 
+// What was queued before the wait, or was believed missing then, would arrive a second time.
+void RemoteRegion::FollowFillSource(Moment now) {
+  // The region chooses its source anew after a silence.
+  if (bootstraps() && !Alive(now)) waits_until_ = now.monotonic + kFilledElsewhereFor;
+  const bool waits = bootstraps() && now.monotonic < waits_until_;
+  if (std::exchange(is_waiting_, waits) == waits) return;
+  if (waits) {
+    outbox_.WithdrawBacklog();
+    owed_.clear();
+    read_id_ = 0;
+    read_deadline_ = kNever;
+  } else {
+    outbox_.ForgetHeldDots();
+    Send(now, HeldDotsRequest{ring_.self().region});
+  }
+}
+
 // In turn, so that a dot whose row is gone on one node is asked of the next.
 std::optional<NodeId> RemoteRegion::HolderOf(Moment now, crdt::PartitionKey key,
                                              const crdt::SeenVector& missing) const {
@@ -357,6 +374,7 @@ void RemoteRegion::Pace(Instant since, std::size_t bytes) {
 
 void RemoteRegion::Pump(Moment now, const LinkGauge* links) {
   pumped_at_ = now.monotonic;
+  FollowFillSource(now);
   if (now.monotonic >= next_mark_) {
     next_mark_ = now.monotonic + kMarkEvery;
     UpdateWatermark();

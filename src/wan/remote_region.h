@@ -55,6 +55,11 @@ class RemoteRegion {
   std::uint64_t fill_rate() const { return fill_rate_; }
 
   void OnHeard(Moment now, ProcessId gateway);
+  // Messages take another way from now on, and those on the old one may be lost.
+  void OnRerouted() {
+    outbox_.OnReturn();
+    outbox_.SendAllAgain();
+  }
   void OnAck(Moment now, const BatchAck& ack) { outbox_.OnAck(now.monotonic, ack); }
   void OnPiecesWanted(const PiecesWanted& wanted) { outbox_.OnPiecesWanted(wanted); }
   void OnCredit(ProcessId gateway, const Credit& credit) { credits_[gateway] = credit.bytes; }
@@ -123,6 +128,7 @@ class RemoteRegion {
   // Asks for rows to ship in that class; false when none is missing.
   bool Read(Moment now, Priority priority);
   bool MayFill() const { return pumped_at_ >= std::max(fills_after_, waits_until_); }
+  void FollowFillSource(Moment now);
   void UpdateWatermark();
   crdt::SeenVector Fresh(crdt::PartitionKey key) const;
   std::optional<NodeId> HolderOf(Moment now, crdt::PartitionKey key,
@@ -151,6 +157,7 @@ class RemoteRegion {
   std::uint64_t fill_rate_ = UINT64_MAX;  // bytes a second
   Instant fills_after_{};                 // when the rate allows the next read
   Instant waits_until_{};                 // another region fills it meanwhile
+  bool is_waiting_ = false;               // as of the last Pump
   Instant pumped_at_{};
   bool look_ = false;          // something may be missing there that is in a log here
   std::uint64_t read_id_ = 0;  // of the LogRead that is out; 0: none

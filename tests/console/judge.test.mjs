@@ -99,3 +99,16 @@ test("a lost quorum, a full disk, old hints and a certificate have their runbook
 test("durations are short at any length", () => {
   assert.deepEqual([0, 0.25, 1.25, 59, 61, 3600, 90_000].map(duration), ["0 ms", "250 ms", "1.3 s", "59 s", "1 min 1 s", "1 h", "1 d 1 h"]);
 });
+
+test("names a node that has salvaged a damaged disk", () => {
+  const system = wellSystem();
+  find(system, "us-east-1").status.damaged_stores = 1;
+  assert.deepEqual(judged(system).map(({ what, runbook }) => [what, runbook]),
+    [["us-east-1 found damaged files on its disk.", "a-disk-is-damaged"]]);
+});
+
+test("tells of a cut link once, although a third region carries everything", () => {
+  const system = wellSystem();
+  for (const name of ["us-east-gw-1", "eu-west-gw-1"]) find(system, name).status.outbound[0].via = "ap-south";
+  assert.deepEqual(judged(system).map(({ what }) => what), ["eu-west and us-east reach each other only through ap-south."]);
+});

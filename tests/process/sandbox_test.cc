@@ -166,7 +166,9 @@ TEST_F(SandboxTest, AReadOfEveryRegionSeesWhatIsNotShippedYetAndNamesARegionThat
     return cluster_.Meridian({"get", "cart", "--region", "us-east", "--level", "each_quorum",
                               "--timeout-ms", timeout_ms});
   };
-  ASSERT_EQ(cluster_.Meridian({"dev", "cut", "us-east", "eu-west"}).code, 0);
+  for (const char* other : {"us-east", "ap-south"}) {
+    ASSERT_EQ(cluster_.Meridian({"dev", "cut", other, "eu-west"}).code, 0);
+  }
   const auto named = read("2000");
   EXPECT_EQ(named.code, 4) << named.output;
   EXPECT_NE(named.output.find("no quorum of eu-west"), std::string::npos) << named.output;
@@ -174,6 +176,7 @@ TEST_F(SandboxTest, AReadOfEveryRegionSeesWhatIsNotShippedYetAndNamesARegionThat
   EXPECT_EQ(cluster_.Get("us-east", "cart").status, 404);
   ASSERT_EQ(cluster_.Meridian({"dev", "heal", "us-east", "eu-west"}).code, 0);
   EXPECT_EQ(read("20000").output.substr(0, 5), "milk\n") << "whether it has been shipped or not";
+  ASSERT_EQ(cluster_.Meridian({"dev", "heal", "ap-south", "eu-west"}).code, 0);
 
   // Nothing waits at a gateway that is killed.
   ASSERT_EQ(cluster_.Meridian({"dev", "kill", "ap-south-gw-1"}).code, 0);

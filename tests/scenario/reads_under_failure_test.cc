@@ -144,6 +144,7 @@ TEST(DeadlineTest, APrimaryThatWasAskedByAnotherNodeStillHasTimeToSayWhy) {
   const ProcessId forwarder = s.NonPrimariesOf(1, "cart").front();
   ASSERT_EQ(s.Put(forwarder, "cart", "milk").status, Status::kOk);
   s.CutRegions(1, 3);
+  s.CutRegions(2, 3);
   for (const std::uint32_t timeout_ms : {300U, 1000U, 2000U, 5000U}) {
     const auto read =
         s.Get(forwarder, "cart", {.level = Level::kEachQuorum, .timeout_ms = timeout_ms});

@@ -41,7 +41,7 @@ TEST_F(RegionsTest, ARegionJoinsAndHoldsAllThatTheOthersHold) {
 TEST_F(RegionsTest, NobodyReadsThereBeforeItIsComplete) {
   Fill(kKeysThere);
   s.cluster().JoinRegion(four, kComer);
-  s.CutRegions(2, 4);  // what region 2 holds stays unknown
+  s.Crash(Scenario::Gateway(2));  // what region 2 holds stays unknown
   ASSERT_EQ(s.Apply(Scenario::Node(1, 1), four).status, Status::kOk);
   s.RunFor(seconds(30));
   ASSERT_GT(s.cluster().ring(kComer).view(), 1U);
@@ -49,7 +49,7 @@ TEST_F(RegionsTest, NobodyReadsThereBeforeItIsComplete) {
   EXPECT_EQ(read.status, Status::kUnavailable);
   EXPECT_THAT(read.message, HasSubstr("being filled"));
   EXPECT_EQ(s.Put(Scenario::Node(4, 1), "early", "kept").status, Status::kOk);
-  s.Heal();
+  s.Restart(Scenario::Gateway(2));
   EXPECT_TRUE(BecomesComplete(kComer));
   EXPECT_THAT(s.Get(Scenario::Node(4, 1), Key(1)).values, ElementsAre("v1"));
   EXPECT_EQ(s.RunUntilQuiet(), "");
@@ -178,11 +178,11 @@ TEST_F(RegionsTest, AReturnedRegionSaysWhenItHoldsEverythingAgain) {
   s.Crash(Scenario::Gateway(3));
   s.Put(Scenario::Node(1, 1), "meanwhile", "written");
   for (const std::uint32_t node : {1U, 2U, 3U}) s.Restart(Scenario::Node(3, node));
-  s.Hold(Scenario::Gateway(1), Scenario::Gateway(3));
+  s.Pause(Scenario::Gateway(1));
   s.Restart(Scenario::Gateway(3));
   s.RunFor(seconds(10));
   EXPECT_FALSE(ready(1)) << "region 1 has not told what it holds";
-  s.Release(Scenario::Gateway(1), Scenario::Gateway(3));
+  s.Resume(Scenario::Gateway(1));
   s.RunFor(seconds(10));
   EXPECT_TRUE(ready(1));
   EXPECT_THAT(s.Get(Scenario::Node(3, 1), "meanwhile").values, ElementsAre("written"));

@@ -36,6 +36,10 @@ TEST(WanMessagesTest, EveryMessageComesBackAsItWas) {
       RegionFillRequest{{1}, {2}, {7, {kEverywhere, {3}}, Seen(kA, 1, 9), "after"}},
       RegionFillRows{{2}, {1}, {.id = 7, .trimmed = Seen(kA, 1, 9)}},
       RegionCaughtUp{{5}},
+      LinkState{false, {Gateway(kEu)}},
+      Relayed{Gateway(kUs), Gateway(kEu), "body"},
+      RegionReport{true, true, 300, {kEverywhere}, {kUsOnly}},
+      CompleteRowRequest{{{2}, 7, Key("milk"), 2000}},
       RegionLineCall{local::LineCall{
           7, {{1}, Role::kNode, 2}, {{2}, Role::kNode, 3}, {5}, true, 99, {{{{1}, {2}}, {}}}}},
       RegionTrimmed{{{{kEverywhere, {3}}, Seen(kA, 1, 9)}}}};
@@ -70,6 +74,10 @@ TEST(WanMessagesTest, TagsAreFixedAndNoneIsOneOfTheRings) {
   EXPECT_EQ(Pack(RegionFillRows{})[0], 91);
   EXPECT_EQ(Pack(RegionCaughtUp{})[0], 92);
   EXPECT_EQ(Pack(RegionLineCall{})[0], 93);
+  EXPECT_EQ(Pack(LinkState{})[0], 76);
+  EXPECT_EQ(Pack(Relayed{})[0], 94);
+  EXPECT_EQ(Pack(RegionReport{})[0], 95);
+  EXPECT_EQ(Pack(CompleteRowRequest{})[0], 96);
   for (char tag = 0; tag < 64; ++tag)
     EXPECT_FALSE(UnpackWanMessage(Bytes(1, tag) + Bytes(3, '\1')));
 }

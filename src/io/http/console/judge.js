@@ -88,11 +88,19 @@ function causeOf(link, to) {
     : "It is catching up. ";
 }
 
+// Both directions of a detour are one thing, and the region whose name comes first tells of it.
+function judgeDetour(link) {
+  return link.via && link.from < link.to ? [{
+    level: "warn", rank: 2, what: `${link.from} and ${link.to} reach each other only through ${link.via}.`,
+    why: "Their own link is down. Everything still arrives, with the delay of the detour.", runbook: "lag-grows", regions: [link.from, link.to],
+  }] : [];
+}
+
 function judgeLink(link, model) {
   const [from, to] = [link.from, link.to].map((name) => model.regions.find((region) => region.name === name));
   if ([from, to].some((region) => !region.answers || isCutOff(region))) return []; // that tells of its links
   const isLate = link.behind >= BEHIND && (link.mutations > 0 || !link.isTold);
-  if (!isLate && link.isHeard) return [];
+  if (!isLate && link.isHeard) return judgeDetour(link);
   const back = model.links.find((other) => other.from === link.to && other.to === link.from);
   // A cut has two directions: the one in which something waits tells of both.
   const isSame = !isLate && !back.isHeard && (back.mutations > 0 || back.from < link.from);
@@ -125,6 +133,10 @@ const PROCESS_RULES = [
   },
   ({ name, status }) => status?.disk_room && status.disk_room !== "plenty" && {
     level: "bad", what: `The disk of ${name} is nearly full.`, why: "It refuses new values.", runbook: "a-disk-is-full",
+  },
+  ({ name, status }) => status?.damaged_stores > 0 && {
+    level: "warn", what: `${name} found damaged files on its disk.`, why: "It has salvaged what could be read, and keeps the files.",
+    runbook: "a-disk-is-damaged",
   },
   ({ name, status }) => status?.dangling_log_rows > 0 && status.role === "node" && {
     level: "bad", what: `The disk of ${name} has lost rows.`, why: `${count(status.dangling_log_rows)} that its log names are not there.`,

@@ -40,6 +40,7 @@ function linkBetween(from, to, before) {
     sockets,
     isHeard,
     isTold,
+    via: outbound.find(({ via }) => via)?.via,
     isConnected: sockets.some(({ connected }) => connected),
     behind: isTold ? largest(outbound, "behind_seconds") : heardAgo,
     silentFor: isHeard ? 0 : heardAgo, // undefined: the region that should hear it does not say
