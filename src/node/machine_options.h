@@ -7,6 +7,7 @@
 #include "api/transaction.h"
 #include "base/disk_room.h"
 #include "base/ids.h"
+#include "local/collection/dead_nodes.h"
 #include "local/collection/loser_sweeper.h"
 #include "local/collection/stable_cut.h"
 #include "local/collection/type_sweeper.h"
@@ -44,6 +45,7 @@ struct RingNodeOptions {
   local::PartitionBootstrapOptions filling;
   local::PartitionHandoffOptions partition_handoff;
   local::StableCutOptions stable_cut;
+  local::DeadNodeOptions dead_nodes;
   local::LogTrimmerOptions trimming;
   local::LeafVerifierOptions verifying;
   local::LoserSweeperOptions losers;

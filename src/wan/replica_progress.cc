@@ -137,11 +137,8 @@ std::uint64_t ReplicaProgress::changed_at(crdt::PartitionKey key) const {
 std::optional<Instant> ReplicaProgress::AcknowledgedUntil(crdt::PartitionKey key) const {
   const topology::PreferenceList* list = ring_.ListOf(key);
   if (list == nullptr) return std::nullopt;
-  Instant until = asked_last_;
   for (const auto& [node, reports] : reports_) {
-    if (!IsLive(reports)) continue;
-    if (std::ranges::find(reports.hinted, key) != reports.hinted.end()) return std::nullopt;
-    until = std::min(until, reports.asked_at);
+    if (IsLive(reports) && std::ranges::count(reports.hinted, key) != 0) return std::nullopt;
   }
   std::size_t live = 0;
   for (std::uint32_t i = 0; i < list->primaries; ++i) {
@@ -150,7 +147,7 @@ std::optional<Instant> ReplicaProgress::AcknowledgedUntil(crdt::PartitionKey key
   }
   const std::size_t quorum = list->primaries / 2 + 1;
   if (live < list->primaries - quorum + 1) return std::nullopt;
-  return until;
+  return ReportedSince();
 }
 
 Duration ReplicaProgress::SlowestP99() const {
@@ -187,6 +184,44 @@ crdt::SeenVector ReplicaProgress::Held(crdt::PartitionKey key) const {
   return HeldByQuorumOf(key, ring_.ListOf(key));
 }
 
+// A node that is being filled does not report the partition, so its last vector is outdated.
+std::vector<const crdt::SeenVector*> ReplicaProgress::LiveVectorsOf(crdt::PartitionKey key) const {
+  std::vector<const crdt::SeenVector*> vectors;
+  for (const auto& [node, reports] : reports_) {
+    const topology::PreferenceList* const list = ring_.ListOf(key);
+    if (list == nullptr || !list->IsPrimary(node) || !IsLive(reports)) continue;
+    if (std::ranges::count(reports.hinted, key) != 0) continue;
+    const auto seen = reports.seen.find(key);
+    if (seen != reports.seen.end()) vectors.push_back(&seen->second);
+  }
+  return vectors;
+}
+
+crdt::SeenVector ReplicaProgress::LiveUnion(crdt::PartitionKey key) const {
+  return crdt::HeldBy(LiveVectorsOf(key), 1);
+}
+
+crdt::SeenVector ReplicaProgress::LiveHeld(crdt::PartitionKey key) const {
+  const topology::PreferenceList* const list = ring_.ListOf(key);
+  return crdt::HeldBy(LiveVectorsOf(key), list == nullptr ? 1 : list->primaries / 2 + 1);
+}
+
+Instant ReplicaProgress::ReportedSince() const {
+  Instant since = asked_last_;
+  for (const auto& [node, reports] : reports_) {
+    if (IsLive(reports)) since = std::min(since, reports.asked_at);
+  }
+  return since;
+}
+
+bool ReplicaProgress::MissesANode() const {
+  return std::ranges::any_of(ring_.Nodes(), [&](NodeId node) {
+    const auto reports = reports_.find(node);
+    return !ring_.IsLeftOut(node) && (reports == reports_.end() || !IsLive(reports->second) ||
+                                      !reports->second.hinted.empty());
+  });
+}
+
 crdt::SeenVector ReplicaProgress::HeldInBothLayouts(crdt::PartitionKey key) const {
   const topology::PreferenceList* const other = ring_.AlsoWrittenTo(key);
   if (other == nullptr) return Held(key);
@@ -199,6 +234,7 @@ crdt::SeenVector ReplicaProgress::HeldInBothLayouts(crdt::PartitionKey key) cons
 bool ReplicaProgress::IsHeldByAll(crdt::PartitionKey key, const crdt::SeenVector& dots) const {
   if (ring_.ListOf(key) == nullptr) return false;
   return std::ranges::all_of(ring_.Nodes(), [&](NodeId node) {
+    if (ring_.IsLeftOut(node)) return true;
     const auto reports = reports_.find(node);
     if (reports == reports_.end() || !IsLive(reports->second)) return false;
     if (std::ranges::find(reports->second.hinted, key) != reports->second.hinted.end()) {
@@ -226,6 +262,7 @@ std::optional<NodeId> ReplicaProgress::FirstToLack(crdt::PartitionKey key,
 std::uint64_t ReplicaProgress::EarliestClock() const {
   std::uint64_t earliest = UINT64_MAX;
   for (const NodeId node : ring_.Nodes()) {
+    if (ring_.IsLeftOut(node)) continue;
     const auto reports = reports_.find(node);
     earliest = std::min(earliest, reports == reports_.end() ? 0 : reports->second.clock_ms);
   }

@@ -46,10 +46,18 @@ class ReplicaProgress {
   const std::vector<crdt::PartitionKey>& partitions() const { return keys_; }
   crdt::SeenVector Union(crdt::PartitionKey key) const;
   crdt::SeenVector Held(crdt::PartitionKey key) const;
+  // The same two, without the last reports of nodes that have fallen silent.
+  crdt::SeenVector LiveUnion(crdt::PartitionKey key) const;
+  crdt::SeenVector LiveHeld(crdt::PartitionKey key) const;
+  // All live nodes have reported since this instant.
+  Instant ReportedSince() const;
+  // Whether a node that garbage collection waits for is silent, being filled, or keeps hints.
+  bool MissesANode() const;
   // What is held, and still will be when the partition has moved. Only this may other regions
   // believe. Requires that no report was of a later view than this process's.
   crdt::SeenVector HeldInBothLayouts(crdt::PartitionKey key) const;
-  // Whether every node that the partition is written to holds all of these dots.
+  // Whether every node that the partition is written to holds all of these dots. Nodes that the
+  // view leaves out are not asked.
   bool IsHeldByAll(crdt::PartitionKey key, const crdt::SeenVector& dots) const;
   // The first primary that is up and lacks some of these dots.
   std::optional<NodeId> FirstToLack(crdt::PartitionKey key, const crdt::SeenVector& dots) const;
@@ -84,6 +92,7 @@ class ReplicaProgress {
   using Digests = std::map<RegionId, std::uint64_t>;  // of what is shared with each region
   std::vector<const crdt::SeenVector*> VectorsOf(crdt::PartitionKey key,
                                                  const topology::PreferenceList* list) const;
+  std::vector<const crdt::SeenVector*> LiveVectorsOf(crdt::PartitionKey key) const;
   crdt::SeenVector HeldByQuorumOf(crdt::PartitionKey key,
                                   const topology::PreferenceList* list) const;
   bool IsLive(const Reports& reports) const;

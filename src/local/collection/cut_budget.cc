@@ -45,8 +45,24 @@ void CutBudget::Tick(Moment now) {
                                        "; `meridian status` says who holds them");
   }
   if (held < budget) return;
-  const topology::Region* const region = NextAway(InForce(), cut_.RegionsInTheWay(now));
+  std::set<RegionId> in_the_way = cut_.RegionsInTheWay(now);
+  for (const auto& [excused, until] : excused_until_) {
+    if (now.monotonic < until) in_the_way.erase(excused);
+  }
+  const topology::Region* const region = NextAway(InForce(), in_the_way);
   if (region != nullptr) Propose(now, *region, true);
+}
+
+bool CutBudget::IsUsed() const {
+  const std::uint64_t budget = Budget();
+  return budget != 0 && replica_.log().AboveFloors().bytes >= budget;
+}
+
+// Once the node is left out or filled, the cut needs some rounds to move on.
+void CutBudget::OnStanding(Moment now, const RegionStanding& standing) {
+  for (const RegionId region : standing.missing_a_node) {
+    excused_until_[region] = now.monotonic + 3 * cut_.interval();
+  }
 }
 
 void CutBudget::OnCaughtUp(Moment now, const CaughtUp& word) {

@@ -7,7 +7,8 @@
 //
 // The budget is `limits.held_percent` of the disk, or `limits.held_bytes`. Every node measures and
 // warns; epochs are proposed in the region that decides. A region that misses most of the others is
-// more likely cut off itself, and calls nobody away.
+// more likely cut off itself, and calls nobody away. Nor is a region called away for the sake of
+// one node: it leaves that node out instead (dead_nodes.h).
 
 #pragma once
 
@@ -32,6 +33,9 @@ class CutBudget final : public Part {
       : replica_(replica), cut_(cut), views_(views), gauge_(gauge), log_(log) {}
 
   void OnCaughtUp(Moment now, const CaughtUp& word);
+  void OnStanding(Moment now, const RegionStanding& standing);
+  // Whether the log rows above the cut take all of the budget.
+  bool IsUsed() const;
 
   // It needs no deadline of its own: a node ticks at least once a second.
   void Tick(Moment now) override;
@@ -47,6 +51,7 @@ class CutBudget final : public Part {
   ViewChange& views_;
   const DiskGauge* gauge_;
   Log& log_;
+  std::map<RegionId, Instant> excused_until_;
   bool has_warned_ = false;
   Instant next_{};
 };

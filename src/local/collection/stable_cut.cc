@@ -9,12 +9,16 @@ namespace meridian::local {
 
 bool StableCut::IsFirst(crdt::PartitionKey key) const {
   const topology::PreferenceList* const list = ring_.ListOf(key);
-  return list != nullptr && list->primaries != 0 && list->nodes[0].value == ring_.self().number;
+  for (std::size_t i = 0; list != nullptr && i < list->primaries; ++i) {
+    if (!ring_.IsLeftOut(list->nodes[i])) return list->nodes[i].value == ring_.self().number;
+  }
+  return false;
 }
 
 std::vector<NodeId> StableCut::Others() const {
   std::vector<NodeId> others = ring_.Nodes();
   std::erase(others, NodeId{ring_.self().number});
+  std::erase_if(others, [&](NodeId node) { return ring_.IsLeftOut(node); });
   return others;
 }
 
@@ -143,6 +147,7 @@ void StableCut::OnQuestion(Moment now, ProcessId from, const CutQuestion& questi
 }
 
 void StableCut::OnAnswer(Moment now, ProcessId from, const CutAnswer& answer) {
+  if (from.role == Role::kNode && ring_.IsLeftOut({from.number})) return;
   bool is_news = false;
   for (const PartitionDigest& one : answer.held) {
     const auto found = rounds_.find(one.key);

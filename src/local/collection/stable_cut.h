@@ -15,6 +15,7 @@
 // since.
 //
 // A region that the topology calls away is not waited for (cut_budget.h). It waits for all others.
+// Nor is a node that the view leaves out (dead_nodes.h).
 
 #pragma once
 
@@ -58,6 +59,8 @@ class StableCut final : public Part {
 
   // The regions that alone have held the cut of some partition for several intervals.
   std::set<RegionId> RegionsInTheWay(Moment now) const;
+
+  Duration interval() const { return options_.interval; }
 
   void FollowView(Moment) override { rounds_.clear(); }
   void Tick(Moment now) override;

@@ -11,6 +11,7 @@ template struct TaggedCodec<local::ViewTold>;
 template struct TaggedCodec<local::LayoutTold>;
 template struct TaggedCodec<local::AllHeld>;
 template struct TaggedCodec<local::RegionReturn>;
+template struct TaggedCodec<local::RegionStanding>;
 template struct TaggedCodec<local::CaughtUp>;
 
 }  // namespace meridian

@@ -6,12 +6,15 @@
 //     LayoutTold    from a gateway: another region has a newer epoch
 //     AllHeld       from a gateway: the region has been given all that it was to hold
 //     RegionReturn  from a gateway, each second: whether the region holds what the others do
+//     RegionStanding    in its place from format 3 on, with what is known of the others
 //     CaughtUp      from a gateway: a region that is away holds what the others do again
 
 #pragma once
 
 #include <compare>
 #include <cstdint>
+#include <optional>
+#include <vector>
 
 #include "base/codec.h"
 #include "local/messages/message.h"
@@ -127,6 +130,24 @@ struct RegionReturn {
   template <class Archive>
   void serialize(Archive& archive) {
     archive(holds_all, missing);
+  }
+};
+
+struct RegionStanding {
+  static constexpr std::uint8_t kNumber = 123;
+  static constexpr Needs kNeeds{};
+
+  RegionReturn returned;
+  bool hears_others = false;
+  std::uint64_t lag_ms = 0;  // behind the regions that it hears
+  // The least lag among the other regions that it hears and that invite clients.
+  std::optional<std::uint64_t> least_lag_elsewhere_ms;
+  // Regions that have all their quorums, and a node that is down or being filled.
+  std::vector<RegionId> missing_a_node;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(returned, hears_others, lag_ms, least_lag_elsewhere_ms, missing_a_node);
   }
 };
 

@@ -100,6 +100,10 @@ void CollectionChecker::Look(const SimCluster& cluster, Violations& violations) 
     for (const topology::Region& region : cluster.ring(judge.id).topology().regions) {
       if (region.away) were_away_.insert(region.id);
     }
+    for (const NodeId node : cluster.ring(judge.id).Nodes()) {
+      if (cluster.ring(judge.id).IsLeftOut(node))
+        were_left_out_.insert(NodeProcess(judge.id, node));
+    }
   }
   for (const ProcessId node : cluster.nodes()) {
     passed_ms_ = std::max(passed_ms_, EpochMilliseconds(cluster.at(node).Now().wall));
@@ -110,6 +114,7 @@ void CollectionChecker::Look(const SimCluster& cluster, Violations& violations) 
     ++trimmed_;
     for (const ProcessId other : JudgedHolders(cluster, erased.node.region, erased.partition)) {
       if (other.region != erased.node.region && were_away_.contains(other.region)) continue;
+      if (were_left_out_.contains(other)) continue;
       if (!ShowsLive(StoredRow(cluster.at(other).disk(), erased.row), erased.dot, passed_ms_))
         continue;
       violations.Add("trimmed: " + ToString(erased.node) + " has no log row of " +
