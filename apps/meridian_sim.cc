@@ -56,6 +56,10 @@ const std::map<std::string, sim::Plant> kPlants{
     {"open-early", sim::Plant::kOpenEarly},
     {"erase-at-cut", sim::Plant::kEraseAtCut},
     {"finalize-early", sim::Plant::kFinalizeEarly},
+    {"confirm-early", sim::Plant::kConfirmEarly},
+    {"hide-remote-rows", sim::Plant::kHideRemoteRows},
+    {"forget-goals", sim::Plant::kForgetGoals},
+    {"fresh-watermarks", sim::Plant::kFreshWatermarks},
     {"hide-votes", sim::Plant::kHideVotes},
 };
 

@@ -362,7 +362,24 @@ paths:
   /ready:
     get: {tags: [operations], summary: Whether requests would succeed, security: [], responses: *report}
   /ready/region:
-    get: {tags: [operations], summary: Whether clients should come to this region, security: [], responses: *report}
+    get:
+      tags: [operations]
+      summary: Whether clients should come to this region
+      security: []
+      parameters:
+        - {name: max_lag, in: query, description: Seconds of lag beyond which a better region is preferred, schema: {type: number, minimum: 0}}
+      responses: *report
+  /ready/node:
+    get: {tags: [operations], summary: Whether this node serves as well as its peers, security: [], responses: *report}
+  /region/evidence:
+    get:
+      tags: [operations]
+      summary: What the process knows of its region, encoded for `meridian region check`
+      responses:
+        '200': {description: Evidence, content: {application/octet-stream: {schema: {type: string, format: binary}}}}
+        default: {$ref: '#/components/responses/Error'}
+  /region/admit:
+    post: {tags: [operations], summary: Invite clients although the region has not caught up, responses: *report}
   /region/rescue:
     post:
       tags: [operations]
@@ -487,7 +504,7 @@ components:
       name: Consistency
       in: query
       description: Parameters that begin with a capital may be headers as well
-      schema: {type: string, enum: [one, local_quorum, all, each_quorum], default: local_quorum}
+      schema: {type: string, enum: [one, local_quorum, all, global_quorum, each_quorum], default: local_quorum}
     R: {name: R, in: query, schema: {type: integer, minimum: 1}, description: replicas that must answer}
     W: {name: W, in: query, schema: {type: integer, minimum: 1}, description: replicas that must have stored it}
     Sloppy: {name: Sloppy, in: query, schema: {type: boolean, default: true}}
@@ -619,6 +636,7 @@ components:
               error: {type: string}
               message: {type: string}
               maybe: {type: boolean, description: a write that failed may surface all the same}
+              regions: {type: array, items: {type: string}, description: those that hold the namespace if this one does not}
               context: {$ref: '#/components/schemas/Context'}
               generation: {type: integer, description: of counters}
               done: {type: integer, description: how many of several were done}

@@ -82,6 +82,13 @@ UNTESTED_FILES = {
     "local/collection/type_sweeper.cc": "tests/scenario/lines_test.cc",
     "local/coordinator/cell_choice.cc": "tests/scenario/lines_test.cc",
     "local/upgrade/upgrade.cc": "tests/scenario/upgrade_test.cc",
+    "local/collection/dead_nodes.cc": "tests/scenario/dead_node_test.cc",
+    "node/majority_waits.cc": "tests/scenario/global_quorum_test.cc",
+    "wan/held_questions.cc": "tests/scenario/global_quorum_test.cc",
+    "wan/peer_reports.cc": "tests/scenario/global_quorum_test.cc",
+    "wan/gateway_evidence.cc": "tests/scenario/verdicts_test.cc",
+    "wan/gateway_status.cc": "tests/unit/wan/gateway_test.cc",
+    "wan/relay.cc": "tests/scenario/relay_test.cc",
     "node/change_feed.cc": "tests/scenario/change_feed_test.cc",
     "node/backup_service.cc": "tests/scenario/backup_test.cc",
     # Through their programs, and through the readers of rows.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "api/evidence.h"
 #include "api/request_rules.h"
 #include "base/overloaded.h"
 #include "local/messages/ring_message.h"
@@ -47,6 +48,7 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
       bootstrap_(ring_, turn_, replica_, receiver_, options_.filling),
       partition_handoff_(ring_, turn_, replica_, options_.partition_handoff),
       budget_(replica_, stable_cut_, view_change_, options_.gauge, log),
+      dead_nodes_(ring_, liveness_, budget_, view_change_, log, options_.dead_nodes),
       feed_(ring_, turn_, replica_),
       clients_(options_, ring_, turn_, coordinator_, batches_, liveness_, journal_, signer),
       upgrade_(ring_, turn_, log, view_change_, replica_.minter(), options_.protocol_ceiling),
@@ -147,6 +149,7 @@ bool RingNode::IsOfThisView(Moment now, const Message& message, const local::Rin
 void RingNode::TellProgress(Moment now) {
   if (view_change_.TakeAdopted()) {
     for (local::Part* const part : parts_) part->FollowView(now);
+    FollowLeftOut(now);
   }
   if (!begun_) return;
   if (partition_handoff_.TakeKept()) bootstrap_.Follow(now);
@@ -155,6 +158,18 @@ void RingNode::TellProgress(Moment now) {
   const bool is_filled =
       bootstrap_.IsDone() && !partition_handoff_.ErasesWanted() && learner_.HasLearned();
   view_change_.SetProgress(now, is_filled, partition_handoff_.IsDone() && !has_hints);
+}
+
+// Collection went on without this node until the view that takes it back, so it may show what the
+// others have deleted and forgotten. It pulls its partitions after that view, too.
+void RingNode::FollowLeftOut(Moment now) {
+  const bool was_left_out = std::exchange(is_left_out_, ring_.IsLeftOut({ring_.self().number}));
+  if (!is_left_out_ && !was_left_out) return;
+  journal_.Renew();
+  for (const crdt::PartitionKey key : replica_.log().partitions()) {
+    if (ring_.IsMine(key)) replica_.log().MarkIncomplete(key);
+  }
+  if (begun_) bootstrap_.Follow(now);
 }
 
 // Of puts and gets, and of the copies that they leave.
@@ -214,7 +229,10 @@ auto RingNode::ForClients(Moment now, ProcessId from) {
       },
       [=, this](local::Forwarded& m) { clients_.OnForwarded(now, from, std::move(m)); },
       [=, this](const local::ForwardRefused& m) { clients_.OnForwardRefused(now, from, m); },
-      [=, this](const local::HeldEverywhere& m) { coordinator_.OnHeldEverywhere(m); },
+      [=, this](const local::HeldEverywhere& m) {
+        coordinator_.OnHeldEverywhere(m);
+        clients_.OnHeldElsewhere(m);
+      },
       [=, this](const local::JournalRead& m) {
         if (const auto page = journal_.Read(m)) turn_.Send(from, Pack(*page), turn_.Barrier());
       },
@@ -232,6 +250,7 @@ auto RingNode::ForClients(Moment now, ProcessId from) {
       [=, this](const local::SeenReport&) { ++corrupt_messages_; },
       [=, this](const local::LogRows&) { ++corrupt_messages_; },
       [=, this](const local::HeldRequest&) { ++corrupt_messages_; },
+      [=, this](const local::MajorityRequest&) { ++corrupt_messages_; },
       [=, this](const local::ReadElsewhere&) { ++corrupt_messages_; },
   };
 }
@@ -326,6 +345,10 @@ auto RingNode::ForViews(Moment now, ProcessId from) {
       [=, this](local::LayoutTold& m) { view_change_.OnLayout(now, std::move(m)); },
       [=, this](const local::AllHeld& m) { view_change_.OnAllHeld(now, m); },
       [=, this](const local::RegionReturn& m) { region_readiness_.OnReturn(m); },
+      [=, this](const local::RegionStanding& m) {
+        region_readiness_.OnStanding(now, from, m);
+        budget_.OnStanding(now, m);
+      },
       [=, this](const local::FormatNotice& m) { upgrade_.gossip().OnNotice(from, m); },
       [=, this](const local::FormatCall& m) { upgrade_.OnCall(now, from, m); },
   };
@@ -373,7 +396,48 @@ auto RingNode::ForBackups(RequestTag tag) {
   };
   return Overloaded{
       [=, this](const api::ReadBackup& m) { reply(backups_.Read(m)); },
+      [=, this](const api::ReadRootedBackup& m) { reply(backups_.ReadWithRoot(m)); },
       [=, this](const api::RestoreBackup& m) { reply(backups_.Restore(m)); },
+      [=, this](const api::RestoreLayout& m) {
+        reply(backups_.TakeLayout(now_, m, view_change_));
+        TellProgress(now_);
+      },
+  };
+}
+
+auto RingNode::ForVerdicts(RequestTag tag) {
+  const auto reply = [tag, this](const auto& answer) {
+    const char* const why_not = !ring_.IsKnown() || !ring_.HasSelf()
+                                    ? "this node is not part of the ring"
+                                : !replica_.HasStarted() ? "this node is starting"
+                                                         : nullptr;
+    turn_.Reply(
+        tag, api::EncodeAnswer(why_not == nullptr ? answer()
+                                                  : Refused(api::Status::kUnavailable, why_not)));
+  };
+  const auto of_region = [this](std::optional<std::uint64_t> max_lag_ms) {
+    const std::size_t lacking = PartitionsWithoutQuorum(now_, ring_, replica_, detector_);
+    return region_readiness_.Answer(now_, ring_, lacking, max_lag_ms);
+  };
+  const auto evidence = [=, this] {
+    api::Evidence own{ring_.self().region, ring_.topology().epoch};
+    own.has_quorums = ReadyAnswer(now_, ring_, replica_, detector_).status == api::Status::kOk;
+    own.invites_clients = of_region(std::nullopt).status == api::Status::kOk;
+    return api::ClientAnswer{.values = {api::EncodeEvidence(own)}};
+  };
+  return Overloaded{
+      [=](const api::GetRegionReadiness&) { reply([&] { return of_region(std::nullopt); }); },
+      [=](const api::GetRegionReadinessWithin& m) {
+        reply([&] { return of_region(m.max_lag_ms); });
+      },
+      [=, this](const api::GetNodeReadiness&) {
+        reply([&] { return NodeReadyAnswer(now_, ring_, replica_, detector_, options_.Room()); });
+      },
+      [=](const api::GetEvidence&) { reply(evidence); },
+      [=, this](const api::AdmitClients&) {
+        region_readiness_.Admit();
+        turn_.Reply(tag, api::EncodeAnswer({.values = {"{}"}}));
+      },
   };
 }
 
@@ -411,11 +475,7 @@ void RingNode::Administer(RequestTag tag, const api::AdminCommand& command) {
           [&](const api::GetClock&) { reply(api::AnswerWithClock(now_.monotonic)); },
           [&](const api::BeginComparison&) { reply(ForGateways()); },
           [&](const api::GetComparison&) { reply(ForGateways()); },
-          [&](const api::GetRegionReadiness&) {
-            if_member([&] {
-              return region_readiness_.Answer(ring_, ReadyAnswer(now_, ring_, replica_, detector_));
-            });
-          },
+          ForVerdicts(tag),
           [&](const api::RescueRegion&) { reply(ForGateways()); },
           [&](const api::Broadcast& m) { broadcasts_.Begin(now_, tag, m); },
           [&](const api::GetClusterMap& m) {

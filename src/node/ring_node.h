@@ -107,6 +107,8 @@ class RingNode final : public Machine {
   void Begin(Moment now);
   void Administer(RequestTag tag, const api::AdminCommand& command);
   auto ForBackups(RequestTag tag);
+  auto ForVerdicts(RequestTag tag);
+  void FollowLeftOut(Moment now);
   // All parts, and the machine itself.
   api::Report Describe() const;
   void DescribeSelf(api::Report& report) const;
@@ -138,6 +140,7 @@ class RingNode final : public Machine {
   local::LogTrimmer trimmer_{turn_, replica_, options_.trimming};
   local::StableCut stable_cut_{ring_, turn_, replica_, hints_, trimmer_, options_.stable_cut};
   local::CutBudget budget_;
+  local::DeadNodes dead_nodes_;
   local::LoserSweeper loser_sweeper_{ring_, replica_, coordinator_, options_.losers};
   local::Lines lines_{turn_, replica_, hints_, voter_, options_.line_beat};
   local::TypeSweeper type_sweeper_{turn_, replica_, coordinator_, lines_, options_.sweeps};
@@ -164,10 +167,11 @@ class RingNode final : public Machine {
                                          &budget_,       &lines_,
                                          &type_sweeper_, &journal_,
                                          &backups_,      &replica_.verifier(),
-                                         &upgrade_};
+                                         &upgrade_,      &dead_nodes_};
   Log& log_;
   Moment now_;  // of the latest event
   bool begun_ = false;
+  bool is_left_out_ = ring_.IsLeftOut({ring_.self().number});  // as of the last view
   Instant next_checkpoint_ = kNever;
   std::size_t checkpoint_part_ = 0;
   local::DeadlineTracker ages_;

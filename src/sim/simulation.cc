@@ -6,6 +6,7 @@
 #include "base/hash.h"
 #include "crdt/types/counter.h"
 #include "sim/checkers/dot_checker.h"
+#include "sim/checkers/held_writes.h"
 #include "sim/checkers/hint_checker.h"
 #include "sim/checkers/history_checker.h"
 #include "sim/checkers/hole_checker.h"
@@ -15,9 +16,11 @@
 #include "sim/checkers/region_checker.h"
 #include "sim/checkers/rest_checker.h"
 #include "sim/checkers/type_checker.h"
+#include "sim/checkers/verdict_checker.h"
 #include "sim/checkers/watchers.h"
 #include "sim/checkers/watermark_checker.h"
 #include "sim/faults/away_plan.h"
+#include "sim/faults/dead_node_plan.h"
 #include "sim/faults/expiry_plan.h"
 #include "sim/faults/fault_plan.h"
 #include "sim/faults/member_plan.h"
@@ -50,10 +53,16 @@ bool RacesExpiry(std::uint64_t seed, Plant plant) {
   return plant == Plant::kNothing ? HashOf("races", seed) % 4 == 0 : plant == Plant::kEraseAtCut;
 }
 
+// In one run of four, garbage collection leaves dead nodes out without waiting for a budget.
+bool LeavesNodesOut(std::uint64_t seed, Plant plant) {
+  return plant == Plant::kNothing && HashOf("dead nodes", seed) % 4 == 0;
+}
+
 ClusterOptions DrawOptions(Random& random, Plant plant, std::uint64_t seed) {
   ClusterOptions options;
   options.origin = OriginOf(seed, plant);
   options.folds = {Sweeps(seed, plant) ? 2 : SIZE_MAX, 1};
+  if (LeavesNodesOut(seed, plant)) options.dead_nodes = {seconds(1), false};
   options.line_beat = std::chrono::milliseconds(200);
   options.topology = MakeTopology(DrawShape(random));
   options.checkpoint_interval = seconds(random.Between(1, 10));
@@ -157,14 +166,19 @@ class Run {
         regions_(cluster_, region_changes_, Random(HashOf("comer", seed)), violations_),
         away_(cluster_, absence_, Random(HashOf("away", seed))),
         races_(cluster_, Random(HashOf("expiry", seed))),
-        upgrade_(cluster_, cluster_options_.origin, Random(HashOf("upgrade", seed))) {
+        upgrade_(cluster_, cluster_options_.origin, Random(HashOf("upgrade", seed))),
+        verdicts_(cluster_, workload_.history(), dots_, violations_,
+                  Random(HashOf("verdicts", seed))) {
+    workload_.WatchPuts(
+        [this](const Op& put) { CheckMajority(cluster_, dots_, put, violations_); });
     cluster_.network().SetRate(link_rate_);
     const bool clocks_agree = fault_options_.clock_steps.every == Duration{} && !absence_.is_on();
     if (Sweeps(seed, options.plant) && clocks_agree) type_workload_.GiveEnds();
     const bool keeps_disks = fault_options_.lost_disks.every == Duration{};
     if (!clocks_agree || !keeps_disks || region_changes_.is_on())
       watchers_.twins().AllowLateLosers();
-    if (!member_changes_.is_on() && !absence_.is_on()) return;
+    if (!member_changes_.is_on() && !absence_.is_on() && !LeavesNodesOut(seed, options.plant))
+      return;
     workload_.ExpectRepeats();
     type_workload_.ExpectRepeats();
   }
@@ -181,6 +195,9 @@ class Run {
     away_.Start();
     if (RacesExpiry(seed, options_.plant) && ClocksStayTogether()) races_.Start();
     upgrade_.Start();
+    verdicts_.Start();
+    if (LeavesNodesOut(seed, options_.plant))
+      PlanDeadNode(cluster_, Random(HashOf("dead", seed)), options_.storm);
     Storm();
     workload_.Stop();
     type_workload_.Stop();
@@ -190,7 +207,9 @@ class Run {
     races_.Stop();
     faults_.Heal();
     regions_.Heal();
-    if (AwaitRest()) Judge();
+    const bool is_at_rest = AwaitRest();
+    verdicts_.Stop();
+    if (is_at_rest) Judge();
     return Report(seed, cluster_.queue().now() - begin);
   }
 
@@ -291,6 +310,7 @@ class Run {
                    region_changes_.ToString() + absence_.ToString();
     if (cluster_options_.origin == Origin::kNew) report.drawn += "; a new system";
     if (cluster_options_.origin == Origin::kPreviousRelease) report.drawn += "; an upgrade";
+    if (!cluster_options_.dead_nodes.waits_for_budget) report.drawn += "; dead nodes are left out";
     if (link_rate_ > 0) report.drawn += "; links of " + std::to_string(link_rate_) + " bytes/s";
     report.violations = violations_.list();
     report.trace_hash = trace_.hash();
@@ -306,6 +326,7 @@ class Run {
     report.figures.hints = hints_.seen();
     report.figures.ordered = order_workload_.history().size();
     report.figures.trimmed = watchers_.collection().trimmed();
+    report.figures.safe_verdicts = verdicts_.safe_verdicts();
     report.figures.quiet_after = quiet_after_;
     report.figures.virtual_time = virtual_time;
     return report;
@@ -340,6 +361,7 @@ class Run {
   AwayPlan away_;
   ExpiryPlan races_;
   UpgradePlan upgrade_;
+  VerdictChecker verdicts_;
   Duration quiet_after_{};
 };
 

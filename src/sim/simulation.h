@@ -34,7 +34,8 @@ struct RunFigures {
   std::size_t hints = 0;    // that had to go home after the healing
   std::size_t ordered = 0;  // writes under conditions
   std::size_t trimmed = 0;  // log rows of overwritten mutations that were erased
-  Duration quiet_after{};   // of the healing
+  std::size_t safe_verdicts = 0;
+  Duration quiet_after{};  // of the healing
   Duration virtual_time{};
 };
 

@@ -160,6 +160,7 @@ api::RequestOptions TypeWorkload::DrawOptions() {
   if (level == 0) options.level = api::Level::kOne;
   if (level == 1) options.level = api::Level::kAll;
   if (level == 2) options.level = api::Level::kEachQuorum;
+  if (level == 3) options.level = api::Level::kGlobalQuorum;
   return options;
 }
 

@@ -77,6 +77,8 @@ void Workload::Begin(std::size_t client) {
   op.copies = CopiesOf(on, op.region);
   op.sloppy = on.options.sloppy;
   op.everywhere = on.options.level == api::Level::kEachQuorum && on.options.replicas == 0;
+  op.global = on.options.level == api::Level::kGlobalQuorum;
+  if (op.global) op.sloppy = false;
   op.key = {on.space, on.key};
   if (op.kind == OpKind::kPut) op.value = "v" + std::to_string(op.id);
   if (op.writes()) op.token_from = DrawToken(clients_[client], op.key);
@@ -122,6 +124,8 @@ void Workload::DrawLevel(api::RequestOptions& options) {
     options.level = api::Level::kEachQuorum;
   } else if (kind == 4) {
     options.replicas = 1;  // some number
+  } else if (kind < 7) {
+    options.level = api::Level::kGlobalQuorum;
   }
 }
 
@@ -237,6 +241,7 @@ void Workload::OnAnswer(const Try& attempt, const api::ClientAnswer& answer) {
     return Finish(attempt);
   }
   op.fate = Fate::kAcked;
+  if (on_put_ && op.kind == OpKind::kPut) on_put_(op);
   op.values = answer.values;
   op.context = answer.context;
   if (!op.context.empty()) {

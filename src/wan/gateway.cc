@@ -1,28 +1,23 @@
 #include "wan/gateway.h"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
-#include "api/request_rules.h"
+#include "api/readiness.h"
 #include "base/overloaded.h"
-#include "local/membership/quorum_health.h"
 #include "local/messages/ring_message.h"
-#include "wan/region_audit_status.h"
-#include "wan/region_status.h"
 
 namespace meridian::wan {
 namespace {
 
-constexpr Duration kHeldQuestionLife = std::chrono::seconds(60);
-constexpr std::size_t kHeldQuestionsMax = 8192;
 constexpr Duration kRescueLife = std::chrono::seconds(5);
-constexpr Duration kNodeAliveFor = std::chrono::seconds(4);
 // Nodes are told what other regions said last in the first beats of a silence, and now and then.
 constexpr std::size_t kBeatsOfSilence = 3;
 constexpr std::size_t kBeatsPerWords = 60;
 
-api::ClientAnswer NotForGateways() {
-  return Refused(api::Status::kBadRequest, "this is a gateway; ask a node of the region");
+HeldQuestion QuestionOf(const local::HeldRequest& ask) {
+  HeldQuestion question{ask.key, {}, true};
+  question.dots.Add(ask.dot);
+  return question;
 }
 
 }  // namespace
@@ -101,6 +96,11 @@ bool GatewayNode::TakeForUpgrade(Moment now, const Message& message) {
 
 void GatewayNode::Receive(Moment now, Message message) {
   now_ = now;
+  if (message.from.region != options_.self.region) {
+    std::optional<Message> for_here = relay_.Receive(now, std::move(message));
+    if (!for_here) return;
+    message = std::move(*for_here);
+  }
   if (TakeForUpgrade(now, message)) return;
   const auto refuse = [&](const Error& error) {
     ++corrupt_messages_;
@@ -179,8 +179,12 @@ void GatewayNode::FromNode(Moment now, ProcessId from, std::uint64_t view,
             ask(m.peer.region, RegionFillRequest{node, {m.peer.number}, std::move(m.request)});
           },
           [&](local::FilledElsewhere& m) { OfferPage(now, node, std::move(m)); },
-          [&](const local::HeldRequest& m) { OnHeldRequest(now, from, m); },
-          [&](const local::ReadElsewhere& m) { OnReadElsewhere(now, from, m); },
+          [&](const local::HeldRequest& m) { OnHeldRequest(now, from, m.id, QuestionOf(m)); },
+          [&](local::MajorityRequest& m) {
+            if (view <= ring_.view()) OnHeldRequest(now, from, m.id, {m.key, std::move(m.dots)});
+          },
+          [&](const local::ReadElsewhere& m) { OnReadElsewhere(now, from, m, false); },
+          [&](const local::ReadCompleteElsewhere& m) { OnReadElsewhere(now, from, m, true); },
           [&](local::RowRead& m) { reader_.OnRowRead(node, std::move(m)); },
           [&](const local::LastWords& m) {
             for (const local::LastWord& word : m.words) {
@@ -220,15 +224,23 @@ void GatewayNode::OnFeed(const local::FeedRows& rows) {
   }
 }
 
-// Asked again by a node that fears that the question was lost; it is then one question all the
-// same.
-void GatewayNode::OnHeldRequest(Moment now, ProcessId from, const local::HeldRequest& ask) {
-  if (held_questions_.size() >= kHeldQuestionsMax) return;
-  const bool is_known = std::ranges::any_of(held_questions_, [&](const HeldQuestion& question) {
-    return question.node == from && question.id == ask.id;
+void GatewayNode::OnHeldRequest(Moment now, ProcessId from, std::uint64_t id,
+                                HeldQuestion question) {
+  const std::optional<std::size_t> share = Share();
+  const bool ships = !share || question.key.partition.value % sharing() == *share;
+  held_questions_.Ask(now, from, id, std::move(question), ships);
+}
+
+bool GatewayNode::IsHeld(const HeldQuestion& question) const {
+  const auto holds = [&](RegionId region) {
+    const auto remote = remotes_.find(region);
+    return remote != remotes_.end() &&
+           remote->second.outbox().HoldsAll(question.key, question.dots);
+  };
+  if (!question.needs_all) return reports_.IsMajority(question.key.placement, holds);
+  return std::ranges::all_of(remotes_, [&](const auto& remote) {
+    return !remote.second.Concerns(question.key) || holds(remote.first);
   });
-  if (is_known) return;
-  held_questions_.push_back({from, ask.id, ask.key, ask.dot, now.monotonic + kHeldQuestionLife});
 }
 
 void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message) {
@@ -240,6 +252,7 @@ void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message) {
   RemoteRegion& remote = at->second;
   remote.OnHeard(now, from);
   if (view_change_.Take(message, from)) return;
+  if (!std::holds_alternative<Batch>(message)) held_questions_.MarkChanged();
   std::visit(Overloaded{
                  [&](Batch& m) {
                    writer_.Write(now, {from, m.boot_id, m.number}, std::move(m.rows));
@@ -255,10 +268,11 @@ void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message) {
                    view_change_.OnHeartbeat(from, m);
                    remote.OnHeartbeat(now, from, m);
                  },
-                 [&](const RowRequest& m) {
-                   // A row that was collected here would not take back what it still shows.
-                   if (!ring_.topology().IsAway(from.region)) reader_.Read(now, from, m);
-                 },
+                 [&](const RowRequest& m) { OnRowRequest(now, from, m, false); },
+                 [&](const CompleteRowRequest& m) { OnRowRequest(now, from, m, true); },
+                 [&](const RegionReport& m) { OnReport(now, from.region, m); },
+                 [&](const LinkState&) {},  // The relay has taken these two.
+                 [&](const Relayed&) {},
                  [&](RowAnswer& m) { OnRowAnswer(from.region, std::move(m)); },
                  [&](const BatchPiece& m) { OnPiece(now, from, m); },
                  [&](const PiecesWanted& m) { remote.OnPiecesWanted(m); },
@@ -271,10 +285,7 @@ void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message) {
                  [&](const CopiesAnswer&) { audit_.OnAnswer(now, from.region, message); },
                  [&](const LayoutRequest&) {},
                  [&](const LayoutAnswer&) {},
-                 [&](const HoldingsRequest& m) {
-                   remote.SetBootstraps(now, m.is_joining);
-                   if (view_.ready()) turn_.Send(from, Pack(life_.Holdings(from.region)));
-                 },
+                 [&](const HoldingsRequest& m) { OnHoldingsRequest(now, from, m); },
                  [&](const HoldingsAnswer& m) { life_.OnHoldings(now, from.region, m); },
                  [&](const RescueNotice&) {},  // it has not been removed, as this region knows
                  [&](const FillNotice& m) { remote.OnFillNotice(now, m); },
@@ -287,6 +298,16 @@ void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message) {
                  [&](const RegionLineCall& m) { cuts_.OnRegionLine(from.region, m.call); },
              },
              message);
+}
+
+void GatewayNode::OnReport(Moment now, RegionId from, const RegionReport& report) {
+  reports_.OnReport(now, from, report);
+  remotes_.at(from).SetBootstraps(now, !report.joining.empty());
+}
+
+void GatewayNode::OnHoldingsRequest(Moment now, ProcessId from, const HoldingsRequest& ask) {
+  remotes_.at(from.region).SetBootstraps(now, ask.is_joining);
+  if (view_.ready()) turn_.Send(from, Pack(life_.Holdings(from.region)));
 }
 
 void GatewayNode::OnPiece(Moment now, ProcessId from, const BatchPiece& piece) {
@@ -324,12 +345,24 @@ void GatewayNode::FromRemovedRegion(Moment now, ProcessId from, WanMessage messa
   }
 }
 
-void GatewayNode::OnReadElsewhere(Moment now, ProcessId from, const local::ReadElsewhere& ask) {
+void GatewayNode::OnReadElsewhere(Moment now, ProcessId from, const local::ReadElsewhere& ask,
+                                  bool needs_complete) {
   for (const RegionId region : ask.regions) {
     const auto remote = remotes_.find(region);
     if (remote == remotes_.end()) continue;
-    remote->second.Ask(now, RowRequest{{from.number}, ask.id, ask.key, ask.timeout_ms});
+    const RowRequest request{{from.number}, ask.id, ask.key, ask.timeout_ms};
+    remote->second.Ask(now, needs_complete ? WanMessage(CompleteRowRequest{request}) : request);
   }
+}
+
+void GatewayNode::OnRowRequest(Moment now, ProcessId from, const RowRequest& ask,
+                               bool needs_complete) {
+  const topology::Topology& topology = ring_.topology();
+  // A row that was collected here would not take back what a region that is away still shows.
+  if (topology.IsAway(from.region) || !topology.MayEnter(ask.key.placement, from.region)) return;
+  const bool is_complete = !ring_.IsJoining(ask.key.placement) && ring_.removed() == Epoch{} &&
+                           !topology.IsAway(ring_.self().region);
+  if (is_complete || !needs_complete) reader_.Read(now, from, ask);
 }
 
 // Whichever gateway the answer comes to: it says itself who had asked.
@@ -361,18 +394,25 @@ local::RegionMarks GatewayNode::MarksOfRegions(Moment now) const {
   return marks;
 }
 
+std::optional<std::size_t> GatewayNode::Share() const {
+  const std::vector<std::uint32_t>& gateways = view_.gateways();
+  const auto mine = std::ranges::find(gateways, options_.self.number);
+  if (mine == gateways.end()) return std::nullopt;
+  return static_cast<std::size_t>(mine - gateways.begin());
+}
+
 void GatewayNode::FollowShares(Moment now) {
-  const std::vector<std::uint32_t>& sharing = view_.gateways();
-  const auto mine = std::ranges::find(sharing, options_.self.number);
-  if (mine == sharing.end()) return;
-  const auto index = static_cast<std::size_t>(mine - sharing.begin());
-  for (auto& [id, remote] : remotes_) remote.SetShare(now, index, sharing.size());
+  const std::optional<std::size_t> share = Share();
+  if (!share) return;
+  for (auto& [id, remote] : remotes_) remote.SetShare(now, *share, sharing());
 }
 
 void GatewayNode::Beat(Moment now) {
   view_change_.Beat();
   if (!ring_.IsKnown()) return;
   ++beats_;
+  relay_.Beat(now);
+  held_questions_.MarkChanged();
   pieces_.Tick(now.monotonic);
   // Every other beat: what another region says it holds is up to two beats old, so what counts as
   // settled here must be older, or under load all that is in flight would be sent again.
@@ -389,6 +429,7 @@ void GatewayNode::Beat(Moment now) {
   for (auto& [id, remote] : remotes_) remote.SetFillRate(pace_.bytes_per_second());
   stored_.Sample(now.monotonic, writer_.bytes_stored() + cuts_.page_bytes());
   BeatOfRegion(now);
+  TellStanding(now);
   KeepLastWords(now);
   // They all know the same of this region, so one of them asks for all.
   if (beats_ % options_.beats_per_held_dots == 0 && view_.ready() && IsFirst())
@@ -397,9 +438,7 @@ void GatewayNode::Beat(Moment now) {
 }
 
 bool GatewayNode::IsFirst() const {
-  const std::vector<std::uint32_t>& sharing = view_.gateways();
-  const auto mine = std::ranges::find(sharing, options_.self.number);
-  return mine == sharing.end() || mine == sharing.begin();
+  return Share().value_or(0) == 0;
 }
 
 void GatewayNode::BeatOfAudit(Moment now) {
@@ -433,6 +472,8 @@ void GatewayNode::BeatOfRegion(Moment now) {
     remote->second.Ask(now, message);
     return remote->second.Alive(now);
   };
+  if (!api::HasEnoughQuorums(ring_.Partitions().size(), PartitionsWithoutQuorum(now)))
+    life_.OnDown();
   life_.Beat(now, ask, [&] {
     std::vector<RegionId> others;
     for (const FillSource::Candidate& one : Sources(now)) others.push_back(one.id);
@@ -455,7 +496,11 @@ void GatewayNode::TellCaughtUp(Moment now) {
 void GatewayNode::ChooseSource(Moment now) {
   if (life_.figures().phase != RegionPhase::kJoining || !IsFirst()) return source_.Reset();
   const std::optional<RegionId> before = source_.current();
-  source_.Choose(now, Sources(now), life_.figures().missing);
+  // Until all regions have told what they hold, only the bytes that arrive show progress.
+  const bool knows_goal = life_.figures().awaited.empty();
+  source_.Choose(
+      now, Sources(now),
+      knows_goal ? life_.figures().missing : writer_.bytes_stored() + cuts_.page_bytes());
   const std::optional<RegionId> source = source_.current();
   if (!source) return;
   for (auto& [id, remote] : remotes_) remote.AskAll(FillNotice{*source});
@@ -535,84 +580,6 @@ void GatewayNode::AckWritten(Moment now) {
   for (const auto& [asked, ack] : acks) turn_.Send(asked.first, Pack(ack));
 }
 
-void GatewayNode::AnswerHeldQuestions(Moment now) {
-  std::erase_if(held_questions_, [&](const HeldQuestion& question) {
-    const bool everywhere = std::ranges::all_of(remotes_, [&](const auto& remote) {
-      return !remote.second.Concerns(question.key) ||
-             remote.second.Holds(question.key, question.dot);
-    });
-    if (everywhere) turn_.Send(question.node, local::Pack(local::HeldEverywhere{question.id}));
-    return everywhere || now.monotonic >= question.deadline;
-  });
-}
-
-api::ClientAnswer GatewayNode::ReadyAnswer(Moment now) const {
-  if (!view_.ready()) {
-    return Refused(api::Status::kUnavailable, "this gateway has not heard of enough nodes yet");
-  }
-  return local::QuorumHealth(ring_, view_.partitions(), [&](NodeId node, crdt::PartitionKey) {
-    const auto heard = heard_.find(node);
-    return heard != heard_.end() && now.monotonic - heard->second < kNodeAliveFor;
-  });
-}
-
-void GatewayNode::Serve(Moment now, Request request) {
-  now_ = now;
-  const Result<api::Command> command = api::DecodeCommand(request.body);
-  const auto* admin = command ? std::get_if<api::AdminCommand>(&*command) : nullptr;
-  const api::ClientAnswer answer = admin ? Administer(now, *admin) : NotForGateways();
-  turn_.Reply(request.tag, api::EncodeAnswer(answer));
-}
-
-api::ClientAnswer GatewayNode::BeginRescue() {
-  if (ring_.removed() == Epoch{}) {
-    return Refused(api::Status::kBadRequest,
-                   "region " + ring_.region().name +
-                       " was not removed, as far as its nodes know: there is nothing to rescue");
-  }
-  life_.Rescue();
-  api::ClientAnswer answer;
-  answer.values = {StateJson(ring_.topology(), life_.figures(), 0).dump()};
-  return answer;
-}
-
-api::ClientAnswer GatewayNode::Administer(Moment now, const api::AdminCommand& command) {
-  api::ClientAnswer answer;
-  std::visit(
-      Overloaded{
-          [&](const api::GetStatus&) {
-            for (auto& [id, remote] : remotes_) remote.Measure(now);
-            answer.values = {StatusJson(now)};
-          },
-          [&](const api::GetMetrics&) { answer.values = {api::EncodeMetrics(Metrics(now))}; },
-          [&](const api::GetReadiness&) { answer = ReadyAnswer(now); },
-          [&](const api::GetCopy&) { answer = NotForGateways(); },
-          [&](const api::BeginAudit&) { answer = NotForGateways(); },
-          [&](const api::GetTopology&) { answer = NotForGateways(); },
-          [&](const api::GetPartitionSizes&) { answer = NotForGateways(); },
-          [&](const api::GetLayout&) { answer = NotForGateways(); },
-          [&](const api::ApplyTopology&) { answer = NotForGateways(); },
-          [&](const api::TakeBackTopology&) { answer = NotForGateways(); },
-          [&](const api::FinalizeUpgrade&) { answer = NotForGateways(); },
-          [&](const api::GetClock&) { answer = NotForGateways(); },
-          [&](const api::BeginComparison& m) { answer = BeginComparison(ring_, audit_, now, m); },
-          [&](const api::GetComparison& m) {
-            answer = ShowComparison(ring_.topology(), audit_, m);
-          },
-          [&](const api::GetRegionReadiness&) { answer = NotForGateways(); },
-          [&](const api::RescueRegion&) { answer = BeginRescue(); },
-          [&](const api::Broadcast&) { answer = NotForGateways(); },
-          [&](const api::AnswerNotice&) { answer = NotForGateways(); },
-          [&](const api::GetClusterMap&) { answer = NotForGateways(); },
-          [&](const api::PlanTopology&) { answer = NotForGateways(); },
-          [&](const api::GetHotKeys&) { answer = NotForGateways(); },
-          [&](const api::ReadBackup&) { answer = NotForGateways(); },
-          [&](const api::RestoreBackup&) { answer = NotForGateways(); },
-      },
-      command);
-  return answer;
-}
-
 void GatewayNode::Tick(Moment now) {
   now_ = now;
   formats_.Tick(now);
@@ -629,65 +596,26 @@ void GatewayNode::Tick(Moment now) {
 
 Instant GatewayNode::NextDeadline() const {
   Instant next = std::min({next_beat_, next_order_, writer_.NextDeadline(), reader_.NextDeadline(),
-                           copies_.NextDeadline(), audit_.NextDeadline(), formats_.NextDeadline()});
+                           copies_.NextDeadline(), audit_.NextDeadline(), formats_.NextDeadline(),
+                           relay_.NextDeadline()});
   for (const auto& [id, remote] : remotes_) next = std::min(next, remote.NextDeadline());
   return next;
 }
 
 Output GatewayNode::TakeOutput() {
   AckWritten(now_);
-  if (!held_questions_.empty()) AnswerHeldQuestions(now_);
+  held_questions_.Answer(now_);
+  for (const RegionId region : relay_.TakeRerouted()) {
+    const auto remote = remotes_.find(region);
+    if (remote != remotes_.end()) remote->second.OnRerouted();
+  }
   if (Ships()) {
-    for (auto& [id, remote] : remotes_) remote.Pump(now_, links_);
+    for (auto& [id, remote] : remotes_) remote.Pump(now_, &relay_);
   }
   for (std::string& line : audit_.TakeLines()) log_.Write(Severity::kWarning, std::move(line));
-  return turn_.Take();
-}
-
-std::string GatewayNode::StatusJson(Moment now) const {
-  nlohmann::json json;
-  json["name"] = ring_.topology().NameOf(options_.self);
-  json["role"] = "gateway";
-  json["region"] = ring_.region().name;
-  json["epoch"] = ring_.topology().epoch.value;
-  json["ready"] = view_.ready();
-  json["region_state"] = StateJson(ring_.topology(), life_.figures(), stored_.PerSecond());
-  json["region_state"]["bytes_stored"] = writer_.bytes_stored() + cuts_.page_bytes();
-  json["format"] = {{"in_force", ring_.format()},
-                    {"known", formats_.known()},
-                    {"newest", formats_.newest()},
-                    {"revision", kFormatRevision}};
-  json["rows_fed"] = rows_fed_;
-  json["dangling_log_rows"] = dangling_;
-  json["orphaned_log_rows"] = dangling_;  // its deprecated name
-  json["lag"] = nlohmann::json::array();
-  json["outbound"] = nlohmann::json::array();
-  for (const auto& [id, remote] : remotes_) {
-    json["lag"].push_back(LagJson(remote, ring_.region().name, now));
-    json["outbound"].push_back(OutboundJson(remote, now));
-  }
-  json["audits"] = AuditsJson(ring_.topology(), audit_, now);
-  return json.dump();
-}
-
-api::MetricSet GatewayNode::Metrics(Moment now) const {
-  api::Report formats("meridian_gateway_");
-  formats_.Describe(formats);
-  api::MetricSet set = formats.metrics();
-  const auto add = [&](api::MetricKind kind, const char* name, const char* help,
-                       std::map<std::string, std::string> labels, std::uint64_t value) {
-    set.metrics.push_back({kind, std::string("meridian_gateway_") + name, help, std::move(labels),
-                           static_cast<std::int64_t>(value)});
-  };
-  const auto counter = api::MetricKind::kCounter;
-  const auto gauge = api::MetricKind::kGauge;
-  add(counter, "rows_fed_total", "Rows pushed by the region's nodes.", {}, rows_fed_);
-  add(counter, "dangling_log_rows_total", "Log rows whose data row is missing.", {}, dangling_);
-  add(counter, "corrupt_messages_total", "Messages that could not be used.", {}, corrupt_messages_);
-  add(gauge, "ready", "1 when a quorum of nodes has reported.", {}, view_.ready() ? 1 : 0);
-  for (const auto& [id, remote] : remotes_) AddRemoteMetrics(remote, now, set);
-  AddAuditMetrics(ring_.topology(), audit_, now, set);
-  return set;
+  Output output = turn_.Take();
+  relay_.Route(now_, output.messages);
+  return output;
 }
 
 }  // namespace meridian::wan

@@ -4,7 +4,8 @@
 //     Batch, BatchAck, HeldDots, Heartbeat   <─ other regions' gateways ─>  the same
 //
 // Keeps nothing that may not be lost. A new process orders the feed, asks every region what it
-// holds and goes on from the answers. Never on the path of a client's request, but for each_quorum.
+// holds and goes on from the answers. Never on the path of a client's request, but for the
+// levels that span regions.
 
 #pragma once
 
@@ -14,6 +15,7 @@
 
 #include "api/answer.h"
 #include "api/command.h"
+#include "api/evidence.h"
 #include "api/metrics.h"
 #include "base/ports.h"
 #include "base/turn.h"
@@ -23,13 +25,16 @@
 #include "wan/cut_relay.h"
 #include "wan/fill_pace.h"
 #include "wan/fill_source.h"
+#include "wan/held_questions.h"
 #include "wan/join_proof.h"
+#include "wan/peer_reports.h"
 #include "wan/piece_gatherer.h"
 #include "wan/quorum_reader.h"
 #include "wan/quorum_writer.h"
 #include "wan/region_audit.h"
 #include "wan/region_audit_peer.h"
 #include "wan/region_life.h"
+#include "wan/relay.h"
 #include "wan/remote_region.h"
 #include "wan/replica_progress.h"
 #include "wan/view_follower.h"
@@ -54,7 +59,7 @@ class GatewayNode final : public Machine {
   ~GatewayNode() override;
 
   // What the links to other regions can take; without it all is sent at once. It outlives this.
-  void UseLinks(const LinkGauge& links) { links_ = &links; }
+  void UseLinks(const LinkGauge& links) { relay_.UseLinks(links); }
   // Once, before anything else.
   void Start(Moment now);
 
@@ -69,19 +74,13 @@ class GatewayNode final : public Machine {
   const local::FormatGossip& formats() const { return formats_; }
   // How many gateways of this region share its work; 0 until a node has told.
   std::size_t sharing() const { return view_.gateways().size(); }
+  const Relay& relay() const { return relay_; }
   const RegionAudit& audit() const { return audit_; }
   const RegionLifeFigures& life() const { return life_.figures(); }
   const std::map<RegionId, RemoteRegion>& remotes() const { return remotes_; }
 
  private:
   class NoStorage;
-  struct HeldQuestion {
-    ProcessId node;
-    std::uint64_t id = 0;
-    crdt::PartitionKey key;
-    crdt::Dot dot;
-    Instant deadline;
-  };
 
   // Returns true if the message was about the format version, or must be dropped because of it.
   bool TakeForUpgrade(Moment now, const Message& message);
@@ -107,10 +106,17 @@ class GatewayNode final : public Machine {
   // A region that was removed is silent, unless it is being rescued.
   bool Ships() const { return ring_.removed() == Epoch{} || life_.rescues(); }
   void OnFeed(const local::FeedRows& rows);
+  void OnReport(Moment now, RegionId from, const RegionReport& report);
+  void OnHoldingsRequest(Moment now, ProcessId from, const HoldingsRequest& ask);
   void OnPiece(Moment now, ProcessId from, const BatchPiece& piece);
-  void OnReadElsewhere(Moment now, ProcessId from, const local::ReadElsewhere& ask);
+  void OnReadElsewhere(Moment now, ProcessId from, const local::ReadElsewhere& ask,
+                       bool needs_complete);
+  void OnRowRequest(Moment now, ProcessId from, const RowRequest& ask, bool needs_complete);
   void OnRowAnswer(RegionId from, RowAnswer answer);
-  void OnHeldRequest(Moment now, ProcessId from, const local::HeldRequest& ask);
+  void OnHeldRequest(Moment now, ProcessId from, std::uint64_t id, HeldQuestion question);
+  bool IsHeld(const HeldQuestion& question) const;
+  // This gateway's place among those that share the partitions; nothing until a node has told.
+  std::optional<std::size_t> Share() const;
   void Order(Moment now);
   local::RegionMarks MarksOfRegions(Moment now) const;
   void FollowShares(Moment now);
@@ -119,7 +125,11 @@ class GatewayNode final : public Machine {
   void BeatOfAudit(Moment now);
   std::vector<RegionId> OriginsToAsk(Moment now, RegionId neighbour, bool is_helper) const;
   void AckWritten(Moment now);
-  void AnswerHeldQuestions(Moment now);
+  bool Hears(Moment now, NodeId node) const;
+  std::size_t PartitionsWithoutQuorum(Moment now) const;
+  bool InvitesClients(Moment now) const;
+  void TellStanding(Moment now);
+  api::Evidence Testify(Moment now);
   api::ClientAnswer Administer(Moment now, const api::AdminCommand& command);
   api::ClientAnswer BeginRescue();
   std::string StatusJson(Moment now) const;
@@ -137,7 +147,8 @@ class GatewayNode final : public Machine {
   QuorumWriter writer_;
   QuorumReader reader_;
   PieceGatherer pieces_;
-  const LinkGauge* links_ = nullptr;
+  Relay relay_{ring_};
+  PeerReports reports_{ring_};
   std::map<RegionId, RemoteRegion> remotes_;
   RingCopies copies_;
   RegionAuditPeer audit_peer_;
@@ -146,7 +157,7 @@ class GatewayNode final : public Machine {
   FillSource source_;
   FillPace pace_;
   ByteRate stored_;  // of what other regions bring
-  std::vector<HeldQuestion> held_questions_;
+  HeldQuestions held_questions_{turn_, [this](const HeldQuestion& one) { return IsHeld(one); }};
   struct Rescue {
     ProcessId gateway;
     Instant until;

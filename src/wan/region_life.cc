@@ -14,6 +14,11 @@ constexpr Duration kOthersSpeakWithin = std::chrono::seconds(20);
 // A third of the age that a mutation has, by default, before it is part of a stable cut.
 constexpr Duration kHoldingsRecentFor = std::chrono::seconds(10);
 
+// An older answer does not show that a region may leave.
+constexpr Duration kAnswerLastsFor = std::chrono::seconds(5);
+// Writes that were admitted before the region began to leave have been minted by then.
+constexpr Duration kWritesEndWithin = std::chrono::seconds(1);
+
 bool AsksOnce(RegionPhase phase) {
   return phase == RegionPhase::kJoining || phase == RegionPhase::kReturning ||
          phase == RegionPhase::kAway;
@@ -68,6 +73,7 @@ void RegionLife::OnHoldings(Moment now, RegionId from, const HoldingsAnswer& ans
   if (answer.epoch < ring_.topology().epoch.value) return;
   Told& told = told_.try_emplace(from, Told{now.monotonic, false, false, {}, {}}).first->second;
   told.is_joining = answer.is_joining;
+  told.last = now.monotonic;
   told.round_trip = now.monotonic - asked_at_[from];
   if (told.counts && AsksOnce(figures_.phase)) return;
   const bool joins = figures_.phase == RegionPhase::kJoining;
@@ -87,9 +93,20 @@ void RegionLife::FollowView() {
   began_.reset();
 }
 
+void RegionLife::OnDown() {
+  if (figures_.phase != RegionPhase::kReady && figures_.phase != RegionPhase::kReturning) return;
+  has_returned_ = false;
+  started_.reset();
+  FollowView();
+}
+
 void RegionLife::Beat(Moment now, const Ask& ask, const Prove& prove) {
   if (!replicas_.ready()) return;
   if (!started_) started_ = now.monotonic;
+  if (PhaseNow() != figures_.phase) {
+    gives_since_.reset();
+    goals_.clear();
+  }
   figures_ = {PhaseNow(), {}, 0, 0, {}};
   if (figures_.phase != RegionPhase::kReady && figures_.phase != RegionPhase::kRemoved) {
     AskOthers(now, ask);
@@ -100,25 +117,63 @@ void RegionLife::Beat(Moment now, const Ask& ask, const Prove& prove) {
 }
 
 void RegionLife::AskOthers(Moment now, const Ask& ask) {
-  const bool gives_up =
-      figures_.phase == RegionPhase::kReturning && now.monotonic - *started_ >= kOthersSpeakWithin;
+  const bool returns = figures_.phase == RegionPhase::kReturning;
+  const bool gives_up = returns && now.monotonic - *started_ >= kOthersSpeakWithin;
   const HoldingsRequest question{figures_.phase == RegionPhase::kJoining};
   for (const RegionId other : Others()) {
+    // What a region told must not be waited for once that region has died.
     const auto told = told_.find(other);
-    const bool has_told = told != told_.end() && told->second.counts;
-    bool may_speak = true;
-    if (!has_told || !AsksOnce(figures_.phase)) {
-      asked_at_[other] = now.monotonic;
-      may_speak = ask(other, question);
-    }
-    if (!has_told && (may_speak || !gives_up)) figures_.awaited.push_back(other);
+    const bool expires = gives_up || !AsksOnce(figures_.phase);
+    const bool is_recent =
+        told != told_.end() && now.monotonic - told->second.last <= kAnswerLastsFor;
+    const bool has_told = told != told_.end() && told->second.counts && (is_recent || !expires);
+    if (has_told && !returns && AsksOnce(figures_.phase)) continue;
+    asked_at_[other] = now.monotonic;
+    const bool may_speak = ask(other, question);
+    if (has_told) continue;
+    if (expires && !may_speak) told_.erase(other);
+    const bool is_spared = gives_up || (returns && ring_.topology().IsAway(other));
+    if (may_speak || !is_spared) figures_.awaited.push_back(other);
   }
+  if (returns && figures_.awaited.empty()) AwaitAnyOther();
+}
+
+// Regions that are away or joining have nothing that a returning one could rely on.
+void RegionLife::AwaitAnyOther() {
+  std::vector<RegionId> silent;
+  for (const RegionId other : Others()) {
+    if (ring_.topology().IsAway(other)) continue;
+    const auto told = told_.find(other);
+    if (told == told_.end()) {
+      silent.push_back(other);
+    } else if (!told->second.is_joining) {
+      return;
+    }
+  }
+  figures_.awaited = std::move(silent);
+}
+
+// The others' later writes are no part of the goal, so it is reached under load.
+void RegionLife::FixGoals(Moment now) {
+  if (!gives_since_) gives_since_ = now.monotonic;
+  bool is_known = true;
+  for (const crdt::PartitionKey key : replicas_.partitions()) {
+    const std::optional<Instant> until = replicas_.AcknowledgedUntil(key);
+    if (!until || *until < *gives_since_ + kWritesEndWithin ||
+        now.monotonic - *until > kAnswerLastsFor) {
+      is_known = false;
+    } else if (!goals_.contains(key)) {
+      goals_[key] = replicas_.LiveUnion(key);
+    }
+  }
+  if (!is_known) figures_.awaited.push_back(ring_.self().region);
 }
 
 void RegionLife::Measure(Moment now) {
   if (AsksOnce(figures_.phase)) {
     CompareHere();
   } else {
+    FixGoals(now);
     for (const auto& [region, told] : told_) CompareThere(region, told.held);
   }
   if (figures_.awaited.empty()) EstimateLeft(now);
@@ -137,13 +192,18 @@ void RegionLife::CompareHere() {
   }
 }
 
-// What any node here has and that region does not hold.
+// What that region lacks of the goal, and of the writes that no remaining region has minted.
 void RegionLife::CompareThere(RegionId region, const std::vector<crdt::PartitionSeen>& held) {
   std::map<crdt::PartitionKey, const crdt::SeenVector*> theirs;
   for (const crdt::PartitionSeen& one : held) theirs[one.key] = &one.seen;
+  const std::vector<RegionId> others = Others();
+  const auto is_orphan = [&](Actor actor) {
+    return std::ranges::count(others, actor.region()) == 0;
+  };
   for (const crdt::PartitionKey key : replicas_.partitions()) {
     if (!ring_.topology().FindPlacement(key.placement)->replicas.contains(region)) continue;
-    const crdt::SeenVector ours = replicas_.Union(key);
+    crdt::SeenVector ours = replicas_.Union(key).Only(is_orphan);
+    if (const auto goal = goals_.find(key); goal != goals_.end()) ours.Merge(goal->second);
     const auto there = theirs.find(key);
     figures_.mutations += ours.Count();
     figures_.missing += there == theirs.end() ? ours.Count() : ours.Without(*there->second).Count();
@@ -176,11 +236,12 @@ bool RegionLife::EndRound(Moment now) {
 void RegionLife::TellNodes(const Prove& prove) {
   if (figures_.phase == RegionPhase::kReturning && figures_.IsDone()) has_returned_ = true;
   const bool has_joined = figures_.phase == RegionPhase::kJoining && figures_.IsDone() && prove();
-  const bool holds_all = has_returned_ || has_joined;
+  returned_ = {has_returned_ || has_joined, figures_.missing};
   for (const NodeId node : ring_.Nodes()) {
     const ProcessId process = ring_.Process(node);
     if (has_joined) turn_.Send(process, local::Pack(local::AllHeld{ring_.view()}));
-    turn_.Send(process, local::Pack(local::RegionReturn{holds_all, figures_.missing}));
+    // From format 3 on, it is part of the gateway's RegionStanding.
+    if (ring_.format() < kNewestFormat) turn_.Send(process, local::Pack(returned_));
   }
 }
 

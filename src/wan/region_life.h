@@ -3,11 +3,12 @@
 //     joining    each other region is asked what it holds; once all of that is held here by a
 //                quorum too, and a comparison of rows has proven it (wan/join_proof.h), the nodes
 //                are told (AllHeld), and open the region for reads
-//     returning  the same after a start of this process: until then clients should stay elsewhere
+//     returning  the same after a start of this process, or after the region was down. A silent
+//                region is given up after a while, but at least one must have answered
 //     away       the others collect without this region. They are asked what they hold, again and
 //                again, until every node here has all of a recent answer: then it has caught up
-//     leaving    each other region is asked again and again; once each holds all that any node here
-//                has, nothing is lost when this region is removed
+//     leaving    each other region is asked again and again; once each holds what was here when
+//                the leaving began, and all that was minted here, nothing is lost by the removal
 //     rescuing   the same for a region that was removed and has returned, when an operator says so
 //
 // Who joins must find what was acknowledged at each_quorum before others counted this region. So an
@@ -24,6 +25,7 @@
 
 #include "base/turn.h"
 #include "crdt/seen_vector.h"
+#include "local/messages/view_messages.h"
 #include "wan/messages.h"
 #include "wan/replica_progress.h"
 
@@ -44,7 +46,7 @@ const char* NameOf(RegionPhase phase);
 
 struct RegionLifeFigures {
   RegionPhase phase = RegionPhase::kReturning;
-  std::vector<RegionId> awaited;  // regions that have not told what they hold
+  std::vector<RegionId> awaited;  // regions that have not told what they hold; this one too
   std::uint64_t mutations = 0;    // that are to be held here, or there
   std::uint64_t missing = 0;      // and are not yet
   std::optional<Duration> left;   // unknown at the beginning, and while nothing comes
@@ -68,6 +70,12 @@ class RegionLife {
   void OnHoldings(Moment now, RegionId from, const HoldingsAnswer& answer);
   // An operator wants it: what only this region has is brought in, though it was removed.
   void Rescue() { rescues_ = true; }
+  // An operator wants clients to come, although no other region has answered.
+  void Admit() { has_returned_ = true; }
+  // The region lacks its quorums, so it misses writes and must catch up afterwards.
+  void OnDown();
+  // What the nodes are to be told, as of the last beat.
+  const local::RegionReturn& returned() const { return returned_; }
   bool rescues() const { return rescues_; }
   // Once a second.
   void Beat(
@@ -88,10 +96,13 @@ class RegionLife {
     bool is_joining = false;
     Duration round_trip{};
     std::vector<crdt::PartitionSeen> held;
+    Instant last{};
   };
   RegionPhase PhaseNow() const;
   std::vector<RegionId> Others() const;
   void AskOthers(Moment now, const Ask& ask);
+  void AwaitAnyOther();
+  void FixGoals(Moment now);
   void Measure(Moment now);
   void CompareHere();
   void CompareThere(RegionId region, const std::vector<crdt::PartitionSeen>& held);
@@ -109,6 +120,9 @@ class RegionLife {
   std::map<RegionId, Told> told_;
   std::map<RegionId, Instant> asked_at_;                    // when last
   std::optional<std::pair<Instant, std::uint64_t>> began_;  // when all had answered; missing then
+  std::optional<Instant> gives_since_;                      // it leaves, or is rescued
+  std::map<crdt::PartitionKey, crdt::SeenVector> goals_;    // what it had then
+  local::RegionReturn returned_;
   RegionLifeFigures figures_;
 };
 

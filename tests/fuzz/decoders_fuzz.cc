@@ -161,6 +161,9 @@ std::vector<local::RingMessage> ViewMessages() {
           local::LayoutTold{Views()[0].layout},
           local::AllHeld{4},
           local::RegionReturn{true, 0},
+          local::RegionStanding{{true, 0}, true, 5, 7, {{2}}},
+          local::MajorityRequest{7, {{1}, {2}}, SeenVectors()[1]},
+          local::ReadCompleteElsewhere{{7, kKey, {{2}}, 2000}},
           local::LastWords{{{{2}, 300, 5}}},
           local::RegionMarks{300, {{{2}, 300}}},
           local::OrderCall{local::OrderCallKind::kPromise,
@@ -289,6 +292,10 @@ std::vector<wan::WanMessage> WanMessages() {
           wan::RegionFillRequest{{1}, {2}, {7, seen.key, seen.seen, "after"}},
           wan::RegionFillRows{{2}, {1}, {.id = 7, .page = local::FillPage{"to", seen.seen}}},
           wan::RegionCaughtUp{{5}},
+          wan::LinkState{true, {{{2}, Role::kGateway, 1}}},
+          wan::Relayed{{{1}, Role::kGateway, 1}, {{2}, Role::kGateway, 1}, "body"},
+          wan::RegionReport{true, false, 300, {{1}}, {{2}}},
+          wan::CompleteRowRequest{{{2}, 7, kKey, 2000}},
           wan::RegionLineCall{local::LineCall{
               7, {{1}, Role::kNode, 2}, {{2}, Role::kNode, 3}, {5}, true, 99, {{{{1}, {2}}, {}}}}}};
 }

@@ -182,6 +182,22 @@ TEST(PlantedBugsTest, AnUpgradeThatIsFinalizedBesideThePreviousReleaseIsFound) {
   ExpectFound(Plant::kFinalizeEarly, "finalized: ");
 }
 
+TEST(PlantedBugsTest, AGlobalWriteThatOnlyOneRegionHoldsIsFound) {
+  ExpectFound(Plant::kConfirmEarly, "minority: ");
+}
+
+TEST(PlantedBugsTest, AGlobalReadThatMissesAGlobalWriteIsFound) {
+  ExpectFound(Plant::kHideRemoteRows, "stale: ");
+}
+
+TEST(PlantedBugsTest, AStaleRegionThatIsCalledSafeIsFound) {
+  ExpectFound(Plant::kForgetGoals, "called safe: ");
+}
+
+TEST(PlantedBugsTest, ALossWindowThatIsTooShortIsFound) {
+  ExpectFound(Plant::kFreshWatermarks, "understated: ");
+}
+
 TEST(PlantedBugsTest, AFillThatTakesTheFloorFirstIsFound) {
   ExpectFound(Plant::kFloorFirst, "vanished: ");
 }

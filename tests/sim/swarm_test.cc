@@ -51,6 +51,13 @@ TEST_P(SwarmTest, EverySeedKeepsThePromises) {
 
 INSTANTIATE_TEST_SUITE_P(Shard, SwarmTest, testing::Range(std::uint64_t{1}, kShards + 1));
 
+// A function that never said "safe" would pass the checker of verdicts.
+TEST(VerdictsOfSeedsTest, RegionsAreCalledSafeAmidTheFaults) {
+  std::size_t safe = 0;
+  for (std::uint64_t seed = 1; seed <= 5; ++seed) safe += RunSeed(seed, {}).figures.safe_verdicts;
+  EXPECT_GE(safe, 10U);
+}
+
 TEST(SeedsThatFailedTest, KeepThePromisesNow) {
   std::ifstream file(MERIDIAN_SOURCE_DIR "/scripts/seeds.txt");
   ASSERT_TRUE(file) << "scripts/seeds.txt is not there";

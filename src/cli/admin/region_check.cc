@@ -1,38 +1,15 @@
 #include "cli/admin/region_check.h"
 
-#include <algorithm>
 #include <chrono>
 #include <ctime>
 
-#include "cli/sandbox/probe.h"
+#include "cli/exit_codes.h"
 #include "cli/text.h"
 
 namespace meridian::cli {
 namespace {
 
 using nlohmann::json;
-
-// What one other region lacks of a region that runs.
-struct Behind {
-  double seconds = 0;  // all that was acknowledged before is there
-  std::uint64_t mutations = 0;
-  bool is_known = true;
-};
-
-std::map<std::string, Behind> OthersBehind(const std::vector<json>& pages) {
-  std::map<std::string, Behind> others;
-  for (const json& page : pages) {
-    if (!page.is_object()) continue;
-    for (const json& to : page.value("outbound", json::array())) {
-      Behind& behind = others[to.value("target", "")];
-      behind.is_known =
-          behind.is_known && to.value("alive", false) && to.contains("complete_until_seconds_ago");
-      behind.seconds = std::max(behind.seconds, to.value("complete_until_seconds_ago", 0.0));
-      behind.mutations += to.value("behind_mutations", std::uint64_t{0});
-    }
-  }
-  return others;
-}
 
 std::string TimeText(std::uint64_t epoch_ms) {
   const auto seconds = static_cast<std::time_t>(epoch_ms / 1000);
@@ -44,114 +21,98 @@ std::string TimeText(std::uint64_t epoch_ms) {
   return std::string(text, size) + '.' + millis + " UTC";
 }
 
-void TellWhatADeathCosts(const std::vector<json>& pages, RegionVerdict& verdict) {
-  const auto others = OthersBehind(pages);
-  const Behind* least = nullptr;
-  std::string region;
-  for (const auto& [name, behind] : others) {
-    if (!behind.is_known || (least != nullptr && least->seconds <= behind.seconds)) continue;
-    least = &behind;
-    region = name;
-  }
-  const bool all_speak = std::ranges::none_of(pages, &json::is_null);
-  if (least == nullptr || !all_speak) {
-    verdict.text += "If it died now, nobody knows what would be lost: " +
-                    std::string(all_speak ? "no other region is heard of" : "a gateway is silent") +
-                    ".\n";
-    verdict.json["loss"] = nullptr;
+void TellWhatADeathCosts(const api::Inquiry& inquiry, RegionReport& report) {
+  report.json["loss"] = nullptr;
+  if (api::PeersOf(inquiry.topology(), inquiry.region()).empty()) return;
+  const auto loss = inquiry.survey().LossOf(inquiry.topology(), inquiry.region());
+  if (!loss) {
+    report.text += "If it died now, nobody knows what would be lost: no watermark is known.\n";
     return;
   }
-  verdict.text += "If it died now, what was written in the last " +
-                  FormatNumber(least->seconds, 1) +
-                  " s could be lost: " + FormatCount(least->mutations) +
-                  " mutations that no other region is known to hold, and what has come in this "
-                  "moment. The region with the most of it is " +
-                  region + ".\n";
-  verdict.json["loss"] = {
-      {"seconds", least->seconds}, {"mutations", least->mutations}, {"best", region}};
+  const double seconds = std::chrono::duration<double>(loss->window).count();
+  const std::string& best = inquiry.topology().FindRegion(loss->best)->name;
+  report.text += "If it died now, what was written in the last " + FormatNumber(seconds, 1) +
+                 " s could be lost: " + FormatCount(loss->mutations) + " mutations that " + best +
+                 " is not known to hold, and what has come in this moment.\n";
+  report.json["loss"] = {{"seconds", seconds}, {"mutations", loss->mutations}, {"best", best}};
 }
 
-void TellOfReturn(const json& state, RegionVerdict& verdict) {
-  const std::uint64_t missing = state.value("missing", std::uint64_t{0});
-  const json awaited = state.value("waits_for", json::array());
-  verdict.json["missing"] = missing;
-  if (verdict.state == "ready") {
-    verdict.text += "It holds everything that the others held when it compared with them.\n";
-    return;
-  }
-  for (const json& region : awaited) {
-    verdict.text += region.get<std::string>() + " has not told yet what it holds.\n";
-  }
-  if (verdict.state == "leaving" || verdict.state == "rescuing") {
-    verdict.text += missing == 0 && awaited.empty()
-                        ? "The others hold all that it has.\n"
-                        : "The others lack " + FormatCount(missing) + " mutations that it has.\n";
-  } else if (verdict.state != "removed") {
-    verdict.text += "It lacks " + FormatCount(missing) + " mutations that others hold.\n";
-  }
-}
-
-// Of each survivor: up to when everything of the dead region is there.
-void TellWhatIsLeft(const std::string& region, const GatewayPages& pages, RegionVerdict& verdict) {
-  verdict.json["complete_until"] = json::object();
-  for (const auto& [survivor, of] : pages) {
-    std::uint64_t until = UINT64_MAX;
-    std::uint64_t mutations = 0;
-    for (const json& page : of) {
-      for (const json& lag : page.is_object() ? page.value("lag", json::array()) : json::array()) {
-        if (lag.value("origin", "") != region || !lag.contains("complete_until_ms")) continue;
-        until = std::min(until, lag.value("complete_until_ms", std::uint64_t{0}));
-        mutations = std::max(mutations, lag.value("mutations", std::uint64_t{0}));
-      }
-    }
-    if (survivor == region) continue;
-    if (until == UINT64_MAX) {
-      verdict.text += survivor + " knows of no moment up to which it holds everything.\n";
+// Of each survivor: up to when everything of the silent region is there.
+void TellWhatIsLeft(const api::Inquiry& inquiry, RegionReport& report) {
+  const topology::Topology& topology = inquiry.topology();
+  report.json["complete_until"] = json::object();
+  for (const RegionId peer : api::PeersOf(topology, inquiry.region())) {
+    const std::string& survivor = topology.FindRegion(peer)->name;
+    const api::Remains remains = inquiry.survey().RemainsIn(peer, inquiry.region());
+    if (remains.until_ms == 0) {
+      const bool answers = inquiry.survey().Of(peer) != nullptr;
+      report.text += survivor + (answers ? " knows of no moment up to which it holds everything.\n"
+                                         : " could not be asked either.\n");
       continue;
     }
-    verdict.json["complete_until"][survivor] = until;
-    verdict.text += survivor + " holds everything that " + region + " had acknowledged until " +
-                    TimeText(until) + " by its clock" +
-                    (mutations == 0 ? std::string()
-                                    : ", and is not known to hold " + FormatCount(mutations) +
-                                          " mutations after that") +
-                    ".\n";
+    report.json["complete_until"][survivor] = remains.until_ms;
+    report.text += survivor + " holds everything that " +
+                   topology.FindRegion(inquiry.region())->name + " had acknowledged until " +
+                   TimeText(remains.until_ms) + " by its clock";
+    if (remains.mutations != 0) {
+      report.text +=
+          ", and is not known to hold " + FormatCount(remains.mutations) + " mutations after that";
+    }
+    report.text += ".\n";
   }
+}
+
+std::string StateIn(const api::Inquiry& inquiry) {
+  if (inquiry.topology().IsRemoved(inquiry.region())) return "removed";
+  if (const api::Evidence* const own = inquiry.survey().Of(inquiry.region())) {
+    const bool is_alone = api::PeersOf(inquiry.topology(), inquiry.region()).empty();
+    return own->is_of_gateway || is_alone ? own->state : "without gateways";
+  }
+  const auto surveyed = inquiry.survey().regions.find(inquiry.region());
+  const bool is_refused =
+      surveyed != inquiry.survey().regions.end() && !surveyed->second.refusal.empty();
+  return is_refused ? "not allowed" : "silent";
 }
 
 }  // namespace
 
-GatewayPages AskGatewayPages(const topology::Topology& topology) {
-  GatewayPages pages;
-  for (const topology::Region& region : topology.regions) {
-    std::vector<json>& of = pages[region.name];
-    for (const topology::Gateway& gateway : region.gateways) {
-      of.push_back(StatusOf(gateway.http).value_or(json(nullptr)));
-    }
-  }
-  return pages;
+std::string ReasonsText(const api::Verdict& verdict) {
+  std::string text;
+  for (const std::string& reason : verdict.reasons) text += reason + '\n';
+  return text;
 }
 
-RegionVerdict CheckRegion(const std::string& region, const GatewayPages& pages) {
-  RegionVerdict verdict;
-  const std::vector<json>& own = pages.at(region);
-  const auto speaks = std::ranges::find_if(own, &json::is_object);
-  if (speaks == own.end()) {
-    verdict.state = "silent";
-    verdict.text = region + " does not answer.\n";
-    TellWhatIsLeft(region, pages, verdict);
-  } else {
-    const json state = speaks->value("region_state", json::object());
-    verdict.state = state.value("state", "ready");
-    verdict.text = region + " runs: " + verdict.state + ".\n";
-    TellOfReturn(state, verdict);
-    if (verdict.state != "removed") TellWhatADeathCosts(own, verdict);
-    verdict.is_safe = verdict.state == "ready" && speaks->value("ready", false);
+RegionReport ReportOn(const api::Inquiry& inquiry) {
+  const api::Verdict verdict = inquiry.Judge();
+  const std::string& name = inquiry.topology().FindRegion(inquiry.region())->name;
+  const std::string state = StateIn(inquiry);
+  const bool is_safe = verdict.safety == api::Safety::kSafe;
+  const api::Evidence* const own = inquiry.survey().Of(inquiry.region());
+  const std::vector<std::string> sole = api::SoleCopiesIn(inquiry.topology(), inquiry.region());
+  RegionReport report;
+  report.exit_code = is_safe ? kExitOk : (state == "not allowed" ? kExitUsage : kExitNo);
+  report.json = {{"region", name},
+                 {"state", state},
+                 {"safe", is_safe},
+                 {"verdict", NameOf(verdict.safety)},
+                 {"reasons", verdict.reasons},
+                 {"missing", verdict.missing},
+                 {"sole_copies", sole}};
+  if (own != nullptr) report.text = name + " runs: " + state + ".\n";
+  if (is_safe && !api::PeersOf(inquiry.topology(), inquiry.region()).empty()) {
+    report.text +=
+        "It holds all that the others had acknowledged when this check began, and their rows "
+        "agree.\n";
   }
-  verdict.json["region"] = region;
-  verdict.json["state"] = verdict.state;
-  verdict.json["safe"] = verdict.is_safe;
-  return verdict;
+  report.text += ReasonsText(verdict);
+  if (state == "silent" || state == "without gateways") TellWhatIsLeft(inquiry, report);
+  if (own != nullptr) TellWhatADeathCosts(inquiry, report);
+  for (const std::string& space : sole) {
+    report.text +=
+        "Namespace " + space + " has no copy elsewhere, and is lost with " + name + ".\n";
+  }
+  report.text += std::string("Verdict for clients: ") + NameOf(verdict.safety) + ".\n";
+  return report;
 }
 
 }  // namespace meridian::cli

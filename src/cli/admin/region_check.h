@@ -1,41 +1,27 @@
-// The three questions of disaster recovery about one region, answered from what the gateways of all
-// regions say.
+// The report of `meridian region check`: the verdict (api/verdict.h) and what a loss would cost.
 //
 //     it runs             if it died now: how many seconds and mutations would be lost
 //     it does not answer  up to which moment everything that it had acknowledged is elsewhere
-//     it has returned     whether it holds what the others do, or how much is still to come
-//
-// What is lost with a region is what no other region holds, so of the others the least behind
-// counts. Gateways share partitions: each speaks for its own, and when one is silent the answer is
-// that nobody knows.
 
 #pragma once
 
-#include <map>
 #include <nlohmann/json.hpp>
-#include <optional>
 #include <string>
-#include <vector>
 
-#include "topology/topology.h"
+#include "api/verdict.h"
 
 namespace meridian::cli {
 
-// What a region's gateways answered to /status, in the order of the topology; null for one that is
-// silent.
-using GatewayPages = std::map<std::string, std::vector<nlohmann::json>>;
-
-struct RegionVerdict {
-  // "serves", "returning", "away", "joining", "leaving", "rescuing", "removed", or "silent".
-  std::string state;
-  bool is_safe = false;  // it serves, and holds what the others do
-  std::string text;      // for people, some sentences
+struct RegionReport {
+  int exit_code = 0;
+  std::string text;  // for people, some sentences
   nlohmann::json json;
 };
 
-GatewayPages AskGatewayPages(const topology::Topology& topology);
+// Requires an inquiry into whether the region is fit for clients.
+RegionReport ReportOn(const api::Inquiry& inquiry);
 
-// Requires a region that `pages` has.
-RegionVerdict CheckRegion(const std::string& region, const GatewayPages& pages);
+// The verdict's reasons, one to a line.
+std::string ReasonsText(const api::Verdict& verdict);
 
 }  // namespace meridian::cli

@@ -8,10 +8,10 @@
 #include "cli/admin/order.h"
 #include "cli/admin/region_check.h"
 #include "cli/admin/region_states.h"
+#include "cli/admin/region_survey.h"
 #include "cli/connect.h"
 #include "cli/exit_codes.h"
 #include "cli/in_force.h"
-#include "cli/sandbox/probe.h"
 #include "cli/text.h"
 #include "io/http/http_client.h"
 #include "io/loop/clocks.h"
@@ -30,7 +30,9 @@ constexpr std::chrono::milliseconds kOrderTimeout{2000};
 struct RegionOrderOptions {
   std::string region;
   std::uint64_t timeout_s = 600;
+  std::uint64_t wait_s = 8;  // A node that has just died is noticed within four seconds.
   bool as_json = false;
+  bool is_forced = false;
 };
 
 // Null after telling which there are.
@@ -44,12 +46,21 @@ const topology::Region* NamedOrComplain(const topology::Topology& topology,
   return nullptr;
 }
 
+api::Inquiry Inquire(api::Question question, const topology::Topology& topology,
+                     const std::string& region, std::uint64_t patience_s) {
+  api::Inquiry inquiry(question, topology, topology.FindRegion(region)->id,
+                       std::chrono::seconds(patience_s));
+  RunInquiry(inquiry);
+  return inquiry;
+}
+
 int Check(const CommonOptions& common, const RegionOrderOptions& options) {
   const auto topology = TopologyOrComplain(common);
   if (!topology || NamedOrComplain(*topology, options.region) == nullptr) return kExitUsage;
-  const RegionVerdict verdict = CheckRegion(options.region, AskGatewayPages(*topology));
-  std::fputs((options.as_json ? verdict.json.dump(2) + "\n" : verdict.text).c_str(), stdout);
-  return verdict.is_safe ? kExitOk : kExitNo;
+  const RegionReport report =
+      ReportOn(Inquire(api::Question::kFitForClients, *topology, options.region, options.wait_s));
+  std::fputs((options.as_json ? report.json.dump(2) + "\n" : report.text).c_str(), stdout);
+  return report.exit_code;
 }
 
 // Until `is_done` says so, or time is over. False then, after telling.
@@ -97,41 +108,82 @@ int CallAway(const CommonOptions& common, const RegionOrderOptions& options) {
   return kExitOk;
 }
 
-int Drain(const CommonOptions& common, const RegionOrderOptions& options) {
-  if (const int set = SetState(common, options.region, RegionState::kDrained); set != kExitOk) {
-    return set;
+// The check and the change are of one epoch, so two drains at once cannot both pass.
+Result<topology::Topology> WithDrained(const topology::Topology& present,
+                                       const RegionOrderOptions& options) {
+  if (!options.is_forced && present.FindRegion(options.region)->state == RegionState::kServing) {
+    const api::Verdict verdict =
+        Inquire(api::Question::kFitToDrain, present, options.region, options.wait_s).Judge();
+    if (verdict.safety != api::Safety::kSafe) {
+      std::fputs(ReasonsText(verdict).c_str(), stdout);
+      std::fflush(stdout);
+      return Fail(
+          ErrorCode::kInvalidArgument,
+          "nothing was changed, for clients would have nowhere to go; --force drains it anyway");
+    }
   }
-  const auto topology = TopologyOrComplain(common);
-  if (!topology) return kExitUsage;
+  return WithState(present, options.region, RegionState::kDrained);
+}
+
+int Drain(const CommonOptions& common, const RegionOrderOptions& options) {
+  const int set = ChangeRegion(common, options.region,
+                               [&](const auto& present) { return WithDrained(present, options); });
+  if (set != kExitOk) return set;
   std::printf("/ready/region of %s says no now; waiting until the others hold all that it has\n",
               options.region.c_str());
   std::fflush(stdout);
-  const auto all_hold = [&] {
-    return AllHold(*topology, AskGateways(*topology), options.region).value_or(false);
-  };
-  // Twice, for a client that was under way may have written in between.
-  const auto holds_still = [&] {
-    if (!all_hold()) return false;
-    io::SleepFor(kBetweenPolls * 3);
-    return all_hold();
-  };
-  if (!Await(holds_still, options.timeout_s,
-             "not safe yet: clients still write there, or a link is down; see `meridian lag`")) {
-    return kExitNo;
+  const auto topology = TopologyOrComplain(common);
+  if (!topology || NamedOrComplain(*topology, options.region) == nullptr) return kExitUsage;
+  const api::Verdict verdict =
+      Inquire(api::Question::kFitToStop, *topology, options.region, options.timeout_s).Judge();
+  if (verdict.safety == api::Safety::kSafe) {
+    std::printf("safe: every other region holds all that %s has\n", options.region.c_str());
+    return kExitOk;
   }
-  std::printf("safe: every other region holds all that %s has\n", options.region.c_str());
+  std::string reasons;
+  for (const std::string& reason : verdict.reasons) reasons += ' ' + reason;
+  Complain(options.region + " is drained, but stopping it is not known to be safe." + reasons);
+  return kExitNo;
+}
+
+// Tells every process, because a region in this plight may have lost some of them.
+int Admit(const topology::Region& region) {
+  const auto admits = [](const topology::Address& http) {
+    io::HttpClient client(UrlOf(http), kOrderTimeout);
+    const auto reply = client.Fetch({.method = "POST", .path = "/region/admit"});
+    // The previous release does not know the path, and admits clients by itself after 20 s.
+    return reply && (reply->status == 200 || reply->status == 404);
+  };
+  bool was_heard = false;
+  for (const topology::Gateway& gateway : region.gateways) was_heard |= admits(gateway.http);
+  for (const topology::Node& node : region.nodes) was_heard |= admits(node.http);
+  if (!was_heard)
+    return Complain("no process of " + region.name + " took the order"), kExitUnavailable;
+  std::printf("%s no longer waits to catch up; it may show stale and deleted data\n",
+              region.name.c_str());
   return kExitOk;
 }
 
 int Undrain(const CommonOptions& common, const RegionOrderOptions& options) {
   const auto topology = TopologyOrComplain(common);
-  if (!topology || NamedOrComplain(*topology, options.region) == nullptr) return kExitUsage;
-  const RegionVerdict verdict = CheckRegion(options.region, AskGatewayPages(*topology));
-  if (!verdict.is_safe) {
-    std::fputs(verdict.text.c_str(), stdout);
-    return Complain("it stays drained until `meridian region check` says that it holds everything"),
+  const topology::Region* region = topology ? NamedOrComplain(*topology, options.region) : nullptr;
+  if (region == nullptr) return kExitUsage;
+  if (options.is_forced && (region->away || !topology::Topology::Serves(*region))) {
+    return Complain(region->name + " is away, leaving or removed, which --force does not undo"),
            kExitNo;
   }
+  if (options.is_forced) {
+    if (const int admitted = Admit(*region); admitted != kExitOk) return admitted;
+  } else {
+    const RegionReport report =
+        ReportOn(Inquire(api::Question::kFitForClients, *topology, options.region, options.wait_s));
+    if (report.exit_code != kExitOk) {
+      std::fputs(report.text.c_str(), stdout);
+      std::fflush(stdout);
+      return Complain("nothing was changed; --force lets clients come anyway"), report.exit_code;
+    }
+  }
+  if (region->state == RegionState::kServing) return kExitOk;
   return SetState(common, options.region, RegionState::kServing);
 }
 
@@ -182,18 +234,25 @@ void AddRegionOrders(CLI::App& region, const CommonOptions& common, int& exit_co
   };
   const auto [check, checked] =
       add("check", "What is lost if it dies, what is left if it has, whether it holds everything",
-          "Exit status 0: it runs and holds everything that the others do. `meridian repair diff`\n"
-          "compares two regions row by row.\nExample:\n  meridian region check us-east",
+          "Exit status 0: it serves, it holds all that the others had acknowledged when the check\n"
+          "began, and a Merkle comparison finds no row that differs.\nExample:\n  meridian region "
+          "check us-east",
           Check);
   check->add_flag("--json", checked->as_json, "The same as JSON");
+  check->add_option("--wait", checked->wait_s, "How long it may take to catch up, in seconds");
   const auto [drain, drained] =
       add("drain", "Send its clients elsewhere, and wait until nothing is left to ship",
           "/ready/region answers 503 there from then on; requests are still served.\n"
           "Example:\n  meridian region drain us-east",
           Drain);
   drain->add_option("--timeout", drained->timeout_s, "How long to wait, in seconds");
-  add("undrain", "Let clients come back, once it holds everything",
-      "Example:\n  meridian region undrain us-east", Undrain);
+  drain->add_flag("--force", drained->is_forced, "Also if no other region invites clients");
+  const auto [undrain, undrained] =
+      add("undrain", "Let clients come back, once it holds everything",
+          "Example:\n  meridian region undrain us-east", Undrain);
+  undrain->add_flag("--force", undrained->is_forced,
+                    "Also if it has not caught up, as when the other regions are lost");
+  undrain->add_option("--wait", undrained->wait_s, "How long it may take to catch up, in seconds");
   add("away", "Stop keeping log rows and tombstones for a region that is out of reach",
       "It stays part of the system. When it returns, what only it has is kept, what was deleted\n"
       "meanwhile goes there too, and it counts again by itself. Until then reads at each_quorum\n"

@@ -18,6 +18,7 @@ std::string RegionLook::State() const {
   if (state_ == RegionState::kRemoved) return "removed";
   if (!told_.is_object()) return "silent";
   const std::string state = told_.value("state", "ready");
+  if (state == "ready" && told_.value("isolated", false)) return "isolated";
   const bool waits = !told_.value("waits_for", json::array()).empty();
   const bool gives = state == "leaving" || state == "rescuing";
   return gives && !waits && Number("missing") == 0 && told_.contains("mutations") ? "left" : state;
@@ -72,6 +73,7 @@ RegionLook LookAtRegion(const topology::Region& region) {
       told = state;
       continue;
     }
+    if (!state.value("isolated", false)) told.erase("isolated");
     for (const char* const sum : {"bytes_stored", "bytes_per_second"}) {
       told[sum] = told.value(sum, std::uint64_t{0}) + state.value(sum, std::uint64_t{0});
     }

@@ -21,8 +21,8 @@ class RegionLook {
   RegionLook(topology::RegionState state, nlohmann::json told)
       : state_(state), told_(std::move(told)) {}
 
-  // "ready", "returning", "away", "joining", "leaving", "rescuing", "left" (the others hold all it
-  // has), "removed", "silent".
+  // "ready", "isolated", "returning", "away", "joining", "leaving", "rescuing", "left" (the others
+  // hold all it has), "removed", "silent".
   std::string State() const;
   // Whether nothing is under way in it.
   bool IsSettled() const;

@@ -40,6 +40,9 @@ std::optional<Page> PageAt(ByteView path) {
   if (path == "/health") return Page::kHealth;
   if (path == "/ready") return Page::kReady;
   if (path == "/ready/region") return Page::kRegionReady;
+  if (path == "/ready/node") return Page::kNodeReady;
+  if (path == "/region/evidence") return Page::kEvidence;
+  if (path == "/region/admit") return Page::kAdmit;
   if (path == "/region/rescue") return Page::kRescue;
   if (path == "/upgrade/finalize") return Page::kFinalize;
   if (path == "/metrics") return Page::kMetrics;
@@ -117,6 +120,7 @@ const char* MethodsOf(Page page) {
     case Page::kKey:
     case Page::kTopology: return "GET, HEAD, PUT, DELETE";
     case Page::kRepairOrder:
+    case Page::kAdmit:
     case Page::kRescue:
     case Page::kFinalize:
     case Page::kPlan:
@@ -126,6 +130,8 @@ const char* MethodsOf(Page page) {
     case Page::kHealth:
     case Page::kReady:
     case Page::kRegionReady:
+    case Page::kNodeReady:
+    case Page::kEvidence:
     case Page::kMetrics:
     case Page::kStatus:
     case Page::kRing:
@@ -163,6 +169,19 @@ Result<api::Command> ReadChange(HttpRequest& request, ByteView query) {
   return api::Command(api::ApplyTopology{epoch, std::move(request.body())});
 }
 
+Result<api::Command> ReadRegionReadiness(ByteView query) {
+  if (query.empty()) return api::Command(api::GetRegionReadiness{});
+  double seconds = -1;
+  const bool is_named = Skip(query, "max_lag=");
+  const char* const end = query.data() + query.size();
+  const auto parsed = std::from_chars(query.data(), end, seconds, std::chars_format::fixed);
+  if (!is_named || parsed.ec != std::errc() || parsed.ptr != end ||
+      !(seconds >= 0 && seconds <= 1e9)) {
+    return Bad("the only parameter is max_lag, in seconds: /ready/region?max_lag=30");
+  }
+  return api::Command(api::GetRegionReadinessWithin{static_cast<std::uint64_t>(seconds * 1000)});
+}
+
 // A read or a write of the key that `path` names.
 Result<api::Command> ReadKeyCommand(HttpRequest& request, Path path, ByteView query,
                                     std::uint32_t timeout_ms_max) {
@@ -196,7 +215,9 @@ Result<api::Command> ReadBackupCommand(ByteView body) {
   Result<api::Command> command = api::DecodeCommand(body);
   const auto* const admin = command ? std::get_if<api::AdminCommand>(&*command) : nullptr;
   if (std::get_if<api::ReadBackup>(admin) != nullptr ||
-      std::get_if<api::RestoreBackup>(admin) != nullptr)
+      std::get_if<api::ReadRootedBackup>(admin) != nullptr ||
+      std::get_if<api::RestoreBackup>(admin) != nullptr ||
+      std::get_if<api::RestoreLayout>(admin) != nullptr)
     return command;
   return Bad("this path is for `meridian backup` and `meridian restore`");
 }
@@ -211,7 +232,10 @@ Result<api::Command> CommandOf(HttpRequest& request, Path path, ByteView query,
     case Page::kConsole:
     case Page::kHealth:  // answered without the machine
     case Page::kReady: return api::Command(api::GetReadiness{});
-    case Page::kRegionReady: return api::Command(api::GetRegionReadiness{});
+    case Page::kRegionReady: return ReadRegionReadiness(query);
+    case Page::kNodeReady: return api::Command(api::GetNodeReadiness{});
+    case Page::kEvidence: return api::Command(api::GetEvidence{});
+    case Page::kAdmit: return api::Command(api::AdmitClients{});
     case Page::kRescue: return api::Command(api::RescueRegion{});
     case Page::kFinalize: return api::Command(api::FinalizeUpgrade{});
     case Page::kMetrics: return api::Command(api::GetMetrics{});
@@ -244,7 +268,7 @@ Result<Done> RefuseExtras(const HttpRequest& request, ByteView query, Page page)
     return Bad("this request takes no body: leave it out");
   }
   const bool repairs = page == Page::kRepairOrder || page == Page::kRepair;
-  if (!query.empty() && page != Page::kKey && !changes && !repairs) {
+  if (!query.empty() && page != Page::kKey && !changes && !repairs && page != Page::kRegionReady) {
     return Bad("this path takes no query parameters");
   }
   return Done{};
@@ -255,7 +279,8 @@ Shape ShapeOf(const HttpRequest& request, Page page) {
   Shape shape;
   shape.page = page;
   const bool orders = page == Page::kAudit || page == Page::kRepairOrder || page == Page::kRescue ||
-                      page == Page::kPlan || page == Page::kBackup || page == Page::kFinalize;
+                      page == Page::kPlan || page == Page::kBackup || page == Page::kFinalize ||
+                      page == Page::kAdmit;
   shape.write = !IsRead(request.method()) && !orders;
   return shape;
 }
@@ -304,17 +329,30 @@ std::vector<OfferedPath> OfferedPaths() {
   std::vector<OfferedPath> paths = {{"/kv/{key}", MethodsOf(Page::kKey)}};
   for (const OfferedPath& path : OfferedTypePaths()) paths.push_back(path);
   const std::pair<const char*, Page> pages[] = {
-      {"/ring/{key}", Page::kRing},      {"/conflicts/{key}", Page::kConflicts},
-      {"/health", Page::kHealth},        {"/ready", Page::kReady},
-      {"/metrics", Page::kMetrics},      {"/status", Page::kStatus},
-      {"/topology", Page::kTopology},    {"/topology/sizes", Page::kSizes},
-      {"/audit", Page::kAudit},          {"/audit/rebuild", Page::kAudit},
-      {"/repair", Page::kRepairOrder},   {"/repair/{number}", Page::kRepair},
-      {"/openapi.yaml", Page::kOpenApi}, {"/ready/region", Page::kRegionReady},
-      {"/region/rescue", Page::kRescue}, {"/upgrade/finalize", Page::kFinalize},
-      {"/topology/plan", Page::kPlan},   {"/console", Page::kConsole},
-      {"/system", Page::kSystem},        {"/hot", Page::kHot},
+      {"/ring/{key}", Page::kRing},
+      {"/conflicts/{key}", Page::kConflicts},
+      {"/health", Page::kHealth},
+      {"/ready", Page::kReady},
+      {"/metrics", Page::kMetrics},
+      {"/status", Page::kStatus},
+      {"/topology", Page::kTopology},
+      {"/topology/sizes", Page::kSizes},
+      {"/audit", Page::kAudit},
+      {"/audit/rebuild", Page::kAudit},
+      {"/repair", Page::kRepairOrder},
+      {"/repair/{number}", Page::kRepair},
+      {"/openapi.yaml", Page::kOpenApi},
+      {"/ready/region", Page::kRegionReady},
+      {"/region/rescue", Page::kRescue},
+      {"/upgrade/finalize", Page::kFinalize},
+      {"/topology/plan", Page::kPlan},
+      {"/console", Page::kConsole},
+      {"/system", Page::kSystem},
+      {"/hot", Page::kHot},
       {"/backup", Page::kBackup},
+      {"/ready/node", Page::kNodeReady},
+      {"/region/evidence", Page::kEvidence},
+      {"/region/admit", Page::kAdmit},
   };
   for (const auto& [path, page] : pages) paths.push_back({path, MethodsOf(page)});
   paths.push_back({"/at/{process}/{path}", "GET, HEAD"});  // io/http/errand

@@ -32,6 +32,9 @@ enum class Page : std::uint8_t {
   kHealth,
   kReady,
   kRegionReady,  // whether clients should come to this region
+  kNodeReady,    // whether they should come to this node
+  kEvidence,     // for verdicts about the region
+  kAdmit,        // clients, to a region that has not caught up
   kRescue,       // of a region that was removed
   kFinalize,     // of an upgrade
   kMetrics,

@@ -352,7 +352,7 @@ void HttpSession::OnAnswer(std::uint64_t number, ByteView bytes) {
 HttpResponse HttpSession::ResponseOf(api::ClientAnswer answer) const {
   switch (shape_.page) {
     case Page::kReady:
-    case Page::kRegionReady: return ReadyResponse(answer);
+    case Page::kNodeReady: return ReadyResponse(answer);
     case Page::kMetrics: return MetricsResponse(answer);
     case Page::kStatus: {
       const auto& process = shared_->extras.status;
@@ -361,6 +361,8 @@ HttpResponse HttpSession::ResponseOf(api::ClientAnswer answer) const {
     case Page::kAudit:
     case Page::kRepairOrder:
     case Page::kRepair:
+    case Page::kRegionReady:
+    case Page::kAdmit:
     case Page::kRescue:
     case Page::kFinalize:
     case Page::kRing:
@@ -369,6 +371,7 @@ HttpResponse HttpSession::ResponseOf(api::ClientAnswer answer) const {
     case Page::kPlan:
     case Page::kHot:
     case Page::kSizes: return StatusResponse(answer, {});
+    case Page::kEvidence:
     case Page::kBackup: return KeyResponse({.raw = true}, std::move(answer));
     case Page::kTypes: return TypeResponse(shape_, std::move(answer));
     case Page::kOpenApi:

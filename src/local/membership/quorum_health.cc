@@ -5,12 +5,13 @@
 #include "api/request_rules.h"
 
 namespace meridian::local {
+namespace {
 
-api::ClientAnswer QuorumHealth(const topology::Ring& ring,
-                               const std::vector<crdt::PartitionKey>& partitions,
-                               const ServesPartition& serves) {
+// Adds the nodes that they lack to `missing`.
+std::size_t FindWithoutQuorum(const topology::Ring& ring,
+                              const std::vector<crdt::PartitionKey>& partitions,
+                              const ServesPartition& serves, std::set<NodeId>& missing) {
   std::size_t lacking = 0;
-  std::set<NodeId> missing;
   for (const crdt::PartitionKey key : partitions) {
     bool has_quorum = true;
     // While a partition moves, a write needs a quorum of both lists.
@@ -26,6 +27,23 @@ api::ClientAnswer QuorumHealth(const topology::Ring& ring,
     }
     if (!has_quorum) ++lacking;
   }
+  return lacking;
+}
+
+}  // namespace
+
+std::size_t CountWithoutQuorum(const topology::Ring& ring,
+                               const std::vector<crdt::PartitionKey>& partitions,
+                               const ServesPartition& serves) {
+  std::set<NodeId> missing;
+  return FindWithoutQuorum(ring, partitions, serves, missing);
+}
+
+api::ClientAnswer QuorumHealth(const topology::Ring& ring,
+                               const std::vector<crdt::PartitionKey>& partitions,
+                               const ServesPartition& serves) {
+  std::set<NodeId> missing;
+  const std::size_t lacking = FindWithoutQuorum(ring, partitions, serves, missing);
   if (lacking == 0) return {};
   std::string names;
   for (const NodeId node : missing) {

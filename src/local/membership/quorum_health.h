@@ -18,6 +18,10 @@ namespace meridian::local {
 // Whether a node answers requests about a partition, as far as this process knows.
 using ServesPartition = std::function<bool(NodeId, crdt::PartitionKey)>;
 
+std::size_t CountWithoutQuorum(const topology::Ring& ring,
+                               const std::vector<crdt::PartitionKey>& partitions,
+                               const ServesPartition& serves);
+
 // kOk, or kUnavailable with how many of the partitions lack a quorum, and because of whom.
 api::ClientAnswer QuorumHealth(const topology::Ring& ring,
                                const std::vector<crdt::PartitionKey>& partitions,

@@ -8,6 +8,26 @@
 #include "local/membership/quorum_health.h"
 
 namespace meridian::node {
+namespace {
+
+// A peer that was never heard of is taken for alive by who sends requests; here it has to be seen.
+bool IsSeenAlive(const local::PeerView& peer) {
+  return peer.state == local::PeerState::kAlive && peer.incarnation != 0;
+}
+
+local::ServesPartition ServingNodes(Moment now, const topology::Ring& ring,
+                                    const local::Replica& replica,
+                                    const local::FailureDetector& detector) {
+  std::set<NodeId> alive;
+  for (const local::PeerView& peer : detector.View(now.monotonic)) {
+    if (IsSeenAlive(peer)) alive.insert(peer.node);
+  }
+  return [&replica, alive, self = NodeId{ring.self().number}](NodeId node, crdt::PartitionKey key) {
+    return node == self ? !replica.Lacks(key) : alive.contains(node);
+  };
+}
+
+}  // namespace
 
 nlohmann::json StatusJson(const api::Report& report) {
   nlohmann::json page = nlohmann::json::object();
@@ -25,7 +45,6 @@ nlohmann::json StatusJson(const api::Report& report) {
   return page;
 }
 
-// A peer that was never heard of is taken for alive by who sends requests; here it has to be seen.
 api::ClientAnswer ReadyAnswer(Moment now, const topology::Ring& ring, const local::Replica& replica,
                               const local::FailureDetector& detector) {
   if (!replica.HasStarted()) {
@@ -38,14 +57,35 @@ api::ClientAnswer ReadyAnswer(Moment now, const topology::Ring& ring, const loca
     return api::Refused(api::Status::kUnavailable,
                         "this region joins the system and is being filled by the others");
   }
-  std::set<NodeId> alive;
+  return local::QuorumHealth(ring, ring.Partitions(), ServingNodes(now, ring, replica, detector));
+}
+
+std::size_t PartitionsWithoutQuorum(Moment now, const topology::Ring& ring,
+                                    const local::Replica& replica,
+                                    const local::FailureDetector& detector) {
+  return local::CountWithoutQuorum(ring, ring.Partitions(),
+                                   ServingNodes(now, ring, replica, detector));
+}
+
+api::ClientAnswer NodeReadyAnswer(Moment now, const topology::Ring& ring,
+                                  const local::Replica& replica,
+                                  const local::FailureDetector& detector, DiskRoom room) {
+  if (!replica.HasStarted())
+    return api::Refused(api::Status::kUnavailable, "this node is starting");
+  std::size_t reached = 1;
+  bool has_better_peer = false;
   for (const local::PeerView& peer : detector.View(now.monotonic)) {
-    if (peer.state == local::PeerState::kAlive && peer.incarnation != 0) alive.insert(peer.node);
+    if (!IsSeenAlive(peer) || !ring.HasNode(peer.node)) continue;
+    ++reached;
+    has_better_peer = has_better_peer || peer.room < room;
   }
-  const NodeId self{ring.self().number};
-  return local::QuorumHealth(ring, ring.Partitions(), [&](NodeId node, crdt::PartitionKey key) {
-    return node == self ? !replica.Lacks(key) : alive.contains(node);
-  });
+  if (2 * reached < ring.region().nodes.size()) {
+    return api::Refused(api::Status::kUnavailable,
+                        "this node reaches fewer than half of the region's nodes");
+  }
+  if (!has_better_peer) return {};
+  return api::Refused(api::Status::kUnavailable,
+                      "this node's disk is fuller than its peers' disks");
 }
 
 }  // namespace meridian::node

@@ -1,30 +1,39 @@
 #include "node/status/region_readiness.h"
 
-#include "api/request_rules.h"
+#include "api/survey.h"
 
 namespace meridian::node {
+namespace {
+
+constexpr Duration kStandingLastsFor = std::chrono::seconds(3);
+
+}  // namespace
 
 void RegionReadiness::OnReturn(const local::RegionReturn& told) {
-  was_told_ = true;
   holds_all_ = holds_all_ || told.holds_all;
   missing_ = told.missing;
 }
 
-api::ClientAnswer RegionReadiness::Answer(const topology::Ring& ring,
-                                          api::ClientAnswer here) const {
-  const auto no = [](std::string why) {
-    return api::Refused(api::Status::kUnavailable, std::move(why));
-  };
-  if (here.status != api::Status::kOk) return here;
-  if (ring.region().state == topology::RegionState::kDrained) {
-    return no("this region is drained; `meridian region undrain` brings its clients back");
+void RegionReadiness::OnStanding(Moment now, ProcessId gateway, const local::RegionStanding& told) {
+  OnReturn(told.returned);
+  standings_[gateway] = {now.monotonic, told};
+}
+
+api::ClientAnswer RegionReadiness::Answer(Moment now, const topology::Ring& ring,
+                                          std::size_t without_quorum,
+                                          std::optional<std::uint64_t> max_lag_ms) const {
+  api::ReadinessEvidence evidence{ring.Partitions().size(), without_quorum, holds_all_, missing_};
+  for (const auto& [gateway, told] : standings_) {
+    const auto& [at, standing] = told;
+    if (now.monotonic - at > kStandingLastsFor || !standing.hears_others) continue;
+    if (evidence.lag_ms && *evidence.lag_ms >= standing.lag_ms) continue;
+    evidence.lag_ms = standing.lag_ms;
+    evidence.least_lag_elsewhere_ms = standing.least_lag_elsewhere_ms;
   }
-  if (ring.region().state != topology::RegionState::kServing) return no("this region leaves");
-  if (ring.region().away) return no("this region was away, and has not caught up yet");
-  if (holds_all_ || ring.topology().regions.size() == 1) return here;
-  if (!was_told_) return no("no gateway of this region has compared it with the others yet");
-  return no("this region has returned and lacks " + std::to_string(missing_) +
-            " mutations that others hold");
+  // Until the upgrade is finalized, gateways do not tell whom they hear.
+  evidence.is_isolated = !evidence.lag_ms && ring.format() == kNewestFormat &&
+                         !api::PeersOf(ring.topology(), ring.self().region).empty();
+  return api::JudgeReadiness(ring, evidence, max_lag_ms);
 }
 
 }  // namespace meridian::node

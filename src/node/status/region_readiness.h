@@ -1,17 +1,12 @@
-// Whether clients should come to this region: /ready/region.
+// What a node knows for /ready/region. The verdict itself is api/readiness.h.
 //
-//     removed, joining, leaving, drained    no
-//     a partition without a quorum          no
-//     returned, and behind the others       no, until it holds what they held when it asked them
-//     else                                  yes
-//
-// A gateway of the region compares with the others after each of its starts, and tells the nodes. A
-// node that has once been told that the region holds everything believes it until the node itself
-// starts anew: so a gateway that is replaced sends no client away.
+// A gateway compares the region with the others after each of its starts, and after the region was
+// down, and tells the nodes. A node that has once been told that the region has caught up believes
+// it until the node itself starts anew. So a gateway that is replaced sends no client away.
 
 #pragma once
 
-#include "api/answer.h"
+#include "api/readiness.h"
 #include "local/messages/view_messages.h"
 #include "topology/ring.h"
 
@@ -20,13 +15,16 @@ namespace meridian::node {
 class RegionReadiness {
  public:
   void OnReturn(const local::RegionReturn& told);
-  // `here`: whether requests at local_quorum would succeed.
-  api::ClientAnswer Answer(const topology::Ring& ring, api::ClientAnswer here) const;
+  void OnStanding(Moment now, ProcessId gateway, const local::RegionStanding& told);
+  // An operator has decided that the region need not catch up.
+  void Admit() { holds_all_ = true; }
+  api::ClientAnswer Answer(Moment now, const topology::Ring& ring, std::size_t without_quorum,
+                           std::optional<std::uint64_t> max_lag_ms = std::nullopt) const;
 
  private:
-  bool was_told_ = false;
   bool holds_all_ = false;
-  std::uint64_t missing_ = 0;
+  std::optional<std::uint64_t> missing_;
+  std::map<ProcessId, std::pair<Instant, local::RegionStanding>> standings_;
 };
 
 }  // namespace meridian::node

@@ -75,6 +75,14 @@ void DotChecker::OnApplied(ProcessId process, const WriteBatch& batch) {
   }
 }
 
+std::vector<crdt::Dot> DotChecker::NamesOf(const Bytes& value) const {
+  std::vector<crdt::Dot> dots;
+  const auto at = dots_of_value_.find(value);
+  if (at == dots_of_value_.end()) return dots;
+  for (const auto& [partition, dot] : at->second) dots.push_back(dot);
+  return dots;
+}
+
 bool DotChecker::WasWrittenAfter(const Bytes& value, std::size_t known) const {
   const auto at = dots_of_value_.find(value);
   return at != dots_of_value_.end() &&

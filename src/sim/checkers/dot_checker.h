@@ -30,6 +30,8 @@ class DotChecker final : public Observer {
 
   // 0: the value was never written anywhere.
   std::size_t DotsOf(const Bytes& value) const;
+  // The dots under which the value was written.
+  std::vector<crdt::Dot> NamesOf(const Bytes& value) const;
   // How many dots have been logged, stored or sent so far.
   std::size_t DotsKnown() const { return ranks_.size(); }
   // Whether the value has a dot that was not among the first `known`.

@@ -54,6 +54,7 @@ struct Op {
   std::size_t copies = 0;   // that must have it before it is acknowledged, or be read
   bool sloppy = true;       // they may be those of stand-ins
   bool everywhere = false;  // and as many as a quorum in every other region
+  bool global = false;      // or in a majority of the regions
 
   bool writes() const { return kind != OpKind::kGet; }
   // A delete without a context: it covers what a quorum of its region holds.

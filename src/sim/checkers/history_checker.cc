@@ -34,8 +34,14 @@ bool HistoryChecker::IsLww(const Op& op) const {
 
 bool HistoryChecker::MayBeLost(const Op& put) const {
   if (put.copies > lost_.NodesOf(put.value, put.region)) return false;
-  if (!put.everywhere) return true;
   const auto& replicas = PlacementOf(put).replicas;
+  if (put.global) {
+    const auto lost_in = std::ranges::count_if(replicas, [&](const auto& region) {
+      return lost_.NodesOf(put.value, region.first) >= region.second / 2 + 1;
+    });
+    return static_cast<std::size_t>(lost_in) >= replicas.size() / 2 + 1;
+  }
+  if (!put.everywhere) return true;
   return std::ranges::all_of(replicas, [&](const auto& region) {
     return lost_.NodesOf(put.value, region.first) >= region.second / 2 + 1;
   });
@@ -179,7 +185,13 @@ void HistoryChecker::CheckShown(const Op& get, Violations& violations) const {
 
 bool HistoryChecker::MustKnow(const Op& asker, std::size_t copies, const Op& put) const {
   if (put.kind != OpKind::kPut || put.fate != Fate::kAcked || put.sloppy) return false;
-  if (put.region != asker.region || put.ended >= asker.invoked) return false;
+  if (put.ended >= asker.invoked) return false;
+  if (put.global && asker.global && !asker.writes()) {
+    return std::ranges::none_of(disks_lost_, [&](const SimCluster::DiskLoss& loss) {
+      return loss.at >= put.invoked && loss.at <= asker.ended;
+    });
+  }
+  if (put.region != asker.region) return false;
   if (put.copies + copies <= PlacementOf(put).replicas.at(put.region)) return false;
   return DisksLost(put.region, put.invoked, asker.ended) == 0;
 }

@@ -9,6 +9,7 @@
 #include "local/messages/collection_messages.h"
 #include "local/messages/copy_messages.h"
 #include "local/messages/disk_messages.h"
+#include "local/messages/each_quorum_messages.h"
 #include "local/messages/fill_messages.h"
 #include "local/messages/forward_messages.h"
 #include "local/messages/order_messages.h"
@@ -141,8 +142,32 @@ Bytes HideVotes(const Bytes& body) {
 }
 
 Bytes OpenAtOnce(const Bytes& body, const topology::Ring& ring) {
-  if (!UnpackIf<local::RegionReturn>(body) || !ring.IsKnown() || !ring.IsJoining()) return body;
+  const bool is_standing =
+      UnpackIf<local::RegionReturn>(body) || UnpackIf<local::RegionStanding>(body);
+  if (!is_standing || !ring.IsKnown() || !ring.IsJoining()) return body;
   return local::Pack(local::AllHeld{ring.view()});
+}
+
+Bytes AskForNoDots(const Bytes& body) {
+  std::optional<local::MajorityRequest> request = UnpackIf<local::MajorityRequest>(body);
+  if (!request) return body;
+  request->dots = {};
+  return local::Pack(*request);
+}
+
+Bytes HideRemoteRows(const Bytes& body) {
+  std::optional<local::RowElsewhere> read = UnpackIf<local::RowElsewhere>(body);
+  if (!read) return body;
+  read->row = {};
+  return local::Pack(*read);
+}
+
+void ForgetGoals(api::Evidence& evidence) {
+  for (api::PartitionEvidence& one : evidence.partitions) one.acknowledged.emplace();
+}
+
+void FreshenWatermarks(api::Evidence& evidence) {
+  for (api::LinkEvidence& link : evidence.links) link.delivered_ms_ago = 0;
 }
 
 Bytes AlterViews(const Bytes& body) {

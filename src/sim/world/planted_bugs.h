@@ -5,6 +5,7 @@
 #pragma once
 
 #include "api/command.h"
+#include "api/evidence.h"
 #include "base/bytes.h"
 #include "base/ports.h"
 #include "sim/world/sim_storage.h"
@@ -76,6 +77,18 @@ Bytes HideVotes(const Bytes& body);
 
 // A region that joins is told at once that it holds everything.
 Bytes OpenAtOnce(const Bytes& body, const topology::Ring& ring);
+
+// A write at global_quorum asks whether a majority holds nothing at all.
+Bytes AskForNoDots(const Bytes& body);
+
+// What another region answers to a read is an empty row.
+Bytes HideRemoteRows(const Bytes& body);
+
+// The region seems to have acknowledged nothing, so every other one seems to hold it all.
+void ForgetGoals(api::Evidence& evidence);
+
+// Every watermark seems to have reached the present.
+void FreshenWatermarks(api::Evidence& evidence);
 
 // Who is told a view by another gets one that was decided nowhere.
 Bytes AlterViews(const Bytes& body);

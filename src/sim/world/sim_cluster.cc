@@ -31,7 +31,11 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kAddPages: return AddPages;
     case Plant::kFloorFirst: return TakeFloorFirst;
     case Plant::kHideVotes: return HideVotes;
+    case Plant::kConfirmEarly: return AskForNoDots;
+    case Plant::kHideRemoteRows: return HideRemoteRows;
     case Plant::kNothing:
+    case Plant::kForgetGoals:
+    case Plant::kFreshWatermarks:
     case Plant::kReadWholeLeaves:
     case Plant::kFinalizeEarly:
     case Plant::kCountOneLayout:
@@ -80,6 +84,14 @@ bool HidesUncertainty(Plant plant, const api::Command& command) {
                         api::WriteIn<api::Clear>(*on_key) != nullptr ||
                         api::WriteIn<api::Expire>(*on_key) != nullptr;
   return plant == (is_typed ? Plant::kDenyTyped : Plant::kDenyPlain);
+}
+
+SimCluster::Answered Falsified(SimCluster::Answered answered, void (*falsify)(api::Evidence&)) {
+  return [answered = std::move(answered), falsify](const api::ClientAnswer& answer) {
+    api::Evidence evidence = OrStop(api::DecodeEvidence(answer.values.at(0)));
+    falsify(evidence);
+    answered({.values = {api::EncodeEvidence(evidence)}});
+  };
 }
 
 }  // namespace
@@ -259,6 +271,7 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
   options.audit = options_.audit;
   options.partition_handoff.erase_at_once = options_.erase_at_once;
   options.stable_cut.interval = options_.cut_interval;
+  options.dead_nodes = options_.dead_nodes;
   options.line_beat = options_.line_beat;
   options.sweeps.folds = options_.folds;
   options.sweeps.rows_at_once = options_.erase_at_once;
@@ -373,6 +386,12 @@ void SimCluster::Ask(ProcessId process, const api::Command& command, Answered an
       at(process).Serve(api::EncodeCommand(again), [](const Bytes&) {});
     });
   }
+  const bool testifies =
+      std::get_if<api::GetEvidence>(std::get_if<api::AdminCommand>(&command)) != nullptr;
+  if (testifies && options_.plant == Plant::kForgetGoals)
+    answered = Falsified(answered, ForgetGoals);
+  if (testifies && options_.plant == Plant::kFreshWatermarks)
+    answered = Falsified(answered, FreshenWatermarks);
   at(process).Serve(
       api::EncodeCommand(Altered(process, command)),
       [answered, hides = HidesUncertainty(options_.plant, command)](const Bytes& body) {

@@ -59,6 +59,10 @@ enum class Plant {
   kReadWholeLeaves,  // collection verifies a Merkle leaf in one turn, however large it is
   kEraseAtCut,       // a line proves no more than the stable cut: expired winners go too early
   kFinalizeEarly,    // the previous release answers a survey as if it were the new one
+  kConfirmEarly,     // a write at global_quorum is confirmed without waiting for another region
+  kHideRemoteRows,   // other regions that are asked for a row say that they have none
+  kForgetGoals,      // gateways testify that their regions have acknowledged nothing
+  kFreshWatermarks,  // gateways testify that the others hold everything up to this moment
 };
 
 // How the system of a run begins.
@@ -79,6 +83,7 @@ struct ClusterOptions {
   Duration cut_interval = std::chrono::seconds(2);
   Duration line_beat = std::chrono::milliseconds(400);
   local::FoldOptions folds;
+  local::DeadNodeOptions dead_nodes;
   std::size_t erase_at_once = 4;  // so that what leaves is not gone in one turn
   Plant plant = Plant::kNothing;
   Origin origin = Origin::kFinalized;

@@ -20,9 +20,10 @@ class RegionLifeTest : public ::testing::Test {
     life.FollowView();
   }
   // All three nodes hold so many mutations of another region.
-  void Hold(std::uint64_t last) {
+  void Hold(std::uint64_t last, Duration at = {}) {
     for (const std::uint32_t node : {1U, 2U, 3U}) {
       local::SeenReport report{1, 0, ++number, {1}, {}};
+      report.asked_at_us = replicas.OrderFor({node}, At(at).monotonic).asked_at_us;
       if (last != 0) report.partitions = {{kPlace, Seen(kB, 1, last)}};
       replicas.OnReport({node}, report);
     }
@@ -99,11 +100,16 @@ TEST_F(RegionLifeTest, WhoLeavesAsksUntilAllHaveEverything) {
   Tell(0s, kEu, 10);
   Tell(0s, kAp, 4);
   Beat(1s);
+  EXPECT_EQ(life.figures().awaited, std::vector<RegionId>{kUs})
+      << "its nodes have not reported since";
+  Hold(10, 1s);
+  Beat(1s);
   EXPECT_EQ(life.figures().missing, 6U);
   EXPECT_EQ(asked.size(), 2U) << "again";
   Tell(1s, kAp, 10);
+  Hold(50, 2s);
   Beat(2s);
-  EXPECT_TRUE(life.figures().IsDone());
+  EXPECT_TRUE(life.figures().IsDone()) << "later writes of the others are theirs to keep";
 }
 
 TEST_F(RegionLifeTest, WhoReturnsDoesNotWaitForRegionsThatAreGone) {
@@ -116,7 +122,10 @@ TEST_F(RegionLifeTest, WhoReturnsDoesNotWaitForRegionsThatAreGone) {
   EXPECT_EQ(life.figures().phase, RegionPhase::kReturning);
   EXPECT_EQ(life.figures().awaited, std::vector<RegionId>{kAp});
   Beat(30s);
+  EXPECT_EQ(life.figures().awaited.size(), 2U) << "none of them answers any more";
+  Tell(30s, kEu, 3);
   Beat(31s);
+  Beat(32s);
   EXPECT_EQ(life.figures().phase, RegionPhase::kReady);
   const auto told = Told<local::RegionReturn>();
   ASSERT_FALSE(told.empty());

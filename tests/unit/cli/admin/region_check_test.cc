@@ -2,61 +2,60 @@
 
 #include <gmock/gmock.h>
 
+#include "cli/admin/previous_evidence.h"
+#include "support/evidence.h"
+
 namespace meridian::cli {
 namespace {
 
-using nlohmann::json;
+using namespace meridian::test;  // NOLINT: the tests' own words
 using testing::HasSubstr;
 
-json Gateway(double seconds, std::uint64_t mutations) {
-  const auto to = [&](const char* target, double factor) {
-    return json{{"target", target},
-                {"alive", true},
-                {"complete_until_seconds_ago", seconds * factor},
-                {"behind_mutations", mutations}};
-  };
-  return {{"ready", true},
-          {"region_state", {{"state", "ready"}}},
-          {"outbound", {to("eu-west", 2), to("ap-south", 1)}}};
+RegionReport CheckOfUs(api::Survey survey) {
+  api::Inquiry inquiry(api::Question::kFitForClients, ThreeRegions(), kUs, 0s);
+  inquiry.Add(std::move(survey));
+  for (const RegionId other : {kEu, kAp}) inquiry.Add(other, {true, true});
+  return ReportOn(inquiry);
 }
 
 TEST(RegionCheckTest, WhatNoOtherRegionHoldsWouldBeLost) {
-  const RegionVerdict verdict = CheckRegion("us-east", {{"us-east", {Gateway(0.4, 12)}}});
-  EXPECT_TRUE(verdict.is_safe);
-  EXPECT_NEAR(verdict.json["loss"]["seconds"].get<double>(), 0.4, 1e-9);
-  EXPECT_EQ(verdict.json["loss"]["mutations"], 12);
-  EXPECT_EQ(verdict.json["loss"]["best"], "ap-south");
-}
-
-TEST(RegionCheckTest, AGatewayThatIsSilentSpeaksForNobody) {
-  const RegionVerdict verdict =
-      CheckRegion("us-east", {{"us-east", {Gateway(0, 0), json(nullptr)}}});
-  EXPECT_TRUE(verdict.json["loss"].is_null());
-  EXPECT_THAT(verdict.text, HasSubstr("a gateway is silent"));
+  const RegionReport report =
+      CheckOfUs(SurveyOf({EvidenceOf(kUs), EvidenceOf(kEu), EvidenceOf(kAp)}));
+  EXPECT_EQ(report.exit_code, 0);
+  EXPECT_NEAR(report.json["loss"]["seconds"].get<double>(), 0.4, 1e-9);
+  EXPECT_EQ(report.json["loss"]["mutations"], 12);
+  EXPECT_EQ(report.json["loss"]["best"], "eu-west");
+  EXPECT_THAT(report.text, HasSubstr("Namespace here has no copy elsewhere"));
 }
 
 TEST(RegionCheckTest, OfADeadRegionEachSurvivorSaysHowFarItIs) {
-  const json lag{{"origin", "us-east"},
-                 {"heard", true},
-                 {"complete_until_ms", 1'800'000'000'123},
-                 {"mutations", 3}};
-  const RegionVerdict verdict =
-      CheckRegion("us-east", {{"us-east", {json(nullptr)}},
-                              {"eu-west", {json{{"lag", {lag}}}}},
-                              {"ap-south", {json{{"lag", json::array()}}}}});
-  EXPECT_FALSE(verdict.is_safe);
-  EXPECT_EQ(verdict.state, "silent");
-  EXPECT_THAT(verdict.text, HasSubstr("until 2027-01-15 08:00:00.123 UTC"));
-  EXPECT_THAT(verdict.text, HasSubstr("3 mutations after that"));
-  EXPECT_THAT(verdict.text, HasSubstr("ap-south knows of no moment"));
+  api::Evidence ap = EvidenceOf(kAp);
+  ap.links.clear();
+  const RegionReport report = CheckOfUs(SurveyOf({EvidenceOf(kEu), ap}));
+  EXPECT_EQ(report.exit_code, 1);
+  EXPECT_EQ(report.json["state"], "silent");
+  EXPECT_THAT(report.text, HasSubstr("until 2027-01-15 08:00:00.123 UTC"));
+  EXPECT_THAT(report.text, HasSubstr("3 mutations after that"));
+  EXPECT_THAT(report.text, HasSubstr("ap-south knows of no moment"));
 }
 
-TEST(RegionCheckTest, OneThatReturnsIsNotSafeYet) {
-  json page = Gateway(0, 0);
-  page["region_state"] = {{"state", "returning"}, {"missing", 40}, {"waits_for", json::array()}};
-  const RegionVerdict verdict = CheckRegion("us-east", {{"us-east", {page}}});
-  EXPECT_FALSE(verdict.is_safe);
-  EXPECT_THAT(verdict.text, HasSubstr("lacks 40 mutations"));
+TEST(RegionCheckTest, ARegionThatRefusesIsNotCalledSilent) {
+  api::Survey survey;
+  survey.regions[kUs].refusal = "the token has expired";
+  const RegionReport report = CheckOfUs(survey);
+  EXPECT_EQ(report.exit_code, 2);
+  EXPECT_THAT(report.text, testing::Not(HasSubstr("does not answer")));
+}
+
+TEST(RegionCheckTest, AStatusPageOfThePreviousReleaseGivesWatermarks) {
+  const topology::Topology topology = ThreeRegions();
+  const auto page = nlohmann::json::parse(R"({"role": "gateway", "epoch": 1, "ready": true,
+      "outbound": [{"target": "eu-west", "alive": true, "complete_until_seconds_ago": 0.25}],
+      "lag": [{"origin": "eu-west", "complete_until_ms": 7}]})");
+  const api::Survey survey =
+      SurveyOf({EvidenceOfPreviousRelease(topology, topology.regions[0], page, 0)});
+  EXPECT_EQ(survey.DeliveredAgo(kUs, kEu), 250ms);
+  EXPECT_EQ(survey.RemainsIn(kUs, kEu).until_ms, 7U);
 }
 
 }  // namespace

@@ -95,6 +95,9 @@ std::map<std::string, RingMessage> CollectionExamples() {
 std::map<std::string, RingMessage> RegionExamples() {
   return {{"all_held", AllHeld{3000}},
           {"region_return", RegionReturn{false, 300}},
+          {"region_standing", RegionStanding{{false, 300}, true, 5, 7, {{2}}}},
+          {"majority_request", MajorityRequest{7, {{1}, {2}}, {}}},
+          {"read_complete_elsewhere", ReadCompleteElsewhere{{7, KeyOf("milk"), {{2}, {3}}, 2000}}},
           {"format_notice", FormatNotice{3, true}},
           {"format_call",
            FormatCall{7, {{1}, Role::kNode, 2}, {{2}, Role::kGateway, 3}, true, 3, 1, 2, {5}}},

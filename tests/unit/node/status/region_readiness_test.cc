@@ -14,15 +14,14 @@ using testing::HasSubstr;
 TEST(RegionReadinessTest, ARegionIsReadyOnceItHoldsWhatTheOthersHeld) {
   const topology::Ring ring(ThreeRegions(3), Node(1));
   RegionReadiness readiness;
-  EXPECT_THAT(readiness.Answer(ring, {}).message, HasSubstr("no gateway"));
+  EXPECT_THAT(readiness.Answer(At(0s), ring, 0).message, HasSubstr("no gateway"));
   readiness.OnReturn({false, 12});
-  EXPECT_THAT(readiness.Answer(ring, {}).message, HasSubstr("lacks 12 mutations"));
+  EXPECT_THAT(readiness.Answer(At(0s), ring, 0).message, HasSubstr("lacks 12 mutations"));
   readiness.OnReturn({true, 0});
-  EXPECT_EQ(readiness.Answer(ring, {}).status, Status::kOk);
+  EXPECT_EQ(readiness.Answer(At(0s), ring, 0).status, Status::kOk);
   readiness.OnReturn({false, 3});
-  EXPECT_EQ(readiness.Answer(ring, {}).status, Status::kOk) << "only its gateway is new";
-  const api::ClientAnswer lacking{Status::kUnavailable, {}, {}, "no quorum"};
-  EXPECT_EQ(readiness.Answer(ring, lacking).message, "no quorum");
+  EXPECT_EQ(readiness.Answer(At(0s), ring, 0).status, Status::kOk) << "only its gateway is new";
+  EXPECT_THAT(readiness.Answer(At(0s), ring, 1).message, HasSubstr("lack a quorum"));
 }
 
 TEST(RegionReadinessTest, ADrainedRegionSendsItsClientsAway) {
@@ -30,14 +29,16 @@ TEST(RegionReadinessTest, ADrainedRegionSendsItsClientsAway) {
   topology.regions[0].state = topology::RegionState::kDrained;
   RegionReadiness readiness;
   readiness.OnReturn({true, 0});
-  EXPECT_THAT(readiness.Answer(topology::Ring(topology, Node(1)), {}).message,
+  EXPECT_THAT(readiness.Answer(At(0s), topology::Ring(topology, Node(1)), 0).message,
               HasSubstr("drained"));
 }
 
 TEST(RegionReadinessTest, OneThatIsAloneNeedsNoWord) {
   topology::Topology topology = ThreeRegions(3);
   topology.regions.resize(1);
-  EXPECT_EQ(RegionReadiness().Answer(topology::Ring(topology, Node(1)), {}).status, Status::kOk);
+  topology.placements = {{kEverywhere, "everywhere", {{kUs, 3}}}};
+  EXPECT_EQ(RegionReadiness().Answer(At(0s), topology::Ring(topology, Node(1)), 0).status,
+            Status::kOk);
 }
 
 }  // namespace

@@ -1,0 +1,71 @@
+// The commands and health checks of a failover, on real processes.
+
+#include <gmock/gmock.h>
+
+#include "process/cluster.h"
+
+namespace meridian::process_tests {
+namespace {
+
+using testing::HasSubstr;
+
+void ExpectSaid(const Cluster::Ended& ended, int code, const std::string& words) {
+  EXPECT_EQ(ended.code, code) << ended.output;
+  EXPECT_THAT(ended.output, HasSubstr(words));
+}
+
+TEST(FailoverTest, TheLastRegionIsDrainedAndAStaleOneIsOpenedOnlyByForce) {
+  Cluster cluster({"us-east", "eu-west"}, 1);
+  ASSERT_TRUE(cluster.Up());
+  const auto answers = [&](const char* region, int status) {
+    return Eventually(
+        [&] { return cluster.Page(region, 1, "/ready/region?max_lag=2.5").status == status; });
+  };
+  ExpectSaid(cluster.Meridian({"region", "drain", "us-east"}), 0, "safe:");
+  ExpectSaid(cluster.Meridian({"region", "drain", "eu-west"}), 1, "--force");
+  EXPECT_TRUE(answers("eu-west", 200));
+  EXPECT_EQ(cluster.Page("us-east", 1, "/ready/node").status, 200);
+  EXPECT_EQ(cluster.Page("us-east", 1, "/ready/region?max_lag=soon").status, 400);
+  ExpectSaid(cluster.Meridian({"region", "undrain", "us-east"}), 0, "is decided");
+
+  for (const char* process : {"us-east-1", "us-east-gw-1", "eu-west-1", "eu-west-gw-1"}) {
+    ASSERT_EQ(cluster.Meridian({"dev", "kill", process}).code, 0);
+  }
+  for (const char* process : {"eu-west-1", "eu-west-gw-1"})
+    cluster.Meridian({"dev", "restart", process});
+  EXPECT_TRUE(Eventually([&] {
+    return cluster.Page("eu-west", 1, "/ready/region").body.find("undrain --force") !=
+           std::string::npos;
+  }));
+  ExpectSaid(cluster.Meridian({"region", "undrain", "eu-west", "--wait", "0"}), 1,
+             "us-east does not answer");
+  ExpectSaid(cluster.Meridian({"region", "undrain", "eu-west", "--force"}), 0, "stale");
+  EXPECT_TRUE(answers("eu-west", 200));
+  EXPECT_THAT(cluster.Page("eu-west", 1, "/ready/region").body, HasSubstr("isolated"));
+}
+
+TEST(FailoverTest, GlobalQuorumGoesAroundACutLinkAndPastALostRegion) {
+  Cluster cluster({"us-east", "eu-west", "ap-south"}, 1);
+  ASSERT_TRUE(cluster.Up({"--encrypted"}));
+  const auto put = [&](const char* value, const char* level) {
+    return cluster
+        .Meridian({"put", value, value, "-r", "us-east", "--level", level, "--timeout-ms", "20000"})
+        .code;
+  };
+  ASSERT_EQ(cluster.Meridian({"dev", "cut", "us-east", "eu-west"}).code, 0);
+  EXPECT_EQ(put("around", "each_quorum"), 0);
+  ExpectSaid(cluster.Meridian({"region", "check", "eu-west", "--wait", "30"}), 0,
+             "their rows agree");
+  ASSERT_EQ(cluster.Meridian({"dev", "heal", "us-east", "eu-west"}).code, 0);
+  for (const char* process : {"ap-south-1", "ap-south-gw-1"})
+    cluster.Meridian({"dev", "kill", process});
+  EXPECT_EQ(put("past", "global_quorum"), 0);
+  for (const char* process : {"us-east-1", "us-east-gw-1"})
+    cluster.Meridian({"dev", "kill", process});
+  ExpectSaid(cluster.Meridian({"get", "past", "-r", "eu-west"}), 0, "past");
+  EXPECT_EQ(
+      cluster.Meridian({"put", "alone", "v", "-r", "eu-west", "--level", "global_quorum"}).code, 5);
+}
+
+}  // namespace
+}  // namespace meridian::process_tests
