@@ -78,6 +78,7 @@ std::optional<std::vector<Audited>> BeginAll(const topology::Topology& topology,
                                              const AuditCommandOptions& options, int& exit_code) {
   std::vector<Audited> all;
   for (const topology::Region& region : topology.regions) {
+    if (topology.IsRemoved(region.id)) continue;
     for (const topology::Node& node : region.nodes) {
       if (IsWanted(options, region, node)) all.emplace_back().node = &node;
     }

@@ -309,6 +309,7 @@ View RepairView(const topology::Topology& topology) {
   std::map<std::pair<std::string, std::string>, PairState> pairs;
   bool lacks_ttl = false;
   for (const topology::Region& region : topology.regions) {
+    if (topology.IsRemoved(region.id)) continue;
     for (const topology::Gateway& gateway : region.gateways) {
       const auto status = StatusOf(gateway.http);
       if (!status) {
