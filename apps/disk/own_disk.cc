@@ -80,21 +80,32 @@ Result<Done> OwnDisk::RequireOwnUntouched() const {
   const auto untouched = io::RocksdbStorage::OpenReadOnly(directory_.path(), {Column::kMeta});
   if (!untouched) return Done{};
   const Result<Done> own = local::RequireOwnDisk(**untouched, setup_.owner);
-  if (own || own.error().code != ErrorCode::kInvalidArgument) return Done{};
-  return Refusal(own);
+  if (own || own.error().code == ErrorCode::kIo) return Done{};
+  return own.error().code == ErrorCode::kInvalidArgument ? Refusal(own) : own;
 }
 
 Result<Done> OwnDisk::Examine() {
   const auto lock = directory_.Lock();
-  if (!lock) return RequireOwnUntouched();
+  if (!lock) {
+    Result<Done> own = RequireOwnUntouched();
+    if (!own && own.error().code == ErrorCode::kInvalidArgument) return own;
+    return Done{};
+  }
   if (auto installed = directory_.Install(); !installed) return installed;
   io::StoreInspection found = io::InspectStore(directory_);
   if (found.damage.empty()) {
     Result<Done> own = RequireOwnUntouched();
-    // A store without an owner looks like one of format 1, but that never has the copy. The owner
-    // of any other is judged again before a salvage.
-    if (!own && !io::FileExists(directory_.OwnerPath())) return own;
-    found.damage = own ? io::DamageOfFamilies(directory_) : "its owner is missing";
+    if (own) {
+      found.damage = io::DamageOfFamilies(directory_);
+    } else if (own.error().code != ErrorCode::kInvalidArgument) {
+      found.damage = "its owner: " + own.error().message;
+    } else if (io::FileExists(directory_.OwnerPath())) {
+      // A store without an owner looks like one of format 1, but that never has the copy. Another
+      // node's store is refused before a salvage.
+      found.damage = "its owner is missing";
+    } else {
+      return own;
+    }
   }
   if (found.damage.empty() && io::FileExists(directory_.NotePath())) {
     const std::vector<std::string> note = io::LastLines(directory_.NotePath(), 1);
@@ -122,7 +133,7 @@ Result<Done> OwnDisk::OpenStore() {
     return opened.failure();
   }
   storage_ = std::move(*opened);
-  const Result<Done> own = local::RequireOwnDisk(*storage_, setup_.owner);
+  Result<Done> own = local::RequireOwnDisk(*storage_, setup_.owner);
   if (own) {
     CopyIdentity(*storage_);
     return own;
@@ -130,9 +141,7 @@ Result<Done> OwnDisk::OpenStore() {
   storage_.reset();
   open_disk = nullptr;
   if (own.error().code == ErrorCode::kInvalidArgument) return Refusal(own);
-  if (own.error().code == ErrorCode::kIo) return own;
-  return Fail(ErrorCode::kCorrupt, "data directory " + directory_.path() +
-                                       " is damaged (its owner: " + own.error().message + ')');
+  return own;
 }
 
 local::DiskIdentity OwnDisk::IdentityOf(const io::DamagedStore& store) const {
