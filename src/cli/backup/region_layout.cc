@@ -49,6 +49,11 @@ Result<topology::Topology> GiveLayout(api::RestoredLayout layout, RegionId regio
     auto told = AskRegion(restored);
     if (told && (!layout.is_in_force || told->topology.epoch >= given.epoch))
       return std::move(told->everybody);
+    if (!told && !topology::Topology::Serves(restored)) {
+      return Fail(
+          ErrorCode::kInvalidArgument,
+          restored.name + " is leaving; restore its backup into another region with --region");
+    }
     if (auto handed = copies.HandLayout(layout); !handed) return handed.failure();
     return Fail(ErrorCode::kIo, restored.name + " does not take up epoch " +
                                     std::to_string(given.epoch.value) + "; see `meridian status`");
