@@ -2,6 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include <nlohmann/json.hpp>
+
 #include "api/backup.h"
 #include "base/fail_stop.h"
 #include "base/hash.h"
@@ -78,6 +80,22 @@ TEST_F(BackupTest, ANewerBackupOverAnOlderOneTakesAwayWhatWasDeletedBetween) {
   Wipe();
   for (const Bytes& backup : {older, newer, older}) Restore(backup);
   EXPECT_EQ(s.Get(kWest, "deleted").status, Status::kNotFound);
+}
+
+TEST_F(BackupTest, ANodeThatHasDrawnASavedIncarnationAgainRefusesTheBackupUntilItRestarts) {
+  s.Put(kWest, "kept", "old");
+  api::BackupPage page = Decode<api::BackupPage>(Save()).value();
+  s.Crash(Scenario::Gateway(2));
+  Wipe();
+  const auto incarnation = nlohmann::json::parse(s.Status(kWest)).at("incarnation");
+  page.seen.Add({Actor::Of(kWest.region, {kWest.number}, incarnation.get<std::uint32_t>()), 1});
+  const Bytes bytes = Encode(page);
+  const api::RestoreBackup restore{HashOf(bytes), 0, bytes, true};
+  EXPECT_THAT(s.Ask(kWest, restore).message, testing::HasSubstr("restart it"));
+  s.Crash(kWest);
+  s.Restart(kWest);
+  s.RunFor(seconds(5));
+  EXPECT_EQ(s.Ask(kWest, restore).status, Status::kOk);
 }
 
 // A partition of several pages.
