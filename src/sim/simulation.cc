@@ -169,8 +169,7 @@ class Run {
         upgrade_(cluster_, cluster_options_.origin, Random(HashOf("upgrade", seed))),
         verdicts_(cluster_, workload_.history(), dots_, violations_,
                   Random(HashOf("verdicts", seed))) {
-    workload_.WatchPuts(
-        [this](const Op& put) { CheckMajority(cluster_, dots_, put, violations_); });
+    workload_.WatchAcks([this](const Op& op) { CheckAck(op); });
     cluster_.network().SetRate(link_rate_);
     const bool clocks_agree = fault_options_.clock_steps.every == Duration{} && !absence_.is_on();
     if (Sweeps(seed, options.plant) && clocks_agree) type_workload_.GiveEnds();
@@ -219,6 +218,11 @@ class Run {
   bool ClocksStayTogether() const {
     const bool adds_clocks = member_changes_.is_on() || region_changes_.is_on();
     return fault_options_.clock_steps.every == Duration{} && !(absence_.is_on() && adds_clocks);
+  }
+
+  void CheckAck(const Op& op) {
+    if (op.kind == OpKind::kPut) CheckMajority(cluster_, dots_, op, violations_);
+    if (!op.writes()) CheckGlobalRead(cluster_, dots_, workload_.history(), op, violations_);
   }
 
   void Look() {

@@ -241,9 +241,9 @@ void Workload::OnAnswer(const Try& attempt, const api::ClientAnswer& answer) {
     return Finish(attempt);
   }
   op.fate = Fate::kAcked;
-  if (on_put_ && op.kind == OpKind::kPut) on_put_(op);
   op.values = answer.values;
   op.context = answer.context;
+  if (on_ack_) on_ack_(op);
   if (!op.context.empty()) {
     clients_[attempt.client].last_token[op.key] = op.id;
     tokens_[op.key].push_back(op.id);

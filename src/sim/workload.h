@@ -40,8 +40,8 @@ class Workload {
   // No new operations; those that run come to their end.
   // Nodes may disagree for a moment on who is a primary: any request may be forwarded.
   void ExpectRepeats() { repeats_ = true; }
-  // Is called at the instant at which a client is told that its put is done.
-  void WatchPuts(std::function<void(const Op&)> watcher) { on_put_ = std::move(watcher); }
+  // Is called at the instant at which a client is told that its operation is done.
+  void WatchAcks(std::function<void(const Op&)> watcher) { on_ack_ = std::move(watcher); }
   void Stop() { stopped_ = true; }
   bool idle() const { return busy_ == 0; }
 
@@ -85,7 +85,7 @@ class Workload {
   std::vector<Client> clients_;
   std::vector<std::size_t> tries_;                      // by op: the number of the try that counts
   std::map<KeyName, std::vector<std::size_t>> tokens_;  // ops whose answers carried one
-  std::function<void(const Op&)> on_put_;
+  std::function<void(const Op&)> on_ack_;
   std::size_t busy_ = 0;
   bool stopped_ = false;
   bool repeats_ = false;

@@ -187,7 +187,7 @@ TEST(PlantedBugsTest, AGlobalWriteThatOnlyOneRegionHoldsIsFound) {
 }
 
 TEST(PlantedBugsTest, AGlobalReadThatMissesAGlobalWriteIsFound) {
-  ExpectFound(Plant::kHideRemoteRows, "stale: ");
+  ExpectFound(Plant::kHideRemoteRows, "unseen: ", 35);
 }
 
 TEST(PlantedBugsTest, AStaleRegionThatIsCalledSafeIsFound) {

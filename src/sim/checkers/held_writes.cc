@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/fail_stop.h"
+#include "crdt/context_token.h"
 
 namespace meridian::sim {
 namespace {
@@ -54,8 +55,32 @@ void CheckMajority(const SimCluster& cluster, const DotChecker& dots, const Op& 
   std::size_t regions = ring.topology().FindPlacement(placement)->replicas.size();
   if (ring.topology().epoch != Epoch{1} && regions > 1) --regions;
   if (static_cast<std::size_t>(holders) >= regions / 2 + 1) return;
-  violations.Add("minority: " + ToString(put) + " was acknowledged when " +
-                 std::to_string(holders) + " regions held it");
+  violations.Add("minority: " + ToString(put) + " when only " + std::to_string(holders) +
+                 " regions held it");
+}
+
+// A put that was deleted may have been collected, and its context with it.
+void CheckGlobalRead(const SimCluster& cluster, const DotChecker& dots, const History& history,
+                     const Op& get, Violations& violations) {
+  if (!get.global || !cluster.disks_lost().empty()) return;
+  const topology::Namespace& space = *cluster.topology().FindNamespace(get.key.first);
+  const crdt::RowKey key{space.placement, space.id, get.key.second, {}};
+  crdt::Context seen;
+  if (!get.context.empty())
+    seen = OrStop(crdt::OpenToken(get.context, key, cluster.signer())).context;
+  for (const Op& put : history) {
+    if (!put.global || !put.writes() || put.key != get.key) continue;
+    if (put.fate != Fate::kAcked || put.ended >= get.invoked) continue;
+    const auto may_cover = [&](const Op& op) {
+      if (op.kind != OpKind::kDelete || op.key != get.key || !op.may_be_done()) return false;
+      if (op.token_from) return op.invoked >= put.invoked;
+      return op.fate != Fate::kAcked || op.ended >= put.invoked;
+    };
+    if (std::ranges::any_of(history, may_cover)) continue;
+    const auto is_seen = [&](const crdt::Dot& dot) { return seen.Covers(dot); };
+    if (std::ranges::any_of(dots.NamesOf(put.value), is_seen)) continue;
+    return violations.Add("unseen: " + ToString(get) + " knew nothing of " + ToString(put));
+  }
 }
 
 }  // namespace meridian::sim

@@ -1,6 +1,7 @@
 // Whether a region really holds a client's put, and whether a global quorum of regions does.
 //
 //     minority  a put at global_quorum was acknowledged before a majority of the regions held it
+//     unseen    the context of a get at global_quorum does not cover such a put that ended before
 
 #pragma once
 
@@ -21,5 +22,9 @@ bool LacksPut(const SimCluster& cluster, const DotChecker& dots, RegionId region
 // At the instant at which the put is acknowledged.
 void CheckMajority(const SimCluster& cluster, const DotChecker& dots, const Op& put,
                    Violations& violations);
+
+// At the instant at which the get is answered.
+void CheckGlobalRead(const SimCluster& cluster, const DotChecker& dots, const History& history,
+                     const Op& get, Violations& violations);
 
 }  // namespace meridian::sim
