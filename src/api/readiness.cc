@@ -10,6 +10,9 @@ namespace meridian::api {
 namespace {
 
 constexpr std::size_t kPercentWithoutQuorumMax = 5;
+// Regions that fall behind together must not yield to each other. A stall shows as lag only after
+// three seconds, and the other region's report may be more than a second old by then.
+constexpr std::uint64_t kBetterByMs = 4500;
 
 std::string SecondsText(std::uint64_t ms) {
   return std::to_string(ms / 1000) + '.' + std::to_string(1000 + ms % 1000).substr(1);
@@ -57,7 +60,8 @@ ClientAnswer JudgeReadiness(const topology::Ring& ring, const ReadinessEvidence&
   if (reason.empty()) reason = ReasonOfReturn(ring, evidence);
   const std::uint64_t lag_ms = evidence.lag_ms.value_or(0);
   const bool has_better = max_lag_ms && evidence.least_lag_elsewhere_ms &&
-                          *evidence.least_lag_elsewhere_ms <= *max_lag_ms;
+                          *evidence.least_lag_elsewhere_ms <= *max_lag_ms && lag_ms > kBetterByMs &&
+                          *evidence.least_lag_elsewhere_ms < lag_ms - kBetterByMs;
   if (reason.empty() && has_better && lag_ms > *max_lag_ms) {
     reason = "this region is " + SecondsText(lag_ms) + " s behind, and another is within max_lag";
   }

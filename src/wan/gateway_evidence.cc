@@ -7,6 +7,9 @@
 namespace meridian::wan {
 namespace {
 
+// By then the other regions have told whether they still reach a silent one.
+constexpr Duration kSilenceIsSharedAfter = std::chrono::seconds(5);
+
 // An age that is rounded down would claim too much.
 std::uint64_t MillisecondsAtMost(Duration duration) {
   const auto rounded = std::chrono::ceil<std::chrono::milliseconds>(std::max(duration, Duration{}));
@@ -36,12 +39,15 @@ void AddDotsAndWatermarks(Moment now, const ReplicaProgress& replicas, const Rem
 }
 
 std::optional<std::uint64_t> LagBehindPeers(Moment now, const topology::Ring& ring,
-                                            const RemoteRegions& remotes) {
+                                            const RemoteRegions& remotes, const Relay& relay) {
   std::optional<std::uint64_t> longest;
   for (const RegionId peer : api::PeersOf(ring.topology(), ring.self().region)) {
     const auto remote = remotes.find(peer);
-    if (remote == remotes.end() || !remote->second.Alive(now)) continue;
-    longest = std::max(longest.value_or(0), MillisecondsAtMost(remote->second.lag().Now(now).age));
+    if (remote == remotes.end()) continue;
+    const Duration age = remote->second.lag().Now(now).age;
+    const bool runs = remote->second.Alive(now) ||
+                      (age > kSilenceIsSharedAfter && relay.IsReachedByOthers(now, peer));
+    if (runs) longest = std::max(longest.value_or(0), MillisecondsAtMost(age));
   }
   return longest;
 }

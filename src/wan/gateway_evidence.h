@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "api/evidence.h"
+#include "wan/relay.h"
 #include "wan/remote_region.h"
 #include "wan/replica_progress.h"
 
@@ -18,8 +19,9 @@ using RemoteRegions = std::map<RegionId, RemoteRegion>;
 void AddDotsAndWatermarks(Moment now, const ReplicaProgress& replicas, const RemoteRegions& remotes,
                           api::Evidence& evidence);
 
-// The longest lag behind a peer region that is heard, in milliseconds. Nothing if none is heard.
+// The longest lag behind a peer region that is heard, here or by a third region, in milliseconds.
+// Nothing if this region is isolated.
 std::optional<std::uint64_t> LagBehindPeers(Moment now, const topology::Ring& ring,
-                                            const RemoteRegions& remotes);
+                                            const RemoteRegions& remotes, const Relay& relay);
 
 }  // namespace meridian::wan

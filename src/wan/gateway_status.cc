@@ -42,7 +42,7 @@ bool GatewayNode::InvitesClients(Moment now) const {
 // To the other regions, and to this region's nodes.
 void GatewayNode::TellStanding(Moment now) {
   if (ring_.format() < kNewestFormat || !view_.ready()) return;
-  const std::optional<std::uint64_t> lag_ms = LagBehindPeers(now, ring_, remotes_);
+  const std::optional<std::uint64_t> lag_ms = LagBehindPeers(now, ring_, remotes_, relay_);
   local::RegionStanding standing{life_.returned(), lag_ms.has_value(), lag_ms.value_or(0)};
   reports_.AddTo(now, standing);
   const Bytes body = local::Pack(standing);
@@ -51,7 +51,7 @@ void GatewayNode::TellStanding(Moment now) {
   RegionReport report = PlacementsReport(ring_);
   report.invites_clients = InvitesClients(now);
   report.misses_a_node = view_.MissesANode() && PartitionsWithoutQuorum(now) == 0;
-  report.lag_ms = standing.lag_ms;
+  report.lag_ms = lag_ms.value_or(UINT64_MAX);  // An isolated region is never the better one.
   for (auto& [id, remote] : remotes_) remote.AskAll(report);
 }
 
@@ -151,7 +151,7 @@ std::string GatewayNode::StatusJson(Moment now) const {
   json["region_state"] = StateJson(ring_.topology(), life_.figures(), stored_.PerSecond());
   json["region_state"]["bytes_stored"] = writer_.bytes_stored() + cuts_.page_bytes();
   if (!api::PeersOf(ring_.topology(), ring_.self().region).empty()) {
-    json["region_state"]["isolated"] = !LagBehindPeers(now, ring_, remotes_);
+    json["region_state"]["isolated"] = !LagBehindPeers(now, ring_, remotes_, relay_);
   }
   json["format"] = {{"in_force", ring_.format()},
                     {"known", formats_.known()},

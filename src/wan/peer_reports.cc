@@ -7,6 +7,14 @@ namespace {
 
 constexpr Duration kReportLastsFor = std::chrono::seconds(3);
 
+// Only such a region can take this one's clients. Sole copies have no better region in any case.
+bool HoldsAllShared(const topology::Ring& ring, const RegionReport& report) {
+  return std::ranges::all_of(ring.topology().placements, [&](const topology::Placement& one) {
+    const bool is_shared = one.replicas.size() > 1 && one.replicas.contains(ring.self().region);
+    return !is_shared || std::ranges::count(report.complete, one.id) != 0;
+  });
+}
+
 }  // namespace
 
 void PeerReports::OnReport(Moment now, RegionId from, const RegionReport& report) {
@@ -35,7 +43,7 @@ void PeerReports::AddTo(Moment now, local::RegionStanding& standing) const {
   for (const auto& [region, told] : told_) {
     if (now.monotonic - told.at > kReportLastsFor) continue;
     if (told.report.misses_a_node) standing.missing_a_node.push_back(region);
-    if (!told.report.invites_clients) continue;
+    if (!told.report.invites_clients || !HoldsAllShared(ring_, told.report)) continue;
     standing.least_lag_elsewhere_ms =
         std::min(standing.least_lag_elsewhere_ms.value_or(UINT64_MAX), told.report.lag_ms);
   }

@@ -101,6 +101,14 @@ bool Relay::IsDown(Moment now, ProcessId id, const Peer& peer) const {
          (peer.state && !peer.state->hears_receiver) || !DirectRoomTo(id);
 }
 
+bool Relay::IsReachedByOthers(Moment now, RegionId region) const {
+  return std::ranges::any_of(peers_, [&](const auto& entry) {
+    const auto& [id, peer] = entry;
+    return id.region != region && peer.state && now.monotonic - peer.heard_at < kLinkIsDownAfter &&
+           std::ranges::count(peer.state->reaches, region, &ProcessId::region) != 0;
+  });
+}
+
 bool Relay::CanCarry(Moment now, ProcessId via, ProcessId to) const {
   const auto found = peers_.find(via);
   if (found == peers_.end() || via.region == to.region) return false;

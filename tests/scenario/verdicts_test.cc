@@ -151,6 +151,35 @@ TEST_F(VerdictsTest, ALaggingRegionYieldsOnlyToABetterOne) {
   }
 }
 
+TEST_F(VerdictsTest, ARegionLagsBehindOneThatRunsAndMayNotBeRelayed) {
+  topology::Topology next = s_.topology();
+  next.epoch = {2};
+  next.placements[1].restricted = true;  // It is held by r1 and r2.
+  ASSERT_EQ(s_.Apply(Scenario::Node(1, 1), next).status, Status::kOk);
+  s_.RunFor(seconds(20));
+  s_.CutRegions(1, 2);
+  s_.RunFor(seconds(15));
+  for (const std::uint16_t region : {std::uint16_t{1}, std::uint16_t{2}}) {
+    // The third region lacks the placement, so it is no better place for these clients.
+    EXPECT_THAT(s_.Ask(Scenario::Node(region, 1), api::GetRegionReadinessWithin{3000}).values,
+                Contains(testing::ContainsRegex(R"("lag_seconds":1[0-9]\.)")));
+  }
+}
+
+TEST_F(VerdictsTest, TheSurvivorsOfARegionDoNotYieldToEachOther) {
+  Load(1);
+  s_.RunFor(seconds(2));
+  Switch(3, false);
+  for (int look = 0; look < 100; ++look) {
+    s_.RunFor(milliseconds(100));
+    for (const std::uint16_t region : {std::uint16_t{1}, std::uint16_t{2}}) {
+      ASSERT_EQ(s_.Ask(Scenario::Node(region, 1), api::GetRegionReadinessWithin{2000}).status,
+                Status::kOk)
+          << look;
+    }
+  }
+}
+
 TEST_F(VerdictsTest, ARegionIsFitToStopOnlyOnceItsClientsHaveLeft) {
   Load(1);
   EXPECT_EQ(SafetyOf(Question::kFitToStop, 3), Safety::kSafe);

@@ -32,6 +32,8 @@ TEST(ReadinessTest, LagCountsOnlyIfAskedAndAnotherRegionIsWithinTheLimit) {
   EXPECT_EQ(JudgeReadiness(ring, behind, 2999).status, Status::kOk);
   EXPECT_EQ(JudgeReadiness(ring, behind, 3000).status, Status::kUnavailable);
   EXPECT_EQ(JudgeReadiness(ring, behind, 9050).status, Status::kOk);
+  const ReadinessEvidence together{8, 0, true, 0, false, 3400, 2500};
+  EXPECT_EQ(JudgeReadiness(ring, together, 3000).status, Status::kOk) << "Its report is older.";
 }
 
 }  // namespace
