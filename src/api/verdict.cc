@@ -21,6 +21,15 @@ void Object(Verdict& verdict, Safety safety, Outlook outlook, std::string reason
     verdict.reasons.push_back(std::move(reason));
 }
 
+// Nodes take seconds to notice a dead peer, so a survey of nodes counts who answered.
+bool AreTooManySilent(const topology::Topology& topology, RegionId region, std::size_t answered) {
+  const std::size_t silent = topology.FindRegion(region)->nodes.size() - answered;
+  return std::ranges::any_of(topology.placements, [&](const topology::Placement& placement) {
+    const auto copies = placement.replicas.find(region);
+    return copies != placement.replicas.end() && 2 * silent >= copies->second;
+  });
+}
+
 }  // namespace
 
 const char* NameOf(Safety safety) {
@@ -158,6 +167,10 @@ void Inquiry::JudgeComparison(RegionId with, Verdict& verdict) const {
   } else if (!result.refusal.empty()) {
     Object(verdict, Safety::kUnknown, Outlook::kFinal,
            "You are not allowed to compare its rows: " + result.refusal + ".");
+  } else if (!result.is_complete &&
+             !(survey_.Hears(region_, with) && survey_.Hears(with, region_))) {
+    Object(verdict, Safety::kUnknown, Outlook::kMayImprove,
+           "Its rows cannot be compared with those of " + NameOf(with) + ": their link is down.");
   } else if (!result.is_complete) {
     Object(verdict, Safety::kUnknown, Outlook::kFinal,
            "Its rows could not be compared with those of " + NameOf(with) + ".");
@@ -174,7 +187,7 @@ void Inquiry::JudgeForClients(Verdict& verdict) const {
   if (own == nullptr) return;
   const bool is_away = topology_.IsAway(region_);
   if (own->state != "ready" || is_away) {
-    const bool passes = own->state == "returning";
+    const bool passes = own->state == "returning" || own->state == "joining";
     Object(verdict, Safety::kUnsafe, passes ? Outlook::kMayImprove : Outlook::kFinal,
            name + " is " + (is_away ? "away" : own->state) + ".");
   } else if (!topology::Topology::Serves(*topology_.FindRegion(region_))) {
@@ -183,6 +196,10 @@ void Inquiry::JudgeForClients(Verdict& verdict) const {
   if (!own->has_quorums) {
     Object(verdict, Safety::kUnsafe, Outlook::kMayImprove,
            "Some partitions of " + name + " lack a quorum of their replicas.");
+  } else if (!own->is_of_gateway &&
+             AreTooManySilent(topology_, region_, survey_.regions.at(region_).told.size())) {
+    Object(verdict, Safety::kUnknown, Outlook::kMayImprove,
+           "So many nodes of " + name + " do not answer that partitions may lack a quorum.");
   }
   const std::vector<RegionId> peers = PeersOf(topology_, region_);
   for (const RegionId peer : peers) {

@@ -81,7 +81,9 @@ int ChangeRegion(
   if (!known) return kExitUsage;
   const auto told = AskDecidingRegion(*known);
   if (!told) {
-    return Complain("no node answers of the region where changes are decided"), kExitUnavailable;
+    Complain(
+        "no node answers of the region where changes are decided, or it refuses these credentials");
+    return kExitUnavailable;
   }
   const topology::Region* region = NamedOrComplain(told->topology, name);
   if (region == nullptr) return kExitUsage;
@@ -129,7 +131,7 @@ int Drain(const CommonOptions& common, const RegionOrderOptions& options) {
   const int set = ChangeRegion(common, options.region,
                                [&](const auto& present) { return WithDrained(present, options); });
   if (set != kExitOk) return set;
-  std::printf("/ready/region of %s says no now; waiting until the others hold all that it has\n",
+  std::printf("waiting until %s has heard of it, and the others hold all that it has\n",
               options.region.c_str());
   std::fflush(stdout);
   const auto topology = TopologyOrComplain(common);
@@ -242,7 +244,7 @@ void AddRegionOrders(CLI::App& region, const CommonOptions& common, int& exit_co
   check->add_option("--wait", checked->wait_s, "How long it may take to catch up, in seconds");
   const auto [drain, drained] =
       add("drain", "Send its clients elsewhere, and wait until nothing is left to ship",
-          "/ready/region answers 503 there from then on; requests are still served.\n"
+          "/ready/region answers 503 there once it hears of it; requests are still served.\n"
           "Example:\n  meridian region drain us-east",
           Drain);
   drain->add_option("--timeout", drained->timeout_s, "How long to wait, in seconds");

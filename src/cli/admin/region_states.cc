@@ -19,6 +19,7 @@ std::string RegionLook::State() const {
   if (!told_.is_object()) return "silent";
   const std::string state = told_.value("state", "ready");
   if (state == "ready" && told_.value("isolated", false)) return "isolated";
+  if (state == "ready" && state_ == RegionState::kDrained) return "drained";
   const bool waits = !told_.value("waits_for", json::array()).empty();
   const bool gives = state == "leaving" || state == "rescuing";
   return gives && !waits && Number("missing") == 0 && told_.contains("mutations") ? "left" : state;
@@ -26,7 +27,7 @@ std::string RegionLook::State() const {
 
 bool RegionLook::IsSettled() const {
   const std::string state = State();
-  return state == "ready" || state == "removed" || state == "left";
+  return state == "ready" || state == "drained" || state == "removed" || state == "left";
 }
 
 std::vector<std::string> RegionLook::Cells(const std::string& name) const {
@@ -65,6 +66,11 @@ json RegionLook::ToJson() const {
 RegionLook LookAtRegion(const topology::Region& region) {
   json told;
   if (region.state == RegionState::kRemoved) return {region.state, told};
+  const auto is_ready = [](const topology::Node& node) {
+    const auto status = StatusOf(node.http);
+    return status && status->value("ready", false);
+  };
+  if (region.gateways.empty() && std::ranges::any_of(region.nodes, is_ready)) told = json::object();
   for (const topology::Gateway& gateway : region.gateways) {
     const auto status = StatusOf(gateway.http);
     if (!status || !status->contains("region_state")) continue;

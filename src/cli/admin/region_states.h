@@ -22,7 +22,7 @@ class RegionLook {
       : state_(state), told_(std::move(told)) {}
 
   // "ready", "isolated", "returning", "away", "joining", "leaving", "rescuing", "left" (the others
-  // hold all it has), "removed", "silent".
+  // hold all it has), "drained", "removed", "silent".
   std::string State() const;
   // Whether nothing is under way in it.
   bool IsSettled() const;
@@ -41,7 +41,7 @@ class RegionLook {
   nlohmann::json told_;
 };
 
-// Asks its gateways.
+// Asks its gateways, or its nodes if it has none.
 RegionLook LookAtRegion(const topology::Region& region);
 
 }  // namespace meridian::cli

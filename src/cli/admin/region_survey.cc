@@ -75,7 +75,10 @@ api::RegionSurvey AskAllOf(const topology::Topology& topology, const topology::R
 
 api::RegionSurvey SurveyRegion(const topology::Topology& topology, const topology::Region& region) {
   std::vector<topology::Address> addresses;
-  for (const topology::Gateway& gateway : region.gateways) addresses.push_back(gateway.http);
+  // A region that shares nothing has no dots to show, and its nodes speak for themselves.
+  if (!api::PeersOf(topology, region.id).empty()) {
+    for (const topology::Gateway& gateway : region.gateways) addresses.push_back(gateway.http);
+  }
   api::RegionSurvey survey = AskAllOf(topology, region, addresses);
   if (!survey.told.empty() || !survey.refusal.empty()) return survey;
   addresses.clear();
@@ -144,6 +147,17 @@ void RunInquiry(api::Inquiry& inquiry, Duration comparison_timeout) {
     }
     has_just_surveyed = step.kind == Kind::kSurvey;
   }
+}
+
+api::Verdict JudgeWithoutComparison(api::Inquiry inquiry) {
+  const Instant began = io::Now().monotonic;
+  inquiry.Add(SurveyAll(inquiry.topology(), began));
+  while (inquiry.Next().kind == api::Inquiry::Step::Kind::kSurvey) {
+    io::SleepFor(kBetweenSurveys);
+    inquiry.Add(SurveyAll(inquiry.topology(), began));
+  }
+  const api::Verdict verdict = inquiry.Judge();
+  return verdict.uncompared ? api::Verdict{} : verdict;
 }
 
 }  // namespace meridian::cli

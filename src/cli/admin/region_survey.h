@@ -12,4 +12,7 @@ namespace meridian::cli {
 // up.
 void RunInquiry(api::Inquiry& inquiry, Duration comparison_timeout = std::chrono::hours(1));
 
+// Runs only the surveys. The verdict is safe if nothing but the comparison is missing.
+api::Verdict JudgeWithoutComparison(api::Inquiry inquiry);
+
 }  // namespace meridian::cli

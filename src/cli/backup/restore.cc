@@ -9,6 +9,7 @@
 #include "api/restore_plan.h"
 #include "base/fail_stop.h"
 #include "base/hash.h"
+#include "cli/admin/region_survey.h"
 #include "cli/backup/key_restore.h"
 #include "cli/backup/partition_walk.h"
 #include "cli/backup/region_copies.h"
@@ -20,6 +21,8 @@
 
 namespace meridian::cli {
 namespace {
+
+constexpr Duration kCatchUpPatience = std::chrono::seconds(8);
 
 struct OpenBackup {
   BackupFolder folder;
@@ -225,6 +228,7 @@ int RestoreRegion(const CommonOptions& common, const RestoreOptions& options, Op
   return RestoreByWrites(common, options, backup, *plan, *target);
 }
 
+// The backup is compared with one region's values, so a write that the region lacks is not undone.
 int RestoreNamespace(const CommonOptions& common, const RestoreOptions& options,
                      const OpenBackup& backup) {
   const auto target = TopologyOrComplain(common);
@@ -232,7 +236,17 @@ int RestoreNamespace(const CommonOptions& common, const RestoreOptions& options,
   const auto plan = PlanNamespaceRestore(backup.saved, *target, options.space, options.region);
   if (!plan) return BackupFailed(plan.error());
   ShowMatchesById(backup, *plan);
-  return RestoreByWrites(common, options, backup, *plan, *target);
+  const bool is_shared = target->FindPlacement(plan->matches[0].target.placement)->replicas.size() > 1;
+  const api::Verdict verdict =
+      is_shared ? JudgeWithoutComparison({api::Question::kFitForClients, *target, plan->region, kCatchUpPatience})
+                : api::Verdict{};
+  const int code = RestoreByWrites(common, options, backup, *plan, *target);
+  if (code != kExitOk || verdict.safety == api::Safety::kSafe) return code;
+  std::string warning = "writes that " + target->FindRegion(plan->region)->name +
+                        " has not received are not undone; repeat this when `meridian region check` is safe.";
+  for (const std::string& reason : verdict.reasons) warning += ' ' + reason;
+  Complain(warning);
+  return verdict.safety == api::Safety::kUnsafe ? kExitNo : kExitOk;
 }
 
 }  // namespace

@@ -120,7 +120,7 @@ TEST(CommandTest, WhatThisReleaseDoesNotKnowIsRefused) {
     EXPECT_EQ(DecodeCommand(command).error().code, ErrorCode::kUnsupportedVersion);
   }
   Get get{{"default", "key"}};
-  get.options.level = static_cast<Level>(4);
+  get.options.level = static_cast<Level>(5);
   EXPECT_EQ(DecodeCommand(EncodeCommand(get)).error().code, ErrorCode::kCorrupt);
 }
 

@@ -84,6 +84,26 @@ TEST_F(InquiryTest, ThePreviousReleaseIsJudgedByItsWatermarks) {
   EXPECT_EQ(inquiry_.Next().kind, Inquiry::Step::Kind::kCompare);
 }
 
+TEST_F(InquiryTest, NoComparisonIsBegunOverALinkThatIsDown) {
+  Evidence deaf = EvidenceOf(kAp);
+  for (LinkEvidence& link : deaf.links) link.is_heard = false;
+  See(deaf, {}, 9s);
+  EXPECT_THAT(inquiry_.Judge().reasons, Contains(HasSubstr("their link is down")));
+  EXPECT_EQ(inquiry_.Next().kind, Inquiry::Step::Kind::kDone);
+}
+
+TEST(InquiryOfOneRegionTest, ANodeThatHasNotNoticedItsDeadPeersIsNotBelieved) {
+  topology::Topology topology = ThreeRegions(3);
+  topology.regions.resize(1);
+  topology.placements = {{kEverywhere, "everywhere", {{kUs, 3}}}};
+  const Evidence node{kUs, {1}, false, "ready", true};
+  Inquiry inquiry(Question::kFitForClients, topology, kUs, 8s);
+  inquiry.Add(SurveyOf({node}));
+  EXPECT_EQ(inquiry.Judge().safety, Safety::kUnknown);
+  inquiry.Add(SurveyOf({node, node}));
+  EXPECT_EQ(inquiry.Judge().safety, Safety::kSafe);
+}
+
 TEST(InquiryToStopTest, ASoleCopyIsNeverSafe) {
   Inquiry inquiry(Question::kFitToStop, ThreeRegions(), kEu, 8s);
   for (const Duration at : {1s, 3s})
