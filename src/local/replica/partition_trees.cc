@@ -325,14 +325,6 @@ void PartitionTrees::ForgetOldErasures(std::uint64_t now_ms) {
   for (const Place& place : places_) place.state->erasures.Forget(now_ms);
 }
 
-void PartitionTrees::Watch(
-    std::function<void(crdt::PartitionKey, std::size_t, ByteView, std::uint64_t)> watcher) {
-  WatchSums([watcher = std::move(watcher)](crdt::PartitionKey key, std::size_t leaf,
-                                           ByteView storage_key, crdt::Sums change) {
-    watcher(key, leaf, storage_key, change.lasting);
-  });
-}
-
 void PartitionTrees::Mark(crdt::PartitionKey key, std::size_t leaf) {
   State& state = At(key);
   if (state.marked.test(leaf)) return;

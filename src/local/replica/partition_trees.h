@@ -73,8 +73,6 @@ class PartitionTrees final : public LogFollower {
   using SumsWatcher =
       std::function<void(crdt::PartitionKey, std::size_t leaf, ByteView storage_key, crdt::Sums)>;
   void WatchSums(SumsWatcher watcher) { watchers_.push_back(std::move(watcher)); }
-  // The same for the tree of lasting versions alone.
-  void Watch(std::function<void(crdt::PartitionKey, std::size_t, ByteView, std::uint64_t)> watcher);
 
   // Whether format 3 is in force, and the versions with a TTL of all partitions have been counted.
   bool CoversTtl() const { return MayCoverTtl() && uncounted_.empty(); }

@@ -248,6 +248,7 @@ TEST_F(RemoteRegionTest, WhatIsReadForARegionThatIsFilledForTheFirstTimeComesLas
   MemoryDisk disk;
   Turn turn(Gateway(kUs), disk);
   RemoteRegion region(ring, kEu, view, turn, 1, {.window_bytes = 0});  // all waits here
+  region.OnHeard(At(0s), Gateway(kEu));
   for (const bool bootstraps : {true, false}) {
     region.SetBootstraps(At(0s), bootstraps);
     region.OnFillNotice(At(0s), {kUs});  // it is this region that fills it

@@ -235,14 +235,16 @@ TEST(MessagesTest, AreAsTheyEverWere) {
   }
 }
 
-TEST(MessagesTest, AViewOfFormat3DiffersOnlyInTheNumberOfItsStage) {
+TEST(MessagesTest, AViewOfFormat3MarksItsStageAndEndsWithTheNodesLeftOut) {
   ViewTold told = std::get<ViewTold>(Examples().at("view_told"));
   told.view.format = 3;
-  Bytes expected = Golden().at("view_told");
+  told.view.left_out = {{2}};
+  Bytes expected = Golden().at("view_told") + "\x01\x02";
   expected[2] = 0x11;
   EXPECT_EQ(Pack(told), expected);
   const topology::View back = UnpackIf<ViewTold>(expected).value().view;
   EXPECT_EQ(back.format, 3);
+  EXPECT_EQ(back.left_out, told.view.left_out);
   EXPECT_EQ(back.stage, topology::Stage::kStaging);
   expected[2] = 0x21;
   EXPECT_FALSE(UnpackIf<ViewTold>(expected)) << "format 4";
