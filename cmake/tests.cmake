@@ -236,6 +236,10 @@ foreach(name IN ITEMS fixtures migrate)
                    ${PROJECT_SOURCE_DIR}/tests/upgrade/${name}_test.py ${binaries})
   set_tests_properties(upgrade_${name} PROPERTIES LABELS "process" TIMEOUT 300 ${on_loopback})
 endforeach()
+add_test(NAME drill
+         COMMAND ${isolated} ${PROJECT_SOURCE_DIR}/scripts/drill --bin ${binaries}
+                 --seed 2 --nodes 1 --steps fail-back,restore,destroy)
+set_tests_properties(drill PROPERTIES LABELS "process" TIMEOUT 600 COST 1000 ${on_loopback})
 add_test(NAME upgrade_frozen
          COMMAND ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/upgrade/frozen_test.py)
 add_test(NAME lint_test COMMAND ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/tidy/lint_test.py)
