@@ -236,14 +236,17 @@ int RestoreNamespace(const CommonOptions& common, const RestoreOptions& options,
   const auto plan = PlanNamespaceRestore(backup.saved, *target, options.space, options.region);
   if (!plan) return BackupFailed(plan.error());
   ShowMatchesById(backup, *plan);
-  const bool is_shared = target->FindPlacement(plan->matches[0].target.placement)->replicas.size() > 1;
-  const api::Verdict verdict =
-      is_shared ? JudgeWithoutComparison({api::Question::kFitForClients, *target, plan->region, kCatchUpPatience})
-                : api::Verdict{};
+  const bool is_shared =
+      target->FindPlacement(plan->matches[0].target.placement)->replicas.size() > 1;
+  const api::Verdict verdict = is_shared
+                                   ? JudgeWithoutComparison({api::Question::kFitForClients, *target,
+                                                             plan->region, kCatchUpPatience})
+                                   : api::Verdict{};
   const int code = RestoreByWrites(common, options, backup, *plan, *target);
   if (code != kExitOk || verdict.safety == api::Safety::kSafe) return code;
-  std::string warning = "writes that " + target->FindRegion(plan->region)->name +
-                        " has not received are not undone; repeat this when `meridian region check` is safe.";
+  std::string warning =
+      "writes that " + target->FindRegion(plan->region)->name +
+      " has not received are not undone; repeat this when `meridian region check` is safe.";
   for (const std::string& reason : verdict.reasons) warning += ' ' + reason;
   Complain(warning);
   return verdict.safety == api::Safety::kUnsafe ? kExitNo : kExitOk;
