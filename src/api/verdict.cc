@@ -212,8 +212,9 @@ void Inquiry::JudgeForClients(Verdict& verdict) const {
 void Inquiry::JudgeForStop(Verdict& verdict) const {
   const std::string& name = NameOf(region_);
   for (const std::string& space : SoleCopiesIn(topology_, region_)) {
-    Object(verdict, Safety::kUnsafe, Outlook::kFinal,
-           "Namespace " + space + " has no copy outside " + name + ".");
+    std::string reason = "Namespace " + space;
+    reason += " has no copy outside " + name + ".";
+    Object(verdict, Safety::kUnsafe, Outlook::kFinal, std::move(reason));
   }
   const Evidence* const own = Require(region_, verdict);
   const std::vector<RegionId> peers = PeersOf(topology_, region_);

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "api/request_rules.h"
+#include "crdt/sole_value.h"
 
 namespace meridian::node {
 namespace {
@@ -12,6 +13,7 @@ namespace {
 // names the client's own version apart, because what its actor wrote before it may not have been
 // read. A row that knows less than the client was deleted and then collected, most likely.
 bool IsAsRead(const crdt::ContextToken& read, const crdt::Row& row) {
+  if (const auto sole = NamedSoleValue(read); sole && sole == SoleValueOf(row)) return true;
   const auto knows = [&](const crdt::Dot& dot) {
     return read.context.Covers(dot) || read.own == dot;
   };

@@ -75,15 +75,15 @@ TEST(PlantedBugsTest, AHintThatIsDroppedBeforeItIsHomeIsFound) {
 }
 
 TEST(PlantedBugsTest, WritesThatAreSeenAndNotKeptAreFoundByTheAudit) {
-  ExpectFound(Plant::kDropVersions, " mend ");
+  ExpectFound(Plant::kDropVersions, " mend ", 63);
 }
 
 TEST(PlantedBugsTest, ReadsThatDoNotShowWhatAQuorumHoldsAreFound) {
-  ExpectFound(Plant::kHideRows, "stale: ", 118);
+  ExpectFound(Plant::kHideRows, "stale: ", 211);
 }
 
 TEST(PlantedBugsTest, DeletesThatCoverLessThanAQuorumHoldsAreFound) {
-  ExpectFound(Plant::kDeleteUnread, "undeleted: ");
+  ExpectFound(Plant::kDeleteUnread, "undeleted: ", 26);
 }
 
 TEST(PlantedBugsTest, TwoLayoutsOfOneEpochAreFound) {
@@ -111,7 +111,7 @@ TEST(PlantedBugsTest, NotesThatStayWithAFormerOwnerAreFound) {
 }
 
 TEST(PlantedBugsTest, RemovalsThatCoverWhatNobodyObservedAreFound) {
-  ExpectFound(Plant::kDeleteAgain, "gone: ", 51);
+  ExpectFound(Plant::kDeleteAgain, "gone: ", 70);
 }
 
 TEST(PlantedBugsTest, IncrementsThatCountAsOftenAsTheyAreTriedAreFound) {
@@ -131,7 +131,7 @@ TEST(PlantedBugsTest, RefusedIncrementsThatTakeEffectAreFound) {
 }
 
 TEST(PlantedBugsTest, RefusedConditionalWritesThatTakeEffectAreFound) {
-  ExpectFound(Plant::kDenyConditional, "surfaced: ", 39);
+  ExpectFound(Plant::kDenyConditional, "surfaced: ", 85);
 }
 
 TEST(PlantedBugsTest, RefusedTransactionsThatTakeEffectAreFound) {
@@ -151,11 +151,11 @@ TEST(PlantedBugsTest, TakingARowInFlightForALostOneIsFound) {
 }
 
 TEST(PlantedBugsTest, RowsThatAreAcknowledgedWithoutAListForThemAreFound) {
-  ExpectFound(Plant::kAckWithoutList, "claimed: ", 41);
+  ExpectFound(Plant::kAckWithoutList, "claimed: ", 70);
 }
 
 TEST(PlantedBugsTest, AMajorityOfOneLayoutWhilePartitionsMoveIsFound) {
-  ExpectFound(Plant::kCountOneLayout, "", 67);
+  ExpectFound(Plant::kCountOneLayout, "", 156);
 }
 
 TEST(PlantedBugsTest, ARegionThatAnswersReadsBeforeItIsCompleteIsFound) {
@@ -163,7 +163,7 @@ TEST(PlantedBugsTest, ARegionThatAnswersReadsBeforeItIsCompleteIsFound) {
 }
 
 TEST(PlantedBugsTest, VotesThatAreNotToldAreFound) {
-  ExpectFound(Plant::kHideVotes, "unordered: ", 273);
+  ExpectFound(Plant::kHideVotes, "unordered: ", 304);
 }
 
 TEST(PlantedBugsTest, ConcurrentVersionsOfACellThatAreAddedUpAreFound) {

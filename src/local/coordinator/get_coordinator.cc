@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "api/global_quorum.h"
+#include "crdt/sole_value.h"
 #include "local/hints/stand_ins.h"
 
 namespace meridian::local {
@@ -259,7 +260,7 @@ bool GetCoordinator::SettleGet(Moment now, GetMap::iterator get) {
     }
   } else {
     outcome.row = pending.quorum.merged();
-    outcome.token = {outcome.row.context, outcome.row.MaxStamp(), std::nullopt};
+    outcome.token = TokenOfRow(outcome.row, ring_.format());
     // What others showed is durable there, so the answer need not wait for a repair of this copy.
     if (pending.quorum.HasAnswerOf(self())) {
       outcome.after = std::max(replica_.DurabilityOf(crdt::RowHash(outcome.key, pending.token)),

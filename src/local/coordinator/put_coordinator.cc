@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crdt/element.h"
+#include "crdt/sole_value.h"
 #include "crdt/types/life.h"
 #include "crdt/types/types.h"
 #include "local/coordinator/cell_choice.h"
@@ -16,8 +17,8 @@ constexpr std::size_t kHintOverhead = 128;
 // What the client may hand back: everything, if its value is all there is; else only what it had
 // read and its own version, because it has not read the siblings.
 crdt::ContextToken TokenAfter(const crdt::RowUpdate& update, const crdt::Dot& dot,
-                              crdt::Context read) {
-  crdt::ContextToken token{update.row.context, update.row.MaxStamp(), std::nullopt};
+                              crdt::Context read, Format format) {
+  crdt::ContextToken token = TokenOfRow(update.row, format);
   if (update.row.versions.size() > 1) {
     token.context = std::move(read);
     token.own = dot;
@@ -32,6 +33,7 @@ bool MustReadFirst(const crdt::Row& held, const crdt::SeenVector* seen, const Pu
   if (order.FollowsFromHeld()) return !order.observed;
   if (order.KnowsWhatItReplaces()) return false;
   if (!order.read) return !order.observed;
+  if (NamedSoleValue(*order.read)) return false;  // The context covers it.
   if (!order.read->own || held.context.Covers(*order.read->own)) return false;
   return seen == nullptr || !seen->Contains(*order.read->own);
 }
@@ -169,7 +171,7 @@ void PutCoordinator::Run(Moment now, PutOrder order, const Place& place) {
   Outcome outcome;
   outcome.ticket = order.ticket;
   outcome.key = order.key;
-  outcome.token = TokenAfter(message.rows.front(), dot, std::move(read));
+  outcome.token = TokenAfter(message.rows.front(), dot, std::move(read), ring_.format());
   outcome.dot = dot;
   outcome.needed = order.w;
   if (order.new_end) outcome.row = message.rows.front().row;

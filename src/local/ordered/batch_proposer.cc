@@ -4,6 +4,7 @@
 #include <ranges>
 
 #include "base/check.h"
+#include "crdt/sole_value.h"
 #include "crdt/types/types.h"
 #include "local/hints/stand_ins.h"
 
@@ -28,10 +29,6 @@ Duration PauseOf(const OrderBallot& ballot, unsigned rounds) {
       (ballot.round * 2654435761U + ballot.proposer.node().value * 40503U) >> 4;
   return kPauseLeast +
          Duration(static_cast<Duration::rep>(mixed % static_cast<std::uint64_t>(spread.count())));
-}
-
-crdt::ContextToken TokenOf(const crdt::Row& row) {
-  return {row.context, row.MaxStamp(), std::nullopt};
 }
 
 enum class Phase {
@@ -103,17 +100,17 @@ BatchOutcome BatchProposer::OutcomeOf(const Batch& batch, BatchStatus status) co
   outcome.status = status;
   outcome.keys = batch.order.keys;
   outcome.before = batch.held;
-  for (const crdt::Row& row : batch.held) outcome.after.push_back(TokenOf(row));
+  for (const crdt::Row& row : batch.held) outcome.after.push_back(TokenOfRow(row, ring_.format()));
   return outcome;
 }
 
-BatchOutcome BatchProposer::Success(BatchOutcome outcome, const Attempt& attempt) {
+BatchOutcome BatchProposer::Success(BatchOutcome outcome, const Attempt& attempt) const {
   outcome.status = BatchStatus::kDone;
   outcome.before = attempt.before;
   outcome.result = attempt.result;
   outcome.dots = attempt.dots;
   for (std::size_t i = 0; i < attempt.rows.size(); ++i) {
-    outcome.after[attempt.keys[i]] = TokenOf(attempt.rows[i].row);
+    outcome.after[attempt.keys[i]] = TokenOfRow(attempt.rows[i].row, ring_.format());
   }
   return outcome;
 }
@@ -336,9 +333,9 @@ BatchProposer::Attempt BatchProposer::Mint(Moment now, const Batch& batch,
     const crdt::RowKey& key = batch.order.keys[write.key];
     const crdt::Row& held = batch.held[write.key];
     const topology::Namespace& space = *ring_.topology().FindNamespace(key.space);
-    std::optional<crdt::Change> change =
-        crdt::ChangeOf(crdt::TypeOf(space.policy, key.element), held,
-                       {write.value, TokenOf(held), write.expires_ms, {}, {}}, {});
+    std::optional<crdt::Change> change = crdt::ChangeOf(
+        crdt::TypeOf(space.policy, key.element), held,
+        {write.value, TokenOfRow(held, ring_.format()), write.expires_ms, {}, {}}, {});
     MERIDIAN_CHECK(change.has_value());  // it leaves nothing beside itself
     change->dot = replica_.minter().MintOrdered(batch.partition);
     change->stamp = write.stamp ? *write.stamp : clock_.Next(now.wall, held.MaxStamp());

@@ -111,7 +111,7 @@ class BatchProposer final : public Part {
   // None of the own proposals will be written by this node: their dots are the last of their actor.
   void GiveUpAttempts(Batch& batch);
   BatchOutcome OutcomeOf(const Batch& batch, BatchStatus status) const;
-  static BatchOutcome Success(BatchOutcome outcome, const Attempt& attempt);
+  BatchOutcome Success(BatchOutcome outcome, const Attempt& attempt) const;
   void Fail(Moment now, Batch& batch, BatchStatus status);
   // Without an outcome nobody waits for one.
   void End(Moment now, std::uint64_t id, std::optional<BatchOutcome> outcome);

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "crdt/sole_value.h"
 #include "support/local_node.h"
 #include "support/three_regions.h"
 
@@ -50,6 +51,23 @@ TEST(WriteConditionTest, UnchangedIsWhatTheContextKnowsAllOf) {
   EXPECT_FALSE(Write(Condition::kUnchanged, "tea", own).Decide(siblings).is_met);
   EXPECT_TRUE(
       Write(Condition::kUnchanged, "tea", own).Decide(local::Written({}, {kB, 1}, "eggs")).is_met);
+}
+
+TEST(WriteConditionTest, ASoleValueIsUnchangedWhateverEachCopyHasCollected) {
+  const crdt::Row collected = local::Written({}, {kB, 1}, "eggs");
+  const crdt::Row uncollected = crdt::Join(kDeleted, collected);
+  crdt::Row half_collected = uncollected;
+  std::erase_if(half_collected.versions, [](const auto& version) { return !version.value; });
+  for (const crdt::Row& read : {collected, uncollected, half_collected}) {
+    const auto write = Write(Condition::kUnchanged, "tea", TokenOfRow(read, kNewestFormat));
+    for (const crdt::Row& judged : {collected, uncollected, half_collected})
+      EXPECT_TRUE(write.Decide(judged).is_met);
+    EXPECT_FALSE(write.Decide(local::Written(collected, {kA, 3}, "beside")).is_met);
+    EXPECT_FALSE(write.Decide(kNothing).is_met);
+  }
+  const auto of_both = TokenOfRow(crdt::Join(kMilkRow, collected), kNewestFormat);
+  EXPECT_FALSE(Write(Condition::kUnchanged, "tea", of_both).Decide(half_collected).is_met)
+      << "One of the two values was deleted since.";
 }
 
 TEST(WriteConditionTest, ADeleteOfNothingWritesNothing) {
