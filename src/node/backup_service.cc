@@ -190,7 +190,7 @@ api::ClientAnswer BackupService::Take(api::BackupPage page) {
   if (!ends_at_row || !std::ranges::all_of(page.rows, belongs, &crdt::RowUpdate::key)) {
     return Refused(api::Status::kBadRequest, "these rows are not of that partition");
   }
-  // An empty disk draws its incarnation by chance, for no peer may remember the earlier ones.
+  // Only the clock keeps an empty disk from an earlier incarnation, and it may have been set back.
   const auto is_own = [&](Actor actor) { return actor == replica_.actor(); };
   if (!replica_.log().Seen(page.partition).Covers(page.seen.Only(is_own))) {
     return Refused(api::Status::kBadRequest,

@@ -77,10 +77,12 @@ void RingNode::Start(Moment now) {
   voter_.Load(now);
   next_checkpoint_ = now.monotonic + options_.checkpoint_interval / kCheckpointParts;
   disk_check_.Start(now);
+  replica_.minter().incarnations().StartClock(now);
   BeginWhenJudged(now);
 }
 
 void RingNode::BeginWhenJudged(Moment now) {
+  if (!replica_.minter().incarnations().MayBegin(now.monotonic)) return;
   if (begun_ ? disk_check_.contradicted() : disk_check_.judged()) Begin(now);
 }
 
@@ -98,7 +100,7 @@ void RingNode::Begin(Moment now) {
                std::string(disk_check_.is_empty() ? "this disk is empty" : "this disk is old") +
                    ", as peers know: all partitions are filled from them");
   }
-  replica_.minter().Begin(now.wall, disk_check_.known_incarnation(), options_.chance);
+  replica_.minter().Begin(now, disk_check_.known_incarnation(), options_.chance);
   disk_check_.Begin(now);
   coordinator_.Start();
   clients_.Start(replica_.actor());

@@ -25,6 +25,7 @@ class DeletesTest : public testing::Test {
  protected:
   // Written while node 3 was away, and it is back a moment ago.
   void WriteBehindTheBackOfNode3(const std::string& space) {
+    s.RunFor(seconds(65));  // A restart does not wait for the clock after that.
     s.Crash(kReturned);
     ASSERT_EQ(s.Put(kOther, "key", "value", {.space = space}).status, Status::kOk);
     s.Restart(kReturned);
@@ -73,7 +74,7 @@ TEST_F(DeletesTest, WithoutAContextAndWithoutAQuorumNothingIsDeleted) {
 
 TEST_F(DeletesTest, AnOwnWriteIsDeletedWhereItHasNotArrivedYet) {
   ASSERT_EQ(s.Put(kOther, "key", "another's").status, Status::kOk);
-  EXPECT_EQ(s.RunUntilQuiet(), "");
+  s.RunFor(seconds(65));
   s.Crash(kReturned);
   const auto own = s.Put(kOther, "key", "mine");  // beside the other one, which it has not read
   ASSERT_EQ(own.status, Status::kOk);

@@ -26,6 +26,27 @@ TopologyShape TwoGateways() {
   return shape;
 }
 
+// The drill: all disks of a region were wiped, and a node minted its earlier dots once more.
+TEST(FoundBySeedsTest, ARegionThatIsWipedAgainAndAgainLosesNoShippedWrite) {
+  Scenario s;
+  const ProcessId node = Scenario::Node(2, 1);
+  constexpr int kWipes = 150;
+  for (int i = 0; i < kWipes; ++i) {
+    s.Crash(node);
+    s.LoseDisk(node);
+    s.Restart(node);
+    const Bytes key = "key" + std::to_string(i);
+    for (int tries = 0;
+         s.Put(node, key, "v", {.level = api::Level::kEachQuorum}).status != Status::kOk; ++tries) {
+      ASSERT_LT(tries, 200);
+      s.RunFor(milliseconds(50));
+    }
+  }
+  for (int i = 0; i < kWipes; ++i) {
+    EXPECT_EQ(s.Get(Scenario::Node(1, 1), "key" + std::to_string(i)).status, Status::kOk) << i;
+  }
+}
+
 // A delete without a context covers what its coordinator holds. A node that is no primary passes it
 // on; the passed-on message arrives a second time after the client has been answered and has
 // written again. Done once more, it would erase the new value.
@@ -78,7 +99,7 @@ TEST(FoundBySeedsTest, ADeleteThatWasPassedOnIsNotDoneAgainByTheNextLifeOfItsPri
     Scenario s(FourNodes());
     const ProcessId stranger = s.NonPrimariesOf(1, key).front();
     ASSERT_EQ(s.Put(stranger, key, "old").status, Status::kOk);
-    s.RunFor(seconds(5));
+    s.RunFor(seconds(65));  // A restart does not wait for the clock after that.
     s.RepeatEverything(seconds(6));
     ASSERT_EQ(s.Delete(stranger, key).status, Status::kOk);
     for (const ProcessId primary : s.PrimariesOf(1, key)) {

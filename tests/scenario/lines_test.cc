@@ -75,7 +75,7 @@ TEST_F(LinesTest, ACounterRaisedThroughAHundredRestartsTakesLessThanAKilobyte) {
     const ProcessId node = Scenario::Node(1, 1 + restart % 3);
     s.Crash(node);
     s.Restart(node);
-    s.RunFor(seconds(1));
+    s.RunFor(std::chrono::milliseconds(1100));
     for (int i = 0; i < each; ++i)
       ASSERT_EQ(s.Ask(node, api::Increment{kCounter, 1, {}, 1, 0, false}).status, Status::kOk);
   }

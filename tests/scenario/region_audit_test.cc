@@ -73,6 +73,7 @@ TEST_F(RegionAuditScenario, ARowThatNobodyDeletedIsBroughtBack) {
     deleted.versions.at(0).value.reset();
     return crdt::EncodeRow(deleted);
   });
+  for (int i = 0; i < 60 && s.Stored(Scenario::Node(2, 1), "milk"); ++i) s.RunFor(seconds(1));
   ExpectMended(AuditCause::kMissingRow);
 }
 

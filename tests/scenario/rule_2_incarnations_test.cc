@@ -44,13 +44,13 @@ TEST(Rule2Test, NothingIsMintedBeforeTheIncarnationIsDurable) {
   s.Crash(coordinator);
   s.StopDisk(coordinator);
   s.Restart(coordinator);
-  s.RunFor(seconds(1));
+  s.RunFor(seconds(2));
   EXPECT_EQ(s.Put(coordinator, "key", "first").status, Status::kUnavailable);
 
   s.Crash(coordinator);
   s.StartDisk(coordinator);
   s.Restart(coordinator);
-  s.RunFor(seconds(1));
+  s.RunFor(seconds(2));
   EXPECT_EQ(s.Put(coordinator, "key", "second").status, Status::kOk);
   EXPECT_EQ(s.RunUntilQuiet(), "");
   EXPECT_THAT(s.Get(Scenario::Node(2, 1), "key").values, UnorderedElementsAre("second"));

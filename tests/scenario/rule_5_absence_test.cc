@@ -49,13 +49,15 @@ TEST(Rule5Test, ARegionThatMissedADeleteForLongDoesNotBringTheValueBack) {
   ASSERT_EQ(s.Delete(Scenario::Node(1, 2), "key").status, Status::kOk);
   s.RunFor(minutes(20));
   EXPECT_THAT(s.Get(Scenario::Node(3, 1), "key").values, ElementsAre("value"));
+  for (std::uint16_t region = 1; region <= 2; ++region) {
+    EXPECT_FALSE(s.Get(Scenario::Node(region, 1), "key").context.empty())
+        << "the tombstone is kept for region 3, and its token covers it";
+  }
 
   s.Heal();
   EXPECT_EQ(s.RunUntilQuiet(), "");
   for (std::uint16_t region = 1; region <= 3; ++region) {
-    const auto read = s.Get(Scenario::Node(region, 1), "key");
-    EXPECT_EQ(read.status, Status::kNotFound);
-    EXPECT_FALSE(read.context.empty()) << "the tombstone is kept, and its token covers it";
+    EXPECT_EQ(s.Get(Scenario::Node(region, 1), "key").status, Status::kNotFound);
   }
 }
 

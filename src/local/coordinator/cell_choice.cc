@@ -15,7 +15,7 @@ std::optional<crdt::Fold> KnownFold(Replica& replica, const crdt::RowKey& key, T
 
 Bytes OwnCell(Replica& replica, crdt::PartitionKey partition,
               const std::optional<crdt::Fold>& fold) {
-  const Minter& minter = replica.minter();
+  Minter& minter = replica.minter();
   const std::uint64_t generation =
       fold ? std::max<std::uint64_t>(fold->closed, minter.begun_s()) : 0;
   return crdt::OwnerOf(minter.ActorOf(partition), generation);

@@ -1,26 +1,26 @@
 // Mints dots: decides under which actor a dot is minted, and makes sure that no dot is ever minted
 // twice.
 //
-//     incarnation 7 drawn at start, durable ──> 1.2.7:1, 1.2.7:2, ...   counted a partition
+//     the start is incarnation 7, durable ──> 1.2.7:1, 1.2.7:2, ...   counted a partition
 //     Renew(p)  ──> incarnation 8 for p, once durable ──> 1.2.8:1, ...  others go on under 7
 //
-// An actor mints only while it holds every row that it has minted (rule 2). So a new incarnation is
-// drawn at every start, for every partition whose rows this node gives up, and for each term as a
-// stand-in, whose rows are hints: that term ends when the first hint has been handed over. The
-// incarnation is durable before the first dot that carries it. A disk that was lost, or replaced by
-// an older copy, may not know every incarnation that was drawn. So a new one is also greater than
-// what peers remember and than the seconds since 1970, plus a random step: two draws from the same
-// state differ even when no peer can be asked.
+// An actor mints only while it holds every row that it has minted (rule 2). So a partition takes
+// its next incarnation at every start, when this node gives its rows up, and for each term as a
+// stand-in, whose rows are hints: that term ends when the first hint has been handed over. Each
+// partition counts on from the start's. An incarnation is durable before the first dot that carries
+// it, and no other start uses it (local/replica/incarnations.h).
 
 #pragma once
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 
 #include "base/turn.h"
 #include "crdt/dot.h"
 #include "crdt/row.h"
+#include "local/replica/incarnations.h"
 #include "topology/ring.h"
 
 namespace meridian::local {
@@ -34,39 +34,34 @@ class Minter {
   Minter(const topology::Ring& ring, Turn& turn) : ring_(ring), turn_(turn) {}
 
   // Reads the incarnations that were drawn before. Call this once, before anything else.
-  void Load();
+  void Load() { incarnations_.Load(); }
+  Incarnations& incarnations() { return incarnations_; }
   // The highest incarnation that was drawn on this disk; 0 on an empty one.
-  std::uint32_t latest() const { return incarnation_; }
+  std::uint32_t latest() const { return incarnations_.latest(); }
 
-  // Draws the incarnation of this start, for all partitions. It is greater than the stored one,
-  // than `known` (the highest that any peer remembers) and than the clock. `chance` differs at
-  // every start.
-  void Begin(WallTime now, std::uint32_t known, std::uint64_t chance);
+  // Draws the incarnation of this start, for all partitions. See Incarnations::Begin.
+  void Begin(Moment now, std::uint32_t known, std::uint64_t chance);
 
   // The actor of this start. It also names the process in messages that must not be taken for those
   // of an earlier start.
   Actor actor() const { return start_.actor; }
   // Before this is true, nothing may be minted, and no id may be used that has to be unique to this
   // start.
-  bool HasStarted() const { return turn_.durable() >= start_.drawn_in; }
-  bool HasBegun() const { return start_.drawn_in != kNotDrawn; }
+  bool HasStarted() const { return HasBegun() && turn_.durable() >= *start_.drawn_in; }
+  bool HasBegun() const { return start_.drawn_in.has_value(); }
 
-  bool MayMint(crdt::PartitionKey key) const {
-    const Term& term = TermOf(key);
-    return term.kind != TermKind::kEnded && turn_.durable() >= term.drawn_in;
-  }
+  // If this is false, it is worth asking again when the next batch is durable.
+  bool MayMint(crdt::PartitionKey key) { return IsUsable(TermOf(key)); }
   // Who mints the partition's next dot; it holds all that it has minted.
-  Actor ActorOf(crdt::PartitionKey key) const { return TermOf(key).actor; }
+  Actor ActorOf(crdt::PartitionKey key) { return TermOf(key).actor; }
   // Requires MayMint(key).
-  crdt::Dot Mint(crdt::PartitionKey key);
+  crdt::Dot Mint(crdt::PartitionKey key) { return MintIn(TermOf(key)); }
 
-  // From now on another actor mints the partition's dots.
-  void Renew(crdt::PartitionKey key, TermKind kind = TermKind::kPrimary);
+  // From now on other actors mint the partition's dots.
+  void Renew(crdt::PartitionKey key);
   // Starts a new term unless the current one is of this kind: primaries and stand-ins keep rows in
   // different places.
-  void Ensure(crdt::PartitionKey key, TermKind kind) {
-    if (TermOf(key).kind != kind) Renew(key, kind);
-  }
+  void Ensure(crdt::PartitionKey key, TermKind kind);
   // A hint of the partition has been given up, so this node's next dots of the partition need
   // another actor.
   void EndStandIn(crdt::PartitionKey key);
@@ -75,11 +70,9 @@ class Minter {
   // actor of their own, so that a dot which is never written is the last of its actor and leaves no
   // gap. The caller mints the next one when it knows what became of the one before, or ends this
   // actor.
-  bool MayMintOrdered(crdt::PartitionKey key) {
-    return turn_.durable() >= OrderedOf(key).term.drawn_in;
-  }
-  crdt::Dot MintOrdered(crdt::PartitionKey key);
-  void EndOrdered(crdt::PartitionKey key) { ordered_[key] = {Draw(TermKind::kPrimary), 0}; }
+  bool MayMintOrdered(crdt::PartitionKey key) { return IsUsable(OrderedOf(key)); }
+  crdt::Dot MintOrdered(crdt::PartitionKey key) { return MintIn(OrderedOf(key)); }
+  void EndOrdered(crdt::PartitionKey key) { terms_[key].ordered.reset(); }
 
   // When this start began, in seconds since 1970.
   std::uint32_t begun_s() const { return begun_s_; }
@@ -99,32 +92,32 @@ class Minter {
   }
 
  private:
-  static constexpr BatchId kNotDrawn{UINT64_MAX};
   struct Term {
     Actor actor;
-    BatchId drawn_in = kNotDrawn;  // the batch that makes its incarnation durable
+    std::optional<BatchId> drawn_in = {};  // the batch that makes its incarnation durable
     TermKind kind = TermKind::kPrimary;
-  };
-  struct Ordered {
-    Term term;
     std::uint64_t minted = 0;
   };
-  Term Draw(TermKind kind);
-  Ordered& OrderedOf(crdt::PartitionKey key);
-  const Term& TermOf(crdt::PartitionKey key) const;
+  struct Terms {
+    std::uint32_t begun = 0;  // how many, since the start
+    std::optional<Term> plain;
+    std::optional<Term> ordered;
+  };
+  Term NextTerm(Terms& terms, TermKind kind) const;
+  Term& TermOf(crdt::PartitionKey key);
+  Term& OrderedOf(crdt::PartitionKey key);
+  bool IsUsable(Term& term);
+  crdt::Dot MintIn(Term& term);
 
   const topology::Ring& ring_;
   Turn& turn_;
-  std::uint32_t incarnation_ = 0;  // the last one drawn
+  Incarnations incarnations_{turn_};
   std::uint64_t messages_ = 0;
   std::uint32_t begun_s_ = 0;
   std::map<crdt::PartitionKey, std::uint64_t> closed_below_;  // incarnations
   std::set<crdt::PartitionKey> unclosed_;
   Term start_;
-  std::map<crdt::PartitionKey, Term> renewed_;
-  Term ordered_start_;  // who mints first what is ordered, in each partition
-  std::map<crdt::PartitionKey, Ordered> ordered_;
-  std::map<crdt::PartitionKey, std::uint64_t> minted_;  // highest sequence of the partition's actor
+  std::map<crdt::PartitionKey, Terms> terms_;
 };
 
 }  // namespace meridian::local

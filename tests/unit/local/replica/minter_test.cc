@@ -68,34 +68,31 @@ TEST_F(MinterTest, ARenewedPartitionMintsUnderAnotherActorOnceThatIsDurable) {
 }
 
 TEST_F(MinterTest, TheStartAfterARenewalIsAnotherActorStill) {
-  node_.replica.minter().Renew({{1}, {0}});
+  Minter& minter = node_.replica.minter();
+  minter.Mint({{1}, {0}});
+  minter.Renew({{1}, {0}});
+  EXPECT_FALSE(minter.MayMint({{1}, {0}}));
   node_.Sync();
   const LocalNode again(1, node_.disk);
   EXPECT_EQ(again.replica.actor(), Actor::Of({1}, {1}, 3));
 }
 
-// A disk that was lost knows nothing; what it had drawn is below the clock, or known to a peer.
-TEST_F(MinterTest, AnIncarnationIsAboveTheStoredTheKnownAndTheClock) {
-  const auto drawn = [](WallTime wall, std::uint32_t known, std::uint64_t chance) {
-    const topology::Ring ring(SmallTopology(), NodeOf(1));
-    const MemoryDisk empty;
-    Turn turn(ring.self(), empty);
-    Minter minter(ring, turn);
-    minter.Load();
-    minter.Begin(wall, known, chance);
-    return minter.actor().incarnation();
-  };
-  const WallTime clock(std::chrono::seconds(1'700'000'000));
-  EXPECT_EQ(drawn(clock, 0, 0), 1'700'000'001U);
-  EXPECT_EQ(drawn(clock, 1'800'000'000, 0), 1'800'000'001U);
-  EXPECT_EQ(drawn(WallTime(std::chrono::seconds(-5)), 7, 0), 8U);
-  EXPECT_NE(drawn(clock, 0, 17), drawn(clock, 0, 18)) << "two starts in one second";
+TEST_F(MinterTest, PartitionsShareTheIncarnationsOfTheirRenewals) {
+  Minter& minter = node_.replica.minter();
+  for (std::uint16_t p = 0; p < 2; ++p) {
+    minter.Mint({{1}, {p}});
+    minter.Renew({{1}, {p}});
+    minter.MayMint({{1}, {p}});
+  }
+  EXPECT_EQ(minter.latest(), minter.actor().incarnation() + 1);
 }
 
 TEST_F(MinterTest, BeginningAgainIsAnotherActorForEveryPartition) {
   Minter& minter = node_.replica.minter();
   const crdt::PartitionKey renewed{{1}, {0}}, other{{1}, {1}};
+  minter.Mint(renewed);
   minter.Renew(renewed);
+  minter.MayMint(renewed);
   node_.Sync();
   const Actor before = std::max(minter.Mint(renewed).actor, minter.Mint(other).actor);
   minter.Begin({}, 0, 0);
@@ -120,6 +117,7 @@ TEST_F(MinterTest, AStandInMintsUnderATermOfItsOwn) {
   minter.Ensure(partition, TermKind::kStandIn);
   EXPECT_EQ(minter.Mint(partition), (crdt::Dot{standing_in.actor, 2}));
   minter.Ensure(partition, TermKind::kPrimary);
+  EXPECT_FALSE(minter.MayMint(partition));
   node_.Sync();
   EXPECT_NE(minter.Mint(partition).actor, standing_in.actor);
 }
@@ -139,6 +137,8 @@ TEST_F(MinterTest, WhatIsProposedHasAnActorOfItsOwn) {
   Minter& minter = node_.replica.minter();
   const crdt::PartitionKey one{{1}, {0}};
   const crdt::PartitionKey other{{1}, {1}};
+  minter.Mint(one);
+  minter.Mint(other);
   EXPECT_FALSE(minter.MayMintOrdered(one)) << "its incarnation is not durable yet";
   node_.Sync();
   const crdt::Dot first = minter.MintOrdered(one);
