@@ -156,6 +156,12 @@ void Comparison::After(Moment now, Duration time, std::function<void(Moment)> th
   later_.push_back({now.monotonic + time, std::move(then)});
 }
 
+void Comparison::LimitSettle(Duration most) {
+  if (most >= settle_) return;
+  for (Later& one : later_) one.due -= settle_ - most;
+  settle_ = most;
+}
+
 void Comparison::Tick(Moment now) {
   for (auto next = questions_.begin(); next != questions_.end();) {
     const auto question = next++;

@@ -81,6 +81,8 @@ class Comparison {
   void Start(Moment now);
   // Ignored if it is no answer to a question of this.
   void OnAnswer(Moment now, WanMessage& answer);
+  // The regions have caught up, so it need not wait for as long as it meant to.
+  void LimitSettle(Duration most);
   void Tick(Moment now);
   Instant NextDeadline() const;
   // Ends as soon as what is under way in this region is answered; then it is incomplete.

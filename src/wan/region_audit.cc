@@ -28,10 +28,11 @@ void RegionAudit::OnBeat(Moment now, std::uint32_t share, std::uint32_t shares,
   for (const Neighbour& neighbour : neighbours) {
     neighbours_[neighbour.id] = neighbour;
     if (pairs_.try_emplace(neighbour.id).second) pairs_[neighbour.id].last_end = now.monotonic;
-    if (neighbour.is_alive) continue;
     for (auto& [number, run] : runs_) {
       Comparison& comparison = *run.comparison;
-      if (comparison.order().with == neighbour.id && !comparison.is_done()) comparison.Abort(now);
+      if (comparison.order().with != neighbour.id || comparison.is_done()) continue;
+      comparison.LimitSettle(SettleWith(neighbour.id));
+      if (!neighbour.is_alive) comparison.Abort(now);
     }
   }
   BeginStanding(now, share, shares);
@@ -76,10 +77,13 @@ std::optional<std::uint64_t> RegionAudit::Begin(Moment now, ComparisonOrder orde
   return Start(now, std::move(order), true);
 }
 
+Duration RegionAudit::SettleWith(RegionId region) const {
+  return std::min(std::max(options_.settle, 2 * neighbours_.at(region).lag), kSettleMax);
+}
+
 std::uint64_t RegionAudit::Start(Moment now, ComparisonOrder order, bool is_ordered) {
   const RegionId with = order.with;
-  const Duration settle =
-      std::min(std::max(options_.settle, 2 * neighbours_.at(with).lag), kSettleMax);
+  const Duration settle = SettleWith(with);
   const std::uint64_t number = ++last_run_;
   Run& run = runs_[number];
   run.is_ordered = is_ordered;

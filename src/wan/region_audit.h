@@ -80,6 +80,7 @@ class RegionAudit {
     bool is_counted = false;  // it has ended, and the pair's figures have it
   };
 
+  Duration SettleWith(RegionId region) const;
   std::uint64_t Start(Moment now, ComparisonOrder order, bool is_ordered);
   void BeginStanding(Moment now, std::uint32_t share, std::uint32_t shares);
   void CountEnded(Moment now);

@@ -57,6 +57,21 @@ TEST_F(RegionAuditScenario, ARowThatAllReplicasOfARegionLostComesBack) {
   ExpectMended(AuditCause::kMissingRow);
 }
 
+// Seed 11336: such comparisons took all places, and further ones were refused.
+TEST_F(RegionAuditScenario, AComparisonThatBeganUnderLagEndsSoonAfterTheLag) {
+  AlterInAll([](const Bytes&) { return Bytes(); });
+  s.StepClock(Scenario::Gateway(1), std::chrono::hours(1));
+  s.Cut(Scenario::Gateway(3), Scenario::Gateway(2));
+  for (std::uint32_t node = 1; node <= 3; ++node)
+    s.Cut(Scenario::Gateway(2), Scenario::Node(2, node));
+  s.Put(Scenario::Node(1, 1), "late", "v");
+  s.RunFor(std::chrono::milliseconds(2100));
+  s.Heal();
+  const Instant began = s.now();
+  EXPECT_THAT(CompareAndMend(), testing::SizeIs(1));
+  EXPECT_LT(s.now() - began, seconds(15));
+}
+
 TEST_F(RegionAuditScenario, AValueThatIsAlteredInAWholeRegionIsPutRight) {
   AlterInAll([](const Bytes& row) {
     crdt::Row altered = crdt::DecodeRow(row).value();

@@ -76,9 +76,11 @@ RowCollector::Fate RowCollector::FateOf(crdt::PartitionKey key, const crdt::Row&
   if (!HasAllOf(log.Cut(key), log.Seen(key), row.context)) return Fate::kHeld;
   // A page may have emptied it. Then its context hides what peers show that are below that floor.
   if (!log.Cut(key).Covers(log.Floor(key))) return Fate::kHeld;
-  const bool is_early = std::ranges::any_of(
-      row.versions, [&](const crdt::Version& version) { return !log.MayTrim(key, version.dot); });
-  return is_early ? Fate::kEarly : Fate::kDone;
+  // Overwritten dots count too. Their log rows outlive the row, and would look like a lost one's.
+  const crdt::SeenVector* const checkpoint = log.CheckpointOf(key);
+  const bool is_covered =
+      checkpoint != nullptr && HasAllOf(*checkpoint, log.Seen(key), row.context);
+  return is_covered ? Fate::kDone : Fate::kEarly;
 }
 
 void RowCollector::Erase(crdt::PartitionKey key, const Bytes& storage_key, const crdt::Row& row) {

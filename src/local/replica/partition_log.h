@@ -124,6 +124,10 @@ class PartitionLog {
     const State& state = At(key);
     return HasCheckpoint(state) && state.checkpoint.Contains(dot);
   }
+  // The dots that MayTrim is true for; null if there are none yet.
+  const crdt::SeenVector* CheckpointOf(crdt::PartitionKey key) const {
+    return HasCheckpoint(At(key)) ? &At(key).checkpoint : nullptr;
+  }
   // Why the row of this logged dot is not stored. After kUnknown, ask again in a later turn.
   RowAbsence WhyAbsent(crdt::PartitionKey key, ByteView storage_key, const crdt::Dot& dot) const;
   // Its row shows the dot again, which was seen before: what is shown has a log row.

@@ -59,6 +59,21 @@ TEST_F(RowCollectorTest, ADeletedRowLeavesNothingOnceAllHoldTheDelete) {
   EXPECT_TRUE(node_.Seen(kMilk).Contains({kA, 2}));
 }
 
+// Seed 11386: the log row of such a dot was reported as dangling.
+TEST_F(RowCollectorTest, ARowStaysUntilACheckpointHasItsOverwrittenDotsToo) {
+  const crdt::Row first = Written({}, {kB, 1}, "v");
+  const crdt::Row deleted = crdt::Updated(first, {{kA, 1}, {1 << 20}, {}, first.context, {}});
+  node_.replica.Apply({kMilk, deleted, {}});
+  Checkpoint();
+  node_.replica.Apply({kMilk, first, {}});
+  node_.Sync();
+  Collect({{kA, 1}, {kB, 1}}, {{kA, 1}});
+  EXPECT_TRUE(IsStored());
+  Checkpoint();
+  Collect({}, left_);
+  EXPECT_FALSE(IsStored());
+}
+
 TEST_F(RowCollectorTest, ALateCopyOfWhatWasCollectedLeavesNoTrace) {
   Write({kA, 1}, "v");
   const crdt::Row late = node_.Read(kMilk);
