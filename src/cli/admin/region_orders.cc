@@ -166,6 +166,16 @@ int Admit(const topology::Region& region) {
   return kExitOk;
 }
 
+// The deciding region may be another one, and news takes a moment.
+int AwaitUndrained(const topology::Region& region) {
+  const auto has_heard = [&] {
+    const auto told = AskRegion(region);
+    return told && told->topology.FindRegion(region.id)->state != RegionState::kDrained;
+  };
+  const char* const late = "it is undrained, but has not heard so; see `meridian topology status`";
+  return Await(has_heard, 15, late) ? kExitOk : kExitNo;
+}
+
 int Undrain(const CommonOptions& common, const RegionOrderOptions& options) {
   const auto topology = TopologyOrComplain(common);
   const topology::Region* region = topology ? NamedOrComplain(*topology, options.region) : nullptr;
@@ -186,7 +196,8 @@ int Undrain(const CommonOptions& common, const RegionOrderOptions& options) {
     }
   }
   if (region->state == RegionState::kServing) return kExitOk;
-  return SetState(common, options.region, RegionState::kServing);
+  const int set = SetState(common, options.region, RegionState::kServing);
+  return set == kExitOk ? AwaitUndrained(*region) : set;
 }
 
 int Rescue(const CommonOptions& common, const RegionOrderOptions& options) {

@@ -210,8 +210,9 @@ std::string LagText(const WanFigures& figures) {
   for (const Lag& lag : figures.lags) {
     const std::string seconds = lag.seconds ? FormatNumber(*lag.seconds, 3) : "-";
     lags.Add({lag.origin, lag.target, lag.unknown ? Wrong("unknown") : seconds,
-              lag.mutations ? FormatCount(*lag.mutations) : "-", Milliseconds(lag.p50_ms),
-              Milliseconds(lag.p99_ms), Milliseconds(lag.max_ms), lag.told_by});
+              lag.mutations && !lag.unknown ? FormatCount(*lag.mutations) : "-",
+              Milliseconds(lag.p50_ms), Milliseconds(lag.p99_ms), Milliseconds(lag.max_ms),
+              lag.told_by});
   }
   if (figures.links.empty()) return lags.Text();
   Table links({"link", "sent", "received", "before compression"});

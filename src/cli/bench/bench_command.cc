@@ -188,7 +188,8 @@ int RunWith(Arguments& arguments) {
   }
   const auto topology = TopologyOrComplain(arguments.common);
   if (!topology) return kExitUsage;
-  const topology::Region* region = RegionOrComplain(*topology, arguments.region);
+  const topology::Region* region =
+      DataRegionOrComplain(*topology, arguments.region, arguments.bench.space);
   if (region == nullptr) return kExitUsage;
   BenchOptions& bench = arguments.bench;
   if (topology->FindNamespace(bench.space) == nullptr) {

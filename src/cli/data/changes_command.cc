@@ -61,11 +61,13 @@ int ShowChanges(const CommonOptions& common, const ChangesOptions& options) {
   if (!cursor) return Complain(cursor.error().message), kExitUsage;
   const std::string path =
       "/ns/" + options.space + "/changes?wait=" + (options.follows ? "10" : "0");
+  std::string name = options.region;  // A cursor is of one region, so the first choice stays.
   for (std::size_t node = 0;; io::SleepFor(std::chrono::seconds(1))) {
     const auto topology = TopologyOrComplain(common);  // anew, for the nodes may be others by now
     const topology::Region* const region =
-        topology ? RegionOrComplain(*topology, options.region) : nullptr;
+        topology ? DataRegionOrComplain(*topology, name, options.space) : nullptr;
     if (region == nullptr) return kExitUsage;
+    name = region->name;
     while (const auto reply =
                AskForChanges(*region, node, cursor->empty() ? path : path + "&after=" + *cursor)) {
       if (const std::optional<int> code = TakeChanges(*reply, options, *cursor)) return *code;
