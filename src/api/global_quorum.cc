@@ -48,20 +48,30 @@ std::optional<ClientAnswer> GlobalQuorumObjection(const topology::Ring& ring,
   return AwayObjection(topology, space);
 }
 
-bool IsWriteMajority(const topology::Placement& placement, const RegionTest& holds,
-                     const RegionTest& is_joining) {
+namespace {
+
+bool IsMajorityOf(const std::map<RegionId, std::uint32_t>& regions, const RegionTest& holds,
+                  const RegionTest& is_joining) {
   std::size_t holders = 0;
   std::size_t complete = 0;
   std::size_t complete_holders = 0;
-  for (const auto& [region, copies] : placement.replicas) {
+  for (const auto& [region, copies] : regions) {
     const std::size_t held = holds(region) ? 1 : 0;
     holders += held;
     if (is_joining(region)) continue;
     ++complete;
     complete_holders += held;
   }
-  return holders >= MajorityOf(placement.replicas.size()) &&
+  return holders >= MajorityOf(regions.size()) &&
          (complete == 0 || complete_holders >= MajorityOf(complete));
+}
+
+}  // namespace
+
+bool IsWriteMajority(const topology::Placement& placement, const RegionTest& holds,
+                     const RegionTest& is_joining) {
+  return IsMajorityOf(placement.replicas, holds, is_joining) &&
+         (placement.leaving == RegionId{} || IsMajorityOf(placement.Staying(), holds, is_joining));
 }
 
 }  // namespace meridian::api

@@ -31,7 +31,7 @@ ClientAnswer NotHeldHere(const topology::Ring& ring, const topology::Namespace& 
       Refused(Status::kBadRequest, "namespace '" + space.name + "' is not held in region " +
                                        ring.region().name + "; ask a region of placement '" +
                                        placement.name + "'");
-  for (const auto& [region, copies] : placement.replicas) {
+  for (const auto& [region, copies] : placement.Staying()) {
     answer.values.push_back(ring.topology().FindRegion(region)->name);
     answer.message += (answer.values.size() == 1 ? ": " : ", ") + answer.values.back();
   }

@@ -256,7 +256,7 @@ std::optional<ClientAnswer> SpaceObjection(const topology::Ring& ring,
     return Refused(Status::kBadRequest, MissingNamespace(topology, space_name));
   }
   const topology::Placement* placement = topology.FindPlacement(space->placement);
-  if (placement->replicas.contains(ring.self().region)) return std::nullopt;
+  if (placement->IsServedIn(ring.self().region)) return std::nullopt;
   return NotHeldHere(ring, *space);
 }
 

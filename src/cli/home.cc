@@ -147,7 +147,7 @@ const topology::Region* DataRegionOrComplain(const topology::Topology& topology,
   const topology::Namespace* found = topology.FindNamespace(space);
   if (!name.empty() || found == nullptr) return RegionOrComplain(topology, name);
   std::vector<const topology::Region*> holders;
-  for (const auto& [id, copies] : topology.FindPlacement(found->placement)->replicas) {
+  for (const auto& [id, copies] : topology.FindPlacement(found->placement)->Staying()) {
     const topology::Region* region = topology.FindRegion(id);
     if (topology::Topology::Serves(*region)) holders.push_back(region);
   }

@@ -152,6 +152,7 @@ void RingNode::TellProgress(Moment now) {
   if (view_change_.TakeAdopted()) {
     for (local::Part* const part : parts_) part->FollowView(now);
     FollowLeftOut(now);
+    voter_.EraseReleased();
   }
   if (!begun_) return;
   if (partition_handoff_.TakeKept()) bootstrap_.Follow(now);
@@ -346,6 +347,7 @@ auto RingNode::ForViews(Moment now, ProcessId from) {
       [=, this](local::ViewTold& m) { view_change_.OnTold(now, std::move(m)); },
       [=, this](local::LayoutTold& m) { view_change_.OnLayout(now, std::move(m)); },
       [=, this](const local::AllHeld& m) { view_change_.OnAllHeld(now, m); },
+      [=, this](const local::HandedOver& m) { view_change_.OnHandedOver(now, m); },
       [=, this](const local::RegionReturn& m) { region_readiness_.OnReturn(m); },
       [=, this](const local::RegionStanding& m) {
         region_readiness_.OnStanding(now, from, m);

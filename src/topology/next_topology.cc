@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "topology/databases.h"
+#include "topology/placement_holders.h"
 #include "topology/region_change.h"
 #include "topology/stored_ids.h"
 #include "topology/topology_writer.h"
@@ -118,6 +119,11 @@ PlannedFile PlanFile(const Layout& present, Format format, const TopologyFile& f
         "the system has no ids left to choose from for new namespaces and placements");
     return {file.topology, std::move(refused)};
   }
+  if (keeps_records) {
+    TopologyPlan refused;
+    refused.refusals = KeepLeavingHolders(before, next);
+    if (!refused.refusals.empty()) return {file.topology, std::move(refused)};
+  }
   TopologyPlan plan = PlanChange(before, present.tables, next);
   if (keeps_records) {
     JudgeRecords(before, next, plan);
@@ -166,6 +172,9 @@ Topology WithoutFormat3(Topology topology) {
   for (Placement& placement : topology.placements) {
     placement.restricted = false;
     placement.file_id = {};
+    placement.replicas = placement.Staying();
+    placement.leaving = {};
+    placement.released.clear();
   }
   for (Namespace& space : topology.namespaces) {
     space.write_level = WriteLevel::kLocalQuorum;

@@ -54,6 +54,8 @@ class PartitionTable {
     lists_.insert_or_assign(placement, from.lists_.at(placement));
   }
 
+  void Drop(PlacementId placement) { lists_.erase(placement); }
+
   // Whether it is a table for this topology: the right placements, partitions and copies.
   bool Fits(const Topology& topology, RegionId region) const;
   // Nothing is held: of a process that has not been told the table.

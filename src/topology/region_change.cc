@@ -110,7 +110,7 @@ Result<Topology> WithRegion(const Topology& present, const NewRegion& wanted) {
   ++next.epoch.value;
   for (Placement& placement : next.placements) {
     const auto copies = placement.replicas.find(like->id);
-    if (copies == placement.replicas.end() || placement.restricted) continue;
+    if (!placement.IsServedIn(like->id) || placement.restricted) continue;
     placement.replicas[region.id] = copies->second;
   }
   next.regions.push_back(std::move(region));
@@ -125,9 +125,12 @@ Result<Topology> WithoutRegion(const Topology& present, const std::string& name,
   if (region->state == RegionState::kRemoved) return Invalid(name + " is removed already");
   region->state = for_good ? RegionState::kRemoved : RegionState::kLeaving;
   if (!for_good) return next;
-  for (Placement& placement : next.placements) placement.replicas.erase(region->id);
+  for (Placement& placement : next.placements) {
+    placement.replicas.erase(region->id);
+    if (placement.leaving == region->id) placement.leaving = {};
+  }
   const auto lonely = std::ranges::find_if(
-      next.placements, [](const Placement& placement) { return placement.replicas.empty(); });
+      next.placements, [](const Placement& placement) { return placement.Staying().empty(); });
   if (lonely == next.placements.end()) return next;
   return Invalid("placement " + lonely->name + " is held by " + name +
                  " alone; let another region hold it first, or take its namespaces out");

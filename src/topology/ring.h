@@ -60,6 +60,16 @@ class Ring {
     const Placement* placement = now_.topology.FindPlacement(id);
     return placement != nullptr && placement->replicas.size() > 1;
   }
+  // Whether this region holds the placement, and is not giving it up.
+  bool Serves(PlacementId id) const {
+    const Placement* placement = now_.topology.FindPlacement(id);
+    return placement != nullptr && placement->IsServedIn(self_.region);
+  }
+  // Whether this region has given the placement up, so that its rows here are to be erased.
+  bool WasReleased(PlacementId id) const {
+    const Placement* placement = now_.topology.FindPlacement(id);
+    return placement != nullptr && placement->HasReleased(self_.region);
+  }
   // Null when this region does not hold the placement.
   const PreferenceList* ListOf(crdt::PartitionKey key) const {
     return table().ListOf(key.placement, key.partition);

@@ -23,6 +23,16 @@ Address Listening(const Address& address) {
           address.listen_port == 0 ? address.port : address.listen_port};
 }
 
+std::map<RegionId, std::uint32_t> Placement::Staying() const {
+  std::map<RegionId, std::uint32_t> staying = replicas;
+  staying.erase(leaving);
+  return staying;
+}
+
+bool Placement::HasReleased(RegionId region) const {
+  return std::ranges::find(released, region) != released.end();
+}
+
 const Region* Topology::FindRegion(RegionId id) const {
   return Find(regions, &Region::id, id);
 }

@@ -130,14 +130,27 @@ struct Placement {
   bool restricted = false;   // Its rows neither reach nor pass through any other region.
   PlacementId file_id = {};  // See Namespace::file_id.
 
-  bool UsesFormat3() const { return restricted || file_id != PlacementId{}; }
+  // The system keeps these two (topology/placement_holders.h); no file has them.
+  RegionId leaving = {};  // One of `replicas` that serves no clients, and is handing its rows over.
+  std::vector<RegionId> released = {};  // Former holders that must erase their rows, ascending.
+
+  // Whether clients may read and write it in that region.
+  bool IsServedIn(RegionId region) const { return region != leaving && replicas.contains(region); }
+  // `replicas` as a file gives them: without the region that is leaving.
+  std::map<RegionId, std::uint32_t> Staying() const;
+  bool HasReleased(RegionId region) const;
+  bool UsesFormat3() const {
+    return restricted || file_id != PlacementId{} || leaving != RegionId{} || !released.empty();
+  }
 
   template <class Archive>
   void serialize(Archive& archive) {
     const bool has_more = SerializeMarked(archive, id.value, UsesFormat3());
     archive(name, replicas);
-    if (has_more) archive(restricted, file_id);
+    if (has_more) archive(restricted, file_id, leaving, released);
     codec::Require(has_more == UsesFormat3(), "a mark without fields");
+    codec::Require(leaving == RegionId{} || replicas.contains(leaving),
+                   "a leaver that holds nothing");
   }
 };
 

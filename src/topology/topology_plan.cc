@@ -163,17 +163,27 @@ void CompareRestriction(const Placement& was, const Placement& is, TopologyPlan&
                        " is no longer restricted: its rows may reach other regions");
 }
 
-// Which regions hold a placement: who comes is filled by the others, who goes must be removed.
+// Which regions hold a placement: who comes is filled by the others, who goes hands its rows over.
 void CompareHolders(const Topology& present, const Topology& next, const Placement& was,
                     const Placement& is, TopologyPlan& plan) {
-  for (const auto& [region, copies] : was.replicas) {
-    if (is.replicas.contains(region) || next.IsRemoved(region)) continue;
+  for (const auto& [region, copies] : was.Staying()) {
+    if (is.IsServedIn(region) || next.IsRemoved(region)) continue;
     const Region* holder = next.FindRegion(region);
     if (holder == nullptr) continue;  // refused for that
-    plan.refusals.push_back("placement " + is.name + " would leave region " + holder->name +
-                            ", which serves; only a region that is removed gives its rows up");
+    if (is.leaving != region) {
+      plan.refusals.push_back("placement " + is.name + " would leave region " + holder->name +
+                              ", which needs a finalized upgrade; run `meridian upgrade finalize`");
+      continue;
+    }
+    plan.risks.push_back("region " + holder->name + " gives up placement " + is.name +
+                         ": it sends its clients elsewhere at once, and erases its rows when all " +
+                         "other holders have them; that takes one more epoch");
   }
-  for (const auto& [region, copies] : is.replicas) {
+  for (const auto& [region, copies] : is.Staying()) {
+    if (was.leaving == region) {
+      plan.notes.push_back("region " + next.FindRegion(region)->name + " keeps placement " +
+                           is.name + " after all");
+    }
     if (was.replicas.contains(region)) continue;
     JudgeWidening(present, was, is, *next.FindRegion(region), plan);
     plan.notes.push_back("region " + next.FindRegion(region)->name + " is to hold placement " +
@@ -235,7 +245,7 @@ void CompareDatabases(const Topology& present, const Topology& next, TopologyPla
 void NoteWriteLevels(const Topology& next, TopologyPlan& plan) {
   for (const Namespace& space : next.namespaces) {
     if (space.write_level != WriteLevel::kGlobalQuorum) continue;
-    if (next.FindPlacement(space.placement)->replicas.size() != 2) continue;
+    if (next.FindPlacement(space.placement)->Staying().size() != 2) continue;
     plan.notes.push_back("warning: namespace " + space.name +
                          " writes at global_quorum and is held by two regions, so it needs both: "
                          "its writes fail while either is out of reach");
@@ -251,7 +261,7 @@ void ComparePlacements(const Topology& present, const Topology& next, TopologyPl
   CompareLists("placement", present.placements, next.placements, plan,
                [&](const Placement& was, const Placement& is) {
                  CompareRestriction(was, is, plan);
-                 if (was.replicas == is.replicas) return;
+                 if (was.Staying() == is.Staying()) return;
                  plan.changes.push_back("placement " + is.name + " has other numbers of copies");
                  CompareHolders(present, next, was, is, plan);
                  for (const auto& [region, copies] : is.replicas) {

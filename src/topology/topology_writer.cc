@@ -100,7 +100,7 @@ std::string RegionText(const Region& region, FileUse use, Ports& ports) {
 
 std::string PlacementText(const Topology& topology, const Placement& placement) {
   std::string replicas;
-  for (const auto& [region, copies] : placement.replicas) {
+  for (const auto& [region, copies] : placement.Staying()) {
     replicas +=
         (replicas.empty() ? "" : ", ") + topology.FindRegion(region)->name + ": " + Text(copies);
   }

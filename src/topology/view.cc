@@ -4,6 +4,8 @@
 
 #include "topology/stored_ids.h"
 
+#include "topology/placement_holders.h"
+
 namespace meridian::topology {
 namespace {
 
@@ -102,6 +104,7 @@ void TakeRegionsOver(const Layout& from, Layout& to) {
       to.tables.at(region).TakeOver(placement.id, from.tables.at(region));
     }
   }
+  DropFormerHolders(from.topology, to);
 }
 
 Layout PresentLayout(const View& view) {
@@ -126,7 +129,11 @@ std::vector<PlacementId> JoiningIn(const View& view, RegionId region, const Layo
     const Placement* before = ServingLayout(view).topology.FindPlacement(placement.id);
     const bool comes = before != nullptr && !before->replicas.contains(region);
     const bool is_joining = std::ranges::find(view.joining, placement.id) != view.joining.end();
-    if (comes || is_joining) joining.push_back(placement.id);
+    // An epoch that this region has missed may have released it, and the others collected since.
+    const bool returns = before != nullptr && before->leaving == region &&
+                         placement.leaving != region &&
+                         next.epoch().value != view.layout.epoch().value + 1;
+    if (comes || is_joining || returns) joining.push_back(placement.id);
   }
   return joining;
 }
@@ -173,7 +180,8 @@ Result<View> ViewForLayout(const View& view, RegionId region, Layout next) {
   after.number = view.number + 1;
   after.format = view.format;
   after.left_out = view.left_out;
-  const Layout serving = WithComers(ServingLayout(view), region, next);
+  Layout serving = WithComers(ServingLayout(view), region, next);
+  DropFormerHolders(next.topology, serving);
   const bool moves =
       TableIn(next, region) != TableIn(serving, region) || AnyComes(next, serving, region);
   after.stage = moves ? Stage::kStaging : Stage::kStable;

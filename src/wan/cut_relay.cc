@@ -71,6 +71,11 @@ void CutRelay::OnRegionCaughtUp(RegionId region, const RegionCaughtUp& caught_up
   for (const NodeId node : ring_.Nodes()) turn_.Send(ring_.Process(node), message);
 }
 
+void CutRelay::OnRegionHandedOver(RegionId region, const RegionHandedOver& word) {
+  const Bytes message = local::Pack(local::HandedOver{region, word.epoch, word.placement});
+  for (const NodeId node : ring_.Nodes()) turn_.Send(ring_.Process(node), message);
+}
+
 void CutRelay::OnRegionLine(RegionId region, const local::LineCall& call) {
   if (call.from.region == region) Tell({call.to.number}, local::Pack(call));
 }

@@ -36,6 +36,7 @@ class CutRelay {
   void OnRegionTrimmed(RegionId region, const RegionTrimmed& trimmed);
   void OnRegionFill(RegionId region, RegionFillRequest fill);
   void OnRegionFill(RegionId region, RegionFillRows fill);
+  void OnRegionHandedOver(RegionId region, const RegionHandedOver& word);
   void OnRegionLine(RegionId region, const local::LineCall& call);
   void OnRegionCaughtUp(RegionId region, const RegionCaughtUp& caught_up);
 

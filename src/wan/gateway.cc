@@ -125,6 +125,8 @@ void GatewayNode::Receive(Moment now, Message message) {
 void GatewayNode::FollowView() {
   FollowRegions();
   life_.FollowView();
+  exits_.FollowView();
+  for (auto& [id, remote] : remotes_) remote.DropReleased(now_);
   proof_.Reset();
   source_.Reset();
   writer_.Forget();
@@ -286,7 +288,10 @@ void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message) {
                  [&](const LayoutRequest&) {},
                  [&](const LayoutAnswer&) {},
                  [&](const HoldingsRequest& m) { OnHoldingsRequest(now, from, m); },
-                 [&](const HoldingsAnswer& m) { life_.OnHoldings(now, from.region, m); },
+                 [&](const HoldingsAnswer& m) {
+                   life_.OnHoldings(now, from.region, m);
+                   exits_.OnHoldings(now, from.region, m);
+                 },
                  [&](const RescueNotice&) {},  // it has not been removed, as this region knows
                  [&](const FillNotice& m) { remote.OnFillNotice(now, m); },
                  [&](const RegionCutQuestion& m) { cuts_.OnRegionQuestion(from, m); },
@@ -295,6 +300,7 @@ void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message) {
                  [&](RegionFillRequest& m) { cuts_.OnRegionFill(from.region, std::move(m)); },
                  [&](RegionFillRows& m) { cuts_.OnRegionFill(from.region, std::move(m)); },
                  [&](const RegionCaughtUp& m) { cuts_.OnRegionCaughtUp(from.region, m); },
+                 [&](const RegionHandedOver& m) { cuts_.OnRegionHandedOver(from.region, m); },
                  [&](const RegionLineCall& m) { cuts_.OnRegionLine(from.region, m.call); },
              },
              message);
@@ -429,6 +435,7 @@ void GatewayNode::Beat(Moment now) {
   for (auto& [id, remote] : remotes_) remote.SetFillRate(pace_.bytes_per_second());
   stored_.Sample(now.monotonic, writer_.bytes_stored() + cuts_.page_bytes());
   BeatOfRegion(now);
+  BeatOfExits(now);
   TellStanding(now);
   KeepLastWords(now);
   // They all know the same of this region, so one of them asks for all.
@@ -483,6 +490,20 @@ void GatewayNode::BeatOfRegion(Moment now) {
   if (life_.HasCaughtUp()) TellCaughtUp(now);
   if (!life_.rescues()) return;
   for (auto& [id, remote] : remotes_) remote.AskAll(RescueNotice{});
+}
+
+void GatewayNode::BeatOfExits(Moment now) {
+  exits_.Beat(now, [&](RegionId region, const WanMessage& ask) { AskRegion(now, region, ask); });
+  for (const ExitFigures& figures : exits_.figures()) {
+    if (!figures.IsDone()) continue;
+    const RegionHandedOver word{ring_.topology().epoch, figures.placement};
+    const RegionId decides = ring_.topology().DecidingRegion()->id;
+    if (decides == options_.self.region) {
+      cuts_.OnRegionHandedOver(decides, word);
+    } else {
+      AskRegion(now, decides, word);
+    }
+  }
 }
 
 void GatewayNode::TellCaughtUp(Moment now) {
@@ -540,7 +561,7 @@ void GatewayNode::ExchangeHeldDots(Moment now) {
 }
 
 // The neighbour's own origin; of the helper also this region's own, whose rows may have been lost
-// here, and those of regions that have fallen silent.
+// here, and those of regions that have fallen silent or given a placement up.
 std::vector<RegionId> GatewayNode::OriginsToAsk(Moment now, RegionId neighbour,
                                                 bool is_helper) const {
   std::vector<RegionId> origins{neighbour};
@@ -555,7 +576,11 @@ std::vector<RegionId> GatewayNode::OriginsToAsk(Moment now, RegionId neighbour,
   for (const topology::Region& region : ring_.topology().regions) {
     if (region.id == neighbour || region.id == options_.self.region) continue;
     const auto remote = remotes_.find(region.id);
-    if (remote == remotes_.end() || !remote->second.Alive(now)) origins.push_back(region.id);
+    const bool has_given_up = std::ranges::any_of(
+        ring_.topology().placements, [&](const auto& one) { return one.HasReleased(region.id); });
+    if (remote == remotes_.end() || !remote->second.Alive(now) || has_given_up) {
+      origins.push_back(region.id);
+    }
   }
   return origins;
 }

@@ -29,6 +29,7 @@
 #include "wan/join_proof.h"
 #include "wan/peer_reports.h"
 #include "wan/piece_gatherer.h"
+#include "wan/placement_exit.h"
 #include "wan/quorum_reader.h"
 #include "wan/quorum_writer.h"
 #include "wan/region_audit.h"
@@ -97,6 +98,7 @@ class GatewayNode final : public Machine {
   void BeatOfRegion(Moment now);
   void AskRegion(Moment now, RegionId region, const WanMessage& question);
   void OfferPage(Moment now, NodeId from, local::FilledElsewhere page);
+  void BeatOfExits(Moment now);
   void TellCaughtUp(Moment now);
   void ChooseSource(Moment now);
   // Regions that hold what this one joins to hold, and can be heard; the nearest first.
@@ -127,6 +129,7 @@ class GatewayNode final : public Machine {
   void AckWritten(Moment now);
   bool Hears(Moment now, NodeId node) const;
   std::size_t PartitionsWithoutQuorum(Moment now) const;
+  api::ClientAnswer RegionReadiness(Moment now) const;
   bool InvitesClients(Moment now) const;
   void TellStanding(Moment now);
   api::Evidence Testify(Moment now);
@@ -143,6 +146,7 @@ class GatewayNode final : public Machine {
   local::FormatGossip formats_;
   ReplicaProgress view_;
   RegionLife life_;
+  PlacementExit exits_{ring_, view_};
   CutRelay cuts_{ring_, view_, turn_};
   QuorumWriter writer_;
   QuorumReader reader_;

@@ -25,7 +25,10 @@ void GatewayFeed::OnOrder(Moment now, ProcessId gateway, const local::FeedOrder&
   const local::PartitionLog& log = replica_.log();
   local::SeenReport report;
   report.incarnation = replica_.actor().incarnation();
-  report.since = order.incarnation == report.incarnation ? order.since : 0;
+  // Only a whole report tells that a partition is gone.
+  const bool builds_on =
+      order.incarnation == report.incarnation && order.since >= log.forgotten_at();
+  report.since = builds_on ? order.since : 0;
   report.number = log.changes();
   report.asked_at_us = order.asked_at_us;
   report.hinted = news.hinted;

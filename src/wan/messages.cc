@@ -30,6 +30,7 @@ template struct TaggedCodec<wan::RegionLineCall>;
 template struct TaggedCodec<wan::LinkState>;
 template struct TaggedCodec<wan::Relayed>;
 template struct TaggedCodec<wan::RegionReport>;
+template struct TaggedCodec<wan::RegionHandedOver>;
 template struct TaggedCodec<wan::CompleteRowRequest>;
 
 namespace wan {

@@ -391,13 +391,26 @@ struct CompleteRowRequest : RowRequest {
   static constexpr std::uint8_t kNumber = 96;
 };
 
+// To the region that decides: "the other holders have all that I had of this placement".
+struct RegionHandedOver {
+  static constexpr std::uint8_t kNumber = 97;
+
+  Epoch epoch;
+  PlacementId placement;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(epoch, placement);
+  }
+};
+
 using WanMessage =
     std::variant<Batch, BatchAck, HeldDotsRequest, HeldDots, Heartbeat, RowRequest, RowAnswer,
                  LayoutRequest, LayoutAnswer, BatchPiece, PiecesWanted, Credit, RootsRequest,
                  RootsAnswer, SumsRequest, SumsAnswer, CopiesRequest, CopiesAnswer, HoldingsRequest,
                  HoldingsAnswer, RescueNotice, FillNotice, RegionCutQuestion, RegionCutAnswer,
                  RegionTrimmed, RegionFillRequest, RegionFillRows, RegionCaughtUp, RegionLineCall,
-                 LinkState, Relayed, RegionReport, CompleteRowRequest>;
+                 LinkState, Relayed, RegionReport, CompleteRowRequest, RegionHandedOver>;
 
 template <ListedIn<WanMessage> Message>
 Bytes Pack(const Message& message) {

@@ -288,6 +288,29 @@ void Outbox::WithdrawBacklog() {
   }
 }
 
+void Outbox::Withdraw(PlacementId placement) {
+  const auto is_its = [&](const OutgoingRow& row) { return row.partition.placement == placement; };
+  for (Line& line : lines_) DropPending(line, is_its);
+  std::erase_if(in_flight_, [&](const auto& entry) {
+    const auto& [number, flight] = entry;
+    if (std::ranges::none_of(flight.rows, is_its)) return false;
+    for (const OutgoingRow& row : flight.rows) NotOnWay(row);
+    lines_[flight.line].in_flight_bytes -= flight.bytes;
+    std::erase(lines_[flight.line].unsent, number);
+    return true;
+  });
+  std::erase_if(held_, [&](const auto& held) { return held.first.placement == placement; });
+}
+
+void Outbox::DropPending(Line& line, const std::function<bool(const OutgoingRow&)>& is_dropped) {
+  std::erase_if(line.pending, [&](const Pending& pending) {
+    if (!is_dropped(pending.row)) return false;
+    NotOnWay(pending.row);
+    line.pending_bytes -= pending.row.update.ApproximateBytes();
+    return true;
+  });
+}
+
 void Outbox::OnPiecesWanted(const PiecesWanted& wanted) {
   const auto flight = in_flight_.find(wanted.number);
   if (wanted.boot_id != boot_id_ || flight == in_flight_.end()) return;
@@ -352,12 +375,7 @@ void Outbox::NotOnWay(const OutgoingRow& row) {
 void Outbox::LetRest(Instant now, crdt::PartitionKey partition) {
   if (!resting_.insert_or_assign(partition, now + options_.rest).second) return;
   for (Line& line : lines_) {
-    std::erase_if(line.pending, [&](const Pending& pending) {
-      if (pending.row.partition != partition) return false;
-      NotOnWay(pending.row);
-      line.pending_bytes -= pending.row.update.ApproximateBytes();
-      return true;
-    });
+    DropPending(line, [&](const OutgoingRow& row) { return row.partition == partition; });
   }
 }
 

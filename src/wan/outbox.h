@@ -22,6 +22,7 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <map>
 #include <optional>
 #include <vector>
@@ -99,6 +100,9 @@ class Outbox {
   void SendAllAgain();
   // Another region sends the backlog instead. What waits or is in flight is left to the logs.
   void WithdrawBacklog();
+  // No row of the placement is sent any more, and none is believed to be held there. Other rows of
+  // the same batches are left to the logs.
+  void Withdraw(PlacementId placement);
   // When Next is next worth calling.
   Instant NextDeadline() const;
 
@@ -161,6 +165,7 @@ class Outbox {
   // Its rows at the places `left` (ascending) are not stored there.
   void End(Instant now, std::uint64_t number, const std::vector<std::uint32_t>& left);
   void LetRest(Instant now, crdt::PartitionKey partition);
+  void DropPending(Line& line, const std::function<bool(const OutgoingRow&)>& is_dropped);
   void NotOnWay(const OutgoingRow& row);
   Duration ResendAfter() const;
   std::size_t pending_bytes() const;

@@ -121,6 +121,18 @@ void RemoteRegion::SetShare(Moment now, std::size_t index, std::size_t count) {
   measured_at_ = UINT64_MAX;
 }
 
+void RemoteRegion::DropReleased(Moment now) {
+  for (const topology::Placement& placement : ring_.topology().placements) {
+    if (!placement.HasReleased(id_) && !placement.HasReleased(ring_.self().region)) continue;
+    outbox_.Withdraw(placement.id);
+    for (std::uint32_t p = 0; p < ring_.topology().partitions(); ++p) {
+      const crdt::PartitionKey key{placement.id, {static_cast<std::uint16_t>(p)}};
+      log_ages_.Update(now.wall, key, {});
+      owed_.erase(key);
+    }
+  }
+}
+
 bool RemoteRegion::IsMyShare(crdt::PartitionKey key) const {
   return key.partition.value % share_count_ == share_index_;
 }

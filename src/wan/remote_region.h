@@ -65,6 +65,8 @@ class RemoteRegion {
   void OnCredit(ProcessId gateway, const Credit& credit) { credits_[gateway] = credit.bytes; }
   void OnHeldDots(const HeldDots& held_dots);
   // Ignored unless this had asked for them.
+  // Forgets the placements that either region has given up, and sends no more of their rows.
+  void DropReleased(Moment now);
   void OnLogRows(const local::LogRows& rows);
   // The same, of what it asked a node for and what was trimmed there. The region is told, asks for
   // pages of these partitions, and is asked what it holds, since no ack will say it.

@@ -88,7 +88,11 @@ void ReplicaProgress::FollowRing() {
   std::erase_if(reports_, [&](const auto& reports) {
     return std::ranges::find(nodes, reports.first) == nodes.end();
   });
-  for (auto& [node, reports] : reports_) reports.asked_at = {};  // that was for other partitions
+  for (auto& [node, reports] : reports_) {
+    reports.asked_at = {};  // that was for other partitions
+    std::erase_if(reports.seen,
+                  [&](const auto& seen) { return ring_.WasReleased(seen.first.placement); });
+  }
   if (ring_.stage() != topology::Stage::kTransitional) held_before_move_.clear();
   for (const crdt::PartitionKey key : keys_) {
     changed_at_[key] = ++changes_;
@@ -204,6 +208,27 @@ crdt::SeenVector ReplicaProgress::LiveUnion(crdt::PartitionKey key) const {
 crdt::SeenVector ReplicaProgress::LiveHeld(crdt::PartitionKey key) const {
   const topology::PreferenceList* const list = ring_.ListOf(key);
   return crdt::HeldBy(LiveVectorsOf(key), list == nullptr ? 1 : list->primaries / 2 + 1);
+}
+
+crdt::SeenVector ReplicaProgress::OnAnyNode(crdt::PartitionKey key) const {
+  crdt::SeenVector all;
+  for (const auto& [node, reports] : reports_) {
+    const auto seen = reports.seen.find(key);
+    if (seen != reports.seen.end() && ring_.HasNode(node)) all.Merge(seen->second);
+  }
+  return all;
+}
+
+std::vector<NodeId> ReplicaProgress::UnsettledNodes(PlacementId placement, Instant since) const {
+  std::vector<NodeId> nodes;
+  for (const topology::Node& node : ring_.region().nodes) {
+    const auto reports = reports_.find(node.id);
+    const bool is_settled =
+        reports != reports_.end() && IsLive(reports->second) && reports->second.asked_at >= since &&
+        std::ranges::count(reports->second.hinted, placement, &crdt::PartitionKey::placement) == 0;
+    if (!is_settled) nodes.push_back(node.id);
+  }
+  return nodes;
 }
 
 Instant ReplicaProgress::ReportedSince() const {

@@ -49,6 +49,11 @@ class ReplicaProgress {
   // The same two, without the last reports of nodes that have fallen silent.
   crdt::SeenVector LiveUnion(crdt::PartitionKey key) const;
   crdt::SeenVector LiveHeld(crdt::PartitionKey key) const;
+  // Dots that any node has reported, whether it is a primary or not.
+  crdt::SeenVector OnAnyNode(crdt::PartitionKey key) const;
+  // The nodes that are silent, have not reported since then in this view, or keep hints of the
+  // placement or are being filled with it.
+  std::vector<NodeId> UnsettledNodes(PlacementId placement, Instant since) const;
   // All live nodes have reported since this instant.
   Instant ReportedSince() const;
   // Whether a node that garbage collection waits for is silent, being filled, or keeps hints.

@@ -5,12 +5,12 @@
 namespace meridian::wan {
 
 void Watermark::Update(RegionId own, const std::function<bool(crdt::PartitionKey)>& is_mine) {
-  for (const crdt::PartitionKey key : replicas_.partitions()) {
-    if (is_mine(key)) {
-      Advance(own, key, marks_[key]);
-    } else {
-      marks_.erase(key);
-    }
+  const std::vector<crdt::PartitionKey>& shared = replicas_.partitions();
+  std::erase_if(marks_, [&](const auto& mark) {
+    return !std::ranges::binary_search(shared, mark.first) || !is_mine(mark.first);
+  });
+  for (const crdt::PartitionKey key : shared) {
+    if (is_mine(key)) Advance(own, key, marks_[key]);
   }
 }
 

@@ -120,5 +120,22 @@ TEST_F(TopologyCommandsTest, RestrictedRowsStayInTheirRegionAndClientsGoThere) {
               HasSubstr("europe is restricted, so region us-east cannot"));
 }
 
+TEST_F(TopologyCommandsTest, ARegionGivesAPlacementUpOnceTheOtherHoldsAllOfIt) {
+  const std::string sed = "sed -i 's/{us-east: 1, eu-west: 1}/{eu-west: 1}/' next.yaml";
+  Do("meridian upgrade finalize && meridian dev kill eu-west-gw-1 && meridian put unshipped v");
+  Do("meridian topology show | sed /^epoch/d > next.yaml && " + sed);
+  EXPECT_THAT(Do("meridian topology apply next.yaml --yes"), HasSubstr("us-east gives up"));
+  const Cluster::Ended waits = cluster_.Shell("meridian topology status --watch --timeout 8");
+  EXPECT_EQ(waits.code, 1);
+  EXPECT_THAT(waits.output, HasSubstr("giving up placement everywhere"));
+  EXPECT_THAT(cluster_.Shell("meridian region status").output,
+              HasSubstr("1 mutations to hand over; waiting for eu-west"));
+  Do("meridian dev up && meridian topology status --watch --timeout 60");
+  EXPECT_THAT(Do("meridian get unshipped"), HasSubstr("v\n"));
+  EXPECT_THAT(Do("meridian topology show"), Not(HasSubstr("us-east: 1")));
+  EXPECT_THAT(cluster_.Shell("meridian get unshipped --region us-east").output,
+              HasSubstr("eu-west"));
+}
+
 }  // namespace
 }  // namespace meridian::process_tests

@@ -162,6 +162,10 @@ TEST(PlantedBugsTest, ARegionThatAnswersReadsBeforeItIsCompleteIsFound) {
   ExpectFound(Plant::kOpenEarly, "early: ", 11);
 }
 
+TEST(PlantedBugsTest, APlacementThatIsErasedBeforeItWasHandedOverIsFound) {
+  ExpectFound(Plant::kReleaseEarly, "gone with its region: ", 1);
+}
+
 TEST(PlantedBugsTest, VotesThatAreNotToldAreFound) {
   ExpectFound(Plant::kHideVotes, "unordered: ", 304);
 }

@@ -116,9 +116,10 @@ View StatesView(const topology::Topology& topology) {
     const RegionLook look = LookAtRegion(region);
     view.json[region.name] = look.ToJson();
     table.Add(look.Cells(region.name));
+    view.text += look.Remarks(region.name);
     if (!look.IsSettled()) view.code = kExitNo;
   }
-  view.text = table.Text();
+  view.text.insert(0, table.Text());
   return view;
 }
 

@@ -68,6 +68,9 @@ std::string ProgressLine(const std::string& region, const json& progress,
     return line + ", has not heard of epoch " + std::to_string(newest_epoch) + " yet";
   }
   if (progress.value("complete", false)) return line + ", complete";
+  for (const json& name : progress.value("giving_up", json::array())) {
+    line += ", giving up placement " + name.get<std::string>() + " (see `meridian region status`)";
+  }
   line += AwaitedText(progress);
   const json moving = progress.value("moving", json::object());
   if (NumberAt(moving, "partitions") == 0) return line;

@@ -1,6 +1,7 @@
 #include "cli/admin/region_states.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "cli/sandbox/probe.h"
 #include "cli/text.h"
@@ -26,6 +27,7 @@ std::string RegionLook::State() const {
 }
 
 bool RegionLook::IsSettled() const {
+  if (told_.contains("giving_up")) return false;
   const std::string state = State();
   return state == "ready" || state == "drained" || state == "removed" || state == "left";
 }
@@ -57,6 +59,25 @@ std::string RegionLook::Sentence() const {
          FormatCount(Number("mutations")) + " mutations are missing";
 }
 
+std::string RegionLook::Remarks(const std::string& name) const {
+  if (!told_.is_object()) return {};
+  std::string text;
+  if (told_.contains("why_not")) {
+    text = name + (State() == "refused" ? " refuses to tell: " : " takes no clients: ") +
+           told_.value("why_not", "") + '\n';
+  }
+  for (const json& one : told_.value("giving_up", json::array())) {
+    text += name + " is giving up placement " + one.value("placement", "") + ": " +
+            FormatCount(one.value("missing", std::uint64_t{0})) + " mutations to hand over";
+    const char* separator = "; waiting for ";
+    for (const json& awaited : one.value("waits_for", json::array())) {
+      text += std::exchange(separator, ", ") + awaited.get<std::string>();
+    }
+    text += '\n';
+  }
+  return text;
+}
+
 json RegionLook::ToJson() const {
   json all = told_.is_object() ? told_ : json::object();
   all["state"] = State();
@@ -71,8 +92,13 @@ RegionLook LookAtRegion(const topology::Region& region) {
     return status && status->value("ready", false);
   };
   if (region.gateways.empty() && std::ranges::any_of(region.nodes, is_ready)) told = json::object();
-  for (const topology::Gateway& gateway : region.gateways) {
-    const auto status = StatusOf(gateway.http);
+  std::vector<topology::Address> gateways;
+  gateways.reserve(region.gateways.size());
+  for (const topology::Gateway& gateway : region.gateways) gateways.push_back(gateway.http);
+  std::string refusal;
+  for (const Answer& answer : AskAll(gateways)) {
+    const auto& status = answer.status;
+    if (!answer.refusal.empty()) refusal = answer.refusal;
     if (!status || !status->contains("region_state")) continue;
     const json& state = (*status)["region_state"];
     if (told.is_null()) {
@@ -84,6 +110,7 @@ RegionLook LookAtRegion(const topology::Region& region) {
       told[sum] = told.value(sum, std::uint64_t{0}) + state.value(sum, std::uint64_t{0});
     }
   }
+  if (told.is_null() && !refusal.empty()) told = {{"state", "refused"}, {"why_not", refusal}};
   return {region.state, told};
 }
 

@@ -22,13 +22,15 @@ class RegionLook {
       : state_(state), told_(std::move(told)) {}
 
   // "ready", "isolated", "returning", "away", "joining", "leaving", "rescuing", "left" (the others
-  // hold all it has), "drained", "removed", "silent".
+  // hold all it has), "drained", "removed", "silent", "refused".
   std::string State() const;
   // Whether nothing is under way in it.
   bool IsSettled() const;
   std::vector<std::string> Cells(const std::string& name) const;
   // "rescuing: 120 of 3,400 mutations are missing".
   std::string Sentence() const;
+  // Lines that say why /ready/region fails there, and which placements it is giving up.
+  std::string Remarks(const std::string& name) const;
   nlohmann::json ToJson() const;
 
  private:

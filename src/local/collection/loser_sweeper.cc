@@ -27,7 +27,8 @@ bool IsSweeper(const topology::Ring& ring, crdt::PartitionKey key) {
   if (topology.FindPlacement(key.placement) == nullptr) return false;
   const auto serves = [&](const auto& replicas) {
     return topology::Topology::Serves(*topology.FindRegion(replicas.first)) &&
-           !topology.IsAway(replicas.first);
+           !topology.IsAway(replicas.first) &&
+           topology.FindPlacement(key.placement)->IsServedIn(replicas.first);
   };
   const auto& regions = topology.FindPlacement(key.placement)->replicas;
   const auto first = std::ranges::find_if(regions, serves);

@@ -161,7 +161,8 @@ void Coordinator::RefuseDelete(const PutOrder& order, const Outcome& read) {
 bool Coordinator::MayRun(const crdt::RowKey& key) const {
   const crdt::PartitionKey partition = ring_.PartitionOfToken(key.placement, key.token());
   const topology::PreferenceList* const list = ring_.ListOf(partition);
-  return ring_.topology().FindNamespace(key.space) != nullptr && list != nullptr &&
+  return ring_.topology().FindNamespace(key.space) != nullptr && ring_.Serves(key.placement) &&
+         list != nullptr &&
          std::ranges::find(list->nodes, NodeId{ring_.self().number}) != list->nodes.end() &&
          !IsIncomplete(partition);
 }

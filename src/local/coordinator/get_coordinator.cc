@@ -150,6 +150,11 @@ void GetCoordinator::FollowView(Moment now) {
     bytes_ -= std::exchange(get.bytes, 0);
     get.quorum = get.quorum.Anew();
     get.list = ring_.ListOf(ring_.PartitionOfToken(get.outcome.key.placement, get.token));
+    if (get.list == nullptr) {
+      get.outcome.status = OutcomeStatus::kNotReady;
+      outcomes_.push_back(std::move(get.outcome));
+      continue;
+    }
     get.asked = 0;
     get.without_hint.clear();
     get.asked_stand_ins.clear();

@@ -282,7 +282,9 @@ void PutCoordinator::FollowView(Moment) {
   std::vector<std::uint64_t> ids;
   for (auto& [id, put] : puts_) {
     ids.push_back(id);
-    if (ring_.topology().FindNamespace(put.outcome.key.space) == nullptr) {  // it was taken away
+    const crdt::RowKey& key = put.outcome.key;
+    if (ring_.topology().FindNamespace(key.space) == nullptr ||
+        ring_.ListOf(ring_.PartitionOfToken(key.placement, key.token())) == nullptr) {
       put.quorum.RecordDeadline();
       continue;
     }
@@ -372,7 +374,8 @@ void PutCoordinator::OnDurable(Moment now, BatchId up_to) {
 void PutCoordinator::RunDelayed(Moment now) {
   std::deque<Delayed> delayed = std::exchange(awaiting_term_, {});
   for (Delayed& one : delayed) {
-    const bool is_known = ring_.topology().FindNamespace(one.order.key.space) != nullptr;
+    const bool is_known = ring_.topology().FindNamespace(one.order.key.space) != nullptr &&
+                          ring_.Serves(one.order.key.placement);
     if (now.monotonic >= std::min(one.deadline, one.order.begin_by) || !is_known) {
       Refuse(one.order, OutcomeStatus::kNotReady);
       continue;

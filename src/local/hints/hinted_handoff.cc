@@ -76,8 +76,15 @@ std::vector<const topology::PreferenceList*> HintedHandoff::ListsOf(crdt::Partit
   return lists;
 }
 
+// Such a hint came late. The region was released only when the others had every write.
+void HintedHandoff::Discard(crdt::PartitionKey key) {
+  for (const HintStore::Stored& hint : hints_.Read(key, {}, options_.page_bytes)) hints_.Drop(hint);
+  replica_.minter().EndStandIn(key);
+}
+
 // The next page of the partition, if one can be delivered now.
 void HintedHandoff::Begin(Moment now, crdt::PartitionKey key) {
+  if (ring_.WasReleased(key.placement)) return Discard(key);
   const std::vector<const topology::PreferenceList*> lists = ListsOf(key);
   if (lists.empty() || under_way_.contains(key)) return;
   if (const auto paused = paused_until_.find(key); paused != paused_until_.end()) {

@@ -81,6 +81,7 @@ class HintedHandoff final : public Part {
   }
   void PartitionReceiver(Moment now);
   void Begin(Moment now, crdt::PartitionKey key);
+  void Discard(crdt::PartitionKey key);
   void Send(std::uint64_t id, Page& page, const std::vector<NodeId>& primaries);
   // The primaries in the layout that serves reads and, while the partition moves, those in the
   // other layout.

@@ -7,6 +7,7 @@
 #include "base/fail_stop.h"
 #include "local/messages/view_messages.h"
 #include "topology/next_topology.h"
+#include "topology/placement_holders.h"
 #include "topology/topology_text.h"
 #include "topology/topology_writer.h"
 
@@ -218,6 +219,13 @@ bool ViewChange::BeginWith(Moment now, View first) {
 void ViewChange::OnAllHeld(Moment now, const AllHeld& told) {
   if (told.view != view_.number || view_.joining.empty() || view_.stage != Stage::kStable) return;
   if (paxos_.IsVoter() && !paxos_.HasWish()) paxos_.Propose(now, Encode(ViewWhenJoined(view_)));
+}
+
+void ViewChange::OnHandedOver(Moment now, const HandedOver& told) {
+  const topology::Placement* const placement = ring_.topology().FindPlacement(told.placement);
+  if (told.epoch != view_.layout.epoch() || placement == nullptr) return;
+  if (placement->leaving == RegionId{} || placement->leaving != told.region) return;
+  Propose(now, WithReleased(ring_.topology(), told.placement));
 }
 
 void ViewChange::OnLayout(Moment now, LayoutTold told) {
@@ -488,7 +496,9 @@ bool ViewChange::Propose(Moment now, topology::Topology next) {
   if (view_.number == 0 || view_.stage != Stage::kStable || paxos_.HasWish()) return false;
   if (ring_.topology().DecidingRegion()->id != ring_.self().region) return false;
   Bytes text = topology::WriteTopology(next);
-  OnLayout(now, {{std::move(next), std::move(text), view_.layout.tables}});
+  topology::Layout layout{next, std::move(text), view_.layout.tables};
+  DropFormerHolders(next, layout);
+  OnLayout(now, {std::move(layout)});
   return paxos_.HasWish();
 }
 

@@ -72,6 +72,7 @@ class ViewChange final : public Part {
   void OnTold(Moment now, ViewTold told);
   void OnLayout(Moment now, LayoutTold told);
   void OnAllHeld(Moment now, const AllHeld& told);
+  void OnHandedOver(Moment now, const HandedOver& told);
   void OnCall(Moment now, NodeId from, PaxosCall call);
   void OnDurable(Moment now, BatchId up_to) override;
   void Tick(Moment now) override;

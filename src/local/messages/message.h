@@ -80,7 +80,7 @@ using RingMessage = std::variant<
     // view_messages.h
     struct PaxosCall, struct ViewNotice, struct ViewRequest, struct ViewTold, struct LayoutTold,
     struct AllHeld, struct RegionReturn, struct CaughtUp, struct LineCall, struct JournalRead,
-    struct JournalPage, struct RegionStanding,
+    struct JournalPage, struct RegionStanding, struct HandedOver,
     // upgrade_messages.h
     struct FormatNotice, struct FormatCall>;
 

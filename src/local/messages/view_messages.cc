@@ -12,6 +12,7 @@ template struct TaggedCodec<local::LayoutTold>;
 template struct TaggedCodec<local::AllHeld>;
 template struct TaggedCodec<local::RegionReturn>;
 template struct TaggedCodec<local::RegionStanding>;
+template struct TaggedCodec<local::HandedOver>;
 template struct TaggedCodec<local::CaughtUp>;
 
 }  // namespace meridian

@@ -151,6 +151,21 @@ struct RegionStanding {
   }
 };
 
+// From a gateway of the deciding region: the other holders have all that `region` had of it.
+struct HandedOver {
+  static constexpr std::uint8_t kNumber = 124;
+  static constexpr Needs kNeeds{};
+
+  RegionId region;
+  Epoch epoch;  // at which it found that; it says nothing about another one
+  PlacementId placement;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(region, epoch, placement);
+  }
+};
+
 struct CaughtUp {
   static constexpr std::uint8_t kNumber = 112;
   static constexpr Needs kNeeds{};

@@ -91,7 +91,8 @@ BatchProposer::BatchProposer(const topology::Ring& ring, Turn& turn, Replica& re
 BatchProposer::~BatchProposer() = default;
 
 bool BatchProposer::MayPropose(crdt::PartitionKey partition) const {
-  return replica_.HasStarted() && ring_.IsMine(partition) && !replica_.Lacks(partition);
+  return replica_.HasStarted() && ring_.Serves(partition.placement) && ring_.IsMine(partition) &&
+         !replica_.Lacks(partition);
 }
 
 BatchOutcome BatchProposer::OutcomeOf(const Batch& batch, BatchStatus status) const {

@@ -176,6 +176,18 @@ OrderCall SlotVoter::PageFrom(const OrderCall& call) const {
   return page;
 }
 
+void SlotVoter::EraseReleased() {
+  std::erase_if(votes_, [&](const auto& vote) {
+    if (!ring_.WasReleased(vote.first.placement)) return false;
+    turn_.Erase(Column::kMeta, SlotKey(vote.first));
+    open_since_.erase(vote.first);
+    return true;
+  });
+  for (const crdt::PartitionKey partition : std::set(lost_)) {
+    if (ring_.WasReleased(partition.placement)) RegainVotes(partition);
+  }
+}
+
 void SlotVoter::LoseVotes(crdt::PartitionKey partition) {
   if (lost_.insert(partition).second) turn_.Put(Column::kMeta, LostKey(partition), {});
 }

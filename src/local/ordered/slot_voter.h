@@ -45,6 +45,9 @@ class SlotVoter {
     return ring_.PartitionOfToken(slot.placement, slot.token());
   }
 
+  // Erases the votes of placements that this region has given up: open ones hold rows.
+  void EraseReleased();
+
   // This disk has forgotten votes of the partition. Survives restarts.
   void LoseVotes(crdt::PartitionKey partition);
   bool HasLostVotes(crdt::PartitionKey partition) const { return lost_.contains(partition); }

@@ -57,7 +57,7 @@ void ChangeJournal::Load(Moment now) {
 
 std::uint64_t ChangeJournal::KeptSeconds(NamespaceId id) const {
   const topology::Namespace* const space = replica_.ring().topology().FindNamespace(id);
-  return space == nullptr ? 0 : space->changes_s;
+  return space == nullptr || replica_.ring().WasReleased(space->placement) ? 0 : space->changes_s;
 }
 
 void ChangeJournal::Store(NamespaceId space) {

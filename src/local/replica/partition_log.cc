@@ -136,6 +136,7 @@ void PartitionLog::Forget(crdt::PartitionKey key) {
   if (at == keys_.end() || *at != key) return;
   states_.erase(states_.begin() + (at - keys_.begin()));
   keys_.erase(at);
+  forgotten_at_ = ++changes_;
 }
 
 // Skips from actor to actor: of each, only what lies above the checkpoint's unbroken start is read.

@@ -86,6 +86,8 @@ class PartitionLog {
   // Counts the changes of all vectors, including the loading of one. ChangedAt is this count at a
   // partition's last change, and 0 while the partition is empty.
   std::uint64_t changes() const { return changes_; }
+  // That count when a partition was last forgotten.
+  std::uint64_t forgotten_at() const { return forgotten_at_; }
   std::uint64_t ChangedAt(crdt::PartitionKey key) const { return At(key).changed_at; }
 
   // An incomplete partition lacks rows that other nodes believe this node to hold: it takes writes
@@ -227,6 +229,7 @@ class PartitionLog {
   std::vector<crdt::PartitionKey> keys_;  // ascending
   std::vector<State> states_;             // of keys_
   std::uint64_t changes_ = 0;
+  std::uint64_t forgotten_at_ = 0;
   Untrimmed logged_;  // since the start
   bool loaded_ = false;
 };

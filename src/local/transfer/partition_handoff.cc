@@ -65,7 +65,10 @@ void PartitionHandoff::FollowView(Moment now) {
       leaving_.erase(leaving);
     }
   }
-  for (auto& [key, leaving] : leaving_) leaving.held_by.clear();
+  for (auto& [key, leaving] : leaving_) {
+    leaving.held_by.clear();
+    if (!leaving.erasing && ring_.WasReleased(key.placement)) BeginErasing(key, leaving);
+  }
   next_ = next_ask_ = now.monotonic;
 }
 
@@ -105,10 +108,13 @@ void PartitionHandoff::OnHeldHere(NodeId from, const HeldHere& held) {
                       !ring_.IsWritten(held.key, {ring_.self().number});
   if (!counts) return;
   leaving.held_by.insert(from);
-  if (leaving.held_by.size() < list->primaries / 2 + 1) return;
+  if (leaving.held_by.size() >= list->primaries / 2 + 1) BeginErasing(held.key, leaving);
+}
+
+void PartitionHandoff::BeginErasing(crdt::PartitionKey key, Leaving& leaving) {
   leaving.erasing = true;
-  Note(held.key, leaving);
-  replica_.log().Forget(held.key);  // nothing is taken in any more, not even if it is wanted again
+  Note(key, leaving);
+  replica_.log().Forget(key);  // nothing is taken in any more, not even if it is wanted again
 }
 
 bool PartitionHandoff::EraseSome(crdt::PartitionKey key, Leaving& leaving, std::size_t& budget) {

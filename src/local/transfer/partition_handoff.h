@@ -7,7 +7,8 @@
 // No copy that counted towards W is dropped before W primaries hold it (rule 8). A node that comes
 // back after the change is complete does the same. What is to be erased is noted on disk first, so
 // that the erasing goes on after a crash. If this node gains the partition again, it mints there
-// under another actor (rule 2).
+// under another actor (rule 2). Partitions of a placement that the region has given up are erased
+// without asking, for the other regions hold them (topology/placement_holders.h).
 
 #pragma once
 
@@ -66,6 +67,7 @@ class PartitionHandoff final : public Part {
     Bytes expiries_to;
   };
   void Note(crdt::PartitionKey key, const Leaving& leaving);
+  void BeginErasing(crdt::PartitionKey key, Leaving& leaving);
   void AskAll(crdt::PartitionKey key, Leaving& leaving);
   // True when nothing is left.
   bool EraseSome(crdt::PartitionKey key, Leaving& leaving, std::size_t& budget);

@@ -55,7 +55,10 @@ std::string TopologyJson(const topology::Ring& ring, const local::ViewChange& vi
   json["view"] = view.number;
   json["format"] = view.format;
   json["stage"] = view.number == 0 ? "waiting" : NameOf(view.stage);
-  const bool complete = settled && (awaited.empty() || !view.former);
+  for (const topology::Placement& placement : view.layout.topology.placements) {
+    if (placement.leaving == ring.self().region) json["giving_up"].push_back(placement.name);
+  }
+  const bool complete = settled && (awaited.empty() || !view.former) && !json.contains("giving_up");
   json["complete"] = complete;
   json["awaited"] = awaited;
   json["silent"] = silent;
@@ -87,7 +90,11 @@ api::ClientAnswer NewerLayout(const topology::Ring& ring, std::uint64_t known_vi
   const bool former_reads = ring.stage() == topology::Stage::kStaging;
   const topology::Topology& topology = former_reads ? *ring.former_topology() : ring.topology();
   api::ClientAnswer answer;
-  answer.values = {Encode(api::ClientLayout{ring.view(), WithoutFormat3(topology), ring.table()})};
+  topology::PartitionTable table = ring.table();
+  for (const topology::Placement& placement : topology.placements) {
+    if (placement.leaving == ring.self().region) table.Drop(placement.id);
+  }
+  answer.values = {Encode(api::ClientLayout{ring.view(), WithoutFormat3(topology), table})};
   return answer;
 }
 

@@ -44,6 +44,17 @@ bool ShowsOn(const SimStorage& disk, const Bytes& value) {
   return shows;
 }
 
+bool HasRowsOf(const SimStorage& disk, PlacementId placement) {
+  bool has = false;
+  for (const Column column : {Column::kData, Column::kHint}) {
+    OrStop(disk.Scan(column, {}, {}, [&](const Entry& entry) {
+      has = has || OrStop(crdt::ParseStorageKey(entry.key)).placement == placement;
+      return !has;
+    }));
+  }
+  return has;
+}
+
 }  // namespace
 
 RegionChanges DrawRegionChanges(Random& random) {
@@ -51,12 +62,16 @@ RegionChanges DrawRegionChanges(Random& random) {
   RegionChanges changes{milliseconds(random.Between(200, 18'000)), RegionChanges::Then::kStays};
   if (random.OneIn(2)) return changes;
   changes.then = random.OneIn(2) ? RegionChanges::Then::kLeaves : RegionChanges::Then::kDies;
+  if (changes.then == RegionChanges::Then::kLeaves && random.OneIn(2)) {
+    changes.then = RegionChanges::Then::kGivesUp;
+  }
   return changes;
 }
 
 std::string RegionChanges::ToString() const {
   if (!is_on()) return {};
-  constexpr const char* kThen[] = {"", ", and leaves", ", dies and is rescued"};
+  constexpr const char* kThen[] = {"", ", and leaves", ", dies and is rescued",
+                                   ", gives a placement up and leaves"};
   return "; a region joins after " + std::to_string(Milliseconds(*joins_after)) + "ms" +
          kThen[static_cast<std::size_t>(then)];
 }
@@ -85,6 +100,8 @@ RegionPlan::Phase RegionPlan::Next() {
   switch (phase_) {
     case Phase::kComing: return Come();
     case Phase::kServing: return Serve();
+    case Phase::kGivingUp: return GiveUp();
+    case Phase::kErasing: return Erase();
     case Phase::kLeaving: return Leave();
     case Phase::kDead: return Return();
     case Phase::kReturned: return Rescue();
@@ -135,10 +152,33 @@ RegionPlan::Phase RegionPlan::Serve() {
     return Phase::kServing;
   }
   if (changes_.then == RegionChanges::Then::kLeaves) return Phase::kLeaving;
+  if (changes_.then == RegionChanges::Then::kGivesUp) return GiveUp();
   for (const ProcessId process : Processes()) {
     if (cluster_.IsUp(process)) cluster_.Crash(process, false);
   }
   return Phase::kDead;
+}
+
+RegionPlan::Phase RegionPlan::GiveUp() {
+  if (cluster_.ring({1}).format() < kNewestFormat) return Phase::kLeaving;
+  topology::Topology next = cluster_.ring({1}).topology();
+  topology::Placement& placement = next.placements.front();
+  if (placement.HasReleased(comer_)) return Phase::kErasing;
+  Write();
+  if (placement.leaving == comer_) return Phase::kGivingUp;
+  placement.replicas.erase(comer_);
+  ++next.epoch.value;
+  Apply(next);
+  return Phase::kGivingUp;
+}
+
+// It ends when no row and no hint of the placement is left in the region.
+RegionPlan::Phase RegionPlan::Erase() {
+  const PlacementId placement = cluster_.topology().placements.front().id;
+  const bool is_left = std::ranges::any_of(Processes(), [&](ProcessId process) {
+    return process.role == Role::kNode && HasRowsOf(cluster_.at(process).disk(), placement);
+  });
+  return is_left ? Phase::kErasing : Phase::kLeaving;
 }
 
 RegionPlan::Phase RegionPlan::Leave() {

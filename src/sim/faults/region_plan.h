@@ -4,6 +4,7 @@
 //     8 s    applied at some node of region 1; again each second until it is decided
 //            it has opened: does it hold all that the others held then?
 //     later  it leaves: it is told to, ships what it has, and is removed
+//            or it gives a placement up first, while clients write there, and erases it
 //            or it dies: all of it at once; it is removed, returns, and is rescued
 //     then   what its clients were told is written is in the other regions
 //
@@ -25,7 +26,7 @@
 namespace meridian::sim {
 
 struct RegionChanges {
-  enum class Then : std::uint8_t { kStays, kLeaves, kDies };
+  enum class Then : std::uint8_t { kStays, kLeaves, kDies, kGivesUp };
 
   std::optional<Duration> joins_after;  // none: no region comes
   Then then = Then::kStays;
@@ -51,13 +52,25 @@ class RegionPlan {
   void Check();
 
  private:
-  enum class Phase : std::uint8_t { kComing, kServing, kLeaving, kDead, kReturned, kGone, kOver };
+  enum class Phase : std::uint8_t {
+    kComing,
+    kServing,
+    kLeaving,
+    kDead,
+    kReturned,
+    kGone,
+    kOver,
+    kGivingUp,
+    kErasing
+  };
 
   void Begin();
   void Step();
   Phase Next();
   Phase Come();
   Phase Serve();
+  Phase GiveUp();
+  Phase Erase();
   Phase Leave();
   Phase Return();
   Phase Rescue();

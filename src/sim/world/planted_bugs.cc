@@ -148,6 +148,15 @@ Bytes OpenAtOnce(const Bytes& body, const topology::Ring& ring) {
   return local::Pack(local::AllHeld{ring.view()});
 }
 
+Bytes ReleaseAtOnce(const Bytes& body, const topology::Ring& ring) {
+  if (!UnpackIf<local::RegionStanding>(body)) return body;
+  for (const topology::Placement& placement : ring.topology().placements) {
+    if (placement.leaving == RegionId{}) continue;
+    return local::Pack(local::HandedOver{placement.leaving, ring.topology().epoch, placement.id});
+  }
+  return body;
+}
+
 Bytes AskForNoDots(const Bytes& body) {
   std::optional<local::MajorityRequest> request = UnpackIf<local::MajorityRequest>(body);
   if (!request) return body;

@@ -78,6 +78,9 @@ Bytes HideVotes(const Bytes& body);
 // A region that joins is told at once that it holds everything.
 Bytes OpenAtOnce(const Bytes& body, const topology::Ring& ring);
 
+// Nodes are told that a region has handed a placement over as soon as it is leaving it.
+Bytes ReleaseAtOnce(const Bytes& body, const topology::Ring& ring);
+
 // A write at global_quorum asks whether a majority holds nothing at all.
 Bytes AskForNoDots(const Bytes& body);
 

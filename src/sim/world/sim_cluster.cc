@@ -41,6 +41,7 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kCountOneLayout:
     case Plant::kKeepDeleted:
     case Plant::kOpenEarly:
+    case Plant::kReleaseEarly:
     case Plant::kKeepRows:
     case Plant::kKeepLogRows:
     case Plant::kKeepTrees:
@@ -190,6 +191,11 @@ SimNetwork::Rewrite SimCluster::RewriteOf(Plant plant) const {
     case Plant::kOpenEarly:
       return [this](const Message& message) {
         return message.to.role == Role::kNode ? OpenAtOnce(message.body, ring(message.to.region))
+                                              : message.body;
+      };
+    case Plant::kReleaseEarly:
+      return [this](const Message& message) {
+        return message.to.role == Role::kNode ? ReleaseAtOnce(message.body, ring(message.to.region))
                                               : message.body;
       };
     case Plant::kKeepDeleted:

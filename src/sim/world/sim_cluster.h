@@ -62,6 +62,7 @@ enum class Plant {
   kConfirmEarly,     // a write at global_quorum is confirmed without waiting for another region
   kHideRemoteRows,   // other regions that are asked for a row say that they have none
   kForgetGoals,      // gateways testify that their regions have acknowledged nothing
+  kReleaseEarly,     // a region is released from a placement before it has handed it over
   kFreshWatermarks,  // gateways testify that the others hold everything up to this moment
 };
 

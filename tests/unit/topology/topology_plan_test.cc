@@ -151,7 +151,8 @@ TEST_F(TopologyPlanTest, APlacementStaysAndItsNumbersMayChange) {
   EXPECT_THAT(Plan().refusals, IsEmpty());
   EXPECT_THAT(Plan().risks, Contains(HasSubstr("changes from 3 to 4")));
   next.placements.front().replicas.erase({1});
-  EXPECT_THAT(Plan().refusals, Contains(HasSubstr("would leave region us-east, which serves")));
+  EXPECT_THAT(Plan().refusals,
+              Contains(HasSubstr("would leave region us-east, which needs a finalized upgrade")));
 }
 
 TEST_F(TopologyPlanTest, ARegionComesAndIsFilledByTheOthers) {

@@ -96,6 +96,7 @@ std::map<std::string, RingMessage> RegionExamples() {
   return {{"all_held", AllHeld{3000}},
           {"region_return", RegionReturn{false, 300}},
           {"region_standing", RegionStanding{{false, 300}, true, 5, 7, {{2}}}},
+          {"handed_over", HandedOver{{2}, {7}, {1}}},
           {"majority_request", MajorityRequest{7, {{1}, {2}}, {}}},
           {"read_complete_elsewhere", ReadCompleteElsewhere{{7, KeyOf("milk"), {{2}, {3}}, 2000}}},
           {"format_notice", FormatNotice{3, true}},
