@@ -296,10 +296,10 @@ Result<RestorePlan> PlanNamespaceRestore(const SavedRegion& saved, const topolog
   Result<NamespaceMatch> match = MatchByName(**names, target, *was);
   if (!match) return match.failure();
   const auto chosen = RegionToRestore(target, region.empty() ? saved.region : region);
-  if (chosen && HoldsMatch(target, (*chosen)->id, *match))
+  if (chosen && target.FindPlacement(match->target.placement)->IsServedIn((*chosen)->id))
     return RestorePlan{RestoreMethod::kWrites, (*chosen)->id, {*match}, {}};
   if (!region.empty()) return chosen ? NotHeldIn(**chosen, *match) : chosen.failure();
-  const RegionId holder = target.FindPlacement(match->target.placement)->replicas.begin()->first;
+  const RegionId holder = target.FindPlacement(match->target.placement)->Staying().begin()->first;
   return RestorePlan{RestoreMethod::kWrites, holder, {*match}, {}};
 }
 

@@ -11,6 +11,11 @@ Duration FromMilliseconds(std::uint64_t count) {
   return std::chrono::milliseconds(static_cast<std::int64_t>(count));
 }
 
+// A region that is giving the placement up may erase its copy at any moment.
+bool IsSoleHolder(const topology::Placement& placement, RegionId region) {
+  return placement.IsServedIn(region) && placement.Staying().size() == 1;
+}
+
 // Calls `visit` with what each gateway of `region` tells of its link to `other`.
 template <class Visitor>
 void VisitLinks(const Survey& survey, RegionId region, RegionId other, const Visitor& visit) {
@@ -46,7 +51,7 @@ std::optional<LossBound> BoundOf(const Survey& survey, const topology::Placement
     return std::make_tuple(!runs, bound.window);
   };
   std::optional<LossBound> least;
-  for (const auto& [other, copies] : placement.replicas) {
+  for (const auto& [other, copies] : placement.Staying()) {
     const auto bound = other == region ? std::nullopt : BoundBy(survey, region, other);
     if (bound && (!least || rank(*bound) < rank(*least))) least = bound;
   }
@@ -111,7 +116,7 @@ Remains Survey::RemainsIn(RegionId survivor, RegionId lost) const {
 std::optional<LossBound> Survey::LossOf(const topology::Topology& topology, RegionId region) const {
   std::optional<LossBound> worst;
   for (const topology::Placement& placement : topology.placements) {
-    if (!placement.replicas.contains(region) || placement.replicas.size() == 1) continue;
+    if (!placement.replicas.contains(region) || IsSoleHolder(placement, region)) continue;
     const std::optional<LossBound> bound = BoundOf(*this, placement, region);
     if (!bound) return std::nullopt;
     if (!worst || bound->window > worst->window) worst = bound;
@@ -132,8 +137,7 @@ std::vector<RegionId> PeersOf(const topology::Topology& topology, RegionId regio
 std::vector<std::string> SoleCopiesIn(const topology::Topology& topology, RegionId region) {
   std::vector<std::string> names;
   for (const topology::Namespace& space : topology.namespaces) {
-    const auto& holders = topology.FindPlacement(space.placement)->replicas;
-    if (holders.size() == 1 && holders.contains(region)) names.push_back(space.name);
+    if (IsSoleHolder(*topology.FindPlacement(space.placement), region)) names.push_back(space.name);
   }
   return names;
 }

@@ -502,6 +502,12 @@ void RingNode::Administer(RequestTag tag, const api::AdminCommand& command) {
 api::Report RingNode::Describe() const {
   api::Report report("meridian_node_");
   DescribeSelf(report);
+  if (ring_.IsKnown() && ring_.HasSelf() && replica_.HasStarted()) {
+    const api::ClientAnswer verdict = region_readiness_.Answer(
+        now_, ring_, PartitionsWithoutQuorum(now_, ring_, replica_, detector_));
+    report.Show({"region_ready"}, verdict.status == api::Status::kOk);
+    if (verdict.status != api::Status::kOk) report.Show({"why_region_not_ready"}, verdict.message);
+  }
   for (const local::Part* const part : parts_) part->Describe(now_, report);
   return report;
 }

@@ -122,7 +122,10 @@ PlannedFile PlanFile(const Layout& present, Format format, const TopologyFile& f
   if (keeps_records) {
     TopologyPlan refused;
     refused.refusals = KeepLeavingHolders(before, next);
-    if (!refused.refusals.empty()) return {file.topology, std::move(refused)};
+    if (!refused.refusals.empty()) {
+      refused.changes = Compare(before, next).changes;
+      return {std::move(next), std::move(refused)};
+    }
   }
   TopologyPlan plan = PlanChange(before, present.tables, next);
   if (keeps_records) {
@@ -157,6 +160,7 @@ Topology AsUnderstood(const Topology& file, const Topology& in_force) {
   understood.epoch = in_force.epoch;
   KeepWhatHappened(in_force, stated, understood);
   if (in_force.UsesFormat3() && !KeepRecords(in_force, understood)) return file;
+  KeepReleased(in_force, understood);
   understood.epoch = file.epoch;
   return understood;
 }

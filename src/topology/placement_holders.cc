@@ -31,13 +31,21 @@ std::optional<std::string> ObjectionToLeaving(const Topology& next, const Placem
 
 }  // namespace
 
-std::vector<std::string> KeepLeavingHolders(const Topology& present, Topology& next) {
-  std::vector<std::string> refusals;
+void KeepReleased(const Topology& present, Topology& next) {
   for (Placement& is : next.placements) {
     const Placement* const was = present.FindPlacement(is.id);
     if (was == nullptr) continue;
     is.released = was->released;
     std::erase_if(is.released, [&](RegionId region) { return is.replicas.contains(region); });
+  }
+}
+
+std::vector<std::string> KeepLeavingHolders(const Topology& present, Topology& next) {
+  KeepReleased(present, next);
+  std::vector<std::string> refusals;
+  for (Placement& is : next.placements) {
+    const Placement* const was = present.FindPlacement(is.id);
+    if (was == nullptr) continue;
     for (const auto& [id, copies] : was->replicas) {
       const Region* const region = next.FindRegion(id);
       if (is.replicas.contains(id) || region == nullptr || next.IsRemoved(id)) continue;

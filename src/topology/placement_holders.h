@@ -17,7 +17,11 @@
 
 namespace meridian::topology {
 
-// Keeps the regions that `next` leaves out of a placement as leaving. Returns why that is refused.
+// Carries the released regions over, except those that `next` names again.
+void KeepReleased(const Topology& present, Topology& next);
+
+// Does that, and keeps the regions that `next` leaves out of a placement as leaving.
+// Returns why that is refused.
 std::vector<std::string> KeepLeavingHolders(const Topology& present, Topology& next);
 
 // The next epoch, in which the leaving region no longer holds the placement. Requires that one is.

@@ -151,7 +151,7 @@ void JudgeWidening(const Topology& present, const Placement& was, const Placemen
   });
   if (is_everywhere) return;
   plan.risks.push_back("placement " + is.name + " is not held by all regions, and all its rows " +
-                       "are copied to " + comer.name + "; that cannot be undone");
+                       "are copied to " + comer.name);
 }
 
 void CompareRestriction(const Placement& was, const Placement& is, TopologyPlan& plan) {
@@ -175,6 +175,7 @@ void CompareHolders(const Topology& present, const Topology& next, const Placeme
                               ", which needs a finalized upgrade; run `meridian upgrade finalize`");
       continue;
     }
+    plan.changes.push_back("region " + holder->name + " gives up placement " + is.name);
     plan.risks.push_back("region " + holder->name + " gives up placement " + is.name +
                          ": it sends its clients elsewhere at once, and erases its rows when all " +
                          "other holders have them; that takes one more epoch");
@@ -187,7 +188,8 @@ void CompareHolders(const Topology& present, const Topology& next, const Placeme
     if (was.replicas.contains(region)) continue;
     JudgeWidening(present, was, is, *next.FindRegion(region), plan);
     plan.notes.push_back("region " + next.FindRegion(region)->name + " is to hold placement " +
-                         is.name + ": it refuses reads there until the others have filled it");
+                         is.name + ": it refuses reads there until the others have filled it, " +
+                         "and fails /ready/region meanwhile");
   }
 }
 

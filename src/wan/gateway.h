@@ -129,7 +129,6 @@ class GatewayNode final : public Machine {
   void AckWritten(Moment now);
   bool Hears(Moment now, NodeId node) const;
   std::size_t PartitionsWithoutQuorum(Moment now) const;
-  api::ClientAnswer RegionReadiness(Moment now) const;
   bool InvitesClients(Moment now) const;
   void TellStanding(Moment now);
   api::Evidence Testify(Moment now);

@@ -33,15 +33,10 @@ std::size_t GatewayNode::PartitionsWithoutQuorum(Moment now) const {
       ring_, ring_.Partitions(), [&](NodeId node, crdt::PartitionKey) { return Hears(now, node); });
 }
 
-api::ClientAnswer GatewayNode::RegionReadiness(Moment now) const {
-  if (!ring_.IsKnown())
-    return Refused(api::Status::kUnavailable, "its gateway has no topology yet");
-  return api::JudgeReadiness(ring_, {ring_.Partitions().size(), PartitionsWithoutQuorum(now),
-                                     life_.returned().holds_all, life_.returned().missing});
-}
-
 bool GatewayNode::InvitesClients(Moment now) const {
-  return RegionReadiness(now).status == api::Status::kOk;
+  const api::ReadinessEvidence evidence{ring_.Partitions().size(), PartitionsWithoutQuorum(now),
+                                        life_.returned().holds_all};
+  return ring_.IsKnown() && api::JudgeReadiness(ring_, evidence).status == api::Status::kOk;
 }
 
 // To the other regions, and to this region's nodes.
@@ -154,9 +149,6 @@ std::string GatewayNode::StatusJson(Moment now) const {
   json["epoch"] = ring_.topology().epoch.value;
   json["ready"] = view_.ready();
   json["region_state"] = StateJson(ring_.topology(), life_.figures(), stored_.PerSecond());
-  const api::ClientAnswer readiness = RegionReadiness(now);
-  json["region_state"]["takes_clients"] = readiness.status == api::Status::kOk;
-  if (readiness.status != api::Status::kOk) json["region_state"]["why_not"] = readiness.message;
   for (const ExitFigures& figures : exits_.figures()) {
     json["region_state"]["giving_up"].push_back(
         {{"placement", ring_.topology().FindPlacement(figures.placement)->name},

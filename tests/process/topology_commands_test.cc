@@ -130,6 +130,8 @@ TEST_F(TopologyCommandsTest, ARegionGivesAPlacementUpOnceTheOtherHoldsAllOfIt) {
   EXPECT_THAT(waits.output, HasSubstr("giving up placement everywhere"));
   EXPECT_THAT(cluster_.Shell("meridian region status").output,
               HasSubstr("1 mutations to hand over; waiting for eu-west"));
+  EXPECT_THAT(cluster_.Shell("meridian region check eu-west --wait 0").output,
+              HasSubstr("default has no copy elsewhere"));
   Do("meridian dev up && meridian topology status --watch --timeout 60");
   EXPECT_THAT(Do("meridian get unshipped"), HasSubstr("v\n"));
   EXPECT_THAT(Do("meridian topology show"), Not(HasSubstr("us-east: 1")));

@@ -22,6 +22,11 @@
 
 namespace meridian::test {
 
+// A node that starts then need not wait for the next second, if `now` begins one.
+inline Moment JustBefore(Moment now) {
+  return {now.monotonic - 1ms, now.wall - 1ms};
+}
+
 class NodeFixture : public ::testing::Test {
  protected:
   NodeFixture() { Start(At(0s)); }
@@ -35,7 +40,7 @@ class NodeFixture : public ::testing::Test {
     node = std::make_unique<node::RingNode>(std::move(options), disk, signer, log);
     held = {};
     written = {};
-    node->Start(now);
+    node->Start(JustBefore(now));
     AnswerDiskRequests(now, known);
     MakeDurable(now);
   }

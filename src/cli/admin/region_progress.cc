@@ -71,6 +71,7 @@ std::string ProgressLine(const std::string& region, const json& progress,
   for (const json& name : progress.value("giving_up", json::array())) {
     line += ", giving up placement " + name.get<std::string>() + " (see `meridian region status`)";
   }
+  if (progress.value("joining", false)) line += ", joining (see `meridian region status`)";
   line += AwaitedText(progress);
   const json moving = progress.value("moving", json::object());
   if (NumberAt(moving, "partitions") == 0) return line;

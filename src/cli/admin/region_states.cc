@@ -1,6 +1,7 @@
 #include "cli/admin/region_states.h"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include "cli/sandbox/probe.h"
@@ -84,23 +85,15 @@ json RegionLook::ToJson() const {
   return all;
 }
 
-RegionLook LookAtRegion(const topology::Region& region) {
+namespace {
+
+json StateByGateways(std::span<const Answer> gateways) {
   json told;
-  if (region.state == RegionState::kRemoved) return {region.state, told};
-  const auto is_ready = [](const topology::Node& node) {
-    const auto status = StatusOf(node.http);
-    return status && status->value("ready", false);
-  };
-  if (region.gateways.empty() && std::ranges::any_of(region.nodes, is_ready)) told = json::object();
-  std::vector<topology::Address> gateways;
-  gateways.reserve(region.gateways.size());
-  for (const topology::Gateway& gateway : region.gateways) gateways.push_back(gateway.http);
   std::string refusal;
-  for (const Answer& answer : AskAll(gateways)) {
-    const auto& status = answer.status;
+  for (const Answer& answer : gateways) {
     if (!answer.refusal.empty()) refusal = answer.refusal;
-    if (!status || !status->contains("region_state")) continue;
-    const json& state = (*status)["region_state"];
+    if (!answer.status || !answer.status->contains("region_state")) continue;
+    const json& state = (*answer.status)["region_state"];
     if (told.is_null()) {
       told = state;
       continue;
@@ -110,7 +103,36 @@ RegionLook LookAtRegion(const topology::Region& region) {
       told[sum] = told.value(sum, std::uint64_t{0}) + state.value(sum, std::uint64_t{0});
     }
   }
-  if (told.is_null() && !refusal.empty()) told = {{"state", "refused"}, {"why_not", refusal}};
+  if (told.is_null() && !refusal.empty()) return {{"state", "refused"}, {"why_not", refusal}};
+  return told;
+}
+
+// The nodes' verdict for /ready/region. One that says yes is enough for a load balancer.
+void AddReadiness(std::span<const Answer> nodes, json& told) {
+  for (const Answer& answer : nodes) {
+    if (!answer.status || !answer.status->contains("region_ready")) continue;
+    told["takes_clients"] = answer.status->value("region_ready", false);
+    if (told["takes_clients"].get<bool>()) return void(told.erase("why_not"));
+    told["why_not"] = answer.status->value("why_region_not_ready", "");
+  }
+}
+
+}  // namespace
+
+RegionLook LookAtRegion(const topology::Region& region) {
+  if (region.state == RegionState::kRemoved) return {region.state, json()};
+  std::vector<topology::Address> addresses;
+  addresses.reserve(region.nodes.size() + region.gateways.size());
+  for (const topology::Node& node : region.nodes) addresses.push_back(node.http);
+  for (const topology::Gateway& gateway : region.gateways) addresses.push_back(gateway.http);
+  const std::vector<Answer> answers = AskAll(addresses);
+  const auto nodes = std::span(answers).first(region.nodes.size());
+  json told = StateByGateways(std::span(answers).last(region.gateways.size()));
+  const auto has_started = [](const Answer& answer) {
+    return answer.status && answer.status->value("ready", false);
+  };
+  if (region.gateways.empty() && std::ranges::any_of(nodes, has_started)) told = json::object();
+  if (told.is_object()) AddReadiness(nodes, told);
   return {region.state, told};
 }
 

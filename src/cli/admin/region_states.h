@@ -43,7 +43,7 @@ class RegionLook {
   nlohmann::json told_;
 };
 
-// Asks its gateways, or its nodes if it has none.
+// Asks its gateways for the state, and its nodes whether it takes clients.
 RegionLook LookAtRegion(const topology::Region& region);
 
 }  // namespace meridian::cli

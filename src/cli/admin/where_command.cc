@@ -43,7 +43,7 @@ std::vector<RegionVersions> VersionsEverywhere(const topology::Topology& topolog
                                                const topology::Namespace& space,
                                                const WhereOptions& options) {
   std::vector<std::pair<std::string, std::future<std::optional<json>>>> asked;
-  const auto& replicas = topology.FindPlacement(space.placement)->replicas;
+  const auto replicas = topology.FindPlacement(space.placement)->Staying();
   for (const topology::Region& region : topology.regions) {
     if (!replicas.contains(region.id)) continue;
     asked.emplace_back(region.name, std::async(std::launch::async, [&region, &options] {

@@ -78,9 +78,13 @@ RowCollector::Fate RowCollector::FateOf(crdt::PartitionKey key, const crdt::Row&
   if (!log.Cut(key).Covers(log.Floor(key))) return Fate::kHeld;
   // Overwritten dots count too. Their log rows outlive the row, and would look like a lost one's.
   const crdt::SeenVector* const checkpoint = log.CheckpointOf(key);
-  const bool is_covered =
-      checkpoint != nullptr && HasAllOf(*checkpoint, log.Seen(key), row.context);
-  return is_covered ? Fate::kDone : Fate::kEarly;
+  if (checkpoint == nullptr) return Fate::kEarly;
+  if (HasAllOf(*checkpoint, log.Seen(key), row.context)) return Fate::kDone;
+  const crdt::SeenVector unsaved = log.Seen(key).Without(*checkpoint);
+  const bool is_early = std::ranges::any_of(unsaved.entries(), [&](const auto& entry) {
+    return row.context.Covers(crdt::Dot{entry.actor, entry.sequences.intervals().front().first});
+  });
+  return is_early ? Fate::kEarly : Fate::kDone;
 }
 
 void RowCollector::Erase(crdt::PartitionKey key, const Bytes& storage_key, const crdt::Row& row) {

@@ -39,7 +39,10 @@ Minter::Term& Minter::OrderedOf(crdt::PartitionKey key) {
 
 bool Minter::IsUsable(Term& term) {
   if (!HasBegun() || term.kind == TermKind::kEnded) return false;
-  if (!term.drawn_in) term.drawn_in = incarnations_.Claim(term.actor.incarnation());
+  if (!term.drawn_in) {
+    term.drawn_in = incarnations_.Claim(term.actor.incarnation());
+    if (term.drawn_in && term.actor == start_.actor) term.drawn_in = start_.drawn_in;
+  }
   return term.drawn_in && turn_.durable() >= *term.drawn_in;
 }
 

@@ -58,7 +58,9 @@ std::string TopologyJson(const topology::Ring& ring, const local::ViewChange& vi
   for (const topology::Placement& placement : view.layout.topology.placements) {
     if (placement.leaving == ring.self().region) json["giving_up"].push_back(placement.name);
   }
-  const bool complete = settled && (awaited.empty() || !view.former) && !json.contains("giving_up");
+  const bool complete = settled && (awaited.empty() || !view.former) &&
+                        !json.contains("giving_up") && view.joining.empty();
+  if (!view.joining.empty()) json["joining"] = true;
   json["complete"] = complete;
   json["awaited"] = awaited;
   json["silent"] = silent;

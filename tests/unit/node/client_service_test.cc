@@ -186,7 +186,6 @@ TEST_F(ClientServiceTest, WhenEveryPrimaryIsSilentAFallbackStandsIn) {
   EXPECT_EQ(Sent<local::Forward>(last).size(), 1U);
   Tick(At(4060ms));
   EXPECT_TRUE(Sent<local::Forward>(last).empty());
-  MakeDurable(At(4070ms));  // its term as a stand-in
   const auto sent = Sent<local::Replicate>(last);
   ASSERT_EQ(sent.size(), 3U);
   EXPECT_EQ(node->hint_count(), 1U);

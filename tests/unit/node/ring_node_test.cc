@@ -146,7 +146,7 @@ TEST_F(RingNodeTest, HasStartedOnceItsIncarnationIsDurable) {
   options.self = Node(2);
   MemoryDisk empty;
   RingNode starting(std::move(options), empty, signer, log);
-  starting.Start(At(0s));
+  starting.Start(JustBefore(At(0s)));
   Output output;
   const auto status = [&](const api::Command& command) {
     starting.Serve(At(0s), {{1}, api::EncodeCommand(command)});

@@ -10,7 +10,7 @@ namespace {
 using namespace meridian::test;  // NOLINT: the tests' own words
 using testing::SizeIs;
 
-constexpr crdt::PartitionKey kPlace{kEverywhere, {0}};
+constexpr crdt::PartitionKey kGivenUp{kEverywhere, {0}};
 
 topology::Topology WithUsLeaving() {
   topology::Topology topology = ThreeRegions(3);
@@ -25,13 +25,13 @@ class PlacementExitTest : public ::testing::Test {
     for (int i = 0; i < seconds; ++i) {
       now += 1s;
       for (const auto& [node, last] : here) {
-        local::SeenReport report{1, 0, ++number, {1}, {{kPlace, Seen(origin, 1, last)}}};
+        local::SeenReport report{1, 0, ++number, {1}, {{kGivenUp, Seen(origin, 1, last)}}};
         report.asked_at_us = replicas.OrderFor({node}, At(now).monotonic).asked_at_us;
-        if (node == hinting) report.hinted = {kPlace};
+        if (node == hinting) report.hinted = {kGivenUp};
         replicas.OnReport({node}, report);
       }
       for (const RegionId region : {kEu, kAp}) {
-        exit.OnHoldings(At(now), region, {epoch, false, {{kPlace, Seen(origin, 1, there)}}});
+        exit.OnHoldings(At(now), region, {epoch, false, {{kGivenUp, Seen(origin, 1, there)}}});
       }
       exit.Beat(At(now), [](RegionId, const WanMessage&) {});
     }

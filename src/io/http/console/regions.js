@@ -39,7 +39,8 @@ function movesOf({ nodes, gateways }) {
   });
   const lives = gateways.map(({ status }) => status?.region_state).filter((life) => life && life.state !== "ready").slice(0, 1)
     .map((life) => `The region is ${life.state}: ${plural(life.missing ?? 0, "mutation")} to come${life.left_ms ? `, ${duration(life.left_ms / 1000)} left` : ""}.`);
-  const refusals = gateways.map(({ status }) => status?.region_state?.why_not).filter(Boolean).slice(0, 1)
+  const refusals = (nodes.some(({ status }) => status?.region_ready) ? [] : nodes)
+    .map(({ status }) => status?.why_region_not_ready).filter(Boolean).slice(0, 1)
     .map((why) => `It takes no clients: ${why}.`);
   const exits = (gateways.find(({ status }) => status?.region_state?.giving_up)?.status.region_state.giving_up ?? [])
     .map(({ placement, missing }) => `It is giving up placement ${placement}: ${plural(missing, "mutation")} to hand over.`);

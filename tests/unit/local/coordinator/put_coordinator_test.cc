@@ -304,6 +304,7 @@ TEST_F(SloppyPutTest, WhereWCannotBeHadNothingIsWritten) {
 
 TEST_F(SloppyPutTest, AStandInMintsOnceItsTermIsDurableAndKeepsWhatItMints) {
   const crdt::RowKey key = KeyThat(false);
+  node_.replica.minter().Mint(node_.PartitionOf(key));  // The first term has been used.
   Down(OthersOf(key, true));
   coordinator_.Put(At(0), PutOf("v", {}, 2, key));
   EXPECT_TRUE(SentOf<KeepHint>(Sync()).empty() && node_.disk.Count(Column::kHint) == 0);
@@ -329,6 +330,7 @@ TEST_F(SloppyPutTest, AStandInMintsOnceItsTermIsDurableAndKeepsWhatItMints) {
 
 TEST_F(SloppyPutTest, ATermThatNeverBecomesDurableEndsThePutInTime) {
   const crdt::RowKey key = KeyThat(false);
+  node_.replica.minter().Mint(node_.PartitionOf(key));  // The first term has been used.
   Down(OthersOf(key, true));
   coordinator_.Put(At(0), PutOf("v", {}, 2, key));
   node_.End();

@@ -160,6 +160,7 @@ TEST_F(HintedHandoffTest, TheTermAsAStandInEndsWithTheFirstHintGivenUp) {
   Ack(primaries_[1], id);
   EXPECT_FALSE(minter.MayMint(partition()));
   minter.Ensure(partition(), TermKind::kStandIn);
+  EXPECT_FALSE(minter.MayMint(partition()));
   node_.Sync();
   EXPECT_NE(minter.Mint(partition()).actor, before.actor);
 }

@@ -15,7 +15,7 @@ using std::chrono::seconds;
 
 constexpr std::uint32_t kNoon = 1'700'000'000;
 
-Moment At(Duration after_noon) {
+Moment AfterNoon(Duration after_noon) {
   return {Instant(seconds(5) + after_noon), WallTime(seconds(kNoon) + after_noon)};
 }
 
@@ -32,34 +32,34 @@ struct Process {
 };
 
 MemoryDisk DiskStartedAt(Duration after_noon) {
-  Process process({}, At(after_noon));
-  process.incarnations.Begin(At(after_noon + seconds(1)).monotonic, 0, 0);
+  Process process({}, AfterNoon(after_noon));
+  process.incarnations.Begin(AfterNoon(after_noon + seconds(1)).monotonic, 0, 0);
   process.Sync();
   return process.disk;
 }
 
 TEST(IncarnationsTest, AnEmptyDiskWaitsForTheNextSecond) {
-  Process process({}, At(milliseconds(300)));
-  EXPECT_FALSE(process.incarnations.MayBegin(At(milliseconds(999)).monotonic));
-  EXPECT_EQ(process.incarnations.NextDeadline(), At(seconds(1)).monotonic);
-  EXPECT_TRUE(process.incarnations.MayBegin(At(seconds(1)).monotonic));
-  EXPECT_EQ(process.incarnations.Begin(At(seconds(1)).monotonic, 0, 17), kNoon + 1);
+  Process process({}, AfterNoon(milliseconds(300)));
+  EXPECT_FALSE(process.incarnations.MayBegin(AfterNoon(milliseconds(999)).monotonic));
+  EXPECT_EQ(process.incarnations.NextDeadline(), AfterNoon(seconds(1)).monotonic);
+  EXPECT_TRUE(process.incarnations.MayBegin(AfterNoon(seconds(1)).monotonic));
+  EXPECT_EQ(process.incarnations.Begin(AfterNoon(seconds(1)).monotonic, 0, 17), kNoon + 1);
 }
 
 TEST(IncarnationsTest, OneThatTheClockHasNotReachedIsStoredWhenItHas) {
-  Process process({}, At({}));
-  process.incarnations.Begin(At(seconds(1)).monotonic, 0, 0);
+  Process process({}, AfterNoon({}));
+  process.incarnations.Begin(AfterNoon(seconds(1)).monotonic, 0, 0);
   process.Sync();
   EXPECT_EQ(process.incarnations.Claim(kNoon + 2), std::nullopt);
-  EXPECT_EQ(process.incarnations.NextDeadline(), At(seconds(2)).monotonic);
-  process.incarnations.Tick(At(seconds(2)));
+  EXPECT_EQ(process.incarnations.NextDeadline(), AfterNoon(seconds(2)).monotonic);
+  process.incarnations.Tick(AfterNoon(seconds(2)));
   EXPECT_EQ(process.incarnations.latest(), kNoon + 2);
   EXPECT_EQ(process.incarnations.Claim(kNoon + 2), process.turn.Open());
   EXPECT_EQ(process.incarnations.NextDeadline(), kNever);
 }
 
 TEST(IncarnationsTest, AnOrdinaryRestartHasTwoAtOnce) {
-  const Moment now = At(seconds(3600));
+  const Moment now = AfterNoon(seconds(3600));
   Process process(DiskStartedAt({}), now);
   ASSERT_TRUE(process.incarnations.MayBegin(now.monotonic));
   EXPECT_TRUE(process.incarnations.Claim(process.incarnations.Begin(now.monotonic, 0, 17) + 1));
@@ -67,8 +67,9 @@ TEST(IncarnationsTest, AnOrdinaryRestartHasTwoAtOnce) {
 
 TEST(IncarnationsTest, AClockThatIsBehindIsNotWaitedFor) {
   const auto first = [](const MemoryDisk& disk, std::uint32_t known, std::uint64_t chance) {
-    Process process(disk, At({}));
-    const std::uint32_t drawn = process.incarnations.Begin(At(seconds(1)).monotonic, known, chance);
+    Process process(disk, AfterNoon({}));
+    const std::uint32_t drawn =
+        process.incarnations.Begin(AfterNoon(seconds(1)).monotonic, known, chance);
     EXPECT_TRUE(process.incarnations.Claim(drawn + 1));
     return drawn;
   };
@@ -84,13 +85,14 @@ TEST(IncarnationsTest, NoneIsUsedTwiceHoweverSoonDisksAreLostOrPutBack) {
     std::set<std::uint32_t> used;
     std::vector<MemoryDisk> disks(1);
     for (Duration time{}; time < seconds(50);) {
-      Process process(disks[random.Below(disks.size())], At(time));
+      Process process(disks[random.Below(disks.size())], AfterNoon(time));
       std::uint32_t next = 0;
       const Duration ends = time + milliseconds(random.Between(10, 4000));
       for (; time < ends; time += milliseconds(random.Between(1, 300))) {
-        process.incarnations.Tick(At(time));
-        if (!process.incarnations.MayBegin(At(time).monotonic)) continue;
-        if (next == 0) next = process.incarnations.Begin(At(time).monotonic, 0, random.Next());
+        process.incarnations.Tick(AfterNoon(time));
+        if (!process.incarnations.MayBegin(AfterNoon(time).monotonic)) continue;
+        if (next == 0)
+          next = process.incarnations.Begin(AfterNoon(time).monotonic, 0, random.Next());
         for (; process.incarnations.Claim(next); ++next) {
           ASSERT_TRUE(used.insert(next).second) << "seed " << seed;
         }
