@@ -33,7 +33,8 @@ std::optional<ClientAnswer> GlobalQuorumObjection(const topology::Ring& ring,
   if (ring.format() < kNewestFormat) {
     return Refused(
         Status::kUnavailable,
-        "global_quorum is off until the upgrade is finalized; see `meridian upgrade status`");
+        "global_quorum is off until the upgrade is finalized, or a region on empty disks has heard "
+        "that it is; see `meridian upgrade status`");
   }
   if (writes) return std::nullopt;
   const topology::Topology& topology = ring.topology();

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "topology/next_topology.h"
+#include "topology/placement_holders.h"
 #include "topology/topology_plan.h"
 
 namespace meridian::api {
@@ -79,7 +80,8 @@ bool HoldsMatch(const topology::Topology& target, RegionId region, const Namespa
 }
 
 Failure NotHeldIn(const topology::Region& region, const NamespaceMatch& match) {
-  return NoRestore(region.name + " does not hold namespace " + match.target.name);
+  return NoRestore(region.name + " does not hold namespace " + match.target.name +
+                   "; to keep its rows, first restore into a region that does, with --region");
 }
 
 Result<const topology::Region*> RegionToRestore(const topology::Topology& target,
@@ -103,6 +105,15 @@ Result<NamespaceMatch> MatchIn(const topology::Topology& saved, const topology::
                      "other ids; --namespace writes the saved values into it");
   }
   return match;
+}
+
+// No file names a region that is giving a placement up, and its backup may have the only copy of a
+// write. So it stays a holder until it has handed that over.
+void GoOnWithExits(const topology::Topology& saved, topology::Topology& restored) {
+  topology::Topology exits = saved;
+  std::erase_if(exits.placements, [](const auto& one) { return one.leaving == RegionId{}; });
+  topology::Topology with_leavers = restored;
+  if (KeepLeavingHolders(exits, with_leavers).empty()) restored = std::move(with_leavers);
 }
 
 // Collects what stands in the way, unless the operator has left it out.
@@ -200,6 +211,7 @@ topology::Topology TopologyFromNothing(const topology::Topology& file, const Sav
       result.regions.push_back(region);
   }
   std::ranges::sort(result.regions, {}, &topology::Region::id);
+  GoOnWithExits(saved, result);
   if (topology::Compare(saved, result).changes.empty())
     result.epoch = std::max(result.epoch, saved.epoch);
   return result;

@@ -152,7 +152,7 @@ std::string GatewayNode::StatusJson(Moment now) const {
   for (const ExitFigures& figures : exits_.figures()) {
     json["region_state"]["giving_up"].push_back(
         {{"placement", ring_.topology().FindPlacement(figures.placement)->name},
-         {"missing", figures.missing},
+         {"missing", figures.missing ? nlohmann::json(*figures.missing) : nlohmann::json()},
          {"waits_for", figures.awaited}});
   }
   json["region_state"]["bytes_stored"] = writer_.bytes_stored() + cuts_.page_bytes();

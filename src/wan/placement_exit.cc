@@ -88,7 +88,8 @@ ExitFigures PlacementExit::Measure(Moment now, const topology::Placement& placem
       const bool has_some = told != told_.end() && told->second.held.contains(key);
       missing += has_some ? dots.Without(told->second.held.at(key)).Count() : dots.Count();
     }
-    figures.missing += missing;
+    if (told == told_.end()) figures.missing.reset();
+    if (figures.missing) figures.missing = std::max(*figures.missing, missing);
     if (!HasTold(now, region) || (progress.goal && missing != 0)) {
       figures.awaited.push_back(ring_.topology().FindRegion(region)->name);
     }

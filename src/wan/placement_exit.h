@@ -25,8 +25,8 @@ namespace meridian::wan {
 
 struct ExitFigures {
   PlacementId placement;
-  std::vector<std::string> awaited;  // names of nodes here, and of other regions
-  std::uint64_t missing = 0;         // mutations, summed over the other holders
+  std::vector<std::string> awaited;          // names of nodes here, and of other regions
+  std::optional<std::uint64_t> missing = 0;  // mutations, once all other holders have answered
 
   bool IsDone() const { return awaited.empty(); }
 };

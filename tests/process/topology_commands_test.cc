@@ -129,7 +129,7 @@ TEST_F(TopologyCommandsTest, ARegionGivesAPlacementUpOnceTheOtherHoldsAllOfIt) {
   EXPECT_EQ(waits.code, 1);
   EXPECT_THAT(waits.output, HasSubstr("giving up placement everywhere"));
   EXPECT_THAT(cluster_.Shell("meridian region status").output,
-              HasSubstr("1 mutations to hand over; waiting for eu-west"));
+              HasSubstr("giving up placement everywhere; waiting for eu-west"));
   EXPECT_THAT(cluster_.Shell("meridian region check eu-west --wait 0").output,
               HasSubstr("default has no copy elsewhere"));
   Do("meridian dev up && meridian topology status --watch --timeout 60");

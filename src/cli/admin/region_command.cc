@@ -118,15 +118,28 @@ View StatesView(const topology::Topology& topology) {
     table.Add(look.Cells(region.name));
     view.text += look.Remarks(region.name);
     if (!look.IsSettled()) view.code = kExitNo;
+    for (const topology::Placement& placement : topology.placements) {
+      if (placement.leaving != region.id || view.json[region.name].contains("giving_up")) continue;
+      view.text += region.name + " is to give up placement " + placement.name;
+      view.text += ", and does not say how far it is\n";
+      view.code = kExitNo;
+    }
   }
   view.text.insert(0, table.Text());
   return view;
 }
 
 int ShowStates(const CommonOptions& common, const ViewOptions& options) {
-  const auto topology = TopologyOrComplain(common);
+  auto topology = TopologyOrComplain(common);
   if (!topology) return kExitUsage;
-  return Show([&] { return StatesView(*topology); }, options, common.color);
+  bool is_first = true;
+  const auto look = [&] {
+    // The system makes epochs of its own while this watches.
+    auto newer = std::exchange(is_first, false) ? std::nullopt : AskInForce(*topology);
+    if (newer) topology = std::move(newer->everybody);
+    return StatesView(*topology);
+  };
+  return Show(look, options, common.color);
 }
 
 void AddChanges(CLI::App& region, const CommonOptions& common, int& exit_code) {

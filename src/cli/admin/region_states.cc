@@ -30,7 +30,8 @@ std::string RegionLook::State() const {
 bool RegionLook::IsSettled() const {
   if (told_.contains("giving_up")) return false;
   const std::string state = State();
-  return state == "ready" || state == "drained" || state == "removed" || state == "left";
+  if (state == "ready") return told_.value("takes_clients", true);
+  return state == "drained" || state == "removed" || state == "left";
 }
 
 std::vector<std::string> RegionLook::Cells(const std::string& name) const {
@@ -68,8 +69,10 @@ std::string RegionLook::Remarks(const std::string& name) const {
            told_.value("why_not", "") + '\n';
   }
   for (const json& one : told_.value("giving_up", json::array())) {
-    text += name + " is giving up placement " + one.value("placement", "") + ": " +
-            FormatCount(one.value("missing", std::uint64_t{0})) + " mutations to hand over";
+    text += name + " is giving up placement " + one.value("placement", "");
+    if (const json missing = one.value("missing", json()); missing.is_number()) {
+      text += ": " + FormatCount(missing.get<std::uint64_t>()) + " mutations to hand over";
+    }
     const char* separator = "; waiting for ";
     for (const json& awaited : one.value("waits_for", json::array())) {
       text += std::exchange(separator, ", ") + awaited.get<std::string>();

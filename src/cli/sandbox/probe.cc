@@ -73,7 +73,10 @@ std::optional<json> ObjectAt(const topology::Address& http, std::string path,
 Answer Ask(const topology::Address& http) {
   io::HttpClient client(UrlOf(http), kProbeTimeout);
   const Result<io::HttpReply> reply = client.Fetch({.path = "/status"});
-  if (!reply) return {};
+  if (!reply) {
+    const std::string& why = reply.error().message;
+    return {{}, false, why.find("certificate") == std::string::npos ? "" : why};
+  }
   json told = JsonIn(*reply);
   if (reply->status != 200) {
     const std::string why = told.is_object() ? TextIn(told, "message") : "";

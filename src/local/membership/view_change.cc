@@ -520,13 +520,12 @@ bool ViewChange::ProposeLeftOut(Moment now, NodeId node, bool is_left_out) {
 void ViewChange::TakeBack(Moment now, RequestTag tag, const api::TakeBackTopology& command) {
   if (!CanChange(tag, command.epoch)) return;
   if (view_.stage != Stage::kStaging) {
-    return Refuse(
-        tag, api::Status::kConflict,
-        view_.stage == Stage::kStable
-            ? "there is nothing to take back: the last change is complete here; apply the "
-              "former file under the next version instead"
-            : "reads have moved already; wait until the change is complete, then apply "
-              "the former file under the next version");
+    return Refuse(tag, api::Status::kConflict,
+                  view_.stage == Stage::kStable
+                      ? "there is nothing to take back: no partitions are moving here; apply the "
+                        "former file under the next version instead"
+                      : "reads have moved already; wait until the change is complete, then apply "
+                        "the former file under the next version");
   }
   topology::Layout next = PresentLayout(view_);
   ++next.topology.epoch.value;

@@ -187,5 +187,14 @@ TEST_F(RestorePlanTest, FromNothingAFileGetsWhatOnlyTheSystemKnew) {
   EXPECT_NE(TopologyFromNothing(target_, saved_).FindNamespace(NamespaceId{900}), nullptr);
 }
 
+TEST_F(RestorePlanTest, ARegionThatWasGivingAPlacementUpIsRestoredWithIt) {
+  saved_.topology->placements[0].leaving = kUs;
+  target_.placements[0].replicas.erase(kUs);
+  EXPECT_THAT(Why(Plan()), HasSubstr("--region"));
+  target_ = TopologyFromNothing(target_, saved_);
+  EXPECT_EQ(Encode(target_), Encode(*saved_.topology));
+  EXPECT_EQ(Why(Plan()), "");
+}
+
 }  // namespace
 }  // namespace meridian::api

@@ -61,7 +61,7 @@ TEST_F(PlacementExitTest, TheOthersMustHaveKnownTheEpochForAWhile) {
 TEST_F(PlacementExitTest, AWriteThatOneNodeHasIsWaitedFor) {
   here[2] = 6;
   EXPECT_FALSE(IsDoneAfter(20));
-  EXPECT_EQ(exit.figures().at(0).missing, 2U);
+  EXPECT_EQ(exit.figures().at(0).missing, 1U);
   there = 6;
   EXPECT_TRUE(IsDoneAfter(1));
 }

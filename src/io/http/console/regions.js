@@ -43,7 +43,7 @@ function movesOf({ nodes, gateways }) {
     .map(({ status }) => status?.why_region_not_ready).filter(Boolean).slice(0, 1)
     .map((why) => `It takes no clients: ${why}.`);
   const exits = (gateways.find(({ status }) => status?.region_state?.giving_up)?.status.region_state.giving_up ?? [])
-    .map(({ placement, missing }) => `It is giving up placement ${placement}: ${plural(missing, "mutation")} to hand over.`);
+    .map(({ placement, missing }) => `It is giving up placement ${placement}${missing === null ? "" : `: ${plural(missing, "mutation")} to hand over`}.`);
   return [...fills, ...lives, ...refusals, ...exits];
 }
 
