@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/fail_stop.h"
+#include "local/hints/hinted_handoff.h"
 #include "local/hints/stand_ins.h"
 
 namespace meridian::sim {
@@ -19,7 +20,8 @@ bool HasAll(const crdt::SeenVector& seen, const local::Hint& hint) {
 }
 
 struct Holding {
-  std::size_t have = 0;  // primaries that have what is in the hint
+  std::size_t have = 0;      // primaries that have what is in the hint
+  std::size_t replaced = 0;  // others, whose disks were lost or put back
   std::size_t primaries = 0;
 };
 
@@ -32,7 +34,11 @@ Holding HoldingOf(SimCluster& cluster, ProcessId keeper, const crdt::RowKey& key
     ++holding.primaries;
     const ProcessId process = NodeProcess(keeper.region, node);
     if (!cluster.IsUp(process)) continue;
-    if (HasAll(cluster.ring_node(process).replica().log().Seen(partition), hint)) ++holding.have;
+    if (HasAll(cluster.ring_node(process).replica().log().Seen(partition), hint)) {
+      ++holding.have;
+    } else if (cluster.WasReplaced(process)) {
+      ++holding.replaced;
+    }
   }
   return holding;
 }
@@ -40,6 +46,10 @@ Holding HoldingOf(SimCluster& cluster, ProcessId keeper, const crdt::RowKey& key
 }  // namespace
 
 void HintChecker::Look(SimCluster& cluster, Violations& violations) {
+  if (!first_look_) first_look_ = cluster.queue().now();
+  // A page that left before the healing may have been acknowledged by a disk that is gone now.
+  const bool has_old_pages = last_look_ < *first_look_ + local::HintedHandoffOptions{}.ack_timeout;
+  last_look_ = cluster.queue().now();
   Kept now;
   for (const ProcessId node : cluster.nodes()) {
     OrStop(cluster.at(node).disk().Scan(Column::kHint, {}, {}, [&](const Entry& entry) {
@@ -58,7 +68,7 @@ void HintChecker::Look(SimCluster& cluster, Violations& violations) {
         HoldingOf(cluster, place.first, OrStop(crdt::ParseStorageKey(place.second)), hint);
     if (still == now.end()) {
       const std::size_t wanted = local::CopiesBeforeDrop(hint.needed, holding.primaries);
-      if (holding.have >= wanted) continue;
+      if (holding.have + (has_old_pages ? holding.replaced : 0) >= wanted) continue;
       violations.Add(told(place) + " was dropped when " + std::to_string(holding.have) + " of " +
                      std::to_string(wanted) + " primaries had it");
     } else if (still->second.bytes == known.bytes && holding.have == holding.primaries) {

@@ -10,6 +10,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <utility>
 
 #include "local/hints/hint_store.h"
@@ -34,6 +35,8 @@ class HintChecker {
   using Kept = std::map<std::pair<ProcessId, Bytes>, Known>;
 
   Kept kept_;
+  std::optional<Instant> first_look_;
+  Instant last_look_{};
   std::size_t seen_ = 0;
 };
 

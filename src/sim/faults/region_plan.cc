@@ -221,7 +221,9 @@ RegionPlan::Phase RegionPlan::Forget() {
   return Phase::kOver;
 }
 
-void RegionPlan::Apply(const topology::Topology& next) {
+// A change that was taken back may have returned a node whose made-up ports the comer has too.
+void RegionPlan::Apply(topology::Topology next) {
+  for (topology::Region& region : next.regions) WithoutAddresses(region);
   const topology::Region& first = cluster_.ring({1}).region();
   cluster_.Ask(NodeProcess(first.id, first.nodes[random_.Below(first.nodes.size())].id),
                api::ApplyTopology{next.epoch.value, topology::WriteTopology(next)},

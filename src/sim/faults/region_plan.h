@@ -77,7 +77,7 @@ class RegionPlan {
   Phase Forget();
   void CheckItIsWhole();
   void Write();
-  void Apply(const topology::Topology& next);
+  void Apply(topology::Topology next);
   void ApplyRemoval(bool for_good);
   std::vector<ProcessId> Processes() const;
   // What its gateway says of it; nothing when that is down.
