@@ -53,7 +53,6 @@ const std::map<std::string, sim::Plant> kPlants{
     {"see-the-future", sim::Plant::kSeeTheFuture},
     {"ack-without-list", sim::Plant::kAckWithoutList},
     {"count-one-layout", sim::Plant::kCountOneLayout},
-    {"release-early", sim::Plant::kReleaseEarly},
     {"open-early", sim::Plant::kOpenEarly},
     {"erase-at-cut", sim::Plant::kEraseAtCut},
     {"finalize-early", sim::Plant::kFinalizeEarly},

@@ -184,23 +184,40 @@ void RunStorm(Exit& e, Random random, std::map<Bytes, Scenario::Later>& writes) 
   e.s.Heal();
 }
 
+std::vector<Bytes> LostInStorm(Exit& e, std::uint64_t seed) {
+  std::map<Bytes, Scenario::Later> writes;
+  RunStorm(e, Random(seed), writes);
+  EXPECT_TRUE(e.IsReleased()) << "the load has not paused";
+  for (const auto* all : {&e.s.cluster().nodes(), &e.s.cluster().gateways()}) {
+    for (const ProcessId process : *all) {
+      if (!e.s.cluster().IsUp(process)) e.s.Restart(process);
+    }
+  }
+  e.s.RunFor(seconds(15));
+  std::vector<Bytes> lost;
+  for (const auto& [key, answer] : writes) {
+    if (!*answer || (*answer)->status != Status::kOk) continue;
+    if (e.s.Get(Scenario::Node(2, 1), key).status != Status::kOk) lost.push_back(key);
+  }
+  return lost;
+}
+
 TEST(PlacementExitTest, NoAcknowledgedWriteIsLostAmongFaults) {
   for (std::uint64_t seed = 1; seed <= 12; ++seed) {
     SCOPED_TRACE(seed);
     Exit e;
-    std::map<Bytes, Scenario::Later> writes;
-    RunStorm(e, Random(seed), writes);
-    ASSERT_TRUE(e.IsReleased()) << "the load has not paused";
-    e.s.RunFor(seconds(15));
-    std::vector<Bytes> lost;
-    for (const auto& [key, answer] : writes) {
-      if (!*answer || (*answer)->status != Status::kOk) continue;
-      if (e.s.Get(Scenario::Node(2, 1), key).status != Status::kOk) lost.push_back(key);
-    }
-    EXPECT_THAT(lost, IsEmpty());
+    EXPECT_THAT(LostInStorm(e, seed), IsEmpty());
     EXPECT_FALSE(e.Keeps("secret"));
     EXPECT_EQ(e.s.Violated(), "");
   }
+}
+
+TEST(PlacementExitTest, TheSameFaultsFindAReleaseThatComesTooEarly) {
+  for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+    Exit e(Plant::kReleaseEarly);
+    if (!LostInStorm(e, seed).empty()) return;
+  }
+  FAIL() << "nothing was lost";
 }
 
 }  // namespace

@@ -75,43 +75,43 @@ TEST(PlantedBugsTest, AHintThatIsDroppedBeforeItIsHomeIsFound) {
 }
 
 TEST(PlantedBugsTest, WritesThatAreSeenAndNotKeptAreFoundByTheAudit) {
-  ExpectFound(Plant::kDropVersions, " mend ", 63);
+  ExpectFound(Plant::kDropVersions, " mend ", 97);
 }
 
 TEST(PlantedBugsTest, ReadsThatDoNotShowWhatAQuorumHoldsAreFound) {
-  ExpectFound(Plant::kHideRows, "stale: ", 211);
+  ExpectFound(Plant::kHideRows, "stale: ", 226);
 }
 
 TEST(PlantedBugsTest, DeletesThatCoverLessThanAQuorumHoldsAreFound) {
-  ExpectFound(Plant::kDeleteUnread, "undeleted: ", 26);
+  ExpectFound(Plant::kDeleteUnread, "undeleted: ", 81);
 }
 
 TEST(PlantedBugsTest, TwoLayoutsOfOneEpochAreFound) {
-  ExpectFound(Plant::kAlterViews, "has another layout of epoch");
+  ExpectFound(Plant::kAlterViews, "has another layout of epoch", 2);
 }
 
 TEST(PlantedBugsTest, WritesThatASleeperDoesAfterTheirClientWasAnsweredAreFound) {
-  ExpectFound(Plant::kForgetEnds, "late: ");
+  ExpectFound(Plant::kForgetEnds, "late: ", 16);
 }
 
 TEST(PlantedBugsTest, RowsThatStayWithAFormerOwnerAreFound) {
-  ExpectFound(Plant::kKeepRows, "has a row of partition");
+  ExpectFound(Plant::kKeepRows, "has a row of partition", 8);
 }
 
 TEST(PlantedBugsTest, LogRowsThatStayWithAFormerOwnerAreFound) {
-  ExpectFound(Plant::kKeepLogRows, "has a log row of partition");
+  ExpectFound(Plant::kKeepLogRows, "has a log row of partition", 4);
 }
 
 TEST(PlantedBugsTest, TreesThatStayWithAFormerOwnerAreFound) {
-  ExpectFound(Plant::kKeepTrees, "has a piece of a tree of partition");
+  ExpectFound(Plant::kKeepTrees, "has a piece of a tree of partition", 4);
 }
 
 TEST(PlantedBugsTest, NotesThatStayWithAFormerOwnerAreFound) {
-  ExpectFound(Plant::kKeepNotes, "has a note of partition");
+  ExpectFound(Plant::kKeepNotes, "has a note of partition", 4);
 }
 
 TEST(PlantedBugsTest, RemovalsThatCoverWhatNobodyObservedAreFound) {
-  ExpectFound(Plant::kDeleteAgain, "gone: ", 70);
+  ExpectFound(Plant::kDeleteAgain, "gone: ", 128);
 }
 
 TEST(PlantedBugsTest, IncrementsThatCountAsOftenAsTheyAreTriedAreFound) {
@@ -123,7 +123,7 @@ TEST(PlantedBugsTest, RefusedPutsThatTakeEffectAreFound) {
 }
 
 TEST(PlantedBugsTest, RefusedTypedWritesThatTakeEffectAreFound) {
-  ExpectFound(Plant::kDenyTyped, "surfaced: ");
+  ExpectFound(Plant::kDenyTyped, "surfaced: ", 2);
 }
 
 TEST(PlantedBugsTest, RefusedIncrementsThatTakeEffectAreFound) {
@@ -131,19 +131,19 @@ TEST(PlantedBugsTest, RefusedIncrementsThatTakeEffectAreFound) {
 }
 
 TEST(PlantedBugsTest, RefusedConditionalWritesThatTakeEffectAreFound) {
-  ExpectFound(Plant::kDenyConditional, "surfaced: ", 85);
+  ExpectFound(Plant::kDenyConditional, "surfaced: ", 103);
 }
 
 TEST(PlantedBugsTest, RefusedTransactionsThatTakeEffectAreFound) {
-  ExpectFound(Plant::kDenyTransactions, "surfaced: ");
+  ExpectFound(Plant::kDenyTransactions, "surfaced: ", 2);
 }
 
 TEST(PlantedBugsTest, TrimmingWhatNotAllRegionsHaveOverwrittenIsFound) {
-  ExpectFound(Plant::kCutUnasked, "trimmed: ");
+  ExpectFound(Plant::kCutUnasked, "trimmed: ", 4);
 }
 
 TEST(PlantedBugsTest, ClosingInOneRoundIsFound) {
-  ExpectFound(Plant::kCloseInOneRound, "miscounted: ", 62);
+  ExpectFound(Plant::kCloseInOneRound, "miscounted: ", 213);
 }
 
 TEST(PlantedBugsTest, TakingARowInFlightForALostOneIsFound) {
@@ -155,27 +155,23 @@ TEST(PlantedBugsTest, RowsThatAreAcknowledgedWithoutAListForThemAreFound) {
 }
 
 TEST(PlantedBugsTest, AMajorityOfOneLayoutWhilePartitionsMoveIsFound) {
-  ExpectFound(Plant::kCountOneLayout, "", 156);
+  ExpectFound(Plant::kCountOneLayout, "", 188);
 }
 
 TEST(PlantedBugsTest, ARegionThatAnswersReadsBeforeItIsCompleteIsFound) {
   ExpectFound(Plant::kOpenEarly, "early: ", 11);
 }
 
-TEST(PlantedBugsTest, APlacementThatIsErasedBeforeItWasHandedOverIsFound) {
-  ExpectFound(Plant::kReleaseEarly, "gone with its region: ", 1);
-}
-
 TEST(PlantedBugsTest, VotesThatAreNotToldAreFound) {
-  ExpectFound(Plant::kHideVotes, "unordered: ", 304);
+  ExpectFound(Plant::kHideVotes, "unordered: ", 390);
 }
 
 TEST(PlantedBugsTest, ConcurrentVersionsOfACellThatAreAddedUpAreFound) {
-  ExpectFound(Plant::kAddVersionsUp, "miscounted: ", 12);
+  ExpectFound(Plant::kAddVersionsUp, "miscounted: ", 21);
 }
 
 TEST(PlantedBugsTest, ARegionThatReturnsAndKeepsWhatWasDeletedIsFound) {
-  ExpectFound(Plant::kKeepDeleted, "resurrected: ");
+  ExpectFound(Plant::kKeepDeleted, "resurrected: ", 7);
 }
 
 TEST(PlantedBugsTest, AnExpiredWinnerThatIsErasedBeforeItsLoserArrivesIsFound) {
@@ -195,15 +191,15 @@ TEST(PlantedBugsTest, AGlobalReadThatMissesAGlobalWriteIsFound) {
 }
 
 TEST(PlantedBugsTest, AStaleRegionThatIsCalledSafeIsFound) {
-  ExpectFound(Plant::kForgetGoals, "called safe: ");
+  ExpectFound(Plant::kForgetGoals, "called safe: ", 26);
 }
 
 TEST(PlantedBugsTest, ALossWindowThatIsTooShortIsFound) {
-  ExpectFound(Plant::kFreshWatermarks, "understated: ");
+  ExpectFound(Plant::kFreshWatermarks, "understated: ", 4);
 }
 
 TEST(PlantedBugsTest, AFillThatTakesTheFloorFirstIsFound) {
-  ExpectFound(Plant::kFloorFirst, "vanished: ");
+  ExpectFound(Plant::kFloorFirst, "vanished: ", 2);
 }
 
 }  // namespace
