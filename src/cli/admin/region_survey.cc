@@ -18,6 +18,8 @@ namespace {
 // From another continent, the handshakes alone take most of a second.
 constexpr std::chrono::seconds kEvidenceTimeout{3};
 constexpr Duration kBetweenSurveys = std::chrono::milliseconds(300);
+// A gateway takes up comparisons with a region at its first beat after their link is back.
+constexpr Duration kAfterRefusedComparison = std::chrono::milliseconds(1100);
 constexpr Duration kBetweenLooksAtComparison = std::chrono::milliseconds(50);
 
 nlohmann::json ObjectOf(const Result<io::HttpReply>& reply) {
@@ -125,7 +127,7 @@ api::Compared CompareRegions(const topology::Region& region, const topology::Reg
     if (std::string refusal = RefusalIn(begun); !refusal.empty())
       return {.refusal = std::move(refusal)};
   }
-  io::SleepFor(kBetweenSurveys);
+  io::SleepFor(kAfterRefusedComparison);
   return {};
 }
 

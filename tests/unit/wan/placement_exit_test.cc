@@ -23,66 +23,66 @@ class PlacementExitTest : public ::testing::Test {
  protected:
   bool IsDoneAfter(int seconds) {
     for (int i = 0; i < seconds; ++i) {
-      now += 1s;
-      for (const auto& [node, last] : here) {
-        local::SeenReport report{1, 0, ++number, {1}, {{kGivenUp, Seen(origin, 1, last)}}};
-        report.asked_at_us = replicas.OrderFor({node}, At(now).monotonic).asked_at_us;
-        if (node == hinting) report.hinted = {kGivenUp};
-        replicas.OnReport({node}, report);
+      now_ += 1s;
+      for (const auto& [node, last] : here_) {
+        local::SeenReport report{1, 0, ++number_, {1}, {{kGivenUp, Seen(origin_, 1, last)}}};
+        report.asked_at_us = replicas_.OrderFor({node}, At(now_).monotonic).asked_at_us;
+        if (node == hinting_) report.hinted = {kGivenUp};
+        replicas_.OnReport({node}, report);
       }
       for (const RegionId region : {kEu, kAp}) {
-        exit.OnHoldings(At(now), region, {epoch, false, {{kGivenUp, Seen(origin, 1, there)}}});
+        exit_.OnHoldings(At(now_), region, {epoch_, false, {{kGivenUp, Seen(origin_, 1, there_)}}});
       }
-      exit.Beat(At(now), [](RegionId, const WanMessage&) {});
+      exit_.Beat(At(now_), [](RegionId, const WanMessage&) {});
     }
-    return exit.figures().at(0).IsDone();
+    return exit_.figures().at(0).IsDone();
   }
 
-  topology::Ring ring{WithUsLeaving(), Gateway(kUs)};
-  ReplicaProgress replicas{ring};
-  PlacementExit exit{ring, replicas};
-  Actor origin = Actor::Of(kUs, {1}, 7);
-  std::map<std::uint32_t, std::uint64_t> here{{1, 5}, {2, 5}, {3, 5}};
-  std::uint64_t there = 5;
-  std::uint64_t epoch = 1;
-  std::uint32_t hinting = 0;
-  std::uint64_t number = 0;
-  Duration now{};
+  topology::Ring ring_{WithUsLeaving(), Gateway(kUs)};
+  ReplicaProgress replicas_{ring_};
+  PlacementExit exit_{ring_, replicas_};
+  Actor origin_ = Actor::Of(kUs, {1}, 7);
+  std::map<std::uint32_t, std::uint64_t> here_{{1, 5}, {2, 5}, {3, 5}};
+  std::uint64_t there_ = 5;
+  std::uint64_t epoch_ = 1;
+  std::uint32_t hinting_ = 0;
+  std::uint64_t number_ = 0;
+  Duration now_{};
 };
 
 TEST_F(PlacementExitTest, TheOthersMustHaveKnownTheEpochForAWhile) {
-  epoch = 0;
+  epoch_ = 0;
   EXPECT_FALSE(IsDoneAfter(20));
-  epoch = 1;
+  epoch_ = 1;
   EXPECT_FALSE(IsDoneAfter(5));
   EXPECT_TRUE(IsDoneAfter(3));
 }
 
 TEST_F(PlacementExitTest, AWriteThatOneNodeHasIsWaitedFor) {
-  here[2] = 6;
+  here_[2] = 6;
   EXPECT_FALSE(IsDoneAfter(20));
-  EXPECT_EQ(exit.figures().at(0).missing, 1U);
-  there = 6;
+  EXPECT_EQ(exit_.figures().at(0).missing, 1U);
+  there_ = 6;
   EXPECT_TRUE(IsDoneAfter(1));
 }
 
 TEST_F(PlacementExitTest, SoAreHintsAndSilentNodes) {
-  hinting = 1;
-  here.erase(3);
+  hinting_ = 1;
+  here_.erase(3);
   EXPECT_FALSE(IsDoneAfter(20));
-  EXPECT_THAT(exit.figures().at(0).awaited, SizeIs(2));
-  hinting = 0;
-  here[3] = 5;
+  EXPECT_THAT(exit_.figures().at(0).awaited, SizeIs(2));
+  hinting_ = 0;
+  here_[3] = 5;
   EXPECT_FALSE(IsDoneAfter(1)) << "a hint may have reached a primary after its report";
   EXPECT_TRUE(IsDoneAfter(1));
 }
 
 TEST_F(PlacementExitTest, LaterWritesOfTheOthersAreNot) {
-  origin = Actor::Of(kEu, {1}, 7);
-  there = 4;
+  origin_ = Actor::Of(kEu, {1}, 7);
+  there_ = 4;
   EXPECT_FALSE(IsDoneAfter(20));
-  here[1] = 900;
-  there = 5;
+  here_[1] = 900;
+  there_ = 5;
   EXPECT_TRUE(IsDoneAfter(1));
 }
 
