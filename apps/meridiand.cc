@@ -11,7 +11,6 @@
 #include "io/loop/committer.h"
 #include "io/process/files.h"
 #include "io/process/this_process.h"
-#include "io/redis/program.h"
 #include "io/rocksdb/lasting_storage.h"
 #include "io/rocksdb/rocksdb_storage.h"
 #include "io/rocksdb/table_verifier.h"
@@ -19,6 +18,7 @@
 #include "io/zmq/client_port.h"
 #include "local/transfer/disk_owner.h"
 #include "node/ring_node.h"
+#include "redis/program.h"
 #include "wiring/process.h"
 
 namespace meridian::apps {
@@ -68,7 +68,8 @@ void Tune(const Arguments& arguments, node::RingNodeOptions& options) {
   options.disk_check.grace = std::chrono::milliseconds(arguments.grace_ms);
   options.stable_cut.interval = std::chrono::seconds(arguments.cut_seconds);
   options.line_beat = options.stable_cut.interval / 2;
-  options.interpreter = io::redis::RunProgram;
+  options.interpreter = redis::ProgramInterpreter(
+      [] { return std::chrono::duration_cast<Duration>(io::ThreadTime()); });
   options.hints.bytes_max = arguments.hints_mb << 20;
 }
 

@@ -126,6 +126,8 @@ endforeach()
 # A migration is tested against simulated regions.
 target_link_libraries(unit_cli PRIVATE meridian_sim)
 # Clients of Redis converse with a whole node.
+meridian_test(unit_redis LABEL unit TIMEOUT 60 FOLDERS unit/redis
+              LIBRARIES meridian_test_support meridian_redis meridian_node)
 meridian_test(unit_io LABEL unit TIMEOUT 60 FOLDERS unit/io
               LIBRARIES meridian_test_support meridian_io meridian_node)
 meridian_test(property_tests LABEL unit TIMEOUT 300 OPTIMISED FOLDERS property

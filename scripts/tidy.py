@@ -23,11 +23,12 @@ LAYERS = {
     "crdt": ["base"],
     "topology": ["crdt", "base"],
     "api": ["topology", "crdt", "base"],
+    "redis": ["api", "base"],
     "local": ["api", "topology", "crdt", "base"],
     "wan": ["local", "api", "topology", "crdt", "base"],
     "node": ["wan", "local", "api", "topology", "crdt", "base"],
-    "io": ["api", "base"],
-    "sim": ["node", "wan", "local", "api", "topology", "crdt", "base"],
+    "io": ["redis", "api", "base"],
+    "sim": ["node", "wan", "local", "redis", "api", "topology", "crdt", "base"],
     "client": ["io", "api", "topology", "crdt", "base"],
     "cli": ["client", "io", "api", "topology", "crdt", "base"],
 }
@@ -38,7 +39,8 @@ RESTRICTED_INCLUDES = [
     (r"zmq\.hpp?|zmq_addon\.hpp", ["io"], "go through io/loop/transport.h"),
     (r"rocksdb/.*", ["io"], "take a Storage (base/ports.h)"),
     # What UTF-8 is, Boost.Locale says in a header without I/O.
-    (r"(openssl|curl|hiredis|lua5\.1|boost(?!/locale/utf\.hpp)|spdlog|prometheus)/.*|zstd\.h", ["io"],
+    (r"lua5\.1/.*|openssl/sha\.h", ["redis", "io"], "scripts and their names belong to src/redis"),
+    (r"(openssl(?!/sha\.h)|curl|hiredis|boost(?!/locale/utf\.hpp)|spdlog|prometheus)/.*|zstd\.h", ["io"],
      "keep it behind src/io"),
     (rf"({THREADING})", ["io"], "machines are single-threaded; threads live in src/io"),
     (r"mutex|future", ["io", "client", "cli"], "machines are single-threaded; threads live in src/io"),
@@ -92,7 +94,9 @@ UNTESTED_FILES = {
     "node/change_feed.cc": "tests/scenario/change_feed_test.cc",
     "node/backup_service.cc": "tests/scenario/backup_test.cc",
     # Through their programs, and through the readers of rows.
-    "node/transaction*.cc": "tests/unit/io/redis/transactions_test.cc",
+    "node/transaction*.cc": "tests/unit/redis/transactions_test.cc",
+    # Through conversations with a whole node.
+    "redis/*.cc": "tests/unit/redis/data_commands_test.cc",
     "crdt/types/presence.cc": "tests/unit/crdt/types/fold_test.cc",
 }
 

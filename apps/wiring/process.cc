@@ -42,8 +42,8 @@ std::map<ProcessId, std::string> NamesInRing(const topology::Ring& ring) {
 }
 
 // By number. One that no namespace serves has no name.
-std::vector<io::redis::Database> DatabasesIn(const topology::Topology& topology) {
-  std::vector<io::redis::Database> databases;
+std::vector<redis::Database> DatabasesIn(const topology::Topology& topology) {
+  std::vector<redis::Database> databases;
   for (const topology::Namespace* space : DatabasesOf(topology)) {
     databases.emplace_back();
     if (space == nullptr || !ServesRedis(*space)) continue;

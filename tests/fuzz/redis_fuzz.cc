@@ -2,9 +2,9 @@
 
 #include "api/answer.h"
 #include "fuzz/fuzzing.h"
-#include "io/redis/conversation.h"
-#include "io/redis/scan_places.h"
-#include "io/redis/text.h"
+#include "redis/conversation.h"
+#include "redis/scan_places.h"
+#include "redis/text.h"
 
 namespace meridian::fuzz {
 namespace {
@@ -33,7 +33,7 @@ std::size_t CountReplies(ByteView bytes) {
       Stop("redis", "replies what is no reply", all);
     }
     bytes.remove_prefix(end + 2);
-    const std::int64_t number = io::redis::IntegerIn(line.substr(1)).value_or(0);
+    const std::int64_t number = redis::IntegerIn(line.substr(1)).value_or(0);
     if ((line[0] == '$' || line[0] == '=') && number >= 0) {
       bytes.remove_prefix(std::min(bytes.size(), static_cast<std::size_t>(number) + 2));
     }
@@ -55,14 +55,14 @@ Bytes AnswerTo(const Bytes& command, bool is_full) {
 }
 
 bool Converses(ByteView bytes) {
-  io::redis::Surroundings around;
-  io::redis::ScanPlaces places{WallTime()};
-  around.databases = [] { return std::vector<io::redis::Database>{{"default", 1}}; };
-  around.clients = [] { return std::vector<io::redis::Client>(); };
+  redis::Surroundings around;
+  redis::ScanPlaces places{WallTime()};
+  around.databases = [] { return std::vector<redis::Database>{{"default", 1}}; };
+  around.clients = [] { return std::vector<redis::Client>(); };
   around.places = &places;
-  io::redis::RespLimits limits;
+  redis::RespLimits limits;
   limits.word_bytes_max = 1000;
-  io::redis::Conversation conversation(around, {}, limits);
+  redis::Conversation conversation(around, {}, limits);
   Bytes replies;
   const std::size_t half = bytes.size() / 2;
   for (const ByteView part : {bytes.substr(0, half), bytes.substr(half)}) {
@@ -77,8 +77,8 @@ bool Converses(ByteView bytes) {
     replies += conversation.TakeReplies();
   }
   // Each word that is queued or watched also counts with the string that holds it.
-  const bool may_queue = replies.find("+QUEUED") != Bytes::npos ||
-                         io::redis::Lower(bytes).find("watch") != Bytes::npos;
+  const bool may_queue =
+      replies.find("+QUEUED") != Bytes::npos || redis::Lower(bytes).find("watch") != Bytes::npos;
   const std::size_t overhead = may_queue ? bytes.size() / 2 * sizeof(Bytes) : 0;
   if (conversation.bytes() > bytes.size() + overhead)
     Stop("redis", "keeps more than it was sent", bytes);

@@ -109,7 +109,8 @@ TEST(RedisServerTest, WhoListensIsToldAndWhoDoesNotReadIsClosed) {
   RawClient client(node.port());
   client.Send("SUBSCRIBE a\r\n");
   const auto tell = [&](const Bytes& message) {
-    node.Tell(Encode(redis::Question{redis::Question::Kind::kTell, {}, {"a", message}}));
+    node.Tell(Encode(
+        meridian::redis::Question{meridian::redis::Question::Kind::kTell, {}, {"a", message}}));
   };
   EXPECT_TRUE(client.ReadUntil("subscribe\r\n$1\r\na\r\n:1\r\n"));
   tell("hello");

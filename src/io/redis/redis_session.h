@@ -18,16 +18,29 @@
 #include "api/metrics.h"
 #include "base/byte_budget.h"
 #include "io/loop/transport.h"
-#include "io/redis/conversation.h"
-#include "io/redis/scan_places.h"
-#include "io/redis/script_cache.h"
-#include "io/redis/subscriptions.h"
 #include "io/security/byte_stream.h"
 #include "io/security/exposure.h"
 #include "io/security/server_access.h"
 #include "io/tcp/sessions.h"
+#include "redis/conversation.h"
+#include "redis/scan_places.h"
+#include "redis/script_cache.h"
+#include "redis/subscriptions.h"
 
 namespace meridian::io::redis {
+
+using meridian::redis::Client;
+using meridian::redis::Conversation;
+using meridian::redis::Database;
+using meridian::redis::Finding;
+using meridian::redis::Heard;
+using meridian::redis::Question;
+using meridian::redis::RespLimits;
+using meridian::redis::ScanPlaces;
+using meridian::redis::ScriptCache;
+using meridian::redis::Subscriber;
+using meridian::redis::Subscriptions;
+using meridian::redis::Surroundings;
 
 struct RedisOptions {
   std::string host = "127.0.0.1";

@@ -1,0 +1,49 @@
+#include "redis/call.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "api/perhaps_done.h"
+#include "redis/command_table.h"
+
+namespace meridian::redis {
+
+// Clients repeat whatever was answered with CLUSTERDOWN: so only what has changed nothing is.
+std::string ErrorOf(const api::ClientAnswer& answer, const RedisCommand& command) {
+  if (!api::HasFailed(answer.status)) return {};
+  if (answer.maybe) return "ERR " + api::PerhapsDone(answer.message);
+  const bool may_repeat =
+      command.name != "exec" && command.use != Use::kWrites &&
+      (answer.status == api::Status::kUnavailable || answer.status == api::Status::kOverloaded);
+  if (answer.status == api::Status::kForbidden) return "NOPERM " + answer.message;
+  return (may_repeat ? "CLUSTERDOWN " : "ERR ") + answer.message;
+}
+
+void Call::Resume() {
+  may_have_written |= answers_may_have_written;
+  const auto failure = std::ranges::find_if(answers, api::HasFailed, &api::ClientAnswer::status);
+  if (failure != answers.end() && !takes_failures) return FailWith(*failure);
+  std::exchange(then, nullptr)(*this);
+}
+
+void Call::Fail(ByteView error) {
+  reply = Reply(reply.resp());
+  reply.Error(error);
+  then = nullptr;
+  asked.clear();
+}
+
+void Call::FailWith(api::ClientAnswer failure) {
+  failure.maybe |= may_have_written;
+  Fail(ErrorOf(failure, *command));
+}
+
+Call Call::Inner(std::vector<Bytes> inner_words) const {
+  const RedisCommand* const inner = FindCommand(inner_words.at(0));
+  Call call{inner, std::move(inner_words), database,   client, around,
+            now,   Reply(reply.resp()),    transaction};
+  call.number = number;
+  return call;
+}
+
+}  // namespace meridian::redis

@@ -1,0 +1,96 @@
+// One command of a client of Redis while it is run: its words, what it asks of the node, its reply.
+//
+//     void Exists(Call& call) {
+//       call.Ask({call.About<api::Get>(call.words[1])}, [](Call& call) {
+//         call.reply.Integer(call.answers[0].status == api::Status::kOk ? 1 : 0);
+//       });
+//     }
+//
+// A command ends when it has returned without asking anything. What the node refuses is told to the
+// client before `then` would be called. Nothing here touches a socket or a clock.
+
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "api/answer.h"
+#include "api/command.h"
+#include "api/transaction.h"
+#include "base/random.h"
+#include "redis/client.h"
+
+namespace meridian::redis {
+
+struct RedisCommand;
+
+struct Queued;
+
+struct Call {
+  using Then = std::function<void(Call&)>;
+
+  const RedisCommand* command = nullptr;
+  std::vector<Bytes> words;  // the first is the command's name
+  Database database;
+  Client* client = nullptr;
+  const Surroundings* around = nullptr;
+  Moment now;  // of the last event
+  Reply reply;
+  api::Transaction* transaction = nullptr;  // in which it runs, at the node that proposes
+  std::shared_ptr<Queued> queued;           // of EXEC and WATCH
+  bool takes_failures = false;              // `then` is called whatever the node has answered
+
+  // In the order of what was asked. kOk, kNotFound, kSiblings or kPreconditionFailed: the others
+  // end the command.
+  std::vector<api::ClientAnswer> answers;
+  bool answers_may_have_written = false;  // A write among `answers` was done, or may yet be.
+  bool may_have_written = false;          // The same holds for any answer that it has resumed with.
+
+  // All are asked at once; `then` is called when all have been answered.
+  void Ask(std::vector<api::Command> commands, Then next) {
+    asked = std::move(commands);
+    then = std::move(next);
+  }
+  // A command about a key of the client's database, or an element of it.
+  template <class T>
+  T About(ByteView key, Bytes element = {}) const {
+    T about;
+    about.space = database.space;
+    about.key = key;
+    about.element = std::move(element);
+    return about;
+  }
+
+  // For commands that choose by chance.
+  Random Dice() const {
+    return Random((number << 40) ^ static_cast<std::uint64_t>(now.wall.time_since_epoch().count()));
+  }
+  // Goes on with `answers`, or ends with the first failure among them.
+  void Resume();
+  // Ends it with this error, whatever it has replied so far.
+  void Fail(ByteView error);
+  // Ends it with the error for this failure, which says whether anything may have been written.
+  void FailWith(api::ClientAnswer failure);
+  // Another command of the same client, which this one runs.
+  Call Inner(std::vector<Bytes> inner_words) const;
+
+  // For who runs it (redis/conversation).
+  std::uint64_t number = 0;
+  std::vector<api::Command> asked;
+  Then then;
+  std::vector<bool> writes;  // Which of the awaited requests can change data.
+  std::size_t awaited = 0;
+  std::size_t answer_bytes = 0;
+  Bytes session;  // that was sent along
+  Bytes heard;    // what was published while it ran: follows its reply
+  bool is_done = false;
+  bool is_silent = false;  // the client does not want the reply
+};
+
+// What the client is told when the node has refused; empty when it has not.
+std::string ErrorOf(const api::ClientAnswer& answer, const RedisCommand& command);
+
+}  // namespace meridian::redis

@@ -1,0 +1,79 @@
+// What a server of Redis' protocol knows: of one connection's client, and around all of them.
+
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "api/access.h"
+#include "base/result.h"
+#include "base/time.h"
+#include "redis/cpu_clock.h"
+#include "redis/reply.h"
+#include "redis/user_session.h"
+
+namespace meridian::redis {
+
+class Subscriber;
+
+// What SELECT chooses: a namespace in which the last write of a value is shown.
+struct Database {
+  std::string space;
+  std::uint16_t placement = 0;  // where lists of its keys begin
+};
+
+// Whether the client wants its replies (CLIENT REPLY).
+enum class Hearing : std::uint8_t { kOn, kSkipsNext, kOff };
+
+struct Client {
+  std::uint64_t id = 0;
+  std::string address;  // "127.0.0.1:50312"
+  Instant since;
+  Resp resp = Resp::k2;
+  std::size_t database = 0;
+  Bytes name;
+  Bytes library;
+  Bytes library_version;
+  Hearing hearing = Hearing::kOn;
+  Bytes token;                      // that it has logged in with
+  std::optional<api::Grant> grant;  // what the token grants
+  Bytes last_command;
+  UserSession session;
+  Duration script_time = std::chrono::milliseconds(200);  // of CPU, left to a transaction
+  Bytes refusal;                     // in a transaction: why nothing of it is written
+  Subscriber* subscriber = nullptr;  // who is told what is published; null: nobody can be
+};
+
+// Whether its access token is not for all of the system.
+inline bool IsForSomeSpaces(const Client& client) {
+  return client.grant && !client.grant->spaces.empty();
+}
+
+class ScanPlaces;
+class ScriptCache;
+class Subscriptions;
+
+// Each may be empty, but for `databases` and `places`.
+struct Surroundings {
+  std::function<std::vector<Database>()> databases;  // in the order of their numbers
+  // Judges access tokens; empty: there are no keys, and everybody may do everything.
+  std::function<Result<api::Grant>(std::string_view token)> check;
+  // For the log: who could not log in, and why.
+  std::function<void(const std::string& who, const std::string& why)> refused;
+  std::function<std::vector<Client>()> clients;  // all that are connected
+  ScanPlaces* places = nullptr;                  // where SSCAN and HSCAN go on
+  ScriptCache* scripts = nullptr;                // null: none is kept
+  Subscriptions* subscriptions = nullptr;        // null: nothing is published here
+  // Whether clients are told who holds what, as by a cluster of Redis; empty: they are not.
+  std::function<bool()> is_cluster;
+  std::string node;  // its name
+  std::uint16_t port = 0;
+  Instant started;
+  CpuClock cpu_clock = StoppedClock;
+};
+
+}  // namespace meridian::redis

@@ -1,0 +1,132 @@
+#include "redis/command_table.h"
+
+#include <algorithm>
+#include <map>
+
+#include "redis/text.h"
+
+namespace meridian::redis {
+namespace {
+
+constexpr NotOffered kNotOffered[] = {
+    {"fcall fcall_ro function", "no library of functions is kept; send scripts with EVAL"},
+    {"blmove blmpop blpop brpop brpoplpush lindex linsert llen lmove lmpop lpop lpos lpush lpushx "
+     "lrange lrem lset ltrim rpop rpoplpush rpush rpushx",
+     "there are no lists: a queue needs one owner, and regions have none in common"},
+    {"bzmpop bzpopmax bzpopmin zadd zcard zcount zdiff zdiffstore zincrby zinter zintercard "
+     "zinterstore zlexcount zmpop zmscore zpopmax zpopmin zrandmember zrange zrangebylex "
+     "zrangebyscore zrangestore zrank zrem zremrangebylex zremrangebyrank zremrangebyscore "
+     "zrevrange zrevrangebylex zrevrangebyscore zrevrank zscan zscore zunion zunionstore",
+     "there are no sorted sets: nothing here is kept in the order of scores"},
+    {"xack xadd xautoclaim xclaim xdel xgroup xinfo xlen xpending xrange xread xreadgroup "
+     "xrevrange xsetid xtrim",
+     "there are no streams: regions have no order of entries in common"},
+    {"bitcount bitfield bitfield_ro bitop bitpos getbit lcs pfadd pfcount pfmerge setbit",
+     "single bits of a value cannot be changed or counted here"},
+    {"geoadd geodist geohash geopos georadius georadius_ro georadiusbymember "
+     "georadiusbymember_ro geosearch geosearchstore",
+     "there are no places: nothing here is kept in their order"},
+    {"flushall flushdb swapdb", "all regions would lose everything at once; delete keys with DEL"},
+    {"dump migrate move object restore sort sort_ro", "values are kept in another form here"},
+    {"acl debug failover latency memory module monitor psync replicaof replconf role save shutdown "
+     "slaveof slowlog bgrewriteaof bgsave lastsave sync",
+     "a node is looked after over HTTP and with the command meridian"},
+    {"asking", "every node answers for every key"},
+    {"wait waitaof", "a write is answered when a quorum of the region has it"},
+};
+
+bool HasName(ByteView names, ByteView name) {
+  while (!names.empty()) {
+    const std::size_t end = std::min(names.find(' '), names.size());
+    if (names.substr(0, end) == name) return true;
+    names.remove_prefix(std::min(end + 1, names.size()));
+  }
+  return false;
+}
+
+std::vector<RedisCommand> TableOfCommands() {
+  std::vector<RedisCommand> all;
+  for (const auto group :
+       {ClusterCommands(), ConnectionCommands(), ServerCommands(), KeyCommands(), ExpiryCommands(),
+        StringCommands(), HashCommands(), SetCommands(), SetAlgebraCommands(), SamplingCommands(),
+        EditingCommands(), CopyingCommands(), MultiCommands(), ScriptCommands(),
+        PubSubCommands()}) {
+    all.insert(all.end(), group.begin(), group.end());
+  }
+  return all;
+}
+
+constexpr std::size_t kWordShown = 128;
+
+// Word for word as Redis says it: clients look for this.
+std::string UnknownCommand(const std::vector<Bytes>& words) {
+  std::string arguments;
+  for (std::size_t i = 1; i < words.size() && arguments.size() < kWordShown; ++i) {
+    arguments += '\'' + words[i].substr(0, kWordShown - arguments.size()) + "' ";
+  }
+  return "ERR unknown command '" + words[0].substr(0, kWordShown) +
+         "', with args beginning with: " + arguments;
+}
+
+}  // namespace
+
+const std::vector<RedisCommand>& AllCommands() {
+  static const std::vector<RedisCommand> kAll = TableOfCommands();
+  return kAll;
+}
+
+const RedisCommand* FindCommand(ByteView name) {
+  static const std::map<ByteView, const RedisCommand*> kByName = [] {
+    std::map<ByteView, const RedisCommand*> by_name;
+    for (const RedisCommand& command : AllCommands()) by_name.emplace(command.name, &command);
+    return by_name;
+  }();
+  const auto at = kByName.find(ByteView(Lower(name)));
+  return at == kByName.end() ? nullptr : at->second;
+}
+
+std::span<const NotOffered> CommandsNotOffered() {
+  return kNotOffered;
+}
+
+std::optional<ByteView> WhyNotOffered(ByteView name) {
+  const Bytes lower = Lower(name);
+  const auto* const at = std::ranges::find_if(
+      kNotOffered, [&](const NotOffered& each) { return HasName(each.names, lower); });
+  return at == std::end(kNotOffered) ? std::nullopt : std::optional(at->why);
+}
+
+std::vector<ByteView> KeysOf(const RedisCommand& command, const std::vector<Bytes>& words) {
+  std::vector<ByteView> keys;
+  if (command.first_key == 0) return keys;
+  const auto size = static_cast<int>(words.size());
+  int last = command.last_key < 0 ? size + command.last_key : command.last_key;
+  if (command.last_key == 0) {
+    const auto count = IntegerIn(words.at(static_cast<std::size_t>(command.first_key - 1)));
+    last = command.first_key - 1 +
+           static_cast<int>(std::clamp<std::int64_t>(count.value_or(0), 0, size));
+  }
+  for (int i = command.first_key; i <= last && i < size; i += command.key_step) {
+    keys.emplace_back(words[static_cast<std::size_t>(i)]);
+  }
+  return keys;
+}
+
+std::string ObjectionToWords(const RedisCommand* command, const std::vector<Bytes>& words) {
+  if (command == nullptr) {
+    const auto why = WhyNotOffered(words[0]);
+    return why ? "ERR " + Upper(words[0]) + " is not offered: " + std::string(*why)
+               : UnknownCommand(words);
+  }
+  const int arity = command->arity;
+  const auto count = static_cast<int>(words.size());
+  if (arity < 0 ? count < -arity : count != arity) {
+    return "ERR wrong number of arguments for '" + std::string(command->name) + "' command";
+  }
+  // Each member or field becomes a request that repeats the key.
+  if (command->last_key == 1 && words[1].size() * words.size() > 64 << 20)
+    return "ERR the key is too long";
+  return {};
+}
+
+}  // namespace meridian::redis

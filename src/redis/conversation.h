@@ -1,0 +1,118 @@
+// A connection of a client of Redis, without the connection: bytes in, requests to the node and
+// replies out.
+//
+//     conversation.Receive(now, bytes);                     a pipeline of 16 commands, half a 17th
+//     for (auto& request : conversation.TakeRequests())     what they ask of the node, all at once
+//       ...conversation.OnAnswer(now, request.call, request.place, answer);
+//     conversation.TakeReplies()                            those of the first, in their order
+//
+// Commands about different keys run at the same time; those about one key in their order. No more
+// is read from the client while much is under way, or waits for it to be read.
+
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <string>
+#include <vector>
+
+#include "redis/call.h"
+#include "redis/multi.h"
+#include "redis/resp_parser.h"
+#include "redis/running_keys.h"
+#include "redis/subscriptions.h"
+
+namespace meridian::redis {
+
+class Conversation {
+ public:
+  static constexpr std::size_t kRequestsMax = 1024;
+
+  // What is asked of the node, and for whom.
+  struct Request {
+    std::uint64_t call = 0;
+    std::size_t place = 0;
+    Bytes command;  // encoded
+  };
+
+  // `around` outlives this.
+  Conversation(const Surroundings& around, Client client, RespLimits limits);
+  Conversation(const Conversation&) = delete;
+  Conversation& operator=(const Conversation&) = delete;
+
+  void Receive(Moment now, ByteView bytes);
+  void OnAnswer(Moment now, std::uint64_t call, std::size_t place, ByteView answer);
+  // No more than so many are at the node at a time.
+  std::vector<Request> TakeRequests(std::size_t at_once = kRequestsMax);
+  // To be written now. Empty: nothing.
+  Bytes TakeReplies();
+  // Something was published that the client listens to: it follows what has been asked before.
+  void Hear(const Heard& heard);
+  // The client reads so slowly that messages were left out: it has to be disconnected, for it could
+  // not know.
+  bool HasMissed() const { return has_missed_; }
+  // Whether it listens to something, and may not any more.
+  bool ListensUnasked();
+
+  // Whether the client may send more now.
+  bool MayRead() const;
+  // Nothing will be replied to any more: to be closed once all replies are written.
+  bool IsOver() const { return ends_ && calls_.empty(); }
+  // Whether a command has begun that is not replied to.
+  bool IsBusy() const { return !calls_.empty(); }
+  // Whether it is between two commands.
+  bool IsIdle() const { return calls_.empty() && parser_.is_idle(); }
+  // Begins no further command.
+  void Leave() { ends_ = true; }
+  // Whether it has never shown a good access token where one is needed.
+  bool IsStranger() const { return static_cast<bool>(around_.check) && !client_.grant; }
+  const Client& client() const { return client_; }
+  // What it keeps of words and replies.
+  std::size_t bytes() const {
+    return parser_.bytes() + multi_.bytes() + replies_.size() + waiting_bytes_;
+  }
+  std::uint64_t commands() const { return commands_; }
+
+ private:
+  static constexpr std::size_t kCallsMax = 1024;  // begun and not replied to
+  static constexpr std::size_t kRepliesMax = std::size_t{4} << 20;
+  static constexpr std::size_t kUnheardMax = std::size_t{8} << 20;  // of bytes that wait
+
+  void GoOn(Moment now);
+  bool ReadCommand(Moment now);
+  bool BeginNext(Moment now);
+  // Whether there was something to be written.
+  bool ReplyInOrder();
+  Call& AddCall(Moment now);
+  void Admit(Call& call, RespParser::Command command);
+  // Why it cannot be begun, as a reply; empty: it can.
+  std::string ObjectionTo(const Call& call, bool is_too_large) const;
+  void RenewGrant();
+  bool IsListening() const;
+  RespLimits Limits() const;
+  // After the command or its `then` has run: asks what it wants to know, or ends it.
+  void Advance(Call& call);
+  bool MayAsk(Call& call) const;
+  void OnAllAnswered(Call& call);
+  void End(Call& call);
+
+  const Surroundings& around_;
+  std::vector<Database> databases_;
+  Client client_;
+  const RespLimits limits_;
+  RespParser parser_;
+  RunningKeys running_;
+  Multi multi_;
+  std::deque<Call> calls_;        // not replied to yet, in order
+  std::uint64_t first_call_ = 0;  // the number of calls_.front()
+  std::size_t begun_ = 0;         // so many of calls_, from the front
+  std::deque<Request> requests_;
+  std::size_t asked_ = 0;  // requests at the node
+  Bytes replies_;
+  std::size_t waiting_bytes_ = 0;  // of replies that wait for earlier ones
+  bool ends_ = false;
+  bool has_missed_ = false;
+  std::uint64_t commands_ = 0;
+};
+
+}  // namespace meridian::redis

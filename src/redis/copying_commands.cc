@@ -1,0 +1,114 @@
+// COPY, RENAME and SMOVE. The source is deleted last, so a failure on the way loses nothing of it.
+
+#include <algorithm>
+
+#include "redis/command_table.h"
+#include "redis/deleting.h"
+#include "redis/lookups.h"
+#include "redis/program.h"
+#include "redis/replacing.h"
+#include "redis/text.h"
+
+namespace meridian::redis {
+namespace {
+
+void WriteElements(Call& call, const KeyState& source, const Elements& elements,
+                   const Call::Then& then) {
+  const bool is_set = source.shown == Shape::kSet;
+  std::vector<api::Command> puts;
+  for (const api::ListedElement& one : elements) {
+    api::Put put =
+        PutOf(call, call.words[2], (is_set ? api::MemberElement : api::FieldElement)(one.name),
+              TextOf(one).value_or(""));
+    put.expires_in_ms = one.expires_in_ms;
+    puts.emplace_back(std::move(put));
+  }
+  const api::Expire end = ExpireOf(call, call.words[2], is_set ? api::Kind::kSet : api::Kind::kMap,
+                                   source.expires_in_ms);
+  call.Ask(std::move(puts), [end, then](Call& written) { written.Ask({end}, then); });
+}
+
+// From the first key to the second, in the place of what that has.
+void CopyKey(Call& call, const KeyState& source, const Call::Then& then) {
+  if (source.has_string + source.has_hash + source.has_set > 1) {
+    return call.Fail("ERR regions have made this key as several types; see `meridian conflicts`");
+  }
+  if (source.text)
+    return ReplaceStrings(call, {{call.words[2], *source.text}}, EndOf(source), then);
+  CollectPages(call, call.words[1], source.shown, [=](Call& read, const Elements& elements) {
+    if (elements.empty()) return read.Fail("ERR no such key");
+    DeleteAll(read, {read.words[2]},
+              [=](Call& emptied, std::int64_t) { WriteElements(emptied, source, elements, then); });
+  });
+}
+
+void Rename(Call& call) {
+  const bool replaces = call.command->name == "rename";
+  if (replaces ? SendInOrderIfOneSlot(call) : SendInOrder(call)) return;
+  LookAt(call, {call.words[1], call.words[2]},
+         [replaces](Call& looked, const std::vector<KeyState>& states) {
+           if (!states[0].Exists()) return looked.Fail("ERR no such key");
+           if (!replaces && states[1].Exists()) return looked.reply.Integer(0);
+           replaces ? looked.reply.Ok() : looked.reply.Integer(1);
+           if (looked.words[1] == looked.words[2]) return;
+           CopyKey(looked, states[0], [](Call& copied) {
+             DeleteAll(copied, {copied.words[1]}, [](Call&, std::int64_t) {});
+           });
+         });
+}
+
+void Duplicate(Call& call) {
+  const bool replaces = call.words.size() == 4 && IsWord(call.words[3], "replace");
+  if (call.words.size() > 3 && !replaces)
+    return call.Fail("ERR syntax error: COPY stays in its database, and takes only REPLACE");
+  if (call.words[1] == call.words[2])
+    return call.Fail("ERR source and destination objects are the same");
+  if (SendInOrderIfOneSlot(call)) return;
+  LookAt(call, {call.words[1], call.words[2]},
+         [replaces](Call& looked, const std::vector<KeyState>& states) {
+           if (!states[0].Exists() || (states[1].Exists() && !replaces))
+             return looked.reply.Integer(0);
+           CopyKey(looked, states[0], [](Call& done) { done.reply.Integer(1); });
+         });
+}
+
+void MoveIfMember(Call& call) {
+  const bool is_member = IsFound(call.answers[0]);
+  call.reply.Integer(is_member ? 1 : 0);
+  if (!is_member || call.words[1] == call.words[2]) return;
+  const Bytes member = api::MemberElement(call.words[3]);
+  call.Ask(
+      {ClearOf(call, call.words[1], api::Kind::kSet, member), PutOf(call, call.words[2], member)},
+      [](Call& moved) { ForgetEndIfEmpty(moved, moved.words[1], Shape::kSet, [](Call&) {}); });
+}
+
+void MoveMember(Call& call) {
+  if (SendInOrder(call)) return;
+  LookAt(
+      call, {call.words[1], call.words[2]}, [](Call& looked, const std::vector<KeyState>& states) {
+        if (!states[0].Exists()) return looked.reply.Integer(0);
+        if (!states[0].has_set || states[1].HasOnlyOther(Shape::kSet))
+          return looked.Fail(kWrongType);
+        looked.Ask({looked.About<api::Get>(looked.words[1], api::MemberElement(looked.words[3]))},
+                   MoveIfMember);
+      });
+}
+
+constexpr RedisCommand kCopyingCommands[] = {
+    {"copy", -3, Use::kWrites, 1, 2, 1, Duplicate, "generic",
+     "Copies the value of a key to a new key.", kStepByStep},
+    {"rename", 3, Use::kWrites, 1, 2, 1, Rename, "generic",
+     "Renames a key and overwrites the destination.", kStepByStep},
+    {"renamenx", 3, Use::kWrites, 1, 2, 1, Rename, "generic",
+     "Renames a key only when the target doesn't exist.", "keys of one slot"},
+    {"smove", 4, Use::kWrites, 1, 2, 1, MoveMember, "set",
+     "Moves a member from one set to another.", "keys of one slot"},
+};
+
+}  // namespace
+
+std::span<const RedisCommand> CopyingCommands() {
+  return kCopyingCommands;
+}
+
+}  // namespace meridian::redis

@@ -1,0 +1,40 @@
+#include "redis/deleting.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "redis/lookups.h"
+
+namespace meridian::redis {
+namespace {
+
+void AddDeletes(const Call& call, const Bytes& key, const KeyState& state,
+                std::vector<api::Command>& deletes, std::vector<api::Clear>& clears) {
+  if (state.has_string) {
+    deletes.emplace_back(call.About<api::Delete>(key));
+    clears.push_back(ClearOf(call, key, api::Kind::kCounter, api::CounterElement()));
+  }
+  if (state.has_hash) clears.push_back(ClearOf(call, key, api::Kind::kMap));
+  if (state.has_set) clears.push_back(ClearOf(call, key, api::Kind::kSet));
+}
+
+}  // namespace
+
+void DeleteAll(Call& call, std::vector<Bytes> keys, std::function<void(Call&, std::int64_t)> then) {
+  std::ranges::sort(keys);
+  keys.erase(std::ranges::unique(keys).begin(), keys.end());
+  LookAt(call, keys,
+         [keys, then = std::move(then)](Call& looked, const std::vector<KeyState>& states) {
+           std::vector<api::Command> deletes;
+           std::vector<api::Clear> clears;
+           for (std::size_t i = 0; i < keys.size(); ++i) {
+             AddDeletes(looked, keys[i], states[i], deletes, clears);
+           }
+           const std::int64_t count = std::ranges::count_if(states, &KeyState::Exists);
+           ClearAll(
+               looked, std::move(clears),
+               [count, then](Call& done, const auto&) { then(done, count); }, std::move(deletes));
+         });
+}
+
+}  // namespace meridian::redis

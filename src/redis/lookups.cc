@@ -1,0 +1,342 @@
+#include "redis/lookups.h"
+
+#include <algorithm>
+#include <iterator>
+#include <memory>
+#include <numeric>
+#include <utility>
+
+#include "base/codec.h"
+#include "redis/text.h"
+
+namespace meridian::redis {
+namespace {
+
+constexpr std::size_t kLooksAKey = 4;
+constexpr std::size_t kCollectedBytesMax = std::size_t{64} << 20;
+
+std::optional<api::ElementPage> ElementsIn(const api::ClientAnswer& answer) {
+  if (answer.values.empty()) return std::nullopt;
+  Result<api::ElementPage> page = Decode<api::ElementPage>(answer.values[0]);
+  return page ? std::optional(std::move(*page)) : std::nullopt;
+}
+
+// What a register and a counter are together. A text that is no number stands for itself.
+std::optional<Bytes> Together(const std::optional<Bytes>& text, std::optional<std::int64_t> count) {
+  if (!text) return count ? std::optional(std::to_string(*count)) : std::nullopt;
+  const std::optional<std::int64_t> sum = count ? Sum(*text, *count) : std::nullopt;
+  return sum ? std::to_string(*sum) : *text;
+}
+
+// Takes a page; false: no further one is wanted.
+using TakePage = std::function<bool(Call&, api::ElementPage&)>;
+
+void ReadPages(Call& call, api::List list, TakePage take, Call::Then then) {
+  api::List next = list;
+  call.Ask({std::move(list)}, [next = std::move(next), take = std::move(take),
+                               then = std::move(then)](Call& asked) mutable {
+    std::optional<api::ElementPage> page = ElementsIn(asked.answers[0]);
+    if (!page) return then(asked);
+    next.after = page->next;
+    if (!take(asked, *page)) return;
+    if (next.after.empty()) return then(asked);
+    ReadPages(asked, std::move(next), std::move(take), std::move(then));
+  });
+}
+
+api::List WholeOf(const Call& call, const Bytes& key, Shape shape) {
+  api::List list =
+      FirstElementOf(call, key, shape == Shape::kSet ? api::Kind::kSet : api::Kind::kMap);
+  list.limit = api::kPageMax;
+  return list;
+}
+
+std::size_t SizeOf(const api::ListedElement& element) {
+  return element.name.size() + (element.values.empty() ? 0 : element.values[0].size());
+}
+
+void ClearOn(Call& call, std::vector<api::Clear> clears, std::vector<std::size_t> places,
+             std::vector<std::uint64_t> removed, ClearedThen then,
+             std::vector<api::Command> beside) {
+  std::vector<api::Command> asked(clears.begin(), clears.end());
+  std::ranges::move(beside, std::back_inserter(asked));
+  call.Ask(std::move(asked), [clears = std::move(clears), places = std::move(places),
+                              removed = std::move(removed),
+                              then = std::move(then)](Call& answered) mutable {
+    std::vector<api::Clear> left;
+    std::vector<std::size_t> places_left;
+    for (std::size_t i = 0; i < clears.size(); ++i) {
+      const auto& values = answered.answers[i].values;
+      const Result<api::Cleared> done = Decode<api::Cleared>(values.empty() ? Bytes() : values[0]);
+      if (!done) continue;
+      removed[places[i]] += done->removed;
+      if (done->next.empty()) continue;
+      left.push_back(clears[i]);
+      left.back().after = done->next;
+      places_left.push_back(places[i]);
+    }
+    if (left.empty()) return then(answered, removed);
+    ClearOn(answered, std::move(left), std::move(places_left), std::move(removed), std::move(then),
+            {});
+  });
+}
+
+// From the answers about its register, counter, map and set.
+KeyState StateOf(const api::ClientAnswer* about) {
+  constexpr std::pair<api::Kind, Shape> kLooks[] = {{api::Kind::kRegister, Shape::kString},
+                                                    {api::Kind::kCounter, Shape::kString},
+                                                    {api::Kind::kMap, Shape::kHash},
+                                                    {api::Kind::kSet, Shape::kSet}};
+  const bool has[] = {IsFound(about[0]), IsFound(about[1]), HasElements(about[2]),
+                      HasElements(about[3])};
+  KeyState state{has[0] || has[1], has[2], has[3]};
+  state.text = Together(has[0] ? std::optional(about[0].values[0]) : std::nullopt,
+                        has[1] ? IntegerIn(about[1].values[0]) : std::nullopt);
+  std::uint64_t last_ms = 0;
+  for (std::size_t i = 0; i < kLooksAKey; ++i) {
+    if (!has[i]) continue;
+    if (state.kinds.empty() || (about[i].written_ms > last_ms && kLooks[i].second != state.shown)) {
+      state.shown = kLooks[i].second;
+      state.expires_in_ms = about[i].expires_in_ms;
+    }
+    last_ms = std::max(last_ms, about[i].written_ms);
+    state.kinds.push_back(kLooks[i].first);
+  }
+  return state;
+}
+
+}  // namespace
+
+// Much that was deleted may lie before the first of them: then there is a next page.
+bool HasElements(const api::ClientAnswer& answer) {
+  const std::optional<api::ElementPage> page = ElementsIn(answer);
+  return page && (!page->elements.empty() || !page->next.empty());
+}
+
+bool IsFound(const api::ClientAnswer& answer) {
+  return answer.status != api::Status::kNotFound && !answer.values.empty();
+}
+
+api::List FirstElementOf(const Call& call, const Bytes& key, api::Kind kind) {
+  api::List list = call.About<api::List>(key);
+  list.kind = kind;
+  list.limit = 1;
+  return list;
+}
+
+api::GetCounter CounterOf(const Call& call, const Bytes& key) {
+  return call.About<api::GetCounter>(key, api::CounterElement());
+}
+
+std::optional<std::int64_t> Sum(ByteView text, std::int64_t by) {
+  const std::optional<std::int64_t> number = IntegerIn(text);
+  std::int64_t sum = 0;
+  if (!number || __builtin_add_overflow(*number, by, &sum)) return std::nullopt;
+  return sum;
+}
+
+void ReplyWithSum(Call& call, ByteView base) {
+  const auto& values = call.answers[0].values;
+  if (values.empty())
+    return call.reply.Error("ERR the increment is done, but the sum could not be read");
+  const std::optional<std::int64_t> count = IntegerIn(values[0]);
+  const std::optional<std::int64_t> sum = Sum(base, count.value_or(0));
+  sum ? call.reply.Integer(*sum) : call.reply.Error(kOverflow);
+}
+
+void LookAt(Call& call, const std::vector<Bytes>& keys,
+            std::function<void(Call&, const std::vector<KeyState>&)> then) {
+  std::vector<api::Command> looks;
+  for (const Bytes& key : keys) {
+    looks.emplace_back(call.About<api::Get>(key));
+    looks.emplace_back(CounterOf(call, key));
+    looks.emplace_back(FirstElementOf(call, key, api::Kind::kMap));
+    looks.emplace_back(FirstElementOf(call, key, api::Kind::kSet));
+  }
+  call.Ask(std::move(looks), [then = std::move(then)](Call& asked) {
+    std::vector<KeyState> states;
+    for (std::size_t i = 0; i < asked.answers.size(); i += kLooksAKey) {
+      states.push_back(StateOf(&asked.answers[i]));
+    }
+    then(asked, states);
+  });
+}
+
+void AskUnlessOther(Call& call, const Bytes& key, Shape own, std::vector<api::Command> commands,
+                    Call::Then then) {
+  const std::size_t wanted = commands.size();
+  if (own != Shape::kHash) commands.emplace_back(FirstElementOf(call, key, api::Kind::kMap));
+  if (own != Shape::kSet) commands.emplace_back(FirstElementOf(call, key, api::Kind::kSet));
+  const std::size_t lists = commands.size();
+  if (own != Shape::kString) {
+    commands.emplace_back(call.About<api::Get>(key));
+    commands.emplace_back(CounterOf(call, key));
+  }
+  call.Ask(std::move(commands), [key, own, wanted, lists, then = std::move(then)](Call& asked) {
+    bool has_other = false;
+    for (std::size_t i = wanted; i < asked.answers.size(); ++i) {
+      has_other |= i < lists ? HasElements(asked.answers[i]) : IsFound(asked.answers[i]);
+    }
+    asked.answers.resize(wanted);
+    if (!has_other) return then(asked);
+    LookAtOne(asked, key,
+              [own, then, answers = asked.answers](Call& looked, const KeyState& state) {
+                looked.answers = answers;
+                state.HasOnlyOther(own) ? looked.Fail(kWrongType) : then(looked);
+              });
+  });
+}
+
+void LookAtOne(Call& call, const Bytes& key, std::function<void(Call&, const KeyState&)> then) {
+  LookAt(call, {key}, [then = std::move(then)](Call& looked, const std::vector<KeyState>& states) {
+    then(looked, states[0]);
+  });
+}
+
+api::Expire ExpireOf(const Call& call, const Bytes& key, api::Kind kind, std::uint64_t in_ms) {
+  return {call.About<api::OnKey>(key), in_ms,
+          in_ms == 0 ? api::EndRule::kIfSome : api::EndRule::kAlways, kind};
+}
+
+api::Put PutOf(const Call& call, const Bytes& key, Bytes element, Bytes value) {
+  return {call.About<api::OnKey>(key, std::move(element)), std::move(value), {}};
+}
+
+void ReplyWithAll(Call& call, const std::vector<Bytes>& texts, bool is_set) {
+  is_set ? call.reply.Set(texts.size()) : call.reply.Array(texts.size());
+  for (const Bytes& text : texts) call.reply.Text(text);
+}
+
+void ReplyWithText(Call& call, const std::optional<Bytes>& text) {
+  text ? call.reply.Text(*text) : call.reply.Null();
+}
+
+void ForgetEndIfEmpty(Call& call, const Bytes& key, Shape own, Call::Then then) {
+  if (call.answers.empty() || call.answers[0].expires_in_ms == 0) return then(call);
+  api::Expire forget =
+      ExpireOf(call, key, own == Shape::kSet ? api::Kind::kSet : api::Kind::kMap, 0);
+  forget.if_empty = true;
+  call.Ask({std::move(forget)}, std::move(then));
+}
+
+void ReadStrings(Call& call, std::vector<Bytes> keys, TextsThen then) {
+  std::vector<api::Command> gets;
+  for (const Bytes& key : keys) gets.emplace_back(call.About<api::Get>(key));
+  call.Ask(std::move(gets), [keys = std::move(keys), then = std::move(then)](Call& asked) {
+    Texts texts;
+    std::vector<std::size_t> counted;
+    std::vector<api::Command> counters;
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+      const api::ClientAnswer& answer = asked.answers[i];
+      texts.push_back(IsFound(answer) ? std::optional(answer.values[0]) : std::nullopt);
+      if (texts[i] && !IntegerIn(*texts[i])) continue;
+      counted.push_back(i);
+      counters.emplace_back(CounterOf(asked, keys[i]));
+    }
+    asked.Ask(std::move(counters), [counted, texts, then](Call& all) mutable {
+      for (std::size_t i = 0; i < counted.size(); ++i) {
+        const api::ClientAnswer& answer = all.answers[i];
+        const auto count = IsFound(answer) ? IntegerIn(answer.values[0]) : std::nullopt;
+        texts[counted[i]] = Together(texts[counted[i]], count);
+      }
+      then(all, texts);
+    });
+  });
+}
+
+void ReadString(Call& call, const Bytes& key,
+                std::function<void(Call&, const std::optional<Bytes>&)> then) {
+  ReadStrings(call, {key}, [key, then = std::move(then)](Call& asked, const Texts& texts) {
+    if (texts[0]) return then(asked, texts[0]);
+    AskUnlessOther(asked, key, Shape::kString, {},
+                   [then](Call& none) { then(none, std::nullopt); });
+  });
+}
+
+api::List FieldIn(const Call& call, const Bytes& key, const Bytes& field) {
+  api::List list = FirstElementOf(call, key, api::Kind::kMap);
+  list.from = field;
+  list.to = field + '\0';
+  return list;
+}
+
+std::optional<api::ListedElement> OnlyElementIn(const api::ClientAnswer& answer) {
+  std::optional<api::ElementPage> page = ElementsIn(answer);
+  if (!page || page->elements.empty()) return std::nullopt;
+  return std::move(page->elements[0]);
+}
+
+std::optional<Bytes> TextOf(const api::ListedElement& field) {
+  return Together(field.values.empty() ? std::nullopt : std::optional(field.values[0]),
+                  field.count);
+}
+
+void ReadFields(Call& call, const Bytes& key, const std::vector<Bytes>& fields, TextsThen then) {
+  std::vector<api::Command> lists;
+  for (const Bytes& field : fields) lists.emplace_back(FieldIn(call, key, field));
+  call.Ask(std::move(lists), [key, then = std::move(then)](Call& asked) {
+    Texts texts;
+    for (const api::ClientAnswer& answer : asked.answers) {
+      const std::optional<api::ListedElement> field = OnlyElementIn(answer);
+      texts.push_back(field ? TextOf(*field) : std::nullopt);
+    }
+    const bool has_some = std::ranges::any_of(texts, [](const auto& text) { return !!text; });
+    if (has_some) return then(asked, texts);
+    AskUnlessOther(asked, key, Shape::kHash, {}, [then, texts](Call& none) { then(none, texts); });
+  });
+}
+
+void CollectPages(Call& call, const Bytes& key, Shape shape,
+                  std::function<void(Call&, const Elements&)> then) {
+  const auto all = std::make_shared<Elements>();
+  const auto take = [all, bytes = std::size_t{0}](Call& read, api::ElementPage& page) mutable {
+    for (api::ListedElement& element : page.elements) {
+      bytes += SizeOf(element);
+      all->push_back(std::move(element));
+    }
+    if (bytes <= kCollectedBytesMax) return true;
+    read.Fail("ERR this has more than 64 MiB; read it in parts, with SSCAN or HSCAN");
+    return false;
+  };
+  ReadPages(call, WholeOf(call, key, shape), take, [=](Call& read) {
+    if (!all->empty()) return then(read, *all);
+    AskUnlessOther(read, key, shape, {}, [=](Call& none) { then(none, *all); });
+  });
+}
+
+void CountPages(Call& call, const Bytes& key, Shape shape) {
+  const auto count = std::make_shared<std::int64_t>(0);
+  const auto take = [count](Call&, const api::ElementPage& page) {
+    *count += static_cast<std::int64_t>(page.elements.size());
+    return true;
+  };
+  ReadPages(call, WholeOf(call, key, shape), take, [=](Call& read) {
+    if (*count != 0) return read.reply.Integer(*count);
+    AskUnlessOther(read, key, shape, {}, [](Call& none) { none.reply.Integer(0); });
+  });
+}
+
+void ReplyWithRemoved(Call& call, const Bytes& key, Shape own,
+                      const std::vector<std::uint64_t>& removed) {
+  const std::uint64_t sum = std::accumulate(removed.begin(), removed.end(), std::uint64_t{0});
+  const auto reply = [sum](Call& done) { done.reply.Integer(static_cast<std::int64_t>(sum)); };
+  sum != 0 ? ForgetEndIfEmpty(call, key, own, reply) : AskUnlessOther(call, key, own, {}, reply);
+}
+
+void ClearAll(Call& call, std::vector<api::Clear> clears, ClearedThen then,
+              std::vector<api::Command> beside) {
+  std::vector<std::size_t> places(clears.size());
+  for (std::size_t i = 0; i < places.size(); ++i) places[i] = i;
+  std::vector<std::uint64_t> removed(clears.size());
+  ClearOn(call, std::move(clears), std::move(places), std::move(removed), std::move(then),
+          std::move(beside));
+}
+
+api::Clear ClearOf(const Call& call, const Bytes& key, api::Kind kind, Bytes element) {
+  api::Clear clear = call.About<api::Clear>(key, std::move(element));
+  clear.kind = kind;
+  clear.limit = api::kPageMax;
+  return clear;
+}
+
+}  // namespace meridian::redis

@@ -1,0 +1,111 @@
+// What several commands of Redis have to know of a key, read through the types that it has here.
+//
+//     string   a register and a counter: a whole number in the register and the counter add up
+//     hash     a map, whose fields are the same each
+//     set      a set
+//
+// A key may have all of them, for regions may have made each at the same time; each command then
+// sees its own. Who finds nothing of its own and something else answers WRONGTYPE, as Redis does.
+
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <vector>
+
+#include "api/pages.h"
+#include "redis/call.h"
+
+namespace meridian::redis {
+
+inline constexpr ByteView kWrongType =
+    "WRONGTYPE Operation against a key holding the wrong kind of value";
+inline constexpr ByteView kNoInteger = "ERR value is not an integer or out of range";
+inline constexpr ByteView kSyntax = "ERR syntax error";
+
+inline constexpr ByteView kOverflow = "ERR increment or decrement would overflow";
+inline constexpr ByteView kOneWins = "of two clients of a region one wins, in two regions both may";
+inline constexpr ByteView kStepByStep = "one step for keys of one slot; else others may see a part";
+
+enum class Shape : std::uint8_t { kString, kHash, kSet };
+
+// What a key has.
+struct KeyState {
+  bool has_string = false;
+  bool has_hash = false;
+  bool has_set = false;
+  std::uint64_t expires_in_ms = 0;  // of what is shown; 0: never
+  Shape shown = Shape::kString;     // of several the one that was written last
+  std::optional<Bytes> text{};      // of the string
+  std::vector<api::Kind> kinds{};
+
+  bool Exists() const { return has_string || has_hash || has_set; }
+  bool Has(Shape shape) const {
+    return shape == Shape::kString ? has_string : shape == Shape::kHash ? has_hash : has_set;
+  }
+  bool HasOnlyOther(Shape own) const { return Exists() && !Has(own); }
+};
+void LookAt(Call& call, const std::vector<Bytes>& keys,
+            std::function<void(Call&, const std::vector<KeyState>&)> then);
+
+void LookAtOne(Call& call, const Bytes& key, std::function<void(Call&, const KeyState&)> then);
+
+api::Expire ExpireOf(const Call& call, const Bytes& key, api::Kind kind, std::uint64_t in_ms);
+api::Put PutOf(const Call& call, const Bytes& key, Bytes element, Bytes value = {});
+// As an array, or as a set.
+void ReplyWithAll(Call& call, const std::vector<Bytes>& texts, bool is_set);
+void ReplyWithText(Call& call, const std::optional<Bytes>& text);
+
+// Asks these, and goes on unless the key has only something of another shape: that is answered with
+// WRONGTYPE.
+void AskUnlessOther(Call& call, const Bytes& key, Shape own, std::vector<api::Command> commands,
+                    Call::Then then);
+
+// The first member of a set or field of a map, and whether its answer has one.
+api::List FirstElementOf(const Call& call, const Bytes& key, api::Kind kind);
+bool HasElements(const api::ClientAnswer& answer);
+api::GetCounter CounterOf(const Call& call, const Bytes& key);
+// Whether a register or counter is there.
+bool IsFound(const api::ClientAnswer& answer);
+
+using Texts = std::vector<std::optional<Bytes>>;
+using TextsThen = std::function<void(Call&, const Texts&)>;
+// The values of strings; nothing for a key that has none, whatever else it has.
+void ReadStrings(Call& call, std::vector<Bytes> keys, TextsThen then);
+// Of one, with WRONGTYPE if it has none and something else.
+void ReadString(Call& call, const Bytes& key,
+                std::function<void(Call&, const std::optional<Bytes>&)> then);
+// The values of fields of a hash; nothing for those that are not there.
+void ReadFields(Call& call, const Bytes& key, const std::vector<Bytes>& fields, TextsThen then);
+// A list of one field alone, and what is in its answer.
+api::List FieldIn(const Call& call, const Bytes& key, const Bytes& field);
+std::optional<api::ListedElement> OnlyElementIn(const api::ClientAnswer& answer);
+// Nothing when the field is not there.
+std::optional<Bytes> TextOf(const api::ListedElement& field);
+
+using Elements = std::vector<api::ListedElement>;
+// All members of a set or fields of a hash. WRONGTYPE if there are none and the key has something
+// else; an error if they have more than 64 MiB.
+void CollectPages(Call& call, const Bytes& key, Shape shape,
+                  std::function<void(Call&, const Elements&)> then);
+// Replies with their number.
+void CountPages(Call& call, const Bytes& key, Shape shape);
+
+// Deletes all that these name, page after page; `then` gets how many each has removed. `beside` is
+// asked together with the first pages.
+using ClearedThen = std::function<void(Call&, const std::vector<std::uint64_t>&)>;
+void ClearAll(Call& call, std::vector<api::Clear> clears, ClearedThen then,
+              std::vector<api::Command> beside = {});
+api::Clear ClearOf(const Call& call, const Bytes& key, api::Kind kind, Bytes element = {});
+// Right after ClearAll of members or fields: a set or hash that has become empty has no end.
+void ForgetEndIfEmpty(Call& call, const Bytes& key, Shape own, Call::Then then);
+// With the sum of these; WRONGTYPE if that is 0 and the key has something of another shape.
+void ReplyWithRemoved(Call& call, const Bytes& key, Shape own,
+                      const std::vector<std::uint64_t>& removed);
+
+// Both as whole numbers, or nothing: `text` is none, or the sum is beyond 64 bits.
+std::optional<std::int64_t> Sum(ByteView text, std::int64_t by);
+// After an increment whose answer is the counter: what it is with the register beside it.
+void ReplyWithSum(Call& call, ByteView base);
+
+}  // namespace meridian::redis

@@ -1,0 +1,35 @@
+// A script as Redis runs it: KEYS, ARGV, redis.call, and values between Lua and RESP.
+//
+//     return {redis.call('incr', KEYS[1]), ARGV[1]}       *2  :7  $4 milk
+//
+// Source: Redis' documentation, "Lua API reference", data type conversion. Inside it speaks RESP2.
+
+#pragma once
+
+#include <functional>
+#include <span>
+#include <vector>
+
+#include "base/time.h"
+#include "redis/cpu_clock.h"
+#include "redis/reply.h"
+
+namespace meridian::redis {
+
+inline constexpr ByteView kScriptStopped =
+    "ERR the script has needed more than 200 ms or 32 MiB, and was stopped; nothing was written";
+
+struct Script {
+  static constexpr std::size_t kBytesMax = 128 << 10;  // compiling cannot be stopped
+
+  ByteView text;
+  std::span<const Bytes> keys;
+  std::span<const Bytes> arguments;
+  std::function<Bytes(std::vector<Bytes>)> call;  // runs a command; its reply in RESP2
+};
+
+// Replies with its result or its error; false when it was stopped. `time` is reduced by what it
+// took.
+bool RunScript(Script script, CpuClock clock, Duration& time, Reply& reply);
+
+}  // namespace meridian::redis

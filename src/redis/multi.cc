@@ -1,0 +1,95 @@
+#include "redis/multi.h"
+#include "redis/text.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace meridian::redis {
+namespace {
+
+// These change what the commands behind them mean, or have no single reply.
+bool MayBeQueued(ByteView name) {
+  return name != "select" && name != "hello" && name != "auth" && name != "meridian.session" &&
+         name != "meridian.incrby" && !name.ends_with("subscribe");
+}
+
+}  // namespace
+
+std::vector<ByteView> Queued::Keys() const {
+  std::vector<ByteView> keys;
+  for (const auto& one : watched) keys.emplace_back(one->key);
+  for (const std::vector<Bytes>& words : commands) {
+    std::ranges::copy(KeysOf(*FindCommand(words[0]), words), std::back_inserter(keys));
+  }
+  return keys;
+}
+
+Use Queued::use() const {
+  const auto reads_all = [](const auto& words) {
+    return FindCommand(words[0])->use == Use::kAllKeys;
+  };
+  return std::ranges::any_of(commands, reads_all) ? Use::kAllKeys : Use::kWrites;
+}
+
+bool Multi::Admit(Call& call) {
+  const ByteView name = call.command->name;
+  if (name == "watch") return Watch(call);
+  if (name == "exec" || name == "discard") return Close(call);
+  if (name == "reset" || name == "quit" || (name == "unwatch" && !is_open_)) *this = {};
+  if (!is_open_) {
+    is_open_ = name == "multi";
+    return false;
+  }
+  name == "multi" ? call.Fail("ERR MULTI calls can not be nested") : Queue(call);
+  return true;
+}
+
+bool Multi::Count(Call& call) {
+  std::size_t bytes = queued_.bytes;
+  for (const Bytes& word : call.words) bytes += sizeof word + word.size();
+  if (bytes > api::Transact::kBytesMax) {
+    call.Fail("ERR what is watched and queued has at most 8 MiB");
+    return false;
+  }
+  queued_.bytes = bytes;
+  return true;
+}
+
+bool Multi::Watch(Call& call) {
+  if (is_open_) call.Fail("ERR WATCH inside MULTI is not allowed");
+  if (is_open_ || !Count(call)) return true;
+  call.queued = std::make_shared<Queued>();
+  for (const ByteView key : KeysOf(*call.command, call.words)) {
+    queued_.watched.push_back(
+        std::make_shared<WatchedKey>(WatchedKey{call.database.space, Bytes(key), {}}));
+    call.queued->watched.push_back(queued_.watched.back());
+  }
+  return false;
+}
+
+bool Multi::Close(Call& call) {
+  if (!is_open_) {
+    call.Fail("ERR " + Upper(call.command->name) + " without MULTI");
+    return true;
+  }
+  Multi closed = std::exchange(*this, {});
+  if (call.command->name == "discard") return false;
+  if (closed.is_spoiled_) {
+    call.Fail("EXECABORT Transaction discarded because of previous errors.");
+  } else {
+    call.queued = std::make_shared<Queued>(std::move(closed.queued_));
+  }
+  return closed.is_spoiled_;
+}
+
+void Multi::Queue(Call& call) {
+  if (!MayBeQueued(call.command->name)) {
+    call.Fail("ERR Command not allowed inside a transaction");
+    return Spoil();
+  }
+  if (!Count(call)) return Spoil();
+  queued_.commands.push_back(std::move(call.words));
+  call.reply.Simple("QUEUED");
+}
+
+}  // namespace meridian::redis

@@ -1,0 +1,51 @@
+// What a connection has watched and queued, from WATCH or MULTI until EXEC.
+//
+//     WATCH a      MULTI      SET a 1      INCR {a}.n      EXEC
+//     +OK          +OK        +QUEUED      +QUEUED         gets both, and what `a` was
+//
+// It sees commands as they are read, before earlier ones have ended; EXEC then waits for all that
+// are at work on its keys (redis/multi_commands.cc).
+
+#pragma once
+
+#include "redis/command_table.h"
+
+namespace meridian::redis {
+
+struct WatchedKey {
+  std::string space;
+  Bytes key;
+  std::optional<std::uint64_t> digest;  // none: WATCH has not been answered, or has failed
+};
+
+struct Queued {
+  std::vector<std::shared_ptr<WatchedKey>> watched;
+  std::vector<std::vector<Bytes>> commands;
+  std::size_t bytes = 0;
+
+  std::vector<ByteView> Keys() const;
+  // kAllKeys if one of the commands is, else kWrites.
+  Use use() const;
+};
+
+class Multi {
+ public:
+  // True when the call has its reply by this. WATCH and EXEC are given their `queued`.
+  bool Admit(Call& call);
+  // A command was refused: between MULTI and EXEC, all are.
+  void Spoil() { is_spoiled_ = is_open_; }
+  std::size_t bytes() const { return queued_.bytes; }
+
+ private:
+  bool Watch(Call& call);
+  bool Close(Call& call);
+  void Queue(Call& call);
+  // False, and the call is refused, when its words are more than is left.
+  bool Count(Call& call);
+
+  Queued queued_;
+  bool is_open_ = false;
+  bool is_spoiled_ = false;
+};
+
+}  // namespace meridian::redis

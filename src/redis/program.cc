@@ -1,0 +1,135 @@
+#include "redis/program.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "base/cluster_slot.h"
+#include "redis/command_table.h"
+
+namespace meridian::redis {
+namespace {
+
+constexpr std::size_t kSpaceBytesMax = 256;
+
+// Redis would have done it, so the program does not expect to be left half done: all is given up.
+void RefuseAll(Call& call, const std::string& why) {
+  if (call.client->refusal.empty()) call.client->refusal = why + "; nothing was written";
+  call.Fail(why);
+}
+
+bool MayRunInside(const RedisCommand& command) {
+  if (command.name == "ping" || command.name == "echo" || command.name == "time") return true;
+  return (command.use == Use::kReads || command.use == Use::kWrites) && command.name != "watch";
+}
+
+void AnswerAtOnce(Call& call) {
+  call.answers.clear();
+  std::size_t bytes = 0;
+  for (const api::Command& command : std::exchange(call.asked, {})) {
+    call.answers.push_back(call.transaction->Ask(std::get<api::KeyCommand>(command)));
+    for (const Bytes& value : call.answers.back().values) bytes += value.size();
+    if (bytes > 2 * api::Transact::kBytesMax)
+      return RefuseAll(call, "ERR this reads more than 16 MiB at once");
+  }
+  for (const api::ClientAnswer& answer : call.answers) {
+    if (const std::string why = ErrorOf(answer, *call.command); !why.empty())
+      return RefuseAll(call, why);
+  }
+  call.Resume();
+}
+
+Bytes RunProgram(ByteView bytes, Moment now, api::Transaction& data, CpuClock clock) {
+  Result<Program> program = Decode<Program>(bytes);
+  ProgramResult result;
+  if (!program || program->space.size() > kSpaceBytesMax) return Encode(result);
+  for (const Bytes& key : program->watched) result.digests.push_back(data.DigestOf(key));
+  if (result.digests != program->digests) return Encode(result);
+  Client nobody;
+  const Surroundings nothing{.cpu_clock = clock};
+  Call outer{nullptr, {}, {program->space, 0}, &nobody, &nothing, now, Reply(), &data};
+  std::size_t replied = 0;
+  for (std::vector<Bytes>& words : program->commands) {
+    ++outer.number;
+    result.replies.push_back(
+        RunInside(outer, std::move(words), program->is_resp3 ? Resp::k3 : Resp::k2));
+    replied += result.replies.back().size();
+    if (replied > 2 * api::Transact::kBytesMax) return Encode(result);  // which the node refuses
+  }
+  if (nobody.refusal.empty()) return Encode(result);
+  data.Abort();
+  outer.Fail(nobody.refusal);
+  result.replies.assign(program->commands.size(), outer.reply.bytes());
+  return Encode(result);
+}
+
+}  // namespace
+
+Bytes RunInside(const Call& outer, std::vector<Bytes> words, Resp resp) {
+  if (words.empty()) words.emplace_back();
+  Call call = outer.Inner(std::move(words));
+  call.reply = Reply(resp);
+  if (const std::string why = ObjectionToWords(call.command, call.words); !why.empty()) {
+    call.command == nullptr ? RefuseAll(call, why) : call.Fail(why);
+  } else if (!MayRunInside(*call.command)) {
+    RefuseAll(call, "ERR This Redis command is not allowed from script");
+  } else {
+    call.command->run(call);
+  }
+  while (call.then) AnswerAtOnce(call);
+  return call.reply.Take();
+}
+
+api::Interpreter ProgramInterpreter(CpuClock clock) {
+  return [clock](ByteView program, Moment now, api::Transaction& data) {
+    return RunProgram(program, now, data, clock);
+  };
+}
+
+api::Transact TransactOf(const Call& call, Program program) {
+  program.space = call.database.space;
+  program.is_resp3 = call.reply.resp() == Resp::k3;
+  std::set<ByteView> keys(program.watched.begin(), program.watched.end());
+  bool writes = false;
+  for (const std::vector<Bytes>& words : program.commands) {
+    const RedisCommand& command = *FindCommand(words[0]);
+    for (const ByteView key : KeysOf(command, words)) keys.insert(key);
+    writes |= command.use == Use::kWrites;
+  }
+  if (keys.empty()) keys.insert("script");  // it has to run somewhere
+  api::OnKey first = call.About<api::OnKey>(*keys.begin());
+  first.options.timeout_ms = 5000;  // it may have to wait for many others of its slot
+  return {std::move(first), std::vector<Bytes>(std::next(keys.begin()), keys.end()),
+          Encode(program), writes};
+}
+
+ProgramResult ResultIn(const api::ClientAnswer& answer) {
+  auto result = Decode<ProgramResult>(answer.values.empty() ? ByteView() : answer.values[0]);
+  return result ? std::move(*result) : ProgramResult{};
+}
+
+api::ClientAnswer DamagedResult() {
+  return {.status = api::Status::kBadRequest, .message = "the node's answer is damaged"};
+}
+
+bool IsOneSlot(const std::vector<ByteView>& keys) {
+  return std::ranges::all_of(keys, [&](ByteView key) { return SlotOf(key) == SlotOf(keys[0]); });
+}
+
+bool SendInOrderIfOneSlot(Call& call) {
+  if (call.transaction != nullptr || !IsOneSlot(KeysOf(*call.command, call.words))) return false;
+  call.Ask({TransactOf(call, {.commands = {call.words}})}, [](Call& done) {
+    const ProgramResult result = ResultIn(done.answers[0]);
+    if (result.replies.size() != 1) return done.FailWith(DamagedResult());
+    done.reply.Append(result.replies[0]);
+  });
+  return true;
+}
+
+bool SendInOrder(Call& call) {
+  if (call.transaction != nullptr) return false;
+  if (!SendInOrderIfOneSlot(call)) call.Fail(kCrossSlot);
+  return true;
+}
+
+}  // namespace meridian::redis

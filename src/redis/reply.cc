@@ -1,0 +1,70 @@
+#include "redis/reply.h"
+
+#include <algorithm>
+#include <string>
+
+namespace meridian::redis {
+
+void Reply::Line(char kind, ByteView text) {
+  bytes_ += kind;
+  bytes_ += text;
+  bytes_ += "\r\n";
+}
+
+void Reply::Simple(ByteView word) {
+  Line('+', word);
+}
+
+void Reply::Error(ByteView text) {
+  Bytes line(text);
+  std::ranges::replace_if(
+      line, [](char c) { return c == '\r' || c == '\n'; }, ' ');
+  Line('-', line);
+}
+
+void Reply::Integer(std::int64_t number) {
+  Line(':', std::to_string(number));
+}
+
+void Reply::Text(ByteView bytes) {
+  Line('$', std::to_string(bytes.size()));
+  bytes_ += bytes;
+  bytes_ += "\r\n";
+}
+
+void Reply::Page(ByteView text) {
+  if (resp_ == Resp::k2) return Text(text);
+  constexpr ByteView kPlain = "txt:";
+  Line('=', std::to_string(text.size() + kPlain.size()));
+  bytes_ += kPlain;
+  bytes_ += text;
+  bytes_ += "\r\n";
+}
+
+void Reply::Null() {
+  bytes_ += resp_ == Resp::k3 ? "_\r\n" : "$-1\r\n";
+}
+
+void Reply::NullArray() {
+  bytes_ += resp_ == Resp::k3 ? "_\r\n" : "*-1\r\n";
+}
+
+void Reply::Array(std::size_t entries) {
+  Line('*', std::to_string(entries));
+}
+
+void Reply::Map(std::size_t pairs) {
+  if (resp_ == Resp::k3) return Line('%', std::to_string(pairs));
+  Array(2 * pairs);
+}
+
+void Reply::Set(std::size_t members) {
+  if (resp_ == Resp::k3) return Line('~', std::to_string(members));
+  Array(members);
+}
+
+void Reply::Push(std::size_t entries) {
+  Line(resp_ == Resp::k3 ? '>' : '*', std::to_string(entries));
+}
+
+}  // namespace meridian::redis

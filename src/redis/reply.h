@@ -1,0 +1,53 @@
+// What a client of Redis is answered, in the protocol that it speaks: RESP2, after HELLO 3 RESP3.
+//
+//     Reply reply(Resp::k3);
+//     reply.Map(1);  reply.Text("age");  reply.Integer(7);     %1\r\n$3\r\nage\r\n:7\r\n
+//                                                              *2\r\n... in RESP2
+//
+// Of arrays, maps and sets only the number of entries is written: that many replies must follow.
+
+#pragma once
+
+#include <cstdint>
+
+#include "base/bytes.h"
+
+namespace meridian::redis {
+
+enum class Resp : std::uint8_t { k2 = 2, k3 = 3 };
+
+class Reply {
+ public:
+  explicit Reply(Resp resp = Resp::k2) : resp_(resp) {}
+
+  // A word of ours, without line ends: "OK".
+  void Simple(ByteView word);
+  void Ok() { Simple("OK"); }
+  // Its first word tells clients what to do: "ERR", "WRONGTYPE". Line ends become blanks.
+  void Error(ByteView text);
+  void Integer(std::int64_t number);
+  void Text(ByteView bytes);
+  // Text for people, such as that of INFO.
+  void Page(ByteView text);
+  void Null();
+  void NullArray();
+  // A whole reply that was made elsewhere, in the same protocol.
+  void Append(ByteView reply) { bytes_ += reply; }
+  void Array(std::size_t entries);
+  void Map(std::size_t pairs);
+  void Set(std::size_t members);
+  // What no command has asked for, and confirmations of what will come so.
+  void Push(std::size_t entries);
+
+  Resp resp() const { return resp_; }
+  const Bytes& bytes() const { return bytes_; }
+  Bytes Take() { return std::move(bytes_); }
+
+ private:
+  void Line(char kind, ByteView text);
+
+  Resp resp_;
+  Bytes bytes_;
+};
+
+}  // namespace meridian::redis

@@ -1,0 +1,245 @@
+#include "redis/scanning.h"
+
+#include <algorithm>
+#include <charconv>
+#include <limits>
+#include <memory>
+#include <utility>
+
+#include "base/big_endian.h"
+#include "base/codec.h"
+#include "redis/command_table.h"
+#include "redis/scan_places.h"
+#include "redis/text.h"
+
+namespace meridian::redis {
+namespace {
+
+constexpr std::size_t kTokenAt = 2;  // of a place, behind the placement
+constexpr std::uint64_t kCursorMax = std::numeric_limits<std::int64_t>::max();
+constexpr std::int64_t kKeysLeast = 10;       // of a page
+constexpr std::int64_t kElementsLeast = 512;  // as Redis, which returns small ones whole
+constexpr std::size_t kNamesBytesMax = std::size_t{64} << 20;
+constexpr ByteView kNoCursor = "ERR invalid cursor";
+
+constexpr ByteView kNoCursorInside =
+    "ERR transactions and scripts have no cursors; give a COUNT for all of it";
+
+struct ScanOptions {
+  std::uint64_t cursor = 0;
+  Bytes pattern = "*";
+  std::int64_t count = 10;
+  Bytes type;  // empty: all
+  bool has_values = true;
+};
+
+std::optional<std::uint64_t> CursorIn(ByteView text) {
+  std::uint64_t cursor = 0;
+  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), cursor);
+  const bool is_whole = parsed.ec == std::errc() && parsed.ptr == text.data() + text.size();
+  return is_whole && !text.empty() ? std::optional(cursor) : std::nullopt;
+}
+
+// Nothing, and the client is told, when they are not right. The cursor is the word `at`.
+std::optional<ScanOptions> OptionsOf(Call& call, std::size_t at, bool has_type, bool has_values) {
+  ScanOptions options;
+  const auto refuse = [&](ByteView why) {
+    call.reply.Error(why);
+    return std::nullopt;
+  };
+  const std::optional<std::uint64_t> cursor = CursorIn(call.words[at]);
+  if (!cursor) return refuse(kNoCursor);
+  options.cursor = *cursor;
+  for (std::size_t i = at + 1; i < call.words.size(); ++i) {
+    if (has_values && IsWord(call.words[i], "novalues")) {
+      options.has_values = false;
+      continue;
+    }
+    if (i + 1 == call.words.size()) return refuse(kSyntax);
+    const Bytes& option = call.words[i++];
+    if (IsWord(option, "match")) {
+      options.pattern = call.words[i];
+    } else if (IsWord(option, "count")) {
+      const std::optional<std::int64_t> count = IntegerIn(call.words[i]);
+      if (!count) return refuse(kNoInteger);
+      if (*count < 1) return refuse(kSyntax);
+      options.count = *count;
+    } else if (has_type && IsWord(option, "type")) {
+      options.type = Lower(call.words[i]);
+    } else {
+      return refuse(kSyntax);
+    }
+  }
+  return options;
+}
+
+std::uint32_t LimitOf(std::int64_t count, std::int64_t least) {
+  return static_cast<std::uint32_t>(std::clamp<std::int64_t>(count, least, api::kPageMax));
+}
+
+bool IsOfType(const api::ListedKey& key, ByteView type) {
+  return type.empty() || std::ranges::any_of(key.kinds, [&](api::Kind kind) {
+           return kind == api::Kind::kMap   ? type == "hash"
+                  : kind == api::Kind::kSet ? type == "set"
+                                            : type == "string";
+         });
+}
+
+api::KeyPage KeysIn(const api::ClientAnswer& answer) {
+  if (answer.values.empty()) return {};
+  Result<api::KeyPage> page = Decode<api::KeyPage>(answer.values[0]);
+  return page ? std::move(*page) : api::KeyPage{};
+}
+
+void ReplyWithPage(Call& call, std::uint64_t cursor, const std::vector<Bytes>& entries) {
+  call.reply.Array(2);
+  call.reply.Text(std::to_string(cursor));
+  call.reply.Array(entries.size());
+  for (const Bytes& entry : entries) call.reply.Text(entry);
+}
+
+// Goes through all keys that begin so; `take` returns whether it wants more.
+void ReadAllKeys(Call& call, api::ListKeys list, std::function<bool(Call&, api::KeyPage&)> take,
+                 Call::Then then) {
+  api::ListKeys next = list;
+  call.Ask({std::move(list)}, [next = std::move(next), take = std::move(take),
+                               then = std::move(then)](Call& asked) mutable {
+    api::KeyPage page = KeysIn(asked.answers[0]);
+    next.after = page.next;
+    if (!take(asked, page)) return;
+    if (next.after.empty()) return then(asked);
+    ReadAllKeys(asked, std::move(next), std::move(take), std::move(then));
+  });
+}
+
+api::ListKeys AllKeysOf(const Call& call, Bytes prefix) {
+  api::ListKeys list;
+  list.space = call.database.space;
+  list.prefix = std::move(prefix);
+  list.limit = api::kPageMax;
+  return list;
+}
+
+void ReplyWithElements(Call& call, const ScanOptions& options, Shape shape,
+                       const api::ElementPage& page) {
+  if (!page.next.empty() && call.around->places == nullptr) return call.Fail(kNoCursorInside);
+  std::vector<Bytes> entries;
+  for (const api::ListedElement& element : page.elements) {
+    if (!Matches(options.pattern, element.name)) continue;
+    entries.push_back(element.name);
+    const bool has_value = shape == Shape::kHash && options.has_values;
+    if (has_value) entries.push_back(TextOf(element).value_or(Bytes()));
+  }
+  ReplyWithPage(call, page.next.empty() ? 0 : call.around->places->Note(page.next), entries);
+}
+
+// Behind a balancer of load the cursor may be another node's.
+void FindPlace(Call& call, std::uint64_t cursor,
+               const std::function<void(Call&, const Bytes&)>& then) {
+  constexpr ByteView kUnknown =
+      "ERR this node does not know the cursor, or not any more: begin again with 0";
+  if (cursor == 0) return then(call, {});
+  if (call.around->places == nullptr) return call.Fail(kNoCursorInside);
+  if (const auto place = call.around->places->Find(cursor)) return then(call, *place);
+  const api::Broadcast question{PlaceQuestion(cursor)};
+  if (call.client->grant && !api::ObjectionTo(*call.client->grant, question).empty())
+    return call.Fail(kUnknown);
+  call.Ask({question}, [then, kUnknown](Call& asked) {
+    const std::vector<Bytes>& places = asked.answers[0].values;
+    const auto found = std::ranges::find_if_not(places, &Bytes::empty);
+    found == places.end() ? asked.Fail(kUnknown) : then(asked, *found);
+  });
+}
+
+}  // namespace
+
+std::uint64_t CursorOf(ByteView place) {
+  if (place.size() < kTokenAt + sizeof(std::uint64_t)) return 0;
+  const auto token = ReadBigEndian<std::uint64_t>(place.substr(kTokenAt));
+  return std::min((token >> 1) + 1, kCursorMax);
+}
+
+Bytes PlaceOf(std::uint64_t cursor, std::uint16_t placement) {
+  Bytes place;
+  AppendBigEndian(place, placement);
+  AppendBigEndian(place, (std::min(cursor, kCursorMax) - 1) << 1);
+  return place;
+}
+
+void ScanKeys(Call& call) {
+  const std::optional<ScanOptions> options = OptionsOf(call, 1, true, false);
+  if (!options) return;
+  api::ListKeys list = AllKeysOf(call, {});
+  list.limit = LimitOf(options->count, kKeysLeast);
+  if (options->cursor != 0) list.after = PlaceOf(options->cursor, call.database.placement);
+  call.Ask({std::move(list)}, [options = *options](Call& asked) {
+    const api::KeyPage page = KeysIn(asked.answers[0]);
+    std::vector<Bytes> keys;
+    for (const api::ListedKey& key : page.keys) {
+      if (IsOfType(key, options.type) && Matches(options.pattern, key.key)) keys.push_back(key.key);
+    }
+    ReplyWithPage(asked, CursorOf(page.next), keys);
+  });
+}
+
+void KeysMatching(Call& call) {
+  const Bytes pattern = call.words[1];
+  const auto keys = std::make_shared<std::vector<Bytes>>();
+  const auto take = [=, bytes = std::size_t{0}](Call& asked, api::KeyPage& page) mutable {
+    for (api::ListedKey& key : page.keys) {
+      if (!Matches(pattern, key.key)) continue;
+      bytes += key.key.size();
+      keys->push_back(std::move(key.key));
+    }
+    if (bytes <= kNamesBytesMax) return true;
+    asked.reply.Error("ERR these are more than 64 MiB of names; go through them with SCAN");
+    return false;
+  };
+  ReadAllKeys(call, AllKeysOf(call, PrefixOf(pattern)), take, [keys](Call& asked) {
+    asked.reply.Array(keys->size());
+    for (const Bytes& key : *keys) asked.reply.Text(key);
+  });
+}
+
+void CountKeys(Call& call) {
+  const auto count = std::make_shared<std::int64_t>(0);
+  const auto take = [count](Call&, const api::KeyPage& page) {
+    *count += static_cast<std::int64_t>(page.keys.size());
+    return true;
+  };
+  ReadAllKeys(call, AllKeysOf(call, {}), take,
+              [count](Call& asked) { asked.reply.Integer(*count); });
+}
+
+void AnyKey(Call& call) {
+  api::ListKeys list = AllKeysOf(call, {});
+  list.limit = kKeysLeast;
+  const auto take = [](Call& asked, const api::KeyPage& page) {
+    if (!page.keys.empty()) asked.reply.Text(asked.Dice().Pick(page.keys).key);
+    return page.keys.empty();
+  };
+  const auto from_the_start = [list, take](Call& asked) {
+    ReadAllKeys(asked, list, take, [](Call& none) { none.reply.Null(); });
+  };
+  list.after = PlaceOf(call.Dice().Between(1, kCursorMax), call.database.placement);
+  ReadAllKeys(call, std::move(list), take, from_the_start);
+}
+
+void ScanElements(Call& call, Shape shape) {
+  const std::optional<ScanOptions> options = OptionsOf(call, 2, false, shape == Shape::kHash);
+  if (!options) return;
+  api::List list = call.About<api::List>(call.words[1]);
+  list.kind = shape == Shape::kSet ? api::Kind::kSet : api::Kind::kMap;
+  list.limit = LimitOf(options->count, kElementsLeast);
+  FindPlace(call, options->cursor, [=](Call& found, const Bytes& place) mutable {
+    list.after = place;
+    AskUnlessOther(found, found.words[1], shape, {std::move(list)},
+                   [options = *options, shape](Call& asked) {
+                     const auto& values = asked.answers[0].values;
+                     auto page = Decode<api::ElementPage>(values.empty() ? Bytes() : values[0]);
+                     ReplyWithElements(asked, options, shape, page ? *page : api::ElementPage{});
+                   });
+  });
+}
+
+}  // namespace meridian::redis

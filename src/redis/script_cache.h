@@ -1,0 +1,35 @@
+// The scripts that a node knows by their SHA-1.
+//
+//     cache.Resolve({"EVAL", "return 1", "0"})           remembers it
+//     cache.Resolve({"EVALSHA", "e0e1f9...", "0"})       becomes the line above
+//
+// It keeps 16 MiB and forgets the oldest first. Clients send a script again when told NOSCRIPT.
+
+#pragma once
+
+#include <deque>
+#include <map>
+#include <vector>
+
+#include "base/bytes.h"
+
+namespace meridian::redis {
+
+// 40 digits, in lower case.
+Bytes Sha1Of(ByteView text);
+
+class ScriptCache {
+ public:
+  // Returns its SHA-1.
+  Bytes Add(const Bytes& script);
+  bool Has(ByteView sha) const;
+  // Requires at least two words. Leaves other commands, and unknown scripts, as they are.
+  void Resolve(std::vector<Bytes>& words);
+
+ private:
+  std::map<Bytes, Bytes> scripts_;
+  std::deque<Bytes> order_;
+  std::size_t bytes_ = 0;
+};
+
+}  // namespace meridian::redis

@@ -1,0 +1,135 @@
+// INFO, COMMAND, CONFIG, TIME: what clients ask of the server before they begin.
+
+#include <algorithm>
+#include <utility>
+
+#include "redis/command_table.h"
+#include "redis/lookups.h"
+#include "redis/server_facts.h"
+#include "redis/text.h"
+
+namespace meridian::redis {
+namespace {
+
+constexpr ByteView kFirstRelease = "0.1.0";
+
+std::vector<Bytes> WordsFrom(const Call& call, std::size_t first) {
+  if (call.words.size() <= first) return {};
+  return {call.words.begin() + static_cast<std::ptrdiff_t>(first), call.words.end()};
+}
+
+void Info(Call& call) {
+  call.reply.Page(InfoPage(call, WordsFrom(call, 1)));
+}
+
+void TellTime(Call& call) {
+  constexpr std::int64_t kMicros = 1'000'000;
+  const std::int64_t since = call.now.wall.time_since_epoch().count();
+  call.reply.Array(2);
+  call.reply.Text(std::to_string(since / kMicros));
+  call.reply.Text(std::to_string(since % kMicros));
+}
+
+void Configure(Call& call) {
+  if (!IsWord(call.words[1], "get")) {
+    return call.reply.Error("ERR CONFIG " + Upper(call.words[1]) +
+                            " is not offered: the topology file says how the system is set up");
+  }
+  if (call.words.size() < 3) {
+    return call.reply.Error("ERR wrong number of arguments for 'config|get' command");
+  }
+  auto settings = Settings(call);
+  std::erase_if(settings, [&](const auto& setting) {
+    return std::none_of(call.words.begin() + 2, call.words.end(), [&](const Bytes& pattern) {
+      return Matches(Lower(pattern), setting.first);
+    });
+  });
+  call.reply.Map(settings.size());
+  for (const auto& [name, value] : settings) {
+    call.reply.Text(name);
+    call.reply.Text(value);
+  }
+}
+
+void Describe(Reply& reply, const RedisCommand& command) {
+  const bool writes = command.use == Use::kWrites;
+  const bool is_data = command.use != Use::kConnection;
+  reply.Array(10);
+  reply.Text(command.name);
+  reply.Integer(command.arity);
+  reply.Set(1);
+  reply.Simple(writes ? "write" : is_data ? "readonly" : "fast");
+  for (const int number : {command.first_key, command.last_key, command.key_step}) {
+    reply.Integer(number);
+  }
+  reply.Set(1);
+  reply.Simple(writes ? "@write" : is_data ? "@read" : "@connection");
+  for (int i = 0; i < 3; ++i) reply.Array(0);  // hints, where keys are, subcommands
+}
+
+// Those that are named, or all.
+std::vector<const RedisCommand*> Chosen(const Call& call) {
+  std::vector<const RedisCommand*> chosen;
+  for (const Bytes& name : WordsFrom(call, 2)) chosen.push_back(FindCommand(name));
+  if (call.words.size() > 2) return chosen;
+  for (const RedisCommand& command : AllCommands()) chosen.push_back(&command);
+  return chosen;
+}
+
+void DescribeChosen(Call& call) {
+  const std::vector<const RedisCommand*> chosen = Chosen(call);
+  call.reply.Array(chosen.size());
+  for (const RedisCommand* const command : chosen) {
+    command == nullptr ? call.reply.Null() : Describe(call.reply, *command);
+  }
+}
+
+void ExplainChosen(Call& call) {
+  std::vector<const RedisCommand*> chosen = Chosen(call);
+  std::erase(chosen, nullptr);
+  call.reply.Map(chosen.size());
+  for (const RedisCommand* const command : chosen) {
+    call.reply.Text(command->name);
+    call.reply.Map(3);
+    for (const ByteView text : {ByteView("summary"), command->summary, ByteView("since"),
+                                kFirstRelease, ByteView("group"), command->group}) {
+      call.reply.Text(text);
+    }
+  }
+}
+
+void AboutCommands(Call& call) {
+  const ByteView what = call.words.size() > 1 ? ByteView(call.words[1]) : ByteView("info");
+  if (IsWord(what, "info")) {
+    DescribeChosen(call);
+  } else if (IsWord(what, "docs")) {
+    ExplainChosen(call);
+  } else if (IsWord(what, "count")) {
+    call.reply.Integer(static_cast<std::int64_t>(AllCommands().size()));
+  } else if (IsWord(what, "list")) {
+    call.reply.Array(AllCommands().size());
+    for (const RedisCommand& command : AllCommands()) call.reply.Text(command.name);
+  } else {
+    call.reply.Error("ERR unknown subcommand '" + Bytes(what) + "'. Try COMMAND HELP.");
+  }
+}
+
+constexpr RedisCommand kServerCommands[] = {
+    {"command", -1, Use::kConnection, 0, 0, 0, AboutCommands, "server",
+     "Returns detailed information about all commands.", "COUNT, DOCS, INFO and LIST"},
+    {"config", -2, Use::kConnection, 0, 0, 0, Configure, "server",
+     "A container for server configuration commands.",
+     "GET alone, of what clients look at; the topology file says how the system is set up"},
+    {"info", -1, Use::kConnection, 0, 0, 0, Info, "server",
+     "Returns information and statistics about the server.",
+     "the lines that clients look at; /metrics of HTTP has the others"},
+    {"time", 1, Use::kConnection, 0, 0, 0, TellTime, "server", "Returns the server time.", ""},
+};
+
+}  // namespace
+
+std::span<const RedisCommand> ServerCommands() {
+  return kServerCommands;
+}
+
+}  // namespace meridian::redis

@@ -1,0 +1,29 @@
+// What a node tells of itself to those who take it for a Redis: INFO, CONFIG GET, CLIENT LIST.
+//
+//     InfoPage(call, {"replication"})    "# Replication\r\nrole:master\r\nconnected_slaves:0\r\n"
+//
+// Clients decide by some of these lines what they may ask for; the version is that of the Redis
+// whose behaviour is followed.
+
+#pragma once
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "redis/call.h"
+
+namespace meridian::redis {
+
+inline constexpr ByteView kRedisVersion = "7.0.15";
+
+// "cluster" where clients are told who holds what, else "standalone".
+ByteView ModeOf(const Surroundings& around);
+// Of these sections; of all when none is named.
+std::string InfoPage(const Call& call, const std::vector<Bytes>& sections);
+// Name and value of each setting.
+std::vector<std::pair<std::string, std::string>> Settings(const Call& call);
+// "id=7 addr=127.0.0.1:50312 name=web ..."
+std::string LineOf(const Client& client, Moment now);
+
+}  // namespace meridian::redis

@@ -1,0 +1,85 @@
+#include "redis/subscriptions.h"
+
+#include "redis/text.h"
+
+namespace meridian::redis {
+
+void Subscriptions::Add(Topic topic, const Bytes& name, Subscriber& who) {
+  names_[At(topic)][name][who.id()] = &who;
+  clients_[At(topic)][who.id()].insert(name);
+}
+
+void Subscriptions::Remove(Topic topic, const Bytes& name, const Subscriber& who) {
+  const auto client = clients_[At(topic)].find(who.id());
+  if (client == clients_[At(topic)].end() || client->second.erase(name) == 0) return;
+  if (client->second.empty()) clients_[At(topic)].erase(client);
+  const auto listeners = names_[At(topic)].find(name);
+  listeners->second.erase(who.id());
+  if (listeners->second.empty()) names_[At(topic)].erase(listeners);
+}
+
+void Subscriptions::Drop(const Subscriber& who) {
+  for (const Topic topic : {Topic::kChannel, Topic::kPattern, Topic::kShard}) {
+    const Names names = NamesOf(topic, who);
+    for (const Bytes& name : names) Remove(topic, name, who);
+  }
+}
+
+const Subscriptions::Names& Subscriptions::NamesOf(Topic topic, const Subscriber& who) const {
+  static const Names kNone;
+  const auto client = clients_[At(topic)].find(who.id());
+  return client == clients_[At(topic)].end() ? kNone : client->second;
+}
+
+bool Subscriptions::Has(const Subscriber& who) const {
+  return !NamesOf(Topic::kChannel, who).empty() || !NamesOf(Topic::kPattern, who).empty() ||
+         !NamesOf(Topic::kShard, who).empty();
+}
+
+std::uint64_t Subscriptions::Tell(Topic topic, ByteView channel, ByteView payload) const {
+  std::uint64_t told = 0;
+  const auto tell = [&](Topic by, ByteView name, const auto& listeners) {
+    for (const auto& [id, who] : listeners) who->Hear({by, name, channel, payload});
+    told += listeners.size();
+  };
+  const auto& names = names_[At(topic)];
+  if (const auto at = names.find(channel); at != names.end()) tell(topic, at->first, at->second);
+  if (topic == Topic::kShard) return told;
+  for (const auto& [pattern, listeners] : names_[At(Topic::kPattern)]) {
+    if (Matches(pattern, channel)) tell(Topic::kPattern, pattern, listeners);
+  }
+  return told;
+}
+
+std::uint64_t Subscriptions::CountOf(Topic topic, ByteView name) const {
+  const auto at = names_[At(topic)].find(name);
+  return at == names_[At(topic)].end() ? 0 : at->second.size();
+}
+
+std::vector<Bytes> Subscriptions::Matching(Topic topic, ByteView pattern) const {
+  std::vector<Bytes> names;
+  for (const auto& [name, listeners] : names_[At(topic)]) {
+    if (Matches(pattern, name)) names.push_back(name);
+  }
+  return names;
+}
+
+Finding Find(const Subscriptions& subscriptions, const Question& question) {
+  Finding finding;
+  switch (question.kind) {
+    case Question::Kind::kTell:
+      finding.counts = {subscriptions.Tell(question.topic, question.words[0], question.words[1])};
+      break;
+    case Question::Kind::kMatching:
+      finding.names = subscriptions.Matching(question.topic, question.words[0]);
+      break;
+    case Question::Kind::kCount:
+      for (const Bytes& name : question.words) {
+        finding.counts.push_back(subscriptions.CountOf(question.topic, name));
+      }
+      break;
+  }
+  return finding;
+}
+
+}  // namespace meridian::redis

@@ -1,0 +1,29 @@
+// What Redis reads in text: whole numbers, names in any case, patterns.
+//
+//     IntegerIn("-12")                    -12
+//     IntegerIn("012"), IntegerIn("+1")   nothing
+//     Matches("user:[0-9]*", "user:7")    true
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "base/bytes.h"
+
+namespace meridian::redis {
+
+// Only as Redis would write the number itself.
+std::optional<std::int64_t> IntegerIn(ByteView text);
+
+Bytes Lower(ByteView text);
+Bytes Upper(ByteView text);
+// Whether they are the same but for the case of letters.
+bool IsWord(ByteView text, ByteView word);
+
+// Glob patterns of KEYS and SCAN: *, ?, [abc], [^a], [a-z], and \ before what stands for itself.
+bool Matches(ByteView pattern, ByteView text);
+// What every text begins with that matches the pattern.
+Bytes PrefixOf(ByteView pattern);
+
+}  // namespace meridian::redis

@@ -1,0 +1,83 @@
+// Subscribing and publishing, by clients of a node that is alone.
+
+#include "unit/redis/redis_fixture.h"
+
+namespace meridian::redis {
+namespace {
+
+using RedisPubSubTest = RedisFixture;
+
+TEST_F(RedisPubSubTest, WhoSubscribesHearsWhatIsPublished) {
+  EXPECT_EQ(Say("SUBSCRIBE news weather"), "*3\r\n" + Text("subscribe") + Text("news") + Number(1) +
+                                               "*3\r\n" + Text("subscribe") + Text("weather") +
+                                               Number(2));
+  subscriptions.Tell(Topic::kChannel, "news", "hello");
+  EXPECT_EQ(conversation->TakeReplies(), Texts({"message", "news", "hello"}));
+  EXPECT_EQ(Say("PSUBSCRIBE n*"), "*3\r\n" + Text("psubscribe") + Text("n*") + Number(3));
+  EXPECT_EQ(Say("UNSUBSCRIBE news"), "*3\r\n" + Text("unsubscribe") + Text("news") + Number(2));
+  subscriptions.Tell(Topic::kChannel, "news", "again");
+  EXPECT_EQ(conversation->TakeReplies(), Texts({"pmessage", "n*", "news", "again"}));
+}
+
+TEST_F(RedisPubSubTest, TheCountIsOfAllThatHaveHeardIt) {
+  EXPECT_EQ(Say("PUBLISH news hello"), Number(0));
+  Listener other(8);
+  subscriptions.Add(Topic::kChannel, "news", other);
+  subscriptions.Add(Topic::kPattern, "*", other);
+  EXPECT_EQ(Say("PUBLISH news hello"), Number(2));
+  EXPECT_THAT(other.told, testing::ElementsAre("news news hello", "* news hello"));
+  EXPECT_EQ(Say("PUBSUB CHANNELS"), Texts({"news"}));
+  EXPECT_EQ(Say("PUBSUB CHANNELS x*"), Texts({}));
+  EXPECT_EQ(Say("PUBSUB NUMSUB news none"),
+            "*4\r\n" + Text("news") + Number(1) + Text("none") + Number(0));
+  EXPECT_EQ(Say("PUBSUB NUMPAT"), Number(1));
+}
+
+TEST_F(RedisPubSubTest, AListenerOfResp2MaySayLittleElse) {
+  Say("SUBSCRIBE news");
+  EXPECT_THAT(Say("GET a"), testing::HasSubstr("-ERR Can't execute 'get': only"));
+  EXPECT_EQ(Say("PING"), Texts({"pong", ""}));
+  Say("UNSUBSCRIBE");
+  EXPECT_EQ(Say("GET a"), kNone);
+}
+
+TEST_F(RedisPubSubTest, InResp3MessagesAreToldApart) {
+  Say("HELLO 3");
+  EXPECT_EQ(Say("SUBSCRIBE news"), ">3\r\n" + Text("subscribe") + Text("news") + Number(1));
+  EXPECT_EQ(Say("GET a"), "_\r\n");
+  EXPECT_EQ(Say("PUBLISH news hello"),
+            Number(1) + ">3\r\n" + Text("message") + Text("news") + Text("hello"))
+      << "what comes while a command runs follows its reply";
+}
+
+TEST_F(RedisPubSubTest, WhoReadsTooSlowlyIsToBeDisconnected) {
+  Say("SUBSCRIBE news");
+  const Bytes megabyte(std::size_t{1} << 20, 'x');
+  for (int i = 0; i < 7; ++i) subscriptions.Tell(Topic::kChannel, "news", megabyte);
+  EXPECT_FALSE(conversation->HasMissed());
+  subscriptions.Tell(Topic::kChannel, "news", megabyte);
+  EXPECT_TRUE(conversation->HasMissed());
+}
+
+TEST_F(RedisPubSubTest, AResetEndsListening) {
+  Say("SUBSCRIBE news");
+  EXPECT_EQ(Say("RESET"), "+RESET\r\n");
+  EXPECT_FALSE(subscriptions.Has(self));
+  EXPECT_EQ(Say("UNSUBSCRIBE"), "*3\r\n" + Text("unsubscribe") + kNone + Number(0));
+}
+
+TEST_F(RedisPubSubTest, ATokenForSomeNamespacesHearsNothing) {
+  api::Grant grant{.holder = "web", .role = api::Role::kWrite, .spaces = {"first"}};
+  around.check = [&](std::string_view) { return Result<api::Grant>(grant); };
+  Say("AUTH token");
+  EXPECT_THAT(Say("SUBSCRIBE news"), testing::StartsWith("-NOPERM "));
+  EXPECT_THAT(Say("PUBLISH news hello"), testing::StartsWith("-NOPERM "));
+  grant.spaces.clear();
+  Say("SUBSCRIBE news");
+  EXPECT_FALSE(conversation->ListensUnasked());
+  grant.spaces = {"first"};
+  EXPECT_TRUE(conversation->ListensUnasked());
+}
+
+}  // namespace
+}  // namespace meridian::redis
