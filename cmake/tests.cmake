@@ -232,6 +232,15 @@ add_test(NAME console
                  ${binaries})
 set_tests_properties(console PROPERTIES LABELS "process" TIMEOUT 300 ${on_loopback})
 
+# Random commands go to three nodes and to redis-server. The second test plants bugs for the first.
+set(differential ${PROJECT_SOURCE_DIR}/tests/differential)
+add_test(NAME redis_differential
+         COMMAND ${isolated} ${Python3_EXECUTABLE} -B ${differential}/differential_test.py ${binaries})
+add_test(NAME redis_differential_comparison
+         COMMAND ${isolated} ${Python3_EXECUTABLE} -B ${differential}/comparison_test.py)
+set_tests_properties(redis_differential redis_differential_comparison PROPERTIES
+                     LABELS "process" TIMEOUT 300 ${on_loopback})
+
 foreach(name IN ITEMS fixtures migrate)
   add_test(NAME upgrade_${name}
            COMMAND ${isolated} ${Python3_EXECUTABLE} -B

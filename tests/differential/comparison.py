@@ -1,0 +1,98 @@
+"""Decides whether two replies agree.
+
+They must be equal, with their RESP types and the texts of errors, except where Redis promises
+nothing: in the order of members, fields and keys, in random picks, and in the time that has passed.
+"""
+
+from resp import Line, Many, is_error, leaves
+from steps import PICKS, command
+
+UNORDERED = {"SMEMBERS", "SDIFF", "SINTER", "SUNION", "HKEYS", "HVALS", "KEYS", "SCAN", "SSCAN"}
+UNORDERED_PAIRS = {"HGETALL", "HSCAN"}
+MILLIS_PER_UNIT = {"TTL": 1000, "EXPIRETIME": 1000, "PTTL": 1, "PEXPIRETIME": 1}
+
+# This runs at Redis in place of a random pick. It returns Redis' own pick and all that could have
+# been picked. SPOP pops from a copy, and the real set loses what Meridian popped.
+FOLLOW_PICK = """
+local words = {unpack(ARGV, 2, ARGV[1] + 1)}
+local name, key = words[1]:upper(), words[2]
+if name == 'RANDOMKEY' then return {redis.pcall(unpack(words)), redis.call('KEYS', '*')} end
+local all = redis.pcall(name == 'HRANDFIELD' and 'HGETALL' or 'SMEMBERS', key)
+if name ~= 'SPOP' then return {redis.pcall(unpack(words)), all} end
+redis.call('COPY', key, 'copy')
+words[2] = 'copy'
+local own = redis.pcall(unpack(words))
+redis.call('DEL', 'copy')
+redis.pcall('SREM', key, unpack(ARGV, ARGV[1] + 2))
+return {own, all}
+"""
+
+
+def has_picked(sent, ours):
+    return sent.name in PICKS and bool(leaves(ours))
+
+
+def for_redis(sent, ours):
+    """Returns what Redis is sent, given Meridian's reply to the command."""
+    if not has_picked(sent, ours):
+        return sent
+    return command("EVAL", FOLLOW_PICK, 0, len(sent.words), *sent.words, *leaves(ours))
+
+
+def unfolded(commands, replies):
+    """Gives each queued command its reply from EXEC, which keeps only how many there were."""
+    replies, queued = list(replies), []
+    for at, (sent, reply) in enumerate(zip(commands, replies)):
+        if reply == Line(b"+QUEUED"):
+            queued.append(at)
+        elif sent.name in ("EXEC", "DISCARD"):
+            if isinstance(reply, Many) and len(reply.items) == len(queued):
+                for place, item in zip(queued, reply.items):
+                    replies[place] = item
+                replies[at] = Line(f"{reply.mark}{len(queued)} replies".encode())
+            queued = []
+    return replies
+
+
+def differences(sent, ours, theirs, slack_ms=0):
+    """Returns the command with its replies if they differ, or those calls of a script that do."""
+    if all(isinstance(reply, Many) and reply.mark == "*" and len(reply.items) == len(sent.calls) > 0
+           for reply in (ours, theirs)):
+        parts = zip(sent.calls, ours.items, theirs.items)
+    else:
+        parts = [(sent, ours, theirs)]
+    return [part for part in parts if not agree(*part, slack_ms)]
+
+
+def agree(sent, ours, theirs, slack_ms):
+    """`slack_ms` is how much later one server may have run a command than the other."""
+    if has_picked(sent, ours):
+        return isinstance(theirs, Many) and is_possible_pick(sent, ours, *theirs.items)
+    if isinstance(ours, Many) and isinstance(theirs, Many):
+        if (ours.mark, len(ours.items)) != (theirs.mark, len(theirs.items)):
+            return False
+        if sent.name in UNORDERED:
+            return sorted(ours.items, key=repr) == sorted(theirs.items, key=repr)
+        if sent.name in UNORDERED_PAIRS:
+            return sorted(pairs(ours.items), key=repr) == sorted(pairs(theirs.items), key=repr)
+    if sent.name in MILLIS_PER_UNIT and all(type(n) is int and n >= 0 for n in (ours, theirs)):
+        return abs(ours - theirs) <= slack_ms // MILLIS_PER_UNIT[sent.name] + 1
+    return ours == theirs
+
+
+def pairs(items):
+    return list(zip(items[::2], items[1::2]))
+
+
+def is_possible_pick(sent, ours, own, everything):
+    if is_error(own) or isinstance(ours, Many) != isinstance(own, Many):
+        return False
+    picked, possible = leaves(ours), leaves(everything)
+    if len(picked) != len(leaves(own)):
+        return False
+    if sent.name == "HRANDFIELD" and len(sent.words) == 4:
+        picked, possible = pairs(picked), pairs(possible)
+    elif sent.name == "HRANDFIELD":
+        possible = possible[::2]
+    may_repeat = len(sent.words) > 2 and sent.words[2].startswith(b"-")
+    return set(picked) <= set(possible) and (may_repeat or len(set(picked)) == len(picked))

@@ -1,0 +1,141 @@
+#!/usr/bin/env python3
+"""Shows that the differential test notices differences, and only those.
+
+A second redis-server stands in for Meridian, so this needs no build and no port.
+"""
+
+import contextlib
+import unittest
+
+import servers
+from comparison import differences, unfolded
+from generator import Generator
+from open_findings import explanation
+from player import Player, state_steps
+from resp import Connection, Line, Many, array
+from shrinker import shrunk
+from steps import Step, command
+
+OK, NIL, QUEUED = Line(b"+OK"), Line(b"$-1"), Line(b"+QUEUED")
+
+
+def agree(text, ours, theirs):
+    return not differences(command(*text.split()), ours, theirs, slack_ms=100)
+
+
+class ReplyTest(unittest.TestCase):
+    def test_types_and_texts_count(self):
+        for ours, theirs in [(1, b"1"), (OK, b"OK"), (NIL, b""), (NIL, Line(b"*-1")),
+                             (Line(b"-ERR a"), Line(b"-ERR b")), (array(), Many("~", ()))]:
+            self.assertFalse(agree("SMEMBERS k", ours, theirs), (ours, theirs))
+
+    def test_order_counts_only_where_redis_promises_one(self):
+        self.assertTrue(agree("SMEMBERS k", array(b"a", b"b"), array(b"b", b"a")))
+        self.assertFalse(agree("MGET k l", array(b"a", b"b"), array(b"b", b"a")))
+        self.assertFalse(agree("HVALS k", array(b"a", b"a", b"b"), array(b"a", b"b", b"b")))
+
+    def test_a_value_stays_with_its_field(self):
+        ours = array(b"f", b"1", b"g", b"2")
+        self.assertTrue(agree("HGETALL k", ours, array(b"g", b"2", b"f", b"1")))
+        self.assertFalse(agree("HGETALL k", ours, array(b"f", b"2", b"g", b"1")))
+
+    def test_only_times_have_a_tolerance(self):
+        self.assertTrue(agree("PTTL k", 5000, 5090))
+        self.assertFalse(agree("PTTL k", 5000, 5200))
+        self.assertFalse(agree("TTL k", 5000, 5002))
+        self.assertFalse(agree("TTL k", -1, -2))
+        self.assertFalse(agree("INCR k", 5000, 5001))
+
+    def test_a_pick_must_be_possible(self):
+        at_redis = array(array(b"a", b"b"), array(b"a", b"b", b"c"))
+        self.assertTrue(agree("SPOP k 2", array(b"c", b"a"), at_redis))
+        self.assertTrue(agree("SRANDMEMBER k -2", array(b"c", b"c"), at_redis))
+        for wrong in array(b"c", b"c"), array(b"c", b"x"), array(b"c"), b"c":
+            self.assertFalse(agree("SPOP k 2", wrong, at_redis), wrong)
+        at_redis = array(array(b"f", b"1"), array(b"f", b"1", b"g", b"2"))
+        self.assertTrue(agree("HRANDFIELD k 1 WITHVALUES", array(b"g", b"2"), at_redis))
+        self.assertFalse(agree("HRANDFIELD k 1 WITHVALUES", array(b"g", b"1"), at_redis))
+
+    def test_queued_commands_get_their_replies(self):
+        commands = [command("MULTI"), command("GET", "k"), command("EXEC")]
+        self.assertEqual(unfolded(commands, [OK, QUEUED, array(b"v")])[1], b"v")
+        too_long = [OK, QUEUED, array(b"v", b"w")]
+        self.assertEqual(unfolded(commands, too_long), too_long)
+
+    def test_an_open_finding_does_not_excuse_another_error(self):
+        script = command("EVAL", "return", 0)
+        theirs = Line(b"-ERR a script: " + b"0" * 40 + b", on @user_script:1.")
+        self.assertTrue(explanation(Step(0, (script,)), script, Line(b"-ERR a"), theirs))
+        self.assertFalse(explanation(Step(0, (script,)), script, Line(b"-ERR b"), theirs))
+
+
+class Altered:
+    """A connection to a server with a planted bug: it runs other words than it was sent."""
+
+    def __init__(self, connection, alter):
+        self.connection = connection
+        self.alter = alter
+
+    def call(self, *words):
+        return self.pipeline([words])[0]
+
+    def pipeline(self, commands):
+        return self.connection.pipeline([self.alter(words) for words in commands])
+
+
+class PlayTest(unittest.TestCase):
+    def setUp(self):
+        stack = contextlib.ExitStack()
+        self.addCleanup(stack.close)
+        self.ours, self.theirs = (
+            stack.enter_context(contextlib.closing(
+                Connection.to_path(stack.enter_context(servers.redis())))) for _ in range(2))
+
+    def player(self, alter):
+        return Player([Altered(self.ours, alter)] * 3, self.theirs)
+
+    def first_mismatch(self, player):
+        for seed in range(20):
+            generator = Generator(seed, f"r{seed}")
+            keys = list(generator.keys)
+            steps = generator.steps(200) + state_steps(keys, 3)
+            if mismatch := player.play(steps, keys, protocol=2 + seed % 2):
+                return mismatch, keys
+        return None, None
+
+    def test_redis_agrees_with_itself(self):
+        player = self.player(lambda words: words)
+        player.is_strict = True
+        mismatch, _ = self.first_mismatch(player)
+        self.assertIsNone(mismatch, mismatch and mismatch.describe(mismatch.history()))
+
+    def test_planted_bugs_are_found(self):
+        for meant, run in [(b"SDIFFSTORE", b"SUNIONSTORE"), (b"SPOP", b"SRANDMEMBER"),
+                           (b"GT", b"LT"), (b"KEEPTTL", b"GET"), (b"DISCARD", b"EXEC"),
+                           (b"HINCRBY", b"HSET"), (b"GETDEL", b"GET")]:
+            with self.subTest(meant):
+                self.ours.call(b"FLUSHALL")
+                player = self.player(lambda words: [run if w == meant else w for w in words])
+                self.assertIsNotNone(self.first_mismatch(player)[0])
+
+    def test_the_final_state_shows_what_no_reply_did(self):
+        player = self.player(lambda words: words[:3] if words[0] == b"SET" else words)
+        steps = [Step(0, (command("SET", "k", "v", "EX", 9000, keys=[b"k"]),)),
+                 Step(1, (command("SADD", "other", "m", keys=[b"other"]),))]
+        mismatch = player.play(steps + state_steps([b"k"], 3), [b"k"])
+        self.assertEqual(str(mismatch.command), "PEXPIRETIME k")
+        report = mismatch.describe(mismatch.history())
+        self.assertIn("node 1: SET k v EX 9000", report)
+        self.assertNotIn("other", report)
+
+    def test_a_mismatch_shrinks(self):
+        player = self.player(lambda words: [b"GET" if w == b"GETDEL" else w for w in words])
+        mismatch = shrunk(player, *self.first_mismatch(player), protocol=2)
+        self.assertLessEqual(len(mismatch.steps), 4)
+
+    def test_a_seed_gives_the_same_steps(self):
+        self.assertEqual(Generator(7, "a").steps(200), Generator(7, "a").steps(200))
+
+
+if __name__ == "__main__":
+    unittest.main()

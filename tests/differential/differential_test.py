@@ -1,0 +1,92 @@
+#!/usr/bin/env python3
+"""Sends the same seeded random commands to three nodes and to redis-server, and compares replies.
+
+A run consists of rounds. Each has eight new keys, and ends at its first mismatch or by comparing
+what the keys hold. Every fourth round speaks RESP3. exclusions.py lists what is never sent.
+
+The ports of config/topologies/one-region.yaml must be free, as they are under tests/isolated.
+Exit status: 0 no difference, 1 a difference or a failure, 2 wrong usage.
+"""
+
+import argparse
+import contextlib
+import sys
+from pathlib import Path
+
+import servers
+from generator import Generator
+from grammar import NAMES
+from player import Player, state_steps
+from resp import Connection, leaves
+from shrinker import shrunk
+
+COMMANDS_PER_ROUND = 200
+
+
+def never_drawn(player):
+    """Returns the commands on strings, hashes, sets and keys that only the grammar lacks."""
+    offered = set(leaves(player.nodes[0].call(b"COMMAND", b"LIST")))
+    wanted = {name for group in (b"string", b"hash", b"set", b"keyspace") for name in
+              leaves(player.redis.call(b"COMMAND", b"LIST", b"FILTERBY", b"ACLCAT", group))}
+    return sorted({name.decode().upper() for name in offered & wanted} - NAMES)
+
+
+def play_round(player, told, number):
+    """Prints the round's mismatch, and returns whether there was none."""
+    generator = Generator(f"{told.seed}/{number}", f"r{number}")
+    keys, protocol = list(generator.keys), 3 if number % 4 == 3 else 2
+    steps = generator.steps(COMMANDS_PER_ROUND) + state_steps(keys, len(player.nodes))
+    again = f"--seed {told.seed} --round {number} (RESP{protocol})"
+    try:
+        mismatch = player.play(steps, keys, protocol)
+    except OSError:
+        print(f"== no reply in {again}")
+        raise
+    if mismatch:
+        print(f"== mismatch in {again}")
+        if told.shrink:
+            mismatch = shrunk(player, mismatch, keys, protocol)
+        print(mismatch.describe(mismatch.steps if told.shrink else mismatch.history()), flush=True)
+    return not mismatch
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("bin", type=Path, help="the folder of meridian and meridiand")
+    parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--commands", type=int, default=10000,
+                        help="about how many to send (default %(default)s)")
+    parser.add_argument("--round", type=int, help="play only this round of the seed")
+    parser.add_argument("--strict", action="store_true",
+                        help="fail on the differences in open_findings.py too")
+    parser.add_argument("--shrink", action="store_true",
+                        help="shorten what leads to each mismatch, for up to 10 s")
+    parser.add_argument("--mismatches", type=int, default=5,
+                        help="stop after this many (default %(default)s)")
+    told = parser.parse_args()
+    if told.commands < 1 or told.mismatches < 1:
+        parser.error("--commands and --mismatches must be at least 1")
+    rounds = range(-(-told.commands // COMMANDS_PER_ROUND)) if told.round is None else [told.round]
+
+    with contextlib.ExitStack() as stack:
+        ports = stack.enter_context(servers.meridian(told.bin.resolve()))
+        path = stack.enter_context(servers.redis())
+        nodes = [Connection.to_port(port) for port in ports]
+        player = Player(nodes, Connection.to_path(path), told.strict)
+        if missing := never_drawn(player):
+            print("grammar.py lacks commands that Meridian offers:", *missing)
+            return 1
+        results = []
+        for number in rounds:
+            results.append(play_round(player, told, number))
+            if results.count(False) == told.mismatches:
+                break
+    for title, count in player.findings.most_common():
+        print(f"open finding, met {count} times: {title}")
+    print(f"seed {told.seed}: {results.count(False)} of {len(results)} rounds differ")
+    return 0 if all(results) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

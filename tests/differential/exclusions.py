@@ -1,0 +1,97 @@
+"""Everything that the generator could draw and does not send, with the reason.
+
+A difference belongs here only if docs/redis.md states it, or the limits or the list of failing
+cases that it links to. Any other difference is a bug in the server or in that page.
+
+The grammar itself stays inside the other limits, and draws nothing from the table "not offered".
+"""
+
+from grammar import MAX, MIN
+from steps import LISTINGS, PICKS, SCANS
+
+
+def slots(keys):
+    return {key[:key.index(b"}")] if key.startswith(b"{") else key for key in keys}
+
+
+def everything(step):
+    return [each for command in step.commands for each in (command, *command.calls)]
+
+
+def in_scripts(step):
+    return {call.name for command in step.commands for call in command.calls}
+
+
+def names(step):
+    return {command.name for command in step.commands}
+
+
+def ends_after_ten_years(step):
+    """In the other units, the largest integer overflows, and Redis refuses it too."""
+    largest = str(MAX).encode()
+    return any(word == largest and (command.name == "PEXPIREAT" or before.upper() == b"PXAT")
+               for command in everything(step)
+               for before, word in zip(command.words, command.words[1:]))
+
+
+def increment_is_too_large(step):
+    return any(command.name in ("INCRBY", "DECRBY", "HINCRBY")
+               and command.words[-1] in (b"%d" % MAX, b"%d" % MIN) for command in everything(step))
+
+
+def command_needs_one_slot(step):
+    return any(command.name in ("MSETNX", "RENAMENX", "SMOVE") and len(slots(command.keys)) > 1
+               for command in step.commands)
+
+
+def script_leaves_its_slot(step):
+    return any(command.name.startswith("EVAL") and len(slots(command.keys)) > 1
+               for command in step.commands)
+
+
+def watch_leaves_its_slot(step):
+    return "WATCH" in names(step) and len(slots(step.keys)) > 1
+
+
+def listing_in_transaction(step):
+    return bool(LISTINGS & in_scripts(step) or "MULTI" in names(step) and LISTINGS & names(step))
+
+
+def script_loaded_in_transaction(step):
+    order = [command.name for command in step.commands]
+    return "MULTI" in order and "SCRIPT" in order[order.index("MULTI"):]
+
+
+def copy_names_a_database(step):
+    return any(command.name == "COPY" and b"DB" in map(bytes.upper, command.words)
+               for command in everything(step))
+
+
+def pick_in_script(step):
+    return bool(PICKS & in_scripts(step))
+
+
+def scan_among_others(step):
+    return len(everything(step)) > 1 and any(each.name in SCANS for each in everything(step))
+
+
+DOCUMENTED = {
+    ends_after_ten_years: 'Commands: ends lie "within ten years".',
+    increment_is_too_large: 'docs/limits.md: "one increment" is within 2^53.',
+    command_needs_one_slot: 'Commands: MSETNX, RENAMENX and SMOVE take "keys of one slot".',
+    script_leaves_its_slot: 'Scripts: "A script that uses another slot ... is aborted".',
+    watch_leaves_its_slot: 'Transactions: with WATCH, a cross-slot MULTI "fails with CROSSSLOT".',
+    listing_in_transaction: 'Transactions: "Commands without keys ... run after it", and a script '
+                            "is a transaction on one slot.",
+    script_loaded_in_transaction: 'Transactions: "Commands without keys ... run after it".',
+    copy_names_a_database: 'tests/redis/suite_failures.txt: "COPY stays in its database".',
+}
+# Redis leaves these replies open, and the test can judge them only outside such steps.
+NOT_COMPARABLE = {
+    pick_in_script: "Redis cannot be made to follow a random pick in the middle of a script.",
+    scan_among_others: "The size of a page is open, so a scan is followed to its end by itself.",
+}
+
+
+def is_excluded(step):
+    return any(applies(step) for applies in DOCUMENTED | NOT_COMPARABLE)

@@ -1,0 +1,178 @@
+"""Draws single commands, with their options and with bad arguments.
+
+In a form, `a|b` is a choice and `a,b` a sequence. A part that ends in `?` is optional, and one that
+ends in `+` comes up to three times. Upper-case words stand for themselves. The others are keys
+(`key`, or one that is usually of a type) or arguments that `Grammar.argument` draws.
+"""
+
+import time
+
+from steps import command
+
+END = "EX,seconds|PX,millis|EXAT,at|PXAT,at_millis"
+IF = "NX|XX|GT|LT|XX,GT|XX,LT|NX,GT|GT,LT?"
+# Each form has its weight.
+FORMS = {
+    f"SET string value NX|XX? GET? {END}|KEEPTTL?": 8,
+    f"SET key value {END}|KEEPTTL|NX|XX|GET+": 2,
+    "SET string number": 3,
+    "SETNX string value": 2,
+    "SETEX string seconds value": 1,
+    "PSETEX string millis value": 1,
+    "MSET string,value+": 2,
+    "MSETNX string,value+": 2,
+    "GET string": 4,
+    "MGET key+": 2,
+    "GETSET string value": 2,
+    "GETDEL string": 2,
+    f"GETEX string {END}|PERSIST|PERSIST,EX,seconds|KEEPTTL?": 3,
+    "GETRANGE string index index": 2,
+    "SETRANGE string offset value": 1,
+    "APPEND string value": 2,
+    "STRLEN string": 1,
+    "INCR string": 4,
+    "DECR string": 2,
+    "INCRBY string number": 3,
+    "DECRBY string number": 2,
+    "INCRBYFLOAT string float": 2,
+
+    "HSET hash field,value+": 6,
+    "HMSET hash field,value+": 1,
+    "HSETNX hash field value": 2,
+    "HGET hash field": 2,
+    "HMGET hash field+": 1,
+    "HDEL hash field+": 4,
+    "HEXISTS hash field": 1,
+    "HSTRLEN hash field": 1,
+    "HLEN hash": 2,
+    "HKEYS hash": 1,
+    "HVALS hash": 1,
+    "HGETALL hash": 2,
+    "HINCRBY hash field number": 4,
+    "HINCRBYFLOAT hash field float": 2,
+    "HRANDFIELD hash count|count,WITHVALUES?": 2,
+    "HSCAN hash cursor MATCH,pattern? COUNT,page?": 1,
+
+    "SADD set member+": 8,
+    "SREM set member+": 4,
+    "SCARD set": 2,
+    "SISMEMBER set member": 1,
+    "SMISMEMBER set member+": 1,
+    "SMEMBERS set": 2,
+    "SMOVE set set member": 3,
+    "SPOP set count?": 2,
+    "SRANDMEMBER set count?": 2,
+    "SDIFF set+": 1,
+    "SINTER set+": 1,
+    "SUNION set+": 1,
+    "SDIFFSTORE key set+": 1,
+    "SINTERSTORE key set+": 1,
+    "SUNIONSTORE key set+": 1,
+    "SINTERCARD 1,set|2,set,set|2,set,set|9,set,set|0,set LIMIT,count?": 1,
+    "SSCAN set cursor MATCH,pattern? COUNT,page?": 1,
+
+    "DEL key+": 4,
+    "UNLINK key+": 1,
+    "EXISTS key+": 2,
+    "TOUCH key+": 1,
+    "TYPE key": 2,
+    "RENAME key key": 2,
+    "RENAMENX key key": 2,
+    "COPY key key REPLACE|REPLACE|DB,0?": 2,
+    "KEYS pattern": 0.3,
+    "DBSIZE": 0.3,
+    "RANDOMKEY": 0.3,
+    "SCAN cursor MATCH,pattern? COUNT,page? TYPE,type?": 0.3,
+
+    f"EXPIRE key seconds {IF}": 3,
+    f"PEXPIRE key millis {IF}": 2,
+    f"EXPIREAT key at {IF}": 2,
+    f"PEXPIREAT key at_millis {IF}": 2,
+    "PERSIST key": 2,
+    "TTL key": 2,
+    "PTTL key": 2,
+    "EXPIRETIME key": 1,
+    "PEXPIRETIME key": 1,
+}
+NAMES = {form.split()[0] for form in FORMS}
+
+MAX, MIN = 2**63 - 1, -2**63
+NOT_INTEGERS = ["", "x", "1.5", " 1", "1 ", "+1", "01", "-0", "0x10", MAX + 1]
+# Each kind of argument has usual values and odd ones.
+ARGUMENTS = {
+    "value": ([0, 1, 7, -3, 100, "2.5", "a", "word", ""],
+              [MAX, MIN, b"\0\xff\r\n", "long" * 80, "1e3", "inf", *NOT_INTEGERS]),
+    "number": ([0, 1, 2, 5, -1, -7, 1000], [MAX, MIN, 2**53, -2**53, *NOT_INTEGERS]),
+    "float": ([0, 1, "0.5", "-2.25", "0.1", "1e2"],
+              ["inf", "-inf", "nan", "1e30", "1e-20", "1e5000", ".5", "5.", *NOT_INTEGERS]),
+    "field": (["f", "g", "h", "1"], ["", "F", b"f\0", b"\xff"]),
+    "member": (["m", "n", "o", 1, 2], ["", "M", "01", b"m\0", b"\xff"]),
+    "index": ([0, 1, 2, 5, -1, -2, -5], [1000, -1000, MAX, MIN, *NOT_INTEGERS]),
+    "offset": ([0, 1, 3, 9], [-1, 300, 2**29, *NOT_INTEGERS]),
+    "count": ([0, 1, 2, 3, 10, -1, -4], NOT_INTEGERS),
+    "cursor": ([0], ["x", "1.5"]),
+    "page": ([1, 2, 10, 1000], [0, -1, "x"]),
+    "pattern": (["*", "?", "[fm1]", "[^f]*", "*s*", "*[1-2]"], ["", "\\f", "[", "{*"]),
+    "type": (["string", "hash", "set"], ["SET", "list", "x"]),
+}
+DAY = 86400
+# Absolute ends count from midnight, so that a seed sends the same words all day.
+TODAY = int(time.time()) // DAY * DAY
+
+
+class Grammar:
+    """`keys` gives each key that may be used the type that it usually has."""
+
+    def __init__(self, random, keys):
+        self.random = random
+        self.keys = keys
+
+    def command(self):
+        [form] = self.random.choices(list(FORMS), FORMS.values())
+        name, *parts = form.split()
+        words = [self.spelled(name)]
+        for part in parts:
+            low, high = {"?": (0, 1), "+": (1, 3)}.get(part[-1], (1, 1))
+            for _ in range(self.random.randint(low, high)):
+                sequence = self.random.choice(part.rstrip("?+").split("|"))
+                words += map(self.argument, sequence.split(","))
+        damage = self.random.random()
+        if damage < 0.015 and len(words) > 1:
+            words.pop()
+        elif damage < 0.03:
+            # The extra word is a key, because some commands will take it for one.
+            words.append(self.key("key"))
+        return command(*words, keys=[word for word in words if word in self.keys])
+
+    def key(self, kind):
+        usual = [key for key, usual_kind in self.keys.items() if usual_kind == kind]
+        is_usual = usual and self.random.random() < 0.85
+        return self.random.choice(usual if is_usual else list(self.keys))
+
+    def argument(self, kind):
+        if kind in ("key", "string", "hash", "set"):
+            return self.key(kind)
+        if kind in ("seconds", "millis", "at", "at_millis"):
+            return self.end(kind)
+        if kind not in ARGUMENTS:
+            return self.spelled(kind)
+        usual, odd = ARGUMENTS[kind]
+        return self.random.choice(odd if self.random.random() < 0.12 else usual)
+
+    def end(self, kind):
+        """An end has passed already or is days away, so that no key expires during a run."""
+        unit = 1000 if "millis" in kind else 1
+        is_absolute = kind.startswith("at")
+        chance = self.random.random()
+        if chance < 0.06:
+            return self.random.choice([MAX, MIN, *NOT_INTEGERS])
+        if chance < 0.2:
+            return self.random.choice([0, -1, 1, (TODAY - DAY) * unit] if is_absolute else [0, -1])
+        if is_absolute and chance < 0.5:
+            # Equal ends are the edge of GT and LT.
+            return (TODAY + 100 * DAY) * unit
+        # Relative ends are far apart, or else timing would decide which is greater.
+        return self.random.randrange(9 * DAY * unit, 3000 * DAY * unit) + is_absolute * TODAY * unit
+
+    def spelled(self, word):
+        return word.lower() if self.random.random() < 0.1 else word

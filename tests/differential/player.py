@@ -1,0 +1,120 @@
+"""Plays steps to Meridian and to Redis, and finds the first reply in which they differ."""
+
+import itertools
+import time
+from collections import Counter
+from dataclasses import dataclass
+
+from comparison import differences, for_redis, pairs, unfolded
+from open_findings import explanation, may_have_diverged
+from resp import Many, array
+from steps import SCANS, Command, Step, command
+
+
+@dataclass
+class Mismatch:
+    """`steps` are those that were played. The last of them contains `command`."""
+    steps: list
+    command: Command
+    ours: object
+    theirs: object
+
+    def history(self):
+        """Returns the steps on the command's keys, or all steps if it has none."""
+        keys = set(self.command.keys) or self.steps[-1].keys
+        return [step for step in self.steps[:-1] if not keys or step.keys & keys] + self.steps[-1:]
+
+    def describe(self, steps):
+        return "\n".join([*map(str, steps), f"differs:  {self.command}",
+                          f"Meridian: {self.ours!r}", f"Redis:    {self.theirs!r}"])
+
+
+def state_steps(keys, nodes):
+    """Returns steps that read all that there is to know about the keys, and list them."""
+    reads = [Step(at % nodes, (command(name, key, keys=[key]),))
+             for at, (key, name) in enumerate(itertools.product(
+                 keys, ("TYPE", "GET", "HGETALL", "SMEMBERS", "PEXPIRETIME")))]
+    return [*reads, Step(0, (command("KEYS", "*"), command("DBSIZE")))]
+
+
+def scanned(connections, sent):
+    """Follows a scan to its end, with each page from the next connection. Returns what it found."""
+    words, found = list(sent.words), {}
+    cursor_at = 1 if sent.name == "SCAN" else 2
+    for connection in itertools.islice(itertools.cycle(connections), 10000):
+        reply = connection.call(*words)
+        if not isinstance(reply, Many):
+            return reply
+        words[cursor_at], page = reply.items
+        # A scan may return an entry more than once.
+        found |= dict.fromkeys(pairs(page.items) if sent.name == "HSCAN" else zip(page.items))
+        if words[cursor_at] == b"0":
+            return array(*itertools.chain(*found))
+    raise RuntimeError(f"{sent} does not end")
+
+
+class Player:
+    """Unless it is strict, it counts the open findings that it meets, and plays on."""
+
+    def __init__(self, nodes, redis, is_strict=False):
+        self.nodes = nodes
+        self.redis = redis
+        self.is_strict = is_strict
+        self.findings = Counter()
+
+    def play(self, steps, keys, protocol=2):
+        """Returns the first mismatch, if there is one. Both sides are left without the keys."""
+        for connection in (*self.nodes, self.redis):
+            connection.call(b"HELLO", b"%d" % protocol)
+        mismatch = self.first_mismatch(steps)
+        self.nodes[0].call(b"DEL", *keys)
+        self.redis.call(b"FLUSHALL")
+        return mismatch
+
+    def first_mismatch(self, steps):
+        played, longest_ms = [], 0
+        for step in steps:
+            began = time.monotonic()
+            replies = self.exchange(step)
+            longest_ms = max(longest_ms, int((time.monotonic() - began) * 1000) + 1)
+            # Time passes between the servers both when a TTL is set and when it is read.
+            found = [difference for each in zip(step.commands, *replies)
+                     for difference in differences(*each, slack_ms=2 * longest_ms + 50)]
+            played.append(step)
+            for difference in found:
+                finding = None if self.is_strict else explanation(step, *difference)
+                if not finding:
+                    return Mismatch(played, *difference)
+                self.findings[finding.title] += 1
+                if may_have_diverged(finding, difference[0]):
+                    played.append(self.forget(step))
+                    break
+        return None
+
+    def forget(self, step):
+        """Makes both sides equal again by deleting the step's keys. Returns that as a step."""
+        keys = sorted(step.keys)
+        deletion = Step(step.node, (command("DEL", *keys, keys=keys),))
+        self.exchange(deletion)
+        return deletion
+
+    def exchange(self, step):
+        first = step.commands[0]
+        if first.name in SCANS:
+            nodes = self.nodes[step.node:] + self.nodes[:step.node]
+            return [scanned(nodes, first)], [scanned([self.redis], first)]
+        ours = self.nodes[step.node].pipeline([sent.words for sent in step.commands])
+        ours = unfolded(step.commands, ours)
+        if any(sent.name == "DBSIZE" for sent in step.commands):
+            return ours, self.with_expired_keys_removed(step, ours)
+        theirs = self.redis.pipeline([for_redis(*each).words for each in zip(step.commands, ours)])
+        return ours, unfolded(step.commands, theirs)
+
+    def with_expired_keys_removed(self, step, ours):
+        """Redis counts an expired key until it comes across it, which a scan makes it do."""
+        theirs = []
+        for sent, reply in zip(step.commands, ours):
+            if sent.name == "DBSIZE":
+                scanned([self.redis], command("SCAN", 0))
+            theirs.append(self.redis.call(*for_redis(sent, reply).words))
+        return theirs
