@@ -1,0 +1,1 @@
+"""What `benchmarks/redis` needs to measure commands beside Kvrocks or another build."""
