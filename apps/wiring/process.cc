@@ -42,12 +42,13 @@ std::map<ProcessId, std::string> NamesInRing(const topology::Ring& ring) {
 }
 
 // By number. One that no namespace serves has no name.
-std::vector<redis::Database> DatabasesIn(const topology::Topology& topology) {
+std::vector<redis::Database> DatabasesIn(const topology::Ring& ring) {
   std::vector<redis::Database> databases;
-  for (const topology::Namespace* space : DatabasesOf(topology)) {
+  for (const topology::Namespace* space : DatabasesOf(ring.topology())) {
     databases.emplace_back();
     if (space == nullptr || !ServesRedis(*space)) continue;
-    databases.back() = {space->name, space->placement.value};
+    databases.back() = {space->name, space->placement.value, ring.format() >= kNewestFormat,
+                        space->linearizable};
   }
   return databases;
 }
@@ -317,7 +318,7 @@ bool Process::OpenRedis(const topology::Topology& topology, const topology::Addr
     driver_->Submit(std::move(request), std::move(answered));
   };
   redis_ = std::make_unique<io::redis::RedisServer>(
-      loop_, std::move(options), serve, [this] { return DatabasesIn(in_force_->topology()); },
+      loop_, std::move(options), serve, [this] { return DatabasesIn(*in_force_); },
       AccessOf("redis"));
   redis_->UseCluster([this] { return in_force_->topology().redis_cluster; });
   driver_->OnNotice([this](const Notice& notice) { redis_->OnNotice(notice); });

@@ -22,9 +22,7 @@ Need System(Role role) {
 }
 
 Need NeedOf(const KeyCommand& command) {
-  const auto* const transact = WriteIn<Transact>(command);
-  const bool writes = transact != nullptr ? transact->writes : IsWrite(command);
-  return {writes ? Role::kWrite : Role::kRead, &OnKeyOf(command).space};
+  return {CanChangeData(command) ? Role::kWrite : Role::kRead, &OnKeyOf(command).space};
 }
 
 Need NeedOf(const AdminCommand& command) {

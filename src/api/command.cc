@@ -97,6 +97,11 @@ ByteView ContextOf(const KeyCommand& command) {
                command);
 }
 
+bool CanChangeData(const KeyCommand& command) {
+  const auto* const transact = WriteIn<Transact>(command);
+  return transact != nullptr ? transact->writes : IsWrite(command);
+}
+
 bool IsOnce(const KeyCommand& command) {
   return Visit(Overloaded{
                    [](const Get&) { return false; },

@@ -611,6 +611,8 @@ ByteView ContextOf(const KeyCommand& command);
 inline bool IsWrite(const KeyCommand& command) {
   return std::holds_alternative<WriteCommand>(command);
 }
+// The same, but false for a transaction that only reads.
+bool CanChangeData(const KeyCommand& command);
 // A read that one copy answers alone. Such reads are spread, so a hot key has all its copies.
 inline bool IsForAnyCopy(const KeyCommand& command) {
   const RequestOptions& options = OnKeyOf(command).options;

@@ -7,8 +7,8 @@
 //       return held.values.empty() ? Bytes() : held.values[0];
 //     }
 //
-// It runs at the node that proposes for the slot, sees its own writes, and all of them are done or
-// none. It may be run several times, of which one counts: so it must have no other effects.
+// It runs at the sequencer of the slot's partition, sees its own writes, and all of them are done
+// or none. It may be run several times, of which one counts: so it must have no other effects.
 
 #pragma once
 
@@ -28,6 +28,8 @@ class Transaction {
   virtual std::uint64_t DigestOf(const Bytes& key) = 0;
   // Nothing is written, whatever was asked or will be.
   virtual void Abort() = 0;
+  // The program has computed for so long. The node ends a batch of slow programs early.
+  virtual void Spend(Duration time) = 0;
 
  protected:
   ~Transaction() = default;

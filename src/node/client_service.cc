@@ -28,6 +28,13 @@ std::optional<crdt::NewEnd> NewEndOf(Moment now, const api::KeyCommand& command)
   return crdt::NewEnd{EndIn(now, expire->expires_in_ms), expire->rule};
 }
 
+std::unique_ptr<api::KeyCommand> SpareOf(const KeyRequest& request) {
+  auto command = std::make_unique<api::KeyCommand>(request.command);
+  api::OnKeyOf(*command).key = request.row.key;
+  api::OnKeyOf(*command).element = request.row.element;
+  return command;
+}
+
 Instant BeginByOf(const api::KeyCommand& command) {
   const std::uint64_t begin_by_us = api::OnKeyOf(command).options.begin_by_us;
   return begin_by_us == 0 ? kNever : PeerClock::Heard(begin_by_us);
@@ -36,14 +43,14 @@ Instant BeginByOf(const api::KeyCommand& command) {
 }  // namespace
 
 ClientService::ClientService(const RingNodeOptions& options, const topology::Ring& ring, Turn& turn,
-                             local::Coordinator& coordinator, local::BatchProposer& proposer,
+                             local::Coordinator& coordinator, local::Ordering& ordering,
                              const local::Liveness& liveness, const local::ChangeJournal& journal,
                              const Signer& signer)
     : options_(options),
       ring_(ring),
       turn_(turn),
       coordinator_(coordinator),
-      proposer_(proposer),
+      ordering_(ordering),
       liveness_(liveness),
       signer_(signer),
       forwarder_(ring, turn, liveness),
@@ -180,19 +187,27 @@ void ClientService::Admit(Moment now, Waiting waiting, api::KeyCommand command,
   KeyRequest& request = std::get<KeyRequest>(resolved);
   const topology::PreferenceList& list = *request.list;
   const bool is_filling = coordinator_.IsIncomplete(request.partition);
-  const bool is_anothers = IsOrdered(request.command) && !left && !ProposesFor(list);
-  const bool may_run = list.IsPrimary(Self()) && !is_filling && !is_anothers;
+  const bool is_sequenced = IsSequenced(ring_, request.command);
+  const auto* const sender = std::get_if<Peer>(&waiting.origin);
+  const Route route{{sender == nullptr ? 0 : sender->process.number}, is_filling};
+  const bool is_anothers = is_sequenced ? !forwarder_.IsSequencer(now, list, route)
+                                        : IsOrdered(request.command) && !left && !ProposesFor(list);
+  const bool is_filled_primary = list.IsPrimary(Self()) && !is_filling;
+  const bool may_run = is_filled_primary && !is_anothers;
   const bool is_listed = std::ranges::find(list.nodes, Self()) != list.nodes.end();
-  if (!may_run && !coordinator_.IsReady()) {
+  // Until then ids repeat those of an earlier start, so nothing may be forwarded.
+  if ((!may_run || is_sequenced) && !coordinator_.IsReady()) {
     return RefuseTo(waiting.origin, api::Status::kUnavailable, "this node is starting; try again");
   }
   // Who forwards to a fallback believes that no primary can be had.
-  if (!may_run && left && (is_filling || !request.options().sloppy || !is_listed)) {
+  if (!is_filled_primary && left && (is_filling || !request.options().sloppy || !is_listed)) {
     return RefuseTo(waiting.origin, api::Status::kUnavailable,
                     is_filling ? "the primaries of the key are being filled; try again"
                                : "forwarded to a node that does not hold it");
   }
-  if (may_run || left) {
+  const bool runs = may_run || (left && !is_anothers);
+  if (runs && is_sequenced && !left) waiting.spare = SpareOf(request);
+  if (runs) {
     const auto refusal = OpenSessionOf(now, waiting, request);
     if (refusal) return AnswerTo(waiting.origin, api::EncodeAnswer(*refusal));
   }
@@ -201,23 +216,28 @@ void ClientService::Admit(Moment now, Waiting waiting, api::KeyCommand command,
   waiting.shown = ShownTo(request.command);
   const std::uint64_t id = tickets_.Next();
   requests_.emplace(id, std::move(waiting));
-  if (may_run || left) return Run(now, id, std::move(request));
-  // Nobody may begin when the client has turned elsewhere.
-  const Duration open = requests_.at(id).begin_by - now.monotonic;
-  forwarder_.Start(now, id, std::move(request), std::min(timeout, open));
+  runs ? Run(now, id, std::move(request)) : Forward(now, id, std::move(request), route);
+}
+
+// Nobody may begin when the client has turned elsewhere.
+void ClientService::Forward(Moment now, std::uint64_t id, KeyRequest request, Route route) {
+  const Waiting& waiting = requests_.at(id);
+  const Duration open = std::min(waiting.deadline, waiting.begin_by) - now.monotonic;
+  forwarder_.Start(now, id, std::move(request), open, route);
   EndForwarded(now);
 }
 
 void ClientService::Run(Moment now, std::uint64_t id, KeyRequest request) {
   Waiting& waiting = requests_.at(id);
-  if (const auto refusal = NoRoomFor(request.command)) return Finish(id, *refusal);
+  if (const auto refusal = RoomObjection(ring_, options_.Room(), request.command))
+    return Finish(id, *refusal);
   if (request.options().level == api::Level::kGlobalQuorum && api::IsWrite(request.command)) {
     const bool builds_on_others = api::WriteIn<api::Clear>(request.command) != nullptr ||
                                   api::WriteIn<api::Transact>(request.command) != nullptr;
     waiting.global = std::make_unique<GlobalWrite>(request.partition, builds_on_others);
   }
   hot_keys_.Count(now.monotonic,
-                  api::IsWrite(request.command) ? HotKeys::Use::kWrite : HotKeys::Use::kRead,
+                  api::CanChangeData(request.command) ? HotKeys::Use::kWrite : HotKeys::Use::kRead,
                   request.row);
   const auto write = [&] {
     if (!waiting.lacks.empty()) return ReadBeforeWrite(now, id, std::move(request));
@@ -384,7 +404,7 @@ void ClientService::RunOrdered(Moment now, std::uint64_t id, KeyRequest request)
   std::vector<crdt::RowKey> keys = {request.row};
   if (!request.row.element.empty())
     keys.push_back(request.row.With(crdt::LifeElement(api::Kind::kMap)));
-  proposer_.Run(now, {{id},
+  ordering_.Run(now, {{id},
                       std::move(keys),
                       [conditional](const std::vector<crdt::Row>& rows) {
                         return conditional.Decide(
@@ -398,12 +418,11 @@ void ClientService::RunTransaction(Moment now, std::uint64_t id, KeyRequest requ
   if (!options_.interpreter)
     return Finish(id, Refused(api::Status::kBadRequest, "this node runs no transactions"));
   auto& transact = std::get<api::Transact>(std::get<api::WriteCommand>(request.command));
-  local::BatchOrder order =
-      OrderOf(std::move(transact), request.row, ring_, signer_, options_.interpreter);
+  local::BatchOrder order = OrderOf(std::move(transact), request.row, ring_, signer_, options_);
   order.ticket = {id};
   order.timeout = requests_.at(id).deadline - now.monotonic;
   order.begin_by = requests_.at(id).begin_by;
-  proposer_.Run(now, std::move(order));
+  ordering_.Run(now, std::move(order));
 }
 
 bool ClientService::ProposesFor(const topology::PreferenceList& list) const {
@@ -453,22 +472,12 @@ void ClientService::FollowView(Moment now) {
 }
 
 void ClientService::Tick(Moment now) {
+  forwarder_.choice().SetOwnRoom(options_.Room() == DiskRoom::kPlenty);
   LookAgain(now);
   changes_.Tick(now);
   majorities_.Tick(now);
   forwarder_.Tick(now);
   EndForwarded(now);
-}
-
-std::optional<api::ClientAnswer> ClientService::NoRoomFor(const api::KeyCommand& command) const {
-  const DiskRoom room = options_.Room();
-  if (room <= LeastRoomFor(command)) return std::nullopt;  // kPlenty is the lowest
-  return Refused(api::Status::kUnavailable,
-                 "the disk of " + ring_.topology().NameOf(ring_.self()) +
-                     (room == DiskRoom::kLow ? " is nearly full: new values are refused, reads and "
-                                               "deletes go on; make room, or ask another node"
-                                             : " is full: nothing is written, reads go on; make "
-                                               "room, or ask another node"));
 }
 
 Duration ClientService::TimeoutOf(const api::RequestOptions& options) const {
@@ -484,13 +493,10 @@ void ClientService::Settle(Moment now) {
   for (const EndedRequest& ended : majorities_.TakeEnded()) {
     Finish(ended.id, ended.answer, ended.after);
   }
-  for (const local::BatchOutcome& outcome : proposer_.TakeOutcomes()) {
-    for (const crdt::Dot& dot : outcome.dots) NoteWritten(outcome.ticket.value, dot);
-    const auto conditional = conditional_.extract(outcome.ticket.value);
-    End(now, outcome.ticket.value,
-        conditional ? conditional.mapped().AnswerTo(outcome, signer_)
-                    : AnswerOfTransaction(outcome),
-        {}, nullptr);
+  ordering_.Advance(now);
+  for (auto outcomes = ordering_.TakeOutcomes(); !outcomes.empty();
+       outcomes = ordering_.TakeOutcomes()) {
+    for (const local::BatchOutcome& outcome : outcomes) EndOrdered(now, outcome);
   }
   is_settled_ = false;
   for (int round = 0; round < kRoundsOfATurn && !is_settled_; ++round) {
@@ -500,6 +506,23 @@ void ClientService::Settle(Moment now) {
     is_settled_ = outcomes.empty() && ranges.empty();
     SettleOnce(now, std::move(outcomes), std::move(ranges));
   }
+}
+
+void ClientService::EndOrdered(Moment now, const local::BatchOutcome& outcome) {
+  const std::uint64_t id = outcome.ticket.value;
+  const auto conditional = conditional_.extract(id);
+  const std::unique_ptr<api::KeyCommand> spare = std::move(requests_.at(id).spare);
+  if (spare && outcome.status == local::BatchStatus::kNotReady && !outcome.maybe &&
+      !WhyNotServing()) {
+    auto resolved = Resolve(ring_, signer_, std::move(*spare));
+    if (auto* const request = std::get_if<KeyRequest>(&resolved)) {
+      return Forward(now, id, std::move(*request), {.skips_self = true});
+    }
+  }
+  for (const crdt::Dot& dot : outcome.dots) NoteWritten(id, dot);
+  End(now, id,
+      conditional ? conditional.mapped().AnswerTo(outcome, signer_) : AnswerOfTransaction(outcome),
+      {}, nullptr);
 }
 
 void ClientService::SettleOnce(Moment now, std::vector<local::Outcome> outcomes,

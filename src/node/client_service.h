@@ -5,11 +5,11 @@
 //                             ├── it is not ──> Forwarder ──> a primary ──> answer
 //                             └── none can be had ──> this node stands in: Coordinator, as above
 //
-//                             (a write under a condition: BatchProposer of the first primary)
+//                             (a conditional write or a transaction: the sequencer)
 //
 // Everything a client can get wrong is answered here, with what to do about it. What another node
 // has forwarded is served or refused, never forwarded on: two nodes that disagree on the owner
-// would play ball.
+// would play ball. node/forwarder.h has the one exception.
 
 #pragma once
 
@@ -25,7 +25,7 @@
 #include "local/coordinator/coordinator.h"
 #include "local/messages/forward_messages.h"
 #include "local/messages/message.h"
-#include "local/ordered/batch_proposer.h"
+#include "local/ordered/ordering.h"
 #include "local/part.h"
 #include "node/batches.h"
 #include "node/change_feed.h"
@@ -48,7 +48,7 @@ class ClientService final : public local::Part {
  public:
   // All outlive this.
   ClientService(const RingNodeOptions& options, const topology::Ring& ring, Turn& turn,
-                local::Coordinator& coordinator, local::BatchProposer& proposer,
+                local::Coordinator& coordinator, local::Ordering& ordering,
                 const local::Liveness& liveness, const local::ChangeJournal& journal,
                 const Signer& signer);
 
@@ -78,6 +78,7 @@ class ClientService final : public local::Part {
   void OnPeerIncarnation(ProcessId peer, std::uint64_t incarnation) {
     forwarder_.OnPeerIncarnation(peer, incarnation);
   }
+  void Heard(Moment now, NodeId peer) { forwarder_.choice().Heard(now.monotonic, peer); }
   // How much of other regions is here, for sessions.
   void OnRegionMarks(Moment now, ProcessId gateway, const local::RegionMarks& marks) {
     sessions_.OnMarks(now, gateway, marks);
@@ -133,6 +134,8 @@ class ClientService final : public local::Part {
     std::vector<RegionId> lacks{};  // what the session saw there is read there, as it may lack here
     std::unique_ptr<ElementRead> element{};
     std::unique_ptr<GlobalWrite> global{};
+    // For the next primary, if this one turns out to be unable to sequence it.
+    std::unique_ptr<api::KeyCommand> spare{};
   };
   // What needs more of another region than can be read of it row by row, until that is here; or a
   // write, until its row has been read there.
@@ -162,6 +165,8 @@ class ClientService final : public local::Part {
   void RunTransaction(Moment now, std::uint64_t id, KeyRequest request);
   // Whether this node proposes for the list while it is up: then others do not outbid it.
   bool ProposesFor(const topology::PreferenceList& list) const;
+  void Forward(Moment now, std::uint64_t id, KeyRequest request, Route route);
+  void EndOrdered(Moment now, const local::BatchOutcome& outcome);
   void StandIn(Moment now, std::uint64_t id, api::KeyCommand command);
   void EndForwarded(Moment now);
   // Leaves out of the outcome what has ended. False when that has to be read first.
@@ -174,7 +179,6 @@ class ClientService final : public local::Part {
   void RunBatch(Moment now, RequestTag tag, api::Batch batch);
   void SettleOnce(Moment now, std::vector<local::Outcome> outcomes,
                   std::vector<local::RangeOutcome> ranges);
-  std::optional<api::ClientAnswer> NoRoomFor(const api::KeyCommand& command) const;
   Duration TimeoutOf(const api::RequestOptions& options) const;
   // `shown`: the row that the answer shows; null: more than one.
   void End(Moment now, std::uint64_t id, api::ClientAnswer answer, BatchId after,
@@ -191,7 +195,7 @@ class ClientService final : public local::Part {
   const topology::Ring& ring_;
   Turn& turn_;
   local::Coordinator& coordinator_;
-  local::BatchProposer& proposer_;
+  local::Ordering& ordering_;
   const local::Liveness& liveness_;
   const Signer& signer_;
   Forwarder forwarder_;

@@ -17,6 +17,7 @@ constexpr Duration kMarginLeast = std::chrono::milliseconds(40);
 constexpr Duration kMarginMost = std::chrono::milliseconds(100);
 // What was refused for its view waits so long for the newer one, at most.
 constexpr Duration kOtherViewAgain = std::chrono::milliseconds(10);
+constexpr Duration kBetweenProbes = std::chrono::milliseconds(50);
 
 // Under what a peer is asked for its clock for the sake of a request: its answer is not the one to
 // the request, whatever that has for values.
@@ -39,7 +40,8 @@ Bytes WithMaybe(Bytes answer) {
 
 }  // namespace
 
-void Forwarder::Start(Moment now, std::uint64_t id, KeyRequest request, Duration timeout) {
+void Forwarder::Start(Moment now, std::uint64_t id, KeyRequest request, Duration timeout,
+                      Route route) {
   Request& started = requests_[id];
   started.command = std::move(request.command);
   api::OnKeyOf(started.command).key = std::move(request.row.key);
@@ -50,13 +52,31 @@ void Forwarder::Start(Moment now, std::uint64_t id, KeyRequest request, Duration
   started.deadline = now.monotonic + timeout;
   const bool sloppy = api::OnKeyOf(started.command).options.sloppy;
   const std::uint32_t tries = request.list->primaries + (sloppy ? 1 : 0);
-  started.share = api::IsOnce(started.command) ? timeout : timeout / tries;
+  if (IsSequenced(ring_, started.command)) started.route = route;
+  started.share = api::IsOnce(started.command) || started.route ? timeout : timeout / tries;
   Try(now, requests_.find(id));
+}
+
+std::vector<NodeId> Forwarder::SequencersFor(Moment now, const topology::PreferenceList& list,
+                                             Route route) const {
+  std::vector<NodeId> nodes = choice_.Candidates(now.monotonic, list);
+  const auto place = [&](NodeId node) { return std::ranges::find(list.nodes, node); };
+  std::erase_if(nodes, [&](NodeId node) {
+    if (node == Self()) return route.skips_self;
+    return route.sender != NodeId{} && (node == route.sender || place(node) > place(Self()));
+  });
+  return nodes;
+}
+
+bool Forwarder::IsSequencer(Moment now, const topology::PreferenceList& list, Route route) const {
+  const std::vector<NodeId> nodes = SequencersFor(now, list, route);
+  return !nodes.empty() && nodes.front() == Self();
 }
 
 // Who may run the request, best first: primaries that are up; for a sloppy one then the fallbacks
 // that are, this node perhaps among them.
-std::vector<NodeId> Forwarder::CandidatesFor(const Request& request) const {
+std::vector<NodeId> Forwarder::CandidatesFor(Moment now, const Request& request) const {
+  if (request.route) return SequencersFor(now, *ring_.ListOf(request.partition), *request.route);
   local::Healthy healthy = local::HealthyOf(*ring_.ListOf(request.partition), liveness_, Self());
   std::erase(healthy.primaries, Self());  // a primary only while it is being filled
   if (api::IsForAnyCopy(request.command) && !healthy.primaries.empty()) {
@@ -94,7 +114,7 @@ bool Forwarder::FollowRing(RequestMap::iterator at) {
 void Forwarder::Try(Moment now, RequestMap::iterator at) {
   if (!FollowRing(at)) return;
   auto& [id, request] = *at;
-  const std::vector<NodeId> candidates = CandidatesFor(request);
+  const std::vector<NodeId> candidates = CandidatesFor(now, request);
   if (candidates.empty()) {
     return Refuse(at, api::Status::kUnavailable,
                   "none of the key's " +
@@ -129,6 +149,13 @@ void Forwarder::Send(Moment now, std::uint64_t id, Request& request) {
   const Instant until = request.deadline - std::min(margin, left / 2);
   request.incarnation = peer.incarnation;
   request.sent = !request.writes() || peer.clock.IsFresh(now.monotonic);
+  if (request.route) {
+    const NodeId node{request.at.number};
+    if (request.writes() && choice_.IsQuiet(now.monotonic, node)) request.sent = false;
+    choice_.Asked(now.monotonic, node);
+    request.look_at = now.monotonic + SequencerChoice::kQuiet;
+    timers_.Arm(request.look_at, id);
+  }
   // Also in place of what the client said, on this node's clock.
   api::OnKeyOf(request.command).options.begin_by_us =
       request.writes() ? PeerClock::Told(peer.clock.AtLeast(request.ends)) : 0;
@@ -137,6 +164,32 @@ void Forwarder::Send(Moment now, std::uint64_t id, Request& request) {
                                                           : api::EncodeCommand(api::GetClock{}),
                                              request.incarnation,
                                              local::RequestDeadline::Until(now.monotonic, until)}));
+}
+
+void Forwarder::AskForClock(Moment now, std::uint64_t id, const Request& request) {
+  turn_.Send(
+      request.at,
+      Pack(local::Forward{ClockIdOf(id), api::EncodeCommand(api::GetClock{}), request.incarnation,
+                          local::RequestDeadline::Until(now.monotonic, request.deadline)}));
+}
+
+// A peer answers the question for its clock at once, however long its commands take.
+void Forwarder::LookAtSilence(Moment now, RequestMap::iterator at) {
+  auto& [id, request] = *at;
+  request.look_at = kNever;
+  if (request.at == ProcessId{}) return;
+  const NodeId node{request.at.number};
+  const bool may_move = !request.writes() || !request.sent;
+  if (may_move && choice_.IsSilent(now.monotonic, node)) return Try(now, at);
+  if (!request.sent) return Send(now, id, request);
+  Instant& probed_at = peers_[request.at].probed_at;
+  if (choice_.IsQuiet(now.monotonic, node) && probed_at <= now.monotonic - kBetweenProbes) {
+    probed_at = now.monotonic;
+    choice_.Asked(now.monotonic, node);
+    AskForClock(now, id, request);
+  }
+  request.look_at = now.monotonic + SequencerChoice::kQuiet;
+  timers_.Arm(request.look_at, id);
 }
 
 void Forwarder::OnPeerIncarnation(ProcessId peer, std::uint64_t incarnation) {
@@ -184,7 +237,7 @@ bool Forwarder::TryAnother(Moment now, RequestMap::iterator at, const Bytes& ans
   Request& request = at->second;
   request.at = {};  // it has done nothing
   if (!FollowRing(at)) return true;
-  if (std::ranges::all_of(CandidatesFor(request),
+  if (std::ranges::all_of(CandidatesFor(now, request),
                           [&](NodeId node) { return WasTried(request, node); })) {
     return false;
   }
@@ -224,9 +277,11 @@ void Forwarder::FollowView(Moment now) {
 void Forwarder::Tick(Moment now) {
   for (const std::uint64_t id : timers_.DueBy(now.monotonic)) {
     const auto at = requests_.find(id);
-    if (at == requests_.end() || now.monotonic < at->second.ends) continue;  // of an earlier try
+    if (at == requests_.end()) continue;
     Request& request = at->second;
-    if (request.answer) {
+    if (now.monotonic < request.ends) {
+      if (now.monotonic >= request.look_at) LookAtSilence(now, at);
+    } else if (request.answer) {
       End(at, std::move(request.answer));
     } else if (now.monotonic < request.deadline) {
       Try(now, at);

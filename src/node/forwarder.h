@@ -13,6 +13,10 @@
 // A Forward also names the incarnation of its receiver. Another one refuses it and says its own;
 // the request is then sent again, to that one. A command that must not be done twice (api::IsOnce)
 // is not, if the incarnation that it was meant for may have done it; and it has one try only.
+//
+// A command for a sequencer goes to the primary that SequencerChoice names, and moves on when that
+// falls silent, unless it may have written there. A primary passes such a command on only to one
+// before it in the preference list, so it cannot go round in circles.
 
 #pragma once
 
@@ -31,8 +35,15 @@
 #include "local/messages/message.h"
 #include "local/messages/request_deadline.h"
 #include "node/key_request.h"
+#include "node/sequencer_choice.h"
 
 namespace meridian::node {
+
+// Where a command for a sequencer has been.
+struct Route {
+  NodeId sender{};          // that has forwarded it here; nobody if it is of a client
+  bool skips_self = false;  // This node cannot run it.
+};
 
 class Forwarder {
  public:
@@ -45,10 +56,13 @@ class Forwarder {
 
   // All outlive this.
   Forwarder(const topology::Ring& ring, Turn& turn, const local::Liveness& liveness)
-      : ring_(ring), turn_(turn), liveness_(liveness) {}
+      : ring_(ring), turn_(turn), liveness_(liveness), choice_(liveness, Self()) {}
 
   // To be answered within `timeout`. `id` is unique also over restarts.
-  void Start(Moment now, std::uint64_t id, KeyRequest request, Duration timeout);
+  void Start(Moment now, std::uint64_t id, KeyRequest request, Duration timeout, Route route = {});
+  // Whether this node is the one to run a command for the partition's sequencer.
+  bool IsSequencer(Moment now, const topology::PreferenceList& list, Route route) const;
+  SequencerChoice& choice() { return choice_; }
   void OnForwarded(Moment now, ProcessId from, local::Forwarded forwarded);
   void OnRefused(Moment now, ProcessId from, const local::ForwardRefused& refused);
   // A peer says which incarnation it is; 0: none yet.
@@ -65,6 +79,7 @@ class Forwarder {
   struct Peer {
     std::uint64_t incarnation = 0;
     PeerClock clock;
+    Instant probed_at = Instant::min();  // for a sign of life
   };
   struct Request {
     api::KeyCommand command;
@@ -73,6 +88,8 @@ class Forwarder {
     Instant deadline;
     std::uint64_t turn = 0;  // which primary is asked first, where any will do
     Duration share{};        // of the time, for a try
+
+    std::optional<Route> route;  // of a command for a sequencer
 
     std::vector<NodeId> tried;
     bool may_have_acted = false;  // one of those before the present try
@@ -83,14 +100,20 @@ class Forwarder {
     bool sent = false;  // else the clock of `at` is being asked for
     std::uint64_t incarnation = 0;
     Instant ends;
+    Instant look_at = kNever;  // for silence
 
-    bool writes() const { return api::IsWrite(command); }
+    bool writes() const { return api::CanChangeData(command); }
     bool may_act() const { return at != ProcessId{} && sent; }
   };
   using RequestMap = std::map<std::uint64_t, Request>;
 
   NodeId Self() const { return {ring_.self().number}; }
-  std::vector<NodeId> CandidatesFor(const Request& request) const;
+  std::vector<NodeId> CandidatesFor(Moment now, const Request& request) const;
+  std::vector<NodeId> SequencersFor(Moment now, const topology::PreferenceList& list,
+                                    Route route) const;
+  // Of a command for a sequencer that has had no answer for a while.
+  void LookAtSilence(Moment now, RequestMap::iterator at);
+  void AskForClock(Moment now, std::uint64_t id, const Request& request);
   static bool WasTried(const Request& request, NodeId node);
   // Looks its place up again if the ring is another one; false when there is none any more, and
   // the request has ended.
@@ -107,6 +130,7 @@ class Forwarder {
   const topology::Ring& ring_;
   Turn& turn_;
   const local::Liveness& liveness_;
+  SequencerChoice choice_;
   RequestMap requests_;
   std::map<ProcessId, Peer> peers_;
   TimerQueue timers_;

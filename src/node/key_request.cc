@@ -40,6 +40,21 @@ bool IsOrdered(const api::KeyCommand& command) {
          api::WriteIn<api::Transact>(command) != nullptr;
 }
 
+bool IsSequenced(const topology::Ring& ring, const api::KeyCommand& command) {
+  return ring.format() >= kNewestFormat && IsOrdered(command);
+}
+
+std::optional<api::ClientAnswer> RoomObjection(const topology::Ring& ring, DiskRoom room,
+                                               const api::KeyCommand& command) {
+  if (room <= LeastRoomFor(command)) return std::nullopt;  // kPlenty is the lowest
+  return Refused(api::Status::kUnavailable,
+                 "the disk of " + ring.topology().NameOf(ring.self()) +
+                     (room == DiskRoom::kLow ? " is nearly full: new values are refused, reads and "
+                                               "deletes go on; make room, or ask another node"
+                                             : " is full: nothing is written, reads go on; make "
+                                               "room, or ask another node"));
+}
+
 DiskRoom LeastRoomFor(const api::KeyCommand& command) {
   return Visit(Overloaded{
                    [](const api::Get&) { return DiskRoom::kNone; },
@@ -54,9 +69,8 @@ DiskRoom LeastRoomFor(const api::KeyCommand& command) {
                      return write.value ? DiskRoom::kPlenty : DiskRoom::kLow;
                    },
                    [](const api::Expire&) { return DiskRoom::kPlenty; },
-                   [](const api::Transact& transact) {
-                     return transact.writes ? DiskRoom::kPlenty : DiskRoom::kLow;
-                   },
+                   // Each of its commands is judged as well.
+                   [](const api::Transact&) { return DiskRoom::kLow; },
                },
                command);
 }

@@ -16,7 +16,7 @@
 #include "local/hints/hinted_handoff.h"
 #include "local/membership/failure_detector.h"
 #include "local/membership/view_change.h"
-#include "local/ordered/batch_proposer.h"
+#include "local/ordered/ordered_batch.h"
 #include "local/repair/audit.h"
 #include "local/repair/catch_up.h"
 #include "local/transfer/disk_check.h"

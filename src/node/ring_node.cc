@@ -50,7 +50,7 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
       budget_(replica_, stable_cut_, view_change_, options_.gauge, log),
       dead_nodes_(ring_, liveness_, budget_, view_change_, log, options_.dead_nodes),
       feed_(ring_, turn_, replica_),
-      clients_(options_, ring_, turn_, coordinator_, batches_, liveness_, journal_, signer),
+      clients_(options_, ring_, turn_, coordinator_, ordering_, liveness_, journal_, signer),
       upgrade_(ring_, turn_, log, view_change_, replica_.minter(), options_.protocol_ceiling),
       log_(log) {
   const auto note = [this](const Bytes& storage_key, const crdt::Row& row) {
@@ -74,7 +74,7 @@ void RingNode::Start(Moment now) {
   journal_.Load(now);
   hints_.Load();
   last_words_.Load();
-  voter_.Load(now);
+  ordering_.Load(now);
   next_checkpoint_ = now.monotonic + options_.checkpoint_interval / kCheckpointParts;
   disk_check_.Start(now);
   replica_.minter().incarnations().StartClock(now);
@@ -94,7 +94,7 @@ void RingNode::Begin(Moment now) {
     journal_.Renew();
     for (const crdt::PartitionKey key : replica_.log().partitions()) {
       replica_.log().MarkIncomplete(key);
-      voter_.LoseVotes(key);
+      ordering_.LoseVotes(key);
     }
     log_.Write(Severity::kWarning,
                std::string(disk_check_.is_empty() ? "this disk is empty" : "this disk is old") +
@@ -113,7 +113,7 @@ void RingNode::Begin(Moment now) {
   refill_.Start(replica_.actor());
   stable_cut_.Start(now);
   lines_.Start(now);
-  learner_.Follow(now);
+  ordering_.learner().Follow(now);
   log_.Write(Severity::kInfo, "started as " + ToString(replica_.actor()) + ", holding " +
                                   std::to_string(replica_.log().partitions().size()) +
                                   " partitions");
@@ -122,7 +122,10 @@ void RingNode::Begin(Moment now) {
 void RingNode::Receive(Moment now, Message message) {
   now_ = now;
   if (!upgrade_.gossip().Admit(now, message)) return;
-  if (message.from.role == Role::kNode) detector_.Heard(now, {message.from.number});
+  if (message.from.role == Role::kNode) {
+    detector_.Heard(now, {message.from.number});
+    clients_.Heard(now, {message.from.number});
+  }
   view_change_.Heard(now, message.from);
   Result<local::RingMessage> decoded = local::UnpackRingMessage(message.body);
   if (!decoded) {
@@ -152,14 +155,13 @@ void RingNode::TellProgress(Moment now) {
   if (view_change_.TakeAdopted()) {
     for (local::Part* const part : parts_) part->FollowView(now);
     FollowLeftOut(now);
-    voter_.EraseReleased();
   }
   if (!begun_) return;
   if (partition_handoff_.TakeKept()) bootstrap_.Follow(now);
   view_change_.SetAbstains(bootstrap_.LacksOwn());
   const bool has_hints = !ring_.HasSelf() && hints_.total().rows() != 0;  // it may not be stopped
   const bool is_filled =
-      bootstrap_.IsDone() && !partition_handoff_.ErasesWanted() && learner_.HasLearned();
+      bootstrap_.IsDone() && !partition_handoff_.ErasesWanted() && ordering_.learner().HasLearned();
   view_change_.SetProgress(now, is_filled, partition_handoff_.IsDone() && !has_hints);
 }
 
@@ -193,7 +195,7 @@ auto RingNode::ForCopies(Moment now, ProcessId from) {
       [=, this](const local::ReplicateAck& m) {
         for (const std::uint64_t id : m.ids) {
           if (handoff_.OnReplicateAck(now, node, id)) continue;
-          if (batches_.OnReplicateAck(now, node, id)) continue;
+          if (ordering_.OnReplicateAck(now, node, id)) continue;
           coordinator_.OnReplicateAck(node, id);
         }
       },
@@ -203,7 +205,9 @@ auto RingNode::ForCopies(Moment now, ProcessId from) {
       [=, this](const local::ReadRefused& m) { coordinator_.OnReadRefused(now, node, m); },
       [=, this](const local::HintRefused& m) { coordinator_.OnHintRefused(now, node, m); },
       [=, this](const local::RowElsewhere& m) { coordinator_.OnRowElsewhere(now, m); },
-      [=, this](local::OrderCall& m) { OnOrderCall(now, from, std::move(m)); },
+      [=, this](local::OrderCall& m) { ordering_.OnCall(now, from, std::move(m)); },
+      [=, this](local::VoteCall& m) { ordering_.OnCall(now, from, std::move(m)); },
+      [=, this](local::BarrierCall& m) { ordering_.OnCall(now, from, std::move(m)); },
       [=, this](const local::SeenProbe& m) {
         clients_.OnPeerIncarnation(from, m.incarnation);
         stable_cut_.OnPeerIncarnation(node, m.incarnation);
@@ -212,16 +216,6 @@ auto RingNode::ForCopies(Moment now, ProcessId from) {
       [=, this](const local::CatchUpRequest& m) { catch_up_.OnAsk(now, node, m); },
       [=, this](local::CatchUpRows& m) { catch_up_.OnRows(now, node, std::move(m)); },
   };
-}
-
-void RingNode::OnOrderCall(Moment now, ProcessId from, local::OrderCall call) {
-  using Kind = local::OrderCallKind;
-  if (call.kind == Kind::kVotes) return learner_.OnVotes(now, {from.number}, call);
-  if (call.kind == Kind::kPromise || call.kind == Kind::kAccepted || call.kind == Kind::kRefuse) {
-    return batches_.OnAnswer(now, {from.number}, std::move(call));
-  }
-  const std::optional<local::OrderCall> answer = voter_.Answer(now, call);
-  if (answer) turn_.Send(from, Pack(*answer), turn_.Barrier());
 }
 
 // Of requests that are another's to answer, and of other regions.
@@ -615,7 +609,7 @@ Output RingNode::TakeOutput() {
   upgrade_.MarkDisk();
   clients_.Settle(now_);
   feed_.Push(now_, coordinator_.TakeMinted());
-  feed_.Push(now_, batches_.TakeMinted());
+  feed_.Push(now_, ordering_.TakeMinted());
   TellOfPeers();
   replica_server_.SendAcks();
   for (std::string& line : audit_.TakeLines()) log_.Write(Severity::kWarning, std::move(line));

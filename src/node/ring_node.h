@@ -27,8 +27,7 @@
 #include "local/membership/view_change.h"
 #include "local/messages/message.h"
 #include "local/messages/request_deadline.h"
-#include "local/ordered/batch_proposer.h"
-#include "local/ordered/vote_learner.h"
+#include "local/ordered/ordering.h"
 #include "local/repair/audit.h"
 #include "local/repair/catch_up.h"
 #include "local/repair/copy_teller.h"
@@ -95,7 +94,6 @@ class RingNode final : public Machine {
   auto ForMoves(Moment now, ProcessId from);
   auto ForCollection(Moment now, ProcessId from);
   void OnFillRows(Moment now, ProcessId from, local::FillRows rows);
-  void OnOrderCall(Moment now, ProcessId from, local::OrderCall call);
   auto ForViews(Moment now, ProcessId from);
   // Nothing when nobody waits for the request any more: then it is dropped, and counted.
   template <class Request>
@@ -125,9 +123,7 @@ class RingNode final : public Machine {
   local::DiskCheck disk_check_;
   local::ReplicaServer replica_server_;
   local::Coordinator coordinator_;
-  local::SlotVoter voter_{ring_, turn_, replica_};
-  local::VoteLearner learner_{ring_, turn_, replica_, voter_};
-  local::BatchProposer batches_{ring_, turn_, replica_, voter_, liveness_, options_.batches};
+  local::Ordering ordering_{ring_, turn_, replica_, liveness_, options_.batches};
   local::CatchUp catch_up_;
   local::HintedHandoff handoff_;
   local::Audit audit_;
@@ -142,7 +138,7 @@ class RingNode final : public Machine {
   local::CutBudget budget_;
   local::DeadNodes dead_nodes_;
   local::LoserSweeper loser_sweeper_{ring_, replica_, coordinator_, options_.losers};
-  local::Lines lines_{turn_, replica_, hints_, voter_, options_.line_beat};
+  local::Lines lines_{turn_, replica_, hints_, ordering_.voter(), options_.line_beat};
   local::TypeSweeper type_sweeper_{turn_, replica_, coordinator_, lines_, options_.sweeps};
   wan::GatewayFeed feed_;
   wan::LastWordStore last_words_{turn_};
@@ -162,8 +158,7 @@ class RingNode final : public Machine {
                                          &catch_up_,
                                          &detector_,
                                          &coordinator_,
-                                         &learner_,
-                                         &batches_,
+                                         &ordering_,
                                          &clients_,
                                          &handoff_,
                                          &audit_,

@@ -2,9 +2,11 @@
 
 #include "api/request_rules.h"
 #include "base/cluster_slot.h"
+#include "base/fail_stop.h"
 #include "base/hash.h"
 #include "crdt/types/presence.h"
 #include "node/element_lister.h"
+#include "node/key_request.h"
 #include "node/transaction_rows.h"
 #include "node/write_condition.h"
 
@@ -13,10 +15,16 @@ namespace {
 
 constexpr std::uint32_t kRowsAtFirst = 64;  // of each key
 
+api::ClientAnswer TooLargeForOneStep() {
+  return Refused(api::Status::kTooLarge,
+                 "one step reads and writes at most 20,000 members or fields and 8 MiB; nothing "
+                 "was written: do it in parts");
+}
+
 class TransactionRun final : public api::Transaction {
  public:
   TransactionRun(WallTime now, const topology::Ring& ring, const Signer& signer,
-                 const crdt::RowKey& key, bool may_write, TransactionRows& rows)
+                 const crdt::RowKey& key, bool may_write, DiskRoom room, TransactionRows& rows)
       : now_(now),
         now_ms_(EpochMilliseconds(now)),
         ring_(ring),
@@ -24,6 +32,7 @@ class TransactionRun final : public api::Transaction {
         space_(*ring.topology().FindNamespace(key.space)),
         slot_(SlotOf(key.key)),
         may_write_(may_write),
+        room_(room),
         rows_(rows) {}
 
   api::ClientAnswer Ask(const api::KeyCommand& command) override {
@@ -36,6 +45,8 @@ class TransactionRun final : public api::Transaction {
     if (api::IsWrite(command) && !may_write_)
       return Refused(api::Status::kForbidden, "this may only read");
     if (auto objection = api::Objection(ring_, command)) return *std::move(objection);
+    if (!no_room_) no_room_ = RoomObjection(ring_, room_, command);
+    if (no_room_) return *no_room_;
     if (rows_.IsTooLarge()) return Refused(api::Status::kTooLarge, "too much at once");
     const crdt::RowKey key{space_.placement, space_.id, on.key, on.element};
     api::ClientAnswer answer = Visit([&](const auto& one) { return Do(key, one); }, command);
@@ -57,7 +68,21 @@ class TransactionRun final : public api::Transaction {
   }
 
   void Abort() override { may_write_ = false; }
-  bool may_write() const { return may_write_; }
+  void Spend(Duration time) override { spent_ += time; }
+
+  // Runs the program. One that is refused as a whole has the encoded refusal for its result.
+  local::RangeDecision Decide(Moment now, const api::Interpreter& interpreter, ByteView program,
+                              bool reads_ahead) {
+    Bytes result = interpreter(program, now, *this);
+    const bool fits = !rows_.IsTooLarge() && result.size() <= 2 * api::Transact::kBytesMax;
+    const bool is_met = fits && !no_room_;
+    local::RangeDecision decided = rows_.Decision(is_met && may_write_, reads_ahead);
+    decided.spent = spent_;
+    decided.decision.is_met = is_met;
+    decided.decision.result =
+        is_met ? std::move(result) : api::EncodeAnswer(no_room_.value_or(TooLargeForOneStep()));
+    return decided;
+  }
 
  private:
   using Kind = crdt::Kind;
@@ -222,6 +247,9 @@ class TransactionRun final : public api::Transaction {
   const topology::Namespace& space_;
   std::uint16_t slot_;
   bool may_write_;
+  DiskRoom room_;
+  std::optional<api::ClientAnswer> no_room_;
+  Duration spent_{};
   TransactionRows& rows_;
 };
 
@@ -229,26 +257,29 @@ class TransactionRun final : public api::Transaction {
 
 local::BatchOrder OrderOf(api::Transact transact, const crdt::RowKey& key,
                           const topology::Ring& ring, const Signer& signer,
-                          const api::Interpreter& interpreter) {
+                          const RingNodeOptions& options) {
   local::BatchOrder order;
   order.keys = {key.With(crdt::CounterElement())};  // no row has this name
-  transact.more_keys.push_back(key.key);
-  for (const Bytes& name : transact.more_keys) {
-    if (name.size() > crdt::RowKey::kKeyBytesMax || SlotOf(name) != SlotOf(key.key)) continue;
-    const Bytes start = crdt::StorageKey({key.placement, key.space, name, {}});
-    order.ranges.push_back({start, start + '\xff', kRowsAtFirst});
+  order.may_write = transact.writes;
+  auto decide = [&ring, &signer, &options, key, writes = transact.writes,
+                 program = std::move(transact.program)](Moment now, TransactionRows rows,
+                                                        bool reads_ahead) {
+    return TransactionRun(now.wall, ring, signer, key, writes, options.Room(), rows)
+        .Decide(now, options.interpreter, program, reads_ahead);
+  };
+  if (ring.format() < kNewestFormat) {
+    transact.more_keys.push_back(key.key);
+    for (const Bytes& name : transact.more_keys) {
+      if (name.size() > crdt::RowKey::kKeyBytesMax || SlotOf(name) != SlotOf(key.key)) continue;
+      const Bytes start = crdt::StorageKey({key.placement, key.space, name, {}});
+      order.ranges.push_back({start, start + '\xff', kRowsAtFirst});
+    }
+    order.decide_ranges = [decide, runs = 0](Moment now, const local::RangeRows& told) mutable {
+      return decide(now, TransactionRows(told), ++runs > 3);
+    };
   }
-  order.decide_ranges = [&ring, &signer, &interpreter, key, runs = 0,
-                         transact = std::move(transact)](Moment now,
-                                                         const local::RangeRows& told) mutable {
-    TransactionRows rows(told);
-    TransactionRun run(now.wall, ring, signer, key, transact.writes, rows);
-    Bytes result = interpreter(transact.program, now, run);
-    const bool fits = !rows.IsTooLarge() && result.size() <= 2 * api::Transact::kBytesMax;
-    local::RangeDecision decided = rows.Decision(fits && run.may_write(), ++runs > 3);
-    decided.decision.is_met = fits;
-    if (fits) decided.decision.result = std::move(result);
-    return decided;
+  order.decide_locally = [decide = std::move(decide)](Moment now, local::LocalRows& copy) {
+    return decide(now, TransactionRows(copy), false);
   };
   return order;
 }
@@ -256,9 +287,7 @@ local::BatchOrder OrderOf(api::Transact transact, const crdt::RowKey& key,
 api::ClientAnswer AnswerOfTransaction(const local::BatchOutcome& outcome) {
   if (outcome.status == local::BatchStatus::kDone) return {.values = {outcome.result}};
   if (outcome.status != local::BatchStatus::kNotMet) return FailureOf(outcome);
-  return Refused(api::Status::kTooLarge,
-                 "one step reads and writes at most 20,000 members or fields and 8 MiB; nothing "
-                 "was written: do it in parts");
+  return OrStop(api::DecodeAnswer(outcome.result));
 }
 
 }  // namespace meridian::node

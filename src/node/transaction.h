@@ -1,6 +1,6 @@
 // Runs the program of an api::Transact as an ordered batch, and answers its commands from the rows.
 //
-//     proposer.Run(now, OrderOf(transact, ...))     promises ──> program ──> writes ──> votes
+//     ordering.Run(now, OrderOf(transact, ...))     barrier ───> program ──> writes ──> votes
 //     AnswerOfTransaction(outcome)                  what the run that counted has returned
 //
 // Commands mean what they mean outside. Increments stay increments, so those of other regions add
@@ -11,6 +11,7 @@
 #include "api/transaction.h"
 #include "base/ports.h"
 #include "local/ordered/ordered_batch.h"
+#include "node/machine_options.h"
 #include "topology/ring.h"
 
 namespace meridian::node {
@@ -18,7 +19,7 @@ namespace meridian::node {
 // Without ticket and times. `key` is that of `transact`. The last three outlive the batch.
 local::BatchOrder OrderOf(api::Transact transact, const crdt::RowKey& key,
                           const topology::Ring& ring, const Signer& signer,
-                          const api::Interpreter& interpreter);
+                          const RingNodeOptions& options);
 
 api::ClientAnswer AnswerOfTransaction(const local::BatchOutcome& outcome);
 

@@ -9,6 +9,9 @@ constexpr std::size_t kTransactionRowsMax = 20'000;
 
 constexpr std::size_t kTransactionWorkMax = 500'000;  // the node does nothing else meanwhile
 
+constexpr std::uint32_t kFirstElements = 8;
+constexpr std::size_t kRowsAtOnceMax = 1024;
+
 std::size_t ValueBytesIn(const crdt::Row& row) {
   std::size_t bytes = 0;
   for (const crdt::Version& one : row.versions) bytes += one.value ? one.value->size() : 0;
@@ -17,18 +20,52 @@ std::size_t ValueBytesIn(const crdt::Row& row) {
 
 }  // namespace
 
+void TransactionRows::CountRead(const Bytes& storage_key, const crdt::Row& row) {
+  bytes_read_ += storage_key.size() + ValueBytesIn(row);
+  is_full_ = ++rows_read_ > kTransactionRowsMax || bytes_read_ > api::Transact::kBytesMax;
+}
+
+// Most keys have few rows, and a command looks for each type. So one read takes the first elements
+// of all types, and it usually finds that there are no more.
+bool TransactionRows::Load(const crdt::RowKey& key, const Bytes& from, const Bytes& to) {
+  if (copy_ == nullptr || is_full_) return false;
+  const ByteView element = crdt::ElementOf(from);
+  const bool is_one_row = element == key.element && to == from + '\0';
+  std::map<Bytes, crdt::Row> read;
+  if (!element.empty() && opened_.insert(key.key).second) {
+    const Bytes start = from.substr(0, from.size() - element.size());
+    told_.Cover(start + '\0', copy_->Read({start + '\0', start + '\xff', kFirstElements}, read));
+  } else if (is_one_row || element.empty()) {
+    crdt::Row row = copy_->Find(key.With(Bytes(element)));
+    if (row != crdt::Row{}) read.emplace(from, std::move(row));
+    told_.Cover(from, from + '\0');
+  } else {
+    const auto rows_max = std::clamp<std::size_t>(rows_.size(), kFirstElements, kRowsAtOnceMax);
+    told_.Cover(from, copy_->Read({from, to, static_cast<std::uint32_t>(rows_max)}, read));
+  }
+  for (auto& [storage_key, row] : read) {
+    const auto [at, is_new] = rows_.try_emplace(storage_key, std::move(row));
+    if (is_new) CountRead(at->first, at->second);
+  }
+  return true;
+}
+
 void TransactionRows::Scan(const crdt::RowKey& from, const Bytes& to, const Visitor& visit) {
   if (++work_ > kTransactionWorkMax) return;
-  const Bytes first = StorageKey(from);
-  const Bytes end = StorageKey(from.With(to));
-  const Bytes known = std::min(end, told_.KnownUntil(first));
-  for (auto at = rows_.lower_bound(first); at != rows_.end() && at->first < known; ++at) {
-    work_ += 1 + ValueBytesIn(at->second) / 1024;
-    if (work_ > kTransactionWorkMax) return;
-    latest_ = std::max(latest_, at->second.MaxStamp());
-    if (!visit(crdt::ElementOf(at->first), at->second)) return;
-  }
-  if (known < end) missed_[known] = std::max(missed_[known], end);
+  Bytes next = StorageKey(from);
+  const Bytes end = next.substr(0, next.size() - from.element.size()) + to;
+  do {
+    Bytes known = std::min(end, told_.KnownUntil(next));
+    for (auto at = rows_.lower_bound(next); at != rows_.end() && at->first < known; ++at) {
+      work_ += 1 + ValueBytesIn(at->second) / 1024;
+      if (work_ > kTransactionWorkMax) return;
+      latest_ = std::max(latest_, at->second.MaxStamp());
+      if (!visit(crdt::ElementOf(at->first), at->second)) return;
+    }
+    if (known >= end) return;
+    next = std::move(known);
+  } while (Load(from, next, end));
+  missed_[next] = std::max(missed_[next], end);
 }
 
 crdt::Row TransactionRows::Find(const crdt::RowKey& key) {
@@ -41,14 +78,15 @@ crdt::Row TransactionRows::Find(const crdt::RowKey& key) {
 }
 
 void TransactionRows::Write(const crdt::RowKey& key, crdt::Version version) {
-  const crdt::Row before = Find(key);
+  crdt::Row before = Find(key);
+  const std::size_t bytes_before = ValueBytesIn(before);
   crdt::Row& row = rows_[StorageKey(key)];
   row.versions = {std::move(version)};
   written_bytes_ += ValueBytesIn(row);
-  if (written_.insert(key).second) {
+  if (written_.try_emplace(key, std::move(before)).second) {
     written_bytes_ += key.key.size() + key.element.size();
   } else if (!HasMissed()) {
-    written_bytes_ -= ValueBytesIn(before);
+    written_bytes_ -= bytes_before;
   }
 }
 
@@ -59,9 +97,7 @@ bool TransactionRows::IsTooLarge() const {
 }
 
 TransactionRows::TransactionRows(const local::RangeRows& told) : told_(told), rows_(told.rows()) {
-  std::size_t bytes = 0;
-  for (const auto& [key, row] : rows_) bytes += key.size() + ValueBytesIn(row);
-  is_full_ = rows_.size() > kTransactionRowsMax || bytes > api::Transact::kBytesMax;
+  for (const auto& [key, row] : rows_) CountRead(key, row);
 }
 
 // Each further round reads four times as far.
@@ -77,11 +113,12 @@ local::RangeDecision TransactionRows::Decision(bool writes, bool reads_ahead) co
     decided.more.push_back({told_.KnownUntil(start), start + '\xff', rows_max});
   }
   if (HasMissed() || !writes) return decided;
-  for (const crdt::RowKey& key : written_) {
+  for (const auto& [key, before] : written_) {
     const crdt::Version& version = rows_.at(StorageKey(key)).versions.front();
     decided.decision.writes.push_back(
         {decided.keys.size(), version.value, version.expires_ms, version.stamp});
     decided.keys.push_back(key);
+    decided.before.push_back(before);
   }
   return decided;
 }

@@ -1,15 +1,15 @@
-// The rows that one run of a transaction reads and writes: what the promises told, and its own
-// writes on top.
+// The rows that one run of a transaction reads and writes, with its own writes on top.
 //
-//     rows.Find(key)        a row of which nothing was told: empty, and noted as missing
-//     rows.Decision(...)    "ask again, with that range as well", or the writes
+//     rows.Find(key)        at a sequencer, the row is read from its copy when it is first needed
+//     rows.Decision(...)    the writes
 //
-// A run that has missed something counts for nothing. So a transaction reads of a large set only
-// what it needs, at the price of another round.
+// At format 2 the rows are what the promises told. A run that needs another one counts for nothing,
+// and its decision asks for a further round.
 
 #pragma once
 
 #include <functional>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -20,8 +20,9 @@ namespace meridian::node {
 
 class TransactionRows {
  public:
-  // `told` outlives this.
   explicit TransactionRows(const local::RangeRows& told);
+  // `copy` outlives this.
+  explicit TransactionRows(local::LocalRows& copy) : copy_(&copy) {}
 
   // The rows of the key from its element on, before `to`, for as long as `visit` returns true.
   using Visitor = std::function<bool(ByteView element, const crdt::Row& row)>;
@@ -40,12 +41,20 @@ class TransactionRows {
   local::RangeDecision Decision(bool writes, bool reads_ahead) const;
 
  private:
-  const local::RangeRows& told_;
+  // Reads from the copy what follows `from`, a storage key of `key`. False if it may not.
+  bool Load(const crdt::RowKey& key, const Bytes& from, const Bytes& to);
+  void CountRead(const Bytes& storage_key, const crdt::Row& row);
+
+  local::LocalRows* copy_ = nullptr;
+  local::RangeRows told_;   // which ranges `rows_` has in full
+  std::set<Bytes> opened_;  // the keys whose first elements have been read
+  std::size_t rows_read_ = 0;
+  std::size_t bytes_read_ = 0;
   std::map<Bytes, crdt::Row> rows_;
   crdt::Stamp latest_;
   std::size_t work_ = 0;  // rows that were visited; a large one counts for more
   bool is_full_ = false;  // no more may be read
-  std::set<crdt::RowKey> written_;
+  std::map<crdt::RowKey, crdt::Row> written_;  // with what each was before
   std::size_t written_bytes_ = 0;
   std::map<Bytes, Bytes> missed_;  // from, to
 };

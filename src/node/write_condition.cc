@@ -23,10 +23,10 @@ bool IsAsRead(const crdt::ContextToken& read, const crdt::Row& row) {
 }
 
 api::ClientAnswer TooFewUp(const local::BatchOutcome& outcome) {
-  return Refused(api::Status::kUnavailable,
-                 std::to_string(outcome.reached) + " of the key's primaries are up, and a write " +
-                     "under a condition needs " + std::to_string(outcome.needed) +
-                     "; nothing was written: try again when they are back");
+  return Refused(
+      api::Status::kUnavailable,
+      std::to_string(outcome.reached) + " of the key's primaries are up, and this needs " +
+          std::to_string(outcome.needed) + "; nothing was written: try again when they are back");
 }
 
 }  // namespace
@@ -77,8 +77,7 @@ api::ClientAnswer FailureOf(const local::BatchOutcome& outcome) {
       break;
     case BatchStatus::kNotReady:
       answer = Refused(api::Status::kUnavailable,
-                       "this node is no primary of the key that could "
-                       "propose; try again");
+                       "no primary of the key can put writes in order just now; try again");
       break;
     case BatchStatus::kTooFewUp: answer = TooFewUp(outcome); break;
     case BatchStatus::kOverloaded:

@@ -79,6 +79,9 @@ struct Call {
 
   // For who runs it (redis/conversation).
   std::uint64_t number = 0;
+  std::vector<Bytes> lanes;      // that it has taken (redis/running_keys.h)
+  std::vector<Call*> followers;  // the next calls of its pipeline, which travel with it
+  bool goes_alone = false;       // Its followers are run after it instead.
   std::vector<api::Command> asked;
   Then then;
   std::vector<bool> writes;  // Which of the awaited requests can change data.

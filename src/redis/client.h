@@ -24,7 +24,13 @@ class Subscriber;
 struct Database {
   std::string space;
   std::uint16_t placement = 0;  // where lists of its keys begin
+  // Whether commands go to their partition's sequencer. False until the upgrade is finalized.
+  bool is_sequenced = false;
+  bool is_linearizable = false;  // Its commands never fall back.
 };
+
+// Why a command is run as separate quorum requests instead of in its partition's order.
+enum class Fallback : std::uint8_t { kNoMajority, kTooLarge };
 
 // Whether the client wants its replies (CLIENT REPLY).
 enum class Hearing : std::uint8_t { kOn, kSkipsNext, kOff };
@@ -65,9 +71,10 @@ struct Surroundings {
   // For the log: who could not log in, and why.
   std::function<void(const std::string& who, const std::string& why)> refused;
   std::function<std::vector<Client>()> clients;  // all that are connected
-  ScanPlaces* places = nullptr;                  // where SSCAN and HSCAN go on
-  ScriptCache* scripts = nullptr;                // null: none is kept
-  Subscriptions* subscriptions = nullptr;        // null: nothing is published here
+  std::function<void(Fallback)> on_fallback;
+  ScanPlaces* places = nullptr;            // where SSCAN and HSCAN go on
+  ScriptCache* scripts = nullptr;          // null: none is kept
+  Subscriptions* subscriptions = nullptr;  // null: nothing is published here
   // Whether clients are told who holds what, as by a cluster of Redis; empty: they are not.
   std::function<bool()> is_cluster;
   std::string node;  // its name

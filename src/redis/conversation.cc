@@ -4,12 +4,16 @@
 #include <utility>
 
 #include "api/perhaps_done.h"
+#include "base/cluster_slot.h"
+#include "redis/dispatch.h"
 #include "redis/text.h"
 
 namespace meridian::redis {
 namespace {
 
 constexpr std::size_t kAnswersBytesMax = std::size_t{64} << 20;  // of one command
+constexpr std::size_t kFollowersMax = 127;
+constexpr std::size_t kFollowersBytesMax = std::size_t{256} << 10;
 
 bool IsForStrangers(const RedisCommand& command) {
   return command.name == "auth" || command.name == "hello" || command.name == "quit" ||
@@ -22,24 +26,31 @@ bool IsForListeners(const RedisCommand& command) {
          command.name == "reset";
 }
 
-// What a client reads after WATCH must not be older than what is watched.
+// What a client reads after WATCH must not be older than what is watched. At a sequencer, reads
+// keep their order too.
 Use UseOf(const Call& call) {
-  if (!call.queued) return call.command->use;
-  return call.command->name == "watch" ? Use::kAllKeys : call.queued->use();
+  if (call.queued) return call.command->name == "watch" ? Use::kAllKeys : call.queued->use();
+  const Use use = call.command->use;
+  return use == Use::kReads && call.database.is_sequenced ? Use::kWrites : use;
 }
 
-// Of two databases, the same key is two.
-std::vector<Bytes> KeysInSpace(const Call& call) {
-  std::vector<Bytes> keys;
+// Within what a connection's commands keep their order: a slot, or all of a linearizable namespace.
+// Until the upgrade is finalized, it is a key.
+std::vector<Bytes> LanesOf(const Call& call) {
+  const Database& database = call.database;
+  std::vector<Bytes> lanes;
   for (const ByteView key : call.queued ? call.queued->Keys() : KeysOf(*call.command, call.words)) {
-    keys.push_back(call.database.space + '/' + Bytes(key));
+    lanes.push_back(database.space + '/');
+    if (database.is_linearizable) break;
+    lanes.back() += database.is_sequenced ? std::to_string(SlotOf(key)) : Bytes(key);
   }
-  return keys;
+  return lanes;
 }
 
-bool CanChangeData(const api::KeyCommand& command) {
-  const auto* const transact = api::WriteIn<api::Transact>(command);
-  return transact != nullptr ? transact->writes : api::IsWrite(command);
+std::size_t BytesOfWords(const Call& call) {
+  std::size_t bytes = 0;
+  for (const Bytes& word : call.words) bytes += word.size();
+  return bytes;
 }
 
 // `is_read` is false when the node's answer was dropped, and `answer` stands in for it.
@@ -76,9 +87,10 @@ void Conversation::RenewGrant() {
 void Conversation::GoOn(Moment now) {
   bool goes_on = true;
   while (goes_on) {
-    goes_on = ReadCommand(now);
-    goes_on = BeginNext(now) || goes_on;
-    goes_on = ReplyInOrder() || goes_on;
+    goes_on = false;
+    while (ReadCommand(now)) goes_on = true;
+    while (BeginNext(now)) goes_on = true;
+    while (ReplyInOrder()) goes_on = true;
   }
 }
 
@@ -163,13 +175,41 @@ bool Conversation::BeginNext(Moment now) {
   if (begun_ == calls_.size()) return false;
   Call& call = calls_[begun_];
   if (!call.is_done) {
-    if (!running_.Take(UseOf(call), KeysInSpace(call))) return false;
-    call.now = now;
-    call.command->run(call);
-    Advance(call);
+    if (call.lanes.empty()) call.lanes = LanesOf(call);
+    if (!running_.Take(UseOf(call), call.lanes)) return false;
+    GatherFollowers(call);
+    begun_ += call.followers.size();
+    Begin(now, call);
   }
   ++begun_;
   return true;
+}
+
+void Conversation::GatherFollowers(Call& call) {
+  const std::optional<std::uint16_t> slot = SharedSlotOf(call);
+  std::size_t bytes = 0;
+  for (std::size_t i = begun_ + 1; slot && i < calls_.size(); ++i) {
+    Call& next = calls_[i];
+    bytes += BytesOfWords(next);
+    const bool fits = call.followers.size() < kFollowersMax && bytes <= kFollowersBytesMax;
+    // A step has one namespace, one protocol and the rights that its first command needs.
+    const bool suits = !next.is_done && next.database.space == call.database.space &&
+                       next.reply.resp() == call.reply.resp() &&
+                       (!around_.check || MayWrite(call) || next.command->use == Use::kReads);
+    if (!fits || !suits || SharedSlotOf(next) != slot) return;
+    call.followers.push_back(&next);
+  }
+}
+
+bool Conversation::MayWrite(const Call& call) const {
+  const api::KeyCommand write = api::WriteCommand(call.About<api::Delete>("key"));
+  return client_.grant && api::ObjectionTo(*client_.grant, write).empty();
+}
+
+void Conversation::Begin(Moment now, Call& call) {
+  call.now = now;
+  Dispatch(call);
+  Advance(call);
 }
 
 bool Conversation::ReplyInOrder() {
@@ -222,9 +262,24 @@ bool Conversation::MayAsk(Call& call) const {
   return true;
 }
 
-// What its reply takes is counted until it is written.
 void Conversation::End(Call& call) {
-  running_.GiveBack(UseOf(call), KeysInSpace(call));
+  const Use use = UseOf(call);
+  std::vector<Call*> left;
+  for (Call* const follower : std::exchange(call.followers, {})) {
+    follower->reply.bytes().empty() ? left.push_back(follower) : Close(*follower);
+  }
+  Close(call);
+  if (left.empty()) return running_.GiveBack(use, call.lanes);
+  // The first follower that has no reply inherits the lane, and the others.
+  Call& next = *left.front();
+  next.lanes = std::move(call.lanes);
+  next.followers.assign(left.begin() + 1, left.end());
+  next.goes_alone = true;
+  Begin(call.now, next);
+}
+
+// What its reply takes is counted until it is written.
+void Conversation::Close(Call& call) {
   waiting_bytes_ -= call.answer_bytes;
   call.answer_bytes = call.reply.bytes().size();
   waiting_bytes_ += call.answer_bytes;

@@ -6,7 +6,7 @@
 //       ...conversation.OnAnswer(now, request.call, request.place, answer);
 //     conversation.TakeReplies()                            those of the first, in their order
 //
-// Commands about different keys run at the same time; those about one key in their order. No more
+// Commands about different slots run at the same time; those about one slot in their order. No more
 // is read from the client while much is under way, or waits for it to be read.
 
 #pragma once
@@ -81,6 +81,10 @@ class Conversation {
   void GoOn(Moment now);
   bool ReadCommand(Moment now);
   bool BeginNext(Moment now);
+  // Adds the calls behind the next one that can share its step.
+  void GatherFollowers(Call& call);
+  bool MayWrite(const Call& call) const;
+  void Begin(Moment now, Call& call);
   // Whether there was something to be written.
   bool ReplyInOrder();
   Call& AddCall(Moment now);
@@ -95,6 +99,7 @@ class Conversation {
   bool MayAsk(Call& call) const;
   void OnAllAnswered(Call& call);
   void End(Call& call);
+  void Close(Call& call);
 
   const Surroundings& around_;
   std::vector<Database> databases_;

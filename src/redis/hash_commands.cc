@@ -153,7 +153,7 @@ constexpr ByteView kFieldByField = "regions agree field by field; an update wins
 
 constexpr RedisCommand kHashCommands[] = {
     {"hdel", -3, Use::kWrites, 1, 1, 1, DeleteFields, "hash", "Deletes one or more fields.",
-     "what is written at the same time stays"},
+     "what another region writes at the same time stays"},
     {"hexists", 3, Use::kReads, 1, 1, 1, HasField, "hash", "Determines whether a field exists.",
      ""},
     {"hget", 3, Use::kReads, 1, 1, 1, GetField, "hash", "Returns the value of a field.", ""},

@@ -25,10 +25,11 @@ std::vector<ByteView> Queued::Keys() const {
 }
 
 Use Queued::use() const {
-  const auto reads_all = [](const auto& words) {
-    return FindCommand(words[0])->use == Use::kAllKeys;
+  const auto waits_for_all = [](const auto& words) {
+    const Use use = FindCommand(words[0])->use;
+    return use == Use::kAllKeys || use == Use::kNoKeys;
   };
-  return std::ranges::any_of(commands, reads_all) ? Use::kAllKeys : Use::kWrites;
+  return std::ranges::any_of(commands, waits_for_all) ? Use::kAllKeys : Use::kWrites;
 }
 
 bool Multi::Admit(Call& call) {

@@ -24,7 +24,7 @@ struct Queued {
   std::size_t bytes = 0;
 
   std::vector<ByteView> Keys() const;
-  // kAllKeys if one of the commands is, else kWrites.
+  // kAllKeys if one of the commands has to wait for all before it, else kWrites.
   Use use() const;
 };
 

@@ -8,6 +8,7 @@
 #include "api/perhaps_done.h"
 #include "base/cluster_slot.h"
 #include "redis/command_table.h"
+#include "redis/dispatch.h"
 #include "redis/lookups.h"
 #include "redis/multi.h"
 #include "redis/program.h"
@@ -58,7 +59,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
     }
     if (!places.empty()) return Send(call, {}, places);
     inner_ = call.Inner(commands_[next_]);
-    inner_.command->run(inner_);
+    Dispatch(inner_);
     AskForInner(call);
   }
 

@@ -56,6 +56,7 @@ Bytes RunProgram(ByteView bytes, Moment now, api::Transaction& data, CpuClock cl
     replied += result.replies.back().size();
     if (replied > 2 * api::Transact::kBytesMax) return Encode(result);  // which the node refuses
   }
+  data.Spend(Client().script_time - nobody.script_time);
   if (nobody.refusal.empty()) return Encode(result);
   data.Abort();
   outer.Fail(nobody.refusal);

@@ -6,6 +6,7 @@ namespace meridian::redis {
 
 bool RunningKeys::Take(Use use, const std::vector<Bytes>& keys) {
   if (all_ || (use == Use::kAllKeys && running_ != 0)) return false;
+  if (use == Use::kNoKeys && !keys_.empty()) return false;
   const bool is_free = std::ranges::all_of(keys, [&](const Bytes& key) {
     const auto at = keys_.find(key);
     return at == keys_.end() || (use == Use::kReads && at->second != kWritten);

@@ -5,7 +5,8 @@
 //     keys.Take(Use::kReads, {"a"})      false: begin it when the write has ended
 //     keys.Take(Use::kReads, {"b"})      true
 //
-// Whoever could not take its keys waits, and all that come after it.
+// A command without keys waits for all that have some. Whoever could not take its keys waits, and
+// all that come after it.
 
 #pragma once
 

@@ -100,7 +100,7 @@ constexpr RedisCommand kSetCommands[] = {
     {"smismember", -3, Use::kReads, 1, 1, 1, HasMembers, "set",
      "Determines whether members belong to a set.", ""},
     {"srem", -3, Use::kWrites, 1, 1, 1, RemoveMembers, "set",
-     "Removes one or more members from a set.", "what is added at the same time stays"},
+     "Removes one or more members from a set.", "what another region adds at the same time stays"},
     {"sscan", -3, Use::kReads, 1, 1, 1, ScanMembers, "set", "Iterates over members of a set.",
      "another node takes a cursor only from a client that may write everywhere"},
 };

@@ -205,8 +205,7 @@ void DecreaseBy(Call& call) {
 }
 
 constexpr ByteView kInOneRegion =
-    "regions add up what each has counted; two clients that count at once may be told the same "
-    "number (not for a new key, and not in MULTI or a script)";
+    "regions add up what each has counted, so two regions may tell the same number";
 
 constexpr RedisCommand kStringCommands[] = {
     {"decr", 2, Use::kWrites, 1, 1, 1, DecreaseByOne, "string",
@@ -231,7 +230,7 @@ constexpr RedisCommand kStringCommands[] = {
      "Returns the string values of one or more keys.", ""},
     {"mset", -3, Use::kWrites, 1, -1, 2, SetStrings, "string",
      "Sets the string values of one or more keys.",
-     "each key for itself: others may see some of them before the rest"},
+     "one step for each slot: others may see some slots before the rest"},
     {"msetnx", -3, Use::kWrites, 1, -1, 2, SetIfAbsent, "string",
      "Sets the string values of keys when none exists.", "keys of one slot"},
     {"psetex", 4, Use::kWrites, 1, 1, 1, SetMilliseconds, "string",

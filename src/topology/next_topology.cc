@@ -74,7 +74,8 @@ void JudgeRecords(const Topology& present, const Topology& next, TopologyPlan& p
 void JudgeWithoutRecords(const Topology& present, const Topology& next, TopologyPlan& plan) {
   if (next.UsesFormat3()) {
     plan.refusals.emplace_back(
-        "`restricted`, `write_level: global_quorum` and `database` need a finalized upgrade; run "
+        "`restricted`, `write_level: global_quorum`, `linearizable` and `database` need a "
+        "finalized upgrade; run "
         "`meridian upgrade finalize`, or give a new system a few seconds to do so by itself");
   }
   for (const Namespace& space : present.namespaces) {
@@ -184,6 +185,7 @@ Topology WithoutFormat3(Topology topology) {
     space.write_level = WriteLevel::kLocalQuorum;
     space.file_id = {};
     space.database.reset();
+    space.linearizable = false;
   }
   return topology;
 }

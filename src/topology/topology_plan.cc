@@ -202,6 +202,11 @@ void CompareSettings(const Namespace& was, const Namespace& is, TopologyPlan& pl
     plan.changes.push_back("namespace " + is.name +
                            (is.grow_only ? " only grows from now on" : " may shrink"));
   }
+  if (was.linearizable != is.linearizable) {
+    plan.changes.push_back("namespace " + is.name +
+                           (is.linearizable ? " is linearizable from now on"
+                                            : " is no longer linearizable during failures"));
+  }
   if (was.write_level == is.write_level) return;
   const bool is_global = is.write_level == WriteLevel::kGlobalQuorum;
   plan.changes.push_back("namespace " + is.name + " writes at " +

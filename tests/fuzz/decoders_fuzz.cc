@@ -172,7 +172,10 @@ std::vector<local::RingMessage> ViewMessages() {
                            {7, kActors[0]},
                            {kKey},
                            {Rows()[2]},
-                           {{300, {7, kActors[0]}, {6, kActors[0]}, true, RowUpdates()}}}};
+                           {{300, {7, kActors[0]}, {6, kActors[0]}, true, RowUpdates()}}},
+          local::VoteCall{.kind = local::VoteCall::Kind::kAccept,
+                          .vote = {{7, kActors[0]}, {7, kActors[0]}, 3, RowUpdates()}},
+          local::BarrierCall{.kind = local::BarrierCall::Kind::kRows, .rows = RowUpdates()}};
 }
 
 local::FillRows FillAnswer(const crdt::PartitionSeen& seen) {

@@ -31,6 +31,10 @@ RedisServer::RedisServer(asio::io_context& context, RedisOptions options, Serve 
     for (const auto& session : shared->sessions.all()) clients.push_back(session->client());
     return clients;
   };
+  around.on_fallback = [shared = shared_.get()](meridian::redis::Fallback why) {
+    const bool is_large = why == meridian::redis::Fallback::kTooLarge;
+    ++(is_large ? shared->large_fallbacks_total : shared->fallbacks_total);
+  };
   if (!shared_->security) return;
   around.check = shared_->security->check;
   around.refused = shared_->security->refused;
@@ -100,6 +104,12 @@ void RedisServer::AddMetrics(api::MetricSet& set) const {
       "Bytes of commands and replies of clients of Redis that wait.", bytes);
   add(MetricKind::kCounter, "meridian_redis_commands_total", "Commands of Redis read.",
       shared_->commands_total);
+  add(MetricKind::kCounter, "meridian_redis_fallbacks_total",
+      "Reads and plain SETs that left the order because their sequencer had no majority.",
+      shared_->fallbacks_total);
+  add(MetricKind::kCounter, "meridian_redis_large_fallbacks_total",
+      "Commands that were too large for one atomic step, and ran in parts.",
+      shared_->large_fallbacks_total);
   add(MetricKind::kCounter, "meridian_redis_refused_total",
       "Connections of clients of Redis refused or closed because a limit was reached.",
       shared_->refused_total);

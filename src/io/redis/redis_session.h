@@ -84,7 +84,9 @@ struct RedisShared {
   std::uint64_t last_id = 0;
 
   std::int64_t commands_total = 0;
-  std::int64_t refused_total = 0;  // connections over the limits
+  std::int64_t fallbacks_total = 0;        // for want of a majority
+  std::int64_t large_fallbacks_total = 0;  // for the size of a key or a command
+  std::int64_t refused_total = 0;          // connections over the limits
 };
 
 class RedisSession final : public Subscriber, public std::enable_shared_from_this<RedisSession> {

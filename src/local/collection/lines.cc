@@ -97,8 +97,8 @@ void Lines::OnCall(Moment now, const LineCall& call) {
 bool Lines::Holds(Moment now, const crdt::PartitionSeen& asked) const {
   if (ring_.stage() != topology::Stage::kStable || ring_.ListOf(asked.key) == nullptr) return false;
   if (hints_.partitions().contains(asked.key)) return false;
-  for (const OrderSlot slot : voter_.OpenSince(now.monotonic - beat_ / 2)) {
-    if (voter_.PartitionOf(slot) == asked.key) return false;
+  if (std::ranges::count(voter_.UnappliedSince(now.monotonic - beat_ / 2), asked.key) != 0) {
+    return false;
   }
   if (!ring_.IsMine(asked.key)) return !replica_.log().Holds(asked.key);
   return !replica_.Lacks(asked.key) && replica_.log().Seen(asked.key).Covers(asked.seen);

@@ -24,7 +24,7 @@
 
 #include "local/hints/hint_store.h"
 #include "local/messages/collection_messages.h"
-#include "local/ordered/slot_voter.h"
+#include "local/ordered/partition_voter.h"
 #include "local/part.h"
 #include "local/replica/replica.h"
 
@@ -38,7 +38,8 @@ struct Line {
 class Lines final : public Part {
  public:
   // All of these must outlive this object. No read may take longer than four beats.
-  Lines(Turn& turn, Replica& replica, const HintStore& hints, const SlotVoter& voter, Duration beat)
+  Lines(Turn& turn, Replica& replica, const HintStore& hints, const PartitionVoter& voter,
+        Duration beat)
       : ring_(replica.ring()),
         turn_(turn),
         replica_(replica),
@@ -91,7 +92,7 @@ class Lines final : public Part {
   Turn& turn_;
   Replica& replica_;
   const HintStore& hints_;
-  const SlotVoter& voter_;
+  const PartitionVoter& voter_;
   Duration beat_;
   OnDrawn on_drawn_;
   OnSettled on_settled_;

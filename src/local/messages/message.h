@@ -75,6 +75,8 @@ using RingMessage = std::variant<
     struct CutQuestion, struct CutAnswer, struct Trimmed,
     // order_messages.h
     struct OrderCall,
+    // sequencer_messages.h
+    struct VoteCall, struct BarrierCall,
     // notice_messages.h
     struct Notify, struct Notified,
     // view_messages.h

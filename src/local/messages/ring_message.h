@@ -24,6 +24,7 @@
 #include "local/messages/notice_messages.h"
 #include "local/messages/order_messages.h"
 #include "local/messages/replica_messages.h"
+#include "local/messages/sequencer_messages.h"
 #include "local/messages/upgrade_messages.h"
 #include "local/messages/view_messages.h"
 

@@ -5,8 +5,7 @@
 
 #include "base/check.h"
 #include "crdt/sole_value.h"
-#include "crdt/types/types.h"
-#include "local/hints/stand_ins.h"
+#include "local/ordered/proposals.h"
 
 namespace meridian::local {
 namespace {
@@ -15,21 +14,9 @@ using std::chrono::milliseconds;
 
 constexpr Duration kSilentLeast = milliseconds(40);
 constexpr Duration kSilentMost = milliseconds(250);
-constexpr Duration kPauseLeast = milliseconds(5);
-constexpr Duration kPauseSpread = milliseconds(20);  // doubled with each round, up to four times
 constexpr Duration kLookInterval = milliseconds(500);
-constexpr Duration kOrphansApart = milliseconds(400);  // by which voters draw apart
 constexpr Duration kOrphanPatience = std::chrono::seconds(5);
 constexpr std::size_t kOrphansAtOnce = 64;
-
-// Who was outbid waits for a while that differs from the other's.
-Duration PauseOf(const OrderBallot& ballot, unsigned rounds) {
-  const Duration spread = kPauseSpread * (1U << std::min(rounds, 4U));
-  const std::uint64_t mixed =
-      (ballot.round * 2654435761U + ballot.proposer.node().value * 40503U) >> 4;
-  return kPauseLeast +
-         Duration(static_cast<Duration::rep>(mixed % static_cast<std::uint64_t>(spread.count())));
-}
 
 enum class Phase {
   kQueued,     // another batch of the slot runs
@@ -90,15 +77,8 @@ BatchProposer::BatchProposer(const topology::Ring& ring, Turn& turn, Replica& re
 
 BatchProposer::~BatchProposer() = default;
 
-bool BatchProposer::MayPropose(crdt::PartitionKey partition) const {
-  return replica_.HasStarted() && ring_.Serves(partition.placement) && ring_.IsMine(partition) &&
-         !replica_.Lacks(partition);
-}
-
 BatchOutcome BatchProposer::OutcomeOf(const Batch& batch, BatchStatus status) const {
-  BatchOutcome outcome;
-  outcome.ticket = batch.order.ticket;
-  outcome.status = status;
+  BatchOutcome outcome = BareOutcome(batch.order, status);
   outcome.keys = batch.order.keys;
   outcome.before = batch.held;
   for (const crdt::Row& row : batch.held) outcome.after.push_back(TokenOfRow(row, ring_.format()));
@@ -125,15 +105,10 @@ void BatchProposer::Run(Moment now, BatchOrder order) {
   batch.deadline = std::min(now.monotonic + order.timeout, order.begin_by);
   batch.order = std::move(order);
   const auto refuse = [&](BatchStatus status) { outcomes_.push_back(OutcomeOf(batch, status)); };
-  if (!MayPropose(batch.partition)) return refuse(BatchStatus::kNotReady);
+  if (!MayPropose(replica_, batch.partition)) return refuse(BatchStatus::kNotReady);
   if (batches_.size() >= options_.in_flight_max) return refuse(BatchStatus::kOverloaded);
-  const Majorities writers = Majorities::OfWriters(ring_, batch.partition);
-  if (!writers.CanBeMet([&](NodeId node) { return node == self() || liveness_.IsUp(node); })) {
-    const topology::PreferenceList& list = *ring_.ListOf(batch.partition);
-    refuse(BatchStatus::kTooFewUp);
-    outcomes_.back().reached = CountHealthy(list, liveness_, self(), false);
-    outcomes_.back().needed = list.primaries / 2 + 1;
-    return;
+  if (auto refusal = RefusalForTooFew(ring_, liveness_, batch.partition, batch.order)) {
+    return outcomes_.push_back(*std::move(refusal));
   }
   ++counters_.batches;
   Add(now, std::move(added));
@@ -332,18 +307,10 @@ BatchProposer::Attempt BatchProposer::Mint(Moment now, const Batch& batch,
   attempt.result = decision.result;
   for (const BatchWrite& write : decision.writes) {
     const crdt::RowKey& key = batch.order.keys[write.key];
-    const crdt::Row& held = batch.held[write.key];
-    const topology::Namespace& space = *ring_.topology().FindNamespace(key.space);
-    std::optional<crdt::Change> change = crdt::ChangeOf(
-        crdt::TypeOf(space.policy, key.element), held,
-        {write.value, TokenOfRow(held, ring_.format()), write.expires_ms, {}, {}}, {});
-    MERIDIAN_CHECK(change.has_value());  // it leaves nothing beside itself
-    change->dot = replica_.minter().MintOrdered(batch.partition);
-    change->stamp = write.stamp ? *write.stamp : clock_.Next(now.wall, held.MaxStamp());
-    attempt.dots.push_back(change->dot);
+    MintedRow minted = MintRow(now, replica_, clock_, key, batch.held[write.key], write);
+    attempt.dots.push_back(minted.dot);
     attempt.keys.push_back(write.key);
-    attempt.rows.push_back({key, crdt::Updated(held, *std::move(change)), {}});
-    replica_.minter().ShortenContext(now.wall, batch.partition, attempt.rows.back().row);
+    attempt.rows.push_back({key, std::move(minted.row), {}});
   }
   std::vector<crdt::Dot>& listed = attempt.rows.front().listed;
   for (const Attempt& before : batch.attempts) {
@@ -457,7 +424,7 @@ void BatchProposer::FollowView(Moment now) {
     const bool has_spaces = std::ranges::all_of(batch.order.keys, [&](const crdt::RowKey& key) {
       return ring_.topology().FindNamespace(key.space) != nullptr;
     });
-    if (!has_spaces || !MayPropose(batch.partition)) {
+    if (!has_spaces || !MayPropose(replica_, batch.partition)) {
       Fail(now, batch, BatchStatus::kNotReady);
     } else if (batch.phase == Phase::kWriting) {
       batch.quorum = Majorities::OfWriters(ring_, batch.partition);
@@ -467,6 +434,32 @@ void BatchProposer::FollowView(Moment now) {
       Prepare(now, batch);
     }
   }
+}
+
+bool BatchProposer::HasOpenVotes() const {
+  return voter_.open() != 0 && ring_.format() < kNewestFormat;
+}
+
+std::vector<PendingOrder> BatchProposer::HandOver() {
+  std::vector<PendingOrder> orders;
+  for (auto& [id, batch] : std::exchange(batches_, {})) {
+    if (batch->order.keys.empty()) continue;
+    std::vector<BatchOutcome> proposed;
+    // A proposal that is decided is no attempt any more.
+    if (batch->phase == Phase::kWriting && batch->outcome && !batch->rows.empty()) {
+      proposed.push_back(*std::move(batch->outcome));
+    } else {
+      for (const Attempt& attempt : batch->attempts) {
+        proposed.push_back(Success(OutcomeOf(*batch, BatchStatus::kDone), attempt));
+      }
+    }
+    GiveUpAttempts(*batch);
+    orders.push_back({std::move(batch->order), batch->deadline, std::move(proposed)});
+  }
+  slots_.clear();
+  lanes_.clear();
+  writes_.clear();
+  return orders;
 }
 
 void BatchProposer::Tick(Moment now) {
@@ -484,23 +477,21 @@ void BatchProposer::Tick(Moment now) {
       AskSilent(now, batch);
     }
   }
-  if (voter_.open() != 0 && now.monotonic >= next_look_) EndOrphans(now);
+  if (HasOpenVotes() && now.monotonic >= next_look_) EndOrphans(now);
 }
 
 Instant BatchProposer::NextDeadline() const {
-  return voter_.open() == 0 ? timers_.Next() : std::min(timers_.Next(), next_look_);
+  return !HasOpenVotes() ? timers_.Next() : std::min(timers_.Next(), next_look_);
 }
 
 // One voter after the other, so that they do not outbid each other.
 void BatchProposer::EndOrphans(Moment now) {
   next_look_ = now.monotonic + kLookInterval;
-  const auto nodes = ring_.Nodes();
-  const auto rank = std::ranges::find(nodes, self()) - nodes.begin();
-  const Duration patience = options_.orphaned_after + kOrphansApart * (rank % 5);
+  const Duration patience = OrphanPatience(ring_, options_.orphaned_after);
   std::size_t begun = 0;
   for (const OrderSlot slot : voter_.OpenSince(now.monotonic - patience)) {
     const crdt::PartitionKey partition = voter_.PartitionOf(slot);
-    if (slots_.contains(slot) || !MayPropose(partition)) continue;
+    if (slots_.contains(slot) || !MayPropose(replica_, partition)) continue;
     if (++begun > kOrphansAtOnce) break;
     auto batch = std::make_unique<Batch>();
     batch->slot = slot;
@@ -540,25 +531,6 @@ void BatchProposer::End(Moment now, std::uint64_t id, std::optional<BatchOutcome
   } else if (ran) {
     Prepare(now, *batches_.at(queue->second.front()));
   }
-}
-
-void BatchProposer::Describe(Moment, api::Report& report) const {
-  report.Show({"conditional", "writes"}, counters_.batches);
-  report.Show({"conditional", "not_met"}, counters_.not_met);
-  report.Show({"conditional", "outbid"}, counters_.outbid);
-  report.Counter("conditional_writes_total", "Writes under a condition that were run here.",
-                 counters_.batches);
-  report.Counter("conditions_not_met_total", "Of those, how many wrote nothing.",
-                 counters_.not_met);
-  report.Counter("conditional_outbid_total",
-                 "Rounds that ended because another node proposed for the same keys.",
-                 counters_.outbid);
-  report.Counter("conditional_timeouts_total", "Of those, how many found no quorum in time.",
-                 counters_.timeouts);
-  report.Counter("conditional_finished_total",
-                 "Writes of another proposer that were brought to their end here.",
-                 counters_.finished);
-  report.Gauge("conditional_open", "Votes whose outcome is not known here yet.", voter_.open());
 }
 
 }  // namespace meridian::local

@@ -1,3 +1,5 @@
+// Until the upgrade to format 3 is finalized, this stands in the place of the sequencer.
+//
 // Runs ordered batches that this node proposes: conditional writes, of which of two at most one
 // wins in a region, whatever node they are asked of and whoever dies meanwhile.
 //
@@ -37,20 +39,6 @@
 
 namespace meridian::local {
 
-struct BatchProposerOptions {
-  std::size_t in_flight_max = 1024;
-  Duration orphaned_after = std::chrono::seconds(2);  // a vote whose proposer says nothing
-  Duration clock_drift_max = std::chrono::seconds(5);
-};
-
-struct BatchCounters {
-  std::uint64_t batches = 0;
-  std::uint64_t not_met = 0;
-  std::uint64_t outbid = 0;    // rounds that another proposer ended
-  std::uint64_t finished = 0;  // proposals of others that were written here
-  std::uint64_t timeouts = 0;
-};
-
 class BatchProposer final : public Part {
  public:
   // All of these must outlive this object.
@@ -69,7 +57,8 @@ class BatchProposer final : public Part {
   void FollowView(Moment now) override;
   void Tick(Moment now) override;
   Instant NextDeadline() const override;
-  void Describe(Moment now, api::Report& report) const override;
+  // Ends all batches, for the sequencer to go on with.
+  std::vector<PendingOrder> HandOver();
 
   std::vector<BatchOutcome> TakeOutcomes() { return std::exchange(outcomes_, {}); }
   // Rows minted since the last call that other regions hold, too.
@@ -82,7 +71,7 @@ class BatchProposer final : public Part {
   struct Batch;
 
   NodeId self() const { return {ring_.self().number}; }
-  bool MayPropose(crdt::PartitionKey partition) const;
+  bool HasOpenVotes() const;
   void Add(Moment now, std::unique_ptr<Batch> batch);
   // The batch that runs for the slot; null when none does.
   Batch* Running(OrderSlot slot);

@@ -13,6 +13,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -45,6 +46,20 @@ struct RangeDecision {
   std::vector<OrderRange> more;    // not empty: it is to be asked again, with these as well
   std::vector<crdt::RowKey> keys;  // that the writes name by their place; all in known ranges
   BatchDecision decision;
+  std::vector<crdt::Row> before{};  // The rows of `keys` as they were read.
+  Duration spent{};                 // What its program has spent computing.
+};
+
+// The sequencer's copy of a partition, with what the batch has written so far. A row that cannot be
+// decoded seems absent here, and the sequencer then discards the decision.
+class LocalRows {
+ public:
+  virtual crdt::Row Find(const crdt::RowKey& key) = 0;
+  // Adds the first rows of the range that `rows` lacks. Returns where the rest of the range begins.
+  virtual Bytes Read(const OrderRange& range, std::map<Bytes, crdt::Row>& rows) = 0;
+
+ protected:
+  ~LocalRows() = default;
 };
 
 struct BatchOrder {
@@ -56,6 +71,9 @@ struct BatchOrder {
   // In the place of `decide`. Then `keys` only names the slot.
   std::vector<OrderRange> ranges{};
   std::function<RangeDecision(Moment, const RangeRows&)> decide_ranges{};
+  // What a sequencer calls instead of `decide_ranges`.
+  std::function<RangeDecision(Moment, LocalRows&)> decide_locally{};
+  bool may_write = true;
 };
 
 enum class BatchStatus : std::uint8_t {
@@ -78,6 +96,28 @@ struct BatchOutcome {
   std::size_t needed = 0;
   Bytes result;
   std::vector<crdt::Dot> dots;  // of what was written
+};
+
+struct BatchProposerOptions {
+  std::size_t in_flight_max = 1024;
+  Duration orphaned_after = std::chrono::seconds(2);  // a vote whose proposer says nothing
+  Duration clock_drift_max = std::chrono::seconds(5);
+};
+
+struct BatchCounters {
+  std::uint64_t batches = 0;
+  std::uint64_t not_met = 0;
+  std::uint64_t outbid = 0;    // rounds that another proposer ended
+  std::uint64_t finished = 0;  // proposals of others that were written here
+  std::uint64_t timeouts = 0;
+};
+
+// An order that is under way, with the outcomes of its runs that were put to a vote. If the dots of
+// one of them turn out to be written, that outcome counts.
+struct PendingOrder {
+  BatchOrder order;
+  Instant deadline;
+  std::vector<BatchOutcome> proposed{};
 };
 
 }  // namespace meridian::local

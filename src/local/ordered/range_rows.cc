@@ -19,6 +19,14 @@ void RangeRows::Add(std::vector<OrderRange> told) {
   }
 }
 
+void RangeRows::Cover(Bytes from, Bytes to) {
+  auto at = known_.upper_bound(from);
+  if (at != known_.begin() && std::prev(at)->second >= from) from = (--at)->first;
+  for (; at != known_.end() && at->first <= to; at = known_.erase(at))
+    to = std::max(to, at->second);
+  known_.emplace(std::move(from), std::move(to));
+}
+
 Bytes RangeRows::KnownUntil(const Bytes& from) const {
   const auto after = known_.upper_bound(from);
   return after == known_.begin() ? from : std::max(from, std::prev(after)->second);

@@ -19,6 +19,8 @@ class RangeRows {
 
   // Requires as many as were asked for.
   void Add(std::vector<OrderRange> told);
+  // All rows of this range are known as well, to whoever keeps them.
+  void Cover(Bytes from, Bytes to);
   // The first storage key from this one on of which not all voters have told.
   Bytes KnownUntil(const Bytes& from) const;
   const std::map<Bytes, crdt::Row>& rows() const { return rows_; }

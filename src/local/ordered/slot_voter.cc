@@ -68,7 +68,7 @@ bool SlotVoter::MayVote(crdt::PartitionKey partition) const {
 
 std::optional<OrderCall> SlotVoter::Answer(Moment now, const OrderCall& call) {
   if (call.kind == OrderCallKind::kTellVotes) return PageFrom(call);
-  if (!MayVote(PartitionOf(call.slot))) return std::nullopt;
+  if (ring_.format() >= kNewestFormat || !MayVote(PartitionOf(call.slot))) return std::nullopt;
   if (call.kind == OrderCallKind::kPrepare) return OnPrepare(call);
   if (call.kind == OrderCallKind::kAccept) return OnAccept(now, call);
   if (call.kind == OrderCallKind::kDone) MarkWritten(call.slot, call.ballot);
@@ -174,6 +174,29 @@ OrderCall SlotVoter::PageFrom(const OrderCall& call) const {
     page.votes.push_back(at->second);
   }
   return page;
+}
+
+OrderSlot SlotVoter::FirstSlotOf(crdt::PartitionKey partition) const {
+  return {partition.placement,
+          static_cast<std::uint16_t>(std::uint64_t{partition.partition.value} * OrderSlot::kCount /
+                                     ring_.topology().partitions())};
+}
+
+std::vector<SlotVote> SlotVoter::VotesOf(crdt::PartitionKey partition) const {
+  std::vector<SlotVote> votes;
+  for (auto at = votes_.lower_bound(FirstSlotOf(partition));
+       at != votes_.end() && PartitionOf(at->first) == partition; ++at) {
+    votes.push_back(at->second);
+  }
+  return votes;
+}
+
+void SlotVoter::EraseVotes(crdt::PartitionKey partition) {
+  for (auto at = votes_.lower_bound(FirstSlotOf(partition));
+       at != votes_.end() && PartitionOf(at->first) == partition; at = votes_.erase(at)) {
+    turn_.Erase(Column::kMeta, SlotKey(at->first));
+    open_since_.erase(at->first);
+  }
 }
 
 void SlotVoter::EraseReleased() {

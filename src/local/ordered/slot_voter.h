@@ -45,6 +45,11 @@ class SlotVoter {
     return ring_.PartitionOfToken(slot.placement, slot.token());
   }
 
+  // For the vote that replaces those of a partition's slots (partition_voter.h).
+  std::vector<SlotVote> VotesOf(crdt::PartitionKey partition) const;
+  void EraseVotes(crdt::PartitionKey partition);
+  OrderSlot FirstSlotOf(crdt::PartitionKey partition) const;
+
   // Erases the votes of placements that this region has given up: open ones hold rows.
   void EraseReleased();
 

@@ -8,11 +8,6 @@ namespace {
 constexpr Duration kAskAgain = std::chrono::milliseconds(250);
 constexpr std::size_t kLearnedAtOnce = 32;  // partitions
 
-std::uint16_t FirstSlotOf(const topology::Ring& ring, crdt::PartitionKey partition) {
-  return static_cast<std::uint16_t>(std::uint64_t{partition.partition.value} * OrderSlot::kCount /
-                                    ring.topology().partitions());
-}
-
 }  // namespace
 
 void VoteLearner::Follow(Moment now) {
@@ -26,7 +21,7 @@ void VoteLearner::Follow(Moment now) {
     if (!is_lost && !has_moved) continue;
     Target target{is_lost, Majorities::OfVoters(ring_, partition), {}, {}};
     for (const NodeId node : target.voters.waiting()) {
-      if (node != self) target.next[node] = FirstSlotOf(ring_, partition);
+      if (node != self) target.next[node] = voter_.FirstSlotOf(partition).slot;
     }
     targets_.emplace(partition, std::move(target));
   }
@@ -37,6 +32,10 @@ void VoteLearner::Follow(Moment now) {
 }
 
 void VoteLearner::Ask(crdt::PartitionKey partition, const Target& target, NodeId node) {
+  if (target.next.at(node) == OrderSlot::kCount) {
+    const VoteCall call{VoteCall::Kind::kTell, partition, {questions_, replica_.actor()}};
+    return turn_.Send(ring_.Process(node), Pack(call));
+  }
   const OrderSlot from{partition.placement, target.next.at(node)};
   const OrderCall call{OrderCallKind::kTellVotes, from, {questions_, replica_.actor()}, {}, {}, {}};
   turn_.Send(ring_.Process(node), Pack(call));
@@ -61,16 +60,30 @@ void VoteLearner::OnVotes(Moment now, NodeId from, const OrderCall& call) {
   Target& target = at->second;
   const auto next = target.next.find(from);
   if (next == target.next.end() || next->second != call.slot.slot) return;  // it came twice
-  for (const SlotVote& vote : call.votes) voter_.Learn(partition.placement, vote);
+  if (!partition_voter_.HasVoted(partition)) {
+    for (const SlotVote& vote : call.votes) voter_.Learn(partition.placement, vote);
+  }
   const int after = call.votes.empty() ? OrderSlot::kCount : call.votes.back().slot + 1;
   const bool is_last =
       after >= OrderSlot::kCount ||
       voter_.PartitionOf({partition.placement, static_cast<std::uint16_t>(after)}) != partition;
-  if (!is_last) {
-    next->second = static_cast<std::uint16_t>(after);
-    return Ask(partition, target, from);
-  }
-  target.next.erase(next);
+  if (is_last && ring_.format() < kNewestFormat) return OnAllTold(now, partition, from);
+  next->second = is_last ? OrderSlot::kCount : static_cast<std::uint16_t>(after);
+  Ask(partition, target, from);
+}
+
+void VoteLearner::OnTold(Moment now, NodeId from, VoteCall call) {
+  const auto at = targets_.find(call.partition);
+  if (call.ballot != OrderBallot{questions_, replica_.actor()} || at == targets_.end()) return;
+  const auto next = at->second.next.find(from);
+  if (next == at->second.next.end() || next->second != OrderSlot::kCount) return;
+  partition_voter_.Learn(now, call.partition, std::move(call.vote));
+  OnAllTold(now, call.partition, from);
+}
+
+void VoteLearner::OnAllTold(Moment now, crdt::PartitionKey partition, NodeId from) {
+  Target& target = targets_.at(partition);
+  target.next.erase(from);
   target.told.insert(from);
   EndIfEnough(partition);
   if (!targets_.empty()) next_ = std::min(next_, now.monotonic + std::chrono::milliseconds(5));
@@ -85,8 +98,7 @@ bool VoteLearner::IsEnough(const Target& target) const {
     }));
     const bool has_self = std::ranges::find(group, self) != group.end();
     const std::size_t others = group.size() - (has_self ? 1 : 0);
-    const std::size_t enough = group.size() - group.size() / 2;
-    return told >= (target.is_lost ? std::min(enough, others) : enough);
+    return told >= (target.is_lost ? others : group.size() - group.size() / 2);
   });
 }
 

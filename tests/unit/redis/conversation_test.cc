@@ -50,7 +50,7 @@ TEST_F(ConversationTest, RepliesWaitForThoseBeforeThem) {
   const auto requests = conversation->TakeRequests();
   ASSERT_EQ(requests.size(), 2U);
   api::ClientAnswer answer;
-  answer.values = {"x"};
+  answer.values = {Encode(ProgramResult{{}, {Text("x")}})};
   conversation->OnAnswer(node.now(), requests[1].call, 0, api::EncodeAnswer(answer));
   EXPECT_EQ(conversation->TakeReplies(), "");
   conversation->OnAnswer(node.now(), requests[0].call, 0, api::EncodeAnswer(answer));
@@ -76,11 +76,11 @@ TEST_F(ConversationTest, NoMoreIsReadThanIsUnderWay) {
 TEST_F(ConversationTest, WhatTheNodeRefusesIsAnErrorThatSaysWhetherToRepeatIt) {
   const auto reply_to = [&](const Bytes& line, api::Status status) {
     conversation->Receive(node.now(), line + "\r\n");
-    for (const auto& request : conversation->TakeRequests()) {
-      api::ClientAnswer answer;
-      answer.status = status;
-      answer.message = "why";
-      conversation->OnAnswer(node.now(), request.call, request.place, api::EncodeAnswer(answer));
+    for (auto requests = conversation->TakeRequests(); !requests.empty();
+         requests = conversation->TakeRequests()) {
+      const Bytes answer = api::EncodeAnswer({.status = status, .message = "why"});
+      for (const auto& one : requests)
+        conversation->OnAnswer(node.now(), one.call, one.place, answer);
     }
     return conversation->TakeReplies();
   };

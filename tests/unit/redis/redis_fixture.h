@@ -8,6 +8,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <ctime>
 #include <memory>
 
 #include "redis/conversation.h"
@@ -36,7 +37,10 @@ struct Listener final : Subscriber {
 class RedisFixture : public testing::Test {
  protected:
   RedisFixture() {
-    around.databases = [] { return std::vector<Database>{{"first", 1}, {"last", 1}}; };
+    around.databases = [this] {
+      return std::vector<Database>{{"first", 1, is_sequenced, is_linearizable},
+                                   {"last", 1, is_sequenced, is_linearizable}};
+    };
     around.clients = [this] { return std::vector<Client>{conversation->client()}; };
     around.scripts = &scripts;
     around.places = &places;
@@ -81,7 +85,9 @@ class RedisFixture : public testing::Test {
     }
   }
 
-  test::LoneMachine node{ProgramInterpreter(StoppedClock)};
+  test::LoneMachine node{ProgramInterpreter([] { return Duration(std::clock()); })};
+  bool is_sequenced = true;
+  bool is_linearizable = false;
   ScriptCache scripts;
   ScanPlaces places{node.now().wall};
   Subscriptions subscriptions;

@@ -170,12 +170,22 @@ std::map<std::string, RingMessage> OtherExamples() {
 
 std::map<std::string, RingMessage> OrderExamples() {
   const OrderBallot ballot{300, kA};
-  return {{"order_call", OrderCall{OrderCallKind::kPromise,
-                                   {{1}, 12182},
-                                   ballot,
-                                   {KeyOf("milk")},
-                                   {kUpdate.row},
-                                   {{12182, ballot, {299, kB}, true, {kUpdate}}}}}};
+  return {
+      {"order_call", OrderCall{OrderCallKind::kPromise,
+                               {{1}, 12182},
+                               ballot,
+                               {KeyOf("milk")},
+                               {kUpdate.row},
+                               {{12182, ballot, {299, kB}, true, {kUpdate}}}}},
+      {"vote_call", VoteCall{VoteCall::Kind::kPromise,
+                             {{1}, {5}},
+                             ballot,
+                             7,
+                             {ballot, {299, kB}, 3, {kUpdate}},
+                             {{12182, ballot, {299, kB}, false, {}}}}},
+      {"barrier_call",
+       BarrierCall{
+           BarrierCall::Kind::kRows, {{1}, {5}}, ballot, 7, {9}, {299, kB}, {}, {kUpdate}, true}}};
 }
 
 // One of each, by name, with every field set.

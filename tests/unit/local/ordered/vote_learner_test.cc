@@ -34,7 +34,8 @@ class VoteLearnerTest : public ::testing::Test {
   LocalNode node_{1};
   SlotVoter voter_{node_.ring, node_.turn, node_.replica};
   const crdt::PartitionKey partition_ = voter_.PartitionOf(kLearnedSlot);
-  VoteLearner learner_{node_.ring, node_.turn, node_.replica, voter_};
+  PartitionVoter partition_voter_{node_.ring, node_.turn, node_.replica, voter_};
+  VoteLearner learner_{node_.ring, node_.turn, node_.replica, voter_, partition_voter_};
 };
 
 TEST_F(VoteLearnerTest, WhoLostItsVotesHearsBothOthers) {
@@ -48,6 +49,27 @@ TEST_F(VoteLearnerTest, WhoLostItsVotesHearsBothOthers) {
   EXPECT_TRUE(voter_.MayVote(partition_));
   EXPECT_EQ(voter_.PromisedRound(kLearnedSlot), 3U);
   EXPECT_TRUE(Ask(10'000).empty());
+}
+
+// The fourth may be a candidate that still counts the lost promise.
+TEST(VoteLearnerOfFiveTest, WhoLostItsVotesHearsAllFourOthers) {
+  topology::Topology five = SmallTopology(5);
+  five.placements.front().replicas[{1}] = 5;
+  LocalNode node(1, {}, five);
+  SlotVoter voter(node.ring, node.turn, node.replica);
+  PartitionVoter partition_voter(node.ring, node.turn, node.replica, voter);
+  VoteLearner learner(node.ring, node.turn, node.replica, voter, partition_voter);
+  const crdt::PartitionKey partition = voter.PartitionOf(kLearnedSlot);
+  voter.LoseVotes(partition);
+  learner.Follow(At(0));
+  learner.Tick(At(0));
+  const auto asked = SentOf<OrderCall>(node.Sync());
+  ASSERT_EQ(asked.size(), 4U);
+  for (const auto& [to, question, after] : asked) {
+    EXPECT_FALSE(voter.MayVote(partition));
+    learner.OnVotes(At(0), {to.number}, {OrderCallKind::kVotes, question.slot, question.ballot});
+  }
+  EXPECT_TRUE(voter.MayVote(partition));
 }
 
 TEST_F(VoteLearnerTest, AsksAgainWhoIsSilent) {

@@ -1,0 +1,10 @@
+#include "local/messages/sequencer_messages.h"
+
+#include "base/tagged_codec.h"
+
+namespace meridian {
+
+template struct TaggedCodec<local::VoteCall>;
+template struct TaggedCodec<local::BarrierCall>;
+
+}  // namespace meridian

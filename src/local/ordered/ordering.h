@@ -1,0 +1,78 @@
+// A node's part in putting writes in order: its votes, and a sequencer for each partition in which
+// it is asked to run something.
+//
+//     ordering.Run(now, order);
+//     ordering.Advance(now);       at the end of the turn, so that its orders share batches
+//     ordering.TakeOutcomes()
+//
+// Until the upgrade to format 3 is finalized, orders go to the BatchProposer instead.
+
+#pragma once
+
+#include <map>
+#include <vector>
+
+#include "base/timer_queue.h"
+#include "local/ordered/batch_proposer.h"
+#include "local/ordered/sequencer.h"
+#include "local/ordered/vote_learner.h"
+#include "local/part.h"
+
+namespace meridian::local {
+
+class Ordering final : public Part {
+ public:
+  // All of these must outlive this object.
+  Ordering(const topology::Ring& ring, Turn& turn, Replica& replica, const Liveness& liveness,
+           BatchProposerOptions options);
+
+  // Reads the stored votes. Call this once, before anything else.
+  void Load(Moment now);
+  // This disk has forgotten the partition's votes. The learner brings them back.
+  void LoseVotes(crdt::PartitionKey partition) { slot_voter_.LoseVotes(partition); }
+  VoteLearner& learner() { return learner_; }
+  const PartitionVoter& voter() const { return voter_; }
+
+  // Requires keys of one slot, which this region holds.
+  void Run(Moment now, BatchOrder order);
+  void Advance(Moment now);
+  std::vector<BatchOutcome> TakeOutcomes();
+  // The rows minted since the last call that other regions hold, too.
+  std::vector<PutCoordinator::Minted> TakeMinted();
+
+  void OnCall(Moment now, ProcessId from, OrderCall call);
+  void OnCall(Moment now, ProcessId from, VoteCall call);
+  void OnCall(Moment now, ProcessId from, BarrierCall call);
+  // False if the rows were not sent from here.
+  bool OnReplicateAck(Moment now, NodeId from, std::uint64_t id);
+  void OnDurable(Moment now, BatchId up_to) override;
+  void FollowView(Moment now) override;
+  void Tick(Moment now) override;
+  Instant NextDeadline() const override;
+  void Describe(Moment now, api::Report& report) const override;
+
+ private:
+  bool IsSequenced() const { return ring_.format() >= kNewestFormat; }
+  crdt::PartitionKey PartitionOf(const BatchOrder& order) const;
+  void Add(PendingOrder pending);
+  Sequencer& Activate(crdt::PartitionKey partition);
+  void LookAtVotes(Moment now);
+
+  const topology::Ring& ring_;
+  Turn& turn_;
+  Replica& replica_;
+  const Liveness& liveness_;
+  const BatchProposerOptions options_;
+  SlotVoter slot_voter_{ring_, turn_, replica_};
+  PartitionVoter voter_{ring_, turn_, replica_, slot_voter_};
+  VoteLearner learner_{ring_, turn_, replica_, slot_voter_, voter_};
+  BatchProposer proposer_{ring_, turn_, replica_, slot_voter_, liveness_, options_};
+  SequencerContext context_;
+  std::map<crdt::PartitionKey, Sequencer> sequencers_;
+  std::map<crdt::PartitionKey, Sequencer*> active_;  // those that are not idle
+  std::uint64_t last_id_ = 0;
+  TimerQueue deadlines_;  // of orders
+  Instant next_look_{};
+};
+
+}  // namespace meridian::local

@@ -1,0 +1,173 @@
+#include "local/ordered/partition_voter.h"
+
+#include <algorithm>
+
+#include "base/big_endian.h"
+#include "base/fail_stop.h"
+
+namespace meridian::local {
+namespace {
+
+constexpr ByteView kPartitionVotePrefix = "ballot";
+constexpr ByteView kAfterPartitionVotes = "ballou";
+constexpr std::uint8_t kPartitionVoteVersion = 1;
+constexpr std::size_t kPulledBytesMax = std::size_t{256} << 10;
+
+Bytes PartitionVoteKey(crdt::PartitionKey partition) {
+  Bytes key(kPartitionVotePrefix);
+  AppendBigEndian(key, partition.placement.value);
+  AppendBigEndian(key, partition.partition.value);
+  return key;
+}
+
+crdt::SeenVector DotsOfVote(const PartitionVote& vote) {
+  crdt::SeenVector dots;
+  for (const crdt::RowUpdate& update : vote.rows) {
+    for (const crdt::Version& version : update.row.versions) dots.Add(version.dot);
+    for (const crdt::Dot& dot : update.listed) dots.Add(dot);
+  }
+  return dots;
+}
+
+}  // namespace
+
+void PartitionVoter::Load(Moment now) {
+  const auto load = [&](const Entry& entry) {
+    const ByteView place = entry.key.substr(kPartitionVotePrefix.size());
+    Record& record = records_[{{ReadBigEndian<std::uint16_t>(place)},
+                               {ReadBigEndian<std::uint16_t>(place.substr(2))}}];
+    record.vote = OrStop(DecodeVersioned<PartitionVote>(kPartitionVoteVersion, entry.value));
+    record.dots = DotsOfVote(record.vote);
+    record.cast_at = now.monotonic;
+    return true;
+  };
+  OrStop(turn_.Scan(Column::kMeta, kPartitionVotePrefix, kAfterPartitionVotes, load));
+}
+
+void PartitionVoter::Store(crdt::PartitionKey partition, const Record& record) {
+  turn_.Put(Column::kMeta, PartitionVoteKey(partition),
+            EncodeVersioned(kPartitionVoteVersion, record.vote));
+}
+
+bool PartitionVoter::HasVoted(crdt::PartitionKey partition) const {
+  const auto record = records_.find(partition);
+  return record != records_.end() && record->second.vote.IsCast();
+}
+
+OrderBallot PartitionVoter::Promised(crdt::PartitionKey partition) const {
+  const auto record = records_.find(partition);
+  return record == records_.end() ? OrderBallot{} : record->second.vote.promised;
+}
+
+void PartitionVoter::Cast(Moment now, crdt::PartitionKey partition, Record& record,
+                          PartitionVote vote) {
+  if (!record.vote.IsCast()) slots_.EraseVotes(partition);
+  vote.promised = std::max(vote.promised, record.vote.promised);
+  record.dots = DotsOfVote(vote);
+  record.vote = std::move(vote);
+  record.cast_at = now.monotonic;
+}
+
+std::optional<VoteCall> PartitionVoter::Answer(Moment now, VoteCall call) {
+  using Kind = VoteCall::Kind;
+  VoteCall answer{Kind::kTold, call.partition, call.ballot, call.round};
+  if (call.kind == Kind::kTell) {
+    const auto record = records_.find(call.partition);
+    if (record != records_.end()) answer.vote = record->second.vote;
+    return answer;
+  }
+  if (!MayVote(call.partition)) return std::nullopt;
+  Record& record = records_[call.partition];
+  if (call.ballot < record.vote.promised) {
+    answer.kind = Kind::kRefuse;
+    answer.vote.promised = record.vote.promised;
+    return answer;
+  }
+  bool has_changed = std::exchange(record.vote.promised, call.ballot) != call.ballot;
+  if (call.kind == Kind::kPrepare) {
+    answer.kind = Kind::kPromise;
+    answer.vote = record.vote;
+    if (!record.vote.IsCast()) answer.slot_votes = slots_.VotesOf(call.partition);
+  } else {
+    answer.kind = Kind::kAccepted;
+    // Otherwise it is a repeat, or its sequencer has written it and gone on.
+    if (call.vote.IsAfter(record.vote)) {
+      Cast(now, call.partition, record, std::move(call.vote));
+      has_changed = true;
+    }
+  }
+  if (has_changed) Store(call.partition, record);
+  return answer;
+}
+
+bool PartitionVoter::NeedsSync(const VoteCall& call) const {
+  const bool is_batch = call.kind == VoteCall::Kind::kAccept && call.vote.number != 0;
+  return !is_batch || std::ranges::any_of(call.vote.rows, [&](const crdt::RowUpdate& update) {
+    return ring_.topology().Syncs(update.key.space);
+  });
+}
+
+std::optional<BarrierCall> PartitionVoter::Answer(const BarrierCall& call) const {
+  if (!MayVote(call.partition)) return std::nullopt;
+  const PartitionLog& log = replica_.log();
+  BarrierCall answer{BarrierCall::Kind::kConfirmed, call.partition, call.ballot, call.round};
+  if (call.kind == BarrierCall::Kind::kConfirm) {
+    answer.promised = Promised(call.partition);
+    if (call.digest.value != log.Digest(call.partition)) answer.dots = log.Seen(call.partition);
+    return answer;
+  }
+  PartitionLog::Slice slice;
+  log.Read(call.partition, call.dots, kPulledBytesMax, slice);
+  answer.kind = BarrierCall::Kind::kRows;
+  answer.rows = std::move(slice.rows);
+  answer.more = slice.more;
+  return answer;
+}
+
+void PartitionVoter::Learn(Moment now, crdt::PartitionKey partition, PartitionVote told) {
+  const bool promises_more = told.promised > Promised(partition);
+  if (!promises_more && !told.IsCast()) return;
+  Record& record = records_[partition];
+  if (promises_more) record.vote.promised = told.promised;
+  if (told.IsAfter(record.vote)) {
+    Cast(now, partition, record, std::move(told));
+  } else if (!promises_more) {
+    return;
+  }
+  Store(partition, record);
+}
+
+std::vector<crdt::PartitionKey> PartitionVoter::UnappliedSince(Instant before) const {
+  std::vector<crdt::PartitionKey> partitions;
+  for (const OrderSlot slot : slots_.OpenSince(before)) {
+    partitions.push_back(slots_.PartitionOf(slot));
+  }
+  for (const auto& [partition, record] : records_) {
+    if (record.dots.empty() || record.cast_at > before) continue;
+    if (ring_.ListOf(partition) == nullptr || !MayVote(partition)) continue;
+    if (!replica_.log().Seen(partition).Covers(record.dots)) partitions.push_back(partition);
+  }
+  return partitions;
+}
+
+void PartitionVoter::Collect() {
+  const PartitionLog& log = replica_.log();
+  const NodeId self{ring_.self().number};
+  const bool is_stable = ring_.IsKnown() && ring_.stage() == topology::Stage::kStable;
+  std::erase_if(records_, [&](const auto& record) {
+    const crdt::PartitionKey partition = record.first;
+    const bool has_moved = is_stable && !log.Holds(partition) && !ring_.IsWritten(partition, self);
+    if (!has_moved && !ring_.WasReleased(partition.placement)) return false;
+    turn_.Erase(Column::kMeta, PartitionVoteKey(partition));
+    return true;
+  });
+  for (auto& [partition, record] : records_) {
+    if (record.dots.empty() || !log.Holds(partition)) continue;
+    if (!log.Cut(partition).Covers(record.dots)) continue;
+    record.vote.rows = {};
+    record.dots = {};
+    Store(partition, record);
+  }
+}
+
+}  // namespace meridian::local

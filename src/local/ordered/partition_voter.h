@@ -1,0 +1,69 @@
+// This node's promises and votes for the sequencers of its partitions, and its answers to them.
+//
+//     prepare 7      ->  promised 7, and the last vote
+//     accept 7.3     ->  voted for batch 3 of ballot 7, with its rows
+//     accept 6.9     ->  refused
+//
+// Each partition has one row in the column `meta`. A vote keeps its rows until another replaces it
+// or the stable cut covers them, because a later sequencer may have to write them again.
+//
+// The first vote for a partition outranks the votes by slot of format 2, and erases them.
+
+#pragma once
+
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "local/messages/sequencer_messages.h"
+#include "local/ordered/slot_voter.h"
+
+namespace meridian::local {
+
+class PartitionVoter {
+ public:
+  // All of these must outlive this object.
+  PartitionVoter(const topology::Ring& ring, Turn& turn, Replica& replica, SlotVoter& slots)
+      : ring_(ring), turn_(turn), replica_(replica), slots_(slots) {}
+
+  // Reads the stored votes. Call this once, before anything else.
+  void Load(Moment now);
+
+  bool MayVote(crdt::PartitionKey partition) const { return slots_.MayVote(partition); }
+  bool HasVoted(crdt::PartitionKey partition) const;
+  OrderBallot Promised(crdt::PartitionKey partition) const;
+
+  // Both return nothing if this node has no vote.
+  std::optional<VoteCall> Answer(Moment now, VoteCall call);
+  std::optional<BarrierCall> Answer(const BarrierCall& call) const;
+  // Whether the answer to `call` waits for a sync. A vote on rows that their namespaces do not
+  // sync is not synced either.
+  bool NeedsSync(const VoteCall& call) const;
+
+  // What another voter has promised and voted for binds this one, too.
+  void Learn(Moment now, crdt::PartitionKey partition, PartitionVote told);
+
+  // The partitions with a vote from before that instant whose rows have not arrived here.
+  std::vector<crdt::PartitionKey> UnappliedSince(Instant before) const;
+  // Drops the rows that every replica holds, and the votes of partitions that have left.
+  void Collect();
+  bool empty() const { return records_.empty() && slots_.open() == 0; }
+
+ private:
+  struct Record {
+    PartitionVote vote;
+    crdt::SeenVector dots;  // of its rows
+    Instant cast_at;
+  };
+
+  void Cast(Moment now, crdt::PartitionKey partition, Record& record, PartitionVote vote);
+  void Store(crdt::PartitionKey partition, const Record& record);
+
+  const topology::Ring& ring_;
+  Turn& turn_;
+  Replica& replica_;
+  SlotVoter& slots_;
+  std::map<crdt::PartitionKey, Record> records_;
+};
+
+}  // namespace meridian::local

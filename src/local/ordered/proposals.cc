@@ -1,0 +1,78 @@
+#include "local/ordered/proposals.h"
+
+#include <algorithm>
+
+#include "base/check.h"
+#include "crdt/sole_value.h"
+#include "crdt/types/types.h"
+#include "local/hints/stand_ins.h"
+#include "local/ordered/majorities.h"
+
+namespace meridian::local {
+namespace {
+
+constexpr Duration kPauseLeast = std::chrono::milliseconds(5);
+// It doubles with each round, up to four times.
+constexpr Duration kPauseSpread = std::chrono::milliseconds(20);
+constexpr Duration kOrphansApart = std::chrono::milliseconds(400);
+
+}  // namespace
+
+bool MayPropose(const Replica& replica, crdt::PartitionKey partition) {
+  const topology::Ring& ring = replica.ring();
+  return replica.HasStarted() && ring.Serves(partition.placement) && ring.IsMine(partition) &&
+         !replica.Lacks(partition);
+}
+
+BatchOutcome BareOutcome(const BatchOrder& order, BatchStatus status) {
+  BatchOutcome outcome;
+  outcome.ticket = order.ticket;
+  outcome.status = status;
+  return outcome;
+}
+
+std::optional<BatchOutcome> RefusalForTooFew(const topology::Ring& ring, const Liveness& liveness,
+                                             crdt::PartitionKey partition,
+                                             const BatchOrder& order) {
+  const NodeId self{ring.self().number};
+  const auto is_up = [&](NodeId node) { return node == self || liveness.IsUp(node); };
+  if (Majorities::OfWriters(ring, partition).CanBeMet(is_up)) return std::nullopt;
+  const topology::PreferenceList& list = *ring.ListOf(partition);
+  BatchOutcome outcome = BareOutcome(order, BatchStatus::kTooFewUp);
+  outcome.reached = CountHealthy(list, liveness, self, false);
+  outcome.needed = list.primaries / 2 + 1;
+  return outcome;
+}
+
+MintedRow MintRow(Moment now, Replica& replica, crdt::HybridClock& clock, const crdt::RowKey& key,
+                  const crdt::Row& held, BatchWrite write) {
+  const topology::Ring& ring = replica.ring();
+  const crdt::PartitionKey partition = ring.PartitionOfToken(key.placement, key.token());
+  const topology::Namespace& space = *ring.topology().FindNamespace(key.space);
+  std::optional<crdt::Change> change = crdt::ChangeOf(
+      crdt::TypeOf(space.policy, key.element), held,
+      {std::move(write.value), TokenOfRow(held, ring.format()), write.expires_ms, {}, {}}, {});
+  MERIDIAN_CHECK(change.has_value());  // It leaves nothing beside itself.
+  change->dot = replica.minter().MintOrdered(partition);
+  change->stamp = write.stamp ? *write.stamp : clock.Next(now.wall, held.MaxStamp());
+  MintedRow minted{change->dot, {}};
+  minted.row = crdt::Updated(held, *std::move(change));
+  replica.minter().ShortenContext(now.wall, partition, minted.row);
+  return minted;
+}
+
+Duration PauseOf(const OrderBallot& ballot, unsigned rounds) {
+  const Duration spread = kPauseSpread * (1U << std::min(rounds, 4U));
+  const std::uint64_t mixed =
+      (ballot.round * 2654435761U + std::uint32_t{ballot.proposer.node().value * 40503U}) >> 4;
+  return kPauseLeast +
+         Duration(static_cast<Duration::rep>(mixed % static_cast<std::uint64_t>(spread.count())));
+}
+
+Duration OrphanPatience(const topology::Ring& ring, Duration least) {
+  const auto nodes = ring.Nodes();
+  const auto rank = std::ranges::find(nodes, NodeId{ring.self().number}) - nodes.begin();
+  return least + kOrphansApart * (rank % 5);
+}
+
+}  // namespace meridian::local

@@ -1,0 +1,36 @@
+// What the sequencer and the proposer of format 2 do alike.
+
+#pragma once
+
+#include <optional>
+
+#include "crdt/hybrid_clock.h"
+#include "local/membership/liveness.h"
+#include "local/ordered/ordered_batch.h"
+#include "local/replica/replica.h"
+
+namespace meridian::local {
+
+// Whether this node may run orders for the partition.
+bool MayPropose(const Replica& replica, crdt::PartitionKey partition);
+
+// The outcome of an order that has read nothing.
+BatchOutcome BareOutcome(const BatchOrder& order, BatchStatus status);
+// The refusal, if so many of the partition's primaries are down that nothing could be written.
+std::optional<BatchOutcome> RefusalForTooFew(const topology::Ring& ring, const Liveness& liveness,
+                                             crdt::PartitionKey partition, const BatchOrder& order);
+
+// The row after `write` has replaced all of `held`, under the partition's next ordered dot.
+struct MintedRow {
+  crdt::Dot dot;
+  crdt::Row row;
+};
+MintedRow MintRow(Moment now, Replica& replica, crdt::HybridClock& clock, const crdt::RowKey& key,
+                  const crdt::Row& held, BatchWrite write);
+
+// How long a node waits after it was outbid so many times. It differs from the other node's pause.
+Duration PauseOf(const OrderBallot& ballot, unsigned rounds);
+// How long this node leaves an open vote to its proposer. Voters differ, so that one acts first.
+Duration OrphanPatience(const topology::Ring& ring, Duration least);
+
+}  // namespace meridian::local

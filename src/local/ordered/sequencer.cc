@@ -1,0 +1,349 @@
+#include "local/ordered/sequencer.h"
+
+#include <algorithm>
+#include <iterator>
+#include <ranges>
+
+#include "local/ordered/batch_run.h"
+
+namespace meridian::local {
+namespace {
+
+// A node that lacks more dots than this leaves the partition to a peer until it has caught up.
+constexpr std::uint64_t kFarBehind = 2000;
+constexpr Duration kMintAgain = std::chrono::milliseconds(20);
+
+}  // namespace
+
+void SequencerContext::End(std::uint64_t id, BatchOutcome outcome) {
+  if (orders.erase(id) == 0) return;
+  if (outcome.status == BatchStatus::kNotMet) ++counters.not_met;
+  if (outcome.status == BatchStatus::kTimedOut) ++counters.timeouts;
+  outcomes.push_back(std::move(outcome));
+}
+
+void SequencerContext::Fail(std::uint64_t id, BatchStatus status) {
+  const auto pending = orders.find(id);
+  if (pending == orders.end()) return;
+  BatchOutcome outcome = BareOutcome(pending->second.order, status);
+  outcome.maybe = !pending->second.proposed.empty();
+  End(id, std::move(outcome));
+}
+
+// A voter that is no primary any more still finds out what became of its last batch.
+bool Sequencer::MayLead() const {
+  return context_.replica.HasStarted() && !context_.replica.IsReadOnly() &&
+         context_.ring.ListOf(partition_) != nullptr && context_.voter.MayVote(partition_);
+}
+
+void Sequencer::Add(std::uint64_t id) {
+  waiting_.push_back(id);
+  patient_until_ = std::max(patient_until_, context_.orders.at(id).deadline);
+}
+
+void Sequencer::Recover(Instant until) {
+  leads_ = false;
+  recovers_ = true;
+  patient_until_ = std::max(patient_until_, until);
+}
+
+void Sequencer::Advance(Moment now) {
+  if (phase_ != Phase::kIdle) return;
+  std::erase_if(waiting_, [&](std::uint64_t id) { return !context_.orders.contains(id); });
+  if (IsIdle()) return;
+  if (!MayLead()) return FailAll(BatchStatus::kNotReady);
+  leads_ = leads_ && context_.voter.Promised(partition_) == ballot_;
+  closed_ = waiting_.size();
+  changed_at_ = log().ChangedAt(partition_);
+  Confirm(now, leads_ ? Phase::kConfirming : Phase::kComparing);
+}
+
+void Sequencer::Confirm(Moment now, Phase phase) {
+  phase_ = phase;
+  wanted_.clear();
+  own_answer_in_.reset();
+  const bool compares = phase == Phase::kComparing;
+  if (compares) ballot_ = {0, context_.replica.actor()};
+  const BarrierCall call{
+      BarrierCall::Kind::kConfirm, partition_, ballot_, ++round_id_, {log().Digest(partition_)}};
+  round_.Begin(now.monotonic, Majorities::OfVoters(context_.ring, partition_), Pack(call),
+               compares ? VoterRound::Audience::kAll : VoterRound::Audience::kFew);
+  OnConfirmed(now, self(), {.promised = context_.voter.Promised(partition_)});
+}
+
+void Sequencer::OnBarrierAnswer(Moment now, NodeId from, BarrierCall call) {
+  if (call.ballot != ballot_ || call.round != round_id_) return;
+  const bool is_awaited =
+      phase_ == Phase::kComparing || phase_ == Phase::kConfirming || phase_ == Phase::kReconfirming;
+  if (!is_awaited) return;
+  if (!MayLead()) return FailAll(BatchStatus::kNotReady);
+  if (call.kind == BarrierCall::Kind::kConfirmed) return OnConfirmed(now, from, call);
+  if (wanted_.contains(from)) OnPulled(now, from, std::move(call));
+}
+
+void Sequencer::OnConfirmed(Moment now, NodeId from, const BarrierCall& call) {
+  const crdt::SeenVector& seen = log().Seen(partition_);
+  if (phase_ == Phase::kComparing) {
+    highest_round_ = std::max(highest_round_, call.promised.round);
+    const std::uint64_t lacking = call.dots.Without(seen).Count();
+    if (lacking > kFarBehind && lacking > seen.Without(call.dots).Count()) {
+      return FailAll(BatchStatus::kNotReady);
+    }
+  } else if (call.promised > ballot_) {
+    return OnOutbid(now, call.promised);
+  } else if (phase_ == Phase::kConfirming && !seen.Covers(call.dots)) {
+    // Only the difference that was reported first is pulled, so the barrier ends under any load.
+    crdt::SeenVector& wanted = wanted_.try_emplace(from, call.dots).first->second;
+    wanted = wanted.Without(seen);
+    if (!wanted.empty()) return Pull(from);
+  }
+  CountConfirmation(now, from);
+}
+
+void Sequencer::Pull(NodeId from) {
+  ++context_.pulls;
+  BarrierCall call{BarrierCall::Kind::kPull, partition_, ballot_, round_id_};
+  call.dots = wanted_.at(from);
+  context_.turn.Send(context_.ring.Process(from), Pack(call));
+}
+
+void Sequencer::OnPulled(Moment now, NodeId from, BarrierCall call) {
+  for (crdt::RowUpdate& update : call.rows) {
+    if (!context_.replica.Apply(std::move(update))) return FailAll(BatchStatus::kNotReady);
+  }
+  crdt::SeenVector& wanted = wanted_.at(from);
+  const std::uint64_t before = wanted.Count();
+  wanted = wanted.Without(log().Seen(partition_));
+  if (!call.more || wanted.empty()) return CountConfirmation(now, from);
+  if (wanted.Count() == before) return;  // The round's repeat asks again.
+  round_.Postpone(now.monotonic);
+  Pull(from);
+}
+
+void Sequencer::CountConfirmation(Moment now, NodeId from) {
+  if (!round_.Record(from)) return;
+  if (phase_ == Phase::kConfirming) return Run(now);
+  if (phase_ == Phase::kReconfirming) return Answer();
+  ++context_.takeovers;
+  highest_round_ = std::max(highest_round_, context_.voter.Promised(partition_).round) + 1;
+  ballot_.round = highest_round_;
+  number_ = 0;
+  highest_ = {};
+  slot_votes_.clear();
+  AskVoters(now, Phase::kPreparing, {VoteCall::Kind::kPrepare, partition_, ballot_});
+}
+
+// This node answers first. So a voter that has lost its disk can learn from it what it counts on.
+void Sequencer::AskVoters(Moment now, Phase phase, VoteCall call) {
+  phase_ = phase;
+  call.round = ++round_id_;
+  Bytes message = Pack(call);
+  const bool syncs = context_.voter.NeedsSync(call);
+  std::optional<VoteCall> own = context_.voter.Answer(now, std::move(call));
+  if (!own) return FailAll(BatchStatus::kNotReady);
+  if (own->kind == VoteCall::Kind::kRefuse) return OnOutbid(now, own->vote.promised);
+  if (phase == Phase::kPreparing) OnPromise(*std::move(own));
+  round_.Begin(now.monotonic, Majorities::OfVoters(context_.ring, partition_), std::move(message),
+               leads_ ? VoterRound::Audience::kFew : VoterRound::Audience::kAll);
+  own_answer_in_ = syncs ? context_.turn.Barrier() : BatchId{};
+  OnDurable(now, context_.turn.durable());
+}
+
+void Sequencer::OnVoteAnswer(Moment now, NodeId from, VoteCall call) {
+  if (call.ballot != ballot_ || call.round != round_id_) return;
+  if (phase_ != Phase::kPreparing && phase_ != Phase::kVoting) return;
+  if (call.kind == VoteCall::Kind::kRefuse) return OnOutbid(now, call.vote.promised);
+  if (phase_ == Phase::kPreparing) OnPromise(std::move(call));
+  CountVote(now, from);
+}
+
+void Sequencer::OnPromise(VoteCall promise) {
+  if (promise.vote.IsAfter(highest_)) highest_ = std::move(promise.vote);
+  for (SlotVote& vote : promise.slot_votes) {
+    SlotVote& highest = slot_votes_[vote.slot];
+    const bool closes = vote.accepted == highest.accepted && !vote.is_open;
+    if (vote.accepted > highest.accepted || closes) highest = std::move(vote);
+  }
+}
+
+// The first takeover of a partition writes what the proposers of format 2 have left open.
+std::vector<crdt::RowUpdate> Sequencer::TakeRowsToRecover() {
+  std::vector<crdt::RowUpdate> rows = std::move(highest_.rows);
+  for (auto& [slot, vote] : std::exchange(slot_votes_, {})) {
+    if (!highest_.IsCast()) std::ranges::move(vote.rows, std::back_inserter(rows));
+  }
+  if (!rows.empty()) ++context_.counters.finished;
+  return rows;
+}
+
+// A takeover votes even for nothing, so that no lower vote of a minority can win later.
+void Sequencer::CountVote(Moment now, NodeId from) {
+  if (!round_.Record(from)) return;
+  if (phase_ == Phase::kVoting) return Write(now);
+  Vote(now, TakeRowsToRecover());
+}
+
+void Sequencer::Vote(Moment now, std::vector<crdt::RowUpdate> rows) {
+  rows_ = rows;
+  AskVoters(now, Phase::kVoting,
+            {VoteCall::Kind::kAccept,
+             partition_,
+             ballot_,
+             0,
+             {ballot_, ballot_, number_++, std::move(rows)}});
+}
+
+// A later proposal of format 2 lists the dots of the earlier ones, so the last is looked at first.
+bool Sequencer::EndIfWritten(std::uint64_t id, PendingOrder& pending) {
+  for (BatchOutcome& outcome : pending.proposed | std::views::reverse) {
+    if (!log().Seen(partition_).Contains(outcome.dots.front())) continue;
+    context_.End(id, std::move(outcome));
+    return true;
+  }
+  pending.proposed.clear();
+  return false;
+}
+
+void Sequencer::Run(Moment now) {
+  BatchRun run(context_.replica, context_.turn, context_.clock);
+  const bool may_propose = MayPropose(context_.replica, partition_);
+  bool waits_to_mint = false;
+  for (; closed_ != 0 && !run.IsFull(); --closed_, waiting_.pop_front()) {
+    const auto at = context_.orders.find(waiting_.front());
+    if (at == context_.orders.end() || EndIfWritten(at->first, at->second)) continue;
+    auto& [id, pending] = *at;
+    if (!may_propose || now.monotonic >= pending.deadline) {
+      context_.Fail(id, may_propose ? BatchStatus::kTimedOut : BatchStatus::kNotReady);
+      continue;
+    }
+    waits_to_mint =
+        pending.order.may_write && !context_.replica.minter().MayMintOrdered(partition_);
+    if (waits_to_mint) break;
+    BatchOutcome outcome = run.Add(now, pending.order);
+    if (!outcome.dots.empty()) pending.proposed.push_back(std::exchange(outcome, {}));
+    batch_.push_back({id, std::move(outcome)});
+  }
+  if (batch_.empty()) {
+    phase_ = waits_to_mint ? Phase::kMinting : Phase::kIdle;
+    wake_at_ = now.monotonic + kMintAgain;
+    return;
+  }
+  ++context_.batches;
+  std::vector<crdt::RowUpdate> rows = run.TakeRows();
+  if (!rows.empty()) return Vote(now, std::move(rows));
+  if (log().ChangedAt(partition_) != changed_at_) return Confirm(now, Phase::kReconfirming);
+  Answer();
+}
+
+// The rows are decided: whoever takes over from now on would write them as well.
+void Sequencer::Write(Moment now) {
+  phase_ = Phase::kWriting;
+  own_answer_in_.reset();
+  if (rows_.empty()) return Answer();
+  Turn& turn = context_.turn;
+  write_id_ = context_.replica.minter().NewMessageId();
+  Replicate message{write_id_, std::move(rows_),
+                    RequestDeadline::Until(now.monotonic, patient_until_)};
+  round_.Begin(now.monotonic, Majorities::OfWriters(context_.ring, partition_), Pack(message),
+               VoterRound::Audience::kAll);
+  const bool is_shipped = leads_ && context_.ring.LeavesRegion(partition_.placement);
+  bool is_kept = true;
+  bool syncs = false;
+  for (crdt::RowUpdate& update : message.rows) {
+    syncs = syncs || context_.ring.topology().Syncs(update.key.space);
+    is_kept = context_.replica.Apply(is_shipped ? update : std::move(update)) && is_kept;
+    if (is_shipped) context_.minted.push_back({std::move(update), turn.Barrier()});
+  }
+  // An actor mints only while it holds all that it has minted (rule 2).
+  if (!is_kept) return context_.replica.minter().EndOrdered(partition_);
+  own_answer_in_ = syncs ? turn.Barrier() : BatchId{};
+  OnDurable(now, turn.durable());
+}
+
+bool Sequencer::OnReplicateAck(NodeId from, std::uint64_t id) {
+  if (phase_ != Phase::kWriting || id != write_id_) return false;
+  if (round_.Record(from)) Answer();
+  return true;
+}
+
+void Sequencer::OnDurable(Moment now, BatchId up_to) {
+  if (phase_ == Phase::kMinting) wake_at_ = now.monotonic;
+  if (!own_answer_in_ || *own_answer_in_ > up_to) return;
+  own_answer_in_.reset();
+  if (phase_ != Phase::kWriting) return CountVote(now, self());
+  if (round_.Record(self())) Answer();
+}
+
+// A takeover ends here too, as a batch without orders.
+void Sequencer::Answer() {
+  if (!batch_.empty()) times_outbid_ = 0;
+  for (Ran& ran : batch_) {
+    const auto at = context_.orders.find(ran.id);
+    if (at == context_.orders.end()) continue;
+    std::vector<BatchOutcome>& proposed = at->second.proposed;
+    context_.End(ran.id, std::move(proposed.empty() ? ran.outcome : proposed.back()));
+  }
+  batch_.clear();
+  phase_ = Phase::kIdle;
+  own_answer_in_.reset();
+  leads_ = true;
+  recovers_ = false;
+}
+
+void Sequencer::OnOutbid(Moment now, OrderBallot promised) {
+  ++context_.counters.outbid;
+  highest_round_ = std::max(highest_round_, promised.round);
+  Resign();
+  recovers_ = false;  // The other sequencer does that.
+  phase_ = Phase::kPausing;
+  wake_at_ = now.monotonic + PauseOf(ballot_, times_outbid_++);
+}
+
+void Sequencer::Resign() {
+  // Dots that are never written must be the last of their actor, or they would leave a gap.
+  if (phase_ == Phase::kVoting && leads_) context_.replica.minter().EndOrdered(partition_);
+  for (const Ran& ran : batch_ | std::views::reverse) waiting_.push_front(ran.id);
+  batch_.clear();
+  rows_.clear();
+  own_answer_in_.reset();
+  phase_ = Phase::kIdle;
+  leads_ = false;
+}
+
+void Sequencer::FailAll(BatchStatus status) {
+  Resign();
+  recovers_ = false;
+  for (const std::uint64_t id : std::exchange(waiting_, {})) context_.Fail(id, status);
+}
+
+// Answers under the view before count for nothing.
+void Sequencer::FollowView() {
+  Resign();
+  const bool may_propose = MayPropose(context_.replica, partition_);
+  for (const std::uint64_t id : waiting_) {
+    const auto at = context_.orders.find(id);
+    if (at == context_.orders.end()) continue;
+    const NamespaceId space = at->second.order.keys.front().space;
+    const bool has_space = context_.ring.topology().FindNamespace(space) != nullptr;
+    if (!has_space || (!may_propose && at->second.proposed.empty())) {
+      context_.Fail(id, BatchStatus::kNotReady);
+    }
+  }
+}
+
+void Sequencer::Tick(Moment now) {
+  if (phase_ == Phase::kIdle || now.monotonic < NextDeadline()) return;
+  if (now.monotonic >= patient_until_) return FailAll(BatchStatus::kTimedOut);
+  if (phase_ == Phase::kPausing || phase_ == Phase::kMinting) {
+    phase_ = Phase::kIdle;
+  } else {
+    round_.Repeat(now.monotonic);
+  }
+}
+
+Instant Sequencer::NextDeadline() const {
+  if (phase_ == Phase::kIdle) return IsIdle() ? kNever : Instant{};
+  return phase_ == Phase::kPausing || phase_ == Phase::kMinting ? wake_at_ : round_.repeat_at();
+}
+
+}  // namespace meridian::local

@@ -1,0 +1,149 @@
+// Puts the commands of one partition in order, one bounded batch at a time.
+//
+//     take over   compare seen vectors -> collect promises -> vote and write the highest vote again
+//     each batch  barrier -> run -> vote -> write -> answer
+//
+// The barrier confirms the ballot with a majority, and pulls the rows that it has and this copy
+// lacks. So a command sees every write that a majority had acknowledged when it arrived. A batch
+// that writes nothing needs no vote. If the copy has changed since its barrier was sent, it
+// confirms the ballot once more, because the change may be a part of a later sequencer's batch.
+//
+// A refusal, a long silence or a new view ends the ballot. Commands that were put to a vote then
+// wait for the next takeover: after its barrier their dots are either here, or never will be.
+//
+// Any voter may take over at any time, which is safe. node/sequencer_choice makes it rare.
+//
+// Source: Lamport, "Paxos made simple", 2001, section 3.
+
+#pragma once
+
+#include <deque>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "local/coordinator/put_coordinator.h"
+#include "local/ordered/partition_voter.h"
+#include "local/ordered/proposals.h"
+#include "local/ordered/voter_round.h"
+
+namespace meridian::local {
+
+// What the sequencers of a node share.
+struct SequencerContext {
+  const topology::Ring& ring;
+  Turn& turn;
+  Replica& replica;
+  PartitionVoter& voter;
+  crdt::HybridClock clock;
+  std::map<std::uint64_t, PendingOrder> orders{};  // One that has ended is gone from here.
+  std::vector<BatchOutcome> outcomes{};
+  std::vector<PutCoordinator::Minted> minted{};
+  BatchCounters counters{};
+  std::uint64_t takeovers = 0;
+  std::uint64_t batches = 0;
+  std::uint64_t pulls = 0;
+
+  // Ends the order, unless it has ended.
+  void End(std::uint64_t id, BatchOutcome outcome);
+  // The same with a failure, which says whether the order may have been written.
+  void Fail(std::uint64_t id, BatchStatus status);
+};
+
+class Sequencer {
+ public:
+  // `context` must outlive this object.
+  Sequencer(SequencerContext& context, crdt::PartitionKey partition)
+      : context_(context), partition_(partition), round_(context.ring, context.turn) {}
+
+  // Queues an order of the context.
+  void Add(std::uint64_t id);
+  // Has the partition taken over, even without an order, so that its highest vote gets written.
+  void Recover(Instant until);
+  // Begins a batch, if orders wait and none is running. Call this at the end of a turn.
+  void Advance(Moment now);
+
+  void OnVoteAnswer(Moment now, NodeId from, VoteCall call);
+  void OnBarrierAnswer(Moment now, NodeId from, BarrierCall call);
+  // False if the rows were not sent from here.
+  bool OnReplicateAck(NodeId from, std::uint64_t id);
+  void OnDurable(Moment now, BatchId up_to);
+  void FollowView();
+  void Tick(Moment now);
+  Instant NextDeadline() const;
+
+  bool IsIdle() const { return phase_ == Phase::kIdle && waiting_.empty() && !recovers_; }
+
+ private:
+  enum class Phase : std::uint8_t {
+    kIdle,
+    kComparing,   // It finds out whether it is far behind, and which ballot it has to beat.
+    kPreparing,   // It asks for promises.
+    kConfirming,  // The barrier is under way.
+    kMinting,     // It waits until it may mint.
+    kReconfirming,
+    kVoting,
+    kWriting,
+    kPausing,  // It was outbid.
+  };
+  // An order of the running batch, and what it is told if the batch succeeds.
+  struct Ran {
+    std::uint64_t id = 0;
+    BatchOutcome outcome;
+  };
+
+  NodeId self() const { return {context_.ring.self().number}; }
+  const PartitionLog& log() const { return context_.replica.log(); }
+  bool MayLead() const;
+
+  void Confirm(Moment now, Phase phase);
+  void OnConfirmed(Moment now, NodeId from, const BarrierCall& call);
+  void OnPulled(Moment now, NodeId from, BarrierCall call);
+  void Pull(NodeId from);
+  void CountConfirmation(Moment now, NodeId from);
+
+  void AskVoters(Moment now, Phase phase, VoteCall call);
+  void OnPromise(VoteCall promise);
+  std::vector<crdt::RowUpdate> TakeRowsToRecover();
+  void CountVote(Moment now, NodeId from);
+  void Vote(Moment now, std::vector<crdt::RowUpdate> rows);
+
+  void Run(Moment now);
+  // True if the order has ended, because an earlier run of it was written.
+  bool EndIfWritten(std::uint64_t id, PendingOrder& pending);
+  void Write(Moment now);
+  void Answer();
+
+  void OnOutbid(Moment now, OrderBallot promised);
+  // Ends the ballot, and puts the orders of the batch back.
+  void Resign();
+  void FailAll(BatchStatus status);
+
+  SequencerContext& context_;
+  const crdt::PartitionKey partition_;
+  Phase phase_ = Phase::kIdle;
+  std::deque<std::uint64_t> waiting_;
+  std::size_t closed_ = 0;  // So many of the waiting orders came before the barrier.
+  std::vector<Ran> batch_;
+  bool recovers_ = false;
+  Instant patient_until_{};  // Then nobody waits for it any more.
+
+  OrderBallot ballot_;
+  bool leads_ = false;  // The takeover under this ballot is complete.
+  std::uint64_t number_ = 0;
+  std::uint64_t highest_round_ = 0;  // that was heard of
+  unsigned times_outbid_ = 0;
+  Instant wake_at_ = kNever;  // in the phases that ask nobody
+
+  VoterRound round_;
+  std::uint64_t round_id_ = 0;
+  std::optional<BatchId> own_answer_in_;       // This node counts once that batch is durable.
+  std::uint64_t changed_at_ = 0;               // of the copy, when the barrier was sent
+  std::map<NodeId, crdt::SeenVector> wanted_;  // by the barrier
+  PartitionVote highest_;                      // of the promises
+  std::map<std::uint16_t, SlotVote> slot_votes_;
+  std::vector<crdt::RowUpdate> rows_;  // that are voted on, or written
+  std::uint64_t write_id_ = 0;
+};
+
+}  // namespace meridian::local

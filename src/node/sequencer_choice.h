@@ -1,0 +1,53 @@
+// Which primary is asked to be a partition's sequencer: the first that answers and has disk room.
+//
+//     primaries [ 2 5 1 ]     2 was asked 300 ms ago and has said nothing since: [ 5 1 2 ]
+//
+// A takeover is always safe, so this does not wait for the failure detector. All nodes go by the
+// same order, and so they mostly agree.
+
+#pragma once
+
+#include <map>
+#include <vector>
+
+#include "base/time.h"
+#include "local/membership/liveness.h"
+#include "topology/partition_table.h"
+
+namespace meridian::node {
+
+class SequencerChoice {
+ public:
+  // A peer that has been quiet for so long is asked for a sign of life, and is sent no write before
+  // it has given one.
+  static constexpr Duration kQuiet = std::chrono::milliseconds(100);
+  static constexpr Duration kSilent = std::chrono::milliseconds(300);
+
+  // `liveness` must outlive this object.
+  SequencerChoice(const local::Liveness& liveness, NodeId self)
+      : liveness_(liveness), self_(self) {}
+
+  // Any message counts.
+  void Heard(Instant now, NodeId peer) { peers_[peer] = {now, kNever}; }
+  // The peer was sent something that it answers.
+  void Asked(Instant now, NodeId peer);
+  void SetOwnRoom(bool has_room) { has_room_ = has_room; }
+
+  bool IsQuiet(Instant now, NodeId peer) const;
+  bool IsSilent(Instant now, NodeId peer) const;
+  // The primaries that are up, best first. This node may be among them.
+  std::vector<NodeId> Candidates(Instant now, const topology::PreferenceList& list) const;
+
+ private:
+  struct Peer {
+    Instant heard_at = Instant::min();
+    Instant asked_at = kNever;  // for the first time since then
+  };
+
+  const local::Liveness& liveness_;
+  const NodeId self_;
+  bool has_room_ = true;
+  std::map<NodeId, Peer> peers_;
+};
+
+}  // namespace meridian::node

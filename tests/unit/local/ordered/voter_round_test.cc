@@ -1,0 +1,36 @@
+#include "local/ordered/voter_round.h"
+
+#include <gmock/gmock.h>
+
+#include "support/local_node.h"
+
+namespace meridian::local {
+namespace {
+
+TEST(VoterRoundTest, AsksTheQuickestPeerFirstAndAllWhenItIsSlow) {
+  LocalNode node(1);
+  VoterRound round(node.ring, node.turn);
+  const auto asked = [&] { return NumbersOf(SentOf<BarrierCall>(node.End())); };
+  const auto begin = [&] {
+    round.Begin(At(0).monotonic, Majorities::OfVoters(node.ring, node.PartitionOf(kMilk)),
+                Pack(BarrierCall{}), VoterRound::Audience::kFew);
+  };
+  begin();
+  EXPECT_THAT(asked(), testing::ElementsAre(2, 3));
+  EXPECT_FALSE(round.Record({3}));
+  EXPECT_FALSE(round.Record({3})) << "a repeated answer counts once";
+  EXPECT_TRUE(round.Record({1}));
+
+  begin();
+  EXPECT_THAT(asked(), testing::ElementsAre(3));
+  EXPECT_FALSE(round.Record({1}));
+  round.Repeat(round.repeat_at());
+  EXPECT_THAT(asked(), testing::ElementsAre(2, 3));
+  EXPECT_TRUE(round.Record({2}));
+
+  begin();
+  EXPECT_THAT(asked(), testing::ElementsAre(2));
+}
+
+}  // namespace
+}  // namespace meridian::local

@@ -1,0 +1,127 @@
+#include "redis/dispatch.h"
+
+#include "api/perhaps_done.h"
+#include "redis_fixture.h"
+
+namespace meridian::redis {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
+using testing::SizeIs;
+using testing::StartsWith;
+
+class DispatchTest : public RedisFixture {
+ protected:
+  DispatchTest() {
+    around.on_fallback = [this](Fallback why) { fallbacks_.push_back(why); };
+  }
+
+  std::vector<Conversation::Request> Begin(const Bytes& lines) {
+    conversation->Receive(node.now(), lines + "\r\n");
+    return conversation->TakeRequests();
+  }
+  void Refuse(const Conversation::Request& request, bool maybe = false) {
+    api::ClientAnswer answer{.status = api::Status::kTimeout, .message = "too few"};
+    if (maybe) api::MarkPerhapsDone(answer);
+    conversation->OnAnswer(node.now(), request.call, request.place, api::EncodeAnswer(answer));
+  }
+  // The first request finds no majority, and the node answers all later ones.
+  Bytes SayWithoutMajority(const Bytes& lines, bool maybe = false) {
+    Refuse(Begin(lines).at(0), maybe);
+    return Send("");
+  }
+  void FillLargeSet() {
+    for (int part = 0; part < 21; ++part) {
+      Bytes line = "SADD large";
+      for (int i = 0; i < 1000; ++i) line += ' ' + std::to_string(part * 1000 + i);
+      ASSERT_EQ(Say(line), Number(1000));
+    }
+  }
+
+  std::vector<Fallback> fallbacks_;
+};
+
+TEST_F(DispatchTest, NeighboursOfOneSlotShareAStep) {
+  const auto requests = Begin("SET {u}a 1\r\nINCR {u}a\r\nSADD {u}a x\r\nGET {u}a\r\nGET other");
+  EXPECT_THAT(requests, SizeIs(2));
+  Answer(requests);
+  EXPECT_EQ(Send(""), kOk + Number(2) + kWrong + Text("2") + kNone);
+}
+
+TEST_F(DispatchTest, ACommandThatIsRefusedDoesNotSpoilItsNeighbours) {
+  EXPECT_THAT(Say("INCR a\r\nINCRBY a 9223372036854775000\r\nINCR a"),
+              testing::AllOf(StartsWith(Number(1) + "-ERR"), testing::EndsWith(Number(2))));
+}
+
+TEST_F(DispatchTest, ASlotKeepsItsOrderAndPublishWaitsForAll) {
+  EXPECT_THAT(Begin("SET {u}a 1\r\nSET other 1\r\nSET {u}b 1"), SizeIs(2));
+  Connect();
+  EXPECT_THAT(Begin("SET a 1\r\nPUBLISH news a"), SizeIs(1));
+}
+
+TEST_F(DispatchTest, ALinearizableNamespaceKeepsTheOrderAcrossSlots) {
+  is_linearizable = true;
+  EXPECT_THAT(Say("RENAME a b"), StartsWith("-CROSSSLOT"));
+  EXPECT_THAT(Begin("SET a 1\r\nSET b 1"), SizeIs(1));
+}
+
+TEST_F(DispatchTest, KeysOfSeveralSlotsAreSplit) {
+  EXPECT_EQ(Say("MSET a 1 b 2 {a}c 3 a 4"), kOk);
+  EXPECT_EQ(Say("MGET b none {a}c a"), "*4\r\n" + Text("2") + kNone + Text("3") + Text("4"));
+  EXPECT_EQ(Say("EXISTS a b a none"), Number(3));
+  EXPECT_EQ(Say("DEL a b a none"), Number(2));
+  EXPECT_THAT(fallbacks_, IsEmpty());
+}
+
+TEST_F(DispatchTest, OnlyReadsAndPlainSetsGoOnWithoutAMajority) {
+  EXPECT_EQ(SayWithoutMajority("SET a 1 EX 100"), kOk);
+  EXPECT_EQ(SayWithoutMajority("GET a"), Text("1"));
+  for (const char* const line : {"INCR a", "DEL a", "SET a 2 XX", "SADD b x"}) {
+    EXPECT_EQ(SayWithoutMajority(line), "-ERR too few\r\n") << line;
+  }
+  EXPECT_THAT(fallbacks_, ElementsAre(Fallback::kNoMajority, Fallback::kNoMajority));
+}
+
+TEST_F(DispatchTest, NothingFallsBackAfterAnUnknownOutcomeOrInALinearizableNamespace) {
+  EXPECT_THAT(SayWithoutMajority("SET a 1", true), StartsWith("-ERR perhaps done"));
+  is_linearizable = true;
+  EXPECT_EQ(SayWithoutMajority("SET a 1"), "-ERR too few\r\n");
+  EXPECT_EQ(SayWithoutMajority("GET a"), "-ERR too few\r\n");
+  EXPECT_THAT(fallbacks_, IsEmpty());
+}
+
+TEST_F(DispatchTest, AReadIsNotRepeatedBehindAWriteThatFollowedIt) {
+  const Bytes replies = SayWithoutMajority("GET a\r\nDEL a\r\nGET a", true);
+  EXPECT_THAT(replies, StartsWith("-ERR too few; try again\r\n-ERR perhaps done"));
+  EXPECT_THAT(replies, testing::EndsWith(kNone));
+}
+
+TEST_F(DispatchTest, WhatIsTooLargeForAStepRunsInParts) {
+  FillLargeSet();
+  EXPECT_EQ(Say("SISMEMBER large 7\r\nSREM large 7\r\nEXISTS large"),
+            Number(1) + Number(1) + Number(1));
+  EXPECT_THAT(fallbacks_, IsEmpty());
+  EXPECT_EQ(Say("SCARD large\r\nSET b 1"), Number(20'999) + kOk);
+  is_linearizable = true;
+  EXPECT_THAT(Say("DEL large"), StartsWith("-ERR one step reads and writes at most"));
+  is_linearizable = false;
+  EXPECT_EQ(Say("DEL large b"), Number(2));
+  EXPECT_THAT(fallbacks_, ElementsAre(Fallback::kTooLarge, Fallback::kTooLarge));
+  EXPECT_EQ(Say("EXISTS large b"), Number(0));
+}
+
+// These requests also serve a system whose upgrade is not finalized.
+TEST_F(DispatchTest, SeparateRequestsGiveTheSameReplies) {
+  const Bytes lines =
+      "SET a 1\r\nINCRBY a 4\r\nGET a\r\nHSET h f 1 g 2\r\nHINCRBY h f 2\r\nHDEL h g\r\n"
+      "HGETALL h\r\nSADD s x y\r\nSREM s x\r\nSMEMBERS s\r\nSADD a x\r\nEXPIRE h 100\r\n"
+      "TTL h\r\nPERSIST h\r\nSET h v\r\nTYPE h\r\nMGET a h s\r\nDEL a h s";
+  const Bytes sequenced = Say(lines);
+  is_sequenced = false;
+  EXPECT_EQ(Say(lines), sequenced);
+  EXPECT_THAT(sequenced, testing::EndsWith(Number(3)));
+}
+
+}  // namespace
+}  // namespace meridian::redis
