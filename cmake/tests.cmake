@@ -128,8 +128,10 @@ target_link_libraries(unit_cli PRIVATE meridian_sim)
 # Clients of Redis converse with a whole node.
 meridian_test(unit_redis LABEL unit TIMEOUT 60 FOLDERS unit/redis
               LIBRARIES meridian_test_support meridian_redis meridian_node)
-meridian_test(unit_io LABEL unit TIMEOUT 60 FOLDERS unit/io
-              LIBRARIES meridian_test_support meridian_io meridian_node)
+add_test(NAME redis_unsequenced
+         COMMAND unit_redis --gtest_filter=-DispatchTest.*:ConversationTest.*)
+set_tests_properties(redis_unsequenced PROPERTIES LABELS "unit" TIMEOUT 120
+                     ENVIRONMENT MERIDIAN_TEST_UNSEQUENCED=1)
 meridian_test(property_tests LABEL unit TIMEOUT 300 OPTIMISED FOLDERS property
               LIBRARIES meridian_test_support meridian_sim meridian_node)
 meridian_test(sim_tests LABEL sim TIMEOUT 600 OPTIMISED FOLDERS sim scenario

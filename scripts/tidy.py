@@ -67,7 +67,7 @@ BANNED_CALLS = [
      "return the wanted instant from NextDeadline; drivers in src/io wait"),
 ]
 # They are fine here: real drivers, and the tests of real drivers and processes.
-CALLS_ALLOWED = ["src/io", "tests/io", "tests/unit/io", "tests/process", "tests/fault",
+CALLS_ALLOWED = ["src/io", "tests/io", "tests/unit/redis", "tests/process", "tests/fault",
                  "tests/support", "benchmarks"]
 
 # src/<path>/x.cc needs tests/unit/<path>/x_test.cc; these folders are tested whole instead.

@@ -1,8 +1,9 @@
 // WATCH and EXEC. What is queued for keys of one slot is one ordered step, and commands without
-// keys follow it. For several slots, each run of commands of one slot is a step, one after the
-// other.
+// keys follow it. For several slots, each slot's commands are a step, and the steps run side by
+// side as those of a pipeline do. Any other command waits for the steps before it.
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "api/perhaps_done.h"
@@ -41,8 +42,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
     for (std::size_t i = 0; i < commands_.size(); ++i) {
       if (SlotAt(i)) places.push_back(i);
     }
-    places.empty() && watching.watched.empty() ? GoOn(call)
-                                               : Send(call, std::move(watching), places);
+    places.empty() && watching.watched.empty() ? GoOn(call) : Send(call, watching, {places});
   }
 
   // With the first command that has no reply yet.
@@ -52,12 +52,9 @@ class Execution : public std::enable_shared_from_this<Execution> {
     if (bytes_ > kRepliesBytesMax) return GiveUp(call, "ERR the replies have more than 64 MiB");
     if (next_ == commands_.size()) return End(call);
     call.takes_failures = true;
-    std::vector<std::size_t> places;
-    for (std::size_t i = next_; i < commands_.size() && SlotAt(i) && SlotAt(i) == SlotAt(next_);
-         ++i) {
-      places.push_back(i);
+    if (std::vector<Places> steps = NextSteps(call.database); !steps.empty()) {
+      return Send(call, {}, std::move(steps));
     }
-    if (!places.empty()) return Send(call, {}, places);
     inner_ = call.Inner(commands_[next_]);
     Dispatch(inner_);
     AskForInner(call);
@@ -66,30 +63,71 @@ class Execution : public std::enable_shared_from_this<Execution> {
  private:
   static constexpr std::size_t kRepliesBytesMax = 64 << 20;
 
+  using Places = std::vector<std::size_t>;  // of the commands of one step
+
   // Nothing when the command has no keys, or keys of several slots.
   std::optional<std::uint16_t> SlotAt(std::size_t place) const {
     const std::vector<ByteView> keys = KeysOf(*FindCommand(commands_[place][0]), commands_[place]);
     return keys.empty() || !IsOneSlot(keys) ? std::nullopt : std::optional(SlotOf(keys[0]));
   }
 
-  void Send(Call& call, Program program, const std::vector<std::size_t>& places) {
-    std::size_t script_bytes = 0;  // beyond the limit the node refuses all of it
-    for (const std::size_t place : places) {
-      program.commands.push_back(commands_[place]);
-      if (call.around->scripts == nullptr || script_bytes > api::Transact::kBytesMax) continue;
-      call.around->scripts->Resolve(program.commands.back());
-      script_bytes += program.commands.back()[1].size();
+  std::vector<Places> NextSteps(const Database& database) const {
+    const bool is_one_by_one = !database.is_sequenced || database.is_linearizable;
+    std::vector<Places> steps;
+    std::map<std::uint16_t, std::size_t> step_of_slot;
+    for (std::size_t i = next_; i < commands_.size(); ++i) {
+      const std::optional<std::uint16_t> slot = SlotAt(i);
+      if (!slot || (is_one_by_one && !steps.empty() && !step_of_slot.contains(*slot))) break;
+      const auto [step, is_new] = step_of_slot.try_emplace(*slot, steps.size());
+      if (is_new) steps.emplace_back();
+      steps[step->second].push_back(i);
     }
-    call.Ask({TransactOf(call, program)},
-             [self = shared_from_this(), places, digests = program.digests](Call& done) {
-               if (api::HasFailed(done.answers[0].status)) return self->FailStep(done, places);
-               ProgramResult result = ResultIn(done.answers[0]);
-               if (result.digests != digests) return done.reply.NullArray();
-               if (result.replies.size() != places.size()) return done.FailWith(DamagedResult());
-               for (std::size_t i = 0; i < places.size(); ++i)
-                 self->replies_[places[i]] = std::move(result.replies[i]);
-               self->GoOn(done);
-             });
+    return steps;
+  }
+
+  void Send(Call& call, const Program& watching, std::vector<Places> steps) {
+    std::vector<api::Command> transactions;
+    std::size_t script_bytes = 0;  // beyond the limit the node refuses all of it
+    for (const Places& places : steps) {
+      Program program = watching;
+      for (const std::size_t place : places) {
+        program.commands.push_back(commands_[place]);
+        if (call.around->scripts == nullptr || script_bytes > api::Transact::kBytesMax) continue;
+        call.around->scripts->Resolve(program.commands.back());
+        script_bytes += program.commands.back()[1].size();
+      }
+      transactions.emplace_back(TransactOf(call, std::move(program)));
+      if (script_bytes > api::Transact::kBytesMax) break;  // The other steps follow later.
+    }
+    call.Ask(std::move(transactions),
+             [self = shared_from_this(), steps = std::move(steps),
+              digests = watching.digests](Call& done) { self->OnSteps(done, steps, digests); });
+  }
+
+  // Only the commands of a failed step can have an unknown outcome. Later ones are never sent.
+  void OnSteps(Call& call, const std::vector<Places>& steps,
+               const std::vector<std::uint64_t>& digests) {
+    std::string why_not_run;
+    for (std::size_t step = 0; step < call.answers.size(); ++step) {
+      const api::ClientAnswer& answer = call.answers[step];
+      const Places& places = steps[step];
+      if (api::HasFailed(answer.status)) {
+        const std::string error = ErrorOf(answer, *call.command);
+        Reply failure;
+        failure.Error(error);
+        for (const std::size_t place : places) replies_[place] = failure.bytes();
+        why_not_run =
+            answer.maybe ? "ERR not run, because an earlier command failed; try again" : error;
+        continue;
+      }
+      ProgramResult result = ResultIn(answer);
+      if (result.digests != digests) return call.reply.NullArray();
+      if (result.replies.size() != places.size()) return call.FailWith(DamagedResult());
+      for (std::size_t i = 0; i < places.size(); ++i) {
+        replies_[places[i]] = std::move(result.replies[i]);
+      }
+    }
+    why_not_run.empty() ? GoOn(call) : GiveUp(call, why_not_run);
   }
 
   void AskForInner(Call& call) {
@@ -105,16 +143,6 @@ class Execution : public std::enable_shared_from_this<Execution> {
       inner.Resume();
       self->AskForInner(asked);
     });
-  }
-
-  // Only the commands of the failed step can have an unknown outcome. Later ones were never sent.
-  void FailStep(Call& call, const std::vector<std::size_t>& places) {
-    const std::string error = ErrorOf(call.answers[0], *call.command);
-    if (!call.answers[0].maybe) return GiveUp(call, error);
-    Reply failure;
-    failure.Error(error);
-    for (const std::size_t place : places) replies_[place] = failure.bytes();
-    GiveUp(call, "ERR not run, because an earlier command failed; try again");
   }
 
   // What was done keeps its reply.

@@ -66,6 +66,15 @@ TEST_F(DispatchTest, ALinearizableNamespaceKeepsTheOrderAcrossSlots) {
   EXPECT_THAT(Begin("SET a 1\r\nSET b 1"), SizeIs(1));
 }
 
+TEST_F(DispatchTest, TheSlotsOfATransactionRunSideBySideAndFailApart) {
+  const auto requests = Begin("MULTI\r\nINCR a\r\nINCR b\r\nINCR a\r\nMGET a b\r\nEXEC");
+  ASSERT_THAT(requests, SizeIs(2));
+  Refuse(requests[1], true);
+  Answer({requests[0]});
+  EXPECT_THAT(Send(""), testing::ContainsRegex(
+                            "\\*4\r\n:1\r\n-ERR perhaps done[^\r]*\r\n:2\r\n-ERR not run"));
+}
+
 TEST_F(DispatchTest, KeysOfSeveralSlotsAreSplit) {
   EXPECT_EQ(Say("MSET a 1 b 2 {a}c 3 a 4"), kOk);
   EXPECT_EQ(Say("MGET b none {a}c a"), "*4\r\n" + Text("2") + kNone + Text("3") + Text("4"));

@@ -8,6 +8,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <cstdlib>
 #include <ctime>
 #include <memory>
 
@@ -86,7 +87,8 @@ class RedisFixture : public testing::Test {
   }
 
   test::LoneMachine node{ProgramInterpreter([] { return Duration(std::clock()); })};
-  bool is_sequenced = true;
+  // The tests run a second time as separate quorum requests, which is how commands fall back.
+  bool is_sequenced = std::getenv("MERIDIAN_TEST_UNSEQUENCED") == nullptr;
   bool is_linearizable = false;
   ScriptCache scripts;
   ScanPlaces places{node.now().wall};

@@ -58,6 +58,7 @@ TEST_F(UnknownOutcomesTest, WatchingWritesNothing) {
 }
 
 TEST_F(UnknownOutcomesTest, OnlyTheFailedStepOfATransactionOverSeveralSlotsIsUnknown) {
+  is_linearizable = true;  // Its steps follow each other.
   const Bytes lines = "MULTI\r\nINCR a\r\nINCR b\r\nINCR c\r\nEXEC";
   EXPECT_THAT(SayWith(lines, 1, Refusal(true)),
               testing::HasSubstr(Bytes("*3\r\n:1\r\n") + kPerhaps + "-ERR not run"));
