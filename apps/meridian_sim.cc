@@ -19,6 +19,7 @@ struct Arguments {
   std::string plant;
   bool trace = false;
   bool ordered = false;
+  bool redis = false;
   bool twice = false;
   bool detection = false;
   bool detection_plot = false;
@@ -61,6 +62,9 @@ const std::map<std::string, sim::Plant> kPlants{
     {"forget-goals", sim::Plant::kForgetGoals},
     {"fresh-watermarks", sim::Plant::kFreshWatermarks},
     {"hide-votes", sim::Plant::kHideVotes},
+    {"run-stepwise", sim::Plant::kRunStepwise},
+    {"hide-promises", sim::Plant::kHidePromises},
+    {"hide-seen", sim::Plant::kHideSeen},
 };
 
 constexpr const char* kFooter =
@@ -82,6 +86,7 @@ sim::RunOptions OptionsOf(const Arguments& arguments) {
   options.storm = std::chrono::seconds(arguments.storm_seconds);
   if (!arguments.plant.empty()) options.plant = kPlants.at(arguments.plant);
   if (arguments.ordered) options.ordered = true;
+  if (arguments.redis) options.redis = true;
   if (arguments.trace) {
     options.show = [](const std::string& line) { std::printf("%s\n", line.c_str()); };
   }
@@ -95,6 +100,7 @@ std::string CommandOf(const Arguments& arguments, std::uint64_t seed) {
   }
   if (!arguments.plant.empty()) command += " --plant " + arguments.plant;
   if (arguments.ordered) command += " --ordered";
+  if (arguments.redis) command += " --redis";
   return command + " --trace";
 }
 
@@ -119,6 +125,10 @@ bool RunOne(const Arguments& arguments, std::uint64_t seed) {
       static_cast<double>(figures.quiet_after.count()) / 1e6,
       static_cast<double>(figures.virtual_time.count()) / 1e6, figures.ordered,
       sim::Hex(report.trace_hash).c_str());
+  if (const sim::RedisCoverage& redis = figures.redis; redis.sent != 0) {
+    std::printf("  redis   %zu operations, %zu judged, %zu histories, %zu undecided\n", redis.sent,
+                redis.judged, redis.histories, redis.undecided);
+  }
   for (const std::string& violation : report.violations) {
     std::printf("  BROKEN  %s\n", violation.c_str());
   }
@@ -210,6 +220,8 @@ int main(int argc, char** argv) {
   app.add_flag("--trace", arguments.trace, "print every event, one line each");
   app.add_flag("--ordered", arguments.ordered,
                "clients also write under conditions in every run (default: in one of three)");
+  app.add_flag("--redis", arguments.redis,
+               "Redis clients take part in every run (default: in one of three)");
   app.add_flag("--twice", arguments.twice, "run each seed twice and compare the traces");
   app.add_flag("--detection", arguments.detection,
                "measure failure detection in simulated rings of 3 to 100 nodes: three tables");

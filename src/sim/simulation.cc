@@ -12,6 +12,7 @@
 #include "sim/checkers/hole_checker.h"
 #include "sim/checkers/order_checker.h"
 #include "sim/checkers/owner_checker.h"
+#include "sim/checkers/redis_rest_checker.h"
 #include "sim/checkers/refusal_checker.h"
 #include "sim/checkers/region_checker.h"
 #include "sim/checkers/rest_checker.h"
@@ -27,6 +28,7 @@
 #include "sim/faults/region_plan.h"
 #include "sim/faults/upgrade_plan.h"
 #include "sim/order_workload.h"
+#include "sim/redis_workload.h"
 #include "sim/type_workload.h"
 #include "sim/workload.h"
 #include "sim/world/sim_topology.h"
@@ -56,6 +58,11 @@ bool RacesExpiry(std::uint64_t seed, Plant plant) {
 // In one run of four, garbage collection leaves dead nodes out without waiting for a budget.
 bool LeavesNodesOut(std::uint64_t seed, Plant plant) {
   return plant == Plant::kNothing && HashOf("dead nodes", seed) % 4 == 0;
+}
+
+bool HasRedisClients(std::uint64_t seed, Plant plant) {
+  if (plant == Plant::kNothing) return HashOf("has redis", seed) % 3 == 0;
+  return plant == Plant::kRunStepwise || plant == Plant::kHidePromises || plant == Plant::kHideSeen;
 }
 
 ClusterOptions DrawOptions(Random& random, Plant plant, std::uint64_t seed) {
@@ -160,6 +167,9 @@ class Run {
         type_workload_(cluster_, Random(HashOf("types", seed))),
         order_workload_(cluster_, Random(HashOf("order", seed))),
         is_ordered_(options.ordered.value_or(HashOf("ordered", seed) % 3 == 0)),
+        redis_workload_(cluster_, Random(HashOf("redis", seed))),
+        has_redis_(options.redis.value_or(HasRedisClients(seed, options.plant))),
+        redis_checker_(redis_workload_.history()),
         rot_(HashOf("rot", seed)),
         faults_(cluster_, fault_options_, random_.Fork()),
         members_(cluster_, member_changes_, random_.Fork()),
@@ -189,6 +199,7 @@ class Run {
     workload_.Start();
     type_workload_.Start();
     if (is_ordered_) order_workload_.Start();
+    if (has_redis_) redis_workload_.Start();
     members_.Start();
     regions_.Start();
     away_.Start();
@@ -201,6 +212,7 @@ class Run {
     workload_.Stop();
     type_workload_.Stop();
     order_workload_.Stop();
+    redis_workload_.Stop();
     members_.Stop();
     away_.Stop();
     races_.Stop();
@@ -260,7 +272,8 @@ class Run {
   }
 
   std::optional<std::string> WhyNotAtRest() {
-    if (!workload_.idle() || !type_workload_.idle() || !order_workload_.idle()) {
+    if (!workload_.idle() || !type_workload_.idle() || !order_workload_.idle() ||
+        !redis_workload_.IsIdle()) {
       return "clients still wait";
     }
     if (auto complaint = upgrade_.Complaint()) return complaint;
@@ -283,7 +296,9 @@ class Run {
     TypeChecker types(type_workload_.history(), adds_up ? SumOfVersions : WorthOf);
     types.Check(cluster_, violations_);
     types.CheckAnswers(cluster_, violations_);
+    if (has_redis_) redis_workload_.ReadOwnKeys();
     CheckOrder();
+    if (has_redis_) CheckRedisRepliesAgree(cluster_, redis_workload_.Keys(), violations_);
     regions_.Check();
     audits_.Check(cluster_);
     CheckRegionsAreEqual(cluster_, violations_);
@@ -302,6 +317,7 @@ class Run {
     for (const auto& [region, copies] : everywhere.replicas) {
       if (cluster_.DisksReplaced(region) >= copies / 2 + 1) continue;
       order.Check(region, violations_);
+      redis_checker_.Check(region, violations_);
       CheckRefusedOrderedWrites(order_workload_.history(), region, dots_, violations_);
     }
   }
@@ -315,6 +331,8 @@ class Run {
     if (cluster_options_.origin == Origin::kNew) report.drawn += "; a new system";
     if (cluster_options_.origin == Origin::kPreviousRelease) report.drawn += "; an upgrade";
     if (!cluster_options_.dead_nodes.waits_for_budget) report.drawn += "; dead nodes are left out";
+    if (has_redis_) report.drawn += "; Redis clients";
+    if (has_redis_ && redis_workload_.history().is_linearizable) report.drawn += ", linearizable";
     if (link_rate_ > 0) report.drawn += "; links of " + std::to_string(link_rate_) + " bytes/s";
     report.violations = violations_.list();
     report.trace_hash = trace_.hash();
@@ -331,6 +349,7 @@ class Run {
     report.figures.ordered = order_workload_.history().size();
     report.figures.trimmed = watchers_.collection().trimmed();
     report.figures.safe_verdicts = verdicts_.safe_verdicts();
+    report.figures.redis = redis_checker_.Coverage();
     report.figures.quiet_after = quiet_after_;
     report.figures.virtual_time = virtual_time;
     return report;
@@ -358,6 +377,9 @@ class Run {
   TypeWorkload type_workload_;
   OrderWorkload order_workload_;
   const bool is_ordered_;
+  RedisWorkload redis_workload_;
+  const bool has_redis_;
+  RedisChecker redis_checker_;
   Random rot_;
   FaultPlan faults_;
   MemberPlan members_;

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/checkers/redis_checker.h"
 #include "sim/world/sim_cluster.h"
 #include "sim/world/trace.h"
 
@@ -20,6 +21,8 @@ struct RunOptions {
   Plant plant = Plant::kNothing;
   // Whether clients also write under conditions; nothing: in one run of three.
   std::optional<bool> ordered = std::nullopt;
+  // Whether Redis clients run. By default they do in one run of three, unless a bug is planted.
+  std::optional<bool> redis = std::nullopt;
   Duration storm = std::chrono::seconds(20);          // while faults strike and clients work
   Duration quiet_within = std::chrono::seconds(120);  // of the healing
   Trace::Show show;                                   // gets every line of the trace
@@ -35,6 +38,7 @@ struct RunFigures {
   std::size_t ordered = 0;  // writes under conditions
   std::size_t trimmed = 0;  // log rows of overwritten mutations that were erased
   std::size_t safe_verdicts = 0;
+  RedisCoverage redis;
   Duration quiet_after{};  // of the healing
   Duration virtual_time{};
 };

@@ -3,6 +3,8 @@
 //
 // Each run has a process of its own: a planted bug may also trip a check of the machines
 // themselves, which ends the process. That does not count; the seeds go on until a checker speaks.
+//
+// Plant::kHidePromises needs a written schedule, which is in stale_sequencer_test.cc.
 
 #include <gtest/gtest.h>
 #include <sys/wait.h>
@@ -16,9 +18,10 @@ namespace meridian::sim {
 namespace {
 
 constexpr std::uint64_t kSeeds = 200;
+constexpr const char* kNotLinearizable = "not linearizable: ";
 
 // The first line of what the checkers said; empty when they said nothing.
-std::string RunApart(std::uint64_t seed, Plant plant) {
+std::string RunApart(std::uint64_t seed, Plant plant, bool needs_redis) {
   int ends[2];
   if (pipe(ends) != 0) return {};
   const pid_t child = fork();
@@ -30,6 +33,7 @@ std::string RunApart(std::uint64_t seed, Plant plant) {
     const bool needs_order = plant == Plant::kHideVotes || plant == Plant::kDenyConditional ||
                              plant == Plant::kDenyTransactions;
     if (needs_order) options.ordered = true;
+    if (needs_redis) options.redis = true;
     options.quiet_within = std::chrono::seconds(60);
     const RunReport report = RunSeed(seed, options);
     const std::string said = report.violations.empty() ? "" : report.violations.front();
@@ -50,7 +54,7 @@ std::string RunApart(std::uint64_t seed, Plant plant) {
 // show some bugs, and under the sanitizers each takes seconds.
 void ExpectFound(Plant plant, const std::string& words = "", std::uint64_t first = 1) {
   for (std::uint64_t seed = first; seed < first + kSeeds; ++seed) {
-    const std::string said = RunApart(seed, plant);
+    const std::string said = RunApart(seed, plant, words == kNotLinearizable);
     if (said.empty() || said.find(words) == std::string::npos) continue;
     std::printf("found by seed %llu: %s\n", static_cast<unsigned long long>(seed), said.c_str());
     return;
@@ -164,6 +168,18 @@ TEST(PlantedBugsTest, ARegionThatAnswersReadsBeforeItIsCompleteIsFound) {
 
 TEST(PlantedBugsTest, VotesThatAreNotToldAreFound) {
   ExpectFound(Plant::kHideVotes, "unordered: ", 390);
+}
+
+TEST(PlantedBugsTest, RedisCommandsThatRunStepwiseAreFound) {
+  ExpectFound(Plant::kRunStepwise, kNotLinearizable);
+}
+
+TEST(PlantedBugsTest, BarriersThatHideTheirSeenVectorAreFound) {
+  ExpectFound(Plant::kHideSeen, kNotLinearizable);
+}
+
+TEST(PlantedBugsTest, HiddenVotesAreFoundByRedisClients) {
+  ExpectFound(Plant::kHideVotes, kNotLinearizable);
 }
 
 TEST(PlantedBugsTest, ConcurrentVersionsOfACellThatAreAddedUpAreFound) {

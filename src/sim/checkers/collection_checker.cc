@@ -12,6 +12,8 @@ namespace meridian::sim {
 namespace {
 
 constexpr ByteView kLeavingNote = "leaving";
+// Redis clients give sets TTLs of years, and no run waits for those.
+constexpr Duration kBeyondAnyRun = std::chrono::days(365);
 
 crdt::Row StoredRow(const Storage& disk, const Bytes& key) {
   const auto stored = OrStop(disk.Get(Column::kData, key));
@@ -163,9 +165,11 @@ std::optional<std::string> ComplaintOfDeleted(const SimCluster& cluster) {
 std::optional<std::string> ComplaintOfSweeps(const SimCluster& cluster) {
   for (const ProcessId process : cluster.nodes()) {
     bool has_left = cluster.ring_node(process).type_sweeper().waiting() != 0;
+    const std::uint64_t far_ms = EpochMilliseconds(cluster.at(process).Now().wall + kBeyondAnyRun);
     OrStop(cluster.at(process).disk().Scan(Column::kData, {}, {}, [&](const Entry& entry) {
-      has_left |= crdt::KindOfLife(crdt::ElementOf(entry.key)) == crdt::Kind::kSet &&
-                  crdt::LifeOf(OrStop(crdt::DecodeRow(entry.value))).ends_ms != 0;
+      if (crdt::KindOfLife(crdt::ElementOf(entry.key)) != crdt::Kind::kSet) return true;
+      const std::uint64_t ends_ms = crdt::LifeOf(OrStop(crdt::DecodeRow(entry.value))).ends_ms;
+      has_left |= ends_ms != 0 && ends_ms < far_ms;
       return !has_left;
     }));
     if (has_left) return "node " + ToString(process) + " has something left to be swept";

@@ -1,14 +1,13 @@
 #include "sim/checkers/order_checker.h"
 
 #include <algorithm>
-#include <cstdint>
 #include <map>
 #include <optional>
 
+#include "sim/checkers/linearizability.h"
+
 namespace meridian::sim {
 namespace {
-
-constexpr std::size_t kStepsMost = 300'000;
 
 using State = std::optional<Bytes>;
 
@@ -34,69 +33,17 @@ std::optional<State> After(const OrderOp& op, const State& state) {
   return after;
 }
 
-// Looks for an order of one key's operations.
-class Search {
- public:
-  explicit Search(std::vector<const OrderOp*> ops) : ops_(std::move(ops)), taken_(ops_.size()) {
-    for (const OrderOp* op : ops_) left_ += op->fate == OrderFate::kOpen ? 0 : 1;
+// Requires operations in the order in which they began.
+Linearization<State> OrderOfKey(const std::vector<const OrderOp*>& ops) {
+  std::vector<OpInterval> intervals;
+  intervals.reserve(ops.size());
+  for (const OrderOp* op : ops) {
+    intervals.push_back({op->invoked, op->fate == OrderFate::kOpen ? kNever : op->ended});
   }
-
-  bool Finds(const State& state) {
-    if (left_ < least_left_) {
-      least_left_ = left_;
-      stuck_ = state;
-      furthest_ = taken_;
-    }
-    if (left_ == 0) return true;
-    if (++steps_ > kStepsMost || !tried_.insert({taken_, state}).second) return false;
-    const Instant first_end = FirstEnd();
-    for (std::size_t i = 0; i < ops_.size(); ++i) {
-      const OrderOp& op = *ops_[i];
-      if (op.invoked > first_end) break;  // they are in the order in which they began
-      if (taken_[i]) continue;
-      const std::optional<State> after = After(op, state);
-      if (!after) continue;
-      const int counts = op.fate == OrderFate::kOpen ? 0 : 1;
-      taken_[i] = true;
-      left_ -= counts;
-      if (Finds(*after)) return true;
-      taken_[i] = false;
-      left_ += counts;
-    }
-    return false;
-  }
-
-  bool is_undecided() const { return steps_ > kStepsMost; }
-  // What could not be explained, where most could be.
-  std::string Complaint() const {
-    std::string text = "with " + stuck_.value_or("nothing") + " there";
-    int told = 0;
-    for (std::size_t i = 0; i < ops_.size() && told < 4; ++i) {
-      if (furthest_[i] || ops_[i]->fate == OrderFate::kOpen) continue;
-      text += "; " + ToString(*ops_[i]);
-      ++told;
-    }
-    return text;
-  }
-
- private:
-  Instant FirstEnd() const {
-    Instant first = kNever;
-    for (std::size_t i = 0; i < ops_.size(); ++i) {
-      if (!taken_[i] && ops_[i]->fate != OrderFate::kOpen) first = std::min(first, ops_[i]->ended);
-    }
-    return first;
-  }
-
-  std::vector<const OrderOp*> ops_;  // by their beginning
-  std::vector<bool> taken_;
-  int left_ = 0;
-  std::set<std::pair<std::vector<bool>, State>> tried_;
-  std::size_t steps_ = 0;
-  int least_left_ = INT32_MAX;
-  std::vector<bool> furthest_;
-  State stuck_;
-};
+  return Linearize<State>(
+      std::move(intervals), std::nullopt,
+      [&](std::size_t op, const State& state) { return After(*ops[op], state); });
+}
 
 // An open write whose value nobody was ever shown explains nothing: where it can have been done, an
 // order without it is as good. (Only a write that needs some value to be there would miss it.)
@@ -116,14 +63,15 @@ void OrderChecker::Check(RegionId region, Violations& violations) const {
   }
   for (auto& [key, ops] : keys) {
     std::ranges::stable_sort(ops, {}, &OrderOp::invoked);
-    Search search(std::move(ops));
-    if (search.Finds(std::nullopt)) continue;
-    if (search.is_undecided()) {
-      ++undecided_;
-    } else {
-      violations.Add("unordered: no order explains what clients of " + key +
-                     " were told: " + search.Complaint());
+    const Linearization<State> order = OrderOfKey(ops);
+    if (order.verdict == Linearizable::kUndecided) ++undecided_;
+    if (order.verdict != Linearizable::kNo) continue;
+    std::string text = "unordered: no order explains what clients of " + key + " were told: with " +
+                       order.state.value_or("nothing") + " there";
+    for (std::size_t i = 0; i < std::min<std::size_t>(order.unexplained.size(), 4); ++i) {
+      text += "; " + ToString(*ops[order.unexplained[i]]);
     }
+    violations.Add(text);
   }
 }
 

@@ -4,12 +4,8 @@
 //
 //     create "a": done       swap "b" for "a": done       swap "c" for "a": done     never
 //
-// Of what is not known it may have been done at any time since it began, or never. Looks for such
-// an order by trying, and remembers which choices led nowhere. Knows no dots and no clocks of
-// nodes.
-//
-// Source: Wing and Gong, "Testing and verifying concurrent objects", 1993; Lowe, "Testing for
-// linearizability", 2017.
+// What is not known may have been done at any time since it began, or never. The search is that of
+// linearizability.h. It knows no dots and no clocks of nodes.
 
 #pragma once
 

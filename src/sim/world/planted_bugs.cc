@@ -1,5 +1,7 @@
 #include "sim/world/planted_bugs.h"
 
+#include <algorithm>
+
 #include "api/command.h"
 #include "base/codec.h"
 #include "base/fail_stop.h"
@@ -14,6 +16,7 @@
 #include "local/messages/forward_messages.h"
 #include "local/messages/order_messages.h"
 #include "local/messages/replica_messages.h"
+#include "local/messages/sequencer_messages.h"
 #include "local/messages/view_messages.h"
 #include "wan/messages.h"
 
@@ -135,9 +138,27 @@ Bytes TakeFloorFirst(const Bytes& body) {
 }
 
 Bytes HideVotes(const Bytes& body) {
+  if (std::optional<local::VoteCall> vote = UnpackIf<local::VoteCall>(body)) {
+    if (vote->kind != local::VoteCall::Kind::kPromise) return body;
+    return local::Pack(local::VoteCall{vote->kind, vote->partition, vote->ballot, vote->round});
+  }
   std::optional<local::OrderCall> call = UnpackIf<local::OrderCall>(body);
   if (!call || call->kind != local::OrderCallKind::kPromise) return body;
   call->votes = {{call->slot.slot, call->ballot, {}, false, {}}};
+  return local::Pack(*call);
+}
+
+Bytes HidePromises(const Bytes& body) {
+  std::optional<local::BarrierCall> call = UnpackIf<local::BarrierCall>(body);
+  if (!call || call->kind != local::BarrierCall::Kind::kConfirmed) return body;
+  call->promised = std::min(call->promised, call->ballot);
+  return local::Pack(*call);
+}
+
+Bytes HideSeen(const Bytes& body) {
+  std::optional<local::BarrierCall> call = UnpackIf<local::BarrierCall>(body);
+  if (!call || call->kind != local::BarrierCall::Kind::kConfirmed) return body;
+  call->dots = {};
   return local::Pack(*call);
 }
 

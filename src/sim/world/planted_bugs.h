@@ -75,6 +75,12 @@ Bytes TakeFloorFirst(const Bytes& body);
 // Who promises says that it has voted for nothing yet.
 Bytes HideVotes(const Bytes& body);
 
+// A voter confirms every ballot, so a sequencer that was replaced goes on answering reads.
+Bytes HidePromises(const Bytes& body);
+
+// A voter seems to have seen just what the sequencer has, which then pulls nothing.
+Bytes HideSeen(const Bytes& body);
+
 // A region that joins is told at once that it holds everything.
 Bytes OpenAtOnce(const Bytes& body, const topology::Ring& ring);
 

@@ -31,9 +31,12 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kAddPages: return AddPages;
     case Plant::kFloorFirst: return TakeFloorFirst;
     case Plant::kHideVotes: return HideVotes;
+    case Plant::kHidePromises: return HidePromises;
+    case Plant::kHideSeen: return HideSeen;
     case Plant::kConfirmEarly: return AskForNoDots;
     case Plant::kHideRemoteRows: return HideRemoteRows;
     case Plant::kNothing:
+    case Plant::kRunStepwise:
     case Plant::kForgetGoals:
     case Plant::kFreshWatermarks:
     case Plant::kReadWholeLeaves:

@@ -64,6 +64,9 @@ enum class Plant {
   kForgetGoals,      // gateways testify that their regions have acknowledged nothing
   kReleaseEarly,     // a region is released from a placement before it has handed it over
   kFreshWatermarks,  // gateways testify that the others hold everything up to this moment
+  kRunStepwise,      // Redis commands are put together from quorum requests, without a sequencer
+  kHidePromises,     // voters confirm a sequencer's ballot although they have promised a higher one
+  kHideSeen,         // voters do not tell a sequencer of the writes that it lacks
 };
 
 // How the system of a run begins.
@@ -161,6 +164,7 @@ class SimCluster {
   std::uint32_t NextNodeNumber(RegionId region) const;
   const std::vector<ProcessId>& gateways() const { return gateways_; }
   const Signer& signer() const { return signer_; }
+  Plant plant() const { return options_.plant; }
 
  private:
   void Add(ProcessId process, const topology::Topology& file);

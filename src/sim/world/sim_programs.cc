@@ -1,9 +1,13 @@
 #include "sim/world/sim_programs.h"
 
 #include "base/fail_stop.h"
+#include "redis/program.h"
 
 namespace meridian::sim {
 namespace {
+
+// No Redis program begins with these bytes.
+constexpr ByteView kSimProgramMark = "sim:";
 
 api::ClientAnswer ReadAndWrite(const api::WriteIf& write, api::Transaction& data) {
   const api::OnKey& on = write;
@@ -21,7 +25,8 @@ api::ClientAnswer ReadAndWrite(const api::WriteIf& write, api::Transaction& data
 }  // namespace
 
 api::Transact InTransaction(const api::KeyCommand& command) {
-  api::Transact transact{api::OnKeyOf(command), {}, api::EncodeKeyCommand(command)};
+  api::Transact transact{
+      api::OnKeyOf(command), {}, Bytes(kSimProgramMark) + api::EncodeKeyCommand(command)};
   transact.element.clear();
   return transact;
 }
@@ -31,7 +36,11 @@ api::ClientAnswer AnswerInside(const api::ClientAnswer& answer) {
                                            : answer;
 }
 
-Bytes RunSimProgram(ByteView program, Moment, api::Transaction& data) {
+Bytes RunSimProgram(ByteView program, Moment now, api::Transaction& data) {
+  if (!program.starts_with(kSimProgramMark)) {
+    return redis::ProgramInterpreter(redis::StoppedClock)(program, now, data);
+  }
+  program.remove_prefix(kSimProgramMark.size());
   const auto command = std::get<api::KeyCommand>(OrStop(api::DecodeCommand(program)));
   const auto* const write = api::WriteIn<api::WriteIf>(command);
   return api::EncodeAnswer(write != nullptr ? ReadAndWrite(*write, data) : data.Ask(command));

@@ -14,6 +14,7 @@ namespace meridian::sim {
 api::Transact InTransaction(const api::KeyCommand& command);
 // What the command inside was answered, or why the transaction failed.
 api::ClientAnswer AnswerInside(const api::ClientAnswer& answer);
+// Runs these programs, and those of Redis clients.
 Bytes RunSimProgram(ByteView program, Moment now, api::Transaction& data);
 
 }  // namespace meridian::sim

@@ -1,0 +1,44 @@
+// Checks that the Redis commands on each of a region's own hash tags are linearizable.
+//
+//     INCR a -> 1       INCR a -> 1                      no order explains this
+//     SET a x -> OK     GET a -> nil, sent afterwards    nor this
+//
+// Operations of one pipeline must also take effect in the order in which they were sent, except for
+// those with an unknown outcome. A refused operation must have no effect. A fallback voids the
+// guarantee, so a tag is judged only up to its first one.
+
+#pragma once
+
+#include <cstddef>
+
+#include "base/ids.h"
+#include "sim/checkers/redis_history.h"
+#include "sim/checkers/violations.h"
+
+namespace meridian::sim {
+
+struct RedisCoverage {
+  std::size_t sent = 0;       // Operations on tags that only one region uses.
+  std::size_t judged = 0;     // Those whose replies were compared with the model.
+  std::size_t histories = 0;  // Tags that were searched.
+  std::size_t undecided = 0;  // Those for which the search gave up.
+};
+
+class RedisChecker {
+ public:
+  // The history must outlive this object.
+  explicit RedisChecker(const RedisHistory& history) : history_(history) {}
+
+  // Judges all tags that only this region uses.
+  void Check(RegionId region, Violations& violations);
+
+  RedisCoverage Coverage() const;
+
+ private:
+  void CheckTag(const Bytes& tag, Instant until, Violations& violations);
+
+  const RedisHistory& history_;
+  RedisCoverage coverage_;
+};
+
+}  // namespace meridian::sim

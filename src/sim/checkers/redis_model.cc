@@ -1,0 +1,232 @@
+#include "sim/checkers/redis_model.h"
+
+#include <algorithm>
+#include <array>
+#include <iterator>
+#include <optional>
+#include <utility>
+
+#include "base/check.h"
+#include "redis/text.h"
+
+namespace meridian::sim {
+namespace {
+
+using ValueType = RedisValue::Type;
+
+constexpr ByteView kWrongTypeReply =
+    "-WRONGTYPE Operation against a key holding the wrong kind of value\r\n";
+constexpr ByteView kNoIntegerReply = "-ERR value is not an integer or out of range\r\n";
+constexpr ByteView kNoIntegerFieldReply = "-ERR hash value is not an integer\r\n";
+constexpr ByteView kNullReply = "$-1\r\n";
+constexpr std::array<ByteView, 4> kValueTypeNames{"none", "string", "hash", "set"};
+
+Bytes IntegerReply(std::int64_t number) {
+  return ':' + std::to_string(number) + "\r\n";
+}
+Bytes FlagReply(bool flag) {
+  return IntegerReply(flag ? 1 : 0);
+}
+Bytes TextReply(const Bytes& text) {
+  return '$' + std::to_string(text.size()) + "\r\n" + text + "\r\n";
+}
+Bytes TypeNameOf(const RedisValue& value) {
+  return Bytes(kValueTypeNames.at(static_cast<std::size_t>(value.type)));
+}
+
+Bytes ModelGet(const RedisWords&, RedisValue& value) {
+  return value.type == ValueType::kNone ? Bytes(kNullReply) : TextReply(value.text);
+}
+
+Bytes ModelSet(const RedisWords& words, RedisValue& value) {
+  const auto has = [&](ByteView option) {
+    return std::find(words.begin() + 3, words.end(), option) != words.end();
+  };
+  const bool exists = value.type != ValueType::kNone;
+  if (has("GET") && exists && value.type != ValueType::kString) return Bytes(kWrongTypeReply);
+  const bool is_met = !has(exists ? "NX" : "XX");
+  Bytes reply = has("GET") ? ModelGet(words, value) : Bytes(is_met ? "+OK\r\n" : kNullReply);
+  if (is_met) value = {.type = ValueType::kString, .text = words[2], .has_ttl = has("EX")};
+  return reply;
+}
+
+Bytes ModelGetDel(const RedisWords& words, RedisValue& value) {
+  Bytes reply = ModelGet(words, value);
+  value = {};
+  return reply;
+}
+
+// Returns nothing if the text is no integer. The workload's numbers are too small to overflow.
+std::optional<std::int64_t> AddToText(Bytes& text, ByteView amount) {
+  const std::optional<std::int64_t> before = redis::IntegerIn(text);
+  if (!before) return std::nullopt;
+  const std::int64_t sum = *before + redis::IntegerIn(amount).value();
+  text = std::to_string(sum);
+  return sum;
+}
+
+Bytes ModelIncr(const RedisWords& words, RedisValue& value) {
+  if (value.type == ValueType::kNone) value = {.type = ValueType::kString, .text = "0"};
+  const auto sum = AddToText(value.text, words.size() > 2 ? words[2] : "1");
+  return sum ? IntegerReply(*sum) : Bytes(kNoIntegerReply);
+}
+
+Bytes ModelAppend(const RedisWords& words, RedisValue& value) {
+  value.type = ValueType::kString;
+  value.text += words[2];
+  return IntegerReply(std::ssize(value.text));
+}
+
+Bytes ModelDel(const RedisWords&, RedisValue& value) {
+  return FlagReply(std::exchange(value, {}).type != ValueType::kNone);
+}
+Bytes ModelExists(const RedisWords&, RedisValue& value) {
+  return FlagReply(value.type != ValueType::kNone);
+}
+Bytes ModelType(const RedisWords&, RedisValue& value) {
+  return '+' + TypeNameOf(value) + "\r\n";
+}
+
+Bytes ModelExpire(const RedisWords&, RedisValue& value) {
+  value.has_ttl = value.type != ValueType::kNone;
+  return FlagReply(value.has_ttl);
+}
+Bytes ModelPersist(const RedisWords&, RedisValue& value) {
+  return FlagReply(std::exchange(value.has_ttl, false));
+}
+Bytes ModelTtl(const RedisWords&, RedisValue& value) {
+  if (value.type == ValueType::kNone) return IntegerReply(-2);
+  return IntegerReply(value.has_ttl ? 1 : -1);
+}
+
+Bytes ModelHSet(const RedisWords& words, RedisValue& value) {
+  value.type = ValueType::kHash;
+  return FlagReply(value.elements.insert_or_assign(words[2], words[3]).second);
+}
+Bytes ModelHGet(const RedisWords& words, RedisValue& value) {
+  const auto field = value.elements.find(words[2]);
+  return field == value.elements.end() ? Bytes(kNullReply) : TextReply(field->second);
+}
+Bytes ModelHIncrBy(const RedisWords& words, RedisValue& value) {
+  value.type = ValueType::kHash;
+  const auto sum = AddToText(value.elements.try_emplace(words[2], "0").first->second, words[3]);
+  return sum ? IntegerReply(*sum) : Bytes(kNoIntegerFieldReply);
+}
+
+Bytes ModelSAdd(const RedisWords& words, RedisValue& value) {
+  value.type = ValueType::kSet;
+  return FlagReply(value.elements.try_emplace(words[2]).second);
+}
+Bytes ModelSCard(const RedisWords&, RedisValue& value) {
+  return IntegerReply(std::ssize(value.elements));
+}
+
+// A key ends with its last element, and its TTL with it.
+Bytes ModelRemove(const RedisWords& words, RedisValue& value) {
+  const bool was_there = value.elements.erase(words[2]) != 0;
+  if (value.elements.empty()) value = {};
+  return FlagReply(was_there);
+}
+
+Bytes ModelList(const RedisWords&, RedisValue& value) {
+  RedisWords texts;
+  for (const auto& [name, text] : value.elements) {
+    texts.push_back(name);
+    if (value.type == ValueType::kHash) texts.push_back(text);
+  }
+  return EncodeRedisCommand(texts);
+}
+
+struct ModelCommand {
+  ByteView name;
+  ValueType needs;  // It is kNone if the command takes a key of any type.
+  bool writes;
+  Bytes (*run)(const RedisWords&, RedisValue&);
+};
+
+constexpr ModelCommand kModelCommands[] = {
+    {"GET", ValueType::kString, false, ModelGet},
+    {"SET", ValueType::kNone, true, ModelSet},
+    {"GETDEL", ValueType::kString, true, ModelGetDel},
+    {"INCR", ValueType::kString, true, ModelIncr},
+    {"INCRBY", ValueType::kString, true, ModelIncr},
+    {"APPEND", ValueType::kString, true, ModelAppend},
+    {"DEL", ValueType::kNone, true, ModelDel},
+    {"EXISTS", ValueType::kNone, false, ModelExists},
+    {"TYPE", ValueType::kNone, false, ModelType},
+    {"EXPIRE", ValueType::kNone, true, ModelExpire},
+    {"PERSIST", ValueType::kNone, true, ModelPersist},
+    {"TTL", ValueType::kNone, false, ModelTtl},
+    {"HSET", ValueType::kHash, true, ModelHSet},
+    {"HGET", ValueType::kHash, false, ModelHGet},
+    {"HDEL", ValueType::kHash, true, ModelRemove},
+    {"HINCRBY", ValueType::kHash, true, ModelHIncrBy},
+    {"HGETALL", ValueType::kHash, false, ModelList},
+    {"SADD", ValueType::kSet, true, ModelSAdd},
+    {"SREM", ValueType::kSet, true, ModelRemove},
+    {"SCARD", ValueType::kSet, false, ModelSCard},
+    {"SMEMBERS", ValueType::kSet, false, ModelList},
+};
+
+const ModelCommand& ModelCommandOf(const RedisWords& words) {
+  const auto* const command = std::ranges::find(kModelCommands, words[0], &ModelCommand::name);
+  MERIDIAN_CHECK(command != std::end(kModelCommands));
+  return *command;
+}
+
+// The words are EVAL, the script, 2, both keys and the argument.
+Bytes ModelShift(const RedisWords& words, RedisState& state) {
+  MERIDIAN_CHECK(words[1] == kShiftScript);
+  Bytes reply = RunInModel({"GET", words[3]}, state);
+  if (reply == kWrongTypeReply) return reply;
+  if (reply == kNullReply) {
+    RunInModel({"DEL", words[4]}, state);
+  } else {
+    RunInModel({"SET", words[4], state.at(words[3]).text}, state);
+  }
+  RunInModel({"SET", words[3], words[5]}, state);
+  return reply;
+}
+
+}  // namespace
+
+Bytes RunInModel(const RedisWords& words, RedisState& state) {
+  if (words[0] == "EVAL") return ModelShift(words, state);
+  const ModelCommand& command = ModelCommandOf(words);
+  RedisValue& value = state[words[1]];
+  const bool fits = command.needs == ValueType::kNone || value.type == ValueType::kNone ||
+                    value.type == command.needs;
+  Bytes reply = fits ? command.run(words, value) : Bytes(kWrongTypeReply);
+  if (value.type == ValueType::kNone) state.erase(words[1]);
+  return reply;
+}
+
+Bytes InModelTerms(const RedisWords& words, const Bytes& reply) {
+  const bool shows_ttl = words[0] == "TTL" && reply.starts_with(':') && !reply.starts_with(":-");
+  return shows_ttl ? IntegerReply(1) : reply;
+}
+
+bool IsRefusal(ByteView reply) {
+  return reply.starts_with('-') && reply != kWrongTypeReply && reply != kNoIntegerReply &&
+         reply != kNoIntegerFieldReply;
+}
+
+bool IsReadOnly(const RedisWords& words) {
+  return words[0] != "EVAL" && !ModelCommandOf(words).writes;
+}
+
+std::string ToString(const RedisState& state) {
+  std::string text;
+  for (const auto& [key, value] : state) {
+    text += (text.empty() ? "" : ", ") + key + " = " + TypeNameOf(value);
+    if (value.type == ValueType::kString) text += ' ' + value.text;
+    for (const auto& [name, field] : value.elements) {
+      text += ' ' + name;
+      if (value.type == ValueType::kHash) text += ':' + field;
+    }
+    if (value.has_ttl) text += " with a TTL";
+  }
+  return text.empty() ? "no keys" : text;
+}
+
+}  // namespace meridian::sim

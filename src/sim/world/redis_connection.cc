@@ -1,0 +1,79 @@
+#include "sim/world/redis_connection.h"
+
+#include <utility>
+
+#include "base/check.h"
+#include "base/fail_stop.h"
+#include "base/peer_clock.h"
+
+namespace meridian::sim {
+
+bool HasSequencers(const SimCluster& cluster, ProcessId node) {
+  return cluster.at(node).up() && cluster.ring_node(node).ring().format() >= kNewestFormat;
+}
+
+RedisConnection::RedisConnection(SimCluster& cluster, ProcessId node,
+                                 RedisConnectionOptions options)
+    : cluster_(cluster),
+      node_(node),
+      start_(cluster.at(node).starts()),
+      options_(std::move(options)),
+      around_(MakeSurroundings()),
+      conversation_(around_, {}, {}) {}
+
+redis::Surroundings RedisConnection::MakeSurroundings() const {
+  redis::Surroundings around;
+  around.databases = [this] {
+    const topology::Namespace& space = *cluster_.topology().FindNamespace("last");
+    const bool is_sequenced =
+        HasSequencers(cluster_, node_) && cluster_.plant() != Plant::kRunStepwise;
+    return std::vector<redis::Database>{{.space = space.name,
+                                         .placement = space.placement.value,
+                                         .is_sequenced = is_sequenced,
+                                         .is_linearizable = options_.is_linearizable}};
+  };
+  around.on_fallback = [this](redis::Fallback) {
+    if (options_.on_fallback) options_.on_fallback();
+  };
+  return around;
+}
+
+bool RedisConnection::IsBroken() const {
+  return !cluster_.at(node_).up() || cluster_.at(node_).starts() != start_;
+}
+
+void RedisConnection::Send(const std::vector<RedisWords>& commands, Replied replied) {
+  MERIDIAN_CHECK(!IsWaiting() && !IsBroken());
+  replied_ = std::move(replied);
+  commands_ = commands.size();
+  replies_ = 0;
+  Bytes bytes;
+  for (const RedisWords& words : commands) bytes += EncodeRedisCommand(words);
+  conversation_.Receive(cluster_.at(node_).Now(), bytes);
+  Advance();
+}
+
+void RedisConnection::Advance() {
+  for (const redis::Conversation::Request& request : conversation_.TakeRequests()) Ask(request);
+  for (const Bytes& reply : SplitReplies(conversation_.TakeReplies())) {
+    MERIDIAN_CHECK(replies_ < commands_);
+    replied_(replies_++, reply);
+  }
+}
+
+void RedisConnection::Ask(const redis::Conversation::Request& request) {
+  api::Command command = OrStop(api::DecodeCommand(request.command));
+  if (auto* const on_key = std::get_if<api::KeyCommand>(&command)) {
+    api::OnKeyOf(*on_key).options.begin_by_us =
+        PeerClock::Told(cluster_.at(node_).ClockAt(cluster_.now() + options_.patience));
+  }
+  cluster_.Ask(node_, command,
+               [self = shared_from_this(), call = request.call,
+                place = request.place](const api::ClientAnswer& answer) {
+                 self->conversation_.OnAnswer(self->cluster_.at(self->node_).Now(), call, place,
+                                              api::EncodeAnswer(answer));
+                 self->Advance();
+               });
+}
+
+}  // namespace meridian::sim

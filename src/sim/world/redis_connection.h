@@ -1,0 +1,65 @@
+// A Redis connection to a simulated node. It runs the production redis::Conversation.
+//
+//     const auto connection = std::make_shared<RedisConnection>(cluster, node, options);
+//     connection->Send({{"INCR", "a"}, {"GET", "a"}}, [](std::size_t index, const Bytes& reply)
+//     {});
+//
+// The conversation belongs to the node's process: if that crashes, no further reply comes. Requests
+// at the node keep the connection alive, so replies still arrive after its client has moved on.
+
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <vector>
+
+#include "redis/conversation.h"
+#include "sim/world/redis_wire.h"
+#include "sim/world/sim_cluster.h"
+
+namespace meridian::sim {
+
+struct RedisConnectionOptions {
+  bool is_linearizable = false;
+  Duration patience = std::chrono::seconds(5);  // A request must begin within this time.
+  std::function<void()> on_fallback{};
+};
+
+// Whether the node is up and its format lets it send commands to sequencers.
+bool HasSequencers(const SimCluster& cluster, ProcessId node);
+
+class RedisConnection : public std::enable_shared_from_this<RedisConnection> {
+ public:
+  using Replied = std::function<void(std::size_t index, const Bytes& reply)>;
+
+  // Requires that the node is up. The cluster must outlive this object.
+  RedisConnection(SimCluster& cluster, ProcessId node, RedisConnectionOptions options);
+
+  // Sends the commands as one pipeline. Requires !IsWaiting() and !IsBroken().
+  void Send(const std::vector<RedisWords>& commands, Replied replied);
+
+  // Whether the node has crashed since the connection was made.
+  bool IsBroken() const;
+  // Whether replies are outstanding and can still come.
+  bool IsWaiting() const { return replies_ < commands_ && !IsBroken(); }
+  ProcessId node() const { return node_; }
+
+ private:
+  redis::Surroundings MakeSurroundings() const;
+  void Advance();
+  void Ask(const redis::Conversation::Request& request);
+
+  SimCluster& cluster_;
+  const ProcessId node_;
+  const std::uint64_t start_;  // This is the start of the node that accepted the connection.
+  const RedisConnectionOptions options_;
+  const redis::Surroundings around_;
+  redis::Conversation conversation_;
+  Replied replied_;
+  std::size_t commands_ = 0;  // Both count within the current pipeline.
+  std::size_t replies_ = 0;
+};
+
+}  // namespace meridian::sim

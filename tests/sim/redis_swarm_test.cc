@@ -1,0 +1,30 @@
+// A checker that judged nothing would pass every seed. This test shows that the Redis one does not.
+
+#include <gtest/gtest.h>
+
+#include <cstdint>
+
+#include "sim/simulation.h"
+
+namespace meridian::sim {
+namespace {
+
+TEST(RedisSwarmTest, MostOperationsAreJudgedAndSearchesRarelyGiveUp) {
+  RunOptions options;
+  options.redis = true;
+  RedisCoverage all;
+  for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+    const RunReport report = RunSeed(seed, options);
+    EXPECT_TRUE(report.violations.empty()) << "seed " << seed << ": " << report.violations.front();
+    all.sent += report.figures.redis.sent;
+    all.judged += report.figures.redis.judged;
+    all.histories += report.figures.redis.histories;
+    all.undecided += report.figures.redis.undecided;
+  }
+  EXPECT_GT(all.judged, 1000U);
+  EXPECT_GT(all.judged, all.sent / 2);
+  EXPECT_LE(all.undecided, all.histories / 50);
+}
+
+}  // namespace
+}  // namespace meridian::sim
