@@ -315,6 +315,23 @@ TEST_F(SequencerOfFiveNodesTest, WithoutAMajorityOnlyPlainCommandsFallBack) {
   EXPECT_THAT(say({"INCR", "n"}), StartsWith("-ERR 1 of the key's primaries"));
 }
 
+TEST(LostVotesTest, PartitionsThatWaitForADeadVoterHoldUpNoOthers) {
+  Scenario s({6, 1, 1, 3, 8, 1, 3});
+  const ProcessId lost = Scenario::Node(1, 1);
+  const ProcessId dead = Scenario::Node(1, 2);
+  s.Crash(dead);
+  s.Crash(lost);
+  s.LoseDisk(lost);
+  s.Restart(lost);
+  s.RunFor(seconds(30));
+  const topology::Ring& ring = s.cluster().ring({1});
+  const auto shared = std::ranges::count_if(ring.Partitions(), [&](crdt::PartitionKey key) {
+    return ring.ListOf(key)->IsPrimary({lost.number}) && ring.ListOf(key)->IsPrimary({dead.number});
+  });
+  ASSERT_GT(shared, 32) << "more than are asked about at once";
+  EXPECT_EQ(nlohmann::json::parse(s.Status(lost)).at("conditional").at("without_vote"), shared);
+}
+
 class SequencerUpgradeTest : public SequencerTest {
  protected:
   SequencerUpgradeTest() : SequencerTest(3, Origin::kPreviousRelease) {

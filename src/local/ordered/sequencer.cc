@@ -251,8 +251,12 @@ void Sequencer::Write(Moment now) {
   bool syncs = false;
   for (crdt::RowUpdate& update : message.rows) {
     syncs = syncs || context_.ring.topology().Syncs(update.key.space);
-    is_kept = context_.replica.Apply(is_shipped ? update : std::move(update)) && is_kept;
-    if (is_shipped) context_.minted.push_back({std::move(update), turn.Barrier()});
+    if (is_shipped) {
+      is_kept = context_.replica.Apply(update) && is_kept;
+      context_.minted.push_back({std::move(update), turn.Barrier()});
+    } else {
+      is_kept = context_.replica.Apply(std::move(update)) && is_kept;
+    }
   }
   // An actor mints only while it holds all that it has minted (rule 2).
   if (!is_kept) return context_.replica.minter().EndOrdered(partition_);

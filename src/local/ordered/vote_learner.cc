@@ -45,10 +45,12 @@ void VoteLearner::Tick(Moment now) {
   if (now.monotonic < next_ || targets_.empty()) return;
   next_ = now.monotonic + kAskAgain;
   if (!replica_.HasStarted()) return;  // the incarnation names the questions
-  std::size_t asked = 0;
-  for (const auto& [partition, target] : targets_) {
-    if (++asked > kLearnedAtOnce) break;
-    for (const auto& [node, slot] : target.next) Ask(partition, target, node);
+  // The partitions take turns, so that those that wait for a dead node hold up no others.
+  for (std::size_t asked = 0; asked < std::min(targets_.size(), kLearnedAtOnce); ++asked) {
+    auto at = targets_.upper_bound(last_asked_);
+    if (at == targets_.end()) at = targets_.begin();
+    last_asked_ = at->first;
+    for (const auto& [node, slot] : at->second.next) Ask(last_asked_, at->second, node);
   }
 }
 
@@ -90,7 +92,7 @@ void VoteLearner::OnAllTold(Moment now, crdt::PartitionKey partition, NodeId fro
 }
 
 // A node that has its votes tells them to itself.
-bool VoteLearner::IsEnough(const Target& target) const {
+bool VoteLearner::KnowsVotes(const Target& target) const {
   const NodeId self{ring_.self().number};
   return std::ranges::all_of(target.voters.groups(), [&](const std::vector<NodeId>& group) {
     const auto told = static_cast<std::size_t>(std::ranges::count_if(group, [&](NodeId node) {
@@ -98,8 +100,16 @@ bool VoteLearner::IsEnough(const Target& target) const {
     }));
     const bool has_self = std::ranges::find(group, self) != group.end();
     const std::size_t others = group.size() - (has_self ? 1 : 0);
-    return told >= (target.is_lost ? others : group.size() - group.size() / 2);
+    const std::size_t enough = group.size() - group.size() / 2;
+    return told >= (target.is_lost ? std::min(enough, others) : enough);
   });
+}
+
+// A node that is only being filled has promised nothing under this view.
+bool VoteLearner::IsEnough(const Target& target) const {
+  const bool is_voter =
+      std::ranges::count(target.voters.waiting(), NodeId{ring_.self().number}) != 0;
+  return target.is_lost && is_voter ? target.next.empty() : KnowsVotes(target);
 }
 
 void VoteLearner::EndIfEnough(crdt::PartitionKey partition) {
@@ -110,10 +120,16 @@ void VoteLearner::EndIfEnough(crdt::PartitionKey partition) {
 }
 
 bool VoteLearner::HasLearned() const {
-  return ring_.stage() != topology::Stage::kTransitional || targets_.empty();
+  if (ring_.stage() == topology::Stage::kStable) return true;
+  return std::ranges::all_of(targets_, [&](const auto& target) {
+    const bool is_awaited =
+        ring_.stage() == topology::Stage::kTransitional || !ring_.IsMine(target.first);
+    return !is_awaited || KnowsVotes(target.second);
+  });
 }
 
 void VoteLearner::Describe(Moment, api::Report& report) const {
+  report.Show({"conditional", "without_vote"}, targets_.size());
   report.Gauge("partitions_without_vote",
                "Partitions in which this node has no vote on conditional writes until it has "
                "learned those of others.",

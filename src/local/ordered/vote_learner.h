@@ -5,8 +5,9 @@
 //                                    once nobody votes by the former layout alone; the change is
 //                                    complete when enough have learned (membership/view_change.h)
 //
-// For a move, "enough" of a group of N are N - majority + 1: every majority has one of them. After
-// a lost disk it is all others, because any of them may still count on a promise that was lost.
+// For a move, "enough" of a group of N are N - majority + 1: every majority has one of them. A
+// voter whose disk was lost votes again only once it has heard all others, because any of them may
+// still count on a promise that was lost. A change does not wait for that.
 //
 // The votes by slot come a page at a time, and then the vote for the whole partition, which
 // replaces them. What is not answered is asked for again. Nothing of this is kept over a restart
@@ -57,6 +58,7 @@ class VoteLearner final : public Part {
     std::set<NodeId> told;                 // who has told everything
   };
   void Ask(crdt::PartitionKey partition, const Target& target, NodeId node);
+  bool KnowsVotes(const Target& target) const;
   bool IsEnough(const Target& target) const;
   void OnAllTold(Moment now, crdt::PartitionKey partition, NodeId from);
   void EndIfEnough(crdt::PartitionKey partition);
@@ -68,6 +70,7 @@ class VoteLearner final : public Part {
   PartitionVoter& partition_voter_;
   std::map<crdt::PartitionKey, Target> targets_;
   std::uint64_t questions_ = 0;  // names those of this round of learning
+  crdt::PartitionKey last_asked_{};
   Instant next_{};
 };
 
