@@ -67,7 +67,7 @@ TEST(PlantedBugsTest, AcknowledgingBeforeTheSyncIsFound) {
 }
 
 TEST(PlantedBugsTest, ReusingAnIncarnationAfterALostTailIsFound) {
-  ExpectFound(Plant::kReuseIncarnation, "", 21);
+  ExpectFound(Plant::kReuseIncarnation, "", 27);
 }
 
 TEST(PlantedBugsTest, MarkingSeenFromAContextIsFound) {
@@ -79,15 +79,15 @@ TEST(PlantedBugsTest, AHintThatIsDroppedBeforeItIsHomeIsFound) {
 }
 
 TEST(PlantedBugsTest, WritesThatAreSeenAndNotKeptAreFoundByTheAudit) {
-  ExpectFound(Plant::kDropVersions, " mend ", 97);
+  ExpectFound(Plant::kDropVersions, " mend ", 278);
 }
 
 TEST(PlantedBugsTest, ReadsThatDoNotShowWhatAQuorumHoldsAreFound) {
-  ExpectFound(Plant::kHideRows, "stale: ", 226);
+  ExpectFound(Plant::kHideRows, "stale: ", 255);
 }
 
 TEST(PlantedBugsTest, DeletesThatCoverLessThanAQuorumHoldsAreFound) {
-  ExpectFound(Plant::kDeleteUnread, "undeleted: ", 81);
+  ExpectFound(Plant::kDeleteUnread, "undeleted: ", 146);
 }
 
 TEST(PlantedBugsTest, TwoLayoutsOfOneEpochAreFound) {
@@ -115,7 +115,7 @@ TEST(PlantedBugsTest, NotesThatStayWithAFormerOwnerAreFound) {
 }
 
 TEST(PlantedBugsTest, RemovalsThatCoverWhatNobodyObservedAreFound) {
-  ExpectFound(Plant::kDeleteAgain, "gone: ", 128);
+  ExpectFound(Plant::kDeleteAgain, "gone: ", 152);
 }
 
 TEST(PlantedBugsTest, IncrementsThatCountAsOftenAsTheyAreTriedAreFound) {
@@ -135,11 +135,11 @@ TEST(PlantedBugsTest, RefusedIncrementsThatTakeEffectAreFound) {
 }
 
 TEST(PlantedBugsTest, RefusedConditionalWritesThatTakeEffectAreFound) {
-  ExpectFound(Plant::kDenyConditional, "surfaced: ", 103);
+  ExpectFound(Plant::kDenyConditional, "surfaced: ", 145);
 }
 
 TEST(PlantedBugsTest, RefusedTransactionsThatTakeEffectAreFound) {
-  ExpectFound(Plant::kDenyTransactions, "surfaced: ", 2);
+  ExpectFound(Plant::kDenyTransactions, "surfaced: ", 4);
 }
 
 TEST(PlantedBugsTest, TrimmingWhatNotAllRegionsHaveOverwrittenIsFound) {
@@ -147,7 +147,7 @@ TEST(PlantedBugsTest, TrimmingWhatNotAllRegionsHaveOverwrittenIsFound) {
 }
 
 TEST(PlantedBugsTest, ClosingInOneRoundIsFound) {
-  ExpectFound(Plant::kCloseInOneRound, "miscounted: ", 213);
+  ExpectFound(Plant::kCloseInOneRound, "miscounted: ", 51);
 }
 
 TEST(PlantedBugsTest, TakingARowInFlightForALostOneIsFound) {
@@ -159,7 +159,7 @@ TEST(PlantedBugsTest, RowsThatAreAcknowledgedWithoutAListForThemAreFound) {
 }
 
 TEST(PlantedBugsTest, AMajorityOfOneLayoutWhilePartitionsMoveIsFound) {
-  ExpectFound(Plant::kCountOneLayout, "", 188);
+  ExpectFound(Plant::kCountOneLayout, "", 208);
 }
 
 TEST(PlantedBugsTest, ARegionThatAnswersReadsBeforeItIsCompleteIsFound) {
@@ -167,7 +167,7 @@ TEST(PlantedBugsTest, ARegionThatAnswersReadsBeforeItIsCompleteIsFound) {
 }
 
 TEST(PlantedBugsTest, VotesThatAreNotToldAreFound) {
-  ExpectFound(Plant::kHideVotes, "unordered: ", 390);
+  ExpectFound(Plant::kHideVotes, "unordered: ", 76);
 }
 
 TEST(PlantedBugsTest, RedisCommandsThatRunStepwiseAreFound) {
@@ -179,7 +179,7 @@ TEST(PlantedBugsTest, BarriersThatHideTheirSeenVectorAreFound) {
 }
 
 TEST(PlantedBugsTest, HiddenVotesAreFoundByRedisClients) {
-  ExpectFound(Plant::kHideVotes, kNotLinearizable);
+  ExpectFound(Plant::kHideVotes, kNotLinearizable, 46);
 }
 
 TEST(PlantedBugsTest, ConcurrentVersionsOfACellThatAreAddedUpAreFound) {
