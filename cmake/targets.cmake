@@ -3,13 +3,13 @@
 # What servers consist of is compiled with the profile of what they execute (profile.cmake). What every put
 # runs through is optimised across its files as well, for meridiand; gateways, tests and tools link the same
 # objects as they are (compile_options.cmake).
-set(MERIDIAN_SERVING base crdt topology api local wan node redis io)
-set(MERIDIAN_PUT_PATH base crdt api local node)
+set(MERIDIAN_SERVING base crdt types topology api local wan node redis io)
+set(MERIDIAN_PUT_PATH base crdt types api local node)
 # Under the sanitizers optimising these takes longer than it saves their tests; under ThreadSanitizer,
 # where no seeds run, all of them.
 set(MERIDIAN_PLAIN_DEBUG redis io client cli)
 if(MERIDIAN_SANITIZE STREQUAL "thread")
-  set(MERIDIAN_PLAIN_DEBUG base crdt topology api local wan node redis io client cli)
+  set(MERIDIAN_PLAIN_DEBUG base crdt types topology api local wan node redis io client cli)
 endif()
 
 # meridian_library(<folder> <dependency>...): all .cc of src/<folder> as meridian_<folder>. A folder that
@@ -42,7 +42,7 @@ endfunction()
 
 set(MERIDIAN_ALL_LIBRARIES
   meridian_cli meridian_client meridian_sim meridian_io meridian_node meridian_wan meridian_local
-  meridian_redis meridian_api meridian_topology meridian_crdt meridian_base)
+  meridian_redis meridian_api meridian_topology meridian_types meridian_crdt meridian_base)
 
 add_custom_target(apps)
 

@@ -115,7 +115,7 @@ endfunction()
 
 # What is tested is called A, B and C in each file of these.
 meridian_test(unit_crdt LABEL unit TIMEOUT 60 APART FOLDERS unit/crdt LIBRARIES meridian_crdt)
-foreach(folder IN ITEMS base topology api local)
+foreach(folder IN ITEMS base types topology api local)
   meridian_test(unit_${folder} LABEL unit TIMEOUT 60 FOLDERS unit/${folder}
                 LIBRARIES meridian_${folder})
 endforeach()

@@ -21,16 +21,17 @@ MAX_COLUMNS = 100
 LAYERS = {
     "base": [],
     "crdt": ["base"],
+    "types": ["crdt", "base"],
     "topology": ["crdt", "base"],
     "api": ["topology", "crdt", "base"],
-    "redis": ["api", "base"],
-    "local": ["api", "topology", "crdt", "base"],
+    "redis": ["api", "types", "base"],
+    "local": ["api", "topology", "types", "crdt", "base"],
     "wan": ["local", "api", "topology", "crdt", "base"],
-    "node": ["wan", "local", "api", "topology", "crdt", "base"],
+    "node": ["wan", "local", "api", "topology", "types", "crdt", "base"],
     "io": ["redis", "api", "base"],
     "sim": ["node", "wan", "local", "redis", "api", "topology", "crdt", "base"],
     "client": ["io", "api", "topology", "crdt", "base"],
-    "cli": ["client", "io", "api", "topology", "crdt", "base"],
+    "cli": ["client", "io", "api", "topology", "types", "crdt", "base"],
 }
 
 # Headers that only some of src/ may include: pattern, where, what to do instead.
@@ -90,6 +91,8 @@ UNTESTED_FILES = {
     "local/ordered/partition_voter.cc": "tests/scenario/sequencer_test.cc",
     "local/ordered/proposals.cc": "tests/scenario/sequencer_test.cc",
     "local/ordered/sequencer.cc": "tests/scenario/sequencer_test.cc",
+    "node/ordered_requests.cc": "tests/scenario/sequencer_test.cc",
+    "node/row_requests.cc": "tests/unit/node/client_service_test.cc",
     "node/majority_waits.cc": "tests/scenario/global_quorum_test.cc",
     "wan/held_questions.cc": "tests/scenario/global_quorum_test.cc",
     "wan/peer_reports.cc": "tests/scenario/global_quorum_test.cc",
@@ -102,7 +105,6 @@ UNTESTED_FILES = {
     "node/transaction*.cc": "tests/unit/redis/transactions_test.cc",
     # Through conversations with a whole node.
     "redis/*.cc": "tests/unit/redis/data_commands_test.cc",
-    "crdt/types/presence.cc": "tests/unit/crdt/types/fold_test.cc",
 }
 
 # Files of a folder are compiled at once (MERIDIAN_UNITY); some with those of another, some apart.

@@ -7,7 +7,6 @@
 #include "api/request_rules.h"
 #include "base/overloaded.h"
 #include "local/hints/stand_ins.h"
-#include "node/transaction.h"
 
 namespace meridian::node {
 namespace {
@@ -16,17 +15,6 @@ constexpr int kRoundsOfATurn = 16;
 constexpr Duration kLookAgain = std::chrono::milliseconds(50);
 constexpr const char* kTooLate =
     "this node met the request when its sender had turned to another; nothing was done";
-
-std::uint64_t EndIn(Moment now, std::uint64_t milliseconds) {
-  return milliseconds == 0 ? 0 : EpochMilliseconds(now.wall) + milliseconds;
-}
-
-// Nothing when it is no Expire.
-std::optional<crdt::NewEnd> NewEndOf(Moment now, const api::KeyCommand& command) {
-  const auto* const expire = std::get_if<api::Expire>(&std::get<api::WriteCommand>(command));
-  if (expire == nullptr) return std::nullopt;
-  return crdt::NewEnd{EndIn(now, expire->expires_in_ms), expire->rule};
-}
 
 std::unique_ptr<api::KeyCommand> SpareOf(const KeyRequest& request) {
   auto command = std::make_unique<api::KeyCommand>(request.command);
@@ -239,93 +227,15 @@ void ClientService::Run(Moment now, std::uint64_t id, KeyRequest request) {
   hot_keys_.Count(now.monotonic,
                   api::CanChangeData(request.command) ? HotKeys::Use::kWrite : HotKeys::Use::kRead,
                   request.row);
-  const auto write = [&] {
-    if (!waiting.lacks.empty()) return ReadBeforeWrite(now, id, std::move(request));
-    Write(now, id, std::move(request));
-  };
-  const auto run_paged = [&] { RunPaged(now, id, std::move(request)); };
-  Visit(Overloaded{
-            [&](const api::Get&) { Read(now, id, std::move(request)); },
-            [&](const api::GetConflicts&) { Read(now, id, std::move(request)); },
-            [&](const api::Put&) { write(); },
-            [&](const api::Delete&) { write(); },
-            [&](const api::Expire& expire) {
-              expire.kind == api::Kind::kRegister ? write() : run_paged();
-            },
-            [&](const api::Transact&) { run_paged(); },
-            [&](const api::List&) { run_paged(); },
-            [&](const api::GetCounter&) { run_paged(); },
-            [&](const api::Increment&) { run_paged(); },
-            [&](const api::Clear&) { run_paged(); },
-            [&](const api::WriteIf&) { RunOrdered(now, id, std::move(request)); },
-        },
-        request.command);
-}
-
-void ClientService::Read(Moment now, std::uint64_t id, KeyRequest request) {
-  const api::RequestOptions& options = request.options();
-  Waiting& waiting = requests_.at(id);
-  const local::GetOrder order{{id},
-                              std::move(request.row),
-                              api::ReplicasAsked(options, request.list->primaries),
-                              waiting.deadline - now.monotonic,
-                              options.level == api::Level::kEachQuorum,
-                              options.sloppy,
-                              waiting.lacks,
-                              options.level == api::Level::kGlobalQuorum};
-  if (!order.key.element.empty())
-    waiting.element = std::make_unique<ElementRead>(order, std::nullopt);
-  coordinator_.Get(now, order);
-}
-
-void ClientService::Write(Moment now, std::uint64_t id, KeyRequest request,
-                          std::optional<crdt::Row> observed) {
-  const api::RequestOptions& options = request.options();
-  auto* const put = std::get_if<api::Put>(&std::get<api::WriteCommand>(request.command));
-  const std::optional<crdt::NewEnd> expire = NewEndOf(now, request.command);
-  std::optional<Bytes> value;
-  if (put != nullptr) value = std::move(put->value);
-  local::PutOrder order{{id},
-                        std::move(request.row),
-                        std::move(value),
-                        std::move(request.read),
-                        api::ReplicasAsked(options, request.list->primaries),
-                        requests_.at(id).deadline - now.monotonic,
-                        options.sloppy,
-                        options.level == api::Level::kEachQuorum,
-                        requests_.at(id).begin_by};
-  if (put != nullptr) {
-    order.expires_ms = EndIn(now, put->expires_in_ms);
-    order.keeps_end = put->keeps_end;
+  if (RowRequests::Suits(request.command)) {
+    rows_.Start(now, id, std::move(request), {waiting.begin_by, waiting.deadline, waiting.lacks});
+  } else if (api::WriteIn<api::WriteIf>(request.command) == nullptr) {
+    RunPaged(now, id, std::move(request));
+  } else if (waiting.lacks.empty()) {
+    RunOrdered(now, id, std::move(request));
+  } else {
+    Finish(id, NotYet(now, waiting));
   }
-  if (expire) order.new_end = expire;
-  if (observed) order.observed.emplace(*std::move(observed));
-  coordinator_.Put(now, std::move(order));
-}
-
-// So that it replaces, and comes after, what the session has written elsewhere.
-void ClientService::ReadBeforeWrite(Moment now, std::uint64_t id, KeyRequest request) {
-  const Waiting& waiting = requests_.at(id);
-  const local::GetOrder order{{tickets_.Next()},
-                              request.row,
-                              request.list->primaries / 2 + 1,
-                              waiting.deadline - now.monotonic,
-                              false,
-                              false,
-                              waiting.lacks};
-  reading_.emplace(order.ticket.value, Delayed{id, std::move(request)});
-  coordinator_.Get(now, order);
-}
-
-void ClientService::WriteAfterRead(Moment now, Delayed delayed, local::Outcome read) {
-  const auto at = requests_.find(delayed.id);
-  if (at == requests_.end()) return;
-  if (read.status != local::OutcomeStatus::kDone || !coordinator_.MayRun(read.key) ||
-      now.monotonic >= at->second.deadline) {
-    return Finish(delayed.id, NotYet(now, at->second));
-  }
-  delayed.request.list = ring_.ListOf(delayed.request.partition);
-  Write(now, delayed.id, std::move(delayed.request), std::move(read.row));
 }
 
 void ClientService::RunPaged(Moment now, std::uint64_t id, KeyRequest request) {
@@ -338,7 +248,7 @@ void ClientService::RunPaged(Moment now, std::uint64_t id, KeyRequest request) {
     look_again_ = std::min(look_again_, now.monotonic + kLookAgain);
     return;
   }
-  if (IsOrdered(request.command)) return RunTransaction(now, id, std::move(request));
+  if (IsOrdered(request.command)) return RunOrdered(now, id, std::move(request));
   const Instant deadline = waiting.deadline;
   paged_.Start(now, id, std::move(request), deadline);
   EndPaged(now);
@@ -395,34 +305,9 @@ std::optional<api::ClientAnswer> ClientService::OpenSessionOf(Moment now, Waitin
 
 void ClientService::RunOrdered(Moment now, std::uint64_t id, KeyRequest request) {
   const Waiting& waiting = requests_.at(id);
-  if (!waiting.lacks.empty()) return Finish(id, NotYet(now, waiting));
-  auto& write = std::get<api::WriteIf>(std::get<api::WriteCommand>(request.command));
-  const topology::Namespace& space = *ring_.topology().FindNamespace(request.row.space);
-  const ConditionalWrite conditional(now.wall, std::move(write), std::move(request.read),
-                                     crdt::TypeOf(space.policy, request.row.element));
-  conditional_.emplace(id, conditional);
-  std::vector<crdt::RowKey> keys = {request.row};
-  if (!request.row.element.empty())
-    keys.push_back(request.row.With(crdt::LifeElement(api::Kind::kMap)));
-  ordering_.Run(now, {{id},
-                      std::move(keys),
-                      [conditional](const std::vector<crdt::Row>& rows) {
-                        return conditional.Decide(
-                            rows[0], rows.size() > 1 ? crdt::LifeOf(rows[1]) : crdt::Life{});
-                      },
-                      waiting.deadline - now.monotonic,
-                      waiting.begin_by});
-}
-
-void ClientService::RunTransaction(Moment now, std::uint64_t id, KeyRequest request) {
-  if (!options_.interpreter)
-    return Finish(id, Refused(api::Status::kBadRequest, "this node runs no transactions"));
-  auto& transact = std::get<api::Transact>(std::get<api::WriteCommand>(request.command));
-  local::BatchOrder order = OrderOf(std::move(transact), request.row, ring_, signer_, options_);
-  order.ticket = {id};
-  order.timeout = requests_.at(id).deadline - now.monotonic;
-  order.begin_by = requests_.at(id).begin_by;
-  ordering_.Run(now, std::move(order));
+  const auto refusal =
+      ordered_.Start(now, id, std::move(request), waiting.begin_by, waiting.deadline);
+  if (refusal) Finish(id, *refusal);
 }
 
 bool ClientService::ProposesFor(const topology::PreferenceList& list) const {
@@ -510,7 +395,7 @@ void ClientService::Settle(Moment now) {
 
 void ClientService::EndOrdered(Moment now, const local::BatchOutcome& outcome) {
   const std::uint64_t id = outcome.ticket.value;
-  const auto conditional = conditional_.extract(id);
+  api::ClientAnswer answer = ordered_.End(outcome);
   const std::unique_ptr<api::KeyCommand> spare = std::move(requests_.at(id).spare);
   if (spare && outcome.status == local::BatchStatus::kNotReady && !outcome.maybe &&
       !WhyNotServing()) {
@@ -520,9 +405,7 @@ void ClientService::EndOrdered(Moment now, const local::BatchOutcome& outcome) {
     }
   }
   for (const crdt::Dot& dot : outcome.dots) NoteWritten(id, dot);
-  End(now, id,
-      conditional ? conditional.mapped().AnswerTo(outcome, signer_) : AnswerOfTransaction(outcome),
-      {}, nullptr);
+  End(now, id, std::move(answer), {}, nullptr);
 }
 
 void ClientService::SettleOnce(Moment now, std::vector<local::Outcome> outcomes,
@@ -530,9 +413,10 @@ void ClientService::SettleOnce(Moment now, std::vector<local::Outcome> outcomes,
   for (local::Outcome& outcome : outcomes) {
     const auto at = requests_.find(outcome.ticket.value);
     if (at != requests_.end()) {
-      if (ApplyLife(now, at->second, outcome)) EndOutcome(now, at->first, outcome);
-    } else if (auto read = reading_.extract(outcome.ticket.value)) {
-      WriteAfterRead(now, std::move(read.mapped()), std::move(outcome));
+      if (rows_.Complete(now, outcome)) EndOutcome(now, at->first, outcome);
+    } else if (rows_.IsReadBeforeWrite(outcome)) {
+      const std::optional<std::uint64_t> failed = rows_.WriteAfterRead(now, std::move(outcome));
+      if (failed) Finish(*failed, NotYet(now, requests_.at(*failed)));
     } else {
       paged_.OnWritten(now, outcome);
     }
@@ -542,30 +426,6 @@ void ClientService::SettleOnce(Moment now, std::vector<local::Outcome> outcomes,
     paged_.OnRange(now, std::move(range));
   }
   EndPaged(now);
-}
-
-bool ClientService::ApplyLife(Moment now, Waiting& waiting, local::Outcome& outcome) {
-  if (!waiting.element || outcome.status != local::OutcomeStatus::kDone) return true;
-  ElementRead& read = *waiting.element;
-  if (read.row) {
-    const std::uint64_t horizon_ms =
-        crdt::LifeOf(outcome.row).HorizonAt(EpochMilliseconds(now.wall));
-    read.row->after = std::max(read.row->after, outcome.after);
-    outcome = *std::move(read.row);
-    outcome.row = crdt::WithoutEnded(std::move(outcome.row), horizon_ms);
-    return true;
-  }
-  if (outcome.row.versions.empty()) return true;
-  if (!coordinator_.MayRun(outcome.key)) {
-    outcome.status = local::OutcomeStatus::kNotReady;
-    return true;
-  }
-  read.order.key.element = crdt::LifeElement(crdt::KindOf(outcome.key.element));
-  read.order.timeout =
-      std::max<Duration>(waiting.deadline - now.monotonic, std::chrono::milliseconds(1));
-  read.row = std::move(outcome);
-  coordinator_.Get(now, read.order);
-  return false;
 }
 
 void ClientService::EndOutcome(Moment now, std::uint64_t id, const local::Outcome& outcome) {

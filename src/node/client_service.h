@@ -1,11 +1,10 @@
-// The reads and writes of clients at a ring node: commands in, orders for the coordinator, answers
-// out.
+// Admits and routes the requests of clients at a ring node, and sends their answers.
 //
-//     KeyCommand ── Resolve ──┬── this is a primary ──> Coordinator ──> Outcome ──> answer
+//     KeyCommand ── Resolve ──┬── this is a primary ──> an executor ──> answer
 //                             ├── it is not ──> Forwarder ──> a primary ──> answer
-//                             └── none can be had ──> this node stands in: Coordinator, as above
+//                             └── none can be had ──> this node stands in, with an executor
 //
-//                             (a conditional write or a transaction: the sequencer)
+// The executors are RowRequests and PagedRequests, which use quorums, and OrderedRequests.
 //
 // Everything a client can get wrong is answered here, with what to do about it. What another node
 // has forwarded is served or refused, never forwarded on: two nodes that disagree on the owner
@@ -35,12 +34,13 @@
 #include "node/key_request.h"
 #include "node/machine_options.h"
 #include "node/majority_waits.h"
+#include "node/ordered_requests.h"
 #include "node/outcome_answer.h"
 #include "node/paged_requests.h"
 #include "node/recent_ids.h"
+#include "node/row_requests.h"
 #include "node/sessions.h"
 #include "node/tickets.h"
-#include "node/write_condition.h"
 
 namespace meridian::node {
 
@@ -112,11 +112,6 @@ class ClientService final : public local::Part {
   };
   using Origin = std::variant<RequestTag, Peer, BatchPlace>;
 
-  // A member or field is shown only once the life of its set or map has been read as well.
-  struct ElementRead {
-    local::GetOrder order;
-    std::optional<local::Outcome> row;
-  };
   // What a majority of the regions must hold before a write at global_quorum is answered.
   struct GlobalWrite {
     crdt::PartitionKey partition;
@@ -132,13 +127,11 @@ class ClientService final : public local::Part {
     bool may_have_acted = false;  // a primary that was asked before this node stood in
     std::optional<SessionToken> session = std::nullopt;
     std::vector<RegionId> lacks{};  // what the session saw there is read there, as it may lack here
-    std::unique_ptr<ElementRead> element{};
     std::unique_ptr<GlobalWrite> global{};
     // For the next primary, if this one turns out to be unable to sequence it.
     std::unique_ptr<api::KeyCommand> spare{};
   };
-  // What needs more of another region than can be read of it row by row, until that is here; or a
-  // write, until its row has been read there.
+  // What needs more of another region than can be read of it row by row, until that is here.
   struct Delayed {
     std::uint64_t id;
     KeyRequest request;
@@ -151,26 +144,16 @@ class ClientService final : public local::Part {
   std::optional<api::ClientAnswer> OpenSessionOf(Moment now, Waiting& waiting, KeyRequest& request);
   // By this node's coordinator.
   void Run(Moment now, std::uint64_t id, KeyRequest request);
-  void Read(Moment now, std::uint64_t id, KeyRequest request);
-  // `observed`: what another region has of the row.
-  void Write(Moment now, std::uint64_t id, KeyRequest request,
-             std::optional<crdt::Row> observed = std::nullopt);
-  void ReadBeforeWrite(Moment now, std::uint64_t id, KeyRequest request);
-  void WriteAfterRead(Moment now, Delayed delayed, local::Outcome read);
   void RunPaged(Moment now, std::uint64_t id, KeyRequest request);
   void LookAgain(Moment now);
   api::ClientAnswer NotYet(Moment now, const Waiting& waiting) const;
-  // Of a write under a condition.
   void RunOrdered(Moment now, std::uint64_t id, KeyRequest request);
-  void RunTransaction(Moment now, std::uint64_t id, KeyRequest request);
   // Whether this node proposes for the list while it is up: then others do not outbid it.
   bool ProposesFor(const topology::PreferenceList& list) const;
   void Forward(Moment now, std::uint64_t id, KeyRequest request, Route route);
   void EndOrdered(Moment now, const local::BatchOutcome& outcome);
   void StandIn(Moment now, std::uint64_t id, api::KeyCommand command);
   void EndForwarded(Moment now);
-  // Leaves out of the outcome what has ended. False when that has to be read first.
-  bool ApplyLife(Moment now, Waiting& waiting, local::Outcome& outcome);
   void EndOutcome(Moment now, std::uint64_t id, const local::Outcome& outcome);
   void EndPaged(Moment now);
   void ListKeys(Moment now, RequestTag tag, api::ListKeys command);
@@ -200,17 +183,17 @@ class ClientService final : public local::Part {
   const Signer& signer_;
   Forwarder forwarder_;
   Tickets tickets_;
+  RowRequests rows_{ring_, coordinator_, tickets_};
+  OrderedRequests ordered_{options_, ring_, ordering_, signer_};
   PagedRequests paged_;
   KeyLister lister_;
   ChangeFeed changes_;
   MajorityWaits majorities_{ring_, turn_};
   Batches batches_;
   HotKeys hot_keys_;
-  bool is_settled_ = true;                                 // else the next turn has more to settle
-  std::map<std::uint64_t, ConditionalWrite> conditional_;  // by ticket of the proposer
+  bool is_settled_ = true;                     // else the next turn has more to settle
   std::map<std::uint64_t, Waiting> requests_;  // by ticket of the coordinator, and id of forward
   Sessions sessions_;
-  std::map<std::uint64_t, Delayed> reading_;  // writes, by the ticket of their read
   std::vector<Delayed> too_early_;
   Instant look_again_ = kNever;
   std::uint64_t incarnation_ = 0;  // the own one, in Forwards of others

@@ -16,11 +16,9 @@
 
 #include "api/pages.h"
 #include "base/ports.h"
-#include "crdt/policy.h"
 #include "crdt/row.h"
 #include "crdt/row_key.h"
-#include "crdt/types/fold.h"
-#include "crdt/types/life.h"
+#include "types/collection.h"
 
 namespace meridian::node {
 
@@ -28,10 +26,8 @@ class ElementLister {
  public:
   struct Options {
     crdt::RowKey key;  // without an element
-    crdt::Policy policy = crdt::Policy::kSiblings;
     std::size_t limit = 1000;
     bool backward = false;
-    std::uint64_t now_ms = 0;
     bool with_deleted = false;  // fields whose value is gone, without one
   };
 
@@ -41,9 +37,7 @@ class ElementLister {
 
   // The next row, in the order of the page; `element` as in its key. False when the page is full:
   // then the row is not on it.
-  bool Add(ByteView element, const crdt::Row& row);
-  // Before the first row: when the whole set or map ends.
-  void SetLife(crdt::Life life) { life_ = std::move(life); }
+  bool Add(const types::KeyView& view, ByteView element, const crdt::Row& row);
   // There are no more rows.
   void Close();
   // Ends the page before the element that is open; false when nothing would be on it.
@@ -52,7 +46,6 @@ class ElementLister {
   api::ElementPage TakePage() { return std::move(page_); }
 
  private:
-  void AddRow(const crdt::Element& name, ByteView element, const crdt::Row& row);
   void Push();
   // Where the element begins, in the direction of the page.
   Bytes StartOf(const crdt::Element& name) const;
@@ -62,10 +55,7 @@ class ElementLister {
   api::ElementPage page_;
   std::size_t bytes_ = 0;
   std::optional<crdt::Element> open_;
-  api::ListedElement listed_;
-  crdt::Life life_;
-  crdt::CounterSum sum_;  // of the field that is open
-  bool is_live_ = false;
+  types::Entry entry_;  // This holds the rows of the element that is open.
 };
 
 }  // namespace meridian::node

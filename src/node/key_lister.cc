@@ -125,11 +125,11 @@ bool KeyLister::AddRow(std::uint64_t now_ms, Listing& listing, const local::Stor
       return false;
     }
     listing.open = {key->key, {}};
-    listing.presence = {space->policy, now_ms};
+    listing.view = {space->policy, now_ms};
   }
   std::vector<crdt::Kind>& kinds = listing.open->kinds;
   const crdt::Kind kind = crdt::KindOf(key->element);
-  const bool shows = listing.presence.Shows(key->element, row.row);
+  const bool shows = listing.view.Add(key->element, row.row);
   if (shows && std::ranges::find(kinds, kind) == kinds.end()) kinds.push_back(kind);
   return true;
 }

@@ -16,11 +16,11 @@
 #include "api/answer.h"
 #include "api/command.h"
 #include "api/pages.h"
-#include "crdt/types/presence.h"
 #include "local/coordinator/coordinator.h"
 #include "node/ended_request.h"
 #include "node/tickets.h"
 #include "topology/ring.h"
+#include "types/key_view.h"
 
 namespace meridian::node {
 
@@ -58,7 +58,7 @@ class KeyLister {
     api::KeyPage page;
     std::optional<api::ListedKey> open;  // the key whose rows are being read
     Bytes open_start;                    // of its rows
-    crdt::Presence presence;             // likewise
+    types::KeyView view;                 // likewise
   };
   using ListingMap = std::map<std::uint64_t, Listing>;
 

@@ -3,16 +3,17 @@
 #include "api/request_rules.h"
 #include "base/overloaded.h"
 #include "crdt/element.h"
-#include "crdt/types/types.h"
 #include "node/status/conflicts_json.h"
 
 namespace meridian::node {
 namespace {
 
-crdt::Type TypeIn(const local::Outcome& outcome, const topology::Topology& topology) {
+// The row of a member or field has already lost what expired with its collection.
+types::RegisterValue RegisterIn(WallTime now, const local::Outcome& outcome,
+                                const topology::Topology& topology) {
   const topology::Namespace* const space = topology.FindNamespace(outcome.key.space);
   const topology::Policy policy = space == nullptr ? topology::Policy::kSiblings : space->policy;
-  return crdt::TypeOf(policy, outcome.key.element);
+  return types::ReadRegister({policy, EpochMilliseconds(now)}, outcome.key.element, outcome.row);
 }
 
 // Only registers and fields can be written with a context.
@@ -38,25 +39,14 @@ api::ClientAnswer Success(WallTime now, const local::Outcome& outcome, Shown sho
   switch (shown) {
     case Shown::kNothing: break;
     case Shown::kNewEnd:
-      answer.values =
-          crdt::ValuesOf(TypeIn(outcome, topology), outcome.row, EpochMilliseconds(now));
+      answer.values = RegisterIn(now, outcome, topology).values;
       if (answer.values.empty()) answer.status = api::Status::kNotFound;
       if (outcome.dot == crdt::Dot{}) answer.values.clear();
       break;
     case Shown::kConflicts:
       answer.values = {ConflictsJson(topology, outcome.key, outcome.row)};
       break;
-    case Shown::kValues: {
-      const crdt::Type type = TypeIn(outcome, topology);
-      const std::uint64_t now_ms = EpochMilliseconds(now);
-      answer.values = crdt::ValuesOf(type, outcome.row, now_ms);
-      answer.written_ms = EpochMilliseconds(outcome.row.MaxStamp().wall());
-      answer.expires_in_ms = crdt::ExpiresInMs(type, outcome.row, now_ms);
-      answer.status = answer.values.empty()       ? api::Status::kNotFound
-                      : answer.values.size() == 1 ? api::Status::kOk
-                                                  : api::Status::kSiblings;
-      break;
-    }
+    case Shown::kValues: answer = AnswerOfRead(RegisterIn(now, outcome, topology)); break;
   }
   const bool has_token = !outcome.token.context.empty() || outcome.token.own;
   if (has_token && HasContext(outcome.key)) {
@@ -85,6 +75,14 @@ api::ClientAnswer IdTooOld() {
 }
 
 }  // namespace
+
+api::ClientAnswer AnswerOfRead(types::RegisterValue read) {
+  api::ClientAnswer answer{.values = std::move(read.values), .expires_in_ms = read.ttl_ms};
+  answer.written_ms = EpochMilliseconds(read.latest.wall());
+  if (answer.values.empty()) answer.status = api::Status::kNotFound;
+  if (answer.values.size() > 1) answer.status = api::Status::kSiblings;
+  return answer;
+}
 
 Shown ShownTo(const api::KeyCommand& command) {
   return Visit(Overloaded{

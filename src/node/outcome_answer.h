@@ -14,6 +14,7 @@
 #include "base/ports.h"
 #include "local/coordinator/operations.h"
 #include "topology/topology.h"
+#include "types/register.h"
 
 namespace meridian::node {
 
@@ -31,5 +32,8 @@ Shown ShownTo(const api::KeyCommand& command);
 
 api::ClientAnswer AnswerOf(WallTime now, const local::Outcome& outcome, Shown shown,
                            const topology::Topology& topology, const Signer& signer);
+
+// Returns the answer to a get, without its context.
+api::ClientAnswer AnswerOfRead(types::RegisterValue read);
 
 }  // namespace meridian::node

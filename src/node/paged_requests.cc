@@ -46,47 +46,36 @@ api::ClientAnswer AnswerWith(Bytes value) {
 }  // namespace
 
 // Within what the key has, however the caller came by the ends.
-void PagedRequests::Limit(Request& request, ByteView from, ByteView to) const {
-  request.from = std::max(request.from, request.start + Bytes(from));
-  request.to = std::min(request.to, request.start + Bytes(to));
+void PagedRequests::Limit(Request& request, const types::ElementRange& range) const {
+  request.from = std::max(request.from, request.start + range.from);
+  request.to = std::min(request.to, request.start + range.to);
 }
 
-void PagedRequests::Prepare(Moment now, Request& request, const api::List& list) {
-  const auto element_of = [&](const Bytes& name) {
-    return list.kind == api::Kind::kMap ? crdt::FieldElement(name) : crdt::MemberElement(name);
-  };
-  Limit(request, list.from.empty() ? crdt::FirstOf(list.kind) : element_of(list.from),
-        list.to.empty() ? crdt::EndOf(list.kind) : element_of(list.to));
+void PagedRequests::Prepare(Request& request, const api::List& list) {
+  Limit(request, types::RowsBetween(list.kind, list.from, list.to));
   if (!list.after.empty()) {
-    Limit(request, list.reverse ? Bytes() : list.after,
-          list.reverse ? list.after : crdt::EndOf(list.kind));
+    Limit(request, {list.reverse ? Bytes() : list.after,
+                    list.reverse ? list.after : crdt::EndOf(list.kind)});
   }
   request.backward = list.reverse;
   request.kind = list.kind;
   // One more says where the next page begins.
   request.rows_max = std::min(kRowsAtOnce, list.limit + 1);
-  const topology::Namespace* const space = ring_.topology().FindNamespace(request.what.row.space);
   // Who asks for one field wants to know what its next value is to follow.
   const bool is_one = list.kind == api::Kind::kMap && list.to == list.from + '\0';
-  request.lister.emplace(ElementLister::Options{request.what.row, space->policy, list.limit,
-                                                list.reverse, EpochMilliseconds(now.wall), is_one},
+  request.lister.emplace(ElementLister::Options{request.what.row, list.limit, list.reverse, is_one},
                          signer_);
 }
 
 std::optional<api::ClientAnswer> PagedRequests::Prepare(Request& request, const api::Clear& clear) {
-  const Bytes& element = request.what.row.element;
-  if (element.empty() || clear.kind == api::Kind::kCounter) {
-    Limit(request, crdt::FirstOf(clear.kind), crdt::EndOf(clear.kind));
-  } else {
-    Limit(request, element, crdt::EndOfElement(element));
-  }
+  Limit(request, types::RowsOf(clear.kind, request.what.row.element));
   request.rows_max = std::min(kRowsAtOnce, clear.limit);
   request.clears = request.sees = true;
   request.kind = clear.kind;
   if (clear.after.empty()) return std::nullopt;
   Result<ClearPlace> place = Decode<ClearPlace>(clear.after);
   if (!place) return Refused(api::Status::kBadRequest, "this is no place where a deletion goes on");
-  Limit(request, place->from, crdt::EndOf(clear.kind));
+  Limit(request, {place->from, crdt::EndOf(clear.kind)});
   request.seen = std::move(place->seen);
   request.began_ms = place->began_ms;
   request.sees = false;
@@ -94,10 +83,7 @@ std::optional<api::ClientAnswer> PagedRequests::Prepare(Request& request, const 
 }
 
 void PagedRequests::PrepareSum(Request& request) const {
-  const Bytes& element = request.what.row.element;
-  const bool is_field = element != crdt::CounterElement();
-  Limit(request, element + '\0',
-        is_field ? crdt::EndOfElement(element) : crdt::EndOf(crdt::Kind::kCounter));
+  Limit(request, types::CellsOf(request.what.row.element));
   request.counts = true;
 }
 
@@ -111,13 +97,13 @@ void PagedRequests::Start(Moment now, std::uint64_t id, KeyRequest request, Inst
   started.start = crdt::StorageKey(whole);
   started.from = started.start;
   started.kind = crdt::KindOf(started.what.row.element);
-  started.now_ms = started.began_ms = EpochMilliseconds(now.wall);
-  started.presence = {ring_.topology().FindNamespace(whole.space)->policy, started.now_ms};
+  started.began_ms = EpochMilliseconds(now.wall);
+  started.view = {ring_.topology().FindNamespace(whole.space)->policy, started.began_ms};
   started.to = started.start + '\xff';
   const auto belongs_elsewhere = [](const auto&) { MERIDIAN_CHECK(false); };
   Visit(Overloaded{
             [&](const api::List& list) {
-              Prepare(now, started, list);
+              Prepare(started, list);
               ReadOn(now, id, started);
             },
             [&](const api::Clear& clear) {
@@ -138,7 +124,7 @@ void PagedRequests::Start(Moment now, std::uint64_t id, KeyRequest request, Inst
             [&](const api::Expire& expire) {
               started.kind = expire.kind;
               started.rows_max = 2;
-              Limit(started, crdt::FirstOf(expire.kind), crdt::EndOf(expire.kind));
+              Limit(started, types::AllOf(expire.kind));
               ReadOn(now, id, started);
             },
         },
@@ -149,7 +135,7 @@ void PagedRequests::Increase(Moment now, RequestMap::iterator at, const api::Inc
   Request& request = at->second;
   constexpr std::uint64_t kSecondsAheadMax = 24 * 3600;
   if (crdt::GenerationOf(crdt::OwnerOf(increment.contributor)) >
-      request.now_ms / 1000 + kSecondsAheadMax) {
+      request.view.now_ms() / 1000 + kSecondsAheadMax) {
     return End(at,
                Refused(api::Status::kBadRequest,
                        "the generation of this id is yet to come; it is the seconds since 1970"));
@@ -195,7 +181,10 @@ void PagedRequests::OnRange(Moment now, local::RangeOutcome outcome) {
   }
   request.after = std::max(request.after, outcome.end.after);
   (request.backward ? request.to : request.from) = outcome.next;
-  if (!request.life) TakeLife(request, std::move(outcome.life));
+  if (!request.life) {
+    request.view.SetLife(request.kind, outcome.life);
+    request.life = std::move(outcome.life);
+  }
   for (const local::StoredRow& row : outcome.rows)
     request.written = std::max(request.written, row.row.MaxStamp());
   if (request.lister) return AddToList(now, at, outcome);
@@ -203,34 +192,29 @@ void PagedRequests::OnRange(Moment now, local::RangeOutcome outcome) {
   request.clears ? ClearPage(now, at, outcome) : ExpireIfThere(now, at, outcome);
 }
 
-void PagedRequests::TakeLife(Request& request, crdt::Row life) {
-  request.horizon_ms = crdt::LifeOf(life).HorizonAt(request.now_ms);
-  request.presence.Shows(crdt::LifeElement(request.kind), life);
-  if (request.lister) request.lister->SetLife(crdt::LifeOf(life));
-  request.life = std::move(life);
-}
-
 void PagedRequests::ExpireIfThere(Moment now, RequestMap::iterator at,
                                   const local::RangeOutcome& page) {
   Request& request = at->second;
   const bool is_there = std::ranges::any_of(page.rows, [&](const local::StoredRow& row) {
-    return request.presence.Shows(crdt::ElementOf(row.key), row.row);
+    return request.view.Add(crdt::ElementOf(row.key), row.row);
   });
   request.rows_max = kRowsAtOnce;
   if (!is_there && !page.next.empty()) return ReadOn(now, at->first, request);
   const api::Expire& expire = *api::WriteIn<api::Expire>(request.what.command);
-  if (is_there == expire.if_empty) return End(at, Refused(api::Status::kNotFound, {}));
-  const crdt::NewEnd end{expire.expires_in_ms == 0 ? 0 : request.now_ms + expire.expires_in_ms,
+  const crdt::NewEnd end{types::DeadlineAfter(request.view.now_ms(), expire.expires_in_ms),
                          expire.rule};
-  if (!end.Follows(crdt::LifeOf(*request.life).EndAt(request.now_ms))) return End(at, {});
-  WriteLife(now, at, end.expires_ms, AnswerWith({}));
+  switch (request.view.JudgeExpiry(request.kind, end, !is_there, expire.if_empty)) {
+    case types::ExpiryChange::kNoKey: return End(at, Refused(api::Status::kNotFound, {}));
+    case types::ExpiryChange::kRuleNotMet: return End(at, {});
+    case types::ExpiryChange::kChanged: return WriteLife(now, at, end.expires_ms, AnswerWith({}));
+  }
 }
 
 void PagedRequests::WriteLife(Moment now, RequestMap::iterator at, std::uint64_t end_ms,
                               api::ClientAnswer answer) {
   if (!MayWrite(at)) return;
   Request& request = at->second;
-  crdt::WriteRequest write = crdt::EndOfLife(crdt::LifeOf(*request.life), end_ms, request.now_ms);
+  crdt::WriteRequest write = request.view.LifeUntil(request.kind, end_ms);
   local::PutOrder order = WriteOf(now, request, crdt::LifeElement(request.kind));
   order.value = std::move(write.value);
   order.expires_ms = write.expires_ms;
@@ -247,7 +231,7 @@ void PagedRequests::AddToList(Moment now, RequestMap::iterator at,
   ElementLister& lister = *request.lister;
   bool is_full = false;
   for (const local::StoredRow& row : page.rows) {
-    is_full = !lister.Add(ByteView(row.key).substr(request.start.size()), row.row);
+    is_full = !lister.Add(request.view, ByteView(row.key).substr(request.start.size()), row.row);
     if (is_full) break;
   }
   if (!is_full && !page.next.empty()) {
@@ -264,8 +248,7 @@ void PagedRequests::AddToList(Moment now, RequestMap::iterator at,
 void PagedRequests::AddToSum(Moment now, RequestMap::iterator at, const local::RangeOutcome& page) {
   Request& request = at->second;
   for (const local::StoredRow& row : page.rows) {
-    const ByteView owner = crdt::ElementOf(row.key).substr(request.what.row.element.size());
-    request.sum.Add(owner, row.row, request.horizon_ms);
+    request.sum.Add(request.view, crdt::ElementOf(row.key), row.row);
   }
   if (!page.next.empty()) return ReadOn(now, at->first, request);
   const std::optional<std::int64_t> sum = request.sum.Value();
@@ -279,14 +262,14 @@ std::optional<local::PutOrder> PagedRequests::DeleteOf(Moment now, Request& requ
                                                        const crdt::Element& name,
                                                        const local::StoredRow& row) const {
   const ByteView element = crdt::ElementOf(row.key);
-  if (name.IsCell() && !request.presence.Shows(element, row.row)) return std::nullopt;
+  if (name.IsCell() && !request.view.Add(element, row.row)) return std::nullopt;
   local::PutOrder order = WriteOf(now, request, Bytes(element));
   if (name.owner == crdt::kFoldOwner) {
     const crdt::Fold fold = crdt::FoldOf(row.row);
     if (Observed(row.row, request.seen).empty() && fold.last_ms >= request.began_ms)
       return std::nullopt;
     order.cell = crdt::CellWrite{0, {}, true};
-    order.fold = crdt::Fold{.deleted = fold.complete};
+    order.fold = types::DeleteInFold(fold, name.owner);
   } else if (name.IsCell()) {
     order.cell = crdt::CellWrite{0, ObservedCell(row.row, request.seen), true};
     if (!order.cell->reached.IsLive()) return std::nullopt;
@@ -308,7 +291,7 @@ void PagedRequests::ClearPage(Moment now, RequestMap::iterator at,
     const std::optional<crdt::Element> name = crdt::ParseElement(crdt::ElementOf(row.key));
     std::optional<local::PutOrder> order = name ? DeleteOf(now, request, *name, row) : std::nullopt;
     if (!order) continue;
-    const bool has_ended = EpochMilliseconds(row.row.MaxStamp().wall()) < request.horizon_ms;
+    const bool has_ended = request.view.HasExpired(request.kind, row.row.MaxStamp());
     if (request.last_cleared != name->name && !has_ended) {
       if (HasClearedEnough(request)) {
         request.from = row.key;  // the next page begins here
@@ -355,8 +338,8 @@ void PagedRequests::GoOnClearing(Moment now, RequestMap::iterator at) {
                                              std::move(request.seen), request.began_ms});
   }
   // What is added from now on begins without an end, unless that was given since.
-  const bool is_whole = request.kind == api::Kind::kCounter || request.what.row.element.empty();
-  const bool has_end = crdt::LifeOf(*request.life).EndAt(request.now_ms) != 0;
+  const bool is_whole = types::IsWhole(request.kind, request.what.row.element);
+  const bool has_end = request.view.TtlMsOf(request.kind) != 0;
   if (is_whole && has_end && request.from.empty() &&
       !Observed(*request.life, request.seen).empty()) {
     return WriteLife(now, at, 0, AnswerWith(Encode(request.cleared)));
@@ -424,9 +407,9 @@ local::PutOrder PagedRequests::WriteOf(Moment now, const Request& request, Bytes
 void PagedRequests::End(RequestMap::iterator at, api::ClientAnswer answer) {
   answer.maybe |= answer.status != api::Status::kOk && at->second.cleared.removed != 0;
   const Request& request = at->second;
-  if (request.life) answer.expires_in_ms = crdt::LifeOf(*request.life).LeftAt(request.now_ms);
+  if (request.life) answer.expires_in_ms = request.view.TtlMsOf(request.kind);
   answer.written_ms = EpochMilliseconds(request.written.wall());
-  answer.generation = request.now_ms / 1000;
+  answer.generation = request.view.now_ms() / 1000;
   ended_.push_back({at->first, std::move(answer), request.after, request.dot});
   requests_.erase(at);
 }

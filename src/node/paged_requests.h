@@ -20,12 +20,12 @@
 
 #include "api/answer.h"
 #include "base/ports.h"
-#include "crdt/types/presence.h"
 #include "local/coordinator/coordinator.h"
 #include "node/element_lister.h"
 #include "node/ended_request.h"
 #include "node/key_request.h"
 #include "node/tickets.h"
+#include "types/counter.h"
 
 namespace meridian::node {
 
@@ -61,17 +61,15 @@ class PagedRequests {
     crdt::Dot dot;  // of its last write
 
     crdt::Kind kind = crdt::Kind::kRegister;
-    std::uint64_t now_ms = 0;       // all pages are read as of one moment
-    std::optional<crdt::Row> life;  // and by the life that came with the first
-    std::uint64_t horizon_ms = 0;
-    crdt::Presence presence;
+    types::KeyView view;                      // all pages are read as of one moment
+    std::optional<crdt::Row> life;            // and by the life that came with the first
     crdt::Stamp written;                      // the latest so far
     std::optional<api::ClientAnswer> answer;  // to be given once the life is written
 
     std::optional<ElementLister> lister;
     bool counts = false;         // sums cells up
     bool has_increased = false;  // and that is done, whatever becomes of the sum
-    crdt::CounterSum sum;
+    types::CounterValue sum;
 
     bool clears = false;
     bool sees = false;  // the next page is to say what was seen
@@ -84,8 +82,8 @@ class PagedRequests {
   };
   using RequestMap = std::map<std::uint64_t, Request>;
 
-  void Limit(Request& request, ByteView from, ByteView to) const;
-  void Prepare(Moment now, Request& request, const api::List& list);
+  void Limit(Request& request, const types::ElementRange& range) const;
+  void Prepare(Request& request, const api::List& list);
   std::optional<api::ClientAnswer> Prepare(Request& request, const api::Clear& clear);
   void PrepareSum(Request& request) const;
   void Increase(Moment now, RequestMap::iterator at, const api::Increment& increment);
@@ -97,7 +95,6 @@ class PagedRequests {
   // Nothing when the deletion has seen nothing of the row.
   std::optional<local::PutOrder> DeleteOf(Moment now, Request& request, const crdt::Element& name,
                                           const local::StoredRow& row) const;
-  static void TakeLife(Request& request, crdt::Row life);
   void ExpireIfThere(Moment now, RequestMap::iterator at, const local::RangeOutcome& page);
   void WriteLife(Moment now, RequestMap::iterator at, std::uint64_t end_ms,
                  api::ClientAnswer answer);

@@ -4,11 +4,12 @@
 #include "base/cluster_slot.h"
 #include "base/fail_stop.h"
 #include "base/hash.h"
-#include "crdt/types/presence.h"
 #include "node/element_lister.h"
 #include "node/key_request.h"
+#include "node/outcome_answer.h"
 #include "node/transaction_rows.h"
 #include "node/write_condition.h"
+#include "types/collection.h"
 
 namespace meridian::node {
 namespace {
@@ -57,11 +58,10 @@ class TransactionRun final : public api::Transaction {
   std::uint64_t DigestOf(const Bytes& key) override {
     std::uint64_t digest = 0;
     if (SlotOf(key) != slot_ || key.size() > crdt::RowKey::kKeyBytesMax) return digest;
-    crdt::Presence presence(space_.policy, now_ms_);
+    types::KeyView view(space_.policy, now_ms_);
     rows_.Scan({space_.placement, space_.id, key, {}}, "\xff",
                [&](ByteView element, const crdt::Row& row) {
-                 digest =
-                     HashOf(Encode(row.context), digest + (presence.Shows(element, row) ? 1 : 0));
+                 digest = HashOf(Encode(row.context), digest + (view.Add(element, row) ? 1 : 0));
                  return true;
                });
     return digest;
@@ -87,76 +87,73 @@ class TransactionRun final : public api::Transaction {
  private:
   using Kind = crdt::Kind;
 
-  crdt::Life LifeOf(const crdt::RowKey& key, Kind kind) {
-    return kind == Kind::kRegister ? crdt::Life{}
-                                   : crdt::LifeOf(rows_.Find(key.With(crdt::LifeElement(kind))));
+  // The view holds the life as it is now, after this run's own writes.
+  types::KeyView ViewOf(const crdt::RowKey& key, Kind kind) {
+    types::KeyView view(space_.policy, now_ms_);
+    if (kind != Kind::kRegister) view.SetLife(kind, rows_.Find(key.With(crdt::LifeElement(kind))));
+    return view;
   }
-  crdt::Life LifeOf(const crdt::RowKey& key) { return LifeOf(key, crdt::KindOf(key.element)); }
-  std::uint64_t EndIn(std::uint64_t ms) const { return ms == 0 ? 0 : now_ms_ + ms; }
+  std::uint64_t EndIn(std::uint64_t ms) const { return types::DeadlineAfter(now_ms_, ms); }
   crdt::Stamp StampFor(const crdt::RowKey& key) {
-    return {
-        std::max({crdt::Stamp::Of(now_), rows_.Find(key).MaxStamp(), LifeOf(key).Begin()}).packed +
-        1};
+    const Kind kind = crdt::KindOf(key.element);
+    const crdt::Stamp floor = std::max(
+        {crdt::Stamp::Of(now_), rows_.Find(key).MaxStamp(), ViewOf(key, kind).StampFloorOf(kind)});
+    return {floor.packed + 1};
   }
   void Write(const crdt::RowKey& key, std::optional<Bytes> value, std::uint64_t expires_ms = 0) {
     rows_.Write(key, {{}, StampFor(key), std::move(value), expires_ms});
   }
   void WriteCell(const crdt::RowKey& key, crdt::CellWrite write) {
-    write.horizon_ms = LifeOf(key).HorizonAt(EpochMilliseconds(StampFor(key).wall()));
+    const Kind kind = crdt::KindOf(key.element);
+    write.horizon_ms = ViewOf(key, kind).HorizonOfWrite(kind, StampFor(key));
     Write(key, crdt::EncodeCell(crdt::CellAfter(rows_.Find(key), write)));
   }
   void WriteLife(const crdt::RowKey& key, Kind kind, std::uint64_t end_ms) {
-    crdt::WriteRequest write = crdt::EndOfLife(LifeOf(key, kind), end_ms, now_ms_);
+    crdt::WriteRequest write = ViewOf(key, kind).LifeUntil(kind, end_ms);
     Write(key.With(crdt::LifeElement(kind)), std::move(write.value), write.expires_ms);
+  }
+  void Scan(const crdt::RowKey& key, const types::ElementRange& range,
+            const TransactionRows::Visitor& visit) {
+    rows_.Scan(key.With(range.from), range.to, visit);
   }
   // The rows that show something, of the key's element or else of its whole kind.
   void ScanShown(const crdt::RowKey& key, Kind kind, const TransactionRows::Visitor& visit) {
-    crdt::Presence presence(space_.policy, now_ms_);
-    presence.Shows(crdt::LifeElement(kind), rows_.Find(key.With(crdt::LifeElement(kind))));
-    const bool is_whole = key.element.empty() || kind == Kind::kCounter;
-    rows_.Scan(is_whole ? key.With(crdt::FirstOf(kind)) : key,
-               is_whole ? crdt::EndOf(kind) : crdt::EndOfElement(key.element),
-               [&](ByteView element, const crdt::Row& row) {
-                 return !presence.Shows(element, row) || visit(element, row);
-               });
+    types::KeyView view = ViewOf(key, kind);
+    Scan(key, types::RowsOf(kind, key.element), [&](ByteView element, const crdt::Row& row) {
+      return !view.Add(element, row) || visit(element, row);
+    });
   }
-  api::ClientAnswer Showing(Bytes value, const crdt::Life& life) const {
-    return {.values = {std::move(value)}, .expires_in_ms = life.LeftAt(now_ms_)};
+  static api::ClientAnswer Showing(Bytes value, std::uint64_t ttl_ms) {
+    return {.values = {std::move(value)}, .expires_in_ms = ttl_ms};
   }
 
   api::ClientAnswer Do(const crdt::RowKey& key, const api::Get&) {
-    const crdt::Row row = crdt::WithoutEnded(rows_.Find(key), LifeOf(key).HorizonAt(now_ms_));
-    const crdt::Type type = crdt::TypeOf(space_.policy, key.element);
-    api::ClientAnswer answer{.values = crdt::ValuesOf(type, row, now_ms_),
-                             .expires_in_ms = crdt::ExpiresInMs(type, row, now_ms_)};
-    if (answer.values.empty()) answer.status = api::Status::kNotFound;
-    if (answer.values.size() > 1) answer.status = api::Status::kSiblings;
-    return answer;
+    const types::KeyView view = ViewOf(key, crdt::KindOf(key.element));
+    return AnswerOfRead(types::ReadRegister(view, key.element, rows_.Find(key)));
   }
 
   api::ClientAnswer Do(const crdt::RowKey& key, const api::List& list) {
     if (list.reverse) return NotOffered();
-    const auto element_of = list.kind == Kind::kMap ? crdt::FieldElement : crdt::MemberElement;
-    const crdt::Life life = LifeOf(key, list.kind);
-    ElementLister lister({key, space_.policy, list.limit, false, now_ms_}, signer_);
-    lister.SetLife(life);
-    rows_.Scan(key.With(std::max(list.after, element_of(list.from))),
-               list.to.empty() ? crdt::EndOf(list.kind) : element_of(list.to),
-               [&](ByteView element, const crdt::Row& row) { return lister.Add(element, row); });
+    const types::KeyView view = ViewOf(key, list.kind);
+    ElementLister lister({key, list.limit}, signer_);
+    types::ElementRange range = types::RowsBetween(list.kind, list.from, list.to);
+    range.from = std::max(range.from, list.after);
+    Scan(key, range,
+         [&](ByteView element, const crdt::Row& row) { return lister.Add(view, element, row); });
     lister.Close();
-    return Showing(Encode(lister.TakePage()), life);
+    return Showing(Encode(lister.TakePage()), view.TtlMsOf(list.kind));
   }
 
   api::ClientAnswer Do(const crdt::RowKey& key, const api::GetCounter&) {
-    const crdt::Life life = LifeOf(key);
-    crdt::CounterSum sum;
-    rows_.Scan(key.With(key.element + '\0'), key.element + '\xff',
-               [&](ByteView element, const crdt::Row& row) {
-                 sum.Add(element.substr(key.element.size()), row, life.HorizonAt(now_ms_));
-                 return true;
-               });
-    if (sum.Value()) return Showing(std::to_string(*sum.Value()), life);
-    return {.status = api::Status::kNotFound, .expires_in_ms = life.LeftAt(now_ms_)};
+    const Kind kind = crdt::KindOf(key.element);
+    const types::KeyView view = ViewOf(key, kind);
+    types::CounterValue sum;
+    Scan(key, types::CellsOf(key.element), [&](ByteView element, const crdt::Row& row) {
+      sum.Add(view, element, row);
+      return true;
+    });
+    if (sum.Value()) return Showing(std::to_string(*sum.Value()), view.TtlMsOf(kind));
+    return {.status = api::Status::kNotFound, .expires_in_ms = view.TtlMsOf(kind)};
   }
 
   api::ClientAnswer Do(const crdt::RowKey& key, const api::Put& put) {
@@ -174,8 +171,7 @@ class TransactionRun final : public api::Transaction {
 
   api::ClientAnswer Do(const crdt::RowKey& key, const api::Increment& increment) {
     if (!increment.contributor.empty()) return NotOffered();
-    const crdt::Fold fold =
-        crdt::FoldOf(rows_.Find(key.With(key.element + Bytes(crdt::kFoldOwner))));
+    const crdt::Fold fold = crdt::FoldOf(rows_.Find(key.With(types::FoldElementOf(key.element))));
     // A young cell is open even if this region was restored, and has not heard of the last fold
     // yet.
     constexpr std::uint64_t kSecondsOfACell = 300;
@@ -186,13 +182,12 @@ class TransactionRun final : public api::Transaction {
   }
 
   void DeleteCell(const crdt::RowKey& key, const Bytes& owner) {
-    const Bytes counter = key.element.substr(0, key.element.size() - owner.size());
-    const crdt::RowKey fold_key = key.With(counter + Bytes(crdt::kFoldOwner));
+    const crdt::RowKey fold_key =
+        key.With(types::FoldElementOf(types::CounterOf(key.element, owner)));
     crdt::Fold fold = crdt::FoldOf(rows_.Find(fold_key));
-    if (key != fold_key && !fold.Deletes(crdt::GenerationOf(owner))) {
-      return WriteCell(key, {0, crdt::CellOf(rows_.Find(key)), true});
-    }
-    fold.Merge({.deleted = fold.complete});
+    const std::optional<crdt::Fold> deleted = types::DeleteInFold(fold, owner);
+    if (!deleted) return WriteCell(key, {0, crdt::CellOf(rows_.Find(key)), true});
+    fold.Merge(*deleted);
     Write(fold_key, Encode(fold));
   }
 
@@ -205,9 +200,9 @@ class TransactionRun final : public api::Transaction {
       name.IsCell() ? DeleteCell(row, name.owner) : Write(row, std::nullopt);
       return true;
     });
-    const bool is_whole = key.element.empty() || clear.kind == Kind::kCounter;
-    if (is_whole && LifeOf(key, clear.kind).EndAt(now_ms_) != 0) WriteLife(key, clear.kind, 0);
-    return Showing(Encode(api::Cleared{names.size(), {}}), LifeOf(key, clear.kind));
+    const auto ttl_ms = [&] { return ViewOf(key, clear.kind).TtlMsOf(clear.kind); };
+    if (types::IsWhole(clear.kind, key.element) && ttl_ms() != 0) WriteLife(key, clear.kind, 0);
+    return Showing(Encode(api::Cleared{names.size(), {}}), ttl_ms());
   }
 
   // The value keeps its stamp (crdt/types/new_end.h).
@@ -225,10 +220,13 @@ class TransactionRun final : public api::Transaction {
     if (expire.kind == Kind::kRegister) return ExpireValue(key, end);
     bool is_empty = true;
     ScanShown(key, expire.kind, [&](ByteView, const crdt::Row&) { return is_empty = false; });
-    if (is_empty != expire.if_empty) return {.status = api::Status::kNotFound};
-    if (!end.Follows(LifeOf(key, expire.kind).EndAt(now_ms_))) return {};
+    switch (ViewOf(key, expire.kind).JudgeExpiry(expire.kind, end, is_empty, expire.if_empty)) {
+      case types::ExpiryChange::kNoKey: return {.status = api::Status::kNotFound};
+      case types::ExpiryChange::kRuleNotMet: return {};
+      case types::ExpiryChange::kChanged: break;
+    }
     WriteLife(key, expire.kind, end.expires_ms);
-    return Showing({}, {});
+    return Showing({}, 0);
   }
 
   static api::ClientAnswer NotOffered() {

@@ -13,7 +13,6 @@
 #include <set>
 #include <utility>
 
-#include "crdt/types/life.h"
 #include "local/ordered/ordered_batch.h"
 
 namespace meridian::node {

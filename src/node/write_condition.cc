@@ -31,33 +31,41 @@ api::ClientAnswer TooFewUp(const local::BatchOutcome& outcome) {
 
 }  // namespace
 
-ConditionalWrite::ConditionalWrite(WallTime now, api::WriteIf write,
-                                   std::optional<crdt::ContextToken> read, crdt::Type type)
-    : now_ms_(EpochMilliseconds(now)),
+ConditionalWrite::ConditionalWrite(types::KeyView view, Bytes element, api::WriteIf write,
+                                   std::optional<crdt::ContextToken> read)
+    : view_(std::move(view)),
+      element_(std::move(element)),
       write_(std::move(write)),
-      read_(std::move(read)),
-      type_(type) {}
+      read_(std::move(read)) {}
 
-bool ConditionalWrite::IsMet(const crdt::Row& row) const {
+types::KeyView ConditionalWrite::ViewWith(const crdt::Row& life) const {
+  types::KeyView view = view_;
+  view.SetLife(crdt::Kind::kMap, life);
+  return view;
+}
+
+bool ConditionalWrite::IsMet(const crdt::Row& row, bool is_present) const {
   switch (write_.condition) {
     case api::Condition::kAlways: return true;
-    case api::Condition::kAbsent: return ValuesOf(row).empty();
-    case api::Condition::kPresent: return !ValuesOf(row).empty();
+    case api::Condition::kAbsent: return !is_present;
+    case api::Condition::kPresent: return is_present;
     case api::Condition::kUnchanged: return read_ && IsAsRead(*read_, row);
   }
   return false;
 }
 
 local::BatchDecision ConditionalWrite::Decide(const crdt::Row& stored,
-                                              const crdt::Life& life) const {
-  const crdt::Row row = crdt::WithoutEnded(stored, life.HorizonAt(now_ms_));
-  if (!IsMet(row)) return {false, {}};
-  const bool is_gone = !write_.value && ValuesOf(row).empty();
-  if (is_gone) return {true, {}};
-  const std::uint64_t expires_ms = write_.expires_in_ms == 0 ? 0 : now_ms_ + write_.expires_in_ms;
-  local::BatchWrite write{0, write_.value, expires_ms};
-  if (EpochMilliseconds(life.Begin().wall()) > now_ms_) {
-    write.stamp = {std::max(life.Begin(), stored.MaxStamp()).packed + 1};
+                                              const crdt::Row& life) const {
+  types::KeyView view = ViewWith(life);
+  const crdt::Kind kind = crdt::KindOf(element_);
+  const bool is_present = view.Add(element_, stored);
+  if (!IsMet(view.WithoutExpired(kind, stored), is_present)) return {false, {}};
+  if (!write_.value && !is_present) return {true, {}};
+  local::BatchWrite write{0, write_.value,
+                          types::DeadlineAfter(view.now_ms(), write_.expires_in_ms)};
+  const crdt::Stamp floor = view.StampFloorOf(kind);
+  if (EpochMilliseconds(floor.wall()) > view.now_ms()) {
+    write.stamp = {std::max(floor, stored.MaxStamp()).packed + 1};
   }
   return {true, {std::move(write)}};
 }
@@ -103,9 +111,8 @@ api::ClientAnswer ConditionalWrite::AnswerTo(const local::BatchOutcome& outcome,
   const bool is_judged =
       outcome.status == BatchStatus::kDone || outcome.status == BatchStatus::kNotMet;
   if (is_judged && write_.returns_before) {
-    const crdt::Life life =
-        outcome.before.size() > 1 ? crdt::LifeOf(outcome.before[1]) : crdt::Life{};
-    answer.values = ValuesOf(crdt::WithoutEnded(outcome.before.front(), life.HorizonAt(now_ms_)));
+    const types::KeyView view = outcome.before.size() > 1 ? ViewWith(outcome.before[1]) : view_;
+    answer.values = types::ReadRegister(view, element_, outcome.before.front()).values;
   }
   const bool shows_context = outcome.status == BatchStatus::kDone ||
                              (outcome.status == BatchStatus::kNotMet && write_.returns_before);

@@ -15,9 +15,8 @@
 #include "api/command.h"
 #include "base/ports.h"
 #include "crdt/context_token.h"
-#include "crdt/types/life.h"
-#include "crdt/types/types.h"
 #include "local/ordered/ordered_batch.h"
+#include "types/register.h"
 
 namespace meridian::node {
 
@@ -27,24 +26,23 @@ api::ClientAnswer FailureOf(const local::BatchOutcome& outcome);
 class ConditionalWrite {
  public:
   // `read`: what the command's context says, if it has one.
-  ConditionalWrite(WallTime now, api::WriteIf write, std::optional<crdt::ContextToken> read,
-                   crdt::Type type);
+  // `view` has no rows yet. `element` is empty, or names a field.
+  ConditionalWrite(types::KeyView view, Bytes element, api::WriteIf write,
+                   std::optional<crdt::ContextToken> read);
 
   // `life`: of the map, if the row is a field.
-  local::BatchDecision Decide(const crdt::Row& stored, const crdt::Life& life = {}) const;
+  local::BatchDecision Decide(const crdt::Row& stored, const crdt::Row& life = {}) const;
   // Requires the outcome of an order whose keys are the command's and, of a field, its map's life.
   api::ClientAnswer AnswerTo(const local::BatchOutcome& outcome, const Signer& signer) const;
 
  private:
-  bool IsMet(const crdt::Row& row) const;
-  std::vector<Bytes> ValuesOf(const crdt::Row& row) const {
-    return crdt::ValuesOf(type_, row, now_ms_);
-  }
+  types::KeyView ViewWith(const crdt::Row& life) const;
+  bool IsMet(const crdt::Row& row, bool is_present) const;
 
-  std::uint64_t now_ms_;
+  types::KeyView view_;
+  Bytes element_;
   api::WriteIf write_;
   std::optional<crdt::ContextToken> read_;
-  crdt::Type type_;
 };
 
 }  // namespace meridian::node

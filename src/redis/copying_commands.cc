@@ -30,7 +30,7 @@ void WriteElements(Call& call, const KeyState& source, const Elements& elements,
 
 // From the first key to the second, in the place of what that has.
 void CopyKey(Call& call, const KeyState& source, const Call::Then& then) {
-  if (source.has_string + source.has_hash + source.has_set > 1) {
+  if (source.Has(Shape::kString) + source.Has(Shape::kHash) + source.Has(Shape::kSet) > 1) {
     return call.Fail("ERR regions have made this key as several types; see `meridian conflicts`");
   }
   if (source.text)
@@ -87,7 +87,7 @@ void MoveMember(Call& call) {
   LookAt(
       call, {call.words[1], call.words[2]}, [](Call& looked, const std::vector<KeyState>& states) {
         if (!states[0].Exists()) return looked.reply.Integer(0);
-        if (!states[0].has_set || states[1].HasOnlyOther(Shape::kSet))
+        if (!states[0].Has(Shape::kSet) || states[1].HasOnlyOther(Shape::kSet))
           return looked.Fail(kWrongType);
         looked.Ask({looked.About<api::Get>(looked.words[1], api::MemberElement(looked.words[3]))},
                    MoveIfMember);

@@ -10,12 +10,12 @@ namespace {
 
 void AddDeletes(const Call& call, const Bytes& key, const KeyState& state,
                 std::vector<api::Command>& deletes, std::vector<api::Clear>& clears) {
-  if (state.has_string) {
+  if (state.Has(Shape::kString)) {
     deletes.emplace_back(call.About<api::Delete>(key));
     clears.push_back(ClearOf(call, key, api::Kind::kCounter, api::CounterElement()));
   }
-  if (state.has_hash) clears.push_back(ClearOf(call, key, api::Kind::kMap));
-  if (state.has_set) clears.push_back(ClearOf(call, key, api::Kind::kSet));
+  if (state.Has(Shape::kHash)) clears.push_back(ClearOf(call, key, api::Kind::kMap));
+  if (state.Has(Shape::kSet)) clears.push_back(ClearOf(call, key, api::Kind::kSet));
 }
 
 }  // namespace

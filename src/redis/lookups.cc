@@ -21,13 +21,6 @@ std::optional<api::ElementPage> ElementsIn(const api::ClientAnswer& answer) {
   return page ? std::optional(std::move(*page)) : std::nullopt;
 }
 
-// What a register and a counter are together. A text that is no number stands for itself.
-std::optional<Bytes> Together(const std::optional<Bytes>& text, std::optional<std::int64_t> count) {
-  if (!text) return count ? std::optional(std::to_string(*count)) : std::nullopt;
-  const std::optional<std::int64_t> sum = count ? Sum(*text, *count) : std::nullopt;
-  return sum ? std::to_string(*sum) : *text;
-}
-
 // Takes a page; false: no further one is wanted.
 using TakePage = std::function<bool(Call&, api::ElementPage&)>;
 
@@ -81,28 +74,26 @@ void ClearOn(Call& call, std::vector<api::Clear> clears, std::vector<std::size_t
   });
 }
 
+std::optional<Bytes> TextIn(const api::ClientAnswer& answer) {
+  return IsFound(answer) ? std::optional(answer.values[0]) : std::nullopt;
+}
+
+std::optional<std::int64_t> CountIn(const api::ClientAnswer& answer) {
+  return IsFound(answer) ? IntegerIn(answer.values[0]) : std::nullopt;
+}
+
 // From the answers about its register, counter, map and set.
-KeyState StateOf(const api::ClientAnswer* about) {
-  constexpr std::pair<api::Kind, Shape> kLooks[] = {{api::Kind::kRegister, Shape::kString},
-                                                    {api::Kind::kCounter, Shape::kString},
-                                                    {api::Kind::kMap, Shape::kHash},
-                                                    {api::Kind::kSet, Shape::kSet}};
-  const bool has[] = {IsFound(about[0]), IsFound(about[1]), HasElements(about[2]),
-                      HasElements(about[3])};
-  KeyState state{has[0] || has[1], has[2], has[3]};
-  state.text = Together(has[0] ? std::optional(about[0].values[0]) : std::nullopt,
-                        has[1] ? IntegerIn(about[1].values[0]) : std::nullopt);
-  std::uint64_t last_ms = 0;
+KeyState StateIn(const api::ClientAnswer* about) {
+  constexpr api::Kind kLooks[] = {api::Kind::kRegister, api::Kind::kCounter, api::Kind::kMap,
+                                  api::Kind::kSet};
+  std::vector<types::VisibleKind> visible;
   for (std::size_t i = 0; i < kLooksAKey; ++i) {
-    if (!has[i]) continue;
-    if (state.kinds.empty() || (about[i].written_ms > last_ms && kLooks[i].second != state.shown)) {
-      state.shown = kLooks[i].second;
-      state.expires_in_ms = about[i].expires_in_ms;
+    const bool is_string = types::ShapeOf(kLooks[i]) == Shape::kString;
+    if (is_string ? IsFound(about[i]) : HasElements(about[i])) {
+      visible.push_back({kLooks[i], about[i].expires_in_ms, about[i].written_ms});
     }
-    last_ms = std::max(last_ms, about[i].written_ms);
-    state.kinds.push_back(kLooks[i].first);
   }
-  return state;
+  return types::StateOf(visible, types::StringOf(TextIn(about[0]), CountIn(about[1])));
 }
 
 }  // namespace
@@ -128,13 +119,6 @@ api::GetCounter CounterOf(const Call& call, const Bytes& key) {
   return call.About<api::GetCounter>(key, api::CounterElement());
 }
 
-std::optional<std::int64_t> Sum(ByteView text, std::int64_t by) {
-  const std::optional<std::int64_t> number = IntegerIn(text);
-  std::int64_t sum = 0;
-  if (!number || __builtin_add_overflow(*number, by, &sum)) return std::nullopt;
-  return sum;
-}
-
 void ReplyWithSum(Call& call, ByteView base) {
   const auto& values = call.answers[0].values;
   if (values.empty())
@@ -156,7 +140,7 @@ void LookAt(Call& call, const std::vector<Bytes>& keys,
   call.Ask(std::move(looks), [then = std::move(then)](Call& asked) {
     std::vector<KeyState> states;
     for (std::size_t i = 0; i < asked.answers.size(); i += kLooksAKey) {
-      states.push_back(StateOf(&asked.answers[i]));
+      states.push_back(StateIn(&asked.answers[i]));
     }
     then(asked, states);
   });
@@ -227,17 +211,14 @@ void ReadStrings(Call& call, std::vector<Bytes> keys, TextsThen then) {
     std::vector<std::size_t> counted;
     std::vector<api::Command> counters;
     for (std::size_t i = 0; i < keys.size(); ++i) {
-      const api::ClientAnswer& answer = asked.answers[i];
-      texts.push_back(IsFound(answer) ? std::optional(answer.values[0]) : std::nullopt);
-      if (texts[i] && !IntegerIn(*texts[i])) continue;
+      texts.push_back(TextIn(asked.answers[i]));
+      if (!types::AddsCounter(texts[i])) continue;
       counted.push_back(i);
       counters.emplace_back(CounterOf(asked, keys[i]));
     }
     asked.Ask(std::move(counters), [counted, texts, then](Call& all) mutable {
       for (std::size_t i = 0; i < counted.size(); ++i) {
-        const api::ClientAnswer& answer = all.answers[i];
-        const auto count = IsFound(answer) ? IntegerIn(answer.values[0]) : std::nullopt;
-        texts[counted[i]] = Together(texts[counted[i]], count);
+        texts[counted[i]] = types::StringOf(texts[counted[i]], CountIn(all.answers[i]));
       }
       then(all, texts);
     });
@@ -267,8 +248,8 @@ std::optional<api::ListedElement> OnlyElementIn(const api::ClientAnswer& answer)
 }
 
 std::optional<Bytes> TextOf(const api::ListedElement& field) {
-  return Together(field.values.empty() ? std::nullopt : std::optional(field.values[0]),
-                  field.count);
+  return types::StringOf(field.values.empty() ? std::nullopt : std::optional(field.values[0]),
+                         field.count);
 }
 
 void ReadFields(Call& call, const Bytes& key, const std::vector<Bytes>& fields, TextsThen then) {

@@ -1,11 +1,5 @@
-// What several commands of Redis have to know of a key, read through the types that it has here.
-//
-//     string   a register and a counter: a whole number in the register and the counter add up
-//     hash     a map, whose fields are the same each
-//     set      a set
-//
-// A key may have all of them, for regions may have made each at the same time; each command then
-// sees its own. Who finds nothing of its own and something else answers WRONGTYPE, as Redis does.
+// The requests by which Redis commands learn what a key holds. What the answers mean is decided in
+// types/key_state.h and types/string.h.
 
 #pragma once
 
@@ -15,6 +9,8 @@
 
 #include "api/pages.h"
 #include "redis/call.h"
+#include "types/key_state.h"
+#include "types/string.h"
 
 namespace meridian::redis {
 
@@ -27,24 +23,10 @@ inline constexpr ByteView kOverflow = "ERR increment or decrement would overflow
 inline constexpr ByteView kOneWins = "of two clients of a region one wins, in two regions both may";
 inline constexpr ByteView kStepByStep = "one step for keys of one slot; else others may see a part";
 
-enum class Shape : std::uint8_t { kString, kHash, kSet };
+using types::KeyState;
+using types::Shape;
+using types::Sum;
 
-// What a key has.
-struct KeyState {
-  bool has_string = false;
-  bool has_hash = false;
-  bool has_set = false;
-  std::uint64_t expires_in_ms = 0;  // of what is shown; 0: never
-  Shape shown = Shape::kString;     // of several the one that was written last
-  std::optional<Bytes> text{};      // of the string
-  std::vector<api::Kind> kinds{};
-
-  bool Exists() const { return has_string || has_hash || has_set; }
-  bool Has(Shape shape) const {
-    return shape == Shape::kString ? has_string : shape == Shape::kHash ? has_hash : has_set;
-  }
-  bool HasOnlyOther(Shape own) const { return Exists() && !Has(own); }
-};
 void LookAt(Call& call, const std::vector<Bytes>& keys,
             std::function<void(Call&, const std::vector<KeyState>&)> then);
 
@@ -103,8 +85,6 @@ void ForgetEndIfEmpty(Call& call, const Bytes& key, Shape own, Call::Then then);
 void ReplyWithRemoved(Call& call, const Bytes& key, Shape own,
                       const std::vector<std::uint64_t>& removed);
 
-// Both as whole numbers, or nothing: `text` is none, or the sum is beyond 64 bits.
-std::optional<std::int64_t> Sum(ByteView text, std::int64_t by);
 // After an increment whose answer is the counter: what it is with the register beside it.
 void ReplyWithSum(Call& call, ByteView base);
 

@@ -1,7 +1,6 @@
 #include "redis/text.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 namespace meridian::redis {
@@ -47,16 +46,6 @@ Fit FitOf(ByteView pattern, char c) {
 }
 
 }  // namespace
-
-std::optional<std::int64_t> IntegerIn(ByteView text) {
-  std::int64_t number = 0;
-  const char* const end = text.data() + text.size();
-  const auto parsed = std::from_chars(text.data(), end, number);
-  if (text.empty() || parsed.ec != std::errc() || parsed.ptr != end) return std::nullopt;
-  const ByteView digits = text.substr(text[0] == '-' ? 1 : 0);
-  if (digits[0] == '0' && text != "0") return std::nullopt;
-  return number;
-}
 
 Bytes Lower(ByteView text) {
   Bytes lower(text);

@@ -10,11 +10,11 @@
 #include <optional>
 
 #include "base/bytes.h"
+#include "types/string.h"
 
 namespace meridian::redis {
 
-// Only as Redis would write the number itself.
-std::optional<std::int64_t> IntegerIn(ByteView text);
+using types::IntegerIn;
 
 Bytes Lower(ByteView text);
 Bytes Upper(ByteView text);

@@ -3,10 +3,9 @@
 #include <algorithm>
 
 #include "base/fail_stop.h"
-#include "crdt/types/fold.h"
-#include "crdt/types/life.h"
-#include "crdt/types/types.h"
 #include "io/loop/clocks.h"
+#include "types/counter.h"
+#include "types/register.h"
 
 namespace meridian::cli {
 namespace {
@@ -22,20 +21,8 @@ struct Saved {
   std::vector<Bytes> values{};
   std::vector<std::uint64_t> expires_in_ms{};  // of each value
   std::uint64_t whole_ends_in_ms = 0;          // its set, map or counter
-  crdt::CounterSum sum{};
+  types::CounterValue sum{};
 };
-
-// Siblings expire each at its own time. Of equal values the longest-lived counts.
-std::uint64_t LifeLeftOf(const Bytes& value, const crdt::Type& type, const crdt::Row& row,
-                         std::uint64_t now_ms) {
-  std::uint64_t last_ms = now_ms;
-  for (const crdt::Version& version : row.versions) {
-    if (version.value != value || !crdt::Shows(type, row, version, now_ms)) continue;
-    if (version.expires_ms == 0) return 0;
-    last_ms = std::max(last_ms, version.expires_ms);
-  }
-  return last_ms - now_ms;
-}
 
 std::vector<Saved> SavedIn(const Session& session, const topology::Namespace& space,
                            const PartitionCopy& copy) {
@@ -47,22 +34,19 @@ std::vector<Saved> SavedIn(const Session& session, const topology::Namespace& sp
     if (!name || key.space != space.id || (!session.key.empty() && key.key != session.key))
       continue;
     const auto life_row = copy.rows.find(StorageKey(key.With(crdt::LifeElement(name->kind))));
-    const crdt::Life life =
-        life_row == copy.rows.end() ? crdt::Life{} : crdt::LifeOf(life_row->second);
-    const api::OnKey on{
-        space.name, key.key, {}, key.element.substr(0, key.element.size() - name->owner.size())};
+    types::KeyView view(space.policy, now_ms);
+    if (life_row != copy.rows.end()) view.SetLife(name->kind, life_row->second);
+    const api::OnKey on{space.name, key.key, {}, Bytes(types::CounterOf(key.element, name->owner))};
     const bool goes_on = !all.empty() && all.back().is_counter && all.back().on.key == on.key &&
                          all.back().on.element == on.element;
-    if (!goes_on) all.push_back({on, name->IsCell(), {}, {}, life.LeftAt(now_ms)});
+    if (!goes_on) all.push_back({on, name->IsCell(), {}, {}, view.TtlMsOf(name->kind)});
     if (name->IsCell()) {
-      all.back().sum.Add(name->owner, row, life.HorizonAt(now_ms));
+      all.back().sum.Add(view, *name, row);
       continue;
     }
-    const crdt::Type type = crdt::TypeOf(space.policy, key.element);
-    const crdt::Row shown = WithoutEnded(row, life.HorizonAt(now_ms));
-    all.back().values = crdt::ValuesOf(type, shown, now_ms);
+    all.back().values = types::ReadRegister(view, key.element, row).values;
     for (const Bytes& value : all.back().values)
-      all.back().expires_in_ms.push_back(LifeLeftOf(value, type, shown, now_ms));
+      all.back().expires_in_ms.push_back(types::TtlMsOfValue(view, key.element, row, value));
   }
   for (Saved& saved : all) {
     if (const auto sum = saved.sum.Value()) saved.values = {std::to_string(*sum)};

@@ -1,6 +1,7 @@
 #include "local/coordinator/cell_choice.h"
 
 #include "crdt/element.h"
+#include "types/counter.h"
 
 namespace meridian::local {
 namespace {
@@ -25,9 +26,8 @@ Bytes OwnCell(Replica& replica, crdt::PartitionKey partition,
 
 OutcomeStatus ChooseCell(WallTime now, Replica& replica, Token token, PutOrder& order) {
   const Bytes owner = crdt::ParseElement(order.key.element).value().owner;
-  crdt::RowKey fold_key = order.key;
-  fold_key.element.resize(fold_key.element.size() - owner.size());
-  fold_key.element += crdt::kFoldOwner;
+  crdt::RowKey fold_key =
+      order.key.With(types::FoldElementOf(types::CounterOf(order.key.element, owner)));
   const std::optional<crdt::Fold> fold = KnownFold(replica, fold_key, token);
   if (std::exchange(order.is_own, false)) {
     order.key.element +=
@@ -41,9 +41,9 @@ OutcomeStatus ChooseCell(WallTime now, Replica& replica, Token token, PutOrder& 
     const bool is_old = generation + crdt::kIdSecondsMax < EpochMilliseconds(now) / 1000;
     return is_old || fold->Refuses(generation) ? OutcomeStatus::kIdTooOld : OutcomeStatus::kDone;
   }
-  if (owner == crdt::kFoldOwner || fold->Deletes(generation)) {
-    order.fold =
-        crdt::Fold{.deleted = std::max(fold->complete, order.fold ? order.fold->deleted : 0)};
+  if (std::optional<crdt::Fold> deleted = types::DeleteInFold(*fold, owner)) {
+    if (order.fold) deleted->Merge(*order.fold);
+    order.fold = deleted;
     order.key = std::move(fold_key);
     order.cell.reset();
   }

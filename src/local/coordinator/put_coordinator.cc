@@ -4,9 +4,9 @@
 
 #include "crdt/element.h"
 #include "crdt/sole_value.h"
-#include "crdt/types/life.h"
 #include "crdt/types/types.h"
 #include "local/coordinator/cell_choice.h"
+#include "types/key_view.h"
 
 namespace meridian::local {
 namespace {
@@ -187,10 +187,10 @@ crdt::Stamp PutCoordinator::StampFor(Moment now, const crdt::Row& held, PutOrder
       std::max(held.MaxStamp(), order.read ? order.read->stamp : crdt::Stamp{});
   const crdt::Kind kind = crdt::KindOf(order.key.element);
   if (kind == crdt::Kind::kRegister || place.stands_in) return clock_.Next(now.wall, floor);
-  const crdt::Life life =
-      crdt::LifeOf(replica_.Read(order.key.With(crdt::LifeElement(kind)), place.token));
-  const crdt::Stamp stamp = clock_.Next(now.wall, std::max(floor, life.Begin()));
-  if (order.cell) order.cell->horizon_ms = life.HorizonAt(EpochMilliseconds(stamp.wall()));
+  types::KeyView view;
+  view.SetLife(kind, replica_.Read(order.key.With(crdt::LifeElement(kind)), place.token));
+  const crdt::Stamp stamp = clock_.Next(now.wall, std::max(floor, view.StampFloorOf(kind)));
+  if (order.cell) order.cell->horizon_ms = view.HorizonOfWrite(kind, stamp);
   return stamp;
 }
 

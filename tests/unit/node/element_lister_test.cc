@@ -20,7 +20,7 @@ crdt::Row CellWith(std::int64_t sum) {
 class ElementListerTest : public testing::Test {
  protected:
   ElementLister ListerOf(std::size_t limit, bool backward = false) const {
-    return {{{{1}, {1}, "key", {}}, crdt::Policy::kSiblings, limit, backward, 0}, signer_};
+    return {{{{1}, {1}, "key", {}}, limit, backward}, signer_};
   }
   static std::vector<Bytes> NamesOf(const api::ElementPage& page) {
     std::vector<Bytes> names;
@@ -29,14 +29,15 @@ class ElementListerTest : public testing::Test {
   }
 
   test::PlainSigner signer_;
+  types::KeyView view_;
 };
 
 TEST_F(ElementListerTest, APageHasWhatIsThereAndSaysWhereTheNextBegins) {
   ElementLister lister = ListerOf(2);
-  EXPECT_TRUE(lister.Add(crdt::MemberElement("bread"), RowWith("")));
-  EXPECT_TRUE(lister.Add(crdt::MemberElement("eggs"), RowWith(std::nullopt)));
-  EXPECT_TRUE(lister.Add(crdt::MemberElement("milk"), RowWith("")));
-  EXPECT_FALSE(lister.Add(crdt::MemberElement("tea"), RowWith("")));
+  EXPECT_TRUE(lister.Add(view_, crdt::MemberElement("bread"), RowWith("")));
+  EXPECT_TRUE(lister.Add(view_, crdt::MemberElement("eggs"), RowWith(std::nullopt)));
+  EXPECT_TRUE(lister.Add(view_, crdt::MemberElement("milk"), RowWith("")));
+  EXPECT_FALSE(lister.Add(view_, crdt::MemberElement("tea"), RowWith("")));
   const api::ElementPage page = lister.TakePage();
   EXPECT_EQ(NamesOf(page), (std::vector<Bytes>{"bread", "milk"}));
   EXPECT_EQ(page.next, crdt::MemberElement("tea"));
@@ -45,9 +46,9 @@ TEST_F(ElementListerTest, APageHasWhatIsThereAndSaysWhereTheNextBegins) {
 TEST_F(ElementListerTest, AFieldIsItsRegisterAndTheSumOfItsCells) {
   ElementLister lister = ListerOf(10);
   const Bytes field = crdt::FieldElement("visits");
-  lister.Add(field, RowWith("odd"));
-  lister.Add(field + crdt::OwnerOf("0.a"), CellWith(3));
-  lister.Add(field + crdt::OwnerOf("0.b"), CellWith(4));
+  lister.Add(view_, field, RowWith("odd"));
+  lister.Add(view_, field + crdt::OwnerOf("0.a"), CellWith(3));
+  lister.Add(view_, field + crdt::OwnerOf("0.b"), CellWith(4));
   lister.Close();
   const api::ElementPage page = lister.TakePage();
   ASSERT_EQ(page.elements.size(), 1U);
@@ -60,9 +61,9 @@ TEST_F(ElementListerTest, AFieldIsItsRegisterAndTheSumOfItsCells) {
 TEST_F(ElementListerTest, OneThatEndsEarlyComesBackToTheOpenElement) {
   ElementLister lister = ListerOf(10, true);
   EXPECT_FALSE(lister.StopEarly()) << "nothing would be on it";
-  lister.Add(crdt::MemberElement("b"), RowWith(""));
+  lister.Add(view_, crdt::MemberElement("b"), RowWith(""));
   EXPECT_FALSE(lister.StopEarly());
-  lister.Add(crdt::MemberElement("a"), RowWith(""));
+  lister.Add(view_, crdt::MemberElement("a"), RowWith(""));
   EXPECT_TRUE(lister.StopEarly());
   const api::ElementPage page = lister.TakePage();
   EXPECT_EQ(NamesOf(page), std::vector<Bytes>{"b"});

@@ -23,7 +23,7 @@ ConditionalWrite Write(Condition condition, std::optional<Bytes> value = "tea",
   write.condition = condition;
   write.value = std::move(value);
   write.returns_before = true;
-  return {WallTime{}, std::move(write), std::move(read), crdt::Register{}};
+  return {{}, {}, std::move(write), std::move(read)};
 }
 
 crdt::ContextToken TokenOf(const crdt::Row& row) {

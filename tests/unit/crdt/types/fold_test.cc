@@ -1,8 +1,8 @@
 #include <gmock/gmock.h>
 
+#include "crdt/element.h"
 #include "crdt/types/cell.h"
 #include "crdt/types/fold.h"
-#include "crdt/types/presence.h"
 
 namespace meridian::crdt {
 namespace {
@@ -28,13 +28,6 @@ TEST(FoldTest, AFoldedCellIsNotCountedAgainInEitherOrder) {
 
 TEST(FoldTest, ADeleteBesideTheFoldCoversIt) {
   EXPECT_FALSE(FoldOf(RowOf({*kFolded.versions[0].value, Encode(Fold{.deleted = 300})})).IsLive(0));
-}
-
-TEST(FoldTest, ItHidesOnlyTheCellsOfItsOwnField) {
-  Presence presence(Policy::kLww, 1000);
-  EXPECT_TRUE(presence.Shows(FieldElement("a") + Bytes(kFoldOwner), kFolded));
-  EXPECT_FALSE(presence.Shows(FieldElement("a") + OwnerOf("5.x"), kFive));
-  EXPECT_TRUE(presence.Shows(FieldElement("b") + OwnerOf("5.x"), kFive));
 }
 
 }  // namespace

@@ -1,0 +1,51 @@
+#include "node/ordered_requests.h"
+
+#include <utility>
+#include <vector>
+
+#include "node/transaction.h"
+
+namespace meridian::node {
+
+std::optional<api::ClientAnswer> OrderedRequests::Start(Moment now, std::uint64_t id,
+                                                        KeyRequest request, Instant begin_by,
+                                                        Instant deadline) {
+  auto* const transact = std::get_if<api::Transact>(&std::get<api::WriteCommand>(request.command));
+  if (transact != nullptr && !options_.interpreter) {
+    return Refused(api::Status::kBadRequest, "this node runs no transactions");
+  }
+  local::BatchOrder order =
+      transact != nullptr ? OrderOf(std::move(*transact), request.row, ring_, signer_, options_)
+                          : OrderOfWrite(now, id, std::move(request));
+  order.ticket = {id};
+  order.timeout = deadline - now.monotonic;
+  order.begin_by = begin_by;
+  ordering_.Run(now, std::move(order));
+  return std::nullopt;
+}
+
+local::BatchOrder OrderedRequests::OrderOfWrite(Moment now, std::uint64_t id, KeyRequest request) {
+  auto& write = std::get<api::WriteIf>(std::get<api::WriteCommand>(request.command));
+  const topology::Namespace& space = *ring_.topology().FindNamespace(request.row.space);
+  const ConditionalWrite conditional({space.policy, EpochMilliseconds(now.wall)},
+                                     request.row.element, std::move(write),
+                                     std::move(request.read));
+  conditional_.emplace(id, conditional);
+  local::BatchOrder order;
+  order.keys = {request.row};
+  if (!request.row.element.empty()) {
+    order.keys.push_back(request.row.With(crdt::LifeElement(api::Kind::kMap)));
+  }
+  order.decide = [conditional](const std::vector<crdt::Row>& rows) {
+    return rows.size() > 1 ? conditional.Decide(rows[0], rows[1]) : conditional.Decide(rows[0]);
+  };
+  return order;
+}
+
+api::ClientAnswer OrderedRequests::End(const local::BatchOutcome& outcome) {
+  const auto conditional = conditional_.extract(outcome.ticket.value);
+  return conditional ? conditional.mapped().AnswerTo(outcome, signer_)
+                     : AnswerOfTransaction(outcome);
+}
+
+}  // namespace meridian::node

@@ -1,0 +1,40 @@
+// Requests that run in their partition's order: conditional writes, and transactions, which include
+// the Redis commands. This class turns them into orders, and their outcomes into answers.
+
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+
+#include "local/ordered/ordering.h"
+#include "node/key_request.h"
+#include "node/machine_options.h"
+#include "node/write_condition.h"
+
+namespace meridian::node {
+
+class OrderedRequests {
+ public:
+  // All of these must outlive this object.
+  OrderedRequests(const RingNodeOptions& options, const topology::Ring& ring,
+                  local::Ordering& ordering, const Signer& signer)
+      : options_(options), ring_(ring), ordering_(ordering), signer_(signer) {}
+
+  // Returns a refusal, or nothing if an outcome with `id` as its ticket will follow.
+  std::optional<api::ClientAnswer> Start(Moment now, std::uint64_t id, KeyRequest request,
+                                         Instant begin_by, Instant deadline);
+  // Call this once for each outcome.
+  api::ClientAnswer End(const local::BatchOutcome& outcome);
+
+ private:
+  local::BatchOrder OrderOfWrite(Moment now, std::uint64_t id, KeyRequest request);
+
+  const RingNodeOptions& options_;
+  const topology::Ring& ring_;
+  local::Ordering& ordering_;
+  const Signer& signer_;
+  std::map<std::uint64_t, ConditionalWrite> conditional_;  // These are keyed by request id.
+};
+
+}  // namespace meridian::node

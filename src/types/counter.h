@@ -1,0 +1,44 @@
+// Counters: a key's own, and those in the fields of a map. A counter is named by the element that
+// its cells begin with, and its value is the sum of its fold and its visible cells.
+//
+//     CounterValue value;
+//     for each row in CellsOf(counter):  value.Add(view, element, row);
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "types/element_range.h"
+#include "types/key_view.h"
+
+namespace meridian::types {
+
+ElementRange CellsOf(ByteView counter);
+// Returns the counter that a cell or a fold belongs to. `owner` is the end of `element`.
+inline ByteView CounterOf(ByteView element, ByteView owner) {
+  return element.substr(0, element.size() - owner.size());
+}
+inline Bytes FoldElementOf(ByteView counter) {
+  return Bytes(counter) + Bytes(crdt::kFoldOwner);
+}
+
+// Once a cell's generation is complete, a delete must be written into the fold instead. This
+// returns what to merge into the fold, or nothing if the cell itself takes the delete.
+std::optional<crdt::Fold> DeleteInFold(const crdt::Fold& fold, ByteView owner);
+
+class CounterValue {
+ public:
+  // The rows of one counter may come in any order.
+  void Add(const KeyView& view, ByteView element, const crdt::Row& row);
+  void Add(const KeyView& view, const crdt::Element& name, const crdt::Row& row) {
+    sum_.Add(name.owner, row, view.HorizonOf(name.kind));
+  }
+  // Returns nothing if every increment has been deleted or has expired.
+  std::optional<std::int64_t> Value() const { return sum_.Value(); }
+
+ private:
+  crdt::CounterSum sum_;
+};
+
+}  // namespace meridian::types

@@ -1,0 +1,36 @@
+#include "types/key_state.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace meridian::types {
+
+Shape ShapeOf(crdt::Kind kind) {
+  switch (kind) {
+    case crdt::Kind::kRegister:
+    case crdt::Kind::kCounter: break;
+    case crdt::Kind::kMap: return Shape::kHash;
+    case crdt::Kind::kSet: return Shape::kSet;
+  }
+  return Shape::kString;
+}
+
+bool KeyState::Has(Shape shape) const {
+  return std::ranges::find(kinds, shape, ShapeOf) != kinds.end();
+}
+
+KeyState StateOf(std::span<const VisibleKind> visible, std::optional<Bytes> text) {
+  KeyState state{.text = std::move(text)};
+  std::uint64_t last_ms = 0;
+  for (const VisibleKind& one : visible) {
+    if (state.kinds.empty() || (one.written_ms > last_ms && ShapeOf(one.kind) != state.shown)) {
+      state.shown = ShapeOf(one.kind);
+      state.expires_in_ms = one.ttl_ms;
+    }
+    last_ms = std::max(last_ms, one.written_ms);
+    state.kinds.push_back(one.kind);
+  }
+  return state;
+}
+
+}  // namespace meridian::types

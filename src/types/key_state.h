@@ -1,0 +1,47 @@
+// Which type a key has for Redis, where a key has only one.
+//
+//     string   a register and a counter (types/string.h)
+//     hash     a map
+//     set      a set
+//
+// Regions can create different types under one key at the same time. Each command then sees its own
+// type, and TYPE and TTL report the one that was written last.
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "crdt/element.h"
+
+namespace meridian::types {
+
+enum class Shape : std::uint8_t { kString, kHash, kSet };
+
+Shape ShapeOf(crdt::Kind kind);
+
+// A kind of which the key shows something.
+struct VisibleKind {
+  crdt::Kind kind = crdt::Kind::kRegister;
+  std::uint64_t ttl_ms = 0;
+  std::uint64_t written_ms = 0;
+};
+
+struct KeyState {
+  bool Exists() const { return !kinds.empty(); }
+  bool Has(Shape shape) const;
+  // A command on `own` answers WRONGTYPE then.
+  bool HasOnlyOther(Shape own) const { return Exists() && !Has(own); }
+
+  std::vector<crdt::Kind> kinds{};
+  Shape shown = Shape::kString;
+  std::uint64_t expires_in_ms = 0;  // This is the TTL of the type that is shown.
+  std::optional<Bytes> text{};      // This is the string's value.
+};
+
+// Among kinds of one type, or of one millisecond, the first in `visible` decides.
+KeyState StateOf(std::span<const VisibleKind> visible, std::optional<Bytes> text);
+
+}  // namespace meridian::types

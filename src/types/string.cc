@@ -1,0 +1,31 @@
+#include "types/string.h"
+
+#include <charconv>
+#include <string>
+
+namespace meridian::types {
+
+std::optional<std::int64_t> IntegerIn(ByteView text) {
+  std::int64_t number = 0;
+  const char* const end = text.data() + text.size();
+  const auto parsed = std::from_chars(text.data(), end, number);
+  if (text.empty() || parsed.ec != std::errc() || parsed.ptr != end) return std::nullopt;
+  const ByteView digits = text.substr(text[0] == '-' ? 1 : 0);
+  if (digits[0] == '0' && text != "0") return std::nullopt;
+  return number;
+}
+
+std::optional<std::int64_t> Sum(ByteView text, std::int64_t by) {
+  const std::optional<std::int64_t> number = IntegerIn(text);
+  std::int64_t sum = 0;
+  if (!number || __builtin_add_overflow(*number, by, &sum)) return std::nullopt;
+  return sum;
+}
+
+std::optional<Bytes> StringOf(const std::optional<Bytes>& text, std::optional<std::int64_t> count) {
+  if (!text) return count ? std::optional(std::to_string(*count)) : std::nullopt;
+  const std::optional<std::int64_t> sum = count ? Sum(*text, *count) : std::nullopt;
+  return sum ? std::to_string(*sum) : *text;
+}
+
+}  // namespace meridian::types
