@@ -103,13 +103,18 @@ std::vector<ByteView> KeysOf(const RedisCommand& command, const std::vector<Byte
   int last = command.last_key < 0 ? size + command.last_key : command.last_key;
   if (command.last_key == 0) {
     const auto count = IntegerIn(words.at(static_cast<std::size_t>(command.first_key - 1)));
-    last = command.first_key - 1 +
-           static_cast<int>(std::clamp<std::int64_t>(count.value_or(0), 0, size));
+    if (!count || *count < 0 || *count > size - command.first_key) return keys;
+    last = command.first_key - 1 + static_cast<int>(*count);
   }
   for (int i = command.first_key; i <= last && i < size; i += command.key_step) {
     keys.emplace_back(words[static_cast<std::size_t>(i)]);
   }
   return keys;
+}
+
+bool SuitsArity(const RedisCommand& command, std::size_t words) {
+  const auto count = static_cast<int>(words);
+  return command.arity < 0 ? count >= -command.arity : count == command.arity;
 }
 
 std::string ObjectionToWords(const RedisCommand* command, const std::vector<Bytes>& words) {
@@ -118,9 +123,7 @@ std::string ObjectionToWords(const RedisCommand* command, const std::vector<Byte
     return why ? "ERR " + Upper(words[0]) + " is not offered: " + std::string(*why)
                : UnknownCommand(words);
   }
-  const int arity = command->arity;
-  const auto count = static_cast<int>(words.size());
-  if (arity < 0 ? count < -arity : count != arity) {
+  if (!SuitsArity(*command, words.size())) {
     return "ERR wrong number of arguments for '" + std::string(command->name) + "' command";
   }
   // Each member or field becomes a request that repeats the key.

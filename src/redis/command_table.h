@@ -55,6 +55,8 @@ std::optional<std::string_view> WhyNotOffered(ByteView name);
 
 // Why these words are no command, as a reply; empty: they are. `command`: found by the first.
 std::string ObjectionToWords(const RedisCommand* command, const std::vector<Bytes>& words);
+// `words` counts the command's name too.
+bool SuitsArity(const RedisCommand& command, std::size_t words);
 
 // The keys that a command names.
 std::vector<ByteView> KeysOf(const RedisCommand& command, const std::vector<Bytes>& words);

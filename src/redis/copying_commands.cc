@@ -58,9 +58,13 @@ void Rename(Call& call) {
 }
 
 void Duplicate(Call& call) {
-  const bool replaces = call.words.size() == 4 && IsWord(call.words[3], "replace");
-  if (call.words.size() > 3 && !replaces)
-    return call.Fail("ERR syntax error: COPY stays in its database, and takes only REPLACE");
+  const bool replaces = call.words.size() > 3;
+  for (const Bytes& word : std::span(call.words).subspan(3)) {
+    if (IsWord(word, "replace")) continue;
+    return call.Fail(IsWord(word, "db")
+                         ? "ERR syntax error: COPY stays in its database, and takes only REPLACE"
+                         : kSyntax);
+  }
   if (call.words[1] == call.words[2])
     return call.Fail("ERR source and destination objects are the same");
   if (SendInOrderIfOneSlot(call)) return;

@@ -2,6 +2,7 @@
 // step.
 
 #include <algorithm>
+#include <cerrno>
 #include <cmath>
 #include <cstdio>
 #include <cstdlib>
@@ -54,9 +55,12 @@ void SetRange(Call& call) {
   if (!offset) return call.Fail(kNoInteger);
   if (*offset < 0) return call.Fail("ERR offset is out of range");
   const auto at = static_cast<std::size_t>(*offset);
-  if (at > api::Transact::kBytesMax) return call.Fail("ERR string exceeds maximum allowed size");
-  EditString(call, [at](Call& read, const std::optional<Bytes>& before) {
+  EditString(call, [at](Call& read, const std::optional<Bytes>& before) -> std::optional<Bytes> {
     const Bytes& part = read.words[3];
+    if (!part.empty() && at > api::Transact::kBytesMax) {
+      read.Fail("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
+      return std::nullopt;
+    }
     Bytes text = before.value_or("");
     if (!part.empty()) {
       text.resize(std::max(text.size(), at + part.size()));
@@ -69,7 +73,9 @@ void SetRange(Call& call) {
 
 std::optional<long double> FloatIn(const Bytes& text) {
   char* end = nullptr;
+  errno = 0;
   const long double number = std::strtold(text.c_str(), &end);
+  if (errno == ERANGE && (std::isinf(number) || number == 0)) return std::nullopt;
   const bool is_whole = !text.empty() && text[0] > ' ' && end == text.data() + text.size();
   return is_whole && !std::isnan(number) ? std::optional(number) : std::nullopt;
 }
@@ -101,9 +107,13 @@ void AddFloatToString(Call& call) {
 }
 
 void AddFloatToField(Call& call) {
-  if (std::isinf(FloatIn(call.words[3]).value_or(0)))
-    return call.Fail("ERR value is NaN or Infinity");
-  EditField(call, AddFloat);
+  const std::optional<long double> by = FloatIn(call.words[3]);
+  if (!by || std::isinf(*by)) return call.Fail(by ? "ERR value is NaN or Infinity" : kNoFloat);
+  EditField(call, [](Call& read, const std::optional<Bytes>& before) -> std::optional<Bytes> {
+    if (!before || FloatIn(*before)) return AddFloat(read, before);
+    read.Fail("ERR hash value is not a float");
+    return std::nullopt;
+  });
 }
 
 void SetFieldIfAbsent(Call& call) {

@@ -10,6 +10,7 @@
 #include "redis/expiry.h"
 #include "redis/lookups.h"
 #include "redis/program.h"
+#include "redis/string_options.h"
 #include "redis/text.h"
 
 namespace meridian::redis {
@@ -88,10 +89,10 @@ std::optional<api::EndRule> RuleOf(Call& call) {
 }
 
 void ExpireKey(Call& call, ByteView unit) {
-  const Expiry expiry = ExpiryOf(call, unit, call.words[2], true);
-  if (!expiry.error.empty()) return call.reply.Error(expiry.error);
   const std::optional<api::EndRule> rule = RuleOf(call);
   if (!rule) return;
+  const Expiry expiry = ExpiryOf(call, unit, call.words[2], true);
+  if (!expiry.error.empty()) return call.reply.Error(expiry.error);
   const Bytes key = call.words[1];
   if (*expiry.in_ms <= 0) return EndNow(call, key, *rule);
   // An instant is exact only by the clock of the node that writes it.
@@ -112,19 +113,16 @@ void ReadAndDelete(Call& call, const Bytes& key) {
 
 void GetAndExpire(Call& call) {
   const Bytes key = call.words[1];
-  const std::size_t words = call.words.size();
-  if (words == 2) {
-    return ReadString(call, key, [](Call& read, const std::optional<Bytes>& text) {
-      text ? read.reply.Text(*text) : read.reply.Null();
+  const std::optional<StringOptions> options = StringOptionsOf(call);
+  if (!options) return call.reply.Error(kSyntax);
+  const Expiry& expiry = options->expiry;
+  if (!expiry.in_ms && !options->persists) {
+    return ReadString(call, key, [error = expiry.error](Call& read, const auto& text) {
+      text && !error.empty() ? read.reply.Error(error) : ReplyWithText(read, text);
     });
   }
-  const bool persists = words == 3 && IsWord(call.words[2], "persist");
-  if (!persists && (words != 4 || !IsExpiry(call.words[2]))) return call.reply.Error(kSyntax);
-  const Expiry expiry =
-      persists ? Expiry{.in_ms = 0} : ExpiryOf(call, call.words[2], call.words[3]);
-  if (!expiry.error.empty()) return call.reply.Error(expiry.error);
-  if (!persists && *expiry.in_ms <= 0) return ReadAndDelete(call, key);
-  const auto in_ms = static_cast<std::uint64_t>(*expiry.in_ms);
+  if (expiry.in_ms && *expiry.in_ms <= 0) return ReadAndDelete(call, key);
+  const auto in_ms = static_cast<std::uint64_t>(expiry.in_ms.value_or(0));
   LookAtOne(call, key, [in_ms](Call& looked, const KeyState& state) {
     if (state.HasOnlyOther(Shape::kString)) return looked.Fail(kWrongType);
     GiveEnd(looked, state, in_ms, api::EndRule::kAlways,

@@ -162,20 +162,38 @@ void Compile(lua_State* lua, ByteView text) {
   lua_gc(lua, LUA_GCRESTART, 0);
 }
 
+// This is a message handler. It notes where an error was raised, and leaves the error as it is.
+int NoteErrorPlace(lua_State* lua) {
+  lua_Debug frame;
+  for (int level = 1; level <= 2 && lua_getstack(lua, level, &frame) != 0; ++level) {
+    lua_getinfo(lua, "Sl", &frame);
+    *static_cast<Bytes*>(lua_touserdata(lua, lua_upvalueindex(1))) =
+        Bytes(frame.source) + ':' + std::to_string(frame.currentline);
+    if (ByteView(frame.what) != "C") break;
+  }
+  return 1;
+}
+
 }  // namespace
 
 bool RunScript(Script script, CpuClock clock, Duration& time, Reply& reply) {
   LuaSandbox sandbox(time, clock);
   Reply result(reply.resp());
-  const std::optional<Bytes> error = sandbox.Run([&](lua_State* lua) {
+  Bytes error_place;
+  std::optional<Bytes> error = sandbox.Run([&](lua_State* lua) {
     SetList(lua, "KEYS", script.keys);
     SetList(lua, "ARGV", script.arguments);
     SetRedis(lua, script);
+    lua_pushlightuserdata(lua, &error_place);
+    lua_pushcclosure(lua, NoteErrorPlace, 1);
     Compile(lua, script.text);
-    lua_call(lua, 0, 1);
+    if (lua_pcall(lua, 0, 1, -2) != 0) lua_error(lua);
     ReplyWithTop(lua, result, 0);
   });
   time = sandbox.left();
+  if (error && !error_place.empty()) {
+    *error += " script: " + Sha1Of(script.text) + ", on " + error_place + '.';
+  }
   error ? reply.Error(*error) : reply.Append(result.bytes());
   return !sandbox.is_spent();
 }

@@ -48,7 +48,14 @@ std::optional<std::int64_t> SampleSizeOf(Call& call, std::int64_t least) {
                           IsWord(call.words[3], "withvalues");
   const std::optional<std::int64_t> count = call.words.size() == 2 ? 1 : IntegerIn(call.words[2]);
   if (count && *count >= least && (call.words.size() <= 3 || has_values)) return count;
-  call.Fail(!count ? kNoInteger : *count < least ? "ERR value is out of range" : kSyntax);
+  const bool has_extra_words = call.command->group == "set" && call.words.size() > 3;
+  if (has_extra_words || (count && *count >= least)) {
+    call.Fail(kSyntax);
+  } else if (least == 0) {
+    call.Fail("ERR value is out of range, must be positive");
+  } else {
+    call.Fail(count ? "ERR value is out of range" : kNoInteger);
+  }
   return std::nullopt;
 }
 

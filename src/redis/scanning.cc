@@ -31,6 +31,7 @@ struct ScanOptions {
   std::int64_t count = 10;
   Bytes type;  // empty: all
   bool has_values = true;
+  ByteView error{};
 };
 
 std::optional<std::uint64_t> CursorIn(ByteView text) {
@@ -40,13 +41,10 @@ std::optional<std::uint64_t> CursorIn(ByteView text) {
   return is_whole && !text.empty() ? std::optional(cursor) : std::nullopt;
 }
 
-// Nothing, and the client is told, when they are not right. The cursor is the word `at`.
-std::optional<ScanOptions> OptionsOf(Call& call, std::size_t at, bool has_type, bool has_values) {
+// The cursor is the word `at`.
+ScanOptions OptionsOf(const Call& call, std::size_t at, bool has_type, bool has_values) {
   ScanOptions options;
-  const auto refuse = [&](ByteView why) {
-    call.reply.Error(why);
-    return std::nullopt;
-  };
+  const auto refuse = [](ByteView why) { return ScanOptions{.error = why}; };
   const std::optional<std::uint64_t> cursor = CursorIn(call.words[at]);
   if (!cursor) return refuse(kNoCursor);
   options.cursor = *cursor;
@@ -167,12 +165,12 @@ Bytes PlaceOf(std::uint64_t cursor, std::uint16_t placement) {
 }
 
 void ScanKeys(Call& call) {
-  const std::optional<ScanOptions> options = OptionsOf(call, 1, true, false);
-  if (!options) return;
+  const ScanOptions options = OptionsOf(call, 1, true, false);
+  if (!options.error.empty()) return call.Fail(options.error);
   api::ListKeys list = AllKeysOf(call, {});
-  list.limit = LimitOf(options->count, kKeysLeast);
-  if (options->cursor != 0) list.after = PlaceOf(options->cursor, call.database.placement);
-  call.Ask({std::move(list)}, [options = *options](Call& asked) {
+  list.limit = LimitOf(options.count, kKeysLeast);
+  if (options.cursor != 0) list.after = PlaceOf(options.cursor, call.database.placement);
+  call.Ask({std::move(list)}, [options](Call& asked) {
     const api::KeyPage page = KeysIn(asked.answers[0]);
     std::vector<Bytes> keys;
     for (const api::ListedKey& key : page.keys) {
@@ -226,19 +224,24 @@ void AnyKey(Call& call) {
 }
 
 void ScanElements(Call& call, Shape shape) {
-  const std::optional<ScanOptions> options = OptionsOf(call, 2, false, shape == Shape::kHash);
-  if (!options) return;
+  const ScanOptions options = OptionsOf(call, 2, false, shape == Shape::kHash);
+  if (options.error == kNoCursor) return call.Fail(options.error);
+  if (!options.error.empty()) {  // Redis looks at the key before the options.
+    return LookAtOne(call, call.words[1], [=](Call& looked, const KeyState& state) {
+      if (!state.Exists()) return ReplyWithPage(looked, 0, {});
+      looked.Fail(state.Has(shape) ? options.error : kWrongType);
+    });
+  }
   api::List list = call.About<api::List>(call.words[1]);
   list.kind = shape == Shape::kSet ? api::Kind::kSet : api::Kind::kMap;
-  list.limit = LimitOf(options->count, kElementsLeast);
-  FindPlace(call, options->cursor, [=](Call& found, const Bytes& place) mutable {
+  list.limit = LimitOf(options.count, kElementsLeast);
+  FindPlace(call, options.cursor, [=](Call& found, const Bytes& place) mutable {
     list.after = place;
-    AskUnlessOther(found, found.words[1], shape, {std::move(list)},
-                   [options = *options, shape](Call& asked) {
-                     const auto& values = asked.answers[0].values;
-                     auto page = Decode<api::ElementPage>(values.empty() ? Bytes() : values[0]);
-                     ReplyWithElements(asked, options, shape, page ? *page : api::ElementPage{});
-                   });
+    AskUnlessOther(found, found.words[1], shape, {std::move(list)}, [options, shape](Call& asked) {
+      const auto& values = asked.answers[0].values;
+      auto page = Decode<api::ElementPage>(values.empty() ? Bytes() : values[0]);
+      ReplyWithElements(asked, options, shape, page ? *page : api::ElementPage{});
+    });
   });
 }
 

@@ -18,6 +18,9 @@ constexpr ByteView kLongScript = "ERR a script has at most 128 KiB";
 Bytes RunForScript(Call& call, std::vector<Bytes> words) {
   ++call.number;
   const RedisCommand* const command = FindCommand(words[0]);
+  if (command != nullptr && !SuitsArity(*command, words.size())) {
+    return "-ERR Wrong number of args calling Redis command from script\r\n";
+  }
   if (command != nullptr && command->group == "scripting") {
     return "-ERR This Redis command is not allowed from script\r\n";
   }

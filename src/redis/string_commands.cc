@@ -10,6 +10,7 @@
 #include "redis/lookups.h"
 #include "redis/program.h"
 #include "redis/replacing.h"
+#include "redis/string_options.h"
 #include "redis/text.h"
 
 namespace meridian::redis {
@@ -70,28 +71,12 @@ void GetAndDelete(Call& call) {
 }
 
 void SetString(Call& call) {
-  Expiry expiry;
-  api::Condition condition = api::Condition::kAlways;
-  bool returns_before = false;
-  for (std::size_t i = 3; i < call.words.size(); ++i) {
-    const Bytes& option = call.words[i];
-    const bool is_first = !expiry.in_ms && !expiry.keeps;
-    if (IsExpiry(option) && i + 1 < call.words.size() && is_first) {
-      expiry = ExpiryOf(call, option, call.words[++i]);
-      if (!expiry.error.empty()) return call.reply.Error(expiry.error);
-    } else if ((IsWord(option, "nx") || IsWord(option, "xx")) &&
-               condition == api::Condition::kAlways) {
-      condition = IsWord(option, "nx") ? api::Condition::kAbsent : api::Condition::kPresent;
-    } else if (IsWord(option, "get")) {
-      returns_before = true;
-    } else if (IsWord(option, "keepttl") && is_first) {
-      expiry.keeps = true;
-    } else {
-      return call.reply.Error(kSyntax);
-    }
-  }
-  if (condition != api::Condition::kAlways || returns_before || expiry.keeps) {
-    return SetUnderCondition(call, condition, expiry, returns_before);
+  const std::optional<StringOptions> options = StringOptionsOf(call);
+  if (!options) return call.reply.Error(kSyntax);
+  const Expiry& expiry = options->expiry;
+  if (!expiry.error.empty()) return call.reply.Error(expiry.error);
+  if (options->condition != api::Condition::kAlways || options->returns_before || expiry.keeps) {
+    return SetUnderCondition(call, options->condition, expiry, options->returns_before);
   }
   ReplaceStrings(call, {{call.words[1], call.words[2]}}, expiry);
 }

@@ -10,7 +10,6 @@ import unittest
 import servers
 from comparison import differences, unfolded
 from generator import Generator
-from open_findings import explanation
 from player import Player, state_steps
 from resp import Connection, Line, Many, array
 from shrinker import shrunk
@@ -62,12 +61,6 @@ class ReplyTest(unittest.TestCase):
         too_long = [OK, QUEUED, array(b"v", b"w")]
         self.assertEqual(unfolded(commands, too_long), too_long)
 
-    def test_an_open_finding_does_not_excuse_another_error(self):
-        script = command("EVAL", "return", 0)
-        theirs = Line(b"-ERR a script: " + b"0" * 40 + b", on @user_script:1.")
-        self.assertTrue(explanation(Step(0, (script,)), script, Line(b"-ERR a"), theirs))
-        self.assertFalse(explanation(Step(0, (script,)), script, Line(b"-ERR b"), theirs))
-
 
 class Altered:
     """A connection to a server with a planted bug: it runs other words than it was sent."""
@@ -105,7 +98,6 @@ class PlayTest(unittest.TestCase):
 
     def test_redis_agrees_with_itself(self):
         player = self.player(lambda words: words)
-        player.is_strict = True
         mismatch, _ = self.first_mismatch(player)
         self.assertIsNone(mismatch, mismatch and mismatch.describe(mismatch.history()))
 

@@ -58,8 +58,6 @@ def main():
     parser.add_argument("--commands", type=int, default=10000,
                         help="about how many to send (default %(default)s)")
     parser.add_argument("--round", type=int, help="play only this round of the seed")
-    parser.add_argument("--strict", action="store_true",
-                        help="fail on the differences in open_findings.py too")
     parser.add_argument("--shrink", action="store_true",
                         help="shorten what leads to each mismatch, for up to 10 s")
     parser.add_argument("--mismatches", type=int, default=5,
@@ -73,7 +71,7 @@ def main():
         ports = stack.enter_context(servers.meridian(told.bin.resolve()))
         path = stack.enter_context(servers.redis())
         nodes = [Connection.to_port(port) for port in ports]
-        player = Player(nodes, Connection.to_path(path), told.strict)
+        player = Player(nodes, Connection.to_path(path))
         if missing := never_drawn(player):
             print("grammar.py lacks commands that Meridian offers:", *missing)
             return 1
@@ -82,8 +80,6 @@ def main():
             results.append(play_round(player, told, number))
             if results.count(False) == told.mismatches:
                 break
-    for title, count in player.findings.most_common():
-        print(f"open finding, met {count} times: {title}")
     print(f"seed {told.seed}: {results.count(False)} of {len(results)} rounds differ")
     return 0 if all(results) else 1
 

@@ -2,11 +2,9 @@
 
 import itertools
 import time
-from collections import Counter
 from dataclasses import dataclass
 
 from comparison import differences, for_redis, pairs, unfolded
-from open_findings import explanation, may_have_diverged
 from resp import Many, array
 from steps import SCANS, Command, Step, command
 
@@ -54,13 +52,9 @@ def scanned(connections, sent):
 
 
 class Player:
-    """Unless it is strict, it counts the open findings that it meets, and plays on."""
-
-    def __init__(self, nodes, redis, is_strict=False):
+    def __init__(self, nodes, redis):
         self.nodes = nodes
         self.redis = redis
-        self.is_strict = is_strict
-        self.findings = Counter()
 
     def play(self, steps, keys, protocol=2):
         """Returns the first mismatch, if there is one. Both sides are left without the keys."""
@@ -81,22 +75,9 @@ class Player:
             found = [difference for each in zip(step.commands, *replies)
                      for difference in differences(*each, slack_ms=2 * longest_ms + 50)]
             played.append(step)
-            for difference in found:
-                finding = None if self.is_strict else explanation(step, *difference)
-                if not finding:
-                    return Mismatch(played, *difference)
-                self.findings[finding.title] += 1
-                if may_have_diverged(finding, difference[0]):
-                    played.append(self.forget(step))
-                    break
+            if found:
+                return Mismatch(played, *found[0])
         return None
-
-    def forget(self, step):
-        """Makes both sides equal again by deleting the step's keys. Returns that as a step."""
-        keys = sorted(step.keys)
-        deletion = Step(step.node, (command("DEL", *keys, keys=keys),))
-        self.exchange(deletion)
-        return deletion
 
     def exchange(self, step):
         first = step.commands[0]

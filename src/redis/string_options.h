@@ -1,0 +1,21 @@
+// The options of SET and GETEX. As in Redis, an option may be repeated, and the last TTL counts.
+
+#pragma once
+
+#include <optional>
+
+#include "redis/expiry.h"
+
+namespace meridian::redis {
+
+struct StringOptions {
+  api::Condition condition = api::Condition::kAlways;
+  bool returns_before = false;
+  bool persists = false;
+  Expiry expiry;  // It holds the error of a bad TTL, which GETEX reports only if the key exists.
+};
+
+// Returns nothing if the options have a syntax error.
+std::optional<StringOptions> StringOptionsOf(const Call& call);
+
+}  // namespace meridian::redis
