@@ -1,124 +1,193 @@
 #include "cli/backup/key_restore.h"
 
 #include <algorithm>
+#include <set>
+#include <utility>
 
-#include "base/fail_stop.h"
+#include "api/pages.h"
+#include "cli/backup/saved_values.h"
+#include "crdt/types/cell.h"
 #include "io/loop/clocks.h"
-#include "types/counter.h"
-#include "types/register.h"
 
 namespace meridian::cli {
 namespace {
 
 constexpr std::int64_t kRestoredStepMax = std::int64_t{1} << 53;  // What one increment may add.
+constexpr std::uint64_t kRestoreClockSlackMs = 2000;
 
 using CallCommands = std::vector<client::CallCommand>;
+using CallAnswers = std::vector<api::ClientAnswer>;
 
-// A value, a member, a field or a counter, as the backup shows it now.
-struct Saved {
-  api::OnKey on;
-  bool is_counter = false;
-  std::vector<Bytes> values{};
-  std::vector<std::uint64_t> expires_in_ms{};  // of each value
-  std::uint64_t whole_ends_in_ms = 0;          // its set, map or counter
-  types::CounterValue sum{};
-};
-
-std::vector<Saved> SavedIn(const Session& session, const topology::Namespace& space,
-                           const PartitionCopy& copy) {
-  const std::uint64_t now_ms = EpochMilliseconds(io::Now().wall);
-  std::vector<Saved> all;
-  for (const auto& [storage_key, row] : copy.rows) {
-    const crdt::RowKey key = OrStop(crdt::ParseStorageKey(storage_key));
-    const std::optional<crdt::Element> name = crdt::ParseElement(key.element);
-    if (!name || key.space != space.id || (!session.key.empty() && key.key != session.key))
-      continue;
-    const auto life_row = copy.rows.find(StorageKey(key.With(crdt::LifeElement(name->kind))));
-    types::KeyView view(space.policy, now_ms);
-    if (life_row != copy.rows.end()) view.SetLife(name->kind, life_row->second);
-    const api::OnKey on{space.name, key.key, {}, Bytes(types::CounterOf(key.element, name->owner))};
-    const bool goes_on = !all.empty() && all.back().is_counter && all.back().on.key == on.key &&
-                         all.back().on.element == on.element;
-    if (!goes_on) all.push_back({on, name->IsCell(), {}, {}, view.TtlMsOf(name->kind)});
-    if (name->IsCell()) {
-      all.back().sum.Add(view, *name, row);
-      continue;
-    }
-    all.back().values = types::ReadRegister(view, key.element, row).values;
-    for (const Bytes& value : all.back().values)
-      all.back().expires_in_ms.push_back(types::TtlMsOfValue(view, key.element, row, value));
-  }
-  for (Saved& saved : all) {
-    if (const auto sum = saved.sum.Value()) saved.values = {std::to_string(*sum)};
-  }
-  std::erase_if(all, [](const Saved& saved) { return saved.values.empty(); });
-  return all;
+std::int64_t NumberIn(const std::vector<Bytes>& counter) {
+  return counter.empty() ? 0 : std::stoll(counter[0]);
 }
 
-void AddWritesOf(const Saved& saved, const api::ClientAnswer& present, CallCommands& writes) {
-  if (saved.is_counter) {
-    const crdt::Cell difference{0, *saved.sum.Value(), 0,
-                                present.values.empty() ? 0 : std::stoll(present.values[0])};
-    std::int64_t left = difference.Value();
-    do {
-      const std::int64_t step = std::clamp(left, -kRestoredStepMax, kRestoredStepMax);
-      writes.emplace_back(api::Increment{saved.on, step});
-      left -= step;
-    } while (left != 0);
+// Returns 0 if none of them expires.
+std::uint64_t ShortestTtl(const std::vector<std::uint64_t>& ttls_ms) {
+  std::uint64_t shortest = 0;
+  for (const std::uint64_t ttl : ttls_ms) {
+    if (ttl != 0 && (shortest == 0 || ttl < shortest)) shortest = ttl;
+  }
+  return shortest;
+}
+
+void AddWritesOf(const SavedValue& saved, const api::ClientAnswer& present, CallCommands& writes) {
+  if (!saved.is_counter) {
+    if (saved.values.empty()) writes.emplace_back(api::Delete{saved.on, present.context});
+    for (std::size_t i = 0; i < saved.values.size(); ++i) {
+      writes.emplace_back(api::Put{saved.on, saved.values[i], present.context, saved.ttl_ms[i]});
+    }
     return;
   }
-  for (std::size_t i = 0; i < saved.values.size(); ++i)
-    writes.emplace_back(
-        api::Put{saved.on, saved.values[i], present.context, saved.expires_in_ms[i]});
-}
-
-// Whether it is to be written. Counts it either way.
-bool IsToBeWritten(const Saved& saved, const api::ClientAnswer& present, KeyRules rules,
-                   KeysRestored& figures) {
-  if (std::ranges::is_permutation(present.values, saved.values)) return ++figures.equal, false;
-  if (present.values.empty() && !rules.fills) return ++figures.left_deleted, false;
-  if (!present.values.empty() && !rules.overwrites) return ++figures.left_different, false;
-  return ++figures.written, true;
-}
-
-Result<std::vector<api::ClientAnswer>> AllOrFailure(std::vector<api::ClientAnswer> answers) {
-  for (const api::ClientAnswer& answer : answers) {
-    if (answer.status > api::Status::kNotFound) return Fail(ErrorCode::kIo, answer.message);
+  // A field's counter cannot be deleted without its register, so it is brought to 0 instead.
+  if (saved.values.empty() && saved.on.element == crdt::CounterElement()) {
+    writes.emplace_back(api::Clear{saved.on, api::Kind::kCounter});
+    return;
   }
-  return answers;
+  std::int64_t left = crdt::Cell{0, NumberIn(saved.values), 0, NumberIn(present.values)}.Value();
+  do {
+    const std::int64_t step = std::clamp(left, -kRestoredStepMax, kRestoredStepMax);
+    writes.emplace_back(api::Increment{saved.on, step});
+    left -= step;
+  } while (left != 0);
 }
+
+// Restores the values of one namespace in one partition.
+class PartitionRestore {
+ public:
+  PartitionRestore(const Session& session, const api::NamespaceMatch& space,
+                   const PartitionCopy& copy, KeyRules rules, KeysRestored& figures)
+      : session_(session),
+        space_(space),
+        rules_(rules),
+        figures_(figures),
+        began_ms_(EpochMilliseconds(io::Now().wall)),
+        saved_(SavedValuesIn(copy, space.saved, session.key, began_ms_)) {}
+
+  Result<Done> Run() {
+    CallCommands reads, ttls, writes;
+    for (const SavedValue& saved : saved_) {
+      reads.push_back(saved.is_counter ? api::KeyCommand(api::GetCounter{saved.on})
+                                       : api::Get{saved.on});
+    }
+    Result<CallAnswers> present = Send(reads);
+    if (!present) return present.failure();
+    present_ = *std::move(present);
+    for (std::size_t i = 0; i < saved_.size(); ++i) {
+      if (!saved_[i].values.empty()) Plan(i, ttls, writes);
+    }
+    for (const CallCommands* const commands : {&ttls, &writes}) {
+      if (const auto done = Send(*commands); !done) return done.failure();
+    }
+    return rules_.overwrites ? RestoreWholeTtls() : Done{};
+  }
+
+ private:
+  Result<CallAnswers> Send(const CallCommands& commands) {
+    CallAnswers answers = session_.client->DoAll(commands, session_.call.timeout);
+    std::optional<std::string> failure;
+    for (std::size_t i = 0; i < answers.size(); ++i) {
+      const api::ClientAnswer& answer = answers[i];
+      const auto& command = std::get<api::KeyCommand>(commands[i]);
+      figures_.may_have_written |=
+          api::IsWrite(command) && (answer.maybe || answer.status == api::Status::kOk);
+      if (failure) continue;
+      if (answer.status > api::Status::kNotFound) {
+        failure = answer.message;
+      } else if (api::WriteIn<api::Clear>(command) != nullptr && !answer.values.empty()) {
+        const auto cleared = Decode<api::Cleared>(answer.values[0]);
+        if (!cleared || !cleared->next.empty()) failure = "a counter was deleted only in part";
+      }
+    }
+    if (failure) return Fail(ErrorCode::kIo, *failure);
+    return answers;
+  }
+
+  bool ExpiresSooner(std::uint64_t present_ttl_ms, std::uint64_t saved_ttl_ms) const {
+    if (!rules_.overwrites || present_ttl_ms == 0) return false;
+    const std::uint64_t now_ms = EpochMilliseconds(io::Now().wall);
+    return saved_ttl_ms == 0 ||
+           began_ms_ + saved_ttl_ms > now_ms + present_ttl_ms + kRestoreClockSlackMs;
+  }
+
+  // Whether the other half of a number has been written since, so that the number has changed.
+  bool HasNewHalf(std::size_t i) const {
+    if (!saved_[i].other_half) return false;
+    const SavedValue& half = saved_[*saved_[i].other_half];
+    const std::vector<Bytes>& present = present_[*saved_[i].other_half].values;
+    if (present.empty() || present == half.values) return false;
+    if (half.is_counter) return NumberIn(present) != NumberIn(half.values);
+    // A text would hide the counter that is brought back.
+    return IsOneInteger(present) || (rules_.fills && present_[i].values.empty());
+  }
+
+  void Plan(std::size_t i, CallCommands& ttls, CallCommands& writes) {
+    const SavedValue& saved = saved_[i];
+    const api::ClientAnswer& present = present_[i];
+    const bool has_new_half = HasNewHalf(i);
+    const bool has_extra_half = has_new_half && saved_[*saved.other_half].values.empty();
+    const bool is_equal =
+        std::ranges::is_permutation(present.values, saved.values) &&
+        (saved.is_counter || !ExpiresSooner(present.expires_in_ms, ShortestTtl(saved.ttl_ms)));
+    const bool is_deleted = present.values.empty() && !has_new_half;
+    if (is_equal && !has_extra_half) return void(++figures_.equal);
+    if (is_deleted && !rules_.fills) return void(++figures_.left_deleted);
+    if (!is_deleted && !rules_.overwrites) return void(++figures_.left_different);
+    ++figures_.written;
+    if (saved.values.size() > 1 && space_.target.policy == crdt::Policy::kLww) {
+      ++figures_.lost_siblings;
+    }
+    if (!is_equal) AddWritesOf(saved, present, writes);
+    if (has_extra_half) AddWritesOf(saved_[*saved.other_half], present_[*saved.other_half], writes);
+    if (!present.values.empty() || saved.whole_ttl_ms == 0) return;
+    ttls.emplace_back(api::Expire{{space_.target.name, saved.on.key},
+                                  saved.whole_ttl_ms,
+                                  api::EndRule::kIfNone,
+                                  crdt::KindOf(saved.on.element),
+                                  /*if_empty=*/true});
+  }
+
+  // Lengthens the TTL of each set, map or counter that would expire sooner than in the backup.
+  Result<Done> RestoreWholeTtls() {
+    std::set<std::pair<Bytes, api::Kind>> met;
+    std::vector<api::Expire> wanted;
+    CallCommands reads, writes;
+    for (const SavedValue& saved : saved_) {
+      const api::Kind kind = crdt::KindOf(saved.on.element);
+      if (kind == api::Kind::kRegister || saved.values.empty()) continue;
+      if (!met.emplace(saved.on.key, kind).second) continue;
+      const api::OnKey whole{space_.target.name, saved.on.key};
+      wanted.push_back({whole, saved.whole_ttl_ms, api::EndRule::kIfLater, kind});
+      reads.push_back(kind == api::Kind::kCounter ? api::KeyCommand(api::GetCounter{saved.on})
+                                                  : api::List{whole, kind, {}, {}, {}, 1});
+    }
+    const Result<CallAnswers> present = Send(reads);
+    if (!present) return present.failure();
+    for (std::size_t i = 0; i < wanted.size(); ++i) {
+      if (ExpiresSooner((*present)[i].expires_in_ms, wanted[i].expires_in_ms)) {
+        writes.emplace_back(wanted[i]);
+      }
+    }
+    const Result<CallAnswers> done = Send(writes);
+    if (!done) return done.failure();
+    for (const api::ClientAnswer& answer : *done) figures_.written += answer.values.size();
+    return Done{};
+  }
+
+  const Session& session_;
+  const api::NamespaceMatch& space_;
+  const KeyRules rules_;
+  KeysRestored& figures_;
+  const std::uint64_t began_ms_;
+  const std::vector<SavedValue> saved_;
+  CallAnswers present_;  // It has the same indexes as `saved_`.
+};
 
 }  // namespace
 
 Result<Done> RestoreKeys(const Session& session, const api::NamespaceMatch& space,
                          const PartitionCopy& copy, KeyRules rules, KeysRestored& figures) {
-  const std::vector<Saved> all = SavedIn(session, space.saved, copy);
-  CallCommands reads, writes, ends;
-  for (const Saved& saved : all) {
-    reads.push_back(saved.is_counter ? api::KeyCommand(api::GetCounter{saved.on})
-                                     : api::Get{saved.on});
-  }
-  const auto present = AllOrFailure(session.client->DoAll(reads, session.call.timeout));
-  if (!present) return present.failure();
-  for (std::size_t i = 0; i < all.size(); ++i) {
-    if (!IsToBeWritten(all[i], (*present)[i], rules, figures)) continue;
-    if (all[i].values.size() > 1 && space.target.policy == crdt::Policy::kLww)
-      ++figures.lost_siblings;
-    AddWritesOf(all[i], (*present)[i], writes);
-    if (!(*present)[i].values.empty() || all[i].whole_ends_in_ms == 0) continue;
-    ends.emplace_back(api::Expire{{space.target.name, all[i].on.key},
-                                  all[i].whole_ends_in_ms,
-                                  api::EndRule::kIfNone,
-                                  crdt::KindOf(all[i].on.element),
-                                  /*if_empty=*/true});
-  }
-  for (const CallCommands* const commands : {&ends, &writes}) {
-    std::vector<api::ClientAnswer> answers = session.client->DoAll(*commands, session.call.timeout);
-    for (const api::ClientAnswer& answer : answers)
-      figures.may_have_written |= answer.maybe || answer.status == api::Status::kOk;
-    if (const auto done = AllOrFailure(std::move(answers)); !done) return done.failure();
-  }
-  return Done{};
+  return PartitionRestore(session, space, copy, rules, figures).Run();
 }
 
 }  // namespace meridian::cli

@@ -2,9 +2,11 @@
 //
 //     backup: cart = milk     now: cart = tea        put milk, with the context of tea
 //     backup: visits = 7      now: visits = 10       add -3
+//     backup: stock = 100     now: 100 and -60       the counter beside the value is deleted
 //     backup: user = ada      now: deleted           stays deleted, unless that is asked for
 //
-// What was added since stays, and what has expired is left out.
+// What was added since stays, and what has expired is left out. A TTL is never shortened
+// on a value that is unchanged.
 
 #pragma once
 

@@ -1,0 +1,88 @@
+#include "cli/backup/saved_values.h"
+
+#include <map>
+#include <string>
+#include <utility>
+
+#include "base/fail_stop.h"
+#include "types/counter.h"
+#include "types/register.h"
+#include "types/string.h"
+
+namespace meridian::cli {
+namespace {
+
+// A field's register and counter have the same element.
+api::OnKey OtherHalfOf(const SavedValue& saved) {
+  api::OnKey on = saved.on;
+  if (crdt::KindOf(on.element) != crdt::Kind::kMap) {
+    on.element = saved.is_counter ? Bytes() : crdt::CounterElement();
+  }
+  return on;
+}
+
+// A register's row sorts before its counter's cells.
+void PairHalves(std::vector<SavedValue>& all) {
+  std::map<std::pair<Bytes, Bytes>, std::size_t> registers;
+  const std::size_t saved = all.size();
+  for (std::size_t i = 0; i < saved; ++i) {
+    if (!all[i].is_counter) registers[{all[i].on.key, all[i].on.element}] = i;
+    if (!all[i].is_counter) continue;
+    const auto half = registers.find({all[i].on.key, OtherHalfOf(all[i]).element});
+    if (half == registers.end()) {
+      all[i].other_half = all.size();
+      all.push_back({OtherHalfOf(all[i]), false});
+    } else if (IsOneInteger(all[half->second].values)) {
+      all[i].other_half = half->second;
+      all[half->second].other_half = i;
+    }
+  }
+  for (const auto& [name, i] : registers) {
+    if (all[i].other_half || !IsOneInteger(all[i].values)) continue;
+    all[i].other_half = all.size();
+    all.push_back({OtherHalfOf(all[i]), true});
+  }
+}
+
+}  // namespace
+
+bool IsOneInteger(const std::vector<Bytes>& values) {
+  return values.size() == 1 && types::IntegerIn(values[0]);
+}
+
+std::vector<SavedValue> SavedValuesIn(const PartitionCopy& copy, const topology::Namespace& space,
+                                      const Bytes& key, std::uint64_t now_ms) {
+  std::vector<SavedValue> all;
+  types::CounterValue sum;
+  for (const auto& [storage_key, row] : copy.rows) {
+    const crdt::RowKey at = OrStop(crdt::ParseStorageKey(storage_key));
+    const std::optional<crdt::Element> name = crdt::ParseElement(at.element);
+    if (!name || at.space != space.id || (!key.empty() && at.key != key)) continue;
+    const auto life = copy.rows.find(StorageKey(at.With(crdt::LifeElement(name->kind))));
+    types::KeyView view(space.policy, now_ms);
+    if (life != copy.rows.end()) view.SetLife(name->kind, life->second);
+    const api::OnKey on{space.name, at.key, {}, Bytes(types::CounterOf(at.element, name->owner))};
+    const bool goes_on = !all.empty() && all.back().is_counter && all.back().on.key == on.key &&
+                         all.back().on.element == on.element;
+    if (!goes_on) {
+      all.push_back({on, name->IsCell(), {}, {}, view.TtlMsOf(name->kind)});
+      sum = {};
+    }
+    SavedValue& saved = all.back();
+    if (name->IsCell()) {
+      sum.Add(view, *name, row);
+      saved.values.clear();
+      if (const auto value = sum.Value()) saved.values = {std::to_string(*value)};
+      continue;
+    }
+    saved.values = types::ReadRegister(view, at.element, row).values;
+    for (const Bytes& value : saved.values) {
+      saved.ttl_ms.push_back(types::TtlMsOfValue(view, at.element, row, value));
+    }
+  }
+  std::erase_if(all, [](const SavedValue& saved) { return saved.values.empty(); });
+  PairHalves(all);
+  return all;
+}
+
+}  // namespace meridian::cli

@@ -1,0 +1,65 @@
+// What Redis clients read after `meridian restore --namespace`.
+
+#include <gmock/gmock.h>
+
+#include <string>
+
+#include "process/redis_ports.h"
+
+namespace meridian::process_tests {
+namespace {
+
+struct RestoredValue {
+  const char* saved;
+  const char* since;
+  const char* question;
+  const char* reply;
+};
+
+constexpr RestoredValue kRestoredValues[] = {
+    {"set stock 100", "decrby stock 60", "get stock", "100"},
+    {"incrby visits 100", "set visits 7", "get visits", "100"},
+    {"set both 5\nincrby both 95", "set both 7", "get both", "100"},
+    {"set again 100", "del again\nincr again", "get again", "100"},
+    {"hincrby user points 100", "hset user points 7", "hget user points", "100"},
+    {"hset shop stock 100", "hincrby shop stock -60", "hget shop stock", "100"},
+    {"set name ada", "expire name 500", "ttl name", "-1"},
+    {"sadd tags a", "sadd tags b\nexpire tags 500", "ttl tags", "-1"},
+    {"incr hits", "expire hits 500", "ttl hits", "-1"},
+    {"hset login a 1\nexpire login 9000", "expire login 500", "expire login 8000 gt", "0"},
+    {"set kept a ex 9000", "persist kept", "ttl kept", "-1"},
+    {"incr gone", "del gone", "exists gone", "0"},
+};
+
+TEST(RestoredValuesTest, NumbersAndTtlsAreThoseOfTheBackup) {
+  RedisPorts ports;
+  ASSERT_TRUE(ports.cluster.Up());
+  const auto meridian = [&](const std::string& line) {
+    const auto ended =
+        ports.cluster.Shell("cd " + ports.cluster.directory() + " && meridian " + line);
+    EXPECT_EQ(ended.code, 0) << line << '\n' << ended.output;
+    return ended.output;
+  };
+  const auto send = [&](const char* lines) {
+    ports.Redis(1, "<<END\n" + std::string(lines) + "\nEND");
+  };
+  for (const RestoredValue& value : kRestoredValues) send(value.saved);
+  ports.Redis(1, "incrby text 100");
+  meridian("backup saved -r us-east");
+  for (const RestoredValue& value : kRestoredValues) send(value.since);
+  ports.Redis(1, "set text many");
+
+  EXPECT_THAT(meridian("restore saved -n packages"), testing::HasSubstr(" 2 deleted since"));
+  for (const RestoredValue& value : kRestoredValues) {
+    EXPECT_EQ(ports.Redis(2, value.question), std::string(value.reply) + '\n') << value.question;
+  }
+  EXPECT_EQ(ports.Redis(2, "scard tags"), "2\n");
+  EXPECT_EQ(ports.Redis(2, "get text"), "many\n");
+  EXPECT_THAT(meridian("restore saved -n packages"),
+              testing::ContainsRegex("(^|\n)0 written anew"));
+  meridian("restore saved -n packages --undelete");
+  EXPECT_EQ(ports.Redis(2, "mget text gone"), "100\n1\n");
+}
+
+}  // namespace
+}  // namespace meridian::process_tests
