@@ -28,6 +28,11 @@ constexpr RestoredValue kRestoredValues[] = {
     {"incr hits", "expire hits 500", "ttl hits", "-1"},
     {"hset login a 1\nexpire login 9000", "expire login 500", "expire login 8000 gt", "0"},
     {"set kept a ex 9000", "persist kept", "ttl kept", "-1"},
+    {"incrby text 100", "set text many", "get text", "100"},
+    {"set mixed 10\nincrby mixed 5", "set mixed many", "get mixed", "15"},
+    {"hset page n 10\nhincrby page n 5", "hset page n many", "hget page n", "15"},
+    {"incr window\nexpire window 9000", "set window 50\nincr window", "persist window", "1"},
+    {"set pair 1 ex 9000\nincr pair", "persist pair\nincr pair", "persist pair", "1"},
     {"incr gone", "del gone", "exists gone", "0"},
 };
 
@@ -44,21 +49,18 @@ TEST(RestoredValuesTest, NumbersAndTtlsAreThoseOfTheBackup) {
     ports.Redis(1, "<<END\n" + std::string(lines) + "\nEND");
   };
   for (const RestoredValue& value : kRestoredValues) send(value.saved);
-  ports.Redis(1, "incrby text 100");
   meridian("backup saved -r us-east");
   for (const RestoredValue& value : kRestoredValues) send(value.since);
-  ports.Redis(1, "set text many");
 
-  EXPECT_THAT(meridian("restore saved -n packages"), testing::HasSubstr(" 2 deleted since"));
+  EXPECT_THAT(meridian("restore saved -n packages"), testing::HasSubstr(" 1 deleted since"));
   for (const RestoredValue& value : kRestoredValues) {
     EXPECT_EQ(ports.Redis(2, value.question), std::string(value.reply) + '\n') << value.question;
   }
   EXPECT_EQ(ports.Redis(2, "scard tags"), "2\n");
-  EXPECT_EQ(ports.Redis(2, "get text"), "many\n");
   EXPECT_THAT(meridian("restore saved -n packages"),
               testing::ContainsRegex("(^|\n)0 written anew"));
   meridian("restore saved -n packages --undelete");
-  EXPECT_EQ(ports.Redis(2, "mget text gone"), "100\n1\n");
+  EXPECT_EQ(ports.Redis(2, "get gone"), "1\n");
 }
 
 }  // namespace

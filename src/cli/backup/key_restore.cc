@@ -117,8 +117,16 @@ class PartitionRestore {
     const std::vector<Bytes>& present = present_[*saved_[i].other_half].values;
     if (present.empty() || present == half.values) return false;
     if (half.is_counter) return NumberIn(present) != NumberIn(half.values);
-    // A text would hide the counter that is brought back.
-    return IsOneInteger(present) || (rules_.fills && present_[i].values.empty());
+    // SET deletes the counter, so a text in its place is a new value and no addition.
+    return IsOneInteger(present) || present_[i].values.empty();
+  }
+
+  // Both halves of a number must get the saved TTL, or neither.
+  bool IsHalfRewritten(std::size_t i) const {
+    if (!saved_[i].other_half || !rules_.overwrites) return false;
+    const std::size_t half = *saved_[i].other_half;
+    return HasNewHalf(i) ||
+           (rules_.fills && present_[half].values.empty() && !saved_[half].values.empty());
   }
 
   void Plan(std::size_t i, CallCommands& ttls, CallCommands& writes) {
@@ -130,21 +138,24 @@ class PartitionRestore {
         std::ranges::is_permutation(present.values, saved.values) &&
         (saved.is_counter || !ExpiresSooner(present.expires_in_ms, ShortestTtl(saved.ttl_ms)));
     const bool is_deleted = present.values.empty() && !has_new_half;
-    if (is_equal && !has_extra_half) return void(++figures_.equal);
+    if (is_equal && !has_extra_half && !IsHalfRewritten(i)) return void(++figures_.equal);
     if (is_deleted && !rules_.fills) return void(++figures_.left_deleted);
     if (!is_deleted && !rules_.overwrites) return void(++figures_.left_different);
     ++figures_.written;
     if (saved.values.size() > 1 && space_.target.policy == crdt::Policy::kLww) {
       ++figures_.lost_siblings;
     }
-    if (!is_equal) AddWritesOf(saved, present, writes);
+    if (!is_equal || !saved.is_counter) AddWritesOf(saved, present, writes);
     if (has_extra_half) AddWritesOf(saved_[*saved.other_half], present_[*saved.other_half], writes);
-    if (!present.values.empty() || saved.whole_ttl_ms == 0) return;
-    ttls.emplace_back(api::Expire{{space_.target.name, saved.on.key},
-                                  saved.whole_ttl_ms,
-                                  api::EndRule::kIfNone,
-                                  crdt::KindOf(saved.on.element),
-                                  /*if_empty=*/true});
+    if (saved.whole_ttl_ms == 0) return;
+    const api::OnKey whole{space_.target.name, saved.on.key};
+    const api::Kind kind = crdt::KindOf(saved.on.element);
+    if (present.values.empty()) {
+      ttls.emplace_back(
+          api::Expire{whole, saved.whole_ttl_ms, api::EndRule::kIfNone, kind, /*if_empty=*/true});
+    } else if (kind == api::Kind::kCounter) {
+      ttls.emplace_back(api::Expire{whole, saved.whole_ttl_ms, api::EndRule::kAlways, kind});
+    }
   }
 
   // Lengthens the TTL of each set, map or counter that would expire sooner than in the backup.

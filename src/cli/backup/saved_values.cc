@@ -81,7 +81,7 @@ std::vector<SavedValue> SavedValuesIn(const PartitionCopy& copy, const topology:
     }
   }
   std::erase_if(all, [](const SavedValue& saved) { return saved.values.empty(); });
-  PairHalves(all);
+  if (space.policy == crdt::Policy::kLww) PairHalves(all);  // Redis serves no other namespace.
   return all;
 }
 
