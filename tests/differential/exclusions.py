@@ -6,7 +6,7 @@ cases that it links to. Any other difference is a bug in the server or in that p
 The grammar itself stays inside the other limits, and draws nothing from the table "not offered".
 """
 
-from grammar import MAX, MIN
+from grammar import MAX, MIN, TODAY
 from steps import LISTINGS, PICKS, SCANS
 
 
@@ -53,6 +53,13 @@ def watch_leaves_its_slot(step):
     return "WATCH" in names(step) and len(slots(step.keys)) > 1
 
 
+def watched_set_expires_at_once(step):
+    past = {b"EXAT": TODAY, b"PXAT": TODAY * 1000}
+    return "WATCH" in names(step) and any(
+        command.name == "SET" and word.isdigit() and int(word) < past.get(before.upper(), 0)
+        for command in everything(step) for before, word in zip(command.words, command.words[1:]))
+
+
 def listing_in_transaction(step):
     return bool(LISTINGS & in_scripts(step) or "MULTI" in names(step) and LISTINGS & names(step))
 
@@ -81,6 +88,7 @@ DOCUMENTED = {
     command_needs_one_slot: 'Commands: MSETNX, RENAMENX and SMOVE take "keys of one slot".',
     script_leaves_its_slot: 'Scripts: "A script that uses another slot ... is aborted".',
     watch_leaves_its_slot: 'Transactions: with WATCH, a cross-slot MULTI "fails with CROSSSLOT".',
+    watched_set_expires_at_once: 'Known incompatibilities: "WATCH ignores a SET of a missing key".',
     listing_in_transaction: 'Transactions: "Commands without keys ... run after it", and a script '
                             "is a transaction on one slot.",
     script_loaded_in_transaction: 'Transactions: "Commands without keys ... run after it".',
