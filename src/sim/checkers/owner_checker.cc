@@ -23,7 +23,7 @@ std::optional<crdt::PartitionKey> PartitionOf(const topology::Ring& ring, Column
     case Column::kDead: return PlaceAt(key, 0);
     case Column::kTree: return PlaceAt(key, 4);  // after "snap", "leaf" or "mark"
     case Column::kMeta:
-      for (const ByteView kind : {"seen", "floor", "filling", "leaving"}) {
+      for (const ByteView kind : {"seen", "floor", "filling", "leaving", "ballot"}) {
         if (key.starts_with(kind)) return PlaceAt(key, kind.size());
       }
       return std::nullopt;

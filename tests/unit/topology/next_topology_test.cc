@@ -147,12 +147,14 @@ TEST_F(NextTopologyTest, FieldsOfFormat3AreEncodedOnlyWhereTheyAreUsed) {
   rich.placements[2].file_id = {5};
   rich.namespaces[0].write_level = WriteLevel::kGlobalQuorum;
   rich.namespaces[1].database = 0;
+  rich.namespaces[1].linearizable = true;
   rich.namespaces[2].file_id = {5};
   rich.retired = {{{8}, "gone", test::kEverywhere}};
   const Result<Topology> decoded = Decode<Topology>(Encode(rich));
   ASSERT_TRUE(decoded);
   EXPECT_EQ(Encode(*decoded), Encode(rich));
   EXPECT_EQ(decoded->retired.at(0).name, "gone");
+  EXPECT_TRUE(Read(WriteTopology(*decoded)).topology.namespaces.at(1).linearizable);
   EXPECT_EQ(WriteTopology(Read(WriteTopology(*decoded)).topology), WriteTopology(rich));
   EXPECT_FALSE(decoded->MayEnter({2}, test::kEu));
   EXPECT_TRUE(decoded->MayEnter({2}, test::kUs));

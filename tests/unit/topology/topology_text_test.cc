@@ -158,6 +158,10 @@ TEST(TopologyTextTest, ReadsTheFieldsOfFormat3) {
   EXPECT_EQ(topology.namespaces.at(0).write_level, WriteLevel::kLocalQuorum);
   EXPECT_EQ(topology.namespaces.at(1).write_level, WriteLevel::kGlobalQuorum);
   EXPECT_EQ(topology.namespaces.at(1).database, 4);
+  EXPECT_FALSE(topology.namespaces.at(1).linearizable);
+  const auto linearizable = ParseTopology(Replaced("durability: os", "linearizable: true"));
+  EXPECT_TRUE(std::get<Topology>(linearizable).namespaces.at(1).linearizable);
+  EXPECT_NE(MistakesAfter("durability: os", "linearizable: always"), "");
   EXPECT_NE(MistakesAfter("durability: os", "write_level: each_quorum"), "");
   EXPECT_NE(MistakesAfter("durability: os", "database: 4096"), "");
   text.replace(text.find("durability: sync"), 0, "database: 4, ");
