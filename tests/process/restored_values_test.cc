@@ -63,5 +63,19 @@ TEST(RestoredValuesTest, NumbersAndTtlsAreThoseOfTheBackup) {
   EXPECT_EQ(ports.Redis(2, "get gone"), "1\n");
 }
 
+TEST(RestoredValuesTest, ALargeDeletedSetComesBackWithItsTtl) {
+  RedisPorts ports;
+  ASSERT_TRUE(ports.cluster.Up());
+  const std::string meridian = "cd " + ports.cluster.directory() + " && meridian ";
+  ASSERT_EQ(ports.Redis(1, "sadd large $(seq 5000)"), "5000\n");
+  ASSERT_EQ(ports.Redis(1, "expire large 9000"), "1\n");
+  ASSERT_EQ(ports.cluster.Shell(meridian + "backup saved -r us-east").code, 0);
+  ASSERT_EQ(ports.Redis(1, "del large"), "1\n");
+  const auto restored = ports.cluster.Shell(meridian + "restore saved -n packages --undelete");
+  EXPECT_EQ(restored.code, 0) << restored.output;
+  EXPECT_EQ(ports.Redis(2, "scard large"), "5000\n");
+  EXPECT_EQ(ports.Redis(2, "persist large"), "1\n");
+}
+
 }  // namespace
 }  // namespace meridian::process_tests

@@ -150,7 +150,9 @@ class PartitionRestore {
     if (saved.whole_ttl_ms == 0) return;
     const api::OnKey whole{space_.target.name, saved.on.key};
     const api::Kind kind = crdt::KindOf(saved.on.element);
+    // Each of these requests may scan all that was deleted of the key.
     if (present.values.empty()) {
+      if (!given_ttls_.emplace(whole.key, kind).second) return;
       ttls.emplace_back(
           api::Expire{whole, saved.whole_ttl_ms, api::EndRule::kIfNone, kind, /*if_empty=*/true});
     } else if (kind == api::Kind::kCounter) {
@@ -191,6 +193,7 @@ class PartitionRestore {
   KeysRestored& figures_;
   const std::uint64_t began_ms_;
   const std::vector<SavedValue> saved_;
+  std::set<std::pair<Bytes, api::Kind>> given_ttls_;
   CallAnswers present_;  // It has the same indexes as `saved_`.
 };
 
