@@ -117,19 +117,23 @@ bool IsOneSlot(const std::vector<ByteView>& keys) {
   return std::ranges::all_of(keys, [&](ByteView key) { return SlotOf(key) == SlotOf(keys[0]); });
 }
 
+// Where there are sequencers, only a command that was too large for one comes here with one slot.
 bool SendInOrderIfOneSlot(Call& call) {
-  if (call.transaction != nullptr || !IsOneSlot(KeysOf(*call.command, call.words))) return false;
+  return !call.database.is_sequenced && IsOneSlot(KeysOf(*call.command, call.words)) &&
+         SendInOrder(call);
+}
+
+bool SendInOrder(Call& call) {
+  if (call.transaction != nullptr) return false;
+  if (!IsOneSlot(KeysOf(*call.command, call.words))) {
+    call.Fail(kCrossSlot);
+    return true;
+  }
   call.Ask({TransactOf(call, {.commands = {call.words}})}, [](Call& done) {
     const ProgramResult result = ResultIn(done.answers[0]);
     if (result.replies.size() != 1) return done.FailWith(DamagedResult());
     done.reply.Append(result.replies[0]);
   });
-  return true;
-}
-
-bool SendInOrder(Call& call) {
-  if (call.transaction != nullptr) return false;
-  if (!SendInOrderIfOneSlot(call)) call.Fail(kCrossSlot);
   return true;
 }
 

@@ -120,6 +120,14 @@ TEST_F(DispatchTest, WhatIsTooLargeForAStepRunsInParts) {
   EXPECT_EQ(Say("EXISTS large b"), Number(0));
 }
 
+TEST_F(DispatchTest, ALargeKeyCanBeRenamedWithinItsSlot) {
+  FillLargeSet();
+  EXPECT_THAT(Say("RENAMENX large {large}new"), StartsWith("-ERR one step"));
+  EXPECT_EQ(Say("RENAME large {large}new"), kOk);
+  EXPECT_EQ(Say("SCARD {large}new"), Number(21'000));
+  EXPECT_EQ(Say("EXISTS large"), Number(0));
+}
+
 // These requests also serve a system whose upgrade is not finalized.
 TEST_F(DispatchTest, SeparateRequestsGiveTheSameReplies) {
   const Bytes lines =
