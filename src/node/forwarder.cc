@@ -76,6 +76,7 @@ bool Forwarder::IsSequencer(Moment now, const topology::PreferenceList& list, Ro
 // Who may run the request, best first: primaries that are up; for a sloppy one then the fallbacks
 // that are, this node perhaps among them.
 std::vector<NodeId> Forwarder::CandidatesFor(Moment now, const Request& request) const {
+  if (request.bound_to) return {*request.bound_to};
   if (request.route) return SequencersFor(now, *ring_.ListOf(request.partition), *request.route);
   local::Healthy healthy = local::HealthyOf(*ring_.ListOf(request.partition), liveness_, Self());
   std::erase(healthy.primaries, Self());  // a primary only while it is being filled
@@ -236,6 +237,7 @@ bool Forwarder::TryAnother(Moment now, RequestMap::iterator at, const Bytes& ans
   if (!decoded || decoded->maybe) return false;
   Request& request = at->second;
   request.at = {};  // it has done nothing
+  request.bound_to.reset();
   if (!FollowRing(at)) return true;
   if (std::ranges::all_of(CandidatesFor(now, request),
                           [&](NodeId node) { return WasTried(request, node); })) {
@@ -252,7 +254,12 @@ void Forwarder::OnRefused(Moment now, ProcessId from, const local::ForwardRefuse
   if (at == requests_.end() || at->second.at != from) return;  // an earlier try
   Request& request = at->second;
   if (refused.incarnation == refused.addressed) {
-    // One of the two has an older view: it has not done it, and may be asked again.
+    // One of the two has an older view. That says nothing about a command that was sent before or
+    // after the refused question for the clock.
+    if (refused.id != at->first && request.sent) return;
+    if (request.sent && request.writes() && api::IsOnce(request.command)) {
+      request.bound_to = NodeId{from.number};
+    }
     if (request.answer) return End(at, std::move(request.answer));
     request.tried.pop_back();
     request.at = {};

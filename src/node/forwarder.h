@@ -92,6 +92,9 @@ class Forwarder {
     std::optional<Route> route;  // of a command for a sequencer
 
     std::vector<NodeId> tried;
+    // This node has refused it for its view, but could still run a duplicate of that message. Only
+    // it can tell duplicates, so the command goes nowhere else until it has answered.
+    std::optional<NodeId> bound_to;
     bool may_have_acted = false;  // one of those before the present try
     std::optional<Bytes> answer;  // of an earlier try that succeeded
 

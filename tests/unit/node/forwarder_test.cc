@@ -94,6 +94,30 @@ TEST_F(ForwarderTest, AWriteMayAnswerWithAValueAndNoClockIsTakenForIt) {
   EXPECT_EQ(answer->values, std::vector<Bytes>{"17"});
 }
 
+TEST_F(ForwarderTest, ARefusedQuestionForTheClockSaysNothingAboutTheCommand) {
+  Start(api::WriteIf{TheirKey()});
+  const ProcessId primary = Sends().at(0).first;
+  forwarder.OnRefused(At(1100ms), primary, {kClockId, 77, 77});
+  forwarder.Tick(At(1200ms));
+  EXPECT_TRUE(Sends(At(1200ms)).empty()) << "it may be running";
+  Answer(At(1300ms), primary, api::Status::kOk);
+  EXPECT_EQ(Ended().value().status, api::Status::kOk);
+}
+
+TEST_F(ForwarderTest, OnlyTheNodeThatRefusedForItsViewCanReleaseACommandThatRunsOnce) {
+  Start(api::WriteIf{TheirKey()});
+  const ProcessId first = Sends().at(0).first;
+  Answer(At(1s), first, api::Status::kUnavailable);
+  const ProcessId second = Sends().at(0).first;
+  forwarder.OnRefused(At(1s), second, {5, 77, 77});
+  liveness.Set({second.number}, local::PeerState::kDown);
+  forwarder.Tick(At(1020ms));
+  EXPECT_EQ(Sends(At(1020ms)).at(0).first, second) << "a copy of the message may have run there";
+  Answer(At(1030ms), second, api::Status::kUnavailable);
+  const ProcessId third = Sends(At(1030ms)).at(0).first;
+  EXPECT_TRUE(third != first && third != second);
+}
+
 TEST_F(ForwarderTest, AReadMayBeDoneAtAnyTime) {
   Start(api::Get{TheirKey()});
   EXPECT_EQ(BeginByOf(Sends().at(0).second), 0U);
