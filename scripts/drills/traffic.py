@@ -61,9 +61,11 @@ class Writer(Routine):
 
     def delete(self, name: str) -> None:
         path = f"/ns/default/kv/{name}"
-        context = self._send("PUT", path, {"value": name}).body["context"]
+        self._send("PUT", path, {"value": name})
         # The first of two attempts may outlive the delete as a sibling (docs/http.md).
         if not self.client.may_have_repeated:
+            # A forwarding node may have retried it too. The context of a read covers both attempts.
+            context = self._send("GET", path).body["context"]
             self._send("DELETE", path, headers={"X-Meridian-Context": context})
             self._record("default", {"op": "get", "key": name}, status=404)
 
