@@ -99,6 +99,9 @@ class Operator:
         for region in self.regions:
             self.traffic.start(region)
         self.await_writes(self.regions)
+        # No loss can be bounded before a region has sent its first watermark (docs/limits.md).
+        for region in self.regions:
+            self.await_safe(region)
 
     def await_writes(self, regions: Sequence[str], since_ms: float = 0) -> float:
         """Returns the time by which each region had acknowledged a write at global_quorum."""
