@@ -35,7 +35,7 @@ meridian_library(io       meridian_redis meridian_api meridian_base third_party_
                           third_party_spdlog third_party_prometheus third_party_json
                           Threads::Threads)
 meridian_library(sim      meridian_node meridian_wan meridian_local meridian_api meridian_topology
-                          meridian_redis meridian_crdt meridian_base)
+                          meridian_redis meridian_types meridian_crdt meridian_base)
 meridian_library(client   meridian_io meridian_api meridian_topology meridian_crdt meridian_base)
 meridian_library(cli      meridian_client meridian_io meridian_api meridian_topology meridian_types
                           meridian_crdt meridian_base third_party_json third_party_cli11)

@@ -64,6 +64,8 @@ const std::map<std::string, sim::Plant> kPlants{
     {"hide-votes", sim::Plant::kHideVotes},
     {"run-stepwise", sim::Plant::kRunStepwise},
     {"hide-promises", sim::Plant::kHidePromises},
+    {"expire-by-copy", sim::Plant::kExpireByCopy},
+    {"hide-members", sim::Plant::kHideMembers},
     {"hide-seen", sim::Plant::kHideSeen},
 };
 

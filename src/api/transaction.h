@@ -13,9 +13,11 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 
 #include "api/answer.h"
 #include "api/command.h"
+#include "base/random.h"
 #include "base/time.h"
 
 namespace meridian::api {
@@ -24,8 +26,23 @@ class Transaction {
  public:
   // Requires the namespace and slot of the transaction; others are refused with kBadRequest.
   virtual ClientAnswer Ask(const KeyCommand& command) = 0;
+
+  // The next five cost the same for large and small keys. They require KnowsSizes(), which holds
+  // from format 3 on. For a key of another slot they find nothing.
+  virtual bool KnowsSizes() const = 0;
+  // Whether a reader sees anything of this kind.
+  virtual bool Shows(const Bytes& key, Kind kind) = 0;
+  // Whether a delete has anything to write, which it may have for a key that has expired.
+  virtual bool Holds(const Bytes& key, Kind kind) = 0;
+  virtual std::uint64_t TtlMsOf(const Bytes& key, Kind kind) = 0;
+  // These two are for sets and maps. Each name is equally likely to be drawn.
+  virtual std::uint64_t SizeOf(const Bytes& key, Kind kind) = 0;
+  virtual std::optional<Bytes> DrawName(const Bytes& key, Kind kind, Random& random) = 0;
+
   // A number that changes whenever anything of the key is written or expires.
   virtual std::uint64_t DigestOf(const Bytes& key) = 0;
+  // Returns a seed that differs from call to call, and between the programs of one batch.
+  virtual std::uint64_t NextSeed() = 0;
   // Nothing is written, whatever was asked or will be.
   virtual void Abort() = 0;
   // The program has computed for so long. The node ends a batch of slow programs early.

@@ -9,16 +9,20 @@ namespace meridian::crdt {
 namespace {
 
 std::uint64_t PrintUnder(std::uint64_t row_hash, const Version& version) {
-  const std::array<std::uint64_t, 6> parts{
-      version.dot.actor.packed, version.dot.sequence,
-      version.stamp.packed,     version.expires_ms,
-      version.value ? 1U : 0U,  version.value ? HashOf(*version.value) : 0U};
+  const std::array<std::uint64_t, 9> parts{
+      version.dot.actor.packed,   version.dot.sequence,
+      version.stamp.packed,       version.expires_ms,
+      version.value ? 1U : 0U,    version.value ? HashOf(*version.value) : 0U,
+      version.lineage.era.packed, version.lineage.deadline_ms,
+      version.is_header ? 1U : 0U};
+  // A version that format 2 could have written keeps the print that it has there.
+  const std::size_t size = version.lineage == Lineage{} && !version.is_header ? 6 * 8 : 9 * 8;
   // Numbers byte by byte, so that every machine hashes the same.
   std::array<char, parts.size() * 8> bytes{};
-  for (std::size_t i = 0; i < bytes.size(); ++i) {
+  for (std::size_t i = 0; i < size; ++i) {
     bytes[i] = static_cast<char>(parts[i / 8] >> (8 * (i % 8)));
   }
-  return HashOf({bytes.data(), bytes.size()}, row_hash);
+  return HashOf({bytes.data(), size}, row_hash);
 }
 
 std::uint64_t& SumFor(const Version& version, Sums& sums) {

@@ -50,8 +50,8 @@ Row Updated(const Row& row, Change change) {
   std::ranges::copy_if(row.versions, std::back_inserter(updated.versions),
                        [&](const Version& version) { return !change.Replaces(version); });
   const auto place = std::ranges::lower_bound(updated.versions, change.dot, {}, &Version::dot);
-  updated.versions.insert(
-      place, Version{change.dot, change.stamp, std::move(change.value), change.expires_ms});
+  updated.versions.insert(place, Version{change.dot, change.stamp, std::move(change.value),
+                                         change.expires_ms, change.lineage, change.is_header});
   return updated;
 }
 

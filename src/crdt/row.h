@@ -31,11 +31,24 @@
 
 namespace meridian::crdt {
 
+// Which creation of its key a member, field or cell belongs to, and the deadline of the key that
+// its writer knew (crdt/types/header.h). Format 2 has neither.
+struct Lineage {
+  Stamp era{};
+  std::uint64_t deadline_ms = 0;  // It is 0 if there was none.
+
+  friend bool operator==(const Lineage&, const Lineage&) = default;
+};
+
 struct Version {
   Dot dot;
   Stamp stamp;
   std::optional<Bytes> value;    // none: a tombstone
   std::uint64_t expires_ms = 0;  // absolute, milliseconds since 1970; 0: never
+  Lineage lineage{};
+  bool is_header = false;  // The value is an encoded Header, and no client's.
+
+  bool HasClientValue() const { return value && !is_header; }
 
   // From that instant on no reader is shown it. 0 is before every instant.
   bool HasExpired(std::uint64_t now_ms) const { return expires_ms != 0 && expires_ms <= now_ms; }
@@ -78,6 +91,8 @@ struct Change {
   std::vector<Dot> also;
   bool replaces_all = false;  // every version of the row, whether the client had read it or not
   std::uint64_t expires_ms = 0;
+  Lineage lineage{};
+  bool is_header = false;
 
   bool Replaces(const Version& version) const {
     return replaces_all || read.Covers(version.dot) ||
@@ -103,12 +118,17 @@ void Row::save(Archive& archive) const {
     const auto at = std::ranges::lower_bound(entries, version.dot.actor, {}, &Dot::actor);
     MERIDIAN_CHECK(at != entries.end() && at->actor == version.dot.actor &&
                    at->sequence >= version.dot.sequence);
-    const std::uint8_t flags =
-        static_cast<std::uint8_t>((version.value ? 1U : 0U) | (version.expires_ms != 0 ? 2U : 0U));
+    const auto [era, deadline_ms] = version.lineage;
+    const auto flags =
+        static_cast<std::uint8_t>((version.value ? 1U : 0U) | (version.expires_ms != 0 ? 2U : 0U) |
+                                  (era.packed != 0 ? 4U : 0U) | (deadline_ms != 0 ? 8U : 0U) |
+                                  (version.is_header ? 16U : 0U));
     archive(static_cast<std::uint64_t>(at - entries.begin()), at->sequence - version.dot.sequence,
             version.stamp, flags);
     if (version.value) archive(*version.value);
     if (version.expires_ms != 0) archive(version.expires_ms);
+    if (era.packed != 0) archive(version.stamp.packed - era.packed);
+    if (deadline_ms != 0) archive(deadline_ms);
   }
 }
 
@@ -124,7 +144,7 @@ void Row::load(Archive& archive) {
     std::uint8_t flags = 0;
     Version version;
     archive(index, distance, version.stamp, flags);
-    codec::Require(index < entries.size() && flags < 4, "version is not of this row");
+    codec::Require(index < entries.size() && flags < 32, "version is not of this row");
     const Dot& entry = entries[index];
     codec::Require(!IsClosing(entry), "version of a closed actor");
     codec::Require(distance < entry.sequence, "version is below its actor's first");
@@ -134,6 +154,17 @@ void Row::load(Archive& archive) {
       archive(version.expires_ms);
       codec::Require(version.expires_ms != 0, "expires, and never does");
     }
+    if ((flags & 4U) != 0) {
+      archive(distance);
+      version.lineage.era = {version.stamp.packed - distance};
+      codec::Require(version.lineage.era.packed != 0, "era 0 takes no flag");
+    }
+    if ((flags & 8U) != 0) {
+      archive(version.lineage.deadline_ms);
+      codec::Require(version.lineage.deadline_ms != 0, "no deadline takes no flag");
+    }
+    version.is_header = (flags & 16U) != 0;
+    codec::Require(version.value || !version.is_header, "header without a value");
     codec::Require(versions.empty() || versions.back().dot < version.dot, "versions out of order");
     versions.push_back(std::move(version));
   }

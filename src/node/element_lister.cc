@@ -36,6 +36,7 @@ bool ElementLister::Add(const types::KeyView& view, ByteView element, const crdt
 void ElementLister::Push() {
   types::Entry entry = std::exchange(entry_, {});
   std::optional<crdt::Element> name = std::exchange(open_, std::nullopt);
+  has_passed_any_ = has_passed_any_ || name;
   const bool has_context = entry.context && (!entry.value.values.empty() || options_.with_deleted);
   if (!name || (!entry.Exists() && !has_context)) return;
   api::ListedElement listed{.count = entry.counter.Value(), .expires_in_ms = entry.value.ttl_ms};
@@ -54,7 +55,7 @@ void ElementLister::Close() {
 }
 
 bool ElementLister::StopEarly() {
-  if (page_.elements.empty() || !open_) return false;
+  if (!has_passed_any_ || !open_) return false;
   page_.next = StartOf(*open_);
   open_.reset();
   return true;

@@ -40,7 +40,7 @@ class ElementLister {
   bool Add(const types::KeyView& view, ByteView element, const crdt::Row& row);
   // There are no more rows.
   void Close();
-  // Ends the page before the element that is open; false when nothing would be on it.
+  // Ends the page before the element that is open; false if that is where the page began.
   bool StopEarly();
 
   api::ElementPage TakePage() { return std::move(page_); }
@@ -55,6 +55,7 @@ class ElementLister {
   api::ElementPage page_;
   std::size_t bytes_ = 0;
   std::optional<crdt::Element> open_;
+  bool has_passed_any_ = false;
   types::Entry entry_;  // This holds the rows of the element that is open.
 };
 

@@ -48,6 +48,7 @@ void KeyLister::ReadOn(Moment now, std::uint64_t id, Listing& listing) {
     order.from = key == listing.first ? std::max(listing.from, range.begin) : range.begin;
     order.to = range.end.empty() ? Bytes(kTokenEnd, '\xff') : range.end;
     order.rows_max = kRowsOfAPart;
+    order.wish = {local::SummaryWish::Kind::kOfKeys};
     order.r = list == nullptr ? 1 : list->primaries / 2 + 1;
     order.timeout = std::max(listing.deadline - now.monotonic, Duration{1});
     reads_.emplace(part.ticket, id);
@@ -106,9 +107,23 @@ bool KeyLister::AddRows(Moment now, Listing& listing, local::RangeOutcome& page)
   for (const local::StoredRow& row : page.rows) {
     if (!AddRow(now_ms, listing, row)) return false;
   }
-  if (page.next.empty() || !listing.open || listing.open->kinds.empty()) return true;
-  // The rest of a kind that is known to be there says nothing new.
-  page.next = std::max(page.next, listing.open_start + crdt::EndOf(listing.open->kinds.back()));
+  if (page.next.empty() || page.rows.empty()) return true;
+  // The rest of a kind says nothing new if it is known to be there, or its key is not wanted.
+  const Bytes& last = page.rows.back().key;
+  const ByteView element = crdt::ElementOf(last);
+  const Bytes start = last.substr(0, last.size() - element.size());
+  if (!listing.open || listing.open_start != start) {
+    page.next = std::max(page.next, start + '\xff');
+    return true;
+  }
+  const crdt::Kind kind = crdt::KindOf(element);
+  std::vector<crdt::Kind>& kinds = listing.open->kinds;
+  bool is_there = std::ranges::find(kinds, kind) != kinds.end();
+  if (!is_there && page.summary.count > 0) {
+    kinds.push_back(kind);
+    is_there = true;
+  }
+  if (is_there) page.next = std::max(page.next, start + crdt::EndOf(kind));
   return true;
 }
 

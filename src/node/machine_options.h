@@ -50,6 +50,7 @@ struct RingNodeOptions {
   local::LeafVerifierOptions verifying;
   local::LoserSweeperOptions losers;
   local::TypeSweeperOptions sweeps;
+  local::SummaryOptions summaries;
   Duration line_beat = std::chrono::seconds(15);
   local::BatchProposerOptions batches;
   api::Interpreter interpreter;  // of transactions; empty: they are refused

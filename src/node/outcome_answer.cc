@@ -78,7 +78,7 @@ api::ClientAnswer IdTooOld() {
 
 api::ClientAnswer AnswerOfRead(types::RegisterValue read) {
   api::ClientAnswer answer{.values = std::move(read.values), .expires_in_ms = read.ttl_ms};
-  answer.written_ms = EpochMilliseconds(read.latest.wall());
+  answer.written_ms = EpochMilliseconds(read.written.wall());
   if (answer.values.empty()) answer.status = api::Status::kNotFound;
   if (answer.values.size() > 1) answer.status = api::Status::kSiblings;
   return answer;

@@ -10,6 +10,8 @@
 namespace meridian::node {
 namespace {
 
+constexpr std::uint32_t kFirstRowsOfAnExpiry = 32;
+
 // Where a deletion goes on, and what it may remove.
 struct ClearPlace {
   Bytes from;
@@ -123,7 +125,7 @@ void PagedRequests::Start(Moment now, std::uint64_t id, KeyRequest request, Inst
             [&](const api::Transact& command) { belongs_elsewhere(command); },
             [&](const api::Expire& expire) {
               started.kind = expire.kind;
-              started.rows_max = 2;
+              started.rows_max = ring_.format() > kOldestFormat ? kFirstRowsOfAnExpiry : 2;
               Limit(started, types::AllOf(expire.kind));
               ReadOn(now, id, started);
             },
@@ -165,6 +167,10 @@ void PagedRequests::ReadOn(Moment now, std::uint64_t id, Request& request) {
   order.timeout = std::max(request.deadline - now.monotonic, Duration{1});
   order.with_seen = request.sees;
   if (!request.life) order.life = request.start + crdt::LifeElement(request.kind);
+  if (request.lister) order.wish = {local::SummaryWish::Kind::kIfDead};
+  if (api::WriteIn<api::Expire>(request.what.command) != nullptr) {
+    order.wish = {local::SummaryWish::Kind::kAlways};
+  }
   steps_.emplace(order.ticket.value, id);
   coordinator_.ReadRange(now, std::move(order));
 }
@@ -181,8 +187,9 @@ void PagedRequests::OnRange(Moment now, local::RangeOutcome outcome) {
   }
   request.after = std::max(request.after, outcome.end.after);
   (request.backward ? request.to : request.from) = outcome.next;
+  if (request.from >= request.to) outcome.next.clear();  // The rest is known to be empty.
   if (!request.life) {
-    request.view.SetLife(request.kind, outcome.life);
+    request.view.SetHeader(request.kind, outcome.life);
     request.life = std::move(outcome.life);
   }
   for (const local::StoredRow& row : outcome.rows)
@@ -195,31 +202,40 @@ void PagedRequests::OnRange(Moment now, local::RangeOutcome outcome) {
 void PagedRequests::ExpireIfThere(Moment now, RequestMap::iterator at,
                                   const local::RangeOutcome& page) {
   Request& request = at->second;
-  const bool is_there = std::ranges::any_of(page.rows, [&](const local::StoredRow& row) {
-    return request.view.Add(crdt::ElementOf(row.key), row.row);
-  });
-  request.rows_max = kRowsAtOnce;
-  if (!is_there && !page.next.empty()) return ReadOn(now, at->first, request);
+  if (!request.tally) request.tally.emplace(request.view, request.kind);
+  for (const local::StoredRow& row : page.rows)
+    request.tally->Add(crdt::ElementOf(row.key), row.row);
+  const types::WriteRules rules = RulesOf(request);
   const api::Expire& expire = *api::WriteIn<api::Expire>(request.what.command);
+  types::Extent extent = request.tally->summary().ExtentOf();
+  // A timer has to reach every visible era. A life of format 2 needs only to know that there is
+  // one.
+  const bool has_summary =
+      !page.summary.collection.empty() && (extent.exists || page.summary.count);
+  if (has_summary) extent.Merge(page.summary.extent);
+  const bool knows_enough =
+      has_summary || (extent.exists && (expire.if_empty || !rules.has_eras()));
+  request.rows_max = kRowsAtOnce;
+  if (!knows_enough && !page.next.empty()) return ReadOn(now, at->first, request);
   const crdt::NewEnd end{types::DeadlineAfter(request.view.now_ms(), expire.expires_in_ms),
                          expire.rule};
-  switch (request.view.JudgeExpiry(request.kind, end, !is_there, expire.if_empty)) {
+  switch (rules.JudgeExpiry(extent, end, expire.if_empty)) {
     case types::ExpiryChange::kNoKey: return End(at, Refused(api::Status::kNotFound, {}));
     case types::ExpiryChange::kRuleNotMet: return End(at, {});
-    case types::ExpiryChange::kChanged: return WriteLife(now, at, end.expires_ms, AnswerWith({}));
+    case types::ExpiryChange::kChanged: break;
   }
+  WriteHeader(now, at, types::WriteRules::EditForExpiry(extent, end.expires_ms), expire.if_empty,
+              AnswerWith({}));
 }
 
-void PagedRequests::WriteLife(Moment now, RequestMap::iterator at, std::uint64_t end_ms,
-                              api::ClientAnswer answer) {
+void PagedRequests::WriteHeader(Moment now, RequestMap::iterator at, types::HeaderEdit edit,
+                                bool yields, api::ClientAnswer answer) {
   if (!MayWrite(at)) return;
   Request& request = at->second;
-  crdt::WriteRequest write = request.view.LifeUntil(request.kind, end_ms);
   local::PutOrder order = WriteOf(now, request, crdt::LifeElement(request.kind));
-  order.value = std::move(write.value);
-  order.expires_ms = write.expires_ms;
+  order.header = std::move(edit);
   order.observed.emplace(*std::exchange(request.life, std::nullopt));
-  order.yields = request.clears || api::WriteIn<api::Expire>(request.what.command)->if_empty;
+  order.yields = yields;
   request.answer = std::move(answer);
   steps_.emplace(order.ticket.value, at->first);
   coordinator_.Put(now, std::move(order));
@@ -233,6 +249,7 @@ void PagedRequests::AddToList(Moment now, RequestMap::iterator at,
   for (const local::StoredRow& row : page.rows) {
     is_full = !lister.Add(request.view, ByteView(row.key).substr(request.start.size()), row.row);
     if (is_full) break;
+    request.view.Add(crdt::ElementOf(row.key), row.row);
   }
   if (!is_full && !page.next.empty()) {
     // Much that was deleted may lie ahead; the client goes on where this ends.
@@ -249,6 +266,7 @@ void PagedRequests::AddToSum(Moment now, RequestMap::iterator at, const local::R
   Request& request = at->second;
   for (const local::StoredRow& row : page.rows) {
     request.sum.Add(request.view, crdt::ElementOf(row.key), row.row);
+    request.view.Add(crdt::ElementOf(row.key), row.row);
   }
   if (!page.next.empty()) return ReadOn(now, at->first, request);
   const std::optional<std::int64_t> sum = request.sum.Value();
@@ -262,7 +280,7 @@ std::optional<local::PutOrder> PagedRequests::DeleteOf(Moment now, Request& requ
                                                        const crdt::Element& name,
                                                        const local::StoredRow& row) const {
   const ByteView element = crdt::ElementOf(row.key);
-  if (name.IsCell() && !request.view.Add(element, row.row)) return std::nullopt;
+  if (name.IsCell() && request.view.contents().empty()) return std::nullopt;
   local::PutOrder order = WriteOf(now, request, Bytes(element));
   if (name.owner == crdt::kFoldOwner) {
     const crdt::Fold fold = crdt::FoldOf(row.row);
@@ -289,10 +307,11 @@ void PagedRequests::ClearPage(Moment now, RequestMap::iterator at,
   std::vector<local::PutOrder> orders;
   for (const local::StoredRow& row : page.rows) {
     const std::optional<crdt::Element> name = crdt::ParseElement(crdt::ElementOf(row.key));
+    const bool shows = request.view.Add(crdt::ElementOf(row.key), row.row);
     std::optional<local::PutOrder> order = name ? DeleteOf(now, request, *name, row) : std::nullopt;
     if (!order) continue;
-    const bool has_ended = request.view.HasExpired(request.kind, row.row.MaxStamp());
-    if (request.last_cleared != name->name && !has_ended) {
+    request.has_deleted = true;
+    if (request.last_cleared != name->name && shows) {
       if (HasClearedEnough(request)) {
         request.from = row.key;  // the next page begins here
         break;
@@ -339,10 +358,13 @@ void PagedRequests::GoOnClearing(Moment now, RequestMap::iterator at) {
   }
   // What is added from now on begins without an end, unless that was given since.
   const bool is_whole = types::IsWhole(request.kind, request.what.row.element);
-  const bool has_end = request.view.TtlMsOf(request.kind) != 0;
-  if (is_whole && has_end && request.from.empty() &&
-      !Observed(*request.life, request.seen).empty()) {
-    return WriteLife(now, at, 0, AnswerWith(Encode(request.cleared)));
+  const types::WriteRules rules = RulesOf(request);
+  const types::Extent extent{.holds_any = request.has_deleted || !ClearOf(request).after.empty(),
+                             .latest = request.written};
+  const bool is_as_seen = rules.has_eras() || !Observed(*request.life, request.seen).empty();
+  if (is_whole && request.from.empty() && rules.NeedsMark(extent) && is_as_seen) {
+    return WriteHeader(now, at, {extent, true}, !rules.has_eras(),
+                       AnswerWith(Encode(request.cleared)));
   }
   End(at, AnswerWith(Encode(request.cleared)));
 }
@@ -407,7 +429,10 @@ local::PutOrder PagedRequests::WriteOf(Moment now, const Request& request, Bytes
 void PagedRequests::End(RequestMap::iterator at, api::ClientAnswer answer) {
   answer.maybe |= answer.status != api::Status::kOk && at->second.cleared.removed != 0;
   const Request& request = at->second;
-  if (request.life) answer.expires_in_ms = request.view.TtlMsOf(request.kind);
+  if (request.life) {
+    answer.expires_in_ms = request.clears ? request.view.TtlMsOfEmpty(request.kind)
+                                          : request.view.TtlMsOf(request.kind);
+  }
   answer.written_ms = EpochMilliseconds(request.written.wall());
   answer.generation = request.view.now_ms() / 1000;
   ended_.push_back({at->first, std::move(answer), request.after, request.dot});

@@ -5,7 +5,8 @@
 //     GetCounter  ──> pages of cells ──> their sum
 //     Increment   ──> a write of one cell ──> as GetCounter
 //     Clear       ──> a page ──> a write for each row that had something then ──> Cleared
-//     Expire      ──> pages, until something is there ──> a write of the life
+//     Expire      ──> pages, until they end or the replicas have summaries ──> a write of the
+//     header
 //
 // Deleting names dots. `next` of the first page carries what a quorum had seen when it began, so
 // later pages, and a page that is tried again, remove nothing that was added since. A cell has no
@@ -26,6 +27,8 @@
 #include "node/key_request.h"
 #include "node/tickets.h"
 #include "types/counter.h"
+#include "types/tally.h"
+#include "types/writes.h"
 
 namespace meridian::node {
 
@@ -71,7 +74,9 @@ class PagedRequests {
     bool has_increased = false;  // and that is done, whatever becomes of the sum
     types::CounterValue sum;
 
+    std::optional<types::Tally> tally;  // An Expire adds its pages up in this.
     bool clears = false;
+    bool has_deleted = false;
     bool sees = false;  // the next page is to say what was seen
     crdt::SeenVector seen;
     std::uint64_t began_ms = 0;  // the first page of the deletion
@@ -96,8 +101,11 @@ class PagedRequests {
   std::optional<local::PutOrder> DeleteOf(Moment now, Request& request, const crdt::Element& name,
                                           const local::StoredRow& row) const;
   void ExpireIfThere(Moment now, RequestMap::iterator at, const local::RangeOutcome& page);
-  void WriteLife(Moment now, RequestMap::iterator at, std::uint64_t end_ms,
-                 api::ClientAnswer answer);
+  void WriteHeader(Moment now, RequestMap::iterator at, types::HeaderEdit edit, bool yields,
+                   api::ClientAnswer answer);
+  types::WriteRules RulesOf(const Request& request) const {
+    return {request.view, request.kind, ring_.format()};
+  }
   static bool HasClearedEnough(const Request& request);
   static bool IsOne(const Request& request);
   static const api::Clear& ClearOf(const Request& request);

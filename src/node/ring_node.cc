@@ -56,8 +56,15 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
   const auto note = [this](const Bytes& storage_key, const crdt::Row& row) {
     loser_sweeper_.OnRow(storage_key, row);
     type_sweeper_.OnCell(storage_key);
-    type_sweeper_.OnLife(now_, storage_key, row);
+    type_sweeper_.OnRow(now_, storage_key, row);
+    timer_sweeper_.OnRow(storage_key, row);
   };
+  replica_.summaries().Configure(options_.summaries, &now_);
+  trimmer_.collector().WatchDeadlines(
+      [this](const Bytes& storage_key, const crdt::Row& row, std::uint64_t due_ms) {
+        if (crdt::ElementOf(storage_key).empty()) return !timer_sweeper_.OnRow(storage_key, row);
+        return type_sweeper_.OnDue(now_, storage_key, row, due_ms);
+      });
   audit_.WatchRows(note);
   trimmer_.collector().Watch(note);
   trimmer_.collector().OnLineWanted([this](crdt::PartitionKey key) { lines_.WantForExpiry(key); });
@@ -614,6 +621,7 @@ Output RingNode::TakeOutput() {
   replica_server_.SendAcks();
   for (std::string& line : audit_.TakeLines()) log_.Write(Severity::kWarning, std::move(line));
   if (bootstrap_.TakeFilled(now_)) log_.Write(Severity::kInfo, Summary(receiver_.Progress(now_)));
+  replica_.summaries().Flush();
   Output output = turn_.Take();
   for (const Answer& answer : output.replies) meter_.End(now_.monotonic, answer);
   return output;

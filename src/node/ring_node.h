@@ -18,6 +18,7 @@
 #include "local/collection/log_trimmer.h"
 #include "local/collection/loser_sweeper.h"
 #include "local/collection/stable_cut.h"
+#include "local/collection/timer_sweeper.h"
 #include "local/coordinator/coordinator.h"
 #include "local/coordinator/replica_server.h"
 #include "local/hints/hint_store.h"
@@ -75,6 +76,7 @@ class RingNode final : public Machine {
   // Writes kept here for primaries that could not be had.
   std::uint64_t hint_count() const { return hints_.total().rows(); }
   const local::TypeSweeper& type_sweeper() const { return type_sweeper_; }
+  const local::TimerSweeper& timer_sweeper() const { return timer_sweeper_; }
   const local::Audit& audit() const { return audit_; }
   const local::FormatGossip& formats() const { return upgrade_.gossip(); }
   const topology::Ring& ring() const { return ring_; }
@@ -140,6 +142,7 @@ class RingNode final : public Machine {
   local::LoserSweeper loser_sweeper_{ring_, replica_, coordinator_, options_.losers};
   local::Lines lines_{turn_, replica_, hints_, ordering_.voter(), options_.line_beat};
   local::TypeSweeper type_sweeper_{turn_, replica_, coordinator_, lines_, options_.sweeps};
+  local::TimerSweeper timer_sweeper_{replica_, coordinator_, lines_};
   wan::GatewayFeed feed_;
   wan::LastWordStore last_words_{turn_};
   local::ChangeJournal journal_{turn_, replica_, options_.chance};
@@ -172,6 +175,8 @@ class RingNode final : public Machine {
                                          &budget_,
                                          &lines_,
                                          &type_sweeper_,
+                                         &timer_sweeper_,
+                                         &replica_.summaries(),
                                          &journal_,
                                          &backups_,
                                          &replica_.verifier(),

@@ -58,10 +58,12 @@ bool RowRequests::Complete(Moment now, local::Outcome& outcome) {
   if (is_done && read.row) {
     const crdt::Kind kind = crdt::KindOf(read.row->key.element);
     types::KeyView view({}, EpochMilliseconds(now.wall));
-    view.SetLife(kind, outcome.row);
+    view.SetHeader(kind, outcome.row);
     read.row->after = std::max(read.row->after, outcome.after);
     outcome = *std::move(read.row);
-    outcome.row = view.WithoutExpired(kind, std::move(outcome.row));
+    outcome.row = view.WithoutHidden(kind, std::move(outcome.row));
+    // Whoever answers has no header, and must not judge these versions by what they carry.
+    for (crdt::Version& version : outcome.row.versions) version.lineage = {};
   }
   element_reads_.erase(at);
   return true;

@@ -7,7 +7,9 @@
 #include "node/element_lister.h"
 #include "node/key_request.h"
 #include "node/outcome_answer.h"
+#include "node/transaction_keys.h"
 #include "node/transaction_rows.h"
+#include "node/transaction_writes.h"
 #include "node/write_condition.h"
 #include "types/collection.h"
 
@@ -24,17 +26,21 @@ api::ClientAnswer TooLargeForOneStep() {
 
 class TransactionRun final : public api::Transaction {
  public:
+  using Kind = crdt::Kind;
+
   TransactionRun(WallTime now, const topology::Ring& ring, const Signer& signer,
-                 const crdt::RowKey& key, bool may_write, DiskRoom room, TransactionRows& rows)
-      : now_(now),
-        now_ms_(EpochMilliseconds(now)),
+                 const crdt::RowKey& key, bool may_write, DiskRoom room, TransactionRows& rows,
+                 bool has_waited)
+      : now_ms_(EpochMilliseconds(now)),
         ring_(ring),
         signer_(signer),
         space_(*ring.topology().FindNamespace(key.space)),
         slot_(SlotOf(key.key)),
         may_write_(may_write),
         room_(room),
-        rows_(rows) {}
+        rows_(rows),
+        keys_(space_.policy, now_ms_, rows, has_waited),
+        writes_(now, ring, space_.policy, rows, keys_) {}
 
   api::ClientAnswer Ask(const api::KeyCommand& command) override {
     const api::OnKey& on = api::OnKeyOf(command);
@@ -51,20 +57,55 @@ class TransactionRun final : public api::Transaction {
     if (rows_.IsTooLarge()) return Refused(api::Status::kTooLarge, "too much at once");
     const crdt::RowKey key{space_.placement, space_.id, on.key, on.element};
     api::ClientAnswer answer = Visit([&](const auto& one) { return Do(key, one); }, command);
-    answer.written_ms = EpochMilliseconds(rows_.TakeLatest().wall());
-    return rows_.HasMissed() ? Refused(api::Status::kUnavailable, "not read yet") : answer;
+    return rows_.HasMissed() || keys_.waits() ? Refused(api::Status::kUnavailable, "not read yet")
+                                              : answer;
+  }
+
+  bool KnowsSizes() const override { return rows_.copy() != nullptr; }
+
+  bool Shows(const Bytes& key, Kind kind) override {
+    return IsOfSlot(key) && keys_.HasElements(RowOf(key)) &&
+           keys_.GlanceAt(RowOf(key), kind).exists;
+  }
+
+  bool Holds(const Bytes& key, Kind kind) override {
+    return IsOfSlot(key) && writes_.Holds(RowOf(key), kind);
+  }
+
+  std::uint64_t TtlMsOf(const Bytes& key, Kind kind) override {
+    if (!IsOfSlot(key)) return 0;
+    return types::KeyView({}, now_ms_).TtlMsUntil(keys_.ExtentOf(RowOf(key), kind).deadline_ms);
+  }
+
+  std::uint64_t SizeOf(const Bytes& key, Kind kind) override {
+    return IsOfSlot(key) ? keys_.SizeOf(RowOf(key), kind) : 0;
+  }
+
+  std::optional<Bytes> DrawName(const Bytes& key, Kind kind, Random& random) override {
+    const std::optional<Bytes> entry =
+        IsOfSlot(key) ? keys_.Draw(RowOf(key), kind, random) : std::nullopt;
+    return entry ? std::optional(crdt::ParseElement(*entry).value().name) : std::nullopt;
   }
 
   std::uint64_t DigestOf(const Bytes& key) override {
     std::uint64_t digest = 0;
-    if (SlotOf(key) != slot_ || key.size() > crdt::RowKey::kKeyBytesMax) return digest;
+    if (!IsOfSlot(key)) return digest;
     types::KeyView view(space_.policy, now_ms_);
-    rows_.Scan({space_.placement, space_.id, key, {}}, "\xff",
-               [&](ByteView element, const crdt::Row& row) {
-                 digest = HashOf(Encode(row.context), digest + (view.Add(element, row) ? 1 : 0));
-                 return true;
-               });
+    const auto add = [&](ByteView element, const crdt::Row& row) {
+      digest = HashOf(Encode(row.context), digest + (view.Add(element, row) ? 1 : 0));
+      return true;
+    };
+    rows_.Scan(RowOf(key), crdt::EndOf(Kind::kCounter), add);
+    for (const Kind kind : {Kind::kMap, Kind::kSet}) {
+      const std::optional<std::uint64_t> print = keys_.PrintOfLarge(RowOf(key), kind);
+      if (print) digest = HashOf(std::to_string(*print), digest);
+      if (!print) rows_.Scan(RowOf(key).With(crdt::FirstOf(kind)), crdt::EndOf(kind), add);
+    }
     return digest;
+  }
+
+  std::uint64_t NextSeed() override {
+    return HashOf(std::to_string(++seeds_), KnowsSizes() ? rows_.copy()->rows_touched() : 0);
   }
 
   void Abort() override { may_write_ = false; }
@@ -74,6 +115,7 @@ class TransactionRun final : public api::Transaction {
   local::RangeDecision Decide(Moment now, const api::Interpreter& interpreter, ByteView program,
                               bool reads_ahead) {
     Bytes result = interpreter(program, now, *this);
+    if (keys_.waits()) return {.spent = spent_, .waits = true};
     const bool fits = !rows_.IsTooLarge() && result.size() <= 2 * api::Transact::kBytesMax;
     const bool is_met = fits && !no_room_;
     local::RangeDecision decided = rows_.Decision(is_met && may_write_, reads_ahead);
@@ -85,148 +127,102 @@ class TransactionRun final : public api::Transaction {
   }
 
  private:
-  using Kind = crdt::Kind;
-
-  // The view holds the life as it is now, after this run's own writes.
-  types::KeyView ViewOf(const crdt::RowKey& key, Kind kind) {
-    types::KeyView view(space_.policy, now_ms_);
-    if (kind != Kind::kRegister) view.SetLife(kind, rows_.Find(key.With(crdt::LifeElement(kind))));
-    return view;
+  bool IsOfSlot(const Bytes& key) const {
+    return SlotOf(key) == slot_ && key.size() <= crdt::RowKey::kKeyBytesMax;
   }
+  crdt::RowKey RowOf(const Bytes& key) const { return {space_.placement, space_.id, key, {}}; }
   std::uint64_t EndIn(std::uint64_t ms) const { return types::DeadlineAfter(now_ms_, ms); }
-  crdt::Stamp StampFor(const crdt::RowKey& key) {
-    const Kind kind = crdt::KindOf(key.element);
-    const crdt::Stamp floor = std::max(
-        {crdt::Stamp::Of(now_), rows_.Find(key).MaxStamp(), ViewOf(key, kind).StampFloorOf(kind)});
-    return {floor.packed + 1};
-  }
-  void Write(const crdt::RowKey& key, std::optional<Bytes> value, std::uint64_t expires_ms = 0) {
-    rows_.Write(key, {{}, StampFor(key), std::move(value), expires_ms});
-  }
-  void WriteCell(const crdt::RowKey& key, crdt::CellWrite write) {
-    const Kind kind = crdt::KindOf(key.element);
-    write.horizon_ms = ViewOf(key, kind).HorizonOfWrite(kind, StampFor(key));
-    Write(key, crdt::EncodeCell(crdt::CellAfter(rows_.Find(key), write)));
-  }
-  void WriteLife(const crdt::RowKey& key, Kind kind, std::uint64_t end_ms) {
-    crdt::WriteRequest write = ViewOf(key, kind).LifeUntil(kind, end_ms);
-    Write(key.With(crdt::LifeElement(kind)), std::move(write.value), write.expires_ms);
-  }
-  void Scan(const crdt::RowKey& key, const types::ElementRange& range,
-            const TransactionRows::Visitor& visit) {
-    rows_.Scan(key.With(range.from), range.to, visit);
-  }
-  // The rows that show something, of the key's element or else of its whole kind.
-  void ScanShown(const crdt::RowKey& key, Kind kind, const TransactionRows::Visitor& visit) {
-    types::KeyView view = ViewOf(key, kind);
-    Scan(key, types::RowsOf(kind, key.element), [&](ByteView element, const crdt::Row& row) {
-      return !view.Add(element, row) || visit(element, row);
-    });
-  }
+
   static api::ClientAnswer Showing(Bytes value, std::uint64_t ttl_ms) {
     return {.values = {std::move(value)}, .expires_in_ms = ttl_ms};
   }
 
+  // Notes when the row that the view has just been given was written, if it is visible.
+  static void NoteWritten(const types::KeyView& view, api::ClientAnswer& answer) {
+    for (const types::Content& content : view.contents()) {
+      if (content.deadline_ms <= view.now_ms()) continue;
+      answer.written_ms = std::max(answer.written_ms, EpochMilliseconds(content.stamp.wall()));
+    }
+  }
+
   api::ClientAnswer Do(const crdt::RowKey& key, const api::Get&) {
-    const types::KeyView view = ViewOf(key, crdt::KindOf(key.element));
+    const types::KeyView view = key.element.empty() ? types::KeyView(space_.policy, now_ms_)
+                                                    : keys_.ViewOf(key, crdt::KindOf(key.element));
     return AnswerOfRead(types::ReadRegister(view, key.element, rows_.Find(key)));
   }
 
   api::ClientAnswer Do(const crdt::RowKey& key, const api::List& list) {
     if (list.reverse) return NotOffered();
-    const types::KeyView view = ViewOf(key, list.kind);
+    types::KeyView view = keys_.ViewOf(key, list.kind);
     ElementLister lister({key, list.limit}, signer_);
     types::ElementRange range = types::RowsBetween(list.kind, list.from, list.to);
     range.from = std::max(range.from, list.after);
-    Scan(key, range,
-         [&](ByteView element, const crdt::Row& row) { return lister.Add(view, element, row); });
+    api::ClientAnswer answer;
+    keys_.ScanVisible(key, list.kind, range, [&](ByteView element, const crdt::Row& row) {
+      if (!lister.Add(view, element, row)) return false;
+      if (view.Add(element, row)) NoteWritten(view, answer);
+      return true;
+    });
     lister.Close();
-    return Showing(Encode(lister.TakePage()), view.TtlMsOf(list.kind));
+    answer.values = {Encode(lister.TakePage())};
+    answer.expires_in_ms = view.TtlMsOf(list.kind);
+    return answer;
   }
 
   api::ClientAnswer Do(const crdt::RowKey& key, const api::GetCounter&) {
     const Kind kind = crdt::KindOf(key.element);
-    const types::KeyView view = ViewOf(key, kind);
+    if (!keys_.HasElements(key)) return {.status = api::Status::kNotFound};
+    types::KeyView view = keys_.ViewOf(key, kind);
     types::CounterValue sum;
-    Scan(key, types::CellsOf(key.element), [&](ByteView element, const crdt::Row& row) {
+    api::ClientAnswer answer;
+    const types::ElementRange cells = types::CellsOf(key.element);
+    rows_.Scan(key.With(cells.from), cells.to, [&](ByteView element, const crdt::Row& row) {
       sum.Add(view, element, row);
+      if (view.Add(element, row)) NoteWritten(view, answer);
       return true;
     });
-    if (sum.Value()) return Showing(std::to_string(*sum.Value()), view.TtlMsOf(kind));
-    return {.status = api::Status::kNotFound, .expires_in_ms = view.TtlMsOf(kind)};
+    if (sum.Value()) answer.values = {std::to_string(*sum.Value())};
+    if (!sum.Value()) answer.status = api::Status::kNotFound;
+    answer.expires_in_ms = view.TtlMsOf(kind);
+    return answer;
   }
 
   api::ClientAnswer Do(const crdt::RowKey& key, const api::Put& put) {
     if (!put.context.empty()) return NotOffered();
-    Write(key, put.value,
-          EndIn(put.keeps_end ? Do(key, api::Get{}).expires_in_ms : put.expires_in_ms));
+    writes_.Put(key, put.value,
+                EndIn(put.keeps_end ? Do(key, api::Get{}).expires_in_ms : put.expires_in_ms));
     return {};
   }
 
   api::ClientAnswer Do(const crdt::RowKey& key, const api::Delete& erase) {
     if (!erase.context.empty()) return NotOffered();
-    if (!Do(key, api::Get{}).values.empty()) Write(key, std::nullopt);
+    writes_.Delete(key);
     return {};
   }
 
   api::ClientAnswer Do(const crdt::RowKey& key, const api::Increment& increment) {
     if (!increment.contributor.empty()) return NotOffered();
-    const crdt::Fold fold = crdt::FoldOf(rows_.Find(key.With(types::FoldElementOf(key.element))));
-    // A young cell is open even if this region was restored, and has not heard of the last fold
-    // yet.
-    constexpr std::uint64_t kSecondsOfACell = 300;
-    const std::uint64_t young = now_ms_ / 1000 / kSecondsOfACell * kSecondsOfACell;
-    const Bytes owner = crdt::OwnerOf(ring_.self().region, std::max(fold.closed, young));
-    WriteCell(key.With(key.element + owner), {increment.by, {}, false});
+    writes_.Increment(key, increment.by);
     return Do(key, api::GetCounter{});
   }
 
-  void DeleteCell(const crdt::RowKey& key, const Bytes& owner) {
-    const crdt::RowKey fold_key =
-        key.With(types::FoldElementOf(types::CounterOf(key.element, owner)));
-    crdt::Fold fold = crdt::FoldOf(rows_.Find(fold_key));
-    const std::optional<crdt::Fold> deleted = types::DeleteInFold(fold, owner);
-    if (!deleted) return WriteCell(key, {0, crdt::CellOf(rows_.Find(key)), true});
-    fold.Merge(*deleted);
-    Write(fold_key, Encode(fold));
-  }
-
+  // The answer has the TTL that would be left if the set or map were empty now.
   api::ClientAnswer Do(const crdt::RowKey& key, const api::Clear& clear) {
-    std::set<Bytes> names;
-    ScanShown(key, clear.kind, [&](ByteView element, const crdt::Row&) {
-      const crdt::Element name = crdt::ParseElement(element).value();
-      names.insert(name.name);
-      const crdt::RowKey row = key.With(Bytes(element));
-      name.IsCell() ? DeleteCell(row, name.owner) : Write(row, std::nullopt);
-      return true;
-    });
-    const auto ttl_ms = [&] { return ViewOf(key, clear.kind).TtlMsOf(clear.kind); };
-    if (types::IsWhole(clear.kind, key.element) && ttl_ms() != 0) WriteLife(key, clear.kind, 0);
-    return Showing(Encode(api::Cleared{names.size(), {}}), ttl_ms());
-  }
-
-  // The value keeps its stamp (crdt/types/new_end.h).
-  api::ClientAnswer ExpireValue(const crdt::RowKey& key, const crdt::NewEnd& end) {
-    const crdt::Row row = rows_.Find(key);
-    const crdt::Version* const shown = crdt::LastWriteIn(row, now_ms_);
-    if (shown == nullptr) return {.status = api::Status::kNotFound};
-    if (!end.Suits(*shown)) return {};
-    rows_.Write(key, {{}, shown->stamp, shown->value, end.expires_ms});
-    return {.values = {*shown->value}};
+    const std::uint64_t removed = writes_.Clear(key, clear.kind);
+    return Showing(Encode(api::Cleared{removed, {}}),
+                   keys_.ViewOf(key, clear.kind).TtlMsOfEmpty(clear.kind));
   }
 
   api::ClientAnswer Do(const crdt::RowKey& key, const api::Expire& expire) {
     const crdt::NewEnd end{EndIn(expire.expires_in_ms), expire.rule};
-    if (expire.kind == Kind::kRegister) return ExpireValue(key, end);
-    bool is_empty = true;
-    ScanShown(key, expire.kind, [&](ByteView, const crdt::Row&) { return is_empty = false; });
-    switch (ViewOf(key, expire.kind).JudgeExpiry(expire.kind, end, is_empty, expire.if_empty)) {
+    switch (writes_.Expire(key, expire.kind, end, expire.if_empty)) {
       case types::ExpiryChange::kNoKey: return {.status = api::Status::kNotFound};
       case types::ExpiryChange::kRuleNotMet: return {};
       case types::ExpiryChange::kChanged: break;
     }
-    WriteLife(key, expire.kind, end.expires_ms);
-    return Showing({}, 0);
+    if (expire.kind != Kind::kRegister) return Showing({}, 0);
+    std::vector<Bytes> values = Do(key, api::Get{}).values;
+    return Showing(values.empty() ? Bytes() : std::move(values.front()), 0);
   }
 
   static api::ClientAnswer NotOffered() {
@@ -238,7 +234,6 @@ class TransactionRun final : public api::Transaction {
   static api::ClientAnswer Do(const crdt::RowKey&, const api::WriteIf&) { return NotOffered(); }
   static api::ClientAnswer Do(const crdt::RowKey&, const api::Transact&) { return NotOffered(); }
 
-  WallTime now_;
   std::uint64_t now_ms_;
   const topology::Ring& ring_;
   const Signer& signer_;
@@ -248,7 +243,10 @@ class TransactionRun final : public api::Transaction {
   DiskRoom room_;
   std::optional<api::ClientAnswer> no_room_;
   Duration spent_{};
+  std::uint64_t seeds_ = 0;
   TransactionRows& rows_;
+  TransactionKeys keys_;
+  TransactionWrites writes_;
 };
 
 }  // namespace
@@ -261,8 +259,8 @@ local::BatchOrder OrderOf(api::Transact transact, const crdt::RowKey& key,
   order.may_write = transact.writes;
   auto decide = [&ring, &signer, &options, key, writes = transact.writes,
                  program = std::move(transact.program)](Moment now, TransactionRows rows,
-                                                        bool reads_ahead) {
-    return TransactionRun(now.wall, ring, signer, key, writes, options.Room(), rows)
+                                                        bool reads_ahead, bool has_waited) {
+    return TransactionRun(now.wall, ring, signer, key, writes, options.Room(), rows, has_waited)
         .Decide(now, options.interpreter, program, reads_ahead);
   };
   if (ring.format() < kNewestFormat) {
@@ -273,11 +271,12 @@ local::BatchOrder OrderOf(api::Transact transact, const crdt::RowKey& key,
       order.ranges.push_back({start, start + '\xff', kRowsAtFirst});
     }
     order.decide_ranges = [decide, runs = 0](Moment now, const local::RangeRows& told) mutable {
-      return decide(now, TransactionRows(told), ++runs > 3);
+      return decide(now, TransactionRows(told), ++runs > 3, false);
     };
   }
-  order.decide_locally = [decide = std::move(decide)](Moment now, local::LocalRows& copy) {
-    return decide(now, TransactionRows(copy), false);
+  order.decide_locally = [decide = std::move(decide)](Moment now, local::LocalRows& copy,
+                                                      bool has_waited) {
+    return decide(now, TransactionRows(copy), false, has_waited);
   };
   return order;
 }

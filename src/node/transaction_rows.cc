@@ -59,7 +59,6 @@ void TransactionRows::Scan(const crdt::RowKey& from, const Bytes& to, const Visi
     for (auto at = rows_.lower_bound(next); at != rows_.end() && at->first < known; ++at) {
       work_ += 1 + ValueBytesIn(at->second) / 1024;
       if (work_ > kTransactionWorkMax) return;
-      latest_ = std::max(latest_, at->second.MaxStamp());
       if (!visit(crdt::ElementOf(at->first), at->second)) return;
     }
     if (known >= end) return;
@@ -81,13 +80,29 @@ void TransactionRows::Write(const crdt::RowKey& key, crdt::Version version) {
   crdt::Row before = Find(key);
   const std::size_t bytes_before = ValueBytesIn(before);
   crdt::Row& row = rows_[StorageKey(key)];
-  row.versions = {std::move(version)};
+  const bool keeps_values = version.is_header && key.element.empty();
+  std::erase_if(row.versions, [&](const auto& one) { return !keeps_values || one.is_header; });
+  row.versions.insert(row.versions.begin(), std::move(version));
   written_bytes_ += ValueBytesIn(row);
   if (written_.try_emplace(key, std::move(before)).second) {
     written_bytes_ += key.key.size() + key.element.size();
   } else if (!HasMissed()) {
     written_bytes_ -= bytes_before;
   }
+}
+
+std::optional<crdt::Version> TransactionRows::OwnVersionOf(const crdt::RowKey& key) const {
+  if (!written_.contains(key)) return std::nullopt;
+  return rows_.at(StorageKey(key)).versions.front();
+}
+
+std::vector<Bytes> TransactionRows::WrittenIn(const crdt::RowKey& from, const Bytes& to) const {
+  std::vector<Bytes> elements;
+  const crdt::RowKey end = from.With(to);
+  for (auto at = written_.lower_bound(from); at != written_.end() && at->first < end; ++at) {
+    elements.push_back(at->first.element);
+  }
+  return elements;
 }
 
 bool TransactionRows::IsTooLarge() const {
@@ -115,8 +130,8 @@ local::RangeDecision TransactionRows::Decision(bool writes, bool reads_ahead) co
   if (HasMissed() || !writes) return decided;
   for (const auto& [key, before] : written_) {
     const crdt::Version& version = rows_.at(StorageKey(key)).versions.front();
-    decided.decision.writes.push_back(
-        {decided.keys.size(), version.value, version.expires_ms, version.stamp});
+    decided.decision.writes.push_back({decided.keys.size(), version.value, version.expires_ms,
+                                       version.stamp, version.lineage, version.is_header});
     decided.keys.push_back(key);
     decided.before.push_back(before);
   }

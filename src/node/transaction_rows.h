@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "local/ordered/ordered_batch.h"
+#include "local/replica/local_rows.h"
 
 namespace meridian::node {
 
@@ -27,11 +28,18 @@ class TransactionRows {
   using Visitor = std::function<bool(ByteView element, const crdt::Row& row)>;
   void Scan(const crdt::RowKey& from, const Bytes& to, const Visitor& visit);
   crdt::Row Find(const crdt::RowKey& key);
-  // Replaces all versions of the row. It may be the one that is being visited.
+  // Replaces all versions of the row, or beside a value only the headers. The row may be the one
+  // that is being visited. The version has no dot until the decision is minted.
   void Write(const crdt::RowKey& key, crdt::Version version);
+  // Returns the version that this run has written to the row, if any.
+  std::optional<crdt::Version> OwnVersionOf(const crdt::RowKey& key) const;
+  // Returns the elements of the key, from its own on and before `to`, that this run has written.
+  std::vector<Bytes> WrittenIn(const crdt::RowKey& from, const Bytes& to) const;
 
-  // The latest stamp among the rows that were visited since the last call.
-  crdt::Stamp TakeLatest() { return std::exchange(latest_, {}); }
+  // It is null in format 2.
+  local::LocalRows* copy() const { return copy_; }
+  // Counts rows that were read elsewhere toward the limit.
+  void CountWork(std::size_t rows) { work_ += rows; }
   bool HasMissed() const { return !missed_.empty(); }
   // Whether more is needed, or was written, than one transaction may.
   bool IsTooLarge() const;
@@ -50,7 +58,6 @@ class TransactionRows {
   std::size_t rows_read_ = 0;
   std::size_t bytes_read_ = 0;
   std::map<Bytes, crdt::Row> rows_;
-  crdt::Stamp latest_;
   std::size_t work_ = 0;  // rows that were visited; a large one counts for more
   bool is_full_ = false;  // no more may be read
   std::map<crdt::RowKey, crdt::Row> written_;  // with what each was before

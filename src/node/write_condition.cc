@@ -40,7 +40,7 @@ ConditionalWrite::ConditionalWrite(types::KeyView view, Bytes element, api::Writ
 
 types::KeyView ConditionalWrite::ViewWith(const crdt::Row& life) const {
   types::KeyView view = view_;
-  view.SetLife(crdt::Kind::kMap, life);
+  view.SetHeader(crdt::Kind::kMap, life);
   return view;
 }
 
@@ -59,11 +59,11 @@ local::BatchDecision ConditionalWrite::Decide(const crdt::Row& stored,
   types::KeyView view = ViewWith(life);
   const crdt::Kind kind = crdt::KindOf(element_);
   const bool is_present = view.Add(element_, stored);
-  if (!IsMet(view.WithoutExpired(kind, stored), is_present)) return {false, {}};
+  if (!IsMet(view.WithoutHidden(kind, stored), is_present)) return {false, {}};
   if (!write_.value && !is_present) return {true, {}};
   local::BatchWrite write{0, write_.value,
                           types::DeadlineAfter(view.now_ms(), write_.expires_in_ms)};
-  const crdt::Stamp floor = view.StampFloorOf(kind);
+  const crdt::Stamp floor = view.HeaderOf(kind).Latest();
   if (EpochMilliseconds(floor.wall()) > view.now_ms()) {
     write.stamp = {std::max(floor, stored.MaxStamp()).packed + 1};
   }

@@ -64,9 +64,13 @@ struct Call {
     return about;
   }
 
+  // Whether it runs where the size and the TTL of any key are known at once.
+  bool KnowsSizes() const { return transaction != nullptr && transaction->KnowsSizes(); }
+
   // For commands that choose by chance.
   Random Dice() const {
-    return Random((number << 40) ^ static_cast<std::uint64_t>(now.wall.time_since_epoch().count()));
+    const std::uint64_t seed = transaction == nullptr ? number << 40 : transaction->NextSeed();
+    return Random(seed ^ static_cast<std::uint64_t>(now.wall.time_since_epoch().count()));
   }
   // Goes on with `answers`, or ends with the first failure among them.
   void Resume();

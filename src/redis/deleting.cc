@@ -1,6 +1,7 @@
 #include "redis/deleting.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "redis/lookups.h"
@@ -10,6 +11,12 @@ namespace {
 
 void AddDeletes(const Call& call, const Bytes& key, const KeyState& state,
                 std::vector<api::Command>& deletes, std::vector<api::Clear>& clears) {
+  if (call.KnowsSizes()) {
+    if (call.transaction->Holds(key, api::Kind::kRegister))
+      deletes.emplace_back(call.About<api::Delete>(key));
+    std::ranges::move(ClearsOfHeld(call, key), std::back_inserter(clears));
+    return;
+  }
   if (state.Has(Shape::kString)) {
     deletes.emplace_back(call.About<api::Delete>(key));
     clears.push_back(ClearOf(call, key, api::Kind::kCounter, api::CounterElement()));
@@ -19,6 +26,16 @@ void AddDeletes(const Call& call, const Bytes& key, const KeyState& state,
 }
 
 }  // namespace
+
+std::vector<api::Clear> ClearsOfHeld(const Call& call, const Bytes& key) {
+  std::vector<api::Clear> clears;
+  for (const api::Kind kind : {api::Kind::kCounter, api::Kind::kMap, api::Kind::kSet}) {
+    if (!call.transaction->Holds(key, kind)) continue;
+    clears.push_back(
+        ClearOf(call, key, kind, kind == api::Kind::kCounter ? api::CounterElement() : Bytes()));
+  }
+  return clears;
+}
 
 void DeleteAll(Call& call, std::vector<Bytes> keys, std::function<void(Call&, std::int64_t)> then) {
   std::ranges::sort(keys);

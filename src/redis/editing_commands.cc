@@ -36,9 +36,11 @@ void EditField(Call& call, const Edit& edit) {
     const std::optional<Bytes> text = edit(read, texts[0]);
     if (!text) return;
     const Bytes field = api::FieldElement(read.words[2]);
-    read.Ask({ClearOf(read, read.words[1], api::Kind::kMap, field),
-              PutOf(read, read.words[1], field, *text)},
-             [](Call&) {});
+    std::vector<api::Command> writes;
+    if (!read.KnowsSizes())
+      writes.emplace_back(ClearOf(read, read.words[1], api::Kind::kMap, field));
+    writes.emplace_back(PutOf(read, read.words[1], field, *text));
+    read.Ask(std::move(writes), [](Call&) {});
   });
 }
 

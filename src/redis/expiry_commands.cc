@@ -131,8 +131,7 @@ void GetAndExpire(Call& call) {
 }
 
 constexpr ByteView kWithinTenYears =
-    "within ten years; a string that is deleted at the same time in another region stays until "
-    "then";
+    "within ten years; of two regions at the same time the longer TTL wins";
 
 constexpr RedisCommand kExpiryCommands[] = {
     {"expire", -3, Use::kWrites, 1, 1, 1, [](Call& call) { ExpireKey(call, "ex"); }, "generic",

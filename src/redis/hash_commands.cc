@@ -29,7 +29,7 @@ void PutFields(Call& call, const Bytes& key, const Fields& fields, Call::Then th
 }
 
 // `then` gets how many of the fields are new. A field that was counted is cleared first: its count
-// would be added to the new value.
+// would be added to the new value. At a sequencer the put does that.
 void WriteFields(Call& call, std::function<void(Call&, std::int64_t)> then) {
   if (call.words.size() % 2 != 0) {
     return call.reply.Error("ERR wrong number of arguments for '" +
@@ -47,7 +47,7 @@ void WriteFields(Call& call, std::function<void(Call&, std::int64_t)> then) {
       const std::optional<api::ListedElement> held = OnlyElementIn(answer);
       if (!held || !TextOf(*held)) continue;
       --added;
-      if (!held->count) continue;
+      if (!held->count || read.KnowsSizes()) continue;
       clears.push_back(ClearOf(read, key, api::Kind::kMap, api::FieldElement(held->name)));
     }
     ClearAll(read, std::move(clears), [=](Call& cleared, const auto&) {
@@ -163,8 +163,7 @@ constexpr RedisCommand kHashCommands[] = {
      "Increments the integer value of a field by a number.",
      "regions add up what each has counted"},
     {"hkeys", 2, Use::kReads, 1, 1, 1, FieldNames, "hash", "Returns all fields.", "up to 64 MiB"},
-    {"hlen", 2, Use::kReads, 1, 1, 1, CountFields, "hash", "Returns the number of fields.",
-     "counts them each time"},
+    {"hlen", 2, Use::kReads, 1, 1, 1, CountFields, "hash", "Returns the number of fields.", ""},
     {"hmget", -3, Use::kReads, 1, 1, 1, GetSomeFields, "hash", "Returns the values of fields.", ""},
     {"hmset", -4, Use::kWrites, 1, 1, 1, SetFieldsOldWay, "hash", "Sets the values of fields.",
      kFieldByField},

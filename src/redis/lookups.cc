@@ -38,8 +38,7 @@ void ReadPages(Call& call, api::List list, TakePage take, Call::Then then) {
 }
 
 api::List WholeOf(const Call& call, const Bytes& key, Shape shape) {
-  api::List list =
-      FirstElementOf(call, key, shape == Shape::kSet ? api::Kind::kSet : api::Kind::kMap);
+  api::List list = FirstElementOf(call, key, KindOf(shape));
   list.limit = api::kPageMax;
   return list;
 }
@@ -96,6 +95,32 @@ KeyState StateIn(const api::ClientAnswer* about) {
   return types::StateOf(visible, types::StringOf(TextIn(about[0]), CountIn(about[1])));
 }
 
+// From the answers about its register and counter. Which type was written last is asked only of a
+// key that has several.
+KeyState StateInTransaction(const Call& call, const Bytes& key, const api::ClientAnswer* about) {
+  std::vector<types::VisibleKind> visible;
+  if (IsFound(about[0]))
+    visible.push_back({api::Kind::kRegister, about[0].expires_in_ms, about[0].written_ms});
+  if (IsFound(about[1]))
+    visible.push_back({api::Kind::kCounter, about[1].expires_in_ms, about[1].written_ms});
+  const std::size_t of_string = visible.size();
+  for (const api::Kind kind : {api::Kind::kMap, api::Kind::kSet}) {
+    if (call.transaction->Shows(key, kind))
+      visible.push_back({kind, call.transaction->TtlMsOf(key, kind)});
+  }
+  for (std::size_t i = of_string; i < visible.size() && visible.size() > 1; ++i) {
+    visible[i].written_ms =
+        call.transaction->Ask(FirstElementOf(call, key, visible[i].kind)).written_ms;
+  }
+  return types::StateOf(visible, types::StringOf(TextIn(about[0]), CountIn(about[1])));
+}
+
+// A list may run out of time among deleted rows, before it knows whether there is anything else.
+bool IsUndecided(const api::ClientAnswer& list) {
+  const std::optional<api::ElementPage> page = ElementsIn(list);
+  return page && page->elements.empty() && !page->next.empty();
+}
+
 }  // namespace
 
 // Much that was deleted may lie before the first of them: then there is a next page.
@@ -134,13 +159,24 @@ void LookAt(Call& call, const std::vector<Bytes>& keys,
   for (const Bytes& key : keys) {
     looks.emplace_back(call.About<api::Get>(key));
     looks.emplace_back(CounterOf(call, key));
+    if (call.KnowsSizes()) continue;
     looks.emplace_back(FirstElementOf(call, key, api::Kind::kMap));
     looks.emplace_back(FirstElementOf(call, key, api::Kind::kSet));
   }
-  call.Ask(std::move(looks), [then = std::move(then)](Call& asked) {
+  call.Ask(std::move(looks), [keys, then = std::move(then)](Call& asked) {
     std::vector<KeyState> states;
-    for (std::size_t i = 0; i < asked.answers.size(); i += kLooksAKey) {
-      states.push_back(StateIn(&asked.answers[i]));
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+      if (asked.KnowsSizes()) {
+        states.push_back(StateInTransaction(asked, keys[i], &asked.answers[2 * i]));
+        continue;
+      }
+      const api::ClientAnswer* const about = &asked.answers[i * kLooksAKey];
+      if (IsUndecided(about[2]) || IsUndecided(about[3])) {
+        return asked.FailWith(
+            {.status = api::Status::kTimeout,
+             .message = "this key has too many deleted rows to be read in time; try again"});
+      }
+      states.push_back(StateIn(about));
     }
     then(asked, states);
   });
@@ -149,26 +185,36 @@ void LookAt(Call& call, const std::vector<Bytes>& keys,
 void AskUnlessOther(Call& call, const Bytes& key, Shape own, std::vector<api::Command> commands,
                     Call::Then then) {
   const std::size_t wanted = commands.size();
-  if (own != Shape::kHash) commands.emplace_back(FirstElementOf(call, key, api::Kind::kMap));
-  if (own != Shape::kSet) commands.emplace_back(FirstElementOf(call, key, api::Kind::kSet));
+  std::vector<api::Kind> others;
+  if (own != Shape::kHash) others.push_back(api::Kind::kMap);
+  if (own != Shape::kSet) others.push_back(api::Kind::kSet);
+  bool shows_other = false;
+  for (const api::Kind kind : others) {
+    if (call.KnowsSizes()) {
+      shows_other = shows_other || call.transaction->Shows(key, kind);
+    } else {
+      commands.emplace_back(FirstElementOf(call, key, kind));
+    }
+  }
   const std::size_t lists = commands.size();
   if (own != Shape::kString) {
     commands.emplace_back(call.About<api::Get>(key));
     commands.emplace_back(CounterOf(call, key));
   }
-  call.Ask(std::move(commands), [key, own, wanted, lists, then = std::move(then)](Call& asked) {
-    bool has_other = false;
-    for (std::size_t i = wanted; i < asked.answers.size(); ++i) {
-      has_other |= i < lists ? HasElements(asked.answers[i]) : IsFound(asked.answers[i]);
-    }
-    asked.answers.resize(wanted);
-    if (!has_other) return then(asked);
-    LookAtOne(asked, key,
-              [own, then, answers = asked.answers](Call& looked, const KeyState& state) {
-                looked.answers = answers;
-                state.HasOnlyOther(own) ? looked.Fail(kWrongType) : then(looked);
-              });
-  });
+  call.Ask(std::move(commands),
+           [key, own, wanted, lists, shows_other, then = std::move(then)](Call& asked) {
+             bool has_other = shows_other;
+             for (std::size_t i = wanted; i < asked.answers.size(); ++i) {
+               has_other |= i < lists ? HasElements(asked.answers[i]) : IsFound(asked.answers[i]);
+             }
+             asked.answers.resize(wanted);
+             if (!has_other) return then(asked);
+             LookAtOne(asked, key,
+                       [own, then, answers = asked.answers](Call& looked, const KeyState& state) {
+                         looked.answers = answers;
+                         state.HasOnlyOther(own) ? looked.Fail(kWrongType) : then(looked);
+                       });
+           });
 }
 
 void LookAtOne(Call& call, const Bytes& key, std::function<void(Call&, const KeyState&)> then) {
@@ -197,8 +243,7 @@ void ReplyWithText(Call& call, const std::optional<Bytes>& text) {
 
 void ForgetEndIfEmpty(Call& call, const Bytes& key, Shape own, Call::Then then) {
   if (call.answers.empty() || call.answers[0].expires_in_ms == 0) return then(call);
-  api::Expire forget =
-      ExpireOf(call, key, own == Shape::kSet ? api::Kind::kSet : api::Kind::kMap, 0);
+  api::Expire forget = ExpireOf(call, key, KindOf(own), 0);
   forget.if_empty = true;
   call.Ask({std::move(forget)}, std::move(then));
 }
@@ -286,6 +331,11 @@ void CollectPages(Call& call, const Bytes& key, Shape shape,
 }
 
 void CountPages(Call& call, const Bytes& key, Shape shape) {
+  if (call.KnowsSizes()) {
+    return AskUnlessOther(call, key, shape, {}, [key, shape](Call& asked) {
+      asked.reply.Integer(static_cast<std::int64_t>(asked.transaction->SizeOf(key, KindOf(shape))));
+    });
+  }
   const auto count = std::make_shared<std::int64_t>(0);
   const auto take = [count](Call&, const api::ElementPage& page) {
     *count += static_cast<std::int64_t>(page.elements.size());

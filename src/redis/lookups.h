@@ -27,6 +27,11 @@ using types::KeyState;
 using types::Shape;
 using types::Sum;
 
+// Requires the shape of a set or hash.
+inline api::Kind KindOf(Shape shape) {
+  return shape == Shape::kSet ? api::Kind::kSet : api::Kind::kMap;
+}
+
 void LookAt(Call& call, const std::vector<Bytes>& keys,
             std::function<void(Call&, const std::vector<KeyState>&)> then);
 

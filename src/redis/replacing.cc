@@ -1,8 +1,11 @@
 #include "redis/replacing.h"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "base/codec.h"
+#include "redis/deleting.h"
 #include "redis/lookups.h"
 #include "redis/text.h"
 
@@ -40,6 +43,17 @@ bool IsLeft(const api::ClientAnswer& answer, bool was_deleted) {
 
 void ReplaceStrings(Call& call, const NewStrings& strings, const Expiry& expiry, Call::Then then) {
   std::vector<api::Command> commands;
+  if (call.KnowsSizes()) {
+    std::vector<api::Clear> clears;
+    for (const auto& [key, value] : strings) {
+      commands.push_back(WriteOf(call, key, value, expiry));
+      std::ranges::move(ClearsOfHeld(call, key), std::back_inserter(clears));
+    }
+    if (clears.empty()) return call.Ask(std::move(commands), std::move(then));
+    return ClearAll(
+        call, std::move(clears), [then = std::move(then)](Call& done, const auto&) { then(done); },
+        std::move(commands));
+  }
   std::vector<std::pair<Bytes, bool>> keys;  // and whether a number is set
   for (const auto& [key, value] : strings) {
     keys.emplace_back(key, IntegerIn(value).has_value());

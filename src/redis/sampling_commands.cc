@@ -1,6 +1,8 @@
 // SRANDMEMBER, HRANDFIELD and SPOP: members and fields by chance.
 
 #include <algorithm>
+#include <functional>
+#include <set>
 
 #include "redis/command_table.h"
 #include "redis/lookups.h"
@@ -59,20 +61,62 @@ std::optional<std::int64_t> SampleSizeOf(Call& call, std::int64_t least) {
   return std::nullopt;
 }
 
+using SampleThen = std::function<void(Call&, const Sample&)>;
+
+// Drawing a name costs about as much as reading some dozen. Returns nothing where all had better be
+// read, or drawing has failed.
+std::optional<std::vector<Bytes>> DrawNames(Call& call, Shape shape, std::int64_t count) {
+  constexpr std::uint64_t kReadsOfADraw = 32;
+  constexpr std::uint64_t kDrawnMax = 10'000;
+  if (!call.KnowsSizes()) return std::nullopt;
+  const std::uint64_t size = call.transaction->SizeOf(call.words[1], KindOf(shape));
+  const auto wanted = static_cast<std::uint64_t>(std::abs(count));
+  const bool is_few = wanted == 1 || wanted * (size > kDrawnMax ? 2 : kReadsOfADraw) < size;
+  if (size == 0 || wanted > kDrawnMax || !is_few) return std::nullopt;
+  Random dice = call.Dice();
+  std::vector<Bytes> names;
+  for (std::set<Bytes> drawn; names.size() < wanted;) {
+    std::optional<Bytes> name = call.transaction->DrawName(call.words[1], KindOf(shape), dice);
+    if (!name) return std::nullopt;
+    if (count < 0 || drawn.insert(*name).second) names.push_back(*std::move(name));
+  }
+  return names;
+}
+
+void TakeSample(Call& call, Shape shape, std::int64_t count, const SampleThen& then) {
+  const std::optional<std::vector<Bytes>> names = DrawNames(call, shape, count);
+  if (!names) {
+    return CollectPages(call, call.words[1], shape, [count, then](Call& read, const Elements& all) {
+      then(read, SampleOf(read, all, count));
+    });
+  }
+  std::vector<api::Command> fields;
+  for (const Bytes& name : *names) {
+    if (shape == Shape::kHash) fields.emplace_back(FieldIn(call, call.words[1], name));
+  }
+  call.Ask(std::move(fields), [names, then](Call& read) {
+    Elements drawn;
+    for (std::size_t i = 0; i < names->size(); ++i) {
+      const auto field = i < read.answers.size() ? OnlyElementIn(read.answers[i]) : std::nullopt;
+      drawn.push_back(field.value_or(api::ListedElement{(*names)[i]}));
+    }
+    Sample sample;
+    for (const api::ListedElement& element : drawn) sample.push_back(&element);
+    then(read, sample);
+  });
+}
+
 void ShowSample(Call& call) {
   const std::optional<std::int64_t> count = SampleSizeOf(call, -kRepeatedMax);
   if (!count) return;
-  CollectPages(call, call.words[1], call.command->group == "hash" ? Shape::kHash : Shape::kSet,
-               [count](Call& read, const Elements& all) {
-                 ReplyWithSample(read, SampleOf(read, all, *count));
-               });
+  TakeSample(call, call.command->group == "hash" ? Shape::kHash : Shape::kSet, *count,
+             ReplyWithSample);
 }
 
 void PopSample(Call& call) {
   const std::optional<std::int64_t> count = SampleSizeOf(call, 0);
   if (!count || SendInOrder(call)) return;
-  CollectPages(call, call.words[1], Shape::kSet, [count](Call& read, const Elements& all) {
-    const Sample sample = SampleOf(read, all, *count);
+  TakeSample(call, Shape::kSet, *count, [](Call& read, const Sample& sample) {
     ReplyWithSample(read, sample);
     std::vector<api::Command> removes;
     for (const api::ListedElement* const member : sample) {
@@ -86,11 +130,11 @@ void PopSample(Call& call) {
 
 constexpr RedisCommand kSamplingCommands[] = {
     {"hrandfield", -2, Use::kReads, 1, 1, 1, ShowSample, "hash", "Returns random fields.",
-     "reads all of it, up to 64 MiB"},
+     "more than 10,000 at once read the whole key, up to 64 MiB"},
     {"spop", -2, Use::kWrites, 1, 1, 1, PopSample, "set", "Removes and returns random members.",
-     "of up to 20,000 members; two regions may pop the same one"},
+     "up to 10,000 at once from a larger set; two regions may pop the same one"},
     {"srandmember", -2, Use::kReads, 1, 1, 1, ShowSample, "set", "Returns random members.",
-     "reads all of it, up to 64 MiB"},
+     "more than 10,000 at once read the whole key, up to 64 MiB"},
 };
 
 }  // namespace

@@ -91,8 +91,7 @@ void ScanMembers(Call& call) {
 constexpr RedisCommand kSetCommands[] = {
     {"sadd", -3, Use::kWrites, 1, 1, 1, AddMembers, "set", "Adds one or more members to a set.",
      "an add wins over a remove in another region at the same time"},
-    {"scard", 2, Use::kReads, 1, 1, 1, CountMembers, "set", "Returns the number of members.",
-     "counts them each time"},
+    {"scard", 2, Use::kReads, 1, 1, 1, CountMembers, "set", "Returns the number of members.", ""},
     {"sismember", 3, Use::kReads, 1, 1, 1, HasMember, "set",
      "Determines whether a member belongs to a set.", ""},
     {"smembers", 2, Use::kReads, 1, 1, 1, AllMembers, "set", "Returns all members of a set.",

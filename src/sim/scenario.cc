@@ -36,7 +36,10 @@ api::OnKey OnKeyFor(const Bytes& key, const Asking& asking) {
 }  // namespace
 
 Scenario::Scenario(const TopologyShape& shape, unsigned hedge_percent, Plant plant, Origin origin)
-    : options_(OptionsFor(shape, hedge_percent, plant, origin)),
+    : Scenario(OptionsFor(shape, hedge_percent, plant, origin)) {}
+
+Scenario::Scenario(ClusterOptions options)
+    : options_(std::move(options)),
       dots_(options_.topology.partition_bits, violations_),
       holes_(options_.topology),
       audits_(violations_),

@@ -40,6 +40,7 @@ class Scenario {
   static TopologyShape SmallShape() { return {3, 1, 1, 3, 0}; }
   explicit Scenario(const TopologyShape& shape = SmallShape(), unsigned hedge_percent = 5,
                     Plant plant = Plant::kNothing, Origin origin = Origin::kFinalized);
+  explicit Scenario(ClusterOptions options);
 
   // Node 2 of region 1; gateway 1 of region 3.
   static ProcessId Node(std::uint16_t region, std::uint32_t number) {

@@ -6,6 +6,7 @@
 #include "base/hash.h"
 #include "crdt/types/counter.h"
 #include "sim/checkers/dot_checker.h"
+#include "sim/checkers/feed_checker.h"
 #include "sim/checkers/held_writes.h"
 #include "sim/checkers/hint_checker.h"
 #include "sim/checkers/history_checker.h"
@@ -16,6 +17,7 @@
 #include "sim/checkers/refusal_checker.h"
 #include "sim/checkers/region_checker.h"
 #include "sim/checkers/rest_checker.h"
+#include "sim/checkers/summary_checker.h"
 #include "sim/checkers/type_checker.h"
 #include "sim/checkers/verdict_checker.h"
 #include "sim/checkers/watchers.h"
@@ -28,6 +30,7 @@
 #include "sim/faults/region_plan.h"
 #include "sim/faults/upgrade_plan.h"
 #include "sim/order_workload.h"
+#include "sim/pair_workload.h"
 #include "sim/redis_workload.h"
 #include "sim/type_workload.h"
 #include "sim/workload.h"
@@ -60,6 +63,16 @@ bool LeavesNodesOut(std::uint64_t seed, Plant plant) {
   return plant == Plant::kNothing && HashOf("dead nodes", seed) % 4 == 0;
 }
 
+// In one run of three, regions race by the table of concurrent pairs.
+bool RacesPairs(std::uint64_t seed, Plant plant) {
+  return plant == Plant::kNothing ? HashOf("pairs", seed) % 3 == 0 : plant == Plant::kExpireByCopy;
+}
+
+// In one run of three, the namespace "last" has a change feed.
+bool HasFeed(std::uint64_t seed, Plant plant) {
+  return plant == Plant::kNothing ? HashOf("feed", seed) % 3 == 0 : plant == Plant::kHideMembers;
+}
+
 bool HasRedisClients(std::uint64_t seed, Plant plant) {
   if (plant == Plant::kNothing) return HashOf("has redis", seed) % 3 == 0;
   return plant == Plant::kRunStepwise || plant == Plant::kHidePromises || plant == Plant::kHideSeen;
@@ -70,8 +83,14 @@ ClusterOptions DrawOptions(Random& random, Plant plant, std::uint64_t seed) {
   options.origin = OriginOf(seed, plant);
   options.folds = {Sweeps(seed, plant) ? 2 : SIZE_MAX, 1};
   if (LeavesNodesOut(seed, plant)) options.dead_nodes = {seconds(1), false};
+  // In two runs of three, keys of a few rows count as large, and are summed up over several turns.
+  Random sizes(HashOf("summaries", seed));
+  if (!sizes.OneIn(3)) {
+    options.summaries = {sizes.Between(0, 3), sizes.Between(1, 4), 1, sizes.Between(2, 20)};
+  }
   options.line_beat = std::chrono::milliseconds(200);
   options.topology = MakeTopology(DrawShape(random));
+  if (HasFeed(seed, plant)) options.topology.namespaces[1].changes_s = 3600;
   options.checkpoint_interval = seconds(random.Between(1, 10));
   options.beats_per_held_dots = random.Between(2, 6);
   options.siblings_max = random.OneIn(4) ? 8 : 100;
@@ -128,13 +147,13 @@ std::string Describe(const topology::Topology& topology, const WorkloadOptions& 
          " keys a namespace; ";
 }
 
-std::int64_t WorthOf(const crdt::Row& row, std::uint64_t horizon_ms) {
-  return crdt::CellOf(row, horizon_ms).Value();
+std::int64_t WorthOf(const crdt::Row&, const types::CellState& state) {
+  return state.is_visible ? state.cell.Value() : 0;
 }
 
 // A planted bug: concurrent versions are states of one cell, and no parts of it.
-std::int64_t SumOfVersions(const crdt::Row& row, std::uint64_t horizon_ms) {
-  if (horizon_ms != 0) return WorthOf(row, horizon_ms);
+std::int64_t SumOfVersions(const crdt::Row& row, const types::CellState& state) {
+  if (state.top != nullptr && !state.is_visible) return 0;
   std::int64_t sum = 0;
   for (const crdt::Version& version : row.versions) {
     if (version.value) sum += OrStop(crdt::DecodeCell(*version.value)).Value();
@@ -170,6 +189,9 @@ class Run {
         redis_workload_(cluster_, Random(HashOf("redis", seed))),
         has_redis_(options.redis.value_or(HasRedisClients(seed, options.plant))),
         redis_checker_(redis_workload_.history()),
+        pairs_(cluster_, Random(HashOf("pair races", seed))),
+        feed_(cluster_, Random(HashOf("feed reader", seed))),
+        has_feed_reader_(HasFeed(seed, options.plant) && ClocksAgree()),
         rot_(HashOf("rot", seed)),
         faults_(cluster_, fault_options_, random_.Fork()),
         members_(cluster_, member_changes_, random_.Fork()),
@@ -181,7 +203,7 @@ class Run {
                   Random(HashOf("verdicts", seed))) {
     workload_.WatchAcks([this](const Op& op) { CheckAck(op); });
     cluster_.network().SetRate(link_rate_);
-    const bool clocks_agree = fault_options_.clock_steps.every == Duration{} && !absence_.is_on();
+    const bool clocks_agree = ClocksAgree();
     if (Sweeps(seed, options.plant) && clocks_agree) type_workload_.GiveEnds();
     const bool keeps_disks = fault_options_.lost_disks.every == Duration{};
     if (!clocks_agree || !keeps_disks || region_changes_.is_on())
@@ -200,6 +222,8 @@ class Run {
     type_workload_.Start();
     if (is_ordered_) order_workload_.Start();
     if (has_redis_) redis_workload_.Start();
+    if (RacesPairs(seed, options_.plant)) pairs_.Start();
+    if (has_feed_reader_) feed_.Start();
     members_.Start();
     regions_.Start();
     away_.Start();
@@ -213,6 +237,8 @@ class Run {
     type_workload_.Stop();
     order_workload_.Stop();
     redis_workload_.Stop();
+    pairs_.Stop();
+    feed_.Stop();
     members_.Stop();
     away_.Stop();
     races_.Stop();
@@ -225,6 +251,10 @@ class Run {
   }
 
  private:
+  bool ClocksAgree() const {
+    return fault_options_.clock_steps.every == Duration{} && !absence_.is_on();
+  }
+
   // Replicas erase an expired value when all clocks have passed it. If a clock then steps back, or
   // a node joins that has missed a jump, the remaining copies wait for it, and the run has no rest.
   bool ClocksStayTogether() const {
@@ -241,6 +271,7 @@ class Run {
     watermarks_.Look(cluster_, violations_);
     watchers_.collection().Look(cluster_, violations_);
     watchers_.twins().Look(cluster_, violations_);
+    CheckSummaries(cluster_, violations_);
     upgrade_.Look(violations_);
   }
 
@@ -281,7 +312,7 @@ class Run {
     if (auto complaint = ComplaintOfOwners(cluster_)) return complaint;
     if (auto difference = DifferenceOfReplicas(cluster_)) return difference;
     if (auto complaint = away_.Complaint()) return complaint;
-    if (auto complaint = ComplaintOfSweeps(cluster_)) return complaint;
+    if (auto complaint = ComplaintOfSweeps(cluster_, ClocksAgree())) return complaint;
     if (auto complaint = ComplaintOfLogs(cluster_)) return complaint;
     if (auto complaint = ComplaintOfDeleted(cluster_)) return complaint;
     return ComplaintOfFigures(cluster_);
@@ -299,6 +330,9 @@ class Run {
     if (has_redis_) redis_workload_.ReadOwnKeys();
     CheckOrder();
     if (has_redis_) CheckRedisRepliesAgree(cluster_, redis_workload_.Keys(), violations_);
+    // A lost disk may take an acknowledged write of a race along.
+    if (cluster_.disks_lost().empty()) pairs_judged_ = pairs_.Check(violations_);
+    if (has_feed_reader_) feed_.Check(violations_);
     regions_.Check();
     audits_.Check(cluster_);
     CheckRegionsAreEqual(cluster_, violations_);
@@ -333,6 +367,9 @@ class Run {
     if (!cluster_options_.dead_nodes.waits_for_budget) report.drawn += "; dead nodes are left out";
     if (has_redis_) report.drawn += "; Redis clients";
     if (has_redis_ && redis_workload_.history().is_linearizable) report.drawn += ", linearizable";
+    if (has_feed_reader_) report.drawn += "; a reader of the feed";
+    if (pairs_judged_ != 0)
+      report.drawn += "; " + std::to_string(pairs_judged_) + " concurrent pairs";
     if (link_rate_ > 0) report.drawn += "; links of " + std::to_string(link_rate_) + " bytes/s";
     report.violations = violations_.list();
     report.trace_hash = trace_.hash();
@@ -380,6 +417,10 @@ class Run {
   RedisWorkload redis_workload_;
   const bool has_redis_;
   RedisChecker redis_checker_;
+  PairWorkload pairs_;
+  std::size_t pairs_judged_ = 0;
+  FeedChecker feed_;
+  const bool has_feed_reader_;
   Random rot_;
   FaultPlan faults_;
   MemberPlan members_;

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 
 #include "types/element_range.h"
@@ -31,14 +32,13 @@ class CounterValue {
  public:
   // The rows of one counter may come in any order.
   void Add(const KeyView& view, ByteView element, const crdt::Row& row);
-  void Add(const KeyView& view, const crdt::Element& name, const crdt::Row& row) {
-    sum_.Add(name.owner, row, view.HorizonOf(name.kind));
-  }
+  void Add(const KeyView& view, const crdt::Element& name, const crdt::Row& row);
   // Returns nothing if every increment has been deleted or has expired.
-  std::optional<std::int64_t> Value() const { return sum_.Value(); }
+  std::optional<std::int64_t> Value() const;
 
  private:
-  crdt::CounterSum sum_;
+  crdt::Fold fold_;
+  std::map<std::uint64_t, std::int64_t> sums_;  // These are keyed by generation.
 };
 
 }  // namespace meridian::types

@@ -26,6 +26,8 @@ KeyState StateOf(std::span<const VisibleKind> visible, std::optional<Bytes> text
     if (state.kinds.empty() || (one.written_ms > last_ms && ShapeOf(one.kind) != state.shown)) {
       state.shown = ShapeOf(one.kind);
       state.expires_in_ms = one.ttl_ms;
+    } else if (ShapeOf(one.kind) == state.shown && state.expires_in_ms != 0) {
+      state.expires_in_ms = one.ttl_ms == 0 ? 0 : std::max(state.expires_in_ms, one.ttl_ms);
     }
     last_ms = std::max(last_ms, one.written_ms);
     state.kinds.push_back(one.kind);

@@ -41,7 +41,7 @@ struct KeyState {
   std::optional<Bytes> text{};      // This is the string's value.
 };
 
-// Among kinds of one type, or of one millisecond, the first in `visible` decides.
+// A string has the longer TTL of its two kinds. Within one millisecond, the first type decides.
 KeyState StateOf(std::span<const VisibleKind> visible, std::optional<Bytes> text);
 
 }  // namespace meridian::types

@@ -1,36 +1,120 @@
 #include "types/key_view.h"
 
 #include <algorithm>
+#include <tuple>
 
 #include "types/counter.h"
 
 namespace meridian::types {
 
 bool KeyView::Add(ByteView element, const crdt::Row& row) {
-  if (const std::optional<Kind> kind = crdt::KindOfLife(element)) SetLife(*kind, row);
-  const std::optional<crdt::Element> name = crdt::ParseElement(element);
-  if (!name) return false;
-  const std::uint64_t horizon_ms = HorizonOf(name->kind);
-  if (!name->IsCell()) {
-    return std::ranges::any_of(row.versions, [&, type = TypeOf(element)](const auto& version) {
-      return !HasEnded(version, horizon_ms) && crdt::Shows(type, row, version, now_ms_);
-    });
-  }
-  const ByteView counter = CounterOf(element, name->owner);
-  if (name->owner == crdt::kFoldOwner) {
-    counter_ = counter;
-    fold_ = crdt::FoldOf(row);
-    return fold_.IsLive(horizon_ms);
-  }
-  const bool is_folded = counter == counter_ && fold_.Hides(crdt::GenerationOf(name->owner));
-  return !is_folded && crdt::CellOf(row, horizon_ms).IsLive();
+  if (const std::optional<Kind> kind = crdt::KindOfLife(element)) SetHeader(*kind, row);
+  if (!Read(element, row, last_fold_, contents_)) return false;
+  std::uint64_t& longest_ms = longest_ms_[IndexOf(crdt::KindOf(element))];
+  for (const Content& content : contents_) longest_ms = std::max(longest_ms, content.deadline_ms);
+  return true;
 }
 
-ExpiryChange KeyView::JudgeExpiry(Kind kind, const crdt::NewEnd& end, bool is_empty,
-                                  bool if_empty) const {
-  if (is_empty != if_empty) return ExpiryChange::kNoKey;
-  return end.Follows(lives_[IndexOf(kind)].EndAt(now_ms_)) ? ExpiryChange::kChanged
-                                                           : ExpiryChange::kRuleNotMet;
+bool KeyView::Read(ByteView element, const crdt::Row& row, LastFold& last,
+                   std::vector<Content>& contents) const {
+  contents.clear();
+  if (crdt::KindOf(element) == Kind::kSet) return ReadValues(element, row, contents);
+  const std::optional<crdt::Element> name = crdt::ParseElement(element);
+  if (!name) return false;
+  if (!name->IsCell()) return ReadValues(element, row, contents);
+  const ByteView counter = CounterOf(element, name->owner);
+  if (name->owner == crdt::kFoldOwner) {
+    last = {Bytes(counter), ReadFold(name->kind, row)};
+    if (!last.fold.HasSum()) return false;
+    contents.push_back(ContentOf(name->kind, {last.fold.last_ms << 16}, last.fold.lineage));
+  } else {
+    if (counter == last.counter && last.fold.Hides(crdt::GenerationOf(name->owner))) return false;
+    const crdt::Version* const top = ReadCell(name->kind, row).top;
+    if (top == nullptr) return false;
+    contents.push_back(ContentOf(name->kind, top->stamp, top->lineage));
+  }
+  return contents.back().deadline_ms > now_ms_;
+}
+
+bool KeyView::ReadValues(ByteView element, const crdt::Row& row,
+                         std::vector<Content>& contents) const {
+  const Kind kind = crdt::KindOf(element);
+  bool hides_any = false;
+  for (const crdt::Version& version : row.versions) {
+    if (!version.HasClientValue()) continue;
+    if (IsMarked(kind, version)) {
+      hides_any = true;
+      continue;
+    }
+    contents.push_back(ContentOf(kind, version.stamp, version.lineage));
+    contents.back().own_expiry_ms = version.expires_ms;
+    hides_any = hides_any || contents.back().deadline_ms <= now_ms_;
+  }
+  if (contents.empty()) return false;
+  const auto shows = [&, type = TypeOf(element)](const crdt::Row& left) {
+    return std::ranges::any_of(left.versions, [&](const crdt::Version& version) {
+      return crdt::Shows(type, left, version, now_ms_);
+    });
+  };
+  return hides_any ? row.versions.size() > 1 && shows(WithoutHidden(kind, row)) : shows(row);
+}
+
+std::uint64_t KeyView::TtlMsOf(Kind kind) const {
+  const std::uint64_t longest_ms = longest_ms_[IndexOf(kind)];
+  return longest_ms == 0 ? TtlMsOfEmpty(kind) : TtlMsUntil(longest_ms);
+}
+
+std::uint64_t KeyView::TtlMsOfEmpty(Kind kind) const {
+  const crdt::Header& header = HeaderOf(kind);
+  const crdt::Stamp stamp = std::max(crdt::Stamp{now_ms_ << 16}, header.Latest());
+  return TtlMsUntil(header.DeadlineOf(stamp, {header.deleted_at}));
+}
+
+bool KeyView::HidesAny(Kind kind, const crdt::Row& row) const {
+  return std::ranges::any_of(row.versions, [&](const auto& one) { return Hides(kind, one); });
+}
+
+crdt::Row KeyView::WithoutHidden(Kind kind, crdt::Row row) const {
+  std::erase_if(row.versions, [&](const crdt::Version& one) { return Hides(kind, one); });
+  return row;
+}
+
+// Of several tries of one increment the earliest decides, so a retry never outlives its key.
+CellState KeyView::ReadCell(Kind kind, const crdt::Row& row) const {
+  CellState state;
+  std::uint64_t top_n = 0;
+  const std::uint64_t horizon_ms = HeaderOf(kind).life.HorizonAt(now_ms_);
+  for (const crdt::Version& version : row.versions) {
+    if (!version.value) continue;
+    const Result<crdt::Cell> one = crdt::DecodeCell(*version.value);
+    if (!one) continue;
+    state.cell.Merge(*one);
+    if (IsMarked(kind, version)) state.cell.Merge({0, 0, one->n, one->sum});
+    if (one->ended.at_ms <= horizon_ms) state.cell.Merge({0, 0, one->ended.n, one->ended.sum});
+    if (state.top == nullptr ||
+        std::tie(one->n, state.top->stamp) > std::tie(top_n, version.stamp)) {
+      state.top = &version;
+      top_n = one->n;
+    }
+  }
+  for (const crdt::Version& version : row.versions) {
+    if (&version == state.top || !version.value || !Hides(kind, version)) continue;
+    const Result<crdt::Cell> one = crdt::DecodeCell(*version.value);
+    if (one && one->n < top_n) state.cell.Merge({0, 0, one->n, one->sum});
+  }
+  if (!state.cell.IsLive()) state.top = nullptr;
+  state.is_visible = state.top != nullptr && !Hides(kind, *state.top);
+  return state;
+}
+
+crdt::Fold KeyView::ReadFold(Kind kind, const crdt::Row& row) const {
+  crdt::Fold fold = crdt::FoldOf(row);
+  for (const crdt::Version& version : row.versions) {
+    if (!version.value || !IsMarked(kind, version)) continue;
+    const Result<crdt::Fold> one = Decode<crdt::Fold>(*version.value);
+    if (one) fold.deleted = std::max(fold.deleted, one->complete);
+  }
+  return fold;
 }
 
 }  // namespace meridian::types

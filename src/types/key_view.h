@@ -1,82 +1,120 @@
 // One key at one instant: which of its rows a reader sees, and when they expire.
 //
 //     KeyView view(policy, now_ms);
-//     view.Add(LifeElement(Kind::kSet), life)     false, and now the view knows the set's TTL
-//     view.Add(MemberElement("milk"), row)        false if the set has expired since it was added
+//     view.Add(LifeElement(Kind::kSet), header)   false, and now the view knows the set's timers
+//     view.Add(MemberElement("milk"), row)        false if the member has expired or was deleted
 //
-// A row alone does not say whether it is visible. A life row holds the expiry of a whole set, map
-// or counter, and a fold row replaces a counter's old cells. Both sort before the rows that they
-// govern, so one forward pass is enough. Other readers call SetLife first.
+// A row alone does not say whether it is visible. A header holds the timers and the delete mark of
+// a whole set, map or counter, and a fold row replaces a counter's old cells. Both sort before the
+// rows that they govern, so one forward pass is enough. Other readers call SetHeader first.
 //
-// Quorum requests, the sequencer, listings and restores all ask this class.
+// Quorum requests, the sequencer, listings, garbage collection and restores all ask this class.
 
 #pragma once
 
 #include <array>
 #include <cstdint>
+#include <vector>
 
 #include "crdt/element.h"
 #include "crdt/policy.h"
 #include "crdt/types/fold.h"
-#include "crdt/types/life.h"
-#include "crdt/types/new_end.h"
+#include "crdt/types/header.h"
 #include "crdt/types/types.h"
 
 namespace meridian::types {
 
 using crdt::Kind;
 
-// What a request to change a TTL comes to.
-enum class ExpiryChange : std::uint8_t { kNoKey, kRuleNotMet, kChanged };
-
-// Deadlines are milliseconds since 1970. A TTL or a deadline of 0 means that there is none.
+// In requests and answers, a TTL or a deadline of 0 means that there is none.
 constexpr std::uint64_t DeadlineAfter(std::uint64_t now_ms, std::uint64_t ttl_ms) {
   return ttl_ms == 0 ? 0 : now_ms + ttl_ms;
 }
+
+// Something in a row that nobody has deleted: a version, a cell's increments, or a fold's sum.
+struct Content {
+  crdt::Stamp stamp{};
+  crdt::Lineage lineage{};
+  std::uint64_t deadline_ms = 0;    // It expires with its key then, or at crdt::kNoDeadline.
+  std::uint64_t own_expiry_ms = 0;  // This is a member's or field's own TTL.
+};
+
+struct CellState {
+  // Whatever was deleted, or belongs to an earlier creation of the key, is covered here.
+  crdt::Cell cell;
+  // This version decides when the cell expires. It is null if the whole cell is covered.
+  const crdt::Version* top = nullptr;
+  bool is_visible = false;
+};
+
+// The last fold that a forward pass has met.
+struct LastFold {
+  Bytes counter;
+  crdt::Fold fold;
+};
 
 class KeyView {
  public:
   KeyView() = default;
   KeyView(crdt::Policy policy, std::uint64_t now_ms) : policy_(policy), now_ms_(now_ms) {}
 
-  void SetLife(Kind kind, const crdt::Row& life) { lives_[IndexOf(kind)] = crdt::LifeOf(life); }
-  // Takes the key's next row in storage order, and returns whether it shows anything.
-  bool Add(ByteView element, const crdt::Row& row);
-
+  void SetHeader(Kind kind, const crdt::Row& life) { SetHeader(kind, crdt::HeaderOf(life)); }
+  void SetHeader(Kind kind, crdt::Header header) { headers_[IndexOf(kind)] = std::move(header); }
+  const crdt::Header& HeaderOf(Kind kind) const { return headers_[IndexOf(kind)]; }
+  void SetNow(std::uint64_t now_ms) { now_ms_ = now_ms; }
   std::uint64_t now_ms() const { return now_ms_; }
   crdt::Type TypeOf(ByteView element) const { return crdt::TypeOf(policy_, element); }
-  // Returns the time that is left to the whole set, map or counter.
-  std::uint64_t TtlMsOf(Kind kind) const { return lives_[IndexOf(kind)].LeftAt(now_ms_); }
-  // What was stamped before this instant has expired with its set, map or counter.
-  std::uint64_t HorizonOf(Kind kind) const { return lives_[IndexOf(kind)].HorizonAt(now_ms_); }
-  bool HasExpired(Kind kind, crdt::Stamp stamp) const {
-    return EpochMilliseconds(stamp.wall()) < HorizonOf(kind);
-  }
-  crdt::Row WithoutExpired(Kind kind, crdt::Row row) const {
-    return crdt::WithoutEnded(std::move(row), HorizonOf(kind));
+
+  // Takes the key's next row in storage order, and returns whether it shows anything.
+  bool Add(ByteView element, const crdt::Row& row);
+  // Returns what the row that was added last holds, visible or expired.
+  const std::vector<Content>& contents() const { return contents_; }
+  // Does the same for a caller that keeps the state of the pass itself.
+  bool Read(ByteView element, const crdt::Row& row, LastFold& last,
+            std::vector<Content>& contents) const;
+
+  // Returns the longest TTL among the rows that were added. If none of them is visible, it returns
+  // TtlMsOfEmpty.
+  std::uint64_t TtlMsOf(Kind kind) const;
+  // Returns the TTL that a plain write would get if nothing were visible.
+  std::uint64_t TtlMsOfEmpty(Kind kind) const;
+  std::uint64_t TtlMsUntil(std::uint64_t deadline_ms) const {
+    return deadline_ms == crdt::kNoDeadline || deadline_ms < now_ms_ ? 0 : deadline_ms - now_ms_;
   }
 
-  // A write must be stamped above this, or a slow clock would put it into an expired collection.
-  crdt::Stamp StampFloorOf(Kind kind) const { return lives_[IndexOf(kind)].Begin(); }
-  // A write to a cell notes this horizon, so that the cell's expired part stays apart.
-  std::uint64_t HorizonOfWrite(Kind kind, crdt::Stamp stamp) const {
-    return lives_[IndexOf(kind)].HorizonAt(EpochMilliseconds(stamp.wall()));
+  bool IsMarked(Kind kind, const crdt::Version& version) const {
+    return HeaderOf(kind).deleted.Contains(version.dot);
   }
-  // Judges a new TTL for a set, map or counter. With `if_empty` it applies only to an empty one.
-  ExpiryChange JudgeExpiry(Kind kind, const crdt::NewEnd& end, bool is_empty, bool if_empty) const;
-  // Returns the write to the life row that sets this deadline.
-  crdt::WriteRequest LifeUntil(Kind kind, std::uint64_t deadline_ms) const {
-    return crdt::EndOfLife(lives_[IndexOf(kind)], deadline_ms, now_ms_);
+  bool HasExpired(Kind kind, crdt::Stamp stamp, crdt::Lineage lineage) const {
+    return HeaderOf(kind).DeadlineOf(stamp, lineage) <= now_ms_;
+  }
+  // Whether a version has expired with its key, or a mark has deleted it.
+  bool Hides(Kind kind, const crdt::Version& version) const {
+    return IsMarked(kind, version) || HasExpired(kind, version.stamp, version.lineage);
+  }
+  bool HidesAny(Kind kind, const crdt::Row& row) const;
+  crdt::Row WithoutHidden(Kind kind, crdt::Row row) const;
+  // The result points into `row`.
+  CellState ReadCell(Kind kind, const crdt::Row& row) const;
+  // A mark that has a version of the fold deletes what that version knew to be complete.
+  crdt::Fold ReadFold(Kind kind, const crdt::Row& row) const;
+  bool ShowsSum(Kind kind, const crdt::Fold& fold) const {
+    return fold.HasSum() && !HasExpired(kind, {fold.last_ms << 16}, fold.lineage);
   }
 
  private:
   static constexpr std::size_t IndexOf(Kind kind) { return static_cast<std::size_t>(kind); }
+  bool ReadValues(ByteView element, const crdt::Row& row, std::vector<Content>& contents) const;
+  Content ContentOf(Kind kind, crdt::Stamp stamp, crdt::Lineage lineage) const {
+    return {stamp, lineage, HeaderOf(kind).DeadlineOf(stamp, lineage)};
+  }
 
   crdt::Policy policy_ = crdt::Policy::kSiblings;
   std::uint64_t now_ms_ = 0;
-  std::array<crdt::Life, 4> lives_{};  // A register's entry stays empty.
-  Bytes counter_;                      // The last fold that was added belongs to this counter.
-  crdt::Fold fold_;
+  std::array<crdt::Header, 4> headers_{};  // A register's entry stays empty.
+  std::array<std::uint64_t, 4> longest_ms_{};
+  LastFold last_fold_;
+  std::vector<Content> contents_;
 };
 
 }  // namespace meridian::types

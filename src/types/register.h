@@ -16,6 +16,7 @@ struct RegisterValue {
   std::vector<Bytes> values;  // There are several if they are siblings, and none if it is absent.
   std::uint64_t ttl_ms = 0;   // This is the time until the first of them expires.
   crdt::Stamp latest{};       // This is the newest stamp that has not expired with its collection.
+  crdt::Stamp written{};      // This is the same without tombstones and timers.
 };
 
 RegisterValue ReadRegister(const KeyView& view, ByteView element, const crdt::Row& row);

@@ -70,6 +70,14 @@ TEST(PlantedBugsTest, ReusingAnIncarnationAfterALostTailIsFound) {
   ExpectFound(Plant::kReuseIncarnation, "", 27);
 }
 
+TEST(PlantedBugsTest, AnExpireThatWritesTheValueAgainIsFound) {
+  ExpectFound(Plant::kExpireByCopy, "wrong pair: ");
+}
+
+TEST(PlantedBugsTest, AFeedThatLeavesMembersOutIsFound) {
+  ExpectFound(Plant::kHideMembers, "unmirrored: ");
+}
+
 TEST(PlantedBugsTest, MarkingSeenFromAContextIsFound) {
   ExpectFound(Plant::kSeenFromContext);
 }

@@ -54,18 +54,27 @@ std::vector<SavedValue> SavedValuesIn(const PartitionCopy& copy, const topology:
                                       const Bytes& key, std::uint64_t now_ms) {
   std::vector<SavedValue> all;
   types::CounterValue sum;
+  types::KeyView view;
+  std::optional<std::pair<Bytes, crdt::Kind>> viewed;
+  std::map<std::pair<Bytes, crdt::Kind>, std::uint64_t> whole_ttls_ms;
   for (const auto& [storage_key, row] : copy.rows) {
     const crdt::RowKey at = OrStop(crdt::ParseStorageKey(storage_key));
     const std::optional<crdt::Element> name = crdt::ParseElement(at.element);
     if (!name || at.space != space.id || (!key.empty() && at.key != key)) continue;
-    const auto life = copy.rows.find(StorageKey(at.With(crdt::LifeElement(name->kind))));
-    types::KeyView view(space.policy, now_ms);
-    if (life != copy.rows.end()) view.SetLife(name->kind, life->second);
+    if (const std::pair whole(at.key, name->kind); viewed != whole) {
+      viewed = whole;
+      view = {space.policy, now_ms};
+      const auto life = copy.rows.find(StorageKey(at.With(crdt::LifeElement(name->kind))));
+      if (life != copy.rows.end()) view.SetHeader(name->kind, life->second);
+    }
+    if (view.Add(at.element, row) && name->kind != crdt::Kind::kRegister) {
+      whole_ttls_ms[*viewed] = view.TtlMsOf(name->kind);
+    }
     const api::OnKey on{space.name, at.key, {}, Bytes(types::CounterOf(at.element, name->owner))};
     const bool goes_on = !all.empty() && all.back().is_counter && all.back().on.key == on.key &&
                          all.back().on.element == on.element;
     if (!goes_on) {
-      all.push_back({on, name->IsCell(), {}, {}, view.TtlMsOf(name->kind)});
+      all.push_back({on, name->IsCell()});
       sum = {};
     }
     SavedValue& saved = all.back();
@@ -81,6 +90,9 @@ std::vector<SavedValue> SavedValuesIn(const PartitionCopy& copy, const topology:
     }
   }
   std::erase_if(all, [](const SavedValue& saved) { return saved.values.empty(); });
+  for (SavedValue& saved : all) {
+    saved.whole_ttl_ms = whole_ttls_ms[{saved.on.key, crdt::KindOf(saved.on.element)}];
+  }
   if (space.policy == crdt::Policy::kLww) PairHalves(all);  // Redis serves no other namespace.
   return all;
 }

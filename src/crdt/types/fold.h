@@ -11,8 +11,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
-#include <optional>
 
 #include "crdt/row.h"
 
@@ -30,6 +28,7 @@ struct Fold {
   std::int64_t sum = 0;       // of what was folded
   std::uint64_t last_ms = 0;  // the latest stamp in the sum; 0: nothing is in it
   std::uint64_t deleted = 0;  // a value that `complete` had
+  Lineage lineage{};          // Timers treat the sum as a version with this lineage and `last_ms`.
 
   bool Refuses(std::uint64_t generation) const { return generation != 0 && generation < closed; }
   // Whether a delete of such a cell has to be written here instead.
@@ -38,31 +37,27 @@ struct Fold {
   bool Hides(std::uint64_t generation) const {
     return generation != 0 && generation < std::max(folded, deleted);
   }
-  bool IsLive(std::uint64_t horizon_ms) const {
-    return last_ms != 0 && last_ms >= horizon_ms && deleted < folded;
-  }
+  // Whether there is a sum that no delete has covered. It may have expired.
+  bool HasSum() const { return last_ms != 0 && deleted < folded; }
   void Merge(const Fold& other);
 
   friend bool operator==(const Fold&, const Fold&) = default;
+  // A lineage is stored behind the rest, and only if there is one.
   template <class Archive>
-  void serialize(Archive& archive) {
+  void save(Archive& archive) const {
     archive(closed, complete, folded, sum, last_ms, deleted);
+    if (lineage != Lineage{}) archive(lineage.era, lineage.deadline_ms);
+  }
+  template <class Archive>
+  void load(Archive& archive) {
+    archive(closed, complete, folded, sum, last_ms, deleted);
+    if (archive.empty()) return;
+    archive(lineage.era, lineage.deadline_ms);
+    codec::Require(lineage != Lineage{}, "an empty lineage is not stored");
   }
 };
 
 // What the versions of a fold's row say together.
 Fold FoldOf(const Row& row);
-
-// The value of a counter, from its rows in any order.
-class CounterSum {
- public:
-  void Add(ByteView owner, const Row& row, std::uint64_t horizon_ms);
-  // Nothing when no increment is left that was neither deleted nor has ended.
-  std::optional<std::int64_t> Value() const;
-
- private:
-  Fold fold_;
-  std::map<std::uint64_t, std::int64_t> sums_;  // by generation
-};
 
 }  // namespace meridian::crdt

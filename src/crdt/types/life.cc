@@ -35,13 +35,17 @@ Life Life::Until(std::uint64_t end_ms, std::uint64_t now_ms) const {
   return next;
 }
 
-// A life that one writer saw end has not ended if another one prolonged it in time.
 Life LifeOf(const Row& row) {
   std::vector<Life> all;
   for (const Version& version : row.versions) {
-    if (!version.value) continue;
+    if (!version.HasClientValue()) continue;
     if (Result<Life> one = Decode<Life>(*version.value)) all.push_back(std::move(*one));
   }
+  return Merged(all);
+}
+
+// A life that one writer saw end has not ended if another one prolonged it in time.
+Life Merged(const std::vector<Life>& all) {
   std::set<std::uint64_t> ended_ms;
   std::uint64_t ends_ms = 0;
   for (const Life& one : all) {

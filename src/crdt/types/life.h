@@ -9,6 +9,8 @@
 // What has ended for everybody is erased later (local/collection/life_sweep.h).
 //
 // Of ends that were given concurrently the longest wins, and "never" is longest.
+//
+// Only format 2 writes lives. Format 3 reads them as a part of the header (crdt/types/header.h).
 
 #pragma once
 
@@ -36,6 +38,8 @@ struct Life {
   // With another end for the present life.
   Life Until(std::uint64_t end_ms, std::uint64_t now_ms) const;
 
+  friend bool operator==(const Life&, const Life&) = default;
+
   template <class Archive>
   void serialize(Archive& archive) {
     archive(ended_ms, ends_ms);
@@ -44,6 +48,7 @@ struct Life {
 
 // What the versions of a life's row say together.
 Life LifeOf(const Row& row);
+Life Merged(const std::vector<Life>& all);
 // The write that gives the present life this end. It expires when there is something to erase.
 WriteRequest EndOfLife(const Life& life, std::uint64_t end_ms, std::uint64_t now_ms);
 

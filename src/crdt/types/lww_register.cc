@@ -1,4 +1,5 @@
 #include "crdt/types/lww_register.h"
+#include "crdt/types/header.h"
 
 #include <algorithm>
 #include <tuple>
@@ -12,26 +13,36 @@ bool IsBefore(const Version& one, const Version& other) {
 
 }  // namespace
 
-std::optional<Change> LwwRegister::ChangeOf(const Row&, WriteRequest request, const RowLimits&) {
+std::optional<Change> LwwRegister::ChangeOf(const Row& held, WriteRequest request,
+                                            const RowLimits&) {
   Change change;
-  change.replaces_all = true;
   change.value = std::move(request.value);
   change.expires_ms = request.expires_ms;
+  change.is_header = request.is_header;
+  if (request.is_header) {
+    for (const Version& version : held.versions) {
+      if (version.is_header) change.also.push_back(version.dot);
+    }
+    return change;
+  }
+  change.replaces_all = true;
   if (request.read) change.read = std::move(request.read->context);
   return change;
 }
 
 bool LwwRegister::Shows(const Row& row, const Version& version, std::uint64_t now_ms) {
-  return version.value && !version.HasExpired(now_ms) &&
-         std::ranges::none_of(row.versions, [&](const Version& other) {
-           return other.value && IsBefore(version, other);
-         });
+  const auto wins = [&](const Version& other) {
+    return other.HasClientValue() && IsBefore(version, other);
+  };
+  return version.HasClientValue() && std::ranges::none_of(row.versions, wins) &&
+         !HasExpired(row, version, now_ms);
 }
 
 const Version* LwwRegister::WinnerOf(const Row& row) {
   const Version* winner = nullptr;
   for (const Version& version : row.versions) {
-    if (version.value && (winner == nullptr || IsBefore(*winner, version))) winner = &version;
+    if (version.HasClientValue() && (winner == nullptr || IsBefore(*winner, version)))
+      winner = &version;
   }
   return winner;
 }

@@ -2,6 +2,7 @@
 
 #include <limits>
 
+#include "crdt/types/header.h"
 #include "crdt/types/lww_register.h"
 
 namespace meridian::crdt {
@@ -27,7 +28,7 @@ bool NewEnd::Follows(std::uint64_t end_ms) const {
 
 const Version* LastWriteIn(const Row& row, std::uint64_t now_ms) {
   const Version* const winner = LwwRegister::WinnerOf(row);
-  return winner == nullptr || winner->HasExpired(now_ms) ? nullptr : winner;
+  return winner == nullptr || HasExpired(row, *winner, now_ms) ? nullptr : winner;
 }
 
 }  // namespace meridian::crdt

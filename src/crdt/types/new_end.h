@@ -3,6 +3,7 @@
 //     held [ A:3 "milk", ends at 5000 ]     and NewEnd{9000}
 //     then [ A:4 "milk", ends at 9000 ]     with the stamp of A:3
 //
+// This is how format 2 does it; format 3 writes a timer beside the value (crdt/types/header.h).
 // The value has a new dot, so that it travels as any write does, and keeps its stamp: a value that
 // somebody writes at the same time is shown afterwards if it would have been shown before. Only for
 // registers of which the last write is shown (crdt/types/lww_register.h).
@@ -29,7 +30,6 @@ struct NewEnd {
   std::uint64_t expires_ms = 0;  // absolute, milliseconds since 1970; 0: never
   EndRule rule = EndRule::kAlways;
 
-  bool Suits(const Version& version) const { return Follows(version.expires_ms); }
   // Whether it is taken in the place of this end.
   bool Follows(std::uint64_t end_ms) const;
 };

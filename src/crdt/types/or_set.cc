@@ -7,6 +7,7 @@ std::optional<Change> OrSet::ChangeOf(const Row&, WriteRequest request, const Ro
   change.replaces_all = true;
   change.value = std::move(request.value);
   change.expires_ms = request.expires_ms;
+  change.is_header = request.is_header;
   return change;
 }
 

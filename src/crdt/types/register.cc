@@ -37,7 +37,7 @@ std::optional<Change> Register::ChangeOf(const Row& held, WriteRequest request,
 }
 
 bool Register::Shows(const Row&, const Version& version, std::uint64_t now_ms) {
-  return version.value && !version.HasExpired(now_ms);
+  return version.HasClientValue() && !version.HasExpired(now_ms);
 }
 
 }  // namespace meridian::crdt

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crdt/element.h"
+#include "crdt/types/header.h"
 
 namespace meridian::crdt {
 
@@ -27,8 +28,11 @@ std::optional<Change> ChangeOf(const Type& type, const Row& held, WriteRequest r
     change.also = std::move(request.only);
     return change;
   }
-  return std::visit([&](const auto& one) { return one.ChangeOf(held, std::move(request), limits); },
-                    type);
+  const Lineage lineage = request.lineage;
+  std::optional<Change> change = std::visit(
+      [&](const auto& one) { return one.ChangeOf(held, std::move(request), limits); }, type);
+  if (change) change->lineage = lineage;
+  return change;
 }
 
 bool Shows(const Type& type, const Row& row, const Version& version, std::uint64_t now_ms) {
@@ -47,8 +51,9 @@ std::vector<Bytes> ValuesOf(const Type& type, const Row& row, std::uint64_t now_
 std::uint64_t ExpiresInMs(const Type& type, const Row& row, std::uint64_t now_ms) {
   std::uint64_t first = 0;
   for (const Version& version : row.versions) {
-    if (version.expires_ms == 0 || !Shows(type, row, version, now_ms)) continue;
-    if (first == 0 || version.expires_ms < first) first = version.expires_ms;
+    const std::uint64_t expires_ms = ExpiryOf(row, version);
+    if (expires_ms == 0 || !Shows(type, row, version, now_ms)) continue;
+    if (first == 0 || expires_ms < first) first = expires_ms;
   }
   return first == 0 ? 0 : first - now_ms;
 }

@@ -19,6 +19,8 @@ struct WriteRequest {
   std::uint64_t expires_ms = 0;      // of the value; 0: never
   std::vector<Dot> only;             // of a delete: these versions and no others
   std::optional<CellWrite> cell;     // of a counter's cell, in place of all the others
+  Lineage lineage{};
+  bool is_header = false;  // In a register's row, a header replaces only other headers.
 };
 
 // Of a row in which a write leaves other versions beside its own.

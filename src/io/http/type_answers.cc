@@ -243,6 +243,8 @@ Told TellChange(api::ChangedRow row, ByteView read) {
     Told whole{
         http::status::ok,
         {{"key", NameBody(std::move(row.key))}, {"type", NameOf(row.kind)}, {"whole", true}}};
+    const auto page = PageIn<api::ElementPage>(*answer);
+    if (page && page->elements.empty() && page->next.empty()) whole.body["deleted"] = true;
     AddExpiry(whole.body, answer->expires_in_ms);
     return whole;
   }

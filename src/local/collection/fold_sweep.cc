@@ -15,12 +15,31 @@ bool IsSameStep(const crdt::Fold& a, const crdt::Fold& b) {
 }  // namespace
 
 void FoldSweep::Begin(Line line, const Held& held) {
-  pass_ = {IsSameStep(held.fold, expected_), held.fold, held.fold,
-           crdt::LifeOf(held.life).HorizonAt(line.passed_ms), line.passed_ms / 1000};
-  pass_.summed.folded = held.fold.complete;
-  if (held.fold.IsLive(pass_.horizon_ms)) return;
+  view_ = {{}, line.passed_ms};
+  view_.SetHeader(kind(), held.life);
+  const crdt::Fold fold = view_.ReadFold(kind(), held.fold);
+  pass_ = {.is_everywhere = IsSameStep(fold, expected_),
+           .fold = fold,
+           .summed = fold,
+           .passed_s = line.passed_ms / 1000};
+  pass_.summed.folded = fold.complete;
   pass_.summed.sum = 0;
   pass_.summed.last_ms = 0;
+  pass_.summed.lineage = {};
+  if (view_.ShowsSum(kind(), fold)) AddToSum(fold.sum, {fold.last_ms << 16}, fold.lineage);
+}
+
+// Everybody holds all the parts by now, so each later timer reaches all of them, whatever their
+// eras.
+void FoldSweep::AddToSum(std::int64_t amount, crdt::Stamp stamp, crdt::Lineage lineage) {
+  const std::uint64_t deadline_ms = view_.HeaderOf(kind()).DeadlineOf(stamp, lineage);
+  pass_.is_mixed |= pass_.deadline_ms != 0 && pass_.deadline_ms != deadline_ms;
+  pass_.deadline_ms = deadline_ms;
+  crdt::Fold& summed = pass_.summed;
+  summed.sum = crdt::AddWithinBounds(summed.sum, amount);
+  summed.last_ms = std::max(summed.last_ms, EpochMilliseconds(stamp.wall()));
+  if (lineage == crdt::Lineage{}) return;
+  summed.lineage = {std::max(summed.lineage.era, lineage.era), crdt::OrZero(deadline_ms)};
 }
 
 std::uint64_t FoldSweep::ClosableBelow() const {
@@ -30,8 +49,8 @@ std::uint64_t FoldSweep::ClosableBelow() const {
 void FoldSweep::OnRow(ByteView element, const crdt::Row& row, Writes& writes) {
   const std::uint64_t generation = crdt::GenerationOf(element.substr(counter_.size()));
   if (generation == 0) return;
-  const crdt::Cell cell = crdt::CellOf(row, pass_.horizon_ms);
-  if (cell.n == 0) return;  // it was erased
+  const types::CellState state = view_.ReadCell(kind(), row);
+  if (state.cell.n == 0) return;  // it was erased
   if (generation < pass_.fold.folded) {
     pass_.has_folded_cells = true;
     if (pass_.is_everywhere) Erase(element, row, Any, writes);
@@ -40,19 +59,24 @@ void FoldSweep::OnRow(ByteView element, const crdt::Row& row, Writes& writes) {
     pass_.has_future_cells |= is_future;
     if (!is_future) ++pass_.open;
     if (generation < ClosableBelow()) ++pass_.old;
-  } else if (cell.IsLive() && !pass_.fold.Hides(generation)) {
-    pass_.summed.sum = crdt::AddWithinBounds(pass_.summed.sum, cell.Value());
-    pass_.summed.last_ms = std::max(pass_.summed.last_ms, EpochMilliseconds(row.MaxStamp().wall()));
+  } else if (state.is_visible && !pass_.fold.Hides(generation)) {
+    AddToSum(state.cell.Value(), state.top->stamp, state.top->lineage);
   }
 }
 
-crdt::Fold FoldSweep::NextStep(const Held& held) const {
-  crdt::Fold next = held.fold;
-  if (!pass_.is_everywhere || !IsSameStep(held.fold, pass_.fold)) return next;
+crdt::Fold FoldSweep::NextStep(const Held& held) {
+  const crdt::Header header = crdt::HeaderOf(held.life);
+  const bool has_same_mark = header.deleted == view_.HeaderOf(kind()).deleted;
+  view_.SetHeader(kind(), header);
+  crdt::Fold next = view_.ReadFold(kind(), held.fold);
+  if (!pass_.is_everywhere || !IsSameStep(next, pass_.fold) || !has_same_mark) return next;
   if (next.complete > next.folded) {
-    // A sum ends as a whole, so no end that may still be put off must lie among its parts.
-    const std::uint64_t last_ms = std::max(pass_.summed.last_ms, pass_.horizon_ms);
-    if (crdt::LifeOf(held.life).HorizonAt(last_ms) == pass_.horizon_ms) next.Merge(pass_.summed);
+    // A sum expires as a whole, so it must have the deadline of each of its parts.
+    const crdt::Fold& summed = pass_.summed;
+    const bool expires_alike =
+        summed.last_ms == 0 ||
+        header.DeadlineOf({summed.last_ms << 16}, summed.lineage) == pass_.deadline_ms;
+    if (expires_alike && !pass_.is_mixed) next.Merge(summed);
   } else if (next.closed > next.complete) {
     next.complete = next.closed;
   } else if (pass_.old >= options_.cells_least &&
@@ -64,12 +88,14 @@ crdt::Fold FoldSweep::NextStep(const Held& held) const {
 
 bool FoldSweep::End(const Held& held, Writes& writes) {
   const crdt::Fold next = NextStep(held);
-  if (next != held.fold) {
+  const bool changes = next != crdt::FoldOf(held.fold);
+  if (changes) {
     PutOrder& order = writes.emplace_back();
     order.key.element = counter_ + Bytes(crdt::kFoldOwner);
     order.fold = next;
   }
-  return next != held.fold || next.closed > next.folded || pass_.has_folded_cells ||
+  if (pass_.is_mixed && !changes) return false;
+  return changes || next.closed > next.folded || pass_.has_folded_cells ||
          pass_.open >= options_.cells_least;
 }
 

@@ -11,6 +11,7 @@
 #pragma once
 
 #include "local/collection/sweep.h"
+#include "types/key_view.h"
 
 namespace meridian::local {
 
@@ -27,15 +28,16 @@ class FoldSweep final : public Sweep {
   void Begin(Line line, const Held& held) override;
   void OnRow(ByteView element, const crdt::Row& row, Writes& writes) override;
   bool End(const Held& held, Writes& writes) override;
-  void Await(const Held& held) override { expected_ = held.fold; }
-  bool MustRest() const override { return pass_.has_future_cells; }
+  void Await(const Held& held) override { expected_ = crdt::FoldOf(held.fold); }
+  bool MustRest() const override { return pass_.has_future_cells || pass_.is_mixed; }
 
  private:
   struct Pass {
     bool is_everywhere = false;  // `fold` was here before the line began
     crdt::Fold fold;
-    crdt::Fold summed;  // with the complete cells
-    std::uint64_t horizon_ms = 0;
+    crdt::Fold summed;              // with the complete cells
+    std::uint64_t deadline_ms = 0;  // of what was summed
+    bool is_mixed = false;          // Its parts do not expire together, so it must wait.
     std::uint64_t passed_s = 0;
     std::size_t open = 0;  // cells that can be closed, now or soon
     std::size_t old = 0;   // now
@@ -43,11 +45,14 @@ class FoldSweep final : public Sweep {
     bool has_future_cells = false;  // of a clock that is ahead
   };
   std::uint64_t ClosableBelow() const;
-  crdt::Fold NextStep(const Held& held) const;
+  crdt::Kind kind() const { return crdt::KindOf(counter_); }
+  void AddToSum(std::int64_t amount, crdt::Stamp stamp, crdt::Lineage lineage);
+  crdt::Fold NextStep(const Held& held);
 
   Bytes counter_;
   FoldOptions options_;
   crdt::Fold expected_;  // as it was before the line began
+  types::KeyView view_;  // It is of the instant that every clock has passed.
   Pass pass_;
 };
 

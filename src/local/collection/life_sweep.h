@@ -1,46 +1,61 @@
-// Erases a set, map or counter whose life has ended (crdt/types/life.h), and then the life's own
-// row.
+// Erases what a set, map or counter hides because it has expired or was deleted, and then its
+// header (crdt/types/header.h).
 //
-//     line: every clock has passed the end, and whoever put it off in time is known
-//     erase what is stamped before it
+//     line: every clock has passed the deadline, and whoever lengthened it in time is known
+//     erase what is hidden, both under the header before the line and under the present one
 //     line: everybody has erased it, and nothing of it is on its way
-//     erase the life
+//     erase the header, if it has changed nothing in both passes
 //
 // The cell of an id stays for as long as that id works, or a retry would count again. So long the
-// life stays, too, for it hides that cell.
+// header stays, too, if it hides that cell.
 
 #pragma once
 
-#include "crdt/element.h"
+#include <functional>
 #include "local/collection/sweep.h"
+#include "types/key_view.h"
 
 namespace meridian::local {
 
 class LifeSweep final : public Sweep {
  public:
-  explicit LifeSweep(crdt::Kind kind) : kind_(kind) {}
+  // Whether every node held this dot before the last line ended.
+  using IsEverywhere = std::function<bool(const crdt::Dot&)>;
+
+  LifeSweep(crdt::Kind kind, bool has_eras, IsEverywhere is_everywhere)
+      : kind_(kind), has_eras_(has_eras), is_everywhere_(std::move(is_everywhere)) {}
 
   void Begin(Line line, const Held& held) override;
+  void Resume(const Held& held) override { now_.SetHeader(kind_, held.life); }
   void OnRow(ByteView element, const crdt::Row& row, Writes& writes) override;
   bool End(const Held& held, Writes& writes) override;
-  void Await(const Held& held) override { expected_ = held.life.versions; }
-  bool MustRest() const override { return pass_.has_id_in_use; }
+  void Await(const Held& held) override { expected_ = held.life; }
+  bool MustRest() const override { return pass_.must_rest; }
 
  private:
   struct Pass {
-    std::uint64_t passed_ms = 0;
-    std::uint64_t horizon_ms = 0;
-    bool is_last_life = false;  // no end is still to come
-    bool has_id_in_use = false;
+    bool must_rest = false;     // Something hidden cannot go for a long time.
+    bool is_unsettled = false;  // Something was hidden only while the line was drawn.
     bool has_written = false;
-    bool is_needed = false;  // the life hides something that stays
+    bool is_needed = false;  // The header says something about what stays.
   };
-  void OnFold(ByteView element, const crdt::Fold& fold, Writes& writes);
+
+  // Whether it is hidden for good. If not, notes why it stays.
+  bool IsGarbage(const crdt::Version& version);
+  bool IsSettled(const crdt::Row& row) const;
+  void NoteKept(crdt::Stamp stamp, crdt::Lineage lineage);
+  void OnFold(ByteView element, const crdt::Row& row, Writes& writes);
   void OnCell(ByteView element, ByteView owner, const crdt::Row& row, Writes& writes);
+  void Cover(ByteView element, const crdt::Cell& covered, Writes& writes);
 
   crdt::Kind kind_;
-  std::vector<crdt::Version> expected_;  // of the life, before the line began
+  bool has_eras_;
+  IsEverywhere is_everywhere_;
+  crdt::Row expected_;     // This is the header before the line began.
+  types::KeyView before_;  // Both views are of the instant that every clock has passed.
+  types::KeyView now_;
   Pass pass_;
+  bool was_unneeded_ = false;
 };
 
 }  // namespace meridian::local

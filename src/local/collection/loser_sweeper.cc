@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "base/fail_stop.h"
+#include "crdt/types/header.h"
 #include "crdt/types/types.h"
 
 namespace meridian::local {
@@ -17,8 +18,7 @@ bool IsLww(const topology::Topology& topology, const Bytes& storage_key) {
 
 const crdt::Version* WinnerOverOthers(const topology::Topology& topology, const Bytes& storage_key,
                                       const crdt::Row& row) {
-  const auto is_live = [](const crdt::Version& version) { return version.value.has_value(); };
-  if (std::ranges::count_if(row.versions, is_live) < 2) return nullptr;
+  if (std::ranges::count_if(row.versions, &crdt::Version::HasClientValue) < 2) return nullptr;
   return IsLww(topology, storage_key) ? crdt::LwwRegister::WinnerOf(row) : nullptr;
 }
 
@@ -64,13 +64,14 @@ void LoserSweeper::Sweep(Moment now, const Bytes& storage_key) {
   if (winner == nullptr) return;
   const auto now_ms = EpochMilliseconds(now.wall);
   const bool is_old = winner->stamp.wall() + options_.kept < now.wall;
-  const bool is_due = winner->HasExpired(replica_.log().PassedMs(partition)) ||
-                      (IsSweeper(ring_, partition) && (is_old || winner->HasExpired(now_ms)));
+  const bool is_due =
+      HasExpired(*row, *winner, replica_.log().PassedMs(partition)) ||
+      (IsSweeper(ring_, partition) && (is_old || HasExpired(*row, *winner, now_ms)));
   if (!is_due) return;
   PutOrder order;
   order.key = key;
   for (const crdt::Version& version : row->versions) {
-    if (version.value && version.dot != winner->dot) order.only.push_back(version.dot);
+    if (version.HasClientValue() && version.dot != winner->dot) order.only.push_back(version.dot);
   }
   order.w = ring_.ListOf(partition)->primaries / 2 + 1;
   order.timeout = std::chrono::seconds(5);

@@ -4,6 +4,7 @@
 
 #include "base/fail_stop.h"
 #include "crdt/element.h"
+#include "crdt/types/header.h"
 #include "local/collection/loser_sweeper.h"
 #include "local/replica/log_keys.h"
 
@@ -117,17 +118,23 @@ void RowCollector::HideExpired(crdt::PartitionKey key, Bytes& from, std::size_t&
   }));
   budget -= all.size();
   for (Noted& noted : all) {
-    if (!HideOne(key, ExpiryOfKey(noted.key).dot, noted.row)) continue;
+    if (!HideOne(key, ExpiryOfKey(noted.key), noted.row)) continue;
     turn_.Erase(Column::kDead, std::move(noted.key));
   }
 }
 
-bool RowCollector::HideOne(crdt::PartitionKey key, const crdt::Dot& dot, const Bytes& storage_key) {
-  if (!replica_.log().Cut(key).Contains(dot)) return false;
+bool RowCollector::HideOne(crdt::PartitionKey key, const Expiry& expiry, const Bytes& storage_key) {
+  const crdt::Dot& dot = expiry.dot;
+  const bool is_of_row = dot.actor == Actor{};
+  if (!is_of_row && !replica_.log().Cut(key).Contains(dot)) return false;
   const auto stored = OrStop(turn_.Get(Column::kData, storage_key));
   const std::optional<crdt::Row> row =
       stored ? replica_.Decoded(storage_key, *stored) : crdt::Row{};
-  if (!row || !row->Has(dot)) return true;  // it was overwritten
+  if (!row || !(is_of_row || row->Has(dot))) return true;  // it was overwritten
+  const bool is_value = crdt::ElementOf(storage_key).empty();
+  if (is_of_row || (is_value && crdt::HasTimers(*row))) {
+    return !on_due_ || on_due_(storage_key, *row, expiry.expires_ms);
+  }
   const crdt::Version* const winner =
       WinnerOverOthers(replica_.ring().topology(), storage_key, *row);
   const bool is_life = crdt::KindOfLife(crdt::ElementOf(storage_key)).has_value();
@@ -136,7 +143,8 @@ bool RowCollector::HideOne(crdt::PartitionKey key, const crdt::Dot& dot, const B
     return false;
   }
   const bool would_hide = winner == nullptr && IsLww(replica_.ring().topology(), storage_key);
-  if (would_hide && !HasAllLosers(key, *row->Find(dot))) return false;
+  const bool may_get_timers = is_value && replica_.ring().format() > kOldestFormat;
+  if (would_hide && !HasAllLosers(key, *row->Find(dot), may_get_timers)) return false;
   crdt::Row without = *row;
   std::erase_if(without.versions, [&](const crdt::Version& version) { return version.dot == dot; });
   replica_.trees().NoteErased(key, storage_key, *row->Find(dot));
@@ -147,8 +155,10 @@ bool RowCollector::HideOne(crdt::PartitionKey key, const crdt::Dot& dot, const B
 
 // A writer that has the version stamps above it. So does every other, once its clock has passed the
 // stamp, which may be ahead of the expiry. No line can prove that before the clocks are there.
-bool RowCollector::HasAllLosers(crdt::PartitionKey key, const crdt::Version& version) {
-  const auto stamp_ms = static_cast<std::uint64_t>(version.stamp.milliseconds());
+bool RowCollector::HasAllLosers(crdt::PartitionKey key, const crdt::Version& version,
+                                bool may_get_timers) {
+  const auto stamp_ms = std::max(static_cast<std::uint64_t>(version.stamp.milliseconds()),
+                                 may_get_timers ? version.expires_ms : 0);
   const PartitionLog::Settled& settled = replica_.log().SettledOf(key);
   if (replica_.log().PassedMs(key) <= stamp_ms) return false;
   if (settled.seen.Contains(version.dot) && settled.passed_ms > stamp_ms) return true;

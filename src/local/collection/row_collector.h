@@ -21,6 +21,7 @@
 #include <functional>
 #include <vector>
 
+#include "local/replica/log_keys.h"
 #include "local/replica/replica.h"
 
 namespace meridian::local {
@@ -53,6 +54,11 @@ class RowCollector {
   using OnHiding = std::function<void(const Bytes& storage_key, const crdt::Row& row)>;
   void Watch(OnHiding on_hiding) { on_hiding_ = std::move(on_hiding); }
 
+  // Is called when a timer, a mark or a carried deadline of a row is due, or a value's own TTL
+  // beside timers. Returns whether the note of it can go.
+  using OnDue =
+      std::function<bool(const Bytes& storage_key, const crdt::Row& row, std::uint64_t due_ms)>;
+  void WatchDeadlines(OnDue on_due) { on_due_ = std::move(on_due); }
   // Is called with partitions whose expired values wait for a line.
   using WantLine = std::function<void(crdt::PartitionKey key)>;
   void OnLineWanted(WantLine want_line) { want_line_ = std::move(want_line); }
@@ -69,13 +75,15 @@ class RowCollector {
   Fate FateOf(crdt::PartitionKey key, const crdt::Row& row) const;
   void Erase(crdt::PartitionKey key, const Bytes& storage_key, const crdt::Row& row);
   // False when it has to stay until the cut has grown.
-  bool HideOne(crdt::PartitionKey key, const crdt::Dot& dot, const Bytes& storage_key);
-  // Whether every write that this version would win against has arrived. If not, asks for a line.
-  bool HasAllLosers(crdt::PartitionKey key, const crdt::Version& version);
+  bool HideOne(crdt::PartitionKey key, const Expiry& expiry, const Bytes& storage_key);
+  // Whether every write that this version would win against has arrived, and with
+  // `may_get_timers` every timer that was begun in time. If not, asks for a line.
+  bool HasAllLosers(crdt::PartitionKey key, const crdt::Version& version, bool may_get_timers);
 
   Turn& turn_;
   Replica& replica_;
   OnHiding on_hiding_;
+  OnDue on_due_;
   WantLine want_line_;
   RowCollectorFigures figures_;
 };

@@ -22,11 +22,13 @@ class Sweep {
   // What the key holds now.
   struct Held {
     crdt::Row life;
-    crdt::Fold fold;  // of the counter that is swept
+    crdt::Row fold;  // of the counter that is swept
   };
   virtual ~Sweep() = default;
 
   virtual void Begin(Line line, const Held& held) = 0;
+  // The pass goes on in a later turn.
+  virtual void Resume(const Held&) {}
   virtual void OnRow(ByteView element, const crdt::Row& row, Writes& writes) = 0;
   // True when another pass is wanted.
   virtual bool End(const Held& held, Writes& writes) = 0;

@@ -5,6 +5,8 @@
 #include "crdt/types/counter.h"
 #include "local/collection/life_sweep.h"
 #include "local/collection/loser_sweeper.h"
+#include "types/tally.h"
+#include "types/writes.h"
 
 namespace meridian::local {
 namespace {
@@ -24,6 +26,9 @@ TypeSweeper::TypeSweeper(Turn& turn, Replica& replica, Coordinator& coordinator,
     : turn_(turn), replica_(replica), coordinator_(coordinator), lines_(lines), options_(options) {
   lines_.Watch([this](crdt::PartitionKey key, Line line) { OnLine(key, line); });
   replica_.WatchNewRows([this](const Bytes& storage_key) { OnCell(storage_key); });
+  replica_.WatchElements([this](const Bytes& key, const crdt::Row& before, const crdt::Row& after) {
+    OnMapChange(key, before, after);
+  });
 }
 
 crdt::PartitionKey TypeSweeper::PartitionOf(ByteView storage_key) const {
@@ -33,25 +38,112 @@ crdt::PartitionKey TypeSweeper::PartitionOf(ByteView storage_key) const {
 
 bool TypeSweeper::MayNote(const Bytes& storage_key) const {
   return waiting() < options_.noted_most && IsSweeper(replica_.ring(), PartitionOf(storage_key)) &&
-         !noted_.contains(storage_key) && !resting_.contains(storage_key);
+         !noted_.contains(storage_key);
 }
 
 void TypeSweeper::OnCell(const Bytes& storage_key) {
   const std::optional<crdt::Element> name = crdt::ParseElement(crdt::ElementOf(storage_key));
   if (!name || crdt::GenerationOf(name->owner) == 0) return;
   Bytes counter = storage_key.substr(0, storage_key.size() - name->owner.size());
-  if (MayNote(counter)) counters_.insert(std::move(counter));
+  if (MayNote(counter) && !resting_.contains(counter)) counters_.insert(std::move(counter));
 }
 
-void TypeSweeper::OnLife(Moment now, const Bytes& storage_key, const crdt::Row& row) {
-  const std::optional<crdt::Kind> kind = crdt::KindOfLife(crdt::ElementOf(storage_key));
-  if (now.monotonic >= rest_ends_) resting_.clear();
-  if (!kind || !MayNote(storage_key)) return;
-  if (std::ranges::none_of(row.versions, [](const auto& one) { return one.value.has_value(); }))
+void TypeSweeper::EndRest(Moment now) {
+  if (now.monotonic < rest_ends_) return;
+  resting_.clear();
+  swept_until_.clear();
+}
+
+bool TypeSweeper::SweepFor(const crdt::RowKey& life, std::uint64_t due_ms) {
+  const Bytes storage_key = StorageKey(life);
+  const auto swept = swept_until_.find(storage_key);
+  if (swept != swept_until_.end() && swept->second >= due_ms) return false;
+  if (!MayNote(storage_key)) return true;
+  const auto is_everywhere = [this, partition = PartitionOf(storage_key)](const crdt::Dot& dot) {
+    return replica_.log().SettledOf(partition).seen.Contains(dot);
+  };
+  Await(
+      {life, std::make_unique<LifeSweep>(*crdt::KindOfLife(life.element),
+                                         replica_.ring().format() > kOldestFormat, is_everywhere)});
+  return true;
+}
+
+std::uint64_t TypeSweeper::ExpiredIn(const crdt::RowKey& key, const crdt::Row& row,
+                                     std::uint64_t by_ms) {
+  const auto carries_past = [&](const crdt::Version& version) {
+    return crdt::OrNoDeadline(version.lineage.deadline_ms) <= by_ms;
+  };
+  if (std::ranges::none_of(row.versions, carries_past)) return 0;
+  const crdt::Header header = crdt::HeaderOf(
+      replica_.Read(key.With(crdt::LifeElement(crdt::KindOf(key.element))), key.token()));
+  std::uint64_t last_ms = 0;
+  for (const crdt::Version& version : row.versions) {
+    const std::uint64_t deadline_ms = header.DeadlineOf(version.stamp, version.lineage);
+    if (version.value && deadline_ms <= by_ms) last_ms = std::max(last_ms, deadline_ms);
+  }
+  return last_ms;
+}
+
+void TypeSweeper::OnRow(Moment now, const Bytes& storage_key, const crdt::Row& row) {
+  EndRest(now);
+  if (crdt::ElementOf(storage_key).empty() || !IsSweeper(replica_.ring(), PartitionOf(storage_key)))
     return;
-  const crdt::Life life = crdt::LifeOf(row);
-  if (life.ended_ms.empty() && life.EndAt(EpochMilliseconds(now.wall)) != 0) return;
-  Await({OrStop(crdt::ParseStorageKey(storage_key)), std::make_unique<LifeSweep>(*kind)});
+  const crdt::RowKey key = OrStop(crdt::ParseStorageKey(storage_key));
+  const std::uint64_t now_ms = EpochMilliseconds(now.wall);
+  if (!crdt::KindOfLife(key.element)) {
+    const std::uint64_t due_ms = ExpiredIn(key, row, now_ms);
+    if (due_ms != 0) SweepFor(key.With(crdt::LifeElement(crdt::KindOf(key.element))), due_ms);
+    return;
+  }
+  std::uint64_t due_ms = 0;
+  for (const std::uint64_t instant : crdt::DueInstantsOf(row)) {
+    if (instant <= now_ms) due_ms = instant;
+  }
+  for (const crdt::Version& version : row.versions) {
+    if (!version.HasClientValue()) continue;  // The rest are lives of format 2.
+    due_ms = std::max(due_ms, crdt::LifeOf(row).HorizonAt(now_ms));
+    if (version.HasExpired(now_ms)) due_ms = std::max(due_ms, version.expires_ms);
+  }
+  if (due_ms != 0) SweepFor(key, due_ms);
+}
+
+// Only the sweeper keeps such notes. If another node becomes it, the scrubber finds what is
+// overdue.
+bool TypeSweeper::OnDue(Moment now, const Bytes& storage_key, const crdt::Row& row,
+                        std::uint64_t due_ms) {
+  if (!IsSweeper(replica_.ring(), PartitionOf(storage_key))) return true;
+  const crdt::RowKey key = OrStop(crdt::ParseStorageKey(storage_key));
+  EndRest(now);
+  if (crdt::KindOfLife(key.element)) {
+    if (!std::ranges::binary_search(crdt::DueInstantsOf(row), due_ms)) return true;
+    return !SweepFor(key, due_ms) && !resting_.contains(storage_key);
+  }
+  const crdt::RowKey life = key.With(crdt::LifeElement(crdt::KindOf(key.element)));
+  return ExpiredIn(key, row, due_ms) == 0 || !SweepFor(life, due_ms);
+}
+
+// Any replica does this, for only one that still held the marked version knows what it counted.
+void TypeSweeper::OnMapChange(const Bytes& storage_key, const crdt::Row& before,
+                              const crdt::Row& after) {
+  const ByteView element = crdt::ElementOf(storage_key);
+  if (before.versions.empty() || crdt::KindOf(element) != crdt::Kind::kMap) return;
+  const ByteView owner = element.substr(types::EntryOf(element).size());
+  if (owner.empty() || covers_.size() >= options_.noted_most) return;
+  types::KeyView view;
+  view.SetHeader(crdt::Kind::kMap,
+                 replica_.Peek(storage_key.substr(0, storage_key.size() - element.size()) +
+                               crdt::LifeElement(crdt::Kind::kMap)));
+  if (view.HeaderOf(crdt::Kind::kMap).deleted.empty()) return;
+  PutOrder order;
+  if (owner == crdt::kFoldOwner) {
+    order.fold = types::MissingFoldDelete(view, before, after);
+  } else {
+    order.cell = types::MissingCover(view, before, after);
+  }
+  if (!order.fold && !order.cell) return;
+  order.key = OrStop(crdt::ParseStorageKey(storage_key));
+  order.is_exact = true;
+  covers_.push_back(std::move(order));
 }
 
 // Most counters have few cells, and cost no line.
@@ -82,7 +174,7 @@ std::optional<Sweep::Held> TypeSweeper::HeldOf(const Task& task) {
   const auto life = replica_.TryRead(key.With(crdt::LifeElement(kind)), key.token());
   const auto fold = replica_.TryRead(key.With(key.element + Bytes(crdt::kFoldOwner)), key.token());
   if (!life || !fold) return std::nullopt;
-  return Sweep::Held{*life, crdt::FoldOf(*fold)};
+  return Sweep::Held{*life, *fold};
 }
 
 void TypeSweeper::Await(Task task) {
@@ -119,6 +211,11 @@ void TypeSweeper::Tick(Moment now) {
   }
   constexpr std::size_t kBusy = 1000;  // requests in flight: those of clients come first
   if (replica_.IsReadOnly() || coordinator_.in_flight() > kBusy) return;
+  for (std::size_t i = 0; i < options_.rows_at_once && !covers_.empty(); ++i) {
+    const bool is_mine = replica_.ring().IsMine(PartitionOf(StorageKey(covers_.front().key)));
+    if (is_mine && coordinator_.MayRun(covers_.front().key)) Put(now, std::move(covers_.front()));
+    covers_.pop_front();
+  }
   for (std::size_t budget = options_.rows_at_once; budget > 1 && !ready_.empty();) {
     Task task = std::move(ready_.front());
     ready_.pop_front();
@@ -132,7 +229,7 @@ void TypeSweeper::Step(Moment now, Task task, std::size_t& budget) {
     return;
   const std::optional<Sweep::Held> held = HeldOf(task);
   if (!held) return;
-  if (task.from.empty()) task.sweep->Begin(task.line, *held);
+  task.from.empty() ? task.sweep->Begin(task.line, *held) : task.sweep->Resume(*held);
   Sweep::Writes writes;
   if (!ReadOn(task, budget, writes)) return;
   const bool wants_line = task.from.empty() && task.sweep->End(*held, writes);
@@ -141,10 +238,14 @@ void TypeSweeper::Step(Moment now, Task task, std::size_t& budget) {
   if (!task.from.empty()) {
     noted_.insert(std::move(noted));
     ready_.push_back(std::move(task));
-  } else if (task.sweep->MustRest() && resting_.size() < options_.noted_most) {
-    if (resting_.empty()) rest_ends_ = now.monotonic + options_.rest;
-    resting_.insert(std::move(noted));
+    return;
   }
+  if (resting_.empty() && swept_until_.empty()) rest_ends_ = now.monotonic + options_.rest;
+  if (task.sweep->MustRest() && resting_.size() < options_.noted_most)
+    resting_.insert(noted.value());
+  if (!crdt::KindOfLife(task.key.element)) return;
+  if (swept_until_.size() >= options_.noted_most) swept_until_.clear();
+  swept_until_[std::move(noted.value())] = task.line.passed_ms;
 }
 
 bool TypeSweeper::ReadOn(Task& task, std::size_t& budget, Sweep::Writes& writes) {
@@ -168,12 +269,16 @@ bool TypeSweeper::ReadOn(Task& task, std::size_t& budget, Sweep::Writes& writes)
 void TypeSweeper::Write(Moment now, const Task& task, Sweep::Writes writes) {
   for (PutOrder& order : writes) {
     order.key = task.key.With(std::move(order.key.element));
-    order.w = replica_.ring().ListOf(PartitionOf(StorageKey(task.key)))->primaries / 2 + 1;
-    order.timeout = std::chrono::seconds(5);
-    order.sloppy = false;
     if (!order.only.empty()) ++erased_;
-    coordinator_.Put(now, std::move(order));
+    Put(now, std::move(order));
   }
+}
+
+void TypeSweeper::Put(Moment now, PutOrder order) {
+  order.w = replica_.ring().ListOf(PartitionOf(StorageKey(order.key)))->primaries / 2 + 1;
+  order.timeout = std::chrono::seconds(5);
+  order.sloppy = false;
+  coordinator_.Put(now, std::move(order));
 }
 
 void TypeSweeper::Describe(Moment, api::Report& report) const {

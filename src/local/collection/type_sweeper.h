@@ -33,15 +33,18 @@ class TypeSweeper final : public Part {
 
   // A row that is stored here, or is about to be.
   void OnCell(const Bytes& storage_key);
-  void OnLife(Moment now, const Bytes& storage_key, const crdt::Row& row);
+  void OnRow(Moment now, const Bytes& storage_key, const crdt::Row& row);
+  // A deadline that was noted of a header or an element has passed for every clock. Returns whether
+  // the note can go.
+  bool OnDue(Moment now, const Bytes& storage_key, const crdt::Row& row, std::uint64_t due_ms);
 
   void FollowView(Moment now) override;
   void Tick(Moment now) override;
   Instant NextDeadline() const override {
-    return counters_.empty() && ready_.empty() ? kNever : next_;
+    return counters_.empty() && ready_.empty() && covers_.empty() ? kNever : next_;
   }
   void Describe(Moment now, api::Report& report) const override;
-  std::size_t waiting() const { return noted_.size() + counters_.size(); }
+  std::size_t waiting() const { return noted_.size() + counters_.size() + covers_.size(); }
 
  private:
   struct Task {
@@ -54,6 +57,13 @@ class TypeSweeper final : public Part {
 
   crdt::PartitionKey PartitionOf(ByteView storage_key) const;
   bool MayNote(const Bytes& storage_key) const;
+  void EndRest(Moment now);
+  // Whether a sweep is wanted for this instant, or under way.
+  bool SweepFor(const crdt::RowKey& life, std::uint64_t due_ms);
+  // Returns the latest deadline of a version in the row that has passed by this instant, or 0.
+  std::uint64_t ExpiredIn(const crdt::RowKey& key, const crdt::Row& row, std::uint64_t by_ms);
+  void OnMapChange(const Bytes& storage_key, const crdt::Row& before, const crdt::Row& after);
+  void Put(Moment now, PutOrder order);
   void LookAtCounter(const Bytes& storage_key);
   void Await(Task task);
   void OnLine(crdt::PartitionKey key, Line line);
@@ -72,7 +82,11 @@ class TypeSweeper final : public Part {
   std::set<Bytes> noted_;     // of all tasks
   std::map<crdt::PartitionKey, std::deque<Task>> awaiting_;
   std::deque<Task> ready_;
-  std::set<Bytes> resting_;  // not noted again before:
+  // Until the rest ends, these have something that cannot go yet, and these had nothing else left
+  // up to an instant.
+  std::set<Bytes> resting_;
+  std::map<Bytes, std::uint64_t> swept_until_;
+  std::deque<PutOrder> covers_;  // Concurrent writes have escaped a mark.
   Instant rest_ends_{};
   Instant next_{};
   std::uint64_t erased_ = 0;

@@ -15,6 +15,7 @@
 #include "crdt/types/cell.h"
 #include "crdt/types/fold.h"
 #include "crdt/types/new_end.h"
+#include "types/writes.h"
 
 namespace meridian::local {
 
@@ -54,11 +55,15 @@ struct PutOrder {
   bool yields = false;  // it is left out if more than `observed` has been written here since
   // Instead of a value: this is merged into the fold that the key names.
   std::optional<crdt::Fold> fold = std::nullopt;
+  // Instead of a value: this is done to the header that the key names.
+  std::optional<types::HeaderEdit> header = std::nullopt;
+  crdt::Lineage lineage{};  // The coordinator fills these two in.
+  bool is_header = false;
 
   // Whether what is written follows from what is held, so that a quorum has to be asked for that.
   bool FollowsFromHeld() const { return new_end || keeps_end; }
   // Whether it names all that it replaces, or replaces nothing.
-  bool KnowsWhatItReplaces() const { return value || cell || fold || !only.empty(); }
+  bool KnowsWhatItReplaces() const { return value || cell || fold || header || !only.empty(); }
 };
 
 struct GetOrder {

@@ -6,7 +6,7 @@
 #include "crdt/sole_value.h"
 #include "crdt/types/types.h"
 #include "local/coordinator/cell_choice.h"
-#include "types/key_view.h"
+#include "local/coordinator/plain_write.h"
 
 namespace meridian::local {
 namespace {
@@ -87,7 +87,7 @@ std::optional<crdt::Change> PutCoordinator::Decide(const crdt::Row& held, PutOrd
   std::optional<crdt::Change> change =
       crdt::ChangeOf(crdt::TypeOf(place.space.policy, order.key.element), held,
                      {std::move(order.value), std::move(order.read), order.expires_ms,
-                      std::move(order.only), order.cell},
+                      std::move(order.only), std::nullopt, order.lineage, order.is_header},
                      {options_.siblings_max, options_.row_bytes_max});
   if (!change) {
     Refuse(order, OutcomeStatus::kTooManySiblings);
@@ -128,9 +128,14 @@ void PutCoordinator::Put(Moment now, PutOrder order) {
 }
 
 void PutCoordinator::Run(Moment now, PutOrder order, const Place& place) {
+  const bool is_own = order.is_own;
   if (order.cell && !order.is_exact) {
     const OutcomeStatus chosen = ChooseCell(now.wall, replica_, place.token, order);
     if (chosen != OutcomeStatus::kDone) return Refuse(order, chosen);
+  }
+  std::optional<PlainWrite> typed;
+  if (PlainWrite::Concerns(order)) {
+    typed.emplace(now.wall, replica_, turn_, order, place.stands_in, is_own);
   }
   crdt::Row scratch;
   Bytes storage_key = crdt::StorageKey(order.key, place.token);
@@ -149,16 +154,18 @@ void PutCoordinator::Run(Moment now, PutOrder order, const Place& place) {
     const Instant deadline = now.monotonic + order.timeout;
     return unread_.push_back({std::move(order), deadline});
   }
-  std::optional<crdt::Stamp> stamp;
-  if (order.FollowsFromHeld() && !TakeShown(now, held, order, stamp)) return;
-  if (!stamp) stamp = StampFor(now, held, order, place);
+  if (typed && !typed->Judge(held, order)) return EndUnchanged(order, held);
+  crdt::Stamp stamp = clock_.Next(  // rule 7
+      now.wall, std::max({held.MaxStamp(), order.read ? order.read->stamp : crdt::Stamp{},
+                          typed ? typed->Floor() : crdt::Stamp{}}));
+  if (typed) stamp = typed->Complete(held, order, stamp);
   std::optional<crdt::Change> change = Decide(held, order, place);
   if (!change) return;
 
   ++counters_.puts;
   if (place.stands_in) ++counters_.stood_in;
   change->dot = replica_.minter().Mint(place.partition);
-  change->stamp = *stamp;
+  change->stamp = stamp;
   const crdt::Dot dot = change->dot;
   crdt::Context read = change->read;
   Replicate message{replica_.minter().NewMessageId(),
@@ -181,40 +188,14 @@ void PutCoordinator::Run(Moment now, PutOrder order, const Place& place) {
   StartPut(now, order, id, std::move(outcome), std::move(body), place);
 }
 
-crdt::Stamp PutCoordinator::StampFor(Moment now, const crdt::Row& held, PutOrder& order,
-                                     const Place& place) {
-  const crdt::Stamp floor =  // rule 7
-      std::max(held.MaxStamp(), order.read ? order.read->stamp : crdt::Stamp{});
-  const crdt::Kind kind = crdt::KindOf(order.key.element);
-  if (kind == crdt::Kind::kRegister || place.stands_in) return clock_.Next(now.wall, floor);
-  types::KeyView view;
-  view.SetLife(kind, replica_.Read(order.key.With(crdt::LifeElement(kind)), place.token));
-  const crdt::Stamp stamp = clock_.Next(now.wall, std::max(floor, view.StampFloorOf(kind)));
-  if (order.cell) order.cell->horizon_ms = view.HorizonOfWrite(kind, stamp);
-  return stamp;
-}
-
-bool PutCoordinator::TakeShown(Moment now, const crdt::Row& held, PutOrder& order,
-                               std::optional<crdt::Stamp>& stamp) {
-  const crdt::Version* const shown = crdt::LastWriteIn(held, EpochMilliseconds(now.wall));
-  if (order.keeps_end) {
-    order.expires_ms = shown == nullptr ? 0 : shown->expires_ms;
-    return true;
-  }
-  if (shown == nullptr || !order.new_end->Suits(*shown)) {
-    Outcome outcome;
-    outcome.ticket = order.ticket;
-    outcome.key = order.key;
-    outcome.row = held;
-    outcome.needed = order.w;
-    outcome.after = turn_.Barrier();  // nobody is told what a power cut could take back
-    outcomes_.push_back(std::move(outcome));
-    return false;
-  }
-  order.value = shown->value;
-  order.expires_ms = order.new_end->expires_ms;
-  stamp = shown->stamp;
-  return true;
+void PutCoordinator::EndUnchanged(const PutOrder& order, const crdt::Row& held) {
+  Outcome outcome;
+  outcome.ticket = order.ticket;
+  outcome.key = order.key;
+  outcome.row = held;
+  outcome.needed = order.w;
+  outcome.after = turn_.Barrier();  // nobody is told what a power cut could take back
+  outcomes_.push_back(std::move(outcome));
 }
 
 // A stand-in knows of a row what it keeps of it, which may be nothing. Null: the copy cannot be

@@ -120,12 +120,8 @@ class PutCoordinator {
   // What the order's type makes of it, without dot and stamp: takes the order's value and what its
   // client had read. None, and refused, when it may not be done.
   std::optional<crdt::Change> Decide(const crdt::Row& held, PutOrder& order, const Place& place);
-  // A write into a cell is told which lives have ended by that stamp.
-  crdt::Stamp StampFor(Moment now, const crdt::Row& held, PutOrder& order, const Place& place);
-  // Of a value that is to have another end: takes it over into the order, with its stamp. False,
-  // and the outcome is there, when there is nothing to be done.
-  bool TakeShown(Moment now, const crdt::Row& held, PutOrder& order,
-                 std::optional<crdt::Stamp>& stamp);
+  // Ends an order that finds nothing to change.
+  void EndUnchanged(const PutOrder& order, const crdt::Row& held);
   void Refuse(const PutOrder& order, OutcomeStatus status, std::size_t reached = 0,
               std::size_t asked = 0);
   // Takes what the message has to the own copy.

@@ -23,6 +23,7 @@ std::optional<Bytes> LastToldByAll(const std::vector<const RangeRead*>& pages, b
 }  // namespace
 
 void RangeCoordinator::Read(Moment now, RangeOrder order) {
+  if (ring_.format() < kNewestFormat) order.wish = {};
   const std::uint64_t id = ++last_id_;
   const Instant deadline = now.monotonic + order.timeout;
   const auto at = reads_.emplace(id, Pending{std::move(order), deadline, {}, {}, {}}).first;
@@ -45,7 +46,8 @@ void RangeCoordinator::ReadOwn(Pending& read) {
                                             order.rows_max,
                                             order.with_seen,
                                             {},
-                                            order.life});
+                                            order.life,
+                                            order.wish});
   if (!page || replica_.WaitsForRoom(page->after)) return;
   read.after = page->after;
   read.answers.push_back({self(), std::move(page->read)});
@@ -55,9 +57,9 @@ void RangeCoordinator::Ask(Moment now, std::uint64_t id, Pending& read, std::siz
   const topology::PreferenceList* const list = ring_.ListOf(read.order.partition);
   if (list == nullptr || count == 0) return;
   const RangeOrder& order = read.order;
-  const Bytes body = Pack(
-      ReadRange{id, order.partition, order.from, order.to, order.backward, order.rows_max,
-                order.with_seen, RequestDeadline::Until(now.monotonic, read.deadline), order.life});
+  const Bytes body = Pack(ReadRange{
+      id, order.partition, order.from, order.to, order.backward, order.rows_max, order.with_seen,
+      RequestDeadline::Until(now.monotonic, read.deadline), order.life, order.wish});
   for (const NodeId node : HealthyOf(*list, liveness_, self()).primaries) {
     if (count == 0) return;
     if (node == self() || std::ranges::find(read.asked, node) != read.asked.end()) continue;
@@ -150,6 +152,24 @@ void RangeCoordinator::Merge(Pending& read, RangeOutcome& outcome) {
   for (auto& [key, row] : rows) outcome.rows.push_back({start + key, std::move(row)});
   if (order.backward) std::ranges::reverse(outcome.rows);
   if (last) outcome.next = start + *last + (order.backward ? Bytes() : Bytes(1, '\0'));
+  if (last) MergeSummaries(read, outcome);
+}
+
+// What no replica shows, their join does not show either, as long as one header judges them all.
+void RangeCoordinator::MergeSummaries(const Pending& read, RangeOutcome& outcome) {
+  RangeSummary all = read.answers.front().read.summary;
+  if (all.collection.empty() || !outcome.next.starts_with(all.collection)) return;
+  for (const Answer& answer : read.answers) {
+    const RangeSummary& one = answer.read.summary;
+    if (one.collection != all.collection || one.header != all.header) return;
+    all.extent.Merge(one.extent);
+    if (one.count != all.count) all.count.reset();
+  }
+  if (all.count == 0) {
+    outcome.next = all.collection;
+    if (!read.order.backward) ++outcome.next.back();
+  }
+  outcome.summary = std::move(all);
 }
 
 void RangeCoordinator::Tick(Moment now) {

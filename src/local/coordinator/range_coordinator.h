@@ -35,6 +35,8 @@ struct RangeOrder {
   Duration timeout{};
   bool with_seen = false;
   Bytes life{};  // the storage key of the row that says when these end; empty: it is not wanted
+  // With any wish, the next page begins behind a set or map that all replicas know to be empty.
+  SummaryWish wish{};
 };
 
 struct RangeOutcome {
@@ -45,6 +47,9 @@ struct RangeOutcome {
   Bytes next;
   crdt::SeenVector seen;  // what R primaries have seen of the partition, if that was asked for
   crdt::Row life{};
+  // If the page ends within a set or map that all replicas have told of, under one header, this
+  // spans their extents. It has a count if they agree on that.
+  RangeSummary summary{};
 };
 
 class RangeCoordinator {
@@ -87,6 +92,7 @@ class RangeCoordinator {
   bool IsHopeless(const Pending& read) const;
   void Settle(ReadMap::iterator at);
   void End(ReadMap::iterator at, OutcomeStatus status);
+  static void MergeSummaries(const Pending& read, RangeOutcome& outcome);
   static void Merge(Pending& read, RangeOutcome& outcome);
   NodeId self() const { return {ring_.self().number}; }
 

@@ -4,6 +4,7 @@
 
 #include "base/big_endian.h"
 #include "base/fail_stop.h"
+#include "base/hash.h"
 #include "crdt/element.h"
 #include "local/replica/partition_range.h"
 
@@ -11,6 +12,7 @@ namespace meridian::local {
 namespace {
 
 constexpr std::size_t kPageBytesMax = 1 << 20;
+constexpr std::size_t kRowsOfAListedKey = 128;
 
 bool AddLife(Replica& replica, const Bytes& storage_key, RangePage& page) {
   if (!crdt::KindOfLife(crdt::ElementOf(storage_key))) return false;
@@ -21,6 +23,40 @@ bool AddLife(Replica& replica, const Bytes& storage_key, RangePage& page) {
   page.read.life = *life;
   page.after = replica.DurabilityOf(crdt::RowHash(storage_key, token));
   return true;
+}
+
+bool ShowsHere(const topology::Ring& ring, Replica& replica, const Bytes& storage_key,
+               const crdt::Row& row) {
+  const Result<crdt::RowKey> key = crdt::ParseStorageKey(storage_key);
+  const topology::Namespace* const space =
+      key ? ring.topology().FindNamespace(key->space) : nullptr;
+  if (space == nullptr) return true;
+  const crdt::Kind kind = crdt::KindOf(key->element);
+  types::KeyView view(space->policy, replica.summaries().NowMs());
+  view.SetHeader(kind, replica.Read(key->With(crdt::LifeElement(kind)), key->token()));
+  return view.Add(key->element, row);
+}
+
+// `last` is the storage key of the page's last row.
+void AddSummary(const topology::Ring& ring, const Turn& turn, Replica& replica, SummaryWish wish,
+                const Bytes& last, RangePage& page) {
+  const Bytes collection = CollectionOf(last);
+  if (collection.empty() || !last.starts_with(collection) || replica.IsReadOnly()) return;
+  KeySummaries& summaries = replica.summaries();
+  const std::uint64_t now_ms = summaries.NowMs();
+  const bool seems_dead = !ShowsHere(ring, replica, last, page.read.rows.back().row);
+  const bool counts = seems_dead || wish.kind == SummaryWish::Kind::kAlways;
+  auto tally = summaries.TallyOf(collection, seems_dead ? SummaryNeed::kCurrent
+                                             : counts   ? SummaryNeed::kAny
+                                                        : SummaryNeed::kKept);
+  if (tally && !tally->KeepsExtentAt(now_ms)) {
+    tally = counts ? summaries.TallyOf(collection, SummaryNeed::kCurrent) : std::nullopt;
+  }
+  if (!tally) return;
+  const crdt::Header& header = tally->view().HeaderOf(crdt::KindOf(crdt::ElementOf(collection)));
+  page.read.summary = {collection, {HashOf(Encode(header))}, tally->summary().ExtentOf()};
+  if (tally->AdvanceTo(now_ms)) page.read.summary.count = tally->summary().count;
+  page.after = turn.Barrier();
 }
 
 }  // namespace
@@ -42,8 +78,16 @@ std::optional<RangePage> ReadPage(const topology::Ring& ring, const Turn& turn, 
   if (from >= to) return page;
   std::size_t bytes = 0;
   bool is_readable = true;
+  const bool lists_keys = range.wish.kind == SummaryWish::Kind::kOfKeys;
+  Bytes collection;
+  std::size_t rows_of_it = 0;
   const auto add = [&](const Entry& entry) {
-    if (page.read.rows.size() >= range.rows_max || bytes >= kPageBytesMax) {
+    if (lists_keys && (collection.empty() || !entry.key.starts_with(collection))) {
+      collection = CollectionOf(entry.key);
+      rows_of_it = 0;
+    }
+    const bool has_enough_of_it = lists_keys && rows_of_it++ >= kRowsOfAListedKey;
+    if (page.read.rows.size() >= range.rows_max || bytes >= kPageBytesMax || has_enough_of_it) {
       page.read.is_last = false;
       return false;
     }
@@ -58,6 +102,11 @@ std::optional<RangePage> ReadPage(const topology::Ring& ring, const Turn& turn, 
   OrStop(range.backward ? turn.ScanBack(Column::kData, from, to, add)
                         : turn.Scan(Column::kData, from, to, add));
   if (!is_readable) return std::nullopt;
+  if (range.wish.kind != SummaryWish::Kind::kNone && !page.read.is_last &&
+      !page.read.rows.empty()) {
+    AddSummary(ring, turn, replica, range.wish,
+               range.from.substr(0, common) + page.read.rows.back().key, page);
+  }
   return page;
 }
 

@@ -13,6 +13,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "base/codec.h"
@@ -22,6 +23,7 @@
 #include "crdt/seen_vector.h"
 #include "local/messages/message.h"
 #include "local/messages/request_deadline.h"
+#include "types/extent.h"
 
 namespace meridian::local {
 
@@ -109,6 +111,47 @@ struct RowDigest {
   }
 };
 
+// What a reader wants to know of a large set or map within which the page ends. This and the next
+// come last in their messages, and take no bytes when they say nothing, as in format 2.
+struct SummaryWish {
+  enum class Kind : std::uint8_t {
+    kNone,
+    kIfDead,  // It is to be counted if it seems to show nothing.
+    kOfKeys,  // The same, and the page need not have many rows of one key.
+    kAlways,
+  };
+  Kind kind = Kind::kNone;
+
+  template <class Archive>
+  void save(Archive& archive) const {
+    if (kind != Kind::kNone) archive(kind);
+  }
+  template <class Archive>
+  void load(Archive& archive) {
+    if (archive.empty()) return;
+    archive(kind);
+    codec::Require(kind != Kind::kNone && kind <= Kind::kAlways, "unknown wish for a summary");
+  }
+};
+
+struct RangeSummary {
+  Bytes collection{};  // Its rows begin with this storage key. It is empty if nothing is told.
+  Fixed64 header{};    // This is a hash of what its header says.
+  types::Extent extent{};
+  std::optional<std::uint64_t> count{};  // It is unknown once a member's own TTL has passed.
+
+  template <class Archive>
+  void save(Archive& archive) const {
+    if (!collection.empty()) archive(collection, header, extent, count);
+  }
+  template <class Archive>
+  void load(Archive& archive) {
+    if (archive.empty()) return;
+    archive(collection, header, extent, count);
+    codec::Require(!collection.empty(), "a summary of nothing");
+  }
+};
+
 // A page of the rows of a partition from `from` on and before `to`, keys of the `data` column; from
 // the last one backwards if so wanted. Answered by RangeRead.
 struct ReadRange {
@@ -124,10 +167,11 @@ struct ReadRange {
   bool with_seen = false;  // the answer is to say which dots were seen here
   RequestDeadline deadline;
   Bytes life{};  // the storage key of one more row that is wanted; empty: none
+  SummaryWish wish{};
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(id, partition, from, to, backward, rows_max, with_seen, deadline, life);
+    archive(id, partition, from, to, backward, rows_max, with_seen, deadline, life, wish);
   }
 };
 
@@ -140,10 +184,11 @@ struct RangeRead {
   bool is_last = false;         // there are none beyond
   crdt::SeenVector seen;
   crdt::Row life{};
+  RangeSummary summary{};
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(id, rows, is_last, seen, life);
+    archive(id, rows, is_last, seen, life, summary);
   }
 };
 

@@ -14,35 +14,31 @@
 
 #include "crdt/hybrid_clock.h"
 #include "local/ordered/ordered_batch.h"
+#include "local/replica/local_rows.h"
 #include "local/replica/replica.h"
 
 namespace meridian::local {
 
-class BatchRun final : private LocalRows {
+class BatchRun {
  public:
   // All of these must outlive this object.
   BatchRun(Replica& replica, Turn& turn, crdt::HybridClock& clock)
-      : replica_(replica), turn_(turn), clock_(clock) {}
+      : replica_(replica), rows_(replica, turn), clock_(clock) {}
 
   // If the order may write, requires that ordered dots may be minted. The outcome is kNotReady if
-  // it met a damaged row.
-  BatchOutcome Add(Moment now, const BatchOrder& order);
+  // it met a damaged row. There is none if the order has to wait until a large key is counted.
+  std::optional<BatchOutcome> Add(Moment now, const BatchOrder& order, bool has_waited = false);
   // Whether the batch has done enough for one turn and one vote.
   bool IsFull() const;
-  std::vector<crdt::RowUpdate> TakeRows();
+  std::vector<crdt::RowUpdate> TakeRows() { return rows_.TakeWritten(); }
 
  private:
-  crdt::Row Find(const crdt::RowKey& key) override;
-  Bytes Read(const OrderRange& range, std::map<Bytes, crdt::Row>& rows) override;
-  RangeDecision Decide(Moment now, const BatchOrder& order);
-  const crdt::Row& Write(const crdt::RowKey& key, crdt::Row row);
+  RangeDecision Decide(Moment now, const BatchOrder& order, bool has_waited);
+  void JoinEra(Moment now, const crdt::RowKey& field, const crdt::Row& before, BatchWrite& write);
 
   Replica& replica_;
-  Turn& turn_;
+  LocalRows rows_;
   crdt::HybridClock& clock_;
-  std::map<Bytes, crdt::RowUpdate> written_;  // by storage key
-  bool has_met_damage_ = false;
-  std::size_t rows_ = 0;   // read and written
   std::size_t bytes_ = 0;  // written and returned
   Duration spent_{};
 };

@@ -33,6 +33,8 @@ struct BatchWrite {
   std::optional<Bytes> value;    // none: delete
   std::uint64_t expires_ms = 0;  // of the value, milliseconds since 1970; 0: never
   std::optional<crdt::Stamp> stamp = std::nullopt;  // none: that of the moment when it is minted
+  crdt::Lineage lineage{};
+  bool is_header = false;  // Beside a value, a header replaces only other headers.
 };
 
 struct BatchDecision {
@@ -48,19 +50,10 @@ struct RangeDecision {
   BatchDecision decision;
   std::vector<crdt::Row> before{};  // The rows of `keys` as they were read.
   Duration spent{};                 // What its program has spent computing.
+  bool waits = false;               // A key is being counted, so it is to be asked again later.
 };
 
-// The sequencer's copy of a partition, with what the batch has written so far. A row that cannot be
-// decoded seems absent here, and the sequencer then discards the decision.
-class LocalRows {
- public:
-  virtual crdt::Row Find(const crdt::RowKey& key) = 0;
-  // Adds the first rows of the range that `rows` lacks. Returns where the rest of the range begins.
-  virtual Bytes Read(const OrderRange& range, std::map<Bytes, crdt::Row>& rows) = 0;
-
- protected:
-  ~LocalRows() = default;
-};
+class LocalRows;
 
 struct BatchOrder {
   Ticket ticket;
@@ -71,8 +64,8 @@ struct BatchOrder {
   // In the place of `decide`. Then `keys` only names the slot.
   std::vector<OrderRange> ranges{};
   std::function<RangeDecision(Moment, const RangeRows&)> decide_ranges{};
-  // What a sequencer calls instead of `decide_ranges`.
-  std::function<RangeDecision(Moment, LocalRows&)> decide_locally{};
+  // What a sequencer calls instead of `decide_ranges`. It is told whether it has waited before.
+  std::function<RangeDecision(Moment, LocalRows&, bool has_waited)> decide_locally{};
   bool may_write = true;
 };
 
@@ -118,6 +111,7 @@ struct PendingOrder {
   BatchOrder order;
   Instant deadline;
   std::vector<BatchOutcome> proposed{};
+  bool has_waited = false;
 };
 
 }  // namespace meridian::local

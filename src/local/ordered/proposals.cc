@@ -49,9 +49,15 @@ MintedRow MintRow(Moment now, Replica& replica, crdt::HybridClock& clock, const 
   const topology::Ring& ring = replica.ring();
   const crdt::PartitionKey partition = ring.PartitionOfToken(key.placement, key.token());
   const topology::Namespace& space = *ring.topology().FindNamespace(key.space);
-  std::optional<crdt::Change> change = crdt::ChangeOf(
-      crdt::TypeOf(space.policy, key.element), held,
-      {std::move(write.value), TokenOfRow(held, ring.format()), write.expires_ms, {}, {}}, {});
+  std::optional<crdt::Change> change = crdt::ChangeOf(crdt::TypeOf(space.policy, key.element), held,
+                                                      {std::move(write.value),
+                                                       TokenOfRow(held, ring.format()),
+                                                       write.expires_ms,
+                                                       {},
+                                                       {},
+                                                       write.lineage,
+                                                       write.is_header},
+                                                      {});
   MERIDIAN_CHECK(change.has_value());  // It leaves nothing beside itself.
   change->dot = replica.minter().MintOrdered(partition);
   change->stamp = write.stamp ? *write.stamp : clock.Next(now.wall, held.MaxStamp());

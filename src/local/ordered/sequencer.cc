@@ -11,6 +11,7 @@ namespace {
 
 // A node that lacks more dots than this leaves the partition to a peer until it has caught up.
 constexpr std::uint64_t kFarBehind = 2000;
+constexpr Duration kRunPostponedAgain = std::chrono::milliseconds(5);
 constexpr Duration kMintAgain = std::chrono::milliseconds(20);
 
 }  // namespace
@@ -50,7 +51,7 @@ void Sequencer::Recover(Instant until) {
 void Sequencer::Advance(Moment now) {
   if (phase_ != Phase::kIdle) return;
   std::erase_if(waiting_, [&](std::uint64_t id) { return !context_.orders.contains(id); });
-  if (IsIdle()) return;
+  if (!HasWork()) return;
   if (!MayLead()) return FailAll(BatchStatus::kNotReady);
   leads_ = leads_ && context_.voter.Promised(partition_) == ballot_;
   closed_ = waiting_.size();
@@ -219,9 +220,15 @@ void Sequencer::Run(Moment now) {
     waits_to_mint =
         pending.order.may_write && !context_.replica.minter().MayMintOrdered(partition_);
     if (waits_to_mint) break;
-    BatchOutcome outcome = run.Add(now, pending.order);
-    if (!outcome.dots.empty()) pending.proposed.push_back(std::exchange(outcome, {}));
-    batch_.push_back({id, std::move(outcome)});
+    std::optional<BatchOutcome> outcome = run.Add(now, pending.order, pending.has_waited);
+    if (!outcome) {
+      pending.has_waited = true;
+      postponed_.push_back(id);
+      resume_at_ = std::min(resume_at_, now.monotonic + kRunPostponedAgain);
+      continue;
+    }
+    if (!outcome->dots.empty()) pending.proposed.push_back(std::exchange(*outcome, {}));
+    batch_.push_back({id, *std::move(outcome)});
   }
   if (batch_.empty()) {
     phase_ = waits_to_mint ? Phase::kMinting : Phase::kIdle;
@@ -307,6 +314,7 @@ void Sequencer::Resign() {
   // Dots that are never written must be the last of their actor, or they would leave a gap.
   if (phase_ == Phase::kVoting && leads_) context_.replica.minter().EndOrdered(partition_);
   for (const Ran& ran : batch_ | std::views::reverse) waiting_.push_front(ran.id);
+  ResumePostponed();
   batch_.clear();
   rows_.clear();
   own_answer_in_.reset();
@@ -335,8 +343,15 @@ void Sequencer::FollowView() {
   }
 }
 
+void Sequencer::ResumePostponed() {
+  waiting_.insert(waiting_.end(), postponed_.begin(), postponed_.end());
+  postponed_.clear();
+  resume_at_ = kNever;
+}
+
 void Sequencer::Tick(Moment now) {
-  if (phase_ == Phase::kIdle || now.monotonic < NextDeadline()) return;
+  if (now.monotonic >= resume_at_) ResumePostponed();
+  if (phase_ == Phase::kIdle || now.monotonic < DeadlineOfPhase()) return;
   if (now.monotonic >= patient_until_) return FailAll(BatchStatus::kTimedOut);
   if (phase_ == Phase::kPausing || phase_ == Phase::kMinting) {
     phase_ = Phase::kIdle;
@@ -346,7 +361,11 @@ void Sequencer::Tick(Moment now) {
 }
 
 Instant Sequencer::NextDeadline() const {
-  if (phase_ == Phase::kIdle) return IsIdle() ? kNever : Instant{};
+  return std::min(resume_at_, DeadlineOfPhase());
+}
+
+Instant Sequencer::DeadlineOfPhase() const {
+  if (phase_ == Phase::kIdle) return HasWork() ? Instant{} : kNever;
   return phase_ == Phase::kPausing || phase_ == Phase::kMinting ? wake_at_ : round_.repeat_at();
 }
 

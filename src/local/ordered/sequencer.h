@@ -72,7 +72,7 @@ class Sequencer {
   void Tick(Moment now);
   Instant NextDeadline() const;
 
-  bool IsIdle() const { return phase_ == Phase::kIdle && waiting_.empty() && !recovers_; }
+  bool IsIdle() const { return !HasWork() && phase_ == Phase::kIdle && postponed_.empty(); }
 
  private:
   enum class Phase : std::uint8_t {
@@ -95,6 +95,9 @@ class Sequencer {
   NodeId self() const { return {context_.ring.self().number}; }
   const PartitionLog& log() const { return context_.replica.log(); }
   bool MayLead() const;
+  bool HasWork() const { return !waiting_.empty() || recovers_; }
+  Instant DeadlineOfPhase() const;
+  void ResumePostponed();
 
   void Confirm(Moment now, Phase phase);
   void OnConfirmed(Moment now, NodeId from, const BarrierCall& call);
@@ -125,6 +128,8 @@ class Sequencer {
   std::deque<std::uint64_t> waiting_;
   std::size_t closed_ = 0;  // So many of the waiting orders came before the barrier.
   std::vector<Ran> batch_;
+  std::vector<std::uint64_t> postponed_;  // These wait until a large key has been counted.
+  Instant resume_at_ = kNever;
   bool recovers_ = false;
   Instant patient_until_{};  // Then nobody waits for it any more.
 

@@ -4,6 +4,7 @@
 
 #include "base/big_endian.h"
 #include "base/fail_stop.h"
+#include "crdt/types/header.h"
 
 namespace meridian::local {
 
@@ -93,7 +94,8 @@ void Scrubber::ReadRow(crdt::PartitionKey key, const Entry& entry) {
   const Result<crdt::Row> row = crdt::DecodeRow(entry.value);
   if (row) {
     sums_ += crdt::SumsOf(entry.key, *row);
-    const bool may_be_swept = row->versions.size() > 1 || !crdt::ElementOf(entry.key).empty();
+    const bool may_be_swept =
+        row->versions.size() > 1 || crdt::HasTimers(*row) || !crdt::ElementOf(entry.key).empty();
     if (on_row_ && may_be_swept) on_row_(Bytes(entry.key), *row);
   } else {
     unreadable_ = true;

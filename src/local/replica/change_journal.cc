@@ -53,6 +53,10 @@ void ChangeJournal::Load(Moment now) {
                           }));
   }
   FollowView(now);
+  hidden_.Load();
+  replica_.WatchElements([this](const Bytes& key, const crdt::Row& before, const crdt::Row& after) {
+    if (JournalOf(key) != nullptr) hidden_.OnChange(key, before, after);
+  });
 }
 
 std::uint64_t ChangeJournal::KeptSeconds(NamespaceId id) const {
@@ -86,11 +90,16 @@ void ChangeJournal::Renew() {
   }
 }
 
-void ChangeJournal::Note(const Bytes& storage_key) {
+std::pair<const NamespaceId, ChangeJournal::Journal>* ChangeJournal::JournalOf(
+    ByteView storage_key) {
   constexpr std::size_t kSpaceAt = 10;
-  const auto at =
-      journals_.find({ReadBigEndian<std::uint16_t>(ByteView(storage_key).substr(kSpaceAt))});
-  if (at == journals_.end() || at->second.trimmed.journal == 0) return;
+  const auto at = journals_.find({ReadBigEndian<std::uint16_t>(storage_key.substr(kSpaceAt))});
+  return at == journals_.end() || at->second.trimmed.journal == 0 ? nullptr : &*at;
+}
+
+void ChangeJournal::Note(const Bytes& storage_key) {
+  auto* const at = JournalOf(storage_key);
+  if (at == nullptr) return;
   const std::optional<api::ChangedRow> row =
       ChangedRowOf(OrStop(crdt::ParseStorageKey(storage_key)));
   if (!row) return;
@@ -137,9 +146,15 @@ bool ChangeJournal::Trim(NamespaceId space, Journal& journal) {
   return old.size() == kEntriesTrimmedAtOnce;
 }
 
+Instant ChangeJournal::NextDeadline() const {
+  if (!hidden_.IsIdle() && !replica_.IsReadOnly()) return {};
+  return journals_.empty() ? kNever : next_;
+}
+
 void ChangeJournal::Tick(Moment now) {
   clock_us_ = EpochMilliseconds(now.wall) * 1000;
-  if (now.monotonic < NextDeadline()) return;
+  if (!replica_.IsReadOnly()) hidden_.Step([this](const Bytes& key) { Note(key); });
+  if (journals_.empty() || now.monotonic < next_) return;
   bool has_more = false;
   for (auto& [space, journal] : journals_)
     has_more |= !replica_.IsReadOnly() && Trim(space, journal);

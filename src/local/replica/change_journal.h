@@ -15,6 +15,7 @@
 #include "base/random.h"
 #include "local/messages/journal_messages.h"
 #include "local/part.h"
+#include "local/replica/hidden_changes.h"
 #include "local/replica/replica.h"
 
 namespace meridian::local {
@@ -37,13 +38,15 @@ class ChangeJournal final : public Part {
 
   void FollowView(Moment now) override;
   void Tick(Moment now) override;
-  Instant NextDeadline() const override { return journals_.empty() ? kNever : next_; }
+  Instant NextDeadline() const override;
 
  private:
   struct Journal {
     JournalPlace trimmed;  // without an id: it has ended, and is being erased
     std::uint64_t last = 0;
   };
+  // Returns null if the row's namespace has no feed.
+  std::pair<const NamespaceId, Journal>* JournalOf(ByteView storage_key);
   void Note(const Bytes& storage_key);
   void Store(NamespaceId space);
   // True when there is more to be trimmed.
@@ -52,6 +55,7 @@ class ChangeJournal final : public Part {
 
   Turn& turn_;
   Replica& replica_;
+  HiddenChanges hidden_{turn_, replica_};
   Random chance_;
   std::map<NamespaceId, Journal> journals_;
   std::uint64_t clock_us_ = 0;

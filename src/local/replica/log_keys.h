@@ -30,7 +30,8 @@ Bytes LogValue(ByteView storage_key);
 // The row's storage key; kCorrupt when `value` is no log value.
 Result<Bytes> StorageKeyOfLog(crdt::PartitionKey partition, ByteView value);
 
-// Where it is noted when a version expires: those of a partition in that order.
+// Where it is noted when a version expires: those of a partition in that order. A note of a timer,
+// a mark or a carried deadline has actor 0, and the hash of the storage key for its sequence.
 struct Expiry {
   std::uint64_t expires_ms = 0;
   crdt::Dot dot;

@@ -6,6 +6,7 @@
 #include "base/big_endian.h"
 #include "base/fail_stop.h"
 #include "base/hash.h"
+#include "crdt/types/header.h"
 #include "local/replica/log_keys.h"
 
 namespace meridian::local {
@@ -14,6 +15,7 @@ void Replica::Start() {
   minter_.Load();
   log_.Load();
   trees_.FinishLoad();
+  summaries_.Load();
 }
 
 namespace {
@@ -36,6 +38,12 @@ crdt::Row Mended(const crdt::Row& stored, const crdt::Row& given) {
   return crdt::Join(stored, given);
 }
 
+// Timers beside a value are no conflict.
+std::size_t ConcurrentIn(const crdt::Row& row) {
+  return row.versions.size() -
+         static_cast<std::size_t>(std::ranges::count_if(row.versions, &crdt::Version::is_header));
+}
+
 }  // namespace
 
 const crdt::Row* Replica::Look(const Bytes& storage_key, Token token, crdt::Row& scratch) {
@@ -47,6 +55,15 @@ const crdt::Row* Replica::Look(const Bytes& storage_key, Token token, crdt::Row&
   cache_.Store(hash, storage_key, *row);
   scratch = std::move(*row);
   return &scratch;
+}
+
+crdt::Row Replica::Peek(const Bytes& storage_key) const {
+  const Token token{ReadBigEndian<std::uint64_t>(ByteView(storage_key).substr(2))};
+  const crdt::Row* const cached = cache_.Find(crdt::RowHash(storage_key, token), storage_key);
+  if (cached != nullptr) return *cached;
+  const auto bytes = OrStop(turn_.Get(Column::kData, storage_key));
+  Result<crdt::Row> row = bytes ? crdt::DecodeRow(*bytes) : crdt::Row{};
+  return row ? std::move(*row) : crdt::Row{};
 }
 
 std::optional<crdt::Row> Replica::Decoded(ByteView storage_key, ByteView bytes) {
@@ -78,6 +95,9 @@ bool Replica::Restore(const crdt::RowUpdate& update, std::uint64_t expected, boo
     log_.LogAgain(key, version.dot, storage_key);
     NoteExpiry(key, version, storage_key);
   }
+  NoteDeadlines(key, storage_key, {}, row);
+  summaries_.OnRepair(storage_key);
+  TellOfElement(storage_key, stored ? *stored : crdt::Row{}, row);
   log_.DoubtOverwritten(key);  // it may show again what it did not show
   trees_.Repair(key, token, storage_key, stored ? *stored : crdt::Row{}, row);
   if (on_change_) on_change_(storage_key);
@@ -130,6 +150,7 @@ void Replica::Keep(crdt::PartitionKey key, bool from_nothing) {
 }
 
 void Replica::Erase(Bytes storage_key, Token token) {
+  summaries_.OnErase(storage_key);
   cache_.Store(crdt::RowHash(storage_key, token), storage_key, {});
   turn_.Erase(Column::kData, std::move(storage_key));
 }
@@ -139,6 +160,7 @@ void Replica::Hide(const Bytes& storage_key, const crdt::Row& before, crdt::Row 
   const PlacementId placement{ReadBigEndian<std::uint16_t>(storage_key)};
   const crdt::PartitionKey key = ring_.PartitionOfToken(placement, token);
   trees_.Change(key, token, storage_key, before, after, false);
+  TellOfElement(storage_key, before, after);
   if (on_change_) on_change_(storage_key);
   recorded_.clear();
   NoteOverwritten(key, before, after);
@@ -164,8 +186,10 @@ void Replica::ApplyOver(Bytes storage_key, const crdt::Row& stored, crdt::RowUpd
   if (changed) {
     if (!update.key.element.empty() && stored.context.empty() && on_new_) on_new_(storage_key);
     if (on_change_) on_change_(storage_key);
-    const std::size_t versions = joined.versions.size();
-    if (versions > 1 && versions > stored.versions.size()) ++counters_.conflicts;
+    const std::size_t versions = ConcurrentIn(joined);
+    if (versions > 1 && versions > ConcurrentIn(stored)) ++counters_.conflicts;
+    if (!update.key.element.empty()) TellOfElement(storage_key, stored, joined);
+    NoteDeadlines(key, storage_key, stored, joined);
     trees_.Change(key, token, storage_key, stored, joined, recorded);
     Bytes encoded = crdt::EncodeRow(joined);
     cache_.Store(hash, storage_key, std::move(joined));
@@ -214,6 +238,28 @@ bool Replica::RecordAll(crdt::PartitionKey key, const crdt::RowUpdate& update,
     if (log_.Record(key, dot, storage_key)) recorded_.push_back(dot);
   }
   return !recorded_.empty();
+}
+
+void Replica::TellOfElement(const Bytes& storage_key, const crdt::Row& before,
+                            const crdt::Row& after) {
+  if (crdt::ElementOf(storage_key).empty()) return;
+  summaries_.OnChange(storage_key, before, after);
+  for (const ElementWatcher& watcher : element_watchers_) watcher(storage_key, before, after);
+}
+
+// These notes are about the row, whatever versions it has by then, so they name no dot of its own.
+void Replica::NoteDeadlines(crdt::PartitionKey key, ByteView storage_key, const crdt::Row& before,
+                            const crdt::Row& after) {
+  const auto has_any = [](const auto& one) {
+    return one.is_header || one.lineage.deadline_ms != 0;
+  };
+  if (std::ranges::none_of(after.versions, has_any)) return;
+  const std::vector<std::uint64_t> known = crdt::DueInstantsOf(before);
+  for (const std::uint64_t instant : crdt::DueInstantsOf(after)) {
+    if (std::ranges::binary_search(known, instant)) continue;
+    turn_.Put(Column::kDead, ExpiryKey(key, {instant, {{}, HashOf(storage_key)}}),
+              LogValue(storage_key));
+  }
 }
 
 void Replica::NoteExpiry(crdt::PartitionKey key, const crdt::Version& version,

@@ -24,6 +24,7 @@
 #include "base/turn.h"
 #include "crdt/row_update.h"
 #include "local/replica/dirty_filter.h"
+#include "local/replica/key_summaries.h"
 #include "local/replica/leaf_verifier.h"
 #include "local/replica/minter.h"
 #include "local/replica/partition_log.h"
@@ -73,6 +74,8 @@ class Replica {
     const crdt::Row* const row = Look(crdt::StorageKey(key, token), token, scratch);
     return row == nullptr ? std::nullopt : std::optional(*row);
   }
+  // The same without touching the cache, so that what Look has returned stays valid.
+  crdt::Row Peek(const Bytes& storage_key) const;
   // The same for a caller to whom a copy that cannot be read is none.
   crdt::Row Read(const crdt::RowKey& key, Token token) {
     return TryRead(key, token).value_or(crdt::Row{});
@@ -125,6 +128,11 @@ class Replica {
     on_change_ = std::move(on_change);
   }
 
+  // Is called before a member, field, cell or header changes. It may only Peek at other rows.
+  using ElementWatcher = std::function<void(const Bytes& storage_key, const crdt::Row& before,
+                                            const crdt::Row& after)>;
+  void WatchElements(ElementWatcher watcher) { element_watchers_.push_back(std::move(watcher)); }
+
   // Rows that were found unreadable since the last call.
   bool HasUnreadable() const { return !unreadable_.empty(); }
   std::set<Bytes> TakeUnreadable() { return std::exchange(unreadable_, {}); }
@@ -144,6 +152,7 @@ class Replica {
   PartitionLog& log() { return log_; }
   const PartitionTrees& trees() const { return trees_; }
   PartitionTrees& trees() { return trees_; }
+  KeySummaries& summaries() { return summaries_; }
   LeafVerifier& verifier() { return verifier_; }
   const ReplicaCounters& counters() const { return counters_; }
 
@@ -153,6 +162,9 @@ class Replica {
                        ByteView storage_key);
   bool RecordAll(crdt::PartitionKey key, const crdt::RowUpdate& update, ByteView storage_key);
   void NoteOverwritten(crdt::PartitionKey key, const crdt::Row& before, const crdt::Row& after);
+  void TellOfElement(const Bytes& storage_key, const crdt::Row& before, const crdt::Row& after);
+  void NoteDeadlines(crdt::PartitionKey key, ByteView storage_key, const crdt::Row& before,
+                     const crdt::Row& after);
   void NoteExpiry(crdt::PartitionKey key, const crdt::Version& version, ByteView storage_key);
 
   const topology::Ring& ring_;
@@ -161,6 +173,9 @@ class Replica {
   PartitionTrees trees_;
   LeafVerifier verifier_;
   PartitionLog log_;  // tells trees_
+  KeySummaries summaries_{ring_, turn_, log_,
+                          [this](ByteView key, ByteView bytes) { return Decoded(key, bytes); }};
+  std::vector<ElementWatcher> element_watchers_;
   DirtyFilter dirty_;
   RowCache cache_;
   std::multimap<crdt::PartitionKey, std::weak_ptr<const Passed>> passed_;

@@ -51,7 +51,9 @@ std::string ConflictsJson(const topology::Topology& topology, const crdt::RowKey
   const topology::Namespace* const space = topology.FindNamespace(key.space);
   const topology::Policy policy = space == nullptr ? topology::Policy::kSiblings : space->policy;
   std::vector<const crdt::Version*> versions;
-  for (const crdt::Version& version : row.versions) versions.push_back(&version);
+  for (const crdt::Version& version : row.versions) {
+    if (!version.is_header) versions.push_back(&version);
+  }
   std::ranges::sort(versions, [](const crdt::Version* one, const crdt::Version* other) {
     return std::tie(one->stamp, one->dot) > std::tie(other->stamp, other->dot);
   });

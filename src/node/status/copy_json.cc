@@ -22,6 +22,7 @@ json VersionJson(const crdt::Version& version) {
   shown["dot"] = ToString(version.dot);
   shown["stamp_ms"] = version.stamp.milliseconds();
   shown["deleted"] = !version.value.has_value();
+  if (version.is_header) shown["timers"] = true;
   shown["bytes"] = version.value ? version.value->size() : 0;
   // Equal values show as equal without being shown.
   if (version.value) shown["fingerprint"] = Hex(HashOf(*version.value));

@@ -7,6 +7,7 @@
 #include "crdt/row.h"
 #include "local/replica/log_keys.h"
 #include "sim/world/sim_cluster.h"
+#include "types/key_view.h"
 
 namespace meridian::sim {
 namespace {
@@ -42,6 +43,21 @@ bool CanBeCollected(const crdt::Row& row, const crdt::SeenVector& seen) {
     const crdt::IntervalSet* const sequences = seen.SequencesOf(last.actor);
     return sequences != nullptr && sequences->Covers(crdt::IntervalSet({1, last.sequence}));
   });
+}
+
+// `view` has the key's rows up to this one. Cells are left out, because those of ids stay for an
+// hour.
+bool IsToBeSwept(const types::KeyView& view, ByteView element, const crdt::Row& row) {
+  if (element.empty()) return crdt::HasTimers(row) && local::EndOfTimedRow(row) < view.now_ms();
+  if (crdt::KindOfLife(element) == crdt::Kind::kSet) {
+    const std::uint64_t ends_ms = crdt::LifeOf(row).ends_ms;
+    return ends_ms != 0 && ends_ms < view.now_ms();
+  }
+  const auto is_hidden = [&](const crdt::Version& version) {
+    return version.value && view.Hides(crdt::KindOf(element), version);
+  };
+  const std::optional<crdt::Element> name = crdt::ParseElement(element);
+  return name && !name->IsCell() && std::ranges::any_of(row.versions, is_hidden);
 }
 
 // Who must have what overwrote it, as far as the region that trimmed knows: one that was removed
@@ -162,17 +178,26 @@ std::optional<std::string> ComplaintOfDeleted(const SimCluster& cluster) {
   return complaint;
 }
 
-std::optional<std::string> ComplaintOfSweeps(const SimCluster& cluster) {
+std::optional<std::string> ComplaintOfSweeps(const SimCluster& cluster, bool clocks_agree) {
   for (const ProcessId process : cluster.nodes()) {
-    bool has_left = cluster.ring_node(process).type_sweeper().waiting() != 0;
+    const node::RingNode& node = cluster.ring_node(process);
     const std::uint64_t far_ms = EpochMilliseconds(cluster.at(process).Now().wall + kBeyondAnyRun);
+    std::optional<Bytes> left;
+    if (node.type_sweeper().waiting() + node.timer_sweeper().waiting() != 0) left = "some key";
+    Bytes start;
+    types::KeyView view;
     OrStop(cluster.at(process).disk().Scan(Column::kData, {}, {}, [&](const Entry& entry) {
-      if (crdt::KindOfLife(crdt::ElementOf(entry.key)) != crdt::Kind::kSet) return true;
-      const std::uint64_t ends_ms = crdt::LifeOf(OrStop(crdt::DecodeRow(entry.value))).ends_ms;
-      has_left |= ends_ms != 0 && ends_ms < far_ms;
-      return !has_left;
+      const ByteView element = crdt::ElementOf(entry.key);
+      const crdt::Row row = OrStop(crdt::DecodeRow(entry.value));
+      if (start.empty() || !entry.key.starts_with(start)) view = {{}, far_ms};
+      start = entry.key.substr(0, entry.key.size() - element.size());
+      view.Add(element, row);
+      if (clocks_agree && IsToBeSwept(view, element, row))
+        left = OrStop(crdt::ParseStorageKey(entry.key)).key;
+      return !left;
     }));
-    if (has_left) return "node " + ToString(process) + " has something left to be swept";
+    if (left)
+      return "node " + ToString(process) + " has something of " + *left + " left to be swept";
   }
   return std::nullopt;
 }

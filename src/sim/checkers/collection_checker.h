@@ -61,7 +61,8 @@ std::optional<std::string> ComplaintOfLogs(const SimCluster& cluster);
 // A row that shows nothing but that it was deleted, and might be gone.
 std::optional<std::string> ComplaintOfDeleted(const SimCluster& cluster);
 
-// A counter that is still to be folded, or a set whose life has ended and is still there.
-std::optional<std::string> ComplaintOfSweeps(const SimCluster& cluster);
+// A counter that is still to be folded, or a set whose life has ended and is still there. What is
+// stamped ahead waits for the clocks, so hidden rows count only if `clocks_agree`.
+std::optional<std::string> ComplaintOfSweeps(const SimCluster& cluster, bool clocks_agree = true);
 
 }  // namespace meridian::sim

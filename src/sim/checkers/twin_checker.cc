@@ -67,7 +67,7 @@ void TwinChecker::See(const Bytes& storage_key, const crdt::Row& row) {
     // A batch has a row as it was at the end of its turn; a message has it as it was minted.
     const bool is_earlier = mutation.context != row.context && mutation.context.Covers(row.context);
     if (!is_new && !is_earlier) continue;
-    mutation = {row.context, {}, version.stamp, version.value.has_value()};
+    mutation = {row.context, {}, version.stamp, version.HasClientValue()};
     for (const crdt::Version& kept : row.versions) mutation.kept.push_back(kept.dot);
     std::erase_if(history.lasting, [&](const crdt::Dot& dot) { return mutation.Replaces(dot); });
     const bool lasts = version.value && version.expires_ms == 0;

@@ -80,21 +80,19 @@ std::vector<ProcessId> OneOfEachRegion(const SimCluster& cluster, const std::str
 void TypeChecker::Add(const topology::Namespace& space, const crdt::RowKey& key,
                       const crdt::Row& row) {
   const KeyName of{space.name, key.key};
-  if (const auto kind = crdt::KindOfLife(key.element))
-    horizons_ms_[{of, *kind}] = crdt::LifeOf(row).ends_ms;
+  // Every TTL that the workload has given is over.
+  types::KeyView& view = views_.try_emplace(of, space.policy, crdt::kNoDeadline - 1).first->second;
+  if (const auto kind = crdt::KindOfLife(key.element)) view.SetHeader(*kind, row);
   const std::optional<crdt::Element> element = crdt::ParseElement(key.element);
   if (!element || element->kind == crdt::Kind::kRegister) return;
-  const std::uint64_t horizon_ms = horizons_ms_[{of, element->kind}];
   const Name name{of, key.element.substr(0, key.element.size() - element->owner.size())};
   if (element->owner == crdt::kFoldOwner) {
-    const crdt::Fold& fold = folds_[name] = crdt::FoldOf(row);
-    counts_[name] += fold.IsLive(horizon_ms) ? fold.sum : 0;
+    const crdt::Fold& fold = folds_[name] = view.ReadFold(element->kind, row);
+    counts_[name] += view.ShowsSum(element->kind, fold) ? fold.sum : 0;
   } else if (!element->IsCell()) {
-    is_there_[name] =
-        !crdt::ValuesOf(crdt::TypeOf(space.policy, key.element), WithoutEnded(row, horizon_ms))
-             .empty();
+    is_there_[name] = view.Add(key.element, row);
   } else if (!folds_[name].Hides(crdt::GenerationOf(element->owner))) {
-    counts_[name] += worth_(row, horizon_ms);
+    counts_[name] += worth_(row, view.ReadCell(element->kind, row));
   }
 }
 

@@ -34,13 +34,14 @@
 #include "sim/checkers/type_history.h"
 #include "sim/checkers/violations.h"
 #include "sim/world/sim_cluster.h"
+#include "types/key_view.h"
 
 namespace meridian::sim {
 
 class TypeChecker {
  public:
   // What a row of a counter is worth.
-  using Worth = std::function<std::int64_t(const crdt::Row&, std::uint64_t horizon_ms)>;
+  using Worth = std::function<std::int64_t(const crdt::Row&, const types::CellState&)>;
 
   // `history` outlives this.
   TypeChecker(const TypeHistory& history, Worth worth)
@@ -80,7 +81,7 @@ class TypeChecker {
   std::set<KeyName> keys_;
   std::map<Name, std::int64_t> counts_;
   std::map<Name, crdt::Fold> folds_;
-  std::map<std::pair<KeyName, crdt::Kind>, std::uint64_t> horizons_ms_;
+  std::map<KeyName, types::KeyView> views_;
   std::map<Name, bool> is_there_;
 };
 

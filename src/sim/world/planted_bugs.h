@@ -6,6 +6,7 @@
 
 #include "api/command.h"
 #include "api/evidence.h"
+#include "api/transaction.h"
 #include "base/bytes.h"
 #include "base/ports.h"
 #include "sim/world/sim_storage.h"
@@ -81,6 +82,10 @@ Bytes HidePromises(const Bytes& body);
 // A voter seems to have seen just what the sequencer has, which then pulls nothing.
 Bytes HideSeen(const Bytes& body);
 
+// A journal's page lacks the members of sets.
+Bytes HideMembers(const Bytes& body);
+// Runs programs so that a new TTL of a value is a put of that value.
+Bytes RunWithCopiedValues(ByteView program, Moment now, api::Transaction& data);
 // A region that joins is told at once that it holds everything.
 Bytes OpenAtOnce(const Bytes& body, const topology::Ring& ring);
 

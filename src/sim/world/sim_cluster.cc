@@ -35,7 +35,9 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kHideSeen: return HideSeen;
     case Plant::kConfirmEarly: return AskForNoDots;
     case Plant::kHideRemoteRows: return HideRemoteRows;
+    case Plant::kHideMembers: return HideMembers;
     case Plant::kNothing:
+    case Plant::kExpireByCopy:
     case Plant::kRunStepwise:
     case Plant::kForgetGoals:
     case Plant::kFreshWatermarks:
@@ -282,9 +284,11 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
   options.stable_cut.interval = options_.cut_interval;
   options.dead_nodes = options_.dead_nodes;
   options.line_beat = options_.line_beat;
+  options.summaries = options_.summaries;
   options.sweeps.folds = options_.folds;
   options.sweeps.rows_at_once = options_.erase_at_once;
-  options.interpreter = RunSimProgram;
+  options.interpreter =
+      options_.plant == Plant::kExpireByCopy ? RunWithCopiedValues : RunSimProgram;
   options.trimming.erased_at_once = options_.erase_at_once;
   options.trimming.looked_at_once = options_.erase_at_once;
   options.trimming.collected_at_once = options_.erase_at_once;

@@ -67,6 +67,8 @@ enum class Plant {
   kRunStepwise,      // Redis commands are put together from quorum requests, without a sequencer
   kHidePromises,     // voters confirm a sequencer's ballot although they have promised a higher one
   kHideSeen,         // voters do not tell a sequencer of the writes that it lacks
+  kExpireByCopy,     // EXPIRE writes a string's value again instead of a timer
+  kHideMembers,      // journals do not tell other nodes of a change that names a member
 };
 
 // How the system of a run begins.
@@ -87,6 +89,7 @@ struct ClusterOptions {
   Duration cut_interval = std::chrono::seconds(2);
   Duration line_beat = std::chrono::milliseconds(400);
   local::FoldOptions folds;
+  local::SummaryOptions summaries;
   local::DeadNodeOptions dead_nodes;
   std::size_t erase_at_once = 4;  // so that what leaves is not gone in one turn
   Plant plant = Plant::kNothing;

@@ -13,6 +13,8 @@
 #include "crdt/row.h"
 #include "crdt/row_key.h"
 #include "crdt/seen_vector.h"
+#include "crdt/types/fold.h"
+#include "crdt/types/header.h"
 
 namespace meridian::crdt {
 namespace {
@@ -79,6 +81,17 @@ TEST(StoredFormatsTest, RowsAreAsTheyEverWere) {
        {Of({{kA, 1}}), {{{kA, 1}, {UINT64_MAX}, Bytes("\0\xff", 2), 1'000'000'000'000}}}},
   };
   ExpectGolden("row.txt", rows, EncodeRow, DecodeRow);
+}
+
+TEST(StoredFormatsTest, RowsOfFormat3AreAsTheyEverWere) {
+  const Header header{{}, {{5, {6}, 1000, {7}}}, {4}, Seen({{kA, {1, 3}}}), {{1}, {2}}};
+  const Fold fold{3, 3, 3, 7, 100, 0, {{6}, 1000}};
+  const std::map<std::string, Row> rows = {
+      {"lineage", {Of({{kA, 300}}), {{{kA, 300}, {65536}, "", 0, {{65530}, 1000}}}}},
+      {"header", {Of({{kA, 4}}), {{{kA, 4}, {7}, Encode(header), 0, {}, true}}}},
+      {"fold", {Of({{kA, 4}}), {{{kA, 4}, {7}, Encode(fold)}}}},
+  };
+  ExpectGolden("row_format3.txt", rows, EncodeRow, DecodeRow);
 }
 
 TEST(StoredFormatsTest, RowKeysAreAsTheyEverWere) {

@@ -112,12 +112,15 @@ TEST_F(DispatchTest, WhatIsTooLargeForAStepRunsInParts) {
             Number(1) + Number(1) + Number(1));
   EXPECT_THAT(fallbacks_, IsEmpty());
   EXPECT_EQ(Say("SCARD large\r\nSET b 1"), Number(20'999) + kOk);
+  EXPECT_THAT(fallbacks_, IsEmpty());
   is_linearizable = true;
-  EXPECT_THAT(Say("DEL large"), StartsWith("-ERR one step reads and writes at most"));
+  EXPECT_THAT(Say("SMEMBERS large"), StartsWith("-ERR one step reads and writes at most"));
   is_linearizable = false;
+  EXPECT_THAT(Say("SMEMBERS large"), StartsWith("*20999\r\n"));
+  EXPECT_THAT(fallbacks_, ElementsAre(Fallback::kTooLarge));
   EXPECT_EQ(Say("DEL large b"), Number(2));
-  EXPECT_THAT(fallbacks_, ElementsAre(Fallback::kTooLarge, Fallback::kTooLarge));
   EXPECT_EQ(Say("EXISTS large b"), Number(0));
+  EXPECT_THAT(fallbacks_, ElementsAre(Fallback::kTooLarge));
 }
 
 TEST_F(DispatchTest, ALargeKeyCanBeRenamedWithinItsSlot) {

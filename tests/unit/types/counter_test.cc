@@ -34,5 +34,17 @@ TEST(CounterValueTest, TheFoldTakesTheDeletesOfCompleteGenerations) {
   EXPECT_EQ(DeleteInFold(fold, crdt::OwnerOf("0.a")), std::nullopt);
 }
 
+TEST(CounterValueTest, AFoldedCellIsNotCountedAgainInEitherOrder) {
+  const KeyView view(crdt::Policy::kLww, 1000);
+  CounterValue sum;
+  sum.Add(view, "c" + crdt::OwnerOf("299.a"), CellAt(100, 5));
+  sum.Add(view, FoldElementOf("c"), RowAt(100, Encode(crdt::Fold{300, 300, 300, 7, 100})));
+  sum.Add(view, "c" + crdt::OwnerOf(Actor{1}, 299), CellAt(100, 5));
+  EXPECT_EQ(sum.Value(), 7);
+  for (const char* const id : {"0.for-ever", "300.open"})
+    sum.Add(view, "c" + crdt::OwnerOf(id), CellAt(100, 5));
+  EXPECT_EQ(sum.Value(), 17);
+}
+
 }  // namespace
 }  // namespace meridian::types

@@ -26,23 +26,5 @@ TEST(KeyViewTest, AFoldHidesOnlyTheCellsOfItsOwnField) {
   EXPECT_TRUE(view.Add(crdt::FieldElement("b") + crdt::OwnerOf("5.x"), CellAt(100, 5)));
 }
 
-TEST(KeyViewTest, ANewTtlNeedsAKeyAndItsRule) {
-  const KeyView view = ViewUntil500(Kind::kSet, 200);
-  const crdt::NewEnd later{900, crdt::EndRule::kIfLater};
-  EXPECT_EQ(view.JudgeExpiry(Kind::kSet, later, false, false), ExpiryChange::kChanged);
-  EXPECT_EQ(view.JudgeExpiry(Kind::kSet, later, true, false), ExpiryChange::kNoKey);
-  EXPECT_EQ(view.JudgeExpiry(Kind::kSet, later, false, true), ExpiryChange::kNoKey);
-  EXPECT_EQ(view.JudgeExpiry(Kind::kSet, {400, crdt::EndRule::kIfLater}, false, false),
-            ExpiryChange::kRuleNotMet);
-}
-
-TEST(KeyViewTest, ASlowClockIsKeptOutOfAnExpiredLife) {
-  KeyView slow(crdt::Policy::kSiblings, 450);
-  slow.SetLife(Kind::kSet,
-               RowAt(600, *ViewUntil500(Kind::kSet, 600).LifeUntil(Kind::kSet, 0).value));
-  EXPECT_EQ(slow.StampFloorOf(Kind::kSet).milliseconds(), 500);
-  EXPECT_EQ(slow.HorizonOfWrite(Kind::kSet, slow.StampFloorOf(Kind::kSet)), 500U);
-}
-
 }  // namespace
 }  // namespace meridian::types

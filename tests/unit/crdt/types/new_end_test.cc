@@ -13,7 +13,7 @@ Version EndingAt(std::uint64_t expires_ms) {
 }
 
 bool IsTaken(EndRule rule, std::uint64_t before, std::uint64_t after) {
-  return NewEnd{after, rule}.Suits(EndingAt(before));
+  return NewEnd{after, rule}.Follows(EndingAt(before).expires_ms);
 }
 
 TEST(NewEndTest, TheRuleSaysWhetherItIsTaken) {

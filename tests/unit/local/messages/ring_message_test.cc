@@ -261,6 +261,18 @@ TEST(MessagesTest, AViewOfFormat3MarksItsStageAndEndsWithTheNodesLeftOut) {
   EXPECT_FALSE(UnpackIf<ViewTold>(expected)) << "format 4";
 }
 
+TEST(MessagesTest, RangesOfFormat3MayEndWithASummary) {
+  ReadRange asked = std::get<ReadRange>(Examples().at("read_range"));
+  asked.wish = {SummaryWish::Kind::kAlways};
+  EXPECT_EQ(Pack(asked), Golden().at("read_range") + '\x03');
+  EXPECT_EQ(UnpackIf<ReadRange>(Pack(asked)).value().wish.kind, asked.wish.kind);
+  RangeRead told = std::get<RangeRead>(Examples().at("range_read"));
+  told.summary = {"k", {0x0101010101010101}, {true, {2}, {3}, {4}, 5, true, {6}}, 7};
+  const Bytes summary = "\x01k" + Bytes(8, '\x01') + "\x01\x02\x03\x04\x05\x01\x06";
+  EXPECT_EQ(Pack(told), Golden().at("range_read") + summary + Encode(told.summary.count));
+  EXPECT_EQ(UnpackIf<RangeRead>(Pack(told)).value().summary.count, 7U);
+}
+
 TEST(MessagesTest, AreUnpackedAloneAsWell) {
   for (const auto& [name, message] : Examples()) {
     const Bytes body = Pack(message);

@@ -1,0 +1,41 @@
+// Applies the rules of eras (types/writes.h) to a write outside the sequencer, by what the
+// coordinator's own copy has of the key. A stand-in has nothing.
+//
+//     PlainWrite write(now, replica, turn, order, stands_in);     reads other rows of the key
+//     write.Judge(held, order)
+//     write.Complete(held, order, a stamp above write.Floor())
+
+#pragma once
+
+#include "local/coordinator/operations.h"
+#include "local/replica/replica.h"
+
+namespace meridian::local {
+
+class PlainWrite {
+ public:
+  // A plain put or delete of a value needs none of this.
+  static bool Concerns(const PutOrder& order) {
+    return !order.key.element.empty() || order.FollowsFromHeld();
+  }
+
+  // If `is_own`, the order names its owner's first cell, and this may choose the other.
+  PlainWrite(WallTime now, Replica& replica, Turn& turn, PutOrder& order, bool stands_in,
+             bool is_own);
+
+  // `held` is all that is known of the order's row. Returns false if nothing is to be written.
+  bool Judge(const crdt::Row& held, const PutOrder& order);
+  crdt::Stamp Floor() const { return Rules().FloorOf(extent_); }
+  // Gives the order its value, and returns the stamp that the version gets.
+  crdt::Stamp Complete(const crdt::Row& held, PutOrder& order, crdt::Stamp stamp) const;
+
+ private:
+  types::WriteRules Rules() const { return {view_, kind_, format_}; }
+
+  crdt::Kind kind_;
+  Format format_;
+  types::KeyView view_;
+  types::Extent extent_;
+};
+
+}  // namespace meridian::local

@@ -1,0 +1,315 @@
+#include "local/replica/key_summaries.h"
+
+#include <algorithm>
+
+#include "base/big_endian.h"
+#include "base/fail_stop.h"
+
+namespace meridian::local {
+namespace {
+
+constexpr ByteView kSummaryPrefix = "size";
+constexpr std::uint8_t kSummaryVersion = 1;
+
+crdt::Kind KindOfCollection(const Bytes& collection) {
+  return crdt::KindOf(crdt::ElementOf(collection));
+}
+
+// Returns the storage key of another row of the same key.
+Bytes RowOfCollection(const Bytes& collection, ByteView element) {
+  return collection.substr(0, collection.size() - 1).append(element);
+}
+
+int RowsIn(const crdt::Row& row) {
+  return row.context.empty() ? 0 : 1;
+}
+
+}  // namespace
+
+Bytes CollectionOf(ByteView storage_key) {
+  const ByteView element = crdt::ElementOf(storage_key);
+  if (element.empty()) return {};
+  const crdt::Kind kind = crdt::KindOfLife(element).value_or(crdt::KindOf(element));
+  if (kind != crdt::Kind::kSet && kind != crdt::Kind::kMap) return {};
+  return Bytes(storage_key.substr(0, storage_key.size() - element.size())) + crdt::FirstOf(kind);
+}
+
+void KeySummaries::Configure(SummaryOptions options, const Moment* now) {
+  options_ = options;
+  now_ = now;
+}
+
+void KeySummaries::Load() {
+  const Bytes from(kSummaryPrefix);
+  OrStop(turn_.Scan(Column::kTree, from, from + "\xff\xff\xff\xff\xff", [&](const Entry&) {
+    has_stored_ = true;
+    return false;
+  }));
+}
+
+crdt::PartitionKey KeySummaries::PartitionOf(ByteView storage_key) const {
+  return ring_.PartitionOfToken({ReadBigEndian<std::uint16_t>(storage_key)},
+                                {ReadBigEndian<std::uint64_t>(storage_key.substr(2))});
+}
+
+Bytes KeySummaries::StoredKeyOf(const Bytes& collection) const {
+  const crdt::PartitionKey partition = PartitionOf(collection);
+  Bytes key(kSummaryPrefix);
+  AppendBigEndian(key, partition.placement.value);
+  AppendBigEndian(key, partition.partition.value);
+  return key + collection;
+}
+
+std::optional<types::KeyView> KeySummaries::ViewOf(const Bytes& collection) {
+  constexpr std::size_t kNamespaceAt = 10;
+  const topology::Namespace* const space = ring_.topology().FindNamespace(
+      NamespaceId{ReadBigEndian<std::uint16_t>(ByteView(collection).substr(kNamespaceAt))});
+  const crdt::Kind kind = KindOfCollection(collection);
+  const Bytes life_key = RowOfCollection(collection, crdt::LifeElement(kind));
+  const auto stored = OrStop(turn_.Get(Column::kData, life_key));
+  const std::optional<crdt::Row> life = stored ? decode_(life_key, *stored) : crdt::Row{};
+  if (space == nullptr || !life) return std::nullopt;
+  types::KeyView view(space->policy, NowMs());
+  view.SetHeader(kind, *life);
+  return view;
+}
+
+KeySummaries::KeptMap::iterator KeySummaries::Find(const Bytes& collection) {
+  const auto known = kept_.find(collection);
+  if (known != kept_.end() || !has_stored_ || collection == last_missing_) return known;
+  if (dirty_.contains(collection)) return known;
+  const auto stored = OrStop(turn_.Get(Column::kTree, StoredKeyOf(collection)));
+  if (!stored) {
+    last_missing_ = collection;
+    return known;
+  }
+  auto summary = DecodeVersioned<types::Summary>(kSummaryVersion, *stored);
+  std::optional<types::KeyView> view = ViewOf(collection);
+  if (!summary || !view) {
+    dirty_.insert(collection);
+    return known;
+  }
+  MakeRoom();
+  types::Tally tally(*std::move(view), KindOfCollection(collection), *std::move(summary));
+  return kept_.emplace(collection, Kept{std::move(tally)}).first;
+}
+
+KeySummaries::KeptMap::iterator KeySummaries::Begin(const Bytes& collection) {
+  if (kept_.contains(collection)) Drop(collection);
+  std::optional<types::KeyView> view = ViewOf(collection);
+  if (!view) return kept_.end();
+  const crdt::Kind kind = KindOfCollection(collection);
+  Kept kept{types::Tally(*std::move(view), kind),
+            MemberIndex(types::AllOf(kind), options_.bucket_rows), crdt::FirstOf(kind)};
+  if (!Step(collection, kept)) return kept_.end();
+  if (!kept.next.empty() && std::ranges::find(passes_, collection) == passes_.end()) {
+    passes_.push_back(collection);
+  }
+  MakeRoom();
+  return kept_.emplace(collection, std::move(kept)).first;
+}
+
+// Summaries are evicted in turn. They stay on the disk, but their indexes are lost.
+void KeySummaries::MakeRoom() {
+  const auto is_evictable = [&](const KeptMap::value_type& one) {
+    return one.second.next.empty() && !dirty_.contains(one.first);
+  };
+  for (int tries = 0; tries < 4 && kept_.size() >= options_.cached_max; ++tries) {
+    auto next = kept_.upper_bound(last_evicted_);
+    if (next == kept_.end()) next = kept_.begin();
+    last_evicted_ = next->first;
+    if (is_evictable(*next)) kept_.erase(next);
+  }
+  if (buckets_made_ < options_.buckets_max / 4) return;
+  buckets_made_ = 0;
+  std::size_t buckets = 0;
+  for (auto& [collection, kept] : kept_) {
+    if (buckets > options_.buckets_max && kept.next.empty()) kept.index.reset();
+    if (kept.index) buckets += kept.index->buckets();
+  }
+}
+
+void KeySummaries::Drop(const Bytes& collection) {
+  kept_.erase(collection);
+  dirty_.insert(collection);
+}
+
+bool KeySummaries::Advance(Kept& kept) const {
+  if (!kept.tally.AdvanceTo(NowMs())) return false;
+  if (kept.index && kept.tally.summary().count == 0) kept.index->HideAll();
+  return true;
+}
+
+std::optional<types::Tally> KeySummaries::TallyOf(const Bytes& collection, SummaryNeed need) {
+  auto at = Find(collection);
+  bool suffices = false;
+  if (at != kept_.end()) {
+    const bool is_current = Advance(at->second);
+    suffices = !at->second.next.empty() || need <= SummaryNeed::kAny ||
+               (is_current && (need == SummaryNeed::kCurrent || at->second.index));
+  }
+  if (!suffices && need != SummaryNeed::kKept) at = Begin(collection);
+  if (at == kept_.end() || !at->second.next.empty()) return std::nullopt;
+  const bool is_small = at->second.tally.summary().rows <= options_.small_rows;
+  if (suffices || !is_small || need == SummaryNeed::kIndexed) return at->second.tally;
+  return std::move(kept_.extract(at).mapped().tally);
+}
+
+const MemberIndex* KeySummaries::IndexOf(const Bytes& collection) const {
+  const auto at = kept_.find(collection);
+  const bool has = at != kept_.end() && at->second.next.empty() && at->second.index;
+  return has ? &*at->second.index : nullptr;
+}
+
+std::optional<Bytes> KeySummaries::EntryAt(const Bytes& collection, std::uint64_t rank) {
+  const Kept& kept = kept_.at(collection);
+  const MemberIndex::Place place = kept.index->Locate(rank);
+  types::Tally bucket(kept.tally.view(), KindOfCollection(collection));
+  std::optional<Bytes> entry;
+  Scan(collection, place.bucket, [&](ByteView element, const crdt::Row& row) {
+    if (!bucket.Add(element, row) || bucket.summary().count <= place.rank) return true;
+    entry = types::EntryOf(element);
+    return false;
+  });
+  return entry;
+}
+
+bool KeySummaries::Scan(const Bytes& collection, const types::ElementRange& range,
+                        const types::RowVisitor& visit) const {
+  bool is_readable = true;
+  OrStop(turn_.Scan(Column::kData, RowOfCollection(collection, range.from),
+                    RowOfCollection(collection, range.to), [&](const Entry& entry) {
+                      const std::optional<crdt::Row> row = decode_(entry.key, entry.value);
+                      is_readable = row.has_value();
+                      return is_readable && visit(crdt::ElementOf(entry.key), *row);
+                    }));
+  return is_readable;
+}
+
+// A step ends between two fields if it can, for a change of a field that is half counted drops all.
+bool KeySummaries::Step(const Bytes& collection, Kept& kept) {
+  constexpr std::size_t kBytesOfARow = 4096;
+  const std::size_t buckets = kept.index->buckets();
+  const types::ElementRange rest{std::exchange(kept.next, {}),
+                                 crdt::EndOf(KindOfCollection(collection))};
+  std::size_t work = 0;
+  Bytes last_entry;
+  const bool is_readable = Scan(collection, rest, [&](ByteView element, const crdt::Row& row) {
+    const ByteView entry = types::EntryOf(element);
+    const bool is_within = entry == last_entry;
+    if (work >= options_.rows_at_once * (is_within ? 2 : 1)) {
+      kept.next = is_within ? element : entry;
+      return false;
+    }
+    last_entry = entry;
+    ++rows_counted_;
+    ++work;
+    for (const crdt::Version& one : row.versions)
+      work += one.value ? one.value->size() / kBytesOfARow : 0;
+    kept.index->Append(element, kept.tally.Add(element, row));
+    return true;
+  });
+  buckets_made_ += kept.index->buckets() - buckets;
+  const bool is_large = kept.tally.summary().rows > options_.small_rows;
+  if (is_readable && kept.next.empty() && is_large) dirty_.insert(collection);
+  return is_readable;
+}
+
+void KeySummaries::Tick(Moment) {
+  if (passes_.empty()) return;
+  const Bytes collection = std::move(passes_.front());
+  passes_.pop_front();
+  const auto at = kept_.find(collection);
+  if (at == kept_.end() || at->second.next.empty()) return;
+  Advance(at->second);
+  if (!Step(collection, at->second)) return Drop(collection);
+  if (!at->second.next.empty()) passes_.push_back(collection);
+}
+
+void KeySummaries::SplitIfOverfull(const Bytes& collection, Kept& kept, ByteView element) {
+  const auto range =
+      kept.index && kept.next.empty() ? kept.index->OverfullAt(element) : std::nullopt;
+  if (!range) return;
+  types::Tally bucket(kept.tally.view(), KindOfCollection(collection));
+  MemberIndex parts(*range, options_.bucket_rows);
+  const bool is_readable = Scan(collection, *range, [&](ByteView name, const crdt::Row& row) {
+    parts.Append(name, bucket.Add(name, row));
+    return true;
+  });
+  buckets_made_ += parts.buckets() - 1;
+  is_readable ? kept.index->Split(std::move(parts)) : kept.index.reset();
+}
+
+bool KeySummaries::Follow(const Bytes& collection, Kept& kept, ByteView element,
+                          const crdt::Row& before, const crdt::Row& after) {
+  Advance(kept);
+  if (crdt::KindOfLife(element)) {
+    const crdt::PartitionKey partition = PartitionOf(collection);
+    if (!log_.Holds(partition) || !kept.tally.SetHeader(after, log_.Seen(partition))) return false;
+    if (kept.index && kept.tally.summary().count == 0) kept.index->HideAll();
+    return true;
+  }
+  if (!kept.next.empty()) {
+    const ByteView entry = types::EntryOf(element);
+    if (entry >= kept.next) return true;
+    if (entry == types::EntryOf(kept.next)) return false;
+  }
+  SplitIfOverfull(collection, kept, element);
+  bool is_readable = true;
+  const std::optional<int> change = kept.tally.Replace(
+      element, before, after,
+      [&](const auto& range, const auto& visit) { is_readable = Scan(collection, range, visit); });
+  if (change && kept.index) kept.index->Change(element, RowsIn(after) - RowsIn(before), *change);
+  return change && is_readable;
+}
+
+void KeySummaries::OnChange(ByteView storage_key, const crdt::Row& before, const crdt::Row& after) {
+  if (!has_stored_ && kept_.empty()) return;
+  const Bytes collection = CollectionOf(storage_key);
+  const auto at = collection.empty() ? kept_.end() : Find(collection);
+  if (at == kept_.end()) return;
+  Kept& kept = at->second;
+  if (!Follow(collection, kept, crdt::ElementOf(storage_key), before, after))
+    return Drop(collection);
+  if (!kept.next.empty()) return;
+  if (kept.tally.summary().rows <= options_.small_rows / 2) return Drop(collection);
+  dirty_.insert(collection);
+}
+
+void KeySummaries::OnErase(const Bytes& storage_key) {
+  if (!has_stored_ && kept_.empty()) return;
+  const Bytes collection = CollectionOf(storage_key);
+  if (collection.empty() || Find(collection) == kept_.end()) return;
+  const auto stored = OrStop(turn_.Get(Column::kData, storage_key));
+  const Result<crdt::Row> row = stored ? crdt::DecodeRow(*stored) : crdt::Row{};
+  const auto has_value = [](const crdt::Version& version) { return version.value.has_value(); };
+  if (!row || std::ranges::any_of(row->versions, has_value)) return Drop(collection);
+  OnChange(storage_key, *row, {});
+}
+
+void KeySummaries::OnRepair(ByteView storage_key) {
+  const Bytes collection = CollectionOf(storage_key);
+  if (!collection.empty() && Find(collection) != kept_.end()) Drop(collection);
+}
+
+void KeySummaries::Flush() {
+  if (dirty_.empty()) return;
+  last_missing_.clear();
+  for (const Bytes& collection : std::exchange(dirty_, {})) {
+    const auto at = kept_.find(collection);
+    if (at == kept_.end() || !at->second.next.empty()) {
+      turn_.Erase(Column::kTree, StoredKeyOf(collection));
+      continue;
+    }
+    has_stored_ = true;
+    turn_.Put(Column::kTree, StoredKeyOf(collection),
+              EncodeVersioned(kSummaryVersion, at->second.tally.summary()));
+  }
+}
+
+void KeySummaries::Describe(Moment, api::Report& report) const {
+  report.Counter("summary_rows_read_total",
+                 "Rows that were read to learn the size of a set or map.", rows_counted_);
+}
+
+}  // namespace meridian::local

@@ -1,0 +1,162 @@
+#include "local/replica/local_rows.h"
+
+#include "base/fail_stop.h"
+
+namespace meridian::local {
+namespace {
+
+// A read that asks for few rows does not decode many large ones.
+constexpr std::size_t kBytesPerRowAsked = 2048;
+constexpr std::uint32_t kRowsOfAGlance = 8;
+
+}  // namespace
+
+crdt::Row LocalRows::Find(const crdt::RowKey& key) {
+  ++rows_touched_;
+  const Token token = key.token();
+  const Bytes storage_key = crdt::StorageKey(key, token);
+  if (const auto written = written_.find(storage_key); written != written_.end()) {
+    return written->second.row;
+  }
+  crdt::Row scratch;
+  const crdt::Row* const row = replica_.Look(storage_key, token, scratch);
+  has_met_damage_ = has_met_damage_ || row == nullptr;
+  return row == nullptr ? crdt::Row{} : *row;
+}
+
+Bytes LocalRows::Read(const OrderRange& range, std::map<Bytes, crdt::Row>& rows) {
+  Bytes until = range.to;
+  std::size_t count = 0;
+  std::size_t bytes = 0;
+  OrStop(turn_.Scan(Column::kData, range.from, range.to, [&](const Entry& entry) {
+    if (count >= range.rows_max || bytes >= range.rows_max * kBytesPerRowAsked) {
+      until = entry.key;
+      return false;
+    }
+    ++count;
+    bytes += entry.value.size();
+    Bytes key(entry.key);
+    if (written_.contains(key)) return true;
+    std::optional<crdt::Row> row = replica_.Decoded(entry.key, entry.value);
+    has_met_damage_ = has_met_damage_ || !row;
+    if (row) rows.try_emplace(std::move(key), *std::move(row));
+    return true;
+  }));
+  for (auto at = written_.lower_bound(range.from); at != written_.end() && at->first < until;
+       ++at) {
+    if (count++ >= 2 * std::size_t{range.rows_max}) {
+      until = at->first;
+      break;
+    }
+    rows.try_emplace(at->first, at->second.row);
+  }
+  rows_touched_ += 1 + count;
+  return until;
+}
+
+// A dot that is replaced within the batch reaches the replicas as a listed one.
+const crdt::Row& LocalRows::Write(const crdt::RowKey& key, const crdt::Row& before, crdt::Row row) {
+  const Bytes storage_key = crdt::StorageKey(key);
+  for (const crdt::Version& version : row.versions) {
+    if (!before.Has(version.dot)) minted_.push_back(version.dot);
+  }
+  if (!tallies_.empty()) UpdateTally(key, storage_key, before, row);
+  crdt::RowUpdate& update = written_[storage_key];
+  for (const crdt::Version& version : update.row.versions) {
+    if (!row.Has(version.dot)) update.listed.push_back(version.dot);
+  }
+  update.key = key;
+  update.row = std::move(row);
+  ++rows_touched_;
+  return update.row;
+}
+
+void LocalRows::UpdateTally(const crdt::RowKey& key, const Bytes& storage_key,
+                            const crdt::Row& before, const crdt::Row& after) {
+  const auto at = tallies_.find(CollectionOf(storage_key));
+  if (at == tallies_.end()) return;
+  const auto scan = [&](const types::ElementRange& range, const types::RowVisitor& visit) {
+    const Bytes to = StorageKey(key.With(range.to));
+    for (Bytes from = StorageKey(key.With(range.from)); from < to;) {
+      std::map<Bytes, crdt::Row> rows;
+      from = Read({from, to, 8 * kRowsOfAGlance}, rows);
+      for (const auto& [name, row] : rows) {
+        if (name < from && !visit(crdt::ElementOf(name), row)) return;
+      }
+    }
+  };
+  types::Tally& tally = at->second;
+  const bool follows = crdt::KindOfLife(key.element)
+                           ? tally.SetHeader(after, SeenFor(key))
+                           : tally.Replace(key.element, before, after, scan).has_value();
+  if (!follows) tallies_.erase(at);
+}
+
+std::vector<Bytes> LocalRows::WrittenIn(const Bytes& from, const Bytes& to) const {
+  std::vector<Bytes> keys;
+  for (auto at = written_.lower_bound(from); at != written_.end() && at->first < to; ++at) {
+    keys.push_back(at->first);
+  }
+  return keys;
+}
+
+crdt::SeenVector LocalRows::SeenFor(const crdt::RowKey& key) const {
+  crdt::SeenVector seen =
+      replica_.log().Seen(replica_.ring().PartitionOfToken(key.placement, key.token()));
+  for (const crdt::Dot& dot : minted_) seen.Add(dot);
+  return seen;
+}
+
+bool LocalRows::HasWritten(const crdt::RowKey& key, crdt::Kind kind) const {
+  if (written_.empty()) return false;
+  const Bytes first = CollectionOf(key, kind);
+  const auto next = written_.lower_bound(first);
+  return (next != written_.end() && next->first.starts_with(first)) ||
+         written_.contains(StorageKey(key.With(crdt::LifeElement(kind))));
+}
+
+std::optional<types::Tally> LocalRows::TallyOf(const crdt::RowKey& key, crdt::Kind kind,
+                                               SummaryNeed need) {
+  const Bytes collection = CollectionOf(key, kind);
+  const auto known = tallies_.find(collection);
+  if (known != tallies_.end() && need <= SummaryNeed::kAny) return known->second;
+  const std::uint64_t counted = stored().rows_counted();
+  std::optional<types::Tally> tally = stored().TallyOf(collection, need);
+  rows_touched_ += stored().rows_counted() - counted;
+  if (!tally) return std::nullopt;
+  if (!HasWritten(key, kind)) {
+    tallies_.insert_or_assign(collection, *tally);
+    return tally;
+  }
+  if (known == tallies_.end() || !known->second.AdvanceTo(tally->summary().as_of_ms)) return {};
+  return known->second;
+}
+
+types::Extent LocalRows::GlanceAt(const crdt::RowKey& key, crdt::Kind kind,
+                                  const types::KeyView& view) {
+  const bool may_have_tally = kind != crdt::Kind::kCounter;
+  const auto extent_by = [&](SummaryNeed need) -> std::optional<types::Extent> {
+    std::optional<types::Tally> tally = may_have_tally ? TallyOf(key, kind, need) : std::nullopt;
+    if (!tally || !tally->AdvanceTo(view.now_ms())) return std::nullopt;
+    return tally->summary().ExtentOf();
+  };
+  if (const auto kept = extent_by(SummaryNeed::kKept)) return *kept;
+  const Bytes end = StorageKey(key.With(crdt::EndOf(kind)));
+  std::map<Bytes, crdt::Row> rows;
+  if (Read({CollectionOf(key, kind), end, kRowsOfAGlance}, rows) != end) {
+    if (const auto counted = extent_by(SummaryNeed::kAny)) return *counted;
+  }
+  types::Tally first(view, kind);
+  for (const auto& [storage_key, row] : rows) first.Add(crdt::ElementOf(storage_key), row);
+  return first.summary().ExtentOf();
+}
+
+std::vector<crdt::RowUpdate> LocalRows::TakeWritten() {
+  std::vector<crdt::RowUpdate> rows;
+  rows.reserve(written_.size());
+  for (auto& [key, update] : written_) rows.push_back(std::move(update));
+  written_.clear();
+  return rows;
+}
+
+}  // namespace meridian::local

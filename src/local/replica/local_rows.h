@@ -1,0 +1,61 @@
+// A node's copy of a partition, with the writes of a batch on top that are not stored yet.
+//
+//     LocalRows rows(replica, turn);
+//     rows.Write(key, row);       nothing reaches the disk from here
+//     rows.Find(key)              that row
+//
+// A row that cannot be decoded seems absent, and TakeDamage says so.
+
+#pragma once
+
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "local/messages/order_messages.h"
+#include "local/replica/replica.h"
+
+namespace meridian::local {
+
+class LocalRows {
+ public:
+  // Both must outlive this object.
+  LocalRows(Replica& replica, Turn& turn) : replica_(replica), turn_(turn) {}
+
+  crdt::Row Find(const crdt::RowKey& key);
+  // Adds the first rows of the range that `rows` lacks. Returns where the rest of the range begins.
+  Bytes Read(const OrderRange& range, std::map<Bytes, crdt::Row>& rows);
+  // `before` is what Find returns.
+  const crdt::Row& Write(const crdt::RowKey& key, const crdt::Row& before, crdt::Row row);
+  // Returns the storage keys in the range that the batch has written.
+  std::vector<Bytes> WrittenIn(const Bytes& from, const Bytes& to) const;
+  // Returns the dots of the key's partition that are here, with those of the batch.
+  crdt::SeenVector SeenFor(const crdt::RowKey& key) const;
+
+  // Returns nothing if the set or map has to be counted first. That has then begun.
+  std::optional<types::Tally> TallyOf(const crdt::RowKey& key, crdt::Kind kind, SummaryNeed need);
+  // Returns what is known of a set, map or counter without waiting: all of it, or its first rows.
+  types::Extent GlanceAt(const crdt::RowKey& key, crdt::Kind kind, const types::KeyView& view);
+  // Its summaries and indexes lack the writes of the batch.
+  KeySummaries& stored() { return replica_.summaries(); }
+
+  bool TakeDamage() { return std::exchange(has_met_damage_, false); }
+  std::size_t rows_touched() const { return rows_touched_; }
+  void CountRows(std::size_t rows) { rows_touched_ += rows; }
+  std::vector<crdt::RowUpdate> TakeWritten();
+
+ private:
+  bool HasWritten(const crdt::RowKey& key, crdt::Kind kind) const;
+  void UpdateTally(const crdt::RowKey& key, const Bytes& storage_key, const crdt::Row& before,
+                   const crdt::Row& after);
+
+  Replica& replica_;
+  Turn& turn_;
+  std::map<Bytes, crdt::RowUpdate> written_;  // These are keyed by storage key.
+  std::map<Bytes, types::Tally> tallies_;     // These are keyed by CollectionOf.
+  std::vector<crdt::Dot> minted_;
+  bool has_met_damage_ = false;
+  std::size_t rows_touched_ = 0;
+};
+
+}  // namespace meridian::local

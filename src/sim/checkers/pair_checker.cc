@@ -1,0 +1,84 @@
+#include "sim/checkers/pair_checker.h"
+
+#include "redis/resp_parser.h"
+#include "redis/text.h"
+
+namespace meridian::sim {
+namespace {
+
+constexpr std::int64_t kSecondsOfAYear = std::int64_t{365} * 24 * 3600;
+
+// A side that shortens a TTL has a setup of one row, because it must have seen what it shortens.
+constexpr ConcurrentPair kConcurrentPairs[] = {
+    {"SET $k a EX $5y", "DEL $k", "EXPIRE $k $7y", "none"},
+    {"SET $k a EX $5y", "DEL $k", "PERSIST $k", "none"},
+    {"INCR $k", "DEL $k", "EXPIRE $k $7y", "none"},
+    {"SADD $k a b c d, EXPIRE $k $5y", "DEL $k", "EXPIRE $k $7y", "none"},
+    {"SADD $k a b c d, EXPIRE $k $5y", "DEL $k", "SADD $k e", "set e, 5y"},
+    {"HSET $k a 1, EXPIRE $k $5y", "DEL $k", "HSET $k b 2", "hash b 2, 5y"},
+    {"HSET $k a 1, EXPIRE $k $5y", "HDEL $k a", "HSET $k b 2", "hash b 2, 5y"},
+    {"INCRBY $k 12, EXPIRE $k $5y", "INCR $k", "DEL $k", "string 1, 5y"},
+    {"HSET $k a 1 b 2 c 3, HINCRBY $k n 12", "HINCRBY $k n 1", "DEL $k", "hash n 1, no TTL"},
+    {"SET $k 10 EX $5y", "SET $k 20 EX $3y", "INCR $k", "string 21, 5y"},
+    {"SET $k a", "EXPIRE $k $3y", "SET $k b", "string b, no TTL"},
+    {"HSET $k a 1", "EXPIRE $k $3y", "DEL $k, HSET $k b 2", "hash b 2, no TTL"},
+    {"INCR $k", "EXPIRE $k $3y", "DEL $k, INCRBY $k 7", "string 7, no TTL"},
+    {"SET $k a EX $5y", "EXPIRE $k $2y", "EXPIRE $k $3y", "string a, 3y"},
+    {"SET $k a EX $5y", "PERSIST $k", "EXPIRE $k $3y", "string a, no TTL"},
+    {"SADD $k a", "EXPIRE $k $7y", "EXPIRE $k $3y", "set a, 7y"},
+    {"SADD $k a", "EXPIRE $k $3y", "SADD $k b", "set a b, 3y"},
+    {"SET $k 100", "EXPIRE $k $3y", "DECRBY $k 30", "string 70, 3y"},
+    {"SET $k 100 EX $5y", "DECRBY $k 30", "EXPIRE $k $3y", "string 70, 3y"},
+};
+
+std::string TextIn(ByteView reply) {
+  const std::size_t begin = reply[0] == '$' ? reply.find('\n') + 1 : 1;
+  return std::string(reply.substr(begin, reply.size() - 2 - begin));
+}
+
+}  // namespace
+
+std::span<const ConcurrentPair> ConcurrentPairs() {
+  return kConcurrentPairs;
+}
+
+std::vector<RedisWords> CommandsOf(ByteView text, const Bytes& key) {
+  std::vector<RedisWords> commands;
+  for (std::size_t begin = 0; begin < text.size();) {
+    const std::size_t end = std::min(text.find(',', begin), text.size());
+    commands.push_back(redis::SplitWords(text.substr(begin, end - begin)).value());
+    begin = end + 1;
+    for (Bytes& word : commands.back()) {
+      if (word == "$k") {
+        word = key;
+      } else if (word.starts_with('$')) {
+        word = std::to_string((word[1] - '0') * kSecondsOfAYear);
+      }
+    }
+  }
+  return commands;
+}
+
+std::string DescribeKey(std::span<const Bytes> replies) {
+  std::string text = TextIn(replies[0]);
+  if (text == "none") return text;
+  if (text == "string") {
+    text += ' ' + TextIn(replies[1]);
+  } else {
+    for (const Bytes& one : ElementsOfReply(replies[text == "hash" ? 2 : 3]))
+      text += ' ' + TextIn(one);
+  }
+  const std::int64_t ttl = redis::IntegerIn(TextIn(replies[4])).value();
+  if (ttl < 0) return text + ", no TTL";
+  return text + ", " + std::to_string((ttl + kSecondsOfAYear / 2) / kSecondsOfAYear) + 'y';
+}
+
+void CheckPair(const PairRace& race, const std::string& outcome, Violations& violations) {
+  const ConcurrentPair& pair = *race.pair;
+  if (!race.WasConcurrent() || outcome == pair.outcome) return;
+  violations.Add("wrong pair: after " + Bytes(pair.setup) + ", " + Bytes(pair.first) + " beside " +
+                 Bytes(pair.second) + " has left " + race.key + " as " + outcome + ", and not as " +
+                 Bytes(pair.outcome));
+}
+
+}  // namespace meridian::sim

@@ -1,0 +1,90 @@
+// What a write stores, given what its writer knows of the key. Both executors use these rules.
+//
+//     const WriteRules rules(view, Kind::kSet, format);
+//     const Stamp stamp = a stamp above rules.FloorOf(extent);
+//     write the member with rules.Inherit(extent, stamp, Writer::kPlain)
+//
+// docs/adr/0039-eras.md has the reasons. Until format 3 is in force, lives are written instead.
+
+#pragma once
+
+#include <functional>
+
+#include "base/format.h"
+#include "crdt/types/new_end.h"
+#include "types/extent.h"
+#include "types/key_view.h"
+
+namespace meridian::types {
+
+enum class Writer : std::uint8_t {
+  kPlain,      // It may lack rows, so it cannot know that it creates the key.
+  kSequencer,  // It has all that its region has acknowledged.
+};
+
+// A change of a whole set, map or counter, or of a value's TTL.
+struct HeaderEdit {
+  Extent extent{};
+  bool deletes = false;
+  std::uint64_t deadline_ms = 0;  // Unless it deletes, this is the new deadline, or 0 for none.
+  crdt::SeenVector deleted{};     // The mark hides these.
+};
+
+// What a request to change a TTL comes to.
+enum class ExpiryChange : std::uint8_t { kNoKey, kRuleNotMet, kChanged };
+
+Extent ExtentOfValue(const crdt::Row& row, std::uint64_t now_ms);
+
+class WriteRules {
+ public:
+  // `view` must outlive this object. For a value, its header is what crdt::TimersOf returns.
+  WriteRules(const KeyView& view, Kind kind, Format format)
+      : view_(view), kind_(kind), has_eras_(format > kOldestFormat || header().has_eras) {}
+
+  bool has_eras() const { return has_eras_; }
+
+  // A write must be stamped above this, or a slow clock would put it into an earlier creation.
+  crdt::Stamp FloorOf(const Extent& extent) const {
+    return has_eras_ ? std::max(header().Latest(), extent.latest) : header().life.Begin();
+  }
+  crdt::Lineage Inherit(const Extent& extent, crdt::Stamp stamp, Writer writer) const;
+
+  // Returns the row in which an owner counts. `element` is its first; an expired one is kept for as
+  // long as possible, because another region may have lengthened the TTL in time.
+  Bytes OwnCellOf(Bytes element, const std::function<crdt::Row(const Bytes&)>& find) const;
+  // Returns the cell's next version, without a dot.
+  crdt::Version CellAfter(const crdt::Row& held, crdt::CellWrite write, crdt::Stamp stamp,
+                          crdt::Lineage lineage) const;
+
+  // With `if_empty`, a new TTL applies only to an empty set, map or counter.
+  ExpiryChange JudgeExpiry(const Extent& extent, const crdt::NewEnd& end, bool if_empty) const;
+  // An empty key forgets its TTL by a mark, so that concurrent writes keep theirs.
+  static HeaderEdit EditForExpiry(const Extent& extent, std::uint64_t deadline_ms) {
+    return {extent, !extent.exists && deadline_ms == 0, deadline_ms};
+  }
+  // Whether a delete of the whole has to write the header.
+  bool NeedsMark(const Extent& extent) const {
+    return (has_eras_ && extent.holds_any) || view_.TtlMsOfEmpty(kind_) != 0;
+  }
+  // Returns the header's next version, without a dot. It replaces all earlier ones.
+  crdt::Version HeaderAfter(const HeaderEdit& edit, crdt::Stamp stamp) const;
+  // Returns the version that gives a value this deadline: a timer, or in format 2 a copy.
+  crdt::Version ValueAfterExpiry(const crdt::Row& held, const Extent& extent,
+                                 std::uint64_t deadline_ms, crdt::Stamp stamp) const;
+
+ private:
+  const crdt::Header& header() const { return view_.HeaderOf(kind_); }
+
+  const KeyView& view_;
+  Kind kind_;
+  bool has_eras_;
+};
+
+// A mark deletes a large map's counters without writing their rows. If a concurrent write replaces
+// such a row, the delete must be written into it after all. These return that write, if any.
+std::optional<crdt::CellWrite> MissingCover(const KeyView& view, const crdt::Row& before,
+                                            const crdt::Row& after);
+std::optional<crdt::Fold> MissingFoldDelete(const KeyView& view, const crdt::Row& before,
+                                            const crdt::Row& after);
+
+}  // namespace meridian::types

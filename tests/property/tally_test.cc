@@ -1,0 +1,165 @@
+// A tally that follows random changes is what counting again gives, and bounds hold their versions.
+
+#include "types/tally.h"
+
+#include <gtest/gtest.h>
+
+#include <map>
+
+#include "base/random.h"
+#include "types/counter.h"
+
+namespace meridian::types {
+namespace {
+
+constexpr Actor kTallyActor = Actor::Of({1}, {1}, 1);
+
+crdt::Stamp DrawStamp(Random& random) {
+  return {random.Between(1, 12) << 16};
+}
+
+crdt::Lineage DrawLineage(Random& random) {
+  return {random.OneIn(3) ? crdt::Stamp{} : DrawStamp(random),
+          random.OneIn(2) ? 0 : random.Between(2, 20)};
+}
+
+crdt::Header DrawHeader(Random& random) {
+  crdt::Header header;
+  if (random.OneIn(4)) header.life = {{random.Between(1, 5)}, random.Between(6, 20)};
+  if (random.OneIn(6)) header.expired = {DrawStamp(random), DrawStamp(random)};
+  for (std::uint64_t timers = random.Below(4); timers > 0; --timers) {
+    header.timers.push_back({random.Between(1, 12), DrawStamp(random),
+                             random.OneIn(5) ? crdt::kNoDeadline : random.Between(2, 20),
+                             DrawStamp(random)});
+  }
+  header.SortTimers();
+  return header;
+}
+
+TEST(TallyTest, TheDeadlinesOfBoundsIncludeThatOfEachVersion) {
+  Random random(1);
+  for (int round = 0; round < 50'000; ++round) {
+    const crdt::Header header = DrawHeader(random);
+    VersionGroup group;
+    std::vector<std::uint64_t> deadlines_ms;
+    for (std::uint64_t versions = random.Between(1, 7); versions > 0; --versions) {
+      const crdt::Stamp stamp = DrawStamp(random);
+      const crdt::Lineage lineage = DrawLineage(random);
+      group.Add(Bounds::Of(stamp, lineage));
+      deadlines_ms.push_back(header.DeadlineOf(stamp, lineage));
+    }
+    const DeadlineRange range = group.DeadlinesUnder(header);
+    ASSERT_LE(range.earliest_ms, std::ranges::min(deadlines_ms)) << round;
+    ASSERT_GE(range.latest_ms, std::ranges::max(deadlines_ms)) << round;
+    if (deadlines_ms.size() == 1) {
+      ASSERT_EQ(range.earliest_ms, range.latest_ms) << round;
+    }
+  }
+}
+
+// One map, whose fields have values, cells and folds.
+class TalliedMap {
+ public:
+  explicit TalliedMap(std::uint64_t seed) : random_(seed), tally_(Count(1)) {}
+
+  // Returns whether the tally could follow.
+  bool Change() {
+    bool follows = true;
+    if (random_.OneIn(5)) {
+      follows = ChangeHeader();
+    } else if (random_.OneIn(5)) {
+      tally_.AdvanceTo(random_.Between(1, 22));
+    } else {
+      follows = ChangeRow();
+    }
+    if (!follows) tally_ = Count(tally_.summary().as_of_ms);
+    return follows;
+  }
+
+  void ExpectExact() const {
+    const Summary& kept = tally_.summary();
+    const Summary counted = Count(kept.as_of_ms).summary();
+    const auto facts = [](const Summary& of) {
+      return std::tie(of.count, of.rows, of.visible.versions, of.expired.versions, of.longest_ms,
+                      of.with_longest, of.print);
+    };
+    ASSERT_EQ(facts(kept), facts(counted));
+  }
+
+ private:
+  Tally Count(std::uint64_t now_ms) const {
+    KeyView view(crdt::Policy::kLww, now_ms);
+    view.SetHeader(Kind::kMap, header_);
+    Tally tally(view, Kind::kMap);
+    for (const auto& [element, row] : rows_) tally.Add(element, row);
+    return tally;
+  }
+
+  bool ChangeHeader() {
+    const crdt::SeenVector deleted = header_.deleted;
+    header_ = DrawHeader(random_);
+    header_.deleted = deleted;
+    if (random_.OneIn(3) && minted_ != 0) {
+      header_.deleted.Add(
+          kTallyActor,
+          crdt::IntervalSet({1, random_.OneIn(2) ? minted_ : random_.Between(1, minted_)}));
+    }
+    return tally_.SetHeader({{}, {{{}, {}, Encode(header_), 0, {}, true}}}, seen_);
+  }
+
+  crdt::Version DrawVersion(bool is_cell, bool is_fold) {
+    crdt::Version version{
+        {kTallyActor, ++minted_}, DrawStamp(random_), "v", 0, DrawLineage(random_)};
+    seen_.Add(version.dot);
+    if (is_fold) {
+      version.value =
+          Encode(crdt::Fold{9, 9, 9, 1, random_.Between(1, 12), 0, DrawLineage(random_)});
+    } else if (is_cell) {
+      version.value = crdt::EncodeCell({random_.Between(1, 3), 1, random_.Below(2), 0});
+    } else if (random_.OneIn(5)) {
+      version.expires_ms = random_.Between(2, 20);
+    }
+    if (random_.OneIn(5)) version.value.reset();
+    return version;
+  }
+
+  bool ChangeRow() {
+    const Bytes owner = random_.Pick(std::vector<Bytes>{"", "", "", "F", "i5.old", "i50.new"});
+    const Bytes element = crdt::FieldElement(std::to_string(random_.Below(3))) + owner;
+    crdt::Row after;
+    for (std::uint64_t versions = random_.Below(3); versions > 0; --versions) {
+      after.versions.push_back(DrawVersion(!owner.empty(), owner == "F"));
+    }
+    const auto scan = [&](const ElementRange& range, const RowVisitor& visit) {
+      for (auto at = rows_.lower_bound(range.from); at != rows_.end() && at->first < range.to;
+           ++at) {
+        visit(at->first, at->second);
+      }
+    };
+    const bool follows = tally_.Replace(element, rows_[element], after, scan).has_value();
+    rows_[element] = after;
+    return follows;
+  }
+
+  Random random_;
+  crdt::Header header_;
+  std::map<Bytes, crdt::Row> rows_;
+  crdt::SeenVector seen_;
+  std::uint64_t minted_ = 0;
+  Tally tally_;
+};
+
+TEST(TallyTest, FollowingChangesGivesWhatCountingAgainGives) {
+  int followed = 0;
+  for (std::uint64_t seed = 1; seed <= 2000; ++seed) {
+    TalliedMap map(seed);
+    for (int step = 0; step < 30; ++step) {
+      followed += map.Change() ? 1 : 0;
+      ASSERT_NO_FATAL_FAILURE(map.ExpectExact()) << "seed " << seed << ", step " << step;
+    }
+  }
+  EXPECT_GT(followed, 40'000) << "most changes need no count";
+}
+
+}  // namespace
+}  // namespace meridian::types
