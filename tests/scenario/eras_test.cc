@@ -190,11 +190,31 @@ TEST(ErasTest, AnExtensionThatIsHeldUpOutlastsGarbageCollection) {
   EXPECT_EQ(regions.Say(2, "EXPIRE held-set 600"), "1");
   regions.s.RunFor(seconds(39));
   EXPECT_EQ(regions.Say(1, "GET held-text"), "nil");
+  // An audit would bring the value back too, so the disk has to show that it was kept.
+  EXPECT_THAT(regions.RowsAt(RedisRegions::NodeOf(1), "held-text")[""].versions,
+              testing::SizeIs(1));
   regions.Sync();
   EXPECT_EQ(regions.Say(1, "GET held-text"), "ada");
   EXPECT_EQ(regions.Say(1, "SMEMBERS held-set"), "ada");
   const api::Get member{RedisRegions::On(crdt::MemberElement("ada"), "held-set")};
   EXPECT_EQ(regions.Ask(1, member).status, api::Status::kOk);
+}
+
+TEST(ErasTest, ADeleteSparesAMemberThatALaterOneHasOvertaken) {
+  RedisRegions regions(RedisRegions::OptionsOf(2, 1, {0}));
+  regions.Say(1, "SADD k ada");
+  regions.Sync();
+  regions.s.cluster().Delay("held-", regions.s.now() + seconds(10));
+  regions.Say(2, "SADD k held-bob");
+  regions.s.RunFor(std::chrono::milliseconds(100));
+  regions.Say(2, "SADD k zoe");
+  regions.s.RunFor(seconds(1));
+  ASSERT_EQ(regions.Say(1, "SMEMBERS k"), "ada zoe");
+  EXPECT_EQ(regions.Say(1, "DEL k"), "1");
+  regions.s.RunFor(seconds(10));
+  regions.Sync();
+  EXPECT_EQ(regions.Say(1, "SMEMBERS k"), "held-bob");
+  EXPECT_EQ(regions.Say(2, "SMEMBERS k"), "held-bob");
 }
 
 TEST(ErasTest, ARetriedIncrementDoesNotCountInTheNextEra) {
