@@ -1,6 +1,7 @@
 #include "node/transaction_keys.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "types/writes.h"
 
@@ -225,12 +226,18 @@ void TransactionKeys::ScanVisible(const crdt::RowKey& key, Kind kind, types::Ele
                }
                return visit(element, row);
              });
-  if (range.from.empty() || SizeOf(key, kind) == 0) return;
+  const std::uint64_t size = range.from.empty() ? 0 : SizeOf(key, kind);
+  if (size == 0) return;
   const local::MemberIndex* const index = IndexOf(key, kind);
   if (index == nullptr) return;
   const std::set<Bytes> written = WrittenEntries(key, kind);
+  // The index does not know of a mark that has just deleted all that is stored.
+  const auto is_visible = [&](const Bytes& entry) { return IsVisible(key, kind, entry); };
+  const bool is_all_written =
+      written.size() >= size && std::cmp_equal(std::ranges::count_if(written, is_visible), size);
   for (bool goes_on = true; goes_on && !rows_.IsTooLarge();) {
-    std::optional<types::ElementRange> next = index->NextVisible(range.from);
+    std::optional<types::ElementRange> next;
+    if (!is_all_written) next = index->NextVisible(range.from);
     const auto own = written.lower_bound(range.from);
     if (own != written.end() && (!next || *own < next->from)) next = types::RowsOf(kind, *own);
     if (!next || next->from >= range.to) return;

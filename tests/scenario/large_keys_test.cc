@@ -72,7 +72,8 @@ TEST_F(LargeKeysTest, ADeleteOfALargeMapIsOneWriteAndSparesWhatFollows) {
   Say(1, "HINCRBY k n 12");
   ExpectCheap("HLEN k", "24001");
   ExpectCheap("HRANDFIELD k 1 WITHVALUES", testing::AnyOf(testing::EndsWith(" v"), "n 12"));
-  ExpectCheap("HSET k own 1, DEL k, HINCRBY k n 1, HSET k m7 w, HLEN k", "1 1 1 1 2");
+  ExpectCheap("HSET k own 1, DEL k, HINCRBY k n 1, HSET k m7 w, HLEN k, HGETALL k",
+              "1 1 1 1 2 m7 w n 1");
   EXPECT_EQ(Say(1, "HGETALL k"), "m7 w n 1");
   EXPECT_EQ(Ask(1, api::Get{On(crdt::FieldElement("m8"))}).status, api::Status::kNotFound);
   Sync();
@@ -148,7 +149,7 @@ TEST_F(LargeKeysTest, EachMemberIsEquallyLikelyToBeDrawn) {
   EXPECT_LT(chi_square, 290) << "of 209 degrees of freedom, one run in 5,000 is above that";
 }
 
-TEST(LargeKeysFeedTest, TheFeedTellsWhatAMarkDeletesAndWhatAnExtensionBringsBack) {
+TEST(LargeKeysFeedTest, TheFeedTellsWhatAHeaderDeletesExpiresOrBringsBack) {
   ClusterOptions options = RedisRegions::OptionsOf(2, 1, {2, 2});
   options.topology.namespaces[1].changes_s = 3600;
   options.line_beat = std::chrono::hours(1);
@@ -186,6 +187,15 @@ TEST(LargeKeysFeedTest, TheFeedTellsWhatAMarkDeletesAndWhatAnExtensionBringsBack
   EXPECT_EQ(regions.Say(1, "SCARD kept"), "5");
   follow();
   EXPECT_THAT(copy["kept"], testing::SizeIs(5));
+
+  // The reader never sees this TTL, for the key has been created again before its next page.
+  regions.Say(1, "SADD kept f, EXPIRE kept 10");
+  regions.s.Crash(RedisRegions::NodeOf(1));
+  regions.s.Restart(RedisRegions::NodeOf(1));
+  regions.s.RunFor(seconds(11));
+  EXPECT_EQ(regions.Say(1, "SADD kept new"), "1");
+  follow();
+  EXPECT_THAT(copy["kept"], testing::ElementsAre("new"));
 }
 
 }  // namespace

@@ -155,7 +155,7 @@ void ChangeJournal::Tick(Moment now) {
   clock_us_ = EpochMilliseconds(now.wall) * 1000;
   if (!replica_.IsReadOnly()) hidden_.Step([this](const Bytes& key) { Note(key); });
   if (journals_.empty() || now.monotonic < next_) return;
-  bool has_more = false;
+  bool has_more = !replica_.IsReadOnly() && hidden_.BeginDue();
   for (auto& [space, journal] : journals_)
     has_more |= !replica_.IsReadOnly() && Trim(space, journal);
   next_ = now.monotonic + std::chrono::milliseconds(has_more ? 20 : 1000);
