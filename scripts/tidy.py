@@ -90,6 +90,7 @@ UNTESTED_FILES = {
     "local/replica/key_summaries.cc": "tests/scenario/large_keys_test.cc",
     "local/replica/local_rows.cc": "tests/scenario/large_keys_test.cc",
     "local/replica/member_index.cc": "tests/scenario/large_keys_test.cc",
+    "types/format2_rows.cc": "tests/scenario/format2_rows_test.cc",
     "types/summary.cc": "tests/property/tally_test.cc",
     "types/tally.cc": "tests/property/tally_test.cc",
     "local/upgrade/upgrade.cc": "tests/scenario/upgrade_test.cc",

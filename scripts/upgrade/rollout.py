@@ -197,4 +197,5 @@ class Rollout:
                                              self.ledger)
             self._report(f"the old {language} client passes {cases} cases")
         old_clients.check_command_line(self.system, self._old, self.ledger)
-        self._report("the old `meridian` command works")
+        self.system.meridian(self._new, "restore", "backup", "--check")
+        self._report("the old `meridian` command works, and the new one reads its backup")

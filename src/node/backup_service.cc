@@ -7,6 +7,7 @@
 #include "base/hash.h"
 #include "crdt/merkle_tree.h"
 #include "local/replica/partition_range.h"
+#include "types/format2_rows.h"
 
 namespace meridian::node {
 namespace {
@@ -38,6 +39,31 @@ bool IsUsableBy(const api::RestoredLayout& sent, const topology::Ring& ring) {
          std::ranges::all_of(given.namespaces, is_placed) &&
          std::ranges::all_of(given.placements, has_regions) && given.DecidingRegion() != nullptr &&
          sent.layout.IsComplete(ring.self().region);
+}
+
+void LeaveOutKnown(api::BackupPage& page, const crdt::SeenVector& known) {
+  for (crdt::RowUpdate& one : page.rows) {
+    for (crdt::Version& version : one.row.versions) {
+      if (version.value && known.Contains(version.dot)) version.value->clear();
+    }
+  }
+}
+
+void WrapPageForFormat2(api::BackupPage& page, local::Replica& replica) {
+  types::KeyView view({}, replica.summaries().NowMs());
+  Bytes viewed;
+  for (crdt::RowUpdate& one : page.rows) {
+    const Bytes& element = one.key.element;
+    const crdt::Kind kind = crdt::KindOfLife(element).value_or(crdt::KindOf(element));
+    if (kind != crdt::Kind::kRegister) {
+      const crdt::RowKey life = one.key.With(crdt::LifeElement(kind));
+      if (Bytes storage_key = StorageKey(life); storage_key != viewed) {
+        viewed = std::move(storage_key);
+        view.SetHeader(kind, replica.Read(life, life.token()));
+      }
+    }
+    one.row = types::WrapForFormat2(view, element, std::move(one.row));
+  }
 }
 
 }  // namespace
@@ -85,15 +111,19 @@ std::optional<api::ClientAnswer> BackupService::ObjectionTo(crdt::PartitionKey p
   return Refused(api::Status::kUnavailable, "this node is being filled");
 }
 
+// Only the command line of format 2 asks for rows in this way.
 api::ClientAnswer BackupService::Read(const api::ReadBackup& read) {
   api::RootedPage rooted;
   if (auto refusal = ReadInto(read, rooted)) return *refusal;
+  WrapPageForFormat2(rooted.page, replica_);
+  LeaveOutKnown(rooted.page, read.known);
   return {.values = {Encode(rooted.page)}};
 }
 
 api::ClientAnswer BackupService::ReadWithRoot(const api::ReadRootedBackup& read) {
   api::RootedPage rooted;
   if (auto refusal = ReadInto(read, rooted)) return *refusal;
+  LeaveOutKnown(rooted.page, read.known);
   return {.values = {Encode(rooted)}};
 }
 
@@ -120,9 +150,6 @@ std::optional<api::ClientAnswer> BackupService::ReadInto(const api::ReadBackup& 
         if (!row) return is_readable = false;
         *sum += crdt::SumsOf(entry.key, *row);
         rooted.root_share += api::RootShareOf(entry.key, *row);
-        for (crdt::Version& version : row->versions) {
-          if (version.value && read.known.Contains(version.dot)) version.value->clear();
-        }
         page.rows.push_back({OrStop(crdt::ParseStorageKey(entry.key)), *std::move(row), {}});
         bytes += entry.key.size() + entry.value.size();
         if (bytes >= api::BackupPage::kBytes || page.rows.size() == kBackupPageRowsMax)
@@ -190,6 +217,8 @@ api::ClientAnswer BackupService::Take(api::BackupPage page) {
   if (!ends_at_row || !std::ranges::all_of(page.rows, belongs, &crdt::RowUpdate::key)) {
     return Refused(api::Status::kBadRequest, "these rows are not of that partition");
   }
+  if (!std::ranges::all_of(page.rows, types::UnwrapFromFormat2, &crdt::RowUpdate::row))
+    return Refused(api::Status::kBadRequest, "a row of this page is damaged");
   // Only the clock keeps an empty disk from an earlier incarnation, and it may have been set back.
   const auto is_own = [&](Actor actor) { return actor == replica_.actor(); };
   if (!replica_.log().Seen(page.partition).Covers(page.seen.Only(is_own))) {

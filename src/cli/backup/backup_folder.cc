@@ -8,6 +8,7 @@
 #include "base/hash.h"
 #include "io/compression/zstd_file.h"
 #include "io/process/files.h"
+#include "types/format2_rows.h"
 
 namespace meridian::cli {
 namespace {
@@ -57,6 +58,7 @@ bool ApplyChanges(ByteView content, PartitionCopy& copy) {
     if (!page) return false;
     copy.seen = std::move(page->seen);
     for (crdt::RowUpdate& one : page->rows) {
+      if (!types::UnwrapFromFormat2(one.row)) return false;
       copy.rows.erase(StorageKey(one.key));
       if (!one.row.context.empty()) copy.rows.emplace(StorageKey(one.key), std::move(one.row));
     }
