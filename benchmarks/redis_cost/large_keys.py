@@ -12,8 +12,8 @@ TURNS = 5
 CALLS = 20
 MEMBERS_PER_COMMAND = 500
 # Each command, and the number of lines in its reply. {0} stands for the start of the key.
-ON_LIVE_KEYS = (("SCARD {0}:set", 1), ("HLEN {0}:hash", 1), ("EXISTS {0}:set", 1), ("TYPE {0}:set", 1),
-                ("SRANDMEMBER {0}:set", 2))
+ON_LIVE_KEYS = (("SCARD {0}:set", 1), ("HLEN {0}:hash", 1), ("EXISTS {0}:set", 1),
+                ("TYPE {0}:set", 1), ("SRANDMEMBER {0}:set", 2))
 ON_DEAD_KEYS = (("SCARD {0}:set", 1), ("EXISTS {0}:set", 1), ("TYPE {0}:set", 1))
 
 
@@ -43,7 +43,7 @@ def cost(system: System, link: socket.socket, commands: Sequence[str], lines: in
 
 
 def report(name: str, turns: Sequence[Sequence[float]]) -> None:
-    small, large = map(statistics.median, zip(*turns))
+    small, large = (statistics.median(turn[at] for turn in turns) for at in (0, 1))
     print(f"{name:22}{small:10.0f}{large:10.0f}{large / small:8.2f}", flush=True)
 
 
