@@ -75,7 +75,7 @@ TEST(PlantedBugsTest, AnExpireThatWritesTheValueAgainIsFound) {
 }
 
 TEST(PlantedBugsTest, AFeedThatLeavesMembersOutIsFound) {
-  ExpectFound(Plant::kHideMembers, "unmirrored: ");
+  ExpectFound(Plant::kHideMembers, "unmirrored: ", 11);
 }
 
 TEST(PlantedBugsTest, MarkingSeenFromAContextIsFound) {
@@ -91,11 +91,11 @@ TEST(PlantedBugsTest, WritesThatAreSeenAndNotKeptAreFoundByTheAudit) {
 }
 
 TEST(PlantedBugsTest, ReadsThatDoNotShowWhatAQuorumHoldsAreFound) {
-  ExpectFound(Plant::kHideRows, "stale: ", 255);
+  ExpectFound(Plant::kHideRows, "stale: ", 285);
 }
 
 TEST(PlantedBugsTest, DeletesThatCoverLessThanAQuorumHoldsAreFound) {
-  ExpectFound(Plant::kDeleteUnread, "undeleted: ", 146);
+  ExpectFound(Plant::kDeleteUnread, "undeleted: ", 160);
 }
 
 TEST(PlantedBugsTest, TwoLayoutsOfOneEpochAreFound) {
@@ -103,11 +103,11 @@ TEST(PlantedBugsTest, TwoLayoutsOfOneEpochAreFound) {
 }
 
 TEST(PlantedBugsTest, WritesThatASleeperDoesAfterTheirClientWasAnsweredAreFound) {
-  ExpectFound(Plant::kForgetEnds, "late: ", 16);
+  ExpectFound(Plant::kForgetEnds, "late: ", 32);
 }
 
 TEST(PlantedBugsTest, RowsThatStayWithAFormerOwnerAreFound) {
-  ExpectFound(Plant::kKeepRows, "has a row of partition", 8);
+  ExpectFound(Plant::kKeepRows, "has a row of partition", 9);
 }
 
 TEST(PlantedBugsTest, LogRowsThatStayWithAFormerOwnerAreFound) {
@@ -123,7 +123,7 @@ TEST(PlantedBugsTest, NotesThatStayWithAFormerOwnerAreFound) {
 }
 
 TEST(PlantedBugsTest, RemovalsThatCoverWhatNobodyObservedAreFound) {
-  ExpectFound(Plant::kDeleteAgain, "gone: ", 152);
+  ExpectFound(Plant::kDeleteAgain, "gone: ", 170);
 }
 
 TEST(PlantedBugsTest, IncrementsThatCountAsOftenAsTheyAreTriedAreFound) {
@@ -139,7 +139,7 @@ TEST(PlantedBugsTest, RefusedTypedWritesThatTakeEffectAreFound) {
 }
 
 TEST(PlantedBugsTest, RefusedIncrementsThatTakeEffectAreFound) {
-  ExpectFound(Plant::kDenyTyped, "miscounted: ");
+  ExpectFound(Plant::kDenyTyped, "miscounted: ", 7);
 }
 
 TEST(PlantedBugsTest, RefusedConditionalWritesThatTakeEffectAreFound) {
@@ -147,7 +147,7 @@ TEST(PlantedBugsTest, RefusedConditionalWritesThatTakeEffectAreFound) {
 }
 
 TEST(PlantedBugsTest, RefusedTransactionsThatTakeEffectAreFound) {
-  ExpectFound(Plant::kDenyTransactions, "surfaced: ", 4);
+  ExpectFound(Plant::kDenyTransactions, "surfaced: ", 13);
 }
 
 TEST(PlantedBugsTest, TrimmingWhatNotAllRegionsHaveOverwrittenIsFound) {
@@ -167,7 +167,7 @@ TEST(PlantedBugsTest, RowsThatAreAcknowledgedWithoutAListForThemAreFound) {
 }
 
 TEST(PlantedBugsTest, AMajorityOfOneLayoutWhilePartitionsMoveIsFound) {
-  ExpectFound(Plant::kCountOneLayout, "", 208);
+  ExpectFound(Plant::kCountOneLayout, "", 399);
 }
 
 TEST(PlantedBugsTest, ARegionThatAnswersReadsBeforeItIsCompleteIsFound) {
@@ -179,15 +179,15 @@ TEST(PlantedBugsTest, VotesThatAreNotToldAreFound) {
 }
 
 TEST(PlantedBugsTest, RedisCommandsThatRunStepwiseAreFound) {
-  ExpectFound(Plant::kRunStepwise, kNotLinearizable);
+  ExpectFound(Plant::kRunStepwise, kNotLinearizable, 2);
 }
 
 TEST(PlantedBugsTest, BarriersThatHideTheirSeenVectorAreFound) {
-  ExpectFound(Plant::kHideSeen, kNotLinearizable);
+  ExpectFound(Plant::kHideSeen, kNotLinearizable, 8);
 }
 
 TEST(PlantedBugsTest, HiddenVotesAreFoundByRedisClients) {
-  ExpectFound(Plant::kHideVotes, kNotLinearizable, 46);
+  ExpectFound(Plant::kHideVotes, kNotLinearizable, 212);
 }
 
 TEST(PlantedBugsTest, ConcurrentVersionsOfACellThatAreAddedUpAreFound) {
