@@ -196,9 +196,9 @@ std::optional<Bytes> TransactionKeys::Draw(const crdt::RowKey& key, Kind kind, R
     }
     if (ranks + candidates.size() == 0) break;
     const std::uint64_t rank = random.Below(ranks + candidates.size());
-    const std::optional<Bytes> entry = rank >= ranks
-                                           ? candidates[rank - ranks]
-                                           : stored.EntryAt(local::CollectionOf(key, kind), rank);
+    std::optional<Bytes> entry = rank >= ranks
+                                     ? candidates[rank - ranks]
+                                     : stored.EntryAt(local::CollectionOf(key, kind), rank);
     rows_.copy()->CountRows(stored.options().bucket_rows / 2);
     if (!entry || (rank < ranks && written.contains(*entry))) continue;
     if (IsVisible(key, kind, *entry)) return entry;

@@ -8,6 +8,12 @@
 #include "types/string.h"
 
 namespace meridian::node {
+namespace {
+
+// A young cell is open even if this region was restored, and has not heard of the last fold yet.
+constexpr std::uint64_t kSecondsOfACell = 300;
+
+}  // namespace
 
 crdt::Stamp TransactionWrites::StampFor(const crdt::RowKey& key, crdt::Stamp floor) {
   return {std::max({crdt::Stamp::Of(now_), rows_.Find(key).MaxStamp(), floor}).packed + 1};
@@ -60,8 +66,6 @@ void TransactionWrites::Increment(const crdt::RowKey& counter, std::int64_t by) 
   const types::WriteRules rules = RulesOf(view, kind);
   const types::Extent extent = rules.has_eras() ? ExtentForWrite(counter, kind) : types::Extent{};
   const auto find = [&](const Bytes& element) { return rows_.Find(counter.With(element)); };
-  // A young cell is open even if this region was restored, and has not heard of the last fold yet.
-  constexpr std::uint64_t kSecondsOfACell = 300;
   const std::uint64_t young = view.now_ms() / 1000 / kSecondsOfACell * kSecondsOfACell;
   const std::uint64_t closed = crdt::FoldOf(find(types::FoldElementOf(counter.element))).closed;
   const crdt::RowKey cell = counter.With(rules.OwnCellOf(

@@ -5,6 +5,7 @@
 namespace meridian::types {
 namespace {
 
+constexpr DeadlineRange kExpiredForGood{crdt::kLongAgo, crdt::kLongAgo};
 constexpr std::size_t kErasWithOwnBounds = 4;
 
 bool ReachesAll(const crdt::TimerReach& reach, const Bounds& bounds) {
@@ -50,7 +51,6 @@ void DeadlineRange::Merge(const DeadlineRange& other) {
 
 // This is Header::DeadlineOf in interval arithmetic.
 DeadlineRange DeadlinesOf(const crdt::Header& header, const Bounds& bounds) {
-  constexpr DeadlineRange kExpiredForGood{crdt::kLongAgo, crdt::kLongAgo};
   if (ReachesAll(header.expired, bounds)) return kExpiredForGood;
   DeadlineRange carried = CarriedWithin(header, bounds);
   DeadlineRange replaced;

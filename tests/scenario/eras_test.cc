@@ -10,6 +10,8 @@ namespace {
 
 using std::chrono::seconds;
 
+constexpr crdt::Kind kString = crdt::Kind::kCounter;
+constexpr crdt::Kind kSet = crdt::Kind::kSet;
 constexpr int kNoTtl = -1;
 
 // Steps are "REGION OP [NAME] [TTL]", "wait TIME", "ahead REGION TIME" or "sync". Regions are cut
@@ -107,8 +109,6 @@ class ScheduleRun {
 };
 
 TEST(ErasTest, WrittenSchedulesEndWithTheirDeadlines) {
-  constexpr crdt::Kind kString = crdt::Kind::kCounter;
-  constexpr crdt::Kind kSet = crdt::Kind::kSet;
   const std::vector<Schedule> schedules = {
       {kString, "1 set 60, sync, 1 del, 2 expire 90", {}},
       {kString, "1 set 9, sync, 1 incr, 2 expire 90", {90, 90}},

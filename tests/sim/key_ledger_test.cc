@@ -195,7 +195,7 @@ class LedgerRun {
   }
 
   std::string Say(std::uint16_t region, const std::string& text) {
-    const std::string reply = regions_.Say(region, text);
+    std::string reply = regions_.Say(region, text);
     story_ += text + " -> " + reply;
     return reply;
   }

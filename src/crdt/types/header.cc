@@ -6,6 +6,8 @@
 namespace meridian::crdt {
 namespace {
 
+constexpr std::uint64_t kLastMillisecond = UINT64_MAX >> 16;
+
 // A version that cannot be decoded was written by nobody, and the audit will mend the row.
 Header UnitedHeaders(const Row& row, std::vector<Life> lives) {
   Header all;
@@ -29,7 +31,6 @@ Header UnitedHeaders(const Row& row, std::vector<Life> lives) {
 }  // namespace
 
 TimerReach Timer::ReachOf() const {
-  constexpr std::uint64_t kLastMillisecond = UINT64_MAX >> 16;
   return {era, std::max(stamp, Stamp{std::min(deadline_ms, kLastMillisecond) << 16})};
 }
 

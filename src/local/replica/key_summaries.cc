@@ -8,6 +8,8 @@
 namespace meridian::local {
 namespace {
 
+constexpr std::size_t kBytesOfARow = 4096;
+constexpr std::size_t kNamespaceAt = 10;
 constexpr ByteView kSummaryPrefix = "size";
 constexpr std::uint8_t kSummaryVersion = 1;
 
@@ -61,7 +63,6 @@ Bytes KeySummaries::StoredKeyOf(const Bytes& collection) const {
 }
 
 std::optional<types::KeyView> KeySummaries::ViewOf(const Bytes& collection) {
-  constexpr std::size_t kNamespaceAt = 10;
   const topology::Namespace* const space = ring_.topology().FindNamespace(
       NamespaceId{ReadBigEndian<std::uint16_t>(ByteView(collection).substr(kNamespaceAt))});
   const crdt::Kind kind = KindOfCollection(collection);
@@ -188,7 +189,6 @@ bool KeySummaries::Scan(const Bytes& collection, const types::ElementRange& rang
 
 // A step ends between two fields if it can, for a change of a field that is half counted drops all.
 bool KeySummaries::Step(const Bytes& collection, Kept& kept) {
-  constexpr std::size_t kBytesOfARow = 4096;
   const std::size_t buckets = kept.index->buckets();
   const types::ElementRange rest{std::exchange(kept.next, {}),
                                  crdt::EndOf(KindOfCollection(collection))};

@@ -7,6 +7,7 @@
 namespace meridian::sim {
 namespace {
 
+constexpr const char* kKinds[] = {"the value of ", "the set ", "the map ", "the counter "};
 constexpr const char* kFollowedSpace = "last";
 constexpr std::uint64_t kTtlBeyondAnyRunMs = std::uint64_t{24} * 3600 * 1000;
 constexpr int kPagesAtRestMax = 100;
@@ -19,7 +20,6 @@ std::string TextOfEntry(const std::vector<Bytes>& values, std::optional<std::int
 }
 
 std::string NameOfRow(const api::ChangedRow& row) {
-  constexpr const char* kKinds[] = {"the value of ", "the set ", "the map ", "the counter "};
   return kKinds[static_cast<std::size_t>(row.kind)] + row.key +
          (row.name.empty() ? "" : " at " + row.name);
 }
@@ -137,8 +137,9 @@ void FeedChecker::Check(Violations& violations) {
     const std::string told = copied == copy_.end() ? "" : copied->second;
     const bool may_have_expired = !told.empty() && expiring_.contains({row.key, row.kind});
     if (told == text || may_have_expired) continue;
-    violations.Add("unmirrored: " + NameOfRow(row) + " is [" + text + "] in region " +
-                   std::to_string(region_.value) + ", and its feed told [" + told + ']');
+    std::string complaint = "unmirrored: " + NameOfRow(row) + " is [" + text + "] in region " +
+                            std::to_string(region_.value) + ", and its feed told [";
+    violations.Add(complaint.append(told).append("]"));
   }
 }
 
