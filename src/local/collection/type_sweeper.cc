@@ -183,6 +183,7 @@ void TypeSweeper::Await(Task task) {
   task.sweep->Await(*held);
   task.after = lines_.begun();
   const crdt::PartitionKey partition = PartitionOf(*noted_.insert(StorageKey(task.key)).first);
+  task.line.passed_ms = replica_.log().PassedMs(partition);  // The line should prove as much.
   lines_.Want(partition);
   awaiting_[partition].push_back(std::move(task));
 }
@@ -190,8 +191,17 @@ void TypeSweeper::Await(Task task) {
 void TypeSweeper::OnLine(crdt::PartitionKey key, Line line) {
   std::deque<Task>& tasks = awaiting_[key];
   for (; !tasks.empty() && tasks.front().after < line.number; tasks.pop_front()) {
-    tasks.front().line = line;
-    ready_.push_back(std::move(tasks.front()));
+    Task& task = tasks.front();
+    // A clock has stepped back. What is due by the cut would be swept in vain until it is there
+    // again, so the key rests after this pass.
+    if (line.passed_ms < task.line.passed_ms && crdt::KindOfLife(task.key.element) &&
+        resting_.size() < options_.noted_most) {
+      if (resting_.empty() && swept_until_.empty()) rest_ends_ = next_ + options_.rest;
+      resting_.insert(StorageKey(task.key));
+      swept_until_[StorageKey(task.key)] = task.line.passed_ms;
+    }
+    task.line = line;
+    ready_.push_back(std::move(task));
   }
 }
 
@@ -245,7 +255,8 @@ void TypeSweeper::Step(Moment now, Task task, std::size_t& budget) {
     resting_.insert(noted.value());
   if (!crdt::KindOfLife(task.key.element)) return;
   if (swept_until_.size() >= options_.noted_most) swept_until_.clear();
-  swept_until_[std::move(noted.value())] = task.line.passed_ms;
+  std::uint64_t& swept_ms = swept_until_[std::move(noted.value())];
+  swept_ms = std::max(swept_ms, task.line.passed_ms);
 }
 
 bool TypeSweeper::ReadOn(Task& task, std::size_t& budget, Sweep::Writes& writes) {
