@@ -308,7 +308,7 @@ void KeySummaries::Flush() {
 }
 
 void KeySummaries::Describe(Moment, api::Report& report) const {
-  report.Counter("summary_rows_read_total",
+  report.Counter("large_key_rows_read_total",
                  "Rows that were read to learn the size of a set or map.", rows_counted_);
 }
 
