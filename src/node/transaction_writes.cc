@@ -12,6 +12,8 @@ namespace {
 
 // A young cell is open even if this region was restored, and has not heard of the last fold yet.
 constexpr std::uint64_t kSecondsOfACell = 300;
+// A delete by a mark looks for counters in a map of so many fields, and in twice as many rows.
+constexpr std::size_t kFieldsSearchedForCells = 128;
 
 }  // namespace
 
@@ -123,6 +125,19 @@ std::uint64_t TransactionWrites::Clear(const crdt::RowKey& key, Kind kind) {
   const std::uint64_t removed =
       dots ? keys_.SizeOf(key, kind) : DeleteRows(key, kind, types::AllOf(kind));
   if (keys_.waits() || !rules.NeedsMark(extent)) return removed;
+  // A concurrent increment replaces the version that the mark names, and carries its count along.
+  // In larger maps the replicas cover such a cell afterwards, which a crash can prevent.
+  if (dots && kind == Kind::kMap && removed <= kFieldsSearchedForCells) {
+    types::KeyView cells = view;
+    std::size_t rows = 0;
+    rows_.Scan(key.With(crdt::FirstOf(kind)), crdt::EndOf(kind),
+               [&](ByteView element, const crdt::Row& row) {
+                 cells.Add(element, row);
+                 if (element != types::EntryOf(element) && !cells.contents().empty())
+                   DeleteRow(key.With(Bytes(element)), cells);
+                 return ++rows < 2 * kFieldsSearchedForCells;
+               });
+  }
   // A mark names dots, and this run's own versions have none yet.
   for (const Bytes& element :
        dots ? rows_.WrittenIn(key.With(crdt::FirstOf(kind)), crdt::EndOf(kind))
