@@ -17,6 +17,7 @@
 #include "local/collection/cut_budget.h"
 #include "local/collection/log_trimmer.h"
 #include "local/collection/loser_sweeper.h"
+#include "local/collection/marked_counters.h"
 #include "local/collection/stable_cut.h"
 #include "local/collection/timer_sweeper.h"
 #include "local/coordinator/coordinator.h"
@@ -143,6 +144,7 @@ class RingNode final : public Machine {
   local::Lines lines_{turn_, replica_, hints_, ordering_.voter(), options_.line_beat};
   local::TypeSweeper type_sweeper_{turn_, replica_, coordinator_, lines_, options_.sweeps};
   local::TimerSweeper timer_sweeper_{replica_, coordinator_, lines_};
+  local::MarkedCounters marked_counters_{turn_, replica_, coordinator_, ordering_.voter(), now_};
   wan::GatewayFeed feed_;
   wan::LastWordStore last_words_{turn_};
   local::ChangeJournal journal_{turn_, replica_, options_.chance};
@@ -176,6 +178,7 @@ class RingNode final : public Machine {
                                          &lines_,
                                          &type_sweeper_,
                                          &timer_sweeper_,
+                                         &marked_counters_,
                                          &replica_.summaries(),
                                          &journal_,
                                          &backups_,

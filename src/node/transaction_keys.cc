@@ -10,6 +10,8 @@ namespace {
 
 // The first read of a key brings about so many rows, so these cost nothing more.
 constexpr std::size_t kRowsAtHand = 6;
+// A delete looks for counters in a map that is up to so many times as large as a small one.
+constexpr std::size_t kSmallKeysSearched = 8;
 constexpr std::size_t kDrawsMax = 1000;
 constexpr std::size_t kDrawsBeforeDoubt = 16;
 
@@ -273,6 +275,12 @@ std::optional<crdt::SeenVector> TransactionKeys::MarkFor(const crdt::RowKey& key
   if (tally == nullptr) return crdt::SeenVector{};
   if (tally->summary().rows <= SmallRows()) return std::nullopt;
   return tally->DotsIn(rows_.copy()->SeenFor(key));
+}
+
+bool TransactionKeys::IsWorthSearchingForCells(const crdt::RowKey& key) {
+  const std::optional<types::Tally>& tally = Open(key, Kind::kMap).tally;
+  return tally && tally->summary().has_cells &&
+         tally->summary().rows <= kSmallKeysSearched * SmallRows();
 }
 
 void TransactionKeys::WriteMark(const crdt::RowKey& life, crdt::Version version) {

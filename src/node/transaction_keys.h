@@ -49,6 +49,8 @@ class TransactionKeys {
   std::optional<crdt::SeenVector> MarkFor(const crdt::RowKey& key, Kind kind);
   // Writes the header with that mark. Requires that this run has left nothing visible of its own.
   void WriteMark(const crdt::RowKey& life, crdt::Version version);
+  // Whether a map has counters, and so few rows that a delete can afford to look for them.
+  bool IsWorthSearchingForCells(const crdt::RowKey& key);
 
   bool waits() const { return waits_; }
 

@@ -67,6 +67,13 @@ void TransactionRows::Scan(const crdt::RowKey& from, const Bytes& to, const Visi
   missed_[next] = std::max(missed_[next], end);
 }
 
+void TransactionRows::ScanKnown(const crdt::RowKey& from, const Bytes& to, const Visitor& visit) {
+  const Bytes end = StorageKey(from.With(to));
+  for (auto at = rows_.lower_bound(StorageKey(from)); at != rows_.end() && at->first < end; ++at) {
+    if (++work_ > kTransactionWorkMax || !visit(crdt::ElementOf(at->first), at->second)) return;
+  }
+}
+
 crdt::Row TransactionRows::Find(const crdt::RowKey& key) {
   crdt::Row found;
   Scan(key, key.element + '\0', [&](ByteView, const crdt::Row& row) {

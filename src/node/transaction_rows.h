@@ -27,6 +27,8 @@ class TransactionRows {
   // The rows of the key from its element on, before `to`, for as long as `visit` returns true.
   using Visitor = std::function<bool(ByteView element, const crdt::Row& row)>;
   void Scan(const crdt::RowKey& from, const Bytes& to, const Visitor& visit);
+  // The same for those of the rows that this run has read or written already.
+  void ScanKnown(const crdt::RowKey& from, const Bytes& to, const Visitor& visit);
   crdt::Row Find(const crdt::RowKey& key);
   // Replaces all versions of the row, or beside a value only the headers. The row may be the one
   // that is being visited. The version has no dot until the decision is minted.

@@ -12,8 +12,6 @@ namespace {
 
 // A young cell is open even if this region was restored, and has not heard of the last fold yet.
 constexpr std::uint64_t kSecondsOfACell = 300;
-// A delete by a mark looks for counters in a map of so many fields, and in twice as many rows.
-constexpr std::size_t kFieldsSearchedForCells = 128;
 
 }  // namespace
 
@@ -115,6 +113,26 @@ bool TransactionWrites::Holds(const crdt::RowKey& key, Kind kind) {
   return RulesOf(view, kind).NeedsMark(keys_.GlanceAt(key, kind));
 }
 
+// A concurrent increment replaces the version that a mark names, and shows its count again until
+// the replicas have noticed (local/collection/marked_counters.h). A delete in the cell prevents
+// that.
+void TransactionWrites::DeleteKnownCells(const crdt::RowKey& key) {
+  types::KeyView view = keys_.ViewOf(key, Kind::kMap);
+  const auto delete_cell = [&](ByteView element, const crdt::Row& row) {
+    view.Add(element, row);
+    if (element != types::EntryOf(element) && !view.contents().empty()) {
+      DeleteRow(key.With(Bytes(element)), view);
+    }
+    return true;
+  };
+  const crdt::RowKey first = key.With(crdt::FirstOf(Kind::kMap));
+  if (keys_.IsWorthSearchingForCells(key)) {
+    rows_.Scan(first, crdt::EndOf(Kind::kMap), delete_cell);
+  } else {
+    rows_.ScanKnown(first, crdt::EndOf(Kind::kMap), delete_cell);
+  }
+}
+
 std::uint64_t TransactionWrites::Clear(const crdt::RowKey& key, Kind kind) {
   if (!types::IsWhole(kind, key.element))
     return DeleteRows(key, kind, types::RowsOf(kind, key.element));
@@ -125,19 +143,7 @@ std::uint64_t TransactionWrites::Clear(const crdt::RowKey& key, Kind kind) {
   const std::uint64_t removed =
       dots ? keys_.SizeOf(key, kind) : DeleteRows(key, kind, types::AllOf(kind));
   if (keys_.waits() || !rules.NeedsMark(extent)) return removed;
-  // A concurrent increment replaces the version that the mark names, and carries its count along.
-  // In larger maps the replicas cover such a cell afterwards, which a crash can prevent.
-  if (dots && kind == Kind::kMap && removed <= kFieldsSearchedForCells) {
-    types::KeyView cells = view;
-    std::size_t rows = 0;
-    rows_.Scan(key.With(crdt::FirstOf(kind)), crdt::EndOf(kind),
-               [&](ByteView element, const crdt::Row& row) {
-                 cells.Add(element, row);
-                 if (element != types::EntryOf(element) && !cells.contents().empty())
-                   DeleteRow(key.With(Bytes(element)), cells);
-                 return ++rows < 2 * kFieldsSearchedForCells;
-               });
-  }
+  if (dots && kind == Kind::kMap) DeleteKnownCells(key);
   // A mark names dots, and this run's own versions have none yet.
   for (const Bytes& element :
        dots ? rows_.WrittenIn(key.With(crdt::FirstOf(kind)), crdt::EndOf(kind))

@@ -150,8 +150,8 @@ void Increase(Call& call, std::int64_t by, const Bytes& id = {}) {
         constexpr std::uint64_t kSoonMs = 3000;  // by the time it is written it may be the first
         const bool ends_soon = counted.expires_in_ms != 0 && counted.expires_in_ms < kSoonMs;
         if (ends_soon && id.empty() && SendInOrder(read)) return;
-        std::vector<api::Command>
-            ends;  // Where eras do not see to it, the counter is given the TTL.
+        // Where eras do not see to it, the counter is given the TTL.
+        std::vector<api::Command> ends;
         if (!read.KnowsSizes() && (!IsFound(counted) || lacks_end)) {
           if (id.empty() && SendInOrder(read)) return;
           if (held.expires_in_ms != counted.expires_in_ms)

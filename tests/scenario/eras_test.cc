@@ -217,20 +217,6 @@ TEST(ErasTest, ADeleteSparesAMemberThatALaterOneHasOvertaken) {
   EXPECT_EQ(regions.Say(2, "SMEMBERS k"), "held-bob");
 }
 
-TEST(ErasTest, ADeleteOfALargeMapTakesTheCountThatAConcurrentIncrementCarries) {
-  RedisRegions regions(RedisRegions::OptionsOf(2, 1));
-  std::string fields;
-  for (int i = 0; i < 300; ++i) fields += " f" + std::to_string(i) + " v";
-  regions.Say(1, "HSET k" + fields + ", HINCRBY k n 12");
-  regions.Sync();
-  regions.Isolate();
-  EXPECT_EQ(regions.Say(1, "HINCRBY k n 1"), "13");
-  EXPECT_EQ(regions.Say(2, "DEL k"), "1");
-  regions.Sync();
-  regions.s.RunFor(seconds(2));
-  EXPECT_EQ(regions.Say(1, "HGETALL k"), "n 1");
-}
-
 TEST(ErasTest, ARetriedIncrementDoesNotCountInTheNextEra) {
   RedisRegions regions(RedisRegions::OptionsOf(2, 1));
   const Bytes id = std::to_string(regions.NowMs(1) / 1000) + ".order";

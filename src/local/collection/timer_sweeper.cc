@@ -13,8 +13,6 @@ namespace {
 constexpr std::size_t kTimedRowsNotedMax = 100'000;
 constexpr std::size_t kTimedRowsAtOnce = 200;
 constexpr Duration kBetweenTimerSweeps = std::chrono::milliseconds(20);
-// With more requests in flight than these, those of clients come first.
-constexpr std::size_t kRequestsOfABusyNode = 1000;
 
 }  // namespace
 
@@ -57,7 +55,7 @@ bool TimerSweeper::OnRow(const Bytes& storage_key, const crdt::Row& row) {
 void TimerSweeper::Tick(Moment now) {
   if (now.monotonic < NextDeadline()) return;
   next_ = now.monotonic + kBetweenTimerSweeps;
-  if (replica_.IsReadOnly() || coordinator_.in_flight() > kRequestsOfABusyNode) return;
+  if (replica_.IsReadOnly() || coordinator_.IsBusy()) return;
   for (std::size_t i = 0; i < kTimedRowsAtOnce && !noted_.empty(); ++i) {
     Sweep(now, noted_.extract(noted_.begin()).value());
   }

@@ -5,8 +5,6 @@
 #include "crdt/types/counter.h"
 #include "local/collection/life_sweep.h"
 #include "local/collection/loser_sweeper.h"
-#include "types/tally.h"
-#include "types/writes.h"
 
 namespace meridian::local {
 namespace {
@@ -26,9 +24,6 @@ TypeSweeper::TypeSweeper(Turn& turn, Replica& replica, Coordinator& coordinator,
     : turn_(turn), replica_(replica), coordinator_(coordinator), lines_(lines), options_(options) {
   lines_.Watch([this](crdt::PartitionKey key, Line line) { OnLine(key, line); });
   replica_.WatchNewRows([this](const Bytes& storage_key) { OnCell(storage_key); });
-  replica_.WatchElements([this](const Bytes& key, const crdt::Row& before, const crdt::Row& after) {
-    OnMapChange(key, before, after);
-  });
 }
 
 crdt::PartitionKey TypeSweeper::PartitionOf(ByteView storage_key) const {
@@ -122,30 +117,6 @@ bool TypeSweeper::OnDue(Moment now, const Bytes& storage_key, const crdt::Row& r
   return ExpiredIn(key, row, due_ms) == 0 || !SweepFor(life, due_ms);
 }
 
-// Any replica does this, for only one that still held the marked version knows what it counted.
-void TypeSweeper::OnMapChange(const Bytes& storage_key, const crdt::Row& before,
-                              const crdt::Row& after) {
-  const ByteView element = crdt::ElementOf(storage_key);
-  if (before.versions.empty() || crdt::KindOf(element) != crdt::Kind::kMap) return;
-  const ByteView owner = element.substr(types::EntryOf(element).size());
-  if (owner.empty() || covers_.size() >= options_.noted_most) return;
-  types::KeyView view;
-  view.SetHeader(crdt::Kind::kMap,
-                 replica_.Peek(storage_key.substr(0, storage_key.size() - element.size()) +
-                               crdt::LifeElement(crdt::Kind::kMap)));
-  if (view.HeaderOf(crdt::Kind::kMap).deleted.empty()) return;
-  PutOrder order;
-  if (owner == crdt::kFoldOwner) {
-    order.fold = types::MissingFoldDelete(view, before, after);
-  } else {
-    order.cell = types::MissingCover(view, before, after);
-  }
-  if (!order.fold && !order.cell) return;
-  order.key = OrStop(crdt::ParseStorageKey(storage_key));
-  order.is_exact = true;
-  covers_.push_back(std::move(order));
-}
-
 // Most counters have few cells, and cost no line.
 void TypeSweeper::LookAtCounter(const Bytes& storage_key) {
   constexpr std::size_t kRowsLookedAt = 100;  // of more, a pass finds out
@@ -219,13 +190,7 @@ void TypeSweeper::Tick(Moment now) {
   for (std::size_t i = 0; i < options_.rows_at_once && !counters_.empty(); ++i) {
     LookAtCounter(counters_.extract(counters_.begin()).value());
   }
-  constexpr std::size_t kBusy = 1000;  // requests in flight: those of clients come first
-  if (replica_.IsReadOnly() || coordinator_.in_flight() > kBusy) return;
-  for (std::size_t i = 0; i < options_.rows_at_once && !covers_.empty(); ++i) {
-    const bool is_mine = replica_.ring().IsMine(PartitionOf(StorageKey(covers_.front().key)));
-    if (is_mine && coordinator_.MayRun(covers_.front().key)) Put(now, std::move(covers_.front()));
-    covers_.pop_front();
-  }
+  if (replica_.IsReadOnly() || coordinator_.IsBusy()) return;
   for (std::size_t budget = options_.rows_at_once; budget > 1 && !ready_.empty();) {
     Task task = std::move(ready_.front());
     ready_.pop_front();

@@ -41,10 +41,10 @@ class TypeSweeper final : public Part {
   void FollowView(Moment now) override;
   void Tick(Moment now) override;
   Instant NextDeadline() const override {
-    return counters_.empty() && ready_.empty() && covers_.empty() ? kNever : next_;
+    return counters_.empty() && ready_.empty() ? kNever : next_;
   }
   void Describe(Moment now, api::Report& report) const override;
-  std::size_t waiting() const { return noted_.size() + counters_.size() + covers_.size(); }
+  std::size_t waiting() const { return noted_.size() + counters_.size(); }
 
  private:
   struct Task {
@@ -62,7 +62,6 @@ class TypeSweeper final : public Part {
   bool SweepFor(const crdt::RowKey& life, std::uint64_t due_ms);
   // Returns the latest deadline of a version in the row that has passed by this instant, or 0.
   std::uint64_t ExpiredIn(const crdt::RowKey& key, const crdt::Row& row, std::uint64_t by_ms);
-  void OnMapChange(const Bytes& storage_key, const crdt::Row& before, const crdt::Row& after);
   void Put(Moment now, PutOrder order);
   void LookAtCounter(const Bytes& storage_key);
   void Await(Task task);
@@ -86,7 +85,6 @@ class TypeSweeper final : public Part {
   // up to an instant.
   std::set<Bytes> resting_;
   std::map<Bytes, std::uint64_t> swept_until_;
-  std::deque<PutOrder> covers_;  // Concurrent writes have escaped a mark.
   Instant rest_ends_{};
   Instant next_{};
   std::uint64_t erased_ = 0;

@@ -97,6 +97,8 @@ class Coordinator final : public Part {
   std::vector<RangeOutcome> TakeRanges() { return ranges_.TakeOutcomes(); }
   std::vector<PutCoordinator::Minted> TakeMinted() { return puts_.TakeMinted(); }
 
+  // Whether so many requests are in flight that background writes should wait for those of clients.
+  bool IsBusy() const { return in_flight() > 1000; }
   std::size_t in_flight() const {
     return puts_.in_flight() + gets_.in_flight() + ranges_.in_flight();
   }

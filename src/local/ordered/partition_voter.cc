@@ -4,6 +4,7 @@
 
 #include "base/big_endian.h"
 #include "base/fail_stop.h"
+#include "crdt/types/header.h"
 
 namespace meridian::local {
 namespace {
@@ -29,6 +30,16 @@ crdt::SeenVector DotsOfVote(const PartitionVote& vote) {
   return dots;
 }
 
+std::map<crdt::RowKey, crdt::SeenVector> MarksOfVote(const PartitionVote& vote) {
+  std::map<crdt::RowKey, crdt::SeenVector> marks;
+  for (const crdt::RowUpdate& update : vote.rows) {
+    if (crdt::KindOfLife(update.key.element) != crdt::Kind::kMap) continue;
+    crdt::SeenVector deleted = crdt::HeaderOf(update.row).deleted;
+    if (!deleted.empty()) marks.emplace(update.key.With({}), std::move(deleted));
+  }
+  return marks;
+}
+
 }  // namespace
 
 void PartitionVoter::Load(Moment now) {
@@ -38,6 +49,7 @@ void PartitionVoter::Load(Moment now) {
                                {ReadBigEndian<std::uint16_t>(place.substr(2))}}];
     record.vote = OrStop(DecodeVersioned<PartitionVote>(kPartitionVoteVersion, entry.value));
     record.dots = DotsOfVote(record.vote);
+    record.marks = MarksOfVote(record.vote);
     record.cast_at = now.monotonic;
     return true;
   };
@@ -59,11 +71,19 @@ OrderBallot PartitionVoter::Promised(crdt::PartitionKey partition) const {
   return record == records_.end() ? OrderBallot{} : record->second.vote.promised;
 }
 
+bool PartitionVoter::HasVotedToMark(const crdt::RowKey& key, const crdt::Dot& dot) const {
+  const auto record = records_.find(ring_.PartitionOfToken(key.placement, key.token()));
+  if (record == records_.end() || record->second.marks.empty()) return false;
+  const auto mark = record->second.marks.find(key.With({}));
+  return mark != record->second.marks.end() && mark->second.Contains(dot);
+}
+
 void PartitionVoter::Cast(Moment now, crdt::PartitionKey partition, Record& record,
                           PartitionVote vote) {
   if (!record.vote.IsCast()) slots_.EraseVotes(partition);
   vote.promised = std::max(vote.promised, record.vote.promised);
   record.dots = DotsOfVote(vote);
+  record.marks = MarksOfVote(vote);
   record.vote = std::move(vote);
   record.cast_at = now.monotonic;
 }
@@ -166,6 +186,7 @@ void PartitionVoter::Collect() {
     if (!log.Cut(partition).Covers(record.dots)) continue;
     record.vote.rows = {};
     record.dots = {};
+    record.marks = {};
     Store(partition, record);
   }
 }

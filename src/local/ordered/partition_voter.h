@@ -32,6 +32,8 @@ class PartitionVoter {
   bool MayVote(crdt::PartitionKey partition) const { return slots_.MayVote(partition); }
   bool HasVoted(crdt::PartitionKey partition) const;
   OrderBallot Promised(crdt::PartitionKey partition) const;
+  // Whether the last vote has a mark that deletes this version of the key's map.
+  bool HasVotedToMark(const crdt::RowKey& key, const crdt::Dot& dot) const;
 
   // Both return nothing if this node has no vote.
   std::optional<VoteCall> Answer(Moment now, VoteCall call);
@@ -54,6 +56,7 @@ class PartitionVoter {
     PartitionVote vote;
     crdt::SeenVector dots;  // of its rows
     Instant cast_at;
+    std::map<crdt::RowKey, crdt::SeenVector> marks;  // These are the marks of maps in its rows.
   };
 
   void Cast(Moment now, crdt::PartitionKey partition, Record& record, PartitionVote vote);
