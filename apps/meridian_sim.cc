@@ -128,8 +128,9 @@ bool RunOne(const Arguments& arguments, std::uint64_t seed) {
       static_cast<double>(figures.virtual_time.count()) / 1e6, figures.ordered,
       sim::Hex(report.trace_hash).c_str());
   if (const sim::RedisCoverage& redis = figures.redis; redis.sent != 0) {
-    std::printf("  redis   %zu operations, %zu judged, %zu histories, %zu undecided\n", redis.sent,
-                redis.judged, redis.histories, redis.undecided);
+    std::printf(
+        "  redis   %zu operations, %zu judged, %zu short TTLs, %zu histories, %zu undecided\n",
+        redis.sent, redis.judged, redis.expiries, redis.histories, redis.undecided);
   }
   for (const std::string& violation : report.violations) {
     std::printf("  BROKEN  %s\n", violation.c_str());

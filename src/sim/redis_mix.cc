@@ -55,6 +55,15 @@ RedisWords RedisMix::Draw(const Bytes& tag) {
   return words;
 }
 
+RedisWords RedisMix::DrawWithShortTtls(const Bytes& tag) {
+  RedisWords words = Draw(tag);
+  if (words[0] == "EVAL" || !random_.OneIn(5)) return words;
+  std::uint64_t ttl_ms = random_.Between(2, random_.OneIn(2) ? 50 : 1000);
+  while (!short_ttls_.emplace(words[1], ttl_ms).second) ++ttl_ms;
+  if (words[0] == "SET") return {"SET", words[1], words[2], "PX", std::to_string(ttl_ms)};
+  return {"PEXPIRE", words[1], std::to_string(ttl_ms)};
+}
+
 ByteView RedisMix::DrawPattern(const Bytes& key) {
   const std::size_t any = random_.Below(kPatternFamilies.size());
   const std::size_t own = families_.try_emplace(key, any).first->second;

@@ -128,7 +128,10 @@ std::vector<RedisOp> RedisWorkload::DrawPipeline(const Client& client) {
     op.tag = tag;
     op.is_transaction = random_.OneIn(8);
     op.commands.resize(op.is_transaction ? random_.Between(2, 3) : 1);
-    for (RedisWords& words : op.commands) words = mix_.Draw(tag);
+    for (RedisWords& words : op.commands) {
+      const bool may_expire = gives_short_ttls_ && tag != kSharedRedisTag;
+      words = may_expire ? mix_.DrawWithShortTtls(tag) : mix_.Draw(tag);
+    }
   }
   return pipeline;
 }

@@ -32,6 +32,8 @@ class RedisWorkload {
   // The cluster must outlive this object.
   RedisWorkload(SimCluster& cluster, Random random);
 
+  // Lets the regions' own keys expire. Requires that all clocks agree throughout the run.
+  void GiveShortTtls() { gives_short_ttls_ = true; }
   void Start();
   // No further commands are sent. Those under way come to their end.
   void Stop();
@@ -79,6 +81,7 @@ class RedisWorkload {
   std::map<RegionId, std::array<Bytes, 2>> current_tags_;
   std::map<Bytes, std::size_t> unknown_writes_;  // They are counted by tag, with those under way.
   std::vector<std::shared_ptr<RedisConnection>> abandoned_;  // Replies may still come on these.
+  bool gives_short_ttls_ = false;
   bool is_stopped_ = false;
 };
 

@@ -221,6 +221,7 @@ class Run {
     workload_.Start();
     type_workload_.Start();
     if (is_ordered_) order_workload_.Start();
+    if (ClocksAgree() && options_.plant == Plant::kNothing) redis_workload_.GiveShortTtls();
     if (has_redis_) redis_workload_.Start();
     if (RacesPairs(seed, options_.plant)) pairs_.Start();
     if (has_feed_reader_) feed_.Start();

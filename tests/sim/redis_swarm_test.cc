@@ -13,16 +13,18 @@ TEST(RedisSwarmTest, MostOperationsAreJudgedAndSearchesRarelyGiveUp) {
   RunOptions options;
   options.redis = true;
   RedisCoverage all;
-  for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     const RunReport report = RunSeed(seed, options);
     EXPECT_TRUE(report.violations.empty()) << "seed " << seed << ": " << report.violations.front();
     all.sent += report.figures.redis.sent;
     all.judged += report.figures.redis.judged;
+    all.expiries += report.figures.redis.expiries;
     all.histories += report.figures.redis.histories;
     all.undecided += report.figures.redis.undecided;
   }
   EXPECT_GT(all.judged, 1000U);
   EXPECT_GT(all.judged, all.sent / 2);
+  EXPECT_GT(all.expiries, 100U);
   EXPECT_LE(all.undecided, all.histories / 50);
 }
 

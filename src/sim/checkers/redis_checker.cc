@@ -14,31 +14,68 @@ namespace {
 
 constexpr std::size_t kUnexplainedOpsShown = 4;
 
-// The operations that the search must place; both vectors have the same indexes.
-struct TagHistory {
-  std::vector<const RedisOp*> ops;
-  std::vector<OpInterval> intervals;
+// Nodes round their clocks to milliseconds.
+constexpr Duration kTtlRounding = std::chrono::milliseconds(1);
+
+// An operation, or the end of the short TTL that one of its commands gave.
+struct TagEvent {
+  const RedisOp* op = nullptr;
+  const RedisWords* expiring = nullptr;
+  OpInterval interval;
 };
 
-// Returns the history as it stood just before `until`: replies that came later are unknown.
-TagHistory HistoryOfTag(const RedisHistory& history, const Bytes& tag, Instant until) {
-  TagHistory found;
-  std::map<std::size_t, std::size_t> last_of_pipeline;
+// Returns the events as they stood just before `until`: what ended later is unknown. They are
+// sorted by their beginning, and do not name what they follow.
+std::vector<TagEvent> EventsOfTag(const RedisHistory& history, const Bytes& tag, Instant until) {
+  std::vector<TagEvent> events;
   for (const RedisOp& op : history.ops) {
     if (op.tag != tag || op.invoked >= until || op.outcome == RedisOutcome::kRefused) continue;
     const bool is_known = op.outcome == RedisOutcome::kDone && op.ended < until;
     if (!is_known && !op.Writes()) continue;
-    OpInterval interval{op.invoked, is_known ? op.ended : kNever};
-    const auto last = last_of_pipeline.find(op.pipeline);
-    if (last != last_of_pipeline.end()) interval.follows = last->second;
-    if (is_known) last_of_pipeline[op.pipeline] = found.ops.size();
-    found.ops.push_back(&op);
-    found.intervals.push_back(interval);
+    events.push_back({&op, nullptr, {op.invoked, is_known ? op.ended : kNever}});
+    for (const RedisWords& words : op.commands) {
+      const Duration ttl = std::chrono::milliseconds(ShortTtlOf(words));
+      if (ttl == Duration{}) continue;
+      const Instant latest = is_known ? op.ended + ttl + kTtlRounding : kNever;
+      events.push_back(
+          {&op, &words, {op.invoked + ttl - kTtlRounding, latest < until ? latest : kNever}});
+    }
   }
-  return found;
+  std::ranges::stable_sort(events, {}, [](const TagEvent& one) { return one.interval.invoked; });
+  return events;
 }
 
-std::optional<RedisState> StateAfter(const RedisOp& op, bool is_known, RedisState state) {
+// An operation follows the last known one of its pipeline, and the end of a TTL its operation.
+std::vector<OpInterval> IntervalsOf(const std::vector<TagEvent>& events) {
+  std::vector<OpInterval> intervals;
+  std::map<std::size_t, std::size_t> last_of_pipeline;
+  std::map<const RedisOp*, std::size_t> places;
+  for (const TagEvent& event : events) {
+    const std::size_t place = intervals.size();
+    OpInterval& interval = intervals.emplace_back(event.interval);
+    if (event.expiring != nullptr) {
+      if (places.contains(event.op)) interval.follows = places.at(event.op);
+      continue;
+    }
+    const auto last = last_of_pipeline.find(event.op->pipeline);
+    if (last != last_of_pipeline.end()) interval.follows = last->second;
+    if (interval.is_known()) last_of_pipeline[event.op->pipeline] = places[event.op] = place;
+  }
+  return intervals;
+}
+
+std::optional<RedisState> StateAfter(const TagEvent& event, RedisState state) {
+  const bool is_known = event.interval.is_known();
+  if (event.expiring != nullptr) {
+    const auto held = state.find(event.expiring->at(1));
+    if (held != state.end() && held->second.short_ttl_ms == ShortTtlOf(*event.expiring)) {
+      state.erase(held);
+    } else if (!is_known) {
+      return std::nullopt;  // It need not happen, and the search is shorter without it.
+    }
+    return state;
+  }
+  const RedisOp& op = *event.op;
   std::vector<Bytes> replies;
   replies.reserve(op.commands.size());
   for (const RedisWords& words : op.commands) replies.push_back(RunInModel(words, state));
@@ -59,24 +96,27 @@ void RedisChecker::Check(RegionId region, Violations& violations) {
 }
 
 void RedisChecker::CheckTag(const Bytes& tag, Instant until, Violations& violations) {
-  const TagHistory of_tag = HistoryOfTag(history_, tag, until);
-  if (of_tag.ops.empty()) return;
-  const auto result =
-      Linearize<RedisState>(of_tag.intervals, {}, [&](std::size_t op, const RedisState& state) {
-        return StateAfter(*of_tag.ops[op], of_tag.intervals[op].is_known(), state);
-      });
+  const std::vector<TagEvent> events = EventsOfTag(history_, tag, until);
+  if (events.empty()) return;
+  const auto result = Linearize<RedisState>(
+      IntervalsOf(events), {},
+      [&](std::size_t event, const RedisState& state) { return StateAfter(events[event], state); });
   ++coverage_.histories;
   if (result.verdict == Linearizable::kUndecided) {
     ++coverage_.undecided;
     return;
   }
-  coverage_.judged +=
-      static_cast<std::size_t>(std::ranges::count_if(of_tag.intervals, &OpInterval::is_known));
+  for (const TagEvent& event : events) {
+    if (!event.interval.is_known()) continue;
+    ++(event.expiring == nullptr ? coverage_.judged : coverage_.expiries);
+  }
   if (result.verdict == Linearizable::kYes) return;
   std::string text = "not linearizable: no order explains the Redis replies for {" + tag +
                      "}; the longest ends with " + ToString(result.state) + ", before";
   for (std::size_t i = 0; i < std::min(result.unexplained.size(), kUnexplainedOpsShown); ++i) {
-    text += "\n    " + ToString(*of_tag.ops[result.unexplained[i]]);
+    const TagEvent& event = events[result.unexplained[i]];
+    text += event.expiring == nullptr ? "\n    " : "\n    the end of the TTL of ";
+    text += ToString(*event.op);
   }
   violations.Add(text);
 }

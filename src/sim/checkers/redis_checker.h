@@ -6,6 +6,10 @@
 // Operations of one pipeline must also take effect in the order in which they were sent, except for
 // those with an unknown outcome. A refused operation must have no effect. A fallback voids the
 // guarantee, so a tag is judged only up to its first one.
+//
+// The end of a short TTL is one more operation in the order. It takes place that long after some
+// instant of the command that gave the TTL, and removes the key if that still has this TTL. No two
+// short TTLs of a key may be equal.
 
 #pragma once
 
@@ -20,6 +24,7 @@ namespace meridian::sim {
 struct RedisCoverage {
   std::size_t sent = 0;       // Operations on tags that only one region uses.
   std::size_t judged = 0;     // Those whose replies were compared with the model.
+  std::size_t expiries = 0;   // Short TTLs whose end was among them.
   std::size_t histories = 0;  // Tags that were searched.
   std::size_t undecided = 0;  // Those for which the search gave up.
 };

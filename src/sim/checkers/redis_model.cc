@@ -46,7 +46,11 @@ Bytes ModelSet(const RedisWords& words, RedisValue& value) {
   if (has("GET") && exists && value.type != ValueType::kString) return Bytes(kWrongTypeReply);
   const bool is_met = !has(exists ? "NX" : "XX");
   Bytes reply = has("GET") ? ModelGet(words, value) : Bytes(is_met ? "+OK\r\n" : kNullReply);
-  if (is_met) value = {.type = ValueType::kString, .text = words[2], .has_ttl = has("EX")};
+  if (!is_met) return reply;
+  value = {.type = ValueType::kString,
+           .text = words[2],
+           .has_ttl = has("EX") || has("PX"),
+           .short_ttl_ms = ShortTtlOf(words)};
   return reply;
 }
 
@@ -87,11 +91,13 @@ Bytes ModelType(const RedisWords&, RedisValue& value) {
   return '+' + TypeNameOf(value) + "\r\n";
 }
 
-Bytes ModelExpire(const RedisWords&, RedisValue& value) {
+Bytes ModelExpire(const RedisWords& words, RedisValue& value) {
+  value.short_ttl_ms = ShortTtlOf(words);
   value.has_ttl = value.type != ValueType::kNone;
   return FlagReply(value.has_ttl);
 }
 Bytes ModelPersist(const RedisWords&, RedisValue& value) {
+  value.short_ttl_ms = 0;
   return FlagReply(std::exchange(value.has_ttl, false));
 }
 Bytes ModelTtl(const RedisWords&, RedisValue& value) {
@@ -155,6 +161,7 @@ constexpr ModelCommand kModelCommands[] = {
     {"EXISTS", ValueType::kNone, false, ModelExists},
     {"TYPE", ValueType::kNone, false, ModelType},
     {"EXPIRE", ValueType::kNone, true, ModelExpire},
+    {"PEXPIRE", ValueType::kNone, true, ModelExpire},
     {"PERSIST", ValueType::kNone, true, ModelPersist},
     {"TTL", ValueType::kNone, false, ModelTtl},
     {"HSET", ValueType::kHash, true, ModelHSet},
@@ -201,6 +208,11 @@ Bytes RunInModel(const RedisWords& words, RedisState& state) {
   return reply;
 }
 
+std::int64_t ShortTtlOf(const RedisWords& words) {
+  const bool is_short = words[0] == "PEXPIRE" || (words.size() == 5 && words[3] == "PX");
+  return is_short ? redis::IntegerIn(words.back()).value() : 0;
+}
+
 Bytes InModelTerms(const RedisWords& words, const Bytes& reply) {
   const bool shows_ttl = words[0] == "TTL" && reply.starts_with(':') && !reply.starts_with(":-");
   return shows_ttl ? IntegerReply(1) : reply;
@@ -225,6 +237,7 @@ std::string ToString(const RedisState& state) {
       if (value.type == ValueType::kHash) text += ':' + field;
     }
     if (value.has_ttl) text += " with a TTL";
+    if (value.short_ttl_ms != 0) text += " of " + std::to_string(value.short_ttl_ms) + " ms";
   }
   return text.empty() ? "no keys" : text;
 }

@@ -4,8 +4,9 @@
 //     RunInModel({"INCR", "a"}, state)         ":1\r\n"
 //     RunInModel({"SADD", "a", "m"}, state)    "-WRONGTYPE ..."
 //
-// It shares no rules with the product. Time does not pass in it: a key has a TTL or has none, and
-// TTL replies 1 for any TTL. Members and fields are listed in byte order, as Meridian lists them.
+// It shares no rules with the product. Time does not pass in it: TTL replies 1 for any TTL, and the
+// caller removes a key when it expires. Members and fields are listed in byte order, as Meridian
+// lists them.
 
 #pragma once
 
@@ -35,6 +36,7 @@ struct RedisValue {
   Bytes text{};
   std::map<Bytes, Bytes> elements{};  // The members of a set have empty values.
   bool has_ttl = false;
+  std::int64_t short_ttl_ms = 0;  // This is its TTL as it was given, if it was a short one.
 
   friend auto operator<=>(const RedisValue&, const RedisValue&) = default;
 };
@@ -44,6 +46,9 @@ using RedisState = std::map<Bytes, RedisValue>;
 
 // Returns the reply. Requires a command that the model knows, with one key, field or member.
 Bytes RunInModel(const RedisWords& words, RedisState& state);
+
+// Returns the TTL that the command gives in milliseconds, or 0. Only those run out during a run.
+std::int64_t ShortTtlOf(const RedisWords& words);
 
 // Returns a real reply as the model would give it, which differs only for TTL.
 Bytes InModelTerms(const RedisWords& words, const Bytes& reply);

@@ -83,6 +83,36 @@ TEST_F(RedisCheckerTest, AnyRemainingTimeCountsAsATtl) {
   EXPECT_FALSE(Passes());
 }
 
+TEST_F(RedisCheckerTest, AKeyMustNotExpireEarly) {
+  Add(0, 10, {{"SET", "a", "x", "PX", "100"}}, "+OK");
+  Add(80, 90, {{"EXISTS", "a"}}, ":0");
+  EXPECT_FALSE(Passes());
+}
+
+TEST_F(RedisCheckerTest, AKeyMustNotOutliveItsTtl) {
+  Add(0, 10, {{"SADD", "a", "m"}, {"PEXPIRE", "a", "100"}}, "*2\r\n:1\r\n:1");
+  Add(105, 108, {{"EXISTS", "a"}}, ":1");
+  EXPECT_TRUE(Passes());
+  EXPECT_EQ(coverage_.expiries, 1U);
+  Add(115, 120, {{"EXISTS", "a"}}, ":1");
+  EXPECT_FALSE(Passes());
+}
+
+TEST_F(RedisCheckerTest, AnExpiredKeyMustNotReturn) {
+  Add(0, 10, {{"SET", "a", "x", "PX", "100"}}, "+OK");
+  Add(101, 102, {{"EXISTS", "a"}}, ":0");
+  EXPECT_TRUE(Passes());
+  Add(103, 104, {{"EXISTS", "a"}}, ":1");
+  EXPECT_FALSE(Passes());
+}
+
+TEST_F(RedisCheckerTest, AReplacedTtlMustNotEndItsKey) {
+  Add(0, 10, {{"SET", "a", "x", "PX", "100"}}, "+OK");
+  Add(20, 30, {{"PEXPIRE", "a", "500"}}, ":1");
+  Add(200, 210, {{"EXISTS", "a"}}, ":0");
+  EXPECT_FALSE(Passes());
+}
+
 TEST_F(RedisCheckerTest, ATagIsJudgedOnlyUpToItsFirstFallback) {
   Add(0, 50, {{"INCR", "a"}}, ":7");
   Add(1, 10, {{"INCR", "a"}}, ":2");
