@@ -35,6 +35,7 @@ const std::map<std::string, sim::Plant> kPlants{
     {"alter-views", sim::Plant::kAlterViews},
     {"keep-rows", sim::Plant::kKeepRows},
     {"keep-log-rows", sim::Plant::kKeepLogRows},
+    {"forget-tree-changes", sim::Plant::kForgetTreeChanges},
     {"keep-trees", sim::Plant::kKeepTrees},
     {"keep-notes", sim::Plant::kKeepNotes},
     {"delete-unread", sim::Plant::kDeleteUnread},

@@ -1,17 +1,22 @@
 // meridiand: a ring node. Wiring only: options, disk, machine, sockets.
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <boost/asio/signal_set.hpp>
 #include <csignal>
 #include <cstdio>
+#include <cstdlib>
 
+#include "api/report.h"
 #include "base/fail_stop.h"
 #include "disk/own_disk.h"
 #include "io/loop/clocks.h"
 #include "io/loop/committer.h"
 #include "io/process/files.h"
+#include "io/process/machine_size.h"
 #include "io/process/this_process.h"
 #include "io/rocksdb/lasting_storage.h"
+#include "io/rocksdb/memory_plan.h"
 #include "io/rocksdb/rocksdb_storage.h"
 #include "io/rocksdb/table_verifier.h"
 #include "io/rocksdb/unsynced_env.h"
@@ -40,9 +45,12 @@ struct Arguments {
   unsigned grace_ms = 1000;
   unsigned cut_seconds = 30;
   std::uint64_t hints_mb = 1024;
+  std::uint64_t memory_bytes = io::DefaultMemoryBudget(io::AvailableMemoryBytes());
 };
 
 constexpr int kCannotStart = 2;
+// A note of an overwritten dot has 16 bytes and passes through five lists, all within the reserve.
+constexpr std::uint64_t kBudgetBytesPerNote = 2048;
 
 int Refuse(const std::string& what, const std::string& why) {
   std::fprintf(stderr, "meridiand: %s: %s\n", what.c_str(), why.c_str());
@@ -71,10 +79,23 @@ void Tune(const Arguments& arguments, node::RingNodeOptions& options) {
   options.interpreter = redis::ProgramInterpreter(
       [] { return std::chrono::duration_cast<Duration>(io::ThreadTime()); });
   options.hints.bytes_max = arguments.hints_mb << 20;
+  options.row_cache_bytes = io::PlanMemory(arguments.memory_bytes).row_cache_bytes;
+  options.noted_dots_max = arguments.memory_bytes / kBudgetBytesPerNote;
 }
 
 // Each may be set in the environment as well: what starts many servers sets it once for all.
 void AddLimits(CLI::App& app, Arguments& arguments) {
+  const auto is_enough = [](const std::string& bytes) {
+    const bool is_small = std::strtoull(bytes.c_str(), nullptr, 10) < io::kMemoryBudgetMin;
+    return std::string(is_small ? "a node needs at least 128M; give a unit, as in 512M or 8G" : "");
+  };
+  app.add_option("--memory", arguments.memory_bytes,
+                 "The memory budget of this node, such as 512M or 8G (default: half of the "
+                 "machine's memory, or of its cgroup's limit)")
+      ->transform(CLI::AsSizeValue(false).description(""))
+      ->check(is_enough)
+      ->type_name("SIZE")
+      ->envname("MERIDIAN_MEMORY");
   app.add_option("--disk-reserve-mb", arguments.reserve_mb,
                  "With less free on the disk than this, new values are refused; with less than a "
                  "quarter of it nothing is written until there is room (default 512)")
@@ -169,7 +190,13 @@ int RunNode(const topology::Topology& topology, const topology::Region& region,
   if (!process.OpenRedis(topology, node.redis)) return kCannotStart;
   io::HttpExtras extras;
   extras.status = [&own] { return own.Status(); };
-  extras.metrics = [&own] { return own.Metrics(); };
+  extras.metrics = [&own, &arguments] {
+    api::Report report("meridian_node_");
+    report.Gauge("memory_budget_bytes", "The value of --memory, or its default.",
+                 arguments.memory_bytes);
+    own.Describe(report);
+    return report.metrics();
+  };
   if (!process.OpenHttp(topology, node.http, std::move(extras))) return kCannotStart;
   boost::asio::signal_set stop(process.loop(), SIGINT, SIGTERM);
   stop.async_wait([](const boost::system::error_code&, int) { OwnDisk::StayDown(); });
@@ -187,7 +214,14 @@ DiskSetup DiskSetupOf(const Arguments& arguments, const topology::Topology& topo
   setup.topology = topology;
   setup.owner = local::DiskOwner::Of(topology, self);
   setup.options.path = arguments.data;
-  setup.options.data_buffer_bytes = io::StaggeredBufferBytes(self.number);
+  const io::MemoryPlan plan = io::PlanMemory(arguments.memory_bytes);
+  setup.options.cache_bytes = plan.block_cache_bytes;
+  setup.options.data_buffer_bytes = io::StaggeredBufferBytes(self.number, plan.data_buffer_bytes);
+  setup.options.small_buffer_bytes = plan.small_buffer_bytes;
+  setup.options.compaction_threads = static_cast<int>(std::clamp(io::AvailableCores() / 2, 1U, 8U));
+  // HTTP and Redis connections may each take a quarter of the limit too.
+  setup.options.open_files_max =
+      static_cast<int>(std::clamp<std::size_t>(AllowManyFiles() / 4, 512, 1 << 20));
   setup.reserve_bytes = (arguments.reserve_mb << 20) / 4;
   setup.is_salvage_ordered = arguments.salvage;
   setup.salvage_command = "meridiand --topology " + arguments.topology + " --name " +

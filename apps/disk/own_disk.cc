@@ -221,13 +221,11 @@ std::string OwnDisk::Status() const {
   return R"({"damaged_stores":)" + std::to_string(directory_.DamagedStores().size()) + '}';
 }
 
-api::MetricSet OwnDisk::Metrics() const {
-  api::Metric kept;
-  kept.kind = api::MetricKind::kGauge;
-  kept.name = "meridian_node_damaged_stores";
-  kept.help = "Stores that were found damaged and salvaged, and are kept in the data directory.";
-  kept.value = static_cast<std::int64_t>(directory_.DamagedStores().size());
-  return {{kept}};
+void OwnDisk::Describe(api::Report& report) const {
+  report.Gauge("damaged_stores",
+               "Stores that were found damaged and salvaged, and are kept in the data directory.",
+               directory_.DamagedStores().size());
+  storage_->Describe(report);
 }
 
 }  // namespace meridian::apps

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "api/metrics.h"
+#include "api/report.h"
 #include "base/ports.h"
 #include "base/result.h"
 #include "io/rocksdb/rocksdb_storage.h"
@@ -59,7 +59,7 @@ class OwnDisk {
 
   // For /status and /metrics.
   std::string Status() const;
-  api::MetricSet Metrics() const;
+  void Describe(api::Report& report) const;
 
  private:
   static void OnDamage(const Error& error);

@@ -51,6 +51,8 @@ struct RingNodeOptions {
   local::LoserSweeperOptions losers;
   local::TypeSweeperOptions sweeps;
   local::SummaryOptions summaries;
+  std::size_t row_cache_bytes = local::RowCache::kBytesMax;
+  std::size_t noted_dots_max = 0;  // See PartitionLog::SetNotedDotsMax.
   Duration line_beat = std::chrono::seconds(15);
   local::BatchProposerOptions batches;
   api::Interpreter interpreter;  // of transactions; empty: they are refused

@@ -35,7 +35,7 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
       turn_(options_.self, disk),
       view_change_(ring_, turn_, log, options_.view_change),
       detector_(ring_, turn_, liveness_, options_.failure_detector),
-      replica_(ring_, turn_, options_.verifying),
+      replica_(ring_, turn_, options_.verifying, options_.row_cache_bytes),
       hints_(ring_, turn_, options_.hints),
       disk_check_(ring_, turn_, replica_, options_.disk_check, options_.chance),
       replica_server_(ring_, turn_, replica_, hints_),
@@ -59,6 +59,7 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
     type_sweeper_.OnRow(now_, storage_key, row);
     timer_sweeper_.OnRow(storage_key, row);
   };
+  replica_.log().SetNotedDotsMax(options_.noted_dots_max);
   replica_.summaries().Configure(options_.summaries, &now_);
   trimmer_.collector().WatchDeadlines(
       [this](const Bytes& storage_key, const crdt::Row& row, std::uint64_t due_ms) {
@@ -77,7 +78,9 @@ void RingNode::Start(Moment now) {
   view_change_.Start(now, options_.topology);
   view_change_.SetAbstains(true);  // until it is known that this disk remembers its votes
   partition_handoff_.Load();
+  replica_.trees().OpenJournal();
   replica_.Start();
+  replica_.trees().EndReplay();
   journal_.Load(now);
   hints_.Load();
   last_words_.Load();
@@ -124,6 +127,14 @@ void RingNode::Begin(Moment now) {
   log_.Write(Severity::kInfo, "started as " + ToString(replica_.actor()) + ", holding " +
                                   std::to_string(replica_.log().partitions().size()) +
                                   " partitions");
+}
+
+// The checkpoint spares the next start the log's tail.
+void RingNode::Leave(Moment now) {
+  now_ = now;
+  detector_.Leave(now);
+  clients_.Leave();
+  if (options_.Room() != DiskRoom::kNone) replica_.log().Checkpoint();
 }
 
 void RingNode::Receive(Moment now, Message message) {
@@ -622,6 +633,7 @@ Output RingNode::TakeOutput() {
   for (std::string& line : audit_.TakeLines()) log_.Write(Severity::kWarning, std::move(line));
   if (bootstrap_.TakeFilled(now_)) log_.Write(Severity::kInfo, Summary(receiver_.Progress(now_)));
   replica_.summaries().Flush();
+  replica_.trees().Flush();
   Output output = turn_.Take();
   for (const Answer& answer : output.replies) meter_.End(now_.monotonic, answer);
   return output;

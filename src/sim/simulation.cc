@@ -88,6 +88,7 @@ ClusterOptions DrawOptions(Random& random, Plant plant, std::uint64_t seed) {
   if (!sizes.OneIn(3)) {
     options.summaries = {sizes.Between(0, 3), sizes.Between(1, 4), 1, sizes.Between(2, 20)};
   }
+  if (HashOf("saves", seed) % 2 == 0) options.rows_between_saves = 10;
   options.line_beat = std::chrono::milliseconds(200);
   options.topology = MakeTopology(DrawShape(random));
   if (HasFeed(seed, plant)) options.topology.namespaces[1].changes_s = 3600;

@@ -2,7 +2,9 @@
 
 #include <gtest/gtest.h>
 #include <rocksdb/db.h>
+#include <rocksdb/table.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -13,6 +15,7 @@
 #include "io/rocksdb/rocksdb_options.h"
 #include "io/rocksdb/rocksdb_storage.h"
 #include "io/scratch_directory.h"
+#include "support/flip_bit.h"
 
 namespace meridian::io {
 namespace {
@@ -24,11 +27,16 @@ class DamagedTableTest : public testing::Test {
 
   void SetUp() override {
     const RocksdbStorage::Options options{.path = scratch_.path()};
+    std::vector<rocksdb::ColumnFamilyDescriptor> columns = ColumnFamilies(options);
+    // These small files are to have several partitions of their index and filter, as large ones do.
+    columns.front()
+        .options.table_factory->GetOptions<rocksdb::BlockBasedTableOptions>()
+        ->metadata_block_size = 128;
     std::vector<rocksdb::ColumnFamilyHandle*> families;
     rocksdb::DB* opened = nullptr;
-    ASSERT_TRUE(rocksdb::DB::Open(DatabaseOptions(options), options.path, ColumnFamilies(options),
-                                  &families, &opened)
-                    .ok());
+    ASSERT_TRUE(
+        rocksdb::DB::Open(DatabaseOptions(options), options.path, columns, &families, &opened)
+            .ok());
     const std::unique_ptr<rocksdb::DB> database(opened);
     for (rocksdb::ColumnFamilyHandle* const family : families) {
       if (family->GetName() == "data") WriteLevel(*database, family);
@@ -37,6 +45,18 @@ class DamagedTableTest : public testing::Test {
       EXPECT_TRUE(database->DestroyColumnFamilyHandle(family).ok());
     }
     ASSERT_FALSE(middle_.empty());
+  }
+
+  // Returns offsets in the middle file's filter, index and footer.
+  std::vector<std::size_t> OffsetsBehindTheData() const {
+    std::vector<std::size_t> offsets;
+    const std::size_t size = ReadFile(middle_).value().size();
+    for (std::size_t at = middle_data_bytes_; at < size; at += 41) offsets.push_back(at);
+    return offsets;
+  }
+  void FlipBitAt(std::size_t offset) const { test::FlipBit(middle_, offset); }
+  Result<std::unique_ptr<const Storage>> OpenReadOnly() const {
+    return RocksdbStorage::OpenReadOnly(scratch_.path(), {Column::kData});
   }
 
   // Flips a bit in the first or last data block of the middle file, and opens the store.
@@ -82,6 +102,40 @@ TEST_F(DamagedTableTest, AForwardScanReportsTheFirstBlockOfALaterFile) {
   ASSERT_FALSE(scanned) << "it succeeded with " << rows << " rows";
   EXPECT_EQ(scanned.error().code, ErrorCode::kCorrupt);
   EXPECT_EQ(rows, kRowsPerTable);
+}
+
+TEST_F(DamagedTableTest, DamageInAnIndexOrFilterNeverPassesForMissingRows) {
+  std::size_t failed_reads = 0;
+  for (const std::size_t offset : OffsetsBehindTheData()) {
+    SCOPED_TRACE(offset);
+    FlipBitAt(offset);
+    if (const auto disk = OpenReadOnly()) {
+      std::vector<Bytes> keys;
+      for (std::size_t row = 1; row <= kTables * kRowsPerTable; row += 7) {
+        const auto value =
+            (*disk)->Get(Column::kData, keys.emplace_back(std::to_string(10'000 + row)));
+        ASSERT_TRUE(!value || value->has_value());
+        failed_reads += value ? 0U : 1U;
+        bool is_found = false;
+        const Result<Done> sought =
+            (*disk)->Scan(Column::kData, keys.back(), "", [&](const Entry& entry) {
+              is_found = entry.key == keys.back();
+              return false;
+            });
+        ASSERT_TRUE(!sought || is_found);
+      }
+      const auto values = (*disk)->MultiGet(Column::kData, keys);
+      ASSERT_TRUE(!values || std::ranges::count(*values, Bytes(200, 'v')) == std::ssize(keys));
+      for (const auto scan : {&Storage::Scan, &Storage::ScanBack}) {
+        std::size_t rows = 0;
+        const Result<Done> scanned =
+            (**disk.*scan)(Column::kData, "", "", [&](const Entry&) { return ++rows != 0; });
+        ASSERT_TRUE(!scanned || rows == kTables * kRowsPerTable) << rows;
+      }
+    }
+    FlipBitAt(offset);
+  }
+  EXPECT_GT(failed_reads, 0U);
 }
 
 TEST_F(DamagedTableTest, ABackwardScanReportsTheLastBlockOfAnEarlierFile) {

@@ -29,7 +29,8 @@ TEST(OptionsOfANodeTest, WhatIsOutOfItsRangeIsRefusedBeforeAnythingStarts) {
   const Cluster cluster({"us-east"});
   for (const char* option :
        {"--hedge-percent 101", "--fill-mb-per-second 0", "--move-mb-per-second 0",
-        "--disk-check-grace-ms 99", "--hedge-percent x", "--hints-mb 0"}) {
+        "--disk-check-grace-ms 99", "--hedge-percent x", "--hints-mb 0", "--memory 127M",
+        "--memory 512", "--memory -1G", "--memory much"}) {
     const auto refused = cluster.Shell(
         std::string("meridiand --topology topology.yaml --name us-east-1 --data data --secret s ") +
         option);

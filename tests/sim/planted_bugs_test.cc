@@ -118,6 +118,10 @@ TEST(PlantedBugsTest, TreesThatStayWithAFormerOwnerAreFound) {
   ExpectFound(Plant::kKeepTrees, "has a piece of a tree of partition", 4);
 }
 
+TEST(PlantedBugsTest, TreesThatLackChangesAfterARestartAreFound) {
+  ExpectFound(Plant::kForgetTreeChanges, "the audit of ", 1);
+}
+
 TEST(PlantedBugsTest, NotesThatStayWithAFormerOwnerAreFound) {
   ExpectFound(Plant::kKeepNotes, "has a note of partition", 4);
 }

@@ -4,10 +4,23 @@
 
 #include "cli/sandbox/running.h"
 #include "io/process/files.h"
+#include "io/process/machine_size.h"
 #include "io/process/signals.h"
 #include "io/process/this_process.h"
 
 namespace meridian::cli {
+namespace {
+
+// By default, each node would take half of the machine.
+void ShareMemory(const topology::Topology& topology) {
+  if (!io::EnvironmentVariable("MERIDIAN_MEMORY").value_or("").empty()) return;
+  std::size_t nodes = 0;
+  for (const topology::Region& region : topology.regions) nodes += region.nodes.size();
+  const std::uint64_t budget = io::DefaultMemoryBudget(io::AvailableMemoryBytes(), nodes);
+  io::SetEnvironmentVariable("MERIDIAN_MEMORY", std::to_string(budget));
+}
+
+}  // namespace
 
 std::vector<EmulatedLink> EmulatedLinks(const topology::Topology& topology,
                                         const Settings& settings) {
@@ -137,6 +150,7 @@ Result<io::Pid> Sandbox::Start(const ProcessSpec& process) const {
                                     process.name + ") is taken by " + *owner + "; stop that, or " +
                                     other);
   }
+  ShareMemory(topology_);
   const io::HeldSignals held;  // what runs and is not noted would be nobody's
   Result<io::Pid> pid = io::StartDetached(process.arguments, home_.LogOf(process.name));
   if (!pid) return pid;

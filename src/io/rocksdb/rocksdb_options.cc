@@ -2,8 +2,10 @@
 
 #include <rocksdb/cache.h>
 #include <rocksdb/convenience.h>
+#include <rocksdb/file_checksum.h>
 #include <rocksdb/filter_policy.h>
 #include <rocksdb/listener.h>
+#include <rocksdb/statistics.h>
 #include <rocksdb/table.h>
 
 #include <rocksdb/utilities/table_properties_collectors.h>
@@ -16,7 +18,6 @@ namespace meridian::io {
 namespace {
 
 constexpr std::size_t kMegabyte = 1UL << 20;
-constexpr std::size_t kSmallBuffer = 4 * kMegabyte;
 
 bool HasLz4() {
   const auto supported = rocksdb::GetSupportedCompressions();
@@ -32,6 +33,10 @@ rocksdb::ColumnFamilyOptions FamilyOptions(const std::shared_ptr<rocksdb::Cache>
   table.cache_index_and_filter_blocks_with_high_priority = true;
   table.pin_l0_filter_and_index_blocks_in_cache = true;
   table.format_version = 5;
+  // A miss then reads 4 KiB of a file's index or filter, and not all of its hundreds.
+  table.index_type = rocksdb::BlockBasedTableOptions::kTwoLevelIndexSearch;
+  table.partition_filters = true;
+  table.pin_top_level_index_and_filter = true;
 
   rocksdb::ColumnFamilyOptions family;
   family.write_buffer_size = buffer_bytes;
@@ -65,10 +70,9 @@ class NeverResume final : public rocksdb::EventListener {
 
 // Multiples of the golden ratio: of a few neighbours each is far from all others (Knuth, The Art of
 // Computer Programming 3, section 6.4).
-std::size_t StaggeredBufferBytes(std::uint32_t node) {
+std::size_t StaggeredBufferBytes(std::uint32_t node, std::size_t least) {
   const std::uint32_t share = node * 0x9e3779b1U;  // of 2^32
-  constexpr std::size_t kSpread = 8 * kMegabyte;
-  return RocksdbStorage::Options().data_buffer_bytes + ((kSpread * share) >> 32);
+  return least + ((least / 4 * share) >> 32);
 }
 
 rocksdb::DBOptions DatabaseOptions(const RocksdbStorage::Options& options) {
@@ -89,18 +93,25 @@ rocksdb::DBOptions DatabaseOptions(const RocksdbStorage::Options& options) {
   // What no log has (RocksdbStorage::Watch) is not worth a flush at the end.
   database.avoid_flush_during_shutdown = true;
 
+  // RocksDB's own verification of a file leaves out the partitions of its filter.
+  database.file_checksum_gen_factory = rocksdb::GetFileChecksumGenCrc32cFactory();
+
   // One thread writes, so nobody is waited for or grouped with.
   database.allow_concurrent_memtable_write = false;
   database.enable_write_thread_adaptive_yield = false;
 
   // Bounds what a start replays, and what a quiet column can pin.
   database.max_total_wal_size = 4 * options.data_buffer_bytes;
-  database.max_background_jobs = 2;
+  // RocksdbStorage::Recover counts on one flush at a time.
+  database.max_background_flushes = 1;
+  database.max_background_compactions = options.compaction_threads;
   database.bytes_per_sync = kMegabyte;
-  // Below the usual limit of 1024 open files, which sockets share.
-  database.max_open_files = 512;
+  database.max_open_files = options.open_files_max;
 
-  // An idle node stays idle: no statistics, no timers, a log that only says what went wrong.
+  database.statistics = rocksdb::CreateDBStatistics();
+  database.statistics->set_stats_level(rocksdb::kExceptHistogramOrTimers);
+
+  // An idle node stays idle: no timers, and a log that only says what went wrong.
   database.stats_dump_period_sec = 0;
   database.stats_persist_period_sec = 0;
   database.skip_stats_update_on_db_open = true;
@@ -123,8 +134,8 @@ rocksdb::ReadOptions CheckedReadOptions() {
 
 std::vector<rocksdb::ColumnFamilyDescriptor> ColumnFamilies(
     const RocksdbStorage::Options& options) {
-  // In one piece: of 64 shards each has a megabyte, and a filter that is larger, as that of a file
-  // of a million members is, would be read and summed again for every row that is looked up.
+  // In one piece: a filter that is larger than a shard, as an unpartitioned one of an older file
+  // can be, would be read and summed again for every row that is looked up.
   const std::shared_ptr<rocksdb::Cache> cache =
       rocksdb::NewLRUCache(options.cache_bytes, /*num_shard_bits=*/0);
   const auto family = [&](const char* name, std::size_t buffer_bytes, bool looked_up_by_key) {
@@ -138,11 +149,11 @@ std::vector<rocksdb::ColumnFamilyDescriptor> ColumnFamilies(
   static_assert(kColumnCount == 6);
   return {data,
           log,
-          family("hint", kSmallBuffer, true),
-          family("meta", kSmallBuffer, false),
-          family("tree", kSmallBuffer, false),
-          family("dead", kSmallBuffer, false),
-          family(rocksdb::kDefaultColumnFamilyName.c_str(), kSmallBuffer, false)};
+          family("hint", options.small_buffer_bytes, true),
+          family("meta", options.small_buffer_bytes, false),
+          family("tree", options.small_buffer_bytes, false),
+          family("dead", options.small_buffer_bytes, false),
+          family(rocksdb::kDefaultColumnFamilyName.c_str(), options.small_buffer_bytes, false)};
 }
 
 }  // namespace meridian::io

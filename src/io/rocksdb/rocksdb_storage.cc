@@ -350,13 +350,15 @@ Result<bool> RocksdbStorage::Recover() {
   return !watch_->has_failed();
 }
 
-std::vector<std::string> RocksdbStorage::Tables() const {
+std::vector<RocksdbStorage::Table> RocksdbStorage::Tables() const {
   std::vector<rocksdb::LiveFileMetaData> files;
   db_->GetLiveFilesMetaData(&files);
-  std::vector<std::string> paths;
-  paths.reserve(files.size());
-  for (const rocksdb::LiveFileMetaData& file : files) paths.push_back(path_ + file.name);
-  return paths;
+  std::vector<Table> tables;
+  tables.reserve(files.size());
+  for (const rocksdb::LiveFileMetaData& file : files) {
+    tables.push_back({path_ + file.name, file.file_checksum});
+  }
+  return tables;
 }
 
 Result<Done> RocksdbStorage::Close() {

@@ -31,11 +31,15 @@ class Status;
 class WriteBatch;
 }  // namespace rocksdb
 
+namespace meridian::api {
+class Report;
+}
+
 namespace meridian::io {
 
-// What the nodes of a ring give as data_buffer_bytes, 32 to 40 MB. All get about as many writes, so
-// equal memtables would be full at one moment, and all flush at once.
-std::size_t StaggeredBufferBytes(std::uint32_t node);
+// What the nodes of a ring give as data_buffer_bytes: up to a quarter more than `least`. All get
+// about as many writes, so equal memtables would be full at one moment, and all flush at once.
+std::size_t StaggeredBufferBytes(std::uint32_t node, std::size_t least = 32UL << 20);
 
 class RocksdbStorage final : public Storage {
  public:
@@ -46,6 +50,9 @@ class RocksdbStorage final : public Storage {
     rocksdb::Env* env = nullptr;                 // tests: io/rocksdb/unsynced_env.h. Outlives this
     // Is called, in a thread of RocksDB, when a flush or a compaction meets damage.
     std::function<void(const Error&)> on_damage = nullptr;
+    std::size_t small_buffer_bytes = 4UL << 20;  // one memtable of each other column
+    int compaction_threads = 1;
+    int open_files_max = 512;
   };
 
   // kIo when the directory cannot be used or another process has it, kCorrupt when what is in it
@@ -74,8 +81,15 @@ class RocksdbStorage final : public Storage {
   Result<bool> TrySync();
   Result<bool> Recover();
 
-  // The paths of the table files that are in use. Any thread may ask.
-  std::vector<std::string> Tables() const;
+  struct Table {
+    std::string path;
+    std::string crc32c;  // This covers the whole file. It is empty if an older release wrote that.
+  };
+  // The table files that are in use. Any thread may ask.
+  std::vector<Table> Tables() const;
+
+  // Adds the state of caches, memtables and compactions.
+  void Describe(api::Report& report) const;
 
   // Syncs and lets go of the directory. Nothing else may be called afterwards.
   Result<Done> Close();

@@ -1,9 +1,12 @@
 #include "io/rocksdb/table_verifier.h"
 
 #include <rocksdb/env.h>
+#include <rocksdb/file_checksum.h>
 #include <rocksdb/sst_file_reader.h>
 
 #include <algorithm>
+#include <memory>
+#include <random>
 #include <string>
 #include <utility>
 #include <vector>
@@ -13,10 +16,28 @@
 namespace meridian::io {
 namespace {
 
-rocksdb::Status VerifyTable(const std::string& path) {
+constexpr std::size_t kVerifiedBytesAtOnce = 256 << 10;
+
+rocksdb::Status VerifyBlocks(const std::string& path) {
   rocksdb::SstFileReader table{rocksdb::Options()};
   const rocksdb::Status opened = table.Open(path);
   return opened.ok() ? table.VerifyChecksum() : opened;
+}
+
+rocksdb::Status VerifyTable(const RocksdbStorage::Table& table) {
+  if (table.crc32c.empty()) return VerifyBlocks(table.path);
+  std::unique_ptr<rocksdb::SequentialFile> file;
+  rocksdb::Status status = rocksdb::Env::Default()->NewSequentialFile(table.path, &file, {});
+  const auto sum = rocksdb::GetFileChecksumGenCrc32cFactory()->CreateFileChecksumGenerator({});
+  std::vector<char> buffer(kVerifiedBytesAtOnce);
+  for (rocksdb::Slice read; status.ok();) {
+    status = file->Read(buffer.size(), &read, buffer.data());
+    if (!status.ok() || read.empty()) break;
+    sum->Update(read.data(), read.size());
+  }
+  sum->Finalize();
+  if (!status.ok() || sum->GetChecksum() == table.crc32c) return status;
+  return rocksdb::Status::Corruption("file checksum mismatch");
 }
 
 }  // namespace
@@ -53,10 +74,15 @@ void TableVerifier::Run() {
 
 std::optional<std::uint64_t> TableVerifier::Pass() {
   std::uint64_t all_bytes = 0;
-  for (const std::string& path : disk_.Tables()) {
-    const rocksdb::Status status = VerifyTable(path);
+  // A pass over a large store takes hours. In a fixed order, restarts would keep it from the end.
+  std::vector<RocksdbStorage::Table> tables = disk_.Tables();
+  std::ranges::shuffle(tables, std::minstd_rand(std::random_device()()));
+  for (const RocksdbStorage::Table& table : tables) {
+    const std::string& path = table.path;
+    const rocksdb::Status status = VerifyTable(table);
     // A compaction may have replaced the file since.
-    if (MeansDamage(status) && std::ranges::count(disk_.Tables(), path) != 0) {
+    if (MeansDamage(status) &&
+        std::ranges::count(disk_.Tables(), path, &RocksdbStorage::Table::path) != 0) {
       on_damage_({ErrorCode::kCorrupt, "verifying " + path + ": " + status.ToString()});
       return std::nullopt;
     }

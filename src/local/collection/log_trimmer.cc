@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include "base/fail_stop.h"
 #include "local/replica/log_keys.h"
@@ -11,6 +12,15 @@ namespace {
 
 // What is ripe and in no checkpoint yet waits for the next one.
 constexpr Duration kTrimLater = std::chrono::seconds(1);
+
+constexpr ByteView kTrimPlaceKey = "trim";
+constexpr std::uint8_t kTrimPlaceVersion = 1;
+// A value that expires is looked at before and after its line, and then its row is erased. Twice
+// that much work for each write makes up for the time spent waiting for cuts.
+constexpr std::size_t kCollectedPerWrite = 6;
+constexpr std::size_t kExtraBudgetsAtOnce = 4;
+constexpr std::size_t kExtraBudgetsOwedMax = 100;
+constexpr Duration kTrimSoon = std::chrono::milliseconds(1);
 
 // Log rows one after the other, by the rows that they point at.
 struct LogPage {
@@ -38,11 +48,27 @@ LogPage ReadPage(const Storage& disk, crdt::PartitionKey key, const Bytes& from,
 
 }  // namespace
 
+// The part before the stored place is looked through last, since its notes were lost too.
+LogTrimmer::Trimming& LogTrimmer::TrimmingOf(crdt::PartitionKey key) {
+  if (!std::exchange(has_loaded_, true)) {
+    if (const auto stored = OrStop(turn_.Get(Column::kMeta, kTrimPlaceKey))) {
+      place_ = resumed_ = OrStop(DecodeVersioned<Place>(kTrimPlaceVersion, *stored));
+    }
+  }
+  Trimming& trimming = trimmings_[key];
+  if (resumed_ && resumed_->partition == key) {
+    trimming.looked_to = resumed_->looked_to;
+    trimming.looks_again = !trimming.looked_to.empty();
+    place_ = std::exchange(resumed_, std::nullopt);
+  }
+  return trimming;
+}
+
 void LogTrimmer::OnCut(Moment now, crdt::PartitionKey key, const crdt::SeenVector& cut,
                        std::uint64_t passed_ms) {
   if (!replica_.log().Holds(key)) return;
   replica_.log().RaiseCut(key, cut, passed_ms);  // an earlier one may come late
-  Trimming& trimming = trimmings_[key];
+  Trimming& trimming = TrimmingOf(key);
   trimming.dead.insert(trimming.dead.end(), trimming.held.begin(), trimming.held.end());
   trimming.held.clear();
   LookAtExpired(now, key);
@@ -70,7 +96,7 @@ void LogTrimmer::Advance(crdt::PartitionKey key, Trimming& trimming) {
     }
   }
   // While somebody is away, deletes gather here up to a bound; the log has all of them.
-  const auto has_room = [&] { return trimming.held.size() < PartitionLog::kNotedMost; };
+  const auto has_room = [&] { return trimming.held.size() < replica_.log().NotedDotsOfOneMax(); };
   while (has_room() &&
          (trimming.waiting.empty() || replica_.log().Cut(key).Covers(trimming.until))) {
     trimming.ripe.insert(trimming.ripe.end(), trimming.waiting.begin(), trimming.waiting.end());
@@ -92,7 +118,8 @@ void LogTrimmer::TakeNoted(crdt::PartitionKey key, Trimming& trimming) {
 bool LogTrimmer::LookThrough(crdt::PartitionKey key, Trimming& trimming, std::size_t& budget) {
   const PartitionLog::Overwritten& all_noted = replica_.log().NotedOverwritten(key);
   const std::size_t noted = std::max(all_noted.dots.size(), all_noted.dead.size());
-  if (!trimming.looks || budget == 0 || noted > PartitionLog::kNotedMost / 2) return false;
+  if (!trimming.looks || budget == 0 || noted > replica_.log().NotedDotsOfOneMax() / 2)
+    return false;
   const Bytes from = trimming.looked_to.empty() ? LogKey(key, {}) : trimming.looked_to + '\0';
   const LogPage page = ReadPage(turn_, key, from, budget);
   budget -= page.dots_of_row.size();
@@ -134,19 +161,56 @@ bool LogTrimmer::Note(crdt::PartitionKey key, const Bytes& storage_key,
   return true;
 }
 
+bool LogTrimmer::LookOn() {
+  auto at = trimmings_.begin();
+  if (place_) {
+    at = place_->looked_to.empty() ? trimmings_.upper_bound(place_->partition)
+                                   : trimmings_.lower_bound(place_->partition);
+  }
+  bool has_more = false;
+  std::size_t budget = options_.looked_at_once;
+  for (std::size_t i = 0; i < trimmings_.size() && budget != 0; ++i, ++at) {
+    if (at == trimmings_.end()) at = trimmings_.begin();
+    auto& [key, trimming] = *at;
+    if (!replica_.log().Holds(key)) continue;
+    const std::size_t before = budget;
+    has_more |= LookThrough(key, trimming, budget);
+    if (budget != before) place_ = {key, trimming.looked_to};
+  }
+  if (figures_.looked_at - saved_at_ >= options_.looked_between_saves && !replica_.IsReadOnly()) {
+    saved_at_ = figures_.looked_at;
+    turn_.Put(Column::kMeta, Bytes(kTrimPlaceKey),
+              EncodeVersioned(kTrimPlaceVersion, place_.value()));
+  }
+  return has_more;
+}
+
+std::size_t LogTrimmer::TakeCollectionBudget() {
+  const std::uint64_t applied = replica_.counters().rows_applied;
+  const std::size_t usual = options_.collected_at_once;
+  credit_ = std::min(credit_ + kCollectedPerWrite * (applied - std::exchange(applied_, applied)),
+                     kExtraBudgetsOwedMax * usual);
+  const std::size_t extra = std::min(credit_, kExtraBudgetsAtOnce * usual);
+  credit_ -= extra;
+  return usual + extra;
+}
+
 void LogTrimmer::Tick(Moment now) {
   if (now.monotonic < next_) return;
   next_ = kNever;
   // What a full disk does not take is kept in memory: no more of it before the last has been taken.
   const bool waits = replica_.IsReadOnly() || turn_.Unless(erased_in_) != BatchId{};
-  std::size_t to_look_at = options_.looked_at_once;
   std::size_t to_erase = waits ? 0 : options_.erased_at_once;
-  std::size_t to_collect = waits ? 0 : options_.collected_at_once;
-  bool has_more = false;
+  const std::size_t may_collect = waits ? 0 : TakeCollectionBudget();
+  std::size_t to_collect = may_collect;
+  bool has_more = now.monotonic < next_look_;
+  if (!has_more) {
+    has_more = LookOn();
+    if (has_more) next_look_ = now.monotonic + options_.interval;
+  }
   bool is_busy = waits && !replica_.IsReadOnly();  // with a sync, or with some partition
   for (auto& [key, trimming] : trimmings_) {
     if (!replica_.log().Holds(key)) continue;
-    has_more |= LookThrough(key, trimming, to_look_at);
     Advance(key, trimming);
     const std::size_t erased = replica_.log().Trim(key, trimming.ripe, to_erase);
     to_erase -= erased;
@@ -165,10 +229,12 @@ void LogTrimmer::Tick(Moment now) {
     has_more |= is_busy && has_left;
     if (trimming.looks || has_left || has_progress) next_ = now.monotonic + kTrimLater;
   }
-  const bool has_erased =
-      to_erase < options_.erased_at_once || to_collect < options_.collected_at_once;
+  if (!waits && to_collect != 0) credit_ = 0;  // It has caught up.
+  const bool has_erased = to_erase < options_.erased_at_once || to_collect < may_collect;
   if (has_erased && !waits) erased_in_ = turn_.Barrier();
-  if (has_more) next_ = now.monotonic + options_.interval;
+  if (!has_more) return;
+  const bool is_behind = credit_ != 0 && to_collect == 0 && !replica_.IsReadOnly();
+  next_ = now.monotonic + (is_behind ? kTrimSoon : options_.interval);
 }
 
 void LogTrimmer::Describe(Moment, api::Report& report) const {

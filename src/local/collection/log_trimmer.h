@@ -12,11 +12,15 @@
 // goes with its log rows (row_collector.h).
 //
 // Replicas note what they overwrite. After a start, and when more was overwritten than is kept in
-// mind, the log is looked through instead, a page at a time.
+// mind, the log is looked through instead, a page at a time. The partitions take turns, and a
+// restart goes on where the last run had come to:
+//
+//     meta   "trim"   ->   version | partition | the last log key that was looked at
 
 #pragma once
 
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "local/collection/row_collector.h"
@@ -30,7 +34,9 @@ struct LogTrimmerOptions {
   std::size_t erased_at_once = 1000;
   // Rows that log rows point at: as many random reads. There is no hurry.
   std::size_t looked_at_once = 20;
-  std::size_t collected_at_once = 100;  // rows that show nothing
+  // Rows that show nothing. While it is behind the writes, a turn takes up to five times as many.
+  std::size_t collected_at_once = 100;
+  std::size_t looked_between_saves = 30'000;
 };
 
 struct LogTrimmerFigures {
@@ -73,6 +79,20 @@ class LogTrimmer final : public Part {
     bool looks_again = false;
     Bytes looked_to;
   };
+  struct Place {
+    crdt::PartitionKey partition;
+    Bytes looked_to;  // It is empty if that partition's pass has ended.
+
+    template <class Archive>
+    void serialize(Archive& archive) {
+      archive(partition, looked_to);
+    }
+  };
+  Trimming& TrimmingOf(crdt::PartitionKey key);
+  // True when there is more that may be looked at.
+  bool LookOn();
+  // Returns how many rows this turn may collect.
+  std::size_t TakeCollectionBudget();
   void Advance(crdt::PartitionKey key, Trimming& trimming);
   void TakeNoted(crdt::PartitionKey key, Trimming& trimming);
   // True when there is more that may be looked at.
@@ -86,7 +106,14 @@ class LogTrimmer final : public Part {
   RowCollector collector_;
   LogTrimmerOptions options_;
   std::map<crdt::PartitionKey, Trimming> trimmings_;
+  std::optional<Place> place_;
+  std::optional<Place> resumed_;  // This is the place of the run before, until it is taken up.
+  bool has_loaded_ = false;
+  std::uint64_t saved_at_ = 0;  // So many rows had been looked at when the place was stored.
+  std::uint64_t applied_ = 0;   // So many rows had been applied at the last tick.
+  std::size_t credit_ = 0;      // Recent writes entitle it to collect so many rows sooner.
   Instant next_ = kNever;
+  Instant next_look_{};
   BatchId erased_in_;  // the last batch that erased anything
   LogTrimmerFigures figures_;
 };

@@ -7,6 +7,12 @@
 #include "crdt/types/header.h"
 
 namespace meridian::local {
+namespace {
+
+constexpr ByteView kScrubPlaceKey = "scrub";
+constexpr std::uint8_t kScrubPlaceVersion = 1;
+
+}  // namespace
 
 using crdt::MerkleTree;
 
@@ -16,6 +22,37 @@ Scrubber::Scrubber(const topology::Ring& ring, Turn& turn, Replica& replica, Reb
       [this](crdt::PartitionKey key, std::size_t leaf, ByteView storage_key, crdt::Sums change) {
         OnChange(key, leaf, storage_key, change);
       });
+}
+
+void Scrubber::Start(Moment now) {
+  next_step_ = now.monotonic + options_.interval;
+  const auto stored = OrStop(turn_.Get(Column::kMeta, kScrubPlaceKey));
+  if (!stored || rows_read_ != 0 || hurries_) return;
+  has_saved_ = true;
+  const auto place = DecodeVersioned<LeafName>(kScrubPlaceVersion, *stored);
+  if (!place) return;
+  reading_ = place->key;
+  leaf_ = place->leaf;
+  position_ = crdt::LeafBegin(place->key, leaf_, ring_.topology().partition_bits);
+}
+
+void Scrubber::SavePlace() {
+  if (rows_read_ - saved_at_ < options_.rows_between_saves) return;
+  if (!reading_ || replica_.IsReadOnly()) return;
+  saved_at_ = rows_read_;
+  has_saved_ = true;
+  const LeafName place{*reading_, static_cast<std::uint16_t>(leaf_)};
+  turn_.Put(Column::kMeta, Bytes(kScrubPlaceKey), EncodeVersioned(kScrubPlaceVersion, place));
+}
+
+void Scrubber::EndPass() {
+  MoveTo(0);
+  ++passes_;
+  hurries_ = false;
+  saved_at_ = rows_read_;
+  if (!has_saved_ || replica_.IsReadOnly()) return;
+  has_saved_ = false;
+  turn_.Erase(Column::kMeta, Bytes(kScrubPlaceKey));
 }
 
 void Scrubber::Hurry(Moment now) {
@@ -56,9 +93,7 @@ void Scrubber::Tick(Moment now) {
   Step step;
   while (!step.cut) {
     if (partition_ >= keys.size()) {
-      MoveTo(0);
-      ++passes_;
-      hurries_ = false;
+      EndPass();
       break;
     }
     ReadSome(keys[partition_], step);
@@ -69,6 +104,7 @@ void Scrubber::Tick(Moment now) {
     step.rows += 8;
     step.cut = step.rows >= options_.rows_per_step;
   }
+  SavePlace();
   next_step_ = hurries_ ? now.monotonic : now.monotonic + options_.interval;
 }
 

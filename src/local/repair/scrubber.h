@@ -8,7 +8,9 @@
 // Reading a leaf may take several turns. A change to a row that has been read already is added to
 // the leaf's sum, so the comparison is exact under load as well. After a pass over all partitions
 // the next one begins. When partitions come or go, the pass keeps its place, and skips a partition
-// that is gone.
+// that is gone. A long pass also keeps its place through a restart:
+//
+//     meta   "scrub"   ->   version | partition | leaf
 
 #pragma once
 
@@ -28,6 +30,7 @@ struct RebuildOptions {
   std::size_t rows_per_step = 1000;
   std::size_t bytes_per_step = 1024 * 1024;
   Duration interval = std::chrono::seconds(1);
+  std::size_t rows_between_saves = 30'000;
 };
 
 class Scrubber {
@@ -39,7 +42,7 @@ class Scrubber {
   using OnRow = std::function<void(const Bytes& storage_key, const crdt::Row& row)>;
   void Watch(OnRow on_row) { on_row_ = std::move(on_row); }
 
-  void Start(Moment now) { next_step_ = now.monotonic + options_.interval; }
+  void Start(Moment now);
   // Starts a pass from the first row on, at full speed.
   void Hurry(Moment now);
   bool hurries() const { return hurries_; }
@@ -64,6 +67,8 @@ class Scrubber {
   void OnChange(crdt::PartitionKey key, std::size_t leaf, ByteView storage_key, crdt::Sums change);
   void MoveTo(std::size_t partition);
   void FindPlace();
+  void SavePlace();
+  void EndPass();
   void ReadSome(crdt::PartitionKey key, Step& step);
   void ReadRow(crdt::PartitionKey key, const Entry& entry);
   void CloseLeavesBelow(crdt::PartitionKey key, std::size_t leaf);
@@ -84,6 +89,9 @@ class Scrubber {
   std::vector<LeafName> deviating_;
   std::uint64_t rows_read_ = 0;
   std::uint64_t passes_ = 0;
+  std::uint64_t saved_at_ =
+      0;  // So many rows had been read at the last save, or the end of a pass.
+  bool has_saved_ = false;
 };
 
 }  // namespace meridian::local

@@ -41,8 +41,8 @@ void AddRow(crdt::PartitionKey key, crdt::RowUpdate update, const std::vector<cr
 }
 
 // Up to the bound.
-void Note(const crdt::Dot& dot, std::vector<crdt::Dot>& noted, bool& is_all) {
-  if (noted.size() < PartitionLog::kNotedMost) {
+void Note(const crdt::Dot& dot, std::size_t most, std::vector<crdt::Dot>& noted, bool& is_all) {
+  if (noted.size() < most) {
     noted.push_back(dot);
   } else {
     is_all = false;
@@ -231,12 +231,12 @@ void PartitionLog::WriteCheckpoint(crdt::PartitionKey key, State& state) {
 
 void PartitionLog::NoteOverwritten(crdt::PartitionKey key, const crdt::Dot& dot) {
   Overwritten& noted = At(key).overwritten;
-  Note(dot, noted.dots, noted.is_all);
+  Note(dot, NotedDotsOfOneMax(), noted.dots, noted.is_all);
 }
 
 void PartitionLog::NoteDead(crdt::PartitionKey key, const crdt::Dot& dot) {
   Overwritten& noted = At(key).overwritten;
-  Note(dot, noted.dead, noted.is_all);
+  Note(dot, NotedDotsOfOneMax(), noted.dead, noted.is_all);
 }
 
 void PartitionLog::LogAgain(crdt::PartitionKey key, const crdt::Dot& dot, ByteView storage_key) {

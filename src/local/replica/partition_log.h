@@ -180,7 +180,11 @@ class PartitionLog {
     std::vector<crdt::PartitionSeen> trimmed;  // wanted dots that nobody needs any more
   };
   static constexpr std::size_t kDotsPerRead = 4096;
-  static constexpr std::size_t kNotedMost = 16384;  // overwritten dots of a partition
+  // The partitions share this many notes of overwritten dots, but each gets at least 16,384.
+  void SetNotedDotsMax(std::size_t dots) { noted_dots_max_ = dots; }
+  std::size_t NotedDotsOfOneMax() const {
+    return std::max<std::size_t>(16384, noted_dots_max_ / std::max<std::size_t>(keys_.size(), 1));
+  }
   // Appends the rows of the wanted dots that are logged here, until the slice has about
   // `bytes_max`. At most `dots_max` dots are looked at in one step, which bounds the memory. If the
   // log rows of a whole step are dangling, the next step follows, at most eight times, so that rows
@@ -224,6 +228,7 @@ class PartitionLog {
   bool HasCheckpoint(const State& state) const { return state.checkpoint_in < turn_.Open(); }
 
   Turn& turn_;
+  std::size_t noted_dots_max_ = 0;
   LogFollower* follower_;
   AskAbsence ask_absence_;
   std::vector<crdt::PartitionKey> keys_;  // ascending

@@ -1,6 +1,7 @@
 #include "local/replica/partition_trees.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/big_endian.h"
 #include "base/fail_stop.h"
@@ -40,6 +41,7 @@ struct SnapshotNames {
 };
 constexpr SnapshotNames kLastingNames{"snap", "leaf"};
 constexpr SnapshotNames kExpiringNames{"ttls", "ttll"};
+constexpr ByteView kFromName = "from";
 
 Bytes BranchKey(SnapshotNames names, crdt::PartitionKey key, std::size_t branch) {
   return KeyIn(names.branch, key) + static_cast<char>(branch);
@@ -188,14 +190,50 @@ void PartitionTrees::LoadMarks(crdt::PartitionKey key, State& state) const {
   }));
 }
 
+bool PartitionTrees::Replay(crdt::PartitionKey key, State& state) {
+  const auto stored = OrStop(turn_.Get(Column::kTree, KeyIn(kFromName, key)));
+  if (!stored) return true;
+  const auto from = DecodeVersioned<std::uint64_t>(kSnapshotVersion, *stored);
+  const auto changes = from && journal_ ? journal_->Replay(key, *from) : std::nullopt;
+  if (!changes || !state.has_ttl_snapshot) return false;
+  state.is_journaled = true;
+  state.first_unsaved = changes->empty() ? 0 : *from;
+  for (const LeafChange& change : *changes) state.Add(change.leaf, change.sums);
+  return true;
+}
+
+// The journal may now lose what this snapshot lacks, so no later start may use it.
+void PartitionTrees::Distrust(crdt::PartitionKey key) {
+  if (!OrStop(turn_.Get(Column::kTree, KeyIn(kFromName, key)))) return;
+  for (const ByteView name : {kFromName, kLastingNames.head, kExpiringNames.head}) {
+    turn_.Erase(Column::kTree, KeyIn(name, key));
+  }
+}
+
+void PartitionTrees::EndReplay() {
+  for (const crdt::PartitionKey key : journal_->EndReplay()) Distrust(key);
+}
+
+void PartitionTrees::Flush() {
+  journal_->Flush();
+  if (!std::exchange(may_trim_journal_, false)) return;
+  std::uint64_t first_needed = journal_->open();
+  for (const Place& place : places_) {
+    const std::uint64_t first = place.state->first_unsaved;
+    if (first != 0) first_needed = std::min(first_needed, first);
+  }
+  journal_->EraseBelow(first_needed);
+}
+
 bool PartitionTrees::OnCheckpointRead(crdt::PartitionKey key, std::uint64_t digest) {
   State& state = At(key);
   LoadMarks(key, state);
   LoadExpiring(key, digest, state);
-  if (ReadSnapshot(turn_, kLastingNames, key, digest, state.lasting.tree)) {
+  if (ReadSnapshot(turn_, kLastingNames, key, digest, state.lasting.tree) && Replay(key, state)) {
     state.dirty = state.marked;
     return true;
   }
+  Distrust(key);
   state.lasting.tree = {};
   state.dirty.set();
   return false;
@@ -203,6 +241,7 @@ bool PartitionTrees::OnCheckpointRead(crdt::PartitionKey key, std::uint64_t dige
 
 void PartitionTrees::OnTail(crdt::PartitionKey key, ByteView storage_key) {
   State& state = At(key);
+  if (state.is_journaled) return;
   if (storage_key.size() < 10) {
     state.dirty.set();
     return;
@@ -299,7 +338,12 @@ void PartitionTrees::Apply(crdt::PartitionKey key, Token token, ByteView storage
     if (counted_to != uncounted_.end() && storage_key >= counted_to->second) change.expiring = 0;
   }
   state.Add(leaf, change);
-  if (!logged && (change.lasting != 0 || state.has_ttl_snapshot)) Mark(key, leaf);
+  if (state.is_journaled) {
+    if (state.first_unsaved == 0) state.first_unsaved = journal_->open();
+    journal_->Add({key, static_cast<std::uint16_t>(leaf), change});
+  } else if (!logged && (change.lasting != 0 || state.has_ttl_snapshot)) {
+    Mark(key, leaf);
+  }
 }
 
 void PartitionTrees::Repair(crdt::PartitionKey key, Token token, ByteView storage_key,
@@ -339,8 +383,9 @@ bool PartitionTrees::KeepsTtlSnapshot(crdt::PartitionKey key, const State& state
 // Neither erasing an expired version nor counting logs a dot.
 bool PartitionTrees::WantsCheckpoint(crdt::PartitionKey key) const {
   const State* const state = Find(key);
-  return state != nullptr && state->expiring && state->expiring->changed.any() &&
-         KeepsTtlSnapshot(key, *state);
+  if (state == nullptr) return false;
+  return state->first_unsaved != 0 ||
+         (state->expiring && state->expiring->changed.any() && KeepsTtlSnapshot(key, *state));
 }
 
 void PartitionTrees::OnCheckpoint(crdt::PartitionKey key, std::uint64_t digest) {
@@ -352,6 +397,14 @@ void PartitionTrees::OnCheckpoint(crdt::PartitionKey key, std::uint64_t digest) 
     if (kept != nullptr) WriteBranches(turn_, kExpiringNames, key, kept->tree, kept->changed);
     WriteHead(turn_, kExpiringNames, key, {{kept == nullptr ? 0 : kept->tree.root()}, {digest}});
     state.has_ttl_snapshot = true;
+    state.is_journaled = journal_.has_value();
+  }
+  if (state.is_journaled) {
+    journal_->DropOpen(key);
+    state.first_unsaved = 0;
+    may_trim_journal_ = true;
+    turn_.Put(Column::kTree, KeyIn(kFromName, key),
+              EncodeVersioned(kSnapshotVersion, journal_->open()));
   }
   for (std::size_t leaf = 0; leaf < MerkleTree::kLeaves; ++leaf) {
     if (state.marked.test(leaf)) turn_.Erase(Column::kTree, MarkKey(key, leaf));
@@ -436,6 +489,9 @@ void PartitionTrees::Drop(crdt::PartitionKey key) {
   EraseMarks(key);
   std::erase_if(places_, [&](const Place& place) { return place.key == key; });
   uncounted_.erase(key);
+  if (journal_) journal_->DropOpen(key);
+  may_trim_journal_ = true;
+  turn_.Erase(Column::kTree, KeyIn(kFromName, key));
   for (const SnapshotNames names : {kLastingNames, kExpiringNames}) {
     turn_.Erase(Column::kTree, KeyIn(names.head, key));
     for (std::size_t branch = 0; branch < kBranches; ++branch) {

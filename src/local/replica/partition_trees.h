@@ -5,12 +5,13 @@
 //            "leaf" | placement (2) | partition (2) | branch (1)  -> version | its 32 leaves
 //            "mark" | placement (2) | partition (2) | leaf (2)    -> nothing: recount this leaf
 //            "ttls" and "ttll": as "snap" and "leaf", for the tree of versions with a TTL
+//            "from" | placement (2) | partition (2)               -> version | a journal entry
 //
 // A snapshot is written in the batch of its partition's seen checkpoint, branches that changed
-// only. What changed since then is named by the log's tail, so a write costs no write here: at the
-// start the leaves of those rows are recounted from disk. The rare change of a row that logs no dot
-// marks its leaf. A snapshot that is missing, of another checkpoint or damaged: the partition is
-// recounted.
+// only. From format 3 on, a start adds what has changed since from the journal (tree_journal.h),
+// and "from" names the first entry for that. Without it, the log's tail names the rows that have
+// changed, and their leaves are recounted from disk; a change that logs no dot then marks its leaf.
+// A snapshot that is missing, of another checkpoint or damaged: the partition is recounted.
 //
 // The tree of versions with a TTL has snapshots only from format 3 on, because release 8fd20b4
 // would not keep them up to date. Where a start finds such versions and no snapshot of them, a
@@ -24,12 +25,14 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "base/turn.h"
 #include "crdt/merkle_tree.h"
 #include "local/replica/partition_log.h"
 #include "local/replica/recent_erasures.h"
+#include "local/replica/tree_journal.h"
 
 namespace meridian::local {
 
@@ -50,6 +53,12 @@ class PartitionTrees final : public LogFollower {
  public:
   // Both must outlive this object.
   PartitionTrees(const topology::Ring& ring, Turn& turn) : ring_(ring), turn_(turn) {}
+
+  // Call this before the log loads. Flush must then be called at the end of each turn.
+  void OpenJournal() { journal_.emplace(turn_); }
+  // Call this once the node's start has loaded all its partitions.
+  void EndReplay();
+  void Flush();
 
   bool OnCheckpointRead(crdt::PartitionKey key, std::uint64_t digest) override;
   void OnTail(crdt::PartitionKey key, ByteView storage_key) override;
@@ -114,6 +123,8 @@ class PartitionTrees final : public LogFollower {
     Kept lasting;
     std::unique_ptr<Kept> expiring;  // It is null until it is needed.
     bool has_ttl_snapshot = false;
+    bool is_journaled = false;        // Its snapshot on disk names an entry of the journal.
+    std::uint64_t first_unsaved = 0;  // This entry has its first change since then, if any.
     RecentErasures erasures;
     std::bitset<crdt::MerkleTree::kLeaves> dirty;   // while loading: not to be trusted
     std::bitset<crdt::MerkleTree::kLeaves> marked;  // marks on disk
@@ -136,6 +147,9 @@ class PartitionTrees final : public LogFollower {
   void Apply(crdt::PartitionKey key, Token token, ByteView storage_key, crdt::Sums change,
              bool logged);
   void LoadExpiring(crdt::PartitionKey key, std::uint64_t digest, State& state);
+  // Returns false if the snapshot needs a journal that cannot be had.
+  bool Replay(crdt::PartitionKey key, State& state);
+  void Distrust(crdt::PartitionKey key);
   bool KeepsTtlSnapshot(crdt::PartitionKey key, const State& state) const;
   void LoadMarks(crdt::PartitionKey key, State& state) const;
   void EraseMarks(crdt::PartitionKey key);
@@ -151,6 +165,8 @@ class PartitionTrees final : public LogFollower {
   // TTL.
   std::map<crdt::PartitionKey, Bytes> uncounted_;
   std::vector<SumsWatcher> watchers_;
+  std::optional<TreeJournal> journal_;
+  bool may_trim_journal_ = false;  // A snapshot was written, or a partition dropped, in this turn.
   std::uint64_t recounted_rows_ = 0;
 };
 

@@ -46,15 +46,18 @@ struct ReplicaCounters {
 class Replica {
  public:
   // All of these must outlive this object.
-  Replica(const topology::Ring& ring, Turn& turn, LeafVerifierOptions verifying = {})
+  Replica(const topology::Ring& ring, Turn& turn, LeafVerifierOptions verifying = {},
+          std::size_t row_cache_bytes = RowCache::kBytesMax)
       : ring_(ring),
         turn_(turn),
         minter_(ring, turn),
         trees_(ring, turn),
         verifier_(ring, turn, trees_, verifying),
-        log_(ring, turn, &trees_, [this](crdt::PartitionKey key, ByteView storage_key) {
-          return verifier_.WhyAbsent(key, storage_key);
-        }) {}
+        log_(ring, turn, &trees_,
+             [this](crdt::PartitionKey key, ByteView storage_key) {
+               return verifier_.WhyAbsent(key, storage_key);
+             }),
+        cache_(row_cache_bytes) {}
 
   // Loads the logs. Once, before anything else; then the minter begins.
   void Start();

@@ -1,6 +1,6 @@
 // The rows touched last, decoded: a put or get of a hot row skips RocksDB's memtable and the codec.
 //
-//     set = hash % 8192:  [ (key, row) (key, row) (key, row) (key, row) ]   four ways, oldest goes
+//     set = hash % sets:  [ (key, row) (key, row) (key, row) (key, row) ]   four ways, oldest goes
 //
 // The hash is the row's (crdt::RowHash): the members of a set are not all in one place. Rows over
 // kRowBytesMax are not kept, so the whole is bounded: about 12 MB with 100-byte values.
@@ -8,7 +8,9 @@
 
 #pragma once
 
+#include <algorithm>
 #include <array>
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <utility>
@@ -21,6 +23,12 @@ namespace meridian::local {
 
 class RowCache {
  public:
+  // It has at most 8,192 sets, which take this much when all rows are as large as they may be.
+  static constexpr std::size_t kBytesMax = std::size_t{80} << 20;
+
+  explicit RowCache(std::size_t bytes = kBytesMax)
+      : sets_(std::bit_floor(std::clamp<std::size_t>(bytes / (kBytesMax / kSets), 1, kSets))) {}
+
   // Null when it is not here. An absent row may be cached too, as an empty one. Valid until the
   // next Store.
   const crdt::Row* Find(std::uint64_t hash, ByteView storage_key) const {
@@ -67,8 +75,8 @@ class RowCache {
       return kWays;
     }
   };
-  Set& SetOf(std::uint64_t hash) { return sets_[hash % kSets]; }
-  const Set& SetOf(std::uint64_t hash) const { return sets_[hash % kSets]; }
+  Set& SetOf(std::uint64_t hash) { return sets_[hash & (sets_.size() - 1)]; }
+  const Set& SetOf(std::uint64_t hash) const { return sets_[hash & (sets_.size() - 1)]; }
 
   static std::size_t SizeOf(const crdt::Row& row) {
     std::size_t bytes = row.context.entries().size() * sizeof(crdt::Dot);
@@ -78,7 +86,7 @@ class RowCache {
     return bytes;
   }
 
-  std::vector<Set> sets_ = std::vector<Set>(kSets);
+  std::vector<Set> sets_;
 };
 
 }  // namespace meridian::local

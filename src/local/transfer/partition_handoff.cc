@@ -115,6 +115,7 @@ void PartitionHandoff::BeginErasing(crdt::PartitionKey key, Leaving& leaving) {
   leaving.erasing = true;
   Note(key, leaving);
   replica_.log().Forget(key);  // nothing is taken in any more, not even if it is wanted again
+  replica_.trees().Drop(key);  // Its unsaved changes would keep the journal from being trimmed.
 }
 
 bool PartitionHandoff::EraseSome(crdt::PartitionKey key, Leaving& leaving, std::size_t& budget) {

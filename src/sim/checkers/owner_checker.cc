@@ -21,7 +21,9 @@ std::optional<crdt::PartitionKey> PartitionOf(const topology::Ring& ring, Column
     }
     case Column::kLog:
     case Column::kDead: return PlaceAt(key, 0);
-    case Column::kTree: return PlaceAt(key, 4);  // after "snap", "leaf" or "mark"
+    case Column::kTree:
+      if (key.starts_with(local::kTreeJournalPrefix)) return std::nullopt;
+      return PlaceAt(key, 4);  // after "snap", "leaf" or "mark"
     case Column::kMeta:
       for (const ByteView kind : {"seen", "floor", "filling", "leaving", "ballot"}) {
         if (key.starts_with(kind)) return PlaceAt(key, kind.size());

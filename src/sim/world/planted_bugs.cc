@@ -19,6 +19,7 @@
 #include "local/messages/replica_messages.h"
 #include "local/messages/sequencer_messages.h"
 #include "local/messages/view_messages.h"
+#include "local/replica/tree_journal.h"
 #include "sim/world/sim_programs.h"
 #include "wan/messages.h"
 
@@ -334,6 +335,18 @@ void Store(SimStorage& disk, std::uint32_t incarnation) {
 void ForgetIncarnation(SimStorage& disk) {
   const auto stored = OrStop(disk.Get(Column::kMeta, kIncarnation));
   if (stored) Store(disk, OrStop(DecodeVersioned<std::uint32_t>(kVersion, *stored)) - 1);
+}
+
+void ForgetTreeChanges(SimStorage& disk) {
+  const Bytes prefix(local::kTreeJournalPrefix);
+  Bytes last;
+  OrStop(disk.ScanBack(Column::kTree, prefix, prefix + '\xff', [&](const Entry& entry) {
+    last = entry.key;
+    return false;
+  }));
+  if (last.empty()) return;
+  disk.Rot(Column::kTree, last,
+           [](const Bytes&) { return EncodeVersioned(1, std::vector<local::LeafChange>()); });
 }
 
 void DrawAboveTheClock(SimStorage& disk) {

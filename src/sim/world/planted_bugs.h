@@ -30,6 +30,9 @@ Bytes ForgetDisks(const Bytes& body);
 // A disk whose node draws incarnations that the clock says nothing of: only the disk tells them.
 void DrawAboveTheClock(SimStorage& disk);
 
+// Empties the last entry of the trees' journal, as if a turn had changed rows and not told it.
+void ForgetTreeChanges(SimStorage& disk);
+
 // Breaks rule 8: what is to be replicated is lost on its way, but acknowledged; so a hint is
 // dropped that nobody holds. Other messages as they are.
 Bytes LoseRows(const Bytes& body);

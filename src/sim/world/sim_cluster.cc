@@ -49,6 +49,7 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kReleaseEarly:
     case Plant::kKeepRows:
     case Plant::kKeepLogRows:
+    case Plant::kForgetTreeChanges:
     case Plant::kKeepTrees:
     case Plant::kKeepNotes:
     case Plant::kDeleteUnread:
@@ -265,6 +266,7 @@ SimProcess::Factory SimCluster::FactoryOf(ProcessId process, const topology::Top
   }
   return [this, process, file](const Storage& disk, Log& log,
                                Moment now) -> std::unique_ptr<Machine> {
+    if (options_.plant == Plant::kForgetTreeChanges) ForgetTreeChanges(at(process).disk());
     auto machine = std::make_unique<node::RingNode>(OptionsOf(process, file), disk, signer_, log);
     machine->Start(now);
     return machine;
@@ -292,6 +294,8 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
   options.trimming.erased_at_once = options_.erase_at_once;
   options.trimming.looked_at_once = options_.erase_at_once;
   options.trimming.collected_at_once = options_.erase_at_once;
+  options.trimming.looked_between_saves = options_.rows_between_saves;
+  options.audit.rebuild.rows_between_saves = options_.rows_between_saves;
   options.coordinator.siblings_max = options_.siblings_max;
   options.coordinator.hedge_percent = options_.hedge_percent;
   if (options_.plant == Plant::kReuseIncarnation) options.chance = 0;

@@ -69,6 +69,7 @@ enum class Plant {
   kHideSeen,         // voters do not tell a sequencer of the writes that it lacks
   kExpireByCopy,     // EXPIRE writes a string's value again instead of a timer
   kHideMembers,      // journals do not tell other nodes of a change that names a member
+  kForgetTreeChanges,  // a start finds no changes in the last entry of its trees' journal
 };
 
 // How the system of a run begins.
@@ -91,7 +92,8 @@ struct ClusterOptions {
   local::FoldOptions folds;
   local::SummaryOptions summaries;
   local::DeadNodeOptions dead_nodes;
-  std::size_t erase_at_once = 4;  // so that what leaves is not gone in one turn
+  std::size_t erase_at_once = 4;            // so that what leaves is not gone in one turn
+  std::size_t rows_between_saves = 30'000;  // of the scrubber's and the trimmer's places
   Plant plant = Plant::kNothing;
   Origin origin = Origin::kFinalized;
 };

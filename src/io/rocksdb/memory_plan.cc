@@ -1,0 +1,29 @@
+#include "io/rocksdb/memory_plan.h"
+
+#include <algorithm>
+
+#include "base/check.h"
+#include "io/process/machine_size.h"
+
+namespace meridian::io {
+namespace {
+
+// Larger memtables save no CPU, and lengthen what a start replays.
+constexpr std::size_t kDataBufferBytesMax = std::size_t{32} << 20;
+constexpr std::size_t kRowCacheBytesMax = std::size_t{80} << 20;
+constexpr std::size_t kFixedReserveBytes = std::size_t{48} << 20;
+
+}  // namespace
+
+MemoryPlan PlanMemory(std::uint64_t budget_bytes) {
+  MERIDIAN_CHECK(budget_bytes >= kMemoryBudgetMin);
+  MemoryPlan plan;
+  plan.data_buffer_bytes = std::min(kDataBufferBytesMax, budget_bytes / 32);
+  plan.small_buffer_bytes = plan.data_buffer_bytes / 8;
+  plan.row_cache_bytes = std::min(kRowCacheBytesMax, budget_bytes / 16);
+  const std::size_t reserve = kFixedReserveBytes + budget_bytes / 8;
+  plan.block_cache_bytes = budget_bytes - reserve - plan.MemtableBytesMax() - plan.row_cache_bytes;
+  return plan;
+}
+
+}  // namespace meridian::io

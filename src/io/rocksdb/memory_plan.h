@@ -1,0 +1,30 @@
+// Divides a node's memory budget among its caches and write buffers.
+//
+//     1 GiB   memtables 228 MiB at most, decoded rows 64, reserve 176, block cache 556
+//
+// The reserve is for the program itself, Merkle trees, requests in flight and the allocator's
+// waste.
+
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+namespace meridian::io {
+
+struct MemoryPlan {
+  // Each column has up to three memtables, and that of `data` is up to a quarter larger than said.
+  std::size_t MemtableBytesMax() const {
+    return 3 * (data_buffer_bytes * 5 / 4 + data_buffer_bytes / 2 + 5 * small_buffer_bytes);
+  }
+
+  std::size_t data_buffer_bytes = 0;
+  std::size_t small_buffer_bytes = 0;
+  std::size_t row_cache_bytes = 0;
+  std::size_t block_cache_bytes = 0;
+};
+
+// Requires a budget of at least kMemoryBudgetMin (io/process/machine_size.h).
+MemoryPlan PlanMemory(std::uint64_t budget_bytes);
+
+}  // namespace meridian::io

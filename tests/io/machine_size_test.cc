@@ -1,0 +1,60 @@
+#include "io/process/machine_size.h"
+
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <fstream>
+
+#include "io/rocksdb/memory_plan.h"
+#include "io/scratch_directory.h"
+
+namespace meridian::io {
+namespace {
+
+class MachineSizeTest : public testing::Test {
+ protected:
+  void Write(const std::string& path, const std::string& text) {
+    const std::filesystem::path file = root_.path().string() + path;
+    std::filesystem::create_directories(file.parent_path());
+    std::ofstream(file) << text;
+  }
+
+  test::ScratchDirectory root_;
+};
+
+TEST_F(MachineSizeTest, TheLeastLimitOfACgroupAndThoseAboveItCounts) {
+  const std::uint64_t machine = AvailableMemoryBytes(root_.path());
+  Write("/proc/self/cgroup", "0::/system.slice/meridiand@a:1.service\n");
+  Write("/sys/fs/cgroup/system.slice/meridiand@a:1.service/memory.max", "max\n");
+  EXPECT_EQ(AvailableMemoryBytes(root_.path()), machine);
+  Write("/sys/fs/cgroup/system.slice/memory.max", "300000000\n");
+  EXPECT_EQ(AvailableMemoryBytes(root_.path()), 300'000'000U);
+  Write("/sys/fs/cgroup/system.slice/meridiand@a:1.service/memory.max", "200000000\n");
+  EXPECT_EQ(AvailableMemoryBytes(root_.path()), 200'000'000U);
+}
+
+// In a container, the group of the process is mounted as the root.
+TEST_F(MachineSizeTest, TheLimitOfACgroupOfVersion1Counts) {
+  Write("/proc/self/cgroup", "5:cpu,cpuacct:/docker/a\n4:memory:/docker/a\n");
+  Write("/sys/fs/cgroup/memory/memory.limit_in_bytes", "400000000\n");
+  EXPECT_EQ(AvailableMemoryBytes(root_.path()), 400'000'000U);
+}
+
+TEST(MemoryBudgetTest, NodesShareHalfOfTheMemoryButGetTheMinimum) {
+  EXPECT_EQ(DefaultMemoryBudget(std::uint64_t{8} << 30, 4), std::uint64_t{1} << 30);
+  EXPECT_EQ(DefaultMemoryBudget(std::uint64_t{1} << 30, 9), kMemoryBudgetMin);
+}
+
+TEST(MemoryBudgetTest, EveryPlanLeavesAReserveAndHasABlockCache) {
+  for (std::uint64_t budget = kMemoryBudgetMin; budget < std::uint64_t{1} << 42;
+       budget += budget / 3) {
+    const MemoryPlan plan = PlanMemory(budget);
+    EXPECT_LT(plan.MemtableBytesMax() + plan.row_cache_bytes + plan.block_cache_bytes,
+              budget - budget / 8);
+    EXPECT_GT(plan.block_cache_bytes, budget / 5);
+    EXPECT_LT(plan.block_cache_bytes, budget);
+  }
+}
+
+}  // namespace
+}  // namespace meridian::io
