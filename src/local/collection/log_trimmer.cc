@@ -103,6 +103,7 @@ void LogTrimmer::Advance(crdt::PartitionKey key, Trimming& trimming) {
     TakeNoted(key, trimming);
     if (trimming.waiting.empty()) return;
   }
+  if (has_room() && trimming.dead.empty()) trimming.dead = replica_.log().TakeDead(key);
 }
 
 void LogTrimmer::TakeNoted(crdt::PartitionKey key, Trimming& trimming) {
@@ -208,6 +209,7 @@ void LogTrimmer::Tick(Moment now) {
     has_more = LookOn();
     if (has_more) next_look_ = now.monotonic + options_.interval;
   }
+  bool has_backlog = waits;
   bool is_busy = waits && !replica_.IsReadOnly();  // with a sync, or with some partition
   for (auto& [key, trimming] : trimmings_) {
     if (!replica_.log().Holds(key)) continue;
@@ -216,12 +218,16 @@ void LogTrimmer::Tick(Moment now) {
     to_erase -= erased;
     figures_.trimmed += erased;
     const std::size_t dead = trimming.dead.size();
-    const bool has_expired = trimming.looks_at_expired && to_collect != 0;
+    // Each value that is erased leaves a note, and one that is lost costs a search of the log.
+    const bool has_room_for_notes =
+        replica_.log().NotedOverwritten(key).dead.size() < replica_.log().NotedDotsOfOneMax() / 2;
+    collector_.Collect(key, trimming.dead, to_collect, trimming.held);
+    const bool has_expired = trimming.looks_at_expired && to_collect != 0 && has_room_for_notes;
     if (has_expired) {
       collector_.HideExpired(key, trimming.expired_from, to_collect);
       trimming.looks_at_expired = !trimming.expired_from.empty();
     }
-    collector_.Collect(key, trimming.dead, to_collect, trimming.held);
+    has_backlog |= has_expired || trimming.dead.size() != dead;
     const bool has_progress = erased != 0 || has_expired || trimming.dead.size() != dead;
     const bool has_left =
         !trimming.ripe.empty() || !trimming.dead.empty() || trimming.looks_at_expired;
@@ -229,11 +235,11 @@ void LogTrimmer::Tick(Moment now) {
     has_more |= is_busy && has_left;
     if (trimming.looks || has_left || has_progress) next_ = now.monotonic + kTrimLater;
   }
-  if (!waits && to_collect != 0) credit_ = 0;  // It has caught up.
+  if (!has_backlog) credit_ = 0;
   const bool has_erased = to_erase < options_.erased_at_once || to_collect < may_collect;
   if (has_erased && !waits) erased_in_ = turn_.Barrier();
   if (!has_more) return;
-  const bool is_behind = credit_ != 0 && to_collect == 0 && !replica_.IsReadOnly();
+  const bool is_behind = credit_ != 0 && !replica_.IsReadOnly();
   next_ = now.monotonic + (is_behind ? kTrimSoon : options_.interval);
 }
 

@@ -35,11 +35,15 @@ bool HasAllOf(const crdt::SeenVector& cut, const crdt::SeenVector& seen,
 
 void RowCollector::Collect(crdt::PartitionKey key, std::vector<crdt::Dot>& dead,
                            std::size_t& budget, std::vector<crdt::Dot>& held) {
+  // Dots that wait for a checkpoint cost no read, and must not use up the budget of other work.
+  constexpr std::size_t kEarlyDotsMax = 64;
   std::vector<crdt::Dot> early;
-  for (; !dead.empty() && budget > 0; --budget) {
+  while (!dead.empty() && budget > 0 && early.size() < kEarlyDotsMax) {
     const crdt::Dot dot = dead.back();
     dead.pop_back();
-    const Fate fate = replica_.log().MayTrim(key, dot) ? CollectOne(key, dot) : Fate::kEarly;
+    const bool may_trim = replica_.log().MayTrim(key, dot);
+    if (may_trim) --budget;
+    const Fate fate = may_trim ? CollectOne(key, dot) : Fate::kEarly;
     if (fate == Fate::kEarly) early.push_back(dot);
     if (fate == Fate::kHeld) held.push_back(dot);
   }
@@ -116,11 +120,26 @@ void RowCollector::HideExpired(crdt::PartitionKey key, Bytes& from, std::size_t&
     all.push_back({Bytes(entry.key), OrStop(StorageKeyOfLog(key, entry.value))});
     return true;
   }));
-  budget -= all.size();
+  // Once one value has asked for a line, those that expire later need not be read to ask again.
+  constexpr std::size_t kSkippedPerRead = 8;
+  std::size_t skipped = 0;
+  awaits_line_ = false;
   for (Noted& noted : all) {
-    if (!HideOne(key, ExpiryOfKey(noted.key), noted.row)) continue;
-    turn_.Erase(Column::kDead, std::move(noted.key));
+    const Expiry expiry = ExpiryOfKey(noted.key);
+    if (awaits_line_ && NeedsLaterLine(key, expiry, noted.row)) {
+      ++skipped;
+    } else if (HideOne(key, expiry, noted.row)) {
+      turn_.Erase(Column::kDead, std::move(noted.key));
+    }
   }
+  budget -= all.size() - skipped + skipped / kSkippedPerRead;
+}
+
+bool RowCollector::NeedsLaterLine(crdt::PartitionKey key, const Expiry& expiry,
+                                  const Bytes& storage_key) const {
+  return expiry.dot.actor != Actor{} && replica_.ring().format() > kOldestFormat &&
+         expiry.expires_ms >= replica_.log().SettledOf(key).passed_ms &&
+         crdt::ElementOf(storage_key).empty() && IsLww(replica_.ring().topology(), storage_key);
 }
 
 bool RowCollector::HideOne(crdt::PartitionKey key, const Expiry& expiry, const Bytes& storage_key) {
@@ -163,6 +182,7 @@ bool RowCollector::HasAllLosers(crdt::PartitionKey key, const crdt::Version& ver
   if (replica_.log().PassedMs(key) <= stamp_ms) return false;
   if (settled.seen.Contains(version.dot) && settled.passed_ms > stamp_ms) return true;
   if (want_line_) want_line_(key);
+  awaits_line_ = true;
   return false;
 }
 

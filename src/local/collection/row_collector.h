@@ -76,6 +76,8 @@ class RowCollector {
   void Erase(crdt::PartitionKey key, const Bytes& storage_key, const crdt::Row& row);
   // False when it has to stay until the cut has grown.
   bool HideOne(crdt::PartitionKey key, const Expiry& expiry, const Bytes& storage_key);
+  // Whether the note alone shows that its value has to stay until another line is drawn.
+  bool NeedsLaterLine(crdt::PartitionKey key, const Expiry& expiry, const Bytes& storage_key) const;
   // Whether every write that this version would win against has arrived, and with
   // `may_get_timers` every timer that was begun in time. If not, asks for a line.
   bool HasAllLosers(crdt::PartitionKey key, const crdt::Version& version, bool may_get_timers);
@@ -85,6 +87,7 @@ class RowCollector {
   OnHiding on_hiding_;
   OnDue on_due_;
   WantLine want_line_;
+  bool awaits_line_ = false;  // A value of the present page has asked for one.
   RowCollectorFigures figures_;
 };
 

@@ -115,6 +115,9 @@ class PartitionLog {
   Overwritten TakeOverwritten(crdt::PartitionKey key) {
     return std::exchange(At(key).overwritten, {});
   }
+  std::vector<crdt::Dot> TakeDead(crdt::PartitionKey key) {
+    return std::exchange(At(key).overwritten.dead, {});
+  }
   const Overwritten& NotedOverwritten(crdt::PartitionKey key) const { return At(key).overwritten; }
   // A row may show again what it did not show.
   void DoubtOverwritten(crdt::PartitionKey key) { At(key).overwritten = {{}, {}, false, true}; }
