@@ -17,13 +17,24 @@ bool Covers(const Copy& copy, const crdt::Dot& dot) {
   return copy.row != nullptr && copy.row->context.Covers(dot);
 }
 
+// A row that was collected and written anew has a context that covers its earlier dots, but no
+// longer says what those had overwritten. So a context alone does not show that the holder knows.
+bool KnowsAllOverwritesOf(const Copy& holder, const Copy& copy) {
+  const crdt::Context& context = copy.row->context;
+  if (!holder.row->context.Covers(context)) return false;
+  const crdt::SeenVector unseen = copy.seen->Without(*holder.seen);
+  return std::ranges::none_of(unseen.entries(), [&](const auto& entry) {
+    return context.Covers(crdt::Dot{entry.actor, entry.sequences.intervals().front().first});
+  });
+}
+
 // Whether `copy` lost the version that `holder` has. A tombstone is none to lose: without it, what
 // it deleted is kept out by the seen vector.
 bool HasLost(const Copy& copy, const Copy& holder, const VersionPrint& version) {
   if (!version.live || version.IsErasable(std::max(copy.now_ms, holder.now_ms))) return false;
   if (VersionOf(copy, version.dot) != nullptr || !copy.seen->Contains(version.dot)) return false;
   if (copy.row == nullptr) return true;
-  return !Covers(copy, version.dot) || holder.row->context.Covers(copy.row->context);
+  return !Covers(copy, version.dot) || KnowsAllOverwritesOf(holder, copy);
 }
 
 // The one row's case while it is judged: every copy, and who is out.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <map>
 
 #include "base/fail_stop.h"
 #include "sim/checkers/rest_checker.h"
@@ -91,6 +92,17 @@ Bytes WithOtherValues(const Bytes& stored) {
   return crdt::EncodeRow(row);
 }
 
+bool SeenVectorsAgree(const SimCluster& cluster) {
+  std::map<crdt::PartitionKey, std::uint64_t> digests;
+  for (const ProcessId node : cluster.nodes()) {
+    const local::PartitionLog& log = cluster.ring_node(node).replica().log();
+    for (const crdt::PartitionKey key : log.partitions()) {
+      if (digests.try_emplace(key, log.Digest(key)).first->second != log.Digest(key)) return false;
+    }
+  }
+  return true;
+}
+
 }  // namespace
 
 std::optional<std::pair<wan::ComparisonFigures, std::vector<wan::DifferingRow>>> Compare(
@@ -158,6 +170,10 @@ void CheckRotIsMended(SimCluster& cluster, Random random, Violations& violations
   }
   // Who did not answer when a quorum was mended has it from the others.
   AuditRegion(cluster, region.id);
+  // Garbage collection may be writing just now. Rot leaves the seen vectors as they are.
+  for (int i = 0; i < 50 && !SeenVectorsAgree(cluster); ++i) {
+    cluster.RunFor(std::chrono::milliseconds(20));
+  }
   if (const auto difference = DifferenceOfReplicas(cluster)) {
     violations.Add(std::string("unmended: a row was ") + (erases ? "erased" : "altered") +
                    " in all of " + region.name + ", and " + *difference);

@@ -127,6 +127,11 @@ RegionPlan::Phase RegionPlan::Come() {
 void RegionPlan::CheckItIsWhole() {
   const auto held = HeldBy(cluster_, comer_);
   if (!held_elsewhere_ || !held) return;
+  // A crash may have taken writes that were seen there but not yet synced.
+  for (const auto& [key, dots] : HeldBy(cluster_, {1}).value_or(HeldDots())) {
+    const auto earlier = held_elsewhere_->find(key);
+    if (earlier != held_elsewhere_->end()) earlier->second = earlier->second.Common(dots);
+  }
   if (const auto lack = LackIn(*held, *held_elsewhere_)) {
     violations_.Add("early: the region that joined answers reads, and " + *lack);
   }

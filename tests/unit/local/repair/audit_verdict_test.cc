@@ -72,6 +72,19 @@ TEST_F(AuditVerdictTest, ARowWhoseDotWasNotSeenIsOnItsWay) {
   EXPECT_THAT(Verdict({&newer, &right, &newer}), IsEmpty());
 }
 
+// A:2 deleted A:1. Elsewhere the row was collected and written anew by A:3, which node 1 has
+// joined.
+TEST_F(AuditVerdictTest, AHolderThatLacksADotOfTheRowProvesNoLoss) {
+  const crdt::Dot anew{kA, 3};
+  all_seen.Add(anew);
+  const RowPrint stale = PrintOf({{kOne, {7}, true}, {anew, {9}, true}});
+  const RowPrint current = PrintOf({{anew, {9}, true}});
+  ExpectOne(Verdict({&stale, &current}), 2, AuditCause::kLostVersion, 1);
+  seen_of[1].Add(kOne);
+  seen_of[1].Add(anew);
+  EXPECT_THAT(Verdict({&stale, &current}), IsEmpty());
+}
+
 TEST_F(AuditVerdictTest, ARowWhoseDotWasSeenIsMissing) {
   ExpectOne(Verdict({&right, nullptr, &right}), 2, AuditCause::kMissingRow, 1);
   ExpectOne(Verdict({nullptr, &right}), 1, AuditCause::kMissingRow, 2);
