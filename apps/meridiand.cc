@@ -89,10 +89,18 @@ void AddLimits(CLI::App& app, Arguments& arguments) {
     const bool is_small = std::strtoull(bytes.c_str(), nullptr, 10) < io::kMemoryBudgetMin;
     return std::string(is_small ? "a node needs at least 128M; give a unit, as in 512M or 8G" : "");
   };
+  const auto require_whole = [](std::string size) {
+    if (!size.empty() && size.front() >= '0' && size.front() <= '9' &&
+        size.find_first_of(".,") == std::string::npos) {
+      return size;
+    }
+    throw CLI::ValidationError("give a whole number and a unit, as in 1536M or 8G");
+  };
   app.add_option("--memory", arguments.memory_bytes,
                  "The memory budget of this node, such as 512M or 8G (default: half of the "
                  "machine's memory, or of its cgroup's limit)")
       ->transform(CLI::AsSizeValue(false).description(""))
+      ->transform(require_whole)  // This runs first.
       ->check(is_enough)
       ->type_name("SIZE")
       ->envname("MERIDIAN_MEMORY");

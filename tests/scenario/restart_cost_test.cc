@@ -163,8 +163,8 @@ TEST(RestartCostTest, ExpiryKeepsUpWithTheWrites) {
   options.erase_at_once = 4;
   options.checkpoint_interval = seconds(2);
   RestartedNode region(options);
-  constexpr int kBursts = 150;
-  for (int burst = 0; burst < kBursts; ++burst) {
+  const int bursts = 150;
+  for (int burst = 0; burst < bursts; ++burst) {
     for (int i = 0; i < 10; ++i) {
       std::vector<RedisWords> sets(20);
       for (std::size_t j = 0; j < sets.size(); ++j) {
@@ -175,7 +175,7 @@ TEST(RestartCostTest, ExpiryKeepsUpWithTheWrites) {
       region.s.RunFor(std::chrono::milliseconds(20));
     }
   }
-  EXPECT_GT(region.Status()["deleted"]["collected"], kBursts * 200 * 2 / 3);
+  EXPECT_GT(region.Status()["deleted"]["collected"], bursts * 200 * 2 / 3);
 }
 
 }  // namespace

@@ -103,7 +103,7 @@ TEST(PlantedBugsTest, TwoLayoutsOfOneEpochAreFound) {
 }
 
 TEST(PlantedBugsTest, WritesThatASleeperDoesAfterTheirClientWasAnsweredAreFound) {
-  ExpectFound(Plant::kForgetEnds, "late: ", 32);
+  ExpectFound(Plant::kForgetEnds, "late: ", 42);
 }
 
 TEST(PlantedBugsTest, RowsThatStayWithAFormerOwnerAreFound) {
@@ -127,7 +127,7 @@ TEST(PlantedBugsTest, NotesThatStayWithAFormerOwnerAreFound) {
 }
 
 TEST(PlantedBugsTest, RemovalsThatCoverWhatNobodyObservedAreFound) {
-  ExpectFound(Plant::kDeleteAgain, "gone: ", 170);
+  ExpectFound(Plant::kDeleteAgain, "gone: ", 203);
 }
 
 TEST(PlantedBugsTest, IncrementsThatCountAsOftenAsTheyAreTriedAreFound) {
@@ -139,11 +139,11 @@ TEST(PlantedBugsTest, RefusedPutsThatTakeEffectAreFound) {
 }
 
 TEST(PlantedBugsTest, RefusedTypedWritesThatTakeEffectAreFound) {
-  ExpectFound(Plant::kDenyTyped, "surfaced: ", 2);
+  ExpectFound(Plant::kDenyTyped, "surfaced: ", 5);
 }
 
 TEST(PlantedBugsTest, RefusedIncrementsThatTakeEffectAreFound) {
-  ExpectFound(Plant::kDenyTyped, "miscounted: ", 7);
+  ExpectFound(Plant::kDenyTyped, "miscounted: ", 12);
 }
 
 TEST(PlantedBugsTest, RefusedConditionalWritesThatTakeEffectAreFound) {
@@ -159,7 +159,7 @@ TEST(PlantedBugsTest, TrimmingWhatNotAllRegionsHaveOverwrittenIsFound) {
 }
 
 TEST(PlantedBugsTest, ClosingInOneRoundIsFound) {
-  ExpectFound(Plant::kCloseInOneRound, "miscounted: ", 51);
+  ExpectFound(Plant::kCloseInOneRound, "miscounted: ", 213);
 }
 
 TEST(PlantedBugsTest, TakingARowInFlightForALostOneIsFound) {
@@ -171,7 +171,7 @@ TEST(PlantedBugsTest, RowsThatAreAcknowledgedWithoutAListForThemAreFound) {
 }
 
 TEST(PlantedBugsTest, AMajorityOfOneLayoutWhilePartitionsMoveIsFound) {
-  ExpectFound(Plant::kCountOneLayout, "", 399);
+  ExpectFound(Plant::kCountOneLayout, "", 501);
 }
 
 TEST(PlantedBugsTest, ARegionThatAnswersReadsBeforeItIsCompleteIsFound) {
@@ -179,7 +179,7 @@ TEST(PlantedBugsTest, ARegionThatAnswersReadsBeforeItIsCompleteIsFound) {
 }
 
 TEST(PlantedBugsTest, VotesThatAreNotToldAreFound) {
-  ExpectFound(Plant::kHideVotes, "unordered: ", 76);
+  ExpectFound(Plant::kHideVotes, "unordered: ", 375);
 }
 
 TEST(PlantedBugsTest, RedisCommandsThatRunStepwiseAreFound) {

@@ -6,11 +6,11 @@
 //
 // A version that is missing where its dot has not been seen is in flight, and no finding. Neither
 // is a version that a replica has overwritten: then its context covers the dot, and covers more
-// than the context of the replica that still has the version. (Contexts grow by whole joined rows,
-// so a replica whose context covers another's knows every overwriting the other knows; if it still
-// has the version, the other lost it.) Nor is a row or a tombstone that a replica has collected:
-// that lies below the stable cut, which everybody holds. Who does not hold it in what it lists has
-// listed its rows earlier, or was away, and says nothing about what was collected since.
+// than the context of the replica that still has the version. (A replica whose context covers
+// another's, and that has seen the same dots of it, knows every overwriting the other knows; if it
+// still has the version, the other lost it.) Nor is a row or a tombstone that a replica has
+// collected: that lies below the stable cut, which everybody holds. Who does not hold it in what it
+// lists has listed its rows earlier, or was away, and says nothing about what was collected since.
 //
 // Nor is a version that has expired by the clock of the replica that lacks it, or of the one that
 // has it: it is erased only when all clocks have passed its expiry. No third clock has a say, so
