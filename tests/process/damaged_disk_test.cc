@@ -44,8 +44,11 @@ class DamagedDiskTest : public testing::Test {
   std::string LargestTable(std::size_t node) const {
     EXPECT_TRUE(Eventually(
         [&] { return io::RocksdbStorage::Open({.path = Store(node).path()}).has_value(); }));
-    return std::ranges::max(Store(node).Tables(), {},
-                            [](const auto& path) { return std::filesystem::file_size(path); });
+    // The table of the Merkle trees can be larger than that of the records.
+    return std::ranges::max(Store(node).Tables(), {}, [](const auto& path) {
+      const Bytes content = io::ReadFile(path).value();
+      return content.find("value of") == Bytes::npos ? 0 : content.size();
+    });
   }
   static void FlipMiddle(const std::string& path) {
     test::FlipBit(path, std::filesystem::file_size(path) / 2);
