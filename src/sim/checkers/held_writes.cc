@@ -35,6 +35,8 @@ bool LacksPut(const SimCluster& cluster, const DotChecker& dots, RegionId region
     return node.region == region && cluster.at(node).up();
   });
   if (!is_ring_known || ring.stage() != topology::Stage::kStable) return false;
+  // A sole replica may overwrite a put within its turn. No disk or message then shows its dot.
+  if (list->primaries == 1 && dots.NamesOf(put.value).empty()) return false;
   return std::ranges::none_of(dots.NamesOf(put.value), [&](const crdt::Dot& dot) {
     const auto holders = std::ranges::count_if(list->Primaries(), [&](NodeId node) {
       return MayHoldDot(cluster, NodeProcess(region, node), key, partition, dot);
