@@ -47,4 +47,11 @@ const Version* LwwRegister::WinnerOf(const Row& row) {
   return winner;
 }
 
+std::uint64_t LwwRegister::ErasableFrom(const Row& row, const Version& version) {
+  const bool is_lengthened = version.expires_ms != 0 && HasTimers(row) &&
+                             WinnerOf(row) == &version &&
+                             !HasExpired(row, version, version.expires_ms);
+  return is_lengthened ? 0 : version.expires_ms;
+}
+
 }  // namespace meridian::crdt

@@ -25,6 +25,9 @@ struct LwwRegister {
   static bool Shows(const Row& row, const Version& version, std::uint64_t now_ms = 0);
   // The live version that all others have lost against; null: there is none.
   static const Version* WinnerOf(const Row& row);
+  // Returns when each replica may erase the version by itself, or 0 if only a delete removes it.
+  // That is its own TTL, unless it is the winner and a timer has lengthened it.
+  static std::uint64_t ErasableFrom(const Row& row, const Version& version);
 };
 
 }  // namespace meridian::crdt

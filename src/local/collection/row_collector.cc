@@ -5,6 +5,7 @@
 #include "base/fail_stop.h"
 #include "crdt/element.h"
 #include "crdt/types/header.h"
+#include "crdt/types/lww_register.h"
 #include "local/collection/loser_sweeper.h"
 #include "local/replica/log_keys.h"
 
@@ -147,27 +148,47 @@ bool RowCollector::HideOne(crdt::PartitionKey key, const Expiry& expiry, const B
   const bool is_of_row = dot.actor == Actor{};
   if (!is_of_row && !replica_.log().Cut(key).Contains(dot)) return false;
   const auto stored = OrStop(turn_.Get(Column::kData, storage_key));
-  const std::optional<crdt::Row> row =
-      stored ? replica_.Decoded(storage_key, *stored) : crdt::Row{};
-  if (!row || !(is_of_row || row->Has(dot))) return true;  // it was overwritten
-  const bool is_value = crdt::ElementOf(storage_key).empty();
-  if (is_of_row || (is_value && crdt::HasTimers(*row))) {
-    return !on_due_ || on_due_(storage_key, *row, expiry.expires_ms);
+  std::optional<crdt::Row> row = stored ? replica_.Decoded(storage_key, *stored) : crdt::Row{};
+  if (!row) return true;
+  if (crdt::ElementOf(storage_key).empty() && crdt::HasTimers(*row)) {
+    const bool is_rid = HideBesideTimers(key, storage_key, *row);
+    return (!on_due_ || on_due_(storage_key, *row, expiry.expires_ms)) && is_rid;
   }
+  if (is_of_row) return !on_due_ || on_due_(storage_key, *row, expiry.expires_ms);
+  return !row->Has(dot) || HideVersion(key, storage_key, *row, dot);
+}
+
+// A timer may arrive after other replicas have erased the value, and then no sweeper deletes it.
+bool RowCollector::HideBesideTimers(crdt::PartitionKey key, const Bytes& storage_key,
+                                    crdt::Row& row) {
+  std::vector<crdt::Dot> expired;
+  for (const crdt::Version& version : row.versions) {
+    const std::uint64_t from_ms = crdt::LwwRegister::ErasableFrom(row, version);
+    if (from_ms != 0 && from_ms < replica_.log().PassedMs(key)) expired.push_back(version.dot);
+  }
+  std::erase_if(expired, [&](const crdt::Dot& dot) {
+    return replica_.log().Cut(key).Contains(dot) && HideVersion(key, storage_key, row, dot);
+  });
+  return expired.empty();
+}
+
+bool RowCollector::HideVersion(crdt::PartitionKey key, const Bytes& storage_key, crdt::Row& row,
+                               const crdt::Dot& dot) {
   const crdt::Version* const winner =
-      WinnerOverOthers(replica_.ring().topology(), storage_key, *row);
+      WinnerOverOthers(replica_.ring().topology(), storage_key, row);
   const bool is_life = crdt::KindOfLife(crdt::ElementOf(storage_key)).has_value();
   if (is_life || (winner != nullptr && winner->dot == dot)) {
-    if (on_hiding_) on_hiding_(storage_key, *row);
+    if (on_hiding_) on_hiding_(storage_key, row);
     return false;
   }
   const bool would_hide = winner == nullptr && IsLww(replica_.ring().topology(), storage_key);
-  const bool may_get_timers = is_value && replica_.ring().format() > kOldestFormat;
-  if (would_hide && !HasAllLosers(key, *row->Find(dot), may_get_timers)) return false;
-  crdt::Row without = *row;
-  std::erase_if(without.versions, [&](const crdt::Version& version) { return version.dot == dot; });
-  replica_.trees().NoteErased(key, storage_key, *row->Find(dot));
-  replica_.Hide(storage_key, *row, std::move(without));
+  const bool may_get_timers =
+      crdt::ElementOf(storage_key).empty() && replica_.ring().format() > kOldestFormat;
+  if (would_hide && !HasAllLosers(key, *row.Find(dot), may_get_timers)) return false;
+  const crdt::Row before = row;
+  std::erase_if(row.versions, [&](const crdt::Version& version) { return version.dot == dot; });
+  replica_.trees().NoteErased(key, storage_key, *before.Find(dot));
+  replica_.Hide(storage_key, before, row);
   ++figures_.expired;
   return true;
 }

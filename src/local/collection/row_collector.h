@@ -76,6 +76,11 @@ class RowCollector {
   void Erase(crdt::PartitionKey key, const Bytes& storage_key, const crdt::Row& row);
   // False when it has to stay until the cut has grown.
   bool HideOne(crdt::PartitionKey key, const Expiry& expiry, const Bytes& storage_key);
+  // These take expired versions out of the stored row and of `row`. They return false if one has to
+  // stay for now.
+  bool HideBesideTimers(crdt::PartitionKey key, const Bytes& storage_key, crdt::Row& row);
+  bool HideVersion(crdt::PartitionKey key, const Bytes& storage_key, crdt::Row& row,
+                   const crdt::Dot& dot);
   // Whether the note alone shows that its value has to stay until another line is drawn.
   bool NeedsLaterLine(crdt::PartitionKey key, const Expiry& expiry, const Bytes& storage_key) const;
   // Whether every write that this version would win against has arrived, and with

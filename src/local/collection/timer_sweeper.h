@@ -3,8 +3,8 @@
 //     [ "milk"   timer, deadline 12:30 ]     a line after 12:30: nobody has lengthened it in time
 //     [ tombstone ]
 //
-// Replicas erase a plain expired value by themselves. They cannot do that here, because the value
-// alone does not say when it expires. So the partition's sweeper writes one ordinary delete.
+// Replicas erase a value by themselves when its own TTL has run out and no timer has lengthened it.
+// For everything else in such a row, the partition's sweeper writes one ordinary delete.
 
 #pragma once
 

@@ -3,7 +3,7 @@
 #include "base/fail_stop.h"
 #include "base/hash.h"
 #include "crdt/element.h"
-#include "crdt/types/header.h"
+#include "crdt/types/lww_register.h"
 
 namespace meridian::local {
 namespace {
@@ -17,13 +17,15 @@ RowPrint PrintAndSum(ByteView storage_key, ByteView stored, bool with_ttl, crdt:
   print.readable = row.has_value() && crdt::ParseStorageKey(storage_key).has_value();
   if (!print.readable) return print;
   print.context = row->context;
-  // Only a delete removes the life of a collection, or a value that has timers.
-  const bool stays = crdt::KindOfLife(crdt::ElementOf(storage_key)) || crdt::HasTimers(*row);
+  // Only a delete removes the life of a collection.
+  const bool stays = crdt::KindOfLife(crdt::ElementOf(storage_key)).has_value();
   for (const crdt::Version& version : row->versions) {
     const std::uint64_t hash = crdt::PrintOf(storage_key, version);
     const bool lasts = version.expires_ms == 0;
     const bool live = version.value && (lasts || with_ttl);
-    print.versions.push_back({version.dot, {hash}, live, live && !stays ? version.expires_ms : 0});
+    const std::uint64_t erasable_ms =
+        live && !stays ? crdt::LwwRegister::ErasableFrom(*row, version) : 0;
+    print.versions.push_back({version.dot, {hash}, live, erasable_ms});
     if (version.value) (lasts ? sums.lasting : sums.expiring) += hash;
   }
   return print;

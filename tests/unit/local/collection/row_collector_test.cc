@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/fail_stop.h"
+#include "crdt/types/header.h"
 #include "local/replica/log_keys.h"
 #include "support/local_node.h"
 
@@ -174,6 +175,74 @@ TEST_F(ExpiryTest, WhatWasWrittenOverItStays) {
   Write({kA, 2}, "renewed");
   EXPECT_EQ(HideAt(6000, {{kA, 1}, {kA, 2}}), 1U) << "the note goes";
   EXPECT_EQ(ValuesOf(node_.Read(kMilk)), std::vector<Bytes>{"renewed"});
+}
+
+// A timer can arrive after some replicas have erased the value beside it. The others must follow.
+class TimedExpiryTest : public ExpiryTest {
+ protected:
+  TimedExpiryTest() {
+    node_.ring.Adopt(
+        topology::ViewWithFormat(topology::FirstView(SmallTopology(), ""), kNewestFormat));
+    collector_.WatchDeadlines([this](const Bytes&, const crdt::Row& row, std::uint64_t) {
+      told_ = ValuesOf(row).size();
+      return true;
+    });
+  }
+  void Add(crdt::Change change) {
+    node_.replica.Apply({timed_, crdt::Updated(node_.Read(timed_), std::move(change)), {}});
+    node_.Sync();
+    all_.Add(node_.Read(timed_).versions.back().dot);
+  }
+  void AddValue(std::uint64_t sequence, std::uint64_t expires_ms) {
+    crdt::Change change{{kA, sequence}, {sequence << 16}, "session", {}, {}};
+    change.expires_ms = expires_ms;
+    Add(std::move(change));
+  }
+  void AddTimer(std::uint64_t since_ms, std::uint64_t deadline_ms) {
+    crdt::Header header;
+    header.timers = {{since_ms, {since_ms << 16}, deadline_ms, {since_ms << 16}}};
+    crdt::Change change{{kB, 1}, {since_ms << 16}, Encode(header), {}, {}};
+    change.is_header = true;
+    Add(std::move(change));
+  }
+  // Returns how many values are left.
+  std::ptrdiff_t CollectAt(std::uint64_t passed_ms, std::uint64_t settled_ms) {
+    const crdt::PartitionKey key = node_.PartitionOf(timed_);
+    node_.replica.log().RaiseCut(key, all_, passed_ms);
+    node_.replica.log().Settle(key, {all_, settled_ms});
+    std::size_t budget = 10;
+    Bytes from;
+    collector_.HideExpired(key, from, budget);
+    node_.Sync();
+    return std::ranges::count_if(node_.Read(timed_).versions, &crdt::Version::HasClientValue);
+  }
+
+  const crdt::RowKey timed_ = KeyOf("milk", kLast);
+  crdt::SeenVector all_;
+  std::size_t told_ = 0;
+};
+
+TEST_F(TimedExpiryTest, AValueGoesBesideATimerThatBeganTooLate) {
+  AddValue(1, 5000);
+  AddTimer(5500, 900'000);
+  EXPECT_EQ(CollectAt(6000, 4000), 1) << "a timer that began in time may still arrive";
+  EXPECT_EQ(CollectAt(6000, 6000), 0);
+  EXPECT_TRUE(crdt::HasTimers(node_.Read(timed_)));
+  EXPECT_EQ(told_, 1U) << "the sweeper judges what is left";
+}
+
+TEST_F(TimedExpiryTest, AValueStaysWhenATimerHasLengthenedIt) {
+  AddValue(1, 5000);
+  AddTimer(4500, 900'000);
+  EXPECT_EQ(CollectAt(6000, 6000), 1);
+}
+
+TEST_F(TimedExpiryTest, AValueThatHasLostGoesWhateverTheTimersSay) {
+  AddValue(1, 5000);
+  AddValue(2, 0);
+  AddTimer(4500, 900'000);
+  EXPECT_EQ(CollectAt(6000, 0), 1);
+  EXPECT_TRUE(node_.Read(timed_).Has({kA, 2}));
 }
 
 }  // namespace
