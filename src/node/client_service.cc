@@ -317,6 +317,10 @@ bool ClientService::ProposesFor(const topology::PreferenceList& list) const {
 
 // For primaries that are down or silent.
 void ClientService::StandIn(Moment now, std::uint64_t id, api::KeyCommand command) {
+  // A node that has stood still may read a primary's refusal after its client has gone on.
+  if (now.monotonic > std::min(requests_.at(id).begin_by, requests_.at(id).deadline)) {
+    return Finish(id, Refused(api::Status::kTimeout, "no primary of the key took it in time"));
+  }
   auto resolved = Resolve(ring_, signer_, std::move(command));
   if (const auto* refusal = std::get_if<api::ClientAnswer>(&resolved)) return Finish(id, *refusal);
   KeyRequest& request = std::get<KeyRequest>(resolved);

@@ -181,8 +181,11 @@ void TransactionWrites::ExpireValue(const crdt::RowKey& key, const types::Extent
   }
   const types::KeyView view = keys_.ViewOf(key, Kind::kRegister);
   const types::WriteRules rules = RulesOf(view, Kind::kRegister);
-  keys_.Write(key, rules.ValueAfterExpiry(rows_.Find(key), extent, deadline_ms,
-                                          StampFor(key, rules.FloorOf(extent))));
+  const crdt::Row held = rows_.Find(key);
+  // During an upgrade, a string's counter may have eras while its value has none to rewrite.
+  if (!rules.has_eras() && crdt::LastWriteIn(held, view.now_ms()) == nullptr) return;
+  keys_.Write(
+      key, rules.ValueAfterExpiry(held, extent, deadline_ms, StampFor(key, rules.FloorOf(extent))));
 }
 
 // A string gets timers for both of its kinds, since another region may be writing the other.

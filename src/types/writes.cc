@@ -152,8 +152,9 @@ crdt::Version WriteRules::HeaderAfter(const HeaderEdit& edit, crdt::Stamp stamp)
 crdt::Version WriteRules::ValueAfterExpiry(const crdt::Row& held, const Extent& extent,
                                            std::uint64_t deadline_ms, crdt::Stamp stamp) const {
   if (has_eras_) return HeaderAfter({extent, false, deadline_ms}, stamp);
-  const crdt::Version& shown = *crdt::LastWriteIn(held, view_.now_ms());
-  return {{}, shown.stamp, shown.value, deadline_ms};
+  const crdt::Version* const shown = crdt::LastWriteIn(held, view_.now_ms());
+  MERIDIAN_CHECK(shown != nullptr);
+  return {{}, shown->stamp, shown->value, deadline_ms};
 }
 
 std::optional<crdt::CellWrite> MissingCover(const KeyView& view, const crdt::Row& before,

@@ -58,5 +58,26 @@ TEST(LateTriesTest, ItWouldIfItWereNotToldWhenItsTryEnds) {
   EXPECT_THAT(LastValues("key", false), ElementsAre("first"));
 }
 
+TEST(LateStandInTest, ANodeThatReadsARefusalTooLateDoesNotStandIn) {
+  for (const std::size_t fallback : {0U, 1U}) {
+    Scenario s({.pair_n = 1, .partition_bits = 0});
+    const ProcessId primary = s.PrimariesOf(1, "milk", "pair").at(0);
+    const ProcessId asked = s.NonPrimariesOf(1, "milk", "pair").at(fallback);
+    ASSERT_EQ(s.Put(asked, "tea", "green", {.space = "pair"}).status, api::Status::kOk);
+    s.SetRoom(primary, DiskRoom::kLow);
+    s.Hold(primary, asked);
+    const Scenario::Later answer = s.BeginPut(asked, "milk", "late", {.space = "pair"});
+    s.RunFor(std::chrono::milliseconds(5));
+    s.Pause(asked);
+    s.Release(primary, asked);
+    s.RunFor(std::chrono::milliseconds(2500));
+    s.SetRoom(primary, DiskRoom::kPlenty);
+    s.Resume(asked);
+    EXPECT_EQ(s.RunUntilQuiet(), "");
+    EXPECT_EQ(answer->value_or(api::ClientAnswer{}).status, api::Status::kTimeout);
+    EXPECT_EQ(s.Get(primary, "milk", {.space = "pair"}).status, api::Status::kNotFound);
+  }
+}
+
 }  // namespace
 }  // namespace meridian::sim
