@@ -20,6 +20,7 @@ struct Arguments {
   bool trace = false;
   bool ordered = false;
   bool redis = false;
+  bool cold = false;
   bool twice = false;
   bool detection = false;
   bool detection_plot = false;
@@ -67,6 +68,7 @@ const std::map<std::string, sim::Plant> kPlants{
     {"hide-promises", sim::Plant::kHidePromises},
     {"expire-by-copy", sim::Plant::kExpireByCopy},
     {"hide-members", sim::Plant::kHideMembers},
+    {"hide-misses", sim::Plant::kHideMisses},
     {"hide-seen", sim::Plant::kHideSeen},
 };
 
@@ -90,6 +92,7 @@ sim::RunOptions OptionsOf(const Arguments& arguments) {
   if (!arguments.plant.empty()) options.plant = kPlants.at(arguments.plant);
   if (arguments.ordered) options.ordered = true;
   if (arguments.redis) options.redis = true;
+  if (arguments.cold) options.cold = true;
   if (arguments.trace) {
     options.show = [](const std::string& line) { std::printf("%s\n", line.c_str()); };
   }
@@ -104,6 +107,7 @@ std::string CommandOf(const Arguments& arguments, std::uint64_t seed) {
   if (!arguments.plant.empty()) command += " --plant " + arguments.plant;
   if (arguments.ordered) command += " --ordered";
   if (arguments.redis) command += " --redis";
+  if (arguments.cold) command += " --cold";
   return command + " --trace";
 }
 
@@ -226,6 +230,8 @@ int main(int argc, char** argv) {
                "clients also write under conditions in every run (default: in one of three)");
   app.add_flag("--redis", arguments.redis,
                "Redis clients take part in every run (default: in one of three)");
+  app.add_flag("--cold", arguments.cold,
+               "caches keep little and disks stall in every run (default: in one of three)");
   app.add_flag("--twice", arguments.twice, "run each seed twice and compare the traces");
   app.add_flag("--detection", arguments.detection,
                "measure failure detection in simulated rings of 3 to 100 nodes: three tables");

@@ -12,6 +12,7 @@
 #include "disk/own_disk.h"
 #include "io/loop/clocks.h"
 #include "io/loop/committer.h"
+#include "io/loop/prefetcher.h"
 #include "io/process/files.h"
 #include "io/process/machine_size.h"
 #include "io/process/this_process.h"
@@ -157,6 +158,19 @@ auto OpenClientPort(Process& process, const topology::Topology& topology,
                               });
 }
 
+io::HttpExtras ExtrasOf(OwnDisk& own, const Arguments& arguments) {
+  io::HttpExtras extras;
+  extras.status = [&own] { return own.Status(); };
+  extras.metrics = [&own, &arguments] {
+    api::Report report("meridian_node_");
+    report.Gauge("memory_budget_bytes", "The value of --memory, or its default.",
+                 arguments.memory_bytes);
+    own.Describe(report);
+    return report.metrics();
+  };
+  return extras;
+}
+
 // Runs the node until it is told to stop; the committer ends before the disk closes.
 int RunNode(const topology::Topology& topology, const topology::Region& region,
             const topology::Node& node, const Arguments& arguments, OwnDisk& own,
@@ -184,7 +198,12 @@ int RunNode(const topology::Topology& topology, const topology::Region& region,
     return applied;
   };
   driver.commit = [&](BatchId up_to) { committer->Request(up_to); };
+  io::Prefetcher* readers = nullptr;
+  driver.prefetch = [&](std::vector<Prefetch> prefetches) { readers->Add(std::move(prefetches)); };
   Process process(node.name, machine, std::move(driver), security);
+  io::Prefetcher prefetcher(own.storage(),
+                            [&](std::uint64_t id) { process.driver().Prefetched(id); });
+  readers = &prefetcher;
   committer = std::make_unique<io::Committer>(
       [&] { return disk.Sync(); },
       [&](Result<Done> synced, BatchId up_to) { process.driver().Committed(synced, up_to); });
@@ -196,16 +215,7 @@ int RunNode(const topology::Topology& topology, const topology::Region& region,
   process.OnClientKeys([&] { (*clients)->Rebind(*process.client_keys()); });
   process.driver().AfterTurn([&] { (*clients)->Flush(); });
   if (!process.OpenRedis(topology, node.redis)) return kCannotStart;
-  io::HttpExtras extras;
-  extras.status = [&own] { return own.Status(); };
-  extras.metrics = [&own, &arguments] {
-    api::Report report("meridian_node_");
-    report.Gauge("memory_budget_bytes", "The value of --memory, or its default.",
-                 arguments.memory_bytes);
-    own.Describe(report);
-    return report.metrics();
-  };
-  if (!process.OpenHttp(topology, node.http, std::move(extras))) return kCannotStart;
+  if (!process.OpenHttp(topology, node.http, ExtrasOf(own, arguments))) return kCannotStart;
   boost::asio::signal_set stop(process.loop(), SIGINT, SIGTERM);
   stop.async_wait([](const boost::system::error_code&, int) { OwnDisk::StayDown(); });
 

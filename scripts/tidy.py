@@ -83,6 +83,8 @@ UNTESTED_FILES = {
     "local/collection/lines.cc": "tests/scenario/lines_test.cc",
     "local/collection/*_sweep.cc": "tests/scenario/lines_test.cc",
     "local/collection/type_sweeper.cc": "tests/scenario/lines_test.cc",
+    "local/coordinator/parked_orders.cc": "tests/scenario/cold_disk_test.cc",
+    "node/message_reads.cc": "tests/scenario/cold_disk_test.cc",
     "local/coordinator/cell_choice.cc": "tests/scenario/lines_test.cc",
     "local/collection/timer_sweeper.cc": "tests/scenario/eras_test.cc",
     "local/coordinator/plain_write.cc": "tests/scenario/eras_test.cc",

@@ -30,6 +30,8 @@ class DiskGauge {
   virtual ~DiskGauge() = default;
   virtual DiskRoom Room() const = 0;
   virtual DiskSpace Space() const { return {}; }
+  // Whether so many writes wait for flushes or compactions that no more are to be taken on.
+  virtual bool IsStalled() const { return false; }
 };
 
 }  // namespace meridian

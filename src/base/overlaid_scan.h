@@ -15,8 +15,6 @@
 
 namespace meridian {
 
-enum class Direction : std::uint8_t { kForward, kBackward };
-
 struct OverlaidWrite {
   ByteView key;
   const std::optional<Bytes>* value;  // of it none: erased
@@ -47,6 +45,17 @@ Result<Done> ScanOverlaid(const std::vector<OverlaidWrite>& over, Direction dire
   });
   while (scanned && goes_on && next != over.end()) show_next();
   return scanned;
+}
+
+// The same over Storage::ScanCached, and with its result.
+inline bool ScanCachedOverlaid(const std::vector<OverlaidWrite>& over, const Storage& disk,
+                               Column column, ByteView from, ByteView to, Direction direction,
+                               const std::function<bool(const Entry&)>& visit) {
+  const auto scan_disk = [&](const auto& shown) -> Result<Done> {
+    if (disk.ScanCached(column, from, to, direction, shown)) return Done{};
+    return Fail(ErrorCode::kIo, "not cached");
+  };
+  return ScanOverlaid(over, direction, scan_disk, visit).has_value();
 }
 
 }  // namespace meridian

@@ -6,11 +6,12 @@
 //
 // One turn of a driver:
 //
-//     Receive / Serve / Durable / Tick  ...    all that has arrived
+//     Receive / Serve / Durable / Prefetched / Tick  ...    all that has arrived
 //     Output output = machine.TakeOutput();
 //     apply output.writes as one batch, not synced; from then on reads see it
 //     send every message and answer whose `after` is durable; keep the others, in order
 //     let a committer sync; then feed Durable(batch) and release what waited for it
+//     let other threads read output.prefetches into the cache; then feed Prefetched(ids)
 //
 // Messages between processes may be lost, delayed, reordered and repeated, never altered.
 
@@ -44,6 +45,28 @@ struct Write {
 struct WriteBatch {
   BatchId id;  // 0 when `writes` is empty
   std::vector<Write> writes;
+  // Some of it may be acknowledged without a sync, so it must not be held back in this process.
+  bool needs_handover = false;
+};
+
+enum class Direction : std::uint8_t { kForward, kBackward };
+
+// One key, or the first entries of a range.
+struct ReadAhead {
+  Column column = Column::kData;
+  Bytes from;
+  Bytes to{};                // As in Storage::Scan.
+  std::size_t rows_max = 0;  // If this is 0, `from` is the one key.
+  std::size_t bytes_max = SIZE_MAX;
+  Direction direction = Direction::kForward;
+
+  friend auto operator<=>(const ReadAhead&, const ReadAhead&) = default;
+};
+
+// Reads that bring entries into the cache. Their results and errors are thrown away.
+struct Prefetch {
+  std::uint64_t id = 0;
+  std::vector<ReadAhead> reads;
 };
 
 struct Message {
@@ -85,6 +108,8 @@ struct Output {
   std::vector<Outgoing> messages;
   std::vector<Answer> replies;
   std::vector<Notice> notices;  // of no batch: they are about nothing that is stored
+  std::vector<Prefetch> prefetches{};
+  bool was_allowed_to_block = false;  // See Prefetches::AllowBlocking.
 };
 
 class Machine {
@@ -95,6 +120,8 @@ class Machine {
   virtual void Serve(Moment now, Request request) = 0;    // from a client
   // Every batch up to and including this one is on stable storage.
   virtual void Durable(Moment now, BatchId up_to) = 0;
+  // All reads of these prefetches have been made.
+  virtual void Prefetched(Moment, const std::vector<std::uint64_t>& /*ids*/) {}
   virtual void Tick(Moment now) = 0;  // fires what is due
   // The process has been told to end; what is in flight is still finished.
   virtual void Leave(Moment) {}
@@ -128,6 +155,19 @@ class Storage {
   // The same keys from the last to the first.
   virtual Result<Done> ScanBack(Column column, ByteView from, ByteView to,
                                 const std::function<bool(const Entry&)>& visit) const = 0;
+
+  // These two never wait for the disk. They return false where that would be needed, or where the
+  // read fails. What a scan has visited until then is right.
+  virtual bool GetCached(Column column, ByteView key, std::optional<Bytes>& value) const {
+    Result<std::optional<Bytes>> found = Get(column, key);
+    if (found) value = std::move(*found);
+    return found.has_value();
+  }
+  virtual bool ScanCached(Column column, ByteView from, ByteView to, Direction direction,
+                          const std::function<bool(const Entry&)>& visit) const {
+    return direction == Direction::kForward ? Scan(column, from, to, visit).has_value()
+                                            : ScanBack(column, from, to, visit).has_value();
+  }
 };
 
 // Signs short strings with the secret that all regions share (context tokens).

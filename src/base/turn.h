@@ -10,14 +10,49 @@
 
 #pragma once
 
+#include <set>
+
 #include "base/overlaid_scan.h"
 #include "base/ports.h"
+#include "base/prefetches.h"
 #include "base/staging.h"
 
 namespace meridian {
 
 class Turn final : public Storage {
  public:
+  // While one lives, no read of the turn waits for the disk. What is not in memory seems to be
+  // absent, or ends its scan, and is noted as a miss. After a miss nothing that was read may be
+  // kept, and what has been sent in the rehearsal is taken back. Nothing may be written at all.
+  class Rehearsal {
+   public:
+    Rehearsal(Turn& turn, std::size_t rows_ahead)
+        : turn_(turn),
+          outer_(std::exchange(turn.rehearsal_, this)),
+          rows_ahead_(rows_ahead),
+          messages_(turn.output_.messages.size()),
+          replies_(turn.output_.replies.size()) {}
+    ~Rehearsal() { turn_.rehearsal_ = outer_; }
+    Rehearsal(const Rehearsal&) = delete;
+    Rehearsal& operator=(const Rehearsal&) = delete;
+
+    // Call this once, at the end of a rehearsal that has missed.
+    std::vector<ReadAhead> TakeMisses();
+
+   private:
+    friend Turn;
+    void Miss(ReadAhead read);
+
+    Turn& turn_;
+    Rehearsal* outer_;
+    std::size_t rows_ahead_;
+    std::size_t messages_;
+    std::size_t replies_;
+    std::set<ReadAhead> misses_;
+    std::size_t rows_scanned_ = 0;
+    std::size_t bytes_scanned_ = 0;
+  };
+
   // `disk` outlives this.
   Turn(ProcessId self, const Storage& disk) : self_(self), disk_(disk) {}
 
@@ -42,6 +77,11 @@ class Turn final : public Storage {
   // Whether Scan sees all that was written.
   bool IsClean() const { return output_.writes.writes.empty(); }
 
+  bool IsRehearsing() const { return rehearsal_ != nullptr; }
+  bool HasMissed() const { return IsRehearsing() && !rehearsal_->misses_.empty(); }
+  Prefetches& prefetches() { return prefetches_; }
+  const Prefetches& prefetches() const { return prefetches_; }
+
   Output Take();
 
   Result<std::optional<Bytes>> Get(Column column, ByteView key) const override;
@@ -58,6 +98,10 @@ class Turn final : public Storage {
   // What is written over the disk's rows, in the order of a scan.
   std::vector<OverlaidWrite> RowsOver(ByteView from, ByteView to, Direction direction) const;
 
+  std::optional<Bytes> RehearseGet(Column column, ByteView key) const;
+  Done RehearseScan(Column column, ByteView from, ByteView to, Direction direction,
+                    const std::function<bool(const Entry&)>& visit) const;
+
   ProcessId self_;
   const Storage& disk_;
   Output output_;
@@ -70,6 +114,8 @@ class Turn final : public Storage {
   BatchId last_taken_;
   BatchId durable_;
   std::uint64_t view_ = 1;
+  Prefetches prefetches_;
+  Rehearsal* rehearsal_ = nullptr;
 };
 
 }  // namespace meridian

@@ -12,6 +12,9 @@
 
 #pragma once
 
+#include <cstdint>
+#include <vector>
+
 #include "api/report.h"
 #include "base/ids.h"
 #include "base/time.h"
@@ -24,6 +27,8 @@ class Part {
   virtual void FollowView(Moment) {}
   // Every batch up to and including this one is on stable storage.
   virtual void OnDurable(Moment, BatchId) {}
+  // These prefetches have ended.
+  virtual void OnPrefetched(Moment, const std::vector<std::uint64_t>& /*ids*/) {}
   // Does what is due.
   virtual void Tick(Moment) {}
   // When Tick is next worth calling.

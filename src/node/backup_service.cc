@@ -127,6 +127,14 @@ api::ClientAnswer BackupService::ReadWithRoot(const api::ReadRootedBackup& read)
   return {.values = {Encode(rooted)}};
 }
 
+void BackupService::Rehearse(const api::ReadBackup& read) const {
+  if (!read.with_rows || ObjectionTo(read.partition)) return;
+  const auto range =
+      local::PartitionRange::Of(read.partition, replica_.ring().topology().partition_bits);
+  OrStop(Skim(turn_, {Column::kData, std::max(range.begin, read.after + '\0'), range.end,
+                      kBackupPageRowsMax, api::BackupPage::kBytes}));
+}
+
 std::optional<api::ClientAnswer> BackupService::ReadInto(const api::ReadBackup& read,
                                                          api::RootedPage& rooted) {
   if (auto objection = ObjectionTo(read.partition)) return objection;

@@ -34,6 +34,8 @@ class BackupService final : public local::Part {
   // All of these answers must wait until all that is written is durable.
   api::ClientAnswer Read(const api::ReadBackup& read);
   api::ClientAnswer ReadWithRoot(const api::ReadRootedBackup& read);
+  // Makes its reads.
+  void Rehearse(const api::ReadBackup& read) const;
   api::ClientAnswer Restore(const api::RestoreBackup& restore);
   // A view may have been adopted when this returns.
   api::ClientAnswer TakeLayout(Moment now, const api::RestoreLayout& restore,

@@ -74,9 +74,12 @@ void ChangeFeed::AskJournals(Moment now, Reader reader) {
   reader.at_end = 0;
   for (const NodeId node : nodes) {
     const local::JournalRead read{id, reader.space.id, reader.cursor.Of(node).place, rows_max};
-    if (node.value == ring_.self().number) {
-      if (auto page = journal_.Read(read)) Take(reader, node, *std::move(page));
-    } else if (liveness_.IsUp(node)) {
+    // If the own journal is not in memory, this node is asked like any other.
+    const bool is_self = node.value == ring_.self().number;
+    std::optional<local::JournalPage> own;
+    if (is_self && ReadGate().Try(turn_, [&] { own = journal_.Read(read); })) {
+      if (own) Take(reader, node, *std::move(own));
+    } else if (is_self || liveness_.IsUp(node)) {
       reader.silent.insert(node);
       turn_.Send(ring_.Process(node), Pack(read));
     }

@@ -219,6 +219,11 @@ void ClientService::Run(Moment now, std::uint64_t id, KeyRequest request) {
   Waiting& waiting = requests_.at(id);
   if (const auto refusal = RoomObjection(ring_, options_.Room(), request.command))
     return Finish(id, *refusal);
+  if (options_.IsStalled() && api::CanChangeData(request.command)) {
+    return Finish(id, Refused(api::Status::kOverloaded,
+                              "the disk of " + ring_.topology().NameOf(ring_.self()) +
+                                  " is behind with its writes; try again later"));
+  }
   if (request.options().level == api::Level::kGlobalQuorum && api::IsWrite(request.command)) {
     const bool builds_on_others = api::WriteIn<api::Clear>(request.command) != nullptr ||
                                   api::WriteIn<api::Transact>(request.command) != nullptr;

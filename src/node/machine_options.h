@@ -63,6 +63,7 @@ struct RingNodeOptions {
   Duration checkpoint_interval = std::chrono::seconds(10);
 
   DiskRoom Room() const { return gauge == nullptr ? DiskRoom::kPlenty : gauge->Room(); }
+  bool IsStalled() const { return gauge != nullptr && gauge->IsStalled(); }
   DiskSpace Space() const { return gauge == nullptr ? DiskSpace{} : gauge->Space(); }
 };
 

@@ -154,7 +154,8 @@ api::ClientAnswer AnswerOf(WallTime now, const local::Outcome& outcome, Shown sh
                      "only a primary that holds all of the counter can do this, and none can be "
                      "had here; nothing was written: try again");
     case OutcomeStatus::kOverloaded:
-      return Refused(api::Status::kOverloaded, "too many requests in flight here; try again later");
+      return Refused(api::Status::kOverloaded,
+                     "too many requests in flight here, or waiting for the disk; try again later");
   }
   return Success(now, outcome, shown, topology, signer);
 }

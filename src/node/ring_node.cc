@@ -7,6 +7,7 @@
 #include "api/request_rules.h"
 #include "base/overloaded.h"
 #include "local/messages/ring_message.h"
+#include "node/message_reads.h"
 #include "node/status/audit_status.h"
 #include "node/status/cluster_map.h"
 #include "node/status/copy_json.h"
@@ -21,6 +22,8 @@ namespace {
 
 // Checkpoints carry trees, 8 KiB a partition, so they are spread over their interval.
 constexpr std::size_t kCheckpointParts = 16;
+
+constexpr std::size_t kParkedMessageBytesMax = std::size_t{32} << 20;
 
 api::ClientAnswer ForGateways() {
   return Refused(api::Status::kBadRequest, "this is a node; ask a gateway of the region");
@@ -59,6 +62,7 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
     type_sweeper_.OnRow(now_, storage_key, row);
     timer_sweeper_.OnRow(storage_key, row);
   };
+  turn_.prefetches().SetClock(&now_);
   replica_.log().SetNotedDotsMax(options_.noted_dots_max);
   replica_.summaries().Configure(options_.summaries, &now_);
   trimmer_.collector().WatchDeadlines(
@@ -100,6 +104,7 @@ void RingNode::BeginWhenJudged(Moment now) {
 // The same batch marks what partitions lack, so nothing is minted before that is durable.
 void RingNode::Begin(Moment now) {
   begun_ = true;
+  turn_.prefetches().AllowBlocking();
   if (disk_check_.must_fill()) {
     journal_.Renew();
     for (const crdt::PartitionKey key : replica_.log().partitions()) {
@@ -152,12 +157,66 @@ void RingNode::Receive(Moment now, Message message) {
                                        " dropped: " + decoded.error().message);
     return;
   }
-  if (local::NeedsOf(*decoded).room && options_.Room() == DiskRoom::kNone) {
+  const std::size_t bytes = std::exchange(message.body, {}).size();
+  Take(now, {{std::move(message), *std::move(decoded)}, {}, bytes});
+}
+
+// A message that was parked is judged anew, as if the network had delayed it.
+void RingNode::Take(Moment now, ParkedWork<Arrival>::Item arrival) {
+  const local::RingMessage& message = arrival.work.message;
+  if (local::NeedsOf(message).room && options_.Room() == DiskRoom::kNone) {
     ++refused_for_room_;
     return;
   }
-  if (IsOfThisView(now, message, *decoded)) Dispatch(now, message.from, std::move(*decoded));
+  const bool is_first_try = arrival.gate.id() == 0;
+  if (IsOfThisView(now, arrival.work.envelope, message) &&
+      !TryDispatch(now, arrival.work, arrival.gate)) {
+    const bool is_full =
+        turn_.prefetches().IsOverloaded() || parked_messages_.bytes() >= kParkedMessageBytesMax;
+    const std::uint64_t id = arrival.gate.id();
+    if (is_first_try && is_full) {
+      turn_.prefetches().Cancel(id);
+      ++dropped_for_disk_;
+    } else {
+      parked_messages_.Park(id, std::move(arrival));
+    }
+  }
   TellProgress(now);
+}
+
+bool RingNode::TryDispatch(Moment now, Arrival& arrival, ReadGate& gate) {
+  const auto dispatch = [&] { Dispatch(now, arrival.envelope.from, arrival.message); };
+  const DiskUse use = DiskUseOf(arrival.message);
+  if (use == DiskUse::kReads) return gate.Try(turn_, dispatch);
+  if (use == DiskUse::kApplies && options_.IsStalled()) {
+    ++dropped_for_disk_;
+    return true;
+  }
+  const auto rehearse = [&] {
+    RehearseRows(arrival.message, {replica_, hints_, receiver_, refill_});
+  };
+  if (use == DiskUse::kApplies && !gate.Try(turn_, rehearse)) return false;
+  dispatch();
+  return true;
+}
+
+void RingNode::Take(ParkedWork<BackupRead>::Item request) {
+  const auto& [tag, read] = request.work;
+  if (request.gate.Try(turn_, [&] { backups_.Rehearse(request.work.read); })) {
+    const api::ClientAnswer answer = backups_.ReadWithRoot(read);
+    const BatchId after = answer.status == api::Status::kOk ? turn_.Barrier() : BatchId{};
+    return turn_.Reply(tag, api::EncodeAnswer(answer), after);
+  }
+  const std::uint64_t id = request.gate.id();
+  parked_backups_.Park(id, std::move(request));
+}
+
+void RingNode::Prefetched(Moment now, const std::vector<std::uint64_t>& ids) {
+  now_ = now;
+  for (const std::uint64_t id : ids) turn_.prefetches().End(id);
+  for (auto& arrival : parked_messages_.TakeReady(ids)) Take(now, std::move(arrival));
+  for (auto& request : parked_backups_.TakeReady(ids)) Take(std::move(request));
+  for (local::Part* const part : parts_) part->OnPrefetched(now, ids);
 }
 
 bool RingNode::IsOfThisView(Moment now, const Message& message, const local::RingMessage& decoded) {
@@ -225,7 +284,10 @@ auto RingNode::ForCopies(Moment now, ProcessId from) {
       [=, this](const local::RowElsewhere& m) { coordinator_.OnRowElsewhere(now, m); },
       [=, this](local::OrderCall& m) { ordering_.OnCall(now, from, std::move(m)); },
       [=, this](local::VoteCall& m) { ordering_.OnCall(now, from, std::move(m)); },
-      [=, this](local::BarrierCall& m) { ordering_.OnCall(now, from, std::move(m)); },
+      [=, this](local::BarrierCall& m) {
+        const bool is_rehearsed = m.kind == local::BarrierCall::Kind::kPull;
+        ordering_.OnCall(now, from, is_rehearsed ? m : std::move(m));
+      },
       [=, this](const local::SeenProbe& m) {
         clients_.OnPeerIncarnation(from, m.incarnation);
         stable_cut_.OnPeerIncarnation(node, m.incarnation);
@@ -371,7 +433,7 @@ auto RingNode::ForViews(Moment now, ProcessId from) {
 }
 
 // A message that nobody here takes does not compile.
-void RingNode::Dispatch(Moment now, ProcessId from, local::RingMessage message) {
+void RingNode::Dispatch(Moment now, ProcessId from, local::RingMessage& message) {
   if (!begun_ && local::NeedsOf(message).incarnation) return;
   const NodeId node{from.number};
   std::visit(Overloaded{ForCopies(now, from), ForClients(now, from), ForLiveness(now, node),
@@ -411,9 +473,17 @@ auto RingNode::ForBackups(RequestTag tag) {
                 answer.status == api::Status::kOk ? turn_.Barrier() : BatchId{});
   };
   return Overloaded{
-      [=, this](const api::ReadBackup& m) { reply(backups_.Read(m)); },
-      [=, this](const api::ReadRootedBackup& m) { reply(backups_.ReadWithRoot(m)); },
-      [=, this](const api::RestoreBackup& m) { reply(backups_.Restore(m)); },
+      [=, this](const api::ReadBackup& m) {
+        turn_.prefetches().AllowBlocking();
+        reply(backups_.Read(m));
+      },
+      [=, this](const api::ReadRootedBackup& m) {
+        Take({{tag, m}, {}});
+      },
+      [=, this](const api::RestoreBackup& m) {
+        turn_.prefetches().AllowBlocking();
+        reply(backups_.Restore(m));
+      },
       [=, this](const api::RestoreLayout& m) {
         reply(backups_.TakeLayout(now_, m, view_change_));
         TellProgress(now_);
@@ -473,7 +543,10 @@ void RingNode::Administer(RequestTag tag, const api::AdminCommand& command) {
           [&](const api::GetReadiness&) {
             if_member([&] { return ReadyAnswer(now_, ring_, replica_, detector_); });
           },
-          [&](const api::GetCopy& m) { if_member([&] { return CopyAnswer(ring_, replica_, m); }); },
+          [&](const api::GetCopy& m) {
+            turn_.prefetches().AllowBlocking();
+            if_member([&] { return CopyAnswer(ring_, replica_, m); });
+          },
           [&](const api::BeginAudit& m) {
             if_member([&] { return BeginAudit(now_, replica_, audit_, m); });
           },
@@ -482,6 +555,7 @@ void RingNode::Administer(RequestTag tag, const api::AdminCommand& command) {
                               partition_handoff_.partitions()));
           },
           [&](const api::GetPartitionSizes& m) {
+            turn_.prefetches().AllowBlocking();
             reply(SizesAnswer(ring_, replica_.log(), turn_, options_.receiver, m.from));
           },
           [&](const api::GetLayout& m) { reply(NewerLayout(ring_, m.known_view)); },
@@ -514,6 +588,7 @@ void RingNode::Administer(RequestTag tag, const api::AdminCommand& command) {
 api::Report RingNode::Describe() const {
   api::Report report("meridian_node_");
   DescribeSelf(report);
+  DescribePrefetches(report);
   if (ring_.IsKnown() && ring_.HasSelf() && replica_.HasStarted()) {
     const api::ClientAnswer verdict = region_readiness_.Answer(
         now_, ring_, PartitionsWithoutQuorum(now_, ring_, replica_, detector_));
@@ -578,6 +653,18 @@ void RingNode::DescribeSelf(api::Report& report) const {
                  rows.versions_dropped);
 }
 
+void RingNode::DescribePrefetches(api::Report& report) const {
+  const Prefetches& prefetches = turn_.prefetches();
+  report.Counter("prefetches_total", "Times that work was set aside while its rows were read.",
+                 prefetches.ordered());
+  report.Gauge("prefetches_open", "Of those, how many wait for the disk now.", prefetches.open());
+  report.Gauge("disk_overloaded", "1 while requests are refused because the disk is behind.",
+               prefetches.IsOverloaded() || options_.IsStalled() ? 1 : 0);
+  report.Counter("messages_dropped_for_disk_total",
+                 "Messages of peers that were dropped because the disk was behind.",
+                 dropped_for_disk_);
+}
+
 void RingNode::Durable(Moment now, BatchId up_to) {
   now_ = now;
   turn_.MarkDurable(up_to);
@@ -635,6 +722,10 @@ Output RingNode::TakeOutput() {
   replica_.summaries().Flush();
   replica_.trees().Flush();
   Output output = turn_.Take();
+  output.writes.needs_handover =
+      std::ranges::any_of(ring_.topology().namespaces, [](const topology::Namespace& space) {
+        return space.durability == topology::Durability::kOs;
+      });
   for (const Answer& answer : output.replies) meter_.End(now_.monotonic, answer);
   return output;
 }

@@ -12,6 +12,7 @@
 
 #include <vector>
 
+#include "base/parked_work.h"
 #include "base/ports.h"
 #include "base/turn.h"
 #include "local/collection/cut_budget.h"
@@ -63,6 +64,7 @@ class RingNode final : public Machine {
   void Receive(Moment now, Message message) override;
   void Serve(Moment now, Request request) override;
   void Durable(Moment now, BatchId up_to) override;
+  void Prefetched(Moment now, const std::vector<std::uint64_t>& ids) override;
   void Tick(Moment now) override;
   void Leave(Moment now) override;
   bool IsIdle() const override { return clients_.waiting() == 0; }
@@ -80,12 +82,25 @@ class RingNode final : public Machine {
   const topology::Ring& ring() const { return ring_; }
 
  private:
+  struct Arrival {
+    Message envelope;  // Its body has been decoded.
+    local::RingMessage message;
+  };
+  struct BackupRead {
+    RequestTag tag;
+    api::ReadRootedBackup read;
+  };
+
+  // These two do the work, or park it until what it reads is in memory.
+  void Take(Moment now, ParkedWork<Arrival>::Item arrival);
+  void Take(ParkedWork<BackupRead>::Item request);
+  bool TryDispatch(Moment now, Arrival& arrival, ReadGate& gate);
   // Whether a message that only counts among nodes of one view may be taken; if not, its sender
   // knows.
   bool IsOfThisView(Moment now, const Message& message, const local::RingMessage& decoded);
   // What became of views, and of this node's part in a change.
   void TellProgress(Moment now);
-  void Dispatch(Moment now, ProcessId from, local::RingMessage message);
+  void Dispatch(Moment now, ProcessId from, local::RingMessage& message);
   // Who takes which message, by topic; defined and used in ring_node.cc.
   auto ForCopies(Moment now, ProcessId from);
   auto ForClients(Moment now, ProcessId from);
@@ -110,6 +125,7 @@ class RingNode final : public Machine {
   // All parts, and the machine itself.
   api::Report Describe() const;
   void DescribeSelf(api::Report& report) const;
+  void DescribePrefetches(api::Report& report) const;
   void TellOfPeers();
 
   RingNodeOptions options_;
@@ -190,6 +206,10 @@ class RingNode final : public Machine {
   Instant next_checkpoint_ = kNever;
   std::size_t checkpoint_part_ = 0;
   local::DeadlineTracker ages_;
+  // Messages may be reordered anyway, so each has a lane of its own.
+  ParkedWork<Arrival> parked_messages_;
+  ParkedWork<BackupRead> parked_backups_;
+  std::uint64_t dropped_for_disk_ = 0;
   std::uint64_t refused_for_room_ = 0;
   std::uint64_t corrupt_messages_ = 0;
 };

@@ -89,8 +89,10 @@ api::ClientAnswer FailureOf(const local::BatchOutcome& outcome) {
       break;
     case BatchStatus::kTooFewUp: answer = TooFewUp(outcome); break;
     case BatchStatus::kOverloaded:
-      answer = Refused(api::Status::kOverloaded,
-                       "too many conditional writes in flight here; try again later");
+      answer =
+          Refused(api::Status::kOverloaded,
+                  "too many ordered requests in flight here, or waiting for the disk; try again "
+                  "later");
       break;
   }
   answer.maybe = outcome.maybe;

@@ -24,6 +24,7 @@
 #include "sim/checkers/watermark_checker.h"
 #include "sim/faults/away_plan.h"
 #include "sim/faults/dead_node_plan.h"
+#include "sim/faults/disk_plan.h"
 #include "sim/faults/expiry_plan.h"
 #include "sim/faults/fault_plan.h"
 #include "sim/faults/member_plan.h"
@@ -78,7 +79,12 @@ bool HasRedisClients(std::uint64_t seed, Plant plant) {
   return plant == Plant::kRunStepwise || plant == Plant::kHidePromises || plant == Plant::kHideSeen;
 }
 
-ClusterOptions DrawOptions(Random& random, Plant plant, std::uint64_t seed) {
+bool HasColdDisks(std::uint64_t seed, Plant plant) {
+  return plant == Plant::kNothing ? HashOf("is cold", seed) % 3 == 0 : plant == Plant::kHideMisses;
+}
+
+ClusterOptions DrawOptions(Random& random, const RunOptions& run, std::uint64_t seed) {
+  const Plant plant = run.plant;
   ClusterOptions options;
   options.origin = OriginOf(seed, plant);
   options.folds = {Sweeps(seed, plant) ? 2 : SIZE_MAX, 1};
@@ -96,6 +102,8 @@ ClusterOptions DrawOptions(Random& random, Plant plant, std::uint64_t seed) {
   options.beats_per_held_dots = random.Between(2, 6);
   options.siblings_max = random.OneIn(4) ? 8 : 100;
   options.plant = plant;
+  if (run.cold.value_or(HasColdDisks(seed, plant)))
+    DrawColdCaches(Random(HashOf("caches", seed)), options);
   // Often, so that it meets every fault; a small step, for a storm has few rows.
   options.audit.interval = seconds(random.Between(1, 6));
   options.audit.settle = std::chrono::milliseconds(300);
@@ -175,7 +183,7 @@ class Run {
         absence_(DrawAbsence(Random(HashOf("absence", seed)))),
         cluster_options_(
             WithRoomFor(absence_.is_on() || member_changes_.is_on() || region_changes_.is_on(),
-                        DrawOptions(random_, options.plant, seed))),
+                        DrawOptions(random_, options, seed))),
         workload_options_(DrawWorkload(random_)),
         fault_options_(DrawFaults(random_)),
         dots_(cluster_options_.topology.partition_bits, violations_),
@@ -234,6 +242,8 @@ class Run {
     verdicts_.Start();
     if (LeavesNodesOut(seed, options_.plant))
       PlanDeadNode(cluster_, Random(HashOf("dead", seed)), options_.storm);
+    if (cluster_options_.cache.is_on())
+      PlanDiskStalls(cluster_, Random(HashOf("stalls", seed)), options_.storm);
     Storm();
     workload_.Stop();
     type_workload_.Stop();
@@ -367,6 +377,7 @@ class Run {
     if (cluster_options_.origin == Origin::kNew) report.drawn += "; a new system";
     if (cluster_options_.origin == Origin::kPreviousRelease) report.drawn += "; an upgrade";
     if (!cluster_options_.dead_nodes.waits_for_budget) report.drawn += "; dead nodes are left out";
+    if (cluster_options_.cache.is_on()) report.drawn += "; cold disks";
     if (has_redis_) report.drawn += "; Redis clients";
     if (has_redis_ && redis_workload_.history().is_linearizable) report.drawn += ", linearizable";
     if (has_feed_reader_) report.drawn += "; a reader of the feed";

@@ -23,6 +23,8 @@ struct RunOptions {
   std::optional<bool> ordered = std::nullopt;
   // Whether Redis clients run. By default they do in one run of three, unless a bug is planted.
   std::optional<bool> redis = std::nullopt;
+  // Whether caches keep little and disks stall. The default is as for `redis`.
+  std::optional<bool> cold = std::nullopt;
   Duration storm = std::chrono::seconds(20);          // while faults strike and clients work
   Duration quiet_within = std::chrono::seconds(120);  // of the healing
   Trace::Show show;                                   // gets every line of the trace

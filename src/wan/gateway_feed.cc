@@ -60,6 +60,7 @@ void GatewayFeed::OnLogRead(ProcessId gateway, const local::LogRead& read) {
     }
     replica_.log().Read(wanted.key, wanted.seen, kBytesPerLogRead, slice);
   }
+  if (turn_.HasMissed()) return;
   dangling_ += slice.dangling;
   if (!slice.trimmed.empty()) {
     turn_.Send(gateway,

@@ -319,5 +319,18 @@ TEST(ErasTest, AnAuditBringsBackAValueThatATimerKeepsAlive) {
   EXPECT_EQ(regions.RowsAt(damaged)[""], whole);
 }
 
+TEST(ClockAheadTest, AKeyThatHasExpiredOnlyForItsSweeperIsNotSweptAgainAndAgain) {
+  RedisRegions regions(RedisRegions::OptionsOf(2, 1));
+  ASSERT_EQ(regions.Say(1, "SADD k a, EXPIRE k 600"), "1 1");
+  regions.s.StepClock(RedisRegions::NodeOf(1), seconds(1200));
+  regions.s.RunFor(seconds(20));
+  for (int i = 0; i < 20; ++i) {
+    regions.s.RunFor(milliseconds(300));
+    ASSERT_EQ(regions.s.cluster().ring_node(RedisRegions::NodeOf(1)).type_sweeper().waiting(), 0U);
+  }
+  regions.s.StepClock(RedisRegions::NodeOf(2), seconds(1200));
+  EXPECT_EQ(regions.AwaitNoRows(), "");
+}
+
 }  // namespace
 }  // namespace meridian::sim

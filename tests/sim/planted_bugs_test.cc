@@ -122,6 +122,10 @@ TEST(PlantedBugsTest, TreesThatLackChangesAfterARestartAreFound) {
   ExpectFound(Plant::kForgetTreeChanges, "the audit of ", 1);
 }
 
+TEST(PlantedBugsTest, ReadsThatWaitForTheDiskAreFound) {
+  ExpectFound(Plant::kHideMisses, "blocked: ");
+}
+
 TEST(PlantedBugsTest, NotesThatStayWithAFormerOwnerAreFound) {
   ExpectFound(Plant::kKeepNotes, "has a note of partition", 4);
 }

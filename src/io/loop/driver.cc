@@ -105,6 +105,16 @@ void Driver::Committed(Result<Done> synced, BatchId up_to) {
   });
 }
 
+void Driver::Prefetched(std::uint64_t id) {
+  bool is_first = false;
+  {
+    const std::scoped_lock lock(prefetched_mutex_);
+    is_first = prefetched_.empty();
+    prefetched_.push_back(id);
+  }
+  if (is_first) asio::post(loop_, [this] { ScheduleTurn(); });
+}
+
 void Driver::ScheduleTurn() {
   if (turn_posted_ || stopped_) return;
   turn_posted_ = true;
@@ -129,6 +139,12 @@ void Driver::Feed(Moment now) {
     machine_.Durable(now, durable_);
     Release();
   }
+  std::vector<std::uint64_t> prefetched;
+  {
+    const std::scoped_lock lock(prefetched_mutex_);
+    prefetched.swap(prefetched_);
+  }
+  if (!prefetched.empty()) machine_.Prefetched(now, prefetched);
   counters_.messages += inbox_.size();
   for (Message& message : inbox_) machine_.Receive(now, std::move(message));
   inbox_.clear();
@@ -165,6 +181,7 @@ bool Driver::Perform(Output output) {
     applied_ = output.writes.id;
     options_.commit(applied_);
   }
+  if (!output.prefetches.empty()) options_.prefetch(std::move(output.prefetches));
   Dispatch(std::move(output));
   return true;
 }

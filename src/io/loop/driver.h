@@ -14,8 +14,8 @@
 // message may be.
 // A disk that fails ends the process (Options::fatal); nothing more leaves it then.
 //
-// All of it runs on the loop's thread, except Committed. The driver is destroyed after the loop has
-// stopped and before its transports; what it was given outlives it.
+// All of it runs on the loop's thread, except Committed and Prefetched. The driver is destroyed
+// after the loop has stopped and before its transports; what it was given outlives it.
 
 #pragma once
 
@@ -24,6 +24,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <mutex>
 #include <variant>
 #include <vector>
 
@@ -44,6 +45,8 @@ class Driver {
     // `commit` asks for every batch up to this one to be synced and for Committed to be called.
     std::function<Result<Done>(const WriteBatch&)> apply;
     std::function<void(BatchId)> commit;
+    // Has the reads made on other threads, and Prefetched called for each prefetch.
+    std::function<void(std::vector<Prefetch>)> prefetch;
     // The disk failed; to end the process with status 1. The driver has stopped.
     std::function<void(const Error&)> fatal;
     std::size_t requests_max = 8192;                         // in flight
@@ -99,6 +102,8 @@ class Driver {
   // From any thread: all batches up to here are on stable storage, or cannot be.
   void Committed(Result<Done> synced, BatchId up_to);
 
+  void Prefetched(std::uint64_t id);  // From any thread.
+
   std::size_t in_flight() const { return in_flight_; }
   std::size_t held() const { return held_.size(); }
   const Counters& counters() const { return counters_; }
@@ -148,6 +153,9 @@ class Driver {
   std::vector<std::uint32_t> free_slots_;
   std::uint64_t last_sequence_ = 0;
   std::size_t in_flight_ = 0;
+
+  std::mutex prefetched_mutex_;
+  std::vector<std::uint64_t> prefetched_;  // This is guarded by that mutex.
 
   BatchId applied_;        // the last batch
   BatchId durable_;        // as the machine was told

@@ -2,10 +2,26 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <thread>
 
 #include "base/overlaid_scan.h"
 
 namespace meridian::io {
+namespace {
+
+std::size_t BytesOf(const Write& write) {
+  return write.key.size() + (write.value ? write.value->size() : 0);
+}
+
+template <class Waiting>
+std::vector<OverlaidWrite> OverlayOf(const Waiting& waiting, Direction direction) {
+  std::vector<OverlaidWrite> over;
+  for (const auto& [key, value] : waiting) over.push_back({key, &value});
+  if (direction == Direction::kBackward) std::ranges::reverse(over);
+  return over;
+}
+
+}  // namespace
 
 LastingStorage::LastingStorage(RocksdbStorage& disk, std::string path, Options options)
     : disk_(disk), path_(std::move(path)), options_(options) {}
@@ -20,38 +36,75 @@ Result<Done> LastingStorage::Apply(const WriteBatch& batch) {
 
 // Nothing is written beside a recovery: it would not outlast a second failure.
 Result<Done> LastingStorage::ApplyOrKeep(const WriteBatch& batch) {
-  if (!IsWaiting() && !is_starved_) {
+  using Applied = RocksdbStorage::Applied;
+  while (batch.needs_handover && IsWaiting() && !is_starved_) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(1));  // The topology has just changed.
+  }
+  if (IsWaiting() || is_starved_) {
+    KeepWaiting(batch, is_starved_);
+  } else if (batch.needs_handover) {
     const Result<bool> written = disk_.TryApply(batch);
     if (!written) return written.failure();
-    if (*written) return Done{};
+    if (!*written) KeepWaiting(batch, true);
+  } else {
+    const Result<Applied> applied = disk_.ApplyAtOnce(batch);
+    if (!applied) return applied.failure();
+    if (*applied != Applied::kYes) KeepWaiting(batch, *applied == Applied::kNoRoom);
   }
-  KeepWaiting(batch);
   return Done{};
 }
 
-void LastingStorage::KeepWaiting(const WriteBatch& batch) {
+void LastingStorage::KeepWaiting(const WriteBatch& batch, bool lacks_room) {
   const std::scoped_lock lock(mutex_);
+  if (!IsWaiting()) waiting_since_ = std::chrono::steady_clock::now();
   for (const Write& write : batch.writes) {
     waiting_[static_cast<std::size_t>(write.column)][write.key] = write.value;
+    waiting_bytes_ += BytesOf(write);
   }
   last_ = batch.id;
-  is_starved_ = true;
+  if (lacks_room) is_starved_ = true;
   is_waiting_.store(true, std::memory_order_release);
 }
 
-Result<bool> LastingStorage::WriteWaiting() {
-  const std::scoped_lock lock(mutex_);
+WriteBatch LastingStorage::GatherWaiting() const {
   WriteBatch batch{last_, {}};
   for (std::size_t i = 0; i < kColumnCount; ++i) {
     for (const auto& [key, value] : waiting_[i]) {
       batch.writes.push_back({static_cast<Column>(i), key, value});
     }
   }
+  return batch;
+}
+
+void LastingStorage::DropWritten(const WriteBatch& written) {
+  for (const Write& write : written.writes) {
+    Waiting& column = waiting_[static_cast<std::size_t>(write.column)];
+    const auto at = column.find(write.key);
+    if (at->second == write.value) column.erase(at);
+  }
+  waiting_bytes_ = 0;
+  for (const Write& write : GatherWaiting().writes) waiting_bytes_ += BytesOf(write);
+  waiting_since_ = std::chrono::steady_clock::now();
+  const bool is_empty = std::ranges::all_of(waiting_, &Waiting::empty);
+  is_waiting_.store(!is_empty, std::memory_order_release);
+}
+
+// The write that may take long is made without the mutex, so reads and new batches go on. What has
+// come meanwhile is then written under it, if that takes no waiting, or by the next Sync.
+Result<bool> LastingStorage::WriteWaiting() {
+  std::unique_lock lock(mutex_);
+  WriteBatch batch = GatherWaiting();
+  lock.unlock();
   const Result<bool> written = disk_.TryApply(batch);
   if (!written || !*written) return written;
-  for (Waiting& column : waiting_) column.clear();
-  is_waiting_.store(false, std::memory_order_release);
-  return true;
+  lock.lock();
+  DropWritten(batch);
+  if (!IsWaiting()) return true;
+  batch = GatherWaiting();
+  const Result<RocksdbStorage::Applied> rest = disk_.ApplyAtOnce(batch);
+  if (!rest) return rest.failure();
+  if (*rest == RocksdbStorage::Applied::kYes) DropWritten(batch);
+  return *rest != RocksdbStorage::Applied::kNoRoom;
 }
 
 Result<bool> LastingStorage::TryAll() {
@@ -105,13 +158,31 @@ DiskSpace LastingStorage::Space() const {
   return unknown ? DiskSpace{} : DiskSpace{space.available, space.capacity};
 }
 
+bool LastingStorage::IsStalled() const {
+  if (!IsWaiting() || is_starved_) return false;
+  const std::scoped_lock lock(mutex_);
+  return IsWaiting() &&
+         (waiting_bytes_ >= options_.stalled_bytes ||
+          std::chrono::steady_clock::now() - waiting_since_ >= options_.stalled_after);
+}
+
+bool LastingStorage::FindWaiting(Column column, ByteView key, std::optional<Bytes>& value) const {
+  if (!IsWaiting()) return false;
+  const std::scoped_lock lock(mutex_);
+  const auto found = Of(column).find(key);
+  if (found == Of(column).end()) return false;
+  value = found->second;
+  return true;
+}
+
 Result<std::optional<Bytes>> LastingStorage::Get(Column column, ByteView key) const {
-  if (IsWaiting()) {
-    const std::scoped_lock lock(mutex_);
-    const auto found = Of(column).find(key);
-    if (found != Of(column).end()) return found->second;
-  }
+  std::optional<Bytes> value;
+  if (FindWaiting(column, key, value)) return value;
   return disk_.Get(column, key);
+}
+
+bool LastingStorage::GetCached(Column column, ByteView key, std::optional<Bytes>& value) const {
+  return FindWaiting(column, key, value) || disk_.GetCached(column, key, value);
 }
 
 Result<std::vector<std::optional<Bytes>>> LastingStorage::MultiGet(
@@ -143,10 +214,8 @@ Result<Done> LastingStorage::Scan(Column column, ByteView from, ByteView to,
                                   const std::function<bool(const Entry&)>& visit) const {
   if (!IsWaiting()) return disk_.Scan(column, from, to, visit);
   const Waiting waiting = WaitingBetween(column, from, to);
-  std::vector<OverlaidWrite> over;
-  for (const auto& [key, value] : waiting) over.push_back({key, &value});
   return ScanOverlaid(
-      over, Direction::kForward,
+      OverlayOf(waiting, Direction::kForward), Direction::kForward,
       [&](const auto& shown) { return disk_.Scan(column, from, to, shown); }, visit);
 }
 
@@ -154,12 +223,17 @@ Result<Done> LastingStorage::ScanBack(Column column, ByteView from, ByteView to,
                                       const std::function<bool(const Entry&)>& visit) const {
   if (!IsWaiting()) return disk_.ScanBack(column, from, to, visit);
   const Waiting waiting = WaitingBetween(column, from, to);
-  std::vector<OverlaidWrite> over;
-  for (const auto& [key, value] : waiting) over.push_back({key, &value});
-  std::ranges::reverse(over);
   return ScanOverlaid(
-      over, Direction::kBackward,
+      OverlayOf(waiting, Direction::kBackward), Direction::kBackward,
       [&](const auto& shown) { return disk_.ScanBack(column, from, to, shown); }, visit);
+}
+
+bool LastingStorage::ScanCached(Column column, ByteView from, ByteView to, Direction direction,
+                                const std::function<bool(const Entry&)>& visit) const {
+  if (!IsWaiting()) return disk_.ScanCached(column, from, to, direction, visit);
+  const Waiting waiting = WaitingBetween(column, from, to);
+  return ScanCachedOverlaid(OverlayOf(waiting, direction), disk_, column, from, to, direction,
+                            visit);
 }
 
 }  // namespace meridian::io

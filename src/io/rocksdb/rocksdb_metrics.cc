@@ -1,4 +1,5 @@
 #include <rocksdb/db.h>
+#include <rocksdb/iostats_context.h>
 #include <rocksdb/statistics.h>
 
 #include <string>
@@ -29,7 +30,10 @@ void RocksdbStorage::Describe(api::Report& report) const {
   report.Counter("rocksdb_cache_hits_total", "Blocks that were found in the block cache.",
                  counts.getTickerCount(rocksdb::BLOCK_CACHE_HIT));
   report.Counter("rocksdb_cache_misses_total", "Blocks that had to be read from a file.",
-                 counts.getTickerCount(rocksdb::BLOCK_CACHE_MISS));
+                 counts.getTickerCount(rocksdb::BLOCK_CACHE_ADD));
+  report.Counter("rocksdb_blocking_read_bytes_total",
+                 "What the deciding thread has read from files itself, its start included.",
+                 rocksdb::get_iostats_context()->bytes_read);
   report.Gauge("rocksdb_memtable_bytes", "Writes that are not in a table file yet.",
                of_all_columns(Property::kSizeAllMemTables));
   report.Gauge("rocksdb_table_bytes", "The size of the table files that are in use.",

@@ -10,6 +10,7 @@
 
 #include <rocksdb/utilities/table_properties_collectors.h>
 #include <algorithm>
+#include <bit>
 
 #include "io/rocksdb/log_memtable.h"
 #include "io/rocksdb/token_memtable.h"
@@ -134,10 +135,11 @@ rocksdb::ReadOptions CheckedReadOptions() {
 
 std::vector<rocksdb::ColumnFamilyDescriptor> ColumnFamilies(
     const RocksdbStorage::Options& options) {
-  // In one piece: a filter that is larger than a shard, as an unpartitioned one of an older file
-  // can be, would be read and summed again for every row that is looked up.
+  // Shards keep readers out of each other's way. They are large, because a block that exceeds one,
+  // as a large value or the filter of an older file can, would be read again for every lookup.
+  const auto shards = std::clamp<std::size_t>(options.cache_bytes / (64 * kMegabyte), 1, 64);
   const std::shared_ptr<rocksdb::Cache> cache =
-      rocksdb::NewLRUCache(options.cache_bytes, /*num_shard_bits=*/0);
+      rocksdb::NewLRUCache(options.cache_bytes, static_cast<int>(std::bit_width(shards)) - 1);
   const auto family = [&](const char* name, std::size_t buffer_bytes, bool looked_up_by_key) {
     return rocksdb::ColumnFamilyDescriptor(name,
                                            FamilyOptions(cache, buffer_bytes, looked_up_by_key));

@@ -58,7 +58,11 @@ void CountNothing() {
 
 // One for all reads: making it costs as much as a memtable lookup.
 const rocksdb::ReadOptions kRead = CheckedReadOptions();
-const rocksdb::WriteOptions kWrite;
+const rocksdb::ReadOptions kReadCached = [] {
+  rocksdb::ReadOptions options = CheckedReadOptions();
+  options.read_tier = rocksdb::kBlockCacheTier;
+  return options;
+}();
 
 }  // namespace
 
@@ -252,20 +256,36 @@ Result<Done> RocksdbStorage::Sync() {
   return DoneOr(TrySync(), path_);
 }
 
+rocksdb::Status RocksdbStorage::Write(const WriteBatch& batch, bool may_wait) {
+  CountNothing();
+  rocksdb::Status filled = watch_->Fill(*db_, families_.back(), may_wait);
+  if (!filled.ok()) return filled;
+  scratch_->Clear();
+  for (const meridian::Write& write : batch.writes) {
+    rocksdb::Status staged =
+        write.value ? scratch_->Put(Family(write.column), SliceOf(write.key), SliceOf(*write.value))
+                    : scratch_->Delete(Family(write.column), SliceOf(write.key));
+    if (!staged.ok()) return staged;
+  }
+  rocksdb::WriteOptions options;
+  options.no_slowdown = !may_wait;
+  return db_->Write(options, scratch_.get());
+}
+
 Result<bool> RocksdbStorage::TryApply(const WriteBatch& batch) {
   if (batch.writes.empty()) return true;
   if (watch_->has_failed()) return false;
-  CountNothing();
-  const rocksdb::Status filled = watch_->Fill(*db_, families_.back());
-  if (!filled.ok()) return RoomFor("writing to", filled);
-  scratch_->Clear();
-  for (const Write& write : batch.writes) {
-    const rocksdb::Status staged =
-        write.value ? scratch_->Put(Family(write.column), SliceOf(write.key), SliceOf(*write.value))
-                    : scratch_->Delete(Family(write.column), SliceOf(write.key));
-    if (!staged.ok()) return Failed("writing to", staged);
-  }
-  return RoomFor("writing to", db_->Write(kWrite, scratch_.get()));
+  return RoomFor("writing to", Write(batch, true));
+}
+
+Result<RocksdbStorage::Applied> RocksdbStorage::ApplyAtOnce(const WriteBatch& batch) {
+  if (batch.writes.empty()) return Applied::kYes;
+  if (watch_->has_failed()) return Applied::kNoRoom;
+  const rocksdb::Status status = Write(batch, false);
+  if (status.IsIncomplete()) return Applied::kStalled;
+  const Result<bool> room = RoomFor("writing to", status);
+  if (!room) return room.failure();
+  return *room ? Applied::kYes : Applied::kNoRoom;
 }
 
 Result<bool> RocksdbStorage::TrySync() {
@@ -400,39 +420,58 @@ Result<std::vector<std::optional<Bytes>>> RocksdbStorage::MultiGet(
   return found;
 }
 
-Result<Done> RocksdbStorage::Scan(Column column, ByteView from, ByteView to,
-                                  const std::function<bool(const Entry&)>& visit) const {
+// RocksDB 7.8.3 reports a key whose table is not open as found, with an empty value. So an empty
+// value counts as a miss. Nothing that is looked up by its key has one.
+bool RocksdbStorage::GetCached(Column column, ByteView key, std::optional<Bytes>& value) const {
   CountNothing();
-  rocksdb::ReadOptions options = kRead;
+  Bytes found;
+  const rocksdb::Status status = db_->Get(kReadCached, Family(column), SliceOf(key), &found);
+  if (status.IsNotFound()) {
+    value.reset();
+    return true;
+  }
+  if (!status.ok() || found.empty()) return false;
+  value = std::move(found);
+  return true;
+}
+
+rocksdb::Status RocksdbStorage::Iterate(rocksdb::ReadOptions options, Column column, ByteView from,
+                                        ByteView to, Direction direction,
+                                        const std::function<bool(const Entry&)>& visit) const {
+  CountNothing();
+  const bool is_forward = direction == Direction::kForward;
+  const rocksdb::Slice lowest = SliceOf(from);
   const rocksdb::Slice bound = SliceOf(to);
-  // Lets RocksDB stop at the bound instead of stepping over what was deleted beyond it.
+  // Lets RocksDB stop at the bounds instead of stepping over what was deleted beyond them.
+  if (!is_forward) options.iterate_lower_bound = &lowest;
   if (!to.empty()) options.iterate_upper_bound = &bound;
   const std::unique_ptr<rocksdb::Iterator> rows(db_->NewIterator(options, Family(column)));
-  for (rows->Seek(SliceOf(from)); rows->Valid(); rows->Next()) {
+  is_forward ? rows->Seek(lowest) : rows->SeekToLast();
+  for (; rows->Valid(); is_forward ? rows->Next() : rows->Prev()) {
     const rocksdb::Slice key = rows->key();
     const rocksdb::Slice value = rows->value();
     if (!visit({{key.data(), key.size()}, {value.data(), value.size()}})) break;
   }
-  if (!rows->status().ok()) return Failed("reading from", rows->status());
+  return rows->status();
+}
+
+Result<Done> RocksdbStorage::Scan(Column column, ByteView from, ByteView to,
+                                  const std::function<bool(const Entry&)>& visit) const {
+  const rocksdb::Status status = Iterate(kRead, column, from, to, Direction::kForward, visit);
+  if (!status.ok()) return Failed("reading from", status);
   return Done{};
 }
 
 Result<Done> RocksdbStorage::ScanBack(Column column, ByteView from, ByteView to,
                                       const std::function<bool(const Entry&)>& visit) const {
-  CountNothing();
-  rocksdb::ReadOptions options = kRead;
-  const rocksdb::Slice lowest = SliceOf(from);
-  const rocksdb::Slice bound = SliceOf(to);
-  options.iterate_lower_bound = &lowest;
-  if (!to.empty()) options.iterate_upper_bound = &bound;
-  const std::unique_ptr<rocksdb::Iterator> rows(db_->NewIterator(options, Family(column)));
-  for (rows->SeekToLast(); rows->Valid(); rows->Prev()) {
-    const rocksdb::Slice key = rows->key();
-    const rocksdb::Slice value = rows->value();
-    if (!visit({{key.data(), key.size()}, {value.data(), value.size()}})) break;
-  }
-  if (!rows->status().ok()) return Failed("reading from", rows->status());
+  const rocksdb::Status status = Iterate(kRead, column, from, to, Direction::kBackward, visit);
+  if (!status.ok()) return Failed("reading from", status);
   return Done{};
+}
+
+bool RocksdbStorage::ScanCached(Column column, ByteView from, ByteView to, Direction direction,
+                                const std::function<bool(const Entry&)>& visit) const {
+  return Iterate(kReadCached, column, from, to, direction, visit).ok();
 }
 
 }  // namespace meridian::io

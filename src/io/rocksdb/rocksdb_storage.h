@@ -6,8 +6,8 @@
 // A batch is one record of the log: after a crash it is there wholly or not at all. What was synced
 // is there; what follows it is a prefix of the unsynced batches. (One exception: a power cut in the
 // instant in which RocksDB turns to a new log file may keep an unsynced batch of the new file and
-// lose one of the old.) Get, MultiGet, Scan and Apply are for one thread; Sync may run beside them.
-// After any failure but a full disk the process must stop: RocksDB is told never to resume by
+// lose one of the old.) One thread at a time may apply; Sync and any number of reads may run beside
+// it. After any failure but a full disk the process must stop: RocksDB is told never to resume by
 // itself.
 //
 // The options, and why each of them, are in rocksdb_options.cc.
@@ -27,6 +27,7 @@ namespace rocksdb {
 class ColumnFamilyHandle;
 class DB;
 class Env;
+struct ReadOptions;
 class Status;
 class WriteBatch;
 }  // namespace rocksdb
@@ -78,6 +79,9 @@ class RocksdbStorage final : public Storage {
   // durable. Then Recover, until that is true as well, and beside nothing but reads; TryApply must
   // be tried again before any later batch (io/rocksdb/lasting_storage.h).
   Result<bool> TryApply(const WriteBatch& batch);
+  // This one never waits for a flush or a compaction either.
+  enum class Applied : std::uint8_t { kYes, kNoRoom, kStalled };
+  Result<Applied> ApplyAtOnce(const WriteBatch& batch);
   Result<bool> TrySync();
   Result<bool> Recover();
 
@@ -88,7 +92,7 @@ class RocksdbStorage final : public Storage {
   // The table files that are in use. Any thread may ask.
   std::vector<Table> Tables() const;
 
-  // Adds the state of caches, memtables and compactions.
+  // Adds the state of caches, memtables and compactions. Call this on the machine's thread.
   void Describe(api::Report& report) const;
 
   // Syncs and lets go of the directory. Nothing else may be called afterwards.
@@ -101,9 +105,17 @@ class RocksdbStorage final : public Storage {
                     const std::function<bool(const Entry&)>& visit) const override;
   Result<Done> ScanBack(Column column, ByteView from, ByteView to,
                         const std::function<bool(const Entry&)>& visit) const override;
+  bool GetCached(Column column, ByteView key, std::optional<Bytes>& value) const override;
+  bool ScanCached(Column column, ByteView from, ByteView to, Direction direction,
+                  const std::function<bool(const Entry&)>& visit) const override;
 
  private:
   class Watch;
+
+  rocksdb::Status Write(const WriteBatch& batch, bool may_wait);
+  rocksdb::Status Iterate(rocksdb::ReadOptions options, Column column, ByteView from, ByteView to,
+                          Direction direction,
+                          const std::function<bool(const Entry&)>& visit) const;
 
   explicit RocksdbStorage(std::string path);
   rocksdb::ColumnFamilyHandle* Family(Column column) const;

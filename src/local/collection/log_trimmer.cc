@@ -51,6 +51,7 @@ LogPage ReadPage(const Storage& disk, crdt::PartitionKey key, const Bytes& from,
 // The part before the stored place is looked through last, since its notes were lost too.
 LogTrimmer::Trimming& LogTrimmer::TrimmingOf(crdt::PartitionKey key) {
   if (!std::exchange(has_loaded_, true)) {
+    turn_.prefetches().AllowBlocking();  // This happens once after a start.
     if (const auto stored = OrStop(turn_.Get(Column::kMeta, kTrimPlaceKey))) {
       place_ = resumed_ = OrStop(DecodeVersioned<Place>(kTrimPlaceVersion, *stored));
     }
@@ -122,12 +123,17 @@ bool LogTrimmer::LookThrough(crdt::PartitionKey key, Trimming& trimming, std::si
   if (!trimming.looks || budget == 0 || noted > replica_.log().NotedDotsOfOneMax() / 2)
     return false;
   const Bytes from = trimming.looked_to.empty() ? LogKey(key, {}) : trimming.looked_to + '\0';
-  const LogPage page = ReadPage(turn_, key, from, budget);
+  LogPage page;
+  std::vector<std::optional<Bytes>> rows;
+  const auto read = [&] {
+    page = ReadPage(turn_, key, from, budget);
+    std::vector<Bytes> keys;
+    for (const auto& [row, dots] : page.dots_of_row) keys.push_back(row);
+    rows = OrStop(turn_.MultiGet(Column::kData, keys));
+  };
+  if (look_gate_.IsWaiting(turn_) || !look_gate_.Try(turn_, read)) return true;
   budget -= page.dots_of_row.size();
   figures_.looked_at += page.dots_of_row.size();
-  std::vector<Bytes> keys;
-  for (const auto& [row, dots] : page.dots_of_row) keys.push_back(row);
-  const auto rows = OrStop(turn_.MultiGet(Column::kData, keys));
   auto stored = rows.begin();
   for (const auto& [row, dots] : page.dots_of_row) {
     // The page is read again when the row's leaf has been verified. A dot may be noted twice.
@@ -197,12 +203,14 @@ std::size_t LogTrimmer::TakeCollectionBudget() {
 }
 
 void LogTrimmer::Tick(Moment now) {
-  if (now.monotonic < next_) return;
+  if (look_gate_.TakeWake(turn_)) next_ = next_look_ = now.monotonic;
+  if (!collector_.gate().TakeWake(turn_) && now.monotonic < next_) return;
   next_ = kNever;
   // What a full disk does not take is kept in memory: no more of it before the last has been taken.
   const bool waits = replica_.IsReadOnly() || turn_.Unless(erased_in_) != BatchId{};
   std::size_t to_erase = waits ? 0 : options_.erased_at_once;
-  const std::size_t may_collect = waits ? 0 : TakeCollectionBudget();
+  const bool is_fetching = collector_.gate().IsWaiting(turn_);
+  const std::size_t may_collect = waits || is_fetching ? 0 : TakeCollectionBudget();
   std::size_t to_collect = may_collect;
   bool has_more = now.monotonic < next_look_;
   if (!has_more) {
@@ -235,8 +243,9 @@ void LogTrimmer::Tick(Moment now) {
     has_more |= is_busy && has_left;
     if (trimming.looks || has_left || has_progress) next_ = now.monotonic + kTrimLater;
   }
-  if (!has_backlog) credit_ = 0;
-  const bool has_erased = to_erase < options_.erased_at_once || to_collect < may_collect;
+  const std::size_t deferred = collector_.TakeDeferred();
+  credit_ = has_backlog || collector_.gate().IsWaiting(turn_) ? credit_ + deferred : 0;
+  const bool has_erased = to_erase < options_.erased_at_once || to_collect + deferred < may_collect;
   if (has_erased && !waits) erased_in_ = turn_.Barrier();
   if (!has_more) return;
   const bool is_behind = credit_ != 0 && !replica_.IsReadOnly();

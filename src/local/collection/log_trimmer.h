@@ -60,7 +60,9 @@ class LogTrimmer final : public Part {
 
   void FollowView(Moment now) override;
   void Tick(Moment now) override;
-  Instant NextDeadline() const override { return next_; }
+  Instant NextDeadline() const override {
+    return collector_.gate().Wake(turn_, look_gate_.Wake(turn_, next_));
+  }
   void Describe(Moment now, api::Report& report) const override;
 
   const LogTrimmerFigures& figures() const { return figures_; }
@@ -114,6 +116,7 @@ class LogTrimmer final : public Part {
   std::size_t credit_ = 0;      // Recent writes entitle it to collect so many rows sooner.
   Instant next_ = kNever;
   Instant next_look_{};
+  ReadGate look_gate_;
   BatchId erased_in_;  // the last batch that erased anything
   LogTrimmerFigures figures_;
 };

@@ -45,12 +45,19 @@ void LoserSweeper::OnRow(const Bytes& storage_key, const crdt::Row& row) {
 }
 
 void LoserSweeper::Tick(Moment now) {
-  if (now.monotonic < next_) return;
+  if (!gate_.TakeWake(replica_.turn()) && now.monotonic < next_) return;
+  std::vector<Bytes> cold;
   for (std::size_t i = 0; i < options_.deleted_at_once && !noted_.empty(); ++i) {
-    const Bytes storage_key = std::move(noted_.front());
+    Bytes storage_key = std::move(noted_.front());
     noted_.pop_front();
-    Sweep(now, storage_key);
+    const auto read = [&] { replica_.RehearseRead(OrStop(crdt::ParseStorageKey(storage_key))); };
+    if (gate_.Try(replica_.turn(), read)) {
+      Sweep(now, storage_key);
+    } else {
+      cold.push_back(std::move(storage_key));
+    }
   }
+  noted_.insert(noted_.begin(), cold.begin(), cold.end());
   next_ = noted_.empty() ? kNever : now.monotonic + options_.interval;
 }
 

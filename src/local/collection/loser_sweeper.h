@@ -50,7 +50,7 @@ class LoserSweeper final : public Part {
   void OnRow(const Bytes& storage_key, const crdt::Row& row);
 
   void Tick(Moment now) override;
-  Instant NextDeadline() const override { return next_; }
+  Instant NextDeadline() const override { return gate_.Wake(replica_.turn(), next_); }
   void Describe(Moment now, api::Report& report) const override;
 
  private:
@@ -62,6 +62,7 @@ class LoserSweeper final : public Part {
   LoserSweeperOptions options_;
   std::deque<Bytes> noted_;
   Instant next_ = kNever;
+  ReadGate gate_;
   std::uint64_t swept_ = 0;
 };
 

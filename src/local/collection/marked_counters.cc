@@ -29,6 +29,11 @@ Bytes CoverKey(const Bytes& storage_key, const crdt::Dot& dot) {
   return key;
 }
 
+crdt::RowKey RowOfCover(ByteView note_key) {
+  return OrStop(crdt::ParseStorageKey(note_key.substr(
+      kCoverPrefix.size(), note_key.size() - kCoverPrefix.size() - kCoverSuffixBytes)));
+}
+
 // Returns the write that `row` lacks, given that a mark has deleted the one version of `marked`.
 std::optional<PutOrder> MissingDeleteIn(const crdt::RowKey& key, const crdt::Row& marked,
                                         const crdt::Row& row) {
@@ -90,8 +95,7 @@ void MarkedCounters::OnChange(const Bytes& storage_key, const crdt::Row& before,
 }
 
 bool MarkedCounters::Settle(const Bytes& note_key, Note note) {
-  const crdt::RowKey key = OrStop(crdt::ParseStorageKey(ByteView(note_key).substr(
-      kCoverPrefix.size(), note_key.size() - kCoverPrefix.size() - kCoverSuffixBytes)));
+  const crdt::RowKey key = RowOfCover(note_key);
   const topology::Ring& ring = replica_.ring();
   if (ring.topology().FindNamespace(key.space) == nullptr) return false;
   const crdt::PartitionKey partition = ring.PartitionOfToken(key.placement, key.token());
@@ -120,12 +124,21 @@ void MarkedCounters::Tick(Moment now) {
   if (now.monotonic < next_) return;
   next_ = now.monotonic + kCoverRetry;
   if (!replica_.HasStarted() || replica_.IsReadOnly() || coordinator_.IsBusy()) return;
+  const Bytes from = std::max(Bytes(kCoverPrefix), from_);
+  const auto skim = [&] {
+    OrStop(Skim(turn_, {Column::kMeta, from, Bytes(kAfterCovers), kCoversAtOnce},
+                [&](const Entry& entry) { replica_.RehearseApply(RowOfCover(entry.key)); }));
+  };
+  if (!gate_.Try(turn_, skim)) {
+    next_ = now.monotonic + kCoverStep;
+    return;
+  }
   if (from_.empty()) {
     has_kept_ = false;
     began_in_ = turn_.Open();
   }
   std::vector<std::pair<Bytes, Note>> notes;
-  const Bytes from = std::max(Bytes(kCoverPrefix), std::exchange(from_, {}));
+  from_.clear();
   OrStop(turn_.Scan(Column::kMeta, from, kAfterCovers, [&](const Entry& entry) {
     if (notes.size() == kCoversAtOnce) {
       from_ = entry.key;

@@ -49,6 +49,7 @@ class MarkedCounters final : public Part {
   bool Settle(const Bytes& note_key, Note note);
 
   Turn& turn_;
+  ReadGate gate_;
   Replica& replica_;
   Coordinator& coordinator_;
   const PartitionVoter& voter_;

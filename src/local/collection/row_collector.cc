@@ -39,6 +39,7 @@ void RowCollector::Collect(crdt::PartitionKey key, std::vector<crdt::Dot>& dead,
   // Dots that wait for a checkpoint cost no read, and must not use up the budget of other work.
   constexpr std::size_t kEarlyDotsMax = 64;
   std::vector<crdt::Dot> early;
+  std::vector<crdt::Dot> cold;
   while (!dead.empty() && budget > 0 && early.size() < kEarlyDotsMax) {
     const crdt::Dot dot = dead.back();
     dead.pop_back();
@@ -47,15 +48,31 @@ void RowCollector::Collect(crdt::PartitionKey key, std::vector<crdt::Dot>& dead,
     const Fate fate = may_trim ? CollectOne(key, dot) : Fate::kEarly;
     if (fate == Fate::kEarly) early.push_back(dot);
     if (fate == Fate::kHeld) held.push_back(dot);
+    if (fate == Fate::kCold) cold.push_back(dot);
   }
   dead.insert(dead.begin(), early.begin(), early.end());
+  dead.insert(dead.end(), cold.rbegin(), cold.rend());
+  deferred_ += cold.size();
+}
+
+std::optional<Bytes> RowCollector::Fetch(const Bytes& storage_key) {
+  replica_.RehearseFollowers(storage_key);
+  replica_.RehearseHeader(storage_key);
+  return OrStop(turn_.Get(Column::kData, storage_key));
 }
 
 RowCollector::Fate RowCollector::CollectOne(crdt::PartitionKey key, const crdt::Dot& dot) {
-  const auto logged = OrStop(turn_.Get(Column::kLog, LogKey(key, dot)));
-  if (!logged) return Fate::kDone;  // it went with another one of its row, or was overwritten
-  const Bytes storage_key = OrStop(StorageKeyOfLog(key, *logged));
-  const auto stored = OrStop(turn_.Get(Column::kData, storage_key));
+  Bytes storage_key;
+  std::optional<Bytes> stored;
+  const auto read = [&] {
+    const auto logged = OrStop(turn_.Get(Column::kLog, LogKey(key, dot)));
+    if (!logged) return;
+    storage_key = OrStop(StorageKeyOfLog(key, *logged));
+    stored = Fetch(storage_key);
+  };
+  if (!gate_.Try(turn_, read)) return Fate::kCold;
+  // It went with another one of its row, or was overwritten.
+  if (storage_key.empty()) return Fate::kDone;
   const std::optional<crdt::Row> row =
       stored ? replica_.Decoded(storage_key, *stored) : crdt::Row{};
   if (!row) return Fate::kDone;  // the audit is told
@@ -113,14 +130,20 @@ void RowCollector::HideExpired(crdt::PartitionKey key, Bytes& from, std::size_t&
   const Bytes end = ExpiryKey(key, {replica_.log().PassedMs(key), {}});
   from.clear();
   if (begin >= end) return;
-  OrStop(turn_.Scan(Column::kDead, begin, end, [&](const Entry& entry) {
-    if (all.size() == budget) {
-      from.assign(entry.key);
-      return false;
-    }
-    all.push_back({Bytes(entry.key), OrStop(StorageKeyOfLog(key, entry.value))});
-    return true;
-  }));
+  const auto read = [&] {
+    OrStop(turn_.Scan(Column::kDead, begin, end, [&](const Entry& entry) {
+      if (all.size() == budget) {
+        from.assign(entry.key);
+        return false;
+      }
+      all.push_back({Bytes(entry.key), OrStop(StorageKeyOfLog(key, entry.value))});
+      return true;
+    }));
+  };
+  if (!gate_.Try(turn_, read, 2 * budget)) {
+    from = begin;
+    return;
+  }
   // Once one value has asked for a line, those that expire later need not be read to ask again.
   constexpr std::size_t kSkippedPerRead = 8;
   std::size_t skipped = 0;
@@ -129,9 +152,13 @@ void RowCollector::HideExpired(crdt::PartitionKey key, Bytes& from, std::size_t&
     const Expiry expiry = ExpiryOfKey(noted.key);
     if (awaits_line_ && NeedsLaterLine(key, expiry, noted.row)) {
       ++skipped;
-    } else if (HideOne(key, expiry, noted.row)) {
-      turn_.Erase(Column::kDead, std::move(noted.key));
+      continue;
     }
+    const Fate fate = HideOne(key, expiry, noted.row);
+    if (fate == Fate::kDone) turn_.Erase(Column::kDead, std::move(noted.key));
+    if (fate != Fate::kCold) continue;
+    ++deferred_;
+    if (from.empty() || noted.key < from) from = noted.key;
   }
   budget -= all.size() - skipped + skipped / kSkippedPerRead;
 }
@@ -143,11 +170,19 @@ bool RowCollector::NeedsLaterLine(crdt::PartitionKey key, const Expiry& expiry,
          crdt::ElementOf(storage_key).empty() && IsLww(replica_.ring().topology(), storage_key);
 }
 
-bool RowCollector::HideOne(crdt::PartitionKey key, const Expiry& expiry, const Bytes& storage_key) {
+RowCollector::Fate RowCollector::HideOne(crdt::PartitionKey key, const Expiry& expiry,
+                                         const Bytes& storage_key) {
+  const bool is_of_row = expiry.dot.actor == Actor{};
+  if (!is_of_row && !replica_.log().Cut(key).Contains(expiry.dot)) return Fate::kHeld;
+  std::optional<Bytes> stored;
+  if (!gate_.Try(turn_, [&] { stored = Fetch(storage_key); })) return Fate::kCold;
+  return HideIn(key, expiry, storage_key, stored) ? Fate::kDone : Fate::kHeld;
+}
+
+bool RowCollector::HideIn(crdt::PartitionKey key, const Expiry& expiry, const Bytes& storage_key,
+                          const std::optional<Bytes>& stored) {
   const crdt::Dot& dot = expiry.dot;
   const bool is_of_row = dot.actor == Actor{};
-  if (!is_of_row && !replica_.log().Cut(key).Contains(dot)) return false;
-  const auto stored = OrStop(turn_.Get(Column::kData, storage_key));
   std::optional<crdt::Row> row = stored ? replica_.Decoded(storage_key, *stored) : crdt::Row{};
   if (!row) return true;
   if (crdt::ElementOf(storage_key).empty() && crdt::HasTimers(*row)) {

@@ -63,6 +63,12 @@ class RowCollector {
   using WantLine = std::function<void(crdt::PartitionKey key)>;
   void OnLineWanted(WantLine want_line) { want_line_ = std::move(want_line); }
 
+  // Rows that are not in memory are left for a later call, which is due when this gate wakes.
+  ReadGate& gate() { return gate_; }
+  const ReadGate& gate() const { return gate_; }
+  // Returns how much of the budgets has gone to such rows since the last call.
+  std::size_t TakeDeferred() { return std::exchange(deferred_, 0); }
+
   const RowCollectorFigures& figures() const { return figures_; }
 
  private:
@@ -70,12 +76,17 @@ class RowCollector {
     kDone,
     kEarly,  // no checkpoint has all of it yet
     kHeld,   // somebody may still lack something of it
+    kCold,   // It is not in memory.
   };
   Fate CollectOne(crdt::PartitionKey key, const crdt::Dot& dot);
   Fate FateOf(crdt::PartitionKey key, const crdt::Row& row) const;
   void Erase(crdt::PartitionKey key, const Bytes& storage_key, const crdt::Row& row);
+  // Makes the reads that work on the row will make, and returns its bytes.
+  std::optional<Bytes> Fetch(const Bytes& storage_key);
+  Fate HideOne(crdt::PartitionKey key, const Expiry& expiry, const Bytes& storage_key);
   // False when it has to stay until the cut has grown.
-  bool HideOne(crdt::PartitionKey key, const Expiry& expiry, const Bytes& storage_key);
+  bool HideIn(crdt::PartitionKey key, const Expiry& expiry, const Bytes& storage_key,
+              const std::optional<Bytes>& stored);
   // These take expired versions out of the stored row and of `row`. They return false if one has to
   // stay for now.
   bool HideBesideTimers(crdt::PartitionKey key, const Bytes& storage_key, crdt::Row& row);
@@ -93,6 +104,8 @@ class RowCollector {
   OnDue on_due_;
   WantLine want_line_;
   bool awaits_line_ = false;  // A value of the present page has asked for one.
+  ReadGate gate_;
+  std::size_t deferred_ = 0;
   RowCollectorFigures figures_;
 };
 

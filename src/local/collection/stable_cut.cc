@@ -62,11 +62,13 @@ void StableCut::Tick(Moment now) {
 bool StableCut::HasExpired(Moment now, crdt::PartitionKey key) const {
   bool has = false;
   const Bytes end = ExpiryKey(key, {EpochMilliseconds(now.wall), {}});
-  OrStop(turn_.Scan(Column::kDead, ExpiryKey(key, {}), end, [&](const Entry&) {
-    has = true;
-    return false;
-  }));
-  return has;
+  const auto read = [&] {
+    OrStop(turn_.Scan(Column::kDead, ExpiryKey(key, {}), end, [&](const Entry&) {
+      has = true;
+      return false;
+    }));
+  };
+  return !ReadGate().Try(turn_, read, 1) || has;  // In doubt, a round is begun.
 }
 
 void StableCut::Begin(Moment now, crdt::PartitionKey key) {

@@ -56,8 +56,12 @@ void TimerSweeper::Tick(Moment now) {
   if (now.monotonic < NextDeadline()) return;
   next_ = now.monotonic + kBetweenTimerSweeps;
   if (replica_.IsReadOnly() || coordinator_.IsBusy()) return;
-  for (std::size_t i = 0; i < kTimedRowsAtOnce && !noted_.empty(); ++i) {
-    Sweep(now, noted_.extract(noted_.begin()).value());
+  auto next = noted_.begin();
+  for (std::size_t i = 0; i < kTimedRowsAtOnce && next != noted_.end(); ++i) {
+    const auto at = next++;
+    if (gate_.Try(replica_.turn(), [&] { replica_.RehearseRead(*at); })) {
+      Sweep(now, noted_.extract(at).value());
+    }
   }
 }
 

@@ -43,6 +43,7 @@ class TimerSweeper final : public Part {
   Lines& lines_;
   std::set<crdt::RowKey> noted_;
   Instant next_{};
+  ReadGate gate_;
 };
 
 }  // namespace meridian::local

@@ -9,6 +9,8 @@
 namespace meridian::local {
 namespace {
 
+constexpr std::size_t kCellsLookedAt = 100;  // of more, a pass finds out
+
 // The storage keys of all that a counter or a life is about: from the first, before the second.
 std::pair<Bytes, Bytes> SweptRange(const crdt::RowKey& key) {
   if (const std::optional<crdt::Kind> kind = crdt::KindOfLife(key.element)) {
@@ -87,7 +89,7 @@ void TypeSweeper::OnRow(Moment now, const Bytes& storage_key, const crdt::Row& r
   const std::uint64_t now_ms = EpochMilliseconds(now.wall);
   if (!crdt::KindOfLife(key.element)) {
     const std::uint64_t due_ms = ExpiredIn(key, row, now_ms);
-    if (due_ms != 0) SweepFor(key.With(crdt::LifeElement(crdt::KindOf(key.element))), due_ms);
+    if (due_ms != 0) SweepIfOverdue(key.With(crdt::LifeElement(crdt::KindOf(key.element))), due_ms);
     return;
   }
   std::uint64_t due_ms = 0;
@@ -99,7 +101,14 @@ void TypeSweeper::OnRow(Moment now, const Bytes& storage_key, const crdt::Row& r
     due_ms = std::max(due_ms, crdt::LifeOf(row).HorizonAt(now_ms));
     if (version.HasExpired(now_ms)) due_ms = std::max(due_ms, version.expires_ms);
   }
-  if (due_ms != 0) SweepFor(key, due_ms);
+  if (due_ms != 0) SweepIfOverdue(key, due_ms);
+}
+
+// This node's clock may be ahead. A second pass is in vain until the slowest clock is there too.
+void TypeSweeper::SweepIfOverdue(const crdt::RowKey& life, std::uint64_t due_ms) {
+  const Bytes storage_key = StorageKey(life);
+  const bool is_early = replica_.log().PassedMs(PartitionOf(storage_key)) < due_ms;
+  if (!is_early || !swept_until_.contains(storage_key)) SweepFor(life, due_ms);
 }
 
 // Only the sweeper keeps such notes. If another node becomes it, the scrubber finds what is
@@ -119,7 +128,6 @@ bool TypeSweeper::OnDue(Moment now, const Bytes& storage_key, const crdt::Row& r
 
 // Most counters have few cells, and cost no line.
 void TypeSweeper::LookAtCounter(const Bytes& storage_key) {
-  constexpr std::size_t kRowsLookedAt = 100;  // of more, a pass finds out
   const crdt::RowKey key = OrStop(crdt::ParseStorageKey(storage_key));
   const crdt::Fold fold =
       crdt::FoldOf(replica_.Read(key.With(key.element + Bytes(crdt::kFoldOwner)), key.token()));
@@ -131,7 +139,7 @@ void TypeSweeper::LookAtCounter(const Bytes& storage_key) {
         const std::uint64_t generation = crdt::GenerationOf(entry.key.substr(storage_key.size()));
         const Result<crdt::Row> row = crdt::DecodeRow(entry.value);
         const bool counts = generation != 0 && row && crdt::CellOf(*row).n != 0;
-        is_due = ++rows == kRowsLookedAt ||
+        is_due = ++rows == kCellsLookedAt ||
                  (counts && (fold.Refuses(generation) || ++foldable >= options_.folds.cells_least));
         return !is_due;
       }));
@@ -143,7 +151,10 @@ std::optional<Sweep::Held> TypeSweeper::HeldOf(const Task& task) {
   const crdt::RowKey& key = task.key;
   const crdt::Kind kind = crdt::KindOfLife(key.element).value_or(crdt::KindOf(key.element));
   const auto life = replica_.TryRead(key.With(crdt::LifeElement(kind)), key.token());
-  const auto fold = replica_.TryRead(key.With(key.element + Bytes(crdt::kFoldOwner)), key.token());
+  const auto fold =
+      crdt::KindOfLife(key.element)
+          ? crdt::Row{}
+          : replica_.TryRead(key.With(key.element + Bytes(crdt::kFoldOwner)), key.token());
   if (!life || !fold) return std::nullopt;
   return Sweep::Held{*life, *fold};
 }
@@ -187,15 +198,37 @@ void TypeSweeper::FollowView(Moment) {
 void TypeSweeper::Tick(Moment now) {
   if (now.monotonic < NextDeadline()) return;
   next_ = now.monotonic + options_.interval;
-  for (std::size_t i = 0; i < options_.rows_at_once && !counters_.empty(); ++i) {
-    LookAtCounter(counters_.extract(counters_.begin()).value());
+  auto counter = counters_.begin();
+  for (std::size_t i = 0; i < options_.rows_at_once && counter != counters_.end(); ++i) {
+    const auto at = counter++;
+    if (IsInMemory(OrStop(crdt::ParseStorageKey(*at)), {}, kCellsLookedAt)) {
+      LookAtCounter(counters_.extract(at).value());
+    }
   }
   if (replica_.IsReadOnly() || coordinator_.IsBusy()) return;
+  std::deque<Task> cold;
   for (std::size_t budget = options_.rows_at_once; budget > 1 && !ready_.empty();) {
     Task task = std::move(ready_.front());
     ready_.pop_front();
-    Step(now, std::move(task), --budget);
+    if (IsInMemory(task.key, task.from, --budget)) {
+      Step(now, std::move(task), budget);
+    } else {
+      cold.push_front(std::move(task));
+    }
   }
+  for (Task& task : cold) ready_.push_front(std::move(task));
+}
+
+bool TypeSweeper::IsInMemory(const crdt::RowKey& key, const Bytes& from, std::size_t rows) {
+  const auto skim = [&] {
+    const auto [first, end] = SweptRange(key);
+    replica_.RehearseHeader(StorageKey(key));
+    if (!crdt::KindOfLife(key.element)) {
+      replica_.RehearseRead(key.With(key.element + Bytes(crdt::kFoldOwner)));
+    }
+    OrStop(Skim(turn_, {Column::kData, std::max(first, from), end, rows}));
+  };
+  return gate_.Try(turn_, skim, rows + 1);
 }
 
 void TypeSweeper::Step(Moment now, Task task, std::size_t& budget) {

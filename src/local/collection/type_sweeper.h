@@ -60,6 +60,7 @@ class TypeSweeper final : public Part {
   void EndRest(Moment now);
   // Whether a sweep is wanted for this instant, or under way.
   bool SweepFor(const crdt::RowKey& life, std::uint64_t due_ms);
+  void SweepIfOverdue(const crdt::RowKey& life, std::uint64_t due_ms);
   // Returns the latest deadline of a version in the row that has passed by this instant, or 0.
   std::uint64_t ExpiredIn(const crdt::RowKey& key, const crdt::Row& row, std::uint64_t by_ms);
   void Put(Moment now, PutOrder order);
@@ -67,6 +68,8 @@ class TypeSweeper final : public Part {
   void Await(Task task);
   void OnLine(crdt::PartitionKey key, Line line);
   std::optional<Sweep::Held> HeldOf(const Task& task);
+  // Whether the rows of a counter or life, from there on, are in memory. If not, they are fetched.
+  bool IsInMemory(const crdt::RowKey& key, const Bytes& from, std::size_t rows);
   void Step(Moment now, Task task, std::size_t& budget);
   // False when a row cannot be read.
   bool ReadOn(Task& task, std::size_t& budget, Sweep::Writes& writes);
@@ -87,6 +90,7 @@ class TypeSweeper final : public Part {
   std::map<Bytes, std::uint64_t> swept_until_;
   Instant rest_ends_{};
   Instant next_{};
+  ReadGate gate_;
   std::uint64_t erased_ = 0;
 };
 

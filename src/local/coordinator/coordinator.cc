@@ -11,8 +11,8 @@ void Coordinator::Start() {
 }
 
 bool Coordinator::Refuse(Ticket ticket, const crdt::RowKey& key, std::size_t needed) {
-  const bool full =
-      in_flight() >= options_.in_flight_max || puts_.bytes() + gets_.bytes() >= options_.bytes_max;
+  const bool full = in_flight() >= options_.in_flight_max ||
+                    puts_.bytes() + gets_.bytes() + parked_.bytes() >= options_.bytes_max;
   if (IsReady() && !full) return false;
   Outcome outcome;
   outcome.ticket = ticket;
@@ -23,21 +23,8 @@ bool Coordinator::Refuse(Ticket ticket, const crdt::RowKey& key, std::size_t nee
   return true;
 }
 
-void Coordinator::Put(Moment now, PutOrder order) {
-  if (Refuse(order.ticket, order.key, order.w)) return;
-  if (order.everywhere) every_region_.Expect(now, order.ticket, order.timeout);
-  puts_.Put(now, std::move(order));
-}
-
-void Coordinator::Get(Moment now, const GetOrder& order) {
-  if (!Refuse(order.ticket, order.key, order.r)) gets_.Get(now, order);
-}
-
-void Coordinator::ReadRange(Moment now, RangeOrder order) {
-  ranges_.Read(now, std::move(order));
-}
-
 void Coordinator::Tick(Moment now) {
+  ExpireParked(now);
   puts_.Tick(now);
   gets_.Tick(now);
   ranges_.Tick(now);
@@ -112,6 +99,12 @@ std::vector<Outcome> Coordinator::TakeOutcomes(Moment now) {
   return outcomes;
 }
 
+std::vector<RangeOutcome> Coordinator::TakeRanges() {
+  std::vector<RangeOutcome> outcomes = ranges_.TakeOutcomes();
+  std::ranges::move(std::exchange(refused_ranges_, {}), std::back_inserter(outcomes));
+  return outcomes;
+}
+
 // Without a context: what a quorum of the primaries holds; hints count for nothing. With one: until
 // the write that it names is found, here or else in the region that made it.
 void Coordinator::ReadForDelete(Moment now, PutCoordinator::Delayed waiting) {
@@ -143,7 +136,7 @@ bool Coordinator::GoOnWithDelete(Moment now, Outcome& read) {
   }
   order.observed = {std::move(read.row), order.observed.has_value()};
   order.timeout = found.mapped().deadline - now.monotonic;
-  puts_.Put(now, std::move(order));
+  Admit(now, std::move(order));
   return true;
 }
 

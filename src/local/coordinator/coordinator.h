@@ -16,6 +16,7 @@
 #include <map>
 #include <vector>
 
+#include "base/parked_work.h"
 #include "local/coordinator/every_region.h"
 #include "local/coordinator/get_coordinator.h"
 #include "local/coordinator/put_coordinator.h"
@@ -30,6 +31,7 @@ class Coordinator final : public Part {
   Coordinator(const topology::Ring& ring, Turn& turn, Replica& replica, HintStore& hints,
               const Liveness& liveness, CoordinatorOptions options)
       : ring_(ring),
+        turn_(turn),
         replica_(replica),
         options_(options),
         puts_(ring, turn, replica, hints, liveness, options),
@@ -55,7 +57,7 @@ class Coordinator final : public Part {
   bool MayRun(const crdt::RowKey& key) const;
   // Both require that this node is in the partition's preference list and 1 <= w, r <= N.
   void Put(Moment now, PutOrder order);
-  void Get(Moment now, const GetOrder& order);
+  void Get(Moment now, GetOrder order);
   // Requires 1 <= r <= N, and a partition that this region holds.
   void ReadRange(Moment now, RangeOrder order);
 
@@ -85,22 +87,23 @@ class Coordinator final : public Part {
     ranges_.FollowView(now);
   }
   void OnDurable(Moment now, BatchId up_to) override { puts_.OnDurable(now, up_to); }
+  void OnPrefetched(Moment now, const std::vector<std::uint64_t>& ids) override;
   void Tick(Moment now) override;
   Instant NextDeadline() const override {
     return std::min({puts_.NextDeadline(), gets_.NextDeadline(), ranges_.NextDeadline(),
-                     every_region_.NextDeadline()});
+                     every_region_.NextDeadline(), parked_.empty() ? kNever : next_expiry_});
   }
   void Describe(Moment now, api::Report& report) const override;
 
   // At the end of a turn. Deletes that have read go on, so this may send and write.
   std::vector<Outcome> TakeOutcomes(Moment now);
-  std::vector<RangeOutcome> TakeRanges() { return ranges_.TakeOutcomes(); }
+  std::vector<RangeOutcome> TakeRanges();
   std::vector<PutCoordinator::Minted> TakeMinted() { return puts_.TakeMinted(); }
 
   // Whether so many requests are in flight that background writes should wait for those of clients.
   bool IsBusy() const { return in_flight() > 1000; }
   std::size_t in_flight() const {
-    return puts_.in_flight() + gets_.in_flight() + ranges_.in_flight();
+    return puts_.in_flight() + gets_.in_flight() + ranges_.in_flight() + parked_.size();
   }
   const PutCounters& put_counters() const { return puts_.counters(); }
   const GetCounters& get_counters() const { return gets_.counters(); }
@@ -108,6 +111,23 @@ class Coordinator final : public Part {
   const ReadRepairCounters& repair_counters() const { return gets_.repair_counters(); }
 
  private:
+  // An order that waits for this node's disk, or behind an earlier one of its key that does.
+  struct Parked {
+    std::variant<PutOrder, GetOrder, RangeOrder> order;
+    Instant deadline;
+  };
+  using ParkedItem = ParkedWork<Parked>::Item;
+
+  // These are in parked_orders.cc. Offer starts the order, or else returns false.
+  template <class Order>
+  void Admit(Moment now, Order order);
+  bool Offer(Moment now, PutOrder& order, ReadGate& gate);
+  bool Offer(Moment now, GetOrder& order, ReadGate& gate);
+  bool Offer(Moment now, RangeOrder& order, ReadGate& gate);
+  void Resume(Moment now, std::vector<ParkedItem> items);
+  void ExpireParked(Moment now);
+  void Refuse(const Parked& parked, OutcomeStatus status);
+
   // True, and the outcome is there, when nothing can be taken on.
   bool Refuse(Ticket ticket, const crdt::RowKey& key, std::size_t needed);
   void DescribeReads(api::Report& report) const;
@@ -117,6 +137,7 @@ class Coordinator final : public Part {
   void RefuseDelete(const PutOrder& order, const Outcome& read);
 
   const topology::Ring& ring_;
+  Turn& turn_;
   Replica& replica_;
   CoordinatorOptions options_;
   PutCoordinator puts_;
@@ -125,6 +146,9 @@ class Coordinator final : public Part {
   EveryRegion every_region_;
   std::map<Ticket, PutCoordinator::Delayed> reading_;  // deletes, by the ticket of both steps
   std::vector<Outcome> refused_;
+  std::vector<RangeOutcome> refused_ranges_;
+  ParkedWork<Parked> parked_;  // The lanes are tokens.
+  Instant next_expiry_{};
 };
 
 }  // namespace meridian::local

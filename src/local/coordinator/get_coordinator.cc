@@ -53,6 +53,15 @@ void GetCoordinator::Get(Moment now, const GetOrder& order) {
   timers_.Arm(now.monotonic + pending->second.step, id);
 }
 
+void GetCoordinator::Rehearse(const GetOrder& order, Token token) {
+  if (ring_.ListOf(ring_.PartitionOfToken(order.key.placement, token))->IsPrimary(self())) {
+    crdt::Row scratch;
+    replica_.Look(crdt::StorageKey(order.key, token), token, scratch);
+  } else {
+    hints_.Rehearse(order.key);
+  }
+}
+
 void GetCoordinator::ReadOwn(PendingGet& get) {
   const crdt::RowKey& key = get.outcome.key;
   if (get.list->IsPrimary(self())) {
@@ -155,6 +164,7 @@ void GetCoordinator::FollowView(Moment now) {
       outcomes_.push_back(std::move(get.outcome));
       continue;
     }
+    turn_.prefetches().AllowBlocking();
     get.asked = 0;
     get.without_hint.clear();
     get.asked_stand_ins.clear();

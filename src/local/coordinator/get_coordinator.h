@@ -61,6 +61,8 @@ class GetCoordinator {
 
   // Requires that this node is in the partition's preference list and 1 <= r <= N.
   void Get(Moment now, const GetOrder& order);
+  // Makes the reads of this node's disk that Get will make.
+  void Rehearse(const GetOrder& order, Token token);
 
   void OnRowRead(Moment now, NodeId from, RowRead read);
   void OnRowDigest(Moment now, NodeId from, const RowDigest& read);

@@ -13,6 +13,7 @@ namespace {
 
 // Bytes of a hint beside key and value, roughly.
 constexpr std::size_t kHintOverhead = 128;
+constexpr std::size_t kRowsAheadOfAWrite = 32;
 
 // What the client may hand back: everything, if its value is all there is; else only what it had
 // read and its own version, because it has not read the siblings.
@@ -125,6 +126,28 @@ void PutCoordinator::Put(Moment now, PutOrder order) {
   const Instant deadline = now.monotonic + order.timeout;
   awaiting_term_.push_back({std::move(order), deadline});
   timers_.Arm(deadline, 0);
+}
+
+bool PutCoordinator::IsInMemory(Moment now, const PutOrder& order, Token token, ReadGate& gate) {
+  if (order.key.element.empty() &&
+      ring_.IsMine(ring_.PartitionOfToken(order.key.placement, token))) {
+    crdt::Row scratch;
+    return gate.Try(turn_, [&] { replica_.Look(StorageKey(order.key, token), token, scratch); });
+  }
+  const Place place = PlaceOf(order.key);
+  // Put will refuse such an order, or leave it to RunDelayed.
+  if (CountHealthy(place.list, liveness_, self(), order.sloppy) < order.w || !MayMint(place)) {
+    return true;
+  }
+  const auto rehearse = [&] {
+    PutOrder tried = order;
+    if (tried.cell && !tried.is_exact) ChooseCell(now.wall, replica_, token, tried);
+    if (PlainWrite::Concerns(tried)) {
+      const PlainWrite typed(now.wall, replica_, turn_, tried, place.stands_in, order.is_own);
+    }
+    place.stands_in ? hints_.Rehearse(tried.key) : replica_.RehearseApply(tried.key);
+  };
+  return gate.Try(turn_, rehearse, kRowsAheadOfAWrite);
 }
 
 void PutCoordinator::Run(Moment now, PutOrder order, const Place& place) {
@@ -364,6 +387,7 @@ void PutCoordinator::RunDelayed(Moment now) {
     const Place place = PlaceOf(one.order.key);
     if (MayMint(place)) {
       one.order.timeout = one.deadline - now.monotonic;
+      turn_.prefetches().AllowBlocking();
       Run(now, std::move(one.order), place);
     } else {
       awaiting_term_.push_back(std::move(one));

@@ -57,6 +57,8 @@ class PutCoordinator {
 
   // Requires that this node is in the partition's preference list and 1 <= w <= N.
   void Put(Moment now, PutOrder order);
+  // Whether Put will find all that it reads in memory. If not, the gate has it fetched.
+  bool IsInMemory(Moment now, const PutOrder& order, Token token, ReadGate& gate);
 
   void OnReplicateAck(NodeId from, std::uint64_t id);
   void OnHintRefused(Moment now, NodeId from, const HintRefused& refusal);

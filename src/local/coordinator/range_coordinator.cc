@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "local/coordinator/coordinator_options.h"
-#include "local/coordinator/range_page.h"
 #include "local/hints/stand_ins.h"
 
 namespace meridian::local {
@@ -22,35 +21,28 @@ std::optional<Bytes> LastToldByAll(const std::vector<const RangeRead*>& pages, b
 
 }  // namespace
 
-void RangeCoordinator::Read(Moment now, RangeOrder order) {
+void RangeCoordinator::Read(Moment now, RangeOrder order, std::optional<RangePage> own) {
   if (ring_.format() < kNewestFormat) order.wish = {};
   const std::uint64_t id = ++last_id_;
   const Instant deadline = now.monotonic + order.timeout;
   const auto at = reads_.emplace(id, Pending{std::move(order), deadline, {}, {}, {}}).first;
-  ReadOwn(at->second);
+  if (own && !replica_.WaitsForRoom(own->after)) {
+    at->second.after = own->after;
+    at->second.answers.push_back({self(), std::move(own->read)});
+  }
   Ask(now, id, at->second, at->second.order.r - at->second.answers.size());
   timers_.Arm(now.monotonic + at->second.order.timeout / kStepsPerTimeout, id);
   Settle(at);
 }
 
-void RangeCoordinator::ReadOwn(Pending& read) {
-  const RangeOrder& order = read.order;
+std::optional<RangePage> RangeCoordinator::ReadOwn(const RangeOrder& order) const {
   const topology::PreferenceList* const list = ring_.ListOf(order.partition);
-  if (list == nullptr || !list->IsPrimary(self()) || replica_.Lacks(order.partition)) return;
-  std::optional<RangePage> page = ReadPage(ring_, turn_, replica_,
-                                           {0,
-                                            order.partition,
-                                            order.from,
-                                            order.to,
-                                            order.backward,
-                                            order.rows_max,
-                                            order.with_seen,
-                                            {},
-                                            order.life,
-                                            order.wish});
-  if (!page || replica_.WaitsForRoom(page->after)) return;
-  read.after = page->after;
-  read.answers.push_back({self(), std::move(page->read)});
+  if (list == nullptr || !list->IsPrimary(self()) || replica_.Lacks(order.partition)) return {};
+  ReadRange range{0, order.partition, order.from, order.to, order.backward, order.rows_max};
+  range.with_seen = order.with_seen;
+  range.life = order.life;
+  if (ring_.format() >= kNewestFormat) range.wish = order.wish;
+  return ReadPage(ring_, turn_, replica_, range);
 }
 
 void RangeCoordinator::Ask(Moment now, std::uint64_t id, Pending& read, std::size_t count) {
@@ -88,7 +80,8 @@ void RangeCoordinator::OnReadRefused(Moment now, NodeId, const ReadRefused& refu
 void RangeCoordinator::FollowView(Moment now) {
   for (auto& [old_id, read] : std::exchange(reads_, {})) {
     read.order.timeout = std::max(read.deadline - now.monotonic, Duration{1});
-    Read(now, std::move(read.order));
+    turn_.prefetches().AllowBlocking();
+    Read(now, read.order);
   }
 }
 

@@ -17,6 +17,7 @@
 #include "base/timer_queue.h"
 #include "base/turn.h"
 #include "local/coordinator/operations.h"
+#include "local/coordinator/range_page.h"
 #include "local/membership/liveness.h"
 #include "local/messages/replica_messages.h"
 #include "local/replica/replica.h"
@@ -61,7 +62,10 @@ class RangeCoordinator {
 
   // Gets have the lower half of this incarnation's ids.
   void Start() { last_id_ = FirstIdOf(replica_.actor()) + (std::uint64_t{1} << 31); }
-  void Read(Moment now, RangeOrder order);
+  // Returns this node's page, if it has a copy. This changes nothing, so it can be rehearsed.
+  std::optional<RangePage> ReadOwn(const RangeOrder& order) const;
+  void Read(Moment now, RangeOrder order, std::optional<RangePage> own);
+  void Read(Moment now, const RangeOrder& order) { Read(now, order, ReadOwn(order)); }
   void OnRangeRead(NodeId from, RangeRead read);
   void OnReadRefused(Moment now, NodeId from, const ReadRefused& refused);
   void FollowView(Moment now);
@@ -85,7 +89,6 @@ class RangeCoordinator {
   };
   using ReadMap = std::map<std::uint64_t, Pending>;
 
-  void ReadOwn(Pending& read);
   // Primaries that were not asked yet, so that `count` answers more may come.
   void Ask(Moment now, std::uint64_t id, Pending& read, std::size_t count);
   void Step(Moment now, std::uint64_t id, Pending& read);

@@ -155,6 +155,10 @@ std::optional<Hint> HintStore::Find(const crdt::RowKey& key, Token token) const 
   return OrStop(DecodeHint(*stored));
 }
 
+void HintStore::Rehearse(const crdt::RowKey& key) const {
+  OrStop(turn_.Get(Column::kHint, crdt::StorageKey(key)));
+}
+
 std::vector<HintStore::Stored> HintStore::Read(crdt::PartitionKey key, const Bytes& from,
                                                std::size_t bytes_max) const {
   std::vector<Stored> hints;

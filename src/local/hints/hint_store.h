@@ -96,6 +96,8 @@ class HintStore {
 
   // The hint of the row, if one is kept here. Its absence says nothing about the row.
   std::optional<Hint> Find(const crdt::RowKey& key, Token token) const;
+  // Makes the read that finding, keeping or dropping the hint of this row will make.
+  void Rehearse(const crdt::RowKey& key) const;
   // The batch that must be durable before an answer may show this hint; 0 if it is durable already.
   BatchId DurabilityOf(Token token) const { return turn_.Unless(dirty_.LastWrite(token.value)); }
 

@@ -56,7 +56,7 @@ void HintedHandoff::Tick(Moment now) {
     ++counters_.timeouts;
     End(at);
   }
-  if (now.monotonic < next_) return;
+  if (!gate_.TakeWake(turn_) && now.monotonic < next_) return;
   next_ = now.monotonic + options_.interval;
   if (!replica_.HasStarted() || hints_.total().rows() == 0) return;
   PartitionReceiver(now);
@@ -76,9 +76,26 @@ std::vector<const topology::PreferenceList*> HintedHandoff::ListsOf(crdt::Partit
   return lists;
 }
 
+std::optional<std::vector<HintStore::Stored>> HintedHandoff::ReadPage(crdt::PartitionKey key,
+                                                                      const Bytes& from) {
+  std::vector<HintStore::Stored> hints;
+  const auto read = [&] {
+    hints = hints_.Read(key, from, options_.page_bytes);
+    for (const HintStore::Stored& hint : hints) {
+      const crdt::RowKey row = OrStop(crdt::ParseStorageKey(hint.storage_key));
+      hints_.Rehearse(row);
+      if (replica_.log().Holds(key)) replica_.RehearseApply(row);
+    }
+  };
+  if (!gate_.Try(turn_, read)) return std::nullopt;
+  return hints;
+}
+
 // Such a hint came late. The region was released only when the others had every write.
 void HintedHandoff::Discard(crdt::PartitionKey key) {
-  for (const HintStore::Stored& hint : hints_.Read(key, {}, options_.page_bytes)) hints_.Drop(hint);
+  const auto hints = ReadPage(key, {});
+  if (!hints) return;
+  for (const HintStore::Stored& hint : *hints) hints_.Drop(hint);
   replica_.minter().EndStandIn(key);
 }
 
@@ -106,7 +123,9 @@ void HintedHandoff::Begin(Moment now, crdt::PartitionKey key) {
   page.partition = key;
   page.deadline = now.monotonic + options_.ack_timeout;
   Bytes& cursor = cursors_[key];
-  std::vector<HintStore::Stored> hints = hints_.Read(key, cursor, options_.page_bytes);
+  std::optional<std::vector<HintStore::Stored>> read = ReadPage(key, cursor);
+  if (!read) return;
+  std::vector<HintStore::Stored>& hints = *read;
   if (!hints.empty()) cursor = hints.back().storage_key + '\0';
   for (HintStore::Stored& hint : hints) {
     if (hint.hint.needed <= needed_most) page.left.push_back(std::move(hint));

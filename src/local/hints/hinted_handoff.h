@@ -57,7 +57,9 @@ class HintedHandoff final : public Part {
   // Whether the acknowledgement `id` belongs to a page of hints.
   bool OnReplicateAck(Moment now, NodeId from, std::uint64_t id);
   void Tick(Moment now) override;
-  Instant NextDeadline() const override { return hints_.total().rows() == 0 ? kNever : next_; }
+  Instant NextDeadline() const override {
+    return hints_.total().rows() == 0 ? kNever : gate_.Wake(turn_, next_);
+  }
   // Also of the hints that are kept: how many, how old, and for whom.
   void Describe(Moment now, api::Report& report) const override;
 
@@ -82,6 +84,8 @@ class HintedHandoff final : public Part {
   void PartitionReceiver(Moment now);
   void Begin(Moment now, crdt::PartitionKey key);
   void Discard(crdt::PartitionKey key);
+  // Returns nothing if the page, or what delivering it will read, is not in memory yet.
+  std::optional<std::vector<HintStore::Stored>> ReadPage(crdt::PartitionKey key, const Bytes& from);
   void Send(std::uint64_t id, Page& page, const std::vector<NodeId>& primaries);
   // The primaries in the layout that serves reads and, while the partition moves, those in the
   // other layout.
@@ -102,6 +106,7 @@ class HintedHandoff final : public Part {
   std::map<crdt::PartitionKey, Bytes> cursors_;  // where the next page begins
   std::map<crdt::PartitionKey, Instant> paused_until_;
   Instant next_;
+  ReadGate gate_;
   Instant refilled_;
   std::int64_t allowance_;  // bytes that may leave now
   HintedHandoffCounters counters_;

@@ -342,6 +342,7 @@ void BatchProposer::WriteRows(Moment now, Batch& batch) {
   batch.quorum = Majorities::OfWriters(ring_, batch.partition);
   bool is_kept = true;
   for (const crdt::RowUpdate& row : batch.rows) {
+    turn_.prefetches().AllowBlocking();
     is_kept = replica_.Apply(row) && is_kept;  // writes nothing if another proposer has brought it
     if (is_own && ring_.LeavesRegion(row.key.placement)) minted_.push_back({row, turn_.Barrier()});
   }

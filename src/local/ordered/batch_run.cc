@@ -11,6 +11,7 @@ namespace {
 constexpr std::size_t kRowsOfAFullBatch = 2000;
 constexpr std::size_t kBytesOfAFullBatch = std::size_t{1} << 20;
 constexpr std::size_t kBytesOfARowsFrame = 80;
+constexpr std::size_t kRowsAheadOfACommand = 32;
 constexpr Duration kTimeOfAFullBatch = std::chrono::milliseconds(20);
 
 }  // namespace
@@ -24,24 +25,45 @@ RangeDecision BatchRun::Decide(Moment now, const BatchOrder& order, bool has_wai
   return decided;
 }
 
+types::KeyView BatchRun::ViewOf(Moment now, const crdt::RowKey& field) {
+  const crdt::Kind kind = crdt::KindOf(field.element);
+  types::KeyView view(replica_.ring().topology().FindNamespace(field.space)->policy,
+                      EpochMilliseconds(now.wall));
+  view.SetHeader(kind, rows_.Find(field.With(crdt::LifeElement(kind))));
+  return view;
+}
+
+// The rows that are written are read again when the batch is applied, after its vote.
+void BatchRun::RehearseWrites(Moment now, const BatchOrder& order, const RangeDecision& decided) {
+  for (const BatchWrite& write : decided.decision.writes) {
+    const crdt::RowKey& key = decided.keys[write.key];
+    replica_.RehearseApply(key);
+    if (order.decide_locally || !write.value || key.element.empty()) continue;
+    rows_.GlanceAt(key, crdt::KindOf(key.element), ViewOf(now, key));
+  }
+}
+
 // A conditional write of a field belongs to its map as a plain write would.
 void BatchRun::JoinEra(Moment now, const crdt::RowKey& field, const crdt::Row& before,
                        BatchWrite& write) {
-  const topology::Ring& ring = replica_.ring();
   const crdt::Kind kind = crdt::KindOf(field.element);
-  types::KeyView view(ring.topology().FindNamespace(field.space)->policy,
-                      EpochMilliseconds(now.wall));
-  view.SetHeader(kind, rows_.Find(field.With(crdt::LifeElement(kind))));
-  const types::WriteRules rules(view, kind, ring.format());
+  const types::KeyView view = ViewOf(now, field);
+  const types::WriteRules rules(view, kind, replica_.ring().format());
   const types::Extent extent = rows_.GlanceAt(field, kind, view);
   write.stamp = clock_.Next(now.wall, std::max(rules.FloorOf(extent), before.MaxStamp()));
   write.lineage = rules.Inherit(extent, *write.stamp, types::Writer::kPlain);
 }
 
-std::optional<BatchOutcome> BatchRun::Add(Moment now, const BatchOrder& order, bool has_waited) {
-  rows_.TakeDamage();
-  RangeDecision decided = Decide(now, order, has_waited);
-  spent_ += decided.spent;
+std::optional<BatchOutcome> BatchRun::Add(Moment now, PendingOrder& pending) {
+  const BatchOrder& order = pending.order;
+  RangeDecision decided;
+  const auto decide = [&] {
+    rows_.TakeDamage();
+    decided = Decide(now, order, pending.has_waited);
+    spent_ += decided.spent;
+    RehearseWrites(now, order, decided);
+  };
+  if (!pending.gate.Try(replica_.turn(), decide, kRowsAheadOfACommand)) return std::nullopt;
   if (rows_.TakeDamage()) return BareOutcome(order, BatchStatus::kNotReady);
   if (decided.waits) return std::nullopt;
 

@@ -26,14 +26,17 @@ class BatchRun {
       : replica_(replica), rows_(replica, turn), clock_(clock) {}
 
   // If the order may write, requires that ordered dots may be minted. The outcome is kNotReady if
-  // it met a damaged row. There is none if the order has to wait until a large key is counted.
-  std::optional<BatchOutcome> Add(Moment now, const BatchOrder& order, bool has_waited = false);
+  // it met a damaged row. There is none if the order has to wait: for its gate, or else until a
+  // large key is counted.
+  std::optional<BatchOutcome> Add(Moment now, PendingOrder& pending);
   // Whether the batch has done enough for one turn and one vote.
   bool IsFull() const;
   std::vector<crdt::RowUpdate> TakeRows() { return rows_.TakeWritten(); }
 
  private:
   RangeDecision Decide(Moment now, const BatchOrder& order, bool has_waited);
+  void RehearseWrites(Moment now, const BatchOrder& order, const RangeDecision& decided);
+  types::KeyView ViewOf(Moment now, const crdt::RowKey& field);
   void JoinEra(Moment now, const crdt::RowKey& field, const crdt::Row& before, BatchWrite& write);
 
   Replica& replica_;

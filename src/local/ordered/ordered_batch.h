@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "base/bytes.h"
+#include "base/read_gate.h"
 #include "base/time.h"
 #include "crdt/context_token.h"
 #include "crdt/row.h"
@@ -112,6 +113,7 @@ struct PendingOrder {
   Instant deadline;
   std::vector<BatchOutcome> proposed{};
   bool has_waited = false;
+  ReadGate gate{};
 };
 
 }  // namespace meridian::local

@@ -122,6 +122,10 @@ void Ordering::OnDurable(Moment now, BatchId up_to) {
   for (const auto& [partition, sequencer] : active_) sequencer->OnDurable(now, up_to);
 }
 
+void Ordering::OnPrefetched(Moment, const std::vector<std::uint64_t>& ids) {
+  for (const auto& [partition, sequencer] : active_) sequencer->OnPrefetched(ids);
+}
+
 void Ordering::FollowView(Moment now) {
   learner_.FollowView(now);
   slot_voter_.EraseReleased();

@@ -47,6 +47,7 @@ class Ordering final : public Part {
   bool OnReplicateAck(Moment now, NodeId from, std::uint64_t id);
   void OnDurable(Moment now, BatchId up_to) override;
   void FollowView(Moment now) override;
+  void OnPrefetched(Moment now, const std::vector<std::uint64_t>& ids) override;
   void Tick(Moment now) override;
   Instant NextDeadline() const override;
   void Describe(Moment now, api::Report& report) const override;

@@ -14,6 +14,10 @@ constexpr std::uint64_t kFarBehind = 2000;
 constexpr Duration kRunPostponedAgain = std::chrono::milliseconds(5);
 constexpr Duration kMintAgain = std::chrono::milliseconds(20);
 
+std::uint64_t LaneOf(const PendingOrder& pending) {
+  return pending.order.keys.front().token().value;
+}
+
 }  // namespace
 
 void SequencerContext::End(std::uint64_t id, BatchOutcome outcome) {
@@ -220,11 +224,10 @@ void Sequencer::Run(Moment now) {
     waits_to_mint =
         pending.order.may_write && !context_.replica.minter().MayMintOrdered(partition_);
     if (waits_to_mint) break;
-    std::optional<BatchOutcome> outcome = run.Add(now, pending.order, pending.has_waited);
+    const bool is_behind = !parked_.empty() && parked_.Holds(LaneOf(pending));
+    std::optional<BatchOutcome> outcome = is_behind ? std::nullopt : run.Add(now, pending);
     if (!outcome) {
-      pending.has_waited = true;
-      postponed_.push_back(id);
-      resume_at_ = std::min(resume_at_, now.monotonic + kRunPostponedAgain);
+      SetAside(now, id, pending);
       continue;
     }
     if (!outcome->dots.empty()) pending.proposed.push_back(std::exchange(*outcome, {}));
@@ -242,12 +245,37 @@ void Sequencer::Run(Moment now) {
   Answer();
 }
 
+void Sequencer::SetAside(Moment now, std::uint64_t id, PendingOrder& pending) {
+  Prefetches& prefetches = context_.turn.prefetches();
+  if (!pending.gate.IsWaiting(context_.turn) && !parked_.Holds(LaneOf(pending))) {
+    pending.has_waited = true;
+    postponed_.push_back(id);
+    resume_at_ = std::min(resume_at_, now.monotonic + kRunPostponedAgain);
+  } else if (prefetches.IsOverloaded()) {
+    prefetches.Cancel(pending.gate.id());
+    context_.Fail(id, BatchStatus::kOverloaded);
+  } else {
+    parked_.Park(LaneOf(pending), {id, pending.gate});
+  }
+}
+
+// They came before all that wait, and before any barrier that is under way.
+void Sequencer::PutBack(const std::vector<ParkedWork<std::uint64_t>::Item>& parked) {
+  for (const auto& item : parked | std::views::reverse) waiting_.push_front(item.work);
+  closed_ += parked.size();
+}
+
+void Sequencer::OnPrefetched(const std::vector<std::uint64_t>& ids) {
+  if (!parked_.empty()) PutBack(parked_.TakeReady(ids));
+}
+
 // The rows are decided: whoever takes over from now on would write them as well.
 void Sequencer::Write(Moment now) {
   phase_ = Phase::kWriting;
   own_answer_in_.reset();
   if (rows_.empty()) return Answer();
   Turn& turn = context_.turn;
+  if (!leads_) turn.prefetches().AllowBlocking();  // Another sequencer has run this batch.
   write_id_ = context_.replica.minter().NewMessageId();
   Replicate message{write_id_, std::move(rows_),
                     RequestDeadline::Until(now.monotonic, patient_until_)};
@@ -313,6 +341,7 @@ void Sequencer::OnOutbid(Moment now, OrderBallot promised) {
 void Sequencer::Resign() {
   // Dots that are never written must be the last of their actor, or they would leave a gap.
   if (phase_ == Phase::kVoting && leads_) context_.replica.minter().EndOrdered(partition_);
+  PutBack(parked_.TakeLanesWith([](std::uint64_t) { return true; }));
   for (const Ran& ran : batch_ | std::views::reverse) waiting_.push_front(ran.id);
   ResumePostponed();
   batch_.clear();

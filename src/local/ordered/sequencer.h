@@ -22,6 +22,7 @@
 #include <optional>
 #include <vector>
 
+#include "base/parked_work.h"
 #include "local/coordinator/put_coordinator.h"
 #include "local/ordered/partition_voter.h"
 #include "local/ordered/proposals.h"
@@ -68,11 +69,14 @@ class Sequencer {
   // False if the rows were not sent from here.
   bool OnReplicateAck(NodeId from, std::uint64_t id);
   void OnDurable(Moment now, BatchId up_to);
+  void OnPrefetched(const std::vector<std::uint64_t>& ids);
   void FollowView();
   void Tick(Moment now);
   Instant NextDeadline() const;
 
-  bool IsIdle() const { return !HasWork() && phase_ == Phase::kIdle && postponed_.empty(); }
+  bool IsIdle() const {
+    return !HasWork() && phase_ == Phase::kIdle && postponed_.empty() && parked_.empty();
+  }
 
  private:
   enum class Phase : std::uint8_t {
@@ -98,6 +102,9 @@ class Sequencer {
   bool HasWork() const { return !waiting_.empty() || recovers_; }
   Instant DeadlineOfPhase() const;
   void ResumePostponed();
+  // Keeps an order that cannot run yet.
+  void SetAside(Moment now, std::uint64_t id, PendingOrder& pending);
+  void PutBack(const std::vector<ParkedWork<std::uint64_t>::Item>& parked);
 
   void Confirm(Moment now, Phase phase);
   void OnConfirmed(Moment now, NodeId from, const BarrierCall& call);
@@ -130,6 +137,7 @@ class Sequencer {
   std::vector<Ran> batch_;
   std::vector<std::uint64_t> postponed_;  // These wait until a large key has been counted.
   Instant resume_at_ = kNever;
+  ParkedWork<std::uint64_t> parked_;  // These wait for the disk. The lanes are tokens.
   bool recovers_ = false;
   Instant patient_until_{};  // Then nobody waits for it any more.
 

@@ -86,6 +86,7 @@ void SlotVoter::Store(OrderSlot slot, const SlotVote& vote) {
 }
 
 std::optional<OrderCall> SlotVoter::OnPrepare(const OrderCall& call) {
+  turn_.prefetches().AllowBlocking();  // This serves format 2 only.
   SlotVote& vote = VoteOf(call.slot);
   const auto answer = [&](OrderCallKind kind, SlotVote told) {
     OrderCall said{kind, call.slot, call.ballot, {}, {}, {}};

@@ -237,9 +237,9 @@ void Audit::GiveUpOnSilent(Moment now) {
   figures_.peers_silent += std::erase_if(dialogues_, [&](const auto& dialogue) {
     return now.monotonic - dialogue.second.sent_at >= options_.answer_timeout;
   });
-  if (listing_.id != 0 && now.monotonic - listing_.sent_at >= options_.answer_timeout) {
-    EndListing(now);
-  }
+  const bool has_own_rows = listing_gate_.TakeWake(replica_.turn());
+  if (listing_.id == 0 || listing_gate_.IsWaiting(replica_.turn())) return;
+  if (has_own_rows || now.monotonic - listing_.sent_at >= options_.answer_timeout) EndListing(now);
 }
 
 bool Audit::IsComparing() const {
@@ -290,6 +290,8 @@ Instant Audit::NextDeadline() const {
   for (const auto& [node, dialogue] : dialogues_) {
     next = std::min(next, dialogue.sent_at + options_.answer_timeout);
   }
+  next = listing_gate_.Wake(replica_.turn(), next);
+  if (listing_gate_.IsWaiting(replica_.turn())) return next;
   if (listing_.id != 0) return std::min(next, listing_.sent_at + options_.answer_timeout);
   for (const auto& [page, look] : suspects_) next = std::min(next, look.due);
   return in_round_ && !IsComparing() ? Instant{} : next;
@@ -366,6 +368,10 @@ void Audit::OnRows(Moment now, NodeId from, AuditRows rows) {
 }
 
 void Audit::EndListing(Moment now) {
+  AuditRows own;
+  const auto list = [&] { own = peer_.List({listing_.id, listing_.pages, listing_.ttl}); };
+  if (!listing_.answers.empty() && !listing_gate_.Try(replica_.turn(), list)) return;
+  listing_gate_ = {};
   Listing listing = std::exchange(listing_, {});
   figures_.peers_silent += listing.nodes.size() - listing.answers.size();
   if (listing.answers.empty()) {
@@ -374,7 +380,7 @@ void Audit::EndListing(Moment now) {
     }
     return;
   }
-  listing.answers[{ring_.self().number}] = peer_.List({listing.id, listing.pages, listing.ttl});
+  listing.answers[{ring_.self().number}] = std::move(own);
   for (std::size_t i = 0; i < listing.pages.size(); ++i) JudgePage(now, listing, i);
   SendMends();
   ListNext(now);
@@ -484,6 +490,7 @@ void Audit::SendMends() {
   for (auto& [way, rows] : std::exchange(mends_, {})) {
     const auto& [source, wrong] = way;
     if (source.value == ring_.self().number) {
+      replica_.turn().prefetches().AllowBlocking();
       peer_.Give(wrong, rows);
     } else {
       peer_.Send(source, Pack(AuditMend{wrong, std::move(rows)}));

@@ -137,6 +137,7 @@ class Audit final : public Part {
   std::vector<LeafPage> deferred_;  // in doubt, and no peer answered: for the next round
   bool overflowed_ = false;         // leaves were left out: the next round follows at once
   Listing listing_;
+  ReadGate listing_gate_;  // A listing ends only when the own rows are in memory.
   std::map<std::pair<NodeId, NodeId>, std::vector<Mend>> mends_;  // (source, wrong)
   std::set<std::pair<NodeId, Bytes>> counted_;                    // found in this round already
   std::map<crdt::PartitionKey, Instant> audited_;

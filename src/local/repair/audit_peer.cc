@@ -17,6 +17,7 @@ constexpr std::size_t kGiveBytesMax = 256 * 1024;
 }  // namespace
 
 void AuditPeer::Send(NodeId to, Bytes message) {
+  if (turn_.HasMissed()) return;
   counters_.bytes_sent += message.size();
   turn_.Send(ring_.Process(to), std::move(message), turn_.Barrier());
 }
@@ -122,6 +123,7 @@ bool AuditPeer::Take(const Restored& one, const std::string& source) {
 
 void AuditPeer::Recount(const LeafName& leaf) {
   if (!replica_.log().Holds(leaf.key)) return;
+  turn_.prefetches().AllowBlocking();
   const crdt::Sums sums = replica_.trees().Recount(leaf.key, leaf.leaf);
   if (replica_.trees().LeafMatches(leaf.key, leaf.leaf, sums)) return;
   replica_.trees().Adopt(leaf.key, leaf.leaf, sums);

@@ -104,6 +104,7 @@ void CatchUp::OnAsk(Moment, NodeId from, const CatchUpRequest& ask) {
     if (missing.empty()) continue;
     replica_.log().Read(theirs.key, missing, options_.bytes_per_answer, slice);
   }
+  if (turn_.HasMissed()) return;
   counters_.rows_sent += slice.rows.size();
   counters_.dangling += slice.dangling;
   if (!slice.trimmed.empty()) {

@@ -75,6 +75,7 @@ void CopyTeller::TellRows(const CopyRead& read, CopyTold& told) const {
 }
 
 void CopyTeller::OnMend(ProcessId from, const CopyMend& mend) {
+  turn_.prefetches().AllowBlocking();  // A repair recounts the row's leaf.
   CopyMended mended{mend.id, {}};
   for (std::uint32_t place = 0; place < mend.rows.size(); ++place) {
     const Restored& one = mend.rows[place];

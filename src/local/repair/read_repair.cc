@@ -29,7 +29,8 @@ void ReadRepair::Tick(Instant now) {
     const Bytes body = Pack(message);
     for (const NodeId node : repair.stale) {
       ++counters_.repaired;
-      if (node.value == ring_.self().number) {
+      const auto rehearse = [&] { replica_.RehearseApply(message.rows.front().key); };
+      if (node.value == ring_.self().number && ReadGate().Try(turn_, rehearse)) {
         // On a full disk the row stays as it is, until catch-up finds it again.
         if (!replica_.IsReadOnly()) replica_.Apply(message.rows.front());
       } else {

@@ -87,16 +87,19 @@ void Scrubber::FindPlace() {
 }
 
 void Scrubber::Tick(Moment now) {
-  if (now.monotonic < next_step_) return;
+  if (now.monotonic < NextDeadline()) return;
   FindPlace();
   const auto& keys = replica_.log().partitions();
-  Step step;
+  Step step = std::exchange(step_, {});
   while (!step.cut) {
     if (partition_ >= keys.size()) {
       EndPass();
       break;
     }
-    ReadSome(keys[partition_], step);
+    if (!ReadSome(keys[partition_], step)) {
+      step_ = step;
+      return;
+    }
     if (step.cut) break;
     CloseLeavesBelow(keys[partition_], MerkleTree::kLeaves);
     MoveTo(partition_ + 1);
@@ -108,10 +111,16 @@ void Scrubber::Tick(Moment now) {
   next_step_ = hurries_ ? now.monotonic : now.monotonic + options_.interval;
 }
 
-void Scrubber::ReadSome(crdt::PartitionKey key, Step& step) {
+bool Scrubber::ReadSome(crdt::PartitionKey key, Step& step) {
   const unsigned bits = ring_.topology().partition_bits;
   const Bytes from = position_.empty() ? crdt::LeafBegin(key, 0, bits) : position_;
   const Bytes end = crdt::LeafBegin(key, MerkleTree::kLeaves, bits);
+  const ReadAhead rows{Column::kData, from, end, options_.rows_per_step + 1 - step.rows,
+                       options_.bytes_per_step};
+  const auto skim = [&] {
+    OrStop(Skim(turn_, rows, [&](const Entry& entry) { replica_.RehearseHeader(entry.key); }));
+  };
+  if (!gate_.Try(turn_, skim, options_.rows_per_step + 1)) return false;
   OrStop(turn_.Scan(Column::kData, from, end, [&](const Entry& entry) {
     if (step.rows >= options_.rows_per_step || step.bytes >= options_.bytes_per_step) {
       step.cut = true;
@@ -122,6 +131,7 @@ void Scrubber::ReadSome(crdt::PartitionKey key, Step& step) {
     ReadRow(key, entry);
     return true;
   }));
+  return true;
 }
 
 void Scrubber::ReadRow(crdt::PartitionKey key, const Entry& entry) {

@@ -48,7 +48,7 @@ class Scrubber {
   bool hurries() const { return hurries_; }
 
   void Tick(Moment now);
-  Instant NextDeadline() const { return next_step_; }
+  Instant NextDeadline() const { return gate_.IsWaiting(turn_) ? kNever : next_step_; }
 
   // The leaves that were found to differ from their tree since the last call.
   std::vector<LeafName> TakeDeviating() { return std::exchange(deviating_, {}); }
@@ -69,7 +69,8 @@ class Scrubber {
   void FindPlace();
   void SavePlace();
   void EndPass();
-  void ReadSome(crdt::PartitionKey key, Step& step);
+  // Returns false if the rows are not in memory yet.
+  bool ReadSome(crdt::PartitionKey key, Step& step);
   void ReadRow(crdt::PartitionKey key, const Entry& entry);
   void CloseLeavesBelow(crdt::PartitionKey key, std::size_t leaf);
 
@@ -86,6 +87,8 @@ class Scrubber {
   bool unreadable_ = false;  // the leaf has such a row
   bool hurries_ = false;
   Instant next_step_ = kNever;
+  ReadGate gate_;
+  Step step_;  // A step goes on after a prefetch.
   std::vector<LeafName> deviating_;
   std::uint64_t rows_read_ = 0;
   std::uint64_t passes_ = 0;

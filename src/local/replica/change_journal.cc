@@ -134,11 +134,14 @@ bool ChangeJournal::Trim(NamespaceId space, Journal& journal) {
   const std::uint64_t before = clock_us_ - std::min(clock_us_, KeptSeconds(space) * 1'000'000);
   if (journal.trimmed.position >= std::min(journal.last, before)) return false;
   std::vector<std::uint64_t> old;
-  OrStop(turn_.Scan(Column::kMeta, JournalKey(space, journal.trimmed.position),
-                    JournalKey(space, before), [&](const Entry& entry) {
-                      old.push_back(PositionIn(entry));
-                      return old.size() < kEntriesTrimmedAtOnce;
-                    }));
+  const auto read = [&] {
+    OrStop(turn_.Scan(Column::kMeta, JournalKey(space, journal.trimmed.position),
+                      JournalKey(space, before), [&](const Entry& entry) {
+                        old.push_back(PositionIn(entry));
+                        return old.size() < kEntriesTrimmedAtOnce;
+                      }));
+  };
+  if (!gate_.Try(turn_, read, 2 * kEntriesTrimmedAtOnce)) return true;
   if (old.empty()) return false;
   for (const std::uint64_t position : old) turn_.Erase(Column::kMeta, JournalKey(space, position));
   journal.trimmed.position = old.back();
@@ -147,7 +150,7 @@ bool ChangeJournal::Trim(NamespaceId space, Journal& journal) {
 }
 
 Instant ChangeJournal::NextDeadline() const {
-  if (!hidden_.IsIdle() && !replica_.IsReadOnly()) return {};
+  if (!hidden_.IsIdle() && !hidden_.WaitsForDisk() && !replica_.IsReadOnly()) return {};
   return journals_.empty() ? kNever : next_;
 }
 

@@ -54,6 +54,7 @@ class ChangeJournal final : public Part {
   std::uint64_t KeptSeconds(NamespaceId space) const;
 
   Turn& turn_;
+  ReadGate gate_;
   Replica& replica_;
   HiddenChanges hidden_{turn_, replica_};
   Random chance_;

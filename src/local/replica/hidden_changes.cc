@@ -97,11 +97,15 @@ bool HiddenChanges::BeginDue() {
   const std::uint64_t now_ms = replica_.summaries().NowMs();
   if (due_from_ms_ > now_ms) return false;
   std::vector<Bytes> due;
-  OrStop(turn_.Scan(Column::kMeta, TimerKey(due_from_ms_), TimerKey(now_ms + 1),
-                    [&](const Entry& entry) {
-                      due.emplace_back(entry.key);
-                      return due.size() < kTimersAtOnce;
-                    }));
+  const auto read = [&] {
+    OrStop(turn_.Scan(Column::kMeta, TimerKey(due_from_ms_), TimerKey(now_ms + 1),
+                      [&](const Entry& entry) {
+                        due.emplace_back(entry.key);
+                        replica_.RehearseHeader(entry.key.substr(TimerKey(0).size()));
+                        return due.size() < kTimersAtOnce;
+                      }));
+  };
+  if (!gate_.Try(turn_, read)) return true;
   const bool has_more = due.size() == kTimersAtOnce;
   for (Bytes& note : due) {
     due_from_ms_ = ReadBigEndian<std::uint64_t>(ByteView(note).substr(kTimerPrefix.size()));
@@ -150,6 +154,13 @@ void HiddenChanges::Step(const Report& report) {
        budget > 1 && !IsIdle();) {
     auto at = passes_.upper_bound(last_);
     if (at == passes_.end()) at = passes_.begin();
+    const auto skim = [&] {
+      Bytes end = at->first;
+      ++end.back();
+      replica_.RehearseHeader(at->first);
+      OrStop(Skim(turn_, {Column::kData, std::max(at->first, at->second.from), end, budget}));
+    };
+    if (WaitsForDisk() || !gate_.Try(turn_, skim, budget)) return;
     last_ = at->first;
     if (!ReadOn(at->first, at->second, --budget, report)) continue;
     turn_.Erase(Column::kMeta, Bytes(kHiddenPrefix) + at->first);

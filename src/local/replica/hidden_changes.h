@@ -25,6 +25,8 @@ class HiddenChanges {
   // Both must outlive this object.
   HiddenChanges(Turn& turn, Replica& replica) : turn_(turn), replica_(replica) {}
 
+  bool WaitsForDisk() const { return gate_.IsWaiting(turn_); }
+
   void Load();
   // Takes the change of any row that has an element.
   void OnChange(const Bytes& storage_key, const crdt::Row& before, const crdt::Row& after);
@@ -46,6 +48,7 @@ class HiddenChanges {
   bool ReadOn(const Bytes& collection, Pass& pass, std::size_t& budget, const Report& report);
 
   Turn& turn_;
+  ReadGate gate_;
   Replica& replica_;
   std::map<Bytes, Pass> passes_;
   std::uint64_t due_from_ms_ = 0;  // No timer is noted below this.

@@ -9,6 +9,7 @@ namespace meridian::local {
 namespace {
 
 constexpr std::size_t kBytesOfARow = 4096;
+constexpr std::size_t kRowsFollowedMax = 1000;
 constexpr std::size_t kNamespaceAt = 10;
 constexpr ByteView kSummaryPrefix = "size";
 constexpr std::uint8_t kSummaryVersion = 1;
@@ -81,11 +82,12 @@ KeySummaries::KeptMap::iterator KeySummaries::Find(const Bytes& collection) {
   if (dirty_.contains(collection)) return known;
   const auto stored = OrStop(turn_.Get(Column::kTree, StoredKeyOf(collection)));
   if (!stored) {
-    last_missing_ = collection;
+    if (!turn_.HasMissed()) last_missing_ = collection;
     return known;
   }
   auto summary = DecodeVersioned<types::Summary>(kSummaryVersion, *stored);
   std::optional<types::KeyView> view = ViewOf(collection);
+  if (turn_.HasMissed()) return known;
   if (!summary || !view) {
     dirty_.insert(collection);
     return known;
@@ -143,6 +145,7 @@ bool KeySummaries::Advance(Kept& kept) const {
 
 std::optional<types::Tally> KeySummaries::TallyOf(const Bytes& collection, SummaryNeed need) {
   auto at = Find(collection);
+  if (turn_.HasMissed()) return std::nullopt;
   bool suffices = false;
   if (at != kept_.end()) {
     const bool is_current = Advance(at->second);
@@ -209,6 +212,7 @@ bool KeySummaries::Step(const Bytes& collection, Kept& kept) {
     kept.index->Append(element, kept.tally.Add(element, row));
     return true;
   });
+  if (turn_.HasMissed()) return false;
   buckets_made_ += kept.index->buckets() - buckets;
   const bool is_large = kept.tally.summary().rows > options_.small_rows;
   if (is_readable && kept.next.empty() && is_large) dirty_.insert(collection);
@@ -216,11 +220,19 @@ bool KeySummaries::Step(const Bytes& collection, Kept& kept) {
 }
 
 void KeySummaries::Tick(Moment) {
-  if (passes_.empty()) return;
+  if (NextDeadline() == kNever) return;
+  const auto at = kept_.find(passes_.front());
+  const bool has_ended = at == kept_.end() || at->second.next.empty();
+  const auto skim = [&] {
+    const Bytes& name = at->first;
+    OrStop(Skim(turn_, {Column::kData, RowOfCollection(name, at->second.next),
+                        RowOfCollection(name, crdt::EndOf(KindOfCollection(name))),
+                        2 * options_.rows_at_once, 4 * options_.rows_at_once * kBytesOfARow}));
+  };
+  if (!has_ended && !gate_.Try(turn_, skim, 2 * options_.rows_at_once)) return;
   const Bytes collection = std::move(passes_.front());
   passes_.pop_front();
-  const auto at = kept_.find(collection);
-  if (at == kept_.end() || at->second.next.empty()) return;
+  if (has_ended) return;
   Advance(at->second);
   if (!Step(collection, at->second)) return Drop(collection);
   if (!at->second.next.empty()) passes_.push_back(collection);
@@ -261,6 +273,27 @@ bool KeySummaries::Follow(const Bytes& collection, Kept& kept, ByteView element,
       [&](const auto& range, const auto& visit) { is_readable = Scan(collection, range, visit); });
   if (change && kept.index) kept.index->Change(element, RowsIn(after) - RowsIn(before), *change);
   return change && is_readable;
+}
+
+void KeySummaries::RehearseChange(ByteView storage_key) {
+  if (!has_stored_ && kept_.empty()) return;
+  const Bytes collection = CollectionOf(storage_key);
+  const auto at = collection.empty() ? kept_.end() : Find(collection);
+  const ByteView element = crdt::ElementOf(storage_key);
+  if (at == kept_.end() || crdt::KindOfLife(element)) return;
+  const auto skim = [&](const types::ElementRange& range) {
+    OrStop(Skim(turn_, {Column::kData, RowOfCollection(collection, range.from),
+                        RowOfCollection(collection, range.to), kRowsFollowedMax}));
+  };
+  const Kept& kept = at->second;
+  if (const auto range =
+          kept.index && kept.next.empty() ? kept.index->OverfullAt(element) : std::nullopt) {
+    skim(*range);
+  }
+  const ByteView entry = types::EntryOf(element);
+  if (entry != element || kept.tally.summary().has_cells) {
+    skim(types::RowsOf(KindOfCollection(collection), entry));
+  }
 }
 
 void KeySummaries::OnChange(ByteView storage_key, const crdt::Row& before, const crdt::Row& after) {

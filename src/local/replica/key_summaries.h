@@ -16,7 +16,7 @@
 #include <optional>
 #include <set>
 
-#include "base/turn.h"
+#include "base/read_gate.h"
 #include "crdt/row_key.h"
 #include "local/part.h"
 #include "local/replica/member_index.h"
@@ -62,7 +62,8 @@ class KeySummaries final : public Part {
   std::uint64_t NowMs() const { return now_ == nullptr ? 0 : EpochMilliseconds(now_->wall); }
   void Load();
 
-  // Returns nothing while a pass is under way. The first step of a pass is taken at once.
+  // Returns nothing while a pass is under way, or in a rehearsal that has missed. The first step of
+  // a pass is taken at once.
   std::optional<types::Tally> TallyOf(const Bytes& collection, SummaryNeed need);
   // The result is valid until anything else is called. It is null if there is none.
   const MemberIndex* IndexOf(const Bytes& collection) const;
@@ -71,6 +72,8 @@ class KeySummaries final : public Part {
 
   std::uint64_t rows_counted() const { return rows_counted_; }
 
+  // Makes the reads that a change of the row may need.
+  void RehearseChange(ByteView storage_key);
   // Call these before the row is written.
   void OnChange(ByteView storage_key, const crdt::Row& before, const crdt::Row& after);
   void OnErase(const Bytes& storage_key);
@@ -79,7 +82,9 @@ class KeySummaries final : public Part {
   void Flush();
 
   void Tick(Moment now) override;
-  Instant NextDeadline() const override { return passes_.empty() ? kNever : Instant{}; }
+  Instant NextDeadline() const override {
+    return passes_.empty() || gate_.IsWaiting(turn_) ? kNever : Instant{};
+  }
   void Describe(Moment now, api::Report& report) const override;
 
  private:
@@ -115,6 +120,7 @@ class KeySummaries final : public Part {
   const Moment* now_ = nullptr;
   KeptMap kept_;
   std::deque<Bytes> passes_;
+  ReadGate gate_;
   std::set<Bytes> dirty_;  // The disk's summary of these is out of date until Flush.
   bool has_stored_ = false;
   Bytes last_missing_;  // The rows of one key often come together.

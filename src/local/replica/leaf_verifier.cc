@@ -7,7 +7,7 @@
 
 namespace meridian::local {
 
-LeafVerifier::LeafVerifier(const topology::Ring& ring, const Turn& turn, PartitionTrees& trees,
+LeafVerifier::LeafVerifier(const topology::Ring& ring, Turn& turn, PartitionTrees& trees,
                            LeafVerifierOptions options)
     : ring_(ring), turn_(turn), trees_(trees), options_(options) {
   // A change to a row that has been read goes into the sum, so the comparison is exact under load.
@@ -27,10 +27,12 @@ RowAbsence LeafVerifier::WhyAbsent(crdt::PartitionKey key, ByteView storage_key)
   const Token token{ReadBigEndian<std::uint64_t>(storage_key.substr(2))};
   const Leaf leaf{key, crdt::LeafOf(token, ring_.topology().partition_bits)};
   if (const auto known = verdicts_.find(leaf); known != verdicts_.end()) return known->second;
-  if (spare_rows_ == 0) return RowAbsence::kUnknown;
+  if (spare_rows_ == 0 || turn_.HasMissed()) return RowAbsence::kUnknown;
   Cursor cursor = CursorOf(leaf);
   std::size_t budget = options_.small_leaf_rows;
-  if (!Advance(cursor, budget)) {
+  bool has_ended = false;
+  ReadGate().Try(turn_, [&] { has_ended = Advance(cursor, budget); });
+  if (!has_ended) {
     verdicts_[leaf] = RowAbsence::kUnknown;
     large_.push_back(leaf);
   }
@@ -52,7 +54,7 @@ bool LeafVerifier::Advance(Cursor& cursor, std::size_t& budget) {
     if (const auto row = crdt::DecodeRow(entry.value)) cursor.sums += crdt::SumsOf(entry.key, *row);
     return true;
   }));
-  if (!has_ended) return false;
+  if (!has_ended || turn_.HasMissed()) return false;
   budget -= std::min<std::size_t>(budget, 1);  // An empty leaf costs a seek.
   const bool adds_up = trees_.LeafMatches(key, leaf, cursor.sums);
   verdicts_[cursor.leaf] = adds_up ? RowAbsence::kCollected : RowAbsence::kLost;
@@ -69,6 +71,12 @@ void LeafVerifier::Tick(Moment now) {
   }
   for (std::size_t budget = options_.rows_per_interval; budget != 0 && !large_.empty();) {
     if (!cursor_) cursor_ = CursorOf(large_.front());
+    const auto [key, leaf] = cursor_->leaf;
+    const ReadAhead rest{Column::kData, cursor_->position,
+                         crdt::LeafBegin(key, leaf + 1, ring_.topology().partition_bits), budget};
+    if (!gate_.Try(
+            turn_, [&] { OrStop(Skim(turn_, rest)); }, budget))
+      break;
     if (!Advance(*cursor_, budget)) break;
     cursor_.reset();
     large_.pop_front();

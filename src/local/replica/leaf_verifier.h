@@ -15,6 +15,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/read_gate.h"
 #include "local/part.h"
 #include "local/replica/partition_trees.h"
 
@@ -31,7 +32,7 @@ struct LeafVerifierOptions {
 class LeafVerifier final : public Part {
  public:
   // The references must outlive this object.
-  LeafVerifier(const topology::Ring& ring, const Turn& turn, PartitionTrees& trees,
+  LeafVerifier(const topology::Ring& ring, Turn& turn, PartitionTrees& trees,
                LeafVerifierOptions options);
 
   // Why no row is stored under this key. After kUnknown the caller asks again in a later turn.
@@ -53,7 +54,8 @@ class LeafVerifier final : public Part {
   bool Advance(Cursor& cursor, std::size_t& budget);
 
   const topology::Ring& ring_;
-  const Turn& turn_;
+  Turn& turn_;
+  ReadGate gate_;
   const PartitionTrees& trees_;
   LeafVerifierOptions options_;
   std::map<Leaf, RowAbsence> verdicts_;  // A leaf that waits for the cursor has kUnknown.

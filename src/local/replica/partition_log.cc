@@ -15,6 +15,9 @@ constexpr std::uint8_t kSeenVersion = 1;
 constexpr std::size_t kRowsFirstFetched = 4;
 constexpr std::size_t kRowsPerFetch = 64;
 
+// So many rows of unknown size are taken to fill a slice.
+constexpr std::size_t kRowsGuessed = 16;
+
 constexpr int kReadsMax = 8;  // one after the other that bring nothing but orphans
 
 constexpr std::uint64_t kUsualLogRowBytes = 48;
@@ -110,6 +113,7 @@ void PartitionLog::Load() {
 }
 
 void PartitionLog::LoadOne(crdt::PartitionKey key, State& state) {
+  turn_.prefetches().AllowBlocking();
   const auto stored = OrStop(turn_.Get(Column::kMeta, SeenCheckpointKey(key)));
   if (stored) state.seen = OrStop(DecodeVersioned<crdt::SeenVector>(kSeenVersion, *stored));
   const auto floor = OrStop(turn_.Get(Column::kMeta, FloorKey(key)));
@@ -356,6 +360,15 @@ void PartitionLog::AppendRows(crdt::PartitionKey key, const Logged& logged, std:
       keys.push_back(next->first);
     }
     const auto rows = OrStop(turn_.MultiGet(Column::kData, keys));
+    if (turn_.HasMissed()) {  // It goes on only to learn which rows to fetch.
+      const std::size_t usual =
+          slice.rows.empty() ? bytes_max / kRowsGuessed : slice.bytes / slice.rows.size();
+      slice.missed_bytes += keys.size() * usual;
+      slice.more = slice.bytes + slice.missed_bytes >= bytes_max;
+      if (slice.more) return;
+      std::advance(row, keys.size());
+      continue;
+    }
     for (const std::optional<Bytes>& bytes : rows) {
       if (slice.bytes >= bytes_max) {
         slice.more = true;

@@ -181,6 +181,7 @@ class PartitionLog {
     std::uint64_t dangling = 0;  // dots whose data row is lost: not in `rows`, counted
     bool more = false;           // a limit was reached before all wanted dots were read
     std::vector<crdt::PartitionSeen> trimmed;  // wanted dots that nobody needs any more
+    std::size_t missed_bytes = 0;  // This estimates the rows that a rehearsal has missed.
   };
   static constexpr std::size_t kDotsPerRead = 4096;
   // The partitions share this many notes of overwritten dots, but each gets at least 16,384.

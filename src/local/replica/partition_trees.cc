@@ -299,6 +299,7 @@ void PartitionTrees::RecountAll(crdt::PartitionKey key, State& state) {
 
 void PartitionTrees::Count(std::size_t rows_max, std::size_t bytes_max) {
   const unsigned bits = ring_.topology().partition_bits;
+  turn_.prefetches().AllowBlocking();  // This runs once, after an upgrade.
   std::size_t rows = 0;
   std::size_t bytes = 0;
   for (bool has_room = true; has_room && !uncounted_.empty();) {
@@ -486,6 +487,7 @@ void PartitionTrees::EraseMarks(crdt::PartitionKey key) {
 }
 
 void PartitionTrees::Drop(crdt::PartitionKey key) {
+  turn_.prefetches().AllowBlocking();
   EraseMarks(key);
   std::erase_if(places_, [&](const Place& place) { return place.key == key; });
   uncounted_.erase(key);

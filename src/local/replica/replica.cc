@@ -52,9 +52,41 @@ const crdt::Row* Replica::Look(const Bytes& storage_key, Token token, crdt::Row&
   const auto bytes = OrStop(turn_.Get(Column::kData, storage_key));
   std::optional<crdt::Row> row = bytes ? Decoded(storage_key, *bytes) : crdt::Row{};
   if (!row) return nullptr;
-  cache_.Store(hash, storage_key, *row);
+  if (!turn_.HasMissed()) cache_.Store(hash, storage_key, *row);
   scratch = std::move(*row);
   return &scratch;
+}
+
+void Replica::RehearseRead(const crdt::RowKey& key) {
+  const Token token = key.token();
+  crdt::Row scratch;
+  Look(crdt::StorageKey(key, token), token, scratch);
+}
+
+void Replica::RehearseApply(const crdt::RowKey& key) {
+  RehearseRead(key);
+  if (!key.element.empty()) RehearseFollowers(crdt::StorageKey(key));
+}
+
+// A cell in a map is compared with the map's mark (local/collection/marked_counters.h).
+void Replica::RehearseFollowers(ByteView storage_key) {
+  const ByteView element = crdt::ElementOf(storage_key);
+  if (element.empty()) return;
+  summaries_.RehearseChange(storage_key);
+  if (crdt::KindOf(element) == crdt::Kind::kMap && types::EntryOf(element) != element) {
+    RehearseHeader(storage_key);
+  }
+}
+
+void Replica::RehearseHeader(ByteView storage_key) {
+  const ByteView element = crdt::ElementOf(storage_key);
+  if (element.empty()) return;
+  const crdt::Kind kind = crdt::KindOfLife(element).value_or(crdt::KindOf(element));
+  if (kind == crdt::Kind::kRegister) return;
+  const Bytes life(storage_key.substr(0, storage_key.size() - element.size()));
+  crdt::Row scratch;
+  Look(life + crdt::LifeElement(kind), {ReadBigEndian<std::uint64_t>(storage_key.substr(2))},
+       scratch);
 }
 
 crdt::Row Replica::Peek(const Bytes& storage_key) const {
@@ -78,6 +110,7 @@ bool Replica::Restore(const crdt::RowUpdate& update, std::uint64_t expected, boo
   const Token token = update.key.token();
   const crdt::PartitionKey key = ring_.PartitionOfToken(update.key.placement, token);
   if (!log_.Holds(key)) return false;
+  turn_.prefetches().AllowBlocking();  // A repair recounts the row's leaf.
   const Bytes storage_key = crdt::StorageKey(update.key, token);
   const auto bytes = OrStop(turn_.Get(Column::kData, storage_key));
   if ((bytes ? HashOf(*bytes) : 0) != expected) return false;
@@ -145,6 +178,7 @@ std::vector<bool> Replica::AbsentOf(const std::vector<crdt::RowUpdate>& rows) co
 
 void Replica::Keep(crdt::PartitionKey key, bool from_nothing) {
   if (log_.Holds(key)) return;
+  turn_.prefetches().AllowBlocking();
   log_.Add(key, from_nothing);
   trees_.FinishLoad();
 }

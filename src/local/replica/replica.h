@@ -21,7 +21,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/turn.h"
+#include "base/read_gate.h"
 #include "crdt/row_update.h"
 #include "local/replica/dirty_filter.h"
 #include "local/replica/key_summaries.h"
@@ -83,6 +83,13 @@ class Replica {
   crdt::Row Read(const crdt::RowKey& key, Token token) {
     return TryRead(key, token).value_or(crdt::Row{});
   }
+
+  // For rehearsals (base/turn.h). Each makes the reads that the named step will make.
+  void RehearseRead(const crdt::RowKey& key);
+  void RehearseApply(const crdt::RowKey& key);
+  // These two are about other rows: those that follow a change of this one, and its key's header.
+  void RehearseFollowers(ByteView storage_key);
+  void RehearseHeader(ByteView storage_key);
 
   // What an answer that shows the row with this hash (crdt::RowHash) must wait for; 0: nothing.
   BatchId DurabilityOf(std::uint64_t row_hash) const {
@@ -151,6 +158,7 @@ class Replica {
   void Erase(Bytes storage_key, Token token);
 
   const topology::Ring& ring() const { return ring_; }
+  Turn& turn() const { return turn_; }
   const PartitionLog& log() const { return log_; }
   PartitionLog& log() { return log_; }
   const PartitionTrees& trees() const { return trees_; }

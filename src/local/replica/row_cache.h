@@ -3,7 +3,7 @@
 //     set = hash % sets:  [ (key, row) (key, row) (key, row) (key, row) ]   four ways, oldest goes
 //
 // The hash is the row's (crdt::RowHash): the members of a set are not all in one place. Rows over
-// kRowBytesMax are not kept, so the whole is bounded: about 12 MB with 100-byte values.
+// kRowBytesMax share one place, so the whole is bounded: about 12 MB with 100-byte values.
 // Coherent because Replica changes rows in one place only.
 
 #pragma once
@@ -34,7 +34,8 @@ class RowCache {
   const crdt::Row* Find(std::uint64_t hash, ByteView storage_key) const {
     const Set& set = SetOf(hash);
     const std::size_t way = set.WayOf(hash, storage_key);
-    return way == kWays ? nullptr : &set.slots[way].row;
+    if (way != kWays) return &set.slots[way].row;
+    return large_.storage_key == storage_key ? &large_.row : nullptr;
   }
 
   void Store(std::uint64_t hash, ByteView storage_key, crdt::Row row) {
@@ -43,8 +44,10 @@ class RowCache {
     if (SizeOf(row) > kRowBytesMax) {
       // What is cached under this key, if anything, is out of date now.
       if (way != kWays) set.slots[way] = {};
+      large_ = {Bytes(storage_key), std::move(row)};
       return;
     }
+    if (large_.storage_key == storage_key) large_ = {};
     if (way == kWays) {
       way = set.next++ % kWays;
       set.hashes[way] = hash;
@@ -87,6 +90,7 @@ class RowCache {
   }
 
   std::vector<Set> sets_;
+  Slot large_;  // A row is looked at twice in a row: in a rehearsal, and in earnest.
 };
 
 }  // namespace meridian::local

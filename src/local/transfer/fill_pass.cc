@@ -16,6 +16,20 @@ std::uint64_t ApplyAll(Replica& replica, std::vector<crdt::RowUpdate>& rows) {
   return bytes;
 }
 
+void RehearseApplyAll(Replica& replica, const std::vector<crdt::RowUpdate>& rows) {
+  const std::vector<bool> absent = replica.AbsentOf(rows);
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    if (!absent[i]) replica.RehearseRead(rows[i].key);
+    if (!rows[i].key.element.empty()) replica.RehearseFollowers(crdt::StorageKey(rows[i].key));
+  }
+}
+
+void FillPass::RehearsePage(Replica& replica, const FillRows& answer) const {
+  if (!answer.page) return;
+  const auto partition = PartitionRange::Of(key_, replica.ring().topology().partition_bits);
+  PageRange(partition, after_, {}, {.to = answer.page->to}).Rehearse(replica);
+}
+
 FillRequest FillPass::Request(std::uint64_t id, const PartitionLog& log) {
   if (after_.empty()) seen_ = log.Seen(key_);
   if (pages_came_) seen_.Merge(BelowFloor());

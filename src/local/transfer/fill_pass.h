@@ -24,6 +24,9 @@ namespace meridian::local {
 // Joins the rows with the stored ones. Returns the bytes of those that were taken, roughly.
 std::uint64_t ApplyAll(Replica& replica, std::vector<crdt::RowUpdate>& rows);
 
+// Makes the reads of ApplyAll.
+void RehearseApplyAll(Replica& replica, const std::vector<crdt::RowUpdate>& rows);
+
 class FillPass {
  public:
   // When the pass is over. Far from a busy source, only the second is sure to come.
@@ -35,6 +38,9 @@ class FillPass {
   FillRequest Request(std::uint64_t id, const PartitionLog& log);
   // Takes the answer to the last request, and returns what ApplyAll does.
   std::uint64_t Take(const Turn& turn, Replica& replica, FillRows& answer);
+
+  // Makes the reads that Take makes beside those of ApplyAll.
+  void RehearsePage(Replica& replica, const FillRows& answer) const;
 
   // False when a page had a row that the source could not read.
   bool is_whole() const { return is_whole_; }

@@ -37,6 +37,11 @@ crdt::Row PageRange::ShownOf(ByteView storage_key, const crdt::Row& stored) cons
   return shown;
 }
 
+void PageRange::Rehearse(Replica& replica) const {
+  OrStop(Skim(replica.turn(), {Column::kData, begin_, end_, kRowsLookedThrough},
+              [&](const Entry& entry) { replica.RehearseFollowers(entry.key); }));
+}
+
 Bytes PageRange::HideUnshown(const Turn& turn, Replica& replica) const {
   struct Hidden {
     Bytes key;

@@ -28,6 +28,8 @@ class PageRange {
   // applied before. Returns the last key that was looked at when there were too many for one turn;
   // the page's end otherwise.
   Bytes HideUnshown(const Turn& turn, Replica& replica) const;
+  // Makes its reads.
+  void Rehearse(Replica& replica) const;
 
  private:
   crdt::Row ShownOf(ByteView storage_key, const crdt::Row& stored) const;

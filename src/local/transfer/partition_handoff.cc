@@ -121,11 +121,15 @@ void PartitionHandoff::BeginErasing(crdt::PartitionKey key, Leaving& leaving) {
 bool PartitionHandoff::EraseSome(crdt::PartitionKey key, Leaving& leaving, std::size_t& budget) {
   const auto erase = [&](Column column, Bytes begin, ByteView end, Bytes& to, auto&& each) {
     std::vector<Bytes> keys;
-    OrStop(turn_.Scan(column, std::max(begin, to), end, [&](const Entry& entry) {
-      if (keys.size() == budget) return false;
-      keys.emplace_back(entry.key);
-      return true;
-    }));
+    const auto read = [&] {
+      OrStop(turn_.Scan(column, std::max(begin, to), end, [&](const Entry& entry) {
+        if (keys.size() == budget) return false;
+        keys.emplace_back(entry.key);
+        if (column == Column::kData) replica_.RehearseFollowers(entry.key);
+        return true;
+      }));
+    };
+    if (!gate_.Try(turn_, read, 2 * options_.erase_at_once)) return false;
     budget -= keys.size();
     if (!keys.empty()) to = keys.back();
     for (Bytes& row : keys) each(std::move(row));
@@ -178,7 +182,7 @@ bool PartitionHandoff::ErasesWanted() const {
 }
 
 void PartitionHandoff::Tick(Moment now) {
-  if (leaving_.empty() || now.monotonic < next_) return;
+  if (leaving_.empty() || (!gate_.TakeWake(turn_) && now.monotonic < next_)) return;
   // What a full disk does not take is kept in memory: no more of it before the last has been taken.
   if (turn_.Unless(erased_in_) == BatchId{}) {
     EraseAll(now);

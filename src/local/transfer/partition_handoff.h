@@ -44,7 +44,9 @@ class PartitionHandoff final : public Part {
   void OnHandOn(NodeId from, const HandOn& ask);
   void OnHeldHere(NodeId from, const HeldHere& held);
   void Tick(Moment now) override;
-  Instant NextDeadline() const override { return leaving_.empty() ? kNever : next_; }
+  Instant NextDeadline() const override {
+    return leaving_.empty() ? kNever : gate_.Wake(turn_, next_);
+  }
   void Describe(Moment now, api::Report& report) const override;
 
   bool IsDone() const { return leaving_.empty(); }
@@ -81,6 +83,7 @@ class PartitionHandoff final : public Part {
   bool kept_ = false;
   Instant next_ask_{};
   Instant next_{};
+  ReadGate gate_;
   BatchId erased_in_;  // the last batch that erased anything
 };
 

@@ -107,6 +107,12 @@ void PartitionReceiver::Apply(Moment now, FillRows& rows, FillPass* pass) {
   not_before_ = std::max(not_before_, now.monotonic) + std::chrono::duration_cast<Duration>(takes);
 }
 
+void PartitionReceiver::RehearsePage(const FillRows& rows) const {
+  const auto job = jobs_.find(rows.key);
+  if (job == jobs_.end() || rows.id == 0 || job->second.ask_id != rows.id) return;
+  job->second.sources[job->second.at].pass.RehearsePage(replica_, rows);
+}
+
 void PartitionReceiver::OnRows(Moment now, NodeId from, FillRows rows) {
   const auto ask = asks_.find(rows.id);
   const auto job = ask == asks_.end() ? jobs_.end() : jobs_.find(ask->second);

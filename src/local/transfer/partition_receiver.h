@@ -72,6 +72,8 @@ class PartitionReceiver final : public Part {
   bool IsReceiving(crdt::PartitionKey key) const { return jobs_.contains(key); }
   bool idle() const { return jobs_.empty(); }
 
+  // Makes the reads of a page that answers a request of this object.
+  void RehearsePage(const FillRows& rows) const;
   void OnRows(Moment now, NodeId from, FillRows rows);
   void Tick(Moment now) override;
   Instant NextDeadline() const override { return next_tick_; }

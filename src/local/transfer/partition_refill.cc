@@ -45,6 +45,12 @@ void PartitionRefill::OnTrimmed(Moment now, ProcessId from, const Trimmed& trimm
   Pump(now);
 }
 
+void PartitionRefill::RehearsePage(const FillRows& rows) const {
+  const auto job = jobs_.find(rows.key);
+  if (job == jobs_.end() || rows.id == 0 || job->second.id != rows.id) return;
+  job->second.pass.RehearsePage(replica_, rows);
+}
+
 bool PartitionRefill::OnRows(Moment now, ProcessId source, FillRows& rows) {
   const auto found = jobs_.find(rows.key);
   if (found == jobs_.end() || rows.id == 0) return false;

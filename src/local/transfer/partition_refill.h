@@ -30,6 +30,8 @@ class PartitionRefill final : public Part {
   void Start(Actor actor);
   // `from` is the source itself, or a gateway that leads to it.
   void OnTrimmed(Moment now, ProcessId from, const Trimmed& trimmed);
+  // Makes the reads of a page that answers a request of this object.
+  void RehearsePage(const FillRows& rows) const;
   // False, with the rows untouched, when they answer no request of this object.
   bool OnRows(Moment now, ProcessId source, FillRows& rows);
 

@@ -60,8 +60,13 @@ FillRows PartitionSender::AnswerTo(const FillRequest& ask, bool sound, bool gent
   FillRows answer{.id = ask.id, .key = ask.key, .sound = sound};
   const std::size_t parts = gently ? kPiecesOfWhole : 1;
   const Piece piece{bytes_per_answer_ / parts, kRowsLookedAt / parts};
-  if (!FillFromLog(ask, piece, answer)) FillFromData(ask, piece, answer);
-  rows_sent_ += answer.rows.size();
+  const std::uint64_t dangling = dangling_;
+  if (!FillFromLog(ask, piece, answer) && !turn_.HasMissed()) FillFromData(ask, piece, answer);
+  if (turn_.HasMissed()) {
+    dangling_ = dangling;
+  } else {
+    rows_sent_ += answer.rows.size();
+  }
   return answer;
 }
 
@@ -91,7 +96,7 @@ void PartitionSender::FillFromData(const FillRequest& ask, const Piece& piece, F
     page.to = Bytes(entry.key);
     return false;
   }));
-  const bool has_old_rows = !ask.seen.Common(page.floor).empty();
+  const bool has_old_rows = !turn_.HasMissed() && !ask.seen.Common(page.floor).empty();
   if (has_old_rows && HasLostRows(ask.key, ask.after, page.to)) page.is_whole = false;
   answer.page = std::move(page);
 }

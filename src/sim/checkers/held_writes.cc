@@ -18,6 +18,14 @@ bool MayHoldDot(const SimCluster& cluster, ProcessId node, const crdt::RowKey& k
   return !log.Holds(partition) || log.Seen(partition).Contains(dot);
 }
 
+// A sole replica may overwrite a put within its turn. No disk or message then shows its dot.
+bool MayBeNameless(const SimCluster& cluster, const DotChecker& dots, RegionId region,
+                   const Op& put) {
+  const auto& replicas = cluster.topology().FindPlacement(PlacementOf(cluster, put))->replicas;
+  const auto copies = replicas.find(region);
+  return copies != replicas.end() && copies->second == 1 && dots.NamesOf(put.value).empty();
+}
+
 }  // namespace
 
 PlacementId PlacementOf(const SimCluster& cluster, const Op& op) {
@@ -35,8 +43,7 @@ bool LacksPut(const SimCluster& cluster, const DotChecker& dots, RegionId region
     return node.region == region && cluster.at(node).up();
   });
   if (!is_ring_known || ring.stage() != topology::Stage::kStable) return false;
-  // A sole replica may overwrite a put within its turn. No disk or message then shows its dot.
-  if (list->primaries == 1 && dots.NamesOf(put.value).empty()) return false;
+  if (MayBeNameless(cluster, dots, region, put)) return false;
   return std::ranges::none_of(dots.NamesOf(put.value), [&](const crdt::Dot& dot) {
     const auto holders = std::ranges::count_if(list->Primaries(), [&](NodeId node) {
       return MayHoldDot(cluster, NodeProcess(region, node), key, partition, dot);
@@ -79,6 +86,7 @@ void CheckGlobalRead(const SimCluster& cluster, const DotChecker& dots, const Hi
       return op.fate != Fate::kAcked || op.ended >= put.invoked;
     };
     if (std::ranges::any_of(history, may_cover)) continue;
+    if (MayBeNameless(cluster, dots, put.region, put)) continue;
     const auto is_seen = [&](const crdt::Dot& dot) { return seen.Covers(dot); };
     if (std::ranges::any_of(dots.NamesOf(put.value), is_seen)) continue;
     return violations.Add("unseen: " + ToString(get) + " knew nothing of " + ToString(put));

@@ -32,6 +32,7 @@ std::string NameOfStep(Step step) {
     case Step::Kind::kRequest: return "command " + std::to_string(step.number);
     case Step::Kind::kTimer: return "its timers";
     case Step::Kind::kDurable: return "a completed sync";
+    case Step::Kind::kPrefetched: return "a completed prefetch";
     case Step::Kind::kOutput: break;
   }
   return "the end of a turn";
@@ -47,6 +48,18 @@ void CheckRowsRead(ProcessId process, Step step, std::uint64_t rows, Violations&
   if (std::ranges::any_of(kUnboundedSteps, is_it)) return;
   violations.Add("unbounded: " + ToString(process) + " read " + std::to_string(rows) +
                  " rows for " + NameOfStep(step));
+}
+
+void ReportBlockingRead(ProcessId process, Step step, const std::string& entry,
+                        Violations& violations) {
+  // A batch is applied after its vote. The node may have stored its first summary of a large key
+  // meanwhile, and then looks for others.
+  const bool applies_batch =
+      step.kind == Step::Kind::kDurable ||
+      (step.kind == Step::Kind::kMessage && step.number == local::VoteCall::kNumber);
+  if (applies_batch && entry.ends_with("tree")) return;
+  violations.Add("blocked: " + ToString(process) + " waited for " + entry + ", for " +
+                 NameOfStep(step));
 }
 
 }  // namespace meridian::sim

@@ -1,4 +1,4 @@
-// Fails a run in which one call of a machine reads more rows than a fixed budget.
+// Fails a run in which one call of a machine waits for the disk, or reads more rows than a budget.
 //
 // A node has one thread, so work in proportion to a key, a leaf, a partition or the store stops all
 // its clients. Such work must be a cursor that goes on in later turns. The calls that still break
@@ -17,5 +17,7 @@ namespace meridian::sim {
 inline constexpr std::uint64_t kRowsPerCallMax = 10'000;
 
 void CheckRowsRead(ProcessId process, Step step, std::uint64_t rows, Violations& violations);
+void ReportBlockingRead(ProcessId process, Step step, const std::string& entry,
+                        Violations& violations);
 
 }  // namespace meridian::sim

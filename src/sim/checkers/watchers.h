@@ -33,6 +33,9 @@ class Watchers final : public Observer {
   void OnRead(ProcessId process, Step step, std::uint64_t rows) override {
     CheckRowsRead(process, step, rows, violations_);
   }
+  void OnBlocked(ProcessId process, Step step, const std::string& entry) override {
+    ReportBlockingRead(process, step, entry, violations_);
+  }
   void OnDiskGone(ProcessId process, const SimStorage& disk) override {
     lost_.OnDiskGone(process, disk);
   }

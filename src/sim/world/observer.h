@@ -9,7 +9,7 @@ namespace meridian::sim {
 
 // One call of a machine.
 struct Step {
-  enum class Kind : std::uint8_t { kMessage, kRequest, kTimer, kDurable, kOutput };
+  enum class Kind : std::uint8_t { kMessage, kRequest, kTimer, kDurable, kPrefetched, kOutput };
 
   Kind kind = Kind::kTimer;
   std::uint8_t number = 0;  // of the message or command
@@ -25,6 +25,8 @@ class Observer {
   virtual void OnCrashed(ProcessId node, Actor actor, const SimStorage& disk) = 0;
   // The machine has read this many rows of its disk in one call.
   virtual void OnRead(ProcessId, Step, std::uint64_t) {}
+  // It has waited for the disk to read this entry.
+  virtual void OnBlocked(ProcessId, Step, const std::string& /*entry*/) {}
   // Of a node that is down, before it is given another disk.
   virtual void OnDiskGone(ProcessId, const SimStorage&) {}
   // A node that is down was given this disk in place of its own.

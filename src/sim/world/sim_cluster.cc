@@ -50,6 +50,7 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kKeepRows:
     case Plant::kKeepLogRows:
     case Plant::kForgetTreeChanges:
+    case Plant::kHideMisses:
     case Plant::kKeepTrees:
     case Plant::kKeepNotes:
     case Plant::kDeleteUnread:
@@ -239,6 +240,7 @@ void SimCluster::Add(ProcessId process, const topology::Topology& file) {
   const World world{queue_, network_, trace_, observer_};
   auto made =
       std::make_unique<SimProcess>(process, world, FactoryOf(process, file), random_.Fork());
+  made->cache().Configure(options_.cache, Random(HashOf(ToString(process), options_.cache_seed)));
   if (options_.plant == Plant::kAckBeforeSync) made->PretendDurable();
   if (const auto column = KeptBy(options_.plant)) made->disk().KeepErased(*column);
   if (options_.plant == Plant::kReuseIncarnation && process.role == Role::kNode) {
@@ -287,6 +289,7 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
   options.dead_nodes = options_.dead_nodes;
   options.line_beat = options_.line_beat;
   options.summaries = options_.summaries;
+  options.row_cache_bytes = options_.row_cache_bytes;
   options.sweeps.folds = options_.folds;
   options.sweeps.rows_at_once = options_.erase_at_once;
   options.interpreter =

@@ -70,6 +70,7 @@ enum class Plant {
   kExpireByCopy,     // EXPIRE writes a string's value again instead of a timer
   kHideMembers,      // journals do not tell other nodes of a change that names a member
   kForgetTreeChanges,  // a start finds no changes in the last entry of its trees' journal
+  kHideMisses,         // a read that must not wait for the disk does
 };
 
 // How the system of a run begins.
@@ -94,6 +95,9 @@ struct ClusterOptions {
   local::DeadNodeOptions dead_nodes;
   std::size_t erase_at_once = 4;            // so that what leaves is not gone in one turn
   std::size_t rows_between_saves = 30'000;  // of the scrubber's and the trimmer's places
+  CacheOptions cache;
+  std::uint64_t cache_seed = 0;
+  std::size_t row_cache_bytes = local::RowCache::kBytesMax;
   Plant plant = Plant::kNothing;
   Origin origin = Origin::kFinalized;
 };

@@ -62,7 +62,7 @@ void SimProcess::Later(Instant when, std::function<void()> what) {
 void SimProcess::Start() {
   MERIDIAN_CHECK(!up());
   ++start_;
-  machine_ = factory_(disk_, *this, Now());
+  machine_ = factory_(cache_, *this, Now());
   ScheduleTurn();
 }
 
@@ -74,6 +74,9 @@ void SimProcess::Crash(bool torn) {
   requests_.clear();
   waiting_.clear();
   held_.clear();
+  prefetched_.clear();
+  hanging_.clear();
+  cache_.Clear();
   if (torn) {
     disk_.Crash(random_);
   } else {
@@ -111,6 +114,27 @@ void SimProcess::SetRoom(DiskRoom room) {
   if (up()) BeginSync();
 }
 
+void SimProcess::SetStalled(bool is_stalled) {
+  if (std::exchange(is_stalled_, is_stalled) == is_stalled) return;
+  world_.trace.Add(world_.queue.now(),
+                   ToString(self_) + (is_stalled ? " has a write stall" : " writes again"));
+  if (up()) BeginSync();
+}
+
+void SimProcess::SetReadsHang(bool they_do) {
+  reads_hang_ = they_do;
+  for (Prefetch& prefetch : std::exchange(hanging_, {})) BeginPrefetch(std::move(prefetch));
+}
+
+void SimProcess::BeginPrefetch(Prefetch prefetch) {
+  if (reads_hang_) return hanging_.push_back(std::move(prefetch));
+  Later(world_.queue.now() + cache_.DrawReadTime(), [this, prefetch = std::move(prefetch)] {
+    cache_.Fetch(prefetch);
+    prefetched_.push_back(prefetch.id);
+    ScheduleTurn();
+  });
+}
+
 void SimProcess::ScheduleTurn() {
   if (turn_scheduled_) return;
   turn_scheduled_ = true;
@@ -121,7 +145,9 @@ void SimProcess::ScheduleTurn() {
 template <class Call>
 void SimProcess::Measure(Step step, const Call& call) {
   const std::uint64_t before = disk_.rows_read();
+  cache_.TakeUnannounced();  // A start or a checker has read that.
   call();
+  if (auto entry = cache_.TakeUnannounced(); entry && !blocked_) blocked_.emplace(step, *entry);
   const std::uint64_t rows = disk_.rows_read() - before;
   if (rows != 0) world_.observer.OnRead(self_, step, rows);
 }
@@ -132,6 +158,10 @@ void SimProcess::Turn() {
   Feed(Now());
   Output output;
   Measure({Step::Kind::kOutput}, [&] { output = machine_->TakeOutput(); });
+  const auto blocked = std::exchange(blocked_, {});
+  if (blocked && !output.was_allowed_to_block) {
+    world_.observer.OnBlocked(self_, blocked->first, blocked->second);
+  }
   Perform(std::move(output));
   BeginSync();
   ArmTimer();
@@ -142,6 +172,9 @@ void SimProcess::Feed(Moment now) {
     durable_ = synced_;
     Measure({Step::Kind::kDurable}, [&] { machine_->Durable(now, durable_); });
     Release();
+  }
+  for (const std::uint64_t id : std::exchange(prefetched_, {})) {
+    Measure({Step::Kind::kPrefetched}, [&] { machine_->Prefetched(now, {id}); });
   }
   for (Message& message : std::exchange(inbox_, {})) {
     Measure({Step::Kind::kMessage, ByteAt(message.body, 0)},
@@ -160,11 +193,13 @@ void SimProcess::Perform(Output output) {
     world_.observer.OnApplied(self_, output.writes);
     TraceWrites(output.writes);
     MERIDIAN_CHECK(disk_.Apply(output.writes).has_value());
+    cache_.OnWritten(output.writes);
     if (pretends_durable_) {
       synced_ = disk_.applied();
       ScheduleTurn();
     }
   }
+  for (Prefetch& prefetch : output.prefetches) BeginPrefetch(std::move(prefetch));
   const auto hold_or_send = [this](BatchId after, std::variant<Message, Answer> out) {
     MERIDIAN_CHECK(after <= disk_.applied());
     if (after <= durable_) return LetGo(std::move(out));
@@ -223,7 +258,7 @@ void SimProcess::LetGo(std::variant<Message, Answer> output) {
 }
 
 void SimProcess::BeginSync() {
-  if (paused_ || syncing_ || room_ == DiskRoom::kNone) return;
+  if (paused_ || syncing_ || is_stalled_ || room_ == DiskRoom::kNone) return;
   if (disk_.synced() >= disk_.applied()) return;
   syncing_ = true;
   const BatchId up_to = disk_.applied();

@@ -24,6 +24,7 @@
 #include "base/random.h"
 #include "sim/world/event_queue.h"
 #include "sim/world/observer.h"
+#include "sim/world/sim_cache.h"
 #include "sim/world/sim_network.h"
 #include "sim/world/sim_storage.h"
 #include "sim/world/trace.h"
@@ -56,6 +57,7 @@ class SimProcess final : private Log, public DiskGauge {
   const Machine& machine() const { return *machine_; }  // Requires up().
   SimStorage& disk() { return disk_; }
   const SimStorage& disk() const { return disk_; }
+  SimCache& cache() { return cache_; }
 
   // Stands still: takes no turn, though messages gather and syncs that run end. Its clocks go on,
   // as those of a stopped process do.
@@ -67,6 +69,10 @@ class SimProcess final : private Log, public DiskGauge {
 
   // A full one writes nothing out: batches wait, as with io/rocksdb/lasting_storage.h.
   void SetRoom(DiskRoom room);
+  // The same for a write stall. Prefetches that are ordered while reads hang end when they no
+  // longer do.
+  void SetStalled(bool is_stalled);
+  void SetReadsHang(bool they_do);
 
   void Deliver(Message message);  // lost when it is not up
   // `answered` is never called when the process crashes first.
@@ -84,6 +90,7 @@ class SimProcess final : private Log, public DiskGauge {
   void Speak(Protocol protocol) { speaks_ = protocol; }
 
   DiskRoom Room() const override { return room_; }
+  bool IsStalled() const override { return is_stalled_; }
   ProcessId self() const { return self_; }
   std::uint64_t starts() const { return start_; }
 
@@ -104,6 +111,7 @@ class SimProcess final : private Log, public DiskGauge {
   void Release();
   void LetGo(std::variant<Message, Answer> output);
   void BeginSync();
+  void BeginPrefetch(Prefetch prefetch);
   void ArmTimer();
   void Write(Severity severity, std::string line) override;
 
@@ -112,6 +120,7 @@ class SimProcess final : private Log, public DiskGauge {
   Factory factory_;
   Random random_;
   SimStorage disk_;
+  SimCache cache_{disk_, world_.queue};
   std::unique_ptr<Machine> machine_;
   std::uint64_t start_ = 0;  // how many there were: events of an earlier one are void
 
@@ -130,6 +139,11 @@ class SimProcess final : private Log, public DiskGauge {
   std::deque<Held> held_;  // in the order of output
   BatchId synced_;         // as the sync has said
   BatchId durable_;        // as the machine was told
+  std::vector<std::uint64_t> prefetched_;
+  std::vector<Prefetch> hanging_;
+  std::optional<std::pair<Step, std::string>> blocked_;  // This is the first such read of the turn.
+  bool reads_hang_ = false;
+  bool is_stalled_ = false;
   bool syncing_ = false;
   bool turn_scheduled_ = false;
   bool paused_ = false;

@@ -1,0 +1,168 @@
+// RocksDB with more data than its cache holds: reads that must not wait, the threads that wait for
+// them, and write stalls.
+
+#include <gtest/gtest.h>
+#include <rocksdb/env.h>
+
+#include <atomic>
+#include <future>
+#include <map>
+
+#include "base/fail_stop.h"
+#include "base/prefetches.h"
+#include "base/random.h"
+#include "io/loop/prefetcher.h"
+#include "io/rocksdb/lasting_storage.h"
+#include "io/scratch_directory.h"
+
+namespace meridian::io {
+namespace {
+
+// No table file can be made while this is shut, so memtables fill up.
+class ShuttableEnv final : public rocksdb::EnvWrapper {
+ public:
+  ShuttableEnv() : EnvWrapper(rocksdb::Env::Default()) {}
+  rocksdb::Status NewWritableFile(const std::string& name,
+                                  std::unique_ptr<rocksdb::WritableFile>* file,
+                                  const rocksdb::EnvOptions& options) override {
+    if (name.ends_with(".sst")) is_shut_.wait(true);
+    return EnvWrapper::NewWritableFile(name, file, options);
+  }
+  void SetShut(bool is_shut) {
+    is_shut_ = is_shut;
+    is_shut_.notify_all();
+  }
+
+ private:
+  std::atomic<bool> is_shut_ = false;
+};
+
+class ColdStorageTest : public testing::Test {
+ protected:
+  ColdStorageTest() { Open(); }
+  ~ColdStorageTest() override { env_.SetShut(false); }
+
+  void Open() {
+    disk_.reset();
+    disk_ = OrStop(RocksdbStorage::Open({.path = directory_ / "data",
+                                         .cache_bytes = 1 << 20,
+                                         .data_buffer_bytes = 128 << 10,
+                                         .env = &env_,
+                                         .open_files_max = 20}));
+  }
+  Bytes DrawKey() { return "key" + std::to_string(100'000 + random_.Below(20'000)); }
+  WriteBatch DrawBatch() {
+    WriteBatch batch{{++batches_}, {}};
+    for (int i = 0; i < 50; ++i) {
+      Write write{Column::kData, DrawKey(), std::nullopt};
+      if (random_.OneIn(5)) {
+        model_.erase(write.key);
+      } else {
+        write.value = model_[write.key] = std::to_string(random_.Next()) + Bytes(300, 'v');
+      }
+      batch.writes.push_back(std::move(write));
+    }
+    return batch;
+  }
+  std::optional<Bytes> Expected(const Bytes& key) const {
+    const auto at = model_.find(key);
+    return at == model_.end() ? std::nullopt : std::optional(at->second);
+  }
+
+  // These two return whether all was cached. What they have read must be right either way.
+  bool CheckGet(const Storage& storage, const Bytes& key) {
+    std::optional<Bytes> value;
+    const bool hits = storage.GetCached(Column::kData, key, value);
+    EXPECT_TRUE(!hits || value == Expected(key)) << key;
+    return hits;
+  }
+  bool CheckScan(const Storage& storage, const ReadAhead& range) {
+    std::vector<std::pair<Bytes, Bytes>> all(model_.lower_bound(range.from),
+                                             model_.lower_bound(range.to));
+    if (range.direction == Direction::kBackward) std::ranges::reverse(all);
+    std::vector<std::pair<Bytes, Bytes>> read;
+    const bool hits = storage.ScanCached(Column::kData, range.from, range.to, range.direction,
+                                         [&](const Entry& entry) {
+                                           read.emplace_back(entry.key, entry.value);
+                                           return true;
+                                         });
+    if (!hits) all.resize(std::min(all.size(), read.size()));
+    EXPECT_TRUE(read == all) << range.from;
+    return hits;
+  }
+  ReadAhead DrawRange() {
+    const Bytes from = DrawKey().substr(0, 7);
+    const Direction direction = random_.OneIn(2) ? Direction::kForward : Direction::kBackward;
+    return {Column::kData, from, from + "9999", 1000, SIZE_MAX, direction};
+  }
+
+  test::ScratchDirectory directory_;
+  ShuttableEnv env_;
+  std::unique_ptr<RocksdbStorage> disk_;
+  Random random_{7};
+  std::map<Bytes, Bytes> model_;
+  std::uint64_t batches_ = 0;
+};
+
+TEST_F(ColdStorageTest, AReadThatMustNotWaitIsRightOrSaysThatItMissed) {
+  Prefetcher prefetcher(
+      *disk_, [](std::uint64_t) {}, 4);
+  std::map<bool, int> gets;
+  std::map<bool, int> scans;
+  for (int round = 0; round < 600 && !HasFailure(); ++round) {
+    ASSERT_TRUE(disk_->Apply(DrawBatch()));
+    prefetcher.Add({{1, {DrawRange(), {Column::kData, DrawKey()}}}});
+    for (int i = 0; i < 30; ++i) ++gets[CheckGet(*disk_, DrawKey())];
+    for (int i = 0; i < 10; ++i) ++scans[CheckScan(*disk_, DrawRange())];
+  }
+  for (const bool hits : {false, true}) {
+    EXPECT_GT(gets[hits], 10);
+    EXPECT_GT(scans[hits], 10);
+  }
+}
+
+TEST_F(ColdStorageTest, APrefetchBringsItsRowsIntoTheCache) {
+  for (int i = 0; i < 6; ++i) ASSERT_TRUE(disk_->Apply(DrawBatch()));
+  ASSERT_TRUE(disk_->Close());
+  Open();  // It flushes what it replays.
+  const Bytes key = model_.begin()->first;
+  const ReadAhead range{Column::kData, std::next(model_.begin(), 100)->first, "z", 1000};
+  EXPECT_FALSE(CheckGet(*disk_, key));
+  EXPECT_FALSE(CheckScan(*disk_, range));
+  std::promise<std::uint64_t> done;
+  Prefetcher prefetcher(*disk_, [&](std::uint64_t id) { done.set_value(id); });
+  prefetcher.Add({{42, {{Column::kData, key}, range}}});
+  EXPECT_EQ(done.get_future().get(), 42U);
+  EXPECT_TRUE(CheckGet(*disk_, key));
+  EXPECT_TRUE(CheckScan(*disk_, range));
+}
+
+TEST_F(ColdStorageTest, InAWriteStallOnlyTheSyncWaits) {
+  {
+    LastingStorage storage(*disk_, directory_ / "data",
+                           {.low_bytes = 0, .none_bytes = 0, .stalled_bytes = 100'000});
+    env_.SetShut(true);
+    for (int i = 0; i < 1000 && !storage.IsStalled(); ++i) ASSERT_TRUE(storage.Apply(DrawBatch()));
+    ASSERT_TRUE(storage.IsStalled());
+    EXPECT_EQ(storage.Room(), DiskRoom::kPlenty);
+    auto synced = std::async(std::launch::async, [&] { return storage.Sync().has_value(); });
+    for (int i = 0; i < 50; ++i) {
+      EXPECT_TRUE(storage.Apply(DrawBatch()));
+      EXPECT_TRUE(CheckGet(storage, DrawKey()));
+      EXPECT_TRUE(CheckScan(storage, DrawRange()));
+    }
+    EXPECT_EQ(synced.wait_for(std::chrono::seconds(0)), std::future_status::timeout);
+    env_.SetShut(false);
+    EXPECT_TRUE(synced.get());
+    ASSERT_TRUE(storage.Sync());
+    EXPECT_FALSE(storage.IsStalled());
+  }
+  Open();
+  std::map<Bytes, Bytes> stored;
+  OrStop(Skim(*disk_, {Column::kData, "", "", SIZE_MAX},
+              [&](const Entry& entry) { stored.emplace(entry.key, entry.value); }));
+  EXPECT_TRUE(stored == model_);
+}
+
+}  // namespace
+}  // namespace meridian::io

@@ -1,0 +1,131 @@
+// Nodes whose data is not in memory, and whose disks fall behind. Any read that waits for the disk,
+// of an entry that is not cached at that moment, is a violation here.
+
+#include "support/redis_regions.h"
+
+namespace meridian::sim {
+namespace {
+
+using api::Status;
+using std::chrono::milliseconds;
+using std::chrono::seconds;
+
+class ColdDiskTest : public testing::Test, protected RedisRegions {
+ protected:
+  ColdDiskTest() : RedisRegions(ColdOptions()) {}
+  void TearDown() override { EXPECT_EQ(s.Violated(), ""); }
+
+  // The scrubber would keep so few rows warm.
+  static ClusterOptions ColdOptions() {
+    ClusterOptions options = OptionsOf(2, 3);
+    options.cache.keeps = options.cache.excuses = milliseconds(300);
+    options.row_cache_bytes = 0;
+    options.audit.rebuild.interval = std::chrono::hours(1);
+    return options;
+  }
+
+  void Cool() { s.RunFor(seconds(1)); }
+  void ForEachNode(void (SimProcess::*set)(bool), bool value) {
+    for (std::uint32_t node = 1; node <= 3; ++node) {
+      (s.cluster().at(Scenario::Node(1, node)).*set)(value);
+    }
+  }
+  bool AllAreAlive() {
+    const local::Liveness& liveness = s.cluster().ring_node(NodeOf(1)).liveness();
+    return liveness.StateOf({2}) == local::PeerState::kAlive &&
+           liveness.StateOf({3}) == local::PeerState::kAlive;
+  }
+};
+
+TEST_F(ColdDiskTest, CommandsOnSmallAndLargeKeysNeverWait) {
+  std::string members = "SADD set";
+  std::string fields = "HSET map";
+  for (int i = 0; i < 1500; ++i) {
+    members += " m" + std::to_string(i);
+    fields += " f" + std::to_string(i) + " 1";
+  }
+  const std::vector<std::pair<std::string, std::string>> conversation = {
+      {members, "1500"},         {fields, "1500"},           {"SET text ada", "OK"},
+      {"GET text", "ada"},       {"INCR count", "1"},        {"INCR count", "2"},
+      {"SCARD set", "1500"},     {"SREM set m7 m1400", "2"}, {"SCARD set", "1498"},
+      {"HINCRBY map f9 2", "3"}, {"HLEN map", "1500"},       {"HGET map f9", "3"},
+      {"DEL map", "1"},          {"EXISTS map", "0"},        {"PEXPIRE set 10", "1"},
+      {"SCARD set", "0"},        {"PEXPIRE text 10", "1"},   {"GET text", "nil"}};
+  for (const auto& [command, reply] : conversation) {
+    EXPECT_EQ(Say(1, command), reply) << command.substr(0, 30);
+    Cool();
+  }
+  EXPECT_EQ(AwaitNoRows("text"), "");
+  EXPECT_EQ(AwaitNoRows("set"), "");
+}
+
+TEST_F(ColdDiskTest, CatchingUpAndAuditingNeverWait) {
+  Isolate();
+  s.Crash(Scenario::Node(1, 3));
+  for (int i = 0; i < 300; ++i) {
+    ASSERT_EQ(s.Put(NodeOf(1), "key" + std::to_string(i), "v").status, Status::kOk);
+  }
+  Cool();
+  s.Restart(Scenario::Node(1, 3));
+  Sync();
+  Cool();
+  EXPECT_THAT(s.Audit(1), testing::IsEmpty());
+  EXPECT_THAT(s.Get(NodeOf(2), "key299").values, testing::ElementsAre("v"));
+}
+
+TEST_F(ColdDiskTest, RequestsOfOneKeyKeepTheirOrder) {
+  for (int i = 0; i < 20; ++i) {
+    const Bytes key = "key" + std::to_string(i);
+    s.BeginPut(NodeOf(1), key, "first", {.space = "last"});
+    s.BeginPut(NodeOf(1), key, "second", {.space = "last"});
+    EXPECT_THAT(s.Get(NodeOf(1), key, {.space = "last"}).values, testing::ElementsAre("second"));
+  }
+}
+
+TEST_F(ColdDiskTest, WhileReadsHangWarmKeysAreServedAndColdOnesAreSoonRefusedAtOnce) {
+  ASSERT_EQ(s.Put(NodeOf(1), "warm", "v").status, Status::kOk);
+  ASSERT_EQ(s.Get(NodeOf(1), "warm").status, Status::kOk);
+  ForEachNode(&SimProcess::SetReadsHang, true);
+  std::vector<Scenario::Later> parked(40);
+  for (std::size_t i = 0; i < parked.size(); ++i) {
+    parked[i] = s.BeginPut(NodeOf(1), "cold" + std::to_string(i), "v");
+  }
+  for (int i = 0; i < 100; ++i) {
+    ASSERT_EQ(s.Get(NodeOf(1), "warm", {.timeout_ms = 10}).status, Status::kOk);
+    s.RunFor(milliseconds(100));
+  }
+  for (const Scenario::Later& answer : parked) {
+    EXPECT_EQ(answer->value_or(api::ClientAnswer{}).status, Status::kOverloaded);
+    EXPECT_FALSE(answer->value_or(api::ClientAnswer{}).maybe);
+  }
+  const Instant asked = s.now();
+  EXPECT_EQ(s.Get(NodeOf(1), "cold").status, Status::kOverloaded);
+  EXPECT_LT(s.now() - asked, milliseconds(2));
+  EXPECT_TRUE(AllAreAlive());
+
+  ForEachNode(&SimProcess::SetReadsHang, false);
+  Cool();
+  EXPECT_EQ(s.Get(NodeOf(1), "cold0").status, Status::kNotFound);
+}
+
+TEST_F(ColdDiskTest, InAWriteStallReadsGoOnAndWritesAreRefusedAtOnce) {
+  ASSERT_EQ(Say(1, "SET text ada"), "OK");
+  ASSERT_EQ(s.Put(NodeOf(1), "milk", "2 l").status, Status::kOk);
+  Cool();
+  ForEachNode(&SimProcess::SetStalled, true);
+  s.RunFor(seconds(20));
+  const Instant asked = s.now();
+  EXPECT_EQ(s.Put(NodeOf(1), "tea", "green").status, Status::kOverloaded);
+  EXPECT_LT(s.now() - asked, milliseconds(2));
+  EXPECT_THAT(Say(1, "SET text bob"), testing::HasSubstr("behind with its writes"));
+  EXPECT_EQ(s.Get(NodeOf(1), "milk").status, Status::kOk);
+  EXPECT_EQ(Say(1, "GET text"), "ada");
+  EXPECT_TRUE(AllAreAlive());
+
+  ForEachNode(&SimProcess::SetStalled, false);
+  EXPECT_EQ(s.Put(NodeOf(1), "tea", "green").status, Status::kOk);
+  Sync();
+}
+
+}  // namespace
+}  // namespace meridian::sim
