@@ -19,12 +19,20 @@ class ColdDiskTest : public testing::Test, protected RedisRegions {
   static ClusterOptions ColdOptions() {
     ClusterOptions options = OptionsOf(2, 3);
     options.cache.keeps = options.cache.excuses = milliseconds(300);
-    options.row_cache_bytes = 0;
     options.audit.rebuild.interval = std::chrono::hours(1);
     return options;
   }
 
   void Cool() { s.RunFor(seconds(1)); }
+  // This empties the caches of decoded rows as well.
+  void RestartAll() {
+    Cool();
+    for (const ProcessId node : s.cluster().nodes()) {
+      if (s.cluster().IsUp(node)) s.Crash(node);
+    }
+    for (const ProcessId node : s.cluster().nodes()) s.Restart(node);
+    s.RunFor(seconds(3));
+  }
   void ForEachNode(void (SimProcess::*set)(bool), bool value) {
     for (std::uint32_t node = 1; node <= 3; ++node) {
       (s.cluster().at(Scenario::Node(1, node)).*set)(value);
@@ -53,7 +61,7 @@ TEST_F(ColdDiskTest, CommandsOnSmallAndLargeKeysNeverWait) {
       {"SCARD set", "0"},        {"PEXPIRE text 10", "1"},   {"GET text", "nil"}};
   for (const auto& [command, reply] : conversation) {
     EXPECT_EQ(Say(1, command), reply) << command.substr(0, 30);
-    Cool();
+    RestartAll();
   }
   EXPECT_EQ(AwaitNoRows("text"), "");
   EXPECT_EQ(AwaitNoRows("set"), "");
@@ -65,10 +73,9 @@ TEST_F(ColdDiskTest, CatchingUpAndAuditingNeverWait) {
   for (int i = 0; i < 300; ++i) {
     ASSERT_EQ(s.Put(NodeOf(1), "key" + std::to_string(i), "v").status, Status::kOk);
   }
-  Cool();
-  s.Restart(Scenario::Node(1, 3));
+  RestartAll();
   Sync();
-  Cool();
+  RestartAll();
   EXPECT_THAT(s.Audit(1), testing::IsEmpty());
   EXPECT_THAT(s.Get(NodeOf(2), "key299").values, testing::ElementsAre("v"));
 }
@@ -80,6 +87,7 @@ TEST_F(ColdDiskTest, RequestsOfOneKeyKeepTheirOrder) {
     s.BeginPut(NodeOf(1), key, "second", {.space = "last"});
     EXPECT_THAT(s.Get(NodeOf(1), key, {.space = "last"}).values, testing::ElementsAre("second"));
   }
+  Sync();
 }
 
 TEST_F(ColdDiskTest, WhileReadsHangWarmKeysAreServedAndColdOnesAreSoonRefusedAtOnce) {

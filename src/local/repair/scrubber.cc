@@ -11,6 +11,8 @@ namespace {
 
 constexpr ByteView kScrubPlaceKey = "scrub";
 constexpr std::uint8_t kScrubPlaceVersion = 1;
+constexpr std::size_t kRowsOfAChunk = 64;
+constexpr std::size_t kBytesOfAChunk = std::size_t{64} << 10;
 
 }  // namespace
 
@@ -111,26 +113,32 @@ void Scrubber::Tick(Moment now) {
   next_step_ = hurries_ ? now.monotonic : now.monotonic + options_.interval;
 }
 
+// It takes the rows in chunks, because a small, busy cache may not keep those of a whole step.
 bool Scrubber::ReadSome(crdt::PartitionKey key, Step& step) {
   const unsigned bits = ring_.topology().partition_bits;
-  const Bytes from = position_.empty() ? crdt::LeafBegin(key, 0, bits) : position_;
   const Bytes end = crdt::LeafBegin(key, MerkleTree::kLeaves, bits);
-  const ReadAhead rows{Column::kData, from, end, options_.rows_per_step + 1 - step.rows,
-                       options_.bytes_per_step};
-  const auto skim = [&] {
-    OrStop(Skim(turn_, rows, [&](const Entry& entry) { replica_.RehearseHeader(entry.key); }));
-  };
-  if (!gate_.Try(turn_, skim, options_.rows_per_step + 1)) return false;
-  OrStop(turn_.Scan(Column::kData, from, end, [&](const Entry& entry) {
-    if (step.rows >= options_.rows_per_step || step.bytes >= options_.bytes_per_step) {
-      step.cut = true;
-      return false;
-    }
-    ++step.rows;
-    step.bytes += entry.key.size() + entry.value.size();
-    ReadRow(key, entry);
-    return true;
-  }));
+  for (bool has_more = true; has_more && !step.cut;) {
+    const ReadAhead chunk{Column::kData,
+                          position_.empty() ? crdt::LeafBegin(key, 0, bits) : position_, end,
+                          kRowsOfAChunk, kBytesOfAChunk};
+    std::size_t rows = 0;
+    const auto skim = [&] {
+      OrStop(Skim(turn_, chunk, [&](const Entry& entry) {
+        ++rows;
+        replica_.RehearseHeader(entry.key);
+      }));
+    };
+    if (!gate_.Try(turn_, skim, 2 * kRowsOfAChunk)) return false;
+    has_more = rows != 0;
+    OrStop(turn_.Scan(Column::kData, chunk.from, end, [&](const Entry& entry) {
+      step.cut = step.rows >= options_.rows_per_step || step.bytes >= options_.bytes_per_step;
+      if (step.cut) return false;
+      ++step.rows;
+      step.bytes += entry.key.size() + entry.value.size();
+      ReadRow(key, entry);
+      return --rows != 0;
+    }));
+  }
   return true;
 }
 
