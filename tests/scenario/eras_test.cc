@@ -325,7 +325,7 @@ TEST(ClockAheadTest, AKeyThatHasExpiredOnlyForItsSweeperIsNotSweptAgainAndAgain)
   regions.s.StepClock(RedisRegions::NodeOf(1), seconds(1200));
   regions.s.RunFor(seconds(20));
   for (int i = 0; i < 20; ++i) {
-    regions.s.RunFor(milliseconds(300));
+    regions.s.RunFor(std::chrono::milliseconds(300));
     ASSERT_EQ(regions.s.cluster().ring_node(RedisRegions::NodeOf(1)).type_sweeper().waiting(), 0U);
   }
   regions.s.StepClock(RedisRegions::NodeOf(2), seconds(1200));
