@@ -4,16 +4,22 @@
 #include <gtest/gtest.h>
 #include <rocksdb/env.h>
 
+#include <fcntl.h>
+#include <sys/uio.h>
+#include <unistd.h>
 #include <algorithm>
 #include <atomic>
 #include <future>
 #include <map>
+#include <thread>
 
 #include "base/fail_stop.h"
 #include "base/prefetches.h"
 #include "base/random.h"
 #include "io/loop/prefetcher.h"
+#include "io/process/files.h"
 #include "io/rocksdb/lasting_storage.h"
+#include "io/rocksdb/table_files.h"
 #include "io/scratch_directory.h"
 
 namespace meridian::io {
@@ -48,7 +54,7 @@ class ColdStorageTest : public testing::Test {
     disk_ = OrStop(RocksdbStorage::Open({.path = directory_ / "data",
                                          .cache_bytes = 1 << 20,
                                          .data_buffer_bytes = 128 << 10,
-                                         .env = &env_,
+                                         .env = env_in_use_,
                                          .open_files_max = 20}));
   }
   Bytes DrawKey() { return "key" + std::to_string(100'000 + random_.Below(20'000)); }
@@ -99,6 +105,7 @@ class ColdStorageTest : public testing::Test {
 
   test::ScratchDirectory directory_;
   ShuttableEnv env_;
+  rocksdb::Env* env_in_use_ = &env_;
   std::unique_ptr<RocksdbStorage> disk_;
   Random random_{7};
   std::map<Bytes, Bytes> model_;
@@ -120,6 +127,74 @@ TEST_F(ColdStorageTest, AReadThatMustNotWaitIsRightOrSaysThatItMissed) {
     EXPECT_GT(gets[hits], 10);
     EXPECT_GT(scans[hits], 10);
   }
+}
+
+// The store reads its files as a node does, so the kernel's page cache counts too.
+class PageCacheTest : public ColdStorageTest {
+ protected:
+  PageCacheTest() {
+    env_in_use_ = nullptr;
+    Open();
+  }
+  void DropPageCache() {
+    for (const RocksdbStorage::Table& table : disk_->Tables()) {
+      const int file = ::open(table.path.c_str(), O_RDONLY | O_CLOEXEC);
+      if (file < 0) continue;  // It was compacted meanwhile.
+      ::posix_fadvise(file, 0, 0, POSIX_FADV_DONTNEED);
+      ::close(file);
+    }
+  }
+  static void AwaitOpenTables() {
+    while (IsTableBeingOpened()) std::this_thread::yield();
+  }
+  // Tells whether the file system of the tests can be read without waiting at all.
+  bool HasNoWaitReads() {
+    OrStop(WriteFile(directory_ / "probe", "x"));
+    const int file = ::open((directory_ / "probe").c_str(), O_RDONLY | O_CLOEXEC);
+    char byte = 0;
+    const iovec one{&byte, 1};
+    const bool has = ::preadv2(file, &one, 1, 0, RWF_NOWAIT) == 1;
+    ::close(file);
+    return has;
+  }
+};
+
+TEST_F(PageCacheTest, AReadThatMustNotWaitNeverDoesAndIsRightOrSaysThatItMissed) {
+  std::map<bool, int> reads;
+  for (int round = 0; round < 20 && !HasFailure(); ++round) {
+    for (int i = 0; i < 30; ++i) ASSERT_TRUE(disk_->Apply(DrawBatch()));
+    if (round % 2 == 0) AwaitOpenTables();
+    for (int i = 0; i < 300; ++i) {
+      if (i % 50 == 0) DropPageCache();
+      const Bytes key = DrawKey();
+      const ReadAhead range = DrawRange();
+      if (random_.OneIn(2)) {
+        OrStop(disk_->Get(Column::kData, key));
+        OrStop(Skim(*disk_, range));
+      }
+      const std::uint64_t blocking = BlockingReadBytes();
+      ++reads[CheckGet(*disk_, key)];
+      ++reads[CheckScan(*disk_, range)];
+      ASSERT_EQ(BlockingReadBytes(), blocking);
+    }
+  }
+  EXPECT_GT(reads[false], 10);
+  EXPECT_GT(reads[true], 10);
+  EXPECT_GT(BlockingReadBytes(), 0U);
+}
+
+TEST_F(PageCacheTest, WhatTheKernelHasCachedIsNoMiss) {
+  if (!HasNoWaitReads()) GTEST_SKIP() << "this file system has no RWF_NOWAIT";
+  disk_.reset();
+  disk_ = OrStop(RocksdbStorage::Open({.path = directory_ / "data"}));
+  for (int i = 0; i < 60; ++i) ASSERT_TRUE(disk_->Apply(DrawBatch()));
+  ASSERT_TRUE(disk_->Close());
+  disk_ =
+      OrStop(RocksdbStorage::Open({.path = directory_ / "data"}));  // It flushes what it replays.
+  ASSERT_FALSE(disk_->Tables().empty());
+  for (const RocksdbStorage::Table& table : disk_->Tables()) OrStop(ReadFile(table.path));
+  AwaitOpenTables();
+  for (const auto& [key, value] : model_) ASSERT_TRUE(CheckGet(*disk_, key)) << key;
 }
 
 TEST_F(ColdStorageTest, APrefetchBringsItsRowsIntoTheCache) {

@@ -1,5 +1,4 @@
 #include <rocksdb/db.h>
-#include <rocksdb/iostats_context.h>
 #include <rocksdb/statistics.h>
 
 #include <string>
@@ -7,6 +6,7 @@
 
 #include "api/report.h"
 #include "io/rocksdb/rocksdb_storage.h"
+#include "io/rocksdb/table_files.h"
 
 namespace meridian::io {
 
@@ -32,8 +32,8 @@ void RocksdbStorage::Describe(api::Report& report) const {
   report.Counter("rocksdb_cache_misses_total", "Blocks that had to be read from a file.",
                  counts.getTickerCount(rocksdb::BLOCK_CACHE_ADD));
   report.Counter("rocksdb_blocking_read_bytes_total",
-                 "What the deciding thread has read from files itself, its start included.",
-                 rocksdb::get_iostats_context()->bytes_read);
+                 "Reads for which the deciding thread risked a wait, its start included.",
+                 BlockingReadBytes());
   report.Gauge("rocksdb_memtable_bytes", "Writes that are not in a table file yet.",
                of_all_columns(Property::kSizeAllMemTables));
   report.Gauge("rocksdb_table_bytes", "The size of the table files that are in use.",

@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <rocksdb/db.h>
 #include <rocksdb/listener.h>
-#include <rocksdb/perf_level.h>
 #include <rocksdb/write_batch.h>
 #include <unistd.h>
 
@@ -12,14 +11,12 @@
 #include "io/process/files.h"
 #include "io/rocksdb/damage_status.h"
 #include "io/rocksdb/log_file_watch.h"
+#include "io/rocksdb/rocksdb_calls.h"
 #include "io/rocksdb/rocksdb_options.h"
+#include "io/rocksdb/table_files.h"
 
 namespace meridian::io {
 namespace {
-
-rocksdb::Slice SliceOf(ByteView bytes) {
-  return {bytes.empty() ? "" : bytes.data(), bytes.size()};  // RocksDB asserts on a null pointer.
-}
 
 ErrorCode CodeOf(const rocksdb::Status& status) {
   return MeansDamage(status) ? ErrorCode::kCorrupt : ErrorCode::kIo;
@@ -49,20 +46,6 @@ Failure OpenFailed(const std::string& path, const rocksdb::Status& status) {
   }
   return Fail(ErrorCode::kIo, "cannot open data directory " + path + cause);
 }
-
-// RocksDB counts every comparison of keys for its thread unless told not to: a fifth of a put.
-// The setting is the thread's own, so it is made by each call that leads there.
-void CountNothing() {
-  rocksdb::SetPerfLevel(rocksdb::kDisable);
-}
-
-// One for all reads: making it costs as much as a memtable lookup.
-const rocksdb::ReadOptions kRead = CheckedReadOptions();
-const rocksdb::ReadOptions kReadCached = [] {
-  rocksdb::ReadOptions options = CheckedReadOptions();
-  options.read_tier = rocksdb::kBlockCacheTier;
-  return options;
-}();
 
 }  // namespace
 
@@ -173,8 +156,10 @@ Result<std::unique_ptr<RocksdbStorage>> RocksdbStorage::Open(const Options& opti
   rocksdb::DB* db = nullptr;
   rocksdb::DBOptions database = DatabaseOptions(options);
   storage->watch_->TellDamage(options.on_damage);
+  if (options.env == nullptr) storage->table_env_ = NewTableReadingEnv();
   storage->env_ =
-      NewLogWatchingEnv(options.env, [watch = storage->watch_] { watch->OnLogFailing(); });
+      NewLogWatchingEnv(options.env == nullptr ? storage->table_env_.get() : options.env,
+                        [watch = storage->watch_] { watch->OnLogFailing(); });
   database.env = storage->env_.get();
   database.listeners.insert(database.listeners.begin(), storage->watch_);
   const rocksdb::Status status =
@@ -390,88 +375,6 @@ Result<Done> RocksdbStorage::Close() {
   if (!synced) return synced;
   if (!status.ok()) return Failed("closing", status);
   return Done{};
-}
-
-Result<std::optional<Bytes>> RocksdbStorage::Get(Column column, ByteView key) const {
-  CountNothing();
-  Bytes value;
-  const rocksdb::Status status = db_->Get(kRead, Family(column), SliceOf(key), &value);
-  if (status.IsNotFound()) return std::optional<Bytes>();
-  if (!status.ok()) return Failed("reading from", status);
-  return std::optional<Bytes>(std::move(value));
-}
-
-Result<std::vector<std::optional<Bytes>>> RocksdbStorage::MultiGet(
-    Column column, const std::vector<Bytes>& keys) const {
-  CountNothing();
-  std::vector<rocksdb::Slice> slices;
-  slices.reserve(keys.size());
-  for (const Bytes& key : keys) slices.push_back(SliceOf(key));
-  std::vector<rocksdb::PinnableSlice> values(keys.size());
-  std::vector<rocksdb::Status> statuses(keys.size());
-  db_->MultiGet(kRead, Family(column), keys.size(), slices.data(), values.data(), statuses.data());
-
-  std::vector<std::optional<Bytes>> found(keys.size());
-  for (std::size_t i = 0; i < keys.size(); ++i) {
-    if (statuses[i].IsNotFound()) continue;
-    if (!statuses[i].ok()) return Failed("reading from", statuses[i]);
-    found[i].emplace(values[i].data(), values[i].size());
-  }
-  return found;
-}
-
-// RocksDB 7.8.3 reports a key whose table is not open as found, with an empty value. So an empty
-// value counts as a miss. Nothing that is looked up by its key has one.
-bool RocksdbStorage::GetCached(Column column, ByteView key, std::optional<Bytes>& value) const {
-  CountNothing();
-  Bytes found;
-  const rocksdb::Status status = db_->Get(kReadCached, Family(column), SliceOf(key), &found);
-  if (status.IsNotFound()) {
-    value.reset();
-    return true;
-  }
-  if (!status.ok() || found.empty()) return false;
-  value = std::move(found);
-  return true;
-}
-
-rocksdb::Status RocksdbStorage::Iterate(rocksdb::ReadOptions options, Column column, ByteView from,
-                                        ByteView to, Direction direction,
-                                        const std::function<bool(const Entry&)>& visit) const {
-  CountNothing();
-  const bool is_forward = direction == Direction::kForward;
-  const rocksdb::Slice lowest = SliceOf(from);
-  const rocksdb::Slice bound = SliceOf(to);
-  // Lets RocksDB stop at the bounds instead of stepping over what was deleted beyond them.
-  if (!is_forward) options.iterate_lower_bound = &lowest;
-  if (!to.empty()) options.iterate_upper_bound = &bound;
-  const std::unique_ptr<rocksdb::Iterator> rows(db_->NewIterator(options, Family(column)));
-  is_forward ? rows->Seek(lowest) : rows->SeekToLast();
-  for (; rows->Valid(); is_forward ? rows->Next() : rows->Prev()) {
-    const rocksdb::Slice key = rows->key();
-    const rocksdb::Slice value = rows->value();
-    if (!visit({{key.data(), key.size()}, {value.data(), value.size()}})) break;
-  }
-  return rows->status();
-}
-
-Result<Done> RocksdbStorage::Scan(Column column, ByteView from, ByteView to,
-                                  const std::function<bool(const Entry&)>& visit) const {
-  const rocksdb::Status status = Iterate(kRead, column, from, to, Direction::kForward, visit);
-  if (!status.ok()) return Failed("reading from", status);
-  return Done{};
-}
-
-Result<Done> RocksdbStorage::ScanBack(Column column, ByteView from, ByteView to,
-                                      const std::function<bool(const Entry&)>& visit) const {
-  const rocksdb::Status status = Iterate(kRead, column, from, to, Direction::kBackward, visit);
-  if (!status.ok()) return Failed("reading from", status);
-  return Done{};
-}
-
-bool RocksdbStorage::ScanCached(Column column, ByteView from, ByteView to, Direction direction,
-                                const std::function<bool(const Entry&)>& visit) const {
-  return Iterate(kReadCached, column, from, to, direction, visit).ok();
 }
 
 }  // namespace meridian::io

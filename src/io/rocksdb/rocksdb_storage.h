@@ -113,6 +113,7 @@ class RocksdbStorage final : public Storage {
   class Watch;
 
   rocksdb::Status Write(const WriteBatch& batch, bool may_wait);
+  const rocksdb::ReadOptions& OptionsWithoutWaiting() const;
   rocksdb::Status Iterate(rocksdb::ReadOptions options, Column column, ByteView from, ByteView to,
                           Direction direction,
                           const std::function<bool(const Entry&)>& visit) const;
@@ -129,6 +130,7 @@ class RocksdbStorage final : public Storage {
   rocksdb::Status ResumeStopped();
 
   std::string path_;
+  std::unique_ptr<rocksdb::Env> table_env_;  // This is null if a test has brought its own.
   std::unique_ptr<rocksdb::Env> env_;
   std::unique_ptr<rocksdb::DB> db_;
   std::vector<rocksdb::ColumnFamilyHandle*> families_;  // by Column, then RocksDB's own default
