@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "base/cluster_slot.h"
+#include "base/hasher.h"
 
 namespace meridian {
 
@@ -21,6 +22,15 @@ PartitionId PartitionOf(Token token, unsigned partition_bits) {
 
 std::uint64_t HashOf(ByteView bytes, std::uint64_t seed) {
   return XXH3_64bits_withSeed(bytes.data(), bytes.size(), seed);
+}
+
+std::uint64_t HashOfPieces(const std::function<ByteView()>& next_piece) {
+  XXH3_state_t state{};
+  XXH3_64bits_reset(&state);
+  for (ByteView piece = next_piece(); !piece.empty(); piece = next_piece()) {
+    XXH3_64bits_update(&state, piece.data(), piece.size());
+  }
+  return XXH3_64bits_digest(&state);
 }
 
 }  // namespace meridian

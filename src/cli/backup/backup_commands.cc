@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <deque>
+#include <mutex>
 
 #include "cli/backup/partition_walk.h"
 #include "cli/backup/region_copies.h"
@@ -20,6 +22,7 @@ struct BackupOptions {
   std::string directory;
   std::string region;
   bool is_full = false;
+  std::size_t streams = kDefaultStreams;
 };
 
 std::vector<crdt::PartitionKey> PartitionsHeldBy(const topology::Topology& topology,
@@ -54,15 +57,8 @@ Result<Manifest> NextManifest(const BackupFolder& folder, const topology::Topolo
                                                  "; choose another directory");
   }
   if (is_full) return next;
-  // What the region has given up since would otherwise stay in the chain for ever.
-  const auto held = PartitionsHeldBy(topology, topology.FindRegion(region)->id);
-  const auto is_gone = [&](crdt::PartitionKey one) {
-    return !std::ranges::binary_search(held, one);
-  };
   next.files = last->files;
-  std::erase_if(next.files, [&](const BackupFile& file) { return is_gone(file.partition); });
   if (last->description) next.description->roots = last->description->roots;
-  std::erase_if(next.description->roots, [&](const auto& root) { return is_gone(root.first); });
   return next;
 }
 
@@ -85,6 +81,49 @@ Result<Done> DescribeBackup(Manifest& manifest, const topology::Topology& began_
   return Done{};
 }
 
+struct BackupTotals {
+  std::uint64_t rows = 0;
+  std::uint64_t written_bytes = 0;
+};
+
+Result<BackupTotals> BackUpPartitions(const BackupFolder& folder, Manifest& manifest,
+                                      const topology::Topology& topology, std::size_t streams) {
+  const topology::Region& region = *topology.FindRegion(manifest.region);
+  std::deque<RegionCopies> copies;
+  for (std::size_t i = 0; i < streams; ++i) copies.emplace_back(topology, region);
+  std::mutex mutex;
+  std::map<crdt::PartitionKey, BackedUp> results;
+  const auto save = [&](crdt::PartitionKey partition, std::size_t stream) -> Result<Done> {
+    PartitionBackup backup(folder, manifest.number, SavedPartition::Of(manifest, partition));
+    Result<BackedUp> result = copies[stream].BackUp(partition, backup);
+    if (!result) return result.failure();
+    const std::scoped_lock lock(mutex);
+    results.emplace(partition, std::move(*result));
+    return Done{};
+  };
+  const auto done =
+      ForPartitions("backup " + region.name, PartitionsHeldBy(topology, region.id), streams, save);
+  if (!done) return done.failure();
+  BackupTotals totals;
+  // What the region has given up since would otherwise stay in the chain for ever.
+  manifest.files.clear();
+  manifest.description->roots.clear();
+  for (const auto& [partition, result] : results) {
+    manifest.files.insert(manifest.files.end(), result.saved.files.begin(),
+                          result.saved.files.end());
+    if (result.saved.root) manifest.description->roots.emplace(partition, *result.saved.root);
+    totals.rows += result.rows;
+    totals.written_bytes += result.written_bytes;
+  }
+  std::ranges::stable_sort(manifest.files, {}, &BackupFile::backup);
+  return totals;
+}
+
+void AddStreamsOption(CLI::App& command, std::size_t& streams) {
+  command.add_option("--streams", streams, "How many partitions are copied at a time (default 4)")
+      ->check(CLI::Range(std::size_t{1}, kStreamsMax));
+}
+
 int BackUp(const CommonOptions& common, const BackupOptions& options) {
   const auto known = TopologyOrComplain(common);
   const topology::Region* const named = known ? RegionOrComplain(*known, options.region) : nullptr;
@@ -103,24 +142,14 @@ int BackUp(const CommonOptions& common, const BackupOptions& options) {
   const BackupFolder folder(options.directory);
   Result<Manifest> manifest = NextManifest(folder, *topology, region->name, options.is_full);
   if (!manifest) return BackupFailed(manifest.error());
-  RegionCopies copies(*topology, *region);
-  std::uint64_t rows = 0, bytes = 0;
-  const auto save = [&](crdt::PartitionKey partition, const PartitionCopy& before) -> Result<Done> {
-    const Result<PartitionCopy> now = copies.Fetch(partition, before);
-    if (!now) return now.failure();
-    const Result<std::uint64_t> added = folder.Add(*manifest, partition, before, *now);
-    if (!added) return added.failure();
-    rows += now->rows.size();
-    bytes += *added;
-    return Done{};
-  };
-  Result<Done> done = ForPartitions("backup " + region->name, folder, *manifest,
-                                    PartitionsHeldBy(*topology, region->id), save);
-  if (done) done = DescribeBackup(*manifest, *topology);
+  const auto totals = BackUpPartitions(folder, *manifest, *topology, options.streams);
+  if (!totals) return BackupFailed(totals.error());
+  Result<Done> done = DescribeBackup(*manifest, *topology);
   if (done) done = folder.Complete(*manifest);
   if (!done) return BackupFailed(done.error());
   std::printf("backup %s of %s: %s rows, %s written\n", std::to_string(manifest->number).c_str(),
-              region->name.c_str(), FormatCount(rows).c_str(), FormatBytes(bytes).c_str());
+              region->name.c_str(), FormatCount(totals->rows).c_str(),
+              FormatBytes(totals->written_bytes).c_str());
   return kExitOk;
 }
 
@@ -134,6 +163,7 @@ void AddBackupCommand(CLI::App& app, const CommonOptions& common, int& exit_code
   backup->add_option("--region,-r", options->region, "Which (default: the topology's first)");
   backup->add_flag("--full", options->is_full,
                    "Build on no earlier backup; those may be removed afterwards");
+  AddStreamsOption(*backup, options->streams);
   backup->footer("Example:\n  meridian backup /backups/eu-west --region eu-west");
   backup->callback([&common, &exit_code, options] { exit_code = BackUp(common, *options); });
 }
@@ -169,6 +199,7 @@ void AddRestoreCommand(CLI::App& app, const CommonOptions& common, int& exit_cod
       "Only compare the backup with its checksums and Merkle roots; exit code 1 if it is damaged");
   restore->add_flag("--show-topology", options->shows_topology, "Only print the backup's topology")
       ->excludes(check, space, key);
+  AddStreamsOption(*restore, options->streams);
   restore->footer(
       "Restoring a region undoes nothing that any region knows of, and can be "
       "repeated.\nExamples:\n  meridian restore /backups/eu-west\n  meridian restore "

@@ -4,8 +4,8 @@
 //     2/manifest   2/1-7.zst                     the next: what has changed, where something has
 //
 // A manifest names the files of all backups that it builds on, each with its checksum, and has one
-// itself. It is written last, so a backup that was interrupted is none. One partition at a time is
-// in memory.
+// itself. It is written last, so a backup that was interrupted is none. partition_files.h reads and
+// writes the rows.
 //
 // Beside each manifest lies a `description`, with the topology and the Merkle roots. It is a file
 // of its own so that release 8fd20b4 can read the backups of a system that is not finalized. Those
@@ -22,15 +22,9 @@
 
 namespace meridian::cli {
 
-struct PartitionCopy {
-  crdt::SeenVector seen;
-  std::map<Bytes, crdt::Row> rows;  // by storage key
-  // As the node that sent the rows had it. Nodes of release 8fd20b4 tell none.
-  std::optional<std::uint64_t> root = {};
+inline constexpr std::uint8_t kBackupVersion = 1;
 
-  // Also true without a root.
-  bool MatchesRoot() const;
-};
+Failure DamagedFile(const std::string& path);
 
 struct BackupFile {
   std::uint64_t backup = 0;
@@ -64,6 +58,10 @@ struct Manifest {
   std::vector<BackupFile> files;  // oldest first
   std::optional<BackupDescription> description = {};  // Nothing if release 8fd20b4 made it.
 
+  // Returns those of the partition, oldest first.
+  std::vector<BackupFile> FilesOf(crdt::PartitionKey partition) const;
+  // Nodes of release 8fd20b4 tell no roots.
+  std::optional<std::uint64_t> RootOf(crdt::PartitionKey partition) const;
   // Those that have a file or a root, ascending.
   std::vector<crdt::PartitionKey> Partitions() const;
   template <class Archive>
@@ -78,18 +76,15 @@ class BackupFolder {
 
   // Of those that are complete, ascending.
   std::vector<std::uint64_t> Numbers() const;
-  // Errors name the file that is missing or damaged, or the partition that differs from its root.
+  // Errors name the file that is missing or damaged.
   Result<Manifest> Open(std::uint64_t number) const;
-  Result<PartitionCopy> Read(const Manifest& manifest, crdt::PartitionKey partition) const;
-
-  // Both require a manifest with a description. Add writes in what `now` differs from `before`,
-  // adds that and its root to the manifest, and returns the bytes written.
-  Result<std::uint64_t> Add(Manifest& manifest, crdt::PartitionKey partition,
-                            const PartitionCopy& before, const PartitionCopy& now) const;
+  // Requires a manifest with a description.
   Result<Done> Complete(const Manifest& manifest) const;
 
- private:
+  const std::string& path() const { return path_; }
   std::string PathOf(const BackupFile& file) const;
+
+ private:
   std::string ManifestOf(std::uint64_t number) const;
   std::string DescriptionOf(std::uint64_t number) const;
 

@@ -52,17 +52,17 @@ void AddWritesOf(const SavedValue& saved, const api::ClientAnswer& present, Call
   } while (left != 0);
 }
 
-// Restores the values of one namespace in one partition.
+// Restores the values of one namespace among some whole keys.
 class PartitionRestore {
  public:
-  PartitionRestore(const Session& session, const api::NamespaceMatch& space,
-                   const PartitionCopy& copy, KeyRules rules, KeysRestored& figures)
+  PartitionRestore(const Session& session, const api::NamespaceMatch& space, const WholeKeys& rows,
+                   KeyRules rules, KeysRestored& figures)
       : session_(session),
         space_(space),
         rules_(rules),
         figures_(figures),
         began_ms_(EpochMilliseconds(io::Now().wall)),
-        saved_(SavedValuesIn(copy, space.saved, session.key, began_ms_)) {}
+        saved_(SavedValuesIn(rows, space.saved, session.key, began_ms_)) {}
 
   Result<Done> Run() {
     CallCommands reads, ttls, writes;
@@ -200,8 +200,8 @@ class PartitionRestore {
 }  // namespace
 
 Result<Done> RestoreKeys(const Session& session, const api::NamespaceMatch& space,
-                         const PartitionCopy& copy, KeyRules rules, KeysRestored& figures) {
-  return PartitionRestore(session, space, copy, rules, figures).Run();
+                         const WholeKeys& rows, KeyRules rules, KeysRestored& figures) {
+  return PartitionRestore(session, space, rows, rules, figures).Run();
 }
 
 }  // namespace meridian::cli

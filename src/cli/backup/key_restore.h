@@ -11,7 +11,7 @@
 #pragma once
 
 #include "api/restore_plan.h"
-#include "cli/backup/backup_folder.h"
+#include "cli/backup/partition_files.h"
 #include "cli/data/session.h"
 
 namespace meridian::cli {
@@ -32,6 +32,6 @@ struct KeysRestored {
 
 // Of the session's key, or of all in the namespace if it has none. Adds to `figures`.
 Result<Done> RestoreKeys(const Session& session, const api::NamespaceMatch& space,
-                         const PartitionCopy& copy, KeyRules rules, KeysRestored& figures);
+                         const WholeKeys& rows, KeyRules rules, KeysRestored& figures);
 
 }  // namespace meridian::cli

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
 
 #include "base/result.h"
 #include "base/time.h"
@@ -11,14 +12,18 @@
 
 namespace meridian::cli {
 
-// `once` returns a Result. kInvalidArgument is not tried again.
+// `once` returns a Result. kInvalidArgument is not tried again, nor is anything once `is_hopeless`.
+// The time counts from the first failure, since a large partition may take longer by itself.
 template <class Try>
-auto Patiently(Try once) {
-  const Instant until = io::Now().monotonic + std::chrono::seconds(30);
-  for (;; io::SleepFor(std::chrono::milliseconds(100))) {
+auto Patiently(Try once, const std::function<bool()>& is_hopeless = {}) {
+  for (Instant until = kNever;; io::SleepFor(std::chrono::milliseconds(100))) {
     auto result = once();
-    if (result || result.error().code == ErrorCode::kInvalidArgument || io::Now().monotonic > until)
+    const Instant now = io::Now().monotonic;
+    if (result || result.error().code == ErrorCode::kInvalidArgument || now > until ||
+        (is_hopeless && is_hopeless())) {
       return result;
+    }
+    if (until == kNever) until = now + std::chrono::seconds(30);
   }
 }
 

@@ -1,6 +1,7 @@
 #include "cli/backup/region_copies.h"
 
-#include "base/fail_stop.h"
+#include <algorithm>
+
 #include "base/hash.h"
 #include "cli/backup/patience.h"
 #include "cli/connect.h"
@@ -8,28 +9,13 @@
 namespace meridian::cli {
 namespace {
 
-// False when a value that was left out is not in `before`.
-bool AddKnownValues(crdt::RowUpdate& update, const crdt::SeenVector& known,
-                    const PartitionCopy& before) {
-  const auto row = before.rows.find(StorageKey(update.key));
-  for (crdt::Version& version : update.row.versions) {
-    if (!version.value || !known.Contains(version.dot)) continue;
-    if (row == before.rows.end() || !row->second.Has(version.dot)) return false;
-    version.value = row->second.Find(version.dot)->value;
+// Locks whichever of the nodes is free first, and returns its place in the list.
+std::size_t LockAny(const std::vector<std::mutex*>& locks) {
+  for (;; io::SleepFor(std::chrono::milliseconds(1))) {
+    for (std::size_t i = 0; i < locks.size(); ++i) {
+      if (locks[i]->try_lock()) return i;
+    }
   }
-  return true;
-}
-
-api::BackupPage PageAfter(crdt::PartitionKey partition, const PartitionCopy& copy,
-                          const Bytes& after) {
-  api::BackupPage page{partition, copy.seen, after, {}, {}};
-  std::size_t bytes = 0;
-  for (auto at = copy.rows.upper_bound(after); at != copy.rows.end() && page.to.empty(); ++at) {
-    page.rows.push_back({OrStop(crdt::ParseStorageKey(at->first)), at->second, {}});
-    bytes += page.rows.back().ApproximateBytes();
-    if (bytes >= api::BackupPage::kBytes) page.to = at->first;
-  }
-  return page;
 }
 
 }  // namespace
@@ -87,50 +73,27 @@ Result<RegionCopies::Primaries> RegionCopies::FindPrimaries(crdt::PartitionKey p
                                   " are up and whole; see `meridian status`");
 }
 
-Result<PartitionCopy> RegionCopies::FetchFrom(Peer& peer, api::ReadBackup read,
-                                              const crdt::SeenVector& least,
-                                              const PartitionCopy& before) {
-  const auto with_all_values = [&] {
-    return FetchFrom(peer, {read.partition, true, {}, {}}, least, before);
-  };
-  PartitionCopy copy{least, {}};
-  std::uint64_t root = 0;
-  do {
-    Result<api::RootedPage> rooted = RootedPageOf(peer, read);
-    if (!rooted) return rooted.failure();
-    api::BackupPage& page = rooted->page;
-    if (!page.seen.Covers(copy.seen))
-      return Fail(ErrorCode::kIo, peer.name + " is behind its peers");
-    if (read.after.empty()) copy.seen = page.seen;
-    for (crdt::RowUpdate& one : page.rows) {
-      if (!AddKnownValues(one, read.known, before)) return with_all_values();
-      copy.rows.emplace(StorageKey(one.key), std::move(one.row));
-    }
-    root += rooted->root_share;
-    read.after = page.to;
-  } while (!read.after.empty());
-  if (peer.tells_roots) copy.root = root;
-  if (copy.MatchesRoot()) return copy;
-  if (!read.known.empty()) return with_all_values();
-  return Fail(ErrorCode::kIo, "the rows that " + peer.name + " sent do not match its Merkle root");
-}
-
-Result<PartitionCopy> RegionCopies::Fetch(crdt::PartitionKey partition,
-                                          const PartitionCopy& before) {
+Result<BackedUp> RegionCopies::BackUp(crdt::PartitionKey partition, PartitionBackup& backup) {
   std::optional<crdt::SeenVector> least;  // of the first try, so that a steady load is no obstacle
-  return Patiently([&]() -> Result<PartitionCopy> {
+  const auto once = [&]() -> Result<BackedUp> {
     const Result<Primaries> primaries = FindPrimaries(partition);
     if (!primaries) return primaries.failure();
-    if (primaries->seen == before.seen && before.root) return before;
+    const auto unchanged = backup.IfUnchanged(primaries->seen);
+    if (!unchanged) return unchanged.failure();
+    if (*unchanged) return **unchanged;
     least = least.value_or(primaries->seen).Common(primaries->seen);
     const std::size_t count = primaries->peers.size();
     for (std::size_t tries = 1;; ++tries) {
       Peer& peer = *primaries->peers[(partition.partition.value + tries) % count];
-      Result<PartitionCopy> copy =
-          FetchFrom(peer, {partition, true, {}, before.seen}, *least, before);
-      if (copy || tries == count) return copy;
+      const auto fetch = [&](const Bytes& after, const crdt::SeenVector& known) {
+        return RootedPageOf(peer, {partition, true, after, known});
+      };
+      Result<BackedUp> done =
+          backup.From({peer.name, fetch, [&] { return peer.tells_roots; }}, *least);
+      if (done || tries == count || backup.has_failed_locally()) return done;
     }
-  });
+  };
+  return Patiently(once, [&] { return backup.has_failed_locally(); });
 }
 
 // A node takes no request that is much larger than a value, and a row may have many.
@@ -145,14 +108,31 @@ Result<Bytes> RegionCopies::SendInPieces(Peer& peer, const Bytes& whole) const {
   }
 }
 
-Result<Done> RegionCopies::RestoreAt(Peer& peer, crdt::PartitionKey partition,
-                                     const PartitionCopy& copy) const {
-  Result<Bytes> after = Bytes();
+// A node may take only the beginning of a page, and answers with where it wants the next one.
+Result<std::uint64_t> RegionCopies::RestoreAt(Peer& peer, crdt::PartitionKey partition,
+                                              PartitionReader& rows, const KeepsRow& keeps) {
+  api::BackupPage page{partition, rows.seen(), {}, {}, {}};
+  std::uint64_t kept = 0;
   do {
-    after = SendInPieces<api::RestoreBackup>(peer, Encode(PageAfter(partition, copy, *after)));
+    std::erase_if(page.rows, [&](const auto& row) { return StorageKey(row.key) <= page.after; });
+    std::size_t bytes = 0;
+    for (const crdt::RowUpdate& row : page.rows) bytes += row.ApproximateBytes();
+    while (bytes < api::BackupPage::kBytes && rows.row() != nullptr) {
+      if (const crdt::RowUpdate& row = rows.row()->update; keeps(row.key)) {
+        bytes += page.rows.emplace_back(row).ApproximateBytes();
+        ++kept;
+      }
+      if (const auto advanced = rows.Advance(); !advanced) {
+        is_backup_unreadable_ = true;
+        return advanced.failure();
+      }
+    }
+    page.to = rows.row() == nullptr ? Bytes() : StorageKey(page.rows.back().key);
+    Result<Bytes> after = SendInPieces<api::RestoreBackup>(peer, Encode(page));
     if (!after) return after.failure();
-  } while (!after->empty());
-  return Done{};
+    page.after = std::move(*after);
+  } while (!page.after.empty());
+  return kept;
 }
 
 Result<crdt::SeenVector> RegionCopies::SeenOf(crdt::PartitionKey partition) {
@@ -172,16 +152,33 @@ Result<Done> RegionCopies::HandLayout(const api::RestoredLayout& layout) {
   return first.failure();
 }
 
-Result<Done> RegionCopies::Restore(crdt::PartitionKey partition, const PartitionCopy& copy) {
-  return Patiently([&]() -> Result<Done> {
-    const Result<Primaries> primaries = FindPrimaries(partition);
+Result<std::uint64_t> RegionCopies::Restore(const BackupFolder& folder, const SavedPartition& saved,
+                                            const KeepsRow& keeps,
+                                            std::deque<std::mutex>& node_locks) {
+  const auto once = [&]() -> Result<std::uint64_t> {
+    Result<Primaries> primaries = FindPrimaries(saved.key);
     if (!primaries) return primaries.failure();
-    may_have_written_ = true;
-    for (Peer* const peer : primaries->peers) {
-      if (auto done = RestoreAt(*peer, partition, copy); !done) return done;
+    std::vector<Peer*>& left = primaries->peers;
+    Result<std::uint64_t> kept = std::uint64_t{0};
+    while (kept && !left.empty()) {
+      const auto rows = PartitionReader::Open(folder, saved);
+      is_backup_unreadable_ = !rows;
+      if (!rows) return rows.failure();
+      if ((*rows)->seen().empty()) break;
+      std::vector<std::mutex*> locks;
+      locks.reserve(left.size());
+      for (const Peer* const peer : left) {
+        locks.push_back(&node_locks.at(static_cast<std::size_t>(peer - peers_.data())));
+      }
+      const std::size_t next = LockAny(locks);
+      const std::scoped_lock lock(std::adopt_lock, *locks[next]);
+      may_have_written_ = true;
+      kept = RestoreAt(*left[next], saved.key, **rows, keeps);
+      left.erase(left.begin() + static_cast<std::ptrdiff_t>(next));
     }
-    return Done{};
-  });
+    return kept;
+  };
+  return Patiently(once, [&] { return is_backup_unreadable_; });
 }
 
 }  // namespace meridian::cli

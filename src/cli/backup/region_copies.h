@@ -1,15 +1,20 @@
 // The copies that a region's nodes have of its partitions, for a backup to read and to restore.
 //
-//     Fetch     what a quorum of the primaries has seen; then the pages of one that has all of that
+//     BackUp    what a quorum of the primaries has seen; then the pages of one that has all of that
 //     Restore   the same pages to each primary that is up, a quorum at least
 //
-// Both try again for half a minute, so a node may die or restart meanwhile.
+// Both try again for half a minute, so a node may die or restart meanwhile. Each thread has an
+// object of its own.
 
 #pragma once
 
+#include <deque>
+#include <functional>
+#include <mutex>
+
 #include "api/command.h"
 #include "base/time.h"
-#include "cli/backup/backup_folder.h"
+#include "cli/backup/partition_backup.h"
 #include "io/http/http_client.h"
 
 namespace meridian::cli {
@@ -19,9 +24,14 @@ class RegionCopies {
   // Both outlive this.
   RegionCopies(const topology::Topology& topology, const topology::Region& region);
 
-  // Values that `before` has do not travel again.
-  Result<PartitionCopy> Fetch(crdt::PartitionKey partition, const PartitionCopy& before);
-  Result<Done> Restore(crdt::PartitionKey partition, const PartitionCopy& copy);
+  // Values that the backup has do not travel again.
+  Result<BackedUp> BackUp(crdt::PartitionKey partition, PartitionBackup& backup);
+
+  using KeepsRow = std::function<bool(const crdt::RowKey&)>;
+  // A node restores one partition at a time, so all threads share a lock for each node. Returns how
+  // many rows were kept.
+  Result<std::uint64_t> Restore(const BackupFolder& folder, const SavedPartition& saved,
+                                const KeepsRow& keeps, std::deque<std::mutex>& node_locks);
   // These two try once. The first returns what any of a quorum of the primaries has seen.
   Result<crdt::SeenVector> SeenOf(crdt::PartitionKey partition);
   Result<Done> HandLayout(const api::RestoredLayout& layout);
@@ -47,15 +57,14 @@ class RegionCopies {
   template <class Piece>
   Result<Bytes> SendInPieces(Peer& peer, const Bytes& whole) const;
   Result<Primaries> FindPrimaries(crdt::PartitionKey partition);
-  static Result<PartitionCopy> FetchFrom(Peer& peer, api::ReadBackup read,
-                                         const crdt::SeenVector& least,
-                                         const PartitionCopy& before);
-  Result<Done> RestoreAt(Peer& peer, crdt::PartitionKey partition, const PartitionCopy& copy) const;
+  Result<std::uint64_t> RestoreAt(Peer& peer, crdt::PartitionKey partition, PartitionReader& rows,
+                                  const KeepsRow& keeps);
 
   const topology::Topology& topology_;
   RegionId region_;
   std::vector<Peer> peers_;
   bool may_have_written_ = false;
+  bool is_backup_unreadable_ = false;
 };
 
 }  // namespace meridian::cli

@@ -3,11 +3,14 @@
 #include <algorithm>
 #include <bit>
 #include <cstdio>
+#include <deque>
+#include <mutex>
+#include <numeric>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "api/restore_plan.h"
-#include "base/fail_stop.h"
 #include "base/hash.h"
 #include "cli/admin/region_survey.h"
 #include "cli/backup/key_restore.h"
@@ -28,6 +31,7 @@ struct OpenBackup {
   BackupFolder folder;
   Manifest manifest;
   api::SavedRegion saved;
+  std::size_t streams;
 };
 
 int RestoreFailed(const Error& error, bool may_have_written) {
@@ -54,26 +58,43 @@ Result<api::SavedRegion> SavedRegionOf(const Manifest& manifest, const std::stri
   return saved;
 }
 
-// Reads all of it, and notes which namespaces it has values of.
-int CheckBackup(OpenBackup& backup) {
-  const Manifest& manifest = backup.manifest;
-  const std::vector<crdt::PartitionKey> partitions = manifest.Partitions();
+// Returns how many rows the partition has, and adds the namespaces that it has values of.
+Result<std::uint64_t> CheckPartition(const BackupFolder& folder, const SavedPartition& saved,
+                                     std::set<NamespaceId>& filled) {
   const std::uint64_t now_ms = EpochMilliseconds(io::Now().wall);
   const auto is_value = [&](const crdt::Version& one) {
     return one.value && !one.HasExpired(now_ms);
   };
+  const auto reader = PartitionReader::Open(folder, saved);
+  if (!reader) return reader.failure();
+  std::uint64_t rows = 0;
+  for (; const SavedRow* const row = (*reader)->row(); ++rows) {
+    if (std::ranges::any_of(row->update.row.versions, is_value))
+      filled.insert(row->update.key.space);
+    if (const auto advanced = (*reader)->Advance(); !advanced) return advanced.failure();
+  }
+  return rows;
+}
+
+// Reads all of it, and notes which namespaces it has values of.
+int CheckBackup(OpenBackup& backup) {
+  const Manifest& manifest = backup.manifest;
+  const std::vector<crdt::PartitionKey> partitions = manifest.Partitions();
+  std::mutex mutex;
   std::uint64_t rows = 0;
   std::size_t rooted = 0;
-  const auto count = [&](crdt::PartitionKey partition, const PartitionCopy& copy) {
-    rows += copy.rows.size();
-    rooted += copy.root ? 1U : 0U;
-    for (const auto& [key, row] : copy.rows) {
-      if (std::ranges::any_of(row.versions, is_value))
-        backup.saved.filled.emplace(OrStop(crdt::ParseStorageKey(key)).space, partition.placement);
-    }
+  const auto count = [&](crdt::PartitionKey partition, std::size_t) -> Result<Done> {
+    const SavedPartition saved = SavedPartition::Of(manifest, partition);
+    std::set<NamespaceId> filled;
+    const Result<std::uint64_t> counted = CheckPartition(backup.folder, saved, filled);
+    if (!counted) return counted.failure();
+    const std::scoped_lock lock(mutex);
+    rows += *counted;
+    rooted += saved.root ? 1U : 0U;
+    for (const NamespaceId space : filled) backup.saved.filled.emplace(space, partition.placement);
     return Done{};
   };
-  const auto done = ForPartitions("check", backup.folder, manifest, partitions, count);
+  const auto done = ForPartitions("check", partitions, backup.streams, count);
   if (!done) return Complain(done.error().message), kExitNo;
   const Duration age = io::Now().wall - WallTime(std::chrono::milliseconds(manifest.began_ms));
   std::printf("backup %s of %s is whole: %s rows, made %s ago\n",
@@ -116,19 +137,28 @@ std::vector<crdt::PartitionKey> PartitionsToRestore(const Manifest& manifest,
 int RestoreRows(const OpenBackup& backup, const api::RestorePlan& plan,
                 const topology::Topology& target) {
   const topology::Region& region = *target.FindRegion(plan.region);
-  RegionCopies copies(target, region);
-  std::uint64_t rows = 0;
-  const auto restore = [&](crdt::PartitionKey partition, PartitionCopy copy) -> Result<Done> {
-    if (copy.seen.empty()) return Done{};
-    std::erase_if(copy.rows, [&](const auto& row) {
-      return !plan.Keeps(partition.placement, OrStop(crdt::ParseStorageKey(row.first)).space);
-    });
-    rows += copy.rows.size();
-    return copies.Restore(partition, copy);
+  std::deque<RegionCopies> copies;
+  for (std::size_t i = 0; i < backup.streams; ++i) copies.emplace_back(target, region);
+  std::deque<std::mutex> node_locks(region.nodes.size());
+  std::vector<std::uint64_t> rows_by_stream(backup.streams);
+  const auto restore = [&](crdt::PartitionKey partition, std::size_t stream) -> Result<Done> {
+    const auto keeps = [&](const crdt::RowKey& key) {
+      return plan.Keeps(key.placement, key.space);
+    };
+    const Result<std::uint64_t> kept = copies[stream].Restore(
+        backup.folder, SavedPartition::Of(backup.manifest, partition), keeps, node_locks);
+    if (!kept) return kept.failure();
+    rows_by_stream[stream] += *kept;
+    return Done{};
   };
-  const auto done = ForPartitions("restore " + region.name, backup.folder, backup.manifest,
-                                  PartitionsToRestore(backup.manifest, plan), restore);
-  if (!done) return RestoreFailed(done.error(), copies.may_have_written());
+  const auto done =
+      ForPartitions("restore " + region.name, PartitionsToRestore(backup.manifest, plan),
+                    backup.streams, restore);
+  if (!done) {
+    return RestoreFailed(done.error(),
+                         std::ranges::any_of(copies, &RegionCopies::may_have_written));
+  }
+  const std::uint64_t rows = std::reduce(rows_by_stream.begin(), rows_by_stream.end());
   std::printf(
       "%s holds the backup: %s rows at epoch %s\nstart its gateways; `meridian region check %s` "
       "says when it has the rest\n",
@@ -180,20 +210,21 @@ int RestoreByWrites(const CommonOptions& common, RestoreOptions options, const O
   }
   KeysRestored figures;
   std::optional<bool> is_new;  // The first partition with rows decides.
-  const auto restore = [&](crdt::PartitionKey partition,
-                           const PartitionCopy& copy) -> Result<Done> {
-    for (const api::NamespaceMatch& match : plan.matches) {
-      if (match.saved.placement != partition.placement || copy.rows.empty()) continue;
-      const bool fills = !options.is_of_keys || options.undeletes || !match.has_same_ids;
-      if (!fills && !is_new) is_new = IsProvedNew(target, plan.region, partition, copy.seen);
-      const KeyRules rules{fills || *is_new, options.is_of_keys};
-      if (auto done = RestoreKeys(*session, match, copy, rules, figures); !done) return done;
-    }
-    return Done{};
+  const auto restore = [&](crdt::PartitionKey partition, std::size_t) {
+    const auto write = [&](const crdt::SeenVector& seen, const WholeKeys& rows) -> Result<Done> {
+      for (const api::NamespaceMatch& match : plan.matches) {
+        if (match.saved.placement != partition.placement) continue;
+        const bool fills = !options.is_of_keys || options.undeletes || !match.has_same_ids;
+        if (!fills && !is_new) is_new = IsProvedNew(target, plan.region, partition, seen);
+        const KeyRules rules{fills || *is_new, options.is_of_keys};
+        if (auto done = RestoreKeys(*session, match, rows, rules, figures); !done) return done;
+      }
+      return Done{};
+    };
+    return ForWholeKeys(backup.folder, SavedPartition::Of(backup.manifest, partition), write);
   };
-  const auto done =
-      ForPartitions("restore " + (options.is_of_keys ? options.space : options.region),
-                    backup.folder, backup.manifest, partitions, restore);
+  const auto done = ForPartitions(
+      "restore " + (options.is_of_keys ? options.space : options.region), partitions, 1, restore);
   if (!done) return RestoreFailed(done.error(), figures.may_have_written);
   if (options.is_of_keys && figures.written + figures.equal + figures.left_deleted == 0)
     return Complain("the backup has nothing of it"), kExitNo;
@@ -268,7 +299,7 @@ int RestoreFromBackup(const CommonOptions& common, const RestoreOptions& options
   if (!saved) return BackupFailed(saved.error());
   if (const auto renamed = api::RenameSaved(*saved, options.renames); !renamed)
     return BackupFailed(renamed.error());
-  OpenBackup backup{folder, std::move(*manifest), std::move(*saved)};
+  OpenBackup backup{folder, std::move(*manifest), std::move(*saved), options.streams};
   if (options.only_checks) return CheckBackup(backup);
   return options.is_of_keys ? RestoreNamespace(common, options, backup)
                             : RestoreRegion(common, options, backup);

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/backup/partition_walk.h"
 #include "cli/data/session.h"
 #include "cli/home.h"
 
@@ -20,6 +21,7 @@ struct RestoreOptions : KeyOptions {
   std::string saved_topology;  // The file, for a backup that has none.
   std::vector<std::string> without;
   std::vector<std::string> renames;
+  std::size_t streams = kDefaultStreams;
   bool only_checks = false;
   bool shows_topology = false;
   bool is_of_keys = false;

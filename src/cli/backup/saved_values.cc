@@ -50,22 +50,22 @@ bool IsOneInteger(const std::vector<Bytes>& values) {
   return values.size() == 1 && types::IntegerIn(values[0]);
 }
 
-std::vector<SavedValue> SavedValuesIn(const PartitionCopy& copy, const topology::Namespace& space,
+std::vector<SavedValue> SavedValuesIn(const WholeKeys& rows, const topology::Namespace& space,
                                       const Bytes& key, std::uint64_t now_ms) {
   std::vector<SavedValue> all;
   types::CounterValue sum;
   types::KeyView view;
   std::optional<std::pair<Bytes, crdt::Kind>> viewed;
   std::map<std::pair<Bytes, crdt::Kind>, std::uint64_t> whole_ttls_ms;
-  for (const auto& [storage_key, row] : copy.rows) {
+  for (const auto& [storage_key, row] : rows) {
     const crdt::RowKey at = OrStop(crdt::ParseStorageKey(storage_key));
     const std::optional<crdt::Element> name = crdt::ParseElement(at.element);
     if (!name || at.space != space.id || (!key.empty() && at.key != key)) continue;
     if (const std::pair whole(at.key, name->kind); viewed != whole) {
       viewed = whole;
       view = {space.policy, now_ms};
-      const auto life = copy.rows.find(StorageKey(at.With(crdt::LifeElement(name->kind))));
-      if (life != copy.rows.end()) view.SetHeader(name->kind, life->second);
+      const auto life = rows.find(StorageKey(at.With(crdt::LifeElement(name->kind))));
+      if (life != rows.end()) view.SetHeader(name->kind, life->second);
     }
     if (view.Add(at.element, row) && name->kind != crdt::Kind::kRegister) {
       whole_ttls_ms[*viewed] = view.TtlMsOf(name->kind);

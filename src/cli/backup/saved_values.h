@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "api/command.h"
-#include "cli/backup/backup_folder.h"
+#include "cli/backup/partition_files.h"
 #include "topology/topology.h"
 
 namespace meridian::cli {
@@ -26,7 +26,7 @@ struct SavedValue {
 };
 
 // Returns those of `key`, or of all keys in the namespace if it is empty.
-std::vector<SavedValue> SavedValuesIn(const PartitionCopy& copy, const topology::Namespace& space,
+std::vector<SavedValue> SavedValuesIn(const WholeKeys& rows, const topology::Namespace& space,
                                       const Bytes& key, std::uint64_t now_ms);
 
 bool IsOneInteger(const std::vector<Bytes>& values);
