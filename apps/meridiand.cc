@@ -47,6 +47,7 @@ struct Arguments {
   unsigned cut_seconds = 30;
   std::uint64_t hints_mb = 1024;
   std::uint64_t memory_bytes = io::DefaultMemoryBudget(io::AvailableMemoryBytes());
+  ConnectionOptions connections{io::DefaultConnectionThreads(io::AvailableCores()), 10'000};
 };
 
 constexpr int kCannotStart = 2;
@@ -142,6 +143,19 @@ void AddLimits(CLI::App& app, Arguments& arguments) {
       ->envname("MERIDIAN_HINTS_MB");
 }
 
+void AddConnectionOptions(CLI::App& app, ConnectionOptions& options) {
+  app.add_option("--max-connections", options.connections_max,
+                 "The most HTTP connections, and the most Redis connections. Each kind gets at "
+                 "most a quarter of the limit on open files (default 10000)")
+      ->check(CLI::Range(16, 1'000'000))
+      ->envname("MERIDIAN_MAX_CONNECTIONS");
+  app.add_option("--connection-threads", options.threads,
+                 "Threads for the sockets, TLS and parsing of HTTP and Redis. With 0 the deciding "
+                 "thread does that too (default: half of the cores, at most 8)")
+      ->check(CLI::Range(0, 64))
+      ->envname("MERIDIAN_CONNECTION_THREADS");
+}
+
 auto OpenClientPort(Process& process, const topology::Topology& topology,
                     const topology::Node& node, const Security& security) {
   io::ClientPort::Options port{topology.system, topology.epoch,
@@ -200,7 +214,7 @@ int RunNode(const topology::Topology& topology, const topology::Region& region,
   driver.commit = [&](BatchId up_to) { committer->Request(up_to); };
   io::Prefetcher* readers = nullptr;
   driver.prefetch = [&](std::vector<Prefetch> prefetches) { readers->Add(std::move(prefetches)); };
-  Process process(node.name, machine, std::move(driver), security);
+  Process process(node.name, machine, std::move(driver), security, arguments.connections);
   io::Prefetcher prefetcher(own.storage(),
                             [&](std::uint64_t id) { process.driver().Prefetched(id); });
   readers = &prefetcher;
@@ -238,8 +252,8 @@ DiskSetup DiskSetupOf(const Arguments& arguments, const topology::Topology& topo
   setup.options.small_buffer_bytes = plan.small_buffer_bytes;
   setup.options.compaction_threads = static_cast<int>(std::clamp(io::AvailableCores() / 2, 1U, 8U));
   // HTTP and Redis connections may each take a quarter of the limit too.
-  setup.options.open_files_max =
-      static_cast<int>(std::clamp<std::size_t>(AllowManyFiles() / 4, 512, 1 << 20));
+  setup.options.open_files_max = static_cast<int>(std::clamp<std::size_t>(
+      AllowManyFiles(arguments.connections.connections_max) / 4, 512, 1 << 20));
   setup.reserve_bytes = (arguments.reserve_mb << 20) / 4;
   setup.is_salvage_ordered = arguments.salvage;
   setup.salvage_command = "meridiand --topology " + arguments.topology + " --name " +
@@ -316,6 +330,7 @@ int main(int argc, char** argv) {
   meridian::apps::AddKeyOptions(app, arguments.keys);
   meridian::apps::AddProtocolOption(app, arguments.speaks);
   meridian::apps::AddLimits(app, arguments);
+  meridian::apps::AddConnectionOptions(app, arguments.connections);
   // For tests: what is not synced is lost at kill -9 (io/rocksdb/unsynced_env.h).
   app.add_flag("--testing-discard-unsynced", arguments.discard_unsynced)->group("");
   try {

@@ -20,9 +20,13 @@ namespace {
 
 constexpr Duration kDrainFor = std::chrono::seconds(10);
 constexpr rlim_t kFilesWanted = 65536;
-// HTTP gets this part of them, and clients of Redis as much; the database takes 512, the ring and
-// the client library the rest.
+// HTTP gets this part of them, and clients of Redis as much; the database takes another, the ring
+// and the client library the rest.
 constexpr std::size_t kPartForClients = 4;
+// Fewer connections than this are worth a warning.
+constexpr std::size_t kFewConnections = 1024;
+// Each peer of the region takes a socket, and two more for its monitor.
+constexpr int kZmqSocketsMax = 8192;
 
 constexpr auto kLookAtKeys = std::chrono::seconds(2);
 constexpr auto kBetweenRebinds = std::chrono::seconds(4);
@@ -105,10 +109,13 @@ std::map<ProcessId, std::string> RingPeers(const topology::Ring& ring) {
 }
 
 Process::Process(std::string name, Machine& machine, io::Driver::Options options,
-                 Security& security)
+                 Security& security, ConnectionOptions connections)
     : name_(name),
       security_(security),
       log_(std::move(name)),
+      connections_max_(connections.connections_max),
+      connection_loops_(loop_, connections.threads),
+      zmq_(static_cast<int>(std::max(connections.threads, 1U)), kZmqSocketsMax),
       signals_(loop_, SIGINT, SIGTERM),
       key_timer_(loop_),
       rebind_timer_(loop_) {
@@ -122,6 +129,7 @@ Process::Process(std::string name, Machine& machine, io::Driver::Options options
 
 // The ring, the port and the server refer to the driver in what they have under way.
 Process::~Process() {
+  connection_loops_.Stop();
   redis_.reset();
   http_.reset();
   ring_.reset();
@@ -147,6 +155,7 @@ bool Process::OpenRing(const topology::Ring& ring, const topology::Address& bind
   ring_ = std::move(*opened);
   in_force_ = &ring;
   view_ = ring.view();
+  PublishView(ring);
   driver_->UseRing(*ring_);
   driver_->AfterTurn([this, &ring] {
     FollowView(ring);
@@ -155,7 +164,14 @@ bool Process::OpenRing(const topology::Ring& ring, const topology::Address& bind
   return true;
 }
 
+void Process::PublishView(const topology::Ring& ring) {
+  format_ = ring.format();
+  const topology::Topology& topology = ring.topology();
+  served_view_.Set({DatabasesIn(ring), topology.redis_cluster, topology.cors, MapOf(ring)});
+}
+
 void Process::FollowView(const topology::Ring& ring) {
+  if (view_ != ring.view() || format_ != ring.format()) PublishView(ring);
   if (std::exchange(view_, ring.view()) == ring.view()) return;
   if (ring_keys_) ring_keys_->SetProcesses(NamesInRing(ring));
   ring_->SetPeers(RingPeers(ring));
@@ -285,13 +301,13 @@ void Process::AddFacts(io::HttpExtras& extras) {
   };
 }
 
-std::size_t Process::ConnectionsMax(std::size_t wanted, const std::string& over) {
-  const std::size_t files = AllowManyFiles();
+std::size_t Process::ConnectionsMax(const std::string& over) {
+  const std::size_t files = AllowManyFiles(connections_max_);
   const std::size_t most = files / kPartForClients;
-  if (most >= wanted) return wanted;
-  log_.Write(Severity::kWarning, "only " + std::to_string(files) +
-                                     " files may be open (ulimit -Hn): at most " +
-                                     std::to_string(most) + " connections over " + over);
+  if (most >= connections_max_) return connections_max_;
+  log_.Write(most < kFewConnections ? Severity::kWarning : Severity::kInfo,
+             "only " + std::to_string(files) + " files may be open (ulimit -Hn): at most " +
+                 std::to_string(most) + " connections over " + over);
   return most;
 }
 
@@ -313,14 +329,14 @@ bool Process::OpenRedis(const topology::Topology& topology, const topology::Addr
   options.node = name_;
   options.exposure = security_.exposure;
   options.value_bytes_max = topology.limits.value_bytes;
-  options.connections_max = ConnectionsMax(options.connections_max, "Redis' protocol");
+  options.connections_max = ConnectionsMax("Redis' protocol");
   const io::Serve serve = [this](Bytes request, std::function<void(Bytes)> answered) {
     driver_->Submit(std::move(request), std::move(answered));
   };
   redis_ = std::make_unique<io::redis::RedisServer>(
-      loop_, std::move(options), serve, [this] { return DatabasesIn(*in_force_); },
-      AccessOf("redis"));
-  redis_->UseCluster([this] { return in_force_->topology().redis_cluster; });
+      connection_loops_, std::move(options), serve,
+      [this] { return served_view_.Get()->databases; }, AccessOf("redis"));
+  redis_->UseCluster([this] { return served_view_.Get()->is_redis_cluster; });
   driver_->OnNotice([this](const Notice& notice) { redis_->OnNotice(notice); });
   if (const auto started = redis_->Start(); !started) return Say("redis address", started.error());
   return true;
@@ -335,20 +351,20 @@ bool Process::OpenHttp(const topology::Topology& topology, const topology::Addre
   options.exposure = security_.exposure;
   options.value_bytes_max = topology.limits.value_bytes;
   options.file_bytes_max = topology::kTopologyBytesMax;
-  options.connections_max = ConnectionsMax(options.connections_max, "HTTP");
+  options.connections_max = ConnectionsMax("HTTP");
   const io::Serve serve = [this](Bytes request, std::function<void(Bytes)> answered) {
     driver_->Submit(std::move(request), std::move(answered));
   };
-  extras.cors = [this] { return in_force_->topology().cors; };
+  extras.cors = [this] { return served_view_.Get()->cors; };
   AddFacts(extras);
-  extras.neighbours = {[this] { return MapOf(*in_force_); },
+  extras.neighbours = {[this] { return served_view_.Get()->map; },
                        [this] {
                          return security_.credentials
                                     ? security_.credentials->tls(io::TlsPeer::kGateway)
                                     : io::TlsContext();
                        }};
   extras.security = AccessOf("http");
-  http_ = std::make_unique<io::HttpServer>(loop_, options, serve, std::move(extras));
+  http_ = std::make_unique<io::HttpServer>(connection_loops_, options, serve, std::move(extras));
   if (const auto started = http_->Start(); !started) return Say("http address", started.error());
   return true;
 }
@@ -382,11 +398,12 @@ void BecomeServer() {
   sched_setscheduler(0, SCHED_BATCH, &none);
 }
 
-std::size_t AllowManyFiles() {
+std::size_t AllowManyFiles(std::size_t connections_max) {
+  const rlim_t wanted = std::max<rlim_t>(kFilesWanted, connections_max * kPartForClients);
   rlimit limit{};
-  if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return kFilesWanted;
+  if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return wanted;
   const rlim_t before = limit.rlim_cur;
-  limit.rlim_cur = std::max(before, std::min(limit.rlim_max, kFilesWanted));
+  limit.rlim_cur = std::max(before, std::min(limit.rlim_max, wanted));
   return setrlimit(RLIMIT_NOFILE, &limit) == 0 ? limit.rlim_cur : before;
 }
 
@@ -394,7 +411,9 @@ int Process::Run() {
   signals_.async_wait([this](const boost::system::error_code& error, int signal) {
     if (!error) OnSignal(signal);
   });
+  connection_loops_.Start();
   driver_->Run();
+  connection_loops_.Stop();
   return status_;
 }
 

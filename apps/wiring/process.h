@@ -20,7 +20,9 @@
 #include "base/ports.h"
 #include "base/protocol.h"
 #include "io/http/http_server.h"
+#include "io/loop/connection_loops.h"
 #include "io/loop/driver.h"
+#include "io/loop/published.h"
 #include "io/process/console_log.h"
 #include "io/redis/redis_server.h"
 #include "io/security/refusal_log.h"
@@ -46,18 +48,24 @@ void BecomeServer();
 
 // Connections and the database's files share one limit of the system, often 1024 until a process
 // asks for what it may have. A node without a file to write to must stop. How many it has now.
-std::size_t AllowManyFiles();
+std::size_t AllowManyFiles(std::size_t connections_max);
 
 std::string ZmqEndpoint(const topology::Address& address);
 
 // --protocol: for as long as some processes of the system are still of the release before.
 void AddProtocolOption(CLI::App& app, unsigned& speaks);
 
+struct ConnectionOptions {
+  unsigned threads = 0;                // With none, the deciding thread serves the connections too.
+  std::size_t connections_max = 1024;  // HTTP may have so many, and Redis as many.
+};
+
 // The parts of a running process around its machine, in the order they must go.
 class Process {
  public:
   // `security` outlives it.
-  Process(std::string name, Machine& machine, io::Driver::Options options, Security& security);
+  Process(std::string name, Machine& machine, io::Driver::Options options, Security& security,
+          ConnectionOptions connections = {});
   ~Process();
 
   // Before the ring opens. `speaks` gives the newest protocol to announce, which may rise later.
@@ -90,6 +98,15 @@ class Process {
   int Run();
 
  private:
+  // What the connection loops know of the view in force.
+  struct ServedView {
+    std::vector<redis::Database> databases;
+    bool is_redis_cluster = false;
+    decltype(topology::Topology::cors) cors;
+    io::SystemMap map;
+  };
+
+  void PublishView(const topology::Ring& ring);
   void OnSignal(int signal);
   void FollowView(const topology::Ring& ring);
   bool UseRingKeys(const topology::Ring& ring);
@@ -100,8 +117,8 @@ class Process {
   void NoteKeysInUse();
   void WarnOfEnd();
   void AddFacts(io::HttpExtras& extras);
-  // How many connections of clients one of its servers may have, of so many wanted.
-  std::size_t ConnectionsMax(std::size_t wanted, const std::string& over);
+  // How many connections of clients one of its servers may have.
+  std::size_t ConnectionsMax(const std::string& over);
   // Of clients that use TLS and show tokens at this door; nothing: all is in clear.
   std::optional<io::ServerAccess> AccessOf(const std::string& door);
 
@@ -110,7 +127,10 @@ class Process {
   io::ConsoleLog log_;
   io::RefusalLog refusals_{log_};
   boost::asio::io_context loop_{1};
-  zmq::context_t zmq_{1};
+  const std::size_t connections_max_;
+  io::Published<ServedView> served_view_;
+  io::ConnectionLoops connection_loops_;
+  zmq::context_t zmq_;
   boost::asio::signal_set signals_;
   std::function<Protocol()> speaks_ = [] { return kNewestProtocol; };
   int status_ = 0;
@@ -127,6 +147,7 @@ class Process {
   std::unique_ptr<io::ZmqRing> ring_;
   const topology::Ring* in_force_ = nullptr;  // as the machine has it
   std::uint64_t view_ = 0;                    // whose peers ring_ has
+  Format format_ = kOldestFormat;             // of served_view_
   std::unique_ptr<io::HttpServer> http_;
   std::unique_ptr<io::redis::RedisServer> redis_;  // null: the topology names no port for it
 };

@@ -15,7 +15,9 @@
 
 namespace meridian {
 
-class ByteBudget {
+// `Count` is an atomic if several threads share the budget.
+template <class Count>
+class BasicByteBudget {
  public:
   class Share {
    public:
@@ -37,28 +39,30 @@ class ByteBudget {
     explicit operator bool() const { return granted_; }
 
    private:
-    friend class ByteBudget;
-    Share(ByteBudget* budget, std::size_t bytes) : budget_(budget), bytes_(bytes), granted_(true) {}
+    friend class BasicByteBudget;
+    Share(BasicByteBudget* budget, std::size_t bytes)
+        : budget_(budget), bytes_(bytes), granted_(true) {}
     void GiveBack() {
       if (budget_ != nullptr) budget_->used_ -= bytes_;
       budget_ = nullptr;
     }
 
-    ByteBudget* budget_ = nullptr;  // none: nothing to give back
+    BasicByteBudget* budget_ = nullptr;  // none: nothing to give back
     std::size_t bytes_ = 0;
     bool granted_ = false;
   };
 
-  explicit ByteBudget(std::size_t max, std::size_t small = 0) : max_(max), small_(small) {}
-  ByteBudget(const ByteBudget&) = delete;
-  ByteBudget& operator=(const ByteBudget&) = delete;
+  explicit BasicByteBudget(std::size_t max, std::size_t small = 0) : max_(max), small_(small) {}
+  BasicByteBudget(const BasicByteBudget&) = delete;
+  BasicByteBudget& operator=(const BasicByteBudget&) = delete;
 
   // Not granted when more than the bound would be in use.
   Share Take(std::size_t bytes) {
     if (bytes <= small_) return {nullptr, 0};
-    if (bytes > max_ - used_) return {};
-    used_ += bytes;
-    return {this, bytes};
+    if (bytes > max_) return {};
+    if ((used_ += bytes) <= max_) return {this, bytes};
+    used_ -= bytes;
+    return {};
   }
 
   std::size_t used() const { return used_; }
@@ -66,7 +70,9 @@ class ByteBudget {
  private:
   const std::size_t max_;
   const std::size_t small_;
-  std::size_t used_ = 0;
+  Count used_ = 0;
 };
+
+using ByteBudget = BasicByteBudget<std::size_t>;
 
 }  // namespace meridian

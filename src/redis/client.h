@@ -71,6 +71,7 @@ struct Surroundings {
   // For the log: who could not log in, and why.
   std::function<void(const std::string& who, const std::string& why)> refused;
   std::function<std::vector<Client>()> clients;  // all that are connected
+  std::function<std::size_t()> client_count;     // If this is empty, `clients` are counted.
   std::function<void(Fallback)> on_fallback;
   ScanPlaces* places = nullptr;            // where SSCAN and HSCAN go on
   ScriptCache* scripts = nullptr;          // null: none is kept

@@ -31,12 +31,15 @@ class ScanPlaces {
   explicit ScanPlaces(WallTime now)
       : next_(static_cast<std::uint64_t>(now.time_since_epoch().count()) << kCursorsAMicrosecond) {}
 
-  std::uint64_t Note(Bytes place) {
+  virtual ~ScanPlaces() = default;
+
+  // A server with several threads locks these two.
+  virtual std::uint64_t Note(Bytes place) {
     if (places_.size() >= kPlacesMax) places_.erase(places_.begin());
     places_.emplace(++next_, std::move(place));
     return next_;
   }
-  std::optional<Bytes> Find(std::uint64_t cursor) const {
+  virtual std::optional<Bytes> Find(std::uint64_t cursor) const {
     const auto at = places_.find(cursor);
     return at == places_.end() ? std::nullopt : std::optional(at->second);
   }

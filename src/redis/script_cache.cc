@@ -24,24 +24,34 @@ Bytes Sha1Of(ByteView text) {
 
 Bytes ScriptCache::Add(const Bytes& script) {
   Bytes sha = Sha1Of(script);
-  if (!scripts_.try_emplace(sha, script).second) return sha;
+  Keep(sha, script);
+  return sha;
+}
+
+void ScriptCache::Keep(const Bytes& sha, const Bytes& script) {
+  if (!scripts_.try_emplace(sha, script).second) return;
   order_.push_back(sha);
   for (bytes_ += script.size() + kScriptOverhead; bytes_ > kScriptsBytesMax; order_.pop_front()) {
     bytes_ -= scripts_.extract(order_.front()).mapped().size() + kScriptOverhead;
   }
-  return sha;
+}
+
+bool ScriptCache::Find(const Bytes& sha, Bytes* script) const {
+  const auto found = scripts_.find(sha);
+  if (found == scripts_.end()) return false;
+  if (script != nullptr) *script = found->second;
+  return true;
 }
 
 bool ScriptCache::Has(ByteView sha) const {
-  return scripts_.contains(Lower(sha));
+  return Find(Lower(sha), nullptr);
 }
 
 void ScriptCache::Resolve(std::vector<Bytes>& words) {
   const Bytes name = Lower(words[0]);
   if (name == "eval" || name == "eval_ro") Add(words[1]);
-  if (!name.starts_with("evalsha") || !Has(words[1])) return;
+  if (!name.starts_with("evalsha") || !Find(Lower(words[1]), &words[1])) return;
   words[0] = name == "evalsha" ? "eval" : "eval_ro";
-  words[1] = scripts_.at(Lower(words[1]));
 }
 
 }  // namespace meridian::redis

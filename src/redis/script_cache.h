@@ -20,11 +20,19 @@ Bytes Sha1Of(ByteView text);
 
 class ScriptCache {
  public:
+  virtual ~ScriptCache() = default;
+
   // Returns its SHA-1.
   Bytes Add(const Bytes& script);
   bool Has(ByteView sha) const;
   // Requires at least two words. Leaves other commands, and unknown scripts, as they are.
   void Resolve(std::vector<Bytes>& words);
+
+ protected:
+  // Only these two touch the scripts, so that a server with several threads can lock them.
+  virtual void Keep(const Bytes& sha, const Bytes& script);
+  // Also copies the script to `script`, unless that is null.
+  virtual bool Find(const Bytes& sha, Bytes* script) const;
 
  private:
   std::map<Bytes, Bytes> scripts_;

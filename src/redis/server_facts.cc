@@ -33,6 +33,7 @@ std::string RunId(const Surroundings& around) {
 std::vector<Section> AllSections(const Call& call) {
   const Surroundings& around = *call.around;
   const std::int64_t up = SecondsSince(around.started, call.now);
+  const std::size_t clients = around.client_count ? around.client_count() : around.clients().size();
   return {
       {"Server",
        {{"redis_version", std::string(kRedisVersion)},
@@ -44,7 +45,7 @@ std::vector<Section> AllSections(const Call& call) {
         {"tcp_port", std::to_string(around.port)},
         {"uptime_in_seconds", std::to_string(up)},
         {"uptime_in_days", std::to_string(up / 86'400)}}},
-      {"Clients", {{"connected_clients", std::to_string(around.clients().size())}}},
+      {"Clients", {{"connected_clients", std::to_string(clients)}}},
       {"Memory", {{"maxmemory", "0"}, {"maxmemory_policy", "noeviction"}}},
       {"Persistence", {{"loading", "0"}, {"rdb_bgsave_in_progress", "0"}, {"aof_enabled", "0"}}},
       {"Replication", {{"role", "master"}, {"connected_slaves", "0"}}},

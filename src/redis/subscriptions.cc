@@ -1,5 +1,8 @@
 #include "redis/subscriptions.h"
 
+#include <algorithm>
+#include <iterator>
+
 #include "redis/text.h"
 
 namespace meridian::redis {
@@ -80,6 +83,14 @@ Finding Find(const Subscriptions& subscriptions, const Question& question) {
       break;
   }
   return finding;
+}
+
+void Merge(const Finding& other, Finding& all) {
+  std::vector<Bytes> names;
+  std::ranges::set_union(all.names, other.names, std::back_inserter(names));
+  all.names = std::move(names);
+  all.counts.resize(std::max(all.counts.size(), other.counts.size()));
+  for (std::size_t i = 0; i < other.counts.size(); ++i) all.counts[i] += other.counts[i];
 }
 
 }  // namespace meridian::redis

@@ -93,5 +93,7 @@ struct Finding {
 };
 
 Finding Find(const Subscriptions& subscriptions, const Question& question);
+// Adds what was found among other clients for the same question.
+void Merge(const Finding& other, Finding& all);
 
 }  // namespace meridian::redis

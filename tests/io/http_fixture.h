@@ -43,19 +43,21 @@ inline bool Eventually(const std::function<bool()>& condition) {
 
 class FakeNode {
  public:
-  explicit FakeNode(HttpOptions options = {}, HttpExtras extras = {})
-      : server_(std::make_unique<HttpServer>(
-            context_, std::move(options),
+  explicit FakeNode(HttpOptions options = {}, HttpExtras extras = {}, unsigned threads = 3)
+      : loops_(context_, threads),
+        server_(std::make_unique<HttpServer>(
+            loops_, std::move(options),
             [this](Bytes request, auto answered) { Serve(std::move(request), answered); },
             std::move(extras))) {
     started_ = server_->Start().has_value();
+    loops_.Start();
     thread_ = std::thread([this] { context_.run(); });
   }
   ~FakeNode() {
-    OnLoop([this] { server_.reset(); });
-    work_.reset();
     context_.stop();
     thread_.join();
+    loops_.Stop();
+    server_.reset();
   }
 
   std::uint16_t port() const { return server_->port(); }
@@ -130,6 +132,7 @@ class FakeNode {
   std::atomic<bool> hold_ = false;
   std::atomic<std::size_t> held_ = 0;
   std::vector<std::function<void()>> waiting_;
+  ConnectionLoops loops_;
   std::unique_ptr<HttpServer> server_;
   bool started_ = false;
   std::thread thread_;
@@ -196,6 +199,12 @@ class RawClient {
     }
     received_.clear();
     return true;
+  }
+  // Returns all that comes until these bytes, or until nothing more does.
+  std::string ReadThrough(ByteView last) {
+    while (!received_.ends_with(last) && Receive()) {
+    }
+    return std::exchange(received_, {});
   }
   // All that comes until the other end closes.
   std::string ReadAll() {

@@ -2,7 +2,9 @@
 
 #include "io/redis/redis_server.h"
 
+#include <gmock/gmock.h>
 #include <boost/asio/executor_work_guard.hpp>
+#include <deque>
 
 #include "io/http_fixture.h"
 
@@ -11,22 +13,24 @@ namespace {
 
 class EmptyNode {
  public:
-  explicit EmptyNode(redis::RedisOptions options = {})
-      : server_(std::make_unique<redis::RedisServer>(
-            context_, std::move(options),
-            [this](const Bytes&, auto answered) { Serve(std::move(answered)); },
+  explicit EmptyNode(redis::RedisOptions options = {}, unsigned threads = 3)
+      : loops_(context_, threads),
+        server_(std::make_unique<redis::RedisServer>(
+            loops_, std::move(options),
+            [this](const Bytes& request, auto answered) { Serve(request, std::move(answered)); },
             [] {
               return std::vector<redis::Database>{{"default", 1}};
             },
             std::nullopt)) {
     EXPECT_TRUE(server_->Start());
+    loops_.Start();
     thread_ = std::thread([this] { context_.run(); });
   }
   ~EmptyNode() {
-    OnLoop([this] { server_.reset(); });
-    work_.reset();
     context_.stop();
     thread_.join();
+    loops_.Stop();
+    server_.reset();
   }
 
   std::uint16_t port() const { return server_->port(); }
@@ -58,7 +62,16 @@ class EmptyNode {
     });
     done.get_future().wait();
   }
-  void Serve(std::function<void(Bytes)> answered) {
+  // It is a region of one node, with one broadcast at a time.
+  void Serve(const Bytes& request, std::function<void(Bytes)> answered) {
+    const api::Command command = api::DecodeCommand(request).value();
+    if (const auto* broadcast = test::FindAs<api::Broadcast>(command)) {
+      broadcaster_ = std::move(answered);
+      return server_->OnNotice({2, broadcast->body});
+    }
+    if (const auto* found = test::FindAs<api::AnswerNotice>(command); found && found->notice == 2) {
+      broadcaster_(api::EncodeAnswer({.values = {found->body}}));
+    }
     api::ClientAnswer nothing;
     nothing.status = api::Status::kNotFound;
     auto answer = [=] { answered(api::EncodeAnswer(nothing)); };
@@ -73,6 +86,8 @@ class EmptyNode {
   std::atomic<bool> hold_ = false;
   std::atomic<std::size_t> held_ = 0;
   std::vector<std::function<void()>> waiting_;
+  std::function<void(Bytes)> broadcaster_;
+  ConnectionLoops loops_;
   std::unique_ptr<redis::RedisServer> server_;
   std::thread thread_;
 };
@@ -118,6 +133,46 @@ TEST(RedisServerTest, WhoListensIsToldAndWhoDoesNotReadIsClosed) {
   const Bytes megabyte(std::size_t{1} << 20, 'x');
   for (int i = 0; i < 64; ++i) tell(megabyte);
   EXPECT_LT(client.ReadAll().size(), 64 * megabyte.size());
+}
+
+// Sends the commands, and returns what has come until the reply to a PING after them.
+std::string Converse(RawClient& client, const std::string& commands) {
+  client.Send(commands + "\r\nPING end\r\n");
+  return client.ReadThrough("$3\r\nend\r\n");
+}
+
+TEST(RedisServerTest, ClientsShareScriptsChannelsAndTheClientListWhateverTheirThreads) {
+  using testing::HasSubstr;
+  for (const unsigned threads : {0U, 3U}) {
+    const EmptyNode node({}, threads);
+    std::deque<RawClient> listeners;
+    for (int i = 0; i < 6; ++i) {
+      const std::string name = "n" + std::to_string(i);
+      Converse(
+          listeners.emplace_back(node.port()),
+          "CLIENT SETNAME " + name + "\r\nSCRIPT LOAD --" + name + "\r\nSUBSCRIBE all " + name);
+    }
+    RawClient client(node.port());
+    const std::string list = Converse(client, "CLIENT SETNAME me\r\nCLIENT LIST");
+    EXPECT_THAT(list, HasSubstr("name=me "));
+    for (int i = 0; i < 6; ++i) {
+      const std::string name = "n" + std::to_string(i);
+      EXPECT_THAT(list, HasSubstr("name=" + name + ' '));
+      EXPECT_THAT(Converse(client, "SCRIPT EXISTS " + meridian::redis::Sha1Of("--" + name)),
+                  HasSubstr(":1\r\n"));
+    }
+    EXPECT_THAT(Converse(client, "INFO clients"), HasSubstr("connected_clients:7\r\n"));
+    EXPECT_THAT(Converse(client, "PUBSUB CHANNELS"), testing::StartsWith("*7\r\n"));
+    for (const char* const word : {"one", "two"}) {
+      EXPECT_THAT(Converse(client, std::string("PUBLISH all ") + word), HasSubstr(":6\r\n"));
+    }
+    for (RawClient& listener : listeners) {
+      EXPECT_THAT(listener.ReadThrough("two\r\n"), HasSubstr("one\r\n"));
+    }
+    listeners.clear();
+    EXPECT_TRUE(Eventually([&] { return Converse(client, "PUBLISH all x").starts_with(":0"); }));
+    EXPECT_THAT(Converse(client, "CLIENT LIST"), testing::Not(HasSubstr("name=n")));
+  }
 }
 
 TEST(RedisServerTest, ConnectionsBeyondTheLimitAreToldSo) {

@@ -5,16 +5,17 @@
 //     ...
 //     server.Stop([&] { context.stop(); });   // SIGTERM: finish what runs, then go
 //
-// One thread: the machine's io_context. Everything is bounded: connections, requests at the
-// machine, header, body, and the time each step may take (HttpOptions); over a limit the client is
-// told 413 or 503. docs/http.md is the contract with clients.
+// Call it from the machine's thread; connections run on the connection loops. Everything is
+// bounded: connections, requests at the machine, header, body, and the time each step may take
+// (HttpOptions); over a limit the client is told 413 or 503. docs/http.md is the contract with
+// clients.
 
 #pragma once
 
 #include <boost/asio/io_context.hpp>
 
 #include "io/http/http_session.h"
-#include "io/tcp/accept_loop.h"
+#include "io/tcp/session_server.h"
 
 namespace meridian::io {
 
@@ -22,7 +23,10 @@ class HttpServer {
  public:
   using Options = HttpOptions;
 
-  HttpServer(boost::asio::io_context& context, Options options, Serve serve, HttpExtras extras);
+  // Serves connections on `context` itself.
+  HttpServer(boost::asio::io_context& context, Options options, const Serve& serve,
+             HttpExtras extras);
+  HttpServer(ConnectionLoops& loops, Options options, const Serve& serve, HttpExtras extras);
   // Drops every connection; what the machine answers later goes nowhere.
   ~HttpServer();
 
@@ -35,16 +39,15 @@ class HttpServer {
   // from the loop when the last one is done; how long that may take is the caller's business.
   void Stop(std::function<void()> drained = {});
 
-  std::uint16_t port() const { return listener_ ? listener_->port() : 0; }
-  std::size_t connections() const { return shared_->sessions.size(); }
+  std::uint16_t port() const { return server_.port(); }
+  std::size_t connections() const { return shared_->connections; }
 
  private:
-  void Admit(boost::asio::ip::tcp::socket socket);
-  void DropStranger();
+  HttpServer(ConnectionLoops&& loops, Options options, const Serve& serve, HttpExtras extras)
+      : HttpServer(loops, std::move(options), serve, std::move(extras)) {}
 
-  boost::asio::io_context& context_;
-  std::shared_ptr<HttpShared> shared_;
-  std::shared_ptr<AcceptLoop> listener_;
+  const std::shared_ptr<HttpShared> shared_;
+  SessionServer<HttpSession> server_;
 };
 
 }  // namespace meridian::io

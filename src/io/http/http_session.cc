@@ -1,6 +1,8 @@
 #include "io/http/http_session.h"
 
 #include <algorithm>
+#include <boost/asio/dispatch.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/write.hpp>
 #include <boost/beast/core/string.hpp>
 #include <boost/beast/http/read.hpp>
@@ -51,7 +53,7 @@ HttpResponse NoNeighboursResponse() {
 api::MetricSet ServerMetrics(const HttpShared& shared) {
   using api::MetricKind;
   const auto bodies = static_cast<std::int64_t>(shared.bodies.used());
-  const auto open = static_cast<std::int64_t>(shared.sessions.size());
+  const auto open = static_cast<std::int64_t>(shared.connections);
   const auto running = static_cast<std::int64_t>(shared.requests);
   return {{
       {MetricKind::kGauge, "meridian_http_connections", "Open HTTP connections.", {}, open},
@@ -91,14 +93,17 @@ std::chrono::milliseconds BetweenSweeps(const HttpOptions& options) {
   return std::clamp(shortest / 2, std::chrono::milliseconds(10), std::chrono::milliseconds(1'000));
 }
 
-HttpSession::HttpSession(asio::ip::tcp::socket socket, std::shared_ptr<HttpShared> shared)
+HttpSession::HttpSession(asio::ip::tcp::socket socket, std::shared_ptr<HttpLoop> loop)
     : stream_(std::move(socket),
-              shared->extras.security ? shared->extras.security->tls() : TlsContext()),
-      shared_(std::move(shared)),
+              loop->shared->extras.security ? loop->shared->extras.security->tls() : TlsContext()),
+      loop_(std::move(loop)),
+      shared_(loop_->shared.get()),
       buffer_(shared_->options.header_bytes_max + kReadAhead),
       is_stranger_(stream_.is_encrypted()) {}
 
 void HttpSession::Start() {
+  Code ignored;
+  stream_.socket().set_option(tcp::no_delay(true), ignored);
   Enter(State::kReading, std::min(kHandshakeTimeout, shared_->options.idle_timeout));
   stream_.Handshake(ByteStream::Side::kAccepted,
                     [self = shared_from_this()](const std::string& why) {
@@ -156,10 +161,10 @@ bool HttpSession::RefuseStrangeBody() {
   return true;
 }
 
-void HttpSession::Refuse(HttpResponse response) {
+void HttpSession::RefuseAsOneTooMany() {
   // Shaking hands with everybody who is too much would be the most that a flood could cost.
   if (stream_.is_encrypted()) return Close();
-  Respond(std::move(response));
+  Respond(BusyResponse("too many connections: reuse them, or try again later"));
 }
 
 void HttpSession::Enter(State state, std::chrono::milliseconds limit) {
@@ -281,19 +286,19 @@ void HttpSession::Ask(const Route& route) {
   const auto timeout =
       timeout_ms == 0 ? options.timeout_max : std::chrono::milliseconds(timeout_ms);
   if (!BeginServing(timeout + options.answer_grace)) return;
-  shared_->serve(api::EncodeCommand(route.command),
-                 [weak = weak_from_this(), number = ++number_](Bytes answer) {
-                   if (const auto self = weak.lock()) self->OnAnswer(number, answer);
-                 });
+  loop_->serve(api::EncodeCommand(route.command),
+               [weak = weak_from_this(), number = ++number_](Bytes answer) {
+                 if (const auto self = weak.lock()) self->OnAnswer(number, answer);
+               });
 }
 
 bool HttpSession::BeginServing(std::chrono::milliseconds limit) {
-  if (shared_->requests >= shared_->options.requests_max) {
+  if (shared_->requests++ >= shared_->options.requests_max) {
+    --shared_->requests;
     ++shared_->refused_total;
     Respond(BusyResponse("too many requests at once: try again later"));
     return false;
   }
-  ++shared_->requests;
   Enter(State::kServing, limit);
   return true;
 }
@@ -315,15 +320,22 @@ void HttpSession::AskNeighbours(Errand errand) {
 void HttpSession::AskSystem() {
   if (!shared_->extras.neighbours) return Respond(NoNeighboursResponse());
   if (!BeginServing(shared_->options.timeout_max)) return;
-  if (!shared_->survey) {
-    shared_->survey =
-        std::make_shared<SystemSurvey>(stream_.get_executor(), *shared_->extras.neighbours);
-  }
-  shared_->survey->Ask(authorization_,
-                       [weak = weak_from_this(), number = ++number_](const std::string& page) {
-                         const auto self = weak.lock();
-                         if (self) self->RespondTo(number, PageResponse("application/json", page));
-                       });
+  const std::shared_ptr<HttpLoop> surveyor = shared_->surveyor.lock();
+  if (!surveyor) return Close();
+  auto told = [weak = weak_from_this(), &loop = loop_->context,
+               number = ++number_](const std::string& page) {
+    asio::dispatch(loop, [weak, number, page] {
+      const auto self = weak.lock();
+      if (self) self->RespondTo(number, PageResponse("application/json", page));
+    });
+  };
+  asio::dispatch(surveyor->context, [surveyor, authorization = authorization_, told] {
+    if (!surveyor->survey) {
+      surveyor->survey = std::make_shared<SystemSurvey>(surveyor->context.get_executor(),
+                                                        *surveyor->shared->extras.neighbours);
+    }
+    surveyor->survey->Ask(authorization, told);
+  });
 }
 
 void HttpSession::RespondTo(std::uint64_t number, HttpResponse response) {
@@ -338,8 +350,32 @@ void HttpSession::OnAnswer(std::uint64_t number, ByteView bytes) {
     return Respond(ErrorResponse(http::status::internal_server_error, "internal",
                                  "the node's answer is damaged: " + answer.error().message));
   }
-  const std::string session = std::exchange(answer->session, {});
-  HttpResponse response = ResponseOf(std::move(*answer));
+  if (shape_.page == Page::kStatus || shape_.page == Page::kMetrics) {
+    return FetchProcessFacts(number, std::move(*answer));
+  }
+  RespondWith(std::move(*answer), {});
+}
+
+void HttpSession::FetchProcessFacts(std::uint64_t number, api::ClientAnswer answer) {
+  auto respond = [weak = weak_from_this(), number,
+                  answer = std::move(answer)](const ProcessFacts& facts) {
+    const auto self = weak.lock();
+    if (!self || self->state_ != State::kServing || self->number_ != number) return;
+    self->RespondWith(answer, facts);
+  };
+  asio::post(shared_->home, [shared = loop_->shared, &loop = loop_->context, page = shape_.page,
+                             respond = std::move(respond)] {
+    const HttpExtras& extras = shared->extras;
+    ProcessFacts facts;
+    if (page == Page::kStatus && extras.status) facts.status = extras.status();
+    if (page == Page::kMetrics && extras.metrics) facts.metrics = extras.metrics();
+    asio::post(loop, [respond, facts = std::move(facts)] { respond(facts); });
+  });
+}
+
+void HttpSession::RespondWith(api::ClientAnswer answer, const ProcessFacts& facts) {
+  const std::string session = std::exchange(answer.session, {});
+  HttpResponse response = ResponseOf(std::move(answer), facts);
   if (!session.empty()) response.set({kSessionHeader.data(), kSessionHeader.size()}, session);
   body_share_ = shared_->bodies.Take(response.body().size());
   if (!body_share_ && !shape_.write) {
@@ -349,15 +385,12 @@ void HttpSession::OnAnswer(std::uint64_t number, ByteView bytes) {
   Respond(std::move(response));
 }
 
-HttpResponse HttpSession::ResponseOf(api::ClientAnswer answer) const {
+HttpResponse HttpSession::ResponseOf(api::ClientAnswer answer, const ProcessFacts& facts) const {
   switch (shape_.page) {
     case Page::kReady:
     case Page::kNodeReady: return ReadyResponse(answer);
-    case Page::kMetrics: return MetricsResponse(answer);
-    case Page::kStatus: {
-      const auto& process = shared_->extras.status;
-      return StatusResponse(answer, process ? process() : std::string());
-    }
+    case Page::kMetrics: return MetricsResponse(answer, facts);
+    case Page::kStatus: return StatusResponse(answer, facts.status);
     case Page::kAudit:
     case Page::kRepairOrder:
     case Page::kRepair:
@@ -383,7 +416,8 @@ HttpResponse HttpSession::ResponseOf(api::ClientAnswer answer) const {
   return KeyResponse(shape_, std::move(answer));
 }
 
-HttpResponse HttpSession::MetricsResponse(const api::ClientAnswer& answer) const {
+HttpResponse HttpSession::MetricsResponse(const api::ClientAnswer& answer,
+                                          const ProcessFacts& facts) const {
   if (answer.status != api::Status::kOk) return RefusalResponse(answer);
   std::vector<api::MetricSet> sets;
   for (const Bytes& value : answer.values) {
@@ -394,7 +428,7 @@ HttpResponse HttpSession::MetricsResponse(const api::ClientAnswer& answer) const
     }
     sets.push_back(std::move(*set));
   }
-  if (shared_->extras.metrics) sets.push_back(shared_->extras.metrics());
+  sets.push_back(facts.metrics);
   sets.push_back(ServerMetrics(*shared_));
   return PageResponse("text/plain; version=0.0.4; charset=utf-8",
                       MetricsPage(sets, ReadProcessFigures()));
@@ -403,7 +437,7 @@ HttpResponse HttpSession::MetricsResponse(const api::ClientAnswer& answer) const
 void HttpSession::Respond(HttpResponse response) {
   if (state_ == State::kServing) --shared_->requests;
   Enter(State::kWriting, shared_->options.idle_timeout);
-  const bool keep_alive = keep_alive_ && !shared_->sessions.are_draining();
+  const bool keep_alive = keep_alive_ && !loop_->sessions.are_draining();
   response.version(version_);
   response.keep_alive(keep_alive);
   AllowReading(response, page_, Cors());
@@ -415,7 +449,7 @@ void HttpSession::Respond(HttpResponse response) {
                       self->response_.reset();
                       self->body_share_ = {};
                       if (error) return self->Close();
-                      const bool ends = !keep_alive || self->shared_->sessions.are_draining();
+                      const bool ends = !keep_alive || self->loop_->sessions.are_draining();
                       if (ends) return self->Linger();
                       self->ReadHeader();
                     });
@@ -455,7 +489,7 @@ void HttpSession::Close() {
   state_ = State::kClosed;
   Code ignored;
   stream_.socket().close(ignored);
-  shared_->sessions.Remove(shared_from_this());
+  loop_->sessions.Remove(shared_from_this());
 }
 
 }  // namespace meridian::io

@@ -9,10 +9,11 @@
 // Lingering: our end is shut, and what the client still sends is thrown away for a moment; closing
 // at once would reset the connection and could take the response with it. No timer of its own: the
 // server sweeps all sessions now and then and each looks at its deadline. Handlers hold the session
-// alive; the machine holds only a weak pointer. All on the machine's thread.
+// alive; the machine holds only a weak pointer. All on one connection loop.
 
 #pragma once
 
+#include <atomic>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
 #include <boost/beast/http/parser.hpp>
@@ -23,11 +24,11 @@
 
 #include "api/access.h"
 #include "api/metrics.h"
-#include "base/byte_budget.h"
 #include "io/http/cors.h"
 #include "io/http/errand.h"
 #include "io/http/http_answers.h"
 #include "io/http/system_survey.h"
+#include "io/loop/connection_loops.h"
 #include "io/loop/transport.h"
 #include "io/security/byte_stream.h"
 #include "io/security/exposure.h"
@@ -42,7 +43,7 @@ struct HttpOptions {
   std::size_t value_bytes_max = std::size_t{1} << 20;
   std::size_t file_bytes_max = 0;  // of a topology, which may be sent however small values must be
   std::size_t header_bytes_max = 16 * 1024;
-  std::size_t connections_max = 1024;
+  std::size_t connections_max = 10'000;
   std::size_t requests_max = 1024;  // at the machine at once
   // Of all bodies together: requests while they are read, answers while they are written.
   std::size_t bodies_bytes_max = std::size_t{64} << 20;
@@ -54,7 +55,8 @@ struct HttpOptions {
   Exposure exposure = {};
 };
 
-// What the process knows and the machine does not tell; each may be empty.
+// What the process knows and the machine does not tell; each may be empty. `status` and
+// `metrics` are called on the machine's thread, the others on any connection loop.
 struct HttpExtras {
   std::function<std::string()> status;      // a JSON object, added to /status
   std::function<api::MetricSet()> metrics;  // added to /metrics
@@ -64,6 +66,7 @@ struct HttpExtras {
 };
 
 class HttpSession;
+struct HttpLoop;
 
 // Often enough for the shortest of what a session may wait for.
 std::chrono::milliseconds BetweenSweeps(const HttpOptions& options);
@@ -73,38 +76,56 @@ struct HttpShared {
   // Bodies up to this size are not counted: there is at most one a connection.
   static constexpr std::size_t kSmallBody = 4096;
 
-  HttpShared(boost::asio::io_context& context, HttpOptions given)
-      : options(std::move(given)),
-        bodies(options.bodies_bytes_max, kSmallBody),
-        sessions(context, BetweenSweeps(options)) {}
+  HttpShared(boost::asio::io_context& home_loop, HttpOptions given, HttpExtras given_extras)
+      : home(home_loop),
+        options(std::move(given)),
+        extras(std::move(given_extras)),
+        bodies(options.bodies_bytes_max, kSmallBody) {}
 
-  HttpOptions options;
-  ByteBudget bodies;
-  Serve serve;
-  HttpExtras extras;
+  boost::asio::io_context& home;
+  const HttpOptions options;
+  const HttpExtras extras;
+  SharedByteBudget bodies;
+  std::weak_ptr<HttpLoop> surveyor;  // This loop asks the other processes, for all sessions.
+
+  std::atomic<std::size_t> connections = 0;
+  std::atomic<std::size_t> requests = 0;  // at the machine
+
+  std::atomic<std::int64_t> requests_total = 0;
+  std::atomic<std::int64_t> refused_total = 0;  // connections and requests over the limits
+  std::atomic<std::int64_t> forbidden_total = 0;
+  std::atomic<std::int64_t> unanswered_total = 0;
+};
+
+// What the sessions of one connection loop share.
+struct HttpLoop {
+  HttpLoop(boost::asio::io_context& loop, std::shared_ptr<HttpShared> server, Serve given)
+      : context(loop),
+        shared(std::move(server)),
+        serve(std::move(given)),
+        sessions(loop, BetweenSweeps(shared->options), shared->connections) {}
+
+  boost::asio::io_context& context;
+  const std::shared_ptr<HttpShared> shared;
+  const Serve serve;
   std::shared_ptr<SystemSurvey> survey;  // once somebody has asked
-
   Sessions<HttpSession> sessions;
-  std::size_t requests = 0;  // at the machine
-
-  std::int64_t requests_total = 0;
-  std::int64_t refused_total = 0;  // connections and requests over the limits
-  std::int64_t forbidden_total = 0;
-  std::int64_t unanswered_total = 0;
 };
 
 class HttpSession : public std::enable_shared_from_this<HttpSession> {
  public:
   using Clock = std::chrono::steady_clock;
+  using Loop = HttpLoop;
+  using Shared = HttpShared;
 
-  HttpSession(boost::asio::ip::tcp::socket socket, std::shared_ptr<HttpShared> shared);
+  HttpSession(boost::asio::ip::tcp::socket socket, std::shared_ptr<HttpLoop> loop);
 
   void Start();
   // Whether it has never shown a good access token where one is needed.
   bool IsStranger() const { return is_stranger_; }
   Clock::time_point since() const { return since_; }
   // Instead of Start: says why the connection is not served, and closes it.
-  void Refuse(HttpResponse response);
+  void RefuseAsOneTooMany();
   void Sweep();
   // Closes if nothing is under way, else after the answer; a request that is still arriving has
   // little time left.
@@ -138,18 +159,26 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   void AskSystem();
   void RespondTo(std::uint64_t number, HttpResponse response);
   bool BeginServing(std::chrono::milliseconds limit);
-  HttpResponse ResponseOf(api::ClientAnswer answer) const;
-  HttpResponse MetricsResponse(const api::ClientAnswer& answer) const;
+  // What the process adds to /status or /metrics.
+  struct ProcessFacts {
+    std::string status;
+    api::MetricSet metrics;
+  };
+  void FetchProcessFacts(std::uint64_t number, api::ClientAnswer answer);
+  void RespondWith(api::ClientAnswer answer, const ProcessFacts& facts);
+  HttpResponse ResponseOf(api::ClientAnswer answer, const ProcessFacts& facts) const;
+  HttpResponse MetricsResponse(const api::ClientAnswer& answer, const ProcessFacts& facts) const;
   void Respond(HttpResponse response);
   void Linger();
   WebOrigins Cors() const { return shared_->extras.cors ? shared_->extras.cors() : WebOrigins(); }
 
   ByteStream stream_;
-  std::shared_ptr<HttpShared> shared_;
+  const std::shared_ptr<HttpLoop> loop_;
+  HttpShared* const shared_;
   boost::beast::flat_buffer buffer_;
   std::optional<Parser> parser_;
   std::optional<HttpResponse> response_;  // while it is written
-  ByteBudget::Share body_share_;          // of the body that is read or written
+  SharedByteBudget::Share body_share_;    // of the body that is read or written
   std::size_t body_max_ = 0;              // of the request that is read
   State state_ = State::kReading;
   bool is_stranger_;

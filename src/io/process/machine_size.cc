@@ -45,6 +45,10 @@ std::uint64_t DefaultMemoryBudget(std::uint64_t available_bytes, std::size_t nod
   return std::max(kMemoryBudgetMin, available_bytes / 2 / std::max<std::size_t>(nodes, 1));
 }
 
+unsigned DefaultConnectionThreads(unsigned cores) {
+  return std::min(cores / 2, 8U);
+}
+
 unsigned AvailableCores() {
   cpu_set_t cores;
   if (sched_getaffinity(0, sizeof cores, &cores) != 0) return 1;

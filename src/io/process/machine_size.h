@@ -20,4 +20,7 @@ std::uint64_t DefaultMemoryBudget(std::uint64_t available_bytes, std::size_t nod
 // Returns the number of cores that this process may run on.
 unsigned AvailableCores();
 
+// Returns how many threads serve the connections of a node that has so many cores to itself.
+unsigned DefaultConnectionThreads(unsigned cores);
+
 }  // namespace meridian::io

@@ -8,92 +8,111 @@
 namespace meridian::io::redis {
 namespace {
 
-// Connections over the limit that may be open for as long as it takes to tell them so.
-constexpr std::size_t kOverfullMax = 64;
+// The clients of this loop are shown as they are, in the middle of a pipeline too.
+std::vector<Client> AllClients(const RedisLoop& loop) {
+  std::vector<Client> clients;
+  for (const auto& session : loop.sessions.all()) clients.push_back(session->client());
+  for (const ClientList& list : loop.shared->client_lists) {
+    if (&list != &loop.client_list) list.AddTo(clients);
+  }
+  std::ranges::sort(clients, {}, &Client::id);
+  return clients;
+}
+
+Surroundings SurroundingsOf(RedisLoop& loop, RedisServer::Databases databases, Instant started) {
+  RedisShared& shared = *loop.shared;
+  Surroundings around;
+  around.databases = std::move(databases);
+  around.places = &shared.places;
+  around.scripts = &shared.scripts;
+  around.subscriptions = &loop.subscriptions;
+  around.node = shared.options.node;
+  around.started = started;
+  around.clients = [&loop] { return AllClients(loop); };
+  around.client_count = [&shared] { return shared.connections.load(); };
+  around.on_fallback = [&shared](meridian::redis::Fallback why) {
+    const bool is_large = why == meridian::redis::Fallback::kTooLarge;
+    ++(is_large ? shared.large_fallbacks_total : shared.fallbacks_total);
+  };
+  if (!shared.security) return around;
+  around.check = shared.security->check;
+  around.refused = shared.security->refused;
+  return around;
+}
+
+void AnswerNotice(const Serve& serve, std::uint64_t id, const Bytes& answer) {
+  serve(api::EncodeCommand(api::AnswerNotice{id, answer}), [](const Bytes&) {});
+}
+
+// A question that every loop is asked. Only the home loop touches what they have found.
+struct Poll {
+  const Serve serve;
+  const std::uint64_t notice;
+  const Question question;
+  std::size_t awaited;
+  Finding all;
+
+  void Add(const Finding& finding) {
+    Merge(finding, all);
+    if (--awaited == 0) AnswerNotice(serve, notice, Encode(all));
+  }
+};
 
 }  // namespace
 
-RedisServer::RedisServer(asio::io_context& context, RedisOptions options, Serve serve,
-                         Databases databases, std::optional<ServerAccess> security)
-    : context_(context),
-      shared_(std::make_shared<RedisShared>(context, std::move(options), Now())) {
-  shared_->serve = std::move(serve);
-  shared_->security = std::move(security);
-  Surroundings& around = shared_->around;
-  around.databases = std::move(databases);
-  around.places = &shared_->places;
-  around.scripts = &shared_->scripts;
-  around.subscriptions = &shared_->subscriptions;
-  around.node = shared_->options.node;
-  around.started = Now().monotonic;
-  around.clients = [shared = shared_.get()] {
-    std::vector<Client> clients;
-    for (const auto& session : shared->sessions.all()) clients.push_back(session->client());
-    return clients;
-  };
-  around.on_fallback = [shared = shared_.get()](meridian::redis::Fallback why) {
-    const bool is_large = why == meridian::redis::Fallback::kTooLarge;
-    ++(is_large ? shared->large_fallbacks_total : shared->fallbacks_total);
-  };
-  if (!shared_->security) return;
-  around.check = shared_->security->check;
-  around.refused = shared_->security->refused;
+RedisServer::RedisServer(ConnectionLoops& loops, RedisOptions options, Serve serve,
+                         const Databases& databases, std::optional<ServerAccess> security)
+    : home_(loops.home()),
+      serve_(std::move(serve)),
+      shared_(std::make_shared<RedisShared>(std::move(options), std::move(security), Now())),
+      server_(loops, shared_, serve_) {
+  const Instant started = Now().monotonic;
+  for (const auto& loop : server_.loops()) loop->around = SurroundingsOf(*loop, databases, started);
 }
 
-RedisServer::~RedisServer() {
-  if (listener_) listener_->Stop();
-  shared_->sessions.CloseAll();
+RedisServer::RedisServer(asio::io_context& context, RedisOptions options, Serve serve,
+                         const Databases& databases, std::optional<ServerAccess> security)
+    : RedisServer(ConnectionLoops(context, 0), std::move(options), std::move(serve), databases,
+                  std::move(security)) {}
+
+RedisServer::~RedisServer() = default;
+
+void RedisServer::UseCluster(const std::function<bool()>& is_cluster) {
+  for (const auto& loop : server_.loops()) loop->around.is_cluster = is_cluster;
 }
 
 Result<Done> RedisServer::Start() {
-  const RedisOptions& options = shared_->options;
-  listener_ = std::make_shared<AcceptLoop>(
-      context_, Endpoint{options.host, options.port},
-      [this](tcp::socket socket) { Admit(std::move(socket)); }, options.exposure);
-  if (Result<Done> listening = listener_->Start(); !listening) {
+  if (Result<Done> listening = server_.Listen(); !listening) {
     return Fail(listening.error().code, "redis: " + listening.error().message);
   }
-  shared_->around.port = listener_->port();
+  for (const auto& loop : server_.loops()) loop->around.port = server_.port();
   return Done{};
 }
 
-void RedisServer::Admit(tcp::socket socket) {
-  Tune(socket);
-  const std::size_t limit = shared_->options.connections_max;
-  if (shared_->sessions.size() >= limit) DropStranger();
-  const std::size_t open = shared_->sessions.size();
-  if (open >= limit) ++shared_->refused_total;
-  if (open >= limit + kOverfullMax) return;
-  const auto session = std::make_shared<RedisSession>(std::move(socket), shared_);
-  shared_->sessions.Add(session);
-  open >= limit ? session->Refuse() : session->Start();
-}
-
-// Silent connections of strangers must not keep those out who have a token.
-void RedisServer::DropStranger() {
-  const auto stranger = std::ranges::find_if(
-      shared_->sessions.all(), [](const auto& session) { return session->IsStranger(); });
-  if (stranger == shared_->sessions.all().end()) return;
-  ++shared_->refused_total;
-  const std::shared_ptr<RedisSession> dropped = *stranger;
-  dropped->Close();
-}
-
 void RedisServer::OnNotice(const Notice& notice) {
-  const Result<Question> question = Decode<Question>(notice.body);
-  const Finding finding = question ? Find(shared_->subscriptions, *question) : Finding();
-  const Bytes answer = shared_->places.AnswerTo(notice.body).value_or(Encode(finding));
-  shared_->serve(api::EncodeCommand(api::AnswerNotice{notice.id, answer}), [](const Bytes&) {});
+  if (const auto place = shared_->places.AnswerTo(notice.body)) {
+    return AnswerNotice(serve_, notice.id, *place);
+  }
+  Result<Question> question = Decode<Question>(notice.body);
+  if (!question) return AnswerNotice(serve_, notice.id, Encode(Finding()));
+  const auto poll = std::make_shared<Poll>(
+      Poll{serve_, notice.id, std::move(*question), server_.loops().size(), {}});
+  for (const auto& loop : server_.loops()) {
+    asio::dispatch(loop->context, [loop, poll, &home = home_] {
+      asio::dispatch(home, [poll, finding = Find(loop->subscriptions, poll->question)] {
+        poll->Add(finding);
+      });
+    });
+  }
 }
 
 void RedisServer::Stop(std::function<void()> drained) {
-  listener_->Stop();
-  shared_->sessions.Drain(std::move(drained));
+  server_.Drain(std::move(drained));
 }
 
 void RedisServer::AddMetrics(api::MetricSet& set) const {
   using api::MetricKind;
-  const auto open = static_cast<std::int64_t>(shared_->sessions.size());
+  const auto open = static_cast<std::int64_t>(shared_->connections);
   const auto bytes = static_cast<std::int64_t>(shared_->bytes.used());
   const auto add = [&](MetricKind kind, const char* name, const char* help, std::int64_t value) {
     set.metrics.push_back({kind, name, help, {}, value});

@@ -5,7 +5,8 @@
 //     ...
 //     server.Stop([&] { context.stop(); });   // SIGTERM: finish what runs, then go
 //
-// One thread: the machine's io_context. What a connection may send and keep is bounded, and so is
+// Call it from the machine's thread; connections run on the connection loops, which also call the
+// functions that it is given. What a connection may send and keep is bounded, and so is
 // their number (RedisOptions). docs/redis.md is the contract with clients.
 
 #pragma once
@@ -14,7 +15,7 @@
 
 #include "base/ports.h"
 #include "io/redis/redis_session.h"
-#include "io/tcp/accept_loop.h"
+#include "io/tcp/session_server.h"
 
 namespace meridian::io::redis {
 
@@ -23,12 +24,13 @@ class RedisServer {
   using Databases = std::function<std::vector<Database>()>;
 
   // `security`: nothing where everybody may connect in clear.
+  RedisServer(ConnectionLoops& loops, RedisOptions options, Serve serve, const Databases& databases,
+              std::optional<ServerAccess> security);
+  // Serves connections on `context` itself.
   RedisServer(boost::asio::io_context& context, RedisOptions options, Serve serve,
-              Databases databases, std::optional<ServerAccess> security);
+              const Databases& databases, std::optional<ServerAccess> security);
   // Whether clients are told who holds what, as by a cluster of Redis; else they are not.
-  void UseCluster(std::function<bool()> is_cluster) {
-    shared_->around.is_cluster = std::move(is_cluster);
-  }
+  void UseCluster(const std::function<bool()>& is_cluster);
   // Drops every connection; what the machine answers later goes nowhere.
   ~RedisServer();
 
@@ -44,16 +46,18 @@ class RedisServer {
   // What somebody has published, or asks about who listens, here or at another node.
   void OnNotice(const Notice& notice);
 
-  std::uint16_t port() const { return shared_->around.port; }
+  std::uint16_t port() const { return server_.port(); }
   void AddMetrics(api::MetricSet& set) const;
 
  private:
-  void Admit(boost::asio::ip::tcp::socket socket);
-  void DropStranger();
+  RedisServer(ConnectionLoops&& loops, RedisOptions options, Serve serve,
+              const Databases& databases, std::optional<ServerAccess> security)
+      : RedisServer(loops, std::move(options), std::move(serve), databases, std::move(security)) {}
 
-  boost::asio::io_context& context_;
-  std::shared_ptr<RedisShared> shared_;
-  std::shared_ptr<AcceptLoop> listener_;
+  boost::asio::io_context& home_;
+  const Serve serve_;
+  const std::shared_ptr<RedisShared> shared_;
+  SessionServer<RedisSession> server_;
 };
 
 }  // namespace meridian::io::redis

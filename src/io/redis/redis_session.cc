@@ -43,13 +43,21 @@ RespLimits LimitsOf(const RedisOptions& options) {
 
 }  // namespace
 
-RedisSession::RedisSession(tcp::socket socket, std::shared_ptr<RedisShared> shared)
-    : stream_(std::move(socket), shared->security ? shared->security->tls() : TlsContext()),
-      shared_(std::move(shared)),
-      conversation_(shared_->around, NewClient(stream_.socket(), ++shared_->last_id, *this),
+RedisSession::RedisSession(tcp::socket socket, std::shared_ptr<RedisLoop> loop)
+    : stream_(std::move(socket),
+              loop->shared->security ? loop->shared->security->tls() : TlsContext()),
+      loop_(std::move(loop)),
+      shared_(loop_->shared.get()),
+      conversation_(loop_->around, NewClient(stream_.socket(), ++shared_->last_id, *this),
                     LimitsOf(shared_->options)) {}
 
+void RedisSession::ShowClient() {
+  if (shared_->client_lists.size() > 1) loop_->client_list.Show(client());
+}
+
 void RedisSession::Start() {
+  Tune(stream_.socket());
+  ShowClient();
   if (shared_->security) deadline_ = Now().monotonic + shared_->options.login_timeout;
   stream_.Handshake(ByteStream::Side::kAccepted, [self = shared_from_this()](const auto& why) {
     if (!self->is_closed_) self->OnHandshake(why);
@@ -62,7 +70,7 @@ void RedisSession::OnHandshake(const std::string& why) {
   SayLast(kEncrypted);
 }
 
-void RedisSession::Refuse() {
+void RedisSession::RefuseAsOneTooMany() {
   // Shaking hands with everybody who is too much would be the most that a flood could cost.
   if (stream_.is_encrypted()) return Close();
   SayLast(kTooMany);
@@ -111,8 +119,11 @@ void RedisSession::GoOn() {
     return Close();
   }
   Ask();
-  shared_->commands_total += static_cast<std::int64_t>(conversation_.commands() - commands_);
-  commands_ = conversation_.commands();
+  if (conversation_.commands() != commands_) {
+    shared_->commands_total += static_cast<std::int64_t>(conversation_.commands() - commands_);
+    commands_ = conversation_.commands();
+    ShowClient();
+  }
   if (!CountBytes()) return;
   Write();
   Read();
@@ -121,13 +132,13 @@ void RedisSession::GoOn() {
 // What is refused at once is answered within the call.
 void RedisSession::Ask() {
   if (std::exchange(is_asking_, true)) return;
-  const std::size_t share = std::clamp(shared_->options.requests_max / shared_->sessions.size(),
+  const std::size_t share = std::clamp(shared_->options.requests_max / shared_->connections,
                                        kRequestsLeast, Conversation::kRequestsMax);
   for (auto requests = conversation_.TakeRequests(share); !requests.empty();
        requests = conversation_.TakeRequests(share)) {
     for (Conversation::Request& request : requests) {
-      shared_->serve(std::move(request.command), [weak = weak_from_this(), call = request.call,
-                                                  place = request.place](const Bytes& answer) {
+      loop_->serve(std::move(request.command), [weak = weak_from_this(), call = request.call,
+                                                place = request.place](const Bytes& answer) {
         if (const auto self = weak.lock()) self->OnAnswer(call, place, answer);
       });
     }
@@ -203,8 +214,9 @@ void RedisSession::Close() {
   Code ignored;
   stream_.socket().close(ignored);
   share_ = {};
-  shared_->subscriptions.Drop(*this);
-  shared_->sessions.Remove(shared_from_this());
+  loop_->client_list.Remove(id());
+  loop_->subscriptions.Drop(*this);
+  loop_->sessions.Remove(shared_from_this());
 }
 
 }  // namespace meridian::io::redis

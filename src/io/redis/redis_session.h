@@ -5,26 +5,27 @@
 //        `- QUIT, bad bytes, the process ends -> the last reply -> lingering -> closed
 //
 // Lingering: our end is shut, and what the client still sends is thrown away for a moment; closing
-// at once would reset the connection and could take the reply with it. All on the machine's thread.
+// at once would reset the connection and could take the reply with it. All on one connection loop.
 
 #pragma once
 
 #include <array>
+#include <atomic>
 #include <boost/asio/ip/tcp.hpp>
+#include <deque>
 #include <memory>
 #include <optional>
 #include <string>
 
 #include "api/metrics.h"
-#include "base/byte_budget.h"
+#include "io/loop/connection_loops.h"
 #include "io/loop/transport.h"
+#include "io/redis/shared_tables.h"
 #include "io/security/byte_stream.h"
 #include "io/security/exposure.h"
 #include "io/security/server_access.h"
 #include "io/tcp/sessions.h"
 #include "redis/conversation.h"
-#include "redis/scan_places.h"
-#include "redis/script_cache.h"
 #include "redis/subscriptions.h"
 
 namespace meridian::io::redis {
@@ -36,8 +37,6 @@ using meridian::redis::Finding;
 using meridian::redis::Heard;
 using meridian::redis::Question;
 using meridian::redis::RespLimits;
-using meridian::redis::ScanPlaces;
-using meridian::redis::ScriptCache;
 using meridian::redis::Subscriber;
 using meridian::redis::Subscriptions;
 using meridian::redis::Surroundings;
@@ -47,7 +46,7 @@ struct RedisOptions {
   std::uint16_t port = 0;  // 0: any free one
   std::string node;        // its name
   std::size_t value_bytes_max = std::size_t{1} << 20;
-  std::size_t connections_max = 1024;
+  std::size_t connections_max = 10'000;
   std::size_t requests_max = 4096;  // at the machine, of all connections; the others wait
   // Of all words and replies together that wait for something.
   std::size_t bytes_max = std::size_t{256} << 20;
@@ -63,39 +62,59 @@ struct RedisShared {
   // A connection may keep so much uncounted: their number is bounded.
   static constexpr std::size_t kSmall = 64 * 1024;
 
+  RedisShared(RedisOptions given, std::optional<ServerAccess> access, Moment now)
+      : options(std::move(given)),
+        security(std::move(access)),
+        bytes(options.bytes_max, kSmall),
+        places(now.wall) {}
+
+  const RedisOptions options;
+  const std::optional<ServerAccess> security;  // nothing: in clear, for everybody
+  SharedByteBudget bytes;
+  SharedPlaces places;
+  SharedScripts scripts;
+  std::deque<ClientList> client_lists;  // There is one for each loop.
+
+  std::atomic<std::size_t> connections = 0;
+  std::atomic<std::uint64_t> last_id = 0;
+
+  std::atomic<std::int64_t> commands_total = 0;
+  std::atomic<std::int64_t> fallbacks_total = 0;        // for want of a majority
+  std::atomic<std::int64_t> large_fallbacks_total = 0;  // for the size of a key or a command
+  std::atomic<std::int64_t> refused_total = 0;          // connections over the limits
+};
+
+// What the sessions of one connection loop share.
+struct RedisLoop {
   static constexpr std::chrono::milliseconds kBetweenSweeps{1'000};
 
-  RedisShared(boost::asio::io_context& context, RedisOptions given, Moment now)
-      : options(std::move(given)),
-        bytes(options.bytes_max, kSmall),
-        places(now.wall),
-        sessions(context, kBetweenSweeps) {}
+  RedisLoop(boost::asio::io_context& loop, std::shared_ptr<RedisShared> server, Serve given)
+      : context(loop),
+        shared(std::move(server)),
+        serve(std::move(given)),
+        client_list(shared->client_lists.emplace_back()),
+        sessions(loop, kBetweenSweeps, shared->connections) {}
 
-  RedisOptions options;
-  ByteBudget bytes;
-  ScanPlaces places;
-  ScriptCache scripts;
+  boost::asio::io_context& context;
+  const std::shared_ptr<RedisShared> shared;
+  const Serve serve;
+  ClientList& client_list;
   Subscriptions subscriptions;
-  Serve serve;
-  std::optional<ServerAccess> security;  // nothing: in clear, for everybody
   Surroundings around;
-
   Sessions<RedisSession> sessions;
-  std::uint64_t last_id = 0;
-
-  std::int64_t commands_total = 0;
-  std::int64_t fallbacks_total = 0;        // for want of a majority
-  std::int64_t large_fallbacks_total = 0;  // for the size of a key or a command
-  std::int64_t refused_total = 0;          // connections over the limits
 };
 
 class RedisSession final : public Subscriber, public std::enable_shared_from_this<RedisSession> {
  public:
-  RedisSession(boost::asio::ip::tcp::socket socket, std::shared_ptr<RedisShared> shared);
+  using Loop = RedisLoop;
+  using Shared = RedisShared;
+
+  RedisSession(boost::asio::ip::tcp::socket socket, std::shared_ptr<RedisLoop> loop);
 
   void Start();
   // Instead of Start: there are too many connections.
-  void Refuse();
+  void RefuseAsOneTooMany();
+  Instant since() const { return client().since; }
   const Client& client() const { return conversation_.client(); }
   // Whether it has never shown a good access token where one is needed.
   bool IsStranger() const { return conversation_.IsStranger(); }
@@ -123,15 +142,18 @@ class RedisSession final : public Subscriber, public std::enable_shared_from_thi
   void Write();
   void SayLast(std::string_view line);
   void Linger();
+  // Lets the other loops see what CLIENT LIST shows of this connection.
+  void ShowClient();
   // False, and the connection is closed, when all together keep too much.
   bool CountBytes();
 
   ByteStream stream_;
-  std::shared_ptr<RedisShared> shared_;
+  const std::shared_ptr<RedisLoop> loop_;
+  RedisShared* const shared_;
   Conversation conversation_;
   std::array<char, kReadBytes> buffer_;
   Bytes writing_;
-  ByteBudget::Share share_;
+  SharedByteBudget::Share share_;
   std::uint64_t commands_ = 0;  // that were counted
   Instant deadline_ = kNever;
   bool is_reading_ = false;

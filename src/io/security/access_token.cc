@@ -144,12 +144,15 @@ Result<api::Grant> TokenChecker::CheckAnew(std::string_view token) const {
 }
 
 Result<api::Grant> TokenChecker::Check(std::string_view token, std::int64_t now) {
+  std::unique_lock lock(mutex_);
   const auto known = good_.find(token);
-  const Result<api::Grant> grant =
-      known != good_.end() ? Result<api::Grant>(known->second) : CheckAnew(token);
+  const bool is_known = known != good_.end();
+  if (!is_known) lock.unlock();
+  const Result<api::Grant> grant = is_known ? Result<api::Grant>(known->second) : CheckAnew(token);
   if (!grant) return grant.failure();
   if (grant->ends_at <= now) return BadToken("of \"" + grant->holder + "\" has ended");
-  if (known == good_.end()) {
+  if (!is_known) {
+    lock.lock();
     if (good_.size() == kRemembered) good_.clear();
     good_.emplace(token, *grant);
   }

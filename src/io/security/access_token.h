@@ -9,6 +9,7 @@
 #pragma once
 
 #include <map>
+#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -32,7 +33,8 @@ Result<std::string> MintAccessToken(const std::string& system, const api::Grant&
 // What a token grants, whoever signed it and whether or not it has ended; to show it to people.
 Result<api::Grant> ReadAccessToken(std::string_view token);
 
-// Judges tokens. Remembers those that were good, for a signature costs more than a get.
+// Judges tokens. Remembers those that were good, for a signature costs more than a get. Any thread
+// may call it.
 class TokenChecker {
  public:
   TokenChecker(std::string system, std::vector<Bytes> public_keys)
@@ -46,6 +48,7 @@ class TokenChecker {
 
   std::string system_;
   std::vector<Bytes> public_keys_;
+  std::mutex mutex_;  // It guards good_, and is not held while a signature is checked.
   std::map<std::string, api::Grant, std::less<>> good_;
 };
 

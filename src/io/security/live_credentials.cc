@@ -38,9 +38,8 @@ Result<Done> LiveCredentials::Use(Credentials credentials) {
   if (!gateway) return Fail(gateway.error().code, path_ + ": " + gateway.error().message);
   const Result<TlsContext> client = MakeTls(credentials, TlsPeer::kClient);
   if (!client) return Fail(client.error().code, path_ + ": " + client.error().message);
-  gateway_tls_ = *gateway;
-  client_tls_ = *client;
-  tokens_ = std::make_unique<TokenChecker>(credentials.system, credentials.token_keys);
+  in_use_.Set({*gateway, *client,
+               std::make_unique<TokenChecker>(credentials.system, credentials.token_keys)});
   ends_at_ = FirstEnd(credentials);
   now_ = std::move(credentials);
   return Done{};
@@ -52,7 +51,8 @@ Result<api::Grant> LiveCredentials::Check(std::string_view token) {
                 "no access token was shown; `meridian credentials token` makes one");
   }
   const auto now = std::chrono::system_clock::now().time_since_epoch();
-  return tokens_->Check(token, std::chrono::duration_cast<std::chrono::seconds>(now).count());
+  return in_use_.Get()->tokens->Check(
+      token, std::chrono::duration_cast<std::chrono::seconds>(now).count());
 }
 
 Result<bool> LiveCredentials::Refresh() {

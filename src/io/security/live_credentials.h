@@ -6,7 +6,7 @@
 //     if (live->Refresh()) ...          the file has changed, and what is in it is good
 //
 // Connections that stand keep what they were made with. A file that cannot be read, or is another
-// process's, changes nothing.
+// process's, changes nothing. Any thread may call `tls` and `Check`; the rest belongs to one.
 
 #pragma once
 
@@ -15,6 +15,7 @@
 #include <string>
 #include <string_view>
 
+#include "io/loop/published.h"
 #include "io/security/access_token.h"
 #include "io/security/credentials.h"
 #include "io/security/tls.h"
@@ -28,7 +29,8 @@ class LiveCredentials {
 
   const Credentials& now() const { return now_; }
   TlsContext tls(TlsPeer peer) const {
-    return peer == TlsPeer::kGateway ? gateway_tls_ : client_tls_;
+    const auto in_use = in_use_.Get();
+    return peer == TlsPeer::kGateway ? in_use->gateway_tls : in_use->client_tls;
   }
   Result<api::Grant> Check(std::string_view token);
   // When the first of its certificates ends.
@@ -38,14 +40,18 @@ class LiveCredentials {
   Result<bool> Refresh();
 
  private:
+  struct InUse {
+    TlsContext gateway_tls;
+    TlsContext client_tls;
+    std::unique_ptr<TokenChecker> tokens;
+  };
+
   LiveCredentials(std::string path) : path_(std::move(path)) {}
   Result<Done> Use(Credentials credentials);
 
   const std::string path_;
   Credentials now_;
-  TlsContext gateway_tls_;
-  TlsContext client_tls_;
-  std::unique_ptr<TokenChecker> tokens_;
+  Published<InUse> in_use_;
   std::chrono::sys_seconds ends_at_;
 };
 

@@ -11,6 +11,7 @@ constexpr std::size_t kToldMax = 64;
 }  // namespace
 
 void RefusalLog::Tell(const std::string& door, const std::string& who, const std::string& why) {
+  const std::scoped_lock lock(mutex_);
   const auto now = Clock::now();
   if (now - since_ > kForgetAfter) {
     since_ = now;

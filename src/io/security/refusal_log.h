@@ -2,11 +2,13 @@
 //
 //     refusals.Tell("http", "10.0.0.9:51234", "the access token of \"web\" has ended");
 //
-// The same thing of the same host is told once a minute, and at most 64 things a minute.
+// The same thing of the same host is told once a minute, and at most 64 things a minute. Any thread
+// may tell.
 
 #pragma once
 
 #include <chrono>
+#include <mutex>
 #include <set>
 #include <string>
 
@@ -25,6 +27,7 @@ class RefusalLog {
   using Clock = std::chrono::steady_clock;
 
   Log& log_;
+  std::mutex mutex_;
   std::set<std::string> told_;
   Clock::time_point since_;
   std::uint64_t untold_ = 0;

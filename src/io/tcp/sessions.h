@@ -1,16 +1,17 @@
-// The connections that a server has open: who waits too long is swept away, and all end what they
-// have begun when the server stops.
+// The connections that a server has open on one loop: who waits too long is swept away, and all end
+// what they have begun when the server stops.
 //
-//     Sessions<HttpSession> sessions(context, 1s);
+//     Sessions<HttpSession> sessions(context, 1s, open);
 //     sessions.Add(session);                     swept each second while there are any
 //     sessions.Remove(session);                  by each session, when it closes
 //     sessions.Drain([] { ... });                called from the loop once the last one has closed
 //
 // A session has Sweep, which closes it if it has waited too long; Drain, which closes it once what
-// it has begun is answered; and Close. Owned by what the sessions of a server share.
+// it has begun is answered; and Close. Owned by what the sessions of that loop share.
 
 #pragma once
 
+#include <atomic>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -18,6 +19,7 @@
 #include <memory>
 #include <set>
 #include <utility>
+#include <vector>
 
 namespace meridian::io {
 
@@ -26,19 +28,22 @@ class Sessions {
  public:
   using All = std::set<std::shared_ptr<Session>>;
 
-  Sessions(boost::asio::io_context& context, std::chrono::milliseconds between_sweeps)
-      : context_(context), timer_(context), between_sweeps_(between_sweeps) {}
+  // `open` counts the sessions of all loops of the server.
+  Sessions(boost::asio::io_context& context, std::chrono::milliseconds between_sweeps,
+           std::atomic<std::size_t>& open)
+      : context_(context), timer_(context), between_sweeps_(between_sweeps), open_(open) {}
 
   const All& all() const { return all_; }
-  std::size_t size() const { return all_.size(); }
   bool are_draining() const { return are_draining_; }
 
-  void Add(std::shared_ptr<Session> session) {
+  // Returns how many the server had before.
+  std::size_t Add(std::shared_ptr<Session> session) {
     all_.insert(std::move(session));
     ScheduleSweep();
+    return open_++;
   }
   void Remove(const std::shared_ptr<Session>& session) {
-    all_.erase(session);
+    open_ -= all_.erase(session);
     if (are_draining_) EndIfEmpty();
   }
   void Drain(std::function<void()> drained) {
@@ -58,7 +63,7 @@ class Sessions {
   // A session that closes leaves the set meanwhile.
   template <class Act>
   void ForEach(Act act) {
-    const All now = all_;
+    const std::vector<std::shared_ptr<Session>> now(all_.begin(), all_.end());
     for (const auto& session : now) act(*session);
   }
   // The timer runs only while there are sessions: idle costs nothing.
@@ -83,6 +88,7 @@ class Sessions {
   boost::asio::io_context& context_;
   boost::asio::steady_timer timer_;
   const std::chrono::milliseconds between_sweeps_;
+  std::atomic<std::size_t>& open_;
   All all_;
   bool is_sweeping_ = false;
   bool are_draining_ = false;

@@ -1,0 +1,60 @@
+// The event loops that serve clients' connections, each on a thread of its own.
+//
+//     connection loop   sockets, TLS, parsing ──requests──▶ home loop: the deciding thread
+//                                             ◀──answers───
+//
+// Requests and answers cross in batches, and keep their order. With no threads, the home loop is
+// the only connection loop and nothing crosses.
+//
+// Set the servers up, then Start. Stop before they are destroyed, and destroy this after them.
+
+#pragma once
+
+#include <atomic>
+#include <boost/asio/io_context.hpp>
+#include <memory>
+#include <thread>
+#include <vector>
+
+#include "base/byte_budget.h"
+#include "io/loop/transport.h"
+
+namespace meridian::io {
+
+using SharedByteBudget = BasicByteBudget<std::atomic<std::size_t>>;
+
+class ConnectionLoops {
+ public:
+  // Requests that are on their way to the home loop are refused beyond `queued_bytes_max`.
+  ConnectionLoops(boost::asio::io_context& home, unsigned threads,
+                  std::size_t queued_bytes_max = std::size_t{64} << 20);
+  ~ConnectionLoops();
+  ConnectionLoops(const ConnectionLoops&) = delete;
+  ConnectionLoops& operator=(const ConnectionLoops&) = delete;
+
+  boost::asio::io_context& home() const { return home_; }
+  std::size_t size() const { return loops_.empty() ? 1 : loops_.size(); }
+  boost::asio::io_context& at(std::size_t index) const {
+    return loops_.empty() ? home_ : *loops_[index];
+  }
+
+  // Returns what loop `index` calls to have `serve` called on the home loop. It answers on loop
+  // `index`.
+  Serve ServeFrom(std::size_t index, Serve serve);
+
+  void Start();
+  // Returns once no handler runs on any of the threads.
+  void Stop();
+
+ private:
+  class Relay;
+
+  boost::asio::io_context& home_;
+  // Handlers that are left in the home loop hold shares of it, and outlive this object.
+  const std::shared_ptr<SharedByteBudget> queued_bytes_;
+  std::vector<std::unique_ptr<boost::asio::io_context>> loops_;
+  std::vector<std::unique_ptr<Relay>> relays_;
+  std::vector<std::thread> threads_;
+};
+
+}  // namespace meridian::io
