@@ -38,7 +38,7 @@ void GetCoordinator::Get(Moment now, const GetOrder& order) {
   outcome.ticket = order.ticket;
   outcome.key = order.key;
   outcome.needed = order.r;
-  const std::uint64_t id = ++last_id_;
+  const std::uint64_t id = last_id_ += 2;
   PendingGet get{QuorumOfGet(ring_, order), std::move(outcome), token,
                  now.monotonic + order.timeout, order.timeout / kStepsPerTimeout};
   get.sloppy = order.sloppy;
@@ -155,7 +155,7 @@ void GetCoordinator::FailIfHopeless(PendingGet& get) {
 // Under new ids, so that late answers of the view before are nobody's.
 void GetCoordinator::FollowView(Moment now) {
   for (auto& [old_id, get] : std::exchange(gets_, {})) {
-    const std::uint64_t id = ++last_id_;
+    const std::uint64_t id = last_id_ += 2;
     bytes_ -= std::exchange(get.bytes, 0);
     get.quorum = get.quorum.Anew();
     get.list = ring_.ListOf(ring_.PartitionOfToken(get.outcome.key.placement, get.token));

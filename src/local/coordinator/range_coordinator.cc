@@ -23,7 +23,7 @@ std::optional<Bytes> LastToldByAll(const std::vector<const RangeRead*>& pages, b
 
 void RangeCoordinator::Read(Moment now, RangeOrder order, std::optional<RangePage> own) {
   if (ring_.format() < kNewestFormat) order.wish = {};
-  const std::uint64_t id = ++last_id_;
+  const std::uint64_t id = last_id_ += 2;
   const Instant deadline = now.monotonic + order.timeout;
   const auto at = reads_.emplace(id, Pending{std::move(order), deadline, {}, {}, {}}).first;
   if (own && !replica_.WaitsForRoom(own->after)) {

@@ -60,8 +60,8 @@ class RangeCoordinator {
                    const Liveness& liveness)
       : ring_(ring), turn_(turn), replica_(replica), liveness_(liveness) {}
 
-  // Gets have the lower half of this incarnation's ids.
-  void Start() { last_id_ = FirstIdOf(replica_.actor()) + (std::uint64_t{1} << 31); }
+  // Both kinds of reads are refused by the same message, so gets have the even ids.
+  void Start() { last_id_ = FirstIdOf(replica_.actor()) + 1; }
   // Returns this node's page, if it has a copy. This changes nothing, so it can be rehearsed.
   std::optional<RangePage> ReadOwn(const RangeOrder& order) const;
   void Read(Moment now, RangeOrder order, std::optional<RangePage> own);

@@ -36,7 +36,8 @@ struct Needs {
 };
 
 // The ids of a node's messages are above this. Unique to the actor's incarnation, so none may leave
-// before that is durable.
+// before that is durable. A counter may carry into the upper half: incarnations count seconds, so
+// it would take 2^32 ids a second to reach those of a later start.
 constexpr std::uint64_t FirstIdOf(Actor actor) {
   return std::uint64_t{actor.incarnation()} << 32;
 }

@@ -28,20 +28,16 @@ RequestDeadline RequestDeadline::Until(Instant now, Instant deadline) {
   return {static_cast<std::uint64_t>(SenderMilliseconds(now)), static_cast<std::uint32_t>(left)};
 }
 
-std::int64_t DeadlineTracker::AgeMs(Instant now, Quickest& quickest, std::uint64_t incarnation,
-                                    std::int64_t difference) {
-  const bool silent = now - quickest.since >= 2 * kWindow;
+std::int64_t DeadlineTracker::AgeMs(Instant now, Quickest& quickest, std::int64_t difference) {
   const bool jumped = quickest.late_since && now - *quickest.late_since >= kQueueMost;
-  if (quickest.incarnation != incarnation || silent)
-    quickest = {incarnation, now, difference, difference, {}};
   if (now - quickest.since >= kWindow) {
-    quickest = {incarnation, now, difference, quickest.now_ms, quickest.late_since};
+    quickest = {now, difference, quickest.now_ms, quickest.late_since};
   }
   quickest.now_ms = std::min(quickest.now_ms, difference);
   const std::int64_t age = Difference(difference, std::min(quickest.now_ms, quickest.before_ms));
   if (age >= 0 && age <= kSoonMs) quickest.late_since.reset();
   if (age >= 0 && age <= kOldestMs && !(age > kSoonMs && jumped)) return age;
-  quickest = {incarnation, now, difference, difference, {}};
+  quickest = {now, difference, difference, {}};
   return 0;
 }
 
@@ -51,11 +47,12 @@ std::optional<Duration> DeadlineTracker::Left(Instant now, ProcessId from,
   if (deadline.left_ms == 0) return kForever;
   const std::int64_t difference =
       Difference(SenderMilliseconds(now), static_cast<std::int64_t>(deadline.sent_ms));
+  auto& of_asker = quickest_[from];
+  std::erase_if(of_asker, [&](const auto& one) { return now - one.second.since >= 2 * kWindow; });
   Quickest& quickest =
-      quickest_.try_emplace(from, Quickest{incarnation, now, difference, difference, {}})
-          .first->second;
+      of_asker.try_emplace(incarnation, Quickest{now, difference, difference, {}}).first->second;
   const std::int64_t left =
-      static_cast<std::int64_t>(deadline.left_ms) - AgeMs(now, quickest, incarnation, difference);
+      static_cast<std::int64_t>(deadline.left_ms) - AgeMs(now, quickest, difference);
   if (left > 0) return std::chrono::milliseconds(left);
   if (!quickest.late_since) quickest.late_since = now;
   ++expired_;

@@ -39,7 +39,9 @@ struct RequestDeadline {
 class DeadlineTracker {
  public:
   // How long the asker still waits: at least 1 ms, kForever if nobody does, nothing if it is over.
-  // `incarnation` differs after a restart of the asker.
+  // `incarnation` is the upper half of the request's id, so it differs after a restart of the
+  // asker. It also rises whenever a counter of ids has passed 32 bits, and an asker has several
+  // counters.
   static constexpr Duration kForever = Duration::max();
   std::optional<Duration> Left(Instant now, ProcessId from, std::uint64_t incarnation,
                                const RequestDeadline& deadline);
@@ -50,16 +52,14 @@ class DeadlineTracker {
  private:
   // The least difference of the clocks, of this window of time and of the one before.
   struct Quickest {
-    std::uint64_t incarnation = 0;
     Instant since;
     std::int64_t now_ms = 0;
     std::int64_t before_ms = 0;
     std::optional<Instant> late_since;  // none was quick since this one was too late
   };
-  static std::int64_t AgeMs(Instant now, Quickest& quickest, std::uint64_t incarnation,
-                            std::int64_t difference);
+  static std::int64_t AgeMs(Instant now, Quickest& quickest, std::int64_t difference);
 
-  std::map<ProcessId, Quickest> quickest_;
+  std::map<ProcessId, std::map<std::uint64_t, Quickest>> quickest_;  // by incarnation
   std::uint64_t expired_ = 0;
 };
 

@@ -34,6 +34,15 @@ TEST_F(DeadlineTrackerTest, WhatIsLeftIsWhatTheSenderSaidLessTheTimeInQueues) {
   EXPECT_EQ(ages_.expired(), 1U);
 }
 
+TEST_F(DeadlineTrackerTest,
+       RequestsStillExpireOnceTheIdsOfGetsHavePassed32BitsAndThoseOfPutsHaveNot) {
+  Left(0, 1, 1);
+  Left(0, 1, 2);
+  for (const std::uint64_t upper_half : {1U, 2U, 1U, 2U}) {
+    EXPECT_EQ(Left(100, 400, upper_half), std::nullopt) << upper_half;
+  }
+}
+
 TEST_F(DeadlineTrackerTest, WhatArrivesAfterAStandstillIsTooLateButTheLast) {
   Left(0, 1);
   for (const int sent : {100, 200, 2890}) EXPECT_EQ(Left(sent, 3000), std::nullopt) << sent;
