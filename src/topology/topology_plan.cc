@@ -457,6 +457,25 @@ class RegionPlanner {
   std::map<NodeId, std::string> racks_after_;
 };
 
+// A node holds whole partitions, so with few of them equal nodes get unequal loads.
+void NoteFewPartitions(const Region& region, const Topology& next, TopologyPlan& plan) {
+  constexpr std::uint64_t kPerNodeMin = 8;
+  const auto nodes = static_cast<std::uint64_t>(
+      std::ranges::count_if(region.nodes, [](const Node& node) { return node.weight > 0; }));
+  for (const Placement& placement : next.placements) {
+    const auto copies = placement.replicas.find(region.id);
+    if (copies == placement.replicas.end()) continue;
+    const std::uint64_t all = std::uint64_t{next.partitions()} * copies->second;
+    if (all >= kPerNodeMin * nodes || copies->second == nodes) continue;
+    plan.notes.push_back("warning: " + std::to_string(next.partitions()) +
+                         " partitions are too few for the " + std::to_string(nodes) + " nodes of " +
+                         region.name + ": some hold only " + std::to_string(all / nodes) +
+                         " of placement " + placement.name +
+                         ", so load cannot be spread evenly; the count is fixed for the life of "
+                         "the system");
+  }
+}
+
 // What was so before the change is no risk of it: who has one rack only would have to agree to
 // every change, and soon would not read what to.
 void AddRisksAndNotes(const RegionPlan& region, const Topology& next, TopologyPlan& plan) {
@@ -529,6 +548,7 @@ TopologyPlan PlanChange(const Topology& present, const Tables& tables, const Top
     RegionPlanner planner(next, present.FindRegion(region.id), region);
     plan.regions.push_back(planner.Plan(before, after, placements));
     AddRisksAndNotes(plan.regions.back(), next, plan);
+    NoteFewPartitions(region, next, plan);
     RefuseTwoAtOnce(present, plan.regions.back(), plan);
   }
   return plan;

@@ -43,6 +43,20 @@ TEST_F(TopologyPlanTest, TheSameTopologyMovesNothing) {
   EXPECT_THAT(plan.refusals, IsEmpty());
 }
 
+TEST_F(TopologyPlanTest, ItWarnsWhenANodeWouldHoldFewerThanEightPartitions) {
+  const auto grow_to = [&](std::uint32_t count) {
+    std::vector<Node>& nodes = next.regions[0].nodes;
+    for (auto id = static_cast<std::uint32_t>(nodes.size()) + 1; id <= count; ++id) {
+      nodes.push_back({{id}, "us-east-" + std::to_string(id), "rack", 100, {}, {}, {}});
+    }
+  };
+  const auto warning = Contains(HasSubstr("64 partitions are too few for the 25 nodes of us-east"));
+  grow_to(24);
+  EXPECT_THAT(Plan().notes, testing::Not(Contains(HasSubstr("too few"))));
+  grow_to(25);
+  EXPECT_THAT(Plan().notes, warning);
+}
+
 TEST_F(TopologyPlanTest, AFileOfAnotherSystemIsRefused) {
   next.system = "staging";
   EXPECT_THAT(Plan().refusals, Contains("the file is of system \"staging\", and this is \"test\""));
