@@ -51,7 +51,8 @@ TEST_F(EndlessChangesTest, ANodeThatNeverComesIsReplacedByAnotherWhileItIsAwaite
 TEST_F(EndlessChangesTest, ANodeThatDiesForGoodWhileItIsFilledIsReplaced) {
   const topology::Topology four = With({1, 2, 3, 4}, 2);
   s.Join(Scenario::Node(1, 4), four);
-  s.Cut(Scenario::Node(1, 3), Scenario::Node(1, 4));  // so that not all of it is filled
+  // One source is too few to end the fill.
+  for (const std::uint32_t n : {2U, 3U}) s.Cut(Scenario::Node(1, n), Scenario::Node(1, 4));
   Change(four);
   s.RunFor(seconds(2));
   for (int i = 0; i < kKeys; ++i) PutOwn(1, i, "w");
@@ -67,10 +68,11 @@ TEST_F(EndlessChangesTest, ANodeThatDiesForGoodWhileItIsFilledIsReplaced) {
 TEST_F(EndlessChangesTest, WhoWasGivenUpAndComesLaterHoldsNothing) {
   const topology::Topology four = With({1, 2, 3, 4}, 2);
   s.Join(Scenario::Node(1, 4), four);
-  s.Cut(Scenario::Node(1, 3), Scenario::Node(1, 4));
+  for (const std::uint32_t n : {2U, 3U}) s.Cut(Scenario::Node(1, n), Scenario::Node(1, 4));
   Change(four);
   s.RunFor(seconds(2));
   s.Crash(Scenario::Node(1, 4));
+  ASSERT_EQ(StageOf(1), topology::Stage::kStaging);
   Change(With({1, 2, 3}, 3));
   EXPECT_TRUE(Settles(1, 3)) << "nothing has to move for that";
   s.Heal();

@@ -8,8 +8,9 @@ namespace {
 constexpr Duration kTick = std::chrono::milliseconds(200);
 // So far ahead of the rate it may be: a wait for each answer would be a wait for each tick.
 constexpr Duration kBurst = std::chrono::milliseconds(20);
-// Between gentle asks: so many times what the last one took, and no longer than that.
+// Between gentle asks: so many times the delay of the last answer, and no longer than that.
 constexpr int kRest = 8;
+constexpr Duration kHarmlessDelay = std::chrono::milliseconds(1);  // An idle node varies so much.
 constexpr Duration kRestMost = std::chrono::milliseconds(200);
 
 }  // namespace
@@ -27,11 +28,15 @@ void PartitionReceiver::Add(Moment now, crdt::PartitionKey key, std::vector<Node
   if (jobs_.empty()) {
     began_ = now.monotonic;
     added_ = ended_ = 0;
+    paces_.clear();
   }
   Job job;
   job.sound_needed = sound_needed;
   job.gently = gently;
   for (const NodeId node : nodes) job.sources.push_back({node, FillPass(key)});
+  if (gently) {
+    for (const NodeId node : nodes) paces_.try_emplace(node);
+  }
   // Partitions begin with different nodes, so that all of them share the work.
   if (!nodes.empty()) {
     const std::size_t first = key.partition.value % nodes.size();
@@ -51,35 +56,59 @@ std::size_t PartitionReceiver::AsksOut(NodeId node) const {
 
 // Partitions in their order, so those begun are ended before others are.
 void PartitionReceiver::Pump(Moment now) {
+  std::set<NodeId> rested = RestedSources(now);
   for (auto& [key, job] : jobs_) {
-    if (asks_.size() >= options_.asks_in_all || now.monotonic + kBurst < not_before_) break;
-    if (job.ask_id == 0 && MayAsk(now, job) && Choose(now, job)) Ask(now, key, job);
+    if (now.monotonic + kBurst < not_before_) break;
+    const bool has_room = job.gently ? asks_.size() < options_.gentle_asks_in_all && !rested.empty()
+                                     : asks_.size() < options_.asks_in_all;
+    if (!has_room || job.ask_id != 0 || !Choose(now, job, rested)) continue;
+    Ask(now, key, job);
+    rested.erase(job.sources[job.at].node);
   }
   next_tick_ = jobs_.empty() ? kNever : now.monotonic + kTick;
-  if (now.monotonic < rest_until_) next_tick_ = std::min(next_tick_, rest_until_);
+  for (const auto& [node, pace] : paces_) {
+    if (now.monotonic < pace.rest_until) next_tick_ = std::min(next_tick_, pace.rest_until);
+  }
   if (now.monotonic + kBurst < not_before_) next_tick_ = std::min(next_tick_, not_before_ - kBurst);
 }
 
-bool PartitionReceiver::MayAsk(Moment now, const Job& job) const {
-  if (!job.gently) return true;
-  return now.monotonic >= rest_until_ && std::ranges::none_of(asks_, [&](const auto& ask) {
-           const auto other = jobs_.find(ask.second);
-           return other != jobs_.end() && other->second.gently;
-         });
+bool PartitionReceiver::IsSilent(Moment now, NodeId node) const {
+  const auto silent = silent_until_.find(node);
+  return silent != silent_until_.end() && now.monotonic < silent->second;
 }
 
-bool PartitionReceiver::Choose(Moment now, Job& job) const {
+std::set<NodeId> PartitionReceiver::RestedSources(Moment now) const {
+  std::set<NodeId> rested;
+  for (const auto& [node, pace] : paces_) {
+    if (now.monotonic >= pace.rest_until && !IsSilent(now, node)) rested.insert(node);
+  }
+  for (const auto& [id, key] : asks_) {
+    const auto job = jobs_.find(key);
+    if (job != jobs_.end()) rested.erase(job->second.sources[job->second.at].node);
+  }
+  return rested;
+}
+
+bool PartitionReceiver::Choose(Moment now, Job& job, const std::set<NodeId>& rested) const {
   for (std::size_t i = 0; i < job.sources.size(); ++i) {
     const std::size_t at = (job.at + i) % job.sources.size();
     const Source& source = job.sources[at];
     if ((source.passed && source.sound) || now.monotonic < source.not_before) continue;
-    const auto silent = silent_until_.find(source.node);
-    if (silent != silent_until_.end() && now.monotonic < silent->second) continue;
+    if (IsSilent(now, source.node)) continue;
+    // It waits for this one: another source would begin the partition again.
+    if (job.gently && !rested.contains(source.node)) return false;
     if (AsksOut(source.node) >= options_.asks_per_node) continue;
     job.at = at;
     return true;
   }
   return false;
+}
+
+void PartitionReceiver::Rest(Moment now, NodeId source, Duration took) {
+  Pace& pace = paces_[source];
+  pace.quickest = std::min(pace.quickest, took);
+  const Duration delay = took - pace.quickest - kHarmlessDelay;
+  pace.rest_until = now.monotonic + std::clamp<Duration>(kRest * delay, {}, kRestMost);
 }
 
 void PartitionReceiver::Ask(Moment now, crdt::PartitionKey key, Job& job) {
@@ -121,10 +150,8 @@ void PartitionReceiver::OnRows(Moment now, NodeId from, FillRows rows) {
     if (source.node != from) return Apply(now, rows);
     Apply(now, rows, &source.pass);
     job->second.ask_id = 0;
-    if (job->second.gently) {
-      const Duration rest = kRest * (now.monotonic - job->second.asked_at);
-      rest_until_ = now.monotonic + std::min<Duration>(rest, kRestMost);
-    }
+    // The last answer of a pass is short, and says nothing about how quick a full one can be.
+    if (job->second.gently && rows.more) Rest(now, from, now.monotonic - job->second.asked_at);
     if (!rows.more) OnPassed(now, job->first, source, rows.sound);
     EndIfFilled(now, job);
   } else {

@@ -18,6 +18,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "local/messages/fill_messages.h"
@@ -33,6 +34,7 @@ struct PartitionReceiverOptions {
   std::size_t bytes_per_answer = 128 * 1024;
   std::size_t asks_per_node = 2;
   std::size_t asks_in_all = 4;
+  std::size_t gentle_asks_in_all = 16;  // Their answers are an eighth of the size.
   Duration ask_timeout = std::chrono::seconds(1);
   Duration pause = std::chrono::seconds(2);  // before a silent or unsound node is asked again
 };
@@ -63,9 +65,9 @@ class PartitionReceiver final : public Part {
 
   // Begins to fill a partition, which the log must hold. Adding it again starts from the beginning.
   // Without sources, or when none is needed, the partition counts as filled at once. `gently` is
-  // for partitions of which the ring has enough copies meanwhile: only one such request is in
-  // flight at a time, followed by a pause eight times as long as the answer took, so that a busy
-  // source is spared.
+  // for partitions of which the ring has enough copies meanwhile: each source has one such request
+  // at a time. If it answers more slowly than it has done before, it is left alone for eight times
+  // the difference. So an idle source is read at full speed, and a busy one is spared.
   void Add(Moment now, crdt::PartitionKey key, std::vector<NodeId> nodes, std::size_t sound_needed,
            bool gently = false);
   void Drop(crdt::PartitionKey key) { added_ -= jobs_.erase(key); }
@@ -100,13 +102,21 @@ class PartitionReceiver final : public Part {
     std::uint64_t ask_id = 0;  // of the ask that is out; 0: none
     Instant asked_at;
   };
+  // How a source is asked gently.
+  struct Pace {
+    Duration quickest = Duration::max();
+    Instant rest_until{};
+  };
   using Jobs = std::map<crdt::PartitionKey, Job>;
 
   // Without a pass, of an answer that nobody waits for, only the rows are taken.
   void Apply(Moment now, FillRows& rows, FillPass* pass = nullptr);
   void Pump(Moment now);
-  bool MayAsk(Moment now, const Job& job) const;
-  bool Choose(Moment now, Job& job) const;
+  bool IsSilent(Moment now, NodeId node) const;
+  // Returns the sources that may be asked gently now.
+  std::set<NodeId> RestedSources(Moment now) const;
+  bool Choose(Moment now, Job& job, const std::set<NodeId>& rested) const;
+  void Rest(Moment now, NodeId source, Duration took);
   void Ask(Moment now, crdt::PartitionKey key, Job& job);
   void OnPassed(Moment now, crdt::PartitionKey key, Source& source, bool sound);
   bool EndIfFilled(Moment now, Jobs::iterator job);
@@ -121,7 +131,7 @@ class PartitionReceiver final : public Part {
   std::map<NodeId, Instant> silent_until_;
   std::uint64_t last_id_ = 0;
   Instant not_before_{};  // when the rate allows the next ask
-  Instant rest_until_{};  // of what is asked gently
+  std::map<NodeId, Pace> paces_;
   Instant next_tick_ = kNever;
   std::vector<crdt::PartitionKey> filled_;
   std::size_t added_ = 0;

@@ -280,16 +280,35 @@ TEST_F(PartitionReceiverTest, ProgressAndWhatIsLeftAreKnown) {
   EXPECT_GT(some.bytes, 500U);
 }
 
-TEST_F(PartitionReceiverTest, GentleAsksAreOneAtATimeAndRestEightTimesAsLongAsOneTook) {
+TEST_F(PartitionReceiverTest, ASourceThatIsAskedGentlyRestsForEightTimesItsDelay) {
   Give(two_, 1, 60);
+  Give(three_, 1, 60);
   receiver_.Start(100);
   receiver_.Add(At(0), key_, {{2}, {3}}, 2, true);
-  const Asks asks = TickAt(0);
+  Asks asks = TickAt(0);
   ASSERT_EQ(asks.size(), 1U);
-  now_ = 10;
+  const ProcessId source = asks[0].to;
+  for (const int answered : {10, 20}) {
+    now_ = answered;
+    asks = Answer(asks[0]);
+    ASSERT_EQ(asks.size(), 1U) << "it is as quick as ever";
+  }
+  now_ = 36;
   EXPECT_TRUE(Answer(asks[0]).empty());
-  EXPECT_TRUE(TickAt(89).empty());
-  EXPECT_EQ(TickAt(90).size(), 1U);
+  EXPECT_TRUE(TickAt(75).empty());
+  asks = TickAt(76);
+  ASSERT_EQ(asks.size(), 1U);
+  EXPECT_EQ(asks[0].to, source);
+}
+
+TEST_F(PartitionReceiverTest, SourcesAreAskedGentlySideBySideAndEachOnce) {
+  receiver_.Start(100);
+  for (const crdt::PartitionKey key : node_.replica.log().partitions()) {
+    receiver_.Add(At(0), key, {{2}, {3}}, 2, true);
+  }
+  const Asks asks = TickAt(0);
+  ASSERT_EQ(asks.size(), 2U);
+  EXPECT_NE(asks[0].to, asks[1].to);
 }
 
 // The view changes in the turn in which the last rows come.
