@@ -12,6 +12,16 @@ namespace {
 // seconds; shorter, and one that is late loses its share, which costs rows that are sent twice.
 constexpr Duration kOrderLifetime = std::chrono::milliseconds(1600);
 constexpr std::size_t kBytesPerLogRead = 256 * 1024;
+constexpr std::size_t kDotsPerLogReadMin = 256;
+
+// Dots that are looked up and do not fit are wasted work, so a read looks at twice as many as the
+// one before it has dealt with.
+std::size_t DotsToLookAtAfter(const local::PartitionLog::Slice& slice) {
+  std::size_t dots = slice.dangling;
+  for (const crdt::RowUpdate& row : slice.rows) dots += 1 + row.listed.size();
+  for (const crdt::PartitionSeen& trimmed : slice.trimmed) dots += trimmed.seen.Count();
+  return std::clamp(2 * dots, kDotsPerLogReadMin, local::PartitionLog::kDotsPerRead);
+}
 
 }  // namespace
 
@@ -58,10 +68,11 @@ void GatewayFeed::OnLogRead(ProcessId gateway, const local::LogRead& read) {
       slice.trimmed.back().seen.Add(*dot);
       continue;
     }
-    replica_.log().Read(wanted.key, wanted.seen, kBytesPerLogRead, slice);
+    replica_.log().Read(wanted.key, wanted.seen, kBytesPerLogRead, slice, dots_per_read_);
   }
   if (turn_.HasMissed()) return;
   dangling_ += slice.dangling;
+  dots_per_read_ = DotsToLookAtAfter(slice);
   if (!slice.trimmed.empty()) {
     turn_.Send(gateway,
                local::Pack(local::Trimmed{read.id, std::move(slice.trimmed), ring_.self()}));

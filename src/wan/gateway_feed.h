@@ -49,6 +49,7 @@ class GatewayFeed {
     BatchId answered_after;  // what the last report waits for
   };
   std::map<ProcessId, Order> orders_;
+  std::size_t dots_per_read_ = local::PartitionLog::kDotsPerRead;
   std::uint64_t dangling_ = 0;
 };
 

@@ -61,7 +61,9 @@ struct PartitionLog::Logged {
   // All of these dots.
   crdt::SeenVector Dots() const;
 
-  std::map<Bytes, std::vector<crdt::Dot>> dots_of_row;  // by storage key
+  // The rows are in the order of the log. If only the first are sent, what is left is still a few
+  // intervals of dots; in any other order it would be thousands, with a scan for each.
+  std::vector<std::pair<Bytes, std::vector<crdt::Dot>>> dots_of_row;  // by storage key
   std::size_t dots = 0;
   bool more = false;
 };
@@ -78,6 +80,7 @@ PartitionLog::Logged PartitionLog::Logged::Gather(const Storage& storage, crdt::
                                                   const crdt::SeenVector& wanted,
                                                   std::size_t dots_max) {
   Logged logged;
+  std::map<Bytes, std::size_t> places;
   for (const auto& [actor, sequences] : wanted.entries()) {
     for (const crdt::Interval& interval : sequences.intervals()) {
       if (logged.more) return logged;
@@ -87,7 +90,9 @@ PartitionLog::Logged PartitionLog::Logged::Gather(const Storage& storage, crdt::
           return false;
         }
         Bytes row = OrStop(StorageKeyOfLog(key, entry.value));
-        logged.dots_of_row[std::move(row)].push_back(DotOfLogKey(entry.key));
+        const auto [place, is_new] = places.try_emplace(row, places.size());
+        if (is_new) logged.dots_of_row.emplace_back().first = std::move(row);
+        logged.dots_of_row[place->second].second.push_back(DotOfLogKey(entry.key));
         ++logged.dots;
         return true;
       };

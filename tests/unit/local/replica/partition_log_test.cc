@@ -260,6 +260,7 @@ TEST_F(PartitionLogReadTest, SlicesAddUpToTheWhole) {
     }
     wanted = wanted.Without(received);
     if (!slice.more) break;
+    ASSERT_EQ(wanted.SequencesOf(kA)->intervals().size(), 1U) << "each would take a scan";
   }
   EXPECT_EQ(got.size(), keys_.size());
   EXPECT_TRUE(wanted.empty());
