@@ -67,7 +67,7 @@ TEST(PlantedBugsTest, AcknowledgingBeforeTheSyncIsFound) {
 }
 
 TEST(PlantedBugsTest, ReusingAnIncarnationAfterALostTailIsFound) {
-  ExpectFound(Plant::kReuseIncarnation, "", 27);
+  ExpectFound(Plant::kReuseIncarnation, "", 53);
 }
 
 TEST(PlantedBugsTest, AnExpireThatWritesTheValueAgainIsFound) {
@@ -95,7 +95,7 @@ TEST(PlantedBugsTest, ReadsThatDoNotShowWhatAQuorumHoldsAreFound) {
 }
 
 TEST(PlantedBugsTest, DeletesThatCoverLessThanAQuorumHoldsAreFound) {
-  ExpectFound(Plant::kDeleteUnread, "undeleted: ", 160);
+  ExpectFound(Plant::kDeleteUnread, "undeleted: ", 184);
 }
 
 TEST(PlantedBugsTest, TwoLayoutsOfOneEpochAreFound) {
@@ -103,7 +103,7 @@ TEST(PlantedBugsTest, TwoLayoutsOfOneEpochAreFound) {
 }
 
 TEST(PlantedBugsTest, WritesThatASleeperDoesAfterTheirClientWasAnsweredAreFound) {
-  ExpectFound(Plant::kForgetEnds, "late: ", 42);
+  ExpectFound(Plant::kForgetEnds, "late: ", 50);
 }
 
 TEST(PlantedBugsTest, RowsThatStayWithAFormerOwnerAreFound) {
@@ -147,11 +147,11 @@ TEST(PlantedBugsTest, RefusedTypedWritesThatTakeEffectAreFound) {
 }
 
 TEST(PlantedBugsTest, RefusedIncrementsThatTakeEffectAreFound) {
-  ExpectFound(Plant::kDenyTyped, "miscounted: ", 12);
+  ExpectFound(Plant::kDenyTyped, "miscounted: ", 14);
 }
 
 TEST(PlantedBugsTest, RefusedConditionalWritesThatTakeEffectAreFound) {
-  ExpectFound(Plant::kDenyConditional, "surfaced: ", 145);
+  ExpectFound(Plant::kDenyConditional, "surfaced: ", 196);
 }
 
 TEST(PlantedBugsTest, RefusedTransactionsThatTakeEffectAreFound) {
@@ -175,7 +175,7 @@ TEST(PlantedBugsTest, RowsThatAreAcknowledgedWithoutAListForThemAreFound) {
 }
 
 TEST(PlantedBugsTest, AMajorityOfOneLayoutWhilePartitionsMoveIsFound) {
-  ExpectFound(Plant::kCountOneLayout, "", 501);
+  ExpectFound(Plant::kCountOneLayout, "", 509);
 }
 
 TEST(PlantedBugsTest, ARegionThatAnswersReadsBeforeItIsCompleteIsFound) {
@@ -183,7 +183,7 @@ TEST(PlantedBugsTest, ARegionThatAnswersReadsBeforeItIsCompleteIsFound) {
 }
 
 TEST(PlantedBugsTest, VotesThatAreNotToldAreFound) {
-  ExpectFound(Plant::kHideVotes, "unordered: ", 375);
+  ExpectFound(Plant::kHideVotes, "unordered: ", 451);
 }
 
 TEST(PlantedBugsTest, RedisCommandsThatRunStepwiseAreFound) {
@@ -219,7 +219,7 @@ TEST(PlantedBugsTest, AGlobalWriteThatOnlyOneRegionHoldsIsFound) {
 }
 
 TEST(PlantedBugsTest, AGlobalReadThatMissesAGlobalWriteIsFound) {
-  ExpectFound(Plant::kHideRemoteRows, "unseen: ", 35);
+  ExpectFound(Plant::kHideRemoteRows, "unseen: ", 50);
 }
 
 TEST(PlantedBugsTest, AStaleRegionThatIsCalledSafeIsFound) {

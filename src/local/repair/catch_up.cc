@@ -1,5 +1,7 @@
 #include "local/repair/catch_up.h"
 
+#include <algorithm>
+
 #include "local/messages/collection_messages.h"
 
 namespace meridian::local {
@@ -57,8 +59,20 @@ void CatchUp::Tick(Moment now) {
   }
   // While the disk is full none leaves, and they would pile up.
   if (turn_.Unless(probed_after_) != BatchId{}) return;
-  for (const auto& [node, peer] : peers_) Probe(node, peer);
+  std::vector<NodeId> in_sync;
+  for (const auto& [node, peer] : peers_) {
+    IsInSync(peer) ? in_sync.push_back(node) : Probe(node, peer);
+  }
+  for (std::size_t i = 0; i < std::min(in_sync.size(), options_.probes_in_sync); ++i) {
+    const NodeId node = in_sync[rotation_++ % in_sync.size()];
+    Probe(node, peers_.at(node));
+  }
   probed_after_ = turn_.Barrier();
+}
+
+bool CatchUp::IsInSync(const Peer& peer) const {
+  const auto digest = [&](crdt::PartitionKey key) { return replica_.log().Digest(key); };
+  return std::ranges::equal(peer.digests, peer.shared, {}, {}, digest);
 }
 
 void CatchUp::Probe(NodeId node, const Peer& peer) {
@@ -74,6 +88,8 @@ void CatchUp::OnProbe(Moment now, NodeId from, const SeenProbe& probe) {
   // Another number of partitions: the peer is of another epoch.
   if (found == peers_.end() || probe.digests.size() != found->second.shared.size()) return;
   Peer& peer = found->second;
+  peer.digests.clear();
+  for (const auto& digest : probe.digests) peer.digests.push_back(digest.value);
   if (peer.ask_id != 0 && now.monotonic - peer.asked_at < options_.ask_timeout) return;
   std::vector<crdt::PartitionKey> differing;
   for (std::size_t i = 0; i < peer.shared.size(); ++i) {

@@ -11,6 +11,10 @@
 // only W of N replicas. The replica that lacks rows pulls them, so the sender keeps no state. Only
 // settled dots are sent, which leaves writes in flight alone. A seen vector is sent only when
 // everything that it claims is durable.
+//
+// A peer whose last probe showed what this node has is in sync. Those are probed in turn, two at
+// each beat, so an idle node costs the same in a ring of any size. All others are probed every
+// beat.
 
 #pragma once
 
@@ -27,6 +31,7 @@ namespace meridian::local {
 struct CatchUpOptions {
   Duration interval = std::chrono::seconds(1);
   Duration ask_timeout = std::chrono::seconds(3);
+  std::size_t probes_in_sync = 2;  // at each beat
   std::size_t bytes_per_answer = 256 * 1024;
 };
 
@@ -60,9 +65,11 @@ class CatchUp final : public Part {
     std::uint64_t ask_id = 0;                // of the ask that is out; 0: none
     std::vector<crdt::PartitionKey> asked;
     Instant asked_at;
+    std::vector<std::uint64_t> digests;  // These are from its last probe.
   };
   void FindPeers();
   void Ask(Moment now, NodeId node, Peer& peer, std::vector<crdt::PartitionKey> partitions);
+  bool IsInSync(const Peer& peer) const;
   void Probe(NodeId node, const Peer& peer);
 
   const topology::Ring& ring_;
@@ -71,6 +78,7 @@ class CatchUp final : public Part {
   CatchUpOptions options_;
   std::map<NodeId, Peer> peers_;
   std::map<crdt::PartitionKey, crdt::Settled> settled_;
+  std::size_t rotation_ = 0;  // The peers in sync take turns from here.
   Instant next_probe_ = kNever;
   BatchId probed_after_;  // what the last probes wait for
   std::uint64_t last_id_ = 0;

@@ -1,6 +1,7 @@
 #include "local/repair/catch_up.h"
 
 #include <gtest/gtest.h>
+#include <set>
 
 #include "support/local_node.h"
 
@@ -67,6 +68,39 @@ class CatchUpTest : public testing::Test {
   Peer a_{1};
   Peer b_{2};
 };
+
+TEST(CatchUpOfManyTest, PeersInSyncAreProbedInTurnAndAllOthersEverySecond) {
+  constexpr std::uint32_t kNodes = 7;
+  Peer one(1, {}, kNodes);
+  const auto probed_at = [&](std::int64_t second) {
+    const auto numbers = NumbersOf(SentOf<SeenProbe>(one.TickAt(second)));
+    one.node.Sync();
+    return std::set<std::uint32_t>(numbers.begin(), numbers.end());
+  };
+  const std::set<std::uint32_t> peers = probed_at(0);
+  ASSERT_GT(peers.size(), 3U);
+  std::map<std::uint32_t, SeenProbe> probes;
+  for (const std::uint32_t number : peers) {
+    for (const auto& probe : SentOf<SeenProbe>(Peer(number, {}, kNodes).TickAt(0))) {
+      if (probe.to == one.node.ring.self()) probes[number] = probe.message;
+    }
+    one.catch_up.OnProbe(At(0), {number}, probes.at(number));
+  }
+  std::set<std::uint32_t> in_turn;
+  for (std::int64_t second = 1; second <= 3; ++second) {
+    std::set<std::uint32_t> probed = probed_at(second);
+    EXPECT_EQ(probed.size(), 2U);
+    in_turn.merge(probed);
+  }
+  EXPECT_EQ(in_turn, peers);
+
+  const std::uint32_t restarted = *peers.begin();
+  ++probes.at(restarted).digests.at(0).value;
+  one.catch_up.OnProbe(At(3000), {restarted}, probes.at(restarted));
+  for (std::int64_t second = 4; second <= 8; ++second) {
+    EXPECT_TRUE(probed_at(second).contains(restarted));
+  }
+}
 
 TEST_F(CatchUpTest, EveryPeerIsProbedEverySecond) {
   EXPECT_EQ(a_.catch_up.NextDeadline(), At(0).monotonic);
