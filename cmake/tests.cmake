@@ -183,10 +183,13 @@ foreach(benchmark IN LISTS benchmarks)
   add_dependencies(system_all ${name})
 endforeach()
 
-# For benchmarks/audit.
-add_executable(alter_rows ${PROJECT_SOURCE_DIR}/benchmarks/alter_rows.cc)
-target_link_libraries(alter_rows PRIVATE ${MERIDIAN_ALL_LIBRARIES} meridian_test_options)
-add_dependencies(system_all alter_rows)
+# For benchmarks/audit and benchmarks/scale.
+foreach(name IN ITEMS alter_rows ycsb_load)
+  add_executable(${name} ${PROJECT_SOURCE_DIR}/benchmarks/${name}.cc)
+  target_link_libraries(${name} PRIVATE ${MERIDIAN_ALL_LIBRARIES} meridian_test_options)
+  add_dependencies(system_all ${name})
+endforeach()
+target_link_libraries(ycsb_load PRIVATE third_party_hiredis)
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 foreach(name IN ITEMS package hosts)
