@@ -89,6 +89,8 @@ TEST_F(BackupManualTest, ANamespaceIsRestoredIntoAnotherSystemAndAWrongRootIsFou
   Sh("meridian get secret -n packages -r eu-west", 1);
   Sh("meridian get secret -r eu-west", 1);
 
+  Sh("meridian restore backups/eu-west --check --backup 99", 2);
+
   // Every checksum holds, but a file has dropped out of the chain.
   const cli::BackupFolder folder(cluster_.directory() + "/backups/eu-west");
   cli::Manifest manifest = folder.Open(folder.Numbers().back()).value();

@@ -27,6 +27,7 @@ Result<Done> WriteWithChecksum(const std::string& path, const Bytes& content) {
 }
 
 Result<Bytes> ReadWithChecksum(const std::string& path) {
+  if (!io::FileExists(path)) return MissingFile(path);
   const Result<Bytes> file = io::ReadFile(path);
   if (!file) return file.failure();
   Bytes content = file->substr(std::min(file->size(), sizeof(std::uint64_t)));
@@ -40,6 +41,11 @@ Result<Bytes> ReadWithChecksum(const std::string& path) {
 Failure DamagedFile(const std::string& path) {
   return Fail(ErrorCode::kCorrupt,
               path + " is damaged; use an earlier backup, or make one with --full");
+}
+
+Failure MissingFile(const std::string& path) {
+  return Fail(ErrorCode::kCorrupt,
+              path + " is missing; use an earlier backup, or make one with --full");
 }
 
 std::vector<BackupFile> Manifest::FilesOf(crdt::PartitionKey partition) const {

@@ -25,6 +25,7 @@ namespace meridian::cli {
 inline constexpr std::uint8_t kBackupVersion = 1;
 
 Failure DamagedFile(const std::string& path);
+Failure MissingFile(const std::string& path);
 
 struct BackupFile {
   std::uint64_t backup = 0;

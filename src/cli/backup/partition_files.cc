@@ -102,6 +102,7 @@ Result<std::unique_ptr<PartitionReader>> PartitionReader::Open(const BackupFolde
   std::unique_ptr<PartitionReader> reader(new PartitionReader(folder.path(), saved));
   for (const BackupFile& file : saved.files) {
     const std::string path = folder.PathOf(file);
+    if (!io::FileExists(path)) return MissingFile(path);
     const Result<std::uint64_t> checksum = io::HashOfFile(path);
     if (!checksum) return checksum.failure();
     if (*checksum != file.checksum) return DamagedFile(path);

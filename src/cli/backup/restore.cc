@@ -227,7 +227,7 @@ int RestoreByWrites(const CommonOptions& common, RestoreOptions options, const O
       "restore " + (options.is_of_keys ? options.space : options.region), partitions, 1, restore);
   if (!done) return RestoreFailed(done.error(), figures.may_have_written);
   if (options.is_of_keys && figures.written + figures.equal + figures.left_deleted == 0)
-    return Complain("the backup has nothing of it"), kExitNo;
+    return Complain("the backup has nothing of it in namespace " + options.space), kExitNo;
   return ReportWritten(figures);
 }
 
@@ -289,6 +289,11 @@ int RestoreFromBackup(const CommonOptions& common, const RestoreOptions& options
   const BackupFolder folder(options.directory);
   if (folder.Numbers().empty())
     return Complain("there is no backup in " + options.directory), kExitUsage;
+  if (options.number != 0 && !std::ranges::binary_search(folder.Numbers(), options.number)) {
+    Complain("there is no backup " + std::to_string(options.number) + " in " + options.directory +
+             "; the latest is " + std::to_string(folder.Numbers().back()));
+    return kExitUsage;
+  }
   if (options.undeletes && !options.is_of_keys)
     return Complain("--undelete goes with --key or --namespace"), kExitUsage;
   Result<Manifest> manifest =

@@ -162,6 +162,7 @@ bool HttpSession::RefuseStrangeBody() {
 }
 
 void HttpSession::RefuseAsOneTooMany() {
+  if (shared_->extras.security) shared_->extras.security->refused(Remote(), "too many connections");
   // Shaking hands with everybody who is too much would be the most that a flood could cost.
   if (stream_.is_encrypted()) return Close();
   Respond(BusyResponse("too many connections: reuse them, or try again later"));

@@ -71,6 +71,7 @@ void RedisSession::OnHandshake(const std::string& why) {
 }
 
 void RedisSession::RefuseAsOneTooMany() {
+  if (shared_->security) shared_->security->refused(client().address, "too many connections");
   // Shaking hands with everybody who is too much would be the most that a flood could cost.
   if (stream_.is_encrypted()) return Close();
   SayLast(kTooMany);

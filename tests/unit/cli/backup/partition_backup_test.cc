@@ -163,6 +163,8 @@ TEST_F(PartitionBackupTest, NothingIsBuiltOnAChainThatIsDamagedOrIncomplete) {
   OrStop(io::TruncateFile(folder_.PathOf(last), 100));
   EXPECT_THAT(Try().error().message, testing::HasSubstr("is damaged"));
   EXPECT_TRUE(has_failed_locally_);
+  OrStop(io::Remove(folder_.PathOf(last)));
+  EXPECT_EQ(Try().error().code, ErrorCode::kCorrupt);
 }
 
 }  // namespace
