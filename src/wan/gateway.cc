@@ -453,7 +453,8 @@ void GatewayNode::BeatOfAudit(Moment now) {
   for (auto& [id, remote] : remotes_) {
     const Duration lag =
         std::max({remote.outbox().round_trip(), remote.backlog().age, remote.lag().Now(now).age});
-    neighbours.push_back({id, remote.Alive(now), lag});
+    const std::uint64_t backlog = remote.backlog().mutations + remote.lag().Now(now).mutations;
+    neighbours.push_back({id, remote.Alive(now), lag, backlog});
   }
   const std::vector<std::uint32_t>& sharing = view_.gateways();
   const auto mine = std::ranges::find(sharing, options_.self.number);

@@ -8,6 +8,7 @@ namespace {
 constexpr std::size_t kOrderedAtOnce = 4;
 constexpr std::size_t kEndedKept = 8;
 constexpr Duration kSettleMax = std::chrono::seconds(30);
+constexpr Duration kStuckAfter = std::chrono::seconds(10);
 constexpr std::size_t kLinesMax = 100;  // of one comparison
 constexpr std::size_t kLeftMax = 10'000;
 constexpr unsigned kIdBits = 24;  // questions of a comparison have so many ids
@@ -27,15 +28,33 @@ void RegionAudit::OnBeat(Moment now, std::uint32_t share, std::uint32_t shares,
                          const std::vector<Neighbour>& neighbours) {
   for (const Neighbour& neighbour : neighbours) {
     neighbours_[neighbour.id] = neighbour;
+    FollowBacklog(now, neighbour);
     if (pairs_.try_emplace(neighbour.id).second) pairs_[neighbour.id].last_end = now.monotonic;
     for (auto& [number, run] : runs_) {
       Comparison& comparison = *run.comparison;
       if (comparison.order().with != neighbour.id || comparison.is_done()) continue;
       comparison.LimitSettle(SettleWith(neighbour.id));
-      if (!neighbour.is_alive) comparison.Abort(now);
+      const bool gives_way = !run.is_ordered && IsCatchingUp(now, neighbour.id);
+      if (!neighbour.is_alive || gives_way) comparison.Abort(now);
     }
   }
   BeginStanding(now, share, shares);
+}
+
+// Only a new low counts, so that live writes beside a stuck backlog do not pass for progress.
+void RegionAudit::FollowBacklog(Moment now, const Neighbour& neighbour) {
+  if (!neighbour.is_alive || neighbour.lag <= kSettleMax) {
+    backlogs_.erase(neighbour.id);
+    return;
+  }
+  Shrinking& backlog =
+      backlogs_.try_emplace(neighbour.id, Shrinking{neighbour.backlog}).first->second;
+  if (neighbour.backlog < backlog.least) backlog = {neighbour.backlog, now.monotonic + kStuckAfter};
+}
+
+bool RegionAudit::IsCatchingUp(Moment now, RegionId region) const {
+  const auto backlog = backlogs_.find(region);
+  return backlog != backlogs_.end() && now.monotonic < backlog->second.until;
 }
 
 void RegionAudit::BeginStanding(Moment now, std::uint32_t share, std::uint32_t shares) {
@@ -48,7 +67,7 @@ void RegionAudit::BeginStanding(Moment now, std::uint32_t share, std::uint32_t s
       next->second = now.monotonic + options_.interval / 2 +
                      Duration(static_cast<std::int64_t>(random_.Below(spread + 1)));
     }
-    if (now.monotonic < next->second || IsComparing(id)) continue;
+    if (now.monotonic < next->second || IsComparing(id) || IsCatchingUp(now, id)) continue;
     next->second = now.monotonic + options_.interval;
     ComparisonOrder order;
     order.with = id;

@@ -7,6 +7,9 @@
 // Of two regions the one with the lower number asks; either may be ordered to. What is wrong is
 // mended on both sides, rows as they are, with their dots. On a healthy system nothing is found,
 // whatever is on its way. docs/adr/0019 has the figures.
+//
+// No standing comparison runs while an old backlog is shrinking: it would read every leaf of both
+// stores, only to find what is being sent. One that is stuck is compared, for rows may be lost.
 
 #pragma once
 
@@ -45,7 +48,8 @@ class RegionAudit {
   struct Neighbour {
     RegionId id;
     bool is_alive = false;
-    Duration lag{};  // between the two, as far as it is known
+    Duration lag{};             // between the two, as far as it is known
+    std::uint64_t backlog = 0;  // The mutations that either lacks of the other.
   };
 
   // All of these must outlive this object. `boot_id` differs at every start.
@@ -80,6 +84,14 @@ class RegionAudit {
     bool is_counted = false;  // it has ended, and the pair's figures have it
   };
 
+  // How far an old backlog has come down, and when.
+  struct Shrinking {
+    std::uint64_t least = 0;
+    Instant until{};
+  };
+
+  void FollowBacklog(Moment now, const Neighbour& neighbour);
+  bool IsCatchingUp(Moment now, RegionId region) const;
   Duration SettleWith(RegionId region) const;
   std::uint64_t Start(Moment now, ComparisonOrder order, bool is_ordered);
   void BeginStanding(Moment now, std::uint32_t share, std::uint32_t shares);
@@ -94,6 +106,7 @@ class RegionAudit {
   Random random_;
   std::uint64_t boot_id_;
   std::map<RegionId, Neighbour> neighbours_;
+  std::map<RegionId, Shrinking> backlogs_;
   std::map<RegionId, Instant> next_round_;
   std::map<RegionId, PairFigures> pairs_;
   std::map<std::uint64_t, Run> runs_;

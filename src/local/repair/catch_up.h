@@ -13,8 +13,8 @@
 // everything that it claims is durable.
 //
 // A peer whose last probe showed what this node has is in sync. Those are probed in turn, two at
-// each beat, so an idle node costs the same in a ring of any size. All others are probed every
-// beat.
+// each beat, so that an idle node sends no more probes in a large ring than in a small one. All
+// others are probed every beat.
 
 #pragma once
 

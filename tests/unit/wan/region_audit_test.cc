@@ -61,6 +61,19 @@ TEST_F(RegionAuditTest, WhatNobodyCanDecideIsToldOnce) {
   EXPECT_EQ(both.us().audit.TakeLines().size(), 1U);
 }
 
+TEST_F(RegionAuditTest, ItGivesWayToABacklogThatShrinksButNotToOneThatIsStuck) {
+  const auto beat = [&](std::uint64_t backlog) {
+    both.now.monotonic += 1s;
+    both.us().audit.OnBeat(both.now, 0, 1, {{kEu, true, 600s, backlog}});
+    return both.us().audit.IsComparing(kEu);
+  };
+  for (std::uint64_t backlog = 400; backlog >= 100; --backlog) ASSERT_FALSE(beat(backlog));
+  bool is_comparing = false;
+  for (std::uint64_t second = 0; second < 15; ++second) is_comparing = beat(100 + second % 3);
+  EXPECT_TRUE(is_comparing);
+  EXPECT_FALSE(beat(99));
+}
+
 TEST_F(RegionAuditTest, ARegionThatIsNotThereIsNotAsked) {
   alive = false;
   RunFor(120);
