@@ -45,7 +45,7 @@ def mypy(files: list[Path]) -> str:
     return "".join(
         findings("mypy", "--strict", "--follow-imports=silent", "--scripts-are-modules",
                  "--cache-dir=build/lint/mypy", *(path for path in files if path.parent == folder),
-                 MYPYPATH="clients/python")
+                 MYPYPATH=f"clients/python:{folder}")
         for folder in sorted({path.parent for path in files}))
 
 

@@ -12,18 +12,19 @@
 namespace meridian::io {
 namespace {
 
+constexpr int kRelayedRequests = 5000;
+
 TEST(ConnectionLoopsTest, RequestsAreServedAtHomeAndAnsweredOnTheirLoopInOrder) {
-  constexpr int kRequests = 5000;
   asio::io_context home;
   ConnectionLoops loops(home, 2);
   std::array<std::vector<int>, 2> answers;
-  std::atomic<int> left = 2 * kRequests;
+  std::atomic<int> left = 2 * kRelayedRequests;
   for (std::size_t i = 0; i < 2; ++i) {
     const Serve serve = loops.ServeFrom(i, [&](Bytes request, const auto& answered) {
       EXPECT_TRUE(home.get_executor().running_in_this_thread());
       answered(std::move(request));
     });
-    for (int n = 0; n < kRequests; ++n) {
+    for (int n = 0; n < kRelayedRequests; ++n) {
       Post(loops.at(i), [&, serve, i, n] {
         serve(std::to_string(n), [&, i](const Bytes& answer) {
           EXPECT_TRUE(loops.at(i).get_executor().running_in_this_thread());
@@ -37,7 +38,7 @@ TEST(ConnectionLoopsTest, RequestsAreServedAtHomeAndAnsweredOnTheirLoopInOrder) 
   loops.Start();
   home.run_for(kDeadline);
   loops.Stop();
-  std::vector<int> expected(kRequests);
+  std::vector<int> expected(kRelayedRequests);
   std::iota(expected.begin(), expected.end(), 0);
   EXPECT_EQ(answers[0], expected);
   EXPECT_EQ(answers[1], expected);

@@ -22,27 +22,27 @@ namespace meridian::io {
 // While one exists, this thread opens no table file and reads only what the kernel has cached.
 class NoWaiting {
  public:
-  NoWaiting() : outer_(std::exchange(current_, this)) {}
-  ~NoWaiting() { current_ = outer_; }
+  NoWaiting() : outer_(std::exchange(innermost, this)) {}
+  ~NoWaiting() { innermost = outer_; }
   NoWaiting(const NoWaiting&) = delete;
   NoWaiting& operator=(const NoWaiting&) = delete;
 
   // Returns the scope that this thread is in, or null.
-  static NoWaiting* Current() { return current_; }
+  static NoWaiting* Current() { return innermost; }
   void NoteMiss() { has_missed_ = true; }
   bool has_missed() const { return has_missed_; }
 
   // Runs code of the caller, whose own reads are none of this scope's business.
   template <class Work>
   bool Outside(const Work& work) {
-    current_ = outer_;
+    innermost = outer_;
     const bool result = work();
-    current_ = this;
+    innermost = this;
     return result;
   }
 
  private:
-  static inline thread_local NoWaiting* current_ = nullptr;
+  static inline thread_local NoWaiting* innermost = nullptr;
 
   NoWaiting* const outer_;
   bool has_missed_ = false;

@@ -71,7 +71,12 @@ TEST_F(RegionAuditTest, ItGivesWayToABacklogThatShrinksButNotToOneThatIsStuck) {
   bool is_comparing = false;
   for (std::uint64_t second = 0; second < 15; ++second) is_comparing = beat(100 + second % 3);
   EXPECT_TRUE(is_comparing);
-  EXPECT_FALSE(beat(99));
+  beat(99);
+  both.Carry();
+  both.us().audit.Tick(both.now);
+  EXPECT_FALSE(both.us().audit.IsComparing(kEu));
+  EXPECT_EQ(Us().incomplete, 1U);
+  EXPECT_EQ(Us().rounds, 0U);
 }
 
 TEST_F(RegionAuditTest, ARegionThatIsNotThereIsNotAsked) {
