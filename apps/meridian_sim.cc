@@ -21,6 +21,7 @@ struct Arguments {
   bool ordered = false;
   bool redis = false;
   bool cold = false;
+  bool wide = false;
   bool twice = false;
   bool detection = false;
   bool detection_plot = false;
@@ -69,6 +70,7 @@ const std::map<std::string, sim::Plant> kPlants{
     {"expire-by-copy", sim::Plant::kExpireByCopy},
     {"hide-members", sim::Plant::kHideMembers},
     {"hide-misses", sim::Plant::kHideMisses},
+    {"clear-early", sim::Plant::kClearEarly},
     {"hide-seen", sim::Plant::kHideSeen},
 };
 
@@ -93,6 +95,7 @@ sim::RunOptions OptionsOf(const Arguments& arguments) {
   if (arguments.ordered) options.ordered = true;
   if (arguments.redis) options.redis = true;
   if (arguments.cold) options.cold = true;
+  options.wide = arguments.wide;
   if (arguments.trace) {
     options.show = [](const std::string& line) { std::printf("%s\n", line.c_str()); };
   }
@@ -108,6 +111,7 @@ std::string CommandOf(const Arguments& arguments, std::uint64_t seed) {
   if (arguments.ordered) command += " --ordered";
   if (arguments.redis) command += " --redis";
   if (arguments.cold) command += " --cold";
+  if (arguments.wide) command += " --wide";
   return command + " --trace";
 }
 
@@ -232,6 +236,7 @@ int main(int argc, char** argv) {
                "Redis clients take part in every run (default: in one of three)");
   app.add_flag("--cold", arguments.cold,
                "caches keep little and disks stall in every run (default: in one of three)");
+  app.add_flag("--wide", arguments.wide, "regions have 7 to 10 nodes in every run");
   app.add_flag("--twice", arguments.twice, "run each seed twice and compare the traces");
   app.add_flag("--detection", arguments.detection,
                "measure failure detection in simulated rings of 3 to 100 nodes: three tables");

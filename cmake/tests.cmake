@@ -184,7 +184,7 @@ foreach(benchmark IN LISTS benchmarks)
 endforeach()
 
 # For benchmarks/audit and benchmarks/scale.
-foreach(name IN ITEMS alter_rows ycsb_load)
+foreach(name IN ITEMS alter_rows large_system ycsb_load)
   add_executable(${name} ${PROJECT_SOURCE_DIR}/benchmarks/${name}.cc)
   target_link_libraries(${name} PRIVATE ${MERIDIAN_ALL_LIBRARIES} meridian_test_options)
   add_dependencies(system_all ${name})

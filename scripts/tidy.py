@@ -96,6 +96,8 @@ UNTESTED_FILES = {
     "types/summary.cc": "tests/property/tally_test.cc",
     "types/tally.cc": "tests/property/tally_test.cc",
     "local/upgrade/upgrade.cc": "tests/scenario/upgrade_test.cc",
+    "local/collection/clearance.cc": "tests/scenario/large_system_test.cc",
+    "local/collection/possible_holders.cc": "tests/scenario/large_system_test.cc",
     "local/collection/dead_nodes.cc": "tests/scenario/dead_node_test.cc",
     "local/ordered/batch_run.cc": "tests/scenario/sequencer_test.cc",
     "local/ordered/ordering.cc": "tests/scenario/sequencer_test.cc",

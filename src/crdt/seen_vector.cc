@@ -11,6 +11,24 @@ namespace {
 // Up to here, inserting one by one costs less than moving everything.
 constexpr std::size_t kFewActors = 8;
 
+// Looks up ascending actors. In vectors that are much alike, each is the entry after the last one.
+class EntryCursor {
+ public:
+  explicit EntryCursor(const std::vector<SeenVector::Entry>& entries)
+      : next_(entries.begin()), end_(entries.end()) {}
+
+  const IntervalSet* Find(Actor actor) {
+    if (next_ != end_ && next_->actor < actor) {
+      next_ = std::ranges::lower_bound(next_, end_, actor, {}, &SeenVector::Entry::actor);
+    }
+    return next_ == end_ || next_->actor != actor ? nullptr : &(next_++)->sequences;
+  }
+
+ private:
+  std::vector<SeenVector::Entry>::const_iterator next_;
+  std::vector<SeenVector::Entry>::const_iterator end_;
+};
+
 }  // namespace
 
 IntervalSet& SeenVector::SlotOf(Actor actor) {
@@ -38,12 +56,17 @@ void SeenVector::Merge(const SeenVector& other) {
   }
   std::vector<Entry> mine = std::move(entries_);
   entries_.clear();
+  entries_.reserve(std::max(mine.size(), other.entries_.size()));
   auto next = mine.begin();
   for (const Entry& entry : other.entries_) {
     for (; next != mine.end() && next->actor <= entry.actor; ++next) {
       entries_.push_back(std::move(*next));
     }
-    Add(entry.actor, entry.sequences);  // at the end
+    if (entries_.empty() || entries_.back().actor != entry.actor) {
+      entries_.push_back(entry);
+    } else if (entries_.back().sequences != entry.sequences) {
+      entries_.back().sequences.Merge(entry.sequences);
+    }
   }
   entries_.insert(entries_.end(), std::move_iterator(next), std::move_iterator(mine.end()));
 }
@@ -59,16 +82,19 @@ bool SeenVector::Contains(const Dot& dot) const {
 }
 
 bool SeenVector::Covers(const SeenVector& other) const {
-  return std::ranges::all_of(other.entries_, [this](const Entry& entry) {
-    const IntervalSet* sequences = SequencesOf(entry.actor);
+  EntryCursor mine(entries_);
+  return std::ranges::all_of(other.entries_, [&mine](const Entry& entry) {
+    const IntervalSet* sequences = mine.Find(entry.actor);
     return sequences != nullptr && sequences->Covers(entry.sequences);
   });
 }
 
 SeenVector SeenVector::Without(const SeenVector& other) const {
   SeenVector left;
+  EntryCursor cursor(other.entries_);
   for (const Entry& entry : entries_) {
-    const IntervalSet* theirs = other.SequencesOf(entry.actor);
+    const IntervalSet* theirs = cursor.Find(entry.actor);
+    if (theirs != nullptr && *theirs == entry.sequences) continue;
     IntervalSet rest = theirs == nullptr ? entry.sequences : entry.sequences.Without(*theirs);
     if (!rest.empty()) left.entries_.push_back({entry.actor, std::move(rest)});
   }
@@ -77,8 +103,9 @@ SeenVector SeenVector::Without(const SeenVector& other) const {
 
 SeenVector SeenVector::Common(const SeenVector& other) const {
   SeenVector common;
+  EntryCursor cursor(other.entries_);
   for (const Entry& entry : entries_) {
-    const IntervalSet* theirs = other.SequencesOf(entry.actor);
+    const IntervalSet* theirs = cursor.Find(entry.actor);
     if (theirs == nullptr) continue;
     IntervalSet both = entry.sequences.Common(*theirs);
     if (!both.empty()) common.entries_.push_back({entry.actor, std::move(both)});

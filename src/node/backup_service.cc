@@ -208,6 +208,7 @@ api::ClientAnswer BackupService::TakeLayout(Moment now, const api::RestoreLayout
     return {.values = {{}}};
   }
   // It does not join, for it is filled from the backup, and there may be no other region.
+  if (sent->format >= kNewestFormat) sent->layout.LimitFallbacks();
   topology::View first = topology::FirstViewOfComer(std::move(sent->layout));
   first.joining.clear();
   first.format = sent->format;

@@ -67,7 +67,7 @@ void ChangeFeed::Start(Moment now, RequestTag tag, const api::ReadChanges& read)
 }
 
 void ChangeFeed::AskJournals(Moment now, Reader reader) {
-  const std::vector<NodeId> nodes = ring_.Nodes();
+  const std::vector<NodeId>& nodes = ring_.Nodes();
   const std::uint64_t id = tickets_.Next();
   const auto rows_max = static_cast<std::uint32_t>(
       reader.cursor.nodes.empty() ? 0 : kChangesOfAPage / nodes.size() + 1);
@@ -110,7 +110,7 @@ void ChangeFeed::OnPage(Moment now, NodeId from, local::JournalPage page) {
 
 bool ChangeFeed::HasMissed(Reader& reader) const {
   const topology::PreferenceList* const list = ring_.ListOf({reader.space.placement, {0}});
-  const std::vector<NodeId> nodes = ring_.Nodes();
+  const std::vector<NodeId>& nodes = ring_.Nodes();
   const auto is_gone = [&](const NodePlace& at) {
     return std::ranges::find(nodes, at.node) == nodes.end();
   };

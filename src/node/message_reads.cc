@@ -16,9 +16,9 @@ DiskUse DiskUseOfBody(const T& message) {
     if (message.kind == T::Kind::kPull) return DiskUse::kReads;
     return message.kind == T::Kind::kRows ? DiskUse::kApplies : DiskUse::kNone;
   } else if constexpr (kIsOneOf<T, local::ReadRow, local::ReadRange, local::CatchUpRequest,
-                                local::LogRead, local::JournalRead, local::FillRequest,
-                                local::FillElsewhere, local::AuditList, local::AuditMend,
-                                local::CopyRead>) {
+                                local::AbridgedCatchUpRequest, local::LogRead, local::JournalRead,
+                                local::FillRequest, local::FillElsewhere, local::AuditList,
+                                local::AuditMend, local::CopyRead>) {
     return DiskUse::kReads;
   } else if constexpr (kIsOneOf<T, local::Replicate, local::KeepHint, local::CatchUpRows,
                                 local::FillRows, local::FilledElsewhere>) {

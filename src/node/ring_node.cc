@@ -34,7 +34,7 @@ api::ClientAnswer ForGateways() {
 RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& signer, Log& log)
     : options_(std::move(options)),
       ring_(local::ViewChange::RingAtStart(options_.topology, options_.self, disk,
-                                           options_.view_change.first_format)),
+                                           options_.view_change)),
       turn_(options_.self, disk),
       view_change_(ring_, turn_, log, options_.view_change),
       detector_(ring_, turn_, liveness_, options_.failure_detector),
@@ -87,6 +87,7 @@ void RingNode::Start(Moment now) {
   replica_.trees().EndReplay();
   journal_.Load(now);
   hints_.Load();
+  clearance_.Load();
   last_words_.Load();
   ordering_.Load(now);
   next_checkpoint_ = now.monotonic + options_.checkpoint_interval / kCheckpointParts;
@@ -294,6 +295,7 @@ auto RingNode::ForCopies(Moment now, ProcessId from) {
         catch_up_.OnProbe(now, node, m);
       },
       [=, this](const local::CatchUpRequest& m) { catch_up_.OnAsk(now, node, m); },
+      [=, this](const local::AbridgedCatchUpRequest& m) { catch_up_.OnAsk(now, node, m); },
       [=, this](local::CatchUpRows& m) { catch_up_.OnRows(now, node, std::move(m)); },
   };
 }
@@ -409,6 +411,7 @@ auto RingNode::ForCollection(Moment now, ProcessId from) {
       [=, this](const local::FillElsewhere& m) { sender_.OnAsk(from, m); },
       [=, this](local::FilledElsewhere& m) { refill_.OnRows(now, m.peer, m.answer); },
       [=, this](const local::CaughtUp& m) { budget_.OnCaughtUp(now, m); },
+      [=, this](const local::ClearedNodes& m) { clearance_.OnCleared(from, m); },
       [=, this](const local::LineCall& m) { lines_.OnCall(now, m); },
   };
 }
@@ -605,9 +608,14 @@ void RingNode::DescribeSelf(api::Report& report) const {
   const std::uint64_t dangling =
       catch_up_.counters().dangling + feed_.dangling() + sender_.dangling();
   std::uint64_t dots = 0;
+  std::size_t actors = 0;
   for (const crdt::PartitionKey key : replica_.log().partitions()) {
     dots += replica_.log().Seen(key).Count();
+    actors += replica_.log().Seen(key).entries().size();
   }
+  report.Gauge("seen_vector_entries",
+               "Entries of all seen vectors here: one per partition and start of a writer.",
+               actors);
   report.Show({"name"}, ring_.topology().NameOf(ring_.self()));
   report.Show({"role"}, "node");
   report.Show({"region"}, ring_.region().name);

@@ -15,6 +15,7 @@
 #include "base/parked_work.h"
 #include "base/ports.h"
 #include "base/turn.h"
+#include "local/collection/clearance.h"
 #include "local/collection/cut_budget.h"
 #include "local/collection/log_trimmer.h"
 #include "local/collection/loser_sweeper.h"
@@ -77,6 +78,7 @@ class RingNode final : public Machine {
   std::uint64_t hint_count() const { return hints_.total().rows(); }
   const local::TypeSweeper& type_sweeper() const { return type_sweeper_; }
   const local::TimerSweeper& timer_sweeper() const { return timer_sweeper_; }
+  const local::PossibleHolders& possible_holders() const { return clearance_.holders(); }
   const local::Audit& audit() const { return audit_; }
   const local::FormatGossip& formats() const { return upgrade_.gossip(); }
   const topology::Ring& ring() const { return ring_; }
@@ -150,11 +152,19 @@ class RingNode final : public Machine {
   local::PartitionHandoff partition_handoff_;
   local::PartitionRefill refill_{turn_, replica_};
   local::LogTrimmer trimmer_{turn_, replica_, options_.trimming};
-  local::StableCut stable_cut_{ring_, turn_, replica_, hints_, trimmer_, options_.stable_cut};
+  local::Clearance clearance_{turn_, replica_, hints_};
+  local::StableCut stable_cut_{
+      ring_, turn_, replica_, hints_, clearance_.holders(), trimmer_, options_.stable_cut};
   local::CutBudget budget_;
   local::DeadNodes dead_nodes_;
   local::LoserSweeper loser_sweeper_{ring_, replica_, coordinator_, options_.losers};
-  local::Lines lines_{turn_, replica_, hints_, ordering_.voter(), options_.line_beat};
+  local::Lines lines_{turn_,
+                      replica_,
+                      hints_,
+                      ordering_.voter(),
+                      clearance_.holders(),
+                      view_change_.view(),
+                      options_.line_beat};
   local::TypeSweeper type_sweeper_{turn_, replica_, coordinator_, lines_, options_.sweeps};
   local::TimerSweeper timer_sweeper_{replica_, coordinator_, lines_};
   local::MarkedCounters marked_counters_{turn_, replica_, coordinator_, ordering_.voter(), now_};
@@ -198,6 +208,7 @@ class RingNode final : public Machine {
                                          &replica_.verifier(),
                                          &upgrade_,
                                          &dead_nodes_,
+                                         &clearance_,
                                          &replica_.minter().incarnations()};
   Log& log_;
   Moment now_;  // of the latest event

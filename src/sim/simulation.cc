@@ -10,6 +10,7 @@
 #include "sim/checkers/held_writes.h"
 #include "sim/checkers/hint_checker.h"
 #include "sim/checkers/history_checker.h"
+#include "sim/checkers/holder_checker.h"
 #include "sim/checkers/hole_checker.h"
 #include "sim/checkers/order_checker.h"
 #include "sim/checkers/owner_checker.h"
@@ -96,7 +97,9 @@ ClusterOptions DrawOptions(Random& random, const RunOptions& run, std::uint64_t 
   }
   if (HashOf("saves", seed) % 2 == 0) options.rows_between_saves = 10;
   options.line_beat = std::chrono::milliseconds(200);
-  options.topology = MakeTopology(DrawShape(random));
+  TopologyShape shape = DrawShape(random);
+  if (run.wide || plant == Plant::kClearEarly) shape = Widened(shape, Random(HashOf("wide", seed)));
+  options.topology = MakeTopology(shape);
   if (HasFeed(seed, plant)) options.topology.namespaces[1].changes_s = 3600;
   options.checkpoint_interval = seconds(random.Between(1, 10));
   options.beats_per_held_dots = random.Between(2, 6);
@@ -119,7 +122,8 @@ ClusterOptions DrawOptions(Random& random, const RunOptions& run, std::uint64_t 
 MemberChanges DrawChangesOf(std::uint64_t seed, Plant plant) {
   Random random(HashOf("members", seed));
   MemberChanges changes = DrawMemberChanges(random);
-  if (plant == Plant::kCountOneLayout && !changes.is_on()) changes.every = seconds(2);
+  const bool needs_moves = plant == Plant::kCountOneLayout || plant == Plant::kClearEarly;
+  if (needs_moves && !changes.is_on()) changes.every = seconds(2);
   return changes;
 }
 
@@ -284,6 +288,7 @@ class Run {
     watchers_.collection().Look(cluster_, violations_);
     watchers_.twins().Look(cluster_, violations_);
     CheckSummaries(cluster_, violations_);
+    CheckPossibleHolders(cluster_, violations_);
     upgrade_.Look(violations_);
   }
 

@@ -25,6 +25,8 @@ struct RunOptions {
   std::optional<bool> redis = std::nullopt;
   // Whether caches keep little and disks stall. The default is as for `redis`.
   std::optional<bool> cold = std::nullopt;
+  // Regions have more nodes than a preference list names. Otherwise few runs do.
+  bool wide = false;
   Duration storm = std::chrono::seconds(20);          // while faults strike and clients work
   Duration quiet_within = std::chrono::seconds(120);  // of the healing
   Trace::Show show;                                   // gets every line of the trace

@@ -168,11 +168,32 @@ std::vector<PreferenceList> ListsOf(const Members& members, const Placement& pla
   return lists;
 }
 
+// With a fallback in each rack, a partition stays writable when one rack of three is left.
+void LimitFallbacksOf(const Members& members, PreferenceList& list) {
+  constexpr std::uint32_t kFallbacksMin = 3;
+  const std::size_t kept = std::max(kFallbacksMin, list.primaries);
+  if (list.nodes.size() <= list.primaries + kept) return;
+  HolderList fallbacks;
+  for (std::size_t k = list.primaries; k < list.nodes.size(); ++k) {
+    const auto found = std::ranges::lower_bound(members.ids, list.nodes[k]);
+    if (found == members.ids.end() || *found != list.nodes[k]) continue;
+    fallbacks.push_back(static_cast<std::uint32_t>(found - members.ids.begin()));
+  }
+  SpreadOverRacks(members, fallbacks);
+  fallbacks.resize(std::min(kept, fallbacks.size()));
+  list.nodes = list.Primaries();
+  for (const std::uint32_t i : fallbacks) list.nodes.push_back(members.ids[i]);
+}
+
 }  // namespace
 
 bool PreferenceList::IsPrimary(NodeId node) const {
   const auto end = nodes.begin() + primaries;
   return std::find(nodes.begin(), end, node) != end;
+}
+
+bool PreferenceList::Contains(NodeId node) const {
+  return std::ranges::find(nodes, node) != nodes.end();
 }
 
 bool operator==(const PreferenceList& a, const PreferenceList& b) {
@@ -199,6 +220,22 @@ PartitionTable PartitionTable::Build(const Topology& topology, RegionId region,
         placement.id, ListsOf(members, placement, copies->second, topology.partitions(), former));
   }
   return table;
+}
+
+void PartitionTable::LimitFallbacks(const Region& region) {
+  const Members members = MembersOf(region);
+  for (auto& [placement, lists] : lists_) {
+    for (PreferenceList& list : lists) LimitFallbacksOf(members, list);
+  }
+}
+
+// The lists of one placement are equally long.
+bool PartitionTable::HasShortLists(const Region& region) const {
+  const auto members =
+      std::ranges::count_if(region.nodes, [](const Node& node) { return node.weight > 0; });
+  return std::ranges::any_of(lists_, [&](const auto& lists) {
+    return !lists.second.empty() && std::ssize(lists.second.front().nodes) < members;
+  });
 }
 
 const PreferenceList* PartitionTable::ListOf(PlacementId placement, PartitionId partition) const {

@@ -23,10 +23,11 @@
 namespace meridian::topology {
 
 struct PreferenceList {
-  std::vector<NodeId> nodes;  // every node of the region that may serve: primaries, then fallbacks
+  std::vector<NodeId> nodes;    // all that may serve the partition: primaries, then fallbacks
   std::uint32_t primaries = 0;  // N
 
   bool IsPrimary(NodeId node) const;
+  bool Contains(NodeId node) const;
   std::vector<NodeId> Primaries() const { return {nodes.begin(), nodes.begin() + primaries}; }
 
   template <class Archive>
@@ -53,6 +54,11 @@ class PartitionTable {
   void TakeOver(PlacementId placement, const PartitionTable& from) {
     lists_.insert_or_assign(placement, from.lists_.at(placement));
   }
+
+  // Shortens each list to three fallbacks, or N if that is more, from as many racks as possible.
+  void LimitFallbacks(const Region& region);
+  // Whether some list lacks a node of the region whose weight is not 0.
+  bool HasShortLists(const Region& region) const;
 
   void Drop(PlacementId placement) { lists_.erase(placement); }
 

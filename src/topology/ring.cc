@@ -8,11 +8,13 @@ namespace meridian::topology {
 Ring::Ring(Topology topology, ProcessId self) : self_(self), view_(1) {
   now_.topology = std::move(topology);
   now_.table = PartitionTable::Build(now_.topology, self.region);
+  IndexNodes();
 }
 
 Ring Ring::Unknown(Topology topology, ProcessId self) {
   Ring ring(self);
   ring.now_.topology = std::move(topology);
+  ring.IndexNodes();
   return ring;
 }
 
@@ -30,6 +32,8 @@ void Ring::Adopt(const View& view) {
   joining_ = view.joining;
   removed_ = view.removed;
   left_out_ = view.left_out;
+  lists_since_ = view.lists_since;
+  IndexNodes();
 }
 
 const PreferenceList* Ring::AlsoWrittenTo(crdt::PartitionKey key) const {
@@ -57,14 +61,16 @@ std::vector<crdt::PartitionKey> Ring::Partitions() const {
   return keys;
 }
 
-std::vector<NodeId> Ring::Nodes() const {
+void Ring::IndexNodes() {
+  if (now_.topology.FindRegion(self_.region) == nullptr) return;
   std::set<NodeId> nodes;
   for (const Node& node : region().nodes) nodes.insert(node.id);
   const Region* former = former_ ? former_->topology.FindRegion(self_.region) : nullptr;
   if (former != nullptr) {
     for (const Node& node : former->nodes) nodes.insert(node.id);
   }
-  return {nodes.begin(), nodes.end()};
+  nodes_.assign(nodes.begin(), nodes.end());
+  has_short_lists_ = now_.table.HasShortLists(region());
 }
 
 bool Ring::HasNode(NodeId node) const {

@@ -106,14 +106,19 @@ class Ring {
   // All partitions of the placements that this region holds, ascending.
   std::vector<crdt::PartitionKey> Partitions() const;
   // Nodes of the present and the former topology in this region, ascending.
-  std::vector<NodeId> Nodes() const;
+  const std::vector<NodeId>& Nodes() const { return nodes_; }
   // Whether the present topology has this process.
   bool HasSelf() const { return self_.role == Role::kGateway || HasNode({self_.number}); }
   bool HasNode(NodeId node) const;
   // Whether garbage collection goes on without the node (local/collection/dead_nodes.h).
   bool IsLeftOut(NodeId node) const { return std::ranges::binary_search(left_out_, node); }
+  // See View::lists_since.
+  std::uint64_t lists_since() const { return lists_since_; }
+  // Whether some member is neither a primary nor a fallback of some partition.
+  bool HasShortLists() const { return has_short_lists_; }
 
  private:
+  void IndexNodes();
   static bool IsPrimary(const PreferenceList* list, NodeId node) {
     return list != nullptr && list->IsPrimary(node);
   }
@@ -128,6 +133,9 @@ class Ring {
   std::vector<PlacementId> joining_;
   Epoch removed_;
   std::vector<NodeId> left_out_;
+  std::uint64_t lists_since_ = 0;
+  std::vector<NodeId> nodes_;
+  bool has_short_lists_ = false;
 };
 
 }  // namespace meridian::topology

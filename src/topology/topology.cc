@@ -95,7 +95,11 @@ std::string Topology::NameOf(ProcessId process) const {
 }
 
 bool Topology::UsesFormat3() const {
-  return !retired.empty() || std::ranges::any_of(placements, &Placement::UsesFormat3) ||
+  constexpr std::size_t kFormat2NodesMax = 512;
+  std::size_t nodes = 0;
+  for (const Region& region : regions) nodes += region.nodes.size();
+  return nodes > kFormat2NodesMax || !retired.empty() ||
+         std::ranges::any_of(placements, &Placement::UsesFormat3) ||
          std::ranges::any_of(namespaces, &Namespace::UsesFormat3);
 }
 

@@ -28,7 +28,8 @@ constexpr NumberRange kCopies{1, 32};
 constexpr NumberRange kKeyBytes{1, 1024};
 constexpr NumberRange kValueBytes{1, 4 << 20};  // so that a row fits a message between regions
 constexpr std::size_t kRegionsMax = 32;
-constexpr std::size_t kNodesMax = 512;  // in all regions together
+constexpr std::size_t kRegionNodesMax = 512;
+constexpr std::size_t kNodesMax = 2048;  // in all regions together
 constexpr std::size_t kGatewaysMax = 64;
 constexpr std::size_t kPlacementsMax = 64;
 constexpr std::size_t kNamespacesMax = 1024;
@@ -134,7 +135,7 @@ class Reader {
     if (map.Find("state") != nullptr) with_state_.insert(region.id);
     if (map.Find("away") != nullptr) with_away_.insert(region.id);
     const std::size_t before = nodes_;
-    for (const YamlEntry& each : map.Entries("nodes", true, kNodesMax)) {
+    for (const YamlEntry& each : map.Entries("nodes", true, kRegionNodesMax)) {
       region.nodes.push_back(ReadNode(each, region.name));
       ++nodes_;
     }

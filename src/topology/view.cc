@@ -26,14 +26,23 @@ bool Layout::IsComplete(RegionId region) const {
   return topology.FindRegion(region) != nullptr && TableIn(*this, region).Fits(topology, region);
 }
 
-View FirstView(Topology topology, Bytes text) {
+void Layout::LimitFallbacks() {
+  for (auto& [id, table] : tables) {
+    if (const Region* const region = topology.FindRegion(id)) table.LimitFallbacks(*region);
+  }
+}
+
+View FirstView(Topology topology, Bytes text, Format format) {
   View view;
+  view.format = format;
   view.number = 1;
   for (const Region& region : topology.regions) {
     view.layout.tables.emplace(region.id, PartitionTable::Build(topology, region.id));
   }
   view.layout.topology = std::move(topology);
   view.layout.text = std::move(text);
+  // Otherwise the previous release must be able to compute the same view.
+  if (format >= kNewestFormat || view.layout.topology.UsesFormat3()) view.layout.LimitFallbacks();
   return view;
 }
 
@@ -59,6 +68,10 @@ View ViewWithFormat(const View& view, Format format) {
   View after = view;
   ++after.number;
   after.format = format;
+  if (format < kNewestFormat) return after;
+  after.layout.LimitFallbacks();
+  if (after.former) after.former->LimitFallbacks();
+  after.lists_since = after.number;
   return after;
 }
 
@@ -180,6 +193,12 @@ Result<View> ViewForLayout(const View& view, RegionId region, Layout next) {
   after.number = view.number + 1;
   after.format = view.format;
   after.left_out = view.left_out;
+  if (view.format >= kNewestFormat) {
+    next.LimitFallbacks();
+    const bool has_same_lists = TableIn(next, region) == TableIn(view.layout, region);
+    after.lists_since =
+        has_same_lists && view.stage == Stage::kStable ? view.lists_since : after.number;
+  }
   Layout serving = WithComers(ServingLayout(view), region, next);
   DropFormerHolders(next.topology, serving);
   const bool moves =
@@ -202,6 +221,7 @@ View NextStep(const View& view) {
   View after = view;
   ++after.number;
   after.stage = view.stage == Stage::kStaging ? Stage::kTransitional : Stage::kStable;
+  if (view.format >= kNewestFormat) after.lists_since = after.number;
   return after;
 }
 

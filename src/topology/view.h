@@ -43,6 +43,8 @@ struct Layout {
   Epoch epoch() const { return topology.epoch; }
   // Whether a process of `region` can make its ring from this.
   bool IsComplete(RegionId region) const;
+  // Applies PartitionTable::LimitFallbacks to every region, as format 3 does with each layout.
+  void LimitFallbacks();
   template <class Archive>
   void serialize(Archive& archive) {
     archive(topology, text, tables);
@@ -62,6 +64,9 @@ struct View {
   Format format = kOldestFormat;  // It never falls from one view to the next.
   // Dead nodes that garbage collection does not wait for, ascending. Only from format 3 on.
   std::vector<NodeId> left_out;
+  // The view that last changed this region's preference lists, or 0 if none has. Only from format 3
+  // on (local/collection/possible_holders.h).
+  std::uint64_t lists_since = 0;
 
   // The format shares a number with the stage. So a view of format 2 has the bytes that it always
   // had, and a release of that format refuses any later one.
@@ -74,7 +79,7 @@ struct View {
     archive(number, both, layout, former, joining, removed);
     codec::Require(both % kStages <= static_cast<unsigned>(Stage::kTransitional), "unknown stage");
     codec::Require(both / kStages <= kNewestFormat - kOldestFormat, "a newer format");
-    if (both >= kStages) archive(left_out);
+    if (both >= kStages) archive(left_out, lists_since);
     if (both == own) return;  // It is being written, or has its defaults.
     stage = static_cast<Stage>(both % kStages);
     format = static_cast<Format>(kOldestFormat + both / kStages);
@@ -82,7 +87,7 @@ struct View {
 };
 
 // View 1, in which all processes begin that were given the same topology file of a new system.
-View FirstView(Topology topology, Bytes text);
+View FirstView(Topology topology, Bytes text, Format format = kOldestFormat);
 // The first view of a region that comes into a running system by this layout. Later epochs give
 // higher numbers, so that two that were made for one region do not pass for the same.
 View FirstViewOfComer(Layout layout);

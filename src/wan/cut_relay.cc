@@ -23,16 +23,17 @@ void CutRelay::OnQuestion(ProcessId node, const local::CutQuestion& question, co
 }
 
 void CutRelay::OnRegionQuestion(ProcessId gateway, const RegionCutQuestion& question) {
-  RegionCutAnswer answer{question.node, {}, replicas_.EarliestClock()};
+  RegionCutAnswer answer{question.node, {}, UINT64_MAX};
   for (const crdt::PartitionSeen& one : question.partitions) {
     if (!replicas_.IsHeldByAll(one.key, one.seen)) continue;
+    answer.clock_ms = std::min(answer.clock_ms, replicas_.EarliestClock(one.key));
     answer.held.push_back({one.key, {one.seen.Digest()}});
   }
   if (!answer.held.empty()) turn_.Send(gateway, Pack(answer));
 }
 
 void CutRelay::Tell(NodeId node, Bytes message) {
-  const std::vector<NodeId> nodes = ring_.Nodes();
+  const std::vector<NodeId>& nodes = ring_.Nodes();
   if (std::ranges::find(nodes, node) == nodes.end()) return;
   turn_.Send(ring_.Process(node), std::move(message));
 }

@@ -94,10 +94,23 @@ bool GatewayNode::TakeForUpgrade(Moment now, const Message& message) {
   return notice || call;
 }
 
+std::optional<Message> GatewayNode::Unwrap(Moment now, Message message, Instant& began) {
+  std::optional<Message> for_here = relay_.Receive(now, std::move(message));
+  const std::optional<Fragment> fragment =
+      for_here ? UnpackIf<Fragment>(for_here->body) : std::nullopt;
+  if (!fragment) return for_here;
+  auto joined = large_.Join(now.monotonic, for_here->from, *fragment);
+  if (!joined) return std::nullopt;
+  began = joined->began;
+  for_here->body = std::move(joined->body);
+  return for_here;
+}
+
 void GatewayNode::Receive(Moment now, Message message) {
   now_ = now;
+  Instant began = now.monotonic;
   if (message.from.region != options_.self.region) {
-    std::optional<Message> for_here = relay_.Receive(now, std::move(message));
+    std::optional<Message> for_here = Unwrap(now, std::move(message), began);
     if (!for_here) return;
     message = std::move(*for_here);
   }
@@ -116,7 +129,7 @@ void GatewayNode::Receive(Moment now, Message message) {
     Result<WanMessage> decoded = UnpackWanMessage(message.body);
     if (!decoded) return refuse(decoded.error());
     if (!ring_.IsKnown()) return TakeBeforeView(message.from, *decoded);
-    FromGateway(now, message.from, std::move(*decoded));
+    FromGateway(now, message.from, std::move(*decoded), began);
   }
 }
 
@@ -173,6 +186,7 @@ void GatewayNode::FromNode(Moment now, ProcessId from, std::uint64_t view,
             for (auto& [id, remote] : remotes_) remote.OnTrimmed(now, m);
           },
           [&](const local::CutQuestion& m) { cuts_.OnQuestion(from, m, ask); },
+          [&](const local::ClearedNodes& m) { view_.possible_holders().Merge(m); },
           [&](local::LineCall& m) {
             const RegionId to = m.to.region;
             ask(to, RegionLineCall{std::move(m)});
@@ -245,7 +259,7 @@ bool GatewayNode::IsHeld(const HeldQuestion& question) const {
   });
 }
 
-void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message) {
+void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message, Instant began) {
   const auto at = remotes_.find(from.region);
   if (at == remotes_.end()) {
     if (ring_.topology().IsRemoved(from.region)) FromRemovedRegion(now, from, std::move(message));
@@ -273,7 +287,8 @@ void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message) {
                  [&](const RowRequest& m) { OnRowRequest(now, from, m, false); },
                  [&](const CompleteRowRequest& m) { OnRowRequest(now, from, m, true); },
                  [&](const RegionReport& m) { OnReport(now, from.region, m); },
-                 [&](const LinkState&) {},  // The relay has taken these two.
+                 [&](const LinkState&) {},  // Unwrap has taken these three.
+                 [&](const Fragment&) {},
                  [&](const Relayed&) {},
                  [&](RowAnswer& m) { OnRowAnswer(from.region, std::move(m)); },
                  [&](const BatchPiece& m) { OnPiece(now, from, m); },
@@ -289,7 +304,7 @@ void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message) {
                  [&](const LayoutAnswer&) {},
                  [&](const HoldingsRequest& m) { OnHoldingsRequest(now, from, m); },
                  [&](const HoldingsAnswer& m) {
-                   life_.OnHoldings(now, from.region, m);
+                   life_.OnHoldings(now, from.region, m, now.monotonic - began);
                    exits_.OnHoldings(now, from.region, m);
                  },
                  [&](const RescueNotice&) {},  // it has not been removed, as this region knows
@@ -373,7 +388,7 @@ void GatewayNode::OnRowRequest(Moment now, ProcessId from, const RowRequest& ask
 
 // Whichever gateway the answer comes to: it says itself who had asked.
 void GatewayNode::OnRowAnswer(RegionId from, RowAnswer answer) {
-  const std::vector<NodeId> nodes = ring_.Nodes();
+  const std::vector<NodeId>& nodes = ring_.Nodes();
   if (std::ranges::find(nodes, answer.node) == nodes.end()) return;
   turn_.Send(ring_.Process(answer.node),
              local::Pack(local::RowElsewhere{answer.id, from, std::move(answer.row)}));
@@ -420,6 +435,8 @@ void GatewayNode::Beat(Moment now) {
   relay_.Beat(now);
   held_questions_.MarkChanged();
   pieces_.Tick(now.monotonic);
+  large_.Tick(now.monotonic);
+  AskWhoIsCleared();
   // Every other beat: what another region says it holds is up to two beats old, so what counts as
   // settled here must be older, or under load all that is in flight would be sent again.
   if (beats_ % 2 == 0) view_.Advance();
@@ -442,6 +459,13 @@ void GatewayNode::Beat(Moment now) {
   if (beats_ % options_.beats_per_held_dots == 0 && view_.ready() && IsFirst())
     ExchangeHeldDots(now);
   if (view_.ready()) BeatOfAudit(now);
+}
+
+void GatewayNode::AskWhoIsCleared() {
+  const local::PossibleHolders& holders = view_.possible_holders();
+  if (!holders.AwaitsAny()) return;
+  const std::vector<NodeId>& nodes = ring_.Nodes();
+  turn_.Send(ring_.Process(nodes[beats_ % nodes.size()]), local::Pack(holders.Cleared()));
 }
 
 bool GatewayNode::IsFirst() const {
@@ -545,15 +569,20 @@ void GatewayNode::KeepLastWords(Moment now) {
   for (const NodeId node : ring_.Nodes()) turn_.Send(ring_.Process(node), local::Pack(words));
 }
 
-// One neighbour at a time is asked for what its own origin does not bring.
+// One neighbour at a time is asked for what its own origin does not bring. Only it, one other
+// and a source of a fill are asked at all, so the cost does not grow with the number of regions.
 void GatewayNode::ExchangeHeldDots(Moment now) {
   std::vector<RegionId> alive;
   for (const auto& [id, remote] : remotes_) {
     if (remote.Alive(now)) alive.push_back(id);
   }
   if (alive.empty()) return;
-  const RegionId helper = alive[(beats_ / options_.beats_per_held_dots) % alive.size()];
+  const std::size_t round = beats_ / options_.beats_per_held_dots;
+  const RegionId helper = alive[round % alive.size()];
   for (const RegionId id : alive) {
+    if (id != helper && id != alive[(round + alive.size() / 2) % alive.size()] &&
+        id != source_.current())
+      continue;
     RemoteRegion& remote = remotes_.at(id);
     // What it has seen is what is held here: nothing to ask, and an idle link stays silent.
     if (remote.HoldsTheSame()) continue;
@@ -623,7 +652,7 @@ void GatewayNode::Tick(Moment now) {
 Instant GatewayNode::NextDeadline() const {
   Instant next = std::min({next_beat_, next_order_, writer_.NextDeadline(), reader_.NextDeadline(),
                            copies_.NextDeadline(), audit_.NextDeadline(), formats_.NextDeadline(),
-                           relay_.NextDeadline()});
+                           relay_.NextDeadline(), large_.NextDeadline()});
   for (const auto& [id, remote] : remotes_) next = std::min(next, remote.NextDeadline());
   return next;
 }
@@ -640,6 +669,7 @@ Output GatewayNode::TakeOutput() {
   }
   for (std::string& line : audit_.TakeLines()) log_.Write(Severity::kWarning, std::move(line));
   Output output = turn_.Take();
+  if (ring_.format() >= kNewestFormat) large_.Split(now_.monotonic, relay_, output.messages);
   relay_.Route(now_, output.messages);
   return output;
 }

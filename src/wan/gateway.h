@@ -27,6 +27,7 @@
 #include "wan/fill_source.h"
 #include "wan/held_questions.h"
 #include "wan/join_proof.h"
+#include "wan/large_messages.h"
 #include "wan/peer_reports.h"
 #include "wan/piece_gatherer.h"
 #include "wan/placement_exit.h"
@@ -51,6 +52,7 @@ struct GatewayOptions {
   Duration beat = std::chrono::seconds(1);
   std::size_t beats_per_held_dots = 10;
   RegionAuditOptions audit;
+  LargeMessageOptions large_messages;
 };
 
 class GatewayNode final : public Machine {
@@ -93,7 +95,11 @@ class GatewayNode final : public Machine {
   api::ClientAnswer ReadyAnswer(Moment now) const;
   // `view`: of the sender.
   void FromNode(Moment now, ProcessId from, std::uint64_t view, local::RingMessage message);
-  void FromGateway(Moment now, ProcessId from, WanMessage message);
+  // Returns the message, unless it is for another gateway or only a fragment. `began` is set to
+  // when it began to arrive.
+  std::optional<Message> Unwrap(Moment now, Message message, Instant& began);
+  void FromGateway(Moment now, ProcessId from, WanMessage message, Instant began);
+  void AskWhoIsCleared();
   void FromRemovedRegion(Moment now, ProcessId from, WanMessage message);
   void BeatOfRegion(Moment now);
   void AskRegion(Moment now, RegionId region, const WanMessage& question);
@@ -151,6 +157,7 @@ class GatewayNode final : public Machine {
   QuorumReader reader_;
   PieceGatherer pieces_;
   Relay relay_{ring_};
+  LargeMessages large_{options_.boot_id, options_.large_messages};
   PeerReports reports_{ring_};
   std::map<RegionId, RemoteRegion> remotes_;
   RingCopies copies_;

@@ -46,15 +46,26 @@ void GatewayFeed::OnOrder(Moment now, ProcessId gateway, const local::FeedOrder&
   report.p99_us = static_cast<std::uint32_t>(
       std::min<Duration::rep>(news.p99.count(), std::numeric_limits<std::uint32_t>::max()));
   for (const ProcessId each : StandingOrders(now)) report.gateways.push_back(each.number);
+  AddPartitions(report);
+  turn_.Send(gateway, local::Pack(report), turn_.Barrier());
+}
+
+void GatewayFeed::AddPartitions(local::SeenReport& report) {
+  const local::PartitionLog& log = replica_.log();
+  if (std::exchange(forgotten_at_, log.forgotten_at()) != log.forgotten_at()) changes_.ForgetAll();
+  // A gateway of the previous release takes each vector for a whole one.
+  const std::uint64_t since = ring_.format() < kNewestFormat ? 0 : report.since;
   for (const crdt::PartitionKey key : log.partitions()) {
     if (log.IsIncomplete(key)) {  // counts for nobody's quorum (rule 9)
       report.hinted.push_back(key);
+      changes_.Forget(key);
       continue;
     }
     const bool changed = log.ChangedAt(key) > report.since || report.since == 0;
-    if (changed && !log.Seen(key).empty()) report.partitions.push_back({key, log.Seen(key)});
+    if (!changed || log.Seen(key).empty()) continue;
+    report.partitions.push_back(
+        {key, changes_.Since(key, log.Seen(key), log.ChangedAt(key), since)});
   }
-  turn_.Send(gateway, local::Pack(report), turn_.Barrier());
 }
 
 void GatewayFeed::OnLogRead(ProcessId gateway, const local::LogRead& read) {

@@ -17,6 +17,7 @@
 #include "local/coordinator/put_coordinator.h"
 #include "local/messages/feed_messages.h"
 #include "local/replica/replica.h"
+#include "wan/seen_changes.h"
 
 namespace meridian::wan {
 
@@ -40,6 +41,7 @@ class GatewayFeed {
 
  private:
   std::vector<ProcessId> StandingOrders(Moment now);
+  void AddPartitions(local::SeenReport& report);
 
   const topology::Ring& ring_;
   Turn& turn_;
@@ -49,6 +51,8 @@ class GatewayFeed {
     BatchId answered_after;  // what the last report waits for
   };
   std::map<ProcessId, Order> orders_;
+  SeenChanges changes_;
+  std::uint64_t forgotten_at_ = 0;  // This is the log's, as of the last report.
   std::size_t dots_per_read_ = local::PartitionLog::kDotsPerRead;
   std::uint64_t dangling_ = 0;
 };

@@ -32,6 +32,7 @@ template struct TaggedCodec<wan::Relayed>;
 template struct TaggedCodec<wan::RegionReport>;
 template struct TaggedCodec<wan::RegionHandedOver>;
 template struct TaggedCodec<wan::CompleteRowRequest>;
+template struct TaggedCodec<wan::Fragment>;
 
 namespace wan {
 

@@ -269,7 +269,7 @@ struct RegionCutAnswer {
 
   NodeId node;
   std::vector<local::PartitionDigest> held;
-  std::uint64_t clock_ms = 0;  // the earliest of the region's nodes, since 1970
+  std::uint64_t clock_ms = 0;  // the earliest of their possible holders, since 1970
 
   template <class Archive>
   void serialize(Archive& archive) {
@@ -404,13 +404,28 @@ struct RegionHandedOver {
   }
 };
 
+// A part of a message that is too large for one frame (wan/large_messages.h).
+struct Fragment {
+  static constexpr std::uint8_t kNumber = 98;
+
+  std::uint64_t id = 0;
+  std::uint64_t offset = 0;
+  std::uint64_t size = 0;  // of the whole message
+  Bytes bytes;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(id, offset, size, bytes);
+  }
+};
+
 using WanMessage =
     std::variant<Batch, BatchAck, HeldDotsRequest, HeldDots, Heartbeat, RowRequest, RowAnswer,
                  LayoutRequest, LayoutAnswer, BatchPiece, PiecesWanted, Credit, RootsRequest,
                  RootsAnswer, SumsRequest, SumsAnswer, CopiesRequest, CopiesAnswer, HoldingsRequest,
                  HoldingsAnswer, RescueNotice, FillNotice, RegionCutQuestion, RegionCutAnswer,
                  RegionTrimmed, RegionFillRequest, RegionFillRows, RegionCaughtUp, RegionLineCall,
-                 LinkState, Relayed, RegionReport, CompleteRowRequest, RegionHandedOver>;
+                 LinkState, Relayed, RegionReport, CompleteRowRequest, RegionHandedOver, Fragment>;
 
 template <ListedIn<WanMessage> Message>
 Bytes Pack(const Message& message) {

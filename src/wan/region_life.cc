@@ -69,7 +69,8 @@ HoldingsAnswer RegionLife::Holdings(RegionId asker) const {
   return answer;
 }
 
-void RegionLife::OnHoldings(Moment now, RegionId from, const HoldingsAnswer& answer) {
+void RegionLife::OnHoldings(Moment now, RegionId from, const HoldingsAnswer& answer,
+                            Duration under_way) {
   if (answer.epoch < ring_.topology().epoch.value) return;
   Told& told = told_.try_emplace(from, Told{now.monotonic, false, false, {}, {}}).first->second;
   told.is_joining = answer.is_joining;
@@ -77,6 +78,7 @@ void RegionLife::OnHoldings(Moment now, RegionId from, const HoldingsAnswer& ans
   told.round_trip = now.monotonic - asked_at_[from];
   if (told.counts && AsksOnce(figures_.phase)) return;
   const bool joins = figures_.phase == RegionPhase::kJoining;
+  told.under_way = under_way;
   told.counts = !joins || answer.is_joining || now.monotonic - told.first >= kEpochIsOld;
   // Who joins as well is no source of anything.
   if (told.counts && !(joins && answer.is_joining)) told.held = answer.partitions;
@@ -227,7 +229,7 @@ bool RegionLife::EndRound(Moment now) {
   for (const auto& [region, told] : told_) {
     const auto all_hold = [&](const auto& one) { return replicas_.IsHeldByAll(one.key, one.seen); };
     if (!std::ranges::all_of(told.held, all_hold)) return false;
-    is_recent = is_recent && now.monotonic - told.first <= kHoldingsRecentFor;
+    is_recent = is_recent && now.monotonic - told.first + told.under_way <= kHoldingsRecentFor;
   }
   FollowView();
   return is_recent;

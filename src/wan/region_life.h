@@ -67,7 +67,7 @@ class RegionLife {
 
   // What this region holds of the partitions that it shares with `asker`, or did.
   HoldingsAnswer Holdings(RegionId asker) const;
-  void OnHoldings(Moment now, RegionId from, const HoldingsAnswer& answer);
+  void OnHoldings(Moment now, RegionId from, const HoldingsAnswer& answer, Duration under_way = {});
   // An operator wants it: what only this region has is brought in, though it was removed.
   void Rescue() { rescues_ = true; }
   // An operator wants clients to come, although no other region has answered.
@@ -97,6 +97,7 @@ class RegionLife {
     Duration round_trip{};
     std::vector<crdt::PartitionSeen> held;
     Instant last{};
+    Duration under_way{};  // `held` took this long to arrive in fragments.
   };
   RegionPhase PhaseNow() const;
   std::vector<RegionId> Others() const;

@@ -15,7 +15,7 @@ constexpr std::size_t kRelayQueueBytesMax = std::size_t{32} << 20;
 bool CarriesRows(ByteView body) {
   const auto number = static_cast<std::uint8_t>(body.empty() ? 0 : body[0]);
   return number == Batch::kNumber || number == BatchPiece::kNumber ||
-         number == RegionFillRows::kNumber;
+         number == RegionFillRows::kNumber || number == Fragment::kNumber;
 }
 
 }  // namespace

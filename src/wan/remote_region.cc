@@ -230,7 +230,7 @@ void RemoteRegion::Measure(Moment now) {
   for (const crdt::PartitionKey key : view_.partitions()) {
     crdt::SeenVector waiting;
     if (Concerns(key) && IsMyShare(key)) {
-      crdt::SeenVector minted = view_.Union(key).Only(own);
+      crdt::SeenVector minted = view_.OwnUnion(key);
       minted.Merge(outbox_.OnWay(key).Only(own));
       const crdt::SeenVector behind = outbox_.NotHeld(key, minted);
       backlog_.mutations += behind.Count();
@@ -249,8 +249,7 @@ void RemoteRegion::Measure(Moment now) {
 }
 
 void RemoteRegion::UpdateWatermark() {
-  watermark_.Update(ring_.self().region,
-                    [this](crdt::PartitionKey key) { return Concerns(key) && IsMyShare(key); });
+  watermark_.Update([this](crdt::PartitionKey key) { return Concerns(key) && IsMyShare(key); });
 }
 
 std::optional<Duration> RemoteRegion::CompleteFor(Moment now) const {
@@ -302,9 +301,7 @@ std::optional<NodeId> RemoteRegion::HolderOf(Moment now, crdt::PartitionKey key,
 // What is not settled yet was in the hands of another gateway when the share was taken over from
 // it.
 crdt::SeenVector RemoteRegion::Fresh(crdt::PartitionKey key) const {
-  return view_.Union(key)
-      .Only([this](Actor actor) { return IsOwn(actor); })
-      .Without(view_.Settled(key));
+  return view_.OwnUnion(key).Without(view_.Settled(key));
 }
 
 void RemoteRegion::LookForMissing(Moment now) {

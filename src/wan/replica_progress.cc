@@ -60,6 +60,7 @@ void ReplicaProgress::OnReport(NodeId from, const local::SeenReport& report, boo
   if (report.since != 0 &&
       (report.incarnation != before.incarnation || report.since > before.number))
     return;
+  live_.reset();
   Reports& reports = reports_[from];
   if (report.since == 0) {
     // What is not in it any more was lost there, and that is a change, too.
@@ -76,22 +77,27 @@ void ReplicaProgress::OnReport(NodeId from, const local::SeenReport& report, boo
   reports.clock_ms = report.clock_ms;
   asked_last_ = std::max(asked_last_, reports.asked_at);
   for (const crdt::PartitionSeen& partition : report.partitions) {
-    reports.seen[partition.key] = partition.seen;
+    reports.seen[partition.key].Merge(partition.seen);
     changed_at_[partition.key] = ++changes_;
   }
   if (!ready_) CheckReady();
 }
 
 void ReplicaProgress::FollowRing() {
+  live_.reset();
+  own_.clear();
   FindKeys();  // a file may name others than the ring that it is not yet, or never will be
-  const std::vector<NodeId> nodes = ring_.Nodes();
+  const std::vector<NodeId>& nodes = ring_.Nodes();
   std::erase_if(reports_, [&](const auto& reports) {
     return std::ranges::find(nodes, reports.first) == nodes.end();
   });
   for (auto& [node, reports] : reports_) {
     reports.asked_at = {};  // that was for other partitions
-    std::erase_if(reports.seen,
-                  [&](const auto& seen) { return ring_.WasReleased(seen.first.placement); });
+    const auto was_released = [&](const auto& seen) {
+      return ring_.WasReleased(seen.first.placement);
+    };
+    // Later reports would build on what is erased, so the next must be whole.
+    if (std::erase_if(reports.seen, was_released) != 0) reports.incarnation = 0;
   }
   if (ring_.stage() != topology::Stage::kTransitional) held_before_move_.clear();
   for (const crdt::PartitionKey key : keys_) {
@@ -141,9 +147,7 @@ std::uint64_t ReplicaProgress::changed_at(crdt::PartitionKey key) const {
 std::optional<Instant> ReplicaProgress::AcknowledgedUntil(crdt::PartitionKey key) const {
   const topology::PreferenceList* list = ring_.ListOf(key);
   if (list == nullptr) return std::nullopt;
-  for (const auto& [node, reports] : reports_) {
-    if (IsLive(reports) && std::ranges::count(reports.hinted, key) != 0) return std::nullopt;
-  }
+  if (OfLive().hinted.contains(key)) return std::nullopt;
   std::size_t live = 0;
   for (std::uint32_t i = 0; i < list->primaries; ++i) {
     const auto reports = reports_.find(list->nodes[i]);
@@ -177,6 +181,17 @@ std::vector<const crdt::SeenVector*> ReplicaProgress::VectorsOf(
 
 crdt::SeenVector ReplicaProgress::Union(crdt::PartitionKey key) const {
   return crdt::HeldBy(VectorsOf(key, ring_.ListOf(key)), 1);
+}
+
+const crdt::SeenVector& ReplicaProgress::OwnUnion(crdt::PartitionKey key) const {
+  Own& own = own_[key];
+  if (std::exchange(own.changed_at, changed_at(key)) == changed_at(key)) return own.seen;
+  const auto is_own = [this](Actor actor) { return actor.region() == ring_.self().region; };
+  own.seen = {};
+  for (const crdt::SeenVector* seen : VectorsOf(key, ring_.ListOf(key))) {
+    own.seen.Merge(seen->Only(is_own));
+  }
+  return own.seen;
 }
 
 crdt::SeenVector ReplicaProgress::HeldByQuorumOf(crdt::PartitionKey key,
@@ -231,12 +246,19 @@ std::vector<NodeId> ReplicaProgress::UnsettledNodes(PlacementId placement, Insta
   return nodes;
 }
 
-Instant ReplicaProgress::ReportedSince() const {
-  Instant since = asked_last_;
+const ReplicaProgress::Live& ReplicaProgress::OfLive() const {
+  if (live_) return *live_;
+  Live live{{}, asked_last_};
   for (const auto& [node, reports] : reports_) {
-    if (IsLive(reports)) since = std::min(since, reports.asked_at);
+    if (!IsLive(reports)) continue;
+    live.since = std::min(live.since, reports.asked_at);
+    live.hinted.insert(reports.hinted.begin(), reports.hinted.end());
   }
-  return since;
+  return live_.emplace(std::move(live));
+}
+
+Instant ReplicaProgress::ReportedSince() const {
+  return OfLive().since;
 }
 
 bool ReplicaProgress::MissesANode() const {
@@ -258,7 +280,7 @@ crdt::SeenVector ReplicaProgress::HeldInBothLayouts(crdt::PartitionKey key) cons
 
 bool ReplicaProgress::IsHeldByAll(crdt::PartitionKey key, const crdt::SeenVector& dots) const {
   if (ring_.ListOf(key) == nullptr) return false;
-  return std::ranges::all_of(ring_.Nodes(), [&](NodeId node) {
+  return std::ranges::all_of(possible_.Of(key), [&](NodeId node) {
     if (ring_.IsLeftOut(node)) return true;
     const auto reports = reports_.find(node);
     if (reports == reports_.end() || !IsLive(reports->second)) return false;
@@ -284,9 +306,9 @@ std::optional<NodeId> ReplicaProgress::FirstToLack(crdt::PartitionKey key,
   return std::nullopt;
 }
 
-std::uint64_t ReplicaProgress::EarliestClock() const {
+std::uint64_t ReplicaProgress::EarliestClock(crdt::PartitionKey key) const {
   std::uint64_t earliest = UINT64_MAX;
-  for (const NodeId node : ring_.Nodes()) {
+  for (const NodeId node : possible_.Of(key)) {
     if (ring_.IsLeftOut(node)) continue;
     const auto reports = reports_.find(node);
     earliest = std::min(earliest, reports == reports_.end() ? 0 : reports->second.clock_ms);

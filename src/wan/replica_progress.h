@@ -14,9 +14,11 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "crdt/settled.h"
+#include "local/collection/possible_holders.h"
 #include "local/messages/feed_messages.h"
 #include "topology/ring.h"
 
@@ -46,6 +48,9 @@ class ReplicaProgress {
   const std::vector<crdt::PartitionKey>& partitions() const { return keys_; }
   crdt::SeenVector Union(crdt::PartitionKey key) const;
   crdt::SeenVector Held(crdt::PartitionKey key) const;
+  // The dots of the union that this region has minted. It is computed once for all other regions,
+  // and is valid until the next report.
+  const crdt::SeenVector& OwnUnion(crdt::PartitionKey key) const;
   // The same two, without the last reports of nodes that have fallen silent.
   crdt::SeenVector LiveUnion(crdt::PartitionKey key) const;
   crdt::SeenVector LiveHeld(crdt::PartitionKey key) const;
@@ -61,13 +66,14 @@ class ReplicaProgress {
   // What is held, and still will be when the partition has moved. Only this may other regions
   // believe. Requires that no report was of a later view than this process's.
   crdt::SeenVector HeldInBothLayouts(crdt::PartitionKey key) const;
-  // Whether every node that the partition is written to holds all of these dots. Nodes that the
-  // view leaves out are not asked.
+  // Whether every node that the partition is written to holds all of these dots, and no
+  // possible holder keeps hints of it. Nodes that the view leaves out are not asked.
   bool IsHeldByAll(crdt::PartitionKey key, const crdt::SeenVector& dots) const;
   // The first primary that is up and lacks some of these dots.
   std::optional<NodeId> FirstToLack(crdt::PartitionKey key, const crdt::SeenVector& dots) const;
-  // What the clocks of all nodes have passed, in milliseconds since 1970.
-  std::uint64_t EarliestClock() const;
+  // What the clocks of the partition's possible holders have passed, in milliseconds since 1970.
+  std::uint64_t EarliestClock(crdt::PartitionKey key) const;
+  local::PossibleHolders& possible_holders() { return possible_; }
   const crdt::SeenVector& Settled(crdt::PartitionKey key) const;
   std::uint64_t changed_at(crdt::PartitionKey key) const;  // in terms of changes()
   // What was acknowledged at a quorum here before that instant is in the union. Nothing while a
@@ -94,6 +100,16 @@ class ReplicaProgress {
     Duration p99{};
     std::uint64_t clock_ms = 0;
   };
+  // What the reports of the live nodes say together.
+  struct Live {
+    std::set<crdt::PartitionKey> hinted;
+    Instant since;
+  };
+  struct Own {
+    std::uint64_t changed_at = 0;
+    crdt::SeenVector seen;
+  };
+  const Live& OfLive() const;
   using Digests = std::map<RegionId, std::uint64_t>;  // of what is shared with each region
   std::vector<const crdt::SeenVector*> VectorsOf(crdt::PartitionKey key,
                                                  const topology::PreferenceList* list) const;
@@ -106,6 +122,7 @@ class ReplicaProgress {
   void AddDigest(Digests& digests, crdt::PartitionKey key, const crdt::SeenVector& seen) const;
 
   const topology::Ring& ring_;
+  local::PossibleHolders possible_{ring_};
   std::vector<crdt::PartitionKey> keys_;
   std::map<NodeId, Reports> reports_;
   Instant asked_last_{};  // the newest order that was answered
@@ -114,6 +131,8 @@ class ReplicaProgress {
   std::map<crdt::PartitionKey, crdt::SeenVector> held_before_move_;
   std::map<crdt::PartitionKey, std::uint64_t> changed_at_;
   std::uint64_t changes_ = 0;
+  mutable std::optional<Live> live_;  // Every report resets this.
+  mutable std::map<crdt::PartitionKey, Own> own_;
   mutable Digests held_digests_;
   mutable std::uint64_t held_digests_at_ = UINT64_MAX;  // `changes_` when they were computed
   Digests settled_digests_;

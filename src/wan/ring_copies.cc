@@ -137,7 +137,7 @@ void RingCopies::List(Moment now, const std::vector<local::LeafPage>& pages, crd
 void RingCopies::Fetch(Moment now, const std::vector<WantedRows>& wanted,
                        Then<std::vector<crdt::RowUpdate>> then) {
   std::map<NodeId, local::CopyRead> reads;
-  const std::vector<NodeId> nodes = ring_.Nodes();
+  const std::vector<NodeId>& nodes = ring_.Nodes();
   for (const WantedRows& rows : wanted) {
     if (std::ranges::count(nodes, rows.node) == 0) continue;
     std::vector<Bytes>& keys = reads[rows.node].rows;

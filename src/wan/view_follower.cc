@@ -77,7 +77,7 @@ void ViewFollower::OnRemoved(ProcessId from) {
 }
 
 void ViewFollower::Beat() {
-  const std::vector<NodeId> nodes = ring_.Nodes();
+  const std::vector<NodeId>& nodes = ring_.Nodes();
   if (nodes.empty()) return;
   const ProcessId node = ring_.Process(nodes[beats_++ % nodes.size()]);
   if (!ring_.IsKnown()) turn_.Send(node, Pack(local::ViewRequest{0}));

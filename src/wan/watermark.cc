@@ -4,17 +4,17 @@
 
 namespace meridian::wan {
 
-void Watermark::Update(RegionId own, const std::function<bool(crdt::PartitionKey)>& is_mine) {
+void Watermark::Update(const std::function<bool(crdt::PartitionKey)>& is_mine) {
   const std::vector<crdt::PartitionKey>& shared = replicas_.partitions();
   std::erase_if(marks_, [&](const auto& mark) {
     return !std::ranges::binary_search(shared, mark.first) || !is_mine(mark.first);
   });
   for (const crdt::PartitionKey key : shared) {
-    if (is_mine(key)) Advance(own, key, marks_[key]);
+    if (is_mine(key)) Advance(key, marks_[key]);
   }
 }
 
-void Watermark::Advance(RegionId own, crdt::PartitionKey key, Mark& mark) const {
+void Watermark::Advance(crdt::PartitionKey key, Mark& mark) const {
   if (mark.goal_until && outbox_.NotHeld(key, mark.goal).empty()) {
     mark.reached = mark.goal_until;
     mark.goal_until.reset();
@@ -23,12 +23,11 @@ void Watermark::Advance(RegionId own, crdt::PartitionKey key, Mark& mark) const 
   if (!until || (mark.reached && *until <= *mark.reached)) return;
   const std::uint64_t state = replicas_.changed_at(key);
   if (mark.held_at != state) {
-    crdt::SeenVector seen =
-        replicas_.Union(key).Only([own](Actor actor) { return actor.region() == own; });
+    const crdt::SeenVector& seen = replicas_.OwnUnion(key);
     if (!outbox_.NotHeld(key, seen).empty()) {
       if (!mark.goal_until) {
         mark.goal_until = until;
-        mark.goal = std::move(seen);
+        mark.goal = seen;
       }
       return;
     }

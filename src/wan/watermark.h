@@ -26,7 +26,7 @@ class Watermark {
       : replicas_(replicas), outbox_(outbox) {}
 
   // Looks at the partitions for which `is_mine` is true, and forgets the others.
-  void Update(RegionId own, const std::function<bool(crdt::PartitionKey)>& is_mine);
+  void Update(const std::function<bool(crdt::PartitionKey)>& is_mine);
   // The other region has lost something of this partition that it was believed to hold.
   void Doubt(crdt::PartitionKey key);
   // Of one partition; nothing while it is unknown, or not looked at.
@@ -41,7 +41,7 @@ class Watermark {
     std::optional<Instant> goal_until;   // of the report that is waited for
     crdt::SeenVector goal;
   };
-  void Advance(RegionId own, crdt::PartitionKey key, Mark& mark) const;
+  void Advance(crdt::PartitionKey key, Mark& mark) const;
 
   const ReplicaProgress& replicas_;
   const Outbox& outbox_;

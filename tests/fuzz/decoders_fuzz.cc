@@ -163,6 +163,8 @@ std::vector<local::RingMessage> ViewMessages() {
           local::RegionReturn{true, 0},
           local::RegionStanding{{true, 0}, true, 5, 7, {{2}}},
           local::HandedOver{{2}, {7}, {1}},
+          local::ClearedNodes{7, {{2}}},
+          local::AbridgedCatchUpRequest{7, {{{{{1}, {2}}, SeenVectors()[1]}, {9}, true}}},
           local::MajorityRequest{7, {{1}, {2}}, SeenVectors()[1]},
           local::ReadCompleteElsewhere{{7, kKey, {{2}}, 2000}},
           local::LastWords{{{{2}, 300, 5}}},
@@ -300,6 +302,7 @@ std::vector<wan::WanMessage> WanMessages() {
           wan::Relayed{{{1}, Role::kGateway, 1}, {{2}, Role::kGateway, 1}, "body"},
           wan::RegionReport{true, false, 300, {{1}}, {{2}}},
           wan::RegionHandedOver{{7}, {1}},
+          wan::Fragment{7, 1, 3, "ab"},
           wan::CompleteRowRequest{{{2}, 7, kKey, 2000}},
           wan::RegionLineCall{local::LineCall{
               7, {{1}, Role::kNode, 2}, {{2}, Role::kNode, 3}, {5}, true, 99, {{{{1}, {2}}, {}}}}}};

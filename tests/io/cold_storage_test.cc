@@ -240,5 +240,29 @@ TEST_F(ColdStorageTest, InAWriteStallOnlyTheSyncWaits) {
   EXPECT_TRUE(stored == model_);
 }
 
+// Each key has rows in a few of many files, whose filters have several partitions.
+TEST_F(ColdStorageTest, ScansWithinOneKeyAndAcrossKeysFindEveryRow) {
+  const auto draw_prefix = [&] { return "token" + std::to_string(10'000 + random_.Below(30'000)); };
+  for (int round = 0; round < 1000; ++round) {
+    WriteBatch batch{{++batches_}, {}};
+    for (int i = 0; i < 50; ++i) {
+      const Bytes key = draw_prefix() + std::to_string(random_.Below(4));
+      batch.writes.push_back({Column::kData, key, model_[key] = std::to_string(random_.Next())});
+    }
+    ASSERT_TRUE(disk_->Apply(batch));
+  }
+  for (int i = 0; i < 10'000 && !HasFailure(); ++i) {
+    const Bytes prefix = draw_prefix();
+    const Bytes from = prefix + std::to_string(random_.Below(3));
+    const Bytes to = (random_.OneIn(10) ? prefix.substr(0, 9) : prefix) + "\xff";
+    const Direction direction = random_.OneIn(4) ? Direction::kBackward : Direction::kForward;
+    const ReadAhead range{Column::kData, from, to, 1000, SIZE_MAX, direction};
+    std::ptrdiff_t rows = 0;
+    ASSERT_TRUE(Skim(*disk_, range, [&](const Entry&) { ++rows; }));
+    EXPECT_EQ(rows, std::distance(model_.lower_bound(from), model_.lower_bound(to))) << from;
+    CheckScan(*disk_, range);
+  }
+}
+
 }  // namespace
 }  // namespace meridian::io

@@ -126,6 +126,10 @@ TEST(PlantedBugsTest, ReadsThatWaitForTheDiskAreFound) {
   ExpectFound(Plant::kHideMisses, "blocked: ");
 }
 
+TEST(PlantedBugsTest, NodesThatAreClearedWhileTheyHoldRowsAreFound) {
+  ExpectFound(Plant::kClearEarly, "unasked: ");
+}
+
 TEST(PlantedBugsTest, NotesThatStayWithAFormerOwnerAreFound) {
   ExpectFound(Plant::kKeepNotes, "has a note of partition", 4);
 }

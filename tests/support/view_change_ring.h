@@ -55,11 +55,12 @@ struct ViewChangeRing {
     Member& member = members[number];
     member.view_change.reset();
     const ProcessId self = local::NodeOf(number);
-    member.ring =
-        std::make_unique<topology::Ring>(local::ViewChange::RingAtStart(with, self, member.disk));
+    local::ViewChangeOptions options;
+    member.ring = std::make_unique<topology::Ring>(
+        local::ViewChange::RingAtStart(with, self, member.disk, options));
     member.turn = std::make_unique<Turn>(self, member.disk);
-    member.view_change = std::make_unique<local::ViewChange>(*member.ring, *member.turn, log,
-                                                             local::ViewChangeOptions{});
+    member.view_change =
+        std::make_unique<local::ViewChange>(*member.ring, *member.turn, log, options);
     member.up = true;
     member.view_change->Start(now, with);
     Settle(number);

@@ -8,6 +8,7 @@
 #include <rocksdb/statistics.h>
 #include <rocksdb/table.h>
 
+#include <rocksdb/slice_transform.h>
 #include <rocksdb/utilities/table_properties_collectors.h>
 #include <algorithm>
 #include <bit>
@@ -130,6 +131,8 @@ rocksdb::ReadOptions CheckedReadOptions() {
   // first block is damaged, and skips the rest of that level (fixed in 8.7). Ignoring them is
   // correct only while nothing calls DeleteRange, which scripts/tidy.py enforces.
   options.ignore_range_deletions = true;
+  // Without this, a scan of `data` may skip files that lack the key at which it begins.
+  options.total_order_seek = true;
   return options;
 }
 
@@ -146,6 +149,7 @@ std::vector<rocksdb::ColumnFamilyDescriptor> ColumnFamilies(
   };
   rocksdb::ColumnFamilyDescriptor data = family("data", options.data_buffer_bytes, true);
   data.options.memtable_factory = NewTokenMemtables(options.data_buffer_bytes);
+  data.options.prefix_extractor.reset(rocksdb::NewFixedPrefixTransform(kKeyPrefixBytes));
   rocksdb::ColumnFamilyDescriptor log = family("log", options.data_buffer_bytes / 2, false);
   log.options.memtable_factory = NewLogMemtables();
   static_assert(kColumnCount == 6);

@@ -10,6 +10,10 @@
 
 namespace meridian::io {
 
+// All rows of one key begin with its placement and token (crdt/row_key.h). The Bloom filters of
+// `data` hold these prefixes as well as whole row keys.
+inline constexpr std::size_t kKeyPrefixBytes = 10;
+
 rocksdb::DBOptions DatabaseOptions(const RocksdbStorage::Options& options);
 
 // The options of every read. An iterator made with others may end early and report no error.

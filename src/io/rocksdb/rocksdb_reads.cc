@@ -18,6 +18,11 @@ const rocksdb::ReadOptions kReadCached = [] {
   return options;
 }();
 
+bool IsWithinOneKey(Column column, ByteView from, ByteView to) {
+  return column == Column::kData && from.size() >= kKeyPrefixBytes &&
+         to.starts_with(from.substr(0, kKeyPrefixBytes));
+}
+
 }  // namespace
 
 const rocksdb::ReadOptions& RocksdbStorage::OptionsWithoutWaiting() const {
@@ -80,6 +85,9 @@ rocksdb::Status RocksdbStorage::Iterate(rocksdb::ReadOptions options, Column col
   // Lets RocksDB stop at the bounds instead of stepping over what was deleted beyond them.
   if (!is_forward) options.iterate_lower_bound = &lowest;
   if (!to.empty()) options.iterate_upper_bound = &bound;
+  // The Bloom filters then spare the files that lack the key. RocksDB 7.8.3 can pick the wrong
+  // partition of a filter when it seeks backward, so such scans do without.
+  if (is_forward && IsWithinOneKey(column, from, to)) options.total_order_seek = false;
   const std::unique_ptr<rocksdb::Iterator> rows(db_->NewIterator(options, Family(column)));
   is_forward ? rows->Seek(lowest) : rows->SeekToLast();
   for (; rows->Valid(); is_forward ? rows->Next() : rows->Prev()) {

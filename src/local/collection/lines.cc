@@ -3,6 +3,12 @@
 #include "base/hash.h"
 
 namespace meridian::local {
+namespace {
+
+// A call is easily lost while one of several gateways is down.
+constexpr int kBeatsForSilentNodes = 8;
+
+}  // namespace
 
 void Lines::Start(Moment now) {
   drawing_.clear();
@@ -19,6 +25,7 @@ void Lines::Tick(Moment now) {
   next_ = now.monotonic + beat_;
   if (!replica_.HasStarted() || replica_.IsReadOnly()) return;
   if (drawing_.empty()) return Begin();
+  if (!silent_.empty() && ++beats_unanswered_ >= kBeatsForSilentNodes) GoOnWithoutSilent();
   if (silent_.empty() && rounds_ == kRounds) return Conclude();
   if (silent_.empty()) NextRound(now);
   AskSilent();
@@ -41,6 +48,38 @@ void Lines::Begin() {
   rounds_ = 0;
   passed_ms_ = UINT64_MAX;
   silent_.clear();
+  repeats_round_ = false;
+  strays_.clear();
+  for (const topology::Region& region : ring_.topology().regions) {
+    const auto table = view_.layout.tables.find(region.id);
+    if (table == view_.layout.tables.end() || !table->second.HasShortLists(region)) {
+      AddStrays(region.id, std::nullopt);
+    }
+  }
+  AddStrays(ring_.self().region, possible_.Strays());
+}
+
+bool Lines::AddStrays(RegionId region, const std::optional<std::vector<NodeId>>& strays) {
+  const std::size_t before = strays_.size();
+  for (const topology::Node& node : ring_.topology().FindRegion(region)->nodes) {
+    const bool is_stray = !strays || std::ranges::count(*strays, node.id) != 0;
+    if (is_stray) strays_.insert(NodeProcess(region, node.id));
+  }
+  return strays_.size() != before;
+}
+
+// The partitions that wait for them are left to the next line, if that lets any other go on.
+void Lines::GoOnWithoutSilent() {
+  const auto waits = [&](crdt::PartitionKey key) {
+    return std::ranges::any_of(silent_, [&](ProcessId node) { return IsAsked(key, node); });
+  };
+  const auto wanted_waits = [&](const auto& wanted) { return waits(wanted.first); };
+  if (std::ranges::all_of(wanted_, wanted_waits) &&
+      std::ranges::all_of(wanted_for_expiry_, waits)) {
+    return;
+  }
+  std::erase_if(drawing_, wanted_waits);
+  silent_.clear();
 }
 
 bool Lines::Concerns(crdt::PartitionKey key, RegionId region) const {
@@ -53,14 +92,25 @@ bool Lines::IsAsked(crdt::PartitionKey key, RegionId region) const {
   return Concerns(key, region) && (ring_.region().away || !ring_.topology().IsAway(region));
 }
 
+bool Lines::IsAsked(crdt::PartitionKey key, ProcessId node) const {
+  if (!IsAsked(key, node.region)) return false;
+  if (strays_.contains(node)) return true;
+  const topology::PreferenceList* const list =
+      view_.layout.tables.at(node.region).ListOf(key.placement, key.partition);
+  return list == nullptr || list->Contains({node.number});
+}
+
 void Lines::NextRound(Moment now) {
-  ++rounds_;
+  if (!std::exchange(repeats_round_, false)) ++rounds_;
+  beats_unanswered_ = 0;
   round_id_ = replica_.minter().NewMessageId();
   for (auto& [key, drawing] : drawing_) drawing.besides = {};
   for (const topology::Region& region : ring_.topology().regions) {
-    const auto holds = [&](const auto& one) { return IsAsked(one.first, region.id); };
-    if (std::ranges::none_of(drawing_, holds)) continue;
-    for (const topology::Node& node : region.nodes) silent_.insert(NodeProcess(region.id, node.id));
+    for (const topology::Node& node : region.nodes) {
+      const ProcessId process = NodeProcess(region.id, node.id);
+      const auto holds = [&](const auto& one) { return IsAsked(one.first, process); };
+      if (std::ranges::any_of(drawing_, holds)) silent_.insert(process);
+    }
   }
   OnAnswer(AnswerTo(now, QuestionFor(ring_.self())));
 }
@@ -68,7 +118,7 @@ void Lines::NextRound(Moment now) {
 LineCall Lines::QuestionFor(ProcessId node) const {
   LineCall question{round_id_, ring_.self(), node, ring_.topology().epoch, false, 0, {}};
   for (const auto& [key, drawing] : drawing_) {
-    if (IsAsked(key, node.region)) question.partitions.push_back({key, drawing.seen});
+    if (IsAsked(key, node)) question.partitions.push_back({key, drawing.seen});
   }
   return question;
 }
@@ -118,20 +168,27 @@ LineCall Lines::AnswerTo(Moment now, const LineCall& question) const {
     if (ring_.IsMine(one.key))
       answer.partitions.back().seen = replica_.log().Seen(one.key).Without(one.seen);
   }
+  if (possible_.AreBounded()) answer.strays = possible_.Strays();
   return answer;
 }
 
 // A partition that somebody does not hold is left to the next line, and holds no other one up.
 void Lines::OnAnswer(const LineCall& answer) {
   if (answer.round != round_id_ || silent_.erase(answer.from) == 0) return;
+  beats_unanswered_ = 0;
   passed_ms_ = std::min(passed_ms_, answer.clock_ms);
+  // The round is repeated before its answers are judged, for those were to other questions.
+  if (rounds_ == 1 && AddStrays(answer.from.region, answer.strays)) {
+    repeats_round_ = true;
+    return silent_.clear();
+  }
   std::set<crdt::PartitionKey> held;
   for (const crdt::PartitionSeen& one : answer.partitions) {
     held.insert(one.key);
     if (drawing_.contains(one.key)) drawing_[one.key].besides.Merge(one.seen);
   }
   std::erase_if(drawing_, [&](const auto& one) {
-    return IsAsked(one.first, answer.from.region) && !held.contains(one.first);
+    return IsAsked(one.first, answer.from) && !held.contains(one.first);
   });
 }
 

@@ -2,7 +2,7 @@
 // before it held what I had seen, and was or will be acknowledged, I have now."
 //
 //     begin      I have seen S
-//     round 1    every node of every region holds S, and tells its clock
+//     round 1    every possible holder in every region holds S, and tells its clock
 //     round 2    no node keeps a hint or an open vote: what was minted before is at primaries
 //     round 3    every node tells what it has seen besides
 //     drawn      once I have seen all of that
@@ -11,7 +11,9 @@
 // Fewer rounds would miss a write that moves from a node that is yet to answer to one that has.
 //
 // Lines are drawn only for partitions that need one, all of them at once, a round each beat. None
-// is drawn while a node is down or partitions move. Nothing of this is on disk.
+// is drawn while partitions move, or while one of the partition's possible holders is down
+// (possible_holders.h). Another region names its strays in its answers; the first round is then
+// repeated with them. Nothing of this is on disk.
 //
 // While a region is away, lines leave it out, as the stable cut does, so that expired values are
 // still erased (row_collector.h). Such a line serves nothing else.
@@ -22,6 +24,7 @@
 #include <map>
 #include <set>
 
+#include "local/collection/possible_holders.h"
 #include "local/hints/hint_store.h"
 #include "local/messages/collection_messages.h"
 #include "local/ordered/partition_voter.h"
@@ -39,12 +42,14 @@ class Lines final : public Part {
  public:
   // All of these must outlive this object. No read may take longer than four beats.
   Lines(Turn& turn, Replica& replica, const HintStore& hints, const PartitionVoter& voter,
-        Duration beat)
+        const PossibleHolders& possible, const topology::View& view, Duration beat)
       : ring_(replica.ring()),
         turn_(turn),
         replica_(replica),
         hints_(hints),
         voter_(voter),
+        possible_(possible),
+        view_(view),
         beat_(beat) {}
 
   // Once the node has begun, and again when it begins anew.
@@ -63,7 +68,10 @@ class Lines final : public Part {
   void WatchSettled(OnSettled on_settled) { on_settled_ = std::move(on_settled); }
 
   void OnCall(Moment now, const LineCall& call);
-  void FollowView(Moment) override { drawing_.clear(); }
+  void FollowView(Moment) override {
+    drawing_.clear();
+    silent_.clear();
+  }
   void Tick(Moment now) override;
   Instant NextDeadline() const override;
   void Describe(Moment now, api::Report& report) const override;
@@ -79,12 +87,16 @@ class Lines final : public Part {
   void Begin();
   void NextRound(Moment now);
   void AskSilent();
+  void GoOnWithoutSilent();
+  // Returns whether any of them was news. Without `strays`, all nodes of the region count.
+  bool AddStrays(RegionId region, const std::optional<std::vector<NodeId>>& strays);
   void Conclude();
   bool Holds(Moment now, const crdt::PartitionSeen& asked) const;
   LineCall AnswerTo(Moment now, const LineCall& question) const;
   void OnAnswer(const LineCall& answer);
   bool Concerns(crdt::PartitionKey key, RegionId region) const;
   bool IsAsked(crdt::PartitionKey key, RegionId region) const;
+  bool IsAsked(crdt::PartitionKey key, ProcessId node) const;
   LineCall QuestionFor(ProcessId node) const;
   void Send(const LineCall& call);
 
@@ -93,6 +105,8 @@ class Lines final : public Part {
   Replica& replica_;
   const HintStore& hints_;
   const PartitionVoter& voter_;
+  const PossibleHolders& possible_;
+  const topology::View& view_;
   Duration beat_;
   OnDrawn on_drawn_;
   OnSettled on_settled_;
@@ -101,6 +115,9 @@ class Lines final : public Part {
   std::map<crdt::PartitionKey, Drawing> drawing_;
   std::set<ProcessId> silent_;  // in this round
   int rounds_ = 0;              // of this line so far
+  std::set<ProcessId> strays_;  // They are asked about every partition of this line.
+  bool repeats_round_ = false;
+  int beats_unanswered_ = 0;
   std::uint64_t round_id_ = 0;
   std::uint64_t passed_ms_ = 0;
   std::uint64_t begun_ = 0;

@@ -15,16 +15,20 @@ bool StableCut::IsFirst(crdt::PartitionKey key) const {
   return false;
 }
 
-std::vector<NodeId> StableCut::Others() const {
-  std::vector<NodeId> others = ring_.Nodes();
+std::vector<NodeId> StableCut::Others(crdt::PartitionKey key) const {
+  std::vector<NodeId> others = possible_.Of(key);
   std::erase(others, NodeId{ring_.self().number});
   std::erase_if(others, [&](NodeId node) { return ring_.IsLeftOut(node); });
   return others;
 }
 
+bool StableCut::AllNodesHold(crdt::PartitionKey key, const Round& round) const {
+  return std::ranges::all_of(Others(key), [&](NodeId node) { return round.nodes.contains(node); });
+}
+
 // Who else is written the partition, of both layouts.
 std::vector<NodeId> StableCut::HoldersOf(crdt::PartitionKey key) const {
-  std::vector<NodeId> holders = Others();
+  std::vector<NodeId> holders = Others(key);
   std::erase_if(holders, [&](NodeId node) { return !ring_.IsWritten(key, node); });
   return holders;
 }
@@ -83,7 +87,8 @@ void StableCut::Begin(Moment now, crdt::PartitionKey key) {
   if (log.Seen(key).empty() || !Holds({key, {}})) return;
   Round round;
   round.seen = log.Seen(key);
-  round.digest = log.Digest(key);
+  round.sent = known == rounds_.end() ? round.seen : round.seen.Without(known->second.seen);
+  round.digest = round.sent.Digest();
   round.changed_at = log.ChangedAt(key);
   round.durable_in = turn_.Barrier();
   round.passed_ms = EpochMilliseconds(now.wall);
@@ -99,12 +104,12 @@ void StableCut::AskAll(bool is_cut) {
     CutQuestion& one = question->second;
     one.is_cut = is_cut;
     one.passed_ms = is_new ? round.passed_ms : std::min(one.passed_ms, round.passed_ms);
-    one.partitions.push_back({key, round.seen});
+    one.partitions.push_back({key, round.sent});
   };
   const std::optional<ProcessId> gateway = is_cut ? std::nullopt : AnyGateway();
   for (const auto& [key, round] : rounds_) {
     if (round.is_cut != is_cut) continue;
-    for (const NodeId node : is_cut ? HoldersOf(key) : Others()) {
+    for (const NodeId node : is_cut ? HoldersOf(key) : Others(key)) {
       if (!round.nodes.contains(node)) add(ring_.Process(node), key, round);
     }
     const bool all_regions = std::ranges::all_of(
@@ -118,12 +123,11 @@ void StableCut::AskAll(bool is_cut) {
 
 bool StableCut::Conclude(Moment now, crdt::PartitionKey key, Round& round) {
   if (round.is_cut || !round.since || turn_.Unless(round.durable_in) != BatchId{}) return false;
-  const auto holds = [](const auto& who) {
-    return [&who](const auto& one) { return who.contains(one); };
-  };
-  if (!std::ranges::all_of(Others(), holds(round.nodes))) return false;
-  if (!std::ranges::all_of(RegionsOf(key), holds(round.regions))) return false;
+  const auto holds = [&](RegionId region) { return round.regions.contains(region); };
+  if (!std::ranges::all_of(RegionsOf(key), holds) || !AllNodesHold(key, round)) return false;
   round.is_cut = true;
+  round.sent = round.seen;
+  round.digest = round.sent.Digest();
   round.nodes.clear();
   trimmer_.OnCut(now, key, round.seen, round.passed_ms);
   return true;
@@ -178,7 +182,7 @@ std::set<RegionId> StableCut::RegionsInTheWay(Moment now) const {
   for (const auto& [key, round] : rounds_) {
     if (round.is_cut || !round.since) continue;
     if (now.monotonic - *round.since < kIntervals * options_.interval) continue;
-    if (round.nodes.size() < Others().size()) continue;
+    if (!AllNodesHold(key, round)) continue;
     for (const RegionId region : RegionsOf(key)) {
       if (!round.regions.contains(region)) regions.insert(region);
     }
@@ -189,7 +193,7 @@ std::set<RegionId> StableCut::RegionsInTheWay(Moment now) const {
 std::string StableCut::WhoLacks(crdt::PartitionKey key, const Round& round) const {
   std::string names;
   const auto add = [&](const std::string& name) { names += (names.empty() ? "" : ", ") + name; };
-  for (const NodeId node : Others()) {
+  for (const NodeId node : Others(key)) {
     if (!round.nodes.contains(node)) add(ring_.topology().NameOf(ring_.Process(node)));
   }
   for (const RegionId region : RegionsOf(key)) {

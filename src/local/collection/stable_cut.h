@@ -2,7 +2,7 @@
 // durably. Below it nobody can lack anything any more.
 //
 //     first primary   30 s ago: had seen A:1-40
-//                     do all of you hold that? ──> the other nodes
+//                     do all of you hold that? ──> the other possible holders
 //                                              ──> a gateway ──> every other region
 //                     all do: it is the cut    ──> the primaries: log_trimmer.h goes by it
 //
@@ -16,6 +16,9 @@
 //
 // A region that the topology calls away is not waited for (cut_budget.h). It waits for all others.
 // Nor is a node that the view leaves out (dead_nodes.h).
+//
+// Within a view, a question has only the dots above the cut before it. A replica that has lost
+// older ones since is below the floor already, and is filled by pages.
 
 #pragma once
 
@@ -26,6 +29,7 @@
 #include <vector>
 
 #include "local/collection/log_trimmer.h"
+#include "local/collection/possible_holders.h"
 #include "local/hints/hint_store.h"
 #include "local/messages/collection_messages.h"
 #include "local/part.h"
@@ -41,11 +45,12 @@ class StableCut final : public Part {
  public:
   // All of these must outlive this object.
   StableCut(const topology::Ring& ring, Turn& turn, Replica& replica, const HintStore& hints,
-            LogTrimmer& trimmer, StableCutOptions options)
+            const PossibleHolders& possible, LogTrimmer& trimmer, StableCutOptions options)
       : ring_(ring),
         turn_(turn),
         replica_(replica),
         hints_(hints),
+        possible_(possible),
         trimmer_(trimmer),
         options_(options) {}
 
@@ -71,7 +76,8 @@ class StableCut final : public Part {
   // What is asked about a partition, and who has answered.
   struct Round {
     crdt::SeenVector seen;
-    std::uint64_t digest = 0;
+    crdt::SeenVector sent;         // While it is asked about, this is only what is new.
+    std::uint64_t digest = 0;      // of `sent`
     std::uint64_t changed_at = 0;  // of the log, then
     BatchId durable_in;            // when this batch is durable, all of `seen` is
     bool is_cut = false;           // all hold it, and are told so
@@ -83,7 +89,8 @@ class StableCut final : public Part {
 
   bool IsFirst(crdt::PartitionKey key) const;
   std::vector<NodeId> HoldersOf(crdt::PartitionKey key) const;
-  std::vector<NodeId> Others() const;
+  std::vector<NodeId> Others(crdt::PartitionKey key) const;
+  bool AllNodesHold(crdt::PartitionKey key, const Round& round) const;
   bool Holds(const crdt::PartitionSeen& asked) const;
   std::vector<RegionId> RegionsOf(crdt::PartitionKey key) const;
   void Begin(Moment now, crdt::PartitionKey key);
@@ -100,6 +107,7 @@ class StableCut final : public Part {
   Turn& turn_;
   Replica& replica_;
   const HintStore& hints_;
+  const PossibleHolders& possible_;
   LogTrimmer& trimmer_;
   StableCutOptions options_;
   std::map<crdt::PartitionKey, Round> rounds_;  // of those whose first primary this is

@@ -92,6 +92,9 @@ std::optional<crdt::Change> PutCoordinator::Decide(const crdt::Row& held, PutOrd
                      {options_.siblings_max, options_.row_bytes_max});
   if (!change) {
     Refuse(order, OutcomeStatus::kTooManySiblings);
+  } else if (!place.list.Contains(self())) {  // The ring has changed while the order waited.
+    Refuse(order, OutcomeStatus::kNotReady);
+    return std::nullopt;
   } else if (place.stands_in && !hints_.HasRoomFor(order.key.key.size() + added + kHintOverhead)) {
     Refuse(order, OutcomeStatus::kHintsFull);
     return std::nullopt;

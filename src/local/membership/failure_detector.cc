@@ -5,7 +5,6 @@
 namespace meridian::local {
 namespace {
 
-constexpr int kTermBits = 20;  // how often a node can refute in one incarnation
 constexpr int kChecksABeat = 2;
 constexpr int kPunctualChecks = 20;     // that make good for one late one
 constexpr std::size_t kConfirmers = 2;  // accusers besides us that shorten a suspicion
@@ -26,7 +25,7 @@ FailureDetector::FailureDetector(const topology::Ring& ring, Turn& turn, Livenes
 void FailureDetector::FollowView(Moment now) {
   if (!HasStarted()) return;
   const Instant grace = now.monotonic + options_.start_grace;
-  const std::vector<NodeId> nodes = ring_.Nodes();
+  const std::vector<NodeId>& nodes = ring_.Nodes();
   std::erase_if(peers_, [&](const auto& peer) {
     const bool is_gone = std::ranges::find(nodes, peer.first) == nodes.end();
     if (is_gone) liveness_.Forget(peer.first);
@@ -246,7 +245,8 @@ void FailureDetector::Spread() {
 }
 
 void FailureDetector::Tell(NodeId node, bool wants_answer) {
-  turn_.Send(ring_.Process(node), Pack(LiveGossip{wants_answer, NewsFor(node)}));
+  turn_.Send(ring_.Process(node),
+             Pack(LiveGossip{wants_answer, NewsFor(node), ring_.format() >= kNewestFormat}));
 }
 
 // Us, the receiver, then changes of state, then the freshest heartbeats.
@@ -276,7 +276,7 @@ void FailureDetector::AnswerTo(NodeId from, const LiveGossip& gossip) {
   std::map<NodeId, const LiveEntry*> theirs;
   for (const LiveEntry& entry : gossip.entries) theirs[entry.node] = &entry;
   const bool is_whole = gossip.entries.size() < kLiveEntriesMax;
-  LiveGossip answer;
+  LiveGossip answer{.is_compact = ring_.format() >= kNewestFormat};
   for (const LiveEntry& ours : NewsFor(from)) {
     const auto known = theirs.find(ours.node);
     if (known == theirs.end() ? is_whole : IsNews(ours, *known->second)) {

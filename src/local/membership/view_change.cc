@@ -37,14 +37,16 @@ std::string Lines(const std::vector<std::string>& lines) {
 }  // namespace
 
 topology::Ring ViewChange::RingAtStart(const topology::Topology& file, ProcessId self,
-                                       const Storage& disk, Format first_format) {
+                                       const Storage& disk, ViewChangeOptions& options) {
   topology::Ring ring = topology::Ring::Unknown(file, self);
   if (const auto stored = StoredView(disk)) {
     ring.Adopt(*stored);
   } else if (file.epoch == Epoch{1}) {
-    View first = topology::FirstView(file, {});
-    first.format = first_format;
-    ring.Adopt(first);
+    if (!options.first_view) {
+      options.first_view =
+          std::make_shared<View>(topology::FirstView(file, {}, options.first_format));
+    }
+    ring.Adopt(*options.first_view);
   }
   return ring;
 }
@@ -56,12 +58,14 @@ void ViewChange::Start(Moment now, const topology::Topology& file) {
     view_ = std::move(*stored);
     CompareFile(view_.layout.topology);
   } else if (ring_.IsKnown()) {
-    view_ = topology::FirstView(ring_.topology(), {});
-    view_.format = ring_.format();
+    view_ = options_.first_view ? *options_.first_view
+                                : topology::FirstView(ring_.topology(), {}, ring_.format());
     Store();  // the file may say another epoch at the next start
     // Whoever lost its disk is not told of a view that has the number of its own, so it asks.
-    for (const ProcessId peer : Peers()) {
-      if (peer.role == Role::kNode) turn_.Send(peer, Pack(ViewRequest{0}));
+    std::vector<ProcessId> nodes = Peers();
+    std::erase_if(nodes, [](ProcessId peer) { return peer.role != Role::kNode; });
+    for (const ProcessId peer : rotation_.Next(std::move(nodes), PeerRotation::kFewPeers)) {
+      turn_.Send(peer, Pack(ViewRequest{0}));
     }
   } else if (file.epoch == Epoch{}) {
     log_.Write(Severity::kInfo,
@@ -152,6 +156,8 @@ void ViewChange::OnNotice(Moment now, ProcessId from, const ViewNotice& notice) 
   if (notice.number < view_.number) return Tell(now, from);
   notices_[from] = notice;
   heard_at_[from] = now.monotonic;
+  // The peer may have restarted, or lost this node's last notice.
+  if (notified_in_[from] + 1 < beats_ && turn_.Unless(own_after_) == BatchId{}) SendNotices({from});
   CheckGate(now);
 }
 
@@ -288,16 +294,30 @@ std::vector<ProcessId> ViewChange::Peers() const {
 }
 
 // They claim that this node is in the view for good, so they wait until that is durable.
-void ViewChange::SendNotices() {
+void ViewChange::SendNotices(const std::vector<ProcessId>& peers) {
   notices_[ring_.self()] = own_;
   own_after_ = turn_.Barrier();
-  for (const ProcessId peer : Peers()) {
+  for (const ProcessId peer : peers) {
+    notified_in_[peer] = beats_;
     if (view_.number == 0) {
       if (peer.role == Role::kNode) turn_.Send(peer, Pack(ViewRequest{0}));
     } else {
       turn_.Send(peer, Pack(own_), turn_.Barrier());
     }
   }
+}
+
+std::vector<ProcessId> ViewChange::PeersDueANotice() {
+  if (view_.stage != Stage::kStable || !ring_.HasSelf()) return Peers();
+  std::vector<ProcessId> due;
+  std::vector<ProcessId> done;
+  for (const ProcessId peer : Peers()) {
+    const auto notice = notices_.find(peer);
+    (notice != notices_.end() && notice->second.handed_on ? done : due).push_back(peer);
+  }
+  std::ranges::copy(rotation_.Next(std::move(done), 1), std::back_inserter(due));
+  std::ranges::sort(due);
+  return due;
 }
 
 void ViewChange::SetProgress(Moment now, bool filled, bool handed_on) {
@@ -406,8 +426,9 @@ void ViewChange::Tick(Moment now) {
     start_file_.reset();
   }
   ForgetSilent(now);
+  ++beats_;
   // While the disk is full none leaves, and they would pile up.
-  if (turn_.Unless(own_after_) == BatchId{}) SendNotices();
+  if (turn_.Unless(own_after_) == BatchId{}) SendNotices(PeersDueANotice());
   CheckGate(now);
 }
 
@@ -482,6 +503,7 @@ void ViewChange::Apply(Moment now, RequestTag tag, const api::ApplyTopology& com
     next.tables.emplace(region.id,
                         topology::PartitionTable::Build(next.topology, region.id, before));
   }
+  if (view_.format >= kNewestFormat) next.LimitFallbacks();
   if (const std::size_t size = Encode(next).size(); size > topology::kLayoutBytesMax) {
     return Refuse(tag, api::Status::kBadRequest,
                   "with its tables the topology has " + std::to_string(size) +

@@ -2,7 +2,8 @@
 // decided, and refuses messages of stale views.
 //
 //     operator: apply ──> the next view ──> Paxos ──> chosen: adopted, stored, told to all
-//     each second: ViewNotice to all          a newer one heard of: ViewRequest, ViewTold
+//     ViewNotice to all at each change        a newer one heard of: ViewRequest, ViewTold
+//     each second: ViewNotice to all who are not known to be done, and to others in turn
 //     staging, and all gaining nodes are filled            ──> proposes "transitional"
 //     transitional, known to enough former primaries, and
 //     enough new ones know the votes on what is ordered ──> proposes "stable"
@@ -18,6 +19,7 @@
 
 #include <deque>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 
@@ -25,6 +27,7 @@
 #include "api/command.h"
 #include "base/turn.h"
 #include "local/membership/paxos.h"
+#include "local/membership/peer_rotation.h"
 #include "local/part.h"
 #include "topology/ring.h"
 #include "topology/start_file.h"
@@ -39,15 +42,17 @@ struct ViewChangeOptions {
   PaxosOptions paxos;
   // The format of view 1. The simulator raises it for a system that was finalized long ago.
   Format first_format = kOldestFormat;
+  // View 1, if it has been computed already. That takes seconds in a large system.
+  std::shared_ptr<const topology::View> first_view;
 };
 
 class ViewChange final : public Part {
  public:
   // The view that a process starts with: the one on its disk; without one, the first view, if the
   // topology file is of epoch 1; otherwise none, because the node joins an existing ring and waits
-  // to be told its view.
+  // to be told its view. A first view is left in `options`.
   static topology::Ring RingAtStart(const topology::Topology& file, ProcessId self,
-                                    const Storage& disk, Format first_format = kOldestFormat);
+                                    const Storage& disk, ViewChangeOptions& options);
 
   // All of these must outlive this object.
   ViewChange(topology::Ring& ring, Turn& turn, Log& log, ViewChangeOptions options)
@@ -140,7 +145,9 @@ class ViewChange final : public Part {
   bool MostFormerKnow(crdt::PartitionKey key) const;
   bool MostNewHaveLearned(crdt::PartitionKey key) const;
   std::vector<ProcessId> Peers() const;
-  void SendNotices();
+  void SendNotices() { SendNotices(Peers()); }
+  void SendNotices(const std::vector<ProcessId>& peers);
+  std::vector<ProcessId> PeersDueANotice();
   void ForgetSilent(Moment now);
   void Tell(Moment now, ProcessId to);
   void AskFor(Moment now, ProcessId from);
@@ -161,6 +168,9 @@ class ViewChange final : public Part {
   std::map<ProcessId, Instant> viewless_;  // who said last when that it has no view
   std::set<NodeId> gaining_;               // of this view, while it is staging
   std::map<ProcessId, Instant> told_;
+  PeerRotation rotation_{ring_.self().number};
+  std::uint64_t beats_ = 0;
+  std::map<ProcessId, std::uint64_t> notified_in_;  // This is the beat of the last notice to each.
   Instant asked_at_{};
   std::optional<Wish> wish_;
   std::optional<Instant> gate_open_since_;

@@ -6,6 +6,7 @@ namespace meridian {
 
 template struct TaggedCodec<local::SeenProbe>;
 template struct TaggedCodec<local::CatchUpRequest>;
+template struct TaggedCodec<local::AbridgedCatchUpRequest>;
 template struct TaggedCodec<local::CatchUpRows>;
 
 }  // namespace meridian

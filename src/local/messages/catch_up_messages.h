@@ -42,6 +42,32 @@ struct CatchUpRequest {
   }
 };
 
+// A seen vector that may leave out its sender's floor, which holds most of its entries.
+struct AbridgedSeen {
+  crdt::PartitionSeen partition;
+  Fixed64 floor;  // This is a digest.
+  bool omits_floor = false;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(partition, floor, omits_floor);
+  }
+};
+
+// This takes the place of CatchUpRequest from format 3 on.
+struct AbridgedCatchUpRequest {
+  static constexpr std::uint8_t kNumber = 128;
+  static constexpr Needs kNeeds{.incarnation = true};
+
+  std::uint64_t id = 0;
+  std::vector<AbridgedSeen> partitions;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(id, partitions);
+  }
+};
+
 struct CatchUpRows {
   static constexpr std::uint8_t kNumber = 8;
   static constexpr Needs kNeeds{.room = true};

@@ -8,5 +8,6 @@ template struct TaggedCodec<local::CutQuestion>;
 template struct TaggedCodec<local::CutAnswer>;
 template struct TaggedCodec<local::Trimmed>;
 template struct TaggedCodec<local::LineCall>;
+template struct TaggedCodec<local::ClearedNodes>;
 
 }  // namespace meridian

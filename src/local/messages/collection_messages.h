@@ -12,6 +12,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "base/codec.h"
@@ -92,10 +93,37 @@ struct LineCall {
   bool is_answer = false;
   std::uint64_t clock_ms = 0;  // of who answers, since 1970
   std::vector<crdt::PartitionSeen> partitions;
+  // An answer names the nodes of its region that must be asked although no list has them. Without
+  // this, all must be. Only from format 3 on.
+  std::optional<std::vector<NodeId>> strays{};
+
+  // The first flag shares a byte with the second, so that format 2 keeps its bytes.
+  template <class Archive>
+  void serialize(Archive& archive) {
+    constexpr std::uint8_t kAnswerWithStrays = 2;
+    std::uint8_t kind = strays ? kAnswerWithStrays : static_cast<std::uint8_t>(is_answer);
+    archive(round, from, to, epoch, kind, clock_ms, partitions);
+    if constexpr (Archive::is_loading::value) {
+      codec::Require(kind <= kAnswerWithStrays, "unknown call");
+      is_answer = kind != 0;
+      if (kind == kAnswerWithStrays) strays.emplace();
+    }
+    if (strays) archive(*strays);
+  }
+};
+
+// "These nodes hold nothing of partitions whose lists lack them." It is answered by a node that
+// knows of more (local/collection/possible_holders.h). Only from format 3 on.
+struct ClearedNodes {
+  static constexpr std::uint8_t kNumber = 127;
+  static constexpr Needs kNeeds{.room = true};
+
+  std::uint64_t lists_since = 0;  // It says nothing about other lists.
+  std::vector<NodeId> nodes;
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(round, from, to, epoch, is_answer, clock_ms, partitions);
+    archive(lists_since, nodes);
   }
 };
 

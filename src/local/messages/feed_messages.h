@@ -59,6 +59,7 @@ struct SeenReport {
   std::uint64_t since = 0;        // only partitions that changed after this number are in here
   std::uint64_t number = 0;       // for the next order
   std::vector<std::uint32_t> gateways;  // whose orders stand, ascending: they share the partitions
+  // From format 3 on, a vector has only the actors that changed after `since`.
   std::vector<crdt::PartitionSeen> partitions;
   // Of the order: all that this node had acknowledged by then is in here, or was reported before.
   std::uint64_t asked_at_us = 0;

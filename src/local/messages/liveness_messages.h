@@ -32,6 +32,8 @@ inline const char* NameOf(PeerState state) {
   return kNames[static_cast<std::size_t>(state)];
 }
 
+inline constexpr unsigned kTermBits = 20;
+
 struct LiveEntry {
   NodeId node;
   std::uint64_t term = 0;  // 0: nothing was ever heard from it
@@ -50,6 +52,29 @@ struct LiveEntry {
       codec::Require(room <= DiskRoom::kNone, "unknown room of a disk");
     }
   }
+
+  // The same in less than half the bytes. `before` is the incarnation of the entry before.
+  template <class Archive>
+  void SerializeCompactly(Archive& archive, std::uint32_t before) {
+    constexpr unsigned kAccused = 4;
+    constexpr unsigned kRoom = 8;
+    std::int64_t later = std::int64_t{incarnation} - before;
+    std::uint64_t refutations = term - (std::uint64_t{incarnation} << kTermBits);
+    unsigned flags = static_cast<unsigned>(state) + (accused ? kAccused : 0) +
+                     kRoom * static_cast<unsigned>(room);
+    archive(node, later, refutations, beat, load, flags);
+    if constexpr (Archive::is_loading::value) {
+      codec::Require(later >= -std::int64_t{before} && later <= UINT32_MAX - before,
+                     "no such start");
+      codec::Require(flags / kRoom <= static_cast<unsigned>(DiskRoom::kNone),
+                     "unknown room of a disk");
+      incarnation = static_cast<std::uint32_t>(before + later);
+      term = (std::uint64_t{incarnation} << kTermBits) + refutations;
+      state = static_cast<PeerState>(flags % kAccused);
+      accused = (flags & kAccused) != 0;
+      room = static_cast<DiskRoom>(flags / kRoom);
+    }
+  }
 };
 
 inline constexpr std::size_t kLiveEntriesMax = 128;  // of one message
@@ -60,12 +85,29 @@ struct LiveGossip {
 
   bool wants_answer = false;  // with what the sender does not know yet
   std::vector<LiveEntry> entries;
+  bool is_compact = false;  // This is set from format 3 on.
 
+  // The two flags share a byte, so that format 2 keeps its bytes.
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(wants_answer, entries);
+    unsigned flags = (wants_answer ? 1U : 0U) + (is_compact ? 2U : 0U);
+    std::uint64_t count = entries.size();
+    archive(flags, count);
     if constexpr (Archive::is_loading::value) {
-      codec::Require(entries.size() <= kLiveEntriesMax, "too many peers in one message");
+      codec::Require(flags < 4, "unknown kind of gossip");
+      codec::Require(count <= kLiveEntriesMax, "too many peers in one message");
+      wants_answer = flags % 2 != 0;
+      is_compact = flags / 2 != 0;
+      entries.resize(count);
+    }
+    std::uint32_t before = 0;
+    for (LiveEntry& entry : entries) {
+      if (is_compact) {
+        entry.SerializeCompactly(archive, before);
+      } else {
+        archive(entry);
+      }
+      before = entry.incarnation;
     }
   }
 };

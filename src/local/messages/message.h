@@ -55,7 +55,7 @@ using RingMessage = std::variant<
     struct HeldRequest, struct HeldEverywhere, struct ReadElsewhere, struct RowElsewhere,
     struct MajorityRequest, struct ReadCompleteElsewhere,
     // catch_up_messages.h
-    struct SeenProbe, struct CatchUpRequest, struct CatchUpRows,
+    struct SeenProbe, struct CatchUpRequest, struct AbridgedCatchUpRequest, struct CatchUpRows,
     // feed_messages.h
     struct FeedOrder, struct FeedRows, struct SeenReport, struct LogRead, struct LogRows,
     struct LastWords, struct RegionMarks,
@@ -73,7 +73,7 @@ using RingMessage = std::variant<
     // move_messages.h
     struct RootDigestRequest, struct RootDigest, struct HandOn, struct HeldHere,
     // collection_messages.h
-    struct CutQuestion, struct CutAnswer, struct Trimmed,
+    struct CutQuestion, struct CutAnswer, struct Trimmed, struct ClearedNodes,
     // order_messages.h
     struct OrderCall,
     // sequencer_messages.h

@@ -1,7 +1,7 @@
 // What the nodes of a region say to agree on the next view, and to spread it.
 //
 //     PaxosCall    the votes of local/membership/paxos.h, all of one form
-//     ViewNotice    each second, to everybody: "this is my view, and so far am I with it"
+//     ViewNotice    to everybody, and repeated: "this is my view, and so far am I with it"
 //     ViewRequest, ViewTold    who sees a newer number asks; who sees an older one tells at once
 //     LayoutTold    from a gateway: another region has a newer epoch
 //     AllHeld       from a gateway: the region has been given all that it was to hold

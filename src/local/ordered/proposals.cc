@@ -76,7 +76,7 @@ Duration PauseOf(const OrderBallot& ballot, unsigned rounds) {
 }
 
 Duration OrphanPatience(const topology::Ring& ring, Duration least) {
-  const auto nodes = ring.Nodes();
+  const auto& nodes = ring.Nodes();
   const auto rank = std::ranges::find(nodes, NodeId{ring.self().number}) - nodes.begin();
   return least + kOrphansApart * (rank % 5);
 }

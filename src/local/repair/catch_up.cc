@@ -105,10 +105,42 @@ void CatchUp::Ask(Moment now, NodeId node, Peer& peer, std::vector<crdt::Partiti
   peer.ask_id = ++last_id_;
   peer.asked = std::move(partitions);
   peer.asked_at = now.monotonic;
-  CatchUpRequest ask{peer.ask_id, {}};
-  for (const crdt::PartitionKey key : peer.asked)
-    ask.partitions.push_back({key, replica_.log().Seen(key)});
-  turn_.Send(ring_.Process(node), Pack(ask), turn_.Barrier());
+  turn_.Send(ring_.Process(node), RequestTo(peer), turn_.Barrier());
+}
+
+Bytes CatchUp::RequestTo(Peer& peer) const {
+  const PartitionLog& log = replica_.log();
+  if (ring_.format() < kNewestFormat) {
+    CatchUpRequest ask{peer.ask_id, {}};
+    for (const crdt::PartitionKey key : peer.asked) ask.partitions.push_back({key, log.Seen(key)});
+    return Pack(ask);
+  }
+  AbridgedCatchUpRequest ask{peer.ask_id, {}};
+  for (const crdt::PartitionKey key : peer.asked) {
+    const crdt::SeenVector& seen = log.Seen(key);
+    const crdt::SeenVector& floor = log.Floor(key);
+    const std::uint64_t digest = floor.Digest();
+    const auto theirs = peer.floors.extract(key);
+    const bool omits = theirs && theirs.mapped() == digest && seen.Covers(floor);
+    ask.partitions.push_back({{key, omits ? seen.Without(floor) : seen}, {digest}, omits});
+  }
+  return Pack(ask);
+}
+
+// A vector that omits another floor than this node's cannot be restored, and is passed over.
+void CatchUp::OnAsk(Moment now, NodeId from, const AbridgedCatchUpRequest& ask) {
+  const auto peer = peers_.find(from);
+  CatchUpRequest whole{ask.id, {}};
+  for (const AbridgedSeen& one : ask.partitions) {
+    const crdt::PartitionKey key = one.partition.key;
+    if (!replica_.log().Holds(key)) continue;
+    if (peer != peers_.end()) peer->second.floors[key] = one.floor.value;
+    const crdt::SeenVector& floor = replica_.log().Floor(key);
+    if (one.omits_floor && floor.Digest() != one.floor.value) continue;
+    whole.partitions.push_back(one.partition);
+    if (one.omits_floor) whole.partitions.back().seen.Merge(floor);
+  }
+  OnAsk(now, from, whole);
 }
 
 void CatchUp::OnAsk(Moment, NodeId from, const CatchUpRequest& ask) {

@@ -15,6 +15,9 @@
 // A peer whose last probe showed what this node has is in sync. Those are probed in turn, two at
 // each beat, so that an idle node sends no more probes in a large ring than in a small one. All
 // others are probed every beat.
+//
+// Under load the digests always differ, so vectors travel every second. A vector leaves out the
+// floor if the peer's last request showed the same one. It then has only the recent writers.
 
 #pragma once
 
@@ -52,6 +55,7 @@ class CatchUp final : public Part {
   void FollowView(Moment now) override;
   void OnProbe(Moment now, NodeId from, const SeenProbe& probe);
   void OnAsk(Moment now, NodeId from, const CatchUpRequest& ask);
+  void OnAsk(Moment now, NodeId from, const AbridgedCatchUpRequest& ask);
   void OnRows(Moment now, NodeId from, CatchUpRows rows);
   void Tick(Moment now) override;
   Instant NextDeadline() const override { return next_probe_; }
@@ -66,9 +70,12 @@ class CatchUp final : public Part {
     std::vector<crdt::PartitionKey> asked;
     Instant asked_at;
     std::vector<std::uint64_t> digests;  // These are from its last probe.
+    // These digests are from its last request. Each is used once, so a stale one costs one beat.
+    std::map<crdt::PartitionKey, std::uint64_t> floors;
   };
   void FindPeers();
   void Ask(Moment now, NodeId node, Peer& peer, std::vector<crdt::PartitionKey> partitions);
+  Bytes RequestTo(Peer& peer) const;
   bool IsInSync(const Peer& peer) const;
   void Probe(NodeId node, const Peer& peer);
 

@@ -49,7 +49,7 @@ void DiskCheck::Start(Moment now) {
 }
 
 void DiskCheck::FollowView(Moment) {
-  const std::vector<NodeId> nodes = ring_.Nodes();
+  const std::vector<NodeId>& nodes = ring_.Nodes();
   std::erase_if(peers_, [&](const auto& peer) {
     return std::ranges::find(nodes, peer.first) == nodes.end();
   });
@@ -168,9 +168,15 @@ void DiskCheck::Tick(Moment now) {
   if (outdone || replica_.log().changes() != changes_marked_) AdvanceMark();
   if (turn_.Unless(told_after_) != BatchId{}) return;  // the last one has not left: a full disk
   const IncarnationMark mark{replica_.minter().latest(), mark_};
+  std::vector<NodeId> answered;
   for (const auto& [node, peer] : peers_) {
-    if (peer.answered) turn_.Send(ring_.Process(node), Pack(mark), turn_.Barrier());
+    if (peer.answered) answered.push_back(node);
   }
+  const bool is_new = mark.incarnation != told_.incarnation || mark.mark != told_.mark;
+  for (const NodeId node : rotation_.Next(answered, is_new ? PeerRotation::kFewPeers : 1)) {
+    turn_.Send(ring_.Process(node), Pack(mark), turn_.Barrier());
+  }
+  told_ = mark;
   told_after_ = turn_.Barrier();
 }
 

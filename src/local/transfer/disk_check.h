@@ -13,12 +13,14 @@
 //
 // A disk that lacks something must be filled before it counts for reads (rule 9). Peers that did
 // not answer in time are asked again, and a later answer may still reveal that the disk is an old
-// one. A copy that is less than about a second old cannot be told from a crash.
+// one. A copy that is less than about a second old cannot be told from a crash. In a large ring
+// each mark goes to four peers, which change every second.
 
 #pragma once
 
 #include <map>
 
+#include "local/membership/peer_rotation.h"
 #include "local/messages/disk_messages.h"
 #include "local/part.h"
 #include "local/replica/replica.h"
@@ -86,6 +88,8 @@ class DiskCheck final : public Part {
   std::uint32_t known_incarnation_ = 0;  // as peers remember
   std::uint64_t known_mark_ = 0;
   std::uint64_t mark_ = 0;
+  IncarnationMark told_;  // This one was sent last.
+  PeerRotation rotation_{ring_.self().number};
   std::uint64_t changes_marked_ = 0;  // the log's, at the last mark
   std::uint32_t first_ = 0;           // of this life's incarnations
   Instant judged_by_ = kNever;

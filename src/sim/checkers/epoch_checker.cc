@@ -27,7 +27,9 @@ void EpochChecker::OnApplied(ProcessId process, const WriteBatch& batch) {
     const topology::View view = ViewIn(*write.value);
     const Stored stored{HashOf(*write.value), view.layout.epoch().value};
     const std::string name = "view " + std::to_string(view.number) + " at " + ToString(process);
-    const std::uint64_t layout = HashOf(Encode(view.layout));
+    topology::Layout limited = view.layout;  // Each region does this when its format is raised.
+    limited.LimitFallbacks();
+    const std::uint64_t layout = HashOf(Encode(limited));
     if (layouts_.emplace(stored.epoch, layout).first->second != layout) {
       violations_.Add(name + " has another layout of epoch " + std::to_string(stored.epoch) +
                       " than others");

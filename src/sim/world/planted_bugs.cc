@@ -109,6 +109,16 @@ Bytes CloseInOneRound(const Bytes& body) {
   return local::Pack(*call);
 }
 
+Bytes ClearEverybody(const Bytes& body) {
+  constexpr std::uint32_t kNodeNumbers = 64;
+  std::optional<local::ClearedNodes> cleared = UnpackIf<local::ClearedNodes>(body);
+  if (!cleared) return body;
+  cleared->nodes.clear();
+  for (std::uint32_t number = 1; number <= kNodeNumbers; ++number)
+    cleared->nodes.push_back({number});
+  return local::Pack(*cleared);
+}
+
 Bytes AddPages(const Bytes& body) {
   std::optional<local::FillRows> rows = UnpackIf<local::FillRows>(body);
   if (!rows || !rows->page) return body;

@@ -66,6 +66,9 @@ Bytes CallItTheCut(const Bytes& body);
 // nobody tells what it has besides.
 Bytes CloseInOneRound(const Bytes& body);
 
+// Every node that a run can have is said to be cleared as soon as any gossips about that.
+Bytes ClearEverybody(const Bytes& body);
+
 // Pages that fill a partition say nothing of what they do not show.
 Bytes AddPages(const Bytes& body);
 

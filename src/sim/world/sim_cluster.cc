@@ -36,6 +36,7 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kConfirmEarly: return AskForNoDots;
     case Plant::kHideRemoteRows: return HideRemoteRows;
     case Plant::kHideMembers: return HideMembers;
+    case Plant::kClearEarly: return ClearEverybody;
     case Plant::kNothing:
     case Plant::kExpireByCopy:
     case Plant::kRunStepwise:
@@ -111,9 +112,13 @@ SimCluster::SimCluster(ClusterOptions options, Random random, Trace& trace, Obse
       observer_(observer),
       network_(queue_, random_.Fork(), trace, observer,
                [this](Message message) { Deliver(std::move(message)); }) {
+  const Format format = options_.origin == Origin::kFinalized ? kNewestFormat : kOldestFormat;
+  first_view_ =
+      std::make_shared<topology::View>(topology::FirstView(options_.topology, {}, format));
   for (const topology::Region& region : options_.topology.regions) {
     const ProcessId any = NodeProcess(region.id, region.nodes.front().id);
-    rings_.try_emplace(region.id, options_.topology, any);
+    rings_.emplace(region.id, topology::Ring::Unknown(options_.topology, any))
+        .first->second.Adopt(*first_view_);
     for (const topology::Node& node : region.nodes)
       nodes_.push_back(NodeProcess(region.id, node.id));
     for (const topology::Gateway& gateway : region.gateways) {
@@ -258,6 +263,7 @@ SimProcess::Factory SimCluster::FactoryOf(ProcessId process, const topology::Top
       options.boot_id = HashOf(ToString(process), ++starts_) | 1;
       options.protocol_ceiling = CeilingOf(process);
       options.beats_per_held_dots = options_.beats_per_held_dots;
+      options.large_messages = options_.large_messages;
       options.audit.interval = options_.audit.interval;
       options.audit.settle = options_.audit.settle;
       auto machine = std::make_unique<wan::GatewayNode>(std::move(options), log);
@@ -304,6 +310,8 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
   if (options_.plant == Plant::kReuseIncarnation) options.chance = 0;
   if (options_.plant == Plant::kReadWholeLeaves) options.verifying.small_leaf_rows = SIZE_MAX;
   if (options_.origin == Origin::kFinalized) options.view_change.first_format = kNewestFormat;
+  if (Encode(file) == Encode(first_view_->layout.topology))
+    options.view_change.first_view = first_view_;
   options.protocol_ceiling = CeilingOf(process);
   return options;
 }

@@ -71,6 +71,7 @@ enum class Plant {
   kHideMembers,      // journals do not tell other nodes of a change that names a member
   kForgetTreeChanges,  // a start finds no changes in the last entry of its trees' journal
   kHideMisses,         // a read that must not wait for the disk does
+  kClearEarly,         // nodes are told that all their peers hold nothing outside their lists
 };
 
 // How the system of a run begins.
@@ -98,6 +99,7 @@ struct ClusterOptions {
   CacheOptions cache;
   std::uint64_t cache_seed = 0;
   std::size_t row_cache_bytes = local::RowCache::kBytesMax;
+  wan::LargeMessageOptions large_messages;
   Plant plant = Plant::kNothing;
   Origin origin = Origin::kFinalized;
 };
@@ -191,6 +193,7 @@ class SimCluster {
   Trace& trace_;
   Observer& observer_;
   SimNetwork network_;
+  std::shared_ptr<const topology::View> first_view_;  // This spares each node its computation.
   std::map<RegionId, topology::Ring> rings_;
   std::vector<ProcessId> nodes_;
   std::vector<ProcessId> gateways_;

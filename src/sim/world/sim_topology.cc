@@ -51,6 +51,13 @@ TopologyShape DrawShape(Random& random) {
   return shape;
 }
 
+TopologyShape Widened(TopologyShape shape, Random random) {
+  shape.regions = std::min<std::uint16_t>(shape.regions, 2);
+  shape.nodes = Draw(random, 7, 10);
+  shape.n = std::min(shape.n, 3U);
+  return shape;
+}
+
 topology::Topology MakeTopology(const TopologyShape& shape) {
   topology::Topology topology;
   topology.system = "sim";

@@ -27,6 +27,8 @@ struct TopologyShape {
 
 // At most 15 nodes a region and 20 in all: what a run costs grows with their square.
 TopologyShape DrawShape(Random& random);
+// Gives each region so many nodes that no preference list has them all.
+TopologyShape Widened(TopologyShape shape, Random random);
 topology::Topology MakeTopology(const TopologyShape& shape);
 
 }  // namespace meridian::sim

@@ -183,5 +183,33 @@ TEST(PartitionTableTest, TheListsAreThoseOfTheGoldenFile) {
   EXPECT_EQ(text, golden);
 }
 
+TEST(PartitionTableTest, LimitedListsKeepTheirPrimariesAndAFallbackInEachRack) {
+  const Topology topology = RegionOf("abcabcabcabcabc", 3);
+  const Region& region = topology.regions[0];
+  const PartitionTable whole = PartitionTable::Build(topology, kHere);
+  PartitionTable limited = whole;
+  limited.LimitFallbacks(region);
+  EXPECT_FALSE(whole.HasShortLists(region));
+  EXPECT_TRUE(limited.HasShortLists(region));
+  for (std::uint32_t p = 0; p < topology.partitions(); ++p) {
+    const PreferenceList& list = ListAt(limited, p);
+    ASSERT_EQ(list.nodes.size(), 6U);
+    EXPECT_EQ(list.Primaries(), ListAt(whole, p).Primaries());
+    std::set<std::string> racks;
+    for (std::size_t k = 3; k < 6; ++k) racks.insert(region.nodes[list.nodes[k].value - 1].rack);
+    EXPECT_EQ(racks.size(), 3U) << p;
+  }
+  PartitionTable again = PartitionTable::Build(topology, kHere, &limited);
+  again.LimitFallbacks(region);
+  EXPECT_EQ(again, limited) << "An unchanged region would begin to move.";
+}
+
+TEST(PartitionTableTest, TheListsOfASmallRegionAreNotLimited) {
+  const Topology topology = RegionOf("aabbcc", 3);
+  PartitionTable table = PartitionTable::Build(topology, kHere);
+  table.LimitFallbacks(topology.regions[0]);
+  EXPECT_EQ(table, PartitionTable::Build(topology, kHere));
+}
+
 }  // namespace
 }  // namespace meridian::topology

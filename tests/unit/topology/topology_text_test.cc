@@ -279,6 +279,25 @@ TEST(TopologyTextTest, ReferencesResolve) {
             "\"placements\"\n");
 }
 
+TEST(TopologyTextTest, ASystemHasUpTo2048NodesAndARegionUpTo512) {
+  const auto system = [](int regions, int nodes) {
+    std::string text = "regions:\n";
+    for (int r = 1; r <= regions; ++r) {
+      text += "  r" + std::to_string(r) + ":\n    id: " + std::to_string(r) + "\n    nodes:\n";
+      for (int n = 1; n <= nodes; ++n) {
+        const std::string name = "n" + std::to_string(r) + '-' + std::to_string(n);
+        text.append("      ").append(name).append(": {id: ").append(std::to_string(n));
+        text.append(", rack: a, host: ").append(name).append(", http: 1, ring: 2, client: 3}\n");
+      }
+    }
+    return text + "placements: {all: {id: 1, replicas: {r1: 3}}}\n" +
+           "namespaces: {default: {id: 1, placement: all}}\n";
+  };
+  EXPECT_EQ(MistakesIn(system(4, 512)), "");
+  EXPECT_NE(MistakesIn(system(1, 513)).find("at most 512"), std::string::npos);
+  EXPECT_NE(MistakesIn(system(5, 410)).find("at most 2048"), std::string::npos);
+}
+
 TEST(TopologyTextTest, APlacementFitsTheNodesThatMayHoldSomething) {
   EXPECT_EQ(
       MistakesAfter("weight: 50", "weight: 0"),

@@ -40,6 +40,7 @@ TEST(WanMessagesTest, EveryMessageComesBackAsItWas) {
       Relayed{Gateway(kUs), Gateway(kEu), "body"},
       RegionReport{true, true, 300, {kEverywhere}, {kUsOnly}},
       RegionHandedOver{{7}, kUsOnly},
+      Fragment{7, 65'536, 100'000, "bytes"},
       CompleteRowRequest{{{2}, 7, Key("milk"), 2000}},
       RegionLineCall{local::LineCall{
           7, {{1}, Role::kNode, 2}, {{2}, Role::kNode, 3}, {5}, true, 99, {{{{1}, {2}}, {}}}}},
@@ -80,6 +81,7 @@ TEST(WanMessagesTest, TagsAreFixedAndNoneIsOneOfTheRings) {
   EXPECT_EQ(Pack(RegionReport{})[0], 95);
   EXPECT_EQ(Pack(CompleteRowRequest{})[0], 96);
   EXPECT_EQ(Pack(RegionHandedOver{})[0], 97);
+  EXPECT_EQ(Pack(Fragment{7, 1, 3, "ab"}), "\x62\7\1\3\2ab");
   for (char tag = 0; tag < 64; ++tag)
     EXPECT_FALSE(UnpackWanMessage(Bytes(1, tag) + Bytes(3, '\1')));
 }

@@ -27,7 +27,7 @@ class WatermarkTest : public ::testing::Test {
   void Holds(std::uint64_t last) { outbox.Believe(kMarked, Seen(kA, 1, last), {}); }
   // After an update.
   std::optional<Instant> Lowest() {
-    watermark.Update(kUs, [](crdt::PartitionKey key) { return key == kMarked; });
+    watermark.Update([](crdt::PartitionKey key) { return key == kMarked; });
     return watermark.Lowest();
   }
 

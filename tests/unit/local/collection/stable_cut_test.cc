@@ -37,8 +37,14 @@ class StableCutTest : public testing::Test {
 
   LocalNode node_{1};
   LogTrimmer trimmer_{node_.turn, node_.replica, {}};
-  StableCut cut_{node_.ring,  node_.turn, node_.replica,
-                 node_.hints, trimmer_,   {std::chrono::seconds(1)}};
+  PossibleHolders holders_{node_.ring};
+  StableCut cut_{node_.ring,
+                 node_.turn,
+                 node_.replica,
+                 node_.hints,
+                 holders_,
+                 trimmer_,
+                 {std::chrono::seconds(1)}};
   std::int64_t now_ = 0;
 
   void SetUp() override { cut_.Start(At(0)); }
@@ -84,7 +90,9 @@ TEST_F(StableCutTest, OtherRegionsAreAskedByWayOfAGateway) {
   topology.regions[0].gateways = {{1, "g", {}, {}, {}}};
   LocalNode node(1, {}, topology);
   LogTrimmer trimmer(node.turn, node.replica, {});
-  StableCut cut(node.ring, node.turn, node.replica, node.hints, trimmer, {std::chrono::seconds(1)});
+  const PossibleHolders holders(node.ring);
+  StableCut cut(node.ring, node.turn, node.replica, node.hints, holders, trimmer,
+                {std::chrono::seconds(1)});
   const crdt::RowKey row = KeyThatIsFirstHere(kPlain);
   const crdt::PartitionKey key = node.PartitionOf(row);
   node.replica.Apply({row, Written({}, {kA, 1}, "v"), {}});
@@ -123,7 +131,8 @@ TEST_F(StableCutTest, WhoIsAskedSaysWhatItHoldsWhole) {
 TEST_F(StableCutTest, WhoKeepsHintsHoldsTheCut) {
   LocalNode four(4, {}, 4);
   LogTrimmer trimmer(four.turn, four.replica, {});
-  StableCut cut(four.ring, four.turn, four.replica, four.hints, trimmer, {});
+  const PossibleHolders holders(four.ring);
+  StableCut cut(four.ring, four.turn, four.replica, four.hints, holders, trimmer, {});
   crdt::RowKey row = kMilk;
   for (int i = 0; four.ring.IsMine(four.PartitionOf(row)); ++i) row = KeyOf(std::to_string(i));
   crdt::PartitionSeen asked{four.PartitionOf(row), {}};

@@ -83,6 +83,21 @@ std::map<std::string, RingMessage> CollectionExamples() {
       {"fill_elsewhere",
        FillElsewhere{NodeProcess({2}, {3}), {7, {{1}, {2}}, SomeSeen().seen, "after", true}}},
       {"filled_elsewhere", FilledElsewhere{NodeProcess({2}, {3}), SomeFillRows()}},
+      {"compact_live_gossip",
+       LiveGossip{true,
+                  {{{2}, (3 << 20) + 1, 7, 3, 4, PeerState::kSuspect, true, DiskRoom::kNone},
+                   {{3}, 0, 0, 0, 0}},
+                  true}},
+      {"cleared_nodes", ClearedNodes{300, {{2}, {5}}}},
+      {"line_answer_with_strays", LineCall{7,
+                                           {{1}, Role::kNode, 2},
+                                           {{2}, Role::kNode, 3},
+                                           {5},
+                                           true,
+                                           99,
+                                           {},
+                                           std::vector<NodeId>{{4}}}},
+      {"abridged_catch_up_ask", AbridgedCatchUpRequest{7, {{SomeSeen(), {9}, true}}}},
       {"caught_up", CaughtUp{{2}, {5}}},
       {"line_call",
        LineCall{
@@ -250,12 +265,14 @@ TEST(MessagesTest, AViewOfFormat3MarksItsStageAndEndsWithTheNodesLeftOut) {
   ViewTold told = std::get<ViewTold>(Examples().at("view_told"));
   told.view.format = 3;
   told.view.left_out = {{2}};
-  Bytes expected = Golden().at("view_told") + "\x01\x02";
+  told.view.lists_since = 3;
+  Bytes expected = Golden().at("view_told") + "\x01\x02\x03";
   expected[2] = 0x11;
   EXPECT_EQ(Pack(told), expected);
   const topology::View back = UnpackIf<ViewTold>(expected).value().view;
   EXPECT_EQ(back.format, 3);
   EXPECT_EQ(back.left_out, told.view.left_out);
+  EXPECT_EQ(back.lists_since, 3U);
   EXPECT_EQ(back.stage, topology::Stage::kStaging);
   expected[2] = 0x21;
   EXPECT_FALSE(UnpackIf<ViewTold>(expected)) << "format 4";
