@@ -116,8 +116,9 @@ void RemoteRegion::SetShare(Moment now, std::size_t index, std::size_t count) {
   share_index_ = index;
   share_count_ = count;
   takes_over_until_ = now.monotonic + kTakesOverFor;
+  // Otherwise it has been asked already, and its answer is about all partitions.
+  if (outbox_.knows_held_dots()) Send(now, HeldDotsRequest{ring_.self().region});
   outbox_.ForgetHeldDots();
-  Send(now, HeldDotsRequest{ring_.self().region});
   measured_at_ = UINT64_MAX;
 }
 
@@ -175,12 +176,10 @@ void RemoteRegion::OnHeldDots(const HeldDots& held_dots) {
 
 void RemoteRegion::SendHeldDots(std::vector<RegionId> origins, std::optional<ProcessId> to) {
   HeldDots held_dots{std::move(origins), {}};
-  const auto named = [&](Actor actor) {
-    return std::ranges::find(held_dots.origins, actor.region()) != held_dots.origins.end();
-  };
   for (const crdt::PartitionKey key : view_.partitions()) {
-    crdt::SeenVector held = view_.HeldInBothLayouts(key).Only(named);
-    if (Concerns(key) && !held.empty()) held_dots.partitions.push_back({key, std::move(held)});
+    if (!Concerns(key)) continue;
+    crdt::SeenVector held = view_.HeldInBothLayouts(key, held_dots.origins);
+    if (!held.empty()) held_dots.partitions.push_back({key, std::move(held)});
   }
   if (to) {
     turn_.Send(*to, Pack(held_dots));

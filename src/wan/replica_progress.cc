@@ -69,7 +69,9 @@ void ReplicaProgress::OnReport(NodeId from, const local::SeenReport& report, boo
   }
   reports.incarnation = report.incarnation;
   reports.number = report.number;
-  gateways_ = report.gateways;
+  // A node that has just started may not have had the other gateways' orders yet.
+  const bool has_restarted = before.incarnation != 0 && !is_same_start;
+  if (!has_restarted) gateways_ = report.gateways;
   // In another view it may not know yet which partitions it is to answer for.
   if (same_view || !is_same_start) reports.asked_at = same_view ? asked_at : Instant{};
   reports.hinted = report.hinted;
@@ -276,6 +278,24 @@ crdt::SeenVector ReplicaProgress::HeldInBothLayouts(crdt::PartitionKey key) cons
   const auto before = held_before_move_.find(key);
   if (before != held_before_move_.end()) there.Merge(before->second);
   return Held(key).Common(there);
+}
+
+crdt::SeenVector ReplicaProgress::HeldInBothLayouts(crdt::PartitionKey key,
+                                                    const std::vector<RegionId>& origins) const {
+  const auto is_named = [&](Actor actor) {
+    return std::ranges::count(origins, actor.region()) != 0;
+  };
+  const topology::PreferenceList* const list = ring_.ListOf(key);
+  if (list == nullptr || ring_.AlsoWrittenTo(key) != nullptr)
+    return HeldInBothLayouts(key).Only(is_named);
+  // Choosing first spares the work on all other regions' entries.
+  std::vector<const crdt::SeenVector*> vectors = VectorsOf(key, list);
+  std::vector<crdt::SeenVector> named(vectors.size());
+  for (std::size_t i = 0; i < vectors.size(); ++i) {
+    named[i] = vectors[i]->Only(is_named);
+    vectors[i] = &named[i];
+  }
+  return crdt::HeldBy(vectors, list->primaries / 2 + 1);
 }
 
 bool ReplicaProgress::IsHeldByAll(crdt::PartitionKey key, const crdt::SeenVector& dots) const {

@@ -66,6 +66,9 @@ class ReplicaProgress {
   // What is held, and still will be when the partition has moved. Only this may other regions
   // believe. Requires that no report was of a later view than this process's.
   crdt::SeenVector HeldInBothLayouts(crdt::PartitionKey key) const;
+  // The part of that which these regions have minted.
+  crdt::SeenVector HeldInBothLayouts(crdt::PartitionKey key,
+                                     const std::vector<RegionId>& origins) const;
   // Whether every node that the partition is written to holds all of these dots, and no
   // possible holder keeps hints of it. Nodes that the view leaves out are not asked.
   bool IsHeldByAll(crdt::PartitionKey key, const crdt::SeenVector& dots) const;

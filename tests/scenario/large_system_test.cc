@@ -131,6 +131,20 @@ TEST_F(WideRingTest, ARestartedNodeHearsFromAllItsPeersAtOnce) {
   EXPECT_EQ(heard.size(), 8U);
 }
 
+TEST(LargeSystemTest, ARestartedNodeDoesNotMakeTheGatewaysShareTheirWorkAnew) {
+  Scenario s({3, 1, 2, 3, 0});
+  s.RunFor(seconds(5));
+  int requests = 0;
+  s.cluster().network().SetRewrite([&](const Message& message) {
+    if (UnpackIf<wan::HeldDotsRequest>(message.body)) ++requests;
+    return message.body;
+  });
+  s.Crash(Scenario::Node(1, 2));
+  s.Restart(Scenario::Node(1, 2));
+  s.RunFor(seconds(5));
+  EXPECT_EQ(requests, 0);
+}
+
 TEST(LargeSystemTest, RestartsDoNotAddToWhatIsSentEverySecondAndARegionJoinsByFragments) {
   LargeSystemOptions options{.regions = 2, .nodes = 8, .partition_bits = 4, .restarts = 1};
   const LargeSystemFigures young = RunLargeSystem(options);

@@ -216,7 +216,7 @@ TEST_F(CatchUpTest, WhatItSaysOfItselfWaitsUntilItIsDurable) {
 
   a_.Apply(kMilk, {kA, 2});
   const BatchId rows = a_.node.turn.Open();
-  a_.catch_up.OnAsk(At(0), {2}, {9, {}});
+  a_.catch_up.OnAsk(At(0), {2}, CatchUpRequest{9, {}});
   EXPECT_EQ(SentOf<CatchUpRows>(a_.node.End()).at(0).after, rows);
 }
 
@@ -272,7 +272,7 @@ TEST_F(CatchUpTest, ProbesOfStrangersAndOfOtherTablesAreIgnored) {
   a_.Apply(kMilk, {kA, 1});
   b_.catch_up.OnProbe(At(0), {9}, {{{1}, {2}}});
   b_.catch_up.OnProbe(At(0), {1}, {{{1}, {2}}});
-  b_.catch_up.OnAsk(At(0), {1}, {7, {{{{9}, {0}}, {}}}});  // a partition that is not here
+  b_.catch_up.OnAsk(At(0), {1}, CatchUpRequest{7, {{{{9}, {0}}, {}}}});  // It is not here.
   const Output output = b_.node.End();
   EXPECT_TRUE(SentOf<CatchUpRequest>(output).empty());
   EXPECT_TRUE(SentOf<CatchUpRows>(output).at(0).message.rows.empty());
