@@ -3,7 +3,6 @@
 
 #include "sim/large_system.h"
 
-#include "local/messages/catch_up_messages.h"
 #include "local/messages/feed_messages.h"
 #include "local/messages/view_messages.h"
 #include "support/changing_ring.h"
@@ -145,18 +144,17 @@ TEST(LargeSystemTest, ARestartedNodeDoesNotMakeTheGatewaysShareTheirWorkAnew) {
   EXPECT_EQ(requests, 0);
 }
 
-TEST(LargeSystemTest, RestartsDoNotAddToWhatIsSentEverySecondAndARegionJoinsByFragments) {
+TEST(LargeSystemTest, RestartsDoNotAddToReportsOrLogsAndARegionJoinsByFragments) {
   LargeSystemOptions options{.regions = 2, .nodes = 8, .partition_bits = 4, .restarts = 1};
   const LargeSystemFigures young = RunLargeSystem(options);
   options.restarts = 12;
   options.large_messages = {1000, 300};
   const LargeSystemFigures old = RunLargeSystem(options);
   EXPECT_GT(old.seen_vector_bytes, 6 * young.seen_vector_bytes);
-  for (const int number : {local::SeenReport::kNumber, local::AbridgedCatchUpRequest::kNumber}) {
-    EXPECT_LT(old.background.at(number), 1.5 * young.background.at(number)) << number;
-  }
+  const int report = local::SeenReport::kNumber;
+  EXPECT_LT(old.background.at(report), 1.5 * young.background.at(report));
   EXPECT_TRUE(old.background.contains(wan::Fragment::kNumber));
-  EXPECT_LE(old.log_rows_late, old.log_rows_early * 5 / 4);
+  EXPECT_LT(old.log_rows_late, 2 * young.log_rows_late) << "The restarts' writes were collected.";
   EXPECT_EQ(old.failed_writes, 0U);
   EXPECT_TRUE(old.joined_after_s);
   EXPECT_EQ(old.differences, "");

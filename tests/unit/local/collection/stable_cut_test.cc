@@ -144,5 +144,22 @@ TEST_F(StableCutTest, WhoKeepsHintsHoldsTheCut) {
   EXPECT_TRUE(SentOf<CutAnswer>(four.Sync()).empty());
 }
 
+TEST_F(StableCutTest, AQuestionHasOnlyWhatIsAboveTheLastCutAndTheCutHasAll) {
+  const crdt::PartitionKey key = Write(kHome);
+  Beat();
+  Beat();
+  for (const bool is_cut : {false, true}) {
+    for (const std::uint32_t node : {2U, 3U}) Answer(NodeOf(node), key, is_cut);
+  }
+  Write(kHome, 2);
+  Beat();
+  const crdt::SeenVector asked = Beat().at(0).message.partitions.at(0).seen;
+  EXPECT_EQ(asked.Count(), 1U);
+  for (const std::uint32_t node : {2U, 3U}) {
+    cut_.OnAnswer(At(now_), NodeOf(node), {{1}, false, {{key, {asked.Digest()}}}});
+  }
+  EXPECT_EQ(SentOf<CutQuestion>(node_.Sync()).at(0).message.partitions.at(0).seen.Count(), 2U);
+}
+
 }  // namespace
 }  // namespace meridian::local

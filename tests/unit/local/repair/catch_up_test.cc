@@ -278,5 +278,51 @@ TEST_F(CatchUpTest, ProbesOfStrangersAndOfOtherTablesAreIgnored) {
   EXPECT_TRUE(SentOf<CatchUpRows>(output).at(0).message.rows.empty());
 }
 
+// Both have an old write below their floors, and a has a new one too.
+class AbridgedCatchUpTest : public CatchUpTest {
+ protected:
+  AbridgedCatchUpTest() {
+    for (Peer* const peer : {&a_, &b_}) {
+      peer->node.ring.Adopt(ViewWithFormat(FirstView(SmallTopology(), {}), kNewestFormat));
+      peer->Apply(kMilk, {kB, 1});
+      peer->node.replica.log().RaiseFloor(key_, peer->node.Seen(kMilk));
+      peer->node.Sync();
+    }
+    a_.Apply(kMilk, {kA, 1});
+    a_.Settle(1);
+  }
+  void TellFloorOfA() {
+    const crdt::SeenVector& floor = a_.node.replica.log().Floor(key_);
+    b_.catch_up.OnAsk(At(0), {1},
+                      AbridgedCatchUpRequest{1, {{{key_, floor}, {floor.Digest()}, false}}});
+    b_.node.Sync();
+  }
+  AbridgedCatchUpRequest AskAt(std::int64_t seconds) {
+    return SentOf<AbridgedCatchUpRequest>(Probed(seconds)).at(0).message;
+  }
+  std::size_t RowsFor(const AbridgedCatchUpRequest& ask) {
+    a_.catch_up.OnAsk(At(0), {2}, ask);
+    return SentOf<CatchUpRows>(a_.node.End()).at(0).message.rows.size();
+  }
+
+  const crdt::PartitionKey key_ = a_.node.PartitionOf(kMilk);
+};
+
+TEST_F(AbridgedCatchUpTest, AFloorThatBothHaveIsLeftOutAndWhatIsMissingStillComes) {
+  EXPECT_EQ(AskAt(10).partitions.at(0).partition.seen, b_.node.Seen(kMilk));
+  TellFloorOfA();
+  const AbridgedCatchUpRequest ask = AskAt(20);
+  EXPECT_TRUE(ask.partitions.at(0).partition.seen.empty());
+  EXPECT_EQ(RowsFor(ask), 1U);
+}
+
+TEST_F(AbridgedCatchUpTest, IfThePeersFloorHasMovedTheNextRequestIsWhole) {
+  TellFloorOfA();
+  a_.node.replica.log().RaiseFloor(key_, a_.node.Seen(kMilk));
+  a_.node.Sync();
+  EXPECT_EQ(RowsFor(AskAt(10)), 0U);
+  EXPECT_EQ(RowsFor(AskAt(20)), 1U);
+}
+
 }  // namespace
 }  // namespace meridian::local
