@@ -303,10 +303,7 @@ void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message, In
                  [&](const LayoutRequest&) {},
                  [&](const LayoutAnswer&) {},
                  [&](const HoldingsRequest& m) { OnHoldingsRequest(now, from, m); },
-                 [&](const HoldingsAnswer& m) {
-                   life_.OnHoldings(now, from.region, m, now.monotonic - began);
-                   exits_.OnHoldings(now, from.region, m);
-                 },
+                 [&](const HoldingsAnswer& m) { OnHoldings(now, from.region, m, began); },
                  [&](const RescueNotice&) {},  // it has not been removed, as this region knows
                  [&](const FillNotice& m) { remote.OnFillNotice(now, m); },
                  [&](const RegionCutQuestion& m) { cuts_.OnRegionQuestion(from, m); },
@@ -329,6 +326,12 @@ void GatewayNode::OnReport(Moment now, RegionId from, const RegionReport& report
 void GatewayNode::OnHoldingsRequest(Moment now, ProcessId from, const HoldingsRequest& ask) {
   remotes_.at(from.region).SetBootstraps(now, ask.is_joining);
   if (view_.ready()) turn_.Send(from, Pack(life_.Holdings(from.region)));
+}
+
+void GatewayNode::OnHoldings(Moment now, RegionId from, const HoldingsAnswer& answer,
+                             Instant began) {
+  life_.OnHoldings(now, from, answer, now.monotonic - began);
+  exits_.OnHoldings(now, from, answer);
 }
 
 void GatewayNode::OnPiece(Moment now, ProcessId from, const BatchPiece& piece) {

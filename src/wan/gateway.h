@@ -116,6 +116,7 @@ class GatewayNode final : public Machine {
   void OnFeed(const local::FeedRows& rows);
   void OnReport(Moment now, RegionId from, const RegionReport& report);
   void OnHoldingsRequest(Moment now, ProcessId from, const HoldingsRequest& ask);
+  void OnHoldings(Moment now, RegionId from, const HoldingsAnswer& answer, Instant began);
   void OnPiece(Moment now, ProcessId from, const BatchPiece& piece);
   void OnReadElsewhere(Moment now, ProcessId from, const local::ReadElsewhere& ask,
                        bool needs_complete);

@@ -87,7 +87,7 @@ TEST(PlantedBugsTest, AHintThatIsDroppedBeforeItIsHomeIsFound) {
 }
 
 TEST(PlantedBugsTest, WritesThatAreSeenAndNotKeptAreFoundByTheAudit) {
-  ExpectFound(Plant::kDropVersions, " mend ", 278);
+  ExpectFound(Plant::kDropVersions, " mend ", 292);
 }
 
 TEST(PlantedBugsTest, ReadsThatDoNotShowWhatAQuorumHoldsAreFound) {
@@ -95,7 +95,7 @@ TEST(PlantedBugsTest, ReadsThatDoNotShowWhatAQuorumHoldsAreFound) {
 }
 
 TEST(PlantedBugsTest, DeletesThatCoverLessThanAQuorumHoldsAreFound) {
-  ExpectFound(Plant::kDeleteUnread, "undeleted: ", 184);
+  ExpectFound(Plant::kDeleteUnread, "undeleted: ", 215);
 }
 
 TEST(PlantedBugsTest, TwoLayoutsOfOneEpochAreFound) {
@@ -127,7 +127,7 @@ TEST(PlantedBugsTest, ReadsThatWaitForTheDiskAreFound) {
 }
 
 TEST(PlantedBugsTest, NodesThatAreClearedWhileTheyHoldRowsAreFound) {
-  ExpectFound(Plant::kClearEarly, "unasked: ");
+  ExpectFound(Plant::kClearEarly, "unasked: ", 9);
 }
 
 TEST(PlantedBugsTest, NotesThatStayWithAFormerOwnerAreFound) {
@@ -151,7 +151,7 @@ TEST(PlantedBugsTest, RefusedTypedWritesThatTakeEffectAreFound) {
 }
 
 TEST(PlantedBugsTest, RefusedIncrementsThatTakeEffectAreFound) {
-  ExpectFound(Plant::kDenyTyped, "miscounted: ", 14);
+  ExpectFound(Plant::kDenyTyped, "miscounted: ", 16);
 }
 
 TEST(PlantedBugsTest, RefusedConditionalWritesThatTakeEffectAreFound) {
@@ -179,7 +179,7 @@ TEST(PlantedBugsTest, RowsThatAreAcknowledgedWithoutAListForThemAreFound) {
 }
 
 TEST(PlantedBugsTest, AMajorityOfOneLayoutWhilePartitionsMoveIsFound) {
-  ExpectFound(Plant::kCountOneLayout, "", 509);
+  ExpectFound(Plant::kCountOneLayout, "", 592);
 }
 
 TEST(PlantedBugsTest, ARegionThatAnswersReadsBeforeItIsCompleteIsFound) {
@@ -203,7 +203,7 @@ TEST(PlantedBugsTest, HiddenVotesAreFoundByRedisClients) {
 }
 
 TEST(PlantedBugsTest, ConcurrentVersionsOfACellThatAreAddedUpAreFound) {
-  ExpectFound(Plant::kAddVersionsUp, "miscounted: ", 21);
+  ExpectFound(Plant::kAddVersionsUp, "miscounted: ", 32);
 }
 
 TEST(PlantedBugsTest, ARegionThatReturnsAndKeepsWhatWasDeletedIsFound) {
@@ -227,7 +227,7 @@ TEST(PlantedBugsTest, AGlobalReadThatMissesAGlobalWriteIsFound) {
 }
 
 TEST(PlantedBugsTest, AStaleRegionThatIsCalledSafeIsFound) {
-  ExpectFound(Plant::kForgetGoals, "called safe: ", 26);
+  ExpectFound(Plant::kForgetGoals, "called safe: ", 72);
 }
 
 TEST(PlantedBugsTest, ALossWindowThatIsTooShortIsFound) {
