@@ -288,7 +288,7 @@ class Run {
     watchers_.collection().Look(cluster_, violations_);
     watchers_.twins().Look(cluster_, violations_);
     CheckSummaries(cluster_, violations_);
-    CheckPossibleHolders(cluster_, violations_);
+    CheckPossibleHolders(cluster_, watchers_.epochs(), violations_);
     upgrade_.Look(violations_);
   }
 

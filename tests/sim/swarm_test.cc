@@ -81,5 +81,14 @@ TEST(SeedsThatFailedTest, AlsoThoseThatNeedConditionalWrites) {
     EXPECT_TRUE(RunSeed(seed, options).violations.empty()) << seed;
 }
 
+// 104200: the checker judged a node by an old view while all that knew the new one were down.
+TEST(WideRingSeedsTest, KeepThePromises) {
+  RunOptions options;
+  options.redis = true;
+  options.wide = true;
+  for (const std::uint64_t seed : {1U, 2U, 3U, 4U, 104200U})
+    EXPECT_EQ(RunSeed(seed, options).violations, std::vector<std::string>{}) << seed;
+}
+
 }  // namespace
 }  // namespace meridian::sim

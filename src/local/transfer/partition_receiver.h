@@ -67,7 +67,7 @@ class PartitionReceiver final : public Part {
   // Without sources, or when none is needed, the partition counts as filled at once. `gently` is
   // for partitions of which the ring has enough copies meanwhile: each source has one such request
   // at a time. If it answers more slowly than it has done before, it is left alone for eight times
-  // the difference. So an idle source is read at full speed, and a busy one is spared.
+  // the difference. That spares a busy source, and also slows down the reading of a cold one.
   void Add(Moment now, crdt::PartitionKey key, std::vector<NodeId> nodes, std::size_t sound_needed,
            bool gently = false);
   void Drop(crdt::PartitionKey key) { added_ -= jobs_.erase(key); }

@@ -21,6 +21,11 @@ void EpochChecker::OnRestart(ProcessId process, const SimStorage& disk) {
   last_[process] = stored ? ViewIn(*stored).number : 0;
 }
 
+std::uint64_t EpochChecker::NewestView(RegionId region) const {
+  const auto views = views_.find(region);
+  return views == views_.end() ? 0 : views->second.rbegin()->first;
+}
+
 void EpochChecker::OnApplied(ProcessId process, const WriteBatch& batch) {
   for (const Write& write : batch.writes) {
     if (write.column != Column::kMeta || write.key != kViewKey || !write.value) continue;

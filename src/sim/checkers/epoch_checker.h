@@ -20,6 +20,8 @@ class EpochChecker {
   void OnApplied(ProcessId process, const WriteBatch& batch);
   // It begins with what its disk has now.
   void OnRestart(ProcessId process, const SimStorage& disk);
+  // The highest number that any process of the region has ever stored, or 0.
+  std::uint64_t NewestView(RegionId region) const;
 
  private:
   struct Stored {

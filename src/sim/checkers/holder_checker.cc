@@ -42,8 +42,10 @@ void CheckHolder(const SimCluster& cluster, ProcessId holder, Violations& violat
 
 }  // namespace
 
-void CheckPossibleHolders(const SimCluster& cluster, Violations& violations) {
+void CheckPossibleHolders(const SimCluster& cluster, const EpochChecker& epochs,
+                          Violations& violations) {
   for (const ProcessId holder : cluster.nodes()) {
+    if (cluster.ring(holder.region).view() < epochs.NewestView(holder.region)) continue;
     if (!cluster.WasReplaced(holder)) CheckHolder(cluster, holder, violations);
   }
 }

@@ -51,6 +51,7 @@ class Watchers final : public Observer {
   }
 
   const LostCopies& lost() const { return lost_; }
+  const EpochChecker& epochs() const { return epochs_; }
   TwinChecker& twins() { return twins_; }
   const TwinChecker& twins() const { return twins_; }
   CollectionChecker& collection() { return collection_; }
