@@ -27,9 +27,11 @@ class ScanPlaces {
  public:
   static constexpr std::size_t kPlacesMax = 10'000;
 
-  // Of a process that starts now: no other one, before it or beside it, gives the same cursors.
+  // The first cursor depends on the start time, so another process is very unlikely to give the
+  // same ones.
   explicit ScanPlaces(WallTime now)
-      : next_(static_cast<std::uint64_t>(now.time_since_epoch().count()) << kCursorsAMicrosecond) {}
+      : next_((static_cast<std::uint64_t>(now.time_since_epoch().count()) << kCursorsAMicrosecond) %
+              kFirstCursorMax) {}
 
   virtual ~ScanPlaces() = default;
 
@@ -50,7 +52,9 @@ class ScanPlaces {
   }
 
  private:
-  static constexpr int kCursorsAMicrosecond = 11;  // so many bits; below 2^63 until 2112
+  static constexpr int kCursorsAMicrosecond = 11;  // so many bits
+  // Cursors stay below 2^53, because some clients keep them in doubles.
+  static constexpr std::uint64_t kFirstCursorMax = std::uint64_t{1} << 52;
 
   std::uint64_t next_;
   std::map<std::uint64_t, Bytes> places_;

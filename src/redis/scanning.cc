@@ -17,6 +17,9 @@ namespace {
 
 constexpr std::size_t kTokenAt = 2;  // of a place, behind the placement
 constexpr std::uint64_t kCursorMax = std::numeric_limits<std::int64_t>::max();
+// A short cursor is this number plus the upper 48 bits of a token.
+constexpr std::uint64_t kShortCursorBase = std::uint64_t{1} << 52;
+constexpr int kShortCursorShift = 16;
 constexpr std::int64_t kKeysLeast = 10;       // of a page
 constexpr std::int64_t kElementsLeast = 512;  // as Redis, which returns small ones whole
 constexpr std::size_t kNamesBytesMax = std::size_t{64} << 20;
@@ -151,16 +154,20 @@ void FindPlace(Call& call, std::uint64_t cursor,
 
 }  // namespace
 
-std::uint64_t CursorOf(ByteView place) {
+std::uint64_t CursorOf(ByteView place, const Database& database) {
   if (place.size() < kTokenAt + sizeof(std::uint64_t)) return 0;
   const auto token = ReadBigEndian<std::uint64_t>(place.substr(kTokenAt));
+  if (database.is_sequenced) return kShortCursorBase + (token >> kShortCursorShift);
   return std::min((token >> 1) + 1, kCursorMax);
 }
 
-Bytes PlaceOf(std::uint64_t cursor, std::uint16_t placement) {
+Bytes PlaceOf(std::uint64_t cursor, const Database& database) {
+  const std::uint64_t upper_bits = cursor - kShortCursorBase;
+  const bool is_short = database.is_sequenced && upper_bits <= UINT64_MAX >> kShortCursorShift;
   Bytes place;
-  AppendBigEndian(place, placement);
-  AppendBigEndian(place, (std::min(cursor, kCursorMax) - 1) << 1);
+  AppendBigEndian(place, database.placement);
+  AppendBigEndian(place, is_short ? upper_bits << kShortCursorShift
+                                  : (std::min(cursor, kCursorMax) - 1) << 1);
   return place;
 }
 
@@ -169,14 +176,14 @@ void ScanKeys(Call& call) {
   if (!options.error.empty()) return call.Fail(options.error);
   api::ListKeys list = AllKeysOf(call, {});
   list.limit = LimitOf(options.count, kKeysLeast);
-  if (options.cursor != 0) list.after = PlaceOf(options.cursor, call.database.placement);
+  if (options.cursor != 0) list.after = PlaceOf(options.cursor, call.database);
   call.Ask({std::move(list)}, [options](Call& asked) {
     const api::KeyPage page = KeysIn(asked.answers[0]);
     std::vector<Bytes> keys;
     for (const api::ListedKey& key : page.keys) {
       if (IsOfType(key, options.type) && Matches(options.pattern, key.key)) keys.push_back(key.key);
     }
-    ReplyWithPage(asked, CursorOf(page.next), keys);
+    ReplyWithPage(asked, CursorOf(page.next, asked.database), keys);
   });
 }
 
@@ -219,7 +226,7 @@ void AnyKey(Call& call) {
   const auto from_the_start = [list, take](Call& asked) {
     ReadAllKeys(asked, list, take, [](Call& none) { none.reply.Null(); });
   };
-  list.after = PlaceOf(call.Dice().Between(1, kCursorMax), call.database.placement);
+  list.after = PlaceOf(call.Dice().Between(1, kCursorMax), call.database);
   ReadAllKeys(call, std::move(list), take, from_the_start);
 }
 

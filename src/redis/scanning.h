@@ -1,7 +1,7 @@
 // SCAN and its kin: what there is, piece by piece.
 //
-//     CursorOf(place)            the token at which a list of keys goes on, shifted: "31415926"
-//     PlaceOf(31415926, 1)       that place again, at any node
+//     CursorOf(place, database)      the token at which a list of keys goes on, shifted
+//     PlaceOf(cursor, database)      that place again, at any node
 //
 // What is there from the first page to the last is returned at least once, as Redis has it.
 
@@ -19,8 +19,9 @@ void CountKeys(Call& call);
 void AnyKey(Call& call);
 void ScanElements(Call& call, Shape shape);
 
-// Below 2^63, for many clients read no larger ones; 0 only for the end.
-std::uint64_t CursorOf(ByteView place);
-Bytes PlaceOf(std::uint64_t cursor, std::uint16_t placement);
+// A cursor is below 2^53, because some clients keep it in a double. It is 0 only for the end. Until
+// the upgrade is finalized it has 63 bits, which the previous release understands.
+std::uint64_t CursorOf(ByteView place, const Database& database);
+Bytes PlaceOf(std::uint64_t cursor, const Database& database);
 
 }  // namespace meridian::redis
