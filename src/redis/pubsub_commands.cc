@@ -137,7 +137,7 @@ void CountListeners(Call& call, Topic topic) {
   const std::vector<Bytes> names(call.words.begin() + 2, call.words.end());
   AskRegion(call, {Question::Kind::kCount, topic, names},
             [names](Call& told, const std::vector<Finding>& findings) {
-              told.reply.Map(names.size());
+              told.reply.Array(2 * names.size());
               for (std::size_t i = 0; i < names.size(); ++i) {
                 told.reply.Text(names[i]);
                 told.reply.Integer(static_cast<std::int64_t>(SumAt(findings, i)));

@@ -33,6 +33,12 @@ TEST_F(RedisPubSubTest, TheCountIsOfAllThatHaveHeardIt) {
   EXPECT_EQ(Say("PUBSUB NUMPAT"), Number(1));
 }
 
+TEST_F(RedisPubSubTest, CountsAreAFlatArrayInResp3Too) {
+  Say("HELLO 3");
+  for (const Bytes command : {"PUBSUB NUMSUB news", "PUBSUB SHARDNUMSUB news"})
+    EXPECT_EQ(Say(command), "*2\r\n" + Text("news") + Number(0));
+}
+
 TEST_F(RedisPubSubTest, AListenerOfResp2MaySayLittleElse) {
   Say("SUBSCRIBE news");
   EXPECT_THAT(Say("GET a"), testing::HasSubstr("-ERR Can't execute 'get': only"));
