@@ -125,11 +125,22 @@ bool Conversation::ReadCommand(Moment now) {
     return true;
   }
   if (parser_.error().empty()) return false;
+  AddLastError(now, "ERR " + parser_.error());
+  return true;
+}
+
+void Conversation::AddLastError(Moment now, ByteView error) {
   Call& call = AddCall(now);
-  call.reply.Error("ERR " + parser_.error());
+  call.reply.Error(error);
   call.is_done = true;
   ends_ = true;
-  return true;
+}
+
+void Conversation::EndWith(Moment now, ByteView error) {
+  GoOn(now);
+  if (!MayRead()) return;
+  AddLastError(now, error);
+  GoOn(now);
 }
 
 void Conversation::Admit(Call& call, RespParser::Command command) {

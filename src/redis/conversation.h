@@ -51,6 +51,7 @@ class Conversation {
   // The client reads so slowly that messages were left out: it has to be disconnected, for it could
   // not know.
   bool HasMissed() const { return has_missed_; }
+  bool IsListening() const;
   // Whether it listens to something, and may not any more.
   bool ListensUnasked();
 
@@ -64,6 +65,9 @@ class Conversation {
   bool IsIdle() const { return calls_.empty() && parser_.is_idle(); }
   // Begins no further command.
   void Leave() { ends_ = true; }
+  // Ends with this error after the whole commands that were received. It has no effect while some
+  // of those cannot be begun, so call it until IsOver().
+  void EndWith(Moment now, ByteView error);
   // Whether it has never shown a good access token where one is needed.
   bool IsStranger() const { return static_cast<bool>(around_.check) && !client_.grant; }
   const Client& client() const { return client_; }
@@ -92,7 +96,7 @@ class Conversation {
   // Why it cannot be begun, as a reply; empty: it can.
   std::string ObjectionTo(const Call& call, bool is_too_large) const;
   void RenewGrant();
-  bool IsListening() const;
+  void AddLastError(Moment now, ByteView error);
   RespLimits Limits() const;
   // After the command or its `then` has run: asks what it wants to know, or ends it.
   void Advance(Call& call);

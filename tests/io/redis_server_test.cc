@@ -108,6 +108,63 @@ TEST(RedisServerTest, ReadsAsMuchAsAClientSendsWithoutReading) {
   EXPECT_EQ(client.ReadAll().size(), 20'000 * 5U + 5);
 }
 
+// Each has 10 KB, and so has its reply.
+Bytes Echoes(int count) {
+  const Bytes one = "*2\r\n$4\r\nECHO\r\n$10000\r\n" + Bytes(10'000, 'x') + "\r\n";
+  Bytes all;
+  for (int i = 0; i < count; ++i) all += one;
+  return all;
+}
+constexpr std::size_t kEchoReplyBytes = 10'010;
+
+TEST(RedisServerTest, APipelineMayBeLargerThanAllSocketBuffers) {
+  const EmptyNode node;
+  RawClient client(node.port());
+  ASSERT_TRUE(client.Send(Echoes(6000)));
+  client.EndSending();
+  EXPECT_EQ(client.ReadAll().size(), 6000 * kEchoReplyBytes);
+}
+
+TEST(RedisServerTest, APipelineBeyondEitherLimitEndsWithAnError) {
+  for (const bool is_shared_limit : {false, true}) {
+    redis::RedisOptions options;
+    (is_shared_limit ? options.all_backlogs_bytes_max : options.backlog_bytes_max) = 1 << 20;
+    options.overflow_after = std::chrono::milliseconds(200);
+    const EmptyNode node(options);
+    RawClient client(node.port());
+    ASSERT_TRUE(client.Send(Echoes(8000)));
+    const Bytes replies = client.ReadAll();
+    const std::size_t error = replies.find("-ERR too many commands were sent");
+    ASSERT_NE(error, Bytes::npos);
+    EXPECT_EQ(error % kEchoReplyBytes, 0U);
+    EXPECT_EQ(replies.find('\n', error), replies.size() - 1);
+  }
+}
+
+TEST(RedisServerTest, AClientThatReadsWhileItSendsHasNoLimit) {
+  redis::RedisOptions options;
+  options.backlog_bytes_max = 1 << 16;
+  const EmptyNode node(options);
+  RawClient client(node.port());
+  const std::jthread sender([&] { client.Send(Echoes(6000) + "QUIT\r\n"); });
+  EXPECT_EQ(client.ReadAll().size(), 6000 * kEchoReplyBytes + 5);
+}
+
+TEST(RedisServerTest, AClientThatNeverReadsIsClosedUnlessItIsASubscriber) {
+  redis::RedisOptions options;
+  options.stall_max = std::chrono::milliseconds(1);
+  EmptyNode node(options);
+  RawClient subscriber(node.port());
+  subscriber.Send("SUBSCRIBE a\r\n");
+  ASSERT_TRUE(subscriber.ReadUntil(":1\r\n"));
+  using meridian::redis::Question;
+  node.Tell(Encode(Question{Question::Kind::kTell, {}, {"a", Bytes(7 << 20, 'x') + "end"}}));
+  RawClient client(node.port());
+  client.Send(Echoes(6000));
+  EXPECT_TRUE(Eventually([&] { return !client.Send("PING\r\n"); }));
+  EXPECT_TRUE(subscriber.ReadUntil("end\r\n"));
+}
+
 TEST(RedisServerTest, WhoHasSentAllIsAnsweredStill) {
   EmptyNode node;
   node.Hold();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
 
 #include "base/host_port.h"
@@ -16,6 +17,10 @@ constexpr std::string_view kTooMany = "-ERR max number of clients reached\r\n";
 constexpr std::string_view kEncrypted =
     "-ERR this port is encrypted: connect with TLS (rediss://), and log in with an access "
     "token\r\n";
+constexpr std::string_view kOverflow =
+    "ERR too many commands were sent before their replies were read; this one and all after it "
+    "were not run. Send shorter pipelines";
+constexpr Duration kStalledAfter = std::chrono::milliseconds(100);
 constexpr std::size_t kRequestsLeast = 4;        // that a connection may always have at the node
 constexpr std::size_t kWordsBeside = 64 * 1024;  // names and options beside a value
 
@@ -49,14 +54,15 @@ RedisSession::RedisSession(tcp::socket socket, std::shared_ptr<RedisLoop> loop)
       loop_(std::move(loop)),
       shared_(loop_->shared.get()),
       conversation_(loop_->around, NewClient(stream_.socket(), ++shared_->last_id, *this),
-                    LimitsOf(shared_->options)) {}
+                    LimitsOf(shared_->options)),
+      backlog_(shared_->backlogs, shared_->options.backlog_bytes_max) {}
 
 void RedisSession::ShowClient() {
   if (shared_->client_lists.size() > 1) loop_->client_list.Show(client());
 }
 
 void RedisSession::Start() {
-  Tune(stream_.socket());
+  TuneForClient(stream_.socket());
   ShowClient();
   if (shared_->security) deadline_ = Now().monotonic + shared_->options.login_timeout;
   stream_.Handshake(ByteStream::Side::kAccepted, [self = shared_from_this()](const auto& why) {
@@ -83,8 +89,41 @@ void RedisSession::SayLast(std::string_view line) {
                     [self = shared_from_this()](const Code&, std::size_t) { self->Close(); });
 }
 
+bool RedisSession::HasStalledFor(Duration time) const {
+  return !writing_.empty() && Now().monotonic - written_at_ >= time;
+}
+
+// A client that reads its replies is slowed down instead, so it never gets the error.
+bool RedisSession::WantsInput() const {
+  if (has_overflowed_ || (backlog_.empty() && conversation_.MayRead())) return true;
+  return !IsStranger() &&
+         HasStalledFor(backlog_.HasRoom() ? kStalledAfter : shared_->options.overflow_after);
+}
+
+void RedisSession::WatchForStall() {
+  if (writing_.empty() || std::exchange(is_watching_, true)) return;
+  const auto timer = std::make_shared<asio::steady_timer>(stream_.get_executor(), kStalledAfter);
+  timer->async_wait([self = shared_from_this(), timer](const Code&) {
+    self->is_watching_ = false;
+    self->Read();
+  });
+}
+
+void RedisSession::TakeInput(ByteView bytes) {
+  has_overflowed_ |= !backlog_.HasRoom() && HasStalledFor(shared_->options.overflow_after);
+  if (has_overflowed_) return;
+  if (!backlog_.empty() || !conversation_.MayRead()) return backlog_.Push(bytes);
+  conversation_.Receive(Now(), bytes);
+}
+
+void RedisSession::ParseBacklog() {
+  while (!backlog_.empty() && conversation_.MayRead()) conversation_.Receive(Now(), backlog_.Pop());
+  if (has_overflowed_ && backlog_.empty()) conversation_.EndWith(Now(), kOverflow);
+}
+
 void RedisSession::Read() {
-  if (is_reading_ || is_closed_ || is_lingering_ || !conversation_.MayRead()) return;
+  if (is_reading_ || is_closed_ || is_lingering_) return;
+  if (!WantsInput()) return WatchForStall();
   is_reading_ = true;
   stream_.async_read_some(
       asio::buffer(buffer_),
@@ -100,8 +139,7 @@ void RedisSession::OnRead(Code error, std::size_t size) {
     return GoOn();
   }
   if (is_lingering_) return Linger();
-  conversation_.Receive(Now(), {buffer_.data(), size});
-  if (!IsStranger()) deadline_ = kNever;
+  TakeInput({buffer_.data(), size});
   GoOn();
 }
 
@@ -119,6 +157,8 @@ void RedisSession::GoOn() {
     ++shared_->refused_total;
     return Close();
   }
+  ParseBacklog();
+  if (!IsStranger()) deadline_ = kNever;
   Ask();
   if (conversation_.commands() != commands_) {
     shared_->commands_total += static_cast<std::int64_t>(conversation_.commands() - commands_);
@@ -170,7 +210,12 @@ void RedisSession::Write() {
     if (has_all_ && !conversation_.IsBusy()) Close();
     return;
   }
-  asio::async_write(stream_, asio::buffer(writing_),
+  written_at_ = Now().monotonic;
+  const auto note_progress = [this](Code error, std::size_t written) {
+    if (written != 0) written_at_ = Now().monotonic;
+    return asio::transfer_all()(error, written);
+  };
+  asio::async_write(stream_, asio::buffer(writing_), note_progress,
                     [self = shared_from_this()](Code error, std::size_t) {
                       if (self->is_closed_) return;
                       if (error) return self->Close();
@@ -194,7 +239,8 @@ void RedisSession::Linger() {
 
 // A token that has ended, or was replaced, keeps nobody listening.
 void RedisSession::Sweep() {
-  if (Now().monotonic > deadline_ || conversation_.ListensUnasked()) Close();
+  const bool is_stuck = HasStalledFor(shared_->options.stall_max) && !conversation_.IsListening();
+  if (Now().monotonic > deadline_ || is_stuck || conversation_.ListensUnasked()) Close();
 }
 
 void RedisSession::Hear(const Heard& heard) {
@@ -215,6 +261,7 @@ void RedisSession::Close() {
   Code ignored;
   stream_.socket().close(ignored);
   share_ = {};
+  backlog_.Clear();
   loop_->client_list.Remove(id());
   loop_->subscriptions.Drop(*this);
   loop_->sessions.Remove(shared_from_this());

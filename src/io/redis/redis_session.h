@@ -20,6 +20,7 @@
 #include "api/metrics.h"
 #include "io/loop/connection_loops.h"
 #include "io/loop/transport.h"
+#include "io/redis/command_backlog.h"
 #include "io/redis/shared_tables.h"
 #include "io/security/byte_stream.h"
 #include "io/security/exposure.h"
@@ -50,6 +51,13 @@ struct RedisOptions {
   std::size_t requests_max = 4096;  // at the machine, of all connections; the others wait
   // Of all words and replies together that wait for something.
   std::size_t bytes_max = std::size_t{256} << 20;
+  // These limit the commands that wait until their clients read replies (command_backlog.h).
+  std::size_t backlog_bytes_max = std::size_t{128} << 20;
+  std::size_t all_backlogs_bytes_max = std::size_t{256} << 20;
+  // A client that reads nothing for this long while its backlog is full gets an error.
+  Duration overflow_after = std::chrono::seconds(10);
+  // One that reads nothing for this long is disconnected, unless it is a subscriber.
+  Duration stall_max = std::chrono::minutes(5);
   std::chrono::seconds login_timeout{10};  // to shake hands and to log in, where there are keys
   std::chrono::seconds linger{2};
   Exposure exposure = {};
@@ -66,11 +74,13 @@ struct RedisShared {
       : options(std::move(given)),
         security(std::move(access)),
         bytes(options.bytes_max, kSmall),
+        backlogs(options.all_backlogs_bytes_max),
         places(now.wall) {}
 
   const RedisOptions options;
   const std::optional<ServerAccess> security;  // nothing: in clear, for everybody
   SharedByteBudget bytes;
+  SharedByteBudget backlogs;
   SharedPlaces places;
   SharedScripts scripts;
   std::deque<ClientList> client_lists;  // There is one for each loop.
@@ -133,6 +143,13 @@ class RedisSession final : public Subscriber, public std::enable_shared_from_thi
 
   void OnHandshake(const std::string& why);
   void Read();
+  bool WantsInput() const;
+  // Whether replies wait, and the client has taken none of their bytes for this long.
+  bool HasStalledFor(Duration time) const;
+  // Tries to read again in a moment, for the client may have stalled by then.
+  void WatchForStall();
+  void TakeInput(ByteView bytes);
+  void ParseBacklog();
   void OnRead(Code error, std::size_t size);
   void OnAnswer(std::uint64_t call, std::size_t place, ByteView answer);
   // Once for all answers of a turn.
@@ -152,12 +169,16 @@ class RedisSession final : public Subscriber, public std::enable_shared_from_thi
   RedisShared* const shared_;
   Conversation conversation_;
   std::array<char, kReadBytes> buffer_;
+  CommandBacklog backlog_;
   Bytes writing_;
+  Instant written_at_;  // The last write began or made progress then.
   SharedByteBudget::Share share_;
   std::uint64_t commands_ = 0;  // that were counted
   Instant deadline_ = kNever;
   bool is_reading_ = false;
   bool has_all_ = false;  // the client sends no more, and may still want to read
+  bool has_overflowed_ = false;  // All further input is thrown away.
+  bool is_watching_ = false;
   bool is_asking_ = false;
   bool goes_on_ = false;  // soon
   bool is_lingering_ = false;

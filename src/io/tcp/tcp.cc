@@ -44,7 +44,7 @@ Result<Done> Listen(tcp::acceptor& acceptor, const Endpoint& endpoint, const Exp
   return Done{};
 }
 
-void Tune(tcp::socket& socket) {
+void TuneForClient(tcp::socket& socket) {
   // Options of a connection that is already lost fail; the next read tells.
   error_code ignored;
   socket.set_option(tcp::no_delay(true), ignored);
@@ -52,6 +52,11 @@ void Tune(tcp::socket& socket) {
   socket.set_option(TcpNumber<TCP_KEEPIDLE>(4), ignored);
   socket.set_option(TcpNumber<TCP_KEEPINTVL>(2), ignored);
   socket.set_option(TcpNumber<TCP_KEEPCNT>(3), ignored);
+}
+
+void Tune(tcp::socket& socket) {
+  TuneForClient(socket);
+  error_code ignored;
   socket.set_option(TcpNumber<TCP_USER_TIMEOUT>(10'000), ignored);
 }
 

@@ -42,6 +42,8 @@ Result<Done> Listen(tcp::acceptor& acceptor, const Endpoint& endpoint,
 // For a connection between regions: no Nagle, and a peer that is silent for ten seconds is dead,
 // whether there is something to say to it or not.
 void Tune(tcp::socket& socket);
+// The same, but a peer that is alive may leave its input unread for any time.
+void TuneForClient(tcp::socket& socket);
 
 // The system takes no more than about this beyond what is on the wire: the rest waits here, where
 // it may still be overtaken.
