@@ -28,6 +28,12 @@ Bytes ScriptCache::Add(const Bytes& script) {
   return sha;
 }
 
+void ScriptCache::Clear() {
+  scripts_.clear();
+  order_.clear();
+  bytes_ = 0;
+}
+
 void ScriptCache::Keep(const Bytes& sha, const Bytes& script) {
   if (!scripts_.try_emplace(sha, script).second) return;
   order_.push_back(sha);

@@ -28,8 +28,10 @@ class ScriptCache {
   // Requires at least two words. Leaves other commands, and unknown scripts, as they are.
   void Resolve(std::vector<Bytes>& words);
 
+  // Only these three touch the scripts, so that a server with several threads can lock them.
+  virtual void Clear();
+
  protected:
-  // Only these two touch the scripts, so that a server with several threads can lock them.
   virtual void Keep(const Bytes& sha, const Bytes& script);
   // Also copies the script to `script`, unless that is null.
   virtual bool Find(const Bytes& sha, Bytes* script) const;

@@ -58,7 +58,7 @@ void AboutScripts(Call& call) {
   if (what == "load" && call.words.size() == 3) return call.reply.Text(scripts.Add(call.words[2]));
   if (what == "kill") return call.Fail("NOTBUSY No scripts in execution right now.");
   if (what == "flush") {
-    scripts = {};
+    scripts.Clear();
     return call.reply.Ok();
   }
   if (what != "exists")

@@ -232,6 +232,18 @@ TEST(RedisServerTest, ClientsShareScriptsChannelsAndTheClientListWhateverTheirTh
   }
 }
 
+TEST(RedisServerTest, ScriptsMayBeFlushedWhileOtherThreadsLoadThem) {
+  const EmptyNode node;
+  Bytes commands;
+  for (int i = 0; i < 5000; ++i)
+    commands += "SCRIPT LOAD --" + std::to_string(i) + (i % 8 == 0 ? "\r\nSCRIPT FLUSH\r\n" : "\r\n");
+  const auto converse = [&] {
+    RawClient client(node.port());
+    EXPECT_THAT(Converse(client, commands), testing::EndsWith("end\r\n"));
+  };
+  const std::array clients{std::jthread(converse), std::jthread(converse), std::jthread(converse)};
+}
+
 TEST(RedisServerTest, ConnectionsBeyondTheLimitAreToldSo) {
   redis::RedisOptions options;
   options.connections_max = 1;

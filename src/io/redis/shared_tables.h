@@ -13,6 +13,10 @@
 namespace meridian::io::redis {
 
 class SharedScripts final : public meridian::redis::ScriptCache {
+  void Clear() override {
+    const std::scoped_lock lock(mutex_);
+    ScriptCache::Clear();
+  }
   void Keep(const Bytes& sha, const Bytes& script) override {
     const std::scoped_lock lock(mutex_);
     ScriptCache::Keep(sha, script);
