@@ -1,63 +1,54 @@
 #include "redis/lua_sandbox.h"
 
 #include <algorithm>
+#include <climits>
 #include <cmath>
 #include <cstdlib>
 #include <lua5.1/lua.hpp>
 #include <memory>
+
+#include "redis/lua_patterns.h"
 
 namespace meridian::redis {
 namespace {
 
 constexpr int kInstructionsUnwatched = 200;
 constexpr double kIndexMax = 1 << 22;
-constexpr double kMatchStepsMax = 2e8;
-constexpr std::size_t kPatternBytesMax = 256;
 
 int CallGuarded(lua_State* lua) {
   return lua_tocfunction(lua, lua_upvalueindex(1))(lua);
 }
 
-// Where the single item ends that begins here: a character, a class such as %d, or a set.
-std::size_t EndOfItem(ByteView pattern, std::size_t at) {
-  if (pattern.substr(at).starts_with("%b")) return at + 4;
-  if (pattern[at] != '[') return at + (pattern[at] == '%' ? 2 : 1);
-  at += pattern.substr(at).starts_with("[^") ? 2U : 1U;
-  do {
-    at += at < pattern.size() && pattern[at] == '%' ? 2U : 1U;
-  } while (at < pattern.size() && pattern[at] != ']');
-  return at + 1;
-}
+enum Matcher { kFind, kMatch, kGmatch, kGsub };
 
-// A text of n bytes can be shared out among k repetitions in (n + k choose k) ways. To look for the
-// beginning of a match is one more repetition.
-double WaysToMatch(ByteView pattern, double bytes, bool is_anchored) {
-  double ways = 1, repetitions = 0;
-  const auto repeat = [&] { ways *= 1 + bytes / ++repetitions; };
-  if (!is_anchored) repeat();
-  for (std::size_t at = 0; at < pattern.size(); at = EndOfItem(pattern, at)) {
-    const bool is_escaped = pattern[at] == '%' && at + 1 < pattern.size();
-    const char c = pattern[is_escaped ? at + 1 : at];
-    if (c == '?' && !is_escaped) ways *= 2;
-    if (ByteView(is_escaped ? "b123456789" : "*+-").find(c) != ByteView::npos) repeat();
-  }
-  return ways;
+// A negative position counts from the end of the text.
+std::size_t StartOfSearch(lua_State* lua, std::size_t text_bytes) {
+  const auto size = static_cast<lua_Integer>(text_bytes);
+  const lua_Integer position = luaL_optinteger(lua, 3, 1);
+  return static_cast<std::size_t>(
+      std::clamp<lua_Integer>(position < 0 ? position + size : position - 1, 0, size));
 }
-
-enum Matcher { kFind, kGmatch, kOther };
 
 template <Matcher kMatcher>
 int GuardPattern(lua_State* lua) {
-  const auto bytes = static_cast<double>(TextAt(lua, 1).size());
-  const ByteView pattern = TextAt(lua, 2);
-  const bool is_plain = kMatcher == Matcher::kFind && lua_toboolean(lua, 4) != 0;
-  const bool is_anchored = kMatcher != Matcher::kGmatch && pattern.starts_with('^');
-  const double ways = is_plain ? bytes : WaysToMatch(pattern, bytes, is_anchored);
-  const std::size_t replacement = lua_type(lua, 3) == LUA_TSTRING ? lua_objlen(lua, 3) : 0;
-  const double steps =
-      ways * static_cast<double>(pattern.size()) + bytes * static_cast<double>(replacement);
-  if (steps > kMatchStepsMax || pattern.size() > kPatternBytesMax) {
-    return luaL_error(lua, "this pattern could take too long for this text");
+  PatternSearch search{TextAt(lua, 1), TextAt(lua, 2)};
+  if (kMatcher == Matcher::kFind || kMatcher == Matcher::kMatch) {
+    search.start = StartOfSearch(lua, search.text.size());
+  } else {
+    search.has_anchors = kMatcher == Matcher::kGsub;
+    search.matches_max = SIZE_MAX;
+  }
+  if (kMatcher == Matcher::kFind) {
+    const ByteView before_zero = search.pattern.substr(0, search.pattern.find('\0'));
+    search.is_plain =
+        lua_toboolean(lua, 4) != 0 || before_zero.find_first_of("^$*+?.([%-") == ByteView::npos;
+  }
+  if (kMatcher == Matcher::kGsub) {
+    search.steps_per_match = lua_type(lua, 3) == LUA_TSTRING ? lua_objlen(lua, 3) : 0;
+    search.matches_max = static_cast<std::size_t>(std::max(luaL_optint(lua, 4, INT_MAX), 0));
+  }
+  if (!CostOf(search).is_affordable) {
+    return luaL_error(lua, "this pattern would take too long for this text");
   }
   return CallGuarded(lua);
 }
@@ -111,7 +102,8 @@ int OpenAndRun(lua_State* lua) {
   Guard(lua, "string", {"dump", "gfind"}, nullptr);
   Guard(lua, "string", {"find"}, GuardPattern<Matcher::kFind>);
   Guard(lua, "string", {"gmatch"}, GuardPattern<Matcher::kGmatch>);
-  Guard(lua, "string", {"gsub", "match"}, GuardPattern<Matcher::kOther>);
+  Guard(lua, "string", {"gsub"}, GuardPattern<Matcher::kGsub>);
+  Guard(lua, "string", {"match"}, GuardPattern<Matcher::kMatch>);
   Guard(lua, "string", {"rep"}, GuardIndices<0>);
   Guard(lua, "table", {"concat", "remove"}, GuardIndices<0>);
   Guard(lua, "table", {"insert"}, GuardIndices<1>);
