@@ -43,6 +43,10 @@ meridian_library(cli      meridian_client meridian_io meridian_api meridian_topo
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS docs/openapi.yaml)
 file(READ docs/openapi.yaml MERIDIAN_OPENAPI)
 configure_file(src/io/http/openapi_description.h.in generated/io/http/openapi_description.h @ONLY)
+# Scripts get cmsgpack from a library that is written in Lua.
+file(READ ${MERIDIAN_MESSAGEPACK_FILE} MERIDIAN_MESSAGEPACK)
+configure_file(src/redis/lua_cmsgpack.h.in generated/redis/lua_cmsgpack.h @ONLY)
+target_include_directories(meridian_redis PRIVATE ${PROJECT_BINARY_DIR}/generated)
 include(cmake/console.cmake)
 target_include_directories(meridian_io PUBLIC ${PROJECT_BINARY_DIR}/generated)
 # g++ 12 warns falsely about text that is assembled with string::replace (GCC bug 105651).

@@ -14,6 +14,7 @@
 
 #include <functional>
 #include <optional>
+#include <string_view>
 
 #include "api/answer.h"
 #include "api/command.h"
@@ -22,10 +23,14 @@
 
 namespace meridian::api {
 
+inline constexpr std::string_view kOtherSlot =
+    "this key is of another slot than those that were named; name all keys, and give them one {tag}";
+
 class Transaction {
  public:
   // Requires the namespace and slot of the transaction; others are refused with kBadRequest.
   virtual ClientAnswer Ask(const KeyCommand& command) = 0;
+  virtual bool SharesSlot(ByteView key) const = 0;
 
   // The next five cost the same for large and small keys. They require KnowsSizes(), which holds
   // from format 3 on. For a key of another slot they find nothing.

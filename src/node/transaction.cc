@@ -45,9 +45,7 @@ class TransactionRun final : public api::Transaction {
   api::ClientAnswer Ask(const api::KeyCommand& command) override {
     const api::OnKey& on = api::OnKeyOf(command);
     if (on.space != space_.name || SlotOf(on.key) != slot_) {
-      return Refused(api::Status::kBadRequest,
-                     "this key is of another slot than those that were named; name all keys, and "
-                     "give them one {tag}");
+      return Refused(api::Status::kBadRequest, std::string(api::kOtherSlot));
     }
     if (api::IsWrite(command) && !may_write_)
       return Refused(api::Status::kForbidden, "this may only read");
@@ -61,6 +59,7 @@ class TransactionRun final : public api::Transaction {
                                               : answer;
   }
 
+  bool SharesSlot(ByteView key) const override { return SlotOf(key) == slot_; }
   bool KnowsSizes() const override { return rows_.copy() != nullptr; }
 
   bool Shows(const Bytes& key, Kind kind) override {

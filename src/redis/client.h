@@ -51,6 +51,10 @@ struct Client {
   UserSession session;
   Duration script_time = std::chrono::milliseconds(200);  // of CPU, left to a transaction
   Bytes refusal;                     // in a transaction: why nothing of it is written
+  // Scripts publish only after their transaction is committed (program.h).
+  bool may_publish = false;
+  std::vector<Bytes> held_messages;
+  std::size_t held_bytes = 0;
   Subscriber* subscriber = nullptr;  // who is told what is published; null: nobody can be
 };
 

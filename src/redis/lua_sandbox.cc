@@ -132,6 +132,33 @@ ByteView TextAt(lua_State* lua, int index) {
   return {text, size};
 }
 
+void PushText(lua_State* lua, ByteView text) {
+  lua_pushlstring(lua, text.data(), text.size());
+}
+
+// Compiled code could do anything. The parser must not meet the collector (CVE-2025-49844).
+void PushCompiled(lua_State* lua, ByteView text, const char* name) {
+  if (text.starts_with(LUA_SIGNATURE[0])) luaL_error(lua, "a script is text");
+  lua_gc(lua, LUA_GCSTOP, 0);
+  if (luaL_loadbuffer(lua, text.data(), text.size(), name) != 0) {
+    luaL_error(lua, "Error compiling script: %s", lua_tostring(lua, -1));
+  }
+  lua_gc(lua, LUA_GCRESTART, 0);
+}
+
+LuaSandbox& LuaSandbox::Of(lua_State* lua) {
+  void* self = nullptr;
+  lua_getallocf(lua, &self);
+  return *static_cast<LuaSandbox*>(self);
+}
+
+void LuaSandbox::CallUninterrupted(lua_State* lua, int arguments) {
+  Of(lua).may_overdraw_ = true;
+  const int status = lua_pcall(lua, arguments, LUA_MULTRET, 0);
+  Of(lua).may_overdraw_ = false;
+  if (status != 0) lua_error(lua);
+}
+
 LuaSandbox::LuaSandbox(Duration time, CpuClock clock) : clock_(clock), until_(clock() + time) {}
 
 Duration LuaSandbox::left() const {
@@ -140,9 +167,9 @@ Duration LuaSandbox::left() const {
 
 void* LuaSandbox::Allocate(void* self, void* block, std::size_t before, std::size_t after) {
   LuaSandbox& sandbox = *static_cast<LuaSandbox*>(self);
-  if (after > before && after - before > kBytesMax - sandbox.bytes_) {
+  if (after > before && after - before > kBytesMax - std::min(kBytesMax, sandbox.bytes_)) {
     sandbox.is_spent_ = true;
-    return nullptr;
+    if (!sandbox.may_overdraw_) return nullptr;
   }
   constexpr std::size_t kLarge = 256 << 10;  // a single instruction may take long with it
   if (after > kLarge) lua_sethook(sandbox.lua_, Watch, LUA_MASKCOUNT | LUA_MASKCALL, 1);
@@ -154,9 +181,7 @@ void* LuaSandbox::Allocate(void* self, void* block, std::size_t before, std::siz
 
 // Once it is spent every instruction fails, so `pcall` keeps no script alive.
 void LuaSandbox::Watch(lua_State* lua, lua_Debug*) {
-  void* self = nullptr;
-  lua_getallocf(lua, &self);
-  LuaSandbox& sandbox = *static_cast<LuaSandbox*>(self);
+  LuaSandbox& sandbox = Of(lua);
   sandbox.is_spent_ |= sandbox.left() < Duration{};
   if (!sandbox.is_spent_) return;
   lua_sethook(lua, Watch, LUA_MASKCOUNT | LUA_MASKCALL, 1);

@@ -34,7 +34,12 @@ class LuaSandbox {
   bool is_spent() const { return is_spent_; }
   Duration left() const;
 
+  // Like lua_call with all results, for a C function that leaks or leaves a half-made module if an
+  // allocation fails. The memory limit takes effect after it, so its arguments must bound it.
+  static void CallUninterrupted(lua_State* lua, int arguments);
+
  private:
+  static LuaSandbox& Of(lua_State* lua);
   static void* Allocate(void* self, void* block, std::size_t before, std::size_t after);
   static void Watch(lua_State* lua, lua_Debug*);
 
@@ -43,9 +48,13 @@ class LuaSandbox {
   Duration until_;
   std::size_t bytes_ = 0;
   bool is_spent_ = false;
+  bool may_overdraw_ = false;
 };
 
 // Of a string or a number; empty for everything else.
 ByteView TextAt(lua_State* lua, int index);
+void PushText(lua_State* lua, ByteView text);
+// Pushes the source text as a function, or raises an error.
+void PushCompiled(lua_State* lua, ByteView text, const char* name);
 
 }  // namespace meridian::redis

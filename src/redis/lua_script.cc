@@ -1,50 +1,18 @@
 #include "redis/lua_script.h"
 
 #include <algorithm>
-#include <cmath>
 #include <cstdio>
 #include <lua5.1/lua.hpp>
 
+#include "redis/lua_libraries.h"
 #include "redis/lua_sandbox.h"
+#include "redis/lua_values.h"
 #include "redis/script_cache.h"
-#include "redis/text.h"
 
 namespace meridian::redis {
 namespace {
 
-constexpr int kNestingMax = 64;
-constexpr std::size_t kScriptWordsBytesMax = 8 << 20;  // of a command, and of the result
-
-void PushText(lua_State* lua, ByteView text) {
-  lua_pushlstring(lua, text.data(), text.size());
-}
-
-int PushTagged(lua_State* lua, const char* tag, ByteView text) {
-  lua_newtable(lua);
-  PushText(lua, text);
-  lua_setfield(lua, -2, tag);
-  return 1;
-}
-
-// Takes the first reply off `rest`.
-void PushReply(lua_State* lua, ByteView& rest) {
-  const char kind = rest.at(0);
-  const ByteView line = rest.substr(1, rest.find('\r') - 1);
-  rest.remove_prefix(line.size() + 3);
-  const std::int64_t number = IntegerIn(line).value_or(0);
-  if (kind == '+' || kind == '-') return void(PushTagged(lua, kind == '+' ? "ok" : "err", line));
-  if (kind == ':') return lua_pushnumber(lua, static_cast<lua_Number>(number));
-  if (number < 0) return lua_pushboolean(lua, 0);
-  if (kind == '$') {
-    PushText(lua, rest.substr(0, static_cast<std::size_t>(number)));
-    return rest.remove_prefix(static_cast<std::size_t>(number) + 2);
-  }
-  lua_newtable(lua);
-  for (int i = 1; i <= number; ++i) {
-    PushReply(lua, rest);
-    lua_rawseti(lua, -2, i);
-  }
-}
+constexpr std::size_t kScriptWordsBytesMax = 8 << 20;  // of a command
 
 Bytes WordAt(lua_State* lua, int index) {
   if (lua_type(lua, index) == LUA_TSTRING) return Bytes(TextAt(lua, index));
@@ -55,6 +23,10 @@ Bytes WordAt(lua_State* lua, int index) {
   return digits;
 }
 
+Script& ScriptOf(lua_State* lua) {
+  return *static_cast<Script*>(lua_touserdata(lua, lua_upvalueindex(1)));
+}
+
 template <bool kRaises>
 int CallRedis(lua_State* lua) {
   std::vector<Bytes> words;
@@ -63,11 +35,31 @@ int CallRedis(lua_State* lua) {
     bytes += words.emplace_back(WordAt(lua, i)).size();
     if (bytes > kScriptWordsBytesMax) return luaL_error(lua, "a command has at most 8 MiB");
   }
-  const Bytes reply =
-      static_cast<Script*>(lua_touserdata(lua, lua_upvalueindex(1)))->call(std::move(words));
+  const Bytes reply = ScriptOf(lua).call(std::move(words), ScriptOf(lua).resp);
   ByteView rest = reply;
   PushReply(lua, rest);
   return kRaises && reply[0] == '-' ? lua_error(lua) : 1;
+}
+
+int SetResp(lua_State* lua) {
+  const lua_Number version = lua_gettop(lua) == 1 ? lua_tonumber(lua, 1) : 0;
+  if (version != 2 && version != 3) return luaL_error(lua, "RESP version must be 2 or 3.");
+  ScriptOf(lua).resp = version == 2 ? Resp::k2 : Resp::k3;
+  return 0;
+}
+
+// As in Redis, pcall returns the text of a command's error, and not its table.
+int CallProtected(lua_State* lua) {
+  luaL_checkany(lua, 1);
+  const bool has_failed = lua_pcall(lua, lua_gettop(lua) - 1, LUA_MULTRET, 0) != 0;
+  if (has_failed && lua_istable(lua, -1)) {
+    lua_getfield(lua, -1, "err");
+    lua_remove(lua, lua_type(lua, -1) == LUA_TSTRING ? -2 : -1);
+  }
+  luaL_checkstack(lua, 1, "too many results");
+  lua_pushboolean(lua, has_failed ? 0 : 1);
+  lua_insert(lua, 1);
+  return lua_gettop(lua);
 }
 
 int PushSha1(lua_State* lua) {
@@ -95,6 +87,7 @@ void SetRedis(lua_State* lua, Script& script) {
       {"pcall", CallRedis<false>},
       {"error_reply", [](lua_State* in) { return PushTagged(in, "err", TextAt(in, 1)); }},
       {"status_reply", [](lua_State* in) { return PushTagged(in, "ok", TextAt(in, 1)); }},
+      {"setresp", SetResp},
       {"sha1hex", PushSha1},
       {"replicate_commands", PushTrue},  // effects are replicated in any case
       {"log", PushTrue},                 // a client does not write the node's log
@@ -105,61 +98,12 @@ void SetRedis(lua_State* lua, Script& script) {
     lua_pushcclosure(lua, function.func, 1);
     lua_setfield(lua, -2, function.name);
   }
+  for (int level = 0; const char* name : {"LOG_DEBUG", "LOG_VERBOSE", "LOG_NOTICE", "LOG_WARNING"}) {
+    lua_pushinteger(lua, level++);
+    lua_setfield(lua, -2, name);
+  }
   lua_setglobal(lua, "redis");
-}
-
-// Of the table on top, as one line.
-std::optional<Bytes> TagOnTop(lua_State* lua, const char* tag) {
-  lua_pushstring(lua, tag);
-  lua_rawget(lua, -2);
-  std::optional<Bytes> text;
-  if (lua_type(lua, -1) == LUA_TSTRING) text = TextAt(lua, -1);
-  lua_pop(lua, 1);
-  if (text)
-    std::ranges::replace_if(
-        *text, [](char c) { return c == '\r' || c == '\n'; }, ' ');
-  return text;
-}
-
-int EntriesOnTop(lua_State* lua) {
-  for (int entries = 0;; ++entries) {
-    lua_rawgeti(lua, -1, entries + 1);
-    const bool ends = lua_isnil(lua, -1);
-    lua_pop(lua, 1);
-    if (ends) return entries;
-  }
-}
-
-void ReplyWithTop(lua_State* lua, Reply& reply, int depth) {
-  if (depth > kNestingMax || reply.bytes().size() > kScriptWordsBytesMax)
-    luaL_error(lua, "the result is too deep or too large");
-  luaL_checkstack(lua, 2, "the result");
-  if (lua_type(lua, -1) == LUA_TSTRING) return reply.Text(TextAt(lua, -1));
-  if (lua_type(lua, -1) == LUA_TNUMBER) {
-    const double number = lua_tonumber(lua, -1);
-    return reply.Integer(std::abs(number) < 0x1p63 ? static_cast<std::int64_t>(number) : INT64_MIN);
-  }
-  if (lua_isboolean(lua, -1) && lua_toboolean(lua, -1) != 0) return reply.Integer(1);
-  if (!lua_istable(lua, -1)) return reply.Null();
-  if (const auto error = TagOnTop(lua, "err")) return reply.Error(*error);
-  if (const auto status = TagOnTop(lua, "ok")) return reply.Simple(*status);
-  const int entries = EntriesOnTop(lua);
-  reply.Array(static_cast<std::size_t>(entries));
-  for (int i = 1; i <= entries; ++i) {
-    lua_rawgeti(lua, -1, i);
-    ReplyWithTop(lua, reply, depth + 1);
-    lua_pop(lua, 1);
-  }
-}
-
-// Compiled code could do anything. The parser must not meet the collector (CVE-2025-49844).
-void Compile(lua_State* lua, ByteView text) {
-  if (text.starts_with(LUA_SIGNATURE[0])) luaL_error(lua, "a script is text");
-  lua_gc(lua, LUA_GCSTOP, 0);
-  if (luaL_loadbuffer(lua, text.data(), text.size(), "@user_script") != 0) {
-    luaL_error(lua, "Error compiling script: %s", lua_tostring(lua, -1));
-  }
-  lua_gc(lua, LUA_GCRESTART, 0);
+  lua_register(lua, "pcall", CallProtected);
 }
 
 // This is a message handler. It notes where an error was raised, and leaves the error as it is.
@@ -184,11 +128,13 @@ bool RunScript(Script script, CpuClock clock, Duration& time, Reply& reply) {
     SetList(lua, "KEYS", script.keys);
     SetList(lua, "ARGV", script.arguments);
     SetRedis(lua, script);
+    OfferLibraries(lua);
     lua_pushlightuserdata(lua, &error_place);
     lua_pushcclosure(lua, NoteErrorPlace, 1);
-    Compile(lua, script.text);
+    const std::size_t shebang_bytes = script.text.starts_with("#!") ? script.text.find('\n') : 0;
+    PushCompiled(lua, script.text.substr(shebang_bytes), "@user_script");
     if (lua_pcall(lua, 0, 1, -2) != 0) lua_error(lua);
-    ReplyWithTop(lua, result, 0);
+    ReplyWithTop(lua, script.resp, result);
   });
   time = sandbox.left();
   if (error && !error_place.empty()) {

@@ -1,8 +1,6 @@
-// A script as Redis runs it: KEYS, ARGV, redis.call, and values between Lua and RESP.
+// A script as Redis runs it: KEYS, ARGV, the `redis` table and the libraries.
 //
 //     return {redis.call('incr', KEYS[1]), ARGV[1]}       *2  :7  $4 milk
-//
-// Source: Redis' documentation, "Lua API reference", data type conversion. Inside it speaks RESP2.
 
 #pragma once
 
@@ -22,10 +20,11 @@ inline constexpr ByteView kScriptStopped =
 struct Script {
   static constexpr std::size_t kBytesMax = 128 << 10;  // compiling cannot be stopped
 
-  ByteView text;
+  ByteView text;  // A shebang in it must end with a line break.
   std::span<const Bytes> keys;
   std::span<const Bytes> arguments;
-  std::function<Bytes(std::vector<Bytes>)> call;  // runs a command; its reply in RESP2
+  std::function<Bytes(std::vector<Bytes>, Resp)> call;  // It runs a command and returns its reply.
+  Resp resp = Resp::k2;                                 // redis.setresp changes this.
 };
 
 // Replies with its result or its error; false when it was stopped. `time` is reduced by what it

@@ -108,6 +108,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
   void OnSteps(Call& call, const std::vector<Places>& steps,
                const std::vector<std::uint64_t>& digests) {
     std::string why_not_run;
+    std::vector<Bytes> messages;
     for (std::size_t step = 0; step < call.answers.size(); ++step) {
       const api::ClientAnswer& answer = call.answers[step];
       const Places& places = steps[step];
@@ -126,8 +127,11 @@ class Execution : public std::enable_shared_from_this<Execution> {
       for (std::size_t i = 0; i < places.size(); ++i) {
         replies_[places[i]] = std::move(result.replies[i]);
       }
+      std::ranges::move(result.messages, std::back_inserter(messages));
     }
-    why_not_run.empty() ? GoOn(call) : GiveUp(call, why_not_run);
+    PublishAll(call, std::move(messages), [self = shared_from_this(), why_not_run](Call& told) {
+      why_not_run.empty() ? self->GoOn(told) : self->GiveUp(told, why_not_run);
+    });
   }
 
   void AskForInner(Call& call) {

@@ -11,6 +11,7 @@ namespace meridian::redis {
 namespace {
 
 constexpr std::size_t kSpaceBytesMax = 256;
+constexpr char kMessageMark = '>';  // No command that runs inside has such a reply.
 
 // Redis would have done it, so the program does not expect to be left half done: all is given up.
 void RefuseAll(Call& call, const std::string& why) {
@@ -18,9 +19,10 @@ void RefuseAll(Call& call, const std::string& why) {
   call.Fail(why);
 }
 
-bool MayRunInside(const RedisCommand& command) {
-  if (command.name == "ping" || command.name == "echo" || command.name == "time") return true;
-  return (command.use == Use::kReads || command.use == Use::kWrites) && command.name != "watch";
+bool MayPublish(const Call& call) {
+  const std::optional<api::Grant>& grant = call.client->grant;
+  return call.database.is_sequenced &&
+         (!grant || api::ObjectionTo(*grant, api::Broadcast{}).empty());
 }
 
 void AnswerAtOnce(Call& call) {
@@ -46,6 +48,7 @@ Bytes RunProgram(ByteView bytes, Moment now, api::Transaction& data, CpuClock cl
   for (const Bytes& key : program->watched) result.digests.push_back(data.DigestOf(key));
   if (result.digests != program->digests) return Encode(result);
   Client nobody;
+  nobody.may_publish = program->may_publish;
   const Surroundings nothing{.cpu_clock = clock};
   Call outer{nullptr, {}, {program->space, 0}, &nobody, &nothing, now, Reply(), &data};
   std::size_t replied = 0;
@@ -57,6 +60,7 @@ Bytes RunProgram(ByteView bytes, Moment now, api::Transaction& data, CpuClock cl
     if (replied > 2 * api::Transact::kBytesMax) return Encode(result);  // which the node refuses
   }
   data.Spend(Client().script_time - nobody.script_time);
+  for (const Bytes& message : nobody.held_messages) result.replies.push_back(kMessageMark + message);
   if (nobody.refusal.empty()) return Encode(result);
   data.Abort();
   outer.Fail(nobody.refusal);
@@ -65,6 +69,11 @@ Bytes RunProgram(ByteView bytes, Moment now, api::Transaction& data, CpuClock cl
 }
 
 }  // namespace
+
+bool MayRunInside(const RedisCommand& command) {
+  if (command.name == "ping" || command.name == "echo" || command.name == "time") return true;
+  return (command.use == Use::kReads || command.use == Use::kWrites) && command.name != "watch";
+}
 
 Bytes RunInside(const Call& outer, std::vector<Bytes> words, Resp resp) {
   if (words.empty()) words.emplace_back();
@@ -96,6 +105,7 @@ api::Transact TransactOf(const Call& call, Program program) {
     const RedisCommand& command = *FindCommand(words[0]);
     for (const ByteView key : KeysOf(command, words)) keys.insert(key);
     writes |= command.use == Use::kWrites;
+    program.may_publish |= command.group == "scripting" && MayPublish(call);
   }
   if (keys.empty()) keys.insert("script");  // it has to run somewhere
   api::OnKey first = call.About<api::OnKey>(*keys.begin());
@@ -106,7 +116,25 @@ api::Transact TransactOf(const Call& call, Program program) {
 
 ProgramResult ResultIn(const api::ClientAnswer& answer) {
   auto result = Decode<ProgramResult>(answer.values.empty() ? ByteView() : answer.values[0]);
-  return result ? std::move(*result) : ProgramResult{};
+  if (!result) return {};
+  const auto is_reply = [](const Bytes& one) { return !one.starts_with(kMessageMark); };
+  const auto messages = std::ranges::partition_point(result->replies, is_reply);
+  for (auto at = messages; at != result->replies.end(); ++at)
+    result->messages.push_back(at->substr(1));
+  result->replies.erase(messages, result->replies.end());
+  return std::move(*result);
+}
+
+void PublishAll(Call& call, std::vector<Bytes> messages, Call::Then then) {
+  if (messages.empty()) return then(call);
+  api::Broadcast first{std::move(messages.front())};
+  messages.erase(messages.begin());
+  const bool took_failures = std::exchange(call.takes_failures, true);
+  call.Ask({std::move(first)}, [took_failures, messages = std::move(messages),
+                                then = std::move(then)](Call& told) mutable {
+    told.takes_failures = took_failures;
+    PublishAll(told, std::move(messages), std::move(then));
+  });
 }
 
 api::ClientAnswer DamagedResult() {
@@ -130,9 +158,10 @@ bool SendInOrder(Call& call) {
     return true;
   }
   call.Ask({TransactOf(call, {.commands = {call.words}})}, [](Call& done) {
-    const ProgramResult result = ResultIn(done.answers[0]);
+    ProgramResult result = ResultIn(done.answers[0]);
     if (result.replies.size() != 1) return done.FailWith(DamagedResult());
     done.reply.Append(result.replies[0]);
+    PublishAll(done, std::move(result.messages), [](Call&) {});
   });
   return true;
 }

@@ -10,6 +10,7 @@
 
 #pragma once
 
+#include "base/codec.h"
 #include "redis/call.h"
 
 namespace meridian::redis {
@@ -22,16 +23,24 @@ struct Program {
   std::vector<Bytes> watched;
   std::vector<std::uint64_t> digests;  // that these have to have; else no command is run
   std::vector<std::vector<Bytes>> commands;
+  bool may_publish = false;  // Only from format 3 on.
 
+  // The two flags share a byte, so that format 2 keeps its bytes.
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(space, is_resp3, watched, digests, commands);
+    auto flags = static_cast<std::uint8_t>((is_resp3 ? 1U : 0U) | (may_publish ? 2U : 0U));
+    archive(space, flags, watched, digests, commands);
+    codec::Require(flags < 4, "unknown flags");
+    is_resp3 = (flags & 1U) != 0;
+    may_publish = (flags & 2U) != 0;
   }
 };
 
 struct ProgramResult {
   std::vector<std::uint64_t> digests;  // of the watched keys
   std::vector<Bytes> replies;
+  // What its scripts have published. These travel behind the replies, each after a '>'.
+  std::vector<Bytes> messages{};
 
   template <class Archive>
   void serialize(Archive& archive) {
@@ -41,12 +50,15 @@ struct ProgramResult {
 
 // What a node runs programs with.
 api::Interpreter ProgramInterpreter(CpuClock clock);
+bool MayRunInside(const RedisCommand& command);
 // Runs a command in the transaction of `outer`, and returns its reply.
 Bytes RunInside(const Call& outer, std::vector<Bytes> words, Resp resp);
 
 // Requires commands to which nothing is objected. Space and protocol are those of the call.
 api::Transact TransactOf(const Call& call, Program program);
 ProgramResult ResultIn(const api::ClientAnswer& answer);
+// Publishes the messages of a result in order, and then goes on. Like any others, they can be lost.
+void PublishAll(Call& call, std::vector<Bytes> messages, Call::Then then);
 // The failure to report when that result is not what the program must have returned.
 api::ClientAnswer DamagedResult();
 bool IsOneSlot(const std::vector<ByteView>& keys);

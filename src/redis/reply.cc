@@ -1,6 +1,9 @@
 #include "redis/reply.h"
 
 #include <algorithm>
+#include <array>
+#include <charconv>
+#include <cmath>
 #include <string>
 
 namespace meridian::redis {
@@ -24,6 +27,21 @@ void Reply::Error(ByteView text) {
 
 void Reply::Integer(std::int64_t number) {
   Line(':', std::to_string(number));
+}
+
+void Reply::Boolean(bool is_true) {
+  resp_ == Resp::k3 ? Line('#', is_true ? "t" : "f") : Integer(is_true ? 1 : 0);
+}
+
+void Reply::Double(double number) {
+  std::array<char, 32> digits{};
+  const auto written = std::to_chars(digits.begin(), digits.end(), number);
+  const ByteView text = std::isnan(number) ? "nan" : ByteView(digits.begin(), written.ptr);
+  resp_ == Resp::k3 ? Line(',', text) : Text(text);
+}
+
+void Reply::BigNumber(ByteView digits) {
+  resp_ == Resp::k3 ? Line('(', digits) : Text(digits);
 }
 
 void Reply::Text(ByteView bytes) {

@@ -26,6 +26,10 @@ class Reply {
   // Its first word tells clients what to do: "ERR", "WRONGTYPE". Line ends become blanks.
   void Error(ByteView text);
   void Integer(std::int64_t number);
+  // In RESP2 these three are an integer and two strings.
+  void Boolean(bool is_true);
+  void Double(double number);
+  void BigNumber(ByteView digits);
   void Text(ByteView bytes);
   // Text for people, such as that of INFO.
   void Page(ByteView text);

@@ -197,6 +197,7 @@ class CopyingTransaction final : public api::Transaction {
     }
     return answer;
   }
+  bool SharesSlot(ByteView key) const override { return data_.SharesSlot(key); }
   bool KnowsSizes() const override { return data_.KnowsSizes(); }
   bool Shows(const Bytes& key, api::Kind kind) override { return data_.Shows(key, kind); }
   bool Holds(const Bytes& key, api::Kind kind) override { return data_.Holds(key, kind); }

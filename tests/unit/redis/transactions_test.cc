@@ -121,7 +121,7 @@ TEST_F(TransactionsTest, AScriptStaysInItsSandboxAndItsSlot) {
 }
 
 TEST_F(TransactionsTest, WhatRedisWouldDoAndIsRefusedHereTakesAllAlong) {
-  for (const Bytes call : {"'publish', 'c', 'm'", "'lpush', 'k', 1", "'get', 'other'"}) {
+  for (const Bytes call : {"'subscribe', 'c'", "'lpush', 'k', 1", "'get', 'other'"}) {
     EXPECT_THAT(Eval("redis.call('set', 'k', 1) redis.call(" + call + ")"),
                 HasSubstr("nothing was written"));
   }

@@ -1,0 +1,144 @@
+// What scripts can use besides commands on their keys. The expected replies are those of Redis 7.
+
+#include <gmock/gmock.h>
+
+#include "redis/lua_script.h"
+#include "unit/redis/redis_fixture.h"
+
+namespace meridian::redis {
+namespace {
+
+using testing::HasSubstr;
+using testing::StartsWith;
+
+class ScriptsTest : public RedisFixture {
+ protected:
+  Bytes Eval(const Bytes& script, const Bytes& command = "EVAL") {
+    return Send(Texts({command, script, "1", "k"}));
+  }
+  void Listen() {
+    is_sequenced = true;
+    subscriptions.Add(Topic::kChannel, "news", listener);
+  }
+
+  Listener listener{8};
+};
+
+TEST_F(ScriptsTest, EverydayPatternsWork) {
+  EXPECT_EQ(Eval("return #(' ' .. ('a'):rep(5000) .. ' '):match('^%s*(.-)%s*$')"), Number(5000));
+  EXPECT_EQ(Eval("return (('a:b:' .. ('c'):rep(150)):match('(%w+):(%w+):(%w+)'))"), Text("a"));
+  EXPECT_EQ(Eval("return (('a'):rep(9999):find('a*b', -9))"), kNone);
+  EXPECT_EQ(Eval("return (pcall(string.find, ('a'):rep(9999), 'a*b'))"), kNone);
+}
+
+TEST_F(ScriptsTest, JsonIsDecodedAndEncoded) {
+  EXPECT_EQ(Eval(R"(local v = cjson.decode('{"a":[1,null,"x"]}') v.a[1] = 2.5 return cjson.encode(v))"),
+            Text(R"({"a":[2.5,null,"x"]})"));
+  EXPECT_EQ(Eval("return cjson.decode('null') == cjson.null"), Number(1));
+  EXPECT_THAT(Eval("return select(2, pcall(cjson.decode, '{'))"), HasSubstr("Expected object key"));
+}
+
+TEST_F(ScriptsTest, JsonCannotOutgrowTheSandbox) {
+  for (const Bytes script :
+       {"local t = {} for i = 1, 60 do t = {t, t} end cjson.encode(t)",
+        "local t = {} t[1] = t cjson.encode(t)", "cjson.encode({[1e9] = 1})",
+        "cjson.encode_sparse_array(false, 0)", "cjson.decode(('['):rep(1e6))",
+        "cjson.decode(('['):rep(1e5))", "cjson.new()"}) {
+    EXPECT_THAT(Eval(script), StartsWith("-ERR")) << script;
+  }
+  EXPECT_THAT(Eval("local text, all = '[' .. ('{},'):rep(1e5) .. '1]', {} "
+                   "for i = 1, 99 do all[i] = select(2, pcall(cjson.decode, text)) end"),
+              HasSubstr(kScriptStopped));
+}
+
+TEST_F(ScriptsTest, BitsAreCombined) {
+  EXPECT_EQ(Eval("return bit.bor(bit.lshift(1, 4), bit.band(7, 2))"), Number(18));
+  EXPECT_EQ(Eval("return {bit.tohex(255, 2), bit.tohex(65535, -2147483648)}"),
+            Texts({"ff", "0000FFFF"}));
+}
+
+TEST_F(ScriptsTest, MessagePackHasTheBytesOfRedis) {
+  EXPECT_EQ(Eval("return cmsgpack.pack(-1, 1.5, {a = 'b'}, {}, nil, 0.1)"),
+            Text(Bytes("\xff\xca\x3f\xc0\0\0\x81\xa1\x61\xa1\x62\x90\xc0"
+                       "\xcb\x3f\xb9\x99\x99\x99\x99\x99\x9a", 22)));
+  EXPECT_EQ(Eval("return {cmsgpack.unpack(cmsgpack.pack('a', 'b'))}"), Texts({"a", "b"}));
+  EXPECT_EQ(Eval("return {cmsgpack.unpack_one(cmsgpack.pack(7, 8, 9), 1)}"),
+            "*2\r\n" + Number(2) + Number(8));
+  EXPECT_EQ(Eval("local t = {} t[1] = t return #cmsgpack.pack(t)"), Number(17));
+  EXPECT_THAT(Eval("cmsgpack.unpack('\\146\\1')"), HasSubstr("Missing bytes"));
+}
+
+TEST_F(ScriptsTest, AScriptMaySpeakResp3) {
+  Say("HSET k f v");
+  const Bytes all = "redis.setresp(3) return redis.call('hgetall', 'k')";
+  EXPECT_EQ(Eval(all + ".map.f"), Text("v"));
+  EXPECT_EQ(Eval(all), Texts({"f", "v"}));
+  EXPECT_EQ(Eval("redis.setresp(3) return redis.call('hget', 'k', 'g') == nil"), Number(1));
+  EXPECT_THAT(Eval("redis.setresp(4)"), HasSubstr("must be 2 or 3"));
+  Say("HELLO 3");
+  EXPECT_EQ(Eval(all), "%1\r\n" + Text("f") + Text("v"));
+  EXPECT_EQ(Eval("redis.setresp(3) return {false, {double = 1.5}, {set = {a = true}}}"),
+            "*3\r\n#f\r\n,1.5\r\n~1\r\n" + Text("a"));
+}
+
+TEST_F(ScriptsTest, AShebangIsObeyed) {
+  EXPECT_EQ(Eval("#!lua\nreturn redis.call('incr', 'k')"), Number(1));
+  EXPECT_EQ(Eval("#!lua flags=allow-oom,no-writes\nreturn 5", "EVAL_RO"), Number(5));
+  EXPECT_THAT(Eval("#!lua flags=no-writes\nredis.call('del', 'k')"), HasSubstr("read-only"));
+  EXPECT_THAT(Eval("#!lua\nerror('x')"), HasSubstr("user_script:2"));
+  EXPECT_THAT(Eval("#!lua\nreturn 1", "EVAL_RO"), HasSubstr("write flag"));
+  for (const Bytes script : {"#!lua", "#!js\n", "#!lua name=a\n", "#!lua flags=x\n", "#!\n"})
+    EXPECT_THAT(Eval(script), HasSubstr("shebang")) << script;
+}
+
+TEST_F(ScriptsTest, ARefusalThatIsCaughtHasDoneNothingAndSpoilsNothing) {
+  Say("SET k 1");
+  for (const Bytes command : {"'del', 'k', 'other'", "'lpush', 'k', 1", "'keys', '*'"}) {
+    EXPECT_EQ(Eval("local ok, why = pcall(redis.call, " + command + ") redis.call('incr', 'k') " +
+                   "return why:sub(1, 3)"),
+              Text("ERR"));
+  }
+  EXPECT_EQ(Say("GET k"), Text("4"));
+  EXPECT_THAT(Eval("redis.call('del', 'k') error(select(2, pcall(redis.call, 'get', 'other')))"),
+              HasSubstr("nothing was written"));
+  EXPECT_EQ(Say("GET k"), Text("4"));
+}
+
+TEST_F(ScriptsTest, MessagesArePublishedInOrderOnceTheScriptHasCommitted) {
+  Listen();
+  const Bytes script = "for i = 1, 2 do redis.call('publish', 'news', redis.call('incr', 'k')) end";
+  EXPECT_EQ(Eval(script + " return 7"), Number(7));
+  EXPECT_THAT(Send(Texts({"MULTI"}) + Texts({"EVAL", script, "1", "k"}) +
+                   Texts({"PUBLISH", "news", "last"}) + Texts({"EXEC"})),
+              testing::EndsWith("*2\r\n" + kNone + Number(1)));
+  EXPECT_THAT(listener.told, testing::ElementsAre("news news 1", "news news 2", "news news 3",
+                                                  "news news 4", "news news last"));
+}
+
+TEST_F(ScriptsTest, AScriptThatIsGivenUpPublishesNothing) {
+  Listen();
+  for (const Bytes rest : {"redis.call('get', 'other')",
+                           "for i = 1, 1000 do redis.call('publish', 'news', i) end"}) {
+    EXPECT_THAT(Eval("redis.call('publish', 'news', 'x') " + rest),
+                HasSubstr("nothing was written"));
+  }
+  is_sequenced = false;
+  EXPECT_THAT(Eval("redis.call('publish', 'news', 'x')"), HasSubstr("finalized upgrade"));
+  EXPECT_THAT(listener.told, testing::IsEmpty());
+}
+
+TEST_F(ScriptsTest, AScriptPublishesOnlyIfItsClientMay) {
+  Listen();
+  around.check = [](std::string_view) -> Result<api::Grant> {
+    api::Grant grant;
+    grant.role = api::Role::kWrite;
+    grant.spaces = {"first"};
+    return grant;
+  };
+  EXPECT_EQ(Say("AUTH token"), kOk);
+  EXPECT_THAT(Eval("redis.call('publish', 'news', 'x')"), HasSubstr("may write everywhere"));
+  EXPECT_THAT(listener.told, testing::IsEmpty());
+}
+
+}  // namespace
+}  // namespace meridian::redis
