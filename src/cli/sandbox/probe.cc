@@ -75,7 +75,9 @@ Answer Ask(const topology::Address& http) {
   const Result<io::HttpReply> reply = client.Fetch({.path = "/status"});
   if (!reply) {
     const std::string& why = reply.error().message;
-    return {{}, false, why.find("certificate") == std::string::npos ? "" : why};
+    if (why.find("certificate") != std::string::npos) return {{}, false, why};
+    if (!client.was_cut_off()) return {};
+    return {{}, false, "closes new connections, as it does at --max-connections (" + why + ')'};
   }
   json told = JsonIn(*reply);
   if (reply->status != 200) {

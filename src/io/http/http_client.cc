@@ -80,7 +80,7 @@ Result<HttpReply> HttpClient::Fetch(const HttpCall& call) {
   CurlHeaders headers;
   Append(headers, "Expect:");  // no round trip before the body
   for (const std::string& line : call.headers) Append(headers, line);
-  was_sent_ = false;
+  was_sent_ = was_cut_off_ = false;
   const bool is_encrypted = url.starts_with("https:");
   if (is_encrypted) {
     const Credentials* const own = EnvironmentCredentials();
@@ -119,6 +119,8 @@ Result<HttpReply> HttpClient::Fetch(const HttpCall& call) {
   long request_bytes = 0;
   curl_easy_getinfo(curl, CURLINFO_REQUEST_SIZE, &request_bytes);
   was_sent_ = request_bytes > 0;
+  was_cut_off_ = code == CURLE_SSL_CONNECT_ERROR || code == CURLE_GOT_NOTHING ||
+                 code == CURLE_SEND_ERROR || code == CURLE_RECV_ERROR;
   curl_easy_reset(curl);  // forgets the options, which point into this frame; keeps connections
   if (code != CURLE_OK) {
     return Fail(ErrorCode::kIo, call.method + ' ' + url + ": " +

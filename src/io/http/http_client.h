@@ -47,6 +47,8 @@ class HttpClient {
   Result<HttpReply> Fetch(const HttpCall& call);
   // Whether the last request left this process, so that a server may have acted on it.
   bool was_sent() const { return was_sent_; }
+  // Whether the server accepted the last request's connection, and closed it without a reply.
+  bool was_cut_off() const { return was_cut_off_; }
 
  private:
   struct Handle;
@@ -54,6 +56,7 @@ class HttpClient {
   std::string base_url_;
   std::chrono::milliseconds timeout_;
   bool was_sent_ = false;
+  bool was_cut_off_ = false;
 };
 
 // "/ns/cart/kv/a%2Fb"
