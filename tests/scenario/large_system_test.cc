@@ -1,6 +1,8 @@
 // Regions with more nodes than a preference list names: whom garbage collection waits for, and what
 // restarts cost.
 
+#include <nlohmann/json.hpp>
+
 #include "sim/large_system.h"
 
 #include "local/messages/feed_messages.h"
@@ -99,6 +101,20 @@ TEST_P(WideRingWithDeadNodeTest, IfItMissedAChangeOfTheListsItHoldsUpAllUntilItH
   s.Restart(dead_);
   s.RunFor(seconds(40));
   EXPECT_FALSE(IsStored(key));
+}
+
+TEST_P(WideRingWithDeadNodeTest, TheTimeThatItHasHeldUpCollectionOutlastsAChange) {
+  s.Crash(dead_);
+  const Bytes key = KeyWhere(dead_, true);
+  WriteExpiring(key);
+  s.RunFor(seconds(100));
+  topology::Topology next = s.topology();
+  next.epoch = {2};
+  Change(next);
+  ASSERT_TRUE(Settles(1, 2));
+  s.RunFor(seconds(20));
+  const auto status = nlohmann::json::parse(s.Ask(PrimaryOf(key), api::GetStatus{}).values.at(0));
+  EXPECT_GT(status.at("stable_cut").at("held_up_ms").get<int>(), 100'000);
 }
 
 TEST_P(WideRingWithDeadNodeTest, OnceClearedItStaysSoThroughRestartsOfAllOthers) {

@@ -1,6 +1,7 @@
 #include "cli/admin/disk_growth.h"
 
 #include <algorithm>
+#include <set>
 
 #include "cli/text.h"
 
@@ -25,10 +26,13 @@ const json& Highest(const std::map<std::string, json>& statuses, const char* nam
 std::string HeldText(const std::map<std::string, json>& statuses) {
   const json& longest = Highest(statuses, "held_up_ms");
   const std::uint64_t held_ms = CutFigure(longest, "held_up_ms");
-  if (held_ms <= kWorthTellingMs) return {};
   const json& fullest = Highest(statuses, "held_bytes");
   const std::uint64_t budget = CutFigure(fullest, "budget_bytes");
-  return "\nthe stable cut is held for " + FormatCount(held_ms / 60'000) + " min by " +
+  const bool has_warned = budget != 0 && CutFigure(fullest, "held_bytes") >= budget / 2;
+  if (held_ms <= (has_warned ? 0 : kWorthTellingMs)) return {};
+  const std::string time = held_ms > kWorthTellingMs ? FormatCount(held_ms / 60'000) + " min"
+                                                     : FormatCount(held_ms / 1000) + " s";
+  return "\nthe stable cut is held for " + time + " by " +
          longest.at("stable_cut").value("held_up_by", "") + ": " +
          FormatCount(CutFigure(fullest, "held_log_rows")) + " log rows, " +
          FormatBytes(CutFigure(fullest, "held_bytes")) +
@@ -43,10 +47,21 @@ std::string AwayText(const std::map<std::string, json>& statuses) {
   return {};
 }
 
+std::string LeftOutText(const std::map<std::string, json>& statuses) {
+  std::set<std::string> lists;  // Each region has its own.
+  for (const auto& [name, status] : statuses)
+    lists.insert(status.value("stable_cut", json::object()).value("left_out", ""));
+  std::string text;
+  for (const std::string& names : lists) {
+    if (!names.empty()) text += "\ndown, and left out of garbage collection: " + names + '\n';
+  }
+  return text;
+}
+
 }  // namespace
 
 std::string DiskGrowthText(const std::map<std::string, json>& statuses) {
-  return statuses.empty() ? "" : HeldText(statuses) + AwayText(statuses);
+  return statuses.empty() ? "" : HeldText(statuses) + AwayText(statuses) + LeftOutText(statuses);
 }
 
 }  // namespace meridian::cli

@@ -12,8 +12,8 @@
 
 namespace meridian::cli {
 
-// From what each node's /status says. Empty when nobody is away or has been waited for longer than
-// two minutes, which a node that restarts may take.
+// From what each node's /status says. A wait of up to two minutes, which a restart may take, is
+// mentioned only if half of a disk budget is used.
 std::string DiskGrowthText(const std::map<std::string, nlohmann::json>& statuses);
 
 }  // namespace meridian::cli

@@ -48,6 +48,11 @@ std::optional<ProcessId> StableCut::AnyGateway() {
   return ProcessId{ring_.self().region, Role::kGateway, gateways[rotation_++ % gateways.size()].id};
 }
 
+void StableCut::FollowView(Moment /*now*/) {
+  rounds_.clear();
+  std::erase_if(held_since_, [this](const auto& one) { return !IsFirst(one.first); });
+}
+
 void StableCut::Tick(Moment now) {
   if (now.monotonic < next_) return;
   next_ = now.monotonic + options_.interval;
@@ -55,6 +60,7 @@ void StableCut::Tick(Moment now) {
   // What was begun at the last beat has arrived wherever it can by now.
   for (auto& [key, round] : rounds_) {
     if (!round.since) round.since = now.monotonic;
+    if (!round.is_cut) held_since_.try_emplace(key, now.monotonic);
     Conclude(now, key, round);
   }
   for (const bool is_cut : {false, true}) AskAll(is_cut);
@@ -125,6 +131,7 @@ bool StableCut::Conclude(Moment now, crdt::PartitionKey key, Round& round) {
   if (round.is_cut || !round.since || turn_.Unless(round.durable_in) != BatchId{}) return false;
   const auto holds = [&](RegionId region) { return round.regions.contains(region); };
   if (!std::ranges::all_of(RegionsOf(key), holds) || !AllNodesHold(key, round)) return false;
+  held_since_.erase(key);
   round.is_cut = true;
   round.sent = round.seen;
   round.digest = round.sent.Digest();
@@ -206,8 +213,10 @@ void StableCut::Describe(Moment now, api::Report& report) const {
   Duration longest{};
   std::string by;
   for (const auto& [key, round] : rounds_) {
-    if (round.is_cut || !round.since || now.monotonic - *round.since <= longest) continue;
-    longest = now.monotonic - *round.since;
+    const auto since = held_since_.find(key);
+    if (!round.since || since == held_since_.end() || now.monotonic - since->second <= longest)
+      continue;
+    longest = now.monotonic - since->second;
     by = WhoLacks(key, round);
   }
   report.Show({"stable_cut", "held_up_ms"}, Milliseconds(longest));

@@ -67,7 +67,7 @@ class StableCut final : public Part {
 
   Duration interval() const { return options_.interval; }
 
-  void FollowView(Moment) override { rounds_.clear(); }
+  void FollowView(Moment now) override;
   void Tick(Moment now) override;
   Instant NextDeadline() const override { return next_; }
   void Describe(Moment now, api::Report& report) const override;
@@ -111,6 +111,8 @@ class StableCut final : public Part {
   LogTrimmer& trimmer_;
   StableCutOptions options_;
   std::map<crdt::PartitionKey, Round> rounds_;  // of those whose first primary this is
+  // This is when the present wait for each partition's cut began. It outlasts a change of the view.
+  std::map<crdt::PartitionKey, Instant> held_since_;
   std::map<NodeId, std::uint64_t> incarnations_;
   std::size_t rotation_ = 0;
   Instant next_ = kNever;

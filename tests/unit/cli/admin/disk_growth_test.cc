@@ -24,6 +24,18 @@ TEST(DiskGrowthTest, WhoIsWaitedForLongestIsNamedWithWhatThatCostsADisk) {
             "budget of 2.0 GB\n");
 }
 
+TEST(DiskGrowthTest, AShortWaitIsNamedOnceNodesWarnOfIt) {
+  EXPECT_EQ(DiskGrowthText({{"a", StatusOf(12'000, "b", 20'000'000)}}),
+            "\nthe stable cut is held for 12 s by b: 20,000,000 log rows, 1.0 GB of a budget of "
+            "2.0 GB\n");
+}
+
+TEST(DiskGrowthTest, NodesThatAreLeftOutAreNamedOnce) {
+  const json status = {{"stable_cut", {{"left_out", "c"}}}};
+  EXPECT_EQ(DiskGrowthText({{"a", status}, {"b", status}, {"gw", json::object()}}),
+            "\ndown, and left out of garbage collection: c\n");
+}
+
 TEST(DiskGrowthTest, ARestartIsNotWorthTelling) {
   EXPECT_EQ(DiskGrowthText({{"a", StatusOf(100'000, "b", 9)}}), "");
   EXPECT_EQ(DiskGrowthText({}), "");
