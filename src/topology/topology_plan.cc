@@ -458,7 +458,8 @@ class RegionPlanner {
 };
 
 // A node holds whole partitions, so with few of them equal nodes get unequal loads.
-void NoteFewPartitions(const Region& region, const Topology& next, TopologyPlan& plan) {
+void NoteFewPartitions(const Region& region, const Topology& next,
+                       std::vector<std::string>& notes) {
   constexpr std::uint64_t kPerNodeMin = 8;
   const auto nodes = static_cast<std::uint64_t>(
       std::ranges::count_if(region.nodes, [](const Node& node) { return node.weight > 0; }));
@@ -467,12 +468,12 @@ void NoteFewPartitions(const Region& region, const Topology& next, TopologyPlan&
     if (copies == placement.replicas.end()) continue;
     const std::uint64_t all = std::uint64_t{next.partitions()} * copies->second;
     if (all >= kPerNodeMin * nodes || copies->second == nodes) continue;
-    plan.notes.push_back("warning: " + std::to_string(next.partitions()) +
-                         " partitions are too few for the " + std::to_string(nodes) + " nodes of " +
-                         region.name + ": some hold only " + std::to_string(all / nodes) +
-                         " of placement " + placement.name +
-                         ", so load cannot be spread evenly; the count is fixed for the life of "
-                         "the system");
+    notes.push_back("warning: " + std::to_string(next.partitions()) +
+                    " partitions are too few for the " + std::to_string(nodes) + " nodes of " +
+                    region.name + ": some hold only " + std::to_string(all / nodes) +
+                    " of placement " + placement.name +
+                    ", so load cannot be spread evenly; the count is fixed for the life of "
+                    "the system");
   }
 }
 
@@ -526,6 +527,12 @@ bool TopologyPlan::MovesAnything() const {
   return std::ranges::any_of(regions, [](const RegionPlan& plan) { return !plan.moves.empty(); });
 }
 
+std::vector<std::string> WarningsOfFewPartitions(const Topology& topology) {
+  std::vector<std::string> warnings;
+  for (const Region& region : topology.regions) NoteFewPartitions(region, topology, warnings);
+  return warnings;
+}
+
 TopologyPlan Compare(const Topology& present, const Topology& next) {
   TopologyPlan plan;
   CompareSystems(present, next, plan);
@@ -548,7 +555,7 @@ TopologyPlan PlanChange(const Topology& present, const Tables& tables, const Top
     RegionPlanner planner(next, present.FindRegion(region.id), region);
     plan.regions.push_back(planner.Plan(before, after, placements));
     AddRisksAndNotes(plan.regions.back(), next, plan);
-    NoteFewPartitions(region, next, plan);
+    NoteFewPartitions(region, next, plan.notes);
     RefuseTwoAtOnce(present, plan.regions.back(), plan);
   }
   return plan;

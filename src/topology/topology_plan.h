@@ -65,6 +65,9 @@ struct TopologyPlan {
   bool MovesAnything() const;
 };
 
+// PlanChange notes these too, but by then the number of partitions is fixed.
+std::vector<std::string> WarningsOfFewPartitions(const Topology& topology);
+
 // What differs, whatever the epochs, and nothing of where partitions are.
 TopologyPlan Compare(const Topology& present, const Topology& next);
 

@@ -292,6 +292,22 @@ TEST(CommandLineTest, MistakesOfATopologyAreNamedByLine) {
   EXPECT_NE(told.output.find(wrong + ":2:"), std::string::npos) << told.output;
 }
 
+TEST(CommandLineTest, ANewTopologyWithTooFewPartitionsGetsAWarning) {
+  const Cluster cluster;
+  std::string text = "epoch: 1\npartitions: 16\nregions:\n  here:\n    id: 1\n    nodes:\n";
+  for (const char digit : std::string("123456789")) {
+    std::string node = "      nX: {id: X, host: 127.0.0.1, http: 700X, ring: 701X, client: 702X}\n";
+    std::ranges::replace(node, 'X', digit);
+    text += node;
+  }
+  const std::string file = cluster.directory() + "/wide.yaml";
+  std::ofstream(file) << text << "placements:\n  all: {id: 1, replicas: {here: 3}}\n"
+                      << "namespaces:\n  default: {id: 1, placement: all, policy: lww}\n";
+  const auto told = cluster.Meridian({"topology", "validate", file});
+  EXPECT_EQ(told.code, 0);
+  EXPECT_NE(told.output.find("16 partitions are too few"), std::string::npos) << told.output;
+}
+
 TEST(CommandLineTest, APlanTellsWhatMovesAndWhatIsRefused) {
   const Cluster cluster({"us-east"});
   std::ifstream present(cluster.topology_file());

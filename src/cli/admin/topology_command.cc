@@ -43,6 +43,8 @@ void Describe(const std::string& file, const topology::Topology& topology) {
                 space.policy == topology::Policy::kLww ? "lww" : "siblings",
                 space.durability == topology::Durability::kSync ? "sync" : "os", where.c_str());
   }
+  for (const std::string& warning : topology::WarningsOfFewPartitions(topology))
+    std::puts(warning.c_str());
 }
 
 int Validate(const std::string& file) {
