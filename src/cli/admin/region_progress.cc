@@ -73,6 +73,11 @@ std::string ProgressLine(const std::string& region, const json& progress,
   }
   if (progress.value("joining", false)) line += ", joining (see `meridian region status`)";
   line += AwaitedText(progress);
+  const json awaited = progress.value("awaited", json::array());
+  if (progress.value("stage", "") == "stable" && !awaited.empty() &&
+      awaited == progress.value("silent", json::array())) {
+    return line + "; the change is in force, and only their confirmation is missing";
+  }
   const json moving = progress.value("moving", json::object());
   if (NumberAt(moving, "partitions") == 0) return line;
   line += "; " + std::to_string(NumberAt(moving, "filled")) + " of " +

@@ -39,6 +39,14 @@ TEST(RegionProgressTest, ANodeThatIsAnEpochBehindDoesNotCount) {
             "here: epoch 1, view 1, staging, has not heard of epoch 2 yet");
 }
 
+TEST(RegionProgressTest, AChangeThatOnlyDeadNodesHaveNotConfirmedIsSaidToBeInForce) {
+  json page = PageOf(2, 0, 0, 0);
+  page["stage"] = "stable";
+  EXPECT_TRUE(ProgressLine("here", page, 2).ends_with("stable, waiting for n4, n5 (silent)"));
+  page["awaited"] = page["silent"];
+  EXPECT_TRUE(ProgressLine("here", page, 2).ends_with("only their confirmation is missing"));
+}
+
 TEST(RegionProgressTest, WithoutPagesNobodyAnswers) {
   EXPECT_EQ(ProgressLine("here", RegionProgress({json(), json()}), 2), "here: no node answers");
 }
