@@ -24,7 +24,8 @@
 namespace meridian::api {
 
 inline constexpr std::string_view kOtherSlot =
-    "this key is of another slot than those that were named; name all keys, and give them one {tag}";
+    "this key is of another slot than those that were named; name all keys, and give them one "
+    "{tag}";
 
 class Transaction {
  public:

@@ -50,7 +50,7 @@ struct Client {
   Bytes last_command;
   UserSession session;
   Duration script_time = std::chrono::milliseconds(200);  // of CPU, left to a transaction
-  Bytes refusal;                     // in a transaction: why nothing of it is written
+  Bytes refusal;  // in a transaction: why nothing of it is written
   // Scripts publish only after their transaction is committed (program.h).
   bool may_publish = false;
   std::vector<Bytes> held_messages;

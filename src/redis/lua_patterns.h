@@ -15,8 +15,8 @@ struct PatternSearch {
   ByteView text;
   ByteView pattern;
   std::size_t start = 0;
-  bool is_plain = false;       // The pattern is literal text.
-  bool has_anchors = true;     // In gmatch, a leading caret is an ordinary character.
+  bool is_plain = false;    // The pattern is literal text.
+  bool has_anchors = true;  // In gmatch, a leading caret is an ordinary character.
   std::size_t matches_max = 1;
   std::size_t steps_per_match = 0;  // This stands for the replacement.
 };

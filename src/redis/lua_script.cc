@@ -98,7 +98,8 @@ void SetRedis(lua_State* lua, Script& script) {
     lua_pushcclosure(lua, function.func, 1);
     lua_setfield(lua, -2, function.name);
   }
-  for (int level = 0; const char* name : {"LOG_DEBUG", "LOG_VERBOSE", "LOG_NOTICE", "LOG_WARNING"}) {
+  for (int level = 0;
+       const char* name : {"LOG_DEBUG", "LOG_VERBOSE", "LOG_NOTICE", "LOG_WARNING"}) {
     lua_pushinteger(lua, level++);
     lua_setfield(lua, -2, name);
   }

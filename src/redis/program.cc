@@ -60,7 +60,8 @@ Bytes RunProgram(ByteView bytes, Moment now, api::Transaction& data, CpuClock cl
     if (replied > 2 * api::Transact::kBytesMax) return Encode(result);  // which the node refuses
   }
   data.Spend(Client().script_time - nobody.script_time);
-  for (const Bytes& message : nobody.held_messages) result.replies.push_back(kMessageMark + message);
+  for (const Bytes& message : nobody.held_messages)
+    result.replies.push_back(kMessageMark + message);
   if (nobody.refusal.empty()) return Encode(result);
   data.Abort();
   outer.Fail(nobody.refusal);

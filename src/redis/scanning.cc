@@ -166,8 +166,8 @@ Bytes PlaceOf(std::uint64_t cursor, const Database& database) {
   const bool is_short = database.is_sequenced && upper_bits <= UINT64_MAX >> kShortCursorShift;
   Bytes place;
   AppendBigEndian(place, database.placement);
-  AppendBigEndian(place, is_short ? upper_bits << kShortCursorShift
-                                  : (std::min(cursor, kCursorMax) - 1) << 1);
+  AppendBigEndian(
+      place, is_short ? upper_bits << kShortCursorShift : (std::min(cursor, kCursorMax) - 1) << 1);
   return place;
 }
 

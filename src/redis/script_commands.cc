@@ -99,8 +99,9 @@ class ScriptCalls {
   // The message leaves after the commit, so nobody has received it yet.
   Bytes Publish(const RedisCommand& command, const std::vector<Bytes>& words) {
     if (!call_->client->may_publish) {
-      return Refuse("ERR publishing from a script needs a token that may write everywhere, and a "
-                    "finalized upgrade");
+      return Refuse(
+          "ERR publishing from a script needs a token that may write everywhere, and a "
+          "finalized upgrade");
     }
     std::vector<Bytes>& held = call_->client->held_messages;
     call_->client->held_bytes += words[1].size() + words[2].size();

@@ -236,7 +236,8 @@ TEST(RedisServerTest, ScriptsMayBeFlushedWhileOtherThreadsLoadThem) {
   const EmptyNode node;
   Bytes commands;
   for (int i = 0; i < 5000; ++i)
-    commands += "SCRIPT LOAD --" + std::to_string(i) + (i % 8 == 0 ? "\r\nSCRIPT FLUSH\r\n" : "\r\n");
+    commands +=
+        "SCRIPT LOAD --" + std::to_string(i) + (i % 8 == 0 ? "\r\nSCRIPT FLUSH\r\n" : "\r\n");
   const auto converse = [&] {
     RawClient client(node.port());
     EXPECT_THAT(Converse(client, commands), testing::EndsWith("end\r\n"));

@@ -176,7 +176,7 @@ class RedisSession final : public Subscriber, public std::enable_shared_from_thi
   std::uint64_t commands_ = 0;  // that were counted
   Instant deadline_ = kNever;
   bool is_reading_ = false;
-  bool has_all_ = false;  // the client sends no more, and may still want to read
+  bool has_all_ = false;         // the client sends no more, and may still want to read
   bool has_overflowed_ = false;  // All further input is thrown away.
   bool is_watching_ = false;
   bool is_asking_ = false;

@@ -37,10 +37,10 @@ TEST(LuaPatternsTest, TheDryRunFindsAsManyMatchesAsLua) {
   luaL_openlibs(lua.get());
   const Bytes zero(1, '\0');
   const std::vector<Bytes> characters = {"a", "a", "b", "B", "1", " ", "(", ")", "]", "-", zero};
-  const std::vector<Bytes> parts = {"a",     "b",    ".",      "%a",   "%D",   "%s",  "%z", "%p",
-                                    "[a-b]", "[^a]", "[]%d-]", "*",    "+",    "?",   "-",  "(",
-                                    ")",     "(.)",  "(a*)",   "()",   "%1",   "%2",  "^",  "$",
-                                    "%b()",  "%baa", "%f[%w]", "%f[%z]", "[",  "]",   "%",  zero};
+  const std::vector<Bytes> parts = {"a",     "b",    ".",      "%a",     "%D", "%s", "%z", "%p",
+                                    "[a-b]", "[^a]", "[]%d-]", "*",      "+",  "?",  "-",  "(",
+                                    ")",     "(.)",  "(a*)",   "()",     "%1", "%2", "^",  "$",
+                                    "%b()",  "%baa", "%f[%w]", "%f[%z]", "[",  "]",  "%",  zero};
   Random random(1);
   int matched = 0;
   for (int i = 0; i < 100'000; ++i) {

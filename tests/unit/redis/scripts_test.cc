@@ -32,18 +32,18 @@ TEST_F(ScriptsTest, EverydayPatternsWork) {
 }
 
 TEST_F(ScriptsTest, JsonIsDecodedAndEncoded) {
-  EXPECT_EQ(Eval(R"(local v = cjson.decode('{"a":[1,null,"x"]}') v.a[1] = 2.5 return cjson.encode(v))"),
-            Text(R"({"a":[2.5,null,"x"]})"));
+  EXPECT_EQ(
+      Eval(R"(local v = cjson.decode('{"a":[1,null,"x"]}') v.a[1] = 2.5 return cjson.encode(v))"),
+      Text(R"({"a":[2.5,null,"x"]})"));
   EXPECT_EQ(Eval("return cjson.decode('null') == cjson.null"), Number(1));
   EXPECT_THAT(Eval("return select(2, pcall(cjson.decode, '{'))"), HasSubstr("Expected object key"));
 }
 
 TEST_F(ScriptsTest, JsonCannotOutgrowTheSandbox) {
-  for (const Bytes script :
-       {"local t = {} for i = 1, 60 do t = {t, t} end cjson.encode(t)",
-        "local t = {} t[1] = t cjson.encode(t)", "cjson.encode({[1e9] = 1})",
-        "cjson.encode_sparse_array(false, 0)", "cjson.decode(('['):rep(1e6))",
-        "cjson.decode(('['):rep(1e5))", "cjson.new()"}) {
+  for (const Bytes script : {"local t = {} for i = 1, 60 do t = {t, t} end cjson.encode(t)",
+                             "local t = {} t[1] = t cjson.encode(t)", "cjson.encode({[1e9] = 1})",
+                             "cjson.encode_sparse_array(false, 0)", "cjson.decode(('['):rep(1e6))",
+                             "cjson.decode(('['):rep(1e5))", "cjson.new()"}) {
     EXPECT_THAT(Eval(script), StartsWith("-ERR")) << script;
   }
   EXPECT_THAT(Eval("local text, all = '[' .. ('{},'):rep(1e5) .. '1]', {} "
@@ -60,7 +60,8 @@ TEST_F(ScriptsTest, BitsAreCombined) {
 TEST_F(ScriptsTest, MessagePackHasTheBytesOfRedis) {
   EXPECT_EQ(Eval("return cmsgpack.pack(-1, 1.5, {a = 'b'}, {}, nil, 0.1)"),
             Text(Bytes("\xff\xca\x3f\xc0\0\0\x81\xa1\x61\xa1\x62\x90\xc0"
-                       "\xcb\x3f\xb9\x99\x99\x99\x99\x99\x9a", 22)));
+                       "\xcb\x3f\xb9\x99\x99\x99\x99\x99\x9a",
+                       22)));
   EXPECT_EQ(Eval("return {cmsgpack.unpack(cmsgpack.pack('a', 'b'))}"), Texts({"a", "b"}));
   EXPECT_EQ(Eval("return {cmsgpack.unpack_one(cmsgpack.pack(7, 8, 9), 1)}"),
             "*2\r\n" + Number(2) + Number(8));
@@ -117,8 +118,8 @@ TEST_F(ScriptsTest, MessagesArePublishedInOrderOnceTheScriptHasCommitted) {
 
 TEST_F(ScriptsTest, AScriptThatIsGivenUpPublishesNothing) {
   Listen();
-  for (const Bytes rest : {"redis.call('get', 'other')",
-                           "for i = 1, 1000 do redis.call('publish', 'news', i) end"}) {
+  for (const Bytes rest :
+       {"redis.call('get', 'other')", "for i = 1, 1000 do redis.call('publish', 'news', i) end"}) {
     EXPECT_THAT(Eval("redis.call('publish', 'news', 'x') " + rest),
                 HasSubstr("nothing was written"));
   }
