@@ -108,7 +108,9 @@ void PartitionReceiver::Rest(Moment now, NodeId source, Duration took) {
   Pace& pace = paces_[source];
   pace.quickest = std::min(pace.quickest, took);
   const Duration delay = took - pace.quickest - kHarmlessDelay;
-  pace.rest_until = now.monotonic + std::clamp<Duration>(kRest * delay, {}, kRestMost);
+  // A single late answer has waited for the disk, which then has read far ahead.
+  const Duration lasting = std::min(delay, std::exchange(pace.last_delay, delay));
+  pace.rest_until = now.monotonic + std::clamp<Duration>(kRest * lasting, {}, kRestMost);
 }
 
 void PartitionReceiver::Ask(Moment now, crdt::PartitionKey key, Job& job) {

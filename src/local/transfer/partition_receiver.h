@@ -66,8 +66,8 @@ class PartitionReceiver final : public Part {
   // Begins to fill a partition, which the log must hold. Adding it again starts from the beginning.
   // Without sources, or when none is needed, the partition counts as filled at once. `gently` is
   // for partitions of which the ring has enough copies meanwhile: each source has one such request
-  // at a time. If it answers more slowly than it has done before, it is left alone for eight times
-  // the difference. That spares a busy source, and also slows down the reading of a cold one.
+  // at a time. If it answers more slowly than its best twice in a row, it is busy, and is left
+  // alone for eight times the smaller difference.
   void Add(Moment now, crdt::PartitionKey key, std::vector<NodeId> nodes, std::size_t sound_needed,
            bool gently = false);
   void Drop(crdt::PartitionKey key) { added_ -= jobs_.erase(key); }
@@ -105,6 +105,7 @@ class PartitionReceiver final : public Part {
   // How a source is asked gently.
   struct Pace {
     Duration quickest = Duration::max();
+    Duration last_delay{};
     Instant rest_until{};
   };
   using Jobs = std::map<crdt::PartitionKey, Job>;

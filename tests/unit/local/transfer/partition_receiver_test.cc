@@ -293,10 +293,13 @@ TEST_F(PartitionReceiverTest, ASourceThatIsAskedGentlyRestsForEightTimesItsDelay
     asks = Answer(asks[0]);
     ASSERT_EQ(asks.size(), 1U) << "it is as quick as ever";
   }
-  now_ = 36;
+  now_ = 40;
+  asks = Answer(asks[0]);
+  ASSERT_EQ(asks.size(), 1U) << "one late answer is a cold read";
+  now_ = 56;
   EXPECT_TRUE(Answer(asks[0]).empty());
-  EXPECT_TRUE(TickAt(75).empty());
-  asks = TickAt(76);
+  EXPECT_TRUE(TickAt(95).empty());
+  asks = TickAt(96);
   ASSERT_EQ(asks.size(), 1U);
   EXPECT_EQ(asks[0].to, source);
 }
