@@ -113,7 +113,8 @@ TEST_P(WideRingWithDeadNodeTest, TheTimeThatItHasHeldUpCollectionOutlastsAChange
   Change(next);
   ASSERT_TRUE(Settles(1, 2));
   s.RunFor(seconds(20));
-  const auto status = nlohmann::json::parse(s.Ask(PrimaryOf(key), api::GetStatus{}).values.at(0));
+  const ProcessId first = Scenario::Node(1, ListOf(1, key).nodes.front().value);
+  const auto status = nlohmann::json::parse(s.Ask(first, api::GetStatus{}).values.at(0));
   EXPECT_GT(status.at("stable_cut").at("held_up_ms").get<int>(), 100'000);
 }
 

@@ -212,12 +212,12 @@ std::string StableCut::WhoLacks(crdt::PartitionKey key, const Round& round) cons
 void StableCut::Describe(Moment now, api::Report& report) const {
   Duration longest{};
   std::string by;
-  for (const auto& [key, round] : rounds_) {
-    const auto since = held_since_.find(key);
-    if (!round.since || since == held_since_.end() || now.monotonic - since->second <= longest)
-      continue;
-    longest = now.monotonic - since->second;
-    by = WhoLacks(key, round);
+  for (const auto& [key, since] : held_since_) {
+    if (now.monotonic - since <= longest) continue;
+    longest = now.monotonic - since;
+    const auto round = rounds_.find(key);
+    const bool has_asked = round != rounds_.end() && round->second.since;
+    by = has_asked ? WhoLacks(key, round->second) : "a change of the ring";
   }
   report.Show({"stable_cut", "held_up_ms"}, Milliseconds(longest));
   report.Show({"stable_cut", "held_up_by"}, by);
