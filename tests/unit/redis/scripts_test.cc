@@ -18,10 +18,10 @@ class ScriptsTest : public RedisFixture {
   }
   void Listen() {
     is_sequenced = true;
-    subscriptions.Add(Topic::kChannel, "news", listener);
+    subscriptions.Add(Topic::kChannel, "news", listener_);
   }
 
-  Listener listener{8};
+  Listener listener_{8};
 };
 
 TEST_F(ScriptsTest, EverydayPatternsWork) {
@@ -112,8 +112,8 @@ TEST_F(ScriptsTest, MessagesArePublishedInOrderOnceTheScriptHasCommitted) {
   EXPECT_THAT(Send(Texts({"MULTI"}) + Texts({"EVAL", script, "1", "k"}) +
                    Texts({"PUBLISH", "news", "last"}) + Texts({"EXEC"})),
               testing::EndsWith("*2\r\n" + kNone + Number(1)));
-  EXPECT_THAT(listener.told, testing::ElementsAre("news news 1", "news news 2", "news news 3",
-                                                  "news news 4", "news news last"));
+  EXPECT_THAT(listener_.told, testing::ElementsAre("news news 1", "news news 2", "news news 3",
+                                                   "news news 4", "news news last"));
 }
 
 TEST_F(ScriptsTest, AScriptThatIsGivenUpPublishesNothing) {
@@ -125,7 +125,7 @@ TEST_F(ScriptsTest, AScriptThatIsGivenUpPublishesNothing) {
   }
   is_sequenced = false;
   EXPECT_THAT(Eval("redis.call('publish', 'news', 'x')"), HasSubstr("finalized upgrade"));
-  EXPECT_THAT(listener.told, testing::IsEmpty());
+  EXPECT_THAT(listener_.told, testing::IsEmpty());
 }
 
 TEST_F(ScriptsTest, AScriptPublishesOnlyIfItsClientMay) {
@@ -138,7 +138,7 @@ TEST_F(ScriptsTest, AScriptPublishesOnlyIfItsClientMay) {
   };
   EXPECT_EQ(Say("AUTH token"), kOk);
   EXPECT_THAT(Eval("redis.call('publish', 'news', 'x')"), HasSubstr("may write everywhere"));
-  EXPECT_THAT(listener.told, testing::IsEmpty());
+  EXPECT_THAT(listener_.told, testing::IsEmpty());
 }
 
 }  // namespace
