@@ -24,6 +24,7 @@ const char* __tsan_default_suppressions() {
          "race:libzmq.so\n"
          "race:libcurl.so\n"
          "race:libspdlog.so\n"
+         "called_from_lib:liblz4.so\n"  // Only RocksDB calls it, for blocks that its cache shares.
          "called_from_lib:libzmq.so\n"
          "called_from_lib:librocksdb.so\n";
 }
