@@ -103,7 +103,7 @@ bool Forwarder::FollowRing(RequestMap::iterator at) {
   Request& request = at->second;
   if (request.view == ring_.view()) return true;
   if (const auto objection = api::Objection(ring_, request.command)) {
-    Refuse(at, objection->status, objection->message, request.may_have_acted || request.may_act());
+    Refuse(at, objection->status, objection->message, request.may_have_run());
     return false;
   }
   request.view = ring_.view();
@@ -121,7 +121,7 @@ void Forwarder::Try(Moment now, RequestMap::iterator at) {
                   "none of the key's " +
                       std::to_string(ring_.ListOf(request.partition)->primaries) +
                       " primaries is up; let others stand in (sloppy)",
-                  request.may_have_acted || request.may_act());
+                  request.may_have_run());
   }
   auto next =
       std::ranges::find_if_not(candidates, [&](NodeId node) { return WasTried(request, node); });
@@ -148,7 +148,7 @@ void Forwarder::Send(Moment now, std::uint64_t id, Request& request) {
   const Duration left = request.deadline - now.monotonic;
   const Duration margin = std::clamp(left / 10, kMarginLeast, kMarginMost);
   const Instant until = request.deadline - std::min(margin, left / 2);
-  request.incarnation = peer.incarnation;
+  if (!request.bound_to) request.incarnation = peer.incarnation;
   request.sent = !request.writes() || peer.clock.IsFresh(now.monotonic);
   if (request.route) {
     const NodeId node{request.at.number};
@@ -257,6 +257,11 @@ void Forwarder::OnRefused(Moment now, ProcessId from, const local::ForwardRefuse
     // One of the two has an older view. That says nothing about a command that was sent before or
     // after the refused question for the clock.
     if (refused.id != at->first && request.sent) return;
+    // Another incarnation cannot know whether the one that was addressed has run it.
+    const bool has_restarted =
+        request.sent && request.incarnation != 0 && request.incarnation != refused.incarnation;
+    request.may_have_acted |= has_restarted;
+    if (has_restarted && api::IsOnce(request.command)) return RefuseForRestart(at);
     if (request.sent && request.writes() && api::IsOnce(request.command)) {
       request.bound_to = NodeId{from.number};
     }
@@ -266,10 +271,15 @@ void Forwarder::OnRefused(Moment now, ProcessId from, const local::ForwardRefuse
     return EndTryAt(now.monotonic + kOtherViewAgain, at->first, request);
   }
   if (request.incarnation != refused.addressed) return;  // sent again since
-  if (refused.addressed != 0 && request.sent) request.may_have_acted = true;
+  if (refused.addressed != 0 && (request.sent || request.bound_to)) request.may_have_acted = true;
   if (!api::IsOnce(request.command) || !request.may_have_acted) {
+    request.bound_to.reset();
     return Send(now, at->first, request);
   }
+  RefuseForRestart(at);
+}
+
+void Forwarder::RefuseForRestart(RequestMap::iterator at) {
   Refuse(at, api::Status::kUnavailable, "a primary of the key restarted before it answered", true);
 }
 
@@ -294,7 +304,7 @@ void Forwarder::Tick(Moment now) {
       Try(now, at);
     } else {
       Refuse(at, api::Status::kTimeout, "no primary of the key answered; try again",
-             request.may_have_acted || request.may_act());
+             request.may_have_run());
     }
   }
 }

@@ -107,6 +107,7 @@ class Forwarder {
 
     bool writes() const { return api::CanChangeData(command); }
     bool may_act() const { return at != ProcessId{} && sent; }
+    bool may_have_run() const { return may_have_acted || may_act() || bound_to; }
   };
   using RequestMap = std::map<std::uint64_t, Request>;
 
@@ -127,6 +128,7 @@ class Forwarder {
   void OnClock(Moment now, RequestMap::iterator at, const Bytes& answer);
   // True when it has done nothing and another primary may be asked, which has been done then.
   bool TryAnother(Moment now, RequestMap::iterator at, const Bytes& answer);
+  void RefuseForRestart(RequestMap::iterator at);
   void Refuse(RequestMap::iterator at, api::Status status, const std::string& why, bool maybe);
   void End(RequestMap::iterator at, std::optional<Bytes> answer);
 

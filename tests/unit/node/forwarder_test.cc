@@ -118,6 +118,30 @@ TEST_F(ForwarderTest, OnlyTheNodeThatRefusedForItsViewCanReleaseACommandThatRuns
   EXPECT_TRUE(third != first && third != second);
 }
 
+TEST_F(ForwarderTest, ARefusalForTheViewByAnotherIncarnationLeavesTheOutcomeUnknown) {
+  Start(api::WriteIf{TheirKey()});
+  forwarder.OnRefused(At(1s), Sends().at(0).first, {5, 78, 78});
+  EXPECT_TRUE(Ended().value().maybe);
+}
+
+TEST_F(ForwarderTest, AWriteThatTimesOutAfterARefusalForTheViewMayHaveRun) {
+  Start(api::WriteIf{TheirKey()});
+  forwarder.OnRefused(At(4995ms), Sends().at(0).first, {5, 77, 77});
+  forwarder.Tick(At(5020ms));
+  EXPECT_TRUE(Ended().value().maybe) << "a copy of the message may have run there";
+}
+
+TEST_F(ForwarderTest, ACommandThatRunsOnceIsNotSentToTheSuccessorOfTheNodeThatItIsBoundTo) {
+  Start(api::WriteIf{TheirKey()});
+  const ProcessId primary = Sends().at(0).first;
+  forwarder.OnRefused(At(1s), primary, {5, 77, 77});
+  forwarder.OnPeerIncarnation(primary, 78);
+  forwarder.Tick(At(1020ms));
+  EXPECT_EQ(Sent<local::Forward>(turn.Take()).at(0).second.incarnation, 77U);
+  forwarder.OnRefused(At(1030ms), primary, {kClockId, 77, 78});
+  EXPECT_TRUE(Ended().value().maybe);
+}
+
 TEST_F(ForwarderTest, AReadMayBeDoneAtAnyTime) {
   Start(api::Get{TheirKey()});
   EXPECT_EQ(BeginByOf(Sends().at(0).second), 0U);
