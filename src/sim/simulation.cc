@@ -332,7 +332,12 @@ class Run {
     if (auto complaint = ComplaintOfSweeps(cluster_, ClocksAgree())) return complaint;
     if (auto complaint = ComplaintOfLogs(cluster_)) return complaint;
     if (auto complaint = ComplaintOfDeleted(cluster_)) return complaint;
-    return ComplaintOfFigures(cluster_);
+    if (auto complaint = ComplaintOfFigures(cluster_)) return complaint;
+    for (const ProcessId node : cluster_.nodes()) {
+      if (!cluster_.IsUp(node) || !cluster_.ring(node.region).HasNode({node.number})) continue;
+      if (!cluster_.ring_node(node).replica().HasStarted()) return ToString(node) + " is starting";
+    }
+    return std::nullopt;
   }
 
   void Judge() {

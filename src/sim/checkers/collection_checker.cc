@@ -130,8 +130,13 @@ void CollectionChecker::Look(const SimCluster& cluster, Violations& violations) 
     const crdt::Row own = StoredRow(cluster.at(erased.node).disk(), erased.row);
     if (!own.context.empty() && !HidesDot(own, erased.dot)) continue;
     ++trimmed_;
+    const auto log_key = local::LogKey(erased.partition, erased.dot);
+    if (!were_away_.contains(erased.node.region)) trimmed_by_present_.insert(log_key);
+    // The nodes of a returning region learn one by one what the others have collected.
+    const bool is_inherited = trimmed_by_present_.contains(log_key);
     for (const ProcessId other : JudgedHolders(cluster, erased.node.region, erased.partition)) {
-      if (other.region != erased.node.region && were_away_.contains(other.region)) continue;
+      if ((other.region != erased.node.region || is_inherited) && were_away_.contains(other.region))
+        continue;
       if (were_left_out_.contains(other)) continue;
       if (!ShowsLive(StoredRow(cluster.at(other).disk(), erased.row), erased.dot, passed_ms_))
         continue;

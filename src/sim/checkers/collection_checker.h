@@ -52,7 +52,8 @@ class CollectionChecker {
   std::uint64_t passed_ms_ = 0;   // the latest time that any clock has shown
   std::set<RegionId> were_away_;  // nobody waited for these; twin_checker.h judges them
   std::set<ProcessId> were_left_out_;
-  std::vector<Erased> erased_;  // since the last look
+  std::set<Bytes> trimmed_by_present_;  // These are log keys, of regions that were never away.
+  std::vector<Erased> erased_;          // since the last look
   std::size_t trimmed_ = 0;
 };
 
