@@ -296,7 +296,8 @@ TEST(CommandLineTest, ANewTopologyWithTooFewPartitionsGetsAWarning) {
   const Cluster cluster;
   std::string text = "epoch: 1\npartitions: 16\nregions:\n  here:\n    id: 1\n    nodes:\n";
   for (const char digit : std::string("123456789")) {
-    std::string node = "      nX: {id: X, host: 127.0.0.1, http: 700X, ring: 701X, client: 702X}\n";
+    std::string node =
+        "      nX: {id: X, rack: a, host: 127.0.0.1, http: 700X, ring: 701X, client: 702X}\n";
     std::ranges::replace(node, 'X', digit);
     text += node;
   }
