@@ -19,13 +19,13 @@
 #include "cli/connect.h"
 #include "cli/data/bulk_command.h"
 #include "cli/data/data_command.h"
-#include "cli/data/redis_command.h"
 #include "cli/data/type_commands.h"
 #include "cli/exit_codes.h"
 #include "cli/help_formatter.h"
 #include "cli/migrate/migrate_command.h"
 #include "cli/sandbox/dev_command.h"
 #include "cli/text.h"
+#include "cli/transfer/transfer_commands.h"
 #include "io/process/signals.h"
 
 namespace cli = meridian::cli;

@@ -68,6 +68,8 @@ const std::map<std::string, sim::Plant> kPlants{
     {"run-stepwise", sim::Plant::kRunStepwise},
     {"hide-promises", sim::Plant::kHidePromises},
     {"expire-by-copy", sim::Plant::kExpireByCopy},
+    {"set-scores", sim::Plant::kSetScores},
+    {"stale-rankings", sim::Plant::kStaleRankings},
     {"hide-members", sim::Plant::kHideMembers},
     {"hide-misses", sim::Plant::kHideMisses},
     {"clear-early", sim::Plant::kClearEarly},

@@ -52,7 +52,7 @@ std::vector<redis::Database> DatabasesIn(const topology::Ring& ring) {
     databases.emplace_back();
     if (space == nullptr || !ServesRedis(*space)) continue;
     databases.back() = {space->name, space->placement.value, ring.format() >= kNewestFormat,
-                        space->linearizable};
+                        space->linearizable, space->allow_flush};
   }
   return databases;
 }

@@ -68,6 +68,7 @@ struct OnKey {
 };
 
 using crdt::CounterElement;
+using crdt::ElementOfName;
 using crdt::FieldElement;
 using crdt::Kind;
 using crdt::MemberElement;
@@ -95,7 +96,7 @@ struct GetConflicts : OnKey {
 // also tells when it was deleted: then it has no value, and the context for its next one.
 struct List : OnKey {
   static constexpr std::uint8_t kNumber = 0x03;
-  Kind kind = Kind::kSet;  // or kMap
+  Kind kind = Kind::kSet;  // or another collection
   Bytes from;              // the first name; empty: the very first
   Bytes to;                // the first name that is not wanted; empty: none
   Bytes after;             // `next` of the page before; empty: the first page
@@ -105,7 +106,7 @@ struct List : OnKey {
   template <class Archive>
   void serialize(Archive& archive) {
     archive(space, key, options, element, kind, from, to, after, limit, reverse);
-    codec::Require(kind == Kind::kSet || kind == Kind::kMap, "cannot be listed");
+    codec::Require(crdt::IsCollection(kind) && kind <= crdt::kLastKind, "cannot be listed");
   }
 };
 
@@ -145,6 +146,8 @@ struct Delete : OnKey {
 // Adds `by` to the counter that `element` names. With a contributor it counts once, however often
 // and wherever it is tried: of each contributor the highest `nth` counts, with the total of all its
 // increments of this counter until then. Without one it counts as often as it is done.
+//
+// Only a transaction can add to a score. Then `by` is the bits of a double (types/sorted_set.h).
 struct Increment : OnKey {
   static constexpr std::uint8_t kNumber = 0x23;
   std::int64_t by = 1;
@@ -171,7 +174,7 @@ struct Clear : OnKey {
   template <class Archive>
   void serialize(Archive& archive) {
     archive(space, key, options, element, kind, after, limit);
-    codec::Require(kind != Kind::kRegister && kind <= Kind::kCounter, "cannot be cleared");
+    codec::Require(kind != Kind::kRegister && kind <= crdt::kLastKind, "cannot be cleared");
   }
 };
 
@@ -220,7 +223,7 @@ struct Expire : OnKey {
   template <class Archive>
   void serialize(Archive& archive) {
     archive(space, key, options, element, expires_in_ms, rule, kind, if_empty);
-    codec::Require(kind <= Kind::kCounter, "unknown kind");
+    codec::Require(kind <= crdt::kLastKind, "unknown kind");
     codec::Require(rule <= EndRule::kIfSooner, "unknown rule");
   }
 };

@@ -19,6 +19,8 @@
 namespace meridian::api {
 
 // A member of a set, or a field of a map: a register, a counter, or both where regions disagreed.
+// A member of a sorted set has its score as its value, and a count of 0 if that includes
+// increments.
 struct ListedElement {
   Bytes name;
   std::vector<Bytes> values;          // of a register; of a member none
@@ -84,7 +86,7 @@ struct ChangedRow {
   template <class Archive>
   void serialize(Archive& archive) {
     archive(key, kind, name, is_whole);
-    codec::Require(kind <= crdt::Kind::kCounter, "unknown kind");
+    codec::Require(kind <= crdt::kLastKind, "unknown kind");
   }
 };
 

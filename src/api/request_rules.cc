@@ -1,15 +1,19 @@
 #include "api/request_rules.h"
 
+#include <bit>
+#include <cmath>
+
 #include "api/global_quorum.h"
 #include "api/missing_namespace.h"
 #include "api/region_rules.h"
+#include "base/double_text.h"
 #include "base/overloaded.h"
 
 namespace meridian::api {
 namespace {
 
 constexpr std::int64_t kIncrementMax = std::int64_t{1} << 53;  // what JSON has exactly everywhere
-constexpr std::uint64_t kExpiresInMsMax = 315'360'000'000;     // ten years
+constexpr std::uint64_t kFormat2TtlMsMax = 315'360'000'000;    // ten years
 constexpr std::size_t kElementOverhead = 3;  // what FieldElement puts around a name
 
 std::optional<ClientAnswer> KeySizeObjection(const topology::Limits& limits, const Bytes& key) {
@@ -44,14 +48,33 @@ Objected RowObjection(const OnKey& on, ByteView value, ByteView context) {
   return std::nullopt;
 }
 
+std::uint64_t TtlMsIn(const KeyCommand& command) {
+  if (const auto* const put = WriteIn<Put>(command)) return put->expires_in_ms;
+  if (const auto* const write = WriteIn<WriteIf>(command)) return write->expires_in_ms;
+  const auto* const expire = WriteIn<Expire>(command);
+  return expire == nullptr ? 0 : expire->expires_in_ms;
+}
+
 // Added to the present time, a number without bounds would lie in the past.
-Objected EndObjection(std::uint64_t expires_in_ms) {
-  if (expires_in_ms <= kExpiresInMsMax) return std::nullopt;
+Objected TtlObjection(Format format, std::uint64_t ttl_ms) {
+  if (ttl_ms > INT64_MAX) return BadRequest("a TTL is below 2^63 milliseconds");
+  if (format >= kNewestFormat || ttl_ms <= kFormat2TtlMsMax) return std::nullopt;
   return BadRequest("what expires does so within ten years; leave it out to keep it for good");
 }
 
+Objected SortedSetObjection(Format format, const KeyCommand& command) {
+  const auto* const expire = WriteIn<Expire>(command);
+  const Kind kind = expire != nullptr ? expire->kind : crdt::KindOf(OnKeyOf(command).element);
+  if (kind != Kind::kSortedSet) return std::nullopt;
+  if (format < kNewestFormat) return BadRequest(std::string(kSortedSetsNeedFormat3));
+  const auto* const put = WriteIn<Put>(command);
+  if (put != nullptr && (!DoubleIn(put->value) || put->expires_in_ms != 0)) {
+    return BadRequest("a member of a sorted set has a number as its value, and no TTL of its own");
+  }
+  return std::nullopt;
+}
+
 Objected PutObjection(const Put& put) {
-  if (auto objection = EndObjection(put.expires_in_ms)) return objection;
   if (put.keeps_end && (put.expires_in_ms != 0 || !put.element.empty())) {
     return BadRequest("only a register keeps its end, and then it is given no other");
   }
@@ -60,7 +83,7 @@ Objected PutObjection(const Put& put) {
 
 Objected ExpireObjection(const Expire& expire) {
   if (!expire.element.empty()) return BadRequest("members and fields are given no other end");
-  return EndObjection(expire.expires_in_ms);
+  return std::nullopt;
 }
 
 // Of several values that are shown side by side, none is the one whose end is meant.
@@ -141,12 +164,9 @@ bool SuitsOrdering(const RequestOptions& options) {
 
 Objected WriteIfObjection(const WriteIf& write) {
   const std::optional<crdt::Element> element = crdt::ParseElement(write.element);
-  if (!element || element->IsCell() || element->kind == Kind::kSet ||
-      element->kind == Kind::kCounter) {
+  if (!element || element->IsCell() ||
+      (element->kind != Kind::kRegister && element->kind != Kind::kMap)) {
     return BadRequest("only values and fields can be written under a condition");
-  }
-  if (write.expires_in_ms > kExpiresInMsMax) {
-    return BadRequest("what expires does so within ten years; leave it out to keep it for good");
   }
   if ((write.condition == Condition::kUnchanged) == write.context.empty()) {
     return BadRequest(
@@ -197,7 +217,7 @@ bool ReadsARange(const KeyCommand& command) {
 bool GoesDown(const KeyCommand& command) {
   const auto is_member = [](const OnKey& on) {
     const auto element = crdt::ParseElement(on.element);
-    return element && element->kind == Kind::kSet;
+    return element && (element->kind == Kind::kSet || element->kind == Kind::kSortedSet);
   };
   return Visit(
       Overloaded{
@@ -264,6 +284,8 @@ std::optional<ClientAnswer> Objection(const topology::Ring& ring, const KeyComma
   const topology::Topology& topology = ring.topology();
   const OnKey& on = OnKeyOf(command);
   if (auto objection = SizeObjection(topology.limits, command)) return objection;
+  if (auto objection = TtlObjection(ring.format(), TtlMsIn(command))) return objection;
+  if (auto objection = SortedSetObjection(ring.format(), command)) return objection;
   if (auto objection = ElementObjection(command)) return objection;
   if (auto objection = KeyObjection(ring, on.space, on.key)) return objection;
   const topology::Namespace* space = topology.FindNamespace(on.space);
@@ -296,6 +318,23 @@ std::optional<ClientAnswer> Objection(const topology::Ring& ring, const KeyComma
   }
   const bool reads_everywhere = on.options.level == Level::kEachQuorum && !AccessOf(command).writes;
   return reads_everywhere ? AwayObjection(topology, *space) : std::nullopt;
+}
+
+// A transaction reads the sum back, so the size of an amount does not matter there. An increment of
+// a score is judged like that of a field.
+std::optional<ClientAnswer> ObjectionInTransaction(const topology::Ring& ring,
+                                                   const KeyCommand& command) {
+  const auto* const increment = WriteIn<Increment>(command);
+  if (increment == nullptr || ring.format() < kNewestFormat) return Objection(ring, command);
+  Increment judged = *increment;
+  judged.by = judged.total = increment->by < 0 ? -1 : 1;
+  if (crdt::KindOf(judged.element) == Kind::kSortedSet) {
+    if (!std::isfinite(std::bit_cast<double>(increment->by))) {
+      return BadRequest("a score is changed by a finite amount");
+    }
+    judged.element.front() = crdt::FirstOf(Kind::kMap).front();
+  }
+  return Objection(ring, WriteCommand(std::move(judged)));
 }
 
 std::size_t ReplicasAsked(const RequestOptions& options, std::size_t primaries) {

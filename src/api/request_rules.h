@@ -27,6 +27,12 @@ std::optional<ClientAnswer> SpaceObjection(const topology::Ring& ring, const std
 std::optional<ClientAnswer> PageObjection(std::uint32_t limit);
 // With anything in a read or a write.
 std::optional<ClientAnswer> Objection(const topology::Ring& ring, const KeyCommand& command);
+// The same for a command within a transaction, which may do more with counters and scores.
+std::optional<ClientAnswer> ObjectionInTransaction(const topology::Ring& ring,
+                                                   const KeyCommand& command);
+
+inline constexpr std::string_view kSortedSetsNeedFormat3 =
+    "sorted sets need a finalized upgrade; run `meridian upgrade finalize`";
 
 // R or W: the number given, or what the level means for N primaries.
 std::size_t ReplicasAsked(const RequestOptions& options, std::size_t primaries);

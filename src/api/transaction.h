@@ -19,6 +19,7 @@
 #include "api/answer.h"
 #include "api/command.h"
 #include "base/random.h"
+#include "base/ranking.h"
 #include "base/time.h"
 
 namespace meridian::api {
@@ -33,7 +34,7 @@ class Transaction {
   virtual ClientAnswer Ask(const KeyCommand& command) = 0;
   virtual bool SharesSlot(ByteView key) const = 0;
 
-  // The next five cost the same for large and small keys. They require KnowsSizes(), which holds
+  // The next six cost the same for large and small keys. They require KnowsSizes(), which holds
   // from format 3 on. For a key of another slot they find nothing.
   virtual bool KnowsSizes() const = 0;
   // Whether a reader sees anything of this kind.
@@ -41,9 +42,14 @@ class Transaction {
   // Whether a delete has anything to write, which it may have for a key that has expired.
   virtual bool Holds(const Bytes& key, Kind kind) = 0;
   virtual std::uint64_t TtlMsOf(const Bytes& key, Kind kind) = 0;
-  // These two are for sets and maps. Each name is equally likely to be drawn.
+  // These two are for collections. Each name is equally likely to be drawn.
   virtual std::uint64_t SizeOf(const Bytes& key, Kind kind) = 0;
   virtual std::optional<Bytes> DrawName(const Bytes& key, Kind kind, Random& random) = 0;
+
+  // Returns the members of a sorted set. The result is valid until anything else is asked.
+  virtual Ranking RankingOf(const Bytes& key) = 0;
+  // Counts work toward the transaction's limit, in rows. Returns false if it is too large now.
+  virtual bool Afford(std::size_t rows) = 0;
 
   // A number that changes whenever anything of the key is written or expires.
   virtual std::uint64_t DigestOf(const Bytes& key) = 0;

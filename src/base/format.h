@@ -23,7 +23,7 @@ inline constexpr Format kNoFormat = 0;
 inline constexpr Format kOldestFormat = 2;
 inline constexpr Format kNewestFormat = 3;
 // It rises with each incompatible change to the newest format until that is released.
-inline constexpr std::uint32_t kFormatRevision = 7;
+inline constexpr std::uint32_t kFormatRevision = 8;
 
 // The oldest protocol that a process must speak to take part in a system of this format.
 constexpr Protocol ProtocolRequiredBy(Format format) {

@@ -8,6 +8,7 @@ namespace {
 constexpr char kSetTag = 's';
 constexpr char kMapTag = 'm';
 constexpr char kCounterTag = 'c';
+constexpr char kSortedSetTag = 'z';
 constexpr char kLifeTag = 'a';
 constexpr char kRegionOwner = 'r';
 constexpr char kNodeOwner = 'a';
@@ -21,13 +22,14 @@ char TagOf(Kind kind) {
     case Kind::kSet: return kSetTag;
     case Kind::kMap: return kMapTag;
     case Kind::kCounter: return kCounterTag;
+    case Kind::kSortedSet: return kSortedSetTag;
   }
   return '\0';
 }
 
 // The field's name and what follows its end.
-std::optional<Element> ParseField(ByteView bytes) {
-  Element field{Kind::kMap, {}, {}};
+std::optional<Element> ParseField(Kind kind, ByteView bytes) {
+  Element field{kind, {}, {}};
   for (std::size_t i = 0; i < bytes.size(); ++i) {
     if (bytes[i] != '\0') {
       field.name.push_back(bytes[i]);
@@ -52,9 +54,14 @@ Bytes MemberElement(ByteView member) {
 }
 
 Bytes FieldElement(ByteView field) {
-  Bytes element(1, kMapTag);
-  element.reserve(field.size() + 3);
-  for (const char c : field) {
+  return ElementOfName(Kind::kMap, field);
+}
+
+Bytes ElementOfName(Kind kind, ByteView name) {
+  if (!HasFields(kind)) return MemberElement(name);
+  Bytes element(1, TagOf(kind));
+  element.reserve(name.size() + 3);
+  for (const char c : name) {
     if (c == '\0') {
       element += kEscapedZero;
     } else {
@@ -74,7 +81,8 @@ std::optional<Element> ParseElement(ByteView element) {
   const ByteView rest = element.substr(1);
   switch (element.front()) {
     case kSetTag: return Element{Kind::kSet, Bytes(rest), {}};
-    case kMapTag: return ParseField(rest);
+    case kMapTag: return ParseField(Kind::kMap, rest);
+    case kSortedSetTag: return ParseField(Kind::kSortedSet, rest);
     case kCounterTag: return Element{Kind::kCounter, {}, Bytes(rest)};
     default: return std::nullopt;
   }
@@ -117,7 +125,7 @@ std::optional<Kind> KindOfLife(ByteView element) {
 }
 
 Kind KindOf(ByteView element) {
-  for (const Kind kind : {Kind::kSet, Kind::kMap, Kind::kCounter}) {
+  for (const Kind kind : {Kind::kSet, Kind::kMap, Kind::kCounter, Kind::kSortedSet}) {
     if (element.starts_with(TagOf(kind))) return kind;
   }
   return Kind::kRegister;
@@ -132,7 +140,7 @@ Bytes EndOf(Kind kind) {
 }
 
 Bytes EndOfElement(ByteView element) {
-  if (!element.empty() && element.front() == kMapTag) {
+  if (HasFields(KindOf(element))) {
     // The end of a field's name is 00 01, and all that belongs to it begins with that.
     return Bytes(element.substr(0, element.size() - 1)) + '\x02';
   }
@@ -142,7 +150,7 @@ Bytes EndOfElement(ByteView element) {
 std::optional<Bytes> ElementBefore(ByteView end) {
   if (end.size() < 2) return std::nullopt;
   Bytes element(end.substr(0, end.size() - 1));
-  if (end.front() == kMapTag) element += kEndOfField.back();
+  if (HasFields(KindOf(end))) element += kEndOfField.back();
   if (!ParseElement(element) || EndOfElement(element) != end) return std::nullopt;
   return element;
 }

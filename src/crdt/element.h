@@ -5,8 +5,9 @@
 //     field "name" of a map     "m" "name" 00 01                 a register
 //     a counter                 "c" + owner                      one row a cell
 //     a counter in a field      "m" "visits" 00 01 + owner       one row a cell
+//     member of a sorted set    "z" "ada" 00 01, and cells       as in a map
 //     what a counter has folded "c" "F", or as above in a field  crdt/types/fold.h
-//     when the set ends         "a" "s", likewise "m" and "c"    crdt/types/life.h
+//     when the set ends         "a" "s", likewise other kinds    crdt/types/life.h
 //
 // Rows of one key lie in the order of these bytes, so members and fields can be read in theirs: in
 // a field's name 00 is written 00 ff, and what follows 00 01 belongs to the field. A counter is
@@ -24,7 +25,19 @@
 namespace meridian::crdt {
 
 // What a key may be, all at the same time.
-enum class Kind : std::uint8_t { kRegister, kSet, kMap, kCounter };
+enum class Kind : std::uint8_t { kRegister, kSet, kMap, kCounter, kSortedSet };
+inline constexpr Kind kLastKind = Kind::kSortedSet;
+inline constexpr std::size_t kKindCount = static_cast<std::size_t>(kLastKind) + 1;
+
+// These kinds have any number of named entries. They are listed in storage order.
+inline constexpr Kind kCollections[] = {Kind::kMap, Kind::kSet, Kind::kSortedSet};
+constexpr bool IsCollection(Kind kind) {
+  return kind != Kind::kRegister && kind != Kind::kCounter;
+}
+// Whether each of its entries is a register that the cells of a counter may follow.
+constexpr bool HasFields(Kind kind) {
+  return kind == Kind::kMap || kind == Kind::kSortedSet;
+}
 
 struct Element {
   Kind kind = Kind::kRegister;
@@ -38,6 +51,8 @@ struct Element {
 Bytes MemberElement(ByteView member);
 Bytes FieldElement(ByteView field);
 Bytes CounterElement();
+// Returns the element of an entry of any collection.
+Bytes ElementOfName(Kind kind, ByteView name);
 
 // Nothing when it is the name of no row and of no counter.
 std::optional<Element> ParseElement(ByteView element);

@@ -29,7 +29,7 @@ ChangeFeed::NodePlace& ChangeFeed::Cursor::Of(NodeId node) {
 api::KeyCommand ChangeFeed::ReadOf(const std::string& space, const api::ChangedRow& row) {
   api::OnKey on{space, row.key, {.timeout_ms = 5000, .sloppy = false}, {}};
   if (row.is_whole) return api::List{on, row.kind, {}, {}, {}, 1};
-  if (row.kind == api::Kind::kMap) return api::List{on, row.kind, row.name, row.name + '\0', {}, 1};
+  if (crdt::HasFields(row.kind)) return api::List{on, row.kind, row.name, row.name + '\0', {}, 1};
   if (row.kind == api::Kind::kSet) on.element = api::MemberElement(row.name);
   if (row.kind != api::Kind::kCounter) return api::Get{on};
   on.element = api::CounterElement();

@@ -45,6 +45,10 @@ void ElementLister::Push() {
     listed.context = crdt::SealToken(*entry.context, field, signer_);
     listed.values = std::move(entry.value.values);
   }
+  if (name->kind == crdt::Kind::kSortedSet) {
+    listed.values = std::move(entry.value.values);
+    if (entry.score.HasIncrements()) listed.count = 0;
+  }
   listed.name = std::move(name->name);
   bytes_ += BytesOf(listed);
   page_.elements.push_back(std::move(listed));

@@ -17,6 +17,8 @@ namespace meridian::node {
 namespace {
 
 constexpr std::uint32_t kRowsAtFirst = 64;  // of each key
+// So many entries of an index in memory take about as long as one stored row.
+constexpr std::size_t kEntriesOfARowRead = 32;
 
 api::ClientAnswer TooLargeForOneStep() {
   return Refused(api::Status::kTooLarge,
@@ -49,7 +51,7 @@ class TransactionRun final : public api::Transaction {
     }
     if (api::IsWrite(command) && !may_write_)
       return Refused(api::Status::kForbidden, "this may only read");
-    if (auto objection = api::Objection(ring_, command)) return *std::move(objection);
+    if (auto objection = api::ObjectionInTransaction(ring_, command)) return *std::move(objection);
     if (!no_room_) no_room_ = RoomObjection(ring_, room_, command);
     if (no_room_) return *no_room_;
     if (rows_.IsTooLarge()) return Refused(api::Status::kTooLarge, "too much at once");
@@ -86,6 +88,16 @@ class TransactionRun final : public api::Transaction {
     return entry ? std::optional(crdt::ParseElement(*entry).value().name) : std::nullopt;
   }
 
+  Ranking RankingOf(const Bytes& key) override {
+    return IsOfSlot(key) ? keys_.RankingOf(RowOf(key)) : Ranking();
+  }
+
+  bool Afford(std::size_t rows) override {
+    rows_.CountWork(rows);
+    if (KnowsSizes()) rows_.copy()->CountRows(rows / kEntriesOfARowRead);
+    return !rows_.IsTooLarge();
+  }
+
   std::uint64_t DigestOf(const Bytes& key) override {
     std::uint64_t digest = 0;
     if (!IsOfSlot(key)) return digest;
@@ -95,7 +107,7 @@ class TransactionRun final : public api::Transaction {
       return true;
     };
     rows_.Scan(RowOf(key), crdt::EndOf(Kind::kCounter), add);
-    for (const Kind kind : {Kind::kMap, Kind::kSet}) {
+    for (const Kind kind : crdt::kCollections) {
       const std::optional<std::uint64_t> print = keys_.PrintOfLarge(RowOf(key), kind);
       if (print) digest = HashOf(std::to_string(*print), digest);
       if (!print) rows_.Scan(RowOf(key).With(crdt::FirstOf(kind)), crdt::EndOf(kind), add);
@@ -202,7 +214,8 @@ class TransactionRun final : public api::Transaction {
   api::ClientAnswer Do(const crdt::RowKey& key, const api::Increment& increment) {
     if (!increment.contributor.empty()) return NotOffered();
     writes_.Increment(key, increment.by);
-    return Do(key, api::GetCounter{});
+    const bool is_score = crdt::KindOf(key.element) == Kind::kSortedSet;
+    return is_score ? api::ClientAnswer{} : Do(key, api::GetCounter{});
   }
 
   // The answer has the TTL that would be left if the set or map were empty now.

@@ -15,10 +15,6 @@ constexpr std::size_t kSmallKeysSearched = 8;
 constexpr std::size_t kDrawsMax = 1000;
 constexpr std::size_t kDrawsBeforeDoubt = 16;
 
-bool IsCollection(crdt::Kind kind) {
-  return kind == crdt::Kind::kSet || kind == crdt::Kind::kMap;
-}
-
 }  // namespace
 
 types::KeyView TransactionKeys::ViewOf(const crdt::RowKey& key, Kind kind) {
@@ -77,7 +73,7 @@ TransactionKeys::Known& TransactionKeys::Open(const crdt::RowKey& key, Kind kind
 TransactionKeys::Glanced TransactionKeys::Glance(const crdt::RowKey& key, Kind kind) {
   if (kind == Kind::kRegister)
     return {types::ExtentOfValue(rows_.Find(key.With({})), now_ms_), true};
-  const Known* const known = IsCollection(kind) ? &Open(key, kind) : nullptr;
+  const Known* const known = crdt::IsCollection(kind) ? &Open(key, kind) : nullptr;
   if (known != nullptr && IsCurrent(*known)) return {known->tally->summary().ExtentOf(), true};
   types::Tally first(ViewOf(key, kind), kind);
   const bool is_complete =
@@ -138,6 +134,22 @@ const local::MemberIndex* TransactionKeys::IndexOf(const crdt::RowKey& key, Kind
   const local::MemberIndex* const index = stored.IndexOf(collection);
   waits_ = waits_ || index == nullptr;
   return index;
+}
+
+// The tally has the writes of the batch and of this run, relative to the index of the stored rows.
+Ranking TransactionKeys::RankingOf(const crdt::RowKey& key) {
+  const types::Tally* const tally = Exact(key, Kind::kSortedSet);
+  if (tally == nullptr) return {};
+  if (tally->scores().is_whole) return Ranking(tally->scores().added);
+  local::KeySummaries& stored = rows_.copy()->stored();
+  const Bytes collection = local::CollectionOf(key, Kind::kSortedSet);
+  if (stored.ScoresOf(collection) == nullptr) {
+    rows_.copy()->TallyOf(key, Kind::kSortedSet, local::SummaryNeed::kRanked);
+    waits_ = waits_ || !IsCurrent(Open(key, Kind::kSortedSet));  // A new index is of the present.
+  }
+  const ScoreIndex* const index = stored.ScoresOf(collection);
+  waits_ = waits_ || index == nullptr;
+  return waits_ ? Ranking() : Ranking(*index, tally->scores());
 }
 
 std::set<Bytes> TransactionKeys::WrittenEntries(const crdt::RowKey& key, Kind kind) const {
@@ -253,7 +265,7 @@ void TransactionKeys::ScanVisible(const crdt::RowKey& key, Kind kind, types::Ele
 void TransactionKeys::Write(const crdt::RowKey& key, crdt::Version version) {
   const std::optional<Kind> of_life = crdt::KindOfLife(key.element);
   const Kind kind = of_life.value_or(crdt::KindOf(key.element));
-  Known* const known = IsCollection(kind) ? &Open(key, kind) : nullptr;
+  Known* const known = crdt::IsCollection(kind) ? &Open(key, kind) : nullptr;
   if (known != nullptr) known->has_written = true;
   if (known != nullptr && known->tally) {
     const crdt::Row after{{}, {version}};
@@ -269,7 +281,7 @@ void TransactionKeys::Write(const crdt::RowKey& key, crdt::Version version) {
 }
 
 std::optional<crdt::SeenVector> TransactionKeys::MarkFor(const crdt::RowKey& key, Kind kind) {
-  if (rows_.copy() == nullptr || !IsCollection(kind)) return std::nullopt;
+  if (rows_.copy() == nullptr || !crdt::IsCollection(kind)) return std::nullopt;
   const Known& known = Open(key, kind);
   const types::Tally* const tally = known.tally ? &*known.tally : Exact(key, kind);
   if (tally == nullptr) return crdt::SeenVector{};
@@ -277,8 +289,8 @@ std::optional<crdt::SeenVector> TransactionKeys::MarkFor(const crdt::RowKey& key
   return tally->DotsIn(rows_.copy()->SeenFor(key));
 }
 
-bool TransactionKeys::IsWorthSearchingForCells(const crdt::RowKey& key) {
-  const std::optional<types::Tally>& tally = Open(key, Kind::kMap).tally;
+bool TransactionKeys::IsWorthSearchingForCells(const crdt::RowKey& key, Kind kind) {
+  const std::optional<types::Tally>& tally = Open(key, kind).tally;
   return tally && tally->summary().has_cells &&
          tally->summary().rows <= kSmallKeysSearched * SmallRows();
 }

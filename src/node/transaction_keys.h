@@ -40,6 +40,8 @@ class TransactionKeys {
   std::optional<std::uint64_t> PrintOfLarge(const crdt::RowKey& key, Kind kind);
   // Returns the element of a visible member or field, each with the same chance.
   std::optional<Bytes> Draw(const crdt::RowKey& key, Kind kind, Random& random);
+  // Requires format 3. The result is valid until anything else is called.
+  Ranking RankingOf(const crdt::RowKey& key);
   // Visits rows of a set or map in order, but may step over entries that show nothing.
   void ScanVisible(const crdt::RowKey& key, Kind kind, types::ElementRange range,
                    const types::RowVisitor& visit);
@@ -50,7 +52,7 @@ class TransactionKeys {
   // Writes the header with that mark. Requires that this run has left nothing visible of its own.
   void WriteMark(const crdt::RowKey& life, crdt::Version version);
   // Whether a map has counters, and so few rows that a delete can afford to look for them.
-  bool IsWorthSearchingForCells(const crdt::RowKey& key);
+  bool IsWorthSearchingForCells(const crdt::RowKey& key, Kind kind);
 
   bool waits() const { return waits_; }
 

@@ -50,7 +50,7 @@ void TransactionWrites::Put(const crdt::RowKey& key, Bytes value, std::uint64_t 
                      std::move(value),
                      expires_ms,
                      rules.Inherit(extent, stamp, types::Writer::kSequencer)});
-  if (kind == Kind::kMap && rules.has_eras()) DeleteRows(key, kind, types::CellsOf(key.element));
+  if (crdt::HasFields(kind) && rules.has_eras()) DeleteRows(key, kind, types::CellsOf(key.element));
 }
 
 void TransactionWrites::Delete(const crdt::RowKey& key) {
@@ -116,8 +116,8 @@ bool TransactionWrites::Holds(const crdt::RowKey& key, Kind kind) {
 // A concurrent increment replaces the version that a mark names, and shows its count again until
 // the replicas have noticed (local/collection/marked_counters.h). A delete in the cell prevents
 // that.
-void TransactionWrites::DeleteKnownCells(const crdt::RowKey& key) {
-  types::KeyView view = keys_.ViewOf(key, Kind::kMap);
+void TransactionWrites::DeleteKnownCells(const crdt::RowKey& key, Kind kind) {
+  types::KeyView view = keys_.ViewOf(key, kind);
   const auto delete_cell = [&](ByteView element, const crdt::Row& row) {
     view.Add(element, row);
     if (element != types::EntryOf(element) && !view.contents().empty()) {
@@ -125,11 +125,11 @@ void TransactionWrites::DeleteKnownCells(const crdt::RowKey& key) {
     }
     return true;
   };
-  const crdt::RowKey first = key.With(crdt::FirstOf(Kind::kMap));
-  if (keys_.IsWorthSearchingForCells(key)) {
-    rows_.Scan(first, crdt::EndOf(Kind::kMap), delete_cell);
+  const crdt::RowKey first = key.With(crdt::FirstOf(kind));
+  if (keys_.IsWorthSearchingForCells(key, kind)) {
+    rows_.Scan(first, crdt::EndOf(kind), delete_cell);
   } else {
-    rows_.ScanKnown(first, crdt::EndOf(Kind::kMap), delete_cell);
+    rows_.ScanKnown(first, crdt::EndOf(kind), delete_cell);
   }
 }
 
@@ -143,7 +143,7 @@ std::uint64_t TransactionWrites::Clear(const crdt::RowKey& key, Kind kind) {
   const std::uint64_t removed =
       dots ? keys_.SizeOf(key, kind) : DeleteRows(key, kind, types::AllOf(kind));
   if (keys_.waits() || !rules.NeedsMark(extent)) return removed;
-  if (dots && kind == Kind::kMap) DeleteKnownCells(key);
+  if (dots && crdt::HasFields(kind)) DeleteKnownCells(key, kind);
   // A mark names dots, and this run's own versions have none yet.
   for (const Bytes& element :
        dots ? rows_.WrittenIn(key.With(crdt::FirstOf(kind)), crdt::EndOf(kind))

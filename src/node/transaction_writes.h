@@ -44,7 +44,7 @@ class TransactionWrites {
   void WriteElement(const crdt::RowKey& key, crdt::Version version);
   void DeleteRow(const crdt::RowKey& key, const types::KeyView& view);
   std::uint64_t DeleteRows(const crdt::RowKey& key, Kind kind, const types::ElementRange& range);
-  void DeleteKnownCells(const crdt::RowKey& key);
+  void DeleteKnownCells(const crdt::RowKey& key, Kind kind);
   void SetTimer(const crdt::RowKey& key, Kind kind, const types::HeaderEdit& edit);
   void ExpireValue(const crdt::RowKey& key, const types::Extent& extent, std::uint64_t deadline_ms);
 

@@ -67,6 +67,9 @@ struct Call {
   // Whether it runs where the size and the TTL of any key are known at once.
   bool KnowsSizes() const { return transaction != nullptr && transaction->KnowsSizes(); }
 
+  // Whether the upgrade is finalized, so that there can be sorted sets.
+  bool HasFormat3() const { return database.is_sequenced || KnowsSizes(); }
+
   // For commands that choose by chance.
   Random Dice() const {
     const std::uint64_t seed = transaction == nullptr ? number << 40 : transaction->NextSeed();

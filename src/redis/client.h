@@ -27,6 +27,7 @@ struct Database {
   // Whether commands go to their partition's sequencer. False until the upgrade is finalized.
   bool is_sequenced = false;
   bool is_linearizable = false;  // Its commands never fall back.
+  bool allows_flush = false;
 };
 
 // Why a command is run as separate quorum requests instead of in its partition's order.

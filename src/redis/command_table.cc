@@ -13,11 +13,7 @@ constexpr NotOffered kNotOffered[] = {
     {"blmove blmpop blpop brpop brpoplpush lindex linsert llen lmove lmpop lpop lpos lpush lpushx "
      "lrange lrem lset ltrim rpop rpoplpush rpush rpushx",
      "there are no lists: a queue needs one owner, and regions have none in common"},
-    {"bzmpop bzpopmax bzpopmin zadd zcard zcount zdiff zdiffstore zincrby zinter zintercard "
-     "zinterstore zlexcount zmpop zmscore zpopmax zpopmin zrandmember zrange zrangebylex "
-     "zrangebyscore zrangestore zrank zrem zremrangebylex zremrangebyrank zremrangebyscore "
-     "zrevrange zrevrangebylex zrevrangebyscore zrevrank zscan zscore zunion zunionstore",
-     "there are no sorted sets: nothing here is kept in the order of scores"},
+    {"bzmpop bzpopmax bzpopmin", "no command blocks; poll with ZPOPMIN, ZPOPMAX or ZMPOP"},
     {"xack xadd xautoclaim xclaim xdel xgroup xinfo xlen xpending xrange xread xreadgroup "
      "xrevrange xsetid xtrim",
      "there are no streams: regions have no order of entries in common"},
@@ -25,8 +21,8 @@ constexpr NotOffered kNotOffered[] = {
      "single bits of a value cannot be changed or counted here"},
     {"geoadd geodist geohash geopos georadius georadius_ro georadiusbymember "
      "georadiusbymember_ro geosearch geosearchstore",
-     "there are no places: nothing here is kept in their order"},
-    {"flushall flushdb swapdb", "all regions would lose everything at once; delete keys with DEL"},
+     "there are no geospatial indexes"},
+    {"swapdb", "a database is a namespace, and keeps its keys"},
     {"dump migrate move object restore sort sort_ro", "values are kept in another form here"},
     {"acl debug failover latency memory module monitor psync replicaof replconf role save shutdown "
      "slaveof slowlog bgrewriteaof bgsave lastsave sync",
@@ -48,9 +44,9 @@ std::vector<RedisCommand> TableOfCommands() {
   std::vector<RedisCommand> all;
   for (const auto group :
        {ClusterCommands(), ConnectionCommands(), ServerCommands(), KeyCommands(), ExpiryCommands(),
-        StringCommands(), HashCommands(), SetCommands(), SetAlgebraCommands(), SamplingCommands(),
-        EditingCommands(), CopyingCommands(), MultiCommands(), ScriptCommands(),
-        PubSubCommands()}) {
+        StringCommands(), HashCommands(), SetCommands(), SetAlgebraCommands(), SortedSetCommands(),
+        SortedAlgebraCommands(), FlushCommands(), SamplingCommands(), EditingCommands(),
+        CopyingCommands(), MultiCommands(), ScriptCommands(), PubSubCommands()}) {
     all.insert(all.end(), group.begin(), group.end());
   }
   return all;
@@ -105,6 +101,7 @@ std::vector<ByteView> KeysOf(const RedisCommand& command, const std::vector<Byte
     const auto count = IntegerIn(words.at(static_cast<std::size_t>(command.first_key - 1)));
     if (!count || *count < 0 || *count > size - command.first_key) return keys;
     last = command.first_key - 1 + static_cast<int>(*count);
+    if (command.name.ends_with("store")) keys.emplace_back(words[1]);
   }
   for (int i = command.first_key; i <= last && i < size; i += command.key_step) {
     keys.emplace_back(words[static_cast<std::size_t>(i)]);

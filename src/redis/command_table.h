@@ -31,7 +31,7 @@ struct RedisCommand {
   int arity;              // words with the name; -3: at least three
   Use use;
   // Which words are keys; none if the first is 0. The last may be -1, the last word, or 0: the word
-  // before the first key says how many there are.
+  // before the first key says how many there are. Then the first word of a ...STORE is a key too.
   int first_key;
   int last_key;
   int key_step;
@@ -71,6 +71,9 @@ std::span<const RedisCommand> KeyCommands();
 std::span<const RedisCommand> HashCommands();
 std::span<const RedisCommand> SetCommands();
 std::span<const RedisCommand> SetAlgebraCommands();
+std::span<const RedisCommand> SortedSetCommands();
+std::span<const RedisCommand> SortedAlgebraCommands();
+std::span<const RedisCommand> FlushCommands();
 std::span<const RedisCommand> SamplingCommands();
 std::span<const RedisCommand> EditingCommands();
 std::span<const RedisCommand> CopyingCommands();

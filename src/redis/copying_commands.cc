@@ -14,23 +14,22 @@ namespace {
 
 void WriteElements(Call& call, const KeyState& source, const Elements& elements,
                    const Call::Then& then) {
-  const bool is_set = source.shown == Shape::kSet;
+  const api::Kind kind = KindOf(source.shown);
   std::vector<api::Command> puts;
   for (const api::ListedElement& one : elements) {
     api::Put put =
-        PutOf(call, call.words[2], (is_set ? api::MemberElement : api::FieldElement)(one.name),
-              TextOf(one).value_or(""));
+        PutOf(call, call.words[2], api::ElementOfName(kind, one.name), TextOf(one).value_or(""));
     put.expires_in_ms = one.expires_in_ms;
     puts.emplace_back(std::move(put));
   }
-  const api::Expire end = ExpireOf(call, call.words[2], is_set ? api::Kind::kSet : api::Kind::kMap,
-                                   source.expires_in_ms);
+  const api::Expire end = ExpireOf(call, call.words[2], kind, source.expires_in_ms);
   call.Ask(std::move(puts), [end, then](Call& written) { written.Ask({end}, then); });
 }
 
 // From the first key to the second, in the place of what that has.
 void CopyKey(Call& call, const KeyState& source, const Call::Then& then) {
-  if (source.Has(Shape::kString) + source.Has(Shape::kHash) + source.Has(Shape::kSet) > 1) {
+  const auto is_other = [&](api::Kind kind) { return types::ShapeOf(kind) != source.shown; };
+  if (std::ranges::any_of(source.kinds, is_other)) {
     return call.Fail("ERR regions have made this key as several types; see `meridian conflicts`");
   }
   if (source.text)

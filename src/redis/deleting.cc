@@ -21,18 +21,20 @@ void AddDeletes(const Call& call, const Bytes& key, const KeyState& state,
     deletes.emplace_back(call.About<api::Delete>(key));
     clears.push_back(ClearOf(call, key, api::Kind::kCounter, api::CounterElement()));
   }
-  if (state.Has(Shape::kHash)) clears.push_back(ClearOf(call, key, api::Kind::kMap));
-  if (state.Has(Shape::kSet)) clears.push_back(ClearOf(call, key, api::Kind::kSet));
+  for (const api::Kind kind : state.kinds) {
+    if (crdt::IsCollection(kind)) clears.push_back(ClearOf(call, key, kind));
+  }
 }
 
 }  // namespace
 
 std::vector<api::Clear> ClearsOfHeld(const Call& call, const Bytes& key) {
   std::vector<api::Clear> clears;
-  for (const api::Kind kind : {api::Kind::kCounter, api::Kind::kMap, api::Kind::kSet}) {
-    if (!call.transaction->Holds(key, kind)) continue;
-    clears.push_back(
-        ClearOf(call, key, kind, kind == api::Kind::kCounter ? api::CounterElement() : Bytes()));
+  if (call.transaction->Holds(key, api::Kind::kCounter)) {
+    clears.push_back(ClearOf(call, key, api::Kind::kCounter, api::CounterElement()));
+  }
+  for (const api::Kind kind : crdt::kCollections) {
+    if (call.transaction->Holds(key, kind)) clears.push_back(ClearOf(call, key, kind));
   }
   return clears;
 }

@@ -9,8 +9,8 @@
 
 namespace meridian::redis {
 
-// Returns the deletes of a key's counter, map and set, where they have anything to write. That may
-// be so after a key has expired, for another region may have lengthened its TTL. Requires
+// Returns the deletes of a key's counter and collections, where they have anything to write. That
+// may be so after a key has expired, for another region may have lengthened its TTL. Requires
 // KnowsSizes().
 std::vector<api::Clear> ClearsOfHeld(const Call& call, const Bytes& key);
 

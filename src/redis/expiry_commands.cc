@@ -130,22 +130,21 @@ void GetAndExpire(Call& call) {
   });
 }
 
-constexpr ByteView kWithinTenYears =
-    "within ten years; of two regions at the same time the longer TTL wins";
+constexpr ByteView kLongerTtlWins = "of two regions at the same time the longer TTL wins";
 
 constexpr RedisCommand kExpiryCommands[] = {
     {"expire", -3, Use::kWrites, 1, 1, 1, [](Call& call) { ExpireKey(call, "ex"); }, "generic",
-     "Sets the expiration time of a key in seconds.", kWithinTenYears},
+     "Sets the expiration time of a key in seconds.", kLongerTtlWins},
     {"expireat", -3, Use::kWrites, 1, 1, 1, [](Call& call) { ExpireKey(call, "exat"); }, "generic",
-     "Sets the expiration time of a key to a Unix timestamp.", kWithinTenYears},
+     "Sets the expiration time of a key to a Unix timestamp.", kLongerTtlWins},
     {"getex", -2, Use::kWrites, 1, 1, 1, GetAndExpire, "string",
-     "Returns the string value of a key after setting its expiration time.", kWithinTenYears},
+     "Returns the string value of a key after setting its expiration time.", kLongerTtlWins},
     {"persist", 2, Use::kWrites, 1, 1, 1, KeepForGood, "generic",
      "Removes the expiration time of a key.", ""},
     {"pexpire", -3, Use::kWrites, 1, 1, 1, [](Call& call) { ExpireKey(call, "px"); }, "generic",
-     "Sets the expiration time of a key in milliseconds.", kWithinTenYears},
+     "Sets the expiration time of a key in milliseconds.", kLongerTtlWins},
     {"pexpireat", -3, Use::kWrites, 1, 1, 1, [](Call& call) { ExpireKey(call, "pxat"); }, "generic",
-     "Sets the expiration time of a key to a Unix milliseconds timestamp.", kWithinTenYears},
+     "Sets the expiration time of a key to a Unix milliseconds timestamp.", kLongerTtlWins},
 };
 
 }  // namespace

@@ -134,14 +134,18 @@ void IncreaseField(Call& call) {
     const api::ListedElement held = OnlyElementIn(read.answers[0]).value_or(api::ListedElement{});
     const Bytes base = held.values.empty() ? "0" : held.values[0];
     if (!IntegerIn(base)) return read.reply.Error("ERR hash value is not an integer");
-    if (!Sum(TextOf(held).value_or("0"), *by)) {
-      return read.reply.Error(kOverflow);
-    }
+    const std::optional<std::int64_t> sum = Sum(TextOf(held).value_or("0"), *by);
+    if (!sum) return read.reply.Error(kOverflow);
     if (held.expires_in_ms != 0)
       return read.Fail("ERR a field with an end of its own cannot be incremented");
     api::Increment increment = read.About<api::Increment>(key, api::FieldElement(field));
     increment.by = *by;
-    read.Ask({std::move(increment)}, [base](Call& done) { ReplyWithSum(done, base); });
+    read.Ask({std::move(increment)}, [=](Call& done) {
+      if (!done.KnowsSizes() || ShowsSum(done.answers[0], base, *sum))
+        return ReplyWithSum(done, base);
+      PutFields(done, key, {{field, std::to_string(*sum)}},
+                [sum](Call& written) { written.reply.Integer(*sum); });
+    });
   });
 }
 

@@ -36,8 +36,7 @@ void CountNamedKeys(Call& call) {
 void TypeOfKey(Call& call) {
   LookAt(call, NamedKeys(call), [](Call& looked, const std::vector<KeyState>& states) {
     const KeyState& key = states[0];
-    constexpr ByteView kNames[] = {"string", "hash", "set"};
-    looked.reply.Simple(key.Exists() ? kNames[static_cast<std::size_t>(key.shown)] : "none");
+    looked.reply.Simple(key.Exists() ? types::NameOf(key.shown) : "none");
   });
 }
 

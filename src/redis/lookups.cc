@@ -7,12 +7,12 @@
 #include <utility>
 
 #include "base/codec.h"
+#include "base/double_text.h"
 #include "redis/text.h"
 
 namespace meridian::redis {
 namespace {
 
-constexpr std::size_t kLooksAKey = 4;
 constexpr std::size_t kCollectedBytesMax = std::size_t{64} << 20;
 
 std::optional<api::ElementPage> ElementsIn(const api::ClientAnswer& answer) {
@@ -81,15 +81,14 @@ std::optional<std::int64_t> CountIn(const api::ClientAnswer& answer) {
   return IsFound(answer) ? IntegerIn(answer.values[0]) : std::nullopt;
 }
 
-// From the answers about its register, counter, map and set.
-KeyState StateIn(const api::ClientAnswer* about) {
-  constexpr api::Kind kLooks[] = {api::Kind::kRegister, api::Kind::kCounter, api::Kind::kMap,
-                                  api::Kind::kSet};
+// From the answers about its register, its counter and each collection.
+KeyState StateIn(const api::ClientAnswer* about, std::span<const api::Kind> collections) {
+  std::vector<api::Kind> kinds = {api::Kind::kRegister, api::Kind::kCounter};
+  kinds.insert(kinds.end(), collections.begin(), collections.end());
   std::vector<types::VisibleKind> visible;
-  for (std::size_t i = 0; i < kLooksAKey; ++i) {
-    const bool is_string = types::ShapeOf(kLooks[i]) == Shape::kString;
-    if (is_string ? IsFound(about[i]) : HasElements(about[i])) {
-      visible.push_back({kLooks[i], about[i].expires_in_ms, about[i].written_ms});
+  for (std::size_t i = 0; i < kinds.size(); ++i) {
+    if (crdt::IsCollection(kinds[i]) ? HasElements(about[i]) : IsFound(about[i])) {
+      visible.push_back({kinds[i], about[i].expires_in_ms, about[i].written_ms});
     }
   }
   return types::StateOf(visible, types::StringOf(TextIn(about[0]), CountIn(about[1])));
@@ -104,7 +103,7 @@ KeyState StateInTransaction(const Call& call, const Bytes& key, const api::Clien
   if (IsFound(about[1]))
     visible.push_back({api::Kind::kCounter, about[1].expires_in_ms, about[1].written_ms});
   const std::size_t of_string = visible.size();
-  for (const api::Kind kind : {api::Kind::kMap, api::Kind::kSet}) {
+  for (const api::Kind kind : crdt::kCollections) {
     if (call.transaction->Shows(key, kind))
       visible.push_back({kind, call.transaction->TtlMsOf(key, kind)});
   }
@@ -129,6 +128,12 @@ bool HasElements(const api::ClientAnswer& answer) {
   return page && (!page->elements.empty() || !page->next.empty());
 }
 
+std::span<const api::Kind> CollectionsFor(const Call& call) {
+  constexpr std::size_t kOfFormat2 = 2;
+  const std::span<const api::Kind> all = crdt::kCollections;
+  return call.HasFormat3() ? all : all.first(kOfFormat2);
+}
+
 bool IsFound(const api::ClientAnswer& answer) {
   return answer.status != api::Status::kNotFound && !answer.values.empty();
 }
@@ -142,6 +147,11 @@ api::List FirstElementOf(const Call& call, const Bytes& key, api::Kind kind) {
 
 api::GetCounter CounterOf(const Call& call, const Bytes& key) {
   return call.About<api::GetCounter>(key, api::CounterElement());
+}
+
+bool ShowsSum(const api::ClientAnswer& increased, ByteView base, std::int64_t sum) {
+  const std::optional<std::int64_t> count = CountIn(increased);
+  return count && Sum(base, *count) == sum;
 }
 
 void ReplyWithSum(Call& call, ByteView base) {
@@ -160,8 +170,8 @@ void LookAt(Call& call, const std::vector<Bytes>& keys,
     looks.emplace_back(call.About<api::Get>(key));
     looks.emplace_back(CounterOf(call, key));
     if (call.KnowsSizes()) continue;
-    looks.emplace_back(FirstElementOf(call, key, api::Kind::kMap));
-    looks.emplace_back(FirstElementOf(call, key, api::Kind::kSet));
+    for (const api::Kind kind : CollectionsFor(call))
+      looks.emplace_back(FirstElementOf(call, key, kind));
   }
   call.Ask(std::move(looks), [keys, then = std::move(then)](Call& asked) {
     std::vector<KeyState> states;
@@ -170,13 +180,14 @@ void LookAt(Call& call, const std::vector<Bytes>& keys,
         states.push_back(StateInTransaction(asked, keys[i], &asked.answers[2 * i]));
         continue;
       }
-      const api::ClientAnswer* const about = &asked.answers[i * kLooksAKey];
-      if (IsUndecided(about[2]) || IsUndecided(about[3])) {
+      const std::size_t looks_of_a_key = asked.answers.size() / keys.size();
+      const api::ClientAnswer* const about = &asked.answers[i * looks_of_a_key];
+      if (std::any_of(about + 2, about + looks_of_a_key, IsUndecided)) {
         return asked.FailWith(
             {.status = api::Status::kTimeout,
              .message = "this key has too many deleted rows to be read in time; try again"});
       }
-      states.push_back(StateIn(about));
+      states.push_back(StateIn(about, CollectionsFor(asked).first(looks_of_a_key - 2)));
     }
     then(asked, states);
   });
@@ -185,11 +196,9 @@ void LookAt(Call& call, const std::vector<Bytes>& keys,
 void AskUnlessOther(Call& call, const Bytes& key, Shape own, std::vector<api::Command> commands,
                     Call::Then then) {
   const std::size_t wanted = commands.size();
-  std::vector<api::Kind> others;
-  if (own != Shape::kHash) others.push_back(api::Kind::kMap);
-  if (own != Shape::kSet) others.push_back(api::Kind::kSet);
   bool shows_other = false;
-  for (const api::Kind kind : others) {
+  for (const api::Kind kind : CollectionsFor(call)) {
+    if (types::ShapeOf(kind) == own) continue;
     if (call.KnowsSizes()) {
       shows_other = shows_other || call.transaction->Shows(key, kind);
     } else {
@@ -279,8 +288,8 @@ void ReadString(Call& call, const Bytes& key,
   });
 }
 
-api::List FieldIn(const Call& call, const Bytes& key, const Bytes& field) {
-  api::List list = FirstElementOf(call, key, api::Kind::kMap);
+api::List FieldIn(const Call& call, const Bytes& key, const Bytes& field, api::Kind kind) {
+  api::List list = FirstElementOf(call, key, kind);
   list.from = field;
   list.to = field + '\0';
   return list;
@@ -297,10 +306,15 @@ std::optional<Bytes> TextOf(const api::ListedElement& field) {
                          field.count);
 }
 
-void ReadFields(Call& call, const Bytes& key, const std::vector<Bytes>& fields, TextsThen then) {
+double ScoreOf(const api::ListedElement& member) {
+  return member.values.empty() ? 0 : DoubleIn(member.values[0]).value_or(0);
+}
+
+void ReadFields(Call& call, const Bytes& key, const std::vector<Bytes>& fields, TextsThen then,
+                Shape shape) {
   std::vector<api::Command> lists;
-  for (const Bytes& field : fields) lists.emplace_back(FieldIn(call, key, field));
-  call.Ask(std::move(lists), [key, then = std::move(then)](Call& asked) {
+  for (const Bytes& field : fields) lists.emplace_back(FieldIn(call, key, field, KindOf(shape)));
+  call.Ask(std::move(lists), [key, shape, then = std::move(then)](Call& asked) {
     Texts texts;
     for (const api::ClientAnswer& answer : asked.answers) {
       const std::optional<api::ListedElement> field = OnlyElementIn(answer);
@@ -308,7 +322,7 @@ void ReadFields(Call& call, const Bytes& key, const std::vector<Bytes>& fields, 
     }
     const bool has_some = std::ranges::any_of(texts, [](const auto& text) { return !!text; });
     if (has_some) return then(asked, texts);
-    AskUnlessOther(asked, key, Shape::kHash, {}, [then, texts](Call& none) { then(none, texts); });
+    AskUnlessOther(asked, key, shape, {}, [then, texts](Call& none) { then(none, texts); });
   });
 }
 
@@ -321,7 +335,7 @@ void CollectPages(Call& call, const Bytes& key, Shape shape,
       all->push_back(std::move(element));
     }
     if (bytes <= kCollectedBytesMax) return true;
-    read.Fail("ERR this has more than 64 MiB; read it in parts, with SSCAN or HSCAN");
+    read.Fail("ERR this has more than 64 MiB; read it in parts, with SSCAN, HSCAN or ZSCAN");
     return false;
   };
   ReadPages(call, WholeOf(call, key, shape), take, [=](Call& read) {

@@ -7,6 +7,8 @@
 #include <optional>
 #include <vector>
 
+#include <span>
+
 #include "api/pages.h"
 #include "redis/call.h"
 #include "types/key_state.h"
@@ -24,13 +26,12 @@ inline constexpr ByteView kOneWins = "of two clients of a region one wins, in tw
 inline constexpr ByteView kStepByStep = "one step for keys of one slot; else others may see a part";
 
 using types::KeyState;
+using types::KindOf;
 using types::Shape;
 using types::Sum;
 
-// Requires the shape of a set or hash.
-inline api::Kind KindOf(Shape shape) {
-  return shape == Shape::kSet ? api::Kind::kSet : api::Kind::kMap;
-}
+// Returns the collections that a key can have in the system's format.
+std::span<const api::Kind> CollectionsFor(const Call& call);
 
 void LookAt(Call& call, const std::vector<Bytes>& keys,
             std::function<void(Call&, const std::vector<KeyState>&)> then);
@@ -63,12 +64,16 @@ void ReadStrings(Call& call, std::vector<Bytes> keys, TextsThen then);
 void ReadString(Call& call, const Bytes& key,
                 std::function<void(Call&, const std::optional<Bytes>&)> then);
 // The values of fields of a hash; nothing for those that are not there.
-void ReadFields(Call& call, const Bytes& key, const std::vector<Bytes>& fields, TextsThen then);
+void ReadFields(Call& call, const Bytes& key, const std::vector<Bytes>& fields, TextsThen then,
+                Shape shape = Shape::kHash);
 // A list of one field alone, and what is in its answer.
-api::List FieldIn(const Call& call, const Bytes& key, const Bytes& field);
+api::List FieldIn(const Call& call, const Bytes& key, const Bytes& field,
+                  api::Kind kind = api::Kind::kMap);
 std::optional<api::ListedElement> OnlyElementIn(const api::ClientAnswer& answer);
 // Nothing when the field is not there.
 std::optional<Bytes> TextOf(const api::ListedElement& field);
+// Requires a member of a sorted set.
+double ScoreOf(const api::ListedElement& member);
 
 using Elements = std::vector<api::ListedElement>;
 // All members of a set or fields of a hash. WRONGTYPE if there are none and the key has something
@@ -90,6 +95,9 @@ void ForgetEndIfEmpty(Call& call, const Bytes& key, Shape own, Call::Then then);
 void ReplyWithRemoved(Call& call, const Bytes& key, Shape own,
                       const std::vector<std::uint64_t>& removed);
 
+// Whether the answer to an increment shows this sum. It does not if the counter has outgrown 64
+// bits, which it can although the sum fits. The sum must then be written as a value.
+bool ShowsSum(const api::ClientAnswer& increased, ByteView base, std::int64_t sum);
 // After an increment whose answer is the counter: what it is with the register beside it.
 void ReplyWithSum(Call& call, ByteView base);
 

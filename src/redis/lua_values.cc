@@ -5,6 +5,7 @@
 #include <lua5.1/lua.hpp>
 #include <optional>
 
+#include "base/double_text.h"
 #include "redis/lua_sandbox.h"
 #include "redis/text.h"
 
@@ -132,6 +133,11 @@ void PushReply(lua_State* lua, ByteView& rest) {
   const std::int64_t number = IntegerIn(line).value_or(0);
   if (kind == '+' || kind == '-') return void(PushTagged(lua, kind == '+' ? "ok" : "err", line));
   if (kind == ':') return lua_pushnumber(lua, static_cast<lua_Number>(number));
+  if (kind == ',') {
+    lua_newtable(lua);
+    lua_pushnumber(lua, DoubleIn(line).value_or(0));
+    return lua_setfield(lua, -2, "double");
+  }
   if (kind == '_') return lua_pushnil(lua);
   if (kind == '%' || kind == '~') return PushMapOrSet(lua, kind == '%', number, rest);
   if (number < 0) return lua_pushboolean(lua, 0);

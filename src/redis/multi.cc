@@ -10,7 +10,7 @@ namespace {
 // These change what the commands behind them mean, or have no single reply.
 bool MayBeQueued(ByteView name) {
   return name != "select" && name != "hello" && name != "auth" && name != "meridian.session" &&
-         name != "meridian.incrby" && !name.ends_with("subscribe");
+         name != "meridian.incrby" && !name.starts_with("flush") && !name.ends_with("subscribe");
 }
 
 }  // namespace

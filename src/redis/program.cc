@@ -98,18 +98,24 @@ api::Interpreter ProgramInterpreter(CpuClock clock) {
 }
 
 api::Transact TransactOf(const Call& call, Program program) {
-  program.space = call.database.space;
   program.is_resp3 = call.reply.resp() == Resp::k3;
+  for (const std::vector<Bytes>& words : program.commands) {
+    program.may_publish |= FindCommand(words[0])->group == "scripting" && MayPublish(call);
+  }
+  return TransactOf(call.database.space, std::move(program));
+}
+
+api::Transact TransactOf(const std::string& space, Program program) {
+  program.space = space;
   std::set<ByteView> keys(program.watched.begin(), program.watched.end());
   bool writes = false;
   for (const std::vector<Bytes>& words : program.commands) {
     const RedisCommand& command = *FindCommand(words[0]);
     for (const ByteView key : KeysOf(command, words)) keys.insert(key);
     writes |= command.use == Use::kWrites;
-    program.may_publish |= command.group == "scripting" && MayPublish(call);
   }
   if (keys.empty()) keys.insert("script");  // it has to run somewhere
-  api::OnKey first = call.About<api::OnKey>(*keys.begin());
+  api::OnKey first{space, Bytes(*keys.begin())};
   first.options.timeout_ms = 5000;  // it may have to wait for many others of its slot
   return {std::move(first), std::vector<Bytes>(std::next(keys.begin()), keys.end()),
           Encode(program), writes};

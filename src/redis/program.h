@@ -56,6 +56,8 @@ Bytes RunInside(const Call& outer, std::vector<Bytes> words, Resp resp);
 
 // Requires commands to which nothing is objected. Space and protocol are those of the call.
 api::Transact TransactOf(const Call& call, Program program);
+// The same for a caller that is no Redis client. The replies are in RESP2.
+api::Transact TransactOf(const std::string& space, Program program);
 ProgramResult ResultIn(const api::ClientAnswer& answer);
 // Publishes the messages of a result in order, and then goes on. Like any others, they can be lost.
 void PublishAll(Call& call, std::vector<Bytes> messages, Call::Then then);

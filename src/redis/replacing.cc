@@ -12,8 +12,6 @@
 namespace meridian::redis {
 namespace {
 
-constexpr std::size_t kAsksAString = 4;  // the write, then what else there is
-
 template <class Look>
 Look InOneCopy(Look look) {
   look.options.replicas = 1;
@@ -63,17 +61,21 @@ void ReplaceStrings(Call& call, const NewStrings& strings, const Expiry& expiry,
     } else {
       commands.emplace_back(InOneCopy(CounterOf(call, key)));
     }
-    commands.emplace_back(InOneCopy(FirstElementOf(call, key, api::Kind::kMap)));
-    commands.emplace_back(InOneCopy(FirstElementOf(call, key, api::Kind::kSet)));
+    for (const api::Kind kind : CollectionsFor(call)) {
+      commands.emplace_back(InOneCopy(FirstElementOf(call, key, kind)));
+    }
   }
   call.Ask(std::move(commands), [keys = std::move(keys), then = std::move(then)](Call& written) {
     std::vector<api::Clear> clears;
     for (std::size_t i = 0; i < keys.size(); ++i) {
       const auto& [key, is_number] = keys[i];
-      const api::ClientAnswer* const about = &written.answers[i * kAsksAString];
+      // The answers are about the write, the counter and each collection.
+      const std::span<const api::Kind> collections = CollectionsFor(written);
+      const api::ClientAnswer* const about = &written.answers[i * (2 + collections.size())];
       if (IsLeft(about[1], is_number)) clears.push_back(ClearOfCounter(written, key));
-      if (HasElements(about[2])) clears.push_back(ClearOf(written, key, api::Kind::kMap));
-      if (HasElements(about[3])) clears.push_back(ClearOf(written, key, api::Kind::kSet));
+      for (std::size_t j = 0; j < collections.size(); ++j) {
+        if (HasElements(about[2 + j])) clears.push_back(ClearOf(written, key, collections[j]));
+      }
     }
     ClearAll(written, std::move(clears), [then](Call& done, const auto&) { then(done); });
   });

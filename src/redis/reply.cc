@@ -1,10 +1,9 @@
 #include "redis/reply.h"
 
 #include <algorithm>
-#include <array>
-#include <charconv>
-#include <cmath>
 #include <string>
+
+#include "base/double_text.h"
 
 namespace meridian::redis {
 
@@ -34,9 +33,7 @@ void Reply::Boolean(bool is_true) {
 }
 
 void Reply::Double(double number) {
-  std::array<char, 32> digits{};
-  const auto written = std::to_chars(digits.begin(), digits.end(), number);
-  const ByteView text = std::isnan(number) ? "nan" : ByteView(digits.begin(), written.ptr);
+  const Bytes text = FullText(number);
   resp_ == Resp::k3 ? Line(',', text) : Text(text);
 }
 

@@ -8,6 +8,7 @@
 
 #include "base/big_endian.h"
 #include "base/codec.h"
+#include "base/double_text.h"
 #include "redis/command_table.h"
 #include "redis/scan_places.h"
 #include "redis/text.h"
@@ -80,9 +81,7 @@ std::uint32_t LimitOf(std::int64_t count, std::int64_t least) {
 
 bool IsOfType(const api::ListedKey& key, ByteView type) {
   return type.empty() || std::ranges::any_of(key.kinds, [&](api::Kind kind) {
-           return kind == api::Kind::kMap   ? type == "hash"
-                  : kind == api::Kind::kSet ? type == "set"
-                                            : type == "string";
+           return types::NameOf(types::ShapeOf(kind)) == type;
          });
 }
 
@@ -130,6 +129,7 @@ void ReplyWithElements(Call& call, const ScanOptions& options, Shape shape,
     entries.push_back(element.name);
     const bool has_value = shape == Shape::kHash && options.has_values;
     if (has_value) entries.push_back(TextOf(element).value_or(Bytes()));
+    if (shape == Shape::kSortedSet) entries.push_back(FullText(ScoreOf(element)));
   }
   ReplyWithPage(call, page.next.empty() ? 0 : call.around->places->Note(page.next), entries);
 }
@@ -240,7 +240,7 @@ void ScanElements(Call& call, Shape shape) {
     });
   }
   api::List list = call.About<api::List>(call.words[1]);
-  list.kind = shape == Shape::kSet ? api::Kind::kSet : api::Kind::kMap;
+  list.kind = KindOf(shape);
   list.limit = LimitOf(options.count, kElementsLeast);
   FindPlace(call, options.cursor, [=](Call& found, const Bytes& place) mutable {
     list.after = place;

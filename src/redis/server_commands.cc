@@ -52,7 +52,7 @@ void Configure(Call& call) {
 }
 
 void Describe(Reply& reply, const RedisCommand& command) {
-  const bool writes = command.use == Use::kWrites;
+  const bool writes = command.use == Use::kWrites || command.name.starts_with("flush");
   const bool is_data = command.use != Use::kConnection;
   reply.Array(10);
   reply.Text(command.name);

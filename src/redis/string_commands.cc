@@ -132,6 +132,13 @@ void GetRange(Call& call) {
              });
 }
 
+void SetSum(Call& call, std::int64_t sum) {
+  LookAtOne(call, call.words[1], [sum](Call& looked, const KeyState& state) {
+    ReplaceStrings(looked, {{looked.words[1], std::to_string(sum)}}, EndOf(state),
+                   [sum](Call& written) { written.reply.Integer(sum); });
+  });
+}
+
 // The register stays as it is, and the counter beside it grows: so no increment is ever lost.
 // The first one is done in order, so that one client alone is told that it was the first.
 void Increase(Call& call, std::int64_t by, const Bytes& id = {}) {
@@ -145,7 +152,8 @@ void Increase(Call& call, std::int64_t by, const Bytes& id = {}) {
         if (!IntegerIn(base)) return read.reply.Error(kNoInteger);
         const auto before =
             Sum(base, IsFound(counted) ? IntegerIn(counted.values[0]).value_or(0) : 0);
-        if (!before || !Sum(std::to_string(*before), by)) return read.reply.Error(kOverflow);
+        const auto sum = before ? Sum(std::to_string(*before), by) : std::nullopt;
+        if (!sum) return read.reply.Error(kOverflow);
         const bool lacks_end = held.expires_in_ms != 0 && counted.expires_in_ms == 0;
         constexpr std::uint64_t kSoonMs = 3000;  // by the time it is written it may be the first
         const bool ends_soon = counted.expires_in_ms != 0 && counted.expires_in_ms < kSoonMs;
@@ -157,7 +165,9 @@ void Increase(Call& call, std::int64_t by, const Bytes& id = {}) {
           if (held.expires_in_ms != counted.expires_in_ms)
             ends.emplace_back(ExpireOf(read, key, api::Kind::kCounter, held.expires_in_ms));
         }
-        read.Ask({api::Increment{CounterOf(read, key), by, id, 1, by}}, [base, ends](Call& done) {
+        read.Ask({api::Increment{CounterOf(read, key), by, id, 1, by}}, [=](Call& done) {
+          if (done.KnowsSizes() && !ShowsSum(done.answers[0], base, *sum))
+            return SetSum(done, *sum);
           ReplyWithSum(done, base);
           done.Ask(ends, [](Call&) {});
         });
@@ -220,12 +230,12 @@ constexpr RedisCommand kStringCommands[] = {
     {"msetnx", -3, Use::kWrites, 1, -1, 2, SetIfAbsent, "string",
      "Sets the string values of keys when none exists.", "keys of one slot"},
     {"psetex", 4, Use::kWrites, 1, 1, 1, SetMilliseconds, "string",
-     "Sets the value and expiration time in milliseconds of a key.", "ends within ten years"},
+     "Sets the value and expiration time in milliseconds of a key.", "as SET"},
     {"set", -3, Use::kWrites, 1, 1, 1, SetString, "string", "Sets the string value of a key.",
      "of two regions the last write stays. With NX, XX or GET one client of a region wins, in two "
      "regions both may"},
     {"setex", 4, Use::kWrites, 1, 1, 1, SetSeconds, "string",
-     "Sets the value and expiration time of a key.", "ends within ten years"},
+     "Sets the value and expiration time of a key.", "as SET"},
     {"setnx", 3, Use::kWrites, 1, 1, 1, SetIfAbsent, "string",
      "Sets the string value of a key only when the key doesn't exist.", kOneWins},
     {"strlen", 2, Use::kReads, 1, 1, 1, StringLength, "string",

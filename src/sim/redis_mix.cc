@@ -33,12 +33,23 @@ constexpr ByteView kHashPatterns[] = {"HGETALL $key",
                                       "HDEL $key $name"};
 constexpr ByteView kSetPatterns[] = {"SMEMBERS $key",   "SCARD $key",      "SADD $key $name",
                                      "SADD $key $name", "SADD $key $text", "SREM $key $name"};
+constexpr ByteView kSortedSetPatterns[] = {"ZRANGE $key 0 -1 WITHSCORES",
+                                           "ZRANGE $key 1 -1 WITHSCORES",
+                                           "ZRANK $key $name",
+                                           "ZSCORE $key $name",
+                                           "ZADD $key $number $name",
+                                           "ZADD $key $number $text",
+                                           "ZADD $key 0 $text",
+                                           "ZINCRBY $key $number $name",
+                                           "ZINCRBY $key -1 $name",
+                                           "ZREM $key $name",
+                                           "ZPOPMIN $key"};
 constexpr ByteView kAnyTypePatterns[] = {"DEL $key",         "DEL $key",    "EXISTS $key",
                                          "TYPE $key",        "TTL $key",    "EXPIRE $key $ttl",
                                          "EXPIRE $key $ttl", "PERSIST $key"};
 
-constexpr std::array<std::span<const ByteView>, 4> kPatternFamilies{kTextPatterns, kNumberPatterns,
-                                                                    kHashPatterns, kSetPatterns};
+constexpr std::array<std::span<const ByteView>, 5> kPatternFamilies{
+    kTextPatterns, kNumberPatterns, kHashPatterns, kSetPatterns, kSortedSetPatterns};
 
 constexpr std::uint64_t kFiveYearsInSeconds = std::uint64_t{5} * 365 * 24 * 3600;
 

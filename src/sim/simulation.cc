@@ -67,7 +67,8 @@ bool LeavesNodesOut(std::uint64_t seed, Plant plant) {
 
 // In one run of three, regions race by the table of concurrent pairs.
 bool RacesPairs(std::uint64_t seed, Plant plant) {
-  return plant == Plant::kNothing ? HashOf("pairs", seed) % 3 == 0 : plant == Plant::kExpireByCopy;
+  if (plant == Plant::kNothing) return HashOf("pairs", seed) % 3 == 0;
+  return plant == Plant::kExpireByCopy || plant == Plant::kSetScores;
 }
 
 // In one run of three, the namespace "last" has a change feed.
@@ -77,7 +78,8 @@ bool HasFeed(std::uint64_t seed, Plant plant) {
 
 bool HasRedisClients(std::uint64_t seed, Plant plant) {
   if (plant == Plant::kNothing) return HashOf("has redis", seed) % 3 == 0;
-  return plant == Plant::kRunStepwise || plant == Plant::kHidePromises || plant == Plant::kHideSeen;
+  return plant == Plant::kRunStepwise || plant == Plant::kHidePromises ||
+         plant == Plant::kHideSeen || plant == Plant::kStaleRankings;
 }
 
 bool HasColdDisks(std::uint64_t seed, Plant plant) {
@@ -94,6 +96,8 @@ ClusterOptions DrawOptions(Random& random, const RunOptions& run, std::uint64_t 
   Random sizes(HashOf("summaries", seed));
   if (!sizes.OneIn(3)) {
     options.summaries = {sizes.Between(0, 3), sizes.Between(1, 4), 1, sizes.Between(2, 20)};
+    options.summaries.score_bytes_max = sizes.Between(0, 400);
+    options.summaries.score_grace = std::chrono::milliseconds(50);
   }
   if (HashOf("saves", seed) % 2 == 0) options.rows_between_saves = 10;
   options.line_beat = std::chrono::milliseconds(200);

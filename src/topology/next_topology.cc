@@ -74,8 +74,8 @@ void JudgeRecords(const Topology& present, const Topology& next, TopologyPlan& p
 void JudgeWithoutRecords(const Topology& present, const Topology& next, TopologyPlan& plan) {
   if (next.UsesFormat3()) {
     plan.refusals.emplace_back(
-        "more than 512 nodes, `restricted`, `write_level: global_quorum`, `linearizable` and "
-        "`database` need a finalized upgrade; run "
+        "more than 512 nodes, `restricted`, `write_level: global_quorum`, `linearizable`, "
+        "`allow_flush` and `database` need a finalized upgrade; run "
         "`meridian upgrade finalize`, or give a new system a few seconds to do so by itself");
   }
   for (const Namespace& space : present.namespaces) {
@@ -186,6 +186,7 @@ Topology WithoutFormat3(Topology topology) {
     space.file_id = {};
     space.database.reset();
     space.linearizable = false;
+    space.allow_flush = false;
   }
   return topology;
 }

@@ -173,17 +173,18 @@ struct Namespace {
   // Its Redis database, unless the order of ids gives it (topology/databases.h).
   std::optional<std::uint16_t> database = {};
   bool linearizable = false;  // Redis commands are refused where they cannot be put in order.
+  bool allow_flush = false;   // FLUSHDB may delete all of its keys.
 
   bool UsesFormat3() const {
     return write_level != WriteLevel::kLocalQuorum || file_id != NamespaceId{} ||
-           database.has_value() || linearizable;
+           database.has_value() || linearizable || allow_flush;
   }
 
   template <class Archive>
   void serialize(Archive& archive) {
     const bool has_more = SerializeMarked(archive, id.value, UsesFormat3());
     archive(name, placement, policy, durability, grow_only, changes_s);
-    if (has_more) archive(write_level, file_id, database, linearizable);
+    if (has_more) archive(write_level, file_id, database, linearizable, allow_flush);
     codec::Require(has_more == UsesFormat3(), "a mark without fields");
     codec::Require(write_level <= WriteLevel::kGlobalQuorum, "unknown write level");
     codec::Require(policy <= Policy::kLww, "unknown policy");

@@ -202,6 +202,11 @@ void CompareSettings(const Namespace& was, const Namespace& is, TopologyPlan& pl
     plan.changes.push_back("namespace " + is.name +
                            (is.grow_only ? " only grows from now on" : " may shrink"));
   }
+  if (was.allow_flush != is.allow_flush) {
+    plan.changes.push_back(
+        "namespace " + is.name +
+        (is.allow_flush ? " allows FLUSHDB from now on" : " refuses FLUSHDB from now on"));
+  }
   if (was.linearizable != is.linearizable) {
     plan.changes.push_back("namespace " + is.name +
                            (is.linearizable ? " is linearizable from now on"

@@ -307,6 +307,7 @@ class Reader {
     space.write_level =
         static_cast<WriteLevel>(map.Choice("write_level", {"local_quorum", "global_quorum"}, 0));
     space.linearizable = map.Choice("linearizable", {"false", "true"}, 0) == 1;
+    space.allow_flush = map.Choice("allow_flush", {"false", "true"}, 0) == 1;
     if (map.Find("database") != nullptr) {
       space.database = static_cast<std::uint16_t>(map.Number("database", {0, kDatabaseMax}));
       Claim(map, map.LineOf("database"), "database " + std::to_string(*space.database));

@@ -117,6 +117,7 @@ std::string NamespaceText(const Topology& topology, const Namespace& space) {
          (space.changes_s == 0 ? "" : ", changes: " + std::to_string(space.changes_s) + "s") +
          (space.write_level == WriteLevel::kGlobalQuorum ? ", write_level: global_quorum" : "") +
          (space.linearizable ? ", linearizable: true" : "") +
+         (space.allow_flush ? ", allow_flush: true" : "") +
          (space.database ? ", database: " + Text(*space.database) : "") + "}\n";
 }
 

@@ -1,10 +1,8 @@
 #include "types/collection.h"
 
-namespace meridian::types {
+#include "base/double_text.h"
 
-Bytes ElementOfName(Kind kind, ByteView name) {
-  return kind == Kind::kMap ? crdt::FieldElement(name) : crdt::MemberElement(name);
-}
+namespace meridian::types {
 
 ElementRange RowsBetween(Kind kind, ByteView from, ByteView to) {
   return {from.empty() ? crdt::FirstOf(kind) : ElementOfName(kind, from),
@@ -13,6 +11,12 @@ ElementRange RowsBetween(Kind kind, ByteView from, ByteView to) {
 
 void Entry::Add(const KeyView& view, const crdt::Element& name, ByteView element,
                 const crdt::Row& row) {
+  if (name.kind == Kind::kSortedSet) {
+    score.Add(view, name, element, row);
+    value.values.clear();
+    if (const std::optional<double> sum = score.Value()) value.values = {ShortestText(*sum)};
+    return;
+  }
   if (name.IsCell()) return counter.Add(view, name, row);
   value = ReadRegister(view, element, row);
   if (name.kind == Kind::kMap) context = {row.context, value.latest, std::nullopt};

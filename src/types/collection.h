@@ -12,11 +12,11 @@
 #include "types/counter.h"
 #include "types/element_range.h"
 #include "types/register.h"
+#include "types/sorted_set.h"
 
 namespace meridian::types {
 
-// Returns the element of a member or a field.
-Bytes ElementOfName(Kind kind, ByteView name);
+using crdt::ElementOfName;
 // Returns the rows of the names from `from` up to, but without, `to`. An empty bound is open.
 ElementRange RowsBetween(Kind kind, ByteView from, ByteView to);
 
@@ -27,6 +27,7 @@ struct Entry {
 
   RegisterValue value;
   CounterValue counter;
+  Score score;  // A sorted set has this, and shows its text as the only value.
   // A field that has a register's row can be written with this context, even if it was deleted.
   std::optional<crdt::ContextToken> context;
 };

@@ -3,6 +3,7 @@
 //     string   a register and a counter (types/string.h)
 //     hash     a map
 //     set      a set
+//     zset     a sorted set
 //
 // Regions can create different types under one key at the same time. Each command then sees its own
 // type, and TYPE and TTL report the one that was written last.
@@ -18,9 +19,13 @@
 
 namespace meridian::types {
 
-enum class Shape : std::uint8_t { kString, kHash, kSet };
+enum class Shape : std::uint8_t { kString, kHash, kSet, kSortedSet };
 
 Shape ShapeOf(crdt::Kind kind);
+// Requires a shape other than a string.
+crdt::Kind KindOf(Shape shape);
+// Returns the name that TYPE replies with.
+ByteView NameOf(Shape shape);
 
 // A kind of which the key shows something.
 struct VisibleKind {

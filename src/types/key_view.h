@@ -111,8 +111,8 @@ class KeyView {
 
   crdt::Policy policy_ = crdt::Policy::kSiblings;
   std::uint64_t now_ms_ = 0;
-  std::array<crdt::Header, 4> headers_{};  // A register's entry stays empty.
-  std::array<std::uint64_t, 4> longest_ms_{};
+  std::array<crdt::Header, crdt::kKindCount> headers_{};  // A register's entry stays empty.
+  std::array<std::uint64_t, crdt::kKindCount> longest_ms_{};
   LastFold last_fold_;
   std::vector<Content> contents_;
 };

@@ -19,13 +19,14 @@ bool IsStored(const crdt::Row& row) {
 ByteView EntryOf(ByteView element) {
   const Kind kind = crdt::KindOf(element);
   if (kind == Kind::kCounter) return element.substr(0, 1);
-  if (kind != Kind::kMap) return element;
+  if (!crdt::HasFields(kind)) return element;
   const std::size_t end = element.find(ByteView("\x00\x01", 2));
   return end == ByteView::npos ? element : element.substr(0, end + 2);
 }
 
 Tally::Tally(KeyView view, Kind kind) : view_(std::move(view)), kind_(kind) {
   summary_.as_of_ms = view_.now_ms();
+  scores_.is_whole = true;
 }
 
 Tally::Tally(KeyView view, Kind kind, Summary summary)
@@ -33,7 +34,32 @@ Tally::Tally(KeyView view, Kind kind, Summary summary)
   view_.SetNow(summary_.as_of_ms);
 }
 
+void Tally::AddScore(ByteView element, const crdt::Row& row) {
+  const std::optional<crdt::Element> name = crdt::ParseElement(element);
+  if (!name) return;
+  if (name->name != last_scored_) last_score_ = {};
+  last_scored_ = name->name;
+  const std::optional<double> before = last_score_.Value();
+  last_score_.Add(view_, *name, element, row);
+  scores_.Change(name->name, before, last_score_.Value());
+}
+
+void Tally::ReplaceScore(ByteView element, const crdt::Row& after,
+                         const std::map<Bytes, crdt::Row>& rows) {
+  Score old_score;
+  Score new_score;
+  std::optional<crdt::Element> name;
+  for (const auto& [own, row] : rows) {
+    name = crdt::ParseElement(own);
+    if (!name) return;
+    old_score.Add(view_, *name, own, row);
+    new_score.Add(view_, *name, own, own == element ? after : row);
+  }
+  if (name) scores_.Change(name->name, old_score.Value(), new_score.Value());
+}
+
 bool Tally::Add(ByteView element, const crdt::Row& row) {
+  if (kind_ == Kind::kSortedSet) AddScore(element, row);
   if (!CountIn(element, row, last_fold_) || EntryOf(element) == last_counted_) return false;
   last_counted_ = EntryOf(element);
   ++summary_.count;
@@ -111,6 +137,7 @@ std::optional<int> Tally::Replace(ByteView element, const crdt::Row& before, con
   if (entry == element && !summary_.has_cells) {
     is_visible = CountIn(element, after, fold_after);
     was_visible = CountOut(element, before, fold_before);
+    if (kind_ == Kind::kSortedSet) ReplaceScore(element, after, {{Bytes(element), before}});
   } else {
     std::map<Bytes, crdt::Row> rows{{Bytes(element), before}};
     scan(RowsOf(kind_, entry), [&](ByteView name, const crdt::Row& row) {
@@ -124,6 +151,7 @@ std::optional<int> Tally::Replace(ByteView element, const crdt::Row& before, con
     for (const auto& [name, row] : rows) {
       was_visible = CountOut(name, row, fold_before) || was_visible;
     }
+    if (kind_ == Kind::kSortedSet) ReplaceScore(element, after, rows);
   }
   if (is_broken_ || (was_visible && summary_.count == 0)) return std::nullopt;
   summary_.count = summary_.count + (is_visible ? 1 : 0) - (was_visible ? 1 : 0);
@@ -138,6 +166,8 @@ void Tally::ForgetVisible() {
   summary_.count = summary_.longest_ms = summary_.with_longest = summary_.print = 0;
   summary_.earliest_ms = summary_.next_own_expiry_ms = crdt::kNoDeadline;
   last_counted_.clear();
+  scores_ = {.is_whole = true};
+  last_score_ = {};
 }
 
 void Tally::ExpireAll(std::uint64_t last_ms) {

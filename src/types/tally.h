@@ -12,8 +12,10 @@
 #include <functional>
 #include <optional>
 
+#include "base/ranking.h"
 #include "types/element_range.h"
 #include "types/key_view.h"
+#include "types/sorted_set.h"
 #include "types/summary.h"
 
 namespace meridian::types {
@@ -53,12 +55,20 @@ class Tally {
 
   const Summary& summary() const { return summary_; }
   const KeyView& view() const { return view_; }
+  // These are the changes to a sorted set's scores that nobody has moved into an index yet. They
+  // are whole in a tally that began empty.
+  ScoreChanges& scores() { return scores_; }
+  const ScoreChanges& scores() const { return scores_; }
 
  private:
   bool CountIn(ByteView element, const crdt::Row& row, LastFold& last);
   bool CountOut(ByteView element, const crdt::Row& row, LastFold& last);
   // Returns the share of the row that was read last in the summary's print.
   std::uint64_t PrintOf(ByteView element, const crdt::Row& row) const;
+  void AddScore(ByteView element, const crdt::Row& row);
+  // `rows` are all rows of one member, as they are before the change.
+  void ReplaceScore(ByteView element, const crdt::Row& after,
+                    const std::map<Bytes, crdt::Row>& rows);
   void ExpireAll(std::uint64_t last_ms);
   void ForgetVisible();
 
@@ -68,6 +78,9 @@ class Tally {
   LastFold last_fold_;
   Bytes last_counted_;
   std::vector<Content> contents_;
+  ScoreChanges scores_;
+  Bytes last_scored_;  // This is the member that Add has met last.
+  Score last_score_;
   bool is_broken_ = false;  // More was counted out than in.
 };
 

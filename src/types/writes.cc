@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "types/sorted_set.h"
+
 namespace meridian::types {
 namespace {
 
@@ -112,7 +114,7 @@ crdt::Version WriteRules::CellAfter(const crdt::Row& held, crdt::CellWrite write
     const std::uint64_t start = std::max(cell.n, stamp.packed);
     if (!state.is_visible) cell = {start, 0, start, 0};
     ++cell.n;
-    cell.sum = crdt::AddWithinBounds(cell.sum, write.by);
+    cell.sum = AddAmounts(kind_, cell.sum, write.by);
   }
   if (!cell.IsLive()) return {{}, stamp, crdt::EncodeCell(cell)};
   // A retry or a partial delete adds nothing, so the cell expires as it would have.

@@ -74,6 +74,14 @@ TEST(PlantedBugsTest, AnExpireThatWritesTheValueAgainIsFound) {
   ExpectFound(Plant::kExpireByCopy, "wrong pair: ");
 }
 
+TEST(PlantedBugsTest, AnIncrementThatSetsTheScoreIsFound) {
+  ExpectFound(Plant::kSetScores, "wrong pair: ");
+}
+
+TEST(PlantedBugsTest, ARankingWithoutTheTransactionsOwnWritesIsFound) {
+  ExpectFound(Plant::kStaleRankings, kNotLinearizable);
+}
+
 TEST(PlantedBugsTest, AFeedThatLeavesMembersOutIsFound) {
   ExpectFound(Plant::kHideMembers, "unmirrored: ", 11);
 }

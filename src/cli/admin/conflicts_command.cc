@@ -67,6 +67,7 @@ std::vector<std::string> RedisTypesOf(const topology::Address& http,
   if (has("kv", nullptr) || has("counter", nullptr)) types.emplace_back("string");
   if (has("map", "fields")) types.emplace_back("hash");
   if (has("set", "members")) types.emplace_back("set");
+  if (has("zset", "members")) types.emplace_back("zset");
   return types;
 }
 

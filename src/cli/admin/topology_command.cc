@@ -39,6 +39,7 @@ void Describe(const std::string& file, const topology::Topology& topology) {
     if (placement->restricted) where += ", restricted";
     if (space.write_level == topology::WriteLevel::kGlobalQuorum) where += "; global_quorum";
     if (space.linearizable) where += "; linearizable";
+    if (space.allow_flush) where += "; allows FLUSHDB";
     std::printf("  namespace %-9s %s, %s; %s\n", space.name.c_str(),
                 space.policy == topology::Policy::kLww ? "lww" : "siblings",
                 space.durability == topology::Durability::kSync ? "sync" : "os", where.c_str());

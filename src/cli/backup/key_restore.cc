@@ -8,6 +8,7 @@
 #include "cli/backup/saved_values.h"
 #include "crdt/types/cell.h"
 #include "io/loop/clocks.h"
+#include "io/redis/ordered_step.h"
 
 namespace meridian::cli {
 namespace {
@@ -31,7 +32,36 @@ std::uint64_t ShortestTtl(const std::vector<std::uint64_t>& ttls_ms) {
   return shortest;
 }
 
+bool IsScore(const SavedValue& saved) {
+  return crdt::KindOf(saved.on.element) == api::Kind::kSortedSet;
+}
+
+Bytes MemberOf(const SavedValue& saved) {
+  return crdt::ParseElement(saved.on.element).value_or(crdt::Element{}).name;
+}
+
+api::KeyCommand PresentReadOf(const SavedValue& saved) {
+  if (saved.is_counter) return api::GetCounter{saved.on};
+  if (!IsScore(saved)) return api::Get{saved.on};
+  const Bytes member = MemberOf(saved);
+  return api::List{
+      {saved.on.space, saved.on.key}, api::Kind::kSortedSet, member, member + '\0', {}, 1};
+}
+
+// Makes the listing of one member look like the read of a value.
+void UnwrapScore(api::ClientAnswer& listed) {
+  auto page = Decode<api::ElementPage>(listed.values.empty() ? Bytes() : listed.values[0]);
+  listed = {};
+  if (page && !page->elements.empty()) listed.values = std::move(page->elements[0].values);
+}
+
 void AddWritesOf(const SavedValue& saved, const api::ClientAnswer& present, CallCommands& writes) {
+  // Unlike a plain put, ZADD also deletes the increments of the present score.
+  if (IsScore(saved) && !present.values.empty()) {
+    writes.emplace_back(io::redis::OrderedStepOf(
+        saved.on, {{"zadd", saved.on.key, saved.values[0], MemberOf(saved)}}));
+    return;
+  }
   if (!saved.is_counter) {
     if (saved.values.empty()) writes.emplace_back(api::Delete{saved.on, present.context});
     for (std::size_t i = 0; i < saved.values.size(); ++i) {
@@ -66,14 +96,12 @@ class PartitionRestore {
 
   Result<Done> Run() {
     CallCommands reads, ttls, writes;
-    for (const SavedValue& saved : saved_) {
-      reads.push_back(saved.is_counter ? api::KeyCommand(api::GetCounter{saved.on})
-                                       : api::Get{saved.on});
-    }
+    for (const SavedValue& saved : saved_) reads.push_back(PresentReadOf(saved));
     Result<CallAnswers> present = Send(reads);
     if (!present) return present.failure();
     present_ = *std::move(present);
     for (std::size_t i = 0; i < saved_.size(); ++i) {
+      if (IsScore(saved_[i])) UnwrapScore(present_[i]);
       if (!saved_[i].values.empty()) Plan(i, ttls, writes);
     }
     for (const CallCommands* const commands : {&ttls, &writes}) {
@@ -97,6 +125,9 @@ class PartitionRestore {
       } else if (api::WriteIn<api::Clear>(command) != nullptr && !answer.values.empty()) {
         const auto cleared = Decode<api::Cleared>(answer.values[0]);
         if (!cleared || !cleared->next.empty()) failure = "a counter was deleted only in part";
+      } else if (api::WriteIn<api::Transact>(command) != nullptr) {
+        const auto replies = io::redis::RepliesOfStep(answer);
+        if (!replies || replies->front().IsError()) failure = "a score was refused";
       }
     }
     if (failure) return Fail(ErrorCode::kIo, *failure);

@@ -5,8 +5,7 @@
 #include <utility>
 
 #include "base/fail_stop.h"
-#include "types/counter.h"
-#include "types/register.h"
+#include "types/collection.h"
 #include "types/string.h"
 
 namespace meridian::cli {
@@ -26,6 +25,7 @@ void PairHalves(std::vector<SavedValue>& all) {
   std::map<std::pair<Bytes, Bytes>, std::size_t> registers;
   const std::size_t saved = all.size();
   for (std::size_t i = 0; i < saved; ++i) {
+    if (crdt::KindOf(all[i].on.element) == crdt::Kind::kSortedSet) continue;
     if (!all[i].is_counter) registers[{all[i].on.key, all[i].on.element}] = i;
     if (!all[i].is_counter) continue;
     const auto half = registers.find({all[i].on.key, OtherHalfOf(all[i]).element});
@@ -54,6 +54,7 @@ std::vector<SavedValue> SavedValuesIn(const WholeKeys& rows, const topology::Nam
                                       const Bytes& key, std::uint64_t now_ms) {
   std::vector<SavedValue> all;
   types::CounterValue sum;
+  types::Entry scored;
   types::KeyView view;
   std::optional<std::pair<Bytes, crdt::Kind>> viewed;
   std::map<std::pair<Bytes, crdt::Kind>, std::uint64_t> whole_ttls_ms;
@@ -71,13 +72,21 @@ std::vector<SavedValue> SavedValuesIn(const WholeKeys& rows, const topology::Nam
       whole_ttls_ms[*viewed] = view.TtlMsOf(name->kind);
     }
     const api::OnKey on{space.name, at.key, {}, Bytes(types::CounterOf(at.element, name->owner))};
-    const bool goes_on = !all.empty() && all.back().is_counter && all.back().on.key == on.key &&
-                         all.back().on.element == on.element;
+    const bool is_scored = name->kind == crdt::Kind::kSortedSet;
+    const bool goes_on = !all.empty() && (all.back().is_counter || is_scored) &&
+                         all.back().on.key == on.key && all.back().on.element == on.element;
     if (!goes_on) {
-      all.push_back({on, name->IsCell()});
+      all.push_back({on, name->IsCell() && !is_scored});
       sum = {};
+      scored = {};
     }
     SavedValue& saved = all.back();
+    if (is_scored) {
+      scored.Add(view, *name, at.element, row);
+      saved.values = scored.value.values;
+      saved.ttl_ms = {0};
+      continue;
+    }
     if (name->IsCell()) {
       sum.Add(view, *name, row);
       saved.values.clear();

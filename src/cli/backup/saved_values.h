@@ -17,7 +17,7 @@ namespace meridian::cli {
 struct SavedValue {
   api::OnKey on;
   bool is_counter = false;
-  std::vector<Bytes> values{};          // A counter has one, which is its sum.
+  std::vector<Bytes> values{};          // A counter has one, which is its sum; so has a score.
   std::vector<std::uint64_t> ttl_ms{};  // Each value of a register has its own.
   std::uint64_t whole_ttl_ms = 0;       // This is the TTL of its set, map or counter.
   // Redis reads a number as a register plus a counter. This is the index of the other of the two,

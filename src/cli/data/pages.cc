@@ -73,6 +73,7 @@ const char* WordOf(api::Kind kind) {
     case api::Kind::kSet: return "set";
     case api::Kind::kMap: return "map";
     case api::Kind::kCounter: return "counter";
+    case api::Kind::kSortedSet: return "zset";
   }
   return "?";
 }

@@ -120,8 +120,13 @@ int ShowRead(const ClientAnswer& answer, const ShownRead& shown) {
   std::printf("%s\n", Escaped(answer.values[0]).c_str());
   ShowContext(answer);
   if (answer.expires_in_ms > 0) {
-    const Duration left = std::chrono::milliseconds(answer.expires_in_ms);
-    std::printf("expires in: %s\n", FormatDuration(left).c_str());
+    // Redis clients can set a TTL that no Duration holds.
+    constexpr std::uint64_t kMsOfAYear = 31'536'000'000;
+    const std::uint64_t years = answer.expires_in_ms / kMsOfAYear;
+    const std::string left = years > 100
+                                 ? std::to_string(years) + " years"
+                                 : FormatDuration(std::chrono::milliseconds(answer.expires_in_ms));
+    std::printf("expires in: %s\n", left.c_str());
   }
   return kExitOk;
 }

@@ -13,6 +13,7 @@ Type TypeOf(Policy policy, ByteView element) {
     const std::optional<Element> name = ParseElement(element);
     if (name && name->IsCell()) return Counter{};
     if (name && name->kind == Kind::kSet) return OrSet{};
+    if (name && name->kind == Kind::kSortedSet) return LwwRegister{};
   }
   switch (policy) {
     case Policy::kSiblings: return Register{};

@@ -65,6 +65,9 @@ enum class Shown : std::uint8_t {
   kMembers,
   kFields,
   kRemoved,  // how many were
+  kRanking,  // These three are of sorted sets (io/http/sorted_set_routes.h).
+  kScore,
+  kUnranked,
   kKeys,
   kChanges,
   kEach,  // of a batch: every answer

@@ -7,6 +7,7 @@
 #include "base/base64url.h"
 #include "io/http/answer_bodies.h"
 #include "io/http/http_answers.h"
+#include "io/http/sorted_set_routes.h"
 
 namespace meridian::io {
 namespace {
@@ -131,6 +132,7 @@ std::string_view NameOf(api::Kind kind) {
     case api::Kind::kSet: return "set";
     case api::Kind::kMap: return "map";
     case api::Kind::kCounter: return "counter";
+    case api::Kind::kSortedSet: return "zset";
   }
   return "unknown";
 }
@@ -165,6 +167,9 @@ Told TellOne(Shown shown, api::ClientAnswer answer) {
     case Shown::kFields: return TellElements(shown, answer);
     case Shown::kRemoved: return TellRemoved(answer);
     case Shown::kKeys: return TellKeys(answer);
+    case Shown::kRanking:
+    case Shown::kScore:
+    case Shown::kUnranked:
     case Shown::kChanges:
     case Shown::kEach:
     case Shown::kAll: break;  // of a batch as a whole
@@ -237,7 +242,8 @@ std::optional<HttpResponse> RawField(const Shape& shape, const api::ClientAnswer
 
 // A value that does not fit into the page is left to the reader; every other failure is the page's.
 Told TellChange(api::ChangedRow row, ByteView read) {
-  constexpr Shown kShown[] = {Shown::kValue, Shown::kMember, Shown::kField, Shown::kCount};
+  constexpr Shown kShown[] = {Shown::kValue, Shown::kMember, Shown::kField, Shown::kCount,
+                              Shown::kField};
   Result<api::ClientAnswer> answer = api::DecodeAnswer(read);
   if (row.is_whole && answer && answer->status == api::Status::kOk) {
     Told whole{
@@ -255,8 +261,12 @@ Told TellChange(api::ChangedRow row, ByteView read) {
     now = {http::status::ok, {{"too_large", true}}};
   if (now.status > http::status::multiple_choices) return now;
   Told told{http::status::ok, {{"key", NameBody(std::move(row.key))}, {"type", NameOf(row.kind)}}};
-  if (row.kind == api::Kind::kSet) told.body["member"] = NameBody(std::move(row.name));
-  if (row.kind == api::Kind::kMap) told.body["field"] = NameBody(std::move(row.name));
+  if (crdt::IsCollection(row.kind)) {
+    told.body[row.kind == api::Kind::kMap ? "field" : "member"] = NameBody(std::move(row.name));
+  }
+  if (row.kind == api::Kind::kSortedSet && now.body.contains("value")) {
+    now.body = {{"score", ScoreBody(now.body["value"].get<Bytes>())}};
+  }
   told.body.update(now.body);
   told.body.erase("context");
   told.body.erase("generation");
@@ -288,6 +298,10 @@ OrderedJson ResultBody(Shown shown, api::ClientAnswer answer) {
 }
 
 HttpResponse TypeResponse(const Shape& shape, api::ClientAnswer answer) {
+  if (shape.shown == Shown::kRanking || shape.shown == Shown::kScore ||
+      shape.shown == Shown::kUnranked) {
+    return SortedSetResponse(shape, std::move(answer));
+  }
   const bool good = answer.status == api::Status::kOk;
   if (good && shape.shown == Shown::kChanges) return ChangesResponse(answer);
   if (good && shape.shown == Shown::kField && (shape.raw || shape.context_header)) {

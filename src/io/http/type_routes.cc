@@ -5,6 +5,7 @@
 #include "base/base64url.h"
 #include "io/http/batch_body.h"
 #include "io/http/json_body.h"
+#include "io/http/sorted_set_routes.h"
 #include "io/http/type_commands.h"
 #include "io/http/write_condition.h"
 #include "io/http/written_content.h"
@@ -16,6 +17,8 @@ namespace http = boost::beast::http;
 
 using Names = std::span<const std::string_view>;
 constexpr std::array<std::string_view, 5> kOfLists = {"limit", "after", "from", "to", "reverse"};
+constexpr std::array<std::string_view, 5> kOfRankings = {"limit", "offset", "min", "max",
+                                                         "reverse"};
 constexpr std::array<std::string_view, 2> kOfRemovals = {"limit", "after"};
 constexpr std::array<std::string_view, 1> kOfOneRemoval = {"after"};
 constexpr std::array<std::string_view, 1> kOfIncrements = {"return"};
@@ -24,11 +27,12 @@ constexpr std::array<std::string_view, 2> kOfChanges = {"after", "wait"};
 
 // What may be in the query besides what is known everywhere.
 Names OwnParameters(TypePage page, http::verb method) {
-  const bool whole = page == TypePage::kSet || page == TypePage::kMap;
+  const bool whole =
+      page == TypePage::kSet || page == TypePage::kMap || page == TypePage::kSortedSet;
   const bool counts = page == TypePage::kCounter || page == TypePage::kField;
   if (page == TypePage::kKeys) return kOfKeys;
   if (page == TypePage::kChanges) return kOfChanges;
-  if (whole && IsRead(method)) return kOfLists;
+  if (whole && IsRead(method)) return page == TypePage::kSortedSet ? kOfRankings : kOfLists;
   if (whole && method == http::verb::delete_) return kOfRemovals;
   if (counts && method == http::verb::delete_) return kOfOneRemoval;
   if (counts && method == http::verb::post) return kOfIncrements;
@@ -197,6 +201,8 @@ Result<Route> ReadEnd(const TypeRequest& request, api::Kind kind) {
 // Of a whole set or map.
 Result<Route> RouteWhole(const TypeRequest& request, api::Kind kind) {
   const http::verb method = request.http.method();
+  if (IsRead(method) && kind == api::Kind::kSortedSet)
+    return RouteRanking(request.parameters, request.on);
   if (IsRead(method)) return ReadList(request, kind);
   if (method == http::verb::put) return ReadEnd(request, kind);
   if (method == http::verb::delete_) return ReadClear(request, kind, {});
@@ -258,7 +264,7 @@ Result<Done> RefuseOthers(const HttpRequest& request, const Parameters& paramete
   if (request.find(kContextHeader) != request.end() && !(on_field && (puts || removes))) {
     return Bad("a context belongs to a PUT or a DELETE of a value or a field");
   }
-  return puts ? Done{} : RefuseExpiry(parameters);
+  return puts && page != TypePage::kScore ? Done{} : RefuseExpiry(parameters);
 }
 
 struct RootOfNames {
@@ -292,10 +298,11 @@ Result<TypePath> ParseNames(const RootOfNames& root, ByteView text) {
 }  // namespace
 
 Result<std::optional<TypePath>> ParseTypePath(ByteView text) {
-  const std::array<RootOfNames, 3> roots = {{
+  const std::array<RootOfNames, 4> roots = {{
       {"/counter/", TypePage::kCounter, std::nullopt},
       {"/set/", TypePage::kSet, TypePage::kMember},
       {"/map/", TypePage::kMap, TypePage::kField},
+      {"/zset/", TypePage::kSortedSet, TypePage::kScore},
   }};
   for (const RootOfNames& root : roots) {
     if (!text.starts_with(root.prefix)) continue;
@@ -311,12 +318,14 @@ Result<std::optional<TypePath>> ParseTypePath(ByteView text) {
 }
 
 std::span<const OfferedPath> OfferedTypePaths() {
-  static const std::array<OfferedPath, 8> kPaths = {{
+  static const std::array<OfferedPath, 10> kPaths = {{
       {"/counter/{key}", MethodsOf(TypePage::kCounter)},
       {"/set/{key}", MethodsOf(TypePage::kSet)},
       {"/set/{key}/{member}", MethodsOf(TypePage::kMember)},
       {"/map/{key}", MethodsOf(TypePage::kMap)},
       {"/map/{key}/{field}", MethodsOf(TypePage::kField)},
+      {"/zset/{key}", MethodsOf(TypePage::kSortedSet)},
+      {"/zset/{key}/{member}", MethodsOf(TypePage::kScore)},
       {"/keys", MethodsOf(TypePage::kKeys)},
       {"/batch", MethodsOf(TypePage::kBatch)},
       {"/changes", MethodsOf(TypePage::kChanges)},
@@ -328,8 +337,10 @@ const char* MethodsOf(TypePage page) {
   switch (page) {
     case TypePage::kCounter:
     case TypePage::kSet: return "GET, HEAD, PUT, POST, DELETE";
+    case TypePage::kSortedSet:
     case TypePage::kMember: return "GET, HEAD, PUT, DELETE";
     case TypePage::kMap: return "GET, HEAD, PUT, PATCH, DELETE";
+    case TypePage::kScore:
     case TypePage::kField: return "GET, HEAD, PUT, POST, DELETE";
     case TypePage::kChanges:
     case TypePage::kKeys: return "GET, HEAD";
@@ -358,6 +369,8 @@ Result<Route> RouteType(HttpRequest& request, TypePath path, ByteView query,
     case TypePage::kMember: return RouteMember(read);
     case TypePage::kMap: return RouteWhole(read, api::Kind::kMap);
     case TypePage::kField: return RouteField(read);
+    case TypePage::kSortedSet: return RouteWhole(read, api::Kind::kSortedSet);
+    case TypePage::kScore: return RouteScore(request, read.on, read.name);
     case TypePage::kKeys: return RouteKeys(read);
     case TypePage::kChanges: return RouteChanges(read);
     case TypePage::kBatch: break;

@@ -22,6 +22,8 @@ enum class TypePage : std::uint8_t {
   kMember,
   kMap,
   kField,
+  kSortedSet,
+  kScore,
   kKeys,
   kBatch,
   kChanges

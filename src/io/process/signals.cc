@@ -2,9 +2,28 @@
 
 #include <pthread.h>
 
+#include <atomic>
 #include <initializer_list>
 
 namespace meridian::io {
+namespace {
+
+std::atomic<bool> was_interrupted = false;
+
+void NoteInterrupt(int) {
+  was_interrupted = true;
+  for (const int signal : {SIGINT, SIGTERM}) std::signal(signal, SIG_DFL);
+}
+
+}  // namespace
+
+void CatchInterrupt() {
+  for (const int signal : {SIGINT, SIGTERM}) std::signal(signal, NoteInterrupt);
+}
+
+bool WasInterrupted() {
+  return was_interrupted;
+}
 
 void IgnoreBrokenPipes() {
   std::signal(SIGPIPE, SIG_IGN);

@@ -11,6 +11,10 @@ void IgnoreBrokenPipes();
 // For servers: the terminal that one was started from may be closed.
 void IgnoreHangups();
 
+// From now on the first SIGINT or SIGTERM is only noted. The second ends the process as usual.
+void CatchInterrupt();
+bool WasInterrupted();
+
 // While this lives, SIGINT, SIGTERM and SIGHUP wait for its end: for steps that must not be left
 // half done.
 //

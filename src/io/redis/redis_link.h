@@ -1,67 +1,52 @@
-// A connection to a Redis, or to whatever speaks like one, for code that waits: it asks, and is not
-// asked.
+// A blocking connection to a Redis server, with or without TLS.
 //
-//     auto link = RedisLink::Open(*ParseRedisUrl("redis://:secret@old-cache:6379/2"));
-//     auto said = (*link)->Ask({{"TYPE", "cart"}, {"PTTL", "cart"}});       in one go
-//     (*said)[0].text                                                       "hash"
+//     auto link = RedisLink::Open(url, tls);
+//     auto replies = (*link)->Ask({{"TYPE", "cart"}, {"PTTL", "cart"}});      one round trip
 
 #pragma once
 
-#include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
-#include "base/bytes.h"
 #include "base/result.h"
-
-struct redisContext;
+#include "io/redis/redis_url.h"
+#include "io/redis/reply_reader.h"
 
 namespace meridian::io::redis {
 
-struct RedisUrl {
-  std::string host;
-  std::uint16_t port = 6379;
-  std::string user;      // empty: the default one
-  std::string password;  // empty: none is needed
-  std::uint32_t database = 0;
-};
-// redis://[[USER]:PASSWORD@]HOST[:PORT][/DATABASE]. kInvalidArgument with what is wrong; of
-// rediss:// that it cannot be had.
-Result<RedisUrl> ParseRedisUrl(const std::string& text);
-// Without the password.
-std::string ToString(const RedisUrl& url);
-
-// A reply.
-struct Said {
-  enum class Kind : std::uint8_t { kNothing, kText, kNumber, kList, kError };
-  Kind kind = Kind::kNothing;
-  Bytes text;  // of kText and kError
-  std::int64_t number = 0;
-  std::vector<Said> list;
+struct RedisTls {
+  std::string authorities{};  // These are in PEM. Without any, those of the system are trusted.
+  std::string certificate_file{};  // The client shows this one, if any.
+  std::string key_file{};
+  std::string other_name{};  // The server's certificate may have this name instead of its host.
 };
 
 class RedisLink {
  public:
-  using Command = std::vector<Bytes>;
-
-  // Logs in and chooses the database. kIo when nobody answers, kInvalidArgument when it
-  // is refused.
-  static Result<std::unique_ptr<RedisLink>> Open(const RedisUrl& url);
+  // Connects and logs in, but selects no database. Fails with kInvalidArgument if trying again
+  // cannot help, as with a wrong password or certificate, and otherwise with kIo.
+  static Result<std::unique_ptr<RedisLink>> Open(const RedisUrl& url, const RedisTls& tls);
   ~RedisLink();
   RedisLink(const RedisLink&) = delete;
   RedisLink& operator=(const RedisLink&) = delete;
 
-  // Sends all, then reads a reply to each. kIo when the connection is broken: then it is not known
-  // what was done.
-  Result<std::vector<Said>> Ask(const std::vector<Command>& commands);
-  Result<Said> Ask(Command command);
+  // After one of these has failed, the link is unusable, and it is unknown what was done.
+  Result<Done> Send(std::span<const CommandWords> commands);
+  Result<ParsedReply> Receive();
+  Result<std::vector<ParsedReply>> Ask(const std::vector<CommandWords>& commands);
 
  private:
-  explicit RedisLink(redisContext* context) : context_(context) {}
-  Result<Done> Greet(const RedisUrl& url);
+  class Socket;
 
-  redisContext* context_;
+  explicit RedisLink(const RedisUrl& url);
+  Result<Done> LogIn(const RedisUrl& url);
+  Failure Broken(const std::string& why) const;
+
+  std::string name_;
+  std::unique_ptr<Socket> socket_;
+  ReplyReader reader_;
 };
 
 }  // namespace meridian::io::redis

@@ -4,6 +4,7 @@
 
 #include "crdt/element.h"
 #include "crdt/types/counter.h"
+#include "types/sorted_set.h"
 
 namespace meridian::local {
 namespace {
@@ -36,7 +37,7 @@ void FoldSweep::AddToSum(std::int64_t amount, crdt::Stamp stamp, crdt::Lineage l
   pass_.is_mixed |= pass_.deadline_ms != 0 && pass_.deadline_ms != deadline_ms;
   pass_.deadline_ms = deadline_ms;
   crdt::Fold& summed = pass_.summed;
-  summed.sum = crdt::AddWithinBounds(summed.sum, amount);
+  summed.sum = types::AddAmounts(kind(), summed.sum, amount);
   summed.last_ms = std::max(summed.last_ms, EpochMilliseconds(stamp.wall()));
   if (lineage == crdt::Lineage{}) return;
   summed.lineage = {std::max(summed.lineage.era, lineage.era), crdt::OrZero(deadline_ms)};
@@ -60,7 +61,7 @@ void FoldSweep::OnRow(ByteView element, const crdt::Row& row, Writes& writes) {
     if (!is_future) ++pass_.open;
     if (generation < ClosableBelow()) ++pass_.old;
   } else if (state.is_visible && !pass_.fold.Hides(generation)) {
-    AddToSum(state.cell.Value(), state.top->stamp, state.top->lineage);
+    AddToSum(types::AmountOfCell(kind(), state.cell), state.top->stamp, state.top->lineage);
   }
 }
 

@@ -64,7 +64,7 @@ MarkedCounters::MarkedCounters(Turn& turn, Replica& replica, Coordinator& coordi
 }
 
 crdt::SeenVector MarkedCounters::StoredMarkOf(const crdt::RowKey& key) const {
-  const crdt::RowKey life = key.With(crdt::LifeElement(crdt::Kind::kMap));
+  const crdt::RowKey life = key.With(crdt::LifeElement(crdt::KindOf(key.element)));
   return crdt::HeaderOf(replica_.Peek(StorageKey(life))).deleted;
 }
 
@@ -75,8 +75,9 @@ void MarkedCounters::OnChange(const Bytes& storage_key, const crdt::Row& before,
     next_ = std::min(next_, now_.monotonic + kCoverStep);
   };
   const ByteView element = crdt::ElementOf(storage_key);
-  if (crdt::KindOfLife(element) == crdt::Kind::kMap && next_ != kNever) return look_soon();
-  if (before.versions.empty() || crdt::KindOf(element) != crdt::Kind::kMap) return;
+  const std::optional<crdt::Kind> of_life = crdt::KindOfLife(element);
+  if (of_life && crdt::HasFields(*of_life) && next_ != kNever) return look_soon();
+  if (before.versions.empty() || !crdt::HasFields(crdt::KindOf(element))) return;
   if (types::EntryOf(element) == element) return;
   const crdt::RowKey key = OrStop(crdt::ParseStorageKey(storage_key));
   const crdt::SeenVector stored = StoredMarkOf(key);

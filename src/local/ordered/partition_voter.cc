@@ -33,9 +33,10 @@ crdt::SeenVector DotsOfVote(const PartitionVote& vote) {
 std::map<crdt::RowKey, crdt::SeenVector> MarksOfVote(const PartitionVote& vote) {
   std::map<crdt::RowKey, crdt::SeenVector> marks;
   for (const crdt::RowUpdate& update : vote.rows) {
-    if (crdt::KindOfLife(update.key.element) != crdt::Kind::kMap) continue;
+    const std::optional<crdt::Kind> kind = crdt::KindOfLife(update.key.element);
+    if (!kind || !crdt::HasFields(*kind)) continue;
     crdt::SeenVector deleted = crdt::HeaderOf(update.row).deleted;
-    if (!deleted.empty()) marks.emplace(update.key.With({}), std::move(deleted));
+    if (!deleted.empty()) marks.emplace(update.key, std::move(deleted));
   }
   return marks;
 }
@@ -74,7 +75,8 @@ OrderBallot PartitionVoter::Promised(crdt::PartitionKey partition) const {
 bool PartitionVoter::HasVotedToMark(const crdt::RowKey& key, const crdt::Dot& dot) const {
   const auto record = records_.find(ring_.PartitionOfToken(key.placement, key.token()));
   if (record == records_.end() || record->second.marks.empty()) return false;
-  const auto mark = record->second.marks.find(key.With({}));
+  const auto mark =
+      record->second.marks.find(key.With(crdt::LifeElement(crdt::KindOf(key.element))));
   return mark != record->second.marks.end() && mark->second.Contains(dot);
 }
 

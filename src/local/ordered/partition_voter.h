@@ -56,7 +56,7 @@ class PartitionVoter {
     PartitionVote vote;
     crdt::SeenVector dots;  // of its rows
     Instant cast_at;
-    std::map<crdt::RowKey, crdt::SeenVector> marks;  // These are the marks of maps in its rows.
+    std::map<crdt::RowKey, crdt::SeenVector> marks;  // These are keyed by their header.
   };
 
   void Cast(Moment now, crdt::PartitionKey partition, Record& record, PartitionVote vote);

@@ -33,7 +33,7 @@ Bytes CollectionOf(ByteView storage_key) {
   const ByteView element = crdt::ElementOf(storage_key);
   if (element.empty()) return {};
   const crdt::Kind kind = crdt::KindOfLife(element).value_or(crdt::KindOf(element));
-  if (kind != crdt::Kind::kSet && kind != crdt::Kind::kMap) return {};
+  if (!crdt::IsCollection(kind)) return {};
   return Bytes(storage_key.substr(0, storage_key.size() - element.size())) + crdt::FirstOf(kind);
 }
 
@@ -137,8 +137,45 @@ void KeySummaries::Drop(const Bytes& collection) {
   dirty_.insert(collection);
 }
 
-bool KeySummaries::Advance(Kept& kept) const {
+void KeySummaries::IndexScores(Kept& kept) {
+  ScoreChanges& changes = kept.tally.scores();
+  if (changes.is_whole && kept.tally.summary().rows <= options_.small_rows) {
+    return kept.scores.reset();
+  }
+  const auto bytes = [&] { return kept.scores ? kept.scores->MemoryBytes() : 0; };
+  const std::size_t before = bytes();
+  changes.MoveTo(kept.scores);
+  score_bytes_made_ += std::max(bytes(), before) - before;
+}
+
+// The least recently used indexes go first.
+void KeySummaries::EvictScores() {
+  if (score_bytes_made_ <= options_.score_bytes_max / 8) return;
+  score_bytes_made_ = 0;
+  std::vector<Kept*> indexed;
+  for (auto& [collection, kept] : kept_) {
+    if (kept.scores && kept.scores->size() != 0) indexed.push_back(&kept);
+  }
+  std::ranges::stable_sort(indexed, std::greater(), &Kept::scores_used);
+  std::size_t bytes = 0;
+  for (Kept* const kept : indexed) {
+    bytes += kept->scores->MemoryBytes();
+    const bool is_in_use = !kept->next.empty() || Now() <= kept->scores_used + options_.score_grace;
+    if (bytes > options_.score_bytes_max && !is_in_use) kept->scores.reset();
+  }
+}
+
+const ScoreIndex* KeySummaries::ScoresOf(const Bytes& collection) {
+  const auto at = kept_.find(collection);
+  if (at == kept_.end() || !at->second.next.empty()) return nullptr;
+  Kept& kept = at->second;
+  kept.scores_used = Now();
+  return kept.scores ? &*kept.scores : nullptr;
+}
+
+bool KeySummaries::Advance(Kept& kept) {
   if (!kept.tally.AdvanceTo(NowMs())) return false;
+  IndexScores(kept);
   if (kept.index && kept.tally.summary().count == 0) kept.index->HideAll();
   return true;
 }
@@ -149,13 +186,17 @@ std::optional<types::Tally> KeySummaries::TallyOf(const Bytes& collection, Summa
   bool suffices = false;
   if (at != kept_.end()) {
     const bool is_current = Advance(at->second);
-    suffices = !at->second.next.empty() || need <= SummaryNeed::kAny ||
-               (is_current && (need == SummaryNeed::kCurrent || at->second.index));
+    const Kept& kept = at->second;
+    const bool has_index = need == SummaryNeed::kRanked
+                               ? kept.scores || kept.tally.scores().is_whole
+                               : kept.index.has_value();
+    suffices = !kept.next.empty() || need <= SummaryNeed::kAny ||
+               (is_current && (need == SummaryNeed::kCurrent || has_index));
   }
   if (!suffices && need != SummaryNeed::kKept) at = Begin(collection);
   if (at == kept_.end() || !at->second.next.empty()) return std::nullopt;
   const bool is_small = at->second.tally.summary().rows <= options_.small_rows;
-  if (suffices || !is_small || need == SummaryNeed::kIndexed) return at->second.tally;
+  if (suffices || !is_small || need >= SummaryNeed::kIndexed) return at->second.tally;
   return std::move(kept_.extract(at).mapped().tally);
 }
 
@@ -214,6 +255,8 @@ bool KeySummaries::Step(const Bytes& collection, Kept& kept) {
   });
   if (turn_.HasMissed()) return false;
   buckets_made_ += kept.index->buckets() - buckets;
+  IndexScores(kept);
+  kept.scores_used = Now();
   const bool is_large = kept.tally.summary().rows > options_.small_rows;
   if (is_readable && kept.next.empty() && is_large) dirty_.insert(collection);
   return is_readable;
@@ -304,6 +347,7 @@ void KeySummaries::OnChange(ByteView storage_key, const crdt::Row& before, const
   Kept& kept = at->second;
   if (!Follow(collection, kept, crdt::ElementOf(storage_key), before, after))
     return Drop(collection);
+  IndexScores(kept);
   if (!kept.next.empty()) return;
   if (kept.tally.summary().rows <= options_.small_rows / 2) return Drop(collection);
   dirty_.insert(collection);
@@ -326,6 +370,7 @@ void KeySummaries::OnRepair(ByteView storage_key) {
 }
 
 void KeySummaries::Flush() {
+  EvictScores();
   if (dirty_.empty()) return;
   last_missing_.clear();
   for (const Bytes& collection : std::exchange(dirty_, {})) {
@@ -343,6 +388,10 @@ void KeySummaries::Flush() {
 void KeySummaries::Describe(Moment, api::Report& report) const {
   report.Counter("large_key_rows_read_total",
                  "Rows that were read to learn the size of a set or map.", rows_counted_);
+  std::size_t score_bytes = 0;
+  for (const auto& [collection, kept] : kept_)
+    score_bytes += kept.scores ? kept.scores->MemoryBytes() : 0;
+  report.Gauge("score_index_bytes", "Memory that the indexes of sorted sets take.", score_bytes);
 }
 
 }  // namespace meridian::local

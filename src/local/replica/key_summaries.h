@@ -32,6 +32,9 @@ struct SummaryOptions {
   std::size_t bucket_rows = 64;
   std::size_t cached_max = 50'000;
   std::size_t buckets_max = 1'000'000;
+  // Beyond this size, score indexes are evicted, except those that were used within the grace time.
+  std::size_t score_bytes_max = std::size_t{64} << 20;
+  Duration score_grace = std::chrono::seconds(10);
 };
 
 enum class SummaryNeed : std::uint8_t {
@@ -39,6 +42,7 @@ enum class SummaryNeed : std::uint8_t {
   kAny,      // It may be true of an earlier instant only.
   kCurrent,  // One that cannot advance to the present is made anew.
   kIndexed,  // It needs its member index as well.
+  kRanked,   // It needs the scores of its sorted set as well.
 };
 
 // Returns the storage key with which the rows of a set or map begin, given that of one of its rows
@@ -70,6 +74,9 @@ class KeySummaries final : public Part {
   // Returns the element of the visible member or field with this rank. Requires an index.
   std::optional<Bytes> EntryAt(const Bytes& collection, std::uint64_t rank);
 
+  // Returns the index that the scores of a sorted set's tally are relative to, or null. The result
+  // is valid until anything else is called.
+  const ScoreIndex* ScoresOf(const Bytes& collection);
   std::uint64_t rows_counted() const { return rows_counted_; }
 
   // Makes the reads that a change of the row may need.
@@ -92,6 +99,8 @@ class KeySummaries final : public Part {
     types::Tally tally;
     std::optional<MemberIndex> index{};
     Bytes next{};  // A pass goes on at this element. It is empty when the pass has ended.
+    std::optional<ScoreIndex> scores{};
+    Instant scores_used{};
   };
   using KeptMap = std::map<Bytes, Kept>;
 
@@ -102,7 +111,11 @@ class KeySummaries final : public Part {
   KeptMap::iterator Begin(const Bytes& collection);
   void MakeRoom();
   void Drop(const Bytes& collection);
-  bool Advance(Kept& kept) const;
+  bool Advance(Kept& kept);
+  // Moves what the tally has noted of scores into the index. A small key keeps them in its tally.
+  void IndexScores(Kept& kept);
+  void EvictScores();
+  Instant Now() const { return now_ == nullptr ? Instant{} : now_->monotonic; }
   // Returns false if a row cannot be read.
   bool Scan(const Bytes& collection, const types::ElementRange& range,
             const types::RowVisitor& visit) const;
@@ -125,7 +138,8 @@ class KeySummaries final : public Part {
   bool has_stored_ = false;
   Bytes last_missing_;  // The rows of one key often come together.
   Bytes last_evicted_;
-  std::size_t buckets_made_ = 0;  // since indexes were last counted
+  std::size_t buckets_made_ = 0;      // since indexes were last counted
+  std::size_t score_bytes_made_ = 0;  // since score indexes were last measured
   std::uint64_t rows_counted_ = 0;
 };
 

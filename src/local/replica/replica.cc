@@ -73,7 +73,7 @@ void Replica::RehearseFollowers(ByteView storage_key) {
   const ByteView element = crdt::ElementOf(storage_key);
   if (element.empty()) return;
   summaries_.RehearseChange(storage_key);
-  if (crdt::KindOf(element) == crdt::Kind::kMap && types::EntryOf(element) != element) {
+  if (crdt::HasFields(crdt::KindOf(element)) && types::EntryOf(element) != element) {
     RehearseHeader(storage_key);
   }
 }

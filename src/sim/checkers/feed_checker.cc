@@ -7,7 +7,8 @@
 namespace meridian::sim {
 namespace {
 
-constexpr const char* kKinds[] = {"the value of ", "the set ", "the map ", "the counter "};
+constexpr const char* kKinds[] = {"the value of ", "the set ", "the map ", "the counter ",
+                                  "the sorted set "};
 constexpr const char* kFollowedSpace = "last";
 constexpr std::uint64_t kTtlBeyondAnyRunMs = std::uint64_t{24} * 3600 * 1000;
 constexpr int kPagesAtRestMax = 100;
@@ -69,7 +70,7 @@ bool FeedChecker::Take(const api::ChangePage& page, const std::vector<Bytes>& re
 
 // It uses only what the lines of the HTTP feed show.
 void FeedChecker::TakeRow(const api::ChangedRow& row, const api::ClientAnswer& read) {
-  const bool is_page = row.is_whole || row.kind == crdt::Kind::kMap;
+  const bool is_page = row.is_whole || crdt::HasFields(row.kind);
   const api::ElementPage page =
       is_page ? OrStop(Decode<api::ElementPage>(read.values.front())) : api::ElementPage{};
   const bool shows_ttl = row.is_whole || !is_page;
@@ -86,6 +87,8 @@ void FeedChecker::TakeRow(const api::ChangedRow& row, const api::ClientAnswer& r
   std::string text;
   if (row.kind == crdt::Kind::kMap) {
     if (!page.elements.empty()) text = TextOfEntry(page.elements[0].values, page.elements[0].count);
+  } else if (row.kind == crdt::Kind::kSortedSet) {
+    if (!page.elements.empty()) text = TextOfEntry(page.elements[0].values, std::nullopt);
   } else if (row.kind != crdt::Kind::kCounter) {
     text = TextOfEntry(read.values, std::nullopt);
   } else if (!read.values.empty()) {

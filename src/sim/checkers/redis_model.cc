@@ -19,7 +19,7 @@ constexpr ByteView kWrongTypeReply =
 constexpr ByteView kNoIntegerReply = "-ERR value is not an integer or out of range\r\n";
 constexpr ByteView kNoIntegerFieldReply = "-ERR hash value is not an integer\r\n";
 constexpr ByteView kNullReply = "$-1\r\n";
-constexpr std::array<ByteView, 4> kValueTypeNames{"none", "string", "hash", "set"};
+constexpr std::array<ByteView, 5> kValueTypeNames{"none", "string", "hash", "set", "zset"};
 
 Bytes IntegerReply(std::int64_t number) {
   return ':' + std::to_string(number) + "\r\n";
@@ -143,6 +143,56 @@ Bytes ModelList(const RedisWords&, RedisValue& value) {
   return EncodeRedisCommand(texts);
 }
 
+using ModelRanking = std::vector<std::pair<std::int64_t, Bytes>>;
+
+ModelRanking RankingOfModel(const RedisValue& value) {
+  ModelRanking ranking;
+  for (const auto& [name, score] : value.elements)
+    ranking.emplace_back(redis::IntegerIn(score).value(), name);
+  std::ranges::sort(ranking);
+  return ranking;
+}
+
+Bytes RankingReply(const ModelRanking& ranking) {
+  RedisWords texts;
+  for (const auto& [score, name] : ranking)
+    texts.insert(texts.end(), {name, std::to_string(score)});
+  return EncodeRedisCommand(texts);
+}
+
+Bytes ModelZAdd(const RedisWords& words, RedisValue& value) {
+  value.type = ValueType::kSortedSet;
+  return FlagReply(value.elements.insert_or_assign(words[3], words[2]).second);
+}
+
+Bytes ModelZIncrBy(const RedisWords& words, RedisValue& value) {
+  value.type = ValueType::kSortedSet;
+  Bytes& score = value.elements.try_emplace(words[3], "0").first->second;
+  AddToText(score, words[2]);
+  return TextReply(score);
+}
+
+// The words are ZRANGE, the key, the first rank, -1 and WITHSCORES.
+Bytes ModelZRange(const RedisWords& words, RedisValue& value) {
+  ModelRanking ranking = RankingOfModel(value);
+  const std::int64_t first = std::min(redis::IntegerIn(words[2]).value(), std::ssize(ranking));
+  ranking.erase(ranking.begin(), ranking.begin() + first);
+  return RankingReply(ranking);
+}
+
+Bytes ModelZRank(const RedisWords& words, RedisValue& value) {
+  const ModelRanking ranking = RankingOfModel(value);
+  const auto at = std::ranges::find(ranking, words[2], &ModelRanking::value_type::second);
+  return at == ranking.end() ? Bytes(kNullReply) : IntegerReply(at - ranking.begin());
+}
+
+Bytes ModelZPopMin(const RedisWords& words, RedisValue& value) {
+  ModelRanking ranking = RankingOfModel(value);
+  ranking.resize(std::min<std::size_t>(ranking.size(), 1));
+  if (!ranking.empty()) ModelRemove({"ZREM", words[1], ranking.front().second}, value);
+  return RankingReply(ranking);
+}
+
 struct ModelCommand {
   ByteView name;
   ValueType needs;  // It is kNone if the command takes a key of any type.
@@ -173,6 +223,13 @@ constexpr ModelCommand kModelCommands[] = {
     {"SREM", ValueType::kSet, true, ModelRemove},
     {"SCARD", ValueType::kSet, false, ModelSCard},
     {"SMEMBERS", ValueType::kSet, false, ModelList},
+    {"ZADD", ValueType::kSortedSet, true, ModelZAdd},
+    {"ZINCRBY", ValueType::kSortedSet, true, ModelZIncrBy},
+    {"ZREM", ValueType::kSortedSet, true, ModelRemove},
+    {"ZPOPMIN", ValueType::kSortedSet, true, ModelZPopMin},
+    {"ZSCORE", ValueType::kSortedSet, false, ModelHGet},
+    {"ZRANK", ValueType::kSortedSet, false, ModelZRank},
+    {"ZRANGE", ValueType::kSortedSet, false, ModelZRange},
 };
 
 const ModelCommand& ModelCommandOf(const RedisWords& words) {
@@ -234,7 +291,7 @@ std::string ToString(const RedisState& state) {
     if (value.type == ValueType::kString) text += ' ' + value.text;
     for (const auto& [name, field] : value.elements) {
       text += ' ' + name;
-      if (value.type == ValueType::kHash) text += ':' + field;
+      if (value.type != ValueType::kSet) text += ':' + field;
     }
     if (value.has_ttl) text += " with a TTL";
     if (value.short_ttl_ms != 0) text += " of " + std::to_string(value.short_ttl_ms) + " ms";

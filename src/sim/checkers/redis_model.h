@@ -30,11 +30,12 @@ inline constexpr ByteView kShiftScript =
     "return old";
 
 struct RedisValue {
-  enum class Type : std::uint8_t { kNone, kString, kHash, kSet };
+  enum class Type : std::uint8_t { kNone, kString, kHash, kSet, kSortedSet };
 
   Type type = Type::kNone;
   Bytes text{};
-  std::map<Bytes, Bytes> elements{};  // The members of a set have empty values.
+  std::map<Bytes, Bytes>
+      elements{};  // The members of a set have empty values. Scores are integers.
   bool has_ttl = false;
   std::int64_t short_ttl_ms = 0;  // This is its TTL as it was given, if it was a short one.
 

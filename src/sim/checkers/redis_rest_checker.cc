@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 
+#include "api/request_rules.h"
 #include "sim/checkers/redis_model.h"
 #include "sim/world/redis_connection.h"
 
@@ -38,7 +39,8 @@ std::string WhoReplies(const RegionReplies& region, std::size_t read) {
 }  // namespace
 
 std::vector<RedisWords> ReadsOfKey(const Bytes& key) {
-  return {{"TYPE", key}, {"GET", key}, {"HGETALL", key}, {"SMEMBERS", key}, {"TTL", key}};
+  return {{"TYPE", key},     {"GET", key}, {"HGETALL", key},
+          {"SMEMBERS", key}, {"TTL", key}, {"ZRANGE", key, "0", "-1", "WITHSCORES"}};
 }
 
 void CheckRedisRepliesAgree(SimCluster& cluster, const std::vector<Bytes>& keys,
@@ -57,6 +59,7 @@ void CheckRedisRepliesAgree(SimCluster& cluster, const std::vector<Bytes>& keys,
   for (std::size_t i = 0; i < reads.size(); ++i) {
     const std::string read = reads[i][0] + ' ' + reads[i][1];
     for (const RegionReplies& region : regions) {
+      if (region.replies->at(i).find(api::kSortedSetsNeedFormat3) != Bytes::npos) continue;
       if (IsRefusal(region.replies->at(i))) {
         violations.Add("unreadable at rest: to " + read + ", " + WhoReplies(region, i));
       } else if (region.replies->at(i) != regions.front().replies->at(i)) {

@@ -20,7 +20,6 @@
 #include "local/messages/sequencer_messages.h"
 #include "local/messages/view_messages.h"
 #include "local/replica/tree_journal.h"
-#include "sim/world/sim_programs.h"
 #include "wan/messages.h"
 
 namespace meridian::sim {
@@ -181,49 +180,6 @@ Bytes HideMembers(const Bytes& body) {
   std::erase_if(page->rows,
                 [](const api::ChangedRow& row) { return row.kind == crdt::Kind::kSet; });
   return local::Pack(*page);
-}
-
-namespace {
-
-class CopyingTransaction final : public api::Transaction {
- public:
-  explicit CopyingTransaction(api::Transaction& data) : data_(data) {}
-
-  api::ClientAnswer Ask(const api::KeyCommand& command) override {
-    const api::ClientAnswer answer = data_.Ask(command);
-    const auto* const expire = api::WriteIn<api::Expire>(command);
-    if (expire != nullptr && expire->kind == api::Kind::kRegister && !answer.values.empty()) {
-      data_.Ask(api::Put{*expire, answer.values.front(), {}, expire->expires_in_ms});
-    }
-    return answer;
-  }
-  bool SharesSlot(ByteView key) const override { return data_.SharesSlot(key); }
-  bool KnowsSizes() const override { return data_.KnowsSizes(); }
-  bool Shows(const Bytes& key, api::Kind kind) override { return data_.Shows(key, kind); }
-  bool Holds(const Bytes& key, api::Kind kind) override { return data_.Holds(key, kind); }
-  std::uint64_t TtlMsOf(const Bytes& key, api::Kind kind) override {
-    return data_.TtlMsOf(key, kind);
-  }
-  std::uint64_t SizeOf(const Bytes& key, api::Kind kind) override {
-    return data_.SizeOf(key, kind);
-  }
-  std::optional<Bytes> DrawName(const Bytes& key, api::Kind kind, Random& random) override {
-    return data_.DrawName(key, kind, random);
-  }
-  std::uint64_t DigestOf(const Bytes& key) override { return data_.DigestOf(key); }
-  std::uint64_t NextSeed() override { return data_.NextSeed(); }
-  void Abort() override { data_.Abort(); }
-  void Spend(Duration time) override { data_.Spend(time); }
-
- private:
-  api::Transaction& data_;
-};
-
-}  // namespace
-
-Bytes RunWithCopiedValues(ByteView program, Moment now, api::Transaction& data) {
-  CopyingTransaction copying(data);
-  return RunSimProgram(program, now, copying);
 }
 
 Bytes OpenAtOnce(const Bytes& body, const topology::Ring& ring) {

@@ -6,7 +6,6 @@
 
 #include "api/command.h"
 #include "api/evidence.h"
-#include "api/transaction.h"
 #include "base/bytes.h"
 #include "base/ports.h"
 #include "sim/world/sim_storage.h"
@@ -90,8 +89,6 @@ Bytes HideSeen(const Bytes& body);
 
 // A journal's page lacks the members of sets.
 Bytes HideMembers(const Bytes& body);
-// Runs programs so that a new TTL of a value is a put of that value.
-Bytes RunWithCopiedValues(ByteView program, Moment now, api::Transaction& data);
 // A region that joins is told at once that it holds everything.
 Bytes OpenAtOnce(const Bytes& body, const topology::Ring& ring);
 

@@ -6,6 +6,7 @@
 #include "local/messages/upgrade_messages.h"
 #include "local/messages/view_messages.h"
 #include "sim/world/planted_bugs.h"
+#include "sim/world/planted_programs.h"
 #include "sim/world/sim_programs.h"
 
 namespace meridian::sim {
@@ -39,6 +40,8 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kClearEarly: return ClearEverybody;
     case Plant::kNothing:
     case Plant::kExpireByCopy:
+    case Plant::kSetScores:
+    case Plant::kStaleRankings:
     case Plant::kRunStepwise:
     case Plant::kForgetGoals:
     case Plant::kFreshWatermarks:
@@ -298,8 +301,10 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
   options.row_cache_bytes = options_.row_cache_bytes;
   options.sweeps.folds = options_.folds;
   options.sweeps.rows_at_once = options_.erase_at_once;
-  options.interpreter =
-      options_.plant == Plant::kExpireByCopy ? RunWithCopiedValues : RunSimProgram;
+  options.interpreter = options_.plant == Plant::kExpireByCopy    ? RunWithCopiedValues
+                        : options_.plant == Plant::kSetScores     ? RunWithSetScores
+                        : options_.plant == Plant::kStaleRankings ? RunWithStaleRankings
+                                                                  : RunSimProgram;
   options.trimming.erased_at_once = options_.erase_at_once;
   options.trimming.looked_at_once = options_.erase_at_once;
   options.trimming.collected_at_once = options_.erase_at_once;

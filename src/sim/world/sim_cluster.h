@@ -68,6 +68,8 @@ enum class Plant {
   kHidePromises,     // voters confirm a sequencer's ballot although they have promised a higher one
   kHideSeen,         // voters do not tell a sequencer of the writes that it lacks
   kExpireByCopy,     // EXPIRE writes a string's value again instead of a timer
+  kSetScores,        // ZINCRBY writes the sum instead of an increment
+  kStaleRankings,    // a transaction ranks without its own writes
   kHideMembers,      // journals do not tell other nodes of a change that names a member
   kForgetTreeChanges,  // a start finds no changes in the last entry of its trees' journal
   kHideMisses,         // a read that must not wait for the disk does

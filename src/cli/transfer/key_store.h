@@ -1,0 +1,70 @@
+// One side of an import or export: a Redis server, a Redis Cluster, or a region of this system.
+//
+// The code that copies and compares sees only these interfaces, and has no socket and no clock.
+
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "base/time.h"
+#include "io/redis/reply_reader.h"
+
+namespace meridian::cli {
+
+using io::redis::CommandWords;
+using io::redis::ParsedReply;
+using TransferClock = std::function<Moment()>;
+
+// If two states are equal and settled, a scan between them has met every key that stayed.
+struct StoreState {
+  friend bool operator==(const StoreState&, const StoreState&) = default;
+
+  std::size_t shards = 1;
+  std::string identity{};         // It names the running servers and their slots.
+  bool shows_restarts = true;     // A restart would change the identity.
+  std::uint64_t disruptions = 0;  // It counts lost connections and commands of unknown outcome.
+  bool is_settled = true;         // No slot is being moved.
+};
+
+struct KeyPageOfStore {
+  Bytes cursor;  // It is "0" after the last page.
+  std::vector<Bytes> keys;
+};
+
+// Every call waits for a store that is briefly unavailable, and fails if it stays so.
+class KeyStore {
+ public:
+  virtual ~KeyStore() = default;
+
+  // The second word of each command is its key. Commands on one key run in order, and the whole
+  // list may run more than once.
+  virtual Result<std::vector<ParsedReply>> Ask(std::uint32_t database,
+                                               const std::vector<CommandWords>& commands) = 0;
+  virtual Result<KeyPageOfStore> Scan(std::uint32_t database, std::size_t shard,
+                                      const Bytes& cursor, const Bytes& pattern) = 0;
+  virtual Result<StoreState> Inspect() = 0;
+
+  virtual const std::set<std::uint32_t>& databases() const = 0;
+  // Whether it tells when a key expires, by a clock that agrees with ours. Otherwise only the time
+  // that is left is used.
+  virtual bool has_exact_deadlines() const = 0;
+};
+
+// Tells which keys of a store are written, but not in which database.
+class ChangeWatch {
+ public:
+  virtual ~ChangeWatch() = default;
+
+  // Forgets earlier changes. Returns false if the store cannot report changes.
+  virtual Result<bool> Start() = 0;
+  // Adds the keys of all writes that were acknowledged before this call. Returns false if some may
+  // have been missed; then it must be started again.
+  virtual bool Collect(std::set<Bytes>& keys) = 0;
+};
+
+}  // namespace meridian::cli

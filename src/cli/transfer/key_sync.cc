@@ -1,0 +1,414 @@
+#include "cli/transfer/key_sync.h"
+
+#include <algorithm>
+#include <functional>
+#include <optional>
+#include <utility>
+
+#include "base/double_text.h"
+
+namespace meridian::cli {
+namespace {
+
+constexpr std::size_t kKeysSyncedTogether = 128;
+constexpr std::size_t kSyncBytesAtOnce = std::size_t{16} << 20;
+constexpr std::size_t kSyncCommandBytes = std::size_t{512} << 10;
+constexpr std::size_t kSyncEntriesMax = 500;
+// Deadlines that are derived from the time left may differ by so much, and still count as equal.
+constexpr std::int64_t kDeadlineSlackMs = 2000;
+
+struct CollectionCommands {
+  ByteView type;
+  const char* scan;
+  const char* read;
+  const char* add;
+  const char* remove;
+  const char* size;
+  const char* entries;  // This is what messages call them.
+};
+
+constexpr CollectionCommands kCollectionCommands[] = {
+    {"hash", "HSCAN", "HGET", "HSET", "HDEL", "HLEN", "fields"},
+    {"set", "SSCAN", "SISMEMBER", "SADD", "SREM", "SCARD", "members"},
+    {"zset", "ZSCAN", "ZSCORE", "ZADD", "ZREM", "ZCARD", "members"},
+};
+
+struct KeyFacts {
+  bool Exists() const { return type != "none"; }
+
+  Bytes type = "none";
+  std::optional<std::int64_t> deadline_ms{};  // This is by our clock.
+  std::int64_t size = 0;
+};
+
+struct SyncEntry {
+  Bytes name;
+  Bytes value{};
+};
+
+struct SyncJob {
+  Bytes key;
+  KeyFacts from{};
+  KeyFacts to{};
+  const CollectionCommands* commands = nullptr;
+  bool target_existed = false;
+  bool is_open = true;  // Later stages still have work for it.
+  Bytes cursor{};       // It is empty unless a scan of its entries is under way.
+  std::size_t page_entries = 0;
+  std::size_t pages = 0;
+  std::vector<SyncEntry> entries{};  // These are of the current page.
+  KeyOutcome outcome{};
+};
+
+// Collects commands for one store, each with what is to be done with its reply.
+class SyncRound {
+ public:
+  using Take = std::function<void(ParsedReply&)>;
+
+  SyncRound(SyncSide side, const char* name) : side_(side), name_(name) {}
+
+  void Add(SyncJob& job, CommandWords words, Take take = nullptr) {
+    commands_.push_back(std::move(words));
+    takers_.emplace_back(&job, std::move(take));
+  }
+
+  // An error ends the job, and becomes its problem.
+  Result<Done> Run() {
+    const std::vector<CommandWords> commands = std::exchange(commands_, {});
+    const auto takers = std::exchange(takers_, {});
+    Result<std::vector<ParsedReply>> replies = side_.store->Ask(side_.database, commands);
+    if (!replies) return replies.failure();
+    for (std::size_t i = 0; i < takers.size(); ++i) {
+      const auto& [job, take] = takers[i];
+      ParsedReply& reply = (*replies)[i];
+      if (reply.IsError() && (job->is_open || job->outcome.problem.empty())) {
+        job->is_open = false;
+        job->outcome.problem = name_ + " refuses " + commands[i][0] + ": " + reply.text;
+      }
+      if (job->is_open && take) take(reply);
+    }
+    return Done{};
+  }
+
+  bool is_exact() const { return side_.store->has_exact_deadlines(); }
+
+ private:
+  SyncSide side_;
+  std::string name_;
+  std::vector<CommandWords> commands_;
+  std::vector<std::pair<SyncJob*, Take>> takers_;
+};
+
+class KeySync {
+ public:
+  KeySync(SyncSide source, SyncSide target, SyncMode mode, const TransferClock& clock)
+      : source_(source, "the source"), target_(target, "the target"), mode_(mode), clock_(clock) {}
+
+  Result<Done> Run(std::span<const Bytes> keys, std::vector<KeyOutcome>& outcomes) {
+    for (const Bytes& key : keys) jobs_.push_back({key});
+    for (const auto stage :
+         {&KeySync::Describe, &KeySync::MatchTypes, &KeySync::SyncStrings, &KeySync::CopyEntries,
+          &KeySync::RemoveOtherEntries, &KeySync::SyncDeadlines}) {
+      if (const Result<Done> done = (this->*stage)(); !done) return done.failure();
+    }
+    for (SyncJob& job : jobs_) outcomes.push_back(std::move(job.outcome));
+    return Done{};
+  }
+
+ private:
+  std::int64_t NowMs() const { return static_cast<std::int64_t>(EpochMilliseconds(clock_().wall)); }
+
+  Result<Done> RunBoth() {
+    const Result<Done> read = source_.Run();
+    return read ? target_.Run() : read;
+  }
+
+  // Notes a difference, and returns whether it may be mended.
+  bool Mends(SyncJob& job, const std::string& difference, bool removes = false) const {
+    const bool may_remove = mode_ == SyncMode::kReplace || !job.target_existed;
+    if (mode_ != SyncMode::kVerify && (may_remove || !removes))
+      return job.outcome.has_changed = true;
+    job.outcome.problem =
+        difference + (mode_ == SyncMode::kAdd ? "; --replace would remove that" : "");
+    return job.is_open = false;
+  }
+
+  void AskFacts(SyncRound& round, SyncJob& job, KeyFacts& facts) const {
+    round.Add(job, {"TYPE", job.key}, [&facts](ParsedReply& reply) { facts.type = reply.text; });
+    const std::int64_t from_ms = round.is_exact() ? 0 : NowMs();
+    round.Add(job, {round.is_exact() ? "PEXPIRETIME" : "PTTL", job.key},
+              [&facts, from_ms](ParsedReply& reply) {
+                constexpr std::int64_t kNoKey = -2;
+                if (reply.number == kNoKey) facts.type = "none";
+                if (reply.number >= 0)
+                  facts.deadline_ms = from_ms + std::min(reply.number, INT64_MAX - from_ms);
+              });
+  }
+
+  Result<Done> Describe() {
+    for (SyncJob& job : jobs_) AskFacts(source_, job, job.from);
+    if (const Result<Done> read = source_.Run(); !read) return read.failure();
+    for (SyncJob& job : jobs_) AskFacts(target_, job, job.to);
+    return target_.Run();
+  }
+
+  Result<Done> MatchTypes() {
+    for (SyncJob& job : jobs_) {
+      if (job.is_open) MatchType(job);
+    }
+    return target_.Run();
+  }
+
+  void MatchType(SyncJob& job) {
+    const std::int64_t now_ms = NowMs();
+    if (job.from.deadline_ms.value_or(INT64_MAX) <= now_ms) job.from = {};
+    job.outcome.is_in_source = job.from.Exists();
+    job.target_existed = job.to.Exists();
+    const auto* const commands =
+        std::ranges::find(kCollectionCommands, job.from.type, &CollectionCommands::type);
+    if (commands != std::end(kCollectionCommands)) job.commands = commands;
+    if (job.from.Exists() && job.from.type != "string" && job.commands == nullptr) {
+      job.outcome.problem = "its type, " + job.from.type + ", is not supported";
+      job.is_open = false;
+    } else if (job.to.Exists() && job.to.type != job.from.type) {
+      const bool is_expiring =
+          !job.from.Exists() && job.to.deadline_ms.value_or(INT64_MAX) <= now_ms + kDeadlineSlackMs;
+      const std::string difference = job.from.Exists() ? "it is a " + job.to.type + " at the target"
+                                                       : "only the target has it";
+      if (is_expiring ? mode_ == SyncMode::kReplace : Mends(job, difference, true))
+        target_.Add(job, {"DEL", job.key});
+      job.to = {};
+    } else if (job.from.Exists() && !job.to.Exists()) {
+      Mends(job, "the target lacks it");
+    } else if (job.commands != nullptr && job.to.deadline_ms && !HasSameDeadline(job) &&
+               Mends(job, "its TTL differs")) {
+      target_.Add(job,
+                  {"PERSIST", job.key});  // The old TTL must not end the key while it is copied.
+      job.to.deadline_ms.reset();
+    }
+    job.is_open = job.is_open && job.from.Exists();
+  }
+
+  bool HasSameDeadline(const SyncJob& job) const {
+    const std::optional<std::int64_t>& from = job.from.deadline_ms;
+    const std::optional<std::int64_t>& to = job.to.deadline_ms;
+    if (!from || !to || (source_.is_exact() && target_.is_exact())) return from == to;
+    return std::abs(*from - *to) <= kDeadlineSlackMs;
+  }
+
+  // Returns the argument of PXAT and PEXPIREAT, or for an inexact target that of PX and PEXPIRE.
+  Bytes ExpiryWord(std::int64_t deadline_ms) const {
+    return std::to_string(target_.is_exact() ? deadline_ms
+                                             : std::max<std::int64_t>(deadline_ms - NowMs(), 1));
+  }
+
+  Result<Done> SyncStrings() {
+    std::vector<SyncJob*> strings;
+    for (SyncJob& job : jobs_) {
+      if (!job.is_open || job.commands != nullptr) continue;
+      strings.push_back(&job);
+      source_.Add(job, {"STRLEN", job.key},
+                  [&job](ParsedReply& reply) { job.from.size = reply.number; });
+    }
+    Result<Done> done = source_.Run();
+    for (std::span<SyncJob*> left = strings; done && !left.empty();) {
+      std::size_t count = 0;
+      for (std::size_t bytes = 0; count < left.size() && bytes < kSyncBytesAtOnce; ++count) {
+        bytes += static_cast<std::size_t>(left[count]->from.size);
+      }
+      done = CopyStrings(left.first(count));
+      left = left.subspan(count);
+    }
+    return done;
+  }
+
+  Result<Done> CopyStrings(std::span<SyncJob*> strings) {
+    std::vector<ParsedReply> wanted(strings.size());
+    std::vector<ParsedReply> held(strings.size());
+    for (std::size_t i = 0; i < strings.size(); ++i) {
+      SyncJob& job = *strings[i];
+      if (!job.is_open) continue;
+      source_.Add(job, {"GET", job.key},
+                  [&wanted, i](ParsedReply& reply) { wanted[i] = std::move(reply); });
+      if (!job.to.Exists()) continue;
+      target_.Add(job, {"GET", job.key},
+                  [&held, i](ParsedReply& reply) { held[i] = std::move(reply); });
+    }
+    if (const Result<Done> read = RunBoth(); !read) return read.failure();
+    for (std::size_t i = 0; i < strings.size(); ++i) {
+      SyncJob& job = *strings[i];
+      if (!std::exchange(job.is_open, false) || wanted[i].kind != ParsedReply::Kind::kText)
+        continue;
+      const bool has_value = held[i].kind == wanted[i].kind && held[i].text == wanted[i].text;
+      if (has_value && HasSameDeadline(job)) continue;
+      if (!Mends(job, has_value ? "its TTL differs" : "its value differs")) continue;
+      CommandWords set = {"SET", job.key, std::move(wanted[i].text)};
+      if (job.from.deadline_ms)
+        set.insert(set.end(),
+                   {target_.is_exact() ? "PXAT" : "PX", ExpiryWord(*job.from.deadline_ms)});
+      target_.Add(job, std::move(set));
+    }
+    return target_.Run();
+  }
+
+  static void BeginEntries(SyncJob& job) {
+    constexpr std::size_t kEntriesAtFirst = 8;  // Nothing is known of their size yet.
+    job.cursor = "0";
+    job.page_entries = kEntriesAtFirst;
+  }
+
+  // Reads the next page of each scan that is under way. Returns false if there is none.
+  Result<bool> ReadEntries(SyncRound& side) {
+    const auto is_scanning = [](const SyncJob& job) { return job.is_open && !job.cursor.empty(); };
+    const auto scans = static_cast<std::size_t>(std::ranges::count_if(jobs_, is_scanning));
+    for (SyncJob& job : jobs_) {
+      job.entries.clear();
+      if (!is_scanning(job)) continue;
+      side.Add(job,
+               {job.commands->scan, job.key, job.cursor, "COUNT", std::to_string(job.page_entries)},
+               [&job, scans](ParsedReply& page) { TakeEntries(job, page, scans); });
+    }
+    if (const Result<Done> read = side.Run(); !read) return read.failure();
+    return scans != 0;
+  }
+
+  static void TakeEntries(SyncJob& job, ParsedReply& page, std::size_t scans) {
+    constexpr std::size_t kBytesOfAnEntry = 400;  // This includes its commands and their replies.
+    constexpr std::size_t kPageEntriesMax = 4000;
+    page.list.resize(2);
+    job.cursor = page.list[0].text == "0" ? Bytes() : page.list[0].text;
+    ++job.pages;
+    std::vector<ParsedReply>& words = page.list[1].list;
+    const std::size_t step = job.commands->type == "set" ? 1 : 2;
+    std::size_t largest = 0;
+    for (std::size_t i = 0; i + step <= words.size(); i += step) {
+      job.entries.push_back(
+          {std::move(words[i].text), step == 2 ? std::move(words[i + 1].text) : Bytes()});
+      largest = std::max(largest, job.entries.back().name.size() + job.entries.back().value.size());
+    }
+    const std::size_t affordable =
+        kSyncBytesAtOnce / scans / (largest + job.key.size() + kBytesOfAnEntry);
+    job.page_entries =
+        std::clamp<std::size_t>(affordable, 1, std::min(8 * job.page_entries, kPageEntriesMax));
+  }
+
+  static bool IsPresent(const ParsedReply& read) {
+    return read.kind == ParsedReply::Kind::kText || read.number != 0;
+  }
+
+  static bool HoldsEntry(const SyncJob& job, const SyncEntry& entry, const ParsedReply& read) {
+    if (!IsPresent(read)) return false;
+    return job.commands->type == "zset" ? DoubleIn(read.text) == DoubleIn(entry.value)
+                                        : read.text == entry.value;
+  }
+
+  // Asks the other side for each entry of the pages, and drops those that need nothing.
+  Result<Done> KeepDiffering(SyncRound& other, bool compares_values) {
+    std::vector<std::vector<SyncEntry>> kept(jobs_.size());
+    for (std::size_t i = 0; i < jobs_.size(); ++i) {
+      SyncJob& job = jobs_[i];
+      if (compares_values && !job.to.Exists()) kept[i] = std::exchange(job.entries, {});
+      for (SyncEntry& entry : job.entries) {
+        other.Add(job, {job.commands->read, job.key, entry.name}, [&, i](ParsedReply& read) {
+          if (compares_values ? !HoldsEntry(job, entry, read) : !IsPresent(read))
+            kept[i].push_back(std::move(entry));
+        });
+      }
+    }
+    Result<Done> done = other.Run();
+    for (std::size_t i = 0; i < jobs_.size(); ++i) jobs_[i].entries = std::move(kept[i]);
+    return done;
+  }
+
+  void WriteEntries(SyncJob& job, bool adds) {
+    for (std::size_t next = 0; next < job.entries.size();) {
+      CommandWords words = {adds ? job.commands->add : job.commands->remove, job.key};
+      const std::size_t end = std::min(next + kSyncEntriesMax, job.entries.size());
+      for (std::size_t bytes = 0; next < end && bytes < kSyncCommandBytes; ++next) {
+        SyncEntry& entry = job.entries[next];
+        bytes += entry.name.size() + entry.value.size();
+        if (adds && job.commands->type == "zset") words.push_back(std::move(entry.value));
+        words.push_back(std::move(entry.name));
+        if (adds && job.commands->type == "hash") words.push_back(std::move(entry.value));
+      }
+      target_.Add(job, std::move(words));
+    }
+  }
+
+  // Adding scans the source, and removing scans the target.
+  Result<Done> SyncEntries(bool adds) {
+    while (true) {
+      const Result<bool> has_read = ReadEntries(adds ? source_ : target_);
+      if (!has_read) return has_read.failure();
+      if (!*has_read) return Done{};
+      if (const Result<Done> read = KeepDiffering(adds ? target_ : source_, adds); !read)
+        return read.failure();
+      for (SyncJob& job : jobs_) {
+        if (!job.is_open || job.entries.empty()) continue;
+        const std::string entries = job.commands->entries;
+        const std::string difference =
+            adds ? "its " + entries + " differ" : "the target has more " + entries;
+        if (Mends(job, difference, !adds)) WriteEntries(job, adds);
+      }
+      if (const Result<Done> written = target_.Run(); !written) return written.failure();
+    }
+  }
+
+  Result<Done> CopyEntries() {
+    for (SyncJob& job : jobs_) {
+      if (job.is_open) BeginEntries(job);
+    }
+    return SyncEntries(true);
+  }
+
+  // The target has all entries of the source by now, so it has others only if it is larger.
+  Result<Done> RemoveOtherEntries() {
+    for (SyncJob& job : jobs_) {
+      if (!job.is_open || (!job.to.Exists() && job.pages == 1)) continue;
+      source_.Add(job, {job.commands->size, job.key},
+                  [&job](ParsedReply& reply) { job.from.size = reply.number; });
+      target_.Add(job, {job.commands->size, job.key},
+                  [&job](ParsedReply& reply) { job.to.size = reply.number; });
+    }
+    if (const Result<Done> read = RunBoth(); !read) return read.failure();
+    for (SyncJob& job : jobs_) {
+      if (job.is_open && job.from.size != job.to.size) BeginEntries(job);
+    }
+    return SyncEntries(false);
+  }
+
+  // A key that was written gets its TTL even if it is left different, or it would never expire.
+  Result<Done> SyncDeadlines() {
+    for (SyncJob& job : jobs_) {
+      if (job.commands == nullptr || !job.from.deadline_ms) continue;
+      if (job.is_open && !HasSameDeadline(job)) Mends(job, "its TTL differs");
+      if (!job.outcome.has_changed) continue;
+      target_.Add(job, {target_.is_exact() ? "PEXPIREAT" : "PEXPIRE", job.key,
+                        ExpiryWord(*job.from.deadline_ms)});
+    }
+    return target_.Run();
+  }
+
+  SyncRound source_;
+  SyncRound target_;
+  SyncMode mode_;
+  const TransferClock& clock_;
+  std::vector<SyncJob> jobs_;
+};
+
+}  // namespace
+
+Result<std::vector<KeyOutcome>> SyncKeys(SyncSide source, SyncSide target,
+                                         std::span<const Bytes> keys, SyncMode mode,
+                                         const TransferClock& clock) {
+  std::vector<KeyOutcome> outcomes;
+  while (!keys.empty()) {
+    const std::size_t count = std::min(keys.size(), kKeysSyncedTogether);
+    const Result<Done> done = KeySync(source, target, mode, clock).Run(keys.first(count), outcomes);
+    if (!done) return done.failure();
+    keys = keys.subspan(count);
+  }
+  return outcomes;
+}
+
+}  // namespace meridian::cli

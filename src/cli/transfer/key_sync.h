@@ -1,0 +1,42 @@
+// Compares some keys of two stores, and makes those of the target equal to those of the source.
+//
+//     types and TTLs ──> strings, or pages of the source's entries ──> the target's other entries
+//     ──> TTLs
+//
+// Only what differs is written. The keys go through each stage together, and a key of any size is
+// read in pages. Nothing here is atomic: a key that changes meanwhile must be synced again.
+
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "cli/transfer/key_store.h"
+
+namespace meridian::cli {
+
+enum class SyncMode : std::uint8_t {
+  kVerify,  // Nothing is written.
+  kAdd,     // Nothing that the target had is removed.
+  kReplace,
+};
+
+struct SyncSide {
+  KeyStore* store = nullptr;
+  std::uint32_t database = 0;
+};
+
+struct KeyOutcome {
+  bool is_in_source = false;
+  bool has_changed = false;  // The target differed, and not just by a key that was about to expire.
+  std::string problem{};     // This says why the key is not equal now.
+};
+
+// Returns an outcome for each key. The keys must be distinct.
+Result<std::vector<KeyOutcome>> SyncKeys(SyncSide source, SyncSide target,
+                                         std::span<const Bytes> keys, SyncMode mode,
+                                         const TransferClock& clock);
+
+}  // namespace meridian::cli

@@ -1,0 +1,172 @@
+#include "cli/transfer/mirror.h"
+
+#include <algorithm>
+
+#include "base/hash.h"
+#include "io/redis/key_patterns.h"
+
+namespace meridian::cli {
+
+Result<std::set<std::uint32_t>> Mirror::NewlyUsedDatabases() {
+  std::set<std::uint32_t> found;
+  for (const auto& [database, at_target] : options_.databases) {
+    if (used_.contains(database)) continue;
+    bool is_used = options_.are_databases_named;
+    for (std::size_t shard = 0; !is_used && shard < source_state_.shards; ++shard) {
+      Bytes cursor = "0";
+      do {
+        Result<KeyPageOfStore> page = source_.Scan(database, shard, cursor, "*");
+        if (!page) return page.failure();
+        is_used = !page->keys.empty();
+        cursor = std::move(page->cursor);
+      } while (!is_used && cursor != "0");
+    }
+    if (is_used) found.insert(database);
+  }
+  return found;
+}
+
+Result<Done> Mirror::BeginScan(StoreState source) {
+  position_.reset();
+  const Result<StoreState> target = target_.Inspect();
+  if (!target) return target.failure();
+  source_state_ = std::move(source);
+  target_state_ = *target;
+  Result<std::set<std::uint32_t>> found = NewlyUsedDatabases();
+  if (!found) return found.failure();
+  used_.merge(*found);
+  problems_.clear();
+  problems_dropped_ = keys_scanned_ = 0;
+  if (!used_.empty()) position_ = {*used_.begin()};
+  return Done{};
+}
+
+std::string Mirror::ResumeMark() const {
+  if (!source_state_.shows_restarts || !target_state_.shows_restarts) return {};
+  std::string all = source_state_.identity + target_state_.identity;
+  for (const std::uint32_t database : used_) all += ' ' + std::to_string(database);
+  return std::to_string(
+      HashOf(all, 2U * static_cast<unsigned>(options_.mode) + options_.ignores_other_keys));
+}
+
+Result<std::string> Mirror::Doubt() {
+  for (const bool is_source : {true, false}) {
+    const Result<StoreState> state = (is_source ? source_ : target_).Inspect();
+    if (!state) return state.failure();
+    const StoreState& before = is_source ? source_state_ : target_state_;
+    const std::string side = is_source ? "the source" : "the target";
+    if (!state->is_settled || !before.is_settled) return side + " is moving slots";
+    if (state->disruptions != before.disruptions) return side + " was unavailable";
+    if (*state != before) return side + " has restarted, or has moved slots or databases";
+  }
+  const Result<std::set<std::uint32_t>> found = NewlyUsedDatabases();
+  if (!found) return found.failure();
+  return found->empty() ? std::string() : "the source has begun to use another database";
+}
+
+void Mirror::NoteProblem(KeyName key, std::string problem) {
+  if (problem.empty()) {
+    problems_.erase(key);
+  } else if (problems_.size() < kProblemsKept || problems_.contains(key)) {
+    problems_[std::move(key)] = std::move(problem);
+  } else {
+    ++problems_dropped_;
+  }
+}
+
+Result<std::size_t> Mirror::Sync(std::uint32_t database, const std::vector<Bytes>& keys) {
+  const std::optional<std::uint32_t> at_target = options_.databases.at(database);
+  if (!at_target) {
+    const Result<std::vector<Bytes>> gone = KeysMissingInSource(database, keys);
+    if (!gone) return gone.failure();
+    for (const Bytes& key : keys)
+      NoteProblem({database, key}, "its database has no counterpart at the target");
+    for (const Bytes& key : *gone) NoteProblem({database, key}, {});
+    return std::size_t{0};
+  }
+  may_have_written_ = may_have_written_ || (options_.mode != SyncMode::kVerify && !keys.empty());
+  Result<std::vector<KeyOutcome>> outcomes =
+      SyncKeys({&source_, database}, {&target_, *at_target}, keys, options_.mode, clock_);
+  if (!outcomes) return outcomes.failure();
+  std::size_t equal = 0;
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    KeyOutcome& outcome = (*outcomes)[i];
+    if (outcome.has_changed && outcome.problem.empty()) ++keys_changed_;
+    if (outcome.is_in_source && outcome.problem.empty()) ++equal;
+    NoteProblem({database, keys[i]}, std::move(outcome.problem));
+  }
+  return equal;
+}
+
+// A key that the source refuses to tell about counts as missing, and its sync names the refusal.
+Result<std::vector<Bytes>> Mirror::KeysMissingInSource(std::uint32_t database,
+                                                       std::vector<Bytes> keys) {
+  std::vector<CommandWords> questions;
+  questions.reserve(keys.size());
+  for (const Bytes& key : keys) questions.push_back({"TYPE", key});
+  const Result<std::vector<ParsedReply>> types = source_.Ask(database, questions);
+  if (!types) return types.failure();
+  const bool is_copied = options_.databases.at(database).has_value();
+  std::vector<Bytes> missing;
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    const ParsedReply& type = (*types)[i];
+    if (type.IsError() ? is_copied : type.text == "none") missing.push_back(std::move(keys[i]));
+  }
+  return missing;
+}
+
+Result<Done> Mirror::ScanPage() {
+  ScanPosition& at = position_.value();
+  const std::uint32_t scanned =
+      at.is_at_target ? options_.databases.at(at.database).value() : at.database;
+  Result<KeyPageOfStore> page =
+      (at.is_at_target ? target_ : source_).Scan(scanned, at.shard, at.cursor, options_.pattern);
+  if (!page) return page.failure();
+  std::ranges::sort(page->keys);
+  page->keys.erase(std::ranges::unique(page->keys).begin(), page->keys.end());
+  const Result<std::vector<Bytes>> keys =
+      at.is_at_target ? KeysMissingInSource(at.database, page->keys) : page->keys;
+  if (!keys) return keys.failure();
+  const Result<std::size_t> equal = Sync(at.database, *keys);
+  if (!equal) return equal.failure();
+  keys_scanned_ += *equal;
+  at.cursor = std::move(page->cursor);
+  if (at.cursor == "0") AdvanceScan();
+  return Done{};
+}
+
+void Mirror::AdvanceScan() {
+  ScanPosition& at = position_.value();
+  if (++at.shard < (at.is_at_target ? target_state_ : source_state_).shards) return;
+  if (!at.is_at_target && !options_.ignores_other_keys && options_.databases.at(at.database)) {
+    at = {at.database, true};
+    return;
+  }
+  const auto next = used_.upper_bound(at.database);
+  position_ = next == used_.end() ? std::nullopt : std::optional(ScanPosition{*next});
+}
+
+Result<Done> Mirror::SyncEverywhere(std::vector<Bytes> keys) {
+  std::erase_if(
+      keys, [&](const Bytes& key) { return !io::redis::MatchesPattern(options_.pattern, key); });
+  for (const std::uint32_t database : used_) {
+    if (const Result<std::size_t> synced = Sync(database, keys); !synced) return synced.failure();
+  }
+  return Done{};
+}
+
+Result<Done> Mirror::RetryProblems(std::size_t count_max) {
+  std::map<std::uint32_t, std::vector<Bytes>> keys;
+  for (const auto& [key, problem] : problems_) {
+    if (count_max-- == 0) break;
+    keys[key.first].push_back(key.second);
+  }
+  for (const auto& [database, names] : keys) {
+    const Result<std::size_t> equal = Sync(database, names);
+    if (!equal) return equal.failure();
+    keys_scanned_ += *equal;
+  }
+  return Done{};
+}
+
+}  // namespace meridian::cli

@@ -1,0 +1,328 @@
+#include "cli/transfer/redis_store.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <utility>
+
+#include "base/cluster_slot.h"
+#include "cli/transfer/cluster_nodes.h"
+#include "io/loop/clocks.h"
+#include "io/process/this_process.h"
+#include "types/string.h"
+
+namespace meridian::cli {
+namespace {
+
+using io::redis::RedisLink;
+using io::redis::RedisUrl;
+
+constexpr std::size_t kClusterSlots = 16384;
+constexpr Duration kStorePatience = std::chrono::seconds(20);
+constexpr Duration kBetweenAttempts = std::chrono::milliseconds(200);
+constexpr std::int64_t kClockSkewMsMax = 1000;
+
+// Whether the same command may succeed a moment later.
+bool IsTransient(const ParsedReply& reply) {
+  constexpr ByteView kPrefixes[] = {"CLUSTERDOWN", "LOADING", "TRYAGAIN", "MASTERDOWN",
+                                    "BUSY ",       "MOVED ",  "ASK ",     "ERR perhaps done"};
+  if (!reply.IsError()) return false;
+  return reply.text.find("try again") != Bytes::npos ||
+         std::ranges::any_of(kPrefixes, [&](ByteView one) { return reply.text.starts_with(one); });
+}
+
+Result<std::vector<ParsedReply>> UnlessTransient(Result<std::vector<ParsedReply>> replies) {
+  if (!replies) return replies;
+  const auto transient = std::ranges::find_if(*replies, IsTransient);
+  if (transient == replies->end()) return replies;
+  // A redirection alone loses nothing. The cluster's identity shows that slots have moved.
+  return Fail(transient->text.starts_with("ERR") ? ErrorCode::kIo : ErrorCode::kOverloaded,
+              transient->text);
+}
+
+// Returns the text behind "name:" in a reply to INFO, up to a comma.
+Bytes InfoField(const ParsedReply& info, const Bytes& name) {
+  const std::size_t begin = info.IsError() ? Bytes::npos : info.text.find(name + ':');
+  if (begin == Bytes::npos) return {};
+  return info.text.substr(begin, info.text.find_first_of(",\r\n", begin) - begin);
+}
+
+Bytes HelloField(const ParsedReply& hello, ByteView name) {
+  for (std::size_t i = 0; i + 1 < hello.list.size(); i += 2) {
+    if (hello.list[i].text == name) return hello.list[i + 1].text;
+  }
+  return {};
+}
+
+Failure RefusedByStore(const RedisUrl& server, const std::string& command,
+                       const ParsedReply& reply) {
+  return Fail(ErrorCode::kInvalidArgument,
+              ToString(server) + " refuses " + command + ": " + reply.text);
+}
+
+}  // namespace
+
+template <class Attempt>
+auto RedisStore::Patiently(const Attempt& attempt) -> decltype(attempt()) {
+  const Instant until = io::Now().monotonic + kStorePatience;
+  while (true) {
+    auto outcome = attempt();
+    if (outcome) return outcome;
+    const ErrorCode code = outcome.error().code;
+    connections_.clear();  // Replies may still be under way on any of them.
+    if (code == ErrorCode::kIo) ++disruptions_;
+    if (code == ErrorCode::kInvalidArgument || io::Now().monotonic > until) return outcome;
+    io::SleepFor(kBetweenAttempts);
+    ++next_address_;
+    static_cast<void>(FindShards());  // If this fails, so does the next attempt.
+  }
+}
+
+Result<std::unique_ptr<RedisStore>> RedisStore::Open(RedisStoreOptions options) {
+  std::unique_ptr<RedisStore> store(new RedisStore(std::move(options)));
+  if (const Result<Done> found = store->Discover(); !found) return found.failure();
+  return store;
+}
+
+// HELLO needs no permission. A server that lacks it has no access control either.
+Result<Done> RedisStore::Discover() {
+  if (const Result<Done> found = FindShards(); !found) return found.failure();
+  if (!options_.region_databases) {
+    const Result<Replies> told =
+        AskServer(shards_.front(), 0, {{"HELLO", "2"}, {"CLUSTER", "NODES"}});
+    if (!told) return told.failure();
+    const ParsedReply& hello = told->front();
+    const Bytes mode = HelloField(hello, "mode");
+    if (mode == "sentinel")
+      return Fail(ErrorCode::kInvalidArgument, "this is a Sentinel; name the primary itself");
+    is_cluster_ = mode == "cluster" || !told->back().IsError();
+    is_replica_ = !is_cluster_ && HelloField(hello, "role") == "replica";
+    if (is_cluster_) options_.tls.other_name = shards_.front().host;
+    if (const Result<Done> found = FindShards(); !found) return found.failure();
+  }
+  if (const Result<Done> found = FindDatabases(); !found) return found.failure();
+  return ProbeDeadlines();
+}
+
+Result<Done> RedisStore::FindDatabases() {
+  const std::optional<std::uint32_t> named = options_.addresses.front().database;
+  databases_ = options_.region_databases.value_or(std::set{named.value_or(0)});
+  if (options_.region_databases || named || is_cluster_) return Done{};
+  constexpr std::uint32_t kProbedAtOnce = 32;
+  for (std::uint32_t first = 0;; first += kProbedAtOnce) {
+    std::vector<CommandWords> selects;
+    for (std::uint32_t i = 0; i < kProbedAtOnce; ++i)
+      selects.push_back({"SELECT", std::to_string(first + i)});
+    const Result<Replies> replies = AskServer(shards_.front(), 0, selects);
+    connections_.clear();
+    if (!replies) return replies.failure();
+    for (std::uint32_t i = 0; i < kProbedAtOnce; ++i) {
+      const ParsedReply& reply = (*replies)[i];
+      if (reply.text.starts_with("NOPERM")) {
+        return Fail(
+            ErrorCode::kInvalidArgument,
+            "this user may not SELECT, so other databases would be missed; end the URL with /0");
+      }
+      if (reply.IsError()) return Done{};
+      databases_.insert(first + i);
+    }
+  }
+}
+
+// An ACL may deny the key of the probe, and still allow the command.
+Result<Done> RedisStore::ProbeDeadlines() {
+  has_exact_deadlines_ = true;
+  for (const RedisUrl& server : shards_) {
+    const auto sent_ms = static_cast<std::int64_t>(EpochMilliseconds(io::Now().wall));
+    const Result<Replies> told = AskServer(server, databases_.empty() ? 0 : *databases_.begin(),
+                                           {{"TIME"}, {"PEXPIRETIME", "probe"}});
+    if (!told) return told.failure();
+    const std::vector<ParsedReply>& time = told->front().list;
+    const auto part = [&](std::size_t i) { return types::IntegerIn(time[i].text).value_or(0); };
+    const Bytes& error = told->back().text;
+    const bool lacks_command = error.find("command") != Bytes::npos;
+    has_exact_deadlines_ = has_exact_deadlines_ && !lacks_command && time.size() == 2 &&
+                           std::abs(part(0) * 1000 + part(1) / 1000 - sent_ms) < kClockSkewMsMax;
+  }
+  return Done{};
+}
+
+Result<Done> RedisStore::FindShards() {
+  std::vector<RedisUrl> servers = options_.addresses;
+  if (is_cluster_) servers.insert(servers.end(), shards_.begin(), shards_.end());
+  Result<Done> found = Fail(ErrorCode::kIo, "there is no address");
+  for (std::size_t tries = 0; tries < servers.size(); ++tries, ++next_address_) {
+    const RedisUrl& server = servers[next_address_ % servers.size()];
+    const Result<Replies> told =
+        AskServer(server, 0,
+                  is_cluster_ ? std::vector<CommandWords>{{"CLUSTER", "NODES"}}
+                              : std::vector<CommandWords>{});
+    if (!told) {
+      found = told.failure();
+    } else if (!is_cluster_) {
+      shards_ = {server};
+      return Done{};
+    } else {
+      if (told->front().IsError()) return RefusedByStore(server, "CLUSTER NODES", told->front());
+      found = TakeClusterNodes(server, told->front().text);
+      if (found) break;
+    }
+  }
+  return found;
+}
+
+Result<Done> RedisStore::TakeClusterNodes(const RedisUrl& asked, const Bytes& nodes) {
+  std::vector<RedisUrl> shards;
+  std::vector<std::size_t> shard_of_slot(kClusterSlots, SIZE_MAX);
+  for (const ClusterPrimary& primary : PrimariesIn(nodes)) {
+    for (const auto& [first, last] : primary.slots) {
+      for (std::size_t slot = first; slot <= last && slot < kClusterSlots; ++slot)
+        shard_of_slot[slot] = shards.size();
+    }
+    RedisUrl& shard = shards.emplace_back(asked);
+    if (!primary.host.empty()) shard.host = primary.host;
+    shard.port = primary.port;
+  }
+  if (std::ranges::count(shard_of_slot, SIZE_MAX) != 0) {
+    return Fail(ErrorCode::kOverloaded,
+                ToString(asked) + ": some slots of the cluster have no primary");
+  }
+  shards_ = std::move(shards);
+  shard_of_slot_ = std::move(shard_of_slot);
+  return Done{};
+}
+
+Result<RedisLink*> RedisStore::LinkTo(const RedisUrl& server, std::uint32_t database) {
+  Connection& connection = connections_[ToString(server)];
+  if (!connection.link) {
+    Result<std::unique_ptr<RedisLink>> link = RedisLink::Open(server, options_.tls);
+    if (!link) return link.failure();
+    connection = {std::move(*link)};
+  }
+  if (connection.database != database) {
+    const CommandWords select = {"SELECT", std::to_string(database)};
+    const Result<Replies> selected = connection.link->Ask({select});
+    if (!selected) return selected.failure();
+    if (selected->front().IsError())
+      return RefusedByStore(server, "SELECT " + select[1], selected->front());
+    connection.database = database;
+  }
+  return connection.link.get();
+}
+
+Result<RedisStore::Replies> RedisStore::AskServer(const RedisUrl& server, std::uint32_t database,
+                                                  const std::vector<CommandWords>& commands) {
+  const Result<RedisLink*> link = LinkTo(server, database);
+  Result<Replies> replies = link ? (*link)->Ask(commands) : link.failure();
+  if (!replies) connections_.erase(ToString(server));
+  return replies;
+}
+
+// All shards get their commands before any reply is read, so they work side by side.
+Result<RedisStore::Replies> RedisStore::AskOnce(std::uint32_t database,
+                                                const std::vector<CommandWords>& commands) {
+  if (!is_cluster_) return UnlessTransient(AskServer(shards_.front(), database, commands));
+  std::vector<std::vector<CommandWords>> parts(shards_.size());
+  for (const CommandWords& words : commands)
+    parts[shard_of_slot_[SlotOf(words[1])]].push_back(words);
+  std::vector<RedisLink*> links(shards_.size());
+  for (std::size_t shard = 0; shard < shards_.size(); ++shard) {
+    if (parts[shard].empty()) continue;
+    const Result<RedisLink*> link = LinkTo(shards_[shard], database);
+    const Result<Done> sent = link ? (*link)->Send(parts[shard]) : link.failure();
+    if (!sent) return sent.failure();
+    links[shard] = *link;
+  }
+  Replies replies;
+  for (const CommandWords& words : commands) {
+    Result<ParsedReply> reply = links[shard_of_slot_[SlotOf(words[1])]]->Receive();
+    if (!reply) return reply.failure();
+    replies.push_back(std::move(*reply));
+  }
+  if (const Result<Done> followed = FollowAsks(commands, replies); !followed)
+    return followed.failure();
+  return UnlessTransient(std::move(replies));
+}
+
+// While a slot moves, a key that has left already is asked for at its new node: "ASK slot
+// host:port".
+Result<Done> RedisStore::FollowAsks(const std::vector<CommandWords>& commands, Replies& replies) {
+  for (std::size_t i = 0; i < replies.size(); ++i) {
+    const Bytes& error = replies[i].text;
+    if (!replies[i].IsError() || !error.starts_with("ASK ")) continue;
+    const std::size_t host = error.rfind(' ') + 1;
+    const std::size_t colon = error.rfind(':');
+    RedisUrl server = shards_[shard_of_slot_[SlotOf(commands[i][1])]];
+    if (colon > host) server.host = error.substr(host, colon - host);
+    server.port = static_cast<std::uint16_t>(types::IntegerIn(error.substr(colon + 1)).value_or(0));
+    Result<Replies> asked = AskServer(server, 0, {{"ASKING"}, commands[i]});
+    if (!asked) return asked.failure();
+    replies[i] = std::move(asked->back());
+  }
+  return Done{};
+}
+
+Result<std::vector<ParsedReply>> RedisStore::Ask(std::uint32_t database,
+                                                 const std::vector<CommandWords>& commands) {
+  if (commands.empty()) return Replies();
+  return Patiently([&] { return AskOnce(database, commands); });
+}
+
+Result<KeyPageOfStore> RedisStore::Scan(std::uint32_t database, std::size_t shard,
+                                        const Bytes& cursor, const Bytes& pattern) {
+  Result<Replies> replies = Patiently([&] {
+    // If the shard has left the cluster, its identity has changed, and the scan is repeated.
+    const RedisUrl& server = shards_[std::min(shard, shards_.size() - 1)];
+    return UnlessTransient(
+        AskServer(server, database, {{"SCAN", cursor, "MATCH", pattern, "COUNT", "500"}}));
+  });
+  if (!replies) return replies.failure();
+  ParsedReply& reply = replies->front();
+  if (reply.list.size() != 2) return RefusedByStore(shards_.front(), "SCAN", reply);
+  KeyPageOfStore page{std::move(reply.list[0].text), {}};
+  for (ParsedReply& key : reply.list[1].list) page.keys.push_back(std::move(key.text));
+  return page;
+}
+
+// SWAPDB changes every key, and no client is told of it.
+Result<StoreState> RedisStore::InspectOnce() {
+  StoreState state{.identity = "region", .disruptions = disruptions_};
+  if (options_.region_databases) return state;
+  if (is_cluster_) {
+    if (const Result<Done> found = FindShards(); !found) return found.failure();
+  }
+  state.shards = shards_.size();
+  state.identity.clear();
+  for (const RedisUrl& server : shards_) {
+    const Result<Replies> told = UnlessTransient(AskServer(
+        server, 0,
+        {{"INFO", "server"},
+         is_cluster_ ? CommandWords{"CLUSTER", "NODES"} : CommandWords{"INFO", "commandstats"}}));
+    if (!told) return told.failure();
+    const Bytes run = InfoField(told->front(), "run_id");
+    state.shows_restarts = state.shows_restarts && !run.empty();
+    state.identity += ToString(server) + run + InfoField(told->back(), "cmdstat_swapdb");
+    for (const ClusterPrimary& primary : PrimariesIn(is_cluster_ ? told->back().text : Bytes())) {
+      state.is_settled = state.is_settled && !primary.moves_slots;
+      for (const auto& [first, last] : primary.slots) {
+        state.identity += primary.id + std::to_string(first) + '-' + std::to_string(last);
+      }
+    }
+  }
+  return state;
+}
+
+Result<StoreState> RedisStore::Inspect() {
+  return Patiently([&] { return InspectOnce(); });
+}
+
+Result<std::vector<std::unique_ptr<RedisLink>>> RedisStore::OpenLinks() {
+  std::vector<std::unique_ptr<RedisLink>> links;
+  for (const RedisUrl& server : shards_) {
+    Result<std::unique_ptr<RedisLink>> link = RedisLink::Open(server, options_.tls);
+    if (!link) return link.failure();
+    links.push_back(std::move(*link));
+  }
+  return links;
+}
+
+}  // namespace meridian::cli

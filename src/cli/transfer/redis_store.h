@@ -1,0 +1,76 @@
+// A key store that is reached over the Redis protocol. It follows a cluster's redirections, and
+// reconnects: to the same server, to any node of the cluster, or to the next node of a region.
+
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+
+#include "cli/transfer/key_store.h"
+#include "io/redis/redis_link.h"
+
+namespace meridian::cli {
+
+struct RedisStoreOptions {
+  std::vector<io::redis::RedisUrl> addresses;  // Any of these serves the whole store.
+  io::redis::RedisTls tls{};
+  // These are the databases of a region. Those of a Redis are found out.
+  std::optional<std::set<std::uint32_t>> region_databases{};
+};
+
+class RedisStore final : public KeyStore {
+ public:
+  static Result<std::unique_ptr<RedisStore>> Open(RedisStoreOptions options);
+
+  Result<std::vector<ParsedReply>> Ask(std::uint32_t database,
+                                       const std::vector<CommandWords>& commands) override;
+  Result<KeyPageOfStore> Scan(std::uint32_t database, std::size_t shard, const Bytes& cursor,
+                              const Bytes& pattern) override;
+  Result<StoreState> Inspect() override;
+
+  const std::set<std::uint32_t>& databases() const override { return databases_; }
+  bool has_exact_deadlines() const override { return has_exact_deadlines_; }
+  bool is_replica() const { return is_replica_; }
+
+  // Opens one more connection to each shard.
+  Result<std::vector<std::unique_ptr<io::redis::RedisLink>>> OpenLinks();
+
+ private:
+  using Replies = std::vector<ParsedReply>;
+  struct Connection {
+    std::unique_ptr<io::redis::RedisLink> link;
+    std::uint32_t database = 0;
+  };
+
+  explicit RedisStore(RedisStoreOptions options) : options_(std::move(options)) {}
+
+  Result<Done> Discover();
+  Result<Done> FindDatabases();
+  Result<Done> ProbeDeadlines();
+  // Chooses a server that answers, and asks it for the cluster's primaries.
+  Result<Done> FindShards();
+  Result<Done> TakeClusterNodes(const io::redis::RedisUrl& asked, const Bytes& nodes);
+  Result<io::redis::RedisLink*> LinkTo(const io::redis::RedisUrl& server, std::uint32_t database);
+  Result<Replies> AskServer(const io::redis::RedisUrl& server, std::uint32_t database,
+                            const std::vector<CommandWords>& commands);
+  Result<Replies> AskOnce(std::uint32_t database, const std::vector<CommandWords>& commands);
+  Result<Done> FollowAsks(const std::vector<CommandWords>& commands, Replies& replies);
+  Result<StoreState> InspectOnce();
+  // Repeats the attempt while it fails in a way that may pass.
+  template <class Attempt>
+  auto Patiently(const Attempt& attempt) -> decltype(attempt());
+
+  RedisStoreOptions options_;
+  bool is_cluster_ = false;
+  bool is_replica_ = false;
+  bool has_exact_deadlines_ = false;
+  std::set<std::uint32_t> databases_;
+  std::vector<io::redis::RedisUrl> shards_;
+  std::vector<std::size_t> shard_of_slot_;
+  std::map<std::string, Connection> connections_;  // These are keyed by address.
+  std::size_t next_address_ = 0;
+  std::uint64_t disruptions_ = 0;
+};
+
+}  // namespace meridian::cli

@@ -1,0 +1,246 @@
+#include "cli/transfer/transfer_commands.h"
+
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "api/verdict.h"
+#include "cli/admin/region_survey.h"
+#include "cli/exit_codes.h"
+#include "cli/text.h"
+#include "cli/transfer/transfer_runs.h"
+#include "io/loop/clocks.h"
+#include "io/process/files.h"
+#include "io/process/this_process.h"
+#include "io/security/environment_credentials.h"
+#include "topology/databases.h"
+
+namespace meridian::cli {
+namespace {
+
+struct TransferArguments {
+  std::string url;
+  std::string region;
+  std::optional<std::uint32_t> database;
+  std::string pattern = "*";
+  std::string checkpoint;
+  std::string authority_file;
+  io::redis::RedisTls tls;
+  bool exports = false;
+  bool replaces = false;
+  bool merges = false;
+  bool verifies = false;
+  bool follows = false;
+};
+
+Result<RedisStoreOptions> OutsideOptionsOf(const TransferArguments& arguments) {
+  Result<io::redis::RedisUrl> url = io::redis::ParseRedisUrl(arguments.url);
+  if (!url) return url.failure();
+  if (url->password.empty()) url->password = io::EnvironmentVariable("REDISCLI_AUTH").value_or("");
+  RedisStoreOptions options{{*url}, arguments.tls};
+  if (options.tls.key_file.empty()) options.tls.key_file = options.tls.certificate_file;
+  if (!url->uses_tls && !(arguments.authority_file + options.tls.key_file).empty()) {
+    return Fail(ErrorCode::kInvalidArgument,
+                "--cacert, --cert and --key need a URL with rediss://");
+  }
+  if (arguments.authority_file.empty()) return options;
+  Result<Bytes> authorities = io::ReadFile(arguments.authority_file);
+  if (!authorities || authorities->empty()) {
+    return Fail(ErrorCode::kInvalidArgument,
+                authorities ? arguments.authority_file + " is empty" : authorities.error().message);
+  }
+  options.tls.authorities = std::move(*authorities);
+  return options;
+}
+
+// Returns the namespaces that serve Redis anywhere, by database.
+std::map<std::uint32_t, const topology::Namespace*> RedisNamespacesOf(
+    const topology::Topology& topology) {
+  std::map<std::uint32_t, const topology::Namespace*> spaces;
+  const std::vector<const topology::Namespace*> all = topology::DatabasesOf(topology);
+  for (std::uint32_t number = 0; number < all.size(); ++number) {
+    if (all[number] != nullptr && topology::ServesRedis(*all[number])) spaces[number] = all[number];
+  }
+  return spaces;
+}
+
+Result<RedisStoreOptions> RegionOptionsOf(const topology::Topology& topology,
+                                          const topology::Region& region, bool exports) {
+  RedisStoreOptions options{.addresses = {}, .region_databases = std::set<std::uint32_t>()};
+  const io::Credentials* const credentials = io::EnvironmentCredentials();
+  if (credentials != nullptr) options.tls.authorities = io::PemOf(credentials->authorities);
+  for (const topology::Node& node : region.nodes) {
+    if (node.redis.port == 0) continue;
+    options.addresses.push_back({node.redis.host,
+                                 node.redis.port,
+                                 {},
+                                 credentials != nullptr ? credentials->token : "",
+                                 {},
+                                 credentials != nullptr});
+  }
+  if (options.addresses.empty()) {
+    return Fail(
+        ErrorCode::kInvalidArgument,
+        "region " + region.name +
+            " serves no clients of Redis: give its nodes a `redis` port in the topology file");
+  }
+  for (const auto& [number, space] : RedisNamespacesOf(topology)) {
+    if (topology.FindPlacement(space->placement)->IsServedIn(region.id)) {
+      options.region_databases->insert(number);
+    } else if (exports) {
+      Complain("namespace " + space->name + " is not held in " + region.name +
+               ", and is not exported");
+    }
+  }
+  return options;
+}
+
+// If either side's database is named, the other defaults to 0. An import into a named database
+// still reports the other databases of the source, unless the URL chooses one.
+Result<MirrorOptions> MirrorOptionsOf(const TransferArguments& arguments,
+                                      std::optional<std::uint32_t> in_url, const KeyStore& source,
+                                      const KeyStore& target) {
+  MirrorOptions options{
+      .databases = {}, .pattern = arguments.pattern, .ignores_other_keys = arguments.merges};
+  if (arguments.replaces || arguments.follows) options.mode = SyncMode::kReplace;
+  if (arguments.verifies) options.mode = SyncMode::kVerify;
+  const std::optional<std::uint32_t> from = arguments.exports ? arguments.database : in_url;
+  const std::optional<std::uint32_t> to = arguments.exports ? in_url : arguments.database;
+  if (!from && !to) {
+    for (const std::uint32_t number : source.databases()) {
+      options.databases[number] =
+          target.databases().contains(number) ? std::optional(number) : std::nullopt;
+    }
+    return options;
+  }
+  const std::uint32_t own = arguments.database.value_or(0);
+  if (!(arguments.exports ? source : target).databases().contains(own)) {
+    return Fail(ErrorCode::kInvalidArgument,
+                "this region holds no namespace that is database " + std::to_string(own));
+  }
+  options.are_databases_named = arguments.exports || from;
+  if (!options.are_databases_named) {
+    for (const std::uint32_t number : source.databases()) options.databases[number] = std::nullopt;
+  }
+  options.databases[from.value_or(0)] = to.value_or(0);
+  return options;
+}
+
+// This is the verdict of `meridian region check`, for each other region that holds imported keys.
+std::string LagOfOtherRegions(const topology::Topology& topology, RegionId own,
+                              const MirrorOptions& options, const Mirror& mirror) {
+  const auto spaces = RedisNamespacesOf(topology);
+  for (const RegionId peer : api::PeersOf(topology, own)) {
+    const auto is_held = [&](std::uint32_t database) {
+      const std::optional<std::uint32_t> number = options.databases.at(database);
+      return number && topology.FindPlacement(spaces.at(*number)->placement)->IsServedIn(peer);
+    };
+    if (topology.IsRemoved(peer) || std::ranges::none_of(mirror.used_databases(), is_held))
+      continue;
+    const api::Verdict verdict = JudgeWithoutComparison(
+        {api::Question::kFitForClients, topology, peer, std::chrono::seconds(3)});
+    if (verdict.safety == api::Safety::kSafe) continue;
+    return "region " + topology.FindRegion(peer)->name + " is not ready. " +
+           (verdict.reasons.empty() ? "" : verdict.reasons.front());
+  }
+  return {};
+}
+
+int ExitOfTransfer(const Error& error) {
+  Complain(Escaped(error.message));
+  return error.code == ErrorCode::kInvalidArgument ? kExitUsage : kExitUnavailable;
+}
+
+int RunTransfer(const CommonOptions& common, const TransferArguments& arguments) {
+  const Result<RedisStoreOptions> of_outside = OutsideOptionsOf(arguments);
+  if (!of_outside) return ExitOfTransfer(of_outside.error());
+  const std::optional<topology::Topology> topology = TopologyOrComplain(common);
+  const topology::Region* const region =
+      topology ? RegionOrComplain(*topology, arguments.region) : nullptr;
+  if (region == nullptr) return kExitUsage;
+  const io::redis::RedisUrl& url = of_outside->addresses.front();
+  const bool exports_all = arguments.exports && !arguments.database && !url.database;
+  const Result<RedisStoreOptions> of_region = RegionOptionsOf(*topology, *region, exports_all);
+  if (!of_region) return ExitOfTransfer(of_region.error());
+  const auto outside = RedisStore::Open(*of_outside);
+  if (!outside) return ExitOfTransfer(outside.error());
+  const auto inside = RedisStore::Open(*of_region);
+  if (!inside) return ExitOfTransfer(inside.error());
+
+  RedisStore& source = arguments.exports ? **inside : **outside;
+  RedisStore& target = arguments.exports ? **outside : **inside;
+  const Result<MirrorOptions> options = MirrorOptionsOf(arguments, url.database, source, target);
+  if (!options) return ExitOfTransfer(options.error());
+  Mirror mirror(source, target, *options, io::Now);
+  const std::string verb = arguments.exports ? "export" : "import";
+  TransferRun run{arguments.verifies ? "verify" : verb,
+                  verb + ' ' + ToString(url) + '/' + std::to_string(url.database.value_or(0)) +
+                      ' ' + region->name + '/' + std::to_string(arguments.database.value_or(0)) +
+                      ' ' + arguments.pattern,
+                  arguments.checkpoint, arguments.verifies};
+  const bool lacks_namespaces =
+      exports_all && source.databases().size() < RedisNamespacesOf(*topology).size();
+  if (arguments.follows && source.is_replica()) {
+    Complain("a replica may lag behind its primary; --follow needs the primary");
+    return kExitUsage;
+  }
+  if (!arguments.exports)
+    run.lag_elsewhere = [&] { return LagOfOtherRegions(*topology, region->id, *options, mirror); };
+  TrackingWatch watch(source);
+  const int code =
+      arguments.follows ? RunTransferFollowing(mirror, watch, run) : RunTransferOnce(mirror, run);
+  return code == kExitOk && lacks_namespaces ? kExitNo : code;
+}
+
+void AddTransferCommand(CLI::App& app, const CommonOptions& common, int& exit_code, bool exports) {
+  CLI::App& command = *app.add_subcommand(exports ? "export" : "import",
+                                          exports ? "Copy keys into a Redis or a Redis Cluster"
+                                                  : "Copy keys from a Redis or a Redis Cluster");
+  const auto arguments = std::make_shared<TransferArguments>();
+  arguments->exports = exports;
+  command
+      .add_option("URL", arguments->url, "redis[s]://[[USER][:PASSWORD]@]HOST[:PORT][/DATABASE]")
+      ->required();
+  command.add_option("--region,-r", arguments->region, "Where (default: the topology's first)");
+  command.add_option("--db", arguments->database,
+                     "Meridian's database. Without it and /DATABASE, all are copied by number");
+  command.add_option("--match", arguments->pattern, "Only keys like this, such as 'user:*'")
+      ->capture_default_str();
+  CLI::Option* const checkpoint = command.add_option(
+      "--checkpoint", arguments->checkpoint, "Record progress in this file, and resume from it");
+  CLI::Option* const replace = command.add_flag(
+      "--replace", arguments->replaces, "Delete keys, members and fields that only the target has");
+  CLI::Option* const merge =
+      command.add_flag("--merge", arguments->merges,
+                       "Leave keys alone that only the target has, and do not report them");
+  CLI::Option* const verify =
+      command.add_flag("--verify", arguments->verifies, "Compare both sides, and write nothing")
+          ->excludes(replace);
+  command
+      .add_flag("--follow", arguments->follows,
+                "Keep copying changes until Ctrl-C; implies --replace")
+      ->excludes(verify)
+      ->excludes(merge)
+      ->excludes(checkpoint);
+  command.add_option("--cacert", arguments->authority_file,
+                     "The authority of the Redis server's certificate (default: the system's)");
+  CLI::Option* const certificate = command.add_option("--cert", arguments->tls.certificate_file,
+                                                      "A client certificate for Redis");
+  command.add_option("--key", arguments->tls.key_file, "The private key of that certificate")
+      ->needs(certificate);
+  command.footer(std::string("REDISCLI_AUTH can hold the password. Exit code 1 means that keys are "
+                             "left out or different.\nExample:\n  ") +
+                 (exports ? "meridian export redis://127.0.0.1:6379/1"
+                          : "meridian import redis://:secret@old-cache:6379 --follow"));
+  command.callback(
+      [&common, &exit_code, arguments] { exit_code = RunTransfer(common, *arguments); });
+}
+
+}  // namespace
+
+void AddRedisCommands(CLI::App& app, const CommonOptions& common, int& exit_code) {
+  AddTransferCommand(app, common, exit_code, false);
+  AddTransferCommand(app, common, exit_code, true);
+}
+
+}  // namespace meridian::cli

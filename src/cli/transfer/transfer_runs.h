@@ -1,0 +1,26 @@
+// Drives a mirror or a follower by the real clock, prints how it goes, and chooses the exit code.
+
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "cli/transfer/mirror.h"
+#include "cli/transfer/tracking_watch.h"
+
+namespace meridian::cli {
+
+struct TransferRun {
+  std::string label;        // This is "import" or "export".
+  std::string description;  // A checkpoint begins with it.
+  std::string checkpoint_file{};
+  bool verifies = false;
+  // Returns why another region cannot take clients yet, or an empty text.
+  std::function<std::string()> lag_elsewhere{};
+};
+
+int RunTransferOnce(Mirror& mirror, const TransferRun& run);
+// Runs until it is interrupted.
+int RunTransferFollowing(Mirror& mirror, TrackingWatch& watch, const TransferRun& run);
+
+}  // namespace meridian::cli

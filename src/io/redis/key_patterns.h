@@ -1,0 +1,13 @@
+// Gives tools the glob patterns of SCAN MATCH.
+
+#pragma once
+
+#include "redis/text.h"
+
+namespace meridian::io::redis {
+
+inline bool MatchesPattern(ByteView pattern, ByteView key) {
+  return meridian::redis::Matches(pattern, key);
+}
+
+}  // namespace meridian::io::redis

@@ -1,0 +1,49 @@
+// The ranges that commands on sorted sets name: by rank, by score or by name.
+//
+//     ZRANGE board (5 +inf BYSCORE LIMIT 0 2      {3 a} {5 b} [ {6 c} {8 d} ] {9 e}
+
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+
+#include "base/ranking.h"
+#include "redis/call.h"
+
+namespace meridian::redis {
+
+enum class RangeBy : std::uint8_t { kRank, kScore, kName };
+
+// One end of a range.
+struct RangeBound {
+  std::int64_t rank = 0;
+  double score = 0;
+  Bytes name{};
+  int name_infinity = 0;  // This is -1 for "-", and 1 for "+".
+  bool is_exclusive = false;
+};
+
+struct RankSpan {
+  std::size_t first = 0;
+  std::size_t count = 0;
+};
+
+struct ScoreRange {
+  // Returns the ranks in ascending order, also of a reversed range.
+  RankSpan RanksIn(const Ranking& ranking) const;
+
+  RangeBy by = RangeBy::kRank;
+  bool is_reversed = false;
+  bool with_scores = false;
+  RangeBound low{};
+  RangeBound high{};
+  std::int64_t offset = 0;
+  std::int64_t limit = -1;  // There is none if it is negative.
+};
+
+// Reads the two bounds at `place` and the options behind them. The command's name says what they
+// mean. Returns nothing, and fails the call, if they are wrong.
+std::optional<ScoreRange> ScoreRangeOf(Call& call, std::size_t place);
+
+}  // namespace meridian::redis
