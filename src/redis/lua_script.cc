@@ -16,8 +16,6 @@ constexpr std::size_t kScriptWordsBytesMax = 8 << 20;  // of a command
 
 Bytes WordAt(lua_State* lua, int index) {
   if (lua_type(lua, index) == LUA_TSTRING) return Bytes(TextAt(lua, index));
-  if (lua_type(lua, index) != LUA_TNUMBER)
-    luaL_error(lua, "Lua redis lib command arguments must be strings or integers");
   char digits[32];
   std::snprintf(digits, sizeof digits, "%.17g", lua_tonumber(lua, index));
   return digits;
@@ -31,7 +29,15 @@ template <bool kRaises>
 int CallRedis(lua_State* lua) {
   std::vector<Bytes> words;
   std::size_t bytes = 0;
-  for (int i = 1; i <= std::max(lua_gettop(lua), 1); ++i) {
+  const auto refuse = [lua](const char* why) {
+    PushTagged(lua, "err", why);
+    return kRaises ? lua_error(lua) : 1;
+  };
+  if (lua_gettop(lua) == 0)
+    return refuse("ERR Please specify at least one argument for this redis lib call");
+  for (int i = 1; i <= lua_gettop(lua); ++i) {
+    if (lua_isstring(lua, i) == 0)
+      return refuse("ERR Lua redis lib command arguments must be strings or integers");
     bytes += words.emplace_back(WordAt(lua, i)).size();
     if (bytes > kScriptWordsBytesMax) return luaL_error(lua, "a command has at most 8 MiB");
   }
@@ -62,7 +68,15 @@ int CallProtected(lua_State* lua) {
   return lua_gettop(lua);
 }
 
+// The first word of an error is its code. A text of one word gets the general one.
+int PushErrorReply(lua_State* lua) {
+  ByteView text = TextAt(lua, 1);
+  if (text.starts_with('-')) text.remove_prefix(1);
+  return PushTagged(lua, "err", (text.find(' ') == ByteView::npos ? "ERR " : "") + Bytes(text));
+}
+
 int PushSha1(lua_State* lua) {
+  if (lua_gettop(lua) != 1) return luaL_error(lua, "wrong number of arguments");
   PushText(lua, Sha1Of(TextAt(lua, 1)));
   return 1;
 }
@@ -85,7 +99,7 @@ void SetRedis(lua_State* lua, Script& script) {
   static constexpr luaL_Reg kFunctions[] = {
       {"call", CallRedis<true>},
       {"pcall", CallRedis<false>},
-      {"error_reply", [](lua_State* in) { return PushTagged(in, "err", TextAt(in, 1)); }},
+      {"error_reply", PushErrorReply},
       {"status_reply", [](lua_State* in) { return PushTagged(in, "ok", TextAt(in, 1)); }},
       {"setresp", SetResp},
       {"sha1hex", PushSha1},

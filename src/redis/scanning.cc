@@ -9,6 +9,7 @@
 #include "base/big_endian.h"
 #include "base/codec.h"
 #include "base/double_text.h"
+#include "base/hash.h"
 #include "redis/command_table.h"
 #include "redis/scan_places.h"
 #include "redis/text.h"
@@ -26,8 +27,7 @@ constexpr std::int64_t kElementsLeast = 512;  // as Redis, which returns small o
 constexpr std::size_t kNamesBytesMax = std::size_t{64} << 20;
 constexpr ByteView kNoCursor = "ERR invalid cursor";
 
-constexpr ByteView kNoCursorInside =
-    "ERR transactions and scripts have no cursors; give a COUNT for all of it";
+constexpr std::int64_t kElementsLeastInside = 5000;  // Each page costs a read of the whole key.
 
 struct ScanOptions {
   std::uint64_t cursor = 0;
@@ -121,17 +121,38 @@ api::ListKeys AllKeysOf(const Call& call, Bytes prefix) {
 }
 
 void ReplyWithElements(Call& call, const ScanOptions& options, Shape shape,
-                       const api::ElementPage& page) {
-  if (!page.next.empty() && call.around->places == nullptr) return call.Fail(kNoCursorInside);
+                       const Elements& elements, std::uint64_t cursor) {
   std::vector<Bytes> entries;
-  for (const api::ListedElement& element : page.elements) {
+  for (const api::ListedElement& element : elements) {
     if (!Matches(options.pattern, element.name)) continue;
     entries.push_back(element.name);
     const bool has_value = shape == Shape::kHash && options.has_values;
     if (has_value) entries.push_back(TextOf(element).value_or(Bytes()));
     if (shape == Shape::kSortedSet) entries.push_back(FullText(ScoreOf(element)));
   }
-  ReplyWithPage(call, page.next.empty() ? 0 : call.around->places->Note(page.next), entries);
+  ReplyWithPage(call, cursor, entries);
+}
+
+// A transaction cannot remember a place. Its pages follow the order of the names' hashes instead,
+// and its cursor is the next hash.
+void ScanInside(Call& call, const ScanOptions& options, Shape shape) {
+  CollectPages(call, call.words[1], shape, [options, shape](Call& read, const Elements& all) {
+    const auto place_of = [](const api::ListedElement& one) {
+      return (HashOf(one.name) >> 12) + 1;
+    };
+    std::vector<std::uint64_t> places;
+    for (const api::ListedElement& one : all) {
+      if (place_of(one) >= options.cursor) places.push_back(place_of(one));
+    }
+    std::ranges::sort(places);
+    const auto count = std::min(std::ssize(places), std::max(options.count, kElementsLeastInside));
+    const std::uint64_t last = count == 0 ? 0 : *(places.begin() + count - 1);
+    Elements page;
+    std::ranges::copy_if(all, std::back_inserter(page), [&](const api::ListedElement& one) {
+      return options.cursor <= place_of(one) && place_of(one) <= last;
+    });
+    ReplyWithElements(read, options, shape, page, count == std::ssize(places) ? 0 : last + 1);
+  });
 }
 
 // Behind a balancer of load the cursor may be another node's.
@@ -140,7 +161,6 @@ void FindPlace(Call& call, std::uint64_t cursor,
   constexpr ByteView kUnknown =
       "ERR this node does not know the cursor, or not any more: begin again with 0";
   if (cursor == 0) return then(call, {});
-  if (call.around->places == nullptr) return call.Fail(kNoCursorInside);
   if (const auto place = call.around->places->Find(cursor)) return then(call, *place);
   const api::Broadcast question{PlaceQuestion(cursor)};
   if (call.client->grant && !api::ObjectionTo(*call.client->grant, question).empty())
@@ -239,6 +259,7 @@ void ScanElements(Call& call, Shape shape) {
       looked.Fail(state.Has(shape) ? options.error : kWrongType);
     });
   }
+  if (call.around->places == nullptr) return ScanInside(call, options, shape);
   api::List list = call.About<api::List>(call.words[1]);
   list.kind = KindOf(shape);
   list.limit = LimitOf(options.count, kElementsLeast);
@@ -247,7 +268,9 @@ void ScanElements(Call& call, Shape shape) {
     AskUnlessOther(found, found.words[1], shape, {std::move(list)}, [options, shape](Call& asked) {
       const auto& values = asked.answers[0].values;
       auto page = Decode<api::ElementPage>(values.empty() ? Bytes() : values[0]);
-      ReplyWithElements(asked, options, shape, page ? *page : api::ElementPage{});
+      if (!page) page = api::ElementPage{};
+      ReplyWithElements(asked, options, shape, page->elements,
+                        page->next.empty() ? 0 : asked.around->places->Note(page->next));
     });
   });
 }

@@ -64,10 +64,12 @@ void CountCommon(Call& call) {
   if (keys > std::ssize(call.words) - 2)
     return call.Fail("ERR Number of keys can't be greater than number of args");
   const std::size_t end = 2 + static_cast<std::size_t>(keys);
-  const bool has_limit = call.words.size() == end + 2 && IsWord(call.words[end], "limit");
-  if (call.words.size() != end && !has_limit) return call.Fail(kSyntax);
-  const std::int64_t limit = has_limit ? IntegerIn(call.words.back()).value_or(-1) : 0;
-  if (limit < 0) return call.Fail("ERR LIMIT can't be negative");
+  std::int64_t limit = 0;
+  for (std::size_t i = end; i < call.words.size(); i += 2) {
+    if (i + 1 == call.words.size() || !IsWord(call.words[i], "limit")) return call.Fail(kSyntax);
+    limit = IntegerIn(call.words[i + 1]).value_or(-1);
+    if (limit < 0) return call.Fail("ERR LIMIT can't be negative");
+  }
   CombineSets(call, 2, end, [limit](Call& done, const Members& members) {
     done.reply.Integer(std::min(std::ssize(members), limit == 0 ? INT64_MAX : limit));
   });

@@ -8,7 +8,7 @@ from resp import Line, Many, is_error, leaves
 from steps import PICKS, command
 
 UNORDERED = {"SMEMBERS", "SDIFF", "SINTER", "SUNION", "HKEYS", "HVALS", "KEYS", "SCAN", "SSCAN"}
-UNORDERED_PAIRS = {"HGETALL", "HSCAN"}
+UNORDERED_PAIRS = {"HGETALL", "HSCAN", "ZSCAN"}
 MILLIS_PER_UNIT = {"TTL": 1000, "EXPIRETIME": 1000, "PTTL": 1, "PEXPIRETIME": 1}
 
 # This runs at Redis in place of a random pick. It returns Redis' own pick and all that could have
@@ -17,7 +17,8 @@ FOLLOW_PICK = """
 local words = {unpack(ARGV, 2, ARGV[1] + 1)}
 local name, key = words[1]:upper(), words[2]
 if name == 'RANDOMKEY' then return {redis.pcall(unpack(words)), redis.call('KEYS', '*')} end
-local all = redis.pcall(name == 'HRANDFIELD' and 'HGETALL' or 'SMEMBERS', key)
+local all = name == 'ZRANDMEMBER' and redis.pcall('ZRANGE', key, 0, -1, 'WITHSCORES')
+    or redis.pcall(name == 'HRANDFIELD' and 'HGETALL' or 'SMEMBERS', key)
 if name ~= 'SPOP' then return {redis.pcall(unpack(words)), all} end
 redis.call('COPY', key, 'copy')
 words[2] = 'copy'
@@ -90,9 +91,9 @@ def is_possible_pick(sent, ours, own, everything):
     picked, possible = leaves(ours), leaves(everything)
     if len(picked) != len(leaves(own)):
         return False
-    if sent.name == "HRANDFIELD" and len(sent.words) == 4:
+    if sent.name in ("HRANDFIELD", "ZRANDMEMBER") and len(sent.words) == 4:
         picked, possible = pairs(picked), pairs(possible)
-    elif sent.name == "HRANDFIELD":
+    elif sent.name in ("HRANDFIELD", "ZRANDMEMBER"):
         possible = possible[::2]
     may_repeat = len(sent.words) > 2 and sent.words[2].startswith(b"-")
     return set(picked) <= set(possible) and (may_repeat or len(set(picked)) == len(picked))

@@ -24,11 +24,14 @@ COMMANDS_PER_ROUND = 200
 
 
 def never_drawn(player):
-    """Returns the commands on strings, hashes, sets and keys that only the grammar lacks."""
+    """Returns the commands on strings, hashes, sets, sorted sets and keys that only the grammar lacks."""
     offered = set(leaves(player.nodes[0].call(b"COMMAND", b"LIST")))
-    wanted = {name for group in (b"string", b"hash", b"set", b"keyspace") for name in
+    groups = (b"string", b"hash", b"set", b"sortedset", b"keyspace")
+    wanted = {name for group in groups for name in
               leaves(player.redis.call(b"COMMAND", b"LIST", b"FILTERBY", b"ACLCAT", group))}
-    return sorted({name.decode().upper() for name in offered & wanted} - NAMES)
+    # A flush would delete the keys of other rounds.
+    drawn = NAMES | {"FLUSHDB", "FLUSHALL"}
+    return sorted({name.decode().upper() for name in offered & wanted} - drawn)
 
 
 def play_round(player, told, number):

@@ -6,7 +6,7 @@ cases that it links to. Any other difference is a bug in the server or in that p
 The grammar itself stays inside the other limits, and draws nothing from the table "not offered".
 """
 
-from grammar import MAX, MIN, TODAY
+from grammar import TODAY
 from steps import LISTINGS, PICKS, SCANS
 
 
@@ -26,22 +26,9 @@ def names(step):
     return {command.name for command in step.commands}
 
 
-def ends_after_ten_years(step):
-    """In the other units, the largest integer overflows, and Redis refuses it too."""
-    largest = str(MAX).encode()
-    return any(word == largest and (command.name == "PEXPIREAT" or before.upper() == b"PXAT")
-               for command in everything(step)
-               for before, word in zip(command.words, command.words[1:]))
-
-
-def increment_is_too_large(step):
-    return any(command.name in ("INCRBY", "DECRBY", "HINCRBY")
-               and command.words[-1] in (b"%d" % MAX, b"%d" % MIN) for command in everything(step))
-
-
 def command_needs_one_slot(step):
-    return any(command.name in ("MSETNX", "RENAMENX", "SMOVE") and len(slots(command.keys)) > 1
-               for command in step.commands)
+    return any(command.name in ("MSETNX", "RENAMENX", "SMOVE", "ZMPOP")
+               and len(slots(command.keys)) > 1 for command in step.commands)
 
 
 def script_leaves_its_slot(step):
@@ -83,9 +70,7 @@ def scan_among_others(step):
 
 
 DOCUMENTED = {
-    ends_after_ten_years: 'Commands: ends lie "within ten years".',
-    increment_is_too_large: 'docs/limits.md: "one increment" is within 2^53.',
-    command_needs_one_slot: 'Commands: MSETNX, RENAMENX and SMOVE take "keys of one slot".',
+    command_needs_one_slot: 'Commands: MSETNX, RENAMENX, SMOVE and ZMPOP take "keys of one slot".',
     script_leaves_its_slot: 'Scripts: "A script that uses another slot ... is aborted".',
     watch_leaves_its_slot: 'Transactions: with WATCH, a cross-slot MULTI "fails with CROSSSLOT".',
     watched_set_expires_at_once: 'Known incompatibilities: "WATCH ignores a SET of a missing key".',

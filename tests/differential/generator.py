@@ -26,10 +26,10 @@ SCRIPTS = [
 
 
 def keys_of(label):
-    """Returns the keys of a round with their usual types. Five of them share a slot."""
+    """Returns the keys of a round with their usual types. Seven of them share a slot."""
     tagged = {f"{{{label}}}{name}": name[:-1]
-              for name in ("string1", "string2", "hash1", "set1", "set2")}
-    plain = {f"{label}:{name}": name for name in ("string", "hash", "set")}
+              for name in ("string1", "string2", "hash1", "set1", "set2", "zset1", "zset2")}
+    plain = {f"{label}:{name}": name for name in ("string", "hash", "set", "zset")}
     return {key.encode(): kind for key, kind in (tagged | plain).items()}
 
 

@@ -11,6 +11,8 @@ from steps import command
 
 END = "EX,seconds|PX,millis|EXAT,at|PXAT,at_millis"
 IF = "NX|XX|GT|LT|XX,GT|XX,LT|NX,GT|GT,LT?"
+SOURCES = "1,zset|2,zset,zset|2,zset,set|2,zset,zset|0,zset"
+WEIGHING = "WEIGHTS,score,score? AGGREGATE,SUM|AGGREGATE,MIN|AGGREGATE,MAX?"
 # Each form has its weight.
 FORMS = {
     f"SET string value NX|XX? GET? {END}|KEEPTTL?": 8,
@@ -71,6 +73,41 @@ FORMS = {
     "SINTERCARD 1,set|2,set,set|2,set,set|9,set,set|0,set LIMIT,count?": 1,
     "SSCAN set cursor MATCH,pattern? COUNT,page?": 1,
 
+    "ZADD zset score,member+": 8,
+    "ZADD zset NX|XX|GT|LT|CH|INCR+ score,member+": 4,
+    "ZINCRBY zset score member": 5,
+    "ZREM zset member+": 3,
+    "ZCARD zset": 1,
+    "ZSCORE zset member": 1,
+    "ZMSCORE zset member+": 1,
+    "ZRANK zset member": 1,
+    "ZREVRANK zset member": 1,
+    "ZCOUNT zset bound bound": 1,
+    "ZLEXCOUNT zset edge edge": 0.3,
+    "ZRANGE zset index index REV? WITHSCORES?": 2,
+    "ZRANGE zset bound bound BYSCORE REV? LIMIT,index,index? WITHSCORES?": 2,
+    "ZREVRANGE zset index index WITHSCORES?": 1,
+    "ZRANGEBYSCORE zset bound bound WITHSCORES? LIMIT,index,index?": 1,
+    "ZREVRANGEBYSCORE zset bound bound WITHSCORES? LIMIT,index,index?": 1,
+    "ZRANGEBYLEX zset edge edge LIMIT,index,index?": 0.3,
+    "ZREVRANGEBYLEX zset edge edge LIMIT,index,index?": 0.3,
+    "ZRANGESTORE key zset index,index|bound,bound,BYSCORE REV?": 1,
+    "ZREMRANGEBYRANK zset index index": 1,
+    "ZREMRANGEBYSCORE zset bound bound": 1,
+    "ZREMRANGEBYLEX zset edge edge": 0.3,
+    "ZPOPMIN zset count?": 1,
+    "ZPOPMAX zset count?": 1,
+    "ZMPOP 1,zset|2,zset,zset|0,zset MIN|MAX COUNT,count?": 1,
+    "ZRANDMEMBER zset count|count,WITHSCORES?": 1,
+    f"ZUNION {SOURCES} {WEIGHING} WITHSCORES?": 1,
+    f"ZINTER {SOURCES} {WEIGHING} WITHSCORES?": 1,
+    f"ZDIFF {SOURCES} WITHSCORES?": 1,
+    f"ZUNIONSTORE key {SOURCES} {WEIGHING}": 1,
+    f"ZINTERSTORE key {SOURCES} {WEIGHING}": 1,
+    f"ZDIFFSTORE key {SOURCES}": 1,
+    f"ZINTERCARD {SOURCES} LIMIT,count?": 0.5,
+    "ZSCAN zset cursor MATCH,pattern? COUNT,page?": 1,
+
     "DEL key+": 4,
     "UNLINK key+": 1,
     "EXISTS key+": 2,
@@ -105,6 +142,12 @@ ARGUMENTS = {
     "number": ([0, 1, 2, 5, -1, -7, 1000], [MAX, MIN, 2**53, -2**53, *NOT_INTEGERS]),
     "float": ([0, 1, "0.5", "-2.25", "0.1", "1e2"],
               ["inf", "-inf", "nan", "1e30", "1e-20", "1e5000", ".5", "5.", *NOT_INTEGERS]),
+    # These add up without rounding. Ranges of names are defined only for equal scores, which
+    # Redis' own suite tests.
+    "score": ([1, 2, 2, -3, 100000, "2.5", "-0.25", "1e2"],
+              ["inf", "-inf", "+inf", "nan", "1e5000", ".5", "5.", "", "x", " 1", "1 ", "0x10"]),
+    "bound": (["-inf", "+inf", 1, 2, "(1", "(2", "2.5", 100], ["(-inf", "(inf", "nan", "x", "[1"]),
+    "edge": (["-", "+"], ["m", "", "++"]),
     "field": (["f", "g", "h", "1"], ["", "F", b"f\0", b"\xff"]),
     "member": (["m", "n", "o", 1, 2], ["", "M", "01", b"m\0", b"\xff"]),
     "index": ([0, 1, 2, 5, -1, -2, -5], [1000, -1000, MAX, MIN, *NOT_INTEGERS]),
@@ -113,7 +156,7 @@ ARGUMENTS = {
     "cursor": ([0], ["x", "1.5"]),
     "page": ([1, 2, 10, 1000], [0, -1, "x"]),
     "pattern": (["*", "?", "[fm1]", "[^f]*", "*s*", "*[1-2]"], ["", "\\f", "[", "{*"]),
-    "type": (["string", "hash", "set"], ["SET", "list", "x"]),
+    "type": (["string", "hash", "set", "zset"], ["SET", "list", "x"]),
 }
 DAY = 86400
 # Absolute ends count from midnight, so that a seed sends the same words all day.
@@ -150,7 +193,7 @@ class Grammar:
         return self.random.choice(usual if is_usual else list(self.keys))
 
     def argument(self, kind):
-        if kind in ("key", "string", "hash", "set"):
+        if kind in ("key", "string", "hash", "set", "zset"):
             return self.key(kind)
         if kind in ("seconds", "millis", "at", "at_millis"):
             return self.end(kind)

@@ -32,6 +32,8 @@ def state_steps(keys, nodes):
     reads = [Step(at % nodes, (command(name, key, keys=[key]),))
              for at, (key, name) in enumerate(itertools.product(
                  keys, ("TYPE", "GET", "HGETALL", "SMEMBERS", "PEXPIRETIME")))]
+    reads += [Step(at % nodes, (command("ZRANGE", key, 0, -1, "WITHSCORES", keys=[key]),))
+              for at, key in enumerate(keys)]
     return [*reads, Step(0, (command("KEYS", "*"), command("DBSIZE")))]
 
 
@@ -45,7 +47,8 @@ def scanned(connections, sent):
             return reply
         words[cursor_at], page = reply.items
         # A scan may return an entry more than once.
-        found |= dict.fromkeys(pairs(page.items) if sent.name == "HSCAN" else zip(page.items))
+        has_pairs = sent.name in ("HSCAN", "ZSCAN")
+        found |= dict.fromkeys(pairs(page.items) if has_pairs else zip(page.items))
         if words[cursor_at] == b"0":
             return array(*itertools.chain(*found))
     raise RuntimeError(f"{sent} does not end")

@@ -32,7 +32,9 @@ def is_error(reply):
 
 
 def leaves(reply):
-    """Returns the bulk strings in a reply, at any depth."""
+    """Returns the bulk strings and the digits of doubles in a reply, at any depth."""
+    if isinstance(reply, Line) and reply.text.startswith(b","):
+        return [reply.text[1:]]
     if isinstance(reply, Many):
         return [leaf for item in reply.items for leaf in leaves(item)]
     return [reply] if isinstance(reply, bytes) else []

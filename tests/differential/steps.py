@@ -3,8 +3,8 @@
 import re
 from dataclasses import dataclass
 
-SCANS = {"SCAN", "HSCAN", "SSCAN"}
-PICKS = {"SPOP", "SRANDMEMBER", "HRANDFIELD", "RANDOMKEY"}
+SCANS = {"SCAN", "HSCAN", "SSCAN", "ZSCAN"}
+PICKS = {"SPOP", "SRANDMEMBER", "HRANDFIELD", "RANDOMKEY", "ZRANDMEMBER"}
 LISTINGS = {"KEYS", "DBSIZE", "RANDOMKEY"}
 
 

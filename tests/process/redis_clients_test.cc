@@ -37,6 +37,18 @@ TEST(RedisClientsTest, LiveTheirLives) {
       "ada\n");
 }
 
+TEST(RedisClientsTest, LocksTaggedCachesAndIteratorsWork) {
+  RedisPorts ports;
+  ASSERT_TRUE(ports.cluster.Up());
+  ASSERT_TRUE(Eventually([&] { return ports.Redis(1, "zcard none") == "0\n"; }));
+  const std::string both = std::to_string(ports.PortOf(1)) + ' ' + std::to_string(ports.PortOf(2));
+  for (const char* const script : {"libraries.mjs ", "symfony.php "}) {
+    const std::string runner = script[0] == 'l' ? "node " : "php ";
+    const auto ran = ports.cluster.Shell("timeout 120 " + runner + kScripts + script + both);
+    EXPECT_EQ(ran.code, 0) << script << ran.output;
+  }
+}
+
 TEST(RedisClientsTest, KeyvsSuitePassesAndTheExporterFindsItUp) {
   RedisPorts ports;
   ASSERT_TRUE(ports.cluster.Up());
