@@ -246,6 +246,13 @@ add_test(NAME redis_differential_comparison
 set_tests_properties(redis_differential redis_differential_comparison PROPERTIES
                      LABELS "process" TIMEOUT 300 ${on_loopback})
 
+foreach(name IN ITEMS transfer sorted_sets)
+  add_test(NAME redis_${name}
+           COMMAND ${CMAKE_COMMAND} -E env MERIDIAN_BIN=${binaries} ${isolated} ${Python3_EXECUTABLE} -B
+                   ${PROJECT_SOURCE_DIR}/tests/transfer/${name}_test.py)
+  set_tests_properties(redis_${name} PROPERTIES LABELS "process" TIMEOUT 600 ${on_loopback})
+endforeach()
+
 foreach(name IN ITEMS fixtures migrate)
   add_test(NAME upgrade_${name}
            COMMAND ${isolated} ${Python3_EXECUTABLE} -B

@@ -27,6 +27,7 @@ tags:
   - name: values
   - name: counters
   - name: sets
+  - name: sorted sets
   - name: maps
   - name: several keys
   - name: operations
@@ -197,6 +198,73 @@ paths:
       parameters: [$ref: '#/components/parameters/W']
       responses: *member
 
+  /zset/{key}:
+    parameters: *ofKey
+    put: {tags: [sorted sets], summary: Give the whole sorted set a TTL, parameters: *end, responses: *written}
+    get:
+      tags: [sorted sets]
+      summary: List members in the order of their scores
+      parameters:
+        - $ref: '#/components/parameters/Limit'
+        - {name: offset, in: query, schema: {type: integer, minimum: 0, default: 0}}
+        - {name: min, in: query, schema: {type: number}, description: the lowest score}
+        - {name: max, in: query, schema: {type: number}, description: the highest score}
+        - {name: reverse, in: query, schema: {type: boolean, default: false}}
+      responses:
+        '200':
+          description: Some members, and the size of the whole
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [members, size]
+                properties:
+                  members:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        member: {$ref: '#/components/schemas/Name'}
+                        score: &score {oneOf: [{type: number}, {type: string, enum: [inf, -inf]}]}
+                  size: {type: integer}
+                  expires_in: {$ref: '#/components/schemas/ExpiresIn'}
+        default: {$ref: '#/components/responses/Error'}
+    delete: {tags: [sorted sets], summary: 'Remove all members, page by page', parameters: *removeAll, responses: *removed}
+
+  /zset/{key}/{member}:
+    parameters:
+      - $ref: '#/components/parameters/Key'
+      - {name: member, in: path, required: true, schema: {type: string}}
+      - $ref: '#/components/parameters/TimeoutMs'
+      - $ref: '#/components/parameters/Session'
+    get:
+      tags: [sorted sets]
+      summary: Read a member's score and ranks
+      responses: &scored
+        '200':
+          description: The score, and for a GET the ranks from both ends
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [score]
+                properties: {score: *score, rank: {type: integer}, reverse_rank: {type: integer}}
+        default: {$ref: '#/components/responses/Error'}
+    put:
+      tags: [sorted sets]
+      summary: Add a member, or set its score
+      requestBody:
+        required: true
+        content: {application/json: {schema: {type: object, required: [score], properties: {score: *score}}}}
+      responses: *scored
+    post:
+      tags: [sorted sets]
+      summary: Add to a score; by 1 without a body
+      requestBody:
+        content: {application/json: {schema: {type: object, properties: {by: *score}}}}
+      responses: *scored
+    delete: {tags: [sorted sets], summary: Remove a member, responses: *removed}
+
   /map/{key}:
     parameters: *ofKey
     put: {tags: [maps], summary: Give the whole map an end, parameters: *end, responses: *written}
@@ -303,7 +371,7 @@ paths:
                       type: object
                       properties:
                         key: {$ref: '#/components/schemas/Name'}
-                        types: {type: array, items: {type: string, enum: [kv, set, map, counter]}}
+                        types: {type: array, items: {type: string, enum: [kv, set, map, counter, zset]}}
                   next: {$ref: '#/components/schemas/Next'}
         default: {$ref: '#/components/responses/Error'}
 

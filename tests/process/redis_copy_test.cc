@@ -46,8 +46,8 @@ TEST(RedisCopyTest, WhatARedisHasMovesInAndOutAgain) {
   const auto in = ports.cluster.Meridian(
       {"import", old.Url(0), "--checkpoint", ports.cluster.directory() + "/import.at"});
   EXPECT_EQ(in.code, 1) << in.output;
-  EXPECT_THAT(in.output, testing::HasSubstr("copied 3,003 keys"));
-  EXPECT_THAT(in.output, testing::HasSubstr("1 keys of type list were left out"));
+  EXPECT_THAT(in.output, testing::HasSubstr("copied 3,003 keys; 1 are left out"));
+  EXPECT_THAT(in.output, testing::HasSubstr("key queue: its type, list, is not supported"));
   EXPECT_EQ(ports.Redis(2, "get k3000"), "3000\n");
   EXPECT_EQ(ports.Redis(2, "hlen big"), "3000\n");
   EXPECT_THAT(ports.Redis(2, "ttl ends"), testing::MatchesRegex("(1000|[7-9][0-9][0-9])\n"));

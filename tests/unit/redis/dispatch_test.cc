@@ -50,7 +50,7 @@ TEST_F(DispatchTest, NeighboursOfOneSlotShareAStep) {
 }
 
 TEST_F(DispatchTest, ACommandThatIsRefusedDoesNotSpoilItsNeighbours) {
-  EXPECT_THAT(Say("INCR a\r\nINCRBY a 9223372036854775000\r\nINCR a"),
+  EXPECT_THAT(Say("INCR a\r\nSET {a}" + Bytes(2000, 'k') + " v\r\nINCR a"),
               testing::AllOf(StartsWith(Number(1) + "-ERR"), testing::EndsWith(Number(2))));
 }
 

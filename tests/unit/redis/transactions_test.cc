@@ -125,7 +125,7 @@ TEST_F(TransactionsTest, WhatRedisWouldDoAndIsRefusedHereTakesAllAlong) {
     EXPECT_THAT(Eval("redis.call('set', 'k', 1) redis.call(" + call + ")"),
                 HasSubstr("nothing was written"));
   }
-  EXPECT_THAT(Say("INCR k\r\nSET k 5 EX 999999999\r\nGET k"), EndsWith(Text("1")));
+  EXPECT_THAT(Say("INCR k\r\nSET k 5 EX 9223372036854775807\r\nGET k"), EndsWith(Text("1")));
 }
 
 TEST_F(TransactionsTest, AReadBehindAWatchWaitsForIt) {
