@@ -98,6 +98,8 @@ CellState KeyView::ReadCell(Kind kind, const crdt::Row& row) const {
     }
   }
   for (const crdt::Version& version : row.versions) {
+    // A score must not change with the clock alone, because its index would not notice.
+    if (kind == Kind::kSortedSet) break;
     if (&version == state.top || !version.value || !Hides(kind, version)) continue;
     const Result<crdt::Cell> one = crdt::DecodeCell(*version.value);
     if (one && one->n < top_n) state.cell.Merge({0, 0, one->n, one->sum});

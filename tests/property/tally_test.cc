@@ -57,10 +57,10 @@ TEST(TallyTest, TheDeadlinesOfBoundsIncludeThatOfEachVersion) {
   }
 }
 
-// One map, whose fields have values, cells and folds.
+// One map or sorted set, whose fields have values, cells and folds.
 class TalliedMap {
  public:
-  explicit TalliedMap(std::uint64_t seed) : random_(seed), tally_(Count(1)) {}
+  TalliedMap(Kind kind, std::uint64_t seed) : kind_(kind), random_(seed), tally_(Count(1)) {}
 
   // Returns whether the tally could follow.
   bool Change() {
@@ -73,24 +73,30 @@ class TalliedMap {
       follows = ChangeRow();
     }
     if (!follows) tally_ = Count(tally_.summary().as_of_ms);
+    tally_.scores().MoveTo(scores_);
     return follows;
   }
 
   void ExpectExact() const {
     const Summary& kept = tally_.summary();
-    const Summary counted = Count(kept.as_of_ms).summary();
+    const Tally again = Count(kept.as_of_ms);
+    const Summary& counted = again.summary();
     const auto facts = [](const Summary& of) {
       return std::tie(of.count, of.rows, of.visible.versions, of.expired.versions, of.longest_ms,
                       of.with_longest, of.print);
     };
     ASSERT_EQ(facts(kept), facts(counted));
+    if (kind_ != Kind::kSortedSet) return;
+    ASSERT_EQ(scores_.value().size(), kept.count);
+    ASSERT_EQ(Ranking(scores_.value()).Slice(0, SIZE_MAX),
+              Ranking(again.scores().added).Slice(0, SIZE_MAX));
   }
 
  private:
   Tally Count(std::uint64_t now_ms) const {
     KeyView view(crdt::Policy::kLww, now_ms);
-    view.SetHeader(Kind::kMap, header_);
-    Tally tally(view, Kind::kMap);
+    view.SetHeader(kind_, header_);
+    Tally tally(view, kind_);
     for (const auto& [element, row] : rows_) tally.Add(element, row);
     return tally;
   }
@@ -108,15 +114,19 @@ class TalliedMap {
   }
 
   crdt::Version DrawVersion(bool is_cell, bool is_fold) {
-    crdt::Version version{
-        {kTallyActor, ++minted_}, DrawStamp(random_), "v", 0, DrawLineage(random_)};
+    crdt::Version version{{kTallyActor, ++minted_},
+                          DrawStamp(random_),
+                          std::to_string(minted_ % 7),
+                          0,
+                          DrawLineage(random_)};
+    const std::int64_t amount = AmountOfScore(static_cast<double>(minted_));
     seen_.Add(version.dot);
     if (is_fold) {
       version.value =
-          Encode(crdt::Fold{9, 9, 9, 1, random_.Between(1, 12), 0, DrawLineage(random_)});
+          Encode(crdt::Fold{9, 9, 9, amount, random_.Between(1, 12), 0, DrawLineage(random_)});
     } else if (is_cell) {
-      version.value = crdt::EncodeCell({random_.Between(1, 3), 1, random_.Below(2), 0});
-    } else if (random_.OneIn(5)) {
+      version.value = crdt::EncodeCell({random_.Between(1, 3), amount, random_.Below(2), 0});
+    } else if (kind_ == Kind::kMap && random_.OneIn(5)) {
       version.expires_ms = random_.Between(2, 20);
     }
     if (random_.OneIn(5)) version.value.reset();
@@ -125,7 +135,7 @@ class TalliedMap {
 
   bool ChangeRow() {
     const Bytes owner = random_.Pick(std::vector<Bytes>{"", "", "", "F", "i5.old", "i50.new"});
-    const Bytes element = crdt::FieldElement(std::to_string(random_.Below(3))) + owner;
+    const Bytes element = crdt::ElementOfName(kind_, std::to_string(random_.Below(3))) + owner;
     crdt::Row after;
     for (std::uint64_t versions = random_.Below(3); versions > 0; --versions) {
       after.versions.push_back(DrawVersion(!owner.empty(), owner == "F"));
@@ -141,24 +151,26 @@ class TalliedMap {
     return follows;
   }
 
+  Kind kind_;
   Random random_;
   crdt::Header header_;
   std::map<Bytes, crdt::Row> rows_;
   crdt::SeenVector seen_;
   std::uint64_t minted_ = 0;
   Tally tally_;
+  std::optional<ScoreIndex> scores_;
 };
 
 TEST(TallyTest, FollowingChangesGivesWhatCountingAgainGives) {
   int followed = 0;
-  for (std::uint64_t seed = 1; seed <= 2000; ++seed) {
-    TalliedMap map(seed);
+  for (std::uint64_t seed = 1; seed <= 4000; ++seed) {
+    TalliedMap map(seed <= 2000 ? Kind::kMap : Kind::kSortedSet, seed);
     for (int step = 0; step < 30; ++step) {
       followed += map.Change() ? 1 : 0;
       ASSERT_NO_FATAL_FAILURE(map.ExpectExact()) << "seed " << seed << ", step " << step;
     }
   }
-  EXPECT_GT(followed, 40'000) << "most changes need no count";
+  EXPECT_GT(followed, 80'000) << "most changes need no count";
 }
 
 }  // namespace

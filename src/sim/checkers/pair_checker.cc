@@ -29,7 +29,7 @@ constexpr ConcurrentPair kConcurrentPairs[] = {
     {"SADD $k a", "EXPIRE $k $3y", "SADD $k b", "set a b, 3y"},
     {"SET $k 100", "EXPIRE $k $3y", "DECRBY $k 30", "string 70, 3y"},
     {"SET $k 100 EX $5y", "DECRBY $k 30", "EXPIRE $k $3y", "string 70, 3y"},
-    {"ZADD $k 1 a 2 b", "ZREM $k a", "ZADD $k 1 a", "zset a 1 b 2, no TTL"},
+    {"ZADD $k 1 a 2 b", "ZREM $k a", "ZADD $k 3 a", "zset b 2 a 3, no TTL"},
     {"ZADD $k 10 a 12 b", "ZINCRBY $k 2.5 a", "ZINCRBY $k 0.25 a", "zset b 12 a 12.75, no TTL"},
     {"ZADD $k 10 a, ZINCRBY $k 1 a", "ZADD $k 20 a", "ZINCRBY $k 2 a", "zset a 22, no TTL"},
     {"ZADD $k 1 a 2 b 3 c, ZINCRBY $k 1.5 n", "ZINCRBY $k 0.5 n", "DEL $k", "zset n 0.5, no TTL"},

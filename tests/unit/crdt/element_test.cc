@@ -27,6 +27,14 @@ TEST(ElementTest, ANameIsReadAsItWasWritten) {
   EXPECT_TRUE(ParseElement(CounterElement())->IsCell());
 }
 
+TEST(ElementTest, TheRowsOfASortedSetKeepTheirStoredNames) {
+  const Bytes member = ElementOfName(Kind::kSortedSet, Bytes("a\0", 2));
+  EXPECT_EQ(member, Bytes("za\0\xff\0\1", 6));
+  EXPECT_EQ(LifeElement(Kind::kSortedSet), "az");
+  EXPECT_EQ(ElementBefore(EndOfElement(member)), member);
+  EXPECT_EQ(ParseElement(member + "F").value().kind, Kind::kSortedSet);
+}
+
 TEST(ElementTest, WhatNobodyWritesIsNoName) {
   EXPECT_FALSE(ParseElement("x"));
   EXPECT_FALSE(ParseElement("mfield")) << "it has no end";
