@@ -1,15 +1,17 @@
 """Measures commands on a sorted set of a million members in turns with one of a thousand."""
 
 import random
+import time
 from typing import Iterator
 
 from .large_keys import MEMBERS_PER_COMMAND, cost, expect, key, report
 from .load import connected, drive
-from .systems import System
+from .systems import System, cpu_us
 
 SIZES = (1000, 1_000_000)
 TURNS = 9
 CALLS = 300
+BUSY_US_PER_SECOND = 50_000
 # Each command, and the number of lines in its reply.
 COMMANDS = (("ZADD {key} {score} m{member}", 1), ("ZINCRBY {key} 5 m{member}", 2),
             ("ZREVRANGE {key} 0 99 WITHSCORES", 401), ("ZREVRANK {key} m{member}", 1))
@@ -27,6 +29,15 @@ def drawn(command: str, size: int, dice: random.Random) -> list[str]:
             for _ in range(CALLS)]
 
 
+def await_rest(system: System) -> None:
+    """The compactions after the fill would count for both sizes, and hide a difference."""
+    for _ in range(120):
+        before = cpu_us(system.pids)
+        time.sleep(1)
+        if cpu_us(system.pids) - before < BUSY_US_PER_SECOND:
+            return
+
+
 def measure(system: System) -> None:
     """Prints the CPU of all servers per command. Members are drawn evenly from the whole set."""
     dice = random.Random(1)
@@ -34,6 +45,7 @@ def measure(system: System) -> None:
         for size in SIZES:
             drive([link], fill(size, dice), lines=1)
             expect(link, f"ZCOUNT {key(size)} -inf +inf", f":{size}")
+        await_rest(system)
         print(f"{'us of CPU; members:':22}{SIZES[0]:10}{SIZES[1]:10}{'ratio':>8}")
         for command, lines in COMMANDS:
             report(command.split()[0],

@@ -31,7 +31,7 @@ Bytes ShortestText(double number) {
 }
 
 Bytes FullText(double number) {
-  constexpr int kDigits = 17;
+  static constexpr int kDigits = 17;
   std::array<char, 32> digits{};
   const auto written =
       std::to_chars(digits.begin(), digits.end(), number, std::chars_format::general, kDigits);

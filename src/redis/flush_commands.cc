@@ -44,6 +44,7 @@ void DeletePage(Call& call, FlushPlace place) {
     words.push_back(std::move(key.key));
   }
   std::vector<api::Command> steps;
+  steps.reserve(deletes.size());
   for (auto& [slot, words] : deletes) {
     steps.emplace_back(TransactOf(place.left.back().space, {.commands = {std::move(words)}}));
   }

@@ -126,7 +126,7 @@ void AddToScore(Call& call, double by, std::function<void(Call&, double)> then) 
 // Redis rounds after each increment, and a score here is rounded as a sum of sums. A second
 // increment makes up the difference. A result that increments cannot reach is set instead.
 void IncreaseScore(Call& call, const AddFlags& flags) {
-  constexpr double kRelativeErrorMax = 1e-6;
+  static constexpr double kRelativeErrorMax = 1e-6;
   const std::optional<double> before = ScoreIn(call.answers[0]);
   const double by = DoubleIn(call.words[flags.first_pair]).value_or(0);
   const double wanted = before ? *before + by : by;
@@ -250,7 +250,7 @@ void ClearScored(Call& call, const Bytes& key, std::vector<api::Clear> clears) {
 }
 
 void RemoveAll(Call& call, const Bytes& key, std::span<const ScoredName> members) {
-  constexpr std::size_t kWorkOfARemoval = 16;
+  static constexpr std::size_t kWorkOfARemoval = 16;
   if (!Affords(call, members.size() * kWorkOfARemoval)) return;
   std::vector<api::Clear> clears;
   for (const ScoredName& member : members) clears.push_back(RemovalOf(call, key, member.name));
@@ -261,7 +261,7 @@ void RemoveRange(Call& call) {
   const std::optional<ScoreRange> range = ScoreRangeOf(call, 2);
   if (!range) return;
   ReadRanking(call, call.words[1], [range = *range](Call& read, const Ranking& ranking) {
-    constexpr std::size_t kMembersWorthAMark = 1000;
+    static constexpr std::size_t kMembersWorthAMark = 1000;
     const Bytes& key = read.words[1];
     const RankSpan ranks = range.RanksIn(ranking);
     read.reply.Integer(static_cast<std::int64_t>(ranks.count));
@@ -351,8 +351,8 @@ std::vector<std::size_t> DrawRanks(Random dice, std::size_t size, std::int64_t c
 }
 
 void DrawScored(Call& call) {
-  constexpr std::int64_t kRepeatsMax = 1'000'000;
-  constexpr std::size_t kWorkOfADraw = 16;
+  static constexpr std::int64_t kRepeatsMax = 1'000'000;
+  static constexpr std::size_t kWorkOfADraw = 16;
   const std::optional<std::int64_t> count = call.words.size() == 2 ? 1 : IntegerIn(call.words[2]);
   if (!count) return call.Fail(kNoInteger);
   const bool with_scores = call.words.size() == 4 && IsWord(call.words[3], "withscores");

@@ -25,7 +25,7 @@ crdt::Kind KindOf(Shape shape) {
 }
 
 ByteView NameOf(Shape shape) {
-  constexpr ByteView kNames[] = {"string", "hash", "set", "zset"};
+  static constexpr ByteView kNames[] = {"string", "hash", "set", "zset"};
   return kNames[static_cast<std::size_t>(shape)];
 }
 

@@ -15,7 +15,7 @@ double ScoreOfAmount(std::int64_t amount) {
 
 // A sum that stays finite cannot turn an infinite score into NaN.
 std::int64_t FiniteAmount(double score) {
-  constexpr double kLargest = std::numeric_limits<double>::max();
+  static constexpr double kLargest = std::numeric_limits<double>::max();
   return AmountOfScore(std::clamp(score, -kLargest, kLargest));
 }
 

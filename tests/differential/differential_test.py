@@ -24,7 +24,7 @@ COMMANDS_PER_ROUND = 200
 
 
 def never_drawn(player):
-    """Returns the commands on strings, hashes, sets, sorted sets and keys that only the grammar lacks."""
+    """Returns the commands on the supported types and on keys that only the grammar lacks."""
     offered = set(leaves(player.nodes[0].call(b"COMMAND", b"LIST")))
     groups = (b"string", b"hash", b"set", b"sortedset", b"keyspace")
     wanted = {name for group in groups for name in

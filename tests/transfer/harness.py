@@ -35,8 +35,12 @@ class Client(Connection):
     """Takes words of any type, and raises the errors that the server replies with."""
 
     def many(self, commands):
-        replies = self.pipeline([[word if isinstance(word, bytes) else str(word).encode()
-                                  for word in words] for words in commands])
+        replies = self.pipeline(
+            [
+                [word if isinstance(word, bytes) else str(word).encode() for word in words]
+                for words in commands
+            ]
+        )
         for reply in filter(is_error, replies):
             raise OSError(repr(reply))
         return replies
@@ -52,20 +56,36 @@ class SandboxTest(unittest.TestCase):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.environment = os.environ | {
             "MERIDIAN_HOME": str(self.folder / "home"),
-            "PATH": f"{Path(os.environ['MERIDIAN_BIN']).resolve()}:{os.environ['PATH']}"}
+            "PATH": f"{Path(os.environ['MERIDIAN_BIN']).resolve()}:{os.environ['PATH']}",
+        }
 
     def shell(self, line, code=0):
-        done = subprocess.run(line, shell=True, text=True, cwd=self.folder, env=self.environment,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+        done = subprocess.run(
+            line,
+            shell=True,
+            text=True,
+            cwd=self.folder,
+            env=self.environment,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            check=False,
+        )
         if code is not None:
             self.assertEqual(done.returncode, code, f"{line}\n{done.stdout[-3000:]}")
         return done.stdout
 
     def start(self, line, log):
         with (self.folder / log).open("w") as output:
-            process = self.enterContext(subprocess.Popen(
-                f"exec {line}", shell=True, cwd=self.folder, env=self.environment, stdout=output,
-                stderr=subprocess.STDOUT))
+            process = self.enterContext(
+                subprocess.Popen(
+                    f"exec {line}",
+                    shell=True,
+                    cwd=self.folder,
+                    env=self.environment,
+                    stdout=output,
+                    stderr=subprocess.STDOUT,
+                )
+            )
         self.addCleanup(process.kill)
         return process
 
@@ -85,22 +105,33 @@ class SandboxTest(unittest.TestCase):
         for number, name in enumerate(names, 1):
             base = REGIONS[name]
             lines += [f"  {name}:", f"    id: {number}", "    nodes:"]
-            lines += [f"      {name}-{i}: {{id: {i}, rack: r{i}, host: 127.0.0.1, http: {base + i}, "
-                      f"ring: {base + 10 + i}, client: {base + 20 + i}, redis: {base + 30 + i}}}"
-                      for i in range(1, nodes + 1)]
+            lines += [
+                f"      {name}-{i}: {{id: {i}, rack: r{i}, host: 127.0.0.1, http: {base + i}, "
+                f"ring: {base + 10 + i}, client: {base + 20 + i}, redis: {base + 30 + i}}}"
+                for i in range(1, nodes + 1)
+            ]
             if regions > 1:
-                lines += ["    gateways:", f"      {name}-gw: {{id: 1, host: 127.0.0.1, "
-                          f"http: {base + 9}, ring: {base + 19}, wan: {base + 29}}}"]
+                lines += [
+                    "    gateways:",
+                    f"      {name}-gw: {{id: 1, host: 127.0.0.1, "
+                    f"http: {base + 9}, ring: {base + 19}, wan: {base + 29}}}",
+                ]
         replicas = ", ".join(f"{name}: {nodes}" for name in names)
-        lines += ["placements:", f"  all: {{id: 1, replicas: {{{replicas}}}}}", "namespaces:",
-                  "  cache: {id: 1, placement: all, policy: lww, changes: 1h, allow_flush: true}",
-                  "  sessions: {id: 2, placement: all, policy: lww}",
-                  "  default: {id: 3, placement: all}"]
+        lines += [
+            "placements:",
+            f"  all: {{id: 1, replicas: {{{replicas}}}}}",
+            "namespaces:",
+            "  cache: {id: 1, placement: all, policy: lww, changes: 1h, allow_flush: true}",
+            "  sessions: {id: 2, placement: all, policy: lww}",
+            "  default: {id: 3, placement: all}",
+        ]
         (self.folder / "topology.yaml").write_text("\n".join(lines) + "\n")
         self.addCleanup(self.shell, "meridian dev down --purge")
         self.shell(f"meridian dev up --topology topology.yaml {options}")
-        eventually(lambda: json.loads(self.shell("meridian upgrade status --json", None))
-                   ["state"] == "finalized")
+        eventually(
+            lambda: json.loads(self.shell("meridian upgrade status --json", None))["state"]
+            == "finalized"
+        )
 
     def connect(self, port, authority=None):
         link = eventually(lambda: socket.create_connection(("127.0.0.1", port)))

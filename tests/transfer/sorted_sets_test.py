@@ -13,8 +13,11 @@ from harness import REGIONS, SandboxTest, eventually
 
 
 def http(method, path, body=None):
-    request = urllib.request.Request(f"http://127.0.0.1:7101/ns/cache{path}", method=method,
-                                     data=None if body is None else json.dumps(body).encode())
+    request = urllib.request.Request(
+        f"http://127.0.0.1:7101/ns/cache{path}",
+        method=method,
+        data=None if body is None else json.dumps(body).encode(),
+    )
     try:
         with urllib.request.urlopen(request, timeout=30) as response:
             lines = [json.loads(line) for line in response]
@@ -27,8 +30,13 @@ def play(client, seed):
     dice = random.Random(seed)
     gains = [(f"p{dice.randrange(200)}", dice.randrange(-8, 400) / 4) for _ in range(600)]
     for first in range(0, len(gains), 20):
-        client.many([words for player, gain in gains[first:first + 20] for words in
-                     (("ZINCRBY", "board", gain, player), ("ZREVRANGE", "board", 0, 2))])
+        client.many(
+            [
+                words
+                for player, gain in gains[first : first + 20]
+                for words in (("ZINCRBY", "board", gain, player), ("ZREVRANGE", "board", 0, 2))
+            ]
+        )
     return gains
 
 
@@ -41,12 +49,19 @@ class SortedSetsTest(SandboxTest):
             for one, other in itertools.combinations(REGIONS, 2):
                 self.shell(f"meridian dev {change} {one} {other}")
             with concurrent.futures.ThreadPoolExecutor(len(clients)) as pool:
-                for player, gain in itertools.chain(*pool.map(play, clients, itertools.count(10 * turn))):
+                for player, gain in itertools.chain(
+                    *pool.map(play, clients, itertools.count(10 * turn))
+                ):
                     scores[player.encode()] += gain
-        wanted = tuple(word for score, name in sorted((score, name) for name, score in scores.items())
-                       for word in (name, b"%.17g" % score))
+        wanted = tuple(
+            word
+            for score, name in sorted((score, name) for name, score in scores.items())
+            for word in (name, b"%.17g" % score)
+        )
         for client in clients:
-            eventually(lambda one=client: one("ZRANGE", "board", 0, -1, "WITHSCORES").items == wanted)
+            eventually(
+                lambda one=client: one("ZRANGE", "board", 0, -1, "WITHSCORES").items == wanted
+            )
 
     def test_http_and_the_feed(self):
         self.sandbox()
@@ -54,19 +69,32 @@ class SortedSetsTest(SandboxTest):
         self.assertEqual(http("POST", "/zset/board/ada", {"by": 2.5}), {"score": 12.5})
         self.assertEqual(http("POST", "/zset/board/b%2Fb"), {"score": 1})
         self.assertEqual(http("PUT", "/zset/board/top", {"score": "inf"}), {"score": "inf"})
-        self.assertEqual(http("GET", "/zset/board/b%2Fb"), {"score": 1, "rank": 0, "reverse_rank": 2})
-        self.assertEqual(http("GET", "/zset/board?reverse=true&offset=1&min=2"),
-                         {"members": [{"member": "ada", "score": 12.5}], "size": 3})
+        self.assertEqual(
+            http("GET", "/zset/board/b%2Fb"), {"score": 1, "rank": 0, "reverse_rank": 2}
+        )
+        self.assertEqual(
+            http("GET", "/zset/board?reverse=true&offset=1&min=2"),
+            {"members": [{"member": "ada", "score": 12.5}], "size": 3},
+        )
         self.assertEqual(http("GET", "/keys")["keys"], [{"key": "board", "types": ["zset"]}])
         *lines, end = http("GET", "/changes")
         self.assertIn({"key": "board", "type": "zset", "member": "ada", "score": 12.5}, lines)
         self.assertEqual(http("DELETE", "/zset/board/ada"), {"removed": 1})
-        self.assertIn({"key": "board", "type": "zset", "member": "ada", "deleted": True},
-                      http("GET", f"/changes?wait=10&after={end['next']}"))
+        self.assertIn(
+            {"key": "board", "type": "zset", "member": "ada", "deleted": True},
+            http("GET", f"/changes?wait=10&after={end['next']}"),
+        )
         http("PUT", "/kv/text", {"value": "x"})
-        self.assertEqual([http("GET", "/zset/board/ada"), http("PUT", "/zset/board/a", {"score": "1"}),
-                          http("POST", "/zset/board/top", {"by": "-inf"}), http("GET", "/zset/board?min=x"),
-                          http("POST", "/zset/text/a")], [404, 400, 400, 400, 409])
+        self.assertEqual(
+            [
+                http("GET", "/zset/board/ada"),
+                http("PUT", "/zset/board/a", {"score": "1"}),
+                http("POST", "/zset/board/top", {"by": "-inf"}),
+                http("GET", "/zset/board?min=x"),
+                http("POST", "/zset/text/a"),
+            ],
+            [404, 400, 400, 400, 409],
+        )
         http("PUT", "/zset/board?TTL=1000")
         self.assertGreater(http("GET", "/zset/board")["expires_in"], 900)
         self.assertEqual(http("DELETE", "/zset/board"), {"removed": 2})
@@ -74,8 +102,14 @@ class SortedSetsTest(SandboxTest):
     def test_a_backup_brings_scores_and_the_ttl_back(self):
         self.sandbox()
         client = self.connect(7131)
-        client.many([("ZADD", "board", 1, "ada", 2, "bob"), ("ZINCRBY", "board", 0.5, "ada"),
-                     ("ZINCRBY", "board", 7, "eve"), ("EXPIRE", "board", 9000)])
+        client.many(
+            [
+                ("ZADD", "board", 1, "ada", 2, "bob"),
+                ("ZINCRBY", "board", 0.5, "ada"),
+                ("ZINCRBY", "board", 7, "eve"),
+                ("EXPIRE", "board", 9000),
+            ]
+        )
         read = ("ZRANGE", "board", 0, -1, "WITHSCORES")
         saved = client(*read)
         self.shell("meridian backup saved")

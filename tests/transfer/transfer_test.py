@@ -18,14 +18,21 @@ SOURCE = "redis://127.0.0.1:7390"
 
 def write_of(number, value):
     """The number decides the key and its type."""
-    return [("SET", f"k{number}", value), ("HSET", f"k{number}", value % 5, value, "name", "Ada"),
-            ("SADD", f"k{number}", value % 5, "tea"),
-            ("ZADD", f"k{number}", value / 7, value % 5, "inf", "top")][number % 4]
+    return [
+        ("SET", f"k{number}", value),
+        ("HSET", f"k{number}", value % 5, value, "name", "Ada"),
+        ("SADD", f"k{number}", value % 5, "tea"),
+        ("ZADD", f"k{number}", value / 7, value % 5, "inf", "top"),
+    ][number % 4]
 
 
 def read_of(number):
-    return [("GET", f"k{number}"), ("HGETALL", f"k{number}"), ("SMEMBERS", f"k{number}"),
-            ("ZRANGE", f"k{number}", 0, -1, "WITHSCORES")][number % 4]
+    return [
+        ("GET", f"k{number}"),
+        ("HGETALL", f"k{number}"),
+        ("SMEMBERS", f"k{number}"),
+        ("ZRANGE", f"k{number}", 0, -1, "WITHSCORES"),
+    ][number % 4]
 
 
 def contents(ask, numbers):
@@ -47,23 +54,39 @@ class ClusterClient:
         """Requires the even split of slots that `redis-cli --cluster create` makes."""
         slots = [binascii.crc_hqx(words[1].encode(), 0) % 16384 for words in commands]
         owners = [(slot > 5460) + (slot > 10922) for slot in slots]
-        replies = [iter(node.many([words for words, owner in zip(commands, owners, strict=True)
-                                   if owner == place])) for place, node in enumerate(self.nodes)]
+        replies = [
+            iter(
+                node.many(
+                    [words for words, owner in zip(commands, owners, strict=True) if owner == place]
+                )
+            )
+            for place, node in enumerate(self.nodes)
+        ]
         return [next(replies[owner]) for owner in owners]
 
 
 class TransferTest(SandboxTest):
     def tls_options(self):
-        self.shell("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 "
-                   "-subj /CN=redis -addext subjectAltName=IP:127.0.0.1 -keyout key.pem -out ca.pem")
+        self.shell(
+            "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 "
+            "-subj /CN=redis -addext subjectAltName=IP:127.0.0.1 -keyout key.pem -out ca.pem"
+        )
         return "--tls-cert-file ca.pem --tls-key-file key.pem --tls-ca-cert-file ca.pem"
 
     def cluster(self, options="", authority=None):
-        nodes = [self.redis(port, f"--cluster-enabled yes --cluster-config-file {port}.conf "
-                            + options, authority) for port in CLUSTER_PORTS]
+        nodes = [
+            self.redis(
+                port,
+                f"--cluster-enabled yes --cluster-config-file {port}.conf " + options,
+                authority,
+            )
+            for port in CLUSTER_PORTS
+        ]
         tls = f"--tls --cacert {authority}" if authority else ""
-        self.shell(f"redis-cli {tls} --cluster create --cluster-yes "
-                   + " ".join(f"127.0.0.1:{port}" for port in CLUSTER_PORTS))
+        self.shell(
+            f"redis-cli {tls} --cluster create --cluster-yes "
+            + " ".join(f"127.0.0.1:{port}" for port in CLUSTER_PORTS)
+        )
         eventually(lambda: all(b"cluster_state:ok" in node("CLUSTER", "INFO") for node in nodes))
         return ClusterClient(nodes)
 
@@ -71,22 +94,30 @@ class TransferTest(SandboxTest):
         dice = random.Random(1)
         while not stop.wait(0.02):
             number, other = dice.randrange(KEYS), f"k{dice.randrange(KEYS)}"
-            source.many([write_of(number, dice.randrange(1000)),
-                         dice.choice([("DEL", other), ("EXPIRE", other, 9000), ("PERSIST", other)])])
+            source.many(
+                [
+                    write_of(number, dice.randrange(1000)),
+                    dice.choice([("DEL", other), ("EXPIRE", other, 9000), ("PERSIST", other)]),
+                ]
+            )
 
     def test_the_steps_of_the_manual_move_a_busy_cluster(self):
         page = (ROOT / "docs/import.md").read_text().split("## Move an application")[1]
         steps = re.findall(r"^ +\$ (.*)$", page.split("\n## ")[0], re.MULTILINE)
-        user, export, follow, verify = (step.replace("old-cache:6379", "127.0.0.1:7390")
-                                        for step in steps)
-        source = self.cluster(self.tls_options() + " --tls-cluster yes --tls-auth-clients no",
-                              "ca.pem")
+        user, export, follow, verify = (
+            step.replace("old-cache:6379", "127.0.0.1:7390") for step in steps
+        )
+        source = self.cluster(
+            self.tls_options() + " --tls-cluster yes --tls-auth-clients no", "ca.pem"
+        )
         for port in CLUSTER_PORTS:
             self.assertEqual(self.shell(user.replace("7390", str(port))), "OK\n")
         for first in range(0, KEYS, 2000):
             numbers = range(first, first + 2000)
-            source.many([write_of(number, number) for number in numbers]
-                        + [("EXPIRE", f"k{number}", 90000) for number in numbers[::3]])
+            source.many(
+                [write_of(number, number) for number in numbers]
+                + [("EXPIRE", f"k{number}", 90000) for number in numbers[::3]]
+            )
         self.sandbox(regions=3, nodes=3 if "KEYS" in os.environ else 1, options="--encrypted")
         self.environment["REDISCLI_AUTH"] = export.split("=")[1]
         stop = threading.Event()
@@ -105,8 +136,10 @@ class TransferTest(SandboxTest):
         self.await_line("follow.log", "safe to switch")
         follower.send_signal(signal.SIGINT)
         self.assertEqual(follower.wait(60), 0, (self.folder / "follow.log").read_text())
-        print(f"{KEYS} keys: copied in {stopped - began:.0f} s, "
-              f"writes stopped for {time.monotonic() - stopped:.1f} s")
+        print(
+            f"{KEYS} keys: copied in {stopped - began:.0f} s, "
+            f"writes stopped for {time.monotonic() - stopped:.1f} s"
+        )
 
         credentials = "home/credentials/admin.keys"
         token = self.shell("meridian credentials token app 2> token.log").strip()
@@ -121,13 +154,28 @@ class TransferTest(SandboxTest):
     def test_every_database_is_copied_and_what_is_not_is_named(self):
         self.sandbox()
         source, target = self.redis(7390), self.connect(7131)
-        source.many([("SET", "a", 1), ("SET", "huge", "x" * (2 << 20)), ("RPUSH", "jobs", 1),
-                     ("SELECT", 1), ("SADD", b"\xff\n", "m"), ("SELECT", 5), ("SET", "far", 1)])
+        source.many(
+            [
+                ("SET", "a", 1),
+                ("SET", "huge", "x" * (2 << 20)),
+                ("RPUSH", "jobs", 1),
+                ("SELECT", 1),
+                ("SADD", b"\xff\n", "m"),
+                ("SELECT", 5),
+                ("SET", "far", 1),
+            ]
+        )
         told = self.shell(f"meridian import {SOURCE}", 1)
-        for text in ("copied 2 keys; 3 are left out", "key huge: the target refuses SET",
-                     "key jobs: its type, list", "database 5, key far: its database has no"):
+        for text in (
+            "copied 2 keys; 3 are left out",
+            "key huge: the target refuses SET",
+            "key jobs: its type, list",
+            "database 5, key far: its database has no",
+        ):
             self.assertIn(text, told)
-        self.assertEqual(target.many([("GET", "a"), ("SELECT", 1), ("SCARD", b"\xff\n")])[::2], [b"1", 1])
+        self.assertEqual(
+            target.many([("GET", "a"), ("SELECT", 1), ("SCARD", b"\xff\n")])[::2], [b"1", 1]
+        )
         self.shell(f"meridian import {SOURCE}/5 --db 1 --merge")
         self.assertEqual(target("DBSIZE"), 2)
 
@@ -138,14 +186,25 @@ class TransferTest(SandboxTest):
         source.many([("ZADD", "board", *members), ("SET", "kind", 1), ("SET", "gone", 1)])
         target.many([("SELECT", 1), ("SET", "unrelated", 1), ("SELECT", 0)])
         self.shell(f"meridian import {SOURCE}")
-        source.many([("ZREM", "board", "m7"), ("DEL", "gone", "kind"), ("SADD", "kind", "a"),
-                     ("SET", "new", 1)])
-        self.assertIn("0 keys are equal; 4 differences", self.shell(f"meridian import {SOURCE} --verify", 1))
+        source.many(
+            [
+                ("ZREM", "board", "m7"),
+                ("DEL", "gone", "kind"),
+                ("SADD", "kind", "a"),
+                ("SET", "new", 1),
+            ]
+        )
+        self.assertIn(
+            "0 keys are equal; 4 differences", self.shell(f"meridian import {SOURCE} --verify", 1)
+        )
         self.assertEqual(target("EXISTS", "new"), 0)
         self.assertIn("3 are left out", self.shell(f"meridian import {SOURCE}", 1))
         self.assertEqual(target.many([("ZCARD", "board"), ("EXISTS", "gone", "new")]), [30000, 2])
         self.shell(f"meridian import {SOURCE} --replace && meridian import {SOURCE} --verify")
-        self.assertEqual(target.many([("ZCARD", "board"), ("EXISTS", "gone"), ("SELECT", 1), ("DBSIZE",)])[::3], [29999, 1])
+        self.assertEqual(
+            target.many([("ZCARD", "board"), ("EXISTS", "gone"), ("SELECT", 1), ("DBSIZE",)])[::3],
+            [29999, 1],
+        )
 
     def test_follow_scans_again_when_it_may_have_missed_a_change(self):
         self.sandbox(nodes=3)
@@ -154,8 +213,11 @@ class TransferTest(SandboxTest):
         source("SET", "a", 1)
         follower = self.start(f"meridian import {SOURCE} --follow", "follow.log")
         self.await_line("follow.log", "safe to switch")
-        for hidden in ([("CLIENT", "KILL", "TYPE", "pubsub")], [("FLUSHALL",)],
-                       [("SELECT", 1), ("SET", "b", 2), ("SWAPDB", 0, 1), ("SELECT", 0)]):
+        for hidden in (
+            [("CLIENT", "KILL", "TYPE", "pubsub")],
+            [("FLUSHALL",)],
+            [("SELECT", 1), ("SET", "b", 2), ("SWAPDB", 0, 1), ("SELECT", 0)],
+        ):
             source.many([("MULTI",), *hidden, ("INCR", "n"), ("EXEC",)])
             self.await_line("follow.log", "scanning again")
             self.await_line("follow.log", "safe to switch")
@@ -189,22 +251,33 @@ class TransferTest(SandboxTest):
         new("CLUSTER", "SETSLOT", slot, "IMPORTING", old("CLUSTER", "MYID"))
         old("CLUSTER", "SETSLOT", slot, "MIGRATING", new("CLUSTER", "MYID"))
         old("MIGRATE", "127.0.0.1", CLUSTER_PORTS[1], "{b}3", 0, 5000)
-        self.assertIn("may have been missed: the source is moving slots", self.shell(f"meridian import {SOURCE}", 1))
+        self.assertIn(
+            "may have been missed: the source is moving slots",
+            self.shell(f"meridian import {SOURCE}", 1),
+        )
         self.assertEqual(self.connect(7131)("DBSIZE"), 10)
 
     def test_certificates_and_passwords_are_checked_and_never_shown(self):
         self.sandbox()
-        self.start(f"redis-server --bind 127.0.0.1 --port 0 --tls-port 7390 {self.tls_options()} "
-                   "--save '' --requirepass se/cret", "redis.log")
+        self.start(
+            f"redis-server --bind 127.0.0.1 --port 0 --tls-port 7390 {self.tls_options()} "
+            "--save '' --requirepass se/cret",
+            "redis.log",
+        )
         eventually(lambda: "Ready to accept" in (self.folder / "redis.log").read_text())
-        url, files = "rediss://:se%2Fcret@127.0.0.1:7390", "--cacert ca.pem --cert ca.pem --key key.pem"
+        url, files = (
+            "rediss://:se%2Fcret@127.0.0.1:7390",
+            "--cacert ca.pem --cert ca.pem --key key.pem",
+        )
         self.shell(f"meridian import {url} {files}")
-        for line, code, text in ((url, 2, "certificate verify failed"),
-                                 (f"{url.replace('127.0.0.1', 'localhost')} {files}", 2, "verify failed"),
-                                 (f"{url} --cacert ca.pem", 4, "client certificate"),
-                                 (f"{url.replace('se%', 'x%')} {files}", 2, "WRONGPASS"),
-                                 (url.replace("rediss", "redis"), 4, "rediss://"),
-                                 (f"{url}/x", 2, "no address")):
+        for line, code, text in (
+            (url, 2, "certificate verify failed"),
+            (f"{url.replace('127.0.0.1', 'localhost')} {files}", 2, "verify failed"),
+            (f"{url} --cacert ca.pem", 4, "client certificate"),
+            (f"{url.replace('se%', 'x%')} {files}", 2, "WRONGPASS"),
+            (url.replace("rediss", "redis"), 4, "rediss://"),
+            (f"{url}/x", 2, "no address"),
+        ):
             told = self.shell(f"meridian import {line}", code)
             self.assertIn(text, told)
             self.assertNotIn("cret", told)

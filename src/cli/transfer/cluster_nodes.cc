@@ -26,7 +26,7 @@ std::uint16_t LeadingNumber(ByteView text) {
 
 // A line is: id, ip:port@bus[,hostname], flags, primary, ping, pong, epoch, link, and the slots.
 std::vector<ClusterPrimary> PrimariesIn(ByteView nodes) {
-  constexpr std::size_t kFirstSlots = 8;
+  static constexpr std::size_t kFirstSlots = 8;
   std::vector<ClusterPrimary> primaries;
   for (const ByteView line : PartsOfNodes(nodes, '\n')) {
     const std::vector<ByteView> fields = PartsOfNodes(line, ' ');

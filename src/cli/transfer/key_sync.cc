@@ -138,7 +138,7 @@ class KeySync {
     const std::int64_t from_ms = round.is_exact() ? 0 : NowMs();
     round.Add(job, {round.is_exact() ? "PEXPIRETIME" : "PTTL", job.key},
               [&facts, from_ms](ParsedReply& reply) {
-                constexpr std::int64_t kNoKey = -2;
+                static constexpr std::int64_t kNoKey = -2;
                 if (reply.number == kNoKey) facts.type = "none";
                 if (reply.number >= 0)
                   facts.deadline_ms = from_ms + std::min(reply.number, INT64_MAX - from_ms);
@@ -252,7 +252,7 @@ class KeySync {
   }
 
   static void BeginEntries(SyncJob& job) {
-    constexpr std::size_t kEntriesAtFirst = 8;  // Nothing is known of their size yet.
+    static constexpr std::size_t kEntriesAtFirst = 8;  // Nothing is known of their size yet.
     job.cursor = "0";
     job.page_entries = kEntriesAtFirst;
   }
@@ -273,8 +273,9 @@ class KeySync {
   }
 
   static void TakeEntries(SyncJob& job, ParsedReply& page, std::size_t scans) {
-    constexpr std::size_t kBytesOfAnEntry = 400;  // This includes its commands and their replies.
-    constexpr std::size_t kPageEntriesMax = 4000;
+    static constexpr std::size_t kBytesOfAnEntry =
+        400;  // This includes its commands and their replies.
+    static constexpr std::size_t kPageEntriesMax = 4000;
     page.list.resize(2);
     job.cursor = page.list[0].text == "0" ? Bytes() : page.list[0].text;
     ++job.pages;

@@ -23,8 +23,9 @@ constexpr std::int64_t kClockSkewMsMax = 1000;
 
 // Whether the same command may succeed a moment later.
 bool IsTransient(const ParsedReply& reply) {
-  constexpr ByteView kPrefixes[] = {"CLUSTERDOWN", "LOADING", "TRYAGAIN", "MASTERDOWN",
-                                    "BUSY ",       "MOVED ",  "ASK ",     "ERR perhaps done"};
+  static constexpr ByteView kPrefixes[] = {"CLUSTERDOWN", "LOADING",         "TRYAGAIN",
+                                           "MASTERDOWN",  "BUSY ",           "MOVED ",
+                                           "ASK ",        "ERR perhaps done"};
   if (!reply.IsError()) return false;
   return reply.text.find("try again") != Bytes::npos ||
          std::ranges::any_of(kPrefixes, [&](ByteView one) { return reply.text.starts_with(one); });
@@ -107,7 +108,7 @@ Result<Done> RedisStore::FindDatabases() {
   const std::optional<std::uint32_t> named = options_.addresses.front().database;
   databases_ = options_.region_databases.value_or(std::set{named.value_or(0)});
   if (options_.region_databases || named || is_cluster_) return Done{};
-  constexpr std::uint32_t kProbedAtOnce = 32;
+  static constexpr std::uint32_t kProbedAtOnce = 32;
   for (std::uint32_t first = 0;; first += kProbedAtOnce) {
     std::vector<CommandWords> selects;
     for (std::uint32_t i = 0; i < kProbedAtOnce; ++i)

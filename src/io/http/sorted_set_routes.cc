@@ -96,7 +96,7 @@ Result<Route> RouteScore(const HttpRequest& request, const api::OnKey& on, const
 OrderedJson ScoreBody(ByteView score) {
   const double number = DoubleIn(score).value_or(0);
   if (std::isinf(number)) return number < 0 ? "-inf" : "inf";
-  constexpr double kExactMax = 0x1p53;
+  static constexpr double kExactMax = 0x1p53;
   const bool is_whole = number == std::trunc(number) && std::abs(number) <= kExactMax;
   return is_whole ? OrderedJson(static_cast<std::int64_t>(number)) : OrderedJson(number);
 }

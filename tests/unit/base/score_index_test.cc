@@ -41,7 +41,7 @@ TEST(ScoreIndexTest, AMemberTakesAtMostTwiceItsPackedSize) {
   for (int i = 0; i < 20'000; ++i) {
     index.Insert({static_cast<double>(random.Below(1'000'000)), std::to_string(10'000'000 + i)});
   }
-  EXPECT_LE(index.MemoryBytes(), 2 * (12 + 8) * index.size());
+  EXPECT_LE(index.MemoryBytes(), index.size() * 2 * (12 + 8));
 }
 
 }  // namespace

@@ -57,7 +57,7 @@ class FollowWorld final : public ChangeWatch {
 
  private:
   Bytes Write(FakeStore::Keys& keys) {
-    constexpr const char* kTypes[] = {"string", "hash", "set", "zset"};
+    static constexpr const char* kTypes[] = {"string", "hash", "set", "zset"};
     Bytes key = 'k' + std::to_string(random_.Below(10));
     if (random_.OneIn(6) && keys.erase(key) != 0) return key;
     FakeValue& value = keys[key];
