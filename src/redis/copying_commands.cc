@@ -12,7 +12,7 @@
 namespace meridian::redis {
 namespace {
 
-void WriteElements(Call& call, const KeyState& source, const Elements& elements,
+void WriteElements(Call& call, const KeyState& source, WallTime looked_at, const Elements& elements,
                    const Call::Then& then) {
   const api::Kind kind = KindOf(source.shown);
   std::vector<api::Command> puts;
@@ -22,8 +22,14 @@ void WriteElements(Call& call, const KeyState& source, const Elements& elements,
     put.expires_in_ms = one.expires_in_ms;
     puts.emplace_back(std::move(put));
   }
-  const api::Expire end = ExpireOf(call, call.words[2], kind, source.expires_in_ms);
-  call.Ask(std::move(puts), [end, then](Call& written) { written.Ask({end}, then); });
+  call.Ask(std::move(puts), [=](Call& written) {
+    // Outside of a transaction, the TTL has run on while the elements were copied.
+    const std::uint64_t deadline_ms = EpochMilliseconds(looked_at) + source.expires_in_ms;
+    const std::uint64_t now_ms = EpochMilliseconds(written.now.wall);
+    const std::uint64_t left_ms = deadline_ms > now_ms ? deadline_ms - now_ms : 1;
+    written.Ask(
+        {ExpireOf(written, written.words[2], kind, source.expires_in_ms == 0 ? 0 : left_ms)}, then);
+  });
 }
 
 // From the first key to the second, in the place of what that has.
@@ -34,10 +40,12 @@ void CopyKey(Call& call, const KeyState& source, const Call::Then& then) {
   }
   if (source.text)
     return ReplaceStrings(call, {{call.words[2], *source.text}}, EndOf(source), then);
+  const WallTime looked_at = call.now.wall;
   CollectPages(call, call.words[1], source.shown, [=](Call& read, const Elements& elements) {
     if (elements.empty()) return read.Fail("ERR no such key");
-    DeleteAll(read, {read.words[2]},
-              [=](Call& emptied, std::int64_t) { WriteElements(emptied, source, elements, then); });
+    DeleteAll(read, {read.words[2]}, [=](Call& emptied, std::int64_t) {
+      WriteElements(emptied, source, looked_at, elements, then);
+    });
   });
 }
 

@@ -23,7 +23,7 @@ inline constexpr ByteView kSyntax = "ERR syntax error";
 
 inline constexpr ByteView kOverflow = "ERR increment or decrement would overflow";
 inline constexpr ByteView kOneWins = "of two clients of a region one wins, in two regions both may";
-inline constexpr ByteView kStepByStep = "one step for keys of one slot; else others may see a part";
+inline constexpr ByteView kStepByStep = "not atomic across slots or for large keys; see Large keys";
 
 using types::KeyState;
 using types::KindOf;

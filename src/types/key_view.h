@@ -12,6 +12,7 @@
 
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <vector>
@@ -26,9 +27,10 @@ namespace meridian::types {
 
 using crdt::Kind;
 
-// In requests and answers, a TTL or a deadline of 0 means that there is none.
+// In requests and answers, a TTL or a deadline of 0 means that there is none. Redis clients get
+// deadlines as signed numbers.
 constexpr std::uint64_t DeadlineAfter(std::uint64_t now_ms, std::uint64_t ttl_ms) {
-  return ttl_ms == 0 ? 0 : now_ms + ttl_ms;
+  return ttl_ms == 0 ? 0 : std::min<std::uint64_t>(now_ms + ttl_ms, INT64_MAX);
 }
 
 // Something in a row that nobody has deleted: a version, a cell's increments, or a fold's sum.

@@ -231,6 +231,31 @@ class TransferTest(SandboxTest):
         self.assertIn("; 1 differences", self.shell(f"meridian import {SOURCE} --verify", 1))
         self.assertEqual(source("CONFIG", "GET", "*"), settings)
 
+    def test_follow_keeps_the_copy_when_the_source_restarts_empty(self):
+        self.sandbox()
+        source = self.redis(7390)
+        source.many([("SET", number, 1) for number in range(100)])
+        follower = self.start(f"meridian import {SOURCE} --follow", "follow.log")
+        self.await_line("follow.log", "safe to switch")
+        self.shell("redis-cli -p 7390 shutdown nosave")
+        eventually(lambda: "held up" in (self.folder / "follow.log").read_text())
+        source = self.redis(7390)
+        self.assertEqual(follower.wait(60), 1)
+        self.assertIn("restarted with 0 of its 100 keys", (self.folder / "follow.log").read_text())
+        for option in ("--verify", "--replace"):
+            self.assertIn("left alone", self.shell(f"meridian import {SOURCE} {option}", 1))
+        self.assertEqual(self.connect(7131)("DBSIZE"), 100)
+
+    def test_follow_stops_when_the_source_becomes_a_replica(self):
+        self.sandbox()
+        source = self.redis(7390)
+        source("SET", "a", 1)
+        follower = self.start(f"meridian import {SOURCE} --follow", "follow.log")
+        self.await_line("follow.log", "safe to switch")
+        source("REPLICAOF", "127.0.0.1", 7391)
+        self.assertEqual(follower.wait(60), 2)
+        self.assertIn("is a replica", (self.folder / "follow.log").read_text())
+
     def test_export_fills_a_cluster_and_follows_by_scanning(self):
         self.sandbox()
         source, target = self.connect(7131), self.cluster()

@@ -36,6 +36,11 @@ struct KeyPageOfStore {
   std::vector<Bytes> keys;
 };
 
+// Whether waiting cannot help: the command is wrong, or the source has lost its data.
+inline bool IsPermanent(const Error& error) {
+  return error.code == ErrorCode::kInvalidArgument || error.code == ErrorCode::kCorrupt;
+}
+
 // Every call waits for a store that is briefly unavailable, and fails if it stays so.
 class KeyStore {
  public:

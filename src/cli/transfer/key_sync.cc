@@ -84,6 +84,8 @@ class SyncRound {
       if (reply.IsError() && (job->is_open || job->outcome.problem.empty())) {
         job->is_open = false;
         job->outcome.problem = name_ + " refuses " + commands[i][0] + ": " + reply.text;
+        if (reply.text.starts_with("WRONGTYPE"))
+          job->outcome.problem = "its type changed while it was read";
       }
       if (job->is_open && take) take(reply);
     }

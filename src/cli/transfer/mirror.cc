@@ -7,23 +7,47 @@
 
 namespace meridian::cli {
 
+namespace {
+
+Result<bool> HasAnyKey(KeyStore& store, std::size_t shards, std::uint32_t database,
+                       const Bytes& pattern) {
+  for (std::size_t shard = 0; shard < shards; ++shard) {
+    Bytes cursor = "0";
+    do {
+      Result<KeyPageOfStore> page = store.Scan(database, shard, cursor, pattern);
+      if (!page) return page.failure();
+      if (!page->keys.empty()) return true;
+      cursor = std::move(page->cursor);
+    } while (cursor != "0");
+  }
+  return false;
+}
+
+}  // namespace
+
 Result<std::set<std::uint32_t>> Mirror::NewlyUsedDatabases() {
   std::set<std::uint32_t> found;
   for (const auto& [database, at_target] : options_.databases) {
     if (used_.contains(database)) continue;
-    bool is_used = options_.are_databases_named;
-    for (std::size_t shard = 0; !is_used && shard < source_state_.shards; ++shard) {
-      Bytes cursor = "0";
-      do {
-        Result<KeyPageOfStore> page = source_.Scan(database, shard, cursor, "*");
-        if (!page) return page.failure();
-        is_used = !page->keys.empty();
-        cursor = std::move(page->cursor);
-      } while (!is_used && cursor != "0");
-    }
-    if (is_used) found.insert(database);
+    const Result<bool> is_used = options_.are_databases_named
+                                     ? true
+                                     : HasAnyKey(source_, source_state_.shards, database, "*");
+    if (!is_used) return is_used.failure();
+    if (*is_used) found.insert(database);
   }
   return found;
+}
+
+Result<std::vector<std::uint32_t>> Mirror::SkippedDatabases() {
+  std::vector<std::uint32_t> skipped;
+  for (const auto& [database, at_target] : options_.databases) {
+    if (used_.contains(database) || !at_target || options_.ignores_other_keys) continue;
+    const Result<bool> has_keys =
+        HasAnyKey(target_, target_state_.shards, *at_target, options_.pattern);
+    if (!has_keys) return has_keys.failure();
+    if (*has_keys) skipped.push_back(database);
+  }
+  return skipped;
 }
 
 Result<Done> Mirror::BeginScan(StoreState source) {

@@ -61,6 +61,9 @@ class Mirror {
   // Syncs keys that have a problem once more.
   Result<Done> RetryProblems(std::size_t count_max);
 
+  // Returns the databases that take no part, although the target has keys in them.
+  Result<std::vector<std::uint32_t>> SkippedDatabases();
+
   const std::map<KeyName, std::string>& problems() const { return problems_; }
   std::uint64_t problem_count() const { return problems_.size() + problems_dropped_; }
   const std::set<std::uint32_t>& used_databases() const { return used_; }

@@ -40,11 +40,21 @@ Result<std::vector<ParsedReply>> UnlessTransient(Result<std::vector<ParsedReply>
               transient->text);
 }
 
-// Returns the text behind "name:" in a reply to INFO, up to a comma.
+// Returns "name:value" from a reply to INFO, up to a comma or the end of its line.
 Bytes InfoField(const ParsedReply& info, const Bytes& name) {
   const std::size_t begin = info.IsError() ? Bytes::npos : info.text.find(name + ':');
   if (begin == Bytes::npos) return {};
-  return info.text.substr(begin, info.text.find_first_of(",\r\n", begin) - begin);
+  return info.text.substr(begin, info.text.find_first_of(",\r", begin) - begin);
+}
+
+std::int64_t KeysInInfo(const ParsedReply& info) {
+  static constexpr ByteView kCount = ":keys=";
+  std::int64_t keys = 0;
+  for (ByteView rest = info.text; rest.find(kCount) != ByteView::npos;) {
+    rest.remove_prefix(rest.find(kCount) + kCount.size());
+    keys += types::IntegerIn(rest.substr(0, rest.find(','))).value_or(0);
+  }
+  return keys;
 }
 
 Bytes HelloField(const ParsedReply& hello, ByteView name) {
@@ -65,13 +75,16 @@ Failure RefusedByStore(const RedisUrl& server, const std::string& command,
 template <class Attempt>
 auto RedisStore::Patiently(const Attempt& attempt) -> decltype(attempt()) {
   const Instant until = io::Now().monotonic + kStorePatience;
-  while (true) {
-    auto outcome = attempt();
+  for (bool is_first = true;; is_first = false) {
+    const Result<StoreState> inspected = must_inspect_ ? InspectOnce() : StoreState();
+    auto outcome = inspected ? attempt() : inspected.failure();
+    must_inspect_ = !outcome;
     if (outcome) return outcome;
     const ErrorCode code = outcome.error().code;
     connections_.clear();  // Replies may still be under way on any of them.
     if (code == ErrorCode::kIo) ++disruptions_;
-    if (code == ErrorCode::kInvalidArgument || io::Now().monotonic > until) return outcome;
+    if (IsPermanent(outcome.error()) || io::Now().monotonic > until) return outcome;
+    if (is_first && options_.on_wait) options_.on_wait(outcome.error());
     io::SleepFor(kBetweenAttempts);
     ++next_address_;
     static_cast<void>(FindShards());  // If this fails, so does the next attempt.
@@ -96,7 +109,6 @@ Result<Done> RedisStore::Discover() {
     if (mode == "sentinel")
       return Fail(ErrorCode::kInvalidArgument, "this is a Sentinel; name the primary itself");
     is_cluster_ = mode == "cluster" || !told->back().IsError();
-    is_replica_ = !is_cluster_ && HelloField(hello, "role") == "replica";
     if (is_cluster_) options_.tls.other_name = shards_.front().host;
     if (const Result<Done> found = FindShards(); !found) return found.failure();
   }
@@ -265,7 +277,14 @@ Result<Done> RedisStore::FollowAsks(const std::vector<CommandWords>& commands, R
 Result<std::vector<ParsedReply>> RedisStore::Ask(std::uint32_t database,
                                                  const std::vector<CommandWords>& commands) {
   if (commands.empty()) return Replies();
-  return Patiently([&] { return AskOnce(database, commands); });
+  Result<Replies> replies = Patiently([&] { return AskOnce(database, commands); });
+  if (!replies || !options_.region_databases) return replies;
+  // A token's rights are the same for all keys of a namespace.
+  for (const ParsedReply& reply : *replies) {
+    if (reply.IsError() && reply.text.starts_with("NOPERM"))
+      return RefusedByStore(shards_.front(), "this token", reply);
+  }
+  return replies;
 }
 
 Result<KeyPageOfStore> RedisStore::Scan(std::uint32_t database, std::size_t shard,
@@ -284,6 +303,29 @@ Result<KeyPageOfStore> RedisStore::Scan(std::uint32_t database, std::size_t shar
   return page;
 }
 
+// Following a server that has lost its data would delete the only copy that is left.
+Result<Done> RedisStore::CheckServer(const RedisUrl& server, const ParsedReply& hello,
+                                     const ParsedReply& info) {
+  const std::string name = ToString(server);
+  if (InfoField(info, "\nloading") == "\nloading:1")
+    return Fail(ErrorCode::kOverloaded, name + " is loading its data");
+  const bool is_replica =
+      HelloField(hello, "role") == "replica" || InfoField(info, "role") == "role:slave";
+  if (is_replica && options_.needs_primary) {
+    return Fail(is_cluster_ ? ErrorCode::kOverloaded : ErrorCode::kInvalidArgument,
+                name + " is a replica, which may lag; --follow needs the primary");
+  }
+  const Process now{InfoField(info, "run_id"), KeysInInfo(info)};
+  Process& known = processes_.try_emplace(name, now).first->second;
+  if (options_.is_source && now.run_id != known.run_id && 2 * now.keys < known.keys) {
+    return Fail(ErrorCode::kCorrupt, name + " has restarted with " + std::to_string(now.keys) +
+                                         " of its " + std::to_string(known.keys) +
+                                         " keys, so the copy is left as it is");
+  }
+  known = now;
+  return Done{};
+}
+
 // SWAPDB changes every key, and no client is told of it.
 Result<StoreState> RedisStore::InspectOnce() {
   StoreState state{.identity = "region", .disruptions = disruptions_};
@@ -294,11 +336,13 @@ Result<StoreState> RedisStore::InspectOnce() {
   state.shards = shards_.size();
   state.identity.clear();
   for (const RedisUrl& server : shards_) {
-    const Result<Replies> told = UnlessTransient(AskServer(
-        server, 0,
-        {{"INFO", "server"},
-         is_cluster_ ? CommandWords{"CLUSTER", "NODES"} : CommandWords{"INFO", "commandstats"}}));
-    if (!told) return told.failure();
+    const CommandWords last =
+        is_cluster_ ? CommandWords{"CLUSTER", "NODES"} : CommandWords{"INFO", "commandstats"};
+    const Result<Replies> told =
+        UnlessTransient(AskServer(server, 0, {{"INFO"}, {"HELLO", "2"}, last}));
+    const Result<Done> checked =
+        told ? CheckServer(server, (*told)[1], told->front()) : told.failure();
+    if (!checked) return checked.failure();
     const Bytes run = InfoField(told->front(), "run_id");
     state.shows_restarts = state.shows_restarts && !run.empty();
     state.identity += ToString(server) + run + InfoField(told->back(), "cmdstat_swapdb");

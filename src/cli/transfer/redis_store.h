@@ -17,6 +17,9 @@ struct RedisStoreOptions {
   io::redis::RedisTls tls{};
   // These are the databases of a region. Those of a Redis are found out.
   std::optional<std::set<std::uint32_t>> region_databases{};
+  bool is_source = false;      // It fails for good if a server restarts without most of its keys.
+  bool needs_primary = false;  // It fails for good if the server is a replica, or becomes one.
+  std::function<void(const Error&)> on_wait{};  // This is called when a call begins to retry.
 };
 
 class RedisStore final : public KeyStore {
@@ -31,7 +34,6 @@ class RedisStore final : public KeyStore {
 
   const std::set<std::uint32_t>& databases() const override { return databases_; }
   bool has_exact_deadlines() const override { return has_exact_deadlines_; }
-  bool is_replica() const { return is_replica_; }
 
   // Opens one more connection to each shard.
   Result<std::vector<std::unique_ptr<io::redis::RedisLink>>> OpenLinks();
@@ -41,6 +43,11 @@ class RedisStore final : public KeyStore {
   struct Connection {
     std::unique_ptr<io::redis::RedisLink> link;
     std::uint32_t database = 0;
+  };
+
+  struct Process {
+    Bytes run_id;
+    std::int64_t keys = 0;
   };
 
   explicit RedisStore(RedisStoreOptions options) : options_(std::move(options)) {}
@@ -56,6 +63,8 @@ class RedisStore final : public KeyStore {
                             const std::vector<CommandWords>& commands);
   Result<Replies> AskOnce(std::uint32_t database, const std::vector<CommandWords>& commands);
   Result<Done> FollowAsks(const std::vector<CommandWords>& commands, Replies& replies);
+  Result<Done> CheckServer(const io::redis::RedisUrl& server, const ParsedReply& hello,
+                           const ParsedReply& info);
   Result<StoreState> InspectOnce();
   // Repeats the attempt while it fails in a way that may pass.
   template <class Attempt>
@@ -63,12 +72,13 @@ class RedisStore final : public KeyStore {
 
   RedisStoreOptions options_;
   bool is_cluster_ = false;
-  bool is_replica_ = false;
+  bool must_inspect_ = false;  // A new connection may have reached another process.
   bool has_exact_deadlines_ = false;
   std::set<std::uint32_t> databases_;
   std::vector<io::redis::RedisUrl> shards_;
   std::vector<std::size_t> shard_of_slot_;
   std::map<std::string, Connection> connections_;  // These are keyed by address.
+  std::map<std::string, Process> processes_;       // So are these, as they were inspected last.
   std::size_t next_address_ = 0;
   std::uint64_t disruptions_ = 0;
 };

@@ -33,11 +33,18 @@ struct TransferArguments {
   bool follows = false;
 };
 
+void TellWaiting(const Error& error) {
+  Complain("the copy is held up, so do not switch: " + Escaped(error.message));
+}
+
 Result<RedisStoreOptions> OutsideOptionsOf(const TransferArguments& arguments) {
   Result<io::redis::RedisUrl> url = io::redis::ParseRedisUrl(arguments.url);
   if (!url) return url.failure();
   if (url->password.empty()) url->password = io::EnvironmentVariable("REDISCLI_AUTH").value_or("");
   RedisStoreOptions options{{*url}, arguments.tls};
+  options.is_source = !arguments.exports;
+  options.needs_primary = arguments.follows;
+  options.on_wait = TellWaiting;
   if (options.tls.key_file.empty()) options.tls.key_file = options.tls.certificate_file;
   if (!url->uses_tls && !(arguments.authority_file + options.tls.key_file).empty()) {
     return Fail(ErrorCode::kInvalidArgument,
@@ -67,6 +74,7 @@ std::map<std::uint32_t, const topology::Namespace*> RedisNamespacesOf(
 Result<RedisStoreOptions> RegionOptionsOf(const topology::Topology& topology,
                                           const topology::Region& region, bool exports) {
   RedisStoreOptions options{.addresses = {}, .region_databases = std::set<std::uint32_t>()};
+  options.on_wait = TellWaiting;
   const io::Credentials* const credentials = io::EnvironmentCredentials();
   if (credentials != nullptr) options.tls.authorities = io::PemOf(credentials->authorities);
   for (const topology::Node& node : region.nodes) {
@@ -180,10 +188,6 @@ int RunTransfer(const CommonOptions& common, const TransferArguments& arguments)
                   arguments.checkpoint, arguments.verifies};
   const bool lacks_namespaces =
       exports_all && source.databases().size() < RedisNamespacesOf(*topology).size();
-  if (arguments.follows && source.is_replica()) {
-    Complain("a replica may lag behind its primary; --follow needs the primary");
-    return kExitUsage;
-  }
   if (!arguments.exports)
     run.lag_elsewhere = [&] { return LagOfOtherRegions(*topology, region->id, *options, mirror); };
   TrackingWatch watch(source);

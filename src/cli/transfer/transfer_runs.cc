@@ -32,10 +32,22 @@ void TellTransferProblems(const Mirror& mirror, std::size_t count_max) {
 }
 
 int FailTransfer(const Mirror& mirror, const Error& error) {
-  Complain(Escaped(error.message) + "; " + FormatCount(mirror.keys_scanned()) +
-           " keys were done, and it can be run again");
-  if (error.code == ErrorCode::kInvalidArgument) return kExitUsage;
+  Complain(Escaped(error.message));
+  if (IsPermanent(error)) return error.code == ErrorCode::kCorrupt ? kExitNo : kExitUsage;
+  Complain("stopped after " + FormatCount(mirror.keys_scanned()) + " keys; it can be run again");
   return mirror.may_have_written() ? kExitMaybe : kExitUnavailable;
+}
+
+// A source without any key, beside a target that has some, is more likely a wrong address than a
+// finished copy.
+int TellSkippedDatabases(Mirror& mirror) {
+  const Result<std::vector<std::uint32_t>> skipped = mirror.SkippedDatabases();
+  if (!skipped) return FailTransfer(mirror, skipped.error());
+  for (const std::uint32_t database : *skipped) {
+    Complain("database " + std::to_string(database) +
+             " is empty at the source, so the target's keys in it were left alone");
+  }
+  return mirror.used_databases().empty() && !skipped->empty() ? kExitNo : kExitOk;
 }
 
 // A checkpoint of the previous release, or of servers that have changed since, starts over.
@@ -101,7 +113,7 @@ class FollowRun {
     io::CatchInterrupt();
     while (true) {
       const Result<Done> done = follower_.Step();
-      if (!done && (done.error().code == ErrorCode::kInvalidArgument || interrupted_))
+      if (!done && (IsPermanent(done.error()) || interrupted_))
         return FailTransfer(mirror_, done.error());
       TellNews();
       if (io::WasInterrupted() && !interrupted_) {
@@ -151,6 +163,7 @@ class FollowRun {
       return behind + ", " + FormatCount(follower_.keys_waiting()) +
              " keys waiting; the source is changing";
     }
+    if (mirror_.used_databases().empty()) return behind + "; the source has no keys";
     const std::string lag = LagElsewhere();
     if (!lag.empty()) return behind + "; do not switch yet: " + lag;
     return behind +
@@ -186,8 +199,9 @@ class FollowRun {
     }
     if (!drained_) drained_ = *until;
     if (!follower_.IsCaughtUp() || !LagElsewhere().empty()) return std::nullopt;
-    Say("the copy is complete; start the clients");
-    return kExitOk;
+    const int code = TellSkippedDatabases(mirror_);
+    if (code == kExitOk) Say("the copy is complete; start the clients");
+    return code;
   }
 
   Mirror& mirror_;
@@ -225,7 +239,8 @@ int RunTransferOnce(Mirror& mirror, const TransferRun& run) {
     std::printf("copied %s keys; %s are left out or different\n", equal.c_str(), different.c_str());
   }
   if (!doubt.empty()) Complain("keys may have been missed: " + doubt);
-  return doubt.empty() && mirror.problem_count() == 0 ? kExitOk : kExitNo;
+  const int code = TellSkippedDatabases(mirror);
+  return doubt.empty() && mirror.problem_count() == 0 ? code : kExitNo;
 }
 
 int RunTransferFollowing(Mirror& mirror, TrackingWatch& watch, const TransferRun& run) {

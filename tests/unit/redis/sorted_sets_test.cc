@@ -78,6 +78,7 @@ TEST_F(SortedSetsTest, IncrementsOf64BitsKeepTheSumAndTheTtl) {
   }
   EXPECT_EQ(Say("GET n\r\nHGET h n\r\nTTL n"), Text(most) + Text(most) + Number(1000));
   EXPECT_EQ(Say("PEXPIREAT h " + most + "\r\nPEXPIRETIME h"), Number(1) + Number(INT64_MAX));
+  EXPECT_THAT(Say("RENAME h other\r\nPEXPIRETIME other"), testing::HasSubstr(":92233720368547"));
 }
 
 }  // namespace
