@@ -33,7 +33,11 @@ bool IsPlainSet(const Call& call) {
   });
 }
 
+// Without its sequencer, each read of a ranking would read and sort the whole set. That would also
+// happen to all readers at once while a new sequencer builds its index.
 bool WorksWithoutMajority(const Call& call) {
+  const ByteView name = call.command->name;
+  if (call.command->group == "sorted-set" && name != "zscore" && name != "zmscore") return false;
   return !call.database.is_linearizable && (call.command->use == Use::kReads || IsPlainSet(call));
 }
 

@@ -2,7 +2,7 @@
 // them.
 //
 // At a sequencer the order comes from an index. A command that runs elsewhere, because it is too
-// large, has keys of several slots or finds no majority, reads the whole set and sorts it.
+// large or has keys of several slots, reads the whole set and sorts it.
 
 #pragma once
 

@@ -92,6 +92,12 @@ TEST_F(DispatchTest, OnlyReadsAndPlainSetsGoOnWithoutAMajority) {
   EXPECT_THAT(fallbacks_, ElementsAre(Fallback::kNoMajority, Fallback::kNoMajority));
 }
 
+TEST_F(DispatchTest, ARankingIsNotReadWholeForLackOfAMajority) {
+  Say("ZADD z 1 a");
+  EXPECT_EQ(SayWithoutMajority("ZSCORE z a"), Text("1"));
+  EXPECT_THAT(SayWithoutMajority("ZREVRANGE z 0 9"), StartsWith("-CLUSTERDOWN"));
+}
+
 TEST_F(DispatchTest, NothingFallsBackAfterAnUnknownOutcomeOrInALinearizableNamespace) {
   EXPECT_THAT(SayWithoutMajority("SET a 1", true), StartsWith("-ERR perhaps done"));
   is_linearizable = true;
