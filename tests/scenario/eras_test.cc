@@ -169,9 +169,11 @@ TEST(ErasTest, EveryConcurrentPairHasItsOutcomeInAllRegions) {
     for (const ConcurrentPair& pair : ConcurrentPairs()) {
       const Bytes key = "k" + std::to_string(&pair - ConcurrentPairs().data());
       for (std::uint16_t region = 1; region <= 3; ++region) {
-        const Bytes reply = regions.Send(
-            RedisRegions::NodeOf(region),
-            CommandsOf("MULTI, TYPE $k, GET $k, HGETALL $k, SMEMBERS $k, TTL $k, EXEC", key));
+        const Bytes reply =
+            regions.Send(RedisRegions::NodeOf(region),
+                         CommandsOf("MULTI, TYPE $k, GET $k, HGETALL $k, SMEMBERS $k, TTL $k, "
+                                    "ZRANGE $k 0 -1 WITHSCORES, EXEC",
+                                    key));
         EXPECT_EQ(DescribeKey(ElementsOfReply(reply)), pair.outcome)
             << pair.first << " | " << pair.second;
       }

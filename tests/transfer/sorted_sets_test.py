@@ -33,7 +33,7 @@ def play(client, seed):
         client.many(
             [
                 words
-                for player, gain in gains[first : first + 20]
+                for player, gain in gains[first:][:20]
                 for words in (("ZINCRBY", "board", gain, player), ("ZREVRANGE", "board", 0, 2))
             ]
         )

@@ -95,7 +95,7 @@ TEST_F(DispatchTest, OnlyReadsAndPlainSetsGoOnWithoutAMajority) {
 TEST_F(DispatchTest, ARankingIsNotReadWholeForLackOfAMajority) {
   Say("ZADD z 1 a");
   EXPECT_EQ(SayWithoutMajority("ZSCORE z a"), Text("1"));
-  EXPECT_THAT(SayWithoutMajority("ZREVRANGE z 0 9"), StartsWith("-CLUSTERDOWN"));
+  EXPECT_EQ(SayWithoutMajority("ZREVRANGE z 0 9"), "-ERR too few\r\n");
 }
 
 TEST_F(DispatchTest, NothingFallsBackAfterAnUnknownOutcomeOrInALinearizableNamespace) {
