@@ -246,6 +246,20 @@ class TransferTest(SandboxTest):
             self.assertIn("left alone", self.shell(f"meridian import {SOURCE} {option}", 1))
         self.assertEqual(self.connect(7131)("DBSIZE"), 100)
 
+    def test_follow_keeps_the_copy_when_a_restarted_source_has_other_keys(self):
+        self.sandbox()
+        source = self.redis(7390)
+        source.many([*[("SET", f"old{n}", 1) for n in range(200)], ("SAVE",), ("SELECT", 1)])
+        source.many([("SET", number, 1) for number in range(100)])
+        follower = self.start(f"meridian import {SOURCE}/1 --follow", "follow.log")
+        self.await_line("follow.log", "safe to switch")
+        self.shell("redis-cli -p 7390 shutdown nosave")
+        eventually(lambda: "held up" in (self.folder / "follow.log").read_text())
+        self.redis(7390)
+        self.assertEqual(follower.wait(60), 1)
+        self.assertIn("lacks 100 of the 100 keys", (self.folder / "follow.log").read_text())
+        self.assertEqual(self.connect(7131)("DBSIZE"), 100)
+
     def test_follow_stops_when_the_source_becomes_a_replica(self):
         self.sandbox()
         source = self.redis(7390)
@@ -314,8 +328,14 @@ class TransferTest(SandboxTest):
         first = self.start(line, "first.log")
         eventually((self.folder / "at").exists)
         first.kill()
+        first.wait()
+        saved = (self.folder / "at").read_bytes()
         self.assertIn("resuming", self.shell(line))
-        self.assertEqual(self.connect(7131)("DBSIZE"), 30000)
+        target = self.connect(7131)
+        self.assertEqual(target("DBSIZE"), 30000)
+        target("FLUSHDB")
+        (self.folder / "at").write_bytes(saved)
+        self.assertIn("copied 30,000 keys", self.shell(line))
 
 
 if __name__ == "__main__":

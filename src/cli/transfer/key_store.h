@@ -25,7 +25,8 @@ struct StoreState {
   friend bool operator==(const StoreState&, const StoreState&) = default;
 
   std::size_t shards = 1;
-  std::string identity{};         // It names the running servers and their slots.
+  std::string identity{};  // It names the running servers and their slots.
+  std::string history{};   // It changes if a server restarts, is replaced, or has been a replica.
   bool shows_restarts = true;     // A restart would change the identity.
   std::uint64_t disruptions = 0;  // It counts lost connections and commands of unknown outcome.
   bool is_settled = true;         // No slot is being moved.

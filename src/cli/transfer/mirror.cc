@@ -44,14 +44,55 @@ Result<std::vector<std::uint32_t>> Mirror::SkippedDatabases() {
     if (used_.contains(database) || !at_target || options_.ignores_other_keys) continue;
     const Result<bool> has_keys =
         HasAnyKey(target_, target_state_.shards, *at_target, options_.pattern);
+    if (!has_keys && IsPermanent(has_keys.error())) continue;  // The token is for other namespaces.
     if (!has_keys) return has_keys.failure();
     if (*has_keys) skipped.push_back(database);
   }
   return skipped;
 }
 
+// After a restart or a failover, keys that have vanished were more likely lost than deleted. The
+// target then holds their only copy.
+Result<Done> Mirror::GuardAgainstLoss(const StoreState& source) {
+  static constexpr std::size_t kLostKeysIgnored = 10;
+  static constexpr std::size_t kKeysPerLostKey = 20;
+  const bool has_changed = trusted_history_ && *trusted_history_ != source.history;
+  for (const std::uint32_t database : used_) {
+    const std::optional<std::uint32_t> at_target = options_.databases.at(database);
+    if (!has_changed || !at_target || options_.mode != SyncMode::kReplace ||
+        options_.ignores_other_keys)
+      continue;
+    std::size_t held = 0;
+    std::size_t lost = 0;
+    for (ScanPosition at; at.shard < target_state_.shards; at.shard += at.cursor == "0" ? 1U : 0U) {
+      Result<KeyPageOfStore> page = target_.Scan(*at_target, at.shard, at.cursor, options_.pattern);
+      const auto missing = page ? KeysMissingInSource(database, page->keys) : page.failure();
+      if (!missing) return missing.failure();
+      held += page->keys.size();
+      lost += missing->size();
+      at.cursor = std::move(page->cursor);
+    }
+    if (lost > kLostKeysIgnored && lost * kKeysPerLostKey > held) {
+      return Fail(ErrorCode::kCorrupt, "after a restart or failover, the source lacks " +
+                                           std::to_string(lost) + " of the " +
+                                           std::to_string(held) +
+                                           " keys of the copy, so the copy is left as it is");
+    }
+  }
+  trusted_history_ = source.history;
+  return Done{};
+}
+
+bool Mirror::TargetHas(const KeyName& key) {
+  const auto pair = options_.databases.find(key.first);
+  if (pair == options_.databases.end() || !pair->second) return false;
+  const Result<std::vector<ParsedReply>> type = target_.Ask(*pair->second, {{"TYPE", key.second}});
+  return type && !type->front().IsError() && type->front().text != "none";
+}
+
 Result<Done> Mirror::BeginScan(StoreState source) {
   position_.reset();
+  if (const Result<Done> guarded = GuardAgainstLoss(source); !guarded) return guarded.failure();
   const Result<StoreState> target = target_.Inspect();
   if (!target) return target.failure();
   source_state_ = std::move(source);
@@ -116,7 +157,10 @@ Result<std::size_t> Mirror::Sync(std::uint32_t database, const std::vector<Bytes
   for (std::size_t i = 0; i < keys.size(); ++i) {
     KeyOutcome& outcome = (*outcomes)[i];
     if (outcome.has_changed && outcome.problem.empty()) ++keys_changed_;
-    if (outcome.is_in_source && outcome.problem.empty()) ++equal;
+    if (outcome.is_in_source && outcome.problem.empty()) {
+      ++equal;
+      witness_ = {database, keys[i]};
+    }
     NoteProblem({database, keys[i]}, std::move(outcome.problem));
   }
   return equal;
@@ -151,6 +195,11 @@ Result<Done> Mirror::ScanPage() {
   const Result<std::vector<Bytes>> keys =
       at.is_at_target ? KeysMissingInSource(at.database, page->keys) : page->keys;
   if (!keys) return keys.failure();
+  if (at.is_at_target && !keys->empty()) {
+    const Result<StoreState> source = source_.Inspect();
+    const Result<Done> guarded = source ? GuardAgainstLoss(*source) : source.failure();
+    if (!guarded) return guarded.failure();
+  }
   const Result<std::size_t> equal = Sync(at.database, *keys);
   if (!equal) return equal.failure();
   keys_scanned_ += *equal;

@@ -47,6 +47,9 @@ class Mirror {
   Result<Done> BeginScan(StoreState source);
   // Skips what an earlier process has done. Requires the same ResumeMark.
   void ResumeAt(ScanPosition position) { position_ = std::move(position); }
+  // This is a key that was copied. If the target lacks it later, a checkpoint is of no use.
+  const std::optional<KeyName>& witness() const { return witness_; }
+  bool TargetHas(const KeyName& key);
   // It is empty if the stores do not show whether a cursor is still good.
   std::string ResumeMark() const;
   // Requires a scan that is under way.
@@ -76,6 +79,7 @@ class Mirror {
   // Returns how many of the keys are in the source, and equal now.
   Result<std::size_t> Sync(std::uint32_t database, const std::vector<Bytes>& keys);
   Result<std::vector<Bytes>> KeysMissingInSource(std::uint32_t database, std::vector<Bytes> keys);
+  Result<Done> GuardAgainstLoss(const StoreState& source);
   void NoteProblem(KeyName key, std::string problem);
   void AdvanceScan();
 
@@ -85,6 +89,8 @@ class Mirror {
   TransferClock clock_;
   StoreState source_state_;  // Both are as they were when the scan began.
   StoreState target_state_;
+  std::optional<std::string> trusted_history_;
+  std::optional<KeyName> witness_;
   std::set<std::uint32_t> used_;
   std::optional<ScanPosition> position_;
   std::map<KeyName, std::string> problems_;

@@ -344,6 +344,7 @@ Result<StoreState> RedisStore::InspectOnce() {
         told ? CheckServer(server, (*told)[1], told->front()) : told.failure();
     if (!checked) return checked.failure();
     const Bytes run = InfoField(told->front(), "run_id");
+    state.history += run + InfoField(told->front(), "master_replid");
     state.shows_restarts = state.shows_restarts && !run.empty();
     state.identity += ToString(server) + run + InfoField(told->back(), "cmdstat_swapdb");
     for (const ClusterPrimary& primary : PrimariesIn(is_cluster_ ? told->back().text : Bytes())) {

@@ -1,6 +1,7 @@
 #include "cli/transfer/transfer_runs.h"
 
 #include <cstdio>
+#include <iomanip>
 #include <optional>
 #include <sstream>
 
@@ -45,7 +46,8 @@ int TellSkippedDatabases(Mirror& mirror) {
   if (!skipped) return FailTransfer(mirror, skipped.error());
   for (const std::uint32_t database : *skipped) {
     Complain("database " + std::to_string(database) +
-             " is empty at the source, so the target's keys in it were left alone");
+             " is empty at the source, so the target's keys in it were not compared, and were left "
+             "alone; name it as the source's database to include them");
   }
   return mirror.used_databases().empty() && !skipped->empty() ? kExitNo : kExitOk;
 }
@@ -62,8 +64,11 @@ Result<Done> ResumeTransfer(Mirror& mirror, const TransferRun& run) {
   std::istringstream rest(text->substr(run.description.size()));
   std::string mark;
   ScanPosition at;
-  const bool is_whole = !!(rest >> mark >> at.database >> at.is_at_target >> at.shard >> at.cursor);
-  if (is_whole && mark == mirror.ResumeMark() && mirror.used_databases().contains(at.database)) {
+  Mirror::KeyName witness;
+  const bool is_whole = !!(rest >> mark >> at.database >> at.is_at_target >> at.shard >>
+                           at.cursor >> witness.first >> std::quoted(witness.second));
+  if (is_whole && mark == mirror.ResumeMark() && mirror.used_databases().contains(at.database) &&
+      mirror.TargetHas(witness)) {
     std::printf("resuming at the checkpoint; keys before it are not compared again\n");
     mirror.ResumeAt(std::move(at));
   }
@@ -73,13 +78,15 @@ Result<Done> ResumeTransfer(Mirror& mirror, const TransferRun& run) {
 // A checkpoint never passes a problem, or the run that resumes would not report it.
 Result<Done> SaveCheckpoint(Mirror& mirror, const TransferRun& run) {
   const std::optional<ScanPosition>& at = mirror.position();
-  if (run.checkpoint_file.empty() || !at || mirror.problem_count() != 0) return Done{};
+  if (run.checkpoint_file.empty() || !at || !mirror.witness() || mirror.problem_count() != 0)
+    return Done{};
   const Result<std::string> doubt = mirror.Doubt();
   if (!doubt) return doubt.failure();
   if (!doubt->empty() || mirror.ResumeMark().empty()) return Done{};
   std::ostringstream text;
   text << run.description << ' ' << mirror.ResumeMark() << ' ' << at->database << ' '
-       << at->is_at_target << ' ' << at->shard << ' ' << at->cursor;
+       << at->is_at_target << ' ' << at->shard << ' ' << at->cursor << ' '
+       << mirror.witness()->first << ' ' << std::quoted(mirror.witness()->second);
   const Result<Done> written = io::WriteFile(run.checkpoint_file, text.str());
   return written ? written : Fail(ErrorCode::kInvalidArgument, written.error().message);
 }
@@ -231,6 +238,8 @@ int RunTransferOnce(Mirror& mirror, const TransferRun& run) {
       Complain(removed.error().message);
   }
   TellTransferProblems(mirror, Mirror::kProblemsKept);
+  const int code = TellSkippedDatabases(mirror);
+  if (code != kExitOk) return code;
   const std::string equal = FormatCount(mirror.keys_scanned());
   const std::string different = FormatCount(mirror.problem_count());
   if (run.verifies) {
@@ -239,8 +248,7 @@ int RunTransferOnce(Mirror& mirror, const TransferRun& run) {
     std::printf("copied %s keys; %s are left out or different\n", equal.c_str(), different.c_str());
   }
   if (!doubt.empty()) Complain("keys may have been missed: " + doubt);
-  const int code = TellSkippedDatabases(mirror);
-  return doubt.empty() && mirror.problem_count() == 0 ? code : kExitNo;
+  return doubt.empty() && mirror.problem_count() == 0 ? kExitOk : kExitNo;
 }
 
 int RunTransferFollowing(Mirror& mirror, TrackingWatch& watch, const TransferRun& run) {

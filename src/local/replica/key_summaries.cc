@@ -10,6 +10,7 @@ namespace {
 
 constexpr std::size_t kBytesOfARow = 4096;
 constexpr std::size_t kRowsFollowedMax = 1000;
+constexpr std::size_t kSparedBeyondTheCache = 8;
 constexpr std::size_t kNamespaceAt = 10;
 constexpr ByteView kSummaryPrefix = "size";
 constexpr std::uint8_t kSummaryVersion = 1;
@@ -112,9 +113,13 @@ KeySummaries::KeptMap::iterator KeySummaries::Begin(const Bytes& collection) {
   return kept_.emplace(collection, std::move(kept)).first;
 }
 
-// Summaries are evicted in turn. They stay on the disk, but their indexes are lost.
+// Summaries are evicted in turn. They stay on the disk, but their indexes are lost. So while the
+// cache is not far too large, it spares those that are in use: a command may be waiting for one.
 void KeySummaries::MakeRoom() {
+  const bool may_spare = kept_.size() < 2 * options_.cached_max + kSparedBeyondTheCache;
   const auto is_evictable = [&](const KeptMap::value_type& one) {
+    if (may_spare && one.second.scores && Now() <= one.second.scores_used + options_.score_grace)
+      return false;
     return one.second.next.empty() && !dirty_.contains(one.first);
   };
   for (int tries = 0; tries < 4 && kept_.size() >= options_.cached_max; ++tries) {
