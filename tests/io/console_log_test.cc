@@ -7,9 +7,9 @@ namespace {
 
 TEST(ConsoleLogTest, AnEventIsOneLineWithItsTimeSeverityAndProcess) {
   testing::internal::CaptureStderr();
-  ConsoleLog("us-east-1").Write(Severity::kWarning, "peer {} is\ndown");
+  ConsoleLog("us-east-1").Write(Severity::kWarning, "peer {} is\ndown\033[2J\xff");
   const std::string line = testing::internal::GetCapturedStderr();
-  EXPECT_TRUE(line.ends_with("Z warning us-east-1: peer {} is down\n")) << line;
+  EXPECT_TRUE(line.ends_with("Z warning us-east-1: peer {} is\\ndown\\x1b[2J\\xff\n")) << line;
   EXPECT_EQ(line.find('T'), 10U) << line;
 }
 

@@ -4,7 +4,7 @@
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 
-#include <algorithm>
+#include "base/printable.h"
 
 namespace meridian::io {
 namespace {
@@ -31,8 +31,7 @@ ConsoleLog::ConsoleLog(std::string process)
 ConsoleLog::~ConsoleLog() = default;
 
 void ConsoleLog::Write(Severity severity, std::string line) {
-  std::ranges::replace_if(
-      line, [](char c) { return c == '\n' || c == '\r'; }, ' ');
+  line = Printable(line);
   logger_->log(LevelOf(severity), spdlog::string_view_t(line));
 }
 

@@ -2,7 +2,7 @@
 //
 //     2026-01-31T12:00:00.123Z warning us-east-1: peer us-east-2 is down
 //
-// May be written to from any thread. Line breaks inside a line are shown as spaces.
+// May be written to from any thread. Control characters, line breaks included, are escaped.
 
 #pragma once
 
