@@ -279,6 +279,7 @@ void Process::WarnOfEnd() {
 void Process::AddFacts(io::HttpExtras& extras) {
   extras.status = [this, others = std::move(extras.status)] {
     nlohmann::json status = others ? nlohmann::json::parse(others()) : nlohmann::json::object();
+    status["version"] = MERIDIAN_VERSION;
     status["protocol"] = speaks_();
     if (security_.credentials) {
       const std::chrono::milliseconds end = security_.credentials->ends_at().time_since_epoch();
