@@ -23,6 +23,8 @@ foreach(name IN LISTS files)
   endif()
   meridian_console_file(/console/${name} "${type}" ${console}/${name})
 endforeach()
+find_file(MERIDIAN_DYGRAPHS_FILE dygraph.min.js PATH_SUFFIXES share/javascript/dygraphs REQUIRED)
+meridian_console_file(/console/dygraph.min.js "text/javascript; charset=utf-8" ${MERIDIAN_DYGRAPHS_FILE})
 file(GLOB runbooks CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/docs/runbooks docs/runbooks/*.md)
 foreach(name IN LISTS runbooks)
   meridian_console_file(/console/runbooks/${name} "text/markdown; charset=utf-8"
