@@ -1,0 +1,41 @@
+#include "io/history/request_timer.h"
+
+#include <type_traits>
+#include <utility>
+
+#include "api/command.h"
+#include "io/history/history.h"
+#include "io/loop/clocks.h"
+
+namespace meridian::io {
+namespace {
+
+// The byte after the version names the command, which saves decoding a large value.
+template <class Command>
+bool Encodes(ByteView bytes, std::type_identity<Command>) {
+  return bytes.size() >= 2 && static_cast<std::uint8_t>(bytes[1]) == Command::kNumber;
+}
+
+template <class... Commands>
+bool Encodes(ByteView bytes, std::type_identity<std::variant<Commands...>>) {
+  return (Encodes(bytes, std::type_identity<Commands>()) || ...);
+}
+
+}  // namespace
+
+RequestTimer::RequestTimer(History* history, ByteView command) {
+  using DataCommand = std::variant<api::KeyCommand, api::ManyKeysCommand>;
+  if (history == nullptr || !Encodes(command, std::type_identity<DataCommand>())) return;
+  history_ = history;
+  start_ = Now().monotonic;
+  is_long_poll_ = Encodes(command, std::type_identity<api::ReadChanges>());
+}
+
+void RequestTimer::Finish(int http_status) {
+  if (history_ == nullptr) return;
+  const Moment now = Now();
+  const auto latency = is_long_poll_ ? std::nullopt : std::optional(now.monotonic - start_);
+  std::exchange(history_, nullptr)->AddRequest(now.wall, latency, http_status >= 500);
+}
+
+}  // namespace meridian::io
