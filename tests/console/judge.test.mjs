@@ -30,7 +30,7 @@ test("names the region that is behind, by how much, and a link that is down as t
   const findings = judged(system);
   assert.equal(findings.length, 1, "both directions of a cut are one thing");
   assert.equal(findings[0].what, "eu-west is 12 s behind us-east.");
-  assert.match(findings[0].why, /^The link is down: us-east-gw-1 has no connection to eu-west-gw-1\. 1,204 mutations wait in us-east, 3\.4 MB\./);
+  assert.match(findings[0].why, /^The link is down: us-east-gw-1 has no connection to eu-west-gw-1\. 1,204 writes are pending in us-east, 3\.4 MB\./);
   assert.equal(findings[0].runbook, "lag-grows");
 });
 
@@ -53,14 +53,14 @@ test("a region that is lost comes first, with what the others have of it", () =>
   const findings = judged(system);
   assert.equal(findings[0].what, "eu-west is lost.");
   assert.match(findings[0].why, /us-east holds everything that eu-west had acknowledged until/);
-  assert.equal(findings[1].what, "us-east-2 does not answer.");
+  assert.equal(findings[1].what, "us-east-2 is not responding.");
   assert.equal(findings.length, 2);
 });
 
 test("a region whose gateways are heard is not lost, though nobody reaches it from here", () => {
   const system = wellSystem();
   system.processes.filter(({ region }) => region === "eu-west").forEach(silence);
-  assert.equal(judged(system)[0].what, "eu-west cannot be asked from here.");
+  assert.equal(judged(system)[0].what, "eu-west is unreachable from here.");
 });
 
 test("a gateway that is silent is one thing, not one for each link", () => {
@@ -70,7 +70,7 @@ test("a gateway that is silent is one thing, not one for each link", () => {
   lag(system, { behind_seconds: 7, behind_mutations: 1 });
   const findings = judged(system);
   assert.deepEqual(findings.map(({ what }) => what), ["eu-west is 7.0 s behind us-east."]);
-  assert.match(findings[0].why, /eu-west-gw-1 does not answer \(nobody listens there\)\. .*1 mutation waits in us-east/);
+  assert.match(findings[0].why, /eu-west-gw-1 is not responding \(nobody listens there\)\. .*1 write is pending in us-east/);
 });
 
 test("who holds up the logs of everybody is named once", () => {
@@ -78,15 +78,15 @@ test("who holds up the logs of everybody is named once", () => {
   for (const { status } of system.processes.filter(({ role }) => role === "node")) {
     status.stable_cut = { held_up_ms: 700_000, held_up_by: status.region === "us-east" ? "us-east-3" : "us-east" };
   }
-  assert.deepEqual(judged(system).map(({ what }) => what), ["Logs grow until us-east-3 has what the others hold."]);
+  assert.deepEqual(judged(system).map(({ what }) => what), ["Garbage collection is blocked until us-east-3 catches up."]);
 });
 
 test("a lost quorum, a full disk, old hints and a certificate have their runbooks", () => {
   const cases = [
     [{ serves: false, why_not: "2 of 3 primaries are down" }, "Some keys cannot be read in us-east.", "a-node-is-down"],
     [{ disk_room: "low" }, "The disk of us-east-1 is nearly full.", "a-disk-is-full"],
-    [{ hints: { rows: 3, oldest_seconds: 1000, for: { "us-east-2": {} } } }, "us-east-1 has kept writes for others for 16 min 40 s.", "hints-do-not-drain"],
-    [{ keys: { end_ms: 1_700_000_000_000 + 3 * 86_400_000 } }, "A certificate of us-east-1 ends in 3 d.", "certificates-end"],
+    [{ hints: { rows: 3, oldest_seconds: 1000, for: { "us-east-2": {} } } }, "us-east-1 has held undelivered hints for 16 min 40 s.", "hints-do-not-drain"],
+    [{ keys: { end_ms: 1_700_000_000_000 + 3 * 86_400_000 } }, "A certificate of us-east-1 expires in 3 d.", "certificates-end"],
   ];
   for (const [status, what, runbook] of cases) {
     const system = wellSystem();

@@ -5,9 +5,9 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 
 import { Browser } from "./browser.mjs";
+import { fits } from "./layout.mjs";
 
-const { MERIDIAN, TOPOLOGY, SCREENSHOTS, TOKEN, PORT_US_EAST } = process.env;
-const SIZES = [[1280, false], [1280, true], [400, false], [400, true]];
+const { MERIDIAN, TOPOLOGY, TOKEN, PORT_US_EAST } = process.env;
 const AT_ONCE = 10_000; // milliseconds; most of it is what a busy machine takes
 
 function meridian(...words) {
@@ -16,16 +16,6 @@ function meridian(...words) {
 
 const says = (id, text) => `document.getElementById("${id}").innerText.includes(${JSON.stringify(text)})`;
 const verdict = (text) => `document.querySelector("#verdict h1").innerText.includes(${JSON.stringify(text)})`;
-
-// At each size nothing is wider than the window.
-async function fits(browser, name) {
-  for (const [width, isDark] of SIZES) {
-    await browser.show({ width, height: 900, isDark });
-    await browser.until(`innerWidth === ${width} && document.documentElement.scrollWidth <= ${width}`);
-    if (SCREENSHOTS) await browser.screenshot(`${SCREENSHOTS}/${name}-${width}-${isDark ? "dark" : "light"}.png`);
-  }
-  await browser.show({ width: 1280, height: 900, isDark: false });
-}
 
 async function lookUp(browser, key) {
   await browser.evaluate(`document.getElementById("wanted").focus()`);
@@ -74,6 +64,8 @@ async function outages() {
   const browser = await Browser.start();
   await browser.open(`http://127.0.0.1:${PORT_US_EAST}/console`);
   await browser.until(verdict("All is well."));
+  const [version] = meridian("--version").match(/\d+\.\d+\.\d+/);
+  for (const name of ["us-east-2", "eu-west-gw-1"]) await browser.until(says("releases", `${name}\t${version}`));
   await fits(browser, "well");
   await looksUpAKey(browser);
   await plans(browser);
@@ -84,6 +76,8 @@ async function outages() {
   await browser.until(`/^eu-west is .* s behind us-east\\.$/.test(document.querySelector("#verdict h1").innerText)`);
   await browser.until(says("verdict", "The link is down: us-east-gw-1 has no connection to eu-west-gw-1."));
   await readsTheRunbookByKeyboard(browser);
+  await browser.until(`[...document.querySelectorAll("#lags td:last-child")].map((cell) => cell.innerText).join() === "–,–"`);
+  await browser.until(`/eu-west\\s+[\\d.]+ s/.test(document.getElementById("plot-lag").innerText)`);
   await fits(browser, "cut");
   meridian("dev", "heal", "us-east", "eu-west");
   await browser.until(verdict("All is well."));
@@ -110,6 +104,7 @@ async function token() {
   await browser.press("Enter", "\r");
   await browser.until(verdict("All is well."));
   assert.match(await browser.evaluate(`document.getElementById("regions").innerText`), /us-east-gw-1 up/);
+  await browser.until(says("plot-requests", "us-east"));
   assert.deepEqual(browser.errors, []);
   await browser.stop();
 }

@@ -25,7 +25,7 @@ export function askAt(process, path, options) {
 
 // The answer of the first of them that gives one, and who it was.
 export async function askOneOf(processes, path, options) {
-  let last = { status: 502, body: { message: "none of its nodes answers" } };
+  let last = { status: 502, body: { message: "none of its nodes responds" } };
   for (const { name } of processes) {
     last = { ...await askAt(name, path, options), name };
     if (last.status !== 502 && last.status !== 503) return last;

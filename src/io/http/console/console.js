@@ -1,21 +1,29 @@
 // The console: asks the system how it is every two seconds while somebody looks, and says what is wrong first.
 
 import { ask, Refused, useToken } from "./ask.js";
-import { make, show, table } from "./dom.js";
-import { bytes, count, duration } from "./format.js";
+import { make, show } from "./dom.js";
+import { auditLog } from "./events.js";
+import { duration, printable } from "./format.js";
+import { Histories } from "./history.js";
 import { hottest } from "./hot.js";
 import { judge } from "./judge.js";
+import { linkTable } from "./links.js";
 import { lookUp } from "./lookup.js";
-import { levelOf, mapOf } from "./map.js";
+import { mapOf } from "./map.js";
 import { modelOf } from "./model.js";
 import { planOf } from "./plan.js";
+import { showPlots } from "./plots.js";
 import { regionCard } from "./regions.js";
 import { openRunbook } from "./runbook.js";
+import { seriesOf } from "./series.js";
+import { versionTables } from "./versions.js";
 
 const EVERY_MS = 2000;
+const EVENTS_EVERY_MS = 10_000;
 const MAP_MAX = 560;
 const at = (id) => document.getElementById(id);
 
+const histories = new Histories(ask);
 let model; // as it was last told
 let before; // what GET /system said then
 let isAsking = false;
@@ -33,31 +41,11 @@ function verdictOf(findings) {
   const [first, ...rest] = findings;
   if (!first || first.level === "note") {
     const slowest = Math.max(0, ...model.links.map(({ behind }) => behind ?? 0));
-    const text = model.links.length ? `No region is more than ${duration(Math.max(slowest, 0.1))} behind another.` : "All nodes answer.";
+    const text = model.links.length ? `No region is more than ${duration(Math.max(slowest, 0.1))} behind another.` : "All nodes respond.";
     return [make("h1", { class: "good" }, "All is well."), make("p", {}, text), make("ul", {}, findings.map(findingLine))];
   }
   return [make("h1", { class: first.level }, first.what), make("p", {}, first.why, " ", runbookLink(first) || ""),
     make("ul", {}, rest.map(findingLine))];
-}
-
-const orNone = (text) => (text === "–" ? [text, "none"] : text);
-
-function lagRow(link) {
-  const level = levelOf(link);
-  const silence = link.silentFor ? `silent for ${duration(link.silentFor)}` : "not known";
-  const behind = link.isHeard || link.mutations ? duration(link.behind ?? 0) : silence;
-  const waits = link.isTold ? link.mutations ? `${count(link.mutations)} (${bytes(link.bytes)})` : "0" : "–";
-  const rate = link.rate === undefined ? "" : `${bytes(link.rate)}/s, `;
-  const way = !link.isTold ? "–" : link.isConnected ? `${rate}packed ${Math.max(link.packed, 1).toFixed(1)}×` : "not connected";
-  const roundTrip = link.roundTrip ? duration(link.roundTrip / 1000) : "–";
-  return [link.to, link.from, [behind, level], [waits, link.mutations > 0 && "waits"], orNone(way), orNone(roundTrip)];
-}
-
-function lagTable() {
-  if (!model.links.length) return [];
-  const late = ({ mutations, behind = 0 }) => (mutations ? behind : 0);
-  const worst = [...model.links].sort((a, b) => late(b) - late(a) || Number(a.isHeard) - Number(b.isHeard));
-  return [table(["Region", "Behind", "By", "Waiting", "Link", "Round trip"], worst.map(lagRow))];
 }
 
 function levelsOf(findings) {
@@ -73,7 +61,7 @@ function showAge() {
   const old = trouble || age > 10;
   at("age").className = old ? "bad" : "quiet";
   at("age").textContent = old
-    ? `${trouble || "No news"}. What you see is ${duration(age)} old.` : before ? `live, by way of ${before.asked}` : "";
+    ? `${trouble || "No update"}. This view is ${duration(age)} old.` : before ? `live, via ${before.asked}` : "";
 }
 
 // A screen reader says what is new, and not each second by how much.
@@ -95,11 +83,39 @@ function showAll() {
   at("overview").hidden = false;
   at("access").hidden = true;
   show(at("verdict"), verdictOf(findings));
-  show(at("map"), [mapOf(model, levels, Math.min(at("map").clientWidth, MAP_MAX))]);
-  show(at("lags"), lagTable());
+  show(at("map"), mapOf(model, levels, Math.min(at("map").clientWidth, MAP_MAX)));
+  show(at("lags"), linkTable(model.links));
   show(at("regions"), model.regions.map((region) => regionCard(region, levels[region.name] ?? "good", model)));
+  show(at("releases"), versionTables(model.regions));
+  show(at("scope"), [make("option", { value: "" }, "All regions"), ...model.regions.map(({ name }) => make("option", {}, name))]);
   show(at("space"), model.namespaces.map(({ name }) => make("option", {}, name)));
 }
+
+function plot() {
+  if (histories.end) showPlots(at("plots"), histories.starts(), seriesOf(histories, model.regions, at("scope").value));
+}
+
+// Returns a function that refreshes one section, so that a slow or failing section holds up no other.
+function refresher(place, subject, pauseMs, work) {
+  let next = 0;
+  return async () => {
+    if (performance.now() < next) return;
+    next = Infinity;
+    try {
+      show(place, await work());
+    } catch (error) {
+      show(place, [make("p", { class: "bad" }, `Cannot read ${subject}: ${printable(error.message)}`)]);
+    }
+    next = performance.now() + pauseMs;
+  };
+}
+
+const refreshEvents = refresher(at("events"), "the audit log", EVENTS_EVERY_MS, auditLog);
+const refreshPlots = refresher(at("plot-error"), "the history", 0, async () => {
+  await histories.refresh(model.processes.filter(({ status }) => status).map(({ name }) => name));
+  plot();
+  return [];
+});
 
 async function look() {
   if (isAsking || document.hidden) return;
@@ -112,9 +128,11 @@ async function look() {
     before = system;
     trouble = "";
     showAll();
+    void refreshPlots();
+    void refreshEvents();
   } catch (error) {
     if (error instanceof Refused) return askWho(error.message);
-    trouble = error instanceof TypeError ? `${before?.asked ?? "The process of this page"} does not answer` : error.message;
+    trouble = error instanceof TypeError ? `${before?.asked ?? "The server"} is not responding` : error.message;
   } finally {
     isAsking = false;
     showAge();
@@ -131,11 +149,11 @@ function askWho(refusal) {
 
 // What takes a moment says so, and what fails says why.
 async function fill(place, work) {
-  place.replaceChildren(make("p", { class: "quiet" }, "Asking…"));
+  place.replaceChildren(make("p", { class: "quiet" }, "Loading…"));
   try {
     place.replaceChildren(...await work());
   } catch (error) {
-    place.replaceChildren(make("p", { class: "bad" }, error.message || "This takes another access token."));
+    place.replaceChildren(make("p", { class: "bad" }, error.message || "A valid access token is required."));
   }
 }
 
@@ -152,6 +170,7 @@ at("lookup").addEventListener("submit", (event) => {
   event.preventDefault();
   void fill(at("found"), () => lookUp(model, at("space").value, at("wanted").value));
 });
+at("scope").addEventListener("change", plot);
 at("ask-hot").addEventListener("click", () => void fill(at("hottest"), () => hottest(model)));
 at("file").addEventListener("change", () => plan(at("file").files));
 for (const type of ["dragover", "drop"]) {

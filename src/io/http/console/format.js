@@ -30,9 +30,9 @@ export function sentence(text) {
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
 
-// "1 mutation waits", "6 mutations wait"
+// "1 write is pending", "6 writes are pending"
 export function waits(number) {
-  return `${plural(number, "mutation")} ${number === 1 ? "waits" : "wait"}`;
+  return `${plural(number, "write is", "writes are")} pending`;
 }
 
 export function clock(milliseconds) {
@@ -43,4 +43,12 @@ export function clock(milliseconds) {
 export function list(names) {
   if (names.length < 2) return names.join("");
   return `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
+}
+
+/**
+ * Spells out the characters that would hide or reorder the text around them.
+ * @param {string} text
+ */
+export function printable(text) {
+  return text.replace(/[\p{Cc}\p{Bidi_Control}]/gu, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }

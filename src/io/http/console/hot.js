@@ -23,8 +23,8 @@ function addUp(pages, use) {
 const rate = (perSecond) => (perSecond < 10 ? perSecond.toFixed(1) : count(perSecond));
 
 function listOf(title, keys) {
-  if (!keys.length) return make("div", {}, make("h3", {}, title), make("p", { class: "quiet" }, "No key stands out."));
-  return make("div", {}, make("h3", {}, title), table(["Key", "Namespace", "A second", "Most at"],
+  if (!keys.length) return make("div", {}, make("h3", {}, title), make("p", { class: "quiet" }, "No hot keys."));
+  return make("div", {}, make("h3", {}, title), table(["Key", "Namespace", "Requests/s", "Busiest node"],
     keys.map(({ key, namespace, per_second, node }) => [key, namespace, rate(per_second), node])));
 }
 

@@ -3,7 +3,7 @@
 //
 //     { level: "bad", what: "eu-west is 12 s behind us-east.", why: "...", runbook: "lag-grows", regions: [...] }
 
-import { bytes, clock, count, duration, list, plural, sentence, waits } from "./format.js";
+import { bytes, clock, duration, list, plural, sentence, waits } from "./format.js";
 
 export const BEHIND = 3; // seconds; less is the way there, and load
 const FAR_BEHIND = 60;
@@ -41,10 +41,10 @@ function judgeSilence(region, model) {
   return {
     level: "bad",
     rank: 0,
-    what: hears ? `${region.name} cannot be asked from here.` : `${region.name} is lost.`,
+    what: hears ? `${region.name} is unreachable from here.` : `${region.name} is lost.`,
     why: hears
-      ? `${hears.to} hears its gateways, but ${model.asked} reaches none of its processes over HTTP: ${silent[0].silent}.`
-      : `None of its ${silent.length} processes answers (${silent[0]?.silent}). `
+      ? `${hears.to} receives heartbeats from its gateways, but ${model.asked} reaches none of its processes over HTTP: ${silent[0].silent}.`
+      : `None of its ${silent.length} processes responds (${silent[0]?.silent}). `
         + (late ? `It is ${duration(late.behind)} behind ${late.from}. ` : "") + remains(region, model),
     runbook: "a-region-is-lost",
     regions: [region.name],
@@ -60,7 +60,7 @@ function judgeGateways(region, model) {
     level: "bad",
     rank: 1,
     what: late ? `${region.name} is ${duration(late.behind)} behind ${late.from}.` : `${region.name} is cut off from the others.`,
-    why: `Nothing comes or goes: ${names(region.gateways)} ${region.gateways.length === 1 ? "does" : "do"} not answer `
+    why: `Replication has stopped: ${names(region.gateways)} ${region.gateways.length === 1 ? "is" : "are"} not responding `
       + `(${region.gateways[0].silent}). ${remains(region, model)}${region.name} serves its clients.`,
     runbook: "a-node-is-down",
     regions: [region.name],
@@ -75,16 +75,16 @@ function causeOf(link, to) {
     return `The link is down: ${gateway} has no connection to ${peer}. `;
   }
   const idle = to.nodes.find(({ status }) => status?.serves === false);
-  if (idle) return `${to.name} cannot store what arrives: ${idle.status.why_not}. `;
+  if (idle) return `${to.name} cannot store replicated writes: ${idle.status.why_not}. `;
   const state = to.gateways.find(({ status }) => !["ready", undefined].includes(status?.region_state?.state));
-  if (state) return `${to.name} is ${state.status.region_state.state} and gets what it lacks. `;
-  if (!link.isHeard) return "The connection stands, but nothing comes through. ";
+  if (state) return `${to.name} is ${state.status.region_state.state} and is catching up. `;
+  if (!link.isHeard) return "The connection is open, but no data arrives. ";
   if (link.rate && link.bytes > link.rate) {
     const atCap = link.cap && link.rate > 0.8 * link.cap ? `, its cap is ${bytes(link.cap)}/s` : "";
-    return `More was written than the link carries: it sends ${bytes(link.rate)}/s${atCap}. `;
+    return `Writes exceed the link's throughput: it sends ${bytes(link.rate)}/s${atCap}. `;
   }
   return link.roundTrip > 1000
-    ? `The way is slow: an answer takes ${duration(link.roundTrip / 1000)}. `
+    ? `The link is slow: a round trip takes ${duration(link.roundTrip / 1000)}. `
     : "It is catching up. ";
 }
 
@@ -92,7 +92,7 @@ function causeOf(link, to) {
 function judgeDetour(link) {
   return link.via && link.from < link.to ? [{
     level: "warn", rank: 2, what: `${link.from} and ${link.to} reach each other only through ${link.via}.`,
-    why: "Their own link is down. Everything still arrives, with the delay of the detour.", runbook: "lag-grows", regions: [link.from, link.to],
+    why: "Their direct link is down. Writes are relayed, which adds lag.", runbook: "lag-grows", regions: [link.from, link.to],
   }] : [];
 }
 
@@ -110,8 +110,8 @@ function judgeLink(link, model) {
     level: !link.isHeard || link.behind >= FAR_BEHIND ? "bad" : "warn",
     rank: isLate ? 1 : 2,
     weight: link.behind,
-    what: isLate ? `${link.to} is ${duration(link.behind)} behind ${link.from}.` : `${link.to} does not hear ${link.from}.`,
-    why: why + (isLate ? waiting(link) : "Nothing waits that is known of. ") + (link.isHeard ? "" : "Both serve their clients."),
+    what: isLate ? `${link.to} is ${duration(link.behind)} behind ${link.from}.` : `${link.to} gets no heartbeats from ${link.from}.`,
+    why: why + (isLate ? waiting(link) : "There is no known backlog. ") + (link.isHeard ? "" : "Both serve their clients."),
     runbook: "lag-grows",
     regions: isLate ? [link.to] : [link.from, link.to],
   }];
@@ -121,14 +121,14 @@ function judgeLink(link, model) {
 const PROCESS_RULES = [
   ({ name, silent, role }) => silent && {
     level: role === "gateway" ? "bad" : "warn",
-    what: `${name} does not answer.`,
-    why: `${sentence(silent)} ${role === "gateway" ? "Nothing goes to other regions through it." : "Its peers serve in its place."}`,
+    what: `${name} is not responding.`,
+    why: `${sentence(silent)} ${role === "gateway" ? "It replicates nothing to other regions." : "Requests go to the remaining replicas."}`,
     runbook: "a-node-is-down",
   },
-  ({ name, refused }) => refused && { level: "warn", what: `${name} does not say how it is.`, why: refused },
+  ({ name, refused }) => refused && { level: "warn", what: `${name} does not report its status.`, why: refused },
   ({ name, status }) => status?.ready === false && {
-    level: "warn", what: `${name} runs, but does not serve.`,
-    why: status.role === "gateway" ? "It waits for a quorum of its nodes." : "It waits for its disk, or for the ring to take it in.",
+    level: "warn", what: `${name} is running but not ready.`,
+    why: status.role === "gateway" ? "It is waiting for a quorum of its nodes." : "It is waiting for its disk, or to join the ring.",
     runbook: "a-process-does-not-start",
   },
   ({ name, status }) => status?.disk_room && status.disk_room !== "plenty" && {
@@ -139,22 +139,22 @@ const PROCESS_RULES = [
     runbook: "a-disk-is-damaged",
   },
   ({ name, status }) => status?.dangling_log_rows > 0 && status.role === "node" && {
-    level: "bad", what: `The disk of ${name} has lost rows.`, why: `${count(status.dangling_log_rows)} that its log names are not there.`,
+    level: "bad", what: `The disk of ${name} has lost rows.`, why: `Its log refers to ${plural(status.dangling_log_rows, "missing row")}.`,
     runbook: "the-audit-found-something",
   },
   ({ name, status }) => status?.hints?.rows > 0 && status.hints.oldest_seconds > STALE_HINTS && {
-    level: "warn", what: `${name} has kept writes for others for ${duration(status.hints.oldest_seconds)}.`,
+    level: "warn", what: `${name} has held undelivered hints for ${duration(status.hints.oldest_seconds)}.`,
     why: `${plural(status.hints.rows, "hint")} for ${list(Object.keys(status.hints.for))}.`, runbook: "hints-do-not-drain",
   },
   ({ name, status }) => Object.keys(status?.audit?.findings ?? {}).length > 0 && {
-    level: "note", what: `${name} has found wrong copies since its start.`,
+    level: "note", what: `${name} has found inconsistent replicas since startup.`,
     why: Object.entries(status.audit.findings).map(([cause, times]) => `${cause}: ${times}`).join(", "),
     runbook: "the-audit-found-something",
   },
   ({ name, status, at }) => status?.keys?.end_ms < at + MONTH && {
     level: status.keys.end_ms < at + MONTH / 4 ? "bad" : "warn",
-    what: `A certificate of ${name} ends in ${duration(Math.max(status.keys.end_ms - at, 0) / 1000)}.`,
-    why: "Then nobody connects to it over TLS any more.", runbook: "certificates-end",
+    what: `A certificate of ${name} expires in ${duration(Math.max(status.keys.end_ms - at, 0) / 1000)}.`,
+    why: "After that, TLS connections to it fail.", runbook: "certificates-end",
   },
 ];
 
@@ -180,13 +180,13 @@ function judgeRegion(region, model) {
   }
   const changing = region.nodes.find(({ status }) => status && status.stage !== "stable" && status.member);
   if (changing) {
-    found.push({ level: "note", rank: 4, what: `The ring of ${region.name} is changing.`, why: `It is ${changing.status.stage}. Clients see nothing of it.`,
+    found.push({ level: "note", rank: 4, what: `The ring of ${region.name} is changing.`, why: `It is rebalancing, at stage ${changing.status.stage}.`,
       runbook: "a-change-does-not-end" });
   }
   for (const { name, age } of comparisonsOf(region, model)) {
     if (age < STALE_AUDIT || name < region.name) continue; // the other one tells
     found.push({ level: "note", rank: 4, what: `${region.name} and ${name} were last compared ${duration(age)} ago.`,
-      why: "That takes a link, and nodes that answer.", runbook: "lag-grows" });
+      why: "Anti-entropy needs a working link and responding nodes.", runbook: "lag-grows" });
   }
   return found.map((finding) => ({ regions: [region.name], ...finding }));
 }
@@ -198,8 +198,8 @@ function judgeCut(model) {
   if (!cuts.length) return [];
   const isRegion = ({ held_up_by: by }) => model.regions.some(({ name }) => name === by);
   const { held_up_by: by, held_up_ms: ms } = cuts.find((cut) => !isRegion(cut)) ?? cuts[0];
-  return [{ level: "note", rank: 4, regions: [], what: `Logs grow until ${by} has what the others hold.`,
-    why: `For ${duration(ms / 1000)} they have not been trimmed, nor deletes collected.` }];
+  return [{ level: "note", rank: 4, regions: [], what: `Garbage collection is blocked until ${by} catches up.`,
+    why: `Logs and tombstones have accumulated for ${duration(ms / 1000)}.` }];
 }
 
 const LEVELS = ["bad", "warn", "note"];

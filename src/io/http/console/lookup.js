@@ -43,7 +43,7 @@ function linesOf({ versions, types }, newest) {
     return [valueText(version), `${age} old, written at ${version.node}${isOld ? "; there is a newer one" : ""}`, isOld];
   });
   const lines = [...values, ...types.map((text) => [text, ""])];
-  return lines.length ? lines : [["nothing", "", newest > 0]];
+  return lines.length ? lines : [["not found", "", newest > 0]];
 }
 
 function rowOf(answer, newest) {
@@ -58,11 +58,11 @@ function summary(answers) {
   const told = answers.filter(({ refusal }) => !refusal);
   const silent = answers.length - told.length;
   const states = new Set(told.map(({ versions, types }) => JSON.stringify([versions.map(({ dot }) => dot).sort(), types])));
-  const rest = silent ? ` ${plural(silent, "region does", "regions do")} not say.` : "";
-  if (!told.length) return ["No region answers.", "bad"];
+  const rest = silent ? ` ${plural(silent, "region")} could not be read.` : "";
+  if (!told.length) return ["No region could be read.", "bad"];
   const several = told.some(({ versions }) => versions.filter(({ shown }) => shown).length > 1);
-  if (states.size > 1) return [`Regions differ: something is still on its way.${rest}`, "warn"];
-  return [`${told.length > 1 ? `${silent ? "Those that answer" : "All regions"} hold the same.` : `Only ${told[0].region} was asked.`}${several ? " It has several concurrent values." : ""}${rest}`, silent ? "warn" : "good"];
+  if (states.size > 1) return [`Regions differ: a write has not reached all of them.${rest}`, "warn"];
+  return [`${told.length > 1 ? `${silent ? "The regions that responded" : "All regions"} agree.` : `Only ${told[0].region} was read.`}${several ? " It has siblings (concurrent values)." : ""}${rest}`, silent ? "warn" : "good"];
 }
 
 // The regions that hold the namespace are asked at once.
@@ -74,5 +74,5 @@ export async function lookUp(model, space, key) {
   const [text, level] = summary(answers);
   const partition = answers.find(({ place }) => place?.partition !== undefined)?.place.partition;
   return [make("p", { class: level }, `${clock(Date.now())}: `, text, partition === undefined ? "" : ` Partition ${partition}.`),
-    table(["Region", "Holds", "At"], answers.map((answer) => rowOf(answer, newest)))];
+    table(["Region", "Value", "Replicas"], answers.map((answer) => rowOf(answer, newest)))];
 }

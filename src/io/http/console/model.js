@@ -24,7 +24,7 @@ function flow(link, gateway, before) {
   return sent >= 0 && seconds > 0 ? sent / seconds : undefined;
 }
 
-function linkBetween(from, to, before) {
+export function linkBetween(from, to, before) {
   const sockets = from.gateways.flatMap((gateway) => (gateway.status?.links ?? [])
     .filter(({ region }) => region === to.name)
     .map((link) => ({ ...link, gateway: gateway.name, rate: flow(link, gateway, before) })));
@@ -34,19 +34,23 @@ function linkBetween(from, to, before) {
   const heardAgo = largest(lag.filter(({ heard }) => heard), "seconds");
   // The origin knows what is missing there. While it says nothing, all that is known is since when.
   const isTold = outbound.length > 0;
+  const via = outbound.find((part) => part.via)?.via;
+  const isConnected = sockets.some(({ connected }) => connected);
+  const isUp = isConnected && isHeard && !via && outbound.some(({ alive }) => alive);
   return {
     from: from.name,
     to: to.name,
     sockets,
     isHeard,
     isTold,
-    via: outbound.find(({ via }) => via)?.via,
-    isConnected: sockets.some(({ connected }) => connected),
+    via,
+    isConnected,
+    isUp,
     behind: isTold ? largest(outbound, "behind_seconds") : heardAgo,
     silentFor: isHeard ? 0 : heardAgo, // undefined: the region that should hear it does not say
     mutations: sum(outbound, "behind_mutations"),
     bytes: sum(outbound, "waiting_bytes"),
-    roundTrip: largest(outbound, "round_trip_ms"),
+    roundTrip: isUp ? largest(outbound, "round_trip_ms") : undefined, // A gateway keeps its last measurement.
     rate: sockets.some(({ rate }) => rate !== undefined) ? sum(sockets, "rate") : undefined,
     cap: sum(sockets, "cap_mbit") * 125_000,
     packed: sum(sockets, "plain_bytes_sent") / Math.max(sum(sockets, "bytes_sent"), 1),
@@ -66,7 +70,7 @@ export function modelOf(system, before) {
       answers: own.some(({ status, refused }) => status || refused),
     };
   });
-  const links = regions.flatMap((from) =>
-    regions.filter((to) => to !== from).map((to) => linkBetween(from, to, before)));
+  const links = regions.flatMap((to) =>
+    regions.filter((from) => from !== to).map((from) => linkBetween(from, to, before)));
   return { ...system, regions, links };
 }

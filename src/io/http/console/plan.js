@@ -41,9 +41,9 @@ async function regionPlan([name, plan], model) {
   const total = carried.reduce((sum, flow) => sum + flow.bytes, 0);
   const copies = carried.reduce((sum, flow) => sum + flow.copies, 0);
   return make("div", {}, make("h3", {}, name),
-    make("p", {}, `${count(copies)} of ${plural(plan.copies, "copy", "copies")} move, about ${bytes(total)}.`),
-    table(["From", "To", "Copies", "Bytes"], flows.map((flow) => [flow.from ?? "nobody", flow.to ?? "nobody", count(flow.copies), flow.to ? bytes(flow.bytes) : "–"])),
-    table(["Node", "Copies before", "After"], plan.nodes.map((node) => [node.name, count(node.before), count(node.after)])));
+    make("p", {}, `${count(copies)} of ${plural(plan.copies, "replica")} move, about ${bytes(total)}.`),
+    table(["From", "To", "Replicas", "Bytes"], flows.map((flow) => [flow.from ?? "–", flow.to ?? "–", count(flow.copies), flow.to ? bytes(flow.bytes) : "–"])),
+    table(["Node", "Replicas before", "After"], plan.nodes.map((node) => [node.name, count(node.before), count(node.after)])));
 }
 
 function lines(title, texts, level) {
@@ -61,7 +61,7 @@ export async function planOf(file, model) {
   return [
     make("p", {}, `${file.name}: epoch ${body.from_epoch} to ${body.to_epoch}.`),
     ...lines("It would be refused", body.refusals, "bad"), ...lines("Risks", body.risks, "warn"),
-    ...lines("Changes", body.changes.length ? body.changes : ["Nothing changes."]), ...lines("Worth knowing", body.notes),
+    ...lines("Changes", body.changes.length ? body.changes : ["Nothing changes."]), ...lines("Notes", body.notes),
     ...regions,
     ...isRefused ? [] : [make("h3", {}, "To apply it"), make("pre", {}, `meridian topology apply ${file.name} --version ${body.to_epoch}`)],
   ];

@@ -5,10 +5,10 @@ import { bytes, count, duration, list, plural } from "./format.js";
 import { comparisonsOf } from "./judge.js";
 
 function stateOf({ status, silent, refused, name }, peers) {
-  if (refused) return ["refuses", "warn"];
+  if (refused) return ["error", "warn"];
   if (!status) {
     const views = peers.map((peer) => peer.status?.peers?.[name]?.state).filter(Boolean);
-    return [silent && views.length ? `${views[0] === "alive" ? "no answer" : views[0]}` : "no answer", "bad"];
+    return [silent && views.length ? `${views[0] === "alive" ? "unreachable" : views[0]}` : "unreachable", "bad"];
   }
   if (!status.ready) return ["starting", "warn"];
   return status.stage && status.stage !== "stable" ? [status.stage, "warn"] : ["up", "good"];
@@ -26,7 +26,7 @@ function hintsOf({ status }) {
 
 function ringOf(region) {
   const most = Math.max(1, ...region.nodes.map(({ status }) => status?.partitions ?? 0));
-  return table(["Node", "State", "Partitions", "Waiting", "Hints"], region.nodes.map((node) => [
+  return table(["Node", "State", "Partitions", "Pending", "Hints"], region.nodes.map((node) => [
     node.name, stateOf(node, region.nodes), partitionsOf(node, most),
     node.status ? count(node.status.requests_waiting) : "–", hintsOf(node),
   ]));
@@ -35,57 +35,57 @@ function ringOf(region) {
 function movesOf({ nodes, gateways }) {
   const fills = nodes.filter(({ status }) => status?.filling).map(({ name, status: { filling } }) => {
     const left = filling.left_ms === undefined ? "" : `, ${duration(filling.left_ms / 1000)} left`;
-    return `${name} is being filled: ${filling.filled} of ${filling.partitions} partitions, ${filling.percent ?? 0} %${left}.`;
+    return `${name} is bootstrapping: ${filling.filled} of ${filling.partitions} partitions, ${filling.percent ?? 0} %${left}.`;
   });
   const lives = gateways.map(({ status }) => status?.region_state).filter((life) => life && life.state !== "ready").slice(0, 1)
-    .map((life) => `The region is ${life.state}: ${plural(life.missing ?? 0, "mutation")} to come${life.left_ms ? `, ${duration(life.left_ms / 1000)} left` : ""}.`);
+    .map((life) => `The region is ${life.state}: ${plural(life.missing ?? 0, "write")} to receive${life.left_ms ? `, ${duration(life.left_ms / 1000)} left` : ""}.`);
   const refusals = (nodes.some(({ status }) => status?.region_ready) ? [] : nodes)
     .map(({ status }) => status?.why_region_not_ready).filter(Boolean).slice(0, 1)
-    .map((why) => `It takes no clients: ${why}.`);
+    .map((why) => `It is not ready for clients: ${why}.`);
   const exits = (gateways.find(({ status }) => status?.region_state?.giving_up)?.status.region_state.giving_up ?? [])
-    .map(({ placement, missing }) => `It is giving up placement ${placement}${missing === null ? "" : `: ${plural(missing, "mutation")} to hand over`}.`);
+    .map(({ placement, missing }) => `It is giving up placement ${placement}${missing === null ? "" : `: ${plural(missing, "write")} to hand off`}.`);
   return [...fills, ...lives, ...refusals, ...exits];
 }
 
 function hintsText(nodes) {
   const keepers = nodes.filter(({ status }) => status?.hints?.rows);
-  if (nodes.every(({ status }) => !status)) return "nobody tells";
-  if (!keepers.length) return "none: every node has its own writes";
+  if (nodes.every(({ status }) => !status)) return "unknown";
+  if (!keepers.length) return "none";
   return keepers.map(({ name, status: { hints } }) =>
-    `${name} keeps ${count(hints.rows)} (${bytes(hints.bytes)}, the oldest ${duration(hints.oldest_seconds)}) for ${list(Object.keys(hints.for))}`).join("; ");
+    `${name} holds ${count(hints.rows)} (${bytes(hints.bytes)}, the oldest ${duration(hints.oldest_seconds)}) for ${list(Object.keys(hints.for))}`).join("; ");
 }
 
 function auditsText(region, model) {
   const inside = region.nodes.map(({ status }) => status?.audit).filter(Boolean);
-  if (!inside.length) return "nobody tells";
+  if (!inside.length) return "unknown";
   const found = inside.flatMap(({ findings }) => Object.values(findings)).reduce((sum, each) => sum + each, 0);
   const last = Math.max(...inside.map(({ age_seconds }) => age_seconds));
   const others = comparisonsOf(region, model).map(({ name, age }) => `${name} ${duration(age)} ago`);
-  return `copies compared ${duration(last)} ago, ${found ? `${count(found)} wrong since the start` : "none was wrong"}`
+  return `replicas compared ${duration(last)} ago, ${found ? `${plural(found, "mismatch", "mismatches")} since startup` : "no mismatches"}`
     + (others.length ? `; with ${list(others)}` : "");
 }
 
 function cutText(nodes) {
-  if (nodes.every(({ status }) => !status)) return "nobody tells";
+  if (nodes.every(({ status }) => !status)) return "unknown";
   const held = nodes.map(({ status }) => status?.stable_cut).filter((cut) => cut?.held_up_by)
     .sort((a, b) => b.held_up_ms - a.held_up_ms)[0];
-  return held ? `waits for ${held.held_up_by}, for ${duration(held.held_up_ms / 1000)}` : "moves on: everybody holds what is old";
+  return held ? `blocked by ${held.held_up_by} for ${duration(held.held_up_ms / 1000)}` : "not blocked";
 }
 
 function disksText(nodes) {
   const share = ({ status: { disk } }) => disk.free_bytes / disk.all_bytes;
   const [fullest] = nodes.filter(({ status }) => status?.disk?.all_bytes).sort((a, b) => share(a) - share(b));
-  return fullest ? `${Math.floor(100 * share(fullest))} % free (${bytes(fullest.status.disk.free_bytes)}) at ${fullest.name}, which has least` : "nobody tells";
+  return fullest ? `${Math.floor(100 * share(fullest))} % free (${bytes(fullest.status.disk.free_bytes)}) at ${fullest.name}, the fullest` : "unknown";
 }
 
 function gatewaysText(gateways) {
   return gateways.map(({ name, status, silent, refused }) =>
-    `${name} ${status ? (status.ready ? "up" : "starting") : refused ? "refuses" : `does not answer: ${silent}`}`).join(", ");
+    `${name} ${status ? (status.ready ? "up" : "starting") : refused ? "error" : `is not responding: ${silent}`}`).join(", ");
 }
 
 export function regionCard(region, level, model) {
   const facts = [["Gateways", gatewaysText(region.gateways)], ["Hints", hintsText(region.nodes)],
-    ["Audits", auditsText(region, model)], ["Stable cut", cutText(region.nodes)], ["Disks", disksText(region.nodes)]];
+    ["Anti-entropy", auditsText(region, model)], ["Garbage collection", cutText(region.nodes)], ["Disks", disksText(region.nodes)]];
   return make("article", { id: `region-${region.name}`, class: `region ${level}`, tabindex: "-1" },
     make("h2", {}, region.name, make("small", {}, region.state === "serving" ? "" : ` ${region.state}`)),
     ringOf(region),
