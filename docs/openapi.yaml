@@ -7,11 +7,11 @@ info:
     Every GET may be a HEAD. Keys, members and fields are percent-encoded; one that is not UTF-8 is
     {"value": "...", "encoding": "base64"} in JSON.
 
-    Web pages may use it if the topology lists their origins (`cors`). Browsers' questions (OPTIONS) are answered for
+    Web pages may use it if the topology lists their origins (`cors`). Preflight requests (OPTIONS) are answered for
     every path; writes of other pages are refused with 403.
 
-    A system with keys serves HTTPS and wants an access token: 401 without a good one, 403 where it does not grant
-    the request. A system in clear needs none.
+    A system with credentials serves HTTPS and wants an access token: 401 without a good one, 403 where it does not grant
+    the request. A plaintext system needs none.
 security:
   - accessToken: []
   - {}
@@ -19,7 +19,7 @@ servers:
   - url: http://127.0.0.1:7101
     description: a node of the sandbox, namespace "default"
   - url: http://127.0.0.1:7101/ns/{namespace}
-    description: another namespace, for /kv, /counter, /set, /map, /keys, /batch, /ring and /conflicts
+    description: another namespace, for /kv, /counter, /set, /map, /keys, /zset, /batch, /changes, /ring and /conflicts
     variables:
       namespace: {default: default}
 
@@ -43,10 +43,14 @@ paths:
     get:
       tags: [values]
       summary: Read a key
-      parameters: [$ref: '#/components/parameters/R']
+      parameters: &read
+        - $ref: '#/components/parameters/R'
+        - {name: If-None-Match, in: header, schema: {type: string}, description: '* or a list of ETags; 304 if one matches'}
+        - {name: If-Match, in: header, schema: {type: string}, description: '* or a list of ETags; 412 unless one matches'}
       responses: &value
         '200': {$ref: '#/components/responses/Value'}
         '300': {$ref: '#/components/responses/Versions'}
+        '304': {description: Not modified}
         '404': {$ref: '#/components/responses/Error'}
         default: {$ref: '#/components/responses/Error'}
     put:
@@ -92,7 +96,7 @@ paths:
         default: {$ref: '#/components/responses/Error'}
     put:
       tags: [counters]
-      summary: Give the whole counter an end
+      summary: Set the TTL of the whole counter
       parameters: &end
         - {name: TTL, in: header, required: true, schema: {type: string}, description: 'seconds, or never'}
       responses: *written
@@ -118,7 +122,7 @@ paths:
 
   /set/{key}:
     parameters: *ofKey
-    put: {tags: [sets], summary: Give the whole set an end, parameters: *end, responses: *written}
+    put: {tags: [sets], summary: Set the TTL of the whole set, parameters: *end, responses: *written}
     get:
       tags: [sets]
       summary: List members, in the order of their bytes
@@ -267,7 +271,7 @@ paths:
 
   /map/{key}:
     parameters: *ofKey
-    put: {tags: [maps], summary: Give the whole map an end, parameters: *end, responses: *written}
+    put: {tags: [maps], summary: Set the TTL of the whole map, parameters: *end, responses: *written}
     get:
       tags: [maps]
       summary: List fields, in the order of their bytes
@@ -314,7 +318,7 @@ paths:
     get:
       tags: [maps]
       summary: Read a field, its value or its counter
-      parameters: [$ref: '#/components/parameters/R']
+      parameters: *read
       responses: *value
     put:
       tags: [maps]
@@ -334,6 +338,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/W'
         - $ref: '#/components/parameters/Context'
+        - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/After'
       responses: *removed
 
@@ -587,7 +592,7 @@ components:
     IfMatch:
       name: If-Match
       in: header
-      description: "* or a context; only if there is a value, or nothing was written since; else 412. Holds in one region"
+      description: "* (a value exists), or a list of ETags or contexts (one is current); else 412. Holds in one region"
       schema: {type: string}
     IfNoneMatch:
       name: If-None-Match
@@ -595,7 +600,7 @@ components:
       description: only if there is no value; else 412. Holds in one region
       schema: {type: string, enum: ['*']}
     Limit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000, default: 1000}}
-    After: {name: after, in: query, schema: {type: string}, description: what next of the page before says}
+    After: {name: after, in: query, schema: {type: string}, description: the cursor in next of the previous response}
 
   schemas:
     Name:
@@ -654,6 +659,8 @@ components:
   responses:
     Value:
       description: The value, or its bytes if Accept asks for application/octet-stream
+      headers:
+        ETag: {schema: {type: string}, description: absent for a field with a counter and for a context over 1 KiB}
       content:
         application/json: {schema: {$ref: '#/components/schemas/Field'}}
         application/octet-stream: {schema: {type: string, format: binary}}

@@ -11,6 +11,7 @@ import urllib.request
 from pathlib import Path
 
 from links import Links
+from scripted import ScriptedNodes
 
 REGIONS = {"us-east": 3, "eu-west": 1}
 FAR_SECONDS = 0.04
@@ -36,7 +37,7 @@ def topology(base, regions):
     """The text of a topology file, and the ports of HTTP of each region."""
     ports = {name: [base + 30 * place + number for number in range(1, nodes + 1)]
              for place, (name, nodes) in enumerate(regions.items())}
-    lines = ["system: clients", "epoch: 1", "partitions: 16", "regions:"]
+    lines = ["system: clients", "epoch: 1", "partitions: 16", "cors: [http://localhost:3000]", "regions:"]
     for number, (name, of_nodes) in enumerate(ports.items(), 1):
         lines += [f"  {name}:", f"    id: {number}", "    nodes:"]
         lines += [f"      {name}-{node}: {{id: {node}, rack: r{node}, host: 127.0.0.1, http: {port}, "
@@ -47,7 +48,8 @@ def topology(base, regions):
     copies = ", ".join(f"{name}: {nodes}" for name, nodes in regions.items())
     lines += ["placements:", f"  everywhere: {{id: 1, replicas: {{{copies}}}}}", "namespaces:",
               "  default: {id: 1, placement: everywhere, policy: siblings}",
-              "  latest: {id: 2, placement: everywhere, policy: lww}"]
+              "  latest: {id: 2, placement: everywhere, policy: lww}",
+              "  watched: {id: 3, placement: everywhere, policy: lww, changes: 1h}"]
     return "\n".join(lines) + "\n", ports
 
 
@@ -59,6 +61,7 @@ class System:
         self.binaries = Path(binaries).resolve()
         self.folder = Path(tempfile.mkdtemp(prefix="meridian-clients-"))
         self.is_encrypted = is_encrypted
+        self.scripted = ScriptedNodes()
         base = free_ports()
         text, self.ports = topology(base, {"us-east": 1} if is_encrypted else REGIONS)
         (self.folder / "topology.yaml").write_text(text, encoding="utf-8")
@@ -96,6 +99,7 @@ class System:
         return {"us-east": [f"http://127.0.0.1:{port}" for port in near],
                 "us-east, answers to writes lost": [
                     f"http://127.0.0.1:{links.open(port, loses_writes=True)}" for port in near],
+                "scripted": {"near": [self.scripted.open("near", True)], "far": [self.scripted.open("far", False)]},
                 "eu-west": [f"http://127.0.0.1:{links.open(port, FAR_SECONDS)}" for port in far]}
 
     def keys(self):

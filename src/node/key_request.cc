@@ -4,6 +4,7 @@
 #include "api/request_rules.h"
 #include "base/hash.h"
 #include "base/overloaded.h"
+#include "node/write_condition.h"
 
 namespace meridian::node {
 
@@ -21,6 +22,13 @@ std::variant<KeyRequest, api::ClientAnswer> Resolve(const topology::Ring& ring,
   if (api::IsAtGlobalQuorum(*space, request.command)) {
     on.options.level = api::Level::kGlobalQuorum;
     on.options.sloppy = false;
+  }
+  auto* const write_if =
+      std::get_if<api::WriteIf>(std::get_if<api::WriteCommand>(&request.command));
+  if (write_if != nullptr && HasEntityTags(*write_if)) {
+    if (ring.format() > kOldestFormat) return request;  // The sequencer opens them.
+    if (auto refusal = ReduceToBareContext(*write_if, request.row, signer))
+      return std::move(*refusal);
   }
   const ByteView context = api::ContextOf(request.command);
   if (context.empty()) return request;

@@ -27,9 +27,11 @@ std::optional<api::ClientAnswer> OrderedRequests::Start(Moment now, std::uint64_
 local::BatchOrder OrderedRequests::OrderOfWrite(Moment now, std::uint64_t id, KeyRequest request) {
   auto& write = std::get<api::WriteIf>(std::get<api::WriteCommand>(request.command));
   const topology::Namespace& space = *ring_.topology().FindNamespace(request.row.space);
+  std::vector<ExpectedVersion> expected;
+  if (HasEntityTags(write)) expected = OpenEntityTags(write.context, request.row, signer_);
   const ConditionalWrite conditional({space.policy, EpochMilliseconds(now.wall)},
-                                     request.row.element, std::move(write),
-                                     std::move(request.read));
+                                     request.row.element, std::move(write), std::move(request.read),
+                                     std::move(expected));
   conditional_.emplace(id, conditional);
   local::BatchOrder order;
   order.keys = {request.row};

@@ -3,11 +3,14 @@
 #include <algorithm>
 #include <string>
 
+#include "api/entity_tags.h"
 #include "api/request_rules.h"
 #include "crdt/sole_value.h"
 
 namespace meridian::node {
 namespace {
+
+constexpr const char* kNoUsableTag = "If-Match lists no strong ETag or context of this key";
 
 // Whether the row is just as the client had read it. After a write that left siblings a context
 // names the client's own version apart, because what its actor wrote before it may not have been
@@ -25,18 +28,53 @@ bool IsAsRead(const crdt::ContextToken& read, const crdt::Row& row) {
 api::ClientAnswer TooFewUp(const local::BatchOutcome& outcome) {
   return Refused(
       api::Status::kUnavailable,
-      std::to_string(outcome.reached) + " of the key's primaries are up, and this needs " +
+      std::to_string(outcome.reached) + " of the key's replicas are up, and this needs " +
           std::to_string(outcome.needed) + "; nothing was written: try again when they are back");
 }
 
 }  // namespace
 
+bool HasEntityTags(const api::WriteIf& write) {
+  return !api::IsBareContext(write.context);
+}
+
+std::vector<ExpectedVersion> OpenEntityTags(ByteView list, const crdt::RowKey& row,
+                                            const Signer& signer) {
+  std::vector<ExpectedVersion> expected;
+  const auto tags = api::ParseEntityTags(list);
+  if (!tags) return expected;
+  for (const api::EntityTag& tag : *tags) {
+    if (tag.is_weak) continue;
+    Result<crdt::ContextToken> token = crdt::OpenToken(tag.context(), row, signer);
+    if (token) expected.push_back({Bytes(tag.context()), std::move(*token), tag.has_digest()});
+  }
+  return expected;
+}
+
+std::optional<api::ClientAnswer> ReduceToBareContext(api::WriteIf& write, const crdt::RowKey& row,
+                                                     const Signer& signer) {
+  const std::vector<ExpectedVersion> expected = OpenEntityTags(write.context, row, signer);
+  if (expected.empty()) return Refused(api::Status::kPreconditionFailed, kNoUsableTag);
+  const auto differs = [&](const ExpectedVersion& one) {
+    return one.context != expected.front().context;
+  };
+  if (std::ranges::any_of(expected, differs)) {
+    return Refused(api::Status::kBadRequest,
+                   "If-Match can list several versions only after `meridian upgrade finalize`");
+  }
+  write.context = expected.front().context;
+  return std::nullopt;
+}
+
 ConditionalWrite::ConditionalWrite(types::KeyView view, Bytes element, api::WriteIf write,
-                                   std::optional<crdt::ContextToken> read)
+                                   std::optional<crdt::ContextToken> read,
+                                   std::vector<ExpectedVersion> expected)
     : view_(std::move(view)),
       element_(std::move(element)),
       write_(std::move(write)),
-      read_(std::move(read)) {}
+      expected_(std::move(expected)) {
+  if (read) expected_.push_back({write_.context, std::move(*read)});
+}
 
 types::KeyView ConditionalWrite::ViewWith(const crdt::Row& life) const {
   types::KeyView view = view_;
@@ -49,7 +87,10 @@ bool ConditionalWrite::IsMet(const crdt::Row& row, bool is_present) const {
     case api::Condition::kAlways: return true;
     case api::Condition::kAbsent: return !is_present;
     case api::Condition::kPresent: return is_present;
-    case api::Condition::kUnchanged: return read_ && IsAsRead(*read_, row);
+    case api::Condition::kUnchanged:
+      return std::ranges::any_of(expected_, [&](const ExpectedVersion& one) {
+        return (is_present || !one.needs_value) && IsAsRead(one.token, row);
+      });
   }
   return false;
 }
@@ -78,14 +119,14 @@ api::ClientAnswer FailureOf(const local::BatchOutcome& outcome) {
     case BatchStatus::kNotMet: break;
     case BatchStatus::kTimedOut:
       answer = Refused(api::Status::kTimeout,
-                       outcome.maybe ? "too few primaries answered in time; it may have been "
+                       outcome.maybe ? "too few replicas answered in time; it may have been "
                                        "written, or be written yet: read the key"
-                                     : "too few primaries answered in time; nothing was written: "
+                                     : "too few replicas answered in time; nothing was written: "
                                        "try again");
       break;
     case BatchStatus::kNotReady:
       answer = Refused(api::Status::kUnavailable,
-                       "no primary of the key can put writes in order just now; try again");
+                       "no replica of the key can act as its sequencer right now; try again");
       break;
     case BatchStatus::kTooFewUp: answer = TooFewUp(outcome); break;
     case BatchStatus::kOverloaded:
@@ -107,8 +148,8 @@ api::ClientAnswer ConditionalWrite::AnswerTo(const local::BatchOutcome& outcome,
     answer = Refused(api::Status::kPreconditionFailed,
                      write_.condition == api::Condition::kAbsent    ? "there is a value already"
                      : write_.condition == api::Condition::kPresent ? "there is no value"
-                                                                    : "it has changed since; read "
-                                                                      "it again");
+                     : expected_.empty()                            ? kNoUsableTag
+                                         : "it has changed since; read it again");
   }
   const bool is_judged =
       outcome.status == BatchStatus::kDone || outcome.status == BatchStatus::kNotMet;

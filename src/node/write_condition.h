@@ -10,6 +10,7 @@
 #pragma once
 
 #include <optional>
+#include <vector>
 
 #include "api/answer.h"
 #include "api/command.h"
@@ -23,12 +24,29 @@ namespace meridian::node {
 // What a client is told of an ordered batch that could not be judged; kOk if it was.
 api::ClientAnswer FailureOf(const local::BatchOutcome& outcome);
 
+// One of the states in which an If-Match list accepts the row.
+struct ExpectedVersion {
+  Bytes context;
+  crdt::ContextToken token;
+  bool needs_value = false;  // An ETag stops matching when its value expires.
+};
+
+// Whether the write's context is a list of entity tags (api/entity_tags.h).
+bool HasEntityTags(const api::WriteIf& write);
+// Leaves out the tags that can never match: weak ones, and those not issued for this row.
+std::vector<ExpectedVersion> OpenEntityTags(ByteView list, const crdt::RowKey& row,
+                                            const Signer& signer);
+// Format 2 knows only one bare context. Reduces the write's tags to that, or returns the refusal.
+std::optional<api::ClientAnswer> ReduceToBareContext(api::WriteIf& write, const crdt::RowKey& row,
+                                                     const Signer& signer);
+
 class ConditionalWrite {
  public:
-  // `read`: what the command's context says, if it has one.
+  // `read`: what the command's context says, if it has one. `expected`: its entity tags.
   // `view` has no rows yet. `element` is empty, or names a field.
   ConditionalWrite(types::KeyView view, Bytes element, api::WriteIf write,
-                   std::optional<crdt::ContextToken> read);
+                   std::optional<crdt::ContextToken> read,
+                   std::vector<ExpectedVersion> expected = {});
 
   // `life`: of the map, if the row is a field.
   local::BatchDecision Decide(const crdt::Row& stored, const crdt::Row& life = {}) const;
@@ -42,7 +60,7 @@ class ConditionalWrite {
   types::KeyView view_;
   Bytes element_;
   api::WriteIf write_;
-  std::optional<crdt::ContextToken> read_;
+  std::vector<ExpectedVersion> expected_;
 };
 
 }  // namespace meridian::node

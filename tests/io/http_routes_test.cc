@@ -333,9 +333,8 @@ TEST(HttpRoutesTest, AHeaderThatAsksForWhatIsNotOfferedIsRefused) {
       {put, {{"If-None-Match", "\"v1\""}}, 400, "the only If-None-Match of a write is *"},
       {put, {{"If-Match", "a"}, {"If-None-Match", "*"}}, 400, "exclude each other"},
       {put, {{"If-Match", "a"}, {"X-Meridian-Context", "a"}}, 400, "nowhere else"},
-      {get, {{"If-Match", "a"}}, 501, "If-Match is not offered"},
+      {put, {{"If-Match", "a, *"}}, 400, "separated by commas"},
       {del, {{"If-Unmodified-Since", "Tue, 01 Dec 2026 10:00:00 GMT"}}, 501, "conditional"},
-      {get, {{"If-None-Match", "*"}}, 501, "conditional"},
       {get, {{"Range", "bytes=0-3"}}, 501, "as a whole"},
       {put, {{"Content-Range", "bytes 0-3/10"}}, 501, "as a whole"},
       {put, {{"Content-MD5", "Q2hlY2s="}}, 501, "not verified"},
@@ -373,7 +372,7 @@ TEST(HttpRoutesTest, WritesMayHaveConditions) {
   EXPECT_EQ(absent.expires_in_ms, 3000U);
   const auto unchanged = write(http::verb::delete_, "/kv/a", "", {{"if-match", "\"AbX\""}});
   EXPECT_EQ(unchanged.condition, api::Condition::kUnchanged);
-  EXPECT_EQ(unchanged.context, "AbX");
+  EXPECT_EQ(unchanged.context, "\"AbX\"");
   EXPECT_FALSE(unchanged.value);
   const auto field = write(http::verb::put, "/map/a/f", body.c_str(), {{"If-Match", "*"}});
   EXPECT_EQ(field.condition, api::Condition::kPresent);

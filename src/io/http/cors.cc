@@ -16,7 +16,7 @@ constexpr const char* kPageHeaders =
     "W, Sloppy, Timeout-Ms, TTL, If-Match, If-None-Match";
 // Those of our answers that browsers would keep from the page.
 constexpr const char* kShownHeaders =
-    "X-Meridian-Context, X-Meridian-Session, TTL, Retry-After, Allow";
+    "X-Meridian-Context, X-Meridian-Session, TTL, Retry-After, Allow, ETag";
 constexpr const char* kRememberSeconds = "7200";  // no browser remembers an answer for longer
 
 bool AllowsAll(const WebOrigins& allowed) {
@@ -73,7 +73,10 @@ void AllowReading(HttpResponse& response, std::string_view page, const WebOrigin
   if (allowed.empty()) return;
   const bool all = AllowsAll(allowed);
   // Also without an Origin: a cache must not give this answer to a page, nor a page's to others.
-  if (!all) response.set(http::field::vary, "Origin");
+  const std::string others(response[http::field::vary]);
+  if (!all && !others.ends_with("Origin")) {  // A response through /at/ has it already.
+    response.set(http::field::vary, others.empty() ? "Origin" : others + ", Origin");
+  }
   if (page.empty() || !IsAllowed(page, allowed)) return;
   response.set(http::field::access_control_allow_origin, all ? "*" : std::string(page));
   response.set(http::field::access_control_expose_headers, kShownHeaders);

@@ -6,6 +6,7 @@
 
 #include "io/http/http_answers.h"
 #include "io/http/http_fetch.h"
+#include "io/http/request_parameters.h"
 
 namespace meridian::io {
 namespace {
@@ -28,6 +29,9 @@ HttpRequest Onward(const HttpRequest& request) {
   HttpRequest onward(is_head ? http::verb::get : request.method(), request.target(), 11);
   for (const auto field : {http::field::authorization, http::field::accept}) {
     if (!request[field].empty()) onward.set(field, request[field]);
+  }
+  for (const char* const name : {"If-Match", "If-None-Match"}) {
+    if (const auto list = HeaderList(request, name)) onward.set(name, *list);
   }
   onward.body() = request.body();
   return onward;
@@ -81,7 +85,11 @@ HttpResponse ReplyOf(const std::string& process, const Result<HttpResponse>& rep
                          process + ": " + reply.error().message);
   }
   HttpResponse response(reply->result(), 11);
-  response.set(http::field::content_type, (*reply)[http::field::content_type]);
+  for (const auto field : {http::field::content_type, http::field::cache_control, http::field::etag,
+                           http::field::vary}) {
+    if (!(*reply)[field].empty()) response.set(field, (*reply)[field]);
+  }
+  if (response.result() == http::status::not_modified) return response;
   response.body() = reply->body();
   response.prepare_payload();
   return response;

@@ -4,6 +4,7 @@
 
 #include "api/perhaps_done.h"
 #include "io/http/answer_bodies.h"
+#include "io/http/conditional_read.h"
 
 namespace meridian::io {
 namespace {
@@ -37,7 +38,7 @@ HttpResponse PageResponse(std::string_view content_type, std::string body) {
   return response;
 }
 
-HttpResponse KeyResponse(const Shape& shape, api::ClientAnswer answer) {
+HttpResponse UntaggedResponse(const Shape& shape, api::ClientAnswer answer) {
   const std::string& context = answer.context;
   const bool in_header = shape.context_header && context.size() <= kHeaderContextMax;
   const bool raw = shape.raw && (in_header || context.empty());
@@ -66,6 +67,13 @@ HttpResponse KeyResponse(const Shape& shape, api::ClientAnswer answer) {
   return response;
 }
 
+HttpResponse KeyResponse(const Shape& shape, api::ClientAnswer answer) {
+  // A GET need not return what a PUT sent, so writes get no ETag (RFC 9110, 9.3.4).
+  if (shape.write) return UntaggedResponse(shape, std::move(answer));
+  const Bytes context = answer.context;
+  return WithValidator(UntaggedResponse(shape, std::move(answer)), shape, context);
+}
+
 HttpResponse ReadyResponse(const api::ClientAnswer& answer) {
   if (answer.status != api::Status::kOk) return RefusalResponse(answer);
   return JsonResponse(http::status::ok, {{"status", "ready"}});
@@ -77,7 +85,7 @@ HttpResponse StatusResponse(const api::ClientAnswer& answer, const std::string& 
   OrderedJson status = OrderedJson::parse(answer.values[0], nullptr, /*allow_exceptions=*/false);
   if (!status.is_object()) return InternalError("the node's status is not a JSON object");
   const OrderedJson added = OrderedJson::parse(process.empty() ? "{}" : process, nullptr, false);
-  if (!added.is_object()) return InternalError("the process figures are not a JSON object");
+  if (!added.is_object()) return InternalError("the process metrics are not a JSON object");
   status.update(added);
   return JsonResponse(http::status::ok, status);
 }

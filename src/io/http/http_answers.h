@@ -28,6 +28,8 @@ HttpResponse ErrorResponse(boost::beast::http::status status, std::string_view c
 HttpResponse BusyResponse(std::string_view message);
 HttpResponse PageResponse(std::string_view content_type, std::string body);
 
+// A value or the result of writing one, without ETag or preconditions.
+HttpResponse UntaggedResponse(const Shape& shape, api::ClientAnswer answer);
 // Page::kKey.
 HttpResponse KeyResponse(const Shape& shape, api::ClientAnswer answer);
 HttpResponse ReadyResponse(const api::ClientAnswer& answer);

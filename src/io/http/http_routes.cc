@@ -67,7 +67,7 @@ Result<crdt::PartitionKey> PlaceIn(ByteView path) {
   if (path.empty()) return crdt::PartitionKey{};
   const auto place = api::ParsePlace(path.substr(1));
   if (place) return *place;
-  return Bad("where does the page begin? Use /topology/sizes, then what \"next\" says");
+  return Bad("invalid cursor: use /topology/sizes, then \"next\" from the previous response");
 }
 
 // No Path: nothing lives there.
@@ -396,7 +396,7 @@ std::variant<Route, HttpResponse> RouteRequest(HttpRequest request, std::uint32_
     return MethodNotAllowed(methods, std::string(request.method_string()));
   }
   const bool takes_conditions =
-      !IsRead(request.method()) &&
+      request.method() != http::verb::post &&
       ((*path)->page == Page::kKey ||
        ((*path)->page == Page::kTypes && (*path)->type.page == TypePage::kField));
   if (auto refusal = RefuseHeaders(request, takes_conditions)) return std::move(*refusal);

@@ -13,6 +13,8 @@
 #include <boost/beast/http/message.hpp>
 #include <boost/beast/http/string_body.hpp>
 #include <cstdint>
+#include <optional>
+#include <string>
 #include <string_view>
 #include <variant>
 #include <vector>
@@ -86,6 +88,9 @@ struct Shape {
   Shown shown = Shown::kValue;        // of Page::kTypes
   std::vector<Shown> each = {};       // of Shown::kEach
   std::vector<Bytes> names = {};      // of Shown::kAll: whose contexts are told; empty: nobody's
+  // The preconditions of a read (io/http/conditional_read.h).
+  std::optional<std::string> if_match = {};
+  std::optional<std::string> if_none_match = {};
 };
 
 struct Route {

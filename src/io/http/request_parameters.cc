@@ -53,6 +53,14 @@ bool IsRead(http::verb method) {
   return method == http::verb::get || method == http::verb::head;
 }
 
+std::optional<std::string> HeaderList(const HttpRequest& request, std::string_view name) {
+  auto [field, last] = request.equal_range(name);
+  if (field == last) return std::nullopt;
+  std::string list(field->value());
+  while (++field != last) list += ',' + std::string(field->value());
+  return list;
+}
+
 Result<Parameters> Parameters::Of(const HttpRequest& request, ByteView query,
                                   std::span<const std::string_view> own) {
   Parameters parameters(request);

@@ -45,6 +45,8 @@ class Parameters {
 Failure Bad(std::string message);
 // GET or HEAD.
 bool IsRead(boost::beast::http::verb method);
+// Joins all header lines of this name with commas. Returns nothing if there are none.
+std::optional<std::string> HeaderList(const HttpRequest& request, std::string_view name);
 
 // A whole number from 1 to `maximum`.
 Result<std::uint32_t> ParseNumber(std::string_view name, std::string_view text,

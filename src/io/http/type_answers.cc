@@ -6,6 +6,7 @@
 #include "api/pages.h"
 #include "base/base64url.h"
 #include "io/http/answer_bodies.h"
+#include "io/http/conditional_read.h"
 #include "io/http/http_answers.h"
 #include "io/http/sorted_set_routes.h"
 
@@ -237,7 +238,17 @@ std::optional<HttpResponse> RawField(const Shape& shape, const api::ClientAnswer
   value.values = std::move(field.values);
   value.context = std::move(field.context);
   value.expires_in_ms = field.expires_in_ms;
-  return KeyResponse(shape, std::move(value));
+  return UntaggedResponse(shape, std::move(value));
+}
+
+// A field with a counter has no ETag, because conditional writes do not compare counters.
+HttpResponse FieldResponse(const Shape& shape, const api::ClientAnswer& answer) {
+  const Told told = TellField(answer);
+  std::optional<HttpResponse> response;
+  if (shape.raw || shape.context_header) response = RawField(shape, answer);
+  if (!response) response = JsonResponse(told.status, told.body);
+  const Bytes context = told.body.contains("count") ? Bytes() : told.body.value("context", Bytes());
+  return WithValidator(std::move(*response), shape, context);
 }
 
 // A value that does not fit into the page is left to the reader; every other failure is the page's.
@@ -304,9 +315,7 @@ HttpResponse TypeResponse(const Shape& shape, api::ClientAnswer answer) {
   }
   const bool good = answer.status == api::Status::kOk;
   if (good && shape.shown == Shown::kChanges) return ChangesResponse(answer);
-  if (good && shape.shown == Shown::kField && (shape.raw || shape.context_header)) {
-    if (auto response = RawField(shape, answer)) return std::move(*response);
-  }
+  if (good && shape.shown == Shown::kField) return FieldResponse(shape, answer);
   Told told;
   if (good && shape.shown == Shown::kEach) {
     told = TellEach(shape.each, answer);

@@ -73,7 +73,7 @@ Result<Done> ReadPage(const Parameters& parameters, Command& command) {
   }
   if (const auto after = parameters.InQuery("after")) {
     std::optional<Bytes> place = FromBase64Url(*after);
-    if (!place) return Bad("after must be what \"next\" of the page before says");
+    if (!place) return Bad("after must be the cursor in \"next\" of the previous response");
     command.after = std::move(*place);
   }
   return Done{};
@@ -190,7 +190,7 @@ Result<Route> RouteField(const TypeRequest& request) {
 Result<Route> ReadEnd(const TypeRequest& request, api::Kind kind) {
   const auto ttl = request.parameters.Find("TTL");
   if (!ttl || !request.http.body().empty()) {
-    return Bad("PUT gives the whole of this an end: send TTL, seconds or \"never\", and no body");
+    return Bad("PUT sets the collection's TTL: send TTL, in seconds or \"never\", and no body");
   }
   const Result<std::uint64_t> in_ms =
       *ttl == "never" ? std::uint64_t{0} : ReadExpiry(request.parameters);
@@ -222,7 +222,7 @@ Result<Done> RefuseLevels(const TypeRequest& request) {
   for (const std::string_view name : {std::string_view("Consistency"), std::string_view("R"),
                                       std::string_view("Sloppy"), kSessionHeader}) {
     if (request.parameters.Find(name)) {
-      return Bad(std::string(name) + " has no meaning for a list of keys: leave it out");
+      return Bad(std::string(name) + " has no meaning for a list of keys or changes: leave it out");
     }
   }
   return Done{};
@@ -232,7 +232,7 @@ Result<Route> RouteChanges(const TypeRequest& request) {
   if (const auto plain = RefuseLevels(request); !plain) return plain.failure();
   const std::string after = request.parameters.InQuery("after").value_or("");
   const std::optional<Bytes> cursor = FromBase64Url(after == "now" ? "" : after);
-  if (!cursor) return Bad("after must be what \"next\" of the page before says, or now");
+  if (!cursor) return Bad("after must be the cursor in \"next\" of the previous response, or now");
   const std::string wait = request.parameters.InQuery("wait").value_or("0");
   const Result<std::uint32_t> seconds =
       wait == "0" ? 0U : ParseNumber("wait", wait, api::ReadChanges::kWaitMsMax / 1000);

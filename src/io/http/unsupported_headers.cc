@@ -17,8 +17,8 @@ struct UnsupportedHeader {
 };
 
 constexpr std::string_view kConditional =
-    "this request cannot be made conditional. A PUT or DELETE of a value or a field can, with "
-    "If-None-Match: * or If-Match";
+    "this request cannot be made conditional. A GET, PUT or DELETE of a value or a field can, with "
+    "If-None-Match or If-Match";
 constexpr std::string_view kWhole = "values are read and written as a whole";
 constexpr std::string_view kChecksum = "checksums of bodies are not verified";
 constexpr std::string_view kMethod = "send the request with that method itself";
@@ -41,10 +41,9 @@ constexpr std::array<UnsupportedHeader, 14> kUnsupported = {{
 }};
 
 // Each may be sent once: of two values one would be left out.
-constexpr std::array<std::string_view, 11> kSentOnce = {
-    "If-Match", "If-None-Match",      "Content-Type", "R",
-    "W",        "Consistency",        "Sloppy",       "Timeout-Ms",
-    "TTL",      "X-Meridian-Session", kContextHeader};
+constexpr std::array<std::string_view, 9> kSentOnce = {
+    "Content-Type",       "R",           "W", "Consistency", "Sloppy", "Timeout-Ms", "TTL",
+    "X-Meridian-Session", kContextHeader};
 
 // A cache asks whether what it keeps still stands; the answer with the value is always right.
 bool IsCacheValidation(const HttpRequest& request, std::string_view name, std::string_view value) {

@@ -17,7 +17,7 @@
 namespace meridian::io {
 
 // The refusal, or nothing if the request can be done as it was asked for. `takes_conditions`: it is
-// a write whose conditions are read (io/http/write_condition.h).
+// a request whose conditions are evaluated (io/http/write_condition.h, conditional_read.h).
 std::optional<HttpResponse> RefuseHeaders(const HttpRequest& request, bool takes_conditions);
 
 // The same for the headers that say how the body is sent. They count before it is read; if they are

@@ -2,16 +2,12 @@
 
 #include <string>
 
+#include "api/entity_tags.h"
+
 namespace meridian::io {
 namespace {
 
 namespace http = boost::beast::http;
-
-// Clients may put a context into quotation marks, as they do with entity tags.
-std::string_view Unquoted(std::string_view text) {
-  const bool is_quoted = text.size() >= 2 && text.front() == '"' && text.back() == '"';
-  return is_quoted ? text.substr(1, text.size() - 2) : text;
-}
 
 }  // namespace
 
@@ -22,9 +18,9 @@ bool HasCondition(const HttpRequest& request) {
 
 Result<api::WriteIf> ReadConditionalWrite(const HttpRequest& request, api::OnKey on,
                                           Content content) {
-  const auto match = request.find(http::field::if_match);
-  const auto none_match = request.find(http::field::if_none_match);
-  if (match != request.end() && none_match != request.end()) {
+  const auto match = HeaderList(request, "If-Match");
+  const auto none_match = HeaderList(request, "If-None-Match");
+  if (match && none_match) {
     return Bad("If-Match and If-None-Match exclude each other: send one");
   }
   if (!content.context.empty()) {
@@ -33,15 +29,18 @@ Result<api::WriteIf> ReadConditionalWrite(const HttpRequest& request, api::OnKey
         "and nowhere else");
   }
   api::WriteIf write{std::move(on)};
-  if (none_match != request.end()) {
-    if (none_match->value() != "*") return Bad("the only If-None-Match of a write is *");
+  if (none_match) {
+    if (none_match != "*") return Bad("the only If-None-Match of a write is *");
     write.condition = api::Condition::kAbsent;
-  } else if (match->value() == "*") {
+  } else if (match == "*") {
     write.condition = api::Condition::kPresent;
   } else {
     write.condition = api::Condition::kUnchanged;
-    write.context = Bytes(Unquoted({match->value().data(), match->value().size()}));
-    if (write.context.empty()) return Bad("If-Match is empty: send * or a context");
+    write.context = match.value_or("");
+    const auto tags = api::ParseEntityTags(write.context);
+    if (!tags || tags->empty()) {
+      return Bad("If-Match must be *, or ETags or contexts separated by commas");
+    }
   }
   if (request.method() == http::verb::put) write.value = std::move(content.value);
   write.expires_in_ms = content.expires_in_ms;

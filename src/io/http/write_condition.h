@@ -3,6 +3,7 @@
 //     If-None-Match: *      only if there is no value
 //     If-Match: *           only if there is one
 //     If-Match: AbX...      only if nothing was written since the answer that had this context
+//     If-Match: "a", "b"    only if one of these entity tags is current (api/entity_tags.h)
 //
 // Not met, the request is answered with 412.
 

@@ -42,22 +42,14 @@ double WeightOf(std::string_view header, std::string_view type) {
   return 0;
 }
 
-// A list may be sent in several headers of one name.
-std::string HeaderList(const HttpRequest& request, std::string_view name) {
-  std::string list;
-  const auto [first, last] = request.equal_range(name);
-  for (auto field = first; field != last; ++field) list += std::string(field->value()) + ',';
-  return list;
-}
-
 bool WantsRaw(const HttpRequest& request) {
-  const std::string accept = HeaderList(request, "Accept");
+  const std::string accept = HeaderList(request, "Accept").value_or("");
   const double raw = WeightOf(accept, kRaw);
   return raw > 0 && raw >= WeightOf(accept, kJson);
 }
 
 bool IsRaw(const HttpRequest& request) {
-  return WeightOf(HeaderList(request, "Content-Type"), kRaw) > 0;
+  return WeightOf(request["Content-Type"], kRaw) > 0;
 }
 
 // Tokens are text already (crdt/context_token); the node says whether one is good.
@@ -120,6 +112,8 @@ Shape ShapeOfValue(const HttpRequest& request) {
   shape.raw = WantsRaw(request);
   shape.context_header =
       shape.raw || request.method() == boost::beast::http::verb::head || IsRaw(request);
+  shape.if_match = HeaderList(request, "If-Match");
+  shape.if_none_match = HeaderList(request, "If-None-Match");
   return shape;
 }
 

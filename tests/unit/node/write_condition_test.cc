@@ -70,6 +70,21 @@ TEST(WriteConditionTest, ASoleValueIsUnchangedWhateverEachCopyHasCollected) {
       << "One of the two values was deleted since.";
 }
 
+TEST(WriteConditionTest, Format2GetsOneBareContextOrNothing) {
+  const test::PlainSigner signer;
+  const Bytes milk = crdt::SealToken(TokenOf(kMilkRow), local::kMilk, signer);
+  const Bytes deleted = crdt::SealToken(TokenOf(kDeleted), local::kMilk, signer);
+  api::WriteIf write;
+  const auto reduce = [&](const Bytes& list) {
+    write.context = list;
+    return ReduceToBareContext(write, local::kMilk, signer).value_or(api::ClientAnswer()).status;
+  };
+  EXPECT_EQ(reduce('"' + milk + ".1f\", foreign, " + milk), api::Status::kOk);
+  EXPECT_EQ(write.context, milk);
+  EXPECT_EQ(reduce(milk + ',' + deleted), api::Status::kBadRequest);
+  EXPECT_EQ(reduce("W/\"" + milk + '"'), api::Status::kPreconditionFailed);
+}
+
 TEST(WriteConditionTest, ADeleteOfNothingWritesNothing) {
   const auto decision = Write(Condition::kAlways, std::nullopt).Decide(kDeleted);
   EXPECT_TRUE(decision.is_met);
