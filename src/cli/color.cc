@@ -29,7 +29,19 @@ bool IsColored(Color color) {
 }
 
 std::string Wrong(const std::string& text) {
-  return std::string(kRed) + text + std::string(kUsual);
+  return std::string(kRed) + Printable(text) + std::string(kUsual);
+}
+
+std::string PrintableWithColor(const std::string& text, TextLayout layout) {
+  std::string shown;
+  for (ByteView rest = text;;) {
+    const std::size_t begin = rest.find(kRed);
+    const std::size_t end = rest.find(kUsual, begin);
+    if (end == ByteView::npos) return shown + Printable(rest, layout);
+    shown += Printable(rest.substr(0, begin), layout);
+    shown += Wrong(Bytes(rest.substr(0, end).substr(begin + kRed.size())));
+    rest.remove_prefix(end + kUsual.size());
+  }
 }
 
 std::string Plain(const std::string& text) {

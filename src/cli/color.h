@@ -1,7 +1,7 @@
 // Colour for what is wrong, and for nothing else.
 //
 //     table.Add({name, is_up ? "up" : Wrong("down")});
-//     std::fputs((IsColored(color) ? text : Plain(text)).c_str(), stdout);
+//     table.Print(color);
 //
 // Texts carry it as the escape sequences of terminals; whoever prints one decides whether they
 // stay.
@@ -11,6 +11,8 @@
 #include <cstdint>
 #include <string>
 
+#include "base/printable.h"
+
 namespace meridian::cli {
 
 enum class Color : std::uint8_t { kAuto, kAlways, kNever };
@@ -19,6 +21,8 @@ enum class Color : std::uint8_t { kAuto, kAlways, kNever };
 bool IsColored(Color color);
 
 std::string Wrong(const std::string& text);
+// Printable, except that the color of Wrong stays.
+std::string PrintableWithColor(const std::string& text, TextLayout layout);
 // The text without its colour.
 std::string Plain(const std::string& text);
 // So much of a line as fits into these columns, its colour ended.

@@ -2,11 +2,15 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <optional>
 #include <vector>
 
+#include "base/printable.h"
 #include "cli/exit_codes.h"
 #include "cli/suggestion.h"
 #include "cli/text.h"
+#include "io/process/output_filter.h"
+#include "io/process/this_process.h"
 
 namespace meridian::cli {
 namespace {
@@ -76,7 +80,7 @@ std::string Explanation(const CLI::App& app, const CLI::ParseError& error) {
     const std::string meant = DidYouMean(SuggestOption(path, *option));
     return "there is no option '" + Escaped(*option) + '\'' + (meant.empty() ? "." : meant) + see;
   }
-  if (unknown.empty()) return std::string(error.what()) + '.' + see;
+  if (unknown.empty()) return Printable(error.what()) + '.' + see;
   const std::string word = Escaped(unknown.front());
   if (CommandsOf(*path.back()).empty()) return '\'' + word + "' is one argument too many." + see;
   const std::string meant = DidYouMean(SuggestCommand(path, unknown.front()));
@@ -84,6 +88,9 @@ std::string Explanation(const CLI::App& app, const CLI::ParseError& error) {
 }
 
 int RunCommandLine(CLI::App& app, int argc, char** argv, const int& exit_code) {
+  const io::OutputFilter diagnostics(stderr);
+  std::optional<io::OutputFilter> output;  // Data in a pipe or a file must stay exact.
+  if (io::OutputTerminal()) output.emplace(stdout);
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {

@@ -4,7 +4,10 @@
 #include <cstdio>
 #include <initializer_list>
 
+#include "base/printable.h"
+#include "base/utf8.h"
 #include "cli/text.h"
+#include "io/process/output_filter.h"
 #include "io/process/this_process.h"
 
 namespace meridian::cli {
@@ -102,7 +105,10 @@ Progress::Progress(std::string label, std::uint64_t total)
     : label_(std::move(label)), total_(total), terminal_(io::IsTerminal()) {}
 
 std::string Progress::Line(Instant now, std::uint64_t done) const {
-  return ProgressLine(label_, done, total_, now - start_, terminal_ ? io::TerminalColumns() : 0);
+  std::string line = ProgressLine(Printable(label_), done, total_, now - start_,
+                                  terminal_ ? io::TerminalColumns() : 0);
+  line.resize(Utf8Prefix(line));  // A narrow terminal may have cut a character.
+  return line;
 }
 
 void Progress::Update(Instant now, std::uint64_t done) {
@@ -110,7 +116,7 @@ void Progress::Update(Instant now, std::uint64_t done) {
   if (terminal_) {
     if (begun_ && now - last_ < kRedraw) return;
     last_ = now;
-    std::fprintf(stderr, "\r%s\033[K", Line(now, done).c_str());
+    io::WriteUnfiltered(stderr, '\r' + Line(now, done) + "\033[K");
   } else if (total_ > 0 && done < total_ && done * 10 / total_ > tenths_) {
     tenths_ = done * 10 / total_;
     std::fprintf(stderr, "%s\n", Line(now, done).c_str());
@@ -120,8 +126,8 @@ void Progress::Update(Instant now, std::uint64_t done) {
 
 void Progress::Finish(Instant now, std::uint64_t done) {
   if (!begun_) start_ = now;
-  std::fprintf(stderr, "%s%s%s\n", terminal_ ? "\r" : "", Line(now, done).c_str(),
-               terminal_ ? "\033[K" : "");
+  const std::string line = Line(now, done);
+  io::WriteUnfiltered(stderr, terminal_ ? '\r' + line + "\033[K\n" : line + '\n');
 }
 
 }  // namespace meridian::cli

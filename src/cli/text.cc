@@ -5,8 +5,10 @@
 #include <cstdio>
 
 #include "base/check.h"
+#include "base/printable.h"
 #include "cli/color.h"
 #include "cli/exit_codes.h"
+#include "io/process/output_filter.h"
 #include "io/process/this_process.h"
 
 namespace meridian::cli {
@@ -16,6 +18,12 @@ bool LooksLikeNumber(const std::string& cell) {
   return cell == "-" ||
          (!cell.empty() && cell[0] >= '0' && cell[0] <= '9' &&
           cell.find("..") == std::string::npos && cell.find(':') == std::string::npos);
+}
+
+std::string ReplaceEach(ByteView text, char symbol, ByteView replacement) {
+  std::string replaced;
+  for (const char& c : text) replaced += c == symbol ? replacement : ByteView(&c, 1);
+  return replaced;
 }
 
 }  // namespace
@@ -51,53 +59,43 @@ std::string FormatDuration(Duration duration) {
 }
 
 std::string Escaped(ByteView bytes) {
-  std::string text;
-  for (const char c : bytes) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (c == '\n') {
-      text += "\\n";
-    } else if (c == '\t') {
-      text += "\\t";
-    } else if (c == '\\') {
-      text += "\\\\";
-    } else if (byte < 0x20 || byte == 0x7f) {
-      char hex[8];
-      std::snprintf(hex, sizeof hex, "\\x%02x", byte);
-      text += hex;
-    } else {
-      text += c;
-    }
-  }
-  return text;
+  return Printable(ReplaceEach(bytes, '\\', "\\\\"));
 }
 
 std::string ShellQuoted(const std::string& argument) {
   constexpr const char* kPlain =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-+=.,/:@%";
   if (!argument.empty() && argument.find_first_not_of(kPlain) == std::string::npos) return argument;
-  std::string quoted = "'";
-  for (const char c : argument) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return quoted + '\'';
+  if (Printable(argument) == argument) return '\'' + ReplaceEach(argument, '\'', "'\\''") + '\'';
+  return "$'" + ReplaceEach(Escaped(argument), '\'', "\\'") + '\'';
 }
 
 void Complain(const std::string& message) {
-  std::fprintf(stderr, "meridian: %s\n", message.c_str());
+  std::string text = "meridian: ";
+  ByteView rest = ByteView(message).substr(0, message.find_last_not_of('\n') + 1);
+  for (auto end = rest.find('\n'); end != ByteView::npos; end = rest.find('\n')) {
+    text += Printable(rest.substr(0, end)) + "\n  ";
+    rest.remove_prefix(end + 1);
+  }
+  std::fputs((text + Printable(rest) + '\n').c_str(), stderr);
 }
 
 int ExitCodeOncePrinted(int code) {
   const bool printed = std::fflush(stdout) == 0 && std::ferror(stdout) == 0;
   if (printed || code != kExitOk) return code;
   if (io::IsReaderGone()) return kExitReaderGone;
-  Complain("cannot write to standard output: what was printed is not whole");
+  Complain("cannot write to standard output: the output is incomplete");
   return kExitNo;
 }
 
 Table::Table(std::vector<std::string> heading) {
+  for (std::string& cell : heading) cell = Printable(cell);
   rows_.push_back(std::move(heading));
 }
 
 Table& Table::Add(std::vector<std::string> cells) {
   MERIDIAN_CHECK(cells.size() == rows_[0].size());
+  for (std::string& cell : cells) cell = PrintableWithColor(cell, TextLayout::kOneLine);
   rows_.push_back(std::move(cells));
   return *this;
 }
@@ -127,7 +125,7 @@ std::string Table::Text() const {
 }
 
 void Table::Print(Color color) const {
-  std::fputs((IsColored(color) ? Text() : Plain(Text())).c_str(), stdout);
+  io::WriteUnfiltered(stdout, IsColored(color) ? Text() : Plain(Text()));
 }
 
 }  // namespace meridian::cli

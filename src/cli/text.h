@@ -26,10 +26,11 @@ std::string FormatNumber(double number, int digits);
 
 // Bytes on one line: what is not printable text is written as \n, \t, \\ or \xNN. UTF-8 stays.
 std::string Escaped(ByteView bytes);
-// An argument that a POSIX shell reads back as it is.
+// An argument that a shell reads back as it is. Control characters need the form $'...'.
 std::string ShellQuoted(const std::string& argument);
 
-// Prints to standard error: "meridian: message". For what went wrong.
+// Prints to standard error: "meridian: message". For what went wrong. Control characters are
+// escaped, and further lines are indented so that none can pass for a message of its own.
 void Complain(const std::string& message);
 
 // How a command ends that was to end with `code`: otherwise if it was to be kExitOk and the
@@ -38,7 +39,7 @@ void Complain(const std::string& message);
 int ExitCodeOncePrinted(int code);
 
 // Columns as wide as their widest cell; cells that look like numbers stand to the right. Cells may
-// be coloured (cli/color.h).
+// be coloured (cli/color.h); other control characters are escaped.
 class Table {
  public:
   explicit Table(std::vector<std::string> heading);

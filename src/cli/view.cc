@@ -4,6 +4,7 @@
 #include <sstream>
 
 #include "cli/text.h"
+#include "io/process/output_filter.h"
 #include "io/process/this_process.h"
 
 namespace meridian::cli {
@@ -17,7 +18,8 @@ void PrintView(const View& view, bool as_json, bool colored) {
     std::printf("%s\n", view.json.dump(2).c_str());
     return;
   }
-  std::fputs((colored ? view.text : Plain(view.text)).c_str(), stdout);
+  const std::string text = PrintableWithColor(view.text, TextLayout::kDocument);
+  io::WriteUnfiltered(stdout, colored ? text : Plain(text));
   std::fflush(stdout);
   for (const std::string& complaint : view.complaints) Complain(complaint);
 }
@@ -34,12 +36,12 @@ void PrintNextView(const View& view, bool as_json, bool colored) {
 
 int ShowAgainAndAgain(const std::function<View()>& look, const ViewOptions& options, bool colored) {
   const bool in_place = io::OutputTerminal().has_value() && !options.as_json;
-  if (in_place) std::fputs(kClearScreen, stdout);
+  if (in_place) io::WriteUnfiltered(stdout, kClearScreen);
   for (;;) {
     const View view = look();
     if (const auto terminal = in_place ? io::OutputTerminal() : std::nullopt) {
       const std::string frame = FrameOf(view, terminal->columns, terminal->rows);
-      std::fputs((colored ? frame : Plain(frame)).c_str(), stdout);
+      io::WriteUnfiltered(stdout, colored ? frame : Plain(frame));
     } else {
       PrintNextView(view, options.as_json, colored);
     }
@@ -54,11 +56,11 @@ int ShowAgainAndAgain(const std::function<View()>& look, const ViewOptions& opti
 void AddViewOptions(CLI::App& command, ViewOptions& options, const std::string& json_help) {
   command.add_flag("--json", options.as_json, json_help);
   command.add_flag("--watch,-w", options.watch,
-                   "Again each second, until Ctrl-C; with --json a document a line");
+                   "Refresh every second until Ctrl-C; with --json, print one document per line");
 }
 
 std::string FrameOf(const View& view, std::size_t columns, std::size_t rows) {
-  std::string all = view.text;
+  std::string all = PrintableWithColor(view.text, TextLayout::kDocument);
   for (const std::string& complaint : view.complaints) all += Wrong(complaint) + '\n';
   std::vector<std::string> lines;
   std::istringstream text(all);

@@ -27,6 +27,11 @@ TEST(ColorTest, ATableIsAsWideWithItAsWithout) {
   EXPECT_EQ(Plain(table(Wrong("down"))), table("down"));
 }
 
+TEST(ColorTest, ATableEscapesAllButItsColor) {
+  EXPECT_EQ(Table({"a"}).Add({Wrong("x") + "\n\033[31m"}).Text(),
+            "a\n" + Wrong("x") + "\\n\\x1b[31m\n");
+}
+
 TEST(ColorTest, WhoAsksForItHasItAndWhoAsksForNoneHasNone) {
   EXPECT_TRUE(IsColored(Color::kAlways));
   EXPECT_FALSE(IsColored(Color::kNever));
