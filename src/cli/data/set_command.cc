@@ -28,16 +28,22 @@ template <class CommandOf>
 std::vector<ClientAnswer> ForMembers(const Session& session, const SetOptions& options,
                                      CommandOf command_of) {
   std::vector<ClientAnswer> answers;
+  // In a session, each request carries the token of the one before, so the last token covers all.
+  Bytes token = session.call.session;
+  const std::size_t at_once = token.empty() ? kMembersAtOnce : 1;
   while (answers.size() < options.members.size()) {
     std::vector<client::CallCommand> commands;
-    const std::size_t end = std::min(options.members.size(), answers.size() + kMembersAtOnce);
+    const std::size_t end = std::min(options.members.size(), answers.size() + at_once);
     for (std::size_t i = answers.size(); i < end; ++i) {
-      commands.emplace_back(command_of(session.On(api::MemberElement(options.members[i]))));
+      api::OnKey member = session.On(api::MemberElement(options.members[i]));
+      member.options.session = token;
+      commands.emplace_back(command_of(std::move(member)));
     }
     bool has_failed = false;
     for (ClientAnswer& answer : session.client->DoAll(commands, session.call.timeout)) {
       has_failed |= api::HasFailed(answer.status);
-      answers.push_back(std::move(answer));
+      if (!answer.session.empty()) token = answer.session;
+      answers.push_back(session.Keep(std::move(answer)));
     }
     if (has_failed) break;
   }
@@ -120,12 +126,12 @@ void AddSetCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
                                          "  meridian set add online ada --ttl 60",
                                          AddMembers)),
                options->ttl_s);
-  take_members(add_command("remove", "Remove members; it is no mistake if one is not there",
+  take_members(add_command("remove", "Remove members; absent members are ignored",
                            "Example:\n  meridian set remove cart milk", RemoveMembers));
-  take_members(add_command("has", "Whether members are there; exit code 1 if one is not",
+  take_members(add_command("has", "Test membership; exit code 1 if any member is absent",
                            "Example:\n  meridian set has cart milk", ShowMembership));
   CLI::App* list =
-      add_command("list", "All members, a line each, in the order of their bytes",
+      add_command("list", "List the members in byte order, one per line",
                   "Example:\n  meridian set list cart --from m --limit 10", ListMembers);
   AddListOptions(*list, options->list);
   add_command("delete", "Remove all members that are there now",
