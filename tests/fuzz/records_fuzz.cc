@@ -2,8 +2,11 @@
 // what is accepted must have no key twice and count its bytes. And damaged files of operations, as
 // `meridian batch` reads them.
 
+#include <algorithm>
 #include <set>
 
+#include "base/printable.h"
+#include "base/utf8.h"
 #include "cli/data/operations.h"
 #include "cli/data/records.h"
 #include "fuzz/fuzzing.h"
@@ -11,13 +14,21 @@
 namespace meridian::fuzz {
 namespace {
 
-template <cli::RecordFormat kFormat>
-bool Parses(ByteView bytes) {
-  const auto parsed = cli::ParseRecords(bytes, kFormat);
+void RequirePrintable(const std::string& target, const std::string& text, ByteView bytes) {
+  const bool has_control =
+      std::ranges::any_of(text, [](unsigned char c) { return c < 0x20 || c == 0x7f; });
+  if (has_control || Utf8Prefix(text) != text.size() || Printable(text) != text) {
+    Stop(target, "shows a control character", bytes);
+  }
+}
+
+bool ParsesAs(ByteView bytes, std::optional<cli::RecordFormat> format, const cli::CsvOptions& csv) {
+  const auto parsed = cli::ParseRecords(Bytes(bytes), format, csv);
   if (!parsed) {
-    if (parsed.error().message.find("line") == std::string::npos) {
+    if (!parsed.error().message.starts_with("line ")) {
       Stop("ParseRecords", "refuses without a line", bytes);
     }
+    RequirePrintable("ParseRecords", parsed.error().message, bytes);
     return false;
   }
   std::set<Bytes> keys;
@@ -30,10 +41,40 @@ bool Parses(ByteView bytes) {
   return true;
 }
 
+template <cli::RecordFormat kFormat>
+bool Parses(ByteView bytes) {
+  return ParsesAs(bytes, kFormat, {});
+}
+
+// dpkg used to be the default, so detection must not read such a file differently.
+bool ParsesDetected(ByteView bytes) {
+  const auto dpkg = cli::ParseRecords(Bytes(bytes), cli::RecordFormat::kDpkg);
+  const auto detected = cli::ParseRecords(Bytes(bytes), std::nullopt);
+  if (dpkg && bytes.find("key") == ByteView::npos &&
+      (!detected || detected->records != dpkg->records)) {
+    Stop("DetectFormat", "misses dpkg", bytes);
+  }
+  return ParsesAs(bytes, std::nullopt, {});
+}
+
+bool SurvivesQuoting(ByteView value) {
+  RequirePrintable("Printable", Printable(value), value);
+  Bytes file = "key,value\nk,\"";
+  for (const char c : value) file.append(c == '"' ? 2 : 1, c);
+  const auto parsed = cli::ParseRecords(file + '"', std::nullopt);
+  const bool is_text = Utf8Prefix(value) == value.size() && value.find('\0') == ByteView::npos;
+  const bool is_same = parsed && parsed->records == std::vector<cli::Record>{{"k", Bytes(value)}};
+  if (is_same != is_text) Stop("ParseCsv", "changes a value", value);
+  return is_text;
+}
+
 // What is accepted must be understood by a node.
 bool ParsesOperations(ByteView bytes) {
   const auto parsed = cli::ParseOperations(bytes, {});
-  if (!parsed) return false;
+  if (!parsed) {
+    RequirePrintable("ParseOperations", parsed.error().message, bytes);
+    return false;
+  }
   for (const io::Operation& operation : *parsed) {
     if (!api::DecodeCommand(api::EncodeKeyCommand(operation.command))) {
       Stop("ParseOperations", "makes a command that nobody reads", bytes);
@@ -57,6 +98,16 @@ std::vector<Target> Targets() {
             R"({"key": "br\u00e4d", "value": "//4=", "encoding": "base64"})"
             "\n"},
            Parses<RecordFormat::kJsonLines>},
+          {"ParseRecords, detected",
+           {"sep=;\r\nKey;Value\r\na;\"1;\"\"\n\"\r\n;\r\n", "a\t1\rb\t2\r",
+            "Version: 1\nPackage: a\n", Bytes("\xff\xfek\0\t\0\x3d\xd8\0\xde", 10)},
+           ParsesDetected},
+          {"ParseRecords, rows as JSON",
+           {"id,name,\n7,\"Zoë\",\n"},
+           [](ByteView bytes) {
+             return ParsesAs(bytes, RecordFormat::kCsv, {.key_column = "id", .row_as_json = true});
+           }},
+          {"ParseRecords, quoted values", {"a,\"ü\"\r\n;\t\033"}, SurvivesQuoting},
           {"ParseOperations",
            {R"({"operations": [{"op": "put", "key": "a", "value": "x", "expires_in": 9}]})",
             R"({"op": "add", "key": "cart", "member": "milk"})"

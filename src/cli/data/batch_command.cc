@@ -6,13 +6,13 @@
 
 #include "cli/data/operations.h"
 #include "cli/data/session.h"
+#include "cli/data/text_file.h"
 #include "cli/data/type_commands.h"
 #include "cli/exit_codes.h"
 #include "cli/progress.h"
 #include "cli/text.h"
 #include "io/http/type_answers.h"
 #include "io/loop/clocks.h"
-#include "io/process/files.h"
 #include "io/process/this_process.h"
 
 namespace meridian::cli {
@@ -94,16 +94,15 @@ int DoInRounds(const Session& session, std::span<const io::Operation> operations
 }
 
 int RunBatch(const CommonOptions& common, const BatchArguments& arguments) {
-  const Result<Bytes> text =
-      arguments.file == "-" ? io::ReadStandardInput() : io::ReadFile(arguments.file);
+  const Result<Bytes> text = ReadInput(arguments.file);
   if (!text) return Complain(text.error().message), kExitUsage;
   const api::RequestOptions options{arguments.level, arguments.replicas, 0, arguments.sloppy};
   const auto operations = ParseOperations(*text, {arguments.space, options, options});
   if (!operations) {
-    Complain((arguments.file == "-" ? "standard input" : arguments.file) + ": " +
-             operations.error().message + "; nothing was done");
+    Complain(InputName(arguments.file) + ": " + operations.error().message + "; nothing was done");
     return kExitUsage;
   }
+  if (!arguments.session_file.empty()) Complain("--session is ignored: batches have no sessions");
   const auto session = Session::Open(common, arguments);
   return session ? DoInRounds(*session, *operations) : kExitUsage;
 }
@@ -112,8 +111,7 @@ int RunBatch(const CommonOptions& common, const BatchArguments& arguments) {
 
 void AddBatchCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
   const auto arguments = std::make_shared<BatchArguments>();
-  CLI::App* batch =
-      app.add_subcommand("batch", "Do many operations, of any kind and about any keys");
+  CLI::App* batch = app.add_subcommand("batch", "Run the operations in a JSON file");
   batch
       ->add_option(
           "FILE", arguments->file,
@@ -121,10 +119,11 @@ void AddBatchCommand(CLI::App& app, const CommonOptions& common, int& exit_code)
           "input")
       ->required();
   AddCallOptions(*batch, *arguments);
+  batch->get_option("--session")->description("Ignored: batches have no sessions");
   batch->footer(
       "Prints the result of each as JSON, a line each, in the order of the operations.\n"
-      "They are begun 1000 at a time, and those in no order; each is done or not for\n"
-      "itself.\n"
+      "They run 1000 at a time, in no order. A batch is not atomic: each operation\n"
+      "succeeds or fails on its own.\n"
       "Example:\n"
       "  meridian batch - <<'END'\n"
       "  {\"op\": \"put\", \"key\": \"a\", \"value\": \"x\"}\n"

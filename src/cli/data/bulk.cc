@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
+#include "base/printable.h"
 #include "cli/text.h"
 #include "io/loop/clocks.h"
 #include "io/process/this_process.h"
@@ -29,8 +30,11 @@ std::string LabelOf(const char* verb, const topology::Topology& topology, Region
   return std::string(verb) + ' ' + topology.FindRegion(region)->name;
 }
 
-void NoteExample(std::vector<std::string>& examples, const Bytes& key, const std::string& what) {
-  if (examples.size() < kExamples) examples.push_back(Escaped(key) + ": " + what);
+void NoteExample(std::vector<std::string>& examples, const Record& record,
+                 const std::string& what) {
+  if (examples.size() >= kExamples) return;
+  examples.push_back("line " + std::to_string(record.line) + ": " + Escaped(record.key) + ": " +
+                     Printable(what));
 }
 
 // Refused for what the record is: it would be again.
@@ -46,19 +50,19 @@ bool Compare(const Record& record, const ClientAnswer& answer, VerifyOutcome& ou
       return true;
     }
     ++outcome.different;
-    NoteExample(outcome.examples, record.key,
+    NoteExample(outcome.examples, record,
                 "different: " + std::to_string(answer.values[0].size()) + " bytes instead of " +
                     std::to_string(record.value.size()));
   } else if (answer.status == Status::kNotFound) {
     ++outcome.missing;
-    NoteExample(outcome.examples, record.key, "missing");
+    NoteExample(outcome.examples, record, "missing");
   } else if (answer.status == Status::kSiblings) {
     ++outcome.siblings;
-    NoteExample(outcome.examples, record.key,
+    NoteExample(outcome.examples, record,
                 std::to_string(answer.values.size()) + " concurrent values");
   } else {
     ++outcome.failed;
-    NoteExample(outcome.examples, record.key,
+    NoteExample(outcome.examples, record,
                 std::string(api::CodeOf(answer.status)) + ": " + answer.message);
   }
   return false;
@@ -99,7 +103,7 @@ Result<LoadOutcome> LoadRecords(const topology::Topology& topology, const BulkOp
                        if (IsWrong(answer.status)) ++outcome.wrong;
                        if (!pump.has_given_up()) {
                          NoteExample(
-                             outcome.failures, record.key,
+                             outcome.failures, record,
                              std::string(api::CodeOf(answer.status)) + ": " + answer.message);
                        }
                      }

@@ -27,7 +27,7 @@ struct LoadOutcome {
   std::uint64_t failed = 0;
   std::uint64_t maybe = 0;            // of those that failed: may be there all the same
   std::uint64_t wrong = 0;            // of those that failed: refused for what they are
-  std::vector<std::string> failures;  // the first few: "key: what"
+  std::vector<std::string> failures;  // the first few: "line 7: key: what"
   Pump::Figures figures;
 };
 
@@ -42,7 +42,7 @@ struct VerifyOutcome {
   std::uint64_t different = 0;
   std::uint64_t siblings = 0;         // several values, whatever they are
   std::uint64_t failed = 0;           // could not be read
-  std::vector<std::string> examples;  // the first few that are not the same: "key: what"
+  std::vector<std::string> examples;  // the first few that are not the same: "line 7: key: what"
   Pump::Figures figures;              // of all passes
 
   std::uint64_t Mismatches() const { return missing + different + siblings + failed; }

@@ -5,32 +5,51 @@
 #include "api/missing_namespace.h"
 #include "cli/choice_option.h"
 #include "cli/data/demo.h"
+#include "cli/data/text_file.h"
 #include "cli/exit_codes.h"
 #include "cli/text.h"
-#include "io/process/files.h"
 
 namespace meridian::cli {
 namespace {
 
 std::string RetriesOf(const client::ClientFigures& figures) {
   return FormatCount(figures.retries) + " retries (" + FormatCount(figures.timeouts) +
-         " for want of an answer)";
+         " after timeouts)";
 }
 
 constexpr int kWaitSecondsMax = 7 * 24 * 3600;
 
+void AddCsvOptions(CLI::App& command, CsvOptions& csv) {
+  command.add_option("--key-column", csv.key_column, "CSV column of the keys (default: key)");
+  CLI::Option* value = command.add_option(
+      "--value-column", csv.value_column,
+      "CSV column of the values (default: value); other columns are then ignored");
+  command
+      .add_flag("--row-as-json", csv.row_as_json,
+                "The value is the whole CSV row, as a JSON object of strings")
+      ->excludes(value);
+  command
+      .add_option("--header-line", csv.header_line,
+                  "Line of the CSV header; earlier lines are skipped")
+      ->check(CLI::Range(1, 1'000'000));
+}
+
 CLI::App* AddCommand(CLI::App& app, const char* name, const char* help, BulkArguments& arguments) {
   CLI::App* command = app.add_subcommand(name, help);
   command->add_option("FILE", arguments.file, "The records, or - for standard input")->required();
-  AddChoice<RecordFormat>(
+  AddChoice<std::optional<RecordFormat>>(
       *command, "--format", arguments.format,
       {{"dpkg", RecordFormat::kDpkg},
        {"lines", RecordFormat::kLines},
-       {"jsonl", RecordFormat::kJsonLines}},
-      "dpkg (default): paragraphs, key name/version; lines: key<TAB>value; jsonl");
-  command->add_option("--region,-r", arguments.region, "Where (default: the topology's first)");
-  command->add_option("--namespace,-n", arguments.space, "Of the records")->capture_default_str();
-  command->add_option("--window", arguments.window, "Calls in flight")
+       {"jsonl", RecordFormat::kJsonLines},
+       {"csv", RecordFormat::kCsv}},
+      "csv (with a header; comma, semicolon or tab), jsonl, lines (key<TAB>value) or dpkg "
+      "(default: detected from the content)");
+  AddCsvOptions(*command, arguments.csv);
+  command->add_option("--region,-r", arguments.region,
+                      "Region (default: the first that holds the namespace and answers)");
+  command->add_option("--namespace,-n", arguments.space, "Namespace")->capture_default_str();
+  command->add_option("--window", arguments.window, "Requests in flight")
       ->capture_default_str()
       ->check(CLI::Range(1, 4096));
   return command;
@@ -51,7 +70,7 @@ void AddWaitOption(CLI::App& command, const char* help, BulkArguments& arguments
 int TellNotStored(const BulkJob& job, const LoadOutcome& outcome) {
   const std::uint64_t lacking = job.records.records.size() - outcome.stored;
   if (outcome.wrong == lacking) {
-    Complain(FormatCount(lacking) + " records were refused, as they would be again");
+    Complain(FormatCount(lacking) + " records were refused as invalid; retrying will not help");
     return kExitUsage;
   }
   if (outcome.figures.gave_up) {
@@ -59,14 +78,17 @@ int TellNotStored(const BulkJob& job, const LoadOutcome& outcome) {
              " does not answer");
   }
   Complain(FormatCount(lacking) + " records were not stored (" + FormatCount(outcome.maybe) +
-           " of them perhaps); load again when `meridian dev "
-           "status` shows the region ready");
+           " with unknown outcome); load again when `meridian status` shows the region ready");
   return outcome.maybe == 0 ? kExitUnavailable : kExitMaybe;
 }
 
 }  // namespace
 
 std::unique_ptr<BulkJob> PrepareBulk(const CommonOptions& common, const BulkArguments& arguments) {
+  if (arguments.csv.is_given() && arguments.format && arguments.format != RecordFormat::kCsv) {
+    Complain("--key-column, --value-column, --row-as-json and --header-line apply only to CSV");
+    return nullptr;
+  }
   const auto topology = TopologyOrComplain(common);
   if (!topology) return nullptr;
   const topology::Region* region =
@@ -76,15 +98,13 @@ std::unique_ptr<BulkJob> PrepareBulk(const CommonOptions& common, const BulkArgu
     Complain(api::MissingNamespace(*topology, arguments.space));
     return nullptr;
   }
-  const Result<Bytes> text =
-      arguments.file == "-" ? io::ReadStandardInput() : io::ReadFile(arguments.file);
+  Result<Bytes> text = ReadInput(arguments.file);
   if (!text) return Complain(text.error().message), nullptr;
-  Result<Records> records = ParseRecords(*text, arguments.format);
-  if (!records) return Complain(arguments.file + ": " + records.error().message), nullptr;
-  if (records->records.empty()) {
-    Complain((arguments.file == "-" ? "standard input" : arguments.file) + " has no records");
-    return nullptr;
-  }
+  const std::string name = InputName(arguments.file);
+  Result<Records> records = ParseRecords(std::move(*text), arguments.format, arguments.csv);
+  if (!records) return Complain(name + ": " + records.error().message), nullptr;
+  if (records->records.empty()) return Complain(name + " has no records"), nullptr;
+  if (!records->notice.empty()) Complain(name + ": " + records->notice);
   auto job = std::make_unique<BulkJob>();
   job->options.region = region->id;
   job->options.space = arguments.space;
@@ -94,7 +114,7 @@ std::unique_ptr<BulkJob> PrepareBulk(const CommonOptions& common, const BulkArgu
   std::printf("%s records, %s", FormatCount(job->records.records.size()).c_str(),
               FormatBytes(job->records.bytes).c_str());
   if (job->records.duplicates > 0) {
-    std::printf("; %s came again later under the same key, the last one counts",
+    std::printf("; %s replaced by a later record with the same key",
                 FormatCount(job->records.duplicates).c_str());
   }
   std::printf("\n");
@@ -133,7 +153,7 @@ int TellVerify(const BulkJob& job, const std::string& region,
   if (outcome->Mismatches() == 0) return kExitOk;
   Complain(region + ": " + FormatCount(outcome->missing) + " missing, " +
            FormatCount(outcome->different) + " different, " + FormatCount(outcome->siblings) +
-           " with several values, " + FormatCount(outcome->failed) + " unreadable; the first:");
+           " with siblings, " + FormatCount(outcome->failed) + " unreadable; the first:");
   for (const std::string& example : outcome->examples) Complain("  " + example);
   return outcome->Mismatches() == outcome->failed ? kExitUnavailable : kExitNo;
 }
@@ -141,7 +161,10 @@ int TellVerify(const BulkJob& job, const std::string& region,
 void AddBulkCommands(CLI::App& app, const CommonOptions& common, int& exit_code) {
   const auto arguments = std::make_shared<BulkArguments>();
   CLI::App* load = AddCommand(app, "load", "Write the records of a file into a region", *arguments);
-  load->footer("Example:\n  apt-cache dumpavail | meridian load - -r us-east -n packages");
+  load->footer(
+      "Examples:\n  meridian load prices.csv\n"
+      "  meridian load users.csv --key-column id --row-as-json\n"
+      "  apt-cache dumpavail | meridian load - -r us-east -n packages");
   load->callback([&common, &exit_code, arguments] {
     const auto job = PrepareBulk(common, *arguments);
     exit_code = job ? TellLoad(*job, LoadRecords(job->topology, job->options, job->records.records))
@@ -150,7 +173,7 @@ void AddBulkCommands(CLI::App& app, const CommonOptions& common, int& exit_code)
 
   CLI::App* verify = AddCommand(
       app, "verify", "Compare what a region holds with the records of a file", *arguments);
-  AddWaitOption(*verify, "Seconds to go on until all are the same", *arguments);
+  AddWaitOption(*verify, "Seconds to keep retrying mismatches", *arguments);
   verify->footer(
       "Example:\n"
       "  apt-cache dumpavail | meridian verify - -r ap-south -n packages --wait 60");

@@ -16,7 +16,8 @@ void AddBulkCommands(CLI::App& app, const CommonOptions& common, int& exit_code)
 // What they take from the command line.
 struct BulkArguments {
   std::string file;
-  RecordFormat format = RecordFormat::kDpkg;
+  std::optional<RecordFormat> format;
+  CsvOptions csv;
   std::string region;
   std::string space = "default";
   std::size_t window = 256;

@@ -3,7 +3,10 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
+#include "api/missing_namespace.h"
+#include "base/name.h"
 #include "cli/connect.h"
+#include "cli/data/text_file.h"
 #include "cli/data/type_commands.h"
 #include "cli/exit_codes.h"
 #include "cli/text.h"
@@ -56,8 +59,9 @@ std::optional<int> TakeChanges(const io::HttpReply& reply, const ChangesOptions&
 }
 
 int ShowChanges(const CommonOptions& common, const ChangesOptions& options) {
-  Result<Bytes> cursor = io::FileExists(options.cursor_file) ? io::ReadFile(options.cursor_file)
-                                                             : Bytes(options.from_now ? "now" : "");
+  Result<Bytes> cursor = io::FileExists(options.cursor_file)
+                             ? ReadTokenFile(options.cursor_file, "cursor")
+                             : Bytes(options.from_now ? "now" : "");
   if (!cursor) return Complain(cursor.error().message), kExitUsage;
   const std::string path =
       "/ns/" + options.space + "/changes?wait=" + (options.follows ? "10" : "0");
@@ -67,12 +71,15 @@ int ShowChanges(const CommonOptions& common, const ChangesOptions& options) {
     const topology::Region* const region =
         topology ? DataRegionOrComplain(*topology, name, options.space) : nullptr;
     if (region == nullptr) return kExitUsage;
+    if (!IsName(options.space)) {
+      return Complain(api::MissingNamespace(*topology, options.space)), kExitUsage;
+    }
     name = region->name;
     while (const auto reply =
                AskForChanges(*region, node, cursor->empty() ? path : path + "&after=" + *cursor)) {
       if (const std::optional<int> code = TakeChanges(*reply, options, *cursor)) return *code;
     }
-    Complain("no node of " + region->name + " can tell the changes now");
+    Complain("no node of " + region->name + " can serve the change feed now");
     if (!options.follows) return kExitUnavailable;
   }
 }
@@ -81,18 +88,22 @@ int ShowChanges(const CommonOptions& common, const ChangesOptions& options) {
 
 void AddChangesCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
   CLI::App* changes =
-      app.add_subcommand("changes", "What has changed in a namespace, a line of JSON each");
+      app.add_subcommand("changes", "Print a namespace's change feed as JSON lines");
   const auto options = std::make_shared<ChangesOptions>();
-  changes->add_option("--region,-r", options->region, "Where (default: the topology's first)");
-  changes->add_option("--namespace,-n", options->space, "It needs `changes` in the topology")
+  changes->add_option("--region,-r", options->region,
+                      "Region (default: the first that holds the namespace and answers)");
+  changes
+      ->add_option("--namespace,-n", options->space,
+                   "Namespace; it needs `changes` in the topology")
       ->capture_default_str();
   changes->add_option("--cursor", options->cursor_file,
-                      "A file that says where to go on; it is kept up to date");
+                      "File that stores the cursor, so that the next run resumes there");
   changes->add_flag("--from-now", options->from_now,
-                    "Without a cursor: do not begin with all live keys");
+                    "Without a cursor, skip the initial listing of live keys");
   changes->add_flag("--follow,-f", options->follows, "Wait for more, until interrupted");
   changes->footer(
-      "A change may be told more than once. Exit code 1 if the cursor is too old.\nExample:\n  "
+      "A change may be delivered more than once. Exit code 1 if the cursor is too old.\nExample:\n "
+      " "
       "meridian changes --cursor search.at --follow");
   changes->callback([&common, &exit_code, options] { exit_code = ShowChanges(common, *options); });
 }

@@ -40,17 +40,17 @@ void AddCounterCommand(CLI::App& app, const CommonOptions& common, int& exit_cod
       "  meridian counter get visits -r ap-south");
   const auto options = std::make_shared<CounterOptions>();
 
-  CLI::App* get = counter->add_subcommand("get", "Show it; exit code 1 if there is none");
+  CLI::App* get = counter->add_subcommand("get", "Print the counter; exit code 1 if there is none");
   AddKeyOptions(*get, *options);
   get->footer("Example:\n  meridian counter get visits");
   get->callback([&common, &exit_code, options] { exit_code = GetCount(common, *options); });
 
-  CLI::App* add = counter->add_subcommand("add", "Add to it, and show what it is then");
+  CLI::App* add = counter->add_subcommand("add", "Increment the counter and print its new value");
   AddKeyOptions(*add, *options);
   AddCountOptions(*add, options->by, options->id);
   add->footer(
-      "It counts once, however often it has to be sent. If it ends with exit code 5, that is not\n"
-      "known; with --id it can then be repeated as it is.\n"
+      "Automatic retries count once. Exit code 5 means that the outcome is unknown;\n"
+      "with --id, the command is then safe to repeat.\n"
       "Examples:\n  meridian counter add visits\n  meridian counter add stock -3 --id 0.order-17");
   add->callback([&common, &exit_code, options] {
     const auto session = Session::Open(common, *options);
@@ -58,7 +58,7 @@ void AddCounterCommand(CLI::App& app, const CommonOptions& common, int& exit_cod
                         : kExitUsage;
   });
 
-  CLI::App* del = counter->add_subcommand("delete", "Delete it; the next one begins at 0");
+  CLI::App* del = counter->add_subcommand("delete", "Delete the counter; it restarts from 0");
   AddKeyOptions(*del, *options);
   del->footer("Example:\n  meridian counter delete visits");
   del->callback([&common, &exit_code, options] { exit_code = DeleteCounter(common, *options); });

@@ -4,9 +4,9 @@
 #include <memory>
 
 #include "cli/data/session.h"
+#include "cli/data/text_file.h"
 #include "cli/exit_codes.h"
 #include "cli/text.h"
-#include "io/process/files.h"
 
 namespace meridian::cli {
 namespace {
@@ -60,8 +60,7 @@ int Get(const CommonOptions& common, const DataOptions& options) {
 
 int Put(const CommonOptions& common, DataOptions options) {
   if (!options.file.empty()) {
-    Result<Bytes> content =
-        options.file == "-" ? io::ReadStandardInput() : io::ReadFile(options.file);
+    Result<Bytes> content = ReadInput(options.file);
     if (!content) return Complain(content.error().message), kExitUsage;
     options.value = std::move(*content);
   }
@@ -95,11 +94,12 @@ CLI::App* AddCommand(CLI::App& app, const char* name, const char* help, DataOpti
 
 void AddDataCommands(CLI::App& app, const CommonOptions& common, int& exit_code) {
   const auto options = std::make_shared<DataOptions>();
-  const char* context_help = "What an earlier answer about this key showed";
+  const char* context_help = "Causal context from an earlier read or write of this key";
 
   CLI::App* put = AddCommand(app, "put", "Write a value", *options);
   CLI::Option* put_context = put->add_option("--context,-c", options->context, context_help);
-  CLI::Option* value = put->add_option("VALUE", options->value, "Unless --file has it");
+  CLI::Option* value =
+      put->add_option("VALUE", options->value, "The value, unless --file is given");
   put->add_option("--file,-f", options->file, "Take the value from a file, or - for standard input")
       ->excludes(value);
   const CLI::Option* put_if = AddConditions(*put, *options, put_context);
@@ -125,9 +125,10 @@ void AddDataCommands(CLI::App& app, const CommonOptions& common, int& exit_code)
     exit_code = Put(common, *options);
   });
 
-  CLI::App* get =
-      AddCommand(app, "get", "Read a key; exit code 3 if it has several values", *options);
-  get->add_flag("--raw", options->raw, "Print the value's bytes and nothing else");
+  CLI::App* get = AddCommand(app, "get", "Read a key; exit code 3 if it has siblings", *options);
+  get->add_flag("--raw", options->raw,
+                "Print only the value: exact in a pipe or file, with control characters escaped on "
+                "a terminal");
   get->footer(
       "Examples:\n  meridian get cart\n  meridian get photo --raw > photo.jpg\n"
       "  meridian get curl/7.88.1-10 -n packages -r ap-south --raw");

@@ -127,7 +127,7 @@ class Demo {
     } else if (held) {
       Complain("not held everywhere after " + FormatDuration(took) + "; see `meridian lag`");
     } else {
-      Complain("the gateways do not tell their lag; comparing until all is there instead");
+      Complain("the gateways do not report their lag; comparing until all is there instead");
     }
     return kExitOk;
   }

@@ -16,7 +16,7 @@ int ExpireWhole(const Session& session, api::Kind kind, const ExpireOptions& opt
   const api::ClientAnswer answer =
       session.Do(api::Expire{session.On(), options.ttl_s * 1000, api::EndRule::kAlways, kind});
   if (answer.status != api::Status::kNotFound) return ShowWritten(answer, true);
-  Complain("nothing to be given an end: '" + Escaped(options.key) + "' in " + session.region);
+  Complain("cannot change the TTL: not found: '" + Escaped(options.key) + "' in " + session.region);
   return kExitNo;
 }
 
@@ -25,11 +25,12 @@ int ExpireWhole(const Session& session, api::Kind kind, const ExpireOptions& opt
 void AddExpireCommand(CLI::App& type, api::Kind kind, const CommonOptions& common, int& exit_code) {
   const auto options = std::make_shared<ExpireOptions>();
   CLI::App* expire =
-      type.add_subcommand("expire", "Give all of it an end; without --ttl, take its end away");
+      type.add_subcommand("expire", "Set the collection's TTL; omit --ttl to remove it");
   AddKeyOptions(*expire, *options);
   AddTtlOption(*expire, options->ttl_s);
-  expire->footer("What is added until then ends with it.\nExample:\n  meridian " + type.get_name() +
-                 " expire cart --ttl 3600");
+  expire->footer(
+      "Anything added before the expiry expires with the collection.\nExample:\n  meridian " +
+      type.get_name() + " expire cart --ttl 3600");
   expire->callback([&common, &exit_code, options, kind] {
     const auto session = Session::Open(common, *options);
     exit_code = session ? ExpireWhole(*session, kind, *options) : kExitUsage;

@@ -16,15 +16,15 @@ struct KeysOptions : KeyOptions {
 }  // namespace
 
 void AddKeysCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
-  CLI::App* keys = app.add_subcommand("keys", "The keys of a namespace, and what each has");
+  CLI::App* keys = app.add_subcommand("keys", "List the keys of a namespace and their types");
   const auto options = std::make_shared<KeysOptions>();
   AddPlaceOptions(*keys, *options);
-  keys->add_option("--prefix,-p", options->prefix, "Only those that begin with this");
-  keys->add_option("--limit", options->list.limit, "So many at most (default: all)")
+  keys->add_option("--prefix,-p", options->prefix, "Only keys with this prefix");
+  keys->add_option("--limit", options->list.limit, "Maximum number of results (default: all)")
       ->check(CLI::PositiveNumber);
-  keys->add_flag("--json", options->list.as_json, "An object a line");
+  keys->add_flag("--json", options->list.as_json, "Print one JSON object per line");
   keys->footer(
-      "They come in no order that means anything. With --prefix all keys are gone through, too.\n"
+      "Keys are not sorted. --prefix still scans the whole namespace.\n"
       "Examples:\n  meridian keys -n packages --limit 20\n  meridian keys --prefix user- --json");
   keys->callback([&common, &exit_code, options] {
     const auto session = Session::Open(common, *options);

@@ -70,8 +70,9 @@ class MapCommands {
   void AddThoseOfAField() {
     CLI::App* put = AddOfField("put", "Write a field's value", PutField);
     put->add_option("VALUE", options_->value, "Any bytes")->required();
-    const CLI::Option* context = put->add_option("--context,-c", options_->context,
-                                                 "What an earlier answer about this field showed");
+    const CLI::Option* context =
+        put->add_option("--context,-c", options_->context,
+                        "Causal context from an earlier read or write of this field");
     AddTtlOption(*put, options_->ttl_s);
     put->add_flag("--raw", options_->raw, "Print nothing");
     put->footer("Example:\n  meridian map put user-7 name Ada");
@@ -83,8 +84,10 @@ class MapCommands {
       }
     });
     CLI::App* get = AddOfField("get", "Read a field: its value, or else its counter", GetField);
-    get->add_flag("--raw", options_->raw, "Print the value's bytes and nothing else");
-    get->footer("Exit code 3 if it has several values.\nExample:\n  meridian map get user-7 name");
+    get->add_flag("--raw", options_->raw,
+                  "Print only the value: exact in a pipe or file, with control characters escaped "
+                  "on a terminal");
+    get->footer("Exit code 3 if it has siblings.\nExample:\n  meridian map get user-7 name");
     CLI::App* add = AddOfField("add", "Add to a field's counter, and show it", AddToField);
     AddCountOptions(*add, options_->by, options_->id);
     add->footer("Example:\n  meridian map add user-7 logins");
@@ -92,8 +95,7 @@ class MapCommands {
         ->footer("Example:\n  meridian map remove user-7 name");
   }
   void AddThoseOfTheWhole() {
-    CLI::App* list =
-        Add("list", "All fields, a line each, in the order of their names", ListFields);
+    CLI::App* list = Add("list", "List the fields by name, one per line", ListFields);
     AddListOptions(*list, options_->list);
     list->footer(
         "Examples:\n  meridian map list user-7\n  meridian map list user-7 --from a --to c "

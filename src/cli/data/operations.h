@@ -17,7 +17,7 @@
 
 namespace meridian::cli {
 
-// kInvalidArgument, with the number of the operation or the line that is wrong.
-Result<std::vector<io::Operation>> ParseOperations(ByteView text, const io::BatchOptions& options);
+// An error has the number of the operation or the line that is wrong.
+Result<std::vector<io::Operation>> ParseOperations(ByteView file, const io::BatchOptions& options);
 
 }  // namespace meridian::cli

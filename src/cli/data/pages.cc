@@ -107,12 +107,12 @@ bool GoesOn(const Bytes& next, const ListOptions& options, std::uint64_t shown) 
 }  // namespace
 
 void AddListOptions(CLI::App& command, ListOptions& options) {
-  command.add_option("--from", options.from, "Leaves out the names before this one");
-  command.add_option("--to", options.to, "Leaves out this name and those after it");
-  command.add_flag("--reverse", options.reverse, "The last names first");
-  command.add_option("--limit", options.limit, "So many at most (default: all)")
+  command.add_option("--from", options.from, "Lower bound of the names (inclusive)");
+  command.add_option("--to", options.to, "Upper bound of the names (exclusive)");
+  command.add_flag("--reverse", options.reverse, "List in descending order");
+  command.add_option("--limit", options.limit, "Maximum number of results (default: all)")
       ->check(CLI::PositiveNumber);
-  command.add_flag("--json", options.as_json, "An object a line");
+  command.add_flag("--json", options.as_json, "Print one JSON object per line");
 }
 
 int ShowElements(const Session& session, api::Kind kind, const ListOptions& options) {

@@ -3,73 +3,73 @@
 #include <map>
 #include <optional>
 
+#include "cli/data/csv_records.h"
+#include "cli/data/record_format.h"
+#include "cli/data/text_file.h"
 #include "io/http/json_members.h"
 
 namespace meridian::cli {
 namespace {
-
-constexpr ByteView kUtf8Mark = "\xef\xbb\xbf";
-
-// Text up to and with the next line end; moves `rest` behind it.
-ByteView TakeLine(ByteView& rest) {
-  const std::size_t end = rest.find('\n');
-  const ByteView line = rest.substr(0, end == ByteView::npos ? end : end + 1);
-  rest.remove_prefix(line.size());
-  return line;
-}
-
-ByteView WithoutLineEnd(ByteView line) {
-  if (!line.empty() && line.back() == '\n') line.remove_suffix(1);
-  if (!line.empty() && line.back() == '\r') line.remove_suffix(1);
-  return line;
-}
 
 // The rest of a line that begins with `field`, or nothing.
 std::optional<ByteView> FieldOf(ByteView line, ByteView field) {
   if (line.substr(0, field.size()) != field) return std::nullopt;
   line.remove_prefix(field.size());
   while (!line.empty() && line.front() == ' ') line.remove_prefix(1);
-  return WithoutLineEnd(line);
-}
-
-Failure BadLine(std::uint64_t number, const std::string& what) {
-  return Fail(ErrorCode::kCorrupt, "line " + std::to_string(number) + ": " + what);
+  return line;
 }
 
 Result<Records> ParseDpkg(ByteView text) {
   Records found;
-  std::uint64_t number = 0;
-  while (!text.empty()) {
-    const char* start = text.data();
+  for (LineReader lines(text); lines.Next();) {
+    const std::uint64_t first = lines.number();
+    const char* start = lines.text().data();
     std::size_t size = 0;
-    const std::uint64_t first = number + 1;
     std::optional<ByteView> name;
     std::optional<ByteView> version;
-    while (!text.empty()) {
-      const ByteView line = TakeLine(text);
-      ++number;
-      if (WithoutLineEnd(line).empty()) break;
-      size += line.size();
-      if (!name) name = FieldOf(line, "Package:");
-      if (!version) version = FieldOf(line, "Version:");
+    for (; !lines.text().empty(); lines.Next()) {
+      size += lines.with_line_end().size();
+      if (const auto package = FieldOf(lines.text(), "Package:")) {
+        if (name) return BadLine(lines.number(), "a second Package: needs an empty line before it");
+        name = package;
+      }
+      if (!version) version = FieldOf(lines.text(), "Version:");
     }
-    if (size == 0) continue;
+    if (TrimSpace({start, size}).empty()) continue;
     if (!name || name->empty() || !version || version->empty()) {
       return BadLine(first, "a paragraph without Package: and Version:");
     }
-    found.records.push_back({Bytes(*name) + '/' + Bytes(*version), Bytes(start, size)});
+    found.records.push_back({Bytes(*name) + '/' + Bytes(*version), Bytes(start, size), {}, first});
   }
   return found;
 }
 
 Result<Records> ParseLines(ByteView text) {
+  // A sole record may have a CR in its value. An LF after it keeps that from ending the line.
+  if (text.find('\n') == ByteView::npos && !text.ends_with('\r') &&
+      text.rfind('\t') < text.find('\r')) {
+    return ParseLines(Bytes(text) + '\n');
+  }
   Records found;
-  for (std::uint64_t number = 1; !text.empty(); ++number) {
-    const ByteView line = WithoutLineEnd(TakeLine(text));
-    if (line.empty()) continue;
+  for (LineReader lines(text); lines.Next();) {
+    const ByteView line = lines.text();
     const std::size_t tab = line.find('\t');
-    if (tab == ByteView::npos || tab == 0) return BadLine(number, "expected key<TAB>value");
-    found.records.push_back({Bytes(line.substr(0, tab)), Bytes(line.substr(tab + 1))});
+    if (tab == ByteView::npos || tab == 0) {
+      if (TrimSpace(line).empty()) continue;
+      return BadLine(lines.number(), "expected key<TAB>value, but " + Excerpt(line) +
+                                         (tab == 0 ? " has no key" : " has no tab"));
+    }
+    const auto notice = [&](const char* doubt) {
+      if (found.notice.empty()) found.notice = "line " + std::to_string(lines.number()) + doubt;
+    };
+    if (found.records.empty() && HasCsvHeader(line)) {
+      notice(" is read as a record; if it is a header, pass --format csv");
+    }
+    if (line.find('\r') != ByteView::npos) notice(" has a CR that is read as data, not a line end");
+    if (line.starts_with(kUtf8Mark))
+      notice(" has a byte-order mark that is read as part of its key");
+    found.records.push_back(
+        {Bytes(line.substr(0, tab)), Bytes(line.substr(tab + 1)), {}, lines.number()});
   }
   return found;
 }
@@ -91,12 +91,22 @@ Result<Record> ParseJsonLine(ByteView line) {
 }
 
 Result<Records> ParseJsonLines(ByteView text) {
+  if (const auto valid = RequireUtf8(text); !valid) return valid.failure();
   Records found;
-  for (std::uint64_t number = 1; !text.empty(); ++number) {
-    const ByteView line = WithoutLineEnd(TakeLine(text));
+  for (LineReader lines(text); lines.Next();) {
+    const ByteView line = TrimSpace(lines.text());
     if (line.empty()) continue;
     Result<Record> record = ParseJsonLine(line);
-    if (!record) return BadLine(number, record.error().message);
+    if (!record) {
+      const std::string& cause = record.error().message;
+      if (line == "{" || line.starts_with('[')) {
+        return BadLine(lines.number(), cause + " on each line; convert the file with " +
+                                           (line == "{" ? "jq -c ." : "jq -c '.[]'"));
+      }
+      const auto json = RequireJson(lines.text(), lines.number());
+      return json ? BadLine(lines.number(), cause) : json.failure();
+    }
+    record->line = lines.number();
     found.records.push_back(std::move(*record));
   }
   return found;
@@ -122,15 +132,24 @@ void DropReplaced(Records& found) {
 
 }  // namespace
 
-Result<Records> ParseRecords(ByteView text, RecordFormat format) {
-  if (text.starts_with(kUtf8Mark)) text.remove_prefix(kUtf8Mark.size());
-  if (text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff")) {
-    return BadLine(1, "this is UTF-16: save the file as UTF-8");
+Result<Records> ParseRecords(Bytes file, std::optional<RecordFormat> format,
+                             const CsvOptions& csv) {
+  const Result<Bytes> text = DecodeText(std::move(file));
+  if (!text) return text.failure();
+  if (!format && csv.is_given()) format = RecordFormat::kCsv;
+  const Result<RecordFormat> chosen = format ? *format : DetectFormat(*text);
+  if (!chosen) return chosen.failure();
+  Result<Records> found = *chosen == RecordFormat::kDpkg    ? ParseDpkg(*text)
+                          : *chosen == RecordFormat::kLines ? ParseLines(*text)
+                          : *chosen == RecordFormat::kCsv   ? ParseCsv(*text, csv)
+                                                            : ParseJsonLines(*text);
+  if (!found) return found;
+  if (!format && *chosen == RecordFormat::kLines) {
+    found->notice =
+        "read as key<TAB>value lines with no header (if it has one, pass --key-column)" +
+        (found->notice.empty() ? "" : "; " + found->notice);
   }
-  Result<Records> found = format == RecordFormat::kDpkg    ? ParseDpkg(text)
-                          : format == RecordFormat::kLines ? ParseLines(text)
-                                                           : ParseJsonLines(text);
-  if (found) DropReplaced(*found);
+  DropReplaced(*found);
   return found;
 }
 

@@ -1,9 +1,9 @@
 // Reads many records from one text: what `meridian load` writes and `meridian verify` compares.
 //
-//     dpkg   paragraphs as `apt-cache dumpavail` prints them; key "name/version", value the
-//     paragraph lines  key<TAB>value, one a line jsonl  {"key": "...", "value": "..."}, one a line;
-//     also "encoding" and "context", as a PUT over
-//            HTTP takes them and a GET shows them
+//     csv    a table with a header (cli/data/csv_records.h)
+//     jsonl  {"key": "...", "value": "..."} on each line; also "encoding" and "context", as in HTTP
+//     lines  key<TAB>value on each line
+//     dpkg   paragraphs of `apt-cache dumpavail`, each stored under "name/version"
 //
 // A key that comes again replaces the earlier record, so that what is loaded does not depend on the
 // order in which a store takes writes in flight; how often that was is told. The byte-order mark
@@ -12,6 +12,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -20,22 +21,37 @@
 
 namespace meridian::cli {
 
-enum class RecordFormat : std::uint8_t { kDpkg, kLines, kJsonLines };
+enum class RecordFormat : std::uint8_t { kDpkg, kLines, kJsonLines, kCsv };
+
+struct CsvOptions {
+  std::optional<std::string> key_column = {};    // "key" by default
+  std::optional<std::string> value_column = {};  // "value" by default
+  std::optional<std::uint32_t> header_line = {};
+  bool row_as_json = false;
+
+  bool is_given() const { return key_column || value_column || header_line || row_as_json; }
+};
 
 struct Record {
   Bytes key;
   Bytes value;
   std::string context = {};  // what a load replaces; empty: nothing
-  friend bool operator==(const Record&, const Record&) = default;
+  std::uint64_t line = 0;    // where it begins in its file
+  friend bool operator==(const Record& a, const Record& b) {
+    return a.key == b.key && a.value == b.value && a.context == b.context;
+  }
 };
 
 struct Records {
   std::vector<Record> records;   // one a key, in the order of their last appearance
   std::uint64_t duplicates = 0;  // records that a later one of the same key replaced
   std::uint64_t bytes = 0;       // of keys and values
+  std::string notice;            // for the user, if the file could have been meant otherwise
 };
 
-// kCorrupt with the number of the line that is not as the format says.
-Result<Records> ParseRecords(ByteView text, RecordFormat format);
+// kCorrupt with the number of the line that is not as the format says. Without a format,
+// any CSV option selects CSV, and otherwise the content decides.
+Result<Records> ParseRecords(Bytes file, std::optional<RecordFormat> format,
+                             const CsvOptions& csv = {});
 
 }  // namespace meridian::cli

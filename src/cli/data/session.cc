@@ -2,7 +2,9 @@
 
 #include <cstdio>
 
+#include "base/printable.h"
 #include "cli/connect.h"
+#include "cli/data/text_file.h"
 #include "cli/exit_codes.h"
 #include "cli/level_option.h"
 #include "cli/text.h"
@@ -60,20 +62,16 @@ bool Session::TakeUp() {
   if (session_file.empty()) return true;
   call.session = api::kNewSession;
   if (!io::FileExists(session_file)) return true;
-  const Result<Bytes> text = io::ReadFile(session_file);
-  if (!text) {
-    Complain(text.error().message);
-    return false;
-  }
-  const ByteView line = ByteView(*text).substr(0, text->find('\n'));
-  if (!line.empty()) call.session = line;
+  const Result<std::string> token = ReadTokenFile(session_file, "session token");
+  if (!token) return Complain(token.error().message), false;
+  if (!token->empty()) call.session = *token;
   return true;
 }
 
 api::ClientAnswer Session::Keep(api::ClientAnswer answer) const {
   if (session_file.empty() || answer.session.empty()) return answer;
   const Result<Done> written = io::WriteFile(session_file, answer.session + "\n", 0600);
-  if (!written) Complain("the session is not kept: " + written.error().message);
+  if (!written) Complain("cannot save the session token: " + written.error().message);
   return answer;
 }
 
@@ -82,7 +80,7 @@ std::string Session::PlaceWords() const {
 }
 
 int Failed(const ClientAnswer& answer) {
-  Complain(std::string(api::CodeOf(answer.status)) + ": " + answer.message);
+  Complain(std::string(api::CodeOf(answer.status)) + ": " + Printable(answer.message));
   if (answer.maybe) {
     Complain("the write may still surface later: read before you repeat it");
     return kExitMaybe;
@@ -157,10 +155,10 @@ int AddToCounter(const Session& session, Bytes element, std::int64_t by, const s
 }
 
 void AddCountOptions(CLI::App& command, std::int64_t& by, std::string& id) {
-  command.add_option("BY", by, "How much; less than 0 takes away")->capture_default_str();
+  command.add_option("BY", by, "Amount to add; may be negative")->capture_default_str();
   command
       .add_option("--id", id,
-                  "GENERATION.NAME: under it, it counts once, however often it is repeated. The "
+                  "Idempotency key, GENERATION.NAME: a repeated command counts once. The "
                   "generation is `date +%s` for ten minutes, or 0 for ever")
       ->check([](const std::string& text) {
         return text.empty() ? "is empty; leave it out to count each time" : std::string();
@@ -175,9 +173,9 @@ bool IsEmptyContext(const CLI::Option& option, const std::string& context) {
 
 void AddPlaceOptions(CLI::App& command, KeyOptions& options) {
   command.add_option("--region,-r", options.region,
-                     "Where (default: the first that holds the namespace and answers)");
-  command.add_option("--namespace,-n", options.space, "Of the key")->capture_default_str();
-  command.add_option("--timeout-ms", options.timeout_ms, "How long to try")
+                     "Region (default: the first that holds the namespace and answers)");
+  command.add_option("--namespace,-n", options.space, "Namespace")->capture_default_str();
+  command.add_option("--timeout-ms", options.timeout_ms, "Timeout, including retries")
       ->capture_default_str()
       ->check(CLI::Range(1, 3'600'000));
 }
@@ -190,16 +188,18 @@ void AddKeyOptions(CLI::App& command, KeyOptions& options) {
 void AddCallOptions(CLI::App& command, KeyOptions& options) {
   AddPlaceOptions(command, options);
   AddLevelOption(command, options.level);
-  command.add_option("--replicas", options.replicas, "How many must answer; overrides --level");
-  command.add_flag("--sloppy", options.sloppy,
-                   "Others may stand in for nodes that are down; --sloppy=false: fail then");
+  command.add_option("--replicas", options.replicas,
+                     "Replicas that must answer; overrides --level");
+  command.add_flag(
+      "--sloppy", options.sloppy,
+      "Use fallback nodes for replicas that are down; --sloppy=false requires a strict quorum");
   command.add_option("--session", options.session_file,
-                     "File that remembers what a user was shown, in any region: nothing older is "
-                     "shown after that. Begins when there is no such file");
+                     "File that stores a session token, for read-your-writes and monotonic reads "
+                     "across regions; created if missing");
 }
 
 void AddTtlOption(CLI::App& command, std::uint64_t& seconds) {
-  command.add_option("--ttl", seconds, "Seconds after which it is gone (default: it stays)")
+  command.add_option("--ttl", seconds, "TTL in seconds (default: no expiry)")
       ->check(CLI::Range(std::uint64_t{1}, kTtlSecondsMax));
 }
 

@@ -30,6 +30,14 @@ TEST(OperationsTest, EachMayStandOnALineOfItsOwn) {
             2U);
 }
 
+TEST(OperationsTest, LinesMayEndInCr) {
+  EXPECT_EQ(CountIn("{\"op\": \"get\", \"key\": \"a\"}\r{\"op\": \"get\", \"key\": \"b\"}\r"), 2U);
+}
+
+TEST(OperationsTest, ASyntaxErrorInADocumentHasItsOwnLine) {
+  EXPECT_TRUE(MistakeIn("{\n\"operations\": [\n{},\n]}").starts_with("line 4: invalid JSON"));
+}
+
 TEST(OperationsTest, MoreThanARequestMayHaveAreTaken) {
   std::string lines;
   for (int i = 0; i < 2500; ++i) lines += "{\"op\": \"get\", \"key\": \"a\"}\n";

@@ -1,6 +1,6 @@
 #include "cli/data/records.h"
 
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
 
 namespace meridian::cli {
 namespace {
@@ -84,10 +84,54 @@ TEST(RecordsTest, AByteOrderMarkIsNoPartOfTheFirstKey) {
     const auto found = ParseRecords(mark + text, format);
     ASSERT_TRUE(found) << found.error().message;
     EXPECT_EQ(found->records[0].key, "a/1");
-    const auto wide = ParseRecords("\xff\xfe" + text, format);
-    ASSERT_FALSE(wide);
-    EXPECT_NE(wide.error().message.find("UTF-16"), std::string::npos) << wide.error().message;
+    Bytes utf16 = "\xff\xfe";
+    for (const char c : text) utf16 += {c, '\0'};
+    EXPECT_EQ(ParseRecords(utf16, format)->records, found->records);
+    EXPECT_THAT(ParseRecords(utf16 + 'x', format).error().message, testing::HasSubstr("UTF-16"));
   }
+}
+
+TEST(RecordsTest, TheContentTellsTheFormat) {
+  const std::pair<const char*, const char*> cases[] = {
+      {"\nTag: x,\ty\nVersion: 1\nPackage: a\nBy: Ren\xe9\n", "a/1"},
+      {"Package: a\rVersion: 1\r\r \r", "a/1"},
+      {" \r{\"key\":\t\"a\", \"value\": \"1\"}\r", "a"},
+      {"key,value\na,\"\nPackage: b\nVersion: 1\"", "a"},
+      {"{user}:1\tx,y\r{user}:2\tz\r", "{user}:1"},
+  };
+  for (const auto& [text, key] : cases) {
+    const auto found = ParseRecords(text, std::nullopt);
+    ASSERT_TRUE(found) << found.error().message;
+    EXPECT_EQ(found->records.at(0).key, key);
+  }
+  EXPECT_THAT(ParseRecords("a\t1\nb\t2", std::nullopt)->notice, testing::HasSubstr("no header"));
+}
+
+TEST(RecordsTest, AmbiguousAndMalformedFilesAreRefusedWithTheCause) {
+  const std::pair<const char*, const char*> cases[] = {
+      {"id\taddress1\n7\tx", "^line 1: .*header or a record.*--format lines"},
+      {"a\t1\nb\t2\t3", "^line 2: .*several tabs"},
+      {"a\t1\nb\t\"2\"", "^line 2: .*quotes"},
+      {"milk", "^line 1: .*--format"},
+      {"\x1f\x8b", "gzip"},
+      {"[\n{}]", "jq -c"},
+      {"\n{\"ü\": 1,}", "^line 2: invalid JSON at column 9"},
+      {"{\"key\": 1e999}", "^line 1: .*too large"},
+      {"Package: a\nVersion: 1\n \nPackage: b\nVersion: 1", "^line 4: a second Package"},
+  };
+  for (const auto& [text, error] : cases) {
+    const auto found = ParseRecords(text, std::nullopt);
+    ASSERT_FALSE(found) << text;
+    EXPECT_THAT(found.error().message, testing::ContainsRegex(error));
+  }
+}
+
+TEST(RecordsTest, TheFormatLinesTakesAnyBytesAsInEarlierReleases) {
+  const auto found = ParseRecords("key\tvalue\na\t\"\xff\r\t\"\n \t \n", RecordFormat::kLines);
+  EXPECT_THAT(found->records, testing::ElementsAre(Record{"key", "value"},
+                                                   Record{"a", "\"\xff\r\t\""}, Record{" ", " "}));
+  EXPECT_THAT(found->notice, testing::HasSubstr("--format csv"));
+  EXPECT_EQ(ParseRecords("a\tx\ry", RecordFormat::kLines)->records.at(0).value, "x\ry");
 }
 
 TEST(RecordsTest, NothingHasNoRecords) {

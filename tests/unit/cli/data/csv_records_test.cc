@@ -1,0 +1,61 @@
+#include "cli/data/csv_records.h"
+
+#include <gmock/gmock.h>
+
+namespace meridian::cli {
+namespace {
+
+// The records as "key=value|", or the error.
+std::string CsvOutcome(const Bytes& text, const CsvOptions& options = {}) {
+  const auto found = ParseRecords(text, std::nullopt, options);
+  if (!found) return found.error().message;
+  std::string shown;
+  for (const Record& record : found->records) shown += record.key + '=' + record.value + '|';
+  return shown;
+}
+
+TEST(CsvRecordsTest, FieldsStayAsTheyWereWritten) {
+  EXPECT_EQ(CsvOutcome("key;value\n007;1,50\nb; x \nc;5\" disk\nd;\ne;\"\"\";\r\n\""),
+            "007=1,50|b= x |c=5\" disk|d=|e=\";\r\n|");
+}
+
+TEST(CsvRecordsTest, WhatSpreadsheetsAddIsIgnored) {
+  for (const char* text : {"\"Value\",KEY\r1,a\r", "sep=;\r\nkey;value\r\na;1",
+                           "\n,,\nkey,value,\n,,\n  \na,1,\n", "\tkey\tvalue\n\ta\t1\n"}) {
+    EXPECT_EQ(CsvOutcome(text), "a=1|") << text;
+  }
+}
+
+TEST(CsvRecordsTest, OptionsChooseTheHeaderAndTheColumns) {
+  const Bytes text = "id,name,zip\n7,Ada,01\n";
+  EXPECT_EQ(CsvOutcome(text, {.key_column = "id", .value_column = "zip"}), "7=01|");
+  EXPECT_EQ(
+      CsvOutcome("Users\n" + text, {.key_column = "id", .header_line = 2, .row_as_json = true}),
+      R"(7={"id":"7","name":"Ada","zip":"01"}|)");
+  EXPECT_THAT(CsvOutcome("key,a,a\n1,2,3", {.row_as_json = true}), testing::HasSubstr("several"));
+}
+
+TEST(CsvRecordsTest, ARefusalNamesTheLineAndTheCause) {
+  const std::pair<const char*, const char*> cases[] = {
+      {"id,name\n1,a", "^line 1: .*--key-column"},
+      {"key,name\n1,a", "^line 1: .*--value-column"},
+      {"key,value,ttl\na,b,9", "^line 1: column 'ttl' would be lost"},
+      {"key,value,Value\na,b,c", "^line 1: several columns"},
+      {"key,value;key\na,b;c", "^line 1: .*several delimiters"},
+      {"Report\n\nkey,value\na,1", "^line 1: .*--header-line 3"},
+      {"key,value\ra,\"1\r\n2\"\rb,1,50", "^line 4: .*this row has 3"},
+      {"key,value\na", "^line 2: .*this row has 1"},
+      {"key,value,\na,1,50", "^line 2: .*no name"},
+      {"key,value\na,\"1\nb,2", "^line 2: .*never closed"},
+      {"key,value\na,\"1\"x", "^line 2: .*followed by 'x'"},
+      {"key,value\n,1", "^line 2: the key is empty"},
+      {"key, value\na, 1", "^line 2: .*padding"},
+      {"key,value\na,1\n\xef\xbb\xbfkey,value", "^line 3: the header is repeated"},
+      {"key,value\ra,caf\xe9", "^line 2: .*UTF-8"},
+  };
+  for (const auto& [text, error] : cases)
+    EXPECT_THAT(CsvOutcome(text), testing::ContainsRegex(error));
+}
+
+}  // namespace
+}  // namespace meridian::cli
