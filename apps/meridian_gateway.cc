@@ -5,9 +5,11 @@
 #include <nlohmann/json.hpp>
 
 #include "base/host_port.h"
+#include "base/printable.h"
 #include "io/loop/clocks.h"
 #include "io/process/this_process.h"
 #include "io/wan/wan_link.h"
+#include "usage_error.h"
 #include "wan/gateway.h"
 #include "wiring/process.h"
 
@@ -26,7 +28,8 @@ struct Arguments {
 constexpr int kCannotStart = 2;
 
 int Refuse(const std::string& what, const std::string& why) {
-  std::fprintf(stderr, "meridian-gateway: %s: %s\n", what.c_str(), why.c_str());
+  std::fprintf(stderr, "meridian-gateway: %s: %s\n", Printable(what).c_str(),
+               Printable(why).c_str());
   return kCannotStart;
 }
 
@@ -99,15 +102,17 @@ api::MetricSet LinkMetrics(const topology::Topology& topology, const io::WanLink
                              static_cast<std::int64_t>(value)});
     };
     const auto counter = api::MetricKind::kCounter;
-    add(api::MetricKind::kGauge, "connected", "1 when our connection stands.", link.connected);
+    add(api::MetricKind::kGauge, "connected", "1 while the outgoing connection is established.",
+        link.connected);
     add(api::MetricKind::kGauge, "cap_bytes_per_second",
-        "What this region's gateways together may send to the peer's; 0: no cap.",
+        "Bandwidth limit from this region's gateways together to the peer's; 0 means no limit.",
         link.cap_bits_per_second / 8);
-    add(counter, "reconnects_total", "Connections after the first.", link.reconnects);
+    add(counter, "reconnects_total", "Reconnections.", link.reconnects);
     add(counter, "sent_bytes_total", "TCP payload sent.", link.bytes_sent);
-    add(counter, "sent_plain_bytes_total", "The same before compression.", link.plain_bytes_sent);
+    add(counter, "sent_plain_bytes_total", "TCP payload sent, before compression.",
+        link.plain_bytes_sent);
     add(counter, "received_bytes_total", "TCP payload received.", link.bytes_received);
-    add(counter, "dropped_messages_total", "Messages never sent.", link.drops);
+    add(counter, "dropped_messages_total", "Messages dropped without being sent.", link.drops);
   }
   return set;
 }
@@ -196,7 +201,7 @@ int Main(const Arguments& arguments) {
     }
   }
   Result<Security> security = Security::Of(arguments.keys, topology->system, gateway->name);
-  if (!security) return Refuse("keys", security.error().message);
+  if (!security) return Refuse("credentials", security.error().message);
   const Result<Bytes> seed = io::SecretRandomBytes(8);
   if (!seed) return Refuse("random seed", seed.error().message);
   return RunGateway(*topology, *region, *gateway, overridden, arguments, *security,
@@ -208,24 +213,25 @@ int Main(const Arguments& arguments) {
 
 int main(int argc, char** argv) {
   CLI::App app{
-      "meridian-gateway: carries mutations between a region and the others.\n"
-      "Keeps nothing: it may be killed at any moment and goes on where the regions say they are.\n"
-      "Exit status: 0 stopped as told, 1 failed while running, 2 cannot start as asked."};
+      "meridian-gateway: replicates writes between a region and the others.\n"
+      "It is stateless: it can be killed at any time, and resumes from what the regions hold.\n"
+      "Exit status: 0 graceful shutdown, 1 failed while running, 2 cannot start."};
   meridian::apps::Arguments arguments;
   app.add_option("--topology", arguments.topology, "The topology file")->required();
-  app.add_option("--name", arguments.name, "This gateway's name in it, such as us-east-gw-1")
+  app.add_option("--name", arguments.name,
+                 "This gateway's name in the topology, such as us-east-gw-1")
       ->required();
   meridian::apps::AddKeyOptions(app, arguments.keys);
   meridian::apps::AddProtocolOption(app, arguments.speaks);
-  app.add_option(
-      "--dial", arguments.dial,
-      "GATEWAY=HOST:PORT: dial that gateway there instead of where the topology says; an IPv6 "
-      "address in brackets");
+  app.add_option("--dial", arguments.dial,
+                 "GATEWAY=HOST:PORT: connect to that gateway at this address instead of the "
+                 "topology's; put an IPv6 address in brackets");
   app.add_option("--link-mbit", arguments.link_mbit,
-                 "All gateways of this region together send no more than so many megabits a second "
-                 "to each other region, for instance 20; 0: no cap (default 0)")
+                 "Bandwidth limit to each other region, in Mbit/s, shared by all gateways of this "
+                 "region (default 0: no limit)")
       ->check(CLI::Range(0.0, 1e6))
       ->envname("MERIDIAN_LINK_MBIT");
+  app.failure_message(meridian::apps::UsageError);
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {

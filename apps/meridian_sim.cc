@@ -3,9 +3,11 @@
 #include <CLI/CLI.hpp>
 #include <cstdio>
 
+#include "base/printable.h"
 #include "io/loop/clocks.h"
 #include "sim/detection/detection_figures.h"
 #include "sim/simulation.h"
+#include "usage_error.h"
 
 namespace meridian::apps {
 namespace {
@@ -77,10 +79,9 @@ const std::map<std::string, sim::Plant> kPlants{
 };
 
 constexpr const char* kFooter =
-    "Every seed draws a topology, a load and which faults strike: loss, delay, repetition,\n"
-    "reordering, cuts, crashes that lose what was not synced, steps of clocks, slow disks.\n"
-    "Then all is healed, and the checkers judge. The same seed is the same run on every "
-    "machine.\n\n"
+    "Each seed selects a topology, a workload and faults: message loss, delay, duplication and\n"
+    "reordering, network partitions, crashes that lose unsynced writes, clock jumps and slow\n"
+    "disks. The faults are then healed and invariants checked. Runs are deterministic.\n\n"
     "Examples:\n"
     "  meridian-sim --seed 7                 one run\n"
     "  meridian-sim --seed 7 --trace         with every event, to read what happened\n"
@@ -88,7 +89,7 @@ constexpr const char* kFooter =
     "  meridian-sim --minutes 480            new seeds for a night\n"
     "  meridian-sim --seeds 1..200 --plant ack-before-sync    a bug that must be found\n"
     "  meridian-sim --detection-plot > spread.svg             the failure detector, measured\n\n"
-    "Exit status: 0 nothing found, 1 a promise was broken, 2 wrong usage.";
+    "Exit status: 0 nothing found, 1 an invariant was violated, 2 wrong usage.";
 
 sim::RunOptions OptionsOf(const Arguments& arguments) {
   sim::RunOptions options;
@@ -124,14 +125,14 @@ bool RunOne(const Arguments& arguments, std::uint64_t seed) {
   std::fflush(stdout);
   sim::RunReport report = sim::RunSeed(seed, OptionsOf(arguments));
   if (arguments.twice && sim::RunSeed(seed, OptionsOf(arguments)).trace_hash != report.trace_hash) {
-    report.violations.emplace_back("a second run of the seed left another trace");
+    report.violations.emplace_back("a second run of the seed produced a different trace");
   }
   const sim::RunFigures& figures = report.figures;
   std::printf("  drawn   %s\n", report.drawn.c_str());
   std::printf(
-      "  figures %zu operations, %zu acknowledged, %zu maybe, %llu messages, %llu crashes, "
-      "%zu hints to bring home, %zu log rows trimmed, at rest after %.0f s, %.0f virtual s, "
-      "%zu writes under conditions, trace %s\n",
+      "  totals  %zu operations, %zu acknowledged, %zu maybe, %llu messages, %llu crashes, %zu "
+      "hints to hand off, %zu log rows trimmed, converged after %.0f s, %.0f virtual s, %zu "
+      "conditional writes, trace %s\n",
       figures.operations, figures.acknowledged, figures.maybe,
       static_cast<unsigned long long>(figures.messages),
       static_cast<unsigned long long>(figures.crashes), figures.hints, figures.trimmed,
@@ -206,7 +207,7 @@ int Main(const Arguments& arguments) {
     const auto range = ParseRange(arguments.seeds);
     if (range) return RunRange(arguments, range->first, range->second);
     std::fprintf(stderr, "meridian-sim: --seeds %s: give FROM..TO, as 1..300\n",
-                 arguments.seeds.c_str());
+                 Printable(arguments.seeds).c_str());
     return 2;
   }
   if (arguments.seed) return RunOne(arguments, *arguments.seed) ? 0 : 1;
@@ -222,31 +223,34 @@ int main(int argc, char** argv) {
   meridian::apps::Arguments arguments;
   CLI::App app{
       "Runs three regions with gateways in one thread under a virtual clock and checks the "
-      "system's promises."};
+      "system's invariants."};
   app.set_version_flag("--version", MERIDIAN_VERSION);
   app.footer(meridian::apps::kFooter);
   app.add_option("--seed", arguments.seed, "run this seed");
   app.add_option("--seeds", arguments.seeds, "run these seeds: FROM..TO");
-  app.add_option("--minutes", arguments.minutes, "run new seeds for so long, or until one breaks");
+  app.add_option("--minutes", arguments.minutes,
+                 "run new seeds for this many minutes, or until one fails");
   app.add_option("--first", arguments.first, "with --minutes: the first seed (default: the clock)");
   app.add_option("--storm", arguments.storm_seconds,
-                 "virtual seconds in which faults strike and clients work (default 20)");
+                 "virtual seconds of faults and client load (default 20)");
   app.add_flag("--trace", arguments.trace, "print every event, one line each");
   app.add_flag("--ordered", arguments.ordered,
-               "clients also write under conditions in every run (default: in one of three)");
+               "clients also issue conditional writes in every run (default: in one of three)");
   app.add_flag("--redis", arguments.redis,
                "Redis clients take part in every run (default: in one of three)");
   app.add_flag("--cold", arguments.cold,
-               "caches keep little and disks stall in every run (default: in one of three)");
+               "caches are small and disks stall in every run (default: in one of three)");
   app.add_flag("--wide", arguments.wide, "regions have 7 to 10 nodes in every run");
   app.add_flag("--twice", arguments.twice, "run each seed twice and compare the traces");
   app.add_flag("--detection", arguments.detection,
                "measure failure detection in simulated rings of 3 to 100 nodes: three tables");
-  app.add_flag("--detection-plot", arguments.detection_plot, "the first of them as an SVG");
+  app.add_flag("--detection-plot", arguments.detection_plot,
+               "plot the first table of --detection as an SVG");
   std::vector<std::string> plants;
   for (const auto& [name, plant] : meridian::apps::kPlants) plants.push_back(name);
-  app.add_option("--plant", arguments.plant, "plant a bug, to see it found")
+  app.add_option("--plant", arguments.plant, "inject a bug, to verify that the checkers find it")
       ->check(CLI::IsMember(plants));
+  app.failure_message(meridian::apps::UsageError);
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {

@@ -9,6 +9,7 @@
 
 #include "api/report.h"
 #include "base/fail_stop.h"
+#include "base/printable.h"
 #include "disk/own_disk.h"
 #include "io/loop/clocks.h"
 #include "io/loop/committer.h"
@@ -25,6 +26,7 @@
 #include "local/transfer/disk_owner.h"
 #include "node/ring_node.h"
 #include "redis/program.h"
+#include "usage_error.h"
 #include "wiring/process.h"
 
 namespace meridian::apps {
@@ -55,7 +57,7 @@ constexpr int kCannotStart = 2;
 constexpr std::uint64_t kBudgetBytesPerNote = 2048;
 
 int Refuse(const std::string& what, const std::string& why) {
-  std::fprintf(stderr, "meridiand: %s: %s\n", what.c_str(), why.c_str());
+  std::fprintf(stderr, "meridiand: %s: %s\n", Printable(what).c_str(), Printable(why).c_str());
   return kCannotStart;
 }
 
@@ -108,50 +110,49 @@ void AddLimits(CLI::App& app, Arguments& arguments) {
       ->type_name("SIZE")
       ->envname("MERIDIAN_MEMORY");
   app.add_option("--disk-reserve-mb", arguments.reserve_mb,
-                 "With less free on the disk than this, new values are refused; with less than a "
-                 "quarter of it nothing is written until there is room (default 512)")
+                 "Refuse new values below this much free disk space, and all writes below a "
+                 "quarter of it (default 512)")
       ->check(CLI::Range(0, 1 << 20))
       ->envname("MERIDIAN_DISK_RESERVE_MB");
   app.add_option("--fill-mb-per-second", arguments.fill_mb,
-                 "A disk that was lost is filled at no more than this (default 100)")
+                 "Rate limit for rebuilding a lost disk (default 100)")
       ->check(CLI::Range(1, 10'000))
       ->envname("MERIDIAN_FILL_MB_PER_SECOND");
-  app.add_option(
-         "--move-mb-per-second", arguments.move_mb,
-         "What this node gains by a change of the ring comes at no more than this, and more "
-         "slowly while nodes are busy (default 24)")
+  app.add_option("--move-mb-per-second", arguments.move_mb,
+                 "Rate limit for receiving partitions in a topology change; the rate drops while "
+                 "nodes are busy (default 24)")
       ->check(CLI::Range(1, 10'000))
       ->envname("MERIDIAN_MOVE_MB_PER_SECOND");
   app.add_option("--hedge-percent", arguments.hedge_percent,
-                 "Of the read requests to peers, so many are sent to another one as well when the "
-                 "first is slow; 0: none (default 5)")
+                 "Share of peer reads that may be hedged to a second replica when the first is "
+                 "slow; 0 disables hedging (default 5)")
       ->check(CLI::Range(0, 100))
       ->envname("MERIDIAN_HEDGE_PERCENT");
   app.add_option("--disk-check-grace-ms", arguments.grace_ms,
-                 "At its start the node waits so long for what peers remember of its disk, while "
-                 "some are silent (default 1000)")
+                 "How long to wait at startup for unresponsive peers to confirm that this disk is "
+                 "current (default 1000)")
       ->check(CLI::Range(100, 60'000))
       ->envname("MERIDIAN_DISK_CHECK_GRACE_MS");
   app.add_option("--cut-seconds", arguments.cut_seconds,
-                 "So often all replicas are asked what they hold, so that logs can be trimmed and "
-                 "deletes collected (default 30)")
+                 "Interval between updates of the stability frontier, which drives log trimming "
+                 "and garbage collection (default 30)")
       ->check(CLI::Range(1, 3600))
       ->envname("MERIDIAN_CUT_SECONDS");
   app.add_option("--hints-mb", arguments.hints_mb,
-                 "Of writes for primaries that cannot be had this node keeps no more than this; "
-                 "then it refuses to stand in (default 1024)")
+                 "Limit on hints stored for unavailable replicas; at the limit this node refuses "
+                 "to act as a fallback node (default 1024)")
       ->check(CLI::Range(1, 1 << 20))
       ->envname("MERIDIAN_HINTS_MB");
 }
 
 void AddConnectionOptions(CLI::App& app, ConnectionOptions& options) {
   app.add_option("--max-connections", options.connections_max,
-                 "The most HTTP connections, and the most Redis connections. Each kind gets at "
-                 "most a quarter of the limit on open files (default 10000)")
+                 "Connection limit, for HTTP and Redis separately. Each kind gets at most a "
+                 "quarter of the limit on open files (default 10000)")
       ->check(CLI::Range(16, 1'000'000))
       ->envname("MERIDIAN_MAX_CONNECTIONS");
   app.add_option("--connection-threads", options.threads,
-                 "Threads for the sockets, TLS and parsing of HTTP and Redis. With 0 the deciding "
+                 "Threads for the sockets, TLS and parsing of HTTP and Redis. With 0 the main "
                  "thread does that too (default: half of the cores, at most 8)")
       ->check(CLI::Range(0, 64))
       ->envname("MERIDIAN_CONNECTION_THREADS");
@@ -285,8 +286,8 @@ int Main(const Arguments& arguments) {
   DiskSetup setup = DiskSetupOf(arguments, *topology, NodeProcess(region->id, node->id));
   if (arguments.salvage) return SalvageAndExit(arguments, std::move(setup));
   Result<Security> security = Security::Of(arguments.keys, topology->system, node->name);
-  if (!security) return Refuse("keys", security.error().message);
-  if (!security->signer) return Refuse("keys", "give --credentials FILE, or --secret FILE");
+  if (!security) return Refuse("credentials", security.error().message);
+  if (!security->signer) return Refuse("credentials", "give --credentials FILE, or --secret FILE");
   const Result<Bytes> chance = io::SecretRandomBytes(8);
   if (!chance) return Refuse("random number", chance.error().message);
   io::UnsyncedEnv unsynced;
@@ -299,7 +300,8 @@ int Main(const Arguments& arguments) {
   const int status =
       RunNode(*topology, *region, *node, arguments, disk, *security, HashOf(*chance));
   if (const auto closed = disk.storage().Close(); !closed && status == 0) {
-    std::fprintf(stderr, "meridiand: closing the disk: %s\n", closed.error().message.c_str());
+    std::fprintf(stderr, "meridiand: closing the disk: %s\n",
+                 Printable(closed.error().message).c_str());
     return 1;
   }
   return status;
@@ -312,8 +314,8 @@ int main(int argc, char** argv) {
   CLI::App app{
       "meridiand: a node of a region's ring.\n"
       "Serves HTTP, the client library and its peers at the addresses that the topology gives it.\n"
-      "SIGTERM finishes what is in flight, then stops.\n"
-      "Exit status: 0 stopped as told, 1 failed while running, 2 cannot start as asked."};
+      "SIGTERM finishes requests in flight, then shuts down.\n"
+      "Exit status: 0 graceful shutdown, 1 failed while running, 2 cannot start."};
   // At once, so that a variable with a wrong value does not keep it back.
   app.set_help_flag();
   app.add_flag_callback(
@@ -321,12 +323,14 @@ int main(int argc, char** argv) {
       ->trigger_on_parse();
   meridian::apps::Arguments arguments;
   app.add_option("--topology", arguments.topology, "The topology file")->required();
-  app.add_option("--name", arguments.name, "This node's name in it, such as us-east-1")->required();
-  app.add_option("--data", arguments.data, "Directory of this node's data; made if missing")
+  app.add_option("--name", arguments.name, "This node's name in the topology, such as us-east-1")
       ->required();
-  app.add_flag("--salvage", arguments.salvage,
-               "Rebuild a damaged data directory from the rows that can still be read, keep the "
-               "damaged files, and exit. A node that has peers to refill it does this by itself");
+  app.add_option("--data", arguments.data, "This node's data directory; created if missing")
+      ->required();
+  app.add_flag(
+      "--salvage", arguments.salvage,
+      "Rebuild a damaged data directory from the rows that can still be read, keep the damaged "
+      "files, and exit. A node that has peers to rebuild from does this automatically");
   arguments.command_line.assign(argv, argv + argc);
   meridian::apps::AddKeyOptions(app, arguments.keys);
   meridian::apps::AddProtocolOption(app, arguments.speaks);
@@ -334,6 +338,7 @@ int main(int argc, char** argv) {
   meridian::apps::AddConnectionOptions(app, arguments.connections);
   // For tests: what is not synced is lost at kill -9 (io/rocksdb/unsynced_env.h).
   app.add_flag("--testing-discard-unsynced", arguments.discard_unsynced)->group("");
+  app.failure_message(meridian::apps::UsageError);
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {

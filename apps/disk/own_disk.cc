@@ -169,7 +169,7 @@ Result<Done> OwnDisk::SalvageOrRefuse(const std::string& damage) {
          .bytes_free = directory_.FreeBytes()});
     if (obstacle && !obstacle->yields_to_order) return refuse(obstacle->why);
     if (obstacle) {
-      return refuse(obstacle->why + ". To go on with the rows that can still be read, run `" +
+      return refuse(obstacle->why + ". To continue with the rows that can still be read, run `" +
                     setup_.salvage_command + '`');
     }
     log_.Write(Severity::kError, damage + "; salvaging what can be read");

@@ -27,7 +27,7 @@ bool IsWhole(const ClientLayout& layout, RegionId here) {
 Result<ClientLayout> DecodeClientLayout(ByteView bytes, RegionId region) {
   Result<ClientLayout> layout = Decode<ClientLayout>(bytes);
   if (layout && !IsWhole(*layout, region)) {
-    return Fail(ErrorCode::kCorrupt, "a layout that lacks nodes or lists");
+    return Fail(ErrorCode::kCorrupt, "the layout lacks nodes or preference lists");
   }
   return layout;
 }

@@ -19,7 +19,7 @@ std::optional<ClientAnswer> GlobalQuorumObjection(const topology::Ring& ring,
                                                   const KeyCommand& command) {
   if (OnKeyOf(command).options.replicas != 0) {
     return Refused(Status::kBadRequest,
-                   "global_quorum and a number of replicas exclude each other");
+                   "global_quorum and a number of replicas are mutually exclusive");
   }
   const bool writes = AccessOf(command).writes;
   const auto* const read = std::get_if<ReadCommand>(&command);

@@ -22,11 +22,12 @@ std::string SecondsText(std::uint64_t ms) {
 std::string ReasonOfTopology(const topology::Ring& ring) {
   using topology::RegionState;
   if (ring.removed() != Epoch{}) return "this region was removed from the system";
-  if (ring.IsJoining()) return "this region joins the system and is being filled by the others";
+  if (ring.IsJoining())
+    return "this region is joining the system and is bootstrapping from the others";
   if (ring.region().state == RegionState::kDrained) {
     return "this region is drained; `meridian region undrain` brings its clients back";
   }
-  if (ring.region().state != RegionState::kServing) return "this region leaves";
+  if (ring.region().state != RegionState::kServing) return "this region is leaving";
   return ring.region().away ? "this region was away, and has not caught up yet" : "";
 }
 
@@ -55,7 +56,7 @@ ClientAnswer JudgeReadiness(const topology::Ring& ring, const ReadinessEvidence&
   std::string reason = ReasonOfTopology(ring);
   if (reason.empty() && !HasEnoughQuorums(evidence.partitions, evidence.without_quorum)) {
     reason = std::to_string(evidence.without_quorum) + " of " +
-             std::to_string(evidence.partitions) + " partitions lack a quorum of their primaries";
+             std::to_string(evidence.partitions) + " partitions lack a quorum of their replicas";
   }
   if (reason.empty()) reason = ReasonOfReturn(ring, evidence);
   const std::uint64_t lag_ms = evidence.lag_ms.value_or(0);

@@ -16,7 +16,7 @@ std::optional<ClientAnswer> RegionObjection(const topology::Ring& ring,
   if (access.reads && ring.IsJoining(space.placement)) {
     return Refused(Status::kUnavailable,
                    region + " does not hold all of namespace '" + space.name +
-                       "' yet: it is being filled; ask another region until then");
+                       "' yet: it is bootstrapping; ask another region until then");
   }
   if (access.writes && ring.region().state == topology::RegionState::kLeaving) {
     return Refused(Status::kUnavailable,

@@ -41,9 +41,10 @@ Objected BadRequest(std::string message) {
 // Of what is read or written as one row.
 Objected RowObjection(const OnKey& on, ByteView value, ByteView context) {
   const std::optional<crdt::Element> element = crdt::ParseElement(on.element);
-  if (!element || element->IsCell()) return BadRequest("this names no register, member or field");
+  if (!element || element->IsCell())
+    return BadRequest("the request names no value, member or field");
   if (element->kind == Kind::kSet && (!value.empty() || !context.empty())) {
-    return BadRequest("members of a set have neither value nor context");
+    return BadRequest("a set member takes neither a value nor a context");
   }
   return std::nullopt;
 }
@@ -57,9 +58,9 @@ std::uint64_t TtlMsIn(const KeyCommand& command) {
 
 // Added to the present time, a number without bounds would lie in the past.
 Objected TtlObjection(Format format, std::uint64_t ttl_ms) {
-  if (ttl_ms > INT64_MAX) return BadRequest("a TTL is below 2^63 milliseconds");
+  if (ttl_ms > INT64_MAX) return BadRequest("a TTL must be below 2^63 milliseconds");
   if (format >= kNewestFormat || ttl_ms <= kFormat2TtlMsMax) return std::nullopt;
-  return BadRequest("what expires does so within ten years; leave it out to keep it for good");
+  return BadRequest("a TTL can be at most ten years; omit it to keep the value indefinitely");
 }
 
 Objected SortedSetObjection(Format format, const KeyCommand& command) {
@@ -76,13 +77,13 @@ Objected SortedSetObjection(Format format, const KeyCommand& command) {
 
 Objected PutObjection(const Put& put) {
   if (put.keeps_end && (put.expires_in_ms != 0 || !put.element.empty())) {
-    return BadRequest("only a register keeps its end, and then it is given no other");
+    return BadRequest("only a plain value can keep its TTL, and not together with a new TTL");
   }
   return RowObjection(put, put.value, put.context);
 }
 
 Objected ExpireObjection(const Expire& expire) {
-  if (!expire.element.empty()) return BadRequest("members and fields are given no other end");
+  if (!expire.element.empty()) return BadRequest("the TTL of a member or field cannot be changed");
   return std::nullopt;
 }
 
@@ -100,11 +101,12 @@ Objected CounterObjection(const OnKey& on) {
   const std::optional<crdt::Element> element = crdt::ParseElement(on.element);
   const bool names_counter = element && element->owner.empty() &&
                              (element->kind == Kind::kCounter || element->kind == Kind::kMap);
-  return names_counter ? std::nullopt : BadRequest("this names no counter");
+  return names_counter ? std::nullopt : BadRequest("the request names no counter");
 }
 
 Objected WholeObjection(const OnKey& on, std::uint32_t limit) {
-  if (!on.element.empty()) return BadRequest("this is about the whole of a key");
+  if (!on.element.empty())
+    return BadRequest("this operation applies to a whole key, not to a member or field");
   return PageObjection(limit);
 }
 
@@ -120,8 +122,7 @@ Objected ListObjection(const List& list) {
   if (auto objection = WholeObjection(list, list.limit)) return objection;
   if (list.after.empty() || IsPlaceIn(list)) return std::nullopt;
   return BadRequest(
-      "a list goes on after what \"next\" of its last page says, in the same direction; this is "
-      "something else");
+      "invalid cursor: pass \"next\" from the previous page, and keep the same direction");
 }
 
 bool IsContributor(ByteView id) {
@@ -134,17 +135,17 @@ Objected IncrementObjection(const Increment& increment) {
   if (auto objection = CounterObjection(increment)) return objection;
   for (const std::int64_t amount : {increment.by, increment.total}) {
     if (amount >= -kIncrementMax && amount <= kIncrementMax) continue;
-    return BadRequest("a counter is changed by 2^53 at most");
+    return BadRequest("a counter can be changed by at most 2^53");
   }
   const Bytes& id = increment.contributor;
   if (id.empty()) return std::nullopt;
   if (!IsContributor(id)) {
     return BadRequest("an id has the form GENERATION.NAME, \"0.order-17\" for example, and " +
                       std::to_string(kContributorMax) +
-                      " bytes at most; answers about counters say the generation");
+                      " bytes at most; counter responses include the generation");
   }
   if (id.substr(0, id.find('.')) != std::to_string(crdt::GenerationOf(crdt::OwnerOf(id)))) {
-    return BadRequest("a generation is the seconds since 1970, or 0, without zeros before it");
+    return BadRequest("a generation is the seconds since 1970, or 0, without leading zeros");
   }
   if (increment.nth == 0) return BadRequest("increments of a contributor are counted from 1");
   return std::nullopt;
@@ -154,7 +155,7 @@ Objected ClearObjection(const Clear& clear) {
   if (clear.element.empty()) return WholeObjection(clear, clear.limit);
   const std::optional<crdt::Element> element = crdt::ParseElement(clear.element);
   if (element && element->owner.empty() && element->kind == clear.kind) return std::nullopt;
-  return BadRequest("this names nothing that could be cleared");
+  return BadRequest("the request names nothing that can be cleared");
 }
 
 bool SuitsOrdering(const RequestOptions& options) {
@@ -166,16 +167,15 @@ Objected WriteIfObjection(const WriteIf& write) {
   const std::optional<crdt::Element> element = crdt::ParseElement(write.element);
   if (!element || element->IsCell() ||
       (element->kind != Kind::kRegister && element->kind != Kind::kMap)) {
-    return BadRequest("only values and fields can be written under a condition");
+    return BadRequest("only values and fields support conditional writes");
   }
   if ((write.condition == Condition::kUnchanged) == write.context.empty()) {
     return BadRequest(
-        "a context belongs to the condition that nothing has changed since, and to "
-        "no other");
+        "a context can only be combined with the condition that the value is unchanged");
   }
   if (!SuitsOrdering(write.options)) {
     return BadRequest(
-        "a write under a condition is always at local_quorum or global_quorum; leave w out");
+        "a conditional write is always at local_quorum or global_quorum; leave w out");
   }
   return std::nullopt;
 }
@@ -290,15 +290,16 @@ std::optional<ClientAnswer> Objection(const topology::Ring& ring, const KeyComma
   if (auto objection = KeyObjection(ring, on.space, on.key)) return objection;
   const topology::Namespace* space = topology.FindNamespace(on.space);
   if (space->grow_only && GoesDown(command)) {
-    return Refused(Status::kBadRequest,
-                   "namespace '" + on.space +
-                       "' is grow_only: counters do not go down there, and sets lose no members");
+    return Refused(
+        Status::kBadRequest,
+        "namespace '" + on.space +
+            "' is grow_only: counters cannot be decremented, and set members cannot be removed");
   }
   if (TakesOneValue(command) && space->policy != topology::Policy::kLww) {
     return Refused(Status::kBadRequest,
                    "namespace '" + on.space +
-                       "' keeps values side by side (policy siblings), and an end is given to one; "
-                       "read the key, and write it with the context you get");
+                       "' has policy siblings, and a TTL belongs to a single value; read the key, "
+                       "and write it with the context you get");
   }
   if (auto objection = RegionObjection(ring, *space, AccessOf(command))) return objection;
   const std::uint32_t copies =
@@ -314,7 +315,8 @@ std::optional<ClientAnswer> Objection(const topology::Ring& ring, const KeyComma
                    "lists and counters are read in one region; ask each for its own");
   }
   if (on.options.level == Level::kEachQuorum && on.options.replicas != 0) {
-    return Refused(Status::kBadRequest, "each_quorum and a number of replicas exclude each other");
+    return Refused(Status::kBadRequest,
+                   "each_quorum and a number of replicas are mutually exclusive");
   }
   const bool reads_everywhere = on.options.level == Level::kEachQuorum && !AccessOf(command).writes;
   return reads_everywhere ? AwayObjection(topology, *space) : std::nullopt;
@@ -330,7 +332,7 @@ std::optional<ClientAnswer> ObjectionInTransaction(const topology::Ring& ring,
   judged.by = judged.total = increment->by < 0 ? -1 : 1;
   if (crdt::KindOf(judged.element) == Kind::kSortedSet) {
     if (!std::isfinite(std::bit_cast<double>(increment->by))) {
-      return BadRequest("a score is changed by a finite amount");
+      return BadRequest("a score increment must be finite");
     }
     judged.element.front() = crdt::FirstOf(Kind::kMap).front();
   }

@@ -22,7 +22,7 @@ Result<const topology::Topology*> NamesOf(const SavedRegion& saved,
   return NoRestore(
       "the backup is of system " + saved.system + " with " + std::to_string(saved.partitions) +
       " partitions, " +
-      (saved.topology ? "and --saved-topology is of another"
+      (saved.topology ? "and --saved-topology describes another system"
                       : "and this is another. It has no names: give the topology file that it was "
                         "made under as --saved-topology"));
 }
@@ -101,7 +101,7 @@ Result<NamespaceMatch> MatchIn(const topology::Topology& saved, const topology::
   if (!HoldsMatch(target, region.id, *match)) return NotHeldIn(region, *match);
   // New writes would replace whatever the other regions have stored under the name since.
   if (!match->has_same_ids && IsSuccessor(saved, target)) {
-    return NoRestore("namespace " + space.name + " is not the one that was saved, for it has " +
+    return NoRestore("namespace " + space.name + " is not the one that was saved, because it has " +
                      "other ids; --namespace writes the saved values into it");
   }
   return match;
@@ -155,7 +155,7 @@ Result<Done> CheckLeftOut(const SavedRegion& saved, const topology::Topology& na
     };
     if (std::ranges::any_of(plan.matches, is_matched)) {
       return NoRestore("namespace " + name + " can be restored, and is not left out: the rows of " +
-                       "a placement go together. --namespace restores one alone");
+                       "a placement are restored together. --namespace restores one alone");
     }
     if (names.FindNamespace(name) == nullptr && std::ranges::none_of(saved.filled, is_id))
       return NoRestore("the backup has no namespace '" + name + "' to leave out");
@@ -279,7 +279,7 @@ Result<RestorePlan> PlanRegionRestore(const SavedRegion& saved, const topology::
     const std::string& user = target.FindNamespace(was->id)->name;
     if (IsSuccessor(**names, target)) {
       return NoRestore("namespace " + user + " has the id of " + was->name +
-                       ". If it was renamed, " + "say --renamed " + was->name + '=' + user +
+                       ". If it was renamed, " + "pass --renamed " + was->name + '=' + user +
                        "; otherwise use --namespace");
     }
     plan.method = RestoreMethod::kWrites;
@@ -292,8 +292,9 @@ Result<RestorePlan> PlanRegionRestore(const SavedRegion& saved, const topology::
   });
   if (request.all_regions_answer) return plan;
   return NoRestore(
-      "this topology has other ids or partitions than the backup's, so its values must be written "
-      "anew. That needs every region to answer, for one that does not may hold newer data");
+      "this topology has other ids or partitions than the backup's, so its values must be "
+      "rewritten. That needs every region to answer, because one that does not may hold newer "
+      "data");
 }
 
 Result<RestorePlan> PlanNamespaceRestore(const SavedRegion& saved, const topology::Topology& target,

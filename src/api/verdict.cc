@@ -147,7 +147,7 @@ void Inquiry::JudgeHolding(RegionId from, RegionId to, Verdict& verdict) const {
   if (!lacking) {
     Object(verdict, Safety::kUnknown, Outlook::kMayImprove,
            "It is not known whether " + NameOf(to) + " holds all that " + NameOf(from) +
-               " has: nodes are silent, or hints wait.");
+               " has: nodes do not answer, or hints are pending.");
   } else if (*lacking != 0) {
     verdict.missing = std::max(verdict.missing, *lacking);
     Object(verdict, Safety::kUnsafe, Outlook::kMayImprove,
@@ -245,7 +245,7 @@ void Inquiry::JudgeForDrain(Verdict& verdict) const {
   }
   verdict = std::move(silence);
   Object(verdict, verdict.reasons.empty() ? Safety::kUnsafe : Safety::kUnknown, Outlook::kFinal,
-         "No region but " + NameOf(region_) + " is known to invite clients.");
+         "No region but " + NameOf(region_) + " is known to accept clients.");
 }
 
 Verdict Inquiry::Judge() const {

@@ -43,7 +43,7 @@ Result<Done> UseCredentials(const CommonOptions& common) {
   if (!credentials) return credentials.failure();
   if (credentials->token.empty()) {
     return Fail(ErrorCode::kInvalidArgument,
-                file + " is that of a process; give the one of a client, such as admin.keys");
+                file + " holds a server's credentials; use a client's, such as admin.keys");
   }
   io::SetEnvironmentVariable(io::kCredentialsVariable, io::AbsolutePath(file));
   return Done{};

@@ -16,9 +16,7 @@ inline constexpr int kExitReaderGone = 141;
 
 // Added to --help.
 inline constexpr const char* kExitCodesHelp =
-    "Exit codes: 0 done, 1 not found or not as it should be, 2 wrong usage, 3 several concurrent\n"
-    "values, 4 unavailable or no answer in time, 5 a write of which that is not known: it may "
-    "still\n"
-    "surface.";
+    "Exit codes: 0 success, 1 not found or check failed, 2 wrong usage, 3 several concurrent\n"
+    "values, 4 unavailable or timed out, 5 unknown outcome: the write may still take effect.";
 
 }  // namespace meridian::cli

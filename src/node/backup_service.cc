@@ -18,9 +18,8 @@ constexpr std::size_t kBackupPageRowsMax = 4096;
 constexpr std::size_t kBackupReadingsMax = 32;
 
 api::ClientAnswer OutOfTurn() {
-  return Refused(
-      api::Status::kConflict,
-      "this does not follow what came before: the node has restarted, or another restore runs");
+  return Refused(api::Status::kConflict,
+                 "this page is out of sequence: the node has restarted, or another restore runs");
 }
 
 bool IsUsableBy(const api::RestoredLayout& sent, const topology::Ring& ring) {
@@ -106,9 +105,9 @@ std::optional<api::ClientAnswer> BackupService::ObjectionTo(crdt::PartitionKey p
   if (!replica_.HasStarted() || replica_.IsReadOnly())
     return Refused(api::Status::kUnavailable, "this node is starting, or its disk is full");
   if (!replica_.log().Holds(partition) || !ring.IsMine(partition))
-    return Refused(api::Status::kNotFound, "this node is no primary of it");
+    return Refused(api::Status::kNotFound, "this node is not a replica of the partition");
   if (!replica_.Lacks(partition)) return std::nullopt;
-  return Refused(api::Status::kUnavailable, "this node is being filled");
+  return Refused(api::Status::kUnavailable, "this node is bootstrapping");
 }
 
 // Only the command line of format 2 asks for rows in this way.
@@ -165,7 +164,8 @@ std::optional<api::ClientAnswer> BackupService::ReadInto(const api::ReadBackup& 
         return page.to.empty();
       }));
   if (!is_readable)
-    return Refused(api::Status::kUnavailable, "a row cannot be read until the audit has mended it");
+    return Refused(api::Status::kUnavailable,
+                   "a row cannot be read until the audit has repaired it");
   if (!page.to.empty()) {
     Suspend({read.partition, page.to, *sum});
   } else if (!replica_.trees().RootMatches(read.partition, *sum)) {
@@ -202,7 +202,8 @@ api::ClientAnswer BackupService::TakeLayout(Moment now, const api::RestoreLayout
   Result<api::RestoredLayout> sent = Decode<api::RestoredLayout>(whole);
   const topology::Ring& ring = replica_.ring();
   if (!sent || !IsUsableBy(*sent, ring))
-    return Refused(api::Status::kBadRequest, "this is no layout of this node's system and region");
+    return Refused(api::Status::kBadRequest,
+                   "the layout does not belong to this node's system and region");
   if (ring.IsKnown()) {
     if (sent->is_in_force) view_change.OnLayout(now, {std::move(sent->layout)});
     return {.values = {{}}};
@@ -224,7 +225,7 @@ api::ClientAnswer BackupService::Take(api::BackupPage page) {
   const bool ends_at_row =
       page.to.empty() || (!page.rows.empty() && page.to == StorageKey(page.rows.back().key));
   if (!ends_at_row || !std::ranges::all_of(page.rows, belongs, &crdt::RowUpdate::key)) {
-    return Refused(api::Status::kBadRequest, "these rows are not of that partition");
+    return Refused(api::Status::kBadRequest, "these rows do not belong to that partition");
   }
   if (!std::ranges::all_of(page.rows, types::UnwrapFromFormat2, &crdt::RowUpdate::row))
     return Refused(api::Status::kBadRequest, "a row of this page is damaged");

@@ -88,12 +88,10 @@ void Broadcasts::Tick(Moment now) {
 }
 
 void Broadcasts::Describe(Moment, api::Report& report) const {
-  report.Counter(
-      "notices_dropped_total",
-      "Published messages that were not handed to this node's clients: too many at once.",
-      dropped_);
+  report.Counter("notices_dropped_total",
+                 "Pub/Sub messages dropped for this node's clients because of overload.", dropped_);
   report.Counter("broadcasts_unanswered_total",
-                 "Published messages of which not every node said in time who has got them.",
+                 "Pub/Sub messages whose receiver count was not reported by every node in time.",
                  unanswered_);
 }
 

@@ -46,7 +46,7 @@ void ChangeFeed::Start(Moment now, RequestTag tag, const api::ReadChanges& read)
   }
   if (readers_.size() >= kFeedReadersMax)
     return refuse(Refused(api::Status::kOverloaded,
-                          "too many readers of changes wait here; ask another node"));
+                          "too many change feed readers are waiting here; ask another node"));
   const Bytes first = read.from_now ? Bytes()
                                     : local::PartitionRange::Of({space.placement, {0}},
                                                                 ring_.topology().partition_bits)
@@ -55,10 +55,10 @@ void ChangeFeed::Start(Moment now, RequestTag tag, const api::ReadChanges& read)
                                              : Decode<Cursor>(read.after);
   if (!cursor || cursor->space != space.id ||
       (!cursor->listed_to.empty() && cursor->listed_to.size() < kPlaceBytes)) {
-    return refuse(Refused(api::Status::kBadRequest, "this is no cursor of this namespace"));
+    return refuse(Refused(api::Status::kBadRequest, "invalid cursor for this namespace"));
   }
   if (cursor->region != ring_.self().region)
-    return refuse(BeginAgain("this cursor is of another region"));
+    return refuse(BeginAgain("this cursor belongs to another region"));
   const bool lists = !cursor->listed_to.empty() && !cursor->nodes.empty();
   const Duration wait =
       cursor->listed_to.empty() ? std::chrono::milliseconds(read.wait_ms) : kListingTime;
@@ -137,7 +137,7 @@ void ChangeFeed::EndRound(Moment now, Reader reader) {
     return ended_.push_back(
         {reader.tag,
          {},
-         Refused(api::Status::kUnavailable, "too few nodes tell their changes; try again")});
+         Refused(api::Status::kUnavailable, "too few nodes report their changes; try again")});
   }
   if (now.monotonic >= reader.until) return End(reader);
   reader.next = now.monotonic + kJournalsAgain;
@@ -168,9 +168,8 @@ bool ChangeFeed::OnRange(Moment now, local::RangeOutcome& outcome) {
   if (!found) return false;
   Reader& reader = found.mapped();
   if (outcome.end.status != local::OutcomeStatus::kDone) {
-    ended_.push_back({reader.tag,
-                      {},
-                      Refused(api::Status::kUnavailable, "too few primaries answer; try again")});
+    ended_.push_back(
+        {reader.tag, {}, Refused(api::Status::kUnavailable, "too few replicas answer; try again")});
     return true;
   }
   for (const local::StoredRow& stored : outcome.rows) {

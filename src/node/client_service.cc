@@ -14,7 +14,7 @@ namespace {
 constexpr int kRoundsOfATurn = 16;
 constexpr Duration kLookAgain = std::chrono::milliseconds(50);
 constexpr const char* kTooLate =
-    "this node met the request when its sender had turned to another; nothing was done";
+    "the request reached this node after its sender had switched to another; nothing was done";
 
 std::unique_ptr<api::KeyCommand> SpareOf(const KeyRequest& request) {
   auto command = std::make_unique<api::KeyCommand>(request.command);
@@ -91,7 +91,7 @@ void ClientService::ListKeys(Moment now, RequestTag tag, api::ListKeys command) 
   std::optional<api::ClientAnswer> refusal = WhyNotListing(command.space);
   if (!refusal) refusal = api::PageObjection(command.limit);
   if (!refusal && !KeyLister::IsPlace(command.after)) {
-    refusal = Refused(api::Status::kBadRequest, "this is no place where a list of keys goes on");
+    refusal = Refused(api::Status::kBadRequest, "invalid cursor for a key listing");
   }
   if (refusal) return AnswerTo(tag, api::EncodeAnswer(*refusal));
   api::RequestOptions options;
@@ -111,7 +111,7 @@ void ClientService::RunBatch(Moment now, RequestTag tag, api::Batch batch) {
     Result<api::Command> command = api::DecodeCommand(batch.commands[i]);
     auto* const on_key = command ? std::get_if<api::KeyCommand>(&*command) : nullptr;
     if (on_key == nullptr) {
-      RefuseTo(place, api::Status::kBadRequest, "this is no read or write");
+      RefuseTo(place, api::Status::kBadRequest, "the request is neither a read nor a write");
       continue;
     }
     if (api::IsWrite(*on_key)) batches_.MarkWrite(id, i);
@@ -138,7 +138,8 @@ void ClientService::OnForward(Moment now, ProcessId from, local::Forward forward
     if (forward.request == api::EncodeCommand(api::GetClock{})) {
       return AnswerTo(origin, api::EncodeAnswer(api::AnswerWithClock(now.monotonic)));
     }
-    return RefuseTo(origin, api::Status::kBadRequest, "what was forwarded is no read or write");
+    return RefuseTo(origin, api::Status::kBadRequest,
+                    "the forwarded request is neither a read nor a write");
   }
   // What was met before is being done: a copy of it that comes late is ignored.
   if (forwarded_here_.WasMet(from, forward.id)) return;
@@ -190,7 +191,7 @@ void ClientService::Admit(Moment now, Waiting waiting, api::KeyCommand command,
   // Who forwards to a fallback believes that no primary can be had.
   if (!is_filled_primary && left && (is_filling || !request.options().sloppy || !is_listed)) {
     return RefuseTo(waiting.origin, api::Status::kUnavailable,
-                    is_filling ? "the primaries of the key are being filled; try again"
+                    is_filling ? "the replicas of the key are bootstrapping; try again"
                                : "forwarded to a node that does not hold it");
   }
   const bool runs = may_run || (left && !is_anothers);
@@ -284,7 +285,7 @@ api::ClientAnswer ClientService::NotYet(Moment now, const Waiting& waiting) cons
   return Refused(api::Status::kNotYet,
                  "this region may still lack what the session has seen in " +
                      sessions_.LagText(now, *waiting.session, waiting.lacks) +
-                     "; try again, or leave the session out to be shown what is here");
+                     "; try again, or omit the session to read possibly stale data");
 }
 
 std::optional<api::ClientAnswer> ClientService::OpenSessionOf(Moment now, Waiting& waiting,
@@ -324,7 +325,7 @@ bool ClientService::ProposesFor(const topology::PreferenceList& list) const {
 void ClientService::StandIn(Moment now, std::uint64_t id, api::KeyCommand command) {
   // A node that has stood still may read a primary's refusal after its client has gone on.
   if (now.monotonic > std::min(requests_.at(id).begin_by, requests_.at(id).deadline)) {
-    return Finish(id, Refused(api::Status::kTimeout, "no primary of the key took it in time"));
+    return Finish(id, Refused(api::Status::kTimeout, "no replica of the key took it in time"));
   }
   auto resolved = Resolve(ring_, signer_, std::move(command));
   if (const auto* refusal = std::get_if<api::ClientAnswer>(&resolved)) return Finish(id, *refusal);

@@ -120,7 +120,7 @@ void Forwarder::Try(Moment now, RequestMap::iterator at) {
     return Refuse(at, api::Status::kUnavailable,
                   "none of the key's " +
                       std::to_string(ring_.ListOf(request.partition)->primaries) +
-                      " primaries is up; let others stand in (sloppy)",
+                      " replicas is up; allow fallback nodes (sloppy)",
                   request.may_have_run());
   }
   auto next =
@@ -280,7 +280,7 @@ void Forwarder::OnRefused(Moment now, ProcessId from, const local::ForwardRefuse
 }
 
 void Forwarder::RefuseForRestart(RequestMap::iterator at) {
-  Refuse(at, api::Status::kUnavailable, "a primary of the key restarted before it answered", true);
+  Refuse(at, api::Status::kUnavailable, "a replica of the key restarted before it answered", true);
 }
 
 void Forwarder::FollowView(Moment now) {
@@ -303,7 +303,7 @@ void Forwarder::Tick(Moment now) {
     } else if (now.monotonic < request.deadline) {
       Try(now, at);
     } else {
-      Refuse(at, api::Status::kTimeout, "no primary of the key answered; try again",
+      Refuse(at, api::Status::kTimeout, "no replica of the key answered; try again",
              request.may_have_run());
     }
   }

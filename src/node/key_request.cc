@@ -55,12 +55,13 @@ bool IsSequenced(const topology::Ring& ring, const api::KeyCommand& command) {
 std::optional<api::ClientAnswer> RoomObjection(const topology::Ring& ring, DiskRoom room,
                                                const api::KeyCommand& command) {
   if (room <= LeastRoomFor(command)) return std::nullopt;  // kPlenty is the lowest
-  return Refused(api::Status::kUnavailable,
-                 "the disk of " + ring.topology().NameOf(ring.self()) +
-                     (room == DiskRoom::kLow ? " is nearly full: new values are refused, reads and "
-                                               "deletes go on; make room, or ask another node"
-                                             : " is full: nothing is written, reads go on; make "
-                                               "room, or ask another node"));
+  return Refused(
+      api::Status::kUnavailable,
+      "the disk of " + ring.topology().NameOf(ring.self()) +
+          (room == DiskRoom::kLow ? " is nearly full: new values are refused, reads and deletes "
+                                    "continue; free disk space, or ask another node"
+                                  : " is full: nothing is written, reads continue; free disk "
+                                    "space, or ask another node"));
 }
 
 DiskRoom LeastRoomFor(const api::KeyCommand& command) {

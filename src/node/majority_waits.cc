@@ -40,7 +40,7 @@ void MajorityWaits::Tick(Moment now) {
       continue;
     }
     api::ClientAnswer late = Refused(api::Status::kTimeout,
-                                     "this region holds the write and will pass it on, but no "
+                                     "this region holds the write and will replicate it, but no "
                                      "majority of the regions has confirmed it in time");
     late.maybe = true;
     late.session = std::move(wait->second.request.answer.session);

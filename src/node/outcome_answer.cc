@@ -59,9 +59,9 @@ api::ClientAnswer NothingObserved(const local::Outcome& outcome, Shown shown) {
   const bool gives_end = shown == Shown::kNewEnd;
   return Refused(
       api::Status::kUnavailable,
-      std::to_string(outcome.reached) + " primaries of the key could be read, and " +
-          (gives_end ? "another end for its value"
-                     : "a delete without a context, or a value that keeps its end,") +
+      std::to_string(outcome.reached) + " replicas of the key could be read, and " +
+          (gives_end ? "changing its TTL"
+                     : "a delete without a context, or a write that keeps the TTL,") +
           " needs " + std::to_string(outcome.needed) +
           (gives_end ? "; nothing was changed: try again"
                      : "; nothing was deleted or written: try again, or delete with the context of "
@@ -70,8 +70,8 @@ api::ClientAnswer NothingObserved(const local::Outcome& outcome, Shown shown) {
 
 api::ClientAnswer IdTooOld() {
   return Refused(api::Status::kGone,
-                 "the generation of this id is over, and this try did not count; an earlier "
-                 "one may have. Begin new ids with the generation of this answer");
+                 "the generation of this id has expired, and this attempt did not count; an "
+                 "earlier one may have. Begin new ids with the generation of this answer");
 }
 
 }  // namespace
@@ -123,36 +123,35 @@ api::ClientAnswer AnswerOf(WallTime now, const local::Outcome& outcome, Shown sh
     case OutcomeStatus::kTooFewUp:
       return Refused(api::Status::kUnavailable,
                      std::to_string(outcome.reached) + " of " + std::to_string(outcome.asked) +
-                         (outcome.sloppy ? " nodes" : " primaries") + " are up, and " +
+                         (outcome.sloppy ? " nodes" : " replicas") + " are up, and " +
                          std::to_string(outcome.needed) + " are needed; " +
                          (outcome.sloppy ? "ask for fewer, or try again"
-                                         : "ask for fewer, or let others stand in (sloppy)"));
+                                         : "ask for fewer, or allow fallback nodes (sloppy)"));
     case OutcomeStatus::kHintsFull: {
-      api::ClientAnswer answer = Refused(
-          api::Status::kUnavailable,
-          "too few primaries are up, and the nodes that would stand in keep as much for others as "
-          "they may; try again when primaries are back");
+      api::ClientAnswer answer =
+          Refused(api::Status::kUnavailable,
+                  "too few replicas are up, and the fallback nodes have reached their hint limit; "
+                  "try again when replicas are back");
       answer.maybe = outcome.dot != crdt::Dot{};
       return answer;
     }
     case OutcomeStatus::kNotEverywhere: {
-      api::ClientAnswer answer =
-          Refused(api::Status::kTimeout,
-                  "this region holds the write and will pass it on, but not every other region has "
-                  "confirmed it in time");
+      api::ClientAnswer answer = Refused(api::Status::kTimeout,
+                                         "this region holds the write and will replicate it, but "
+                                         "not every other region has confirmed it in time");
       answer.maybe = true;
       return answer;
     }
     case OutcomeStatus::kNothingObserved: return NothingObserved(outcome, shown);
     case OutcomeStatus::kOwnWriteMissing:
       return Refused(api::Status::kUnavailable,
-                     "the write that the context names has not come here yet; nothing was deleted: "
-                     "try again, or read the key and delete with the context you get");
+                     "the write that the context names has not arrived here yet; nothing was "
+                     "deleted: try again, or read the key and delete with the context you get");
     case OutcomeStatus::kIdTooOld: return IdTooOld();
     case OutcomeStatus::kFoldUnknown:
       return Refused(api::Status::kUnavailable,
-                     "only a primary that holds all of the counter can do this, and none can be "
-                     "had here; nothing was written: try again");
+                     "only a replica that holds all of the counter can do this, and none is "
+                     "available here; nothing was written: try again");
     case OutcomeStatus::kOverloaded:
       return Refused(api::Status::kOverloaded,
                      "too many requests in flight here, or waiting for the disk; try again later");

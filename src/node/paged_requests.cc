@@ -76,7 +76,9 @@ std::optional<api::ClientAnswer> PagedRequests::Prepare(Request& request, const 
   request.kind = clear.kind;
   if (clear.after.empty()) return std::nullopt;
   Result<ClearPlace> place = Decode<ClearPlace>(clear.after);
-  if (!place) return Refused(api::Status::kBadRequest, "this is no place where a deletion goes on");
+  if (!place)
+    return Refused(api::Status::kBadRequest,
+                   "invalid cursor in 'after': pass 'next' from the previous response");
   Limit(request, {place->from, crdt::EndOf(clear.kind)});
   request.seen = std::move(place->seen);
   request.began_ms = place->began_ms;
@@ -140,7 +142,7 @@ void PagedRequests::Increase(Moment now, RequestMap::iterator at, const api::Inc
       request.view.now_ms() / 1000 + kSecondsAheadMax) {
     return End(at,
                Refused(api::Status::kBadRequest,
-                       "the generation of this id is yet to come; it is the seconds since 1970"));
+                       "the generation of this id is in the future; it is the seconds since 1970"));
   }
   local::PutOrder order = WriteOf(now, request, request.what.row.element);
   if (increment.contributor.empty()) {

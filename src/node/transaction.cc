@@ -22,8 +22,8 @@ constexpr std::size_t kEntriesOfARowRead = 32;
 
 api::ClientAnswer TooLargeForOneStep() {
   return Refused(api::Status::kTooLarge,
-                 "one step reads and writes at most 20,000 members or fields and 8 MiB; nothing "
-                 "was written: do it in parts");
+                 "an atomic transaction reads and writes at most 20,000 members or fields and 8 "
+                 "MiB; nothing was written: do it in parts");
 }
 
 class TransactionRun final : public api::Transaction {
@@ -50,7 +50,7 @@ class TransactionRun final : public api::Transaction {
       return Refused(api::Status::kBadRequest, std::string(api::kOtherSlot));
     }
     if (api::IsWrite(command) && !may_write_)
-      return Refused(api::Status::kForbidden, "this may only read");
+      return Refused(api::Status::kForbidden, "this transaction is read-only");
     if (auto objection = api::ObjectionInTransaction(ring_, command)) return *std::move(objection);
     if (!no_room_) no_room_ = RoomObjection(ring_, room_, command);
     if (no_room_) return *no_room_;

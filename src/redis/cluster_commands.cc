@@ -176,15 +176,14 @@ void SwitchReading(Call& call) {
 constexpr RedisCommand kClusterCommands[] = {
     {"cluster", -2, Use::kNoKeys, 0, 0, 0, AboutCluster, "cluster",
      "A container for Redis Cluster commands.",
-     "INFO, KEYSLOT, MYID, NODES, SHARDS and SLOTS, where the topology has redis_cluster; nobody "
-     "is "
-     "ever answered MOVED"},
+     "INFO, KEYSLOT, MYID, NODES, SHARDS and SLOTS, where the topology has redis_cluster; MOVED is "
+     "never returned"},
     {"readonly", 1, Use::kConnection, 0, 0, 0, SwitchReading, "cluster",
      "Enables read-only queries for a connection to a Redis Cluster replica node.",
-     "every copy reads and writes"},
+     "every replica serves reads and writes"},
     {"readwrite", 1, Use::kConnection, 0, 0, 0, SwitchReading, "cluster",
      "Enables read-write queries for a connection to a Redis Cluster replica node.",
-     "every copy reads and writes"},
+     "every replica serves reads and writes"},
 };
 
 }  // namespace

@@ -36,7 +36,8 @@ void WriteElements(Call& call, const KeyState& source, WallTime looked_at, const
 void CopyKey(Call& call, const KeyState& source, const Call::Then& then) {
   const auto is_other = [&](api::Kind kind) { return types::ShapeOf(kind) != source.shown; };
   if (std::ranges::any_of(source.kinds, is_other)) {
-    return call.Fail("ERR regions have made this key as several types; see `meridian conflicts`");
+    return call.Fail(
+        "ERR regions have created this key with different types; see `meridian conflicts`");
   }
   if (source.text)
     return ReplaceStrings(call, {{call.words[2], *source.text}}, EndOf(source), then);

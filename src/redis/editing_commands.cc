@@ -125,8 +125,7 @@ void SetFieldIfAbsent(Call& call) {
   });
 }
 
-constexpr ByteView kLastEditStays =
-    "one step in a region; of two regions the last one stays, they do not add up";
+constexpr ByteView kLastEditStays = "atomic in a region; across regions the last writer wins";
 
 constexpr RedisCommand kEditingCommands[] = {
     {"append", 3, Use::kWrites, 1, 1, 1, AppendText, "string",

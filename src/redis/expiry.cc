@@ -32,7 +32,7 @@ Expiry ExpiryOf(const Call& call, ByteView unit, ByteView number, bool may_have_
   if (__builtin_sub_overflow(ms, from, &ms)) ms = -1;
   constexpr std::int64_t kTenYearsMs = 315'360'000'000;
   if (ms > kTenYearsMs && !call.HasFormat3())
-    return {.error = "ERR what expires does so within ten years; leave it out to keep it for good"};
+    return {.error = "ERR a TTL can be at most ten years; omit it to keep the value indefinitely"};
   return {.in_ms = ms};
 }
 

@@ -130,7 +130,7 @@ void GetAndExpire(Call& call) {
   });
 }
 
-constexpr ByteView kLongerTtlWins = "of two regions at the same time the longer TTL wins";
+constexpr ByteView kLongerTtlWins = "if regions set it concurrently, the latest expiry wins";
 
 constexpr RedisCommand kExpiryCommands[] = {
     {"expire", -3, Use::kWrites, 1, 1, 1, [](Call& call) { ExpireKey(call, "ex"); }, "generic",

@@ -137,7 +137,7 @@ void IncreaseField(Call& call) {
     const std::optional<std::int64_t> sum = Sum(TextOf(held).value_or("0"), *by);
     if (!sum) return read.reply.Error(kOverflow);
     if (held.expires_in_ms != 0)
-      return read.Fail("ERR a field with an end of its own cannot be incremented");
+      return read.Fail("ERR a field with a TTL of its own cannot be incremented");
     api::Increment increment = read.About<api::Increment>(key, api::FieldElement(field));
     increment.by = *by;
     read.Ask({std::move(increment)}, [=](Call& done) {
@@ -153,26 +153,26 @@ void ScanFields(Call& call) {
   ScanElements(call, Shape::kHash);
 }
 
-constexpr ByteView kFieldByField = "regions agree field by field; an update wins over a delete";
+constexpr ByteView kFieldByField =
+    "regions merge field by field; an update wins over a concurrent delete";
 
 constexpr RedisCommand kHashCommands[] = {
     {"hdel", -3, Use::kWrites, 1, 1, 1, DeleteFields, "hash", "Deletes one or more fields.",
-     "what another region writes at the same time stays"},
+     "a concurrent write in another region survives"},
     {"hexists", 3, Use::kReads, 1, 1, 1, HasField, "hash", "Determines whether a field exists.",
      ""},
     {"hget", 3, Use::kReads, 1, 1, 1, GetField, "hash", "Returns the value of a field.", ""},
     {"hgetall", 2, Use::kReads, 1, 1, 1, AllFields, "hash", "Returns all fields and values.",
-     "up to 64 MiB; in the order of the names"},
+     "up to 64 MiB; sorted by field name"},
     {"hincrby", 4, Use::kWrites, 1, 1, 1, IncreaseField, "hash",
-     "Increments the integer value of a field by a number.",
-     "regions add up what each has counted"},
+     "Increments the integer value of a field by a number.", "increments from all regions add up"},
     {"hkeys", 2, Use::kReads, 1, 1, 1, FieldNames, "hash", "Returns all fields.", "up to 64 MiB"},
     {"hlen", 2, Use::kReads, 1, 1, 1, CountFields, "hash", "Returns the number of fields.", ""},
     {"hmget", -3, Use::kReads, 1, 1, 1, GetSomeFields, "hash", "Returns the values of fields.", ""},
     {"hmset", -4, Use::kWrites, 1, 1, 1, SetFieldsOldWay, "hash", "Sets the values of fields.",
      kFieldByField},
     {"hscan", -3, Use::kReads, 1, 1, 1, ScanFields, "hash", "Iterates over fields and values.",
-     "another node takes a cursor only from a client that may write everywhere"},
+     "a cursor works on another node only for clients with write access to all namespaces"},
     {"hset", -4, Use::kWrites, 1, 1, 1, SetFields, "hash", "Sets the values of fields.",
      kFieldByField},
     {"hstrlen", 3, Use::kReads, 1, 1, 1, FieldLength, "hash", "Returns the length of a value.", ""},

@@ -73,11 +73,11 @@ void EndInMilliseconds(Call& call) {
   });
 }
 
-constexpr ByteView kObserved = "what is written at the same time in another region stays";
+constexpr ByteView kObserved = "a concurrent write in another region survives";
 
 constexpr RedisCommand kKeyCommands[] = {
     {"dbsize", 1, Use::kAllKeys, 0, 0, 0, CountKeys, "server", "Returns the number of keys.",
-     "counts them each time, which takes long where there are many"},
+     "scans all keys on every call"},
     {"del", -2, Use::kWrites, 1, -1, 1, DeleteKeys, "generic", "Deletes one or more keys.",
      kObserved},
     {"exists", -2, Use::kReads, 1, -1, 1, CountNamedKeys, "generic",
@@ -93,15 +93,15 @@ constexpr RedisCommand kKeyCommands[] = {
     {"randomkey", 1, Use::kAllKeys, 0, 0, 0, AnyKey, "generic", "Returns a random key name.",
      "not all keys are equally likely"},
     {"scan", -2, Use::kAllKeys, 0, 0, 0, ScanKeys, "generic",
-     "Iterates over the key names in the database.",
-     "any node of the region goes on with a cursor"},
+     "Iterates over the key names in the database.", "a cursor works on any node of the region"},
     {"touch", -2, Use::kReads, 1, -1, 1, CountNamedKeys, "generic",
-     "Returns the number of existing keys out of those specified.", "no time of last use is kept"},
+     "Returns the number of existing keys out of those specified.",
+     "access times are not recorded"},
     {"ttl", 2, Use::kReads, 1, 1, 1, SecondsLeft, "generic",
      "Returns the expiration time in seconds of a key.", ""},
     {"type", 2, Use::kReads, 1, 1, 1, TypeOfKey, "generic",
      "Determines the type of value stored at a key.",
-     "a key that two regions made as two types at once keeps both, and is shown as the later one"},
+     "a key created concurrently with two types keeps both, and reports the later one"},
     {"unlink", -2, Use::kWrites, 1, -1, 1, DeleteKeys, "generic", "Deletes one or more keys.",
      kObserved},
 };

@@ -335,7 +335,7 @@ void CollectPages(Call& call, const Bytes& key, Shape shape,
       all->push_back(std::move(element));
     }
     if (bytes <= kCollectedBytesMax) return true;
-    read.Fail("ERR this has more than 64 MiB; read it in parts, with SSCAN, HSCAN or ZSCAN");
+    read.Fail("ERR the key exceeds 64 MiB; read it in parts, with SSCAN, HSCAN or ZSCAN");
     return false;
   };
   ReadPages(call, WholeOf(call, key, shape), take, [=](Call& read) {

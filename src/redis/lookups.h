@@ -22,7 +22,8 @@ inline constexpr ByteView kNoInteger = "ERR value is not an integer or out of ra
 inline constexpr ByteView kSyntax = "ERR syntax error";
 
 inline constexpr ByteView kOverflow = "ERR increment or decrement would overflow";
-inline constexpr ByteView kOneWins = "of two clients of a region one wins, in two regions both may";
+inline constexpr ByteView kOneWins =
+    "one client wins in a region; clients in two regions may both win";
 inline constexpr ByteView kStepByStep = "not atomic across slots or for large keys; see Large keys";
 
 using types::KeyState;

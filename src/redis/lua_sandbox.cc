@@ -138,7 +138,8 @@ void PushText(lua_State* lua, ByteView text) {
 
 // Compiled code could do anything. The parser must not meet the collector (CVE-2025-49844).
 void PushCompiled(lua_State* lua, ByteView text, const char* name) {
-  if (text.starts_with(LUA_SIGNATURE[0])) luaL_error(lua, "a script is text");
+  if (text.starts_with(LUA_SIGNATURE[0]))
+    luaL_error(lua, "a script must be source text, not bytecode");
   lua_gc(lua, LUA_GCSTOP, 0);
   if (luaL_loadbuffer(lua, text.data(), text.size(), name) != 0) {
     luaL_error(lua, "Error compiling script: %s", lua_tostring(lua, -1));

@@ -49,7 +49,7 @@ bool Multi::Count(Call& call) {
   std::size_t bytes = queued_.bytes;
   for (const Bytes& word : call.words) bytes += sizeof word + word.size();
   if (bytes > api::Transact::kBytesMax) {
-    call.Fail("ERR what is watched and queued has at most 8 MiB");
+    call.Fail("ERR watched keys and queued commands are limited to 8 MiB");
     return false;
   }
   queued_.bytes = bytes;

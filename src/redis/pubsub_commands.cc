@@ -44,7 +44,7 @@ bool MaySubscribe(Call& call) {
   }
   if (IsForSomeSpaces(*call.client)) {
     call.reply.Error("NOPERM \"" + call.client->grant->holder +
-                     "\" is for some namespaces only; channels are of the whole region");
+                     "\" is for some namespaces only; channels are region-wide");
     return false;
   }
   return true;
@@ -66,7 +66,8 @@ void SubscribeTo(Call& call, Topic topic) {
     return call.reply.Error("ERR the name of a channel has at most 1024 bytes");
   }
   if (all.NamesOf(topic, who).size() + names.size() > kNamesMax) {
-    return call.reply.Error("ERR a client listens to at most 4096 channels, and as many patterns");
+    return call.reply.Error(
+        "ERR a client can subscribe to at most 4096 channels, and as many patterns");
   }
   for (const Bytes& name : names) {
     all.Add(topic, name, who);
@@ -157,8 +158,8 @@ void AboutPubSub(Call& call) {
                    "'. Try PUBSUB HELP.");
 }
 
-constexpr ByteView kInRegion = "to all clients of the region, and to none of another";
-constexpr ByteView kShards = "as without S: shards are of the whole region here";
+constexpr ByteView kInRegion = "delivered within the region only";
+constexpr ByteView kShards = "like the unsharded command: shard channels are region-wide";
 
 constexpr RedisCommand kPubSubCommands[] = {
     {"psubscribe", -2, Use::kConnection, 0, 0, 0,

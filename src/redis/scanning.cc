@@ -158,8 +158,7 @@ void ScanInside(Call& call, const ScanOptions& options, Shape shape) {
 // Behind a balancer of load the cursor may be another node's.
 void FindPlace(Call& call, std::uint64_t cursor,
                const std::function<void(Call&, const Bytes&)>& then) {
-  constexpr ByteView kUnknown =
-      "ERR this node does not know the cursor, or not any more: begin again with 0";
+  constexpr ByteView kUnknown = "ERR unknown or expired cursor on this node: begin again with 0";
   if (cursor == 0) return then(call, {});
   if (const auto place = call.around->places->Find(cursor)) return then(call, *place);
   const api::Broadcast question{PlaceQuestion(cursor)};
@@ -217,7 +216,7 @@ void KeysMatching(Call& call) {
       keys->push_back(std::move(key.key));
     }
     if (bytes <= kNamesBytesMax) return true;
-    asked.reply.Error("ERR these are more than 64 MiB of names; go through them with SCAN");
+    asked.reply.Error("ERR the key names exceed 64 MiB; use SCAN");
     return false;
   };
   ReadAllKeys(call, AllKeysOf(call, PrefixOf(pattern)), take, [keys](Call& asked) {

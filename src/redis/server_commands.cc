@@ -33,7 +33,7 @@ void TellTime(Call& call) {
 void Configure(Call& call) {
   if (!IsWord(call.words[1], "get")) {
     return call.reply.Error("ERR CONFIG " + Upper(call.words[1]) +
-                            " is not offered: the topology file says how the system is set up");
+                            " is not offered: configure the system in the topology file");
   }
   if (call.words.size() < 3) {
     return call.reply.Error("ERR wrong number of arguments for 'config|get' command");
@@ -119,10 +119,10 @@ constexpr RedisCommand kServerCommands[] = {
      "Returns detailed information about all commands.", "COUNT, DOCS, INFO and LIST"},
     {"config", -2, Use::kConnection, 0, 0, 0, Configure, "server",
      "A container for server configuration commands.",
-     "GET alone, of what clients look at; the topology file says how the system is set up"},
+     "only GET, for settings that clients check; configuration is in the topology file"},
     {"info", -1, Use::kConnection, 0, 0, 0, Info, "server",
      "Returns information and statistics about the server.",
-     "the lines that clients look at; /metrics of HTTP has the others"},
+     "the fields that clients check; see HTTP /metrics for more"},
     {"time", 1, Use::kConnection, 0, 0, 0, TellTime, "server", "Returns the server time.", ""},
 };
 

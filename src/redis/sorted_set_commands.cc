@@ -379,12 +379,12 @@ constexpr RedisCommand OnSortedSet(ByteView name, int arity, Use use, ByteView s
 }
 
 constexpr ByteView kRangeLimit = "up to 64 MiB";
-constexpr ByteView kRemoveLoses = "what another region adds or increments at the same time stays";
+constexpr ByteView kRemoveLoses = "a concurrent add or increment in another region survives";
 constexpr ByteView kPopLimit = "up to 10,000 at once; two regions may pop the same one";
 
 constexpr RedisCommand kSortedSetCommands[] = {
     OnSortedSet<AddScored>("zadd", -4, Use::kWrites, "Adds members, or sets their scores.",
-                           "of two regions the last score stays, also with NX, GT or LT"),
+                           "across regions the last writer wins, even with NX, GT or LT"),
     OnSortedSet<CountScored>("zcard", 2, Use::kReads, "Returns the number of members."),
     OnSortedSet<CountRange>("zcount", 4, Use::kReads, "Counts the members in a range of scores."),
     OnSortedSet<AddScored>("zincrby", 4, Use::kWrites, "Increments the score of a member.",
@@ -422,7 +422,7 @@ constexpr RedisCommand kSortedSetCommands[] = {
                           "Returns the rank of a member from the top."),
     OnSortedSet<ScanScored>(
         "zscan", -3, Use::kReads, "Iterates over members and scores.",
-        "another node takes a cursor only from a client that may write everywhere"),
+        "a cursor works on another node only for clients with write access to all namespaces"),
     OnSortedSet<ShowScores>("zscore", 3, Use::kReads, "Returns the score of a member."),
 };
 

@@ -201,7 +201,7 @@ void DecreaseBy(Call& call) {
 }
 
 constexpr ByteView kInOneRegion =
-    "regions add up what each has counted, so two regions may tell the same number";
+    "increments from all regions add up; two regions may return the same number";
 
 constexpr RedisCommand kStringCommands[] = {
     {"decr", 2, Use::kWrites, 1, 1, 1, DecreaseByOne, "string",
@@ -221,19 +221,18 @@ constexpr RedisCommand kStringCommands[] = {
      "Increments the integer value of a key by a number.", kInOneRegion},
     {"meridian.incrby", 5, Use::kWrites, 1, 1, 1, IncreaseOnce, "string",
      "Increments once, however often it is sent.",
-     "not one of Redis' own: KEY N ID GENERATION.NAME counts once"},
+     "a Meridian extension: KEY N ID GENERATION.NAME is idempotent"},
     {"mget", -2, Use::kReads, 1, -1, 1, GetStrings, "string",
      "Returns the string values of one or more keys.", ""},
     {"mset", -3, Use::kWrites, 1, -1, 2, SetStrings, "string",
      "Sets the string values of one or more keys.",
-     "one step for each slot: others may see some slots before the rest"},
+     "atomic per slot: others may see some slots before the rest"},
     {"msetnx", -3, Use::kWrites, 1, -1, 2, SetIfAbsent, "string",
      "Sets the string values of keys when none exists.", "keys of one slot"},
     {"psetex", 4, Use::kWrites, 1, 1, 1, SetMilliseconds, "string",
      "Sets the value and expiration time in milliseconds of a key.", "as SET"},
     {"set", -3, Use::kWrites, 1, 1, 1, SetString, "string", "Sets the string value of a key.",
-     "of two regions the last write stays. With NX, XX or GET one client of a region wins, in two "
-     "regions both may"},
+     "across regions the last writer wins. NX, XX and GET are atomic only within a region"},
     {"setex", 4, Use::kWrites, 1, 1, 1, SetSeconds, "string",
      "Sets the value and expiration time of a key.", "as SET"},
     {"setnx", 3, Use::kWrites, 1, 1, 1, SetIfAbsent, "string",

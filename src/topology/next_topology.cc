@@ -49,7 +49,7 @@ void NoteStoredIds(const std::string& kind, const std::vector<Item>& before,
     const bool is_new = std::ranges::find(before, item.id, &Item::id) == before.end();
     if (!is_new || item.file_id.value == 0) continue;
     plan.notes.push_back(kind + ' ' + item.name + " is stored under id " +
-                         std::to_string(item.id.value) + ", for other rows may have id " +
+                         std::to_string(item.id.value) + ", because other rows may have id " +
                          std::to_string(item.file_id.value) + "; a file may give either");
   }
 }
@@ -82,7 +82,7 @@ void JudgeWithoutRecords(const Topology& present, const Topology& next, Topology
     if (next.FindNamespace(space.id) != nullptr) continue;
     plan.notes.push_back("never give id " + std::to_string(space.id.value) +
                          " to another namespace: it would show the rows of " + space.name +
-                         ", for ids are recorded only once the upgrade is finalized");
+                         ", because ids are recorded only once the upgrade is finalized");
   }
   if (present.epoch == Epoch{1}) return;
   for (const Namespace& space : next.namespaces) {

@@ -19,12 +19,12 @@ std::optional<std::string> ObjectionToLeaving(const Topology& next, const Placem
     return was.IsServedIn(holder.first) && Topology::Serves(*next.FindRegion(holder.first));
   });
   if (!has_heir) {
-    return refusal + ", for it is the last serving region that holds it; add another one first";
+    return refusal + ", because it is the last serving region that holds it; add another one first";
   }
   const auto nodes =
       std::ranges::count_if(leaver.nodes, [](const Node& node) { return node.weight > 0; });
   if (std::cmp_less(nodes, was.replicas.at(leaver.id))) {
-    return refusal + " with fewer nodes than copies; take nodes out once it has";
+    return refusal + " with fewer nodes than its replication factor; take nodes out once it has";
   }
   return std::nullopt;
 }

@@ -81,7 +81,8 @@ Failure Invalid(std::string why) {
 
 Result<Topology> WithRegion(const Topology& present, const NewRegion& wanted) {
   const Region* like = present.FindRegion(wanted.like);
-  if (like == nullptr) return Invalid("there is no region \"" + wanted.like + "\" to be like");
+  if (like == nullptr)
+    return Invalid("there is no region \"" + wanted.like + "\" to use as a template");
   if (!IsName(wanted.name)) return Invalid('"' + wanted.name + "\" cannot be the name of a region");
   if (present.FindRegion(wanted.name) != nullptr) {
     return Invalid("there is a region \"" + wanted.name + "\" already; names are not used again");

@@ -45,13 +45,13 @@ std::optional<std::string> FileMismatch(const Topology& file, const Topology& in
     const TopologyPlan since = Compare(understood, in_force);
     if (since.changes.empty()) return std::nullopt;
     return "the topology file is of epoch " + std::to_string(file.epoch.value) +
-           ", and the ring goes by epoch " + epoch + ". Since then: " + Shortly(since.changes) +
+           ", and the ring uses epoch " + epoch + ". Since then: " + Shortly(since.changes) +
            ". Start processes with the file that was applied last";
   }
   const TopologyPlan difference = Compare(in_force, understood);
   if (difference.changes.empty()) return std::nullopt;
-  return "the topology file says other than epoch " + epoch +
-         ", which the ring goes by: " + Shortly(difference.changes) + ". " +
+  return "the topology file differs from epoch " + epoch +
+         ", which the ring uses: " + Shortly(difference.changes) + ". " +
          HowToApply(difference, file, in_force, name);
 }
 

@@ -27,15 +27,16 @@ template <class Item, class Compare>
 void CompareLists(const std::string& kind, const std::vector<Item>& before,
                   const std::vector<Item>& after, TopologyPlan& plan, Compare compare) {
   for (const Item& item : before) {
-    if (ById(after, item.id) == nullptr) plan.changes.push_back(kind + ' ' + item.name + " goes");
+    if (ById(after, item.id) == nullptr)
+      plan.changes.push_back(kind + ' ' + item.name + " is removed");
   }
   for (const Item& item : after) {
     const Item* former = ById(before, item.id);
     if (former == nullptr) {
-      plan.changes.push_back(kind + ' ' + item.name + " comes");
+      plan.changes.push_back(kind + ' ' + item.name + " is added");
     } else {
       if (former->name != item.name) {
-        plan.changes.push_back(kind + ' ' + former->name + " is called " + item.name);
+        plan.changes.push_back(kind + ' ' + former->name + " is renamed to " + item.name);
       }
       compare(*former, item);
     }
@@ -49,8 +50,7 @@ void CompareNodes(const Region& before, const Region& after, TopologyPlan& plan)
                              ", had " + std::to_string(was.weight));
     }
     if (was.rack != is.rack) {
-      plan.changes.push_back("node " + is.name + " stands in rack " + is.rack + ", stood in " +
-                             was.rack);
+      plan.changes.push_back("node " + is.name + " is in rack " + is.rack + ", was in " + was.rack);
     }
     if (!Same(was.http, is.http) || !Same(was.ring, is.ring) || !Same(was.client, is.client) ||
         !Same(was.redis, is.redis)) {
@@ -77,16 +77,15 @@ void CompareStates(const Region& was, const Region& is, TopologyPlan& plan) {
                          NameOf(was.state));
   if (was.state == RegionState::kRemoved) {
     plan.refusals.push_back("region " + QuotedName(is.name) +
-                            " was removed, and that is for good: its nodes would bring back what "
-                            "has been deleted since; let its machines join under another name "
-                            "and id");
+                            " was removed permanently: its nodes would bring back what has been "
+                            "deleted since; let its machines join under another name and id");
   } else if (is.state == RegionState::kLeaving) {
     plan.notes.push_back("region " + is.name +
-                         " refuses writes from then on, and goes on shipping what it has; "
+                         " refuses writes from then on, and keeps replicating what it has; "
                          "`meridian region status` says when the others hold all of it");
   } else if (is.state == RegionState::kRemoved) {
     plan.risks.push_back(
-        "region " + is.name + " goes for good: what only it has " +
+        "region " + is.name + " is removed permanently: what only it has " +
         (was.state == RegionState::kLeaving
              ? "is lost, unless `meridian region status` says that the others hold all of it"
              : "stays on its disks; `meridian region rescue` brings it in if they return"));
@@ -98,7 +97,7 @@ void CompareAway(const Region& was, const Region& is, TopologyPlan& plan) {
   if (was.away == is.away || is.state == RegionState::kRemoved) return;
   plan.changes.push_back("region " + is.name + (is.away ? " is away" : " is no longer away"));
   if (is.away) {
-    plan.notes.push_back("the others collect without " + is.name +
+    plan.notes.push_back("garbage collection no longer waits for " + is.name +
                          "; reads at each_quorum are refused until it has caught up");
   } else {
     plan.refusals.push_back(
@@ -117,8 +116,8 @@ void CompareRegions(const Topology& present, const Topology& next, TopologyPlan&
   for (const Region& region : present.regions) {
     if (next.FindRegion(region.id) != nullptr) continue;
     plan.refusals.push_back("region " + QuotedName(region.name) +
-                            " would go without being told; keep it in the file with `state: "
-                            "leaving`, and later with `state: removed`");
+                            " would be removed without being notified; keep it in the file with "
+                            "`state: leaving`, and later with `state: removed`");
   }
   for (const Region& region : next.regions) {
     if (present.FindRegion(region.id) != nullptr) continue;
@@ -188,7 +187,7 @@ void CompareHolders(const Topology& present, const Topology& next, const Placeme
     if (was.replicas.contains(region)) continue;
     JudgeWidening(present, was, is, *next.FindRegion(region), plan);
     plan.notes.push_back("region " + next.FindRegion(region)->name + " is to hold placement " +
-                         is.name + ": it refuses reads there until the others have filled it, " +
+                         is.name + ": it refuses reads there until it has bootstrapped, " +
                          "and fails /ready/region meanwhile");
   }
 }
@@ -218,7 +217,7 @@ void CompareSettings(const Namespace& was, const Namespace& is, TopologyPlan& pl
                          (is_global ? "global_quorum" : "local_quorum"));
   if (is_global) return;
   plan.risks.push_back("namespace " + is.name +
-                       " does not wait for other regions any more: the loss of one may take writes "
+                       " does not wait for other regions any more: the loss of one may lose writes "
                        "that were acknowledged");
 }
 
@@ -260,32 +259,33 @@ void NoteWriteLevels(const Topology& next, TopologyPlan& plan) {
     if (next.FindPlacement(space.placement)->Staying().size() != 2) continue;
     plan.notes.push_back("warning: namespace " + space.name +
                          " writes at global_quorum and is held by two regions, so it needs both: "
-                         "its writes fail while either is out of reach");
+                         "its writes fail while either is unreachable");
   }
 }
 
 void ComparePlacements(const Topology& present, const Topology& next, TopologyPlan& plan) {
   for (const Placement& placement : present.placements) {
     if (ById(next.placements, placement.id) != nullptr) continue;
-    plan.refusals.push_back("placement " + placement.name +
-                            " would go; keep it, for it costs nothing without namespaces");
+    plan.refusals.push_back(
+        "placement " + placement.name +
+        " would be removed; keep it, because it costs nothing without namespaces");
   }
-  CompareLists("placement", present.placements, next.placements, plan,
-               [&](const Placement& was, const Placement& is) {
-                 CompareRestriction(was, is, plan);
-                 if (was.Staying() == is.Staying()) return;
-                 plan.changes.push_back("placement " + is.name + " has other numbers of copies");
-                 CompareHolders(present, next, was, is, plan);
-                 for (const auto& [region, copies] : is.replicas) {
-                   const auto former = was.replicas.find(region);
-                   if (former == was.replicas.end() || former->second == copies) continue;
-                   plan.risks.push_back(
-                       "N of placement " + is.name + " changes from " +
-                       std::to_string(former->second) + " to " + std::to_string(copies) +
-                       ": quorums change with it, so applications that give R or W as numbers must "
-                       "be looked at");
-                 }
-               });
+  CompareLists(
+      "placement", present.placements, next.placements, plan,
+      [&](const Placement& was, const Placement& is) {
+        CompareRestriction(was, is, plan);
+        if (was.Staying() == is.Staying()) return;
+        plan.changes.push_back("placement " + is.name + " has a different replication factor");
+        CompareHolders(present, next, was, is, plan);
+        for (const auto& [region, copies] : is.replicas) {
+          const auto former = was.replicas.find(region);
+          if (former == was.replicas.end() || former->second == copies) continue;
+          plan.risks.push_back("N of placement " + is.name + " changes from " +
+                               std::to_string(former->second) + " to " + std::to_string(copies) +
+                               ": quorums change with it, so applications that give R or W as "
+                               "numbers must be reviewed");
+        }
+      });
 }
 
 void CompareNamespaces(const Topology& present, const Topology& next, TopologyPlan& plan) {
@@ -309,20 +309,20 @@ void CompareNamespaces(const Topology& present, const Topology& next, TopologyPl
         }
         if (was.durability == Durability::kSync && is.durability == Durability::kOs) {
           plan.risks.push_back("namespace " + is.name +
-                               " does not wait for disks any more: a loss of power may take writes "
+                               " does not wait for disks any more: a power failure may lose writes "
                                "that were acknowledged");
         }
         CompareSettings(was, is, plan);
         if (was.name != is.name) {
-          plan.risks.push_back("namespace " + was.name + " is called " + is.name +
-                               ": nobody can reach its rows under the former name, and they show "
+          plan.risks.push_back("namespace " + was.name + " is renamed to " + is.name +
+                               ": its rows are inaccessible under the former name, and they show "
                                "up under the new one; give it another id if it is to be empty");
         }
       });
   for (const Namespace& space : present.namespaces) {
     if (ById(next.namespaces, space.id) == nullptr) {
       plan.risks.push_back("namespace " + space.name +
-                           " goes: its rows stay on the disks but nobody can reach them");
+                           " is removed: its rows stay on disk but become inaccessible");
     }
   }
 }
@@ -344,17 +344,18 @@ void CompareSystems(const Topology& present, const Topology& next, TopologyPlan&
   if (present.partition_bits != next.partition_bits) {
     plan.changes.push_back(std::to_string(next.partitions()) + " partitions instead of " +
                            std::to_string(present.partitions()));
-    plan.refusals.push_back("the number of partitions is fixed for the life of the system: keep " +
-                            std::to_string(present.partitions()));
+    plan.refusals.push_back(
+        "the number of partitions is fixed for the lifetime of the system: keep " +
+        std::to_string(present.partitions()));
   }
   if (present.limits != next.limits) plan.changes.push_back("limits differ");
   if (present.cors != next.cors) {
-    plan.changes.push_back("other web pages may use HTTP (\"cors\")");
+    plan.changes.push_back("the allowed origins change (\"cors\")");
   }
   if (present.redis_cluster != next.redis_cluster) {
-    plan.changes.push_back(std::string("clients of Redis are ") +
+    plan.changes.push_back(std::string("Redis clients are ") +
                            (next.redis_cluster ? "told" : "no longer told") +
-                           " who holds what (\"redis_cluster\")");
+                           " the slot map (\"redis_cluster\")");
   }
   CompareRegions(present, next, plan);
   ComparePlacements(present, next, plan);
@@ -473,12 +474,11 @@ void NoteFewPartitions(const Region& region, const Topology& next,
     if (copies == placement.replicas.end()) continue;
     const std::uint64_t all = std::uint64_t{next.partitions()} * copies->second;
     if (all >= kPerNodeMin * nodes || copies->second == nodes) continue;
-    notes.push_back("warning: " + std::to_string(next.partitions()) +
-                    " partitions are too few for the " + std::to_string(nodes) + " nodes of " +
-                    region.name + ": some hold only " + std::to_string(all / nodes) +
-                    " of placement " + placement.name +
-                    ", so load cannot be spread evenly; the count is fixed for the life of "
-                    "the system");
+    notes.push_back(
+        "warning: " + std::to_string(next.partitions()) + " partitions are too few for the " +
+        std::to_string(nodes) + " nodes of " + region.name + ": some hold only " +
+        std::to_string(all / nodes) + " of placement " + placement.name +
+        ", so load cannot be spread evenly; the count is fixed for the lifetime of the system");
   }
 }
 
@@ -488,11 +488,10 @@ void AddRisksAndNotes(const RegionPlan& region, const Topology& next, TopologyPl
   if (region.badly_spread > 0) {
     const bool is_new = region.badly_spread > region.badly_spread_before;
     (is_new ? plan.risks : plan.notes)
-        .push_back(region.name + ": " + std::to_string(region.badly_spread) +
-                   " partitions would stand in fewer racks than they have copies, for there "
-                   "are " +
-                   std::to_string(region.racks_after) +
-                   " racks; the loss of one takes several copies");
+        .push_back(
+            region.name + ": " + std::to_string(region.badly_spread) +
+            " partitions would span fewer racks than they have replicas, because there are " +
+            std::to_string(region.racks_after) + " racks; the loss of one takes several replicas");
   }
   for (const Placement& placement : next.placements) {
     const auto copies = placement.replicas.find(region.id);
@@ -500,14 +499,14 @@ void AddRisksAndNotes(const RegionPlan& region, const Topology& next, TopologyPl
     const std::string what = region.name + ": placement " + placement.name + " has N = ";
     if (copies->second < 3) {
       plan.notes.push_back(what + std::to_string(copies->second) +
-                           ": a quorum needs every copy, so one node that is down stops writes");
+                           ": a quorum needs every replica, so one node that is down stops writes");
     }
   }
   for (const NodeShare& share : region.shares) {
     if (share.before > 0 && share.after == 0) {
       plan.notes.push_back("node " + share.name + " gives up all it holds, " +
                            std::to_string(share.before) +
-                           " copies; it must run until it has handed them over");
+                           " partition replicas; it must run until it has transferred them");
     }
   }
 }

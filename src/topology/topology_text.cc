@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/name.h"
+#include "base/printable.h"
 #include "base/utf8.h"
 #include "topology/databases.h"
 #include "topology/web_origin.h"
@@ -271,7 +272,7 @@ class Reader {
     const auto holders = static_cast<std::uint64_t>(
         std::ranges::count_if(region->nodes, [](const Node& node) { return node.weight > 0; }));
     if (number > holders) {
-      copies.Complain(line, std::to_string(number) + " copies in " + name + ", which has " +
+      copies.Complain(line, std::to_string(number) + " replicas in " + name + ", which has " +
                                 std::to_string(holders) +
                                 " nodes with a weight above 0; lower it or add nodes");
     }
@@ -365,7 +366,8 @@ class Reader {
     }
     for (const YAML::Node& each : value) AddWebOrigin(top, each, entry->line);
     if (topology_.cors.size() > 1 && std::ranges::count(topology_.cors, "*") > 0) {
-      top.Complain(entry->line, "\"cors\" has \"*\", which is all pages, and others; keep one");
+      top.Complain(entry->line,
+                   "\"cors\" has \"*\", which allows all origins, and others; keep one");
     }
   }
 
@@ -443,7 +445,7 @@ std::variant<Topology, Mistakes> ParseTopology(const std::string& text) {
 std::string FormatMistakes(const std::string& file, const Mistakes& mistakes) {
   std::string text;
   for (const TopologyMistake& mistake : mistakes) {
-    text += file + ':' + std::to_string(mistake.line) + ": " + mistake.text + '\n';
+    text += Printable(file + ':' + std::to_string(mistake.line) + ": " + mistake.text) + '\n';
   }
   return text;
 }

@@ -7,7 +7,7 @@ namespace meridian::topology {
 std::string ObjectionToWebOrigin(const std::string& text) {
   const std::size_t colon = text.find("://");
   if (colon == std::string::npos || colon == 0) {
-    return "is no origin of web pages; write scheme and host, such as https://app.example.com";
+    return "is not a web origin; write scheme and host, such as https://app.example.com";
   }
   const std::string_view scheme = std::string_view(text).substr(0, colon);
   const std::string_view host = std::string_view(text).substr(colon + 3);
@@ -16,18 +16,19 @@ std::string ObjectionToWebOrigin(const std::string& text) {
     return "has more than scheme, host and port; leave out the rest, also a '/' at the end";
   }
   if (host.find('*') != std::string_view::npos) {
-    return "has a '*', which stands for no part of a name; list each one, or \"*\" alone for all";
+    return "has a '*', but wildcards in names are not supported; list each one, or \"*\" alone for "
+           "all";
   }
   const auto fits = [](char c) { return c > ' ' && c <= '~' && c != '"' && c != '\\'; };
   if (!std::ranges::all_of(text, fits)) {
     return "has characters that no origin has; write names as browsers send them (xn--...)";
   }
   if (std::ranges::any_of(text, [](char c) { return c >= 'A' && c <= 'Z'; })) {
-    return "has capital letters; browsers send small ones";
+    return "has capital letters; browsers send lowercase";
   }
   if ((scheme == "https" && host.ends_with(":443")) ||
       (scheme == "http" && host.ends_with(":80"))) {
-    return "names the port that its scheme has anyway; browsers leave it out, so leave it out";
+    return "names its scheme's default port; browsers leave it out, so leave it out";
   }
   return "";
 }

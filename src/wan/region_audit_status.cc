@@ -86,23 +86,23 @@ void AddAuditMetrics(const topology::Topology& topology, const RegionAudit& audi
   const auto counter = api::MetricKind::kCounter;
   for (const auto& [region, pair] : audit.pairs()) {
     const std::string with = NameIn(topology, region);
-    add(counter, "rounds_total", "Comparisons with the region that compared everything.",
-        {{"with", with}}, pair.rounds);
+    add(counter, "rounds_total", "Complete comparisons with the region.", {{"with", with}},
+        pair.rounds);
     add(counter, "incomplete_total", "Comparisons that could not compare everything.",
         {{"with", with}}, pair.incomplete);
-    add(counter, "bytes_total", "Bytes of their messages between regions, before compression.",
+    add(counter, "bytes_total", "Bytes of comparison messages between regions, before compression.",
         {{"with", with}}, pair.bytes);
     // Of the region that asks: the age of the other one's would grow for ever.
     if (audit.Asks(region)) {
       add(api::MetricKind::kGauge, "age_seconds",
-          "Since the last one that compared everything, or the start; of the region that asks.",
+          "Time since the last complete comparison, or since startup, in the initiating region.",
           {{"with", with}}, static_cast<std::uint64_t>(AgeOf(pair, now)));
     }
     for (std::size_t i = 0; i < pair.found.size(); ++i) {
       const std::string cause = local::NameOf(static_cast<local::AuditCause>(i));
       add(counter, "findings_total", "Rows that were wrong in one of the two regions.",
           {{"with", with}, {"cause", cause}}, pair.found[i]);
-      add(counter, "repairs_total", "Those of them that were put right.",
+      add(counter, "repairs_total", "Rows that comparisons between regions repaired.",
           {{"with", with}, {"cause", cause}}, pair.mended[i]);
     }
   }

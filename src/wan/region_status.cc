@@ -84,9 +84,10 @@ void AddRemoteMetrics(const RemoteRegion& remote, Moment now, api::MetricSet& se
       lag.unknown || !lag.heard ? 1 : 0);
   add(gauge, "behind_mutations", "Mutations of this region the target is not known to hold.", to,
       remote.backlog().mutations);
-  add(gauge, "waiting_bytes", "Bytes of those mutations, about, before compression.", to,
+  add(gauge, "waiting_bytes",
+      "Estimated bytes of mutations the target is not known to hold, before compression.", to,
       remote.backlog().bytes);
-  add(counter, "resent_batches_total", "Batches sent again for want of an ack.", to,
+  add(counter, "resent_batches_total", "Batches resent because no acknowledgement arrived.", to,
       remote.outbox().resent_batches());
   for (const Priority priority : kAllPriorities) {
     add(gauge, "class_waiting_bytes", "Bytes of rows that wait here or for an ack, by class.",

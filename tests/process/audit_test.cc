@@ -82,7 +82,7 @@ TEST_F(AuditTest, AnAuditThatANodeDoesNotAnswerIsNoSuccess) {
   EXPECT_EQ(cluster_.Meridian({"audit"}).code, 4);
   const auto alone = cluster_.Meridian({"audit", "us-east-1"});
   EXPECT_EQ(alone.code, 4) << alone.output;
-  EXPECT_NE(alone.output.find("not all was compared"), std::string::npos) << alone.output;
+  EXPECT_NE(alone.output.find("the comparison is incomplete"), std::string::npos) << alone.output;
 }
 
 TEST_F(AuditTest, AnAuditThatARestartCutShortIsNoSuccess) {

@@ -83,9 +83,9 @@ TEST_F(BackupAndFeedTest, KeysAreRestoredAndADamagedBackupIsNot) {
         "backup saved", "put k oops -n packages", "counter add k 3 -n packages",
         "set delete k -n packages", "backup saved"})
     Do(line);
-  EXPECT_THAT(Do("restore saved -n packages"), HasSubstr("0 written anew, 2 unchanged"));
+  EXPECT_THAT(Do("restore saved -n packages"), HasSubstr("0 rewritten, 2 unchanged"));
   EXPECT_THAT(Do("restore saved --backup 1 -n packages"),
-              HasSubstr("2 written anew, 0 unchanged, 1 deleted"));
+              HasSubstr("2 rewritten, 0 unchanged, 1 deleted"));
   EXPECT_EQ(Do("counter get k -n packages"), "7\n");
   EXPECT_THAT(Do("get k -n packages"), HasSubstr("milk"));
   Do("set has k tea -n packages", 1);

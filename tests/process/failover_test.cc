@@ -85,7 +85,7 @@ TEST(FailoverTest, AnUndoInARegionThatLacksTheMistakeIsNoSuccess) {
   ExpectSaid(cluster.Meridian(undo), 1, "eu-west lacks 1 ");
   ASSERT_EQ(cluster.Meridian({"dev", "heal", "us-east", "eu-west"}).code, 0);
   ExpectSaid(cluster.Meridian({"region", "check", "eu-west", "--wait", "60"}), 0, "safe");
-  ExpectSaid(cluster.Meridian(undo), 0, "1 written anew");
+  ExpectSaid(cluster.Meridian(undo), 0, "1 rewritten");
 }
 
 }  // namespace

@@ -173,7 +173,7 @@ TEST_F(MembersTest, ANodeIsReplacedAndAnotherOneGetsHalfTheWeight) {
 TEST_F(MembersTest, APlanTellsTheBytesThatThenMove) {
   const std::string six = FileOf(6, 2);
   const auto offline = cluster_.Meridian({"topology", "plan", six, "--offline"});
-  EXPECT_NE(offline.output.find("bytes unknown: nobody was asked"), std::string::npos)
+  EXPECT_NE(offline.output.find("bytes unknown: no node was asked"), std::string::npos)
       << offline.output;
   const auto planned = cluster_.Meridian({"topology", "plan", six, "--json"});
   ASSERT_EQ(planned.code, 0) << planned.output;

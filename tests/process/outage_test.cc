@@ -78,7 +78,7 @@ TEST_F(OutageTest, AStrictPutIsRefusedAtOnceAndSaysWhy) {
   // Once the others know that they are down.
   EXPECT_TRUE(Eventually([&] {
     const auto put = cluster_.Meridian({"put", "cart", "milk", "--level", "all", "--sloppy=false"});
-    return put.code == 4 && put.output.find("let others stand in (sloppy)") != std::string::npos;
+    return put.code == 4 && put.output.find("allow fallback nodes (sloppy)") != std::string::npos;
   })) << cluster_.Meridian({"put", "cart", "milk", "--level", "all", "--sloppy=false"}).output;
   const auto put = cluster_.Meridian({"put", "cart", "milk", "--level", "all"});
   EXPECT_EQ(put.code, 4) << "two nodes cannot hold three copies";
@@ -111,7 +111,8 @@ TEST_F(FullHintsTest, PastTheirBoundAPutThatNeedsAStandInIsRefusedAtOnce) {
   for (int number = 0; number < 150; ++number) {
     const io::HttpReply reply = Put(number);
     accepted += reply.status == 200 && !refused.empty() ? 1 : 0;
-    if (reply.status != 503 || reply.body.find("keep as much for others") == Bytes::npos) continue;
+    if (reply.status != 503 || reply.body.find("have reached their hint limit") == Bytes::npos)
+      continue;
     refused.push_back(number);
   }
   EXPECT_GT(refused.size(), 10U);

@@ -82,7 +82,7 @@ TEST_F(ProgressTest, WithTheFirstRegionDeadAPlanStillAsksTheOther) {
   const auto plan = cluster.Meridian({"topology", "plan", next});
   EXPECT_EQ(plan.code, 0) << plan.output;
   EXPECT_THAT(plan.output, HasSubstr("no node of us-east answers, where changes are decided"));
-  EXPECT_THAT(plan.output, HasSubstr("copies move"));
+  EXPECT_THAT(plan.output, HasSubstr("replicas move"));
   EXPECT_THAT(plan.output, Not(HasSubstr("bytes unknown")));
 }
 

@@ -61,7 +61,7 @@ TEST(RedisCopyTest, WhatARedisHasMovesInAndOutAgain) {
 
   const auto wrong = ports.cluster.Meridian({"import", "old-cache:6379"});
   EXPECT_EQ(wrong.code, 2);
-  EXPECT_THAT(wrong.output, testing::HasSubstr("is no address of a Redis"));
+  EXPECT_THAT(wrong.output, testing::HasSubstr("invalid Redis URL"));
 }
 
 }  // namespace

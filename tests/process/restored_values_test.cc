@@ -57,8 +57,7 @@ TEST(RestoredValuesTest, NumbersAndTtlsAreThoseOfTheBackup) {
     EXPECT_EQ(ports.Redis(2, value.question), std::string(value.reply) + '\n') << value.question;
   }
   EXPECT_EQ(ports.Redis(2, "scard tags"), "2\n");
-  EXPECT_THAT(meridian("restore saved -n packages"),
-              testing::ContainsRegex("(^|\n)0 written anew"));
+  EXPECT_THAT(meridian("restore saved -n packages"), testing::ContainsRegex("(^|\n)0 rewritten"));
   meridian("restore saved -n packages --undelete");
   EXPECT_EQ(ports.Redis(2, "get gone"), "1\n");
 }

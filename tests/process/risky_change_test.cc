@@ -48,10 +48,10 @@ TEST_F(RiskyChangeTest, ANamespaceGoesOnlyWhenSomebodyAgrees) {
   ASSERT_EQ(cluster_.Meridian({"put", "milk", "2", "-n", "packages"}).code, 0);
   const std::string without = Edited("  packages:.*\n", "");
   const auto planned = cluster_.Meridian({"topology", "plan", without});
-  EXPECT_THAT(planned.output, HasSubstr("namespace packages goes"));
+  EXPECT_THAT(planned.output, HasSubstr("namespace packages is removed"));
   const auto refused = Apply(without);
   EXPECT_EQ(refused.code, 2);
-  EXPECT_THAT(refused.output, HasSubstr("namespace packages goes"));
+  EXPECT_THAT(refused.output, HasSubstr("namespace packages is removed"));
   EXPECT_THAT(refused.output, HasSubstr("add --yes"));
   // `script` gives it a terminal, and there it asks.
   const std::string asked =
@@ -69,7 +69,7 @@ TEST_F(RiskyChangeTest, ANodeThatNobodyReachesIsToldBeforeAnythingIsDecided) {
   const std::string four = WithFourthNode();
   const auto refused = Apply(four);
   EXPECT_EQ(refused.code, 2);
-  EXPECT_THAT(refused.output, HasSubstr("node us-east-4 cannot be reached: nobody answers at"));
+  EXPECT_THAT(refused.output, HasSubstr("node us-east-4 cannot be reached: nothing answers at"));
   EXPECT_THAT(cluster_.Page("us-east", 1, "/topology").body, HasSubstr("\"epoch\":1"));
   // A process that waits to join is one that can be reached.
   ASSERT_EQ(cluster_.Shell("cp " + four + " " + cluster_.topology_file()).code, 0);

@@ -47,12 +47,12 @@ TEST_F(TopologyInForceTest, WhoStartsWithAnEditedFileIsToldThatItDoesNotHold) {
   std::ofstream(cluster_.topology_file()) << edited;
   const auto up = cluster_.Meridian({"dev", "up"});
   EXPECT_EQ(up.code, 0);
-  EXPECT_THAT(up.output, HasSubstr("namespace carts comes"));
+  EXPECT_THAT(up.output, HasSubstr("namespace carts is added"));
   EXPECT_THAT(up.output, HasSubstr("meridian topology apply " + cluster_.topology_file()));
   for (const char* name : {"us-east-1", "eu-west-3", "us-east-gw-1"}) {
     const std::string log = cluster_.directory() + "/home/logs/" + name + ".log";
     EXPECT_TRUE(Eventually([&] {
-      return TextOf(log).find("namespace carts comes") != std::string::npos;
+      return TextOf(log).find("namespace carts is added") != std::string::npos;
     })) << name;
   }
   const auto put = cluster_.Meridian({"put", "milk", "2", "-n", "carts"});

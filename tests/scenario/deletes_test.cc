@@ -103,7 +103,7 @@ TEST_F(DeletesTest, AnOwnWriteThatCannotBeFoundIsNotDeletedAndTheAnswerSaysSo) {
   const auto refused = s.Delete(Scenario::Node(2, 1), "key", {.context = own.context});
   EXPECT_EQ(refused.status, Status::kUnavailable);
   EXPECT_FALSE(refused.maybe);
-  EXPECT_THAT(refused.message, HasSubstr("has not come here yet"));
+  EXPECT_THAT(refused.message, HasSubstr("has not arrived here yet"));
 }
 
 TEST_F(DeletesTest, UnderLwwTheOneThatLostDoesNotComeBackWhenTheOneThatWonIsDeleted) {

@@ -47,7 +47,7 @@ TEST_F(RegionsTest, NobodyReadsThereBeforeItIsComplete) {
   ASSERT_GT(s.cluster().ring(kComer).view(), 1U);
   const api::ClientAnswer read = s.Get(Scenario::Node(4, 1), Key(1));
   EXPECT_EQ(read.status, Status::kUnavailable);
-  EXPECT_THAT(read.message, HasSubstr("being filled"));
+  EXPECT_THAT(read.message, HasSubstr("bootstrapping"));
   EXPECT_EQ(s.Put(Scenario::Node(4, 1), "early", "kept").status, Status::kOk);
   s.Restart(Scenario::Gateway(2));
   EXPECT_TRUE(BecomesComplete(kComer));

@@ -309,10 +309,10 @@ TEST_F(SequencerOfFiveNodesTest, WithoutAMajorityOnlyPlainCommandsFallBack) {
   const auto say = [&](const RedisWords& words) {
     return AwaitRedis(s_, BeginRedis(s_, c_, words, false));
   };
-  EXPECT_THAT(Say(c_, {"SET", "x", "refused"}), StartsWith("-ERR 1 of the key's primaries"));
+  EXPECT_THAT(Say(c_, {"SET", "x", "refused"}), StartsWith("-ERR 1 of the key's replicas"));
   EXPECT_EQ(say({"SET", "x", "sloppy"}), "+OK\r\n");
   EXPECT_EQ(say({"GET", "x"}), Bulk("sloppy"));
-  EXPECT_THAT(say({"INCR", "n"}), StartsWith("-ERR 1 of the key's primaries"));
+  EXPECT_THAT(say({"INCR", "n"}), StartsWith("-ERR 1 of the key's replicas"));
 }
 
 TEST(LostVotesTest, PartitionsThatWaitForADeadVoterHoldUpNoOthers) {

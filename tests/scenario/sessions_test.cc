@@ -65,7 +65,7 @@ TEST_F(SessionsTest, WhatCannotBeHadYetIsSaid) {
   ASSERT_EQ(As(user, kHere, api::Put{On(user, "cart"), "milk", {}}).status, Status::kOk);
   const auto late = As(user, kThere, api::Get{On(user, "cart")});
   EXPECT_EQ(late.status, Status::kNotYet);
-  EXPECT_THAT(late.message, HasSubstr("leave the session out"));
+  EXPECT_THAT(late.message, HasSubstr("omit the session"));
   EXPECT_EQ(As(user, kThere, api::Put{On(user, "cart"), "bread", {}}).status, Status::kNotYet);
   api::OnKey counter = On(user, "cart");
   counter.element = api::CounterElement();

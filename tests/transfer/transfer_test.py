@@ -315,7 +315,7 @@ class TransferTest(SandboxTest):
             (f"{url} --cacert ca.pem", 4, "client certificate"),
             (f"{url.replace('se%', 'x%')} {files}", 2, "WRONGPASS"),
             (url.replace("rediss", "redis"), 4, "rediss://"),
-            (f"{url}/x", 2, "no address"),
+            (f"{url}/x", 2, "invalid Redis URL"),
         ):
             told = self.shell(f"meridian import {line}", code)
             self.assertIn(text, told)

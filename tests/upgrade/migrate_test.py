@@ -166,7 +166,7 @@ class MigrateTest(unittest.TestCase):
         self.start()
         some = self.without("eu-west-1")
         output = self.meridian("migrate", *some, code=1)
-        self.assertIn("too few copies of partitions 0-15 of placement 'europe' in eu-west: "
+        self.assertIn("too few replicas of partitions 0-15 of placement 'europe' in eu-west: "
                       "no current directory of eu-west-1", output)
         self.assertEqual(read(US_EAST, "default", b"key-1"), [])
         self.assertIn("0 mismatches", self.meridian("migrate", *some, "--partial", code=1))

@@ -85,7 +85,7 @@ std::optional<std::vector<Audited>> BeginAll(const topology::Topology& topology,
   }
   exit_code = kExitUsage;
   if (all.empty() || (!options.nodes.empty() && all.size() != options.nodes.size())) {
-    Complain("the topology has no such node; `meridian status` shows which there are");
+    Complain("the topology has no such node; `meridian status` lists the nodes");
     return std::nullopt;
   }
   exit_code = kExitUnavailable;
@@ -94,7 +94,7 @@ std::optional<std::vector<Audited>> BeginAll(const topology::Topology& topology,
     const auto status = StatusOf(audited.node->http);
     const auto begun = BeginAudit(audited.node->http, options.rebuild);
     if (!begun || !status) {
-      Complain(audited.node->name + " does not begin an audit; see `meridian status`");
+      Complain(audited.node->name + " did not start an audit; see `meridian status`");
       return std::nullopt;
     }
     audited.before = audited.now = *begun;
@@ -123,7 +123,7 @@ bool HasFailed(const Audited& audited) {
   if (audited.restarted) {
     Complain(audited.node->name + " restarted; audit again");
   } else if (audited.silent >= kSilentPollsMax) {
-    Complain(audited.node->name + " answers no more");
+    Complain(audited.node->name + " stopped answering");
   }
   return audited.restarted || audited.silent >= kSilentPollsMax;
 }
@@ -146,8 +146,8 @@ int Await(std::vector<Audited>& all, const AuditCommandOptions& options) {
     }
     if (std::ranges::any_of(all, HasFailed)) return kExitUnavailable;
     if (now - begin > std::chrono::seconds(options.timeout_s)) {
-      Complain("the audit has not ended in " + std::to_string(options.timeout_s) +
-               " s; it goes on, and `meridian status` shows its age");
+      Complain("the audit has not finished in " + std::to_string(options.timeout_s) +
+               " s; it continues, and `meridian status` shows its age");
       return kExitUnavailable;
     }
     io::SleepFor(kAuditPoll);
@@ -164,7 +164,7 @@ int CodeFor(const std::vector<Audited>& all) {
   }
   if (silent != 0) {
     Complain("peers did not answer " + FormatCount(silent) +
-             " times, so not all was compared; see `meridian status`, and audit again");
+             " times, so the comparison is incomplete; see `meridian status`, and audit again");
   }
   const auto has_ttl = [](const Audited& audited) {
     return audited.now.value("ttl_values", false);
@@ -211,23 +211,26 @@ int RunAudit(const CommonOptions& common, const AuditCommandOptions& options) {
 }  // namespace
 
 void AddAuditCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
-  CLI::App* audit = app.add_subcommand(
-      "audit", "Have nodes compare what they hold with its other replicas, and mend what differs");
+  CLI::App* audit =
+      app.add_subcommand("audit", "Compare nodes with their peer replicas, and repair differences");
   const auto options = std::make_shared<AuditCommandOptions>();
-  audit->add_option("NODE", options->nodes, "Which (default: all)");
-  audit->add_option("--region,-r", options->region, "Only its nodes");
+  audit->add_option("NODE", options->nodes, "Nodes to audit (default: all)");
+  audit->add_option("--region,-r", options->region, "Audit only this region's nodes");
   audit->add_flag("--rebuild", options->rebuild,
-                  "Read every row from disk first: finds what rotted behind the nodes' backs");
-  audit->add_option("--timeout", options->timeout_s, "Seconds to wait for the end")
+                  "Read every row from disk first, to detect silent corruption");
+  audit->add_option("--timeout", options->timeout_s, "Seconds to wait for completion")
       ->capture_default_str();
-  audit->add_flag("--json", options->as_json, "Figures of every node, before and after");
+  audit->add_flag("--json", options->as_json,
+                  "Print each node's metrics, before and after, as JSON");
   audit->footer(
-      "Nodes do this by themselves: sums each minute, every row in turn at a slow pace.\n"
-      "\"found\" is what a node found wrong, at itself or a peer; \"repaired here\" which of its\n"
-      "own copies were put right since. A healthy system has neither.\n"
-      "Exit code 1 if anything was found; else 4 if a node does not answer or restarts, a peer\n"
-      "was silent, so that not all was compared, or the end did not come.\n"
-      "Example:\n  meridian audit us-east-2 --rebuild");
+      "Nodes also audit automatically: Merkle trees every minute, and all rows in a slow "
+      "scan.\n\"found\" counts the errors that a node detected, locally or at a peer; \"repaired "
+      "here\"\n"
+      "counts its own rows that were repaired. Both are zero in a healthy system.\n"
+      "Exit status: 1 if anything was found; otherwise 4 if a node or its peer does not answer, a\n"
+      "node restarts, or the audit times out.\n"
+      "Example:\n"
+      "  meridian audit us-east-2 --rebuild");
   audit->callback([&common, &exit_code, options] { exit_code = RunAudit(common, *options); });
 }
 

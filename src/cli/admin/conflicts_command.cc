@@ -87,7 +87,7 @@ int ShowConflicts(const CommonOptions& common, const ConflictsOptions& options) 
   }
   if (!page || !page->contains("versions")) {
     Complain("no node of " + region->name +
-             " could read the key; is the namespace right, and `meridian status`?");
+             " could read the key; check the namespace and `meridian status`");
     return kExitUnavailable;
   }
   const json& versions = page->at("versions");
@@ -97,7 +97,7 @@ int ShowConflicts(const CommonOptions& common, const ConflictsOptions& options) 
     return code;
   }
   if (page->contains("types")) {
-    std::printf("'%s' has several types, of which TYPE of Redis names the later one: %s\n",
+    std::printf("'%s' has several types, of which Redis TYPE reports the later one: %s\n",
                 Escaped(options.key).c_str(), page->at("types").dump().c_str());
     if (versions.size() < 2) return code;
   }
@@ -117,16 +117,18 @@ int ShowConflicts(const CommonOptions& common, const ConflictsOptions& options) 
 }  // namespace
 
 void AddConflictsCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
-  CLI::App* conflicts =
-      app.add_subcommand("conflicts", "Concurrent versions of a key, also those that lost");
+  CLI::App* conflicts = app.add_subcommand(
+      "conflicts", "Show a key's concurrent versions, including those that lost");
   const auto options = std::make_shared<ConflictsOptions>();
   conflicts->add_option("KEY", options->key)->required();
-  conflicts->add_option("--region,-r", options->region, "Where (default: the topology's first)");
+  conflicts->add_option("--region,-r", options->region,
+                        "The region to use (default: the topology's first)");
   conflicts->add_option("--namespace,-n", options->space)->capture_default_str();
-  conflicts->add_flag("--json", options->as_json, "All that is known of each");
+  conflicts->add_flag("--json", options->as_json, "Print all details of each version as JSON");
   conflicts->footer(
-      "Exit code 3 if there are several.\n"
-      "Example:\n  meridian conflicts curl/7.88.1-10 -n packages");
+      "Exit status: 3 if there are several versions.\n"
+      "Example:\n"
+      "  meridian conflicts curl/7.88.1-10 -n packages");
   conflicts->callback(
       [&common, &exit_code, options] { exit_code = ShowConflicts(common, *options); });
 }

@@ -14,9 +14,9 @@ std::optional<int> RefusalFor(const std::vector<std::string>& risks, bool yes) {
   for (const std::string& risk : risks) std::printf("  %s\n", risk.c_str());
   std::fflush(stdout);
   if (yes) return std::nullopt;
-  const auto answer = io::AskPerson("Go on all the same? [y/N] ");
+  const auto answer = io::AskPerson("Continue anyway? [y/N] ");
   if (!answer) {
-    Complain("nothing was done; add --yes to go on all the same");
+    Complain("nothing was done; add --yes to continue anyway");
     return kExitUsage;
   }
   if (*answer == "y" || *answer == "Y" || *answer == "yes") return std::nullopt;

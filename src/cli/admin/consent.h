@@ -14,7 +14,7 @@
 
 namespace meridian::cli {
 
-inline constexpr const char* kYesHelp = "Go on although there are risks, without asking";
+inline constexpr const char* kYesHelp = "Accept the risks without asking";
 
 // Shows the risks. Nothing when it may go on, as without any; else the exit code, after telling
 // why.

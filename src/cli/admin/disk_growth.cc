@@ -32,7 +32,7 @@ std::string HeldText(const std::map<std::string, json>& statuses) {
   if (held_ms <= (has_warned ? 0 : kWorthTellingMs)) return {};
   const std::string time = held_ms > kWorthTellingMs ? FormatCount(held_ms / 60'000) + " min"
                                                      : FormatCount(held_ms / 1000) + " s";
-  return "\nthe stable cut is held for " + time + " by " +
+  return "\ngarbage collection has been blocked for " + time + " by " +
          longest.at("stable_cut").value("held_up_by", "") + ": " +
          FormatCount(CutFigure(fullest, "held_log_rows")) + " log rows, " +
          FormatBytes(CutFigure(fullest, "held_bytes")) +

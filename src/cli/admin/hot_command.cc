@@ -66,10 +66,10 @@ View HotView(const topology::Topology& topology, const topology::Region* only) {
     const std::optional<json> told = page.get();
     view.json[name] = told ? *told : json(nullptr);
     if (told) continue;
-    view.complaints.push_back(name + " does not tell; see `meridian status`");
+    view.complaints.push_back(name + " does not answer; see `meridian status`");
     view.code = kExitNo;
   }
-  Table table({"", "key", "namespace", "a second", "most at"});
+  Table table({"", "key", "namespace", "per second", "busiest node"});
   for (const char* const use : {"read", "written"}) {
     for (const HotSum& sum : SumUp(view.json, use)) {
       table.Add({use, Escaped(sum.key), sum.space, FormatNumber(sum.per_second, 1), sum.node});
@@ -93,14 +93,16 @@ int ShowHot(const CommonOptions& common, const HotOptions& options) {
 }  // namespace
 
 void AddHotCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
-  CLI::App* hot = app.add_subcommand("hot", "The keys that are read and written most");
+  CLI::App* hot = app.add_subcommand("hot", "Show the most frequently read and written keys");
   const auto options = std::make_shared<HotOptions>();
-  hot->add_option("--region,-r", options->region, "Only there (default: everywhere)");
-  AddViewOptions(*hot, options->view, "What each node tells; null: it does not answer");
+  hot->add_option("--region,-r", options->region, "Show only this region (default: all)");
+  AddViewOptions(*hot, options->view,
+                 "Print each node's report as JSON; null if it does not answer");
   hot->footer(
-      "Of the last ten to twenty seconds, from samples. Keys that do not stand out are not shown.\n"
-      "Exit status: 0 all nodes tell, 1 not all.\n"
-      "Example:\n  meridian hot --region us-east --watch");
+      "Rates are sampled over the last 10 to 20 seconds. Keys that do not stand out are omitted.\n"
+      "Exit status: 0 all nodes answered, 1 otherwise.\n"
+      "Example:\n"
+      "  meridian hot --region us-east --watch");
   hot->callback([&common, &exit_code, options] { exit_code = ShowHot(common, *options); });
 }
 

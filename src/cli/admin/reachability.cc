@@ -54,7 +54,7 @@ std::optional<std::string> TroubleWith(const Tried& tried) {
   const std::string at = AddressText(tried.http);
   io::HttpClient client(UrlOf(tried.http), kAnswerTimeout);
   const auto reply = client.Fetch({.method = "GET", .path = "/status"});
-  if (!reply) return "nobody answers at " + at + " (http)";
+  if (!reply) return "nothing answers at " + at + " (http)";
   const json status = json::parse(reply->body, nullptr, false);
   const std::string name = status.is_object() ? status.value("name", "") : "";
   if (name != tried.name) {
@@ -63,7 +63,7 @@ std::optional<std::string> TroubleWith(const Tried& tried) {
   }
   for (const auto& [use, address] : tried.others) {
     if (io::CanConnect({address.host, address.port}, kAnswerTimeout)) continue;
-    return "nobody listens at " + AddressText(address) + " (" + use + ")";
+    return "nothing listens at " + AddressText(address) + " (" + use + ")";
   }
   return std::nullopt;
 }
@@ -77,7 +77,7 @@ void TryNew(const std::vector<Process>& present, const std::vector<Process>& nex
     if (before != present.end() && AllAddresses(TriedOf(*before)) == AllAddresses(tried)) continue;
     if (const auto trouble = TroubleWith(tried)) {
       unreachable.push_back(tried.what + " cannot be reached: " + *trouble +
-                            "; start it with this file, or mend its address");
+                            "; start it with this file, or correct its address");
     }
   }
 }

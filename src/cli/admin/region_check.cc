@@ -26,14 +26,14 @@ void TellWhatADeathCosts(const api::Inquiry& inquiry, RegionReport& report) {
   if (api::PeersOf(inquiry.topology(), inquiry.region()).empty()) return;
   const auto loss = inquiry.survey().LossOf(inquiry.topology(), inquiry.region());
   if (!loss) {
-    report.text += "If it died now, nobody knows what would be lost: no watermark is known.\n";
+    report.text += "If it died now, the loss would be unknown: no watermark is known.\n";
     return;
   }
   const double seconds = std::chrono::duration<double>(loss->window).count();
   const std::string& best = inquiry.topology().FindRegion(loss->best)->name;
   report.text += "If it died now, what was written in the last " + FormatNumber(seconds, 1) +
                  " s could be lost: " + FormatCount(loss->mutations) + " mutations that " + best +
-                 " is not known to hold, and what has come in this moment.\n";
+                 " is not known to hold, and any writes in flight.\n";
   report.json["loss"] = {{"seconds", seconds}, {"mutations", loss->mutations}, {"best", best}};
 }
 
@@ -46,8 +46,8 @@ void TellWhatIsLeft(const api::Inquiry& inquiry, RegionReport& report) {
     const api::Remains remains = inquiry.survey().RemainsIn(peer, inquiry.region());
     if (remains.until_ms == 0) {
       const bool answers = inquiry.survey().Of(peer) != nullptr;
-      report.text += survivor + (answers ? " knows of no moment up to which it holds everything.\n"
-                                         : " could not be asked either.\n");
+      report.text +=
+          survivor + (answers ? " has no watermark for it.\n" : " could not be asked either.\n");
       continue;
     }
     report.json["complete_until"][survivor] = remains.until_ms;

@@ -36,8 +36,8 @@ std::optional<topology::Topology> PresentOrComplain(const CommonOptions& common,
   const auto told = AskDecidingRegion(*known);
   if (told) return told->topology;
   Complain(
-      "no node answers of the region where changes are decided; a topology made without them "
-      "could not be applied; if that region is lost, run `meridian topology take-over` first");
+      "no node of the deciding region answers; a topology made without it could not be applied; if "
+      "that region is lost, run `meridian topology take-over` first");
   return std::nullopt;
 }
 
@@ -73,9 +73,11 @@ Result<std::string> KeysFor(const CommonOptions& common, const topology::Topolog
   const auto issued = folder.Issue(*authority, next, names, kLast);
   if (!issued) return issued.failure();
   if (const auto done = folder.ReissueClients(*authority, kLast); !done) return done.failure();
-  std::string text = "  copy to its machine the keys of each:";
+  std::string text = "  copy each process's credentials to its host:";
   for (const std::string& name : *issued) text += ' ' + folder.FileOf(name);
-  return text + "\n  give clients that will use it their files anew: they have its key now\n";
+  return text +
+         "\n  redistribute the credentials files of clients that will use it: they now include its "
+         "public key\n";
 }
 
 int AddOne(const CommonOptions& common, const RegionChangeOptions& options) {
@@ -94,7 +96,7 @@ int AddOne(const CommonOptions& common, const RegionChangeOptions& options) {
   }
   return WriteNext(next, options.out,
                    *keys + "  start the nodes and gateways of " + options.region.name +
-                       " with this file; they wait for their place\n");
+                       " with this file; they wait until it is applied\n");
 }
 
 int RemoveOne(const CommonOptions& common, const RegionChangeOptions& options) {
@@ -121,7 +123,7 @@ View StatesView(const topology::Topology& topology) {
     for (const topology::Placement& placement : topology.placements) {
       if (placement.leaving != region.id || view.json[region.name].contains("giving_up")) continue;
       view.text += region.name + " is to give up placement " + placement.name;
-      view.text += ", and does not say how far it is\n";
+      view.text += ", and does not report its progress\n";
       view.code = kExitNo;
     }
   }
@@ -146,48 +148,55 @@ void AddChanges(CLI::App& region, const CommonOptions& common, int& exit_code) {
   const auto options = std::make_shared<RegionChangeOptions>();
   const auto writes = [&](CLI::App* command) {
     command->add_option("NAME", options->region.name)->required();
-    command->add_option("--out", options->out, "The file to write; else topology-EPOCH.yaml");
+    command->add_option("--out", options->out, "The file to write (default: topology-EPOCH.yaml)");
   };
-  CLI::App* add = region.add_subcommand("add", "Write the next topology, with one region more");
+  CLI::App* add = region.add_subcommand("add", "Write the next topology file, with a region added");
   writes(add);
   add->add_option("--like", options->region.like,
-                  "The region whose nodes, copies and gateways it gets")
+                  "The region to use as a template for nodes, replication factors and gateways")
       ->required();
-  add->add_option("--hosts", options->region.hosts, "Of its nodes, in order; else those of --like")
+  add->add_option("--hosts", options->region.hosts,
+                  "The hosts of its nodes, in order (default: those of --like)")
       ->delimiter(',');
   add->add_option("--authority", options->authority,
-                  "The folder of the authority, which makes its keys where the system has keys "
-                  "(default: credentials, else the sandbox's)");
+                  "The CA directory that issues its credentials, if the system uses any (default: "
+                  "credentials, else the sandbox's)");
   add->footer(
-      "The others fill it while they serve, and it refuses reads until it holds everything.\n"
-      "Example:\n  meridian region add sa-east --like eu-west --hosts 10.4.0.1,10.4.0.2,10.4.0.3");
+      "The new region bootstraps from the others while they serve, and refuses reads until it\n"
+      "holds everything.\n"
+      "Example:\n"
+      "  meridian region add sa-east --like eu-west --hosts 10.4.0.1,10.4.0.2,10.4.0.3");
   add->callback([&common, &exit_code, options] { exit_code = AddOne(common, *options); });
 
-  CLI::App* remove = region.add_subcommand("remove", "Write the next topology, without a region");
+  CLI::App* remove =
+      region.add_subcommand("remove", "Write the next topology file, with a region removed");
   writes(remove);
-  remove->add_flag("--dead", options->for_good, "It does not run any more: remove it in one step");
+  remove->add_flag("--dead", options->for_good,
+                   "The region no longer runs: remove it without waiting for its data");
   remove->footer(
-      "In two steps: first the region leaves, which means that it takes no more writes and ships\n"
-      "what it has. When `meridian region status` says that the others hold all of it, the same\n"
-      "command writes the topology that removes it for good.\n"
-      "Example:\n  meridian region remove eu-west");
+      "Removal has two stages. First the region leaves: it refuses writes and replicates what it\n"
+      "has. When `meridian region status` shows that the others hold all of it, the same command\n"
+      "writes the topology that removes it permanently.\n"
+      "Example:\n"
+      "  meridian region remove eu-west");
   remove->callback([&common, &exit_code, options] { exit_code = RemoveOne(common, *options); });
 }
 
 }  // namespace
 
 void AddRegionCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
-  CLI::App* region = app.add_subcommand("region", "Regions that come and go");
+  CLI::App* region = app.add_subcommand("region", "Add, remove, drain and check regions");
   region->require_subcommand(1);
   AddChanges(*region, common, exit_code);
   AddRegionOrders(*region, common, exit_code);
   CLI::App* status =
-      region->add_subcommand("status", "How far each region is in joining or leaving");
+      region->add_subcommand("status", "Show each region's progress in joining or leaving");
   const auto options = std::make_shared<ViewOptions>();
-  AddViewOptions(*status, *options, "The same as JSON");
+  AddViewOptions(*status, *options, "Print JSON");
   status->footer(
-      "`to hold` counts mutations: those that a region that joins is to be given, or that the\n"
-      "others must hold before one that leaves may go. Exit status 1: one is under way.");
+      "`to hold` counts the mutations that a joining region must receive, or that the others must\n"
+      "hold before a leaving region can be removed.\n"
+      "Exit status: 1 while a change is in progress.");
   status->callback([&common, &exit_code, options] { exit_code = ShowStates(common, *options); });
 }
 

@@ -81,8 +81,7 @@ int ChangeRegion(
   if (!known) return kExitUsage;
   const auto told = AskDecidingRegion(*known);
   if (!told) {
-    Complain(
-        "no node answers of the region where changes are decided, or it refuses these credentials");
+    Complain("no node of the deciding region answers, or it refuses these credentials");
     return kExitUnavailable;
   }
   const topology::Region* region = NamedOrComplain(told->topology, name);
@@ -105,7 +104,7 @@ int CallAway(const CommonOptions& common, const RegionOrderOptions& options) {
     return WithAway(present, options.region, true);
   });
   if (code != kExitOk) return code;
-  std::printf("the others collect without %s now; it counts again when it has caught up\n",
+  std::printf("garbage collection no longer waits for %s; it counts again when it has caught up\n",
               options.region.c_str());
   return kExitOk;
 }
@@ -119,9 +118,9 @@ Result<topology::Topology> WithDrained(const topology::Topology& present,
     if (verdict.safety != api::Safety::kSafe) {
       std::fputs(ReasonsText(verdict).c_str(), stdout);
       std::fflush(stdout);
-      return Fail(
-          ErrorCode::kInvalidArgument,
-          "nothing was changed, for clients would have nowhere to go; --force drains it anyway");
+      return Fail(ErrorCode::kInvalidArgument,
+                  "nothing was changed, because clients would have nowhere to go; --force drains "
+                  "it anyway");
     }
   }
   return WithState(present, options.region, RegionState::kDrained);
@@ -160,7 +159,7 @@ int Admit(const topology::Region& region) {
   for (const topology::Gateway& gateway : region.gateways) was_heard |= admits(gateway.http);
   for (const topology::Node& node : region.nodes) was_heard |= admits(node.http);
   if (!was_heard)
-    return Complain("no process of " + region.name + " took the order"), kExitUnavailable;
+    return Complain("no process of " + region.name + " accepted the request"), kExitUnavailable;
   std::printf("%s no longer waits to catch up; it may show stale and deleted data\n",
               region.name.c_str());
   return kExitOk;
@@ -192,7 +191,7 @@ int Undrain(const CommonOptions& common, const RegionOrderOptions& options) {
     if (report.exit_code != kExitOk) {
       std::fputs(report.text.c_str(), stdout);
       std::fflush(stdout);
-      return Complain("nothing was changed; --force lets clients come anyway"), report.exit_code;
+      return Complain("nothing was changed; --force undrains it anyway"), report.exit_code;
     }
   }
   if (region->state == RegionState::kServing) return kExitOk;
@@ -205,7 +204,7 @@ int Rescue(const CommonOptions& common, const RegionOrderOptions& options) {
   const topology::Region* region = topology ? NamedOrComplain(*topology, options.region) : nullptr;
   if (region == nullptr) return kExitUsage;
   if (region->state != RegionState::kRemoved) {
-    return Complain(options.region + " was not removed: it ships what it has by itself"),
+    return Complain(options.region + " was not removed: it replicates its data automatically"),
            kExitUsage;
   }
   std::string shown;
@@ -225,7 +224,8 @@ int Rescue(const CommonOptions& common, const RegionOrderOptions& options) {
     return false;
   };
   if (!Await(is_in, options.timeout_s,
-             "not all is in; its gateways and nodes must run, and the others must hear them")) {
+             "the rescue is incomplete; its gateways and nodes must be running and connected to "
+             "the other regions")) {
     return kExitNo;
   }
   std::printf("the others hold all that %s has; its machines are free now\n",
@@ -245,37 +245,42 @@ void AddRegionOrders(CLI::App& region, const CommonOptions& common, int& exit_co
     command->callback([&common, &exit_code, options, run] { exit_code = run(common, *options); });
     return std::pair(command, options);
   };
-  const auto [check, checked] =
-      add("check", "What is lost if it dies, what is left if it has, whether it holds everything",
-          "Exit status 0: it serves, it holds all that the others had acknowledged when the check\n"
-          "began, and a Merkle comparison finds no row that differs.\nExample:\n  meridian region "
-          "check us-east",
-          Check);
-  check->add_flag("--json", checked->as_json, "The same as JSON");
-  check->add_option("--wait", checked->wait_s, "How long it may take to catch up, in seconds");
+  const auto [check, checked] = add(
+      "check", "Check whether a region is up to date, and what its failure would lose or has lost",
+      "Exit status 0: it serves, it holds all that the others had acknowledged when the check\n"
+      "began, and a Merkle comparison finds no row that differs.\nExample:\n  meridian region "
+      "check us-east",
+      Check);
+  check->add_flag("--json", checked->as_json, "Print JSON");
+  check->add_option("--wait", checked->wait_s, "Seconds to wait for the region to catch up");
   const auto [drain, drained] =
-      add("drain", "Send its clients elsewhere, and wait until nothing is left to ship",
-          "/ready/region answers 503 there once it hears of it; requests are still served.\n"
-          "Example:\n  meridian region drain us-east",
+      add("drain", "Send a region's clients elsewhere, and wait until its writes are replicated",
+          "Once the region learns of the drain, its /ready/region answers 503. It still serves\n"
+          "requests.\n"
+          "Example:\n"
+          "  meridian region drain us-east",
           Drain);
   drain->add_option("--timeout", drained->timeout_s, "How long to wait, in seconds");
-  drain->add_flag("--force", drained->is_forced, "Also if no other region invites clients");
+  drain->add_flag("--force", drained->is_forced, "Drain even if no other region accepts clients");
   const auto [undrain, undrained] =
-      add("undrain", "Let clients come back, once it holds everything",
+      add("undrain", "Let clients return to a region once it has caught up",
           "Example:\n  meridian region undrain us-east", Undrain);
   undrain->add_flag("--force", undrained->is_forced,
-                    "Also if it has not caught up, as when the other regions are lost");
-  undrain->add_option("--wait", undrained->wait_s, "How long it may take to catch up, in seconds");
-  add("away", "Stop keeping log rows and tombstones for a region that is out of reach",
-      "It stays part of the system. When it returns, what only it has is kept, what was deleted\n"
-      "meanwhile goes there too, and it counts again by itself. Until then reads at each_quorum\n"
-      "are refused.\nExample:\n  meridian region away eu-west",
+                    "Undrain even if it has not caught up, as when the other regions are lost");
+  undrain->add_option("--wait", undrained->wait_s, "Seconds to wait for the region to catch up");
+  add("away", "Stop keeping log entries and tombstones for an unreachable region",
+      "The region stays part of the system. When it returns, it keeps its unreplicated writes,\n"
+      "applies the deletes that it missed, and rejoins automatically. Until then, reads at\n"
+      "each_quorum are refused.\n"
+      "Example:\n"
+      "  meridian region away eu-west",
       CallAway);
   const auto [rescue, rescued] =
-      add("rescue", "Bring in what only a removed region has, now that it runs again",
-          "Its nodes and gateways must run, with their disks. Nothing that was overwritten or\n"
-          "deleted since comes back, and to do it twice adds nothing.\n"
-          "Example:\n  meridian region rescue us-east",
+      add("rescue", "Recover unreplicated writes from a removed region that is running again",
+          "Its nodes and gateways must be running, with their disks. Data that has since been\n"
+          "overwritten or deleted does not return. The command is idempotent.\n"
+          "Example:\n"
+          "  meridian region rescue us-east",
           Rescue);
   rescue->add_option("--timeout", rescued->timeout_s, "How long to wait, in seconds");
 }

@@ -65,13 +65,13 @@ std::string RegionLook::Remarks(const std::string& name) const {
   if (!told_.is_object()) return {};
   std::string text;
   if (told_.contains("why_not")) {
-    text = name + (State() == "refused" ? " refuses to tell: " : " takes no clients: ") +
+    text = name + (State() == "refused" ? " refuses the request: " : " takes no clients: ") +
            told_.value("why_not", "") + '\n';
   }
   for (const json& one : told_.value("giving_up", json::array())) {
     text += name + " is giving up placement " + one.value("placement", "");
     if (const json missing = one.value("missing", json()); missing.is_number()) {
-      text += ": " + FormatCount(missing.get<std::uint64_t>()) + " mutations to hand over";
+      text += ": " + FormatCount(missing.get<std::uint64_t>()) + " mutations to transfer";
     }
     const char* separator = "; waiting for ";
     for (const json& awaited : one.value("waits_for", json::array())) {

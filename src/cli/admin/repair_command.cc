@@ -47,8 +47,9 @@ Result<json> AskGateway(const topology::Gateway& gateway, const io::HttpCall& ca
   json body = json::parse(reply->body, nullptr, false);
   if (reply->status == 200 && body.is_object()) return body;
   const std::string why = body.is_object() ? body.value("message", std::string()) : std::string();
-  return Fail(reply->status == 400 ? ErrorCode::kInvalidArgument : ErrorCode::kIo,
-              gateway.name + ": " + (why.empty() ? "it does not do this" : why));
+  return Fail(
+      reply->status == 400 ? ErrorCode::kInvalidArgument : ErrorCode::kIo,
+      gateway.name + ": " + (why.empty() ? "the gateway does not support this request" : why));
 }
 
 // A key's path without what is before the key.
@@ -147,12 +148,13 @@ std::optional<json> AwaitEnd(const Ordered& ordered, const RepairOptions& option
     }
     if (state) progress.Update(*state);
     if (progress.elapsed() > std::chrono::seconds(options.timeout_s)) {
-      Complain("it has not ended in " + std::to_string(options.timeout_s) + " s, and goes on");
+      Complain("the comparison has not finished in " + std::to_string(options.timeout_s) +
+               " s, and continues");
       return std::nullopt;
     }
     io::SleepFor(kRepairPoll);
   }
-  Complain(ordered.gateway->name + " answers no more; begin again");
+  Complain(ordered.gateway->name + " stopped answering; run the command again");
   return std::nullopt;
 }
 
@@ -208,10 +210,12 @@ int CodeOfRepair(const json& ended) {
   const auto number = [&](const char* name) { return ended.value(name, std::uint64_t{0}); };
   if (number("left_to_ring") != 0) {
     Complain("replicas of one region differ in " + FormatCount(number("left_to_ring")) +
-             " rows: `meridian audit` has it put them right");
+             " rows: `meridian audit` repairs them");
   }
   if (!ended.value("complete", false)) {
-    Complain("not everything could be compared: nodes or a region fell silent; begin again");
+    Complain(
+        "not everything could be compared: nodes or a region stopped answering; run the command "
+        "again");
   } else if (!ended.value("ttl_values", false)) {
     Complain(kTtlNotCompared);
   }
@@ -366,27 +370,29 @@ int ShowRepairStatus(const CommonOptions& common, const ViewOptions& options) {
 
 void AddComparing(CLI::App& repair, const CommonOptions& common, int& exit_code, bool mends) {
   CLI::App* const command =
-      mends ? repair.add_subcommand("run", "Compare two regions, and put right what is wrong")
+      mends ? repair.add_subcommand("run", "Compare two regions, and repair differences")
             : repair.add_subcommand("diff", "Compare two regions, and change nothing");
   const auto options = std::make_shared<RepairOptions>();
   options->mends = mends;
   command->add_option("REGION", options->regions, "The two regions, in any order")
       ->required()
       ->expected(2);
-  command->add_option("--namespace,-n", options->space, "Only its rows");
-  command->add_option("--prefix", options->prefix, "Only keys that begin so");
+  command->add_option("--namespace,-n", options->space, "Compare only this namespace");
+  command->add_option("--prefix", options->prefix, "Compare only keys with this prefix");
   command
       ->add_option("--limit", options->megabytes_per_second,
-                   "Megabytes a second between the regions (default: no limit)")
+                   "Bandwidth limit between the regions, in MB/s (default: no limit)")
       ->check(CLI::PositiveNumber);
-  command->add_option("--timeout", options->timeout_s, "Seconds to wait for the end")
+  command->add_option("--timeout", options->timeout_s, "Seconds to wait for completion")
       ->capture_default_str();
-  command->add_flag("--json", options->as_json, "Figures, and every row that differed");
+  command->add_flag("--json", options->as_json, "Print the totals and the differing rows as JSON");
   command->footer(
-      std::string("What is on its way is no difference. A row that is wrong is shown with the "
-                  "region that\nhas it wrong, and why. What rotted on the disks of a whole region "
-                  "shows once its nodes have\nread their rows: `meridian audit --rebuild` has them "
-                  "do it now.\n") +
+      std::string(
+          "Writes still being replicated do not count as differences. Each bad row is shown with "
+          "its\n"
+          "region and the cause. Disk corruption on all of a region's replicas shows only after "
+          "its\n"
+          "nodes have read their rows; `meridian audit --rebuild` makes them do so now.\n") +
       "Exit status: 0 equal" + (mends ? ", or all repaired" : "") +
       "; 1 differences are left; 2 wrong usage; 4 a region or nodes\n"
       "did not answer, so that not everything was compared.\n" +
@@ -399,20 +405,21 @@ void AddComparing(CLI::App& repair, const CommonOptions& common, int& exit_code,
 
 void AddRepairCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
   CLI::App* const repair =
-      app.add_subcommand("repair", "Compare what regions hold, and put right what is wrong");
+      app.add_subcommand("repair", "Compare regions, and repair differences (anti-entropy)");
   repair->require_subcommand(1);
   repair->footer(
-      "Gateways do this by themselves each minute, at a gentle pace; `status` shows what came of\n"
-      "it. Replicas within a region are compared by `meridian audit`.\n"
-      "Examples:\n  meridian repair status\n  meridian repair diff us-east eu-west\n"
+      "Gateways do this automatically every minute, at a limited rate; `status` shows the\n"
+      "results. `meridian audit` compares the replicas within a region.\n"
+      "Examples:\n"
+      "  meridian repair status\n"
+      "  meridian repair diff us-east eu-west\n"
       "  meridian repair run us-east eu-west -n packages");
   AddComparing(*repair, common, exit_code, false);
   AddComparing(*repair, common, exit_code, true);
   CLI::App* const status = repair->add_subcommand(
-      "status",
-      "What the comparing of all pairs of regions has come to since the gateways started");
+      "status", "Show the results for each pair of regions since the gateways started");
   const auto options = std::make_shared<ViewOptions>();
-  AddViewOptions(*status, *options, "The same as JSON");
+  AddViewOptions(*status, *options, "Print JSON");
   status->footer(
       "`last` is the age of the last round that compared everything. Exit status: 0 nothing was\n"
       "found, or all repaired; 1 some rows were left alone; 4 a gateway does not answer.\n"

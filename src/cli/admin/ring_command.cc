@@ -99,7 +99,7 @@ void ShowCopies(const json& any, const std::map<std::string, json>& answers) {
     const auto name = entry.get<std::string>();
     const bool primary = ++place <= primaries;
     const std::string role =
-        (primary ? "primary " : "fallback ") + std::to_string(primary ? place : place - primaries);
+        (primary ? "replica " : "fallback ") + std::to_string(primary ? place : place - primaries);
     const auto found = answers.find(name);
     if (found == answers.end()) {
       table.Add({name, role, "no answer", "-"});
@@ -121,7 +121,7 @@ int ShowRing(const CommonOptions& common, const RingOptions& options) {
   const std::map<std::string, json> answers = AskForCopies(*region, options);
   if (answers.empty()) {
     Complain("no node of " + region->name +
-             " tells; is the namespace right, and `meridian status`?");
+             " answers for this key; check the namespace and `meridian status`");
     return kExitUnavailable;
   }
   const json& any = answers.begin()->second;
@@ -141,15 +141,17 @@ int ShowRing(const CommonOptions& common, const RingOptions& options) {
 }  // namespace
 
 void AddRingCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
-  CLI::App* ring = app.add_subcommand("ring", "Where a key lives, and how each copy of it stands");
+  CLI::App* ring = app.add_subcommand("ring", "Show a key's replicas and the state of each");
   const auto options = std::make_shared<RingOptions>();
-  ring->add_option("KEY", options->key, "As of `get`")->required();
-  ring->add_option("--region,-r", options->region, "Where (default: the topology's first)");
-  ring->add_option("--namespace,-n", options->space, "Of the key")->capture_default_str();
-  ring->add_flag("--json", options->as_json, "All that the nodes tell");
+  ring->add_option("KEY", options->key, "The key, as for `get`")->required();
+  ring->add_option("--region,-r", options->region,
+                   "The region to use (default: the topology's first)");
+  ring->add_option("--namespace,-n", options->space, "The key's namespace")->capture_default_str();
+  ring->add_flag("--json", options->as_json, "Print the nodes' full reports as JSON");
   ring->footer(
-      "Exit code 1 if a primary does not answer or lacks something that another has.\n"
-      "Example:\n  meridian ring cart --region eu-west");
+      "Exit status: 1 if a replica does not answer or lacks something that another has.\n"
+      "Example:\n"
+      "  meridian ring cart --region eu-west");
   ring->callback([&common, &exit_code, options] { exit_code = ShowRing(common, *options); });
 }
 

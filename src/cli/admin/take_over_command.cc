@@ -41,7 +41,7 @@ std::string Refusal(const RegionSurvey& answers, const TakeOverOptions& options)
   if (options.alone || 2 * answered > serving) return {};
   return "only " + std::to_string(answered) + " of " + std::to_string(serving) +
          " regions answer, so it may be this side that is cut off; if you know that the others are "
-         "lost, say --alone";
+         "lost, pass --alone";
 }
 
 // The file of the order does not hold the system's records of ids (topology/stored_ids.h). So a
@@ -76,13 +76,16 @@ int TakeOver(const CommonOptions& common, const TakeOverOptions& options) {
 void AddTakeOverCommand(CLI::App& topology, const CommonOptions& common, int& exit_code) {
   const auto options = std::make_shared<TakeOverOptions>();
   CLI::App* command = topology.add_subcommand(
-      "take-over", "Let another region decide about changes, because the one that did is lost");
-  command->add_option("REGION", options->region, "The region that is to decide")->required();
-  command->add_flag("--alone", options->alone, "Although most regions do not answer");
+      "take-over", "Appoint a new deciding region after the previous one is lost");
+  command->add_option("REGION", options->region, "The new deciding region")->required();
+  command->add_flag("--alone", options->alone,
+                    "Proceed even if no majority of the regions answers");
   command->footer(
-      "Nothing else changes. What the lost region has decided and told nobody is void when it\n"
-      "returns. Epochs go on above a million, so that they outrank its own.\n"
-      "Example:\n  meridian topology take-over eu-west");
+      "Nothing else changes. Topology changes that the lost region committed but never replicated\n"
+      "are discarded when it returns. Epochs continue above a million, so that they outrank its\n"
+      "own.\n"
+      "Example:\n"
+      "  meridian topology take-over eu-west");
   command->callback([&common, &exit_code, options] { exit_code = TakeOver(common, *options); });
 }
 

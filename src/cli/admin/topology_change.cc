@@ -185,38 +185,37 @@ int Back(const CommonOptions& common, const ChangeOptions& options) {
 void AddTopologyChanges(CLI::App& topology, const CommonOptions& common, int& exit_code) {
   const auto options = std::make_shared<ChangeOptions>();
   const auto watchable = [&](CLI::App* command) {
-    command->add_flag("--watch", options->watch, "Until it is complete, a line for each step");
+    command->add_flag("--watch", options->watch, "Print each stage until the change is complete");
     command->add_option("--timeout", options->timeout_s, "How long to watch, in seconds");
   };
-  CLI::App* apply = topology.add_subcommand("apply", "Make a topology file the next epoch");
+  CLI::App* apply = topology.add_subcommand("apply", "Apply a topology file as the next epoch");
   apply->add_option("FILE", options->file)->required();
-  apply->add_option(
-      "--version", options->version,
-      "The epoch it is to be: the present one + 1. Not needed for a file without `epoch`");
+  apply->add_option("--version", options->version,
+                    "The new epoch: the current one + 1. Not needed for a file without `epoch`");
   apply->add_flag("--yes,-y", options->yes, kYesHelp);
   watchable(apply);
   apply->footer(
-      "Of two who apply at once one wins; the other is told, exit status 1. The new nodes should\n"
-      "run, with this file. Partitions then move while the system serves. What may be lost, and\n"
-      "new processes that cannot be reached, are shown first: then it asks, or wants --yes.\n"
-      "For a file without `epoch` it shows the plan, and commits only if nothing has come "
-      "between.\n"
-      "Example:\n  meridian topology apply next.yaml --version 2 --watch");
+      "Start new nodes with this file first. Partitions then move while the system serves. Risks\n"
+      "of data loss and unreachable new processes are shown first, and need confirmation or\n"
+      "--yes. Of two concurrent changes one wins; the other exits with status 1.\n"
+      "For a file without `epoch`, the plan is shown, and is committed only if the topology has\n"
+      "not changed in the meantime.\n"
+      "Example:\n"
+      "  meridian topology apply next.yaml --version 2 --watch");
   apply->callback([&common, &exit_code, options] { exit_code = Apply(common, *options); });
 
-  CLI::App* back = topology.add_subcommand("back", "Take back a change while it is filling");
-  back->add_option("--version", options->version, "The epoch that is to be: the present one + 1")
-      ->required();
+  CLI::App* back = topology.add_subcommand(
+      "back", "Roll back a change while its partitions are still being copied");
+  back->add_option("--version", options->version, "The new epoch: the current one + 1")->required();
   back->add_flag("--yes,-y", options->yes, kYesHelp);
   watchable(back);
   back->footer("Example:\n  meridian topology back --version 3");
   back->callback([&common, &exit_code, options] { exit_code = Back(common, *options); });
 
-  CLI::App* status =
-      topology.add_subcommand("status", "The epoch of each region, and how far it is");
+  CLI::App* status = topology.add_subcommand("status", "Show each region's epoch and progress");
   watchable(status);
-  status->add_flag("--json", options->as_json, "As JSON");
-  status->footer("Exit status 1: a change is under way.");
+  status->add_flag("--json", options->as_json, "Print JSON");
+  status->footer("Exit status: 1 while a change is in progress.");
   status->callback([&common, &exit_code, options] { exit_code = Status(common, *options); });
 }
 

@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <memory>
 
+#include "base/printable.h"
 #include "cli/admin/size_survey.h"
 #include "cli/admin/take_over_command.h"
 #include "cli/admin/topology_change.h"
@@ -23,7 +24,7 @@ namespace {
 void Describe(const std::string& file, const topology::Topology& topology) {
   const std::string epoch =
       topology.epoch == Epoch{} ? "no epoch" : "epoch " + std::to_string(topology.epoch.value);
-  std::printf("%s is right: %s, %u partitions\n", file.c_str(), epoch.c_str(),
+  std::printf("%s is valid: %s, %u partitions\n", Printable(file).c_str(), epoch.c_str(),
               topology.partitions());
   for (const topology::Region& region : topology.regions) {
     std::printf("  region %-12s %zu nodes, %zu gateways\n", region.name.c_str(),
@@ -54,7 +55,7 @@ int Validate(const std::string& file) {
   const auto parsed = topology::ParseTopology(*text);
   if (const auto* mistakes = std::get_if<std::vector<topology::TopologyMistake>>(&parsed)) {
     std::fputs(topology::FormatMistakes(file, *mistakes).c_str(), stdout);
-    Complain(FormatCount(mistakes->size()) + (mistakes->size() == 1 ? " mistake" : " mistakes"));
+    Complain(FormatCount(mistakes->size()) + (mistakes->size() == 1 ? " error" : " errors"));
     return kExitNo;
   }
   Describe(file, std::get<topology::Topology>(parsed));
@@ -98,8 +99,8 @@ Present PresentOf(const topology::Topology& file, bool offline) {
   }
   return {{file, {}, FirstTablesOf(file)},
           false,
-          std::string(offline ? "nobody was asked" : "no node answers") +
-              ": as a new system with the present file would be"};
+          std::string(offline ? "no node was asked" : "no node answers") +
+              ": assuming a new system with the current file"};
 }
 
 int Plan(const CommonOptions& common, const PlanOptions& options) {
@@ -135,7 +136,7 @@ int ShowFile(const CommonOptions& common) {
   const auto known = FileOrComplain(common);
   if (!known) return kExitUsage;
   const auto told = AskInForce(*known);
-  if (!told) return Complain("no node tells the topology in force"), kExitUnavailable;
+  if (!told) return Complain("no node reports the topology in force"), kExitUnavailable;
   // An operator's own text is kept, with its comments. That of an order states too much.
   Bytes text = topology::CompleteText(told->topology, told->file);
   if (text == topology::WriteTopology(told->topology)) {
@@ -148,33 +149,36 @@ int ShowFile(const CommonOptions& common) {
 }  // namespace
 
 void AddTopologyCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
-  CLI::App* topology = app.add_subcommand("topology", "The topology file, and changes of it");
+  CLI::App* topology = app.add_subcommand("topology", "Validate, plan and apply topology changes");
   topology->require_subcommand(1);
   const auto file = std::make_shared<std::string>();
 
-  CLI::App* validate =
-      topology->add_subcommand("validate", "Every mistake of a topology file, with its line");
+  CLI::App* validate = topology->add_subcommand(
+      "validate", "Report every error in a topology file, with its line number");
   validate->add_option("FILE", *file)->required();
   validate->footer("Example:\n  meridian topology validate config/topologies/three-regions.yaml");
   validate->callback([&exit_code, file] { exit_code = Validate(*file); });
 
-  CLI::App* plan = topology->add_subcommand("plan", "What a changed topology would move");
+  CLI::App* plan = topology->add_subcommand("plan", "Show what a topology change would move");
   const auto planned = std::make_shared<PlanOptions>();
-  plan->add_option("FILE", planned->file, "The changed topology; the present one is --topology")
+  plan->add_option("FILE", planned->file, "The changed topology; the current one is --topology")
       ->required();
-  plan->add_flag("--json", planned->as_json, "Every partition that moves, too");
+  plan->add_flag("--json", planned->as_json, "Print JSON, including every partition that moves");
   plan->add_flag("--offline", planned->offline,
-                 "Ask no node: from what a new system with the present file would be");
+                 "Contact no node; assume a new system with the current topology file");
   plan->footer(
-      "Bytes are estimates of the nodes; a node gets them more slowly than the least time says\n"
-      "while it serves. Nothing is changed. Exit status 1: it would be refused, and why is shown.\n"
-      "Example:\n  meridian topology plan next.yaml");
+      "Sizes are the nodes' estimates. Times are lower bounds: transfers are slower under load.\n"
+      "Nothing is changed.\n"
+      "Exit status: 1 if the change would be refused; the reason is shown.\n"
+      "Example:\n"
+      "  meridian topology plan next.yaml");
   plan->callback([&common, &exit_code, planned] { exit_code = Plan(common, *planned); });
 
   CLI::App* show = topology->add_subcommand("show", "Print the topology file that is in force");
   show->footer(
-      "It is the newest that any region has. To apply it again, raise its epoch or take that out.\n"
-      "Example:\n  meridian topology show > next.yaml");
+      "Prints the newest topology of any region. To apply it again, raise or remove its epoch.\n"
+      "Example:\n"
+      "  meridian topology show > next.yaml");
   show->callback([&common, &exit_code] { exit_code = ShowFile(common); });
   AddTopologyChanges(*topology, common, exit_code);
   AddTakeOverCommand(*topology, common, exit_code);

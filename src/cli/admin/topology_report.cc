@@ -78,10 +78,10 @@ std::uint64_t BytesFromElsewhere(const RegionSizes& sizes) {
 std::string BytesText(const RegionPlan& region, const Flows& flows, const Flow& total,
                       const PartitionSizes& sizes) {
   const auto known = sizes.find(region.id);
-  if (known == sizes.end()) return "bytes unknown: nobody was asked";
+  if (known == sizes.end()) return "bytes unknown: no node was asked";
   if (!known->second.answered) return "bytes unknown: no node of " + region.name + " answered";
   if (!total.bytes) {
-    return "bytes unknown: of some partitions that move, nobody who holds them answered";
+    return "bytes unknown: for some partitions that move, no replica answered";
   }
   std::string text = "about " + FormatBytes(*total.bytes);
   if (!known->second.from_elsewhere.empty()) {
@@ -125,25 +125,26 @@ std::string RegionText(const RegionPlan& region, const PartitionSizes& sizes) {
     const double part = region.copies == 0 ? 0
                                            : 100.0 * static_cast<double>(total.copies) /
                                                  static_cast<double>(region.copies);
-    text += FormatCount(total.copies) + " of " + FormatCount(region.copies) + " copies move (" +
+    text += FormatCount(total.copies) + " of " + FormatCount(region.copies) + " replicas move (" +
             FormatNumber(part, 1) + " %), " + BytesText(region, flows, total, sizes) + "\n";
-    Table table({"from", "to", "copies", "bytes"});
+    Table table({"from", "to", "replicas", "bytes"});
     for (const auto& [pair, flow] : flows) {
       table.Add({NameIn(region, pair.first), NameIn(region, pair.second), FormatCount(flow.copies),
                  pair.second.value == 0 ? "-" : BytesCell(flow.bytes)});
     }
     text += table.Text() + "\n";
   }
-  Table balance({"node", "weight", "copies before", "after", "by weight"});
+  Table balance({"node", "weight", "replicas before", "after", "by weight"});
   for (const NodeShare& share : region.shares) {
     balance.Add({share.name, FormatCount(share.weight), FormatCount(share.before),
                  FormatCount(share.after), FormatNumber(share.by_weight, 1)});
   }
   const auto [least, most] = Deviation(region);
   return text + balance.Text() + "from " + FormatNumber(least, 1) + " to +" +
-         FormatNumber(most, 1) + " copies off the weights; racks " +
+         FormatNumber(most, 1) + " replicas off the weights; racks " +
          std::to_string(region.racks_before) + " before, " + std::to_string(region.racks_after) +
-         " after; " + FormatCount(region.badly_spread) + " partitions in fewer racks than copies\n";
+         " after; " + FormatCount(region.badly_spread) +
+         " partitions in fewer racks than replicas\n";
 }
 
 std::string Lines(const std::string& heading, const std::vector<std::string>& lines) {

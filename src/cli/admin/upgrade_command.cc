@@ -247,7 +247,7 @@ void AddUpgradeCommand(CLI::App& app, const CommonOptions& common, int& exit_cod
   upgrade->require_subcommand(1);
   CLI::App* status = upgrade->add_subcommand("status", "Show which processes run this release");
   const auto options = std::make_shared<ViewOptions>();
-  AddViewOptions(*status, *options, "The state of the upgrade, and each process's release");
+  AddViewOptions(*status, *options, "Print the upgrade's state and each process's release as JSON");
   status->footer(
       "Exit status: 0 every process answers, runs this release and, once that is finalized, has "
       "its\n"
@@ -258,7 +258,7 @@ void AddUpgradeCommand(CLI::App& app, const CommonOptions& common, int& exit_cod
     exit_code =
         file ? Show([&] { return UpgradeView(*file); }, *options, common.color) : kExitUsage;
   });
-  CLI::App* finalize = upgrade->add_subcommand("finalize", "Raise the format version for good");
+  CLI::App* finalize = upgrade->add_subcommand("finalize", "Raise the format version permanently");
   finalize->footer(
       "Every process must be up and run this release, except in regions that are away.\n"
       "Afterwards no process can go back to the previous release. The command can be repeated.\n"

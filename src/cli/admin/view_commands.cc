@@ -133,7 +133,8 @@ std::map<std::string, json> StatusesOf(const std::vector<Page>& pages) {
 
 // What the nodes of a region say of each other.
 std::string NodesText(const std::map<std::string, json>& statuses) {
-  Table table({"node", "for its region", "incarnation", "heard s ago", "phi", "load", "disk room"});
+  Table table(
+      {"node", "for its region", "incarnation", "heard s ago", "phi", "load", "disk space"});
   const auto seen = GatherViews(statuses);
   for (const auto& [name, node] : seen) {
     const bool heard = node.incarnation > 0 && node.silent_ms.has_value();
@@ -165,7 +166,7 @@ std::string FillsText(const std::vector<Page>& pages) {
     const double seconds = fill.value("elapsed_ms", 0.0) / 1000;
     const double megabytes = fill.value("bytes", 0.0) / 1e6;
     text +=
-        '\n' + page.name + " is being filled: " + CellOf(fill, {"filled"}) + " of " +
+        '\n' + page.name + " is bootstrapping: " + CellOf(fill, {"filled"}) + " of " +
         CellOf(fill, {"partitions"}) + " partitions, " + std::to_string(fill.value("percent", 0)) +
         " %, " + FormatNumber(megabytes, 1) + " MB at " +
         FormatNumber(seconds > 0 ? megabytes / seconds : 0, 1) + " MB/s, " +
@@ -206,7 +207,8 @@ std::string Milliseconds(std::optional<double> number) {
 }
 
 std::string LagText(const WanFigures& figures) {
-  Table lags({"origin", "target", "lag s", "mutations", "p50 ms", "p99 ms", "max ms", "told by"});
+  Table lags(
+      {"origin", "target", "lag s", "mutations", "p50 ms", "p99 ms", "max ms", "reported by"});
   for (const Lag& lag : figures.lags) {
     const std::string seconds = lag.seconds ? FormatNumber(*lag.seconds, 3) : "-";
     lags.Add({lag.origin, lag.target, lag.unknown ? Wrong("unknown") : seconds,
@@ -284,23 +286,23 @@ int ShowLag(const CommonOptions& common, const ViewOptions& options) {
 }  // namespace
 
 void AddViewCommands(CLI::App& app, const CommonOptions& common, int& exit_code) {
-  CLI::App* status = app.add_subcommand("status", "Every process, as it describes itself");
+  CLI::App* status = app.add_subcommand("status", "Show the status of every process");
   status->footer(
-      "The second table is what the nodes of a region say of each other, so it also tells of a\n"
-      "node that does not answer: alive, suspect, down, left (ended in order); when they do not\n"
-      "agree, how many say what. `phi` is how surprising its silence is: 5 makes it suspect.\n"
-      "Exit status: 0 all are ready, 1 not all.");
+      "The second table shows each node as its peers see it, even if it does not answer: alive,\n"
+      "suspect, down or left (shut down gracefully), with counts if they disagree. `phi` is the\n"
+      "failure detector's suspicion level; a node is suspect at 5.\n"
+      "Exit status: 0 all processes are ready, 1 otherwise.");
   const auto of_status = std::make_shared<ViewOptions>();
-  AddViewOptions(*status, *of_status, "All that the processes tell");
+  AddViewOptions(*status, *of_status, "Print each process's full status as JSON");
   status->callback(
       [&common, &exit_code, of_status] { exit_code = ShowStatus(common, *of_status); });
 
-  CLI::App* lag = app.add_subcommand("lag", "How far each region is behind each other one");
+  CLI::App* lag = app.add_subcommand("lag", "Show the replication lag between regions");
   lag->footer(
-      "Lag is the age of the oldest mutation of the origin that the target does not hold\n"
-      "by quorum; the percentiles are of the time from a write to there.");
+      "Lag is the age of the origin's oldest write that is not yet on a quorum in the target\n"
+      "region. The percentiles measure the time from a write until it is.");
   const auto of_lag = std::make_shared<ViewOptions>();
-  AddViewOptions(*lag, *of_lag, "The same as JSON; what is not known is null");
+  AddViewOptions(*lag, *of_lag, "Print JSON; unknown values are null");
   lag->callback([&common, &exit_code, of_lag] { exit_code = ShowLag(common, *of_lag); });
 }
 

@@ -96,7 +96,8 @@ View WhereView(const topology::Topology& topology, const topology::Namespace& sp
     if (!found.versions) view.complaints.push_back("no node of " + found.region + " can read it");
   }
   view.text = table.Text();
-  if (states.size() > 1) view.complaints.push_back("regions differ: something is on its way");
+  if (states.size() > 1)
+    view.complaints.push_back("regions differ: a write may still be replicating");
   const bool is_nowhere = states == std::set<std::set<std::string>>{{}};
   view.code = view.complaints.empty() && !is_nowhere ? kExitOk : kExitNo;
   return view;
@@ -113,11 +114,12 @@ int ShowWhere(const CommonOptions& common, const WhereOptions& options) {
 }  // namespace
 
 void AddWhereCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
-  CLI::App* where = app.add_subcommand("where", "Which version of a key each region has");
+  CLI::App* where = app.add_subcommand("where", "Show which version of a key each region has");
   const auto options = std::make_shared<WhereOptions>();
   where->add_option("KEY", options->key)->required();
   where->add_option("--namespace,-n", options->space)->capture_default_str();
-  AddViewOptions(*where, options->view, "The versions of each region; null: it does not answer");
+  AddViewOptions(*where, options->view,
+                 "Print each region's versions as JSON; null if it does not answer");
   where->footer(
       "Values only; `meridian set`, `map` and `counter` read the rest with --region.\n"
       "Exit status: 0 all regions have the same, 1 they differ, one does not answer, or none has "

@@ -155,14 +155,15 @@ int BackUp(const CommonOptions& common, const BackupOptions& options) {
 
 void AddBackupCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
   const auto options = std::make_shared<BackupOptions>();
-  CLI::App* backup = app.add_subcommand("backup", "Save what a region holds, while it serves");
+  CLI::App* backup = app.add_subcommand("backup", "Back up a region while it serves");
   backup
       ->add_option("DIR", options->directory,
-                   "Only what has changed since the last backup there is added")
+                   "The backup directory; only changes since its last backup are added")
       ->required();
-  backup->add_option("--region,-r", options->region, "Which (default: the topology's first)");
+  backup->add_option("--region,-r", options->region,
+                     "The region to back up (default: the topology's first)");
   backup->add_flag("--full", options->is_full,
-                   "Build on no earlier backup; those may be removed afterwards");
+                   "Make a full backup; earlier ones can then be removed");
   AddStreamsOption(*backup, options->streams);
   backup->footer("Example:\n  meridian backup /backups/eu-west --region eu-west");
   backup->callback([&common, &exit_code, options] { exit_code = BackUp(common, *options); });
@@ -171,21 +172,24 @@ void AddBackupCommand(CLI::App& app, const CommonOptions& common, int& exit_code
 void AddRestoreCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
   const auto options = std::make_shared<RestoreOptions>();
   CLI::App* restore =
-      app.add_subcommand("restore", "Bring a region, a namespace or a key back from a backup");
-  restore->add_option("DIR", options->directory, "Of `meridian backup`")->required();
-  restore->add_option("--backup", options->number, "Its number (default: the latest)")
+      app.add_subcommand("restore", "Restore a region, a namespace or a key from a backup");
+  restore->add_option("DIR", options->directory, "A directory written by `meridian backup`")
+      ->required();
+  restore->add_option("--backup", options->number, "The backup's number (default: the latest)")
       ->check(CLI::PositiveNumber);
   restore->add_option("--region,-r", options->region,
-                      "Into which (default: the one that was saved)");
-  auto* space = restore->add_option("--namespace,-n", options->space,
-                                    "Only this: its values are written anew, in all regions");
-  auto* key = restore->add_option("--key", options->key, "Only this key, likewise")
+                      "The target region (default: the one that was backed up)");
+  auto* space = restore->add_option(
+      "--namespace,-n", options->space,
+      "Restore only this namespace, as new writes that replicate to all regions");
+  auto* key = restore->add_option("--key", options->key, "Restore only this key, as a new write")
                   ->check([](const std::string& text) {
                     return std::string(text.empty() ? "is empty" : "");
                   });
   restore->add_flag("--undelete", options->undeletes,
-                    "Of a key or namespace: also what was deleted since");
-  restore->add_option("--without", options->without, "Leave out a namespace that has no place here")
+                    "With --key or --namespace: also restore data deleted since the backup");
+  restore
+      ->add_option("--without", options->without, "Skip a namespace that cannot be restored here")
       ->allow_extra_args(false)
       ->excludes(space, key);
   restore

@@ -68,9 +68,9 @@ Result<RegionCopies::Primaries> RegionCopies::FindPrimaries(crdt::PartitionKey p
   if (found.peers.size() > topology_.FindPlacement(partition.placement)->replicas.at(region_) / 2)
     return found;
   for (Peer& peer : peers_) peer.was_silent = false;
-  return Fail(ErrorCode::kIo, "too few primaries of partition " +
+  return Fail(ErrorCode::kIo, "too few replicas of partition " +
                                   std::to_string(partition.partition.value) +
-                                  " are up and whole; see `meridian status`");
+                                  " are up with complete data; see `meridian status`");
 }
 
 Result<BackedUp> RegionCopies::BackUp(crdt::PartitionKey partition, PartitionBackup& backup) {

@@ -55,7 +55,7 @@ Result<topology::Topology> GiveLayout(api::RestoredLayout layout, RegionId regio
           restored.name + " is leaving; restore its backup into another region with --region");
     }
     if (auto handed = copies.HandLayout(layout); !handed) return handed.failure();
-    return Fail(ErrorCode::kIo, restored.name + " does not take up epoch " +
+    return Fail(ErrorCode::kIo, restored.name + " has not adopted epoch " +
                                     std::to_string(given.epoch.value) + "; see `meridian status`");
   });
 }
@@ -63,7 +63,7 @@ Result<topology::Topology> GiveLayout(api::RestoredLayout layout, RegionId regio
 Result<InForce> InForceIn(const topology::Region& region) {
   return Patiently([&]() -> Result<InForce> {
     if (auto told = AskRegion(region)) return std::move(*told);
-    return Fail(ErrorCode::kIo, "no node of " + region.name + " tells its topology");
+    return Fail(ErrorCode::kIo, "no node of " + region.name + " reports its topology");
   });
 }
 

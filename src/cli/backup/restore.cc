@@ -97,7 +97,7 @@ int CheckBackup(OpenBackup& backup) {
   const auto done = ForPartitions("check", partitions, backup.streams, count);
   if (!done) return Complain(done.error().message), kExitNo;
   const Duration age = io::Now().wall - WallTime(std::chrono::milliseconds(manifest.began_ms));
-  std::printf("backup %s of %s is whole: %s rows, made %s ago\n",
+  std::printf("backup %s of %s is intact: %s rows, made %s ago\n",
               std::to_string(manifest.number).c_str(), manifest.region.c_str(),
               FormatCount(rows).c_str(), FormatDuration(age).c_str());
   if (rooted == 0) {
@@ -182,13 +182,13 @@ bool IsProvedNew(const topology::Topology& target, RegionId first, crdt::Partiti
 }
 
 int ReportWritten(const KeysRestored& figures) {
-  std::printf("%s written anew, %s unchanged, %s deleted since%s\n",
+  std::printf("%s rewritten, %s unchanged, %s deleted since%s\n",
               FormatCount(figures.written).c_str(), FormatCount(figures.equal).c_str(),
               FormatCount(figures.left_deleted).c_str(),
               figures.left_deleted == 0 ? "" : " (--undelete brings them back)");
   if (figures.left_different != 0) {
     Complain(FormatCount(figures.left_different) +
-             " have another value here, and were left so; --namespace overwrites them");
+             " have another value here, and were left unchanged; --namespace overwrites them");
   }
   if (figures.lost_siblings != 0) {
     Complain(FormatCount(figures.lost_siblings) +
@@ -245,7 +245,7 @@ int RestoreRegion(const CommonOptions& common, const RestoreOptions& options, Op
   Result<api::RestorePlan> plan = PlanRegionRestore(backup.saved, layout.layout.topology, request);
   if (!plan) return BackupFailed(plan.error());
   if (!layout.is_in_force) {
-    std::printf("no node tells a topology, so the file's is used: epoch %s\n",
+    std::printf("no node reports a topology, so the file's is used: epoch %s\n",
                 std::to_string(layout.layout.epoch().value).c_str());
   }
   const Result<topology::Topology> target = GiveLayout(std::move(layout), plan->region);
@@ -295,7 +295,7 @@ int RestoreFromBackup(const CommonOptions& common, const RestoreOptions& options
     return kExitUsage;
   }
   if (options.undeletes && !options.is_of_keys)
-    return Complain("--undelete goes with --key or --namespace"), kExitUsage;
+    return Complain("--undelete requires --key or --namespace"), kExitUsage;
   Result<Manifest> manifest =
       folder.Open(options.number != 0 ? options.number : folder.Numbers().back());
   if (!manifest) return Complain(manifest.error().message), kExitNo;

@@ -37,8 +37,9 @@ struct Arguments {
 
 void AddLoadOptions(CLI::App& app, Arguments& arguments) {
   BenchOptions& bench = arguments.bench;
-  app.add_option("--region,-r", arguments.region, "Where (default: the topology's first)");
-  app.add_option("--namespace,-n", bench.space, "Of the keys")->capture_default_str();
+  app.add_option("--region,-r", arguments.region,
+                 "The region to use (default: the topology's first)");
+  app.add_option("--namespace,-n", bench.space, "The namespace of the keys")->capture_default_str();
   AddChoice<BenchOperation>(app, "--operation,-o", bench.operation,
                             {{"put", BenchOperation::kPut},
                              {"get", BenchOperation::kGet},
@@ -47,40 +48,41 @@ void AddLoadOptions(CLI::App& app, Arguments& arguments) {
                              {"add", BenchOperation::kAdd},
                              {"members", BenchOperation::kMembers},
                              {"fields", BenchOperation::kFields}},
-                            "put (default), get or mix; increment: of counters; add: a member to a "
-                            "set; members, fields: a "
-                            "page of a set, of a map");
-  app.add_option("--read-fraction", bench.read_fraction, "Of a mix")
+                            "put (default), get, mix, increment (a counter), add (a set member), "
+                            "members (a page of a set) or fields (a page of a map)");
+  app.add_option("--read-fraction", bench.read_fraction, "The fraction of reads in a mix")
       ->capture_default_str()
       ->check(CLI::Range(0.0, 1.0));
-  app.add_option("--keys", bench.keys, "How many different ones")
+  app.add_option("--keys", bench.keys, "The number of distinct keys")
       ->capture_default_str()
       ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{100'000'000}));
-  app.add_option("--elements", bench.elements, "Of each set or map (add, members, fields)")
+  app.add_option("--elements", bench.elements, "The size of each set or map (add, members, fields)")
       ->capture_default_str()
       ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{99'999'999}));
   app.add_option("--page", bench.page, "Members or fields that a call reads")
       ->capture_default_str()
       ->check(CLI::Range(std::uint32_t{1}, api::kPageMax));
-  app.add_option("--value-bytes", bench.value_bytes, "Random, so they do not compress")
+  app.add_option("--value-bytes", bench.value_bytes,
+                 "The size of each value; values are random and do not compress")
       ->capture_default_str();
   AddLevelOption(app, bench.call.level);
   CLI::Option* in_flight =
-      app.add_option("--in-flight", bench.in_flight, "Closed loop: calls at any time")
+      app.add_option("--in-flight", bench.in_flight, "Closed loop: concurrent calls")
           ->capture_default_str()
           ->check(CLI::Range(1, 16384));
-  app.add_option("--rate", bench.rate, "Open loop: calls a second, whatever happens")
+  app.add_option("--rate", bench.rate, "Open loop: calls per second, regardless of responses")
       ->excludes(in_flight)
       ->check(CLI::PositiveNumber);
   app.add_option("--seconds", arguments.seconds, "Measured")->capture_default_str();
-  app.add_option("--warm-up", arguments.warm_up_seconds, "Seconds before that")
+  app.add_option("--warm-up", arguments.warm_up_seconds, "Seconds of warm-up before measuring")
       ->capture_default_str();
   app.add_option("--marks", arguments.marks_seconds,
-                 "Ascending seconds at which a new phase begins, with figures of its own")
+                 "Ascending times, in seconds, at which a separately reported phase begins")
       ->delimiter(',')
       ->check(CLI::PositiveNumber);
-  app.add_option("--seed", bench.seed, "Of keys and values")->capture_default_str();
-  app.add_flag("--no-fill", arguments.no_fill, "Do not write first what is read or added again");
+  app.add_option("--seed", bench.seed, "The random seed for keys and values")
+      ->capture_default_str();
+  app.add_flag("--no-fill", arguments.no_fill, "Do not preload the data");
 }
 
 void AddOptions(CLI::App& app, Arguments& arguments) {
@@ -90,12 +92,13 @@ void AddOptions(CLI::App& app, Arguments& arguments) {
       "--data,-d", arguments.common.home,
       "The sandbox whose processes are measured (default: $MERIDIAN_HOME, else ./.meridian)");
   AddLoadOptions(app, arguments);
-  app.add_option("--pids", arguments.pids, "Server processes, if they are no sandbox's")
+  app.add_option("--pids", arguments.pids, "The server processes to measure, outside a sandbox")
       ->delimiter(',');
   app.add_flag("--fsync-probe", arguments.sync_probe,
-               "Measure the disk's own sync, before and after");
-  app.add_option("--idle", arguments.idle_seconds, "No load: CPU of the idle system over SECONDS");
-  app.add_flag("--json", arguments.json, "The report as JSON");
+               "Measure the disk's sync latency, before and after");
+  app.add_option("--idle", arguments.idle_seconds,
+                 "Measure the idle system's CPU use for SECONDS, without load");
+  app.add_flag("--json", arguments.json, "Print the report as JSON");
   app.footer(std::string("Examples:\n  meridian-bench --in-flight 64\n"
                          "  meridian-bench -o get --level one --seconds 5\n"
                          "  meridian-bench --in-flight 1 --fsync-probe\n"
@@ -209,7 +212,7 @@ int RunWith(Arguments& arguments) {
 }  // namespace
 
 int BenchMain(int argc, char** argv) {
-  CLI::App app{"Load on one region of a Meridian, what it took, and what it cost the servers",
+  CLI::App app{"Generates load on one region, and reports throughput, latency and server CPU use",
                "meridian-bench"};
   app.set_version_flag("--version", MERIDIAN_VERSION);
   app.formatter(std::make_shared<HelpFormatter>());

@@ -139,7 +139,8 @@ void PrintReport(const BenchOptions& options, const BenchReport& report) {
       FormatCount(outcome.client.timeouts).c_str(), FormatCount(outcome.client.lost).c_str(),
       FormatCount(outcome.client.maybes).c_str());
   PrintPhases(options, outcome);
-  if (!outcome.first_error.empty()) std::printf("first error: %s\n", outcome.first_error.c_str());
+  if (!outcome.first_error.empty())
+    std::printf("first error: %s\n", Escaped(outcome.first_error).c_str());
   PrintCpu(report.cpu, outcome.ended, outcome.took);
   if (report.syncs.empty()) return;
   std::printf("\nthis disk's own sync (fdatasync of 128 bytes): median %s, p90 %s\n",

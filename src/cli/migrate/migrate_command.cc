@@ -95,7 +95,8 @@ Result<OpenDirectories> OpenOldDirectories(const std::vector<std::string>& argum
 int CannotReadOld(const Error& error) {
   const int code = MigrateFailed(error);
   if (error.code == ErrorCode::kCorrupt) {
-    Complain("nothing was written; leave the damaged directory out, and the other copies are used");
+    Complain(
+        "nothing was written; leave the damaged directory out, and the other replicas are used");
   }
   return code;
 }
@@ -221,7 +222,7 @@ int WriteOldContents(const CommonOptions& common, const MigrateArguments& argume
       FormatCount(figures->refused).c_str(), FormatCount(figures->mismatches).c_str());
   if (figures->journal_is_foreign) {
     Complain(
-        "the system has none of the values that an earlier run wrote; if it was set up anew "
+        "the system has none of the values that an earlier run wrote; if it was set up again "
         "since, remove " +
         journal_path + " and run this again");
   }
@@ -267,23 +268,24 @@ void AddMigrateCommand(CLI::App& app, const CommonOptions& common, int& exit_cod
                    "them; NODE=DIR names a directory's node")
       ->required();
   command->add_option("--region,-r", arguments->region,
-                      "Where to write (default: the topology's first)");
+                      "The target region (default: the topology's first)");
   command->add_option("--journal", arguments->journal,
                       "File that remembers finished keys (default: migrate.journal in the "
                       "sandbox's data, else in the current directory)");
   AddChoice<api::Level>(
       *command, "--level", arguments->read_level,
       {{"each_quorum", api::Level::kEachQuorum}, {"local_quorum", api::Level::kLocalQuorum}},
-      "Of the read that looks for clients' writes: each_quorum (default) or local_quorum");
+      "Consistency level of the read that checks for clients' writes: each_quorum (default) or "
+      "local_quorum");
   command->add_option("--timeout-ms", arguments->timeout_ms, "How long to try each request")
       ->capture_default_str()
       ->check(CLI::Range(1, 3'600'000));
   command->add_flag("--check", arguments->only_checks,
                     "Only read the directories; no running system is needed");
   command->add_flag("--partial", arguments->partial,
-                    "Write even if some partitions have too few copies; the exit code is then 1");
+                    "Write even if some partitions have too few replicas; the exit code is then 1");
   command->add_flag("--same-system", arguments->same_system,
-                    "Join directories that seem to be of different systems");
+                    "Merge directories that seem to belong to different systems");
   command->footer(
       "The old directories are not changed, and the command can be repeated.\n"
       "Examples:\n  meridian migrate old/data/*\n  meridian migrate --check old");

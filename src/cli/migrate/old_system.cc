@@ -194,7 +194,7 @@ void JudgeRegion(const format1::Layout& layout, const format1::Region& region,
       if (HasTooFewCopies(region.id, partition, lists->second[p], current)) uncovered.push_back(p);
     }
     if (uncovered.empty()) continue;
-    system.gaps.push_back("too few copies of partitions " + PartitionRanges(uncovered) +
+    system.gaps.push_back("too few replicas of partitions " + PartitionRanges(uncovered) +
                           " of placement '" + placement.name + "' in " + region.name + ": " +
                           (missing.empty() ? "their nodes were still being rebuilt"
                                            : "no current directory of " + missing));
@@ -210,12 +210,12 @@ void JudgeCoverage(const SurveyedDisks& disks, const format1::View& newest, OldS
   for (const SurveyedDisk& disk : disks) {
     if (!disk.node) {
       system.notes.push_back(disk.directory->path +
-                             " is read, but not counted as a copy because its node is unknown; "
+                             " is read, but not counted as a replica because its node is unknown; "
                              "name the node with NODE=DIR");
     } else if (IsOutdated(disk, disks)) {
-      system.notes.push_back(disk.directory->path +
-                             " is read, but not counted as a copy because its peers remember a "
-                             "later state of it");
+      system.notes.push_back(
+          disk.directory->path +
+          " is read, but not counted as a replica because its peers remember a later state of it");
     } else {
       current.emplace(*disk.node, &disk.facts);
     }

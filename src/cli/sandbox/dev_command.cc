@@ -49,7 +49,7 @@ bool IsDown(const Home& home) {
   for (const RunningProcess& process : strangers) {
     Complain(process.name + " (pid " + std::to_string(process.pid) +
              ") runs and was not stopped: it was started with another directory than " +
-             home.root() + ", or by an older release; end it, or remove " +
+             home.root() + ", or by an older release; stop it, or remove " +
              home.PidFileOf(process.name) + " if that is a copy");
   }
   return strangers.empty() && RunningIn(home).empty();
@@ -76,7 +76,7 @@ int Down(const CommonOptions& common, bool purge) {
       continue;
     }
     std::printf("%-16s %s\n", one.process.name.c_str(),
-                one.killed ? "killed: it had not ended ten seconds after SIGTERM" : "stopped");
+                one.killed ? "killed: it had not exited ten seconds after SIGTERM" : "stopped");
   }
   std::printf("down: %zu processes stopped\n", stopped.size());
   if (!IsDown(home)) code = kExitNo;
@@ -154,7 +154,7 @@ int Signal(const CommonOptions& common, const std::string& name, io::ProcessSign
   if (const Result<Done> sent = io::SendSignal(*pid, signal); !sent) return Failed(sent.error());
   const bool ends = signal == io::ProcessSignal::kKill;
   if (ends && !AwaitEnd(*pid, io::Now().monotonic + std::chrono::seconds(10))) {
-    Complain(name + " was killed and has not ended yet: its disk may be stuck");
+    Complain(name + " was killed and has not exited yet: its disk may be stuck");
     return kExitNo;
   }
   std::printf("%s: %s\n", name.c_str(), done);
@@ -168,7 +168,7 @@ Result<Done> StartAnew(const Sandbox& sandbox, const ProcessSpec& process) {
   for (const Stopped& stopped : Stop(sandbox.home(), running)) {
     if (stopped.error) return Failure{*stopped.error};
     if (!stopped.killed) continue;
-    Complain(process.name + " was killed: it had not ended ten seconds after SIGTERM");
+    Complain(process.name + " was killed: it had not exited ten seconds after SIGTERM");
   }
   if (const Result<io::Pid> pid = sandbox.Start(process); !pid) return pid.failure();
   return Done{};
@@ -214,26 +214,30 @@ int ChangeWan(const CommonOptions& common, const std::string& verb, const std::s
 }
 
 void AddUp(CLI::App& dev, const CommonOptions& common, int& exit_code) {
-  CLI::App* up = dev.add_subcommand("up", "Start what does not run; wait until all is ready");
+  CLI::App* up =
+      dev.add_subcommand("up", "Start any stopped processes, and wait until all are ready");
   const auto options = std::make_shared<UpOptions>();
   const auto emulate_wan = std::make_shared<bool>(true);
   const auto encrypted = std::make_shared<bool>(true);
   const CLI::Option* encryption =
       up->add_flag("--encrypted,!--in-clear", *encrypted,
-                   "With keys for every process, as between hosts, or without (default)");
-  const CLI::Option* emulation =
-      up->add_flag("--wan-emulation,!--no-wan-emulation", *emulate_wan,
-                   "Put an emulated WAN between the regions (default), or let gateways dial each "
-                   "other directly");
-  up->add_option("--wan-delay-ms", options->wan_delay_ms, "One way, between regions (default 40)");
-  up->add_option("--wan-mbit", options->wan_mbit, "Of each direction of a link (default 100)");
+                   "Use credentials and encryption, as between hosts, or plaintext (default)");
+  const CLI::Option* emulation = up->add_flag(
+      "--wan-emulation,!--no-wan-emulation", *emulate_wan,
+      "Put an emulated WAN between the regions (default), or let gateways connect directly");
+  up->add_option("--wan-delay-ms", options->wan_delay_ms,
+                 "One-way delay between regions (default 40)");
+  up->add_option("--wan-mbit", options->wan_mbit,
+                 "Bandwidth of each direction of a link (default 100)");
   up->add_option("--wan-port", options->wan_port,
-                 "The emulator's control; its links take the ports after it (default 6900)");
+                 "The emulator's control port; its links take the ports after it (default 6900)");
   up->add_option("--patience", options->patience_s, "Seconds to wait for all to be ready")
       ->capture_default_str();
   up->footer(
-      "What is not given is as at the last `dev up` here, until `dev down --purge`.\n"
-      "Examples:\n  meridian dev up\n  meridian dev up --wan-delay-ms 150 --wan-mbit 10\n"
+      "Omitted options keep their values from the last `dev up`, until `dev down --purge`.\n"
+      "Examples:\n"
+      "  meridian dev up\n"
+      "  meridian dev up --wan-delay-ms 150 --wan-mbit 10\n"
       "  meridian dev up --topology config/topologies/one-region.yaml --data /tmp/one");
   up->callback([&common, &exit_code, options, emulation, emulate_wan, encryption, encrypted] {
     if (encryption->count() != 0) options->encrypted = *encrypted;
@@ -246,7 +250,7 @@ void AddSignal(CLI::App& dev, const CommonOptions& common, int& exit_code, const
                const char* help, io::ProcessSignal signal, const char* done) {
   CLI::App* command = dev.add_subcommand(verb, help);
   const auto name = std::make_shared<std::string>();
-  command->add_option("NAME", *name, "A process, as us-east-1")->required();
+  command->add_option("NAME", *name, "A process, such as us-east-1")->required();
   command->footer(std::string("Example:\n  meridian dev ") + verb + " us-east-2");
   command->callback([&common, &exit_code, name, signal, done] {
     exit_code = Signal(common, *name, signal, done);
@@ -264,7 +268,7 @@ void AddCut(CLI::App& dev, const CommonOptions& common, int& exit_code, const ch
   const auto arguments = std::make_shared<Arguments>();
   command->add_option("REGION", arguments->from, "A region")->required();
   command->add_option("OTHER", arguments->to, "Another region")->required();
-  command->add_flag("--one-way", arguments->one_way, "Only what REGION dials to OTHER");
+  command->add_flag("--one-way", arguments->one_way, "Only connections from REGION to OTHER");
   command->footer(std::string("Example:\n  meridian dev ") + verb + " us-east eu-west");
   command->callback([&common, &exit_code, arguments, verb] {
     exit_code = ChangeWan(common, verb, arguments->from, arguments->to, arguments->one_way);
@@ -272,9 +276,9 @@ void AddCut(CLI::App& dev, const CommonOptions& common, int& exit_code, const ch
 }
 
 void AddWan(CLI::App& dev, const CommonOptions& common, int& exit_code) {
-  CLI::App* wan = dev.add_subcommand("wan", "Be the emulated WAN (dev up starts this)");
+  CLI::App* wan = dev.add_subcommand("wan", "Run the WAN emulator (dev up starts this)");
   const auto settings = std::make_shared<Settings>();
-  wan->add_option("--name", "What dev up knows this process by");
+  wan->add_option("--name", "This process's name in the sandbox");
   wan->add_option("--wan-delay-ms", settings->wan_delay_ms);
   wan->add_option("--wan-mbit", settings->wan_mbit);
   wan->add_option("--wan-port", settings->wan_port);
@@ -292,31 +296,31 @@ void AddWan(CLI::App& dev, const CommonOptions& common, int& exit_code) {
 }  // namespace
 
 void AddDevCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
-  CLI::App* dev = app.add_subcommand("dev", "A whole system on this machine");
+  CLI::App* dev = app.add_subcommand("dev", "Run a sandbox: a whole system on this machine");
   dev->require_subcommand(1);
   dev->footer(
       "Examples:\n  meridian dev up\n  meridian dev kill us-east-2\n"
       "  meridian dev cut us-east eu-west\n  meridian dev down --purge");
   AddUp(*dev, common, exit_code);
   CLI::App* down =
-      dev->add_subcommand("down", "Stop all of it: SIGTERM, after ten seconds SIGKILL");
+      dev->add_subcommand("down", "Stop all processes: SIGTERM, then SIGKILL after ten seconds");
   const auto purge = std::make_shared<bool>(false);
   down->add_flag("--purge", *purge, "Then remove the data, the logs and the secret");
   down->callback([&common, &exit_code, purge] { exit_code = Down(common, *purge); });
-  dev->add_subcommand("status", "Which processes run, and are ready")
+  dev->add_subcommand("status", "Show which processes are running and ready")
       ->callback([&common, &exit_code] { exit_code = ShowProcesses(common); });
   using enum io::ProcessSignal;
-  AddSignal(*dev, common, exit_code, "kill", "End a process with SIGKILL, as a crash does", kKill,
-            "killed; `meridian dev up` starts it again");
-  AddSignal(*dev, common, exit_code, "pause", "Stop a process in its tracks (SIGSTOP)", kStop,
-            "paused");
-  AddSignal(*dev, common, exit_code, "resume", "Let a paused process go on", kContinue, "goes on");
-  CLI::App* restart = dev->add_subcommand("restart", "Stop a process in order and start it again");
+  AddSignal(*dev, common, exit_code, "kill", "Kill a process with SIGKILL, to simulate a crash",
+            kKill, "killed; `meridian dev up` starts it again");
+  AddSignal(*dev, common, exit_code, "pause", "Pause a process (SIGSTOP)", kStop, "paused");
+  AddSignal(*dev, common, exit_code, "resume", "Resume a paused process", kContinue, "resumed");
+  CLI::App* restart =
+      dev->add_subcommand("restart", "Shut a process down gracefully and start it again");
   const auto name = std::make_shared<std::string>();
-  restart->add_option("NAME", *name, "A process, as us-east-1")->required();
+  restart->add_option("NAME", *name, "A process, such as us-east-1")->required();
   restart->callback([&common, &exit_code, name] { exit_code = Restart(common, *name); });
   AddCut(*dev, common, exit_code, "cut", "Cut the WAN between two regions");
-  AddCut(*dev, common, exit_code, "heal", "Mend the WAN between two regions");
+  AddCut(*dev, common, exit_code, "heal", "Restore the WAN between two regions");
   AddWan(*dev, common, exit_code);
 }
 

@@ -108,8 +108,8 @@ Result<Done> StartMissing(const Sandbox& sandbox) {
       Stop(sandbox.home(), {{process.name, *pid}});
     } else if (pid) {
       if (io::StateOf(*pid) != io::ProcessState::kStopped) continue;
-      return Fail(ErrorCode::kIo,
-                  process.name + " is paused; `meridian dev resume " + process.name + "` goes on");
+      return Fail(ErrorCode::kIo, process.name + " is paused; `meridian dev resume " +
+                                      process.name + "` resumes it");
     }
     if (const Result<io::Pid> pid = sandbox.Start(process); !pid) return pid.failure();
   }
@@ -209,12 +209,12 @@ bool AwaitReady(const Sandbox& sandbox, const std::vector<const ProcessSpec*>& p
         process = nullptr;
       } else if (process->role == Role::kNode && AwaitsPlace(process->http)) {
         joining.insert(process->region);
-        std::printf("%-16s waits for its place in the ring: meridian topology apply\n",
+        std::printf("%-16s waits to join the ring: meridian topology apply\n",
                     process->name.c_str());
         std::fflush(stdout);
         process = nullptr;
       } else if (!sandbox.PidOf(*process) && !missed.insert(process).second) {
-        Complain(process->name + " ended instead of becoming ready");
+        Complain(process->name + " exited instead of becoming ready");
         ShowLog(sandbox, *process);
         return false;
       }
@@ -259,7 +259,7 @@ int DevUp(const CommonOptions& common, const UpOptions& options) {
     std::printf("up: %zu processes\n", all.size());
   }
   const topology::Address& http = RegionOrComplain(sandbox->topology(), {})->nodes.front().http;
-  std::printf("to look at it: %s/console\n", UrlOf(http).c_str());
+  std::printf("console: %s/console\n", UrlOf(http).c_str());
   const std::string& file = sandbox->settings().topology;
   if (const auto mismatch = MismatchWithRing(file, sandbox->topology())) Complain(*mismatch);
   return kExitOk;

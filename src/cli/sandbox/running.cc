@@ -75,7 +75,7 @@ void AwaitStopped(Stopped& one, Instant patience) {
   (void)io::SendSignal(one.process.pid, io::ProcessSignal::kKill);
   if (AwaitEnd(one.process.pid, io::Now().monotonic + kStopPatience)) return;
   one.error = {ErrorCode::kIo,
-               one.process.name + " was killed and has not ended yet: its disk may be stuck"};
+               one.process.name + " was killed and has not exited yet: its disk may be stuck"};
 }
 
 }  // namespace

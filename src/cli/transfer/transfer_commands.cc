@@ -87,10 +87,9 @@ Result<RedisStoreOptions> RegionOptionsOf(const topology::Topology& topology,
                                  credentials != nullptr});
   }
   if (options.addresses.empty()) {
-    return Fail(
-        ErrorCode::kInvalidArgument,
-        "region " + region.name +
-            " serves no clients of Redis: give its nodes a `redis` port in the topology file");
+    return Fail(ErrorCode::kInvalidArgument,
+                "region " + region.name +
+                    " serves no Redis clients: give its nodes a `redis` port in the topology file");
   }
   for (const auto& [number, space] : RedisNamespacesOf(topology)) {
     if (topology.FindPlacement(space->placement)->IsServedIn(region.id)) {
@@ -205,10 +204,13 @@ void AddTransferCommand(CLI::App& app, const CommonOptions& common, int& exit_co
   command
       .add_option("URL", arguments->url, "redis[s]://[[USER][:PASSWORD]@]HOST[:PORT][/DATABASE]")
       ->required();
-  command.add_option("--region,-r", arguments->region, "Where (default: the topology's first)");
+  command.add_option("--region,-r", arguments->region,
+                     "The region to use (default: the topology's first)");
   command.add_option("--db", arguments->database,
                      "Meridian's database. Without it and /DATABASE, all are copied by number");
-  command.add_option("--match", arguments->pattern, "Only keys like this, such as 'user:*'")
+  command
+      .add_option("--match", arguments->pattern,
+                  "Only keys that match this pattern, such as 'user:*'")
       ->capture_default_str();
   CLI::Option* const checkpoint = command.add_option(
       "--checkpoint", arguments->checkpoint, "Record progress in this file, and resume from it");
@@ -227,7 +229,7 @@ void AddTransferCommand(CLI::App& app, const CommonOptions& common, int& exit_co
       ->excludes(merge)
       ->excludes(checkpoint);
   command.add_option("--cacert", arguments->authority_file,
-                     "The authority of the Redis server's certificate (default: the system's)");
+                     "The CA of the Redis server's certificate (default: the system's)");
   CLI::Option* const certificate = command.add_option("--cert", arguments->tls.certificate_file,
                                                       "A client certificate for Redis");
   command.add_option("--key", arguments->tls.key_file, "The private key of that certificate")

@@ -59,7 +59,7 @@ Result<Done> ResumeTransfer(Mirror& mirror, const TransferRun& run) {
   if (!text || !text->starts_with(run.description + ' ')) {
     return Fail(
         ErrorCode::kInvalidArgument,
-        text ? run.checkpoint_file + " is no checkpoint of this copy" : text.error().message);
+        text ? run.checkpoint_file + " is not a checkpoint of this copy" : text.error().message);
   }
   std::istringstream rest(text->substr(run.description.size()));
   std::string mark;
@@ -150,7 +150,7 @@ class FollowRun {
     if (follower_.is_tracking() || watch_.refusal().empty() ||
         std::exchange(has_told_polling_, true))
       return;
-    Say("the source does not report changes, so it is scanned again and again: " +
+    Say("the source does not report changes, so it is scanned repeatedly: " +
         Escaped(watch_.refusal()));
   }
 
@@ -190,7 +190,7 @@ class FollowRun {
   std::optional<int> Finish(Instant interrupted) {
     const std::optional<Instant> until = follower_.complete_until();
     if (!until) {
-      Complain("stopped before the scan had ended; the copy is incomplete");
+      Complain("stopped before the scan had finished; the copy is incomplete");
       return kExitInterrupted;
     }
     if (*until < interrupted) return std::nullopt;

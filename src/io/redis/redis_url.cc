@@ -29,7 +29,7 @@ std::string DecodeUserInfo(std::string_view text) {
 
 Failure NoRedisUrl(const std::string& why) {
   return Fail(ErrorCode::kInvalidArgument,
-              "the URL is no address of a Redis: " + why +
+              "invalid Redis URL: " + why +
                   "; it has the form redis[s]://[[USER][:PASSWORD]@]HOST[:PORT][/DATABASE]");
 }
 
@@ -50,7 +50,7 @@ Result<RedisUrl> ParseRedisUrl(const std::string& text) {
   if (const std::size_t slash = rest.find('/'); slash != std::string_view::npos) {
     const std::string_view database = rest.substr(slash + 1);
     if (!database.empty() && !ReadWhole(database, url.database.emplace())) {
-      return NoRedisUrl("its database is no number");
+      return NoRedisUrl("its database is not a number");
     }
     rest = rest.substr(0, slash);
   }

@@ -38,7 +38,7 @@ void ReplyReader::Feed(ByteView bytes) {
 Result<std::optional<ParsedReply>> ReplyReader::Next() {
   void* reply = nullptr;
   if (redisReaderGetReply(reader_.get(), &reply) != REDIS_OK) {
-    return Fail(ErrorCode::kCorrupt, std::string("this is no reply of Redis: ") + reader_->errstr);
+    return Fail(ErrorCode::kCorrupt, std::string("invalid Redis reply: ") + reader_->errstr);
   }
   if (reply == nullptr) return std::optional<ParsedReply>();
   const std::unique_ptr<void, void (*)(void*)> owned(reply, freeReplyObject);

@@ -42,7 +42,7 @@ void CutBudget::Tick(Moment now) {
   if (!std::exchange(has_warned_, held >= budget / 2) && has_warned_) {
     log_.Write(Severity::kWarning, "log rows that cannot be trimmed take " + std::to_string(held) +
                                        " bytes of a budget of " + std::to_string(budget) +
-                                       "; `meridian status` says who holds them");
+                                       "; `meridian status` shows what blocks garbage collection");
   }
   if (held < budget) return;
   std::set<RegionId> in_the_way = cut_.RegionsInTheWay(now);
@@ -72,7 +72,7 @@ void CutBudget::OnCaughtUp(Moment now, const CaughtUp& word) {
 
 void CutBudget::Propose(Moment now, const topology::Region& region, bool away) {
   const std::string line = "proposing that region " + region.name +
-                           (away ? " is away: the budget for what it holds up is used"
+                           (away ? " is away: the log kept for it has reached its budget"
                                  : " counts again: it has caught up");
   Result<topology::Topology> next = topology::WithAway(InForce(), region.name, away);
   if (!next || !views_.Propose(now, std::move(*next))) return;
@@ -89,12 +89,16 @@ void CutBudget::Describe(Moment, api::Report& report) const {
   report.Show({"stable_cut", "held_bytes"}, held.bytes);
   report.Show({"stable_cut", "budget_bytes"}, Budget());
   report.Show({"stable_cut", "away"}, away);
-  report.Gauge("stable_cut_held_log_rows", "Log rows above the stable cut.", held.rows);
-  report.Gauge("stable_cut_held_bytes", "What they take, estimated, before compression.",
-               held.bytes);
+  report.Gauge("stable_cut_held_log_rows", "Log entries above the stability frontier.", held.rows);
+  report.Gauge(
+      "stable_cut_held_bytes",
+      "Estimated size of the log entries above the stability frontier, before compression.",
+      held.bytes);
   report.Gauge("stable_cut_budget_bytes",
-               "What they may take before a region is called away; 0: no bound.", Budget());
-  report.Gauge("stable_cut_region_away", "1 while the cut moves on without some region.",
+               "Size of retained log entries at which a region is marked away; 0 means no limit.",
+               Budget());
+  report.Gauge("stable_cut_region_away",
+               "1 while the stability frontier advances without some region.",
                away.empty() ? 0 : 1);
 }
 

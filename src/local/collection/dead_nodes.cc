@@ -45,7 +45,7 @@ void DeadNodes::Tick(Moment now) {
     const std::string name = ring_.topology().NameOf(ring_.Process(node));
     log_.Write(is_left_out ? Severity::kInfo : Severity::kWarning,
                is_left_out ? "proposing that garbage collection waits for " + name + " again"
-                           : "proposing that garbage collection goes on without " + name);
+                           : "proposing that garbage collection continues without " + name);
   }
 }
 

@@ -210,7 +210,8 @@ void Lines::Conclude() {
 void Lines::Describe(Moment, api::Report& report) const {
   report.Show({"lines", "drawn"}, drawn_);
   report.Show({"lines", "wanted"}, wanted_.size() + wanted_for_expiry_.size());
-  report.Counter("lines_drawn_total", "Lines of partitions that were drawn here.", drawn_);
+  report.Counter("lines_drawn_total", "Garbage-collection barriers established by this node.",
+                 drawn_);
 }
 
 }  // namespace meridian::local

@@ -264,18 +264,17 @@ void LogTrimmer::Describe(Moment, api::Report& report) const {
   report.Show({"deleted", "collected"}, collector_.figures().rows);
   report.Show({"deleted", "waiting"}, held);
   report.Show({"deleted", "expired"}, collector_.figures().expired);
-  report.Counter("values_expired_total", "Values that were erased because their time was over.",
+  report.Counter("values_expired_total", "Expired values that were erased.",
                  collector_.figures().expired);
-  report.Counter("rows_collected_total", "Deleted rows that left nothing behind.",
+  report.Counter("rows_collected_total", "Deleted rows that were garbage-collected.",
                  collector_.figures().rows);
-  report.Gauge("deletes_waiting",
-               "Deletes whose rows go once every region holds all that was known of them.", held);
+  report.Gauge("deletes_waiting", "Tombstones that await garbage collection.", held);
   report.Counter("log_rows_trimmed_total", "Log rows of overwritten mutations that were erased.",
                  figures_.trimmed);
-  report.Gauge("log_rows_waiting",
-               "Log rows of overwritten mutations that go once every region holds what overwrote "
-               "them.",
-               waiting);
+  report.Gauge(
+      "log_rows_waiting",
+      "Log entries of overwritten mutations, kept until every region holds the newer write.",
+      waiting);
 }
 
 }  // namespace meridian::local

@@ -89,8 +89,8 @@ void LoserSweeper::Sweep(Moment now, const Bytes& storage_key) {
 
 void LoserSweeper::Describe(Moment, api::Report& report) const {
   report.Show({"conflicts", "swept"}, swept_);
-  report.Counter("conflicts_swept_total",
-                 "Values that had lost against a later one, and were deleted after a day.", swept_);
+  report.Counter("conflicts_swept_total", "Last-writer-wins losers that were deleted after a day.",
+                 swept_);
 }
 
 }  // namespace meridian::local

@@ -217,13 +217,12 @@ void StableCut::Describe(Moment now, api::Report& report) const {
     longest = now.monotonic - since;
     const auto round = rounds_.find(key);
     const bool has_asked = round != rounds_.end() && round->second.since;
-    by = has_asked ? WhoLacks(key, round->second) : "a change of the ring";
+    by = has_asked ? WhoLacks(key, round->second) : "a topology change";
   }
   report.Show({"stable_cut", "held_up_ms"}, Milliseconds(longest));
   report.Show({"stable_cut", "held_up_by"}, by);
   report.Seconds("stable_cut_held_up_seconds",
-                 "For how long a replica has lacked what others wait for to trim their logs.",
-                 longest);
+                 "How long a lagging replica has blocked the stability frontier.", longest);
 }
 
 }  // namespace meridian::local

@@ -294,9 +294,8 @@ void TypeSweeper::Describe(Moment, api::Report& report) const {
   report.Show({"lines", "sweeps_waiting"}, waiting());
   report.Show({"lines", "rows_swept"}, erased_);
   report.Gauge("sweeps_waiting",
-               "Counters to be folded, and sets, maps and counters that have ended.", waiting());
-  report.Counter("rows_swept_total",
-                 "Rows that were deleted because they were folded or had ended.", erased_);
+               "Counters that await compaction, and expired sets, maps and counters.", waiting());
+  report.Counter("rows_swept_total", "Rows deleted by counter compaction or expiry.", erased_);
 }
 
 }  // namespace meridian::local

@@ -41,12 +41,11 @@ void Coordinator::Describe(Moment, api::Report& report) const {
   report.Counter("gets_total", "Gets coordinated here.", gets.gets);
   report.Counter("timeouts_total", "Requests whose quorum was not reached.",
                  puts.timeouts + gets.timeouts);
-  report.Counter("resends_total", "Messages sent again to a silent replica.",
+  report.Counter("resends_total", "Messages resent to an unresponsive replica.",
                  puts.resends + gets.resends);
-  report.Counter("stand_ins_asked_total", "Fallbacks asked to keep a write for a primary.",
+  report.Counter("stand_ins_asked_total", "Requests to fallback nodes to store a hint.",
                  puts.stand_ins);
-  report.Counter("puts_stood_in_total", "Puts coordinated here for absent primaries.",
-                 puts.stood_in);
+  report.Counter("puts_stood_in_total", "Puts coordinated here as a fallback node.", puts.stood_in);
   report.Counter("too_few_up_total", "Requests refused at once: too few nodes are up.",
                  puts.too_few_up + gets.too_few_up);
   DescribeReads(report);
@@ -62,15 +61,17 @@ void Coordinator::DescribeReads(api::Report& report) const {
   report.Show({"reads", "digests_differed"}, digests_differed);
   report.Show({"reads", "repaired"}, repairs.repaired);
   report.Show({"reads", "repairs_dropped"}, repairs.dropped);
-  report.Counter("read_asks_total", "Rows and digests asked of peers by gets, hedges apart.",
+  report.Counter("read_asks_total",
+                 "Rows and digests that gets requested from peers, excluding hedged reads.",
                  hedges.asks);
-  report.Counter("read_hedges_total", "Asks of another replica because one was slow.",
+  report.Counter("read_hedges_total", "Hedged reads sent because a replica was slow.",
                  hedges.hedges);
-  report.Counter("read_hedges_denied_total", "Hedges not sent: they would exceed 5 % of the asks.",
-                 hedges.denied);
+  report.Counter("read_hedges_denied_total",
+                 "Hedged reads not sent because they would exceed --hedge-percent.", hedges.denied);
   report.Counter("read_digests_differed_total", "Rows asked for because their digests differed.",
                  digests_differed);
-  report.Counter("read_repairs_total", "Stale replicas repaired behind a get.", repairs.repaired);
+  report.Counter("read_repairs_total", "Stale replicas corrected by read repair.",
+                 repairs.repaired);
   report.Counter("read_repairs_dropped_total", "Repairs left to catch-up: too many were queued.",
                  repairs.dropped);
   report.Show({"reads", "p95_ms"}, api::Report::Section{});
@@ -78,7 +79,7 @@ void Coordinator::DescribeReads(api::Report& report) const {
     const std::optional<Duration> p95 = hedge().P95Of(node.id);
     if (!p95) continue;
     report.Show({"reads", "p95_ms", node.name}, static_cast<double>(p95->count()) / 1000);
-    report.Seconds("peer_read_p95_seconds", "What 95 % of a peer's answers take.", *p95,
+    report.Seconds("peer_read_p95_seconds", "95th percentile of a peer's response time.", *p95,
                    {{"peer", node.name}});
   }
 }

@@ -220,15 +220,15 @@ void HintedHandoff::Describe(Moment now, api::Report& report) const {
   report.Show({"hints", "kept"}, kept.kept);
   report.Show({"hints", "handed_over"}, kept.handed_over);
   report.Show({"hints", "refused"}, kept.refused);
-  report.Counter("hints_kept_total", "Writes kept for primaries that were not there.", kept.kept);
-  report.Counter("hints_refused_total", "Writes not kept because as many bytes are kept as may be.",
+  report.Counter("hints_kept_total", "Hints stored for unavailable replicas.", kept.kept);
+  report.Counter("hints_refused_total", "Hints refused because hint storage was full.",
                  kept.refused);
-  report.Counter("hints_handed_over_total", "Hints dropped because W primaries hold them durably.",
+  report.Counter("hints_handed_over_total", "Hints dropped because W replicas hold them durably.",
                  kept.handed_over);
-  report.Counter("hint_rows_sent_total", "Rows sent to primaries in hand-over.",
+  report.Counter("hint_rows_sent_total", "Rows sent to replicas by hinted handoff.",
                  counters_.rows_sent);
   report.Counter("hint_pages_unacknowledged_total",
-                 "Pages of hints that too few primaries acknowledged in time.", counters_.timeouts);
+                 "Pages of hints that too few replicas acknowledged in time.", counters_.timeouts);
   report.Gauge("hints_held", "Hints kept here now.", total.rows());
   report.Gauge("hints_held_bytes", "Bytes of hints kept here now.", total.bytes());
   report.Gauge("hints_oldest_seconds", "Age of the oldest hint kept here.",
@@ -237,7 +237,7 @@ void HintedHandoff::Describe(Moment now, api::Report& report) const {
   for (const auto& [node, tally] : hints_.targets()) {
     const std::string name = ring_.topology().NameOf(ring_.Process(node));
     show({"hints", "for", name}, tally);
-    report.Gauge("hints_held_for", "Hints kept here now, by the primary they are for.",
+    report.Gauge("hints_held_for", "Hints kept here now, by the replica they are for.",
                  tally.rows(), {{"target", name}});
   }
 }

@@ -315,13 +315,14 @@ std::vector<PeerView> FailureDetector::View(Instant now) const {
 
 void FailureDetector::Describe(Moment now, api::Report& report) const {
   report.Show({"slowness"}, slowness_);
-  report.Gauge("slowness", "0 punctual, 4 so slow that it hardly judges its peers.",
+  report.Gauge("slowness",
+               "Local health score, from 0 (on time) to 4 (too slow to monitor peers reliably).",
                static_cast<std::uint64_t>(slowness_));
   report.Counter("suspicions_total", "Peers that became suspect here.", counters_.suspicions);
   report.Counter("convictions_total", "Peers that were found down here.", counters_.convictions);
-  report.Counter("refutations_total", "Times this node refuted its own death.",
+  report.Counter("refutations_total", "Times this node refuted a report that it was down.",
                  counters_.refutations);
-  report.Counter("late_turns_total", "Times this node was too late to judge its peers.",
+  report.Counter("late_turns_total", "Times this node stalled too long to monitor its peers.",
                  counters_.late_turns);
   report.Show({"peers"}, api::Report::Section{});
   for (const PeerView& peer : View(now.monotonic)) DescribePeer(peer, report);
@@ -336,16 +337,16 @@ void FailureDetector::DescribePeer(const PeerView& peer, api::Report& report) co
   report.Show({"peers", name, "silent_ms"}, Milliseconds(peer.silence));
   report.Show({"peers", name, "phi"}, peer.phi);
   const api::Report::Labels labels{{"peer", name}};
-  report.Gauge("peer_state", "What this node takes a peer for: 0 alive, 1 suspect, 2 down, 3 left.",
+  report.Gauge("peer_state",
+               "A peer's state as seen by this node: 0 alive, 1 suspect, 2 down, 3 left.",
                static_cast<std::uint64_t>(peer.state), labels);
-  report.Gauge("peer_incarnation", "The peer's last start that this node knows; 0: never heard.",
+  report.Gauge("peer_incarnation", "The peer's latest known incarnation; 0 if never heard from.",
                peer.incarnation, labels);
-  report.Seconds("peer_silent_seconds", "Since any sign of life of the peer.", peer.silence,
+  report.Seconds("peer_silent_seconds", "Time since the peer was last heard from.", peer.silence,
                  labels);
-  report.Gauge("peer_disk_room", "Room on the peer's disk, as it said: 0 plenty, 1 low, 2 none.",
+  report.Gauge("peer_disk_room", "Free disk space reported by the peer: 0 plenty, 1 low, 2 none.",
                static_cast<std::uint64_t>(peer.room), labels);
-  report.Gauge("peer_requests_waiting", "Requests that wait at the peer, as it said.", peer.load,
-               labels);
+  report.Gauge("peer_requests_waiting", "Queued requests reported by the peer.", peer.load, labels);
 }
 
 }  // namespace meridian::local

@@ -51,7 +51,7 @@ api::ClientAnswer QuorumHealth(const topology::Ring& ring,
   }
   return api::Refused(api::Status::kUnavailable,
                       std::to_string(lacking) + " of " + std::to_string(partitions.size()) +
-                          " partitions lack a quorum of their primaries; not serving: " + names);
+                          " partitions lack a quorum of their replicas; not serving: " + names);
 }
 
 }  // namespace meridian::local

@@ -468,7 +468,7 @@ bool ViewChange::CanChange(RequestTag tag, std::uint64_t epoch) {
     return refuse(api::Status::kConflict, "the ring is at epoch " + std::to_string(next - 1) +
                                               "; version " + std::to_string(next) +
                                               " is next, not " + std::to_string(epoch) +
-                                              ": look at what was applied, and plan anew");
+                                              ": look at what was applied, and plan again");
   }
   if (wish_ || paxos_.HasWish()) {
     return refuse(api::Status::kConflict, "a change is being decided right now; try again");
@@ -509,7 +509,7 @@ void ViewChange::Apply(Moment now, RequestTag tag, const api::ApplyTopology& com
                   "with its tables the topology has " + std::to_string(size) +
                       " bytes and other regions could not be told: at most " +
                       std::to_string(topology::kLayoutBytesMax) +
-                      "; have fewer partitions, placements or nodes");
+                      "; use fewer partitions, placements or nodes");
   }
   Begin(now, tag, std::move(next));
 }
@@ -544,7 +544,7 @@ void ViewChange::TakeBack(Moment now, RequestTag tag, const api::TakeBackTopolog
   if (view_.stage != Stage::kStaging) {
     return Refuse(tag, api::Status::kConflict,
                   view_.stage == Stage::kStable
-                      ? "there is nothing to take back: no partitions are moving here; apply the "
+                      ? "there is nothing to roll back: no partitions are moving here; apply the "
                         "former file under the next version instead"
                       : "reads have moved already; wait until the change is complete, then apply "
                         "the former file under the next version");
@@ -571,8 +571,8 @@ void ViewChange::Begin(Moment now, RequestTag tag, topology::Layout next) {
     return Refuse(
         tag, api::Status::kConflict,
         "the last change is not complete: " + ring_.topology().NameOf(ring_.Process(*node)) +
-            " still hands partitions over; wait for `meridian topology status`. If it waits for "
-            "a node that is dead, start that one, on an empty directory if need be");
+            " is still transferring partitions; wait for `meridian topology status`. If it waits "
+            "for a node that is dead, start that one, on an empty directory if need be");
   }
   const Epoch epoch = next.epoch();
   auto after = ViewForLayout(view_, ring_.self().region, std::move(next));
@@ -588,7 +588,7 @@ void ViewChange::AnswerWishes(Moment) {
   if (Encode(view_.layout) != wish.layout) {
     return Refuse(wish.tag, api::Status::kConflict,
                   "another change became epoch " + std::to_string(view_.layout.epoch().value) +
-                      "; look at what it is, and plan anew");
+                      "; look at what it is, and plan again");
   }
   api::ClientAnswer done;
   done.values = {"{\"epoch\":" + std::to_string(wish.epoch.value) + "}"};
@@ -600,8 +600,8 @@ void ViewChange::Describe(Moment, api::Report& report) const {
   report.Show({"epoch"}, epoch);
   report.Show({"stage"}, NameOf(ring_.stage()));
   report.Show({"member"}, ring_.IsKnown() && ring_.HasSelf());
-  report.Gauge("epoch", "Number of the topology in force.", epoch);
-  report.Gauge("ring_stage", "Of a change: 0 stable, 1 staging, 2 transitional.",
+  report.Gauge("epoch", "The topology epoch in force.", epoch);
+  report.Gauge("ring_stage", "The stage of a topology change: 0 stable, 1 staging, 2 transitional.",
                static_cast<std::uint64_t>(ring_.stage()));
 }
 

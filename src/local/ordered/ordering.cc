@@ -177,7 +177,7 @@ void Ordering::Describe(Moment now, api::Report& report) const {
   report.Counter("conditional_writes_total",
                  "Conditional writes, transactions and Redis commands that were ordered here.",
                  total(&BatchCounters::batches));
-  report.Counter("conditions_not_met_total", "Of those, how many failed their condition.",
+  report.Counter("conditions_not_met_total", "Ordered requests whose condition failed.",
                  total(&BatchCounters::not_met));
   report.Counter("conditional_outbid_total",
                  "Rounds that ended because another node proposed for the same keys.",

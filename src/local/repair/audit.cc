@@ -518,14 +518,13 @@ void Audit::Describe(Moment now, api::Report& report) const {
   show("partitions_checked", rebuild_.partitions_done());
   show("rows_unreadable", unreadable);
   DescribeCauses(figures.findings, report);
-  report.Counter("audit_rounds_total", "Rounds of the audit that ended.", figures.rounds);
+  report.Counter("audit_rounds_total", "Completed audit rounds.", figures.rounds);
   report.Counter("audit_sent_bytes_total", "Bytes of the audit's messages.",
                  peer_.counters().bytes_sent);
   report.Counter("audit_rows_checked_total", "Rows read from disk and compared with the trees.",
                  rebuild_.rows_read());
-  report.Counter("rows_unreadable_total", "Met where a row should be: bytes that are none.",
-                 unreadable);
-  report.Gauge("audit_age_seconds", "Since the last round ended, or the start.",
+  report.Counter("rows_unreadable_total", "Stored rows that could not be decoded.", unreadable);
+  report.Gauge("audit_age_seconds", "Time since the last audit round finished, or since startup.",
                static_cast<std::uint64_t>(age));
 }
 
@@ -537,10 +536,10 @@ void Audit::DescribeCauses(const CountByCause& findings, api::Report& report) co
     const std::string cause = NameOf(static_cast<AuditCause>(i));
     if (findings[i] != 0) report.Show({"audit", "findings", cause}, findings[i]);
     if (repairs[i] != 0) report.Show({"audit", "repairs", cause}, repairs[i]);
-    report.Counter("audit_findings_total", "What the audit found wrong, here or at a peer.",
+    report.Counter("audit_findings_total", "Errors that the audit found, here or at a peer.",
                    findings[i], {{"cause", cause}});
-    report.Counter("audit_repairs_total", "Copies of this node that the audit put right.",
-                   repairs[i], {{"cause", cause}});
+    report.Counter("audit_repairs_total", "Rows on this node that the audit repaired.", repairs[i],
+                   {{"cause", cause}});
   }
 }
 

@@ -128,7 +128,7 @@ void AuditPeer::Recount(const LeafName& leaf) {
   if (replica_.trees().LeafMatches(leaf.key, leaf.leaf, sums)) return;
   replica_.trees().Adopt(leaf.key, leaf.leaf, sums);
   ++counters_.repairs[static_cast<std::size_t>(AuditCause::kTree)];
-  lines_.push_back("audit: the sum of a leaf was wrong and is taken from its rows");
+  lines_.push_back("audit: the hash of a Merkle leaf was wrong and is recomputed from its rows");
 }
 
 }  // namespace meridian::local

@@ -27,7 +27,7 @@ std::optional<SalvageObstacle> ObstacleToSalvage(const DamageFacts& facts) {
       names += (names.empty() ? "" : ", ") + name;
     }
     return SalvageObstacle{
-        "this node is the only replica of " + names + " in its region, so no peer can refill it",
+        "this node is the only replica of " + names + " in its region, so no peer can rebuild it",
         true};
   }
   if (!facts.is_ordered && !facts.has_owner) {
@@ -41,7 +41,7 @@ std::optional<SalvageObstacle> ObstacleToSalvage(const DamageFacts& facts) {
   if (facts.bytes_free < facts.bytes_needed) {
     const std::uint64_t lacking_mb = (facts.bytes_needed - facts.bytes_free - 1) / (1 << 20) + 1;
     return SalvageObstacle{"salvaging it takes " + std::to_string(lacking_mb) +
-                               " MB more free space; make room, and start again",
+                               " MB more free space; free some, and start again",
                            false};
   }
   return std::nullopt;

@@ -181,12 +181,11 @@ void PartitionBootstrap::PassSource(crdt::PartitionKey key, Target& target) {
 }
 
 void PartitionBootstrap::Describe(Moment, api::Report& report) const {
-  report.Gauge(
-      "partitions_unverified",
-      "Partitions that a change gives to this node, and that are not proven to be whole yet.",
-      figures_.partitions - figures_.filled);
+  report.Gauge("partitions_unverified",
+               "Partitions gained in a topology change that are not yet verified as complete.",
+               figures_.partitions - figures_.filled);
   report.Counter("sums_differ_total",
-                 "Comparisons of a gained partition that found copies to differ.",
+                 "Comparisons of a gained partition that found replicas to differ.",
                  figures_.sums_differ);
 }
 

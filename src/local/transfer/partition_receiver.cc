@@ -16,7 +16,7 @@ constexpr Duration kRestMost = std::chrono::milliseconds(200);
 }  // namespace
 
 std::string Summary(const ReceiveProgress& done) {
-  return "filled: " + std::to_string(done.partitions) + " partitions, " +
+  return "bootstrapped: " + std::to_string(done.partitions) + " partitions, " +
          std::to_string(done.rows) + " rows, " + std::to_string(done.bytes) + " bytes in " +
          std::to_string(Milliseconds(done.elapsed)) + " ms";
 }
@@ -246,10 +246,10 @@ void PartitionReceiver::Describe(Moment now, api::Report& report) const {
     if (fill.left) show("left_ms", Milliseconds(*fill.left));
   }
   report.Gauge("partitions_filling",
-               "Partitions that lack rows and are filled from peers; not read from meanwhile.",
+               "Partitions that are bootstrapping from peers, and serve no reads yet.",
                idle() ? 0 : fill.partitions - fill.filled);
-  report.Counter("fill_rows_received_total", "Rows that filled partitions here.", fill.rows);
-  report.Counter("fill_bytes_received_total", "Bytes of those rows.", fill.bytes);
+  report.Counter("fill_rows_received_total", "Rows received by bootstrap.", fill.rows);
+  report.Counter("fill_bytes_received_total", "Bytes received by bootstrap.", fill.bytes);
 }
 
 }  // namespace meridian::local

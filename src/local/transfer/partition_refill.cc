@@ -103,7 +103,8 @@ void PartitionRefill::Describe(Moment, api::Report& report) const {
       "partitions_refilling",
       "Partitions that lack what others have trimmed, and are compared with them row by row.",
       jobs_.size());
-  report.Counter("partitions_refilled_total", "Such comparisons that came to their end.",
+  report.Counter("partitions_refilled_total",
+                 "Completed row-by-row comparisons of partitions that lacked trimmed log entries.",
                  refilled_);
 }
 

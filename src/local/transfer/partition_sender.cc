@@ -144,7 +144,7 @@ bool PartitionSender::FillFromLog(const FillRequest& ask, const Piece& piece, Fi
 }
 
 void PartitionSender::Describe(Moment, api::Report& report) const {
-  report.Counter("fill_rows_sent_total", "Rows sent to fill partitions of others.", rows_sent_);
+  report.Counter("fill_rows_sent_total", "Rows sent to bootstrap other nodes.", rows_sent_);
 }
 
 }  // namespace meridian::local

@@ -53,7 +53,8 @@ void Upgrade::Finalize(Moment now, RequestTag tag) {
       return refuse(api::Status::kConflict, "this region is away or removed; ask another region");
     }
     if (ring_.stage() != topology::Stage::kStable) {
-      return refuse(api::Status::kConflict, "a topology change is under way; wait for its end");
+      return refuse(api::Status::kConflict,
+                    "a topology change is under way; wait until it is complete");
     }
     if (gossip_.speaks() < kNewestProtocol) {
       return refuse(api::Status::kConflict,

@@ -28,7 +28,7 @@ TEST_F(RegionRulesTest, AReadyRegionServesEverything) {
 TEST_F(RegionRulesTest, OneThatJoinsTakesWritesOnly) {
   view.joining = {kEverywhere};
   EXPECT_EQ(Why(view, {.writes = true}), "");
-  EXPECT_THAT(Why(view, {.reads = true}), HasSubstr("being filled"));
+  EXPECT_THAT(Why(view, {.reads = true}), HasSubstr("bootstrapping"));
   view.joining = {kUsOnly};
   EXPECT_EQ(Why(view, {.reads = true}), "") << "another placement";
 }

@@ -100,7 +100,7 @@ TEST_F(RestorePlanTest, ValuesWithoutAPlaceMustBeLeftOutByName) {
   EXPECT_EQ(Matches(Plan()), "rows default:1>1 there:4>4");
   EXPECT_FALSE(Plan()->Keeps(kEverywhere, {2})) << "the id may be given to another one";
   request_.without.insert("default");
-  EXPECT_THAT(Why(Plan()), HasSubstr("go together"));
+  EXPECT_THAT(Why(Plan()), HasSubstr("are restored together"));
   request_.without = {"here", "fast", "typo"};
   EXPECT_THAT(Why(Plan()), HasSubstr("no namespace 'typo'"));
 }
@@ -170,7 +170,7 @@ TEST_F(RestorePlanTest, ABackupWithoutNamesGoesByIdOrByItsFile) {
   saved_.topology = ThreeRegions();
   EXPECT_EQ(Matches(PlanOne("fast")), "writes fast:2>1");
   saved_.topology->partition_bits = 5;
-  EXPECT_THAT(Why(PlanOne("fast")), HasSubstr("is of another"));
+  EXPECT_THAT(Why(PlanOne("fast")), HasSubstr("describes another system"));
 }
 
 TEST_F(RestorePlanTest, FromNothingAFileGetsWhatOnlyTheSystemKnew) {

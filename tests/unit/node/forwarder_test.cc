@@ -252,7 +252,7 @@ TEST_F(ForwarderTest, NobodyIsToldToRepeatAWriteThatMayBeDone) {
   ASSERT_TRUE(answer);
   EXPECT_TRUE(answer->maybe);
   EXPECT_EQ(answer->message,
-            "perhaps done: no primary of the key answered; the write may surface later");
+            "perhaps done: no replica of the key answered; the write may surface later");
 }
 
 }  // namespace

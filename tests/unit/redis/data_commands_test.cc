@@ -246,7 +246,8 @@ TEST_F(RedisDataTest, LargeSetsAndHashesAreScannedInPages) {
   EXPECT_LT(std::stoull(cursor), 1ULL << 53);
   EXPECT_EQ(PageIn(Say("SSCAN m " + cursor)).second.size(), 88U);
   EXPECT_EQ(PageIn(Say("HSCAN h 0 MATCH f10?")).second.size(), 20U);
-  EXPECT_THAT(Say("SSCAN m 12345"), testing::StartsWith("-ERR this node does not know the cursor"));
+  EXPECT_THAT(Say("SSCAN m 12345"),
+              testing::StartsWith("-ERR unknown or expired cursor on this node"));
 }
 
 TEST_F(RedisDataTest, DatabasesAreNamespaces) {

@@ -120,7 +120,8 @@ TEST_F(DispatchTest, WhatIsTooLargeForAStepRunsInParts) {
   EXPECT_EQ(Say("SCARD large\r\nSET b 1"), Number(20'999) + kOk);
   EXPECT_THAT(fallbacks_, IsEmpty());
   is_linearizable = true;
-  EXPECT_THAT(Say("SMEMBERS large"), StartsWith("-ERR one step reads and writes at most"));
+  EXPECT_THAT(Say("SMEMBERS large"),
+              StartsWith("-ERR an atomic transaction reads and writes at most"));
   is_linearizable = false;
   EXPECT_THAT(Say("SMEMBERS large"), StartsWith("*20999\r\n"));
   EXPECT_THAT(fallbacks_, ElementsAre(Fallback::kTooLarge));
@@ -131,7 +132,7 @@ TEST_F(DispatchTest, WhatIsTooLargeForAStepRunsInParts) {
 
 TEST_F(DispatchTest, ALargeKeyCanBeRenamedWithinItsSlot) {
   FillLargeSet();
-  EXPECT_THAT(Say("RENAMENX large {large}new"), StartsWith("-ERR one step"));
+  EXPECT_THAT(Say("RENAMENX large {large}new"), StartsWith("-ERR an atomic transaction"));
   EXPECT_EQ(Say("RENAME large {large}new"), kOk);
   EXPECT_EQ(Say("SCARD {large}new"), Number(21'000));
   EXPECT_EQ(Say("EXISTS large"), Number(0));

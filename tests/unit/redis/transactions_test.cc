@@ -90,7 +90,8 @@ TEST_F(TransactionsTest, OfTwoTypesTheLaterIsShownAndBothAreKept) {
 
 TEST_F(TransactionsTest, AnIncrementWithAnIdCountsOnce) {
   for (int i = 0; i < 2; ++i) EXPECT_EQ(Say("MERIDIAN.INCRBY k 5 ID 0.order"), Number(5));
-  EXPECT_THAT(Say("MERIDIAN.INCRBY k 5 ID 17.order"), HasSubstr("generation of this id is over"));
+  EXPECT_THAT(Say("MERIDIAN.INCRBY k 5 ID 17.order"),
+              HasSubstr("generation of this id has expired"));
 }
 
 TEST_F(TransactionsTest, ScriptsAreKnownByTheirDigest) {

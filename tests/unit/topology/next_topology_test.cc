@@ -111,7 +111,7 @@ TEST_F(NextTopologyTest, BeforeTheUpgradeNothingIsRecordedAndThePlanSaysWhatFoll
   EXPECT_THAT(plan.notes, Contains(HasSubstr("any removed one that had id 9")));
   EXPECT_THAT(plan.risks, Contains(HasSubstr("here is Redis database 1")));
   EXPECT_THAT(plan.risks, Contains(HasSubstr("region that was lost gave id 9")));
-  EXPECT_THAT(Planned().plan.risks, testing::ElementsAre(HasSubstr("namespace fast goes")));
+  EXPECT_THAT(Planned().plan.risks, testing::ElementsAre(HasSubstr("namespace fast is removed")));
 }
 
 TEST_F(NextTopologyTest, ANamespaceOfAChangeThatIsGivenUpIsRetired) {

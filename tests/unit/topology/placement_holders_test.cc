@@ -63,7 +63,7 @@ TEST_F(PlacementHoldersTest, OneRegionGoesAtATime) {
 TEST_F(PlacementHoldersTest, ItNeedsItsNodesUntilItHasHandedOver) {
   everywhere().replicas.erase({3});
   next_.regions[2].nodes.pop_back();
-  EXPECT_THAT(Keep(), ElementsAre(HasSubstr("fewer nodes than copies")));
+  EXPECT_THAT(Keep(), ElementsAre(HasSubstr("fewer nodes than its replication factor")));
 }
 
 TEST_F(PlacementHoldersTest, AReleaseMovesNothingInTheRegion) {

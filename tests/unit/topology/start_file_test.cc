@@ -33,8 +33,8 @@ TEST_F(StartFileTest, NothingIsSaidWhenBothAreTheSame) {
 TEST_F(StartFileTest, AnEditedFileSaysWhatDiffersAndHowItIsApplied) {
   AddNamespace(file, "carts");
   EXPECT_EQ(Mismatch(),
-            "the topology file says other than epoch 1, which the ring goes by: namespace carts "
-            "comes. To apply it, give it epoch 2: meridian topology apply t.yaml --version 2");
+            "the topology file differs from epoch 1, which the ring uses: namespace carts is "
+            "added. To apply it, give it epoch 2: meridian topology apply t.yaml --version 2");
   file.epoch = {2};
   EXPECT_THAT(Mismatch(), HasSubstr("To apply it: meridian topology apply t.yaml --version 2"));
 }
@@ -49,13 +49,13 @@ TEST_F(StartFileTest, WhatCannotBeAppliedIsNotAdvised) {
 TEST_F(StartFileTest, AnOldFileIsToBeReplacedAndNotApplied) {
   AddNamespace(in_force, "carts");
   in_force.epoch = {4};
-  EXPECT_THAT(Mismatch(), HasSubstr("Since then: namespace carts comes"));
+  EXPECT_THAT(Mismatch(), HasSubstr("Since then: namespace carts is added"));
   EXPECT_THAT(Mismatch(), Not(HasSubstr("topology apply")));
 }
 
 TEST_F(StartFileTest, OfManyDifferencesAFewAreNamed) {
   for (const char* name : {"a", "b", "c", "d", "e", "f"}) AddNamespace(file, name);
-  EXPECT_THAT(Mismatch(), HasSubstr("namespace d comes; and 2 more."));
+  EXPECT_THAT(Mismatch(), HasSubstr("namespace d is added; and 2 more."));
 }
 
 TEST_F(StartFileTest, ALaterEpochWaitsUntilTheOthersHaveSpoken) {

@@ -65,7 +65,7 @@ TEST_F(TopologyPlanTest, AFileOfAnotherSystemIsRefused) {
 TEST_F(TopologyPlanTest, ANewNodeIsAllThatAnythingMovesTo) {
   next.regions[0].nodes.push_back({{5}, "us-east-5", "rack", 100, {}, {}, {}});
   const TopologyPlan plan = Plan();
-  EXPECT_THAT(plan.changes, Contains("node us-east-5 comes"));
+  EXPECT_THAT(plan.changes, Contains("node us-east-5 is added"));
   ASSERT_EQ(plan.regions.size(), 3U);
   const RegionPlan& us = plan.regions[0];
   for (const Move& move : us.moves) EXPECT_EQ(move.to, NodeId{5});
@@ -110,12 +110,12 @@ TEST_F(TopologyPlanTest, MoreCopiesComeFromNobody) {
 }
 
 TEST_F(TopologyPlanTest, FewerRacksThanCopiesAreARiskWhenTheyWereMoreBefore) {
-  EXPECT_THAT(Plan().notes, Contains(HasSubstr("fewer racks than they have copies")));
+  EXPECT_THAT(Plan().notes, Contains(HasSubstr("fewer racks than they have replicas")));
   EXPECT_THAT(Plan().risks, IsEmpty());
   for (std::size_t i = 0; i < 4; ++i) {
     present.regions[0].nodes[i].rack = "rack" + std::to_string(i);
   }
-  EXPECT_THAT(Plan().risks, Contains(HasSubstr("fewer racks than they have copies")));
+  EXPECT_THAT(Plan().risks, Contains(HasSubstr("fewer racks than they have replicas")));
   for (std::size_t i = 0; i < 4; ++i) NextNode(i).rack = "rack" + std::to_string(i);
   const TopologyPlan plan = Plan();
   EXPECT_EQ(plan.regions[0].badly_spread, 0U);
@@ -125,13 +125,13 @@ TEST_F(TopologyPlanTest, FewerRacksThanCopiesAreARiskWhenTheyWereMoreBefore) {
 
 TEST_F(TopologyPlanTest, WhatCannotBeReachedOrMayBeLostAfterwardsIsARisk) {
   next.namespaces.erase(next.namespaces.begin());
-  EXPECT_THAT(Plan().risks, Contains(HasSubstr("namespace default goes")));
+  EXPECT_THAT(Plan().risks, Contains(HasSubstr("namespace default is removed")));
   next.namespaces = present.namespaces;
   next.namespaces[0].name = "other";
   EXPECT_THAT(Plan().risks, Contains(HasSubstr("under the former name")));
   next.namespaces = present.namespaces;
   next.namespaces[0].durability = Durability::kOs;
-  EXPECT_THAT(Plan().risks, Contains(HasSubstr("loss of power")));
+  EXPECT_THAT(Plan().risks, Contains(HasSubstr("power failure")));
   next.namespaces = present.namespaces;
   next.namespaces.push_back({{9}, "more", kEverywhere});
   EXPECT_THAT(Plan().risks, IsEmpty()) << "what comes loses nothing";
@@ -158,7 +158,7 @@ TEST_F(TopologyPlanTest, ANamespaceKeepsItsPlacement) {
 
 TEST_F(TopologyPlanTest, APlacementStaysAndItsNumbersMayChange) {
   next.placements.back().id = {9};
-  EXPECT_THAT(Plan().refusals, Contains(HasSubstr("would go; keep it")));
+  EXPECT_THAT(Plan().refusals, Contains(HasSubstr("would be removed; keep it")));
   next = present;
   next.epoch = {2};
   next.placements.front().replicas.begin()->second += 1;
@@ -206,17 +206,17 @@ TEST_F(TopologyPlanTest, GlobalQuorumOfTwoRegionsIsWarnedOfAndGivingItUpIsARisk)
 
 TEST_F(TopologyPlanTest, ARegionGoesByBeingToldAndForGood) {
   next.regions.pop_back();
-  EXPECT_THAT(Plan().refusals, Contains(HasSubstr("would go without being told")));
+  EXPECT_THAT(Plan().refusals, Contains(HasSubstr("would be removed without being notified")));
   next = present;
   next.epoch = {2};
   next.regions[2].state = RegionState::kRemoved;
   next.placements.front().replicas.erase({3});
   EXPECT_THAT(Plan().refusals, IsEmpty());
-  EXPECT_THAT(Plan().risks, Contains(HasSubstr("ap-south goes for good")));
+  EXPECT_THAT(Plan().risks, Contains(HasSubstr("ap-south is removed permanently")));
   std::swap(present, next);
   present.epoch = {1};
   next.epoch = {2};
-  EXPECT_THAT(Plan().refusals, Contains(HasSubstr("that is for good")));
+  EXPECT_THAT(Plan().refusals, Contains(HasSubstr("was removed permanently")));
 }
 
 TEST_F(TopologyPlanTest, WhoTakesOverMayLeapToItsOwnEpochs) {

@@ -301,7 +301,7 @@ TEST(TopologyTextTest, ASystemHasUpTo2048NodesAndARegionUpTo512) {
 TEST(TopologyTextTest, APlacementFitsTheNodesThatMayHoldSomething) {
   EXPECT_EQ(
       MistakesAfter("weight: 50", "weight: 0"),
-      "f:18: placement everywhere: 2 copies in us-east, which has 1 nodes with a weight above "
+      "f:18: placement everywhere: 2 replicas in us-east, which has 1 nodes with a weight above "
       "0; lower it or add nodes\n");
 }
 
@@ -344,7 +344,7 @@ TEST(TopologyTextTest, WebPagesAreAllowedByTheirOrigins) {
             "f:22: topology: \"cors\": \"https://app.example.com/\" has more than scheme, host and "
             "port; leave out the rest, also a '/' at the end\n");
   EXPECT_EQ(MistakesAfter("limits:", "cors: [\"*\", https://a.example]\nlimits:"),
-            "f:22: topology: \"cors\" has \"*\", which is all pages, and others; keep one\n");
+            "f:22: topology: \"cors\" has \"*\", which allows all origins, and others; keep one\n");
   EXPECT_NE(MistakesAfter("limits:", "cors: {a: b}\nlimits:").find("f:22: "), std::string::npos);
   EXPECT_NE(MistakesAfter("limits:", "cors:\n  - https://a.example\n  - b\nlimits:").find("f:24: "),
             std::string::npos);

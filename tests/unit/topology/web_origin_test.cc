@@ -15,10 +15,10 @@ TEST(WebOriginTest, WhatBrowsersSendIsGood) {
 
 TEST(WebOriginTest, WhatNoBrowserSendsIsExplained) {
   const std::pair<const char*, const char*> cases[] = {
-      {"", "no origin"},
-      {"app.example.com", "no origin"},
-      {"null", "no origin"},
-      {"://app", "no origin"},
+      {"", "not a web origin"},
+      {"app.example.com", "not a web origin"},
+      {"null", "not a web origin"},
+      {"://app", "not a web origin"},
       {"https://", "no host"},
       {"https://app.example.com/", "'/' at the end"},
       {"https://ada@app.example.com", "more than"},

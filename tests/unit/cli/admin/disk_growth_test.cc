@@ -20,13 +20,15 @@ TEST(DiskGrowthTest, WhoIsWaitedForLongestIsNamedWithWhatThatCostsADisk) {
   EXPECT_EQ(DiskGrowthText({{"a", StatusOf(1000, "b", 1'204'311)},
                             {"b", StatusOf(840'000, "eu-west", 7)},
                             {"gw", json::object()}}),
-            "\nthe stable cut is held for 14 min by eu-west: 1,204,311 log rows, 60.2 MB of a "
+            "\ngarbage collection has been blocked for 14 min by eu-west: 1,204,311 log rows, 60.2 "
+            "MB of a "
             "budget of 2.0 GB\n");
 }
 
 TEST(DiskGrowthTest, AShortWaitIsNamedOnceNodesWarnOfIt) {
   EXPECT_EQ(DiskGrowthText({{"a", StatusOf(12'000, "b", 20'000'000)}}),
-            "\nthe stable cut is held for 12 s by b: 20,000,000 log rows, 1.0 GB of a budget of "
+            "\ngarbage collection has been blocked for 12 s by b: 20,000,000 log rows, 1.0 GB of a "
+            "budget of "
             "2.0 GB\n");
 }
 

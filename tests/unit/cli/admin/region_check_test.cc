@@ -36,7 +36,7 @@ TEST(RegionCheckTest, OfADeadRegionEachSurvivorSaysHowFarItIs) {
   EXPECT_EQ(report.json["state"], "silent");
   EXPECT_THAT(report.text, HasSubstr("until 2027-01-15 08:00:00.123 UTC"));
   EXPECT_THAT(report.text, HasSubstr("3 mutations after that"));
-  EXPECT_THAT(report.text, HasSubstr("ap-south knows of no moment"));
+  EXPECT_THAT(report.text, HasSubstr("ap-south has no watermark"));
 }
 
 TEST(RegionCheckTest, ARegionThatRefusesIsNotCalledSilent) {

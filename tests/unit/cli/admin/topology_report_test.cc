@@ -51,7 +51,7 @@ TEST_F(TopologyReportTest, TheTimeIsThatOfTheNodeThatGainsMost) {
 
 TEST_F(TopologyReportTest, WithoutAnAnswerItSaysThatNobodyAnswered) {
   sizes.clear();
-  EXPECT_THAT(PlanText(plan, sizes), HasSubstr("bytes unknown: nobody was asked"));
+  EXPECT_THAT(PlanText(plan, sizes), HasSubstr("bytes unknown: no node was asked"));
   sizes[{1}] = {};
   EXPECT_THAT(PlanText(plan, sizes), HasSubstr("bytes unknown: no node of here answered"));
   EXPECT_TRUE(Json()["bytes_moving"].is_null());
@@ -61,7 +61,7 @@ TEST_F(TopologyReportTest, WithoutAnAnswerItSaysThatNobodyAnswered) {
 
 TEST_F(TopologyReportTest, APartitionThatNobodyToldOfMakesTheSumUnknown) {
   sizes[{1}].bytes.erase(At(1));
-  EXPECT_THAT(PlanText(plan, sizes), HasSubstr("nobody who holds them answered"));
+  EXPECT_THAT(PlanText(plan, sizes), HasSubstr("no replica answered"));
   EXPECT_TRUE(Json()["bytes_moving"].is_null());
   EXPECT_EQ(Json()["flows"][1]["bytes"], 1'500'000) << "this way is known";
 }

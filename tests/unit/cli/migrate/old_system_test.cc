@@ -32,9 +32,10 @@ TEST(OldSystemTest, NeedsEnoughNodesOfEveryRegionToMeetEachQuorum) {
   const auto one_missing = SurveyOldSystem(old.Directories({0, 1, 3, 4, 5}), false);
   EXPECT_THAT(one_missing->gaps, IsEmpty());
   EXPECT_THAT(one_missing->notes, ElementsAre(HasSubstr("no current directory of east-3")));
-  EXPECT_THAT(SurveyOldSystem(old.Directories({0, 1, 2, 3, 3}), false)->gaps,
-              ElementsAre("too few copies of partitions 0-1 of placement 'everywhere' in west: no "
-                          "current directory of west-2, west-3"));
+  EXPECT_THAT(
+      SurveyOldSystem(old.Directories({0, 1, 2, 3, 3}), false)->gaps,
+      ElementsAre("too few replicas of partitions 0-1 of placement 'everywhere' in west: no "
+                  "current directory of west-2, west-3"));
 }
 
 TEST(OldSystemTest, DoesNotCountUnfinishedOrOutdatedCopies) {

@@ -112,7 +112,8 @@ TEST_F(ViewChangeTest, ANodeWhoseFileWasEditedSaysSoAndGoesOnWithWhatIsInForce) 
   ring.log.lines.clear();
   ring.Start(1, edited);
   ASSERT_EQ(ring.log.lines.size(), 1U);
-  EXPECT_THAT(ring.log.lines[0], HasSubstr("32 partitions instead of 16; namespace carts comes"));
+  EXPECT_THAT(ring.log.lines[0],
+              HasSubstr("32 partitions instead of 16; namespace carts is added"));
   EXPECT_EQ(ring.members.at(1).ring->topology().partitions(), 16U);
   for (int i = 0; i < 5; ++i) ring.Pass(seconds(1));
   EXPECT_EQ(ring.log.lines.size(), 1U) << "once";
@@ -139,7 +140,7 @@ TEST_F(ViewChangeTest, AnEmptyDiskWithAnEditedFileIsToldByTheOthers) {
   ring.log.lines.clear();
   ring.Start(3, WithCarts(1));
   ring.Run();
-  EXPECT_THAT(ring.log.lines, Contains(HasSubstr("namespace carts comes")));
+  EXPECT_THAT(ring.log.lines, Contains(HasSubstr("namespace carts is added")));
 }
 
 TEST_F(ViewChangeTest, WhoMissedItLearnsFromAnybody) {
