@@ -13,8 +13,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            {{ $labels.process }} does not answer. Clients hardly notice one node, but the next may
-            cost a quorum.
+            {{ $labels.process }} does not answer. Another failure may cost a quorum.
           runbook: docs/runbooks/a-node-is-down.md
 
       - alert: MeridianQuorumLost
@@ -23,8 +22,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: >-
-            Some keys cannot be read in {{ $labels.region }}: too few of the nodes that hold them
-            are up.
+            Some keys cannot be read in {{ $labels.region }}: too few of their replicas are up.
           runbook: docs/runbooks/a-node-is-down.md
 
       # The alert above needs a node that still answers.
@@ -42,8 +40,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            {{ $labels.process }} runs but does not serve: it waits for its disk, or for the ring to
-            take it in.
+            {{ $labels.process }} runs but does not serve: it waits for its disk, or to join the
+            ring.
           runbook: docs/runbooks/a-process-does-not-start.md
 
       - alert: MeridianProcessRestarts
@@ -52,7 +50,7 @@ groups:
         annotations:
           summary: >-
             {{ $labels.process }} was started {{ $value }} times in half an hour. Its log says why
-            it ends.
+            it exits.
           runbook: docs/runbooks/a-process-does-not-start.md
 
       # A status has no series before the first request that ends with it.
@@ -74,8 +72,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            {{ $labels.process }} has kept writes for another node for
-            {{ $value | humanizeDuration }}. They are safe, but room for them is limited.
+            {{ $labels.process }} has held hints for another node for
+            {{ $value | humanizeDuration }}. Hint storage is limited.
           runbook: docs/runbooks/hints-do-not-drain.md
 
       - alert: MeridianDiskNearlyFull
@@ -94,8 +92,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            The disk of {{ $labels.process }} will be full within four days if it goes on like this.
-            `meridian status` says whether a region or a node that is away makes it grow.
+            The disk of {{ $labels.process }} will be full within four days at this rate. `meridian
+            status` says whether a region or a node that is away makes it grow.
           runbook: docs/runbooks/a-disk-is-full.md
 
       - alert: MeridianCutBudgetHalfUsed
@@ -106,7 +104,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            Logs in {{ $labels.region }} have used half of their budget. `meridian status` says who holds them.
+            Logs in {{ $labels.region }} have used half of their budget. `meridian status` shows
+            what blocks garbage collection.
           runbook: docs/runbooks/a-region-stays-away.md
 
       - alert: MeridianRegionAway
@@ -123,8 +122,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            For an hour {{ $labels.region }} has been changing its topology. Clients see nothing of
-            it.
+            For an hour {{ $labels.region }} has been changing its topology. Reads and writes
+            continue.
           runbook: docs/runbooks/a-change-does-not-end.md
 
   - name: regions
@@ -136,8 +135,8 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: >-
-            No other region hears of {{ $labels.origin }}: it is lost or cut off, and its clients
-            may have to move.
+            No other region hears from {{ $labels.origin }}: it is lost or cut off, and its clients
+            may have to fail over.
           runbook: docs/runbooks/a-region-is-lost.md
 
       # 0 while the lag is unknown, which is the next alert.
@@ -158,8 +157,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            {{ $labels.region }} does not hear of {{ $labels.origin }}: nobody knows how far behind
-            it is.
+            {{ $labels.region }} does not hear from {{ $labels.origin }}: its replication lag is
+            unknown.
           runbook: docs/runbooks/lag-grows.md
 
       - alert: MeridianLinkDown
@@ -168,8 +167,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            {{ $labels.process }} has no connection to {{ $labels.peer }}. What is written is sent
-            when it is back.
+            {{ $labels.process }} has no connection to {{ $labels.peer }}. Pending writes are sent
+            when it reconnects.
           runbook: docs/runbooks/lag-grows.md
 
       - alert: MeridianRegionsNotCompared
@@ -189,7 +188,8 @@ groups:
         expr: meridian_certificate_end_timestamp_seconds - time() < 30 * 86400
         labels: {severity: warning}
         annotations:
-          summary: "A certificate of {{ $labels.process }} ends in {{ $value | humanizeDuration }}."
+          summary: >-
+            A certificate of {{ $labels.process }} expires in {{ $value | humanizeDuration }}.
           runbook: docs/runbooks/certificates-end.md
 
       - alert: MeridianCertificateEndsSoon
@@ -197,8 +197,8 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: >-
-            A certificate of {{ $labels.process }} ends in {{ $value | humanizeDuration }}. Then
-            nobody connects to it by TLS any more: no client over HTTPS, no other region.
+            A certificate of {{ $labels.process }} expires in {{ $value | humanizeDuration }}. After
+            that, new TLS connections from clients and other regions fail.
           runbook: docs/runbooks/certificates-end.md
 
   - name: data
@@ -208,7 +208,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            {{ $labels.process }} found copies that are wrong ({{ $labels.cause }}). On a healthy
+            {{ $labels.process }} found inconsistent replicas ({{ $labels.cause }}). On a healthy
             system there are none.
           runbook: docs/runbooks/the-audit-found-something.md
 
@@ -237,5 +237,5 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: >-
-            The disk of {{ $labels.process }} has lost rows. Keep it, and have all rows compared.
+            The disk of {{ $labels.process }} has lost rows. Keep it, and run an audit.
           runbook: docs/runbooks/the-audit-found-something.md

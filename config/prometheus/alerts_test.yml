@@ -21,8 +21,7 @@ tests:
           - exp_labels: {severity: warning, job: meridian-node, region: us-east, process: us-east-1}
             exp_annotations:
               summary: >-
-                us-east-1 does not answer. Clients hardly notice one node, but the next may cost a
-                quorum.
+                us-east-1 does not answer. Another failure may cost a quorum.
               runbook: docs/runbooks/a-node-is-down.md
       - {alertname: MeridianProcessDown, eval_time: 25m}
 
@@ -41,7 +40,7 @@ tests:
           - exp_labels: {severity: critical, region: us-east}
             exp_annotations:
               summary: >-
-                Some keys cannot be read in us-east: too few of the nodes that hold them are up.
+                Some keys cannot be read in us-east: too few of their replicas are up.
               runbook: docs/runbooks/a-node-is-down.md
       - {alertname: MeridianQuorumLost, eval_time: 25m}
 
@@ -57,8 +56,7 @@ tests:
           - exp_labels: {severity: warning, region: us-east, process: us-east-1}
             exp_annotations:
               summary: >-
-                us-east-1 runs but does not serve: it waits for its disk, or for the ring to take it
-                in.
+                us-east-1 runs but does not serve: it waits for its disk, or to join the ring.
               runbook: docs/runbooks/a-process-does-not-start.md
       - {alertname: MeridianNodeNotReady, eval_time: 25m}
 
@@ -75,7 +73,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: meridian-node, region: us-east, process: us-east-1}
             exp_annotations:
-              summary: "us-east-1 was started 3 times in half an hour. Its log says why it ends."
+              summary: >-
+                us-east-1 was started 3 times in half an hour. Its log says why it exits.
               runbook: docs/runbooks/a-process-does-not-start.md
       - {alertname: MeridianProcessRestarts, eval_time: 100m}
 
@@ -111,8 +110,7 @@ tests:
           - exp_labels: {severity: warning, region: us-east, process: us-east-1}
             exp_annotations:
               summary: >-
-                us-east-1 has kept writes for another node for 18m 0s. They are safe, but room for
-                them is limited.
+                us-east-1 has held hints for another node for 18m 0s. Hint storage is limited.
               runbook: docs/runbooks/hints-do-not-drain.md
       - {alertname: MeridianHintsDoNotDrain, eval_time: 35m}
 
@@ -150,8 +148,8 @@ tests:
           - exp_labels: {severity: warning, region: us-east, process: us-east-1}
             exp_annotations:
               summary: >-
-                The disk of us-east-1 will be full within four days if it goes on like this.
-                `meridian status` says whether a region or a node that is away makes it grow.
+                The disk of us-east-1 will be full within four days at this rate. `meridian status`
+                says whether a region or a node that is away makes it grow.
               runbook: docs/runbooks/a-disk-is-full.md
 
   - interval: 1m
@@ -167,7 +165,8 @@ tests:
           - exp_labels: {severity: warning, region: us-east}
             exp_annotations:
               summary: >-
-                Logs in us-east have used half of their budget. `meridian status` says who holds them.
+                Logs in us-east have used half of their budget. `meridian status` shows what blocks
+                garbage collection.
               runbook: docs/runbooks/a-region-stays-away.md
       - {alertname: MeridianCutBudgetHalfUsed, eval_time: 25m}
       - {alertname: MeridianRegionAway, eval_time: 18m}
@@ -193,7 +192,7 @@ tests:
           - exp_labels: {severity: warning, region: us-east}
             exp_annotations:
               summary: >-
-                For an hour us-east has been changing its topology. Clients see nothing of it.
+                For an hour us-east has been changing its topology. Reads and writes continue.
               runbook: docs/runbooks/a-change-does-not-end.md
       - {alertname: MeridianChangeDoesNotEnd, eval_time: 145m}
 
@@ -212,8 +211,8 @@ tests:
           - exp_labels: {severity: critical, origin: us-east}
             exp_annotations:
               summary: >-
-                No other region hears of us-east: it is lost or cut off, and its clients may have to
-                move.
+                No other region hears from us-east: it is lost or cut off, and its clients may have
+                to fail over.
               runbook: docs/runbooks/a-region-is-lost.md
       - {alertname: MeridianRegionLost, eval_time: 25m}
 
@@ -244,7 +243,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, region: eu-west, origin: us-east}
             exp_annotations:
-              summary: "eu-west does not hear of us-east: nobody knows how far behind it is."
+              summary: >-
+                eu-west does not hear from us-east: its replication lag is unknown.
               runbook: docs/runbooks/lag-grows.md
       - {alertname: MeridianLagUnknown, eval_time: 25m}
 
@@ -260,8 +260,8 @@ tests:
           - exp_labels: {severity: warning, process: us-east-gw-1, peer: eu-west-gw-1}
             exp_annotations:
               summary: >-
-                us-east-gw-1 has no connection to eu-west-gw-1. What is written is sent when it is
-                back.
+                us-east-gw-1 has no connection to eu-west-gw-1. Pending writes are sent when it
+                reconnects.
               runbook: docs/runbooks/lag-grows.md
       - {alertname: MeridianLinkDown, eval_time: 25m}
 
@@ -295,7 +295,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, region: us-east, process: us-east-1}
             exp_annotations:
-              summary: "A certificate of us-east-1 ends in 20d 0h 0m 0s."
+              summary: >-
+                A certificate of us-east-1 expires in 20d 0h 0m 0s.
               runbook: docs/runbooks/certificates-end.md
       - {alertname: MeridianCertificateEndsSoon, eval_time: 15m}
       - {alertname: MeridianCertificateEnds, eval_time: 25m}
@@ -314,8 +315,8 @@ tests:
           - exp_labels: {severity: critical, region: us-east, process: us-east-1}
             exp_annotations:
               summary: >-
-                A certificate of us-east-1 ends in 5d 0h 0m 0s. Then nobody connects to it by TLS any
-                more: no client over HTTPS, no other region.
+                A certificate of us-east-1 expires in 5d 0h 0m 0s. After that, new TLS connections
+                from clients and other regions fail.
               runbook: docs/runbooks/certificates-end.md
       - {alertname: MeridianCertificateEndsSoon, eval_time: 25m}
 
@@ -332,7 +333,7 @@ tests:
           - exp_labels: {severity: warning, process: us-east-1, cause: content}
             exp_annotations:
               summary: >-
-                us-east-1 found copies that are wrong (content). On a healthy system there are none.
+                us-east-1 found inconsistent replicas (content). On a healthy system there are none.
               runbook: docs/runbooks/the-audit-found-something.md
       - {alertname: MeridianAuditFoundSomething, eval_time: 90m}
 
@@ -363,7 +364,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, region: us-east, process: us-east-1}
             exp_annotations:
-              summary: "The disk of us-east-1 has lost rows. Keep it, and have all rows compared."
+              summary: >-
+                The disk of us-east-1 has lost rows. Keep it, and run an audit.
               runbook: docs/runbooks/the-audit-found-something.md
       - {alertname: MeridianRowsLost, eval_time: 25m}
 

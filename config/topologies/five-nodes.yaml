@@ -1,4 +1,4 @@
-# One region of five nodes and three copies: two nodes of each key can stand in for others. For trying
+# One region of five nodes and replication factor 3, so each key has two fallback nodes. For trying
 # outages, and for benchmarks/outage. three-regions.yaml explains every field.
 system: five-nodes
 epoch: 1

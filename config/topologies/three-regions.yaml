@@ -2,25 +2,25 @@
 # gateway that carries mutations to the other regions. `meridian dev up` starts all of it.
 #
 # This one file describes the whole system and holds no secret. `meridian topology validate FILE`
-# answers every mistake with its line. Numbers (id) name things in stored data and on the wire:
+# reports every error with its line. Numbers (id) name things in stored data and on the wire:
 # give a new thing a new number and never use an old one again.
 #
 # Ports, all on loopback:        us-east  eu-west  ap-south
 #   node 1..3   http               710n     720n     730n     clients over HTTP, /metrics, /status
 #   node 1..3   ring               711n     721n     731n     nodes and gateways of the region
 #   node 1..3   client             712n     722n     732n     the C++ client library
-#   node 1..3   redis              713n     723n     733n     clients of Redis; without it they are not served
+#   node 1..3   redis              713n     723n     733n     Redis clients; without it they are not served
 #   gateway     http, ring, wan    7109, 7119, 7129 and so on; wan is for the other regions
 
-# The name of the system, fixed for its life. Give staging and production different ones: a node does
+# The name of the system, which cannot change. Give staging and production different ones: a node does
 # not start on a disk of another system, and processes of different systems take nothing from each
 # other, whatever addresses they were given.
 system: sandbox
 
-# The number of this edition of the file. Every change raises it by one.
+# The version of the topology. Every change raises it by one.
 epoch: 1
 
-# Arcs of the token space: a power of two, fixed for the life of the system.
+# Ranges of hash slots: a power of two, fixed for the lifetime of the system.
 partitions: 256
 
 regions:
@@ -53,15 +53,15 @@ regions:
     gateways:
       ap-south-gw-1: {id: 1, host: 127.0.0.1, http: 7309, ring: 7319, wan: 7329}
 
-# Which regions hold a namespace, with how many copies in each.
+# Which regions hold a namespace, and the replication factor in each.
 placements:
   everywhere: {id: 1, replicas: {us-east: 3, eu-west: 3, ap-south: 3}}
 
 # policy siblings: concurrent writes are all kept and shown to the reader, who merges them.
 # policy lww: the last writer wins.
 # grow_only true: counters never go down there, and sets lose no members.
-# changes 24h: the namespace has a feed of changes that reaches back so far (docs/changes.md).
-# durability sync (unless said otherwise): an answer waits until the write is on disk; os: it does not.
+# changes 24h: the namespace has a change feed with this retention (docs/changes.md).
+# durability sync (the default): an answer waits until the write is on disk; os: it does not.
 namespaces:
   default: {id: 1, placement: everywhere, policy: siblings, durability: sync}
   packages: {id: 2, placement: everywhere, policy: lww}
@@ -74,5 +74,5 @@ limits: {key_bytes: 1024, value_bytes: 1048576}
 # Without it none may.
 # cors: [https://app.example.com]
 
-# Clients of Redis are told which node holds what, as by a cluster of Redis (docs/redis.md).
+# Redis clients get the slot map, as from Redis Cluster (docs/redis.md).
 # redis_cluster: true
