@@ -25,6 +25,11 @@ std::optional<std::string> FindSandboxTopology() {
   while (directory.size() > 1) {
     const std::string candidate = directory + '/' + kSandboxTopology;
     if (io::FileExists(candidate)) return candidate;
+    // A user who may not read /etc/meridian is told so, and is not sent to a sample.
+    const std::string installed = directory + "/share/meridian/" + kSandboxTopology;
+    if (io::FileExists(installed) && !io::FileExists(io::ParentOf(kInstalledTopology))) {
+      return installed;
+    }
     directory = io::ParentOf(directory);
   }
   return std::nullopt;
