@@ -399,6 +399,26 @@ class Reader {
   std::map<std::string, int> claims_;  // what must be unique -> the line that has it
 };
 
+constexpr const char* kCrLineEnds = "the lines end in CR; save the file with LF or CRLF line ends";
+
+bool HasCrLineEnds(const std::string& text) {
+  return text.find('\n') == std::string::npos && text.find('\r') != std::string::npos;
+}
+
+// Also names the likely causes that an editor does not show.
+std::string SyntaxErrorText(const std::string& text, const YAML::Exception& exception) {
+  if (HasCrLineEnds(text)) return kCrLineEnds;
+  std::string message = "this is not YAML: " + exception.msg +
+                        "; check the indentation, quotes and brackets here and above";
+  if (text.find('\t') != std::string::npos) {
+    message += "; the file has tabs, which YAML does not accept as indentation";
+  }
+  if (text.find("\xc2\xa0") != std::string::npos) {
+    message += "; the file has no-break spaces (U+00A0)";
+  }
+  return message;
+}
+
 }  // namespace
 
 std::variant<TopologyFile, Mistakes> ParseTopologyFile(const std::string& text) {
@@ -418,6 +438,7 @@ std::variant<TopologyFile, Mistakes> ParseTopologyFile(const std::string& text) 
   try {
     const int documents = CountDocuments(text);
     if (documents == 0) {
+      if (HasCrLineEnds(text)) return Mistakes{{1, kCrLineEnds}};
       return Mistakes{{1, "the file is empty; start from config/topologies/one-region.yaml"}};
     }
     if (documents > 1) {
@@ -429,8 +450,7 @@ std::variant<TopologyFile, Mistakes> ParseTopologyFile(const std::string& text) 
     if (mistakes.empty()) return file;
   } catch (const YAML::Exception& exception) {
     const int line = exception.mark.is_null() ? 1 : exception.mark.line + 1;
-    mistakes.push_back({line, "this is not YAML: " + exception.msg +
-                                  "; check the indentation, quotes and brackets here and above"});
+    mistakes.push_back({line, SyntaxErrorText(text, exception)});
   }
   std::ranges::stable_sort(mistakes, {}, &TopologyMistake::line);
   return mistakes;

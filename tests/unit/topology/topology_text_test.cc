@@ -404,6 +404,13 @@ TEST(TopologyTextTest, BadYamlIsToldWithItsLine) {
   EXPECT_NE(told.find("this is not YAML: "), std::string::npos) << told;
 }
 
+TEST(TopologyTextTest, InvisibleCausesOfBadYamlAreNamed) {
+  EXPECT_NE(MistakesIn("# ours\rsystem: a\r").find("lines end in CR"), std::string::npos);
+  EXPECT_NE(MistakesIn("system: a\repoch: 1\r").find("lines end in CR"), std::string::npos);
+  EXPECT_NE(MistakesIn("a:\n\tb: [\n").find("has tabs"), std::string::npos);
+  EXPECT_NE(MistakesIn("a:\n\xc2\xa0x: [\n").find("no-break spaces"), std::string::npos);
+}
+
 TEST(TopologyTextTest, DeepNestingIsRefused) {
   EXPECT_NE(MistakesIn(std::string(100'000, '[')), "");
   EXPECT_NE(MistakesIn(std::string(100'000, '{')), "");
