@@ -8,6 +8,8 @@
 #include <regex>
 #include <sstream>
 
+#include "cli/text.h"
+
 namespace meridian::process_tests {
 namespace {
 
@@ -43,6 +45,13 @@ const std::vector<std::string>& Runbook::Sections() {
 
 Runbook::Runbook(const std::string& name) : Runbook(OfManual("runbooks/" + name)) {
   EXPECT_EQ(titles(), Sections());
+  const std::regex sandbox_only("meridian dev |MERIDIAN_HOME");
+  for (const Section& section : sections_) {
+    for (const Command& command : section.commands) {
+      EXPECT_FALSE(std::regex_search(command.text, sandbox_only))
+          << "runbooks are for installed systems: " << command.text;
+    }
+  }
 }
 
 Runbook Runbook::OfManual(const std::string& name) {
@@ -83,7 +92,8 @@ std::vector<std::string> Runbook::titles() const {
 void Runbook::RunOne(const Cluster& cluster, const Command& command) {
   Cluster::Ended ended;
   const auto as_written = [&] {
-    ended = cluster.Shell(command.text);
+    ended = cluster.Shell(MERIDIAN_SOURCE_DIR "/tests/process/as-installed " +
+                          cli::ShellQuoted(command.text));
     return ended.code == command.exit_status &&
            std::ranges::all_of(command.prints,
                                [&](const auto& line) { return Prints(ended.output, line); });

@@ -79,15 +79,21 @@ TEST_F(RunbooksTest, LagGrows) {
   Load(cluster, 100);
   ASSERT_EQ(cluster.Meridian({"dev", "cut", "us-east", "eu-west"}).code, 0);
   Load(cluster, 200);
-  Runbook("lag-grows").RunAll(cluster);
+  const Runbook page("lag-grows");
+  for (const char* section : {"Confirm", "Why", "Act"}) page.Run(cluster, section);
+  ASSERT_EQ(cluster.Meridian({"dev", "heal", "us-east", "eu-west"}).code, 0);
+  page.Run(cluster, "Verify");
 }
 
 TEST_F(RunbooksTest, AProcessDoesNotStart) {
   Cluster cluster({"us-east"});
-  ASSERT_TRUE(cluster.Up());
+  ASSERT_TRUE(cluster.Up({"--encrypted"}));
   Kill(cluster, "us-east-2");
-  fs::permissions(cluster.directory() + "/home/secret", fs::perms::others_read,
+  fs::permissions(cluster.directory() + "/home/credentials/us-east-2.keys", fs::perms::others_read,
                   fs::perm_options::add);
+  const auto refused = cluster.Meridian({"dev", "up"});
+  ASSERT_EQ(refused.code, 1) << refused.output;
+  EXPECT_NE(refused.output.find("is open to every user"), std::string::npos) << refused.output;
   Runbook("a-process-does-not-start").RunAll(cluster);
 }
 
@@ -114,6 +120,14 @@ TEST_F(RunbooksTest, CertificatesEnd) {
   Runbook("certificates-end").RunAll(cluster);
 }
 
+TEST_F(RunbooksTest, GiveUpAPlacement) {
+  Cluster cluster({"us-east", "eu-west"});
+  ASSERT_TRUE(cluster.Up());
+  ASSERT_EQ(cluster.Meridian({"put", "cart", "milk", "--region", "eu-west"}).code, 0);
+  Runbook("give-up-a-placement").RunAll(cluster);
+  EXPECT_EQ(cluster.Meridian({"get", "cart", "--region", "us-east"}).code, 0);
+}
+
 // Processes that are held to the previous protocol stand for the previous release.
 TEST_F(RunbooksTest, Upgrade) {
   Cluster cluster({"us-east", "eu-west"});
@@ -124,6 +138,11 @@ TEST_F(RunbooksTest, Upgrade) {
   const auto refused = cluster.Meridian({"upgrade", "finalize"});
   EXPECT_EQ(refused.code, 1);
   EXPECT_NE(refused.output.find("not upgraded: us-east-1"), std::string::npos) << refused.output;
+  // The page shows the restart of one node and one gateway.
+  for (const char* other :
+       {"eu-west-1", "eu-west-2", "eu-west-3", "eu-west-gw-1", "us-east-2", "us-east-3"}) {
+    ASSERT_EQ(cluster.Meridian({"dev", "restart", other}).code, 0);
+  }
   Runbook("upgrade").RunAll(cluster);
 }
 
