@@ -18,10 +18,12 @@ import time
 from pathlib import Path
 
 sys.dont_write_bytecode = True
+from race import race  # noqa: E402
 from system import System  # noqa: E402
 
 FOLDER = Path(__file__).resolve().parent
 PATIENCE_SECONDS = 30
+RACE_TIMEOUT_MS = 2000  # A write that reached a dying node waits this long.
 
 
 class Runner:
@@ -41,6 +43,10 @@ class Runner:
             raise RuntimeError(f"the runner has ended with {self.process.wait()}")
         return json.loads(answer)
 
+    def ask(self, request):
+        self.begin(request)
+        return self.end()
+
     def close(self):
         self.process.stdin.close()
         return self.process.wait(timeout=PATIENCE_SECONDS)
@@ -50,6 +56,8 @@ def filled_in(part, names):
     """A part of a case, with what the names after a '$' stand for."""
     if isinstance(part, str) and part.startswith("$"):
         return names[part[1:]]
+    if isinstance(part, dict) and "times" in part:
+        return [filled_in(part["each"], {**names, "index": str(index)}) for index in range(part["times"])]
     if isinstance(part, list):
         return [filled_in(each, names) for each in part]
     if isinstance(part, dict):
@@ -69,12 +77,16 @@ def matches(told, wanted):
 def play(step, runner, system, names):
     """Makes the call, while `during` happens to the system. What is wrong with the answer, or None."""
     call = {name: part for name, part in step.items() if name not in ("wanted", "save", "during", "eventually")}
+    script = call.pop("script", [])
+    system.scripted.load(script)
     runner.begin(filled_in(call, names))
     for command in step.get("during", []):
         system.meridian(*command.split())
     told = runner.end()
+    if not matches(system.scripted.requests, [exchange.get("request", {}) for exchange in script]):
+        return f"{json.dumps(call)}\n    sent {json.dumps(system.scripted.requests)}"
     if "save" in step and "returned" in told:
-        names[step["save"]] = told["returned"]["context"]
+        names[step["save"]] = told["returned"].get("cursor") or told["returned"]["context"]
     wanted = filled_in(step.get("wanted", {}), names)
     if matches(told, wanted) and ("error" in wanted or "error" not in told):
         return None
@@ -91,6 +103,19 @@ def play_patiently(step, runner, system, names):
     return None
 
 
+def play_race(step, runner, system, names):
+    """The rival is a second process, which lists the regions in the opposite order."""
+    client = {**filled_in(system.client, names), "timeout_ms": RACE_TIMEOUT_MS}
+    runner.ask({"client": client})
+    rival = Runner(runner.process.args, system.folder / "topology.yaml")
+    try:
+        rival.ask({"client": {**client, "regions": dict(reversed(client["regions"].items()))}})
+        return race(step["race"], [runner.ask, rival.ask],
+                    lambda: [system.meridian(*command.split()) for command in step["during"]])
+    finally:
+        rival.close()
+
+
 def play_case(case, runner, system):
     """Each begins with a client of its own. The first trouble, or None."""
     names = dict(system.names)
@@ -98,6 +123,8 @@ def play_case(case, runner, system):
         trouble = None
         if "meridian" in step:
             system.meridian(*step["meridian"].split())
+        elif "race" in step:
+            trouble = play_race(step, runner, system, names)
         elif "client" in step:
             runner.begin({"client": filled_in({**system.client, **step["client"]}, names)})
             runner.end()
@@ -130,7 +157,7 @@ def play_files(paths, binaries, command, without, is_encrypted=False):
 
 def main():
     arguments = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    arguments.add_argument("--only", default="values,types,faults,encrypted", help="files of cases")
+    arguments.add_argument("--only", default="values,types,conditions,batches,changes,faults,encrypted", help="files of cases")
     arguments.add_argument("--without", default="", help="leaves out the cases that need one of these")
     arguments.add_argument("binaries", help="the folder of `meridian`")
     arguments.add_argument("runner", nargs=argparse.REMAINDER)

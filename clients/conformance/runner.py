@@ -2,6 +2,7 @@
 
 import json
 import sys
+import threading
 from pathlib import Path
 
 sys.dont_write_bytecode = True
@@ -18,17 +19,36 @@ def client_of(told):
     return meridian.Client(**told, timeout=timeout / 1000, return_after=return_after / 1000)
 
 
-def namespace_of(client, name="default", codec="text", merge=None, policy=None):
-    return client.namespace(name, codec=getattr(meridian, codec.upper()), merge=MERGES.get(merge), policy=policy)
+def namespace_of(client, name="default", codec="text", merge=None, **others):
+    return client.namespace(name, codec=getattr(meridian, codec.upper()), merge=MERGES.get(merge), **others)
 
 
 def plain(returned):
     """What a call returns, as JSON has it."""
     if isinstance(returned, meridian.Found):
         return {name: getattr(returned, name) for name in ("values", "count", "context", "expires_in")}
-    if hasattr(returned, "__next__") or isinstance(returned, tuple):
+    if isinstance(returned, meridian.Outcome):
+        return {"returned": plain(returned.result)} if returned.ok else {"error": returned.error.code}
+    if isinstance(returned, meridian.ChangePage):
+        return {**vars(returned), "changes": plain(returned.changes)}
+    if isinstance(returned, meridian.Change):
+        change = {name: value for name, value in vars(returned).items() if not name.startswith("_")}
+        change["score"] = None if returned.score is None else json.dumps(returned.score)
+        try:
+            return {**change, "values": returned.values}
+        except meridian.UnreadableError as error:
+            return {**change, "values": error.code}
+    if hasattr(returned, "__next__") or isinstance(returned, (tuple, list)):
         return [plain(entry) for entry in returned]
     return returned
+
+
+def follow(pages, until):
+    latest = {}
+    for page in pages:
+        latest |= {c.key if isinstance(c.key, str) else c.key.hex(): plain(c) for c in page.changes if not c.whole}
+        if latest.keys() >= set(until):
+            return {"latest": latest, "cursor": page.cursor}
 
 
 def make(client, request, sessions):
@@ -55,6 +75,11 @@ def make_as(user, client, request):
     options = {OPTIONS.get(name, name): value for name, value in request.get("options", {}).items()}
     if "max_age_ms" in options:
         options["max_age"] = options.pop("max_age_ms") / 1000
+    if "cancel_after_ms" in request:
+        options["cancel"] = threading.Event()
+        threading.Timer(request["cancel_after_ms"] / 1000, options["cancel"].set).start()
+    if request["call"] == "follow":
+        return follow(target.follow(**options), request["until"])
     returned = getattr(target, CALLS.get(request["call"], request["call"]))(*given, **options)
     return {"context": returned} if request["call"] == "put" else plain(returned)
 
@@ -72,12 +97,12 @@ def answer(client, request, sessions):
 def main():
     client, sessions = None, {}
     for line in sys.stdin:
-        request = json.loads(line)
+        request = json.loads(line, object_hook=lambda part: bytes.fromhex(part["hex"]) if "hex" in part else part)
         if "client" in request:
             client = client_of(request["client"])
             print("{}", flush=True)
         else:
-            print(json.dumps(answer(client, request, sessions)), flush=True)
+            print(json.dumps(answer(client, request, sessions), default=lambda raw: {"hex": raw.hex()}), flush=True)
 
 
 if __name__ == "__main__":

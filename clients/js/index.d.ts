@@ -45,7 +45,12 @@ export interface NamespaceOptions<V> {
   merge?: (values: V[]) => V;
   /** That of the topology file. With "siblings" a put that was not answered is sent again. */
   policy?: "siblings" | "lww";
+  /** Sends every call to this region, without failover. Conditions need it if the client has several regions. */
+  region?: string;
 }
+
+/** A key, member or field. */
+export type Name = string | Uint8Array;
 
 export interface Codec<V> {
   encode(value: V): string | Uint8Array;
@@ -71,6 +76,14 @@ export interface PutOptions extends ReadOptions {
   expiresIn?: number;
 }
 
+/** At most one, and not together with `context`. A false condition throws PreconditionFailedError. */
+export interface Condition {
+  ifAbsent?: boolean;
+  ifPresent?: boolean;
+  /** Unchanged since the call that gave this context. An explicit `undefined`, as read from a missing key, means absent. */
+  ifMatch?: string | undefined;
+}
+
 export interface Found<V> {
   /** Undefined if nothing is there. Of several values the merged one; without a merge a SiblingsError. */
   readonly value: V | undefined;
@@ -84,20 +97,83 @@ export interface Found<V> {
 
 interface Values<V> {
   /** With `maxAgeMs` an answer that this client got less than so long ago will do, but not in a session. */
-  get(name: string, options?: ReadOptions & { maxAgeMs?: number }): Promise<Found<V>>;
+  get(name: Name, options?: ReadOptions & { maxAgeMs?: number }): Promise<Found<V>>;
   /** The context of what was written. */
-  put(name: string, value: V, options?: PutOptions): Promise<string>;
-  delete(name: string, options?: DeleteOptions): Promise<void>;
+  put(name: Name, value: V, options?: PutOptions & Condition): Promise<string>;
+  delete(name: Name, options?: DeleteOptions & Omit<Condition, "ifAbsent">): Promise<void>;
   /** Writes what `change` makes of the present value, in place of what was read. */
-  update(name: string, change: (value: V | undefined) => V, options?: Omit<PutOptions, "context">): Promise<V>;
+  update(name: Name, change: (value: V | undefined) => V, options?: Omit<PutOptions, "context">): Promise<V>;
 }
 
 export interface Namespace<V> extends Values<V> {
-  counter(key: string): Counter;
-  set(key: string): MemberSet;
-  map(key: string): FieldMap<V>;
+  counter(key: Name): Counter;
+  set(key: Name): MemberSet;
+  map(key: Name): FieldMap<V>;
   /** Keys and their types, in no order that means anything. */
   keys(options?: { prefix?: string }): AsyncGenerator<[string, ("kv" | "set" | "map" | "counter")[]]>;
+  /** Up to 1,000 concurrent operations, each with its own outcome. Throws only if none took effect. Not in a session. */
+  batch<T extends readonly Operation<V>[] | []>(
+    operations: T,
+    options?: ReadOptions,
+  ): Promise<{ -readonly [I in keyof T]: Outcome<ResultOf<T[I], V>> }>;
+  /** One page of the change feed. Not in a session. */
+  changes(options?: ChangesOptions): Promise<ChangePage<V>>;
+  /** Page after page, empty ones included, until it is aborted or fails. */
+  follow(options?: ChangesOptions): AsyncGenerator<ChangePage<V>>;
+}
+
+export type Operation<V> =
+  | { op: "get" | "count"; key: Name; field?: Name }
+  | { op: "put"; key: Name; field?: Name; value: V; context?: string; expiresIn?: number }
+  | { op: "delete"; key: Name; field?: Name; context?: string }
+  | { op: "contains" | "remove"; key: Name; member: Name }
+  | { op: "add"; key: Name; member: Name; expiresIn?: number }
+  | ({ op: "increment"; key: Name; field?: Name; by?: number } & AddOptions);
+
+interface Results<V> {
+  get: Found<V>;
+  put: string;
+  delete: undefined;
+  contains: boolean;
+  add: undefined;
+  remove: undefined;
+  count: number;
+  increment: number | undefined;
+}
+type ResultOf<O, V> = O extends { op: keyof Results<V> } ? Results<V>[O["op"]] : never;
+
+/** What the single call would have returned or thrown. */
+export type Outcome<R> = { ok: true; result: R; error?: undefined } | { ok: false; result?: undefined; error: Error };
+
+export interface ChangesOptions {
+  /** A page's cursor, or "now". By default the feed starts with all existing data. */
+  after?: string;
+  /** Seconds to wait for a change after a cursor, at most 50. The default is 0 for `changes` and 20 for `follow`. */
+  wait?: number;
+  /** Makes the call throw the signal's reason. */
+  signal?: AbortSignal;
+}
+
+export interface ChangePage<V> {
+  readonly changes: Change<V>[];
+  /** Save it after processing the changes. It names its region. */
+  readonly cursor: string;
+  /** Whether to read on at once. */
+  readonly more: boolean;
+}
+
+/** The current state of what changed. Names that are not UTF-8 are bytes. Values are decoded on access. */
+export interface Change<V> extends Omit<Found<V>, "context"> {
+  readonly key: Name;
+  readonly type: "kv" | "set" | "map" | "counter" | "zset";
+  readonly field?: Name;
+  readonly member?: Name;
+  readonly score?: number;
+  readonly deleted: boolean;
+  /** The change is about a whole collection. */
+  readonly whole: boolean;
+  /** The value did not fit into the page: read it separately. */
+  readonly tooLarge: boolean;
 }
 
 export interface Counter {
@@ -122,16 +198,16 @@ export interface Range {
 }
 
 export interface MemberSet {
-  add(member: string, options?: { expiresIn?: number }): Promise<void>;
-  remove(member: string): Promise<void>;
-  has(member: string): Promise<boolean>;
+  add(member: Name, options?: { expiresIn?: number }): Promise<void>;
+  remove(member: Name): Promise<void>;
+  has(member: Name): Promise<boolean>;
   members(range?: Range): AsyncGenerator<string>;
   /** How many were removed. */
   clear(): Promise<number>;
 }
 
 export interface FieldMap<V> extends Values<V> {
-  counter(field: string): Counter;
+  counter(field: Name): Counter;
   fields(range?: Range): AsyncGenerator<[string, Found<V>]>;
   clear(): Promise<number>;
 }
@@ -141,6 +217,10 @@ export class MeridianError extends Error {
 }
 /** The request is wrong; the message says what. */
 export class BadRequestError extends MeridianError {}
+/** A feed cursor or increment id is too old. */
+export class GoneError extends BadRequestError {}
+/** The condition was false, and nothing was written. */
+export class PreconditionFailedError extends MeridianError {}
 /** No access token, or one that is not good. */
 export class UnauthorizedError extends MeridianError {}
 /** The access token does not grant this. */

@@ -40,12 +40,16 @@ def eslint(files: list[Path]) -> str:
     return findings(ESLINT, "--config", HERE / "eslint.config.js", "--max-warnings=0", *files)
 
 
+def is_package(folder: Path) -> bool:
+    return (folder / "__init__.py").exists()
+
+
 def mypy(files: list[Path]) -> str:
     """Checks each folder separately, because two folders may have modules of the same name."""
     return "".join(
         findings("mypy", "--strict", "--follow-imports=silent", "--scripts-are-modules",
                  "--cache-dir=build/lint/mypy", *(path for path in files if path.parent == folder),
-                 MYPYPATH=f"clients/python:{folder}")
+                 MYPYPATH="clients/python" + ("" if is_package(folder) else f":{folder}"))
         for folder in sorted({path.parent for path in files}))
 
 

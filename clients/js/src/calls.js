@@ -5,10 +5,11 @@
 // the time is over, a write ends with a MaybeError.
 //
 // A region that does not hold a namespace names those that do. Its calls then go only there, until none of
-// them can serve one.
+// them can serve one. A request with a `region` never leaves it.
 
 import { KeptAnswers } from "./kept_answers.js";
 import {
+  BadRequestError,
   errorOf,
   isPerhapsDone,
   MaybeError,
@@ -26,8 +27,8 @@ const TRIES_IN_THE_TIME = 5;
 const FIRST_PAUSE_MS = 10;
 const LONGEST_PAUSE_MS = 500;
 
-// One request on its way from node to node.
-class Call {
+// One request on its way from node to node. A request's `newCall` can make a subclass instead.
+export class Call {
   tried = [];
   silences = 0;
   isUnsure = false; // a try may have been done
@@ -45,6 +46,13 @@ class Call {
     if (!this.request.mayRepeat) return this.timeLeft;
     const first = Math.min(LONGEST_FIRST_TRY_MS, Math.ceil(this.timeoutMs / TRIES_IN_THE_TIME));
     return Math.min(this.timeLeft, first * 2 ** Math.floor(this.silences / 2));
+  }
+  nextAttempt() {
+    return { ...this.request, timeoutMs: this.timeOfTry };
+  }
+  // Returns the answer that decides whether the call succeeds, fails or is retried.
+  receive(answer) {
+    return answer;
   }
   fail(error, isUnsure) {
     this.trouble = error;
@@ -94,8 +102,9 @@ export class Calls {
 
   // With the session, if the request has one: then it is never given an answer that was kept.
   async ask(request) {
-    const { path, maxAgeMs, session } = request;
+    const { maxAgeMs, session, region } = request;
     if (!maxAgeMs || session !== undefined) return this.#send(request);
+    const path = region === undefined ? request.path : `${request.path}?${region}`;
     const found = this.#kept.find(path, maxAgeMs, performance.now());
     if (found) return found;
     const place = this.#kept.reserve(path, performance.now());
@@ -103,29 +112,43 @@ export class Calls {
     return place.answer;
   }
 
+  #checkRegion({ region, needsRegion }) {
+    const known = this.regions.all.map(({ name }) => name);
+    if (region !== undefined && !known.includes(region)) {
+      throw new BadRequestError(`this client has no region ${region}, only ${known.join(", ")}`);
+    }
+    if (region === undefined && needsRegion && known.length > 1) {
+      throw new BadRequestError(`a condition or cursor holds in one region: use namespace(NAME, { region: "${known[0]}" })`);
+    }
+  }
+
   async #send(request) {
+    request.signal?.throwIfAborted();
+    this.#checkRegion(request);
     if (this.#underWay >= this.maxInFlight) {
       throw new OverloadedError(`${this.maxInFlight} calls of this client are under way: wait for some to end`);
     }
     ++this.#underWay;
     try {
-      return await this.#run(new Call(request, this.timeoutMs));
+      return await this.#run(request.newCall?.(request, this.timeoutMs) ?? new Call(request, this.timeoutMs));
     } catch (error) {
       const isUnserved = [UnavailableError, TimedOutError, MaybeError].some((type) => error instanceof type);
       if (isUnserved) this.#holders.delete(namespacePathOf(request)); // It may have moved.
       throw error;
     } finally {
       --this.#underWay;
-      if (request.isWrite) this.#kept.forget(request.path);
+      if (request.isWrite) this.#kept.forget(request.invalidates ?? request.path);
     }
   }
 
   async #run(call) {
     await this.survey.refresh(performance.now(), call.timeLeft / 2);
+    const { region, signal } = call.request;
     for (;;) {
-      const holders = this.#holders.get(namespacePathOf(call.request));
+      const holders = region !== undefined ? [region] : this.#holders.get(namespacePathOf(call.request));
       const node = this.regions.pick(call.tried, performance.now(), holders);
       await pauseBefore(node, call);
+      signal?.throwIfAborted();
       call.tried.push(node);
       const answer = await this.#try(node, call);
       if (answer !== undefined) return answer;
@@ -139,6 +162,7 @@ export class Calls {
     try {
       answer = await this.transport.send(this.#messageTo(node, call));
     } catch (error) {
+      call.request.signal?.throwIfAborted(); // A cancelled call says nothing about the node.
       if (!(error instanceof NoAnswer)) throw call.isUnsure ? perhapsDone(error) : error;
       node.fail();
       call.silences += Number(error.wasSent);
@@ -146,7 +170,8 @@ export class Calls {
       return call.fail(new type(error.message), error.wasSent);
     }
     node.isSuspect = false;
-    if (answer.status <= 300 || answer.status === 404) return answer;
+    answer = call.receive(answer);
+    if (answer.status <= 300 || (answer.status === 404 && call.request.accepts404 !== false)) return answer;
     call.fail(errorOf(answer), isPerhapsDone(answer));
     if (answer.status === 400 && this.#learnHolders(call.request, node, answer.body.regions)) return undefined;
     // What is not there yet may be when it is asked for again.
@@ -156,6 +181,7 @@ export class Calls {
 
   // Whether the refusal names another region that this client knows.
   #learnHolders(request, refuser, named) {
+    if (request.region !== undefined) return false;
     const others = this.regions.all.filter((region) => region !== refuser.region).map((region) => region.name);
     const holders = others.filter((name) => Array.isArray(named) && named.includes(name));
     if (holders.length > 0) this.#holders.set(namespacePathOf(request), holders);
@@ -164,15 +190,16 @@ export class Calls {
 
   // The node gives up a little earlier than this client, so that its own reason arrives.
   #messageTo(node, call) {
-    const { method, path, query, body, session } = call.request;
-    const timeoutMs = call.timeOfTry;
+    const { method, path, query, body, session, headers, timeoutMs, waitMs = 0, signal, hasLines } = call.nextAttempt();
     const parameters = queryOf({ ...query, "Timeout-Ms": Math.ceil(timeoutMs * 0.9) });
     return {
       method,
       url: `${node.address}${path}?${parameters}`,
-      headers: this.#headers(body, session),
+      headers: { ...headers, ...this.#headers(body, session) },
       body: body && JSON.stringify(body),
-      timeoutMs,
+      timeoutMs: timeoutMs + waitMs,
+      signal,
+      hasLines,
     };
   }
 

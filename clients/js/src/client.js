@@ -31,9 +31,9 @@ function refuseUnknown(options, known) {
 }
 
 function namespaceOptions(options) {
-  refuseUnknown(options, ["codec", "merge", "policy"]);
-  const { codec = text, merge, policy } = options;
-  return { codec, merge, policy };
+  refuseUnknown(options, ["codec", "merge", "policy", "region"]);
+  const { codec = text, merge, policy, region } = options;
+  return { codec, merge, policy, region };
 }
 
 export class Client {

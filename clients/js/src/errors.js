@@ -14,6 +14,14 @@ export class MeridianError extends Error {
 export class BadRequestError extends MeridianError {
   static code = "bad_request";
 }
+// A feed cursor or increment id is too old.
+export class GoneError extends BadRequestError {
+  static code = "gone";
+}
+// The condition was false, and nothing was written.
+export class PreconditionFailedError extends MeridianError {
+  static code = "precondition_failed";
+}
 // No access token, or one that is not good.
 export class UnauthorizedError extends MeridianError {
   static code = "unauthorized";
@@ -60,6 +68,8 @@ export class UnreadableError extends MeridianError {
 
 const TOLD_BY_NODES = [
   BadRequestError,
+  GoneError,
+  PreconditionFailedError,
   UnauthorizedError,
   ForbiddenError,
   ConflictError,

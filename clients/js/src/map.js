@@ -2,8 +2,9 @@
 
 import { nameFrom } from "./codecs.js";
 import { Counter } from "./counter.js";
+import { encodeName } from "./names.js";
 import { entriesOf, removeAll } from "./pages.js";
-import { encodeName, Found, Values } from "./values.js";
+import { Found, Values } from "./values.js";
 
 export class FieldMap extends Values {
   constructor(calls, path, options) {

@@ -1,17 +1,49 @@
 // A namespace: its values, and the way to its counters, sets and maps.
 
+import { Batches } from "./batch.js";
+import { readChanges } from "./changes.js";
 import { nameFrom } from "./codecs.js";
 import { Counter } from "./counter.js";
+import { BadRequestError } from "./errors.js";
 import { FieldMap } from "./map.js";
+import { encodeName } from "./names.js";
 import { entriesOf } from "./pages.js";
 import { MemberSet } from "./set.js";
-import { encodeName, Values } from "./values.js";
+import { Values } from "./values.js";
+
+const FOLLOW_WAIT_SECONDS = 20;
+
+// Sends every request to one region.
+function pinnedTo(region, calls) {
+  return {
+    async make(request) {
+      if ((request.region ?? region) === region) return calls.make({ ...request, region });
+      throw new BadRequestError(`the cursor belongs to ${request.region}, but the namespace is pinned to ${region}`);
+    },
+  };
+}
 
 export class Namespace extends Values {
+  #batches;
   constructor(calls, name, options) {
     const path = `/ns/${encodeName(name)}`;
-    super(calls, `${path}/kv/`, options);
+    super(options.region === undefined ? calls : pinnedTo(options.region, calls), `${path}/kv/`, options);
     this.path = path;
+    this.#batches = new Batches(this.calls, path, options);
+  }
+  async batch(operations, { consistency } = {}) {
+    return this.#batches.run(Array.from(operations, (operation) => ({ ...operation })), consistency);
+  }
+  changes(options = {}) {
+    return readChanges(this.calls, this.path, this.options, options);
+  }
+  async *follow({ after, wait = FOLLOW_WAIT_SECONDS, ...others } = {}) {
+    if (wait === 0) throw new BadRequestError("follow must wait at least one second");
+    for (;;) {
+      const page = await this.changes({ ...others, after, wait });
+      after = page.cursor;
+      yield page;
+    }
   }
   counter(key) {
     return new Counter(this.calls, `${this.path}/counter/${encodeName(key)}`);

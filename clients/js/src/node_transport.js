@@ -2,7 +2,9 @@
 
 import http from "node:http";
 import https from "node:https";
-import { answerOf, isLate, NoAnswer } from "./transport.js";
+import { answerOf, isLate, NoAnswer, withDeadline } from "./transport.js";
+
+export { webcrypto } from "node:crypto"; // All imports from Node stay in this file.
 
 const CONNECT_MS = 1000;
 const KEPT_A_NODE = 16;
@@ -39,10 +41,14 @@ export class NodeTransport {
     this.agents = { "http:": new http.Agent(kept), "https:": new https.Agent({ ...kept, ca }) };
   }
 
-  async send({ method, url, headers, body, timeoutMs }) {
+  send(message) {
+    return withDeadline(message, (signal) => this.#exchange(message, signal));
+  }
+
+  async #exchange({ method, url, headers, body, hasLines }, signal) {
     const { protocol } = new URL(url);
     const { request } = protocol === "https:" ? https : http;
-    const options = { method, agent: this.agents[protocol], signal: AbortSignal.timeout(timeoutMs) };
+    const options = { method, agent: this.agents[protocol], signal };
     // Node leaves the length out of a DELETE, whose body would then not be read.
     options.headers = body === undefined ? headers : { ...headers, "Content-Length": Buffer.byteLength(body) };
     const asked = request(url, options);
@@ -51,7 +57,7 @@ export class NodeTransport {
       const answer = await new Promise((resolve, reject) => {
         asked.once("response", resolve).on("error", reject).end(body);
       });
-      return answerOf(url, answer.statusCode, await textOf(answer), answer.headers["x-meridian-session"]);
+      return answerOf(url, answer.statusCode, await textOf(answer), answer.headers["x-meridian-session"], hasLines);
     } catch (error) {
       if (error instanceof NoAnswer) throw error;
       throw new NoAnswer(url, isLate(error) ? "no answer in time" : error.message || error.code, connection.isOpen);

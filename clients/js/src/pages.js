@@ -28,3 +28,15 @@ export async function removeAll(calls, path) {
   } while (after !== undefined);
   return removed;
 }
+
+// Deleting a field takes several pages if its counter has many rows. `after` is the first page's `next`.
+export async function finishRemoval(calls, path, query, after) {
+  try {
+    while (after !== undefined) {
+      const request = { method: "DELETE", path, query: { ...query, after }, isWrite: true, mayRepeat: true };
+      after = (await calls.make(request)).next;
+    }
+  } catch (error) {
+    throw perhapsDone(error);
+  }
+}

@@ -21,7 +21,7 @@ export class Session {
 
   // As that of Calls.
   async make(request) {
-    if (request.path.endsWith("/keys")) return this.calls.make(request); // a list of keys has no session
+    if (request.path.split("/")[3] === "keys") return this.calls.make(request); // a list of keys has no session
     const sent = this.token;
     const answer = await this.calls.ask({ ...request, session: sent || "new" });
     if (answer.session !== undefined) {

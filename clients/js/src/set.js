@@ -1,8 +1,8 @@
 // A set of names.
 
 import { nameFrom } from "./codecs.js";
+import { encodeName } from "./names.js";
 import { entriesOf, removeAll } from "./pages.js";
-import { encodeName } from "./values.js";
 
 export class MemberSet {
   constructor(calls, path) {

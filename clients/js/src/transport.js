@@ -8,10 +8,17 @@ export class NoAnswer extends Error {
   }
 }
 
+function parseObject(text) {
+  const parsed = JSON.parse(text);
+  if (typeof parsed !== "object" || parsed === null) throw new SyntaxError("not a JSON object");
+  return parsed;
+}
+
 // What is not JSON comes from something in between, and says nothing about the node.
-export function answerOf(url, status, text, session) {
+export function answerOf(url, status, text, session, hasLines) {
   try {
-    return { status, body: JSON.parse(text), session };
+    if (hasLines && status === 200) return { status, body: { lines: text.trimEnd().split("\n").map(parseObject) } };
+    return { status, body: parseObject(text), session };
   } catch {
     throw new NoAnswer(url, `the answer, with status ${status}, is not JSON`, true);
   }
@@ -19,10 +26,29 @@ export function answerOf(url, status, text, session) {
 
 export const isLate = (error) => error.name === "TimeoutError" || error.name === "AbortError";
 
+// Calls `exchange` with a signal that fires on the message's timeout or its own signal. Node 18 may lack
+// AbortSignal.any.
+export async function withDeadline({ timeoutMs, signal }, exchange) {
+  if (!signal) return exchange(AbortSignal.timeout(timeoutMs));
+  signal.throwIfAborted();
+  const either = new AbortController();
+  const abort = () => either.abort();
+  const timer = setTimeout(abort, timeoutMs);
+  signal.addEventListener("abort", abort);
+  try {
+    return await exchange(either.signal);
+  } finally {
+    clearTimeout(timer);
+    signal.removeEventListener("abort", abort);
+  }
+}
+
 // Browsers do not tell whether a request has left.
 const byFetch = {
-  async send({ method, url, headers, body, timeoutMs }) {
-    const signal = AbortSignal.timeout(timeoutMs);
+  send(message) {
+    return withDeadline(message, (signal) => this.exchange(message, signal));
+  },
+  async exchange({ method, url, headers, body, hasLines }, signal) {
     let answer, text;
     try {
       answer = await fetch(url, { method, headers, body, signal, redirect: "error", credentials: "omit" });
@@ -30,7 +56,7 @@ const byFetch = {
     } catch (error) {
       throw new NoAnswer(url, isLate(error) ? "no answer in time" : error.message, true);
     }
-    return answerOf(url, answer.status, text, answer.headers.get("X-Meridian-Session") ?? undefined);
+    return answerOf(url, answer.status, text, answer.headers.get("X-Meridian-Session") ?? undefined, hasLines);
   },
 };
 
@@ -49,5 +75,5 @@ class ByNode {
 export function transportFor(authority) {
   if (globalThis.process?.versions?.node !== undefined) return new ByNode(authority);
   if (authority === undefined) return byFetch;
-  throw new TypeError("browsers believe the authorities that they know: leave out authority");
+  throw new TypeError("browsers use their own trust store: leave out authority");
 }

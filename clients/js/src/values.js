@@ -2,13 +2,11 @@
 
 import { BadRequestError, SiblingsError } from "./errors.js";
 import { fromBody, toBody } from "./codecs.js";
+import { conditionOf } from "./conditions.js";
+import { encodeName } from "./names.js";
+import { finishRemoval } from "./pages.js";
 
-// A name as a part of a path.
-export function encodeName(name) {
-  if (typeof name !== "string" || name === "") throw new BadRequestError("a name must be a string that is not empty");
-  if (name !== "." && name !== "..") return encodeURIComponent(name);
-  throw new BadRequestError(`a name cannot be "${name}": URLs have another meaning for it`);
-}
+export { encodeName };
 
 // What a read has found.
 export class Found {
@@ -47,18 +45,21 @@ export class Values {
   async put(name, value, options = {}) {
     const { context, expiresIn } = options;
     const body = { ...toBody(this.options.codec.encode(value)), context, expires_in: expiresIn };
-    const more = { body, isWrite: true, mayRepeat: this.options.policy === "siblings" };
+    const more = { body, isWrite: true, mayRepeat: this.options.policy === "siblings", ...conditionOf(options) };
     return (await this.calls.make(this.#request("PUT", name, options, more))).context;
   }
 
   // With a context it removes what that covers, however often. Without one whatever is there by then.
   async delete(name, options = {}) {
     const { context } = options;
-    const more = { body: context && { context }, isWrite: true, mayRepeat: Boolean(context) };
-    await this.calls.make(this.#request("DELETE", name, options, more));
+    const more = { body: context && { context }, isWrite: true, mayRepeat: Boolean(context), ...conditionOf(options) };
+    const request = this.#request("DELETE", name, options, more);
+    const { next } = await this.calls.make(request);
+    await finishRemoval(this.calls, request.path, request.query, next);
   }
 
   async update(name, change, options = {}) {
+    if (conditionOf(options)) throw new BadRequestError("update takes no condition: use get, then put with ifMatch");
     const found = await this.get(name, options);
     const value = change(found.value);
     await this.put(name, value, { ...options, context: found.context });

@@ -28,3 +28,15 @@ export async function cartOf(cookie: string | undefined): Promise<[string | unde
 }
 
 export const mayHaveHappened = (error: unknown): boolean => error instanceof MaybeError && error.code === "maybe";
+
+export async function renew(name: Uint8Array): Promise<number | undefined> {
+  const [login, visits] = await sessions.batch([{ op: "get", key: name }, { op: "increment", key: "visits" }]);
+  if (login.ok) await sessions.put(name, { user: login.result.values[0].user }, { ifMatch: login.result.context });
+  // @ts-expect-error A put needs a value of the namespace's type.
+  await sessions.batch([{ op: "put", key: name, value: 1 }]);
+  return visits.result;
+}
+
+export async function* users(signal: AbortSignal): AsyncGenerator<string | undefined, void, undefined> {
+  for await (const { changes } of sessions.follow({ after: "now", signal })) yield* changes.map((one) => one.value?.user);
+}

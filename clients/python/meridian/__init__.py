@@ -6,17 +6,22 @@
     carts.counter("visits").add()
 """
 
+from .batch import Operation, Outcome
+from .changes import Change, ChangePage
 from .client import Client
 from .codecs import BYTES, JSON, TEXT, Codec
 from .counter import Counter
 from .errors import (
     BadRequestError,
+    CancelledError,
     ConflictError,
     ForbiddenError,
+    GoneError,
     MaybeError,
     MeridianError,
     NotYetError,
     OverloadedError,
+    PreconditionFailedError,
     SiblingsError,
     TimedOutError,
     TooLargeError,
@@ -35,6 +40,9 @@ __all__ = [
     "JSON",
     "TEXT",
     "BadRequestError",
+    "CancelledError",
+    "Change",
+    "ChangePage",
     "Client",
     "Codec",
     "ConflictError",
@@ -42,12 +50,16 @@ __all__ = [
     "FieldMap",
     "ForbiddenError",
     "Found",
+    "GoneError",
     "MaybeError",
     "MemberSet",
     "MeridianError",
     "Namespace",
     "NotYetError",
+    "Operation",
+    "Outcome",
     "OverloadedError",
+    "PreconditionFailedError",
     "Session",
     "SiblingsError",
     "TimedOutError",

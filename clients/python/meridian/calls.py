@@ -5,7 +5,7 @@ sent and not answered may have been done. It is sent again only if it `may_repea
 time is over, a write ends with a MaybeError.
 
 A region that does not hold a namespace names those that do. Its calls then go only there, until none of them
-can serve one.
+can serve one. A request with a `region` never leaves it.
 """
 
 import json
@@ -15,10 +15,12 @@ import threading
 import time
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, NamedTuple
 from urllib.parse import quote
 
+from .cancellation import raise_if_cancelled
 from .errors import (
+    BadRequestError,
     MaybeError,
     MeridianError,
     NotYetError,
@@ -50,11 +52,25 @@ class Request:
     may_repeat: bool = True
     session: str | None = None
     max_age: float = 0
+    headers: dict[str, str] = field(default_factory=dict)
+    region: str | None = None
+    needs_region: bool = False
+    accepts_404: bool = True
+    invalidates: str | None = None  # The prefix of the cached paths that a write affects, if it is not `path`.
+    has_lines: bool = False
+    cancel: threading.Event | None = None
+    new_call: "Callable[[Request, float], Call] | None" = None
 
     @property
     def namespace_path(self) -> str:
         """ "/ns/NAME"."""
         return "/".join(self.path.split("/")[:3])
+
+
+class Attempt(NamedTuple):
+    request: Request
+    timeout: float
+    wait: float = 0  # A long poll's time is added to the timeout.
 
 
 class Call:
@@ -80,6 +96,13 @@ class Call:
             return self.time_left
         first = min(LONGEST_FIRST_TRY_SECONDS, self.timeout / TRIES_IN_THE_TIME)
         return min(self.time_left, first * 2.0 ** (self.silences // 2))
+
+    def next_attempt(self) -> Attempt:
+        return Attempt(self.request, self.time_of_try)
+
+    def receive(self, answer: Answer) -> Answer:
+        """Returns the answer that decides whether the call succeeds, fails or is retried."""
+        return answer
 
     def fail(self, error: MeridianError, is_unsure: bool) -> None:
         self.trouble = error
@@ -134,21 +157,31 @@ class Calls:
         """With the session, if the request has one: then it is never given an answer that was kept."""
         if not request.max_age or request.session is not None:
             return self._send(request)
-        if found := self._kept.find(request.path, request.max_age, time.monotonic()):
+        path = request.path if request.region is None else f"{request.path}?{request.region}"
+        if found := self._kept.find(path, request.max_age, time.monotonic()):
             return found
-        place = self._kept.reserve(request.path, time.monotonic())
+        place = self._kept.reserve(path, time.monotonic())
         place.answer = self._send(request)
         return place.answer
 
+    def _check_region(self, request: Request) -> None:
+        known = [region.name for region in self.regions.all]
+        if request.region is not None and request.region not in known:
+            raise BadRequestError(f"this client has no region {request.region}, only {', '.join(known)}")
+        if request.region is None and request.needs_region and len(known) > 1:
+            raise BadRequestError(f'a condition or cursor holds in one region: use namespace(NAME, region="{known[0]}")')
+
     def _send(self, request: Request) -> Answer:
+        raise_if_cancelled(request.cancel)
+        self._check_region(request)
         if not self._places.acquire(blocking=False):
             raise OverloadedError(f"{self._max_in_flight} calls of this client are under way: wait for some to end")
         try:
-            return self._run(Call(request, self._timeout))
+            return self._run((request.new_call or Call)(request, self._timeout))
         finally:
             self._places.release()
             if request.is_write:
-                self._kept.forget(request.path)
+                self._kept.forget(request.invalidates or request.path)
 
     def _run(self, call: Call) -> Answer:
         self._survey.refresh(time.monotonic(), call.time_left / 2)
@@ -159,10 +192,12 @@ class Calls:
             raise
 
     def _go_from_node_to_node(self, call: Call) -> Answer:
+        region = call.request.region
         while True:
-            holders = self._holders.get(call.request.namespace_path, [])
+            holders = [region] if region is not None else self._holders.get(call.request.namespace_path, [])
             node = self.regions.pick(call.tried, time.monotonic(), holders)
             call.pause_before(node)
+            raise_if_cancelled(call.request.cancel)
             call.tried.append(node)
             answer = self._try(node, call)
             if answer is not None:
@@ -175,6 +210,7 @@ class Calls:
         try:
             answer = self.transport.send(self._message_to(node, call))
         except NoAnswer as error:
+            raise_if_cancelled(call.request.cancel)  # A cancelled call says nothing about the node.
             node.fail()
             call.silences += error.was_sent
             kind = TimedOutError if error.was_sent else UnavailableError
@@ -185,7 +221,8 @@ class Calls:
                 raise perhaps_done(error)
             raise
         node.is_suspect = False
-        if answer.status <= 300 or answer.status == 404:
+        answer = call.receive(answer)
+        if answer.status <= 300 or (answer.status == 404 and call.request.accepts_404):
             return answer
         call.fail(error_of(answer.status, answer.body), is_perhaps_done(answer.status, answer.body))
         if answer.status == 400 and self._learn_holders(call.request, node, answer.body.get("regions")):
@@ -197,6 +234,8 @@ class Calls:
 
     def _learn_holders(self, request: Request, refuser: Node, named: object) -> bool:
         """Whether the refusal names another region that this client knows."""
+        if request.region is not None:
+            return False
         others = [region.name for region in self.regions.all if region is not refuser.region]
         holders = [name for name in others if isinstance(named, list) and name in named]
         if holders:
@@ -205,12 +244,14 @@ class Calls:
 
     def _message_to(self, node: Node, call: Call) -> Message:
         """The node gives up a little earlier than this client, so that its own reason arrives."""
-        request = call.request
-        timeout = call.time_of_try
+        request, timeout, wait = call.next_attempt()
         query = query_of({**request.query, "Timeout-Ms": math.ceil(timeout * 900)})
         body = None if request.body is None else json.dumps(request.body).encode()
         target = f"{request.path}?{query}"
-        return Message(request.method, node.address, target, timeout, self._headers(body, request.session), body)
+        headers = request.headers | self._headers(body, request.session)
+        return Message(
+            request.method, node.address, target, timeout + wait, headers, body, request.has_lines, request.cancel
+        )
 
     def _headers(self, body: bytes | None, session: str | None) -> dict[str, str]:
         token = self._token() if callable(self._token) else self._token

@@ -1,12 +1,11 @@
 """A counter, under a key or in a field of a map."""
 
-import time
-import uuid
 from contextlib import suppress
 from typing import Any
 
 from .calls import Calls, Request
 from .errors import MeridianError
+from .increment_ids import IncrementIds
 from .pages import remove_all
 
 
@@ -14,14 +13,13 @@ class Counter:
     def __init__(self, calls: Calls, path: str) -> None:
         self._calls = calls
         self._path = path
-        self._behind = 0  # seconds by which this clock is behind that of the last answer
+        self._ids = IncrementIds()
 
     def add(self, by: int = 1, *, id: str | None = None, exactly_once: bool = True) -> int | None:
         """With an id it counts once, however often it is sent. The new value, if it could be read."""
         body: dict[str, Any] = {"by": by}
         if exactly_once:
-            # A name of the caller's may come again at any time, so it is of the generation that never ends.
-            body["id"] = f"0.{id}" if id else f"{int(time.time()) + self._behind}.{uuid.uuid4().hex}"
+            body["id"] = self._ids.make(id)
         request = Request("POST", self._path, body=body, is_write=True, may_repeat=exactly_once)
         try:
             return self._read(self._calls.make(request)).get("value")
@@ -41,6 +39,5 @@ class Counter:
         return remove_all(self._calls, self._path)
 
     def _read(self, told: dict[str, Any]) -> dict[str, Any]:
-        if told.get("generation"):
-            self._behind = told["generation"] - int(time.time())
+        self._ids.observe(told)
         return told

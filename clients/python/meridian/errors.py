@@ -13,6 +13,24 @@ class BadRequestError(MeridianError):
     code = "bad_request"
 
 
+class GoneError(BadRequestError):
+    """A feed cursor or increment id is too old."""
+
+    code = "gone"
+
+
+class PreconditionFailedError(MeridianError):
+    """The condition was false, and nothing was written."""
+
+    code = "precondition_failed"
+
+
+class CancelledError(MeridianError):
+    """The call's `cancel` event was set."""
+
+    code = "cancelled"
+
+
 class UnauthorizedError(MeridianError):
     """No access token, or one that is not good."""
 
@@ -81,6 +99,8 @@ TOLD_BY_NODES = {
     kind.code: kind
     for kind in (
         BadRequestError,
+        GoneError,
+        PreconditionFailedError,
         UnauthorizedError,
         ForbiddenError,
         ConflictError,

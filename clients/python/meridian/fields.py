@@ -6,8 +6,9 @@ from typing import TypeVar
 from .calls import Calls
 from .codecs import name_from
 from .counter import Counter
+from .names import Name, encode_name
 from .pages import entries_of, range_query, remove_all
-from .values import Found, Reading, Values, encode_name
+from .values import Found, Reading, Values
 
 V = TypeVar("V")
 
@@ -17,7 +18,7 @@ class FieldMap(Values[V]):
         super().__init__(calls, path + "/", reading)
         self._path = path
 
-    def counter(self, field: str) -> Counter:
+    def counter(self, field: Name) -> Counter:
         return Counter(self._calls, self._root + encode_name(field))
 
     def fields(

@@ -4,8 +4,8 @@ from collections.abc import Iterator
 
 from .calls import Calls, Request
 from .codecs import name_from
+from .names import Name, encode_name
 from .pages import entries_of, range_query, remove_all
-from .values import encode_name
 
 
 class MemberSet:
@@ -13,16 +13,16 @@ class MemberSet:
         self._calls = calls
         self._path = path
 
-    def add(self, member: str, *, expires_in: int | None = None) -> None:
+    def add(self, member: Name, *, expires_in: int | None = None) -> None:
         """May be repeated: an add beside a removal wins."""
         body = None if expires_in is None else {"expires_in": expires_in}
         self._calls.make(Request("PUT", self._path_of(member), body=body, is_write=True))
 
-    def remove(self, member: str) -> None:
+    def remove(self, member: Name) -> None:
         """Removes what is there when it is done, so a second one could remove what was added in between."""
         self._calls.make(Request("DELETE", self._path_of(member), is_write=True, may_repeat=False))
 
-    def __contains__(self, member: str) -> bool:
+    def __contains__(self, member: Name) -> bool:
         return "error" not in self._calls.make(Request("GET", self._path_of(member)))
 
     def __iter__(self) -> Iterator[str]:
@@ -36,5 +36,5 @@ class MemberSet:
     def clear(self) -> int:
         return remove_all(self._calls, self._path)
 
-    def _path_of(self, member: str) -> str:
+    def _path_of(self, member: Name) -> str:
         return f"{self._path}/{encode_name(member)}"

@@ -40,3 +40,12 @@ def remove_all(calls: Calls, path: str) -> int:
         after = page.get("next")
         if after is None:
             return removed
+
+
+def finish_removal(calls: Calls, path: str, query: dict[str, str | int | None], after: str | None) -> None:
+    """Deleting a field takes several pages if its counter has many rows. `after` is the first page's `next`."""
+    try:
+        while after is not None:
+            after = calls.make(Request("DELETE", path, {**query, "after": after}, is_write=True)).get("next")
+    except Exception as error:
+        raise perhaps_done(error)

@@ -23,7 +23,7 @@ class SessionCalls(Calls):
             return ",".join(self._tokens)
 
     def ask(self, request: Request) -> Answer:
-        if request.path.endswith("/keys"):  # a list of keys has no session
+        if request.path == f"{request.namespace_path}/keys":  # a list of keys has no session
             return self._calls.ask(request)
         sent = self.token
         answer = self._calls.ask(replace(request, session=sent or "new"))

@@ -12,6 +12,8 @@ from http.client import HTTPConnection, HTTPException, HTTPResponse, HTTPSConnec
 from typing import Any
 from urllib.parse import urlsplit
 
+from .cancellation import shut_down_on
+
 CONNECT_SECONDS = 1.0
 KEPT_A_NODE = 16
 KEPT_SECONDS = 30  # nodes close theirs after a minute
@@ -34,6 +36,8 @@ class Message:
     timeout: float
     headers: dict[str, str] = field(default_factory=dict)
     body: bytes | None = None
+    has_lines: bool = False
+    cancel: threading.Event | None = None
 
 
 @dataclass
@@ -60,8 +64,11 @@ class Transport:
         where = urlsplit(message.address).netloc
         connection = self._take(message.address) or self._connect(message)
         try:
-            told, body = exchange(connection, message, deadline)
-            answer = Answer(told.status, json.loads(body), told.getheader("X-Meridian-Session"))
+            with shut_down_on(message.cancel, connection.sock):
+                told, body = exchange(connection, message, deadline)
+            has_lines = message.has_lines and told.status == 200
+            parsed = {"lines": list(map(parse_object, body.rstrip().split(b"\n")))} if has_lines else parse_object(body)
+            answer = Answer(told.status, parsed, told.getheader("X-Meridian-Session"))
         except (OSError, HTTPException, ValueError) as error:
             connection.close()
             reason = "no answer in time" if isinstance(error, TimeoutError) else repr(error)
@@ -109,6 +116,13 @@ class Transport:
             for idle in self._idle.values():
                 while idle:
                     idle.pop()[1].close()
+
+
+def parse_object(text: bytes) -> dict[str, Any]:
+    parsed = json.loads(text)
+    if not isinstance(parsed, dict):
+        raise ValueError("the response is not a JSON object")
+    return parsed
 
 
 def has_ended(connection: HTTPConnection) -> bool:

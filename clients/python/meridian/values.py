@@ -3,11 +3,13 @@
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any, Generic, Literal, TypeVar
-from urllib.parse import quote
 
 from .calls import Calls, Request
 from .codecs import Codec, from_body, to_body
-from .errors import BadRequestError, SiblingsError
+from .conditions import IfMatch, with_condition
+from .errors import SiblingsError
+from .names import Name, encode_name
+from .pages import finish_removal
 
 V = TypeVar("V")
 Merge = Callable[[list[V]], V]
@@ -21,13 +23,6 @@ class Reading(Generic[V]):
     codec: Codec[V]
     merge: Merge[V] | None = None
     keeps_siblings: bool = False
-
-
-def encode_name(name: str) -> str:
-    """A name as a part of a path."""
-    if isinstance(name, str) and name:
-        return quote(name, safe="")
-    raise BadRequestError("a name must be a str that is not empty")
 
 
 def what_is_given(members: dict[str, Any]) -> dict[str, Any]:
@@ -61,23 +56,27 @@ class Values(Generic[V]):
         self._root = root
         self._reading = reading
 
-    def get(self, name: str, *, consistency: Consistency | None = None, max_age: float = 0) -> Found[V]:
+    def get(self, name: Name, *, consistency: Consistency | None = None, max_age: float = 0) -> Found[V]:
         """With `max_age` an answer that this client got less than so many seconds ago will do, but not in a session."""
         request = Request("GET", self._root + encode_name(name), {"Consistency": consistency}, max_age=max_age)
         return Found(self._calls.make(request), self._reading)
 
     def put(
         self,
-        name: str,
+        name: Name,
         value: V,
         *,
         context: str | None = None,
         expires_in: int | None = None,
         consistency: Consistency | None = None,
+        if_absent: bool = False,
+        if_present: bool = False,
+        if_match: IfMatch = ...,
     ) -> str:
         """The context of what was written.
 
         It is repeated only where nothing can be overwritten by it: values that are there stay beside it.
+        A false condition raises PreconditionFailedError. `if_match` takes a context; None means absent.
         """
         content = to_body(self._reading.codec.encode(value))
         request = Request(
@@ -88,10 +87,18 @@ class Values(Generic[V]):
             is_write=True,
             may_repeat=self._reading.keeps_siblings,
         )
-        written: str = self._calls.make(request)["context"]
+        written: str = self._calls.make(with_condition(request, if_absent, if_present, if_match))["context"]
         return written
 
-    def delete(self, name: str, *, context: str | None = None, consistency: Consistency | None = None) -> None:
+    def delete(
+        self,
+        name: Name,
+        *,
+        context: str | None = None,
+        consistency: Consistency | None = None,
+        if_present: bool = False,
+        if_match: IfMatch = ...,
+    ) -> None:
         """With a context it removes what that covers, however often. Without one whatever is there by then."""
         request = Request(
             "DELETE",
@@ -101,9 +108,10 @@ class Values(Generic[V]):
             is_write=True,
             may_repeat=bool(context),
         )
-        self._calls.make(request)
+        page = self._calls.make(with_condition(request, False, if_present, if_match))
+        finish_removal(self._calls, request.path, request.query, page.get("next"))
 
-    def update(self, name: str, change: Callable[[V | None], V], *, expires_in: int | None = None) -> V:
+    def update(self, name: Name, change: Callable[[V | None], V], *, expires_in: int | None = None) -> V:
         """Writes what `change` makes of the present value, in place of what was read."""
         found = self.get(name)
         value = change(found.value)
