@@ -155,7 +155,7 @@ int RunGateway(const topology::Topology& topology, const topology::Region& regio
   link.self = self;
   link.epoch = topology.epoch;
   link.speaks = static_cast<Protocol>(arguments.speaks);
-  const topology::Address listen = Listening(gateway.wan);
+  const topology::Address listen = process.ListenAt(topology, gateway.wan);
   link.listen = {listen.host, listen.port};
   link.exposure = security.exposure;
   if (security.credentials) link.security = SecurityOf(*security.credentials, machine);

@@ -161,12 +161,13 @@ void AddConnectionOptions(CLI::App& app, ConnectionOptions& options) {
 auto OpenClientPort(Process& process, const topology::Topology& topology,
                     const topology::Node& node, const Security& security) {
   io::ClientPort::Options port{topology.system, topology.epoch,
-                               ZmqEndpoint(Listening(node.client))};
+                               ZmqEndpoint(process.ListenAt(topology, node.client))};
   port.keys = process.client_keys();
   port.check = process.token_check();
   port.refused = [&process](const std::string& who, const std::string& why) {
     process.TellRefusal("client", who, why);
   };
+  port.unauthenticated = process.unauthenticated_limits();
   port.exposure = security.exposure;
   return io::ClientPort::Open(process.loop(), process.zmq(), std::move(port),
                               [&process](Bytes request, std::function<void(Bytes)> answered) {
@@ -228,7 +229,7 @@ int RunNode(const topology::Topology& topology, const topology::Region& region,
   if (!process.OpenRing(machine.ring(), node.ring)) return kCannotStart;
   auto clients = OpenClientPort(process, topology, node, security);
   if (!clients) return Refuse("client address", clients.error().message);
-  process.OnClientKeys([&] { (*clients)->Rebind(*process.client_keys()); });
+  process.OnClientKeys([&] { return (*clients)->Rebind(*process.client_keys()); });
   process.driver().AfterTurn([&] { (*clients)->Flush(); });
   if (!process.OpenRedis(topology, node.redis)) return kCannotStart;
   if (!process.OpenHttp(topology, node.http, ExtrasOf(own, arguments))) return kCannotStart;

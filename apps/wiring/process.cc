@@ -7,12 +7,14 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
+#include "base/printable.h"
 #include "io/loop/clocks.h"
 #include "io/process/files.h"
 #include "io/process/signals.h"
 #include "io/security/certificate.h"
 #include "topology/databases.h"
 #include "topology/topology_text.h"
+#include "wiring/listen_address.h"
 #include "wiring/system_map.h"
 
 namespace meridian::apps {
@@ -23,13 +25,14 @@ constexpr rlim_t kFilesWanted = 65536;
 // HTTP gets this part of them, and clients of Redis as much; the database takes another, the ring
 // and the client library the rest.
 constexpr std::size_t kPartForClients = 4;
+// The unauthenticated connections of a ZeroMQ port get at most this part.
+constexpr std::size_t kPartForUnauthenticated = 16;
 // Fewer connections than this are worth a warning.
 constexpr std::size_t kFewConnections = 1024;
 // Each peer of the region takes a socket, and two more for its monitor.
 constexpr int kZmqSocketsMax = 8192;
 
 constexpr auto kLookAtKeys = std::chrono::seconds(2);
-constexpr auto kBetweenRebinds = std::chrono::seconds(4);
 constexpr auto kWarnBefore = std::chrono::days(30);
 constexpr auto kWarnEach = std::chrono::hours(24);
 
@@ -58,7 +61,7 @@ std::vector<redis::Database> DatabasesIn(const topology::Ring& ring) {
 }
 
 bool Say(const std::string& what, const Error& error) {
-  std::fprintf(stderr, "%s: %s\n", what.c_str(), error.message.c_str());
+  std::fprintf(stderr, "%s\n", Printable(what + ": " + error.message).c_str());
   return false;
 }
 
@@ -117,8 +120,7 @@ Process::Process(std::string name, Machine& machine, io::Driver::Options options
       connection_loops_(loop_, connections.threads),
       zmq_(static_cast<int>(std::max(connections.threads, 1U)), kZmqSocketsMax),
       signals_(loop_, SIGINT, SIGTERM),
-      key_timer_(loop_),
-      rebind_timer_(loop_) {
+      key_timer_(loop_) {
   options.fatal = [this](const Error& error) {
     log_.Write(Severity::kError, "stopping: " + error.message);
     status_ = 1;
@@ -136,10 +138,27 @@ Process::~Process() {
   driver_.reset();
 }
 
+topology::Address Process::ListenAt(const topology::Topology& topology,
+                                    const topology::Address& port) const {
+  return ListenAddress(topology, name_, port, security_.exposure);
+}
+
+io::UnauthenticatedLimits Process::unauthenticated_limits() const {
+  io::UnauthenticatedLimits limits;
+  limits.connections =
+      std::min(limits.connections, AllowManyFiles(connections_max_) / kPartForUnauthenticated);
+  return limits;
+}
+
 bool Process::OpenRing(const topology::Ring& ring, const topology::Address& bind) {
   if (security_.credentials && !UseRingKeys(ring)) return false;
-  io::ZmqRing::Options options{ring.self(), ZmqEndpoint(Listening(bind)), RingPeers(ring)};
+  io::ZmqRing::Options options{ring.self(), ZmqEndpoint(ListenAt(ring.topology(), bind)),
+                               RingPeers(ring)};
   options.keys = ring_keys_;
+  options.unauthenticated = unauthenticated_limits();
+  options.refused = [this](const std::string& who, const std::string& why) {
+    refusals_.Tell("ring", who, why);
+  };
   options.exposure = security_.exposure;
   options.speaks = speaks_();
   options.system = ring.topology().system;
@@ -153,7 +172,6 @@ bool Process::OpenRing(const topology::Ring& ring, const topology::Address& bind
   });
   if (!opened) return Say("ring address", opened.error());
   ring_ = std::move(*opened);
-  in_force_ = &ring;
   view_ = ring.view();
   PublishView(ring);
   driver_->UseRing(*ring_);
@@ -193,7 +211,8 @@ bool Process::UseRingKeys(const topology::Ring& ring) {
 std::optional<std::string> Process::Identify(const io::ZapRequest& request) {
   if (request.domain == io::kClientDomain) return "client";  // its token says who it is
   if (const auto process = ring_keys_->WhoHas(request.key)) return ToString(*process);
-  refusals_.Tell("ring", request.address, "its key is not that of a process of this region");
+  refusals_.Tell("ring", io::UnmappedHost(request.address),
+                 "its key is not that of a process of this region");
   return std::nullopt;
 }
 
@@ -216,37 +235,34 @@ void Process::WatchKeys() {
 }
 
 void Process::RefreshKeys() {
+  // A new key is reported one look later. By then, what was sent with the old one has arrived and
+  // clients have reloaded their files too, so the next step of a rotation may follow at once.
+  if (std::exchange(has_rebound_, false)) NoteKeysInUse();
   const Result<bool> changed = security_.credentials->Refresh();
-  const std::string trouble = changed ? "" : changed.error().message;
-  if (std::exchange(key_trouble_, trouble) != trouble && !trouble.empty()) {
-    log_.Write(Severity::kError, "the keys stay as they were: " + trouble);
+  std::string trouble =
+      changed ? "" : "keeping the current credentials: " + changed.error().message;
+  if (must_rebind_ || (changed && *changed)) {
+    const Result<Done> used = UseNewCredentials();
+    must_rebind_ = !used;
+    if (!used) trouble = "restart this process to use the new credentials: " + used.error().message;
   }
-  if (!changed || !*changed) return;
+  if (std::exchange(key_trouble_, trouble) != trouble && !trouble.empty()) {
+    log_.Write(Severity::kError, trouble);
+  }
+}
+
+Result<Done> Process::UseNewCredentials() {
   const io::Credentials& now = security_.credentials->now();
   security_.signer->Use(now.signing_secrets);
   const io::CurveKeys before = ring_keys_->own();
   ring_keys_->SetSecrets(now.ring_secrets);
-  if (ring_keys_->own() != before) {
-    RebindInTurn();
-  } else {
-    NoteKeysInUse();
-  }
+  if (Result<Done> bound = ring_->Rebind(); !bound) return bound;
+  if (Result<Done> bound = rebind_clients_(); !bound) return bound;
+  has_rebound_ = ring_keys_->own() != before;
+  if (!has_rebound_) NoteKeysInUse();
   warned_at_.reset();
-  log_.Write(Severity::kInfo, "new keys are in use");
-}
-
-// Its peers lose their connections for a moment: that must not happen to all of a region at once.
-void Process::RebindInTurn() {
-  const auto peers = NamesInRing(*in_force_);
-  const auto before = std::distance(peers.begin(), peers.lower_bound(in_force_->self()));
-  rebind_timer_.expires_after(before * kBetweenRebinds);
-  rebind_timer_.async_wait([this](const boost::system::error_code& error) {
-    if (error) return;
-    ring_->Rebind();
-    rebind_clients_();
-    NoteKeysInUse();
-    log_.Write(Severity::kInfo, "the ring and its clients connect with the new keys");
-  });
+  log_.Write(Severity::kInfo, "new credentials are in use");
+  return Done{};
 }
 
 void Process::NoteKeysInUse() {
@@ -324,7 +340,7 @@ std::optional<io::ServerAccess> Process::AccessOf(const std::string& door) {
 bool Process::OpenRedis(const topology::Topology& topology, const topology::Address& bind) {
   if (bind.port == 0) return true;
   io::redis::RedisOptions options;
-  const topology::Address own = Listening(bind);
+  const topology::Address own = ListenAt(topology, bind);
   options.host = own.host;
   options.port = own.port;
   options.node = name_;
@@ -346,7 +362,7 @@ bool Process::OpenRedis(const topology::Topology& topology, const topology::Addr
 bool Process::OpenHttp(const topology::Topology& topology, const topology::Address& bind,
                        io::HttpExtras extras) {
   io::HttpOptions options;
-  const topology::Address own = Listening(bind);
+  const topology::Address own = ListenAt(topology, bind);
   options.host = own.host;
   options.port = own.port;
   options.exposure = security_.exposure;

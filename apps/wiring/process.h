@@ -85,8 +85,13 @@ class Process {
   io::ConsoleLog& log() { return log_; }
   // Of the client ports of this region; nothing: all is in clear.
   std::optional<io::CurveKeys> client_keys() const;
-  // Called when those are others, and it is this process's turn to use them.
-  void OnClientKeys(std::function<void()> rebind) { rebind_clients_ = std::move(rebind); }
+  // Called when those may have changed.
+  void OnClientKeys(std::function<Result<Done>()> rebind) { rebind_clients_ = std::move(rebind); }
+  // Returns the local address that a port of this process binds.
+  topology::Address ListenAt(const topology::Topology& topology,
+                             const topology::Address& port) const;
+  // These apply to each ZeroMQ port.
+  io::UnauthenticatedLimits unauthenticated_limits() const;
   // Logs who was refused at which listener (io/security/refusal_log.h).
   void TellRefusal(const std::string& door, const std::string& who, const std::string& why) {
     refusals_.Tell(door, who, why);
@@ -113,7 +118,7 @@ class Process {
   std::optional<std::string> Identify(const io::ZapRequest& request);
   void WatchKeys();
   void RefreshKeys();
-  void RebindInTurn();
+  Result<Done> UseNewCredentials();
   void NoteKeysInUse();
   void WarnOfEnd();
   void AddFacts(io::HttpExtras& extras);
@@ -136,18 +141,18 @@ class Process {
   int status_ = 0;
   int open_servers_ = 0;  // that have answers on their way, once the process ends
   boost::asio::steady_timer key_timer_;
-  boost::asio::steady_timer rebind_timer_;
-  std::function<void()> rebind_clients_ = [] {};
-  std::string key_trouble_;  // that was told
-  std::string certificate_;  // the fingerprint of the one whose keys all listeners use
+  std::function<Result<Done>()> rebind_clients_ = [] { return Done{}; };
+  bool must_rebind_ = false;
+  bool has_rebound_ = false;  // The previous look at the file changed the keys of the ports.
+  std::string key_trouble_;   // that was told
+  std::string certificate_;   // the fingerprint of the one whose keys all listeners use
   std::optional<Instant> warned_at_;
   std::shared_ptr<io::RingKeys> ring_keys_;  // null: all is in clear
   std::unique_ptr<io::ZapHandler> doorkeeper_;
   std::unique_ptr<io::Driver> driver_;
   std::unique_ptr<io::ZmqRing> ring_;
-  const topology::Ring* in_force_ = nullptr;  // as the machine has it
-  std::uint64_t view_ = 0;                    // whose peers ring_ has
-  Format format_ = kOldestFormat;             // of served_view_
+  std::uint64_t view_ = 0;         // whose peers ring_ has
+  Format format_ = kOldestFormat;  // of served_view_
   std::unique_ptr<io::HttpServer> http_;
   std::unique_ptr<io::redis::RedisServer> redis_;  // null: the topology names no port for it
 };

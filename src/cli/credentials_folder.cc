@@ -35,7 +35,9 @@ struct Issued {
 // Under which clients reach it, on its own machine as well.
 std::vector<std::string> HostsOf(std::initializer_list<const topology::Address*> addresses) {
   std::set<std::string> hosts = {"localhost", "127.0.0.1", "::1"};
-  for (const topology::Address* address : addresses) hosts.insert(address->host);
+  for (const topology::Address* address : addresses) {
+    if (address->port != 0) hosts.insert(address->host);
+  }
   return {hosts.begin(), hosts.end()};
 }
 
@@ -44,7 +46,8 @@ std::vector<Issued> ProcessesOf(const topology::Topology& topology) {
   for (const topology::Region& region : topology.regions) {
     if (region.state == topology::RegionState::kRemoved) continue;
     for (const topology::Node& node : region.nodes) {
-      all.push_back({region.name, node.name, HostsOf({&node.http, &node.ring, &node.client})});
+      all.push_back(
+          {region.name, node.name, HostsOf({&node.http, &node.ring, &node.client, &node.redis})});
     }
     for (const topology::Gateway& gateway : region.gateways) {
       all.push_back(

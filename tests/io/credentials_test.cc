@@ -8,6 +8,7 @@
 #include "base/base64url.h"
 #include "io/scratch_directory.h"
 #include "io/security/authority.h"
+#include "io/security/hmac_signer.h"
 #include "io/security/live_credentials.h"
 #include "io/security/ring_keys.h"
 
@@ -86,15 +87,26 @@ TEST_F(AuthorityTest, NeighbouringStepsOfAReplacementKnowEachOther) {
   }
 }
 
-TEST_F(AuthorityTest, AReplacementLeavesNothingOfTheOld) {
+TEST_F(AuthorityTest, ARotationReplacesEverySecret) {
   const Credentials before = Node("us-east-1");
   for (int step = 0; step < 3; ++step) ASSERT_TRUE(authority.Advance());
   const Credentials after = Node("us-east-1");
   EXPECT_NE(before.ring_secrets, after.ring_secrets);
-  EXPECT_NE(before.signing_secrets, after.signing_secrets);
+  EXPECT_NE(before.signing_secrets.front(), after.signing_secrets.front());
   EXPECT_NE(before.token_keys, after.token_keys);
   EXPECT_NE(before.authorities, after.authorities);
   EXPECT_EQ(after.ring_secrets.size(), 1U);
+}
+
+TEST_F(AuthorityTest, ASignatureOutlivesOneRotationButNotTwo) {
+  HmacSigner signer(Node("us-east-1").signing_secrets.front());
+  const std::uint64_t signature = signer.Sign("context");
+  for (int step = 1; step <= 6; ++step) {
+    ASSERT_TRUE(authority.Advance());
+    signer.Use(Node("us-east-1").signing_secrets);
+    EXPECT_EQ(signer.HasSigned("context", signature), step < 6) << step;
+    EXPECT_EQ(signer.Sign("context") == signature, step < 2) << step;
+  }
 }
 
 class AccessTokenTest : public AuthorityTest {

@@ -120,5 +120,51 @@ TEST_F(RingSecurityTest, WhoKnowsBothSecretsReachesEverybody) {
   EXPECT_TRUE(Arrives(*second, kSecond, at_first_));
 }
 
+TEST_F(RingSecurityTest, RotationsLoseNoMessage) {
+  const Bytes third(32, 'c');
+  known_ = Keys({kOldSecret, kNewSecret, third}, "us-east-1");
+  const std::array keys{Keys({kOldSecret}, "us-east-1"), Keys({kOldSecret}, "us-east-2")};
+  const std::array rings{Open(kFirst, keys[0], at_first_), Open(kSecond, keys[1], at_second_)};
+  std::size_t sent = 0;
+  const auto send = [&] {
+    for (int i = 0; i < 100; ++i, ++sent) {
+      rings[0]->Send({kFirst, kSecond, Bytes(1000, 'x')});
+      rings[1]->Send({kSecond, kFirst, Bytes(1000, 'x')});
+      for (const auto& ring : rings) ring->Flush();
+    }
+  };
+  const std::vector<std::vector<Bytes>> steps = {
+      {kOldSecret, kNewSecret}, {kNewSecret, kOldSecret}, {kNewSecret},
+      {kNewSecret, third},      {third, kNewSecret},      {third}};
+  for (const std::vector<Bytes>& secrets : steps) {
+    for (std::size_t i = 0; i < rings.size(); ++i) {
+      send();
+      keys[i]->SetSecrets(secrets);
+      ASSERT_TRUE(rings[i]->Rebind());
+      send();
+      ASSERT_TRUE(RunUntil([&] { return at_first_.size() == sent && at_second_.size() == sent; }));
+    }
+  }
+}
+
+TEST_F(RingSecurityTest, AnOpenConnectionIsNotHeardOnceItsKeyIsWithdrawn) {
+  const auto first = Open(kFirst, known_, at_first_);
+  const auto second = Open(kSecond, Keys({kOldSecret}, "us-east-2"), at_second_);
+  ASSERT_TRUE(Arrives(*second, kSecond, at_first_));
+  known_->SetSecrets({kNewSecret});
+  at_first_.clear();
+  ASSERT_TRUE(first->Rebind());
+  second->Send({kSecond, kFirst, "hello"});
+  second->Flush();
+  EXPECT_TRUE(RunUntil([&] { return first->counters().frames_unknown > 0; }));
+  EXPECT_TRUE(at_first_.empty());
+}
+
+TEST_F(RingSecurityTest, AnEncryptedPortIsNotSharedWithAnotherRing) {
+  const auto first = Open(kFirst, known_, at_first_);
+  EXPECT_FALSE(ZmqRing::Open(loop_, zmq_, {.self = kFirst, .bind = kFirstAddress, .keys = known_},
+                             [](const Message&) {}));
+}
+
 }  // namespace
 }  // namespace meridian::io

@@ -7,6 +7,8 @@
 #include <optional>
 #include <sstream>
 
+#include "io/tcp/connector.h"
+
 namespace meridian::io {
 
 namespace {
@@ -39,18 +41,22 @@ class WanEmulator::Connection : public std::enable_shared_from_this<Connection> 
             far_, near_, std::move(back), [this] { End(); }, [this] { Close(); }),
         closed_(std::move(closed)) {}
 
-  void Start(const tcp::endpoint& target) {
+  void Start(const Endpoint& target) {
     Tune(near_);
-    far_.async_connect(target, [this, self = shared_from_this()](const error_code& error) {
-      if (!closed_) return;
-      if (error) return Close();
-      Tune(far_);
-      there_.Start(self);
-      back_.Start(self);
-    });
+    connector_.Start(
+        far_.get_executor(), target,
+        [this, self = shared_from_this()](const error_code& error, tcp::socket socket) {
+          if (!closed_) return;
+          if (error) return Close();
+          far_ = std::move(socket);
+          Tune(far_);
+          there_.Start(self);
+          back_.Start(self);
+        });
   }
   // Both ends see a reset.
   void Close() {
+    connector_.Cancel();
     if (!closed_) return;
     const auto closed = std::exchange(closed_, nullptr);
     there_.Stop();
@@ -78,6 +84,7 @@ class WanEmulator::Connection : public std::enable_shared_from_this<Connection> 
   const Direction direction_;
   tcp::socket near_;
   tcp::socket far_;
+  Connector connector_;
   EmulatedPipe there_;
   EmulatedPipe back_;
   int ends_ = 0;
@@ -127,14 +134,12 @@ void WanEmulator::Stop() {
 void WanEmulator::Admit(const Link& link, tcp::socket socket) {
   const Direction direction{link.from, link.to};
   const WirePtr& there = wires_.at(direction);
-  error_code error;
-  const auto address = AddressOf(link.target.host, error);
-  if (there->cut || error) return Abort(socket);
+  if (there->cut) return Abort(socket);
   const auto connection = std::make_shared<Connection>(
       direction, std::move(socket), there, wires_.at({direction.second, direction.first}),
       [this](const std::shared_ptr<Connection>& closed) { connections_.erase(closed); });
   connections_.insert(connection);
-  connection->Start({address, link.target.port});
+  connection->Start(link.target);
 }
 
 std::string WanEmulator::Execute(const std::string& line) {

@@ -1,6 +1,5 @@
 #include "io/http/http_fetch.h"
 
-#include <boost/asio/connect.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
 #include <boost/beast/http/parser.hpp>
@@ -10,6 +9,7 @@
 #include <utility>
 
 #include "io/security/byte_stream.h"
+#include "io/tcp/connector.h"
 
 namespace meridian::io {
 namespace {
@@ -26,7 +26,6 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   Exchange(const asio::any_io_executor& loop, FetchOrder order, Done done)
       : order_(std::move(order)),
         done_(std::move(done)),
-        resolver_(loop),
         timer_(loop),
         stream_(tcp::socket(loop), order_.tls) {
     parser_.body_limit(order_.body_bytes_max);
@@ -37,20 +36,18 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
     timer_.async_wait([self = shared_from_this()](Code error) {
       if (!error) self->GiveUp("no answer in time");
     });
-    resolver_.async_resolve(order_.to.host, std::to_string(order_.to.port),
-                            [self = shared_from_this()](Code error, const auto& found) {
-                              if (self->Failed(error, "its name is not known")) return;
-                              self->Connect(found);
-                            });
+    connector_.Start(timer_.get_executor(), order_.to,
+                     [self = shared_from_this()](Code error, tcp::socket socket) {
+                       self->OnConnected(error, std::move(socket));
+                     });
   }
 
  private:
-  void Connect(const tcp::resolver::results_type& found) {
-    asio::async_connect(stream_.socket(), found,
-                        [self = shared_from_this()](Code error, const tcp::endpoint&) {
-                          if (self->Failed(error, "no way leads there")) return;
-                          self->ShakeHands();
-                        });
+  void OnConnected(Code error, tcp::socket socket) {
+    const bool is_unknown = error.category() == asio::error::get_netdb_category();
+    if (Failed(error, is_unknown ? "its name is not known" : "no way leads there")) return;
+    stream_.socket() = std::move(socket);
+    ShakeHands();
   }
 
   void ShakeHands() {
@@ -92,7 +89,7 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   void End(Result<HttpResponse> result) {
     if (!done_) return;
     timer_.cancel();
-    resolver_.cancel();
+    connector_.Cancel();
     Code ignored;
     stream_.socket().close(ignored);
     std::exchange(done_, nullptr)(std::move(result));
@@ -100,7 +97,7 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
 
   FetchOrder order_;
   Done done_;  // empty: it is over
-  tcp::resolver resolver_;
+  Connector connector_;
   asio::steady_timer timer_;
   ByteStream stream_;
   boost::beast::flat_buffer buffer_;

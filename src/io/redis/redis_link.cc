@@ -1,7 +1,6 @@
 #include "io/redis/redis_link.h"
 
 #include <array>
-#include <boost/asio/connect.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/ssl.hpp>
@@ -10,6 +9,7 @@
 #include <utility>
 
 #include "base/host_port.h"
+#include "io/tcp/connector.h"
 #include "redis/reply.h"
 
 namespace meridian::io::redis {
@@ -19,12 +19,7 @@ class RedisLink::Socket {
   using Code = boost::system::error_code;
 
   Code Connect(const RedisUrl& url) {
-    Code code;
-    const auto addresses =
-        Tcp::resolver(context_).resolve(url.host, std::to_string(url.port), code);
-    if (code) return code;
-    code =
-        Await(kConnectTime, [&](auto done) { boost::asio::async_connect(tcp_, addresses, done); });
+    Code code = ConnectWithin(context_, {url.host, url.port}, kConnectTime, tcp_);
     if (!code) tcp_.set_option(Tcp::no_delay(true), code);
     return code;
   }

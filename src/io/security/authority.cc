@@ -51,7 +51,8 @@ void UseNew(Authority& authority) {
 void ForgetOld(Authority& authority) {
   authority.certificates.resize(1);
   authority.token_keys.resize(1);
-  authority.signing_secrets.resize(1);
+  // Clients still hold contexts and sessions that the previous secret signed.
+  authority.signing_secrets.resize(std::min<std::size_t>(authority.signing_secrets.size(), 2));
   for (auto& [region, secrets] : authority.ring_secrets) secrets.resize(1);
 }
 

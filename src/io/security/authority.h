@@ -12,6 +12,8 @@
 //     kNone       one of each                       Advance() makes new ones
 //     kBelieved   the old are used, both believed   Advance() has the new ones used
 //     kUsed       the new are used, both believed   Advance() forgets the old ones
+//
+// The previous signing secret is an exception: it verifies until the next rotation has finished.
 
 #pragma once
 

@@ -13,7 +13,8 @@ namespace meridian::io {
 
 inline constexpr const char* kCredentialsVariable = "MERIDIAN_CREDENTIALS";
 
-// Null when the variable is not set, or its file cannot be read. Read once, at the first call.
+// Null when the variable is not set, or its file cannot be read. The file is read again when a
+// second has passed, so that a long command outlives a rotation. Earlier results stay valid.
 const Credentials* EnvironmentCredentials();
 
 }  // namespace meridian::io

@@ -11,15 +11,19 @@
 #include <functional>
 #include <string>
 
+#include "base/host_port.h"
 #include "base/result.h"
 
 namespace meridian::io {
+
+// Fails with kInvalidArgument unless `endpoint` is "tcp://host:port".
+Result<HostPort> ParseTcpEndpoint(const std::string& endpoint);
 
 // Whether nothing has to be looked up.
 bool HasAddress(const std::string& endpoint);
 
 // `endpoint` is "tcp://host:port". Calls `done` from the loop, or at once for what has an address
-// already. Of a name with several addresses one is taken, in turn if the resolver turns them.
+// already. Of a name with several addresses the first that accepts a connection is taken.
 void ResolveThen(boost::asio::io_context& loop, const std::string& endpoint,
                  std::function<void(Result<std::string> resolved)> done);
 

@@ -1,8 +1,10 @@
 #include "io/tcp/tcp.h"
 
 #include <netinet/tcp.h>
+#include <unistd.h>
 
 #include <boost/asio/detail/socket_option.hpp>
+#include <boost/asio/ip/v6_only.hpp>
 
 #include "base/host_port.h"
 
@@ -14,6 +16,7 @@ using boost::system::error_code;
 
 template <int kName>
 using TcpNumber = asio::detail::socket_option::integer<IPPROTO_TCP, kName>;
+using ReusePort = asio::detail::socket_option::boolean<SOL_SOCKET, SO_REUSEPORT>;
 
 }  // namespace
 
@@ -25,7 +28,20 @@ asio::ip::address AddressOf(const std::string& host, error_code& error) {
   return asio::ip::make_address(host == "localhost" ? "127.0.0.1" : host, error);
 }
 
-Result<Done> Listen(tcp::acceptor& acceptor, const Endpoint& endpoint, const Exposure& exposure) {
+bool HasIpv6() {
+  const int probe = ::socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (probe >= 0) ::close(probe);
+  return probe >= 0;
+}
+
+std::string UnmappedHost(const std::string& host) {
+  constexpr std::string_view kPrefix = "::ffff:";
+  const bool is_mapped = host.starts_with(kPrefix) && host.find('.') != std::string::npos;
+  return is_mapped ? host.substr(kPrefix.size()) : host;
+}
+
+Result<Done> Listen(tcp::acceptor& acceptor, const Endpoint& endpoint, const Exposure& exposure,
+                    PortSharing sharing) {
   if (Result<Done> allowed = MayListen(endpoint.host, exposure); !allowed) return allowed;
   const std::string what = "listen on " + ToString(endpoint) + ": ";
   error_code error;
@@ -39,7 +55,11 @@ Result<Done> Listen(tcp::acceptor& acceptor, const Endpoint& endpoint, const Exp
   };
   if (acceptor.open(local.protocol(), error); error) return close();
   if (acceptor.set_option(tcp::acceptor::reuse_address(true), error); error) return close();
-  if (acceptor.bind(local, error); error) return close();
+  if (address.is_v6()) acceptor.set_option(asio::ip::v6_only(false), error);
+  if (!error && sharing == PortSharing::kJoin) acceptor.set_option(ReusePort(true), error);
+  if (!error) acceptor.bind(local, error);
+  if (!error && sharing == PortSharing::kFirst) acceptor.set_option(ReusePort(true), error);
+  if (error) return close();
   if (acceptor.listen(tcp::acceptor::max_listen_connections, error); error) return close();
   return Done{};
 }

@@ -34,10 +34,21 @@ std::string ToString(const Endpoint& endpoint);
 // Nothing is looked up: an address, or localhost, which is 127.0.0.1 wherever we listen.
 asio::ip::address AddressOf(const std::string& host, boost::system::error_code& error);
 
+// Whether the kernel supports IPv6.
+bool HasIpv6();
+// A dual-stack listener sees an IPv4 peer as "::ffff:10.0.0.9". This returns "10.0.0.9".
+std::string UnmappedHost(const std::string& host);
+
+enum class PortSharing {
+  kNone,
+  kFirst,  // The port must be free, and more listeners may join later.
+  kJoin,
+};
+
 // Opens, binds and listens. kInvalidArgument when it may not be listened there, kIo if the port is
 // not to be had.
 Result<Done> Listen(tcp::acceptor& acceptor, const Endpoint& endpoint,
-                    const Exposure& exposure = {});
+                    const Exposure& exposure = {}, PortSharing sharing = PortSharing::kNone);
 
 // For a connection between regions: no Nagle, and a peer that is silent for ten seconds is dead,
 // whether there is something to say to it or not.

@@ -1,7 +1,6 @@
 #include "io/wan/wan_dialer.h"
 
 #include <algorithm>
-#include <boost/asio/connect.hpp>
 #include <boost/asio/read.hpp>
 #include <boost/asio/write.hpp>
 #include <utility>
@@ -52,6 +51,7 @@ void WanDialer::Start() {
 void WanDialer::Stop() {
   stopped_ = true;
   error_code ignored;
+  if (connection_) connection_->connector.Cancel();
   if (connection_) connection_->stream.socket().close(ignored);
   connection_.reset();
   timer_.cancel();
@@ -81,17 +81,13 @@ void WanDialer::Dial() {
   timer_.async_wait([this, self = shared_from_this(), connection](const error_code& error) {
     if (!error && IsCurrent(connection) && !figures_.connected) Lose("no answer");
   });
-  connection->resolver.async_resolve(
-      options_.address.host, std::to_string(options_.address.port), tcp::resolver::numeric_service,
-      [this, self = shared_from_this(), connection](const error_code& error, auto endpoints) {
+  connection->connector.Start(
+      io_.get_executor(), options_.address,
+      [this, self = shared_from_this(), connection](const error_code& error, tcp::socket socket) {
         if (!IsCurrent(connection)) return;
         if (error) return Lose(error.message());
-        asio::async_connect(connection->stream.socket(), endpoints,
-                            [this, self, connection](const error_code& failed, const auto&) {
-                              if (!IsCurrent(connection)) return;
-                              if (failed) return Lose(failed.message());
-                              ShakeHands(connection);
-                            });
+        connection->stream.socket() = std::move(socket);
+        ShakeHands(connection);
       });
 }
 
@@ -272,6 +268,7 @@ void WanDialer::Lose(const std::string& reason) {
                                        ToString(options_.address) + " is down: " + reason);
   }
   if (figures_.connected && steady_clock::now() - connection_->since >= kStable) wait_ = kWaitMin;
+  connection_->connector.Cancel();
   Abort(connection_->stream.socket());
   connection_.reset();
   figures_.connected = false;

@@ -22,6 +22,7 @@
 #include "base/random.h"
 #include "io/compression/zstd_stream.h"
 #include "io/security/byte_stream.h"
+#include "io/tcp/connector.h"
 #include "io/tcp/tcp.h"
 #include "io/wan/byte_cap.h"
 #include "io/wan/compression_level.h"
@@ -70,9 +71,9 @@ class WanDialer : public std::enable_shared_from_this<WanDialer> {
   // they know themselves outdated when it is no longer `connection_`.
   struct Connection {
     Connection(asio::io_context& io, int level, TlsContext tls)
-        : resolver(io), stream(tcp::socket(io), std::move(tls)), compressor(level) {}
+        : stream(tcp::socket(io), std::move(tls)), compressor(level) {}
 
-    tcp::resolver resolver;
+    Connector connector;
     ByteStream stream;
     Compressor compressor;
     Bytes hello;

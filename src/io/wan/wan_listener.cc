@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "io/compression/zstd_stream.h"
+#include "io/tcp/eviction.h"
 
 namespace meridian::io {
 
@@ -39,6 +40,7 @@ class WanListener::Accepted : public std::enable_shared_from_this<Accepted> {
   bool IsOf(ProcessId peer) const { return peer_ == peer; }
   bool IsWelcome() const { return peer_.has_value(); }
   std::uint64_t number() const { return number_; }  // in the order of their coming
+  const std::string& host() const { return host_; }
 
  private:
   static TlsContext TlsOf(const Options& options) {
@@ -58,6 +60,7 @@ class WanListener::Accepted : public std::enable_shared_from_this<Accepted> {
 
   std::shared_ptr<WanListener> listener_;
   const std::uint64_t number_;
+  std::string host_;
   ByteStream stream_;
   asio::steady_timer timer_;  // until the hello
   bool closed_ = false;
@@ -73,6 +76,8 @@ class WanListener::Accepted : public std::enable_shared_from_this<Accepted> {
 };
 
 void WanListener::Accepted::Start() {
+  error_code gone;
+  host_ = UnmappedHost(stream_.socket().remote_endpoint(gone).address().to_string());
   Tune(stream_.socket());
   timer_.expires_after(kHelloLimit);
   timer_.async_wait([this, self = shared_from_this()](const error_code& error) {
@@ -117,7 +122,7 @@ std::string WanListener::Accepted::Name() const {
   if (peer_) return ToString(*peer_);
   error_code error;
   const tcp::endpoint remote = stream_.socket().remote_endpoint(error);
-  return error ? "a peer that is gone" : ToString({remote.address().to_string(), remote.port()});
+  return error ? "a peer that is gone" : ToString({host_, remote.port()});
 }
 
 void WanListener::Accepted::Read() {
@@ -283,14 +288,15 @@ void WanListener::Take(tcp::socket socket) {
 }
 
 void WanListener::DropStranger() {
-  std::size_t strangers = 0;
-  std::shared_ptr<Accepted> oldest;
+  std::vector<std::shared_ptr<Accepted>> waiting;
+  std::vector<EvictionCandidate> candidates;
   for (const auto& connection : connections_) {
     if (connection->IsWelcome()) continue;
-    ++strangers;
-    if (!oldest || connection->number() < oldest->number()) oldest = connection;
+    waiting.push_back(connection);
+    candidates.push_back({connection->host(), connection->number()});
   }
-  if (strangers >= kStrangersMax) oldest->Close("too many wait to be welcomed");
+  if (waiting.size() < kStrangersMax) return;
+  waiting[ChooseEviction(candidates)]->Close("too many unauthenticated connections");
 }
 
 void WanListener::LogRefusal(const std::string& who, const std::string& reason) {

@@ -7,7 +7,7 @@
 // closed; he will try again, which is not logged again. So is one whose frames cannot be read. A
 // gateway that connects again replaces its own earlier connection, which is dead or about to be.
 // Nobody makes us keep more than a frame's bytes that he has sent. At most 64 connections wait to
-// be welcomed: with one more the oldest of them goes, so that strangers keep no gateway out.
+// be welcomed: one more displaces another (io/tcp/eviction.h).
 //
 // Owned by a shared_ptr, for handlers under way keep it alive; Stop makes them do nothing.
 

@@ -11,6 +11,8 @@ namespace {
 
 constexpr int kAnswersAWake = 64;
 constexpr std::size_t kRequestBytesGoal = std::size_t{1} << 20;
+// After so long without a connection, the name is looked up again.
+constexpr std::chrono::seconds kRedialAfter{5};
 
 }  // namespace
 
@@ -39,7 +41,7 @@ Result<Done> ClientLink::Connect(NodeId node, const std::string& endpoint) {
     RedialSoon(node);
     return Done{};
   }
-  Result<Done> dialled = Dial(node, at->second);
+  Result<Done> dialled = Dial(node, at->second, endpoint);
   if (!dialled) peers_.erase(at);
   return dialled;
 }
@@ -53,6 +55,7 @@ void ClientLink::RedialSoon(NodeId node) {
 
 void ClientLink::Redial(NodeId node) {
   Peer& peer = peers_.at(node);
+  peer.dial.reset();
   peer.monitor.reset();
   peer.socket.reset();
   peer.lost = false;
@@ -60,34 +63,65 @@ void ClientLink::Redial(NodeId node) {
   turn_over_();
 }
 
-Result<Done> ClientLink::Dial(NodeId node, Peer& peer) {
-  ZmqSocket::Options options{.kind = ZmqSocket::Kind::kDealer};
-  if (access_) {
-    const std::vector<std::string>& keys = access_->server_keys;
-    options.curve = CurveOptions{own_keys_, keys[peer.dials % keys.size()], {}};
-  }
-  auto socket = ZmqSocket::Open(loop_, context_, options);
-  if (!socket) return socket.failure();
-  (*socket)->OnWake([this, node, &peer] { Drain(node, peer); });
-  auto monitor =
-      ZmqMonitor::Open(loop_, context_, (*socket)->handle(),
-                       [this, node, &peer](bool connected) { OnNews(node, peer, connected); });
-  if (!monitor) return monitor.failure();
-  peer.socket = std::move(*socket);
-  peer.monitor = std::move(*monitor);
-  peer.socket->Wait();
-  ResolveThen(loop_, peer.endpoint,
-              [self = std::weak_ptr<ClientLink*>(self_), node,
-               dial = ++peer.dials](const Result<std::string>& endpoint) {
-                if (const auto alive = self.lock()) (*alive)->ConnectTo(node, dial, endpoint);
-              });
+// ZeroMQ would reconnect by itself, but the node may come back with another address or key.
+void ClientLink::ReconnectSoon(NodeId node) {
+  asio::post(loop_, [self = std::weak_ptr<ClientLink*>(self_), node] {
+    const auto alive = self.lock();
+    if (!alive) return;
+    Peer& peer = (*alive)->peers_.at(node);
+    if (peer.lost && !(*alive)->Dial(node, peer, peer.endpoint)) (*alive)->Redial(node);
+  });
+}
+
+Result<Done> ClientLink::Dial(NodeId node, Peer& peer, const std::string& endpoint) {
+  peer.dial.reset();
+  peer.monitor.reset();
+  peer.socket.reset();
+  auto dial = ZmqDial::Start(loop_, context_, endpoint, {}, own_keys_,
+                             access_ ? access_->server_keys : std::vector<std::string>(),
+                             [this, node, &peer](std::unique_ptr<ZmqSocket> socket) {
+                               OnDialled(node, peer, std::move(socket));
+                             });
+  if (!dial) return dial.failure();
+  peer.dial = std::move(*dial);
   return Done{};
 }
 
-void ClientLink::ConnectTo(NodeId node, std::uint64_t dial, const Result<std::string>& endpoint) {
-  Peer& peer = peers_.at(node);
-  if (peer.dials != dial || !peer.socket) return;
-  if (!endpoint || !peer.socket->Connect(*endpoint)) RedialSoon(node);
+void ClientLink::OnDialled(NodeId node, Peer& peer, std::unique_ptr<ZmqSocket> socket) {
+  peer.dial.reset();
+  if (socket) {
+    auto monitor = ZmqMonitor::Open(loop_, context_, socket->handle(),
+                                    ZMQ_EVENT_HANDSHAKE_SUCCEEDED | ZMQ_EVENT_DISCONNECTED,
+                                    [this, node, &peer](int event, int) {
+                                      OnNews(node, peer, event != ZMQ_EVENT_DISCONNECTED);
+                                    });
+    if (monitor) peer.monitor = std::move(*monitor);
+  }
+  if (!peer.monitor) {
+    peer.lost = true;  // What is waiting is given back as unsent.
+    lost_(node);
+    peer.lost = false;
+    return turn_over_();
+  }
+  peer.socket = std::move(socket);
+  peer.socket->OnWake([this, node, &peer] { Drain(node, peer); });
+  OnNews(node, peer, true);
+}
+
+void ClientLink::SetAccess(ClientAccess access) {
+  const bool has_other_keys = access.server_keys != access_->server_keys;
+  access_ = std::move(access);
+  if (!has_other_keys) return;
+  for (auto& [node, peer] : peers_) {
+    std::string endpoint = peer.endpoint;
+    if (peer.socket) {
+      if (std::ranges::count(access_->server_keys, peer.socket->curve()->server_key) > 0) continue;
+      endpoint = peer.socket->remote();
+      peer.monitor.reset();
+      peer.retired.Keep(loop_, std::move(peer.socket));
+    }
+    if (!Dial(node, peer, endpoint)) RedialSoon(node);
+  }
 }
 
 ClientLink::ClientLink(asio::io_context& loop, std::string system, Epoch epoch, Arrived arrived,
@@ -120,8 +154,10 @@ Bytes ClientLink::FrameOf(const std::vector<ClientItem>& items) const {
 }
 
 void ClientLink::FlushPeer(NodeId node, Peer& peer) {
-  if (peer.waiting.empty() || peer.lost) return;
-  if (!peer.socket && !Dial(node, peer)) return;  // tried again with the next
+  if (peer.waiting.empty()) return;
+  const bool must_dial = !peer.socket && (!peer.dial || peer.dial->HasTriedFor(kRedialAfter));
+  if (must_dial && !Dial(node, peer, peer.endpoint)) return;  // tried again with the next
+  if (!peer.socket || peer.lost) return;
   std::size_t sent = 0;
   while (sent < peer.waiting.size() && peer.socket->Writable()) {
     const std::span<const Waiting> rest = std::span(peer.waiting).subspan(sent);
@@ -148,24 +184,27 @@ void ClientLink::FlushPeer(NodeId node, Peer& peer) {
   }
 }
 
-void ClientLink::Drain(NodeId node, Peer& peer) {
-  if (!peer.socket) return;  // posted before it was to be dialled anew
+bool ClientLink::ReadAnswers(NodeId node, ZmqSocket* socket) {
+  if (socket == nullptr) return true;
   zmq::message_t part;
-  bool drained = false;
-  for (int frames = 0; frames < kAnswersAWake && !drained; ++frames) {
-    drained = !peer.socket->Receive(part);
-    if (drained) break;
+  for (int frames = 0; frames < kAnswersAWake; ++frames) {
+    if (!socket->Receive(part)) {
+      socket->Wait();
+      return true;
+    }
     const bool whole = !part.more();
-    peer.socket->SkipRest(part);
+    socket->SkipRest(part);
     if (!whole) continue;
     Result<ClientFrame> frame =
         DecodeClientFrame(FrameKind::kAnswers, {part.data<char>(), part.size()});
     if (!frame) continue;  // its requests will time out
     for (const ClientItem& item : frame->items) arrived_(node, item.id, item.body);
   }
-  if (drained) {
-    peer.socket->Wait();
-  } else {
+  return false;
+}
+
+void ClientLink::Drain(NodeId node, Peer& peer) {
+  if (!ReadAnswers(node, peer.retired.get()) || !ReadAnswers(node, peer.socket.get())) {
     asio::post(loop_, [self = std::weak_ptr<ClientLink*>(self_), node, &peer] {
       if (const auto alive = self.lock()) (*alive)->Drain(node, peer);
     });
@@ -177,9 +216,11 @@ void ClientLink::Drain(NodeId node, Peer& peer) {
 // Answers that came before a loss count; what was not sent yet is given back.
 void ClientLink::OnNews(NodeId node, Peer& peer, bool connected) {
   peer.lost = !connected;
+  // A frame without requests shows the token, so that the node keeps an idle connection open.
+  if (connected && access_) peer.socket->Send(FrameOf({}));
   Drain(node, peer);
   if (connected) return;
-  if (access_ && access_->server_keys.size() > 1) return RedialSoon(node);  // with the next key
+  if (access_ || !HasAddress(peer.endpoint)) ReconnectSoon(node);
   lost_(node);
   turn_over_();
 }

@@ -23,6 +23,8 @@
 #include "base/ids.h"
 #include "base/time.h"
 #include "io/zmq/frame.h"
+#include "io/zmq/retired_socket.h"
+#include "io/zmq/zmq_dial.h"
 #include "io/zmq/zmq_monitor.h"
 #include "io/zmq/zmq_socket.h"
 
@@ -56,8 +58,9 @@ class ClientLink {
   // sent to the former address is lost. kIo when sockets cannot be had.
   Result<Done> Connect(NodeId node, const std::string& endpoint);
 
-  // From the next frame, and the next connection on. Requires that the link has some already.
-  void SetAccess(ClientAccess access) { access_ = std::move(access); }
+  // From the next frame on. Connections to a key that is no longer trusted are replaced, and no
+  // answer is lost. Requires that the link has some already.
+  void SetAccess(ClientAccess access);
 
   // Requires a node of the endpoints.
   void Send(NodeId to, std::uint64_t id, Bytes body, Instant keep_until);
@@ -75,16 +78,19 @@ class ClientLink {
     std::string endpoint;
     std::unique_ptr<ZmqSocket> socket;
     std::unique_ptr<ZmqMonitor> monitor;
-    std::uint64_t dials = 0;
+    std::shared_ptr<ZmqDial> dial;  // It runs while there is no socket.
+    RetiredSocket retired;
     bool lost = false;             // was connected, and is not now
     std::vector<Waiting> waiting;  // in order of Send
   };
 
   ClientLink(asio::io_context& loop, std::string system, Epoch epoch, Arrived arrived, Lost lost,
              std::function<void()> turn_over, std::optional<ClientAccess> access);
-  // Opens a socket, and connects it as soon as the address is known.
-  Result<Done> Dial(NodeId node, Peer& peer);
-  void ConnectTo(NodeId node, std::uint64_t dial, const Result<std::string>& endpoint);
+  Result<Done> Dial(NodeId node, Peer& peer, const std::string& endpoint);
+  void OnDialled(NodeId node, Peer& peer, std::unique_ptr<ZmqSocket> socket);
+  void ReconnectSoon(NodeId node);
+  // Returns false if more answers are waiting.
+  bool ReadAnswers(NodeId node, ZmqSocket* socket);
   Bytes FrameOf(const std::vector<ClientItem>& items) const;
   void RedialSoon(NodeId node);
   void Redial(NodeId node);

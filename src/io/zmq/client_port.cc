@@ -41,11 +41,19 @@ Result<std::unique_ptr<ClientPort>> ClientPort::Open(asio::io_context& loop,
        .curve = keys ? std::optional(CurveOptions{*keys, {}, kClientDomain}) : std::nullopt});
   if (!router) return router.failure();
   port->router_ = std::move(*router);
+  const auto drain = [raw = port.get()] { raw->Drain(); };
+  if (keys) {
+    const Options& given = port->options_;
+    auto guard = ConnectionGuard::Open(loop, context, *port->router_, given.bind,
+                                       given.unauthenticated, drain, given.refused);
+    if (!guard) return guard.failure();
+    port->guard_ = std::move(*guard);
+  }
   if (Result<Done> bound = port->router_->Bind(port->options_.bind, port->options_.exposure);
       !bound) {
     return bound.failure();
   }
-  port->router_->OnWake([raw = port.get()] { raw->Drain(); });
+  port->router_->OnWake(drain);
   port->router_->Wait();
   return port;
 }
@@ -73,7 +81,9 @@ void ClientPort::Drain() {
     }
     router_->SkipRest(part);
     bytes += part.size();
+    const std::size_t queued = queued_bytes_;
     TakeFrame(Bytes(address.data<char>(), address.size()), part);
+    if (guard_ && queued_bytes_ > queued) guard_->CountReply(part, queued_bytes_ - queued);
     if (queued_bytes_ > kFrameBytesGoal) Flush();  // refused at once: it must not pile up
   }
   if (drained) {
@@ -118,6 +128,7 @@ void ClientPort::TakeGranted(Client& client, ClientFrame frame, zmq::message_t& 
     options_.refused(AddressOf(part), grant.error().message);
     return RefuseAll(client, frame, api::Status::kForbidden, grant.error().message);
   }
+  guard_->Authenticate(part);
   for (ClientItem& item : frame.items) {
     const auto command = api::DecodeCommand(item.body);
     // What is no command the machine says.

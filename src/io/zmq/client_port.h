@@ -28,6 +28,7 @@
 #include "api/access.h"
 #include "api/answer.h"
 #include "io/loop/transport.h"
+#include "io/zmq/connection_guard.h"
 #include "io/zmq/frame.h"
 #include "io/zmq/zmq_socket.h"
 
@@ -53,6 +54,7 @@ class ClientPort {
     std::function<void(const std::string& who, const std::string& why)> refused =
         [](const std::string&, const std::string&) {};
     Exposure exposure = {};
+    UnauthenticatedLimits unauthenticated = {};  // They apply until a valid token is shown.
   };
   struct Counters {
     std::uint64_t requests = 0;
@@ -69,8 +71,8 @@ class ClientPort {
   // Sends what was answered since the last one; for the end of each turn (Driver::AfterTurn).
   void Flush();
 
-  // Clients connect anew, to other keys.
-  void Rebind(const CurveKeys& keys) { router_->Rebind(keys); }
+  // New connections meet these keys. Open ones are kept, because each frame has a token.
+  Result<Done> Rebind(const CurveKeys& keys) { return router_->Rebind(keys); }
 
   std::size_t in_flight() const { return in_flight_; }
   const Counters& counters() const { return counters_; }
@@ -107,6 +109,7 @@ class ClientPort {
   const Options options_;
   const Serve serve_;
   std::unique_ptr<ZmqSocket> router_;
+  std::unique_ptr<ConnectionGuard> guard_;  // A plaintext port has none.
   std::unordered_map<Bytes, Client> clients_;
   std::vector<Client*> dirty_;
   std::vector<Slot> slots_;

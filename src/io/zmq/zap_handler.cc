@@ -33,10 +33,18 @@ std::optional<ZapRequest> RequestIn(const Parts& parts) {
   return ZapRequest{parts[2], parts[3], Z85Of(parts[6])};
 }
 
+// A ZMTP property is a name with a one-byte length, then a value with a four-byte length.
+std::string KeyProperty(const std::string& key) {
+  const std::string name = kPeerKeyProperty;
+  return static_cast<char>(name.size()) + name + std::string(3, '\0') +
+         static_cast<char>(key.size()) + key;
+}
+
 void SendReply(zmq::socket_t& requests, const std::string& id,
-               const std::optional<std::string>& name) {
-  const Parts reply = {kZapVersion,       id, name ? "200" : "400", name ? "OK" : "not known here",
-                       name.value_or(""), ""};
+               const std::optional<std::string>& name, const std::string& key) {
+  const Parts reply = {kZapVersion,          id,
+                       name ? "200" : "400", name ? "OK" : "not known here",
+                       name.value_or(""),    KeyProperty(key)};
   for (std::size_t i = 0; i < reply.size(); ++i) {
     const int more = i + 1 < reply.size() ? ZMQ_SNDMORE : 0;
     zmq_send(requests.handle(), reply[i].data(), reply[i].size(), ZMQ_DONTWAIT | more);
@@ -88,7 +96,7 @@ void ZapHandler::Drain() {
   for (Parts parts = ReceiveParts(requests_); !parts.empty(); parts = ReceiveParts(requests_)) {
     const auto request = RequestIn(parts);
     SendReply(requests_, parts.size() > 1 ? parts[1] : "",
-              request ? identify_(*request) : std::nullopt);
+              request ? identify_(*request) : std::nullopt, request ? request->key : "");
   }
   Wait();
 }

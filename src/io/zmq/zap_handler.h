@@ -20,6 +20,9 @@
 
 namespace meridian::io {
 
+// Each message has the public key of its sender under this name. A peer cannot override it.
+inline constexpr const char* kPeerKeyProperty = "Peer-Key";
+
 struct ZapRequest {
   std::string domain;   // of the socket that it wants to connect to
   std::string address;  // where it is

@@ -1,7 +1,8 @@
 // Tells when a connection of a ZmqSocket is there, and when it is lost: its process ended, or its
 // host said so.
 //
-//     auto monitor = ZmqMonitor::Open(loop, context, socket.handle(), [](bool connected) { ... });
+//     auto monitor = ZmqMonitor::Open(loop, context, socket.handle(), ZMQ_EVENT_DISCONNECTED,
+//     told);
 //
 // ZeroMQ reconnects by itself and tells nobody; who waits for an answer of a process that was
 // killed would wait for as long as it waits for a slow one. The socket itself may be a moment
@@ -22,24 +23,27 @@ namespace meridian::io {
 
 class ZmqMonitor {
  public:
+  // The value of ZMQ_EVENT_ACCEPTED and ZMQ_EVENT_DISCONNECTED is the descriptor.
+  using Told = std::function<void(int event, int value)>;
+
   // kIo when the process is out of file descriptors or sockets.
   static Result<std::unique_ptr<ZmqMonitor>> Open(boost::asio::io_context& loop,
                                                   zmq::context_t& context, void* watched,
-                                                  std::function<void(bool connected)> told);
+                                                  int wanted, Told told);
   ~ZmqMonitor();
   ZmqMonitor(const ZmqMonitor&) = delete;
   ZmqMonitor& operator=(const ZmqMonitor&) = delete;
 
  private:
   ZmqMonitor(boost::asio::io_context& loop, void* watched, zmq::socket_t events, int descriptor,
-             std::function<void(bool connected)> told);
+             Told told);
   void Wait();
   void Drain();
 
   void* watched_;
   zmq::socket_t events_;
   boost::asio::posix::stream_descriptor descriptor_;
-  std::function<void(bool connected)> told_;
+  Told told_;
   std::shared_ptr<ZmqMonitor*> self_;
 };
 

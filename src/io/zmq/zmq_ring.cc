@@ -42,10 +42,17 @@ Result<std::unique_ptr<ZmqRing>> ZmqRing::Open(asio::io_context& loop, zmq::cont
   if (!router) return router.failure();
   ring->router_ = std::move(*router);
   const Options& given = ring->options_;
+  const auto drain = [raw = ring.get()] { raw->Drain(); };
+  if (given.keys) {
+    auto guard = ConnectionGuard::Open(loop, context, *ring->router_, given.bind,
+                                       given.unauthenticated, drain, given.refused);
+    if (!guard) return guard.failure();
+    ring->guard_ = std::move(*guard);
+  }
   if (Result<Done> bound = ring->router_->Bind(given.bind, given.exposure); !bound) {
     return bound.failure();
   }
-  ring->router_->OnWake([raw = ring.get()] { raw->Drain(); });
+  ring->router_->OnWake(drain);
   ring->router_->Wait();
   return ring;
 }
@@ -81,7 +88,7 @@ void ZmqRing::Send(Message message) {
     return;
   }
   Peer& peer = found->second;
-  if (peer.blocked && IsLost(peer)) Dial(peer);
+  if (peer.blocked && IsLost(peer)) Dial(peer, peer.endpoint);
   if (!peer.queue.empty() && peer.view != message.view) {
     if (!peer.blocked) FlushPeer(peer);
     if (!peer.queue.empty()) DropQueue(peer);  // of a view that is over: it would be refused
@@ -114,45 +121,56 @@ void ZmqRing::Block(Peer& peer) {
 bool ZmqRing::IsLost(const Peer& peer) const {
   // ZeroMQ never redials a peer that refused its key, as every peer does before a node has joined.
   const bool may_differ = !HasAddress(peer.endpoint) || options_.keys != nullptr;
-  return may_differ && std::chrono::steady_clock::now() - peer.blocked_at > kLostAfter;
+  if (peer.dial) return may_differ && peer.dial->HasTriedFor(kLostAfter);
+  return (may_differ || !peer.dealer) &&
+         std::chrono::steady_clock::now() - peer.blocked_at > kLostAfter;
 }
 
 // Sends what is queued once it is connected.
-void ZmqRing::Dial(Peer& peer) {
+void ZmqRing::Dial(Peer& peer, const std::string& endpoint) {
   peer.dealer.reset();
-  Block(peer);
-  ResolveThen(loop_, peer.endpoint,
-              [self = std::weak_ptr<ZmqRing*>(self_), process = peer.process,
-               dial = ++peer.dials](const Result<std::string>& endpoint) {
-                const auto alive = self.lock();
-                if (!alive || !endpoint) return;
-                const auto found = (*alive)->peers_.find(process);
-                if (found == (*alive)->peers_.end() || found->second.dials != dial) return;
-                (*alive)->Connect(found->second, *endpoint);
-              });
-}
-
-std::optional<CurveOptions> ZmqRing::CurveTo(const Peer& peer) const {
-  if (!options_.keys) return std::nullopt;
-  const std::vector<std::string>& keys = options_.keys->KeysOf(peer.process);
-  if (keys.empty()) return std::nullopt;
-  return CurveOptions{options_.keys->own(), keys[(peer.dials - 1) % keys.size()], {}};
-}
-
-void ZmqRing::Connect(Peer& peer, const std::string& endpoint) {
+  peer.dial.reset();
   peer.blocked = false;  // what fails here is tried again with the next message
-  const auto curve = CurveTo(peer);
-  if (options_.keys && !curve) return DropQueue(peer);
-  auto dealer = ZmqSocket::Open(
-      loop_, context_, {.kind = ZmqSocket::Kind::kDealer, .linger_ms = kGoodbyeMs, .curve = curve});
-  if (!dealer || !(*dealer)->Connect(endpoint)) return DropQueue(peer);
-  peer.dealer = std::move(*dealer);
+  const RingKeys* const keys = options_.keys.get();
+  if (keys != nullptr && keys->KeysOf(peer.process).empty()) return DropQueue(peer);
+  auto dial = ZmqDial::Start(
+      loop_, context_, endpoint, {.linger_ms = kGoodbyeMs, .probe = keys != nullptr},
+      keys != nullptr ? keys->own() : CurveKeys(),
+      keys != nullptr ? keys->KeysOf(peer.process) : std::vector<std::string>(),
+      [this, &peer](std::unique_ptr<ZmqSocket> dealer) { OnDialled(peer, std::move(dealer)); });
+  if (!dial) return DropQueue(peer);
+  peer.dial = std::move(*dial);
+  Block(peer);
+  if (peer.queue_bytes > options_.queue_bytes_max) DropQueue(peer);
+}
+
+void ZmqRing::OnDialled(Peer& peer, std::unique_ptr<ZmqSocket> dealer) {
+  peer.dial.reset();
+  if (!dealer) return;
+  peer.dealer = std::move(dealer);
   peer.dealer->OnWake([this, &peer] { OnWritable(peer); });
-  FlushPeer(peer);
+  OnWritable(peer);
+}
+
+bool ZmqRing::HasOutdatedKeys(const Peer& peer) const {
+  const CurveOptions& used = *peer.dealer->curve();
+  return used.own != options_.keys->own() || options_.keys->WhoHas(used.server_key) != peer.process;
+}
+
+Result<Done> ZmqRing::Rebind() {
+  for (auto& [process, peer] : peers_) {
+    if (peer.dial) Dial(peer, peer.endpoint);
+    if (!peer.dealer || !HasOutdatedKeys(peer)) continue;
+    const std::string address = peer.dealer->remote();  // Messages must not wait for a lookup.
+    peer.dealer->OnWake([] {});
+    peer.retired.Keep(loop_, std::move(peer.dealer));
+    Dial(peer, address);
+  }
+  return router_->Rebind(options_.keys->own());
 }
 
 void ZmqRing::FlushPeer(Peer& peer) {
-  if (!peer.dealer) return Dial(peer);
+  if (!peer.dealer) return Dial(peer, peer.endpoint);
   std::span<const Bytes> rest(peer.queue);
   peer.congested = false;
   while (!rest.empty()) {
@@ -180,7 +198,10 @@ void ZmqRing::FlushPeer(Peer& peer) {
 }
 
 void ZmqRing::OnWritable(Peer& peer) {
-  if (!peer.dealer->Writable()) return peer.dealer->Wait();
+  const bool is_writable = peer.dealer->Writable();
+  // After a reconnection, ZeroMQ sends the probe only once this thread has looked at the socket.
+  if (!is_writable || options_.keys) peer.dealer->Wait();
+  if (!is_writable) return;
   peer.blocked = false;
   FlushPeer(peer);
 }
@@ -203,11 +224,27 @@ void ZmqRing::Drain() {
     if (!router_->Receive(part)) return router_->Wait();
     router_->SkipRest(part);
     bytes += part.size();
+    if (guard_ && (!Authenticate(part) || part.empty())) continue;
     TakeFrame({part.data<char>(), part.size()}, UserOf(part));
   }
+  if (std::exchange(drain_posted_, true)) return;
   asio::post(loop_, [self = std::weak_ptr<ZmqRing*>(self_)] {
-    if (const auto alive = self.lock()) (*alive)->Drain();
+    const auto alive = self.lock();
+    if (!alive) return;
+    (*alive)->drain_posted_ = false;
+    (*alive)->Drain();
   });
+}
+
+// The key was trusted at the handshake, but a rotation may have withdrawn it since.
+bool ZmqRing::Authenticate(zmq::message_t& part) {
+  if (options_.keys->WhoHas(PeerKeyOf(part))) {
+    guard_->Authenticate(part);
+    return true;
+  }
+  ++counters_.frames_unknown;
+  guard_->Disconnect(part, "its key is no longer trusted");
+  return false;
 }
 
 void ZmqRing::TakeFrame(ByteView bytes, const std::string& user) {

@@ -31,7 +31,10 @@
 
 #include "io/loop/transport.h"
 #include "io/security/ring_keys.h"
+#include "io/zmq/connection_guard.h"
 #include "io/zmq/frame.h"
+#include "io/zmq/retired_socket.h"
+#include "io/zmq/zmq_dial.h"
 #include "io/zmq/zmq_socket.h"
 
 namespace meridian::io {
@@ -53,6 +56,8 @@ class ZmqRing final : public Transport {
     std::shared_ptr<const RingKeys> keys = nullptr;  // null: in clear
     Exposure exposure = {};
     Protocol speaks = kNewestProtocol;
+    UnauthenticatedLimits unauthenticated = {};
+    ConnectionGuard::Refused refused = [](const std::string&, const std::string&) {};
   };
   struct Counters {
     std::uint64_t frames_sent = 0;
@@ -72,8 +77,9 @@ class ZmqRing final : public Transport {
 
   void Send(Message message) override;
   void Flush() override;
-  // After the keys have changed: peers connect anew.
-  void Rebind() { router_->Rebind(options_.keys->own()); }
+  // Call this after the keys have changed. It listens with the new key, and replaces connections
+  // that were made with outdated ones. No message is lost.
+  Result<Done> Rebind();
   // From now on frames announce this protocol.
   void Speak(Protocol protocol) { options_.speaks = protocol; }
   // From now on these are the others; who is new is connected when there is something to say.
@@ -85,9 +91,10 @@ class ZmqRing final : public Transport {
   struct Peer {
     ProcessId process;
     std::string endpoint;
-    // None before the first message, and while its name is looked up.
+    // None before the first message, and while it is dialled.
     std::unique_ptr<ZmqSocket> dealer;
-    std::uint64_t dials = 0;
+    std::shared_ptr<ZmqDial> dial;
+    RetiredSocket retired;
     std::vector<Bytes> queue;
     std::size_t queue_bytes = 0;
     std::uint64_t view = 0;             // of all that is queued; a frame has one
@@ -99,9 +106,10 @@ class ZmqRing final : public Transport {
   };
 
   ZmqRing(asio::io_context& loop, zmq::context_t& context, Options options, Inbox inbox);
-  void Dial(Peer& peer);
-  void Connect(Peer& peer, const std::string& endpoint);
-  std::optional<CurveOptions> CurveTo(const Peer& peer) const;
+  void Dial(Peer& peer, const std::string& endpoint);
+  void OnDialled(Peer& peer, std::unique_ptr<ZmqSocket> dealer);
+  bool HasOutdatedKeys(const Peer& peer) const;
+  bool Authenticate(zmq::message_t& part);
   void Block(Peer& peer);
   // Whether there may be another way to it than the one that was tried for a while.
   bool IsLost(const Peer& peer) const;
@@ -118,8 +126,10 @@ class ZmqRing final : public Transport {
   const Inbox inbox_;
   std::set<std::string> foreign_;  // systems that were told of
   std::unique_ptr<ZmqSocket> router_;
+  std::unique_ptr<ConnectionGuard> guard_;  // A plaintext ring has none.
   std::map<ProcessId, Peer> peers_;
   std::vector<Peer*> dirty_;
+  bool drain_posted_ = false;
   Counters counters_;
   std::shared_ptr<ZmqRing*> self_;  // for what is posted and may outlive the ring
 };

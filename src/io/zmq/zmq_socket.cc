@@ -1,17 +1,15 @@
 #include "io/zmq/zmq_socket.h"
 
 #include "base/check.h"
-#include "base/host_port.h"
+#include "io/tcp/resolve.h"
+#include "io/zmq/zap_handler.h"
+#include "io/zmq/zmq_listener.h"
 
 namespace meridian::io {
 namespace {
 
 // From this size on a frame is handed over instead of copied.
 constexpr std::size_t kHandOverBytes = 16 * 1024;
-
-// Ten seconds in all.
-constexpr std::chrono::milliseconds kBetweenBinds{5};
-constexpr int kBindTries = 2000;
 
 void Encrypt(zmq::socket_t& socket, const CurveOptions& curve) {
   socket.set(zmq::sockopt::curve_secretkey, curve.own.secret_key);
@@ -37,6 +35,7 @@ void SetOptions(zmq::socket_t& socket, const ZmqSocket::Options& options) {
     socket.set(zmq::sockopt::router_mandatory, true);
   } else {
     socket.set(zmq::sockopt::immediate, true);
+    socket.set(zmq::sockopt::probe_router, options.probe);
     socket.set(zmq::sockopt::reconnect_ivl, 50);
     socket.set(zmq::sockopt::reconnect_ivl_max, 1000);
     socket.set(zmq::sockopt::tcp_maxrt, 10'000);  // a host that vanished without a word
@@ -90,7 +89,12 @@ Failure Refused(const std::string& what, const zmq::error_t& error) {
 
 std::string AddressOf(zmq::message_t& part) {
   const char* const address = zmq_msg_gets(part.handle(), "Peer-Address");
-  return address == nullptr ? "" : address;
+  return address == nullptr ? "" : UnmappedHost(address);
+}
+
+std::string PeerKeyOf(zmq::message_t& part) {
+  const char* const key = zmq_msg_gets(part.handle(), kPeerKeyProperty);
+  return key == nullptr ? "" : key;
 }
 
 std::string UserOf(zmq::message_t& part) {
@@ -116,9 +120,8 @@ ZmqSocket::ZmqSocket(asio::io_context& loop, zmq::socket_t socket, int descripto
                      const Options& options)
     : socket_(std::move(socket)),
       descriptor_(loop, descriptor),
-      bind_timer_(loop),
       unsent_max_(options.unsent_max),
-      is_encrypted_(options.curve.has_value()),
+      curve_(options.curve),
       self_(std::make_shared<ZmqSocket*>(this)) {}
 
 // The descriptor is ZeroMQ's to close.
@@ -127,46 +130,28 @@ ZmqSocket::~ZmqSocket() {
 }
 
 Result<Done> ZmqSocket::Bind(const std::string& endpoint, Exposure exposure) {
-  constexpr std::string_view kScheme = "tcp://";
-  const auto address = endpoint.starts_with(kScheme)
-                           ? SplitHostPort(ByteView(endpoint).substr(kScheme.size()))
-                           : std::nullopt;
-  if (!address) {
-    return Fail(ErrorCode::kInvalidArgument, "'" + endpoint + "' is not tcp://host:port");
-  }
-  exposure.is_encrypted = is_encrypted_;
-  if (Result<Done> allowed = MayListen(address->host, exposure); !allowed) return allowed;
-  try {
-    socket_.bind(WithAddress(endpoint));
-    return Done{};
-  } catch (const zmq::error_t& error) {
-    return Refused("cannot bind " + endpoint, error);
-  }
+  const Result<HostPort> address = ParseTcpEndpoint(endpoint);
+  if (!address) return address.failure();
+  exposure.is_encrypted = curve_.has_value();
+  listener_ = std::make_unique<ZmqListener>(
+      descriptor_.get_executor(), Endpoint{address->host, address->port}, std::move(exposure));
+  return listener_->Bind(socket_);
 }
 
-void ZmqSocket::Rebind(const CurveKeys& keys) {
-  const std::string endpoint = socket_.get(zmq::sockopt::last_endpoint);
-  socket_.unbind(endpoint);
+Result<Done> ZmqSocket::Rebind(const CurveKeys& keys) {
+  MERIDIAN_CHECK(listener_ && curve_);
+  if (keys == curve_->own) return Done{};
   socket_.set(zmq::sockopt::curve_secretkey, keys.secret_key);
-  TryToBind(endpoint, kBindTries);
-}
-
-// ZeroMQ gives the port back in its own time.
-void ZmqSocket::TryToBind(const std::string& endpoint, int tries) {
-  const int failed = zmq_bind(socket_.handle(), endpoint.c_str());
-  if (failed == 0) return;
-  MERIDIAN_CHECK(tries > 0);  // a process whom nobody can reach must not look alive
-  bind_timer_.expires_after(kBetweenBinds);
-  bind_timer_.async_wait([self = std::weak_ptr<ZmqSocket*>(self_), endpoint,
-                          tries](const boost::system::error_code& error) {
-    const auto alive = self.lock();
-    if (alive && !error) (*alive)->TryToBind(endpoint, tries - 1);
-  });
+  Result<Done> bound = listener_->Bind(socket_);
+  if (bound) curve_->own = keys;
+  wake_();  // Binding may have swallowed the edge that announced an arrival.
+  return bound;
 }
 
 Result<Done> ZmqSocket::Connect(const std::string& endpoint) {
   try {
     socket_.connect(WithAddress(endpoint));
+    remote_ = endpoint;
     return Done{};
   } catch (const zmq::error_t& error) {
     return Refused("cannot connect to " + endpoint, error);

@@ -16,7 +16,6 @@
 #include <atomic>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/posix/stream_descriptor.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -51,8 +50,12 @@ inline UnsentBytes NoUnsentBytes() {
 // What the ZapHandler calls the sender of an encrypted message; empty: it came in clear. Only the
 // last part of a message tells it: the address before it may have lost it (ZeroMQ 4.3.4).
 std::string UserOf(zmq::message_t& part);
+// The public key that its sender connected with.
+std::string PeerKeyOf(zmq::message_t& part);
 // Where its sender connects from: "10.0.0.9".
 std::string AddressOf(zmq::message_t& part);
+
+class ZmqListener;
 
 class ZmqSocket {
  public:
@@ -71,6 +74,7 @@ class ZmqSocket {
     std::size_t unsent_max = std::size_t{32} << 20;  // bytes of large frames, of all peers
     std::size_t frame_max = kFrameBytesMax;          // a larger one ends its connection
     std::optional<CurveOptions> curve = {};          // nothing: in clear
+    bool probe = false;  // Each connection starts with an empty message.
   };
 
   // kIo when the process is out of file descriptors or sockets.
@@ -84,9 +88,13 @@ class ZmqSocket {
   Result<Done> Bind(const std::string& endpoint, Exposure exposure = {});
   Result<Done> Connect(const std::string& endpoint);
 
-  // Binds again with other keys. Whoever is connected has to connect anew, and what was on its way
-  // to him is lost. Requires a socket that is bound and encrypted.
-  void Rebind(const CurveKeys& keys);
+  // New connections meet these keys, and open ones are kept. Requires a socket that is bound and
+  // encrypted. After a failure the previous keys are still in use.
+  Result<Done> Rebind(const CurveKeys& keys);
+
+  const std::optional<CurveOptions>& curve() const { return curve_; }
+  // What Connect was given.
+  const std::string& remote() const { return remote_; }
 
   // What Wait calls; to be set before it.
   void OnWake(std::function<void()> wake) { wake_ = std::move(wake); }
@@ -111,17 +119,17 @@ class ZmqSocket {
  private:
   ZmqSocket(asio::io_context& loop, zmq::socket_t socket, int descriptor, const Options& options);
   int Events();
-  void TryToBind(const std::string& endpoint, int tries);
   Sent SendCounted(Bytes&& frame, const UnsentBytes& of_peer);
   Sent SendPart(zmq::message_t& part, int flags);
 
   zmq::socket_t socket_;
   asio::posix::stream_descriptor descriptor_;
-  asio::steady_timer bind_timer_;
+  std::unique_ptr<ZmqListener> listener_;
+  std::string remote_;
   std::function<void()> wake_;
   bool waiting_ = false;
   const std::size_t unsent_max_;
-  const bool is_encrypted_;
+  std::optional<CurveOptions> curve_;
   UnsentBytes unsent_ = NoUnsentBytes();
   std::shared_ptr<ZmqSocket*> self_;  // outlived by no handler that still uses the socket
 };
