@@ -70,7 +70,7 @@ void RequestMeter::Describe(Moment, api::Report& report) const {
   for (const auto& [operation, ended] : ended_) {
     api::Metric times{api::MetricKind::kHistogram,
                       "request_duration_seconds",
-                      "From a client's request to its answer.",
+                      "Request latency at this node.",
                       {{"operation", std::string(operation)}},
                       ended.microseconds,
                       api::kMicroseconds};
@@ -81,7 +81,7 @@ void RequestMeter::Describe(Moment, api::Report& report) const {
     report.Add(std::move(times));
     for (const auto& [status, count] : ended.by_status) {
       report.Counter(
-          "requests_total", "Requests of clients that were answered.", count,
+          "requests_total", "Requests that this node answered.", count,
           {{"operation", std::string(operation)}, {"status", std::string(CodeOf(status))}});
     }
   }

@@ -71,7 +71,7 @@ api::Evidence GatewayNode::Testify(Moment now) {
 
 api::ClientAnswer GatewayNode::ReadyAnswer(Moment now) const {
   if (!view_.ready()) {
-    return Refused(api::Status::kUnavailable, "this gateway has not heard of enough nodes yet");
+    return Refused(api::Status::kUnavailable, "this gateway has not heard from enough nodes yet");
   }
   return local::QuorumHealth(ring_, view_.partitions(),
                              [&](NodeId node, crdt::PartitionKey) { return Hears(now, node); });

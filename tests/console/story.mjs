@@ -48,6 +48,11 @@ async function showsHotKeys(browser) {
   await browser.until(says("hottest", "cart"));
 }
 
+async function showsTheAuditLog(browser) {
+  const { events: [{ action, process: name }] } = await (await fetch(`http://127.0.0.1:${PORT_US_EAST}/events?limit=1`)).json();
+  await browser.until(`${says("events", action)} && ${says("events", name)}`);
+}
+
 async function readsTheRunbookByKeyboard(browser) {
   await browser.evaluate(`document.activeElement.blur(), document.querySelector("header a").focus()`);
   for (let steps = 0; steps < 20; ++steps) {
@@ -61,12 +66,14 @@ async function readsTheRunbookByKeyboard(browser) {
 }
 
 async function outages() {
+  assert.ok((await fetch(`http://127.0.0.1:${PORT_US_EAST}/audit`, { method: "POST" })).ok);
   const browser = await Browser.start();
   await browser.open(`http://127.0.0.1:${PORT_US_EAST}/console`);
   await browser.until(verdict("All is well."));
   const [version] = meridian("--version").match(/\d+\.\d+\.\d+/);
   for (const name of ["us-east-2", "eu-west-gw-1"]) await browser.until(says("releases", `${name}\t${version}`));
   await fits(browser, "well");
+  await showsTheAuditLog(browser);
   await looksUpAKey(browser);
   await plans(browser);
   await showsHotKeys(browser);
@@ -105,6 +112,7 @@ async function token() {
   await browser.until(verdict("All is well."));
   assert.match(await browser.evaluate(`document.getElementById("regions").innerText`), /us-east-gw-1 up/);
   await browser.until(says("plot-requests", "us-east"));
+  await browser.until(`/Outcome|No administrative actions/.test(document.getElementById("events").innerText)`);
   assert.deepEqual(browser.errors, []);
   await browser.stop();
 }

@@ -55,7 +55,7 @@ api::ClientAnswer ReadyAnswer(Moment now, const topology::Ring& ring, const loca
   }
   if (ring.IsJoining()) {
     return api::Refused(api::Status::kUnavailable,
-                        "this region joins the system and is being filled by the others");
+                        "this region is joining the system and is still bootstrapping");
   }
   return local::QuorumHealth(ring, ring.Partitions(), ServingNodes(now, ring, replica, detector));
 }

@@ -10,7 +10,7 @@ import { clock, printable } from "./format.js";
  */
 
 const LIMIT = 50;
-const LEVELS = new Map([["done", "good"], ["failed", "bad"]]);
+const LEVELS = new Map([["done", "good"], ["started", "good"], ["failed", "bad"]]);
 
 /** @param {string} main @param {string} detail */
 const cell = (main, detail) => make("div", {}, printable(main), make("small", { class: "quiet" }, printable(detail)));
