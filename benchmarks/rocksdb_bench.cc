@@ -17,6 +17,7 @@
 
 #include "base/check.h"
 #include "base/random.h"
+#include "io/rocksdb/rocksdb_versions.h"
 
 namespace meridian::io {
 namespace {
@@ -29,9 +30,8 @@ void BM_SyncedRows(benchmark::State& state) {
   std::filesystem::remove_all(path);
   rocksdb::Options options;
   options.create_if_missing = true;
-  rocksdb::DB* opened = nullptr;
-  MERIDIAN_CHECK(rocksdb::DB::Open(options, path, &opened).ok());
-  std::unique_ptr<rocksdb::DB> database(opened);
+  std::unique_ptr<rocksdb::DB> database;
+  MERIDIAN_CHECK(OpenDatabase(database, options, path).ok());
   rocksdb::WriteOptions synced;
   synced.sync = true;
   Random random(1);

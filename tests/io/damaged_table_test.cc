@@ -14,6 +14,7 @@
 #include "io/process/files.h"
 #include "io/rocksdb/rocksdb_options.h"
 #include "io/rocksdb/rocksdb_storage.h"
+#include "io/rocksdb/rocksdb_versions.h"
 #include "io/scratch_directory.h"
 #include "support/flip_bit.h"
 
@@ -33,11 +34,9 @@ class DamagedTableTest : public testing::Test {
         .options.table_factory->GetOptions<rocksdb::BlockBasedTableOptions>()
         ->metadata_block_size = 128;
     std::vector<rocksdb::ColumnFamilyHandle*> families;
-    rocksdb::DB* opened = nullptr;
+    std::unique_ptr<rocksdb::DB> database;
     ASSERT_TRUE(
-        rocksdb::DB::Open(DatabaseOptions(options), options.path, columns, &families, &opened)
-            .ok());
-    const std::unique_ptr<rocksdb::DB> database(opened);
+        OpenDatabase(database, DatabaseOptions(options), options.path, columns, &families).ok());
     for (rocksdb::ColumnFamilyHandle* const family : families) {
       if (family->GetName() == "data") WriteLevel(*database, family);
     }

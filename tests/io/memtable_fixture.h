@@ -14,6 +14,7 @@
 #include <thread>
 
 #include "base/random.h"
+#include "io/rocksdb/rocksdb_versions.h"
 #include "io/scratch_directory.h"
 
 namespace meridian::test {
@@ -33,9 +34,7 @@ class MemtableFixture : public testing::Test {
     options.allow_concurrent_memtable_write = false;
     options.memtable_factory = memtables_;
     options.avoid_flush_during_recovery = true;
-    rocksdb::DB* db = nullptr;
-    ASSERT_TRUE(rocksdb::DB::Open(options, directory_ / "data", &db).ok());
-    db_.reset(db);
+    ASSERT_TRUE(io::OpenDatabase(db_, options, directory_ / "data").ok());
   }
   void Put(const Bytes& key, const Bytes& value) {
     ASSERT_TRUE(db_->Put({}, key, value).ok());

@@ -13,6 +13,7 @@
 #include "io/process/files.h"
 #include "io/rocksdb/record_log.h"
 #include "io/rocksdb/rocksdb_options.h"
+#include "io/rocksdb/rocksdb_versions.h"
 #include "io/rocksdb/store_inspection.h"
 
 namespace meridian::io {
@@ -126,10 +127,8 @@ void DamagedStore::OpenReadOnly() {
   database.create_missing_column_families = false;
   database.wal_recovery_mode = rocksdb::WALRecoveryMode::kSkipAnyCorruptedRecords;
   database.paranoid_checks = false;  // A table that does not open then fails only its own range.
-  rocksdb::DB* db = nullptr;
-  const rocksdb::Status opened = rocksdb::DB::OpenForReadOnly(
-      database, options.path, ColumnFamilies(options), &families_, &db);
-  db_.reset(opened.ok() ? db : nullptr);
+  const rocksdb::Status opened =
+      OpenDatabaseReadOnly(db_, database, options.path, ColumnFamilies(options), &families_);
   if (!opened.ok()) families_.clear();
 }
 

@@ -13,6 +13,7 @@
 #include "io/rocksdb/log_file_watch.h"
 #include "io/rocksdb/rocksdb_calls.h"
 #include "io/rocksdb/rocksdb_options.h"
+#include "io/rocksdb/rocksdb_versions.h"
 #include "io/rocksdb/table_files.h"
 
 namespace meridian::io {
@@ -153,7 +154,6 @@ Result<std::unique_ptr<RocksdbStorage>> RocksdbStorage::Open(const Options& opti
                 "cannot make data directory " + options.path + ": " + made.error().message);
   }
   std::unique_ptr<RocksdbStorage> storage(new RocksdbStorage(options.path));
-  rocksdb::DB* db = nullptr;
   rocksdb::DBOptions database = DatabaseOptions(options);
   storage->watch_->TellDamage(options.on_damage);
   if (options.env == nullptr) storage->table_env_ = NewTableReadingEnv();
@@ -162,10 +162,9 @@ Result<std::unique_ptr<RocksdbStorage>> RocksdbStorage::Open(const Options& opti
                         [watch = storage->watch_] { watch->OnLogFailing(); });
   database.env = storage->env_.get();
   database.listeners.insert(database.listeners.begin(), storage->watch_);
-  const rocksdb::Status status =
-      rocksdb::DB::Open(database, options.path, ColumnFamilies(options), &storage->families_, &db);
+  const rocksdb::Status status = OpenDatabase(storage->db_, database, options.path,
+                                              ColumnFamilies(options), &storage->families_);
   if (!status.ok()) return OpenFailed(options.path, status);
-  storage->db_.reset(db);
   return storage;
 }
 
@@ -183,14 +182,14 @@ Result<std::unique_ptr<const Storage>> RocksdbStorage::OpenReadOnly(
   database.create_if_missing = false;
   database.create_missing_column_families = false;
   database.max_open_files = 32;
-  rocksdb::DB* db = nullptr;
+  std::unique_ptr<rocksdb::DB> db;
   std::vector<rocksdb::ColumnFamilyHandle*> opened;
-  const rocksdb::Status status = rocksdb::DB::OpenForReadOnly(database, path, wanted, &opened, &db);
+  const rocksdb::Status status = OpenDatabaseReadOnly(db, database, path, wanted, &opened);
   if (!status.ok()) {
     return Fail(CodeOf(status), "cannot read data directory " + path + ": " + status.ToString());
   }
   std::unique_ptr<RocksdbStorage> storage(new RocksdbStorage(path));
-  storage->db_.reset(db);
+  storage->db_ = std::move(db);
   storage->families_.resize(all.size());
   for (std::size_t i = 0; i < places.size(); ++i) storage->families_[places[i]] = opened[i];
   return std::unique_ptr<const Storage>(std::move(storage));
@@ -316,7 +315,7 @@ rocksdb::Status RocksdbStorage::FlushOneByOne() {
     if (LacksRoom(flushed) && !watch_->is_stopped()) watch_->SetSoft();
     if (!flushed.ok()) return flushed;
   }
-  return db_->EnableFileDeletions(true);  // which a manifest that had no room ended
+  return ResumeFileDeletions(*db_);  // which a manifest that had no room ended
 }
 
 rocksdb::Status RocksdbStorage::ResumeStopped() {
