@@ -8,11 +8,25 @@
 cmake_minimum_required(VERSION 3.25)
 project(Meridian VERSION 0.1.0 LANGUAGES C CXX)
 
-option(MERIDIAN_TESTS "Build the tests and benchmarks, which need more packages" ON)
+include(CMakeDependentOption)
+option(MERIDIAN_SERVERS "Build the servers and tools; OFF: only the C++ client" ${PROJECT_IS_TOP_LEVEL})
+option(MERIDIAN_INSTALL "Generate the rules of `cmake --install`" ${PROJECT_IS_TOP_LEVEL})
+option(MERIDIAN_TESTS "Build the tests and benchmarks, which need more packages" OFF)
+cmake_dependent_option(MERIDIAN_WERROR "Treat warnings as errors" ON MERIDIAN_TESTS OFF)
 option(MERIDIAN_FUZZ "Build tests/fuzz with libFuzzer (clang only)" OFF)
 set(MERIDIAN_SANITIZE "" CACHE STRING "What to pass to -fsanitize=, for instance address,undefined")
 
-include(cmake/compile_options.cmake)
+include(cmake/unity.cmake)
+# As a subproject, the client is compiled with its parent's flags.
+if(PROJECT_IS_TOP_LEVEL OR MERIDIAN_SERVERS)
+  include(cmake/compile_options.cmake)
+endif()
+include(cmake/client.cmake)
+if(NOT MERIDIAN_SERVERS)
+  include(cmake/install.cmake)
+  return()
+endif()
+
 include(cmake/profile.cmake)
 include(cmake/third_party.cmake)
 include(cmake/targets.cmake)
@@ -80,7 +94,11 @@ foreach(target IN ITEMS meridian_cli app_meridian)
   target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:$<IF:$<BOOL:${MERIDIAN_OPTIMIZE}>,-O1,-Og>>)
 endforeach()
 
+include(cmake/install.cmake)
+
 if(MERIDIAN_TESTS)
   enable_testing()
   include(cmake/tests.cmake)
+  include(cmake/storage_tests.cmake)
+  add_dependencies(process_all meridian_sdk)  # tests/package installs it.
 endif()

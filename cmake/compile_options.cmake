@@ -6,7 +6,7 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
-if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
+if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
   set(CMAKE_BUILD_TYPE Release CACHE STRING "Release or Debug" FORCE)
 endif()
 # Only packages and benchmarks pay for full optimisation.
@@ -35,46 +35,20 @@ if(MERIDIAN_LLD)
   add_link_options($<$<NOT:$<BOOL:$<TARGET_PROPERTY:MERIDIAN_LTO>>>:-fuse-ld=lld>)
 endif()
 
-# Several files are compiled at once: they read the same headers and instantiate the same templates, so
-# that takes half the time. In src/ those of a room (src/local/hints), in tests eight of a target. So what
-# a file keeps for itself (in an unnamed namespace) has a name that no other file of its folder uses.
-option(MERIDIAN_UNITY "Compile several files at once; OFF: one, for edits and clang-tidy" OFF)
-function(meridian_unity target)
-  if(MERIDIAN_UNITY)
-    set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 8)
-  endif()
-endfunction()
-
-# Rooms that are compiled at once with each other: what they read and instantiate is nearly all Asio.
-set(MERIDIAN_ASIO_ROOMS io/emulator io/loop io/tcp io/wan io/zmq)
-
-# meridian_unity_by_room(<target> <source>...): a room keeps its object's name while files come and go,
-# and by that its profile (profile.cmake).
-function(meridian_unity_by_room target)
-  if(NOT MERIDIAN_UNITY)
-    return()
-  endif()
-  set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
-  foreach(source IN LISTS ARGN)
-    cmake_path(GET source PARENT_PATH room)
-    cmake_path(RELATIVE_PATH room BASE_DIRECTORY ${PROJECT_SOURCE_DIR}/src)
-    if(room IN_LIST MERIDIAN_ASIO_ROOMS)
-      set(room io/asio)
-    endif()
-    string(REPLACE "/" "_" room ${room})
-    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${room})
-  endforeach()
-endfunction()
-
 find_program(MERIDIAN_CCACHE ccache)
 if(MERIDIAN_CCACHE)
   set(CMAKE_CXX_COMPILER_LAUNCHER ${MERIDIAN_CCACHE})
+  # scripts/run and scripts/test both build in this directory.
+  if(NOT MERIDIAN_WERROR AND PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/release")
+    list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER ${PROJECT_SOURCE_DIR}/cmake/share-cache)
+  endif()
 endif()
 
 add_library(meridian_options INTERFACE)
 target_include_directories(meridian_options INTERFACE ${PROJECT_SOURCE_DIR}/src)
 target_compile_options(meridian_options INTERFACE
-  -Wall -Wextra -Wpedantic -Wconversion -Wsign-conversion -Wshadow -Werror
+  -Wall -Wextra -Wpedantic -Wconversion -Wsign-conversion -Wshadow
+  $<IF:$<BOOL:${MERIDIAN_WERROR}>,-Werror,-Wno-error>
   # `Answer{.status = kTimeout}` leaves the rest at its defaults on purpose.
   -Wno-missing-field-initializers
   # Of files compiled at once: the names of one are not global to the next, nor are its types shared.

@@ -53,3 +53,7 @@ target_compile_definitions(third_party_spdlog INTERFACE
 # Header-only Boost: no implicit linking, and only the parts of Asio that are current.
 target_compile_definitions(third_party_boost INTERFACE
   BOOST_ALL_NO_LIB BOOST_ERROR_CODE_HEADER_ONLY BOOST_ASIO_NO_DEPRECATED)
+# From 1.81 on, Beast's own string_view converts to and from the standard one.
+if(MERIDIAN_BOOST_VERSION VERSION_LESS 1.81)
+  target_compile_definitions(third_party_boost INTERFACE BOOST_BEAST_USE_STD_STRING_VIEW)
+endif()

@@ -20,7 +20,8 @@ DIAGNOSTIC_START = re.compile(r"^(?=(?:.+:\d+:\d+: )?(?:warning|error): )", re.M
 
 def compiler_flags() -> list[str]:
     """Returns the include directories and definitions of all targets together."""
-    subprocess.run(["cmake", "-S", Path.cwd(), "-B", TREE, "-G", "Ninja",
+    subprocess.run(["cmake", "-S", Path.cwd(), "-B", TREE, "-G", "Ninja", "-DMERIDIAN_TESTS=ON",
+                    "--no-warn-unused-cli",
                     "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON"], stdout=subprocess.DEVNULL, check=True)
     entries = json.loads((TREE / "compile_commands.json").read_text())
     words = (word for entry in entries for word in shlex.split(entry["command"]))

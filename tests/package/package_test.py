@@ -20,7 +20,7 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 sys.path.append(str(Path(__file__).resolve().parent.parent / "machines"))
-from machine import Machine, make_package, run_on_machines  # noqa: E402
+from machine import SOURCE, Machine, make_package, run_on_machines  # noqa: E402
 
 PATIENCE_SECONDS = 20
 NODE = ("meridiand@.service", "us-east-1")
@@ -125,6 +125,26 @@ class PackageTest(unittest.TestCase):
         self.assertEqual(self.rights(DATA), [f"{DATA} meridian:meridian 750"])
         self.stop(gateway)
         self.stop(node)
+
+    def test_has_the_dashboards_and_alerts(self) -> None:
+        installed = self.machine.root / "usr/share/meridian/config"
+        for name in ["grafana/links.json", "grafana/region.json", "grafana/system.json",
+                     "prometheus/alerts.yml"]:
+            self.assertEqual((installed / name).read_text(), (SOURCE / "config" / name).read_text())
+        self.machine.run("promtool", "check", "config",
+                         "/usr/share/meridian/config/prometheus/prometheus.yml")
+
+    def test_a_program_works_with_the_client_package(self) -> None:
+        [library] = self.package.parent.glob("libmeridian-dev_*.deb")
+        self.install(library)
+        shutil.copytree(SOURCE / "tests/package/consumer", self.machine.root / "consumer")
+        self.machine.run("cmake", "-S", "/consumer", "-B", "/consumer/out", "-G", "Ninja")
+        self.machine.run("cmake", "--build", "/consumer/out")
+        self.start(NODE)
+        said = self.machine.run("/consumer/out/cart", "/etc/meridian/topology.yaml", "milk",
+                                "/credentials/web.keys")
+        self.assertEqual(said, "milk\n")
+        self.assertEqual(self.call(7101, "/kv/cart")[1]["value"], "milk")
 
     def test_an_upgrade_leaves_services_running_and_a_removal_stops_them(self):
         (self.machine.root / "run/systemd/system").mkdir(parents=True)  # as if systemd ran

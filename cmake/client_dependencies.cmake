@@ -1,0 +1,47 @@
+# What a program needs in order to use the C++ client. The build and the installed package both
+# include this file. It sets MERIDIAN_MISSING to what it cannot find. If that is empty, it defines
+# the target meridian::dependencies and MERIDIAN_BOOST_VERSION.
+
+block(SCOPE_FOR VARIABLES PROPAGATE MERIDIAN_MISSING MERIDIAN_BOOST_VERSION)
+  set(MERIDIAN_MISSING "")
+  set(includes "")
+  set(libraries OpenSSL::Crypto Threads::Threads)
+
+  foreach(package IN ITEMS OpenSSL Threads)
+    find_package(${package} QUIET)
+    if(NOT ${package}_FOUND)
+      list(APPEND MERIDIAN_MISSING ${package})
+    endif()
+  endforeach()
+
+  set(names BOOST CEREAL ZMQ)
+  set(headers boost/asio.hpp cereal/cereal.hpp zmq.hpp)
+  foreach(name header IN ZIP_LISTS names headers)
+    find_path(MERIDIAN_${name}_INCLUDE ${header} HINTS ${Boost_INCLUDE_DIRS})
+    mark_as_advanced(MERIDIAN_${name}_INCLUDE)
+    list(APPEND includes ${MERIDIAN_${name}_INCLUDE})
+    if(NOT MERIDIAN_${name}_INCLUDE)
+      list(APPEND MERIDIAN_MISSING ${header})
+    endif()
+  endforeach()
+
+  foreach(library IN ITEMS yaml-cpp zmq zstd)
+    find_library(MERIDIAN_LIBRARY_${library} ${library})
+    mark_as_advanced(MERIDIAN_LIBRARY_${library})
+    list(APPEND libraries ${MERIDIAN_LIBRARY_${library}})
+    if(NOT MERIDIAN_LIBRARY_${library})
+      list(APPEND MERIDIAN_MISSING lib${library})
+    endif()
+  endforeach()
+
+  list(JOIN MERIDIAN_MISSING ", " MERIDIAN_MISSING)
+  if(NOT MERIDIAN_MISSING)
+    file(STRINGS ${MERIDIAN_BOOST_INCLUDE}/boost/version.hpp line REGEX "^#define BOOST_LIB_VERSION")
+    string(REGEX REPLACE ".*\"([0-9]+)_([0-9]+).*" "\\1.\\2" MERIDIAN_BOOST_VERSION "${line}")
+    if(NOT TARGET meridian::dependencies)
+      add_library(meridian::dependencies INTERFACE IMPORTED)
+      target_include_directories(meridian::dependencies INTERFACE ${includes})
+      target_link_libraries(meridian::dependencies INTERFACE ${libraries})
+    endif()
+  endif()
+endblock()
