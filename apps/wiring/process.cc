@@ -87,7 +87,7 @@ std::string ZmqEndpoint(const topology::Address& address) {
 
 void AddProtocolOption(CLI::App& app, unsigned& speaks) {
   app.add_option("--protocol", speaks,
-                 "Speak no newer protocol than this, and so pass for the previous release, until "
+                 "Use at most this protocol version, like the previous release, until "
                  "the upgrade is finalized; the newest is " +
                      std::to_string(kNewestProtocol))
       ->check(CLI::Range(unsigned{kOldestProtocol}, unsigned{kNewestProtocol}))
@@ -279,16 +279,16 @@ void Process::WarnOfEnd() {
   warned_at_ = now.monotonic;
   const auto facts = io::DescribeCertificate(security_.credentials->now().certificate);
   const bool is_own = facts && facts->ends == security_.credentials->ends_at();
-  const std::string whose = is_own ? "its certificate " : "the certificate of its authority ";
+  const std::string whose = is_own ? "its certificate " : "its CA certificate ";
   const std::string act =
       std::string(": `meridian credentials ") + (is_own ? "issue" : "rotate") + "` makes a new one";
   const auto days = std::chrono::duration_cast<std::chrono::days>(left).count();
-  log_.Write(Severity::kWarning,
-             left.count() > 0 ? whose + "ends in " + std::to_string(days) + " days" + act
-                              : whose +
-                                    "has ended, and neither other regions nor clients of HTTP "
-                                    "can connect" +
-                                    act);
+  log_.Write(Severity::kWarning, left.count() > 0
+                                     ? whose + "expires in " + std::to_string(days) + " days" + act
+                                     : whose +
+                                           "has expired, and neither other regions nor TLS clients "
+                                           "can connect" +
+                                           act);
 }
 
 // What /status and /metrics tell of every process: its protocol, and when its certificates end.
@@ -312,7 +312,7 @@ void Process::AddFacts(io::HttpExtras& extras) {
     add("meridian_protocol", "The newest protocol that this process speaks.", speaks_());
     if (!security_.credentials) return set;
     add("meridian_certificate_end_timestamp_seconds",
-        "When the first of this process's certificates ends.",
+        "When the first of this process's certificates expires.",
         security_.credentials->ends_at().time_since_epoch().count());
     return set;
   };
@@ -346,7 +346,7 @@ bool Process::OpenRedis(const topology::Topology& topology, const topology::Addr
   options.node = name_;
   options.exposure = security_.exposure;
   options.value_bytes_max = topology.limits.value_bytes;
-  options.connections_max = ConnectionsMax("Redis' protocol");
+  options.connections_max = ConnectionsMax("the Redis protocol");
   const io::Serve serve = [this](Bytes request, std::function<void(Bytes)> answered) {
     driver_->Submit(std::move(request), std::move(answered));
   };

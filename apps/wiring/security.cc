@@ -7,17 +7,17 @@ namespace meridian::apps {
 void AddKeyOptions(CLI::App& app, KeyOptions& options) {
   CLI::Option* credentials = app.add_option(
       "--credentials", options.credentials,
-      "This process's keys, made by `meridian credentials issue` (mode 600): then everything is "
-      "encrypted, and others have to prove who they are. Read again when it changes");
+      "This process's credentials, from `meridian credentials issue` (mode 600). "
+      "All traffic is then encrypted and authenticated. The file is reloaded when it changes");
   app.add_option("--secret", options.secret,
                  "Without credentials, on loopback: file with the secret that all regions share "
                  "(mode 600)")
       ->excludes(credentials);
   app.add_option("--trusted-network", options.trusted,
-                 "Without credentials: listen in this network all the same, such as 10.0.0.0/16. "
-                 "Whoever is in it can read and change everything")
+                 "Without credentials: allow plaintext in this network, such as 10.0.0.0/16. "
+                 "Anyone in it can read and change everything")
       ->check([](const std::string& text) {
-        return io::IsNetwork(text) ? "" : "'" + text + "' is no network, such as 10.0.0.0/16";
+        return io::IsNetwork(text) ? "" : "'" + text + "' is not a network, such as 10.0.0.0/16";
       })
       ->excludes(credentials);
 }
@@ -37,7 +37,7 @@ Result<Security> Security::Of(const KeyOptions& options, const std::string& syst
   if (!credentials) return credentials.failure();
   const io::Credentials& now = (*credentials)->now();
   if (now.name != process || now.system != system) {
-    return Fail(ErrorCode::kInvalidArgument, options.credentials + " is that of " + now.name +
+    return Fail(ErrorCode::kInvalidArgument, options.credentials + " belongs to " + now.name +
                                                  " of system \"" + now.system + "\", and this is " +
                                                  process + " of \"" + system + '"');
   }

@@ -68,8 +68,8 @@ Result<io::Authority> CredentialsFolder::LoadAuthority() const {
   const Result<Bytes> text = io::ReadSecretFile(file, kAuthorityMax);
   if (!text) {
     return Fail(text.error().code, text.error().message +
-                                       "; `meridian credentials init` makes an authority; if "
-                                       "there is one, name its folder");
+                                       "; `meridian credentials init` creates a CA; if "
+                                       "there is one, name its directory");
   }
   Result<io::Authority> authority = io::ParseAuthority(*text);
   if (authority) return authority;

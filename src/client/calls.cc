@@ -76,7 +76,7 @@ std::optional<ClientAnswer> TooLarge(const topology::Limits& limits, const KeyCo
   const std::size_t bytes = api::ContextOf(command).size();
   if (bytes <= kContextBytesMax) return std::nullopt;
   return Failed(Status::kBadRequest,
-                "the context is none: no node gives one of " + std::to_string(bytes) + " bytes");
+                "invalid context: no node issues one of " + std::to_string(bytes) + " bytes");
 }
 
 topology::PreferenceList AllNodes(const topology::Topology& topology, RegionId region) {
@@ -127,7 +127,7 @@ std::optional<ClientAnswer> Calls::Objection(const CallCommand& command,
   if (calls_.size() >= max_in_flight_) {
     return Failed(Status::kOverloaded,
                   "too many calls in flight in this client; "
-                  "wait for some to end");
+                  "wait for some to finish");
   }
   if (const auto* const about_key = std::get_if<KeyCommand>(&command)) {
     if (auto objection = TooLarge(topology_.limits, *about_key)) return objection;
@@ -325,9 +325,10 @@ void Calls::Lost(Instant now, NodeId node) {
   for (const std::uint64_t id : lost) {
     const auto at = calls_.find(id);
     at->second.uncertain |= at->second.sent;
-    Refused(now, at,
-            Failed(Status::kUnavailable, topology_.NameOf(NodeProcess(region_, node)) +
-                                             " ended before it answered; see `meridian status`"));
+    Refused(
+        now, at,
+        Failed(Status::kUnavailable, topology_.NameOf(NodeProcess(region_, node)) +
+                                         " disconnected before it replied; see `meridian status`"));
   }
 }
 

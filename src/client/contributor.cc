@@ -47,8 +47,9 @@ Result<Done> Contributor::Begin(api::Increment& increment) {
   }
   if (at == parts_.end()) {
     if (parts_.size() >= kCountersMax && !ForgetEnded()) {
-      return Fail(ErrorCode::kOverloaded,
-                  "too many counters are being incremented in this client; wait for some to end");
+      return Fail(
+          ErrorCode::kOverloaded,
+          "too many counters are being incremented in this client; wait for some to finish");
     }
     at = parts_.emplace(counter, Part{PresentName(counter.goes_down)}).first;
   }

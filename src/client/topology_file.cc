@@ -18,7 +18,7 @@ Result<topology::TopologyFile> ParseTopologyFile(const std::string& file, const 
   std::string mistakes =
       topology::FormatMistakes(file, std::get<std::vector<topology::TopologyMistake>>(parsed));
   while (mistakes.ends_with('\n')) mistakes.pop_back();
-  return Fail(ErrorCode::kInvalidArgument, "the topology is not right:\n" + mistakes);
+  return Fail(ErrorCode::kInvalidArgument, "the topology is invalid:\n" + mistakes);
 }
 
 }  // namespace meridian::client

@@ -42,7 +42,7 @@ Result<ContextToken> OpenToken(ByteView text, const RowKey& key, const Signer& s
   };
   if (text.size() > kTokenBytesMax) return refuse("is too long");
   const std::optional<Bytes> sealed = FromBase64Url(text);
-  if (!sealed || sealed->size() < 8) return refuse("is not one that a region has given out");
+  if (!sealed || sealed->size() < 8) return refuse("is malformed");
   const ByteView signed_part = ByteView(*sealed).substr(0, sealed->size() - 8);
   const Result<Fixed64> signature = Decode<Fixed64>(ByteView(*sealed).substr(signed_part.size()));
   if (!signature || !signer.HasSigned(signed_part, signature->value)) {

@@ -20,7 +20,7 @@ Failure Refusal(const char* why) {
 Result<SessionToken> OpenOne(ByteView text, const Signer& signer) {
   const std::optional<Bytes> sealed = FromBase64Url(text);
   if (!sealed || sealed->size() < kSignatureBytes) {
-    return Refusal("is not one that a region has given out");
+    return Refusal("is malformed");
   }
   const ByteView signed_part = ByteView(*sealed).substr(0, sealed->size() - kSignatureBytes);
   const Result<Fixed64> signature = Decode<Fixed64>(ByteView(*sealed).substr(signed_part.size()));

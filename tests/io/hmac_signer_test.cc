@@ -68,7 +68,7 @@ TEST_F(SecretFileTest, AFileThatOthersMayReadIsRefusedWithTheCure) {
   const auto signer =
       HmacSigner::FromFile(File(Bytes(32, 's'), kPrivate | std::filesystem::perms::others_read));
   ASSERT_FALSE(signer);
-  EXPECT_NE(signer.error().message.find("chmod 600 " + path_), Bytes::npos);
+  EXPECT_NE(signer.error().message.find("chmod o-rwx " + path_), Bytes::npos);
 }
 
 TEST_F(SecretFileTest, AMissingFileIsNamed) {

@@ -255,7 +255,7 @@ TEST_F(ZmqRingTest, AnAddressBeyondLoopbackIsRefusedWithTheReason) {
       loop_, zmq_, {.self = kOne, .bind = "tcp://0.0.0.0:7811", .peers = {}}, [](Message) {});
   ASSERT_FALSE(ring);
   EXPECT_EQ(ring.error().code, ErrorCode::kInvalidArgument);
-  EXPECT_NE(ring.error().message.find("in clear"), std::string::npos);
+  EXPECT_NE(ring.error().message.find("in plaintext"), std::string::npos);
 }
 
 TEST_F(ZmqRingTest, APortInUseIsAnErrorNotAnException) {

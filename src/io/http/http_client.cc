@@ -86,7 +86,7 @@ Result<HttpReply> HttpClient::Fetch(const HttpCall& call) {
     const Credentials* const own = EnvironmentCredentials();
     if (own == nullptr || !TrustOnly(curl, PemOf(own->authorities))) {
       return Fail(ErrorCode::kIo,
-                  call.method + ' ' + url + ": no authority to trust; see " + kCredentialsVariable);
+                  call.method + ' ' + url + ": no CA to trust; see " + kCredentialsVariable);
     }
     Append(headers, "Authorization: Bearer " + own->token);
   }

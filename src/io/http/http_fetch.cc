@@ -45,7 +45,7 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
  private:
   void OnConnected(Code error, tcp::socket socket) {
     const bool is_unknown = error.category() == asio::error::get_netdb_category();
-    if (Failed(error, is_unknown ? "its name is not known" : "no way leads there")) return;
+    if (Failed(error, is_unknown ? "unknown host name" : "host unreachable")) return;
     stream_.socket() = std::move(socket);
     ShakeHands();
   }
@@ -65,7 +65,7 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
     if (!done_) return;
     http::async_write(stream_, order_.request,
                       [self = shared_from_this()](Code error, std::size_t) {
-                        if (self->Failed(error, "it ends the connection")) return;
+                        if (self->Failed(error, "connection closed")) return;
                         self->Read();
                       });
   }
@@ -73,7 +73,7 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   void Read() {
     http::async_read(stream_, buffer_, parser_,
                      [self = shared_from_this()](Code error, std::size_t) {
-                       if (self->Failed(error, "it ends the connection")) return;
+                       if (self->Failed(error, "connection closed")) return;
                        self->End(self->parser_.release());
                      });
   }

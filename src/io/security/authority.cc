@@ -64,7 +64,7 @@ std::vector<Bytes> CertificatesOf(const Authority& authority) {
 
 Result<TokenKeys> TokenKeysOf(Bytes private_key) {
   const KeyPtr key = ParsePrivateKey(private_key);
-  if (!key) return Fail(ErrorCode::kInvalidArgument, "a key of access tokens is damaged");
+  if (!key) return Fail(ErrorCode::kInvalidArgument, "a token signing key is damaged");
   return TokenKeys{std::move(private_key), DerOf(key.get(), &i2d_PUBKEY)};
 }
 
@@ -85,7 +85,7 @@ Result<Done> TakeBlock(PemBlock block, Authority& into) {
     into.replacement = static_cast<Replacement>(block.content[0]);
   } else {
     return Fail(ErrorCode::kInvalidArgument,
-                "an authority has no \"" + block.label + "\": is it the file of something else?");
+                "a CA file has no \"" + block.label + "\": is this the right file?");
   }
   return Done{};
 }
@@ -183,7 +183,7 @@ Result<Authority> ParseAuthority(ByteView text) {
   }
   const bool is_whole = !authority.certificates.empty() && !authority.token_keys.empty() &&
                         !authority.signing_secrets.empty();
-  if (!is_whole) return Fail(ErrorCode::kInvalidArgument, "this is not the file of an authority");
+  if (!is_whole) return Fail(ErrorCode::kInvalidArgument, "this is not a CA file");
   const auto facts = DescribeCertificate(authority.certificates.front().certificate);
   if (!facts) return facts.failure();
   authority.system = facts->system;

@@ -15,7 +15,7 @@ std::string ObjectionOf(X509_STORE_CTX* verification) {
   X509* const shown = X509_STORE_CTX_get0_cert(verification);
   const auto facts = DescribeCertificate(shown == nullptr ? Bytes() : DerOf(shown, &i2d_X509));
   const std::string name =
-      facts && !facts->name.empty() ? facts->name + " (" + facts->system + ")" : "a stranger";
+      facts && !facts->name.empty() ? facts->name + " (" + facts->system + ")" : "an unknown peer";
   return "the certificate of " + name + ": " +
          X509_verify_cert_error_string(X509_STORE_CTX_get_error(verification));
 }

@@ -163,7 +163,7 @@ Result<KeyPair> IssueCertificate(const KeyPair& authority, const CertificateSubj
   const X509Ptr issuer = ParseX509(authority.certificate);
   const KeyPtr issuer_key = ParsePrivateKey(authority.private_key);
   if (!issuer || !issuer_key) {
-    return Fail(ErrorCode::kInvalidArgument, "the authority's certificate or key is damaged");
+    return Fail(ErrorCode::kInvalidArgument, "the CA's certificate or key is damaged");
   }
   const Result<SubjectNames> names = NamesOf(subject);
   if (!names) return names.failure();
@@ -185,7 +185,7 @@ Result<KeyPair> IssueCertificate(const KeyPair& authority, const CertificateSubj
 
 Result<CertificateFacts> DescribeCertificate(ByteView certificate) {
   const X509Ptr parsed = ParseX509(certificate);
-  if (!parsed) return Fail(ErrorCode::kCorrupt, "this is no certificate: " + OpensslError());
+  if (!parsed) return Fail(ErrorCode::kCorrupt, "this is not a certificate: " + OpensslError());
   CertificateFacts facts;
   facts.is_authority = X509_check_ca(parsed.get()) == 1;
   facts.begins = TimeOf(X509_get0_notBefore(parsed.get()));

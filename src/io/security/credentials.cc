@@ -40,7 +40,7 @@ bool HasGoodLength(const PemBlock& block) {
 
 Result<Done> TakeBlock(PemBlock block, Credentials& into) {
   if (!HasGoodLength(block)) {
-    return Fail(ErrorCode::kInvalidArgument, "its " + block.label + " has not the right length");
+    return Fail(ErrorCode::kInvalidArgument, "its " + block.label + " has the wrong length");
   }
   if (block.label == kCertificate) return TakeCertificate(std::move(block), into);
   if (block.label == kPrivateKey) {
@@ -56,7 +56,7 @@ Result<Done> TakeBlock(PemBlock block, Credentials& into) {
   } else if (block.label == kRegionKey) {
     into.region_keys.push_back({std::move(block.region), std::move(block.content)});
   } else if (block.label == kTokenPrivateKey) {
-    return Fail(ErrorCode::kInvalidArgument, "it is that of the authority, not of a process");
+    return Fail(ErrorCode::kInvalidArgument, "it is the CA's file, not a process's");
   } else {
     return Fail(ErrorCode::kInvalidArgument,
                 "this release does not know what \"" + block.label + "\" is");
@@ -66,12 +66,12 @@ Result<Done> TakeBlock(PemBlock block, Credentials& into) {
 
 // What a file of this kind cannot do without.
 std::string Missing(const Credentials& credentials) {
-  if (credentials.authorities.empty()) return "the certificate of an authority";
+  if (credentials.authorities.empty()) return "the CA certificate";
   if (!credentials.IsOfProcess()) return credentials.token.empty() ? "an access token" : "";
   if (credentials.private_key.empty()) return "the private key";
-  if (credentials.token_keys.empty()) return "the key of access tokens";
-  if (credentials.ring_secrets.empty()) return "the secret of the ring";
-  return credentials.signing_secrets.empty() ? "the secret that signs" : "";
+  if (credentials.token_keys.empty()) return "the token verification key";
+  if (credentials.ring_secrets.empty()) return "the ring secret";
+  return credentials.signing_secrets.empty() ? "the signing secret" : "";
 }
 
 std::string AllOf(const char* label, const std::vector<Bytes>& contents) {

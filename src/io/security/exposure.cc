@@ -38,21 +38,23 @@ Result<Done> MayListen(const std::string& host, const Exposure& exposure) {
   error_code bad;
   const ip::address address = ip::make_address(host, bad);
   if (bad) {
-    return Fail(ErrorCode::kInvalidArgument,
-                "cannot listen on '" + host +
-                    "': it is no address; say in the topology file which one of this machine it "
-                    "is, as in listen: 10.0.0.7, or listen: 0.0.0.0 for all");
+    return Fail(
+        ErrorCode::kInvalidArgument,
+        "cannot listen on '" + host +
+            "': it is not an IP address; say in the topology file which one of this machine it "
+            "is, as in listen: 10.0.0.7, or listen: 0.0.0.0 for all");
   }
   const bool may = address.is_loopback() || exposure.is_encrypted ||
                    std::ranges::any_of(exposure.trusted, [&](const std::string& network) {
                      return Contains(network, address);
                    });
   if (may) return Done{};
-  return Fail(ErrorCode::kInvalidArgument,
-              "will not listen on '" + host +
-                  "' in clear: give this process its keys (--credentials FILE, made by `meridian "
-                  "credentials issue`), or, if nobody can listen in there, --trusted-network " +
-                  host + (address.is_v4() ? "/32" : "/128"));
+  return Fail(
+      ErrorCode::kInvalidArgument,
+      "will not listen on '" + host +
+          "' in plaintext: give this process credentials (--credentials FILE, made by `meridian "
+          "credentials issue`), or, if the network is secure, --trusted-network " +
+          host + (address.is_v4() ? "/32" : "/128"));
 }
 
 }  // namespace meridian::io

@@ -33,7 +33,7 @@ Result<Bytes> ReadSecretFile(const std::string& path, std::size_t most) {
   }
   if ((status.st_mode & S_IRWXO) != 0) {
     return Fail(ErrorCode::kInvalidArgument,
-                path + " is open to every user; if it has secrets, run: chmod 600 " + path);
+                path + " is open to every user; if it has secrets, run: chmod o-rwx " + path);
   }
   Bytes content(most + 1, '\0');
   std::size_t size = 0;

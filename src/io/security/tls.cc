@@ -32,7 +32,7 @@ Result<TlsContext> MakeTls(const Credentials& credentials, TlsPeer peer) {
   SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION);
   if (!Trust(context, credentials.authorities) || !Present(context, credentials)) {
     return Fail(ErrorCode::kInvalidArgument,
-                "its certificate, key or authority cannot be used: " + OpensslError());
+                "its certificate, key or CA cannot be used: " + OpensslError());
   }
   boost::system::error_code ignored;
   if (peer == TlsPeer::kGateway) {
@@ -54,7 +54,7 @@ std::optional<PeerName> PeerOf(SSL* connection) {
 
 std::string DescribeHandshake(const boost::system::error_code& error) {
   if (error.category() != boost::asio::error::get_ssl_category()) {
-    return "it ended the handshake of TLS: " + error.message();
+    return "it ended the TLS handshake: " + error.message();
   }
   switch (ERR_GET_REASON(static_cast<unsigned long>(error.value()))) {
     case SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE: return "it shows no certificate";
@@ -63,7 +63,7 @@ std::string DescribeHandshake(const boost::system::error_code& error) {
     case SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED:
     case SSL_R_TLSV1_ALERT_UNKNOWN_CA:
     case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE: return "it refuses the certificate of this process";
-    default: return "the handshake of TLS failed: " + error.message();
+    default: return "the TLS handshake failed: " + error.message();
   }
 }
 

@@ -130,7 +130,7 @@ void WanDialer::AwaitVerdict(const ConnectionPtr& connection) {
       connection->stream, asio::buffer(&connection->answer, 1),
       [this, self = shared_from_this(), connection](const error_code& error, std::size_t) {
         if (!IsCurrent(connection)) return;
-        if (error) return Lose("no welcome: " + error.message());
+        if (error) return Lose("handshake failed: " + error.message());
         if (connection->answer == static_cast<std::uint8_t>(WanVerdict::kOtherSystem)) {
           return AskWhichSystem(connection);
         }
@@ -146,7 +146,7 @@ void WanDialer::AskWhichProtocol(const ConnectionPtr& connection) {
       connection->stream, asio::buffer(&connection->answer, 1),
       [this, self = shared_from_this(), connection](const error_code& error, std::size_t) {
         if (!IsCurrent(connection)) return;
-        if (error) return Lose("no welcome: " + error.message());
+        if (error) return Lose("handshake failed: " + error.message());
         figures_.protocol = connection->answer;
         if (figures_.protocol < kOldestProtocol || figures_.protocol > options_.hello.speaks) {
           return Lose("it wants to speak protocol " + std::to_string(figures_.protocol));
@@ -188,7 +188,7 @@ void WanDialer::BeginSending(const ConnectionPtr& connection) {
       connection->stream, asio::buffer(&connection->answer, 1),
       [this, self = shared_from_this(), connection](const error_code& error, std::size_t) {
         if (!IsCurrent(connection)) return;
-        Lose(error ? error.message() : "it sent what it should not");
+        Lose(error ? error.message() : "it sent unexpected data");
       });
 }
 

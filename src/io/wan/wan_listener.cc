@@ -225,7 +225,7 @@ bool WanListener::Accepted::TakeFrame() {
   }
   if (!*frame) return false;
   if (!listener_->known_.contains(*peer_)) {
-    Close("the topology has it no more");
+    Close("it is no longer in the topology");
     return false;
   }
   if (speaks_ < listener_->oldest_) {
@@ -255,7 +255,7 @@ bool WanListener::Accepted::TakeFrame() {
 void WanListener::Accepted::CloseCorrupt(const std::string& reason) {
   ++figures().corrupt;
   listener_->log_.Write(Severity::kError, "wan connection from " + Name() + " brought " + reason);
-  Close("what it brings cannot be read");
+  Close("it sent corrupt data");
 }
 
 WanListener::WanListener(asio::io_context& io, Options options, Inbox inbox, Log& log)

@@ -65,9 +65,9 @@ Result<std::unique_ptr<ZapHandler>> ZapHandler::Open(boost::asio::io_context& lo
     handler->Drain();  // nothing wakes who has not once found nothing
     return handler;
   } catch (const zmq::error_t& error) {
-    return Fail(ErrorCode::kIo, std::string("cannot judge who connects: ") + error.what());
+    return Fail(ErrorCode::kIo, std::string("cannot authenticate connections: ") + error.what());
   } catch (const boost::system::system_error& error) {
-    return Fail(ErrorCode::kIo, std::string("cannot judge who connects: ") + error.what());
+    return Fail(ErrorCode::kIo, std::string("cannot authenticate connections: ") + error.what());
   }
 }
 
