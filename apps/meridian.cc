@@ -5,6 +5,7 @@
 #include "cli/admin/audit_command.h"
 #include "cli/admin/conflicts_command.h"
 #include "cli/admin/credentials_command.h"
+#include "cli/admin/events_command.h"
 #include "cli/admin/hot_command.h"
 #include "cli/admin/region_command.h"
 #include "cli/admin/repair_command.h"
@@ -53,7 +54,7 @@ int Run(int argc, char** argv) {
                  "Where a sandbox keeps its data, logs and pids (default: $MERIDIAN_HOME, "
                  "else ./.meridian)");
   app.add_option("--credentials", common.credentials,
-                 "Keys of an encrypted system, as admin.keys (default: the sandbox's, else those "
+                 "Credentials file, such as admin.keys (default: the sandbox's, else those "
                  "of $MERIDIAN_CREDENTIALS)");
   app.parse_complete_callback([&app, &common] { RequireCredentials(app, common); });
   cli::AddChoice<cli::Color>(
@@ -85,6 +86,7 @@ int Run(int argc, char** argv) {
   cli::AddWhereCommand(app, common, exit_code);
   cli::AddHotCommand(app, common, exit_code);
   cli::AddCredentialsCommand(app, common, exit_code);
+  cli::AddEventsCommand(app, common, exit_code);
   cli::AddAuditCommand(app, common, exit_code);
   cli::AddRepairCommand(app, common, exit_code);
   cli::AddBackupCommands(app, common, exit_code);

@@ -12,6 +12,7 @@
 #include "usage_error.h"
 #include "wan/gateway.h"
 #include "wiring/process.h"
+#include "wiring/revocations.h"
 
 namespace meridian::apps {
 namespace {
@@ -183,6 +184,7 @@ int RunGateway(const topology::Topology& topology, const topology::Region& regio
   extras.metrics = [&] { return LinkMetrics(machine.ring().topology(), wan); };
   if (!process.OpenHttp(topology, gateway.http, std::move(extras))) return kCannotStart;
   machine.Start(io::Now());
+  EnforceRevocations(machine.admin_log(), security, process.driver());
   return process.Run();
 }
 

@@ -75,6 +75,7 @@ const std::map<std::string, sim::Plant> kPlants{
     {"hide-members", sim::Plant::kHideMembers},
     {"hide-misses", sim::Plant::kHideMisses},
     {"clear-early", sim::Plant::kClearEarly},
+    {"push-only", sim::Plant::kPushOnly},
     {"hide-seen", sim::Plant::kHideSeen},
 };
 

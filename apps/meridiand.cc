@@ -28,6 +28,7 @@
 #include "redis/program.h"
 #include "usage_error.h"
 #include "wiring/process.h"
+#include "wiring/revocations.h"
 
 namespace meridian::apps {
 namespace {
@@ -237,6 +238,7 @@ int RunNode(const topology::Topology& topology, const topology::Region& region,
   stop.async_wait([](const boost::system::error_code&, int) { OwnDisk::StayDown(); });
 
   machine.Start(io::Now());
+  EnforceRevocations(machine.admin_log(), security, process.driver());
   const int status = process.Run();
   disk.GiveUp();
   committer->Stop();

@@ -253,6 +253,11 @@ foreach(name IN ITEMS transfer sorted_sets)
   set_tests_properties(redis_${name} PROPERTIES LABELS "process" TIMEOUT 600 ${on_loopback})
 endforeach()
 
+add_test(NAME access
+         COMMAND ${CMAKE_COMMAND} -E env MERIDIAN_BIN=${binaries} ${isolated} ${Python3_EXECUTABLE} -B
+                 ${PROJECT_SOURCE_DIR}/tests/access/access_test.py)
+set_tests_properties(access PROPERTIES LABELS "process" TIMEOUT 600 ${on_loopback})
+
 foreach(name IN ITEMS fixtures migrate)
   add_test(NAME upgrade_${name}
            COMMAND ${isolated} ${Python3_EXECUTABLE} -B

@@ -10,8 +10,10 @@ namespace {
 // What a command takes.
 struct Need {
   Role role = Role::kRead;
-  const std::string* space = nullptr;  // null: it is about the whole system
-  bool for_everybody = false;          // whatever the namespaces of the grant
+  const std::string* space = nullptr;    // null: it is about the whole system
+  bool for_everybody = false;            // whatever the namespaces of the grant
+  bool is_internal = false;              // No client may send it.
+  const std::string* revokes = nullptr;  // This is the id of a token.
 };
 
 Need Everybody() {
@@ -59,14 +61,29 @@ Need NeedOf(const AdminCommand& command) {
                    [](const RestoreBackup&) { return System(Role::kAdmin); },
                    [](const RestoreLayout&) { return System(Role::kAdmin); },
                    [](const ReadRootedBackup&) { return System(Role::kAdmin); },
+                   [](const Attributed&) { return Need{.is_internal = true}; },
+                   [](const NoteCredentials&) { return Need{.is_internal = true}; },
+                   [](const NoteFlush& note) {
+                     return Need{Role::kWrite, &note.space};
+                   },
+                   [](const GetEvents&) { return System(Role::kRead); },
+                   [](const GetRevocation&) { return System(Role::kRead); },
+                   [](const RevokeToken& revoke) {
+                     return Need{.role = Role::kAdmin, .revokes = &revoke.token_id};
+                   },
                },
                command);
 }
 
 std::string Judge(const Grant& grant, const Need& need) {
+  if (need.is_internal) return "this command is not for clients";
   if (grant.role < need.role) {
     return '"' + grant.holder + "\" has the role " + NameOf(grant.role) + "; this takes " +
            NameOf(need.role);
+  }
+  if (need.revokes != nullptr && *need.revokes == grant.token_id) {
+    return "a token cannot revoke itself; create another admin token, and use that to revoke " +
+           grant.token_id;
   }
   if (need.for_everybody || grant.spaces.empty()) return {};
   if (need.space == nullptr) {

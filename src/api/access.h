@@ -24,6 +24,7 @@ struct Grant {
   Role role = Role::kRead;
   std::vector<std::string> spaces;  // empty: all
   std::int64_t ends_at = 0;         // seconds since 1970
+  std::string token_id{};           // See api/token_id.h.
 
   friend bool operator==(const Grant&, const Grant&) = default;
 };

@@ -18,6 +18,7 @@
 #include <variant>
 #include <vector>
 
+#include "api/admin_log_commands.h"
 #include "base/bytes.h"
 #include "base/codec.h"
 #include "base/result.h"
@@ -574,7 +575,7 @@ using AdminCommand =
                  BeginComparison, GetComparison, GetRegionReadiness, RescueRegion, Broadcast,
                  AnswerNotice, GetClusterMap, PlanTopology, GetHotKeys, ReadBackup, RestoreBackup,
                  RestoreLayout, ReadRootedBackup, FinalizeUpgrade, GetRegionReadinessWithin,
-                 GetNodeReadiness, GetEvidence, AdmitClients>;
+                 GetNodeReadiness, GetEvidence, AdmitClients, AdminLogCommand>;
 
 using Command = std::variant<KeyCommand, ManyKeysCommand, AdminCommand>;
 

@@ -55,6 +55,7 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
       feed_(ring_, turn_, replica_),
       clients_(options_, ring_, turn_, coordinator_, ordering_, liveness_, journal_, signer),
       upgrade_(ring_, turn_, log, view_change_, replica_.minter(), options_.protocol_ceiling),
+      admin_log_(ring_, turn_, log, options_.chance, options_.gauge),
       log_(log) {
   const auto note = [this](const Bytes& storage_key, const crdt::Row& row) {
     loser_sweeper_.OnRow(storage_key, row);
@@ -89,6 +90,7 @@ void RingNode::Start(Moment now) {
   hints_.Load();
   clearance_.Load();
   last_words_.Load();
+  admin_log_.Load();
   ordering_.Load(now);
   next_checkpoint_ = now.monotonic + options_.checkpoint_interval / kCheckpointParts;
   disk_check_.Start(now);
@@ -336,6 +338,7 @@ auto RingNode::ForClients(Moment now, ProcessId from) {
 
 void RingNode::OnFeedOrder(Moment now, ProcessId gateway, const local::FeedOrder& order) {
   last_words_.OnOrder(gateway, order);
+  if (order.incarnation == 0) admin_log_.gossip().Greet(gateway);
   wan::GatewayFeed::News news;
   for (const auto& [key, rows] : hints_.partitions()) news.hinted.push_back(key);
   news.p99 = meter_.RecentP99(now.monotonic);
@@ -375,7 +378,10 @@ auto RingNode::ForAudit(Moment now, ProcessId process) {
 auto RingNode::ForMoves(Moment now, ProcessId from) {
   const NodeId node{from.number};
   return Overloaded{
-      [=, this](const local::DiskRequest& m) { disk_check_.OnAsk(node, m); },
+      [=, this](const local::DiskRequest& m) {
+        admin_log_.gossip().Greet(from);
+        disk_check_.OnAsk(node, m);
+      },
       [=, this](const local::DiskKnown& m) {
         disk_check_.OnKnown(now, node, m);
         BeginWhenJudged(now);
@@ -432,6 +438,9 @@ auto RingNode::ForViews(Moment now, ProcessId from) {
       },
       [=, this](const local::FormatNotice& m) { upgrade_.gossip().OnNotice(from, m); },
       [=, this](const local::FormatCall& m) { upgrade_.OnCall(now, from, m); },
+      [=, this](const local::AdminDigests& m) { admin_log_.gossip().On(now, from, m); },
+      [=, this](const local::AdminPull& m) { admin_log_.gossip().On(now, from, m); },
+      [=, this](const local::AdminRecords& m) { admin_log_.gossip().On(now, from, m); },
   };
 }
 
@@ -580,6 +589,9 @@ void RingNode::Administer(RequestTag tag, const api::AdminCommand& command) {
           },
           [&](const api::PlanTopology& m) { reply(PlanAnswer(view_change_.view(), m.file)); },
           ForBackups(tag),
+          [&](const api::AdminLogCommand& m) {
+            admin_log_.Serve(now_, tag, m, [&](const auto& inner) { Administer(tag, inner); });
+          },
           [&](const api::GetHotKeys&) {
             show(HotKeysJson(ring_.topology().NameOf(ring_.self()), ring_.topology(),
                              clients_.hot_keys(), now_.monotonic));
@@ -729,7 +741,9 @@ Output RingNode::TakeOutput() {
   if (bootstrap_.TakeFilled(now_)) log_.Write(Severity::kInfo, Summary(receiver_.Progress(now_)));
   replica_.summaries().Flush();
   replica_.trees().Flush();
+  admin_log_.Flush();
   Output output = turn_.Take();
+  admin_log_.OnReplies(output.replies);
   output.writes.needs_handover =
       std::ranges::any_of(ring_.topology().namespaces, [](const topology::Namespace& space) {
         return space.durability == topology::Durability::kOs;

@@ -15,6 +15,7 @@
 #include "base/parked_work.h"
 #include "base/ports.h"
 #include "base/turn.h"
+#include "local/admin/admin_log.h"
 #include "local/collection/clearance.h"
 #include "local/collection/cut_budget.h"
 #include "local/collection/log_trimmer.h"
@@ -81,6 +82,7 @@ class RingNode final : public Machine {
   const local::PossibleHolders& possible_holders() const { return clearance_.holders(); }
   const local::Audit& audit() const { return audit_; }
   const local::FormatGossip& formats() const { return upgrade_.gossip(); }
+  const local::AdminLog& admin_log() const { return admin_log_; }
   const topology::Ring& ring() const { return ring_; }
 
  private:
@@ -177,6 +179,7 @@ class RingNode final : public Machine {
   RequestMeter meter_;
   RegionReadiness region_readiness_;
   local::Upgrade upgrade_;
+  local::AdminLog admin_log_;
   // Each event goes through them in this order: what is held here, then who serves from it.
   const std::vector<local::Part*> parts_{&disk_check_,
                                          &partition_handoff_,
@@ -209,6 +212,7 @@ class RingNode final : public Machine {
                                          &upgrade_,
                                          &dead_nodes_,
                                          &clearance_,
+                                         &admin_log_,
                                          &replica_.minter().incarnations()};
   Log& log_;
   Moment now_;  // of the latest event

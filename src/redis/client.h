@@ -64,6 +64,10 @@ inline bool IsForSomeSpaces(const Client& client) {
   return client.grant && !client.grant->spaces.empty();
 }
 
+inline bool IsReadOnly(const Client& client) {
+  return client.grant && client.grant->role == api::Role::kRead;
+}
+
 class ScanPlaces;
 class ScriptCache;
 class Subscriptions;

@@ -31,7 +31,7 @@ bool LogIn(Call& call, ByteView user, const Bytes& token) {
   if (call.around->refused) {
     call.around->refused(
         call.client->address,
-        grant ? "its access token is that of \"" + grant->holder + '"' : grant.error().message);
+        grant ? "its access token belongs to \"" + grant->holder + '"' : grant.error().message);
   }
   call.reply.Error(kWrongPassword);
   return false;
@@ -260,7 +260,7 @@ void AboutClient(Call& call) {
 constexpr RedisCommand kConnectionCommands[] = {
     {"auth", -2, Use::kConnection, 0, 0, 0, Authenticate, "connection",
      "Authenticates the connection.",
-     "the password is an access token, the user \"default\" or its holder"},
+     "the password is an access token, the user \"default\" or its subject"},
     {"client", -2, Use::kConnection, 0, 0, 0, AboutClient, "connection",
      "A container for client connection commands.",
      "GETNAME, ID, INFO, LIST, NO-EVICT, NO-TOUCH, REPLY, SETINFO and SETNAME"},
@@ -268,8 +268,8 @@ constexpr RedisCommand kConnectionCommands[] = {
     {"hello", -1, Use::kConnection, 0, 0, 0, Hello, "connection", "Handshakes with the server.",
      ""},
     {"meridian.session", -1, Use::kConnection, 0, 0, 0, KeepSession, "connection",
-     "Begins, goes on with or tells the session of a user.",
-     "not one of Redis' own: for a user who moves"},
+     "Starts, resumes or returns a read-your-writes session.",
+     "not a Redis command; gives read-your-writes across regions"},
     {"ping", -1, Use::kConnection, 0, 0, 0, Ping, "connection",
      "Returns the server's liveliness response.", ""},
     {"quit", -1, Use::kConnection, 0, 0, 0, Quit, "connection", "Closes the connection.", ""},

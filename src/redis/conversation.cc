@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "api/admin_event.h"
 #include "api/perhaps_done.h"
 #include "base/cluster_slot.h"
 #include "redis/dispatch.h"
@@ -63,6 +64,11 @@ void NoteOutcome(Call& call, std::size_t place, bool is_read) {
     // Nodes treat a transaction that only reads as a write.
     answer.message = std::string(api::CauseIn(answer.message)) + "; try again";
   }
+}
+
+Bytes EncodeFor(const Client& client, const api::Command& command) {
+  if (!api::ActionOf(command)) return api::EncodeCommand(command);
+  return api::EncodeAttributed(api::CallerOf(client.grant, client.address), command);
 }
 
 }  // namespace
@@ -252,7 +258,7 @@ void Conversation::Advance(Call& call) {
     auto* const on_key = std::get_if<api::KeyCommand>(&call.asked[i]);
     if (on_key != nullptr) api::OnKeyOf(*on_key).options.session = call.session;
     call.writes[i] = on_key != nullptr && CanChangeData(*on_key);
-    requests_.push_back({call.number, i, api::EncodeCommand(call.asked[i])});
+    requests_.push_back({call.number, i, EncodeFor(client_, call.asked[i])});
     // A few bytes of EVALSHA may stand for a long script.
     if (on_key != nullptr && api::WriteIn<api::Transact>(*on_key) != nullptr)
       call.answer_bytes += requests_.back().command.size();
@@ -264,8 +270,8 @@ void Conversation::Advance(Call& call) {
 bool Conversation::MayAsk(Call& call) const {
   if (!around_.check) return true;
   for (const api::Command& command : call.asked) {
-    const std::string why =
-        client_.grant ? api::ObjectionTo(*client_.grant, command) : "the access token has ended";
+    const std::string why = client_.grant ? api::ObjectionTo(*client_.grant, command)
+                                          : "the access token has expired or was revoked";
     if (why.empty()) continue;
     call.FailWith({.status = api::Status::kForbidden, .message = why});
     return false;

@@ -54,6 +54,8 @@ class Conversation {
   bool IsListening() const;
   // Whether it listens to something, and may not any more.
   bool ListensUnasked();
+  // Logs the client out if its token is no longer valid.
+  void RenewGrant();
 
   // Whether the client may send more now.
   bool MayRead() const;
@@ -95,7 +97,6 @@ class Conversation {
   void Admit(Call& call, RespParser::Command command);
   // Why it cannot be begun, as a reply; empty: it can.
   std::string ObjectionTo(const Call& call, bool is_too_large) const;
-  void RenewGrant();
   void AddLastError(Moment now, ByteView error);
   RespLimits Limits() const;
   // After the command or its `then` has run: asks what it wants to know, or ends it.

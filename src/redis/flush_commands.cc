@@ -73,7 +73,10 @@ void Flush(Call& call) {
                      " deletes keys in all regions; to allow it, give namespace '" +
                      database.space + "' the setting `allow_flush: true` in the topology");
   }
-  FlushOn(call, {std::move(databases)});
+  std::vector<api::Command> notes;
+  notes.reserve(databases.size());
+  for (const Database& database : databases) notes.emplace_back(api::NoteFlush{database.space});
+  call.Ask(std::move(notes), [databases](Call& logged) { FlushOn(logged, {databases}); });
 }
 
 constexpr ByteView kFlushDiffers = "needs allow_flush; deletes key by key; see Flushing";

@@ -93,7 +93,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
       for (const std::size_t place : places) {
         program.commands.push_back(commands_[place]);
         if (call.around->scripts == nullptr || script_bytes > api::Transact::kBytesMax) continue;
-        call.around->scripts->Resolve(program.commands.back());
+        call.around->scripts->Resolve(program.commands.back(), IsReadOnly(*call.client));
         script_bytes += program.commands.back()[1].size();
       }
       transactions.emplace_back(TransactOf(call, std::move(program)));

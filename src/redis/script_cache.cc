@@ -9,6 +9,7 @@ namespace meridian::redis {
 namespace {
 
 constexpr std::size_t kScriptsBytesMax = 16 << 20;
+constexpr std::size_t kReaderScriptsBytesMax = 4 << 20;
 constexpr std::size_t kScriptOverhead = 256;
 
 }  // namespace
@@ -22,40 +23,44 @@ Bytes Sha1Of(ByteView text) {
   return sha;
 }
 
-Bytes ScriptCache::Add(const Bytes& script) {
+Bytes ScriptCache::Add(const Bytes& script, bool is_reader) {
   Bytes sha = Sha1Of(script);
-  Keep(sha, script);
+  Keep(sha, script, is_reader);
   return sha;
 }
 
 void ScriptCache::Clear() {
-  scripts_.clear();
-  order_.clear();
-  bytes_ = 0;
+  of_writers_ = {};
+  of_readers_ = {};
 }
 
-void ScriptCache::Keep(const Bytes& sha, const Bytes& script) {
-  if (!scripts_.try_emplace(sha, script).second) return;
-  order_.push_back(sha);
-  for (bytes_ += script.size() + kScriptOverhead; bytes_ > kScriptsBytesMax; order_.pop_front()) {
-    bytes_ -= scripts_.extract(order_.front()).mapped().size() + kScriptOverhead;
+void ScriptCache::Keep(const Bytes& sha, const Bytes& script, bool is_reader) {
+  auto& [scripts, order, bytes] = is_reader ? of_readers_ : of_writers_;
+  const std::size_t bytes_max = is_reader ? kReaderScriptsBytesMax : kScriptsBytesMax;
+  if (!scripts.try_emplace(sha, script).second) return;
+  order.push_back(sha);
+  for (bytes += script.size() + kScriptOverhead; bytes > bytes_max; order.pop_front()) {
+    bytes -= scripts.extract(order.front()).mapped().size() + kScriptOverhead;
   }
 }
 
 bool ScriptCache::Find(const Bytes& sha, Bytes* script) const {
-  const auto found = scripts_.find(sha);
-  if (found == scripts_.end()) return false;
-  if (script != nullptr) *script = found->second;
-  return true;
+  for (const Pool* const pool : {&of_writers_, &of_readers_}) {
+    const auto found = pool->scripts.find(sha);
+    if (found == pool->scripts.end()) continue;
+    if (script != nullptr) *script = found->second;
+    return true;
+  }
+  return false;
 }
 
 bool ScriptCache::Has(ByteView sha) const {
   return Find(Lower(sha), nullptr);
 }
 
-void ScriptCache::Resolve(std::vector<Bytes>& words) {
+void ScriptCache::Resolve(std::vector<Bytes>& words, bool is_reader) {
   const Bytes name = Lower(words[0]);
-  if (name == "eval" || name == "eval_ro") Add(words[1]);
+  if (name == "eval" || name == "eval_ro") Add(words[1], is_reader);
   if (!name.starts_with("evalsha") || !Find(Lower(words[1]), &words[1])) return;
   words[0] = name == "evalsha" ? "eval" : "eval_ro";
 }

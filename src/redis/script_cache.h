@@ -4,6 +4,7 @@
 //     cache.Resolve({"EVALSHA", "e0e1f9...", "0"})       becomes the line above
 //
 // It keeps 16 MiB and forgets the oldest first. Clients send a script again when told NOSCRIPT.
+// Read tokens have 4 MiB of their own, so that they cannot evict the scripts of writers.
 
 #pragma once
 
@@ -23,23 +24,28 @@ class ScriptCache {
   virtual ~ScriptCache() = default;
 
   // Returns its SHA-1.
-  Bytes Add(const Bytes& script);
+  Bytes Add(const Bytes& script, bool is_reader = false);
   bool Has(ByteView sha) const;
   // Requires at least two words. Leaves other commands, and unknown scripts, as they are.
-  void Resolve(std::vector<Bytes>& words);
+  void Resolve(std::vector<Bytes>& words, bool is_reader = false);
 
   // Only these three touch the scripts, so that a server with several threads can lock them.
   virtual void Clear();
 
  protected:
-  virtual void Keep(const Bytes& sha, const Bytes& script);
+  virtual void Keep(const Bytes& sha, const Bytes& script, bool is_reader);
   // Also copies the script to `script`, unless that is null.
   virtual bool Find(const Bytes& sha, Bytes* script) const;
 
  private:
-  std::map<Bytes, Bytes> scripts_;
-  std::deque<Bytes> order_;
-  std::size_t bytes_ = 0;
+  struct Pool {
+    std::map<Bytes, Bytes> scripts;
+    std::deque<Bytes> order;
+    std::size_t bytes = 0;
+  };
+
+  Pool of_writers_;
+  Pool of_readers_;
 };
 
 }  // namespace meridian::redis

@@ -124,7 +124,8 @@ void Evaluate(Call& call) {
   if (*keys < 0) return call.Fail("ERR Number of keys can't be negative");
   if (*keys > std::ssize(call.words) - 3)
     return call.Fail("ERR Number of keys can't be greater than number of args");
-  if (call.around->scripts != nullptr) call.around->scripts->Resolve(call.words);
+  if (call.around->scripts != nullptr)
+    call.around->scripts->Resolve(call.words, IsReadOnly(*call.client));
   if (Lower(call.words[0]).starts_with("evalsha"))
     return call.Fail("NOSCRIPT No matching script. Please use EVAL.");
   const Shebang shebang = ShebangOf(call.words[1]);
@@ -150,9 +151,11 @@ void AboutScripts(Call& call) {
   ScriptCache& scripts = call.around->scripts != nullptr ? *call.around->scripts : none;
   const Bytes what = Lower(call.words[1]);
   if (call.words.back().size() > Script::kBytesMax) return call.Fail(kLongScript);
-  if (what == "load" && call.words.size() == 3) return call.reply.Text(scripts.Add(call.words[2]));
+  if (what == "load" && call.words.size() == 3)
+    return call.reply.Text(scripts.Add(call.words[2], IsReadOnly(*call.client)));
   if (what == "kill") return call.Fail("NOTBUSY No scripts in execution right now.");
   if (what == "flush") {
+    if (IsReadOnly(*call.client)) return call.Fail("NOPERM SCRIPT FLUSH needs the write role");
     scripts.Clear();
     return call.reply.Ok();
   }
@@ -163,7 +166,7 @@ void AboutScripts(Call& call) {
     call.reply.Integer(scripts.Has(sha) ? 1 : 0);
 }
 
-constexpr ByteView kScripted = "one step in a region, for keys of one slot; see Scripts";
+constexpr ByteView kScripted = "atomic within a region, for keys of one slot; see Scripts";
 
 constexpr RedisCommand kScriptCommands[] = {
     {"eval", -3, Use::kWrites, 3, 0, 1, Evaluate, "scripting", "Executes a Lua script.", kScripted},

@@ -18,6 +18,7 @@
 #include "sim/checkers/refusal_checker.h"
 #include "sim/checkers/region_checker.h"
 #include "sim/checkers/rest_checker.h"
+#include "sim/checkers/revocation_checker.h"
 #include "sim/checkers/summary_checker.h"
 #include "sim/checkers/type_checker.h"
 #include "sim/checkers/verdict_checker.h"
@@ -80,6 +81,10 @@ bool HasRedisClients(std::uint64_t seed, Plant plant) {
   if (plant == Plant::kNothing) return HashOf("has redis", seed) % 3 == 0;
   return plant == Plant::kRunStepwise || plant == Plant::kHidePromises ||
          plant == Plant::kHideSeen || plant == Plant::kStaleRankings;
+}
+
+bool RevokesTokens(std::uint64_t seed, Plant plant) {
+  return plant == Plant::kNothing ? HashOf("revokes", seed) % 4 == 0 : plant == Plant::kPushOnly;
 }
 
 bool HasColdDisks(std::uint64_t seed, Plant plant) {
@@ -217,7 +222,8 @@ class Run {
         races_(cluster_, Random(HashOf("expiry", seed))),
         upgrade_(cluster_, cluster_options_.origin, Random(HashOf("upgrade", seed))),
         verdicts_(cluster_, workload_.history(), dots_, violations_,
-                  Random(HashOf("verdicts", seed))) {
+                  Random(HashOf("verdicts", seed))),
+        revocations_(cluster_, Random(HashOf("revocations", seed))) {
     workload_.WatchAcks([this](const Op& op) { CheckAck(op); });
     cluster_.network().SetRate(link_rate_);
     const bool clocks_agree = ClocksAgree();
@@ -248,6 +254,7 @@ class Run {
     if (RacesExpiry(seed, options_.plant) && ClocksStayTogether()) races_.Start();
     upgrade_.Start();
     verdicts_.Start();
+    if (RevokesTokens(seed, options_.plant)) revocations_.Start();
     if (LeavesNodesOut(seed, options_.plant))
       PlanDeadNode(cluster_, Random(HashOf("dead", seed)), options_.storm);
     if (cluster_options_.cache.is_on())
@@ -262,6 +269,7 @@ class Run {
     members_.Stop();
     away_.Stop();
     races_.Stop();
+    revocations_.Stop();
     faults_.Heal();
     regions_.Heal();
     const bool is_at_rest = AwaitRest();
@@ -294,6 +302,7 @@ class Run {
     CheckSummaries(cluster_, violations_);
     CheckPossibleHolders(cluster_, watchers_.epochs(), violations_);
     upgrade_.Look(violations_);
+    revocations_.Look(violations_);
   }
 
   void Storm() {
@@ -333,6 +342,7 @@ class Run {
     if (auto complaint = ComplaintOfOwners(cluster_)) return complaint;
     if (auto difference = DifferenceOfReplicas(cluster_)) return difference;
     if (auto complaint = away_.Complaint()) return complaint;
+    if (auto complaint = revocations_.Complaint()) return complaint;
     if (auto complaint = ComplaintOfSweeps(cluster_, ClocksAgree())) return complaint;
     if (auto complaint = ComplaintOfLogs(cluster_)) return complaint;
     if (auto complaint = ComplaintOfDeleted(cluster_)) return complaint;
@@ -394,6 +404,7 @@ class Run {
     if (cluster_options_.cache.is_on()) report.drawn += "; cold disks";
     if (has_redis_) report.drawn += "; Redis clients";
     if (has_redis_ && redis_workload_.history().is_linearizable) report.drawn += ", linearizable";
+    if (revocations_.acknowledged() != 0) report.drawn += "; revoked tokens";
     if (has_feed_reader_) report.drawn += "; a reader of the feed";
     if (pairs_judged_ != 0)
       report.drawn += "; " + std::to_string(pairs_judged_) + " concurrent pairs";
@@ -456,6 +467,7 @@ class Run {
   ExpiryPlan races_;
   UpgradePlan upgrade_;
   VerdictChecker verdicts_;
+  RevocationChecker revocations_;
   Duration quiet_after_{};
 };
 

@@ -49,6 +49,7 @@ GatewayNode::GatewayNode(GatewayOptions options, Log& log)
       turn_(options_.self, *no_storage_),
       view_change_(ring_, turn_, log),
       formats_(ring_, turn_, log, options_.protocol_ceiling),
+      admin_log_(ring_, turn_, log, options_.boot_id),
       view_(ring_),
       life_(ring_, view_, turn_),
       writer_(ring_, turn_, options_.boot_id),
@@ -114,7 +115,7 @@ void GatewayNode::Receive(Moment now, Message message) {
     if (!for_here) return;
     message = std::move(*for_here);
   }
-  if (TakeForUpgrade(now, message)) return;
+  if (TakeForUpgrade(now, message) || admin_log_.gossip().Take(now, message)) return;
   const auto refuse = [&](const Error& error) {
     ++corrupt_messages_;
     log_.Write(Severity::kWarning, "message of " + ring_.topology().NameOf(message.from) +
@@ -641,6 +642,7 @@ void GatewayNode::AckWritten(Moment now) {
 void GatewayNode::Tick(Moment now) {
   now_ = now;
   formats_.Tick(now);
+  admin_log_.Tick(now);
   writer_.Tick(now);
   reader_.Tick(now);
   copies_.Tick(now);
@@ -653,9 +655,10 @@ void GatewayNode::Tick(Moment now) {
 }
 
 Instant GatewayNode::NextDeadline() const {
-  Instant next = std::min({next_beat_, next_order_, writer_.NextDeadline(), reader_.NextDeadline(),
-                           copies_.NextDeadline(), audit_.NextDeadline(), formats_.NextDeadline(),
-                           relay_.NextDeadline(), large_.NextDeadline()});
+  Instant next =
+      std::min({next_beat_, next_order_, writer_.NextDeadline(), reader_.NextDeadline(),
+                copies_.NextDeadline(), audit_.NextDeadline(), formats_.NextDeadline(),
+                relay_.NextDeadline(), large_.NextDeadline(), admin_log_.NextDeadline()});
   for (const auto& [id, remote] : remotes_) next = std::min(next, remote.NextDeadline());
   return next;
 }
@@ -671,7 +674,9 @@ Output GatewayNode::TakeOutput() {
     for (auto& [id, remote] : remotes_) remote.Pump(now_, &relay_);
   }
   for (std::string& line : audit_.TakeLines()) log_.Write(Severity::kWarning, std::move(line));
+  admin_log_.Flush();
   Output output = turn_.Take();
+  admin_log_.OnReplies(output.replies);
   if (ring_.format() >= kNewestFormat) large_.Split(now_.monotonic, relay_, output.messages);
   relay_.Route(now_, output.messages);
   return output;

@@ -19,6 +19,7 @@
 #include "api/metrics.h"
 #include "base/ports.h"
 #include "base/turn.h"
+#include "local/admin/admin_log.h"
 #include "local/upgrade/format_gossip.h"
 #include "topology/ring.h"
 #include "wan/byte_rate.h"
@@ -73,6 +74,7 @@ class GatewayNode final : public Machine {
   Instant NextDeadline() const override;
   Output TakeOutput() override;
 
+  const local::AdminLog& admin_log() const { return admin_log_; }
   const topology::Ring& ring() const { return ring_; }
   const local::FormatGossip& formats() const { return formats_; }
   // How many gateways of this region share its work; 0 until a node has told.
@@ -139,6 +141,7 @@ class GatewayNode final : public Machine {
   bool InvitesClients(Moment now) const;
   void TellStanding(Moment now);
   api::Evidence Testify(Moment now);
+  void ServeAdmin(Moment now, RequestTag tag, const api::AdminCommand& command);
   api::ClientAnswer Administer(Moment now, const api::AdminCommand& command);
   api::ClientAnswer BeginRescue();
   std::string StatusJson(Moment now) const;
@@ -150,6 +153,7 @@ class GatewayNode final : public Machine {
   Turn turn_;
   ViewFollower view_change_;
   local::FormatGossip formats_;
+  local::AdminLog admin_log_;
   ReplicaProgress view_;
   RegionLife life_;
   PlacementExit exits_{ring_, view_};

@@ -81,8 +81,14 @@ void GatewayNode::Serve(Moment now, Request request) {
   now_ = now;
   const Result<api::Command> command = api::DecodeCommand(request.body);
   const auto* admin = command ? std::get_if<api::AdminCommand>(&*command) : nullptr;
-  const api::ClientAnswer answer = admin ? Administer(now, *admin) : NotForGateways();
-  turn_.Reply(request.tag, api::EncodeAnswer(answer));
+  if (admin != nullptr) return ServeAdmin(now, request.tag, *admin);
+  turn_.Reply(request.tag, api::EncodeAnswer(NotForGateways()));
+}
+
+void GatewayNode::ServeAdmin(Moment now, RequestTag tag, const api::AdminCommand& command) {
+  const auto* const for_log = std::get_if<api::AdminLogCommand>(&command);
+  if (for_log == nullptr) return turn_.Reply(tag, api::EncodeAnswer(Administer(now, command)));
+  admin_log_.Serve(now, tag, *for_log, [&](const auto& inner) { ServeAdmin(now, tag, inner); });
 }
 
 api::ClientAnswer GatewayNode::BeginRescue() {
@@ -136,6 +142,7 @@ api::ClientAnswer GatewayNode::Administer(Moment now, const api::AdminCommand& c
           [&](const api::GetHotKeys&) { answer = NotForGateways(); },
           [&](const api::ReadBackup&) { answer = NotForGateways(); },
           [&](const api::RestoreBackup&) { answer = NotForGateways(); },
+          [&](const api::AdminLogCommand&) {},  // ServeAdmin has taken these.
       },
       command);
   return answer;

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "api/token_id.h"
 #include "base/base64url.h"
 #include "io/scratch_directory.h"
 #include "io/security/authority.h"
@@ -119,7 +120,25 @@ class AccessTokenTest : public AuthorityTest {
 TEST_F(AccessTokenTest, GrantsWhatItWasMadeFor) {
   const auto grant = Check(Client("web").token);
   ASSERT_TRUE(grant) << grant.error().message;
-  EXPECT_EQ(*grant, (api::Grant{"web", api::Role::kWrite, {"carts"}, kNow + 60}));
+  EXPECT_EQ(*grant, (api::Grant{"web", api::Role::kWrite, {"carts"}, kNow + 60, grant->token_id}));
+  EXPECT_TRUE(api::IsTokenId(grant->token_id));
+}
+
+TEST_F(AccessTokenTest, HasItsOwnIdAndKeepsItWhenSignedAgain) {
+  const api::Grant grant = *Check(Client("web").token);
+  EXPECT_NE(Check(Client("web").token)->token_id, grant.token_id);
+  EXPECT_EQ(Check(authority.ForClient(grant, kNow + 1)->token)->token_id, grant.token_id);
+}
+
+TEST_F(AccessTokenTest, OneOfThePreviousReleaseGetsAnIdThatAllItsCopiesShare) {
+  const auto id_of = [](const std::string& claims) {
+    const std::string all = R"({"iss":"shop","role":"read","exp":9,)" + claims + '}';
+    return ReadAccessToken(ToBase64Url("{}") + '.' + ToBase64Url(all) + ".AAAA")->token_id;
+  };
+  const std::string id = id_of(R"("sub":"web","iat":1)");
+  EXPECT_EQ(id, api::TokenIdFrom(R"({"exp":9,"iss":"shop","role":"read","sub":"web"})"));
+  EXPECT_EQ(id_of(R"("sub":"web","iat":2)"), id);
+  EXPECT_NE(id_of(R"("sub":"app","iat":1)"), id);
 }
 
 TEST_F(AccessTokenTest, EndsAndSaysWhose) {

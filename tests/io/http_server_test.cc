@@ -22,6 +22,26 @@ TEST(HttpServerTest, ServesRequestAfterRequestOnOneConnection) {
   EXPECT_EQ(node.connections(), 1U);
 }
 
+TEST(HttpServerTest, EmptyLinesBeforeARequestAreSkipped) {
+  FakeNode node;
+  RawClient client(node.port());
+  client.Send("\r\n" + Put("/kv/a", R"({"value":"milk"})") + "\r\n\r");
+  EXPECT_EQ(client.Read().status, 200);
+  client.Send("\n" + Get("/kv/a"));
+  EXPECT_EQ(client.Read().body, "{\"value\":\"milk\"}\n");
+}
+
+TEST(HttpServerTest, ATrailerIsNotTakenForAHeader) {
+  FakeNode node;
+  RawClient client(node.port());
+  client.Send(
+      "PUT /kv/a HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n"
+      "d\r\n{\"value\":\"v\"}\r\n0\r\nTTL: never\r\n\r\n");
+  EXPECT_EQ(client.Read().status, 200);
+  client.Send(Get("/kv/a"));
+  EXPECT_EQ(client.Read().body, "{\"value\":\"v\"}\n");
+}
+
 TEST(HttpServerTest, PipelinedRequestsAreAnsweredInOrderOneAtATime) {
   FakeNode node;
   RawClient client(node.port());

@@ -94,7 +94,7 @@ TEST_F(SecurityTest, HttpWantsATokenThatGrantsWhatIsAsked) {
   EXPECT_TRUE(IsLogged("us-east-1", "\"reader\" has the role read; this takes write"));
   EXPECT_EQ(CurlAs(Token(authority, {"packer", api::Role::kWrite, {"packages"}, 0}), put), 403);
   EXPECT_EQ(CurlAs(Token(authority, {"late", api::Role::kAdmin, {}, SecondsNow() - 1})), 401);
-  EXPECT_TRUE(IsLogged("us-east-1", "the access token of \"late\" has ended"));
+  EXPECT_TRUE(IsLogged("us-east-1", "the access token of \"late\" has expired"));
   const io::Authority other = *io::NewAuthority("test", {"us-east"});
   EXPECT_EQ(CurlAs(Token(other, {"admin", api::Role::kAdmin, {}, 0})), 401);
   EXPECT_TRUE(IsLogged("us-east-1", "was not signed by this system"));

@@ -138,6 +138,10 @@ TEST(PlantedBugsTest, NodesThatAreClearedWhileTheyHoldRowsAreFound) {
   ExpectFound(Plant::kClearEarly, "unasked: ", 9);
 }
 
+TEST(PlantedBugsTest, RevocationsThatAreOnlyPushedAreFound) {
+  ExpectFound(Plant::kPushOnly, "lacks the revocation");
+}
+
 TEST(PlantedBugsTest, NotesThatStayWithAFormerOwnerAreFound) {
   ExpectFound(Plant::kKeepNotes, "has a note of partition", 4);
 }

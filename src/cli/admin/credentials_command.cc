@@ -8,6 +8,8 @@
 #include <nlohmann/json.hpp>
 
 #include "base/name.h"
+#include "cli/admin/all_processes.h"
+#include "cli/admin/revoke_command.h"
 #include "cli/choice_option.h"
 #include "cli/connect.h"
 #include "cli/credentials_folder.h"
@@ -52,13 +54,13 @@ int Init(const CommonOptions& common, const CredentialsOptions& options) {
   const CredentialsFolder folder(options.folder);
   if (folder.HasAuthority()) {
     Complain(folder.FileOf("authority") +
-             " is there already; `meridian credentials rotate` replaces its keys");
+             " already exists; `meridian credentials rotate` replaces it");
     return kExitNo;
   }
   const auto made = InitCredentials(folder, *topology, io::Days(options.days));
   if (!made) return RefusedFor(made.error());
   std::printf(
-      "%s: the authority of system \"%s\", a file for each of its processes, and admin.keys\n"
+      "%s: the CA of system \"%s\", a file for each of its processes, and admin.keys\n"
       "Copy each process's file to its machine, keep authority.keys off all of them, and use\n"
       "  export MERIDIAN_CREDENTIALS=%s\n",
       options.folder.c_str(), topology->system.c_str(),
@@ -99,21 +101,26 @@ std::string OwnerOf(const CredentialsFolder& folder, const CredentialsOptions& o
   const auto present = io::ReadCredentials(folder.FileOf(options.holder));
   if (present && present->IsOfProcess()) return "a process";
   const bool is_operator = options.holder == "admin" && options.role != api::Role::kAdmin;
-  return is_operator ? "who operates the system" : "";
+  return is_operator ? "the operator" : "";
 }
 
 int MakeToken(const CredentialsOptions& options) {
   const CredentialsFolder folder(options.folder);
   if (const std::string owner = OwnerOf(folder, options); !owner.empty()) {
-    Complain(folder.FileOf(options.holder) + " is that of " + owner + ": choose another name");
+    Complain(folder.FileOf(options.holder) + " belongs to " + owner + ": choose another name");
     return kExitUsage;
   }
   const Result<io::Authority> authority = folder.LoadAuthority();
   if (!authority) return RefusedFor(authority.error());
+  const auto former = io::ReadCredentials(folder.FileOf(options.holder));
   const Result<std::string> token = folder.IssueClient(
       *authority, {options.holder, options.role, options.spaces, 0}, io::Days(options.days));
   if (!token) return RefusedFor(token.error());
   std::printf("%s\n", token->c_str());
+  if (const auto replaced = io::ReadAccessToken(former ? former->token : "")) {
+    Complain("this does not invalidate the previous token of " + options.holder +
+             "; `meridian credentials revoke " + replaced->token_id + "` does");
+  }
   return kExitOk;
 }
 
@@ -126,20 +133,21 @@ std::string RightsOf(const api::Grant& grant) {
 void AddTo(Table& table, const std::string& file, const io::Credentials& credentials) {
   if (credentials.IsOfProcess()) {
     const auto facts = io::DescribeCertificate(credentials.certificate);
-    table.Add(
-        {file, credentials.system, credentials.name, "process", facts ? DateOf(facts->ends) : "-"});
+    table.Add({file, credentials.system, credentials.name, "process",
+               facts ? DateOf(facts->ends) : "-", "-"});
     return;
   }
   const auto grant = io::ReadAccessToken(credentials.token);
   if (!grant) return;
   table.Add({file, credentials.system, grant->holder, RightsOf(*grant),
-             DateOf(std::chrono::sys_seconds(std::chrono::seconds(grant->ends_at)))});
+             DateOf(std::chrono::sys_seconds(std::chrono::seconds(grant->ends_at))),
+             grant->token_id});
 }
 
 int ShowFiles(const CommonOptions& common, const CredentialsOptions& options) {
   std::vector<std::string> files = options.files;
   if (files.empty() && !io::FileExists(options.folder)) {
-    Complain("there is no folder " + options.folder + "; `meridian credentials init` makes one");
+    Complain("there is no directory " + options.folder + "; `meridian credentials init` makes one");
     return kExitUsage;
   }
   if (files.empty()) {
@@ -148,7 +156,7 @@ int ShowFiles(const CommonOptions& common, const CredentialsOptions& options) {
       if (is_one) files.push_back(options.folder + '/' + name);
     }
   }
-  Table table({"file", "system", "name", "may", "ends"});
+  Table table({"file", "system", "name", "role", "expires", "token id"});
   int code = kExitOk;
   for (const std::string& file : files) {
     const Result<io::Credentials> credentials = io::ReadCredentials(file);
@@ -190,13 +198,8 @@ struct Use {
 
 std::vector<Use> UsesIn(const topology::Topology& topology, const CredentialsFolder& folder) {
   std::vector<Use> uses;
-  const auto add = [&](const std::string& name, const topology::Address& http) {
-    uses.push_back({name, StateOf(folder, name, http)});
-  };
-  for (const topology::Region& region : topology.regions) {
-    if (region.state == topology::RegionState::kRemoved) continue;
-    for (const topology::Node& node : region.nodes) add(node.name, node.http);
-    for (const topology::Gateway& gateway : region.gateways) add(gateway.name, gateway.http);
+  for (const Endpoint& process : EndpointsOf(topology)) {
+    uses.push_back({process.name, StateOf(folder, process.name, process.http)});
   }
   return uses;
 }
@@ -209,7 +212,7 @@ int ShowProcesses(const CommonOptions& common, const CredentialsOptions& options
   for (const Use& use : UsesIn(*topology, CredentialsFolder(options.folder))) {
     const bool is_new = use.state == "new";
     all_new &= is_new;
-    table.Add({use.process, is_new ? "the keys of the folder" : Wrong(use.state)});
+    table.Add({use.process, is_new ? "the current credentials" : Wrong(use.state)});
   }
   table.Print(common.color);
   return all_new ? kExitOk : kExitNo;
@@ -228,10 +231,10 @@ std::string WhoIsBehind(const topology::Topology& topology, const CredentialsFol
 const char* NextStep(io::Replacement replacement) {
   switch (replacement) {
     case io::Replacement::kBelieved:
-      return "1 of 3: there are new keys, which everybody will know; the old ones are still used";
+      return "1 of 3: the new credentials are trusted, and the old ones are still used";
     case io::Replacement::kUsed:
-      return "2 of 3: the new keys are used; what was made with the old ones is still good";
-    case io::Replacement::kNone: return "3 of 3: the old keys are forgotten";
+      return "2 of 3: the new credentials are used, and the old ones are still trusted";
+    case io::Replacement::kNone: return "3 of 3: the old credentials are no longer trusted";
   }
   return "";
 }
@@ -248,7 +251,7 @@ int Rotate(const CommonOptions& common, const CredentialsOptions& options) {
     const std::string behind =
         is_under_way && !options.force ? WhoIsBehind(*topology, folder) : std::string();
     if (!behind.empty()) {
-      Complain("not all use the keys of the step before: " + behind +
+      Complain("some processes do not use the credentials of the previous step: " + behind +
                ". Copy them their files first, or give --force to lock them out");
       return kExitNo;
     }
@@ -259,12 +262,12 @@ int Rotate(const CommonOptions& common, const CredentialsOptions& options) {
   const auto clients = folder.ReissueClients(*authority, io::Days(options.days));
   if (!clients) return RefusedFor(clients.error());
   std::printf(
-      "%s\nCopy each process's file to its machine: it is taken up within seconds, without a "
+      "%s\nCopy each process's file to its machine: it is reloaded within seconds, without a "
       "restart.\n",
       NextStep(authority->replacement));
   if (authority->replacement == io::Replacement::kNone) return kExitOk;
   std::printf(
-      "The files of clients are new as well. When `meridian credentials status` says that all use "
+      "The client files are new as well. When `meridian credentials status` says that all use "
       "them,\n"
       "run `meridian credentials rotate` again.\n");
   return kExitOk;
@@ -277,7 +280,7 @@ CLI::App* AddCommand(CLI::App& credentials, const CommonOptions& common, int& ex
                      const char* help, const Run& run) {
   CLI::App* command = credentials.add_subcommand(name, help);
   command->add_option("--dir", options->folder,
-                      "The folder of the authority (default: credentials, else the sandbox's)");
+                      "The directory of the CA (default: credentials, else the sandbox's)");
   const bool makes_one = command->get_name() == "init";
   command->callback([&common, &exit_code, options, run, makes_one] {
     if (options->folder.empty()) {
@@ -289,25 +292,27 @@ CLI::App* AddCommand(CLI::App& credentials, const CommonOptions& common, int& ex
 }
 
 void AddDays(CLI::App& command, CredentialsOptions& options) {
-  command.add_option("--days", options.days, "How long they are good")
+  command.add_option("--days", options.days, "Days until expiry")
       ->capture_default_str()
       ->check(CLI::Range(1, kDaysMax));
 }
 
 void AddTokenOptions(CLI::App& token, CredentialsOptions& options) {
-  token.add_option("HOLDER", options.holder, "Who it is for: a name for the logs, and of the file")
+  token
+      .add_option("HOLDER", options.holder,
+                  "The token's subject, which is logged and names the file")
       ->required()
       ->check([](const std::string& name) -> std::string {
         if (IsName(name) && name != "authority") return "";
-        return "'" + name + "' is no name of a holder: use a-z, 0-9 and '-'";
+        return "'" + name + "' is not a valid subject: use a-z, 0-9 and '-'";
       });
   AddChoice<api::Role>(
       token, "--role", options.role,
       {{"read", api::Role::kRead}, {"write", api::Role::kWrite}, {"admin", api::Role::kAdmin}},
       "read (default), write: change values; admin: change the system");
-  token.add_option("--namespace,-n", options.spaces, "Only for this one; may be given repeatedly")
+  token.add_option("--namespace,-n", options.spaces, "Limit it to this namespace; may be repeated")
       ->check([](const std::string& name) -> std::string {
-        return IsName(name) ? "" : "'" + name + "' is no name of a namespace";
+        return IsName(name) ? "" : "'" + name + "' is not a valid namespace name";
       });
   AddDays(token, options);
   token.footer(
@@ -318,8 +323,8 @@ void AddTokenOptions(CLI::App& token, CredentialsOptions& options) {
 }  // namespace
 
 void AddCredentialsCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
-  CLI::App* credentials =
-      app.add_subcommand("credentials", "Keys of processes, and access tokens of clients");
+  CLI::App* credentials = app.add_subcommand(
+      "credentials", "Manage the credentials of processes and the access tokens of clients");
   credentials->require_subcommand(1);
   credentials->footer(
       "Examples:\n  meridian credentials init\n  meridian credentials issue ap-south-1\n"
@@ -328,22 +333,23 @@ void AddCredentialsCommand(CLI::App& app, const CommonOptions& common, int& exit
   const auto add = [&](const char* name, const char* help, const Run& run) {
     return AddCommand(*credentials, common, exit_code, options, name, help, run);
   };
-  AddDays(*add("init", "A new authority, and files for all processes", &Init), *options);
-  CLI::App* issue = add("issue", "New files for processes, before theirs end", &Issue);
-  issue->add_option("NAME", options->names, "Of a process (default: all)");
+  AddDays(*add("init", "Create a CA, and credentials for all processes", &Init), *options);
+  CLI::App* issue = add("issue", "Create or renew the credentials of processes", &Issue);
+  issue->add_option("NAME", options->names, "A process (default: all)");
   AddDays(*issue, *options);
-  add("show", "Whose these are, and when they end", &ShowFiles)
-      ->add_option("FILE", options->files, "Default: all of the folder");
-  add("status", "Whether processes use what is in the folder", &ShowProcesses);
+  add("show", "List subjects, roles, expiry and token ids", &ShowFiles)
+      ->add_option("FILE", options->files, "Default: all files in the directory");
+  add("status", "Check that every process uses its current credentials", &ShowProcesses);
   CLI::App* rotate =
-      add("rotate", "Replace all keys, in three steps, while everything serves", &Rotate);
+      add("rotate", "Replace all credentials, in three steps, without downtime", &Rotate);
   rotate->add_flag("--force", options->force,
-                   "Also when some processes have not taken up the step before");
+                   "Continue although some processes have not loaded the previous step");
   AddDays(*rotate, *options);
   AddTokenOptions(
-      *add("token", "An access token for a client",
+      *add("token", "Create an access token for a client",
            [](const CommonOptions&, const CredentialsOptions& given) { return MakeToken(given); }),
       *options);
+  AddRevokeCommand(*credentials, common, exit_code);
 }
 
 }  // namespace meridian::cli

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "api/partition_name.h"
+#include "io/http/admin_log_routes.h"
 #include "io/http/console_file.h"
 #include "io/http/http_answers.h"
 #include "io/http/repair_routes.h"
@@ -21,7 +22,7 @@ namespace http = boost::beast::http;
 struct Path {
   Page page = Page::kKey;
   std::string space = "default";
-  Bytes key;                          // of Page::kKey, kRing and kConflicts
+  Bytes key;                          // of Page::kKey, kRing, kConflicts and kRevocation
   bool rebuild = false;               // of Page::kAudit
   crdt::PartitionKey from;            // of Page::kSizes
   Bytes repair;                       // of Page::kRepair: its number
@@ -52,6 +53,8 @@ std::optional<Page> PageAt(ByteView path) {
   if (path.starts_with("/repair/")) return Page::kRepair;
   if (path == "/openapi.yaml") return Page::kOpenApi;
   if (path == "/backup") return Page::kBackup;
+  if (path == "/events") return Page::kEvents;
+  if (path.starts_with("/revocations/")) return Page::kRevocation;
   if (path == "/hot") return Page::kHot;
   if (path == "/system") return Page::kSystem;
   if (FindConsoleFile(path) != nullptr) return Page::kConsole;
@@ -78,6 +81,7 @@ Result<std::optional<Path>> ParsePath(ByteView text) {
     path.rebuild = text == "/audit/rebuild";
     path.file = FindConsoleFile(text);
     if (*page == Page::kRepair) path.repair = text.substr(text.find('/', 1) + 1);
+    if (*page == Page::kRevocation) path.key = text.substr(text.find('/', 1) + 1);
     if (*page == Page::kSizes) {
       const Result<crdt::PartitionKey> from = PlaceIn(text);
       if (!from) return from.failure();
@@ -126,6 +130,8 @@ const char* MethodsOf(Page page) {
     case Page::kPlan:
     case Page::kBackup:
     case Page::kAudit: return "POST";
+    case Page::kRevocation: return "GET, HEAD, PUT";
+    case Page::kEvents:
     case Page::kRepair:
     case Page::kHealth:
     case Page::kReady:
@@ -246,6 +252,10 @@ Result<api::Command> CommandOf(HttpRequest& request, Path path, ByteView query,
       return api::Command(api::GetConflicts{{std::move(path.space), std::move(path.key)}});
     case Page::kAudit: return api::Command(api::BeginAudit{path.rebuild});
     case Page::kSizes: return api::Command(api::GetPartitionSizes{path.from});
+    case Page::kEvents: return ReadEventsQuery(query);
+    case Page::kRevocation:
+      if (IsRead(request.method())) return api::Command(api::GetRevocation{std::move(path.key)});
+      return api::Command(api::RevokeToken{std::move(path.key)});
     case Page::kHot: return api::Command(api::GetHotKeys{});
     case Page::kPlan: return api::Command(api::PlanTopology{std::move(request.body())});
     case Page::kBackup: return ReadBackupCommand(request.body());
@@ -268,7 +278,8 @@ Result<Done> RefuseExtras(const HttpRequest& request, ByteView query, Page page)
     return Bad("this request takes no body: leave it out");
   }
   const bool repairs = page == Page::kRepairOrder || page == Page::kRepair;
-  if (!query.empty() && page != Page::kKey && !changes && !repairs && page != Page::kRegionReady) {
+  if (!query.empty() && page != Page::kKey && !changes && !repairs && page != Page::kRegionReady &&
+      page != Page::kEvents) {
     return Bad("this path takes no query parameters");
   }
   return Done{};
@@ -353,6 +364,8 @@ std::vector<OfferedPath> OfferedPaths() {
       {"/ready/node", Page::kNodeReady},
       {"/region/evidence", Page::kEvidence},
       {"/region/admit", Page::kAdmit},
+      {"/events", Page::kEvents},
+      {"/revocations/{id}", Page::kRevocation},
   };
   for (const auto& [path, page] : pages) paths.push_back({path, MethodsOf(page)});
   paths.push_back({"/at/{process}/{path}", "GET, HEAD"});  // io/http/errand

@@ -51,6 +51,8 @@ enum class Page : std::uint8_t {
   kHot,          // keys that are asked for most
   kPlan,         // of a change of the topology
   kBackup,       // encoded commands of `meridian backup` and `restore`
+  kEvents,       // the audit log
+  kRevocation,   // of one access token
   kOpenApi,
   kConsole,  // a file of the page for people
   kSystem,   // what all processes say of themselves

@@ -8,7 +8,9 @@
 #include <boost/beast/http/read.hpp>
 #include <boost/beast/http/write.hpp>
 
+#include "api/admin_event.h"
 #include "base/host_port.h"
+#include "io/http/admin_log_routes.h"
 #include "io/http/bearer.h"
 #include "io/http/console_file.h"
 #include "io/http/metrics_page.h"
@@ -75,12 +77,12 @@ api::MetricSet ServerMetrics(const HttpShared& shared) {
        shared.refused_total},
       {MetricKind::kCounter,
        "meridian_http_forbidden_total",
-       "HTTP requests refused because their access token is not good, or does not grant them.",
+       "HTTP requests refused because their access token is invalid or lacks the rights.",
        {},
        shared.forbidden_total},
       {MetricKind::kCounter,
        "meridian_http_unanswered_total",
-       "HTTP requests given up because the machine did not answer.",
+       "HTTP requests given up because the state machine did not answer.",
        {},
        shared.unanswered_total},
   }};
@@ -129,7 +131,13 @@ bool HttpSession::RefuseStranger(const HttpRequest& request) {
   grant_.reset();
   const auto& security = shared_->extras.security;
   if (!security || IsForEverybody(request)) return false;
-  const Result<api::Grant> grant = security->check(TokenIn(request));
+  token_ = TokenIn(request);
+  return RefuseBadToken();
+}
+
+bool HttpSession::RefuseBadToken() {
+  const auto& security = shared_->extras.security;
+  const Result<api::Grant> grant = security->check(token_);
   if (grant) {
     grant_ = *grant;
     is_stranger_ = false;
@@ -137,6 +145,7 @@ bool HttpSession::RefuseStranger(const HttpRequest& request) {
   }
   ++shared_->forbidden_total;
   security->refused(Remote(), grant.error().message);
+  keep_alive_ = false;
   Respond(UnauthorizedResponse(grant.error().message));
   return true;
 }
@@ -145,7 +154,7 @@ bool HttpSession::RefuseStranger(const HttpRequest& request) {
 bool HttpSession::RefuseUngranted(const Route& route) {
   if (!shared_->extras.security || IsForEverybody(route.shape.page)) return false;
   const std::string why =
-      grant_ ? api::ObjectionTo(*grant_, route.command) : std::string("no access token was shown");
+      grant_ ? api::ObjectionTo(*grant_, route.command) : std::string("no access token was sent");
   if (why.empty()) return false;
   ++shared_->forbidden_total;
   shared_->extras.security->refused(Remote(), why);
@@ -157,7 +166,7 @@ bool HttpSession::RefuseStrangeBody() {
   const bool has_body = parser_->chunked() || parser_->content_length().value_or(0) > 0;
   if (!shared_->extras.security || grant_ || !has_body) return false;
   ++shared_->forbidden_total;
-  Respond(UnauthorizedResponse("a request with a body takes an access token"));
+  Respond(UnauthorizedResponse("a request with a body needs an access token"));
   return true;
 }
 
@@ -183,6 +192,21 @@ void HttpSession::ReadHeader() {
   parser_->header_limit(static_cast<std::uint32_t>(shared_->options.header_bytes_max));
   body_max_ = std::max(ValueBodyMax(shared_->options), shared_->options.file_bytes_max);
   parser_->body_limit(body_max_);
+  AwaitRequestLine();
+}
+
+void HttpSession::AwaitRequestLine() {
+  const std::string_view arrived(static_cast<const char*>(buffer_.data().data()), buffer_.size());
+  buffer_.consume(std::min(arrived.find_first_not_of("\r\n"), arrived.size()));
+  if (buffer_.size() == 0) {
+    return stream_.async_read_some(buffer_.prepare(kReadAhead),
+                                   [self = shared_from_this()](Code error, std::size_t size) {
+                                     if (self->state_ != State::kReading) return;
+                                     if (error) return self->Close();
+                                     self->buffer_.commit(size);
+                                     self->AwaitRequestLine();
+                                   });
+  }
   http::async_read_header(
       stream_, buffer_, *parser_,
       [self = shared_from_this()](Code error, std::size_t) { self->OnHeader(error); });
@@ -196,6 +220,7 @@ void HttpSession::OnHeader(Code error) {
   page_ = std::string(request[http::field::origin]);
   if (auto refusal = RefuseTransfer(request)) return Respond(std::move(*refusal));
   if (RefuseStranger(request) || RefuseStrangeBody()) return;
+  if (parser_->chunked()) header_ = request.base();
   body_max_ = BodyMax(shared_->options, {request.target().data(), request.target().size()});
   if (parser_->content_length().value_or(0) > body_max_)
     return OnReadError(http::error::body_limit);
@@ -248,11 +273,14 @@ void HttpSession::OnRequest(Code error) {
   if (state_ != State::kReading) return;
   if (error) return OnReadError(error);
   HttpRequest request = parser_->release();
+  if (header_) request.base() = *std::exchange(header_, std::nullopt);
   body_share_ = {};  // what becomes of it at the machine is counted there
   ++shared_->requests_total;
   version_ = request.version();
   keep_alive_ = request.keep_alive();
   head_ = request.method() == http::verb::head;
+  const bool has_body = request.chunked() || !request.body().empty();
+  if (grant_ && has_body && RefuseBadToken()) return;
 
   if (request.target() == "/system") authorization_ = request[http::field::authorization];
   errand_ = TakeErrand(request);
@@ -287,10 +315,12 @@ void HttpSession::Ask(const Route& route) {
   const auto timeout =
       timeout_ms == 0 ? options.timeout_max : std::chrono::milliseconds(timeout_ms);
   if (!BeginServing(timeout + options.answer_grace)) return;
-  loop_->serve(api::EncodeCommand(route.command),
-               [weak = weak_from_this(), number = ++number_](Bytes answer) {
-                 if (const auto self = weak.lock()) self->OnAnswer(number, answer);
-               });
+  Bytes request = api::ActionOf(route.command)
+                      ? api::EncodeAttributed(api::CallerOf(grant_, Remote()), route.command)
+                      : api::EncodeCommand(route.command);
+  loop_->serve(std::move(request), [weak = weak_from_this(), number = ++number_](Bytes answer) {
+    if (const auto self = weak.lock()) self->OnAnswer(number, answer);
+  });
 }
 
 bool HttpSession::BeginServing(std::chrono::milliseconds limit) {
@@ -346,6 +376,7 @@ void HttpSession::RespondTo(std::uint64_t number, HttpResponse response) {
 
 void HttpSession::OnAnswer(std::uint64_t number, ByteView bytes) {
   if (state_ != State::kServing || number != number_) return;
+  if (grant_ && shape_.shown == Shown::kChanges && RefuseBadToken()) return;
   Result<api::ClientAnswer> answer = api::DecodeAnswer(bytes);
   if (!answer) {
     return Respond(ErrorResponse(http::status::internal_server_error, "internal",
@@ -392,6 +423,8 @@ HttpResponse HttpSession::ResponseOf(api::ClientAnswer answer, const ProcessFact
     case Page::kNodeReady: return ReadyResponse(answer);
     case Page::kMetrics: return MetricsResponse(answer, facts);
     case Page::kStatus: return StatusResponse(answer, facts.status);
+    case Page::kEvents: return EventsResponse(answer);
+    case Page::kRevocation:
     case Page::kAudit:
     case Page::kRepairOrder:
     case Page::kRepair:

@@ -141,9 +141,13 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   void OnHandshake(const std::string& why);
   // Tells somebody without a good access token so, unless the page is for everybody.
   bool RefuseStranger(const HttpRequest& request);
+  // The same for the token of the present request, which may be revoked while that takes its time.
+  bool RefuseBadToken();
   bool RefuseUngranted(const Route& route);
   std::string Remote();
   void ReadHeader();
+  // Skips empty lines before a request (RFC 9112, 2.2), and then reads its header.
+  void AwaitRequestLine();
   void OnHeader(Code error);
   // A page for everybody needs no body: strangers could take all the room there is for bodies.
   bool RefuseStrangeBody();
@@ -193,6 +197,9 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   std::string authorization_;     // of a request for the whole system, as it is
   std::string page_;  // the origin of the web page that sent the request; empty: none did
   std::optional<api::Grant> grant_;  // of the request that is read; nothing: it has shown none
+  std::string token_;
+  // The header of a chunked request, before the parser adds the trailer to it.
+  std::optional<HttpRequest::header_type> header_;
 };
 
 }  // namespace meridian::io

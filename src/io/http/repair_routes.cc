@@ -8,11 +8,7 @@
 #include "io/http/request_parameters.h"
 
 namespace meridian::io {
-namespace {
 
-using Named = std::map<Bytes, Bytes>;
-
-// The parameters by their names, of which there are no others than `known`.
 Result<Named> ParseNamed(ByteView query, std::initializer_list<std::string_view> known) {
   Named named;
   while (!query.empty()) {
@@ -40,8 +36,6 @@ Result<std::uint64_t> NumberOf(const std::string& what, ByteView text) {
   if (parsed.ec == std::errc() && parsed.ptr == text.data() + text.size()) return number;
   return Bad(what + " must be a whole number");
 }
-
-}  // namespace
 
 Result<api::Command> ReadRepairOrder(ByteView query) {
   Result<Named> named =

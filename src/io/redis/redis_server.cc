@@ -117,20 +117,19 @@ void RedisServer::AddMetrics(api::MetricSet& set) const {
   const auto add = [&](MetricKind kind, const char* name, const char* help, std::int64_t value) {
     set.metrics.push_back({kind, name, help, {}, value});
   };
-  add(MetricKind::kGauge, "meridian_redis_connections", "Open connections of clients of Redis.",
-      open);
+  add(MetricKind::kGauge, "meridian_redis_connections", "Open connections of Redis clients.", open);
   add(MetricKind::kGauge, "meridian_redis_bytes",
-      "Bytes of commands and replies of clients of Redis that wait.", bytes);
-  add(MetricKind::kCounter, "meridian_redis_commands_total", "Commands of Redis read.",
+      "Bytes of commands and replies of Redis clients that wait.", bytes);
+  add(MetricKind::kCounter, "meridian_redis_commands_total", "Redis commands read.",
       shared_->commands_total);
   add(MetricKind::kCounter, "meridian_redis_fallbacks_total",
       "Reads and plain SETs that left the order because their sequencer had no majority.",
       shared_->fallbacks_total);
   add(MetricKind::kCounter, "meridian_redis_large_fallbacks_total",
-      "Commands that were too large for one atomic step, and ran in parts.",
+      "Commands that were too large for one atomic transaction, and ran in parts.",
       shared_->large_fallbacks_total);
   add(MetricKind::kCounter, "meridian_redis_refused_total",
-      "Connections of clients of Redis refused or closed because a limit was reached.",
+      "Connections of Redis clients refused or closed because a limit was reached.",
       shared_->refused_total);
 }
 

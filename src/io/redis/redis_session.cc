@@ -21,6 +21,8 @@ constexpr std::string_view kOverflow =
     "ERR too many commands were sent before their replies were read; this one and all after it "
     "were not run. Send shorter pipelines";
 constexpr Duration kStalledAfter = std::chrono::milliseconds(100);
+// An idle connection can do nothing with a revoked token, but it should not keep its place.
+constexpr std::uint64_t kSweepsPerIdleCheck = 30;
 constexpr std::size_t kRequestsLeast = 4;        // that a connection may always have at the node
 constexpr std::size_t kWordsBeside = 64 * 1024;  // names and options beside a value
 
@@ -239,6 +241,11 @@ void RedisSession::Linger() {
 
 // A token that has ended, or was replaced, keeps nobody listening.
 void RedisSession::Sweep() {
+  if (conversation_.IsBusy() || (++sweeps_ + id()) % kSweepsPerIdleCheck == 0) {
+    conversation_.RenewGrant();
+  }
+  if (IsStranger() && deadline_ == kNever)
+    deadline_ = Now().monotonic + shared_->options.login_timeout;
   const bool is_stuck = HasStalledFor(shared_->options.stall_max) && !conversation_.IsListening();
   if (Now().monotonic > deadline_ || is_stuck || conversation_.ListensUnasked()) Close();
 }

@@ -174,6 +174,7 @@ class RedisSession final : public Subscriber, public std::enable_shared_from_thi
   Instant written_at_;  // The last write began or made progress then.
   SharedByteBudget::Share share_;
   std::uint64_t commands_ = 0;  // that were counted
+  std::uint64_t sweeps_ = 0;
   Instant deadline_ = kNever;
   bool is_reading_ = false;
   bool has_all_ = false;         // the client sends no more, and may still want to read

@@ -17,9 +17,9 @@ class SharedScripts final : public meridian::redis::ScriptCache {
     const std::scoped_lock lock(mutex_);
     ScriptCache::Clear();
   }
-  void Keep(const Bytes& sha, const Bytes& script) override {
+  void Keep(const Bytes& sha, const Bytes& script, bool is_reader) override {
     const std::scoped_lock lock(mutex_);
-    ScriptCache::Keep(sha, script);
+    ScriptCache::Keep(sha, script, is_reader);
   }
   bool Find(const Bytes& sha, Bytes* script) const override {
     const std::scoped_lock lock(mutex_);

@@ -1,9 +1,12 @@
 #include "io/security/access_token.h"
 
+#include <openssl/rand.h>
+
 #include <algorithm>
 #include <nlohmann/json.hpp>
 #include <optional>
 
+#include "api/token_id.h"
 #include "base/base64url.h"
 #include "io/security/openssl_objects.h"
 
@@ -45,6 +48,16 @@ std::optional<api::Role> RoleNamed(const json& name) {
   return std::nullopt;
 }
 
+// The previous release gave its tokens no id. They get one from the claims that stay the same when
+// a token is signed again.
+std::string TokenIdOf(const json& claims) {
+  const json id = claims.value("jti", json());
+  if (id.is_string() && api::IsTokenId(id.get<std::string>())) return id;
+  json lasting = claims;
+  lasting.erase("iat");
+  return api::TokenIdFrom(lasting.dump());
+}
+
 // Nothing when the claims are not as MintAccessToken makes them.
 std::optional<api::Grant> GrantIn(const json& claims) {
   const auto holder = claims.find("sub");
@@ -54,6 +67,7 @@ std::optional<api::Grant> GrantIn(const json& claims) {
                         ends->is_number_integer() && role;
   if (!is_whole) return std::nullopt;
   api::Grant grant{holder->get<std::string>(), *role, {}, ends->get<std::int64_t>()};
+  grant.token_id = TokenIdOf(claims);
   const auto spaces = claims.find("ns");
   if (spaces == claims.end()) return grant;
   // An empty list would mean all of them.
@@ -96,7 +110,13 @@ Result<TokenKeys> MakeTokenKeys() {
 
 Result<std::string> MintAccessToken(const std::string& system, const api::Grant& grant,
                                     ByteView private_key, std::int64_t now) {
+  Bytes seed(16, '\0');
+  if (RAND_bytes(reinterpret_cast<unsigned char*>(seed.data()), static_cast<int>(seed.size())) !=
+      1) {
+    return Fail(ErrorCode::kIo, "cannot draw a token id: " + OpensslError());
+  }
   json claims = {{"iss", system},
+                 {"jti", grant.token_id.empty() ? api::TokenIdFrom(seed) : grant.token_id},
                  {"sub", grant.holder},
                  {"role", api::NameOf(grant.role)},
                  {"iat", now},
@@ -125,19 +145,25 @@ Result<std::string> MintAccessToken(const std::string& system, const api::Grant&
 Result<api::Grant> ReadAccessToken(std::string_view token) {
   const auto parts = Split(token);
   const auto grant = parts ? GrantIn(parts->claims) : std::nullopt;
-  if (!grant) return BadToken("is none that `meridian credentials token` made");
+  if (!grant) return BadToken("is malformed; `meridian credentials token` creates one");
   return *grant;
+}
+
+std::string IssuerOfToken(std::string_view token) {
+  const auto parts = Split(token);
+  const json issuer = parts ? parts->claims.value("iss", json()) : json();
+  return issuer.is_string() ? issuer.get<std::string>() : std::string();
 }
 
 Result<api::Grant> TokenChecker::CheckAnew(std::string_view token) const {
   const auto parts = Split(token);
   if (!parts || parts->header.value("alg", json()) != "EdDSA") {
-    return BadToken("is none that `meridian credentials token` made");
+    return BadToken("is malformed; `meridian credentials token` creates one");
   }
   const bool is_signed = std::ranges::any_of(
       public_keys_, [&](const Bytes& public_key) { return IsSignedBy(public_key, *parts); });
   if (!is_signed) return BadToken("was not signed by this system");
-  if (parts->claims.value("iss", json()) != system_) return BadToken("is of another system");
+  if (parts->claims.value("iss", json()) != system_) return BadToken("is for another system");
   const auto grant = GrantIn(parts->claims);
   if (!grant) return BadToken("does not say what it grants");
   return *grant;
@@ -150,7 +176,7 @@ Result<api::Grant> TokenChecker::Check(std::string_view token, std::int64_t now)
   if (!is_known) lock.unlock();
   const Result<api::Grant> grant = is_known ? Result<api::Grant>(known->second) : CheckAnew(token);
   if (!grant) return grant.failure();
-  if (grant->ends_at <= now) return BadToken("of \"" + grant->holder + "\" has ended");
+  if (grant->ends_at <= now) return BadToken("of \"" + grant->holder + "\" has expired");
   if (!is_known) {
     lock.lock();
     if (good_.size() == kRemembered) good_.clear();

@@ -28,10 +28,13 @@ struct TokenKeys {
 
 Result<TokenKeys> MakeTokenKeys();
 // kInvalidArgument when the key is damaged. `now`: seconds since 1970.
+// A grant that has a token id keeps it, so that signing a token again cannot undo its revocation.
 Result<std::string> MintAccessToken(const std::string& system, const api::Grant& grant,
                                     ByteView private_key, std::int64_t now);
 // What a token grants, whoever signed it and whether or not it has ended; to show it to people.
 Result<api::Grant> ReadAccessToken(std::string_view token);
+// Returns the name of the system that the token claims to be for.
+std::string IssuerOfToken(std::string_view token);
 
 // Judges tokens. Remembers those that were good, for a signature costs more than a get. Any thread
 // may call it.

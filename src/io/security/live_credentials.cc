@@ -48,11 +48,14 @@ Result<Done> LiveCredentials::Use(Credentials credentials) {
 Result<api::Grant> LiveCredentials::Check(std::string_view token) {
   if (token.empty()) {
     return Fail(ErrorCode::kInvalidArgument,
-                "no access token was shown; `meridian credentials token` makes one");
+                "no access token was sent; `meridian credentials token` creates one");
   }
   const auto now = std::chrono::system_clock::now().time_since_epoch();
-  return in_use_.Get()->tokens->Check(
+  Result<api::Grant> grant = in_use_.Get()->tokens->Check(
       token, std::chrono::duration_cast<std::chrono::seconds>(now).count());
+  if (!grant || !revoked_.Get()->contains(grant->token_id)) return grant;
+  return Fail(ErrorCode::kInvalidArgument,
+              "the access token " + grant->token_id + " of \"" + grant->holder + "\" was revoked");
 }
 
 Result<bool> LiveCredentials::Refresh() {
@@ -60,7 +63,7 @@ Result<bool> LiveCredentials::Refresh() {
   if (!credentials) return credentials.failure();
   if (*credentials == now_) return false;
   if (credentials->name != now_.name || credentials->system != now_.system) {
-    return Fail(ErrorCode::kInvalidArgument, path_ + " is that of " + credentials->name + " now");
+    return Fail(ErrorCode::kInvalidArgument, path_ + " now belongs to " + credentials->name);
   }
   if (const auto used = Use(std::move(*credentials)); !used) return used.failure();
   return true;

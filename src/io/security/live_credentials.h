@@ -12,6 +12,7 @@
 
 #include <chrono>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -33,6 +34,7 @@ class LiveCredentials {
     return peer == TlsPeer::kGateway ? in_use->gateway_tls : in_use->client_tls;
   }
   Result<api::Grant> Check(std::string_view token);
+  void SetRevoked(std::set<std::string> token_ids) { revoked_.Set(std::move(token_ids)); }
   // When the first of its certificates ends.
   std::chrono::sys_seconds ends_at() const { return ends_at_; }
 
@@ -52,6 +54,7 @@ class LiveCredentials {
   const std::string path_;
   Credentials now_;
   Published<InUse> in_use_;
+  Published<std::set<std::string>> revoked_;
   std::chrono::sys_seconds ends_at_;
 };
 

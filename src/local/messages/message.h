@@ -85,7 +85,9 @@ using RingMessage = std::variant<
     struct AllHeld, struct RegionReturn, struct CaughtUp, struct LineCall, struct JournalRead,
     struct JournalPage, struct RegionStanding, struct HandedOver,
     // upgrade_messages.h
-    struct FormatNotice, struct FormatCall>;
+    struct FormatNotice, struct FormatCall,
+    // admin_messages.h
+    struct AdminDigests, struct AdminPull, struct AdminRecords>;
 
 template <ListedIn<RingMessage> Message>
 Bytes Pack(const Message& message) {

@@ -7,6 +7,7 @@
 
 #pragma once
 
+#include "local/messages/admin_messages.h"
 #include "local/messages/audit_messages.h"
 #include "local/messages/catch_up_messages.h"
 #include "local/messages/collection_messages.h"

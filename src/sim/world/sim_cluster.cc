@@ -54,6 +54,7 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kKeepRows:
     case Plant::kKeepLogRows:
     case Plant::kForgetTreeChanges:
+    case Plant::kPushOnly:
     case Plant::kHideMisses:
     case Plant::kKeepTrees:
     case Plant::kKeepNotes:
@@ -140,6 +141,7 @@ void SimCluster::Deliver(Message message) {
   const auto to = processes_.find(message.to);
   if (to == processes_.end()) return;
   if (CeilingOf(message.to) < kNewestProtocol && IsOfNewestProtocol(message.body)) return;
+  if (options_.plant == Plant::kPushOnly && UnpackIf<local::AdminPull>(message.body)) return;
   const auto is_held_up = [&](const auto& delayed) {
     return now() < delayed.second && message.body.find(delayed.first) != Bytes::npos;
   };
@@ -184,6 +186,11 @@ void SimCluster::JoinRegion(const topology::Topology& next, RegionId id) {
     Add(process, next);
     Start(process);
   }
+}
+
+const local::AdminLog& SimCluster::admin_log(ProcessId process) const {
+  return process.role == Role::kNode ? ring_node(process).admin_log()
+                                     : gateway(process).admin_log();
 }
 
 void SimCluster::Forget(RegionId id) {

@@ -74,6 +74,7 @@ enum class Plant {
   kForgetTreeChanges,  // a start finds no changes in the last entry of its trees' journal
   kHideMisses,         // a read that must not wait for the disk does
   kClearEarly,         // nodes are told that all their peers hold nothing outside their lists
+  kPushOnly,           // revocations and events are pushed once, and never pulled
 };
 
 // How the system of a run begins.
@@ -168,6 +169,7 @@ class SimCluster {
   // Requires that the node is up.
   const node::RingNode& ring_node(ProcessId process) const;
   const wan::GatewayNode& gateway(ProcessId process) const;
+  const local::AdminLog& admin_log(ProcessId process) const;
 
   const topology::Topology& topology() const { return options_.topology; }
   // As the node of the region sees it that has the newest view; the first one when none is up.

@@ -1,0 +1,142 @@
+"""Revocation and the audit log, with real processes."""
+
+import http.client
+import json
+import ssl
+import sys
+import threading
+import time
+import unittest
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "transfer"))
+
+from harness import SandboxTest, eventually  # noqa: E402
+
+ADMIN = "home/credentials/admin.keys"
+WEB = "home/credentials/web.keys"
+
+
+class AccessTest(SandboxTest):
+    def token(self, name, role="write"):
+        return self.shell(f"meridian credentials token {name} --role {role} 2>/dev/null").strip()
+
+    def https(self, port):
+        context = ssl.create_default_context(cafile=self.folder / ADMIN)
+        link = http.client.HTTPSConnection("127.0.0.1", port, context=context, timeout=70)
+        self.addCleanup(link.close)
+        return link
+
+    def ask(self, link, token, path="/status", method="GET", body=None):
+        link.request(method, path, body, {"Authorization": f"Bearer {token}"})
+        reply = link.getresponse()
+        return reply.status, reply.read().decode()
+
+    def login(self, port, token):
+        client = self.connect(port, ADMIN)
+        client("AUTH", token)
+        return client
+
+    def events(self, options=""):
+        return json.loads(self.shell(f"meridian events --json {options}"))["events"]
+
+    def test_one_token_is_revoked_everywhere_and_for_good(self):
+        self.sandbox(regions=2, nodes=3, options="--encrypted")
+        good = self.token("web")
+        leaked = self.token("web")
+        kept_open, poll = self.https(7201), self.https(7202)
+        self.assertEqual(self.ask(kept_open, leaked)[0], 200)
+        feed = "/ns/cache/changes?after="
+        cursor = json.loads(self.ask(poll, leaked, feed + "now")[1].splitlines()[-1])["next"]
+        poll.request("GET", f"{feed}{cursor}&wait=50", None, {"Authorization": f"Bearer {leaked}"})
+        redis, subscriber = self.login(7231, leaked), self.login(7232, leaked)
+        subscriber("SUBSCRIBE", "news")
+        bystander = self.login(7231, good)
+        self.shell("meridian dev kill us-east-1")
+
+        statuses, done = [], threading.Event()
+        self.addCleanup(done.set)
+
+        def load(link):
+            while not done.wait(0.02):
+                path = f"/kv/{len(statuses)}"
+                statuses.append(self.ask(link, good, path, "PUT", '{"value": "v"}')[0])
+
+        writer = threading.Thread(target=load, args=(self.https(7203),))
+        writer.start()
+        said = self.shell(f"meridian credentials revoke {WEB}", 1)
+        done.set()
+        writer.join()
+        self.assertEqual(set(statuses), {200})
+        self.assertIn("at 7 of 8 processes", said)
+        self.assertIn("us-east-1 has not confirmed", said)
+
+        self.assertIn("was revoked", self.ask(kept_open, leaked)[1])
+        self.assertRaisesRegex(OSError, "NOAUTH", redis, "GET", "k")
+        self.assertRaisesRegex(OSError, "WRONGPASS", redis, "AUTH", leaked)
+        self.assertRaises((ConnectionError, ssl.SSLError), subscriber.read)
+        bystander("SET", "k", "written after the revocation")
+        self.assertEqual(poll.getresponse().status, 401)
+        self.assertRaises((ConnectionError, ssl.SSLError), redis.read)
+
+        self.shell("meridian dev down && meridian dev up")
+        for port in (7101, 7102, 7109, 7201, 7209):
+            eventually(lambda: self.ask(self.https(port), leaked)[0] == 401)
+            self.assertEqual(self.ask(self.https(port), good)[0], 200)
+        self.assertIn("at 8 of 8", self.shell(f"meridian credentials revoke {leaked}"))
+        self.shell("meridian credentials rotate")
+        self.assertIn("was revoked", self.shell(f"meridian --credentials {WEB} get 0", None))
+
+    def test_actions_are_logged_with_who_what_and_when(self):
+        began = time.time()
+        self.sandbox(regions=2, options="--encrypted")
+        reader = self.token("viewer", "read")
+        self.token("ops", "admin")
+        ops = "meridian --credentials home/credentials/ops.keys"
+        for wrong in ("viewer", "0" * 20, "home/credentials/us-east-1.keys"):
+            self.shell(f"meridian credentials revoke {wrong}", 2)
+        self.assertIn("cannot revoke itself", self.shell(f"meridian credentials revoke {ADMIN}", 1))
+        self.assertEqual(self.ask(self.https(7101), reader, "/audit", "POST")[0], 403)
+        self.assertEqual(self.events(), [])
+
+        with (self.folder / "topology.yaml").open("a") as file:
+            file.write("  carts: {id: 4, placement: all}\n")
+        self.shell(f"{ops} topology apply topology.yaml --yes --watch")
+        self.shell(f"{ops} backup --region eu-west saved")
+        self.shell(f"{ops} repair run us-east eu-west")
+        self.login(7231, self.token("web"))("FLUSHDB")
+        self.shell(f"{ops} credentials revoke {WEB}")
+        events = self.events()
+        self.assertEqual(
+            {(event["who"], event["action"], event["outcome"]) for event in events},
+            {
+                ("ops", "topology apply", "done"),
+                ("ops", "backup", "started"),
+                ("ops", "repair", "started"),
+                ("web", "flush", "started"),
+                ("ops", "token revoke", "done"),
+            },
+        )
+        self.assertIn("namespace carts", events[-1]["detail"])
+        for event in events:
+            self.assertEqual(event["from"], "127.0.0.1")
+            self.assertTrue(began <= event["time_ms"] / 1000 <= time.time())
+        eventually(
+            lambda: json.loads(self.ask(self.https(7209), reader, "/events")[1])["events"] == events
+        )
+        self.shell("meridian dev kill us-east-1")
+        self.assertRegex(self.shell("meridian events", 1), r"ops .* done +topology apply")
+
+    def test_a_long_log_is_paged_and_its_text_is_escaped(self):
+        self.sandbox()
+        link = http.client.HTTPConnection("127.0.0.1", 7101)
+        self.addCleanup(link.close)
+        for _ in range(1100):
+            self.ask(link, "", "/region/admit", "POST")
+        self.assertEqual(self.ask(link, "", "/repair?region=%1b%ff", "POST")[0], 400)
+        self.assertEqual(len({event["id"] for event in self.events("--limit 2000")}), 1101)
+        self.assertIn("with \\x1b", self.shell("meridian events --limit 1"))
+
+
+if __name__ == "__main__":
+    unittest.main()
