@@ -170,6 +170,7 @@ auto OpenClientPort(Process& process, const topology::Topology& topology,
   };
   port.unauthenticated = process.unauthenticated_limits();
   port.exposure = security.exposure;
+  port.history = &process.history();
   return io::ClientPort::Open(process.loop(), process.zmq(), std::move(port),
                               [&process](Bytes request, std::function<void(Bytes)> answered) {
                                 process.driver().Submit(std::move(request), std::move(answered));

@@ -230,12 +230,19 @@ add_test(NAME clients_python_unit COMMAND ${Python3_EXECUTABLE} -B -m unittest d
 set_tests_properties(clients_javascript_unit clients_python_unit PROPERTIES LABELS "unit" TIMEOUT 60)
 
 # The page at /console: what it makes of what processes say, and the whole of it in Chromium.
-add_test(NAME console_unit COMMAND ${MERIDIAN_NODE} --test ${PROJECT_SOURCE_DIR}/tests/console/judge.test.mjs)
+add_test(NAME console_unit COMMAND ${MERIDIAN_NODE} --test ${PROJECT_SOURCE_DIR}/tests/console/judge.test.mjs
+                                   ${PROJECT_SOURCE_DIR}/tests/console/history.test.mjs)
 set_tests_properties(console_unit PROPERTIES LABELS "unit" TIMEOUT 60)
 add_test(NAME console
          COMMAND ${isolated} ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/tests/console/console_test.py
                  ${binaries})
-set_tests_properties(console PROPERTIES LABELS "process" TIMEOUT 300 ${on_loopback})
+add_test(NAME console_page
+         COMMAND ${isolated} ${MERIDIAN_NODE} ${PROJECT_SOURCE_DIR}/tests/console/page.test.mjs)
+add_test(NAME console_history
+         COMMAND ${isolated} ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/tests/console/history_test.py
+                 ${binaries})
+set_tests_properties(console console_page console_history
+                     PROPERTIES LABELS "process" TIMEOUT 300 ${on_loopback})
 
 # Random commands go to three nodes and to redis-server. The second test plants bugs for the first.
 set(differential ${PROJECT_SOURCE_DIR}/tests/differential)
@@ -246,17 +253,19 @@ add_test(NAME redis_differential_comparison
 set_tests_properties(redis_differential redis_differential_comparison PROPERTIES
                      LABELS "process" TIMEOUT 300 ${on_loopback})
 
-foreach(name IN ITEMS transfer sorted_sets)
-  add_test(NAME redis_${name}
+# meridian_python_test(<name> <file in tests/>): a process test that reads MERIDIAN_BIN.
+function(meridian_python_test name file)
+  add_test(NAME ${name}
            COMMAND ${CMAKE_COMMAND} -E env MERIDIAN_BIN=${binaries} ${isolated} ${Python3_EXECUTABLE} -B
-                   ${PROJECT_SOURCE_DIR}/tests/transfer/${name}_test.py)
-  set_tests_properties(redis_${name} PROPERTIES LABELS "process" TIMEOUT 600 ${on_loopback})
-endforeach()
+                   ${PROJECT_SOURCE_DIR}/tests/${file})
+  set_tests_properties(${name} PROPERTIES LABELS "process" TIMEOUT 600 ${on_loopback})
+endfunction()
 
-add_test(NAME access
-         COMMAND ${CMAKE_COMMAND} -E env MERIDIAN_BIN=${binaries} ${isolated} ${Python3_EXECUTABLE} -B
-                 ${PROJECT_SOURCE_DIR}/tests/access/access_test.py)
-set_tests_properties(access PROPERTIES LABELS "process" TIMEOUT 600 ${on_loopback})
+meridian_python_test(redis_transfer transfer/transfer_test.py)
+meridian_python_test(redis_sorted_sets transfer/sorted_sets_test.py)
+meridian_python_test(cli_files transfer/files_test.py)
+meridian_python_test(access access/access_test.py)
+meridian_python_test(help_terms help/help_terms_test.py)
 
 foreach(name IN ITEMS fixtures migrate)
   add_test(NAME upgrade_${name}

@@ -515,6 +515,13 @@ paths:
         default: {$ref: '#/components/responses/Error'}
   /hot:
     get: {tags: [operations], summary: Of a node. The keys that it is asked for most, responses: *report}
+  /history:
+    get:
+      tags: [operations]
+      summary: This process's requests, errors, latencies and lag, in intervals of ten seconds
+      parameters:
+        - {name: last, in: query, schema: {type: integer, minimum: 1, maximum: 90, default: 90}}
+      responses: *report
   /system:
     get: {tags: [operations], summary: What every process of the system says of itself, responses: *report}
   /at/{process}/{path}:

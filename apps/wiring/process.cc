@@ -341,6 +341,7 @@ bool Process::OpenRedis(const topology::Topology& topology, const topology::Addr
   if (bind.port == 0) return true;
   io::redis::RedisOptions options;
   const topology::Address own = ListenAt(topology, bind);
+  options.history = &history_;
   options.host = own.host;
   options.port = own.port;
   options.node = name_;
@@ -363,6 +364,7 @@ bool Process::OpenHttp(const topology::Topology& topology, const topology::Addre
                        io::HttpExtras extras) {
   io::HttpOptions options;
   const topology::Address own = ListenAt(topology, bind);
+  options.history = &history_;
   options.host = own.host;
   options.port = own.port;
   options.exposure = security_.exposure;
@@ -372,6 +374,7 @@ bool Process::OpenHttp(const topology::Topology& topology, const topology::Addre
   const io::Serve serve = [this](Bytes request, std::function<void(Bytes)> answered) {
     driver_->Submit(std::move(request), std::move(answered));
   };
+  if (in_force_->self().role == Role::kGateway) sampler_.SampleLagOf(serve);
   extras.cors = [this] { return served_view_.Get()->cors; };
   AddFacts(extras);
   extras.neighbours = {[this] { return served_view_.Get()->map; },

@@ -19,7 +19,9 @@
 
 #include "base/ports.h"
 #include "base/protocol.h"
+#include "io/history/history_sampler.h"
 #include "io/http/http_server.h"
+#include "io/loop/clocks.h"
 #include "io/loop/connection_loops.h"
 #include "io/loop/driver.h"
 #include "io/loop/published.h"
@@ -81,6 +83,7 @@ class Process {
 
   boost::asio::io_context& loop() { return loop_; }
   zmq::context_t& zmq() { return zmq_; }
+  io::History& history() { return history_; }
   io::Driver& driver() { return *driver_; }
   io::ConsoleLog& log() { return log_; }
   // Of the client ports of this region; nothing: all is in clear.
@@ -131,7 +134,9 @@ class Process {
   Security& security_;
   io::ConsoleLog log_;
   io::RefusalLog refusals_{log_};
+  io::History history_{io::Now()};
   boost::asio::io_context loop_{1};
+  io::HistorySampler sampler_{loop_, history_};
   const std::size_t connections_max_;
   io::Published<ServedView> served_view_;
   io::ConnectionLoops connection_loops_;

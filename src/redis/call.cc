@@ -35,6 +35,7 @@ void Call::Fail(ByteView error) {
 
 void Call::FailWith(api::ClientAnswer failure) {
   failure.maybe |= may_have_written;
+  NoteFailure(failure.status);
   Fail(ErrorOf(failure, *command));
 }
 

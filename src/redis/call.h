@@ -81,6 +81,8 @@ struct Call {
   void Fail(ByteView error);
   // Ends it with the error for this failure, which says whether anything may have been written.
   void FailWith(api::ClientAnswer failure);
+  // Notes whether a failure that the client is told of is the server's fault.
+  void NoteFailure(api::Status status) { has_server_error |= api::HttpStatusOf(status) >= 500; }
   // Another command of the same client, which this one runs.
   Call Inner(std::vector<Bytes> inner_words) const;
 
@@ -96,6 +98,9 @@ struct Call {
   std::size_t answer_bytes = 0;
   Bytes session;  // that was sent along
   Bytes heard;    // what was published while it ran: follows its reply
+  Instant received;
+  bool was_run = false;
+  bool has_server_error = false;
   bool is_done = false;
   bool is_silent = false;  // the client does not want the reply
 };

@@ -82,6 +82,8 @@ struct Surroundings {
   std::function<std::vector<Client>()> clients;  // all that are connected
   std::function<std::size_t()> client_count;     // If this is empty, `clients` are counted.
   std::function<void(Fallback)> on_fallback;
+  // Called once for each answered command, except connection commands and those queued by MULTI.
+  std::function<void(WallTime now, Duration latency, bool failed)> on_reply;
   ScanPlaces* places = nullptr;            // where SSCAN and HSCAN go on
   ScriptCache* scripts = nullptr;          // null: none is kept
   Subscriptions* subscriptions = nullptr;  // null: nothing is published here

@@ -96,7 +96,7 @@ void Conversation::GoOn(Moment now) {
     goes_on = false;
     while (ReadCommand(now)) goes_on = true;
     while (BeginNext(now)) goes_on = true;
-    while (ReplyInOrder()) goes_on = true;
+    while (ReplyInOrder(now)) goes_on = true;
   }
 }
 
@@ -114,6 +114,7 @@ Call& Conversation::AddCall(Moment now) {
   Call& call = calls_.emplace_back();
   call.number = first_call_ + calls_.size() - 1;
   call.now = now;
+  call.received = now.monotonic;
   call.client = &client_;
   call.around = &around_;
   call.reply = Reply(client_.resp);
@@ -229,9 +230,12 @@ void Conversation::Begin(Moment now, Call& call) {
   Advance(call);
 }
 
-bool Conversation::ReplyInOrder() {
+bool Conversation::ReplyInOrder(Moment now) {
   if (begun_ == 0 || !calls_.front().is_done) return false;
   Call& call = calls_.front();
+  if (call.was_run && around_.on_reply) {
+    around_.on_reply(now.wall, now.monotonic - call.received, call.has_server_error);
+  }
   if (!call.is_silent) replies_ += call.reply.bytes();
   replies_ += call.heard;
   waiting_bytes_ -= std::exchange(call.answer_bytes, 0) + call.heard.size();
@@ -297,6 +301,7 @@ void Conversation::End(Call& call) {
 
 // What its reply takes is counted until it is written.
 void Conversation::Close(Call& call) {
+  call.was_run = true;
   waiting_bytes_ -= call.answer_bytes;
   call.answer_bytes = call.reply.bytes().size();
   waiting_bytes_ += call.answer_bytes;

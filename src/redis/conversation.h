@@ -92,7 +92,7 @@ class Conversation {
   bool MayWrite(const Call& call) const;
   void Begin(Moment now, Call& call);
   // Whether there was something to be written.
-  bool ReplyInOrder();
+  bool ReplyInOrder(Moment now);
   Call& AddCall(Moment now);
   void Admit(Call& call, RespParser::Command command);
   // Why it cannot be begun, as a reply; empty: it can.

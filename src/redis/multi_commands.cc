@@ -113,6 +113,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
       const api::ClientAnswer& answer = call.answers[step];
       const Places& places = steps[step];
       if (api::HasFailed(answer.status)) {
+        call.NoteFailure(answer.status);
         const std::string error = ErrorOf(answer, *call.command);
         Reply failure;
         failure.Error(error);

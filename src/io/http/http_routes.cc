@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "api/partition_name.h"
+#include "io/history/history.h"
 #include "io/http/admin_log_routes.h"
 #include "io/http/console_file.h"
 #include "io/http/http_answers.h"
@@ -48,6 +49,7 @@ std::optional<Page> PageAt(ByteView path) {
   if (path == "/upgrade/finalize") return Page::kFinalize;
   if (path == "/metrics") return Page::kMetrics;
   if (path == "/status") return Page::kStatus;
+  if (path == "/history") return Page::kHistory;
   if (path == "/audit" || path == "/audit/rebuild") return Page::kAudit;
   if (path == "/repair") return Page::kRepairOrder;
   if (path.starts_with("/repair/")) return Page::kRepair;
@@ -142,6 +144,7 @@ const char* MethodsOf(Page page) {
     case Page::kStatus:
     case Page::kRing:
     case Page::kConflicts:
+    case Page::kHistory:
     case Page::kOpenApi:
     case Page::kConsole:
     case Page::kSystem:
@@ -245,6 +248,7 @@ Result<api::Command> CommandOf(HttpRequest& request, Path path, ByteView query,
     case Page::kRescue: return api::Command(api::RescueRegion{});
     case Page::kFinalize: return api::Command(api::FinalizeUpgrade{});
     case Page::kMetrics: return api::Command(api::GetMetrics{});
+    case Page::kHistory:
     case Page::kSystem:  // takes what this takes
     case Page::kStatus: return api::Command(api::GetStatus{});
     case Page::kRing: return api::Command(api::GetCopy{std::move(path.space), std::move(path.key)});
@@ -318,8 +322,23 @@ ByteView WithoutAuthority(ByteView target) {
   return path == ByteView::npos ? "/" : target.substr(path);
 }
 
+// The history needs the same rights as /status.
+Result<Route> RouteHistory(const HttpRequest& request, ByteView query) {
+  if (const auto checked = RefuseExtras(request, {}, Page::kHistory); !checked) {
+    return checked.failure();
+  }
+  Result<std::uint32_t> last = History::kIntervals;
+  if (!query.empty()) {
+    if (!Skip(query, "last=")) return Bad("the only parameter of this path is 'last'");
+    last = ParseNumber("last", query, History::kIntervals);
+  }
+  if (!last) return last.failure();
+  return Route{api::GetStatus{}, {.page = Page::kHistory, .intervals = *last}};
+}
+
 Result<Route> RouteOf(HttpRequest& request, Path path, ByteView query,
                       std::uint32_t timeout_ms_max) {
+  if (path.page == Page::kHistory) return RouteHistory(request, query);
   if (path.page == Page::kTypes) {
     path.type.space = std::move(path.space);
     return RouteType(request, std::move(path.type), query, timeout_ms_max);
@@ -346,6 +365,7 @@ std::vector<OfferedPath> OfferedPaths() {
       {"/ready", Page::kReady},
       {"/metrics", Page::kMetrics},
       {"/status", Page::kStatus},
+      {"/history", Page::kHistory},
       {"/topology", Page::kTopology},
       {"/topology/sizes", Page::kSizes},
       {"/audit", Page::kAudit},

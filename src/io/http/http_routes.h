@@ -40,6 +40,7 @@ enum class Page : std::uint8_t {
   kRescue,       // of a region that was removed
   kFinalize,     // of an upgrade
   kMetrics,
+  kHistory,
   kStatus,
   kRing,
   kConflicts,
@@ -93,6 +94,7 @@ struct Shape {
   // The preconditions of a read (io/http/conditional_read.h).
   std::optional<std::string> if_match = {};
   std::optional<std::string> if_none_match = {};
+  std::uint32_t intervals = 0;  // of Page::kHistory
 };
 
 struct Route {

@@ -10,6 +10,7 @@
 
 #include "api/admin_event.h"
 #include "base/host_port.h"
+#include "io/history/history.h"
 #include "io/http/admin_log_routes.h"
 #include "io/http/bearer.h"
 #include "io/http/console_file.h"
@@ -17,6 +18,7 @@
 #include "io/http/openapi_description.h"
 #include "io/http/type_answers.h"
 #include "io/http/unsupported_headers.h"
+#include "io/loop/clocks.h"
 
 namespace meridian::io {
 namespace {
@@ -50,6 +52,11 @@ HttpResponse TooLarge(std::string message) {
 
 HttpResponse NoNeighboursResponse() {
   return ErrorResponse(http::status::not_found, "not_found", "this process knows of no others");
+}
+
+HttpResponse HistoryResponse(const History* history, std::uint32_t last) {
+  if (history != nullptr) return PageResponse("application/json", history->Json(Now().wall, last));
+  return ErrorResponse(http::status::not_found, "not_found", "this process keeps no history");
 }
 
 api::MetricSet ServerMetrics(const HttpShared& shared) {
@@ -241,6 +248,7 @@ bool HttpSession::ReserveBody() {
   const std::size_t length = parser_->chunked() ? body_max_ : parser_->content_length().value_or(0);
   body_share_ = shared_->bodies.Take(length);
   if (body_share_) return true;
+  if (History* history = shared_->options.history) history->AddRequest(Now().wall, {}, true);
   ++shared_->refused_total;
   Respond(BusyResponse("too much is being sent to this process at once: try again later"));
   return false;
@@ -310,15 +318,19 @@ void HttpSession::Ask(const Route& route) {
   if (shape_.page == Page::kConsole) return Respond(ConsoleResponse(*shape_.file));
   if (shape_.page == Page::kSystem) return AskSystem();
   const HttpOptions& options = shared_->options;
+  if (shape_.page == Page::kHistory) {
+    return Respond(HistoryResponse(options.history, shape_.intervals));
+  }
   const auto* on_key = std::get_if<api::KeyCommand>(&route.command);
   const std::uint32_t timeout_ms = on_key ? api::OnKeyOf(*on_key).options.timeout_ms : 0;
   const auto timeout =
       timeout_ms == 0 ? options.timeout_max : std::chrono::milliseconds(timeout_ms);
-  if (!BeginServing(timeout + options.answer_grace)) return;
-  Bytes request = api::ActionOf(route.command)
+  Bytes command = api::ActionOf(route.command)
                       ? api::EncodeAttributed(api::CallerOf(grant_, Remote()), route.command)
                       : api::EncodeCommand(route.command);
-  loop_->serve(std::move(request), [weak = weak_from_this(), number = ++number_](Bytes answer) {
+  timer_ = RequestTimer(options.history, command);
+  if (!BeginServing(timeout + options.answer_grace)) return;
+  loop_->serve(std::move(command), [weak = weak_from_this(), number = ++number_](Bytes answer) {
     if (const auto self = weak.lock()) self->OnAnswer(number, answer);
   });
 }
@@ -441,6 +453,7 @@ HttpResponse HttpSession::ResponseOf(api::ClientAnswer answer, const ProcessFact
     case Page::kEvidence:
     case Page::kBackup: return KeyResponse({.raw = true}, std::move(answer));
     case Page::kTypes: return TypeResponse(shape_, std::move(answer));
+    case Page::kHistory:
     case Page::kOpenApi:
     case Page::kConsole:
     case Page::kSystem:
@@ -469,6 +482,7 @@ HttpResponse HttpSession::MetricsResponse(const api::ClientAnswer& answer,
 }
 
 void HttpSession::Respond(HttpResponse response) {
+  timer_.Finish(static_cast<int>(response.result_int()));
   if (state_ == State::kServing) --shared_->requests;
   Enter(State::kWriting, shared_->options.idle_timeout);
   const bool keep_alive = keep_alive_ && !loop_->sessions.are_draining();
@@ -513,7 +527,7 @@ void HttpSession::Sweep() {
 
 void HttpSession::Drain() {
   if (state_ != State::kReading) return;
-  if (!parser_->got_some() && buffer_.size() == 0) return Close();
+  if (!parser_ || (!parser_->got_some() && buffer_.size() == 0)) return Close();
   deadline_ = std::min(deadline_, Clock::now() + shared_->options.linger);
 }
 

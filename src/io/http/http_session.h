@@ -24,6 +24,7 @@
 
 #include "api/access.h"
 #include "api/metrics.h"
+#include "io/history/request_timer.h"
 #include "io/http/cors.h"
 #include "io/http/errand.h"
 #include "io/http/http_answers.h"
@@ -53,6 +54,7 @@ struct HttpOptions {
   std::chrono::milliseconds answer_grace{5'000};
   std::chrono::milliseconds linger{2'000};
   Exposure exposure = {};
+  History* history = nullptr;  // It outlives the server.
 };
 
 // What the process knows and the machine does not tell; each may be empty. `status` and
@@ -190,6 +192,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   Clock::time_point deadline_;
   std::uint64_t number_ = 0;  // of the request at the machine; an answer to another one is late
   Shape shape_;
+  RequestTimer timer_;
   unsigned version_ = 11;
   bool keep_alive_ = false;
   bool head_ = false;

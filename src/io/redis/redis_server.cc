@@ -30,6 +30,9 @@ Surroundings SurroundingsOf(RedisLoop& loop, RedisServer::Databases databases, I
   around.started = started;
   around.clients = [&loop] { return AllClients(loop); };
   around.client_count = [&shared] { return shared.connections.load(); };
+  if (History* history = shared.options.history) {
+    around.on_reply = std::bind_front(&History::AddRequest, history);
+  }
   around.on_fallback = [&shared](meridian::redis::Fallback why) {
     const bool is_large = why == meridian::redis::Fallback::kTooLarge;
     ++(is_large ? shared.large_fallbacks_total : shared.fallbacks_total);

@@ -21,6 +21,7 @@ constexpr std::string_view kOverflow =
     "ERR too many commands were sent before their replies were read; this one and all after it "
     "were not run. Send shorter pipelines";
 constexpr Duration kStalledAfter = std::chrono::milliseconds(100);
+constexpr std::size_t kUnauthenticatedBytesMax = 32 * 1024;
 // An idle connection can do nothing with a revoked token, but it should not keep its place.
 constexpr std::uint64_t kSweepsPerIdleCheck = 30;
 constexpr std::size_t kRequestsLeast = 4;        // that a connection may always have at the node
@@ -197,8 +198,10 @@ void RedisSession::OnAnswer(std::uint64_t call, std::size_t place, ByteView answ
 
 bool RedisSession::CountBytes() {
   share_ = {};
-  share_ = shared_->bytes.Take(conversation_.bytes() + writing_.size());
-  if (share_) return true;
+  const std::size_t bytes = conversation_.bytes() + writing_.size();
+  share_ = shared_->bytes.Take(bytes);
+  const bool awaits_login = deadline_ != kNever;
+  if (share_ && (!awaits_login || bytes <= kUnauthenticatedBytesMax)) return true;
   ++shared_->refused_total;
   Close();
   return false;

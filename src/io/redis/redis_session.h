@@ -18,6 +18,7 @@
 #include <string>
 
 #include "api/metrics.h"
+#include "io/history/history.h"
 #include "io/loop/connection_loops.h"
 #include "io/loop/transport.h"
 #include "io/redis/command_backlog.h"
@@ -61,6 +62,7 @@ struct RedisOptions {
   std::chrono::seconds login_timeout{10};  // to shake hands and to log in, where there are keys
   std::chrono::seconds linger{2};
   Exposure exposure = {};
+  History* history = nullptr;  // It outlives the server.
 };
 
 class RedisSession;

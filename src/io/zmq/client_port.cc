@@ -173,8 +173,10 @@ ClientPort::Client& ClientPort::ClientOf(Bytes address) {
 
 void ClientPort::Start(Client& client, ClientItem item) {
   ++counters_.requests;
+  RequestTimer timer(options_.history, item.body);
   if (in_flight_ >= options_.requests_max) {
     ++counters_.overloaded;
+    timer.Finish(api::HttpStatusOf(api::Status::kOverloaded));
     return Refuse(client, item.id, api::Status::kOverloaded,
                   "too many requests in flight; try again later");
   }
@@ -184,7 +186,7 @@ void ClientPort::Start(Client& client, ClientItem item) {
   }
   const std::uint32_t slot = free_slots_.back();
   free_slots_.pop_back();
-  slots_[slot] = {&client, item.id};
+  slots_[slot] = {&client, item.id, timer};
   ++client.in_flight;
   ++in_flight_;
   // Small enough for std::function to hold without an allocation.
@@ -193,6 +195,7 @@ void ClientPort::Start(Client& client, ClientItem item) {
 
 void ClientPort::Answer(std::uint32_t slot, Bytes body) {
   MERIDIAN_CHECK(slots_[slot].client != nullptr);
+  slots_[slot].timer.Finish(api::HttpStatusOf(api::StatusIn(body)));
   const Slot done = std::exchange(slots_[slot], Slot{});
   free_slots_.push_back(slot);
   --in_flight_;

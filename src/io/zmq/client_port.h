@@ -27,6 +27,7 @@
 
 #include "api/access.h"
 #include "api/answer.h"
+#include "io/history/request_timer.h"
 #include "io/loop/transport.h"
 #include "io/zmq/connection_guard.h"
 #include "io/zmq/frame.h"
@@ -55,6 +56,7 @@ class ClientPort {
         [](const std::string&, const std::string&) {};
     Exposure exposure = {};
     UnauthenticatedLimits unauthenticated = {};  // They apply until a valid token is shown.
+    History* history = nullptr;  // It outlives the port.
   };
   struct Counters {
     std::uint64_t requests = 0;
@@ -89,6 +91,7 @@ class ClientPort {
   struct Slot {
     Client* client = nullptr;
     std::uint64_t id = 0;
+    RequestTimer timer;
   };
 
   ClientPort(asio::io_context& loop, Options options, Serve serve);
