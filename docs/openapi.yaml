@@ -562,6 +562,19 @@ paths:
         - {name: number, in: path, required: true, schema: {type: integer}}
         - {name: from, in: query, schema: {type: integer, default: 0}, description: first row of the page}
       responses: *report
+  /events:
+    get:
+      tags: [operations]
+      summary: This process's copy of the audit log, newest first
+      parameters:
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}}
+        - {name: before, in: query, schema: {type: string}, description: the last id of the previous page}
+      responses: *report
+  /revocations/{id}:
+    parameters:
+      - {name: id, in: path, required: true, schema: {type: string}, description: the id of an access token}
+    get: {tags: [operations], summary: Answers 404 unless this process knows the token as revoked, responses: *report}
+    put: {tags: [operations], summary: Revokes the token in all regions, responses: *report}
   /openapi.yaml:
     get:
       tags: [operations]
