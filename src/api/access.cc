@@ -66,6 +66,9 @@ Need NeedOf(const AdminCommand& command) {
                    [](const NoteFlush& note) {
                      return Need{Role::kWrite, &note.space};
                    },
+                   [](const NoteRestore& note) {
+                     return Need{Role::kAdmin, &note.space};
+                   },
                    [](const GetEvents&) { return System(Role::kRead); },
                    [](const GetRevocation&) { return System(Role::kRead); },
                    [](const RevokeToken& revoke) {

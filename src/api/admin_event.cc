@@ -76,6 +76,9 @@ std::optional<AdminAction> ActionOf(const Command& command) {
           [](const ReadBackup&) { return Series("backup"); },
           [](const RestoreBackup&) { return Series("restore"); },
           [](const RevokeToken& m) { return Single("token revoke", m.token_id); },
+          [](const NoteRestore& m) {
+            return Series("restore", "by writes to namespace " + m.space);
+          },
           [](const NoteFlush& m) { return Series("flush", "namespace " + m.space); },
           [](const NoteCredentials& m) {
             return Single("credentials reload", "certificate " + m.fingerprint);

@@ -71,7 +71,7 @@ struct GetRevocation {
   }
 };
 
-// These two only bring an action into the log that is carried out elsewhere in the process.
+// The following only bring an action into the log that is carried out elsewhere.
 struct NoteFlush {
   static constexpr std::uint8_t kNumber = 0x7a;
   std::string space;
@@ -92,7 +92,18 @@ struct NoteCredentials {
   }
 };
 
-using AdminLogCommand =
-    std::variant<Attributed, GetEvents, RevokeToken, GetRevocation, NoteFlush, NoteCredentials>;
+// The command line sends this before it restores a namespace, or a key of it, by ordinary writes.
+struct NoteRestore {
+  static constexpr std::uint8_t kNumber = 0x7c;
+  std::string space;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(space);
+  }
+};
+
+using AdminLogCommand = std::variant<Attributed, GetEvents, RevokeToken, GetRevocation, NoteFlush,
+                                     NoteCredentials, NoteRestore>;
 
 }  // namespace meridian::api

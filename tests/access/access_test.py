@@ -102,7 +102,9 @@ class AccessTest(SandboxTest):
         with (self.folder / "topology.yaml").open("a") as file:
             file.write("  carts: {id: 4, placement: all}\n")
         self.shell(f"{ops} topology apply topology.yaml --yes --watch")
+        self.shell("meridian put cart milk --region eu-west")
         self.shell(f"{ops} backup --region eu-west saved")
+        self.shell(f"{ops} restore saved --region eu-west --key cart")
         self.shell(f"{ops} repair run us-east eu-west")
         self.login(7231, self.token("web"))("FLUSHDB")
         self.shell(f"{ops} credentials revoke {WEB}")
@@ -112,6 +114,7 @@ class AccessTest(SandboxTest):
             {
                 ("ops", "topology apply", "done"),
                 ("ops", "backup", "started"),
+                ("ops", "restore", "started"),
                 ("ops", "repair", "started"),
                 ("web", "flush", "started"),
                 ("ops", "token revoke", "done"),

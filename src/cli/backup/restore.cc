@@ -12,6 +12,7 @@
 
 #include "api/restore_plan.h"
 #include "base/hash.h"
+#include "cli/admin/all_processes.h"
 #include "cli/admin/region_survey.h"
 #include "cli/backup/key_restore.h"
 #include "cli/backup/partition_walk.h"
@@ -197,11 +198,28 @@ int ReportWritten(const KeysRestored& figures) {
   return figures.left_different + figures.lost_siblings == 0 ? kExitOk : kExitNo;
 }
 
+// The servers cannot tell these writes from others, so they are told.
+void LogRestore(const topology::Region& region, const std::string& space) {
+  const io::HttpCall call{"POST",
+                          "/backup",
+                          {"Content-Type: application/octet-stream"},
+                          api::EncodeCommand(api::NoteRestore{space})};
+  EndpointReply reply;
+  for (const topology::Node& node : region.nodes) {
+    reply = FetchFromAll({{node.name, node.http}}, call).front();
+    if (reply.status == 200) return;
+  }
+  Complain("the restore goes on without an entry in the audit log: " + reply.Problem());
+}
+
 int RestoreByWrites(const CommonOptions& common, RestoreOptions options, const OpenBackup& backup,
                     const api::RestorePlan& plan, const topology::Topology& target) {
   options.region = target.FindRegion(plan.region)->name;
   const auto session = Session::Open(common, options);
   if (!session) return kExitUsage;
+  for (const api::NamespaceMatch& match : plan.matches) {
+    LogRestore(*target.FindRegion(plan.region), match.target.name);
+  }
   std::vector<crdt::PartitionKey> partitions = PartitionsToRestore(backup.manifest, plan);
   if (!options.key.empty()) {
     const auto bits = static_cast<unsigned>(std::countr_zero(backup.manifest.partitions));

@@ -226,6 +226,7 @@ Result<api::Command> ReadBackupCommand(ByteView body) {
   if (std::get_if<api::ReadBackup>(admin) != nullptr ||
       std::get_if<api::ReadRootedBackup>(admin) != nullptr ||
       std::get_if<api::RestoreBackup>(admin) != nullptr ||
+      std::get_if<api::NoteRestore>(std::get_if<api::AdminLogCommand>(admin)) != nullptr ||
       std::get_if<api::RestoreLayout>(admin) != nullptr)
     return command;
   return Bad("this path is for `meridian backup` and `meridian restore`");

@@ -23,6 +23,7 @@ void AdminLog::Serve(Moment now, RequestTag tag, const api::AdminLogCommand& com
                  [&](const api::GetEvents& m) { reply({.values = {Encode(Events(m))}}); },
                  [&](const api::RevokeToken& m) { Revoke(tag, m.token_id); },
                  [&](const api::GetRevocation& m) { reply(RevocationOf(m.token_id)); },
+                 [&](const api::NoteRestore&) { reply({.values = {""}}); },
                  [&](const api::NoteFlush&) { reply({}); },
                  [&](const api::NoteCredentials&) { reply({}); },
              },

@@ -48,6 +48,7 @@ const std::map<std::string, Command>& EveryCommand() {
       {"get_events", GetEvents{300, "a"}},
       {"revoke_token", RevokeToken{"a"}},
       {"get_revocation", GetRevocation{"a"}},
+      {"note_restore", NoteRestore{"a"}},
       {"note_flush", NoteFlush{"a"}},
       {"note_credentials", NoteCredentials{"a"}},
       {"admit_clients", AdmitClients{}},
