@@ -200,6 +200,11 @@ foreach(name IN ITEMS package hosts)
   set_tests_properties(${name} PROPERTIES LABELS "process" TIMEOUT 300 SKIP_RETURN_CODE 77)
 endforeach()
 
+add_test(NAME install
+         COMMAND ${isolated} ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/package/install_test.py
+                 ${PROJECT_BINARY_DIR})
+set_tests_properties(install PROPERTIES LABELS "process" TIMEOUT 300 ${on_loopback})
+
 # The clients for other languages. `clients_browser` is the one for JavaScript without anything of Node.
 find_program(MERIDIAN_NODE NAMES node nodejs REQUIRED)
 mark_as_advanced(MERIDIAN_NODE)
@@ -209,7 +214,7 @@ set(binaries ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
 add_test(NAME clients_javascript
          COMMAND ${conformance} ${binaries} ${MERIDIAN_NODE} ${clients}/conformance/runner.mjs)
 add_test(NAME clients_browser
-         COMMAND ${conformance} --only values,types ${binaries}
+         COMMAND ${conformance} --only values,types,conditions,batches,changes ${binaries}
                  ${MERIDIAN_NODE} ${clients}/conformance/runner.mjs browser)
 add_test(NAME clients_python
          COMMAND ${conformance} ${binaries} ${Python3_EXECUTABLE} ${clients}/conformance/runner.py)
@@ -222,8 +227,10 @@ add_test(NAME clients_cpp
                  ${binaries} $<TARGET_FILE:conformance_runner>)
 add_test(NAME clients_pages
          COMMAND ${isolated} ${Python3_EXECUTABLE} ${clients}/conformance/pages.py ${binaries})
-set_tests_properties(clients_javascript clients_browser clients_python clients_cpp clients_pages PROPERTIES
-                     LABELS "process" TIMEOUT 300 ${on_loopback})
+add_test(NAME clients_etags
+         COMMAND ${isolated} ${Python3_EXECUTABLE} ${clients}/conformance/etags.py ${binaries})
+set_tests_properties(clients_javascript clients_browser clients_python clients_cpp clients_pages
+                     clients_etags PROPERTIES LABELS "process" TIMEOUT 300 ${on_loopback})
 add_test(NAME clients_javascript_unit COMMAND ${MERIDIAN_NODE} --test WORKING_DIRECTORY ${clients}/js)
 add_test(NAME clients_python_unit COMMAND ${Python3_EXECUTABLE} -B -m unittest discover tests
          WORKING_DIRECTORY ${clients}/python)
@@ -266,6 +273,7 @@ meridian_python_test(redis_sorted_sets transfer/sorted_sets_test.py)
 meridian_python_test(cli_files transfer/files_test.py)
 meridian_python_test(access access/access_test.py)
 meridian_python_test(help_terms help/help_terms_test.py)
+meridian_python_test(transport transport/transport_test.py)
 
 foreach(name IN ITEMS fixtures migrate)
   add_test(NAME upgrade_${name}

@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
+#include "api/admin_event.h"
 #include "base/printable.h"
 #include "io/loop/clocks.h"
 #include "io/process/files.h"
@@ -262,6 +263,9 @@ Result<Done> Process::UseNewCredentials() {
   if (!has_rebound_) NoteKeysInUse();
   warned_at_.reset();
   log_.Write(Severity::kInfo, "new credentials are in use");
+  const auto facts = io::DescribeCertificate(now.certificate);
+  driver_->Submit(api::EncodeAttributed({}, api::NoteCredentials{facts ? facts->fingerprint : ""}),
+                  [](const Bytes&) {});
   return Done{};
 }
 

@@ -86,6 +86,7 @@ class AccessTest(SandboxTest):
         self.assertIn("at 8 of 8", self.shell(f"meridian credentials revoke {leaked}"))
         self.shell("meridian credentials rotate")
         self.assertIn("was revoked", self.shell(f"meridian --credentials {WEB} get 0", None))
+        eventually(lambda: sum(one["action"] == "credentials reload" for one in self.events()) == 8)
 
     def test_actions_are_logged_with_who_what_and_when(self):
         began = time.time()

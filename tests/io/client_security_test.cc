@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "api/admin_event.h"
 #include "io/loop_fixture.h"
 #include "io/tcp/eviction.h"
 #include "io/zmq/client_link.h"
@@ -22,25 +23,29 @@ class ClientSecurityTest : public LoopFixture {
     zap_ = std::move(*ZapHandler::Open(loop_, zmq_, [](const ZapRequest&) { return "client"; }));
     ClientPort::Options options{.bind = kPort, .keys = keys_, .unauthenticated = limits};
     options.check = [this](std::string_view token) -> Result<api::Grant> {
-      if (token != "good") return Fail(ErrorCode::kInvalidArgument, "invalid token");
+      if (token != "good" || is_revoked_) return Fail(ErrorCode::kInvalidArgument, "invalid token");
       ++tokens_shown_;
-      return api::Grant{.role = api::Role::kAdmin};
+      return api::Grant{.holder = "ops", .role = api::Role::kAdmin};
     };
     options.refused = [this](const std::string&, const std::string& why) { why_.push_back(why); };
-    port_ = std::move(*ClientPort::Open(loop_, zmq_, options,
-                                        [this](const Bytes&, std::function<void(Bytes)> reply) {
-                                          replies_.push_back(std::move(reply));
-                                        }));
+    port_ = std::move(*ClientPort::Open(
+        loop_, zmq_, options, [this](const Bytes& request, std::function<void(Bytes)> reply) {
+          last_request_ = request;
+          replies_.push_back(std::move(reply));
+        }));
   }
   std::unique_ptr<ClientLink> OpenLink(const ClientAccess& access) {
     return std::move(*ClientLink::Open(
         loop_, "", {1}, {{NodeId{1}, kPort}},
-        [this](NodeId, std::uint64_t, ByteView) { ++answers_; },
+        [this](NodeId, std::uint64_t, ByteView answer) {
+          ++answers_;
+          last_answer_ = answer;
+        },
         [this, token = access.token](NodeId) { ++losses_[token]; }, [] {}, access));
   }
-  bool IsServed(ClientLink& link) {
+  bool IsServed(ClientLink& link, const Bytes& request = "request") {
     const std::size_t before = replies_.size();
-    link.Send({1}, before, "request", kNever);
+    link.Send({1}, before, request, kNever);
     link.Flush();
     return RunUntil([&] { return replies_.size() > before; });
   }
@@ -56,7 +61,28 @@ class ClientSecurityTest : public LoopFixture {
   std::map<std::string, int> losses_;
   std::size_t answers_ = 0;
   int tokens_shown_ = 0;
+  bool is_revoked_ = false;
+  Bytes last_request_;
+  Bytes last_answer_;
 };
+
+TEST_F(ClientSecurityTest, AnAdministrativeActionCarriesItsCaller) {
+  OpenPort({});
+  const auto link = OpenLink({"good", {keys_.public_key}});
+  ASSERT_TRUE(IsServed(*link, api::EncodeCommand(api::BeginAudit{})));
+  EXPECT_EQ(last_request_, api::EncodeAttributed({"ops", "", "127.0.0.1"}, api::BeginAudit{}));
+}
+
+TEST_F(ClientSecurityTest, ALongPollGetsNoDataAfterItsTokenIsRevoked) {
+  OpenPort({});
+  const auto link = OpenLink({"good", {keys_.public_key}});
+  ASSERT_TRUE(IsServed(*link, api::EncodeCommand(api::ReadChanges{})));
+  is_revoked_ = true;
+  replies_.back()(api::EncodeAnswer({.values = {"secret"}}));
+  port_->Flush();
+  ASSERT_TRUE(RunUntil([&] { return answers_ == 1; }));
+  EXPECT_EQ(api::StatusIn(last_answer_), api::Status::kForbidden);
+}
 
 TEST_F(ClientSecurityTest, OnlyAnIdleClientWithoutAValidTokenIsDisconnected) {
   OpenPort({.time = std::chrono::seconds(2)});

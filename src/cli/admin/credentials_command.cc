@@ -234,7 +234,10 @@ const char* NextStep(io::Replacement replacement) {
       return "1 of 3: the new credentials are trusted, and the old ones are still used";
     case io::Replacement::kUsed:
       return "2 of 3: the new credentials are used, and the old ones are still trusted";
-    case io::Replacement::kNone: return "3 of 3: the old credentials are no longer trusted";
+    case io::Replacement::kNone:
+      return "3 of 3: the old certificates and tokens are no longer trusted. Old contexts and "
+             "sessions\n"
+             "stay valid, so if the file of a process has leaked, rotate once more";
   }
   return "";
 }

@@ -3,25 +3,11 @@
 #include <type_traits>
 #include <utility>
 
-#include "api/command.h"
+#include "api/command_kind.h"
 #include "io/history/history.h"
 #include "io/loop/clocks.h"
 
 namespace meridian::io {
-namespace {
-
-// The byte after the version names the command, which saves decoding a large value.
-template <class Command>
-bool Encodes(ByteView bytes, std::type_identity<Command>) {
-  return bytes.size() >= 2 && static_cast<std::uint8_t>(bytes[1]) == Command::kNumber;
-}
-
-template <class... Commands>
-bool Encodes(ByteView bytes, std::type_identity<std::variant<Commands...>>) {
-  return (Encodes(bytes, std::type_identity<Commands>()) || ...);
-}
-
-}  // namespace
 
 RequestTimer::RequestTimer(History* history, ByteView command) {
   using DataCommand = std::variant<api::KeyCommand, api::ManyKeysCommand>;

@@ -19,6 +19,7 @@
 #include "io/http/type_answers.h"
 #include "io/http/unsupported_headers.h"
 #include "io/loop/clocks.h"
+#include "io/tcp/tcp.h"
 
 namespace meridian::io {
 namespace {
@@ -131,7 +132,8 @@ void HttpSession::OnHandshake(const std::string& why) {
 std::string HttpSession::Remote() {
   Code gone;
   const auto remote = stream_.socket().remote_endpoint(gone);
-  return gone ? "somebody who is gone" : JoinHostPort(remote.address().to_string(), remote.port());
+  return gone ? "somebody who is gone"
+              : JoinHostPort(UnmappedHost(remote.address().to_string()), remote.port());
 }
 
 bool HttpSession::RefuseStranger(const HttpRequest& request) {

@@ -30,7 +30,7 @@ constexpr std::size_t kWordsBeside = 64 * 1024;  // names and options beside a v
 std::string RemoteOf(const tcp::socket& socket) {
   boost::system::error_code gone;
   const auto remote = socket.remote_endpoint(gone);
-  return gone ? "?" : JoinHostPort(remote.address().to_string(), remote.port());
+  return gone ? "?" : JoinHostPort(UnmappedHost(remote.address().to_string()), remote.port());
 }
 
 Client NewClient(const tcp::socket& socket, std::uint64_t id, Subscriber& subscriber) {

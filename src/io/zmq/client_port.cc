@@ -2,7 +2,9 @@
 
 #include <boost/asio/post.hpp>
 
+#include "api/admin_event.h"
 #include "api/answer.h"
+#include "api/command_kind.h"
 #include "base/check.h"
 
 namespace meridian::io {
@@ -22,6 +24,18 @@ constexpr std::size_t kClientsRemembered = 1024;
 constexpr std::size_t kRequestFrameMax = std::size_t{8} << 20;
 // What was answered before a shutdown still leaves.
 constexpr int kLingerMs = 500;
+
+// Only the Redis port flushes, so a client's note of a flush is not logged.
+void AttributeIfLogged(Bytes& body, const api::Grant* grant, zmq::message_t& part) {
+  if (!Encodes(body, std::type_identity<api::AdminCommand>()) ||
+      Encodes(body, std::type_identity<api::NoteFlush>()))
+    return;
+  const Result<api::Command> command = api::DecodeCommand(body);
+  if (!command || !api::ActionOf(*command)) return;
+  body = api::EncodeAttributed(
+      api::CallerOf(grant != nullptr ? std::optional(*grant) : std::nullopt, AddressOf(part)),
+      *command);
+}
 
 }  // namespace
 
@@ -114,7 +128,10 @@ void ClientPort::TakeFrame(Bytes address, zmq::message_t& part) {
   Client& client = ClientOf(std::move(address));
   if (frame->system == options_.system) {
     if (options_.keys) return TakeGranted(client, std::move(*frame), part);
-    for (ClientItem& item : frame->items) Start(client, std::move(item));
+    for (ClientItem& item : frame->items) {
+      AttributeIfLogged(item.body, nullptr, part);
+      Start(client, std::move(item));
+    }
     return;
   }
   RefuseAll(client, *frame, api::Status::kBadRequest,
@@ -134,7 +151,9 @@ void ClientPort::TakeGranted(Client& client, ClientFrame frame, zmq::message_t& 
     // What is no command the machine says.
     const std::string objection = command ? api::ObjectionTo(*grant, *command) : std::string();
     if (objection.empty()) {
-      Start(client, std::move(item));
+      AttributeIfLogged(item.body, &*grant, part);
+      const bool is_poll = Encodes(item.body, std::type_identity<api::ReadChanges>());
+      Start(client, std::move(item), is_poll ? frame.token : std::string());
       continue;
     }
     ++counters_.forbidden;
@@ -171,7 +190,7 @@ ClientPort::Client& ClientPort::ClientOf(Bytes address) {
   return client;
 }
 
-void ClientPort::Start(Client& client, ClientItem item) {
+void ClientPort::Start(Client& client, ClientItem item, std::string poll_token) {
   ++counters_.requests;
   RequestTimer timer(options_.history, item.body);
   if (in_flight_ >= options_.requests_max) {
@@ -186,7 +205,7 @@ void ClientPort::Start(Client& client, ClientItem item) {
   }
   const std::uint32_t slot = free_slots_.back();
   free_slots_.pop_back();
-  slots_[slot] = {&client, item.id, timer};
+  slots_[slot] = {&client, item.id, timer, std::move(poll_token)};
   ++client.in_flight;
   ++in_flight_;
   // Small enough for std::function to hold without an allocation.
@@ -200,6 +219,11 @@ void ClientPort::Answer(std::uint32_t slot, Bytes body) {
   free_slots_.push_back(slot);
   --in_flight_;
   --done.client->in_flight;
+  if (!done.poll_token.empty()) {
+    if (const Result<api::Grant> grant = options_.check(done.poll_token); !grant) {
+      return Refuse(*done.client, done.id, api::Status::kForbidden, grant.error().message);
+    }
+  }
   Queue(*done.client, {done.id, std::move(body)});
 }
 

@@ -56,7 +56,7 @@ class ClientPort {
         [](const std::string&, const std::string&) {};
     Exposure exposure = {};
     UnauthenticatedLimits unauthenticated = {};  // They apply until a valid token is shown.
-    History* history = nullptr;  // It outlives the port.
+    History* history = nullptr;                  // It outlives the port.
   };
   struct Counters {
     std::uint64_t requests = 0;
@@ -92,6 +92,7 @@ class ClientPort {
     Client* client = nullptr;
     std::uint64_t id = 0;
     RequestTimer timer;
+    std::string poll_token{};  // A long poll keeps its token, which may be revoked while it waits.
   };
 
   ClientPort(asio::io_context& loop, Options options, Serve serve);
@@ -102,7 +103,7 @@ class ClientPort {
   void TakeGranted(Client& client, ClientFrame frame, zmq::message_t& part);
   void RefuseAll(Client& client, const ClientFrame& frame, api::Status status,
                  const std::string& why);
-  void Start(Client& client, ClientItem item);
+  void Start(Client& client, ClientItem item, std::string poll_token = {});
   void Refuse(Client& client, std::uint64_t id, api::Status status, std::string why);
   void Answer(std::uint32_t slot, Bytes body);
   void Queue(Client& client, ClientItem answer);
