@@ -173,6 +173,7 @@ bool Process::OpenRing(const topology::Ring& ring, const topology::Address& bind
   });
   if (!opened) return Say("ring address", opened.error());
   ring_ = std::move(*opened);
+  role_ = ring.self().role;
   view_ = ring.view();
   PublishView(ring);
   driver_->UseRing(*ring_);
@@ -378,7 +379,7 @@ bool Process::OpenHttp(const topology::Topology& topology, const topology::Addre
   const io::Serve serve = [this](Bytes request, std::function<void(Bytes)> answered) {
     driver_->Submit(std::move(request), std::move(answered));
   };
-  if (in_force_->self().role == Role::kGateway) sampler_.SampleLagOf(serve);
+  if (role_ == Role::kGateway) sampler_.SampleLagOf(serve);
   extras.cors = [this] { return served_view_.Get()->cors; };
   AddFacts(extras);
   extras.neighbours = {[this] { return served_view_.Get()->map; },

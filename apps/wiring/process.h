@@ -156,6 +156,7 @@ class Process {
   std::unique_ptr<io::ZapHandler> doorkeeper_;
   std::unique_ptr<io::Driver> driver_;
   std::unique_ptr<io::ZmqRing> ring_;
+  Role role_ = Role::kNode;
   std::uint64_t view_ = 0;         // whose peers ring_ has
   Format format_ = kOldestFormat;  // of served_view_
   std::unique_ptr<io::HttpServer> http_;
