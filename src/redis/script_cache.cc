@@ -17,7 +17,7 @@ constexpr std::size_t kScriptOverhead = 256;
 Bytes Sha1Of(ByteView text) {
   std::array<unsigned char, SHA_DIGEST_LENGTH> digest{};
   SHA1(reinterpret_cast<const unsigned char*>(text.data()), text.size(), digest.data());
-  constexpr ByteView kDigits = "0123456789abcdef";
+  static constexpr ByteView kDigits = "0123456789abcdef";
   Bytes sha;
   for (const unsigned byte : digest) sha += {kDigits[byte >> 4], kDigits[byte & 15]};
   return sha;
@@ -35,12 +35,13 @@ void ScriptCache::Clear() {
 }
 
 void ScriptCache::Keep(const Bytes& sha, const Bytes& script, bool is_reader) {
-  auto& [scripts, order, bytes] = is_reader ? of_readers_ : of_writers_;
+  Pool& pool = is_reader ? of_readers_ : of_writers_;
   const std::size_t bytes_max = is_reader ? kReaderScriptsBytesMax : kScriptsBytesMax;
-  if (!scripts.try_emplace(sha, script).second) return;
-  order.push_back(sha);
-  for (bytes += script.size() + kScriptOverhead; bytes > bytes_max; order.pop_front()) {
-    bytes -= scripts.extract(order.front()).mapped().size() + kScriptOverhead;
+  if (!pool.scripts.try_emplace(sha, script).second) return;
+  pool.order.push_back(sha);
+  for (pool.bytes += script.size() + kScriptOverhead; pool.bytes > bytes_max;
+       pool.order.pop_front()) {
+    pool.bytes -= pool.scripts.extract(pool.order.front()).mapped().size() + kScriptOverhead;
   }
 }
 

@@ -58,7 +58,7 @@ class HistoryTest(unittest.TestCase):
         file = self.system.folder / "topology.yaml"
         file.write_text(re.sub(r"http: (\d+), (?=ring: \d+, client)",
                                lambda port: f"{port[0]}redis: {int(port[1]) + REDIS_OFFSET}, ",
-                               file.read_text().replace("lww", "lww, changes: 1h")))
+                               file.read_text()))
         with self.system:
             self.ports = self.system.ports["us-east"] + self.system.ports["eu-west"]
             history(self.ports[0], time.time())  # A process leaves out its first interval.
@@ -72,7 +72,7 @@ class HistoryTest(unittest.TestCase):
         for number in range(10):
             self.assertEqual(http(for_http, f"/kv/{number}?Timeout-Ms=20000", "x")[0], 200)
         self.assertEqual(http(for_http, "/kv/absent?Timeout-Ms=20000")[0], 404)
-        self.assertEqual(http(for_http, "/ns/latest/changes?after=now")[0], 200)
+        self.assertEqual(http(for_http, "/ns/watched/changes?after=now")[0], 200)
         self.assertEqual(http(for_http, "/system")[0], 200)
         replies = pipeline(for_redis, ["INCR n"] * 100 + [
             "MGET a b c d", "SADD n x", "PING", "MULTI", "INCR n", "INCR n", "EXEC"])

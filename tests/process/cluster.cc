@@ -135,7 +135,10 @@ Cluster::Ended Cluster::Shell(const std::string& line) const {
 
 Cluster::Ended Cluster::Execute(const std::string& command) {
   Ended ended;
-  FILE* output = popen(("{ " + command + "; } 2>&1 </dev/null").c_str(), "r");
+  // ShellQuoted can give the form $'...', which popen's shell may not know.
+  std::string quoted;
+  for (const char c : command) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
+  FILE* output = popen(("bash -c '" + quoted + "' 2>&1 </dev/null").c_str(), "r");
   if (output == nullptr) return ended;
   char buffer[4096];
   for (std::size_t size = 0; (size = std::fread(buffer, 1, sizeof buffer, output)) > 0;) {

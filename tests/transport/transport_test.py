@@ -22,7 +22,7 @@ CREDENTIALS = "home/credentials/admin.keys"
 
 class EncryptedTest(SandboxTest):
     def issue_token(self) -> str:
-        return self.shell("meridian credentials token web --role write").strip()
+        return self.shell("meridian credentials token web --role write 2>/dev/null").strip()
 
     def request(
         self, port: int, path: str, body: dict | None = None, session: str = ""

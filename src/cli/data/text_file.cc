@@ -136,7 +136,7 @@ std::uint64_t CountLineEnds(ByteView text) {
 }
 
 ByteView TrimSpace(ByteView text) {
-  constexpr ByteView kSpace = " \t\r\n";
+  static constexpr ByteView kSpace = " \t\r\n";
   text.remove_prefix(std::min(text.size(), text.find_first_not_of(kSpace)));
   return text.substr(0, text.find_last_not_of(kSpace) + 1);
 }

@@ -64,6 +64,9 @@ std::optional<std::string> RevocationChecker::Complaint() const {
       if (auto lack = Lack(process, revocation)) return lack;
     }
   }
+  // Until the upgrade is finalized, events must stay with their process.
+  const auto gossips = [this](ProcessId one) { return cluster_.admin_log(one).gossip().IsOn(); };
+  if (std::ranges::none_of(members, gossips)) return std::nullopt;
   for (const ProcessId process : members) {
     const local::AdminLog& first = cluster_.admin_log(members.front());
     const local::AdminLog& log = cluster_.admin_log(process);
