@@ -49,7 +49,7 @@ int Run(int argc, char** argv) {
   app.add_option(
       "--topology,-t", common.topology,
       "Topology file (default: that of the last dev up, else /etc/meridian/topology.yaml, else "
-      "the sandbox's)");
+      "the three-region sample)");
   app.add_option("--data,-d", common.home,
                  "Where a sandbox keeps its data, logs and pids (default: $MERIDIAN_HOME, "
                  "else ./.meridian)");

@@ -98,6 +98,11 @@ class AccessTest(SandboxTest):
             self.shell(f"meridian credentials revoke {wrong}", 2)
         self.assertIn("cannot revoke itself", self.shell(f"meridian credentials revoke {ADMIN}", 1))
         self.assertEqual(self.ask(self.https(7101), reader, "/audit", "POST")[0], 403)
+        (self.folder / "rows.csv").write_text("key,value\na,1\n")
+        (self.folder / "batch").write_text('{"op": "put", "key": "a", "value": "1"}\n')
+        for write in ("put a 1", "load rows.csv", "batch batch"):
+            said = self.shell(f"meridian --credentials home/credentials/viewer.keys {write}", 2)
+            self.assertIn("has the role read", said)
         self.assertEqual(self.events(), [])
 
         with (self.folder / "topology.yaml").open("a") as file:

@@ -120,7 +120,7 @@ TEST_F(SecurityTest, TheClientPortWantsOneToo) {
   ASSERT_TRUE(folder.IssueClient(authority, {"reader", api::Role::kRead, {}, 0}, io::Days(1)));
   ASSERT_EQ(cluster_->Meridian({"put", "cart", "milk"}).code, 0);
   const auto put = cluster_->Meridian({"put", "cart", "x", "--credentials", KeysOf("reader")});
-  EXPECT_NE(put.code, 0);
+  EXPECT_EQ(put.code, 2);
   EXPECT_NE(put.output.find("\"reader\" has the role read"), std::string::npos) << put.output;
   EXPECT_EQ(cluster_->Meridian({"get", "cart", "--credentials", KeysOf("reader")}).code, 0);
   const auto order =

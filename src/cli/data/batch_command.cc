@@ -33,6 +33,8 @@ int ExitCodeOf(const ResultJson& result) {
     case 200: return kExitOk;
     case 300: return kExitSiblings;
     case 400:
+    case 401:
+    case 403:
     case 413: return kExitUsage;
     case 404: return kExitNo;
     default: return kExitUnavailable;

@@ -39,7 +39,8 @@ void NoteExample(std::vector<std::string>& examples, const Record& record,
 
 // Refused for what the record is: it would be again.
 bool IsWrong(Status status) {
-  return status == Status::kBadRequest || status == Status::kTooLarge;
+  return status == Status::kBadRequest || status == Status::kTooLarge ||
+         status == Status::kForbidden;
 }
 
 // Counts one record; whether it is the same.

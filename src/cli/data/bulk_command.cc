@@ -70,7 +70,7 @@ void AddWaitOption(CLI::App& command, const char* help, BulkArguments& arguments
 int TellNotStored(const BulkJob& job, const LoadOutcome& outcome) {
   const std::uint64_t lacking = job.records.records.size() - outcome.stored;
   if (outcome.wrong == lacking) {
-    Complain(FormatCount(lacking) + " records were refused as invalid; retrying will not help");
+    Complain(FormatCount(lacking) + " records were refused; retrying will not help");
     return kExitUsage;
   }
   if (outcome.figures.gave_up) {

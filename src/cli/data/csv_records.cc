@@ -142,7 +142,8 @@ Result<Done> CheckCsvRow(const CsvRow& row, const CsvLayout& layout) {
     if (!is_chosen && layout.drops_columns) continue;
     if (!is_chosen && IsBlankField(names[i]) && !IsBlankField(field)) {
       return BadLine(row.line, Excerpt(field.text) + " is in column " + std::to_string(i + 1) +
-                                   ", which has no name; name it, or pass --value-column");
+                                   ", which has no name; name it" +
+                                   (layout.value ? ", or pass --value-column" : " or delete it"));
     }
     if (IsPadded(field) && (layout.is_padded || TrimSpace(field.text).starts_with('"'))) {
       return BadLine(row.line, "the spaces around " + Excerpt(field.text) +

@@ -89,6 +89,7 @@ int Failed(const ClientAnswer& answer) {
     case Status::kPreconditionFailed:
     case Status::kNotFound: return kExitNo;
     case Status::kGone:
+    case Status::kForbidden:
     case Status::kBadRequest:
     case Status::kTooLarge: return kExitUsage;
     default: return kExitUnavailable;
