@@ -56,6 +56,8 @@ def filled_in(part, names):
     """A part of a case, with what the names after a '$' stand for."""
     if isinstance(part, str) and part.startswith("$"):
         return names[part[1:]]
+    if isinstance(part, dict) and part.keys() == {"times", "text"}:
+        return part["text"] * part["times"]
     if isinstance(part, dict) and "times" in part:
         return [filled_in(part["each"], {**names, "index": str(index)}) for index in range(part["times"])]
     if isinstance(part, list):

@@ -7,6 +7,7 @@
 // A region that does not hold a namespace names those that do. Its calls then go only there, until none of
 // them can serve one. A request with a `region` never leaves it.
 
+import { wellFormed } from "./codecs.js";
 import { KeptAnswers } from "./kept_answers.js";
 import {
   BadRequestError,
@@ -84,7 +85,7 @@ function namespacePathOf(request) {
 // Not URLSearchParams: nodes take its '+' for a plus.
 function queryOf(parameters) {
   const given = Object.entries(parameters).filter(([, value]) => value !== undefined);
-  return given.map(([name, value]) => `${name}=${encodeURIComponent(value)}`).join("&");
+  return given.map(([name, value]) => `${name}=${encodeURIComponent(wellFormed(String(value)))}`).join("&");
 }
 
 export class Calls {
@@ -118,7 +119,7 @@ export class Calls {
       throw new BadRequestError(`this client has no region ${region}, only ${known.join(", ")}`);
     }
     if (region === undefined && needsRegion && known.length > 1) {
-      throw new BadRequestError(`a condition or cursor holds in one region: use namespace(NAME, { region: "${known[0]}" })`);
+      throw new BadRequestError("a condition or cursor holds in one region: use namespace(NAME, { region: REGION })");
     }
   }
 

@@ -1,7 +1,7 @@
 // How values become what is stored, and are read again. A codec has `encode`, which gives a string or a
 // Uint8Array, and `decode`, which is given a string, or a Uint8Array if what is stored is not UTF-8.
 
-import { UnreadableError } from "./errors.js";
+import { BadRequestError, UnreadableError } from "./errors.js";
 
 export const text = {
   encode(value) {
@@ -37,9 +37,25 @@ export const bytes = {
   decode: (stored) => (typeof stored === "string" ? new TextEncoder().encode(stored) : stored),
 };
 
-// The members "value" and "encoding" of a body.
+/**
+ * Returns the string, or throws if UTF-8 cannot encode it.
+ * @param {string} string
+ * @returns {string}
+ */
+export function wellFormed(string) {
+  if (/\p{Surrogate}/u.test(string)) throw new BadRequestError("text must be valid Unicode, without a lone surrogate");
+  return string;
+}
+
+const BASE64_OVERHEAD = '"","encoding":"base64"'.length;
+
+// The members "value" and "encoding" of a body. Text goes as base64 if JSON's escapes would make it longer.
 export function toBody(encoded) {
-  if (typeof encoded === "string") return { value: encoded };
+  if (typeof encoded === "string") {
+    const utf8 = new TextEncoder().encode(wellFormed(encoded));
+    const jsonBytes = utf8.length + JSON.stringify(encoded).length - encoded.length;
+    return jsonBytes <= 4 * Math.ceil(utf8.length / 3) + BASE64_OVERHEAD ? { value: encoded } : toBody(utf8);
+  }
   const characters = Array.from(encoded, (byte) => String.fromCharCode(byte));
   return { value: btoa(characters.join("")), encoding: "base64" };
 }

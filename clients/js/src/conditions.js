@@ -2,8 +2,6 @@
 
 import { BadRequestError } from "./errors.js";
 
-const CONDITIONS = ["ifAbsent", "ifPresent", "ifMatch"];
-
 /**
  * Returns what a condition adds to a request, or undefined if there is none. A conditional write is never
  * repeated, because the second attempt would fail on the first one's value and report that nothing was written.
@@ -11,8 +9,6 @@ const CONDITIONS = ["ifAbsent", "ifPresent", "ifMatch"];
  * @returns {object | undefined}
  */
 export function conditionOf(options) {
-  const unknown = Object.keys(options).find((name) => name.startsWith("if") && !CONDITIONS.includes(name));
-  if (unknown) throw new TypeError(`unknown condition ${unknown}: there are ${CONDITIONS.join(", ")}`);
   const count = [options.ifAbsent, options.ifPresent, "ifMatch" in options].filter(Boolean).length;
   if (count === 0) return undefined;
   if (count > 1) throw new BadRequestError("a write takes only one condition");

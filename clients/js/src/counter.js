@@ -2,6 +2,7 @@
 
 import { IncrementIds } from "./increment_ids.js";
 import { removeAll } from "./pages.js";
+import { checkWriteOptions } from "./write_options.js";
 
 export class Counter {
   #ids = new IncrementIds();
@@ -10,7 +11,9 @@ export class Counter {
   }
 
   // With an id it counts once, however often it is sent. The new value, if it could be read.
-  async add(by = 1, { id, exactlyOnce = true } = {}) {
+  async add(by = 1, options = {}) {
+    checkWriteOptions("counter.add", options);
+    const { id, exactlyOnce = true } = options;
     const body = exactlyOnce ? { by, id: await this.#ids.make(id) } : { by };
     const request = { method: "POST", path: this.path, body, isWrite: true, mayRepeat: exactlyOnce };
     try {
@@ -25,7 +28,8 @@ export class Counter {
     const told = this.#read(await this.calls.make({ method: "GET", path: this.path, mayRepeat: true }));
     return told.value ?? told.count ?? 0;
   }
-  clear() {
+  async clear(options) {
+    checkWriteOptions("clear", options, { removes: true });
     return removeAll(this.calls, this.path);
   }
   #read(told) {

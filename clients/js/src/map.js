@@ -5,6 +5,7 @@ import { Counter } from "./counter.js";
 import { encodeName } from "./names.js";
 import { entriesOf, removeAll } from "./pages.js";
 import { Found, Values } from "./values.js";
+import { checkWriteOptions } from "./write_options.js";
 
 export class FieldMap extends Values {
   constructor(calls, path, options) {
@@ -20,7 +21,8 @@ export class FieldMap extends Values {
       yield [nameFrom(told.field), new Found(told, this.options)];
     }
   }
-  clear() {
+  async clear(options) {
+    checkWriteOptions("clear", options, { removes: true });
     return removeAll(this.calls, this.path);
   }
 }

@@ -1,6 +1,6 @@
 // Keys, members and fields, which are text or bytes.
 
-import { fromBody, toBody } from "./codecs.js";
+import { fromBody, toBody, wellFormed } from "./codecs.js";
 import { BadRequestError } from "./errors.js";
 
 /** @typedef {string | Uint8Array} Name */
@@ -32,7 +32,7 @@ function normalize(name) {
 export function encodeName(given) {
   const name = normalize(given);
   if (typeof name !== "string") return Array.from(name, (byte) => `%${byte.toString(16).padStart(2, "0")}`).join("");
-  if (name !== "." && name !== "..") return encodeURIComponent(name);
+  if (name !== "." && name !== "..") return encodeURIComponent(wellFormed(name));
   throw new BadRequestError(`a name cannot be "${name}": URLs have another meaning for it`);
 }
 

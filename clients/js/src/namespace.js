@@ -10,6 +10,7 @@ import { encodeName } from "./names.js";
 import { entriesOf } from "./pages.js";
 import { MemberSet } from "./set.js";
 import { Values } from "./values.js";
+import { checkWriteOptions } from "./write_options.js";
 
 const FOLLOW_WAIT_SECONDS = 20;
 
@@ -31,8 +32,9 @@ export class Namespace extends Values {
     this.path = path;
     this.#batches = new Batches(this.calls, path, options);
   }
-  async batch(operations, { consistency } = {}) {
-    return this.#batches.run(Array.from(operations, (operation) => ({ ...operation })), consistency);
+  async batch(operations, options = {}) {
+    checkWriteOptions("batch", options);
+    return this.#batches.run(Array.from(operations, (operation) => ({ ...operation })), options.consistency);
   }
   changes(options = {}) {
     return readChanges(this.calls, this.path, this.options, options);

@@ -3,6 +3,7 @@
 import { nameFrom } from "./codecs.js";
 import { encodeName } from "./names.js";
 import { entriesOf, removeAll } from "./pages.js";
+import { checkWriteOptions } from "./write_options.js";
 
 export class MemberSet {
   constructor(calls, path) {
@@ -13,12 +14,15 @@ export class MemberSet {
   }
 
   // May be repeated: an add beside a removal wins.
-  async add(member, { expiresIn } = {}) {
+  async add(member, options = {}) {
+    checkWriteOptions("set.add", options, { takesTtl: true });
+    const { expiresIn } = options;
     const body = expiresIn === undefined ? undefined : { expires_in: expiresIn };
     await this.#ask("PUT", member, { body, isWrite: true, mayRepeat: true });
   }
   // Removes what is there when it is done, so a second one could remove what was added in between.
-  async remove(member) {
+  async remove(member, options) {
+    checkWriteOptions("set.remove", options, { removes: true });
     await this.#ask("DELETE", member, { isWrite: true, mayRepeat: false });
   }
   async has(member) {
@@ -27,7 +31,8 @@ export class MemberSet {
   async *members(range) {
     for await (const member of entriesOf(this.calls, this.path, "members", range)) yield nameFrom(member);
   }
-  clear() {
+  async clear(options) {
+    checkWriteOptions("clear", options, { removes: true });
     return removeAll(this.calls, this.path);
   }
 }

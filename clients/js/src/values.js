@@ -1,10 +1,11 @@
 // Values, whether they are under a key or in a field of a map.
 
-import { BadRequestError, SiblingsError } from "./errors.js";
+import { SiblingsError } from "./errors.js";
 import { fromBody, toBody } from "./codecs.js";
 import { conditionOf } from "./conditions.js";
 import { encodeName } from "./names.js";
 import { finishRemoval } from "./pages.js";
+import { checkWriteOptions } from "./write_options.js";
 
 export { encodeName };
 
@@ -43,6 +44,7 @@ export class Values {
 
   // Repeated only where nothing can be overwritten by it: values that are there stay beside this one.
   async put(name, value, options = {}) {
+    checkWriteOptions("put", options, { takesCondition: true, takesTtl: true });
     const { context, expiresIn } = options;
     const body = { ...toBody(this.options.codec.encode(value)), context, expires_in: expiresIn };
     const more = { body, isWrite: true, mayRepeat: this.options.policy === "siblings", ...conditionOf(options) };
@@ -51,6 +53,7 @@ export class Values {
 
   // With a context it removes what that covers, however often. Without one whatever is there by then.
   async delete(name, options = {}) {
+    checkWriteOptions("delete", options, { takesCondition: true, removes: true });
     const { context } = options;
     const more = { body: context && { context }, isWrite: true, mayRepeat: Boolean(context), ...conditionOf(options) };
     const request = this.#request("DELETE", name, options, more);
@@ -59,7 +62,7 @@ export class Values {
   }
 
   async update(name, change, options = {}) {
-    if (conditionOf(options)) throw new BadRequestError("update takes no condition: use get, then put with ifMatch");
+    checkWriteOptions("update", options, { takesTtl: true });
     const found = await this.get(name, options);
     const value = change(found.value);
     await this.put(name, value, { ...options, context: found.context });

@@ -102,3 +102,8 @@ test("A holder that cannot serve is forgotten", async () => {
   await calls.make(PUT);
   assert.equal(world.asked.at(-1), "eu");
 });
+
+test("The advice to pin a namespace names no region", async () => {
+  const regions = new Regions({ east: ["http://east"], west: ["http://west"] }, 0);
+  await assert.rejects(callsTo(assert.fail, { regions }).make({ ...ADD, needsRegion: true }), /region: REGION/);
+});

@@ -8,7 +8,6 @@ A region that does not hold a namespace names those that do. Its calls then go o
 can serve one. A request with a `region` never leaves it.
 """
 
-import json
 import math
 import random
 import threading
@@ -19,6 +18,7 @@ from typing import Any, NamedTuple
 from urllib.parse import quote
 
 from .cancellation import raise_if_cancelled
+from .codecs import to_json, to_utf8
 from .errors import (
     BadRequestError,
     MaybeError,
@@ -169,7 +169,7 @@ class Calls:
         if request.region is not None and request.region not in known:
             raise BadRequestError(f"this client has no region {request.region}, only {', '.join(known)}")
         if request.region is None and request.needs_region and len(known) > 1:
-            raise BadRequestError(f'a condition or cursor holds in one region: use namespace(NAME, region="{known[0]}")')
+            raise BadRequestError("a condition or cursor holds in one region: use namespace(NAME, region=REGION)")
 
     def _send(self, request: Request) -> Answer:
         raise_if_cancelled(request.cancel)
@@ -246,7 +246,7 @@ class Calls:
         """The node gives up a little earlier than this client, so that its own reason arrives."""
         request, timeout, wait = call.next_attempt()
         query = query_of({**request.query, "Timeout-Ms": math.ceil(timeout * 900)})
-        body = None if request.body is None else json.dumps(request.body).encode()
+        body = None if request.body is None else to_json(request.body)
         target = f"{request.path}?{query}"
         headers = request.headers | self._headers(body, request.session)
         return Message(
@@ -264,4 +264,4 @@ class Calls:
 def query_of(parameters: dict[str, str | int | None]) -> str:
     """Not urlencode: nodes take its '+' for a plus."""
     given = {name: value for name, value in parameters.items() if value is not None}
-    return "&".join(f"{name}={quote(str(value), safe='')}" for name, value in given.items())
+    return "&".join(f"{name}={quote(to_utf8(str(value)), safe='')}" for name, value in given.items())

@@ -5,11 +5,24 @@ What is stored is bytes. A codec of your own has the two functions of `Codec`.
 
 import base64
 import json
+from contextlib import suppress
 from typing import Any, Protocol, TypeVar
 
-from .errors import UnreadableError
+from .errors import BadRequestError, UnreadableError
 
 V = TypeVar("V")
+BASE64_OVERHEAD = len('"","encoding":"base64"')
+
+
+def to_utf8(text: str) -> bytes:
+    try:
+        return text.encode()
+    except UnicodeEncodeError as error:
+        raise BadRequestError("text must be valid Unicode, without a lone surrogate") from error
+
+
+def to_json(value: Any) -> bytes:
+    return to_utf8(json.dumps(value, ensure_ascii=False, separators=(",", ":")))
 
 
 class Codec(Protocol[V]):
@@ -21,7 +34,7 @@ class Codec(Protocol[V]):
 class _Text:
     def encode(self, value: str, /) -> bytes:
         if isinstance(value, str):
-            return value.encode()
+            return to_utf8(value)
         raise TypeError(f"a value must be a str, not {type(value).__name__}; other codecs are JSON and BYTES")
 
     def decode(self, stored: bytes, /) -> str:
@@ -33,7 +46,7 @@ class _Text:
 
 class _Json:
     def encode(self, value: Any, /) -> bytes:
-        return json.dumps(value, ensure_ascii=False, separators=(",", ":")).encode()
+        return to_json(value)
 
     def decode(self, stored: bytes, /) -> Any:
         try:
@@ -58,11 +71,13 @@ BYTES = _Bytes()
 
 
 def to_body(stored: bytes) -> dict[str, Any]:
-    """The members "value" and "encoding" of a body."""
-    try:
-        return {"value": stored.decode()}
-    except UnicodeDecodeError:
-        return {"value": base64.b64encode(stored).decode(), "encoding": "base64"}
+    """The members "value" and "encoding" of a body: text, unless base64 is needed or shorter."""
+    encoded = base64.b64encode(stored)
+    with suppress(UnicodeDecodeError):
+        text = stored.decode()
+        if len(to_json(text)) <= len(encoded) + BASE64_OVERHEAD:
+            return {"value": text}
+    return {"value": encoded.decode(), "encoding": "base64"}
 
 
 def from_body(body: dict[str, Any]) -> bytes:

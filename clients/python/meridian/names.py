@@ -3,7 +3,7 @@
 from typing import Any
 from urllib.parse import quote
 
-from .codecs import from_body, to_body
+from .codecs import from_body, to_body, to_utf8
 from .errors import BadRequestError
 
 Name = str | bytes
@@ -12,7 +12,7 @@ Name = str | bytes
 def bytes_of(name: Name) -> bytes:
     if not isinstance(name, (str, bytes)) or not name:
         raise BadRequestError("a name must be a str or bytes that is not empty")
-    return name.encode() if isinstance(name, str) else name
+    return to_utf8(name) if isinstance(name, str) else name
 
 
 def encode_name(name: Name) -> str:

@@ -29,6 +29,12 @@ def calls_to(send, max_in_flight=10, token=None):
 
 class CallsTest(unittest.TestCase):
 
+    def test_the_advice_to_pin_a_namespace_names_no_region(self) -> None:
+        regions = Regions({"east": ["http://east"], "west": ["http://west"]}, 0)
+        calls = Calls(regions, Node(self.fail), None, 0.15, 10)
+        with self.assertRaisesRegex(BadRequestError, "region=REGION"):
+            calls.make(Request("PUT", "/kv/a", needs_region=True))
+
     def test_a_write_that_was_refused_until_the_end_has_not_happened(self):
         def refuse(message):
             if message.timeout < 0.005:
