@@ -9,6 +9,7 @@
 #include "cli/exit_codes.h"
 #include "cli/suggestion.h"
 #include "cli/text.h"
+#include "io/http/access_refusal.h"
 #include "io/process/output_filter.h"
 #include "io/process/this_process.h"
 
@@ -104,6 +105,9 @@ int RunCommandLine(CLI::App& app, int argc, char** argv, const int& exit_code) {
     }
     return kExitUsage;
   }
+  const auto refusal = io::LastAccessRefusal().Get();
+  const bool has_failed = exit_code == kExitNo || exit_code == kExitUnavailable;
+  if (has_failed && !refusal->empty()) Complain(*refusal);
   return exit_code;
 }
 

@@ -238,6 +238,11 @@ void Calls::AskForClock(Instant now, NodeId node, Instant until) {
 // Writes that waited for it leave.
 void Calls::OnClock(Instant now, NodeId node, ByteView body) {
   const Result<ClientAnswer> answer = api::DecodeAnswer(body);
+  if (answer && answer->status == Status::kForbidden) {
+    clocks_[node].asked_until = now;
+    for (const std::uint64_t id : AwaitingClockOf(node)) Finish(calls_.find(id), *answer);
+    return;
+  }
   const auto shown = answer ? api::ClockIn(*answer) : std::nullopt;
   if (!shown) return;
   clocks_[node].clock.Hear(now, *shown);

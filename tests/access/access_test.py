@@ -85,7 +85,11 @@ class AccessTest(SandboxTest):
             self.assertEqual(self.ask(self.https(port), good)[0], 200)
         self.assertIn("at 8 of 8", self.shell(f"meridian credentials revoke {leaked}"))
         self.shell("meridian credentials rotate")
-        self.assertIn("was revoked", self.shell(f"meridian --credentials {WEB} get 0", None))
+        for command in ("get 0", "put 0 v", "status", "audit us-east-1"):
+            self.assertIn("revoked", self.shell(f"meridian --credentials {WEB} {command}", None))
+        self.token("narrow", "read --namespace default")
+        narrow = "meridian --credentials home/credentials/narrow.keys"
+        self.assertNotIn("denied", self.shell(f"{narrow} get absent", 1))
         eventually(lambda: sum(one["action"] == "credentials reload" for one in self.events()) == 8)
 
     def test_actions_are_logged_with_who_what_and_when(self):

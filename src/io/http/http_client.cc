@@ -1,9 +1,11 @@
 #include "io/http/http_client.h"
 
 #include <curl/curl.h>
+#include <nlohmann/json.hpp>
 
 #include <boost/beast/core/string.hpp>
 
+#include "io/http/access_refusal.h"
 #include "io/security/environment_credentials.h"
 
 namespace meridian::io {
@@ -53,6 +55,18 @@ bool TrustOnly(CURL* curl, std::string authorities) {
   return !authorities.empty() && (directory == CURLE_OK || directory == CURLE_NOT_BUILT_IN) &&
          curl_easy_setopt(curl, CURLOPT_CAINFO, none) == CURLE_OK &&
          curl_easy_setopt(curl, CURLOPT_CAINFO_BLOB, &blob) == CURLE_OK;
+}
+
+void NoteAccessRefusal(CURLcode code, long status, const Bytes& body) {
+  if (code == CURLE_PEER_FAILED_VERIFICATION) {
+    LastAccessRefusal().Set(
+        "a server's certificate failed verification; it may have expired, or the credentials file "
+        "may be older than the last rotation");
+  }
+  if (status != 401 && status != 403) return;
+  const auto error = nlohmann::json::parse(body, nullptr, false);
+  if (!error.contains("message") || !error["message"].is_string()) return;
+  LastAccessRefusal().Set("access was denied: " + error["message"].get<std::string>());
 }
 
 }  // namespace
@@ -114,6 +128,8 @@ Result<HttpReply> HttpClient::Fetch(const HttpCall& call) {
   const CURLcode code = curl_easy_perform(curl);
   long status = 0;
   curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
+  // A token for some namespaces is denied the topology, and commands on data then do without it.
+  if (status != 403 || call.path != "/topology") NoteAccessRefusal(code, status, reply.body);
   curl_off_t retry_after = 0;
   curl_easy_getinfo(curl, CURLINFO_RETRY_AFTER, &retry_after);
   long request_bytes = 0;

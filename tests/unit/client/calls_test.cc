@@ -292,6 +292,16 @@ TEST_F(CallsTest, AWriteWaitsForTheClockOfItsNode) {
   EXPECT_NE(OneSend().id, Calls::kClockId) << "reads need none";
 }
 
+TEST_F(CallsTest, AWriteWhoseTokenIsRefusedTheClockFailsAtOnce) {
+  now_ += 60s;
+  StartPut("a");
+  Answer(OneSend(), Status::kForbidden);
+  EXPECT_TRUE(Turn().empty());
+  ASSERT_EQ(answers_.size(), 1U);
+  EXPECT_EQ(answers_[0].status, Status::kForbidden);
+  EXPECT_FALSE(answers_[0].maybe);
+}
+
 TEST_F(CallsTest, AWriteToANodeThatDoesNotTellItsClockWasNotSentAndIsNotMaybe) {
   now_ += 60s;
   StartPut("a", 100ms);
