@@ -73,9 +73,12 @@ std::optional<AdminAction> ActionOf(const Command& command) {
           [](const AdmitClients&) { return Single("region admit"); },
           [](const RescueRegion&) { return Series("region rescue"); },
           [](const FinalizeUpgrade&) { return Single("upgrade finalize"); },
-          [](const ReadBackup&) { return Series("backup"); },
+          // Without rows it only finds the replicas, which a restore does too.
+          [](const ReadBackup& m) { return m.with_rows ? Series("backup") : std::nullopt; },
           [](const RestoreBackup&) { return Series("restore"); },
-          [](const RevokeToken& m) { return Single("token revoke", m.token_id); },
+          [](const RevokeToken& m) {
+            return MaybeAction({"token revoke", m.token_id, ActionOutcome::kDone, true});
+          },
           [](const NoteRestore& m) {
             return Series("restore", "by writes to namespace " + m.space);
           },

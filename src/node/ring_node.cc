@@ -426,7 +426,10 @@ auto RingNode::ForViews(Moment now, ProcessId from) {
   return Overloaded{
       [=, this](local::PaxosCall& m) { view_change_.OnCall(now, {from.number}, std::move(m)); },
       [=, this](const local::ViewNotice& m) { view_change_.OnNotice(now, from, m); },
-      [=, this](const local::ViewRequest& m) { view_change_.OnAsk(now, from, m); },
+      [=, this](const local::ViewRequest& m) {
+        if (m.number == 0) admin_log_.gossip().Greet(from);
+        view_change_.OnAsk(now, from, m);
+      },
       [=, this](local::ViewTold& m) { view_change_.OnTold(now, std::move(m)); },
       [=, this](local::LayoutTold& m) { view_change_.OnLayout(now, std::move(m)); },
       [=, this](const local::AllHeld& m) { view_change_.OnAllHeld(now, m); },

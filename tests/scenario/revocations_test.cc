@@ -55,6 +55,21 @@ TEST_F(RevocationsTest, ANodeThatWasDownKnowsBeforeItServes) {
   EXPECT_TRUE(Knows(late));
 }
 
+TEST_F(RevocationsTest, ARestartedGatewayNeverActsForARevokedToken) {
+  Revoke();
+  EXPECT_EQ(KnowingAfter(1300), 12);
+  const ProcessId gateway = Scenario::Gateway(1);
+  s_.Crash(gateway);
+  s_.Restart(gateway);
+  const api::Attributed request{{"ops", id_, ""},
+                                api::EncodeCommand(api::RevokeToken{api::TokenIdFrom("other")})};
+  for (int i = 0; i < 1000; ++i) {
+    ASSERT_NE(s_.Ask(gateway, request).status, api::Status::kOk) << i;
+    s_.RunFor(std::chrono::milliseconds(1));
+  }
+  EXPECT_EQ(s_.Ask(gateway, request).status, api::Status::kForbidden);
+}
+
 TEST_F(RevocationsTest, SurvivesAPowerCutEverywhereRightAfterItsAnswer) {
   Revoke();
   for (const auto& all : {s_.cluster().nodes(), s_.cluster().gateways()}) {

@@ -166,7 +166,8 @@ bool HttpSession::RefuseUngranted(const Route& route) {
       grant_ ? api::ObjectionTo(*grant_, route.command) : std::string("no access token was sent");
   if (why.empty()) return false;
   ++shared_->forbidden_total;
-  shared_->extras.security->refused(Remote(), why);
+  const auto action = api::ActionOf(route.command);
+  shared_->extras.security->refused(Remote(), action ? "admin: " + action->name + ": " + why : why);
   Respond(ForbiddenResponse(why));
   return true;
 }

@@ -38,6 +38,11 @@ void AdminLog::ServeAttributed(Moment now, RequestTag tag, const api::Attributed
     const auto refusal = Refused(api::Status::kBadRequest, "this is not an administrative action");
     return turn_.Reply(tag, api::EncodeAnswer(refusal));
   }
+  // The revocation may have arrived after the server checked the token.
+  if (revoked().contains(request.caller.token_id)) {
+    const auto refusal = Refused(api::Status::kForbidden, "the access token was revoked");
+    return turn_.Reply(tag, api::EncodeAnswer(refusal));
+  }
   recorder_.Begin(now, tag, request.caller, *action);
   run(std::get<api::AdminCommand>(*command));
 }

@@ -44,6 +44,10 @@ TEST(AdminEventTest, AnEventHasNoUsersKey) {
             "with eu, namespace carts, keys with a prefix");
 }
 
+TEST(AdminEventTest, FindingTheReplicasIsNoBackup) {
+  EXPECT_FALSE(ActionOf(ReadBackup{.with_rows = false}));
+}
+
 TEST(AdminEventTest, ACallerHasNoPort) {
   EXPECT_EQ(CallerOf({}, "127.0.0.1:80").host, "127.0.0.1");
   EXPECT_EQ(CallerOf({}, "[::1]:80").host, "::1");
