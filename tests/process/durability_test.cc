@@ -184,7 +184,8 @@ TEST_F(DurabilityTest, ARegionThatCrashesAsAWholeLosesNothingThatWasAcknowledged
 // The same crash with `durability: os` loses acknowledged writes: the disks do forget, and the
 // tests above could fail.
 TEST_F(DurabilityTest, WithoutSyncsACrashOfTheRegionLosesAcknowledgedWrites) {
-  constexpr int kTries = 8;
+  // Only about one crash in three comes before the background sync. The first loss ends the test.
+  constexpr int kTries = 40;
   for (int crash = 0; crash < kTries; ++crash) {
     Load load(region_, "hasty", "hasty-" + std::to_string(crash));
     ASSERT_TRUE(load.AwaitMore(random_.Between(500, 2000)));
