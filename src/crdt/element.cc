@@ -10,7 +10,6 @@ constexpr char kMapTag = 'm';
 constexpr char kCounterTag = 'c';
 constexpr char kSortedSetTag = 'z';
 constexpr char kLifeTag = 'a';
-constexpr char kRegionOwner = 'r';
 constexpr char kNodeOwner = 'a';
 constexpr char kContributorOwner = 'i';
 constexpr ByteView kEscapedZero{"\x00\xff", 2};
@@ -92,10 +91,6 @@ Bytes OwnerOf(Actor actor, std::uint64_t generation) {
   Bytes owner(1, kNodeOwner);
   AppendBigEndian(owner, actor.packed);
   return generation == 0 ? owner : owner + std::to_string(generation);
-}
-
-Bytes OwnerOf(RegionId region, std::uint64_t generation) {
-  return kRegionOwner + std::to_string(generation) + '.' + std::to_string(region.value);
 }
 
 Bytes OwnerOf(ByteView contributor) {

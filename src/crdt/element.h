@@ -59,8 +59,6 @@ std::optional<Element> ParseElement(ByteView element);
 
 // Who increments in its own name: a node under one of its incarnations.
 Bytes OwnerOf(Actor actor, std::uint64_t generation = 0);
-// The transactions of a region: they run one after the other, so they share a cell.
-Bytes OwnerOf(RegionId region, std::uint64_t generation);
 // Who increments under a name that it brings, wherever it is served.
 Bytes OwnerOf(ByteView contributor);
 // In the place of an owner, before all of them.

@@ -14,9 +14,9 @@ std::optional<api::ClientAnswer> OrderedRequests::Start(Moment now, std::uint64_
   if (transact != nullptr && !options_.interpreter) {
     return Refused(api::Status::kBadRequest, "this node runs no transactions");
   }
-  local::BatchOrder order =
-      transact != nullptr ? OrderOf(std::move(*transact), request.row, ring_, signer_, options_)
-                          : OrderOfWrite(now, id, std::move(request));
+  local::BatchOrder order = transact != nullptr ? OrderOf(std::move(*transact), request.row, ring_,
+                                                          signer_, options_, ordering_.minter())
+                                                : OrderOfWrite(now, id, std::move(request));
   order.ticket = {id};
   order.timeout = deadline - now.monotonic;
   order.begin_by = begin_by;

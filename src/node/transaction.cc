@@ -31,8 +31,8 @@ class TransactionRun final : public api::Transaction {
   using Kind = crdt::Kind;
 
   TransactionRun(WallTime now, const topology::Ring& ring, const Signer& signer,
-                 const crdt::RowKey& key, bool may_write, DiskRoom room, TransactionRows& rows,
-                 bool has_waited)
+                 local::Minter& minter, const crdt::RowKey& key, bool may_write, DiskRoom room,
+                 TransactionRows& rows, bool has_waited)
       : now_ms_(EpochMilliseconds(now)),
         ring_(ring),
         signer_(signer),
@@ -42,7 +42,7 @@ class TransactionRun final : public api::Transaction {
         room_(room),
         rows_(rows),
         keys_(space_.policy, now_ms_, rows, has_waited),
-        writes_(now, ring, space_.policy, rows, keys_) {}
+        writes_(now, ring, minter, space_.policy, rows, keys_) {}
 
   api::ClientAnswer Ask(const api::KeyCommand& command) override {
     const api::OnKey& on = api::OnKeyOf(command);
@@ -265,14 +265,15 @@ class TransactionRun final : public api::Transaction {
 
 local::BatchOrder OrderOf(api::Transact transact, const crdt::RowKey& key,
                           const topology::Ring& ring, const Signer& signer,
-                          const RingNodeOptions& options) {
+                          const RingNodeOptions& options, local::Minter& minter) {
   local::BatchOrder order;
   order.keys = {key.With(crdt::CounterElement())};  // no row has this name
   order.may_write = transact.writes;
-  auto decide = [&ring, &signer, &options, key, writes = transact.writes,
+  auto decide = [&ring, &signer, &options, &minter, key, writes = transact.writes,
                  program = std::move(transact.program)](Moment now, TransactionRows rows,
                                                         bool reads_ahead, bool has_waited) {
-    return TransactionRun(now.wall, ring, signer, key, writes, options.Room(), rows, has_waited)
+    return TransactionRun(now.wall, ring, signer, minter, key, writes, options.Room(), rows,
+                          has_waited)
         .Decide(now, options.interpreter, program, reads_ahead);
   };
   if (ring.format() < kNewestFormat) {

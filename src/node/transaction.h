@@ -11,15 +11,16 @@
 #include "api/transaction.h"
 #include "base/ports.h"
 #include "local/ordered/ordered_batch.h"
+#include "local/replica/minter.h"
 #include "node/machine_options.h"
 #include "topology/ring.h"
 
 namespace meridian::node {
 
-// Without ticket and times. `key` is that of `transact`. The last three outlive the batch.
+// Without ticket and times. `key` is that of `transact`. The last four outlive the batch.
 local::BatchOrder OrderOf(api::Transact transact, const crdt::RowKey& key,
                           const topology::Ring& ring, const Signer& signer,
-                          const RingNodeOptions& options);
+                          const RingNodeOptions& options, local::Minter& minter);
 
 api::ClientAnswer AnswerOfTransaction(const local::BatchOutcome& outcome);
 

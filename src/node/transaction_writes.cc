@@ -60,6 +60,9 @@ void TransactionWrites::Delete(const crdt::RowKey& key) {
   if (!view.contents().empty()) DeleteRow(key, view);
 }
 
+// The cell belongs to the actor of the sequencer's dots, which holds all that it has written. A
+// cell of the whole region would begin anew after the loss of its disks, and replace the forgotten
+// count.
 void TransactionWrites::Increment(const crdt::RowKey& counter, std::int64_t by) {
   const Kind kind = crdt::KindOf(counter.element);
   const types::KeyView view = keys_.ViewOf(counter, kind);
@@ -68,8 +71,10 @@ void TransactionWrites::Increment(const crdt::RowKey& counter, std::int64_t by) 
   const auto find = [&](const Bytes& element) { return rows_.Find(counter.With(element)); };
   const std::uint64_t young = view.now_ms() / 1000 / kSecondsOfACell * kSecondsOfACell;
   const std::uint64_t closed = crdt::FoldOf(find(types::FoldElementOf(counter.element))).closed;
-  const crdt::RowKey cell = counter.With(rules.OwnCellOf(
-      counter.element + crdt::OwnerOf(ring_.self().region, std::max(closed, young)), find));
+  const Actor owner =
+      minter_.OrderedActorOf(ring_.PartitionOfToken(counter.placement, counter.token()));
+  const crdt::RowKey cell = counter.With(
+      rules.OwnCellOf(counter.element + crdt::OwnerOf(owner, std::max(closed, young)), find));
   const crdt::Stamp stamp = StampFor(cell, rules.FloorOf(extent));
   WriteElement(cell, rules.CellAfter(rows_.Find(cell), {by, {}, false}, stamp,
                                      rules.Inherit(extent, stamp, types::Writer::kSequencer)));

@@ -8,6 +8,7 @@
 #include <map>
 #include <vector>
 
+#include "local/replica/minter.h"
 #include "node/transaction_keys.h"
 #include "types/writes.h"
 
@@ -17,10 +18,10 @@ class TransactionWrites {
  public:
   using Kind = crdt::Kind;
 
-  // `rows` and `keys` must outlive this object.
-  TransactionWrites(WallTime now, const topology::Ring& ring, crdt::Policy policy,
-                    TransactionRows& rows, TransactionKeys& keys)
-      : now_(now), ring_(ring), policy_(policy), rows_(rows), keys_(keys) {}
+  // The references must outlive this object.
+  TransactionWrites(WallTime now, const topology::Ring& ring, local::Minter& minter,
+                    crdt::Policy policy, TransactionRows& rows, TransactionKeys& keys)
+      : now_(now), ring_(ring), minter_(minter), policy_(policy), rows_(rows), keys_(keys) {}
 
   // With eras, a field's value also replaces its counter, so the map is never empty in between.
   void Put(const crdt::RowKey& key, Bytes value, std::uint64_t expires_ms);
@@ -50,6 +51,7 @@ class TransactionWrites {
 
   WallTime now_;
   const topology::Ring& ring_;
+  local::Minter& minter_;
   crdt::Policy policy_;
   TransactionRows& rows_;
   TransactionKeys& keys_;

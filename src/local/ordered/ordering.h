@@ -37,6 +37,7 @@ class Ordering final : public Part {
   void Run(Moment now, BatchOrder order);
   void Advance(Moment now);
   std::vector<BatchOutcome> TakeOutcomes();
+  Minter& minter() { return replica_.minter(); }
   // The rows minted since the last call that other regions hold, too.
   std::vector<PutCoordinator::Minted> TakeMinted();
 

@@ -71,6 +71,7 @@ class Minter {
   // gap. The caller mints the next one when it knows what became of the one before, or ends this
   // actor.
   bool MayMintOrdered(crdt::PartitionKey key) { return IsUsable(OrderedOf(key)); }
+  Actor OrderedActorOf(crdt::PartitionKey key) { return OrderedOf(key).actor; }
   crdt::Dot MintOrdered(crdt::PartitionKey key) { return MintIn(OrderedOf(key)); }
   void EndOrdered(crdt::PartitionKey key) { terms_[key].ordered.reset(); }
 

@@ -23,7 +23,7 @@ TEST(TransactionWritesTest, ACounterWithErasGetsATtlInARegionOfFormat2) {
   local::LocalRows copy(node.replica, node.turn);
   TransactionRows rows(copy);
   TransactionKeys keys(crdt::Policy::kLww, now_ms, rows, false);
-  TransactionWrites writes(now, node.ring, crdt::Policy::kLww, rows, keys);
+  TransactionWrites writes(now, node.ring, node.replica.minter(), crdt::Policy::kLww, rows, keys);
   writes.Increment(key.With(crdt::CounterElement()), 1);
 
   EXPECT_EQ(writes.Expire(key, crdt::Kind::kCounter, {now_ms + 5000}, false),

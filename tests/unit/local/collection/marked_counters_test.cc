@@ -19,7 +19,7 @@ bool LeavesANote(const crdt::Dot& marked) {
   const PartitionVoter voter(node.ring, node.turn, node.replica, slots);
   const Moment now = At(0);
   MarkedCounters counters(node.turn, node.replica, coordinator, voter, now);
-  const crdt::RowKey cell = kMilk.With(crdt::FieldElement("n") + crdt::OwnerOf(RegionId{2}, 300));
+  const crdt::RowKey cell = kMilk.With(crdt::FieldElement("n") + "r300.2");
   const crdt::Row twelve = Written({}, {kA, 1}, crdt::EncodeCell({3, 12}));
   crdt::Header header;
   header.deleted.Add(marked);
