@@ -205,6 +205,7 @@ int RunNode(const topology::Topology& topology, const topology::Region& region,
   options.self = self;
   options.chance = chance;
   options.gauge = &disk;
+  options.loading.disk_birth = io::BirthOf(arguments.data + "/IDENTITY");
   Tune(arguments, options);
   node::RingNode machine(std::move(options), disk, *security.signer, log);
 
@@ -233,7 +234,7 @@ int RunNode(const topology::Topology& topology, const topology::Region& region,
   if (!clients) return Refuse("client address", clients.error().message);
   process.OnClientKeys([&] { return (*clients)->Rebind(*process.client_keys()); });
   process.driver().AfterTurn([&] { (*clients)->Flush(); });
-  if (!process.OpenRedis(topology, node.redis)) return kCannotStart;
+  if (!process.OpenRedis(topology, node.redis, machine.loading().why())) return kCannotStart;
   if (!process.OpenHttp(topology, node.http, ExtrasOf(own, arguments))) return kCannotStart;
   boost::asio::signal_set stop(process.loop(), SIGINT, SIGTERM);
   stop.async_wait([](const boost::system::error_code&, int) { OwnDisk::StayDown(); });

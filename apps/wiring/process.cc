@@ -342,7 +342,8 @@ std::optional<io::ServerAccess> Process::AccessOf(const std::string& door) {
                           }};
 }
 
-bool Process::OpenRedis(const topology::Topology& topology, const topology::Address& bind) {
+bool Process::OpenRedis(const topology::Topology& topology, const topology::Address& bind,
+                        const std::string& why_loading) {
   if (bind.port == 0) return true;
   io::redis::RedisOptions options;
   const topology::Address own = ListenAt(topology, bind);
@@ -360,6 +361,11 @@ bool Process::OpenRedis(const topology::Topology& topology, const topology::Addr
       connection_loops_, std::move(options), serve,
       [this] { return served_view_.Get()->databases; }, AccessOf("redis"));
   redis_->UseCluster([this] { return served_view_.Get()->is_redis_cluster; });
+  why_loading_.Set(why_loading);
+  driver_->AfterTurn([this, &why_loading, published = why_loading]() mutable {
+    if (why_loading != published) why_loading_.Set(published = why_loading);
+  });
+  redis_->UseLoading([this] { return *why_loading_.Get(); });
   driver_->OnNotice([this](const Notice& notice) { redis_->OnNotice(notice); });
   if (const auto started = redis_->Start(); !started) return Say("redis address", started.error());
   return true;

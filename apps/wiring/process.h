@@ -78,8 +78,10 @@ class Process {
   bool OpenHttp(const topology::Topology& topology, const topology::Address& bind,
                 io::HttpExtras extras);
 
-  // For clients of Redis. After OpenRing, and before OpenHttp, which shows its figures.
-  bool OpenRedis(const topology::Topology& topology, const topology::Address& bind);
+  // For clients of Redis. After OpenRing, and before OpenHttp, which shows its figures. The machine
+  // keeps `why_loading` up to date, and it outlives this object.
+  bool OpenRedis(const topology::Topology& topology, const topology::Address& bind,
+                 const std::string& why_loading);
 
   boost::asio::io_context& loop() { return loop_; }
   zmq::context_t& zmq() { return zmq_; }
@@ -139,6 +141,7 @@ class Process {
   io::HistorySampler sampler_{loop_, history_};
   const std::size_t connections_max_;
   io::Published<ServedView> served_view_;
+  io::Published<std::string> why_loading_;
   io::ConnectionLoops connection_loops_;
   zmq::context_t zmq_;
   boost::asio::signal_set signals_;

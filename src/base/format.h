@@ -27,7 +27,7 @@ inline constexpr std::uint32_t kFormatRevision = 8;
 
 // The oldest protocol that a process must speak to take part in a system of this format.
 constexpr Protocol ProtocolRequiredBy(Format format) {
-  return format >= kNewestFormat ? kNewestProtocol : kOldestProtocol;
+  return format >= kNewestFormat ? kFormatProtocol : kOldestProtocol;
 }
 
 }  // namespace meridian

@@ -5,6 +5,7 @@
 //     1   the first
 //     2   large messages within a region are compressed
 //     3   processes agree on the format version (base/format.h)
+//     4   a region that has lost its disks finds out when it has caught up (api/loading.h)
 //
 // Both ends of a connection tell the newest that they speak; what is sent is of the older of the
 // two, or of an earlier one that says the same.
@@ -18,8 +19,12 @@ namespace meridian {
 using Protocol = std::uint8_t;
 
 inline constexpr Protocol kOldestProtocol = 1;
-inline constexpr Protocol kNewestProtocol = 3;
+inline constexpr Protocol kNewestProtocol = 4;
 // The first that has compressed frames.
 inline constexpr Protocol kCompressedFrames = 2;
+// The first that knows format 3, and the messages that agree on it.
+inline constexpr Protocol kFormatProtocol = 3;
+// The first that has the messages of loading.
+inline constexpr Protocol kLoadingProtocol = 4;
 
 }  // namespace meridian

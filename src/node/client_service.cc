@@ -33,13 +33,14 @@ Instant BeginByOf(const api::KeyCommand& command) {
 ClientService::ClientService(const RingNodeOptions& options, const topology::Ring& ring, Turn& turn,
                              local::Coordinator& coordinator, local::Ordering& ordering,
                              const local::Liveness& liveness, const local::ChangeJournal& journal,
-                             const Signer& signer)
+                             const RegionLoading& loading, const Signer& signer)
     : options_(options),
       ring_(ring),
       turn_(turn),
       coordinator_(coordinator),
       ordering_(ordering),
       liveness_(liveness),
+      loading_(loading),
       signer_(signer),
       forwarder_(ring, turn, liveness),
       paged_(ring, coordinator, signer, tickets_),
@@ -167,6 +168,9 @@ std::optional<api::ClientAnswer> ClientService::WhyNotServing() const {
 void ClientService::Admit(Moment now, Waiting waiting, api::KeyCommand command,
                           std::optional<Duration> left) {
   if (const auto refusal = WhyNotServing()) {
+    return AnswerTo(waiting.origin, api::EncodeAnswer(*refusal));
+  }
+  if (const auto refusal = loading_.ObjectionTo(command)) {
     return AnswerTo(waiting.origin, api::EncodeAnswer(*refusal));
   }
   auto resolved = Resolve(ring_, signer_, std::move(command));

@@ -38,6 +38,7 @@
 #include "node/outcome_answer.h"
 #include "node/paged_requests.h"
 #include "node/recent_ids.h"
+#include "node/region_loading.h"
 #include "node/row_requests.h"
 #include "node/sessions.h"
 #include "node/tickets.h"
@@ -50,7 +51,7 @@ class ClientService final : public local::Part {
   ClientService(const RingNodeOptions& options, const topology::Ring& ring, Turn& turn,
                 local::Coordinator& coordinator, local::Ordering& ordering,
                 const local::Liveness& liveness, const local::ChangeJournal& journal,
-                const Signer& signer);
+                const RegionLoading& loading, const Signer& signer);
 
   // Once the replica has started as this actor.
   void Start(Actor actor) {
@@ -180,6 +181,7 @@ class ClientService final : public local::Part {
   local::Coordinator& coordinator_;
   local::Ordering& ordering_;
   const local::Liveness& liveness_;
+  const RegionLoading& loading_;
   const Signer& signer_;
   Forwarder forwarder_;
   Tickets tickets_;

@@ -23,6 +23,7 @@
 #include "local/transfer/partition_bootstrap.h"
 #include "local/transfer/partition_handoff.h"
 #include "local/transfer/partition_receiver.h"
+#include "node/loading_options.h"
 #include "topology/topology.h"
 
 namespace meridian::node {
@@ -41,6 +42,7 @@ struct RingNodeOptions {
   local::AuditOptions audit;
   local::PartitionReceiverOptions receiver;
   local::DiskCheckOptions disk_check;
+  LoadingOptions loading;
   local::ViewChangeOptions view_change;
   local::PartitionBootstrapOptions filling;
   local::PartitionHandoffOptions partition_handoff;

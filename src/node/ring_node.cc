@@ -53,8 +53,10 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
       budget_(replica_, stable_cut_, view_change_, options_.gauge, log),
       dead_nodes_(ring_, liveness_, budget_, view_change_, log, options_.dead_nodes),
       feed_(ring_, turn_, replica_),
-      clients_(options_, ring_, turn_, coordinator_, ordering_, liveness_, journal_, signer),
       upgrade_(ring_, turn_, log, view_change_, replica_.minter(), options_.protocol_ceiling),
+      loading_(ring_, turn_, log, upgrade_.gossip(), options_.loading, options_.chance),
+      clients_(options_, ring_, turn_, coordinator_, ordering_, liveness_, journal_, loading_,
+               signer),
       admin_log_(ring_, turn_, log, options_.chance, options_.gauge),
       log_(log) {
   const auto note = [this](const Bytes& storage_key, const crdt::Row& row) {
@@ -94,13 +96,27 @@ void RingNode::Start(Moment now) {
   ordering_.Load(now);
   next_checkpoint_ = now.monotonic + options_.checkpoint_interval / kCheckpointParts;
   disk_check_.Start(now);
+  loading_.Start(now, disk_check_.has_mark());
   replica_.minter().incarnations().StartClock(now);
   BeginWhenJudged(now);
 }
 
 void RingNode::BeginWhenJudged(Moment now) {
   if (!replica_.minter().incarnations().MayBegin(now.monotonic)) return;
+  if (!begun_ && loading_.AwaitsAnswers(now)) return;
   if (begun_ ? disk_check_.contradicted() : disk_check_.judged()) Begin(now);
+}
+
+void RingNode::OnLoadingAnswer(Moment now, ProcessId from, const local::LoadingAnswer& answer) {
+  if (!loading_.OnAnswer(from, answer) || begun_) return;
+  peer_clocks_.Add(now, from, answer.clock_ms);
+  BeginWhenJudged(now);
+}
+
+void RingNode::SettleLoading() {
+  if (!loading_.HasWork()) return;
+  const bool has_room = options_.Room() != DiskRoom::kNone;
+  if (loading_.Settle(now_, !bootstrap_.LacksOwn(), has_room)) disk_check_.LookAtOwnDots();
 }
 
 // Draws the next incarnation: at the start, and when this disk turns out late to be an old one.
@@ -108,6 +124,7 @@ void RingNode::BeginWhenJudged(Moment now) {
 void RingNode::Begin(Moment now) {
   begun_ = true;
   turn_.prefetches().AllowBlocking();
+  loading_.Begin(now, disk_check_.must_fill());
   if (disk_check_.must_fill()) {
     journal_.Renew();
     for (const crdt::PartitionKey key : replica_.log().partitions()) {
@@ -118,7 +135,9 @@ void RingNode::Begin(Moment now) {
                std::string(disk_check_.is_empty() ? "this disk is empty" : "this disk is old") +
                    ", as peers know: all partitions are filled from them");
   }
-  replica_.minter().Begin(now, disk_check_.known_incarnation(), options_.chance);
+  const std::uint32_t used =
+      std::max(disk_check_.known_incarnation(), peer_clocks_.IncarnationReached(now));
+  replica_.minter().Begin(now, used, options_.chance);
   disk_check_.Begin(now);
   coordinator_.Start();
   clients_.Start(replica_.actor());
@@ -153,6 +172,7 @@ void RingNode::Receive(Moment now, Message message) {
     clients_.Heard(now, {message.from.number});
   }
   view_change_.Heard(now, message.from);
+  loading_.Heard(message.from, message.speaks);
   Result<local::RingMessage> decoded = local::UnpackRingMessage(message.body);
   if (!decoded) {
     ++corrupt_messages_;
@@ -288,6 +308,7 @@ auto RingNode::ForCopies(Moment now, ProcessId from) {
       [=, this](local::OrderCall& m) { ordering_.OnCall(now, from, std::move(m)); },
       [=, this](local::VoteCall& m) { ordering_.OnCall(now, from, std::move(m)); },
       [=, this](local::BarrierCall& m) {
+        if (m.kind == local::BarrierCall::Kind::kConfirm && !loading_.Knows(m.partition)) return;
         const bool is_rehearsed = m.kind == local::BarrierCall::Kind::kPull;
         ordering_.OnCall(now, from, is_rehearsed ? m : std::move(m));
       },
@@ -434,8 +455,14 @@ auto RingNode::ForViews(Moment now, ProcessId from) {
       [=, this](local::LayoutTold& m) { view_change_.OnLayout(now, std::move(m)); },
       [=, this](const local::AllHeld& m) { view_change_.OnAllHeld(now, m); },
       [=, this](const local::HandedOver& m) { view_change_.OnHandedOver(now, m); },
-      [=, this](const local::RegionReturn& m) { region_readiness_.OnReturn(m); },
+      [=, this](const local::LoadingQuestion& m) { loading_.OnQuestion(now, from, m); },
+      [=, this](const local::LoadingAnswer& m) { OnLoadingAnswer(now, from, m); },
+      [=, this](const local::RegionReturn& m) {
+        loading_.OnReturn(from, m);
+        region_readiness_.OnReturn(m);
+      },
       [=, this](const local::RegionStanding& m) {
+        loading_.OnReturn(from, m.returned);
         region_readiness_.OnStanding(now, from, m);
         budget_.OnStanding(now, m);
       },
@@ -506,6 +533,19 @@ auto RingNode::ForBackups(RequestTag tag) {
   };
 }
 
+// A new system of one region waits only for its format, which is a part of its start.
+api::ClientAnswer RingNode::ServesAnswer() const {
+  api::ClientAnswer answer = ReadyAnswer(now_, ring_, replica_, detector_);
+  const bool is_starting = loading_.IsLoading() && ring_.topology().regions.size() == 1;
+  return answer.status == api::Status::kOk && is_starting ? loading_.Refusal() : answer;
+}
+
+api::ClientAnswer RingNode::RegionAnswer(std::optional<std::uint64_t> max_lag_ms) const {
+  const std::size_t lacking = PartitionsWithoutQuorum(now_, ring_, replica_, detector_);
+  api::ClientAnswer answer = region_readiness_.Answer(now_, ring_, lacking, max_lag_ms);
+  return answer.status == api::Status::kOk && loading_.IsLoading() ? loading_.Refusal() : answer;
+}
+
 auto RingNode::ForVerdicts(RequestTag tag) {
   const auto reply = [tag, this](const auto& answer) {
     const char* const why_not = !ring_.IsKnown() || !ring_.HasSelf()
@@ -516,20 +556,16 @@ auto RingNode::ForVerdicts(RequestTag tag) {
         tag, api::EncodeAnswer(why_not == nullptr ? answer()
                                                   : Refused(api::Status::kUnavailable, why_not)));
   };
-  const auto of_region = [this](std::optional<std::uint64_t> max_lag_ms) {
-    const std::size_t lacking = PartitionsWithoutQuorum(now_, ring_, replica_, detector_);
-    return region_readiness_.Answer(now_, ring_, lacking, max_lag_ms);
-  };
-  const auto evidence = [=, this] {
+  const auto evidence = [this] {
     api::Evidence own{ring_.self().region, ring_.topology().epoch};
     own.has_quorums = ReadyAnswer(now_, ring_, replica_, detector_).status == api::Status::kOk;
-    own.invites_clients = of_region(std::nullopt).status == api::Status::kOk;
+    own.invites_clients = RegionAnswer().status == api::Status::kOk;
     return api::ClientAnswer{.values = {api::EncodeEvidence(own)}};
   };
   return Overloaded{
-      [=](const api::GetRegionReadiness&) { reply([&] { return of_region(std::nullopt); }); },
-      [=](const api::GetRegionReadinessWithin& m) {
-        reply([&] { return of_region(m.max_lag_ms); });
+      [=, this](const api::GetRegionReadiness&) { reply([&] { return RegionAnswer(); }); },
+      [=, this](const api::GetRegionReadinessWithin& m) {
+        reply([&] { return RegionAnswer(m.max_lag_ms); });
       },
       [=, this](const api::GetNodeReadiness&) {
         reply([&] { return NodeReadyAnswer(now_, ring_, replica_, detector_, options_.Room()); });
@@ -537,7 +573,7 @@ auto RingNode::ForVerdicts(RequestTag tag) {
       [=](const api::GetEvidence&) { reply(evidence); },
       [=, this](const api::AdmitClients&) {
         region_readiness_.Admit();
-        turn_.Reply(tag, api::EncodeAnswer({.values = {"{}"}}));
+        loading_.Force(now_, tag);
       },
   };
 }
@@ -555,9 +591,7 @@ void RingNode::Administer(RequestTag tag, const api::AdminCommand& command) {
       Overloaded{
           [&](const api::GetStatus&) { show(StatusJson(Describe()).dump()); },
           [&](const api::GetMetrics&) { show(api::EncodeMetrics(Describe().metrics())); },
-          [&](const api::GetReadiness&) {
-            if_member([&] { return ReadyAnswer(now_, ring_, replica_, detector_); });
-          },
+          [&](const api::GetReadiness&) { if_member([&] { return ServesAnswer(); }); },
           [&](const api::GetCopy& m) {
             turn_.prefetches().AllowBlocking();
             if_member([&] { return CopyAnswer(ring_, replica_, m); });
@@ -608,8 +642,7 @@ api::Report RingNode::Describe() const {
   DescribeSelf(report);
   DescribePrefetches(report);
   if (ring_.IsKnown() && ring_.HasSelf() && replica_.HasStarted()) {
-    const api::ClientAnswer verdict = region_readiness_.Answer(
-        now_, ring_, PartitionsWithoutQuorum(now_, ring_, replica_, detector_));
+    const api::ClientAnswer verdict = RegionAnswer();
     report.Show({"region_ready"}, verdict.status == api::Status::kOk);
     if (verdict.status != api::Status::kOk) report.Show({"why_region_not_ready"}, verdict.message);
   }
@@ -643,7 +676,7 @@ void RingNode::DescribeSelf(api::Report& report) const {
   report.Show({"disk_room"}, NameOf(room));
   report.Show({"reads", "expired_requests_dropped"}, ages_.expired());
   report.Gauge("ready", "1 when the node has started.", is_ready ? 1 : 0);
-  const api::ClientAnswer serves = ReadyAnswer(now_, ring_, replica_, detector_);
+  const api::ClientAnswer serves = ServesAnswer();
   report.Show({"serves"}, serves.status == api::Status::kOk);
   if (serves.status != api::Status::kOk) report.Show({"why_not"}, serves.message);
   report.Gauge("serves", "1 when requests at local_quorum would succeed here: what /ready says.",
@@ -735,6 +768,7 @@ Instant RingNode::NextDeadline() const {
 
 Output RingNode::TakeOutput() {
   upgrade_.MarkDisk();
+  SettleLoading();
   clients_.Settle(now_);
   feed_.Push(now_, coordinator_.TakeMinted());
   feed_.Push(now_, ordering_.TakeMinted());

@@ -43,11 +43,13 @@
 #include "local/transfer/partition_receiver.h"
 #include "local/transfer/partition_refill.h"
 #include "local/transfer/partition_sender.h"
+#include "local/transfer/peer_clocks.h"
 #include "local/upgrade/upgrade.h"
 #include "node/backup_service.h"
 #include "node/broadcasts.h"
 #include "node/client_service.h"
 #include "node/machine_options.h"
+#include "node/region_loading.h"
 #include "node/request_meter.h"
 #include "node/status/region_readiness.h"
 #include "wan/gateway_feed.h"
@@ -83,6 +85,7 @@ class RingNode final : public Machine {
   const local::Audit& audit() const { return audit_; }
   const local::FormatGossip& formats() const { return upgrade_.gossip(); }
   const local::AdminLog& admin_log() const { return admin_log_; }
+  const RegionLoading& loading() const { return loading_; }
   const topology::Ring& ring() const { return ring_; }
 
  private:
@@ -122,9 +125,14 @@ class RingNode final : public Machine {
   void OnFeedOrder(Moment now, ProcessId gateway, const local::FeedOrder& order);
   void BeginWhenJudged(Moment now);
   void Begin(Moment now);
+  void OnLoadingAnswer(Moment now, ProcessId from, const local::LoadingAnswer& answer);
+  void SettleLoading();
   void Administer(RequestTag tag, const api::AdminCommand& command);
   auto ForBackups(RequestTag tag);
   auto ForVerdicts(RequestTag tag);
+  // What /ready and /ready/region say.
+  api::ClientAnswer ServesAnswer() const;
+  api::ClientAnswer RegionAnswer(std::optional<std::uint64_t> max_lag_ms = std::nullopt) const;
   void FollowLeftOut(Moment now);
   // All parts, and the machine itself.
   api::Report Describe() const;
@@ -141,6 +149,7 @@ class RingNode final : public Machine {
   local::Replica replica_;
   local::HintStore hints_;
   local::DiskCheck disk_check_;
+  local::PeerClocks peer_clocks_;
   local::ReplicaServer replica_server_;
   local::Coordinator coordinator_;
   local::Ordering ordering_{ring_, turn_, replica_, liveness_, options_.batches};
@@ -174,11 +183,12 @@ class RingNode final : public Machine {
   wan::LastWordStore last_words_{turn_};
   local::ChangeJournal journal_{turn_, replica_, options_.chance};
   BackupService backups_{turn_, replica_};
+  local::Upgrade upgrade_;
+  RegionLoading loading_;
   ClientService clients_;
   Broadcasts broadcasts_{ring_, turn_, liveness_};
   RequestMeter meter_;
   RegionReadiness region_readiness_;
-  local::Upgrade upgrade_;
   local::AdminLog admin_log_;
   // Each event goes through them in this order: what is held here, then who serves from it.
   const std::vector<local::Part*> parts_{&disk_check_,
@@ -210,6 +220,7 @@ class RingNode final : public Machine {
                                          &backups_,
                                          &replica_.verifier(),
                                          &upgrade_,
+                                         &loading_,
                                          &dead_nodes_,
                                          &clearance_,
                                          &admin_log_,

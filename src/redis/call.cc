@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "api/loading.h"
 #include "api/perhaps_done.h"
 #include "redis/command_table.h"
 
@@ -12,6 +13,7 @@ namespace meridian::redis {
 std::string ErrorOf(const api::ClientAnswer& answer, const RedisCommand& command) {
   if (!api::HasFailed(answer.status)) return {};
   if (answer.maybe) return "ERR " + api::PerhapsDone(answer.message);
+  if (api::IsLoading(answer)) return "LOADING " + answer.message;
   const bool may_repeat =
       command.name != "exec" && command.use != Use::kWrites &&
       (answer.status == api::Status::kUnavailable || answer.status == api::Status::kOverloaded);

@@ -89,10 +89,14 @@ struct Surroundings {
   Subscriptions* subscriptions = nullptr;  // null: nothing is published here
   // Whether clients are told who holds what, as by a cluster of Redis; empty: they are not.
   std::function<bool()> is_cluster;
+  // Why the region is loading (api/loading.h), or an empty string while it serves.
+  std::function<std::string()> why_loading;
   std::string node;  // its name
   std::uint16_t port = 0;
   Instant started;
   CpuClock cpu_clock = StoppedClock;
+
+  std::string WhyLoading() const { return why_loading ? why_loading() : std::string(); }
 };
 
 }  // namespace meridian::redis

@@ -27,6 +27,11 @@ bool IsForListeners(const RedisCommand& command) {
          command.name == "reset";
 }
 
+// PING is the health check of clients and proxies, so it fails with the commands on keys.
+bool NeedsLoadedRegion(const RedisCommand& command) {
+  return command.name == "ping" || (command.use != Use::kConnection && command.use != Use::kNoKeys);
+}
+
 // What a client reads after WATCH must not be older than what is watched. At a sequencer, reads
 // keep their order too.
 Use UseOf(const Call& call) {
@@ -78,6 +83,8 @@ Conversation::Conversation(const Surroundings& around, Client client, RespLimits
 
 void Conversation::Receive(Moment now, ByteView bytes) {
   if (!bytes.empty()) parser_.Append(bytes);
+  // In this order, a region that has just ended loading is never seen with its former format.
+  why_loading_ = around_.WhyLoading();
   databases_ = around_.databases();
   RenewGrant();
   GoOn(now);
@@ -183,6 +190,7 @@ std::string Conversation::ObjectionTo(const Call& call, bool is_too_large) const
            "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this "
            "context";
   }
+  if (!why_loading_.empty() && NeedsLoadedRegion(*call.command)) return "LOADING " + why_loading_;
   if (call.command->use != Use::kConnection && call.database.space.empty()) {
     return "ERR the topology has no namespace with policy lww for this database; name one there";
   }

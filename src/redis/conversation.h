@@ -108,6 +108,7 @@ class Conversation {
 
   const Surroundings& around_;
   std::vector<Database> databases_;
+  std::string why_loading_;
   Client client_;
   const RespLimits limits_;
   RespParser parser_;

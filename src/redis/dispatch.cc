@@ -5,6 +5,7 @@
 #include <memory>
 #include <utility>
 
+#include "api/loading.h"
 #include "api/perhaps_done.h"
 #include "base/cluster_slot.h"
 #include "redis/command_table.h"
@@ -46,7 +47,8 @@ bool LacksMajority(const api::ClientAnswer& answer) {
 }
 
 std::optional<Fallback> FallbackAfter(const Call& call, const api::ClientAnswer& failure) {
-  if (failure.maybe || call.database.is_linearizable) return std::nullopt;
+  if (failure.maybe || call.database.is_linearizable || api::IsLoading(failure))
+    return std::nullopt;
   if (failure.status == api::Status::kTooLarge) return Fallback::kTooLarge;
   if (LacksMajority(failure) && WorksWithoutMajority(call)) return Fallback::kNoMajority;
   return std::nullopt;

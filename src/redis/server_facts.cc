@@ -47,7 +47,10 @@ std::vector<Section> AllSections(const Call& call) {
         {"uptime_in_days", std::to_string(up / 86'400)}}},
       {"Clients", {{"connected_clients", std::to_string(clients)}}},
       {"Memory", {{"maxmemory", "0"}, {"maxmemory_policy", "noeviction"}}},
-      {"Persistence", {{"loading", "0"}, {"rdb_bgsave_in_progress", "0"}, {"aof_enabled", "0"}}},
+      {"Persistence",
+       {{"loading", around.WhyLoading().empty() ? "0" : "1"},
+        {"rdb_bgsave_in_progress", "0"},
+        {"aof_enabled", "0"}}},
       {"Replication", {{"role", "master"}, {"connected_slaves", "0"}}},
       {"Cluster", {{"cluster_enabled", ModeOf(around) == "cluster" ? "1" : "0"}}},
       {"Keyspace", {}},  // to count keys is to read them all: DBSIZE does

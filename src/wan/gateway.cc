@@ -130,6 +130,7 @@ void GatewayNode::Receive(Moment now, Message message) {
     Result<WanMessage> decoded = UnpackWanMessage(message.body);
     if (!decoded) return refuse(decoded.error());
     if (!ring_.IsKnown()) return TakeBeforeView(message.from, *decoded);
+    loading_.Heard(now, message.from, std::min(message.speaks, formats_.speaks()));
     FromGateway(now, message.from, std::move(*decoded), began);
   }
 }
@@ -209,6 +210,7 @@ void GatewayNode::FromNode(Moment now, ProcessId from, std::uint64_t view,
               if (remote != remotes_.end()) remote->second.lag().Remember(word);
             }
           },
+          [&](const local::LoadingQuestion& m) { OnLoadingQuestion(now, from, view, m); },
           [&](local::CopyTold& m) { copies_.OnTold(now, node, std::move(m)); },
           [&](const local::CopyMended& m) { copies_.OnMended(now, node, m); },
           // All primaries are asked anyway.
@@ -304,7 +306,9 @@ void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message, In
                  [&](const LayoutRequest&) {},
                  [&](const LayoutAnswer&) {},
                  [&](const HoldingsRequest& m) { OnHoldingsRequest(now, from, m); },
-                 [&](const HoldingsAnswer& m) { OnHoldings(now, from.region, m, began); },
+                 [&](const HoldingsAnswer& m) { OnHoldings(now, from, m, began); },
+                 [&](const AcknowledgedRequest& m) { acknowledged_.OnRequest(now, from, m); },
+                 [&](const AcknowledgedAnswer& m) { loading_.OnAnswer(now, from.region, m); },
                  [&](const RescueNotice&) {},  // it has not been removed, as this region knows
                  [&](const FillNotice& m) { remote.OnFillNotice(now, m); },
                  [&](const RegionCutQuestion& m) { cuts_.OnRegionQuestion(from, m); },
@@ -329,10 +333,19 @@ void GatewayNode::OnHoldingsRequest(Moment now, ProcessId from, const HoldingsRe
   if (view_.ready()) turn_.Send(from, Pack(life_.Holdings(from.region)));
 }
 
-void GatewayNode::OnHoldings(Moment now, RegionId from, const HoldingsAnswer& answer,
+void GatewayNode::OnHoldings(Moment now, ProcessId from, const HoldingsAnswer& answer,
                              Instant began) {
-  life_.OnHoldings(now, from, answer, now.monotonic - began);
-  exits_.OnHoldings(now, from, answer);
+  life_.OnHoldings(now, from.region, answer, now.monotonic - began);
+  exits_.OnHoldings(now, from.region, answer);
+  loading_.OnHoldings(now, from, answer);
+}
+
+// Clients wait, so what is missing is asked for at once instead of at the next exchange.
+void GatewayNode::OnLoadingQuestion(Moment now, ProcessId from, std::uint64_t view,
+                                    const local::LoadingQuestion& question) {
+  if (view > ring_.view()) return;  // The node may know of regions that this gateway would not ask.
+  loading_.OnQuestion(now, from, question);
+  if (loading_.TakeHasFoundMissing() && IsFirst()) ExchangeHeldDots(now);
 }
 
 void GatewayNode::OnPiece(Moment now, ProcessId from, const BatchPiece& piece) {

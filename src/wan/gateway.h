@@ -22,6 +22,7 @@
 #include "local/admin/admin_log.h"
 #include "local/upgrade/format_gossip.h"
 #include "topology/ring.h"
+#include "wan/acknowledged_teller.h"
 #include "wan/byte_rate.h"
 #include "wan/cut_relay.h"
 #include "wan/fill_pace.h"
@@ -29,6 +30,7 @@
 #include "wan/held_questions.h"
 #include "wan/join_proof.h"
 #include "wan/large_messages.h"
+#include "wan/loading_check.h"
 #include "wan/peer_reports.h"
 #include "wan/piece_gatherer.h"
 #include "wan/placement_exit.h"
@@ -118,7 +120,9 @@ class GatewayNode final : public Machine {
   void OnFeed(const local::FeedRows& rows);
   void OnReport(Moment now, RegionId from, const RegionReport& report);
   void OnHoldingsRequest(Moment now, ProcessId from, const HoldingsRequest& ask);
-  void OnHoldings(Moment now, RegionId from, const HoldingsAnswer& answer, Instant began);
+  void OnLoadingQuestion(Moment now, ProcessId from, std::uint64_t view,
+                         const local::LoadingQuestion& question);
+  void OnHoldings(Moment now, ProcessId from, const HoldingsAnswer& answer, Instant began);
   void OnPiece(Moment now, ProcessId from, const BatchPiece& piece);
   void OnReadElsewhere(Moment now, ProcessId from, const local::ReadElsewhere& ask,
                        bool needs_complete);
@@ -156,6 +160,8 @@ class GatewayNode final : public Machine {
   local::AdminLog admin_log_;
   ReplicaProgress view_;
   RegionLife life_;
+  LoadingCheck loading_{ring_, view_, turn_, options_.boot_id};
+  AcknowledgedTeller acknowledged_{ring_, view_, turn_};
   PlacementExit exits_{ring_, view_};
   CutRelay cuts_{ring_, view_, turn_};
   QuorumWriter writer_;

@@ -35,7 +35,7 @@ std::size_t GatewayNode::PartitionsWithoutQuorum(Moment now) const {
 
 bool GatewayNode::InvitesClients(Moment now) const {
   const api::ReadinessEvidence evidence{ring_.Partitions().size(), PartitionsWithoutQuorum(now),
-                                        life_.returned().holds_all};
+                                        life_.returned().holds_all && !loading_.IsLoading(now)};
   return ring_.IsKnown() && api::JudgeReadiness(ring_, evidence).status == api::Status::kOk;
 }
 
@@ -56,8 +56,10 @@ void GatewayNode::TellStanding(Moment now) {
 }
 
 api::Evidence GatewayNode::Testify(Moment now) {
+  RegionPhase phase = life_.figures().phase;
+  if (phase == RegionPhase::kReady && loading_.IsLoading(now)) phase = RegionPhase::kReturning;
   api::Evidence evidence{ring_.self().region, ring_.IsKnown() ? ring_.topology().epoch : Epoch{},
-                         true, NameOf(life_.figures().phase)};
+                         true, NameOf(phase)};
   evidence.has_quorums = view_.ready() && PartitionsWithoutQuorum(now) == 0;
   evidence.invites_clients = InvitesClients(now);
   if (const std::optional<std::size_t> share = Share()) {

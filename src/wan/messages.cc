@@ -33,6 +33,8 @@ template struct TaggedCodec<wan::RegionReport>;
 template struct TaggedCodec<wan::RegionHandedOver>;
 template struct TaggedCodec<wan::CompleteRowRequest>;
 template struct TaggedCodec<wan::Fragment>;
+template struct TaggedCodec<wan::AcknowledgedRequest>;
+template struct TaggedCodec<wan::AcknowledgedAnswer>;
 
 namespace wan {
 

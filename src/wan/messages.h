@@ -229,6 +229,31 @@ struct HoldingsAnswer {
   }
 };
 
+// "What has your region acknowledged until now?" From a region that is loading, in protocol 4. It
+// is repeated until the answer comes, which waits for the reports of the region's nodes.
+struct AcknowledgedRequest {
+  static constexpr std::uint8_t kNumber = 99;
+
+  std::uint64_t id = 0;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(id);
+  }
+};
+struct AcknowledgedAnswer {
+  static constexpr std::uint8_t kNumber = 100;
+
+  std::uint64_t id = 0;
+  std::uint64_t epoch = 0;
+  std::vector<crdt::PartitionSeen> partitions;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(id, epoch, partitions);
+  }
+};
+
 // Of a region that was removed and has returned, each second while an operator has it bring in what
 // only it has: "take my rows, and tell me what you hold".
 struct RescueNotice {
@@ -425,7 +450,8 @@ using WanMessage =
                  RootsAnswer, SumsRequest, SumsAnswer, CopiesRequest, CopiesAnswer, HoldingsRequest,
                  HoldingsAnswer, RescueNotice, FillNotice, RegionCutQuestion, RegionCutAnswer,
                  RegionTrimmed, RegionFillRequest, RegionFillRows, RegionCaughtUp, RegionLineCall,
-                 LinkState, Relayed, RegionReport, CompleteRowRequest, RegionHandedOver, Fragment>;
+                 LinkState, Relayed, RegionReport, CompleteRowRequest, RegionHandedOver, Fragment,
+                 AcknowledgedRequest, AcknowledgedAnswer>;
 
 template <ListedIn<WanMessage> Message>
 Bytes Pack(const Message& message) {

@@ -227,6 +227,18 @@ crdt::SeenVector ReplicaProgress::LiveHeld(crdt::PartitionKey key) const {
   return crdt::HeldBy(LiveVectorsOf(key), list == nullptr ? 1 : list->primaries / 2 + 1);
 }
 
+bool ReplicaProgress::CoversQuorumsAt(crdt::PartitionKey key, Instant instant) const {
+  const topology::PreferenceList* const list = ring_.ListOf(key);
+  if (list == nullptr) return false;
+  const auto has_reported = [&](NodeId node) {
+    const auto reports = reports_.find(node);
+    return reports != reports_.end() && IsLive(reports->second) &&
+           reports->second.asked_at >= instant &&
+           std::ranges::count(reports->second.hinted, key) == 0;
+  };
+  return std::ranges::count_if(list->Primaries(), has_reported) >= (list->primaries + 1) / 2;
+}
+
 crdt::SeenVector ReplicaProgress::OnAnyNode(crdt::PartitionKey key) const {
   crdt::SeenVector all;
   for (const auto& [node, reports] : reports_) {

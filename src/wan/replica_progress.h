@@ -54,6 +54,8 @@ class ReplicaProgress {
   // The same two, without the last reports of nodes that have fallen silent.
   crdt::SeenVector LiveUnion(crdt::PartitionKey key) const;
   crdt::SeenVector LiveHeld(crdt::PartitionKey key) const;
+  // Whether the live union has all that a quorum of the primaries held at that instant.
+  bool CoversQuorumsAt(crdt::PartitionKey key, Instant instant) const;
   // Dots that any node has reported, whether it is a primary or not.
   crdt::SeenVector OnAnyNode(crdt::PartitionKey key) const;
   // The nodes that are silent, have not reported since then in this view, or keep hints of the

@@ -162,6 +162,8 @@ std::vector<local::RingMessage> ViewMessages() {
           local::AllHeld{4},
           local::RegionReturn{true, 0},
           local::RegionStanding{{true, 0}, true, 5, 7, {{2}}},
+          local::LoadingQuestion{300, true},
+          local::LoadingAnswer{300, true, 7, 5, {{2}}},
           local::HandedOver{{2}, {7}, {1}},
           local::ClearedNodes{7, {{2}}},
           local::AbridgedCatchUpRequest{7, {{{{{1}, {2}}, SeenVectors()[1]}, {9}, true}}},

@@ -37,6 +37,7 @@ class NodeFixture : public ::testing::Test {
     options.topology = topology;
     options.self = Node(1);
     options.gauge = &gauge;
+    options.loading.is_first_disk = true;
     node = std::make_unique<node::RingNode>(std::move(options), disk, signer, log);
     held = {};
     written = {};

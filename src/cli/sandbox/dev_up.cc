@@ -167,17 +167,24 @@ Result<Sandbox> StartAsWanted(const Home& home, const UpOptions& options) {
   return sandbox;
 }
 
-// The processes of a new system agree on its format within a second or two, unless a link is cut.
-void AwaitFormat(const Sandbox& sandbox) {
-  const Instant deadline = io::Now().monotonic + std::chrono::seconds(5);
-  const auto is_settled = [](const ProcessSpec& process) {
-    const auto status = process.role ? StatusOf(process.http) : std::nullopt;
-    if (!status || !status->contains("format")) return true;
-    const nlohmann::json& format = (*status)["format"];
-    return format.value("known", 0) == format.value("in_force", 0) || !IsReady(process.http);
-  };
-  while (!std::ranges::all_of(sandbox.processes(), is_settled) && io::Now().monotonic < deadline) {
-    io::SleepFor(kReadyPoll);
+// Returns why a process that is ready does not serve all requests yet, or an empty string.
+std::string WhyUnsettled(const ProcessSpec& process) {
+  const auto status = process.role ? StatusOf(process.http) : std::nullopt;
+  if (!status || !status->contains("format") || !IsReady(process.http)) return {};
+  const nlohmann::json& format = (*status)["format"];
+  const bool has_format = format.value("known", 0) == format.value("in_force", 0);
+  return status->value("why_loading", has_format ? "" : "it has not taken the system's format yet");
+}
+
+// A new system ends loading within a few seconds, unless a link is cut. It is up all the same then.
+void AwaitLoaded(const Sandbox& sandbox) {
+  const Instant deadline = io::Now().monotonic + std::chrono::seconds(15);
+  for (const ProcessSpec& process : sandbox.processes()) {
+    std::string why = WhyUnsettled(process);
+    for (; !why.empty() && io::Now().monotonic < deadline; why = WhyUnsettled(process)) {
+      io::SleepFor(kReadyPoll);
+    }
+    if (!why.empty()) std::printf("%-16s %s\n", process.name.c_str(), why.c_str());
   }
 }
 
@@ -249,7 +256,7 @@ int DevUp(const CommonOptions& common, const UpOptions& options) {
   for (const ProcessSpec& process : sandbox->processes()) all.push_back(&process);
   const auto patience = std::chrono::seconds(options.patience_s);
   if (!AwaitReady(*sandbox, all, Awaited::kServes, patience)) return kExitNo;
-  AwaitFormat(*sandbox);
+  AwaitLoaded(*sandbox);
   if (sandbox->Find(kEmulatorName) != nullptr) {
     const Settings& settings = sandbox->settings();
     std::printf("up: %zu processes; WAN emulated with %llu ms one way and %llu Mbit/s\n",

@@ -140,6 +140,14 @@ bool FileExists(const std::string& path) {
   return fs::exists(path, error);
 }
 
+std::uint64_t BirthOf(const std::string& path) {
+  struct statx facts {};
+  if (statx(AT_FDCWD, path.c_str(), 0, STATX_BTIME, &facts) != 0) return 0;
+  if ((facts.stx_mask & STATX_BTIME) == 0) return 0;
+  return static_cast<std::uint64_t>(facts.stx_btime.tv_sec) * 1'000'000'000 +
+         facts.stx_btime.tv_nsec;
+}
+
 std::string AbsolutePath(const std::string& path) {
   std::error_code error;
   const fs::path absolute = fs::absolute(path, error).lexically_normal();

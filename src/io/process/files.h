@@ -32,6 +32,9 @@ Result<Done> Remove(const std::string& path);
 // The names in a directory, sorted; empty if it cannot be read.
 std::vector<std::string> FilesIn(const std::string& path);
 bool FileExists(const std::string& path);
+// When the file was created, in nanoseconds since 1970. A copy has another time, whatever tool made
+// it. Returns 0 if the file system does not tell.
+std::uint64_t BirthOf(const std::string& path);
 std::string AbsolutePath(const std::string& path);
 // The one path of a file that may be reached by several: absolute, without symbolic links as far as
 // it exists.

@@ -80,6 +80,10 @@ RedisServer::RedisServer(asio::io_context& context, RedisOptions options, Serve 
 
 RedisServer::~RedisServer() = default;
 
+void RedisServer::UseLoading(const std::function<std::string()>& why) {
+  for (const auto& loop : server_.loops()) loop->around.why_loading = why;
+}
+
 void RedisServer::UseCluster(const std::function<bool()>& is_cluster) {
   for (const auto& loop : server_.loops()) loop->around.is_cluster = is_cluster;
 }

@@ -31,6 +31,8 @@ class RedisServer {
               const Databases& databases, std::optional<ServerAccess> security);
   // Whether clients are told who holds what, as by a cluster of Redis; else they are not.
   void UseCluster(const std::function<bool()>& is_cluster);
+  // `why` is empty unless the region is loading.
+  void UseLoading(const std::function<std::string()>& why);
   // Drops every connection; what the machine answers later goes nowhere.
   ~RedisServer();
 

@@ -86,6 +86,8 @@ using RingMessage = std::variant<
     struct JournalPage, struct RegionStanding, struct HandedOver,
     // upgrade_messages.h
     struct FormatNotice, struct FormatCall,
+    // loading_messages.h
+    struct LoadingQuestion, struct LoadingAnswer,
     // admin_messages.h
     struct AdminDigests, struct AdminPull, struct AdminRecords>;
 

@@ -20,6 +20,7 @@
 #include "local/messages/hint_messages.h"
 #include "local/messages/journal_messages.h"
 #include "local/messages/liveness_messages.h"
+#include "local/messages/loading_messages.h"
 #include "local/messages/message.h"
 #include "local/messages/move_messages.h"
 #include "local/messages/notice_messages.h"

@@ -12,7 +12,7 @@
 // Two starts do not wait. A disk that was last started over a minute ago takes the present second
 // and the one before. That is wrong only if it is a copy, and another start was just now. And a
 // clock that is behind what the disk or the peers remember proves nothing, so a random step is
-// added instead.
+// added instead. A node with an empty disk also goes by its peers' clocks (transfer/peer_clocks.h).
 
 #pragma once
 

@@ -76,8 +76,7 @@ void DiskCheck::Judge(Moment now) {
 bool DiskCheck::must_fill() const {
   if (known_mark_ > stored_mark_ || known_incarnation_ > stored_incarnation_) return true;
   const bool new_ring = std::ranges::all_of(peers_, [](const auto& p) { return p.second.is_new; });
-  // Every start writes a mark, so only an empty disk and a salvaged one have none.
-  return stored_mark_ == 0 && !new_ring;
+  return !has_mark() && !new_ring;
 }
 
 void DiskCheck::Begin(Moment now) {
@@ -112,6 +111,13 @@ std::uint32_t DiskCheck::IncarnationSeen(NodeId node, const DiskRequest& ask) co
     }
   }
   return highest;
+}
+
+void DiskCheck::LookAtOwnDots() {
+  const std::uint32_t latest = replica_.minter().latest();
+  const std::uint32_t seen = IncarnationSeen({ring_.self().number}, {nonce_, 0, latest});
+  known_incarnation_ = std::max(known_incarnation_, seen);
+  contradicted_ = contradicted_ || seen > latest;
 }
 
 void DiskCheck::OnAsk(NodeId from, const DiskRequest& ask) {

@@ -45,6 +45,8 @@ class DiskCheck final : public Part {
   bool judged() const { return judged_; }
   bool must_fill() const;
   bool is_empty() const { return stored_incarnation_ == 0; }
+  // Every start writes a mark, so only an empty disk and a salvaged one have none.
+  bool has_mark() const { return stored_mark_ != 0; }
   // The highest incarnation of this node that the disk or any peer remembers.
   std::uint32_t known_incarnation() const { return known_incarnation_; }
 
@@ -53,6 +55,9 @@ class DiskCheck final : public Part {
   // Whether a peer's late answer has shown that this disk is old or that the incarnation was used
   // before, so that the node must begin again.
   bool contradicted() const { return contradicted_; }
+
+  // Call this when rows have come back that no peer remembered. They may be of a later incarnation.
+  void LookAtOwnDots();
 
   void OnAsk(NodeId from, const DiskRequest& ask);
   void OnKnown(Moment now, NodeId from, const DiskKnown& known);

@@ -18,7 +18,7 @@ constexpr Duration kPeerForgottenAfter = std::chrono::seconds(4);
 
 FormatGossip::FormatGossip(const topology::Ring& ring, Turn& turn, Log& log, Protocol ceiling)
     : ring_(ring), turn_(turn), log_(log), ceiling_(ceiling) {
-  if (ceiling < kNewestProtocol) Learn(kOldestFormat);
+  if (ceiling < kFormatProtocol) Learn(kOldestFormat);
 }
 
 // The first view of every region has the oldest format, so that proves nothing.
@@ -27,7 +27,7 @@ Format FormatGossip::known() const {
 }
 
 bool FormatGossip::Admit(Moment now, const Message& message) {
-  const bool is_new = message.speaks >= kNewestProtocol;
+  const bool is_new = message.speaks >= kFormatProtocol;
   if (is_final()) {
     if (!is_new) Refuse(now, message.from);
     return is_new;
@@ -54,7 +54,7 @@ void FormatGossip::Refuse(Moment now, ProcessId from) {
 
 void FormatGossip::OnNotice(ProcessId from, const FormatNotice& notice) {
   Learn(std::min(notice.format, kNewestFormat));
-  if (notice.wants_answer && notice.format < known() && speaks() == kNewestProtocol) {
+  if (notice.wants_answer && notice.format < known() && speaks() >= kFormatProtocol) {
     turn_.Send(from, Pack(FormatNotice{known(), false}));
   }
 }
@@ -65,7 +65,7 @@ void FormatGossip::Tick(Moment now) {
   std::erase_if(peers_, [&](const auto& peer) {
     return now.monotonic - peer.second.heard_at > kPeerForgottenAfter;
   });
-  if (speaks() < kNewestProtocol) return;
+  if (speaks() < kFormatProtocol) return;
   for (const auto& [process, peer] : peers_) {
     if (peer.is_new) turn_.Send(process, Pack(FormatNotice{known(), true}));
   }

@@ -2,8 +2,8 @@
 //
 //     none ──> 2 ──> 3      It only rises. An empty disk and a new gateway begin with none.
 //
-// Until the format is the newest, a process tells it each second to the peers that speak the newest
-// protocol, and takes the higher of what it knows and what it hears. A peer of the previous release
+// Until the format is the newest, a process tells it each second to the peers that speak protocol 3
+// or later, and takes the higher of what it knows and what it hears. A peer of the previous release
 // is proof of format 2. Once the format is the newest, a process only answers, so a finalized
 // system pays nothing for this. It then also drops all messages of the previous release.
 //
@@ -24,7 +24,7 @@ namespace meridian::local {
 class FormatGossip {
  public:
   // The references must outlive this object. `ceiling` is the newest protocol that the process
-  // speaks until the upgrade is finalized; below the newest, it passes for the previous release.
+  // speaks until the upgrade is finalized; below 3, it passes for the previous release.
   FormatGossip(const topology::Ring& ring, Turn& turn, Log& log, Protocol ceiling);
 
   // Call this with every message. If it returns false, the message must be dropped.
@@ -46,7 +46,7 @@ class FormatGossip {
   // The newest protocol that the transports may announce.
   Protocol speaks() const { return std::max(ceiling_, ProtocolRequiredBy(known())); }
   // The newest format that this process can take part in.
-  Format newest() const { return speaks() == kNewestProtocol ? kNewestFormat : kOldestFormat; }
+  Format newest() const { return speaks() >= kFormatProtocol ? kNewestFormat : kOldestFormat; }
 
  private:
   void Refuse(Moment now, ProcessId from);
@@ -58,7 +58,7 @@ class FormatGossip {
   Protocol ceiling_;
   Format learned_ = kNoFormat;
   struct Peer {
-    bool is_new = false;  // Its last message came with the newest protocol.
+    bool is_new = false;  // Its last message came with protocol 3 or later.
     Instant heard_at;
   };
   std::map<ProcessId, Peer> peers_;

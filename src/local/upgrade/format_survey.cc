@@ -28,10 +28,7 @@ FormatSurvey::FormatSurvey(const topology::Ring& ring, std::uint64_t round)
   for (const topology::Region& region : ring.topology().regions) {
     if (region.id != ring.self().region) {
       if (region.gateways.empty() || ring.region().gateways.empty()) continue;
-      if (region.away || region.state == topology::RegionState::kRemoved) {
-        skips_a_region_ = true;
-        continue;
-      }
+      if (region.away || region.state == topology::RegionState::kRemoved) continue;
     }
     for (const topology::Node& node : region.nodes)
       awaited_.insert(NodeProcess(region.id, node.id));
@@ -79,9 +76,13 @@ std::string FormatSurvey::Obstacles() const {
 }
 
 bool FormatSurvey::FoundNewSystem() const {
-  return !skips_a_region_ && awaited_.empty() && Obstacles().empty() &&
-         std::ranges::all_of(answers_,
-                             [](const auto& one) { return one.second.known == kNoFormat; });
+  const auto is_new = [this](const auto& one) {
+    const FormatCall& answer = one.second;
+    return answer.known == kNoFormat && answer.revision == kFormatRevision &&
+           answer.epoch == epoch_;
+  };
+  return ring_.topology().epoch == epoch_ && std::ranges::all_of(answers_, is_new) &&
+         std::ranges::count(awaited_, Role::kNode, &ProcessId::role) == 0;
 }
 
 }  // namespace meridian::local

@@ -31,14 +31,14 @@ class FormatSurvey {
   const std::set<ProcessId>& awaited() const { return awaited_; }
   // Why the format must not be raised, for an operator. Empty if it may be.
   std::string Obstacles() const;
-  // Whether it is proved that no region has a format, so that the system is a new one.
+  // Whether it is proved that no region has a format, so that the system is a new one. Gateways
+  // have no disks, so those that are silent are not awaited.
   bool FoundNewSystem() const;
 
  private:
   const topology::Ring& ring_;
   std::uint64_t round_;
   Epoch epoch_;
-  bool skips_a_region_ = false;
   std::set<ProcessId> awaited_;
   std::map<ProcessId, FormatCall> answers_;
 };

@@ -56,7 +56,7 @@ void Upgrade::Finalize(Moment now, RequestTag tag) {
       return refuse(api::Status::kConflict,
                     "a topology change is under way; wait until it is complete");
     }
-    if (gossip_.speaks() < kNewestProtocol) {
+    if (gossip_.speaks() < kFormatProtocol) {
       return refuse(api::Status::kConflict,
                     "not upgraded: " + owner_.name + "; start it without --protocol");
     }
@@ -87,15 +87,14 @@ void Upgrade::OnCall(Moment now, ProcessId from, const FormatCall& call) {
 
 void Upgrade::JudgeSurvey(Moment now) {
   const bool is_late = now.monotonic >= survey_ends_;
-  if (!survey_->awaited().empty() && !is_late) return;
+  const bool is_new = !is_late && gossip_.known() == kNoFormat && survey_->FoundNewSystem();
+  if (!survey_->awaited().empty() && !is_late && !is_new) return;
   // A node that stood still may find all answers waiting, but they are too old to count.
   std::string obstacles = survey_->Obstacles();
   if (is_late && obstacles.empty()) obstacles = "the answers came too late; try again";
-  const bool is_wanted =
-      !operators_.empty() || (gossip_.known() == kNoFormat && survey_->FoundNewSystem());
   survey_.reset();
-  if (!obstacles.empty()) return AnswerAll(Refused(api::Status::kConflict, obstacles));
-  if (!is_wanted) return;
+  if (!is_new && !obstacles.empty()) return AnswerAll(Refused(api::Status::kConflict, obstacles));
+  if (!is_new && operators_.empty()) return;
   gossip_.Learn(kNewestFormat);
   propose_at_ = now.monotonic;
   ProposeView(now);

@@ -1,7 +1,7 @@
 // A node's part in raising the format version.
 //
 //     operator: finalize ──> survey: every process runs this release ──┐
-//     empty disks        ──> survey: the same, and no one has a format ─┤
+//     empty disks        ──> survey: no node has ever known a format ───┤
 //     another process says so (format_gossip.h) ───────────────────────┤
 //                                                                      v
 //                     the disk is marked, and the region decides a view with the new format

@@ -9,15 +9,11 @@
 namespace meridian::sim {
 namespace {
 
-constexpr std::array<std::string_view, 9> kZeroAtRest{"lag_seconds",
-                                                      "lag_unknown",
-                                                      "behind_mutations",
-                                                      "waiting_bytes",
-                                                      "dangling_log_rows_total",
-                                                      "corrupt_messages_total",
-                                                      "hints_held",
-                                                      "node_requests_waiting",
-                                                      "partitions_filling"};
+constexpr std::array<std::string_view, 10> kZeroAtRest{
+    "node_loading",           "lag_seconds",   "lag_unknown",
+    "behind_mutations",       "waiting_bytes", "dangling_log_rows_total",
+    "corrupt_messages_total", "hints_held",    "node_requests_waiting",
+    "partitions_filling"};
 
 std::string Name(crdt::PartitionKey key) {
   return "partition " + std::to_string(key.partition.value) + " of placement " +

@@ -32,6 +32,9 @@ redis::Surroundings RedisConnection::MakeSurroundings() const {
                                          .is_sequenced = is_sequenced,
                                          .is_linearizable = options_.is_linearizable}};
   };
+  around.why_loading = [this] {
+    return cluster_.at(node_).up() ? cluster_.ring_node(node_).loading().why() : std::string();
+  };
   around.on_fallback = [this](redis::Fallback) {
     if (options_.on_fallback) options_.on_fallback();
   };

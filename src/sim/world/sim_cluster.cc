@@ -55,6 +55,7 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kKeepLogRows:
     case Plant::kForgetTreeChanges:
     case Plant::kPushOnly:
+    case Plant::kTrustEmptyDisks:
     case Plant::kHideMisses:
     case Plant::kKeepTrees:
     case Plant::kKeepNotes:
@@ -140,7 +141,7 @@ SimCluster::SimCluster(ClusterOptions options, Random random, Trace& trace, Obse
 void SimCluster::Deliver(Message message) {
   const auto to = processes_.find(message.to);
   if (to == processes_.end()) return;
-  if (CeilingOf(message.to) < kNewestProtocol && IsOfNewestProtocol(message.body)) return;
+  if (CeilingOf(message.to) < kFormatProtocol && IsOfNewestProtocol(message.body)) return;
   if (options_.plant == Plant::kPushOnly && UnpackIf<local::AdminPull>(message.body)) return;
   const auto is_held_up = [&](const auto& delayed) {
     return now() < delayed.second && message.body.find(delayed.first) != Bytes::npos;
@@ -156,7 +157,7 @@ void SimCluster::Install(ProcessId process, bool is_previous) {
 
 Protocol SimCluster::CeilingOf(ProcessId process) const {
   const bool is_old = RunsPreviousRelease(process) && options_.plant != Plant::kFinalizeEarly;
-  return is_old ? kNewestProtocol - 1 : kNewestProtocol;
+  return is_old ? kFormatProtocol - 1 : kNewestProtocol;
 }
 
 const local::FormatGossip& SimCluster::formats(ProcessId process) const {
@@ -325,6 +326,9 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
   if (Encode(file) == Encode(first_view_->layout.topology))
     options.view_change.first_view = first_view_;
   options.protocol_ceiling = CeilingOf(process);
+  options.loading.disk_birth = 1 + copies_[process];
+  options.loading.is_first_disk = options_.plant == Plant::kTrustEmptyDisks ||
+                                  (options_.origin != Origin::kNew && !WasReplaced(process));
   return options;
 }
 

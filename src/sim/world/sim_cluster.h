@@ -74,12 +74,13 @@ enum class Plant {
   kForgetTreeChanges,  // a start finds no changes in the last entry of its trees' journal
   kHideMisses,         // a read that must not wait for the disk does
   kClearEarly,         // nodes are told that all their peers hold nothing outside their lists
+  kTrustEmptyDisks,    // a node takes every disk for its first one, so no region is ever loading
   kPushOnly,           // revocations and events are pushed once, and never pulled
 };
 
 // How the system of a run begins.
 enum class Origin {
-  kFinalized,        // It has the newest format from its first view on.
+  kFinalized,        // It has the newest format from its first view on, and serves at once.
   kNew,              // Its disks are empty, and it finds out that no region has a format.
   kPreviousRelease,  // All its processes run the previous release.
 };
@@ -128,6 +129,8 @@ class SimCluster {
   void LoseDisk(ProcessId node);
   void RestoreDisk(ProcessId node);  // Requires HasBackup(node).
   void BackUp(ProcessId node);
+  // The node's disk was made by copying files, which its next start notices.
+  void MarkCopied(ProcessId node) { ++copies_[node]; }
   bool HasBackup(ProcessId node) const { return backups_.contains(node); }
   // Nodes of the region that were ever given another disk.
   std::size_t DisksReplaced(RegionId region) const;
@@ -205,6 +208,7 @@ class SimCluster {
   std::map<ProcessId, std::unique_ptr<SimProcess>> processes_;
   std::map<ProcessId, SimStorage> backups_;
   std::set<ProcessId> replaced_;
+  std::map<ProcessId, std::uint64_t> copies_;
   std::set<ProcessId> installed_previous_;
   std::set<ProcessId> running_previous_;  // as of their last start
   std::map<Bytes, Instant> delayed_;

@@ -120,6 +120,8 @@ std::map<std::string, RingMessage> RegionExamples() {
           {"admin_digests", AdminDigests{{1}, {2}}},
           {"admin_pull", AdminPull{AdminSet::kEvents, {{1}, {2}}}},
           {"admin_records", AdminRecords{AdminSet::kEvents, true, {{"a", "body"}}}},
+          {"loading_question", LoadingQuestion{300, true}},
+          {"loading_answer", LoadingAnswer{300, true, 7, 5, {{2}}}},
           {"notify", Notify{300, "body"}},
           {"notified", Notified{300, "body"}},
           {"last_words", LastWords{{{{2}, 300, 5}}}},
@@ -223,7 +225,8 @@ const std::map<std::string, RingMessage>& Examples() {
 std::map<std::string, Bytes> Golden() {
   std::stringstream in;
   in << std::ifstream(MERIDIAN_GOLDEN_DIR "/ring_messages.txt").rdbuf()
-     << std::ifstream(MERIDIAN_GOLDEN_DIR "/ring_messages_format3.txt").rdbuf();
+     << std::ifstream(MERIDIAN_GOLDEN_DIR "/ring_messages_format3.txt").rdbuf()
+     << std::ifstream(MERIDIAN_GOLDEN_DIR "/ring_messages_protocol4.txt").rdbuf();
   EXPECT_TRUE(in);
   std::map<std::string, Bytes> golden;
   for (std::string line; std::getline(in, line);) {

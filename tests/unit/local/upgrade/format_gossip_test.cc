@@ -56,7 +56,7 @@ TEST_F(FormatGossipTest, ACeilingOnTheProtocolEndsWithTheUpgrade) {
   EXPECT_EQ(pinned.speaks(), 1);
   EXPECT_EQ(pinned.known(), kOldestFormat);
   pinned.OnNotice(NodeOf(2), {kNewestFormat, false});
-  EXPECT_EQ(pinned.speaks(), kNewestProtocol);
+  EXPECT_EQ(pinned.speaks(), kFormatProtocol);
 }
 
 }  // namespace
