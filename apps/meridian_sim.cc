@@ -24,6 +24,7 @@ struct Arguments {
   bool redis = false;
   bool cold = false;
   bool wide = false;
+  bool rebuilds = false;
   bool twice = false;
   bool detection = false;
   bool detection_plot = false;
@@ -75,6 +76,7 @@ const std::map<std::string, sim::Plant> kPlants{
     {"hide-members", sim::Plant::kHideMembers},
     {"hide-misses", sim::Plant::kHideMisses},
     {"clear-early", sim::Plant::kClearEarly},
+    {"trust-empty-disks", sim::Plant::kTrustEmptyDisks},
     {"push-only", sim::Plant::kPushOnly},
     {"hide-seen", sim::Plant::kHideSeen},
 };
@@ -100,6 +102,7 @@ sim::RunOptions OptionsOf(const Arguments& arguments) {
   if (arguments.redis) options.redis = true;
   if (arguments.cold) options.cold = true;
   options.wide = arguments.wide;
+  options.rebuilds = arguments.rebuilds;
   if (arguments.trace) {
     options.show = [](const std::string& line) { std::printf("%s\n", line.c_str()); };
   }
@@ -116,6 +119,7 @@ std::string CommandOf(const Arguments& arguments, std::uint64_t seed) {
   if (arguments.redis) command += " --redis";
   if (arguments.cold) command += " --cold";
   if (arguments.wide) command += " --wide";
+  if (arguments.rebuilds) command += " --rebuilds";
   return command + " --trace";
 }
 
@@ -242,6 +246,8 @@ int main(int argc, char** argv) {
   app.add_flag("--cold", arguments.cold,
                "caches are small and disks stall in every run (default: in one of three)");
   app.add_flag("--wide", arguments.wide, "regions have 7 to 10 nodes in every run");
+  app.add_flag("--rebuilds", arguments.rebuilds,
+               "whole regions are wiped and restored while Redis clients count and take locks");
   app.add_flag("--twice", arguments.twice, "run each seed twice and compare the traces");
   app.add_flag("--detection", arguments.detection,
                "measure failure detection in simulated rings of 3 to 100 nodes: three tables");

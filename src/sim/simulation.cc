@@ -34,6 +34,7 @@
 #include "sim/faults/upgrade_plan.h"
 #include "sim/order_workload.h"
 #include "sim/pair_workload.h"
+#include "sim/rebuild_run.h"
 #include "sim/redis_workload.h"
 #include "sim/type_workload.h"
 #include "sim/workload.h"
@@ -474,7 +475,7 @@ class Run {
 }  // namespace
 
 RunReport RunSeed(std::uint64_t seed, const RunOptions& options) {
-  return Run(seed, options).Go(seed);
+  return options.rebuilds ? RunRebuilds(seed, options) : Run(seed, options).Go(seed);
 }
 
 }  // namespace meridian::sim

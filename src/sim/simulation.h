@@ -27,6 +27,8 @@ struct RunOptions {
   std::optional<bool> cold = std::nullopt;
   // Regions have more nodes than a preference list names. Otherwise few runs do.
   bool wide = false;
+  // Whole regions lose their disks, in a run of its own kind (rebuild_run.h).
+  bool rebuilds = false;
   Duration storm = std::chrono::seconds(20);          // while faults strike and clients work
   Duration quiet_within = std::chrono::seconds(120);  // of the healing
   Trace::Show show;                                   // gets every line of the trace
