@@ -53,6 +53,8 @@ def meridian(name: str, bin_dir: Path, port_shift: int = 0) -> Iterator[System]:
 
         text = re.sub(r"\b76\d\d\b", lambda port: str(int(port[0]) + port_shift),
                       TOPOLOGY.read_text())
+        # A baseline may be too old for these fields.
+        text = re.sub(r"allow_flush: true, |  db: .*\n", "", text)
         topology = Path(home, TOPOLOGY.name)
         topology.write_text(text)
         try:

@@ -1,4 +1,4 @@
-# One node and one gateway on this machine: what the Debian package installs as
+# One node and one gateway on this machine: what the Debian package first installs as
 # /etc/meridian/topology.yaml, to be replaced by your own system. This one has a single replica.
 #
 # The file describes the whole system, holds no secret, and is the same on every machine of it.
@@ -34,8 +34,11 @@ placements:
 
 # policy siblings: concurrent writes are all kept and shown to the reader, who merges them.
 # policy lww: the last writer wins.
+# databases 0-15: the Redis databases of these numbers. They are the namespaces db0 to db15, with the
+#   ids 100 to 115 and policy lww, and FLUSHDB may delete their keys.
 namespaces:
   default: {id: 1, placement: everywhere, policy: siblings, durability: sync}
+  db: {id: 100, placement: everywhere, databases: 0-15}
 
 # The largest key and value a write may have; beyond them it is answered with 413.
 limits: {key_bytes: 1024, value_bytes: 1048576}

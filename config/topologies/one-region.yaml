@@ -17,6 +17,7 @@ placements:
 
 namespaces:
   default: {id: 1, placement: here, policy: siblings, durability: sync}
-  packages: {id: 2, placement: here, policy: lww}
+  packages: {id: 2, placement: here, allow_flush: true, policy: lww}  # Redis database 0
+  db: {id: 100, placement: here, databases: 1-15}
 
 limits: {key_bytes: 1024, value_bytes: 1048576}

@@ -62,9 +62,13 @@ placements:
 # grow_only true: counters never go down there, and sets lose no members.
 # changes 24h: the namespace has a change feed with this retention (docs/changes.md).
 # durability sync (the default): an answer waits until the write is on disk; os: it does not.
+# allow_flush true: FLUSHDB may delete its keys.
+# databases 1-15: the Redis databases of these numbers. They are the namespaces db1 to db15, with the
+#   ids 101 to 115, policy lww and allow_flush.
 namespaces:
   default: {id: 1, placement: everywhere, policy: siblings, durability: sync}
-  packages: {id: 2, placement: everywhere, policy: lww}
+  packages: {id: 2, placement: everywhere, allow_flush: true, policy: lww}  # Redis database 0
+  db: {id: 100, placement: everywhere, databases: 1-15}
 
 # The largest key and value a write may have; beyond them it is answered with 413.
 # held_percent (10), or held_bytes: what a disk keeps for a region that is out of reach (docs/operations.md).

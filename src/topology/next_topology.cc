@@ -70,6 +70,19 @@ void JudgeRecords(const Topology& present, const Topology& next, TopologyPlan& p
   }
 }
 
+// A range is easily copied from a sample, so it never displaces a namespace that keeps silent.
+void JudgeRanges(const Topology& present, const TopologyFile& file, const Topology& next,
+                 TopologyPlan& plan) {
+  for (const auto& [id, number] : DatabaseNumbersOf(present)) {
+    const Namespace* const space = next.FindNamespace(id);
+    if (space == nullptr || !file.in_ranges.contains(number)) continue;
+    if (file.topology.FindNamespace(space->name)->database) continue;
+    plan.refusals.push_back("Redis database " + std::to_string(number) + " is namespace " +
+                            space->name + "; leave it out of the range in `databases`, or give " +
+                            space->name + " another `database`");
+  }
+}
+
 // Until the upgrade is finalized, the system cannot record which ids it has used.
 void JudgeWithoutRecords(const Topology& present, const Topology& next, TopologyPlan& plan) {
   if (next.UsesFormat3()) {
@@ -131,6 +144,7 @@ PlannedFile PlanFile(const Layout& present, Format format, const TopologyFile& f
   TopologyPlan plan = PlanChange(before, present.tables, next);
   if (keeps_records) {
     JudgeRecords(before, next, plan);
+    JudgeRanges(before, file, next, plan);
   } else {
     JudgeWithoutRecords(before, next, plan);
   }

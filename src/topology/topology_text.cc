@@ -8,6 +8,7 @@
 #include "base/name.h"
 #include "base/printable.h"
 #include "base/utf8.h"
+#include "topology/database_range.h"
 #include "topology/databases.h"
 #include "topology/web_origin.h"
 #include "topology/yaml_documents.h"
@@ -86,7 +87,8 @@ class Reader {
     SortById(topology_.regions);
     SortById(topology_.placements);
     SortById(topology_.namespaces);
-    return {std::move(topology_), std::move(with_state_), std::move(with_away_)};
+    return {std::move(topology_), std::move(with_state_), std::move(with_away_),
+            std::move(in_ranges_)};
   }
 
  private:
@@ -102,11 +104,13 @@ class Reader {
   }
 
   // Notes a mistake when the same thing was claimed before. `thing` reads as in "id 3 of a node".
-  void Claim(YamlMap& map, int line, const std::string& thing) {
-    const auto [first, is_new] = claims_.emplace(thing, line);
+  // `owner` names the claimant where its line does not show it.
+  void Claim(YamlMap& map, int line, const std::string& thing, const std::string& owner = "") {
+    const auto [first, is_new] =
+        claims_.emplace(thing, std::to_string(line) + (owner.empty() ? "" : ", by " + owner));
     if (is_new) return;
-    map.Complain(line, thing + " is already taken on line " + std::to_string(first->second) +
-                           "; choose another");
+    map.Complain(line, thing + (owner.empty() ? "" : ", which " + owner + " needs,") +
+                           " is already taken on line " + first->second + "; choose another");
   }
 
   void ClaimName(YamlMap& map, const std::string& kind, const std::string& name) {
@@ -286,10 +290,26 @@ class Reader {
 
   void ReadNamespace(const YamlEntry& entry) {
     YamlMap map(entry, "namespace " + entry.key, mistakes_);
+    const std::size_t before = topology_.namespaces.size();
     Namespace space;
     space.name = entry.key;
-    ClaimName(map, "namespace", space.name);
-    space.id = {static_cast<std::uint16_t>(ReadId(map, kShortIds, "namespace"))};
+    space.id = {static_cast<std::uint16_t>(map.Number("id", kShortIds))};
+    const bool is_range = std::ranges::count(map.Keys(), "databases") > 0;
+    ReadSettings(map, is_range, space);
+    if (map.Find("databases") != nullptr) {
+      AddDatabases(map, space);
+    } else {
+      AddNamespace(map, std::move(space));
+    }
+    if (before <= kNamespacesMax && topology_.namespaces.size() > kNamespacesMax) {
+      map.Complain(map.line(), "with its databases the system has too many namespaces; at most " +
+                                   std::to_string(kNamespacesMax) + " are supported");
+    }
+    map.Finish();
+  }
+
+  // A range of databases has the defaults of Redis.
+  void ReadSettings(YamlMap& map, bool is_range, Namespace& space) {
     const std::string placement = map.Word("placement", "the name of one of \"placements\"");
     const auto found = std::ranges::find(topology_.placements, placement, &Placement::name);
     if (found != topology_.placements.end()) {
@@ -301,20 +321,58 @@ class Reader {
                                  "; name one of \"placements\""));
     }
     CheckDeprecatedType(map);
-    space.policy = static_cast<Policy>(map.Choice("policy", {"siblings", "lww"}, 0));
+    space.policy = static_cast<Policy>(map.Choice("policy", {"siblings", "lww"}, is_range ? 1 : 0));
     space.durability = static_cast<Durability>(map.Choice("durability", {"sync", "os"}, 0));
     space.grow_only = map.Choice("grow_only", {"false", "true"}, 0) == 1;
     space.changes_s = map.Seconds("changes");
     space.write_level =
         static_cast<WriteLevel>(map.Choice("write_level", {"local_quorum", "global_quorum"}, 0));
     space.linearizable = map.Choice("linearizable", {"false", "true"}, 0) == 1;
-    space.allow_flush = map.Choice("allow_flush", {"false", "true"}, 0) == 1;
+    space.allow_flush = map.Choice("allow_flush", {"false", "true"}, is_range ? 1 : 0) == 1;
     if (map.Find("database") != nullptr) {
       space.database = static_cast<std::uint16_t>(map.Number("database", {0, kDatabaseMax}));
-      Claim(map, map.LineOf("database"), "database " + std::to_string(*space.database));
     }
-    map.Finish();
+  }
+
+  void AddNamespace(YamlMap& map, Namespace space, const std::string& owner = "") {
+    ClaimName(map, "namespace", space.name);
+    if (space.id.value != 0) {
+      Claim(map, map.LineOf("id"), "id " + std::to_string(space.id.value) + " of a namespace",
+            owner);
+    }
+    if (space.database) {
+      Claim(map, map.LineOf("database"), "database " + std::to_string(*space.database), owner);
+    }
     topology_.namespaces.push_back(std::move(space));
+  }
+
+  void AddDatabases(YamlMap& map, const Namespace& entry) {
+    const std::string hint =
+        "a range within 0-" + std::to_string(kDatabaseMax) + ", such as 0-15 for sixteen databases";
+    const std::string text = map.Word("databases", hint);
+    const int line = map.LineOf("databases");
+    const std::optional<DatabaseRange> range = ParseDatabaseRange(text);
+    if (text.empty() || entry.id.value == 0) return;  // Both have been complained about.
+    if (!range) {
+      map.Complain(line, "\"databases\" is " + Quoted(text) + "; it must be " + hint);
+    } else if (entry.database) {
+      map.Complain(line, "it has both \"database\" and \"databases\"; keep one");
+    } else if (!ServesRedis(entry)) {
+      map.Complain(line, "\"databases\" needs policy lww, without grow_only");
+    } else if (std::uint64_t{entry.id.value} + range->last > kShortIds.high) {
+      map.Complain(map.LineOf("id"),
+                   "each database's number is added to \"id\", so that can be at most " +
+                       std::to_string(kShortIds.high - range->last));
+    } else {
+      // The first database with a mistake ends it: the others would mostly repeat the message.
+      const std::size_t known = mistakes_.size();
+      for (std::uint16_t number = range->first; number <= range->last; ++number) {
+        if (mistakes_.size() > known || topology_.namespaces.size() > kNamespacesMax) break;
+        const Namespace space = NamespaceOfDatabase(entry, number);
+        AddNamespace(map, space, space.name);
+        in_ranges_.insert(number);
+      }
+    }
   }
 
   // Topology files of format 1 say `type: register`, which has no effect.
@@ -395,8 +453,9 @@ class Reader {
   Topology topology_;
   std::set<RegionId> with_state_;
   std::set<RegionId> with_away_;
+  std::set<std::uint16_t> in_ranges_;
   std::size_t nodes_ = 0;
-  std::map<std::string, int> claims_;  // what must be unique -> the line that has it
+  std::map<std::string, std::string> claims_;  // what must be unique -> the line that has it
 };
 
 constexpr const char* kCrLineEnds = "the lines end in CR; save the file with LF or CRLF line ends";

@@ -16,6 +16,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <set>
 #include <string>
 #include <variant>
@@ -38,8 +39,9 @@ struct TopologyMistake {
 // What a file says, and what it is silent about. Without `epoch` or `decided_by`, those are 0.
 struct TopologyFile {
   Topology topology;
-  std::set<RegionId> with_state;  // the regions that have a `state` in it
-  std::set<RegionId> with_away;   // those that have `away`
+  std::set<RegionId> with_state;           // the regions that have a `state` in it
+  std::set<RegionId> with_away;            // those that have `away`
+  std::set<std::uint16_t> in_ranges = {};  // The Redis databases that a `databases` field names.
 };
 
 std::variant<TopologyFile, std::vector<TopologyMistake>> ParseTopologyFile(const std::string& text);

@@ -125,6 +125,13 @@ class HostsTest(unittest.TestCase):
     def test_the_guide_ends_with_the_value_in_another_region(self):
         self.assertEqual(self.said.splitlines()[0], "milk")
 
+    def test_redis_clients_get_sixteen_databases_that_can_be_flushed(self):
+        token = "meridian credentials token web --role write --dir credentials"
+        said = self.hosts["us-east"].follow(
+            f"REDISCLI_AUTH=$({token}) redis-cli --tls --cacert credentials/admin.keys "
+            "-h 10.0.1.1 -p 7131 <<< $'select 15\\nset k v\\nflushdb\\nexists k'")
+        self.assertEqual(said.split()[-4:], ["OK", "OK", "OK", "0"])
+
     def test_regions_hold_the_same_records(self):
         records = self.hosts["us-east"].root / HOME / "records"
         records.write_text("".join(f"key-{n}\t{secrets.token_hex(200)}\n" for n in range(RECORDS)))
