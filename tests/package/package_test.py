@@ -158,6 +158,21 @@ class PackageTest(unittest.TestCase):
         self.machine.run("dpkg", "--remove", "meridian")
         self.assertRegex(asked.read_text(), "stop .*meridiand@")
 
+    def test_an_upgrade_keeps_a_topology_that_was_never_edited(self):
+        """Release 0.3 had it as a conffile, without the databases."""
+        topology = self.machine.root / "etc/meridian/topology.yaml"
+        self.assertIn("databases: 0-15", topology.read_text())
+        earlier = topology.read_text().replace("  db: {", "  # db: {")
+        self.machine.run("dpkg", "--purge", "meridian")
+        self.machine.run("dpkg-deb", "--raw-extract", "/meridian.deb", "/earlier")
+        (self.machine.root / "earlier/etc/meridian/topology.yaml").write_text(earlier)
+        with (self.machine.root / "earlier/DEBIAN/conffiles").open("a") as conffiles:
+            conffiles.write("/etc/meridian/topology.yaml\n")
+        self.machine.run("dpkg-deb", "-Znone", "--build", "/earlier", "/earlier.deb")
+        self.machine.run("dpkg", "--install", "/earlier.deb")
+        self.upgrade()
+        self.assertEqual(topology.read_text(), earlier)
+
     def test_data_outlives_upgrade_removal_and_purge(self):
         node = self.start(NODE)
         self.call(7101, "/kv/cart", "milk")
