@@ -1,0 +1,67 @@
+"""Runs the README's examples in the default sandbox.
+
+What follows a command in the README is what it must print, and "..." stands for any text. A command
+that must print something is repeated until it does, because regions replicate asynchronously.
+"""
+
+import re
+import sys
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path.append(str(ROOT / "tests/transfer"))
+from harness import SandboxTest, eventually  # noqa: E402
+
+
+def examples():
+    """Returns each command with the pattern of its output."""
+    found = re.findall(r"^ {4}\$ (.*)\n((?: {4}(?!\$).*\n)*)", (ROOT / "README.md").read_text(),
+                       re.MULTILINE)
+    return [(command, ".*".join(map(re.escape, " ".join(output.split()).split("..."))))
+            for command, output in found if not command.startswith("export PATH=")]
+
+
+class ReadmeTest(SandboxTest):
+
+    def setUp(self):
+        super().setUp()
+        self.addCleanup(self.shell, "meridian dev down --purge")
+        self.shell(f"meridian dev up --topology '{ROOT}/config/topologies/three-regions.yaml'")
+
+    def follow(self, command, pattern):
+        if not pattern:
+            self.shell(command)
+            return
+        # Only a terminal gets the quotes from redis-cli, and no progress meter from curl.
+        aliases = "shopt -s expand_aliases; alias curl='curl -s' redis-cli='redis-cli --no-raw'"
+        (self.folder / "example").write_text(f"{aliases}\n{command}\n")
+        said = []
+
+        def matches():
+            said[:] = self.shell("bash example", None).split()
+            return re.fullmatch(pattern, " ".join(said))
+
+        try:
+            eventually(matches, 30)
+        except TimeoutError:
+            self.fail(f"{command}\nprints: {' '.join(said)}")
+
+    def test_sixteen_databases_and_then_the_examples(self):
+        for number in range(16):
+            client = self.connect(7131)
+            client("SELECT", number)
+            self.assertEqual(client("INCR", "own"), 1, f"database {number}")
+        client("FLUSHDB")
+        self.assertEqual([client("EXISTS", "own"), self.connect(7131)("EXISTS", "own")], [0, 1])
+        self.connect(7131)("FLUSHDB")
+
+        readers = {command.split()[0] for command, pattern in examples()
+                   if "greeting" in command and "hello" in pattern}
+        self.assertEqual(readers, {"redis-cli", "curl", "meridian"})
+        for command, pattern in examples():
+            self.follow(command, pattern)
+
+
+if __name__ == "__main__":
+    unittest.main()
