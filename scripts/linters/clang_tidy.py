@@ -15,6 +15,7 @@ from pathlib import Path
 PROGRAM = "clang-tidy-16"
 TREE = Path("build/lint")
 COMPILE_ERROR = "[clang-diagnostic-error]"
+INCLUDE = re.compile(r'^#include "([^"]+)"', re.MULTILINE)
 DIAGNOSTIC_START = re.compile(r"^(?=(?:.+:\d+:\d+: )?(?:warning|error): )", re.MULTILINE)
 
 
@@ -28,21 +29,35 @@ def compiler_flags() -> list[str]:
     return list(dict.fromkeys(word for word in words if word.startswith(("-I", "-D", "-std="))))
 
 
+def own_lines(path: Path) -> list[str]:
+    """Returns the file as part of a unit that is elsewhere, so its neighbours get absolute paths.
+
+    Adding its folder to the search path would hide other files' headers: src/crdt has a types/ too.
+    """
+    if path.suffix == ".h":
+        return [f'#include "{path}"']
+
+    def absolute(include: re.Match[str]) -> str:
+        neighbour = path.parent / include[1]
+        return f'#include "{neighbour}"' if neighbour.is_file() else include[0]
+
+    return INCLUDE.sub(absolute, path.read_text()).split("\n")
+
+
 def diagnostics(files: list[Path], flags: list[str]) -> list[str]:
     """Returns all diagnostics of one translation unit, located in the original files."""
     lines: list[str] = []
     origins: list[str] = []
     for path in files:
-        own = [f'#include "{path}"'] if path.suffix == ".h" else path.read_text().split("\n")
+        own = own_lines(path)
         lines += own
         origins += [f"{path}:{number + 1}" for number in range(len(own))]
-    folders = sorted({f"-iquote{path.parent}" for path in files})
     with tempfile.NamedTemporaryFile("w", suffix=".cc", dir=TREE.resolve()) as unit:
         unit.write("\n".join(lines))
         unit.flush()
         result = subprocess.run(
             [PROGRAM, "--quiet", "--header-filter=.*", "--warnings-as-errors=-*", unit.name, "--",
-             "-w", *flags, *folders], capture_output=True, text=True)
+             "-w", "-ferror-limit=0", *flags], capture_output=True, text=True)
     if result.returncode != 0 and COMPILE_ERROR not in result.stdout:
         raise OSError(f"{PROGRAM} failed:\n{result.stdout}{result.stderr}")
     output = re.sub(re.escape(unit.name) + r":(\d+)", lambda match: origins[int(match[1]) - 1],
@@ -50,14 +65,22 @@ def diagnostics(files: list[Path], flags: list[str]) -> list[str]:
     return DIAGNOSTIC_START.split(output)
 
 
+def file_of(diagnostic: str) -> Path:
+    return Path(diagnostic.split(":")[0]).resolve()
+
+
 def check_batch(files: list[Path], flags: list[str]) -> str:
     found = diagnostics(files, flags)
-    if len(files) > 1 and any(COMPILE_ERROR in text for text in found):
-        # Two of the files may define the same name, which is no mistake.
-        middle = len(files) // 2
-        return check_batch(files[:middle], flags) + check_batch(files[middle:], flags)
-    return "".join(text for text in found
-                   if COMPILE_ERROR in text or Path(text.split(":")[0]).resolve() in files)
+    failed = {file_of(text) for text in found if COMPILE_ERROR in text}
+    if len(files) > 1 and failed:
+        # Two of the files may define the same name, which is no mistake. Each run takes minutes,
+        # so the files that failed are set apart at once. Halving is the last resort.
+        apart = [path for path in files if path in failed]
+        if len(apart) in (0, len(files)):
+            apart = files[len(files) // 2:]
+        rest = [path for path in files if path not in apart]
+        return check_batch(rest, flags) + check_batch(apart, flags)
+    return "".join(text for text in found if COMPILE_ERROR in text or file_of(text) in files)
 
 
 def check(files: list[Path]) -> str:

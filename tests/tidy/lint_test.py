@@ -80,6 +80,19 @@ class LintTest(unittest.TestCase):
         })
         self.assertIn("new files: 6", self.lint(0))
 
+    def test_a_neighbour_of_one_file_hides_no_header_of_another(self):
+        self.write({
+            "CMakeLists.txt": OLD_FILES["CMakeLists.txt"] + "include_directories(src)\n",
+            "src/a/old.h": "#pragma once\ninline int Near() { return 1; }\n",
+            "src/a/a.cc": '#include "old.h"\nint UsesNear() { return Near(); }\n',
+            "src/b/b.cc": '#include "old.h"\nint UsesFar() { return old_function(); }\n',
+            "counting/clang-tidy-16":
+                f'#!/bin/sh\necho run >> runs\nexec {shutil.which("clang-tidy-16")} "$@"\n',
+        })
+        (self.root / "counting/clang-tidy-16").chmod(0o755)
+        self.lint(0, "src", PATH=f"{self.root}/counting:{os.environ['PATH']}")
+        self.assertEqual((self.root / "runs").read_text(), "run\n")
+
     def test_moved_and_edited_files_stay_old(self):
         (self.root / "src").rename(self.root / "lib")
         (self.root / "old-script").unlink()
