@@ -1,10 +1,10 @@
 # Several files are compiled at once: they read the same headers and instantiate the same templates, so
-# that takes half the time. In src/ those of a room (src/local/hints), in tests eight of a target. So what
+# that takes half the time. In src/ those of a room (src/local/hints), in tests 32 of a target. So what
 # a file keeps for itself (in an unnamed namespace) has a name that no other file of its folder uses.
 option(MERIDIAN_UNITY "Compile several files at once; OFF: one, for edits and clang-tidy" ON)
 function(meridian_unity target)
   if(MERIDIAN_UNITY)
-    set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 8)
+    set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 32)
   endif()
 endfunction()
 
