@@ -273,6 +273,7 @@ meridian_python_test(redis_sorted_sets transfer/sorted_sets_test.py)
 meridian_python_test(cli_files transfer/files_test.py)
 meridian_python_test(access access/access_test.py)
 meridian_python_test(help_terms help/help_terms_test.py)
+meridian_python_test(readme help/readme_test.py)
 meridian_python_test(transport transport/transport_test.py)
 
 foreach(name IN ITEMS fixtures migrate)
@@ -288,8 +289,10 @@ set_tests_properties(drill PROPERTIES LABELS "process" TIMEOUT 600 COST 1000 ${o
 add_test(NAME upgrade_frozen
          COMMAND ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/upgrade/frozen_test.py)
 add_test(NAME lint_test COMMAND ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/tidy/lint_test.py)
+add_test(NAME dependencies
+         COMMAND ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/tidy/dependencies_test.py)
 add_test(NAME lint COMMAND ${PROJECT_SOURCE_DIR}/scripts/lint --new)
-set_tests_properties(upgrade_frozen lint_test PROPERTIES LABELS "tidy" TIMEOUT 300)
+set_tests_properties(upgrade_frozen lint_test dependencies PROPERTIES LABELS "tidy" TIMEOUT 300)
 set_tests_properties(lint PROPERTIES LABELS "tidy" TIMEOUT 1800 COST 1000)
 
 if(EXISTS ${PROJECT_SOURCE_DIR}/scripts/tidy.py)

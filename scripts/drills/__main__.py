@@ -29,7 +29,7 @@ import tempfile
 from pathlib import Path
 
 from upgrade import ROOT, releases
-from upgrade.checks import Failure
+from upgrade.checks import Failure, require
 from upgrade.system import isolate_network
 
 from .report import LEGEND
@@ -75,6 +75,13 @@ def parse_arguments() -> argparse.Namespace:
     return arguments
 
 
+def build() -> Path:
+    """Installs what is missing, and returns the folder of the programs."""
+    built = subprocess.run([ROOT / "scripts/build", "release", *releases.PROGRAMS.values()])
+    require(built.returncode == 0, "the programs could not be built")
+    return ROOT / "build/release/bin"
+
+
 def passes(seed: int, folder: Path, binaries: Path, arguments: argparse.Namespace) -> bool:
     print(f"== seed {seed}", flush=True)
     try:
@@ -92,7 +99,7 @@ def main() -> int:
     folder = Path(tempfile.mkdtemp(prefix="meridian-drill-"))
     try:
         # The copy keeps a build during the drill from changing the programs.
-        binaries = releases.copy_programs(arguments.bin or releases.build(ROOT), folder / "bin")
+        binaries = releases.copy_programs(arguments.bin or build(), folder / "bin")
     except (Failure, OSError) as error:
         shutil.rmtree(folder)
         print(f"drill: {error}", file=sys.stderr)
