@@ -218,6 +218,8 @@ int main(int argc, char** argv) {
       "meridian-gateway: replicates writes between a region and the others.\n"
       "It is stateless: it can be killed at any time, and resumes from what the regions hold.\n"
       "Exit status: 0 graceful shutdown, 1 failed while running, 2 cannot start."};
+  // This answers at once, even if an environment variable has a wrong value.
+  app.set_version_flag("--version", MERIDIAN_VERSION)->trigger_on_parse();
   meridian::apps::Arguments arguments;
   app.add_option("--topology", arguments.topology, "The topology file")->required();
   app.add_option("--name", arguments.name,

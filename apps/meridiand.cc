@@ -326,6 +326,7 @@ int main(int argc, char** argv) {
   app.add_flag_callback(
          "-h,--help", [] { throw CLI::CallForHelp(); }, "Print this help message and exit")
       ->trigger_on_parse();
+  app.set_version_flag("--version", MERIDIAN_VERSION)->trigger_on_parse();
   meridian::apps::Arguments arguments;
   app.add_option("--topology", arguments.topology, "The topology file")->required();
   app.add_option("--name", arguments.name, "This node's name in the topology, such as us-east-1")
