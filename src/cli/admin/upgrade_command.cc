@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <memory>
+#include <sstream>
 
 #include "base/format.h"
 #include "cli/connect.h"
@@ -23,14 +24,14 @@ using nlohmann::json;
 constexpr Duration kFormatPoll = std::chrono::milliseconds(50);
 constexpr std::chrono::seconds kFinalizeWait{15};
 
-// What a process says of its release. The previous release names only its protocol, and the
-// first one not even that.
+// What a process says of its release. Release 0.2 names only its protocol, and 0.1 not even that.
 struct ProcessRelease {
   std::string name;
   std::string region;
   bool is_away = false;
   bool answers = false;
   std::string refusal;
+  std::string version = "0.1.0";  // All releases up to 0.3 have this one.
   unsigned in_force = kOldestFormat;
   unsigned known = kOldestFormat;
   unsigned newest = kOldestFormat;
@@ -55,6 +56,7 @@ std::vector<ProcessRelease> AskReleases(const topology::Topology& topology, bool
     process.refusal = answers[i].refusal;
     if (!status) continue;
     process.answers = true;
+    process.version = status->value("version", process.version);
     if (!status->contains("protocol")) process.in_force = process.known = process.newest = 1;
     const json format = status->value("format", json::object());
     process.in_force = format.value("in_force", process.in_force);
@@ -81,20 +83,39 @@ bool HasNewestFormat(const ProcessRelease& process) {
   return process.answers && process.in_force == kNewestFormat;
 }
 
+std::vector<unsigned> NumbersOfVersion(const std::string& version) {
+  std::vector<unsigned> numbers;
+  std::istringstream text(version);
+  for (unsigned number = 0; text >> number; text.ignore()) numbers.push_back(number);
+  return numbers;
+}
+
+bool LacksNewestFormat(const ProcessRelease& process) {
+  return process.answers && process.newest < kNewestFormat;
+}
+
+// Two releases may have the same format, so the version counts too.
+bool IsNotUpgraded(const ProcessRelease& process) {
+  return LacksNewestFormat(process) || (process.answers && NumbersOfVersion(process.version) <
+                                                               NumbersOfVersion(MERIDIAN_VERSION));
+}
+
 void AddRelease(const ProcessRelease& process, Table& table, View& view) {
   json& entry = view.json["processes"][process.name];
   entry = {{"region", process.region}, {"away", process.is_away}, {"answers", process.answers}};
   const std::string region = process.region + (process.is_away ? " (away)" : "");
   if (!process.answers) {
-    table.Add({process.name, region, Wrong(process.refusal.empty() ? "down" : "refuses"), "-"});
+    table.Add(
+        {process.name, region, Wrong(process.refusal.empty() ? "down" : "refuses"), "-", "-"});
     if (!process.refusal.empty()) view.complaints.push_back(process.name + ": " + process.refusal);
     return;
   }
-  const bool is_upgraded = process.newest >= kNewestFormat;
+  const bool is_upgraded = !IsNotUpgraded(process);
   entry["upgraded"] = is_upgraded;
   entry["format"] = process.in_force;
-  table.Add(
-      {process.name, region, is_upgraded ? "yes" : Wrong("no"), std::to_string(process.in_force)});
+  entry["version"] = process.version;
+  table.Add({process.name, region, is_upgraded ? "yes" : Wrong("no"),
+             std::to_string(process.in_force), process.version});
 }
 
 // The names of the processes that match, separated by commas.
@@ -107,26 +128,24 @@ std::string NamesWhere(const std::vector<ProcessRelease>& processes, const Predi
   return names;
 }
 
-bool IsNotUpgraded(const ProcessRelease& process) {
-  return process.answers && process.newest < kNewestFormat;
-}
-
 bool KnowsNewestFormat(const ProcessRelease& process) {
   return process.answers && process.known >= kNewestFormat;
 }
 
-// Says which processes lack this release or, once it is finalized, its format. Empty if none does.
-std::string WhatIsBehind(const std::vector<ProcessRelease>& processes, bool is_final) {
+// Says which processes are too old or, once the upgrade is finalized, lack its format. Empty if
+// none.
+std::string WhatIsBehind(const std::vector<ProcessRelease>& processes, bool is_final,
+                         bool (*is_too_old)(const ProcessRelease&)) {
   std::string text;
   const auto add = [&](const char* reason, const auto& matches) {
     const std::string names =
         NamesWhere(processes, [&](const auto& one) { return !one.is_away && matches(one); });
     if (!names.empty()) text += (text.empty() ? "" : "; ") + std::string(reason) + ": " + names;
   };
-  add("not upgraded", IsNotUpgraded);
+  add("not upgraded", is_too_old);
   add("not answering", [](const auto& one) { return !one.answers; });
   add("without the new format so far", [&](const auto& one) {
-    return is_final && one.answers && !IsNotUpgraded(one) && !HasNewestFormat(one);
+    return is_final && one.answers && !is_too_old(one) && !HasNewestFormat(one);
   });
   return text;
 }
@@ -134,12 +153,16 @@ std::string WhatIsBehind(const std::vector<ProcessRelease>& processes, bool is_f
 View UpgradeView(const topology::Topology& file) {
   const std::vector<ProcessRelease> processes = AskReleases(TopologyInForce(file));
   View view;
-  Table table({"process", "region", "upgraded", "format"});
+  Table table({"process", "region", "upgraded", "format", "version"});
   for (const ProcessRelease& process : processes) AddRelease(process, table, view);
   const bool is_final = std::ranges::any_of(processes, KnowsNewestFormat);
-  const std::string behind = WhatIsBehind(processes, is_final);
+  const std::string behind = WhatIsBehind(processes, is_final, IsNotUpgraded);
+  // An upgrade that keeps the format is under way for as long as the earlier release runs.
+  const bool is_rolling = std::ranges::any_of(processes, [](const ProcessRelease& one) {
+    return !one.is_away && IsNotUpgraded(one) && !LacksNewestFormat(one);
+  });
   std::string summary;
-  if (is_final) {
+  if (is_final && !is_rolling) {
     view.json["state"] = "finalized";
     summary =
         "the upgrade is finalized: the system has format " + std::to_string(kNewestFormat) + '\n';
@@ -193,7 +216,7 @@ int FinalizeRegion(const topology::Region& region) {
 std::string AwaitNewestFormat(const topology::Topology& topology) {
   const Instant deadline = io::Now().monotonic + kFinalizeWait;
   for (;; io::SleepFor(kFormatPoll)) {
-    std::string behind = WhatIsBehind(AskReleases(topology, false), true);
+    std::string behind = WhatIsBehind(AskReleases(topology, false), true, LacksNewestFormat);
     if (behind.empty() || io::Now().monotonic > deadline) return behind;
   }
 }
@@ -207,7 +230,8 @@ int FinalizeWhatIsNotFinal(const topology::Topology& topology) {
     });
   };
   bool is_any_final = std::ranges::any_of(processes, KnowsNewestFormat);
-  if (const std::string old = NamesWhere(processes, IsNotUpgraded); !old.empty() && !is_any_final) {
+  if (const std::string old = NamesWhere(processes, LacksNewestFormat);
+      !old.empty() && !is_any_final) {
     return Complain("not finalized; not upgraded: " + old), kExitNo;
   }
   bool are_linked_final = std::ranges::any_of(topology.regions, [&](const auto& region) {
@@ -261,7 +285,7 @@ void AddUpgradeCommand(CLI::App& app, const CommonOptions& common, int& exit_cod
   CLI::App* finalize = upgrade->add_subcommand("finalize", "Raise the format version permanently");
   finalize->footer(
       "Every process must be up and run this release, except in regions that are away.\n"
-      "Afterwards no process can go back to the previous release. The command can be repeated.\n"
+      "Afterwards no process can go back to an older format. The command can be repeated.\n"
       "Exit status: 0 all those processes have the new format, 1 refused or some lack it so far,\n"
       "4 no node answers, 5 it is not known whether it was finalized.\n"
       "Example:\n  meridian upgrade finalize");
