@@ -88,7 +88,7 @@ std::string ZmqEndpoint(const topology::Address& address) {
 
 void AddProtocolOption(CLI::App& app, unsigned& speaks) {
   app.add_option("--protocol", speaks,
-                 "Use at most this protocol version, like the previous release, until "
+                 "Use at most this protocol version, like an earlier release, until "
                  "the upgrade is finalized; the newest is " +
                      std::to_string(kNewestProtocol))
       ->check(CLI::Range(unsigned{kOldestProtocol}, unsigned{kNewestProtocol}))

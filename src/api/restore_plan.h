@@ -25,7 +25,7 @@ struct SavedRegion {
   std::string system;
   std::string region;
   std::uint32_t partitions = 0;
-  // Nothing for a backup of release 8fd20b4, unless the operator has supplied its file.
+  // Nothing for a backup of release 0.2, unless the operator has supplied its file.
   std::optional<topology::Topology> topology;
   // Whether `topology` was saved with the rows. Then an id that it lacks is of a namespace that had
   // been removed; otherwise it may be the wrong topology.

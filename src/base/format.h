@@ -1,8 +1,8 @@
 // The format version: what a system stores, and how its processes behave toward each other.
 //
-//     1   release c381507, which only `meridian migrate` reads
-//     2   release 8fd20b4
-//     3   this release
+//     1   release 0.1, which only `meridian migrate` reads
+//     2   release 0.2
+//     3   release 0.3 and this one
 //
 // A system keeps its format while its processes are replaced, so any of them can go back to the
 // previous release. Finalizing the upgrade raises the format for good (local/upgrade). Whatever the

@@ -85,7 +85,7 @@ Sums SumChange(ByteView storage_key, const Row& before, const Row& after);
 // and expired at `erased_from_ms` or later (local/replica/recent_erasures.h).
 //
 // It must be the last field of a message. The default takes no bytes there, so the message is then
-// what release 8fd20b4 sends and reads.
+// what release 0.2 sends and reads.
 struct TtlScope {
   std::uint64_t erased_from_ms = 0;
 

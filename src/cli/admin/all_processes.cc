@@ -37,7 +37,7 @@ std::string EndpointReply::Problem() const {
   const bool has_message = error.contains("message") && error["message"].is_string();
   if (!has_message) return "HTTP status " + std::to_string(status);
   const std::string message = error["message"];
-  return message.starts_with("unknown path") ? "it runs the previous release" : message;
+  return message.starts_with("unknown path") ? "it runs an earlier release" : message;
 }
 
 std::vector<EndpointReply> FetchFromAll(const std::vector<Endpoint>& endpoints,

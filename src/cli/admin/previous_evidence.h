@@ -1,4 +1,4 @@
-// Evidence from a process of release 8fd20b4, which has only its status page to show.
+// Evidence from a process of release 0.2, which has only its status page to show.
 
 #pragma once
 

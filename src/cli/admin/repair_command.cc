@@ -303,7 +303,7 @@ std::string CausesOf(const PairState& pair) {
   return text.empty() ? "-" : text;
 }
 
-// Release 8fd20b4 shows no format.
+// Release 0.2 shows no format.
 bool IsFinalized(const json& status) {
   return status.value("format", json::object()).value("in_force", 0U) > kOldestFormat;
 }

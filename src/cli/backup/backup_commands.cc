@@ -197,7 +197,7 @@ void AddRestoreCommand(CLI::App& app, const CommonOptions& common, int& exit_cod
                    "OLD=NEW: a saved namespace has another name here")
       ->allow_extra_args(false);
   restore->add_option("--saved-topology", options->saved_topology,
-                      "The topology file that a backup of release 8fd20b4 was made under");
+                      "The topology file that a backup of release 0.2 was made under");
   auto* check = restore->add_flag(
       "--check", options->only_checks,
       "Only compare the backup with its checksums and Merkle roots; exit code 1 if it is damaged");

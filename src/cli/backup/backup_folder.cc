@@ -105,7 +105,7 @@ Result<Manifest> BackupFolder::Open(std::uint64_t number) const {
   auto stored = DecodeVersioned<StoredDescription>(kBackupVersion, *encoded);
   if (!stored)
     return Fail(stored.error().code, DescriptionOf(number) + ": " + stored.error().message);
-  // Release 8fd20b4 may have completed a run in the place of one that was interrupted.
+  // Release 0.2 may have completed a run in the place of one that was interrupted.
   if (stored->first == HashOf(*content)) manifest->description = std::move(stored->second);
   if (is_described && !manifest->description) return DamagedFile(DescriptionOf(number));
   return manifest;

@@ -8,7 +8,7 @@
 // writes the rows.
 //
 // Beside each manifest lies a `description`, with the topology and the Merkle roots. It is a file
-// of its own so that release 8fd20b4 can read the backups of a system that is not finalized. Those
+// of its own so that release 0.2 can read the backups of a system that is not finalized. Those
 // of a finalized system have a manifest of version 2, which is refused without its description.
 
 #pragma once
@@ -57,11 +57,11 @@ struct Manifest {
   std::uint32_t partitions = 0;
   std::uint64_t began_ms = 0;     // it has all that the region had acknowledged by then
   std::vector<BackupFile> files;  // oldest first
-  std::optional<BackupDescription> description = {};  // Nothing if release 8fd20b4 made it.
+  std::optional<BackupDescription> description = {};  // Nothing if release 0.2 made it.
 
   // Returns those of the partition, oldest first.
   std::vector<BackupFile> FilesOf(crdt::PartitionKey partition) const;
-  // Nodes of release 8fd20b4 tell no roots.
+  // Nodes of release 0.2 tell no roots.
   std::optional<std::uint64_t> RootOf(crdt::PartitionKey partition) const;
   // Those that have a file or a root, ascending.
   std::vector<crdt::PartitionKey> Partitions() const;

@@ -4,7 +4,7 @@
 //     2/1-7.zst      -     d' e        "-" is an empty row: it is gone
 //     the reader  a     c  d' e
 //
-// A file is a series of pages, each after its length. Its rows ascend, except that release 8fd20b4
+// A file is a series of pages, each after its length. Its rows ascend, except that release 0.2
 // wrote all that are gone first. The reader holds one page of each file of the chain.
 
 #pragma once

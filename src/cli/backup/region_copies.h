@@ -43,7 +43,7 @@ class RegionCopies {
     std::string name;
     io::HttpClient client;
     bool was_silent = false;  // it is asked again only when the others are too few
-    bool tells_roots = true;  // Release 8fd20b4 does not.
+    bool tells_roots = true;  // Release 0.2 does not.
   };
   struct Primaries {
     std::vector<Peer*> peers;

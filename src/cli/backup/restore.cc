@@ -114,7 +114,7 @@ int CheckBackup(OpenBackup& backup) {
 
 int ShowSavedTopology(const Manifest& manifest) {
   if (!manifest.description)
-    return Complain("this backup was made by release 8fd20b4, and holds no topology"), kExitNo;
+    return Complain("this backup was made by release 0.2, and holds no topology"), kExitNo;
   std::fputs(topology::WriteTopology(manifest.description->topology).c_str(), stdout);
   return kExitOk;
 }

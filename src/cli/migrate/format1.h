@@ -1,4 +1,4 @@
-// Reads what a node of format 1 (release c381507) left on its disk.
+// Reads what a node of format 1 (release 0.1) left on its disk.
 //
 //     row key  =  placement:u16  token:u64  namespace:u16  length:u16  key
 //

@@ -15,7 +15,7 @@
 namespace meridian::io {
 namespace {
 
-// Release 8fd20b4 reads only frames whose header gives the size of the content. That size is not
+// Release 0.2 reads only frames whose header gives the size of the content. That size is not
 // known until the end, so room is left for it, and the header is rewritten (RFC 8878, 3.1.1.1).
 constexpr std::size_t kHeaderBytes = 6;  // These are the magic number and two descriptors.
 constexpr std::size_t kFrameDescriptorAt = 4;

@@ -66,7 +66,7 @@ void AdminLog::Revoke(RequestTag tag, const std::string& token_id) {
   }
   if (!gossip_.IsOn()) {
     return refuse(api::Status::kConflict,
-                  "the previous release would still accept the token; run `meridian upgrade "
+                  "release 0.2 would still accept the token; run `meridian upgrade "
                   "finalize` first, or rotate the credentials");
   }
   if (IsDiskFull()) return refuse(api::Status::kUnavailable, "the disk is full; ask another node");

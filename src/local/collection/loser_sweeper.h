@@ -9,7 +9,7 @@
 // winner has expired, at once: that one has to stay as long as there is something that it hides.
 //
 // That node may have erased the winner before the loser came: from a region that was away, or under
-// release 8fd20b4. So once all clocks have passed the expiry, every primary deletes what it hides.
+// release 0.2. So once all clocks have passed the expiry, every primary deletes what it hides.
 //
 // Rows are noted as the scrubber (local/repair/scrubber.h) passes by, or as they expire.
 

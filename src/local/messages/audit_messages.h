@@ -163,7 +163,7 @@ struct AuditList {
 };
 
 // A flag and an instant in one number. Without an instant it has the byte of the flag alone, which
-// is what release 8fd20b4 sends and reads.
+// is what release 0.2 sends and reads.
 struct FlagAndTime {
   bool flag = false;
   std::uint64_t ms = 0;

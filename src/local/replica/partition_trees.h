@@ -13,7 +13,7 @@
 // changed, and their leaves are recounted from disk; a change that logs no dot then marks its leaf.
 // A snapshot that is missing, of another checkpoint or damaged: the partition is recounted.
 //
-// The tree of versions with a TTL has snapshots only from format 3 on, because release 8fd20b4
+// The tree of versions with a TTL has snapshots only from format 3 on, because release 0.2
 // would not keep them up to date. Where a start finds such versions and no snapshot of them, a
 // cursor counts them once format 3 is in force. Until it has ended, that tree proves nothing.
 

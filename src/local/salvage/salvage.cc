@@ -36,7 +36,7 @@ Salvage::Salvage(const topology::Topology& file, const DiskIdentity& identity, c
   }
   WriteBatchOut();
   replica_.Start();
-  // The disk check does this as well, but that of release 8fd20b4 only if a peer answers.
+  // The disk check does this as well, but that of release 0.2 only if a peer answers.
   for (const crdt::PartitionKey key : replica_.log().partitions()) {
     replica_.log().MarkIncomplete(key);
   }
