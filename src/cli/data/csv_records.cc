@@ -127,6 +127,26 @@ Result<CsvLayout> CsvLayoutOf(const CsvRow& header, ByteView key, const CsvOptio
                                   ", or --row-as-json to store them all");
 }
 
+// A row may leave out its last fields, which are then empty. One field that holds another delimiter
+// is more likely a whole row of another dialect.
+Result<Done> FillShortRow(CsvRow& row, const CsvLayout& layout, std::string& notice) {
+  const std::size_t columns = layout.header.fields.size();
+  if (row.fields.size() >= columns) return Done{};
+  const CsvField& first = row.fields.front();
+  if (row.fields.size() == 1 && !first.is_quoted &&
+      first.text.find_first_of(kCsvDelimiters) != Bytes::npos) {
+    return BadLine(row.line, Excerpt(first.text) +
+                                 " has another delimiter than the header; if it is one field, put "
+                                 "it in quotes");
+  }
+  if (notice.empty()) {
+    notice = "line " + std::to_string(row.line) +
+             " is the first with fewer fields than the header; missing fields are read as empty";
+  }
+  row.fields.resize(columns);
+  return Done{};
+}
+
 Result<Done> CheckCsvRow(const CsvRow& row, const CsvLayout& layout) {
   const std::vector<CsvField>& names = layout.header.fields;
   if (row.fields.size() != names.size()) {
@@ -183,9 +203,10 @@ Result<Records> ParseCsv(ByteView text, const CsvOptions& options) {
   const Result<CsvLayout> layout = CsvLayoutOf(*reader.Next(), key, options);
   if (!layout) return layout.failure();
   while (!reader.at_end()) {
-    const Result<CsvRow> row = reader.Next();
+    Result<CsvRow> row = reader.Next();
     if (!row) return row.failure();
     if (std::ranges::all_of(row->fields, IsBlankField)) continue;
+    if (const auto full = FillShortRow(*row, *layout, found.notice); !full) return full.failure();
     if (const auto valid = CheckCsvRow(*row, *layout); !valid) return valid.failure();
     Bytes value =
         layout->value ? row->fields[*layout->value].text : CsvRowAsJson(*row, layout->header);

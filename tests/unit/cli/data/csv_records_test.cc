@@ -35,6 +35,18 @@ TEST(CsvRecordsTest, OptionsChooseTheHeaderAndTheColumns) {
   EXPECT_THAT(CsvOutcome("key,a,a\n1,2,3", {.row_as_json = true}), testing::HasSubstr("several"));
 }
 
+TEST(CsvRecordsTest, ARowMayLeaveOutItsLastEmptyFields) {
+  const Bytes releases = "version,series,eol\n1.1,buzz,1997\n,sid\n";
+  EXPECT_EQ(CsvOutcome(releases, {.key_column = "series", .row_as_json = true}),
+            R"(buzz={"version":"1.1","series":"buzz","eol":"1997"}|)"
+            R"(sid={"version":"","series":"sid","eol":""}|)");
+  EXPECT_EQ(CsvOutcome(releases, {.key_column = "series", .value_column = "eol"}),
+            "buzz=1997|sid=|");
+  EXPECT_EQ(CsvOutcome("key,value\na\n\"b;c\""), "a=|b;c=|");
+  EXPECT_THAT(ParseRecords("key,value\na,1\nb\nc", std::nullopt, {})->notice,
+              testing::StartsWith("line 3 "));
+}
+
 TEST(CsvRecordsTest, ARefusalNamesTheLineAndTheCause) {
   const std::pair<const char*, const char*> cases[] = {
       {"id,name\n1,a", "^line 1: .*--key-column"},
@@ -44,7 +56,8 @@ TEST(CsvRecordsTest, ARefusalNamesTheLineAndTheCause) {
       {"key,value;key\na,b;c", "^line 1: .*several delimiters"},
       {"Report\n\nkey,value\na,1", "^line 1: .*--header-line 3"},
       {"key,value\ra,\"1\r\n2\"\rb,1,50", "^line 4: .*this row has 3"},
-      {"key,value\na", "^line 2: .*this row has 1"},
+      {"key,value\na;1", "^line 2: .*another delimiter"},
+      {"value,key\n1", "^line 2: the key is empty"},
       {"key,value,\na,1,50", "^line 2: .*no name"},
       {"key,value\na,\"1\nb,2", "^line 2: .*never closed"},
       {"key,value\na,\"1\"x", "^line 2: .*followed by 'x'"},
