@@ -148,7 +148,8 @@ const topology::Region* RegionOrComplain(const topology::Topology& topology,
 }
 
 const topology::Region* DataRegionOrComplain(const topology::Topology& topology,
-                                             const std::string& name, const std::string& space) {
+                                             const std::string& name, const std::string& space,
+                                             bool fails_over) {
   const topology::Namespace* found = topology.FindNamespace(space);
   if (!name.empty() || found == nullptr) return RegionOrComplain(topology, name);
   std::vector<const topology::Region*> holders;
@@ -157,7 +158,7 @@ const topology::Region* DataRegionOrComplain(const topology::Topology& topology,
     if (topology::Topology::Serves(*region)) holders.push_back(region);
   }
   if (holders.empty()) return RegionOrComplain(topology, name);
-  if (holders.size() == 1) return holders.front();
+  if (holders.size() == 1 || !fails_over) return holders.front();
   for (const topology::Region* region : holders) {
     if (!IsReachable(*region)) continue;
     if (region != holders.front()) {

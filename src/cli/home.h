@@ -95,8 +95,10 @@ std::optional<topology::Topology> TopologyOrComplain(const CommonOptions& option
 const topology::Region* RegionOrComplain(const topology::Topology& topology,
                                          const std::string& name);
 // The same for a command about the data of a namespace. Without a name it is the first region that
-// serves, holds the namespace and answers; passing a silent one over is told.
+// serves and holds the namespace. With `fails_over` it must also answer; passing a silent one over
+// is told.
 const topology::Region* DataRegionOrComplain(const topology::Topology& topology,
-                                             const std::string& name, const std::string& space);
+                                             const std::string& name, const std::string& space,
+                                             bool fails_over = true);
 
 }  // namespace meridian::cli

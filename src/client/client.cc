@@ -30,6 +30,13 @@ api::OnKey OnKeyOf(std::string space, Bytes key, const Options& options) {
           options.element};
 }
 
+// Each region orders these by itself, so clients that chose different regions could all win.
+bool IsOrderedInRegion(const CallCommand& command) {
+  const auto* const about_key = std::get_if<api::KeyCommand>(&command);
+  return about_key != nullptr && (api::WriteIn<api::WriteIf>(*about_key) != nullptr ||
+                                  api::WriteIn<api::Transact>(*about_key) != nullptr);
+}
+
 // A name that no other client has: 64 random bits.
 Result<Contributor> NewContributor() {
   const Result<Bytes> random = io::SecretRandomBytes(8);
@@ -167,19 +174,25 @@ std::vector<std::string> Client::HoldersElsewhere(const CallCommand& command) co
       space == nullptr ? nullptr : topology_.FindPlacement(space->placement);
   if (placement == nullptr || placement->replicas.contains(region_)) return {};
   std::vector<std::string> names;
-  for (const auto& [id, copies] : placement->replicas) {
+  for (const auto& [id, copies] : placement->Staying()) {
     if (const topology::Region* region = topology_.FindRegion(id)) names.push_back(region->name);
   }
   return names;
 }
 
-// The calls stay with one region until one fails there, and then go to the next.
+// The calls stay with one region until one fails there, and then go to the next. Ordered ones go by
+// the topology alone, so that all clients choose the same region.
 bool Client::SendElsewhere(const std::vector<std::string>& regions, CallCommand& command,
                            Duration timeout, Callback& callback) {
   std::vector<const topology::Region*> holders;
   for (const std::string& name : regions) {
     const topology::Region* region = topology_.FindRegion(name);
     if (region != nullptr && region->id != region_) holders.push_back(region);
+  }
+  if (IsOrderedInRegion(command) && !holders.empty()) {
+    holders = {std::ranges::min(holders, {}, [](const topology::Region* region) {
+      return std::pair(!topology::Topology::Serves(*region), region->id);
+    })};
   }
   std::ranges::stable_sort(holders, {}, [&](const topology::Region* region) {
     const auto failed = failed_at_.find(region->id);

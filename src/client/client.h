@@ -17,7 +17,8 @@
 // that was given them; they may make more calls, but not end the client. blocking_client.h is the
 // same for code that waits.
 //
-// A call about a namespace that its region does not hold goes to a region that does.
+// A call about a namespace that its region does not hold goes to a region that does. For a
+// conditional write or a transaction that is always the first of them, even while it is down.
 
 #pragma once
 

@@ -225,6 +225,29 @@ TEST_F(ClientTest, ARegionThatIsDownIsUnavailableByTheDeadline) {
   EXPECT_FALSE(answers_[0].message.empty());
 }
 
+TEST_F(ClientTest, OnlyPlainCallsFailOverToTheNextHolder) {
+  const std::vector<topology::Node> nodes = topology_.regions[0].nodes;
+  topology_.regions = {{kRegion, "us-east", {nodes[0]}, {}},
+                       {RegionId{2}, "eu-west", {nodes[1]}, {}},
+                       {RegionId{3}, "ap-south", {nodes[2]}, {}}};
+  topology_.placements[0].replicas = {{RegionId{2}, 1}, {RegionId{3}, 1}};
+  StartNode(3);
+  Client& client = Open();
+  const api::OnKey lock{"default", "lock"};
+  const std::vector<CallCommand> ordered = {
+      api::WriteIf{lock, api::Condition::kAbsent, {}, "a"},
+      api::WriteIf{lock, api::Condition::kPresent, {}, std::nullopt},
+      api::WriteIf{lock, api::Condition::kUnchanged, "context", "a"}, api::Transact{lock}};
+  for (std::size_t round = 1; round <= 2; ++round) {
+    for (const CallCommand& command : ordered) client.Do(command, 400ms, Keep());
+    ASSERT_TRUE(Await(round * ordered.size()));
+  }
+  EXPECT_EQ(nodes_[3].requests, 0);
+  client.Put("default", "cart", "milk", {}, Keep());
+  ASSERT_TRUE(Await(2 * ordered.size() + 1));
+  EXPECT_EQ(answers_.back().status, Status::kOk);
+}
+
 TEST_F(ClientTest, ClosingEndsWhatIsInFlight) {
   StartAll();
   nodes_[FirstPrimaryOf("cart")].silent = true;

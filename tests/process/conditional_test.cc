@@ -67,5 +67,24 @@ TEST(ConditionalTest, TheCommandLineSaysWhetherItHeld) {
   EXPECT_EQ(cluster.Meridian({"put", "leader", "c", "--if-absent", "--context", "x"}).code, 2);
 }
 
+TEST(ConditionalTest, TheCommandLineDoesNotTakeAConditionToAnotherRegion) {
+  Cluster cluster({"us-east", "eu-west"}, 1);
+  ASSERT_TRUE(cluster.Up());
+  const auto first = cluster.Meridian({"put", "taken", "a", "-r", "eu-west"});
+  ASSERT_EQ(first.code, 0) << first.output;
+  const std::string context = first.output.substr(9, first.output.find('\n') - 9);
+  ASSERT_EQ(cluster.Meridian({"dev", "kill", "us-east-1"}).code, 0);
+  for (const std::string& write : std::vector<std::string>{
+           "put free b --if-absent", "put taken b --if-present", "put taken b --if=" + context,
+           "del taken --if-present", "del taken --if=" + context}) {
+    const auto ended = cluster.Shell("meridian " + write + " --timeout-ms 400");
+    EXPECT_EQ(ended.code, 4) << write << '\n' << ended.output;
+    EXPECT_NE(ended.output.find("us-east"), std::string::npos) << ended.output;
+  }
+  EXPECT_EQ(cluster.Meridian({"get", "taken", "--raw", "-r", "eu-west"}).output, "a");
+  EXPECT_EQ(cluster.Meridian({"get", "free"}).code, 1);
+  EXPECT_EQ(cluster.Meridian({"put", "plain", "b"}).code, 0);
+}
+
 }  // namespace
 }  // namespace meridian::process_tests

@@ -24,15 +24,20 @@ struct DataOptions : KeyOptions {
   bool is_conditional() const { return if_absent || if_present || !if_context.empty(); }
 };
 
-int WriteIf(const Session& session, const DataOptions& options, std::optional<Bytes> value) {
-  api::WriteIf write{session.On()};
+// A condition holds within one region, so a claim that failed over could have two winners.
+int WriteIf(const CommonOptions& common, DataOptions options, std::optional<Bytes> value) {
+  options.fails_over = false;
+  const auto session = Session::Open(common, options);
+  if (!session) return kExitUsage;
+  api::WriteIf write{session->On()};
   write.condition = options.if_absent    ? api::Condition::kAbsent
                     : options.if_present ? api::Condition::kPresent
                                          : api::Condition::kUnchanged;
   write.context = options.if_context;
   write.value = std::move(value);
   write.expires_in_ms = options.ttl_s * 1000;
-  return ShowWritten(session.Do(api::KeyCommand(api::WriteCommand(std::move(write)))), options.raw);
+  return ShowWritten(session->Do(api::KeyCommand(api::WriteCommand(std::move(write)))),
+                     options.raw);
 }
 
 // Adds those that a put and a deletion have in common; each excludes the others.
@@ -64,9 +69,9 @@ int Put(const CommonOptions& common, DataOptions options) {
     if (!content) return Complain(content.error().message), kExitUsage;
     options.value = std::move(*content);
   }
+  if (options.is_conditional()) return WriteIf(common, options, options.value);
   const auto session = Session::Open(common, options);
   if (!session) return kExitUsage;
-  if (options.is_conditional()) return WriteIf(*session, options, options.value);
   session->call.context = options.context;
   session->call.expires_in = std::chrono::seconds(options.ttl_s);
   return ShowWritten(
@@ -75,9 +80,9 @@ int Put(const CommonOptions& common, DataOptions options) {
 }
 
 int Delete(const CommonOptions& common, const DataOptions& options) {
+  if (options.is_conditional()) return WriteIf(common, options, std::nullopt);
   const auto session = Session::Open(common, options);
   if (!session) return kExitUsage;
-  if (options.is_conditional()) return WriteIf(*session, options, std::nullopt);
   session->call.context = options.context;
   return ShowWritten(
       session->Keep(session->client->Delete(options.space, options.key, session->call)),

@@ -37,7 +37,8 @@ void ShowSiblings(const ClientAnswer& answer, const ShownRead& shown) {
 std::unique_ptr<Session> Session::Open(const CommonOptions& common, const KeyOptions& options) {
   const auto topology = TopologyOrComplain(common);
   if (!topology) return nullptr;
-  const topology::Region* region = DataRegionOrComplain(*topology, options.region, options.space);
+  const topology::Region* region =
+      DataRegionOrComplain(*topology, options.region, options.space, options.fails_over);
   if (region == nullptr) return nullptr;
   auto session = std::make_unique<Session>();
   session->region = region->name;
@@ -174,7 +175,8 @@ bool IsEmptyContext(const CLI::Option& option, const std::string& context) {
 
 void AddPlaceOptions(CLI::App& command, KeyOptions& options) {
   command.add_option("--region,-r", options.region,
-                     "Region (default: the first that holds the namespace and answers)");
+                     "Region (default: the first that holds the namespace and answers; a "
+                     "conditional write never fails over)");
   command.add_option("--namespace,-n", options.space, "Namespace")->capture_default_str();
   command.add_option("--timeout-ms", options.timeout_ms, "Timeout, including retries")
       ->capture_default_str()

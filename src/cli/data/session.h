@@ -27,6 +27,7 @@ struct KeyOptions {
   std::uint32_t timeout_ms = 5000;
   bool sloppy = true;
   std::string session_file;  // empty: none
+  bool fails_over = true;    // Without a region, a silent one is passed over.
 };
 
 // KEY, --region, --namespace, --level, --replicas, --sloppy, --timeout-ms and --session.
