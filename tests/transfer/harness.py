@@ -98,10 +98,10 @@ class SandboxTest(unittest.TestCase):
         except TimeoutError:
             self.fail(f"no {text!r} in\n{path.read_text()[-3000:]}")
 
-    def sandbox(self, regions=1, nodes=1, options=""):
+    def sandbox(self, regions=1, nodes=1, options="", settings=("partitions: 16",)):
         """The namespaces cache and sessions are the databases 0 and 1."""
         names = list(REGIONS)[:regions]
-        lines = ["system: test", "partitions: 16", "regions:"]
+        lines = ["system: test", *settings, "regions:"]
         for number, name in enumerate(names, 1):
             base = REGIONS[name]
             lines += [f"  {name}:", f"    id: {number}", "    nodes:"]

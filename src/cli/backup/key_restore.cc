@@ -1,11 +1,14 @@
 #include "cli/backup/key_restore.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
 #include "api/pages.h"
+#include "cli/backup/large_increments.h"
 #include "cli/backup/saved_values.h"
+#include "cli/text.h"
 #include "crdt/types/cell.h"
 #include "io/loop/clocks.h"
 #include "io/redis/ordered_step.h"
@@ -13,7 +16,7 @@
 namespace meridian::cli {
 namespace {
 
-constexpr std::int64_t kRestoredStepMax = std::int64_t{1} << 53;  // What one increment may add.
+constexpr std::size_t kSilentBatchesMax = 3;
 constexpr std::uint64_t kRestoreClockSlackMs = 2000;
 
 using CallCommands = std::vector<client::CallCommand>;
@@ -55,7 +58,42 @@ void UnwrapScore(api::ClientAnswer& listed) {
   if (page && !page->elements.empty()) listed.values = std::move(page->elements[0].values);
 }
 
-void AddWritesOf(const SavedValue& saved, const api::ClientAnswer& present, CallCommands& writes) {
+// The result stays within 64 bits.
+std::int64_t MissingAmount(const SavedValue& saved, const api::ClientAnswer& present) {
+  return crdt::Cell{0, NumberIn(saved.values), 0, NumberIn(present.values)}.Value();
+}
+
+// Sums stop at the ends of 64 bits. So a difference is exact only if it is small, and the counter
+// is not at such an end.
+bool IsOutOfReach(const SavedValue& saved, const api::ClientAnswer& present) {
+  if (!saved.is_counter || present.values.empty()) return false;
+  const std::int64_t missing = MissingAmount(saved, present);
+  const std::int64_t count = NumberIn(present.values);
+  return missing != 0 && (!FitsOneIncrement(missing) || count == INT64_MAX || count == INT64_MIN);
+}
+
+// Returns why a command has failed, or nothing.
+std::optional<std::string> FailureIn(const api::KeyCommand& command,
+                                     const api::ClientAnswer& answer) {
+  if (answer.status > api::Status::kNotFound) return answer.message;
+  if (api::WriteIn<api::Clear>(command) != nullptr && !answer.values.empty()) {
+    const auto cleared = Decode<api::Cleared>(answer.values[0]);
+    if (!cleared || !cleared->next.empty()) return "a counter was deleted only in part";
+  } else if (api::WriteIn<api::Transact>(command) != nullptr) {
+    const auto replies = io::redis::RepliesOfStep(answer);
+    if (!replies || replies->front().IsError()) return "a score was refused";
+  }
+  return std::nullopt;
+}
+
+struct RestoreWrites {
+  CallCommands ttls;  // These come first, so that nothing is written without its TTL.
+  CallCommands values;
+  std::vector<api::Increment> large_amounts;
+};
+
+void AddWritesOf(const SavedValue& saved, const api::ClientAnswer& present, RestoreWrites& all) {
+  CallCommands& writes = all.values;
   // Unlike a plain put, ZADD also deletes the increments of the present score.
   if (IsScore(saved) && !present.values.empty()) {
     writes.emplace_back(io::redis::OrderedStepOf(
@@ -74,12 +112,10 @@ void AddWritesOf(const SavedValue& saved, const api::ClientAnswer& present, Call
     writes.emplace_back(api::Clear{saved.on, api::Kind::kCounter});
     return;
   }
-  std::int64_t left = crdt::Cell{0, NumberIn(saved.values), 0, NumberIn(present.values)}.Value();
-  do {
-    const std::int64_t step = std::clamp(left, -kRestoredStepMax, kRestoredStepMax);
-    writes.emplace_back(api::Increment{saved.on, step});
-    left -= step;
-  } while (left != 0);
+  // Adding 0 creates the counter of a large amount, with the TTL that has been prepared for it.
+  const std::int64_t missing = MissingAmount(saved, present);
+  writes.emplace_back(api::Increment{saved.on, FitsOneIncrement(missing) ? missing : 0});
+  if (!FitsOneIncrement(missing)) all.large_amounts.push_back({saved.on, missing});
 }
 
 // Restores the values of one namespace among some whole keys.
@@ -95,43 +131,111 @@ class PartitionRestore {
         saved_(SavedValuesIn(rows, space.saved, session.key, began_ms_)) {}
 
   Result<Done> Run() {
-    CallCommands reads, ttls, writes;
-    for (const SavedValue& saved : saved_) reads.push_back(PresentReadOf(saved));
-    Result<CallAnswers> present = Send(reads);
-    if (!present) return present.failure();
-    present_ = *std::move(present);
+    if (saved_.empty()) return Done{};
+    ReadPresent();
+    if (ClearCountersOutOfReach()) ReadPresent();
+    RestoreWrites writes;
     for (std::size_t i = 0; i < saved_.size(); ++i) {
-      if (IsScore(saved_[i])) UnwrapScore(present_[i]);
-      if (!saved_[i].values.empty()) Plan(i, ttls, writes);
+      if (!saved_[i].values.empty() && !failures_.contains(saved_[i].on.key)) Plan(i, writes);
     }
-    for (const CallCommands* const commands : {&ttls, &writes}) {
-      if (const auto done = Send(*commands); !done) return done.failure();
-    }
-    return rules_.overwrites ? RestoreWholeTtls() : Done{};
+    Send(writes.ttls);
+    std::erase_if(writes.values, [&](const client::CallCommand& write) {
+      return failures_.contains(api::OnKeyOf(std::get<api::KeyCommand>(write)).key);
+    });
+    AddRemainders(std::move(writes.large_amounts), writes.values, Send(writes.values));
+    if (rules_.overwrites) RestoreWholeTtls();
+    return Report();
   }
 
  private:
-  Result<CallAnswers> Send(const CallCommands& commands) {
+  using Place = std::pair<Bytes, Bytes>;  // a key and an element
+
+  void NoteFailure(const Bytes& key, const api::ClientAnswer& answer, std::string reason) {
+    if (answer.status == api::Status::kForbidden) refusal_ = reason;
+    if (client::IsWorthRetrying(answer.status)) unserved_.insert(key);
+    failures_.try_emplace(key, std::move(reason));
+  }
+
+  CallAnswers Send(const CallCommands& commands) {
     CallAnswers answers = session_.client->DoAll(commands, session_.call.timeout);
-    std::optional<std::string> failure;
     for (std::size_t i = 0; i < answers.size(); ++i) {
       const api::ClientAnswer& answer = answers[i];
       const auto& command = std::get<api::KeyCommand>(commands[i]);
       figures_.may_have_written |=
           api::IsWrite(command) && (answer.maybe || answer.status == api::Status::kOk);
-      if (failure) continue;
-      if (answer.status > api::Status::kNotFound) {
-        failure = answer.message;
-      } else if (api::WriteIn<api::Clear>(command) != nullptr && !answer.values.empty()) {
-        const auto cleared = Decode<api::Cleared>(answer.values[0]);
-        if (!cleared || !cleared->next.empty()) failure = "a counter was deleted only in part";
-      } else if (api::WriteIn<api::Transact>(command) != nullptr) {
-        const auto replies = io::redis::RepliesOfStep(answer);
-        if (!replies || replies->front().IsError()) failure = "a score was refused";
+      if (auto reason = FailureIn(command, answer)) {
+        NoteFailure(api::OnKeyOf(command).key, answer, *std::move(reason));
       }
     }
-    if (failure) return Fail(ErrorCode::kIo, *failure);
     return answers;
+  }
+
+  void ReadPresent() {
+    CallCommands reads;
+    for (const SavedValue& saved : saved_) reads.emplace_back(PresentReadOf(saved));
+    present_ = Send(reads);
+    for (std::size_t i = 0; i < saved_.size(); ++i) {
+      if (IsScore(saved_[i])) UnwrapScore(present_[i]);
+    }
+  }
+
+  // Such a counter is deleted and written anew, and so is the value that is read together with it.
+  // In a namespace that only grows, all amounts have one sign, so their sum is exact anyway.
+  bool ClearCountersOutOfReach() {
+    if (!rules_.overwrites || space_.target.grow_only) return false;
+    CallCommands clears;
+    for (std::size_t i = 0; i < saved_.size(); ++i) {
+      const api::OnKey& on = saved_[i].on;
+      if (failures_.contains(on.key) || !IsOutOfReach(saved_[i], present_[i])) continue;
+      clears.emplace_back(api::Clear{on, crdt::KindOf(on.element)});
+      cleared_.emplace(on.key, on.element);
+      if (saved_[i].other_half) cleared_.emplace(on.key, saved_[*saved_[i].other_half].on.element);
+    }
+    Send(clears);
+    return !clears.empty();
+  }
+
+  // Adds the large amounts whose counters the writes have created.
+  void AddRemainders(std::vector<api::Increment> amounts, const CallCommands& writes,
+                     const CallAnswers& written) {
+    if (amounts.empty()) return;
+    std::set<Place> created;
+    for (std::size_t i = 0; i < writes.size(); ++i) {
+      const auto* const first = api::WriteIn<api::Increment>(std::get<api::KeyCommand>(writes[i]));
+      if (first != nullptr && written[i].status == api::Status::kOk)
+        created.emplace(first->key, first->element);
+    }
+    std::erase_if(amounts, [&](const api::Increment& amount) {
+      return !created.contains({amount.key, amount.element});
+    });
+    const CallAnswers added = AddLargeAmounts(session_, amounts);
+    for (std::size_t i = 0; i < added.size(); ++i) {
+      if (added[i].status == api::Status::kOk) continue;
+      NoteFailure(amounts[i].key, added[i],
+                  "its counter may hold only a part of the saved number: " + added[i].message);
+    }
+  }
+
+  Result<Done> Report() {
+    if (refusal_) return Fail(ErrorCode::kIo, *refusal_);
+    for (const auto& [key, count] : written_) {
+      if (!failures_.contains(key)) figures_.written += count;
+    }
+    for (const auto& [key, reason] : failures_) {
+      Complain("namespace " + space_.target.name + ", key " + Escaped(key) + ": " + reason);
+    }
+    figures_.failed_keys += failures_.size();
+    figures_.was_unavailable |= !unserved_.empty();
+    const bool is_silent = std::ranges::all_of(
+        saved_, [&](const SavedValue& saved) { return unserved_.contains(saved.on.key); });
+    figures_.silent_batches = is_silent ? figures_.silent_batches + 1 : 0;
+    if (figures_.silent_batches < kSilentBatchesMax) return Done{};
+    return Fail(ErrorCode::kIo, "gave up: region " + session_.region +
+                                    " does not answer; the remaining keys were not tried");
+  }
+
+  bool Fills(std::size_t i) const {
+    return rules_.fills || cleared_.contains({saved_[i].on.key, saved_[i].on.element});
   }
 
   bool ExpiresSooner(std::uint64_t present_ttl_ms, std::uint64_t saved_ttl_ms) const {
@@ -157,10 +261,10 @@ class PartitionRestore {
     if (!saved_[i].other_half || !rules_.overwrites) return false;
     const std::size_t half = *saved_[i].other_half;
     return HasNewHalf(i) ||
-           (rules_.fills && present_[half].values.empty() && !saved_[half].values.empty());
+           (Fills(half) && present_[half].values.empty() && !saved_[half].values.empty());
   }
 
-  void Plan(std::size_t i, CallCommands& ttls, CallCommands& writes) {
+  void Plan(std::size_t i, RestoreWrites& writes) {
     const SavedValue& saved = saved_[i];
     const api::ClientAnswer& present = present_[i];
     const bool has_new_half = HasNewHalf(i);
@@ -170,9 +274,9 @@ class PartitionRestore {
         (saved.is_counter || !ExpiresSooner(present.expires_in_ms, ShortestTtl(saved.ttl_ms)));
     const bool is_deleted = present.values.empty() && !has_new_half;
     if (is_equal && !has_extra_half && !IsHalfRewritten(i)) return void(++figures_.equal);
-    if (is_deleted && !rules_.fills) return void(++figures_.left_deleted);
+    if (is_deleted && !Fills(i)) return void(++figures_.left_deleted);
     if (!is_deleted && !rules_.overwrites) return void(++figures_.left_different);
-    ++figures_.written;
+    ++written_[saved.on.key];
     if (saved.values.size() > 1 && space_.target.policy == crdt::Policy::kLww) {
       ++figures_.lost_siblings;
     }
@@ -184,38 +288,36 @@ class PartitionRestore {
     // Each of these requests may scan all that was deleted of the key.
     if (present.values.empty()) {
       if (!given_ttls_.emplace(whole.key, kind).second) return;
-      ttls.emplace_back(
+      writes.ttls.emplace_back(
           api::Expire{whole, saved.whole_ttl_ms, api::EndRule::kIfNone, kind, /*if_empty=*/true});
     } else if (kind == api::Kind::kCounter) {
-      ttls.emplace_back(api::Expire{whole, saved.whole_ttl_ms, api::EndRule::kAlways, kind});
+      writes.ttls.emplace_back(api::Expire{whole, saved.whole_ttl_ms, api::EndRule::kAlways, kind});
     }
   }
 
   // Lengthens the TTL of each set, map or counter that would expire sooner than in the backup.
-  Result<Done> RestoreWholeTtls() {
+  void RestoreWholeTtls() {
     std::set<std::pair<Bytes, api::Kind>> met;
     std::vector<api::Expire> wanted;
     CallCommands reads, writes;
     for (const SavedValue& saved : saved_) {
       const api::Kind kind = crdt::KindOf(saved.on.element);
       if (kind == api::Kind::kRegister || saved.values.empty()) continue;
-      if (!met.emplace(saved.on.key, kind).second) continue;
+      if (unserved_.contains(saved.on.key) || !met.emplace(saved.on.key, kind).second) continue;
       const api::OnKey whole{space_.target.name, saved.on.key};
       wanted.push_back({whole, saved.whole_ttl_ms, api::EndRule::kIfLater, kind});
       reads.push_back(kind == api::Kind::kCounter ? api::KeyCommand(api::GetCounter{saved.on})
                                                   : api::List{whole, kind, {}, {}, {}, 1});
     }
-    const Result<CallAnswers> present = Send(reads);
-    if (!present) return present.failure();
+    const CallAnswers present = Send(reads);
     for (std::size_t i = 0; i < wanted.size(); ++i) {
-      if (ExpiresSooner((*present)[i].expires_in_ms, wanted[i].expires_in_ms)) {
+      if (ExpiresSooner(present[i].expires_in_ms, wanted[i].expires_in_ms)) {
         writes.emplace_back(wanted[i]);
       }
     }
-    const Result<CallAnswers> done = Send(writes);
-    if (!done) return done.failure();
-    for (const api::ClientAnswer& answer : *done) figures_.written += answer.values.size();
-    return Done{};
+    for (const api::ClientAnswer& answer : Send(writes)) {
+      if (answer.status == api::Status::kOk) figures_.written += answer.values.size();
+    }
   }
 
   const Session& session_;
@@ -226,6 +328,11 @@ class PartitionRestore {
   const std::vector<SavedValue> saved_;
   std::set<std::pair<Bytes, api::Kind>> given_ttls_;
   CallAnswers present_;  // It has the same indexes as `saved_`.
+  std::set<Place> cleared_;
+  std::map<Bytes, std::uint64_t> written_;  // by key
+  std::map<Bytes, std::string> failures_;   // Each key has the first reason.
+  std::set<Bytes> unserved_;                // These keys have failed in a way that may pass.
+  std::optional<std::string> refusal_;      // The token is not good for this namespace.
 };
 
 }  // namespace

@@ -6,7 +6,7 @@
 //     backup: user = ada      now: deleted           stays deleted, unless that is asked for
 //
 // What was added since stays, and what has expired is left out. A TTL is never shortened
-// on a value that is unchanged.
+// on a value that is unchanged. A key that fails is named, and the others go on.
 
 #pragma once
 
@@ -27,10 +27,14 @@ struct KeysRestored {
   std::uint64_t left_deleted = 0;
   std::uint64_t left_different = 0;
   std::uint64_t lost_siblings = 0;  // Written, but under a policy that keeps one value.
-  bool may_have_written = false;    // This is also set when the restore fails.
+  std::uint64_t failed_keys = 0;
+  bool was_unavailable = false;    // A key has failed in a way that may pass.
+  std::size_t silent_batches = 0;  // So many in a row have had no key that was served.
+  bool may_have_written = false;   // This is also set when the restore fails.
 };
 
-// Of the session's key, or of all in the namespace if it has none. Adds to `figures`.
+// Of the session's key, or of all in the namespace if it has none. Adds to `figures`. Fails only
+// if going on is hopeless: the token is refused, or the region has stopped answering.
 Result<Done> RestoreKeys(const Session& session, const api::NamespaceMatch& space,
                          const WholeKeys& rows, KeyRules rules, KeysRestored& figures);
 

@@ -195,7 +195,13 @@ int ReportWritten(const KeysRestored& figures) {
     Complain(FormatCount(figures.lost_siblings) +
              " had concurrent values, of which the policy lww keeps only one");
   }
-  return figures.left_different + figures.lost_siblings == 0 ? kExitOk : kExitNo;
+  const std::string failed = FormatCount(figures.failed_keys) + " keys were not restored in full";
+  if (figures.was_unavailable) {
+    return RestoreFailed({ErrorCode::kIo, failed + "; run it again"}, figures.may_have_written);
+  }
+  if (figures.failed_keys != 0) Complain(failed);
+  return figures.left_different + figures.lost_siblings + figures.failed_keys == 0 ? kExitOk
+                                                                                   : kExitNo;
 }
 
 // The servers cannot tell these writes from others, so they are told.
@@ -244,7 +250,8 @@ int RestoreByWrites(const CommonOptions& common, RestoreOptions options, const O
   const auto done = ForPartitions(
       "restore " + (options.is_of_keys ? options.space : options.region), partitions, 1, restore);
   if (!done) return RestoreFailed(done.error(), figures.may_have_written);
-  if (options.is_of_keys && figures.written + figures.equal + figures.left_deleted == 0)
+  if (options.is_of_keys &&
+      figures.written + figures.equal + figures.left_deleted + figures.failed_keys == 0)
     return Complain("the backup has nothing of it in namespace " + options.space), kExitNo;
   return ReportWritten(figures);
 }

@@ -1,0 +1,58 @@
+#include "cli/backup/large_increments.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "io/redis/ordered_step.h"
+
+namespace meridian::cli {
+namespace {
+
+api::Transact AsRedisIncrement(const api::Increment& increment) {
+  const Bytes by = std::to_string(increment.by);
+  if (increment.element == crdt::CounterElement()) {
+    return io::redis::OrderedStepOf(increment, {{"incrby", increment.key, by}});
+  }
+  const Bytes field = crdt::ParseElement(increment.element).value_or(crdt::Element{}).name;
+  return io::redis::OrderedStepOf(increment, {{"hincrby", increment.key, field, by}});
+}
+
+bool HasAddedNothing(const api::ClientAnswer& answer) {
+  if (answer.status != api::Status::kOk) return !answer.maybe;
+  const auto replies = io::redis::RepliesOfStep(answer);
+  return replies && replies->front().IsError();
+}
+
+}  // namespace
+
+std::vector<api::ClientAnswer> AddLargeAmounts(const Session& session,
+                                               std::vector<api::Increment> increments) {
+  std::vector<client::CallCommand> commands;
+  commands.reserve(increments.size());
+  for (const api::Increment& one : increments) commands.emplace_back(AsRedisIncrement(one));
+  std::vector<api::ClientAnswer> answers = session.client->DoAll(commands, session.call.timeout);
+  std::vector<std::size_t> open;
+  for (std::size_t i = 0; i < answers.size(); ++i) {
+    if (HasAddedNothing(answers[i])) open.push_back(i);
+  }
+  // The client takes only 2^53 of one counter at a time, so a round has one step of each.
+  while (!open.empty()) {
+    commands.clear();
+    for (const std::size_t i : open) {
+      api::Increment step = increments[i];
+      step.by = std::clamp(step.by, -kIncrementStepMax, kIncrementStepMax);
+      step.returns_value = false;
+      increments[i].by -= step.by;
+      commands.emplace_back(std::move(step));
+    }
+    std::vector<api::ClientAnswer> stepped = session.client->DoAll(commands, session.call.timeout);
+    for (std::size_t at = 0; at < open.size(); ++at) answers[open[at]] = std::move(stepped[at]);
+    std::erase_if(open, [&](std::size_t i) {
+      return increments[i].by == 0 || answers[i].status != api::Status::kOk;
+    });
+  }
+  return answers;
+}
+
+}  // namespace meridian::cli

@@ -1,0 +1,157 @@
+"""Backs up, restores and exports seeded data of all types and their extremes. SEED varies it."""
+
+import json
+import os
+import random
+import unittest
+import urllib.request
+
+from harness import SandboxTest
+
+SEED = int(os.environ.get("SEED", "1"))
+TOP, STEP = 2**63 - 1, 2**53
+NUMBERS = [0, 1, -1, STEP, STEP + 1, -STEP - 1, 1_700_000_000_000_000_000, TOP - 1, TOP, -TOP - 1]
+SCORES = ["0", "0.1", "inf", "-inf", "5e-324", "-1.7976931348623157e308", str(STEP + 1)]
+NAMES = [b"a", b"\x00", b"\xff\r\n", b"{tag}", b"n" * 1000]
+TEXTS = [b"", b"ten", b"007", b"\x00\xff", str(TOP).encode(), str(TOP + 1).encode()]
+DEADLINES = [None, None, 2**41 + 2**40, 2**62]
+
+
+def writes(dice):
+    """Returns the commands that make the keys. Each call gives the same keys the same types."""
+    commands = [("SET", "large", dice.randbytes(1 << 20)), ("SET", b"k" * 1024, dice.random())]
+    numbers = dice.sample(NUMBERS, len(NUMBERS))
+    for place, number in enumerate(numbers):
+        key, name = b"%d" % place + NAMES[place % len(NAMES)], NAMES[place % 3]
+        base = dice.randrange(1, 100) * (-1 if number > 0 else 1)
+        for prefix, *steps in (
+            (b"text", ("SET", dice.choice(TEXTS))),
+            (b"count", ("INCRBY", number)),
+            (b"sum", ("SET", base), ("INCRBY", number)),
+            (b"swap", dice.choice([("SET", number), ("INCRBY", number)])),
+            (b"field", ("HINCRBY", name, number)),
+            (
+                b"hash",
+                ("HSET", "text", dice.choice(TEXTS), name, base),
+                ("HINCRBY", name, number),
+                dice.choice([("HSET", "swap", number), ("HINCRBY", "swap", number)]),
+            ),
+            (b"set", ("SADD", *NAMES)),
+            (b"zset", ("ZADD", dice.choice(SCORES), name), ("ZINCRBY", dice.random(), "added")),
+        ):
+            commands += [(command, prefix + key, *rest) for command, *rest in steps]
+            if deadline := DEADLINES[place % len(DEADLINES)]:
+                commands.append(("PEXPIREAT", prefix + key, deadline))
+    return commands
+
+
+def contents(client):
+    """Returns the value of each key, and its deadline."""
+    values, deadlines = {}, {}
+    for key in client("KEYS", "*").items:
+        kind = client("TYPE", key).text
+        if kind == b"+string":
+            values[key] = client("GET", key)
+        elif kind == b"+set":
+            values[key] = set(client("SMEMBERS", key).items)
+        elif kind == b"+hash":
+            items = client("HGETALL", key).items
+            values[key] = dict(zip(items[::2], items[1::2], strict=True))
+        else:
+            items = client("ZRANGE", key, 0, -1, "WITHSCORES").items
+            values[key] = dict(zip(items[::2], map(float, items[1::2]), strict=True))
+        deadlines[key] = client("PEXPIRETIME", key)
+    return values, deadlines
+
+
+def http(path, body=None):
+    data = body and json.dumps(body).encode()
+    with urllib.request.urlopen(f"http://127.0.0.1:7101{path}", data) as response:
+        return json.load(response)
+
+
+class RoundTripTest(SandboxTest):
+    def assert_holds(self, client, wanted, left_out=()):
+        """A restore by writes sends the time that is left, so a deadline moves by its delay."""
+        values, deadlines = contents(client)
+        self.assertEqual(values.keys(), wanted[0].keys() - set(left_out))
+        for key, value in values.items():
+            self.assertEqual(value, wanted[0][key], f"seed {SEED}, key {key[:20]}")
+            self.assertLess(abs(deadlines[key] - wanted[1][key]), 600_000, key[:20])
+
+    def new_system(self, *settings):
+        self.shell("meridian dev down --purge")
+        self.sandbox(settings=settings)
+        return self.connect(7131)
+
+    def test_all_that_is_stored_comes_back(self):
+        dice = random.Random(SEED)
+        self.sandbox()
+        region = self.connect(7131)
+        region.many(writes(dice))
+        wanted = contents(region)
+        self.assertEqual(len(wanted[0]), 2 + 8 * len(NUMBERS))
+        self.shell("meridian backup saved")
+
+        redis = self.redis(7390)
+        self.shell("meridian export redis://127.0.0.1:7390")
+        self.assertEqual(contents(redis), wanted)
+
+        for commands in ([], writes(dice), writes(dice)):
+            region.many([("FLUSHDB",), *commands])
+            self.shell("meridian restore saved -n cache" + ("" if commands else " --undelete"))
+            self.assert_holds(region, wanted)
+        self.assertRegex(self.shell("meridian restore saved -n cache"), "(^|\n)0 rewritten")
+
+        region = self.new_system("partitions: 16")
+        self.assertIn("holds the backup", self.shell("meridian restore saved"))
+        self.assertEqual(contents(region), wanted)
+
+        region = self.new_system("partitions: 32", "limits: {value_bytes: 4096}")
+        told = self.shell("meridian restore saved", 1)
+        self.assertIn("namespace cache, key large: the value has", told)
+        self.assertIn("1 keys were not restored", told)
+        self.assert_holds(region, wanted, [b"large"])
+
+    def test_large_counters_come_back_where_redis_would_refuse_them(self):
+        self.sandbox()
+        for space in ("default", "cache"):
+            self.shell(f"meridian put beside text -n {space}")
+            self.shell(f"meridian map put beside field text -n {space}")
+        paths = {
+            f"/ns/{space}/{path}": amount
+            for space in ("default", "cache")
+            for path, amount in (
+                ("counter/alone", STEP),
+                ("counter/beside", -STEP),
+                ("map/beside/field", STEP - 1),
+            )
+        }
+
+        def add(times):
+            for path, amount in paths.items():
+                for _ in range(abs(times)):
+                    http(path, {"by": amount if times > 0 else -amount})
+
+        add(5)
+        self.shell("meridian backup saved")
+        add(-8)
+        for space in ("default", "cache"):
+            self.shell(f"meridian restore saved -n {space}")
+            self.assertEqual(http(f"/ns/{space}/kv/beside")["value"], "text")
+            self.assertEqual(http(f"/ns/{space}/map/beside/field")["value"], "text")
+        for path, amount in paths.items():
+            self.assertEqual(int(http(path)["count" if "/map/" in path else "value"]), 5 * amount)
+
+    def test_a_restore_gives_up_on_a_region_that_is_down(self):
+        self.sandbox(nodes=3)
+        self.connect(7131).many([("SET", number, 1) for number in range(100)])
+        self.shell("meridian backup saved")
+        self.shell("meridian dev kill us-east-2 && meridian dev kill us-east-3")
+        told = self.shell("meridian restore saved -n cache", 4)
+        self.assertIn("namespace cache, key ", told)
+        self.assertIn("the remaining keys were not tried", told)
+
+
+if __name__ == "__main__":
+    unittest.main()
