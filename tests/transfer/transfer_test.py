@@ -321,6 +321,61 @@ class TransferTest(SandboxTest):
             self.assertIn(text, told)
             self.assertNotIn("cret", told)
 
+    def test_a_lone_word_in_the_url_is_a_password_or_else_a_user(self):
+        self.sandbox()
+        source = self.redis(7390)
+        source("ACL", "SETUSER", "mover", "on", ">other", "~*", "+@all")
+        source("ACL", "SETUSER", "guest", "on", "nopass", "~*", "+@all")
+        source("CONFIG", "SET", "requirepass", "secret")
+        for environment, word, code in (
+            ("", "secret", 0),
+            ("stale", "secret", 0),
+            ("other", "mover", 0),
+            ("other", "mover:", 0),
+            ("", "guest", 0),
+            ("", "wrong", 2),
+        ):
+            line = f"REDISCLI_AUTH={environment} meridian import redis://{word}@127.0.0.1:7390"
+            self.assertNotIn(word, self.shell(line, code))
+
+    def test_closed_connections_are_no_outage(self):
+        self.sandbox()
+        source, target = self.redis(7390), self.connect(7131)
+        source("SET", "a", 1)
+        follower = self.start(f"meridian import {SOURCE} --follow", "follow.log")
+        self.await_line("follow.log", "safe to switch")
+        for number in range(3):
+            self.assertEqual(source("CLIENT", "KILL", "TYPE", "normal"), 1)
+            source("SET", number, 1)
+            eventually(lambda number=number: target("EXISTS", number))
+        follower.send_signal(signal.SIGINT)
+        self.assertEqual(follower.wait(60), 0)
+        self.assertNotRegex((self.folder / "follow.log").read_text(), "again:|held up")
+
+    def test_export_names_the_ttls_and_types_that_redis_cannot_hold(self):
+        self.sandbox()
+        target = self.redis(7390)
+        for write in (
+            "map put fields a 1 --ttl 9000",
+            "set add members a --ttl 9000",
+            "put mixed 1",
+            "set add mixed a",
+            "map put plain a 1",
+        ):
+            self.shell(f"meridian {write} -n cache")
+        told = self.shell(f"meridian export {SOURCE}", 1)
+        for text in (
+            "key fields: the target does not take the TTLs of its fields",
+            "key members: the target does not take the TTLs of its members",
+            "key mixed: it is also a string",
+            "copied 1 keys; 3 are left out",
+        ):
+            self.assertIn(text, told)
+        self.assertEqual(target("DBSIZE"), 4)
+        self.assertIn("; 3 differences", self.shell(f"meridian export {SOURCE} --verify", 1))
+        self.assertIn("; 2 differences", self.shell(f"meridian import {SOURCE} --verify", 1))
+        self.shell(f"meridian import {SOURCE} && meridian import {SOURCE} --verify")
+
     def test_a_checkpoint_resumes(self):
         self.sandbox()
         self.redis(7390)("EVAL", "for i = 1, 30000 do redis.call('set', i, i) end", 0)

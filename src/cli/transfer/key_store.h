@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -42,6 +43,30 @@ inline bool IsPermanent(const Error& error) {
   return error.code == ErrorCode::kInvalidArgument || error.code == ErrorCode::kCorrupt;
 }
 
+// Some fields of a hash or members of a set, with the deadlines that they have of their own.
+struct TimedEntries {
+  struct Entry {
+    Bytes name;
+    Bytes value{};
+    std::optional<std::int64_t> deadline_ms{};  // This is by our clock.
+  };
+
+  Bytes key;
+  ByteView type;
+  std::vector<Entry> entries{};
+  std::string refusal{};  // The store's reason, if it has not read or written the deadlines.
+};
+
+class EntryDeadlines {
+ public:
+  virtual ~EntryDeadlines() = default;
+
+  // Fills in the deadlines. An entry that is gone has none.
+  virtual Result<Done> Read(std::uint32_t database, std::vector<TimedEntries>& keys) = 0;
+  // Requires entries that have just been written, each with its value and a deadline.
+  virtual Result<Done> Write(std::uint32_t database, std::vector<TimedEntries>& keys) = 0;
+};
+
 // Every call waits for a store that is briefly unavailable, and fails if it stays so.
 class KeyStore {
  public:
@@ -59,6 +84,10 @@ class KeyStore {
   // Whether it tells when a key expires, by a clock that agrees with ours. Otherwise only the time
   // that is left is used.
   virtual bool has_exact_deadlines() const = 0;
+  // It is null if no field or member can have a TTL of its own.
+  virtual EntryDeadlines* entry_deadlines() { return nullptr; }
+  // Whether a key can have further types beside the one that TYPE reports.
+  virtual bool has_mixed_keys() const { return false; }
 };
 
 // Tells which keys of a store are written, but not in which database.

@@ -1,11 +1,12 @@
 #include "cli/transfer/key_sync.h"
 
 #include <algorithm>
-#include <functional>
+#include <iterator>
 #include <optional>
 #include <utility>
 
 #include "base/double_text.h"
+#include "cli/transfer/sync_round.h"
 
 namespace meridian::cli {
 namespace {
@@ -17,89 +18,15 @@ constexpr std::size_t kSyncEntriesMax = 500;
 // Deadlines that are derived from the time left may differ by so much, and still count as equal.
 constexpr std::int64_t kDeadlineSlackMs = 2000;
 
-struct CollectionCommands {
-  ByteView type;
-  const char* scan;
-  const char* read;
-  const char* add;
-  const char* remove;
-  const char* size;
-  const char* entries;  // This is what messages call them.
-};
-
 constexpr CollectionCommands kCollectionCommands[] = {
     {"hash", "HSCAN", "HGET", "HSET", "HDEL", "HLEN", "fields"},
     {"set", "SSCAN", "SISMEMBER", "SADD", "SREM", "SCARD", "members"},
     {"zset", "ZSCAN", "ZSCORE", "ZADD", "ZREM", "ZCARD", "members"},
 };
 
-struct KeyFacts {
-  bool Exists() const { return type != "none"; }
-
-  Bytes type = "none";
-  std::optional<std::int64_t> deadline_ms{};  // This is by our clock.
-  std::int64_t size = 0;
-};
-
-struct SyncEntry {
-  Bytes name;
-  Bytes value{};
-};
-
-struct SyncJob {
-  Bytes key;
-  KeyFacts from{};
-  KeyFacts to{};
-  const CollectionCommands* commands = nullptr;
-  bool target_existed = false;
-  bool is_open = true;  // Later stages still have work for it.
-  Bytes cursor{};       // It is empty unless a scan of its entries is under way.
-  std::size_t page_entries = 0;
-  std::size_t pages = 0;
-  std::vector<SyncEntry> entries{};  // These are of the current page.
-  KeyOutcome outcome{};
-};
-
-// Collects commands for one store, each with what is to be done with its reply.
-class SyncRound {
- public:
-  using Take = std::function<void(ParsedReply&)>;
-
-  SyncRound(SyncSide side, const char* name) : side_(side), name_(name) {}
-
-  void Add(SyncJob& job, CommandWords words, Take take = nullptr) {
-    commands_.push_back(std::move(words));
-    takers_.emplace_back(&job, std::move(take));
-  }
-
-  // An error ends the job, and becomes its problem.
-  Result<Done> Run() {
-    const std::vector<CommandWords> commands = std::exchange(commands_, {});
-    const auto takers = std::exchange(takers_, {});
-    Result<std::vector<ParsedReply>> replies = side_.store->Ask(side_.database, commands);
-    if (!replies) return replies.failure();
-    for (std::size_t i = 0; i < takers.size(); ++i) {
-      const auto& [job, take] = takers[i];
-      ParsedReply& reply = (*replies)[i];
-      if (reply.IsError() && (job->is_open || job->outcome.problem.empty())) {
-        job->is_open = false;
-        job->outcome.problem = name_ + " refuses " + commands[i][0] + ": " + reply.text;
-        if (reply.text.starts_with("WRONGTYPE"))
-          job->outcome.problem = "its type changed while it was read";
-      }
-      if (job->is_open && take) take(reply);
-    }
-    return Done{};
-  }
-
-  bool is_exact() const { return side_.store->has_exact_deadlines(); }
-
- private:
-  SyncSide side_;
-  std::string name_;
-  std::vector<CommandWords> commands_;
-  std::vector<std::pair<SyncJob*, Take>> takers_;
-};
+bool AreClose(const std::optional<std::int64_t>& one, const std::optional<std::int64_t>& other) {
+  return one && other ? std::abs(*one - *other) <= kDeadlineSlackMs : one == other;
+}
 
 class KeySync {
  public:
@@ -109,8 +36,8 @@ class KeySync {
   Result<Done> Run(std::span<const Bytes> keys, std::vector<KeyOutcome>& outcomes) {
     for (const Bytes& key : keys) jobs_.push_back({key});
     for (const auto stage :
-         {&KeySync::Describe, &KeySync::MatchTypes, &KeySync::SyncStrings, &KeySync::CopyEntries,
-          &KeySync::RemoveOtherEntries, &KeySync::SyncDeadlines}) {
+         {&KeySync::Describe, &KeySync::MatchTypes, &KeySync::FindOtherTypes, &KeySync::SyncStrings,
+          &KeySync::CopyEntries, &KeySync::RemoveOtherEntries, &KeySync::SyncDeadlines}) {
       if (const Result<Done> done = (this->*stage)(); !done) return done.failure();
     }
     for (SyncJob& job : jobs_) outcomes.push_back(std::move(job.outcome));
@@ -191,11 +118,26 @@ class KeySync {
     job.is_open = job.is_open && job.from.Exists();
   }
 
+  // The type that TYPE reports is copied all the same.
+  Result<Done> FindOtherTypes() {
+    if (!source_.has_mixed_keys()) return Done{};
+    for (SyncJob& job : jobs_) {
+      const auto probe = [&](ByteView type, const char* command) {
+        if (!job.is_open || type == job.from.type) return;
+        source_.AddProbe(job, {command, job.key}, [&job, type](ParsedReply& reply) {
+          if (!IsPresent(reply)) return;
+          job.outcome.problem = "it is also a " + Bytes(type) + ", which is left out";
+        });
+      };
+      probe("string", "GET");
+      for (const CollectionCommands& other : kCollectionCommands) probe(other.type, other.size);
+    }
+    return source_.Run();
+  }
+
   bool HasSameDeadline(const SyncJob& job) const {
-    const std::optional<std::int64_t>& from = job.from.deadline_ms;
-    const std::optional<std::int64_t>& to = job.to.deadline_ms;
-    if (!from || !to || (source_.is_exact() && target_.is_exact())) return from == to;
-    return std::abs(*from - *to) <= kDeadlineSlackMs;
+    if (source_.is_exact() && target_.is_exact()) return job.from.deadline_ms == job.to.deadline_ms;
+    return AreClose(job.from.deadline_ms, job.to.deadline_ms);
   }
 
   // Returns the argument of PXAT and PEXPIREAT, or for an inexact target that of PX and PEXPIRE.
@@ -305,20 +247,69 @@ class KeySync {
                                         : read.text == entry.value;
   }
 
-  // Asks the other side for each entry of the pages, and drops those that need nothing.
-  Result<Done> KeepDiffering(SyncRound& other, bool compares_values) {
+  // Returns for each job its present entries, with the deadlines that they have at this side.
+  Result<std::vector<std::vector<SyncEntry>>> ReadDeadlines(SyncRound& side) {
+    std::vector<SyncJob*> asked;
+    std::vector<TimedEntries> pages;
+    for (SyncJob& job : jobs_) {
+      if (!job.is_open || job.entries.empty() || job.commands->type == "zset") continue;
+      if (&side == &target_ && !job.to.Exists()) continue;
+      asked.push_back(&job);
+      pages.push_back({job.key, job.commands->type});
+      for (const SyncEntry& entry : job.entries) pages.back().entries.push_back({entry.name});
+    }
+    if (const auto read = side.RunOnDeadlines(asked, pages, false); !read) return read.failure();
+    std::vector<std::vector<SyncEntry>> by_job(jobs_.size());
+    for (std::size_t i = 0; i < asked.size(); ++i) {
+      by_job[static_cast<std::size_t>(asked[i] - jobs_.data())] = std::move(pages[i].entries);
+    }
+    return by_job;
+  }
+
+  // Drops those entries of the source's pages that the target has with the same value and TTL.
+  Result<Done> KeepDiffering() {
+    const auto wanted = ReadDeadlines(source_);
+    if (!wanted) return wanted.failure();
+    const auto held = ReadDeadlines(target_);
+    if (!held) return held.failure();
     std::vector<std::vector<SyncEntry>> kept(jobs_.size());
     for (std::size_t i = 0; i < jobs_.size(); ++i) {
       SyncJob& job = jobs_[i];
-      if (compares_values && !job.to.Exists()) kept[i] = std::exchange(job.entries, {});
-      for (SyncEntry& entry : job.entries) {
-        other.Add(job, {job.commands->read, job.key, entry.name}, [&, i](ParsedReply& read) {
-          if (compares_values ? !HoldsEntry(job, entry, read) : !IsPresent(read))
-            kept[i].push_back(std::move(entry));
+      for (std::size_t at = 0; at < job.entries.size(); ++at) {
+        SyncEntry& entry = job.entries[at];
+        if (!(*wanted)[i].empty()) entry.deadline_ms = (*wanted)[i][at].deadline_ms;
+        job.has_timed_entries = job.has_timed_entries || entry.deadline_ms;
+        const bool may_be_equal =
+            job.to.Exists() &&
+            ((*held)[i].empty() || AreClose(entry.deadline_ms, (*held)[i][at].deadline_ms));
+        if (!may_be_equal) {
+          kept[i].push_back(std::move(entry));
+          continue;
+        }
+        target_.Add(job, {job.commands->read, job.key, entry.name}, [&, i](ParsedReply& read) {
+          if (!HoldsEntry(job, entry, read)) kept[i].push_back(std::move(entry));
         });
       }
     }
-    Result<Done> done = other.Run();
+    return Keep(target_, kept);
+  }
+
+  // Drops those entries of the target's pages that the source has.
+  Result<Done> KeepSurplus() {
+    std::vector<std::vector<SyncEntry>> kept(jobs_.size());
+    for (std::size_t i = 0; i < jobs_.size(); ++i) {
+      SyncJob& job = jobs_[i];
+      for (SyncEntry& entry : job.entries) {
+        source_.Add(job, {job.commands->read, job.key, entry.name}, [&, i](ParsedReply& read) {
+          if (!IsPresent(read)) kept[i].push_back(std::move(entry));
+        });
+      }
+    }
+    return Keep(source_, kept);
+  }
+
+  Result<Done> Keep(SyncRound& asked, std::vector<std::vector<SyncEntry>>& kept) {
+    Result<Done> done = asked.Run();
     for (std::size_t i = 0; i < jobs_.size(); ++i) jobs_[i].entries = std::move(kept[i]);
     return done;
   }
@@ -344,17 +335,32 @@ class KeySync {
       const Result<bool> has_read = ReadEntries(adds ? source_ : target_);
       if (!has_read) return has_read.failure();
       if (!*has_read) return Done{};
-      if (const Result<Done> read = KeepDiffering(adds ? target_ : source_, adds); !read)
-        return read.failure();
-      for (SyncJob& job : jobs_) {
-        if (!job.is_open || job.entries.empty()) continue;
-        const std::string entries = job.commands->entries;
-        const std::string difference =
-            adds ? "its " + entries + " differ" : "the target has more " + entries;
-        if (Mends(job, difference, !adds)) WriteEntries(job, adds);
-      }
-      if (const Result<Done> written = target_.Run(); !written) return written.failure();
+      if (const auto read = adds ? KeepDiffering() : KeepSurplus(); !read) return read.failure();
+      if (const Result<Done> written = MendEntries(adds); !written) return written.failure();
     }
+  }
+
+  // Writing an entry removes its TTL, so the deadlines follow the values.
+  Result<Done> MendEntries(bool adds) {
+    std::vector<SyncJob*> timed;
+    std::vector<TimedEntries> pages;
+    for (SyncJob& job : jobs_) {
+      if (!job.is_open || job.entries.empty()) continue;
+      const std::string entries = job.commands->entries;
+      const std::string difference =
+          adds ? "its " + entries + (job.has_timed_entries ? " or their TTLs differ" : " differ")
+               : "the target has more " + entries;
+      if (!Mends(job, difference, !adds)) continue;
+      TimedEntries page{job.key, job.commands->type};
+      std::ranges::copy_if(job.entries, std::back_inserter(page.entries),
+                           [](const SyncEntry& entry) { return entry.deadline_ms.has_value(); });
+      WriteEntries(job, adds);
+      if (page.entries.empty()) continue;
+      timed.push_back(&job);
+      pages.push_back(std::move(page));
+    }
+    if (const Result<Done> written = target_.Run(); !written) return written.failure();
+    return target_.RunOnDeadlines(timed, pages, true);
   }
 
   Result<Done> CopyEntries() {
@@ -364,7 +370,8 @@ class KeySync {
     return SyncEntries(true);
   }
 
-  // The target has all entries of the source by now, so it has others only if it is larger.
+  // The target has all entries of the source by now, so it has others only if it is larger. But a
+  // size may still count entries that have expired.
   Result<Done> RemoveOtherEntries() {
     for (SyncJob& job : jobs_) {
       if (!job.is_open || (!job.to.Exists() && job.pages == 1)) continue;
@@ -375,7 +382,8 @@ class KeySync {
     }
     if (const Result<Done> read = RunBoth(); !read) return read.failure();
     for (SyncJob& job : jobs_) {
-      if (job.is_open && job.from.size != job.to.size) BeginEntries(job);
+      const bool is_in_doubt = job.has_timed_entries && job.to.Exists();
+      if (job.is_open && (job.from.size != job.to.size || is_in_doubt)) BeginEntries(job);
     }
     return SyncEntries(false);
   }

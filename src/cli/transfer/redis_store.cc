@@ -6,6 +6,8 @@
 
 #include "base/cluster_slot.h"
 #include "cli/transfer/cluster_nodes.h"
+#include "cli/transfer/field_deadlines.h"
+#include "cli/transfer/server_info.h"
 #include "io/loop/clocks.h"
 #include "io/process/this_process.h"
 #include "types/string.h"
@@ -31,39 +33,6 @@ bool IsTransient(const ParsedReply& reply) {
          std::ranges::any_of(kPrefixes, [&](ByteView one) { return reply.text.starts_with(one); });
 }
 
-Result<std::vector<ParsedReply>> UnlessTransient(Result<std::vector<ParsedReply>> replies) {
-  if (!replies) return replies;
-  const auto transient = std::ranges::find_if(*replies, IsTransient);
-  if (transient == replies->end()) return replies;
-  // A redirection alone loses nothing. The cluster's identity shows that slots have moved.
-  return Fail(transient->text.starts_with("ERR") ? ErrorCode::kIo : ErrorCode::kOverloaded,
-              transient->text);
-}
-
-// Returns "name:value" from a reply to INFO, up to a comma or the end of its line.
-Bytes InfoField(const ParsedReply& info, const Bytes& name) {
-  const std::size_t begin = info.IsError() ? Bytes::npos : info.text.find(name + ':');
-  if (begin == Bytes::npos) return {};
-  return info.text.substr(begin, info.text.find_first_of(",\r", begin) - begin);
-}
-
-std::int64_t KeysInInfo(const ParsedReply& info) {
-  static constexpr ByteView kCount = ":keys=";
-  std::int64_t keys = 0;
-  for (ByteView rest = info.text; rest.find(kCount) != ByteView::npos;) {
-    rest.remove_prefix(rest.find(kCount) + kCount.size());
-    keys += types::IntegerIn(rest.substr(0, rest.find(','))).value_or(0);
-  }
-  return keys;
-}
-
-Bytes HelloField(const ParsedReply& hello, ByteView name) {
-  for (std::size_t i = 0; i + 1 < hello.list.size(); i += 2) {
-    if (hello.list[i].text == name) return hello.list[i + 1].text;
-  }
-  return {};
-}
-
 Failure RefusedByStore(const RedisUrl& server, const std::string& command,
                        const ParsedReply& reply) {
   return Fail(ErrorCode::kInvalidArgument,
@@ -72,19 +41,48 @@ Failure RefusedByStore(const RedisUrl& server, const std::string& command,
 
 }  // namespace
 
+// A redirection alone loses nothing. The cluster's identity shows that slots have moved.
+Result<RedisStore::Replies> RedisStore::UnlessTransient(Result<Replies> replies) {
+  if (!replies) return replies;
+  const auto transient = std::ranges::find_if(*replies, IsTransient);
+  if (transient == replies->end()) return replies;
+  if (transient->text.starts_with("ERR")) ++disruptions_;
+  return Fail(ErrorCode::kOverloaded, transient->text);
+}
+
+bool RedisStore::ShowsRestarts() const {
+  return !processes_.empty() && std::ranges::none_of(processes_, [](const auto& process) {
+    return process.second.run_id.empty();
+  });
+}
+
+// Servers and proxies close idle connections, so the first loss is repaired at once and in silence.
+// It is no disruption if the servers would show a restart, unless a write may still be under way.
 template <class Attempt>
 auto RedisStore::Patiently(const Attempt& attempt) -> decltype(attempt()) {
-  const Instant until = io::Now().monotonic + kStorePatience;
-  for (bool is_first = true;; is_first = false) {
+  bool may_have_idled = !connections_.empty();
+  for (Instant until = kNever;;) {
+    const Instant began = io::Now().monotonic;
     const Result<StoreState> inspected = must_inspect_ ? InspectOnce() : StoreState();
     auto outcome = inspected ? attempt() : inspected.failure();
     must_inspect_ = !outcome;
     if (outcome) return outcome;
-    const ErrorCode code = outcome.error().code;
+    const Instant now = io::Now().monotonic;
+    const bool is_lost = outcome.error().code == ErrorCode::kIo;
     connections_.clear();  // Replies may still be under way on any of them.
-    if (code == ErrorCode::kIo) ++disruptions_;
-    if (IsPermanent(outcome.error()) || io::Now().monotonic > until) return outcome;
-    if (is_first && options_.on_wait) options_.on_wait(outcome.error());
+    if (std::exchange(may_have_idled, false) && is_lost) {
+      const bool has_hung = now - began > kStorePatience;
+      if (has_hung && options_.on_wait) options_.on_wait(outcome.error());
+      if (!ShowsRestarts() || (has_hung && !options_.is_source)) ++disruptions_;
+      continue;
+    }
+    if (is_lost) ++disruptions_;
+    if (IsPermanent(outcome.error())) return outcome;
+    if (until == kNever) {
+      until = began + kStorePatience;
+      if (options_.on_wait) options_.on_wait(outcome.error());
+    }
+    if (now > until) return outcome;
     io::SleepFor(kBetweenAttempts);
     ++next_address_;
     static_cast<void>(FindShards());  // If this fails, so does the next attempt.
@@ -100,6 +98,7 @@ Result<std::unique_ptr<RedisStore>> RedisStore::Open(RedisStoreOptions options) 
 // HELLO needs no permission. A server that lacks it has no access control either.
 Result<Done> RedisStore::Discover() {
   if (const Result<Done> found = FindShards(); !found) return found.failure();
+  bool may_have_several = true;
   if (!options_.region_databases) {
     const Result<Replies> told =
         AskServer(shards_.front(), 0, {{"HELLO", "2"}, {"CLUSTER", "NODES"}});
@@ -109,46 +108,66 @@ Result<Done> RedisStore::Discover() {
     if (mode == "sentinel")
       return Fail(ErrorCode::kInvalidArgument, "this is a Sentinel; name the primary itself");
     is_cluster_ = mode == "cluster" || !told->back().IsError();
+    // Valkey 9 is the first release whose clusters can have several databases.
+    may_have_several = !is_cluster_ || MajorVersionIn(hello) >= 9;
     if (is_cluster_) options_.tls.other_name = shards_.front().host;
     if (const Result<Done> found = FindShards(); !found) return found.failure();
   }
-  if (const Result<Done> found = FindDatabases(); !found) return found.failure();
+  if (const Result<Done> found = FindDatabases(may_have_several); !found) return found.failure();
   return ProbeDeadlines();
 }
 
-Result<Done> RedisStore::FindDatabases() {
+// The shards of a cluster need not have the same number of databases.
+Result<Done> RedisStore::FindDatabases(bool may_have_several) {
   const std::optional<std::uint32_t> named = options_.addresses.front().database;
   databases_ = options_.region_databases.value_or(std::set{named.value_or(0)});
-  if (options_.region_databases || named || is_cluster_) return Done{};
-  static constexpr std::uint32_t kProbedAtOnce = 32;
-  for (std::uint32_t first = 0;; first += kProbedAtOnce) {
-    std::vector<CommandWords> selects;
-    for (std::uint32_t i = 0; i < kProbedAtOnce; ++i)
-      selects.push_back({"SELECT", std::to_string(first + i)});
-    const Result<Replies> replies = AskServer(shards_.front(), 0, selects);
+  if (options_.region_databases || named) return Done{};
+  for (const RedisUrl& server : shards_) {
+    const Result<std::uint32_t> count = CountDatabases(server, may_have_several);
     connections_.clear();
-    if (!replies) return replies.failure();
-    for (std::uint32_t i = 0; i < kProbedAtOnce; ++i) {
-      const ParsedReply& reply = (*replies)[i];
-      if (reply.text.starts_with("NOPERM")) {
-        return Fail(
-            ErrorCode::kInvalidArgument,
-            "this user may not SELECT, so other databases would be missed; end the URL with /0");
-      }
-      if (reply.IsError()) return Done{};
-      databases_.insert(first + i);
-    }
+    if (!count) return count.failure();
+    database_counts_[ToString(server)] = *count;
+    for (std::uint32_t number = 0; number < *count; ++number) databases_.insert(number);
   }
+  return Done{};
+}
+
+// Bisects for the first number that SELECT refuses. A server that takes even the highest ignores
+// SELECT, as Kvrocks does.
+Result<std::uint32_t> RedisStore::CountDatabases(const RedisUrl& server, bool may_have_several) {
+  static constexpr std::uint32_t kNoDatabase = INT32_MAX;
+  std::uint32_t taken = 0;
+  std::uint32_t refused = kNoDatabase;
+  for (std::uint32_t number = kNoDatabase; number != taken;
+       number = std::min(2 * taken + 1, taken + (refused - taken) / 2)) {
+    const Result<Replies> told =
+        UnlessTransient(AskServer(server, 0, {{"SELECT", std::to_string(number)}}));
+    if (!told) return told.failure();
+    const ParsedReply& reply = told->front();
+    if (!reply.IsError() && number == kNoDatabase) break;
+    if (may_have_several && number != kNoDatabase && reply.text.starts_with("NOPERM")) {
+      return Fail(
+          ErrorCode::kInvalidArgument,
+          "this user may not SELECT, so other databases would be missed; end the URL with /0");
+    }
+    (reply.IsError() ? refused : taken) = number;
+  }
+  return taken + 1;
 }
 
 // An ACL may deny the key of the probe, and still allow the command.
 Result<Done> RedisStore::ProbeDeadlines() {
   has_exact_deadlines_ = true;
+  entry_deadlines_ = options_.region_deadlines;
   for (const RedisUrl& server : shards_) {
     const auto sent_ms = static_cast<std::int64_t>(EpochMilliseconds(io::Now().wall));
-    const Result<Replies> told = AskServer(server, databases_.empty() ? 0 : *databases_.begin(),
-                                           {{"TIME"}, {"PEXPIRETIME", "probe"}});
+    const Result<Replies> told =
+        AskServer(server, databases_.empty() ? 0 : *databases_.begin(),
+                  {{"TIME"}, {"HPTTL", "probe", "FIELDS", "1", "probe"}, {"PEXPIRETIME", "probe"}});
     if (!told) return told.failure();
+    if (!entry_deadlines_ && !IsUnknownCommand((*told)[1])) {
+      entry_deadlines_ = std::make_shared<FieldDeadlines>(*this, io::Now);
+    }
     const std::vector<ParsedReply>& time = told->front().list;
     const auto part = [&](std::size_t i) { return types::IntegerIn(time[i].text).value_or(0); };
     const Bytes& error = told->back().text;
@@ -251,14 +270,15 @@ Result<RedisStore::Replies> RedisStore::AskOnce(std::uint32_t database,
     if (!reply) return reply.failure();
     replies.push_back(std::move(*reply));
   }
-  if (const Result<Done> followed = FollowAsks(commands, replies); !followed)
+  if (const Result<Done> followed = FollowAsks(database, commands, replies); !followed)
     return followed.failure();
   return UnlessTransient(std::move(replies));
 }
 
 // While a slot moves, a key that has left already is asked for at its new node: "ASK slot
 // host:port".
-Result<Done> RedisStore::FollowAsks(const std::vector<CommandWords>& commands, Replies& replies) {
+Result<Done> RedisStore::FollowAsks(std::uint32_t database,
+                                    const std::vector<CommandWords>& commands, Replies& replies) {
   for (std::size_t i = 0; i < replies.size(); ++i) {
     const Bytes& error = replies[i].text;
     if (!replies[i].IsError() || !error.starts_with("ASK ")) continue;
@@ -267,7 +287,7 @@ Result<Done> RedisStore::FollowAsks(const std::vector<CommandWords>& commands, R
     RedisUrl server = shards_[shard_of_slot_[SlotOf(commands[i][1])]];
     if (colon > host) server.host = error.substr(host, colon - host);
     server.port = static_cast<std::uint16_t>(types::IntegerIn(error.substr(colon + 1)).value_or(0));
-    Result<Replies> asked = AskServer(server, 0, {{"ASKING"}, commands[i]});
+    Result<Replies> asked = AskServer(server, database, {{"ASKING"}, commands[i]});
     if (!asked) return asked.failure();
     replies[i] = std::move(asked->back());
   }
@@ -289,11 +309,13 @@ Result<std::vector<ParsedReply>> RedisStore::Ask(std::uint32_t database,
 
 Result<KeyPageOfStore> RedisStore::Scan(std::uint32_t database, std::size_t shard,
                                         const Bytes& cursor, const Bytes& pattern) {
+  // If the shard has left the cluster, its identity has changed, and the scan is repeated.
+  const auto server = [&] { return shards_[std::min(shard, shards_.size() - 1)]; };
+  const auto count = database_counts_.find(ToString(server()));
+  if (count != database_counts_.end() && database >= count->second) return KeyPageOfStore{"0", {}};
   Result<Replies> replies = Patiently([&] {
-    // If the shard has left the cluster, its identity has changed, and the scan is repeated.
-    const RedisUrl& server = shards_[std::min(shard, shards_.size() - 1)];
     return UnlessTransient(
-        AskServer(server, database, {{"SCAN", cursor, "MATCH", pattern, "COUNT", "500"}}));
+        AskServer(server(), database, {{"SCAN", cursor, "MATCH", pattern, "COUNT", "500"}}));
   });
   if (!replies) return replies.failure();
   ParsedReply& reply = replies->front();
@@ -315,7 +337,7 @@ Result<Done> RedisStore::CheckServer(const RedisUrl& server, const ParsedReply& 
     return Fail(is_cluster_ ? ErrorCode::kOverloaded : ErrorCode::kInvalidArgument,
                 name + " is a replica, which may lag; --follow needs the primary");
   }
-  const Process now{InfoField(info, "run_id"), KeysInInfo(info)};
+  const Process now{ProcessIn(info), HasRunId(info) ? KeysInInfo(info) : 0};
   Process& known = processes_.try_emplace(name, now).first->second;
   if (options_.is_source && now.run_id != known.run_id && 2 * now.keys < known.keys) {
     return Fail(ErrorCode::kCorrupt, name + " has restarted with " + std::to_string(now.keys) +
@@ -343,9 +365,9 @@ Result<StoreState> RedisStore::InspectOnce() {
     const Result<Done> checked =
         told ? CheckServer(server, (*told)[1], told->front()) : told.failure();
     if (!checked) return checked.failure();
-    const Bytes run = InfoField(told->front(), "run_id");
+    const Bytes run = ProcessIn(told->front());
     state.history += run + InfoField(told->front(), "master_replid");
-    state.shows_restarts = state.shows_restarts && !run.empty();
+    state.shows_restarts = state.shows_restarts && HasRunId(told->front());
     state.identity += ToString(server) + run + InfoField(told->back(), "cmdstat_swapdb");
     for (const ClusterPrimary& primary : PrimariesIn(is_cluster_ ? told->back().text : Bytes())) {
       state.is_settled = state.is_settled && !primary.moves_slots;

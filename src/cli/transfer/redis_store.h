@@ -17,6 +17,7 @@ struct RedisStoreOptions {
   io::redis::RedisTls tls{};
   // These are the databases of a region. Those of a Redis are found out.
   std::optional<std::set<std::uint32_t>> region_databases{};
+  std::shared_ptr<EntryDeadlines> region_deadlines{};
   bool is_source = false;      // It fails for good if a server restarts without most of its keys.
   bool needs_primary = false;  // It fails for good if the server is a replica, or becomes one.
   std::function<void(const Error&)> on_wait{};  // This is called when a call begins to retry.
@@ -34,6 +35,8 @@ class RedisStore final : public KeyStore {
 
   const std::set<std::uint32_t>& databases() const override { return databases_; }
   bool has_exact_deadlines() const override { return has_exact_deadlines_; }
+  EntryDeadlines* entry_deadlines() override { return entry_deadlines_.get(); }
+  bool has_mixed_keys() const override { return options_.region_databases.has_value(); }
 
   // Opens one more connection to each shard.
   Result<std::vector<std::unique_ptr<io::redis::RedisLink>>> OpenLinks();
@@ -53,7 +56,8 @@ class RedisStore final : public KeyStore {
   explicit RedisStore(RedisStoreOptions options) : options_(std::move(options)) {}
 
   Result<Done> Discover();
-  Result<Done> FindDatabases();
+  Result<Done> FindDatabases(bool may_have_several);
+  Result<std::uint32_t> CountDatabases(const io::redis::RedisUrl& server, bool may_have_several);
   Result<Done> ProbeDeadlines();
   // Chooses a server that answers, and asks it for the cluster's primaries.
   Result<Done> FindShards();
@@ -62,10 +66,13 @@ class RedisStore final : public KeyStore {
   Result<Replies> AskServer(const io::redis::RedisUrl& server, std::uint32_t database,
                             const std::vector<CommandWords>& commands);
   Result<Replies> AskOnce(std::uint32_t database, const std::vector<CommandWords>& commands);
-  Result<Done> FollowAsks(const std::vector<CommandWords>& commands, Replies& replies);
+  Result<Done> FollowAsks(std::uint32_t database, const std::vector<CommandWords>& commands,
+                          Replies& replies);
+  Result<Replies> UnlessTransient(Result<Replies> replies);
   Result<Done> CheckServer(const io::redis::RedisUrl& server, const ParsedReply& hello,
                            const ParsedReply& info);
   Result<StoreState> InspectOnce();
+  bool ShowsRestarts() const;
   // Repeats the attempt while it fails in a way that may pass.
   template <class Attempt>
   auto Patiently(const Attempt& attempt) -> decltype(attempt());
@@ -74,11 +81,13 @@ class RedisStore final : public KeyStore {
   bool is_cluster_ = false;
   bool must_inspect_ = false;  // A new connection may have reached another process.
   bool has_exact_deadlines_ = false;
+  std::shared_ptr<EntryDeadlines> entry_deadlines_;
   std::set<std::uint32_t> databases_;
   std::vector<io::redis::RedisUrl> shards_;
   std::vector<std::size_t> shard_of_slot_;
   std::map<std::string, Connection> connections_;  // These are keyed by address.
   std::map<std::string, Process> processes_;       // So are these, as they were inspected last.
+  std::map<std::string, std::uint32_t> database_counts_;  // So are these.
   std::size_t next_address_ = 0;
   std::uint64_t disruptions_ = 0;
 };

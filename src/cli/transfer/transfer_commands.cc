@@ -8,6 +8,7 @@
 #include "cli/admin/region_survey.h"
 #include "cli/exit_codes.h"
 #include "cli/text.h"
+#include "cli/transfer/region_deadlines.h"
 #include "cli/transfer/transfer_runs.h"
 #include "io/loop/clocks.h"
 #include "io/process/files.h"
@@ -37,10 +38,27 @@ void TellWaiting(const Error& error) {
   Complain("the copy is held up, so do not switch: " + Escaped(error.message));
 }
 
+std::string PasswordOfEnvironment() {
+  return io::EnvironmentVariable("REDISCLI_AUTH").value_or("");
+}
+
+// The word in redis://WORD@host is a password. Release 0.3 read it as a user, whose password came
+// from the environment, so that reading is tried too, and first if the environment has one.
+io::redis::RedisUrl ChooseLogin(const io::redis::RedisUrl& url, const io::redis::RedisTls& tls) {
+  if (!url.has_lone_password) return url;
+  io::redis::RedisUrl first = url;
+  io::redis::RedisUrl second = url;
+  second.user = std::exchange(second.password, PasswordOfEnvironment());
+  if (!second.password.empty()) std::swap(first, second);
+  const auto link = io::redis::RedisLink::Open(first, tls);
+  const bool is_refused = !link && IsPermanent(link.error());
+  return is_refused && io::redis::RedisLink::Open(second, tls) ? second : first;
+}
+
 Result<RedisStoreOptions> OutsideOptionsOf(const TransferArguments& arguments) {
   Result<io::redis::RedisUrl> url = io::redis::ParseRedisUrl(arguments.url);
   if (!url) return url.failure();
-  if (url->password.empty()) url->password = io::EnvironmentVariable("REDISCLI_AUTH").value_or("");
+  if (url->password.empty()) url->password = PasswordOfEnvironment();
   RedisStoreOptions options{{*url}, arguments.tls};
   options.is_source = !arguments.exports;
   options.needs_primary = arguments.follows;
@@ -91,7 +109,9 @@ Result<RedisStoreOptions> RegionOptionsOf(const topology::Topology& topology,
                 "region " + region.name +
                     " serves no Redis clients: give its nodes a `redis` port in the topology file");
   }
+  std::map<std::uint32_t, std::string> spaces;
   for (const auto& [number, space] : RedisNamespacesOf(topology)) {
+    spaces[number] = space->name;
     if (topology.FindPlacement(space->placement)->IsServedIn(region.id)) {
       options.region_databases->insert(number);
     } else if (exports) {
@@ -99,6 +119,7 @@ Result<RedisStoreOptions> RegionOptionsOf(const topology::Topology& topology,
                ", and is not exported");
     }
   }
+  options.region_deadlines = std::make_shared<RegionDeadlines>(topology, region.id, spaces);
   return options;
 }
 
@@ -159,16 +180,17 @@ int ExitOfTransfer(const Error& error) {
 }
 
 int RunTransfer(const CommonOptions& common, const TransferArguments& arguments) {
-  const Result<RedisStoreOptions> of_outside = OutsideOptionsOf(arguments);
+  Result<RedisStoreOptions> of_outside = OutsideOptionsOf(arguments);
   if (!of_outside) return ExitOfTransfer(of_outside.error());
   const std::optional<topology::Topology> topology = TopologyOrComplain(common);
   const topology::Region* const region =
       topology ? RegionOrComplain(*topology, arguments.region) : nullptr;
   if (region == nullptr) return kExitUsage;
-  const io::redis::RedisUrl& url = of_outside->addresses.front();
+  io::redis::RedisUrl& url = of_outside->addresses.front();
   const bool exports_all = arguments.exports && !arguments.database && !url.database;
   const Result<RedisStoreOptions> of_region = RegionOptionsOf(*topology, *region, exports_all);
   if (!of_region) return ExitOfTransfer(of_region.error());
+  url = ChooseLogin(url, of_outside->tls);
   const auto outside = RedisStore::Open(*of_outside);
   if (!outside) return ExitOfTransfer(outside.error());
   const auto inside = RedisStore::Open(*of_region);
@@ -201,8 +223,7 @@ void AddTransferCommand(CLI::App& app, const CommonOptions& common, int& exit_co
                                                   : "Copy keys from a Redis or a Redis Cluster");
   const auto arguments = std::make_shared<TransferArguments>();
   arguments->exports = exports;
-  command
-      .add_option("URL", arguments->url, "redis[s]://[[USER][:PASSWORD]@]HOST[:PORT][/DATABASE]")
+  command.add_option("URL", arguments->url, "redis[s]://[[USER:]PASSWORD@]HOST[:PORT][/DATABASE]")
       ->required();
   command.add_option("--region,-r", arguments->region,
                      "The region to use (default: the topology's first)");

@@ -30,7 +30,7 @@ std::string DecodeUserInfo(std::string_view text) {
 Failure NoRedisUrl(const std::string& why) {
   return Fail(ErrorCode::kInvalidArgument,
               "invalid Redis URL: " + why +
-                  "; it has the form redis[s]://[[USER][:PASSWORD]@]HOST[:PORT][/DATABASE]");
+                  "; it has the form redis[s]://[[USER:]PASSWORD@]HOST[:PORT][/DATABASE]");
 }
 
 }  // namespace
@@ -43,8 +43,10 @@ Result<RedisUrl> ParseRedisUrl(const std::string& text) {
   if (const std::size_t at = rest.rfind('@'); at != std::string_view::npos) {
     const std::string_view who = rest.substr(0, at);
     const std::size_t colon = who.find(':');
-    url.user = DecodeUserInfo(who.substr(0, colon));
-    if (colon != std::string_view::npos) url.password = DecodeUserInfo(who.substr(colon + 1));
+    const bool has_colon = colon != std::string_view::npos;
+    if (has_colon) url.user = DecodeUserInfo(who.substr(0, colon));
+    url.password = DecodeUserInfo(has_colon ? who.substr(colon + 1) : who);
+    url.has_lone_password = !has_colon && !who.empty();
     rest.remove_prefix(at + 1);
   }
   if (const std::size_t slash = rest.find('/'); slash != std::string_view::npos) {

@@ -1,6 +1,7 @@
 // The address of a Redis server.
 //
 //     rediss://reader:se%2Fcret@cache.example:6380/2
+//     redis://secret@cache.example                        a password, as for redis-cli
 
 #pragma once
 
@@ -19,6 +20,7 @@ struct RedisUrl {
   std::string password{};  // Without a user and a password, nobody logs in.
   std::optional<std::uint32_t> database{};
   bool uses_tls = false;
+  bool has_lone_password = false;  // No colon stood before it, so it may be meant as a user.
 };
 
 // User and password are percent-decoded. No error repeats any part of the text, which may be
