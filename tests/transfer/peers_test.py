@@ -225,6 +225,19 @@ class KvrocksTest(PeerCases, SandboxTest):
         servers[0]("AUTH", "secret")
         return "redis://secret@127.0.0.1:7390"
 
+    def test_a_scan_goes_on_when_its_cursor_is_forgotten(self):
+        self.sandbox()
+        peer, region = self.server(), self.connect(7131)
+        peer.many([("SET", f"k{number}", 1) for number in range(8000)])
+        copy = self.start(f"meridian import {SOURCE}", "import.log")
+        eventually(lambda: region("EXISTS", "k2000"))
+        copy.send_signal(signal.SIGSTOP)
+        for _ in range(17):
+            peer.many([("SCAN", 0, "COUNT", 1)] * 1000)
+        copy.send_signal(signal.SIGCONT)
+        self.assertEqual(copy.wait(120), 0)
+        self.assertIn("copied 8,000 keys", (self.folder / "import.log").read_text())
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -33,6 +33,19 @@ bool IsTransient(const ParsedReply& reply) {
          std::ranges::any_of(kPrefixes, [&](ByteView one) { return reply.text.starts_with(one); });
 }
 
+// Kvrocks forgets a cursor after 16,384 others, and then starts over. Copying one page of large
+// keys can take as many, so the scan would never end. Its keys come in order, so our cursor also
+// holds the last of them, behind a space.
+void SkipKeysAlreadyMet(const Bytes& cursor, KeyPageOfStore& page) {
+  if (!std::ranges::is_sorted(page.keys)) return;
+  const std::size_t space = cursor.find(' ');
+  const Bytes met = space == Bytes::npos ? Bytes() : cursor.substr(space);
+  if (!met.empty()) {
+    page.keys.erase(page.keys.begin(), std::ranges::upper_bound(page.keys, met.substr(1)));
+  }
+  if (page.cursor != "0") page.cursor += page.keys.empty() ? met : ' ' + page.keys.back();
+}
+
 Failure RefusedByStore(const RedisUrl& server, const std::string& command,
                        const ParsedReply& reply) {
   return Fail(ErrorCode::kInvalidArgument,
@@ -314,14 +327,16 @@ Result<KeyPageOfStore> RedisStore::Scan(std::uint32_t database, std::size_t shar
   const auto count = database_counts_.find(ToString(server()));
   if (count != database_counts_.end() && database >= count->second) return KeyPageOfStore{"0", {}};
   Result<Replies> replies = Patiently([&] {
-    return UnlessTransient(
-        AskServer(server(), database, {{"SCAN", cursor, "MATCH", pattern, "COUNT", "500"}}));
+    return UnlessTransient(AskServer(
+        server(), database,
+        {{"SCAN", cursor.substr(0, cursor.find(' ')), "MATCH", pattern, "COUNT", "500"}}));
   });
   if (!replies) return replies.failure();
   ParsedReply& reply = replies->front();
   if (reply.list.size() != 2) return RefusedByStore(shards_.front(), "SCAN", reply);
   KeyPageOfStore page{std::move(reply.list[0].text), {}};
   for (ParsedReply& key : reply.list[1].list) page.keys.push_back(std::move(key.text));
+  if (scans_in_order_) SkipKeysAlreadyMet(cursor, page);
   return page;
 }
 
@@ -337,6 +352,7 @@ Result<Done> RedisStore::CheckServer(const RedisUrl& server, const ParsedReply& 
     return Fail(is_cluster_ ? ErrorCode::kOverloaded : ErrorCode::kInvalidArgument,
                 name + " is a replica, which may lag; --follow needs the primary");
   }
+  scans_in_order_ = !is_cluster_ && !InfoField(info, "kvrocks_version").empty();
   const Process now{ProcessIn(info), HasRunId(info) ? KeysInInfo(info) : 0};
   Process& known = processes_.try_emplace(name, now).first->second;
   if (options_.is_source && now.run_id != known.run_id && 2 * now.keys < known.keys) {

@@ -81,6 +81,7 @@ class RedisStore final : public KeyStore {
   bool is_cluster_ = false;
   bool must_inspect_ = false;  // A new connection may have reached another process.
   bool has_exact_deadlines_ = false;
+  bool scans_in_order_ = false;
   std::shared_ptr<EntryDeadlines> entry_deadlines_;
   std::set<std::uint32_t> databases_;
   std::vector<io::redis::RedisUrl> shards_;
