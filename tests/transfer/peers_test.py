@@ -3,11 +3,12 @@
 import os
 import re
 import signal
+import subprocess
 import time
 import unittest
 from pathlib import Path
 
-from harness import ROOT, SandboxTest, eventually
+from harness import ROOT, Client, SandboxTest, eventually
 from transfer_test import CLUSTER_PORTS, SOURCE, ClusterClient, contents, write_of
 
 PEERS = Path(os.environ["MERIDIAN_PEERS"]).resolve()
@@ -21,21 +22,21 @@ class PeerCases:
     options = "--save ''"
     has_databases = True
 
-    def server(self, port=7390, options=""):
+    def server(self, port: int = 7390, options: str = "") -> Client:
         line = f"{PEERS / self.program} --bind 127.0.0.1 --port {port} {self.options} {options}"
         self.start(line, f"{port}.log")
         client = self.connect(port)
         eventually(lambda: client("PING"))
         return client
 
-    def fill(self, client):
+    def fill(self, client: Client | ClusterClient) -> None:
         client.many([write_of(number, number) for number in NUMBERS])
         client.many([("EXPIRE", f"k{number}", 90000) for number in NUMBERS[::3]])
 
-    def assert_equal_keys(self, one, other):
+    def assert_equal_keys(self, one: Client | ClusterClient, other: Client) -> None:
         """Redis 6.2 has no PEXPIRETIME, and each server prints scores in its own way."""
 
-        def read(client):
+        def read(client: Client | ClusterClient) -> tuple[list, list]:
             values, ttls = contents(
                 lambda commands: client.many(
                     [
@@ -52,21 +53,21 @@ class PeerCases:
 
         self.assertEqual(read(one), read(other))
 
-    def url(self, *servers):
+    def url(self, *servers: Client) -> str:
         """Creates the manual's user."""
         line = re.search(r"ACL SETUSER .*", (ROOT / "docs/import.md").read_text())[0]
         for port in CLUSTER_PORTS[: len(servers)]:
             self.assertEqual(self.shell(f"redis-cli -p {port} {line}"), "OK\n")
         return "redis://mover:secret@127.0.0.1:7390"
 
-    def finish(self, follower):
+    def finish(self, follower: subprocess.Popen) -> str:
         follower.send_signal(signal.SIGINT)
         code = follower.wait(60)
         told = (self.folder / "follow.log").read_text()
         self.assertEqual(code, 0, told)
         return told
 
-    def test_import_follow_and_export(self):
+    def test_import_follow_and_export(self) -> None:
         self.sandbox()
         peer, region = self.server(), self.connect(7131)
         self.fill(peer)
@@ -89,7 +90,7 @@ class PeerCases:
         self.shell(f"meridian export {way_back} && meridian export {way_back} --verify")
         self.assert_equal_keys(peer, region)
 
-    def test_idle_connections_may_be_closed(self):
+    def test_idle_connections_may_be_closed(self) -> None:
         """The source's connection idles while the import waits for a region that is paused."""
         self.sandbox()
         peer = self.server(options="--timeout 1")
@@ -113,7 +114,7 @@ class PeerCases:
 class ClusterCases(PeerCases):
     cluster_options = ""
 
-    def cluster(self):
+    def cluster(self) -> ClusterClient:
         nodes = [
             self.server(
                 port,
@@ -126,7 +127,7 @@ class ClusterCases(PeerCases):
         eventually(lambda: all(b"cluster_state:ok" in node("CLUSTER", "INFO") for node in nodes))
         return ClusterClient(nodes)
 
-    def test_a_cluster_is_imported(self):
+    def test_a_cluster_is_imported(self) -> None:
         self.sandbox()
         peer = self.cluster()
         self.fill(peer)
@@ -136,7 +137,7 @@ class ClusterCases(PeerCases):
 
 
 class FieldTtlCases(ClusterCases):
-    def test_the_ttls_of_fields_go_both_ways(self):
+    def test_the_ttls_of_fields_go_both_ways(self) -> None:
         self.sandbox()
         peer, region = self.server(), self.connect(7131)
         fields = [f"f{number}" for number in range(1500)]
@@ -157,7 +158,7 @@ class FieldTtlCases(ClusterCases):
         self.finish(follower)
         eventually(lambda: region("HEXISTS", "hash", "f1") == 0)
 
-        def deadlines():
+        def deadlines() -> list[int]:
             told = peer("HPEXPIRETIME", "hash", "FIELDS", len(fields) - 2, "f0", *fields[3:])
             return [*told.items, peer("PEXPIRETIME", "hash")]
 
@@ -185,7 +186,7 @@ class ValkeyTest(FieldTtlCases, SandboxTest):
     program = "valkey-server-9/bin/valkey-server"
     cluster_options = "--cluster-databases 4"
 
-    def test_all_databases_of_a_cluster_go_both_ways(self):
+    def test_all_databases_of_a_cluster_go_both_ways(self) -> None:
         self.sandbox()
         peer, region = self.cluster(), self.connect(7131)
         url = self.url(*peer.nodes)
@@ -220,12 +221,12 @@ class KvrocksTest(PeerCases, SandboxTest):
     options = "--dir kvrocks --workers 1"
     has_databases = False
 
-    def url(self, *servers):
+    def url(self, *servers: Client) -> str:
         servers[0]("CONFIG", "SET", "requirepass", "secret")
         servers[0]("AUTH", "secret")
         return "redis://secret@127.0.0.1:7390"
 
-    def test_a_scan_goes_on_when_its_cursor_is_forgotten(self):
+    def test_a_scan_goes_on_when_its_cursor_is_forgotten(self) -> None:
         self.sandbox()
         peer, region = self.server(), self.connect(7131)
         peer.many([("SET", f"k{number}", 1) for number in range(8000)])

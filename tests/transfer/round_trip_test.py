@@ -6,7 +6,7 @@ import random
 import unittest
 import urllib.request
 
-from harness import SandboxTest
+from harness import Client, SandboxTest
 
 SEED = int(os.environ.get("SEED", "1"))
 TOP, STEP = 2**63 - 1, 2**53
@@ -17,7 +17,7 @@ TEXTS = [b"", b"ten", b"007", b"\x00\xff", str(TOP).encode(), str(TOP + 1).encod
 DEADLINES = [None, None, 2**41 + 2**40, 2**62]
 
 
-def writes(dice):
+def writes(dice: random.Random) -> list[tuple]:
     """Returns the commands that make the keys. Each call gives the same keys the same types."""
     commands = [("SET", "large", dice.randbytes(1 << 20)), ("SET", b"k" * 1024, dice.random())]
     numbers = dice.sample(NUMBERS, len(NUMBERS))
@@ -45,7 +45,7 @@ def writes(dice):
     return commands
 
 
-def contents(client):
+def contents(client: Client) -> tuple[dict, dict]:
     """Returns the value of each key, and its deadline."""
     values, deadlines = {}, {}
     for key in client("KEYS", "*").items:
@@ -64,14 +64,14 @@ def contents(client):
     return values, deadlines
 
 
-def http(path, body=None):
+def http(path: str, body: dict | None = None) -> dict:
     data = body and json.dumps(body).encode()
     with urllib.request.urlopen(f"http://127.0.0.1:7101{path}", data) as response:
         return json.load(response)
 
 
 class RoundTripTest(SandboxTest):
-    def assert_holds(self, client, wanted, left_out=()):
+    def assert_holds(self, client: Client, wanted: tuple, left_out: tuple = ()) -> None:
         """A restore by writes sends the time that is left, so a deadline moves by its delay."""
         values, deadlines = contents(client)
         self.assertEqual(values.keys(), wanted[0].keys() - set(left_out))
@@ -79,12 +79,12 @@ class RoundTripTest(SandboxTest):
             self.assertEqual(value, wanted[0][key], f"seed {SEED}, key {key[:20]}")
             self.assertLess(abs(deadlines[key] - wanted[1][key]), 600_000, key[:20])
 
-    def new_system(self, *settings):
+    def new_system(self, *settings: str) -> Client:
         self.shell("meridian dev down --purge")
         self.sandbox(settings=settings)
         return self.connect(7131)
 
-    def test_all_that_is_stored_comes_back(self):
+    def test_all_that_is_stored_comes_back(self) -> None:
         dice = random.Random(SEED)
         self.sandbox()
         region = self.connect(7131)
@@ -111,9 +111,9 @@ class RoundTripTest(SandboxTest):
         told = self.shell("meridian restore saved", 1)
         self.assertIn("namespace cache, key large: the value has", told)
         self.assertIn("1 keys were not restored", told)
-        self.assert_holds(region, wanted, [b"large"])
+        self.assert_holds(region, wanted, (b"large",))
 
-    def test_large_counters_come_back_where_redis_would_refuse_them(self):
+    def test_large_counters_come_back_where_redis_would_refuse_them(self) -> None:
         self.sandbox()
         for space in ("default", "cache"):
             self.shell(f"meridian put beside text -n {space}")
@@ -128,7 +128,7 @@ class RoundTripTest(SandboxTest):
             )
         }
 
-        def add(times):
+        def add(times: int) -> None:
             for path, amount in paths.items():
                 for _ in range(abs(times)):
                     http(path, {"by": amount if times > 0 else -amount})
@@ -143,7 +143,7 @@ class RoundTripTest(SandboxTest):
         for path, amount in paths.items():
             self.assertEqual(int(http(path)["count" if "/map/" in path else "value"]), 5 * amount)
 
-    def test_a_restore_gives_up_on_a_region_that_is_down(self):
+    def test_a_restore_gives_up_on_a_region_that_is_down(self) -> None:
         self.sandbox(nodes=3)
         self.connect(7131).many([("SET", number, 1) for number in range(100)])
         self.shell("meridian backup saved")
