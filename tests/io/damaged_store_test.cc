@@ -3,6 +3,7 @@
 #include "io/rocksdb/damaged_store.h"
 
 #include <gmock/gmock.h>
+#include <rocksdb/env.h>
 
 #include <chrono>
 #include <cstdint>
@@ -17,8 +18,10 @@
 
 #include "base/big_endian.h"
 #include "base/random.h"
+#include "io/rocksdb/damage_status.h"
 #include "io/rocksdb/rocksdb_storage.h"
 #include "io/rocksdb/store_inspection.h"
+#include "io/rocksdb/table_files.h"
 #include "io/rocksdb/table_verifier.h"
 #include "io/scratch_directory.h"
 #include "support/flip_bit.h"
@@ -185,6 +188,60 @@ TEST_F(DamagedStoreTest, TheVerifierFindsDamageThatNoReadReports) {
   const auto disk = Open();
   const TableVerifier verifier(*disk, {.first = {}}, [this](const Error& error) { Tell(error); });
   EXPECT_THAT(Told(), HasSubstr("verifying " + table_));
+}
+
+TEST_F(DamagedStoreTest, TheVerifierFindsAMissingTable) {
+  const auto disk = Open();
+  std::filesystem::remove(table_);
+  const TableVerifier verifier(*disk, {.first = {}}, [this](const Error& error) { Tell(error); });
+  EXPECT_THAT(Told(), HasSubstr(table_ + ": No such file"));
+}
+
+// The file then stands for this process's memory, whose first page answers every read with EIO.
+void GiveBadSector(const std::string& path) {
+  std::filesystem::remove(path);
+  std::filesystem::create_symlink("/proc/self/mem", path);
+}
+
+TEST_F(DamagedStoreTest, TheVerifierFindsABadSector) {
+  const auto disk = Open();
+  GiveBadSector(table_);
+  const TableVerifier verifier(*disk, {.first = {}}, [this](const Error& error) { Tell(error); });
+  EXPECT_THAT(Told(), HasSubstr(table_ + ": Input/output error"));
+}
+
+// Returns how each way to read the file ends, in the words of the installed RocksDB.
+std::vector<rocksdb::Status> ReadInEveryWay(const std::string& path) {
+  char byte = 0;
+  rocksdb::Slice read;
+  std::unique_ptr<rocksdb::SequentialFile> in_order;
+  rocksdb::Status status = rocksdb::Env::Default()->NewSequentialFile(path, &in_order, {});
+  std::vector<rocksdb::Status> all = {status.ok() ? in_order->Read(1, &read, &byte) : status};
+  const auto own_env = NewTableReadingEnv();
+  for (rocksdb::Env* const env : {rocksdb::Env::Default(), own_env.get()}) {
+    std::unique_ptr<rocksdb::RandomAccessFile> file;
+    status = env->NewRandomAccessFile(path, &file, {});
+    all.push_back(status.ok() ? file->Read(0, 1, &read, &byte) : status);
+  }
+  return all;
+}
+
+TEST_F(DamagedStoreTest, EveryFailedReadOfATableMeansDamageButNoOtherFailure) {
+  GiveBadSector(table_);
+  for (const auto& status : ReadInEveryWay(table_)) {
+    EXPECT_TRUE(MeansDamage(status)) << status.ToString();
+  }
+  std::filesystem::remove(table_);
+  std::vector<rocksdb::Status> missing = ReadInEveryWay(table_);
+  std::uint64_t size = 0;
+  missing.push_back(rocksdb::Env::Default()->GetFileSize(table_, &size));
+  for (const auto& status : missing) EXPECT_TRUE(MeansDamage(status)) << status.ToString();
+  using rocksdb::Status;
+  EXPECT_TRUE(MeansDamage(Status::IOError("While pread: 1.sst", "Structure needs cleaning")));
+  EXPECT_FALSE(MeansDamage(Status::IOError("While fdatasync: 1.log", "Input/output error")));
+  EXPECT_FALSE(MeansDamage(
+      Status::IOError("While open a file for random read: 1.sst", "Too many open files")));
+  EXPECT_FALSE(MeansDamage(ReadInEveryWay(scratch_ / "no-store/CURRENT").front()));
 }
 
 // RocksDB moves the first two tables down without reading them, and then merges the next four in.

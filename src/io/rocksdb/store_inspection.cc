@@ -4,6 +4,7 @@
 
 #include "base/ports.h"
 #include "io/process/files.h"
+#include "io/rocksdb/damage_status.h"
 #include "io/rocksdb/record_log.h"
 
 namespace meridian::io {
@@ -11,8 +12,8 @@ namespace {
 
 // Other failures, such as a lack of permission, are left to RocksDB to report.
 std::string DamageOfUnreadable(const Error& error) {
-  const bool is_damage = error.message.ends_with("Input/output error") ||
-                         error.message.ends_with("No such file or directory");
+  const bool is_damage =
+      NamesBadSector(error.message) || error.message.ends_with("No such file or directory");
   return is_damage ? error.message : "";
 }
 
