@@ -80,6 +80,19 @@ TEST_F(DriverTest, OneTurnTakesAllThatHasArrivedMessagesBeforeRequests) {
   EXPECT_EQ(driver_->counters().turns, turns + 1);
 }
 
+TEST_F(DriverTest, ATurnTakesOnlySoManyBytesAndTheRestFollowsInOrder) {
+  Start([](Driver::Options& options) { options.turn_bytes_max = 4; });
+  const auto turns = driver_->counters().turns;
+  for (const char* const body : {"m1", "m2", "m3 is large", "m4"}) {
+    driver_->Deliver({kPeer, kSelf, body});
+  }
+  for (const char* const body : {"r1", "r2", "r3"}) Submit(body);
+  RunReady();
+  EXPECT_EQ(machine_.events, (Words{"receive m1", "receive m2", "serve r1", "serve r2",
+                                    "receive m3 is large", "serve r3", "receive m4"}));
+  EXPECT_EQ(driver_->counters().turns, turns + 3);
+}
+
 TEST_F(DriverTest, WhatWaitsForNothingLeavesInItsTurnAndTheRestWhenItsBatchIsDurable) {
   Start();
   machine_.on_serve = [this](const Request& request) {

@@ -20,7 +20,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::uint64_t kNodeBytesMax = std::uint64_t{1} << 30;
+constexpr std::uint64_t kNodeBytesMax = std::uint64_t{768} << 20;
+constexpr std::uint64_t kNodeBytesAfterwardsMax = std::uint64_t{320} << 20;
 constexpr std::uint64_t kGatewayBytesMax = std::uint64_t{512} << 20;
 
 // Many clients that never wait for each other.
@@ -177,6 +178,7 @@ TEST_F(FloodTest, MemoryStaysBoundedTheRefusedAreToldWhenToComeBackAndAllIsWellA
   EXPECT_EQ(told.other, 0);
 
   EXPECT_TRUE(Eventually([&] { return IsAllGivenBack(); }));
+  EXPECT_TRUE(Eventually([&] { return MostResident("node") < kNodeBytesAfterwardsMax; }, 60s));
   EXPECT_TRUE(EverybodyIsServed());
 }
 

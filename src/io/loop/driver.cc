@@ -25,6 +25,18 @@ std::size_t SizeOf(const std::variant<Message, Answer>& output) {
   return std::visit([](const auto& held) { return held.body.size(); }, output);
 }
 
+// Hands over the first arrivals until `bytes_max` is reached, and returns how many they were.
+template <class Arrival, class Take>
+std::size_t TakeFirst(std::vector<Arrival>& arrivals, std::size_t bytes_max, const Take& take) {
+  std::size_t count = 0;
+  for (std::size_t bytes = 0; count < arrivals.size() && bytes < bytes_max; ++count) {
+    bytes += arrivals[count].body.size();
+    take(std::move(arrivals[count]));
+  }
+  arrivals.erase(arrivals.begin(), arrivals.begin() + static_cast<std::ptrdiff_t>(count));
+  return count;
+}
+
 }  // namespace
 
 Driver::Driver(asio::io_context& loop, Machine& machine, Options options)
@@ -129,6 +141,7 @@ void Driver::Turn() {
   if (!Perform(machine_.TakeOutput())) return;
   Flush();
   ArmTimer();
+  if (!inbox_.empty() || !requests_.empty()) ScheduleTurn();
   CheckDrained();
 }
 
@@ -145,13 +158,13 @@ void Driver::Feed(Moment now) {
     prefetched.swap(prefetched_);
   }
   if (!prefetched.empty()) machine_.Prefetched(now, prefetched);
-  counters_.messages += inbox_.size();
-  for (Message& message : inbox_) machine_.Receive(now, std::move(message));
-  inbox_.clear();
-  inbox_bytes_ = 0;
-  counters_.requests += requests_.size();
-  for (Request& request : requests_) machine_.Serve(now, std::move(request));
-  requests_.clear();
+  counters_.messages += TakeFirst(inbox_, options_.turn_bytes_max, [&](Message message) {
+    inbox_bytes_ -= message.body.size();
+    machine_.Receive(now, std::move(message));
+  });
+  counters_.requests += TakeFirst(requests_, options_.turn_bytes_max, [&](Request request) {
+    machine_.Serve(now, std::move(request));
+  });
   if (machine_.NextDeadline() <= now.monotonic) machine_.Tick(now);
 }
 

@@ -9,6 +9,9 @@
 // anew only for an earlier deadline: one that fires too early costs less than one that always
 // moves.
 //
+// A turn makes several copies of what it takes, and learns of a write stall only at its end. So it
+// takes only a few MiB of messages and as many of requests, and the rest waits for the next one.
+//
 // Everything is bounded, in number and in bytes: requests in flight, messages queued, outputs that
 // wait for the disk. Too many requests are told kOverloaded; too many messages are dropped, as any
 // message may be.
@@ -51,10 +54,11 @@ class Driver {
     std::function<void(const Error&)> fatal;
     std::size_t requests_max = 8192;                         // in flight
     std::size_t requests_bytes_max = std::size_t{64} << 20;  // of them, small ones apart
-    std::size_t inbox_max = std::size_t{1} << 17;            // messages of one turn
+    std::size_t inbox_max = std::size_t{1} << 17;            // messages that wait for a turn
     std::size_t inbox_bytes_max = std::size_t{64} << 20;     // and their bytes
     std::size_t held_max = std::size_t{1} << 17;             // outputs that wait for the disk
     std::size_t held_bytes_max = std::size_t{256} << 20;     // and their bytes
+    std::size_t turn_bytes_max = std::size_t{4} << 20;       // of messages, and again of requests
   };
   struct Counters {
     std::uint64_t turns = 0;

@@ -19,6 +19,8 @@
 namespace meridian::io {
 namespace {
 
+constexpr std::size_t kScratchBytesKept = 8UL << 20;
+
 ErrorCode CodeOf(const rocksdb::Status& status) {
   return MeansDamage(status) ? ErrorCode::kCorrupt : ErrorCode::kIo;
 }
@@ -253,7 +255,11 @@ rocksdb::Status RocksdbStorage::Write(const WriteBatch& batch, bool may_wait) {
   }
   rocksdb::WriteOptions options;
   options.no_slowdown = !may_wait;
-  return db_->Write(options, scratch_.get());
+  rocksdb::Status written = db_->Write(options, scratch_.get());
+  // Its buffer would stay as large as the largest batch.
+  if (scratch_->GetDataSize() > kScratchBytesKept)
+    scratch_ = std::make_unique<rocksdb::WriteBatch>();
+  return written;
 }
 
 Result<bool> RocksdbStorage::TryApply(const WriteBatch& batch) {

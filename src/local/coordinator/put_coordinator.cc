@@ -14,6 +14,9 @@ namespace {
 // Bytes of a hint beside key and value, roughly.
 constexpr std::size_t kHintOverhead = 128;
 constexpr std::size_t kRowsAheadOfAWrite = 32;
+// In a flood all puts are late at once, and each resend is a copy. The rest waits for its next
+// step.
+constexpr std::size_t kResentBytesOfATurn = std::size_t{8} << 20;
 
 // What the client may hand back: everything, if its value is all there is; else only what it had
 // read and its own version, because it has not read the siblings.
@@ -398,13 +401,15 @@ void PutCoordinator::RunDelayed(Moment now) {
   }
 }
 
-void PutCoordinator::StepPut(Moment now, std::uint64_t id, PendingPut& put) {
+void PutCoordinator::StepPut(Moment now, std::uint64_t id, PendingPut& put,
+                             std::size_t& resent_bytes) {
   if (now.monotonic >= put.deadline) return put.quorum.RecordDeadline();
   EndIfHopeless(put);  // who was up when another refused may be down by now
   if (put.quorum.verdict() != WriteQuorum::Verdict::kPending) return;
   Bytes hint;
   for (const NodeId node : put.quorum.waiting()) {
-    if (node == self()) continue;
+    if (node == self() || resent_bytes >= kResentBytesOfATurn) continue;
+    resent_bytes += put.message.size();
     const bool primary = put.list->IsPrimary(node) || put.quorum.IsAlsoRequired(node);
     if (!primary && hint.empty()) hint = HintOf(put.message, put.quorum.needed(), AbsentOf(put));
     turn_.Send(ring_.Process(node), primary ? put.message : hint);
@@ -430,10 +435,11 @@ bool PutCoordinator::SettlePut(PutMap::iterator put) {
 }
 
 void PutCoordinator::Tick(Moment now) {
+  std::size_t resent_bytes = 0;
   for (const std::uint64_t id : timers_.DueBy(now.monotonic)) {
     const auto put = puts_.find(id);
     if (put == puts_.end()) continue;
-    StepPut(now, id, put->second);
+    StepPut(now, id, put->second, resent_bytes);
     SettlePut(put);
   }
   const bool is_late = std::ranges::any_of(

@@ -132,7 +132,8 @@ class PutCoordinator {
   void StartPut(Moment now, const PutOrder& order, std::uint64_t id, Outcome outcome, Bytes message,
                 const Place& place);
   WriteQuorum QuorumFor(const Place& place, std::size_t w) const;
-  void StepPut(Moment now, std::uint64_t id, PendingPut& put);
+  // `resent_bytes` counts what this turn has sent again.
+  void StepPut(Moment now, std::uint64_t id, PendingPut& put, std::size_t& resent_bytes);
   std::vector<NodeId> AbsentOf(const PendingPut& put) const;
   // Asks up to so many healthy fallbacks that were not asked yet; how many it were.
   std::size_t AskStandIns(PendingPut& put, std::size_t count);

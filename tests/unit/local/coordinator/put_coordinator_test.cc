@@ -64,6 +64,15 @@ TEST_F(PutCoordinatorTest, TheSilentAreAskedAgain) {
   EXPECT_EQ(coordinator_.put_counters().resends, 1U);
 }
 
+TEST_F(PutCoordinatorTest, OneTurnResendsOnlySoManyBytes) {
+  for (int i = 0; i < 12; ++i) {
+    coordinator_.Put(At(0), PutOf(Bytes(1 << 20, 'x'), {}, 3, KeyOf(std::to_string(i))));
+  }
+  ASSERT_EQ(SentOf<Replicate>(Sync()).size(), 24U);
+  EXPECT_EQ(SentOf<Replicate>(TickAt(500)).size(), 8U);
+  EXPECT_EQ(SentOf<Replicate>(TickAt(1000)).size(), 8U);
+}
+
 TEST_F(PutCoordinatorTest, ATimeoutSaysHowManyWereReached) {
   coordinator_.Put(At(0), PutOf("milk", {}, 3));
   const std::uint64_t id = SentOf<Replicate>(Sync())[0].message.id;
