@@ -55,8 +55,13 @@ std::vector<redis::Database> DatabasesIn(const topology::Ring& ring) {
   for (const topology::Namespace* space : DatabasesOf(ring.topology())) {
     databases.emplace_back();
     if (space == nullptr || !ServesRedis(*space)) continue;
-    databases.back() = {space->name, space->placement.value, ring.format() >= kNewestFormat,
-                        space->linearizable, space->allow_flush};
+    databases.back() = {space->name,
+                        space->placement.value,
+                        ring.format() >= kNewestFormat,
+                        space->linearizable,
+                        space->allow_flush,
+                        space->write_level == topology::WriteLevel::kGlobalQuorum,
+                        ring.topology().partition_bits};
   }
   return databases;
 }

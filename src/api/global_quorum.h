@@ -4,6 +4,10 @@
 //     a read    merges the quorums of such a majority, none of them joining or away
 //
 // Regions that are away or joining count in the size of the placement.
+//
+// Every write that does not fail waits, also one that finds nothing to change or whose condition is
+// not met: it may have found the effect of an earlier try. A transaction is a write if it has run
+// one and was not given up.
 
 #pragma once
 

@@ -23,7 +23,7 @@ constexpr std::size_t kEntriesOfARowRead = 32;
 api::ClientAnswer TooLargeForOneStep() {
   return Refused(api::Status::kTooLarge,
                  "an atomic transaction reads and writes at most 20,000 members or fields and 8 "
-                 "MiB; nothing was written: do it in parts");
+                 "MiB, in 500,000 accesses; nothing was written: do it in parts");
 }
 
 class TransactionRun final : public api::Transaction {
@@ -132,6 +132,7 @@ class TransactionRun final : public api::Transaction {
     local::RangeDecision decided = rows_.Decision(is_met && may_write_, reads_ahead);
     decided.spent = spent_;
     decided.decision.is_met = is_met;
+    decided.decision.only_reads = !may_write_;
     decided.decision.result =
         is_met ? std::move(result) : api::EncodeAnswer(no_room_.value_or(TooLargeForOneStep()));
     return decided;

@@ -14,6 +14,7 @@
 #include "base/time.h"
 #include "redis/cpu_clock.h"
 #include "redis/reply.h"
+#include "redis/script_budget.h"
 #include "redis/user_session.h"
 
 namespace meridian::redis {
@@ -28,6 +29,8 @@ struct Database {
   bool is_sequenced = false;
   bool is_linearizable = false;  // Its commands never fall back.
   bool allows_flush = false;
+  bool is_global = false;  // Its writes are at global_quorum.
+  unsigned partition_bits = 0;
 };
 
 // Why a command is run as separate quorum requests instead of in its partition's order.
@@ -50,8 +53,9 @@ struct Client {
   std::optional<api::Grant> grant;  // what the token grants
   Bytes last_command;
   UserSession session;
-  Duration script_time = std::chrono::milliseconds(200);  // of CPU, left to a transaction
-  Bytes refusal;  // in a transaction: why nothing of it is written
+  ScriptBudget script_budget;  // The scripts of a transaction share it.
+  Bytes refusal;               // in a transaction: why nothing of it is written
+  bool has_run_write = false;  // A write command has run in the transaction.
   // Scripts publish only after their transaction is committed (program.h).
   bool may_publish = false;
   std::vector<Bytes> held_messages;

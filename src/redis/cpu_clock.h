@@ -1,5 +1,4 @@
-// The clock that limits scripts. A server counts its thread's CPU time, so that a busy machine
-// stops no script.
+// The clock of a script's backstop (redis/script_budget.h). A server counts its thread's CPU time.
 
 #pragma once
 

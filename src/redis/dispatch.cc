@@ -10,6 +10,7 @@
 #include "base/cluster_slot.h"
 #include "redis/command_table.h"
 #include "redis/deleting.h"
+#include "redis/global_wait.h"
 #include "redis/program.h"
 #include "redis/text.h"
 
@@ -85,6 +86,12 @@ void FailUpToLastWrite(Call& call, std::size_t followers) {
   }
 }
 
+// Runs the command's handler here, where each of its reads and writes is a quorum request.
+void RunInParts(Call& call) {
+  call.command->run(call);
+  if (IsWriteCommand(*call.command)) AwaitMajorityAtEnd(call);
+}
+
 void SendStep(Call& call);
 
 // A command that failed has written nothing. If all of a shared step did, one may have spoiled it
@@ -110,7 +117,8 @@ void OnStep(Call& call, std::size_t followers) {
   const std::optional<Fallback> fallback = FallbackAfter(call, answer);
   if (!fallback) return call.FailWith(answer);
   CountFallback(call, *fallback);
-  call.command->run(call);
+  // Without a sequencer only plain SETs write, and each of those waits for its own write.
+  *fallback == Fallback::kNoMajority ? call.command->run(call) : RunInParts(call);
 }
 
 void SendStep(Call& call) {
@@ -206,6 +214,7 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
     DeleteAll(
         call, {rest.begin() + 1, rest.end()},
         [count = count_](Call& done, std::int64_t more) { done.reply.Integer(count + more); });
+    AwaitMajorityAtEnd(call);
   }
 
   void ReplyTo(Call& call) const {
@@ -240,10 +249,10 @@ std::optional<std::uint16_t> SharedSlotOf(const Call& call) {
 void Dispatch(Call& call) {
   if (SharedSlotOf(call)) return SendStep(call);
   if (!IsForSequencer(call) || IsMalformed(call, KeysOf(*call.command, call.words))) {
-    return call.command->run(call);
+    return RunInParts(call);
   }
   if (SplitCommand::Suits(call)) return std::make_shared<SplitCommand>(call)->Send(call);
-  call.database.is_linearizable ? call.Fail(kCrossSlot) : call.command->run(call);
+  call.database.is_linearizable ? call.Fail(kCrossSlot) : RunInParts(call);
 }
 
 }  // namespace meridian::redis

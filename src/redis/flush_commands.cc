@@ -7,6 +7,7 @@
 
 #include "base/cluster_slot.h"
 #include "redis/command_table.h"
+#include "redis/global_wait.h"
 #include "redis/lookups.h"
 #include "redis/program.h"
 #include "redis/text.h"
@@ -30,8 +31,11 @@ void OnPageDeleted(Call& call, FlushPlace place) {
     const std::vector<Bytes> replies = ResultIn(answer).replies;
     if (replies.size() != 1 || !replies[0].starts_with(':')) return call.FailWith(DamagedResult());
   }
-  if (place.after.empty()) place.left.pop_back();
-  FlushOn(call, std::move(place));
+  if (!place.after.empty()) return FlushOn(call, std::move(place));
+  std::vector<api::Command> waits = MajorityWaitsOf(place.left.back());
+  place.left.pop_back();
+  if (waits.empty()) return FlushOn(call, std::move(place));
+  call.Ask(std::move(waits), [place](Call& held) { FlushOn(held, place); });
 }
 
 void DeletePage(Call& call, FlushPlace place) {

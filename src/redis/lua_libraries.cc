@@ -19,6 +19,7 @@ constexpr std::size_t kJsonTextBytesMax = 2 << 20;
 constexpr std::ptrdiff_t kJsonTokensMax = 500'000;
 constexpr std::size_t kJsonValueBytesMax = 8 << 20;
 constexpr std::size_t kBytesPerJsonValue = 16;
+constexpr std::size_t kStepsPerJsonValue = 50;
 constexpr int kJsonDepthMax = 1000;
 constexpr lua_Number kHexDigitsMax = 8;
 
@@ -32,7 +33,9 @@ int CallOriginal(lua_State* lua) {
 
 // A table that occurs twice counts twice, for it is encoded twice.
 void MeasureValueOnTop(lua_State* lua, int depth, std::size_t& bytes) {
-  bytes += kBytesPerJsonValue + (lua_type(lua, -1) == LUA_TSTRING ? lua_objlen(lua, -1) : 0);
+  const std::size_t text_bytes = lua_type(lua, -1) == LUA_TSTRING ? lua_objlen(lua, -1) : 0;
+  LuaSandbox::Count(lua, kStepsPerJsonValue + text_bytes);
+  bytes += kBytesPerJsonValue + text_bytes;
   if (bytes > kJsonValueBytesMax) luaL_error(lua, "Cannot serialise more than 8 MiB");
   if (!lua_istable(lua, -1)) return;
   if (depth > kJsonDepthMax) luaL_error(lua, "Cannot serialise, excessive nesting (%d)", depth);
@@ -51,6 +54,7 @@ int GuardEncode(lua_State* lua) {
 
 int GuardDecode(lua_State* lua) {
   const ByteView text = TextAt(lua, 1);
+  LuaSandbox::Count(lua, 2 * text.size());
   const auto is_token = [](char c) { return c == '[' || c == '{' || c == ',' || c == ':'; };
   if (text.size() > kJsonTextBytesMax || std::ranges::count_if(text, is_token) > kJsonTokensMax)
     return luaL_error(lua, "Cannot decode more than 2 MiB or 500,000 values");

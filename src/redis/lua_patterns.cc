@@ -11,6 +11,7 @@ constexpr std::size_t kMatchStepsMax = 10'000'000;
 constexpr std::size_t kPatternBytesMax = 1024;  // This bounds the depth of Lua's recursion.
 constexpr std::size_t kCapturesMax = 32;
 constexpr std::size_t kBytesComparedPerStep = 16;
+constexpr std::size_t kBytesSkippedPerStep = 256;
 constexpr std::size_t kNoMatch = ByteView::npos;
 
 bool IsInClass(unsigned char c, unsigned char letter) {
@@ -75,6 +76,7 @@ class DryRun {
     return Match(at, pattern);
   }
   void Count(std::size_t steps) { steps_ += steps; }
+  std::size_t steps() const { return steps_; }
   bool IsExhausted() const { return steps_ > kMatchStepsMax; }
   bool HasStopped() const { return is_malformed_ || IsExhausted(); }
 
@@ -197,10 +199,10 @@ SearchCost CostOfLiteral(ByteView text, ByteView literal) {
   std::size_t steps = 0;
   std::size_t at = literal.empty() ? 0 : text.find(literal[0]);
   for (; at != ByteView::npos && steps <= kMatchStepsMax; at = text.find(literal[0], at + 1)) {
-    if (text.substr(at).starts_with(literal)) return {true, 1};
+    if (text.substr(at).starts_with(literal)) return {true, 1, steps + at / kBytesSkippedPerStep};
     steps += 1 + literal.size() / kBytesComparedPerStep;
   }
-  return {steps <= kMatchStepsMax, 0};
+  return {steps <= kMatchStepsMax, 0, steps + text.size() / kBytesSkippedPerStep};
 }
 
 }  // namespace
@@ -222,7 +224,7 @@ SearchCost CostOf(const PatternSearch& search) {
     if (is_anchored || run.HasStopped()) break;
     at = end == kNoMatch || end == at ? at + 1 : end;
   }
-  return {!run.IsExhausted(), matches};
+  return {!run.IsExhausted(), matches, run.steps()};
 }
 
 }  // namespace meridian::redis

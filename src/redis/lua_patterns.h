@@ -24,6 +24,7 @@ struct PatternSearch {
 struct SearchCost {
   bool is_affordable = true;
   std::size_t matches = 0;
+  std::size_t steps = 0;
 };
 
 // A malformed pattern is affordable if Lua would find the error soon enough.

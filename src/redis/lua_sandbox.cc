@@ -6,13 +6,20 @@
 #include <cstdlib>
 #include <lua5.1/lua.hpp>
 #include <memory>
+#include <utility>
 
 #include "redis/lua_patterns.h"
 
 namespace meridian::redis {
 namespace {
 
-constexpr int kInstructionsUnwatched = 200;
+constexpr std::uint64_t kStepsUnwatched = 200;
+// One instruction may go through a whole string or table, so large ones shorten that interval.
+constexpr std::size_t kBytesUnwatched = 64 << 20;
+constexpr std::uint64_t kStepsOfACall = 10;
+constexpr std::uint64_t kStepsOfAnAllocation = 10;
+constexpr std::size_t kBytesAllocatedPerStep = 32;
+constexpr std::uint64_t kStepsOfAMatchStep = 3;  // The dry run makes it too.
 constexpr double kIndexMax = 1 << 22;
 
 int CallGuarded(lua_State* lua) {
@@ -47,7 +54,9 @@ int GuardPattern(lua_State* lua) {
     search.steps_per_match = lua_type(lua, 3) == LUA_TSTRING ? lua_objlen(lua, 3) : 0;
     search.matches_max = static_cast<std::size_t>(std::max(luaL_optint(lua, 4, INT_MAX), 0));
   }
-  if (!CostOf(search).is_affordable) {
+  const SearchCost cost = CostOf(search);
+  LuaSandbox::Count(lua, kStepsOfAMatchStep * cost.steps);
+  if (!cost.is_affordable) {
     return luaL_error(lua, "this pattern would take too long for this text");
   }
   return CallGuarded(lua);
@@ -62,12 +71,28 @@ int GuardIndices(lua_State* lua) {
   return fits ? CallGuarded(lua) : luaL_error(lua, "an index or a count is too large");
 }
 
+// These functions build their result byte by byte.
+int CountResult(lua_State* lua) {
+  const int results = CallGuarded(lua);
+  LuaSandbox::Count(lua, lua_objlen(lua, -1) / 2);
+  return results;
+}
+
+// Each repetition is work, even of an empty string.
+int GuardRepeat(lua_State* lua) {
+  const double repetitions = lua_tonumber(lua, 2);
+  const int results = GuardIndices<0>(lua);
+  LuaSandbox::Count(
+      lua, static_cast<std::uint64_t>(std::max(repetitions, 0.0)) + lua_objlen(lua, -1) / 2);
+  return results;
+}
+
 int IsLess(lua_State* lua) {
   lua_pushboolean(lua, lua_lessthan(lua, 1, 2));
   return 1;
 }
 
-// Each comparison becomes a call, at which the time is looked at.
+// Each comparison becomes a call, which is counted.
 int GuardSort(lua_State* lua) {
   if (lua_isnoneornil(lua, 2)) {
     lua_settop(lua, 1);
@@ -104,7 +129,8 @@ int OpenAndRun(lua_State* lua) {
   Guard(lua, "string", {"gmatch"}, GuardPattern<Matcher::kGmatch>);
   Guard(lua, "string", {"gsub"}, GuardPattern<Matcher::kGsub>);
   Guard(lua, "string", {"match"}, GuardPattern<Matcher::kMatch>);
-  Guard(lua, "string", {"rep"}, GuardIndices<0>);
+  Guard(lua, "string", {"rep"}, GuardRepeat);
+  Guard(lua, "string", {"lower", "reverse", "upper"}, CountResult);
   Guard(lua, "table", {"concat", "remove"}, GuardIndices<0>);
   Guard(lua, "table", {"insert"}, GuardIndices<1>);
   Guard(lua, "table", {"sort"}, GuardSort);
@@ -160,10 +186,25 @@ void LuaSandbox::CallUninterrupted(lua_State* lua, int arguments) {
   if (status != 0) lua_error(lua);
 }
 
-LuaSandbox::LuaSandbox(Duration time, CpuClock clock) : clock_(clock), until_(clock() + time) {}
+LuaSandbox::LuaSandbox(ScriptBudget& budget, CpuClock clock)
+    : budget_(budget), clock_(clock), lap_began_(clock()) {}
 
-Duration LuaSandbox::left() const {
-  return until_ - clock_();
+Duration LuaSandbox::Lap() {
+  const Duration now = clock_();
+  return now - std::exchange(lap_began_, now);
+}
+
+Bytes LuaSandbox::RunCommand(lua_State* lua, const std::function<Bytes()>& command) {
+  LuaSandbox& sandbox = Of(lua);
+  sandbox.budget_.lua_time += sandbox.Lap();
+  Bytes reply = command();
+  sandbox.budget_.command_time += sandbox.Lap();
+  return reply;
+}
+
+void LuaSandbox::WatchEvery(std::uint64_t steps) {
+  watch_every_ = steps;
+  lua_sethook(lua_, Watch, LUA_MASKCOUNT | LUA_MASKCALL, static_cast<int>(steps));
 }
 
 void* LuaSandbox::Allocate(void* self, void* block, std::size_t before, std::size_t after) {
@@ -172,8 +213,12 @@ void* LuaSandbox::Allocate(void* self, void* block, std::size_t before, std::siz
     sandbox.is_spent_ = true;
     if (!sandbox.may_overdraw_) return nullptr;
   }
-  constexpr std::size_t kLarge = 256 << 10;  // a single instruction may take long with it
-  if (after > kLarge) lua_sethook(sandbox.lua_, Watch, LUA_MASKCOUNT | LUA_MASKCALL, 1);
+  if (after > before) {
+    sandbox.budget_.steps += kStepsOfAnAllocation + (after - before) / kBytesAllocatedPerStep;
+  }
+  if (after * sandbox.watch_every_ > kBytesUnwatched) {
+    sandbox.WatchEvery(std::max<std::size_t>(kBytesUnwatched / after, 1));
+  }
   sandbox.bytes_ = sandbox.bytes_ + after - before;
   if (after != 0) return std::realloc(block, after);
   std::free(block);
@@ -181,11 +226,17 @@ void* LuaSandbox::Allocate(void* self, void* block, std::size_t before, std::siz
 }
 
 // Once it is spent every instruction fails, so `pcall` keeps no script alive.
-void LuaSandbox::Watch(lua_State* lua, lua_Debug*) {
+void LuaSandbox::Watch(lua_State* lua, lua_Debug* event) {
   LuaSandbox& sandbox = Of(lua);
-  sandbox.is_spent_ |= sandbox.left() < Duration{};
+  ScriptBudget& budget = sandbox.budget_;
+  budget.steps += event->event == LUA_HOOKCOUNT ? sandbox.watch_every_ : kStepsOfACall;
+  if (budget.steps - sandbox.watched_at_ >= sandbox.watch_every_) {
+    sandbox.watched_at_ = budget.steps;
+    budget.lua_time += sandbox.Lap();
+    sandbox.is_spent_ |= budget.IsSpent();
+  }
   if (!sandbox.is_spent_) return;
-  lua_sethook(lua, Watch, LUA_MASKCOUNT | LUA_MASKCALL, 1);
+  sandbox.WatchEvery(1);
   luaL_error(lua, "stopped");
 }
 
@@ -194,9 +245,11 @@ std::optional<Bytes> LuaSandbox::Run(const std::function<void(lua_State*)>& body
                                                              lua_close);
   if (!lua) return "ERR there is no memory for a script";
   lua_ = lua.get();
-  lua_sethook(lua_, Watch, LUA_MASKCOUNT | LUA_MASKCALL, kInstructionsUnwatched);
+  WatchEvery(kStepsUnwatched);
   auto copy = body;
-  if (lua_cpcall(lua.get(), OpenAndRun, &copy) == 0) return std::nullopt;
+  const int status = lua_cpcall(lua.get(), OpenAndRun, &copy);
+  budget_.lua_time += Lap();
+  if (status == 0) return std::nullopt;
   return ErrorOnTop(lua.get());
 }
 

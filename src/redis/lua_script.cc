@@ -13,6 +13,9 @@ namespace meridian::redis {
 namespace {
 
 constexpr std::size_t kScriptWordsBytesMax = 8 << 20;  // of a command
+constexpr std::uint64_t kStepsOfACommand = 200;
+constexpr std::size_t kCommandBytesPerStep = 8;  // This goes for its words and its reply.
+constexpr std::uint64_t kStepsOfACaughtError = 1000;
 
 Bytes WordAt(lua_State* lua, int index) {
   if (lua_type(lua, index) == LUA_TSTRING) return Bytes(TextAt(lua, index));
@@ -41,7 +44,10 @@ int CallRedis(lua_State* lua) {
     bytes += words.emplace_back(WordAt(lua, i)).size();
     if (bytes > kScriptWordsBytesMax) return luaL_error(lua, "a command has at most 8 MiB");
   }
-  const Bytes reply = ScriptOf(lua).call(std::move(words), ScriptOf(lua).resp);
+  const Script& script = ScriptOf(lua);
+  const Bytes reply =
+      LuaSandbox::RunCommand(lua, [&] { return script.call(std::move(words), script.resp); });
+  LuaSandbox::Count(lua, kStepsOfACommand + (bytes + reply.size()) / kCommandBytesPerStep);
   ByteView rest = reply;
   PushReply(lua, rest);
   return kRaises && reply[0] == '-' ? lua_error(lua) : 1;
@@ -58,6 +64,7 @@ int SetResp(lua_State* lua) {
 int CallProtected(lua_State* lua) {
   luaL_checkany(lua, 1);
   const bool has_failed = lua_pcall(lua, lua_gettop(lua) - 1, LUA_MULTRET, 0) != 0;
+  if (has_failed) LuaSandbox::Count(lua, kStepsOfACaughtError);
   if (has_failed && lua_istable(lua, -1)) {
     lua_getfield(lua, -1, "err");
     lua_remove(lua, lua_type(lua, -1) == LUA_TSTRING ? -2 : -1);
@@ -77,6 +84,7 @@ int PushErrorReply(lua_State* lua) {
 
 int PushSha1(lua_State* lua) {
   if (lua_gettop(lua) != 1) return luaL_error(lua, "wrong number of arguments");
+  LuaSandbox::Count(lua, kStepsOfACommand + TextAt(lua, 1).size() / 2);
   PushText(lua, Sha1Of(TextAt(lua, 1)));
   return 1;
 }
@@ -135,8 +143,8 @@ int NoteErrorPlace(lua_State* lua) {
 
 }  // namespace
 
-bool RunScript(Script script, CpuClock clock, Duration& time, Reply& reply) {
-  LuaSandbox sandbox(time, clock);
+bool RunScript(Script script, CpuClock clock, ScriptBudget& budget, Reply& reply) {
+  LuaSandbox sandbox(budget, clock);
   Reply result(reply.resp());
   Bytes error_place;
   std::optional<Bytes> error = sandbox.Run([&](lua_State* lua) {
@@ -151,7 +159,6 @@ bool RunScript(Script script, CpuClock clock, Duration& time, Reply& reply) {
     if (lua_pcall(lua, 0, 1, -2) != 0) lua_error(lua);
     ReplyWithTop(lua, script.resp, result);
   });
-  time = sandbox.left();
   if (error && !error_place.empty()) {
     *error += " script: " + Sha1Of(script.text) + ", on " + error_place + '.';
   }

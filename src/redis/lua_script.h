@@ -8,14 +8,11 @@
 #include <span>
 #include <vector>
 
-#include "base/time.h"
 #include "redis/cpu_clock.h"
 #include "redis/reply.h"
+#include "redis/script_budget.h"
 
 namespace meridian::redis {
-
-inline constexpr ByteView kScriptStopped =
-    "ERR the script has needed more than 200 ms or 32 MiB, and was stopped; nothing was written";
 
 struct Script {
   static constexpr std::size_t kBytesMax = 128 << 10;  // compiling cannot be stopped
@@ -27,8 +24,7 @@ struct Script {
   Resp resp = Resp::k2;                                 // redis.setresp changes this.
 };
 
-// Replies with its result or its error; false when it was stopped. `time` is reduced by what it
-// took.
-bool RunScript(Script script, CpuClock clock, Duration& time, Reply& reply);
+// Replies with its result or its error; false when it was stopped. Its work is added to `budget`.
+bool RunScript(Script script, CpuClock clock, ScriptBudget& budget, Reply& reply);
 
 }  // namespace meridian::redis

@@ -46,7 +46,10 @@ Bytes RunProgram(ByteView bytes, Moment now, api::Transaction& data, CpuClock cl
   ProgramResult result;
   if (!program || program->space.size() > kSpaceBytesMax) return Encode(result);
   for (const Bytes& key : program->watched) result.digests.push_back(data.DigestOf(key));
-  if (result.digests != program->digests) return Encode(result);
+  if (result.digests != program->digests) {
+    data.Abort();
+    return Encode(result);
+  }
   Client nobody;
   nobody.may_publish = program->may_publish;
   const Surroundings nothing{.cpu_clock = clock};
@@ -59,9 +62,11 @@ Bytes RunProgram(ByteView bytes, Moment now, api::Transaction& data, CpuClock cl
     replied += result.replies.back().size();
     if (replied > 2 * api::Transact::kBytesMax) return Encode(result);  // which the node refuses
   }
-  data.Spend(Client().script_time - nobody.script_time);
+  data.Spend(nobody.script_budget.time());
   for (const Bytes& message : nobody.held_messages)
     result.replies.push_back(kMessageMark + message);
+  // It has only read, so it does not wait at global_quorum. An empty step is there to wait.
+  if (!nobody.has_run_write && !program->commands.empty()) data.Abort();
   if (nobody.refusal.empty()) return Encode(result);
   data.Abort();
   outer.Fail(nobody.refusal);
@@ -76,6 +81,10 @@ bool MayRunInside(const RedisCommand& command) {
   return (command.use == Use::kReads || command.use == Use::kWrites) && command.name != "watch";
 }
 
+bool IsWriteCommand(const RedisCommand& command) {
+  return command.use == Use::kWrites && command.group != "scripting";
+}
+
 Bytes RunInside(const Call& outer, std::vector<Bytes> words, Resp resp) {
   if (words.empty()) words.emplace_back();
   Call call = outer.Inner(std::move(words));
@@ -85,6 +94,7 @@ Bytes RunInside(const Call& outer, std::vector<Bytes> words, Resp resp) {
   } else if (!MayRunInside(*call.command)) {
     RefuseAll(call, "ERR This Redis command is not allowed from script");
   } else {
+    call.client->has_run_write |= IsWriteCommand(*call.command);
     call.command->run(call);
   }
   while (call.then) AnswerAtOnce(call);

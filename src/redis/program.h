@@ -51,6 +51,8 @@ struct ProgramResult {
 // What a node runs programs with.
 api::Interpreter ProgramInterpreter(CpuClock clock);
 bool MayRunInside(const RedisCommand& command);
+// A script is none: it writes only through the commands that it calls.
+bool IsWriteCommand(const RedisCommand& command);
 // Runs a command in the transaction of `outer`, and returns its reply.
 Bytes RunInside(const Call& outer, std::vector<Bytes> words, Resp resp);
 

@@ -141,7 +141,7 @@ void Evaluate(Call& call) {
     return calls.Run(std::move(words), resp);
   };
   const bool has_ended = RunScript({call.words[1], rest.first(count), rest.subspan(count), run},
-                                   call.around->cpu_clock, call.client->script_time, call.reply);
+                                   call.around->cpu_clock, call.client->script_budget, call.reply);
   calls.OnResult(call.reply.bytes());
   if (!has_ended) call.client->refusal = kScriptStopped;
 }

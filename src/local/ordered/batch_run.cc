@@ -72,6 +72,7 @@ std::optional<BatchOutcome> BatchRun::Add(Moment now, PendingOrder& pending) {
       BareOutcome(order, decision.is_met ? BatchStatus::kDone : BatchStatus::kNotMet);
   bytes_ += decision.result.size();
   outcome.result = std::move(decision.result);
+  outcome.only_reads = decision.only_reads;
   const bool tells_rows = !order.decide_locally;
   const Format format = replica_.ring().format();
   if (tells_rows) {

@@ -31,6 +31,8 @@ class BatchRun {
   std::optional<BatchOutcome> Add(Moment now, PendingOrder& pending);
   // Whether the batch has done enough for one turn and one vote.
   bool IsFull() const;
+  // Returns the time that its programs have computed.
+  Duration spent() const { return spent_; }
   std::vector<crdt::RowUpdate> TakeRows() { return rows_.TakeWritten(); }
 
  private:

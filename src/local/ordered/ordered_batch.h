@@ -41,7 +41,8 @@ struct BatchWrite {
 struct BatchDecision {
   bool is_met = true;                // false: the condition does not hold
   std::vector<BatchWrite> writes{};  // each key once at most; all of them are done, or none
-  Bytes result{};  // comes back with the outcome, if this decision is the one that counts
+  Bytes result{};           // comes back with the outcome, if this decision is the one that counts
+  bool only_reads = false;  // It has not tried to write, or has given its writes up.
 };
 
 // Of a batch that learns only as it runs which rows it reads and writes.
@@ -90,6 +91,7 @@ struct BatchOutcome {
   std::size_t needed = 0;
   Bytes result;
   std::vector<crdt::Dot> dots;  // of what was written
+  bool only_reads = false;      // This is taken from its decision.
 };
 
 struct BatchProposerOptions {

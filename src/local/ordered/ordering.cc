@@ -67,7 +67,11 @@ Sequencer& Ordering::Activate(crdt::PartitionKey partition) {
 }
 
 void Ordering::Advance(Moment now) {
+  for (; !context_.queued.empty() && !context_.IsTurnFull(); context_.queued.pop_front()) {
+    sequencers_.at(context_.queued.front()).RunQueued(now);
+  }
   for (const auto& [partition, sequencer] : active_) sequencer->Advance(now);
+  context_.spent_in_turn = {};
   std::erase_if(active_, [](const auto& active) { return active.second->IsIdle(); });
 }
 

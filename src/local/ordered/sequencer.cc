@@ -127,7 +127,7 @@ void Sequencer::OnPulled(Moment now, NodeId from, BarrierCall call) {
 
 void Sequencer::CountConfirmation(Moment now, NodeId from) {
   if (!round_.Record(from)) return;
-  if (phase_ == Phase::kConfirming) return Run(now);
+  if (phase_ == Phase::kConfirming) return RunOrQueue(now);
   if (phase_ == Phase::kReconfirming) return Answer();
   ++context_.takeovers;
   highest_round_ = std::max(highest_round_, context_.voter.Promised(partition_).round) + 1;
@@ -209,6 +209,18 @@ bool Sequencer::EndIfWritten(std::uint64_t id, PendingOrder& pending) {
   return false;
 }
 
+void Sequencer::RunOrQueue(Moment now) {
+  if (!context_.IsTurnFull() && context_.queued.empty()) return Run(now);
+  phase_ = Phase::kQueued;
+  context_.queued.push_back(partition_);
+}
+
+// This is the same as if the last answer to the barrier had come only now.
+void Sequencer::RunQueued(Moment now) {
+  if (phase_ != Phase::kQueued) return;
+  MayLead() ? Run(now) : FailAll(BatchStatus::kNotReady);
+}
+
 void Sequencer::Run(Moment now) {
   BatchRun run(context_.replica, context_.turn, context_.clock);
   const bool may_propose = MayPropose(context_.replica, partition_);
@@ -233,6 +245,7 @@ void Sequencer::Run(Moment now) {
     if (!outcome->dots.empty()) pending.proposed.push_back(std::exchange(*outcome, {}));
     batch_.push_back({id, *std::move(outcome)});
   }
+  context_.spent_in_turn += run.spent();
   if (batch_.empty()) {
     phase_ = waits_to_mint ? Phase::kMinting : Phase::kIdle;
     wake_at_ = now.monotonic + kMintAgain;
@@ -384,7 +397,7 @@ void Sequencer::Tick(Moment now) {
   if (now.monotonic >= patient_until_) return FailAll(BatchStatus::kTimedOut);
   if (phase_ == Phase::kPausing || phase_ == Phase::kMinting) {
     phase_ = Phase::kIdle;
-  } else {
+  } else if (phase_ != Phase::kQueued) {
     round_.Repeat(now.monotonic);
   }
 }
@@ -395,6 +408,7 @@ Instant Sequencer::NextDeadline() const {
 
 Instant Sequencer::DeadlineOfPhase() const {
   if (phase_ == Phase::kIdle) return HasWork() ? Instant{} : kNever;
+  if (phase_ == Phase::kQueued) return Instant{};
   return phase_ == Phase::kPausing || phase_ == Phase::kMinting ? wake_at_ : round_.repeat_at();
 }
 

@@ -44,6 +44,13 @@ struct SequencerContext {
   std::uint64_t takeovers = 0;
   std::uint64_t batches = 0;
   std::uint64_t pulls = 0;
+  // Slow scripts of many partitions must not add up in one turn, or the node would seem dead. So
+  // batches take turns once this much time is spent.
+  static constexpr Duration kTimeOfAFullTurn = std::chrono::milliseconds(100);
+  Duration spent_in_turn{};
+  std::deque<crdt::PartitionKey> queued{};
+
+  bool IsTurnFull() const { return spent_in_turn >= kTimeOfAFullTurn; }
 
   // Ends the order, unless it has ended.
   void End(std::uint64_t id, BatchOutcome outcome);
@@ -63,6 +70,8 @@ class Sequencer {
   void Recover(Instant until);
   // Begins a batch, if orders wait and none is running. Call this at the end of a turn.
   void Advance(Moment now);
+  // Runs the batch that has waited in the context's queue, if it still does.
+  void RunQueued(Moment now);
 
   void OnVoteAnswer(Moment now, NodeId from, VoteCall call);
   void OnBarrierAnswer(Moment now, NodeId from, BarrierCall call);
@@ -84,6 +93,7 @@ class Sequencer {
     kComparing,   // It finds out whether it is far behind, and which ballot it has to beat.
     kPreparing,   // It asks for promises.
     kConfirming,  // The barrier is under way.
+    kQueued,      // The barrier is passed, and the batch waits for a later turn.
     kMinting,     // It waits until it may mint.
     kReconfirming,
     kVoting,
@@ -118,6 +128,7 @@ class Sequencer {
   void CountVote(Moment now, NodeId from);
   void Vote(Moment now, std::vector<crdt::RowUpdate> rows);
 
+  void RunOrQueue(Moment now);
   void Run(Moment now);
   // True if the order has ended, because an earlier run of it was written.
   bool EndIfWritten(std::uint64_t id, PendingOrder& pending);

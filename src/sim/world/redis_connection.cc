@@ -27,10 +27,14 @@ redis::Surroundings RedisConnection::MakeSurroundings() const {
     const topology::Namespace& space = *cluster_.topology().FindNamespace("last");
     const bool is_sequenced =
         HasSequencers(cluster_, node_) && cluster_.plant() != Plant::kRunStepwise;
-    return std::vector<redis::Database>{{.space = space.name,
-                                         .placement = space.placement.value,
-                                         .is_sequenced = is_sequenced,
-                                         .is_linearizable = options_.is_linearizable}};
+    return std::vector<redis::Database>{
+        {.space = space.name,
+         .placement = space.placement.value,
+         .is_sequenced = is_sequenced,
+         .is_linearizable = options_.is_linearizable,
+         .allows_flush = space.allow_flush,
+         .is_global = space.write_level == topology::WriteLevel::kGlobalQuorum,
+         .partition_bits = cluster_.topology().partition_bits}};
   };
   around.why_loading = [this] {
     return cluster_.at(node_).up() ? cluster_.ring_node(node_).loading().why() : std::string();
