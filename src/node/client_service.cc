@@ -418,6 +418,7 @@ void ClientService::EndOrdered(Moment now, const local::BatchOutcome& outcome) {
       return Forward(now, id, std::move(*request), {.skips_self = true});
     }
   }
+  if (outcome.only_reads) requests_.at(id).global.reset();
   for (const crdt::Dot& dot : outcome.dots) NoteWritten(id, dot);
   End(now, id, std::move(answer), {}, nullptr);
 }
@@ -491,10 +492,7 @@ void ClientService::AwaitMajority(Moment now, std::uint64_t id, api::ClientAnswe
                                   BatchId after) {
   const Waiting& waiting = requests_.at(id);
   GlobalWrite& write = *waiting.global;
-  const bool is_acknowledged = answer.status == api::Status::kOk || !write.dots.empty();
-  if (!is_acknowledged || !ring_.LeavesRegion(write.partition.placement)) {
-    return Finish(id, answer, after);
-  }
+  if (!ring_.LeavesRegion(write.partition.placement)) return Finish(id, answer, after);
   if (write.builds_on_others || write.dots.empty()) {
     const crdt::SeenVector* const seen = coordinator_.SeenOf(write.partition);
     if (seen == nullptr) {
