@@ -15,6 +15,7 @@
 #include "io/loop/committer.h"
 #include "io/loop/prefetcher.h"
 #include "io/process/files.h"
+#include "io/process/heap_trimmer.h"
 #include "io/process/machine_size.h"
 #include "io/process/this_process.h"
 #include "io/rocksdb/lasting_storage.h"
@@ -198,6 +199,7 @@ int RunNode(const topology::Topology& topology, const topology::Region& region,
   io::LastingStorage disk(own.storage(), arguments.data,
                           {.low_bytes = reserve, .none_bytes = reserve / 4});
   const io::TableVerifier verifier(own.storage(), {}, StopOnDiskError);
+  const io::HeapTrimmer trimmer(arguments.memory_bytes);
   const ProcessId self = NodeProcess(region.id, node.id);
   io::ConsoleLog log(node.name);
   node::RingNodeOptions options;
