@@ -20,23 +20,24 @@ struct OverlaidWrite {
   const std::optional<Bytes>* value;  // of it none: erased
 };
 
-// `scan_disk(visit)` scans the range of `over` in the same direction.
-template <class ScanDisk>
-Result<Done> ScanOverlaid(const std::vector<OverlaidWrite>& over, Direction direction,
-                          ScanDisk&& scan_disk, const std::function<bool(const Entry&)>& visit) {
+// `over` is a range of OverlaidWrite. `scan_disk(visit)` scans its keys in the same direction.
+template <class Overlay, class ScanDisk>
+Result<Done> ScanOverlaid(const Overlay& over, Direction direction, ScanDisk&& scan_disk,
+                          const std::function<bool(const Entry&)>& visit) {
   auto next = over.begin();
   bool goes_on = true;
   const auto is_before = [&](ByteView one, ByteView other) {
     return direction == Direction::kForward ? one < other : other < one;
   };
   const auto show_next = [&] {
-    const OverlaidWrite& write = *next++;
+    const OverlaidWrite write = *next;
+    ++next;
     if (*write.value) goes_on = visit({write.key, **write.value});
   };
   const Result<Done> scanned = scan_disk([&](const Entry& entry) {
-    while (goes_on && next != over.end() && is_before(next->key, entry.key)) show_next();
+    while (goes_on && next != over.end() && is_before((*next).key, entry.key)) show_next();
     if (!goes_on) return false;
-    if (next != over.end() && next->key == entry.key) {
+    if (next != over.end() && (*next).key == entry.key) {
       show_next();
     } else {
       goes_on = visit(entry);
@@ -48,9 +49,10 @@ Result<Done> ScanOverlaid(const std::vector<OverlaidWrite>& over, Direction dire
 }
 
 // The same over Storage::ScanCached, and with its result.
-inline bool ScanCachedOverlaid(const std::vector<OverlaidWrite>& over, const Storage& disk,
-                               Column column, ByteView from, ByteView to, Direction direction,
-                               const std::function<bool(const Entry&)>& visit) {
+template <class Overlay>
+bool ScanCachedOverlaid(const Overlay& over, const Storage& disk, Column column, ByteView from,
+                        ByteView to, Direction direction,
+                        const std::function<bool(const Entry&)>& visit) {
   const auto scan_disk = [&](const auto& shown) -> Result<Done> {
     if (disk.ScanCached(column, from, to, direction, shown)) return Done{};
     return Fail(ErrorCode::kIo, "not cached");

@@ -49,7 +49,7 @@ void Turn::Stage(Column column, Bytes key, std::optional<Bytes> value) {
   std::vector<Write>& writes = output_.writes.writes;
   if (IsReadBack(column)) {
     Staging& staged = column == Column::kData ? staged_rows_ : staged_hints_;
-    const std::size_t place = staged.FindOrAdd(writes, key, writes.size());
+    const std::size_t place = staged.FindOrAdd(key);
     if (place != writes.size()) {
       writes[place].value = std::move(value);
       return;
@@ -62,7 +62,7 @@ void Turn::Stage(Column column, Bytes key, std::optional<Bytes> value) {
 const Write* Turn::Staged(Column column, ByteView key) const {
   if (!IsReadBack(column)) return nullptr;
   const Staging& staged = column == Column::kData ? staged_rows_ : staged_hints_;
-  const std::optional<std::size_t> place = staged.Find(output_.writes.writes, key);
+  const std::optional<std::size_t> place = staged.Find(key);
   return place ? &output_.writes.writes[*place] : nullptr;
 }
 
@@ -88,22 +88,12 @@ Result<std::vector<std::optional<Bytes>>> Turn::MultiGet(Column column,
   return values;
 }
 
-std::vector<OverlaidWrite> Turn::RowsOver(ByteView from, ByteView to, Direction direction) const {
-  const std::vector<Write>& writes = output_.writes.writes;
-  std::vector<OverlaidWrite> over;
-  for (const std::uint32_t place : staged_rows_.Between(writes, from, to)) {
-    over.push_back({writes[place].key, &writes[place].value});
-  }
-  if (direction == Direction::kBackward) std::ranges::reverse(over);
-  return over;
-}
-
 Result<Done> Turn::Scan(Column column, ByteView from, ByteView to,
                         const std::function<bool(const Entry&)>& visit) const {
   if (IsRehearsing()) return RehearseScan(column, from, to, Direction::kForward, visit);
   if (column != Column::kData || staged_rows_.empty()) return disk_.Scan(column, from, to, visit);
   return ScanOverlaid(
-      RowsOver(from, to, Direction::kForward), Direction::kForward,
+      staged_rows_.Between(from, to, Direction::kForward), Direction::kForward,
       [&](const auto& shown) { return disk_.Scan(column, from, to, shown); }, visit);
 }
 
@@ -114,7 +104,7 @@ Result<Done> Turn::ScanBack(Column column, ByteView from, ByteView to,
     return disk_.ScanBack(column, from, to, visit);
   }
   return ScanOverlaid(
-      RowsOver(from, to, Direction::kBackward), Direction::kBackward,
+      staged_rows_.Between(from, to, Direction::kBackward), Direction::kBackward,
       [&](const auto& shown) { return disk_.ScanBack(column, from, to, shown); }, visit);
 }
 
@@ -135,10 +125,11 @@ Done Turn::RehearseScan(Column column, ByteView from, ByteView to, Direction dir
     last_key.assign(entry.key);
     return visit(entry);
   };
-  const bool is_complete = column != Column::kData || staged_rows_.empty()
-                               ? disk_.ScanCached(column, from, to, direction, std::cref(count))
-                               : ScanCachedOverlaid(RowsOver(from, to, direction), disk_, column,
-                                                    from, to, direction, std::cref(count));
+  const bool is_complete =
+      column != Column::kData || staged_rows_.empty()
+          ? disk_.ScanCached(column, from, to, direction, std::cref(count))
+          : ScanCachedOverlaid(staged_rows_.Between(from, to, direction), disk_, column, from, to,
+                               direction, std::cref(count));
   if (is_complete) return {};
   ReadAhead rest{column, Bytes(from), Bytes(to)};
   if (!last_key.empty()) (direction == Direction::kForward ? rest.from : rest.to) = last_key;

@@ -55,6 +55,8 @@ class Turn final : public Storage {
 
   // `disk` outlives this.
   Turn(ProcessId self, const Storage& disk) : self_(self), disk_(disk) {}
+  Turn(const Turn&) = delete;
+  Turn& operator=(const Turn&) = delete;
 
   void Put(Column column, Bytes key, Bytes value) {
     Stage(column, std::move(key), std::move(value));
@@ -95,8 +97,6 @@ class Turn final : public Storage {
  private:
   void Stage(Column column, Bytes key, std::optional<Bytes> value);
   const Write* Staged(Column column, ByteView key) const;
-  // What is written over the disk's rows, in the order of a scan.
-  std::vector<OverlaidWrite> RowsOver(ByteView from, ByteView to, Direction direction) const;
 
   std::optional<Bytes> RehearseGet(Column column, ByteView key) const;
   Done RehearseScan(Column column, ByteView from, ByteView to, Direction direction,
@@ -109,8 +109,8 @@ class Turn final : public Storage {
   static bool IsReadBack(Column column) {
     return column == Column::kData || column == Column::kHint;
   }
-  Staging staged_rows_;
-  Staging staged_hints_;
+  Staging staged_rows_{output_.writes.writes};
+  Staging staged_hints_{output_.writes.writes};
   BatchId last_taken_;
   BatchId durable_;
   std::uint64_t view_ = 1;
