@@ -400,6 +400,7 @@ void ClientService::Settle(Moment now) {
   is_settled_ = false;
   for (int round = 0; round < kRoundsOfATurn && !is_settled_; ++round) {
     for (ChangeFeed::Ended& ended : changes_.TakeEnded()) ReadChanged(now, std::move(ended));
+    paged_.ReadSums(now);
     std::vector<local::Outcome> outcomes = coordinator_.TakeOutcomes(now);
     std::vector<local::RangeOutcome> ranges = coordinator_.TakeRanges();
     is_settled_ = outcomes.empty() && ranges.empty();

@@ -116,7 +116,7 @@ void PagedRequests::Start(Moment now, std::uint64_t id, KeyRequest request, Inst
             },
             [&](const api::GetCounter&) {
               PrepareSum(started);
-              ReadOn(now, id, started);
+              AwaitSum(at);
             },
             [&](const api::Increment& increment) { Increase(now, at, increment); },
             [&](const api::Get& command) { belongs_elsewhere(command); },
@@ -183,8 +183,7 @@ void PagedRequests::OnRange(Moment now, local::RangeOutcome outcome) {
   if (at == requests_.end()) return;
   Request& request = at->second;
   if (outcome.end.status != local::OutcomeStatus::kDone) {
-    // The increment is done, and this tells so.
-    if (request.has_increased) return End(at, {});
+    if (request.counts) return FailSum(now, at, outcome.end);
     return End(at, AnswerOf(now.wall, outcome.end, Shown::kValues, ring_.topology(), signer_));
   }
   request.after = std::max(request.after, outcome.end.after);
@@ -271,11 +270,59 @@ void PagedRequests::AddToSum(Moment now, RequestMap::iterator at, const local::R
     request.view.Add(crdt::ElementOf(row.key), row.row);
   }
   if (!page.next.empty()) return ReadOn(now, at->first, request);
-  const std::optional<std::int64_t> sum = request.sum.Value();
-  if (!sum && !request.has_increased) {
-    return End(at, Refused(api::Status::kNotFound, {}));
+  EndSum(at);
+}
+
+void PagedRequests::AwaitSum(RequestMap::iterator at) {
+  awaiting_sum_[{at->second.from, at->second.replicas}].push_back(at->first);
+}
+
+// The request with the earliest deadline reads, as of the instant at which the last one began.
+void PagedRequests::ReadSums(Moment now) {
+  for (auto& [counter, ids] : std::exchange(awaiting_sum_, {})) {
+    const std::uint64_t first =
+        std::ranges::min(ids, {}, [&](std::uint64_t id) { return requests_.at(id).deadline; });
+    Request& reader = requests_.at(first);
+    std::erase(ids, first);
+    for (const std::uint64_t id : ids) {
+      reader.view.SetNow(std::max(reader.view.now_ms(), requests_.at(id).view.now_ms()));
+    }
+    reader.sharers = std::move(ids);
+    ReadOn(now, first, reader);
   }
-  End(at, AnswerWith(std::to_string(sum.value_or(0))));
+}
+
+void PagedRequests::EndSum(RequestMap::iterator at) {
+  const Request& reader = at->second;
+  const auto end = [&, sum = reader.sum.Value()](RequestMap::iterator one) {
+    End(one, sum || one->second.has_increased ? AnswerWith(std::to_string(sum.value_or(0)))
+                                              : Refused(api::Status::kNotFound, {}));
+  };
+  for (const std::uint64_t id : reader.sharers) {
+    const auto sharer = requests_.find(id);
+    Request& request = sharer->second;
+    request.view = reader.view;
+    request.life = reader.life;
+    request.written = reader.written;
+    request.after = reader.after;
+    end(sharer);
+  }
+  end(at);
+}
+
+// An increment is done, and its answer tells so. A request that has time left reads again.
+void PagedRequests::FailSum(Moment now, RequestMap::iterator at, const local::Outcome& failure) {
+  const auto end = [&](RequestMap::iterator one) {
+    End(one, one->second.has_increased
+                 ? api::ClientAnswer{}
+                 : AnswerOf(now.wall, failure, Shown::kValues, ring_.topology(), signer_));
+  };
+  for (const std::uint64_t id : at->second.sharers) {
+    const auto sharer = requests_.find(id);
+    const bool has_time = now.monotonic < sharer->second.deadline;
+    has_time&& failure.status == local::OutcomeStatus::kTimedOut ? AwaitSum(sharer) : end(sharer);
+  }
+  end(at);
 }
 
 std::optional<local::PutOrder> PagedRequests::DeleteOf(Moment now, Request& request,
@@ -406,7 +453,7 @@ void PagedRequests::OnIncreased(Moment now, RequestMap::iterator at,
     return End(at, AnswerOf(now.wall, outcome, Shown::kNothing, ring_.topology(), signer_));
   }
   request.has_increased = true;
-  ReadOn(now, at->first, request);
+  AwaitSum(at);
 }
 
 bool PagedRequests::MayWrite(RequestMap::iterator at) {

@@ -8,6 +8,9 @@
 //     Expire      ──> pages, until they end or the replicas have summaries ──> a write of the
 //     header
 //
+// Requests that need the sum of one counter at the same time share one read, which begins after all
+// of their writes. So a batch of increments with ids reads its cells once, and not once for each.
+//
 // Deleting names dots. `next` of the first page carries what a quorum had seen when it began, so
 // later pages, and a page that is tried again, remove nothing that was added since. A cell has no
 // memory of what it was then: where a counter of a map is incremented between the first page and
@@ -17,6 +20,7 @@
 
 #include <map>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "api/answer.h"
@@ -41,6 +45,8 @@ class PagedRequests {
 
   // Of a List, GetCounter, Clear, Increment, or the Expire of a set, map or counter.
   void Start(Moment now, std::uint64_t id, KeyRequest request, Instant deadline);
+  // Begins the reads of the counters whose sums were asked for since the last call.
+  void ReadSums(Moment now);
   void OnRange(Moment now, local::RangeOutcome outcome);
   // False when the write was none of these requests'.
   bool OnWritten(Moment now, const local::Outcome& outcome);
@@ -73,6 +79,7 @@ class PagedRequests {
     bool counts = false;         // sums cells up
     bool has_increased = false;  // and that is done, whatever becomes of the sum
     types::CounterValue sum;
+    std::vector<std::uint64_t> sharers;  // These requests are answered from its read.
 
     std::optional<types::Tally> tally;  // An Expire adds its pages up in this.
     bool clears = false;
@@ -96,6 +103,9 @@ class PagedRequests {
   void OnIncreased(Moment now, RequestMap::iterator at, const local::Outcome& outcome);
   void AddToList(Moment now, RequestMap::iterator at, const local::RangeOutcome& page);
   void AddToSum(Moment now, RequestMap::iterator at, const local::RangeOutcome& page);
+  void AwaitSum(RequestMap::iterator at);
+  void EndSum(RequestMap::iterator at);
+  void FailSum(Moment now, RequestMap::iterator at, const local::Outcome& failure);
   void ClearPage(Moment now, RequestMap::iterator at, const local::RangeOutcome& page);
   // Nothing when the deletion has seen nothing of the row.
   std::optional<local::PutOrder> DeleteOf(Moment now, Request& request, const crdt::Element& name,
@@ -122,6 +132,8 @@ class PagedRequests {
   Tickets& tickets_;
   RequestMap requests_;
   std::map<std::uint64_t, std::uint64_t> steps_;  // ticket of the coordinator -> request
+  // Requests that wait for ReadSums, by their counter's first storage key and their read quorum.
+  std::map<std::pair<Bytes, std::size_t>, std::vector<std::uint64_t>> awaiting_sum_;
   std::vector<EndedRequest> ended_;
 };
 

@@ -7,8 +7,10 @@
 namespace meridian::types {
 namespace {
 
-// A change of one row reads all rows of its field, but no more than these.
+// A change of one row may read all rows of its field, but no more than these.
 constexpr std::size_t kRowsOfAFieldMax = 1000;
+// These include the field's value and its fold, which sort first.
+constexpr std::size_t kFirstRowsOfAField = 8;
 
 bool IsStored(const crdt::Row& row) {
   return !row.context.empty() || !row.versions.empty();
@@ -125,6 +127,36 @@ bool Tally::CountOut(ByteView element, const crdt::Row& row, LastFold& last) {
   return shows;
 }
 
+// A fold governs all cells, and a score is their sum. Any other change needs only the fold, and to
+// know whether some other cell keeps the field visible.
+bool Tally::ReadEntry(ByteView element, const crdt::Row& after, const RowScanner& scan,
+                      std::map<Bytes, crdt::Row>& rows) {
+  const ByteView entry = EntryOf(element);
+  const bool needs_all =
+      kind_ == Kind::kSortedSet || element.substr(entry.size()) == crdt::kFoldOwner;
+  LastFold fold;
+  bool has_visible = false;
+  const auto read = [&](const ElementRange& range, std::size_t rows_max) {
+    scan(range, [&](ByteView name, const crdt::Row& row) {
+      rows.try_emplace(Bytes(name), row);
+      const bool is_other_cell = name != element && name != entry;
+      has_visible = !needs_all && is_other_cell && view_.Read(name, row, fold, contents_);
+      if (has_visible) last_visible_ = name;
+      return !has_visible && rows.size() <= rows_max;
+    });
+    return has_visible || rows.size() <= rows_max;
+  };
+  const ElementRange all = RowsOf(kind_, entry);
+  if (needs_all) return read(all, kRowsOfAFieldMax);
+  if (read(all, kFirstRowsOfAField)) return true;
+  const bool was_visible = view_.Read(element, rows.at(Bytes(element)), fold, contents_);
+  if (was_visible == view_.Read(element, after, fold, contents_)) return true;
+  if (EntryOf(last_visible_) == entry) read({last_visible_, all.to}, kRowsOfAFieldMax);
+  if (!has_visible && !read(all, kRowsOfAFieldMax)) return false;
+  if (!has_visible) last_visible_ = element;
+  return true;
+}
+
 // The new rows are counted first, so that a replaced member does not take the longest deadline
 // along.
 std::optional<int> Tally::Replace(ByteView element, const crdt::Row& before, const crdt::Row& after,
@@ -140,11 +172,7 @@ std::optional<int> Tally::Replace(ByteView element, const crdt::Row& before, con
     if (kind_ == Kind::kSortedSet) ReplaceScore(element, after, {{Bytes(element), before}});
   } else {
     std::map<Bytes, crdt::Row> rows{{Bytes(element), before}};
-    scan(RowsOf(kind_, entry), [&](ByteView name, const crdt::Row& row) {
-      rows.try_emplace(Bytes(name), row);
-      return rows.size() <= kRowsOfAFieldMax;
-    });
-    if (rows.size() > kRowsOfAFieldMax) return std::nullopt;
+    if (!ReadEntry(element, after, scan, rows)) return std::nullopt;
     for (const auto& [name, row] : rows) {
       is_visible = CountIn(name, name == element ? after : row, fold_after) || is_visible;
     }

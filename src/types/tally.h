@@ -63,6 +63,10 @@ class Tally {
  private:
   bool CountIn(ByteView element, const crdt::Row& row, LastFold& last);
   bool CountOut(ByteView element, const crdt::Row& row, LastFold& last);
+  // Adds the other rows of the entry that decide what the change does. Returns false if there are
+  // too many.
+  bool ReadEntry(ByteView element, const crdt::Row& after, const RowScanner& scan,
+                 std::map<Bytes, crdt::Row>& rows);
   // Returns the share of the row that was read last in the summary's print.
   std::uint64_t PrintOf(ByteView element, const crdt::Row& row) const;
   void AddScore(ByteView element, const crdt::Row& row);
@@ -77,6 +81,7 @@ class Tally {
   Summary summary_;
   LastFold last_fold_;
   Bytes last_counted_;
+  Bytes last_visible_;  // ReadEntry has found this cell visible, and looks there first next time.
   std::vector<Content> contents_;
   ScoreChanges scores_;
   Bytes last_scored_;  // This is the member that Add has met last.

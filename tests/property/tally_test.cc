@@ -60,7 +60,9 @@ TEST(TallyTest, TheDeadlinesOfBoundsIncludeThatOfEachVersion) {
 // One map or sorted set, whose fields have values, cells and folds.
 class TalliedMap {
  public:
-  TalliedMap(Kind kind, std::uint64_t seed) : kind_(kind), random_(seed), tally_(Count(1)) {}
+  // With `has_many_cells`, its one field has more rows than a change reads at first.
+  TalliedMap(Kind kind, std::uint64_t seed, bool has_many_cells = false)
+      : kind_(kind), has_many_cells_(has_many_cells), random_(seed), tally_(Count(1)) {}
 
   // Returns whether the tally could follow.
   bool Change() {
@@ -134,8 +136,10 @@ class TalliedMap {
   }
 
   bool ChangeRow() {
-    const Bytes owner = random_.Pick(std::vector<Bytes>{"", "", "", "F", "i5.old", "i50.new"});
-    const Bytes element = crdt::ElementOfName(kind_, std::to_string(random_.Below(3))) + owner;
+    Bytes owner = random_.Pick(std::vector<Bytes>{"", "", "", "F", "i5.old", "i50.new"});
+    if (has_many_cells_ && owner.starts_with('i')) owner += std::to_string(random_.Below(12));
+    const std::uint64_t field = has_many_cells_ ? 0 : random_.Below(3);
+    const Bytes element = crdt::ElementOfName(kind_, std::to_string(field)) + owner;
     crdt::Row after;
     for (std::uint64_t versions = random_.Below(3); versions > 0; --versions) {
       after.versions.push_back(DrawVersion(!owner.empty(), owner == "F"));
@@ -143,7 +147,7 @@ class TalliedMap {
     const auto scan = [&](const ElementRange& range, const RowVisitor& visit) {
       for (auto at = rows_.lower_bound(range.from); at != rows_.end() && at->first < range.to;
            ++at) {
-        visit(at->first, at->second);
+        if (!visit(at->first, at->second)) return;
       }
     };
     const bool follows = tally_.Replace(element, rows_[element], after, scan).has_value();
@@ -152,6 +156,7 @@ class TalliedMap {
   }
 
   Kind kind_;
+  bool has_many_cells_;
   Random random_;
   crdt::Header header_;
   std::map<Bytes, crdt::Row> rows_;
@@ -171,6 +176,16 @@ TEST(TallyTest, FollowingChangesGivesWhatCountingAgainGives) {
     }
   }
   EXPECT_GT(followed, 80'000) << "most changes need no count";
+}
+
+TEST(TallyTest, AFieldWithManyCellsIsFollowedExactlyToo) {
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    TalliedMap map(Kind::kMap, seed, /*has_many_cells=*/true);
+    for (int step = 0; step < 400; ++step) {
+      map.Change();
+      ASSERT_NO_FATAL_FAILURE(map.ExpectExact()) << "seed " << seed << ", step " << step;
+    }
+  }
 }
 
 }  // namespace

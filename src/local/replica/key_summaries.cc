@@ -10,6 +10,7 @@ namespace {
 
 constexpr std::size_t kBytesOfARow = 4096;
 constexpr std::size_t kRowsFollowedMax = 1000;
+constexpr std::size_t kRowsOfASmallField = 8;
 constexpr std::size_t kSparedBeyondTheCache = 8;
 constexpr std::size_t kNamespaceAt = 10;
 constexpr ByteView kSummaryPrefix = "size";
@@ -318,7 +319,7 @@ bool KeySummaries::Follow(const Bytes& collection, Kept& kept, ByteView element,
   bool is_readable = true;
   const std::optional<int> change = kept.tally.Replace(
       element, before, after,
-      [&](const auto& range, const auto& visit) { is_readable = Scan(collection, range, visit); });
+      [&](const auto& range, const auto& visit) { is_readable &= Scan(collection, range, visit); });
   if (change && kept.index) kept.index->Change(element, RowsIn(after) - RowsIn(before), *change);
   return change && is_readable;
 }
@@ -330,8 +331,12 @@ void KeySummaries::RehearseChange(ByteView storage_key) {
   const ByteView element = crdt::ElementOf(storage_key);
   if (at == kept_.end() || crdt::KindOfLife(element)) return;
   const auto skim = [&](const types::ElementRange& range) {
-    OrStop(Skim(turn_, {Column::kData, RowOfCollection(collection, range.from),
-                        RowOfCollection(collection, range.to), kRowsFollowedMax}));
+    std::size_t rows = 0;
+    OrStop(Skim(turn_,
+                {Column::kData, RowOfCollection(collection, range.from),
+                 RowOfCollection(collection, range.to), kRowsFollowedMax},
+                [&](const Entry&) { ++rows; }));
+    return rows;
   };
   const Kept& kept = at->second;
   if (const auto range =
@@ -339,9 +344,11 @@ void KeySummaries::RehearseChange(ByteView storage_key) {
     skim(*range);
   }
   const ByteView entry = types::EntryOf(element);
-  if (entry != element || kept.tally.summary().has_cells) {
-    skim(types::RowsOf(KindOfCollection(collection), entry));
-  }
+  if (entry == element && !kept.tally.summary().has_cells) return;
+  Bytes field = RowOfCollection(collection, entry);
+  if (rehearsed_.contains(field)) return;
+  const std::size_t rows = skim(types::RowsOf(KindOfCollection(collection), entry));
+  if (rows > kRowsOfASmallField && !turn_.HasMissed()) rehearsed_.insert(std::move(field));
 }
 
 void KeySummaries::OnChange(ByteView storage_key, const crdt::Row& before, const crdt::Row& after) {
@@ -376,6 +383,7 @@ void KeySummaries::OnRepair(ByteView storage_key) {
 
 void KeySummaries::Flush() {
   EvictScores();
+  rehearsed_.clear();
   if (dirty_.empty()) return;
   last_missing_.clear();
   for (const Bytes& collection : std::exchange(dirty_, {})) {

@@ -134,7 +134,8 @@ class KeySummaries final : public Part {
   KeptMap kept_;
   std::deque<Bytes> passes_;
   ReadGate gate_;
-  std::set<Bytes> dirty_;  // The disk's summary of these is out of date until Flush.
+  std::set<Bytes> dirty_;      // The disk's summary of these is out of date until Flush.
+  std::set<Bytes> rehearsed_;  // All rows of these large fields were in memory in this turn.
   bool has_stored_ = false;
   Bytes last_missing_;  // The rows of one key often come together.
   Bytes last_evicted_;

@@ -31,6 +31,7 @@ void MemberIndex::Append(ByteView element, bool counts) {
 void MemberIndex::Change(ByteView element, int rows, int visible) {
   const std::size_t place = PlaceOf(element);
   buckets_[place].rows += rows;
+  buckets_[place].rows_at_split = std::min(buckets_[place].rows_at_split, buckets_[place].rows);
   buckets_[place].visible += visible;
   visible_ += static_cast<std::uint64_t>(visible);
   if (buckets_[place].rows == 0 && place != 0) {
@@ -46,11 +47,14 @@ void MemberIndex::HideAll() {
 
 std::optional<types::ElementRange> MemberIndex::OverfullAt(ByteView element) const {
   const std::size_t place = PlaceOf(element);
-  if (buckets_[place].rows < 2 * static_cast<std::int64_t>(bucket_rows_)) return std::nullopt;
+  const Bucket& bucket = buckets_[place];
+  const auto usual_rows = static_cast<std::int64_t>(bucket_rows_);
+  if (bucket.rows < 2 * std::max(usual_rows, bucket.rows_at_split)) return std::nullopt;
   return RangeOf(place);
 }
 
 void MemberIndex::Split(MemberIndex parts) {
+  for (Bucket& part : parts.buckets_) part.rows_at_split = part.rows;
   const std::size_t place = PlaceOf(parts.buckets_.front().from);
   visible_ += parts.visible_ - static_cast<std::uint64_t>(buckets_[place].visible);
   buckets_[place] = std::move(parts.buckets_.front());

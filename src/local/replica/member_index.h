@@ -50,6 +50,8 @@ class MemberIndex {
     Bytes from;
     std::int64_t rows = 0;
     std::int64_t visible = 0;
+    // A bucket of one large entry cannot be split. It is tried again when it has doubled.
+    std::int64_t rows_at_split = 0;
   };
 
   std::size_t PlaceOf(ByteView element) const;

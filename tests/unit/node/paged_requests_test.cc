@@ -20,6 +20,7 @@ class PagedRequestsTest : public testing::Test {
       for (const local::Outcome& outcome : lone_.coordinator.TakeOutcomes(local::At(0))) {
         EXPECT_TRUE(paged_.OnWritten(local::At(0), outcome));
       }
+      paged_.ReadSums(local::At(0));
       for (local::RangeOutcome& range : lone_.coordinator.TakeRanges()) {
         paged_.OnRange(local::At(0), std::move(range));
       }
@@ -88,6 +89,48 @@ TEST_F(PagedRequestsTest, AnIncrementIsDoneWhateverBecomesOfItsSum) {
   EXPECT_TRUE(answer.values.empty());
   EXPECT_THAT(Run(api::ReadCommand(api::GetCounter{On(api::CounterElement())})).values,
               ElementsAre("10"));
+}
+
+TEST_F(PagedRequestsTest, RequestsForTheSumOfOneCounterShareARead) {
+  const Instant deadline(std::chrono::seconds(1));
+  for (std::uint64_t id = 1; id <= 3; ++id) {
+    const api::Increment increment{On(api::CounterElement()), 5};
+    paged_.Start(local::At(0), id, lone_.Ask(api::WriteCommand(increment)), deadline);
+  }
+  const api::GetCounter other{On(api::FieldElement("other"))};
+  paged_.Start(local::At(0), 4, lone_.Ask(api::ReadCommand(other)), deadline);
+  for (const local::Outcome& outcome : lone_.coordinator.TakeOutcomes(local::At(0))) {
+    paged_.OnWritten(local::At(0), outcome);
+  }
+  paged_.ReadSums(local::At(0));
+  std::vector<local::RangeOutcome> ranges = lone_.coordinator.TakeRanges();
+  EXPECT_EQ(ranges.size(), 2U);
+  for (local::RangeOutcome& range : ranges) paged_.OnRange(local::At(0), std::move(range));
+  const std::vector<EndedRequest> ended = paged_.TakeEnded();
+  EXPECT_EQ(ended.size(), 4U);
+  for (const EndedRequest& one : ended) {
+    EXPECT_EQ(one.answer.values, one.id == 4 ? std::vector<Bytes>{} : std::vector<Bytes>{"15"});
+  }
+}
+
+TEST_F(PagedRequestsTest, ASharedReadThatTimesOutFailsOnlyThoseWhoseTimeIsUp) {
+  Run(api::WriteCommand(api::Increment{On(api::CounterElement()), 5}));
+  const api::ReadCommand count = api::GetCounter{On(api::CounterElement())};
+  paged_.Start(local::At(0), 1, lone_.Ask(count), local::At(2000).monotonic);
+  paged_.Start(local::At(0), 2, lone_.Ask(count), local::At(10).monotonic);
+  const auto read = [&](local::OutcomeStatus status) {
+    paged_.ReadSums(local::At(10));
+    local::RangeOutcome range = lone_.coordinator.TakeRanges().at(0);
+    range.end.status = status;
+    paged_.OnRange(local::At(10), std::move(range));
+    std::vector<EndedRequest> ended = paged_.TakeEnded();
+    EXPECT_EQ(ended.size(), 1U);
+    return ended.at(0);
+  };
+  const EndedRequest failed = read(local::OutcomeStatus::kTimedOut);
+  EXPECT_EQ(failed.id, 2U);
+  EXPECT_EQ(failed.answer.status, api::Status::kTimeout);
+  EXPECT_THAT(read(local::OutcomeStatus::kDone).answer.values, ElementsAre("5"));
 }
 
 TEST_F(PagedRequestsTest, ACounterInAFieldIsNotTheKeysOwnNorThatOfALongerName) {
