@@ -69,6 +69,7 @@ void LogTrimmer::OnCut(Moment now, crdt::PartitionKey key, const crdt::SeenVecto
                        std::uint64_t passed_ms) {
   if (!replica_.log().Holds(key)) return;
   replica_.log().RaiseCut(key, cut, passed_ms);  // an earlier one may come late
+  if (!trimmings_.contains(key)) pruner_.Add(now, key);
   Trimming& trimming = TrimmingOf(key);
   trimming.dead.insert(trimming.dead.end(), trimming.held.begin(), trimming.held.end());
   trimming.held.clear();
@@ -203,6 +204,7 @@ std::size_t LogTrimmer::TakeCollectionBudget() {
 }
 
 void LogTrimmer::Tick(Moment now) {
+  pruner_.Tick(now);
   if (look_gate_.TakeWake(turn_)) next_ = next_look_ = now.monotonic;
   if (!collector_.gate().TakeWake(turn_) && now.monotonic < next_) return;
   next_ = kNever;
@@ -268,6 +270,7 @@ void LogTrimmer::Describe(Moment, api::Report& report) const {
                  collector_.figures().expired);
   report.Counter("rows_collected_total", "Deleted rows that were garbage-collected.",
                  collector_.figures().rows);
+  report.Show({"deleted", "expiry_entries_pruned"}, pruner_.pruned());
   report.Gauge("deletes_waiting", "Tombstones that await garbage collection.", held);
   report.Counter("log_rows_trimmed_total", "Log rows of overwritten mutations that were erased.",
                  figures_.trimmed);

@@ -19,10 +19,12 @@
 
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <vector>
 
+#include "local/collection/expiry_pruner.h"
 #include "local/collection/row_collector.h"
 #include "local/part.h"
 #include "local/replica/replica.h"
@@ -48,7 +50,11 @@ class LogTrimmer final : public Part {
  public:
   // Both must outlive this object.
   LogTrimmer(Turn& turn, Replica& replica, LogTrimmerOptions options)
-      : turn_(turn), replica_(replica), collector_(turn, replica), options_(options) {}
+      : turn_(turn),
+        replica_(replica),
+        collector_(turn, replica),
+        pruner_(turn, replica),
+        options_(options) {}
 
   // Every primary of every region that has the partition holds these dots durably, and its clock
   // has passed that moment, in milliseconds since 1970.
@@ -61,7 +67,8 @@ class LogTrimmer final : public Part {
   void FollowView(Moment now) override;
   void Tick(Moment now) override;
   Instant NextDeadline() const override {
-    return collector_.gate().Wake(turn_, look_gate_.Wake(turn_, next_));
+    return std::min(pruner_.NextDeadline(),
+                    collector_.gate().Wake(turn_, look_gate_.Wake(turn_, next_)));
   }
   void Describe(Moment now, api::Report& report) const override;
 
@@ -106,6 +113,7 @@ class LogTrimmer final : public Part {
   Turn& turn_;
   Replica& replica_;
   RowCollector collector_;
+  ExpiryPruner pruner_;
   LogTrimmerOptions options_;
   std::map<crdt::PartitionKey, Trimming> trimmings_;
   std::optional<Place> place_;

@@ -1,7 +1,11 @@
 #include "local/replica/log_keys.h"
 
+#include <algorithm>
+
 #include "base/big_endian.h"
+#include "base/hash.h"
 #include "crdt/row_key.h"
+#include "crdt/types/header.h"
 
 namespace meridian::local {
 namespace {
@@ -36,6 +40,24 @@ crdt::Dot DotOfLogKey(ByteView log_key) {
   MERIDIAN_CHECK(log_key.size() == kLogKeyBytes);
   return {{ReadBigEndian<std::uint64_t>(log_key.substr(kPartitionBytes))},
           ReadBigEndian<std::uint64_t>(log_key.substr(kPartitionBytes + 8))};
+}
+
+// The entries of timers, marks and carried deadlines are about the row, whatever versions it has by
+// then, so they name no dot of its own.
+std::vector<Expiry> ExpiriesOf(ByteView storage_key, const crdt::Row& row) {
+  std::vector<Expiry> expiries;
+  bool has_deadlines = false;
+  for (const crdt::Version& version : row.versions) {
+    if (version.expires_ms != 0) expiries.push_back({version.expires_ms, version.dot});
+    has_deadlines |= version.is_header || version.lineage.deadline_ms != 0;
+  }
+  if (has_deadlines) {
+    const crdt::Dot of_row{{}, HashOf(storage_key)};
+    for (const std::uint64_t due_ms : crdt::DueInstantsOf(row))
+      expiries.push_back({due_ms, of_row});
+  }
+  std::ranges::sort(expiries);
+  return expiries;
 }
 
 Bytes ExpiryKey(crdt::PartitionKey partition, const Expiry& expiry) {

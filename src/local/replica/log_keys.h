@@ -13,9 +13,12 @@
 
 #pragma once
 
+#include <vector>
+
 #include "base/bytes.h"
 #include "base/result.h"
 #include "crdt/dot.h"
+#include "crdt/row.h"
 #include "topology/ring.h"
 
 namespace meridian::local {
@@ -35,7 +38,11 @@ Result<Bytes> StorageKeyOfLog(crdt::PartitionKey partition, ByteView value);
 struct Expiry {
   std::uint64_t expires_ms = 0;
   crdt::Dot dot;
+
+  friend auto operator<=>(const Expiry&, const Expiry&) = default;
 };
+// Returns the entries that the expiry index has for this row, in ascending order.
+std::vector<Expiry> ExpiriesOf(ByteView storage_key, const crdt::Row& row);
 Bytes ExpiryKey(crdt::PartitionKey partition, const Expiry& expiry);
 // Requires a key made by ExpiryKey.
 Expiry ExpiryOfKey(ByteView key);

@@ -6,7 +6,6 @@
 #include "base/big_endian.h"
 #include "base/fail_stop.h"
 #include "base/hash.h"
-#include "crdt/types/header.h"
 #include "local/replica/log_keys.h"
 
 namespace meridian::local {
@@ -124,11 +123,10 @@ bool Replica::Restore(const crdt::RowUpdate& update, std::uint64_t expected, boo
   if (std::ranges::any_of(update.row.versions, was_replaced)) return false;
   const crdt::Row row = anew ? update.row : Mended(*stored, update.row);
   RecordAll(key, {update.key, row, update.listed}, storage_key);
-  for (const crdt::Version& version : row.versions) {
-    log_.LogAgain(key, version.dot, storage_key);
-    NoteExpiry(key, version, storage_key);
-  }
-  NoteDeadlines(key, storage_key, {}, row);
+  for (const crdt::Version& version : row.versions) log_.LogAgain(key, version.dot, storage_key);
+  // The index may lack entries of a wrong copy, so all of the new ones are written.
+  if (stored) UpdateExpiryIndex(key, storage_key, *stored, {});
+  UpdateExpiryIndex(key, storage_key, {}, row);
   summaries_.OnRepair(storage_key);
   TellOfElement(storage_key, stored ? *stored : crdt::Row{}, row);
   log_.DoubtOverwritten(key);  // it may show again what it did not show
@@ -196,6 +194,7 @@ void Replica::Hide(const Bytes& storage_key, const crdt::Row& before, crdt::Row 
   trees_.Change(key, token, storage_key, before, after, false);
   TellOfElement(storage_key, before, after);
   if (on_change_) on_change_(storage_key);
+  UpdateExpiryIndex(key, storage_key, before, after);
   recorded_.clear();
   NoteOverwritten(key, before, after);
   turn_.Put(Column::kData, storage_key, crdt::EncodeRow(after));
@@ -214,16 +213,13 @@ void Replica::ApplyOver(Bytes storage_key, const crdt::Row& stored, crdt::RowUpd
   crdt::Row joined = crdt::Join(stored, std::move(update.row));
   const bool changed = joined != stored && !collected;
   NoteOverwritten(key, stored, joined);
-  for (const crdt::Dot& dot : recorded_) {
-    if (const crdt::Version* const shown = joined.Find(dot)) NoteExpiry(key, *shown, storage_key);
-  }
   if (changed) {
     if (!update.key.element.empty() && stored.context.empty() && on_new_) on_new_(storage_key);
     if (on_change_) on_change_(storage_key);
     const std::size_t versions = ConcurrentIn(joined);
     if (versions > 1 && versions > ConcurrentIn(stored)) ++counters_.conflicts;
     if (!update.key.element.empty()) TellOfElement(storage_key, stored, joined);
-    NoteDeadlines(key, storage_key, stored, joined);
+    UpdateExpiryIndex(key, storage_key, stored, joined);
     trees_.Change(key, token, storage_key, stored, joined, recorded);
     Bytes encoded = crdt::EncodeRow(joined);
     cache_.Store(hash, storage_key, std::move(joined));
@@ -281,26 +277,19 @@ void Replica::TellOfElement(const Bytes& storage_key, const crdt::Row& before,
   for (const ElementWatcher& watcher : element_watchers_) watcher(storage_key, before, after);
 }
 
-// These notes are about the row, whatever versions it has by then, so they name no dot of its own.
-void Replica::NoteDeadlines(crdt::PartitionKey key, ByteView storage_key, const crdt::Row& before,
-                            const crdt::Row& after) {
-  const auto has_any = [](const auto& one) {
-    return one.is_header || one.lineage.deadline_ms != 0;
-  };
-  if (std::ranges::none_of(after.versions, has_any)) return;
-  const std::vector<std::uint64_t> known = crdt::DueInstantsOf(before);
-  for (const std::uint64_t instant : crdt::DueInstantsOf(after)) {
-    if (std::ranges::binary_search(known, instant)) continue;
-    turn_.Put(Column::kDead, ExpiryKey(key, {instant, {{}, HashOf(storage_key)}}),
-              LogValue(storage_key));
+// Entries that are due stay for the collector, which may still have work to do by them.
+void Replica::UpdateExpiryIndex(crdt::PartitionKey key, ByteView storage_key,
+                                const crdt::Row& before, const crdt::Row& after) {
+  const std::vector<Expiry> had = ExpiriesOf(storage_key, before);
+  const std::vector<Expiry> has = ExpiriesOf(storage_key, after);
+  for (const Expiry& expiry : had) {
+    if (expiry.expires_ms < log_.PassedMs(key) || std::ranges::binary_search(has, expiry)) continue;
+    turn_.Erase(Column::kDead, ExpiryKey(key, expiry));
   }
-}
-
-void Replica::NoteExpiry(crdt::PartitionKey key, const crdt::Version& version,
-                         ByteView storage_key) {
-  if (version.expires_ms == 0) return;
-  turn_.Put(Column::kDead, ExpiryKey(key, {version.expires_ms, version.dot}),
-            LogValue(storage_key));
+  for (const Expiry& expiry : has) {
+    if (std::ranges::binary_search(had, expiry)) continue;
+    turn_.Put(Column::kDead, ExpiryKey(key, expiry), LogValue(storage_key));
+  }
 }
 
 // What the row showed and shows no more, and what came and is not shown at all. A tombstone, or

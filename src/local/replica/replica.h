@@ -174,9 +174,8 @@ class Replica {
   bool RecordAll(crdt::PartitionKey key, const crdt::RowUpdate& update, ByteView storage_key);
   void NoteOverwritten(crdt::PartitionKey key, const crdt::Row& before, const crdt::Row& after);
   void TellOfElement(const Bytes& storage_key, const crdt::Row& before, const crdt::Row& after);
-  void NoteDeadlines(crdt::PartitionKey key, ByteView storage_key, const crdt::Row& before,
-                     const crdt::Row& after);
-  void NoteExpiry(crdt::PartitionKey key, const crdt::Version& version, ByteView storage_key);
+  void UpdateExpiryIndex(crdt::PartitionKey key, ByteView storage_key, const crdt::Row& before,
+                         const crdt::Row& after);
 
   const topology::Ring& ring_;
   Turn& turn_;

@@ -173,7 +173,16 @@ TEST_F(ExpiryTest, AValueThatSomebodyMayLackStays) {
 TEST_F(ExpiryTest, WhatWasWrittenOverItStays) {
   PutUntil({kA, 1}, 5000);
   Write({kA, 2}, "renewed");
-  EXPECT_EQ(HideAt(6000, {{kA, 1}, {kA, 2}}), 1U) << "the note goes";
+  EXPECT_EQ(node_.disk.Count(Column::kDead), 0U) << "the note went with its version";
+  EXPECT_EQ(HideAt(6000, {{kA, 1}, {kA, 2}}), 0U);
+  EXPECT_EQ(ValuesOf(node_.Read(kMilk)), std::vector<Bytes>{"renewed"});
+}
+
+TEST_F(ExpiryTest, ANoteThatWasDueWhenItsValueWasReplacedGoesAlone) {
+  PutUntil({kA, 1}, 5000);
+  EXPECT_EQ(HideAt(6000, {}), 0U);
+  Write({kA, 2}, "renewed");
+  EXPECT_EQ(HideAt(6000, {{kA, 1}, {kA, 2}}), 1U);
   EXPECT_EQ(ValuesOf(node_.Read(kMilk)), std::vector<Bytes>{"renewed"});
 }
 
