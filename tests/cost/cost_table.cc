@@ -1,0 +1,259 @@
+#include "cost/cost_table.h"
+
+#include "api/command.h"
+#include "api/token_id.h"
+#include "cost/metered_node.h"
+
+namespace meridian::cost {
+namespace {
+
+using enum Growth;
+using Cases = std::vector<CostCase>;
+
+// Returns a request with n such operations. The last is apart because JSON has no trailing comma.
+std::string Batch(const std::string& operation) {
+  return R"(POST /batch {"operations":[<)" + operation + R"(,>{"op":"get","key":"none"}]})";
+}
+
+Cases GeneralCommands() {
+  return {
+      // The whole database.
+      {kConstant, "DBSIZE"},
+      {kConstant, "INFO keyspace"},
+      {kConstant, "INFO"},
+      {kConstant, "SCAN 0 COUNT 10"},
+      {kConstant, "RANDOMKEY"},
+      {kLinear, "KEYS *"},
+      {kConstant, "DBSIZE", "SELECT 1"},
+      {kConstant, "SCAN 0", "SELECT 1"},
+      {kConstant, "KEYS *", "SELECT 1"},
+      {kConstant, "FLUSHDB", "SELECT 1"},
+      // The connection and the server.
+      {kConstant, "AUTH default any"},
+      {kConstant, "CLIENT LIST"},
+      {kConstant, "CLUSTER SLOTS"},
+      {kConstant, "COMMAND COUNT"},
+      {kConstant, "CONFIG GET maxmemory"},
+      {kConstant, "ECHO a;PING;TIME;HELLO 3;SELECT 1;RESET;READONLY;READWRITE;QUIT"},
+      {kConstant, "MERIDIAN.SESSION new"},
+      {kLinear, "SUBSCRIBE< c#>;UNSUBSCRIBE"},
+      {kLinear, "PSUBSCRIBE< c#*>;PUNSUBSCRIBE"},
+      {kLinear, "SSUBSCRIBE< {t}c#>;SUNSUBSCRIBE"},
+      {kConstant, "PUBLISH c a;SPUBLISH c a;PUBSUB NUMSUB c"},
+      // Strings.
+      {kConstant, "GET $str;GETRANGE $str 0 1;STRLEN $str"},
+      {kConstant, "SET @str 1"},
+      {kConstant, "SET @str 1 EX 1000 GET"},
+      {kConstant, "SETEX @str 1000 1"},
+      {kConstant, "PSETEX @str 1000000 1"},
+      {kConstant, "SETNX @str 1"},
+      {kConstant, "GETSET @str 1"},
+      {kConstant, "GETDEL @str"},
+      {kConstant, "GETEX @str EX 1000"},
+      {kConstant, "APPEND @str 1"},
+      {kConstant, "SETRANGE @str 0 1"},
+      {kConstant, "INCR @str;DECR @str;INCRBY @str 2;DECRBY @str 2"},
+      {kConstant, "INCRBYFLOAT @str 0.5"},
+      {kConstant, "MERIDIAN.INCRBY @str 1 ID %g.once"},
+      {kLinear, "MGET< k#>"},
+      {kLinear, "MSET< k# 1>"},
+      {kLinear, "MSETNX< {new}# 1>"},
+      {kLinear, "<INCR @str;>"},
+      {kLinear, "<SET {t}s# 1 EX 1000;>"},
+      // Any type.
+      {kConstant, "EXISTS $str $hash $set $zset;TOUCH $str $hash $set $zset"},
+      {kConstant, "TYPE $str;TYPE $hash;TYPE $set;TYPE $zset"},
+      {kConstant, "TTL $hash;PTTL $set;EXPIRETIME $zset;PEXPIRETIME $str"},
+      {kConstant, "EXPIRE @hash 1000;PEXPIRE @hash 2000000;PERSIST @hash;DEL @hash"},
+      {kConstant, "EXPIREAT @set 4000000000;UNLINK @set"},
+      {kConstant, "PEXPIREAT @zset 4000000000000;DEL @zset"},
+      {kLinear, "DEL< {t}s#>"},
+      {kLinear, "COPY $hash {t}copy;RENAME {t}copy {t}renamed"},
+      {kLinear, "COPY $zset {t}zcopy;RENAMENX {t}zcopy {t}zrenamed"},
+  };
+}
+
+Cases CollectionCommands() {
+  return {
+      // Hashes.
+      {kConstant, "HGET $hash m0050;HEXISTS $hash m0050;HSTRLEN $hash m0050;HLEN $hash"},
+      {kConstant, "HSET $hash m0051 1;HSETNX $hash new 1;HDEL $hash m0052"},
+      {kConstant, "HINCRBY $hash m0053 1;HINCRBYFLOAT $hash m0054 0.5"},
+      {kConstant, "HSCAN $hash 0 COUNT 10"},
+      {kConstant, "HRANDFIELD $hash 5"},
+      {kLinear, "HGETALL $hash;HKEYS $hash;HVALS $hash"},
+      {kLinear, "HMGET $hash< m#>"},
+      {kLinear, "HSET @hash< m# 2>;HMSET @hash< new# 2>;HDEL @hash< m#>"},
+      {kLinear, "<HINCRBY @hash m# 1;>"},
+      // Sets.
+      {kConstant, "SISMEMBER $set m0050;SCARD $set"},
+      {kConstant, "SADD $set new;SREM $set m0051;SMOVE $set $set2 m0052"},
+      {kConstant, "SSCAN $set 0 COUNT 10"},
+      {kConstant, "SRANDMEMBER $set 5"},
+      {kConstant, "SPOP $set"},
+      {kLinear, "SMEMBERS $set"},
+      {kLinear, "SMISMEMBER $set< m#>"},
+      {kLinear, "SADD @set< new#>;SREM @set< m#>;SPOP @set %n"},
+      {kLinear, "SRANDMEMBER $set -%n"},
+      {kLinear, "<SPOP @set;>"},
+      {kLinear, "SDIFF $set $set2;SINTER $set $set2;SUNION $set $set2;SINTERCARD 2 $set $set2"},
+      {kLinear,
+       "SDIFFSTORE {t}sd $set {t}none;SINTERSTORE {t}si $set $set2;SUNIONSTORE {t}su $set $set2"},
+      // Sorted sets.
+      {kConstant, "ZSCORE $zset m0050;ZCARD $zset;ZRANK $zset m0050;ZREVRANK $zset m0050"},
+      {kConstant, "ZCOUNT $zset -inf +inf;ZLEXCOUNT $zset - +"},
+      {kConstant, "ZADD $zset 5 new;ZINCRBY $zset 1 m0051;ZREM $zset m0052"},
+      {kConstant, "ZRANGE $zset 40 49;ZREVRANGE $zset 40 49"},
+      {kConstant,
+       "ZRANGEBYSCORE $zset -inf +inf LIMIT 40 10;ZREVRANGEBYSCORE $zset +inf -inf LIMIT 40 10"},
+      {kConstant, "ZRANGEBYLEX $zset - + LIMIT 40 10;ZREVRANGEBYLEX $zset + - LIMIT 40 10"},
+      {kConstant, "ZSCAN $zset 0 COUNT 10"},
+      {kConstant, "ZRANDMEMBER $zset 5"},
+      {kConstant, "ZPOPMIN $zset;ZPOPMAX $zset;ZMPOP 1 $zset MIN"},
+      {kConstant, "ZREMRANGEBYRANK $zset 0 1;ZREMRANGEBYSCORE $zset 60 61"},
+      {kConstant, "ZRANGESTORE {t}top $zset 0 9"},
+      {kLinear, "ZRANGE $zset 0 -1 WITHSCORES"},
+      {kLinear, "ZMSCORE $zset< m#>"},
+      {kLinear, "ZADD @zset< 0 new#>;ZREM @zset< m#>;ZREMRANGEBYLEX @zset - (new9"},
+      {kLinear, "ZREMRANGEBYRANK @zset 0 -11"},
+      {kLinear, "ZREMRANGEBYSCORE @zset 10 +inf"},
+      {kLinear, "ZPOPMIN @zset %n"},
+      {kLinear, "<ZINCRBY @zset 1 m#;>"},
+      {kLinear, "<ZPOPMAX @zset;>"},
+      {kLinear,
+       "ZDIFF 2 $zset $zset2;ZINTER 2 $zset $zset2;ZUNION 2 $zset $zset2;ZINTERCARD 2 $zset "
+       "$zset2"},
+      {kLinear, "ZDIFFSTORE {t}zd 2 $zset {t}none;ZINTERSTORE {t}zi 2 $zset $zset2"},
+      {kLinear, "ZUNIONSTORE {t}zu 2 $zset $zset2"},
+  };
+}
+
+Cases ProgramCommands() {
+  return {
+      // Transactions and scripts.
+      {kConstant, "WATCH $hash $set $zset;MULTI;HSET $hash m0055 1;EXEC"},
+      {kConstant, "WATCH $hash;UNWATCH;MULTI;DISCARD"},
+      {kLinear, "MULTI;<ZADD @zset 1 m#;ZRANK @zset m#;>EXEC"},
+      {kLinear, "MULTI;<HINCRBY @hash m# 1;>EXEC"},
+      {kConstant, "EVAL return~redis.call('hset',KEYS[1],'m0056',1) 1 $hash"},
+      {kConstant, "EVAL_RO return~redis.call('zrank',KEYS[1],'m0056') 1 $zset"},
+      {kLinear, "EVAL for~i=1,%n~do~redis.call('sadd',KEYS[1],i)~end 1 @set"},
+      {kConstant, "SCRIPT LOAD return~1"},
+      {kConstant, "EVALSHA e0e1f9fabfc9d4800c877a703b823ac0578ff8db 1 $hash"},
+      {kConstant, "EVALSHA_RO e0e1f9fabfc9d4800c877a703b823ac0578ff8db 1 $hash"},
+  };
+}
+
+Cases DataRoutes() {
+  return {
+      // Listings.
+      {kConstant, "GET /keys?limit=10"},
+      {kConstant, "GET /ns/small/keys"},
+      {kLinear, "GET /keys"},
+      {kConstant, "GET /changes?after=now"},
+      // Values and counters.
+      {kConstant, "GET /kv/k0050"},
+      {kConstant, R"(PUT /kv/k0050?TTL=1000 {"value":"1"})"},
+      {kConstant, "DELETE /kv/k0051"},
+      {kConstant, "GET /ring/k0050"},
+      {kConstant, "GET /conflicts/k0050"},
+      {kConstant, "GET /counter/$counter"},
+      {kConstant, R"(POST /counter/$counter {"id":"%g.once"})"},
+      {kConstant, "PUT /counter/$counter?TTL=1000"},
+      {kConstant, "DELETE /counter/$counter"},
+      // Sets.
+      {kLinearInTombstones, "GET /set/$set?limit=10"},
+      {kLinear, "GET /set/$set"},
+      {kConstant, "GET /set/$set/m0050"},
+      {kConstant, "PUT /set/$set/new"},
+      {kConstant, "DELETE /set/$set/m0051"},
+      {kLinear, R"(POST /set/@set {"add":[<"new#",>"x"]})"},
+      {kLinear, R"(POST /set/@set {"remove":[<"m#",>"x"]})"},
+      {kConstant, "PUT /set/$set?TTL=1000"},
+      {kLinear, "DELETE /set/$set"},
+      // Maps.
+      {kLinearInTombstones, "GET /map/$hash?limit=10"},
+      {kLinear, "GET /map/$hash"},
+      {kConstant, "GET /map/$hash/m0050"},
+      {kConstant, R"(PUT /map/$hash/m0050 {"value":"1"})"},
+      {kConstant, "POST /map/$hash/m0051"},
+      {kConstant, "DELETE /map/$hash/m0052"},
+      {kLinear, R"(PATCH /map/@hash {<"m#":"2",>"x":null})"},
+      {kLinear, R"(PATCH /map/@hash {<"m#":null,>"x":null})"},
+      {kConstant, "PUT /map/$hash?TTL=1000"},
+      {kLinear, "DELETE /map/$hash"},
+      // Sorted sets.
+      {kConstant, "GET /zset/$zset?limit=10&offset=40"},
+      {kConstant, "GET /zset/$zset/m0050"},
+      {kConstant, R"(PUT /zset/$zset/new {"score":5})"},
+      {kConstant, "POST /zset/$zset/m0051"},
+      {kConstant, "DELETE /zset/$zset/m0052"},
+      {kConstant, "PUT /zset/$zset?TTL=1000"},
+      {kLinear, "DELETE /zset/$zset"},
+      // Batches. Each id is a row of its counter until that is compacted.
+      {kLinear, Batch(R"({"op":"put","key":"k#","value":"2"})")},
+      {kLinear, Batch(R"({"op":"increment","key":"@counter"})")},
+      {kLinear, Batch(R"({"op":"increment","key":"ids","id":"%g.#"})")},
+      {kLinear, Batch(R"({"op":"count","key":"ids"})")},
+      {kLinear, "DELETE /counter/ids"},
+      {kLinear, Batch(R"({"op":"increment","key":"@hash","field":"f","id":"%g.#"})")},
+      {kLinear, Batch(R"({"op":"increment","key":"idmap","field":"f","id":"%g.#"})")},
+      {kLinear, "DELETE /map/idmap/f"},
+  };
+}
+
+Cases AdminRoutes() {
+  const std::string token = api::TokenIdFrom("revoked");
+  const std::string backup = api::EncodeCommand(api::ReadBackup{{{1}, {0}}, true, {}, {}});
+  return {
+      {kConstant, "GET /health"},
+      {kConstant, "GET /ready"},
+      {kConstant, "GET /ready/node"},
+      {kConstant, "GET /ready/region"},
+      {kConstant, "GET /status"},
+      {kConstant, "GET /at/n1/status"},
+      {kConstant, "GET /system"},
+      {kConstant, "GET /history"},
+      {kConstant, "GET /metrics"},
+      {kConstant, "GET /console"},
+      {kConstant, "GET /openapi.yaml"},
+      {kConstant, "GET /hot"},
+      {kConstant, "GET /events"},
+      {kConstant, "PUT /revocations/" + token},
+      {kConstant, "GET /revocations/" + token},
+      {kConstant, "GET /region/evidence"},
+      {kConstant, "POST /region/admit"},
+      {kConstant, "POST /upgrade/finalize"},
+      {kLinear, "POST /backup " + backup},
+      {kConstant, "POST /audit"},
+      {kConstant, "POST /audit/rebuild"},
+      {kConstant, "GET /topology"},
+      {kConstant, "GET /topology/sizes"},
+      {kConstant, "POST /topology/plan " + TopologyText()},
+      {kConstant, "PUT /topology?version=2 " + TopologyText()},
+      {kConstant, "DELETE /topology?version=3", "", 409},
+      // Gateways serve these, and have no rows. A node refuses them.
+      {kConstant, "POST /repair?region=there", "", 400},
+      {kConstant, "GET /repair/1", "", 400},
+      {kConstant, "POST /region/rescue", "", 400},
+  };
+}
+
+Cases Joined(std::initializer_list<Cases> groups) {
+  Cases all;
+  for (const Cases& group : groups) all.insert(all.end(), group.begin(), group.end());
+  return all;
+}
+
+}  // namespace
+
+std::vector<CostCase> RedisCases() {
+  return Joined(
+      {GeneralCommands(), CollectionCommands(), ProgramCommands(), {{kLinear, "FLUSHALL"}}});
+}
+
+std::vector<CostCase> HttpCases() {
+  return Joined({DataRoutes(), AdminRoutes()});
+}
+
+}  // namespace meridian::cost

@@ -1,0 +1,36 @@
+// What every Redis command and HTTP route may cost, where keys have n members and the database has
+// n other keys. A request is a template:
+//
+//     $hash      a key that the cases share: str, hash, set, set2, zset, zset2 or counter
+//     @hash      such a key that is made for this case alone
+//     <text>     the text n times; in it, # is 0000, 0001 and so on
+//     %n, %g     n, and the present generation of increment ids
+//
+// Members and fields are named m0000 and up, and their numbers are their scores and values.
+
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace meridian::cost {
+
+enum class Growth : std::uint8_t {
+  kConstant,
+  kLinear,              // It sends, returns or removes n things.
+  kLinearInTombstones,  // It is constant, but reads past deleted rows until they are collected.
+};
+
+struct CostCase {
+  Growth growth = Growth::kConstant;
+  std::string request;    // See MeteredNode::Redis and MeteredNode::Http.
+  std::string before{};   // This is sent first, and is not counted.
+  unsigned status = 200;  // This is for HTTP only.
+};
+
+// The cases of each table run in its order, on one node.
+std::vector<CostCase> RedisCases();
+std::vector<CostCase> HttpCases();
+
+}  // namespace meridian::cost

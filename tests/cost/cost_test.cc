@@ -1,0 +1,253 @@
+// Runs each case of cost_table.h at two sizes and on four kinds of keys, and compares the work.
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <set>
+
+#include "cost/cost_table.h"
+#include "cost/metered_node.h"
+#include "cost/work.h"
+#include "io/http/http_routes.h"
+#include "redis/command_table.h"
+
+namespace meridian::cost {
+namespace {
+
+// Both are well above the size up to which a key is read whole, and a batch still fits its limit.
+constexpr std::size_t kSmallSize = 99;
+constexpr std::size_t kLargeSize = 10 * kSmallSize;
+
+enum class Keys : std::uint8_t {
+  kPlain,
+  kCounted,   // They have been incremented.
+  kExpiring,  // They have a TTL, which was renewed.
+  kChurned,   // They were overwritten, and as many members were deleted as are left.
+};
+enum class Protocol : std::uint8_t { kRedis, kHttp };
+
+void ReplaceAll(std::string& text, const std::string& old_part, const std::string& new_part) {
+  std::string replaced;
+  std::size_t from = 0;
+  for (std::size_t at = 0; (at = text.find(old_part, from)) != std::string::npos;
+       from = at + old_part.size()) {
+    replaced += text.substr(from, at - from) + new_part;
+  }
+  text = replaced + text.substr(from);
+}
+
+bool HasError(const Bytes& replies) {
+  return std::ranges::any_of(Split(replies, '\n'), [](const std::string& line) {
+    return line.size() > 1 && line[0] == '-' && line[1] >= 'A' && line[1] <= 'Z';
+  });
+}
+
+// A node with keys of one kind and size.
+class Experiment {
+ public:
+  Experiment(Keys keys, std::size_t size) : keys_(keys), size_(size) {
+    Prepare(keys == Keys::kExpiring ? "<SET k# 1 EX 9000;>" : "MSET< k# 1>");
+    if (keys == Keys::kCounted) Prepare("<INCR c#;>");
+    if (keys == Keys::kChurned) Prepare("MSET< k# 2>;MSET< gone# 1>;DEL< gone#>");
+    Prepare("SELECT 1;MSET a 1 b 1 c 1 d 1 e 1;SELECT 0");
+  }
+
+  Work Run(Protocol protocol, const CostCase& one) {
+    const std::string request = Expand(WithKeys(one.request));
+    node_.Reconnect();
+    Prepare(one.before);
+    node_.Pass(std::chrono::milliseconds(20));
+    WorkDone() = {};
+    if (protocol == Protocol::kRedis) {
+      const Bytes replies = node_.Redis(request);
+      const Work work = WorkDone();
+      EXPECT_FALSE(replies.empty() || HasError(replies)) << one.request << replies.substr(0, 300);
+      return work;
+    }
+    const auto [status, body] = node_.Http(request);
+    const Work work = WorkDone();
+    EXPECT_EQ(status, one.status) << one.request << ": " << body;
+    for (const char* const failure : {R"("status":400)", R"("status":5)"}) {
+      EXPECT_EQ(body.find(failure), std::string::npos) << one.request << body.substr(0, 300);
+    }
+    return work;
+  }
+
+ private:
+  std::string Expand(std::string text) const {
+    ReplaceAll(text, "%n", std::to_string(size_));
+    ReplaceAll(text, "%g", std::to_string(node_.NowSeconds()));
+    for (std::size_t open = 0; (open = text.find('<')) != std::string::npos;) {
+      const std::size_t length = text.find('>', open) + 1 - open;
+      std::string repeated;
+      for (std::size_t i = 0; i < size_; ++i) {
+        std::string one = text.substr(open + 1, length - 2);
+        ReplaceAll(one, "#", std::to_string(10'000 + i).substr(1));
+        repeated += one;
+      }
+      text.replace(open, length, repeated);
+    }
+    return text;
+  }
+
+  // All keys are in one slot, so that commands on several of them are atomic.
+  std::string WithKeys(std::string text) {
+    ++cases_;
+    node_.Reconnect();
+    for (const std::string name : {"str", "counter", "hash", "set2", "set", "zset2", "zset"}) {
+      for (const char sign : {'$', '@'}) {
+        if (text.find(sign + name) == std::string::npos) continue;
+        const std::string key = "{t}" + name + (sign == '@' ? '.' + std::to_string(cases_) : "");
+        if (made_.insert(key).second) Make(name.substr(0, name.find('2')), key);
+        ReplaceAll(text, sign + name, key);
+      }
+    }
+    return text;
+  }
+
+  // The first use of an index builds it, so that is done here.
+  void Make(const std::string& type, const std::string& key) {
+    struct Steps {
+      const char* fill;
+      const char* count;
+      const char* churn;
+      const char* index;
+    };
+    static const std::map<std::string, Steps> kSteps = {
+        {"str", {"SET K 1", "INCR K", "<SET K 1;>", ""}},
+        {"counter", {"INCR K", "INCR K", "<INCR K;>", ""}},
+        {"hash",
+         {"HSET K< m# 1#>", "HINCRBY K m0003 1", "HSET K< a# 1>;HDEL K< a#>", "HRANDFIELD K"}},
+        {"set", {"SADD K< m#>", "", "SADD K< a#>;SREM K< a#>", "SRANDMEMBER K"}},
+        {"zset",
+         {"ZADD K< # m#>", "ZINCRBY K 1 m0003", "ZADD K< 0 a#>;ZREM K< a#>",
+          "ZRANK K m0003;ZRANDMEMBER K"}},
+    };
+    const auto prepare = [&](std::string commands) {
+      ReplaceAll(commands, " K", ' ' + key);
+      Prepare(commands);
+    };
+    const Steps& steps = kSteps.at(type);
+    prepare(steps.fill);
+    if (keys_ == Keys::kCounted) prepare(steps.count);
+    if (keys_ == Keys::kChurned) prepare(steps.churn);
+    if (keys_ == Keys::kExpiring) prepare("EXPIRE K 8000;EXPIRE K 9000");
+    prepare(steps.index);
+  }
+
+  void Prepare(const std::string& commands) {
+    const Bytes replies = node_.Redis(Expand(commands));
+    EXPECT_FALSE(HasError(replies)) << commands << ": " << replies.substr(0, 300);
+  }
+
+  Keys keys_;
+  std::size_t size_;
+  MeteredNode node_;
+  std::set<std::string> made_;
+  std::size_t cases_ = 0;
+};
+
+struct Measure {
+  const char* name;
+  std::uint64_t Work::*count;
+  std::uint64_t noise;  // So much depends on where a key happens to lie, and not on its size.
+};
+constexpr std::array<Measure, 5> kMeasures = {{
+    {"rows read", &Work::rows_read, 100},
+    {"rows written", &Work::rows_written, 5},
+    {"comparisons", &Work::comparisons, 500},
+    {"allocations", &Work::allocations, 300},
+    {"bytes allocated", &Work::bytes_allocated, 30'000},
+}};
+
+// The factors leave room for the depth of search trees. One class worse would be 10 and 100.
+std::uint64_t FactorAllowed(Growth growth, Keys keys) {
+  const bool is_linear = growth == Growth::kLinear ||
+                         (growth == Growth::kLinearInTombstones && keys == Keys::kChurned);
+  return is_linear ? 16 : 2;
+}
+
+class CostTest : public testing::TestWithParam<Keys> {
+ protected:
+  static void Compare(Protocol protocol, const std::vector<CostCase>& cases) {
+    Experiment small(GetParam(), kSmallSize);
+    Experiment large(GetParam(), kLargeSize);
+    for (const CostCase& one : cases) {
+      const Work less = small.Run(protocol, one);
+      const Work more = large.Run(protocol, one);
+      const std::uint64_t factor = FactorAllowed(one.growth, GetParam());
+      for (const auto& [name, count, noise] : kMeasures) {
+        if (more.*count <= factor * less.*count + noise) continue;
+        ADD_FAILURE() << one.before << (one.before.empty() ? "" : ", then ") << one.request << ": "
+                      << less.*count << ' ' << name << ", and " << more.*count
+                      << " at ten times the size";
+      }
+    }
+  }
+};
+
+TEST_P(CostTest, RedisCommandsCostWhatTheTableSays) {
+  Compare(Protocol::kRedis, RedisCases());
+}
+
+TEST_P(CostTest, HttpRoutesCostWhatTheTableSays) {
+  Compare(Protocol::kHttp, HttpCases());
+}
+
+std::string NameOfKeys(const testing::TestParamInfo<Keys>& keys) {
+  return std::array{"Plain", "Counted", "Expiring", "Churned"}.at(keys.index);
+}
+
+INSTANTIATE_TEST_SUITE_P(Keys, CostTest,
+                         testing::Values(Keys::kPlain, Keys::kCounted, Keys::kExpiring,
+                                         Keys::kChurned),
+                         NameOfKeys);
+
+TEST(CostTableTest, EveryMeasureGrowsWithTheWork) {
+  const CostCase copy{Growth::kLinear, "COPY $hash {t}copy"};
+  const Work less = Experiment(Keys::kPlain, kSmallSize).Run(Protocol::kRedis, copy);
+  const Work more = Experiment(Keys::kPlain, kLargeSize).Run(Protocol::kRedis, copy);
+  for (const auto& [name, count, noise] : kMeasures) {
+    EXPECT_GT(more.*count, FactorAllowed(Growth::kConstant, Keys::kPlain) * less.*count + noise)
+        << name;
+  }
+}
+
+TEST(CostTableTest, HasEveryRedisCommand) {
+  std::set<const redis::RedisCommand*> measured;
+  for (CostCase& one : RedisCases()) {
+    std::erase_if(one.request, [](char sign) { return sign == '<' || sign == '>'; });
+    for (const std::string& command : Split(one.request, ';')) {
+      measured.insert(redis::FindCommand(Split(command, ' ').front()));
+    }
+  }
+  for (const redis::RedisCommand& command : redis::AllCommands()) {
+    EXPECT_TRUE(measured.contains(&command)) << "add " << command.name << " to cost_table.cc";
+  }
+}
+
+// HEAD does the work of GET.
+TEST(CostTableTest, HasEveryHttpRoute) {
+  const std::vector<CostCase> cases = HttpCases();
+  for (const io::OfferedPath& offered : io::OfferedPaths()) {
+    const std::vector<std::string> pattern = Split(std::string(offered.path), '/');
+    for (std::string method : Split(std::string(offered.methods), ' ')) {
+      std::erase(method, ',');
+      const auto is_it = [&](const CostCase& one) {
+        const std::vector<std::string> words = Split(one.request, ' ');
+        const auto matches = [](const std::string& wanted, const std::string& segment) {
+          return wanted.starts_with('{') || wanted == segment;
+        };
+        return words[0] == method &&
+               std::ranges::equal(pattern, Split(Split(words[1], '?').front(), '/'), matches);
+      };
+      EXPECT_TRUE(method == "HEAD" || std::ranges::any_of(cases, is_it))
+          << "add " << method << ' ' << offered.path << " to cost_table.cc";
+    }
+  }
+}
+
+}  // namespace
+}  // namespace meridian::cost

@@ -1,0 +1,149 @@
+// Overwrites, renews and deletes the same keys for long, and counts the entries of every column.
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+
+#include "base/fail_stop.h"
+#include "cost/metered_node.h"
+
+namespace meridian::cost {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr int kKeysOfEachUse = 4;
+
+// Each line is one use of a key. K is the key, and R the number of the round.
+constexpr std::array kRedisUses = {
+    "SET K R",
+    "SET K R EX 2592000",
+    "SET K R NX;EXPIRE K 2592000",
+    "SET K R EX 2592000;PERSIST K",
+    "SET K R EX 2592000;DEL K",
+    "SET K.R 1 EX 5",
+    "SET K.R 1 EX 2592000;DEL K.R",
+    "INCR K",
+    "INCR K;EXPIRE K 2592000",
+    "INCR K;EXPIRE K 2592000;DEL K",
+    "INCR K.R;EXPIRE K.R 5",
+    "HSET K a R b R;HINCRBY K c 1;EXPIRE K 2592000",
+    "HSET K R 1;HINCRBY K cR 1;EXPIRE K 2592000;HDEL K R cR",
+    "HSET K.R a 1;EXPIRE K.R 2592000;DEL K.R",
+    "SADD K a R;EXPIRE K 2592000;SREM K R",
+    "SADD K.R a b;EXPIRE K.R 5",
+    "ZADD K R a;ZINCRBY K 1 b;EXPIRE K 2592000",
+    "ZADD K R R;ZREMRANGEBYRANK K 0 -3",
+};
+constexpr std::array kHttpUses = {
+    R"(PUT /kv/K?TTL=2592000 {"value":"R"})",
+    "PUT /set/K/a?TTL=2592000",
+    R"(PUT /map/K/a?TTL=2592000 {"value":"R"})",
+    R"(POST /counter/K {"id":"G.R"})",
+    R"(POST /map/K/a {"id":"G.R"})",
+};
+
+struct Tally {
+  std::size_t entries = 0;
+  std::size_t bytes = 0;
+};
+
+class GrowthTest : public testing::Test {
+ protected:
+  // K, R and G are replaced where no other capital stands beside them.
+  std::string Filled(const std::string& use, const std::string& key) const {
+    const std::map<char, std::string> values = {{'K', key},
+                                                {'R', std::to_string(10'000 + rounds_)},
+                                                {'G', std::to_string(node_.NowSeconds())}};
+    const auto is_capital = [&](std::size_t at) {
+      return at < use.size() && use[at] >= 'A' && use[at] <= 'Z';
+    };
+    std::string filled;
+    for (std::size_t i = 0; i < use.size(); ++i) {
+      const bool is_alone = values.contains(use[i]) && !is_capital(i - 1) && !is_capital(i + 1);
+      filled += is_alone ? values.at(use[i]) : std::string(1, use[i]);
+    }
+    return filled;
+  }
+
+  void Redis(const std::string& pipeline) {
+    const Bytes replies = "\n" + node_.Redis(pipeline);
+    ASSERT_EQ(replies.find("\n-"), Bytes::npos) << pipeline << replies;
+  }
+
+  void Churn(int rounds) {
+    for (const int last = rounds_ + rounds; rounds_ < last; ++rounds_) {
+      int keys = 0;
+      const auto next_key = [&] { return "key" + std::to_string(++keys); };
+      for (int i = 0; i < kKeysOfEachUse; ++i) {
+        for (const char* const use : kRedisUses) Redis(Filled(use, next_key()));
+        for (const char* const use : kHttpUses) {
+          const auto [status, body] = node_.Http(Filled(use, next_key()));
+          ASSERT_EQ(status, 200U) << use << body;
+        }
+      }
+      // One mark deletes a large key, which has a summary and a counter.
+      std::string large = "HINCRBY large count 1;HSET large";
+      for (int i = 0; i < 40; ++i) large += " f" + std::to_string(i) + " 1";
+      Redis(large + ";EXPIRE large 2592000;DEL large");
+      node_.Pass(3s);
+    }
+  }
+
+  // The columns `meta` and `tree` hold several kinds of entries, which begin with their names.
+  std::map<std::string, Tally> Census() const {
+    constexpr std::array<const char*, kColumnCount> kNames = {"data", "log",  "hint",
+                                                              "meta", "tree", "dead"};
+    std::map<std::string, Tally> census;
+    for (std::size_t i = 0; i < kColumnCount; ++i) {
+      const auto column = static_cast<Column>(i);
+      OrStop(node_.disk().Scan(column, {}, {}, [&](const Entry& entry) {
+        const bool is_named = column == Column::kMeta || column == Column::kTree;
+        Tally& tally = census[kNames.at(i) + (is_named ? ' ' + Bytes(entry.key.substr(0, 4)) : "")];
+        ++tally.entries;
+        tally.bytes += entry.key.size() + entry.value.size();
+        return true;
+      }));
+    }
+    return census;
+  }
+
+  MeteredNode node_;
+  int rounds_ = 0;
+};
+
+// The rest is long enough for the change feed to be trimmed, and for ids to be compacted.
+TEST_F(GrowthTest, TenTimesTheWritesLeaveNoMoreOnTheDisk) {
+  constexpr Duration kRest = 30min;
+  Churn(20);
+  node_.Pass(kRest);
+  std::map<std::string, Tally> before = Census();
+  Churn(200);
+  node_.Pass(kRest);
+  for (const auto& [name, after] : Census()) {
+    EXPECT_LE(after.entries, before[name].entries) << name;
+    EXPECT_LE(after.bytes, before[name].bytes * 11 / 10) << name;
+  }
+  EXPECT_GT(before["dead"].entries, 0U);
+  EXPECT_GT(before["meta time"].entries, 0U);
+}
+
+TEST_F(GrowthTest, ARenewedTtlHasOneEntryAtAllTimes) {
+  Redis("SET renewed 1;SADD members a");
+  for (int round = 0; round < 100; ++round) {
+    Redis("SET rewritten 1 EX 2592000;EXPIRE renewed 2592000;EXPIRE members 2592000");
+    ASSERT_EQ(node_.disk().Count(Column::kDead), 3U) << round;
+    ASSERT_EQ(Census()["meta time"].entries, 1U) << round;
+    node_.Pass(1s);
+  }
+  Redis("DEL rewritten renewed members");
+  node_.Pass(5min);
+  EXPECT_EQ(node_.disk().Count(Column::kDead), 0U);
+  EXPECT_EQ(node_.disk().Count(Column::kData), 0U);
+  EXPECT_EQ(node_.disk().Count(Column::kLog), 0U);
+}
+
+}  // namespace
+}  // namespace meridian::cost

@@ -1,0 +1,29 @@
+#include "cost/work.h"
+
+#include <cstddef>
+
+namespace meridian::cost {
+
+Work& WorkDone() {
+  static Work work;
+  return work;
+}
+
+// These are the symbols by which the linker's option --wrap knows the two functions.
+int RealCompare(const void* one, const void* other, std::size_t size) asm("__real_memcmp");
+int CountedCompare(const void* one, const void* other, std::size_t size) asm("__wrap_memcmp");
+void* RealNew(std::size_t size) asm("__real__Znwm");
+void* CountedNew(std::size_t size) asm("__wrap__Znwm");
+
+int CountedCompare(const void* one, const void* other, std::size_t size) {
+  ++WorkDone().comparisons;
+  return RealCompare(one, other, size);
+}
+
+void* CountedNew(std::size_t size) {
+  ++WorkDone().allocations;
+  WorkDone().bytes_allocated += size;
+  return RealNew(size);
+}
+
+}  // namespace meridian::cost
