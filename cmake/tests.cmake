@@ -1,6 +1,7 @@
 # The tests, by label:
 #
 #   unit      tests/unit/<folder>/*.cc -> unit_<folder>;  tests/property -> property_tests
+#             tests/cost               -> cost_tests
 #   fuzz      tests/fuzz/*.cc          -> a binary each: a bounded, seeded run; libFuzzer if asked
 #   sim       tests/sim, tests/scenario -> sim_tests
 #   io        tests/io                 -> io_tests
@@ -132,6 +133,13 @@ add_test(NAME redis_unsequenced
          COMMAND unit_redis --gtest_filter=-DispatchTest.*:ConversationTest.*)
 set_tests_properties(redis_unsequenced PROPERTIES LABELS "unit" TIMEOUT 120
                      ENVIRONMENT MERIDIAN_TEST_UNSEQUENCED=1)
+# The work of a whole node is counted, with the calls of these two functions (tests/cost/work.h).
+# The counts are the same under the sanitizers, which would take far longer.
+if(NOT MERIDIAN_SANITIZE)
+  meridian_test(cost_tests LABEL unit TIMEOUT 300 FOLDERS cost
+                LIBRARIES meridian_test_support meridian_io meridian_redis meridian_node)
+  target_link_options(cost_tests PRIVATE LINKER:--wrap=memcmp,--wrap=_Znwm)
+endif()
 meridian_test(property_tests LABEL unit TIMEOUT 300 OPTIMISED FOLDERS property
               LIBRARIES meridian_test_support meridian_sim meridian_node)
 meridian_test(sim_tests LABEL sim TIMEOUT 600 OPTIMISED FOLDERS sim scenario
