@@ -14,6 +14,9 @@ namespace {
 constexpr std::uint32_t kPartsAtOnce = 16;
 constexpr std::uint32_t kRowsOfAPart = 1000;
 constexpr std::size_t kTokenEnd = 10;  // of a storage key: placement and token
+constexpr std::size_t kCursorEnd = 8;  // A cursor of SCAN keeps so many bytes of a storage key.
+// A page may pass over this many dead rows for each key that it was asked for, and for ten more.
+constexpr std::size_t kDeadRowsOfAKey = 100;
 
 }  // namespace
 
@@ -26,6 +29,8 @@ void KeyLister::Start(Moment now, std::uint64_t id, api::ListKeys command, Insta
     const Token token{ReadBigEndian<std::uint64_t>(ByteView(command.after).substr(2))};
     listing.first = ring_.PartitionOfToken(placement, token);
   }
+  // One row more tells where the next page begins.
+  listing.rows_at_once = std::min(command.limit + 1, kRowsOfAPart);
   listing.deadline = deadline;
   listing.stops = deadline - (deadline - now.monotonic) / 4;
   listing.command = std::move(command);
@@ -47,7 +52,7 @@ void KeyLister::ReadOn(Moment now, std::uint64_t id, Listing& listing) {
     order.partition = key;
     order.from = key == listing.first ? std::max(listing.from, range.begin) : range.begin;
     order.to = range.end.empty() ? Bytes(kTokenEnd, '\xff') : range.end;
-    order.rows_max = kRowsOfAPart;
+    order.rows_max = listing.rows_at_once;
     order.wish = {local::SummaryWish::Kind::kOfKeys};
     order.r = list == nullptr ? 1 : list->primaries / 2 + 1;
     order.timeout = std::max(listing.deadline - now.monotonic, Duration{1});
@@ -82,8 +87,9 @@ void KeyLister::TakeParts(Moment now, ListingMap::iterator at) {
     if (!AddRows(now, listing, *part.page)) return answer();
     if (!part.page->next.empty()) {
       listing.from = std::move(part.page->next);
-      listing.parts_at_once =
-          1;  // where one page is not all, those of others would be read in vain
+      // Where one page is not all, those of others would be read in vain.
+      listing.parts_at_once = 1;
+      listing.rows_at_once = std::min(2 * listing.rows_at_once, kRowsOfAPart);
       break;
     }
     Close(listing);  // keys do not go on in the next partition
@@ -134,8 +140,9 @@ bool KeyLister::AddRow(std::uint64_t now_ms, Listing& listing, const local::Stor
   if (!key->key.starts_with(listing.command.prefix)) return true;
   if (!listing.open || listing.open->key != key->key) {
     Close(listing);
+    const bool ends = EndsBefore(listing, row.key);
     listing.open_start = row.key.substr(0, row.key.size() - key->element.size());
-    if (listing.page.keys.size() >= listing.command.limit) {
+    if (ends) {
       listing.page.next = listing.open_start;
       return false;
     }
@@ -146,7 +153,16 @@ bool KeyLister::AddRow(std::uint64_t now_ms, Listing& listing, const local::Stor
   const crdt::Kind kind = crdt::KindOf(key->element);
   const bool shows = listing.view.Add(key->element, row.row);
   if (shows && std::ranges::find(kinds, kind) == kinds.end()) kinds.push_back(kind);
+  if (!shows) ++listing.dead_rows;
   return true;
+}
+
+// A page that is not full ends only where even a shortened cursor has moved on.
+bool KeyLister::EndsBefore(const Listing& listing, ByteView storage_key) {
+  const std::size_t limit = listing.command.limit;
+  if (listing.page.keys.size() >= limit) return true;
+  return listing.dead_rows > kDeadRowsOfAKey * (limit + 10) &&
+         !listing.open_start.starts_with(storage_key.substr(0, kCursorEnd));
 }
 
 void KeyLister::Close(Listing& listing) {

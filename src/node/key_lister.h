@@ -1,11 +1,14 @@
 // Lists the keys of a namespace, page by page, in the order of their tokens.
 //
-//     partitions 0..15, a page each ──> keys with something live, and what: ──> KeyPage
+//     some partitions, a page each  ──> keys with something live, and what: ──> KeyPage
 //                                       cart: set; visits: counter; x: register, map
 //
 // Each range is read from R primaries, so what was deleted is not listed and what was acknowledged
 // is. Any node of the region can run it. Once something live of a kind was met, the rest of that
 // kind is stepped over, so that a large set costs one page.
+//
+// The first read asks one partition for as many rows as keys are wanted. Both numbers double while
+// that is too little, so a listing reads in proportion to what it returns.
 
 #pragma once
 
@@ -52,7 +55,9 @@ class KeyLister {
     crdt::PartitionKey first;  // of `parts`
     Bytes from;                // where the first goes on; empty: at its begin
     std::vector<Part> parts;
-    std::uint32_t parts_at_once = 16;
+    std::uint32_t parts_at_once = 1;
+    std::uint32_t rows_at_once = 0;  // of each part
+    std::size_t dead_rows = 0;       // These were read and show nothing.
     std::size_t awaited = 0;
     BatchId after;
     api::KeyPage page;
@@ -67,6 +72,7 @@ class KeyLister {
   // False when the page is full.
   bool AddRows(Moment now, Listing& listing, local::RangeOutcome& page);
   bool AddRow(std::uint64_t now_ms, Listing& listing, const local::StoredRow& row);
+  static bool EndsBefore(const Listing& listing, ByteView storage_key);
   static void Close(Listing& listing);
   void End(ListingMap::iterator at, api::ClientAnswer answer);
 
