@@ -74,6 +74,7 @@ const std::map<std::string, sim::Plant> kPlants{
     {"set-scores", sim::Plant::kSetScores},
     {"stale-rankings", sim::Plant::kStaleRankings},
     {"hide-members", sim::Plant::kHideMembers},
+    {"count-arrivals", sim::Plant::kCountArrivals},
     {"hide-misses", sim::Plant::kHideMisses},
     {"clear-early", sim::Plant::kClearEarly},
     {"trust-empty-disks", sim::Plant::kTrustEmptyDisks},

@@ -107,6 +107,13 @@ std::string JudgeBatch(const Grant& grant, const Batch& batch) {
   return {};
 }
 
+std::string JudgeCount(const Grant& grant, const CountKeys& count) {
+  for (const std::string& space : count.spaces) {
+    if (std::string why = Judge(grant, {Role::kRead, &space}); !why.empty()) return why;
+  }
+  return {};
+}
+
 std::string JudgeMany(const Grant& grant, const ManyKeysCommand& command) {
   return std::visit(Overloaded{
                         [&](const ListKeys& list) {
@@ -116,6 +123,7 @@ std::string JudgeMany(const Grant& grant, const ManyKeysCommand& command) {
                           return Judge(grant, {Role::kRead, &read.space});
                         },
                         [&](const Batch& batch) { return JudgeBatch(grant, batch); },
+                        [&](const CountKeys& count) { return JudgeCount(grant, count); },
                     },
                     command);
 }

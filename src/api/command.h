@@ -299,8 +299,22 @@ struct ReadChanges {
   }
 };
 
+// The number of keys, without reading them. Values: an encoded KeyCount (api/pages.h) for each of
+// the namespaces.
+struct CountKeys {
+  static constexpr std::uint8_t kNumber = 0x07;
+  std::vector<std::string> spaces{};
+  // One replica answers for each partition. What is not known soon is estimated, and nothing fails.
+  bool is_approximate = false;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(spaces, is_approximate);
+  }
+};
+
 // About several keys at once: served by the node that is asked.
-using ManyKeysCommand = std::variant<ListKeys, Batch, ReadChanges>;
+using ManyKeysCommand = std::variant<ListKeys, Batch, ReadChanges, CountKeys>;
 
 // Commands without fields.
 struct NoFields {

@@ -75,6 +75,29 @@ struct KeyPage {
   }
 };
 
+// Slots of Redis Cluster (base/cluster_slot.h). The end is not included.
+struct SlotSpan {
+  std::uint32_t begin = 0;
+  std::uint32_t end = 0;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(begin, end);
+  }
+};
+
+struct KeyCount {
+  std::uint64_t keys = 0;
+  std::uint64_t expiring = 0;
+  // An exact count leaves out the keys of these slots, which ascend. They have to be listed.
+  std::vector<SlotSpan> uncounted{};
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(keys, expiring, uncounted);
+  }
+};
+
 // A register, a member, a field or a counter.
 struct ChangedRow {
   Bytes key;

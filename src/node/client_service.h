@@ -30,6 +30,7 @@
 #include "node/change_feed.h"
 #include "node/forwarder.h"
 #include "node/hot_keys.h"
+#include "node/key_counter.h"
 #include "node/key_lister.h"
 #include "node/key_request.h"
 #include "node/machine_options.h"
@@ -91,7 +92,7 @@ class ClientService final : public local::Part {
   void Tick(Moment now) override;
   Instant NextDeadline() const override {
     return is_settled_ ? std::min({forwarder_.NextDeadline(), look_again_, changes_.NextDeadline(),
-                                   majorities_.NextDeadline()})
+                                   majorities_.NextDeadline(), counter_.NextDeadline()})
                        : Instant{};
   }
   void Describe(Moment now, api::Report& report) const override;
@@ -99,7 +100,7 @@ class ClientService final : public local::Part {
   // Of the requests that this node coordinates.
   const HotKeys& hot_keys() const { return hot_keys_; }
   // Requests not answered yet.
-  std::size_t waiting() const { return requests_.size(); }
+  std::size_t waiting() const { return requests_.size() + counter_.waiting(); }
 
  private:
   // Where an answer goes: a client of this process, a node that forwarded, or a batch.
@@ -189,6 +190,7 @@ class ClientService final : public local::Part {
   OrderedRequests ordered_{options_, ring_, ordering_, signer_};
   PagedRequests paged_;
   KeyLister lister_;
+  KeyCounter counter_{coordinator_.replica(), liveness_, tickets_};
   ChangeFeed changes_;
   MajorityWaits majorities_{ring_, turn_};
   Batches batches_;

@@ -13,7 +13,6 @@ namespace {
 
 constexpr std::uint32_t kPartsAtOnce = 16;
 constexpr std::uint32_t kRowsOfAPart = 1000;
-constexpr std::size_t kTokenEnd = 10;  // of a storage key: placement and token
 constexpr std::size_t kCursorEnd = 8;  // A cursor of SCAN keeps so many bytes of a storage key.
 // A page may pass over this many dead rows for each key that it was asked for, and for ten more.
 constexpr std::size_t kDeadRowsOfAKey = 100;
@@ -22,7 +21,9 @@ constexpr std::size_t kDeadRowsOfAKey = 100;
 
 void KeyLister::Start(Moment now, std::uint64_t id, api::ListKeys command, Instant deadline) {
   Listing listing;
-  const PlacementId placement = ring_.topology().FindNamespace(command.space)->placement;
+  const topology::Namespace& space = *ring_.topology().FindNamespace(command.space);
+  const PlacementId placement = space.placement;
+  listing.space = space.id;
   listing.first = {placement, {0}};
   if (!command.after.empty()) {
     listing.from = command.after;
@@ -51,7 +52,7 @@ void KeyLister::ReadOn(Moment now, std::uint64_t id, Listing& listing) {
     order.ticket = {part.ticket};
     order.partition = key;
     order.from = key == listing.first ? std::max(listing.from, range.begin) : range.begin;
-    order.to = range.end.empty() ? Bytes(kTokenEnd, '\xff') : range.end;
+    order.to = local::EndOfListing(range.end, listing.space);
     order.rows_max = listing.rows_at_once;
     order.wish = {local::SummaryWish::Kind::kOfKeys};
     order.r = list == nullptr ? 1 : list->primaries / 2 + 1;

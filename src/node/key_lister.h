@@ -8,7 +8,8 @@
 // kind is stepped over, so that a large set costs one page.
 //
 // The first read asks one partition for as many rows as keys are wanted. Both numbers double while
-// that is too little, so a listing reads in proportion to what it returns.
+// that is too little, so a listing reads in proportion to what it returns. Replicas skip the rows
+// of other namespaces (local/replica/key_index.h).
 
 #pragma once
 
@@ -50,6 +51,7 @@ class KeyLister {
   };
   struct Listing {
     api::ListKeys command;
+    NamespaceId space;
     Instant deadline;
     Instant stops;             // it ends then with what it has, rather than fail at the deadline
     crdt::PartitionKey first;  // of `parts`

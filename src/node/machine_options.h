@@ -53,6 +53,7 @@ struct RingNodeOptions {
   local::LoserSweeperOptions losers;
   local::TypeSweeperOptions sweeps;
   local::SummaryOptions summaries;
+  local::KeyIndexOptions key_index;
   std::size_t row_cache_bytes = local::RowCache::kBytesMax;
   std::size_t noted_dots_max = 0;  // See PartitionLog::SetNotedDotsMax.
   Duration line_beat = std::chrono::seconds(15);

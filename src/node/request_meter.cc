@@ -28,6 +28,7 @@ std::string_view LabelOf(const api::ManyKeysCommand& command) {
                         [](const api::ListKeys&) { return std::string_view("list_keys"); },
                         [](const api::ReadChanges&) { return std::string_view("changes"); },
                         [](const api::Batch&) { return std::string_view("batch"); },
+                        [](const api::CountKeys&) { return std::string_view("count_keys"); },
                     },
                     command);
 }

@@ -7,6 +7,7 @@
 #include "api/perhaps_done.h"
 #include "base/cluster_slot.h"
 #include "redis/dispatch.h"
+#include "redis/server_facts.h"
 #include "redis/text.h"
 
 namespace meridian::redis {
@@ -37,6 +38,7 @@ bool NeedsLoadedRegion(const RedisCommand& command) {
 Use UseOf(const Call& call) {
   if (call.queued) return call.command->name == "watch" ? Use::kAllKeys : call.queued->use();
   const Use use = call.command->use;
+  if (call.command->name == "info" && InfoCountsKeys(call.words)) return Use::kAllKeys;
   return use == Use::kReads && call.database.is_sequenced ? Use::kWrites : use;
 }
 
@@ -171,7 +173,7 @@ void Conversation::Admit(Call& call, RespParser::Command command) {
   client_.last_command = call.command->name;
   call.is_done = multi_.Admit(call);
   if (call.queued) waiting_bytes_ += call.queued->bytes;
-  if (call.is_done || call.command->use != Use::kConnection) return;
+  if (call.is_done || UseOf(call) != Use::kConnection) return;
   call.command->run(call);
   call.is_done = true;
   ends_ |= call.command->name == "quit";
@@ -241,7 +243,7 @@ void Conversation::Begin(Moment now, Call& call) {
 bool Conversation::ReplyInOrder(Moment now) {
   if (begun_ == 0 || !calls_.front().is_done) return false;
   Call& call = calls_.front();
-  if (call.was_run && around_.on_reply) {
+  if (call.was_run && call.command->use != Use::kConnection && around_.on_reply) {
     around_.on_reply(now.wall, now.monotonic - call.received, call.has_server_error);
   }
   if (!call.is_silent) replies_ += call.reply.bytes();

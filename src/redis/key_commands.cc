@@ -77,7 +77,7 @@ constexpr ByteView kObserved = "a concurrent write in another region survives";
 
 constexpr RedisCommand kKeyCommands[] = {
     {"dbsize", 1, Use::kAllKeys, 0, 0, 0, CountKeys, "server", "Returns the number of keys.",
-     "scans all keys on every call"},
+     "see Listing and counting keys"},
     {"del", -2, Use::kWrites, 1, -1, 1, DeleteKeys, "generic", "Deletes one or more keys.",
      kObserved},
     {"exists", -2, Use::kReads, 1, -1, 1, CountNamedKeys, "generic",

@@ -7,10 +7,12 @@
 #include <utility>
 
 #include "base/big_endian.h"
+#include "base/cluster_slot.h"
 #include "base/codec.h"
 #include "base/double_text.h"
 #include "base/hash.h"
 #include "redis/command_table.h"
+#include "redis/program.h"
 #include "redis/scan_places.h"
 #include "redis/text.h"
 
@@ -120,6 +122,32 @@ api::ListKeys AllKeysOf(const Call& call, Bytes prefix) {
   return list;
 }
 
+// Adds the keys of the slots that no index could count, from this place on, and replies.
+void ListUncounted(Call& call, api::KeyCount count, const Bytes& place) {
+  const auto place_of = [&](std::uint32_t slot) {
+    Bytes begin;
+    AppendBigEndian(begin, call.database.placement);
+    AppendBigEndian(begin, std::uint64_t{slot} << (64 - kSlotBits));
+    return begin;
+  };
+  std::erase_if(count.uncounted, [&](api::SlotSpan span) {
+    return span.end < 1U << kSlotBits && place_of(span.end) <= place;
+  });
+  if (count.uncounted.empty()) return call.reply.Integer(static_cast<std::int64_t>(count.keys));
+  api::ListKeys list = AllKeysOf(call, {});
+  list.after = std::max(place, place_of(count.uncounted.front().begin));
+  call.Ask({std::move(list)}, [count = std::move(count)](Call& asked) mutable {
+    const api::KeyPage page = KeysIn(asked.answers[0]);
+    for (const api::ListedKey& key : page.keys) {
+      const std::uint32_t slot = SlotOf(key.key);
+      const auto span = std::ranges::upper_bound(count.uncounted, slot, {}, &api::SlotSpan::end);
+      if (span != count.uncounted.end() && span->begin <= slot) ++count.keys;
+    }
+    if (page.next.empty()) count.uncounted.clear();
+    ListUncounted(asked, std::move(count), page.next);
+  });
+}
+
 void ReplyWithElements(Call& call, const ScanOptions& options, Shape shape,
                        const Elements& elements, std::uint64_t cursor) {
   std::vector<Bytes> entries;
@@ -226,13 +254,11 @@ void KeysMatching(Call& call) {
 }
 
 void CountKeys(Call& call) {
-  const auto count = std::make_shared<std::int64_t>(0);
-  const auto take = [count](Call&, const api::KeyPage& page) {
-    *count += static_cast<std::int64_t>(page.keys.size());
-    return true;
-  };
-  ReadAllKeys(call, AllKeysOf(call, {}), take,
-              [count](Call& asked) { asked.reply.Integer(*count); });
+  call.Ask({api::CountKeys{{call.database.space}}}, [](Call& asked) {
+    const std::vector<Bytes>& values = asked.answers[0].values;
+    Result<api::KeyCount> count = Decode<api::KeyCount>(values.empty() ? ByteView() : values[0]);
+    count ? ListUncounted(asked, *std::move(count), {}) : asked.FailWith(DamagedResult());
+  });
 }
 
 void AnyKey(Call& call) {

@@ -18,10 +18,6 @@ std::vector<Bytes> WordsFrom(const Call& call, std::size_t first) {
   return {call.words.begin() + static_cast<std::ptrdiff_t>(first), call.words.end()};
 }
 
-void Info(Call& call) {
-  call.reply.Page(InfoPage(call, WordsFrom(call, 1)));
-}
-
 void TellTime(Call& call) {
   constexpr std::int64_t kMicros = 1'000'000;
   const std::int64_t since = call.now.wall.time_since_epoch().count();
@@ -120,7 +116,7 @@ constexpr RedisCommand kServerCommands[] = {
     {"config", -2, Use::kConnection, 0, 0, 0, Configure, "server",
      "A container for server configuration commands.",
      "only GET, for settings that clients check; configuration is in the topology file"},
-    {"info", -1, Use::kConnection, 0, 0, 0, Info, "server",
+    {"info", -1, Use::kConnection, 0, 0, 0, ReplyWithInfo, "server",
      "Returns information and statistics about the server.",
      "the fields that clients check; see HTTP /metrics for more"},
     {"time", 1, Use::kConnection, 0, 0, 0, TellTime, "server", "Returns the server time.", ""},

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "api/pages.h"
 #include "base/hash.h"
 #include "redis/text.h"
 
@@ -30,7 +31,7 @@ std::string RunId(const Surroundings& around) {
   return digits;
 }
 
-std::vector<Section> AllSections(const Call& call) {
+std::vector<Section> AllSections(const Call& call, const Lines& keyspace) {
   const Surroundings& around = *call.around;
   const std::int64_t up = SecondsSince(around.started, call.now);
   const std::size_t clients = around.client_count ? around.client_count() : around.clients().size();
@@ -53,12 +54,46 @@ std::vector<Section> AllSections(const Call& call) {
         {"aof_enabled", "0"}}},
       {"Replication", {{"role", "master"}, {"connected_slaves", "0"}}},
       {"Cluster", {{"cluster_enabled", ModeOf(around) == "cluster" ? "1" : "0"}}},
-      {"Keyspace", {}},  // to count keys is to read them all: DBSIZE does
+      {"Keyspace", keyspace},
   };
 }
 
 bool IsAll(const Bytes& section) {
   return IsWord(section, "all") || IsWord(section, "everything") || IsWord(section, "default");
+}
+
+bool WantsSection(const std::vector<Bytes>& words, ByteView section) {
+  return words.size() == 1 || std::any_of(words.begin() + 1, words.end(), [&](const Bytes& word) {
+           return IsAll(word) || IsWord(word, section);
+         });
+}
+
+std::string InfoPage(const Call& call, const Lines& keyspace) {
+  std::string page;
+  for (const Section& section : AllSections(call, keyspace)) {
+    if (!WantsSection(call.words, section.name)) continue;
+    page += (page.empty() ? "# " : "\r\n# ") + section.name + "\r\n";
+    for (const auto& [name, value] : section.lines) page += name + ':' + value + "\r\n";
+  }
+  return page;
+}
+
+bool MayCountKeys(const Call& call, const std::string& space) {
+  if (space.empty() || !call.around->check) return !space.empty();
+  const std::optional<api::Grant>& grant = call.client->grant;
+  return grant && api::ObjectionTo(*grant, api::CountKeys{{space}}).empty();
+}
+
+Lines KeyspaceLines(const std::vector<std::size_t>& numbers, const std::vector<Bytes>& counts) {
+  Lines lines;
+  for (std::size_t i = 0; i < std::min(numbers.size(), counts.size()); ++i) {
+    const Result<api::KeyCount> count = Decode<api::KeyCount>(counts[i]);
+    if (!count || count->keys == 0) continue;
+    lines.emplace_back("db" + std::to_string(numbers[i]),
+                       "keys=" + std::to_string(count->keys) +
+                           ",expires=" + std::to_string(count->expiring) + ",avg_ttl=0");
+  }
+  return lines;
 }
 
 }  // namespace
@@ -67,16 +102,26 @@ ByteView ModeOf(const Surroundings& around) {
   return around.is_cluster && around.is_cluster() ? "cluster" : "standalone";
 }
 
-std::string InfoPage(const Call& call, const std::vector<Bytes>& sections) {
-  const bool wants_all = sections.empty() || std::ranges::any_of(sections, IsAll);
-  std::string page;
-  for (const Section& section : AllSections(call)) {
-    const auto is_it = [&](const Bytes& name) { return IsWord(name, section.name); };
-    if (!wants_all && std::ranges::none_of(sections, is_it)) continue;
-    page += (page.empty() ? "# " : "\r\n# ") + section.name + "\r\n";
-    for (const auto& [name, value] : section.lines) page += name + ':' + value + "\r\n";
+bool InfoCountsKeys(const std::vector<Bytes>& words) {
+  return WantsSection(words, "Keyspace");
+}
+
+// Databases that the client may not read are left out, like empty ones.
+void ReplyWithInfo(Call& call) {
+  if (!InfoCountsKeys(call.words)) return call.reply.Page(InfoPage(call, {}));
+  api::CountKeys count{.is_approximate = true};
+  std::vector<std::size_t> numbers;
+  const std::vector<Database> databases = call.around->databases();
+  for (std::size_t number = 0; number < databases.size(); ++number) {
+    if (!MayCountKeys(call, databases[number].space)) continue;
+    count.spaces.push_back(databases[number].space);
+    numbers.push_back(number);
   }
-  return page;
+  if (numbers.empty()) return call.reply.Page(InfoPage(call, {}));
+  call.takes_failures = true;
+  call.Ask({std::move(count)}, [numbers](Call& asked) {
+    asked.reply.Page(InfoPage(asked, KeyspaceLines(numbers, asked.answers[0].values)));
+  });
 }
 
 Lines Settings(const Call& call) {

@@ -1,6 +1,6 @@
 // What a node tells of itself to those who take it for a Redis: INFO, CONFIG GET, CLIENT LIST.
 //
-//     InfoPage(call, {"replication"})    "# Replication\r\nrole:master\r\nconnected_slaves:0\r\n"
+//     INFO replication    "# Replication\r\nrole:master\r\nconnected_slaves:0\r\n"
 //
 // Clients decide by some of these lines what they may ask for; the version is that of the Redis
 // whose behaviour is followed.
@@ -19,8 +19,10 @@ inline constexpr ByteView kRedisVersion = "7.0.15";
 
 // "cluster" where clients are told who holds what, else "standalone".
 ByteView ModeOf(const Surroundings& around);
-// Of these sections; of all when none is named.
-std::string InfoPage(const Call& call, const std::vector<Bytes>& sections);
+// Runs INFO. It replies at once unless it counts keys, and it never fails.
+void ReplyWithInfo(Call& call);
+// Whether these words of INFO ask for the section with the numbers of keys.
+bool InfoCountsKeys(const std::vector<Bytes>& words);
 // Name and value of each setting.
 std::vector<std::pair<std::string, std::string>> Settings(const Call& call);
 // "id=7 addr=127.0.0.1:50312 name=web ..."

@@ -82,6 +82,10 @@ TEST(PlantedBugsTest, ARankingWithoutTheTransactionsOwnWritesIsFound) {
   ExpectFound(Plant::kStaleRankings, kNotLinearizable);
 }
 
+TEST(PlantedBugsTest, AnIndexThatCountsEachArrivalAsAKeyIsFound) {
+  ExpectFound(Plant::kCountArrivals, "miscounted: ");
+}
+
 TEST(PlantedBugsTest, AFeedThatLeavesMembersOutIsFound) {
   ExpectFound(Plant::kHideMembers, "unmirrored: ", 11);
 }

@@ -28,11 +28,30 @@ class ManyKeys : public RedisRegions {
       std::vector<RedisWords> commands;
       for (int i = first; i < std::min(keys, first + 100); ++i) {
         const std::string key = '{' + std::to_string(first) + '}' + std::to_string(i);
-        commands.push_back(CommandsOf(command + " k " + rest, key).front());
+        commands.push_back(CommandsOf(command + " $k " + rest, key).front());
       }
       ASSERT_THAT(Send(NodeOf(1), commands), testing::Not(testing::StartsWith("-")));
     }
     s.RunFor(std::chrono::milliseconds(200));
+  }
+
+  // Fills another namespace of the same placement.
+  void FillNeighbour(int keys) {
+    for (int first = 0; first < keys; first += 500) {
+      api::Batch batch;
+      for (int i = first; i < std::min(keys, first + 500); ++i) {
+        batch.commands.push_back(
+            api::EncodeCommand(api::Put{{"default", std::to_string(i)}, "v", {}}));
+      }
+      ASSERT_EQ(s.Ask(NodeOf(1), batch).values.size(), batch.commands.size());
+    }
+    s.RunFor(std::chrono::milliseconds(200));
+  }
+
+  void Restart(ProcessId node) {
+    s.Crash(node);
+    s.Restart(node);
+    s.RunFor(std::chrono::seconds(3));
   }
 
   // Makes one call of SCAN, and returns the next cursor.

@@ -44,6 +44,8 @@ class Coordinator final : public Part {
   // False until this start's incarnation is durable; until then every order is refused.
   bool IsReady() const { return replica_.HasStarted(); }
 
+  Replica& replica() { return replica_; }
+
   // A primary that is being filled coordinates nothing: a delete would cover too little, a stamp
   // could be too low.
   bool IsIncomplete(crdt::PartitionKey key) const { return replica_.Lacks(key); }

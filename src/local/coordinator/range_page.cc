@@ -13,6 +13,8 @@ namespace {
 
 constexpr std::size_t kPageBytesMax = 1 << 20;
 constexpr std::size_t kRowsOfAListedKey = 128;
+constexpr std::size_t kForeignRowsLeast = 128;  // A page may step over so many of other namespaces.
+constexpr std::size_t kPlaceBytes = sizeof(PlacementId) + sizeof(Token);
 
 bool AddLife(Replica& replica, const Bytes& storage_key, RangePage& page) {
   if (!crdt::KindOfLife(crdt::ElementOf(storage_key))) return false;
@@ -59,7 +61,40 @@ void AddSummary(const topology::Ring& ring, const Turn& turn, Replica& replica, 
   page.after = turn.Barrier();
 }
 
+std::optional<NamespaceId> ListedSpaceOf(const ReadRange& range) {
+  const bool names_one = range.wish.kind == SummaryWish::Kind::kOfKeys && !range.backward &&
+                         range.to.size() == kPlaceBytes + sizeof(NamespaceId);
+  return names_one ? std::optional(SpaceOfRow(range.to)) : std::nullopt;
+}
+
+// Scans only where the namespace may have rows. A rehearsal that has missed goes on for a page's
+// worth of spans, so that one prefetch has them all.
+void ScanSpansOf(NamespaceId space, const Turn& turn, KeyIndex& index, const ReadRange& range,
+                 Bytes from, ByteView to, const std::function<bool(const Entry&)>& visit) {
+  index.Want(range.partition);
+  const PlacementId placement = range.partition.placement;
+  bool goes_on = true;
+  for (std::size_t spans = 0; goes_on && !(turn.HasMissed() && spans > range.rows_max); ++spans) {
+    const std::optional<TokenSpan> span = index.NextSpan(range.partition, space, TokenOfRow(from));
+    if (!span) return;
+    from = std::max(from, BeginOfSpan(placement, *span));
+    Bytes end = EndOfSpan(placement, *span);
+    if (end.empty() || end > to) end = to;
+    if (from >= end) return;
+    OrStop(turn.Scan(Column::kData, from, end,
+                     [&](const Entry& entry) { return goes_on = visit(entry); }));
+    if (end == to) return;
+    from = std::move(end);
+  }
+}
+
 }  // namespace
+
+Bytes EndOfListing(ByteView partition_end, NamespaceId space) {
+  Bytes end = partition_end.empty() ? Bytes(kPlaceBytes, '\xff') : Bytes(partition_end);
+  AppendBigEndian(end, space.value);
+  return end;
+}
 
 ByteView CommonStart(ByteView from, ByteView to) {
   const auto differ = std::ranges::mismatch(from, to);
@@ -81,7 +116,15 @@ std::optional<RangePage> ReadPage(const topology::Ring& ring, const Turn& turn, 
   const bool lists_keys = range.wish.kind == SummaryWish::Kind::kOfKeys;
   Bytes collection;
   std::size_t rows_of_it = 0;
+  const std::optional<NamespaceId> only = ListedSpaceOf(range);
+  std::size_t foreign_left = std::max<std::size_t>(range.rows_max, kForeignRowsLeast);
   const auto add = [&](const Entry& entry) {
+    if (only && SpaceOfRow(entry.key) != *only) {
+      if (--foreign_left != 0) return true;
+      // The key of this row tells how far the page reaches.
+      page.read.rows.push_back({Bytes(entry.key.substr(common)), {}});
+      return page.read.is_last = false;
+    }
     if (lists_keys && (collection.empty() || !entry.key.starts_with(collection))) {
       collection = CollectionOf(entry.key);
       rows_of_it = 0;
@@ -99,11 +142,15 @@ std::optional<RangePage> ReadPage(const topology::Ring& ring, const Turn& turn, 
     page.read.rows.push_back({Bytes(entry.key.substr(common)), std::move(*row)});
     return true;
   };
-  OrStop(range.backward ? turn.ScanBack(Column::kData, from, to, add)
-                        : turn.Scan(Column::kData, from, to, add));
+  if (only && from.size() >= kPlaceBytes) {
+    ScanSpansOf(*only, turn, replica.keys(), range, Bytes(from), to, add);
+  } else {
+    OrStop(range.backward ? turn.ScanBack(Column::kData, from, to, add)
+                          : turn.Scan(Column::kData, from, to, add));
+  }
   if (!is_readable) return std::nullopt;
   if (range.wish.kind != SummaryWish::Kind::kNone && !page.read.is_last &&
-      !page.read.rows.empty()) {
+      !page.read.rows.empty() && foreign_left != 0) {
     AddSummary(ring, turn, replica, range.wish,
                range.from.substr(0, common) + page.read.rows.back().key, page);
   }

@@ -22,6 +22,11 @@ struct RangePage {
 // What the keys of the range have in common.
 ByteView CommonStart(ByteView from, ByteView to);
 
+// Returns the `to` with which a listing of keys (SummaryWish::Kind::kOfKeys) asks for one namespace
+// only: the end of the partition, and then the namespace, as in a storage key. Earlier releases cut
+// it down to the partition and answer with all namespaces, so the reader still has to filter.
+Bytes EndOfListing(ByteView partition_end, NamespaceId space);
+
 // Nothing when a row in it cannot be read: the asker turns to others.
 std::optional<RangePage> ReadPage(const topology::Ring& ring, const Turn& turn, Replica& replica,
                                   const ReadRange& range);

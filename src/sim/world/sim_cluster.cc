@@ -56,6 +56,7 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kForgetTreeChanges:
     case Plant::kPushOnly:
     case Plant::kTrustEmptyDisks:
+    case Plant::kCountArrivals:
     case Plant::kHideMisses:
     case Plant::kKeepTrees:
     case Plant::kKeepNotes:
@@ -147,6 +148,10 @@ void SimCluster::Deliver(Message message) {
     return now() < delayed.second && message.body.find(delayed.first) != Bytes::npos;
   };
   if (message.from.region != message.to.region && std::ranges::any_of(delayed_, is_held_up)) return;
+  if (options_.plant == Plant::kCountArrivals && message.to.role == Role::kNode &&
+      to->second->up()) {
+    CountAsNewKeys(message.body, ring_node(message.to).replica());
+  }
   to->second->Deliver(std::move(message));
 }
 
@@ -306,6 +311,7 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
   options.dead_nodes = options_.dead_nodes;
   options.line_beat = options_.line_beat;
   options.summaries = options_.summaries;
+  options.key_index = options_.key_index;
   options.row_cache_bytes = options_.row_cache_bytes;
   options.sweeps.folds = options_.folds;
   options.sweeps.rows_at_once = options_.erase_at_once;

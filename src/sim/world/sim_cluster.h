@@ -75,6 +75,7 @@ enum class Plant {
   kHideMisses,         // a read that must not wait for the disk does
   kClearEarly,         // nodes are told that all their peers hold nothing outside their lists
   kTrustEmptyDisks,    // a node takes every disk for its first one, so no region is ever loading
+  kCountArrivals,      // a replica counts each row that arrives as a new key
   kPushOnly,           // revocations and events are pushed once, and never pulled
 };
 
@@ -97,6 +98,7 @@ struct ClusterOptions {
   Duration line_beat = std::chrono::milliseconds(400);
   local::FoldOptions folds;
   local::SummaryOptions summaries;
+  local::KeyIndexOptions key_index;
   local::DeadNodeOptions dead_nodes;
   std::size_t erase_at_once = 4;            // so that what leaves is not gone in one turn
   std::size_t rows_between_saves = 30'000;  // of the scrubber's and the trimmer's places

@@ -37,6 +37,8 @@ TEST(AccessTest, OtherNamespacesAreOutOfReach) {
   EXPECT_NE(objection.find("orders"), std::string::npos) << "and what";
   EXPECT_NE(ObjectionTo(kReader, ManyKeysCommand(ListKeys{.space = "orders"})), "");
   EXPECT_EQ(ObjectionTo(kReader, ManyKeysCommand(ListKeys{.space = "carts"})), "");
+  EXPECT_NE(ObjectionTo(kReader, ManyKeysCommand(CountKeys{{"carts", "orders"}})), "");
+  EXPECT_EQ(ObjectionTo(kReader, ManyKeysCommand(CountKeys{{"carts"}})), "");
   EXPECT_NE(ObjectionTo(kReader, AdminCommand(GetCopy{"orders", "key"})), "");
 }
 

@@ -24,6 +24,7 @@ const std::map<std::string, Command>& EveryCommand() {
       {"clear", Clear{kOnKey, Kind::kMap, "after", 300}},
       {"write_if", WriteIf{kOnKey, Condition::kUnchanged, "context", "value", 10'000, true}},
       {"list_keys", ListKeys{"packages", "prefix", "after", 300, 1500}},
+      {"count_keys", CountKeys{{"a", "b"}, true}},
       {"batch", Batch{{"one", "two"}}},
       {"get_status", GetStatus{}},
       {"get_metrics", GetMetrics{}},
@@ -82,7 +83,8 @@ std::string HexOf(const Bytes& bytes) {
 std::map<std::string, std::string> Golden() {
   std::stringstream in;
   in << std::ifstream(MERIDIAN_GOLDEN_DIR "/commands.txt").rdbuf()
-     << std::ifstream(MERIDIAN_GOLDEN_DIR "/commands_format3.txt").rdbuf();
+     << std::ifstream(MERIDIAN_GOLDEN_DIR "/commands_format3.txt").rdbuf()
+     << std::ifstream(MERIDIAN_GOLDEN_DIR "/commands_counting.txt").rdbuf();
   EXPECT_TRUE(in);
   std::map<std::string, std::string> golden;
   for (std::string line; std::getline(in, line);) {
