@@ -86,6 +86,7 @@ void Tune(const Arguments& arguments, node::RingNodeOptions& options) {
       [] { return std::chrono::duration_cast<Duration>(io::ThreadTime()); });
   options.hints.bytes_max = arguments.hints_mb << 20;
   options.row_cache_bytes = io::PlanMemory(arguments.memory_bytes).row_cache_bytes;
+  options.key_index.buckets_max = arguments.memory_bytes / 4096;  // At most 1/64 of the budget.
   options.summaries.score_bytes_max = arguments.memory_bytes / 16;
   options.noted_dots_max = arguments.memory_bytes / kBudgetBytesPerNote;
 }

@@ -57,6 +57,10 @@ void ClientService::Serve(Moment now, RequestTag tag, api::KeyCommand command) {
 void ClientService::ServeMany(Moment now, RequestTag tag, api::ManyKeysCommand command) {
   std::visit(Overloaded{
                  [&](api::ListKeys& list) { ListKeys(now, tag, std::move(list)); },
+                 [&](const api::CountKeys& count) {
+                   counter_.Start(now, tag, count,
+                                  [this](const auto& space) { return WhyNotListing(space); });
+                 },
                  [&](api::Batch& batch) { RunBatch(now, tag, std::move(batch)); },
                  [&](const api::ReadChanges& read) {
                    const auto refusal = WhyNotListing(read.space);
@@ -132,6 +136,7 @@ void ClientService::OnForward(Moment now, ProcessId from, local::Forward forward
     return turn_.Send(
         from, Pack(local::ForwardRefused{forward.id, forward.incarnation, incarnation_}), known);
   }
+  if (counter_.OnForward(from, forward)) return;
   const Peer origin{from, forward.id};
   Result<api::Command> command = api::DecodeCommand(forward.request);
   auto* const on_key = command ? std::get_if<api::KeyCommand>(&*command) : nullptr;
@@ -355,17 +360,20 @@ void ClientService::EndForwarded(Moment now) {
 }
 
 void ClientService::OnForwarded(Moment now, ProcessId from, local::Forwarded forwarded) {
+  if (counter_.OnForwarded(now, forwarded)) return;
   forwarder_.OnForwarded(now, from, std::move(forwarded));
   EndForwarded(now);
 }
 
 void ClientService::OnForwardRefused(Moment now, ProcessId from,
                                      const local::ForwardRefused& refused) {
+  if (counter_.OnRefused(now, refused)) return;
   forwarder_.OnRefused(now, from, refused);
   EndForwarded(now);
 }
 
 void ClientService::FollowView(Moment now) {
+  counter_.FollowView(now);
   forwarder_.FollowView(now);
   EndForwarded(now);
 }
@@ -375,6 +383,7 @@ void ClientService::Tick(Moment now) {
   LookAgain(now);
   changes_.Tick(now);
   majorities_.Tick(now);
+  counter_.Tick(now);
   forwarder_.Tick(now);
   EndForwarded(now);
 }

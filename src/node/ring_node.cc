@@ -68,6 +68,7 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
   turn_.prefetches().SetClock(&now_);
   replica_.log().SetNotedDotsMax(options_.noted_dots_max);
   replica_.summaries().Configure(options_.summaries, &now_);
+  replica_.keys().Configure(options_.key_index, &now_);
   trimmer_.collector().WatchDeadlines(
       [this](const Bytes& storage_key, const crdt::Row& row, std::uint64_t due_ms) {
         if (crdt::ElementOf(storage_key).empty()) return !timer_sweeper_.OnRow(storage_key, row);

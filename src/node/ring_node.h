@@ -216,6 +216,7 @@ class RingNode final : public Machine {
                                          &timer_sweeper_,
                                          &marked_counters_,
                                          &replica_.summaries(),
+                                         &replica_.keys(),
                                          &journal_,
                                          &backups_,
                                          &replica_.verifier(),

@@ -12,6 +12,7 @@
 #include "sim/checkers/history_checker.h"
 #include "sim/checkers/holder_checker.h"
 #include "sim/checkers/hole_checker.h"
+#include "sim/checkers/key_index_checker.h"
 #include "sim/checkers/order_checker.h"
 #include "sim/checkers/owner_checker.h"
 #include "sim/checkers/redis_rest_checker.h"
@@ -105,6 +106,9 @@ ClusterOptions DrawOptions(Random& random, const RunOptions& run, std::uint64_t 
     options.summaries.score_bytes_max = sizes.Between(0, 400);
     options.summaries.score_grace = std::chrono::milliseconds(50);
   }
+  // In two runs of three, keys share the buckets of their index, which are read over several turns.
+  Random buckets(HashOf("key index", seed));
+  if (!buckets.OneIn(3)) options.key_index = {buckets.Between(0, 20), buckets.Between(1, 20)};
   if (HashOf("saves", seed) % 2 == 0) options.rows_between_saves = 10;
   options.line_beat = std::chrono::milliseconds(200);
   TopologyShape shape = DrawShape(random);
@@ -301,6 +305,7 @@ class Run {
     watchers_.collection().Look(cluster_, violations_);
     watchers_.twins().Look(cluster_, violations_);
     CheckSummaries(cluster_, violations_);
+    CheckKeyIndexes(cluster_, violations_);
     CheckPossibleHolders(cluster_, watchers_.epochs(), violations_);
     upgrade_.Look(violations_);
     revocations_.Look(violations_);

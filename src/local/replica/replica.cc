@@ -128,6 +128,7 @@ bool Replica::Restore(const crdt::RowUpdate& update, std::uint64_t expected, boo
   if (stored) UpdateExpiryIndex(key, storage_key, *stored, {});
   UpdateExpiryIndex(key, storage_key, {}, row);
   summaries_.OnRepair(storage_key);
+  keys_.OnUnknownChange(storage_key);
   TellOfElement(storage_key, stored ? *stored : crdt::Row{}, row);
   log_.DoubtOverwritten(key);  // it may show again what it did not show
   trees_.Repair(key, token, storage_key, stored ? *stored : crdt::Row{}, row);
@@ -183,6 +184,7 @@ void Replica::Keep(crdt::PartitionKey key, bool from_nothing) {
 
 void Replica::Erase(Bytes storage_key, Token token) {
   summaries_.OnErase(storage_key);
+  keys_.OnUnknownChange(storage_key);
   cache_.Store(crdt::RowHash(storage_key, token), storage_key, {});
   turn_.Erase(Column::kData, std::move(storage_key));
 }
@@ -192,6 +194,7 @@ void Replica::Hide(const Bytes& storage_key, const crdt::Row& before, crdt::Row 
   const PlacementId placement{ReadBigEndian<std::uint16_t>(storage_key)};
   const crdt::PartitionKey key = ring_.PartitionOfToken(placement, token);
   trees_.Change(key, token, storage_key, before, after, false);
+  keys_.OnChange(storage_key, before, after);
   TellOfElement(storage_key, before, after);
   if (on_change_) on_change_(storage_key);
   UpdateExpiryIndex(key, storage_key, before, after);
@@ -221,6 +224,7 @@ void Replica::ApplyOver(Bytes storage_key, const crdt::Row& stored, crdt::RowUpd
     if (!update.key.element.empty()) TellOfElement(storage_key, stored, joined);
     UpdateExpiryIndex(key, storage_key, stored, joined);
     trees_.Change(key, token, storage_key, stored, joined, recorded);
+    keys_.OnChange(storage_key, stored, joined);
     Bytes encoded = crdt::EncodeRow(joined);
     cache_.Store(hash, storage_key, std::move(joined));
     turn_.Put(Column::kData, std::move(storage_key), std::move(encoded));

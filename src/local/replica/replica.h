@@ -24,6 +24,7 @@
 #include "base/read_gate.h"
 #include "crdt/row_update.h"
 #include "local/replica/dirty_filter.h"
+#include "local/replica/key_index.h"
 #include "local/replica/key_summaries.h"
 #include "local/replica/leaf_verifier.h"
 #include "local/replica/minter.h"
@@ -164,6 +165,8 @@ class Replica {
   const PartitionTrees& trees() const { return trees_; }
   PartitionTrees& trees() { return trees_; }
   KeySummaries& summaries() { return summaries_; }
+  KeyIndex& keys() { return keys_; }
+  const KeyIndex& keys() const { return keys_; }
   LeafVerifier& verifier() { return verifier_; }
   const ReplicaCounters& counters() const { return counters_; }
 
@@ -185,6 +188,7 @@ class Replica {
   PartitionLog log_;  // tells trees_
   KeySummaries summaries_{ring_, turn_, log_,
                           [this](ByteView key, ByteView bytes) { return Decoded(key, bytes); }};
+  KeyIndex keys_{ring_, turn_, log_, summaries_};
   std::vector<ElementWatcher> element_watchers_;
   DirtyFilter dirty_;
   RowCache cache_;

@@ -8,6 +8,7 @@
 #include "api/evidence.h"
 #include "base/bytes.h"
 #include "base/ports.h"
+#include "local/replica/replica.h"
 #include "sim/world/sim_storage.h"
 #include "topology/ring.h"
 #include "topology/topology.h"
@@ -86,6 +87,9 @@ Bytes HidePromises(const Bytes& body);
 
 // A voter seems to have seen just what the sequencer has, which then pulls nothing.
 Bytes HideSeen(const Bytes& body);
+
+// Tells the replica's index of keys that the rows of a Replicate message are new.
+void CountAsNewKeys(const Bytes& body, const local::Replica& replica);
 
 // A journal's page lacks the members of sets.
 Bytes HideMembers(const Bytes& body);
