@@ -153,7 +153,8 @@ void ChangeFeed::ListOn(Moment now, Reader reader) {
   const topology::PreferenceList* const list = ring_.ListOf(order.partition);
   const bool is_last = order.partition.partition.value + 1U == ring_.topology().partitions();
   order.from = std::exchange(reader.cursor.listed_to, is_last ? Bytes() : end);
-  order.to = end.empty() ? Bytes(kPlaceBytes, '\xff') : end;
+  order.to = local::EndOfListing(end, reader.space.id);
+  order.wish = {local::SummaryWish::Kind::kOfKeys};
   order.rows_max = kChangesOfAPage / 2;
   order.r = list == nullptr ? 1 : list->primaries / 2 + 1;
   order.timeout = kListingTime;
