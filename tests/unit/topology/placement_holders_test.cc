@@ -11,7 +11,7 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-Topology ThreeRegions() {
+Topology ThreeHolders() {
   Topology topology = local::SmallTopology();
   topology.regions.resize(1);
   topology.placements = {{{1}, "everywhere", {{{1}, 3}, {{2}, 3}, {{3}, 3}}}};
@@ -28,7 +28,7 @@ class PlacementHoldersTest : public testing::Test {
   std::vector<std::string> Keep() { return KeepLeavingHolders(present_, next_); }
   Placement& everywhere() { return next_.placements[0]; }
 
-  Topology present_ = ThreeRegions();
+  Topology present_ = ThreeHolders();
   Topology next_ = present_;
 };
 
