@@ -67,10 +67,9 @@ void CountingWorkload::Increment(ProcessId node, const Counter& counter) {
 }
 
 void CountingWorkload::TakeLock(ProcessId node) {
-  const auto seconds =
-      static_cast<std::uint64_t>(Milliseconds(cluster_.now().time_since_epoch()) / 1000);
+  // New locks come into use slowly, so most attempts meet one that is held.
   const Bytes lock = "lock" + std::to_string(node.region.value) + '.' +
-                     std::to_string(random_.Below(seconds / 2 + 1));
+                     std::to_string(random_.Below(sent() / 30 + 1));
   Send(node, {"SET", lock, "mine", "NX"}, [this, node, lock](const Bytes& reply) {
     if (reply == "+OK\r\n") checker_.OnPromised(node.region, lock);
   });

@@ -49,6 +49,7 @@ class RebuildRun {
                   [this](RegionId region) { workload_.checker().ForgivePromisesOf(region); }) {}
 
   RunReport Go(std::uint64_t seed) {
+    const Instant begin = cluster_.now();
     faults_.Start();
     cluster_.StartAll();
     workload_.Start();
@@ -68,7 +69,7 @@ class RebuildRun {
     report.figures.acknowledged = workload_.acknowledged();
     report.figures.messages = cluster_.network_counters().sent;
     report.figures.crashes = faults_.crashes();
-    report.figures.virtual_time = cluster_.now().time_since_epoch();
+    report.figures.virtual_time = cluster_.now() - begin;
     return report;
   }
 

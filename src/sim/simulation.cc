@@ -208,7 +208,7 @@ class Run {
         holes_(cluster_options_.topology),
         audits_(violations_),
         watchers_(dots_, holes_, audits_, violations_),
-        cluster_(cluster_options_, random_.Fork(), trace_, watchers_),
+        cluster_(cluster_options_, Random(random_.Next() + options.variation), trace_, watchers_),
         workload_(cluster_, dots_, workload_options_, random_.Fork()),
         type_workload_(cluster_, Random(HashOf("types", seed))),
         order_workload_(cluster_, Random(HashOf("order", seed))),

@@ -29,6 +29,8 @@ struct RunOptions {
   bool wide = false;
   // Whole regions lose their disks, in a run of its own kind (rebuild_run.h).
   bool rebuilds = false;
+  // Another number keeps the seed's topology and faults, and draws other delays and losses.
+  std::uint64_t variation = 0;
   Duration storm = std::chrono::seconds(20);          // while faults strike and clients work
   Duration quiet_within = std::chrono::seconds(120);  // of the healing
   Trace::Show show;                                   // gets every line of the trace

@@ -228,7 +228,8 @@ TEST_F(LoadingTest, AClockThatWasSetBackDoesNotRepeatAnIncarnationThatNoPeerReme
   ASSERT_EQ(s_.Put(kOne, "milk", "2 litres").status, Status::kOk);
   ASSERT_EQ(s_.RunUntilQuiet(), "");
   const Actor before = s_.cluster().ring_node(kOne).replica().actor();
-  s_.StepClock(kOne, -s_.now().time_since_epoch());
+  const WallTime clock = s_.cluster().at(kOne).Now().wall;
+  s_.StepClock(kOne, WallTime(seconds(before.incarnation() - 1)) - clock);
   Isolate();
   Wipe(NodesOf(1));
   s_.RunFor(seconds(3));

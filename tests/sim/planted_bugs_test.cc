@@ -18,10 +18,11 @@ namespace meridian::sim {
 namespace {
 
 constexpr std::uint64_t kSeeds = 200;
+constexpr std::uint64_t kVariations = 100;
 constexpr const char* kNotLinearizable = "not linearizable: ";
 
 // The first line of what the checkers said; empty when they said nothing.
-std::string RunApart(std::uint64_t seed, Plant plant, bool needs_redis) {
+std::string RunApart(std::uint64_t seed, std::uint64_t variation, Plant plant, bool needs_redis) {
   int ends[2];
   if (pipe(ends) != 0) return {};
   const pid_t child = fork();
@@ -30,6 +31,7 @@ std::string RunApart(std::uint64_t seed, Plant plant, bool needs_redis) {
     if (std::freopen("/dev/null", "w", stderr) == nullptr) _exit(2);
     RunOptions options;
     options.plant = plant;
+    options.variation = variation;
     const bool needs_order = plant == Plant::kHideVotes || plant == Plant::kDenyConditional ||
                              plant == Plant::kDenyTransactions;
     if (needs_order) options.ordered = true;
@@ -51,13 +53,20 @@ std::string RunApart(std::uint64_t seed, Plant plant, bool needs_redis) {
 }
 
 // Found in these words, by the checker that is to find it. `first` is where to begin: few seeds
-// show some bugs, and under the sanitizers each takes seconds.
-void ExpectFound(Plant plant, const std::string& words = "", std::uint64_t first = 1) {
-  for (std::uint64_t seed = first; seed < first + kSeeds; ++seed) {
-    const std::string said = RunApart(seed, plant, words == kNotLinearizable);
-    if (said.empty() || said.find(words) == std::string::npos) continue;
-    std::printf("found by seed %llu: %s\n", static_cast<unsigned long long>(seed), said.c_str());
-    return;
+// show some bugs, and each takes a second. Any change of the machines moves a seed's schedule, but
+// its faults still suit the bug. So variations of the first seed alternate with the later seeds.
+void ExpectFound(Plant plant, const std::string& words = "", std::uint64_t first = 1,
+                 std::uint64_t first_variation = 0) {
+  const auto finds = [&](std::uint64_t seed, std::uint64_t variation) {
+    const std::string said = RunApart(seed, variation, plant, words == kNotLinearizable);
+    if (said.empty() || said.find(words) == std::string::npos) return false;
+    std::printf("found by seed %llu, variation %llu: %s\n", static_cast<unsigned long long>(seed),
+                static_cast<unsigned long long>(variation), said.c_str());
+    return true;
+  };
+  for (std::uint64_t i = 0; i < kSeeds; ++i) {
+    if (i < kVariations && finds(first, first_variation + i)) return;
+    if (i + 1 < kSeeds && finds(first + i + 1, 0)) return;
   }
   FAIL() << "not found by " << kSeeds << " seeds";
 }
