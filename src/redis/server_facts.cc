@@ -34,7 +34,9 @@ std::string RunId(const Surroundings& around) {
 std::vector<Section> AllSections(const Call& call, const Lines& keyspace) {
   const Surroundings& around = *call.around;
   const std::int64_t up = SecondsSince(around.started, call.now);
-  const std::size_t clients = around.client_count ? around.client_count() : around.clients().size();
+  const std::size_t clients = around.client_count ? around.client_count()
+                              : around.clients    ? around.clients().size()
+                                                  : 0;
   return {
       {"Server",
        {{"redis_version", std::string(kRedisVersion)},
