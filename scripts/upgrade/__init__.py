@@ -2,7 +2,7 @@
 
     __main__    the command line
     checks      fails a check, or waits for a condition
-    releases    builds the previous release and this one
+    releases    knows the earlier releases, and builds them and this one
     layout      names, ports and the text of topology files
     system      starts and stops processes, and runs `meridian`
     endpoint    sends HTTP requests and Redis commands to one process
@@ -10,7 +10,8 @@
     failover    sends a request to the nodes of a region in turn
     ledger      records what was acknowledged, and compares regions with it
     load        the clients that run during the upgrade
-    old_clients runs the previous release's clients
+    old_clients runs an earlier release's clients against the upgraded system
+    conformance runs its whole conformance suite against the new servers
     rollout     the steps of the upgrade, and the report
 """
 

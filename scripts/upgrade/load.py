@@ -18,6 +18,7 @@ from .queries import values_in
 from .system import System
 
 PAUSE_SECONDS = 0.25
+FIRST_TTL_SECONDS = 30
 SIBLINGS = "/ns/default"
 LATEST = "/ns/latest"  # This is Redis' database 0.
 COUNTER = f"{SIBLINGS}/counter/visits"
@@ -189,6 +190,48 @@ class RedisWorker(Worker):
         self.record_claim(key, [holder] if holder else [], name, has_won, is_unsure)
 
 
+class Format3Worker(Worker):
+    """Uses what needs format 3, and the indexes that must stay right across a rollback."""
+
+    def __init__(self, name: str, client: RegionClient, ledger: Ledger) -> None:
+        super().__init__(name, client, ledger)
+        self._count = 0
+        self._doubtful_attempts = 0
+
+    def operations(self) -> Sequence[Callable[[str], None]]:
+        return [self.count, self.score, self.renew, self.count, self.expire, self.put_globally]
+
+    def count(self, _: str) -> None:
+        """Nobody else increments this key, so only a failed attempt can add more than one."""
+        failovers = self.client.failovers
+        count = self.client.redis(f"INCR {self.name}")
+        self._doubtful_attempts += self.client.failovers - failovers
+        before, self._count = self._count, count
+        self.ledger.record(f"GET {self.name}", str(count))
+        extra = count - before - 1
+        require(0 <= extra <= self._doubtful_attempts, f"INCR answered {count} after {before}")
+        self._doubtful_attempts -= extra
+
+    def score(self, name: str) -> None:
+        self.client.redis(f"ZADD board {self.finished} {name}")
+        self.ledger.record(f"ZSCORE board {name}", str(self.finished))
+
+    def renew(self, name: str) -> None:
+        """The first deadline passes during the test, perhaps under the other release."""
+        self.client.redis(f"SET {name} {name} EX {FIRST_TTL_SECONDS}")
+        require(self.client.redis(f"EXPIRE {name} 86400") == 1, f"{name} has expired early")
+        self.ledger.record(f"GET {name}", name)
+
+    def expire(self, name: str) -> None:
+        self.client.redis(f"SET {name} {name} EX 2")
+        self.ledger.record(f"GET {name}", None)
+
+    def put_globally(self, name: str) -> None:
+        path = f"{LATEST}/kv/{name}"
+        self.client.http("PUT", path, {"value": name}, {"Consistency": "global_quorum"})
+        self.ledger.record(path, [name])
+
+
 class Traveler(Worker):
     """Makes the requests that wait for gateways, and must see its writes in another region."""
 
@@ -217,7 +260,7 @@ class Traveler(Worker):
 
 
 class Load:
-    def __init__(self, system: System, ledger: Ledger) -> None:
+    def __init__(self, system: System, ledger: Ledger, first_format: int) -> None:
         regions = region_names(list(system.processes.values()))
         self.workers: list[Worker] = []
         for region, next_region in zip(regions, regions[1:] + regions[:1]):
@@ -227,6 +270,9 @@ class Load:
                 RedisWorker(f"{region}-redis", system.client(region), ledger),
                 Traveler(f"{region}-traveler", system.client(region), ledger,
                          system.client(next_region))]
+            if first_format >= 3:
+                self.workers.append(
+                    Format3Worker(f"{region}-format3", system.client(region), ledger))
         self._stop = threading.Event()
         self._threads = [threading.Thread(target=worker.run, args=(self._stop,), daemon=True)
                          for worker in self.workers]
@@ -252,8 +298,9 @@ class Load:
 
     def summary(self) -> str:
         workers = self.workers
-        local = max(one.slowest for one in workers if not isinstance(one, Traveler))
-        remote = max(one.slowest for one in workers if isinstance(one, Traveler))
+        far = (Traveler, Format3Worker)
+        local = max(one.slowest for one in workers if not isinstance(one, far))
+        remote = max(one.slowest for one in workers if isinstance(one, far))
         return (f"{len(workers)} clients, {sum(one.finished for one in workers)} operations, "
                 f"{len(self.failures())} failed; "
                 f"{sum(one.client.failovers for one in workers)} attempts went to the next node; "

@@ -1,12 +1,13 @@
-"""Runs the previous release's clients and command line against the upgraded system.
+"""Runs an earlier release's clients and command line against the upgraded system.
 
-The clients play that release's own conformance cases, and read what the load has written.
+The clients play the conformance cases that need only a region, and read what the load has written.
 """
 
 import importlib
 import json
 import sys
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 from .checks import require
@@ -28,6 +29,8 @@ class CaseSystem:
     def __init__(self, system: System, binaries: Path, language: str, region: str) -> None:
         nodes = nodes_of(list(system.processes.values()), region)
         self.names: dict[str, str] = {}
+        # From 0.3 on, the suite has fake regions. No case that is played here asks them.
+        self.scripted = SimpleNamespace(load=lambda script: None, requests=[])
         self.client: dict[str, Any] = {
             "regions": {region: [system.endpoint(node.name).url for node in nodes]},
             "timeout_ms": 20_000}
@@ -46,7 +49,8 @@ class CaseSystem:
 
 def _conformance_cases(folder: Path, target: CaseSystem) -> list[Any]:
     cases = [case for name in ("values.json", "types.json")
-             for case in json.loads((folder / name).read_text())]
+             for case in json.loads((folder / name).read_text())
+             if not any("script" in step for step in case["steps"])]
     for step in (step for case in cases for step in case["steps"] if "call" in step):
         namespace = step.setdefault("namespace", {})
         namespace["name"] = target.own_namespace(namespace.get("name", "default"))
@@ -59,12 +63,13 @@ def _ledger_case(ledger: Ledger) -> dict[str, Any]:
         for query, call in ((COUNTER, "value"), (MEMBERS, "members"))]}
 
 
-def check_client(system: System, release: Path, language: str, region: str, ledger: Ledger) -> int:
+def check_client(system: System, source: Path, binaries: Path, language: str, region: str,
+                 ledger: Ledger) -> int:
     """Returns the number of cases, all of which have passed."""
-    folder = release / "clients/conformance"
+    folder = source / "clients/conformance"
     sys.path.insert(0, str(folder))
     conformance = importlib.import_module("conformance")
-    target = CaseSystem(system, release / "bin", language, region)
+    target = CaseSystem(system, binaries, language, region)
     cases = [*_conformance_cases(folder, target), _ledger_case(ledger)]
     interpreter, script = RUNNERS[language]
     runner = conformance.Runner([interpreter, folder / script], system.folder / "topology.yaml")

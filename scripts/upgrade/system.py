@@ -60,7 +60,7 @@ class System:
         keys = ["--credentials", "credentials/admin.keys"] if self.login else []
         return subprocess.run(
             [binaries / "meridian", "--topology", "topology.yaml", "--data", "sandbox", *keys,
-             *arguments], cwd=self.folder, env=_environment(), stdin=subprocess.DEVNULL,
+             *arguments], cwd=self.folder, env=environment(), stdin=subprocess.DEVNULL,
             capture_output=True, text=True, timeout=2 * PATIENCE_SECONDS)
 
     def meridian(self, binaries: Path, *arguments: str) -> str:
@@ -79,7 +79,7 @@ class System:
         with self._log_file(name).open("ab") as log:
             self._running[name] = subprocess.Popen(
                 ["setpriv", "--pdeathsig", "KILL", *program, "--topology", "topology.yaml",
-                 "--name", name, *keys], cwd=self.folder, env=_environment(),
+                 "--name", name, *keys], cwd=self.folder, env=environment(),
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
     def start(self, binaries: Path, names: Iterable[str]) -> None:
@@ -158,6 +158,6 @@ class System:
         return self.folder / "logs" / f"{name}.log"
 
 
-def _environment() -> dict[str, str]:
+def environment() -> dict[str, str]:
     """Leaves out the user's settings, which may name a real system."""
     return {name: value for name, value in os.environ.items() if not name.startswith("MERIDIAN_")}
