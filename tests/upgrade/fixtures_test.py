@@ -1,6 +1,6 @@
-"""Starts this release on what release 8fd20b4 has written (tests/fixtures/format2).
+"""Starts this release on what releases 0.2 and 0.3 have written (tests/fixtures/README.md).
 
-    python3 tests/upgrade/fixtures_test.py BIN_DIR
+    python3 tests/upgrade/fixtures_test.py BIN_DIR [TEST_CLASS...]
 """
 
 import json
@@ -12,32 +12,35 @@ import time
 import unittest
 from pathlib import Path
 
-import format2
-from format2 import FIRST_PROCESSES, FIXTURE, PROCESSES, REGIONS, SURVIVORS
+import fixture
+from fixture import FIRST_PROCESSES, PROCESSES, REGIONS, SURVIVORS
 from upgrade.checks import wait_until
 from upgrade.endpoint import Endpoint, Login
 from upgrade.queries import read, values_in
+from upgrade.releases import RELEASES
 from upgrade.system import System, isolate_network
 
-EXPECTED = json.loads((FIXTURE / "expected.json").read_text())
-AGE_DAYS = (time.time() - EXPECTED["written_at"]) / 86400
 FEED_RETENTION_DAYS = 365
 VALIDITY_DAYS = 3650
 
 
 class FixtureTest(unittest.TestCase):
     binaries = None
+    release = None
     maxDiff = None
 
     def unpack(self, processes):
-        self.assertTrue(0 <= AGE_DAYS < VALIDITY_DAYS,
-                        "by this clock the fixture's certificates are not valid; see its README")
+        source = fixture.folder_of(self.release)
+        self.expected = json.loads((source / "expected.json").read_text())
+        self.age_days = (time.time() - self.expected["written_at"]) / 86400
+        self.assertTrue(0 <= self.age_days < VALIDITY_DAYS,
+                        "by this clock the fixture's certificates are not valid; see the README")
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="meridian-")))
         subprocess.run(["tar", "--extract", "--no-same-owner", "--touch", "--file",
-                        FIXTURE / "system.tar.xz"], cwd=self.folder, check=True)
+                        source / "system.tar.xz"], cwd=self.folder, check=True)
         self.system = System(self.folder, processes)
         self.addCleanup(self.system.kill_all)
-        self.system.log_in(EXPECTED["tokens"]["writer"])
+        self.system.log_in(self.expected["tokens"]["writer"])
         self.east, self.west = map(self.system.client, REGIONS)
 
     def meridian(self, *arguments):
@@ -48,32 +51,34 @@ class FixtureTest(unittest.TestCase):
 
     def assert_results(self, results):
         for client in (self.east, self.west):
-            self.assertEqual(format2.mismatches(client, results), [])
+            self.assertEqual(fixture.mismatches(client, results), [])
 
     def assert_expiries(self):
         for client in (self.east, self.west):
-            for query, expires_at in EXPECTED["expiries"].items():
+            for query, expires_at in self.expected["expiries"].items():
                 before = time.time()
-                left = format2.time_left(client, query)
+                left = fixture.time_left(client, query)
                 self.assertTrue(before - 5 < expires_at - left < time.time() + 5, (query, left))
 
     def formats(self):
         return {self.system.status(name)["format"]["in_force"] for name in self.system.processes}
 
 
-class OldDisks(FixtureTest):
+class OldDisks:
+    """Each release's subclass runs this test."""
+
     def test_everything_holds_before_and_after_finalizing_and_after_a_restart(self):
         self.unpack(PROCESSES)
-        self.results = dict(EXPECTED["results"])
+        self.results = dict(self.expected["results"])
         self.new_changes = {}
         self.start_survivors_and_find_hints()
         self.start_all(without=SURVIVORS)
         self.check_session()
         self.await_hints_and_votes()
-        self.check_everything("upgraded", expected_format=2)
+        self.check_everything("upgraded", expected_format=self.release.format)
         self.restart()
-        self.assertEqual(self.formats(), {2})
-        self.await_state("ready")
+        self.assertEqual(self.formats(), {self.release.format})
+        self.await_state("ready" if self.release.format < 3 else "finalized")
         self.meridian("upgrade", "finalize")
         self.check_everything("finalized", expected_format=3)
         self.restart()
@@ -100,15 +105,15 @@ class OldDisks(FixtureTest):
     def start_survivors_and_find_hints(self):
         for name in SURVIVORS:
             self.system.launch(self.binaries, name)
-        wait_until(lambda: self.hints("rows") == EXPECTED["hints"], "the old hints to be loaded")
+        wait_until(lambda: self.hints("rows") == self.expected["hints"], "the old hints to load")
 
     def await_hints_and_votes(self):
         """Reads in eu-west cannot repair us-east, so the nodes there finish the votes unasked."""
         wait_until(lambda: self.hints("rows") == 0, "the hints to be delivered")
-        self.assertEqual(self.hints("handed_over"), EXPECTED["hints"])
+        self.assertEqual(self.hints("handed_over"), self.expected["hints"])
         for kind in ("conditional", "transaction"):
-            results = EXPECTED["only_in_open_votes"][kind]
-            self.assertEqual(format2.mismatches(self.west, results), [])
+            results = self.expected["only_in_open_votes"][kind]
+            self.assertEqual(fixture.mismatches(self.west, results), [])
 
     def check_everything(self, stage, expected_format):
         self.assert_results(self.results)
@@ -129,23 +134,23 @@ class OldDisks(FixtureTest):
                 self.assertEqual((status["epoch"], status["stage"], status["member"]),
                                  (2, "stable", True), process.name)
 
-    def check_credentials(self, stage):
-        def answer_to(token, method, path, body=None):
-            node = Endpoint(PROCESSES[0], Login(self.system.login.authority, token))
-            self.addCleanup(node.close)
-            return node.http(method, path, body, {"Timeout-Ms": "20000"}).status
+    def answer_to(self, token, method, path, body=None):
+        node = Endpoint(PROCESSES[0], Login(self.system.login.authority, token))
+        self.addCleanup(node.close)
+        return node.http(method, path, body, {"Timeout-Ms": "20000"}).status
 
-        reader, plain = EXPECTED["tokens"]["reader"], "/ns/default/kv/plain"
-        self.assertEqual(answer_to(reader, "GET", plain), 200)
-        self.assertEqual(answer_to(reader, "PUT", plain, {"value": "x"}), 403)
-        self.assertEqual(answer_to(reader, "GET", "/ns/latest/kv/last"), 403)
-        self.assertEqual(answer_to(reader[:-8], "GET", plain), 401)
+    def check_credentials(self, stage):
+        reader, plain = self.expected["tokens"]["reader"], "/ns/default/kv/plain"
+        self.assertEqual(self.answer_to(reader, "GET", plain), 200)
+        self.assertEqual(self.answer_to(reader, "PUT", plain, {"value": "x"}), 403)
+        self.assertEqual(self.answer_to(reader, "GET", "/ns/latest/kv/last"), 403)
+        self.assertEqual(self.answer_to(reader[:-8], "GET", plain), 401)
         issued = self.meridian("credentials", "token", stage).strip()
-        self.assertEqual(answer_to(issued, "GET", plain), 200)
+        self.assertEqual(self.answer_to(issued, "GET", plain), 200)
 
     def check_session(self):
         """The session's write had not left us-east when the fixture was taken."""
-        session = EXPECTED["session"]
+        session = self.expected["session"]
         answer = self.west.http("GET", session["path"], None,
                                 {"X-Meridian-Session": session["token"], "Timeout-Ms": "60000"})
         self.assertEqual(values_in(answer.body), [session["value"]])
@@ -158,7 +163,7 @@ class OldDisks(FixtureTest):
 
     def check_contexts(self, stage):
         (value, of_value), (field, of_field), (lock, of_lock) = (
-            EXPECTED["contexts"][stage][kind] for kind in ("value", "field", "lock"))
+            self.expected["contexts"][stage][kind] for kind in ("value", "field", "lock"))
         self.west.http("PUT", value, {"value": "new", "context": of_value})
         self.east.http("DELETE", field, headers={"X-Meridian-Context": of_field})
         self.east.http("PUT", lock, {"value": "renewed"}, {"If-Match": of_lock})
@@ -173,13 +178,13 @@ class OldDisks(FixtureTest):
         self.east.http("PUT", f"/ns/feed/kv/{stage}", {"value": stage})
         self.new_changes[stage] = stage
         cursor = self.folder / "cursor"
-        cursor.write_text(EXPECTED["cursors"]["at_end"])
-        self.assertEqual(format2.changes(self.system, self.binaries, cursor), self.new_changes)
-        cursor.write_text(EXPECTED["cursors"]["behind"])
-        if AGE_DAYS < FEED_RETENTION_DAYS - 1:
-            self.assertEqual(format2.changes(self.system, self.binaries, cursor),
-                             EXPECTED["unread_changes"] | self.new_changes)
-        elif AGE_DAYS > FEED_RETENTION_DAYS + 1:
+        cursor.write_text(self.expected["cursors"]["at_end"])
+        self.assertEqual(fixture.changes(self.system, self.binaries, cursor), self.new_changes)
+        cursor.write_text(self.expected["cursors"]["behind"])
+        if self.age_days < FEED_RETENTION_DAYS - 1:
+            self.assertEqual(fixture.changes(self.system, self.binaries, cursor),
+                             self.expected["unread_changes"] | self.new_changes)
+        elif self.age_days > FEED_RETENTION_DAYS + 1:
             self.east.http("GET", f"/ns/feed/changes?after={cursor.read_text().strip()}",
                            accept=[410])
 
@@ -192,36 +197,95 @@ class OldDisks(FixtureTest):
         self.assert_results({path: self.results[path]})
 
 
-class OldBackup(FixtureTest):
-    def test_it_restores_into_a_new_system_of_the_newest_format(self):
-        self.unpack(FIRST_PROCESSES)
-        shutil.rmtree(self.folder / "data")
-        (self.folder / "data").mkdir()
-        (self.folder / "first-topology.yaml").replace(self.folder / "topology.yaml")
-        self.start_all()
-        wait_until(lambda: self.formats() == {3}, "the empty disks to take the newest format")
-        self.assertEqual(read(self.east, "/ns/default/kv/plain"), [])
-        self.assertIn("verified checksums only", self.meridian("restore", "backup", "--check"))
-        self.assertIn("id 1 -> namespace default", self.meridian("restore", "backup"))
-        self.assert_results({query: EXPECTED["results"][query] for query in EXPECTED["in_backup"]})
-        self.assert_expiries()
-        self.meridian("backup", "backup")
-        self.assertIn("the Merkle roots of all", self.meridian("restore", "backup", "--check"))
-        self.system.stop(*self.system.processes)
+class DisksOf02(OldDisks, FixtureTest):
+    release = RELEASES["0.2"]
 
-    def test_with_its_topology_file_it_restores_into_another_partition_count(self):
+
+class DisksOf03(OldDisks, FixtureTest):
+    release = RELEASES["0.3"]
+
+    def check_everything(self, stage, expected_format):
+        super().check_everything(stage, expected_format)
+        path, etag = self.expected["etag"]
+        self.assertEqual(fixture.etag(self.system, path), etag)
+        self.assertEqual(self.answer_to(self.expected["tokens"]["revoked"], "GET", path), 401)
+        self.assertEqual(self.system.client(REGIONS[0]).redis("SELECT 5", "GET cached"), "v")
+        events = fixture.events(self.system, self.binaries)
+        self.assertEqual([event for event in self.expected["events"] if event not in events], [])
+        self.check_increments_add_to_old_counts()
+
+    def check_increments_add_to_old_counts(self):
+        for client in (self.east, self.west):
+            client.redis("INCR wide", "ZINCRBY scores 1 ada")
+        written = {query: str(int(self.results[query]) + 2)
+                   for query in ("GET wide", "ZSCORE scores ada")}
+        self.assert_results(written)
+        self.results |= written
+
+
+class BackupTest(FixtureTest):
+    def start_empty_system(self, partitions=16):
         self.unpack(FIRST_PROCESSES)
         shutil.rmtree(self.folder / "data")
         (self.folder / "data").mkdir()
         text = (self.folder / "first-topology.yaml").read_text()
-        (self.folder / "topology.yaml").write_text(text.replace("partitions: 16", "partitions: 32"))
+        (self.folder / "topology.yaml").write_text(
+            text.replace("partitions: 16", f"partitions: {partitions}"))
         self.start_all()
+
+    def await_newest_format(self):
+        wait_until(lambda: self.formats() == {3}, "the empty disks to take the newest format")
+        self.assertEqual(read(self.east, "/ns/default/kv/plain"), [])
+
+    def assert_restored(self):
+        results = self.expected["results"]
+        self.assert_results({query: results[query] for query in self.expected["in_backup"]})
+        self.assert_expiries()
+
+    def assert_chain_continues(self):
+        self.meridian("backup", "backup")
+        self.assertIn("the Merkle roots of all", self.meridian("restore", "backup", "--check"))
+
+
+class BackupOf02(BackupTest):
+    release = RELEASES["0.2"]
+
+    def test_it_restores_into_a_new_system_of_the_newest_format(self):
+        self.start_empty_system()
+        self.await_newest_format()
+        self.assertIn("verified checksums only", self.meridian("restore", "backup", "--check"))
+        self.assertIn("id 1 -> namespace default", self.meridian("restore", "backup"))
+        self.assert_restored()
+        self.assert_chain_continues()
+        self.system.stop(*self.system.processes)
+
+    def test_with_its_topology_file_it_restores_into_another_partition_count(self):
+        self.start_empty_system(partitions=32)
         refused = self.system.try_meridian(self.binaries, "restore", "backup")
         self.assertEqual(refused.returncode, 2)
         self.assertIn("--saved-topology", refused.stderr)
         self.meridian("restore", "backup", "--saved-topology", "first-topology.yaml")
-        self.assert_results({query: EXPECTED["results"][query] for query in EXPECTED["in_backup"]})
-        self.assert_expiries()
+        self.assert_restored()
+        self.system.stop(*self.system.processes)
+
+
+class BackupOf03(BackupTest):
+    release = RELEASES["0.3"]
+
+    def test_it_restores_into_a_new_system_of_the_newest_format(self):
+        self.start_empty_system()
+        self.await_newest_format()
+        self.assertIn("the Merkle roots of all", self.meridian("restore", "backup", "--check"))
+        self.meridian("restore", "backup")
+        self.assert_restored()
+        self.assert_chain_continues()
+        self.system.stop(*self.system.processes)
+
+    def test_it_restores_into_another_partition_count(self):
+        self.start_empty_system(partitions=32)
+        self.await_newest_format()
+        self.meridian("restore", "backup")
+        self.assert_restored()
         self.system.stop(*self.system.processes)
 
 

@@ -1,4 +1,4 @@
-"""Checks that the golden files and fixtures of release 8fd20b4 are unchanged.
+"""Checks that the golden files and fixtures of the earlier releases are unchanged.
 
 frozen.sha256 lists them in the format of `sha256sum`. New golden bytes go into new files.
 """
@@ -20,8 +20,9 @@ class Frozen(unittest.TestCase):
                                  "this file is frozen; put new bytes into a new file")
 
     def test_every_fixture_is_listed(self):
-        files = (ROOT / "tests/fixtures/format2").rglob("*")
-        fixtures = {path for path in files if path.is_file() and path.name != "README.md"}
+        files = [path for folder in ("format2", "format3", "interface")
+                 for path in (ROOT / "tests/fixtures" / folder).rglob("*")]
+        fixtures = {path for path in files if path.is_file()}
         self.assertTrue(fixtures)
         self.assertEqual(fixtures - CHECKSUMS.keys(), set())
 

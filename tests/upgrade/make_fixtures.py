@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Has release 8fd20b4 write the fixture of format 2 into a new folder.
+"""Has an earlier release write the fixture of its format into a new folder.
 
 It needs `ldb` (Debian's rocksdb-tools), and builds the release unless scripts/upgrade-test has.
-No two runs give the same bytes. tests/fixtures/format2/README.md describes the result.
+No two runs give the same bytes. tests/fixtures/README.md describes the result.
 """
 
 import argparse
@@ -16,11 +16,11 @@ import threading
 import time
 from pathlib import Path
 
-import format2
-import format2_data as data
-import format2_disks as disks
-from format2 import ADDED_NODE, FIRST_PROCESSES, PROCESSES, REGIONS, STAGES, SURVIVORS
-from format2_data import LATEST, SIBLINGS, put
+import fixture
+import fixture_data as data
+import fixture_disks as disks
+from fixture import ADDED_NODE, FIRST_PROCESSES, PROCESSES, REGIONS, STAGES, SURVIVORS
+from fixture_data import LATEST, SIBLINGS, put
 from upgrade import releases
 from upgrade.checks import Failure, require, wait_until
 from upgrade.endpoint import transaction
@@ -30,14 +30,16 @@ from upgrade.system import System, isolate_network
 
 FIRST_NAMESPACES = {"default": "policy: siblings", "latest": "policy: lww",
                     "feed": "policy: lww, changes: 365d"}
-NAMESPACES = {**FIRST_NAMESPACES, "added": "policy: siblings"}
+FORMAT3_NAMESPACES = {"cache": "policy: lww, database: 5, allow_flush: true"}
 # These TTLs end after the last process has been killed, and before the generator returns.
 RESTING_TTL = 60
 PROPOSERS = 24
 
 
 class Generator:
-    def __init__(self, folder, binaries):
+    def __init__(self, folder, binaries, release):
+        self.format = release.format
+        self.namespaces = FIRST_NAMESPACES | (FORMAT3_NAMESPACES if self.format >= 3 else {})
         self.system = System(folder, PROCESSES)
         self.folder = folder
         self.binaries = binaries
@@ -52,7 +54,7 @@ class Generator:
 
     def await_results(self, *clients):
         for client in clients:
-            found = format2.mismatches(client, self.results)
+            found = fixture.mismatches(client, self.results)
             require(not found, "\n".join(found))
 
     def run(self):
@@ -62,6 +64,8 @@ class Generator:
         self.change_topology()
         self.save_contexts()
         self.save_cursors()
+        if self.format >= 3:
+            self.save_format3_state()
         expires_at = time.time() + RESTING_TTL
         resting = data.write_with_ttl(self.east, "resting", RESTING_TTL, expires=True)
         self.await_results(self.east, self.west)
@@ -76,25 +80,33 @@ class Generator:
     def start(self):
         system, topology = self.system, self.folder / "topology.yaml"
         # The node that joins later gets its credentials now.
-        topology.write_text(topology_text("fixture", 1, PROCESSES, FIRST_NAMESPACES))
+        topology.write_text(topology_text("fixture", 1, PROCESSES, self.namespaces))
         system.create_credentials(self.binaries)
         self.facts["tokens"] = {
             "writer": system.login.token,
             "reader": system.create_token(self.binaries, "reader", "--namespace", "default")}
-        first = topology_text("fixture", 1, FIRST_PROCESSES, FIRST_NAMESPACES)
+        first = topology_text("fixture", 1, FIRST_PROCESSES, self.namespaces)
         topology.write_text(first)
         (self.folder / "first-topology.yaml").write_text(first)
         system.start(self.binaries, (process.name for process in FIRST_PROCESSES))
+        if self.format >= 3:
+            wait_until(self.has_format, f"the new system to take format {self.format}")
         # Counters without ids must not be sent twice, so each client has only one node.
         self.east, self.west = (self.clients([f"{region}-1"]) for region in REGIONS)
 
+    def has_format(self):
+        return all(self.system.status(process.name)["format"]["in_force"] == self.format
+                   for process in FIRST_PROCESSES)
+
     def write_first_epoch(self):
+        if self.format >= 3:
+            self.results |= data.write_format3(self.east, self.west)
         for write in (data.write_values, data.write_counters, data.write_collections):
             self.results |= write(self.east, self.west)
         self.results |= data.write_with_ttl(self.east, "expired", 5, expires=True)
         self.results |= data.write_with_ttl(self.east, "long", data.LONG_TTL, expires=False)
         self.await_results(self.east, self.west)
-        self.facts["expiries"] = {query: int(time.time()) + format2.time_left(self.east, query)
+        self.facts["expiries"] = {query: int(time.time()) + fixture.time_left(self.east, query)
                                   for query in data.ttl_queries("long")}
 
     def back_up(self):
@@ -119,9 +131,9 @@ class Generator:
             self.system.stop(name)
             self.system.start(self.binaries, [name])
         (self.folder / "topology.yaml").write_text(
-            topology_text("fixture", 2, PROCESSES, NAMESPACES))
+            topology_text("fixture", 2, PROCESSES, self.namespaces | {"added": "policy: siblings"}))
         self.meridian("topology", "apply", "topology.yaml", "--version", "2", "--yes")
-        # In that release a node never dials again if a peer has refused its key as unknown.
+        # In release 0.2 a node never dials again if a peer has refused its key as unknown.
         await_epoch(FIRST_PROCESSES, lambda status: True)
         self.system.launch(self.binaries, ADDED_NODE)
         await_epoch(nodes_of(PROCESSES, "us-east"), lambda status: status["stage"] == "stable")
@@ -148,7 +160,7 @@ class Generator:
             put(self.east, f"/ns/feed/kv/{key}", key, {"Consistency": "all"})
 
         def read_feed():
-            format2.changes(self.system, self.binaries, cursor)
+            fixture.changes(self.system, self.binaries, cursor)
             return cursor.read_text()
 
         cursor = self.folder / "cursor"
@@ -159,6 +171,15 @@ class Generator:
         self.east.http("DELETE", "/ns/feed/kv/deleted", headers={"Consistency": "all"})
         self.facts["cursors"] = {"behind": behind, "at_end": read_feed()}
         self.facts["unread_changes"] = {"unread": "unread", "deleted": None}
+
+    def save_format3_state(self):
+        """Revokes a token, and notes an ETag and the audit log, which has that revocation."""
+        revoked = self.system.create_token(self.binaries, "revoked")
+        self.meridian("credentials", "revoke", revoked)
+        self.facts["tokens"]["revoked"] = revoked
+        self.facts["events"] = fixture.events(self.system, self.binaries)
+        path = f"{SIBLINGS}/kv/plain"
+        self.facts["etag"] = [path, fixture.etag(self.system, path)]
 
     def leave_hints(self):
         """Half of the partitions now have only one replica. Nothing reaches eu-west any more."""
@@ -258,14 +279,18 @@ class Generator:
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("release", choices=releases.RELEASES)
     parser.add_argument("output", type=Path, help="a folder that does not exist yet")
-    output = parser.parse_args().output
+    parser.add_argument("--old-bin", type=Path, metavar="DIR",
+                        help="use these programs instead of building the release")
+    arguments = parser.parse_args()
+    output, release = arguments.output, releases.RELEASES[arguments.release]
     if output.exists():
         parser.error(f"{output} exists already")
-    binaries = releases.previous_release() / "bin"
+    binaries = releases.programs_of(release, arguments.old_bin)
     isolate_network()
     folder = Path(tempfile.mkdtemp(prefix="meridian-fixture-"))
-    generator = Generator(folder, binaries)
+    generator = Generator(folder, binaries, release)
     try:
         generator.run()
     except Failure as failure:

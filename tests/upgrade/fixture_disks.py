@@ -1,8 +1,8 @@
-"""Reads the disks of format 2 with RocksDB's `ldb` (docs/storage.md), without changing them."""
+"""Reads a node's disk with RocksDB's `ldb` (docs/storage.md), without changing them."""
 
 import subprocess
 
-# A vote's version, slot, promised ballot and accepted ballot come before its flag `open`.
+# In format 2, a vote's version, slot and two ballots come before its flag `open`.
 NUMBERS_BEFORE_OPEN = 6
 
 
@@ -20,8 +20,9 @@ def is_open(vote):
 
 
 def open_votes(disk):
+    """Returns the votes that may hold rows. In format 3 that is each partition's last one."""
     return [vote for key, vote in scan(disk, "meta").items()
-            if key.startswith(b"slot") and is_open(vote)]
+            if key.startswith(b"ballot") or (key.startswith(b"slot") and is_open(vote))]
 
 
 def values_in(records, values):

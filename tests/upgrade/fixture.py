@@ -1,7 +1,9 @@
 """What make_fixtures.py and fixtures_test.py share. Importing it makes scripts/upgrade visible."""
 
 import json
+import ssl
 import sys
+import urllib.request
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -10,7 +12,6 @@ sys.path.insert(0, str(ROOT / "scripts"))
 from upgrade.layout import region_of  # noqa: E402
 from upgrade.queries import lasting_mismatches  # noqa: E402
 
-FIXTURE = ROOT / "tests/fixtures/format2"
 # The disks hold these ports, so they cannot be changed.
 PROCESSES = [*region_of("us-east", 18500, nodes=4), *region_of("eu-west", 18600, nodes=1)]
 REGIONS = ["us-east", "eu-west"]
@@ -20,6 +21,10 @@ FIRST_PROCESSES = [process for process in PROCESSES if process.name != ADDED_NOD
 SURVIVORS = ["us-east-1", "us-east-2"]
 # Each stage of the test gets contexts that no other has used.
 STAGES = ["upgraded", "finalized", "restarted"]
+
+
+def folder_of(release):
+    return ROOT / f"tests/fixtures/format{release.format}"
 
 
 def mismatches(client, expected, seconds=60):
@@ -41,3 +46,18 @@ def changes(system, binaries, cursor_file):
     """Reads the feed to its end, and returns each key's value or None for a deleted one."""
     printed = system.meridian(binaries, "changes", "-n", "feed", "--cursor", str(cursor_file))
     return {line["key"]: line.get("value") for line in map(json.loads, printed.splitlines())}
+
+
+def events(system, binaries):
+    """Returns the audit log."""
+    return json.loads(system.meridian(binaries, "events", "--json", "--limit", "1000"))["events"]
+
+
+def etag(system, path):
+    request = urllib.request.Request(system.endpoint(SURVIVORS[0]).url + path,
+                                     headers={"Authorization": f"Bearer {system.login.token}"})
+    trust = ssl.create_default_context(cadata=system.login.authority)
+    direct = urllib.request.build_opener(urllib.request.ProxyHandler({}),
+                                         urllib.request.HTTPSHandler(context=trust))
+    with direct.open(request, timeout=20) as response:
+        return response.headers["ETag"]

@@ -2,7 +2,7 @@
 
 import time
 
-import format2  # noqa: F401
+import fixture  # noqa: F401
 from upgrade.endpoint import transaction
 
 LONG_TTL = 3650 * 86400  # This is the longest that is allowed.
@@ -93,6 +93,29 @@ def write_through_redis(east, west):
             "GET {t}value": "v", "GET {t}count": "4", "SMEMBERS {t}set": ["m"],
             "HGET {t}hash f": "w", f"{LATEST}/set/tags": ["a", "c", "d"],
             f"{LATEST}/kv/string": ["hello-world"]}
+
+
+def write_format3(east, west):
+    """Writes what earlier formats cannot store. The namespace `cache` is Redis' database 5."""
+    east.redis("ZADD board 1 ada 2 bob 3 removed inf top", "ZREM board removed",
+               "ZINCRBY board 0.5 ada", "ZADD no-board 1 x", "DEL no-board",
+               "INCRBY wide 4611686018427387904", "INCRBY wide 3",
+               "INCRBY recounted 9", "DEL recounted", "INCRBY recounted 2",
+               "SADD refilled old", "DEL refilled", "SADD refilled new",
+               "SET renewed v EX 30", "EXPIRE renewed 40", f"EXPIRE renewed {LONG_TTL}",
+               "SELECT 5", "SET flushed v", "FLUSHDB", "SET cached v", "SELECT 0")
+    west.redis("ZADD board -4 eve", "ZINCRBY scores 2 ada")
+    east.redis("ZINCRBY scores 5 ada")
+    # A key of this size has a stored summary.
+    members = [f"m{number:04}" for number in range(600)]
+    east.redis(f"SADD crowd {' '.join(members)}", "SREM crowd m0007")
+    put(east, f"{SIBLINGS}/kv/global", "agreed", {"Consistency": "global_quorum"})
+    return {"ZRANGE board 0 -1 WITHSCORES": ["eve", "-4", "ada", "1.5", "bob", "2", "top", "inf"],
+            "TYPE board": "zset", "EXISTS no-board": 0, "ZSCORE scores ada": "7",
+            "GET wide": "4611686018427387907", "GET recounted": "2", "SMEMBERS refilled": ["new"],
+            "GET renewed": "v", "/ns/cache/kv/flushed": [], "/ns/cache/kv/cached": ["v"],
+            "SCARD crowd": 599, "SISMEMBER crowd m0007": 0, "SISMEMBER crowd m0599": 1,
+            f"{SIBLINGS}/kv/global": ["agreed"]}
 
 
 def write_with_ttl(client, key, seconds, expires):
