@@ -13,47 +13,54 @@ namespace {
 
 using namespace meridian::test;  // NOLINT: the tests' own words
 
+// One of each message, by name, except those of the audit.
+std::map<std::string, WanMessage> WanExamples() {
+  return {
+      {"batch", Batch{7, 3, {Written(Key("milk"), {kA, 5})}}},
+      {"batch_ack", BatchAck{7, {3, 4}}},
+      {"held_dots_request", HeldDotsRequest{kEu}},
+      {"held_dots", HeldDots{{kUs, kAp}, {{{kEverywhere, {3}}, Seen(kA, 1, 9)}}}},
+      {"heartbeat", Heartbeat{1'700'000'000'000, 5, 600, {9}, 4, 0, 1, 1'700'000'000'000}},
+      {"row_request", RowRequest{{4}, 300, Key("milk"), 2000}},
+      {"row_answer", RowAnswer{{4}, 300, Written(Key("milk"), {kA, 5}).row}},
+      {"layout_request", LayoutRequest{4}},
+      {"layout_answer", LayoutAnswer{"layout"}},
+      {"batch_piece", BatchPiece{7, 3, 100'000, 65'536, "bytes"}},
+      {"pieces_wanted", PiecesWanted{7, 3, 65'536}},
+      {"credit", Credit{1'000'000}},
+      {"holdings_request", HoldingsRequest{true}},
+      {"holdings_answer", HoldingsAnswer{3, true, {{{{1}, {2}}, Seen(kA, 1, 40)}}}},
+      {"rescue_notice", RescueNotice{}},
+      {"fill_notice", FillNotice{kEu}},
+      {"region_cut_question", RegionCutQuestion{{4}, {{{kEverywhere, {3}}, Seen(kA, 1, 9)}}}},
+      {"region_cut_answer", RegionCutAnswer{{4}, {{{kEverywhere, {3}}, {9}}}}},
+      {"region_fill_request",
+       RegionFillRequest{{1}, {2}, {7, {kEverywhere, {3}}, Seen(kA, 1, 9), "after"}}},
+      {"region_fill_rows", RegionFillRows{{2}, {1}, {.id = 7, .trimmed = Seen(kA, 1, 9)}}},
+      {"region_caught_up", RegionCaughtUp{{5}}},
+      {"link_state", LinkState{false, {Gateway(kEu)}}},
+      {"relayed", Relayed{Gateway(kUs), Gateway(kEu), "body"}},
+      {"region_report", RegionReport{true, true, 300, {kEverywhere}, {kUsOnly}}},
+      {"region_handed_over", RegionHandedOver{{7}, kUsOnly}},
+      {"fragment", Fragment{7, 65'536, 100'000, "bytes"}},
+      {"complete_row_request", CompleteRowRequest{{{2}, 7, Key("milk"), 2000}}},
+      {"region_line_call",
+       RegionLineCall{local::LineCall{
+           7, {{1}, Role::kNode, 2}, {{2}, Role::kNode, 3}, {5}, true, 99, {{{{1}, {2}}, {}}}}}},
+      {"region_trimmed", RegionTrimmed{{{{kEverywhere, {3}}, Seen(kA, 1, 9)}}}}};
+}
+
 TEST(WanMessagesTest, EveryMessageComesBackAsItWas) {
-  const std::vector<WanMessage> messages{
-      Batch{7, 3, {Written(Key("milk"), {kA, 5})}},
-      BatchAck{7, {3, 4}},
-      HeldDotsRequest{kEu},
-      HeldDots{{kUs, kAp}, {{{kEverywhere, {3}}, Seen(kA, 1, 9)}}},
-      Heartbeat{1'700'000'000'000, 5, 600, {9}, 4, 0, 1, 1'700'000'000'000},
-      RowRequest{{4}, 300, Key("milk"), 2000},
-      RowAnswer{{4}, 300, Written(Key("milk"), {kA, 5}).row},
-      LayoutRequest{4},
-      LayoutAnswer{"layout"},
-      BatchPiece{7, 3, 100'000, 65'536, "bytes"},
-      PiecesWanted{7, 3, 65'536},
-      Credit{1'000'000},
-      HoldingsRequest{true},
-      HoldingsAnswer{3, true, {{{{1}, {2}}, Seen(kA, 1, 40)}}},
-      RescueNotice{},
-      FillNotice{kEu},
-      RegionCutQuestion{{4}, {{{kEverywhere, {3}}, Seen(kA, 1, 9)}}},
-      RegionCutAnswer{{4}, {{{kEverywhere, {3}}, {9}}}},
-      RegionFillRequest{{1}, {2}, {7, {kEverywhere, {3}}, Seen(kA, 1, 9), "after"}},
-      RegionFillRows{{2}, {1}, {.id = 7, .trimmed = Seen(kA, 1, 9)}},
-      RegionCaughtUp{{5}},
-      LinkState{false, {Gateway(kEu)}},
-      Relayed{Gateway(kUs), Gateway(kEu), "body"},
-      RegionReport{true, true, 300, {kEverywhere}, {kUsOnly}},
-      RegionHandedOver{{7}, kUsOnly},
-      Fragment{7, 65'536, 100'000, "bytes"},
-      CompleteRowRequest{{{2}, 7, Key("milk"), 2000}},
-      RegionLineCall{local::LineCall{
-          7, {{1}, Role::kNode, 2}, {{2}, Role::kNode, 3}, {5}, true, 99, {{{{1}, {2}}, {}}}}},
-      RegionTrimmed{{{{kEverywhere, {3}}, Seen(kA, 1, 9)}}}};
-  for (const WanMessage& message : messages) {
+  const std::map<std::string, WanMessage> messages = WanExamples();
+  for (const auto& [name, message] : messages) {
     const Bytes body = Pack(message);
     const Result<WanMessage> back = UnpackWanMessage(body);
-    ASSERT_TRUE(back) << message.index();
+    ASSERT_TRUE(back) << name;
     EXPECT_EQ(back->index(), message.index());
     EXPECT_EQ(Pack(*back), body);
   }
-  const Result<WanMessage> batch = UnpackWanMessage(Pack(messages[0]));
-  EXPECT_EQ(std::get<Batch>(*batch).rows, std::get<Batch>(messages[0]).rows);
+  const Result<WanMessage> batch = UnpackWanMessage(Pack(messages.at("batch")));
+  EXPECT_EQ(std::get<Batch>(*batch).rows, std::get<Batch>(messages.at("batch")).rows);
 }
 
 TEST(WanMessagesTest, TagsAreFixedAndNoneIsOneOfTheRings) {
@@ -119,8 +126,9 @@ std::string HexOfBody(const Bytes& body) {
   return text;
 }
 
-TEST(WanMessagesTest, MessagesOfTheAuditAreAsTheyEverWere) {
-  std::ifstream in(MERIDIAN_GOLDEN_DIR "/region_audit_messages.txt");
+// Maps the names in a golden file to their bytes in hex.
+std::map<std::string, std::string> GoldenHex(const char* file) {
+  std::ifstream in(file);
   std::map<std::string, std::string> golden;
   for (std::string line; std::getline(in, line);) {
     std::istringstream fields(line);
@@ -130,6 +138,18 @@ TEST(WanMessagesTest, MessagesOfTheAuditAreAsTheyEverWere) {
       if (hex != "|") golden[name] += hex;
     }
   }
+  return golden;
+}
+
+TEST(WanMessagesTest, MessagesAreAsRelease03SentThem) {
+  const auto golden = GoldenHex(MERIDIAN_GOLDEN_DIR "/wan_messages_format3.txt");
+  const std::map<std::string, WanMessage> examples = WanExamples();
+  ASSERT_FALSE(golden.empty());
+  for (const auto& [name, hex] : golden) EXPECT_EQ(HexOfBody(Pack(examples.at(name))), hex) << name;
+}
+
+TEST(WanMessagesTest, MessagesOfTheAuditAreAsTheyEverWere) {
+  const auto golden = GoldenHex(MERIDIAN_GOLDEN_DIR "/region_audit_messages.txt");
   std::map<std::string, std::string> found;
   for (const auto& [name, message] : AuditExamples()) {
     const Bytes body = Pack(message);
