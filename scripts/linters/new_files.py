@@ -1,4 +1,4 @@
-"""Finds the source files that were added after release 8fd20b4.
+"""Finds the source files that were added after release 0.2.
 
 A shallow clone has no history, so baseline.txt lists that release's source files. Each path is
 followed by the checksums of a sample of its lines, which identify the file after a move.

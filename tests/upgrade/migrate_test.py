@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Migrates directories that release c381507 wrote into running systems.
+"""Migrates directories that release 0.1 wrote into running systems.
 
     python3 tests/upgrade/migrate_test.py BIN_DIR [unittest options]
 
