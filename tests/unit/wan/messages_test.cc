@@ -30,6 +30,8 @@ std::map<std::string, WanMessage> WanExamples() {
       {"credit", Credit{1'000'000}},
       {"holdings_request", HoldingsRequest{true}},
       {"holdings_answer", HoldingsAnswer{3, true, {{{{1}, {2}}, Seen(kA, 1, 40)}}}},
+      {"acknowledged_request", AcknowledgedRequest{7}},
+      {"acknowledged_answer", AcknowledgedAnswer{7, 3, {{{{1}, {2}}, Seen(kA, 1, 40)}}}},
       {"rescue_notice", RescueNotice{}},
       {"fill_notice", FillNotice{kEu}},
       {"region_cut_question", RegionCutQuestion{{4}, {{{kEverywhere, {3}}, Seen(kA, 1, 9)}}}},
@@ -89,6 +91,8 @@ TEST(WanMessagesTest, TagsAreFixedAndNoneIsOneOfTheRings) {
   EXPECT_EQ(Pack(CompleteRowRequest{})[0], 96);
   EXPECT_EQ(Pack(RegionHandedOver{})[0], 97);
   EXPECT_EQ(Pack(Fragment{7, 1, 3, "ab"}), "\x62\7\1\3\2ab");
+  EXPECT_EQ(Pack(AcknowledgedRequest{7}), "\x63\7");
+  EXPECT_EQ(Pack(AcknowledgedAnswer{7, 3, {}}), Bytes("\x64\7\3\0", 4));
   for (char tag = 0; tag < 64; ++tag)
     EXPECT_FALSE(UnpackWanMessage(Bytes(1, tag) + Bytes(3, '\1')));
 }
