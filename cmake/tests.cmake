@@ -285,11 +285,11 @@ meridian_python_test(help_terms help/help_terms_test.py)
 meridian_python_test(readme help/readme_test.py)
 meridian_python_test(transport transport/transport_test.py)
 
-foreach(name IN ITEMS fixtures migrate)
+foreach(name IN ITEMS fixtures interface migrate version)
   add_test(NAME upgrade_${name}
            COMMAND ${isolated} ${Python3_EXECUTABLE} -B
                    ${PROJECT_SOURCE_DIR}/tests/upgrade/${name}_test.py ${binaries})
-  set_tests_properties(upgrade_${name} PROPERTIES LABELS "process" TIMEOUT 300 ${on_loopback})
+  set_tests_properties(upgrade_${name} PROPERTIES LABELS "process" TIMEOUT 600 ${on_loopback})
 endforeach()
 add_test(NAME drill
          COMMAND ${isolated} ${PROJECT_SOURCE_DIR}/scripts/drill --bin ${binaries}

@@ -1,4 +1,4 @@
-"""Lints the files that were added after release 8fd20b4. `scripts/lint --new` runs this.
+"""Lints the files that were added after release 0.2. `scripts/lint --new` runs this.
 
 The working directory is the checkout's root. Arguments limit the run to these files and folders.
 Exit status 0: clean; 1: findings, or a linter could not run; 2: wrong usage.
