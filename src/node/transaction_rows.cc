@@ -8,6 +8,7 @@ namespace {
 constexpr std::size_t kTransactionRowsMax = 20'000;
 
 constexpr std::size_t kTransactionWorkMax = 500'000;  // the node does nothing else meanwhile
+constexpr std::size_t kLookupsPerRowVisited = 8;
 
 constexpr std::uint32_t kFirstElements = 8;
 constexpr std::size_t kRowsAtOnceMax = 1024;
@@ -19,6 +20,10 @@ std::size_t ValueBytesIn(const crdt::Row& row) {
 }
 
 }  // namespace
+
+bool TransactionRows::IsOverworked() const {
+  return work_ + lookups_ / kLookupsPerRowVisited > kTransactionWorkMax;
+}
 
 void TransactionRows::CountRead(const Bytes& storage_key, const crdt::Row& row) {
   bytes_read_ += storage_key.size() + ValueBytesIn(row);
@@ -51,14 +56,15 @@ bool TransactionRows::Load(const crdt::RowKey& key, const Bytes& from, const Byt
 }
 
 void TransactionRows::Scan(const crdt::RowKey& from, const Bytes& to, const Visitor& visit) {
-  if (++work_ > kTransactionWorkMax) return;
+  ++lookups_;
+  if (IsOverworked()) return;
   Bytes next = StorageKey(from);
   const Bytes end = next.substr(0, next.size() - from.element.size()) + to;
   do {
     Bytes known = std::min(end, told_.KnownUntil(next));
     for (auto at = rows_.lower_bound(next); at != rows_.end() && at->first < known; ++at) {
       work_ += 1 + ValueBytesIn(at->second) / 1024;
-      if (work_ > kTransactionWorkMax) return;
+      if (IsOverworked()) return;
       if (!visit(crdt::ElementOf(at->first), at->second)) return;
     }
     if (known >= end) return;
@@ -70,7 +76,8 @@ void TransactionRows::Scan(const crdt::RowKey& from, const Bytes& to, const Visi
 void TransactionRows::ScanKnown(const crdt::RowKey& from, const Bytes& to, const Visitor& visit) {
   const Bytes end = StorageKey(from.With(to));
   for (auto at = rows_.lower_bound(StorageKey(from)); at != rows_.end() && at->first < end; ++at) {
-    if (++work_ > kTransactionWorkMax || !visit(crdt::ElementOf(at->first), at->second)) return;
+    ++work_;
+    if (IsOverworked() || !visit(crdt::ElementOf(at->first), at->second)) return;
   }
 }
 
@@ -113,7 +120,7 @@ std::vector<Bytes> TransactionRows::WrittenIn(const crdt::RowKey& from, const By
 }
 
 bool TransactionRows::IsTooLarge() const {
-  if (work_ > kTransactionWorkMax) return true;
+  if (IsOverworked()) return true;
   if (std::max(written_.size(), missed_.size()) > kTransactionRowsMax) return true;
   return written_bytes_ > api::Transact::kBytesMax || (HasMissed() && is_full_);
 }

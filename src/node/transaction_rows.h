@@ -52,6 +52,7 @@ class TransactionRows {
  private:
   // Reads from the copy what follows `from`, a storage key of `key`. False if it may not.
   bool Load(const crdt::RowKey& key, const Bytes& from, const Bytes& to);
+  bool IsOverworked() const;
   void CountRead(const Bytes& storage_key, const crdt::Row& row);
 
   local::LocalRows* copy_ = nullptr;
@@ -60,8 +61,9 @@ class TransactionRows {
   std::size_t rows_read_ = 0;
   std::size_t bytes_read_ = 0;
   std::map<Bytes, crdt::Row> rows_;
-  std::size_t work_ = 0;  // rows that were visited; a large one counts for more
-  bool is_full_ = false;  // no more may be read
+  std::size_t work_ = 0;     // rows that were visited; a large one counts for more
+  std::size_t lookups_ = 0;  // A command makes dozens, most of which find nothing.
+  bool is_full_ = false;     // no more may be read
   std::map<crdt::RowKey, crdt::Row> written_;  // with what each was before
   std::size_t written_bytes_ = 0;
   std::map<Bytes, Bytes> missed_;  // from, to

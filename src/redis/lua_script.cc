@@ -13,7 +13,8 @@ namespace meridian::redis {
 namespace {
 
 constexpr std::size_t kScriptWordsBytesMax = 8 << 20;  // of a command
-constexpr std::uint64_t kStepsOfACommand = 200;
+constexpr std::uint64_t kStepsOfACommand = 800;
+constexpr std::uint64_t kStepsOfADigest = 200;
 constexpr std::size_t kCommandBytesPerStep = 8;  // This goes for its words and its reply.
 constexpr std::uint64_t kStepsOfACaughtError = 1000;
 
@@ -84,7 +85,7 @@ int PushErrorReply(lua_State* lua) {
 
 int PushSha1(lua_State* lua) {
   if (lua_gettop(lua) != 1) return luaL_error(lua, "wrong number of arguments");
-  LuaSandbox::Count(lua, kStepsOfACommand + TextAt(lua, 1).size() / 2);
+  LuaSandbox::Count(lua, kStepsOfADigest + TextAt(lua, 1).size() / 2);
   PushText(lua, Sha1Of(TextAt(lua, 1)));
   return 1;
 }

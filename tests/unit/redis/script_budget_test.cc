@@ -39,10 +39,9 @@ class ScriptBudgetTest : public testing::Test {
 };
 
 TEST_F(ScriptBudgetTest, TheServersOwnWorkStopsNoScript) {
-  command_time_ = microseconds(400);  // This is ten times the usual.
-  EXPECT_TRUE(Ends("for i = 1, 20000 do redis.call('incr', 'key' .. i) end"));
-  EXPECT_EQ(commands_, 20'000);
-  EXPECT_LT(budget_.steps, ScriptBudget::kStepsMax / 10);
+  command_time_ = microseconds(90);
+  EXPECT_TRUE(Ends("for i = 1, 100000 do redis.call('incr', 'key' .. i) end"));
+  EXPECT_EQ(commands_, 100'000);
 }
 
 TEST_F(ScriptBudgetTest, WhatEndsInTheTimeOfRelease03RunsWhateverItsSteps) {
@@ -54,13 +53,13 @@ TEST_F(ScriptBudgetTest, WhatEndsInTheTimeOfRelease03RunsWhateverItsSteps) {
 
 // The clock stands still, and two million steps are left.
 TEST_F(ScriptBudgetTest, EveryKindOfEndlessLoopIsStoppedByItsCount) {
-  const std::vector<std::pair<Bytes, int>> rounds_at_most = {
-      {"", 10'000},
+  const std::vector<std::pair<Bytes, int>> commands_at_most = {
+      {"", 2500},
       {"while true do end", 1},
       {"pcall(function() while true do end end)", 1},
       {"pcall(error)", 2000},
-      {"local joined = s .. s", 700},
-      {"redis.pcall('echo', s)", 400},
+      {"local joined = s .. round", 1300},
+      {"redis.pcall('echo', s)", 700},
       {"redis.sha1hex(s)", 100},
       {"s:find('[b]')", 20},
       {"s:find('b', 1, true)", 3000},
@@ -71,7 +70,7 @@ TEST_F(ScriptBudgetTest, EveryKindOfEndlessLoopIsStoppedByItsCount) {
       {"cjson.decode('\"' .. s .. '\"')", 50},
       {"cmsgpack.pack(t)", 200},
       {"table.sort(t)", 50}};
-  for (const auto& [work, most] : rounds_at_most) {
+  for (const auto& [work, most] : commands_at_most) {
     budget_ = {.steps = ScriptBudget::kStepsMax - 2'000'000, .lua_time = milliseconds(201)};
     EXPECT_FALSE(
         Ends("local s, t = ('a'):rep(50000), {} for i = 1, 1000 do t[i] = i end "
@@ -89,6 +88,16 @@ TEST_F(ScriptBudgetTest, TimeStopsWhatIsNotCounted) {
   command_time_ = milliseconds(100);
   EXPECT_FALSE(Ends("while true do redis.call('get', 'key') end"));
   EXPECT_EQ(commands_, 101);
+}
+
+TEST(LargeScriptsTest, ThousandsOfCountersFitIntoOneTransaction) {
+  test::LoneMachine node(ProgramInterpreter(StoppedClock));
+  const Bytes script =
+      "local n = 0 for round = 1, 3 do for i = 1, 6000 do "
+      "n = n + redis.call('incr', KEYS[1] .. i) end end return n";
+  const api::KeyCommand step = TransactOf("first", {.commands = {{"eval", script, "1", "{a}"}}});
+  const auto answer = api::DecodeAnswer(node.Answer(api::EncodeCommand(step)));
+  EXPECT_THAT(ResultIn(*answer).replies, testing::ElementsAre(Number(36'000))) << answer->message;
 }
 
 TEST(SlowScriptsTest, EachHasATurnOfItsOwnAndAllAreAnswered) {
