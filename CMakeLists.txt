@@ -77,7 +77,7 @@ file(GLOB wiring CONFIGURE_DEPENDS apps/wiring/*.cc)
 add_library(meridian_wiring STATIC ${wiring})
 target_include_directories(meridian_wiring PUBLIC apps)
 meridian_unity(meridian_wiring)
-target_link_libraries(meridian_wiring PUBLIC meridian_io meridian_api meridian_topology
+target_link_libraries(meridian_wiring PUBLIC meridian_io meridian_local meridian_api meridian_topology
                       meridian_crdt meridian_base third_party_cli11 third_party_json)
 
 meridian_app(meridian         meridian_cli)

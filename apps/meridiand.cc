@@ -30,6 +30,7 @@
 #include "usage_error.h"
 #include "wiring/process.h"
 #include "wiring/revocations.h"
+#include "wiring/signs_of_life.h"
 
 namespace meridian::apps {
 namespace {
@@ -82,8 +83,7 @@ void Tune(const Arguments& arguments, node::RingNodeOptions& options) {
   options.disk_check.grace = std::chrono::milliseconds(arguments.grace_ms);
   options.stable_cut.interval = std::chrono::seconds(arguments.cut_seconds);
   options.line_beat = options.stable_cut.interval / 2;
-  options.interpreter = redis::ProgramInterpreter(
-      [] { return std::chrono::duration_cast<Duration>(io::ThreadTime()); });
+  options.interpreter = redis::ProgramInterpreter(SignsOfLife::ScriptClock);
   options.hints.bytes_max = arguments.hints_mb << 20;
   options.row_cache_bytes = io::PlanMemory(arguments.memory_bytes).row_cache_bytes;
   options.key_index.buckets_max = arguments.memory_bytes / 4096;  // At most 1/64 of the budget.
@@ -233,6 +233,8 @@ int RunNode(const topology::Topology& topology, const topology::Region& region,
 
   process.Speak([&machine] { return machine.formats().speaks(); });
   if (!process.OpenRing(machine.ring(), node.ring)) return kCannotStart;
+  SignsOfLife signs(machine.ring(), std::bind_front(&Process::SendInRingAtOnce, &process));
+  process.driver().AfterTurn([&] { signs.OnTurnEnded(); });
   auto clients = OpenClientPort(process, topology, node, security);
   if (!clients) return Refuse("client address", clients.error().message);
   process.OnClientKeys([&] { return (*clients)->Rebind(*process.client_keys()); });

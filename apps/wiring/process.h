@@ -74,6 +74,8 @@ class Process {
   void Speak(std::function<Protocol()> speaks) { speaks_ = std::move(speaks); }
   // Each says on stderr why when it fails.
   bool OpenRing(const topology::Ring& ring, const topology::Address& bind);
+  // Sends in the middle of a turn, and so only what promises nothing. Requires an open ring.
+  void SendInRingAtOnce(Message message);
   // After OpenRing, which says what is in force.
   bool OpenHttp(const topology::Topology& topology, const topology::Address& bind,
                 io::HttpExtras extras);
