@@ -99,7 +99,7 @@ class SandboxTest(unittest.TestCase):
             self.fail(f"no {text!r} in\n{path.read_text()[-3000:]}")
 
     def sandbox(self, regions=1, nodes=1, options="", settings=("partitions: 16",)):
-        """The namespaces cache and sessions are the databases 0 and 1."""
+        """The namespaces cache and sessions are the databases 0 and 1. It replaces any other."""
         names = list(REGIONS)[:regions]
         lines = ["system: test", *settings, "regions:"]
         for number, name in enumerate(names, 1):
@@ -125,8 +125,11 @@ class SandboxTest(unittest.TestCase):
             "  sessions: {id: 2, placement: all, policy: lww}",
             "  default: {id: 3, placement: all}",
         ]
+        if (self.folder / "topology.yaml").exists():
+            self.shell("meridian dev down --purge")
+        else:
+            self.addCleanup(self.shell, "meridian dev down --purge")
         (self.folder / "topology.yaml").write_text("\n".join(lines) + "\n")
-        self.addCleanup(self.shell, "meridian dev down --purge")
         self.shell(f"meridian dev up --topology topology.yaml {options}")
         eventually(
             lambda: json.loads(self.shell("meridian upgrade status --json", None))["state"]

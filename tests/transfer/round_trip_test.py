@@ -74,13 +74,12 @@ class RoundTripTest(SandboxTest):
     def assert_holds(self, client: Client, wanted: tuple, left_out: tuple = ()) -> None:
         """A restore by writes sends the time that is left, so a deadline moves by its delay."""
         values, deadlines = contents(client)
-        self.assertEqual(values.keys(), wanted[0].keys() - set(left_out))
+        self.assertEqual(values.keys() ^ wanted[0].keys(), set(left_out), f"seed {SEED}")
         for key, value in values.items():
             self.assertEqual(value, wanted[0][key], f"seed {SEED}, key {key[:20]}")
             self.assertLess(abs(deadlines[key] - wanted[1][key]), 600_000, key[:20])
 
     def new_system(self, *settings: str) -> Client:
-        self.shell("meridian dev down --purge")
         self.sandbox(settings=settings)
         return self.connect(7131)
 

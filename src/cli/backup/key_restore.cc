@@ -189,7 +189,6 @@ class PartitionRestore {
       if (failures_.contains(on.key) || !IsOutOfReach(saved_[i], present_[i])) continue;
       clears.emplace_back(api::Clear{on, crdt::KindOf(on.element)});
       cleared_.emplace(on.key, on.element);
-      if (saved_[i].other_half) cleared_.emplace(on.key, saved_[*saved_[i].other_half].on.element);
     }
     Send(clears);
     return !clears.empty();
@@ -235,7 +234,10 @@ class PartitionRestore {
   }
 
   bool Fills(std::size_t i) const {
-    return rules_.fills || cleared_.contains({saved_[i].on.key, saved_[i].on.element});
+    const auto is_cleared = [&](std::size_t at) {
+      return cleared_.contains({saved_[at].on.key, saved_[at].on.element});
+    };
+    return rules_.fills || is_cleared(i) || is_cleared(saved_[i].other_half.value_or(i));
   }
 
   bool ExpiresSooner(std::uint64_t present_ttl_ms, std::uint64_t saved_ttl_ms) const {
@@ -251,7 +253,9 @@ class PartitionRestore {
     const SavedValue& half = saved_[*saved_[i].other_half];
     const std::vector<Bytes>& present = present_[*saved_[i].other_half].values;
     if (present.empty() || present == half.values) return false;
-    if (half.is_counter) return NumberIn(present) != NumberIn(half.values);
+    // A count of 0 adds nothing to a value, but it can have replaced one.
+    if (half.is_counter)
+      return NumberIn(present) != NumberIn(half.values) || present_[i].values.empty();
     // SET deletes the counter, so a text in its place is a new value and no addition.
     return IsOneInteger(present) || present_[i].values.empty();
   }
