@@ -227,9 +227,10 @@ TEST_F(ClientTest, ARegionThatIsDownIsUnavailableByTheDeadline) {
 
 TEST_F(ClientTest, OnlyPlainCallsFailOverToTheNextHolder) {
   const std::vector<topology::Node> nodes = topology_.regions[0].nodes;
-  topology_.regions = {{kRegion, "us-east", {nodes[0]}, {}},
-                       {RegionId{2}, "eu-west", {nodes[1]}, {}},
-                       {RegionId{3}, "ap-south", {nodes[2]}, {}}};
+  topology_.regions = {{kRegion, "us-east", {}, {}},
+                       {RegionId{2}, "eu-west", {}, {}},
+                       {RegionId{3}, "ap-south", {}, {}}};
+  for (std::size_t i = 0; i < nodes.size(); ++i) topology_.regions[i].nodes = {nodes[i]};
   topology_.placements[0].replicas = {{RegionId{2}, 1}, {RegionId{3}, 1}};
   StartNode(3);
   Client& client = Open();

@@ -68,12 +68,14 @@ TEST(ConditionalTest, TheCommandLineSaysWhetherItHeld) {
 }
 
 TEST(ConditionalTest, TheCommandLineDoesNotTakeAConditionToAnotherRegion) {
-  Cluster cluster({"us-east", "eu-west"}, 1);
+  Cluster cluster({"us-east", "eu-west"});
   ASSERT_TRUE(cluster.Up());
   const auto first = cluster.Meridian({"put", "taken", "a", "-r", "eu-west"});
   ASSERT_EQ(first.code, 0) << first.output;
   const std::string context = first.output.substr(9, first.output.find('\n') - 9);
-  ASSERT_EQ(cluster.Meridian({"dev", "kill", "us-east-1"}).code, 0);
+  for (const char* node : {"us-east-1", "us-east-2", "us-east-3"}) {
+    ASSERT_EQ(cluster.Meridian({"dev", "kill", node}).code, 0);
+  }
   for (const std::string& write : std::vector<std::string>{
            "put free b --if-absent", "put taken b --if-present", "put taken b --if=" + context,
            "del taken --if-present", "del taken --if=" + context}) {
