@@ -10,7 +10,7 @@ namespace {
 
 constexpr std::size_t kBytesOfARow = 4096;
 constexpr std::size_t kRowsFollowedMax = 1000;
-constexpr std::size_t kRowsOfASmallField = 8;
+constexpr std::size_t kRowsOfAShortSkim = 8;
 constexpr std::size_t kSparedBeyondTheCache = 8;
 constexpr std::size_t kNamespaceAt = 10;
 constexpr ByteView kSummaryPrefix = "size";
@@ -27,6 +27,14 @@ Bytes RowOfCollection(const Bytes& collection, ByteView element) {
 
 int RowsIn(const crdt::Row& row) {
   return row.context.empty() ? 0 : 1;
+}
+
+// While a pass is under way, the index has only the rows before `next`.
+std::optional<types::ElementRange> OverfullBucket(const std::optional<MemberIndex>& index,
+                                                  const Bytes& next, ByteView element) {
+  std::optional<types::ElementRange> range = index ? index->OverfullAt(element) : std::nullopt;
+  if (range && !next.empty()) range->to = std::min(range->to, next);
+  return range;
 }
 
 }  // namespace
@@ -288,8 +296,7 @@ void KeySummaries::Tick(Moment) {
 }
 
 void KeySummaries::SplitIfOverfull(const Bytes& collection, Kept& kept, ByteView element) {
-  const auto range =
-      kept.index && kept.next.empty() ? kept.index->OverfullAt(element) : std::nullopt;
+  const auto range = OverfullBucket(kept.index, kept.next, element);
   if (!range) return;
   types::Tally bucket(kept.tally.view(), KindOfCollection(collection));
   MemberIndex parts(*range, options_.bucket_rows);
@@ -331,24 +338,19 @@ void KeySummaries::RehearseChange(ByteView storage_key) {
   const ByteView element = crdt::ElementOf(storage_key);
   if (at == kept_.end() || crdt::KindOfLife(element)) return;
   const auto skim = [&](const types::ElementRange& range) {
+    const ReadAhead read{Column::kData, RowOfCollection(collection, range.from),
+                         RowOfCollection(collection, range.to), kRowsFollowedMax};
+    if (!rehearsed_.empty() && rehearsed_.contains(read.from + read.to)) return;
     std::size_t rows = 0;
-    OrStop(Skim(turn_,
-                {Column::kData, RowOfCollection(collection, range.from),
-                 RowOfCollection(collection, range.to), kRowsFollowedMax},
-                [&](const Entry&) { ++rows; }));
-    return rows;
+    OrStop(Skim(turn_, read, [&](const Entry&) { ++rows; }));
+    if (rows > kRowsOfAShortSkim && !turn_.HasMissed()) rehearsed_.insert(read.from + read.to);
   };
   const Kept& kept = at->second;
-  if (const auto range =
-          kept.index && kept.next.empty() ? kept.index->OverfullAt(element) : std::nullopt) {
-    skim(*range);
-  }
+  if (const auto range = OverfullBucket(kept.index, kept.next, element)) skim(*range);
   const ByteView entry = types::EntryOf(element);
-  if (entry == element && !kept.tally.summary().has_cells) return;
-  Bytes field = RowOfCollection(collection, entry);
-  if (rehearsed_.contains(field)) return;
-  const std::size_t rows = skim(types::RowsOf(KindOfCollection(collection), entry));
-  if (rows > kRowsOfASmallField && !turn_.HasMissed()) rehearsed_.insert(std::move(field));
+  if (entry != element || kept.tally.summary().has_cells) {
+    skim(types::RowsOf(KindOfCollection(collection), entry));
+  }
 }
 
 void KeySummaries::OnChange(ByteView storage_key, const crdt::Row& before, const crdt::Row& after) {
