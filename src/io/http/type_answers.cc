@@ -199,13 +199,13 @@ Told TellEach(const std::vector<Shown>& each, const api::ClientAnswer& answer) {
 // The first error is the whole's.
 Told TellAll(const std::vector<Bytes>& names, const api::ClientAnswer& answer) {
   std::optional<api::ClientAnswer> refusal;
-  OrderedJson contexts = OrderedJson::object();
+  OrderedJson::object_t contexts;  // The names differ, so they are appended without a search.
   std::size_t done = 0;
   bool maybe = false;
   for (std::size_t i = 0; i < answer.values.size(); ++i) {
     Result<api::ClientAnswer> one = api::DecodeAnswer(answer.values[i]);
     if (!one) return Damaged();
-    if (i < names.size() && !one->context.empty()) contexts[names[i]] = one->context;
+    if (i < names.size() && !one->context.empty()) contexts.emplace_back(names[i], one->context);
     maybe |= one->maybe;
     if (one->status == api::Status::kOk) {
       ++done;
