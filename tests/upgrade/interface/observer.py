@@ -136,10 +136,12 @@ class Observer:
         self.found[subject] = seen
 
     def _make_traffic(self) -> None:
+        """Requests go to the nodes in turn, so each node gets both writes and reads."""
         for region in ("us-east", "eu-west"):
             client = self.system.client(region)
             for _ in range(10):
                 client.http("PUT", "/ns/latest/kv/busy", {"value": region})
+            for _ in range(10):
                 client.http("GET", "/ns/latest/kv/busy")
 
     def _try(self, probe: Probe) -> tuple[int, set[str]]:
