@@ -172,6 +172,7 @@ class PartitionRestore {
 
   void ReadPresent() {
     CallCommands reads;
+    reads.reserve(saved_.size());
     for (const SavedValue& saved : saved_) reads.emplace_back(PresentReadOf(saved));
     present_ = Send(reads);
     for (std::size_t i = 0; i < saved_.size(); ++i) {

@@ -70,6 +70,7 @@ Result<Done> RegionDeadlines::Call(std::size_t count, const Make& make, const Ta
   for (Instant until = kNever; !due.empty();) {
     const auto now_ms = static_cast<std::int64_t>(EpochMilliseconds(io::Now().wall));
     std::vector<client::CallCommand> commands;
+    commands.reserve(kDeadlineCallsAtOnce);
     for (std::size_t i = 0; i < std::min(due.size(), kDeadlineCallsAtOnce); ++i)
       commands.push_back(make(due[i], now_ms));
     std::optional<std::string> outage;
