@@ -65,12 +65,12 @@ TEST_F(PutCoordinatorTest, TheSilentAreAskedAgain) {
 }
 
 TEST_F(PutCoordinatorTest, OneTurnResendsOnlySoManyBytes) {
-  for (int i = 0; i < 12; ++i) {
-    coordinator_.Put(At(0), PutOf(Bytes(1 << 20, 'x'), {}, 3, KeyOf(std::to_string(i))));
+  for (int i = 0; i < 4; ++i) {
+    coordinator_.Put(At(0), PutOf(Bytes(2 << 20, 'x'), {}, 3, KeyOf(std::to_string(i))));
   }
-  ASSERT_EQ(SentOf<Replicate>(Sync()).size(), 24U);
-  EXPECT_EQ(SentOf<Replicate>(TickAt(500)).size(), 8U);
-  EXPECT_EQ(SentOf<Replicate>(TickAt(1000)).size(), 8U);
+  ASSERT_EQ(SentOf<Replicate>(Sync()).size(), 8U);
+  EXPECT_EQ(SentOf<Replicate>(TickAt(500)).size(), 4U);
+  EXPECT_EQ(SentOf<Replicate>(TickAt(1000)).size(), 4U);
 }
 
 TEST_F(PutCoordinatorTest, ATimeoutSaysHowManyWereReached) {
