@@ -79,7 +79,8 @@ Cases CollectionCommands() {
       {kConstant, "HGET $hash m0050;HEXISTS $hash m0050;HSTRLEN $hash m0050;HLEN $hash"},
       {kConstant, "HSET $hash m0051 1;HSETNX $hash new 1;HDEL $hash m0052"},
       {kConstant, "HINCRBY $hash m0053 1;HINCRBYFLOAT $hash m0054 0.5"},
-      {kConstant, "HSCAN $hash 0 COUNT 10"},
+      // HSCAN, SSCAN and ZSCAN raise COUNT to 512, so their page grows between the two sizes.
+      {kLinear, "HSCAN $hash 0 COUNT 10"},
       {kConstant, "HRANDFIELD $hash 5"},
       {kLinear, "HGETALL $hash;HKEYS $hash;HVALS $hash"},
       {kLinear, "HMGET $hash< m#>"},
@@ -88,7 +89,7 @@ Cases CollectionCommands() {
       // Sets.
       {kConstant, "SISMEMBER $set m0050;SCARD $set"},
       {kConstant, "SADD $set new;SREM $set m0051;SMOVE $set $set2 m0052"},
-      {kConstant, "SSCAN $set 0 COUNT 10"},
+      {kLinear, "SSCAN $set 0 COUNT 10"},
       {kConstant, "SRANDMEMBER $set 5"},
       {kConstant, "SPOP $set"},
       {kLinear, "SMEMBERS $set"},
@@ -107,7 +108,7 @@ Cases CollectionCommands() {
       {kConstant,
        "ZRANGEBYSCORE $zset -inf +inf LIMIT 40 10;ZREVRANGEBYSCORE $zset +inf -inf LIMIT 40 10"},
       {kConstant, "ZRANGEBYLEX $zset - + LIMIT 40 10;ZREVRANGEBYLEX $zset + - LIMIT 40 10"},
-      {kConstant, "ZSCAN $zset 0 COUNT 10"},
+      {kLinear, "ZSCAN $zset 0 COUNT 10"},
       {kConstant, "ZRANDMEMBER $zset 5"},
       {kConstant, "ZPOPMIN $zset;ZPOPMAX $zset;ZMPOP 1 $zset MIN"},
       {kConstant, "ZREMRANGEBYRANK $zset 0 1;ZREMRANGEBYSCORE $zset 60 61"},
@@ -228,7 +229,7 @@ Cases AdminRoutes() {
       {kConstant, "POST /audit"},
       {kConstant, "POST /audit/rebuild"},
       {kConstant, "GET /topology"},
-      {kConstant, "GET /topology/sizes"},
+      {kLinear, "GET /topology/sizes"},  // It samples only partitions larger than these.
       {kConstant, "POST /topology/plan " + TopologyText()},
       {kConstant, "PUT /topology?version=2 " + TopologyText()},
       {kConstant, "DELETE /topology?version=3", "", 409},

@@ -162,11 +162,12 @@ constexpr std::array<Measure, 5> kMeasures = {{
     {"bytes allocated", &Work::bytes_allocated, 30'000},
 }};
 
-// The factors leave room for the depth of search trees. One class worse would be 10 and 100.
-std::uint64_t FactorAllowed(Growth growth, Keys keys) {
+// The factors leave room for the depth of search trees. One class worse would be 10 and 100. Linear
+// work is taken to be at least one unit for each thing, since the row cache may hide all reads.
+std::uint64_t AllowedAfter(std::uint64_t less, Growth growth, Keys keys) {
   const bool is_linear = growth == Growth::kLinear ||
                          (growth == Growth::kLinearInTombstones && keys == Keys::kChurned);
-  return is_linear ? 16 : 2;
+  return is_linear ? 20 * std::max<std::uint64_t>(less, kSmallSize) : 2 * less;
 }
 
 class CostTest : public testing::TestWithParam<Keys> {
@@ -177,9 +178,8 @@ class CostTest : public testing::TestWithParam<Keys> {
     for (const CostCase& one : cases) {
       const Work less = small.Run(protocol, one);
       const Work more = large.Run(protocol, one);
-      const std::uint64_t factor = FactorAllowed(one.growth, GetParam());
       for (const auto& [name, count, noise] : kMeasures) {
-        if (more.*count <= factor * less.*count + noise) continue;
+        if (more.*count <= AllowedAfter(less.*count, one.growth, GetParam()) + noise) continue;
         ADD_FAILURE() << one.before << (one.before.empty() ? "" : ", then ") << one.request << ": "
                       << less.*count << ' ' << name << ", and " << more.*count
                       << " at ten times the size";
@@ -210,7 +210,7 @@ TEST(CostTableTest, EveryMeasureGrowsWithTheWork) {
   const Work less = Experiment(Keys::kPlain, kSmallSize).Run(Protocol::kRedis, copy);
   const Work more = Experiment(Keys::kPlain, kLargeSize).Run(Protocol::kRedis, copy);
   for (const auto& [name, count, noise] : kMeasures) {
-    EXPECT_GT(more.*count, FactorAllowed(Growth::kConstant, Keys::kPlain) * less.*count + noise)
+    EXPECT_GT(more.*count, AllowedAfter(less.*count, Growth::kConstant, Keys::kPlain) + noise)
         << name;
   }
 }

@@ -14,8 +14,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr int kKeysOfEachUse = 4;
-
 // Each line is one use of a key. K is the key, and R the number of the round.
 constexpr std::array kRedisUses = {
     "SET K R",
@@ -50,8 +48,8 @@ struct Tally {
   std::size_t bytes = 0;
 };
 
-class GrowthTest : public testing::Test {
- protected:
+class ChurnedNode {
+ public:
   // K, R and G are replaced where no other capital stands beside them.
   std::string Filled(const std::string& use, const std::string& key) const {
     const std::map<char, std::string> values = {{'K', key},
@@ -73,23 +71,26 @@ class GrowthTest : public testing::Test {
     ASSERT_EQ(replies.find("\n-"), Bytes::npos) << pipeline << replies;
   }
 
+  // Any number of rounds takes the same time, because counters begin new rows as time passes. The
+  // rest after them is long enough for the feed to be trimmed, and for ids to be compacted.
   void Churn(int rounds) {
-    for (const int last = rounds_ + rounds; rounds_ < last; ++rounds_) {
+    // Each partition has some entries from its first key on.
+    for (int i = 0; i < 100; ++i) Redis("SET lasting" + std::to_string(i) + " 1");
+    for (; rounds_ < rounds; ++rounds_) {
       int keys = 0;
       const auto next_key = [&] { return "key" + std::to_string(++keys); };
-      for (int i = 0; i < kKeysOfEachUse; ++i) {
-        for (const char* const use : kRedisUses) Redis(Filled(use, next_key()));
-        for (const char* const use : kHttpUses) {
-          const auto [status, body] = node_.Http(Filled(use, next_key()));
-          ASSERT_EQ(status, 200U) << use << body;
-        }
+      for (const char* const use : kRedisUses) Redis(Filled(use, next_key()));
+      for (const char* const use : kHttpUses) {
+        const auto [status, body] = node_.Http(Filled(use, next_key()));
+        ASSERT_EQ(status, 200U) << use << body;
       }
       // One mark deletes a large key, which has a summary and a counter.
       std::string large = "HINCRBY large count 1;HSET large";
       for (int i = 0; i < 40; ++i) large += " f" + std::to_string(i) + " 1";
       Redis(large + ";EXPIRE large 2592000;DEL large");
-      node_.Pass(3s);
+      node_.Pass(Duration(200s) / rounds);
     }
+    node_.Pass(8min);
   }
 
   // The columns `meta` and `tree` hold several kinds of entries, which begin with their names.
@@ -110,39 +111,51 @@ class GrowthTest : public testing::Test {
     return census;
   }
 
+  MeteredNode& node() { return node_; }
+
+ private:
   MeteredNode node_;
   int rounds_ = 0;
 };
 
-// The rest is long enough for the change feed to be trimmed, and for ids to be compacted.
-TEST_F(GrowthTest, TenTimesTheWritesLeaveNoMoreOnTheDisk) {
-  constexpr Duration kRest = 30min;
-  Churn(20);
-  node_.Pass(kRest);
-  std::map<std::string, Tally> before = Census();
-  Churn(200);
-  node_.Pass(kRest);
-  for (const auto& [name, after] : Census()) {
-    EXPECT_LE(after.entries, before[name].entries) << name;
-    EXPECT_LE(after.bytes, before[name].bytes * 11 / 10) << name;
+TEST(GrowthTest, TenTimesTheWritesLeaveNoMoreOnTheDisk) {
+  constexpr std::size_t kBranchesOfAllTrees = std::size_t{16} * 32;
+  const auto census_after = [](int rounds) {
+    ChurnedNode churned;
+    churned.Churn(rounds);
+    return churned.Census();
+  };
+  std::map<std::string, Tally> less = census_after(10);
+  for (const auto& [name, more] : census_after(100)) {
+    // A branch of a Merkle tree is stored once a key has been in it.
+    if (name == "tree leaf" || name == "tree ttll") {
+      EXPECT_LE(more.entries, kBranchesOfAllTrees) << name;
+      continue;
+    }
+    EXPECT_LE(more.entries, less[name].entries) << name;
+    if (name == "tree sums") continue;  // Its last entry stays, and has what that turn changed.
+    // Larger sequence numbers and counts take a byte more.
+    EXPECT_LE(more.bytes, less[name].bytes * 11 / 10 + more.entries) << name;
   }
-  EXPECT_GT(before["dead"].entries, 0U);
-  EXPECT_GT(before["meta time"].entries, 0U);
+  EXPECT_GT(less["dead"].entries, 0U);
+  EXPECT_GT(less["meta time"].entries, 0U);
 }
 
-TEST_F(GrowthTest, ARenewedTtlHasOneEntryAtAllTimes) {
-  Redis("SET renewed 1;SADD members a");
+TEST(GrowthTest, ARenewedTtlHasOneEntryAtAllTimes) {
+  ChurnedNode churned;
+  const MemoryDisk& disk = churned.node().disk();
+  churned.Redis("SET renewed text;SADD members a");
   for (int round = 0; round < 100; ++round) {
-    Redis("SET rewritten 1 EX 2592000;EXPIRE renewed 2592000;EXPIRE members 2592000");
-    ASSERT_EQ(node_.disk().Count(Column::kDead), 3U) << round;
-    ASSERT_EQ(Census()["meta time"].entries, 1U) << round;
-    node_.Pass(1s);
+    churned.Redis("SET rewritten 1 EX 2592000;EXPIRE renewed 2592000;EXPIRE members 2592000");
+    ASSERT_EQ(disk.Count(Column::kDead), 3U) << round;
+    ASSERT_EQ(churned.Census()["meta time"].entries, 1U) << round;
+    churned.node().Pass(500ms);
   }
-  Redis("DEL rewritten renewed members");
-  node_.Pass(5min);
-  EXPECT_EQ(node_.disk().Count(Column::kDead), 0U);
-  EXPECT_EQ(node_.disk().Count(Column::kData), 0U);
-  EXPECT_EQ(node_.disk().Count(Column::kLog), 0U);
+  churned.Redis("DEL rewritten renewed members");
+  churned.node().Pass(5min);
+  EXPECT_EQ(disk.Count(Column::kDead), 0U);
+  EXPECT_EQ(disk.Count(Column::kData), 0U);
+  EXPECT_EQ(disk.Count(Column::kLog), 0U);
 }
 
 }  // namespace

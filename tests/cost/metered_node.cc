@@ -61,6 +61,14 @@ struct DeafSubscriber final : redis::Subscriber {
   void Hear(const redis::Heard&) override {}
 };
 
+redis::Database DatabaseOf(const std::string& space) {
+  return {.space = space,
+          .placement = 1,
+          .is_sequenced = true,
+          .allows_flush = true,
+          .partition_bits = 4};
+}
+
 Bytes RespOf(const std::string& pipeline) {
   Bytes resp;
   for (const std::string& command : Split(pipeline, ';')) {
@@ -97,7 +105,7 @@ regions:
 placements:
   here: {id: 1, replicas: {here: 1}}
 namespaces:
-  default: {id: 1, placement: here, policy: lww, allow_flush: true, changes: 5m}
+  default: {id: 1, placement: here, policy: lww, allow_flush: true, changes: 1m}
   small: {id: 2, placement: here, policy: lww, allow_flush: true}
 )";
 }
@@ -107,13 +115,15 @@ class MeteredNode::Parts {
   Parts() {
     node::RingNodeOptions options;
     options.topology = std::get<topology::Topology>(topology::ParseTopology(TopologyText()));
+    options.topology.epoch = {1};
     options.self = kSelf;
+    options.sweeps.folds.id_seconds = 60;  // These two shorten the wait for compaction.
+    options.sweeps.rest = std::chrono::seconds(20);
     options.interpreter = redis::ProgramInterpreter(redis::StoppedClock);
     node_ = std::make_unique<node::RingNode>(std::move(options), disk, signer_, log_);
     node_->Start(now);
     around_.databases = [] {
-      return std::vector<redis::Database>{{"default", 1, true, false, true},
-                                          {"small", 1, true, false, true}};
+      return std::vector<redis::Database>{DatabaseOf("default"), DatabaseOf("small")};
     };
     around_.clients = [this] { return std::vector<redis::Client>{conversation->client()}; };
     around_.is_cluster = [] { return true; };
