@@ -53,7 +53,7 @@ class FilesTest(SandboxTest):
             self.shell("meridian load in -n cache && meridian verify - -n cache < in")
             self.assertEqual([redis("GET", key).decode() for key, _ in rows], values)
 
-        (self.folder / "in").write_text("id,name\n7,Ada\n8\n")
+        (self.folder / "in").write_text("id,name\n7,Ada\n8,Grace,Hopper\n")
         load = "meridian load in -n cache --key-column id --row-as-json"
         self.assertIn("in: line 3: ", self.shell(load, 2))
         self.shell("meridian get 7 -n cache", 1)
