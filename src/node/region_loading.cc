@@ -37,6 +37,20 @@ std::string ListOfSilent(const std::vector<std::string>& names) {
   return text + " and " + std::to_string(names.size() - kSilentNamesMax) + " more";
 }
 
+// Returns the names of the region's other nodes that are not among the keys of `heard`.
+std::vector<std::string> UnheardNodes(const topology::Ring& ring, const auto& heard) {
+  std::vector<std::string> names;
+  for (const topology::Node& node : ring.region().nodes) {
+    const ProcessId process = ring.Process(node.id);
+    if (process != ring.self() && !heard.contains(process)) names.push_back(node.name);
+  }
+  return names;
+}
+
+std::string AdviceToStart(const std::vector<std::string>& nodes) {
+  return nodes.empty() ? "" : "; start " + ListOfSilent(nodes);
+}
+
 }  // namespace
 
 void RegionLoading::Start(Moment now, bool has_mark) {
@@ -224,7 +238,8 @@ std::string RegionLoading::Reason() const {
   } else if (formats_.known() == kNoFormat) {
     why = ReasonOfFormat() + Advice();
   } else if (!HasFormat()) {
-    why = "its nodes are putting the system's format in force";
+    why = "its nodes are putting the system's format in force" +
+          AdviceToStart(UnheardNodes(ring_, peers_));
   }
   return why.empty() ? why : api::LoadingRefusal(why).message;
 }
@@ -245,16 +260,17 @@ std::string RegionLoading::ReasonOfRows() const {
 }
 
 std::string RegionLoading::ReasonOfFormat() const {
-  std::vector<std::string> silent;
-  for (const topology::Node& node : ring_.region().nodes) {
-    const ProcessId process = ring_.Process(node.id);
-    if (process != ring_.self() && !peers_.contains(process)) silent.push_back(node.name);
-  }
+  const std::vector<std::string> silent = UnheardNodes(ring_, peers_);
   return "it started on empty disks, and waits to hear from " +
          (silent.empty() ? "every node of the system" : ListOfSilent(silent));
 }
 
+// An empty node is filled from its peers, so force cannot replace one that is missing.
 std::string RegionLoading::Advice() const {
+  if (doubt_ != Doubt::kNone) {
+    std::string advice = AdviceToStart(UnheardNodes(ring_, peers_));
+    if (!advice.empty()) return advice;
+  }
   return "; to let it go on alone, run `meridian region undrain --force " + ring_.region().name +
          '`';
 }

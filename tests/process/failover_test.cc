@@ -51,6 +51,27 @@ TEST(FailoverTest, TheLastRegionIsDrainedAndAStaleOneIsOpenedOnlyByForce) {
   EXPECT_THAT(cluster.Page("eu-west", 1, "/ready/region").body, HasSubstr("isolated"));
 }
 
+TEST(FailoverTest, ForcingAnEmptyRegionFailsUntilAllItsNodesRun) {
+  Cluster cluster({"us-east", "eu-west"});
+  ASSERT_TRUE(cluster.Up());
+  KillRegion(cluster, "us-east");
+  KillRegion(cluster, "eu-west");
+  ASSERT_EQ(cluster.Shell(R"(rm -r "$MERIDIAN_HOME"/data/eu-west-[123])").code, 0);
+  for (const char* process : {"eu-west-1", "eu-west-2"})
+    cluster.Meridian({"dev", "restart", process});
+  const auto advises = [&](const char* words) {
+    return Eventually([&] {
+      return cluster.Page("eu-west", 1, "/status").body.find(words) != std::string::npos;
+    });
+  };
+  const std::vector<std::string> force{"region", "undrain", "eu-west", "--force"};
+  EXPECT_TRUE(advises("; start eu-west-3"));
+  ExpectSaid(cluster.Meridian(force), 1, "; start eu-west-3");
+  cluster.Meridian({"dev", "restart", "eu-west-3"});
+  EXPECT_TRUE(Eventually([&] { return cluster.Meridian(force).code == 0; }));
+  EXPECT_THAT(cluster.Page("eu-west", 1, "/status").body, HasSubstr(R"("loading":false)"));
+}
+
 TEST(FailoverTest, GlobalQuorumGoesAroundACutLinkAndPastALostRegion) {
   Cluster cluster({"us-east", "eu-west", "ap-south"});
   ASSERT_TRUE(cluster.Up({"--encrypted"}));

@@ -12,6 +12,7 @@
 #include "cli/connect.h"
 #include "cli/exit_codes.h"
 #include "cli/in_force.h"
+#include "cli/sandbox/probe.h"
 #include "cli/text.h"
 #include "io/http/http_client.h"
 #include "io/loop/clocks.h"
@@ -147,6 +148,25 @@ int Drain(const CommonOptions& common, const RegionOrderOptions& options) {
   return kExitNo;
 }
 
+// Returns false, after saying why, if a node that answers is still loading in the end.
+bool AwaitEndOfLoading(const topology::Region& region) {
+  std::vector<topology::Address> nodes;
+  nodes.reserve(region.nodes.size());
+  for (const topology::Node& node : region.nodes) nodes.push_back(node.http);
+  std::string why;
+  const auto has_loaded = [&] {
+    why.clear();
+    for (const Answer& answer : AskAll(nodes)) {
+      if (answer.status) why = answer.status->value("why_loading", why);
+    }
+    return why.empty();
+  };
+  if (Await(has_loaded, 10, "the region no longer waits for others, but does not serve yet")) {
+    return true;
+  }
+  return Complain(why), false;
+}
+
 // Tells every process, because a region in this plight may have lost some of them.
 int Admit(const topology::Region& region) {
   const auto admits = [](const topology::Address& http) {
@@ -160,6 +180,7 @@ int Admit(const topology::Region& region) {
   for (const topology::Node& node : region.nodes) was_heard |= admits(node.http);
   if (!was_heard)
     return Complain("no process of " + region.name + " accepted the request"), kExitUnavailable;
+  if (!AwaitEndOfLoading(region)) return kExitNo;
   std::printf("%s no longer waits to catch up; it may show stale and deleted data\n",
               region.name.c_str());
   return kExitOk;

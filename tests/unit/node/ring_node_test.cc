@@ -162,6 +162,15 @@ TEST_F(RingNodeTest, HasStartedOnceItsIncarnationIsDurable) {
     const local::DiskKnown new_ring{ask->nonce, 0, 0, true};
     starting.Receive(At(0s), {sent.message.to, Node(2), local::Pack(new_ring)});
   }
+  EXPECT_EQ(status(api::GetReadiness{}), api::Status::kUnavailable)
+      << "its peers have not told their clocks";
+  for (const Outgoing& sent : output.messages) {
+    const auto message = local::UnpackRingMessage(sent.message.body);
+    const auto* ask = std::get_if<local::LoadingQuestion>(&*message);
+    if (ask == nullptr) continue;
+    const local::LoadingAnswer answer{ask->nonce, false, EpochMilliseconds(At(0s).wall)};
+    starting.Receive(At(0s), {sent.message.to, Node(2), local::Pack(answer)});
+  }
   EXPECT_EQ(status(api::Put{{"default", mine.key}, "v"}), api::Status::kUnavailable)
       << "the incarnation is being synced";
   starting.Durable(At(0s), output.writes.id);
