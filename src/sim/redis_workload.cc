@@ -109,7 +109,9 @@ Bytes RedisWorkload::NewTag(RegionId region) {
 }
 
 Bytes RedisWorkload::DrawTag(const Client& client) {
-  if (random_.OneIn(8) || !HasSequencers(cluster_, client.connection->node())) {
+  const ProcessId node = client.connection->node();
+  if (random_.OneIn(8) || !HasSequencers(cluster_, node) ||
+      cluster_.ring_node(node).loading().IsLoading()) {
     return kSharedRedisTag;
   }
   Bytes& tag = current_tags_.at(client.region).at(random_.OneIn(4) ? 1 : 0);

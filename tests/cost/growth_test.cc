@@ -95,8 +95,8 @@ class ChurnedNode {
 
   // The columns `meta` and `tree` hold several kinds of entries, which begin with their names.
   std::map<std::string, Tally> Census() const {
-    constexpr std::array<const char*, kColumnCount> kNames = {"data", "log",  "hint",
-                                                              "meta", "tree", "dead"};
+    static constexpr std::array<const char*, kColumnCount> kNames = {"data", "log",  "hint",
+                                                                     "meta", "tree", "dead"};
     std::map<std::string, Tally> census;
     for (std::size_t i = 0; i < kColumnCount; ++i) {
       const auto column = static_cast<Column>(i);
@@ -119,7 +119,7 @@ class ChurnedNode {
 };
 
 TEST(GrowthTest, TenTimesTheWritesLeaveNoMoreOnTheDisk) {
-  constexpr std::size_t kBranchesOfAllTrees = std::size_t{16} * 32;
+  static constexpr std::size_t kBranchesOfAllTrees = std::size_t{16} * 32;
   const auto census_after = [](int rounds) {
     ChurnedNode churned;
     churned.Churn(rounds);

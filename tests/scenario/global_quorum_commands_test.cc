@@ -63,7 +63,7 @@ std::vector<RedisWords> CommandsOfLine(const Bytes& line, std::size_t number) {
     const Bytes text = line.substr(at, line.find(';', at) - at);
     at += text.size() + 1;
     for (Bytes& word : commands.emplace_back(redis::SplitWords(text).value())) {
-      if (word.starts_with('@')) word = '{' + std::to_string(number) + '}' + word;
+      if (word.starts_with('@')) word.insert(0, '{' + std::to_string(number) + '}');
       if (word.starts_with('#')) word += std::to_string(number);
     }
   }
@@ -82,10 +82,10 @@ class GlobalQuorumCommandsTest : public testing::Test {
 
   // The writes are in another namespace, so that a flush finds no key.
   void CutOffWithWritesOfItsOwn() {
-    s.CutRegions(1, 2);
-    s.CutRegions(1, 3);
+    s_.CutRegions(1, 2);
+    s_.CutRegions(1, 3);
     for (int i = 0; i < 20; ++i) {
-      ASSERT_EQ(s.Put(here_, std::to_string(i), "v").status, api::Status::kOk);
+      ASSERT_EQ(s_.Put(here_, std::to_string(i), "v").status, api::Status::kOk);
     }
   }
 
@@ -93,15 +93,15 @@ class GlobalQuorumCommandsTest : public testing::Test {
   std::vector<Bytes> Run(const std::vector<Bytes>& lines) {
     std::vector<Bytes> replies(lines.size());
     for (std::size_t i = 0; i < lines.size(); ++i) {
-      std::make_shared<RedisConnection>(s.cluster(), here_, RedisConnectionOptions{})
+      std::make_shared<RedisConnection>(s_.cluster(), here_, RedisConnectionOptions{})
           ->Send(CommandsOfLine(lines[i], i),
                  [&replies, i](std::size_t, const Bytes& reply) { replies[i] = reply; });
     }
-    s.RunFor(std::chrono::seconds(7));
+    s_.RunFor(std::chrono::seconds(7));
     return replies;
   }
 
-  Scenario s{Options()};
+  Scenario s_{Options()};
   const ProcessId here_ = Scenario::Node(1, 1);
 };
 
@@ -131,7 +131,7 @@ TEST_F(GlobalQuorumCommandsTest, AFlushOfAnEmptyDatabaseWaits) {
 }
 
 TEST_F(GlobalQuorumCommandsTest, TheWaitEndsWithAMajority) {
-  s.CutRegions(1, 3);
+  s_.CutRegions(1, 3);
   const std::vector<Bytes> replies = Run(kLinesThatWait);
   for (std::size_t i = 0; i < replies.size(); ++i) {
     if (kLinesThatWait[i].starts_with("rename")) {
@@ -169,7 +169,7 @@ TEST_F(GlobalQuorumCommandsTest, TheRuleHoldsForNativeWritesToo) {
       api::Delete{on(api::MemberElement("m")), {}},
       api::Delete{on(), {}}};
   for (std::size_t i = 0; i < writes.size(); ++i) {
-    EXPECT_THAT(s.Ask(here_, writes[i]).message, testing::HasSubstr("no majority of the regions"))
+    EXPECT_THAT(s_.Ask(here_, writes[i]).message, testing::HasSubstr("no majority of the regions"))
         << i;
   }
 }

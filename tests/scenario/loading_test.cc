@@ -49,8 +49,8 @@ class LoadingTest : public testing::Test {
     Restart(nodes, [this](ProcessId node) { s_.LoseDisk(node); });
   }
   void Isolate() {
-    for (std::uint16_t other = 2; other <= s_.topology().regions.size(); ++other) {
-      s_.CutRegions(1, other);
+    for (const topology::Region& other : s_.topology().regions) {
+      if (other.id.value != 1) s_.CutRegions(1, other.id.value);
     }
   }
   void Force() {

@@ -76,7 +76,7 @@ TEST(PlantedBugsTest, AcknowledgingBeforeTheSyncIsFound) {
 }
 
 TEST(PlantedBugsTest, ReusingAnIncarnationAfterALostTailIsFound) {
-  ExpectFound(Plant::kReuseIncarnation, "", 53);
+  ExpectFound(Plant::kReuseIncarnation, "", 53, 1);
 }
 
 TEST(PlantedBugsTest, AnExpireThatWritesTheValueAgainIsFound) {
@@ -88,7 +88,7 @@ TEST(PlantedBugsTest, AnIncrementThatSetsTheScoreIsFound) {
 }
 
 TEST(PlantedBugsTest, ARankingWithoutTheTransactionsOwnWritesIsFound) {
-  ExpectFound(Plant::kStaleRankings, kNotLinearizable);
+  ExpectFound(Plant::kStaleRankings, kNotLinearizable, 2);
 }
 
 TEST(PlantedBugsTest, AnIndexThatCountsEachArrivalAsAKeyIsFound) {
@@ -108,15 +108,15 @@ TEST(PlantedBugsTest, AHintThatIsDroppedBeforeItIsHomeIsFound) {
 }
 
 TEST(PlantedBugsTest, WritesThatAreSeenAndNotKeptAreFoundByTheAudit) {
-  ExpectFound(Plant::kDropVersions, " mend ", 292);
+  ExpectFound(Plant::kDropVersions, " mend ", 303);
 }
 
 TEST(PlantedBugsTest, ReadsThatDoNotShowWhatAQuorumHoldsAreFound) {
-  ExpectFound(Plant::kHideRows, "stale: ", 285);
+  ExpectFound(Plant::kHideRows, "stale: ", 285, 9);
 }
 
 TEST(PlantedBugsTest, DeletesThatCoverLessThanAQuorumHoldsAreFound) {
-  ExpectFound(Plant::kDeleteUnread, "undeleted: ", 215);
+  ExpectFound(Plant::kDeleteUnread, "undeleted: ", 215, 1);
 }
 
 TEST(PlantedBugsTest, TwoLayoutsOfOneEpochAreFound) {
@@ -124,7 +124,7 @@ TEST(PlantedBugsTest, TwoLayoutsOfOneEpochAreFound) {
 }
 
 TEST(PlantedBugsTest, WritesThatASleeperDoesAfterTheirClientWasAnsweredAreFound) {
-  ExpectFound(Plant::kForgetEnds, "late: ", 50);
+  ExpectFound(Plant::kForgetEnds, "late: ", 50, 29);
 }
 
 TEST(PlantedBugsTest, RowsThatStayWithAFormerOwnerAreFound) {
@@ -148,11 +148,11 @@ TEST(PlantedBugsTest, ReadsThatWaitForTheDiskAreFound) {
 }
 
 TEST(PlantedBugsTest, NodesThatAreClearedWhileTheyHoldRowsAreFound) {
-  ExpectFound(Plant::kClearEarly, "unasked: ", 9);
+  ExpectFound(Plant::kClearEarly, "unasked: ", 9, 4);
 }
 
 TEST(PlantedBugsTest, RevocationsThatAreOnlyPushedAreFound) {
-  ExpectFound(Plant::kPushOnly, "lacks the revocation");
+  ExpectFound(Plant::kPushOnly, "lacks the revocation", 5);
 }
 
 TEST(PlantedBugsTest, NotesThatStayWithAFormerOwnerAreFound) {
@@ -160,7 +160,7 @@ TEST(PlantedBugsTest, NotesThatStayWithAFormerOwnerAreFound) {
 }
 
 TEST(PlantedBugsTest, RemovalsThatCoverWhatNobodyObservedAreFound) {
-  ExpectFound(Plant::kDeleteAgain, "gone: ", 203);
+  ExpectFound(Plant::kDeleteAgain, "gone: ", 234);
 }
 
 TEST(PlantedBugsTest, IncrementsThatCountAsOftenAsTheyAreTriedAreFound) {
@@ -172,19 +172,19 @@ TEST(PlantedBugsTest, RefusedPutsThatTakeEffectAreFound) {
 }
 
 TEST(PlantedBugsTest, RefusedTypedWritesThatTakeEffectAreFound) {
-  ExpectFound(Plant::kDenyTyped, "surfaced: ", 5);
+  ExpectFound(Plant::kDenyTyped, "surfaced: ", 5, 1);
 }
 
 TEST(PlantedBugsTest, RefusedIncrementsThatTakeEffectAreFound) {
-  ExpectFound(Plant::kDenyTyped, "miscounted: ", 16);
+  ExpectFound(Plant::kDenyTyped, "miscounted: ", 16, 1);
 }
 
 TEST(PlantedBugsTest, RefusedConditionalWritesThatTakeEffectAreFound) {
-  ExpectFound(Plant::kDenyConditional, "surfaced: ", 196);
+  ExpectFound(Plant::kDenyConditional, "surfaced: ", 197);
 }
 
 TEST(PlantedBugsTest, RefusedTransactionsThatTakeEffectAreFound) {
-  ExpectFound(Plant::kDenyTransactions, "surfaced: ", 13);
+  ExpectFound(Plant::kDenyTransactions, "surfaced: ", 16);
 }
 
 TEST(PlantedBugsTest, TrimmingWhatNotAllRegionsHaveOverwrittenIsFound) {
@@ -192,11 +192,11 @@ TEST(PlantedBugsTest, TrimmingWhatNotAllRegionsHaveOverwrittenIsFound) {
 }
 
 TEST(PlantedBugsTest, ClosingInOneRoundIsFound) {
-  ExpectFound(Plant::kCloseInOneRound, "miscounted: ", 213);
+  ExpectFound(Plant::kCloseInOneRound, "miscounted: ", 213, 28);
 }
 
 TEST(PlantedBugsTest, TakingARowInFlightForALostOneIsFound) {
-  ExpectFound(Plant::kSeeTheFuture, "the audit between regions has");
+  ExpectFound(Plant::kSeeTheFuture, "the audit between regions has", 4);
 }
 
 TEST(PlantedBugsTest, RowsThatAreAcknowledgedWithoutAListForThemAreFound) {
@@ -204,7 +204,7 @@ TEST(PlantedBugsTest, RowsThatAreAcknowledgedWithoutAListForThemAreFound) {
 }
 
 TEST(PlantedBugsTest, AMajorityOfOneLayoutWhilePartitionsMoveIsFound) {
-  ExpectFound(Plant::kCountOneLayout, "", 592);
+  ExpectFound(Plant::kCountOneLayout, "", 592, 5);
 }
 
 TEST(PlantedBugsTest, ARegionThatAnswersReadsBeforeItIsCompleteIsFound) {
@@ -212,7 +212,7 @@ TEST(PlantedBugsTest, ARegionThatAnswersReadsBeforeItIsCompleteIsFound) {
 }
 
 TEST(PlantedBugsTest, VotesThatAreNotToldAreFound) {
-  ExpectFound(Plant::kHideVotes, "unordered: ", 451);
+  ExpectFound(Plant::kHideVotes, "unordered: ", 505);
 }
 
 TEST(PlantedBugsTest, RedisCommandsThatRunStepwiseAreFound) {
@@ -220,15 +220,15 @@ TEST(PlantedBugsTest, RedisCommandsThatRunStepwiseAreFound) {
 }
 
 TEST(PlantedBugsTest, BarriersThatHideTheirSeenVectorAreFound) {
-  ExpectFound(Plant::kHideSeen, kNotLinearizable, 8);
+  ExpectFound(Plant::kHideSeen, kNotLinearizable, 8, 1);
 }
 
 TEST(PlantedBugsTest, HiddenVotesAreFoundByRedisClients) {
-  ExpectFound(Plant::kHideVotes, kNotLinearizable, 212);
+  ExpectFound(Plant::kHideVotes, kNotLinearizable, 212, 3);
 }
 
 TEST(PlantedBugsTest, ConcurrentVersionsOfACellThatAreAddedUpAreFound) {
-  ExpectFound(Plant::kAddVersionsUp, "miscounted: ", 32);
+  ExpectFound(Plant::kAddVersionsUp, "miscounted: ", 39);
 }
 
 TEST(PlantedBugsTest, ARegionThatReturnsAndKeepsWhatWasDeletedIsFound) {
@@ -248,11 +248,11 @@ TEST(PlantedBugsTest, AGlobalWriteThatOnlyOneRegionHoldsIsFound) {
 }
 
 TEST(PlantedBugsTest, AGlobalReadThatMissesAGlobalWriteIsFound) {
-  ExpectFound(Plant::kHideRemoteRows, "unseen: ", 50);
+  ExpectFound(Plant::kHideRemoteRows, "unseen: ", 50, 7);
 }
 
 TEST(PlantedBugsTest, AStaleRegionThatIsCalledSafeIsFound) {
-  ExpectFound(Plant::kForgetGoals, "called safe: ", 72);
+  ExpectFound(Plant::kForgetGoals, "called safe: ", 72, 8);
 }
 
 TEST(PlantedBugsTest, ALossWindowThatIsTooShortIsFound) {

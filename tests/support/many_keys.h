@@ -24,11 +24,12 @@ class ManyKeys : public RedisRegions {
 
   // Runs the command on so many keys. A hundred of them share a slot.
   void Fill(const std::string& command, int keys, const std::string& rest) {
+    const std::string line = command + " $k " + rest;
     for (int first = 0; first < keys; first += 100) {
       std::vector<RedisWords> commands;
       for (int i = first; i < std::min(keys, first + 100); ++i) {
         const std::string key = '{' + std::to_string(first) + '}' + std::to_string(i);
-        commands.push_back(CommandsOf(command + " $k " + rest, key).front());
+        commands.push_back(CommandsOf(line, key).front());
       }
       ASSERT_THAT(Send(NodeOf(1), commands), testing::Not(testing::StartsWith("-")));
     }

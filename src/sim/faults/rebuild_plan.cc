@@ -68,7 +68,7 @@ void RebuildPlan::Strike(RegionId region, Disks disks) {
     const local::PartitionLog& log = cluster_.ring_node(node).replica().log();
     for (const crdt::PartitionKey key : log.partitions()) goal_[key].Merge(log.Seen(key));
   }
-  constexpr const char* kNames[] = {" is wiped", " gets copies", " gets snapshots"};
+  static constexpr const char* kNames[] = {" is wiped", " gets copies", " gets snapshots"};
   done_ += "; r" + std::to_string(region.value) + kNames[static_cast<std::size_t>(disks)];
   if (disks == Disks::kSnapshots) unaware_(region);
   std::vector<ProcessId> struck = NodesOf(region);
