@@ -10,8 +10,8 @@
 namespace meridian::node {
 namespace {
 
-// A young cell is open even if this region was restored, and has not heard of the last fold yet.
-constexpr std::uint64_t kSecondsOfACell = 300;
+// A young cell is open even if this region has forgotten the last fold.
+constexpr std::uint64_t kSecondsOfACell = crdt::kIdSecondsMin / 2;
 
 }  // namespace
 
@@ -73,8 +73,10 @@ void TransactionWrites::Increment(const crdt::RowKey& counter, std::int64_t by) 
   const std::uint64_t closed = crdt::FoldOf(find(types::FoldElementOf(counter.element))).closed;
   const Actor owner =
       minter_.OrderedActorOf(ring_.PartitionOfToken(counter.placement, counter.token()));
-  const crdt::RowKey cell = counter.With(
-      rules.OwnCellOf(counter.element + crdt::OwnerOf(owner, std::max(closed, young)), find));
+  // Whatever a lost disk knew of folds was closed before this start.
+  const std::uint64_t generation = std::max({closed, young, std::uint64_t{minter_.begun_s()}});
+  const crdt::RowKey cell =
+      counter.With(rules.OwnCellOf(counter.element + crdt::OwnerOf(owner, generation), find));
   const crdt::Stamp stamp = StampFor(cell, rules.FloorOf(extent));
   WriteElement(cell, rules.CellAfter(rows_.Find(cell), {by, {}, false}, stamp,
                                      rules.Inherit(extent, stamp, types::Writer::kSequencer)));

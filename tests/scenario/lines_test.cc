@@ -102,6 +102,26 @@ TEST_F(LinesTest, AnIdCountsOnceForTenMinutesAndIsRefusedWhenItWasFolded) {
   ExpectEverywhere(12);
 }
 
+TEST_F(LinesTest, ARegionThatHasLostAFoldAcknowledgesNoIdThatItHides) {
+  const Bytes late = Id(99);
+  CountTen();
+  StepAllClocks(minutes(11));
+  s.RunFor(seconds(15));
+  s.CutRegions(1, 2);
+  for (std::uint32_t number = 1; number <= 3; ++number) {
+    s.Crash(Scenario::Node(2, number));
+    s.LoseDisk(Scenario::Node(2, number));
+  }
+  for (std::uint32_t number = 1; number <= 3; ++number) s.Restart(Scenario::Node(2, number));
+  s.RunFor(seconds(10));
+  EXPECT_EQ(Count(kWest, late).status, Status::kGone);
+  EXPECT_EQ(Count(kWest, Id(100)).status, Status::kOk);
+  EXPECT_EQ(Count(kWest).status, Status::kOk);
+  s.Heal();
+  s.RunFor(seconds(30));
+  ExpectEverywhere(12);
+}
+
 TEST_F(LinesTest, ADeleteAtAnyStepOfAFoldCoversAllAndNothingLater) {
   for (int step = 0; step < 10; ++step) {
     CountTen();

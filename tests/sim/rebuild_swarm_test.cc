@@ -45,6 +45,11 @@ TEST(RebuildSwarmTest, NoCountIsLostAndNothingIsGivenTwice) {
   }
 }
 
+// 9157: a forced region counted in a generation that the others had compacted.
+TEST(RebuildSwarmTest, SeedsThatFailedKeepThePromisesNow) {
+  EXPECT_THAT(RunWithRebuilds(9157).violations, testing::IsEmpty());
+}
+
 TEST(RebuildSwarmTest, ASeedLeavesOneTrace) {
   EXPECT_EQ(RunWithRebuilds(1).trace_hash, RunWithRebuilds(1).trace_hash);
 }

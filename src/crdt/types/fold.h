@@ -16,6 +16,8 @@
 
 namespace meridian::crdt {
 
+// No generation is closed before it is so many seconds old.
+inline constexpr std::uint64_t kIdSecondsMin = 600;
 // An id is refused so many seconds after its generation at the latest, also if its counter was
 // never folded. Until then its cell is not erased with a life.
 inline constexpr std::uint64_t kIdSecondsMax = 3600;

@@ -16,8 +16,8 @@
 namespace meridian::local {
 
 struct FoldOptions {
-  std::size_t cells_least = 6;     // fewer are not worth the writes
-  std::uint64_t id_seconds = 600;  // for which an id works after its generation, at least
+  std::size_t cells_least = 6;                     // fewer are not worth the writes
+  std::uint64_t id_seconds = crdt::kIdSecondsMin;  // for which an id works after its generation
 };
 
 class FoldSweep final : public Sweep {

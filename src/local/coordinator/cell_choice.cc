@@ -39,7 +39,10 @@ OutcomeStatus ChooseCell(WallTime now, Replica& replica, Token token, PutOrder& 
   if (!fold) return OutcomeStatus::kFoldUnknown;
   if (!order.cell->is_delete) {
     const bool is_old = generation + crdt::kIdSecondsMax < EpochMilliseconds(now) / 1000;
-    return is_old || fold->Refuses(generation) ? OutcomeStatus::kIdTooOld : OutcomeStatus::kDone;
+    // The fold that closed this generation may have been lost with this region's disks.
+    const bool may_be_closed = generation + crdt::kIdSecondsMin < replica.minter().begun_s();
+    return is_old || may_be_closed || fold->Refuses(generation) ? OutcomeStatus::kIdTooOld
+                                                                : OutcomeStatus::kDone;
   }
   if (std::optional<crdt::Fold> deleted = types::DeleteInFold(*fold, owner)) {
     if (order.fold) deleted->Merge(*order.fold);
