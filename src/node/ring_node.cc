@@ -43,6 +43,7 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
       disk_check_(ring_, turn_, replica_, options_.disk_check, options_.chance),
       replica_server_(ring_, turn_, replica_, hints_),
       coordinator_(ring_, turn_, replica_, hints_, liveness_, options_.coordinator),
+      ordering_(ring_, turn_, log, replica_, liveness_, options_.batches),
       catch_up_(ring_, turn_, replica_, options_.catch_up),
       handoff_(ring_, turn_, replica_, hints_, liveness_, options_.handoff),
       audit_(ring_, turn_, replica_, options_.audit),

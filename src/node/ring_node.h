@@ -152,7 +152,7 @@ class RingNode final : public Machine {
   local::PeerClocks peer_clocks_;
   local::ReplicaServer replica_server_;
   local::Coordinator coordinator_;
-  local::Ordering ordering_{ring_, turn_, replica_, liveness_, options_.batches};
+  local::Ordering ordering_;
   local::CatchUp catch_up_;
   local::HintedHandoff handoff_;
   local::Audit audit_;

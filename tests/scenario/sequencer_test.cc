@@ -92,6 +92,7 @@ TEST_F(SequencerTest, WaitingCommandsShareABatchAndEachRunsOnce) {
   s_.RepeatEverything(milliseconds(5));
   const std::uint64_t batches = CountOf(a_, "batches");
   std::vector<LaterReply> replies;
+  replies.reserve(90);
   for (std::size_t i = 0; i < 90; ++i) replies.push_back(Begin(Primary(i % 3), {"INCR", "n"}));
   std::set<Bytes> distinct;
   for (const LaterReply& reply : replies) distinct.insert(AwaitRedis(s_, reply));
@@ -107,6 +108,28 @@ TEST_F(SequencerTest, ATakeoverWritesWhatWasDecided) {
   EXPECT_EQ(Say(b_, {"INCR", "x"}), ":51\r\n");
   s_.Heal();
   EXPECT_EQ(Say(a_, {"GET", "x"}), Bulk("51"));
+}
+
+TEST_F(SequencerTest, EachTakeoverIsLoggedWithItsReason) {
+  const auto lines = std::make_shared<std::vector<std::string>>();
+  s_.cluster().trace() = Trace([lines](const std::string& line) {
+    if (line.find("takes over as sequencer") != std::string::npos) lines->push_back(line);
+  });
+  const auto by = [](ProcessId node, const std::string& reason) {
+    return testing::AllOf(testing::HasSubstr(ToString(node) + " says: "),
+                          testing::EndsWith(", because " + reason));
+  };
+  LeaveOrphan();
+  EXPECT_THAT(*lines, testing::ElementsAre(by(a_, "it has not led it since it started")));
+  s_.RunFor(seconds(4));
+  EXPECT_THAT(lines->back(), testing::EndsWith("a vote was left open"));
+  s_.Heal();
+  s_.RunFor(seconds(10));
+  EXPECT_EQ(Say(a_, {"INCR", "x"}), ":51\r\n");
+  EXPECT_THAT(lines->back(), by(a_, "another node had a higher ballot"));
+  const std::size_t takeovers = lines->size();
+  EXPECT_EQ(Say(c_, {"INCR", "x"}), ":52\r\n");
+  EXPECT_EQ(lines->size(), takeovers);
 }
 
 TEST_F(SequencerTest, AVoteSurvivesCrashes) {

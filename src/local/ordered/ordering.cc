@@ -18,14 +18,14 @@ std::vector<T> Joined(std::vector<T> first, std::vector<T> second) {
 
 }  // namespace
 
-Ordering::Ordering(const topology::Ring& ring, Turn& turn, Replica& replica,
+Ordering::Ordering(const topology::Ring& ring, Turn& turn, Log& log, Replica& replica,
                    const Liveness& liveness, BatchProposerOptions options)
     : ring_(ring),
       turn_(turn),
       replica_(replica),
       liveness_(liveness),
       options_(options),
-      context_{ring, turn, replica, voter_, crdt::HybridClock(options.clock_drift_max)} {}
+      context_{ring, turn, log, replica, voter_, crdt::HybridClock(options.clock_drift_max)} {}
 
 void Ordering::Load(Moment now) {
   slot_voter_.Load(now);

@@ -23,8 +23,8 @@ namespace meridian::local {
 class Ordering final : public Part {
  public:
   // All of these must outlive this object.
-  Ordering(const topology::Ring& ring, Turn& turn, Replica& replica, const Liveness& liveness,
-           BatchProposerOptions options);
+  Ordering(const topology::Ring& ring, Turn& turn, Log& log, Replica& replica,
+           const Liveness& liveness, BatchProposerOptions options);
 
   // Reads the stored votes. Call this once, before anything else.
   void Load(Moment now);

@@ -4,6 +4,7 @@
 #include <iterator>
 #include <ranges>
 
+#include "base/check.h"
 #include "local/ordered/batch_run.h"
 
 namespace meridian::local {
@@ -41,13 +42,58 @@ bool Sequencer::MayLead() const {
          context_.ring.ListOf(partition_) != nullptr && context_.voter.MayVote(partition_);
 }
 
+bool Sequencer::MayEnter(Phase next) const {
+  const bool has_passed_barrier =
+      leads_ && (phase_ == Phase::kConfirming || phase_ == Phase::kQueued);
+  const bool rests = phase_ == Phase::kIdle && batch_.empty() && !own_answer_in_;
+  switch (next) {
+    case Phase::kIdle: return batch_.empty() && rows_.empty();
+    case Phase::kComparing:
+    case Phase::kPausing: return rests && !leads_;
+    case Phase::kPreparing: return phase_ == Phase::kComparing && !leads_ && ballot_.round != 0;
+    case Phase::kConfirming: return rests && leads_;
+    case Phase::kQueued:
+    case Phase::kMinting: return has_passed_barrier && batch_.empty();
+    case Phase::kReconfirming: return has_passed_barrier && !batch_.empty();
+    // Only a takeover votes without orders, and it has the first number of its ballot.
+    case Phase::kVoting:
+      return batch_.empty() ? phase_ == Phase::kPreparing && number_ == 1
+                            : has_passed_barrier && number_ > 1 && !rows_.empty();
+    case Phase::kWriting: return phase_ == Phase::kVoting && leads_ != batch_.empty();
+  }
+  return false;
+}
+
+void Sequencer::Enter(Phase next) {
+  MERIDIAN_CHECK(MayEnter(next));
+  phase_ = next;
+}
+
+void Sequencer::StopLeading(Reason reason) {
+  leads_ = false;
+  reason_ = reason;
+}
+
+void Sequencer::LogTakeover() const {
+  static constexpr const char* kReasons[] = {
+      "it has not led it since it started", "the region has a new view",
+      "another node had a higher ballot", "a vote was left open", "its last attempt failed"};
+  const topology::Placement* const placement =
+      context_.ring.topology().FindPlacement(partition_.placement);
+  context_.log.Write(Severity::kInfo, "takes over as sequencer of partition " +
+                                          std::to_string(partition_.partition.value) + " of " +
+                                          placement->name + " with ballot " +
+                                          std::to_string(ballot_.round) + ", because " +
+                                          kReasons[static_cast<std::size_t>(reason_)]);
+}
+
 void Sequencer::Add(std::uint64_t id) {
   waiting_.push_back(id);
   patient_until_ = std::max(patient_until_, context_.orders.at(id).deadline);
 }
 
 void Sequencer::Recover(Instant until) {
-  leads_ = false;
+  StopLeading(Reason::kOpenVote);
   recovers_ = true;
   patient_until_ = std::max(patient_until_, until);
 }
@@ -57,14 +103,14 @@ void Sequencer::Advance(Moment now) {
   std::erase_if(waiting_, [&](std::uint64_t id) { return !context_.orders.contains(id); });
   if (!HasWork()) return;
   if (!MayLead()) return FailAll(BatchStatus::kNotReady);
-  leads_ = leads_ && context_.voter.Promised(partition_) == ballot_;
+  if (leads_ && context_.voter.Promised(partition_) != ballot_) StopLeading(Reason::kOutbid);
   closed_ = waiting_.size();
   changed_at_ = log().ChangedAt(partition_);
   Confirm(now, leads_ ? Phase::kConfirming : Phase::kComparing);
 }
 
 void Sequencer::Confirm(Moment now, Phase phase) {
-  phase_ = phase;
+  Enter(phase);
   wanted_.clear();
   own_answer_in_.reset();
   const bool compares = phase == Phase::kComparing;
@@ -132,6 +178,7 @@ void Sequencer::CountConfirmation(Moment now, NodeId from) {
   ++context_.takeovers;
   highest_round_ = std::max(highest_round_, context_.voter.Promised(partition_).round) + 1;
   ballot_.round = highest_round_;
+  LogTakeover();
   number_ = 0;
   highest_ = {};
   slot_votes_.clear();
@@ -140,13 +187,14 @@ void Sequencer::CountConfirmation(Moment now, NodeId from) {
 
 // This node answers first. So a voter that has lost its disk can learn from it what it counts on.
 void Sequencer::AskVoters(Moment now, Phase phase, VoteCall call) {
-  phase_ = phase;
+  Enter(phase);
   call.round = ++round_id_;
   Bytes message = Pack(call);
   const bool syncs = context_.voter.NeedsSync(call);
   std::optional<VoteCall> own = context_.voter.Answer(now, std::move(call));
   if (!own) return FailAll(BatchStatus::kNotReady);
   if (own->kind == VoteCall::Kind::kRefuse) return OnOutbid(now, own->vote.promised);
+  MERIDIAN_CHECK(context_.voter.Promised(partition_) == ballot_);
   if (phase == Phase::kPreparing) OnPromise(*std::move(own));
   round_.Begin(now.monotonic, Majorities::OfVoters(context_.ring, partition_), std::move(message),
                leads_ ? VoterRound::Audience::kFew : VoterRound::Audience::kAll);
@@ -211,7 +259,7 @@ bool Sequencer::EndIfWritten(std::uint64_t id, PendingOrder& pending) {
 
 void Sequencer::RunOrQueue(Moment now) {
   if (!context_.IsTurnFull() && context_.queued.empty()) return Run(now);
-  phase_ = Phase::kQueued;
+  Enter(Phase::kQueued);
   context_.queued.push_back(partition_);
 }
 
@@ -222,6 +270,7 @@ void Sequencer::RunQueued(Moment now) {
 }
 
 void Sequencer::Run(Moment now) {
+  MERIDIAN_CHECK(closed_ <= waiting_.size());
   BatchRun run(context_.replica, context_.turn, context_.clock);
   const bool may_propose = MayPropose(context_.replica, partition_);
   bool waits_to_mint = false;
@@ -247,7 +296,7 @@ void Sequencer::Run(Moment now) {
   }
   context_.spent_in_turn += run.spent();
   if (batch_.empty()) {
-    phase_ = waits_to_mint ? Phase::kMinting : Phase::kIdle;
+    Enter(waits_to_mint ? Phase::kMinting : Phase::kIdle);
     wake_at_ = now.monotonic + kMintAgain;
     return;
   }
@@ -284,13 +333,13 @@ void Sequencer::OnPrefetched(const std::vector<std::uint64_t>& ids) {
 
 // The rows are decided: whoever takes over from now on would write them as well.
 void Sequencer::Write(Moment now) {
-  phase_ = Phase::kWriting;
+  Enter(Phase::kWriting);
   own_answer_in_.reset();
   if (rows_.empty()) return Answer();
   Turn& turn = context_.turn;
   if (!leads_) turn.prefetches().AllowBlocking();  // Another sequencer has run this batch.
   write_id_ = context_.replica.minter().NewMessageId();
-  Replicate message{write_id_, std::move(rows_),
+  Replicate message{write_id_, std::exchange(rows_, {}),
                     RequestDeadline::Until(now.monotonic, patient_until_)};
   round_.Begin(now.monotonic, Majorities::OfWriters(context_.ring, partition_), Pack(message),
                VoterRound::Audience::kAll);
@@ -336,7 +385,7 @@ void Sequencer::Answer() {
     context_.End(ran.id, std::move(proposed.empty() ? ran.outcome : proposed.back()));
   }
   batch_.clear();
-  phase_ = Phase::kIdle;
+  Enter(Phase::kIdle);
   own_answer_in_.reset();
   leads_ = true;
   recovers_ = false;
@@ -345,13 +394,13 @@ void Sequencer::Answer() {
 void Sequencer::OnOutbid(Moment now, OrderBallot promised) {
   ++context_.counters.outbid;
   highest_round_ = std::max(highest_round_, promised.round);
-  Resign();
+  Resign(Reason::kOutbid);
   recovers_ = false;  // The other sequencer does that.
-  phase_ = Phase::kPausing;
+  Enter(Phase::kPausing);
   wake_at_ = now.monotonic + PauseOf(ballot_, times_outbid_++);
 }
 
-void Sequencer::Resign() {
+void Sequencer::Resign(Reason reason) {
   // Dots that are never written must be the last of their actor, or they would leave a gap.
   if (phase_ == Phase::kVoting && leads_) context_.replica.minter().EndOrdered(partition_);
   PutBack(parked_.TakeLanesWith([](std::uint64_t) { return true; }));
@@ -360,19 +409,19 @@ void Sequencer::Resign() {
   batch_.clear();
   rows_.clear();
   own_answer_in_.reset();
-  phase_ = Phase::kIdle;
-  leads_ = false;
+  Enter(Phase::kIdle);
+  StopLeading(reason);
 }
 
 void Sequencer::FailAll(BatchStatus status) {
-  Resign();
+  Resign(Reason::kFailure);
   recovers_ = false;
   for (const std::uint64_t id : std::exchange(waiting_, {})) context_.Fail(id, status);
 }
 
 // Answers under the view before count for nothing.
 void Sequencer::FollowView() {
-  Resign();
+  Resign(Reason::kNewView);
   const bool may_propose = MayPropose(context_.replica, partition_);
   for (const std::uint64_t id : waiting_) {
     const auto at = context_.orders.find(id);
@@ -396,7 +445,7 @@ void Sequencer::Tick(Moment now) {
   if (phase_ == Phase::kIdle || now.monotonic < DeadlineOfPhase()) return;
   if (now.monotonic >= patient_until_) return FailAll(BatchStatus::kTimedOut);
   if (phase_ == Phase::kPausing || phase_ == Phase::kMinting) {
-    phase_ = Phase::kIdle;
+    Enter(Phase::kIdle);
   } else if (phase_ != Phase::kQueued) {
     round_.Repeat(now.monotonic);
   }

@@ -11,7 +11,8 @@
 // A refusal, a long silence or a new view ends the ballot. Commands that were put to a vote then
 // wait for the next takeover: after its barrier their dots are either here, or never will be.
 //
-// Any voter may take over at any time, which is safe. node/sequencer_choice makes it rare.
+// Any voter may take over at any time, which is safe. node/sequencer_choice makes it rare, and each
+// takeover is logged with its reason.
 //
 // Source: Lamport, "Paxos made simple", 2001, section 3.
 
@@ -34,6 +35,7 @@ namespace meridian::local {
 struct SequencerContext {
   const topology::Ring& ring;
   Turn& turn;
+  Log& log;
   Replica& replica;
   PartitionVoter& voter;
   crdt::HybridClock clock;
@@ -100,6 +102,8 @@ class Sequencer {
     kWriting,
     kPausing,  // It was outbid.
   };
+  // Why this node does not lead the partition.
+  enum class Reason : std::uint8_t { kStart, kNewView, kOutbid, kOpenVote, kFailure };
   // An order of the running batch, and what it is told if the batch succeeds.
   struct Ran {
     std::uint64_t id = 0;
@@ -109,6 +113,11 @@ class Sequencer {
   NodeId self() const { return {context_.ring.self().number}; }
   const PartitionLog& log() const { return context_.replica.log(); }
   bool MayLead() const;
+  // States the invariants: which phase may follow which, and what must hold by then.
+  bool MayEnter(Phase next) const;
+  void Enter(Phase next);
+  void StopLeading(Reason reason);
+  void LogTakeover() const;
   bool HasWork() const { return !waiting_.empty() || recovers_; }
   Instant DeadlineOfPhase() const;
   void ResumePostponed();
@@ -137,7 +146,7 @@ class Sequencer {
 
   void OnOutbid(Moment now, OrderBallot promised);
   // Ends the ballot, and puts the orders of the batch back.
-  void Resign();
+  void Resign(Reason reason);
   void FailAll(BatchStatus status);
 
   SequencerContext& context_;
@@ -154,6 +163,7 @@ class Sequencer {
 
   OrderBallot ballot_;
   bool leads_ = false;  // The takeover under this ballot is complete.
+  Reason reason_ = Reason::kStart;
   std::uint64_t number_ = 0;
   std::uint64_t highest_round_ = 0;  // that was heard of
   unsigned times_outbid_ = 0;
