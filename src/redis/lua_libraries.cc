@@ -10,6 +10,7 @@ extern "C" {
 
 #include "redis/lua_cmsgpack.h"
 #include "redis/lua_sandbox.h"
+#include "redis/lua_struct.h"
 
 namespace meridian::redis {
 namespace {
@@ -109,6 +110,10 @@ int LoadLibrary(lua_State* lua) {
   } else if (name == "cmsgpack") {
     PushCompiled(lua, static_cast<const char*>(kCmsgpackSource), "@cmsgpack");
     lua_call(lua, 0, 1);
+  } else if (name == "struct") {
+    PushStructLibrary(lua);
+  } else if (name == "server") {
+    lua_getglobal(lua, "redis");  // This is Valkey's name for it.
   } else {
     return 0;
   }

@@ -1,4 +1,4 @@
-// The libraries that Redis adds to Lua: cjson, bit and cmsgpack.
+// The libraries that Redis adds to Lua: cjson, bit, cmsgpack and struct.
 
 #pragma once
 

@@ -69,6 +69,31 @@ TEST_F(ScriptsTest, MessagePackHasTheBytesOfRedis) {
   EXPECT_THAT(Eval("cmsgpack.unpack('\\146\\1')"), HasSubstr("Missing bytes"));
 }
 
+TEST_F(ScriptsTest, RecordsArePackedAndUnpacked) {
+  EXPECT_EQ(Eval(R"(return struct.pack('>Hs<i2c2', 258, 'ab', -2, 'xyz') == '\1\2ab\0\254\255xy')"),
+            Number(1));
+  EXPECT_EQ(Eval(R"(return table.concat({struct.unpack('>hBc0s', '\255\254\2hiok\0')}, ' '))"),
+            Eval("return '-2 hi ok 9'"));
+  EXPECT_EQ(Eval("return 4 * struct.unpack('>d', struct.pack('>xd', 0.75), 2)"), Number(3));
+  EXPECT_EQ(Eval("return struct.size('!4bi')"), Number(8));
+}
+
+TEST_F(ScriptsTest, ARecordIsNeverReadBeyondItsEnd) {
+  for (const char* const arguments : {"'i', 'abc'", "'b', 'a', 3", "'b', 'a', -1", "'bc0', 'za'",
+                                      "'bc0', '\\255a'", "'!8bd', '123456789'"}) {
+    EXPECT_THAT(Eval("return struct.unpack(" + Bytes(arguments) + ')'), HasSubstr("too short"));
+  }
+  EXPECT_THAT(Eval("return struct.unpack('s', 'abc')"), HasSubstr("unfinished string"));
+  EXPECT_THAT(Eval("return struct.unpack('c0', '1')"), HasSubstr("needs a previous size"));
+  EXPECT_THAT(Eval("return struct.size('c99999999999')"), HasSubstr("size overflow"));
+  EXPECT_THAT(Eval("return struct.pack('ii', 1)"), HasSubstr("number expected"));
+}
+
+TEST_F(ScriptsTest, ServerIsAnotherNameForRedis) {
+  EXPECT_EQ(Eval("server.call('SET', KEYS[1], 6) return server.pcall('INCR', KEYS[1])"), Number(7));
+  EXPECT_EQ(Eval("local server = 3 return server"), Number(3));
+}
+
 TEST_F(ScriptsTest, AScriptMaySpeakResp3) {
   Say("HSET k f v");
   const Bytes all = "redis.setresp(3) return redis.call('hgetall', 'k')";
