@@ -303,8 +303,26 @@ def storage_calls(file):
             yield file.at(file.line_of(match.start()), f"{match.group()}: {instead}")
 
 
+COMMAND_NAME = re.compile(r"[Cc]ommand(?:\([^()]*\))?(?:->|\.)(?:name|group)\b"
+                          r"|\b(?:Lower|Upper|IsWord)\((?:\w+(?:\.|->))?words\[0\]"
+                          r"|\bcall(?:\.|->)words\[0\](?= *[=!]=)")
+AS_TEXT = re.compile(r"(\b(string|Bytes|ByteView|Upper|Text)\(|\blast_command = )[\w.>-]*$")
+COMPARED = re.compile(r"\)*\s*([=!]=|\.(starts_with|ends_with|find|compare)\b)")
+
+
+def command_names(file):
+    """Outside of the command table, the name of a Redis command is only shown."""
+    is_table = file.path == "src/redis/command_table.cc"
+    if is_table or not file.path.startswith(("src/redis/", "src/io/")):
+        return
+    for match in COMMAND_NAME.finditer(file.code):
+        if not AS_TEXT.search(file.code[:match.start()][-80:]) or COMPARED.match(file.code, match.end()):
+            yield file.at(file.line_of(match.start()), "a command's name decides: give its row in the "
+                                                       "table a flag, or a handler of its own")
+
+
 FILE_RULES = [file_size, line_length, function_size, header_comment, split_words, layers,
-              restricted_includes, banned_calls, storage_calls]
+              restricted_includes, banned_calls, storage_calls, command_names]
 
 
 # ---- rules on the whole tree
@@ -376,7 +394,7 @@ def runbooks(root):
 
 # What a file keeps for itself: `namespace {` ... `}  // namespace`, and in it types and constants.
 UNNAMED = re.compile(r"^namespace \{\n(.*?)^\}  // namespace\n", re.DOTALL | re.MULTILINE)
-PRIVATE_NAME = re.compile(r"^(?:(?:struct|class|enum|enum class) (\w+)|using (\w+) ="
+PRIVATE_NAME = re.compile(r"^(?:(?:struct|class|enum class|enum) (\w+)|using (\w+) ="
                           r"|(?:constexpr|const) [^;={(]*\b(\w+)(?:\[\w*\])?\s*[={])", re.MULTILINE)
 
 

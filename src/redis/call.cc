@@ -15,7 +15,7 @@ std::string ErrorOf(const api::ClientAnswer& answer, const RedisCommand& command
   if (answer.maybe) return "ERR " + api::PerhapsDone(answer.message);
   if (api::IsLoading(answer)) return "LOADING " + answer.message;
   const bool may_repeat =
-      command.name != "exec" && command.use != Use::kWrites &&
+      command.multi_role != MultiRole::kExecute && command.use != Use::kWrites &&
       (answer.status == api::Status::kUnavailable || answer.status == api::Status::kOverloaded);
   if (answer.status == api::Status::kForbidden) return "NOPERM " + answer.message;
   return (may_repeat ? "CLUSTERDOWN " : "ERR ") + answer.message;

@@ -101,7 +101,7 @@ std::vector<ByteView> KeysOf(const RedisCommand& command, const std::vector<Byte
     const auto count = IntegerIn(words.at(static_cast<std::size_t>(command.first_key - 1)));
     if (!count || *count < 0 || *count > size - command.first_key) return keys;
     last = command.first_key - 1 + static_cast<int>(*count);
-    if (command.name.ends_with("store")) keys.emplace_back(words[1]);
+    if (command.Has(kStores)) keys.emplace_back(words[1]);
   }
   for (int i = command.first_key; i <= last && i < size; i += command.key_step) {
     keys.emplace_back(words[static_cast<std::size_t>(i)]);

@@ -26,12 +26,50 @@ enum class Use : std::uint8_t {
   kNoKeys,      // asks the node about something else
 };
 
+// What routing must know of a command. It reads these, and never a name (scripts/tidy.py).
+using Flags = std::uint32_t;
+enum Flag : Flags {
+  kBeforeAuth = 1U << 0,       // A client may send it before it has authenticated.
+  kWhileSubscribed = 1U << 1,  // A RESP2 subscriber can tell its reply from a message.
+  kEndsConnection = 1U << 2,
+  kHealthCheck = 1U << 3,   // It has no keys, but fails with them while the region loads.
+  kMayCountKeys = 1U << 4,  // Its words can make it a command on all keys.
+  kDeletesAllKeys = 1U << 5,
+
+  kNoMulti = 1U << 6,     // It changes what later commands mean, or has no single reply.
+  kRunsInside = 1U << 7,  // It has no keys, but may run in a transaction or script.
+  kScript = 1U << 8,      // It runs or stores scripts, so no script may call it.
+  kByDigest = 1U << 9,    // It names its script by the SHA-1.
+  kPublishes = 1U << 10,
+  kShardChannel = 1U << 11,
+
+  kUnsequenced = 1U << 12,      // It makes its own steps, or lives outside of transactions.
+  kMayFallBack = 1U << 13,      // Without a majority, quorum requests may do its work.
+  kTakesConditions = 1U << 14,  // Options of SET can make it read, and then it cannot fall back.
+  kSplitsBySlot = 1U << 15,     // It treats each key by itself.
+  kRepliesPerKey = 1U << 16,
+  kStores = 1U << 17,  // Its first word is a key that gets the result.
+};
+
+// What a command does to its connection's transaction.
+enum class MultiRole : std::uint8_t {
+  kQueued,
+  kWatch,
+  kUnwatch,
+  kOpen,
+  kExecute,
+  kDiscard,
+  kReset
+};
+
 struct RedisCommand {
+  bool Has(Flag flag) const { return (flags & flag) != 0; }
+
   std::string_view name;  // lower case
   int arity;              // words with the name; -3: at least three
   Use use;
   // Which words are keys; none if the first is 0. The last may be -1, the last word, or 0: the word
-  // before the first key says how many there are. Then the first word of a ...STORE is a key too.
+  // before the first key says how many there are. See also kStores.
   int first_key;
   int last_key;
   int key_step;
@@ -39,6 +77,8 @@ struct RedisCommand {
   std::string_view group;    // as Redis has it: "string", "hash"
   std::string_view summary;  // for COMMAND DOCS
   std::string_view differs;  // from Redis, for people; empty: it does not
+  Flags flags = 0;
+  MultiRole multi_role = MultiRole::kQueued;
 };
 
 // In the order of groups and names.

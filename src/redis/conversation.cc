@@ -17,28 +17,19 @@ constexpr std::size_t kAnswersBytesMax = std::size_t{64} << 20;  // of one comma
 constexpr std::size_t kFollowersMax = 127;
 constexpr std::size_t kFollowersBytesMax = std::size_t{256} << 10;
 
-bool IsForStrangers(const RedisCommand& command) {
-  return command.name == "auth" || command.name == "hello" || command.name == "quit" ||
-         command.name == "reset";
-}
-
-// A client that speaks RESP2 could not tell the reply to anything else from a message.
-bool IsForListeners(const RedisCommand& command) {
-  return command.name.ends_with("subscribe") || command.name == "ping" || command.name == "quit" ||
-         command.name == "reset";
-}
-
-// PING is the health check of clients and proxies, so it fails with the commands on keys.
 bool NeedsLoadedRegion(const RedisCommand& command) {
-  return command.name == "ping" || (command.use != Use::kConnection && command.use != Use::kNoKeys);
+  return command.Has(kHealthCheck) ||
+         (command.use != Use::kConnection && command.use != Use::kNoKeys);
 }
 
 // What a client reads after WATCH must not be older than what is watched. At a sequencer, reads
 // keep their order too.
 Use UseOf(const Call& call) {
-  if (call.queued) return call.command->name == "watch" ? Use::kAllKeys : call.queued->use();
+  if (call.queued) {
+    return call.command->multi_role == MultiRole::kWatch ? Use::kAllKeys : call.queued->use();
+  }
   const Use use = call.command->use;
-  if (call.command->name == "info" && InfoCountsKeys(call.words)) return Use::kAllKeys;
+  if (call.command->Has(kMayCountKeys) && InfoCountsKeys(call.words)) return Use::kAllKeys;
   return use == Use::kReads && call.database.is_sequenced ? Use::kWrites : use;
 }
 
@@ -176,7 +167,7 @@ void Conversation::Admit(Call& call, RespParser::Command command) {
   if (call.is_done || UseOf(call) != Use::kConnection) return;
   call.command->run(call);
   call.is_done = true;
-  ends_ |= call.command->name == "quit";
+  ends_ |= call.command->Has(kEndsConnection);
 }
 
 std::string Conversation::ObjectionTo(const Call& call, bool is_too_large) const {
@@ -186,8 +177,8 @@ std::string Conversation::ObjectionTo(const Call& call, bool is_too_large) const
            "; nothing was done";
   }
   if (std::string why = ObjectionToWords(call.command, call.words); !why.empty()) return why;
-  if (IsStranger() && !IsForStrangers(*call.command)) return "NOAUTH Authentication required.";
-  if (client_.resp == Resp::k2 && !IsForListeners(*call.command) && IsListening()) {
+  if (IsStranger() && !call.command->Has(kBeforeAuth)) return "NOAUTH Authentication required.";
+  if (client_.resp == Resp::k2 && !call.command->Has(kWhileSubscribed) && IsListening()) {
     return "ERR Can't execute '" + std::string(call.command->name) +
            "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this "
            "context";

@@ -50,8 +50,7 @@ void CopyKey(Call& call, const KeyState& source, const Call::Then& then) {
   });
 }
 
-void Rename(Call& call) {
-  const bool replaces = call.command->name == "rename";
+void Rename(Call& call, bool replaces) {
   if (replaces ? SendInOrderIfOneSlot(call) : SendInOrder(call)) return;
   LookAt(call, {call.words[1], call.words[2]},
          [replaces](Call& looked, const std::vector<KeyState>& states) {
@@ -63,6 +62,14 @@ void Rename(Call& call) {
              DeleteAll(copied, {copied.words[1]}, [](Call&, std::int64_t) {});
            });
          });
+}
+
+void RenameOver(Call& call) {
+  Rename(call, true);
+}
+
+void RenameIfFree(Call& call) {
+  Rename(call, false);
 }
 
 void Duplicate(Call& call) {
@@ -109,9 +116,9 @@ void MoveMember(Call& call) {
 constexpr RedisCommand kCopyingCommands[] = {
     {"copy", -3, Use::kWrites, 1, 2, 1, Duplicate, "generic",
      "Copies the value of a key to a new key.", kStepByStep},
-    {"rename", 3, Use::kWrites, 1, 2, 1, Rename, "generic",
+    {"rename", 3, Use::kWrites, 1, 2, 1, RenameOver, "generic",
      "Renames a key and overwrites the destination.", kStepByStep},
-    {"renamenx", 3, Use::kWrites, 1, 2, 1, Rename, "generic",
+    {"renamenx", 3, Use::kWrites, 1, 2, 1, RenameIfFree, "generic",
      "Renames a key only when the target doesn't exist.", "keys of one slot"},
     {"smove", 4, Use::kWrites, 1, 2, 1, MoveMember, "set",
      "Moves a member from one set to another.", "keys of one slot"},

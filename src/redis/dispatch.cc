@@ -17,30 +17,22 @@
 namespace meridian::redis {
 namespace {
 
-// Scripts and WATCH make their own steps. Cursors and increment ids live outside of transactions.
 bool IsForSequencer(const Call& call) {
   const RedisCommand& command = *call.command;
   const bool has_keys = command.use == Use::kReads || command.use == Use::kWrites;
-  return call.database.is_sequenced && has_keys && command.group != "scripting" &&
-         command.name != "watch" && !command.name.ends_with("scan") &&
-         command.name != "meridian.incrby";
+  return call.database.is_sequenced && has_keys && !command.Has(kUnsequenced);
 }
 
-bool IsPlainSet(const Call& call) {
-  const ByteView name = call.command->name;
-  if (name != "set") return name == "setex" || name == "psetex" || name == "mset";
-  return std::none_of(call.words.begin() + 3, call.words.end(), [](const Bytes& word) {
+bool HasCondition(const Call& call) {
+  if (!call.command->Has(kTakesConditions)) return false;
+  return std::any_of(call.words.begin() + 3, call.words.end(), [](const Bytes& word) {
     return IsWord(word, "nx") || IsWord(word, "xx") || IsWord(word, "get") ||
            IsWord(word, "keepttl");
   });
 }
 
-// Without its sequencer, each read of a ranking would read and sort the whole set. That would also
-// happen to all readers at once while a new sequencer builds its index.
 bool WorksWithoutMajority(const Call& call) {
-  const ByteView name = call.command->name;
-  if (call.command->group == "sorted-set" && name != "zscore" && name != "zmscore") return false;
-  return !call.database.is_linearizable && (call.command->use == Use::kReads || IsPlainSet(call));
+  return !call.database.is_linearizable && call.command->Has(kMayFallBack) && !HasCondition(call);
 }
 
 bool LacksMajority(const api::ClientAnswer& answer) {
@@ -133,14 +125,8 @@ void SendStep(Call& call) {
 // DEL, EXISTS, MGET and MSET treat each key by itself, so they can be split by slot.
 class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
  public:
-  static bool Suits(const Call& call) {
-    const ByteView name = call.command->name;
-    return name == "del" || name == "unlink" || name == "exists" || name == "touch" ||
-           name == "mget" || name == "mset";
-  }
-
   explicit SplitCommand(const Call& call)
-      : is_mget_(call.command->name == "mget"),
+      : is_mget_(call.command->Has(kRepliesPerKey)),
         step_(static_cast<std::size_t>(call.command->key_step)) {
     std::map<std::uint16_t, std::vector<std::size_t>> by_slot;
     for (std::size_t i = 1; i < call.words.size(); i += step_) {
@@ -165,6 +151,8 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
   }
 
  private:
+  bool TakesValues() const { return step_ > 1; }
+
   void AppendKey(const Call& call, std::size_t place, std::vector<Bytes>& words) const {
     for (std::size_t i = 0; i < step_; ++i) words.push_back(call.words[place + i]);
   }
@@ -207,7 +195,7 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
   // What was written is not written again. A read begins anew.
   void FallBack(Call& call, std::vector<Bytes> rest) const {
     if (call.command->use == Use::kReads) return call.command->run(call);
-    if (call.command->name == "mset") {
+    if (TakesValues()) {
       call.words = std::move(rest);
       return call.command->run(call);
     }
@@ -218,7 +206,7 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
   }
 
   void ReplyTo(Call& call) const {
-    if (call.command->name == "mset") return call.reply.Ok();
+    if (TakesValues()) return call.reply.Ok();
     if (!is_mget_) return call.reply.Integer(count_);
     call.reply.Array(values_.size() - 1);
     for (const Bytes& value : values_) call.reply.Append(value);
@@ -251,7 +239,7 @@ void Dispatch(Call& call) {
   if (!IsForSequencer(call) || IsMalformed(call, KeysOf(*call.command, call.words))) {
     return RunInParts(call);
   }
-  if (SplitCommand::Suits(call)) return std::make_shared<SplitCommand>(call)->Send(call);
+  if (call.command->Has(kSplitsBySlot)) return std::make_shared<SplitCommand>(call)->Send(call);
   call.database.is_linearizable ? call.Fail(kCrossSlot) : RunInParts(call);
 }
 

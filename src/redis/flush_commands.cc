@@ -63,13 +63,11 @@ void FlushOn(Call& call, FlushPlace place) {
 }
 
 // ASYNC is accepted, but the reply waits all the same, so that OK means that the keys are gone.
-void Flush(Call& call) {
+void Flush(Call& call, std::vector<Database> databases) {
   const std::vector<Bytes>& words = call.words;
   const bool has_mode =
       words.size() == 2 && (IsWord(words[1], "sync") || IsWord(words[1], "async"));
   if (words.size() > 1 && !has_mode) return call.Fail(kSyntax);
-  std::vector<Database> databases = {call.database};
-  if (call.command->name == "flushall") databases = call.around->databases();
   std::erase_if(databases, [](const Database& database) { return database.space.empty(); });
   for (const Database& database : databases) {
     if (database.allows_flush) continue;
@@ -83,13 +81,21 @@ void Flush(Call& call) {
   call.Ask(std::move(notes), [databases](Call& logged) { FlushOn(logged, {databases}); });
 }
 
+void FlushAll(Call& call) {
+  Flush(call, call.around->databases());
+}
+
+void FlushDatabase(Call& call) {
+  Flush(call, {call.database});
+}
+
 constexpr ByteView kFlushDiffers = "needs allow_flush; deletes key by key; see Flushing";
 
 constexpr RedisCommand kFlushCommands[] = {
-    {"flushall", -1, Use::kAllKeys, 0, 0, 0, Flush, "server", "Deletes the keys of all databases.",
-     kFlushDiffers},
-    {"flushdb", -1, Use::kAllKeys, 0, 0, 0, Flush, "server", "Deletes the keys of the database.",
-     kFlushDiffers},
+    {"flushall", -1, Use::kAllKeys, 0, 0, 0, FlushAll, "server",
+     "Deletes the keys of all databases.", kFlushDiffers, kDeletesAllKeys | kNoMulti},
+    {"flushdb", -1, Use::kAllKeys, 0, 0, 0, FlushDatabase, "server",
+     "Deletes the keys of the database.", kFlushDiffers, kDeletesAllKeys | kNoMulti},
 };
 
 }  // namespace

@@ -5,15 +5,6 @@
 #include <utility>
 
 namespace meridian::redis {
-namespace {
-
-// These change what the commands behind them mean, or have no single reply.
-bool MayBeQueued(ByteView name) {
-  return name != "select" && name != "hello" && name != "auth" && name != "meridian.session" &&
-         name != "meridian.incrby" && !name.starts_with("flush") && !name.ends_with("subscribe");
-}
-
-}  // namespace
 
 std::vector<ByteView> Queued::Keys() const {
   std::vector<ByteView> keys;
@@ -33,15 +24,15 @@ Use Queued::use() const {
 }
 
 bool Multi::Admit(Call& call) {
-  const ByteView name = call.command->name;
-  if (name == "watch") return Watch(call);
-  if (name == "exec" || name == "discard") return Close(call);
-  if (name == "reset" || name == "quit" || (name == "unwatch" && !is_open_)) *this = {};
+  const MultiRole role = call.command->multi_role;
+  if (role == MultiRole::kWatch) return Watch(call);
+  if (role == MultiRole::kExecute || role == MultiRole::kDiscard) return Close(call);
+  if (role == MultiRole::kReset || (role == MultiRole::kUnwatch && !is_open_)) *this = {};
   if (!is_open_) {
-    is_open_ = name == "multi";
+    is_open_ = role == MultiRole::kOpen;
     return false;
   }
-  name == "multi" ? call.Fail("ERR MULTI calls can not be nested") : Queue(call);
+  role == MultiRole::kOpen ? call.Fail("ERR MULTI calls can not be nested") : Queue(call);
   return true;
 }
 
@@ -74,7 +65,7 @@ bool Multi::Close(Call& call) {
     return true;
   }
   Multi closed = std::exchange(*this, {});
-  if (call.command->name == "discard") return false;
+  if (call.command->multi_role == MultiRole::kDiscard) return false;
   if (closed.is_spoiled_) {
     call.Fail("EXECABORT Transaction discarded because of previous errors.");
   } else {
@@ -84,7 +75,7 @@ bool Multi::Close(Call& call) {
 }
 
 void Multi::Queue(Call& call) {
-  if (!MayBeQueued(call.command->name)) {
+  if (call.command->Has(kNoMulti)) {
     call.Fail("ERR Command not allowed inside a transaction");
     return Spoil();
   }

@@ -194,15 +194,16 @@ constexpr ByteView kOneSlot = "atomic in a region for keys of one slot; see Tran
 
 constexpr RedisCommand kMultiCommands[] = {
     {"discard", 1, Use::kConnection, 0, 0, 0, Confirm, "transactions", "Discards a transaction.",
-     ""},
+     "", 0, MultiRole::kDiscard},
     {"exec", 1, Use::kNoKeys, 0, 0, 0, Execute, "transactions",
-     "Executes all commands in a transaction.", kOneSlot},
+     "Executes all commands in a transaction.", kOneSlot, 0, MultiRole::kExecute},
     {"multi", 1, Use::kConnection, 0, 0, 0, Confirm, "transactions", "Starts a transaction.",
-     kOneSlot},
+     kOneSlot, 0, MultiRole::kOpen},
     {"unwatch", 1, Use::kConnection, 0, 0, 0, Confirm, "transactions",
-     "Forgets about watched keys.", ""},
+     "Forgets about watched keys.", "", 0, MultiRole::kUnwatch},
     {"watch", -2, Use::kReads, 1, -1, 1, WatchKeys, "transactions",
-     "Makes a transaction depend on keys being unchanged.", kOneSlot},
+     "Makes a transaction depend on keys being unchanged.", kOneSlot, kUnsequenced,
+     MultiRole::kWatch},
 };
 
 }  // namespace

@@ -77,12 +77,12 @@ Bytes RunProgram(ByteView bytes, Moment now, api::Transaction& data, CpuClock cl
 }  // namespace
 
 bool MayRunInside(const RedisCommand& command) {
-  if (command.name == "ping" || command.name == "echo" || command.name == "time") return true;
-  return (command.use == Use::kReads || command.use == Use::kWrites) && command.name != "watch";
+  const bool has_keys = command.use == Use::kReads || command.use == Use::kWrites;
+  return command.Has(kRunsInside) || (has_keys && command.multi_role == MultiRole::kQueued);
 }
 
 bool IsWriteCommand(const RedisCommand& command) {
-  return command.use == Use::kWrites && command.group != "scripting";
+  return command.use == Use::kWrites && !command.Has(kScript);
 }
 
 Bytes RunInside(const Call& outer, std::vector<Bytes> words, Resp resp) {
@@ -110,7 +110,7 @@ api::Interpreter ProgramInterpreter(CpuClock clock) {
 api::Transact TransactOf(const Call& call, Program program) {
   program.is_resp3 = call.reply.resp() == Resp::k3;
   for (const std::vector<Bytes>& words : program.commands) {
-    program.may_publish |= FindCommand(words[0])->group == "scripting" && MayPublish(call);
+    program.may_publish |= FindCommand(words[0])->Has(kScript) && MayPublish(call);
   }
   return TransactOf(call.database.space, std::move(program));
 }

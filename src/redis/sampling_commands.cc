@@ -35,7 +35,7 @@ void ReplyWithSample(Call& call, const Sample& sample) {
   const bool has_values = call.words.size() == 4;
   const bool has_pairs = has_values && call.reply.resp() == Resp::k3;
   const std::size_t entries = sample.size() * (has_values && !has_pairs ? 2 : 1);
-  call.command->name == "spop" ? call.reply.Set(entries) : call.reply.Array(entries);
+  call.command->use == Use::kWrites ? call.reply.Set(entries) : call.reply.Array(entries);
   for (const api::ListedElement* const element : sample) {
     if (has_pairs) call.reply.Array(2);
     call.reply.Text(element->name);
@@ -45,12 +45,12 @@ void ReplyWithSample(Call& call, const Sample& sample) {
 }
 
 // Nothing, and the client is told, when the words are not right.
-std::optional<std::int64_t> SampleSizeOf(Call& call, std::int64_t least) {
-  const bool has_values = call.command->group == "hash" && call.words.size() == 4 &&
-                          IsWord(call.words[3], "withvalues");
+std::optional<std::int64_t> SampleSizeOf(Call& call, Shape shape, std::int64_t least) {
+  const bool has_values =
+      shape == Shape::kHash && call.words.size() == 4 && IsWord(call.words[3], "withvalues");
   const std::optional<std::int64_t> count = call.words.size() == 2 ? 1 : IntegerIn(call.words[2]);
   if (count && *count >= least && (call.words.size() <= 3 || has_values)) return count;
-  const bool has_extra_words = call.command->group == "set" && call.words.size() > 3;
+  const bool has_extra_words = shape == Shape::kSet && call.words.size() > 3;
   if (has_extra_words || (count && *count >= least)) {
     call.Fail(kSyntax);
   } else if (least == 0) {
@@ -106,15 +106,15 @@ void TakeSample(Call& call, Shape shape, std::int64_t count, const SampleThen& t
   });
 }
 
+template <Shape kShape>
 void ShowSample(Call& call) {
-  const std::optional<std::int64_t> count = SampleSizeOf(call, -kRepeatedMax);
+  const std::optional<std::int64_t> count = SampleSizeOf(call, kShape, -kRepeatedMax);
   if (!count) return;
-  TakeSample(call, call.command->group == "hash" ? Shape::kHash : Shape::kSet, *count,
-             ReplyWithSample);
+  TakeSample(call, kShape, *count, ReplyWithSample);
 }
 
 void PopSample(Call& call) {
-  const std::optional<std::int64_t> count = SampleSizeOf(call, 0);
+  const std::optional<std::int64_t> count = SampleSizeOf(call, Shape::kSet, 0);
   if (!count || SendInOrder(call)) return;
   TakeSample(call, Shape::kSet, *count, [](Call& read, const Sample& sample) {
     ReplyWithSample(read, sample);
@@ -129,12 +129,14 @@ void PopSample(Call& call) {
 }
 
 constexpr RedisCommand kSamplingCommands[] = {
-    {"hrandfield", -2, Use::kReads, 1, 1, 1, ShowSample, "hash", "Returns random fields.",
-     "more than 10,000 at once read the whole key, up to 64 MiB"},
+    {"hrandfield", -2, Use::kReads, 1, 1, 1, ShowSample<Shape::kHash>, "hash",
+     "Returns random fields.", "more than 10,000 at once read the whole key, up to 64 MiB",
+     kMayFallBack},
     {"spop", -2, Use::kWrites, 1, 1, 1, PopSample, "set", "Removes and returns random members.",
      "up to 10,000 at once from a larger set; two regions may pop the same one"},
-    {"srandmember", -2, Use::kReads, 1, 1, 1, ShowSample, "set", "Returns random members.",
-     "more than 10,000 at once read the whole key, up to 64 MiB"},
+    {"srandmember", -2, Use::kReads, 1, 1, 1, ShowSample<Shape::kSet>, "set",
+     "Returns random members.", "more than 10,000 at once read the whole key, up to 64 MiB",
+     kMayFallBack},
 };
 
 }  // namespace

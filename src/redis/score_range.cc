@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <utility>
 
+#include "redis/command_table.h"
 #include "redis/lookups.h"
 #include "redis/text.h"
 
@@ -45,10 +46,9 @@ std::size_t CountBelow(const Ranking& ranking, RangeBy by, const RangeBound& bou
   });
 }
 
-// Returns an error, or nothing. Only ZRANGE and ZRANGESTORE choose their order by options.
-ByteView ReadRangeOptions(const Call& call, std::size_t place, ScoreRange& range) {
-  const bool stores = call.command->name == "zrangestore";
-  const bool chooses = stores || call.command->name == "zrange";
+// Returns an error, or nothing.
+ByteView ReadRangeOptions(const Call& call, std::size_t place, bool chooses, ScoreRange& range) {
+  const bool stores = call.command->Has(kStores);
   for (const std::vector<Bytes>& words = call.words; place < words.size(); ++place) {
     const Bytes& word = words[place];
     if (!stores && IsWord(word, "withscores")) {
@@ -98,12 +98,10 @@ RankSpan ScoreRange::RanksIn(const Ranking& ranking) const {
   return {is_reversed ? end - skipped - count : begin + skipped, count};
 }
 
-std::optional<ScoreRange> ScoreRangeOf(Call& call, std::size_t place) {
-  const ByteView name = call.command->name;
-  ScoreRange range{.is_reversed = name.starts_with("zrev")};
-  if (name.ends_with("byscore") || name == "zcount") range.by = RangeBy::kScore;
-  if (name.ends_with("bylex") || name == "zlexcount") range.by = RangeBy::kName;
-  if (const ByteView error = ReadRangeOptions(call, place + 2, range); !error.empty()) {
+std::optional<ScoreRange> ScoreRangeOf(Call& call, std::size_t place, RangeForm form) {
+  ScoreRange range{.by = form.by, .is_reversed = form.is_reversed};
+  const ByteView error = ReadRangeOptions(call, place + 2, form.takes_order, range);
+  if (!error.empty()) {
     call.Fail(error);
     return std::nullopt;
   }

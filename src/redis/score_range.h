@@ -15,6 +15,13 @@ namespace meridian::redis {
 
 enum class RangeBy : std::uint8_t { kRank, kScore, kName };
 
+// How a command means its bounds.
+struct RangeForm {
+  RangeBy by = RangeBy::kRank;
+  bool is_reversed = false;
+  bool takes_order = false;  // The options REV, BYSCORE and BYLEX choose the other two.
+};
+
 // One end of a range.
 struct RangeBound {
   std::int64_t rank = 0;
@@ -42,8 +49,8 @@ struct ScoreRange {
   std::int64_t limit = -1;  // There is none if it is negative.
 };
 
-// Reads the two bounds at `place` and the options behind them. The command's name says what they
-// mean. Returns nothing, and fails the call, if they are wrong.
-std::optional<ScoreRange> ScoreRangeOf(Call& call, std::size_t place);
+// Reads the two bounds at `place` and the options behind them. Returns nothing, and fails the call,
+// if they are wrong.
+std::optional<ScoreRange> ScoreRangeOf(Call& call, std::size_t place, RangeForm form);
 
 }  // namespace meridian::redis

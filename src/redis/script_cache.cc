@@ -3,6 +3,7 @@
 #include <openssl/sha.h>
 #include <array>
 
+#include "redis/command_table.h"
 #include "redis/text.h"
 
 namespace meridian::redis {
@@ -60,10 +61,13 @@ bool ScriptCache::Has(ByteView sha) const {
 }
 
 void ScriptCache::Resolve(std::vector<Bytes>& words, bool is_reader) {
-  const Bytes name = Lower(words[0]);
-  if (name == "eval" || name == "eval_ro") Add(words[1], is_reader);
-  if (!name.starts_with("evalsha") || !Find(Lower(words[1]), &words[1])) return;
-  words[0] = name == "evalsha" ? "eval" : "eval_ro";
+  const RedisCommand* const command = FindCommand(words[0]);
+  if (command == nullptr || !command->Has(kScript) || command->use == Use::kConnection) return;
+  if (!command->Has(kByDigest)) {
+    Add(words[1], is_reader);
+  } else if (Find(Lower(words[1]), &words[1])) {
+    words[0] = command->use == Use::kWrites ? "eval" : "eval_ro";
+  }
 }
 
 }  // namespace meridian::redis

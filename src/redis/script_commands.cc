@@ -71,10 +71,10 @@ class ScriptCalls {
     if (command == nullptr) return Refuse(ObjectionToWords(command, words));
     if (!SuitsArity(*command, words.size()))
       return ErrorReply("ERR Wrong number of args calling Redis command from script");
-    if (command->group == "scripting") return ErrorReply(kNotInScripts);
+    if (command->Has(kScript)) return ErrorReply(kNotInScripts);
     if (command->use == Use::kWrites && !may_write_)
       return ErrorReply("ERR Write commands are not allowed from read-only scripts.");
-    if (command->name.ends_with("publish")) return Publish(*command, words);
+    if (command->Has(kPublishes)) return Publish(*command, words);
     if (!MayRunInside(*command)) return Refuse(kNotInScripts);
     const auto is_near = [this](ByteView key) { return call_->transaction->SharesSlot(key); };
     if (!std::ranges::all_of(KeysOf(*command, words), is_near))
@@ -107,7 +107,7 @@ class ScriptCalls {
     call_->client->held_bytes += words[1].size() + words[2].size();
     if (held.size() >= kHeldMessagesMax || call_->client->held_bytes > kHeldBytesMax)
       return Refuse("ERR a transaction publishes at most 1,000 messages, of 1 MiB together");
-    const Topic topic = command.name == "publish" ? Topic::kChannel : Topic::kShard;
+    const Topic topic = command.Has(kShardChannel) ? Topic::kShard : Topic::kChannel;
     held.push_back(Encode(Question{Question::Kind::kTell, topic, {words[1], words[2]}}));
     return ":0\r\n";
   }
@@ -126,7 +126,7 @@ void Evaluate(Call& call) {
     return call.Fail("ERR Number of keys can't be greater than number of args");
   if (call.around->scripts != nullptr)
     call.around->scripts->Resolve(call.words, IsReadOnly(*call.client));
-  if (Lower(call.words[0]).starts_with("evalsha"))
+  if (FindCommand(call.words[0])->Has(kByDigest))
     return call.Fail("NOSCRIPT No matching script. Please use EVAL.");
   const Shebang shebang = ShebangOf(call.words[1]);
   const bool is_read_only = call.command->use != Use::kWrites;
@@ -169,16 +169,18 @@ void AboutScripts(Call& call) {
 constexpr ByteView kScripted = "atomic in a region, for keys of one slot; see Scripts";
 
 constexpr RedisCommand kScriptCommands[] = {
-    {"eval", -3, Use::kWrites, 3, 0, 1, Evaluate, "scripting", "Executes a Lua script.", kScripted},
+    {"eval", -3, Use::kWrites, 3, 0, 1, Evaluate, "scripting", "Executes a Lua script.", kScripted,
+     kScript | kUnsequenced},
     {"eval_ro", -3, Use::kReads, 3, 0, 1, Evaluate, "scripting", "Executes a read-only Lua script.",
-     kScripted},
+     kScripted, kScript | kUnsequenced},
     {"evalsha", -3, Use::kWrites, 3, 0, 1, Evaluate, "scripting",
-     "Executes a Lua script by its SHA1.", kScripted},
+     "Executes a Lua script by its SHA1.", kScripted, kScript | kByDigest | kUnsequenced},
     {"evalsha_ro", -3, Use::kReads, 3, 0, 1, Evaluate, "scripting",
-     "Executes a read-only Lua script by its SHA1.", kScripted},
+     "Executes a read-only Lua script by its SHA1.", kScripted, kScript | kByDigest | kUnsequenced},
     {"script", -2, Use::kConnection, 0, 0, 0, AboutScripts, "scripting",
      "A container for Lua script commands.",
-     "LOAD, EXISTS and FLUSH, of the node that is asked; a script is compiled when it is run"},
+     "LOAD, EXISTS and FLUSH, of the node that is asked; a script is compiled when it is run",
+     kScript},
 };
 
 }  // namespace

@@ -48,7 +48,7 @@ void Configure(Call& call) {
 }
 
 void Describe(Reply& reply, const RedisCommand& command) {
-  const bool writes = command.use == Use::kWrites || command.name.starts_with("flush");
+  const bool writes = command.use == Use::kWrites || command.Has(kDeletesAllKeys);
   const bool is_data = command.use != Use::kConnection;
   reply.Array(10);
   reply.Text(command.name);
@@ -88,7 +88,7 @@ void ExplainChosen(Call& call) {
     call.reply.Text(command->name);
     call.reply.Map(3);
     for (const ByteView text : {ByteView("summary"), command->summary, ByteView("since"),
-                                kFirstRelease, ByteView("group"), command->group}) {
+                                kFirstRelease, ByteView("group"), ByteView(command->group)}) {
       call.reply.Text(text);
     }
   }
@@ -118,8 +118,9 @@ constexpr RedisCommand kServerCommands[] = {
      "only GET, for settings that clients check; configuration is in the topology file"},
     {"info", -1, Use::kConnection, 0, 0, 0, ReplyWithInfo, "server",
      "Returns information and statistics about the server.",
-     "the fields that clients check; see HTTP /metrics for more"},
-    {"time", 1, Use::kConnection, 0, 0, 0, TellTime, "server", "Returns the server time.", ""},
+     "the fields that clients check; see HTTP /metrics for more", kMayCountKeys},
+    {"time", 1, Use::kConnection, 0, 0, 0, TellTime, "server", "Returns the server time.", "",
+     kRunsInside},
 };
 
 }  // namespace

@@ -91,17 +91,19 @@ void ScanMembers(Call& call) {
 constexpr RedisCommand kSetCommands[] = {
     {"sadd", -3, Use::kWrites, 1, 1, 1, AddMembers, "set", "Adds one or more members to a set.",
      "an add wins over a concurrent remove in another region"},
-    {"scard", 2, Use::kReads, 1, 1, 1, CountMembers, "set", "Returns the number of members.", ""},
+    {"scard", 2, Use::kReads, 1, 1, 1, CountMembers, "set", "Returns the number of members.", "",
+     kMayFallBack},
     {"sismember", 3, Use::kReads, 1, 1, 1, HasMember, "set",
-     "Determines whether a member belongs to a set.", ""},
+     "Determines whether a member belongs to a set.", "", kMayFallBack},
     {"smembers", 2, Use::kReads, 1, 1, 1, AllMembers, "set", "Returns all members of a set.",
-     "up to 64 MiB; sorted bytewise"},
+     "up to 64 MiB; sorted bytewise", kMayFallBack},
     {"smismember", -3, Use::kReads, 1, 1, 1, HasMembers, "set",
-     "Determines whether members belong to a set.", ""},
+     "Determines whether members belong to a set.", "", kMayFallBack},
     {"srem", -3, Use::kWrites, 1, 1, 1, RemoveMembers, "set",
      "Removes one or more members from a set.", "a concurrent add in another region survives"},
     {"sscan", -3, Use::kReads, 1, 1, 1, ScanMembers, "set", "Iterates over members of a set.",
-     "a cursor works on another node only for clients with write access to all namespaces"},
+     "a cursor works on another node only for clients with write access to all namespaces",
+     kUnsequenced},
 };
 
 }  // namespace

@@ -8,23 +8,28 @@
 
 #include "base/double_text.h"
 #include "redis/command_table.h"
+#include "redis/set_operation.h"
 #include "redis/sorted_sets.h"
 #include "redis/text.h"
 
 namespace meridian::redis {
 namespace {
 
+// What becomes of the combined members.
+enum class Yield : std::uint8_t { kReply, kStore, kCount };
+
 class Combination : public std::enable_shared_from_this<Combination> {
  public:
-  explicit Combination(const Call& call)
-      : name_(call.command->name), first_key_(name_.ends_with("store") ? 3 : 2) {}
+  Combination(SetOperation operation, Yield yield)
+      : operation_(operation), yield_(yield), first_key_(yield == Yield::kStore ? 3 : 2) {}
 
   // Redis looks at the types of the keys before it reads the options.
   void Start(Call& call) {
     const std::optional<std::int64_t> count = IntegerIn(call.words[first_key_ - 1]);
     if (!count) return call.Fail(kNoInteger);
     if (*count < 1) {
-      return call.Fail("ERR at least 1 input key is needed for '" + Bytes(name_) + "' command");
+      return call.Fail("ERR at least 1 input key is needed for '" + Bytes(call.command->name) +
+                       "' command");
     }
     if (std::cmp_greater(*count, call.words.size() - first_key_)) return call.Fail(kSyntax);
     sources_.resize(static_cast<std::size_t>(*count));
@@ -61,8 +66,8 @@ class Combination : public std::enable_shared_from_this<Combination> {
   }
 
   ByteView ReadOptions(std::span<const Bytes> words) {
-    const bool counts = name_ == "zintercard";
-    const bool weighs = !counts && !name_.starts_with("zdiff");
+    const bool counts = yield_ == Yield::kCount;
+    const bool weighs = !counts && operation_ != SetOperation::kDifference;
     for (std::size_t i = 0; i < words.size(); ++i) {
       const std::size_t left = words.size() - i - 1;
       if (weighs && left >= sources_.size() && IsWord(words[i], "weights")) {
@@ -80,7 +85,7 @@ class Combination : public std::enable_shared_from_this<Combination> {
       } else if (counts && left >= 1 && IsWord(words[i], "limit")) {
         limit_ = IntegerIn(words[++i]).value_or(-1);
         if (limit_ < 0) return "ERR LIMIT can't be negative";
-      } else if (!counts && !name_.ends_with("store") && IsWord(words[i], "withscores")) {
+      } else if (yield_ == Yield::kReply && IsWord(words[i], "withscores")) {
         with_scores_ = true;
       } else {
         return kSyntax;
@@ -123,13 +128,13 @@ class Combination : public std::enable_shared_from_this<Combination> {
   }
 
   void Combine(Scores& result, const Source& source) const {
-    if (name_.starts_with("zunion")) {
+    if (operation_ == SetOperation::kUnion) {
       for (const auto& [name, score] : source.scores) {
         const double weighted = OrZeroIfNan(score * source.weight);
         const auto [at, is_new] = result.try_emplace(name, weighted);
         if (!is_new) at->second = Aggregated(at->second, weighted);
       }
-    } else if (name_.starts_with("zdiff")) {
+    } else if (operation_ == SetOperation::kDifference) {
       for (const auto& [name, score] : source.scores) result.erase(name);
     } else {
       std::erase_if(result, [&](const auto& one) { return !source.scores.contains(one.first); });
@@ -141,23 +146,24 @@ class Combination : public std::enable_shared_from_this<Combination> {
 
   // The smallest source comes first, as in Redis, so that sums are rounded alike.
   void End(Call& call) {
-    if (!name_.starts_with("zdiff")) {
+    if (operation_ != SetOperation::kDifference) {
       std::ranges::stable_sort(sources_, {}, [](const Source& one) { return one.scores.size(); });
     }
     Scores result = std::move(sources_.front().scores);
     for (auto& [name, score] : result) score = OrZeroIfNan(score * sources_.front().weight);
     for (const Source& source : std::span(sources_).subspan(1)) Combine(result, source);
-    if (name_ == "zintercard") {
+    if (yield_ == Yield::kCount) {
       return call.reply.Integer(std::min(std::ssize(result), limit_ == 0 ? INT64_MAX : limit_));
     }
     std::vector<ScoredName> members;
     for (const auto& [name, score] : result) members.push_back({score, name});
-    if (name_.ends_with("store")) return StoreMembers(call, call.words[1], members);
+    if (yield_ == Yield::kStore) return StoreMembers(call, call.words[1], members);
     std::ranges::sort(members, std::less<>());
     ReplyWithMembers(call, members, with_scores_);
   }
 
-  const ByteView name_;
+  const SetOperation operation_;
+  const Yield yield_;
   const std::size_t first_key_;
   std::vector<Source> sources_;
   Aggregate aggregate_ = Aggregate::kSum;
@@ -166,32 +172,39 @@ class Combination : public std::enable_shared_from_this<Combination> {
   std::size_t bytes_ = 0;
 };
 
+template <SetOperation kOperation, Yield kYield>
 void CombineScored(Call& call) {
-  std::make_shared<Combination>(call)->Start(call);
+  std::make_shared<Combination>(kOperation, kYield)->Start(call);
 }
 
+template <SetOperation kOperation, Yield kYield = Yield::kReply>
 constexpr RedisCommand Combining(ByteView name, ByteView summary) {
-  const bool stores = name.ends_with("store");
+  const bool stores = kYield == Yield::kStore;
   return {name,
           stores ? -4 : -3,
           stores ? Use::kWrites : Use::kReads,
           stores ? 3 : 2,
           0,
           1,
-          IfFinalized<CombineScored>,
+          IfFinalized<CombineScored<kOperation, kYield>>,
           "sorted-set",
           summary,
-          stores ? kStepByStep : "reads each set whole, up to 64 MiB"};
+          stores ? kStepByStep : "reads each set whole, up to 64 MiB",
+          stores ? kStores : Flags{}};
 }
 
 constexpr RedisCommand kSortedAlgebraCommands[] = {
-    Combining("zdiff", "Returns the difference of sorted sets."),
-    Combining("zdiffstore", "Stores the difference of sorted sets."),
-    Combining("zinter", "Returns the intersection of sorted sets."),
-    Combining("zintercard", "Returns the size of the intersection of sorted sets."),
-    Combining("zinterstore", "Stores the intersection of sorted sets."),
-    Combining("zunion", "Returns the union of sorted sets."),
-    Combining("zunionstore", "Stores the union of sorted sets."),
+    Combining<SetOperation::kDifference>("zdiff", "Returns the difference of sorted sets."),
+    Combining<SetOperation::kDifference, Yield::kStore>("zdiffstore",
+                                                        "Stores the difference of sorted sets."),
+    Combining<SetOperation::kIntersection>("zinter", "Returns the intersection of sorted sets."),
+    Combining<SetOperation::kIntersection, Yield::kCount>(
+        "zintercard", "Returns the size of the intersection of sorted sets."),
+    Combining<SetOperation::kIntersection, Yield::kStore>(
+        "zinterstore", "Stores the intersection of sorted sets."),
+    Combining<SetOperation::kUnion>("zunion", "Returns the union of sorted sets."),
+    Combining<SetOperation::kUnion, Yield::kStore>("zunionstore",
+                                                   "Stores the union of sorted sets."),
 };
 
 }  // namespace

@@ -21,6 +21,16 @@ namespace {
 
 constexpr api::Kind kSorted = api::Kind::kSortedSet;
 
+constexpr RangeForm kByRank{RangeBy::kRank};
+constexpr RangeForm kByScore{RangeBy::kScore};
+constexpr RangeForm kByName{RangeBy::kName};
+constexpr RangeForm kByRankDescending{RangeBy::kRank, true};
+constexpr RangeForm kByScoreDescending{RangeBy::kScore, true};
+constexpr RangeForm kByNameDescending{RangeBy::kName, true};
+constexpr RangeForm kByOptions{.takes_order = true};
+
+enum class FromEnd : std::uint8_t { kLowest, kHighest };
+
 struct AddFlags {
   // Whether the member is to get this score.
   bool Allows(std::optional<double> before, double after) const {
@@ -37,8 +47,8 @@ struct AddFlags {
   std::size_t first_pair = 2;
 };
 
-AddFlags AddFlagsOf(const Call& call) {
-  AddFlags flags{.increments = call.command->name == "zincrby"};
+AddFlags AddFlagsOf(const Call& call, bool increments) {
+  AddFlags flags{.increments = increments};
   for (; flags.first_pair < call.words.size(); ++flags.first_pair) {
     const Bytes& word = call.words[flags.first_pair];
     bool* const flag = IsWord(word, "nx")     ? &flags.only_new
@@ -145,8 +155,7 @@ void IncreaseScore(Call& call, const AddFlags& flags) {
   });
 }
 
-void AddScored(Call& call) {
-  const AddFlags flags = AddFlagsOf(call);
+void WriteScored(Call& call, const AddFlags& flags) {
   if (const ByteView why = ObjectionToAdd(call, flags); !why.empty()) return call.Fail(why);
   if (flags.increments && SendInOrder(call)) return;
   std::vector<api::Command> reads;
@@ -156,6 +165,14 @@ void AddScored(Call& call) {
   AskUnlessOther(call, call.words[1], Shape::kSortedSet, std::move(reads), [flags](Call& read) {
     flags.increments ? IncreaseScore(read, flags) : SetScores(read, flags);
   });
+}
+
+void AddScored(Call& call) {
+  WriteScored(call, AddFlagsOf(call, false));
+}
+
+void IncrementScored(Call& call) {
+  WriteScored(call, AddFlagsOf(call, true));
 }
 
 void RemoveScored(Call& call) {
@@ -168,12 +185,20 @@ void RemoveScored(Call& call) {
   });
 }
 
+void ReplyWithScores(Call& call, const Texts& scores) {
+  for (const std::optional<Bytes>& score : scores) {
+    score ? call.reply.Double(DoubleIn(*score).value_or(0)) : call.reply.Null();
+  }
+}
+
+void ShowScore(Call& call) {
+  ReadFields(call, call.words[1], {call.words[2]}, ReplyWithScores, Shape::kSortedSet);
+}
+
 void ShowScores(Call& call) {
   const auto reply = [](Call& read, const Texts& scores) {
-    if (read.command->name == "zmscore") read.reply.Array(scores.size());
-    for (const std::optional<Bytes>& score : scores) {
-      score ? read.reply.Double(DoubleIn(*score).value_or(0)) : read.reply.Null();
-    }
+    read.reply.Array(scores.size());
+    ReplyWithScores(read, scores);
   };
   ReadFields(call, call.words[1], {call.words.begin() + 2, call.words.end()}, reply,
              Shape::kSortedSet);
@@ -197,6 +222,7 @@ std::optional<ScoredName> FindIn(const Ranking& ranking, ScoredName member) {
   return at == found.end() ? std::nullopt : std::optional(*at);
 }
 
+template <FromEnd kEnd>
 void ShowRank(Call& call) {
   const bool with_score = call.words.size() == 4 && IsWord(call.words[3], "withscore");
   if (call.words.size() > 3 && !with_score) return call.Fail(kSyntax);
@@ -210,7 +236,7 @@ void ShowRank(Call& call) {
       const std::optional<ScoredName> member = FindIn(ranking, {score, ranked.words[2]});
       if (!member) return reply_null(ranked);
       const std::size_t rank = ranking.RankOf(*member);
-      const bool is_reversed = ranked.command->name == "zrevrank";
+      const bool is_reversed = kEnd == FromEnd::kHighest;
       if (with_score) ranked.reply.Array(2);
       ranked.reply.Integer(
           static_cast<std::int64_t>(is_reversed ? ranking.size() - 1 - rank : rank));
@@ -220,17 +246,19 @@ void ShowRank(Call& call) {
   ReadFields(call, call.words[1], {call.words[2]}, find, Shape::kSortedSet);
 }
 
+template <RangeForm kForm>
 void CountRange(Call& call) {
-  const std::optional<ScoreRange> range = ScoreRangeOf(call, 2);
+  const std::optional<ScoreRange> range = ScoreRangeOf(call, 2, kForm);
   if (!range) return;
   ReadRanking(call, call.words[1], [range = *range](Call& read, const Ranking& ranking) {
     read.reply.Integer(static_cast<std::int64_t>(range.RanksIn(ranking).count));
   });
 }
 
+template <RangeForm kForm>
 void ShowOrStoreRange(Call& call) {
-  const bool stores = call.command->name == "zrangestore";
-  const std::optional<ScoreRange> range = ScoreRangeOf(call, stores ? 3 : 2);
+  const bool stores = call.command->Has(kStores);
+  const std::optional<ScoreRange> range = ScoreRangeOf(call, stores ? 3 : 2, kForm);
   if (!range) return;
   ReadRanking(call, call.words[stores ? 2 : 1],
               [stores, range = *range](Call& read, const Ranking& ranking) {
@@ -257,8 +285,9 @@ void RemoveAll(Call& call, const Bytes& key, std::span<const ScoredName> members
   ClearScored(call, key, std::move(clears));
 }
 
+template <RangeForm kForm>
 void RemoveRange(Call& call) {
-  const std::optional<ScoreRange> range = ScoreRangeOf(call, 2);
+  const std::optional<ScoreRange> range = ScoreRangeOf(call, 2, kForm);
   if (!range) return;
   ReadRanking(call, call.words[1], [range = *range](Call& read, const Ranking& ranking) {
     static constexpr std::size_t kMembersWorthAMark = 1000;
@@ -281,6 +310,7 @@ std::optional<std::vector<ScoredName>> MembersAtEnd(Call& call, const Ranking& r
   return members;
 }
 
+template <FromEnd kEnd>
 void PopScored(Call& call) {
   if (call.words.size() > 3) return call.Fail(kSyntax);
   const bool has_count = call.words.size() == 3;
@@ -288,7 +318,7 @@ void PopScored(Call& call) {
   if (count < 0) return call.Fail("ERR value is out of range, must be positive");
   if (SendInOrder(call)) return;
   ReadRanking(call, call.words[1], [=](Call& read, const Ranking& ranking) {
-    const auto members = MembersAtEnd(read, ranking, count, read.command->name == "zpopmax");
+    const auto members = MembersAtEnd(read, ranking, count, kEnd == FromEnd::kHighest);
     if (!members) return;
     if (has_count || members->empty()) {
       ReplyWithMembers(read, *members, true);
@@ -374,56 +404,67 @@ void DrawScored(Call& call) {
 
 template <void (*kRun)(Call&)>
 constexpr RedisCommand OnSortedSet(ByteView name, int arity, Use use, ByteView summary,
-                                   ByteView differs = "") {
-  return {name, arity, use, 1, 1, 1, IfFinalized<kRun>, "sorted-set", summary, differs};
+                                   ByteView differs = "", Flags flags = 0) {
+  return {name, arity, use, 1, 1, 1, IfFinalized<kRun>, "sorted-set", summary, differs, flags};
 }
 
 constexpr ByteView kRangeLimit = "up to 64 MiB";
 constexpr ByteView kRemoveLoses = "a concurrent add or increment in another region survives";
 constexpr ByteView kPopLimit = "up to 10,000 at once; two regions may pop the same one";
 
+// Only reads of single scores fall back. Without its sequencer, each read of a ranking would sort
+// the whole set, and that for all readers at once while a new sequencer builds its index.
 constexpr RedisCommand kSortedSetCommands[] = {
     OnSortedSet<AddScored>("zadd", -4, Use::kWrites, "Adds members, or sets their scores.",
                            "across regions the last writer wins, even with NX, GT or LT"),
     OnSortedSet<CountScored>("zcard", 2, Use::kReads, "Returns the number of members."),
-    OnSortedSet<CountRange>("zcount", 4, Use::kReads, "Counts the members in a range of scores."),
-    OnSortedSet<AddScored>("zincrby", 4, Use::kWrites, "Increments the score of a member.",
-                           "regions add up their increments; the last digits may differ"),
-    OnSortedSet<CountRange>("zlexcount", 4, Use::kReads, "Counts the members in a range of names."),
+    OnSortedSet<CountRange<kByScore>>("zcount", 4, Use::kReads,
+                                      "Counts the members in a range of scores."),
+    OnSortedSet<IncrementScored>("zincrby", 4, Use::kWrites, "Increments the score of a member.",
+                                 "regions add up their increments; the last digits may differ"),
+    OnSortedSet<CountRange<kByName>>("zlexcount", 4, Use::kReads,
+                                     "Counts the members in a range of names."),
     {"zmpop", -4, Use::kWrites, 2, 0, 1, IfFinalized<PopFromAny>, "sorted-set",
      "Pops members from the first sorted set that has any.", "as ZPOPMIN, for keys of one slot"},
-    OnSortedSet<ShowScores>("zmscore", -3, Use::kReads, "Returns the scores of members."),
-    OnSortedSet<PopScored>("zpopmax", -2, Use::kWrites, "Pops the highest members.", kPopLimit),
-    OnSortedSet<PopScored>("zpopmin", -2, Use::kWrites, "Pops the lowest members.", kPopLimit),
+    OnSortedSet<ShowScores>("zmscore", -3, Use::kReads, "Returns the scores of members.", "",
+                            kMayFallBack),
+    OnSortedSet<PopScored<FromEnd::kHighest>>("zpopmax", -2, Use::kWrites,
+                                              "Pops the highest members.", kPopLimit),
+    OnSortedSet<PopScored<FromEnd::kLowest>>("zpopmin", -2, Use::kWrites,
+                                             "Pops the lowest members.", kPopLimit),
     OnSortedSet<DrawScored>("zrandmember", -2, Use::kReads, "Returns random members.",
                             "up to 1,000,000 repeats"),
-    OnSortedSet<ShowOrStoreRange>("zrange", -4, Use::kReads, "Returns a range.", kRangeLimit),
-    OnSortedSet<ShowOrStoreRange>("zrangebylex", -4, Use::kReads, "Returns a range of names.",
-                                  kRangeLimit),
-    OnSortedSet<ShowOrStoreRange>("zrangebyscore", -4, Use::kReads, "Returns a range of scores.",
-                                  kRangeLimit),
-    {"zrangestore", -5, Use::kWrites, 1, 2, 1, IfFinalized<ShowOrStoreRange>, "sorted-set",
-     "Stores a range in another key.", kStepByStep},
-    OnSortedSet<ShowRank>("zrank", -3, Use::kReads, "Returns the rank of a member."),
+    OnSortedSet<ShowOrStoreRange<kByOptions>>("zrange", -4, Use::kReads, "Returns a range.",
+                                              kRangeLimit),
+    OnSortedSet<ShowOrStoreRange<kByName>>("zrangebylex", -4, Use::kReads,
+                                           "Returns a range of names.", kRangeLimit),
+    OnSortedSet<ShowOrStoreRange<kByScore>>("zrangebyscore", -4, Use::kReads,
+                                            "Returns a range of scores.", kRangeLimit),
+    {"zrangestore", -5, Use::kWrites, 1, 2, 1, IfFinalized<ShowOrStoreRange<kByOptions>>,
+     "sorted-set", "Stores a range in another key.", kStepByStep, kStores},
+    OnSortedSet<ShowRank<FromEnd::kLowest>>("zrank", -3, Use::kReads,
+                                            "Returns the rank of a member."),
     OnSortedSet<RemoveScored>("zrem", -3, Use::kWrites, "Removes members.", kRemoveLoses),
-    OnSortedSet<RemoveRange>("zremrangebylex", 4, Use::kWrites, "Removes a range of names.",
-                             kRemoveLoses),
-    OnSortedSet<RemoveRange>("zremrangebyrank", 4, Use::kWrites, "Removes a range of ranks.",
-                             kRemoveLoses),
-    OnSortedSet<RemoveRange>("zremrangebyscore", 4, Use::kWrites, "Removes a range of scores.",
-                             kRemoveLoses),
-    OnSortedSet<ShowOrStoreRange>("zrevrange", -4, Use::kReads,
-                                  "Returns a range of ranks, descending.", kRangeLimit),
-    OnSortedSet<ShowOrStoreRange>("zrevrangebylex", -4, Use::kReads,
-                                  "Returns a range of names, descending.", kRangeLimit),
-    OnSortedSet<ShowOrStoreRange>("zrevrangebyscore", -4, Use::kReads,
-                                  "Returns a range of scores, descending.", kRangeLimit),
-    OnSortedSet<ShowRank>("zrevrank", -3, Use::kReads,
-                          "Returns the rank of a member from the top."),
+    OnSortedSet<RemoveRange<kByName>>("zremrangebylex", 4, Use::kWrites,
+                                      "Removes a range of names.", kRemoveLoses),
+    OnSortedSet<RemoveRange<kByRank>>("zremrangebyrank", 4, Use::kWrites,
+                                      "Removes a range of ranks.", kRemoveLoses),
+    OnSortedSet<RemoveRange<kByScore>>("zremrangebyscore", 4, Use::kWrites,
+                                       "Removes a range of scores.", kRemoveLoses),
+    OnSortedSet<ShowOrStoreRange<kByRankDescending>>(
+        "zrevrange", -4, Use::kReads, "Returns a range of ranks, descending.", kRangeLimit),
+    OnSortedSet<ShowOrStoreRange<kByNameDescending>>(
+        "zrevrangebylex", -4, Use::kReads, "Returns a range of names, descending.", kRangeLimit),
+    OnSortedSet<ShowOrStoreRange<kByScoreDescending>>(
+        "zrevrangebyscore", -4, Use::kReads, "Returns a range of scores, descending.", kRangeLimit),
+    OnSortedSet<ShowRank<FromEnd::kHighest>>("zrevrank", -3, Use::kReads,
+                                             "Returns the rank of a member from the top."),
     OnSortedSet<ScanScored>(
         "zscan", -3, Use::kReads, "Iterates over members and scores.",
-        "a cursor works on another node only for clients with write access to all namespaces"),
-    OnSortedSet<ShowScores>("zscore", 3, Use::kReads, "Returns the score of a member."),
+        "a cursor works on another node only for clients with write access to all namespaces",
+        kUnsequenced),
+    OnSortedSet<ShowScore>("zscore", 3, Use::kReads, "Returns the score of a member.", "",
+                           kMayFallBack),
 };
 
 }  // namespace

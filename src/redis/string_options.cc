@@ -6,7 +6,7 @@
 namespace meridian::redis {
 
 std::optional<StringOptions> StringOptionsOf(const Call& call) {
-  const bool is_set = call.command->name == "set";
+  const bool is_set = call.command->Has(kTakesConditions);
   StringOptions options;
   ByteView ttl_option;
   for (std::size_t i = is_set ? 3 : 2; i < call.words.size(); ++i) {

@@ -46,6 +46,15 @@ class TidyTest(unittest.TestCase):
             "docs/runbooks/kill.md": "Run by tests/unit/base/a_test.cc, ATest.Holds\n",
         })
 
+    def test_a_command_name_that_decides(self):
+        for code in ('call.command->name == "get"', 'command.name.ends_with("scan")',
+                     'FindCommand(words[0])->group != "hash"', "name = call.command->name",
+                     'Bytes(command.name) == "get"', 'IsWord(call.words[0], "get")',
+                     'call.words[0] == "GET"'):
+            self.says({"src/io/a.cc": f"int a;\nauto b = {code};\n"}, "src/io/a.cc:2:", "a flag")
+        self.silent({"src/io/a.cc": 'auto b = "ERR " + Upper(call.command->name) + " failed";\n'})
+        self.silent({"src/io/a.cc": "auto b = call.command->Has(kScript);\n"})
+
     def test_a_file_over_its_size(self):
         self.silent({"src/io/a.cc": "int a;\n" * 400})
         self.says({"src/io/a.cc": "int a;\n" * 401}, "src/io/a.cc:401:", "warning: 401 lines")
@@ -57,6 +66,7 @@ class TidyTest(unittest.TestCase):
         self.silent({**one, "src/io/b.cc": keeps("constexpr int kMany = 1;")})
         self.silent({**one, "tests/io/b_test.cc": keeps("constexpr int kFew = 1;")})
         self.silent({**one, "src/io/b.cc": keeps("int F() {\n  constexpr int kFew = 1;\n}")})
+        self.silent({"src/io/a.cc": keeps("enum class A {};"), "src/io/b.cc": keeps("enum class B {};")})
         self.says({**one, "src/io/b.cc": keeps("const std::map<int, int> kFew{};")},
                   "src/io/b.cc:4:", "a.cc has a kFew of its own")
         self.says({"tests/sim/a_test.cc": keeps("struct World {};"),

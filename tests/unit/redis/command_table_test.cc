@@ -55,6 +55,33 @@ TEST(CommandTableTest, EachCommandIsThereOnceOrNotOffered) {
   EXPECT_FALSE(WhyNotOffered("pus"));
 }
 
+TEST(CommandTableTest, FlagsSuitTheirCommands) {
+  for (const RedisCommand& command : AllCommands()) {
+    SCOPED_TRACE(command.name);
+    const bool has_keys = command.first_key != 0;
+    for (const Flag flag : {kUnsequenced, kMayFallBack, kSplitsBySlot, kStores}) {
+      EXPECT_TRUE(has_keys || !command.Has(flag));
+    }
+    for (const Flag flag : {kBeforeAuth, kWhileSubscribed, kRunsInside, kEndsConnection}) {
+      EXPECT_TRUE(command.use == Use::kConnection || !command.Has(flag));
+    }
+    EXPECT_EQ(command.Has(kStores), command.name.ends_with("store"));
+    EXPECT_EQ(command.Has(kScript), command.group == "scripting");
+    EXPECT_TRUE(!command.Has(kSplitsBySlot) || (command.first_key == 1 && command.last_key == -1));
+    EXPECT_TRUE(!command.Has(kRepliesPerKey) || command.Has(kSplitsBySlot));
+    EXPECT_TRUE(!command.Has(kTakesConditions) || command.arity == -3);
+  }
+}
+
+// A write that depends on what it reads would lose updates outside of the order.
+TEST(CommandTableTest, OnlyBlindWritesFallBack) {
+  std::set<std::string_view> names;
+  for (const RedisCommand& command : AllCommands()) {
+    if (command.use == Use::kWrites && command.Has(kMayFallBack)) names.insert(command.name);
+  }
+  EXPECT_EQ(names, (std::set<std::string_view>{"mset", "psetex", "set", "setex"}));
+}
+
 TEST(CommandTableTest, KnowsWhichWordsAreKeys) {
   const auto keys_of = [](const std::vector<Bytes>& words) {
     const auto keys = KeysOf(*FindCommand(words[0]), words);
@@ -63,6 +90,7 @@ TEST(CommandTableTest, KnowsWhichWordsAreKeys) {
   EXPECT_EQ(keys_of({"mset", "a", "1", "b", "2"}), (std::vector<Bytes>{"a", "b"}));
   EXPECT_EQ(keys_of({"hset", "h", "a", "1"}), std::vector<Bytes>{"h"});
   EXPECT_EQ(keys_of({"del", "a", "b"}), (std::vector<Bytes>{"a", "b"}));
+  EXPECT_EQ(keys_of({"zdiffstore", "to", "1", "a"}), (std::vector<Bytes>{"to", "a"}));
   EXPECT_EQ(keys_of({"ping"}), std::vector<Bytes>());
 }
 
