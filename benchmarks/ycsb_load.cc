@@ -89,6 +89,7 @@ template <class Work>
 std::vector<double> OnAllConnections(int port, const Work& work) {
   const auto seed = static_cast<std::uint64_t>(Clock::now().time_since_epoch().count());
   std::vector<std::future<std::vector<double>>> threads;
+  threads.reserve(kConnections);
   for (std::uint64_t index = 0; index < kConnections; ++index) {
     threads.push_back(std::async(std::launch::async, [&, index] {
       Connection connection(port);

@@ -1,6 +1,6 @@
 """Runs clang-tidy on several files at once, and reports the findings in those files only.
 
-Nearly all of clang-tidy's time goes to library headers, so the files are concatenated into one
+Most of clang-tidy's time goes to parsing library headers, so the files are concatenated into one
 translation unit. Including them would turn off the checks that apply to the main file only.
 """
 
@@ -11,8 +11,8 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-# Debian's default, version 14, cannot parse the ranges of g++ 12's library.
-PROGRAM = "clang-tidy-16"
+# Earlier versions check all library headers too, which takes five times as long.
+PROGRAM = "clang-tidy-22"
 TREE = Path("build/lint")
 COMPILE_ERROR = "[clang-diagnostic-error]"
 INCLUDE = re.compile(r'^#include "([^"]+)"', re.MULTILINE)

@@ -86,10 +86,10 @@ class LintTest(unittest.TestCase):
             "src/a/old.h": "#pragma once\ninline int Near() { return 1; }\n",
             "src/a/a.cc": '#include "old.h"\nint UsesNear() { return Near(); }\n',
             "src/b/b.cc": '#include "old.h"\nint UsesFar() { return old_function(); }\n',
-            "counting/clang-tidy-16":
-                f'#!/bin/sh\necho run >> runs\nexec {shutil.which("clang-tidy-16")} "$@"\n',
+            "counting/clang-tidy-22":
+                f'#!/bin/sh\necho run >> runs\nexec {shutil.which("clang-tidy-22")} "$@"\n',
         })
-        (self.root / "counting/clang-tidy-16").chmod(0o755)
+        (self.root / "counting/clang-tidy-22").chmod(0o755)
         self.lint(0, "src", PATH=f"{self.root}/counting:{os.environ['PATH']}")
         self.assertEqual((self.root / "runs").read_text(), "run\n")
 

@@ -10,7 +10,7 @@
 #include "base/bytes.h"
 #include "base/result.h"
 
-struct redisReader;
+struct redisReader;  // NOLINT(readability-identifier-naming): hiredis names it.
 
 namespace meridian::io::redis {
 
