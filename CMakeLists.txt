@@ -29,6 +29,7 @@ endif()
 
 include(cmake/profile.cmake)
 include(cmake/third_party.cmake)
+include(cmake/precompiled_headers.cmake)
 include(cmake/targets.cmake)
 
 meridian_library(base     third_party_cereal third_party_xxhash)
@@ -93,6 +94,15 @@ endif()
 foreach(target IN ITEMS meridian_cli app_meridian)
   target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:$<IF:$<BOOL:${MERIDIAN_OPTIMIZE}>,-O1,-Og>>)
 endforeach()
+
+meridian_precompile(meridian_wiring cli)
+foreach(main IN ITEMS meridian meridian_bench meridian_sim meridiand meridian_gateway)
+  meridian_precompile(app_${main} cli)
+endforeach()
+if(MERIDIAN_PRECOMPILE)
+  # Position-independent code cannot share the header of the servers.
+  target_precompile_headers(meridian_sdk PRIVATE ${MERIDIAN_HEADERS_api})
+endif()
 
 include(cmake/install.cmake)
 

@@ -35,9 +35,13 @@ if(MERIDIAN_LLD)
   add_link_options($<$<NOT:$<BOOL:$<TARGET_PROPERTY:MERIDIAN_LTO>>>:-fuse-ld=lld>)
 endif()
 
+# g++ collects its garbage from 128 MiB on, which takes an eighth of its time. Few objects need 1 GiB.
+add_compile_options($<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=1048576>)
+
 find_program(MERIDIAN_CCACHE ccache)
 if(MERIDIAN_CCACHE)
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${MERIDIAN_CCACHE})
+  # Without this setting, ccache stores nothing that uses a precompiled header.
+  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros ${MERIDIAN_CCACHE})
   # scripts/run and scripts/test both build in this directory.
   if(NOT MERIDIAN_WERROR AND PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/release")
     list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER ${PROJECT_SOURCE_DIR}/cmake/share-cache)
