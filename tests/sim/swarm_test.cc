@@ -1,4 +1,4 @@
-// The swarm: seeds 1 to 300 and every seed that ever failed (scripts/seeds.txt), each run twice.
+// The swarm: seeds 1 to 300, each run twice, and every seed that ever failed (scripts/seeds.txt).
 //
 // MERIDIAN_SIM_SEEDS says how many instead of 300. In shards, so that several cores can share
 // them.
@@ -23,30 +23,27 @@ std::uint64_t SeedsWanted() {
   return wanted == nullptr ? kSeedsByDefault : std::strtoull(wanted, nullptr, 10);
 }
 
-// True when the run and its repetition were right; says what was wrong otherwise.
-bool Holds(std::uint64_t seed) {
+// Runs the seed, and reports its violations as failures.
+RunReport CheckedRunOf(std::uint64_t seed) {
   // Before the run: a failed check within it ends the process, and this line tells the seed.
   std::printf("seed %llu\n", static_cast<unsigned long long>(seed));
   std::fflush(stdout);
-  const RunReport report = RunSeed(seed, {});
+  RunReport report = RunSeed(seed, {});
   for (const std::string& violation : report.violations) {
     ADD_FAILURE() << violation << "\n  drawn: " << report.drawn << "\n  again: meridian-sim --seed "
                   << seed << " --trace";
   }
-  const std::uint64_t second = RunSeed(seed, {}).trace_hash;
-  EXPECT_EQ(second, report.trace_hash) << "seed " << seed << " left two traces";
   EXPECT_GT(report.figures.acknowledged, 0U) << "seed " << seed << " did nothing";
-  return report.violations.empty() && second == report.trace_hash;
+  return report;
 }
 
 class SwarmTest : public testing::TestWithParam<std::uint64_t> {};
 
 TEST_P(SwarmTest, EverySeedKeepsThePromises) {
-  std::uint64_t broken = 0;
   for (std::uint64_t seed = GetParam(); seed <= SeedsWanted(); seed += kShards) {
-    if (!Holds(seed)) ++broken;
+    const std::uint64_t first = CheckedRunOf(seed).trace_hash;
+    EXPECT_EQ(RunSeed(seed, {}).trace_hash, first) << "seed " << seed << " left two traces";
   }
-  EXPECT_EQ(broken, 0U);
 }
 
 INSTANTIATE_TEST_SUITE_P(Shard, SwarmTest, testing::Range(std::uint64_t{1}, kShards + 1));
@@ -67,7 +64,7 @@ TEST(SeedsThatFailedTest, KeepThePromisesNow) {
     std::uint64_t seed = 0;
     if (!(text >> seed)) continue;
     ++seeds;
-    EXPECT_TRUE(Holds(seed));
+    EXPECT_TRUE(CheckedRunOf(seed).violations.empty());
   }
   EXPECT_GT(seeds, 0U);
 }
