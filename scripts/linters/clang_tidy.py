@@ -11,7 +11,7 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-# Earlier versions check all library headers too, which takes five times as long.
+# Earlier versions check all library headers too, which takes three times as long.
 PROGRAM = "clang-tidy-22"
 TREE = Path("build/lint")
 COMPILE_ERROR = "[clang-diagnostic-error]"

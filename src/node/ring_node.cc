@@ -137,8 +137,11 @@ void RingNode::Begin(Moment now) {
                std::string(disk_check_.is_empty() ? "this disk is empty" : "this disk is old") +
                    ", as peers know: all partitions are filled from them");
   }
+  // An old copy may hide a start of a moment ago, of which no peer has heard.
+  const bool is_old = disk_check_.must_fill() && !disk_check_.is_empty();
   const std::uint32_t used =
-      std::max(disk_check_.known_incarnation(), peer_clocks_.IncarnationReached(now));
+      std::max({disk_check_.known_incarnation(), peer_clocks_.IncarnationReached(now),
+                is_old ? local::IncarnationAt(now.wall) : 0});
   replica_.minter().Begin(now, used, options_.chance);
   disk_check_.Begin(now);
   coordinator_.Start();

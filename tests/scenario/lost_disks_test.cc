@@ -143,6 +143,24 @@ TEST_F(LostDisksTest, DotsOfTheLifeThatABackupForgotAreNotMintedAgain) {
   EXPECT_EQ(s.Violated(), "");
 }
 
+TEST_F(LostDisksTest, ABackupDoesNotRepeatAStartThatNoPeerHasHeardOf) {
+  s.BackUp(one);
+  ASSERT_EQ(s.Put(one, "milk", "first").status, Status::kOk);
+  s.RunFor(seconds(70));
+  const auto start = [&] {
+    s.Restart(one);
+    s.RunFor(std::chrono::milliseconds(30));
+    EXPECT_TRUE(s.cluster().ring_node(one).replica().HasStarted());
+    return s.cluster().ring_node(one).replica().actor().incarnation();
+  };
+  s.Crash(one);
+  const std::uint32_t unheard = start();
+  s.Crash(one);
+  s.RestoreDisk(one);
+  // That start may have used the next incarnation too, which its clock had reached.
+  EXPECT_GT(start(), unheard + 1);
+}
+
 TEST_F(LostDisksTest, ABackupThatNobodySpeaksAgainstInTimeIsFoundOutLater) {
   ASSERT_EQ(s.Put(one, "milk", "first").status, Status::kOk);
   s.RunFor(seconds(2));

@@ -45,10 +45,14 @@ void UpgradePlan::Step() {
       to_replace_.push_back(process);
     });
   }
-  if (finalizes_ && rollbacks_ == 0 && !is_final_) {
+  // Crashes can undo a decision that no disk holds yet, and the operator then asks again.
+  const bool is_open = !is_final_ || (!was_confirmed_ && !IsAnyProcessFinal());
+  if (finalizes_ && rollbacks_ == 0 && is_open) {
     cluster_.queue().After(std::chrono::milliseconds(350), [this] {
       cluster_.Ask(random_.Pick(cluster_.nodes()), api::FinalizeUpgrade{},
-                   [](const api::ClientAnswer&) {});
+                   [this](const api::ClientAnswer& answer) {
+                     was_confirmed_ |= answer.status == api::Status::kOk;
+                   });
     });
   }
   cluster_.queue().After(std::chrono::milliseconds(random_.Between(400, 1200)), [this] { Step(); });
@@ -58,6 +62,12 @@ void UpgradePlan::Step() {
 bool UpgradePlan::HasLostEveryDisk() const {
   return std::ranges::all_of(cluster_.nodes(),
                              [&](ProcessId node) { return cluster_.WasReplaced(node); });
+}
+
+bool UpgradePlan::IsAnyProcessFinal() const {
+  return std::ranges::any_of(Processes(), [&](ProcessId process) {
+    return cluster_.IsUp(process) && cluster_.formats(process).is_final();
+  });
 }
 
 void UpgradePlan::Look(Violations& violations) {
@@ -70,9 +80,7 @@ void UpgradePlan::Look(Violations& violations) {
       if (is_out) ever_away_.insert(region.id);
     }
   }
-  is_final_ = std::ranges::any_of(all, [&](ProcessId process) {
-    return cluster_.IsUp(process) && cluster_.formats(process).is_final();
-  });
+  is_final_ = IsAnyProcessFinal();
   if (!is_final_) return;
   if (!finalizes_ && !HasLostEveryDisk()) violations.Add("finalized: nobody has asked for it");
   for (const ProcessId process : all) {

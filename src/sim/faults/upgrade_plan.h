@@ -39,6 +39,7 @@ class UpgradePlan {
   void Replace(ProcessId process, bool is_previous);
   std::vector<ProcessId> Processes() const;
   bool HasLostEveryDisk() const;
+  bool IsAnyProcessFinal() const;
 
   SimCluster& cluster_;
   Origin origin_;
@@ -48,6 +49,7 @@ class UpgradePlan {
   int rollbacks_ = 0;
   bool finalizes_ = false;
   bool is_final_ = false;
+  bool was_confirmed_ = false;  // The operator has been told of success.
   std::set<RegionId> ever_away_;
 };
 
