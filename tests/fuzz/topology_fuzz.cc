@@ -15,7 +15,7 @@ namespace {
 constexpr unsigned kPartitionBitsMax = 8;
 
 Bytes FileText(const std::string& name) {
-  std::ifstream file(std::string(MERIDIAN_SOURCE_DIR) + "/config/topologies/" + name);
+  std::ifstream file(MERIDIAN_SOURCE_DIR "/config/topologies/" + name);
   return {std::istreambuf_iterator<char>(file), {}};
 }
 
