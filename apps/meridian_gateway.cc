@@ -26,8 +26,6 @@ struct Arguments {
   double link_mbit = 0;
 };
 
-constexpr int kCannotStart = 2;
-
 int Refuse(const std::string& what, const std::string& why) {
   std::fprintf(stderr, "meridian-gateway: %s: %s\n", Printable(what).c_str(),
                Printable(why).c_str());
@@ -150,12 +148,12 @@ int RunGateway(const topology::Topology& topology, const topology::Region& regio
   io::Driver::Options driver;
   driver.self = self;
   Process process(gateway.name, machine, std::move(driver), security);
-  process.Speak([&machine] { return machine.formats().speaks(); });
+  process.FollowFormat(machine.formats());
   io::WanLink::Options link;
   link.system = topology.system;
   link.self = self;
   link.epoch = topology.epoch;
-  link.speaks = static_cast<Protocol>(arguments.speaks);
+  link.speaks = machine.formats().speaks();
   const topology::Address listen = process.ListenAt(topology, gateway.wan);
   link.listen = {listen.host, listen.port};
   link.exposure = security.exposure;

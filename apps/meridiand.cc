@@ -55,7 +55,6 @@ struct Arguments {
   ConnectionOptions connections{io::DefaultConnectionThreads(io::AvailableCores()), 10'000};
 };
 
-constexpr int kCannotStart = 2;
 // A note of an overwritten dot has 16 bytes and passes through five lists, all within the reserve.
 constexpr std::uint64_t kBudgetBytesPerNote = 2048;
 
@@ -231,7 +230,7 @@ int RunNode(const topology::Topology& topology, const topology::Region& region,
       [&] { return disk.Sync(); },
       [&](Result<Done> synced, BatchId up_to) { process.driver().Committed(synced, up_to); });
 
-  process.Speak([&machine] { return machine.formats().speaks(); });
+  process.FollowFormat(machine.formats());
   if (!process.OpenRing(machine.ring(), node.ring)) return kCannotStart;
   SignsOfLife signs(machine.ring(), std::bind_front(&Process::SendInRingAtOnce, &process));
   process.driver().AfterTurn([&] { signs.OnTurnEnded(); });

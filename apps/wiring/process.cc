@@ -57,7 +57,7 @@ std::vector<redis::Database> DatabasesIn(const topology::Ring& ring) {
     if (space == nullptr || !ServesRedis(*space)) continue;
     databases.back() = {space->name,
                         space->placement.value,
-                        ring.format() >= kNewestFormat,
+                        true,
                         space->linearizable,
                         space->allow_flush,
                         space->write_level == topology::WriteLevel::kGlobalQuorum,
@@ -93,8 +93,7 @@ std::string ZmqEndpoint(const topology::Address& address) {
 
 void AddProtocolOption(CLI::App& app, unsigned& speaks) {
   app.add_option("--protocol", speaks,
-                 "Use at most this protocol version, like an earlier release, until "
-                 "the upgrade is finalized; the newest is " +
+                 "Use at most this protocol version, but at least 3; the newest is " +
                      std::to_string(kNewestProtocol))
       ->check(CLI::Range(unsigned{kOldestProtocol}, unsigned{kNewestProtocol}))
       ->envname("MERIDIAN_PROTOCOL");
@@ -171,7 +170,7 @@ bool Process::OpenRing(const topology::Ring& ring, const topology::Address& bind
     refusals_.Tell("ring", who, why);
   };
   options.exposure = security_.exposure;
-  options.speaks = speaks_();
+  options.speaks = speaks_;
   options.system = ring.topology().system;
   options.met_foreign = [this, own = options.system](const std::string& system, ProcessId from) {
     log_.Write(Severity::kError, "messages of system \"" + system + "\" (" + ToString(from) +
@@ -187,22 +186,29 @@ bool Process::OpenRing(const topology::Ring& ring, const topology::Address& bind
   view_ = ring.view();
   PublishView(ring);
   driver_->UseRing(*ring_);
-  driver_->AfterTurn([this, &ring] {
-    FollowView(ring);
-    ring_->Speak(speaks_());
-  });
+  driver_->AfterTurn([this, &ring] { FollowView(ring); });
   return true;
 }
 
+void Process::FollowFormat(const local::FormatGossip& formats) {
+  speaks_ = formats.speaks();
+  driver_->AfterTurn([this, &formats] {
+    if (!formats.HasGivenUp() || is_stopping_) return;
+    log_.Write(Severity::kError, "stopping, with nothing changed: " + formats.Objection());
+    status_ = kCannotStart;
+    is_stopping_ = true;
+    boost::asio::post(loop_, [this] { Stop(); });
+  });
+}
+
 void Process::PublishView(const topology::Ring& ring) {
-  format_ = ring.format();
   const topology::Topology& topology = ring.topology();
   served_view_.Set({DatabasesIn(ring), topology.redis_cluster, topology.cors, MapOf(ring)});
 }
 
 void Process::FollowView(const topology::Ring& ring) {
-  if (view_ != ring.view() || format_ != ring.format()) PublishView(ring);
   if (std::exchange(view_, ring.view()) == ring.view()) return;
+  PublishView(ring);
   if (ring_keys_) ring_keys_->SetProcesses(NamesInRing(ring));
   ring_->SetPeers(RingPeers(ring));
 }
@@ -311,7 +317,7 @@ void Process::AddFacts(io::HttpExtras& extras) {
   extras.status = [this, others = std::move(extras.status)] {
     nlohmann::json status = others ? nlohmann::json::parse(others()) : nlohmann::json::object();
     status["version"] = MERIDIAN_VERSION;
-    status["protocol"] = speaks_();
+    status["protocol"] = speaks_;
     if (security_.credentials) {
       const std::chrono::milliseconds end = security_.credentials->ends_at().time_since_epoch();
       status["keys"] = {{"certificate", certificate_}, {"end_ms", end.count()}};
@@ -324,7 +330,7 @@ void Process::AddFacts(io::HttpExtras& extras) {
       set.metrics.push_back({api::MetricKind::kGauge, name, help, {}, value});
     };
     if (redis_) redis_->AddMetrics(set);
-    add("meridian_protocol", "The newest protocol that this process speaks.", speaks_());
+    add("meridian_protocol", "The newest protocol that this process speaks.", speaks_);
     if (!security_.credentials) return set;
     add("meridian_certificate_end_timestamp_seconds",
         "When the first of this process's certificates expires.",
@@ -413,6 +419,10 @@ bool Process::OpenHttp(const topology::Topology& topology, const topology::Addre
 void Process::OnSignal(int signal) {
   log_.Write(Severity::kInfo, std::string(signal == SIGTERM ? "SIGTERM" : "SIGINT") +
                                   ": finishing what is in flight");
+  if (!std::exchange(is_stopping_, true)) Stop();
+}
+
+void Process::Stop() {
   // An answer that the machine has given may still be on its way to the client.
   const auto stopped = [this] {
     --open_servers_;

@@ -32,6 +32,7 @@
 #include "io/zmq/client_port.h"
 #include "io/zmq/zap_handler.h"
 #include "io/zmq/zmq_ring.h"
+#include "local/upgrade/format_gossip.h"
 #include "topology/ring.h"
 #include "wiring/security.h"
 
@@ -54,6 +55,9 @@ std::size_t AllowManyFiles(std::size_t connections_max);
 
 std::string ZmqEndpoint(const topology::Address& address);
 
+// The exit status of a server that has served nothing.
+inline constexpr int kCannotStart = 2;
+
 // --protocol: for as long as some processes of the system are still of the release before.
 void AddProtocolOption(CLI::App& app, unsigned& speaks);
 
@@ -70,8 +74,9 @@ class Process {
           ConnectionOptions connections = {});
   ~Process();
 
-  // Before the ring opens. `speaks` gives the newest protocol to announce, which may rise later.
-  void Speak(std::function<Protocol()> speaks) { speaks_ = std::move(speaks); }
+  // Call this before the ring opens. The process announces that protocol, and ends if it has met a
+  // system of format 2. `formats` must outlive this object.
+  void FollowFormat(const local::FormatGossip& formats);
   // Each says on stderr why when it fails.
   bool OpenRing(const topology::Ring& ring, const topology::Address& bind);
   // Sends in the middle of a turn, and so only what promises nothing. Requires an open ring.
@@ -120,6 +125,7 @@ class Process {
 
   void PublishView(const topology::Ring& ring);
   void OnSignal(int signal);
+  void Stop();
   void FollowView(const topology::Ring& ring);
   bool UseRingKeys(const topology::Ring& ring);
   std::optional<std::string> Identify(const io::ZapRequest& request);
@@ -147,8 +153,9 @@ class Process {
   io::ConnectionLoops connection_loops_;
   zmq::context_t zmq_;
   boost::asio::signal_set signals_;
-  std::function<Protocol()> speaks_ = [] { return kNewestProtocol; };
+  Protocol speaks_ = kNewestProtocol;
   int status_ = 0;
+  bool is_stopping_ = false;
   int open_servers_ = 0;  // that have answers on their way, once the process ends
   boost::asio::steady_timer key_timer_;
   std::function<Result<Done>()> rebind_clients_ = [] { return Done{}; };
@@ -162,8 +169,7 @@ class Process {
   std::unique_ptr<io::Driver> driver_;
   std::unique_ptr<io::ZmqRing> ring_;
   Role role_ = Role::kNode;
-  std::uint64_t view_ = 0;         // whose peers ring_ has
-  Format format_ = kOldestFormat;  // of served_view_
+  std::uint64_t view_ = 0;  // whose peers ring_ has
   std::unique_ptr<io::HttpServer> http_;
   std::unique_ptr<io::redis::RedisServer> redis_;  // null: the topology names no port for it
 };

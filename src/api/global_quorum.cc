@@ -30,12 +30,6 @@ std::optional<ClientAnswer> GlobalQuorumObjection(const topology::Ring& ring,
         Status::kBadRequest,
         "lists, counters and transactions are read in one region: leave out global_quorum");
   }
-  if (ring.format() < kNewestFormat) {
-    return Refused(
-        Status::kUnavailable,
-        "global_quorum is off until the upgrade is finalized, or a region on empty disks has heard "
-        "that it is; see `meridian upgrade status`");
-  }
   if (writes) return std::nullopt;
   const topology::Topology& topology = ring.topology();
   if (topology.IsAway(ring.self().region)) {

@@ -13,7 +13,6 @@ namespace meridian::api {
 namespace {
 
 constexpr std::int64_t kIncrementMax = std::int64_t{1} << 53;  // what JSON has exactly everywhere
-constexpr std::uint64_t kFormat2TtlMsMax = 315'360'000'000;    // ten years
 constexpr std::size_t kElementOverhead = 3;  // what FieldElement puts around a name
 
 std::optional<ClientAnswer> KeySizeObjection(const topology::Limits& limits, const Bytes& key) {
@@ -57,17 +56,15 @@ std::uint64_t TtlMsIn(const KeyCommand& command) {
 }
 
 // Added to the present time, a number without bounds would lie in the past.
-Objected TtlObjection(Format format, std::uint64_t ttl_ms) {
+Objected TtlObjection(std::uint64_t ttl_ms) {
   if (ttl_ms > INT64_MAX) return BadRequest("a TTL must be below 2^63 milliseconds");
-  if (format >= kNewestFormat || ttl_ms <= kFormat2TtlMsMax) return std::nullopt;
-  return BadRequest("a TTL can be at most ten years; omit it to keep the value indefinitely");
+  return std::nullopt;
 }
 
-Objected SortedSetObjection(Format format, const KeyCommand& command) {
+Objected SortedSetObjection(const KeyCommand& command) {
   const auto* const expire = WriteIn<Expire>(command);
   const Kind kind = expire != nullptr ? expire->kind : crdt::KindOf(OnKeyOf(command).element);
   if (kind != Kind::kSortedSet) return std::nullopt;
-  if (format < kNewestFormat) return BadRequest(std::string(kSortedSetsNeedFormat3));
   const auto* const put = WriteIn<Put>(command);
   if (put != nullptr && (!DoubleIn(put->value) || put->expires_in_ms != 0)) {
     return BadRequest("a member of a sorted set has a number as its value, and no TTL of its own");
@@ -284,8 +281,8 @@ std::optional<ClientAnswer> Objection(const topology::Ring& ring, const KeyComma
   const topology::Topology& topology = ring.topology();
   const OnKey& on = OnKeyOf(command);
   if (auto objection = SizeObjection(topology.limits, command)) return objection;
-  if (auto objection = TtlObjection(ring.format(), TtlMsIn(command))) return objection;
-  if (auto objection = SortedSetObjection(ring.format(), command)) return objection;
+  if (auto objection = TtlObjection(TtlMsIn(command))) return objection;
+  if (auto objection = SortedSetObjection(command)) return objection;
   if (auto objection = ElementObjection(command)) return objection;
   if (auto objection = KeyObjection(ring, on.space, on.key)) return objection;
   const topology::Namespace* space = topology.FindNamespace(on.space);
@@ -327,7 +324,7 @@ std::optional<ClientAnswer> Objection(const topology::Ring& ring, const KeyComma
 std::optional<ClientAnswer> ObjectionInTransaction(const topology::Ring& ring,
                                                    const KeyCommand& command) {
   const auto* const increment = WriteIn<Increment>(command);
-  if (increment == nullptr || ring.format() < kNewestFormat) return Objection(ring, command);
+  if (increment == nullptr) return Objection(ring, command);
   Increment judged = *increment;
   judged.by = judged.total = increment->by < 0 ? -1 : 1;
   if (crdt::KindOf(judged.element) == Kind::kSortedSet) {

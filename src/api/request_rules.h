@@ -31,9 +31,6 @@ std::optional<ClientAnswer> Objection(const topology::Ring& ring, const KeyComma
 std::optional<ClientAnswer> ObjectionInTransaction(const topology::Ring& ring,
                                                    const KeyCommand& command);
 
-inline constexpr std::string_view kSortedSetsNeedFormat3 =
-    "sorted sets need a finalized upgrade; run `meridian upgrade finalize`";
-
 // R or W: the number given, or what the level means for N primaries.
 std::size_t ReplicasAsked(const RequestOptions& options, std::size_t primaries);
 

@@ -177,7 +177,7 @@ void Inquiry::JudgeComparison(RegionId with, Verdict& verdict) const {
     if (comparison.tries < kComparisonTries && !verdict.uncompared) verdict.uncompared = with;
   } else if (!result.covers_ttl) {
     Object(verdict, Safety::kSafe, Outlook::kFinal,
-           "Values with a TTL are not compared until the upgrade is finalized.");
+           "Values with a TTL were not compared, because they are still being counted.");
   }
 }
 

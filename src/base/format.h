@@ -1,12 +1,12 @@
 // The format version: what a system stores, and how its processes behave toward each other.
 //
 //     1   release 0.1, which only `meridian migrate` reads
-//     2   release 0.2
+//     2   release 0.2; this release opens its disks and backups, but does not run it
 //     3   release 0.3 and this one
 //
 // A system keeps its format while its processes are replaced, so any of them can go back to the
-// previous release. Finalizing the upgrade raises the format for good (local/upgrade). Whatever the
-// previous release cannot read must stay off until topology::Ring::format() has reached its format.
+// previous release. The format is raised for good (local/upgrade). The first view of a region has
+// the bytes of format 2, and nothing is ordered until a view of format 3 has followed.
 
 #pragma once
 

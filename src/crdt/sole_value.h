@@ -10,7 +10,6 @@
 
 #include <optional>
 
-#include "base/format.h"
 #include "crdt/context_token.h"
 #include "crdt/row.h"
 
@@ -27,10 +26,9 @@ inline std::optional<Dot> SoleValueOf(const Row& row) {
   return is_sole ? std::optional(value->dot) : std::nullopt;
 }
 
-// The token of a client that was shown the whole row. Format 2 would take a sole value for a write
-// that a delete has to wait for.
-inline ContextToken TokenOfRow(const Row& row, Format format) {
-  return {row.context, row.MaxStamp(), format > kOldestFormat ? SoleValueOf(row) : std::nullopt};
+// The token of a client that was shown the whole row.
+inline ContextToken TokenOfRow(const Row& row) {
+  return {row.context, row.MaxStamp(), SoleValueOf(row)};
 }
 
 inline std::optional<Dot> NamedSoleValue(const ContextToken& token) {

@@ -185,11 +185,10 @@ void ClientService::Admit(Moment now, Waiting waiting, api::KeyCommand command,
   KeyRequest& request = std::get<KeyRequest>(resolved);
   const topology::PreferenceList& list = *request.list;
   const bool is_filling = coordinator_.IsIncomplete(request.partition);
-  const bool is_sequenced = IsSequenced(ring_, request.command);
+  const bool is_sequenced = IsOrdered(request.command);
   const auto* const sender = std::get_if<Peer>(&waiting.origin);
   const Route route{{sender == nullptr ? 0 : sender->process.number}, is_filling};
-  const bool is_anothers = is_sequenced ? !forwarder_.IsSequencer(now, list, route)
-                                        : IsOrdered(request.command) && !left && !ProposesFor(list);
+  const bool is_anothers = is_sequenced && !forwarder_.IsSequencer(now, list, route);
   const bool is_filled_primary = list.IsPrimary(Self()) && !is_filling;
   const bool may_run = is_filled_primary && !is_anothers;
   const bool is_listed = std::ranges::find(list.nodes, Self()) != list.nodes.end();
@@ -323,11 +322,6 @@ void ClientService::RunOrdered(Moment now, std::uint64_t id, KeyRequest request)
   const auto refusal =
       ordered_.Start(now, id, std::move(request), waiting.begin_by, waiting.deadline);
   if (refusal) Finish(id, *refusal);
-}
-
-bool ClientService::ProposesFor(const topology::PreferenceList& list) const {
-  const std::vector<NodeId> primaries = local::HealthyOf(list, liveness_, Self()).primaries;
-  return !primaries.empty() && primaries.front() == Self();
 }
 
 // For primaries that are down or silent.

@@ -150,8 +150,6 @@ class ClientService final : public local::Part {
   void LookAgain(Moment now);
   api::ClientAnswer NotYet(Moment now, const Waiting& waiting) const;
   void RunOrdered(Moment now, std::uint64_t id, KeyRequest request);
-  // Whether this node proposes for the list while it is up: then others do not outbid it.
-  bool ProposesFor(const topology::PreferenceList& list) const;
   void Forward(Moment now, std::uint64_t id, KeyRequest request, Route route);
   void EndOrdered(Moment now, const local::BatchOutcome& outcome);
   void StandIn(Moment now, std::uint64_t id, api::KeyCommand command);

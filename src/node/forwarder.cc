@@ -52,7 +52,7 @@ void Forwarder::Start(Moment now, std::uint64_t id, KeyRequest request, Duration
   started.deadline = now.monotonic + timeout;
   const bool sloppy = api::OnKeyOf(started.command).options.sloppy;
   const std::uint32_t tries = request.list->primaries + (sloppy ? 1 : 0);
-  if (IsSequenced(ring_, started.command)) started.route = route;
+  if (IsOrdered(started.command)) started.route = route;
   started.share = api::IsOnce(started.command) || started.route ? timeout : timeout / tries;
   Try(now, requests_.find(id));
 }

@@ -25,11 +25,7 @@ std::variant<KeyRequest, api::ClientAnswer> Resolve(const topology::Ring& ring,
   }
   auto* const write_if =
       std::get_if<api::WriteIf>(std::get_if<api::WriteCommand>(&request.command));
-  if (write_if != nullptr && HasEntityTags(*write_if)) {
-    if (ring.format() > kOldestFormat) return request;  // The sequencer opens them.
-    if (auto refusal = ReduceToBareContext(*write_if, request.row, signer))
-      return std::move(*refusal);
-  }
+  if (write_if != nullptr && HasEntityTags(*write_if)) return request;  // The sequencer opens them.
   const ByteView context = api::ContextOf(request.command);
   if (context.empty()) return request;
   Result<crdt::ContextToken> token = crdt::OpenToken(context, request.row, signer);
@@ -46,10 +42,6 @@ crdt::PartitionKey PlaceOf(const topology::Ring& ring, const api::OnKey& on) {
 bool IsOrdered(const api::KeyCommand& command) {
   return api::WriteIn<api::WriteIf>(command) != nullptr ||
          api::WriteIn<api::Transact>(command) != nullptr;
-}
-
-bool IsSequenced(const topology::Ring& ring, const api::KeyCommand& command) {
-  return ring.format() >= kNewestFormat && IsOrdered(command);
 }
 
 std::optional<api::ClientAnswer> RoomObjection(const topology::Ring& ring, DiskRoom room,

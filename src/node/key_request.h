@@ -35,7 +35,7 @@ std::variant<KeyRequest, api::ClientAnswer> Resolve(const topology::Ring& ring,
 // Of a key whose namespace is held here.
 crdt::PartitionKey PlaceOf(const topology::Ring& ring, const api::OnKey& on);
 
-// Whether the command is run by local::Ordering.
+// Whether the command goes to its partition's sequencer.
 bool IsOrdered(const api::KeyCommand& command);
 
 // The least room on a disk with which a command is served. Deletes make room in the end, and so go
@@ -44,7 +44,5 @@ DiskRoom LeastRoomFor(const api::KeyCommand& command);
 // The refusal of a node whose disk has too little room for the command.
 std::optional<api::ClientAnswer> RoomObjection(const topology::Ring& ring, DiskRoom room,
                                                const api::KeyCommand& command);
-// Whether the command goes to its partition's sequencer.
-bool IsSequenced(const topology::Ring& ring, const api::KeyCommand& command);
 
 }  // namespace meridian::node

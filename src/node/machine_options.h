@@ -31,9 +31,9 @@ namespace meridian::node {
 struct RingNodeOptions {
   topology::Topology topology;  // the file; what was applied since counts for more
   ProcessId self;
-  std::uint64_t chance = 0;                     // drawn anew at every start
-  const DiskGauge* gauge = nullptr;             // outlives the machine; null: there is always room
-  Protocol protocol_ceiling = kNewestProtocol;  // until the upgrade is finalized
+  std::uint64_t chance = 0;          // drawn anew at every start
+  const DiskGauge* gauge = nullptr;  // outlives the machine; null: there is always room
+  Protocol protocol_ceiling = kNewestProtocol;
   local::CoordinatorOptions coordinator;
   local::CatchUpOptions catch_up;
   local::FailureDetectorOptions failure_detector;
@@ -57,7 +57,7 @@ struct RingNodeOptions {
   std::size_t row_cache_bytes = local::RowCache::kBytesMax;
   std::size_t noted_dots_max = 0;  // See PartitionLog::SetNotedDotsMax.
   Duration line_beat = std::chrono::seconds(15);
-  local::BatchProposerOptions batches;
+  local::OrderingOptions batches;
   api::Interpreter interpreter;  // of transactions; empty: they are refused
   Duration timeout_default = std::chrono::seconds(2);
   // What a session has seen elsewhere may take some seconds to arrive.

@@ -127,7 +127,7 @@ void PagedRequests::Start(Moment now, std::uint64_t id, KeyRequest request, Inst
             [&](const api::Transact& command) { belongs_elsewhere(command); },
             [&](const api::Expire& expire) {
               started.kind = expire.kind;
-              started.rows_max = ring_.format() > kOldestFormat ? kFirstRowsOfAnExpiry : 2;
+              started.rows_max = kFirstRowsOfAnExpiry;
               Limit(started, types::AllOf(expire.kind));
               ReadOn(now, id, started);
             },
@@ -209,13 +209,11 @@ void PagedRequests::ExpireIfThere(Moment now, RequestMap::iterator at,
   const types::WriteRules rules = RulesOf(request);
   const api::Expire& expire = *api::WriteIn<api::Expire>(request.what.command);
   types::Extent extent = request.tally->summary().ExtentOf();
-  // A timer has to reach every visible era. A life of format 2 needs only to know that there is
-  // one.
+  // A timer has to reach every visible era.
   const bool has_summary =
       !page.summary.collection.empty() && (extent.exists || page.summary.count);
   if (has_summary) extent.Merge(page.summary.extent);
-  const bool knows_enough =
-      has_summary || (extent.exists && (expire.if_empty || !rules.has_eras()));
+  const bool knows_enough = has_summary || (extent.exists && expire.if_empty);
   request.rows_max = kRowsAtOnce;
   if (!knows_enough && !page.next.empty()) return ReadOn(now, at->first, request);
   const crdt::NewEnd end{types::DeadlineAfter(request.view.now_ms(), expire.expires_in_ms),
@@ -410,10 +408,8 @@ void PagedRequests::GoOnClearing(Moment now, RequestMap::iterator at) {
   const types::WriteRules rules = RulesOf(request);
   const types::Extent extent{.holds_any = request.has_deleted || !ClearOf(request).after.empty(),
                              .latest = request.written};
-  const bool is_as_seen = rules.has_eras() || !Observed(*request.life, request.seen).empty();
-  if (is_whole && request.from.empty() && rules.NeedsMark(extent) && is_as_seen) {
-    return WriteHeader(now, at, {extent, true}, !rules.has_eras(),
-                       AnswerWith(Encode(request.cleared)));
+  if (is_whole && request.from.empty() && rules.NeedsMark(extent)) {
+    return WriteHeader(now, at, {extent, true}, false, AnswerWith(Encode(request.cleared)));
   }
   End(at, AnswerWith(Encode(request.cleared)));
 }

@@ -113,9 +113,7 @@ class PagedRequests {
   void ExpireIfThere(Moment now, RequestMap::iterator at, const local::RangeOutcome& page);
   void WriteHeader(Moment now, RequestMap::iterator at, types::HeaderEdit edit, bool yields,
                    api::ClientAnswer answer);
-  types::WriteRules RulesOf(const Request& request) const {
-    return {request.view, request.kind, ring_.format()};
-  }
+  types::WriteRules RulesOf(const Request& request) const { return {request.view, request.kind}; }
   static bool HasClearedEnough(const Request& request);
   static bool IsOne(const Request& request);
   static const api::Clear& ClearOf(const Request& request);

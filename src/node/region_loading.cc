@@ -53,6 +53,10 @@ std::string AdviceToStart(const std::vector<std::string>& nodes) {
 
 }  // namespace
 
+void RegionLoading::Hold(const std::string& why) {
+  why_ = api::LoadingRefusal(why).message;
+}
+
 void RegionLoading::Start(Moment now, bool has_mark) {
   doubt_ = stored_ = static_cast<Doubt>(StoredNumber(turn_, kDoubtKey));
   const std::uint64_t birth = StoredNumber(turn_, kBirthKey);
@@ -63,6 +67,7 @@ void RegionLoading::Start(Moment now, bool has_mark) {
   }
   if (doubt_ == Doubt::kRows || !has_mark || is_copy || formats_.known() == kNoFormat) Enter(now);
   if (doubt_ != Doubt::kNone) awaits_until_ = now.monotonic + kAnswersComeWithin;
+  if (doubt_ == Doubt::kNone && !HasFormat()) doubt_ = Doubt::kFormat;
   FollowView(now);
   why_ = Reason();
 }
@@ -162,15 +167,13 @@ void RegionLoading::OnReturn(ProcessId gateway, const local::RegionReturn& told)
 // A region that has heard of no format cannot learn it, so it takes that of a new system.
 void RegionLoading::Force(Moment now, RequestTag tag) {
   Prove();
-  if (doubt_ != Doubt::kNone && ring_.IsKnown() && formats_.known() == kNoFormat) {
-    formats_.Learn(kNewestFormat);
-  }
+  if (ring_.IsKnown()) formats_.Learn(kNewestFormat);
   forcing_.push_back(tag);
   forcing_until_ = now.monotonic + kForceWaitsFor;
 }
 
 bool RegionLoading::HasFormat() const {
-  return ring_.IsKnown() && formats_.known() == ring_.format();
+  return ring_.IsKnown() && ring_.format() == kNewestFormat;
 }
 
 // So many primaries overlap every write quorum.

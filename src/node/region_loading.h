@@ -39,6 +39,8 @@ class RegionLoading final : public local::Part {
                 LoadingOptions options, std::uint64_t nonce)
       : ring_(ring), turn_(turn), log_(log), formats_(formats), options_(options), nonce_(nonce) {}
 
+  // The node is held for this reason (local/upgrade/upgrade.h), which outranks any other.
+  void Hold(const std::string& why);
   // Call this once, when the view and the disk's format are known.
   void Start(Moment now, bool has_mark);
   // The peers have judged the disk. A late answer may lead to a second call.

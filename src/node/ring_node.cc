@@ -29,6 +29,16 @@ api::ClientAnswer ForGateways() {
   return Refused(api::Status::kBadRequest, "this is a node; ask a gateway of the region");
 }
 
+// These only show how things stand, or end the wait for the format.
+bool IsServedWhileHeld(const api::AdminCommand& command) {
+  const auto is_one_of = [&]<class... T>(const T&...) {
+    return (std::holds_alternative<T>(command) || ...);
+  };
+  return is_one_of(api::GetStatus{}, api::GetMetrics{}, api::GetTopology{}, api::GetLayout{},
+                   api::GetClock{}, api::FinalizeUpgrade{}, api::AdmitClients{},
+                   api::AdminLogCommand{});
+}
+
 }  // namespace
 
 RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& signer, Log& log)
@@ -54,7 +64,7 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
       budget_(replica_, stable_cut_, view_change_, options_.gauge, log),
       dead_nodes_(ring_, liveness_, budget_, view_change_, log, options_.dead_nodes),
       feed_(ring_, turn_, replica_),
-      upgrade_(ring_, turn_, log, view_change_, replica_.minter(), options_.protocol_ceiling),
+      upgrade_(ring_, turn_, log, view_change_, options_.protocol_ceiling, options_.chance),
       loading_(ring_, turn_, log, upgrade_.gossip(), options_.loading, options_.chance),
       clients_(options_, ring_, turn_, coordinator_, ordering_, liveness_, journal_, loading_,
                signer),
@@ -83,9 +93,15 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
 
 void RingNode::Start(Moment now) {
   now_ = now;
-  upgrade_.Start(local::DiskOwner::Of(options_.topology, options_.self));
+  upgrade_.Start(now, local::DiskOwner::Of(options_.topology, options_.self));
   view_change_.Start(now, options_.topology);
   view_change_.SetAbstains(true);  // until it is known that this disk remembers its votes
+  admin_log_.Load();
+  upgrade_.IsHeld() ? loading_.Hold(upgrade_.WhyHeld()) : Open(now);
+}
+
+void RingNode::Open(Moment now) {
+  is_open_ = true;
   partition_handoff_.Load();
   replica_.trees().OpenJournal();
   replica_.Start();
@@ -94,7 +110,6 @@ void RingNode::Start(Moment now) {
   hints_.Load();
   clearance_.Load();
   last_words_.Load();
-  admin_log_.Load();
   ordering_.Load(now);
   next_checkpoint_ = now.monotonic + options_.checkpoint_interval / kCheckpointParts;
   disk_check_.Start(now);
@@ -164,6 +179,7 @@ void RingNode::Begin(Moment now) {
 // The checkpoint spares the next start the log's tail.
 void RingNode::Leave(Moment now) {
   now_ = now;
+  if (!is_open_) return;
   detector_.Leave(now);
   clients_.Leave();
   if (options_.Room() != DiskRoom::kNone) replica_.log().Checkpoint();
@@ -171,7 +187,7 @@ void RingNode::Leave(Moment now) {
 
 void RingNode::Receive(Moment now, Message message) {
   now_ = now;
-  if (!upgrade_.gossip().Admit(now, message)) return;
+  if (upgrade_.Take(now, message) || !is_open_) return;
   if (message.from.role == Role::kNode) {
     detector_.Heard(now, {message.from.number});
     clients_.Heard(now, {message.from.number});
@@ -300,7 +316,7 @@ auto RingNode::ForCopies(Moment now, ProcessId from) {
       [=, this](const local::ReplicateAck& m) {
         for (const std::uint64_t id : m.ids) {
           if (handoff_.OnReplicateAck(now, node, id)) continue;
-          if (ordering_.OnReplicateAck(now, node, id)) continue;
+          if (ordering_.OnReplicateAck(node, id)) continue;
           coordinator_.OnReplicateAck(node, id);
         }
       },
@@ -310,7 +326,7 @@ auto RingNode::ForCopies(Moment now, ProcessId from) {
       [=, this](const local::ReadRefused& m) { coordinator_.OnReadRefused(now, node, m); },
       [=, this](const local::HintRefused& m) { coordinator_.OnHintRefused(now, node, m); },
       [=, this](const local::RowElsewhere& m) { coordinator_.OnRowElsewhere(now, m); },
-      [=, this](local::OrderCall& m) { ordering_.OnCall(now, from, std::move(m)); },
+      [=, this](const local::OrderCall& m) { ordering_.OnCall(now, from, m); },
       [=, this](local::VoteCall& m) { ordering_.OnCall(now, from, std::move(m)); },
       [=, this](local::BarrierCall& m) {
         if (m.kind == local::BarrierCall::Kind::kConfirm && !loading_.Knows(m.partition)) return;
@@ -471,8 +487,9 @@ auto RingNode::ForViews(Moment now, ProcessId from) {
         region_readiness_.OnStanding(now, from, m);
         budget_.OnStanding(now, m);
       },
-      [=, this](const local::FormatNotice& m) { upgrade_.gossip().OnNotice(from, m); },
-      [=, this](const local::FormatCall& m) { upgrade_.OnCall(now, from, m); },
+      // The upgrade has taken these before they are dispatched.
+      [](const local::FormatNotice&) {},
+      [](const local::FormatCall&) {},
       [=, this](const local::AdminDigests& m) { admin_log_.gossip().On(now, from, m); },
       [=, this](const local::AdminPull& m) { admin_log_.gossip().On(now, from, m); },
       [=, this](const local::AdminRecords& m) { admin_log_.gossip().On(now, from, m); },
@@ -496,6 +513,9 @@ void RingNode::Serve(Moment now, Request request) {
     const std::string why = "the request cannot be read: " + command.error().message;
     const auto refusal = Refused(api::Status::kBadRequest, why);
     return turn_.Reply(request.tag, api::EncodeAnswer(refusal));
+  }
+  if (IsHeld() && !std::holds_alternative<api::AdminCommand>(*command)) {
+    return turn_.Reply(request.tag, api::EncodeAnswer(loading_.Refusal()));
   }
   std::visit(Overloaded{
                  [&](api::KeyCommand& on_key) {
@@ -538,10 +558,12 @@ auto RingNode::ForBackups(RequestTag tag) {
   };
 }
 
-// A new system of one region waits only for its format, which is a part of its start.
+// A new system of one region, and one of format 2, wait only for the format: a part of their start.
 api::ClientAnswer RingNode::ServesAnswer() const {
+  if (IsHeld()) return loading_.Refusal();
   api::ClientAnswer answer = ReadyAnswer(now_, ring_, replica_, detector_);
-  const bool is_starting = loading_.IsLoading() && ring_.topology().regions.size() == 1;
+  const bool is_starting = loading_.IsLoading() &&
+                           (ring_.topology().regions.size() == 1 || upgrade_.began_in_format_2());
   return answer.status == api::Status::kOk && is_starting ? loading_.Refusal() : answer;
 }
 
@@ -577,6 +599,9 @@ auto RingNode::ForVerdicts(RequestTag tag) {
       },
       [=](const api::GetEvidence&) { reply(evidence); },
       [=, this](const api::AdmitClients&) {
+        if (upgrade_.gossip().MeetsFormat2()) {
+          return turn_.Reply(tag, api::EncodeAnswer(loading_.Refusal()));
+        }
         region_readiness_.Admit();
         loading_.Force(now_, tag);
       },
@@ -587,6 +612,7 @@ void RingNode::Administer(RequestTag tag, const api::AdminCommand& command) {
   const auto reply = [&](const api::ClientAnswer& answer) {
     turn_.Reply(tag, api::EncodeAnswer(answer));
   };
+  if (IsHeld() && !IsServedWhileHeld(command)) return reply(loading_.Refusal());
   const auto show = [&](Bytes value) { reply({.values = {std::move(value)}}); };
   const auto if_member = [&](const auto& answer) {
     if (ring_.IsKnown() && ring_.HasSelf()) return reply(answer());
@@ -729,6 +755,7 @@ void RingNode::DescribePrefetches(api::Report& report) const {
 void RingNode::Durable(Moment now, BatchId up_to) {
   now_ = now;
   turn_.MarkDurable(up_to);
+  if (!is_open_) return;
   for (local::Part* const part : parts_) part->OnDurable(now, up_to);
   TellProgress(now);
   if (replica_.HasStarted() && !detector_.HasStarted()) detector_.Start(now, replica_.actor());
@@ -746,6 +773,12 @@ void RingNode::TellOfPeers() {
 
 void RingNode::Tick(Moment now) {
   now_ = now;
+  if (upgrade_.IsHeld()) upgrade_.Tick(now);
+  if (upgrade_.IsHeld()) return;
+  if (!is_open_) {
+    turn_.prefetches().AllowBlocking();
+    Open(now);
+  }
   const DiskRoom room = options_.Room();
   detector_.SetLoad(clients_.waiting());
   detector_.SetRoom(room);
@@ -766,13 +799,14 @@ void RingNode::Tick(Moment now) {
 }
 
 Instant RingNode::NextDeadline() const {
+  if (upgrade_.IsHeld()) return upgrade_.NextDeadline();
+  if (!is_open_) return now_.monotonic;
   Instant next = next_checkpoint_;
   for (const local::Part* const part : parts_) next = std::min(next, part->NextDeadline());
   return next;
 }
 
-Output RingNode::TakeOutput() {
-  upgrade_.MarkDisk();
+void RingNode::EndTurn() {
   SettleLoading();
   clients_.Settle(now_);
   feed_.Push(now_, coordinator_.TakeMinted());
@@ -784,6 +818,12 @@ Output RingNode::TakeOutput() {
   replica_.summaries().Flush();
   replica_.trees().Flush();
   admin_log_.Flush();
+}
+
+Output RingNode::TakeOutput() {
+  upgrade_.MarkDisk();
+  if (is_open_) EndTurn();
+  if (upgrade_.IsHeld()) loading_.Hold(upgrade_.WhyHeld());
   Output output = turn_.Take();
   admin_log_.OnReplies(output.replies);
   output.writes.needs_handover =

@@ -123,10 +123,13 @@ class RingNode final : public Machine {
     return ages_.Left(now_.monotonic, from, request.id >> 32, request.deadline);
   }
   void OnFeedOrder(Moment now, ProcessId gateway, const local::FeedOrder& order);
+  void Open(Moment now);
   void BeginWhenJudged(Moment now);
   void Begin(Moment now);
   void OnLoadingAnswer(Moment now, ProcessId from, const local::LoadingAnswer& answer);
   void SettleLoading();
+  void EndTurn();
+  bool IsHeld() const { return !is_open_ || upgrade_.IsHeld(); }
   void Administer(RequestTag tag, const api::AdminCommand& command);
   auto ForBackups(RequestTag tag);
   auto ForVerdicts(RequestTag tag);
@@ -227,7 +230,8 @@ class RingNode final : public Machine {
                                          &admin_log_,
                                          &replica_.minter().incarnations()};
   Log& log_;
-  Moment now_;  // of the latest event
+  Moment now_;            // of the latest event
+  bool is_open_ = false;  // The disk is not touched before.
   bool begun_ = false;
   bool is_left_out_ = ring_.IsLeftOut({ring_.self().number});  // as of the last view
   Instant next_checkpoint_ = kNever;

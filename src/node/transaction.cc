@@ -16,7 +16,6 @@
 namespace meridian::node {
 namespace {
 
-constexpr std::uint32_t kRowsAtFirst = 64;  // of each key
 // So many entries of an index in memory take about as long as one stored row.
 constexpr std::size_t kEntriesOfARowRead = 32;
 
@@ -123,13 +122,12 @@ class TransactionRun final : public api::Transaction {
   void Spend(Duration time) override { spent_ += time; }
 
   // Runs the program. One that is refused as a whole has the encoded refusal for its result.
-  local::RangeDecision Decide(Moment now, const api::Interpreter& interpreter, ByteView program,
-                              bool reads_ahead) {
+  local::RangeDecision Decide(Moment now, const api::Interpreter& interpreter, ByteView program) {
     Bytes result = interpreter(program, now, *this);
     if (keys_.waits()) return {.spent = spent_, .waits = true};
     const bool fits = !rows_.IsTooLarge() && result.size() <= 2 * api::Transact::kBytesMax;
     const bool is_met = fits && !no_room_;
-    local::RangeDecision decided = rows_.Decision(is_met && may_write_, reads_ahead);
+    local::RangeDecision decided = rows_.Decision(is_met && may_write_);
     decided.spent = spent_;
     decided.decision.is_met = is_met;
     decided.decision.only_reads = !may_write_;
@@ -270,27 +268,13 @@ local::BatchOrder OrderOf(api::Transact transact, const crdt::RowKey& key,
   local::BatchOrder order;
   order.keys = {key.With(crdt::CounterElement())};  // no row has this name
   order.may_write = transact.writes;
-  auto decide = [&ring, &signer, &options, &minter, key, writes = transact.writes,
-                 program = std::move(transact.program)](Moment now, TransactionRows rows,
-                                                        bool reads_ahead, bool has_waited) {
+  order.decide_locally = [&ring, &signer, &options, &minter, key, writes = transact.writes,
+                          program = std::move(transact.program)](Moment now, local::LocalRows& copy,
+                                                                 bool has_waited) {
+    TransactionRows rows(copy);
     return TransactionRun(now.wall, ring, signer, minter, key, writes, options.Room(), rows,
                           has_waited)
-        .Decide(now, options.interpreter, program, reads_ahead);
-  };
-  if (ring.format() < kNewestFormat) {
-    transact.more_keys.push_back(key.key);
-    for (const Bytes& name : transact.more_keys) {
-      if (name.size() > crdt::RowKey::kKeyBytesMax || SlotOf(name) != SlotOf(key.key)) continue;
-      const Bytes start = crdt::StorageKey({key.placement, key.space, name, {}});
-      order.ranges.push_back({start, start + '\xff', kRowsAtFirst});
-    }
-    order.decide_ranges = [decide, runs = 0](Moment now, const local::RangeRows& told) mutable {
-      return decide(now, TransactionRows(told), ++runs > 3, false);
-    };
-  }
-  order.decide_locally = [decide = std::move(decide)](Moment now, local::LocalRows& copy,
-                                                      bool has_waited) {
-    return decide(now, TransactionRows(copy), false, has_waited);
+        .Decide(now, options.interpreter, program);
   };
   return order;
 }

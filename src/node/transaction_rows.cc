@@ -125,23 +125,9 @@ bool TransactionRows::IsTooLarge() const {
   return written_bytes_ > api::Transact::kBytesMax || (HasMissed() && is_full_);
 }
 
-TransactionRows::TransactionRows(const local::RangeRows& told) : told_(told), rows_(told.rows()) {
-  for (const auto& [key, row] : rows_) CountRead(key, row);
-}
-
-// Each further round reads four times as far.
-local::RangeDecision TransactionRows::Decision(bool writes, bool reads_ahead) const {
+local::RangeDecision TransactionRows::Decision(bool writes) const {
   local::RangeDecision decided;
-  if (IsTooLarge()) return decided;
-  const auto rows_max = static_cast<std::uint32_t>(
-      std::clamp<std::size_t>(4 * rows_.size(), 500, kTransactionRowsMax));
-  for (const auto& [from, to] : missed_) decided.more.push_back({from, to, rows_max});
-  if (HasMissed() && reads_ahead && rows_.size() < kTransactionRowsMax / 8) {
-    const Bytes& missed = missed_.begin()->first;
-    const Bytes start = missed.substr(0, missed.size() - crdt::ElementOf(missed).size());
-    decided.more.push_back({told_.KnownUntil(start), start + '\xff', rows_max});
-  }
-  if (HasMissed() || !writes) return decided;
+  if (IsTooLarge() || HasMissed() || !writes) return decided;
   for (const auto& [key, before] : written_) {
     const crdt::Version& version = rows_.at(StorageKey(key)).versions.front();
     decided.decision.writes.push_back({decided.keys.size(), version.value, version.expires_ms,

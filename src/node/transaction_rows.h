@@ -2,9 +2,6 @@
 //
 //     rows.Find(key)        at a sequencer, the row is read from its copy when it is first needed
 //     rows.Decision(...)    the writes
-//
-// At format 2 the rows are what the promises told. A run that needs another one counts for nothing,
-// and its decision asks for a further round.
 
 #pragma once
 
@@ -14,13 +11,13 @@
 #include <utility>
 
 #include "local/ordered/ordered_batch.h"
+#include "local/ordered/range_rows.h"
 #include "local/replica/local_rows.h"
 
 namespace meridian::node {
 
 class TransactionRows {
  public:
-  explicit TransactionRows(const local::RangeRows& told);
   // `copy` outlives this.
   explicit TransactionRows(local::LocalRows& copy) : copy_(&copy) {}
 
@@ -45,9 +42,7 @@ class TransactionRows {
   bool HasMissed() const { return !missed_.empty(); }
   // Whether more is needed, or was written, than one transaction may.
   bool IsTooLarge() const;
-  // `reads_ahead`: also asks for rows beside those that were missed, or a loop would take a round
-  // each.
-  local::RangeDecision Decision(bool writes, bool reads_ahead) const;
+  local::RangeDecision Decision(bool writes) const;
 
  private:
   // Reads from the copy what follows `from`, a storage key of `key`. False if it may not.

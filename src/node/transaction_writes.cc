@@ -35,22 +35,22 @@ void TransactionWrites::WriteElement(const crdt::RowKey& key, crdt::Version vers
 // A value's stamp is its era, so it must lie above the eras of the counter that it replaces.
 void TransactionWrites::Put(const crdt::RowKey& key, Bytes value, std::uint64_t expires_ms) {
   if (key.element.empty()) {
-    const bool may_have_cells = ring_.format() > kOldestFormat && keys_.HasElements(key);
+    const bool may_have_cells = keys_.HasElements(key);
     const crdt::Stamp floor =
         may_have_cells ? keys_.GlanceAt(key, Kind::kCounter).latest : crdt::Stamp{};
     return keys_.Write(key, {{}, StampFor(key, floor), std::move(value), expires_ms});
   }
   const Kind kind = crdt::KindOf(key.element);
   const types::KeyView view = keys_.ViewOf(key, kind);
-  const types::WriteRules rules = RulesOf(view, kind);
-  const types::Extent extent = rules.has_eras() ? ExtentForWrite(key, kind) : types::Extent{};
+  const types::WriteRules rules(view, kind);
+  const types::Extent extent = ExtentForWrite(key, kind);
   const crdt::Stamp stamp = StampFor(key, rules.FloorOf(extent));
   WriteElement(key, {{},
                      stamp,
                      std::move(value),
                      expires_ms,
                      rules.Inherit(extent, stamp, types::Writer::kSequencer)});
-  if (crdt::HasFields(kind) && rules.has_eras()) DeleteRows(key, kind, types::CellsOf(key.element));
+  if (crdt::HasFields(kind)) DeleteRows(key, kind, types::CellsOf(key.element));
 }
 
 void TransactionWrites::Delete(const crdt::RowKey& key) {
@@ -66,8 +66,8 @@ void TransactionWrites::Delete(const crdt::RowKey& key) {
 void TransactionWrites::Increment(const crdt::RowKey& counter, std::int64_t by) {
   const Kind kind = crdt::KindOf(counter.element);
   const types::KeyView view = keys_.ViewOf(counter, kind);
-  const types::WriteRules rules = RulesOf(view, kind);
-  const types::Extent extent = rules.has_eras() ? ExtentForWrite(counter, kind) : types::Extent{};
+  const types::WriteRules rules(view, kind);
+  const types::Extent extent = ExtentForWrite(counter, kind);
   const auto find = [&](const Bytes& element) { return rows_.Find(counter.With(element)); };
   const std::uint64_t young = view.now_ms() / 1000 / kSecondsOfACell * kSecondsOfACell;
   const std::uint64_t closed = crdt::FoldOf(find(types::FoldElementOf(counter.element))).closed;
@@ -84,7 +84,7 @@ void TransactionWrites::Increment(const crdt::RowKey& counter, std::int64_t by) 
 
 void TransactionWrites::DeleteRow(const crdt::RowKey& key, const types::KeyView& view) {
   const crdt::Element name = crdt::ParseElement(key.element).value();
-  const types::WriteRules rules = RulesOf(view, name.kind);
+  const types::WriteRules rules(view, name.kind);
   const auto stamp_for = [&](const crdt::RowKey& row) { return StampFor(row, rules.FloorOf({})); };
   if (!name.IsCell()) return keys_.Write(key, {{}, stamp_for(key), std::nullopt});
   const crdt::RowKey fold_key =
@@ -101,13 +101,11 @@ void TransactionWrites::DeleteRow(const crdt::RowKey& key, const types::KeyView&
 std::uint64_t TransactionWrites::DeleteRows(const crdt::RowKey& key, Kind kind,
                                             const types::ElementRange& range) {
   types::KeyView view = keys_.ViewOf(key, kind);
-  const bool deletes_expired = RulesOf(view, kind).has_eras();
   std::set<Bytes> visible;
   rows_.Scan(key.With(range.from), range.to, [&](ByteView element, const crdt::Row& row) {
     const bool shows = view.Add(element, row);
     if (shows) visible.emplace(types::EntryOf(element));
-    if (shows || (deletes_expired && !view.contents().empty()))
-      DeleteRow(key.With(Bytes(element)), view);
+    if (shows || !view.contents().empty()) DeleteRow(key.With(Bytes(element)), view);
     return true;
   });
   return visible.size();
@@ -117,7 +115,7 @@ bool TransactionWrites::Holds(const crdt::RowKey& key, Kind kind) {
   if (kind == Kind::kRegister) return keys_.GlanceAt(key, kind).holds_any;
   if (!keys_.HasElements(key)) return false;
   const types::KeyView view = keys_.ViewOf(key, kind);
-  return RulesOf(view, kind).NeedsMark(keys_.GlanceAt(key, kind));
+  return types::WriteRules(view, kind).NeedsMark(keys_.GlanceAt(key, kind));
 }
 
 // A concurrent increment replaces the version that a mark names, and shows its count again until
@@ -144,9 +142,9 @@ std::uint64_t TransactionWrites::Clear(const crdt::RowKey& key, Kind kind) {
   if (!types::IsWhole(kind, key.element))
     return DeleteRows(key, kind, types::RowsOf(kind, key.element));
   const types::KeyView view = keys_.ViewOf(key, kind);
-  const types::WriteRules rules = RulesOf(view, kind);
+  const types::WriteRules rules(view, kind);
   const std::optional<crdt::SeenVector> dots = keys_.MarkFor(key, kind);
-  const types::Extent extent = rules.has_eras() ? keys_.GlanceAt(key, kind) : types::Extent{};
+  const types::Extent extent = keys_.GlanceAt(key, kind);
   const std::uint64_t removed =
       dots ? keys_.SizeOf(key, kind) : DeleteRows(key, kind, types::AllOf(kind));
   if (keys_.waits() || !rules.NeedsMark(extent)) return removed;
@@ -168,10 +166,10 @@ std::uint64_t TransactionWrites::Clear(const crdt::RowKey& key, Kind kind) {
 void TransactionWrites::SetTimer(const crdt::RowKey& key, Kind kind,
                                  const types::HeaderEdit& edit) {
   const types::KeyView view = keys_.ViewOf(key, kind);
-  const types::WriteRules rules = RulesOf(view, kind);
+  const types::WriteRules rules(view, kind);
   const crdt::RowKey life = key.With(crdt::LifeElement(kind));
   keys_.Write(life, rules.HeaderAfter(edit, StampFor(life, rules.FloorOf(edit.extent))));
-  if (!rules.has_eras() || edit.deletes) return;
+  if (edit.deletes) return;
   for (const Bytes& element : std::exchange(added_[{key.key, kind}], {})) {
     crdt::Version own = rows_.OwnVersionOf(key.With(element)).value();
     if (!own.value || own.lineage.deadline_ms == edit.deadline_ms) continue;
@@ -187,24 +185,20 @@ void TransactionWrites::ExpireValue(const crdt::RowKey& key, const types::Extent
     return keys_.Write(key, *std::move(own));
   }
   const types::KeyView view = keys_.ViewOf(key, Kind::kRegister);
-  const types::WriteRules rules = RulesOf(view, Kind::kRegister);
-  const crdt::Row held = rows_.Find(key);
-  // During an upgrade, a string's counter may have eras while its value has none to rewrite.
-  if (!rules.has_eras() && crdt::LastWriteIn(held, view.now_ms()) == nullptr) return;
+  const types::WriteRules rules(view, Kind::kRegister);
   keys_.Write(
-      key, rules.ValueAfterExpiry(held, extent, deadline_ms, StampFor(key, rules.FloorOf(extent))));
+      key, rules.HeaderAfter({extent, false, deadline_ms}, StampFor(key, rules.FloorOf(extent))));
 }
 
 // A string gets timers for both of its kinds, since another region may be writing the other.
 types::ExpiryChange TransactionWrites::Expire(const crdt::RowKey& key, Kind kind,
                                               const crdt::NewEnd& end, bool if_empty) {
   const types::KeyView view = keys_.ViewOf(key, kind);
-  const types::WriteRules rules = RulesOf(view, kind);
-  const bool is_string = rules.has_eras() && policy_ == crdt::Policy::kLww && !if_empty &&
+  const types::WriteRules rules(view, kind);
+  const bool is_string = policy_ == crdt::Policy::kLww && !if_empty &&
                          (kind == Kind::kRegister || kind == Kind::kCounter);
-  const types::Extent extent = is_string          ? ExtentForWrite(key, Kind::kCounter)
-                               : rules.has_eras() ? keys_.ExtentOf(key, kind)
-                                                  : keys_.GlanceAt(key, kind);
+  const types::Extent extent =
+      is_string ? ExtentForWrite(key, Kind::kCounter) : keys_.ExtentOf(key, kind);
   const types::ExpiryChange change = rules.JudgeExpiry(extent, end, if_empty);
   if (change != types::ExpiryChange::kChanged) return change;
   if (is_string || kind == Kind::kRegister) ExpireValue(key, extent, end.expires_ms);

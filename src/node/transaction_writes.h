@@ -23,7 +23,7 @@ class TransactionWrites {
                     crdt::Policy policy, TransactionRows& rows, TransactionKeys& keys)
       : now_(now), ring_(ring), minter_(minter), policy_(policy), rows_(rows), keys_(keys) {}
 
-  // With eras, a field's value also replaces its counter, so the map is never empty in between.
+  // A field's value also replaces its counter, so the map is never empty in between.
   void Put(const crdt::RowKey& key, Bytes value, std::uint64_t expires_ms);
   // This deletes one row, also if it has expired, for another region may have lengthened its TTL.
   void Delete(const crdt::RowKey& key);
@@ -37,9 +37,6 @@ class TransactionWrites {
                              bool if_empty);
 
  private:
-  types::WriteRules RulesOf(const types::KeyView& view, Kind kind) const {
-    return {view, kind, ring_.format()};
-  }
   crdt::Stamp StampFor(const crdt::RowKey& key, crdt::Stamp floor);
   types::Extent ExtentForWrite(const crdt::RowKey& key, Kind kind);
   void WriteElement(const crdt::RowKey& key, crdt::Version version);

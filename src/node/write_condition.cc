@@ -51,21 +51,6 @@ std::vector<ExpectedVersion> OpenEntityTags(ByteView list, const crdt::RowKey& r
   return expected;
 }
 
-std::optional<api::ClientAnswer> ReduceToBareContext(api::WriteIf& write, const crdt::RowKey& row,
-                                                     const Signer& signer) {
-  const std::vector<ExpectedVersion> expected = OpenEntityTags(write.context, row, signer);
-  if (expected.empty()) return Refused(api::Status::kPreconditionFailed, kNoUsableTag);
-  const auto differs = [&](const ExpectedVersion& one) {
-    return one.context != expected.front().context;
-  };
-  if (std::ranges::any_of(expected, differs)) {
-    return Refused(api::Status::kBadRequest,
-                   "If-Match can list several versions only after `meridian upgrade finalize`");
-  }
-  write.context = expected.front().context;
-  return std::nullopt;
-}
-
 ConditionalWrite::ConditionalWrite(types::KeyView view, Bytes element, api::WriteIf write,
                                    std::optional<crdt::ContextToken> read,
                                    std::vector<ExpectedVersion> expected)

@@ -36,9 +36,6 @@ bool HasEntityTags(const api::WriteIf& write);
 // Leaves out the tags that can never match: weak ones, and those not issued for this row.
 std::vector<ExpectedVersion> OpenEntityTags(ByteView list, const crdt::RowKey& row,
                                             const Signer& signer);
-// Format 2 knows only one bare context. Reduces the write's tags to that, or returns the refusal.
-std::optional<api::ClientAnswer> ReduceToBareContext(api::WriteIf& write, const crdt::RowKey& row,
-                                                     const Signer& signer);
 
 class ConditionalWrite {
  public:

@@ -20,7 +20,7 @@ namespace meridian::redis {
 // This is a command's handler, but refuses the command until the upgrade is finalized.
 template <void (*kRun)(Call&)>
 void IfFinalized(Call& call) {
-  call.HasFormat3() ? kRun(call) : call.Fail("ERR " + Bytes(api::kSortedSetsNeedFormat3));
+  kRun(call);
 }
 
 // The ranking is valid until the call asks for anything else.

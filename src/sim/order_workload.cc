@@ -18,15 +18,6 @@ Duration DrawUpTo(Random& random, std::uint64_t most_ms) {
   return Duration(static_cast<Duration::rep>(random.Below(most_ms * 1000 + 1)));
 }
 
-bool HasFormat2(const SimCluster& cluster, RegionId region) {
-  return cluster.ring(region).format() == kOldestFormat ||
-         std::ranges::any_of(cluster.nodes(), [&](ProcessId node) {
-           return node.region == region && cluster.at(node).up() &&
-                  cluster.ring_node(node).ring().IsKnown() &&
-                  cluster.ring_node(node).ring().format() == kOldestFormat;
-         });
-}
-
 }  // namespace
 
 OrderWorkload::OrderWorkload(SimCluster& cluster, Random random)
@@ -57,7 +48,6 @@ void OrderWorkload::Begin(std::size_t client) {
   op.region = clients_[client].region;
   const api::WriteIf command = Draw(clients_[client], op);
   op.invoked = cluster_.queue().now();
-  op.began_at_format_2 = HasFormat2(cluster_, op.region);
   ++busy_;
   Send(client, op.id, command);
 }
@@ -75,10 +65,6 @@ api::WriteIf OrderWorkload::Draw(const Client& client, OrderOp& op) {
     op.condition = api::Condition::kUnchanged;
     op.expected = known->second.value;
     command.context = known->second.context;
-    op.may_fail_unchanged =
-        known->second.is_of_format_2 && std::ranges::any_of(history_, [&](const OrderOp& earlier) {
-          return earlier.id != op.id && earlier.key == op.key && !earlier.value;
-        });
   }
   command.space = kOrderSpace;
   command.key = op.key;
@@ -126,10 +112,9 @@ void OrderWorkload::End(std::size_t client, std::size_t id, const api::ClientAns
               : answer->status == api::Status::kPreconditionFailed ? OrderFate::kNotMet
                                                                    : OrderFate::kFailed;
     std::map<Bytes, Known>& known = clients_[client].known;
-    if (op.fate == OrderFate::kDone && op.value)
-      known[op.key] = {*op.value, answer->context, op.began_at_format_2};
+    if (op.fate == OrderFate::kDone && op.value) known[op.key] = {*op.value, answer->context};
     if (op.fate == OrderFate::kNotMet && op.before.size() == 1) {
-      known[op.key] = {op.before.front(), answer->context, op.began_at_format_2};
+      known[op.key] = {op.before.front(), answer->context};
     }
   }
   cluster_.trace().Add(op.ended, "client of order ends " + ToString(op));

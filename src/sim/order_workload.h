@@ -33,7 +33,6 @@ class OrderWorkload {
   struct Known {
     Bytes value;
     Bytes context;
-    bool is_of_format_2 = false;
   };
   struct Client {
     RegionId region;

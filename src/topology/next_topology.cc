@@ -83,34 +83,6 @@ void JudgeRanges(const Topology& present, const TopologyFile& file, const Topolo
   }
 }
 
-// Until the upgrade is finalized, the system cannot record which ids it has used.
-void JudgeWithoutRecords(const Topology& present, const Topology& next, TopologyPlan& plan) {
-  if (next.UsesFormat3()) {
-    plan.refusals.emplace_back(
-        "more than 512 nodes, `restricted`, `write_level: global_quorum`, `linearizable`, "
-        "`allow_flush` and `database` need a finalized upgrade; run "
-        "`meridian upgrade finalize`, or give a new system a few seconds to do so by itself");
-  }
-  for (const Namespace& space : present.namespaces) {
-    if (next.FindNamespace(space.id) != nullptr) continue;
-    plan.notes.push_back("never give id " + std::to_string(space.id.value) +
-                         " to another namespace: it would show the rows of " + space.name +
-                         ", because ids are recorded only once the upgrade is finalized");
-  }
-  if (present.epoch == Epoch{1}) return;
-  for (const Namespace& space : next.namespaces) {
-    if (present.FindNamespace(space.id) != nullptr) continue;
-    plan.notes.push_back("warning: namespace " + space.name +
-                         " shows the rows of any removed one that had id " +
-                         std::to_string(space.id.value));
-    if (TakeOversBefore(present.epoch) == 0) continue;
-    plan.risks.push_back("namespace " + space.name +
-                         " shows the rows of another one if the region that was lost gave id " +
-                         std::to_string(space.id.value) +
-                         " away; once the upgrade is finalized, this cannot happen");
-  }
-}
-
 bool SaysAllOf(const Topology& topology, const Bytes& text) {
   const auto parsed = ParseTopology(text);
   const Topology* said = std::get_if<Topology>(&parsed);
@@ -120,34 +92,26 @@ bool SaysAllOf(const Topology& topology, const Bytes& text) {
 
 }  // namespace
 
-PlannedFile PlanFile(const Layout& present, Format format, const TopologyFile& file) {
+PlannedFile PlanFile(const Layout& present, const TopologyFile& file) {
   const Topology& before = present.topology;
   Topology next = file.topology;
   if (next.epoch == Epoch{}) next.epoch = {before.epoch.value + 1};
   KeepWhatHappened(before, file, next);
-  // The previous release cannot be part of a system that began with fields of format 3.
-  const bool keeps_records = format >= kNewestFormat || before.UsesFormat3();
-  if (keeps_records && !KeepRecords(before, next)) {
+  if (!KeepRecords(before, next)) {
     TopologyPlan refused;
     refused.refusals.emplace_back(
         "the system has no ids left to choose from for new namespaces and placements");
     return {file.topology, std::move(refused)};
   }
-  if (keeps_records) {
-    TopologyPlan refused;
-    refused.refusals = KeepLeavingHolders(before, next);
-    if (!refused.refusals.empty()) {
-      refused.changes = Compare(before, next).changes;
-      return {std::move(next), std::move(refused)};
-    }
+  TopologyPlan refused;
+  refused.refusals = KeepLeavingHolders(before, next);
+  if (!refused.refusals.empty()) {
+    refused.changes = Compare(before, next).changes;
+    return {std::move(next), std::move(refused)};
   }
   TopologyPlan plan = PlanChange(before, present.tables, next);
-  if (keeps_records) {
-    JudgeRecords(before, next, plan);
-    JudgeRanges(before, file, next, plan);
-  } else {
-    JudgeWithoutRecords(before, next, plan);
-  }
+  JudgeRecords(before, next, plan);
+  JudgeRanges(before, file, next, plan);
   return {std::move(next), std::move(plan)};
 }
 

@@ -12,7 +12,6 @@
 #include <optional>
 
 #include "base/bytes.h"
-#include "base/format.h"
 #include "topology/topology.h"
 #include "topology/topology_plan.h"
 #include "topology/topology_text.h"
@@ -25,8 +24,8 @@ struct PlannedFile {
   TopologyPlan plan;
 };
 
-// `present` is a PresentLayout, and `format` that of its view.
-PlannedFile PlanFile(const Layout& present, Format format, const TopologyFile& file);
+// `present` is a PresentLayout.
+PlannedFile PlanFile(const Layout& present, const TopologyFile& file);
 
 // The region that `text` undrains, if it is exactly the order that `meridian region undrain` of the
 // previous release sends. That order does not state `serving`, but means it.

@@ -171,7 +171,7 @@ void CompareHolders(const Topology& present, const Topology& next, const Placeme
     if (holder == nullptr) continue;  // refused for that
     if (is.leaving != region) {
       plan.refusals.push_back("placement " + is.name + " would leave region " + holder->name +
-                              ", which needs a finalized upgrade; run `meridian upgrade finalize`");
+                              " without handing its rows over");
       continue;
     }
     plan.changes.push_back("region " + holder->name + " gives up placement " + is.name);

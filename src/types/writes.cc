@@ -75,7 +75,6 @@ Extent ExtentOfValue(const crdt::Row& row, std::uint64_t now_ms) {
 }
 
 crdt::Lineage WriteRules::Inherit(const Extent& extent, crdt::Stamp stamp, Writer writer) const {
-  if (!has_eras_) return {};
   if (extent.exists) return {extent.highest_era, crdt::OrZero(extent.deadline_ms)};
   if (writer == Writer::kSequencer) return {stamp};
   const crdt::Stamp era = header().deleted_at;
@@ -84,7 +83,6 @@ crdt::Lineage WriteRules::Inherit(const Extent& extent, crdt::Stamp stamp, Write
 
 Bytes WriteRules::OwnCellOf(Bytes element,
                             const std::function<crdt::Row(const Bytes&)>& find) const {
-  if (!has_eras_) return element;
   const crdt::Row first_row = find(element);
   const CellState first = view_.ReadCell(kind_, first_row);
   if (first.is_visible) return element;
@@ -98,10 +96,6 @@ Bytes WriteRules::OwnCellOf(Bytes element,
 
 crdt::Version WriteRules::CellAfter(const crdt::Row& held, crdt::CellWrite write, crdt::Stamp stamp,
                                     crdt::Lineage lineage) const {
-  if (!has_eras_) {
-    write.horizon_ms = header().life.HorizonAt(EpochMilliseconds(stamp.wall()));
-    return {{}, stamp, crdt::EncodeCell(crdt::CellAfter(held, write))};
-  }
   const CellState state = view_.ReadCell(kind_, held);
   crdt::Cell cell = state.cell;
   if (write.is_delete) {
@@ -134,10 +128,6 @@ ExpiryChange WriteRules::JudgeExpiry(const Extent& extent, const crdt::NewEnd& e
 }
 
 crdt::Version WriteRules::HeaderAfter(const HeaderEdit& edit, crdt::Stamp stamp) const {
-  if (!has_eras_) {
-    crdt::WriteRequest life = crdt::EndOfLife(header().life, edit.deadline_ms, view_.now_ms());
-    return {{}, stamp, std::move(life.value), life.expires_ms};
-  }
   crdt::Header next = header();
   if (edit.deletes) {
     next.deleted_at = stamp;
@@ -149,14 +139,6 @@ crdt::Version WriteRules::HeaderAfter(const HeaderEdit& edit, crdt::Stamp stamp)
     DropIdleTimers(next, edit.extent, stamp, view_.now_ms());
   }
   return {{}, stamp, Encode(next), 0, {}, true};
-}
-
-crdt::Version WriteRules::ValueAfterExpiry(const crdt::Row& held, const Extent& extent,
-                                           std::uint64_t deadline_ms, crdt::Stamp stamp) const {
-  if (has_eras_) return HeaderAfter({extent, false, deadline_ms}, stamp);
-  const crdt::Version* const shown = crdt::LastWriteIn(held, view_.now_ms());
-  MERIDIAN_CHECK(shown != nullptr);
-  return {{}, shown->stamp, shown->value, deadline_ms};
 }
 
 std::optional<crdt::CellWrite> MissingCover(const KeyView& view, const crdt::Row& before,

@@ -1,16 +1,15 @@
 // What a write stores, given what its writer knows of the key. Both executors use these rules.
 //
-//     const WriteRules rules(view, Kind::kSet, format);
+//     const WriteRules rules(view, Kind::kSet);
 //     const Stamp stamp = a stamp above rules.FloorOf(extent);
 //     write the member with rules.Inherit(extent, stamp, Writer::kPlain)
 //
-// docs/adr/0039-eras.md has the reasons. Until format 3 is in force, lives are written instead.
+// docs/adr/0039-eras.md has the reasons.
 
 #pragma once
 
 #include <functional>
 
-#include "base/format.h"
 #include "crdt/types/new_end.h"
 #include "types/extent.h"
 #include "types/key_view.h"
@@ -38,14 +37,11 @@ Extent ExtentOfValue(const crdt::Row& row, std::uint64_t now_ms);
 class WriteRules {
  public:
   // `view` must outlive this object. For a value, its header is what crdt::TimersOf returns.
-  WriteRules(const KeyView& view, Kind kind, Format format)
-      : view_(view), kind_(kind), has_eras_(format > kOldestFormat || header().has_eras) {}
-
-  bool has_eras() const { return has_eras_; }
+  WriteRules(const KeyView& view, Kind kind) : view_(view), kind_(kind) {}
 
   // A write must be stamped above this, or a slow clock would put it into an earlier creation.
   crdt::Stamp FloorOf(const Extent& extent) const {
-    return has_eras_ ? std::max(header().Latest(), extent.latest) : header().life.Begin();
+    return std::max(header().Latest(), extent.latest);
   }
   crdt::Lineage Inherit(const Extent& extent, crdt::Stamp stamp, Writer writer) const;
 
@@ -64,20 +60,16 @@ class WriteRules {
   }
   // Whether a delete of the whole has to write the header.
   bool NeedsMark(const Extent& extent) const {
-    return (has_eras_ && extent.holds_any) || view_.TtlMsOfEmpty(kind_) != 0;
+    return extent.holds_any || view_.TtlMsOfEmpty(kind_) != 0;
   }
   // Returns the header's next version, without a dot. It replaces all earlier ones.
   crdt::Version HeaderAfter(const HeaderEdit& edit, crdt::Stamp stamp) const;
-  // Returns the version that gives a value this deadline: a timer, or in format 2 a copy.
-  crdt::Version ValueAfterExpiry(const crdt::Row& held, const Extent& extent,
-                                 std::uint64_t deadline_ms, crdt::Stamp stamp) const;
 
  private:
   const crdt::Header& header() const { return view_.HeaderOf(kind_); }
 
   const KeyView& view_;
   Kind kind_;
-  bool has_eras_;
 };
 
 // A mark deletes a large map's counters without writing their rows. If a concurrent write replaces

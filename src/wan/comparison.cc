@@ -78,8 +78,7 @@ Comparison::Comparison(const topology::Ring& ring, RingCopies& copies, Compariso
       last_id_(first_id) {}
 
 void Comparison::Start(Moment now) {
-  const crdt::TtlScope ttl = local::ScopeWithErasures(EpochMilliseconds(now.wall));
-  ReadRoots(now, ttl.OnlyIf(ring_.format() > kOldestFormat));
+  ReadRoots(now, local::ScopeWithErasures(EpochMilliseconds(now.wall)));
 }
 
 void Comparison::ReadRoots(Moment now, crdt::TtlScope ttl) {

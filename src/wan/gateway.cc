@@ -86,15 +86,6 @@ void GatewayNode::Start(Moment now) {
   log_.Write(Severity::kInfo, "started; " + std::to_string(remotes_.size()) + " other regions");
 }
 
-bool GatewayNode::TakeForUpgrade(Moment now, const Message& message) {
-  if (!formats_.Admit(now, message)) return true;
-  const auto notice = UnpackIf<local::FormatNotice>(message.body);
-  if (notice) formats_.OnNotice(message.from, *notice);
-  const auto call = UnpackIf<local::FormatCall>(message.body);
-  if (call) formats_.OnCall(message.from, *call);
-  return notice || call;
-}
-
 std::optional<Message> GatewayNode::Unwrap(Moment now, Message message, Instant& began) {
   std::optional<Message> for_here = relay_.Receive(now, std::move(message));
   const std::optional<Fragment> fragment =
@@ -115,7 +106,7 @@ void GatewayNode::Receive(Moment now, Message message) {
     if (!for_here) return;
     message = std::move(*for_here);
   }
-  if (TakeForUpgrade(now, message) || admin_log_.gossip().Take(now, message)) return;
+  if (formats_.Take(now, message) || admin_log_.gossip().Take(now, message)) return;
   const auto refuse = [&](const Error& error) {
     ++corrupt_messages_;
     log_.Write(Severity::kWarning, "message of " + ring_.topology().NameOf(message.from) +
@@ -655,6 +646,7 @@ void GatewayNode::AckWritten(Moment now) {
 void GatewayNode::Tick(Moment now) {
   now_ = now;
   formats_.Tick(now);
+  if (formats_.MeetsFormat2()) return;
   admin_log_.Tick(now);
   writer_.Tick(now);
   reader_.Tick(now);
@@ -668,6 +660,7 @@ void GatewayNode::Tick(Moment now) {
 }
 
 Instant GatewayNode::NextDeadline() const {
+  if (formats_.MeetsFormat2()) return formats_.NextDeadline();
   Instant next =
       std::min({next_beat_, next_order_, writer_.NextDeadline(), reader_.NextDeadline(),
                 copies_.NextDeadline(), audit_.NextDeadline(), formats_.NextDeadline(),
@@ -683,14 +676,14 @@ Output GatewayNode::TakeOutput() {
     const auto remote = remotes_.find(region);
     if (remote != remotes_.end()) remote->second.OnRerouted();
   }
-  if (Ships()) {
+  if (Ships() && !formats_.MeetsFormat2()) {
     for (auto& [id, remote] : remotes_) remote.Pump(now_, &relay_);
   }
   for (std::string& line : audit_.TakeLines()) log_.Write(Severity::kWarning, std::move(line));
   admin_log_.Flush();
   Output output = turn_.Take();
   admin_log_.OnReplies(output.replies);
-  if (ring_.format() >= kNewestFormat) large_.Split(now_.monotonic, relay_, output.messages);
+  large_.Split(now_.monotonic, relay_, output.messages);
   relay_.Route(now_, output.messages);
   return output;
 }

@@ -49,8 +49,8 @@ namespace meridian::wan {
 struct GatewayOptions {
   topology::Topology topology;
   ProcessId self;
-  std::uint64_t boot_id = 1;                    // differs at every start
-  Protocol protocol_ceiling = kNewestProtocol;  // until the upgrade is finalized
+  std::uint64_t boot_id = 1;  // differs at every start
+  Protocol protocol_ceiling = kNewestProtocol;
   OutboxOptions outbox;
   Duration beat = std::chrono::seconds(1);
   std::size_t beats_per_held_dots = 10;
@@ -90,7 +90,6 @@ class GatewayNode final : public Machine {
   class NoStorage;
 
   // Returns true if the message was about the format version, or must be dropped because of it.
-  bool TakeForUpgrade(Moment now, const Message& message);
   void FollowView();
   // One RemoteRegion for each region of the topology that was not removed.
   void FollowRegions();

@@ -53,8 +53,6 @@ void GatewayFeed::OnOrder(Moment now, ProcessId gateway, const local::FeedOrder&
 void GatewayFeed::AddPartitions(local::SeenReport& report) {
   const local::PartitionLog& log = replica_.log();
   if (std::exchange(forgotten_at_, log.forgotten_at()) != log.forgotten_at()) changes_.ForgetAll();
-  // A gateway of the previous release takes each vector for a whole one.
-  const std::uint64_t since = ring_.format() < kNewestFormat ? 0 : report.since;
   for (const crdt::PartitionKey key : log.partitions()) {
     if (log.IsIncomplete(key)) {  // counts for nobody's quorum (rule 9)
       report.hinted.push_back(key);
@@ -64,7 +62,7 @@ void GatewayFeed::AddPartitions(local::SeenReport& report) {
     const bool changed = log.ChangedAt(key) > report.since || report.since == 0;
     if (!changed || log.Seen(key).empty()) continue;
     report.partitions.push_back(
-        {key, changes_.Since(key, log.Seen(key), log.ChangedAt(key), since)});
+        {key, changes_.Since(key, log.Seen(key), log.ChangedAt(key), report.since)});
   }
 }
 

@@ -41,7 +41,7 @@ bool GatewayNode::InvitesClients(Moment now) const {
 
 // To the other regions, and to this region's nodes.
 void GatewayNode::TellStanding(Moment now) {
-  if (ring_.format() < kNewestFormat || !view_.ready()) return;
+  if (!view_.ready()) return;
   const std::optional<std::uint64_t> lag_ms = LagBehindPeers(now, ring_, remotes_, relay_);
   local::RegionStanding standing{life_.returned(), lag_ms.has_value(), lag_ms.value_or(0)};
   reports_.AddTo(now, standing);
@@ -170,7 +170,7 @@ std::string GatewayNode::StatusJson(Moment now) const {
   }
   json["format"] = {{"in_force", ring_.format()},
                     {"known", formats_.known()},
-                    {"newest", formats_.newest()},
+                    {"newest", kNewestFormat},
                     {"revision", kFormatRevision}};
   json["rows_fed"] = rows_fed_;
   json["dangling_log_rows"] = dangling_;

@@ -239,11 +239,9 @@ void RegionLife::TellNodes(const Prove& prove) {
   if (figures_.phase == RegionPhase::kReturning && figures_.IsDone()) has_returned_ = true;
   const bool has_joined = figures_.phase == RegionPhase::kJoining && figures_.IsDone() && prove();
   returned_ = {has_returned_ || has_joined, figures_.missing};
+  if (!has_joined) return;
   for (const NodeId node : ring_.Nodes()) {
-    const ProcessId process = ring_.Process(node);
-    if (has_joined) turn_.Send(process, local::Pack(local::AllHeld{ring_.view()}));
-    // From format 3 on, it is part of the gateway's RegionStanding.
-    if (ring_.format() < kNewestFormat) turn_.Send(process, local::Pack(returned_));
+    turn_.Send(ring_.Process(node), local::Pack(local::AllHeld{ring_.view()}));
   }
 }
 

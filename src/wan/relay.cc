@@ -66,7 +66,7 @@ void Relay::SendDirectly(ProcessId to, Bytes body) {
 
 void Relay::FollowTopology(Moment now) {
   std::map<ProcessId, Peer> before = std::exchange(peers_, {});
-  if (ring_.format() < kNewestFormat || ring_.removed() != Epoch{}) return;
+  if (ring_.removed() != Epoch{}) return;
   for (const topology::Region& region : ring_.topology().regions) {
     if (region.id == ring_.self().region || ring_.topology().IsRemoved(region.id)) continue;
     for (const topology::Gateway& gateway : region.gateways) {

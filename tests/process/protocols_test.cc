@@ -1,4 +1,4 @@
-// Two releases in one system: its processes are replaced one after the other while clients write,
+// Two protocols in one system: its processes are replaced one after the other while clients write,
 // by such as speak the protocol before, and then by new ones again.
 
 #include <gtest/gtest.h>
@@ -12,11 +12,7 @@ namespace {
 
 TEST(ProtocolsTest, ProcessesAreReplacedOneByOneWithoutAFailedRequest) {
   Cluster cluster({"us-east", "eu-west"});
-  // The system begins in the previous format, where the ceiling holds.
-  setenv("MERIDIAN_PROTOCOL", "2", 1);
-  const bool is_up = cluster.Up({"--encrypted"});
-  unsetenv("MERIDIAN_PROTOCOL");
-  ASSERT_TRUE(is_up);
+  ASSERT_TRUE(cluster.Up({"--encrypted"}));
   const std::string records = cluster.WriteRecords(3000);
   ASSERT_EQ(cluster.Meridian({"load", records, "--format", "lines"}).code, 0);
   auto load = std::async(std::launch::async, [&] {
@@ -24,7 +20,7 @@ TEST(ProtocolsTest, ProcessesAreReplacedOneByOneWithoutAFailedRequest) {
     return cluster.Bench({"-o", "mix", "--rate", "50", "--keys", "200", "--value-bytes", "40000",
                           "--seconds", "60"});
   });
-  for (const std::string protocol : {"1", "3"}) {
+  for (const std::string protocol : {"3", "4"}) {
     for (const std::string region : {"us-east", "eu-west"}) {
       for (const std::string process : {"-1", "-2", "-3", "-gw-1"}) {
         const auto replaced = cluster.Shell("MERIDIAN_PROTOCOL=" + protocol +
@@ -41,26 +37,7 @@ TEST(ProtocolsTest, ProcessesAreReplacedOneByOneWithoutAFailedRequest) {
   EXPECT_EQ(cluster.Meridian({"audit", "--timeout", "60"}).code, 0);
 }
 
-TEST(ProtocolsTest, ARefusedFinalizeIsNotCarriedOutByANodeThatStoodStill) {
-  Cluster cluster({"us-east"});
-  setenv("MERIDIAN_PROTOCOL", "2", 1);
-  const bool is_up = cluster.Up();
-  unsetenv("MERIDIAN_PROTOCOL");
-  ASSERT_TRUE(is_up);
-  for (const std::string process : {"us-east-1", "us-east-2", "us-east-3", "us-east-gw-1"}) {
-    ASSERT_EQ(cluster.Meridian({"dev", "restart", process}).code, 0);
-  }
-  ASSERT_EQ(cluster.Meridian({"dev", "pause", "us-east-1"}).code, 0);
-  const auto refused = cluster.Meridian({"upgrade", "finalize"});
-  EXPECT_EQ(refused.code, 1) << refused.output;
-  ASSERT_EQ(cluster.Meridian({"dev", "resume", "us-east-1"}).code, 0);
-  EXPECT_TRUE(Eventually([&] { return cluster.Meridian({"upgrade", "status"}).code == 0; }));
-  EXPECT_FALSE(Eventually([&] { return cluster.StatusNumber("us-east-1", "format/known") != 2; },
-                          std::chrono::seconds(5)));
-  EXPECT_EQ(cluster.Meridian({"upgrade", "finalize"}).code, 0);
-}
-
-TEST(ProtocolsTest, ANewSystemIsFinalizedAndLiftsTheCeilingOfItsProcesses) {
+TEST(ProtocolsTest, ANewSystemIsFinalizedAndNoCeilingGoesBelowItsFormat) {
   Cluster cluster({"us-east", "eu-west"});
   ASSERT_TRUE(cluster.Up());
   EXPECT_TRUE(Eventually([&] {

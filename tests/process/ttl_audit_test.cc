@@ -1,11 +1,9 @@
-// Two real regions that store only values with a TTL: the checks say that they leave these out
-// until the upgrade is finalized, and from then on find and repair what a region has lost.
+// Two real regions that store only values with a TTL: the checks find and repair what one has lost.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <cstddef>
-#include <cstdlib>
 #include <string>
 #include <vector>
 
@@ -24,10 +22,7 @@ constexpr const char* kLeftOut = "values with a TTL were not compared";
 class TtlAuditProcessTest : public testing::Test {
  protected:
   void SetUp() override {
-    setenv("MERIDIAN_PROTOCOL", "2", 1);  // The system begins in the previous format.
-    const bool is_up = cluster_.Up();
-    unsetenv("MERIDIAN_PROTOCOL");
-    ASSERT_TRUE(is_up);
+    ASSERT_TRUE(cluster_.Up());
     for (int i = 0; i < kLoginCount; ++i) {
       const std::string key = "login" + std::to_string(i);
       ASSERT_LT(cluster_.Put("us-east", key + "?TTL=3600", "token").status / 100, 3);
@@ -55,20 +50,13 @@ class TtlAuditProcessTest : public testing::Test {
   Cluster cluster_{{"us-east", "eu-west"}};
 };
 
-TEST_F(TtlAuditProcessTest, LostLoginsAreRepairedOnceTheUpgradeIsFinalized) {
+TEST_F(TtlAuditProcessTest, LostLoginsAreRepaired) {
   using Command = std::vector<std::string>;
   const std::vector<Command> checks{
       {"audit"}, {"repair", "diff", "us-east", "eu-west"}, {"repair", "status"}};
-  for (const Command& check : checks) {
-    const Cluster::Ended ended = cluster_.Meridian(check);
-    EXPECT_EQ(ended.code, 0) << ended.output;
-    EXPECT_THAT(ended.output, HasSubstr(kLeftOut));
-  }
   ASSERT_EQ(cluster_.Meridian({"dev", "down"}).code, 0);
   EraseInEurope(10);
   ASSERT_TRUE(cluster_.Up());
-  ASSERT_EQ(LoginsInEurope(), kLoginCount - 10);
-  ASSERT_TRUE(Eventually([&] { return cluster_.Meridian({"upgrade", "finalize"}).code == 0; }));
   // The standing comparison of the gateways may come first.
   Cluster::Ended run;
   ASSERT_TRUE(Eventually([&] {

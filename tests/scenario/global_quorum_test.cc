@@ -143,13 +143,5 @@ TEST_F(GlobalQuorumTest, ARegionThatJoinsTakesWritesAndAnswersNoRead) {
   EXPECT_EQ(s.Get(here_, "key", global_).status, Status::kTimeout);
 }
 
-TEST(GlobalQuorumUpgradeTest, ItIsRefusedUntilTheUpgradeIsFinalized) {
-  Scenario s(Scenario::SmallShape(), 5, Plant::kNothing, Origin::kPreviousRelease);
-  const auto put = s.Put(Scenario::Node(1, 1), "key", "v", {.level = Level::kGlobalQuorum});
-  EXPECT_EQ(put.status, Status::kUnavailable);
-  EXPECT_THAT(put.message, HasSubstr("finalized"));
-  EXPECT_FALSE(put.maybe);
-}
-
 }  // namespace
 }  // namespace meridian::sim

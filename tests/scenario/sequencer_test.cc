@@ -39,8 +39,7 @@ Bytes Bulk(const Bytes& text) {
 // One region and one partition, whose first three primaries are a_, b_ and c_.
 class SequencerTest : public testing::Test {
  protected:
-  explicit SequencerTest(std::uint32_t nodes = 3, Origin origin = Origin::kFinalized)
-      : s_({nodes, 1, 1, 3, 0, 1, 3}, 5, Plant::kNothing, origin) {}
+  explicit SequencerTest(std::uint32_t nodes = 3) : s_({nodes, 1, 1, 3, 0, 1, 3}) {}
 
   ProcessId Primary(std::size_t place) {
     return NodeProcess({1}, s_.cluster().ring({1}).ListOf({{1}, {0}})->nodes.at(place));
@@ -353,35 +352,6 @@ TEST(LostVotesTest, PartitionsThatWaitForADeadVoterHoldUpNoOthers) {
   });
   ASSERT_GT(shared, 32) << "more than are asked about at once";
   EXPECT_EQ(nlohmann::json::parse(s.Status(lost)).at("conditional").at("without_vote"), shared);
-}
-
-class SequencerUpgradeTest : public SequencerTest {
- protected:
-  SequencerUpgradeTest() : SequencerTest(3, Origin::kPreviousRelease) {
-    for (const ProcessId process : {a_, b_, c_, Scenario::Gateway(1)}) {
-      s_.Crash(process);
-      s_.cluster().Install(process, false);
-      s_.Restart(process);
-      s_.RunFor(seconds(3));
-    }
-  }
-};
-
-TEST_F(SequencerUpgradeTest, AnOpenVoteOfASlotIsWrittenByTheFirstTakeover) {
-  s_.cluster().network().SetRewrite([](const Message& message) {
-    const auto call = UnpackIf<local::OrderCall>(message.body);
-    return call && call->kind == local::OrderCallKind::kAccepted ? Bytes() : message.body;
-  });
-  api::WriteIf create{{"last", "x", {.timeout_ms = 5000}}};
-  create.value = "50";
-  std::optional<api::Status> status;
-  s_.cluster().Ask(a_, create, [&](const api::ClientAnswer& answer) { status = answer.status; });
-  s_.RunFor(milliseconds(100));
-  ASSERT_EQ(status, std::nullopt);
-  ASSERT_EQ(s_.Ask(a_, api::FinalizeUpgrade{}, 12'000).status, api::Status::kOk);
-  s_.RunFor(milliseconds(1500));
-  EXPECT_EQ(status, api::Status::kOk) << "its client is told that it has won";
-  EXPECT_EQ(Say(c_, {"INCR", "x"}), ":51\r\n");
 }
 
 class SequencerOfChangingRingTest : public ChangingRing {

@@ -44,8 +44,7 @@ Bytes WithALaterExpiry(const Bytes& row) {
 
 class TtlAuditTest : public testing::Test {
  protected:
-  explicit TtlAuditTest(Origin origin = Origin::kFinalized)
-      : s_(Scenario::SmallShape(), 5, Plant::kNothing, origin) {}
+  TtlAuditTest() : s_(Scenario::SmallShape()) {}
 
   static std::vector<ProcessId> NodesOf(std::uint16_t region) {
     return {Scenario::Node(region, 1), Scenario::Node(region, 2), Scenario::Node(region, 3)};
@@ -77,10 +76,10 @@ class TtlAuditTest : public testing::Test {
     EXPECT_TRUE(compared && compared->first.complete);
     return compared ? compared->first : wan::ComparisonFigures{};
   }
-  void ExpectEqualRegions(std::uint16_t asking, std::uint16_t with, bool ttl_values = true) {
+  void ExpectEqualRegions(std::uint16_t asking, std::uint16_t with) {
     const wan::ComparisonFigures figures = CompareRegions(asking, with);
     EXPECT_EQ(figures.rows_differing + figures.left_to_ring, 0U);
-    EXPECT_EQ(figures.ttl_values, ttl_values);
+    EXPECT_TRUE(figures.ttl_values);
   }
   void ExpectRepairedIn2(std::uint64_t rows) {
     s_.Audit(2);
@@ -201,54 +200,6 @@ TEST_F(TtlAuditTest, ValuesThatExpireUnderLoadWithSkewedClocksAreNoFindings) {
   EXPECT_GT(written_, 2900);
   s_.RunFor(seconds(20));
   for (const ProcessId node : nodes) EXPECT_EQ(RowsOn(node), 0U) << ToString(node);
-  EXPECT_EQ(s_.Violated(), "");
-}
-
-class TtlAuditUpgradeTest : public TtlAuditTest {
- protected:
-  TtlAuditUpgradeTest() : TtlAuditTest(Origin::kPreviousRelease) {
-    WriteLogins(1500, kLongTtlMs);
-    std::vector<ProcessId> all = s_.cluster().nodes();
-    all.insert(all.end(), s_.cluster().gateways().begin(), s_.cluster().gateways().end());
-    for (const ProcessId process : all) s_.cluster().Install(process, false);
-    RestartAll(all);
-  }
-  void Finalize() {
-    ASSERT_EQ(s_.Ask(Scenario::Node(1, 1), api::FinalizeUpgrade{}, 12'000).status,
-              api::Status::kOk);
-  }
-};
-
-TEST_F(TtlAuditUpgradeTest, AnEarlierLossIsFoundOnceTheUpgradeIsFinalized) {
-  for (const ProcessId node : NodesOf(2)) s_.AlterRow(node, "login7", WithoutTheRow);
-  EXPECT_THAT(s_.Audit(2), IsEmpty());
-  EXPECT_FALSE(AuditCoveredTtl(Scenario::Node(2, 1)));
-  ExpectEqualRegions(1, 2, false);
-  Finalize();
-  s_.RunFor(seconds(5));
-  ExpectRepairedIn2(1);
-  EXPECT_TRUE(AuditCoveredTtl(Scenario::Node(2, 1)));
-}
-
-TEST_F(TtlAuditUpgradeTest, RegionsAndNodesThatReachTheFormatLaterCauseNoFindings) {
-  CutNodesFromEachOther(3);  // It cannot decide its next view.
-  Finalize();
-  // Nodes adopt the view and count their rows while these rounds begin.
-  for (int i = 0; i < 20; ++i) {
-    for (const ProcessId node : NodesOf(1)) {
-      s_.cluster().Ask(node, api::BeginAudit{}, [](const api::ClientAnswer&) {});
-    }
-    s_.RunFor(milliseconds(3));
-  }
-  s_.RunFor(seconds(5));
-  ASSERT_EQ(s_.cluster().ring({3}).format(), kOldestFormat);
-  ExpectEqualRegions(1, 2);
-  ExpectEqualRegions(1, 3, false);
-  ExpectEqualRegions(3, 1, false);
-  s_.Heal();
-  s_.RunFor(seconds(15));
-  ExpectEqualRegions(3, 1);
-  for (std::uint16_t region = 1; region <= 3; ++region) EXPECT_THAT(s_.Audit(region), IsEmpty());
   EXPECT_EQ(s_.Violated(), "");
 }
 

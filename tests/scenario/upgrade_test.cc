@@ -1,10 +1,11 @@
-// A system keeps its format until an operator finalizes the upgrade, and a new one needs no
-// operator.
+// Disks of format 2 are opened as format 3 once no region runs that format, and a new system needs
+// no operator either.
 
 #include <gmock/gmock.h>
 
+#include "base/big_endian.h"
+#include "base/fail_stop.h"
 #include "sim/scenario.h"
-#include "topology/region_change.h"
 
 namespace meridian::sim {
 namespace {
@@ -16,36 +17,36 @@ using testing::HasSubstr;
 
 class UpgradeTest : public testing::Test {
  protected:
-  explicit UpgradeTest(Origin origin = Origin::kPreviousRelease)
+  explicit UpgradeTest(Origin origin = Origin::kFormat2)
       : s_({3, 1, 2, 3, 4}, 5, Plant::kNothing, origin) {}
 
   std::vector<ProcessId> Processes(std::uint16_t region) {
     return {Scenario::Node(region, 1), Scenario::Node(region, 2), Scenario::Node(region, 3),
             Scenario::Gateway(region, 1), Scenario::Gateway(region, 2)};
   }
-  void Replace(ProcessId process, bool is_previous = false, bool loses_disk = false) {
-    s_.Crash(process);
-    s_.cluster().Install(process, is_previous);
-    if (loses_disk && process.role == Role::kNode) s_.LoseDisk(process);
-    s_.Restart(process);
-    s_.RunFor(seconds(3));
-  }
-  void UpgradeRegions(std::initializer_list<std::uint16_t> regions, bool loses_disks = false) {
+  void Stop(std::initializer_list<std::uint16_t> regions) {
     for (const std::uint16_t region : regions) {
-      for (const ProcessId process : Processes(region)) Replace(process, false, loses_disks);
+      for (const ProcessId process : Processes(region)) {
+        s_.Crash(process);
+        s_.cluster().Install(process, false);
+      }
     }
   }
-  void WipeRegion(std::uint16_t region) {
-    for (const ProcessId process : Processes(region)) s_.Crash(process);
-    for (std::uint32_t node = 1; node <= 3; ++node) s_.LoseDisk(Scenario::Node(region, node));
-    for (const ProcessId process : Processes(region)) s_.Restart(process);
-    s_.RunFor(seconds(20));
+  void Start(std::initializer_list<std::uint16_t> regions, ProcessId without = {}) {
+    for (const std::uint16_t region : regions) {
+      for (const ProcessId process : Processes(region)) {
+        if (process != without) s_.Restart(process);
+      }
+    }
   }
-  api::ClientAnswer Finalize() {
-    api::ClientAnswer answer = s_.Ask(kFirst, api::FinalizeUpgrade{}, 12'000);
-    s_.RunFor(seconds(5));
-    return answer;
+  void Replace(ProcessId process, bool loses_disk = false) {
+    s_.Crash(process);
+    s_.cluster().Install(process, false);
+    if (loses_disk) s_.LoseDisk(process);
+    s_.Restart(process);
   }
+  const local::FormatGossip& Gossip(ProcessId process) { return s_.cluster().formats(process); }
+  BatchId LastWriteOf(ProcessId node) { return s_.cluster().at(node).disk().applied(); }
   // The formats that are in force at the nodes of these regions.
   std::vector<Format> Formats(std::initializer_list<std::uint16_t> regions = {1, 2, 3}) {
     std::vector<Format> formats;
@@ -61,76 +62,103 @@ class UpgradeTest : public testing::Test {
   Scenario s_;
 };
 
-TEST_F(UpgradeTest, FinalizingRaisesTheFormatEverywhereAndKeepsTheEpoch) {
-  ASSERT_EQ(s_.Put(kFirst, "milk", "2 litres").status, Status::kOk);
-  UpgradeRegions({1, 2, 3});
-  EXPECT_THAT(Formats(), Each(kOldestFormat));
-  EXPECT_EQ(Finalize().status, Status::kOk);
+TEST_F(UpgradeTest, AStoppedSystemOpensAsFormat3AndKeepsItsEpoch) {
+  Stop({1, 2, 3});
+  Start({1, 2, 3});
+  s_.RunFor(seconds(5));
   EXPECT_THAT(Formats(), Each(kNewestFormat));
   EXPECT_EQ(s_.cluster().ring({3}).topology().epoch, Epoch{1});
-  EXPECT_EQ(Finalize().status, Status::kOk) << "it can be repeated";
-  EXPECT_EQ(s_.Get(Scenario::Node(3, 2), "milk").values, std::vector<Bytes>{"2 litres"});
+  EXPECT_EQ(s_.Put(kFirst, "milk", "2 litres").status, Status::kOk);
+  EXPECT_EQ(s_.Ask(kFirst, api::FinalizeUpgrade{}).status, Status::kOk);
+  EXPECT_EQ(s_.RunUntilQuiet(), "");
   EXPECT_EQ(s_.Violated(), "");
 }
 
-TEST_F(UpgradeTest, AProcessThatWentBackOrIsDownIsNamed) {
-  UpgradeRegions({1, 2, 3});
-  Replace(Scenario::Node(3, 2), true);
-  Replace(Scenario::Gateway(2, 2), true);
-  s_.Crash(Scenario::Node(2, 3));
-  const api::ClientAnswer answer = Finalize();
-  EXPECT_EQ(answer.status, Status::kConflict);
-  EXPECT_EQ(answer.message, "not upgraded: r2-gw-2, r3-2; not reached: r2-3");
-  EXPECT_THAT(Formats({1, 3}), Each(kOldestFormat));
-}
-
-TEST_F(UpgradeTest, EmptyDisksTakeTheFormatOfTheirSystem) {
-  UpgradeRegions({1, 2, 3}, true);
-  WipeRegion(1);
-  EXPECT_THAT(Formats(), Each(kOldestFormat));
-  ASSERT_EQ(Finalize().status, Status::kOk);
-  WipeRegion(2);
+TEST_F(UpgradeTest, ADeadNodeHoldsNobodyUpAndFollowsLater) {
+  Stop({1, 2, 3});
+  Start({1, 2, 3}, kFirst);
+  s_.RunFor(seconds(12));
+  EXPECT_THAT(Formats({2, 3}), Each(kNewestFormat));
+  EXPECT_EQ(s_.Put(Scenario::Node(1, 2), "milk", "2 litres").status, Status::kOk);
+  s_.Restart(kFirst);
+  s_.RunFor(seconds(5));
   EXPECT_THAT(Formats(), Each(kNewestFormat));
 }
 
-TEST_F(UpgradeTest, AWipedRegionThatHearsNoOtherDoesNotTakeItselfForANewSystem) {
-  UpgradeRegions({1, 2, 3});
-  s_.CutRegions(1, 2);
-  s_.CutRegions(1, 3);
-  WipeRegion(1);
-  EXPECT_EQ(s_.Put(kFirst, "milk", "2 litres").status, Status::kOk);
-  s_.Heal();
+TEST_F(UpgradeTest, ANodeBesideFormat2WritesNothingSaysWhatToDoAndGivesUp) {
+  Replace(kFirst);
+  s_.RunFor(seconds(3));
+  EXPECT_THAT(s_.Put(kFirst, "milk", "2 litres").message,
+              testing::AllOf(HasSubstr("release 0.3 first"), HasSubstr("stop all processes")));
+  EXPECT_EQ(s_.Ask(kFirst, api::AdmitClients{}).status, Status::kUnavailable);
+  EXPECT_THAT(s_.Ask(kFirst, api::FinalizeUpgrade{}, 12'000).message, HasSubstr("not upgraded"));
+  s_.RunFor(seconds(8));
+  EXPECT_TRUE(Gossip(kFirst).HasGivenUp());
+  EXPECT_EQ(LastWriteOf(kFirst), BatchId{});
+}
+
+TEST_F(UpgradeTest, AnEmptyDiskBesideFormat2GivesUpToo) {
+  Replace(kFirst, true);
+  s_.RunFor(seconds(12));
+  EXPECT_TRUE(Gossip(kFirst).HasGivenUp());
+}
+
+TEST_F(UpgradeTest, ARegionWaitsUntilTheOthersHaveStopped) {
+  Stop({1});
+  Start({1});
   s_.RunFor(seconds(20));
-  EXPECT_THAT(Formats(), Each(kOldestFormat));
+  EXPECT_TRUE(Gossip(Scenario::Gateway(1, 1)).HasGivenUp());
+  EXPECT_THAT(s_.Get(kFirst, "milk").message, HasSubstr("stop all processes"));
+  EXPECT_EQ(LastWriteOf(kFirst), BatchId{});
+  Stop({2, 3});
+  Start({2, 3});
+  s_.RunFor(seconds(10));
+  EXPECT_THAT(Formats(), Each(kNewestFormat));
+}
+
+TEST_F(UpgradeTest, ASilentRegionIsNamedAndAwaitedUntilAnOperatorForcesIt) {
+  Stop({1, 2, 3});
+  Start({1, 2});
+  s_.RunFor(seconds(30));
+  EXPECT_THAT(s_.Ask(kFirst, api::GetReadiness{}).message, HasSubstr("not reached: r3-"));
+  EXPECT_THAT(Formats({1, 2}), Each(kOldestFormat));
+  EXPECT_EQ(s_.Ask(kFirst, api::AdmitClients{}).status, Status::kOk);
+  s_.RunFor(seconds(5));
+  EXPECT_THAT(Formats({1, 2}), Each(kNewestFormat));
+}
+
+TEST_F(UpgradeTest, AnOpenVoteOfASlotIsWritten) {
+  const topology::Namespace& space = *s_.topology().FindNamespace("default");
+  const crdt::RowKey key{space.placement, space.id, "milk", {}};
+  const Actor proposer = Actor::Of({1}, {9}, 1);
+  const crdt::Row row = crdt::Updated({}, {{proposer, 1}, {1 << 16}, "2 litres", {}, {}});
+  const local::OrderSlot slot = local::OrderSlot::Of(key);
+  const local::SlotVote vote{slot.slot, {1, proposer}, {1, proposer}, true, {{key, row, {}}}};
+  Bytes name = "slot";
+  AppendBigEndian(name, slot.placement.value);
+  AppendBigEndian(name, slot.slot);
+  Stop({1, 2, 3});
+  for (const std::uint32_t node : {2U, 3U}) {
+    SimStorage& disk = s_.cluster().at(Scenario::Node(1, node)).disk();
+    OrStop(disk.Apply({{1}, {{Column::kMeta, name, EncodeVersioned(1, vote)}}}));
+    disk.Sync({1});
+    disk.Crash();
+  }
+  Start({1, 2, 3});
+  s_.RunFor(seconds(15));
+  EXPECT_EQ(s_.Get(Scenario::Node(3, 1), "milk").values, std::vector<Bytes>{"2 litres"});
 }
 
 TEST_F(UpgradeTest, TheFormatOutlastsAChangeOfTheTopology) {
-  UpgradeRegions({1, 2, 3});
-  ASSERT_EQ(Finalize().status, Status::kOk);
+  Stop({1, 2, 3});
+  Start({1, 2, 3});
+  s_.RunFor(seconds(5));
   topology::Topology next = s_.topology();
   next.epoch = {2};
   next.regions.front().nodes.front().weight = 50;
   ASSERT_EQ(s_.Apply(kFirst, next).status, Status::kOk);
   s_.RunFor(seconds(20));
   EXPECT_THAT(Formats(), Each(kNewestFormat));
-}
-
-TEST_F(UpgradeTest, ARegionThatWasAwayRejoinsOnlyOnceItIsUpgraded) {
-  s_.CutRegions(1, 3);
-  s_.CutRegions(2, 3);
-  ASSERT_EQ(s_.Apply(kFirst, *WithAway(s_.topology(), "r3", true)).status, Status::kOk);
-  ASSERT_EQ(s_.Put(Scenario::Node(3, 1), "bread", "rye").status, Status::kOk);
-  UpgradeRegions({1, 2});
-  ASSERT_EQ(Finalize().status, Status::kOk);
-  s_.Heal();
-  s_.RunFor(seconds(30));
-  EXPECT_EQ(s_.Get(kFirst, "bread").status, Status::kNotFound);
-  EXPECT_TRUE(s_.cluster().ring({1}).topology().IsAway({3}));
-  UpgradeRegions({3});
-  s_.RunFor(seconds(60));
-  EXPECT_THAT(Formats(), Each(kNewestFormat));
-  EXPECT_FALSE(s_.cluster().ring({1}).topology().IsAway({3}));
-  EXPECT_EQ(s_.Get(kFirst, "bread").values, std::vector<Bytes>{"rye"});
 }
 
 class NewSystemTest : public UpgradeTest {

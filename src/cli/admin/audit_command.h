@@ -11,8 +11,7 @@ namespace meridian::cli {
 
 // What `audit` and `repair` say when a comparison has left values with a TTL out.
 inline constexpr const char* kTtlNotCompared =
-    "values with a TTL were not compared: that begins once the upgrade is finalized "
-    "(`meridian upgrade status`) and the nodes have counted them";
+    "values with a TTL were not compared: that begins once the nodes have counted them";
 
 void AddAuditCommand(CLI::App& app, const CommonOptions& common, int& exit_code);
 

@@ -6,7 +6,6 @@
 #include <utility>
 #include <vector>
 
-#include "cli/admin/previous_evidence.h"
 #include "cli/connect.h"
 #include "io/http/http_client.h"
 #include "io/loop/clocks.h"
@@ -39,32 +38,23 @@ std::string RefusalIn(const Result<io::HttpReply>& reply) {
   return reply->status >= 400 && reply->status <= 403 ? why : "";
 }
 
-// `place` is the process's place among the gateways of its region.
-api::RegionSurvey AskForEvidence(const topology::Topology& topology, const topology::Region& region,
-                                 const topology::Address& http, std::size_t place) {
+api::RegionSurvey AskForEvidence(const topology::Region& region, const topology::Address& http) {
   io::HttpClient client(UrlOf(http), kEvidenceTimeout);
-  Result<io::HttpReply> reply = client.Fetch({.path = "/region/evidence"});
+  const Result<io::HttpReply> reply = client.Fetch({.path = "/region/evidence"});
   if (reply && reply->status == 200) {
     Result<api::Evidence> evidence = api::DecodeEvidence(reply->body);
     if (evidence && evidence->region == region.id) return {{std::move(*evidence)}, {}};
-  } else if (reply && reply->status == 404) {
-    reply = client.Fetch({.path = "/status"});
-    const nlohmann::json page = ObjectOf(reply);
-    if (page.value("region", "") == region.name) {
-      return {{EvidenceOfPreviousRelease(topology, region, page, place)}, {}};
-    }
   }
   return {{}, RefusalIn(reply)};
 }
 
-api::RegionSurvey AskAllOf(const topology::Topology& topology, const topology::Region& region,
+api::RegionSurvey AskAllOf(const topology::Region& region,
                            const std::vector<topology::Address>& addresses) {
   std::vector<std::future<api::RegionSurvey>> asked;
   asked.reserve(addresses.size());
-  for (std::size_t place = 0; place < addresses.size(); ++place) {
-    asked.push_back(std::async(std::launch::async, [&, place] {
-      return AskForEvidence(topology, region, addresses[place], place);
-    }));
+  for (const topology::Address& address : addresses) {
+    asked.push_back(std::async(std::launch::async,
+                               [&region, address] { return AskForEvidence(region, address); }));
   }
   api::RegionSurvey all;
   for (std::future<api::RegionSurvey>& each : asked) {
@@ -81,11 +71,11 @@ api::RegionSurvey SurveyRegion(const topology::Topology& topology, const topolog
   if (!api::PeersOf(topology, region.id).empty()) {
     for (const topology::Gateway& gateway : region.gateways) addresses.push_back(gateway.http);
   }
-  api::RegionSurvey survey = AskAllOf(topology, region, addresses);
+  api::RegionSurvey survey = AskAllOf(region, addresses);
   if (!survey.told.empty() || !survey.refusal.empty()) return survey;
   addresses.clear();
   for (const topology::Node& node : region.nodes) addresses.push_back(node.http);
-  return AskAllOf(topology, region, addresses);
+  return AskAllOf(region, addresses);
 }
 
 api::Survey SurveyAll(const topology::Topology& topology, Instant began) {

@@ -303,11 +303,6 @@ std::string CausesOf(const PairState& pair) {
   return text.empty() ? "-" : text;
 }
 
-// Release 0.2 shows no format.
-bool IsFinalized(const json& status) {
-  return status.value("format", json::object()).value("in_force", 0U) > kOldestFormat;
-}
-
 View RepairView(const topology::Topology& topology) {
   View view{.text = {}, .complaints = {}, .json = {{"pairs", json::array()}}, .code = kExitOk};
   std::map<std::pair<std::string, std::string>, PairState> pairs;
@@ -321,7 +316,6 @@ View RepairView(const topology::Topology& topology) {
         view.code = kExitUnavailable;
         continue;
       }
-      lacks_ttl = lacks_ttl || !IsFinalized(*status);
       for (const json& audit : status->value("audits", json::array())) {
         const topology::Region* const other =
             topology.FindRegion(audit.value("region", std::string()));

@@ -150,7 +150,7 @@ int Apply(const CommonOptions& common, const ChangeOptions& options) {
   int exit_code = kExitOk;
   const auto told = DecidersOrComplain(common, exit_code);
   if (!told) return exit_code;
-  const auto [next, plan] = topology::PlanFile(told->serving, told->format, *file);
+  const auto [next, plan] = topology::PlanFile(told->serving, *file);
   for (const std::string& refusal : plan.refusals) Complain(refusal);
   if (!plan.refusals.empty()) return kExitNo;
   if (!has_epoch) PrintPlan(told->serving.topology, plan);

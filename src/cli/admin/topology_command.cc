@@ -81,21 +81,19 @@ struct Present {
   topology::Layout layout;
   bool is_in_force = false;
   std::string caveat;  // empty: the nodes that decide say so
-  Format format = kNewestFormat;
 };
 
 // The nodes that decide know best. While none of them answers, those of another region know what
 // was applied; only when nobody answers the file is all there is.
 Present PresentOf(const topology::Topology& file, bool offline) {
   if (auto told = offline ? std::nullopt : AskDecidingRegion(file)) {
-    return {std::move(told->serving), true, "", told->format};
+    return {std::move(told->serving), true, ""};
   }
   if (auto told = offline ? std::nullopt : AskInForce(file)) {
     const std::string deciding = told->topology.DecidingRegion()->name;
     return {std::move(told->serving), true,
             "no node of " + deciding +
-                " answers, where changes are decided: nothing can be applied until they do",
-            told->format};
+                " answers, where changes are decided: nothing can be applied until they do"};
   }
   return {{file, {}, FirstTablesOf(file)},
           false,
@@ -116,7 +114,7 @@ int Plan(const CommonOptions& common, const PlanOptions& options) {
   if (before.epoch == Epoch{}) {
     before.epoch = {std::max<std::uint64_t>(file->topology.epoch.value, 2) - 1};
   }
-  const auto [next, plan] = topology::PlanFile(present.layout, present.format, *file);
+  const auto [next, plan] = topology::PlanFile(present.layout, *file);
   const PartitionSizes sizes = options.offline ? PartitionSizes{} : AskSizes(before, plan);
   if (options.as_json) {
     nlohmann::json json = PlanJson(plan, sizes);

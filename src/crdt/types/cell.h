@@ -52,10 +52,9 @@ struct Cell {
 
 // What is to be made of a cell.
 struct CellWrite {
-  std::int64_t by = 0;           // of the owner's next increment, if `reached` says nothing
-  Cell reached;                  // at least this: an increment that brings its place, or a delete
-  bool is_delete = false;        // covers `reached`
-  std::uint64_t horizon_ms = 0;  // of the counter's life, at the stamp of this write
+  std::int64_t by = 0;     // of the owner's next increment, if `reached` says nothing
+  Cell reached;            // at least this: an increment that brings its place, or a delete
+  bool is_delete = false;  // covers `reached`
 };
 
 // The sum as far as 64 bits go: a counter stays at its end rather than jump to the other.

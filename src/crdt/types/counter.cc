@@ -7,10 +7,6 @@ namespace meridian::crdt {
 
 Cell CellAfter(const Row& held, const CellWrite& write) {
   Cell cell = CellOf(held);
-  const Cell shown = CellOf(held, write.horizon_ms);
-  if (shown.n0 > std::max(cell.n0, cell.ended.n)) {
-    cell.Merge({0, 0, cell.ended.n, cell.ended.sum, {shown.n0, shown.sum0, write.horizon_ms}});
-  }
   if (write.is_delete) {
     cell.Merge({write.reached.n, write.reached.sum, write.reached.n, write.reached.sum});
   } else if (write.reached.n != 0) {

@@ -6,11 +6,6 @@
 namespace meridian::crdt {
 namespace {
 
-// Readers whose clocks are behind need more than the last, and so does a sweep, which goes by the
-// clocks of some minutes ago.
-constexpr std::uint64_t kOldEnoughMs = 300'000;
-constexpr std::size_t kEndedLivesKept = 4;
-
 std::uint64_t ReachOf(const Life& life) {
   return life.ends_ms == 0 ? UINT64_MAX : life.ends_ms;
 }
@@ -23,16 +18,6 @@ std::uint64_t Life::HorizonAt(std::uint64_t now_ms) const {
     if (ended <= now_ms) horizon = std::max(horizon, ended);
   }
   return horizon;
-}
-
-Life Life::Until(std::uint64_t end_ms, std::uint64_t now_ms) const {
-  Life next{ended_ms, end_ms};
-  if (ends_ms != 0 && ends_ms <= now_ms) next.ended_ms.push_back(ends_ms);
-  std::ranges::sort(next.ended_ms);
-  while (next.ended_ms.size() > kEndedLivesKept) {
-    next.ended_ms.erase(next.ended_ms.begin() + (next.ended_ms[1] + kOldEnoughMs < now_ms ? 0 : 2));
-  }
-  return next;
 }
 
 Life LifeOf(const Row& row) {
@@ -58,13 +43,6 @@ Life Merged(const std::vector<Life>& all) {
     });
   }
   return {{ended_ms.begin(), ended_ms.end()}, ends_ms == UINT64_MAX ? 0 : ends_ms};
-}
-
-WriteRequest EndOfLife(const Life& life, std::uint64_t end_ms, std::uint64_t now_ms) {
-  WriteRequest request;
-  request.value = Encode(life.Until(end_ms, now_ms));
-  request.expires_ms = std::max(end_ms, now_ms);
-  return request;
 }
 
 Row WithoutEnded(Row row, std::uint64_t horizon_ms) {

@@ -10,7 +10,7 @@
 //
 // Of ends that were given concurrently the longest wins, and "never" is longest.
 //
-// Only format 2 writes lives. Format 3 reads them as a part of the header (crdt/types/header.h).
+// Only format 2 wrote lives. They are read as a part of the header (crdt/types/header.h).
 
 #pragma once
 
@@ -35,8 +35,6 @@ struct Life {
   }
   // Writes are stamped above this, so that a slow clock puts none into a life that is over.
   Stamp Begin() const { return {ended_ms.empty() ? 0 : ended_ms.back() << 16}; }
-  // With another end for the present life.
-  Life Until(std::uint64_t end_ms, std::uint64_t now_ms) const;
 
   friend bool operator==(const Life&, const Life&) = default;
 
@@ -49,8 +47,6 @@ struct Life {
 // What the versions of a life's row say together.
 Life LifeOf(const Row& row);
 Life Merged(const std::vector<Life>& all);
-// The write that gives the present life this end. It expires when there is something to erase.
-WriteRequest EndOfLife(const Life& life, std::uint64_t end_ms, std::uint64_t now_ms);
 
 inline bool HasEnded(const Version& version, std::uint64_t horizon_ms) {
   return static_cast<std::uint64_t>(version.stamp.milliseconds()) < horizon_ms;

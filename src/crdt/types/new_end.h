@@ -1,12 +1,7 @@
 // Another end for a value that stays as it is.
 //
-//     held [ A:3 "milk", ends at 5000 ]     and NewEnd{9000}
-//     then [ A:4 "milk", ends at 9000 ]     with the stamp of A:3
-//
-// This is how format 2 does it; format 3 writes a timer beside the value (crdt/types/header.h).
-// The value has a new dot, so that it travels as any write does, and keeps its stamp: a value that
-// somebody writes at the same time is shown afterwards if it would have been shown before. Only for
-// registers of which the last write is shown (crdt/types/lww_register.h).
+// It is stored as a timer beside the value (crdt/types/header.h). Only for registers of which the
+// last write is shown (crdt/types/lww_register.h).
 
 #pragma once
 

@@ -80,8 +80,6 @@ class ZmqRing final : public Transport {
   // Call this after the keys have changed. It listens with the new key, and replaces connections
   // that were made with outdated ones. No message is lost.
   Result<Done> Rebind();
-  // From now on frames announce this protocol.
-  void Speak(Protocol protocol) { options_.speaks = protocol; }
   // From now on these are the others; who is new is connected when there is something to say.
   void SetPeers(const std::map<ProcessId, std::string>& peers);
 

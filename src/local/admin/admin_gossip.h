@@ -36,7 +36,7 @@ class AdminGossip {
   void Tick(Moment now);
   Instant NextDeadline() const;
 
-  bool IsOn() const { return ring_.IsKnown() && ring_.format() >= kNewestFormat; }
+  bool IsOn() const { return ring_.IsKnown(); }
   RecordSet& Of(AdminSet set) { return set == AdminSet::kEvents ? events_ : revocations_; }
   const RecordSet& events() const { return events_; }
   const RecordSet& revocations() const { return revocations_; }

@@ -64,11 +64,6 @@ void AdminLog::Revoke(RequestTag tag, const std::string& token_id) {
   if (!ring_.IsKnown() || !ring_.HasSelf() || ring_.removed() != Epoch{}) {
     return refuse(api::Status::kUnavailable, "this process is not part of the system");
   }
-  if (!gossip_.IsOn()) {
-    return refuse(api::Status::kConflict,
-                  "release 0.2 would still accept the token; run `meridian upgrade "
-                  "finalize` first, or rotate the credentials");
-  }
   if (IsDiskFull()) return refuse(api::Status::kUnavailable, "the disk is full; ask another node");
   if (revoked().size() >= kRevocationsMax && !revoked().contains(token_id)) {
     return refuse(api::Status::kConflict,

@@ -92,8 +92,7 @@ void LifeSweep::OnCell(ByteView element, ByteView owner, const crdt::Row& row, W
     const auto has_expired = [&](const crdt::Version& version) {
       return !version.value || now_.HasExpired(kind_, version.stamp, version.lineage);
     };
-    may_go = (has_eras_ && (!is_id || generation != 0)) ||
-             std::ranges::all_of(row.versions, has_expired);
+    may_go = !is_id || generation != 0 || std::ranges::all_of(row.versions, has_expired);
   } else {
     pass_.is_unsettled = true;
   }

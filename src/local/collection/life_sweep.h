@@ -22,8 +22,8 @@ class LifeSweep final : public Sweep {
   // Whether every node held this dot before the last line ended.
   using IsEverywhere = std::function<bool(const crdt::Dot&)>;
 
-  LifeSweep(crdt::Kind kind, bool has_eras, IsEverywhere is_everywhere)
-      : kind_(kind), has_eras_(has_eras), is_everywhere_(std::move(is_everywhere)) {}
+  LifeSweep(crdt::Kind kind, IsEverywhere is_everywhere)
+      : kind_(kind), is_everywhere_(std::move(is_everywhere)) {}
 
   void Begin(Line line, const Held& held) override;
   void Resume(const Held& held) override { now_.SetHeader(kind_, held.life); }
@@ -49,7 +49,6 @@ class LifeSweep final : public Sweep {
   void Cover(ByteView element, const crdt::Cell& covered, Writes& writes);
 
   crdt::Kind kind_;
-  bool has_eras_;
   IsEverywhere is_everywhere_;
   crdt::Row expected_;     // This is the header before the line began.
   types::KeyView before_;  // Both views are of the instant that every clock has passed.

@@ -165,7 +165,7 @@ void RowCollector::HideExpired(crdt::PartitionKey key, Bytes& from, std::size_t&
 
 bool RowCollector::NeedsLaterLine(crdt::PartitionKey key, const Expiry& expiry,
                                   const Bytes& storage_key) const {
-  return expiry.dot.actor != Actor{} && replica_.ring().format() > kOldestFormat &&
+  return expiry.dot.actor != Actor{} &&
          expiry.expires_ms >= replica_.log().SettledOf(key).passed_ms &&
          crdt::ElementOf(storage_key).empty() && IsLww(replica_.ring().topology(), storage_key);
 }
@@ -217,8 +217,7 @@ bool RowCollector::HideVersion(crdt::PartitionKey key, const Bytes& storage_key,
     return false;
   }
   const bool would_hide = winner == nullptr && IsLww(replica_.ring().topology(), storage_key);
-  const bool may_get_timers =
-      crdt::ElementOf(storage_key).empty() && replica_.ring().format() > kOldestFormat;
+  const bool may_get_timers = crdt::ElementOf(storage_key).empty();
   if (would_hide && !HasAllLosers(key, *row.Find(dot), may_get_timers)) return false;
   const crdt::Row before = row;
   std::erase_if(row.versions, [&](const crdt::Version& version) { return version.dot == dot; });

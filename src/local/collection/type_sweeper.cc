@@ -59,9 +59,7 @@ bool TypeSweeper::SweepFor(const crdt::RowKey& life, std::uint64_t due_ms) {
   const auto is_everywhere = [this, partition = PartitionOf(storage_key)](const crdt::Dot& dot) {
     return replica_.log().SettledOf(partition).seen.Contains(dot);
   };
-  Await(
-      {life, std::make_unique<LifeSweep>(*crdt::KindOfLife(life.element),
-                                         replica_.ring().format() > kOldestFormat, is_everywhere)});
+  Await({life, std::make_unique<LifeSweep>(*crdt::KindOfLife(life.element), is_everywhere)});
   return true;
 }
 

@@ -275,7 +275,7 @@ bool GetCoordinator::SettleGet(Moment now, GetMap::iterator get) {
     }
   } else {
     outcome.row = pending.quorum.merged();
-    outcome.token = TokenOfRow(outcome.row, ring_.format());
+    outcome.token = TokenOfRow(outcome.row);
     // What others showed is durable there, so the answer need not wait for a repair of this copy.
     if (pending.quorum.HasAnswerOf(self())) {
       outcome.after = std::max(replica_.DurabilityOf(crdt::RowHash(outcome.key, pending.token)),

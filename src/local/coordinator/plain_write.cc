@@ -14,13 +14,12 @@ bool AddsToKey(const PutOrder& order) {
 PlainWrite::PlainWrite(WallTime now, Replica& replica, Turn& turn, PutOrder& order, bool stands_in,
                        bool is_own)
     : kind_(crdt::KindOfLife(order.key.element).value_or(crdt::KindOf(order.key.element))),
-      format_(replica.ring().format()),
       view_(replica.ring().topology().FindNamespace(order.key.space)->policy,
             EpochMilliseconds(now)) {
   if (stands_in || kind_ == crdt::Kind::kRegister || order.header) return;
   LocalRows rows(replica, turn);
   view_.SetHeader(kind_, rows.Find(order.key.With(crdt::LifeElement(kind_))));
-  if (!Rules().has_eras() || !AddsToKey(order)) return;
+  if (!AddsToKey(order)) return;
   extent_ = rows.GlanceAt(order.key, kind_, view_);
   if (!is_own) return;
   order.key.element = Rules().OwnCellOf(
@@ -49,7 +48,7 @@ crdt::Stamp PlainWrite::Complete(const crdt::Row& held, PutOrder& order, crdt::S
   if (order.header) {
     next = rules.HeaderAfter(*order.header, stamp);
   } else if (order.new_end) {
-    next = rules.ValueAfterExpiry(held, extent_, order.new_end->expires_ms, stamp);
+    next = rules.HeaderAfter({extent_, false, order.new_end->expires_ms}, stamp);
   } else if (order.cell) {
     next = rules.CellAfter(held, *std::exchange(order.cell, std::nullopt), stamp,
                            rules.Inherit(extent_, stamp, types::Writer::kPlain));

@@ -30,10 +30,9 @@ class PlainWrite {
   crdt::Stamp Complete(const crdt::Row& held, PutOrder& order, crdt::Stamp stamp) const;
 
  private:
-  types::WriteRules Rules() const { return {view_, kind_, format_}; }
+  types::WriteRules Rules() const { return {view_, kind_}; }
 
   crdt::Kind kind_;
-  Format format_;
   types::KeyView view_;
   types::Extent extent_;
 };

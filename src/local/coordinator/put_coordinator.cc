@@ -21,8 +21,8 @@ constexpr std::size_t kResentBytesOfATurn = std::size_t{8} << 20;
 // What the client may hand back: everything, if its value is all there is; else only what it had
 // read and its own version, because it has not read the siblings.
 crdt::ContextToken TokenAfter(const crdt::RowUpdate& update, const crdt::Dot& dot,
-                              crdt::Context read, Format format) {
-  crdt::ContextToken token = TokenOfRow(update.row, format);
+                              crdt::Context read) {
+  crdt::ContextToken token = TokenOfRow(update.row);
   if (update.row.versions.size() > 1) {
     token.context = std::move(read);
     token.own = dot;
@@ -207,7 +207,7 @@ void PutCoordinator::Run(Moment now, PutOrder order, const Place& place) {
   Outcome outcome;
   outcome.ticket = order.ticket;
   outcome.key = order.key;
-  outcome.token = TokenAfter(message.rows.front(), dot, std::move(read), ring_.format());
+  outcome.token = TokenAfter(message.rows.front(), dot, std::move(read));
   outcome.dot = dot;
   outcome.needed = order.w;
   if (order.new_end) outcome.row = message.rows.front().row;

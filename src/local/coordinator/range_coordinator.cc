@@ -22,7 +22,6 @@ std::optional<Bytes> LastToldByAll(const std::vector<const RangeRead*>& pages, b
 }  // namespace
 
 void RangeCoordinator::Read(Moment now, RangeOrder order, std::optional<RangePage> own) {
-  if (ring_.format() < kNewestFormat) order.wish = {};
   const std::uint64_t id = last_id_ += 2;
   const Instant deadline = now.monotonic + order.timeout;
   const auto at = reads_.emplace(id, Pending{std::move(order), deadline, {}, {}, {}}).first;
@@ -41,7 +40,7 @@ std::optional<RangePage> RangeCoordinator::ReadOwn(const RangeOrder& order) cons
   ReadRange range{0, order.partition, order.from, order.to, order.backward, order.rows_max};
   range.with_seen = order.with_seen;
   range.life = order.life;
-  if (ring_.format() >= kNewestFormat) range.wish = order.wish;
+  range.wish = order.wish;
   return ReadPage(ring_, turn_, replica_, range);
 }
 

@@ -245,8 +245,7 @@ void FailureDetector::Spread() {
 }
 
 void FailureDetector::Tell(NodeId node, bool wants_answer) {
-  turn_.Send(ring_.Process(node),
-             Pack(LiveGossip{wants_answer, NewsFor(node), ring_.format() >= kNewestFormat}));
+  turn_.Send(ring_.Process(node), Pack(LiveGossip{wants_answer, NewsFor(node), true}));
 }
 
 // Us, the receiver, then changes of state, then the freshest heartbeats.
@@ -276,7 +275,7 @@ void FailureDetector::AnswerTo(NodeId from, const LiveGossip& gossip) {
   std::map<NodeId, const LiveEntry*> theirs;
   for (const LiveEntry& entry : gossip.entries) theirs[entry.node] = &entry;
   const bool is_whole = gossip.entries.size() < kLiveEntriesMax;
-  LiveGossip answer{.is_compact = ring_.format() >= kNewestFormat};
+  LiveGossip answer{.is_compact = true};
   for (const LiveEntry& ours : NewsFor(from)) {
     const auto known = theirs.find(ours.node);
     if (known == theirs.end() ? is_whole : IsNews(ours, *known->second)) {

@@ -493,7 +493,7 @@ void ViewChange::Apply(Moment now, RequestTag tag, const api::ApplyTopology& com
     file.with_state.insert(*region);
   }
   const topology::Layout present = PresentLayout(view_);
-  const auto [wanted, plan] = PlanFile(present, view_.format, file);
+  const auto [wanted, plan] = PlanFile(present, file);
   if (!plan.refusals.empty()) return Refuse(tag, api::Status::kBadRequest, Lines(plan.refusals));
   topology::Layout next{wanted, CompleteText(wanted, command.file), {}};
   for (const topology::Region& region : next.topology.regions) {

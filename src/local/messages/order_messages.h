@@ -1,18 +1,10 @@
-// What the primaries of a slot say to put conditional writes in order (local/ordered).
-//
-//     proposer                                    voter
-//     prepare: ballot, keys             ─>       and the latest ballot that is known to be written
-//                                       <─        promise: its vote so far, its rows of the keys
-//     accept: ballot, rows to be written ─>
-//                                       <─        accepted
-//     (the rows are replicated as those of any put are, with Replicate)
-//     done: ballot                      ─>
+// The votes by slot of format 2, and how a node learns those that are left (local/ordered).
 //
 //     tell votes: from a slot on        ─>
 //                                       <─        votes: a page of them; empty when none are left
 //
-// A voter that has promised a higher ballot refuses, and says which. All promises and votes are
-// durable before they are sent.
+// The other kinds and fields of the call were those of format 2's rounds. They keep their places in
+// its bytes, and are ignored.
 
 #pragma once
 
@@ -96,13 +88,12 @@ struct OrderRange {
 };
 
 enum class OrderCallKind : std::uint8_t {
-  kPrepare,    // "vote for nothing below this ballot, and tell me what you have of these keys";
-               // `votes` may have one that is written
-  kPromise,    // "I will not"; `votes` has the own one, `held` the rows
-  kAccept,     // "vote for the rows in `votes`"
-  kAccepted,   // "I have"
-  kRefuse,     // "I have promised more", which `votes` says
-  kDone,       // "what had this ballot is written"
+  kPrepare,
+  kPromise,
+  kAccept,
+  kAccepted,
+  kRefuse,
+  kDone,
   kTellVotes,  // "tell me your votes from this slot on"; the ballot names the question
   kVotes,      // the answer, with the question's slot and ballot
 };

@@ -37,7 +37,7 @@ struct FormatCall {
   // The remaining fields describe `from`, and have a meaning only in an answer.
   Format newest = kNoFormat;
   std::uint32_t revision = 0;
-  Format known = kNoFormat;  // It takes this for the system's format.
+  Format known = kNoFormat;  // It is 2 if the process runs that format, or meets a peer that does.
   Epoch epoch;
 
   template <class Archive>

@@ -5,7 +5,7 @@
 //     ViewRequest, ViewTold    who sees a newer number asks; who sees an older one tells at once
 //     LayoutTold    from a gateway: another region has a newer epoch
 //     AllHeld       from a gateway: the region has been given all that it was to hold
-//     RegionReturn  from a gateway, each second: whether the region holds what the others do
+//     RegionReturn  a part of RegionStanding: whether the region holds what the others do
 //     RegionStanding    in its place from format 3 on, with what is known of the others
 //     CaughtUp      from a gateway: a region that is away holds what the others do again
 

@@ -48,7 +48,7 @@ void BatchRun::JoinEra(Moment now, const crdt::RowKey& field, const crdt::Row& b
                        BatchWrite& write) {
   const crdt::Kind kind = crdt::KindOf(field.element);
   const types::KeyView view = ViewOf(now, field);
-  const types::WriteRules rules(view, kind, replica_.ring().format());
+  const types::WriteRules rules(view, kind);
   const types::Extent extent = rows_.GlanceAt(field, kind, view);
   write.stamp = clock_.Next(now.wall, std::max(rules.FloorOf(extent), before.MaxStamp()));
   write.lineage = rules.Inherit(extent, *write.stamp, types::Writer::kPlain);
@@ -74,9 +74,8 @@ std::optional<BatchOutcome> BatchRun::Add(Moment now, PendingOrder& pending) {
   outcome.result = std::move(decision.result);
   outcome.only_reads = decision.only_reads;
   const bool tells_rows = !order.decide_locally;
-  const Format format = replica_.ring().format();
   if (tells_rows) {
-    for (const crdt::Row& row : decided.before) outcome.after.push_back(TokenOfRow(row, format));
+    for (const crdt::Row& row : decided.before) outcome.after.push_back(TokenOfRow(row));
   }
   for (BatchWrite& write : decision.writes) {
     const std::size_t place = write.key;
@@ -89,7 +88,7 @@ std::optional<BatchOutcome> BatchRun::Add(Moment now, PendingOrder& pending) {
     bytes_ += key.key.size() + key.element.size() + kBytesOfARowsFrame;
     for (const crdt::Version& version : row.versions)
       bytes_ += version.value ? version.value->size() : 0;
-    if (tells_rows) outcome.after[place] = TokenOfRow(row, format);
+    if (tells_rows) outcome.after[place] = TokenOfRow(row);
   }
   if (tells_rows) {
     outcome.keys = std::move(decided.keys);

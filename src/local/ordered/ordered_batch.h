@@ -24,7 +24,6 @@
 #include "crdt/row.h"
 #include "crdt/row_key.h"
 #include "local/coordinator/operations.h"
-#include "local/ordered/range_rows.h"
 
 namespace meridian::local {
 
@@ -47,8 +46,7 @@ struct BatchDecision {
 
 // Of a batch that learns only as it runs which rows it reads and writes.
 struct RangeDecision {
-  std::vector<OrderRange> more;    // not empty: it is to be asked again, with these as well
-  std::vector<crdt::RowKey> keys;  // that the writes name by their place; all in known ranges
+  std::vector<crdt::RowKey> keys;  // that the writes name by their place
   BatchDecision decision;
   std::vector<crdt::Row> before{};  // The rows of `keys` as they were read.
   Duration spent{};                 // What its program has spent computing.
@@ -63,10 +61,7 @@ struct BatchOrder {
   std::function<BatchDecision(const std::vector<crdt::Row>&)> decide;
   Duration timeout{};
   Instant begin_by = kNever;  // then nothing may be proposed any more
-  // In the place of `decide`. Then `keys` only names the slot.
-  std::vector<OrderRange> ranges{};
-  std::function<RangeDecision(Moment, const RangeRows&)> decide_ranges{};
-  // What a sequencer calls instead of `decide_ranges`. It is told whether it has waited before.
+  // In the place of `decide`; then `keys` only names the slot. It is told whether it has waited.
   std::function<RangeDecision(Moment, LocalRows&, bool has_waited)> decide_locally{};
   bool may_write = true;
 };
@@ -94,8 +89,7 @@ struct BatchOutcome {
   bool only_reads = false;      // This is taken from its decision.
 };
 
-struct BatchProposerOptions {
-  std::size_t in_flight_max = 1024;
+struct OrderingOptions {
   Duration orphaned_after = std::chrono::seconds(2);  // a vote whose proposer says nothing
   Duration clock_drift_max = std::chrono::seconds(5);
 };

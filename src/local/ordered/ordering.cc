@@ -1,7 +1,6 @@
 #include "local/ordered/ordering.h"
 
 #include <algorithm>
-#include <iterator>
 
 namespace meridian::local {
 namespace {
@@ -10,16 +9,10 @@ constexpr Duration kBetweenLooksAtVotes = std::chrono::milliseconds(500);
 constexpr Duration kRecoveryPatience = std::chrono::seconds(5);
 constexpr std::size_t kPendingOrdersMax = 16384;
 
-template <class T>
-std::vector<T> Joined(std::vector<T> first, std::vector<T> second) {
-  std::ranges::move(second, std::back_inserter(first));
-  return first;
-}
-
 }  // namespace
 
 Ordering::Ordering(const topology::Ring& ring, Turn& turn, Log& log, Replica& replica,
-                   const Liveness& liveness, BatchProposerOptions options)
+                   const Liveness& liveness, OrderingOptions options)
     : ring_(ring),
       turn_(turn),
       replica_(replica),
@@ -37,7 +30,6 @@ crdt::PartitionKey Ordering::PartitionOf(const BatchOrder& order) const {
 }
 
 void Ordering::Run(Moment now, BatchOrder order) {
-  if (!IsSequenced()) return proposer_.Run(now, std::move(order));
   const crdt::PartitionKey partition = PartitionOf(order);
   std::optional<BatchOutcome> refusal;
   if (!MayPropose(replica_, partition)) {
@@ -75,27 +67,15 @@ void Ordering::Advance(Moment now) {
   std::erase_if(active_, [](const auto& active) { return active.second->IsIdle(); });
 }
 
-std::vector<BatchOutcome> Ordering::TakeOutcomes() {
-  return Joined(std::exchange(context_.outcomes, {}), proposer_.TakeOutcomes());
-}
-
-std::vector<PutCoordinator::Minted> Ordering::TakeMinted() {
-  return Joined(std::exchange(context_.minted, {}), proposer_.TakeMinted());
-}
-
-void Ordering::OnCall(Moment now, ProcessId from, OrderCall call) {
-  using Kind = OrderCallKind;
-  if (call.kind == Kind::kVotes) return learner_.OnVotes(now, {from.number}, call);
-  if (call.kind == Kind::kPromise || call.kind == Kind::kAccepted || call.kind == Kind::kRefuse) {
-    return proposer_.OnAnswer(now, {from.number}, std::move(call));
+void Ordering::OnCall(Moment now, ProcessId from, const OrderCall& call) {
+  if (call.kind == OrderCallKind::kVotes) return learner_.OnVotes(now, {from.number}, call);
+  if (call.kind == OrderCallKind::kTellVotes) {
+    turn_.Send(from, Pack(slot_voter_.PageFrom(call)), turn_.Barrier());
   }
-  const std::optional<OrderCall> answer = slot_voter_.Answer(now, call);
-  if (answer) turn_.Send(from, Pack(*answer), turn_.Barrier());
 }
 
 void Ordering::OnCall(Moment now, ProcessId from, VoteCall call) {
   using Kind = VoteCall::Kind;
-  if (!IsSequenced()) return;
   if (call.kind == Kind::kTold) return learner_.OnTold(now, {from.number}, std::move(call));
   if (call.kind == Kind::kPromise || call.kind == Kind::kAccepted || call.kind == Kind::kRefuse) {
     const auto active = active_.find(call.partition);
@@ -115,14 +95,12 @@ void Ordering::OnCall(Moment now, ProcessId from, BarrierCall call) {
   }
 }
 
-bool Ordering::OnReplicateAck(Moment now, NodeId from, std::uint64_t id) {
-  return proposer_.OnReplicateAck(now, from, id) ||
-         std::ranges::any_of(
-             active_, [&](const auto& active) { return active.second->OnReplicateAck(from, id); });
+bool Ordering::OnReplicateAck(NodeId from, std::uint64_t id) {
+  return std::ranges::any_of(
+      active_, [&](const auto& active) { return active.second->OnReplicateAck(from, id); });
 }
 
 void Ordering::OnDurable(Moment now, BatchId up_to) {
-  proposer_.OnDurable(now, up_to);
   for (const auto& [partition, sequencer] : active_) sequencer->OnDurable(now, up_to);
 }
 
@@ -133,19 +111,21 @@ void Ordering::OnPrefetched(Moment, const std::vector<std::uint64_t>& ids) {
 void Ordering::FollowView(Moment now) {
   learner_.FollowView(now);
   slot_voter_.EraseReleased();
-  if (!IsSequenced()) return proposer_.FollowView(now);
-  for (PendingOrder& pending : proposer_.HandOver()) Add(std::move(pending));
   for (auto& [partition, sequencer] : sequencers_) sequencer.FollowView();
 }
 
 void Ordering::Tick(Moment now) {
   learner_.Tick(now);
-  proposer_.Tick(now);
   for (const std::uint64_t id : deadlines_.DueBy(now.monotonic)) {
     context_.Fail(id, BatchStatus::kTimedOut);
   }
   for (const auto& [partition, sequencer] : active_) sequencer->Tick(now);
-  if (IsSequenced() && !voter_.empty() && now.monotonic >= next_look_) LookAtVotes(now);
+  if (HasVotesToWatch() && now.monotonic >= next_look_) LookAtVotes(now);
+}
+
+// Under a view of format 2, a node of release 0.3 may still propose by slot.
+bool Ordering::HasVotesToWatch() const {
+  return ring_.format() >= kNewestFormat && !voter_.empty();
 }
 
 // A vote whose rows do not arrive has lost its sequencer, and may be decided.
@@ -161,8 +141,8 @@ void Ordering::LookAtVotes(Moment now) {
 }
 
 Instant Ordering::NextDeadline() const {
-  Instant next = std::min({learner_.NextDeadline(), proposer_.NextDeadline(), deadlines_.Next()});
-  if (IsSequenced() && !voter_.empty()) next = std::min(next, next_look_);
+  Instant next = std::min(learner_.NextDeadline(), deadlines_.Next());
+  if (HasVotesToWatch()) next = std::min(next, next_look_);
   for (const auto& [partition, sequencer] : active_) {
     next = std::min(next, sequencer->NextDeadline());
   }
@@ -171,26 +151,24 @@ Instant Ordering::NextDeadline() const {
 
 void Ordering::Describe(Moment now, api::Report& report) const {
   learner_.Describe(now, report);
-  const auto total = [&](std::uint64_t BatchCounters::*count) {
-    return context_.counters.*count + proposer_.counters().*count;
-  };
-  report.Show({"conditional", "writes"}, total(&BatchCounters::batches));
-  report.Show({"conditional", "not_met"}, total(&BatchCounters::not_met));
-  report.Show({"conditional", "outbid"}, total(&BatchCounters::outbid));
+  const BatchCounters& counted = context_.counters;
+  report.Show({"conditional", "writes"}, counted.batches);
+  report.Show({"conditional", "not_met"}, counted.not_met);
+  report.Show({"conditional", "outbid"}, counted.outbid);
   report.Show({"conditional", "batches"}, context_.batches);
   report.Counter("conditional_writes_total",
                  "Conditional writes, transactions and Redis commands that were ordered here.",
-                 total(&BatchCounters::batches));
+                 counted.batches);
   report.Counter("conditions_not_met_total", "Ordered requests whose condition failed.",
-                 total(&BatchCounters::not_met));
+                 counted.not_met);
   report.Counter("conditional_outbid_total",
                  "Rounds that ended because another node proposed for the same keys.",
-                 total(&BatchCounters::outbid));
+                 counted.outbid);
   report.Counter("conditional_timeouts_total", "Ordered requests that found no quorum in time.",
-                 total(&BatchCounters::timeouts));
+                 counted.timeouts);
   report.Counter("conditional_finished_total",
                  "Votes of an earlier ballot whose rows were written again from here.",
-                 total(&BatchCounters::finished));
+                 counted.finished);
   report.Gauge("conditional_open", "Votes whose outcome is not known here yet.",
                voter_.UnappliedSince(now.monotonic).size());
   report.Counter("sequencer_batches_total", "Batches that this node has run as a sequencer.",

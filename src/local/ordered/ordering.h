@@ -4,8 +4,6 @@
 //     ordering.Run(now, order);
 //     ordering.Advance(now);       at the end of the turn, so that its orders share batches
 //     ordering.TakeOutcomes()
-//
-// Until the upgrade to format 3 is finalized, orders go to the BatchProposer instead.
 
 #pragma once
 
@@ -13,7 +11,8 @@
 #include <vector>
 
 #include "base/timer_queue.h"
-#include "local/ordered/batch_proposer.h"
+#include "local/coordinator/put_coordinator.h"
+#include "local/membership/liveness.h"
 #include "local/ordered/sequencer.h"
 #include "local/ordered/vote_learner.h"
 #include "local/part.h"
@@ -24,7 +23,7 @@ class Ordering final : public Part {
  public:
   // All of these must outlive this object.
   Ordering(const topology::Ring& ring, Turn& turn, Log& log, Replica& replica,
-           const Liveness& liveness, BatchProposerOptions options);
+           const Liveness& liveness, OrderingOptions options);
 
   // Reads the stored votes. Call this once, before anything else.
   void Load(Moment now);
@@ -36,16 +35,16 @@ class Ordering final : public Part {
   // Requires keys of one slot, which this region holds.
   void Run(Moment now, BatchOrder order);
   void Advance(Moment now);
-  std::vector<BatchOutcome> TakeOutcomes();
+  std::vector<BatchOutcome> TakeOutcomes() { return std::exchange(context_.outcomes, {}); }
   Minter& minter() { return replica_.minter(); }
   // The rows minted since the last call that other regions hold, too.
-  std::vector<PutCoordinator::Minted> TakeMinted();
+  std::vector<PutCoordinator::Minted> TakeMinted() { return std::exchange(context_.minted, {}); }
 
-  void OnCall(Moment now, ProcessId from, OrderCall call);
+  void OnCall(Moment now, ProcessId from, const OrderCall& call);
   void OnCall(Moment now, ProcessId from, VoteCall call);
   void OnCall(Moment now, ProcessId from, BarrierCall call);
   // False if the rows were not sent from here.
-  bool OnReplicateAck(Moment now, NodeId from, std::uint64_t id);
+  bool OnReplicateAck(NodeId from, std::uint64_t id);
   void OnDurable(Moment now, BatchId up_to) override;
   void FollowView(Moment now) override;
   void OnPrefetched(Moment now, const std::vector<std::uint64_t>& ids) override;
@@ -54,21 +53,20 @@ class Ordering final : public Part {
   void Describe(Moment now, api::Report& report) const override;
 
  private:
-  bool IsSequenced() const { return ring_.format() >= kNewestFormat; }
   crdt::PartitionKey PartitionOf(const BatchOrder& order) const;
   void Add(PendingOrder pending);
   Sequencer& Activate(crdt::PartitionKey partition);
+  bool HasVotesToWatch() const;
   void LookAtVotes(Moment now);
 
   const topology::Ring& ring_;
   Turn& turn_;
   Replica& replica_;
   const Liveness& liveness_;
-  const BatchProposerOptions options_;
+  const OrderingOptions options_;
   SlotVoter slot_voter_{ring_, turn_, replica_};
   PartitionVoter voter_{ring_, turn_, replica_, slot_voter_};
   VoteLearner learner_{ring_, turn_, replica_, slot_voter_, voter_};
-  BatchProposer proposer_{ring_, turn_, replica_, slot_voter_, liveness_, options_};
   SequencerContext context_;
   std::map<crdt::PartitionKey, Sequencer> sequencers_;
   std::map<crdt::PartitionKey, Sequencer*> active_;  // those that are not idle

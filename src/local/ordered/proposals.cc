@@ -51,7 +51,7 @@ MintedRow MintRow(Moment now, Replica& replica, crdt::HybridClock& clock, const 
   const topology::Namespace& space = *ring.topology().FindNamespace(key.space);
   std::optional<crdt::Change> change = crdt::ChangeOf(crdt::TypeOf(space.policy, key.element), held,
                                                       {std::move(write.value),
-                                                       TokenOfRow(held, ring.format()),
+                                                       TokenOfRow(held),
                                                        write.expires_ms,
                                                        {},
                                                        {},

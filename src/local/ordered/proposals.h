@@ -1,4 +1,4 @@
-// What the sequencer and the proposer of format 2 do alike.
+// Rules of proposing that do not depend on the phase of a sequencer.
 
 #pragma once
 

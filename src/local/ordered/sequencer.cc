@@ -246,7 +246,6 @@ void Sequencer::Vote(Moment now, std::vector<crdt::RowUpdate> rows) {
              {ballot_, ballot_, number_++, std::move(rows)}});
 }
 
-// A later proposal of format 2 lists the dots of the earlier ones, so the last is looked at first.
 bool Sequencer::EndIfWritten(std::uint64_t id, PendingOrder& pending) {
   for (BatchOutcome& outcome : pending.proposed | std::views::reverse) {
     if (!log().Seen(partition_).Contains(outcome.dots.front())) continue;

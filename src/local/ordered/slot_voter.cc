@@ -66,105 +66,6 @@ bool SlotVoter::MayVote(crdt::PartitionKey partition) const {
          !HasLostVotes(partition);
 }
 
-std::optional<OrderCall> SlotVoter::Answer(Moment now, const OrderCall& call) {
-  if (call.kind == OrderCallKind::kTellVotes) return PageFrom(call);
-  if (ring_.format() >= kNewestFormat || !MayVote(PartitionOf(call.slot))) return std::nullopt;
-  if (call.kind == OrderCallKind::kPrepare) return OnPrepare(call);
-  if (call.kind == OrderCallKind::kAccept) return OnAccept(now, call);
-  if (call.kind == OrderCallKind::kDone) MarkWritten(call.slot, call.ballot);
-  return std::nullopt;
-}
-
-SlotVote& SlotVoter::VoteOf(OrderSlot slot) {
-  SlotVote& vote = votes_[slot];
-  vote.slot = slot.slot;
-  return vote;
-}
-
-void SlotVoter::Store(OrderSlot slot, const SlotVote& vote) {
-  turn_.Put(Column::kMeta, SlotKey(slot), EncodeVersioned(kSlotVoteVersion, vote));
-}
-
-std::optional<OrderCall> SlotVoter::OnPrepare(const OrderCall& call) {
-  turn_.prefetches().AllowBlocking();  // This serves format 2 only.
-  SlotVote& vote = VoteOf(call.slot);
-  const auto answer = [&](OrderCallKind kind, SlotVote told) {
-    OrderCall said{kind, call.slot, call.ballot, {}, {}, {}};
-    said.votes.push_back(std::move(told));
-    return said;
-  };
-  if (call.ballot < vote.promised) {
-    return answer(OrderCallKind::kRefuse, {call.slot.slot, vote.promised, {}, false, {}});
-  }
-  std::vector<crdt::Row> held;
-  for (const crdt::RowKey& key : call.keys) {
-    if (OrderSlot::Of(key) != call.slot) return std::nullopt;
-    std::optional<crdt::Row> row = replica_.TryRead(key, key.token());
-    if (!row) return std::nullopt;  // others can read theirs; the audit mends this copy
-    held.push_back(std::move(*row));
-  }
-  std::vector<OrderRange> ranges = call.ranges;
-  if (!Fill(ranges)) return std::nullopt;
-  if (!call.votes.empty()) MarkWritten(call.slot, call.votes.front().accepted);
-  if (call.ballot > vote.promised) {
-    vote.promised = call.ballot;
-    Store(call.slot, vote);
-  }
-  OrderCall promise = answer(OrderCallKind::kPromise, vote);
-  promise.held = std::move(held);
-  promise.ranges = std::move(ranges);
-  return promise;
-}
-
-bool SlotVoter::Fill(std::vector<OrderRange>& ranges) {
-  constexpr std::size_t kPromiseBytesMax = 24 << 20;
-  std::size_t bytes = 0;
-  bool is_readable = true;
-  for (OrderRange& range : ranges) {
-    const Bytes to = range.to;
-    if (range.from >= to || !is_readable) return false;
-    OrStop(turn_.Scan(Column::kData, range.from, to, [&](const Entry& entry) {
-      if (range.rows.size() >= range.rows_max || bytes >= kPromiseBytesMax) {
-        range.to = entry.key;
-        return false;
-      }
-      bytes += entry.key.size() + entry.value.size();
-      std::optional<crdt::Row> row = replica_.Decoded(entry.key, entry.value);
-      if (row) range.rows.push_back({Bytes(entry.key), *std::move(row)});
-      return is_readable = row.has_value();
-    }));
-  }
-  return is_readable;
-}
-
-OrderCall SlotVoter::OnAccept(Moment now, const OrderCall& call) {
-  SlotVote& vote = VoteOf(call.slot);
-  if (call.ballot < vote.promised) {
-    return {OrderCallKind::kRefuse,
-            call.slot,
-            call.ballot,
-            {},
-            {},
-            {{call.slot.slot, vote.promised, {}, false, {}}}};
-  }
-  if (call.ballot != vote.accepted) {  // else it came twice, and may be done by now
-    vote = {call.slot.slot, call.ballot, call.ballot, true, call.votes.front().rows};
-    Store(call.slot, vote);
-    open_since_[call.slot] = now.monotonic;
-  }
-  return {OrderCallKind::kAccepted, call.slot, call.ballot, {}, {}, {}};
-}
-
-void SlotVoter::MarkWritten(OrderSlot slot, OrderBallot ballot) {
-  SlotVote& vote = VoteOf(slot);
-  const bool is_news = ballot > vote.accepted || (ballot == vote.accepted && vote.is_open);
-  if (!is_news) return;
-  vote = {slot.slot, std::max(vote.promised, ballot), ballot, false, {}};
-  Store(slot, vote);
-  open_since_.erase(slot);
-}
-
-// Of the slot's partition alone.
 OrderCall SlotVoter::PageFrom(const OrderCall& call) const {
   OrderCall page{OrderCallKind::kVotes, call.slot, call.ballot, {}, {}, {}};
   const crdt::PartitionKey partition = PartitionOf(call.slot);
@@ -222,7 +123,8 @@ void SlotVoter::RegainVotes(crdt::PartitionKey partition) {
 
 void SlotVoter::Learn(PlacementId placement, const SlotVote& told) {
   const OrderSlot slot{placement, told.slot};
-  SlotVote& vote = VoteOf(slot);
+  SlotVote& vote = votes_[slot];
+  vote.slot = slot.slot;
   const SlotVote before = vote;
   vote.promised = std::max(vote.promised, told.promised);
   const bool ends = told.accepted == vote.accepted && !told.is_open;
@@ -233,7 +135,8 @@ void SlotVoter::Learn(PlacementId placement, const SlotVote& told) {
     if (!vote.is_open) open_since_.erase(slot);
   }
   if (vote.is_open) open_since_.emplace(slot, Instant{});
-  if (vote != before) Store(slot, vote);
+  if (vote == before) return;
+  turn_.Put(Column::kMeta, SlotKey(slot), EncodeVersioned(kSlotVoteVersion, vote));
 }
 
 std::vector<OrderSlot> SlotVoter::OpenSince(Instant before) const {

@@ -1,14 +1,7 @@
-// This node's votes on what is written in order: promises and votes by slot, and what it answers to
-// who proposes.
+// The votes by slot that format 2 has left on this disk. No new ones are cast.
 //
-//     prepare 7 ──> promised 7                   its rows of the keys that are asked about
-//     accept 7  ──> accepted 7, rows, open
-//     done 7    ──> accepted 7                   nothing but two numbers are left
-//     prepare 6 ──> refused
-//
-// One row of the column `meta` a slot, which is written again and again: at most 16,384 for each
-// placement. All are in memory as well; rows of proposals are only while those are open. A vote
-// that stays open too long is an orphan: whoever proposed it is gone, and this node ends it.
+// An open vote holds rows that may have been decided, so it stays until the first takeover of its
+// partition has written them (sequencer.h). Until then it also moves with its partition.
 //
 // A node whose disk was lost has forgotten what it promised. It has no vote in its partitions until
 // it has learned the votes of others (vote_learner.h).
@@ -16,7 +9,6 @@
 #pragma once
 
 #include <map>
-#include <optional>
 #include <set>
 #include <vector>
 
@@ -35,9 +27,8 @@ class SlotVoter {
   // Reads the votes that this node has stored. Call this once, before anything else.
   void Load(Moment now);
 
-  // What to answer, once all that was written so far is durable. Nothing when there is nothing to
-  // say: this node has no vote, cannot read its rows, or is told something.
-  std::optional<OrderCall> Answer(Moment now, const OrderCall& call);
+  // Answers a call of the kind kTellVotes, with votes of the slot's partition alone.
+  OrderCall PageFrom(const OrderCall& call) const;
 
   // Whether this node's vote counts for the partition.
   bool MayVote(crdt::PartitionKey partition) const;
@@ -60,28 +51,11 @@ class SlotVoter {
   // What another voter has promised and voted for binds this one, too.
   void Learn(PlacementId placement, const SlotVote& vote);
 
-  // The highest round that this node has promised for the slot.
-  std::uint64_t PromisedRound(OrderSlot slot) const {
-    const auto vote = votes_.find(slot);
-    return vote == votes_.end() ? 0 : vote->second.promised.round;
-  }
-
   // Slots with a vote that has been open for so long at least, and may be ended here.
   std::vector<OrderSlot> OpenSince(Instant before) const;
-  std::size_t slots() const { return votes_.size(); }
   std::size_t open() const { return open_since_.size(); }
 
  private:
-  std::optional<OrderCall> OnPrepare(const OrderCall& call);
-  // Adds the rows; false when one cannot be read.
-  bool Fill(std::vector<OrderRange>& ranges);
-  OrderCall OnAccept(Moment now, const OrderCall& call);
-  // What had this ballot is written at a majority, and so is all that was decided before.
-  void MarkWritten(OrderSlot slot, OrderBallot ballot);
-  OrderCall PageFrom(const OrderCall& call) const;
-  SlotVote& VoteOf(OrderSlot slot);
-  void Store(OrderSlot slot, const SlotVote& vote);
-
   const topology::Ring& ring_;
   Turn& turn_;
   Replica& replica_;

@@ -325,7 +325,7 @@ struct Audit::PageView {
 void Audit::ListNext(Moment now) {
   if (listing_.id != 0) return;
   std::vector<NodeId> nodes;
-  AuditList list{0, {}, crdt::TtlScope::StoredOnly().OnlyIf(ring_.format() > kOldestFormat)};
+  AuditList list{0, {}, crdt::TtlScope::StoredOnly()};
   for (auto suspect = suspects_.begin();
        suspect != suspects_.end() && list.pages.size() < kPagesPerListing;) {
     std::vector<NodeId> primaries = PrimariesOf(suspect->first.leaf.key);

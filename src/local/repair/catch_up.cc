@@ -110,11 +110,6 @@ void CatchUp::Ask(Moment now, NodeId node, Peer& peer, std::vector<crdt::Partiti
 
 Bytes CatchUp::RequestTo(Peer& peer) const {
   const PartitionLog& log = replica_.log();
-  if (ring_.format() < kNewestFormat) {
-    CatchUpRequest ask{peer.ask_id, {}};
-    for (const crdt::PartitionKey key : peer.asked) ask.partitions.push_back({key, log.Seen(key)});
-    return Pack(ask);
-  }
   AbridgedCatchUpRequest ask{peer.ask_id, {}};
   for (const crdt::PartitionKey key : peer.asked) {
     const crdt::SeenVector& seen = log.Seen(key);

@@ -70,7 +70,7 @@ class KeyIndex final : public Part {
 
   // `now` is the machine's latest event, and must outlive this object.
   void Configure(KeyIndexOptions options, const Moment* now);
-  bool IsOn() const { return now_ != nullptr && ring_.format() > kOldestFormat; }
+  bool IsOn() const { return now_ != nullptr; }
 
   // Every write of the `data` column must call one of these.
   void OnChange(ByteView storage_key, const crdt::Row& before, const crdt::Row& after);

@@ -378,7 +378,7 @@ void PartitionTrees::Mark(crdt::PartitionKey key, std::size_t leaf) {
 }
 
 bool PartitionTrees::KeepsTtlSnapshot(crdt::PartitionKey key, const State& state) const {
-  return state.has_ttl_snapshot || (MayCoverTtl() && !uncounted_.contains(key));
+  return state.has_ttl_snapshot || !uncounted_.contains(key);
 }
 
 // Neither erasing an expired version nor counting logs a dot.

@@ -8,14 +8,13 @@
 //            "from" | placement (2) | partition (2)               -> version | a journal entry
 //
 // A snapshot is written in the batch of its partition's seen checkpoint, branches that changed
-// only. From format 3 on, a start adds what has changed since from the journal (tree_journal.h),
+// only. A start adds what has changed since from the journal (tree_journal.h),
 // and "from" names the first entry for that. Without it, the log's tail names the rows that have
 // changed, and their leaves are recounted from disk; a change that logs no dot then marks its leaf.
 // A snapshot that is missing, of another checkpoint or damaged: the partition is recounted.
 //
-// The tree of versions with a TTL has snapshots only from format 3 on, because release 0.2
-// would not keep them up to date. Where a start finds such versions and no snapshot of them, a
-// cursor counts them once format 3 is in force. Until it has ended, that tree proves nothing.
+// Format 2 has no snapshots of the tree of versions with a TTL. Where a start finds such versions
+// and no snapshot of them, a cursor counts them. Until it has ended, that tree proves nothing.
 
 #pragma once
 
@@ -84,8 +83,8 @@ class PartitionTrees final : public LogFollower {
   void WatchSums(SumsWatcher watcher) { watchers_.push_back(std::move(watcher)); }
 
   // Whether format 3 is in force, and the versions with a TTL of all partitions have been counted.
-  bool CoversTtl() const { return MayCoverTtl() && uncounted_.empty(); }
-  bool IsCounting() const { return MayCoverTtl() && !uncounted_.empty(); }
+  bool CoversTtl() const { return uncounted_.empty(); }
+  bool IsCounting() const { return !uncounted_.empty(); }
   // Goes on with that count for about so many rows or bytes.
   void Count(std::size_t rows_max, std::size_t bytes_max);
 
@@ -142,7 +141,6 @@ class PartitionTrees final : public LogFollower {
   };
   State& At(crdt::PartitionKey key);                // made when it is not there
   const State* Find(crdt::PartitionKey key) const;  // Null: no row of it was ever stored.
-  bool MayCoverTtl() const { return ring_.format() > kOldestFormat; }
   std::size_t LeafOfRow(ByteView storage_key) const;
   void Apply(crdt::PartitionKey key, Token token, ByteView storage_key, crdt::Sums change,
              bool logged);

@@ -1,8 +1,6 @@
 #include "local/upgrade/format_gossip.h"
 
 #include <algorithm>
-#include <string>
-#include <vector>
 
 #include "base/hash.h"
 
@@ -13,38 +11,83 @@ constexpr Duration kNoticeInterval = std::chrono::seconds(1);
 constexpr Duration kWarningInterval = std::chrono::minutes(1);
 // Peers speak at least once a second. A silent one may come back as another release.
 constexpr Duration kPeerForgottenAfter = std::chrono::seconds(4);
+// Processes that are restarted together do not all stop at the same instant, and a peer may yet
+// say that the system has left format 2.
+constexpr Duration kGivesUpAfter = std::chrono::seconds(8);
 
 }  // namespace
 
-FormatGossip::FormatGossip(const topology::Ring& ring, Turn& turn, Log& log, Protocol ceiling)
-    : ring_(ring), turn_(turn), log_(log), ceiling_(ceiling) {
-  if (ceiling < kFormatProtocol) Learn(kOldestFormat);
-}
-
-// The first view of every region has the oldest format, so that proves nothing.
+// The first view of every region has format 2, so that proves nothing.
 Format FormatGossip::known() const {
   return ring_.format() > kOldestFormat ? ring_.format() : learned_;
 }
 
-bool FormatGossip::Admit(Moment now, const Message& message) {
-  const bool is_new = message.speaks >= kFormatProtocol;
-  if (is_final()) {
-    if (!is_new) Refuse(now, message.from);
-    return is_new;
+bool FormatGossip::Take(Moment now, const Message& message) {
+  if (is_final() && message.speaks < kFormatProtocol) {
+    Refuse(now, message.from);
+    return true;
   }
-  peers_[message.from] = {is_new, now.monotonic};
-  if (!is_new) Learn(kOldestFormat);
-  return true;
+  const auto notice = UnpackIf<FormatNotice>(message.body);
+  const auto call = UnpackIf<FormatCall>(message.body);
+  bool is_dropped = false;
+  if (!is_final()) {
+    Peer& peer = Meet(now, message);
+    const bool ran_format_2 = peer.runs_format_2;
+    if (notice && peer.speaks >= kFormatProtocol) {
+      peer.has_told = true;
+      peer.runs_format_2 = notice->format == kOldestFormat;
+    }
+    if (ran_format_2 != peer.runs_format_2) JudgePeers(now);
+    has_given_up_ |= peer.runs_format_2 && now.monotonic - *met_since_ >= kGivesUpAfter;
+    is_dropped = MeetsFormat2() || !peer.has_told;
+  }
+  if (notice) OnNotice(message.from, *notice);
+  if (call) OnCall(message.from, *call);
+  return notice || call || is_dropped;
 }
 
-// The notice lifts the ceiling of a process that has one. The previous release logs it as unknown.
+// Only with protocol 3 is it open whether a peer runs format 2, so that one is asked at once.
+FormatGossip::Peer& FormatGossip::Meet(Moment now, const Message& message) {
+  Peer& peer = peers_[message.from];
+  if (peer.speaks != message.speaks) {
+    const bool ran_format_2 = peer.runs_format_2;
+    peer = {message.speaks, message.speaks != kFormatProtocol, message.speaks < kFormatProtocol};
+    if (!peer.has_told) Tell(message.from, true);
+    if (ran_format_2 != peer.runs_format_2) JudgePeers(now);
+  }
+  peer.heard_at = now.monotonic;
+  return peer;
+}
+
+void FormatGossip::JudgePeers(Moment now) {
+  if (std::ranges::none_of(peers_, [](const auto& peer) { return peer.second.runs_format_2; })) {
+    met_since_.reset();
+    has_given_up_ = false;
+  } else if (!met_since_) {
+    met_since_ = now.monotonic;
+    log_.Write(Severity::kWarning, Objection());
+  }
+}
+
+std::string FormatGossip::Objection() const {
+  const auto old =
+      std::ranges::find_if(peers_, [](const auto& peer) { return peer.second.runs_format_2; });
+  return ring_.topology().NameOf(old->first) +
+         " runs format 2, which this release cannot run beside; " + std::string(kWaysOutOfFormat2);
+}
+
+void FormatGossip::Tell(ProcessId process, bool wants_answer) {
+  turn_.Send(process, Pack(FormatNotice{is_final() ? known() : kNoFormat, wants_answer}));
+}
+
+// The notice lifts the ceiling of release 0.3, if that has one. Release 0.2 logs it as unknown.
 void FormatGossip::Refuse(Moment now, ProcessId from) {
   ++refused_messages_;
   const auto [entry, is_first] = refused_.try_emplace(from, Refused{now.monotonic, now.monotonic});
   Refused& refused = entry->second;
   if (now.monotonic < refused.next_notice) return;
   refused.next_notice = now.monotonic + kNoticeInterval;
-  turn_.Send(from, Pack(FormatNotice{known(), false}));
+  Tell(from, false);
   if (now.monotonic < refused.next_warning) return;
   refused.next_warning = now.monotonic + kWarningInterval;
   log_.Write(Severity::kWarning,
@@ -53,22 +96,33 @@ void FormatGossip::Refuse(Moment now, ProcessId from) {
 }
 
 void FormatGossip::OnNotice(ProcessId from, const FormatNotice& notice) {
-  Learn(std::min(notice.format, kNewestFormat));
-  if (notice.wants_answer && notice.format < known() && speaks() >= kFormatProtocol) {
-    turn_.Send(from, Pack(FormatNotice{known(), false}));
-  }
+  if (notice.format >= kNewestFormat) return Learn(kNewestFormat);
+  if (notice.wants_answer && is_final()) Tell(from, false);
 }
 
+// A node that has not opened its disk sends nothing else, so it greets its whole region.
 void FormatGossip::Tick(Moment now) {
   if (now.monotonic < NextDeadline()) return;
   next_notice_ = now.monotonic + kNoticeInterval;
   std::erase_if(peers_, [&](const auto& peer) {
     return now.monotonic - peer.second.heard_at > kPeerForgottenAfter;
   });
-  if (speaks() < kFormatProtocol) return;
+  JudgePeers(now);
   for (const auto& [process, peer] : peers_) {
-    if (peer.is_new) turn_.Send(process, Pack(FormatNotice{known(), true}));
+    if (peer.speaks >= kFormatProtocol) Tell(process, true);
   }
+  if (known() != kOldestFormat) return;
+  const auto greet = [this](ProcessId process) {
+    if (process != ring_.self() && !peers_.contains(process)) Tell(process, true);
+  };
+  for (const topology::Node& node : ring_.region().nodes) greet(ring_.Process(node.id));
+  for (const topology::Gateway& gateway : ring_.region().gateways) {
+    greet({ring_.self().region, Role::kGateway, gateway.id});
+  }
+}
+
+Instant FormatGossip::NextDeadline() const {
+  return is_final() || (peers_.empty() && known() == kNoFormat) ? kNever : next_notice_;
 }
 
 // Only gateways are connected to other regions. They are drawn, because one of them may be dead.
@@ -79,43 +133,36 @@ std::optional<ProcessId> FormatGossip::NextHop(ProcessId to) {
   std::vector<ProcessId> gateways;
   for (const auto& [process, peer] : peers_) {
     const bool is_on_way = process.region == (is_gateway ? to.region : self.region);
-    if (peer.is_new && is_on_way && process.role == Role::kGateway) gateways.push_back(process);
+    if (peer.speaks >= kFormatProtocol && is_on_way && process.role == Role::kGateway) {
+      gateways.push_back(process);
+    }
   }
   if (gateways.empty()) return std::nullopt;
   return gateways[HashOf("relay", ++relayed_) % gateways.size()];
 }
 
-// The previous release is never sent a call. The process before it answers in its place.
-std::optional<FormatCall> FormatGossip::Send(const FormatCall& call) {
+// Release 0.2 is never sent a call. The process before it answers in its place.
+void FormatGossip::Send(const FormatCall& call) {
+  if (call.to == ring_.self()) return answers_.push_back(call);
   const std::optional<ProcessId> hop = NextHop(call.to);
   const auto peer = hop ? peers_.find(*hop) : peers_.end();
-  if (peer == peers_.end()) return std::nullopt;
-  if (peer->second.is_new) {
-    turn_.Send(*hop, Pack(call));
-    return std::nullopt;
-  }
-  if (call.is_answer) return std::nullopt;
-  return FormatCall{call.round, call.to, call.from, true, kOldestFormat, 0, kOldestFormat, {}};
+  if (peer == peers_.end()) return;
+  if (peer->second.speaks >= kFormatProtocol) return turn_.Send(*hop, Pack(call));
+  if (call.is_answer) return;
+  Send({call.round, call.to, call.from, true, kOldestFormat, 0, kOldestFormat, {}});
 }
 
-std::optional<FormatCall> FormatGossip::OnCall(ProcessId from, const FormatCall& call) {
-  if (is_final()) {
-    turn_.Send(from, Pack(FormatNotice{known(), false}));
-  } else if (call.to != ring_.self()) {
-    if (const auto answer = Send(call)) Send(*answer);
-  } else if (call.is_answer) {
-    return call;
-  } else {
-    Send({call.round, call.to, call.from, true, newest(), kFormatRevision, known(),
-          ring_.topology().epoch});
-  }
-  return std::nullopt;
+void FormatGossip::OnCall(ProcessId from, const FormatCall& call) {
+  if (is_final()) return Tell(from, false);
+  if (call.to != ring_.self() || call.is_answer) return Send(call);
+  Send({call.round, call.to, call.from, true, kNewestFormat, kFormatRevision,
+        MeetsFormat2() ? kOldestFormat : kNoFormat, ring_.topology().epoch});
 }
 
 void FormatGossip::Describe(api::Report& report) const {
   report.Show({"format", "in_force"}, unsigned{ring_.format()});
   report.Show({"format", "known"}, unsigned{known()});
-  report.Show({"format", "newest"}, unsigned{newest()});
+  report.Show({"format", "newest"}, unsigned{kNewestFormat});
   report.Show({"format", "revision"}, kFormatRevision);
   report.Gauge("format", "The format version that is in force in this region.", ring_.format());
   report.Counter("outdated_messages_total",

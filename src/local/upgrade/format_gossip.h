@@ -1,18 +1,26 @@
 // What a node or gateway knows of its system's format, and how that spreads.
 //
-//     none ──> 2 ──> 3      It only rises. An empty disk and a new gateway begin with none.
+//     none, or 2 from the disk ──> 3      It only rises. A gateway has no disk.
 //
-// Until the format is the newest, a process tells it each second to the peers that speak protocol 3
-// or later, and takes the higher of what it knows and what it hears. A peer of the previous release
-// is proof of format 2. Once the format is the newest, a process only answers, so a finalized
-// system pays nothing for this. It then also drops all messages of the previous release.
+// Until the format is 3, a process exchanges a notice with its peers each second. After that it
+// only answers, so a running system pays nothing for this, and it drops all messages of release
+// 0.2.
+//
+// This release does not run format 2. A peer that does is recognized by its protocol, or by its
+// notice if it is of release 0.3. While such a peer is heard, this process is held: it takes part
+// in nothing else. If that lasts, it gives up. It never tells of format 2 in a notice, so only
+// processes that run that format keep it alive.
 //
 // The format that is in force in a region is that of its view, which follows (upgrade.h).
 
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <optional>
+#include <string>
+#include <utility>
+#include <vector>
 
 #include "api/report.h"
 #include "base/turn.h"
@@ -21,51 +29,69 @@
 
 namespace meridian::local {
 
+inline constexpr std::string_view kWaysOutOfFormat2 =
+    "either upgrade to release 0.3 first and run `meridian upgrade finalize` there, or stop all "
+    "processes of the system and then start this release";
+
 class FormatGossip {
  public:
   // The references must outlive this object. `ceiling` is the newest protocol that the process
-  // speaks until the upgrade is finalized; below 3, it passes for the previous release.
-  FormatGossip(const topology::Ring& ring, Turn& turn, Log& log, Protocol ceiling);
+  // speaks, but it never goes below that of format 3.
+  FormatGossip(const topology::Ring& ring, Turn& turn, Log& log, Protocol ceiling)
+      : ring_(ring), turn_(turn), log_(log), speaks_(std::max(ceiling, kFormatProtocol)) {}
 
-  // Call this with every message. If it returns false, the message must be dropped.
-  bool Admit(Moment now, const Message& message);
+  // Call this with every message. If it returns true, nothing else may be done with the message.
+  bool Take(Moment now, const Message& message);
   // Raises what is known. The view's format counts without this.
   void Learn(Format format) { learned_ = std::max(learned_, format); }
-  void OnNotice(ProcessId from, const FormatNotice& notice);
-  // Answers or relays the call. Returns an answer that is for this process.
-  std::optional<FormatCall> OnCall(ProcessId from, const FormatCall& call);
-  // Sends the call one hop toward its receiver. Returns the answer if it is known here already.
-  std::optional<FormatCall> Send(const FormatCall& call);
+  // Sends the call one hop toward its receiver, unless its answer is known here already.
+  void Send(const FormatCall& call);
+  // Returns the answers to this process's calls that have come since the last time.
+  std::vector<FormatCall> TakeAnswers() { return std::exchange(answers_, {}); }
 
   void Tick(Moment now);
-  Instant NextDeadline() const { return is_final() || peers_.empty() ? kNever : next_notice_; }
+  Instant NextDeadline() const;
   void Describe(api::Report& report) const;
 
   Format known() const;
   bool is_final() const { return known() == kNewestFormat; }
   // The newest protocol that the transports may announce.
-  Protocol speaks() const { return std::max(ceiling_, ProtocolRequiredBy(known())); }
-  // The newest format that this process can take part in.
-  Format newest() const { return speaks() >= kFormatProtocol ? kNewestFormat : kOldestFormat; }
+  Protocol speaks() const { return speaks_; }
+  bool MeetsFormat2() const { return !is_final() && met_since_.has_value(); }
+  // Names a peer of format 2, and says what to do. Requires MeetsFormat2().
+  std::string Objection() const;
+  // Whether the process has to end, with that objection.
+  bool HasGivenUp() const { return MeetsFormat2() && has_given_up_; }
 
  private:
+  struct Peer {
+    Protocol speaks = 0;
+    bool has_told = false;
+    bool runs_format_2 = false;
+    Instant heard_at;
+  };
+  struct Refused {
+    Instant next_notice;
+    Instant next_warning;
+  };
+
+  Peer& Meet(Moment now, const Message& message);
+  void JudgePeers(Moment now);
+  void Tell(ProcessId process, bool wants_answer);
   void Refuse(Moment now, ProcessId from);
+  void OnNotice(ProcessId from, const FormatNotice& notice);
+  void OnCall(ProcessId from, const FormatCall& call);
   std::optional<ProcessId> NextHop(ProcessId to);
 
   const topology::Ring& ring_;
   Turn& turn_;
   Log& log_;
-  Protocol ceiling_;
+  const Protocol speaks_;
   Format learned_ = kNoFormat;
-  struct Peer {
-    bool is_new = false;  // Its last message came with protocol 3 or later.
-    Instant heard_at;
-  };
   std::map<ProcessId, Peer> peers_;
-  struct Refused {
-    Instant next_notice;
-    Instant next_warning;
-  };
+  std::optional<Instant> met_since_;  // Some peer of format 2 has been heard ever since.
+  bool has_given_up_ = false;
+  std::vector<FormatCall> answers_;
   std::map<ProcessId, Refused> refused_;
   std::uint64_t refused_messages_ = 0;
   std::uint64_t relayed_ = 0;

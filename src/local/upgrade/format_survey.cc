@@ -46,7 +46,7 @@ FormatCall FormatSurvey::QuestionFor(ProcessId process) const {
 void FormatSurvey::OnAnswer(const FormatCall& answer) {
   if (answer.round != round_ || !awaited_.contains(answer.from)) return;
   answers_[answer.from] = answer;
-  // A neighbor answers for the previous release from memory, which a restart may have outdated.
+  // A neighbor answers for release 0.2 from memory, which a restart may have outdated.
   if (answer.newest >= kNewestFormat) awaited_.erase(answer.from);
 }
 
@@ -75,14 +75,18 @@ std::string FormatSurvey::Obstacles() const {
   return text;
 }
 
-bool FormatSurvey::FoundNewSystem() const {
-  const auto is_new = [this](const auto& one) {
-    const FormatCall& answer = one.second;
-    return answer.known == kNoFormat && answer.revision == kFormatRevision &&
-           answer.epoch == epoch_;
+bool FormatSurvey::FoundNoFormat2(Enough enough) const {
+  const auto is_free = [](const auto& one) {
+    return one.second.known == kNoFormat && one.second.revision == kFormatRevision;
   };
-  return ring_.topology().epoch == epoch_ && std::ranges::all_of(answers_, is_new) &&
-         std::ranges::count(awaited_, Role::kNode, &ProcessId::role) == 0;
+  const auto has_answered = [&](const topology::Region& region) {
+    const auto silent = std::ranges::count_if(region.nodes, [&](const topology::Node& node) {
+      return awaited_.contains(NodeProcess(region.id, node.id));
+    });
+    return silent == 0 || (enough == Enough::kMostNodes && 2 * silent < std::ssize(region.nodes));
+  };
+  return ring_.topology().epoch == epoch_ && std::ranges::all_of(answers_, is_free) &&
+         std::ranges::all_of(ring_.topology().regions, has_answered);
 }
 
 }  // namespace meridian::local

@@ -31,9 +31,10 @@ class FormatSurvey {
   const std::set<ProcessId>& awaited() const { return awaited_; }
   // Why the format must not be raised, for an operator. Empty if it may be.
   std::string Obstacles() const;
-  // Whether it is proved that no region has a format, so that the system is a new one. Gateways
-  // have no disks, so those that are silent are not awaited.
-  bool FoundNewSystem() const;
+  // Whether nobody who has answered runs format 2 or meets a peer that does, and so many nodes of
+  // each region have answered. Gateways have no disks, so those that are silent are not awaited.
+  enum class Enough : std::uint8_t { kAllNodes, kMostNodes };
+  bool FoundNoFormat2(Enough enough) const;
 
  private:
   const topology::Ring& ring_;

@@ -13,6 +13,8 @@ constexpr Duration kUpgradeStep = std::chrono::milliseconds(100);
 constexpr std::uint64_t kQuickSteps = 100;
 constexpr Duration kSlowUpgradeStep = std::chrono::seconds(1);
 constexpr Duration kSurveyTimeout = std::chrono::seconds(4);
+// The first node of a region surveys at once. The others do so in case that one is down.
+constexpr Duration kOthersSurveyAfter = std::chrono::seconds(2);
 constexpr Duration kFinalizeTimeout = std::chrono::seconds(10);
 // Nodes propose the view one after the other, so that they rarely compete.
 constexpr Duration kProposersApart = std::chrono::milliseconds(250);
@@ -23,19 +25,42 @@ api::ClientAnswer Finalized() {
 
 }  // namespace
 
-void Upgrade::Start(const DiskOwner& owner) {
+void Upgrade::Start(Moment now, const DiskOwner& owner) {
   owner_ = owner;
   on_disk_ = ClaimDisk(turn_, owner);
   gossip_.Learn(on_disk_);
+  began_in_format_2_ = IsHeld();
+  if (!began_in_format_2_) return;
+  log_.Write(Severity::kInfo, WhyHeld());
+  if (Rank() != 0) next_survey_ = now.monotonic + kOthersSurveyAfter + kProposersApart * Rank();
+}
+
+// A gateway needs the view to reach the other regions, and telling it writes nothing.
+bool Upgrade::Take(Moment now, const Message& message) {
+  if (gossip_.Take(now, message)) {
+    JudgeSurvey(now);
+    return true;
+  }
+  if (!IsHeld()) return false;
+  if (const auto ask = UnpackIf<ViewRequest>(message.body)) views_.OnAsk(now, message.from, *ask);
+  return true;
+}
+
+std::string Upgrade::WhyHeld() const {
+  if (gossip_.MeetsFormat2()) return gossip_.Objection();
+  const std::string why =
+      "its disks have format 2, and are opened once no region runs that format any more";
+  if (obstacles_.empty()) return why;
+  return why + " (" + obstacles_ + "); " + std::string(kWaysOutOfFormat2) +
+         "; if a region is lost, run `meridian region undrain --force " + ring_.region().name + '`';
 }
 
 void Upgrade::MarkDisk() {
   if (gossip_.known() <= on_disk_) return;
   on_disk_ = gossip_.known();
   SetDiskFormat(turn_, owner_, on_disk_);
-  if (!gossip_.is_final()) return;
   log_.Write(Severity::kInfo, "the system has format " + std::to_string(on_disk_) +
-                                  "; earlier releases cannot open this disk");
+                                  "; release 0.2 cannot open this disk");
 }
 
 void Upgrade::Finalize(Moment now, RequestTag tag) {
@@ -45,7 +70,7 @@ void Upgrade::Finalize(Moment now, RequestTag tag) {
   if (ring_.format() == kNewestFormat) {
     return turn_.Reply(tag, api::EncodeAnswer(Finalized()), turn_.Barrier());
   }
-  if (!minter_.HasStarted() || !ring_.IsKnown() || !ring_.HasSelf()) {
+  if (!ring_.IsKnown() || !ring_.HasSelf()) {
     return refuse(api::Status::kUnavailable, "this node is not part of the ring; ask another");
   }
   if (!gossip_.is_final()) {
@@ -56,56 +81,57 @@ void Upgrade::Finalize(Moment now, RequestTag tag) {
       return refuse(api::Status::kConflict,
                     "a topology change is under way; wait until it is complete");
     }
-    if (gossip_.speaks() < kFormatProtocol) {
-      return refuse(api::Status::kConflict,
-                    "not upgraded: " + owner_.name + "; start it without --protocol");
-    }
     BeginSurvey(now);  // Answers from before this request are no evidence for it.
   }
   operators_.push_back(tag);
   operators_wait_until_ = now.monotonic + kFinalizeTimeout;
 }
 
-// Every node of the system must answer, so it is enough that one in each region asks.
-bool Upgrade::LooksForNewSystem() const {
-  return gossip_.known() == kNoFormat && minter_.HasStarted() && ring_.IsKnown() &&
-         ring_.region().nodes.front().id.value == ring_.self().number;
+std::int64_t Upgrade::Rank() const {
+  return std::ranges::count_if(ring_.Nodes(),
+                               [&](NodeId node) { return node.value < ring_.self().number; });
+}
+
+// Every node of a new system must answer, so there it is enough that one in each region asks.
+bool Upgrade::SurveysUnasked() const {
+  if (!ring_.IsKnown() || gossip_.is_final()) return false;
+  return began_in_format_2_ || ring_.region().nodes.front().id.value == ring_.self().number;
 }
 
 void Upgrade::BeginSurvey(Moment now) {
-  survey_.emplace(ring_, minter_.NewMessageId());
+  survey_.emplace(ring_, ++last_round_);
   survey_ends_ = now.monotonic + kSurveyTimeout;
   next_step_ = now.monotonic;
 }
 
-void Upgrade::OnCall(Moment now, ProcessId from, const FormatCall& call) {
-  const std::optional<FormatCall> answer = gossip_.OnCall(from, call);
-  if (!answer || !survey_) return;
-  survey_->OnAnswer(*answer);
-  JudgeSurvey(now);
-}
-
 void Upgrade::JudgeSurvey(Moment now) {
-  const bool is_late = now.monotonic >= survey_ends_;
-  const bool is_new = !is_late && gossip_.known() == kNoFormat && survey_->FoundNewSystem();
-  if (!survey_->awaited().empty() && !is_late && !is_new) return;
+  const std::vector<FormatCall> answers = gossip_.TakeAnswers();
+  if (!survey_ || gossip_.is_final()) return;
   // A node that stood still may find all answers waiting, but they are too old to count.
+  const bool is_late = now.monotonic >= survey_ends_;
+  const bool has_stood_still = now.monotonic >= survey_ends_ + 2 * kSlowUpgradeStep;
+  for (const FormatCall& answer : answers) {
+    if (!is_late) survey_->OnAnswer(answer);
+  }
+  const auto enough = is_late ? FormatSurvey::Enough::kMostNodes : FormatSurvey::Enough::kAllNodes;
+  const bool may_count = !is_late || (began_in_format_2_ && !has_stood_still);
+  const bool is_free = may_count && !gossip_.MeetsFormat2() && survey_->FoundNoFormat2(enough);
+  if (!survey_->awaited().empty() && !is_late && !is_free) return;
   std::string obstacles = survey_->Obstacles();
   if (is_late && obstacles.empty()) obstacles = "the answers came too late; try again";
   survey_.reset();
-  if (!is_new && !obstacles.empty()) return AnswerAll(Refused(api::Status::kConflict, obstacles));
-  if (!is_new && operators_.empty()) return;
+  if (!is_free) {
+    const bool is_news = std::exchange(obstacles_, obstacles) != obstacles;
+    if (is_news && IsHeld() && !gossip_.MeetsFormat2()) log_.Write(Severity::kWarning, WhyHeld());
+    if (!obstacles.empty()) return AnswerAll(Refused(api::Status::kConflict, obstacles));
+    if (operators_.empty()) return;
+  }
   gossip_.Learn(kNewestFormat);
-  propose_at_ = now.monotonic;
-  ProposeView(now);
+  propose_at_ = next_step_ = now.monotonic;
 }
 
 void Upgrade::ProposeView(Moment now) {
-  if (!propose_at_) {
-    const auto before = std::ranges::count_if(
-        ring_.Nodes(), [&](NodeId node) { return node.value < ring_.self().number; });
-    propose_at_ = now.monotonic + kProposersApart * before;
-  }
+  if (!propose_at_) propose_at_ = now.monotonic + kProposersApart * Rank();
   if (now.monotonic >= *propose_at_) views_.ProposeFormat(now, kNewestFormat);
 }
 
@@ -124,14 +150,14 @@ void Upgrade::FollowView(Moment) {
 
 bool Upgrade::HasWork() const {
   if (ring_.format() == kNewestFormat) return false;
-  return survey_ || !operators_.empty() || LooksForNewSystem() ||
+  return survey_ || !operators_.empty() || SurveysUnasked() ||
          (gossip_.is_final() && ring_.IsKnown());
 }
 
 void Upgrade::Tick(Moment now) {
   gossip_.Tick(now);
   if (!HasWork() || now.monotonic < next_step_) return;
-  if (!survey_ && LooksForNewSystem()) BeginSurvey(now);
+  if (!survey_ && SurveysUnasked() && now.monotonic >= next_survey_) BeginSurvey(now);
   const bool is_slow = ++steps_ > kQuickSteps && operators_.empty();
   next_step_ = now.monotonic + (is_slow ? kSlowUpgradeStep : kUpgradeStep);
   if (gossip_.is_final()) {
@@ -146,9 +172,7 @@ void Upgrade::Tick(Moment now) {
     return ProposeView(now);
   }
   if (!survey_) return;
-  for (const ProcessId process : std::set<ProcessId>(survey_->awaited())) {
-    if (const auto answer = gossip_.Send(survey_->QuestionFor(process))) survey_->OnAnswer(*answer);
-  }
+  for (const ProcessId process : survey_->awaited()) gossip_.Send(survey_->QuestionFor(process));
   JudgeSurvey(now);
 }
 

@@ -1,21 +1,23 @@
-// A node's part in raising the format version.
+// A node's part in bringing its system to format 3.
 //
-//     operator: finalize ──> survey: every process runs this release ──┐
-//     empty disks        ──> survey: no node has ever known a format ───┤
-//     another process says so (format_gossip.h) ───────────────────────┤
-//                                                                      v
-//                     the disk is marked, and the region decides a view with the new format
+//     empty disks       ──> survey: all nodes answer, and nobody runs format 2 ──────┐
+//     disks of format 2 ──> the same; after a wait, most nodes of each region do ────┤
+//     operator: finalize ──> survey: every process runs release 0.3 or this one ─────┤
+//     another process says so (format_gossip.h) ─────────────────────────────────────┤
+//                                                                                    v
+//                         the disk is marked, and the region decides a view with the new format
 //
-// The survey is the point of no return. From there on the news spreads by itself, also to processes
-// and regions that are down meanwhile. The topology's epoch does not change.
+// The survey is the point of no return. Before it, a node leaves a disk of format 2 as it is, so
+// the earlier release can be started again. From there on the news spreads by itself, also to
+// processes and regions that are down meanwhile. The topology's epoch does not change.
 
 #pragma once
 
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "local/membership/view_change.h"
-#include "local/replica/minter.h"
 #include "local/transfer/disk_owner.h"
 #include "local/upgrade/format_gossip.h"
 #include "local/upgrade/format_survey.h"
@@ -24,22 +26,30 @@ namespace meridian::local {
 
 class Upgrade final : public Part {
  public:
-  // The references must outlive this object. See FormatGossip for `ceiling`.
-  Upgrade(const topology::Ring& ring, Turn& turn, Log& log, ViewChange& views, Minter& minter,
-          Protocol ceiling)
+  // The references must outlive this object. See FormatGossip for `ceiling`. `chance` differs at
+  // every start.
+  Upgrade(const topology::Ring& ring, Turn& turn, Log& log, ViewChange& views, Protocol ceiling,
+          std::uint64_t chance)
       : ring_(ring),
         turn_(turn),
         log_(log),
         views_(views),
-        minter_(minter),
-        gossip_(ring, turn, log, ceiling) {}
+        gossip_(ring, turn, log, ceiling),
+        last_round_(chance) {}
 
   // Call this once, before anything else. It claims an empty disk for `owner`.
-  void Start(const DiskOwner& owner);
+  void Start(Moment now, const DiskOwner& owner);
+
+  // Call this with every message. If it returns true, nothing else may be done with the message.
+  bool Take(Moment now, const Message& message);
+  // While a node is held, nothing of it runs but this part.
+  bool IsHeld() const { return gossip_.known() == kOldestFormat || gossip_.MeetsFormat2(); }
+  // Requires IsHeld().
+  std::string WhyHeld() const;
+  bool began_in_format_2() const { return began_in_format_2_; }
 
   // The answer goes through the turn: a refusal, or success once this region has the new format.
   void Finalize(Moment now, RequestTag tag);
-  void OnCall(Moment now, ProcessId from, const FormatCall& call);
   // Call this at the end of each turn, so that the disk is marked with the turn's other writes.
   void MarkDisk();
 
@@ -52,7 +62,8 @@ class Upgrade final : public Part {
   const FormatGossip& gossip() const { return gossip_; }
 
  private:
-  bool LooksForNewSystem() const;
+  std::int64_t Rank() const;
+  bool SurveysUnasked() const;
   bool HasWork() const;
   void BeginSurvey(Moment now);
   void JudgeSurvey(Moment now);
@@ -63,12 +74,15 @@ class Upgrade final : public Part {
   Turn& turn_;
   Log& log_;
   ViewChange& views_;
-  Minter& minter_;
   FormatGossip gossip_;
   DiskOwner owner_;
   Format on_disk_ = kNoFormat;
+  bool began_in_format_2_ = false;
+  std::uint64_t last_round_;
   std::optional<FormatSurvey> survey_;
   Instant survey_ends_{};
+  Instant next_survey_{};
+  std::string obstacles_;              // The last survey found these.
   std::vector<RequestTag> operators_;  // They wait for the survey, and then for the view.
   Instant operators_wait_until_{};
   std::optional<Instant> propose_at_;

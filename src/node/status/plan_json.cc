@@ -44,8 +44,7 @@ api::ClientAnswer PlanAnswer(const topology::View& view, const Bytes& file) {
     return api::Refused(api::Status::kBadRequest, topology::FormatMistakes("topology", *mistakes));
   }
   const topology::Layout present = PresentLayout(view);
-  const auto [next, plan] =
-      PlanFile(present, view.format, std::get<topology::TopologyFile>(parsed));
+  const auto [next, plan] = PlanFile(present, std::get<topology::TopologyFile>(parsed));
   json page{{"from_epoch", present.topology.epoch.value},
             {"to_epoch", next.epoch.value},
             {"changes", plan.changes},

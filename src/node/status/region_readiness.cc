@@ -30,9 +30,8 @@ api::ClientAnswer RegionReadiness::Answer(Moment now, const topology::Ring& ring
     evidence.lag_ms = standing.lag_ms;
     evidence.least_lag_elsewhere_ms = standing.least_lag_elsewhere_ms;
   }
-  // Until the upgrade is finalized, gateways do not tell whom they hear.
-  evidence.is_isolated = !evidence.lag_ms && ring.format() == kNewestFormat &&
-                         !api::PeersOf(ring.topology(), ring.self().region).empty();
+  evidence.is_isolated =
+      !evidence.lag_ms && !api::PeersOf(ring.topology(), ring.self().region).empty();
   return api::JudgeReadiness(ring, evidence, max_lag_ms);
 }
 

@@ -64,7 +64,7 @@ void AuditChecker::Check(SimCluster& cluster) {
     if (FindingsOf(node.audit().Figures()) != 0) {
       violations_.Add("the audit of " + ToString(process) + " found something");
     }
-    if (node.replica().ring().format() > kOldestFormat && !node.audit().Figures().ttl_values) {
+    if (!node.audit().Figures().ttl_values) {
       violations_.Add("the audit of " + ToString(process) + " leaves values with a TTL out");
     }
     if (node.replica().counters().rows_unreadable != 0) {

@@ -23,7 +23,7 @@ bool IsMet(const OrderOp& op, const State& state) {
 
 // What the key holds after the operation if that can have come next; nothing if it cannot.
 std::optional<State> After(const OrderOp& op, const State& state) {
-  const bool is_met = IsMet(op, state) && !(op.may_fail_unchanged && op.fate == OrderFate::kNotMet);
+  const bool is_met = IsMet(op, state);
   const std::vector<Bytes> shown = state ? std::vector{*state} : std::vector<Bytes>();
   const bool can_be = op.fate == OrderFate::kOpen
                           ? is_met

@@ -36,10 +36,6 @@ struct OrderOp {
   OrderFate fate = OrderFate::kOpen;
   std::vector<Bytes> before;  // that the answer told of
   std::string message;
-  bool began_at_format_2 = false;
-  // Its context is of format 2 and the key has been deleted before, so it may be refused although
-  // the value is unchanged (docs/conditional-writes.md).
-  bool may_fail_unchanged = false;
 };
 
 using OrderHistory = std::vector<OrderOp>;

@@ -59,7 +59,6 @@ void CheckRedisRepliesAgree(SimCluster& cluster, const std::vector<Bytes>& keys,
   for (std::size_t i = 0; i < reads.size(); ++i) {
     const std::string read = reads[i][0] + ' ' + reads[i][1];
     for (const RegionReplies& region : regions) {
-      if (region.replies->at(i).find(api::kSortedSetsNeedFormat3) != Bytes::npos) continue;
       if (IsRefusal(region.replies->at(i))) {
         violations.Add("unreadable at rest: to " + read + ", " + WhoReplies(region, i));
       } else if (region.replies->at(i) != regions.front().replies->at(i)) {

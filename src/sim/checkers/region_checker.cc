@@ -142,7 +142,7 @@ void CheckRegionsAreEqual(SimCluster& cluster, Violations& violations) {
         violations.Add("the comparison of " + pair + " does not end");
       } else if (!compared->first.complete) {
         violations.Add("the comparison of " + pair + " leaves something out");
-      } else if (!compared->first.ttl_values && cluster.ring(region.id).format() > kOldestFormat) {
+      } else if (!compared->first.ttl_values) {
         violations.Add("the comparison of " + pair + " leaves values with a TTL out");
       } else if (compared->first.rows_differing != 0 || compared->first.left_to_ring != 0) {
         violations.Add("the audit says that " + pair + " differ");
@@ -154,7 +154,7 @@ void CheckRegionsAreEqual(SimCluster& cluster, Violations& violations) {
 void CheckRotIsMended(SimCluster& cluster, Random random, Violations& violations) {
   const auto& regions = cluster.topology().regions;
   const topology::Region& region = regions[random.Below(regions.size())];
-  const bool with_ttl = random.OneIn(2) && cluster.ring(region.id).format() > kOldestFormat;
+  const bool with_ttl = random.OneIn(2);
   if (with_ttl) PutLongLived(cluster, region.id);
   const auto row = AnySharedRow(cluster, region.id, with_ttl, random);
   if (!row) return;

@@ -165,7 +165,6 @@ RegionPlan::Phase RegionPlan::Serve() {
 }
 
 RegionPlan::Phase RegionPlan::GiveUp() {
-  if (cluster_.ring({1}).format() < kNewestFormat) return Phase::kLeaving;
   topology::Topology next = cluster_.ring({1}).topology();
   topology::Placement& placement = next.placements.front();
   if (placement.HasReleased(comer_)) return Phase::kErasing;

@@ -1,15 +1,14 @@
-// An upgrade during the other faults, and its checker.
+// A system of format 2 is upgraded during the other faults, and its checker.
 //
-//     processes of the previous release are replaced, a few at a time; some are taken back once
-//     an operator asks for `finalize` again and again, long before all are replaced
+//     the processes of release 0.2 are replaced, a few at a time, instead of being stopped first
+//     a new process that gives up is started again, as a service manager would do
 //
-// In some runs the operator never asks, and the system must keep its format whatever disks it
-// loses. A new system needs no operator. The plan goes on after the healing, until it has ended.
+// No disk may change, and no process may take format 3, while a region still runs format 2. In the
+// end all have format 3 without an operator, as in a new system.
 
 #pragma once
 
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -29,28 +28,23 @@ class UpgradePlan {
       : cluster_(cluster), origin_(origin), random_(random) {}
 
   void Start();
-  // Checks that nobody has the newest format too early. Call this every second or so.
+  // Checks that nothing has happened too early. Call this every second or so.
   void Look(Violations& violations);
   // Names a process that does not have the format that it should end with.
   std::optional<std::string> Complaint() const;
 
  private:
   void Step();
-  void Replace(ProcessId process, bool is_previous);
+  void Restart(ProcessId process);
   std::vector<ProcessId> Processes() const;
-  bool HasLostEveryDisk() const;
-  bool IsAnyProcessFinal() const;
+  void CheckDisks(Violations& violations) const;
 
   SimCluster& cluster_;
   Origin origin_;
   Random random_;
   std::vector<ProcessId> to_replace_;
   std::size_t at_once_ = 1;
-  int rollbacks_ = 0;
-  bool finalizes_ = false;
   bool is_final_ = false;
-  bool was_confirmed_ = false;  // The operator has been told of success.
-  std::set<RegionId> ever_away_;
 };
 
 }  // namespace meridian::sim

@@ -72,10 +72,14 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
   return nullptr;
 }
 
-bool IsOfNewestProtocol(const Bytes& body) {
-  const auto told = UnpackIf<local::ViewTold>(body);
-  return UnpackIf<local::FormatNotice>(body) || UnpackIf<local::FormatCall>(body) ||
-         (told && told->view.format == kNewestFormat);
+void GiveFormat2(SimStorage& disk, const local::DiskOwner& owner) {
+  Turn turn(NodeProcess(owner.region, owner.node), disk);
+  local::ClaimDisk(turn, owner);
+  OrStop(disk.Apply(turn.Take().writes));
+  local::SetDiskFormat(turn, owner, kOldestFormat);
+  OrStop(disk.Apply(turn.Take().writes));
+  disk.Sync(disk.applied());
+  disk.Crash();  // Nothing is lost, and the ids of batches begin anew.
 }
 
 // Where nothing is erased any more.
@@ -134,15 +138,17 @@ SimCluster::SimCluster(ClusterOptions options, Random random, Trace& trace, Obse
   for (const ProcessId process : nodes_) Add(process, options_.topology);
   for (const ProcessId process : gateways_) Add(process, options_.topology);
   if (const auto rewrite = RewriteOf(options_.plant)) network_.SetRewrite(rewrite);
-  for (const auto& [id, process] : processes_) {
-    Install(id, options_.origin == Origin::kPreviousRelease);
+  if (options_.origin != Origin::kFormat2) return;
+  for (const auto& [id, process] : processes_) Install(id, true);
+  for (const ProcessId node : nodes_) {
+    GiveFormat2(at(node).disk(), local::DiskOwner::Of(options_.topology, node));
   }
 }
 
 void SimCluster::Deliver(Message message) {
   const auto to = processes_.find(message.to);
   if (to == processes_.end()) return;
-  if (CeilingOf(message.to) < kFormatProtocol && IsOfNewestProtocol(message.body)) return;
+  if (ProtocolOf(message.to) < kFormatProtocol) return;
   if (options_.plant == Plant::kPushOnly && UnpackIf<local::AdminPull>(message.body)) return;
   const auto is_held_up = [&](const auto& delayed) {
     return now() < delayed.second && message.body.find(delayed.first) != Bytes::npos;
@@ -160,7 +166,7 @@ void SimCluster::Install(ProcessId process, bool is_previous) {
   if (is_previous) installed_previous_.insert(process);
 }
 
-Protocol SimCluster::CeilingOf(ProcessId process) const {
+Protocol SimCluster::ProtocolOf(ProcessId process) const {
   const bool is_old = RunsPreviousRelease(process) && options_.plant != Plant::kFinalizeEarly;
   return is_old ? kFormatProtocol - 1 : kNewestProtocol;
 }
@@ -277,7 +283,6 @@ SimProcess::Factory SimCluster::FactoryOf(ProcessId process, const topology::Top
       options.topology = file;
       options.self = process;
       options.boot_id = HashOf(ToString(process), ++starts_) | 1;
-      options.protocol_ceiling = CeilingOf(process);
       options.beats_per_held_dots = options_.beats_per_held_dots;
       options.large_messages = options_.large_messages;
       options.audit.interval = options_.audit.interval;
@@ -331,7 +336,6 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
   if (options_.origin == Origin::kFinalized) options.view_change.first_format = kNewestFormat;
   if (Encode(file) == Encode(first_view_->layout.topology))
     options.view_change.first_view = first_view_;
-  options.protocol_ceiling = CeilingOf(process);
   options.loading.disk_birth = 1 + copies_[process];
   options.loading.is_first_disk = options_.plant == Plant::kTrustEmptyDisks ||
                                   (options_.origin != Origin::kNew && !WasReplaced(process));
@@ -341,7 +345,7 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
 void SimCluster::StartAll() {
   running_previous_ = installed_previous_;
   for (const auto& [id, process] : processes_) {
-    process->Speak(CeilingOf(id));
+    process->Speak(ProtocolOf(id));
     process->Start();
   }
 }
@@ -351,7 +355,7 @@ void SimCluster::Start(ProcessId process) {
   returned_[process] = queue_.now();
   running_previous_.erase(process);
   if (installed_previous_.contains(process)) running_previous_.insert(process);
-  at(process).Speak(CeilingOf(process));
+  at(process).Speak(ProtocolOf(process));
   at(process).Start();
 }
 

@@ -58,7 +58,7 @@ enum class Plant {
   kOpenEarly,        // a region that joins answers reads before it is complete
   kReadWholeLeaves,  // collection verifies a Merkle leaf in one turn, however large it is
   kEraseAtCut,       // a line proves no more than the stable cut: expired winners go too early
-  kFinalizeEarly,    // the previous release answers a survey as if it were the new one
+  kFinalizeEarly,    // release 0.2 answers a survey as if it were this one
   kConfirmEarly,     // a write at global_quorum is confirmed without waiting for another region
   kHideRemoteRows,   // other regions that are asked for a row say that they have none
   kForgetGoals,      // gateways testify that their regions have acknowledged nothing
@@ -81,9 +81,9 @@ enum class Plant {
 
 // How the system of a run begins.
 enum class Origin {
-  kFinalized,        // It has the newest format from its first view on, and serves at once.
-  kNew,              // Its disks are empty, and it finds out that no region has a format.
-  kPreviousRelease,  // All its processes run the previous release.
+  kFinalized,  // It has the newest format from its first view on, and serves at once.
+  kNew,        // Its disks are empty, and it finds out that no region has a format.
+  kFormat2,    // Its disks have format 2, and all its processes run release 0.2.
 };
 
 struct ClusterOptions {
@@ -144,8 +144,8 @@ class SimCluster {
   const std::vector<DiskLoss>& disks_lost() const { return disks_lost_; }
   bool WasReplaced(ProcessId node) const { return replaced_.contains(node); }
 
-  // Chooses the release of the process's next start. The previous release is modelled by this one:
-  // it announces the previous protocol, and what it could not decode does not reach it.
+  // Chooses whether the process's next start is of release 0.2. That is modelled by this release:
+  // it announces protocol 2 and hears nothing, so it never opens its disk.
   void Install(ProcessId process, bool is_previous);
   bool RunsPreviousRelease(ProcessId process) const { return running_previous_.contains(process); }
   // Requires that the process is up.
@@ -189,7 +189,7 @@ class SimCluster {
  private:
   void Add(ProcessId process, const topology::Topology& file);
   void Deliver(Message message);
-  Protocol CeilingOf(ProcessId process) const;
+  Protocol ProtocolOf(ProcessId process) const;
   node::RingNodeOptions OptionsOf(ProcessId process, const topology::Topology& file);
   SimNetwork::Rewrite RewriteOf(Plant plant) const;
   api::Command Altered(ProcessId process, const api::Command& command) const;

@@ -63,7 +63,7 @@ TEST_F(InquiryTest, AComparisonThatNeverCompletesIsUnknown) {
 TEST_F(InquiryTest, ItSaysWhenValuesWithATtlWereLeftOut) {
   See(EvidenceOf(kAp), {});
   CompareAll({true, false});
-  EXPECT_THAT(inquiry_.Judge().reasons, Contains(HasSubstr("until the upgrade is finalized")));
+  EXPECT_THAT(inquiry_.Judge().reasons, Contains(HasSubstr("still being counted")));
 }
 
 TEST_F(InquiryTest, ARefusalIsNoSilence) {

@@ -59,30 +59,15 @@ TEST(WriteConditionTest, ASoleValueIsUnchangedWhateverEachCopyHasCollected) {
   crdt::Row half_collected = uncollected;
   std::erase_if(half_collected.versions, [](const auto& version) { return !version.value; });
   for (const crdt::Row& read : {collected, uncollected, half_collected}) {
-    const auto write = Write(Condition::kUnchanged, "tea", TokenOfRow(read, kNewestFormat));
+    const auto write = Write(Condition::kUnchanged, "tea", TokenOfRow(read));
     for (const crdt::Row& judged : {collected, uncollected, half_collected})
       EXPECT_TRUE(write.Decide(judged).is_met);
     EXPECT_FALSE(write.Decide(local::Written(collected, {kA, 3}, "beside")).is_met);
     EXPECT_FALSE(write.Decide(kNothing).is_met);
   }
-  const auto of_both = TokenOfRow(crdt::Join(kMilkRow, collected), kNewestFormat);
+  const auto of_both = TokenOfRow(crdt::Join(kMilkRow, collected));
   EXPECT_FALSE(Write(Condition::kUnchanged, "tea", of_both).Decide(half_collected).is_met)
       << "One of the two values was deleted since.";
-}
-
-TEST(WriteConditionTest, Format2GetsOneBareContextOrNothing) {
-  const test::PlainSigner signer;
-  const Bytes milk = crdt::SealToken(TokenOf(kMilkRow), local::kMilk, signer);
-  const Bytes deleted = crdt::SealToken(TokenOf(kDeleted), local::kMilk, signer);
-  api::WriteIf write;
-  const auto reduce = [&](const Bytes& list) {
-    write.context = list;
-    return ReduceToBareContext(write, local::kMilk, signer).value_or(api::ClientAnswer()).status;
-  };
-  EXPECT_EQ(reduce('"' + milk + ".1f\", foreign, " + milk), api::Status::kOk);
-  EXPECT_EQ(write.context, milk);
-  EXPECT_EQ(reduce(milk + ',' + deleted), api::Status::kBadRequest);
-  EXPECT_EQ(reduce("W/\"" + milk + '"'), api::Status::kPreconditionFailed);
 }
 
 TEST(WriteConditionTest, ADeleteOfNothingWritesNothing) {

@@ -38,8 +38,7 @@ Topology WithEntries(const std::string& entries) {
 }
 
 PlannedFile PlanOfText(const Topology& present, const std::string& text) {
-  return PlanFile(FirstView(present, {}).layout, kNewestFormat,
-                  std::get<TopologyFile>(ParseTopologyFile(text)));
+  return PlanFile(FirstView(present, {}).layout, std::get<TopologyFile>(ParseTopologyFile(text)));
 }
 
 // Each database's namespace, with a '!' if it can be flushed.

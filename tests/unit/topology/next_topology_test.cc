@@ -27,12 +27,10 @@ class NextTopologyTest : public ::testing::Test {
   static TopologyFile Read(const std::string& text) {
     return std::get<TopologyFile>(ParseTopologyFile(text));
   }
-  PlannedFile Planned(const std::string& text, Format format = kNewestFormat) const {
-    return PlanFile(FirstView(present_, {}).layout, format, Read(text));
+  PlannedFile Planned(const std::string& text) const {
+    return PlanFile(FirstView(present_, {}).layout, Read(text));
   }
-  PlannedFile Planned(Format format = kNewestFormat) const {
-    return Planned(WriteOperatorFile(wanted_), format);
-  }
+  PlannedFile Planned() const { return Planned(WriteOperatorFile(wanted_)); }
 
   Topology present_ = test::ThreeRegions();
   Topology wanted_;
@@ -42,12 +40,10 @@ TEST_F(NextTopologyTest, ASilentFileLeavesDrainedAwayAndWhoDecides) {
   present_.regions[0].state = RegionState::kDrained;
   present_.regions[2].away = true;
   present_.decided_by = test::kEu;
-  for (const Format format : {kOldestFormat, kNewestFormat}) {
-    const auto [next, plan] = Planned(format);
-    EXPECT_THAT(plan.changes, IsEmpty());
-    EXPECT_THAT(plan.refusals, IsEmpty());
-    EXPECT_EQ(next.decided_by, test::kEu);
-  }
+  const auto [next, plan] = Planned();
+  EXPECT_THAT(plan.changes, IsEmpty());
+  EXPECT_THAT(plan.refusals, IsEmpty());
+  EXPECT_EQ(next.decided_by, test::kEu);
   EXPECT_EQ(FileMismatch(wanted_, present_), std::nullopt);
   EXPECT_EQ(Read(WriteOperatorFile(present_)).topology.regions[0].state, RegionState::kServing);
 }
@@ -89,31 +85,6 @@ TEST_F(NextTopologyTest, AFileWithoutAnEpochIsTheNextAndKeepsItsComments) {
   EXPECT_THAT(CompleteText(Planned(text).next, text), HasSubstr("    state: drained"));
 }
 
-TEST_F(NextTopologyTest, FieldsOfFormat3WaitForTheUpgradeUnlessTheSystemBeganWithThem) {
-  wanted_.placements[2].restricted = true;
-  EXPECT_THAT(Planned(kOldestFormat).plan.refusals, Contains(HasSubstr("upgrade finalize")));
-  EXPECT_THAT(Planned().plan.refusals, IsEmpty());
-  present_.namespaces[0].write_level = WriteLevel::kGlobalQuorum;
-  EXPECT_THAT(Planned(kOldestFormat).plan.refusals, IsEmpty());
-}
-
-TEST_F(NextTopologyTest, BeforeTheUpgradeNothingIsRecordedAndThePlanSaysWhatFollows) {
-  present_.regions[0].nodes[0].redis = {"127.0.0.1", 6379};
-  for (Namespace& space : present_.namespaces) space.policy = Policy::kLww;
-  present_.epoch = TakeOverEpoch({1}, test::kUs);
-  wanted_ = present_;
-  ++wanted_.epoch.value;
-  wanted_.namespaces.erase(wanted_.namespaces.begin() + 1);
-  wanted_.namespaces.push_back({{9}, "new", test::kEverywhere});
-  const auto [next, plan] = Planned(kOldestFormat);
-  EXPECT_FALSE(next.UsesFormat3());
-  EXPECT_THAT(plan.notes, Contains(HasSubstr("never give id 2")));
-  EXPECT_THAT(plan.notes, Contains(HasSubstr("any removed one that had id 9")));
-  EXPECT_THAT(plan.risks, Contains(HasSubstr("here is Redis database 1")));
-  EXPECT_THAT(plan.risks, Contains(HasSubstr("region that was lost gave id 9")));
-  EXPECT_THAT(Planned().plan.risks, testing::ElementsAre(HasSubstr("namespace fast is removed")));
-}
-
 TEST_F(NextTopologyTest, ANamespaceOfAChangeThatIsGivenUpIsRetired) {
   View view = FirstView(present_, {});
   view.format = kNewestFormat;
@@ -126,7 +97,7 @@ TEST_F(NextTopologyTest, ANamespaceOfAChangeThatIsGivenUpIsRetired) {
   const auto id_of = [&](const std::string& name) {
     wanted_.namespaces.back().name = name;
     const TopologyFile file = Read(WriteOperatorFile(wanted_));
-    return PlanFile(PresentLayout(view), view.format, file).next.FindNamespace(name)->id;
+    return PlanFile(PresentLayout(view), file).next.FindNamespace(name)->id;
   };
   EXPECT_EQ(id_of("new"), NamespaceId{9});
   EXPECT_NE(id_of("other"), NamespaceId{9});

@@ -166,7 +166,7 @@ TEST_F(TopologyPlanTest, APlacementStaysAndItsNumbersMayChange) {
   EXPECT_THAT(Plan().risks, Contains(HasSubstr("changes from 3 to 4")));
   next.placements.front().replicas.erase({1});
   EXPECT_THAT(Plan().refusals,
-              Contains(HasSubstr("would leave region us-east, which needs a finalized upgrade")));
+              Contains(HasSubstr("would leave region us-east without handing its rows over")));
 }
 
 TEST_F(TopologyPlanTest, ARegionComesAndIsFilledByTheOthers) {

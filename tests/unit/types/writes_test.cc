@@ -9,7 +9,7 @@ namespace {
 
 TEST(WriteRulesTest, ANewTtlNeedsAKeyAndItsRule) {
   const KeyView view = ViewUntil500(Kind::kSet, 200);
-  const WriteRules rules(view, Kind::kSet, kNewestFormat);
+  const WriteRules rules(view, Kind::kSet);
   const Extent until_500{.exists = true, .deadline_ms = 500};
   const crdt::NewEnd later{900, crdt::EndRule::kIfLater};
   EXPECT_EQ(rules.JudgeExpiry(until_500, later, false), ExpiryChange::kChanged);
@@ -19,27 +19,21 @@ TEST(WriteRulesTest, ANewTtlNeedsAKeyAndItsRule) {
             ExpiryChange::kRuleNotMet);
 }
 
-TEST(WriteRulesTest, Format2WritesALifeThatKeepsASlowClockOutOfWhatHasExpired) {
-  const KeyView view = ViewUntil500(Kind::kSet, 600);
-  const WriteRules rules(view, Kind::kSet, kOldestFormat);
-  EXPECT_EQ(rules.Inherit({}, {600 << 16}, Writer::kSequencer), crdt::Lineage{});
-  const crdt::Version life = rules.HeaderAfter({.deletes = true}, {600 << 16});
-  EXPECT_FALSE(life.is_header);
+TEST(WriteRulesTest, ALifeOfFormat2KeepsASlowClockOutOfWhatHasExpired) {
   KeyView slow(crdt::Policy::kSiblings, 450);
-  slow.SetHeader(Kind::kSet, crdt::Row{{}, {life}});
-  EXPECT_EQ(WriteRules(slow, Kind::kSet, kOldestFormat).FloorOf({}).milliseconds(), 500);
+  slow.SetHeader(Kind::kSet, RowAt(600, Encode(crdt::Life{{500}, 0})));
+  EXPECT_GE(WriteRules(slow, Kind::kSet).FloorOf({}).milliseconds(), 500);
 }
 
-TEST(WriteRulesTest, ATimerLengthensALifeOfFormat2AndIsNeverReplacedByOne) {
+TEST(WriteRulesTest, ATimerLengthensALifeOfFormat2) {
   KeyView view = ViewUntil500(Kind::kSet, 200);
   const Extent extent{.exists = true, .deadline_ms = 500};
   const crdt::Version header =
-      WriteRules(view, Kind::kSet, kNewestFormat).HeaderAfter({extent, false, 900}, {200 << 16});
+      WriteRules(view, Kind::kSet).HeaderAfter({extent, false, 900}, {200 << 16});
   view.SetHeader(Kind::kSet, crdt::Row{{}, {header}});
   view.SetNow(899);
   EXPECT_TRUE(view.Add(crdt::MemberElement("milk"), RowAt(100, "")));
   EXPECT_EQ(view.TtlMsOf(Kind::kSet), 1U);
-  EXPECT_TRUE(WriteRules(view, Kind::kSet, kOldestFormat).has_eras());
 }
 
 TEST(WriteRulesTest, AWriteThatEscapesAMarkGetsItsDelete) {

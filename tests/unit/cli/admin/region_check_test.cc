@@ -2,7 +2,6 @@
 
 #include <gmock/gmock.h>
 
-#include "cli/admin/previous_evidence.h"
 #include "support/evidence.h"
 
 namespace meridian::cli {
@@ -45,17 +44,6 @@ TEST(RegionCheckTest, ARegionThatRefusesIsNotCalledSilent) {
   const RegionReport report = CheckOfUs(survey);
   EXPECT_EQ(report.exit_code, 2);
   EXPECT_THAT(report.text, testing::Not(HasSubstr("does not answer")));
-}
-
-TEST(RegionCheckTest, AStatusPageOfThePreviousReleaseGivesWatermarks) {
-  const topology::Topology topology = ThreeRegions();
-  const auto page = nlohmann::json::parse(R"({"role": "gateway", "epoch": 1, "ready": true,
-      "outbound": [{"target": "eu-west", "alive": true, "complete_until_seconds_ago": 0.25}],
-      "lag": [{"origin": "eu-west", "complete_until_ms": 7}]})");
-  const api::Survey survey =
-      SurveyOf({EvidenceOfPreviousRelease(topology, topology.regions[0], page, 0)});
-  EXPECT_EQ(survey.DeliveredAgo(kUs, kEu), 250ms);
-  EXPECT_EQ(survey.RemainsIn(kUs, kEu).until_ms, 7U);
 }
 
 }  // namespace

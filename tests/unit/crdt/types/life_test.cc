@@ -13,7 +13,7 @@ Row RowOf(const std::vector<Bytes>& values, std::uint64_t stamp_ms = 100) {
 }
 
 TEST(LifeTest, AnEndHidesNothingFromAClockThatHasNotPassedIt) {
-  const Life life = Life{{}, 200}.Until(900, 500);
+  const Life life{{200}, 900};
   EXPECT_EQ(life.HorizonAt(199), 0U);
   EXPECT_EQ(life.HorizonAt(200), 200U);
   EXPECT_EQ(life.HorizonAt(900), 900U);
@@ -28,8 +28,7 @@ TEST(LifeTest, OfConcurrentEndsTheLongestWins) {
 }
 
 TEST(LifeTest, ACellBeginsAnewAndStillKnowsWhatItHad) {
-  const Row after =
-      RowOf({EncodeCell(CellAfter(RowOf({EncodeCell({3, 12})}), {1, {}, false, 200}))}, 250);
+  const Row after = RowOf({EncodeCell({4, 13, 0, 0, {3, 12, 200}})}, 250);
   EXPECT_EQ(CellOf(after, 200).Value(), 1);
   EXPECT_EQ(CellOf(after, 0).Value(), 13) << "the end was put off elsewhere";
 }
@@ -37,13 +36,6 @@ TEST(LifeTest, ACellBeginsAnewAndStillKnowsWhatItHad) {
 TEST(LifeTest, WhatBothSidesSawEndStaysEnded) {
   EXPECT_EQ(LifeOf(RowOf({Encode(Life{{}, 61}), Encode(Life{{60, 120, 180}, 240})})).HorizonAt(200),
             180U);
-}
-
-TEST(LifeTest, OfManyShortLivesOneIsKeptThatASweepCanGoBy) {
-  Life life;
-  for (std::uint64_t now = 0; now < 3'600'000; now += 1000) life = life.Until(now + 500, now);
-  EXPECT_LE(life.ended_ms.size(), 4U);
-  EXPECT_GT(life.HorizonAt(3'400'000), 2'900'000U);
 }
 
 }  // namespace

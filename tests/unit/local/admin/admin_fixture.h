@@ -15,9 +15,6 @@ class AdminFixture : public testing::Test, protected Log, protected DiskGauge {
   void Write(Severity, std::string line) override { lines_.push_back(std::move(line)); }
   DiskRoom Room() const override { return room_; }
 
-  void Finalize() {
-    node_.ring.Adopt(ViewWithFormat(topology::FirstView(SmallTopology(), {}), kNewestFormat));
-  }
   // An action that is not the log's own gets `answer`.
   Output Act(std::int64_t ms, const api::Command& command, const api::ClientAnswer& answer = {}) {
     const RequestTag tag{++tags_};

@@ -8,7 +8,6 @@ namespace {
 class AdminGossipTest : public AdminFixture {};
 
 TEST_F(AdminGossipTest, IsSilentUntilThereIsARecordAndThenTellsOnePeerASecond) {
-  Finalize();
   EXPECT_EQ(log_.NextDeadline(), kNever);
   log_.gossip().Publish(AdminSet::kRevocations, "id", "");
   EXPECT_THAT(NumbersOf(SentOf<AdminRecords>(node_.End())), testing::ElementsAre(2, 3));

@@ -7,18 +7,7 @@ namespace {
 
 class AdminLogTest : public AdminFixture {};
 
-TEST_F(AdminLogTest, BeforeFormat3NothingIsRevokedStoredOrSent) {
-  const Output output = Act(0, revoke_);
-  EXPECT_EQ(api::StatusIn(output.replies.at(0).body), api::Status::kConflict);
-  EXPECT_TRUE(output.writes.writes.empty());
-  EXPECT_TRUE(output.messages.empty());
-  Finalize();
-  log_.Flush();
-  EXPECT_EQ(node_.End().writes.writes.size(), 1U);
-}
-
 TEST_F(AdminLogTest, AFullDiskPromisesNoRevocationAndHoldsUpNoOtherAction) {
-  Finalize();
   room_ = DiskRoom::kNone;
   EXPECT_EQ(api::StatusIn(Act(0, revoke_).replies.at(0).body), api::Status::kUnavailable);
   EXPECT_EQ(Act(0, api::AdmitClients{}).replies.at(0).after, BatchId{});
@@ -28,7 +17,6 @@ TEST_F(AdminLogTest, AFullDiskPromisesNoRevocationAndHoldsUpNoOtherAction) {
 }
 
 TEST_F(AdminLogTest, AtTheLimitItRefusesAndForgetsNoRevocation) {
-  Finalize();
   for (std::size_t i = 0; i <= AdminLog::kRevocationsMax; ++i) {
     log_.gossip().Of(AdminSet::kRevocations).Merge(std::to_string(i), "");
   }

@@ -33,7 +33,6 @@ TEST_F(EventRecorderTest, ThePagesOfABackupShareOneEvent) {
 }
 
 TEST_F(EventRecorderTest, AnActionIsNotDoneBeforeItIsDurable) {
-  Finalize();
   const Output output = Act(0, api::AdmitClients{});
   EXPECT_EQ(output.replies.at(0).after, output.writes.id);
   log_.Flush();

@@ -17,25 +17,10 @@ class SlotVoterTest : public ::testing::Test {
  protected:
   SlotVoterTest() { voter_->Load(At(0)); }
 
-  std::optional<OrderCall> Prepare(std::uint64_t round) {
-    auto answer =
-        voter_->Answer(At(0), {OrderCallKind::kPrepare, kSlot, Ballot(round), {kMilk}, {}, {}});
-    node_->Sync();
-    return answer;
-  }
-  std::optional<OrderCall> Accept(std::uint64_t round, std::int64_t at = 0) {
-    const SlotVote vote{kSlot.slot,
-                        Ballot(round),
-                        Ballot(round),
-                        true,
-                        {{kMilk, Written({}, {kA, round}, "v"), {}}}};
-    auto answer =
-        voter_->Answer(At(at), {OrderCallKind::kAccept, kSlot, Ballot(round), {}, {}, {vote}});
-    node_->Sync();
-    return answer;
-  }
-  void Done(std::uint64_t round) {
-    voter_->Answer(At(0), {OrderCallKind::kDone, kSlot, Ballot(round), {}, {}, {}});
+  void Learn(std::uint64_t round, bool is_open) {
+    SlotVote vote{kSlot.slot, Ballot(round), Ballot(round), is_open, {}};
+    if (is_open) vote.rows = {{kMilk, Written({}, {kA, round}, "v"), {}}};
+    voter_->Learn(kSlot.placement, vote);
     node_->Sync();
   }
   void Restart() {
@@ -50,46 +35,16 @@ class SlotVoterTest : public ::testing::Test {
       std::make_unique<SlotVoter>(node_->ring, node_->turn, node_->replica);
 };
 
-TEST_F(SlotVoterTest, KeepsItsPromiseOverARestart) {
-  node_->replica.Apply({kMilk, Written({}, {kA, 1}, "here"), {}});
-  const auto promise = Prepare(5);
-  ASSERT_TRUE(promise);
-  EXPECT_EQ(promise->kind, OrderCallKind::kPromise);
-  EXPECT_EQ(ValuesOf(promise->held.at(0)), std::vector<Bytes>{"here"});
+TEST_F(SlotVoterTest, AVoteKeepsItsRowsUntilItIsKnownToBeWritten) {
+  Learn(3, true);
   Restart();
-  EXPECT_EQ(Prepare(4)->kind, OrderCallKind::kRefuse);
-  EXPECT_EQ(Accept(4)->kind, OrderCallKind::kRefuse);
-  EXPECT_EQ(Accept(4)->votes.at(0).promised, Ballot(5));
-  EXPECT_EQ(Accept(5)->kind, OrderCallKind::kAccepted);
-}
-
-TEST_F(SlotVoterTest, TellsWhatIsOpenUntilItIsDone) {
-  Accept(3);
+  EXPECT_EQ(voter_->OpenSince(At(0).monotonic), std::vector<OrderSlot>{kSlot});
+  EXPECT_EQ(voter_->VotesOf(voter_->PartitionOf(kSlot)).at(0).rows.size(), 1U);
+  Learn(3, false);
+  Learn(3, true);
   Restart();
-  const auto promise = Prepare(6);
-  EXPECT_TRUE(promise->votes.at(0).is_open);
-  EXPECT_EQ(promise->votes.at(0).accepted, Ballot(3));
-  EXPECT_EQ(promise->votes.at(0).rows.size(), 1U);
-  Done(3);
   EXPECT_EQ(voter_->open(), 0U);
-  Restart();
-  const auto after = Prepare(7);
-  EXPECT_FALSE(after->votes.at(0).is_open);
-  EXPECT_EQ(after->votes.at(0).accepted, Ballot(3));
-  EXPECT_TRUE(after->votes.at(0).rows.empty());
-}
-
-TEST_F(SlotVoterTest, AProposalThatComesAgainWhenItIsDoneStaysDone) {
-  Accept(3);
-  Done(3);
-  EXPECT_EQ(Accept(3)->kind, OrderCallKind::kAccepted);
-  EXPECT_EQ(voter_->open(), 0U);
-}
-
-TEST_F(SlotVoterTest, KnowsWhatHasBeenOpenForLong) {
-  Accept(3, 100);
-  EXPECT_TRUE(voter_->OpenSince(At(99).monotonic).empty());
-  EXPECT_EQ(voter_->OpenSince(At(100).monotonic), std::vector<OrderSlot>{kSlot});
+  EXPECT_TRUE(voter_->VotesOf(voter_->PartitionOf(kSlot)).at(0).rows.empty());
 }
 
 TEST_F(SlotVoterTest, WhoHasLostItsVotesHasNoneUntilItKnowsThoseOfOthers) {
@@ -97,24 +52,19 @@ TEST_F(SlotVoterTest, WhoHasLostItsVotesHasNoneUntilItKnowsThoseOfOthers) {
   voter_->LoseVotes(partition);
   node_->Sync();
   Restart();
-  EXPECT_FALSE(Prepare(1));
-  voter_->Learn(kSlot.placement, {kSlot.slot, Ballot(9), Ballot(8), false, {}});
+  EXPECT_FALSE(voter_->MayVote(partition));
   voter_->RegainVotes(partition);
   node_->Sync();
   Restart();
-  EXPECT_EQ(Prepare(8)->kind, OrderCallKind::kRefuse);
-  EXPECT_EQ(Prepare(10)->votes.at(0).accepted, Ballot(8));
+  EXPECT_TRUE(voter_->MayVote(partition));
 }
 
 TEST_F(SlotVoterTest, TellsTheVotesOfAPartition) {
-  Accept(3);
-  const crdt::PartitionKey partition = voter_->PartitionOf(kSlot);
-  const auto first = static_cast<std::uint16_t>(partition.partition.value * 4096);
-  const OrderCall ask{OrderCallKind::kTellVotes, {kSlot.placement, first}, Ballot(1), {}, {}, {}};
-  const auto page = voter_->Answer(At(0), ask);
-  ASSERT_TRUE(page);
-  ASSERT_EQ(page->votes.size(), 1U);
-  EXPECT_EQ(page->votes[0].accepted, Ballot(3));
+  Learn(3, true);
+  const OrderSlot first = voter_->FirstSlotOf(voter_->PartitionOf(kSlot));
+  const OrderCall page = voter_->PageFrom({OrderCallKind::kTellVotes, first, Ballot(1)});
+  ASSERT_EQ(page.votes.size(), 1U);
+  EXPECT_EQ(page.votes[0].accepted, Ballot(3));
 }
 
 }  // namespace

@@ -47,7 +47,7 @@ TEST_F(VoteLearnerTest, WhoLostItsVotesHearsBothOthers) {
   EXPECT_FALSE(voter_.MayVote(partition_));
   Tell(3, asked[1].message, {});
   EXPECT_TRUE(voter_.MayVote(partition_));
-  EXPECT_EQ(voter_.PromisedRound(kLearnedSlot), 3U);
+  EXPECT_EQ(voter_.VotesOf(partition_).at(0).promised.round, 3U);
   EXPECT_TRUE(Ask(10'000).empty());
 }
 

@@ -10,8 +10,12 @@ namespace {
 class FormatGossipTest : public testing::Test, protected Log {
  protected:
   void Write(Severity, std::string line) override { lines_.push_back(std::move(line)); }
-  static Message From(std::uint32_t node, Protocol speaks) {
-    return {NodeOf(node), NodeOf(1), {}, 1, speaks};
+  // Returns whether a message that is not about the format reaches the rest of the process.
+  bool Admits(std::int64_t ms, std::uint32_t node, Protocol speaks) {
+    return !gossip_.Take(At(ms), {NodeOf(node), NodeOf(1), {}, 1, speaks});
+  }
+  void Notify(std::uint32_t node, Protocol speaks, Format format) {
+    gossip_.Take(At(0), {NodeOf(node), NodeOf(1), Pack(FormatNotice{format, true}), 1, speaks});
   }
   std::vector<ProcessId> Receivers() {
     std::vector<ProcessId> receivers;
@@ -24,39 +28,66 @@ class FormatGossipTest : public testing::Test, protected Log {
   FormatGossip gossip_{node_.ring, node_.turn, *this, kNewestProtocol};
 };
 
-TEST_F(FormatGossipTest, ThePreviousReleaseProvesTheFormatAndIsSentNothingNew) {
-  EXPECT_TRUE(gossip_.Admit(At(0), From(2, kNewestProtocol)));
-  EXPECT_EQ(gossip_.known(), kNoFormat);
-  EXPECT_TRUE(gossip_.Admit(At(0), From(3, 2)));
-  EXPECT_EQ(gossip_.known(), kOldestFormat);
+TEST_F(FormatGossipTest, Release02HoldsTheProcessAndIsSentNothing) {
+  EXPECT_TRUE(Admits(0, 2, kNewestProtocol));
+  EXPECT_FALSE(Admits(0, 3, 2));
+  EXPECT_FALSE(Admits(0, 2, kNewestProtocol));
   gossip_.Tick(At(0));
-  const auto answer = gossip_.Send({.round = 7, .from = NodeOf(1), .to = NodeOf(3)});
-  EXPECT_EQ(answer.value_or(FormatCall{}).newest, kOldestFormat);
+  gossip_.Send({.round = 7, .from = NodeOf(1), .to = NodeOf(3)});
+  EXPECT_EQ(gossip_.TakeAnswers().at(0).known, kOldestFormat);
   EXPECT_THAT(Receivers(), testing::ElementsAre(NodeOf(2)));
+  EXPECT_THAT(lines_, testing::ElementsAre(testing::HasSubstr("r1-3 runs format 2")));
 }
 
-TEST_F(FormatGossipTest, AFinalizedProcessRefusesThePreviousReleaseAndSaysSoOnce) {
-  gossip_.OnNotice(NodeOf(2), {kNewestFormat, false});
-  EXPECT_TRUE(gossip_.Admit(At(0), From(2, kNewestProtocol)));
-  EXPECT_FALSE(gossip_.Admit(At(0), From(3, 2)));
-  EXPECT_FALSE(gossip_.Admit(At(2000), From(3, 2)));
+TEST_F(FormatGossipTest, Release03IsAskedBeforeItIsHeard) {
+  EXPECT_FALSE(Admits(0, 2, kFormatProtocol));
+  EXPECT_THAT(Receivers(), testing::ElementsAre(NodeOf(2)));
+  Notify(2, kFormatProtocol, kNoFormat);
+  EXPECT_TRUE(Admits(0, 2, kFormatProtocol));
+  Notify(2, kFormatProtocol, kOldestFormat);
+  EXPECT_TRUE(gossip_.MeetsFormat2());
+  Notify(2, kFormatProtocol, kNewestFormat);
+  EXPECT_TRUE(Admits(0, 2, kFormatProtocol));
+}
+
+TEST_F(FormatGossipTest, ItGivesUpOnlyIfFormat2GoesOnRunning) {
+  for (const int ms : {0, 3000, 6000}) Admits(ms, 3, 2);
+  EXPECT_FALSE(gossip_.HasGivenUp());
+  EXPECT_TRUE(Admits(7000, 3, kNewestProtocol));
+  Admits(7000, 2, 2);
+  gossip_.Tick(At(12'000));
+  EXPECT_FALSE(gossip_.MeetsFormat2()) << "it has stopped";
+  for (const int ms : {12'000, 15'000, 18'000, 21'000}) Admits(ms, 2, 2);
+  EXPECT_TRUE(gossip_.HasGivenUp());
+}
+
+TEST_F(FormatGossipTest, ADiskOfFormat2IsNotToldOf) {
+  gossip_.Learn(kOldestFormat);
+  gossip_.Tick(At(0));
+  const auto greetings = SentOf<FormatNotice>(node_.End());
+  ASSERT_EQ(greetings.size(), 2U);
+  EXPECT_EQ(greetings[0].message.format, kNoFormat);
+}
+
+TEST_F(FormatGossipTest, AFinalizedProcessRefusesRelease02AndSaysSoOnce) {
+  Notify(2, kNewestProtocol, kNewestFormat);
+  EXPECT_TRUE(Admits(0, 2, kNewestProtocol));
+  EXPECT_FALSE(Admits(0, 3, 2));
+  EXPECT_FALSE(Admits(20'000, 3, 2));
   EXPECT_THAT(lines_, testing::ElementsAre(testing::HasSubstr("r1-3 runs a release older")));
+  EXPECT_FALSE(gossip_.HasGivenUp());
   EXPECT_EQ(gossip_.NextDeadline(), kNever);
 }
 
 TEST_F(FormatGossipTest, TheFormatNeverFalls) {
   gossip_.Learn(kNewestFormat);
-  gossip_.OnNotice(NodeOf(2), {kOldestFormat, true});
+  Notify(2, kFormatProtocol, kOldestFormat);
   EXPECT_EQ(gossip_.known(), kNewestFormat);
   EXPECT_THAT(Receivers(), testing::ElementsAre(NodeOf(2)));
 }
 
-TEST_F(FormatGossipTest, ACeilingOnTheProtocolEndsWithTheUpgrade) {
-  FormatGossip pinned(node_.ring, node_.turn, *this, 1);
-  EXPECT_EQ(pinned.speaks(), 1);
-  EXPECT_EQ(pinned.known(), kOldestFormat);
-  pinned.OnNotice(NodeOf(2), {kNewestFormat, false});
-  EXPECT_EQ(pinned.speaks(), kFormatProtocol);
+TEST_F(FormatGossipTest, NoCeilingGoesBelowTheProtocolOfFormat3) {
+  EXPECT_EQ(FormatGossip(node_.ring, node_.turn, *this, 1).speaks(), kFormatProtocol);
 }
 
 }  // namespace

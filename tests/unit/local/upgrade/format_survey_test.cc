@@ -24,19 +24,25 @@ TEST_F(FormatSurveyTest, OnlyAnswersOfThisRoundCount) {
   survey_.OnAnswer(earlier);
   survey_.OnAnswer(AnswerOf(2));
   EXPECT_EQ(survey_.Obstacles(), "not reached: r1-3");
-  EXPECT_FALSE(survey_.FoundNewSystem());
+  EXPECT_FALSE(survey_.FoundNoFormat2(FormatSurvey::Enough::kAllNodes));
   survey_.OnAnswer(AnswerOf(3));
   EXPECT_EQ(survey_.Obstacles(), "");
-  EXPECT_TRUE(survey_.FoundNewSystem());
+  EXPECT_TRUE(survey_.FoundNoFormat2(FormatSurvey::Enough::kAllNodes));
 }
 
-TEST_F(FormatSurveyTest, OneProcessWithAFormatMakesItAnExistingSystem) {
+TEST_F(FormatSurveyTest, AMinorityOfARegionMayBeSilent) {
+  EXPECT_FALSE(survey_.FoundNoFormat2(FormatSurvey::Enough::kMostNodes));
+  survey_.OnAnswer(AnswerOf(2));
+  EXPECT_TRUE(survey_.FoundNoFormat2(FormatSurvey::Enough::kMostNodes));
+}
+
+TEST_F(FormatSurveyTest, OneProcessOfFormat2IsEnoughToHoldAll) {
   FormatCall existing = AnswerOf(3);
   existing.known = kOldestFormat;
   survey_.OnAnswer(existing);
   survey_.OnAnswer(AnswerOf(2));
   EXPECT_EQ(survey_.Obstacles(), "");
-  EXPECT_FALSE(survey_.FoundNewSystem());
+  EXPECT_FALSE(survey_.FoundNoFormat2(FormatSurvey::Enough::kAllNodes));
 }
 
 TEST_F(FormatSurveyTest, AProcessThatWasRememberedAsOldMayStillAnswer) {

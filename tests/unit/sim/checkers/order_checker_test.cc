@@ -54,13 +54,9 @@ TEST_F(OrderCheckerTest, WhatHasEndedComesBeforeWhatBeginsLater) {
   EXPECT_TRUE(IsInOrder());
 }
 
-TEST_F(OrderCheckerTest, OnlyAContextOfFormat2MayFailOnAnUnchangedValueAndItWritesNothing) {
+TEST_F(OrderCheckerTest, AnUnchangedValueMeetsItsCondition) {
   Add(0, 10, OrderFate::kDone, Condition::kAlways, "a");
   Add(20, 30, OrderFate::kNotMet, Condition::kUnchanged, "b", {"a"}).expected = "a";
-  EXPECT_FALSE(IsInOrder());
-  history_[1].may_fail_unchanged = true;
-  EXPECT_TRUE(IsInOrder());
-  Add(40, 50, OrderFate::kDone, Condition::kAlways, "c", {"b"});
   EXPECT_FALSE(IsInOrder());
 }
 
