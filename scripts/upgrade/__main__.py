@@ -1,9 +1,10 @@
 """Upgrades three regions from an earlier release to this one under load, and checks the result.
 
-It installs what is missing, builds the earlier release from git once, and builds this one. It then
-replaces the processes one by one, and takes a gateway and a whole region back and forward again. No
-request may fail for a client that tries the next node, and every region must hold every
-acknowledged write. If the format differs, it finalizes, and the old servers must then be refused.
+It installs what is missing, builds the earlier release from git once, and builds this one. From 0.3
+it then replaces the processes one by one, and takes a gateway and a whole region back and forward
+again. From 0.2, a single new node or gateway must give up; then the whole system is stopped and
+started anew, after which the old servers must be refused. No request may fail for a client that
+tries the next node, and every region must hold every acknowledged write.
 Last, the earlier release's clients must pass its whole conformance suite against the new servers.
 
 It listens on ports 18100 to 18339 of 127.0.0.1 and on free ones from 20000, as root in a network

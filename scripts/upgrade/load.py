@@ -274,10 +274,12 @@ class Load:
                 self.workers.append(
                     Format3Worker(f"{region}-format3", system.client(region), ledger))
         self._stop = threading.Event()
-        self._threads = [threading.Thread(target=worker.run, args=(self._stop,), daemon=True)
-                         for worker in self.workers]
+        self._threads: list[threading.Thread] = []
 
     def __enter__(self) -> "Load":
+        self._stop.clear()
+        self._threads = [threading.Thread(target=worker.run, args=(self._stop,), daemon=True)
+                         for worker in self.workers]
         for thread in self._threads:
             thread.start()
         return self

@@ -1,4 +1,4 @@
-"""The steps of a rolling upgrade of three regions, and what must hold at each."""
+"""The steps of an upgrade of three regions, and what must hold at each."""
 
 import json
 import time
@@ -21,6 +21,7 @@ REPLICATION_SECONDS = 60
 COMPLAINTS_SHOWN = 10
 # A release of an older format logs these when it meets a finalized disk or system.
 DISK_REFUSAL = f"format version {NEWEST_FORMAT} is newer"
+FORMAT_2_REFUSAL = "stop all processes of the system"
 GATEWAY_REFUSAL = "does not speak this version of the protocol"
 
 
@@ -40,7 +41,6 @@ class Rollout:
         self._old = old
         self._new = new
         self._new_version = version_of(new)
-        self._raises_format = release.format < NEWEST_FORMAT
         self._load: Load
 
     def run(self, with_credentials: bool, plants_loss: bool) -> None:
@@ -49,13 +49,13 @@ class Rollout:
             self._start_old_system(with_credentials)
             self._load = Load(self.system, self.ledger, self._release.format)
             try:
-                with self._load:
-                    self._upgrade()
-                    self._roll_back()
-                    self._finalize()
-                    if self._raises_format:
-                        self._refuse_old_node("eu-west-1")
-                        self._refuse_old_gateway("us-east-gw-2")
+                if self._release.format < NEWEST_FORMAT:
+                    self._restart_whole_system()
+                else:
+                    with self._load:
+                        self._upgrade()
+                        self._roll_back()
+                        self._finalize()
             finally:
                 report(f"load: {self._load.summary()}", self._load.failures())
                 self.ledger.save(self.system.folder / "ledger.json")
@@ -85,6 +85,32 @@ class Rollout:
         report(f"{len(PROCESSES)} processes run release {self._release.name}, "
                f"{'with' if with_credentials else 'without'} credentials")
 
+    def _restart_whole_system(self) -> None:
+        with self._load:
+            self._load.await_operations(12)
+            for name in ("us-east-2", "eu-west-gw-1"):
+                self._require_giving_up(name)
+        self.system.stop(*self.system.processes)
+        self.system.start(self._new, self.system.processes)
+        for name in self.system.processes:
+            wait_until(lambda: self._formats(name)[0] == NEWEST_FORMAT, f"{name} to take format 3")
+        report("the stopped system has started in format 3")
+        with self._load:
+            self._finalize()
+            self._refuse_old_node("eu-west-1")
+            self._refuse_old_gateway("us-east-gw-2")
+
+    def _require_giving_up(self, name: str) -> None:
+        """The old release must then run on as if nothing had happened."""
+        logged = self._launch(self._new, name)
+        status = self.system.await_exit(name)
+        said = self.system.log(name)[logged:].strip()
+        require(status == 2 and FORMAT_2_REFUSAL in said,
+                f"{name} should give up beside format 2, but exited with {status}: {said}")
+        self._start(self._old, name)
+        self._require_format(self._release.format)
+        report(f"a new {name} gives up beside format 2", said.splitlines()[-2:])
+
     def _replace(self, binaries: Path, *names: str) -> None:
         """Restarts each process as an operator would, and lets the load use it."""
         for name in names:
@@ -103,7 +129,7 @@ class Rollout:
         self._replace(self._new, "us-east-1", "us-east-2", "us-east-3", "us-east-4",
                       "us-east-gw-1", "us-east-gw-2")
         report("us-east is upgraded")
-        self._require_unfinished("upgrading", "eu-west-gw-1", "two regions are old")
+        self._require_unfinished("upgrading", "two regions are old")
         self._replace(self._new, "eu-west-gw-1", "eu-west-1", "eu-west-2", "eu-west-3")
         report("eu-west is upgraded")
         self._replace(self._new, "ap-south-1", "ap-south-gw-1", "ap-south-2", "ap-south-3")
@@ -113,13 +139,12 @@ class Rollout:
         """The old release writes on what the new one has stored, which then takes over again."""
         for names in (["ap-south-gw-1"], ["eu-west-2", "eu-west-1", "eu-west-gw-1", "eu-west-3"]):
             self._replace(self._old, *names)
-            self._require_unfinished("upgrading", names[0], f"{', '.join(names)} went back")
+            self._require_unfinished("upgrading", f"{', '.join(names)} went back")
             self._load.await_operations(12)
             self._replace(self._new, *names)
         for name in ("ap-south-3", "us-east-gw-1"):
             self.system.stop(name)
-            self._require_unfinished("unknown" if self._raises_format else "finalized", name,
-                                     f"{name} is down")
+            self._require_unfinished("finalized", f"{name} is down")
             self._start(self._new, name)
 
     def _require_state(self, state: str, exit_status: int) -> None:
@@ -135,43 +160,33 @@ class Rollout:
             return 2, 2
         return status["format"]["in_force"], status["format"]["known"]
 
-    def _require_format(self, expected: int, without: str = "") -> None:
-        for name in self.system.processes.keys() - {without}:
+    def _require_format(self, expected: int) -> None:
+        for name in self.system.processes:
             in_force, known = self._formats(name)
             require(in_force == expected and known <= expected,
                     f"{name} should have format {expected}, but has {in_force} and knows {known}")
 
-    def _require_unfinished(self, state: str, obstacle: str, reason: str) -> None:
+    def _require_unfinished(self, state: str, reason: str) -> None:
         self._require_state(state, exit_status=1)
-        if not self._raises_format:
-            report(f"`upgrade status` exits 1 while {reason}")
-            return
-        done = self.system.try_meridian(self._new, "upgrade", "finalize")
-        require(done.returncode == 1 and obstacle in done.stderr,
-                f"finalize should be refused while {reason}, but exited with {done.returncode}: "
-                f"{done.stdout}{done.stderr}")
-        self._require_format(self._release.format, without=obstacle)
-        report(f"finalize is refused while {reason}")
+        report(f"`upgrade status` exits 1 while {reason}")
 
     def _finalize(self) -> None:
-        """If the format stays, the command must succeed and change nothing."""
-        self._require_state("ready" if self._raises_format else "finalized", exit_status=0)
-        self._require_format(self._release.format)
-        self.system.meridian(self._new, "upgrade", "finalize")
+        """The command must succeed, and change nothing."""
         self._require_state("finalized", exit_status=0)
+        self.system.meridian(self._new, "upgrade", "finalize")
         self._require_format(NEWEST_FORMAT)
         self._load.await_operations(12)
         report(f"finalized: every process has format {NEWEST_FORMAT}")
 
-    def _launch_old(self, name: str) -> int:
-        """Returns the place in the process's log where the old release begins."""
+    def _launch(self, binaries: Path, name: str) -> int:
+        """Returns the place in the process's log where that release begins."""
         self.system.stop(name)
         logged = len(self.system.log(name))
-        self.system.launch(self._old, name)
+        self.system.launch(binaries, name)
         return logged
 
     def _refuse_old_node(self, name: str) -> None:
-        logged = self._launch_old(name)
+        logged = self._launch(self._old, name)
         status = self.system.await_exit(name)
         said = self.system.log(name)[logged:].strip()
         require(status == 2 and DISK_REFUSAL in said,
@@ -180,7 +195,7 @@ class Rollout:
         report("the old meridiand refuses a finalized disk", [said])
 
     def _refuse_old_gateway(self, name: str) -> None:
-        logged = self._launch_old(name)
+        logged = self._launch(self._old, name)
         said = wait_until(lambda: [line for line in self.system.log(name)[logged:].splitlines()
                                    if GATEWAY_REFUSAL in line], f"{name} to log its refusal")
         self._load.await_operations(3)

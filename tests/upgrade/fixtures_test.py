@@ -75,15 +75,14 @@ class OldDisks:
         self.start_all(without=SURVIVORS)
         self.check_session()
         self.await_hints_and_votes()
-        self.check_everything("upgraded", expected_format=self.release.format)
-        self.restart()
-        self.assertEqual(self.formats(), {self.release.format})
-        self.await_state("ready" if self.release.format < 3 else "finalized")
-        self.meridian("upgrade", "finalize")
-        self.check_everything("finalized", expected_format=3)
+        self.check_everything("upgraded")
         self.restart()
         self.await_state("finalized")
-        self.check_everything("restarted", expected_format=3)
+        self.meridian("upgrade", "finalize")
+        self.check_everything("finalized")
+        self.restart()
+        self.await_state("finalized")
+        self.check_everything("restarted")
         self.system.stop(*self.system.processes)
 
     def restart(self):
@@ -105,7 +104,11 @@ class OldDisks:
     def start_survivors_and_find_hints(self):
         for name in SURVIVORS:
             self.system.launch(self.binaries, name)
+        self.open_disks()
         wait_until(lambda: self.hints("rows") == self.expected["hints"], "the old hints to load")
+
+    def open_disks(self):
+        """Disks of format 3 open at once."""
 
     def await_hints_and_votes(self):
         """Reads in eu-west cannot repair us-east, so the nodes there finish the votes unasked."""
@@ -115,7 +118,7 @@ class OldDisks:
             results = self.expected["only_in_open_votes"][kind]
             self.assertEqual(fixture.mismatches(self.west, results), [])
 
-    def check_everything(self, stage, expected_format):
+    def check_everything(self, stage):
         self.assert_results(self.results)
         self.assert_expiries()
         self.check_topology()
@@ -125,7 +128,7 @@ class OldDisks:
         self.check_contexts(stage)
         self.check_cursors(stage)
         self.check_restore_of_a_key()
-        self.assertEqual(self.formats(), {expected_format})
+        self.assertEqual(self.formats(), {3})
 
     def check_topology(self):
         for process in PROCESSES:
@@ -200,12 +203,28 @@ class OldDisks:
 class DisksOf02(OldDisks, FixtureTest):
     release = RELEASES["0.2"]
 
+    def open_disks(self):
+        """The other processes are silent, so the survivors wait until they are told not to."""
+        wait_until(lambda: "not reached" in self.system.status(SURVIVORS[0])["why_loading"],
+                   "the silent processes to be named")
+        self.assertEqual(self.system.status(SURVIVORS[0])["format"]["known"], 2)
+        forced = self.system.try_meridian(self.binaries, "region", "undrain", "--force", "us-east")
+        self.assertIn("us-east-3", forced.stdout + forced.stderr)
+
+    def test_a_stopped_system_opens_in_one_step(self):
+        self.unpack(PROCESSES)
+        self.start_all()
+        wait_until(lambda: self.formats() == {3}, "every process to take format 3")
+        self.assertEqual(self.east.redis("INCR opened"), 1)
+        self.assert_results(self.expected["results"])
+        self.system.stop(*self.system.processes)
+
 
 class DisksOf03(OldDisks, FixtureTest):
     release = RELEASES["0.3"]
 
-    def check_everything(self, stage, expected_format):
-        super().check_everything(stage, expected_format)
+    def check_everything(self, stage):
+        super().check_everything(stage)
         path, etag = self.expected["etag"]
         self.assertEqual(fixture.etag(self.system, path), etag)
         self.assertEqual(self.answer_to(self.expected["tokens"]["revoked"], "GET", path), 401)
