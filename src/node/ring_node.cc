@@ -34,9 +34,12 @@ bool IsServedWhileHeld(const api::AdminCommand& command) {
   const auto is_one_of = [&]<class... T>(const T&...) {
     return (std::holds_alternative<T>(command) || ...);
   };
+  // Release 0.2 could be started again, and would accept a token that was revoked.
+  if (const auto* logged = std::get_if<api::AdminLogCommand>(&command)) {
+    return !std::holds_alternative<api::RevokeToken>(*logged);
+  }
   return is_one_of(api::GetStatus{}, api::GetMetrics{}, api::GetTopology{}, api::GetLayout{},
-                   api::GetClock{}, api::FinalizeUpgrade{}, api::AdmitClients{},
-                   api::AdminLogCommand{});
+                   api::GetClock{}, api::FinalizeUpgrade{}, api::AdmitClients{});
 }
 
 }  // namespace

@@ -50,7 +50,8 @@ void UpgradePlan::CheckDisks(Violations& violations) const {
     if (!is_held) continue;
     OrStop(cluster_.at(node).disk().Scan(Column::kMeta, {}, {}, [&](const Entry& entry) {
       if (entry.key == local::kOwnerKey || entry.key == "view") return true;
-      violations.Add("finalized: " + ToString(node) + " has written to a disk of format 2");
+      violations.Add("finalized: " + ToString(node) + " has written " + Bytes(entry.key) +
+                     " to a disk of format 2");
       return false;
     }));
   }
