@@ -81,18 +81,21 @@ void CopyTeller::OnMend(ProcessId from, const CopyMend& mend) {
     const Restored& one = mend.rows[place];
     const crdt::RowKey& key = one.update.key;
     if (!IsWhole(ring_.PartitionOfToken(key.placement, key.token()))) continue;
-    if (Knows(one.update) || mender_.Take(one, "another region")) mended.done.push_back(place);
+    if (MakeRight(one)) mended.done.push_back(place);
   }
   turn_.Send(from, Pack(mended), turn_.Barrier());
 }
 
-// Whether this copy is right by now: the same row, or one that has gone on from there.
-bool CopyTeller::Knows(const crdt::RowUpdate& update) const {
-  const auto bytes = OrStop(turn_.Get(Column::kData, crdt::StorageKey(update.key)));
+// A wider context may mean a later write, or only that the other region has collected more. Such a
+// copy keeps what it knows, and takes the content of the versions that both have.
+bool CopyTeller::MakeRight(Restored one) {
+  crdt::Row& right = one.update.row;
+  const auto bytes = OrStop(turn_.Get(Column::kData, crdt::StorageKey(one.update.key)));
   const Result<crdt::Row> stored = crdt::DecodeRow(bytes.value_or(Bytes()));
-  if (!stored) return false;
-  if (stored->context == update.row.context) return *stored == update.row;
-  return stored->context.Covers(update.row.context);
+  if (stored && stored->context != right.context && stored->context.Covers(right.context)) {
+    right = crdt::Join(right, *stored);
+  }
+  return (stored && *stored == right) || mender_.Take(one, "another region");
 }
 
 }  // namespace meridian::local

@@ -30,7 +30,8 @@ class CopyTeller {
   void TellSums(const CopyRead& read, CopyTold& told) const;
   void TellPages(const CopyRead& read, CopyTold& told) const;
   void TellRows(const CopyRead& read, CopyTold& told) const;
-  bool Knows(const crdt::RowUpdate& update) const;
+  // Returns whether this copy is right afterwards.
+  bool MakeRight(Restored one);
 
   const topology::Ring& ring_;
   Turn& turn_;

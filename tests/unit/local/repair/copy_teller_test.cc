@@ -94,5 +94,17 @@ TEST_F(CopyTellerTest, ACopyThatHasGoneOnIsRight) {
   EXPECT_EQ(ValuesOf(node.Read(key)), std::vector<Bytes>{"newer"});
 }
 
+TEST_F(CopyTellerTest, AnAlteredValueIsRepairedThoughItsCopyKnowsMore) {
+  node.replica.Apply({key, Written(row, {kB, 1}, "bread"), {}});
+  node.Sync();
+  crdt::Row right = row;
+  right.versions.at(0).value = "cream";
+  Restored restored = Over(HashOf(crdt::EncodeRow(node.Read(key))), right);
+  restored.mend.cause = AuditCause::kContent;
+  restored.mend.replaces = true;
+  EXPECT_EQ(Mend(restored), std::vector<std::uint32_t>{0});
+  EXPECT_EQ(ValuesOf(node.Read(key)), (std::vector<Bytes>{"cream", "bread"}));
+}
+
 }  // namespace
 }  // namespace meridian::local
