@@ -132,10 +132,6 @@ target_link_libraries(unit_cli PRIVATE meridian_sim)
 # Clients of Redis converse with a whole node.
 meridian_test(unit_redis LABEL unit TIMEOUT 60 FOLDERS unit/redis
               LIBRARIES meridian_test_support meridian_redis meridian_node)
-add_test(NAME redis_unsequenced
-         COMMAND unit_redis --gtest_filter=-DispatchTest.*:ConversationTest.*)
-set_tests_properties(redis_unsequenced PROPERTIES LABELS "unit" TIMEOUT 120
-                     ENVIRONMENT MERIDIAN_TEST_UNSEQUENCED=1)
 # The work of a whole node is counted, with the calls of these two functions (tests/cost/work.h).
 # The counts are the same under the sanitizers, which would take far longer.
 if(NOT MERIDIAN_SANITIZE)

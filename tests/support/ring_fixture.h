@@ -54,6 +54,11 @@ class NodeFixture : public ::testing::Test {
       answer.nonce = ask.nonce;
       node->Receive(now, {to, Node(1), local::Pack(answer)});
     }
+    End();
+    for (const auto& [to, ask] : Sent<local::LoadingQuestion>(last)) {
+      const local::LoadingAnswer answer{ask.nonce, true, EpochMilliseconds(now.wall)};
+      node->Receive(now, {to, Node(1), local::Pack(answer)});
+    }
   }
 
   void Serve(Moment now, const api::Command& command) {

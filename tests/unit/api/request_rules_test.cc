@@ -64,8 +64,8 @@ TEST_F(RequestRulesTest, AListGoesOnWhereOneOfItsKindAndDirectionEnded) {
   EXPECT_TRUE(is_refused(crdt::EndOfElement(MemberElement("milk"))));
 }
 
-TEST_F(RequestRulesTest, WhatExpiresDoesSoWithinTenYears) {
-  put.expires_in_ms = 315'360'000'000;
+TEST_F(RequestRulesTest, ATtlIsBelow2ToThe63) {
+  put.expires_in_ms = INT64_MAX;
   EXPECT_EQ(StatusOfObjection(), Status::kOk);
   ++put.expires_in_ms;
   EXPECT_EQ(StatusOfObjection(), Status::kBadRequest);

@@ -27,6 +27,12 @@ class ForwarderTest : public ::testing::Test {
     forwarder.Start(At(1s), 5, std::move(std::get<KeyRequest>(request)), timeout);
   }
   void StartPut() { Start(api::Put{TheirKey(), "value"}); }
+  // It must run once, and any replica may run it.
+  void StartIncrement() {
+    api::OnKey counter = TheirKey();
+    counter.element = api::CounterElement();
+    Start(api::Increment{counter, 1});
+  }
   // What is forwarded; peers tell their clocks, 50 s ahead of the one here, when they are asked.
   std::vector<std::pair<ProcessId, local::Forward>> Sends(Moment now = At(1s)) {
     auto sent = Sent<local::Forward>(turn.Take());
@@ -82,9 +88,7 @@ TEST_F(ForwarderTest, ATryOfAWriteNamesItsEndOnTheClockOfItsReceiver) {
 }
 
 TEST_F(ForwarderTest, AWriteMayAnswerWithAValueAndNoClockIsTakenForIt) {
-  api::OnKey counter = TheirKey();
-  counter.element = api::CounterElement();
-  Start(api::Increment{counter, 1});
+  StartIncrement();
   const ProcessId primary = Sends().at(0).first;
   TellClock(At(1s), primary);
   EXPECT_FALSE(Ended());
@@ -95,7 +99,7 @@ TEST_F(ForwarderTest, AWriteMayAnswerWithAValueAndNoClockIsTakenForIt) {
 }
 
 TEST_F(ForwarderTest, ARefusedQuestionForTheClockSaysNothingAboutTheCommand) {
-  Start(api::WriteIf{TheirKey()});
+  StartIncrement();
   const ProcessId primary = Sends().at(0).first;
   forwarder.OnRefused(At(1100ms), primary, {kClockId, 77, 77});
   forwarder.Tick(At(1200ms));
@@ -105,7 +109,7 @@ TEST_F(ForwarderTest, ARefusedQuestionForTheClockSaysNothingAboutTheCommand) {
 }
 
 TEST_F(ForwarderTest, OnlyTheNodeThatRefusedForItsViewCanReleaseACommandThatRunsOnce) {
-  Start(api::WriteIf{TheirKey()});
+  StartIncrement();
   const ProcessId first = Sends().at(0).first;
   Answer(At(1s), first, api::Status::kUnavailable);
   const ProcessId second = Sends().at(0).first;
@@ -119,20 +123,20 @@ TEST_F(ForwarderTest, OnlyTheNodeThatRefusedForItsViewCanReleaseACommandThatRuns
 }
 
 TEST_F(ForwarderTest, ARefusalForTheViewByAnotherIncarnationLeavesTheOutcomeUnknown) {
-  Start(api::WriteIf{TheirKey()});
+  StartIncrement();
   forwarder.OnRefused(At(1s), Sends().at(0).first, {5, 78, 78});
   EXPECT_TRUE(Ended().value().maybe);
 }
 
 TEST_F(ForwarderTest, AWriteThatTimesOutAfterARefusalForTheViewMayHaveRun) {
-  Start(api::WriteIf{TheirKey()});
+  StartIncrement();
   forwarder.OnRefused(At(4995ms), Sends().at(0).first, {5, 77, 77});
   forwarder.Tick(At(5020ms));
   EXPECT_TRUE(Ended().value().maybe) << "a copy of the message may have run there";
 }
 
 TEST_F(ForwarderTest, ACommandThatRunsOnceIsNotSentToTheSuccessorOfTheNodeThatItIsBoundTo) {
-  Start(api::WriteIf{TheirKey()});
+  StartIncrement();
   const ProcessId primary = Sends().at(0).first;
   forwarder.OnRefused(At(1s), primary, {5, 77, 77});
   forwarder.OnPeerIncarnation(primary, 78);

@@ -64,11 +64,6 @@ TEST_F(SortedSetsTest, ScansInScriptsSeeEachMemberThatStays) {
             Text("0 400"));
 }
 
-TEST_F(SortedSetsTest, AreRefusedUntilTheUpgradeIsFinalized) {
-  is_sequenced = false;
-  EXPECT_THAT(Say("ZADD z 1 a"), testing::HasSubstr("meridian upgrade finalize"));
-}
-
 TEST_F(SortedSetsTest, IncrementsOf64BitsKeepTheSumAndTheTtl) {
   const Bytes most = std::to_string(INT64_MAX);
   Say("SET n -" + most + " EX 1000\r\nHSET h n -" + most);

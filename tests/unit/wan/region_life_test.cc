@@ -127,9 +127,7 @@ TEST_F(RegionLifeTest, WhoReturnsDoesNotWaitForRegionsThatAreGone) {
   Beat(31s);
   Beat(32s);
   EXPECT_EQ(life.figures().phase, RegionPhase::kReady);
-  const auto told = Told<local::RegionReturn>();
-  ASSERT_FALSE(told.empty());
-  EXPECT_TRUE(told.back().second.holds_all);
+  EXPECT_TRUE(life.returned().holds_all);
 }
 
 TEST_F(RegionLifeTest, ARemovedRegionAsksNobodyUntilItIsRescued) {

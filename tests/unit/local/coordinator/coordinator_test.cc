@@ -117,11 +117,10 @@ TEST_F(CoordinatorTest, AnotherEndIsGivenToWhatAQuorumHolds) {
   Sync();
   EXPECT_EQ(TakeOutcome().status, OutcomeStatus::kDone);
   const crdt::Row row = node_.Read(key);
-  ASSERT_EQ(row.versions.size(), 1U);
-  EXPECT_EQ(row.versions[0].value, "new");
-  EXPECT_EQ(row.versions[0].expires_ms, end);
-  EXPECT_EQ(row.versions[0].stamp, late) << "a value written meanwhile elsewhere would lose to it";
-  EXPECT_NE(row.versions[0].dot, (crdt::Dot{kA, 1}));
+  const crdt::Version* const shown = crdt::LastWriteIn(row, EpochMilliseconds(At(0).wall));
+  ASSERT_NE(shown, nullptr);
+  EXPECT_EQ(*shown, elsewhere.versions[0]) << "the value is not written again";
+  EXPECT_EQ(crdt::ExpiryOf(row, *shown), end);
 }
 
 TEST_F(CoordinatorTest, WhatIsNotThereIsGivenNoEnd) {

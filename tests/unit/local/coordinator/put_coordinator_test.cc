@@ -1,5 +1,6 @@
 #include "local/coordinator/put_coordinator.h"
 
+#include "crdt/sole_value.h"
 #include "support/coordinator_fixture.h"
 
 namespace meridian::local {
@@ -158,7 +159,7 @@ TEST_F(PutCoordinatorTest, TheTokenOfAPutAfterSiblingsCoversNoneThatWereNotRead)
 
 TEST_F(PutCoordinatorTest, TheTokenOfTheOnlyValueCoversAll) {
   const Outcome first = PutNow("milk");
-  EXPECT_FALSE(first.token.own.has_value());
+  EXPECT_EQ(crdt::NamedSoleValue(first.token), first.dot);
   EXPECT_EQ(first.token.context, node_.Read(kMilk).context);
 }
 
@@ -167,7 +168,7 @@ TEST_F(PutCoordinatorTest, LwwKeepsOneValueWhateverWasRead) {
   PutNow("milk", {}, key);
   const Outcome last = PutNow("bread", {}, key);
   EXPECT_EQ(ValuesOf(node_.Read(key)), std::vector<Bytes>{"bread"});
-  EXPECT_FALSE(last.token.own.has_value());
+  EXPECT_EQ(crdt::NamedSoleValue(last.token), last.dot);
 }
 
 TEST_F(PutCoordinatorTest, ADeleteWithoutContextCoversAllThatIsHeld) {

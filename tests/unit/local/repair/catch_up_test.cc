@@ -53,7 +53,7 @@ class CatchUpTest : public testing::Test {
   int Converse(Output output) {
     int asks = 0;
     for (;;) {
-      const auto ask = SentOf<CatchUpRequest>(output);
+      const auto ask = SentOf<AbridgedCatchUpRequest>(output);
       if (ask.empty()) return asks;
       EXPECT_EQ(ask.size(), 1U);
       EXPECT_LT(++asks, 100);
@@ -176,10 +176,10 @@ TEST_F(CatchUpTest, WhatIsInFlightIsNotSent) {
   a_.Apply(kMilk, {kA, 1});
   a_.TickAt(1);  // b has still a second to get it by itself
   a_.node.Sync();
-  const auto ask = SentOf<CatchUpRequest>(Probed(1));
+  const auto ask = SentOf<AbridgedCatchUpRequest>(Probed(1));
   Output output = Probed(2);
-  ASSERT_FALSE(SentOf<CatchUpRequest>(output).empty());
-  CatchUpRequest all = SentOf<CatchUpRequest>(output)[0].message;
+  ASSERT_FALSE(SentOf<AbridgedCatchUpRequest>(output).empty());
+  const AbridgedCatchUpRequest all = SentOf<AbridgedCatchUpRequest>(output)[0].message;
 
   Peer fresh(1);
   fresh.Apply(kMilk, {kA, 1});
@@ -212,7 +212,7 @@ TEST_F(CatchUpTest, WhatItSaysOfItselfWaitsUntilItIsDurable) {
 
   b_.Apply(KeyOf("bread"), {kB, 1});
   const BatchId theirs = b_.node.turn.Open();
-  EXPECT_EQ(SentOf<CatchUpRequest>(Probed(2)).at(0).after, theirs);
+  EXPECT_EQ(SentOf<AbridgedCatchUpRequest>(Probed(2)).at(0).after, theirs);
 
   a_.Apply(kMilk, {kA, 2});
   const BatchId rows = a_.node.turn.Open();
@@ -232,11 +232,11 @@ TEST_F(CatchUpTest, NoProbeFollowsOneThatStillWaits) {
 TEST_F(CatchUpTest, APeerIsAskedOneThingAtATime) {
   a_.Apply(kMilk, {kA, 1});
   a_.node.Sync();
-  const auto first = SentOf<CatchUpRequest>(Probed(0));
+  const auto first = SentOf<AbridgedCatchUpRequest>(Probed(0));
   ASSERT_EQ(first.size(), 1U);
   EXPECT_TRUE(Probed(1).messages.empty());
   EXPECT_TRUE(Probed(2).messages.empty());
-  const auto next = SentOf<CatchUpRequest>(Probed(3));  // the answer is lost
+  const auto next = SentOf<AbridgedCatchUpRequest>(Probed(3));  // the answer is lost
   ASSERT_EQ(next.size(), 1U);
   EXPECT_NE(next[0].message.id, first[0].message.id);
   EXPECT_EQ(b_.catch_up.counters().asks, 2U);
@@ -244,7 +244,7 @@ TEST_F(CatchUpTest, APeerIsAskedOneThingAtATime) {
 
 TEST_F(CatchUpTest, ALateAnswerIsAppliedButLeadsNowhere) {
   a_.Apply(kMilk, {kA, 1});
-  const auto ask = SentOf<CatchUpRequest>(Probed(0));
+  const auto ask = SentOf<AbridgedCatchUpRequest>(Probed(0));
   ASSERT_EQ(ask.size(), 1U);
   CatchUpRows late{ask[0].message.id + 1, {{kMilk, Written({}, {kA, 1}, "v"), {}}}, true};
   b_.catch_up.OnRows(At(0), {1}, late);
@@ -263,7 +263,7 @@ TEST_F(CatchUpTest, OrphansEndInSilenceNotInALoop) {
   EXPECT_TRUE(rows.at(0).message.rows.empty());
   EXPECT_EQ(again.catch_up.counters().dangling, 1U);
 
-  const auto asked = SentOf<CatchUpRequest>(Probed(2));
+  const auto asked = SentOf<AbridgedCatchUpRequest>(Probed(2));
   b_.catch_up.OnRows(At(0), {1}, {asked.at(0).message.id, {}, true});
   EXPECT_TRUE(b_.node.End().messages.empty());
 }
@@ -274,7 +274,7 @@ TEST_F(CatchUpTest, ProbesOfStrangersAndOfOtherTablesAreIgnored) {
   b_.catch_up.OnProbe(At(0), {1}, {{{1}, {2}}});
   b_.catch_up.OnAsk(At(0), {1}, CatchUpRequest{7, {{{{9}, {0}}, {}}}});  // It is not here.
   const Output output = b_.node.End();
-  EXPECT_TRUE(SentOf<CatchUpRequest>(output).empty());
+  EXPECT_TRUE(SentOf<AbridgedCatchUpRequest>(output).empty());
   EXPECT_TRUE(SentOf<CatchUpRows>(output).at(0).message.rows.empty());
 }
 
@@ -283,7 +283,6 @@ class AbridgedCatchUpTest : public CatchUpTest {
  protected:
   AbridgedCatchUpTest() {
     for (Peer* const peer : {&a_, &b_}) {
-      peer->node.ring.Adopt(ViewWithFormat(FirstView(SmallTopology(), {}), kNewestFormat));
       peer->Apply(kMilk, {kB, 1});
       peer->node.replica.log().RaiseFloor(key_, peer->node.Seen(kMilk));
       peer->node.Sync();

@@ -153,11 +153,6 @@ TEST(PartitionTreesTest, ARowAlteredBehindTheNodesBackDeviatesFromItsTree) {
             trees.Recount(again.PartitionOf(key), leaf).lasting);
 }
 
-void RaiseFormat(LocalNode& node) {
-  const topology::View first = topology::FirstView(node.ring.topology(), {});
-  node.ring.Adopt(topology::ViewWithFormat(first, kNewestFormat));
-}
-
 void PutWithTtl(LocalNode& node, int number, std::uint64_t sequence) {
   const crdt::RowKey key = KeyOf("login" + std::to_string(number));
   const crdt::Change change{{kB, sequence}, {sequence << 16}, "token", {}, {}, true, 5000};
@@ -185,18 +180,15 @@ void ExpectExactWithTtl(LocalNode& node) {
   }
 }
 
-TEST(PartitionTreesTest, AtFormat2ValuesWithATtlLeaveTheStoredTreesAsTheyWere) {
-  LocalNode node(1);
-  for (int i = 0; i < 50; ++i) PutWithTtl(node, i, static_cast<std::uint64_t>(i) + 1);
-  node.replica.log().Checkpoint();
-  EraseAsExpired(node, 3);
-  node.Sync();
-  EXPECT_FALSE(node.replica.trees().CoversTtl());
-  EXPECT_EQ(node.replica.trees().RootOf(node.PartitionOf(KeyOf("login1"))), 0U);
-  EXPECT_TRUE(node.disk.Scan(Column::kTree, {}, {}, [](const Entry& entry) {
-    EXPECT_TRUE(entry.key.starts_with("snap") || entry.key.starts_with("leaf"));
+// Format 2 has no snapshots of the tree of versions with a TTL, and no journal.
+MemoryDisk AsOfFormat2(const MemoryDisk& disk) {
+  MemoryDisk old = disk;
+  EXPECT_TRUE(disk.Scan(Column::kTree, {}, {}, [&](const Entry& entry) {
+    const bool is_kept = entry.key.starts_with("snap") || entry.key.starts_with("leaf");
+    if (!is_kept) old.Erase(Column::kTree, Bytes(entry.key));
     return true;
   }));
+  return old;
 }
 
 TEST(PartitionTreesTest, AfterAnUpgradeValuesWithATtlAreCountedInStepsAndUnderWrites) {
@@ -205,10 +197,8 @@ TEST(PartitionTreesTest, AfterAnUpgradeValuesWithATtlAreCountedInStepsAndUnderWr
   for (int i = 0; i < 300; ++i) PutWithTtl(old, i, ++sequence);
   old.replica.log().Checkpoint();
   old.Sync();
-  LocalNode node(1, old.disk);
+  LocalNode node(1, AsOfFormat2(old.disk));
   PartitionTrees& trees = node.replica.trees();
-  EXPECT_FALSE(trees.IsCounting());
-  RaiseFormat(node);
   int steps = 0;
   for (; trees.IsCounting(); ++steps) {
     EXPECT_FALSE(trees.CoversTtl());
@@ -222,20 +212,17 @@ TEST(PartitionTreesTest, AfterAnUpgradeValuesWithATtlAreCountedInStepsAndUnderWr
   node.replica.log().Checkpoint();
   node.Sync();
   LocalNode again(1, node.disk);
-  RaiseFormat(again);
   EXPECT_EQ(again.replica.trees().recounted_rows(), 0U);
   ExpectExactWithTtl(again);
 }
 
 TEST(PartitionTreesTest, AnExpiredValueThatWasErasedIsOutOfTheTreeAfterACrash) {
   LocalNode node(1);
-  RaiseFormat(node);
   for (int i = 0; i < 50; ++i) PutWithTtl(node, i, static_cast<std::uint64_t>(i) + 1);
   node.replica.log().Checkpoint();
   EraseAsExpired(node, 3);
   node.Sync();
   LocalNode again(1, node.disk);
-  RaiseFormat(again);
   EXPECT_EQ(again.replica.trees().recounted_rows(), 1U);
   ExpectExactWithTtl(again);
   // No dot was logged, and yet the next checkpoint takes the mark away.
@@ -249,7 +236,6 @@ TEST(PartitionTreesTest, NothingOfADroppedTreeStaysOnDisk) {
   Random random(5);
   std::uint64_t sequence = 0;
   ApplySome(node, random, sequence, 200);
-  RaiseFormat(node);
   for (int i = 0; i < 50; ++i) PutWithTtl(node, i, ++sequence);
   const crdt::PartitionKey key = node.PartitionOf(KeyOf("key1"));
   node.replica.log().Checkpoint(0, 1);
