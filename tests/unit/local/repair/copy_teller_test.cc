@@ -103,7 +103,7 @@ TEST_F(CopyTellerTest, AnAlteredValueIsRepairedThoughItsCopyKnowsMore) {
   restored.mend.cause = AuditCause::kContent;
   restored.mend.replaces = true;
   EXPECT_EQ(Mend(restored), std::vector<std::uint32_t>{0});
-  EXPECT_EQ(ValuesOf(node.Read(key)), (std::vector<Bytes>{"cream", "bread"}));
+  EXPECT_EQ(ValuesOf(node.Read(key)), (std::vector<Bytes>{"bread", "cream"}));
 }
 
 }  // namespace
