@@ -45,6 +45,13 @@ class UpgradeTest : public testing::Test {
     if (loses_disk) s_.LoseDisk(process);
     s_.Restart(process);
   }
+  // Requires that the node is down.
+  void StoreMeta(ProcessId node, const Bytes& key, const Bytes& value) {
+    SimStorage& disk = s_.cluster().at(node).disk();
+    OrStop(disk.Apply({{1}, {{Column::kMeta, key, value}}}));
+    disk.Sync({1});
+    disk.Crash();
+  }
   const local::FormatGossip& Gossip(ProcessId process) { return s_.cluster().formats(process); }
   BatchId LastWriteOf(ProcessId node) { return s_.cluster().at(node).disk().applied(); }
   // The formats that are in force at the nodes of these regions.
@@ -76,6 +83,10 @@ TEST_F(UpgradeTest, AStoppedSystemOpensAsFormat3AndKeepsItsEpoch) {
 
 TEST_F(UpgradeTest, ADeadNodeHoldsNobodyUpAndFollowsLater) {
   Stop({1, 2, 3});
+  // A disk that has run has a mark. Without one, its node would wait to be filled.
+  for (const std::uint32_t node : {1U, 2U, 3U}) {
+    StoreMeta(Scenario::Node(1, node), "mark", EncodeVersioned(1, std::uint64_t{1}));
+  }
   Start({1, 2, 3}, kFirst);
   s_.RunFor(seconds(12));
   EXPECT_THAT(Formats({2, 3}), Each(kNewestFormat));
@@ -106,8 +117,15 @@ TEST_F(UpgradeTest, AnEmptyDiskBesideFormat2GivesUpToo) {
 TEST_F(UpgradeTest, ARegionWaitsUntilTheOthersHaveStopped) {
   Stop({1});
   Start({1});
-  s_.RunFor(seconds(20));
-  EXPECT_TRUE(Gossip(Scenario::Gateway(1, 1)).HasGivenUp());
+  // The simulator's gateways of the earlier release send nothing by themselves.
+  const ProcessId gateway = Scenario::Gateway(1, 1);
+  const Bytes word = Pack(local::FormatNotice{kOldestFormat, false});
+  for (int second = 0; second < 20; ++second) {
+    s_.cluster().at(gateway).Deliver(
+        {Scenario::Gateway(2, 1), gateway, word, 1, kFormatProtocol - 1});
+    s_.RunFor(seconds(1));
+  }
+  EXPECT_TRUE(Gossip(gateway).HasGivenUp());
   EXPECT_THAT(s_.Get(kFirst, "milk").message, HasSubstr("stop all processes"));
   EXPECT_EQ(LastWriteOf(kFirst), BatchId{});
   Stop({2, 3});
@@ -139,10 +157,7 @@ TEST_F(UpgradeTest, AnOpenVoteOfASlotIsWritten) {
   AppendBigEndian(name, slot.slot);
   Stop({1, 2, 3});
   for (const std::uint32_t node : {2U, 3U}) {
-    SimStorage& disk = s_.cluster().at(Scenario::Node(1, node)).disk();
-    OrStop(disk.Apply({{1}, {{Column::kMeta, name, EncodeVersioned(1, vote)}}}));
-    disk.Sync({1});
-    disk.Crash();
+    StoreMeta(Scenario::Node(1, node), name, EncodeVersioned(1, vote));
   }
   Start({1, 2, 3});
   s_.RunFor(seconds(15));
