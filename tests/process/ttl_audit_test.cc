@@ -57,6 +57,7 @@ TEST_F(TtlAuditProcessTest, LostLoginsAreRepaired) {
   ASSERT_EQ(cluster_.Meridian({"dev", "down"}).code, 0);
   EraseInEurope(10);
   ASSERT_TRUE(cluster_.Up());
+  ASSERT_LE(cluster_.Meridian({"audit", "--region", "eu-west", "--rebuild"}).code, 1);
   // The standing comparison of the gateways may come first.
   Cluster::Ended run;
   ASSERT_TRUE(Eventually([&] {
