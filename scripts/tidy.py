@@ -122,6 +122,11 @@ UNTESTED_FILES = {
     "node/backup_service.cc": "tests/scenario/backup_test.cc",
     # Through their programs, and through the readers of rows.
     "node/transaction*.cc": "tests/unit/redis/transactions_test.cc",
+    "types/slot.cc": "tests/unit/redis/data_commands_test.cc",
+    "types/entry_reader.cc": "tests/unit/redis/data_commands_test.cc",
+    "types/keys/*.cc": "tests/unit/redis/in_parts_test.cc",
+    "api/program.cc": "tests/unit/redis/scripts_test.cc",
+    "api/typed_steps.cc": "tests/unit/redis/typed_steps_test.cc",
     # Through conversations with a whole node.
     "redis/*.cc": "tests/unit/redis/data_commands_test.cc",
 }
@@ -321,8 +326,31 @@ def command_names(file):
                                                        "table a flag, or a handler of its own")
 
 
+CONTINUATION = re.compile(r"(?:\.|->)(?:Ask\s*\(|(?:then|asked|answers)\b)|\bThen\b")
+HANDLER_HEAD = re.compile(r"\b(?:Slot|OpenKey)&")
+BEYOND_A_HANDLER = re.compile(r"\bapi::\w+|\b(?:Call|function)\b")
+# They carry the requests of jobs to the node, and the answers back.
+JOB_DRIVERS = ("src/redis/call.", "src/redis/conversation.")
+
+
+def straight_handlers(file):
+    """A command is one synchronous function of its words and a slot. Only jobs wait for answers."""
+    if not file.path.startswith(("src/redis/", "src/types/keys/")):
+        return
+    if file.path.startswith(("src/redis/jobs/", *JOB_DRIVERS)):
+        return
+    for match in CONTINUATION.finditer(file.code):
+        yield file.at(file.line_of(match.start()), "a continuation: a handler reads and writes its "
+                                                   "Slot at once; a job belongs in src/redis/jobs")
+    for start, end in functions(file.code):
+        if HANDLER_HEAD.search(file.code, start, file.code.index("{", start)):
+            for match in BEYOND_A_HANDLER.finditer(file.code, start, end):
+                yield file.at(file.line_of(match.start()), f"{match.group()}: a handler knows only its "
+                                                           "words, its Slot and its Reply")
+
+
 FILE_RULES = [file_size, line_length, function_size, header_comment, split_words, layers,
-              restricted_includes, banned_calls, storage_calls, command_names]
+              restricted_includes, banned_calls, storage_calls, command_names, straight_handlers]
 
 
 # ---- rules on the whole tree

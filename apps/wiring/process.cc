@@ -57,7 +57,6 @@ std::vector<redis::Database> DatabasesIn(const topology::Ring& ring) {
     if (space == nullptr || !ServesRedis(*space)) continue;
     databases.back() = {space->name,
                         space->placement.value,
-                        true,
                         space->linearizable,
                         space->allow_flush,
                         space->write_level == topology::WriteLevel::kGlobalQuorum,

@@ -4,7 +4,6 @@
 
 #pragma once
 
-#include "api/transaction.h"
 #include "base/disk_room.h"
 #include "base/ids.h"
 #include "local/collection/dead_nodes.h"
@@ -25,6 +24,7 @@
 #include "local/transfer/partition_receiver.h"
 #include "node/loading_options.h"
 #include "topology/topology.h"
+#include "types/interpreter.h"
 
 namespace meridian::node {
 
@@ -58,7 +58,7 @@ struct RingNodeOptions {
   std::size_t noted_dots_max = 0;  // See PartitionLog::SetNotedDotsMax.
   Duration line_beat = std::chrono::seconds(15);
   local::OrderingOptions batches;
-  api::Interpreter interpreter;  // of transactions; empty: they are refused
+  types::Interpreter interpreter;  // of transactions; empty: they are refused
   Duration timeout_default = std::chrono::seconds(2);
   // What a session has seen elsewhere may take some seconds to arrive.
   Duration session_timeout_default = std::chrono::seconds(5);

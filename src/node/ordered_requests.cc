@@ -15,7 +15,7 @@ std::optional<api::ClientAnswer> OrderedRequests::Start(Moment now, std::uint64_
     return Refused(api::Status::kBadRequest, "this node runs no transactions");
   }
   local::BatchOrder order = transact != nullptr ? OrderOf(std::move(*transact), request.row, ring_,
-                                                          signer_, options_, ordering_.minter())
+                                                          options_, ordering_.minter())
                                                 : OrderOfWrite(now, id, std::move(request));
   order.ticket = {id};
   order.timeout = deadline - now.monotonic;

@@ -1,17 +1,16 @@
 #include "node/transaction_rows.h"
 
-#include "api/command.h"
+#include <algorithm>
+#include <utility>
 
 namespace meridian::node {
 namespace {
 
-constexpr std::size_t kTransactionRowsMax = 20'000;
-
-constexpr std::size_t kTransactionWorkMax = 500'000;  // the node does nothing else meanwhile
-constexpr std::size_t kLookupsPerRowVisited = 8;
-
-constexpr std::uint32_t kFirstElements = 8;
+constexpr std::size_t kFirstElements = 8;
 constexpr std::size_t kRowsAtOnceMax = 1024;
+constexpr std::size_t kStorageKeyOverhead = 14;
+constexpr ByteView kFirstElement{"\0", 1};
+constexpr ByteView kEndOfElements = "\xff";
 
 std::size_t ValueBytesIn(const crdt::Row& row) {
   std::size_t bytes = 0;
@@ -21,121 +20,184 @@ std::size_t ValueBytesIn(const crdt::Row& row) {
 
 }  // namespace
 
-bool TransactionRows::IsOverworked() const {
-  return work_ + lookups_ / kLookupsPerRowVisited > kTransactionWorkMax;
+TransactionRows::TransactionRows(TransactionRun& run, ByteView name, bool is_readable)
+    : run_(run),
+      key_{run.space.placement, run.space.id, Bytes(name), {}},
+      knows_value_(!is_readable),
+      known_first_(is_readable ? ByteView() : kEndOfElements) {}
+
+ByteView TransactionRows::KnownUntil(ByteView from) const {
+  if (from.empty() && !knows_value_) return from;
+  from = std::max({from, kFirstElement, ByteView(known_first_)});
+  const auto after = known_.upper_bound(from);
+  return after == known_.begin() ? from : std::max(from, ByteView(std::prev(after)->second));
 }
 
-void TransactionRows::CountRead(const Bytes& storage_key, const crdt::Row& row) {
-  bytes_read_ += storage_key.size() + ValueBytesIn(row);
-  is_full_ = ++rows_read_ > kTransactionRowsMax || bytes_read_ > api::Transact::kBytesMax;
+void TransactionRows::Cover(Bytes from, Bytes to) {
+  auto at = known_.upper_bound(from);
+  if (at != known_.begin() && std::prev(at)->second >= from) from = (--at)->first;
+  for (; at != known_.end() && at->first <= to; at = known_.erase(at))
+    to = std::max(to, at->second);
+  known_.emplace(std::move(from), std::move(to));
+}
+
+void TransactionRows::CountRead(ByteView element, const crdt::Row& row) {
+  ++run_.usage.rows_read;
+  run_.usage.bytes_read +=
+      kStorageKeyOverhead + key_.key.size() + element.size() + ValueBytesIn(row);
+}
+
+bool TransactionRows::CountVisit(const crdt::Row& row) {
+  run_.usage.work += 1 + ValueBytesIn(row) / 1024;
+  return !run_.usage.IsOverworked();
+}
+
+void TransactionRows::LoadRow(ByteView element) {
+  crdt::Row row =
+      element.empty() ? run_.copy.Find(key_) : run_.copy.Find(key_.With(Bytes(element)));
+  if (row == crdt::Row{}) return;
+  const auto [at, is_new] = rows_.try_emplace(Bytes(element), std::move(row));
+  if (is_new) CountRead(element, at->second);
+}
+
+// Returns where the rest of the range begins.
+Bytes TransactionRows::LoadRange(ByteView from, ByteView to, std::size_t rows_max) {
+  local::OrderRange range{crdt::StorageKey(key_), {}, static_cast<std::uint32_t>(rows_max)};
+  const std::size_t prefix = range.from.size();
+  range.to.append(range.from).append(to);
+  range.from += from;
+  std::map<Bytes, crdt::Row> read;
+  Bytes until = run_.copy.Read(range, read);
+  while (!read.empty()) {
+    auto node = read.extract(read.begin());
+    node.key().erase(0, prefix);
+    const auto added = rows_.insert(std::move(node));
+    if (added.inserted) CountRead(added.position->first, added.position->second);
+  }
+  until.erase(0, prefix);
+  return until;
 }
 
 // Most keys have few rows, and a command looks for each type. So one read takes the first elements
 // of all types, and it usually finds that there are no more.
-bool TransactionRows::Load(const crdt::RowKey& key, const Bytes& from, const Bytes& to) {
-  if (copy_ == nullptr || is_full_) return false;
-  const ByteView element = crdt::ElementOf(from);
-  const bool is_one_row = element == key.element && to == from + '\0';
-  std::map<Bytes, crdt::Row> read;
-  if (!element.empty() && opened_.insert(key.key).second) {
-    const Bytes start = from.substr(0, from.size() - element.size());
-    told_.Cover(start + '\0', copy_->Read({start + '\0', start + '\xff', kFirstElements}, read));
-  } else if (is_one_row || element.empty()) {
-    crdt::Row row = copy_->Find(key.With(Bytes(element)));
-    if (row != crdt::Row{}) read.emplace(from, std::move(row));
-    told_.Cover(from, from + '\0');
-  } else {
-    const auto rows_max = std::clamp<std::size_t>(rows_.size(), kFirstElements, kRowsAtOnceMax);
-    told_.Cover(from, copy_->Read({from, to, static_cast<std::uint32_t>(rows_max)}, read));
+bool TransactionRows::Load(ByteView from, ByteView to) {
+  if (!run_.usage.MayRead()) {
+    run_.usage.has_missed = true;
+    return false;
   }
-  for (auto& [storage_key, row] : read) {
-    const auto [at, is_new] = rows_.try_emplace(storage_key, std::move(row));
-    if (is_new) CountRead(at->first, at->second);
+  if (from.empty()) {
+    LoadRow(from);
+    knows_value_ = true;
+  } else if (known_first_.empty()) {
+    known_first_ = LoadRange(kFirstElement, kEndOfElements, kFirstElements);
+  } else if (to.size() == from.size() + 1 && to.back() == '\0' && to.starts_with(from)) {
+    LoadRow(from);
+    Cover(Bytes(from), Bytes(to));
+  } else {
+    const std::size_t rows_max = std::clamp(rows_.size(), kFirstElements, kRowsAtOnceMax);
+    Cover(Bytes(from), LoadRange(from, to, rows_max));
   }
   return true;
 }
 
-void TransactionRows::Scan(const crdt::RowKey& from, const Bytes& to, const Visitor& visit) {
-  ++lookups_;
-  if (IsOverworked()) return;
-  Bytes next = StorageKey(from);
-  const Bytes end = next.substr(0, next.size() - from.element.size()) + to;
+void TransactionRows::Scan(ByteView from, ByteView to, RowVisit visit) {
+  ++run_.usage.lookups;
+  if (run_.usage.IsOverworked()) return;
+  Bytes next;
   do {
-    Bytes known = std::min(end, told_.KnownUntil(next));
-    for (auto at = rows_.lower_bound(next); at != rows_.end() && at->first < known; ++at) {
-      work_ += 1 + ValueBytesIn(at->second) / 1024;
-      if (IsOverworked()) return;
-      if (!visit(crdt::ElementOf(at->first), at->second)) return;
+    // A visitor may read more, which changes what is known.
+    const ByteView until = KnownUntil(from);
+    const bool is_last = until >= to;
+    Bytes known(is_last ? ByteView() : until);
+    const ByteView end = is_last ? to : ByteView(known);
+    for (auto at = rows_.lower_bound(from); at != rows_.end() && at->first < end; ++at) {
+      if (!CountVisit(at->second) || !visit(at->first, at->second)) return;
     }
-    if (known >= end) return;
+    if (is_last) return;
     next = std::move(known);
-  } while (Load(from, next, end));
-  missed_[next] = std::max(missed_[next], end);
+    from = next;
+  } while (Load(from, to));
 }
 
-void TransactionRows::ScanKnown(const crdt::RowKey& from, const Bytes& to, const Visitor& visit) {
-  const Bytes end = StorageKey(from.With(to));
-  for (auto at = rows_.lower_bound(StorageKey(from)); at != rows_.end() && at->first < end; ++at) {
-    ++work_;
-    if (IsOverworked() || !visit(crdt::ElementOf(at->first), at->second)) return;
+void TransactionRows::ScanKnown(ByteView from, ByteView to, RowVisit visit) {
+  for (auto at = rows_.lower_bound(from); at != rows_.end() && at->first < to; ++at) {
+    ++run_.usage.work;
+    if (run_.usage.IsOverworked() || !visit(at->first, at->second)) return;
   }
 }
 
-crdt::Row TransactionRows::Find(const crdt::RowKey& key) {
-  crdt::Row found;
-  Scan(key, key.element + '\0', [&](ByteView, const crdt::Row& row) {
-    found = row;
+bool TransactionRows::HasAny(ByteView from, ByteView to) {
+  bool has = false;
+  Scan(from, to, [&](ByteView, const crdt::Row&) {
+    has = true;
     return false;
   });
-  return found;
+  return has;
 }
 
-void TransactionRows::Write(const crdt::RowKey& key, crdt::Version version) {
-  crdt::Row before = Find(key);
-  const std::size_t bytes_before = ValueBytesIn(before);
-  crdt::Row& row = rows_[StorageKey(key)];
-  const bool keeps_values = version.is_header && key.element.empty();
+const crdt::Row& TransactionRows::Find(ByteView element) {
+  static const crdt::Row kNoRow;
+  ++run_.usage.lookups;
+  auto at = rows_.find(element);
+  while (at == rows_.end()) {
+    if (KnownUntil(element) > element || run_.usage.IsOverworked()) return kNoRow;
+    if (!Load(element, Bytes(element) + '\0')) return kNoRow;
+    at = rows_.find(element);
+  }
+  return CountVisit(at->second) ? at->second : kNoRow;
+}
+
+const types::KeyView& TransactionRows::ViewOf(crdt::Kind kind) {
+  if (!view_) view_ = std::make_unique<types::KeyView>(run_.space.policy, run_.now_ms());
+  if (!std::exchange(knows_header_[static_cast<std::size_t>(kind)], true)) {
+    view_->SetHeader(kind, Find(crdt::LifeElement(kind)));
+  }
+  return *view_;
+}
+
+void TransactionRows::Write(ByteView element, crdt::Version version) {
+  Find(element);
+  TransactionUsage& usage = run_.usage;
+  crdt::Row& row = rows_.try_emplace(Bytes(element)).first->second;
+  const bool keeps_values = version.is_header && element.empty();
+  const auto [before, is_first] = before_.try_emplace(Bytes(element));
+  if (is_first) {
+    before->second = {row.context, keeps_values ? row.versions : std::exchange(row.versions, {})};
+    ++usage.rows_written;
+    usage.bytes_written += key_.key.size() + element.size();
+  } else {
+    usage.bytes_written -= ValueBytesIn(row);
+  }
   std::erase_if(row.versions, [&](const auto& one) { return !keeps_values || one.is_header; });
   row.versions.insert(row.versions.begin(), std::move(version));
-  written_bytes_ += ValueBytesIn(row);
-  if (written_.try_emplace(key, std::move(before)).second) {
-    written_bytes_ += key.key.size() + key.element.size();
-  } else if (!HasMissed()) {
-    written_bytes_ -= bytes_before;
+  usage.bytes_written += ValueBytesIn(row);
+  if (const std::optional<crdt::Kind> kind = crdt::KindOfLife(element)) {
+    knows_header_[static_cast<std::size_t>(*kind)] = false;
   }
 }
 
-std::optional<crdt::Version> TransactionRows::OwnVersionOf(const crdt::RowKey& key) const {
-  if (!written_.contains(key)) return std::nullopt;
-  return rows_.at(StorageKey(key)).versions.front();
+const crdt::Version* TransactionRows::OwnVersionOf(ByteView element) const {
+  return before_.contains(element) ? &rows_.find(element)->second.versions.front() : nullptr;
 }
 
-std::vector<Bytes> TransactionRows::WrittenIn(const crdt::RowKey& from, const Bytes& to) const {
+std::vector<Bytes> TransactionRows::WrittenOf(crdt::Kind kind) const {
   std::vector<Bytes> elements;
-  const crdt::RowKey end = from.With(to);
-  for (auto at = written_.lower_bound(from); at != written_.end() && at->first < end; ++at) {
-    elements.push_back(at->first.element);
+  const auto end = before_.lower_bound(crdt::EndOf(kind));
+  for (auto at = before_.lower_bound(crdt::FirstOf(kind)); at != end; ++at) {
+    elements.push_back(at->first);
   }
   return elements;
 }
 
-bool TransactionRows::IsTooLarge() const {
-  if (IsOverworked()) return true;
-  if (std::max(written_.size(), missed_.size()) > kTransactionRowsMax) return true;
-  return written_bytes_ > api::Transact::kBytesMax || (HasMissed() && is_full_);
-}
-
-local::RangeDecision TransactionRows::Decision(bool writes) const {
-  local::RangeDecision decided;
-  if (IsTooLarge() || HasMissed() || !writes) return decided;
-  for (const auto& [key, before] : written_) {
-    const crdt::Version& version = rows_.at(StorageKey(key)).versions.front();
-    decided.decision.writes.push_back({decided.keys.size(), version.value, version.expires_ms,
-                                       version.stamp, version.lineage, version.is_header});
-    decided.keys.push_back(key);
-    decided.before.push_back(before);
+void TransactionRows::MoveWritesTo(local::RangeDecision& decided) {
+  for (auto& [element, before] : before_) {
+    crdt::Version& version = rows_.at(element).versions.front();
+    decided.decision.writes.push_back({decided.keys.size(), std::move(version.value),
+                                       version.expires_ms, version.stamp, version.lineage,
+                                       version.is_header});
+    decided.keys.push_back(key_.With(element));
+    decided.before.push_back(std::move(before));
   }
-  return decided;
 }
 
 }  // namespace meridian::node

@@ -1,67 +1,89 @@
-// The rows that one run of a transaction reads and writes, with its own writes on top.
+// The rows of one key in one run of a transaction, with the run's own writes on top.
 //
-//     rows.Find(key)        at a sequencer, the row is read from its copy when it is first needed
-//     rows.Decision(...)    the writes
+//     rows.Find(element)           the row is read from the sequencer's copy when it is first
+//     needed rows.MoveWritesTo(decided)   at the end
 
 #pragma once
 
-#include <functional>
 #include <map>
-#include <set>
-#include <utility>
+#include <memory>
+#include <vector>
 
 #include "local/ordered/ordered_batch.h"
-#include "local/ordered/range_rows.h"
-#include "local/replica/local_rows.h"
+#include "node/transaction_run.h"
+#include "types/key_view.h"
 
 namespace meridian::node {
 
-class TransactionRows {
+// Refers to a function that takes a row and returns whether it wants the next. Unlike a
+// std::function it never allocates, so it is only for parameters.
+class RowVisit {
  public:
-  // `copy` outlives this.
-  explicit TransactionRows(local::LocalRows& copy) : copy_(&copy) {}
+  template <class Function>
+  RowVisit(const Function& function)
+      : function_(&function), call_([](const void* given, ByteView element, const crdt::Row& row) {
+          return (*static_cast<const Function*>(given))(element, row);
+        }) {}
 
-  // The rows of the key from its element on, before `to`, for as long as `visit` returns true.
-  using Visitor = std::function<bool(ByteView element, const crdt::Row& row)>;
-  void Scan(const crdt::RowKey& from, const Bytes& to, const Visitor& visit);
-  // The same for those of the rows that this run has read or written already.
-  void ScanKnown(const crdt::RowKey& from, const Bytes& to, const Visitor& visit);
-  crdt::Row Find(const crdt::RowKey& key);
-  // Replaces all versions of the row, or beside a value only the headers. The row may be the one
-  // that is being visited. The version has no dot until the decision is minted.
-  void Write(const crdt::RowKey& key, crdt::Version version);
-  // Returns the version that this run has written to the row, if any.
-  std::optional<crdt::Version> OwnVersionOf(const crdt::RowKey& key) const;
-  // Returns the elements of the key, from its own on and before `to`, that this run has written.
-  std::vector<Bytes> WrittenIn(const crdt::RowKey& from, const Bytes& to) const;
-
-  // It is null in format 2.
-  local::LocalRows* copy() const { return copy_; }
-  // Counts rows that were read elsewhere toward the limit.
-  void CountWork(std::size_t rows) { work_ += rows; }
-  bool HasMissed() const { return !missed_.empty(); }
-  // Whether more is needed, or was written, than one transaction may.
-  bool IsTooLarge() const;
-  local::RangeDecision Decision(bool writes) const;
+  bool operator()(ByteView element, const crdt::Row& row) const {
+    return call_(function_, element, row);
+  }
 
  private:
-  // Reads from the copy what follows `from`, a storage key of `key`. False if it may not.
-  bool Load(const crdt::RowKey& key, const Bytes& from, const Bytes& to);
-  bool IsOverworked() const;
-  void CountRead(const Bytes& storage_key, const crdt::Row& row);
+  const void* function_;
+  bool (*call_)(const void*, ByteView, const crdt::Row&);
+};
 
-  local::LocalRows* copy_ = nullptr;
-  local::RangeRows told_;   // which ranges `rows_` has in full
-  std::set<Bytes> opened_;  // the keys whose first elements have been read
-  std::size_t rows_read_ = 0;
-  std::size_t bytes_read_ = 0;
-  std::map<Bytes, crdt::Row> rows_;
-  std::size_t work_ = 0;     // rows that were visited; a large one counts for more
-  std::size_t lookups_ = 0;  // A command makes dozens, most of which find nothing.
-  bool is_full_ = false;     // no more may be read
-  std::map<crdt::RowKey, crdt::Row> written_;  // with what each was before
-  std::size_t written_bytes_ = 0;
-  std::map<Bytes, Bytes> missed_;  // from, to
+class TransactionRows {
+ public:
+  // `run` outlives this. A key that is not `is_readable` has no rows.
+  TransactionRows(TransactionRun& run, ByteView name, bool is_readable);
+
+  TransactionRun& run() const { return run_; }
+  const crdt::RowKey& key() const { return key_; }
+
+  // Visits the rows from `from` on and before `to`.
+  void Scan(ByteView from, ByteView to, RowVisit visit);
+  // The same for those that this run has read or written already.
+  void ScanKnown(ByteView from, ByteView to, RowVisit visit);
+  bool HasAny(ByteView from, ByteView to);
+  // The row changes when it is written.
+  const crdt::Row& Find(ByteView element);
+  // The view holds the header of this counter or collection as it is now.
+  const types::KeyView& ViewOf(crdt::Kind kind);
+
+  // Replaces all versions of the row, or beside a value only the headers. The row may be the one
+  // that is being visited. The version has no dot until the decision is minted.
+  void Write(ByteView element, crdt::Version version);
+  // Returns the version that this run has written to the row, or null.
+  const crdt::Version* OwnVersionOf(ByteView element) const;
+  // Returns the elements of the kind that this run has written.
+  std::vector<Bytes> WrittenOf(crdt::Kind kind) const;
+  void MoveWritesTo(local::RangeDecision& decided);
+
+ private:
+  using RowMap = std::map<Bytes, crdt::Row, std::less<>>;
+
+  // Returns the first element from this one on of which it is not known whether it has a row.
+  ByteView KnownUntil(ByteView from) const;
+  void Cover(Bytes from, Bytes to);
+  // These three read from the copy. The first reads some of the range, unless the run may not.
+  bool Load(ByteView from, ByteView to);
+  void LoadRow(ByteView element);
+  Bytes LoadRange(ByteView from, ByteView to, std::size_t rows_max);
+  void CountRead(ByteView element, const crdt::Row& row);
+  // Returns false if the run is overworked.
+  bool CountVisit(const crdt::Row& row);
+
+  TransactionRun& run_;
+  crdt::RowKey key_;
+  RowMap rows_;
+  RowMap before_;  // This has each row that was written, as it was before.
+  bool knows_value_ = false;
+  Bytes known_first_;  // All elements before this one are known. It is empty until they are read.
+  std::map<Bytes, Bytes, std::less<>> known_;  // These further ranges do not touch each other.
+  std::unique_ptr<types::KeyView> view_;
+  std::array<bool, crdt::kKindCount> knows_header_{};
 };
 
 }  // namespace meridian::node

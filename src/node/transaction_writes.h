@@ -1,4 +1,5 @@
-// Turns the writes of one run of a transaction into versions, by the rules of types/writes.h.
+// Turns the writes to one key in one run of a transaction into versions, by the rules of
+// types/writes.h.
 //
 // A sequencer has all that its region has acknowledged, so it knows when it creates a key. It
 // treats a key's value and its counter as one string, as Redis does.
@@ -8,8 +9,7 @@
 #include <map>
 #include <vector>
 
-#include "local/replica/minter.h"
-#include "node/transaction_keys.h"
+#include "node/transaction_tallies.h"
 #include "types/writes.h"
 
 namespace meridian::node {
@@ -18,42 +18,42 @@ class TransactionWrites {
  public:
   using Kind = crdt::Kind;
 
-  // The references must outlive this object.
-  TransactionWrites(WallTime now, const topology::Ring& ring, local::Minter& minter,
-                    crdt::Policy policy, TransactionRows& rows, TransactionKeys& keys)
-      : now_(now), ring_(ring), minter_(minter), policy_(policy), rows_(rows), keys_(keys) {}
+  // Both must outlive this object.
+  TransactionWrites(TransactionRows& rows, TransactionTallies& tallies)
+      : run_(rows.run()), rows_(rows), tallies_(tallies) {}
 
   // A field's value also replaces its counter, so the map is never empty in between.
-  void Put(const crdt::RowKey& key, Bytes value, std::uint64_t expires_ms);
-  // This deletes one row, also if it has expired, for another region may have lengthened its TTL.
-  void Delete(const crdt::RowKey& key);
+  void Put(ByteView element, Bytes value, std::uint64_t expires_ms);
+  // This deletes the value also if it has expired, for another region may have lengthened its TTL.
+  void DeleteValue();
   // `counter` is the element that its cells begin with.
-  void Increment(const crdt::RowKey& counter, std::int64_t by);
-  // Deletes the key's member or field, or else its whole kind. Returns how many were visible.
-  std::uint64_t Clear(const crdt::RowKey& key, Kind kind);
+  void Increment(const Bytes& counter, std::int64_t by);
+  // Deletes a member or field, and returns whether it was visible.
+  bool Remove(Kind kind, ByteView element);
+  // Deletes the counter or a whole collection.
+  void Clear(Kind kind);
   // Whether a delete of the whole kind would write anything.
-  bool Holds(const crdt::RowKey& key, Kind kind);
-  types::ExpiryChange Expire(const crdt::RowKey& key, Kind kind, const crdt::NewEnd& end,
-                             bool if_empty);
+  bool Holds(Kind kind);
+  types::ExpiryChange Expire(Kind kind, const crdt::NewEnd& end, bool if_empty);
 
  private:
-  crdt::Stamp StampFor(const crdt::RowKey& key, crdt::Stamp floor);
-  types::Extent ExtentForWrite(const crdt::RowKey& key, Kind kind);
-  void WriteElement(const crdt::RowKey& key, crdt::Version version);
-  void DeleteRow(const crdt::RowKey& key, const types::KeyView& view);
-  std::uint64_t DeleteRows(const crdt::RowKey& key, Kind kind, const types::ElementRange& range);
-  void DeleteKnownCells(const crdt::RowKey& key, Kind kind);
-  void SetTimer(const crdt::RowKey& key, Kind kind, const types::HeaderEdit& edit);
-  void ExpireValue(const crdt::RowKey& key, const types::Extent& extent, std::uint64_t deadline_ms);
+  // The view's header is what the value's timers say.
+  types::KeyView ViewOfValue();
+  crdt::Stamp StampFor(ByteView element, crdt::Stamp floor);
+  types::Extent ExtentForWrite(Kind kind);
+  void WriteElement(ByteView element, crdt::Version version);
+  void DeleteRow(ByteView element, const types::KeyView& view);
+  // Returns whether any of the rows was visible.
+  bool DeleteRows(Kind kind, const types::ElementRange& range);
+  void DeleteKnownCells(Kind kind);
+  void SetTimer(Kind kind, const types::HeaderEdit& edit);
+  void ExpireValue(const types::Extent& extent, std::uint64_t deadline_ms);
 
-  WallTime now_;
-  const topology::Ring& ring_;
-  local::Minter& minter_;
-  crdt::Policy policy_;
+  TransactionRun& run_;
   TransactionRows& rows_;
-  TransactionKeys& keys_;
-  // These elements were added since their key's TTL was last set.
-  std::map<std::pair<Bytes, Kind>, std::vector<Bytes>> added_;
+  TransactionTallies& tallies_;
+  // These elements were added since their kind's TTL was last set.
+  std::map<Kind, std::vector<Bytes>> added_;
 };
 
 }  // namespace meridian::node

@@ -29,8 +29,7 @@ void Call::Resume() {
 }
 
 void Call::Fail(ByteView error) {
-  reply = Reply(reply.resp());
-  reply.Error(error);
+  reply.Fail(error);
   then = nullptr;
   asked.clear();
 }
@@ -43,8 +42,7 @@ void Call::FailWith(api::ClientAnswer failure) {
 
 Call Call::Inner(std::vector<Bytes> inner_words) const {
   const RedisCommand* const inner = FindCommand(inner_words.at(0));
-  Call call{inner, std::move(inner_words), database,   client, around,
-            now,   Reply(reply.resp()),    transaction};
+  Call call{inner, std::move(inner_words), database, client, around, now, Reply(reply.resp())};
   call.number = number;
   return call;
 }

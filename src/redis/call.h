@@ -1,13 +1,8 @@
 // One command of a client of Redis while it is run: its words, what it asks of the node, its reply.
 //
-//     void Exists(Call& call) {
-//       call.Ask({call.About<api::Get>(call.words[1])}, [](Call& call) {
-//         call.reply.Integer(call.answers[0].status == api::Status::kOk ? 1 : 0);
-//       });
-//     }
-//
-// A command ends when it has returned without asking anything. What the node refuses is told to the
-// client before `then` would be called. Nothing here touches a socket or a clock.
+// Only the jobs of redis/jobs ask anything. A command ends when it has returned without asking.
+// What the node refuses is told to the client before `then` would be called. Nothing here touches a
+// socket or a clock.
 
 #pragma once
 
@@ -19,7 +14,6 @@
 
 #include "api/answer.h"
 #include "api/command.h"
-#include "api/transaction.h"
 #include "base/random.h"
 #include "redis/client.h"
 
@@ -39,9 +33,8 @@ struct Call {
   const Surroundings* around = nullptr;
   Moment now;  // of the last event
   Reply reply;
-  api::Transaction* transaction = nullptr;  // in which it runs, at the node that proposes
-  std::shared_ptr<Queued> queued;           // of EXEC and WATCH
-  bool takes_failures = false;              // `then` is called whatever the node has answered
+  std::shared_ptr<Queued> queued;  // of EXEC and WATCH
+  bool takes_failures = false;     // `then` is called whatever the node has answered
 
   // In the order of what was asked. kOk, kNotFound, kSiblings or kPreconditionFailed: the others
   // end the command.
@@ -54,26 +47,9 @@ struct Call {
     asked = std::move(commands);
     then = std::move(next);
   }
-  // A command about a key of the client's database, or an element of it.
-  template <class T>
-  T About(ByteView key, Bytes element = {}) const {
-    T about;
-    about.space = database.space;
-    about.key = key;
-    about.element = std::move(element);
-    return about;
-  }
-
-  // Whether it runs where the size and the TTL of any key are known at once.
-  bool KnowsSizes() const { return transaction != nullptr && transaction->KnowsSizes(); }
-
-  // Whether the upgrade is finalized, so that there can be sorted sets.
-  bool HasFormat3() const { return database.is_sequenced || KnowsSizes(); }
-
   // For commands that choose by chance.
   Random Dice() const {
-    const std::uint64_t seed = transaction == nullptr ? number << 40 : transaction->NextSeed();
-    return Random(seed ^ static_cast<std::uint64_t>(now.wall.time_since_epoch().count()));
+    return Random((number << 40) ^ static_cast<std::uint64_t>(now.wall.time_since_epoch().count()));
   }
   // Goes on with `answers`, or ends with the first failure among them.
   void Resume();

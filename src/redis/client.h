@@ -12,9 +12,7 @@
 #include "api/access.h"
 #include "base/result.h"
 #include "base/time.h"
-#include "redis/cpu_clock.h"
 #include "redis/reply.h"
-#include "redis/script_budget.h"
 #include "redis/user_session.h"
 
 namespace meridian::redis {
@@ -24,9 +22,7 @@ class Subscriber;
 // What SELECT chooses: a namespace in which the last write of a value is shown.
 struct Database {
   std::string space;
-  std::uint16_t placement = 0;  // where lists of its keys begin
-  // Whether commands go to their partition's sequencer. False until the upgrade is finalized.
-  bool is_sequenced = false;
+  std::uint16_t placement = 0;   // where lists of its keys begin
   bool is_linearizable = false;  // Its commands never fall back.
   bool allows_flush = false;
   bool is_global = false;  // Its writes are at global_quorum.
@@ -53,13 +49,6 @@ struct Client {
   std::optional<api::Grant> grant;  // what the token grants
   Bytes last_command;
   UserSession session;
-  ScriptBudget script_budget;  // The scripts of a transaction share it.
-  Bytes refusal;               // in a transaction: why nothing of it is written
-  bool has_run_write = false;  // A write command has run in the transaction.
-  // Scripts publish only after their transaction is committed (program.h).
-  bool may_publish = false;
-  std::vector<Bytes> held_messages;
-  std::size_t held_bytes = 0;
   Subscriber* subscriber = nullptr;  // who is told what is published; null: nobody can be
 };
 
@@ -98,7 +87,6 @@ struct Surroundings {
   std::string node;  // its name
   std::uint16_t port = 0;
   Instant started;
-  CpuClock cpu_clock = StoppedClock;
 
   std::string WhyLoading() const { return why_loading ? why_loading() : std::string(); }
 };

@@ -55,7 +55,7 @@ std::vector<RedisCommand> TableOfCommands() {
 constexpr std::size_t kWordShown = 128;
 
 // Word for word as Redis says it: clients look for this.
-std::string UnknownCommand(const std::vector<Bytes>& words) {
+std::string UnknownCommand(Words words) {
   std::string arguments;
   for (std::size_t i = 1; i < words.size() && arguments.size() < kWordShown; ++i) {
     arguments += '\'' + words[i].substr(0, kWordShown - arguments.size()) + "' ";
@@ -92,13 +92,13 @@ std::optional<ByteView> WhyNotOffered(ByteView name) {
   return at == std::end(kNotOffered) ? std::nullopt : std::optional(at->why);
 }
 
-std::vector<ByteView> KeysOf(const RedisCommand& command, const std::vector<Bytes>& words) {
+std::vector<ByteView> KeysOf(const RedisCommand& command, Words words) {
   std::vector<ByteView> keys;
   if (command.first_key == 0) return keys;
   const auto size = static_cast<int>(words.size());
   int last = command.last_key < 0 ? size + command.last_key : command.last_key;
   if (command.last_key == 0) {
-    const auto count = IntegerIn(words.at(static_cast<std::size_t>(command.first_key - 1)));
+    const auto count = IntegerIn(words[static_cast<std::size_t>(command.first_key - 1)]);
     if (!count || *count < 0 || *count > size - command.first_key) return keys;
     last = command.first_key - 1 + static_cast<int>(*count);
     if (command.Has(kStores)) keys.emplace_back(words[1]);
@@ -114,15 +114,13 @@ bool SuitsArity(const RedisCommand& command, std::size_t words) {
   return command.arity < 0 ? count >= -command.arity : count == command.arity;
 }
 
-std::string ObjectionToWords(const RedisCommand* command, const std::vector<Bytes>& words) {
+std::string ObjectionToWords(const RedisCommand* command, Words words) {
   if (command == nullptr) {
     const auto why = WhyNotOffered(words[0]);
     return why ? "ERR " + Upper(words[0]) + " is not offered: " + std::string(*why)
                : UnknownCommand(words);
   }
-  if (!SuitsArity(*command, words.size())) {
-    return "ERR wrong number of arguments for '" + std::string(command->name) + "' command";
-  }
+  if (!SuitsArity(*command, words.size())) return WrongArityOf(words);
   // Each member or field becomes a request that repeats the key.
   if (command->last_key == 1 && words[1].size() * words.size() > 64 << 20)
     return "ERR the key is too long";

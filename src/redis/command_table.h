@@ -15,6 +15,7 @@
 
 #include "base/bytes.h"
 #include "redis/call.h"
+#include "redis/handler.h"
 
 namespace meridian::redis {
 
@@ -44,11 +45,12 @@ enum Flag : Flags {
   kShardChannel = 1U << 11,
 
   kUnsequenced = 1U << 12,      // It makes its own steps, or lives outside of transactions.
-  kMayFallBack = 1U << 13,      // Without a majority, quorum requests may do its work.
+  kMayFallBack = 1U << 13,      // Without a majority, its rows may come from quorum requests.
   kTakesConditions = 1U << 14,  // Options of SET can make it read, and then it cannot fall back.
   kSplitsBySlot = 1U << 15,     // It treats each key by itself.
   kRepliesPerKey = 1U << 16,
-  kStores = 1U << 17,  // Its first word is a key that gets the result.
+  kStores = 1U << 17,   // Its first word is a key that gets the result.
+  kOneStep = 1U << 18,  // It must be atomic, so it is refused where it would run in parts.
 };
 
 // What a command does to its connection's transaction.
@@ -62,6 +64,18 @@ enum class MultiRole : std::uint8_t {
   kReset
 };
 
+// How a command is run. One on keys has a handler. Any other begins with its call, as does a job
+// (redis/jobs); if that has a handler too, transactions and scripts use the handler.
+struct Runner {
+  using Start = void (*)(Call&);
+
+  constexpr Runner(Handler handler) : handle(handler) {}
+  constexpr Runner(Start job, Handler handler = nullptr) : start(job), handle(handler) {}
+
+  Start start = nullptr;
+  Handler handle = nullptr;
+};
+
 struct RedisCommand {
   bool Has(Flag flag) const { return (flags & flag) != 0; }
 
@@ -73,7 +87,7 @@ struct RedisCommand {
   int first_key;
   int last_key;
   int key_step;
-  void (*run)(Call&);
+  Runner run;
   std::string_view group;    // as Redis has it: "string", "hash"
   std::string_view summary;  // for COMMAND DOCS
   std::string_view differs;  // from Redis, for people; empty: it does not
@@ -94,12 +108,12 @@ std::span<const NotOffered> CommandsNotOffered();
 std::optional<std::string_view> WhyNotOffered(ByteView name);
 
 // Why these words are no command, as a reply; empty: they are. `command`: found by the first.
-std::string ObjectionToWords(const RedisCommand* command, const std::vector<Bytes>& words);
+std::string ObjectionToWords(const RedisCommand* command, Words words);
 // `words` counts the command's name too.
 bool SuitsArity(const RedisCommand& command, std::size_t words);
 
 // The keys that a command names.
-std::vector<ByteView> KeysOf(const RedisCommand& command, const std::vector<Bytes>& words);
+std::vector<ByteView> KeysOf(const RedisCommand& command, Words words);
 
 std::span<const RedisCommand> ClusterCommands();
 std::span<const RedisCommand> ConnectionCommands();

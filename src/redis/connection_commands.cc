@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "redis/command_table.h"
-#include "redis/lookups.h"
 #include "redis/server_facts.h"
 #include "redis/subscriptions.h"
 #include "redis/text.h"

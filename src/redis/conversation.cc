@@ -6,7 +6,7 @@
 #include "api/admin_event.h"
 #include "api/perhaps_done.h"
 #include "base/cluster_slot.h"
-#include "redis/dispatch.h"
+#include "redis/jobs/dispatch.h"
 #include "redis/server_facts.h"
 #include "redis/text.h"
 
@@ -22,26 +22,23 @@ bool NeedsLoadedRegion(const RedisCommand& command) {
          (command.use != Use::kConnection && command.use != Use::kNoKeys);
 }
 
-// What a client reads after WATCH must not be older than what is watched. At a sequencer, reads
-// keep their order too.
+// What a client reads after WATCH must not be older than what is watched.
 Use UseOf(const Call& call) {
   if (call.queued) {
     return call.command->multi_role == MultiRole::kWatch ? Use::kAllKeys : call.queued->use();
   }
-  const Use use = call.command->use;
   if (call.command->Has(kMayCountKeys) && InfoCountsKeys(call.words)) return Use::kAllKeys;
-  return use == Use::kReads && call.database.is_sequenced ? Use::kWrites : use;
+  return call.command->use;
 }
 
 // Within what a connection's commands keep their order: a slot, or all of a linearizable namespace.
-// Until the upgrade is finalized, it is a key.
 std::vector<Bytes> LanesOf(const Call& call) {
   const Database& database = call.database;
   std::vector<Bytes> lanes;
   for (const ByteView key : call.queued ? call.queued->Keys() : KeysOf(*call.command, call.words)) {
     lanes.push_back(database.space + '/');
     if (database.is_linearizable) break;
-    lanes.back() += database.is_sequenced ? std::to_string(SlotOf(key)) : Bytes(key);
+    lanes.back() += std::to_string(SlotOf(key));
   }
   return lanes;
 }
@@ -76,7 +73,6 @@ Conversation::Conversation(const Surroundings& around, Client client, RespLimits
 
 void Conversation::Receive(Moment now, ByteView bytes) {
   if (!bytes.empty()) parser_.Append(bytes);
-  // In this order, a region that has just ended loading is never seen with its former format.
   why_loading_ = around_.WhyLoading();
   databases_ = around_.databases();
   RenewGrant();
@@ -165,7 +161,7 @@ void Conversation::Admit(Call& call, RespParser::Command command) {
   call.is_done = multi_.Admit(call);
   if (call.queued) waiting_bytes_ += call.queued->bytes;
   if (call.is_done || UseOf(call) != Use::kConnection) return;
-  call.command->run(call);
+  call.command->run.start(call);
   call.is_done = true;
   ends_ |= call.command->Has(kEndsConnection);
 }
@@ -221,7 +217,7 @@ void Conversation::GatherFollowers(Call& call) {
 }
 
 bool Conversation::MayWrite(const Call& call) const {
-  const api::KeyCommand write = api::WriteCommand(call.About<api::Delete>("key"));
+  const api::KeyCommand write = api::WriteCommand(api::Delete{{call.database.space, "key"}, {}});
   return client_.grant && api::ObjectionTo(*client_.grant, write).empty();
 }
 
@@ -285,13 +281,12 @@ bool Conversation::MayAsk(Call& call) const {
 }
 
 void Conversation::End(Call& call) {
-  const Use use = UseOf(call);
   std::vector<Call*> left;
   for (Call* const follower : std::exchange(call.followers, {})) {
     follower->reply.bytes().empty() ? left.push_back(follower) : Close(*follower);
   }
   Close(call);
-  if (left.empty()) return running_.GiveBack(use, call.lanes);
+  if (left.empty()) return running_.GiveBack(call.lanes);
   // The first follower that has no reply inherits the lane, and the others.
   Call& next = *left.front();
   next.lanes = std::move(call.lanes);

@@ -8,72 +8,42 @@
 #include <cstdlib>
 
 #include "redis/command_table.h"
-#include "redis/lookups.h"
-#include "redis/program.h"
-#include "redis/replacing.h"
-#include "redis/text.h"
+#include "types/keys/hash_key.h"
+#include "types/keys/string_key.h"
 
 namespace meridian::redis {
 namespace {
 
-constexpr ByteView kNoFloat = "ERR value is not a valid float";
+constexpr std::size_t kOffsetMax = std::size_t{8} << 20;  // No transaction writes more.
 
-// Replies, and returns the new value; nothing: the old one stays.
-using Edit = std::function<std::optional<Bytes>(Call&, const std::optional<Bytes>&)>;
-
-void EditString(Call& call, const Edit& edit) {
-  if (SendInOrder(call)) return;
-  LookAtOne(call, call.words[1], [edit](Call& looked, const KeyState& state) {
-    if (state.HasOnlyOther(Shape::kString)) return looked.Fail(kWrongType);
-    const std::optional<Bytes> text = edit(looked, state.text);
-    if (text) ReplaceStrings(looked, {{looked.words[1], *text}}, EndOf(state), [](Call&) {});
-  });
+void AppendText(Words words, Slot& slot, Reply& reply) {
+  std::optional<types::String> string = types::String::Open(slot, words[1]);
+  if (!string) return reply.Error(kWrongType);
+  const Bytes text = Bytes(string->text()) + words[2];
+  string->Edit(text);
+  reply.Count(text.size());
 }
 
-void EditField(Call& call, const Edit& edit) {
-  if (SendInOrder(call)) return;
-  ReadFields(call, call.words[1], {call.words[2]}, [edit](Call& read, const Texts& texts) {
-    const std::optional<Bytes> text = edit(read, texts[0]);
-    if (!text) return;
-    const Bytes field = api::FieldElement(read.words[2]);
-    std::vector<api::Command> writes;
-    if (!read.KnowsSizes())
-      writes.emplace_back(ClearOf(read, read.words[1], api::Kind::kMap, field));
-    writes.emplace_back(PutOf(read, read.words[1], field, *text));
-    read.Ask(std::move(writes), [](Call&) {});
-  });
-}
-
-void AppendText(Call& call) {
-  EditString(call, [](Call& read, const std::optional<Bytes>& before) {
-    Bytes text = before.value_or("") + read.words[2];
-    read.reply.Integer(std::ssize(text));
-    return text;
-  });
-}
-
-void SetRange(Call& call) {
-  const std::optional<std::int64_t> offset = IntegerIn(call.words[2]);
-  if (!offset) return call.Fail(kNoInteger);
-  if (*offset < 0) return call.Fail("ERR offset is out of range");
+void SetRange(Words words, Slot& slot, Reply& reply) {
+  const std::optional<std::int64_t> offset = IntegerIn(words[2]);
+  if (!offset) return reply.Error(kNoInteger);
+  if (*offset < 0) return reply.Error("ERR offset is out of range");
+  std::optional<types::String> string = types::String::Open(slot, words[1]);
+  if (!string) return reply.Error(kWrongType);
+  const Bytes& part = words[3];
+  if (part.empty()) return reply.Count(string->text().size());
   const auto at = static_cast<std::size_t>(*offset);
-  EditString(call, [at](Call& read, const std::optional<Bytes>& before) -> std::optional<Bytes> {
-    const Bytes& part = read.words[3];
-    if (!part.empty() && at > api::Transact::kBytesMax) {
-      read.Fail("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
-      return std::nullopt;
-    }
-    Bytes text = before.value_or("");
-    if (!part.empty()) {
-      text.resize(std::max(text.size(), at + part.size()));
-      part.copy(&text[at], part.size());
-    }
-    read.reply.Integer(std::ssize(text));
-    return part.empty() ? std::nullopt : std::optional(text);
-  });
+  if (at > kOffsetMax)
+    return reply.Error("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
+  Bytes text(string->text());
+  text.resize(std::max(text.size(), at + part.size()));
+  part.copy(&text[at], part.size());
+  string->Edit(text);
+  reply.Count(text.size());
 }
 
-std::optional<long double> FloatIn(const Bytes& text) {
+std::optional<long double> FloatIn(ByteView word) {
+  const Bytes text(word);
   char* end = nullptr;
   errno = 0;
   const long double number = std::strtold(text.c_str(), &end);
@@ -92,52 +62,54 @@ Bytes FloatText(long double number) {
   return text == "-0" ? "0" : text;
 }
 
-std::optional<Bytes> AddFloat(Call& call, const std::optional<Bytes>& before) {
-  const auto base = FloatIn(before.value_or("0"));
-  const auto by = FloatIn(call.words.back());
+// Replies with the sum and returns it, or replies with an error.
+std::optional<Bytes> AddFloat(const std::optional<Item>& before, ByteView amount, Reply& reply) {
+  const std::optional<long double> base = before ? FloatIn(before->text()) : 0;
+  const std::optional<long double> by = FloatIn(amount);
   if (!base || !by || !std::isfinite(*base + *by)) {
-    call.Fail(base && by ? "ERR increment would produce NaN or Infinity" : kNoFloat);
+    reply.Error(base && by ? "ERR increment would produce NaN or Infinity" : kNoFloat);
     return std::nullopt;
   }
   Bytes text = FloatText(*base + *by);
-  call.reply.Text(text);
+  reply.Text(text);
   return text;
 }
 
-void AddFloatToString(Call& call) {
-  EditString(call, AddFloat);
+void AddFloatToString(Words words, Slot& slot, Reply& reply) {
+  std::optional<types::String> string = types::String::Open(slot, words[1]);
+  if (!string) return reply.Error(kWrongType);
+  if (const auto sum = AddFloat(string->item(), words[2], reply)) string->Edit(*sum);
 }
 
-void AddFloatToField(Call& call) {
-  const std::optional<long double> by = FloatIn(call.words[3]);
-  if (!by || std::isinf(*by)) return call.Fail(by ? "ERR value is NaN or Infinity" : kNoFloat);
-  EditField(call, [](Call& read, const std::optional<Bytes>& before) -> std::optional<Bytes> {
-    if (!before || FloatIn(*before)) return AddFloat(read, before);
-    read.Fail("ERR hash value is not a float");
-    return std::nullopt;
-  });
+void AddFloatToField(Words words, Slot& slot, Reply& reply) {
+  const std::optional<long double> by = FloatIn(words[3]);
+  if (!by || std::isinf(*by)) return reply.Error(by ? "ERR value is NaN or Infinity" : kNoFloat);
+  std::optional<types::Hash> hash = types::Hash::Open(slot, words[1]);
+  if (!hash) return reply.Error(kWrongType);
+  const std::optional<Item> before = hash->Find(words[2]);
+  if (before && !FloatIn(before->text())) return reply.Error("ERR hash value is not a float");
+  if (const auto sum = AddFloat(before, words[3], reply)) hash->Set(words[2], *sum);
 }
 
-void SetFieldIfAbsent(Call& call) {
-  EditField(call, [](Call& read, const std::optional<Bytes>& before) {
-    read.reply.Integer(before ? 0 : 1);
-    return before ? std::nullopt : std::optional(read.words[3]);
-  });
+void SetFieldIfAbsent(Words words, Slot& slot, Reply& reply) {
+  std::optional<types::Hash> hash = types::Hash::Open(slot, words[1]);
+  if (!hash) return reply.Error(kWrongType);
+  reply.Flag(!hash->Find(words[2]) && hash->Set(words[2], words[3]));
 }
 
 constexpr ByteView kLastEditStays = "atomic in a region; across regions the last writer wins";
 
 constexpr RedisCommand kEditingCommands[] = {
     {"append", 3, Use::kWrites, 1, 1, 1, AppendText, "string",
-     "Appends a string to the value of a key.", kLastEditStays},
+     "Appends a string to the value of a key.", kLastEditStays, kOneStep},
     {"hincrbyfloat", 4, Use::kWrites, 1, 1, 1, AddFloatToField, "hash",
-     "Increments the floating point value of a field.", kLastEditStays},
+     "Increments the floating point value of a field.", kLastEditStays, kOneStep},
     {"hsetnx", 4, Use::kWrites, 1, 1, 1, SetFieldIfAbsent, "hash",
-     "Sets a field only when it doesn't exist.", kOneWins},
+     "Sets a field only when it doesn't exist.", kOneWins, kOneStep},
     {"incrbyfloat", 3, Use::kWrites, 1, 1, 1, AddFloatToString, "string",
-     "Increments the floating point value of a key.", kLastEditStays},
+     "Increments the floating point value of a key.", kLastEditStays, kOneStep},
     {"setrange", 4, Use::kWrites, 1, 1, 1, SetRange, "string",
-     "Overwrites a part of a string value.", kLastEditStays},
+     "Overwrites a part of a string value.", kLastEditStays, kOneStep},
 };
 
 }  // namespace

@@ -1,38 +1,30 @@
 #include "redis/expiry.h"
 
-#include "redis/lookups.h"
-#include "redis/text.h"
-
 namespace meridian::redis {
-namespace {
 
-constexpr std::int64_t kMsASecond = 1000;
-
-}  // namespace
-
-bool IsExpiry(ByteView word) {
-  return IsWord(word, "ex") || IsWord(word, "px") || IsWord(word, "exat") || IsWord(word, "pxat");
+std::optional<ExpiryUnit> ExpiryUnitIn(ByteView word) {
+  if (IsWord(word, "ex")) return ExpiryUnit::kSeconds;
+  if (IsWord(word, "px")) return ExpiryUnit::kMilliseconds;
+  if (IsWord(word, "exat")) return ExpiryUnit::kUnixSeconds;
+  if (IsWord(word, "pxat")) return ExpiryUnit::kUnixMilliseconds;
+  return std::nullopt;
 }
 
-Expiry ExpiryOf(const Call& call, ByteView unit, ByteView number, bool may_have_ended) {
-  const std::optional<std::int64_t> count = IntegerIn(number);
+Expiry ExpiryOf(Words words, std::size_t place, ExpiryUnit unit, std::uint64_t now_ms,
+                bool may_have_ended) {
+  const std::optional<std::int64_t> count = IntegerIn(words[place]);
   if (!count) return {.error = Bytes(kNoInteger)};
-  const bool is_instant = unit.size() > 2;  // EXAT, PXAT
-  const std::int64_t factor = Upper(unit)[0] == 'P' ? 1 : kMsASecond;
-  const std::int64_t from =
-      is_instant ? static_cast<std::int64_t>(EpochMilliseconds(call.now.wall)) : 0;
+  const bool is_instant = unit == ExpiryUnit::kUnixSeconds || unit == ExpiryUnit::kUnixMilliseconds;
+  const bool is_in_seconds = unit == ExpiryUnit::kSeconds || unit == ExpiryUnit::kUnixSeconds;
+  const auto now = static_cast<std::int64_t>(now_ms);
   std::int64_t ms = 0;
-  if ((*count <= 0 && !may_have_ended) || __builtin_mul_overflow(*count, factor, &ms) ||
-      (!is_instant &&
-       ms > INT64_MAX - static_cast<std::int64_t>(EpochMilliseconds(call.now.wall)))) {
-    return {.error =
-                "ERR invalid expire time in '" + std::string(call.command->name) + "' command"};
+  if ((*count <= 0 && !may_have_ended) ||
+      __builtin_mul_overflow(*count, is_in_seconds ? 1000 : 1, &ms) ||
+      (!is_instant && ms > INT64_MAX - now)) {
+    return {.error = "ERR invalid expire time in " + QuotedCommandOf(words)};
   }
   // So long ago that it could not be said in milliseconds.
-  if (__builtin_sub_overflow(ms, from, &ms)) ms = -1;
-  constexpr std::int64_t kTenYearsMs = 315'360'000'000;
-  if (ms > kTenYearsMs && !call.HasFormat3())
-    return {.error = "ERR a TTL can be at most ten years; omit it to keep the value indefinitely"};
+  if (is_instant && __builtin_sub_overflow(ms, now, &ms)) ms = -1;
   return {.in_ms = ms};
 }
 

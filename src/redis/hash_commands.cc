@@ -1,189 +1,106 @@
-// HSET, HGET and their kin: the fields of a map, each a register and a counter (redis/lookups).
+// HSET, HGET and their kin.
 
-#include <algorithm>
 #include <map>
-#include <utility>
 
 #include "redis/command_table.h"
-#include "redis/lookups.h"
-#include "redis/scanning.h"
-#include "redis/text.h"
+#include "redis/jobs/scans.h"
+#include "types/keys/hash_key.h"
 
 namespace meridian::redis {
 namespace {
 
-using Fields = std::map<Bytes, Bytes>;
+using types::Hash;
 
-std::vector<Bytes> FieldsFrom(const Call& call, std::size_t first) {
-  return {call.words.begin() + static_cast<std::ptrdiff_t>(first), call.words.end()};
-}
-
-void PutFields(Call& call, const Bytes& key, const Fields& fields, Call::Then then) {
-  std::vector<api::Command> puts;
+// Of a field that is named twice the last value counts.
+template <bool kCountsNew>
+void SetFields(Words words, Slot& slot, Reply& reply) {
+  if (words.size() % 2 != 0) return reply.Error(WrongArityOf(words));
+  std::optional<Hash> hash = Hash::Open(slot, words[1]);
+  if (!hash) return reply.Error(kWrongType);
+  std::map<ByteView, ByteView> fields;
+  for (std::size_t i = 2; i < words.size(); i += 2) fields[words[i]] = words[i + 1];
+  std::uint64_t added = 0;
   for (const auto& [field, value] : fields) {
-    api::Put put = call.About<api::Put>(key, api::FieldElement(field));
-    put.value = value;
-    puts.emplace_back(std::move(put));
+    if (hash->Set(field, value)) ++added;
   }
-  call.Ask(std::move(puts), std::move(then));
+  kCountsNew ? reply.Count(added) : reply.Ok();
 }
 
-// `then` gets how many of the fields are new. A field that was counted is cleared first: its count
-// would be added to the new value. At a sequencer the put does that.
-void WriteFields(Call& call, std::function<void(Call&, std::int64_t)> then) {
-  if (call.words.size() % 2 != 0) {
-    return call.reply.Error("ERR wrong number of arguments for '" +
-                            std::string(call.command->name) + "' command");
+void GetField(Words words, Slot& slot, Reply& reply) {
+  std::optional<Hash> hash = Hash::Open(slot, words[1]);
+  hash ? ReplyWithItem(reply, hash->Find(words[2])) : reply.Error(kWrongType);
+}
+
+void GetSomeFields(Words words, Slot& slot, Reply& reply) {
+  std::optional<Hash> hash = Hash::Open(slot, words[1]);
+  if (!hash) return reply.Error(kWrongType);
+  reply.Array(words.size() - 2);
+  std::size_t bytes = 0;
+  for (const Bytes& name : words.subspan(2)) {
+    const std::optional<Item> field = hash->Find(name);
+    if (field && !slot.MayReturn(bytes += field->text().size())) return;
+    ReplyWithItem(reply, field);
   }
-  Fields fields;
-  for (std::size_t i = 2; i < call.words.size(); i += 2) fields[call.words[i]] = call.words[i + 1];
-  const Bytes key = call.words[1];
-  std::vector<api::Command> lists;
-  for (const auto& [field, value] : fields) lists.emplace_back(FieldIn(call, key, field));
-  AskUnlessOther(call, key, Shape::kHash, std::move(lists), [=](Call& read) {
-    std::vector<api::Clear> clears;
-    auto added = static_cast<std::int64_t>(fields.size());
-    for (const api::ClientAnswer& answer : read.answers) {
-      const std::optional<api::ListedElement> held = OnlyElementIn(answer);
-      if (!held || !TextOf(*held)) continue;
-      --added;
-      if (!held->count || read.KnowsSizes()) continue;
-      clears.push_back(ClearOf(read, key, api::Kind::kMap, api::FieldElement(held->name)));
-    }
-    ClearAll(read, std::move(clears), [=](Call& cleared, const auto&) {
-      PutFields(cleared, key, fields, [=](Call& done) { then(done, added); });
-    });
-  });
 }
 
-void SetFields(Call& call) {
-  WriteFields(call, [](Call& done, std::int64_t added) { done.reply.Integer(added); });
-}
-void SetFieldsOldWay(Call& call) {
-  WriteFields(call, [](Call& done, std::int64_t) { done.reply.Ok(); });
-}
-
-void GetField(Call& call) {
-  ReadFields(call, call.words[1], {call.words[2]}, [](Call& read, const Texts& texts) {
-    texts[0] ? read.reply.Text(*texts[0]) : read.reply.Null();
-  });
-}
-
-void GetSomeFields(Call& call) {
-  ReadFields(call, call.words[1], FieldsFrom(call, 2), [](Call& read, const Texts& texts) {
-    read.reply.Array(texts.size());
-    for (const auto& text : texts) text ? read.reply.Text(*text) : read.reply.Null();
-  });
-}
-
-void HasField(Call& call) {
-  ReadFields(call, call.words[1], {call.words[2]},
-             [](Call& read, const Texts& texts) { read.reply.Integer(texts[0] ? 1 : 0); });
-}
-
-void FieldLength(Call& call) {
-  ReadFields(call, call.words[1], {call.words[2]}, [](Call& read, const Texts& texts) {
-    read.reply.Integer(texts[0] ? static_cast<std::int64_t>(texts[0]->size()) : 0);
-  });
-}
-
-void DeleteFields(Call& call) {
-  const Bytes key = call.words[1];
-  std::vector<Bytes> fields = FieldsFrom(call, 2);
-  std::ranges::sort(fields);
-  fields.erase(std::ranges::unique(fields).begin(), fields.end());
-  std::vector<api::Clear> clears;
-  for (const Bytes& field : fields) {
-    clears.push_back(ClearOf(call, key, api::Kind::kMap, api::FieldElement(field)));
-  }
-  ClearAll(call, std::move(clears), [key](Call& done, const auto& removed) {
-    ReplyWithRemoved(done, key, Shape::kHash, removed);
-  });
+void FieldLength(Words words, Slot& slot, Reply& reply) {
+  std::optional<Hash> hash = Hash::Open(slot, words[1]);
+  if (!hash) return reply.Error(kWrongType);
+  reply.Count(hash->Find(words[2]).value_or(Item{}).text().size());
 }
 
 enum class Part : std::uint8_t { kNames, kValues, kBoth };
 
-void ListFields(Call& call, Part part) {
-  CollectPages(call, call.words[1], Shape::kHash, [part](Call& read, const Elements& elements) {
-    part == Part::kBoth ? read.reply.Map(elements.size()) : read.reply.Array(elements.size());
-    for (const api::ListedElement& field : elements) {
-      if (part != Part::kValues) read.reply.Text(field.name);
-      if (part != Part::kNames) read.reply.Text(TextOf(field).value_or(Bytes()));
-    }
-  });
-}
-void AllFields(Call& call) {
-  ListFields(call, Part::kBoth);
-}
-void FieldNames(Call& call) {
-  ListFields(call, Part::kNames);
-}
-void FieldValues(Call& call) {
-  ListFields(call, Part::kValues);
-}
-void CountFields(Call& call) {
-  CountPages(call, call.words[1], Shape::kHash);
+template <Part kPart>
+void ListFields(Words words, Slot& slot, Reply& reply) {
+  std::optional<Hash> hash = Hash::Open(slot, words[1]);
+  if (!hash) return reply.Error(kWrongType);
+  const std::vector<Item> fields = hash->ReadAll();
+  kPart == Part::kBoth ? reply.Map(fields.size()) : reply.Array(fields.size());
+  for (const Item& field : fields) {
+    if (kPart != Part::kValues) reply.Text(field.name);
+    if (kPart != Part::kNames) reply.Text(field.text());
+  }
 }
 
-void IncreaseField(Call& call) {
-  const std::optional<std::int64_t> by = IntegerIn(call.words[3]);
-  if (!by) return call.reply.Error(kNoInteger);
-  const Bytes key = call.words[1];
-  const Bytes field = call.words[2];
-  AskUnlessOther(call, key, Shape::kHash, {FieldIn(call, key, field)}, [=](Call& read) {
-    const api::ListedElement held = OnlyElementIn(read.answers[0]).value_or(api::ListedElement{});
-    const Bytes base = held.values.empty() ? "0" : held.values[0];
-    if (!IntegerIn(base)) return read.reply.Error("ERR hash value is not an integer");
-    const std::optional<std::int64_t> sum = Sum(TextOf(held).value_or("0"), *by);
-    if (!sum) return read.reply.Error(kOverflow);
-    if (held.expires_in_ms != 0)
-      return read.Fail("ERR a field with a TTL of its own cannot be incremented");
-    api::Increment increment = read.About<api::Increment>(key, api::FieldElement(field));
-    increment.by = *by;
-    read.Ask({std::move(increment)}, [=](Call& done) {
-      if (!done.KnowsSizes() || ShowsSum(done.answers[0], base, *sum))
-        return ReplyWithSum(done, base);
-      PutFields(done, key, {{field, std::to_string(*sum)}},
-                [sum](Call& written) { written.reply.Integer(*sum); });
-    });
-  });
-}
-
-void ScanFields(Call& call) {
-  ScanElements(call, Shape::kHash);
+void IncreaseField(Words words, Slot& slot, Reply& reply) {
+  const std::optional<std::int64_t> by = IntegerIn(words[3]);
+  if (!by) return reply.Error(kNoInteger);
+  std::optional<Hash> hash = Hash::Open(slot, words[1]);
+  if (!hash) return reply.Error(kWrongType);
+  ReplyWithSum(reply, hash->Increase(words[2], *by), "ERR hash value is not an integer");
 }
 
 constexpr ByteView kFieldByField =
     "regions merge field by field; an update wins over a concurrent delete";
 
 constexpr RedisCommand kHashCommands[] = {
-    {"hdel", -3, Use::kWrites, 1, 1, 1, DeleteFields, "hash", "Deletes one or more fields.",
-     "a concurrent write in another region survives"},
-    {"hexists", 3, Use::kReads, 1, 1, 1, HasField, "hash", "Determines whether a field exists.", "",
-     kMayFallBack},
+    {"hdel", -3, Use::kWrites, 1, 1, 1, RemoveEntries<Shape::kHash>, "hash",
+     "Deletes one or more fields.", "a concurrent write in another region survives"},
+    {"hexists", 3, Use::kReads, 1, 1, 1, HasEntry<Shape::kHash>, "hash",
+     "Determines whether a field exists.", "", kMayFallBack},
     {"hget", 3, Use::kReads, 1, 1, 1, GetField, "hash", "Returns the value of a field.", "",
      kMayFallBack},
-    {"hgetall", 2, Use::kReads, 1, 1, 1, AllFields, "hash", "Returns all fields and values.",
-     "up to 64 MiB; sorted by field name", kMayFallBack},
+    {"hgetall", 2, Use::kReads, 1, 1, 1, ListFields<Part::kBoth>, "hash",
+     "Returns all fields and values.", "up to 64 MiB; sorted by field name", kMayFallBack},
     {"hincrby", 4, Use::kWrites, 1, 1, 1, IncreaseField, "hash",
      "Increments the integer value of a field by a number.", "increments from all regions add up"},
-    {"hkeys", 2, Use::kReads, 1, 1, 1, FieldNames, "hash", "Returns all fields.", "up to 64 MiB",
-     kMayFallBack},
-    {"hlen", 2, Use::kReads, 1, 1, 1, CountFields, "hash", "Returns the number of fields.", "",
-     kMayFallBack},
+    {"hkeys", 2, Use::kReads, 1, 1, 1, ListFields<Part::kNames>, "hash", "Returns all fields.",
+     "up to 64 MiB", kMayFallBack},
+    {"hlen", 2, Use::kReads, 1, 1, 1, CountEntries<Shape::kHash>, "hash",
+     "Returns the number of fields.", "", kMayFallBack},
     {"hmget", -3, Use::kReads, 1, 1, 1, GetSomeFields, "hash", "Returns the values of fields.", "",
      kMayFallBack},
-    {"hmset", -4, Use::kWrites, 1, 1, 1, SetFieldsOldWay, "hash", "Sets the values of fields.",
+    {"hmset", -4, Use::kWrites, 1, 1, 1, SetFields<false>, "hash", "Sets the values of fields.",
      kFieldByField},
-    {"hscan", -3, Use::kReads, 1, 1, 1, ScanFields, "hash", "Iterates over fields and values.",
-     "a cursor works on another node only for clients with write access to all namespaces",
-     kUnsequenced},
-    {"hset", -4, Use::kWrites, 1, 1, 1, SetFields, "hash", "Sets the values of fields.",
+    {"hscan", -3, Use::kReads, 1, 1, 1, kEntryScan<Shape::kHash>, "hash",
+     "Iterates over fields and values.", kCursorOfANode, kUnsequenced},
+    {"hset", -4, Use::kWrites, 1, 1, 1, SetFields<true>, "hash", "Sets the values of fields.",
      kFieldByField},
     {"hstrlen", 3, Use::kReads, 1, 1, 1, FieldLength, "hash", "Returns the length of a value.", "",
      kMayFallBack},
-    {"hvals", 2, Use::kReads, 1, 1, 1, FieldValues, "hash", "Returns all values.", "up to 64 MiB",
-     kMayFallBack},
+    {"hvals", 2, Use::kReads, 1, 1, 1, ListFields<Part::kValues>, "hash", "Returns all values.",
+     "up to 64 MiB", kMayFallBack},
 };
 
 }  // namespace

@@ -1,12 +1,10 @@
 // DEL, EXISTS, TTL, SCAN and their kin: keys, whatever they have.
 
 #include <algorithm>
-#include <utility>
 
 #include "redis/command_table.h"
-#include "redis/deleting.h"
-#include "redis/lookups.h"
-#include "redis/scanning.h"
+#include "redis/jobs/scans.h"
+#include "types/keys/any_key.h"
 
 namespace meridian::redis {
 namespace {
@@ -14,63 +12,41 @@ namespace {
 constexpr std::int64_t kNoKey = -2;
 constexpr std::int64_t kNoEnd = -1;
 
-std::vector<Bytes> NamedKeys(const Call& call) {
-  return {call.words.begin() + 1, call.words.end()};
+void DeleteKeys(Words words, Slot& slot, Reply& reply) {
+  std::uint64_t deleted = 0;
+  for (const ByteView key : types::Distinct<ByteView>({words.begin() + 1, words.end()})) {
+    if (types::AnyKey(slot, key).Delete()) ++deleted;
+  }
+  reply.Count(deleted);
 }
 
-std::int64_t CountExisting(const std::vector<KeyState>& states) {
-  return std::ranges::count_if(states, &KeyState::Exists);
+void CountNamedKeys(Words words, Slot& slot, Reply& reply) {
+  const auto exists = [&](const Bytes& key) { return types::AnyKey(slot, key).Exists(); };
+  reply.Integer(std::ranges::count_if(words.subspan(1), exists));
 }
 
-void DeleteKeys(Call& call) {
-  DeleteAll(call, NamedKeys(call),
-            [](Call& done, std::int64_t count) { done.reply.Integer(count); });
+void TypeOfKey(Words words, Slot& slot, Reply& reply) {
+  const types::KeyState state = types::AnyKey(slot, words[1]).State();
+  reply.Simple(state.Exists() ? types::NameOf(state.shown) : "none");
 }
 
-void CountNamedKeys(Call& call) {
-  LookAt(call, NamedKeys(call), [](Call& looked, const std::vector<KeyState>& states) {
-    looked.reply.Integer(CountExisting(states));
-  });
+// Replies with the key's deadline, as `from_ms` plus its TTL, rounded to the unit.
+void ReplyWithEnd(types::AnyKey key, std::uint64_t from_ms, std::uint64_t unit_ms, Reply& reply) {
+  const types::KeyState state = key.State();
+  if (state.expires_in_ms == 0) return reply.Integer(state.Exists() ? kNoEnd : kNoKey);
+  reply.Count((from_ms + state.expires_in_ms + unit_ms / 2) / unit_ms);
 }
 
-void TypeOfKey(Call& call) {
-  LookAt(call, NamedKeys(call), [](Call& looked, const std::vector<KeyState>& states) {
-    const KeyState& key = states[0];
-    looked.reply.Simple(key.Exists() ? types::NameOf(key.shown) : "none");
-  });
+template <std::uint64_t kUnitMs>
+void TimeLeft(Words words, Slot& slot, Reply& reply) {
+  ReplyWithEnd({slot, words[1]}, 0, kUnitMs, reply);
 }
 
-// How `of` tells an end that comes in so many milliseconds.
-void ReplyWithEnd(Call& call, std::int64_t (*of)(const Call&, std::uint64_t)) {
-  LookAt(call, NamedKeys(call), [of](Call& looked, const std::vector<KeyState>& states) {
-    const std::uint64_t left = states[0].expires_in_ms;
-    looked.reply.Integer(!states[0].Exists() ? kNoKey : left == 0 ? kNoEnd : of(looked, left));
-  });
-}
-
-std::int64_t Rounded(std::uint64_t ms) {
-  return static_cast<std::int64_t>((ms + 500) / 1000);
-}
-
-void SecondsLeft(Call& call) {
-  ReplyWithEnd(call, [](const Call&, std::uint64_t left) { return Rounded(left); });
-}
-void MillisecondsLeft(Call& call) {
-  ReplyWithEnd(call,
-               [](const Call&, std::uint64_t left) { return static_cast<std::int64_t>(left); });
-}
-// At the node whose clock says how much is left, so that the instant is exact.
-void EndInSeconds(Call& call) {
-  if (SendInOrder(call)) return;
-  ReplyWithEnd(call, [](const Call& looked, std::uint64_t left) {
-    return Rounded(EpochMilliseconds(looked.now.wall) + left);
-  });
-}
-void EndInMilliseconds(Call& call) {
-  if (SendInOrder(call)) return;
-  ReplyWithEnd(call, [](const Call& looked, std::uint64_t left) {
-    return static_cast<std::int64_t>(EpochMilliseconds(looked.now.wall) + left);
-  });
+// An instant is exact only by the clock of the node that says how much is left, so this never falls
+// back.
+template <std::uint64_t kUnitMs>
+void TimeOfEnd(Words words, Slot& slot, Reply& reply) {
+  ReplyWithEnd({slot, words[1]}, slot.now_ms(), kUnitMs, reply);
 }
 
 constexpr ByteView kObserved = "a concurrent write in another region survives";
@@ -82,22 +58,22 @@ constexpr RedisCommand kKeyCommands[] = {
      kObserved, kSplitsBySlot},
     {"exists", -2, Use::kReads, 1, -1, 1, CountNamedKeys, "generic",
      "Determines whether one or more keys exist.", "", kMayFallBack | kSplitsBySlot},
-    {"expiretime", 2, Use::kReads, 1, 1, 1, EndInSeconds, "generic",
-     "Returns the expiration time of a key as a Unix timestamp.", "", kMayFallBack},
+    {"expiretime", 2, Use::kReads, 1, 1, 1, TimeOfEnd<1000>, "generic",
+     "Returns the expiration time of a key as a Unix timestamp.", "", kOneStep},
     {"keys", 2, Use::kAllKeys, 0, 0, 0, KeysMatching, "generic",
      "Returns all key names that match a pattern.", "up to 64 MiB of names"},
-    {"pexpiretime", 2, Use::kReads, 1, 1, 1, EndInMilliseconds, "generic",
-     "Returns the expiration time of a key as a Unix milliseconds timestamp.", "", kMayFallBack},
-    {"pttl", 2, Use::kReads, 1, 1, 1, MillisecondsLeft, "generic",
+    {"pexpiretime", 2, Use::kReads, 1, 1, 1, TimeOfEnd<1>, "generic",
+     "Returns the expiration time of a key as a Unix milliseconds timestamp.", "", kOneStep},
+    {"pttl", 2, Use::kReads, 1, 1, 1, TimeLeft<1>, "generic",
      "Returns the expiration time in milliseconds of a key.", "", kMayFallBack},
-    {"randomkey", 1, Use::kAllKeys, 0, 0, 0, AnyKey, "generic", "Returns a random key name.",
+    {"randomkey", 1, Use::kAllKeys, 0, 0, 0, RandomKey, "generic", "Returns a random key name.",
      "not all keys are equally likely"},
     {"scan", -2, Use::kAllKeys, 0, 0, 0, ScanKeys, "generic",
      "Iterates over the key names in the database.", "a cursor works on any node of the region"},
     {"touch", -2, Use::kReads, 1, -1, 1, CountNamedKeys, "generic",
      "Returns the number of existing keys out of those specified.", "access times are not recorded",
      kMayFallBack | kSplitsBySlot},
-    {"ttl", 2, Use::kReads, 1, 1, 1, SecondsLeft, "generic",
+    {"ttl", 2, Use::kReads, 1, 1, 1, TimeLeft<1000>, "generic",
      "Returns the expiration time in seconds of a key.", "", kMayFallBack},
     {"type", 2, Use::kReads, 1, 1, 1, TypeOfKey, "generic",
      "Determines the type of value stored at a key.",

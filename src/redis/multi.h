@@ -4,7 +4,7 @@
 //     +OK          +OK        +QUEUED      +QUEUED         gets both, and what `a` was
 //
 // It sees commands as they are read, before earlier ones have ended; EXEC then waits for all that
-// are at work on its keys (redis/multi_commands.cc).
+// are at work on its keys (redis/jobs/multi_commands.cc).
 
 #pragma once
 

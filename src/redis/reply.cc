@@ -24,6 +24,11 @@ void Reply::Error(ByteView text) {
   Line('-', line);
 }
 
+void Reply::Fail(ByteView text) {
+  bytes_.clear();
+  Error(text);
+}
+
 void Reply::Integer(std::int64_t number) {
   Line(':', std::to_string(number));
 }
@@ -43,6 +48,7 @@ void Reply::BigNumber(ByteView digits) {
 
 void Reply::Text(ByteView bytes) {
   Line('$', std::to_string(bytes.size()));
+  bytes_.reserve(bytes_.size() + bytes.size() + 2);
   bytes_ += bytes;
   bytes_ += "\r\n";
 }

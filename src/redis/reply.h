@@ -9,6 +9,7 @@
 #pragma once
 
 #include <cstdint>
+#include <utility>
 
 #include "base/bytes.h"
 
@@ -25,7 +26,11 @@ class Reply {
   void Ok() { Simple("OK"); }
   // Its first word tells clients what to do: "ERR", "WRONGTYPE". Line ends become blanks.
   void Error(ByteView text);
+  // The same, in the place of whatever was replied so far.
+  void Fail(ByteView text);
   void Integer(std::int64_t number);
+  void Count(std::uint64_t number) { Integer(static_cast<std::int64_t>(number)); }
+  void Flag(bool is_true) { Integer(is_true ? 1 : 0); }
   // In RESP2 these three are an integer and two strings.
   void Boolean(bool is_true);
   void Double(double number);
@@ -37,6 +42,8 @@ class Reply {
   void NullArray();
   // A whole reply that was made elsewhere, in the same protocol.
   void Append(ByteView reply) { bytes_ += reply; }
+  // The same without a copy. Requires that nothing was replied so far.
+  void Adopt(Bytes reply) { bytes_ = std::move(reply); }
   void Array(std::size_t entries);
   void Map(std::size_t pairs);
   void Set(std::size_t members);

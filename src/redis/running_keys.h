@@ -2,7 +2,7 @@
 //
 //     RunningKeys keys;
 //     keys.Take(Use::kWrites, {"a"})     true
-//     keys.Take(Use::kReads, {"a"})      false: begin it when the write has ended
+//     keys.Take(Use::kReads, {"a"})      false: begin it when the other has ended
 //     keys.Take(Use::kReads, {"b"})      true
 //
 // A command without keys waits for all that have some. Whoever could not take its keys waits, and
@@ -10,7 +10,7 @@
 
 #pragma once
 
-#include <map>
+#include <set>
 #include <vector>
 
 #include "base/bytes.h"
@@ -22,12 +22,10 @@ class RunningKeys {
  public:
   bool Take(Use use, const std::vector<Bytes>& keys);
   // As they were taken.
-  void GiveBack(Use use, const std::vector<Bytes>& keys);
+  void GiveBack(const std::vector<Bytes>& keys);
 
  private:
-  static constexpr int kWritten = -1;
-
-  std::map<Bytes, int> keys_;  // how many read it
+  std::set<Bytes> keys_;
   std::size_t running_ = 0;
   bool all_ = false;  // somebody reads whatever there is
 };

@@ -5,10 +5,6 @@
 #include <cstdlib>
 #include <utility>
 
-#include "redis/command_table.h"
-#include "redis/lookups.h"
-#include "redis/text.h"
-
 namespace meridian::redis {
 namespace {
 
@@ -47,11 +43,11 @@ std::size_t CountBelow(const Ranking& ranking, RangeBy by, const RangeBound& bou
 }
 
 // Returns an error, or nothing.
-ByteView ReadRangeOptions(const Call& call, std::size_t place, bool chooses, ScoreRange& range) {
-  const bool stores = call.command->Has(kStores);
-  for (const std::vector<Bytes>& words = call.words; place < words.size(); ++place) {
+ByteView ReadRangeOptions(Words words, std::size_t place, RangeForm form, ScoreRange& range) {
+  const bool chooses = form.takes_order;
+  for (; place < words.size(); ++place) {
     const Bytes& word = words[place];
-    if (!stores && IsWord(word, "withscores")) {
+    if (!form.stores && IsWord(word, "withscores")) {
       range.with_scores = true;
     } else if (IsWord(word, "limit") && place + 2 < words.size()) {
       const std::optional<std::int64_t> offset = IntegerIn(words[++place]);
@@ -80,7 +76,7 @@ ByteView ReadRangeOptions(const Call& call, std::size_t place, bool chooses, Sco
 
 }  // namespace
 
-RankSpan ScoreRange::RanksIn(const Ranking& ranking) const {
+types::RankSpan ScoreRange::RanksIn(const Ranking& ranking) const {
   if (by == RangeBy::kRank) {
     const auto size = static_cast<std::int64_t>(ranking.size());
     const std::int64_t first = low.rank < 0 ? std::max<std::int64_t>(low.rank + size, 0) : low.rank;
@@ -98,25 +94,39 @@ RankSpan ScoreRange::RanksIn(const Ranking& ranking) const {
   return {is_reversed ? end - skipped - count : begin + skipped, count};
 }
 
-std::optional<ScoreRange> ScoreRangeOf(Call& call, std::size_t place, RangeForm form) {
+std::optional<ScoreRange> ScoreRangeOf(Words words, RangeForm form, Reply& reply) {
+  const std::size_t place = form.stores ? 3 : 2;
   ScoreRange range{.by = form.by, .is_reversed = form.is_reversed};
-  const ByteView error = ReadRangeOptions(call, place + 2, form.takes_order, range);
+  const ByteView error = ReadRangeOptions(words, place + 2, form, range);
   if (!error.empty()) {
-    call.Fail(error);
+    reply.Error(error);
     return std::nullopt;
   }
-  std::optional<RangeBound> low = BoundIn(range.by, call.words[place]);
-  std::optional<RangeBound> high = BoundIn(range.by, call.words[place + 1]);
+  std::optional<RangeBound> low = BoundIn(range.by, words[place]);
+  std::optional<RangeBound> high = BoundIn(range.by, words[place + 1]);
   if (!low || !high) {
-    call.Fail(range.by == RangeBy::kRank    ? kNoInteger
-              : range.by == RangeBy::kScore ? "ERR min or max is not a float"
-                                            : "ERR min or max not valid string range item");
+    reply.Error(range.by == RangeBy::kRank    ? kNoInteger
+                : range.by == RangeBy::kScore ? "ERR min or max is not a float"
+                                              : "ERR min or max not valid string range item");
     return std::nullopt;
   }
   range.low = *std::move(low);
   range.high = *std::move(high);
   if (range.is_reversed && range.by != RangeBy::kRank) std::swap(range.low, range.high);
   return range;
+}
+
+void ReplyWithMembers(Reply& reply, std::span<const ScoredName> members, bool with_scores) {
+  constexpr std::size_t kReplyBytesMax = std::size_t{128} << 20;
+  const bool has_pairs = with_scores && reply.resp() == Resp::k3;
+  reply.Array(members.size() * (with_scores && !has_pairs ? 2 : 1));
+  for (const ScoredName& member : members) {
+    if (has_pairs) reply.Array(2);
+    reply.Text(member.name);
+    if (with_scores) reply.Double(member.score);
+    if (reply.bytes().size() > kReplyBytesMax)
+      return reply.Fail("ERR this reply has more than 128 MiB; ask for less at once");
+  }
 }
 
 }  // namespace meridian::redis

@@ -1,4 +1,4 @@
-// The ranges that commands on sorted sets name: by rank, by score or by name.
+// The ranges that commands on sorted sets name, by rank, by score or by name, and their replies.
 //
 //     ZRANGE board (5 +inf BYSCORE LIMIT 0 2      {3 a} {5 b} [ {6 c} {8 d} ] {9 e}
 
@@ -8,8 +8,8 @@
 #include <cstdint>
 #include <optional>
 
-#include "base/ranking.h"
-#include "redis/call.h"
+#include "redis/handler.h"
+#include "types/keys/sorted_set_key.h"
 
 namespace meridian::redis {
 
@@ -20,6 +20,7 @@ struct RangeForm {
   RangeBy by = RangeBy::kRank;
   bool is_reversed = false;
   bool takes_order = false;  // The options REV, BYSCORE and BYLEX choose the other two.
+  bool stores = false;       // The first key gets the result, and the second is read.
 };
 
 // One end of a range.
@@ -31,14 +32,9 @@ struct RangeBound {
   bool is_exclusive = false;
 };
 
-struct RankSpan {
-  std::size_t first = 0;
-  std::size_t count = 0;
-};
-
 struct ScoreRange {
   // Returns the ranks in ascending order, also of a reversed range.
-  RankSpan RanksIn(const Ranking& ranking) const;
+  types::RankSpan RanksIn(const Ranking& ranking) const;
 
   RangeBy by = RangeBy::kRank;
   bool is_reversed = false;
@@ -49,8 +45,10 @@ struct ScoreRange {
   std::int64_t limit = -1;  // There is none if it is negative.
 };
 
-// Reads the two bounds at `place` and the options behind them. Returns nothing, and fails the call,
-// if they are wrong.
-std::optional<ScoreRange> ScoreRangeOf(Call& call, std::size_t place, RangeForm form);
+// Reads the two bounds behind the keys, and the options. Returns nothing, and replies with an
+// error, if they are wrong.
+std::optional<ScoreRange> ScoreRangeOf(Words words, RangeForm form, Reply& reply);
+
+void ReplyWithMembers(Reply& reply, std::span<const ScoredName> members, bool with_scores);
 
 }  // namespace meridian::redis

@@ -1,14 +1,12 @@
-// EVAL and its kin: a script of Lua as one ordered step. Its writes are replicated, never the
-// script.
+#include "redis/script_commands.h"
 
 #include <algorithm>
 #include <array>
 
 #include "base/codec.h"
 #include "redis/command_table.h"
-#include "redis/lookups.h"
+#include "redis/jobs/steps.h"
 #include "redis/lua_script.h"
-#include "redis/program.h"
 #include "redis/resp_parser.h"
 #include "redis/script_cache.h"
 #include "redis/subscriptions.h"
@@ -63,10 +61,9 @@ Bytes ErrorReply(ByteView error) {
 // Runs the commands of one script.
 class ScriptCalls {
  public:
-  ScriptCalls(Call& call, bool may_write) : call_(&call), may_write_(may_write) {}
+  ScriptCalls(ProgramRun& run, bool may_write) : run_(&run), may_write_(may_write) {}
 
-  Bytes Run(std::vector<Bytes> words, Resp resp) {
-    ++call_->number;
+  Bytes Run(Words words, Resp resp) {
     const RedisCommand* const command = FindCommand(words[0]);
     if (command == nullptr) return Refuse(ObjectionToWords(command, words));
     if (!SuitsArity(*command, words.size()))
@@ -76,17 +73,17 @@ class ScriptCalls {
       return ErrorReply("ERR Write commands are not allowed from read-only scripts.");
     if (command->Has(kPublishes)) return Publish(*command, words);
     if (!MayRunInside(*command)) return Refuse(kNotInScripts);
-    const auto is_near = [this](ByteView key) { return call_->transaction->SharesSlot(key); };
+    const auto is_near = [this](ByteView key) { return run_->slot.Contains(key); };
     if (!std::ranges::all_of(KeysOf(*command, words), is_near))
-      return Refuse("ERR " + Bytes(api::kOtherSlot));
-    return RunInside(*call_, std::move(words), resp);
+      return Refuse("ERR " + Bytes(types::kOtherSlot));
+    return RunInside(*run_, command, words, resp);
   }
 
   // A script may catch the refusal of a command that Redis would have run. If it fails with that
   // instead, it did not expect to be left half done, so none of its writes count.
   void OnResult(const Bytes& reply) const {
     if (refusal_.empty() || !reply.starts_with('-') || reply.find(refusal_) == Bytes::npos) return;
-    if (call_->client->refusal.empty()) call_->client->refusal = refusal_ + "; nothing was written";
+    if (run_->refusal.empty()) run_->refusal = refusal_ + "; nothing was written";
   }
 
  private:
@@ -97,53 +94,47 @@ class ScriptCalls {
   }
 
   // The message leaves after the commit, so nobody has received it yet.
-  Bytes Publish(const RedisCommand& command, const std::vector<Bytes>& words) {
-    if (!call_->client->may_publish) {
-      return Refuse(
-          "ERR publishing from a script needs a token that may write everywhere, and a "
-          "finalized upgrade");
-    }
-    std::vector<Bytes>& held = call_->client->held_messages;
-    call_->client->held_bytes += words[1].size() + words[2].size();
-    if (held.size() >= kHeldMessagesMax || call_->client->held_bytes > kHeldBytesMax)
+  Bytes Publish(const RedisCommand& command, Words words) {
+    if (!run_->may_publish)
+      return Refuse("ERR publishing from a script needs a token that may write everywhere");
+    std::vector<Bytes>& held = run_->held_messages;
+    run_->held_bytes += words[1].size() + words[2].size();
+    if (held.size() >= kHeldMessagesMax || run_->held_bytes > kHeldBytesMax)
       return Refuse("ERR a transaction publishes at most 1,000 messages, of 1 MiB together");
     const Topic topic = command.Has(kShardChannel) ? Topic::kShard : Topic::kChannel;
     held.push_back(Encode(Question{Question::Kind::kTell, topic, {words[1], words[2]}}));
     return ":0\r\n";
   }
 
-  Call* call_;
+  ProgramRun* run_;
   bool may_write_;
   Bytes refusal_;  // This is the last one.
 };
 
+ByteView ObjectionToScriptWords(Words words) {
+  const std::optional<std::int64_t> keys = IntegerIn(words[2]);
+  if (words[1].size() > Script::kBytesMax) return kLongScript;
+  if (!keys) return kNoInteger;
+  if (*keys < 0) return "ERR Number of keys can't be negative";
+  if (*keys > std::ssize(words) - 3)
+    return "ERR Number of keys can't be greater than number of args";
+  return {};
+}
+
+// A script that is still named by its SHA-1 is unknown.
+Bytes ObjectionToScript(const RedisCommand& command, const Shebang& shebang) {
+  if (command.Has(kByDigest)) return "NOSCRIPT No matching script. Please use EVAL.";
+  if (command.use != Use::kWrites && shebang.is_present && !shebang.forbids_writes)
+    return "ERR Can not execute a script with write flag using *_ro command.";
+  return shebang.error;
+}
+
 void Evaluate(Call& call) {
-  const std::optional<std::int64_t> keys = IntegerIn(call.words[2]);
-  if (call.words[1].size() > Script::kBytesMax) return call.Fail(kLongScript);
-  if (!keys) return call.Fail(kNoInteger);
-  if (*keys < 0) return call.Fail("ERR Number of keys can't be negative");
-  if (*keys > std::ssize(call.words) - 3)
-    return call.Fail("ERR Number of keys can't be greater than number of args");
+  if (const ByteView why = ObjectionToScriptWords(call.words); !why.empty()) return call.Fail(why);
   if (call.around->scripts != nullptr)
     call.around->scripts->Resolve(call.words, IsReadOnly(*call.client));
-  if (FindCommand(call.words[0])->Has(kByDigest))
-    return call.Fail("NOSCRIPT No matching script. Please use EVAL.");
-  const Shebang shebang = ShebangOf(call.words[1]);
-  const bool is_read_only = call.command->use != Use::kWrites;
-  if (!shebang.error.empty()) return call.Fail(shebang.error);
-  if (is_read_only && shebang.is_present && !shebang.forbids_writes)
-    return call.Fail("ERR Can not execute a script with write flag using *_ro command.");
-  if (SendInOrder(call)) return;
-  const std::span<const Bytes> rest = std::span(call.words).subspan(3);
-  const auto count = static_cast<std::size_t>(*keys);
-  ScriptCalls calls(call, !is_read_only && !shebang.forbids_writes);
-  const auto run = [&](std::vector<Bytes> words, Resp resp) {
-    return calls.Run(std::move(words), resp);
-  };
-  const bool has_ended = RunScript({call.words[1], rest.first(count), rest.subspan(count), run},
-                                   call.around->cpu_clock, call.client->script_budget, call.reply);
-  calls.OnResult(call.reply.bytes());
-  if (!has_ended) call.client->refusal = kScriptStopped;
+  const Bytes why = ObjectionToScript(*FindCommand(call.words[0]), ShebangOf(call.words[1]));
+  why.empty() ? RunAsOneStep(call) : call.Fail(why);
 }
 
 void AboutScripts(Call& call) {
@@ -184,6 +175,21 @@ constexpr RedisCommand kScriptCommands[] = {
 };
 
 }  // namespace
+
+void RunScriptCommand(ProgramRun& run, const RedisCommand& command, Words words, Reply& reply) {
+  if (const ByteView why = ObjectionToScriptWords(words); !why.empty()) return reply.Error(why);
+  const Shebang shebang = ShebangOf(words[1]);
+  if (const Bytes why = ObjectionToScript(command, shebang); !why.empty()) return reply.Error(why);
+  const Words keys = words.subspan(3, static_cast<std::size_t>(IntegerIn(words[2]).value_or(0)));
+  ScriptCalls calls(run, command.use == Use::kWrites && !shebang.forbids_writes);
+  const auto call = [&](const std::vector<Bytes>& called, Resp resp) {
+    return calls.Run(called, resp);
+  };
+  const bool has_ended = RunScript({words[1], keys, words.subspan(3 + keys.size()), call},
+                                   run.cpu_clock, run.script_budget, reply);
+  calls.OnResult(reply.bytes());
+  if (!has_ended) run.refusal = kScriptStopped;
+}
 
 std::span<const RedisCommand> ScriptCommands() {
   return kScriptCommands;

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "redis/command_table.h"
-#include "redis/lookups.h"
+#include "redis/jobs/info.h"
 #include "redis/server_facts.h"
 #include "redis/text.h"
 

@@ -3,18 +3,15 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "api/pages.h"
 #include "base/hash.h"
 #include "redis/text.h"
 
 namespace meridian::redis {
 namespace {
 
-using Lines = std::vector<std::pair<std::string, std::string>>;
-
 struct Section {
   std::string name;
-  Lines lines;
+  InfoLines lines;
 };
 
 std::int64_t SecondsSince(Instant then, Moment now) {
@@ -31,7 +28,7 @@ std::string RunId(const Surroundings& around) {
   return digits;
 }
 
-std::vector<Section> AllSections(const Call& call, const Lines& keyspace) {
+std::vector<Section> AllSections(const Call& call, const InfoLines& keyspace) {
   const Surroundings& around = *call.around;
   const std::int64_t up = SecondsSince(around.started, call.now);
   const std::size_t clients = around.client_count ? around.client_count()
@@ -70,34 +67,6 @@ bool WantsSection(const std::vector<Bytes>& words, ByteView section) {
          });
 }
 
-std::string InfoPage(const Call& call, const Lines& keyspace) {
-  std::string page;
-  for (const Section& section : AllSections(call, keyspace)) {
-    if (!WantsSection(call.words, section.name)) continue;
-    page += (page.empty() ? "# " : "\r\n# ") + section.name + "\r\n";
-    for (const auto& [name, value] : section.lines) page += name + ':' + value + "\r\n";
-  }
-  return page;
-}
-
-bool MayCountKeys(const Call& call, const std::string& space) {
-  if (space.empty() || !call.around->check) return !space.empty();
-  const std::optional<api::Grant>& grant = call.client->grant;
-  return grant && api::ObjectionTo(*grant, api::CountKeys{{space}}).empty();
-}
-
-Lines KeyspaceLines(const std::vector<std::size_t>& numbers, const std::vector<Bytes>& counts) {
-  Lines lines;
-  for (std::size_t i = 0; i < std::min(numbers.size(), counts.size()); ++i) {
-    const Result<api::KeyCount> count = Decode<api::KeyCount>(counts[i]);
-    if (!count || count->keys == 0) continue;
-    lines.emplace_back("db" + std::to_string(numbers[i]),
-                       "keys=" + std::to_string(count->keys) +
-                           ",expires=" + std::to_string(count->expiring) + ",avg_ttl=0");
-  }
-  return lines;
-}
-
 }  // namespace
 
 ByteView ModeOf(const Surroundings& around) {
@@ -108,25 +77,17 @@ bool InfoCountsKeys(const std::vector<Bytes>& words) {
   return WantsSection(words, "Keyspace");
 }
 
-// Databases that the client may not read are left out, like empty ones.
-void ReplyWithInfo(Call& call) {
-  if (!InfoCountsKeys(call.words)) return call.reply.Page(InfoPage(call, {}));
-  api::CountKeys count{.is_approximate = true};
-  std::vector<std::size_t> numbers;
-  const std::vector<Database> databases = call.around->databases();
-  for (std::size_t number = 0; number < databases.size(); ++number) {
-    if (!MayCountKeys(call, databases[number].space)) continue;
-    count.spaces.push_back(databases[number].space);
-    numbers.push_back(number);
+std::string InfoPage(const Call& call, const InfoLines& keyspace) {
+  std::string page;
+  for (const Section& section : AllSections(call, keyspace)) {
+    if (!WantsSection(call.words, section.name)) continue;
+    page += (page.empty() ? "# " : "\r\n# ") + section.name + "\r\n";
+    for (const auto& [name, value] : section.lines) page += name + ':' + value + "\r\n";
   }
-  if (numbers.empty()) return call.reply.Page(InfoPage(call, {}));
-  call.takes_failures = true;
-  call.Ask({std::move(count)}, [numbers](Call& asked) {
-    asked.reply.Page(InfoPage(asked, KeyspaceLines(numbers, asked.answers[0].values)));
-  });
+  return page;
 }
 
-Lines Settings(const Call& call) {
+InfoLines Settings(const Call& call) {
   return {{"appendonly", "no"},
           {"databases", std::to_string(call.around->databases().size())},
           {"maxmemory", "0"},

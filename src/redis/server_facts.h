@@ -17,14 +17,16 @@ namespace meridian::redis {
 
 inline constexpr ByteView kRedisVersion = "7.0.15";
 
+using InfoLines = std::vector<std::pair<std::string, std::string>>;  // These are names and values.
+
 // "cluster" where clients are told who holds what, else "standalone".
 ByteView ModeOf(const Surroundings& around);
-// Runs INFO. It replies at once unless it counts keys, and it never fails.
-void ReplyWithInfo(Call& call);
+// Returns the sections that the words of INFO ask for.
+std::string InfoPage(const Call& call, const InfoLines& keyspace);
 // Whether these words of INFO ask for the section with the numbers of keys.
 bool InfoCountsKeys(const std::vector<Bytes>& words);
 // Name and value of each setting.
-std::vector<std::pair<std::string, std::string>> Settings(const Call& call);
+InfoLines Settings(const Call& call);
 // "id=7 addr=127.0.0.1:50312 name=web ..."
 std::string LineOf(const Client& client, Moment now);
 

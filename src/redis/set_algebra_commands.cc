@@ -3,81 +3,54 @@
 #include <algorithm>
 
 #include "redis/command_table.h"
-#include "redis/deleting.h"
-#include "redis/lookups.h"
-#include "redis/program.h"
-#include "redis/set_operation.h"
-#include "redis/text.h"
+#include "types/keys/set_key.h"
 
 namespace meridian::redis {
 namespace {
 
-using Members = std::vector<Bytes>;  // ascending
-using MembersThen = std::function<void(Call&, const Members&)>;
+using types::SetOperation;
 
-Members Combined(SetOperation operation, const Members& one, const Members& other) {
-  Members result;
-  const auto out = std::back_inserter(result);
-  if (operation == SetOperation::kIntersection) std::ranges::set_intersection(one, other, out);
-  if (operation == SetOperation::kUnion) std::ranges::set_union(one, other, out);
-  if (operation == SetOperation::kDifference) std::ranges::set_difference(one, other, out);
-  return result;
-}
-
-// The sets that the words from `word` on name, before `end`.
-void CombineSets(Call& call, SetOperation operation, std::size_t word, std::size_t end,
-                 const MembersThen& then, const std::shared_ptr<const Members>& so_far = nullptr) {
-  if (word == end) return then(call, *so_far);
-  CollectPages(call, call.words[word], Shape::kSet, [=](Call& read, const Elements& elements) {
-    constexpr std::size_t kBytesMax = 128 << 20;
-    Members members;
-    for (const api::ListedElement& one : elements) members.push_back(one.name);
-    if (so_far) members = Combined(operation, *so_far, members);
-    std::size_t bytes = 0;
-    for (const Bytes& member : members) bytes += sizeof member + member.size();
-    if (bytes > kBytesMax)
-      return read.Fail("ERR the result is too large; go through the sets with SSCAN");
-    CombineSets(read, operation, word + 1, end, then,
-                std::make_shared<Members>(std::move(members)));
-  });
+// Returns nothing after it has replied with an error.
+std::optional<Words> CombineSets(SetOperation operation, Words keys, Slot& slot, Reply& reply) {
+  const types::Set::Combined combined = types::Set::Combine(slot, operation, keys);
+  if (const auto* const members = std::get_if<Words>(&combined)) return *members;
+  reply.Error(std::get<types::Set::Failure>(combined) == types::Set::Failure::kWrongType
+                  ? kWrongType
+                  : "ERR the result is too large; go through the sets with SSCAN");
+  return std::nullopt;
 }
 
 template <SetOperation kOperation>
-void ShowCombined(Call& call) {
-  CombineSets(call, kOperation, 1, call.words.size(),
-              [](Call& done, const Members& members) { ReplyWithAll(done, members, true); });
+void ShowCombined(Words words, Slot& slot, Reply& reply) {
+  const auto members = CombineSets(kOperation, words.subspan(1), slot, reply);
+  if (!members) return;
+  reply.Set(members->size());
+  for (const Bytes& member : *members) reply.Text(member);
 }
 
 template <SetOperation kOperation>
-void StoreCombined(Call& call) {
-  if (SendInOrderIfOneSlot(call)) return;
-  CombineSets(call, kOperation, 2, call.words.size(), [](Call& read, const Members& members) {
-    DeleteAll(read, {read.words[1]}, [members](Call& emptied, std::int64_t) {
-      std::vector<api::Command> adds;
-      for (const Bytes& member : members)
-        adds.emplace_back(PutOf(emptied, emptied.words[1], api::MemberElement(member)));
-      emptied.Ask(std::move(adds),
-                  [](Call& done) { done.reply.Integer(std::ssize(done.answers)); });
-    });
-  });
+void StoreCombined(Words words, Slot& slot, Reply& reply) {
+  const auto members = CombineSets(kOperation, words.subspan(2), slot, reply);
+  if (!members || slot.IsSpoiled()) return;
+  types::Set stored = types::Set::Create(slot, words[1]);
+  for (const Bytes& member : *members) stored.Add(member);
+  reply.Count(members->size());
 }
 
-void CountCommon(Call& call) {
-  const std::int64_t keys = IntegerIn(call.words[1]).value_or(0);
-  if (keys < 1) return call.Fail("ERR numkeys should be greater than 0");
-  if (keys > std::ssize(call.words) - 2)
-    return call.Fail("ERR Number of keys can't be greater than number of args");
-  const std::size_t end = 2 + static_cast<std::size_t>(keys);
+void CountCommon(Words words, Slot& slot, Reply& reply) {
+  const std::int64_t count = IntegerIn(words[1]).value_or(0);
+  if (count < 1) return reply.Error("ERR numkeys should be greater than 0");
+  if (count > std::ssize(words) - 2)
+    return reply.Error("ERR Number of keys can't be greater than number of args");
+  const Words keys = words.subspan(2, static_cast<std::size_t>(count));
   std::int64_t limit = 0;
-  for (std::size_t i = end; i < call.words.size(); i += 2) {
-    if (i + 1 == call.words.size() || !IsWord(call.words[i], "limit")) return call.Fail(kSyntax);
-    limit = IntegerIn(call.words[i + 1]).value_or(-1);
-    if (limit < 0) return call.Fail("ERR LIMIT can't be negative");
+  for (std::size_t i = 2 + keys.size(); i < words.size(); i += 2) {
+    if (i + 1 == words.size() || !IsWord(words[i], "limit")) return reply.Error(kSyntax);
+    limit = IntegerIn(words[i + 1]).value_or(-1);
+    if (limit < 0) return reply.Error("ERR LIMIT can't be negative");
   }
-  CombineSets(call, SetOperation::kIntersection, 2, end,
-              [limit](Call& done, const Members& members) {
-                done.reply.Integer(std::min(std::ssize(members), limit == 0 ? INT64_MAX : limit));
-              });
+  const auto members = CombineSets(SetOperation::kIntersection, keys, slot, reply);
+  if (members) reply.Integer(std::min(std::ssize(*members), limit == 0 ? INT64_MAX : limit));
 }
 
 constexpr ByteView kReadsWhole = "reads each set whole, up to 64 MiB";

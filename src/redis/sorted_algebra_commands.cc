@@ -3,41 +3,46 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
-#include <memory>
 #include <utility>
 
 #include "base/double_text.h"
 #include "redis/command_table.h"
-#include "redis/set_operation.h"
-#include "redis/sorted_sets.h"
-#include "redis/text.h"
+#include "redis/score_range.h"
+#include "types/keys/set_key.h"
 
 namespace meridian::redis {
 namespace {
 
+using types::SetOperation;
+
 // What becomes of the combined members.
 enum class Yield : std::uint8_t { kReply, kStore, kCount };
 
-class Combination : public std::enable_shared_from_this<Combination> {
+class Combination {
  public:
-  Combination(SetOperation operation, Yield yield)
-      : operation_(operation), yield_(yield), first_key_(yield == Yield::kStore ? 3 : 2) {}
+  Combination(SetOperation operation, Yield yield, Slot& slot, Reply& reply)
+      : operation_(operation), yield_(yield), slot_(slot), reply_(reply) {}
 
   // Redis looks at the types of the keys before it reads the options.
-  void Start(Call& call) {
-    const std::optional<std::int64_t> count = IntegerIn(call.words[first_key_ - 1]);
-    if (!count) return call.Fail(kNoInteger);
-    if (*count < 1) {
-      return call.Fail("ERR at least 1 input key is needed for '" + Bytes(call.command->name) +
-                       "' command");
+  void Run(Words words) {
+    const std::size_t first_key = yield_ == Yield::kStore ? 3 : 2;
+    const std::optional<std::int64_t> count = IntegerIn(words[first_key - 1]);
+    if (!count) return reply_.Error(kNoInteger);
+    if (*count < 1)
+      return reply_.Error("ERR at least 1 input key is needed for " + QuotedCommandOf(words));
+    if (std::cmp_greater(*count, words.size() - first_key)) return reply_.Error(kSyntax);
+    for (const Bytes& key : words.subspan(first_key, static_cast<std::size_t>(*count))) {
+      Source& source = sources_.emplace_back(Source{types::SortedSet::Open(slot_, key)});
+      if (!source.sorted) source.plain = types::Set::Open(slot_, key);
+      if (!source.sorted && !source.plain) return reply_.Error(kWrongType);
     }
-    if (std::cmp_greater(*count, call.words.size() - first_key_)) return call.Fail(kSyntax);
-    sources_.resize(static_cast<std::size_t>(*count));
-    const auto keys = std::span(call.words).subspan(first_key_, sources_.size());
-    LookAt(call, {keys.begin(), keys.end()},
-           [self = shared_from_this()](Call& looked, const std::vector<KeyState>& states) {
-             self->OnTypes(looked, states);
-           });
+    const ByteView error = ReadOptions(words.subspan(first_key + sources_.size()));
+    if (!error.empty()) return reply_.Error(error);
+    for (Source& source : sources_) {
+      if (!Read(source))
+        return reply_.Error("ERR the sources are too large; go through them with ZSCAN");
+    }
+    if (!slot_.IsSpoiled()) End(words[1]);
   }
 
  private:
@@ -45,7 +50,8 @@ class Combination : public std::enable_shared_from_this<Combination> {
   enum class Aggregate : std::uint8_t { kSum, kMin, kMax };
 
   struct Source {
-    bool is_plain_set = false;
+    std::optional<types::SortedSet> sorted;
+    std::optional<types::Set> plain{};
     double weight = 1;
     Scores scores{};
   };
@@ -56,16 +62,7 @@ class Combination : public std::enable_shared_from_this<Combination> {
 
   static double OrZeroIfNan(double score) { return std::isnan(score) ? 0 : score; }
 
-  void OnTypes(Call& call, const std::vector<KeyState>& states) {
-    for (std::size_t i = 0; i < states.size(); ++i) {
-      sources_[i].is_plain_set = states[i].HasOnlyOther(Shape::kSortedSet);
-      if (sources_[i].is_plain_set && !states[i].Has(Shape::kSet)) return call.Fail(kWrongType);
-    }
-    const ByteView error = ReadOptions(std::span(call.words).subspan(first_key_ + sources_.size()));
-    error.empty() ? ReadSource(call, 0) : call.Fail(error);
-  }
-
-  ByteView ReadOptions(std::span<const Bytes> words) {
+  ByteView ReadOptions(Words words) {
     const bool counts = yield_ == Yield::kCount;
     const bool weighs = !counts && operation_ != SetOperation::kDifference;
     for (std::size_t i = 0; i < words.size(); ++i) {
@@ -94,32 +91,22 @@ class Combination : public std::enable_shared_from_this<Combination> {
     return {};
   }
 
-  void ReadSource(Call& call, std::size_t place) {
-    if (place == sources_.size()) return End(call);
-    const Bytes& key = call.words[first_key_ + place];
-    const auto self = shared_from_this();
-    if (sources_[place].is_plain_set) {
-      return CollectPages(call, key, Shape::kSet, [self, place](Call& read, const Elements& all) {
-        std::vector<ScoredName> members;
-        for (const api::ListedElement& member : all) members.push_back({1, member.name});
-        self->TakeSource(read, place, members);
-      });
+  // Returns false if the sources have become too large.
+  bool Read(Source& source) {
+    const std::vector<Item> plain = source.plain ? source.plain->ReadAll() : std::vector<Item>();
+    std::vector<ScoredName> members;
+    if (source.sorted) {
+      const Ranking ranking = source.sorted->Ranks();
+      members = source.sorted->Slice(ranking, {0, ranking.size()});
     }
-    ReadRanking(call, key, [self, place](Call& read, const Ranking& ranking) {
-      const auto members = SliceOf(read, ranking, 0, ranking.size());
-      if (members) self->TakeSource(read, place, *members);
-    });
-  }
-
-  void TakeSource(Call& call, std::size_t place, std::span<const ScoredName> members) {
-    if (!Affords(call, members.size() * kWorkOfAMember)) return;
+    for (const Item& member : plain) members.push_back({1, member.name});
+    if (!slot_.Afford(members.size() * kWorkOfAMember)) return true;
     for (const ScoredName& member : members) {
       bytes_ += kBytesOfANode + member.name.size();
-      if (bytes_ > kSourceBytesMax)
-        return call.Fail("ERR the sources are too large; go through them with ZSCAN");
-      sources_[place].scores.emplace(member.name, member.score);
+      if (bytes_ > kSourceBytesMax) return false;
+      source.scores.emplace(member.name, member.score);
     }
-    ReadSource(call, place + 1);
+    return true;
   }
 
   double Aggregated(double so_far, double score) const {
@@ -145,7 +132,7 @@ class Combination : public std::enable_shared_from_this<Combination> {
   }
 
   // The smallest source comes first, as in Redis, so that sums are rounded alike.
-  void End(Call& call) {
+  void End(ByteView destination) {
     if (operation_ != SetOperation::kDifference) {
       std::ranges::stable_sort(sources_, {}, [](const Source& one) { return one.scores.size(); });
     }
@@ -153,18 +140,22 @@ class Combination : public std::enable_shared_from_this<Combination> {
     for (auto& [name, score] : result) score = OrZeroIfNan(score * sources_.front().weight);
     for (const Source& source : std::span(sources_).subspan(1)) Combine(result, source);
     if (yield_ == Yield::kCount) {
-      return call.reply.Integer(std::min(std::ssize(result), limit_ == 0 ? INT64_MAX : limit_));
+      return reply_.Integer(std::min(std::ssize(result), limit_ == 0 ? INT64_MAX : limit_));
     }
     std::vector<ScoredName> members;
     for (const auto& [name, score] : result) members.push_back({score, name});
-    if (yield_ == Yield::kStore) return StoreMembers(call, call.words[1], members);
+    if (yield_ == Yield::kStore) {
+      types::SortedSet::Store(slot_, destination, members);
+      return reply_.Count(members.size());
+    }
     std::ranges::sort(members, std::less<>());
-    ReplyWithMembers(call, members, with_scores_);
+    ReplyWithMembers(reply_, members, with_scores_);
   }
 
   const SetOperation operation_;
   const Yield yield_;
-  const std::size_t first_key_;
+  Slot& slot_;
+  Reply& reply_;
   std::vector<Source> sources_;
   Aggregate aggregate_ = Aggregate::kSum;
   bool with_scores_ = false;
@@ -173,8 +164,8 @@ class Combination : public std::enable_shared_from_this<Combination> {
 };
 
 template <SetOperation kOperation, Yield kYield>
-void CombineScored(Call& call) {
-  std::make_shared<Combination>(kOperation, kYield)->Start(call);
+void CombineScored(Words words, Slot& slot, Reply& reply) {
+  Combination(kOperation, kYield, slot, reply).Run(words);
 }
 
 template <SetOperation kOperation, Yield kYield = Yield::kReply>
@@ -186,7 +177,7 @@ constexpr RedisCommand Combining(ByteView name, ByteView summary) {
           stores ? 3 : 2,
           0,
           1,
-          IfFinalized<CombineScored<kOperation, kYield>>,
+          CombineScored<kOperation, kYield>,
           "sorted-set",
           summary,
           stores ? kStepByStep : "reads each set whole, up to 64 MiB",

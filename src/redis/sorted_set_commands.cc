@@ -1,25 +1,19 @@
-// The commands on one sorted set (types/sorted_set.h).
+// The commands on one sorted set.
 
 #include <algorithm>
 #include <cmath>
 #include <map>
-#include <memory>
-#include <set>
 #include <utility>
 
 #include "base/double_text.h"
 #include "redis/command_table.h"
-#include "redis/program.h"
-#include "redis/scanning.h"
+#include "redis/jobs/scans.h"
 #include "redis/score_range.h"
-#include "redis/sorted_sets.h"
-#include "redis/text.h"
-#include "types/sorted_set.h"
 
 namespace meridian::redis {
 namespace {
 
-constexpr api::Kind kSorted = api::Kind::kSortedSet;
+using types::SortedSet;
 
 constexpr RangeForm kByRank{RangeBy::kRank};
 constexpr RangeForm kByScore{RangeBy::kScore};
@@ -28,6 +22,7 @@ constexpr RangeForm kByRankDescending{RangeBy::kRank, true};
 constexpr RangeForm kByScoreDescending{RangeBy::kScore, true};
 constexpr RangeForm kByNameDescending{RangeBy::kName, true};
 constexpr RangeForm kByOptions{.takes_order = true};
+constexpr RangeForm kStoredByOptions{.takes_order = true, .stores = true};
 
 enum class FromEnd : std::uint8_t { kLowest, kHighest };
 
@@ -47,10 +42,10 @@ struct AddFlags {
   std::size_t first_pair = 2;
 };
 
-AddFlags AddFlagsOf(const Call& call, bool increments) {
+AddFlags AddFlagsOf(Words words, bool increments) {
   AddFlags flags{.increments = increments};
-  for (; flags.first_pair < call.words.size(); ++flags.first_pair) {
-    const Bytes& word = call.words[flags.first_pair];
+  for (; flags.first_pair < words.size(); ++flags.first_pair) {
+    const Bytes& word = words[flags.first_pair];
     bool* const flag = IsWord(word, "nx")     ? &flags.only_new
                        : IsWord(word, "xx")   ? &flags.only_old
                        : IsWord(word, "gt")   ? &flags.only_greater
@@ -64,152 +59,69 @@ AddFlags AddFlagsOf(const Call& call, bool increments) {
   return flags;
 }
 
-ByteView ObjectionToAdd(const Call& call, const AddFlags& flags) {
-  const std::size_t words = call.words.size() - flags.first_pair;
-  if (words == 0 || words % 2 != 0) return kSyntax;
+ByteView ObjectionToAdd(Words words, const AddFlags& flags) {
+  const std::size_t left = words.size() - flags.first_pair;
+  if (left == 0 || left % 2 != 0) return kSyntax;
   if (flags.only_new && flags.only_old) {
     return "ERR XX and NX options at the same time are not compatible";
   }
   if (flags.only_new + flags.only_greater + flags.only_less > 1) {
     return "ERR GT, LT, and/or NX options at the same time are not compatible";
   }
-  if (flags.increments && words > 2)
+  if (flags.increments && left > 2)
     return "ERR INCR option supports a single increment-element pair";
-  for (std::size_t i = flags.first_pair; i < call.words.size(); i += 2) {
-    if (!DoubleIn(call.words[i])) return "ERR value is not a valid float";
+  for (std::size_t i = flags.first_pair; i < words.size(); i += 2) {
+    if (!DoubleIn(words[i])) return kNoFloat;
   }
   return {};
 }
 
-std::optional<double> ScoreIn(const api::ClientAnswer& answer) {
-  const std::optional<api::ListedElement> member = OnlyElementIn(answer);
-  return member ? std::optional(ScoreOf(*member)) : std::nullopt;
-}
-
-api::Clear RemovalOf(const Call& call, const Bytes& key, ByteView member) {
-  return ClearOf(call, key, kSorted, api::ElementOfName(kSorted, member));
-}
-
-// The answers are the members' scores. An unchanged score is written too, because the add must win
-// over a concurrent remove. Only at a sequencer does a put delete the member's increments.
-void SetScores(Call& call, const AddFlags& flags) {
-  const Bytes& key = call.words[1];
+// An unchanged score is written too, because the add must win over a concurrent remove.
+void SetScores(Words pairs, const AddFlags& flags, SortedSet& set, Reply& reply) {
   std::map<ByteView, double> scores;
-  std::vector<api::Clear> clears;
-  std::int64_t count = 0;
-  for (std::size_t i = 0; i < call.answers.size(); ++i) {
-    const Bytes& name = call.words[flags.first_pair + 2 * i + 1];
-    const double score = DoubleIn(call.words[flags.first_pair + 2 * i]).value_or(0);
-    const std::optional<api::ListedElement> held = OnlyElementIn(call.answers[i]);
-    std::optional<double> before = held ? std::optional(ScoreOf(*held)) : std::nullopt;
-    const bool is_repeated = scores.contains(name);
-    if (is_repeated) before = scores[name];
+  std::uint64_t count = 0;
+  for (std::size_t i = 0; i < pairs.size(); i += 2) {
+    const double score = DoubleIn(pairs[i]).value_or(0);
+    const Bytes& name = pairs[i + 1];
+    const auto repeated = scores.find(name);
+    const std::optional<double> before =
+        repeated == scores.end() ? set.ScoreOf(name) : repeated->second;
     if (!flags.Allows(before, score)) continue;
     if (!before || (flags.counts_changed && before != score)) ++count;
     scores[name] = before == score ? *before : score;
-    if (held && held->count && !is_repeated && !call.KnowsSizes()) {
-      clears.push_back(RemovalOf(call, key, name));
-    }
   }
-  const auto puts = std::make_shared<std::vector<api::Command>>();
-  for (const auto& [name, score] : scores) puts->emplace_back(PutOfScore(call, key, {score, name}));
-  ClearAll(call, std::move(clears), [puts, count](Call& cleared, const auto&) {
-    cleared.Ask(std::move(*puts), [count](Call& done) { done.reply.Integer(count); });
-  });
+  for (const auto& [name, score] : scores) set.SetScore(name, score);
+  reply.Count(count);
 }
 
-void SetOwnScore(Call& call, double score) {
-  call.Ask({PutOfScore(call, call.words[1], {score, call.words.back()})},
-           [score](Call& done) { done.reply.Double(score); });
-}
-
-void AddToScore(Call& call, double by, std::function<void(Call&, double)> then) {
-  const Bytes& key = call.words[1];
-  const Bytes& name = call.words.back();
-  const api::Increment increment{call.About<api::OnKey>(key, api::ElementOfName(kSorted, name)),
-                                 types::AmountOfScore(by)};
-  call.Ask({increment, FieldIn(call, key, name, kSorted)}, [then = std::move(then)](Call& done) {
-    then(done, ScoreIn(done.answers[1]).value_or(0));
-  });
-}
-
-// Redis rounds after each increment, and a score here is rounded as a sum of sums. A second
-// increment makes up the difference. A result that increments cannot reach is set instead.
-void IncreaseScore(Call& call, const AddFlags& flags) {
-  static constexpr double kRelativeErrorMax = 1e-6;
-  const std::optional<double> before = ScoreIn(call.answers[0]);
-  const double by = DoubleIn(call.words[flags.first_pair]).value_or(0);
+void IncreaseScore(Words pair, const AddFlags& flags, SortedSet& set, Reply& reply) {
+  const double by = DoubleIn(pair[0]).value_or(0);
+  const std::optional<double> before = set.ScoreOf(pair[1]);
   const double wanted = before ? *before + by : by;
-  if (std::isnan(wanted) && !flags.only_new) {
-    return call.Fail("ERR resulting score is not a number (NaN)");
+  if (std::isnan(wanted) && !flags.only_new)
+    return reply.Error("ERR resulting score is not a number (NaN)");
+  flags.Allows(before, wanted) ? reply.Double(set.Increase(pair[1], by, wanted)) : reply.Null();
+}
+
+template <bool kIncrements>
+void AddScored(Words words, Slot& slot, Reply& reply) {
+  const AddFlags flags = AddFlagsOf(words, kIncrements);
+  if (const ByteView why = ObjectionToAdd(words, flags); !why.empty()) return reply.Error(why);
+  std::optional<SortedSet> set = SortedSet::Open(slot, words[1]);
+  if (!set) return reply.Error(kWrongType);
+  (flags.increments ? IncreaseScore : SetScores)(words.subspan(flags.first_pair), flags, *set,
+                                                 reply);
+}
+
+template <bool kIsList>
+void ShowScores(Words words, Slot& slot, Reply& reply) {
+  std::optional<SortedSet> set = SortedSet::Open(slot, words[1]);
+  if (!set) return reply.Error(kWrongType);
+  if (kIsList) reply.Array(words.size() - 2);
+  for (const Bytes& member : words.subspan(2)) {
+    const std::optional<double> score = set->ScoreOf(member);
+    score ? reply.Double(*score) : reply.Null();
   }
-  if (!flags.Allows(before, wanted)) return call.reply.Null();
-  if (std::isinf(wanted)) return SetOwnScore(call, wanted);
-  const auto end = [wanted, by](Call& done, double score) {
-    const bool is_close = std::abs(wanted - score) <= std::abs(by) * kRelativeErrorMax;
-    is_close ? done.reply.Double(score) : SetOwnScore(done, wanted);
-  };
-  AddToScore(call, by, [wanted, end](Call& done, double score) {
-    const double missing = wanted - score;
-    missing == 0 || std::isinf(missing) ? end(done, score) : AddToScore(done, missing, end);
-  });
-}
-
-void WriteScored(Call& call, const AddFlags& flags) {
-  if (const ByteView why = ObjectionToAdd(call, flags); !why.empty()) return call.Fail(why);
-  if (flags.increments && SendInOrder(call)) return;
-  std::vector<api::Command> reads;
-  for (std::size_t i = flags.first_pair + 1; i < call.words.size(); i += 2) {
-    reads.emplace_back(FieldIn(call, call.words[1], call.words[i], kSorted));
-  }
-  AskUnlessOther(call, call.words[1], Shape::kSortedSet, std::move(reads), [flags](Call& read) {
-    flags.increments ? IncreaseScore(read, flags) : SetScores(read, flags);
-  });
-}
-
-void AddScored(Call& call) {
-  WriteScored(call, AddFlagsOf(call, false));
-}
-
-void IncrementScored(Call& call) {
-  WriteScored(call, AddFlagsOf(call, true));
-}
-
-void RemoveScored(Call& call) {
-  std::vector<api::Clear> clears;
-  for (const ByteView name : std::set<ByteView>(call.words.begin() + 2, call.words.end())) {
-    clears.push_back(RemovalOf(call, call.words[1], name));
-  }
-  ClearAll(call, std::move(clears), [](Call& done, const auto& removed) {
-    ReplyWithRemoved(done, done.words[1], Shape::kSortedSet, removed);
-  });
-}
-
-void ReplyWithScores(Call& call, const Texts& scores) {
-  for (const std::optional<Bytes>& score : scores) {
-    score ? call.reply.Double(DoubleIn(*score).value_or(0)) : call.reply.Null();
-  }
-}
-
-void ShowScore(Call& call) {
-  ReadFields(call, call.words[1], {call.words[2]}, ReplyWithScores, Shape::kSortedSet);
-}
-
-void ShowScores(Call& call) {
-  const auto reply = [](Call& read, const Texts& scores) {
-    read.reply.Array(scores.size());
-    ReplyWithScores(read, scores);
-  };
-  ReadFields(call, call.words[1], {call.words.begin() + 2, call.words.end()}, reply,
-             Shape::kSortedSet);
-}
-
-void CountScored(Call& call) {
-  CountPages(call, call.words[1], Shape::kSortedSet);
-}
-
-void ScanScored(Call& call) {
-  ScanElements(call, Shape::kSortedSet);
 }
 
 // Outside of a transaction the score may change between the two reads, so the ranking has the last
@@ -223,145 +135,112 @@ std::optional<ScoredName> FindIn(const Ranking& ranking, ScoredName member) {
 }
 
 template <FromEnd kEnd>
-void ShowRank(Call& call) {
-  const bool with_score = call.words.size() == 4 && IsWord(call.words[3], "withscore");
-  if (call.words.size() > 3 && !with_score) return call.Fail(kSyntax);
-  const auto reply_null = [with_score](Call& read) {
-    with_score ? read.reply.NullArray() : read.reply.Null();
-  };
-  const auto find = [=](Call& read, const Texts& scores) {
-    if (!scores[0]) return reply_null(read);
-    const double score = DoubleIn(*scores[0]).value_or(0);
-    ReadRanking(read, read.words[1], [=](Call& ranked, const Ranking& ranking) {
-      const std::optional<ScoredName> member = FindIn(ranking, {score, ranked.words[2]});
-      if (!member) return reply_null(ranked);
-      const std::size_t rank = ranking.RankOf(*member);
-      const bool is_reversed = kEnd == FromEnd::kHighest;
-      if (with_score) ranked.reply.Array(2);
-      ranked.reply.Integer(
-          static_cast<std::int64_t>(is_reversed ? ranking.size() - 1 - rank : rank));
-      if (with_score) ranked.reply.Double(member->score);
-    });
-  };
-  ReadFields(call, call.words[1], {call.words[2]}, find, Shape::kSortedSet);
+void ShowRank(Words words, Slot& slot, Reply& reply) {
+  const bool with_score = words.size() == 4 && IsWord(words[3], "withscore");
+  if (words.size() > 3 && !with_score) return reply.Error(kSyntax);
+  std::optional<SortedSet> set = SortedSet::Open(slot, words[1]);
+  if (!set) return reply.Error(kWrongType);
+  const std::optional<double> score = set->ScoreOf(words[2]);
+  const Ranking ranking = score ? set->Ranks() : Ranking();
+  const std::optional<ScoredName> member = FindIn(ranking, {score.value_or(0), words[2]});
+  if (!member) return with_score ? reply.NullArray() : reply.Null();
+  const std::size_t rank = ranking.RankOf(*member);
+  if (with_score) reply.Array(2);
+  reply.Count(kEnd == FromEnd::kHighest ? ranking.size() - 1 - rank : rank);
+  if (with_score) reply.Double(member->score);
 }
 
 template <RangeForm kForm>
-void CountRange(Call& call) {
-  const std::optional<ScoreRange> range = ScoreRangeOf(call, 2, kForm);
+void CountRange(Words words, Slot& slot, Reply& reply) {
+  const std::optional<ScoreRange> range = ScoreRangeOf(words, kForm, reply);
   if (!range) return;
-  ReadRanking(call, call.words[1], [range = *range](Call& read, const Ranking& ranking) {
-    read.reply.Integer(static_cast<std::int64_t>(range.RanksIn(ranking).count));
-  });
+  std::optional<SortedSet> set = SortedSet::Open(slot, words[1]);
+  set ? reply.Count(range->RanksIn(set->Ranks()).count) : reply.Error(kWrongType);
+}
+
+void ShowOrStore(Words words, RangeForm form, Slot& slot, Reply& reply) {
+  const std::optional<ScoreRange> range = ScoreRangeOf(words, form, reply);
+  if (!range) return;
+  std::optional<SortedSet> set = SortedSet::Open(slot, words[form.stores ? 2 : 1]);
+  if (!set) return reply.Error(kWrongType);
+  const Ranking ranking = set->Ranks();
+  std::vector<ScoredName> members = set->Slice(ranking, range->RanksIn(ranking));
+  if (form.stores) {
+    SortedSet::Store(slot, words[1], members);
+    return reply.Count(members.size());
+  }
+  if (range->is_reversed) std::ranges::reverse(members);
+  ReplyWithMembers(reply, members, range->with_scores);
 }
 
 template <RangeForm kForm>
-void ShowOrStoreRange(Call& call) {
-  const bool stores = call.command->Has(kStores);
-  const std::optional<ScoreRange> range = ScoreRangeOf(call, stores ? 3 : 2, kForm);
-  if (!range) return;
-  ReadRanking(call, call.words[stores ? 2 : 1],
-              [stores, range = *range](Call& read, const Ranking& ranking) {
-                const RankSpan ranks = range.RanksIn(ranking);
-                auto members = SliceOf(read, ranking, ranks.first, ranks.count);
-                if (!members) return;
-                if (stores) return StoreMembers(read, read.words[1], *members);
-                if (range.is_reversed) std::ranges::reverse(*members);
-                ReplyWithMembers(read, *members, range.with_scores);
-              });
-}
-
-void ClearScored(Call& call, const Bytes& key, std::vector<api::Clear> clears) {
-  ClearAll(call, std::move(clears), [key](Call& done, const auto&) {
-    ForgetEndIfEmpty(done, key, Shape::kSortedSet, [](Call&) {});
-  });
-}
-
-void RemoveAll(Call& call, const Bytes& key, std::span<const ScoredName> members) {
-  static constexpr std::size_t kWorkOfARemoval = 16;
-  if (!Affords(call, members.size() * kWorkOfARemoval)) return;
-  std::vector<api::Clear> clears;
-  for (const ScoredName& member : members) clears.push_back(RemovalOf(call, key, member.name));
-  ClearScored(call, key, std::move(clears));
+void ShowOrStoreRange(Words words, Slot& slot, Reply& reply) {
+  ShowOrStore(words, kForm, slot, reply);
 }
 
 template <RangeForm kForm>
-void RemoveRange(Call& call) {
-  const std::optional<ScoreRange> range = ScoreRangeOf(call, 2, kForm);
+void RemoveRange(Words words, Slot& slot, Reply& reply) {
+  const std::optional<ScoreRange> range = ScoreRangeOf(words, kForm, reply);
   if (!range) return;
-  ReadRanking(call, call.words[1], [range = *range](Call& read, const Ranking& ranking) {
-    static constexpr std::size_t kMembersWorthAMark = 1000;
-    const Bytes& key = read.words[1];
-    const RankSpan ranks = range.RanksIn(ranking);
-    read.reply.Integer(static_cast<std::int64_t>(ranks.count));
-    if (read.KnowsSizes() && ranks.count == ranking.size() && ranks.count >= kMembersWorthAMark) {
-      return ClearScored(read, key, {ClearOf(read, key, kSorted)});
-    }
-    const auto members = SliceOf(read, ranking, ranks.first, ranks.count);
-    if (members) RemoveAll(read, key, *members);
-  });
+  std::optional<SortedSet> set = SortedSet::Open(slot, words[1]);
+  if (!set) return reply.Error(kWrongType);
+  const Ranking ranking = set->Ranks();
+  const types::RankSpan ranks = range->RanksIn(ranking);
+  set->RemoveRanks(ranking, ranks);
+  reply.Count(ranks.count);
 }
 
-std::optional<std::vector<ScoredName>> MembersAtEnd(Call& call, const Ranking& ranking,
-                                                    std::int64_t wanted, bool highest) {
+std::vector<ScoredName> MembersAtEnd(SortedSet& set, std::int64_t wanted, bool highest) {
+  const Ranking ranking = set.Ranks();
   const std::size_t count = std::min(ranking.size(), static_cast<std::size_t>(wanted));
-  auto members = SliceOf(call, ranking, highest ? ranking.size() - count : 0, count);
-  if (members && highest) std::ranges::reverse(*members);
+  std::vector<ScoredName> members =
+      set.Slice(ranking, {highest ? ranking.size() - count : 0, count});
+  if (highest) std::ranges::reverse(members);
   return members;
 }
 
+void ReplyWithPair(Reply& reply, ScoredName member) {
+  reply.Array(2);
+  reply.Text(member.name);
+  reply.Double(member.score);
+}
+
 template <FromEnd kEnd>
-void PopScored(Call& call) {
-  if (call.words.size() > 3) return call.Fail(kSyntax);
-  const bool has_count = call.words.size() == 3;
-  const std::int64_t count = has_count ? IntegerIn(call.words[2]).value_or(-1) : 1;
-  if (count < 0) return call.Fail("ERR value is out of range, must be positive");
-  if (SendInOrder(call)) return;
-  ReadRanking(call, call.words[1], [=](Call& read, const Ranking& ranking) {
-    const auto members = MembersAtEnd(read, ranking, count, kEnd == FromEnd::kHighest);
-    if (!members) return;
-    if (has_count || members->empty()) {
-      ReplyWithMembers(read, *members, true);
-    } else {
-      read.reply.Array(2);
-      read.reply.Text(members->front().name);
-      read.reply.Double(members->front().score);
-    }
-    RemoveAll(read, read.words[1], *members);
-  });
+void PopScored(Words words, Slot& slot, Reply& reply) {
+  if (words.size() > 3) return reply.Error(kSyntax);
+  const bool has_count = words.size() == 3;
+  const std::int64_t count = has_count ? IntegerIn(words[2]).value_or(-1) : 1;
+  if (count < 0) return reply.Error("ERR value is out of range, must be positive");
+  std::optional<SortedSet> set = SortedSet::Open(slot, words[1]);
+  if (!set) return reply.Error(kWrongType);
+  const std::vector<ScoredName> members = MembersAtEnd(*set, count, kEnd == FromEnd::kHighest);
+  has_count || members.empty() ? ReplyWithMembers(reply, members, true)
+                               : ReplyWithPair(reply, members.front());
+  set->RemoveMembers(members);
 }
 
-// The keys are the words from `word` on and before `end`, where MIN or MAX stands.
-void PopFromFirst(Call& call, std::size_t word, std::size_t end, std::int64_t count) {
-  if (word == end) return call.reply.NullArray();
-  ReadRanking(call, call.words[word], [=](Call& read, const Ranking& ranking) {
-    const auto members = MembersAtEnd(read, ranking, count, IsWord(read.words[end], "max"));
-    if (!members) return;
-    if (members->empty()) return PopFromFirst(read, word + 1, end, count);
-    read.reply.Array(2);
-    read.reply.Text(read.words[word]);
-    read.reply.Array(members->size());
-    for (const ScoredName& member : *members) {
-      read.reply.Array(2);
-      read.reply.Text(member.name);
-      read.reply.Double(member.score);
-    }
-    RemoveAll(read, read.words[word], *members);
-  });
-}
-
-void PopFromAny(Call& call) {
-  const std::vector<Bytes>& words = call.words;
+void PopFromAny(Words words, Slot& slot, Reply& reply) {
   const std::int64_t keys = IntegerIn(words[1]).value_or(0);
-  if (keys < 1) return call.Fail("ERR numkeys should be greater than 0");
-  if (keys > std::ssize(words) - 3) return call.Fail(kSyntax);
+  if (keys < 1) return reply.Error("ERR numkeys should be greater than 0");
+  if (keys > std::ssize(words) - 3) return reply.Error(kSyntax);
   const std::size_t end = 2 + static_cast<std::size_t>(keys);
-  if (!IsWord(words[end], "min") && !IsWord(words[end], "max")) return call.Fail(kSyntax);
+  if (!IsWord(words[end], "min") && !IsWord(words[end], "max")) return reply.Error(kSyntax);
   const bool has_count = words.size() >= end + 3 && IsWord(words[end + 1], "count");
   const std::int64_t count = has_count ? IntegerIn(words[end + 2]).value_or(0) : 1;
-  if (count < 1) return call.Fail("ERR count should be greater than 0");
-  if (words.size() != end + (has_count ? 3 : 1)) return call.Fail(kSyntax);
-  if (!SendInOrder(call)) PopFromFirst(call, 2, end, count);
+  if (count < 1) return reply.Error("ERR count should be greater than 0");
+  if (words.size() != end + (has_count ? 3 : 1)) return reply.Error(kSyntax);
+  for (const Bytes& key : words.subspan(2, end - 2)) {
+    std::optional<SortedSet> set = SortedSet::Open(slot, key);
+    if (!set) return reply.Error(kWrongType);
+    const std::vector<ScoredName> members = MembersAtEnd(*set, count, IsWord(words[end], "max"));
+    if (members.empty()) continue;
+    reply.Array(2);
+    reply.Text(key);
+    reply.Array(members.size());
+    for (const ScoredName& member : members) ReplyWithPair(reply, member);
+    return set->RemoveMembers(members);
+  }
+  reply.NullArray();
 }
 
 // A negative count allows repeats. Distinct ranks come from a shuffle that is stopped early.
@@ -380,32 +259,30 @@ std::vector<std::size_t> DrawRanks(Random dice, std::size_t size, std::int64_t c
   return ranks;
 }
 
-void DrawScored(Call& call) {
+void DrawScored(Words words, Slot& slot, Reply& reply) {
   static constexpr std::int64_t kRepeatsMax = 1'000'000;
   static constexpr std::size_t kWorkOfADraw = 16;
-  const std::optional<std::int64_t> count = call.words.size() == 2 ? 1 : IntegerIn(call.words[2]);
-  if (!count) return call.Fail(kNoInteger);
-  const bool with_scores = call.words.size() == 4 && IsWord(call.words[3], "withscores");
-  if (call.words.size() > 3 && !with_scores) return call.Fail(kSyntax);
-  if (*count < -kRepeatsMax) return call.Fail("ERR value is out of range");
-  ReadRanking(
-      call, call.words[1], [with_scores, count = *count](Call& read, const Ranking& ranking) {
-        const auto wanted = static_cast<std::size_t>(std::abs(count));
-        if (!Affords(read, kWorkOfADraw * (count < 0 ? wanted : std::min(wanted, ranking.size()))))
-          return;
-        std::vector<ScoredName> members;
-        for (const std::size_t rank : DrawRanks(read.Dice(), ranking.size(), count)) {
-          members.push_back(ranking.Slice(rank, 1).at(0));
-        }
-        if (read.words.size() > 2) return ReplyWithMembers(read, members, with_scores);
-        members.empty() ? read.reply.Null() : read.reply.Text(members.front().name);
-      });
+  const std::optional<std::int64_t> count = words.size() == 2 ? 1 : IntegerIn(words[2]);
+  if (!count) return reply.Error(kNoInteger);
+  const bool with_scores = words.size() == 4 && IsWord(words[3], "withscores");
+  if (words.size() > 3 && !with_scores) return reply.Error(kSyntax);
+  if (*count < -kRepeatsMax) return reply.Error("ERR value is out of range");
+  std::optional<SortedSet> set = SortedSet::Open(slot, words[1]);
+  if (!set) return reply.Error(kWrongType);
+  const Ranking ranking = set->Ranks();
+  const auto wanted = static_cast<std::size_t>(std::abs(*count));
+  if (!slot.Afford(kWorkOfADraw * (*count < 0 ? wanted : std::min(wanted, ranking.size())))) return;
+  std::vector<ScoredName> members;
+  for (const std::size_t rank : DrawRanks(slot.Dice(), ranking.size(), *count)) {
+    members.push_back(ranking.Slice(rank, 1).at(0));
+  }
+  if (words.size() > 2) return ReplyWithMembers(reply, members, with_scores);
+  members.empty() ? reply.Null() : reply.Text(members.front().name);
 }
 
-template <void (*kRun)(Call&)>
-constexpr RedisCommand OnSortedSet(ByteView name, int arity, Use use, ByteView summary,
+constexpr RedisCommand OnSortedSet(ByteView name, int arity, Use use, Runner run, ByteView summary,
                                    ByteView differs = "", Flags flags = 0) {
-  return {name, arity, use, 1, 1, 1, IfFinalized<kRun>, "sorted-set", summary, differs, flags};
+  return {name, arity, use, 1, 1, 1, run, "sorted-set", summary, differs, flags};
 }
 
 constexpr ByteView kRangeLimit = "up to 64 MiB";
@@ -415,56 +292,57 @@ constexpr ByteView kPopLimit = "up to 10,000 at once; two regions may pop the sa
 // Only reads of single scores fall back. Without its sequencer, each read of a ranking would sort
 // the whole set, and that for all readers at once while a new sequencer builds its index.
 constexpr RedisCommand kSortedSetCommands[] = {
-    OnSortedSet<AddScored>("zadd", -4, Use::kWrites, "Adds members, or sets their scores.",
-                           "across regions the last writer wins, even with NX, GT or LT"),
-    OnSortedSet<CountScored>("zcard", 2, Use::kReads, "Returns the number of members."),
-    OnSortedSet<CountRange<kByScore>>("zcount", 4, Use::kReads,
-                                      "Counts the members in a range of scores."),
-    OnSortedSet<IncrementScored>("zincrby", 4, Use::kWrites, "Increments the score of a member.",
-                                 "regions add up their increments; the last digits may differ"),
-    OnSortedSet<CountRange<kByName>>("zlexcount", 4, Use::kReads,
-                                     "Counts the members in a range of names."),
-    {"zmpop", -4, Use::kWrites, 2, 0, 1, IfFinalized<PopFromAny>, "sorted-set",
-     "Pops members from the first sorted set that has any.", "as ZPOPMIN, for keys of one slot"},
-    OnSortedSet<ShowScores>("zmscore", -3, Use::kReads, "Returns the scores of members.", "",
-                            kMayFallBack),
-    OnSortedSet<PopScored<FromEnd::kHighest>>("zpopmax", -2, Use::kWrites,
-                                              "Pops the highest members.", kPopLimit),
-    OnSortedSet<PopScored<FromEnd::kLowest>>("zpopmin", -2, Use::kWrites,
-                                             "Pops the lowest members.", kPopLimit),
-    OnSortedSet<DrawScored>("zrandmember", -2, Use::kReads, "Returns random members.",
-                            "up to 1,000,000 repeats"),
-    OnSortedSet<ShowOrStoreRange<kByOptions>>("zrange", -4, Use::kReads, "Returns a range.",
-                                              kRangeLimit),
-    OnSortedSet<ShowOrStoreRange<kByName>>("zrangebylex", -4, Use::kReads,
-                                           "Returns a range of names.", kRangeLimit),
-    OnSortedSet<ShowOrStoreRange<kByScore>>("zrangebyscore", -4, Use::kReads,
-                                            "Returns a range of scores.", kRangeLimit),
-    {"zrangestore", -5, Use::kWrites, 1, 2, 1, IfFinalized<ShowOrStoreRange<kByOptions>>,
-     "sorted-set", "Stores a range in another key.", kStepByStep, kStores},
-    OnSortedSet<ShowRank<FromEnd::kLowest>>("zrank", -3, Use::kReads,
-                                            "Returns the rank of a member."),
-    OnSortedSet<RemoveScored>("zrem", -3, Use::kWrites, "Removes members.", kRemoveLoses),
-    OnSortedSet<RemoveRange<kByName>>("zremrangebylex", 4, Use::kWrites,
-                                      "Removes a range of names.", kRemoveLoses),
-    OnSortedSet<RemoveRange<kByRank>>("zremrangebyrank", 4, Use::kWrites,
-                                      "Removes a range of ranks.", kRemoveLoses),
-    OnSortedSet<RemoveRange<kByScore>>("zremrangebyscore", 4, Use::kWrites,
-                                       "Removes a range of scores.", kRemoveLoses),
-    OnSortedSet<ShowOrStoreRange<kByRankDescending>>(
-        "zrevrange", -4, Use::kReads, "Returns a range of ranks, descending.", kRangeLimit),
-    OnSortedSet<ShowOrStoreRange<kByNameDescending>>(
-        "zrevrangebylex", -4, Use::kReads, "Returns a range of names, descending.", kRangeLimit),
-    OnSortedSet<ShowOrStoreRange<kByScoreDescending>>(
-        "zrevrangebyscore", -4, Use::kReads, "Returns a range of scores, descending.", kRangeLimit),
-    OnSortedSet<ShowRank<FromEnd::kHighest>>("zrevrank", -3, Use::kReads,
-                                             "Returns the rank of a member from the top."),
-    OnSortedSet<ScanScored>(
-        "zscan", -3, Use::kReads, "Iterates over members and scores.",
-        "a cursor works on another node only for clients with write access to all namespaces",
-        kUnsequenced),
-    OnSortedSet<ShowScore>("zscore", 3, Use::kReads, "Returns the score of a member.", "",
-                           kMayFallBack),
+    OnSortedSet("zadd", -4, Use::kWrites, AddScored<false>, "Adds members, or sets their scores.",
+                "across regions the last writer wins, even with NX, GT or LT"),
+    OnSortedSet("zcard", 2, Use::kReads, CountEntries<Shape::kSortedSet>,
+                "Returns the number of members."),
+    OnSortedSet("zcount", 4, Use::kReads, CountRange<kByScore>,
+                "Counts the members in a range of scores."),
+    OnSortedSet("zincrby", 4, Use::kWrites, AddScored<true>, "Increments the score of a member.",
+                "regions add up their increments; the last digits may differ", kOneStep),
+    OnSortedSet("zlexcount", 4, Use::kReads, CountRange<kByName>,
+                "Counts the members in a range of names."),
+    {"zmpop", -4, Use::kWrites, 2, 0, 1, PopFromAny, "sorted-set",
+     "Pops members from the first sorted set that has any.", "as ZPOPMIN, for keys of one slot",
+     kOneStep},
+    OnSortedSet("zmscore", -3, Use::kReads, ShowScores<true>, "Returns the scores of members.", "",
+                kMayFallBack),
+    OnSortedSet("zpopmax", -2, Use::kWrites, PopScored<FromEnd::kHighest>,
+                "Pops the highest members.", kPopLimit, kOneStep),
+    OnSortedSet("zpopmin", -2, Use::kWrites, PopScored<FromEnd::kLowest>,
+                "Pops the lowest members.", kPopLimit, kOneStep),
+    OnSortedSet("zrandmember", -2, Use::kReads, DrawScored, "Returns random members.",
+                "up to 1,000,000 repeats"),
+    OnSortedSet("zrange", -4, Use::kReads, ShowOrStoreRange<kByOptions>, "Returns a range.",
+                kRangeLimit),
+    OnSortedSet("zrangebylex", -4, Use::kReads, ShowOrStoreRange<kByName>,
+                "Returns a range of names.", kRangeLimit),
+    OnSortedSet("zrangebyscore", -4, Use::kReads, ShowOrStoreRange<kByScore>,
+                "Returns a range of scores.", kRangeLimit),
+    {"zrangestore", -5, Use::kWrites, 1, 2, 1, ShowOrStoreRange<kStoredByOptions>, "sorted-set",
+     "Stores a range in another key.", kStepByStep, kStores},
+    OnSortedSet("zrank", -3, Use::kReads, ShowRank<FromEnd::kLowest>,
+                "Returns the rank of a member."),
+    OnSortedSet("zrem", -3, Use::kWrites, RemoveEntries<Shape::kSortedSet>, "Removes members.",
+                kRemoveLoses),
+    OnSortedSet("zremrangebylex", 4, Use::kWrites, RemoveRange<kByName>,
+                "Removes a range of names.", kRemoveLoses),
+    OnSortedSet("zremrangebyrank", 4, Use::kWrites, RemoveRange<kByRank>,
+                "Removes a range of ranks.", kRemoveLoses),
+    OnSortedSet("zremrangebyscore", 4, Use::kWrites, RemoveRange<kByScore>,
+                "Removes a range of scores.", kRemoveLoses),
+    OnSortedSet("zrevrange", -4, Use::kReads, ShowOrStoreRange<kByRankDescending>,
+                "Returns a range of ranks, descending.", kRangeLimit),
+    OnSortedSet("zrevrangebylex", -4, Use::kReads, ShowOrStoreRange<kByNameDescending>,
+                "Returns a range of names, descending.", kRangeLimit),
+    OnSortedSet("zrevrangebyscore", -4, Use::kReads, ShowOrStoreRange<kByScoreDescending>,
+                "Returns a range of scores, descending.", kRangeLimit),
+    OnSortedSet("zrevrank", -3, Use::kReads, ShowRank<FromEnd::kHighest>,
+                "Returns the rank of a member from the top."),
+    OnSortedSet("zscan", -3, Use::kReads, kEntryScan<Shape::kSortedSet>,
+                "Iterates over members and scores.", kCursorOfANode, kUnsequenced),
+    OnSortedSet("zscore", 3, Use::kReads, ShowScores<false>, "Returns the score of a member.", "",
+                kMayFallBack),
 };
 
 }  // namespace

@@ -1,29 +1,25 @@
 #include "redis/string_options.h"
 
-#include "redis/command_table.h"
-#include "redis/text.h"
-
 namespace meridian::redis {
 
-std::optional<StringOptions> StringOptionsOf(const Call& call) {
-  const bool is_set = call.command->Has(kTakesConditions);
+std::optional<StringOptions> StringOptionsOf(Words words, std::uint64_t now_ms,
+                                             OptionsFor command) {
+  const bool is_set = command == OptionsFor::kSet;
   StringOptions options;
   ByteView ttl_option;
-  for (std::size_t i = is_set ? 3 : 2; i < call.words.size(); ++i) {
-    const Bytes& word = call.words[i];
+  for (std::size_t i = is_set ? 3 : 2; i < words.size(); ++i) {
+    const Bytes& word = words[i];
     if (is_set && IsWord(word, "get")) {
       options.returns_before = true;
     } else if (is_set && (IsWord(word, "nx") || IsWord(word, "xx"))) {
-      const auto wanted = IsWord(word, "nx") ? api::Condition::kAbsent : api::Condition::kPresent;
-      if (options.condition != api::Condition::kAlways && options.condition != wanted) {
-        return std::nullopt;
-      }
-      options.condition = wanted;
+      (IsWord(word, "nx") ? options.only_new : options.only_old) = true;
+      if (options.only_new && options.only_old) return std::nullopt;
     } else {
-      if (!ttl_option.empty() && Lower(ttl_option) != Lower(word)) return std::nullopt;
+      if (!ttl_option.empty() && !IsWord(ttl_option, word)) return std::nullopt;
       ttl_option = word;
-      if (IsExpiry(word) && i + 1 < call.words.size()) {
-        options.expiry = ExpiryOf(call, word, call.words[++i]);
+      const std::optional<ExpiryUnit> unit = ExpiryUnitIn(word);
+      if (unit && i + 1 < words.size()) {
+        options.expiry = ExpiryOf(words, ++i, *unit, now_ms);
       } else if (IsWord(word, is_set ? "keepttl" : "persist")) {
         (is_set ? options.expiry.keeps : options.persists) = true;
       } else {

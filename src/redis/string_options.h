@@ -8,14 +8,17 @@
 
 namespace meridian::redis {
 
+enum class OptionsFor : std::uint8_t { kSet, kGet };
+
 struct StringOptions {
-  api::Condition condition = api::Condition::kAlways;
+  bool only_new = false;
+  bool only_old = false;
   bool returns_before = false;
   bool persists = false;
   Expiry expiry;  // It holds the error of a bad TTL, which GETEX reports only if the key exists.
 };
 
 // Returns nothing if the options have a syntax error.
-std::optional<StringOptions> StringOptionsOf(const Call& call);
+std::optional<StringOptions> StringOptionsOf(Words words, std::uint64_t now_ms, OptionsFor command);
 
 }  // namespace meridian::redis

@@ -1,7 +1,6 @@
 #include "types/key_state.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "base/check.h"
 
@@ -29,12 +28,8 @@ ByteView NameOf(Shape shape) {
   return kNames[static_cast<std::size_t>(shape)];
 }
 
-bool KeyState::Has(Shape shape) const {
-  return std::ranges::find(kinds, shape, ShapeOf) != kinds.end();
-}
-
-KeyState StateOf(std::span<const VisibleKind> visible, std::optional<Bytes> text) {
-  KeyState state{.text = std::move(text)};
+KeyState StateOf(std::span<const VisibleKind> visible) {
+  KeyState state;
   std::uint64_t last_ms = 0;
   for (const VisibleKind& one : visible) {
     if (state.kinds.empty() || (one.written_ms > last_ms && ShapeOf(one.kind) != state.shown)) {

@@ -11,7 +11,6 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <span>
 #include <vector>
 
@@ -20,6 +19,9 @@
 namespace meridian::types {
 
 enum class Shape : std::uint8_t { kString, kHash, kSet, kSortedSet };
+
+// The entries of this kind have scores, and an index that ranks them.
+inline constexpr crdt::Kind kRankedKind = crdt::Kind::kSortedSet;
 
 Shape ShapeOf(crdt::Kind kind);
 // Requires a shape other than a string.
@@ -36,17 +38,13 @@ struct VisibleKind {
 
 struct KeyState {
   bool Exists() const { return !kinds.empty(); }
-  bool Has(Shape shape) const;
-  // A command on `own` answers WRONGTYPE then.
-  bool HasOnlyOther(Shape own) const { return Exists() && !Has(own); }
 
   std::vector<crdt::Kind> kinds{};
   Shape shown = Shape::kString;
   std::uint64_t expires_in_ms = 0;  // This is the TTL of the type that is shown.
-  std::optional<Bytes> text{};      // This is the string's value.
 };
 
 // A string has the longer TTL of its two kinds. Within one millisecond, the first type decides.
-KeyState StateOf(std::span<const VisibleKind> visible, std::optional<Bytes> text);
+KeyState StateOf(std::span<const VisibleKind> visible);
 
 }  // namespace meridian::types

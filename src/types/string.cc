@@ -3,6 +3,8 @@
 #include <charconv>
 #include <string>
 
+#include "base/double_text.h"
+
 namespace meridian::types {
 
 std::optional<std::int64_t> IntegerIn(ByteView text) {
@@ -22,10 +24,17 @@ std::optional<std::int64_t> Sum(ByteView text, std::int64_t by) {
   return sum;
 }
 
-std::optional<Bytes> StringOf(const std::optional<Bytes>& text, std::optional<std::int64_t> count) {
-  if (!text) return count ? std::optional(std::to_string(*count)) : std::nullopt;
-  const std::optional<std::int64_t> sum = count ? Sum(*text, *count) : std::nullopt;
-  return sum ? std::to_string(*sum) : *text;
+std::optional<Item> Item::Of(std::optional<ByteView> value, std::optional<std::int64_t> count,
+                             std::uint64_t ttl_ms) {
+  if (!value && !count) return std::nullopt;
+  Item item{.value = value, .count = count, .ttl_ms = ttl_ms};
+  const std::optional<std::int64_t> sum = count ? Sum(item.base(), *count) : std::nullopt;
+  if (sum) item.digits = std::to_string(*sum);
+  return item;
+}
+
+Item Item::OfScore(double score) {
+  return {.digits = ShortestText(score), .score = score};
 }
 
 }  // namespace meridian::types

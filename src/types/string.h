@@ -1,4 +1,5 @@
-// Redis strings and hash values: a register and a counter that are read as one value.
+// Strings, fields and members as a reader sees them. A string or a field is a register and a
+// counter that are read as one value.
 //
 //     register "10", counter 5     "15"
 //     no register, counter 5       "5"
@@ -19,9 +20,29 @@ std::optional<std::int64_t> IntegerIn(ByteView text);
 std::optional<std::int64_t> Sum(ByteView text, std::int64_t by);
 
 // Whether a counter beside this register value would change the string.
-inline bool AddsCounter(const std::optional<Bytes>& text) {
-  return !text || IntegerIn(*text);
+inline bool AddsCounter(std::optional<ByteView> value) {
+  return !value || IntegerIn(*value);
 }
-std::optional<Bytes> StringOf(const std::optional<Bytes>& text, std::optional<std::int64_t> count);
+
+// A string, or an entry of a collection. It points into its key, and is valid until that key is
+// written.
+struct Item {
+  // Returns nothing if there is neither a value nor a count.
+  static std::optional<Item> Of(std::optional<ByteView> value, std::optional<std::int64_t> count,
+                                std::uint64_t ttl_ms = 0);
+  static Item OfScore(double score);
+
+  // A set's member has the empty text, and a sorted set's its score.
+  ByteView text() const { return digits.empty() ? value.value_or(ByteView()) : ByteView(digits); }
+  // Returns what the counter is added to.
+  ByteView base() const { return value.value_or("0"); }
+
+  Bytes name{};  // This is set only where the reader has not named the entry itself.
+  std::optional<ByteView> value{};
+  std::optional<std::int64_t> count{};
+  Bytes digits{};  // If there are any, they are shown instead of the value.
+  double score = 0;
+  std::uint64_t ttl_ms = 0;  // This is the value's own TTL.
+};
 
 }  // namespace meridian::types

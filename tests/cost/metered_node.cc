@@ -62,11 +62,7 @@ struct DeafSubscriber final : redis::Subscriber {
 };
 
 redis::Database DatabaseOf(const std::string& space) {
-  return {.space = space,
-          .placement = 1,
-          .is_sequenced = true,
-          .allows_flush = true,
-          .partition_bits = 4};
+  return {.space = space, .placement = 1, .allows_flush = true, .partition_bits = 4};
 }
 
 Bytes RespOf(const std::string& pipeline) {

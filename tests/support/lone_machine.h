@@ -41,7 +41,7 @@ inline topology::Topology TopologyOfOne() {
 
 class LoneMachine {
  public:
-  explicit LoneMachine(api::Interpreter interpreter = {}) {
+  explicit LoneMachine(types::Interpreter interpreter = {}) {
     node::RingNodeOptions options;
     options.topology = TopologyOfOne();
     options.self = Node(1);

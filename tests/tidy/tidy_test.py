@@ -46,6 +46,19 @@ class TidyTest(unittest.TestCase):
             "docs/runbooks/kill.md": "Run by tests/unit/base/a_test.cc, ATest.Holds\n",
         })
 
+    def test_a_continuation_outside_the_jobs(self):
+        for code in ("call.Ask({get}, [](Call& done) {});", "call->Ask(gets, Next);",
+                     "void Read(Call::Then next);", "call.answers[0];"):
+            self.says({"src/redis/a.h": HEADER + code + "\n"}, "a.h:5", "a continuation")
+            self.silent({"src/redis/jobs/a.h": HEADER + code + "\n"})
+
+    def test_a_handler_that_knows_more_than_its_slot(self):
+        for code in ("api::Get get;", "std::function<void()> later;", "Call* call;"):
+            handler = "void Get(Words words, Slot& slot, Reply& reply) {\n  " + code + "\n}\n"
+            self.says({"src/redis/a.h": HEADER + handler}, "a.h:6", "a handler knows only")
+        self.silent({"src/redis/a.h": HEADER + "void Get(Words, Slot& slot) {\n  slot.Open();\n}\n"
+                                               "void Ping(Call& call) {\n  api::Role role;\n}\n"})
+
     def test_a_command_name_that_decides(self):
         for code in ('call.command->name == "get"', 'command.name.ends_with("scan")',
                      'FindCommand(words[0])->group != "hash"', "name = call.command->name",

@@ -6,12 +6,12 @@
 #include <utility>
 
 #include "api/pages.h"
+#include "api/typed_steps.h"
 #include "cli/backup/large_increments.h"
 #include "cli/backup/saved_values.h"
 #include "cli/text.h"
 #include "crdt/types/cell.h"
 #include "io/loop/clocks.h"
-#include "io/redis/ordered_step.h"
 
 namespace meridian::cli {
 namespace {
@@ -80,8 +80,8 @@ std::optional<std::string> FailureIn(const api::KeyCommand& command,
     const auto cleared = Decode<api::Cleared>(answer.values[0]);
     if (!cleared || !cleared->next.empty()) return "a counter was deleted only in part";
   } else if (api::WriteIn<api::Transact>(command) != nullptr) {
-    const auto replies = io::redis::RepliesOfStep(answer);
-    if (!replies || replies->front().IsError()) return "a score was refused";
+    if (std::holds_alternative<api::StepFailure>(api::StandingIn(answer, true)))
+      return "a score was refused";
   }
   return std::nullopt;
 }
@@ -94,10 +94,9 @@ struct RestoreWrites {
 
 void AddWritesOf(const SavedValue& saved, const api::ClientAnswer& present, RestoreWrites& all) {
   CallCommands& writes = all.values;
-  // Unlike a plain put, ZADD also deletes the increments of the present score.
+  // A plain put would leave the increments of the present score.
   if (IsScore(saved) && !present.values.empty()) {
-    writes.emplace_back(io::redis::OrderedStepOf(
-        saved.on, {{"zadd", saved.on.key, saved.values[0], MemberOf(saved)}}));
+    writes.emplace_back(api::SetScoreStep(saved.on, MemberOf(saved), saved.values[0]));
     return;
   }
   if (!saved.is_counter) {

@@ -4,24 +4,16 @@
 #include <string>
 #include <utility>
 
-#include "io/redis/ordered_step.h"
+#include "api/typed_steps.h"
 
 namespace meridian::cli {
 namespace {
 
-api::Transact AsRedisIncrement(const api::Increment& increment) {
-  const Bytes by = std::to_string(increment.by);
-  if (increment.element == crdt::CounterElement()) {
-    return io::redis::OrderedStepOf(increment, {{"incrby", increment.key, by}});
-  }
-  const Bytes field = crdt::ParseElement(increment.element).value_or(crdt::Element{}).name;
-  return io::redis::OrderedStepOf(increment, {{"hincrby", increment.key, field, by}});
-}
-
 bool HasAddedNothing(const api::ClientAnswer& answer) {
   if (answer.status != api::Status::kOk) return !answer.maybe;
-  const auto replies = io::redis::RepliesOfStep(answer);
-  return replies && replies->front().IsError();
+  const api::StepResult<std::int64_t> sum = api::NumberOfStep(answer);
+  const auto* const failure = std::get_if<api::StepFailure>(&sum);
+  return failure != nullptr && failure->cause != api::StepFailure::Cause::kDamaged;
 }
 
 }  // namespace
@@ -30,7 +22,7 @@ std::vector<api::ClientAnswer> AddLargeAmounts(const Session& session,
                                                std::vector<api::Increment> increments) {
   std::vector<client::CallCommand> commands;
   commands.reserve(increments.size());
-  for (const api::Increment& one : increments) commands.emplace_back(AsRedisIncrement(one));
+  for (const api::Increment& one : increments) commands.emplace_back(api::LargeIncrementStep(one));
   std::vector<api::ClientAnswer> answers = session.client->DoAll(commands, session.call.timeout);
   std::vector<std::size_t> open;
   for (std::size_t i = 0; i < answers.size(); ++i) {

@@ -4,17 +4,16 @@
 #include <utility>
 
 #include "api/perhaps_done.h"
+#include "api/typed_steps.h"
 #include "base/double_text.h"
 #include "io/http/json_body.h"
-#include "io/redis/ordered_step.h"
 
 namespace meridian::io {
 namespace {
 
 namespace http = boost::beast::http;
 
-Route StepRoute(Shown shown, const api::OnKey& on, std::vector<redis::CommandWords> commands) {
-  api::Transact step = redis::OrderedStepOf(on, std::move(commands));
+Route StepRoute(Shown shown, api::Transact step) {
   const Shape shape{.page = Page::kTypes, .write = step.writes, .shown = shown};
   return {api::KeyCommand(api::WriteCommand(std::move(step))), shape};
 }
@@ -38,17 +37,43 @@ HttpResponse StepRefusal(api::Status status, std::string message) {
   return JsonResponse(HttpStatus(refusal), RefusalBody(refusal));
 }
 
-// The replies are those to ZRANGE, ZCARD and PTTL.
-OrderedJson RankingBody(std::vector<redis::ParsedReply> replies) {
-  OrderedJson members = OrderedJson::array();
-  std::vector<redis::ParsedReply>& pairs = replies[0].list;
-  for (std::size_t i = 0; i + 1 < pairs.size(); i += 2) {
-    members.push_back(
-        {{"member", NameBody(std::move(pairs[i].text))}, {"score", ScoreBody(pairs[i + 1].text)}});
+HttpResponse ResponseTo(api::StepFailure failure) {
+  if (failure.cause == api::StepFailure::Cause::kRefused)
+    return StepRefusal(api::Status::kBadRequest, std::move(failure.message));
+  if (failure.cause == api::StepFailure::Cause::kWrongType) {
+    return StepRefusal(api::Status::kConflict,
+                       "this key holds another type; a sorted set needs a key of its own");
   }
-  OrderedJson body = {{"members", std::move(members)}, {"size", replies[1].number}};
-  if (replies[2].number > 0) AddExpiry(body, static_cast<std::uint64_t>(replies[2].number));
-  return body;
+  return JsonResponse(http::status::internal_server_error,
+                      ErrorBody("internal", "the node's answer makes no sense"));
+}
+
+HttpResponse RankingResponse(api::StepResult<api::RankedMembers> result) {
+  auto* const ranked = std::get_if<api::RankedMembers>(&result);
+  if (ranked == nullptr) return ResponseTo(std::get<api::StepFailure>(result));
+  OrderedJson members = OrderedJson::array();
+  for (auto& [name, score] : ranked->members) {
+    members.push_back({{"member", NameBody(std::move(name))}, {"score", ScoreBody(score)}});
+  }
+  OrderedJson body = {{"members", std::move(members)}, {"size", ranked->size}};
+  if (ranked->ttl_ms != 0) AddExpiry(body, ranked->ttl_ms);
+  return JsonResponse(http::status::ok, body);
+}
+
+HttpResponse StandingResponse(const api::StepResult<api::Standing>& result, bool has_ranks) {
+  const auto* const standing = std::get_if<api::Standing>(&result);
+  if (standing == nullptr) return ResponseTo(std::get<api::StepFailure>(result));
+  if (!standing->score)
+    return StepRefusal(api::Status::kNotFound, "this is no member of the sorted set");
+  OrderedJson body = {{"score", ScoreBody(*standing->score)}};
+  if (has_ranks) body.update({{"rank", standing->rank}, {"reverse_rank", standing->reverse_rank}});
+  return JsonResponse(http::status::ok, body);
+}
+
+HttpResponse RemovalResponse(const api::StepResult<std::int64_t>& result) {
+  const auto* const removed = std::get_if<std::int64_t>(&result);
+  return removed == nullptr ? ResponseTo(std::get<api::StepFailure>(result))
+                            : JsonResponse(http::status::ok, {{"removed", *removed}});
 }
 
 }  // namespace
@@ -66,39 +91,27 @@ Result<Route> RouteRanking(const Parameters& parameters, const api::OnKey& on) {
   const std::string min = parameters.InQuery("min").value_or("-inf");
   const std::string max = parameters.InQuery("max").value_or("inf");
   if (!DoubleIn(min) || !DoubleIn(max)) return Bad("min and max must be numbers");
-  const bool is_reversed = reverse == "true";
-  return StepRoute(Shown::kRanking, on,
-                   {{is_reversed ? "zrevrangebyscore" : "zrangebyscore", on.key,
-                     is_reversed ? max : min, is_reversed ? min : max, "withscores", "limit",
-                     std::to_string(*skipped), std::to_string(*limit)},
-                    {"zcard", on.key},
-                    {"pttl", on.key}});
+  return StepRoute(Shown::kRanking,
+                   api::ReadRankingStep(on, {min, max, reverse == "true", *skipped, *limit}));
 }
 
 Result<Route> RouteScore(const HttpRequest& request, const api::OnKey& on, const Bytes& member) {
   const http::verb method = request.method();
   if (method == http::verb::delete_)
-    return StepRoute(Shown::kUnranked, on, {{"zrem", on.key, member}});
-  std::vector<redis::CommandWords> commands;
-  if (!IsRead(method)) {
-    const bool sets = method == http::verb::put;
-    const Result<Bytes> number = ReadScoreMember(request, sets ? "score" : "by");
-    if (!number) return number.failure();
-    commands.push_back({sets ? "zadd" : "zincrby", on.key, *number, member});
-  } else {
-    commands.push_back({"zrank", on.key, member});
-    commands.push_back({"zrevrank", on.key, member});
-  }
-  commands.push_back({"zscore", on.key, member});
-  return StepRoute(Shown::kScore, on, std::move(commands));
+    return StepRoute(Shown::kUnranked, api::RemoveScoreStep(on, member));
+  if (IsRead(method)) return StepRoute(Shown::kScore, api::ReadScoreStep(on, member));
+  const bool sets = method == http::verb::put;
+  const Result<Bytes> number = ReadScoreMember(request, sets ? "score" : "by");
+  if (!number) return number.failure();
+  return StepRoute(Shown::kScore, sets ? api::SetScoreStep(on, member, *number)
+                                       : api::AddToScoreStep(on, member, *number));
 }
 
-OrderedJson ScoreBody(ByteView score) {
-  const double number = DoubleIn(score).value_or(0);
-  if (std::isinf(number)) return number < 0 ? "-inf" : "inf";
+OrderedJson ScoreBody(double score) {
+  if (std::isinf(score)) return score < 0 ? "-inf" : "inf";
   static constexpr double kExactMax = 0x1p53;
-  const bool is_whole = number == std::trunc(number) && std::abs(number) <= kExactMax;
-  return is_whole ? OrderedJson(static_cast<std::int64_t>(number)) : OrderedJson(number);
+  const bool is_whole = score == std::trunc(score) && std::abs(score) <= kExactMax;
+  return is_whole ? OrderedJson(static_cast<std::int64_t>(score)) : OrderedJson(score);
 }
 
 HttpResponse SortedSetResponse(const Shape& shape, api::ClientAnswer answer) {
@@ -109,31 +122,9 @@ HttpResponse SortedSetResponse(const Shape& shape, api::ClientAnswer answer) {
     }
     return JsonResponse(HttpStatus(answer), RefusalBody(answer));
   }
-  std::optional<std::vector<redis::ParsedReply>> replies = redis::RepliesOfStep(answer);
-  const std::size_t expected = shape.shown == Shown::kUnranked ? 1 : shape.write ? 2 : 3;
-  if (!replies || replies->size() != expected) {
-    return JsonResponse(http::status::internal_server_error,
-                        ErrorBody("internal", "the node's answer makes no sense"));
-  }
-  for (const redis::ParsedReply& reply : *replies) {
-    if (reply.text.starts_with("WRONGTYPE") && reply.IsError()) {
-      return StepRefusal(api::Status::kConflict,
-                         "this key holds another type; a sorted set needs a key of its own");
-    }
-    if (reply.IsError())
-      return StepRefusal(api::Status::kBadRequest, reply.text.substr(reply.text.find(' ') + 1));
-  }
-  if (shape.shown == Shown::kRanking)
-    return JsonResponse(http::status::ok, RankingBody(*std::move(replies)));
-  if (shape.shown == Shown::kUnranked)
-    return JsonResponse(http::status::ok, {{"removed", replies->front().number}});
-  if (replies->back().kind != redis::ParsedReply::Kind::kText) {
-    return StepRefusal(api::Status::kNotFound, "this is no member of the sorted set");
-  }
-  OrderedJson body = {{"score", ScoreBody(replies->back().text)}};
-  if (!shape.write)
-    body.update({{"rank", (*replies)[0].number}, {"reverse_rank", (*replies)[1].number}});
-  return JsonResponse(http::status::ok, body);
+  if (shape.shown == Shown::kRanking) return RankingResponse(api::RankedMembersIn(answer));
+  if (shape.shown == Shown::kUnranked) return RemovalResponse(api::NumberOfStep(answer));
+  return StandingResponse(api::StandingIn(answer, shape.write), !shape.write);
 }
 
 }  // namespace meridian::io

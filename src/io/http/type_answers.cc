@@ -5,6 +5,7 @@
 
 #include "api/pages.h"
 #include "base/base64url.h"
+#include "base/double_text.h"
 #include "io/http/answer_bodies.h"
 #include "io/http/conditional_read.h"
 #include "io/http/http_answers.h"
@@ -276,7 +277,7 @@ Told TellChange(api::ChangedRow row, ByteView read) {
     told.body[row.kind == api::Kind::kMap ? "field" : "member"] = NameBody(std::move(row.name));
   }
   if (row.kind == api::Kind::kSortedSet && now.body.contains("value")) {
-    now.body = {{"score", ScoreBody(now.body["value"].get<Bytes>())}};
+    now.body = {{"score", ScoreBody(DoubleIn(now.body["value"].get<Bytes>()).value_or(0))}};
   }
   told.body.update(now.body);
   told.body.erase("context");

@@ -59,12 +59,17 @@ TEST(CommandTableTest, FlagsSuitTheirCommands) {
   for (const RedisCommand& command : AllCommands()) {
     SCOPED_TRACE(command.name);
     const bool has_keys = command.first_key != 0;
-    for (const Flag flag : {kUnsequenced, kMayFallBack, kSplitsBySlot, kStores}) {
+    for (const Flag flag : {kUnsequenced, kMayFallBack, kSplitsBySlot, kStores, kOneStep}) {
       EXPECT_TRUE(has_keys || !command.Has(flag));
     }
     for (const Flag flag : {kBeforeAuth, kWhileSubscribed, kRunsInside, kEndsConnection}) {
       EXPECT_TRUE(command.use == Use::kConnection || !command.Has(flag));
     }
+    // A step can run all that has keys, and any other command has a start.
+    EXPECT_EQ(command.run.handle != nullptr,
+              has_keys && !command.Has(kScript) && command.multi_role == MultiRole::kQueued);
+    EXPECT_TRUE(command.run.start == nullptr || !has_keys || command.Has(kUnsequenced));
+    EXPECT_FALSE(command.Has(kOneStep) && command.Has(kMayFallBack));
     EXPECT_EQ(command.Has(kStores), command.name.ends_with("store"));
     EXPECT_EQ(command.Has(kScript), command.group == "scripting");
     EXPECT_TRUE(!command.Has(kSplitsBySlot) || (command.first_key == 1 && command.last_key == -1));

@@ -210,7 +210,7 @@ TEST_F(RedisDataTest, ScanFindsEveryKeyAndEnds) {
     const auto [next, keys] = PageIn(Say("SCAN " + cursor + " MATCH key* COUNT 10 TYPE string"));
     found.insert(keys.begin(), keys.end());
     cursor = next;
-    EXPECT_TRUE(!is_sequenced || std::stoull(cursor) < 1ULL << 53) << "a double must hold it";
+    EXPECT_LT(std::stoull(cursor), 1ULL << 53) << "a double must hold it";
   } while (cursor != "0" && ++pages < 20);
   EXPECT_EQ(cursor, "0");
   EXPECT_GT(pages, 3);
@@ -218,18 +218,6 @@ TEST_F(RedisDataTest, ScanFindsEveryKeyAndEnds) {
   EXPECT_EQ(Say("DBSIZE"), Number(56));
   EXPECT_EQ(Say("KEYS oth?r"), Texts({"other"}));
   EXPECT_EQ(Say("SCAN x"), "-ERR invalid cursor\r\n");
-}
-
-TEST_F(RedisDataTest, AScanGoesOnWhenTheUpgradeIsFinalized) {
-  for (int i = 0; i < 15; ++i) Say("SET key" + std::to_string(i) + " x");
-  is_sequenced = false;
-  const auto [cursor, first] = PageIn(Say("SCAN 0 COUNT 10"));
-  is_sequenced = true;
-  const auto [end, second] = PageIn(Say("SCAN " + cursor + " COUNT 10"));
-  std::set<Bytes> found(first.begin(), first.end());
-  found.insert(second.begin(), second.end());
-  EXPECT_EQ(end, "0");
-  EXPECT_EQ(found.size(), 15U);
 }
 
 TEST_F(RedisDataTest, LargeSetsAndHashesAreScannedInPages) {

@@ -1,4 +1,4 @@
-#include "redis/dispatch.h"
+#include "redis/jobs/dispatch.h"
 
 #include "api/perhaps_done.h"
 #include "redis_fixture.h"
@@ -136,18 +136,6 @@ TEST_F(DispatchTest, ALargeKeyCanBeRenamedWithinItsSlot) {
   EXPECT_EQ(Say("RENAME large {large}new"), kOk);
   EXPECT_EQ(Say("SCARD {large}new"), Number(21'000));
   EXPECT_EQ(Say("EXISTS large"), Number(0));
-}
-
-// These requests also serve a system whose upgrade is not finalized.
-TEST_F(DispatchTest, SeparateRequestsGiveTheSameReplies) {
-  const Bytes lines =
-      "SET a 1\r\nINCRBY a 4\r\nGET a\r\nHSET h f 1 g 2\r\nHINCRBY h f 2\r\nHDEL h g\r\n"
-      "HGETALL h\r\nSADD s x y\r\nSREM s x\r\nSMEMBERS s\r\nSADD a x\r\nEXPIRE h 100\r\n"
-      "TTL h\r\nPERSIST h\r\nSET h v\r\nTYPE h\r\nMGET a h s\r\nDEL a h s";
-  const Bytes sequenced = Say(lines);
-  is_sequenced = false;
-  EXPECT_EQ(Say(lines), sequenced);
-  EXPECT_THAT(sequenced, testing::EndsWith(Number(3)));
 }
 
 }  // namespace

@@ -10,9 +10,7 @@ namespace {
 class FlushTest : public RedisFixture {
  protected:
   FlushTest() {
-    around.databases = [] {
-      return std::vector<Database>{{"last", 1, true, false, true}, {"first", 1, true}};
-    };
+    around.databases = [] { return std::vector<Database>{{"last", 1, false, true}, {"first", 1}}; };
   }
 };
 

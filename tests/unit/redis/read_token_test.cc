@@ -9,9 +9,7 @@ namespace {
 class ReadTokenTest : public RedisFixture {
  protected:
   ReadTokenTest() {
-    around.databases = [this] {
-      return std::vector<Database>{{"last", 1, is_sequenced, false, true}};
-    };
+    around.databases = [] { return std::vector<Database>{{"last", 1, false, true}}; };
     around.check = [](std::string_view token) -> Result<api::Grant> {
       return api::Grant{Bytes(token), token == "reader" ? api::Role::kRead : api::Role::kWrite};
     };

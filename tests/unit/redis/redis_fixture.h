@@ -8,7 +8,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <cstdlib>
 #include <ctime>
 #include <memory>
 
@@ -39,8 +38,7 @@ class RedisFixture : public testing::Test {
  protected:
   RedisFixture() {
     around.databases = [this] {
-      return std::vector<Database>{{"first", 1, is_sequenced, is_linearizable},
-                                   {"last", 1, is_sequenced, is_linearizable}};
+      return std::vector<Database>{{"first", 1, is_linearizable}, {"last", 1, is_linearizable}};
     };
     around.clients = [this] { return std::vector<Client>{conversation->client()}; };
     around.scripts = &scripts;
@@ -87,8 +85,6 @@ class RedisFixture : public testing::Test {
   }
 
   test::LoneMachine node{ProgramInterpreter([] { return Duration(std::clock()); })};
-  // The tests run a second time as separate quorum requests, which is how commands fall back.
-  bool is_sequenced = std::getenv("MERIDIAN_TEST_UNSEQUENCED") == nullptr;
   bool is_linearizable = false;
   ScriptCache scripts;
   ScanPlaces places{node.now().wall};

@@ -5,15 +5,13 @@
 namespace meridian::redis {
 namespace {
 
-TEST(RunningKeysTest, ManyReadAKeyAndOneWritesIt) {
+TEST(RunningKeysTest, OneCommandAtATimeIsAtWorkOnAKey) {
   RunningKeys keys;
   EXPECT_TRUE(keys.Take(Use::kReads, {"a", "a"}));
-  EXPECT_TRUE(keys.Take(Use::kReads, {"a"}));
+  EXPECT_FALSE(keys.Take(Use::kReads, {"a"}));
   EXPECT_FALSE(keys.Take(Use::kWrites, {"b", "a"}));
   EXPECT_TRUE(keys.Take(Use::kWrites, {"b"})) << "what was refused took nothing";
-  keys.GiveBack(Use::kReads, {"a", "a"});
-  EXPECT_FALSE(keys.Take(Use::kWrites, {"a"}));
-  keys.GiveBack(Use::kReads, {"a"});
+  keys.GiveBack({"a", "a"});
   EXPECT_TRUE(keys.Take(Use::kWrites, {"a"}));
   EXPECT_FALSE(keys.Take(Use::kReads, {"a"}));
 }
@@ -22,10 +20,10 @@ TEST(RunningKeysTest, WhoReadsAllIsAlone) {
   RunningKeys keys;
   EXPECT_TRUE(keys.Take(Use::kWrites, {"a"}));
   EXPECT_FALSE(keys.Take(Use::kAllKeys, {}));
-  keys.GiveBack(Use::kWrites, {"a"});
+  keys.GiveBack({"a"});
   EXPECT_TRUE(keys.Take(Use::kAllKeys, {}));
   EXPECT_FALSE(keys.Take(Use::kReads, {"b"}));
-  keys.GiveBack(Use::kAllKeys, {});
+  keys.GiveBack({});
   EXPECT_TRUE(keys.Take(Use::kReads, {"b"}));
 }
 

@@ -102,10 +102,10 @@ TEST(LargeScriptsTest, ThousandsOfCountersFitIntoOneTransaction) {
 
 TEST(SlowScriptsTest, EachHasATurnOfItsOwnAndAllAreAnswered) {
   std::set<Instant> turns;
-  test::LoneMachine node([&](ByteView program, Moment now, api::Transaction& data) {
+  test::LoneMachine node([&](ByteView program, Moment now, types::OrderedSlot& slot) {
     if (program.empty()) return Bytes();
     turns.insert(now.monotonic);
-    data.Spend(std::chrono::seconds(1));
+    slot.Spend(std::chrono::seconds(1));
     return Bytes();
   });
   // The first round takes the partitions over.

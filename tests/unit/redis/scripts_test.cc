@@ -16,10 +16,7 @@ class ScriptsTest : public RedisFixture {
   Bytes Eval(const Bytes& script, const Bytes& command = "EVAL") {
     return Send(Texts({command, script, "1", "k"}));
   }
-  void Listen() {
-    is_sequenced = true;
-    subscriptions.Add(Topic::kChannel, "news", listener_);
-  }
+  void Listen() { subscriptions.Add(Topic::kChannel, "news", listener_); }
 
   Listener listener_{8};
 };
@@ -148,8 +145,6 @@ TEST_F(ScriptsTest, AScriptThatIsGivenUpPublishesNothing) {
     EXPECT_THAT(Eval("redis.call('publish', 'news', 'x') " + rest),
                 HasSubstr("nothing was written"));
   }
-  is_sequenced = false;
-  EXPECT_THAT(Eval("redis.call('publish', 'news', 'x')"), HasSubstr("finalized upgrade"));
   EXPECT_THAT(listener_.told, testing::IsEmpty());
 }
 

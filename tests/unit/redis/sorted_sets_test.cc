@@ -9,8 +9,6 @@ namespace {
 
 class SortedSetsTest : public RedisFixture {
  protected:
-  SortedSetsTest() { is_sequenced = true; }
-
   void Fill(int members) {
     for (int first = 0; first < members; first += 1000) {
       Bytes add = "ZADD z";

@@ -7,18 +7,16 @@ namespace {
 
 using crdt::Kind;
 
-TEST(KeyStateTest, TheTypeThatWasWrittenLastIsShownAndBothCanBeUsed) {
+TEST(KeyStateTest, TheTypeThatWasWrittenLastIsShownAndBothAreKept) {
   const VisibleKind kinds[] = {{Kind::kRegister, 10, 100}, {Kind::kSet, 20, 200}};
-  const KeyState state = StateOf(kinds, "milk");
+  const KeyState state = StateOf(kinds);
   EXPECT_EQ(state.shown, Shape::kSet);
   EXPECT_EQ(state.expires_in_ms, 20U);
-  EXPECT_FALSE(state.HasOnlyOther(Shape::kString));
-  EXPECT_TRUE(state.HasOnlyOther(Shape::kHash));
+  EXPECT_THAT(state.kinds, testing::ElementsAre(Kind::kRegister, Kind::kSet));
 }
 
-TEST(KeyStateTest, AMissingKeySuitsEveryType) {
-  EXPECT_FALSE(StateOf({}, std::nullopt).Exists());
-  EXPECT_FALSE(StateOf({}, std::nullopt).HasOnlyOther(Shape::kHash));
+TEST(KeyStateTest, AKeyThatShowsNothingDoesNotExist) {
+  EXPECT_FALSE(StateOf({}).Exists());
 }
 
 }  // namespace

@@ -1,0 +1,53 @@
+// What an api::Transact carries, and what it is answered with: Redis commands, and their replies.
+
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "api/answer.h"
+#include "base/codec.h"
+
+namespace meridian::api {
+
+// A step may have to wait for many others of its slot.
+inline constexpr std::uint32_t kStepTimeoutMs = 5000;
+
+struct Program {
+  std::string space{};
+  bool is_resp3 = false;
+  std::vector<Bytes> watched{};
+  std::vector<std::uint64_t> digests{};  // The watched keys must have these, or nothing is run.
+  std::vector<std::vector<Bytes>> commands{};
+  bool may_publish = false;
+
+  // The two flags share a byte.
+  template <class Archive>
+  void serialize(Archive& archive) {
+    auto flags = static_cast<std::uint8_t>((is_resp3 ? 1U : 0U) | (may_publish ? 2U : 0U));
+    archive(space, flags, watched, digests, commands);
+    codec::Require(flags < 4, "unknown flags");
+    is_resp3 = (flags & 1U) != 0;
+    may_publish = (flags & 2U) != 0;
+  }
+};
+
+struct ProgramResult {
+  static constexpr char kMessageMark = '>';  // No command that runs in a step has such a reply.
+
+  std::vector<std::uint64_t> digests{};  // These are of the watched keys.
+  std::vector<Bytes> replies{};
+  // What its scripts have published. These travel behind the replies, each after the mark.
+  std::vector<Bytes> messages{};
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(digests, replies);
+  }
+};
+
+// A damaged answer gives an empty result.
+ProgramResult ResultIn(const ClientAnswer& answer);
+
+}  // namespace meridian::api

@@ -1,0 +1,70 @@
+// What the keys of one run of a transaction share: its rows' source, its clock and its limits.
+
+#pragma once
+
+#include <optional>
+
+#include "api/answer.h"
+#include "api/command.h"
+#include "base/disk_room.h"
+#include "local/replica/local_rows.h"
+#include "local/replica/minter.h"
+#include "topology/ring.h"
+#include "types/slot.h"
+
+namespace meridian::node {
+
+// What a run has used of the limits of a transaction.
+struct TransactionUsage {
+  static constexpr std::size_t kRowsMax = 20'000;
+  static constexpr std::size_t kWorkMax = 500'000;  // The node does nothing else meanwhile.
+  static constexpr std::size_t kLookupsPerRowVisited = 8;
+
+  bool IsOverworked() const { return work + lookups / kLookupsPerRowVisited > kWorkMax; }
+  bool MayRead() const { return rows_read <= kRowsMax && bytes_read <= api::Transact::kBytesMax; }
+  bool IsTooLarge() const {
+    return IsOverworked() || has_missed || rows_written > kRowsMax ||
+           bytes_written > api::Transact::kBytesMax;
+  }
+
+  std::size_t work = 0;     // These are the rows that were visited. A large one counts for more.
+  std::size_t lookups = 0;  // A command makes several, most of which find nothing.
+  std::size_t rows_read = 0;
+  std::size_t bytes_read = 0;
+  std::size_t rows_written = 0;
+  std::size_t bytes_written = 0;
+  bool has_missed = false;  // A row was needed when no more might be read.
+};
+
+struct TransactionRun {
+  std::uint64_t now_ms() const { return EpochMilliseconds(now); }
+  bool IsSpoiled() const { return refusal || waits || usage.IsTooLarge(); }
+  // Only the first refusal is kept.
+  void Refuse(api::ClientAnswer answer) {
+    if (!refusal) refusal = std::move(answer);
+  }
+  // Judges an operation by the rules for the request that would do the same outside. Refuses it
+  // unless it returns true.
+  bool Allows(const api::KeyCommand& request);
+  Random Dice();
+
+  local::LocalRows& copy;
+  const topology::Ring& ring;
+  local::Minter& minter;
+  const topology::Namespace& space;
+  std::uint16_t slot = 0;
+  WallTime now;
+  DiskRoom room = DiskRoom::kPlenty;
+  bool may_write = false;
+  // A run that has waited takes the summary that it waited for, even if a member's own TTL has
+  // passed since.
+  bool has_waited = false;
+
+  TransactionUsage usage{};
+  bool waits = false;  // A summary or an index has to be made first, and the run is repeated then.
+  std::optional<api::ClientAnswer> refusal{};
+  std::optional<api::ClientAnswer> no_room{};  // This refuses the whole transaction.
+  std::uint64_t seeds = 0;
+};
+
+}  // namespace meridian::node

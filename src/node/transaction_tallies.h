@@ -1,0 +1,84 @@
+// What one run of a transaction knows of a key's whole collections and counter, its own writes
+// included.
+//
+//     tallies.GlanceAt(Kind::kSet)      enough for a write; it seldom has to wait
+//     tallies.SizeOf(Kind::kSet)        exact
+//
+// A small key is read. A large one has a summary at the sequencer. If that has to be made first,
+// the run counts for nothing and is repeated later.
+
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+
+#include "base/random.h"
+#include "node/transaction_rows.h"
+#include "types/tally.h"
+
+namespace meridian::node {
+
+class TransactionTallies {
+ public:
+  using Kind = crdt::Kind;
+
+  // `rows` must outlive this object.
+  explicit TransactionTallies(TransactionRows& rows) : rows_(rows), run_(rows.run()) {}
+
+  // It says for sure whether the key exists. Its eras and deadline may be those of a few rows.
+  types::Extent GlanceAt(Kind kind) { return Glance(kind).extent; }
+  types::Extent ExtentOf(Kind kind);
+  std::uint64_t SizeOf(Kind kind);
+  // Returns a number that changes with every write to a large set or map, and nothing for a small
+  // one.
+  std::optional<std::uint64_t> PrintOfLarge(Kind kind);
+  // Returns the element of a visible member or field, each with the same chance.
+  std::optional<Bytes> Draw(Kind kind, Random& random);
+  // The result is valid until anything else is called.
+  Ranking RankingOf();
+  // Visits the rows of a collection in order, but may step over entries that show nothing.
+  void ScanVisible(Kind kind, RowVisit visit);
+
+  void Write(ByteView element, crdt::Version version);
+  // Returns the dots for a mark if a set or map is too large to be deleted row by row.
+  std::optional<crdt::SeenVector> MarkFor(Kind kind);
+  // Writes the header with that mark. Requires that this run has left nothing visible of its own.
+  void WriteMark(Kind kind, crdt::Version version);
+  // Whether a map has counters, and so few rows that a delete can afford to look for them.
+  bool IsWorthSearchingForCells(Kind kind);
+
+ private:
+  struct Glanced {
+    types::Extent extent;
+    bool is_complete = false;
+  };
+  struct Known {
+    std::optional<types::Tally> tally{};
+    bool has_written = false;
+    bool is_spoiled = false;  // The tally could not follow this run's own writes.
+  };
+
+  Known& Open(Kind kind);
+  bool IsCurrent(const Known& known) const {
+    return known.tally && known.tally->summary().as_of_ms == run_.now_ms();
+  }
+  // Returns whether it has read all rows. It may stop at the first visible one.
+  bool ReadInto(types::Tally& tally, Kind kind, std::size_t rows_max, bool until_visible);
+  Glanced Glance(Kind kind);
+  // These two return null if the run has to wait.
+  const types::Tally* Exact(Kind kind);
+  const local::MemberIndex* IndexOf(Kind kind);
+  // Returns the entries that this run, or an earlier one of its batch, has written.
+  std::set<Bytes> WrittenEntries(Kind kind) const;
+  // Reads the key up to the visible entry of this rank.
+  std::optional<Bytes> EntryAt(Kind kind, std::uint64_t rank);
+  bool IsVisible(Kind kind, const Bytes& entry);
+  std::size_t SmallRows() const { return run_.copy.stored().options().small_rows; }
+
+  TransactionRows& rows_;
+  TransactionRun& run_;
+  std::map<Kind, Known> known_;
+};
+
+}  // namespace meridian::node

@@ -1,0 +1,194 @@
+// CLUSTER and its kin: who holds what, so that clients go straight to a copy of a key.
+//
+// Nobody is ever answered MOVED: each node answers for each key, and a client that goes by an old
+// map only makes one step more. On by `redis_cluster` in the topology file.
+
+#include <algorithm>
+#include <cstdio>
+
+#include "api/cluster_map.h"
+#include "base/cluster_slot.h"
+#include "base/codec.h"
+#include "base/hash.h"
+#include "redis/command_table.h"
+#include "redis/text.h"
+
+namespace meridian::redis {
+namespace {
+
+constexpr ByteView kNoCluster = "ERR This instance has cluster support disabled";
+constexpr std::uint16_t kBusOffset = 10'000;  // where a Redis would have its bus; nobody asks there
+
+// 40 digits, always the same for a node of this name.
+std::string MapIdOf(const std::string& node) {
+  char digits[41];
+  std::snprintf(digits, sizeof digits, "%016llx%016llx%08x",
+                static_cast<unsigned long long>(HashOf(node)),
+                static_cast<unsigned long long>(HashOf(node + '/')),
+                static_cast<unsigned>(HashOf(node + '+')));
+  return digits;
+}
+
+using ThenMap = void (*)(Call&, const api::ClusterMap&);
+
+void AskMap(Call& call, ThenMap then) {
+  api::GetClusterMap get;
+  get.space = call.database.space;
+  call.Ask({std::move(get)}, [then](Call& asked) {
+    const auto& values = asked.answers[0].values;
+    const auto map = Decode<api::ClusterMap>(values.empty() ? Bytes() : values[0]);
+    map ? then(asked, *map) : asked.reply.Error("ERR the node's answer is damaged");
+  });
+}
+
+void TellNode(Reply& reply, const api::ClusterNode& node) {
+  reply.Array(4);
+  reply.Text(node.host);
+  reply.Integer(node.port);
+  reply.Text(MapIdOf(node.name));
+  reply.Array(0);
+}
+
+void TellSlots(Call& call, const api::ClusterMap& map) {
+  call.reply.Array(map.ranges.size());
+  for (const api::SlotRange& range : map.ranges) {
+    call.reply.Array(2 + range.nodes.size());
+    call.reply.Integer(range.first);
+    call.reply.Integer(range.last);
+    for (const std::uint32_t at : range.nodes) TellNode(call.reply, map.nodes.at(at));
+  }
+}
+
+// Those of which it is asked first.
+std::vector<api::SlotRange> RangesOf(const api::ClusterMap& map, std::size_t node) {
+  std::vector<api::SlotRange> ranges;
+  for (const api::SlotRange& range : map.ranges) {
+    if (range.nodes.at(0) != node) continue;
+    const bool goes_on = !ranges.empty() && ranges.back().last + 1 == range.first;
+    if (goes_on) {
+      ranges.back().last = range.last;
+    } else {
+      ranges.push_back(range);
+    }
+  }
+  return ranges;
+}
+
+void TellShard(Reply& reply, const api::ClusterMap& map, std::size_t at) {
+  const api::ClusterNode& node = map.nodes[at];
+  const std::vector<api::SlotRange> ranges = RangesOf(map, at);
+  reply.Map(2);
+  reply.Text("slots");
+  reply.Array(2 * ranges.size());
+  for (const api::SlotRange& range : ranges) {
+    reply.Integer(range.first);
+    reply.Integer(range.last);
+  }
+  reply.Text("nodes");
+  reply.Array(1);
+  reply.Map(7);
+  for (const auto& [name, text] : {std::pair<ByteView, std::string>{"id", MapIdOf(node.name)},
+                                   {"ip", node.host},
+                                   {"endpoint", node.host},
+                                   {"role", "master"},
+                                   {"health", node.is_up ? "online" : "failed"}}) {
+    reply.Text(name);
+    reply.Text(text);
+  }
+  reply.Text("port");
+  reply.Integer(node.port);
+  reply.Text("replication-offset");
+  reply.Integer(0);
+}
+
+void TellShards(Call& call, const api::ClusterMap& map) {
+  call.reply.Array(map.nodes.size());
+  for (std::size_t at = 0; at < map.nodes.size(); ++at) TellShard(call.reply, map, at);
+}
+
+std::string MapLineOf(const Call& call, const api::ClusterMap& map, std::size_t at) {
+  const api::ClusterNode& node = map.nodes[at];
+  std::string line = MapIdOf(node.name) + ' ' + node.host + ':' + std::to_string(node.port) + '@' +
+                     std::to_string(node.port + kBusOffset) +
+                     (node.name == call.around->node ? " myself,master" : " master") +
+                     (node.is_up ? "" : ",fail") + " - 0 0 " + std::to_string(map.epoch) +
+                     (node.is_up ? " connected" : " disconnected");
+  for (const api::SlotRange& range : RangesOf(map, at)) {
+    line += ' ' + std::to_string(range.first);
+    if (range.last != range.first) line += '-' + std::to_string(range.last);
+  }
+  return line + '\n';
+}
+
+void TellNodes(Call& call, const api::ClusterMap& map) {
+  std::string lines;
+  for (std::size_t at = 0; at < map.nodes.size(); ++at) lines += MapLineOf(call, map, at);
+  call.reply.Page(lines);
+}
+
+void TellState(Call& call, const api::ClusterMap& map) {
+  const std::string nodes = std::to_string(map.nodes.size());
+  const std::string epoch = std::to_string(map.epoch);
+  call.reply.Page(
+      "cluster_state:ok\r\ncluster_slots_assigned:16384\r\ncluster_slots_ok:16384\r\n"
+      "cluster_slots_pfail:0\r\ncluster_slots_fail:0\r\ncluster_known_nodes:" +
+      nodes + "\r\ncluster_size:" + nodes + "\r\ncluster_current_epoch:" + epoch +
+      "\r\ncluster_my_epoch:" + epoch + "\r\n");
+}
+
+bool IsInCluster(Call& call) {
+  const bool is_cluster = call.around->is_cluster && call.around->is_cluster();
+  if (!is_cluster) call.reply.Error(kNoCluster);
+  return is_cluster;
+}
+
+struct MapSubcommand {
+  ByteView name;
+  ThenMap then;
+};
+constexpr MapSubcommand kOfMap[] = {
+    {"slots", TellSlots}, {"shards", TellShards}, {"nodes", TellNodes}, {"info", TellState}};
+
+void AboutCluster(Call& call) {
+  if (!IsInCluster(call)) return;
+  const Bytes& what = call.words[1];
+  if (IsWord(what, "keyslot") && call.words.size() == 3) {
+    return call.reply.Integer(SlotOf(call.words[2]));
+  }
+  if (IsWord(what, "myid") && call.words.size() == 2) {
+    return call.reply.Text(MapIdOf(call.around->node));
+  }
+  const auto* const found = std::ranges::find_if(
+      kOfMap, [&](const MapSubcommand& each) { return IsWord(what, each.name); });
+  if (found == std::end(kOfMap) || call.words.size() != 2) {
+    return call.reply.Error("ERR unknown subcommand or wrong number of arguments for '" + what +
+                            "'. Try CLUSTER HELP.");
+  }
+  AskMap(call, found->then);
+}
+
+// Any copy reads and writes, so there is nothing to be switched.
+void SwitchReading(Call& call) {
+  if (IsInCluster(call)) call.reply.Ok();
+}
+
+constexpr RedisCommand kClusterCommands[] = {
+    {"cluster", -2, Use::kNoKeys, 0, 0, 0, AboutCluster, "cluster",
+     "A container for Redis Cluster commands.",
+     "INFO, KEYSLOT, MYID, NODES, SHARDS and SLOTS, where the topology has redis_cluster; MOVED is "
+     "never returned"},
+    {"readonly", 1, Use::kConnection, 0, 0, 0, SwitchReading, "cluster",
+     "Enables read-only queries for a connection to a Redis Cluster replica node.",
+     "every replica serves reads and writes"},
+    {"readwrite", 1, Use::kConnection, 0, 0, 0, SwitchReading, "cluster",
+     "Enables read-write queries for a connection to a Redis Cluster replica node.",
+     "every replica serves reads and writes"},
+};
+
+}  // namespace
+
+std::span<const RedisCommand> ClusterCommands() {
+  return kClusterCommands;
+}
+
+}  // namespace meridian::redis

@@ -1,0 +1,261 @@
+#include "redis/jobs/dispatch.h"
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <utility>
+
+#include "api/loading.h"
+#include "api/perhaps_done.h"
+#include "base/cluster_slot.h"
+#include "redis/command_table.h"
+#include "redis/jobs/global_wait.h"
+#include "redis/jobs/in_parts.h"
+#include "redis/jobs/steps.h"
+#include "redis/text.h"
+
+namespace meridian::redis {
+namespace {
+
+bool IsForSequencer(const Call& call) {
+  const RedisCommand& command = *call.command;
+  const bool has_keys = command.use == Use::kReads || command.use == Use::kWrites;
+  return has_keys && !command.Has(kUnsequenced);
+}
+
+bool HasCondition(const Call& call) {
+  if (!call.command->Has(kTakesConditions)) return false;
+  return std::any_of(call.words.begin() + 3, call.words.end(), [](const Bytes& word) {
+    return IsWord(word, "nx") || IsWord(word, "xx") || IsWord(word, "get") ||
+           IsWord(word, "keepttl");
+  });
+}
+
+bool MustBeAtomic(const Call& call) {
+  return call.command->Has(kOneStep) || HasCondition(call);
+}
+
+bool WorksWithoutMajority(const Call& call) {
+  return !call.database.is_linearizable && call.command->Has(kMayFallBack) && !HasCondition(call);
+}
+
+bool LacksMajority(const api::ClientAnswer& answer) {
+  return answer.status == api::Status::kUnavailable || answer.status == api::Status::kTimeout;
+}
+
+std::optional<Fallback> FallbackAfter(const Call& call, const api::ClientAnswer& failure) {
+  if (failure.maybe || call.database.is_linearizable || api::IsLoading(failure))
+    return std::nullopt;
+  if (MustBeAtomic(call)) return std::nullopt;
+  if (failure.status == api::Status::kTooLarge) return Fallback::kTooLarge;
+  if (LacksMajority(failure) && WorksWithoutMajority(call)) return Fallback::kNoMajority;
+  return std::nullopt;
+}
+
+void CountFallback(const Call& call, Fallback why) {
+  if (call.around->on_fallback) call.around->on_fallback(why);
+}
+
+// A command that can fall back does not wait for a majority longer than any other request.
+api::Transact StepOf(const Call& call, std::vector<std::vector<Bytes>> commands) {
+  api::Transact step = TransactOf(call, {.commands = std::move(commands)});
+  if (WorksWithoutMajority(call)) step.options.timeout_ms = 0;
+  return step;
+}
+
+bool IsErrorReply(const Bytes& reply) {
+  return reply.starts_with('-');
+}
+
+// The step's outcome is unknown. A read that ran again could see a write that was sent after it.
+void FailUpToLastWrite(Call& call, std::size_t followers) {
+  const api::ClientAnswer unknown = call.answers[0];
+  const api::ClientAnswer unread{
+      .status = unknown.status,
+      .message = std::string(api::CauseIn(unknown.message)) + "; try again"};
+  bool precedes_write = false;
+  for (std::size_t place = followers + 1; place-- > 0;) {
+    Call& member = place == 0 ? call : *call.followers[place - 1];
+    const bool writes = member.command->use == Use::kWrites;
+    precedes_write = precedes_write || writes;
+    member.may_have_written = false;
+    if (precedes_write) member.FailWith(writes ? unknown : unread);
+  }
+}
+
+// A write ends with the wait for other regions that its step would have had.
+void RunWithoutStep(Call& call, PartsHandler handler) {
+  RunInParts(call, std::move(handler));
+  if (IsWriteCommand(*call.command)) AwaitMajorityAtEnd(call);
+}
+
+std::int64_t IntegerOfReply(ByteView reply) {
+  return reply.starts_with(':') ? IntegerIn(reply.substr(1, reply.size() - 3)).value_or(0) : 0;
+}
+
+void SendStep(Call& call);
+
+// A command that failed has written nothing. If all of a shared step did, one may have spoiled it
+// for the others, so each gets a step of its own.
+void OnStep(Call& call, std::size_t followers) {
+  call.takes_failures = false;
+  const api::ClientAnswer& answer = call.answers[0];
+  if (answer.maybe) return FailUpToLastWrite(call, followers);
+  if (!api::HasFailed(answer.status)) {
+    ProgramResult result = ResultIn(answer);
+    if (result.replies.size() != 1 + followers) return call.FailWith(DamagedResult());
+    if (followers == 0 || !std::ranges::all_of(result.replies, IsErrorReply)) {
+      call.reply.Adopt(std::move(result.replies[0]));
+      for (std::size_t i = 0; i < followers; ++i) {
+        call.followers[i]->reply.Adopt(std::move(result.replies[i + 1]));
+      }
+      return;
+    }
+  }
+  call.goes_alone = true;
+  call.may_have_written = false;
+  if (followers != 0 && !LacksMajority(answer)) return SendStep(call);
+  const std::optional<Fallback> fallback = FallbackAfter(call, answer);
+  if (!fallback) return call.FailWith(answer);
+  CountFallback(call, *fallback);
+  // Without a sequencer only plain SETs write, and each of those waits for its own write.
+  const Handler handler = call.command->run.handle;
+  *fallback == Fallback::kNoMajority ? RunInParts(call, handler) : RunWithoutStep(call, handler);
+}
+
+void SendStep(Call& call) {
+  const std::size_t followers = call.goes_alone ? 0 : call.followers.size();
+  std::vector<std::vector<Bytes>> commands = {call.words};
+  for (std::size_t i = 0; i < followers; ++i) commands.push_back(call.followers[i]->words);
+  call.takes_failures = true;
+  call.Ask({StepOf(call, std::move(commands))},
+           [followers](Call& answered) { OnStep(answered, followers); });
+}
+
+// DEL, EXISTS, MGET and MSET treat each key by itself, so they can be split by slot.
+class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
+ public:
+  explicit SplitCommand(const Call& call)
+      : is_mget_(call.command->Has(kRepliesPerKey)),
+        step_(static_cast<std::size_t>(call.command->key_step)) {
+    std::map<std::uint16_t, std::vector<std::size_t>> by_slot;
+    for (std::size_t i = 1; i < call.words.size(); i += step_) {
+      by_slot[SlotOf(call.words[i])].push_back(i);
+    }
+    for (auto& [slot, places] : by_slot) parts_.push_back(std::move(places));
+    if (is_mget_) values_.resize(call.words.size());
+  }
+
+  void Send(Call& call) {
+    std::vector<api::Command> steps;
+    for (const std::vector<std::size_t>& places : parts_) {
+      std::vector<std::vector<Bytes>> commands;
+      for (const std::size_t place : places) {
+        if (commands.empty() || is_mget_) commands.push_back({call.words[0]});
+        AppendKey(call, place, commands.back());
+      }
+      steps.emplace_back(StepOf(call, std::move(commands)));
+    }
+    call.takes_failures = true;
+    call.Ask(std::move(steps), [self = shared_from_this()](Call& done) { self->OnSteps(done); });
+  }
+
+ private:
+  bool TakesValues() const { return step_ > 1; }
+
+  void AppendKey(const Call& call, std::size_t place, std::vector<Bytes>& words) const {
+    for (std::size_t i = 0; i < step_; ++i) words.push_back(call.words[place + i]);
+  }
+
+  // Returns the part's failure, if it has one.
+  std::optional<api::ClientAnswer> Take(const std::vector<std::size_t>& places,
+                                        const api::ClientAnswer& answer) {
+    if (api::HasFailed(answer.status)) return answer;
+    const std::vector<Bytes> replies = ResultIn(answer).replies;
+    if (replies.size() != (is_mget_ ? places.size() : 1)) return DamagedResult();
+    if (IsErrorReply(replies[0])) {
+      const std::size_t begin = replies[0].find(' ') + 1;
+      return api::ClientAnswer{.status = api::Status::kBadRequest,
+                               .message = replies[0].substr(begin, replies[0].find('\r') - begin)};
+    }
+    count_ += IntegerOfReply(replies[0]);
+    for (std::size_t i = 0; is_mget_ && i < places.size(); ++i) {
+      values_[places[i]] = replies[i].substr(ByteView("*1\r\n").size());
+    }
+    return std::nullopt;
+  }
+
+  void OnSteps(Call& call) {
+    call.takes_failures = false;
+    std::vector<Bytes> rest = {call.words[0]};
+    std::optional<Fallback> fallback;
+    for (std::size_t i = 0; i < parts_.size(); ++i) {
+      const std::optional<api::ClientAnswer> failure = Take(parts_[i], call.answers[i]);
+      if (!failure) continue;
+      fallback = FallbackAfter(call, *failure);
+      if (!fallback) return call.FailWith(*failure);
+      for (const std::size_t place : parts_[i]) AppendKey(call, place, rest);
+    }
+    if (!fallback) return ReplyTo(call);
+    CountFallback(call, *fallback);
+    FallBack(call, std::move(rest));
+  }
+
+  // What was written is not written again. A read begins anew.
+  void FallBack(Call& call, std::vector<Bytes> rest) const {
+    const Handler handler = call.command->run.handle;
+    if (call.command->use == Use::kReads) return RunInParts(call, handler);
+    if (TakesValues()) {
+      call.words = std::move(rest);
+      return RunInParts(call, handler);
+    }
+    RunWithoutStep(
+        call, [handler, rest = std::move(rest), count = count_](Words, Slot& slot, Reply& reply) {
+          Reply more;
+          handler(rest, slot, more);
+          reply.Integer(count + IntegerOfReply(more.bytes()));
+        });
+  }
+
+  void ReplyTo(Call& call) const {
+    if (TakesValues()) return call.reply.Ok();
+    if (!is_mget_) return call.reply.Integer(count_);
+    call.reply.Array(values_.size() - 1);
+    for (const Bytes& value : values_) call.reply.Append(value);
+  }
+
+  const bool is_mget_;
+  const std::size_t step_;                       // words for each key
+  std::vector<std::vector<std::size_t>> parts_;  // the places of each slot's keys
+  std::vector<Bytes> values_;                    // of MGET, by the place of their keys
+  std::int64_t count_ = 0;
+};
+
+// Its handler only replies with an error.
+bool IsMalformed(const Call& call, const std::vector<ByteView>& keys) {
+  const bool takes_pairs = call.command->key_step == 2;
+  return keys.empty() || (takes_pairs && call.words.size() % 2 == 0);
+}
+
+}  // namespace
+
+std::optional<std::uint16_t> SharedSlotOf(const Call& call) {
+  if (!IsForSequencer(call)) return std::nullopt;
+  const std::vector<ByteView> keys = KeysOf(*call.command, call.words);
+  if (IsMalformed(call, keys) || !IsOneSlot(keys)) return std::nullopt;
+  return SlotOf(keys[0]);
+}
+
+void Dispatch(Call& call) {
+  if (SharedSlotOf(call)) return SendStep(call);
+  const Runner& run = call.command->run;
+  if (run.start != nullptr) return run.start(call);
+  if (!IsForSequencer(call) || IsMalformed(call, KeysOf(*call.command, call.words))) {
+    return RunWithoutStep(call, run.handle);
+  }
+  if (call.command->Has(kSplitsBySlot)) return std::make_shared<SplitCommand>(call)->Send(call);
+  if (call.database.is_linearizable) return call.Fail(kCrossSlot);
+  MustBeAtomic(call) ? RefuseInParts(call, kCrossSlot) : RunWithoutStep(call, run.handle);
+}
+
+}  // namespace meridian::redis

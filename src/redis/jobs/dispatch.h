@@ -1,0 +1,29 @@
+// Decides where a command runs. One whose keys share a slot travels whole to the sequencer of their
+// partition, and is atomic there.
+//
+//     INCR a                   one step at the sequencer
+//     SET {u}a 1, GET {u}b     one step, if they follow each other in a pipeline
+//     DEL a b                  a step for each slot, side by side
+//     SUNION a b               in parts, on rows from quorum requests
+//
+// Where nothing was written, a command may fall back to quorum requests: if it is too large for one
+// step, or if it is a read or a plain SET and the sequencer has no majority. In a linearizable
+// namespace it is refused instead.
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "redis/call.h"
+
+namespace meridian::redis {
+
+// Runs the call, and its followers with it. Those that it leaves without a reply have to be run
+// after it.
+void Dispatch(Call& call);
+
+// The slot of a call that can share a step with its neighbours in a pipeline.
+std::optional<std::uint16_t> SharedSlotOf(const Call& call);
+
+}  // namespace meridian::redis

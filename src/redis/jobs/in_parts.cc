@@ -1,0 +1,119 @@
+#include "redis/jobs/in_parts.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "redis/command_table.h"
+#include "redis/jobs/quorum_slot.h"
+
+namespace meridian::redis {
+namespace {
+
+class PartsJob : public std::enable_shared_from_this<PartsJob> {
+ public:
+  PartsJob(const Call& call, PartsHandler handler)
+      : handler_(std::move(handler)), slot_(call.database.space, call.Dice()) {}
+
+  // Single rows come before whole keys, because they may show that those are not needed.
+  void Run(Call& call) {
+    run_ = &slot_.BeginRun(EpochMilliseconds(call.now.wall));
+    Reply reply(call.reply.resp());
+    handler_(call.words, slot_, reply);
+    if (!run_->reads.empty()) return AskReads(call);
+    if (run_->failure) return call.FailWith(*run_->failure);
+    if (!run_->wholes.empty()) return AskPage(call, 0);
+    call.reply = std::move(reply);
+    rounds_ = run_->writes.Take();
+    Write(call);
+  }
+
+ private:
+  static constexpr std::size_t kKeyBytesMax = std::size_t{64} << 20;
+  // Beyond this, the handler may end the command after each further key.
+  static constexpr std::size_t kBytesReadAhead = std::size_t{256} << 20;
+  static constexpr std::size_t kBytesOfAnEntry = 80;
+
+  void AskReads(Call& call) {
+    std::vector<api::Command> requests;
+    std::vector<bool> are_lists;
+    for (auto& [request, read] : run_->reads) {
+      const auto* const reading =
+          std::get_if<api::ReadCommand>(&std::get<api::KeyCommand>(request));
+      are_lists.push_back(std::get_if<api::List>(reading) != nullptr);
+      requests.push_back(std::move(request));
+    }
+    call.Ask(std::move(requests), [self = shared_from_this(), are_lists](Call& asked) {
+      for (std::size_t i = 0; i < are_lists.size(); ++i) {
+        QuorumRead& read = *self->run_->reads[i].second;
+        if (are_lists[i]) read.page = ElementsIn(asked.answers[i]);
+        read.answer = std::move(asked.answers[i]);
+        read.answered_ms = EpochMilliseconds(asked.now.wall);
+      }
+      self->Run(asked);
+    });
+  }
+
+  // Keys are read one after the other, so that only one page is on its way.
+  void AskPage(Call& call, std::size_t place) {
+    call.Ask({run_->wholes[place]->next},
+             [self = shared_from_this(), place](Call& asked) { self->OnPage(asked, place); });
+  }
+
+  void OnPage(Call& call, std::size_t place) {
+    WholeRead& whole = *run_->wholes[place];
+    api::ElementPage page = ElementsIn(call.answers[0]);
+    whole.count += page.elements.size();
+    if (!whole.keeps_entries) page.elements.clear();
+    for (api::ListedElement& entry : page.elements) {
+      whole.bytes += entry.name.size() + (entry.values.empty() ? 0 : entry.values[0].size());
+      whole.entries.push_back(std::move(entry));
+    }
+    if (whole.bytes > kKeyBytesMax)
+      return call.Fail("ERR the key exceeds 64 MiB; read it in parts, with SSCAN, HSCAN or ZSCAN");
+    whole.next.after = std::move(page.next);
+    if (!whole.next.after.empty()) return AskPage(call, place);
+    whole.is_complete = true;
+    bytes_read_ += whole.bytes + kBytesOfAnEntry * whole.entries.size();
+    const bool reads_on = place + 1 < run_->wholes.size() && bytes_read_ <= kBytesReadAhead;
+    reads_on ? AskPage(call, place + 1) : Run(call);
+  }
+
+  // A TTL is shortened by the time that the rounds before it have taken.
+  void Write(Call& call) {
+    while (!rounds_.empty() && rounds_.front().requests.empty()) rounds_.pop_front();
+    if (rounds_.empty()) return;
+    for (api::Command& request : rounds_.front().requests) {
+      auto* const write = std::get_if<api::WriteCommand>(&std::get<api::KeyCommand>(request));
+      if (auto* const expire = std::get_if<api::Expire>(write)) {
+        expire->expires_in_ms =
+            TtlMsLeft(expire->expires_in_ms, run_->now_ms, EpochMilliseconds(call.now.wall));
+      }
+    }
+    call.Ask(std::move(rounds_.front().requests), [self = shared_from_this()](Call& written) {
+      self->rounds_.front() = self->rounds_.front().Rest(written.answers);
+      self->Write(written);
+    });
+  }
+
+  const PartsHandler handler_;
+  QuorumSlot slot_;
+  QuorumRun* run_ = nullptr;
+  std::size_t bytes_read_ = 0;
+  std::deque<WriteRound> rounds_;
+};
+
+}  // namespace
+
+void RunInParts(Call& call, PartsHandler handler) {
+  std::make_shared<PartsJob>(call, std::move(handler))->Run(call);
+}
+
+void RefuseInParts(Call& call, ByteView error) {
+  QuorumSlot unread(call.database.space, call.Dice());
+  unread.BeginRun(EpochMilliseconds(call.now.wall));
+  call.command->run.handle(call.words, unread, call.reply);
+  if (unread.HasOpenedAny()) call.Fail(error);
+}
+
+}  // namespace meridian::redis

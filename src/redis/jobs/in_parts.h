@@ -1,0 +1,21 @@
+// Runs a handler at the client's node, with rows from quorum requests (redis/jobs/quorum_slot.h).
+// That is how a command goes on without a majority, beyond the limits of a step, or across slots.
+
+#pragma once
+
+#include <functional>
+
+#include "redis/call.h"
+#include "redis/handler.h"
+
+namespace meridian::redis {
+
+using PartsHandler = std::function<void(Words words, Slot& slot, Reply& reply)>;
+
+void RunInParts(Call& call, PartsHandler handler);
+
+// This is for a command that must be atomic, and cannot be. It gets its handler's error if its
+// words are wrong, and otherwise this one.
+void RefuseInParts(Call& call, ByteView error);
+
+}  // namespace meridian::redis

@@ -1,0 +1,214 @@
+// WATCH and EXEC. What is queued for keys of one slot is one ordered step, and commands without
+// keys follow it. For several slots, each slot's commands are a step, and the steps run side by
+// side as those of a pipeline do. Any other command waits for the steps before it.
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "api/perhaps_done.h"
+#include "base/cluster_slot.h"
+#include "redis/command_table.h"
+#include "redis/jobs/dispatch.h"
+#include "redis/jobs/steps.h"
+#include "redis/multi.h"
+#include "redis/script_cache.h"
+#include "redis/text.h"
+
+namespace meridian::redis {
+namespace {
+
+void WatchKeys(Call& call) {
+  std::vector<api::Command> looks;
+  for (const auto& one : call.queued->watched)
+    looks.emplace_back(TransactOf(call, {.watched = {one->key}}));
+  call.Ask(std::move(looks), [](Call& done) {
+    for (std::size_t i = 0; i < done.answers.size(); ++i) {
+      const ProgramResult result = ResultIn(done.answers[i]);
+      if (!result.digests.empty()) done.queued->watched[i]->digest = result.digests[0];
+    }
+    done.reply.Ok();
+  });
+}
+
+class Execution : public std::enable_shared_from_this<Execution> {
+ public:
+  explicit Execution(const Call& call)
+      : commands_(call.queued->commands), replies_(commands_.size()) {}
+
+  void RunAsOne(Call& call, Program watching) {
+    std::vector<std::size_t> places;
+    for (std::size_t i = 0; i < commands_.size(); ++i) {
+      if (SlotAt(i)) places.push_back(i);
+    }
+    places.empty() && watching.watched.empty() ? GoOn(call) : Send(call, watching, {places});
+  }
+
+  // With the first command that has no reply yet.
+  void GoOn(Call& call) {
+    for (; next_ < commands_.size() && !replies_[next_].empty(); ++next_)
+      bytes_ += replies_[next_].size();
+    if (bytes_ > kRepliesBytesMax) return GiveUp(call, "ERR the replies have more than 64 MiB");
+    if (next_ == commands_.size()) return End(call);
+    call.takes_failures = true;
+    if (std::vector<Places> steps = NextSteps(call.database); !steps.empty()) {
+      return Send(call, {}, std::move(steps));
+    }
+    inner_ = call.Inner(commands_[next_]);
+    Dispatch(inner_);
+    AskForInner(call);
+  }
+
+ private:
+  static constexpr std::size_t kRepliesBytesMax = 64 << 20;
+
+  using Places = std::vector<std::size_t>;  // of the commands of one step
+
+  // Nothing when the command has no keys, or keys of several slots.
+  std::optional<std::uint16_t> SlotAt(std::size_t place) const {
+    const std::vector<ByteView> keys = KeysOf(*FindCommand(commands_[place][0]), commands_[place]);
+    return keys.empty() || !IsOneSlot(keys) ? std::nullopt : std::optional(SlotOf(keys[0]));
+  }
+
+  std::vector<Places> NextSteps(const Database& database) const {
+    std::vector<Places> steps;
+    std::map<std::uint16_t, std::size_t> step_of_slot;
+    for (std::size_t i = next_; i < commands_.size(); ++i) {
+      const std::optional<std::uint16_t> slot = SlotAt(i);
+      if (!slot || (database.is_linearizable && !steps.empty() && !step_of_slot.contains(*slot)))
+        break;
+      const auto [step, is_new] = step_of_slot.try_emplace(*slot, steps.size());
+      if (is_new) steps.emplace_back();
+      steps[step->second].push_back(i);
+    }
+    return steps;
+  }
+
+  void Send(Call& call, const Program& watching, std::vector<Places> steps) {
+    std::vector<api::Command> transactions;
+    std::size_t script_bytes = 0;  // beyond the limit the node refuses all of it
+    for (const Places& places : steps) {
+      Program program = watching;
+      for (const std::size_t place : places) {
+        program.commands.push_back(commands_[place]);
+        if (call.around->scripts == nullptr || script_bytes > api::Transact::kBytesMax) continue;
+        call.around->scripts->Resolve(program.commands.back(), IsReadOnly(*call.client));
+        script_bytes += program.commands.back()[1].size();
+      }
+      transactions.emplace_back(TransactOf(call, std::move(program)));
+      if (script_bytes > api::Transact::kBytesMax) break;  // The other steps follow later.
+    }
+    call.Ask(std::move(transactions),
+             [self = shared_from_this(), steps = std::move(steps),
+              digests = watching.digests](Call& done) { self->OnSteps(done, steps, digests); });
+  }
+
+  // Only the commands of a failed step can have an unknown outcome. Later ones are never sent.
+  void OnSteps(Call& call, const std::vector<Places>& steps,
+               const std::vector<std::uint64_t>& digests) {
+    std::string why_not_run;
+    std::vector<Bytes> messages;
+    for (std::size_t step = 0; step < call.answers.size(); ++step) {
+      const api::ClientAnswer& answer = call.answers[step];
+      const Places& places = steps[step];
+      if (api::HasFailed(answer.status)) {
+        call.NoteFailure(answer.status);
+        const std::string error = ErrorOf(answer, *call.command);
+        Reply failure;
+        failure.Error(error);
+        for (const std::size_t place : places) replies_[place] = failure.bytes();
+        why_not_run =
+            answer.maybe ? "ERR not run, because an earlier command failed; try again" : error;
+        continue;
+      }
+      ProgramResult result = ResultIn(answer);
+      if (result.digests != digests) return call.reply.NullArray();
+      if (result.replies.size() != places.size()) return call.FailWith(DamagedResult());
+      for (std::size_t i = 0; i < places.size(); ++i) {
+        replies_[places[i]] = std::move(result.replies[i]);
+      }
+      std::ranges::move(result.messages, std::back_inserter(messages));
+    }
+    PublishAll(call, std::move(messages), [self = shared_from_this(), why_not_run](Call& told) {
+      why_not_run.empty() ? self->GoOn(told) : self->GiveUp(told, why_not_run);
+    });
+  }
+
+  void AskForInner(Call& call) {
+    call.Ask(std::exchange(inner_.asked, {}), [self = shared_from_this()](Call& asked) {
+      Call& inner = self->inner_;
+      if (!inner.then) {
+        self->replies_[self->next_] = inner.reply.bytes().empty() ? "+OK\r\n" : inner.reply.Take();
+        return self->GoOn(asked);
+      }
+      inner.answers = std::move(asked.answers);
+      inner.answers_may_have_written = asked.answers_may_have_written;
+      inner.now = asked.now;
+      inner.Resume();
+      self->AskForInner(asked);
+    });
+  }
+
+  // What was done keeps its reply.
+  void GiveUp(Call& call, ByteView error) {
+    Reply failure;
+    failure.Error(error);
+    std::ranges::replace(replies_, Bytes(), failure.bytes());
+    End(call);
+  }
+
+  void End(Call& call) const {
+    call.reply.Array(replies_.size());
+    for (const Bytes& reply : replies_) call.reply.Append(reply);
+  }
+
+  const std::vector<std::vector<Bytes>>& commands_;
+  std::vector<Bytes> replies_;
+  std::size_t next_ = 0;
+  std::size_t bytes_ = 0;
+  Call inner_;
+};
+
+void Execute(Call& call) {
+  Program watching;
+  for (const auto& one : call.queued->watched) {
+    if (one->space != call.database.space)
+      return call.Fail("EXECABORT keys of another database are watched");
+    if (!one->digest) return call.reply.NullArray();
+    watching.watched.push_back(one->key);
+    watching.digests.push_back(*one->digest);
+  }
+  const auto execution = std::make_shared<Execution>(call);
+  if (IsOneSlot(call.queued->Keys())) return execution->RunAsOne(call, std::move(watching));
+  const bool is_cluster = call.around->is_cluster && call.around->is_cluster();
+  is_cluster || !watching.watched.empty() ? call.Fail(kCrossSlot) : execution->GoOn(call);
+}
+
+// redis/multi.h has done it.
+void Confirm(Call& call) {
+  call.reply.Ok();
+}
+
+constexpr ByteView kOneSlot = "atomic in a region for keys of one slot; see Transactions";
+
+constexpr RedisCommand kMultiCommands[] = {
+    {"discard", 1, Use::kConnection, 0, 0, 0, Confirm, "transactions", "Discards a transaction.",
+     "", 0, MultiRole::kDiscard},
+    {"exec", 1, Use::kNoKeys, 0, 0, 0, Execute, "transactions",
+     "Executes all commands in a transaction.", kOneSlot, 0, MultiRole::kExecute},
+    {"multi", 1, Use::kConnection, 0, 0, 0, Confirm, "transactions", "Starts a transaction.",
+     kOneSlot, 0, MultiRole::kOpen},
+    {"unwatch", 1, Use::kConnection, 0, 0, 0, Confirm, "transactions",
+     "Forgets about watched keys.", "", 0, MultiRole::kUnwatch},
+    {"watch", -2, Use::kReads, 1, -1, 1, WatchKeys, "transactions",
+     "Makes a transaction depend on keys being unchanged.", kOneSlot, kUnsequenced,
+     MultiRole::kWatch},
+};
+
+}  // namespace
+
+std::span<const RedisCommand> MultiCommands() {
+  return kMultiCommands;
+}
+
+}  // namespace meridian::redis

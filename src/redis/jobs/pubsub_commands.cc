@@ -1,0 +1,198 @@
+// SUBSCRIBE, PUBLISH and their kin: messages to whoever of a region's clients listens just then.
+//
+// A message goes to all nodes of the region and is kept nowhere (node/broadcasts.h).
+
+#include <algorithm>
+#include <set>
+
+#include "base/codec.h"
+#include "redis/command_table.h"
+#include "redis/subscriptions.h"
+#include "redis/text.h"
+
+namespace meridian::redis {
+namespace {
+
+constexpr std::size_t kNameBytesMax = 1024;
+constexpr std::size_t kNamesMax = 4096;  // of one client and kind
+constexpr ByteView kNobodyListens = "ERR messages are not passed on here";
+
+// What clients of each kind are told, in "subscribe" and "unsubscribe".
+constexpr ByteView kKinds[] = {"", "p", "s"};
+
+Bytes WordFor(Topic topic, ByteView word) {
+  return Bytes(kKinds[static_cast<std::size_t>(topic)]) + Bytes(word);
+}
+
+// Shards are counted for themselves, as Redis does.
+std::int64_t CountFor(const Call& call, Topic topic) {
+  const Subscriptions& all = *call.around->subscriptions;
+  const Subscriber& who = *call.client->subscriber;
+  const auto count = [&](Topic each) {
+    return static_cast<std::int64_t>(all.NamesOf(each, who).size());
+  };
+  return topic == Topic::kShard ? count(topic) : count(Topic::kChannel) + count(Topic::kPattern);
+}
+
+// False, and the client is told. Channels are those of the whole region, so a token for some
+// namespaces only would hear what is none of its holder's business.
+bool MaySubscribe(Call& call) {
+  if (call.around->subscriptions == nullptr || call.client->subscriber == nullptr) {
+    call.reply.Error(kNobodyListens);
+    return false;
+  }
+  if (IsForSomeSpaces(*call.client)) {
+    call.reply.Error("NOPERM \"" + call.client->grant->holder +
+                     "\" is for some namespaces only; channels are region-wide");
+    return false;
+  }
+  return true;
+}
+
+void ReplyWithCount(Call& call, Topic topic, ByteView word, const Bytes* name) {
+  call.reply.Push(3);
+  call.reply.Text(WordFor(topic, word));
+  name == nullptr ? call.reply.Null() : call.reply.Text(*name);
+  call.reply.Integer(CountFor(call, topic));
+}
+
+void SubscribeTo(Call& call, Topic topic) {
+  if (!MaySubscribe(call)) return;
+  Subscriptions& all = *call.around->subscriptions;
+  Subscriber& who = *call.client->subscriber;
+  const std::vector<Bytes> names(call.words.begin() + 1, call.words.end());
+  if (std::ranges::any_of(names, [](const Bytes& name) { return name.size() > kNameBytesMax; })) {
+    return call.reply.Error("ERR the name of a channel has at most 1024 bytes");
+  }
+  if (all.NamesOf(topic, who).size() + names.size() > kNamesMax) {
+    return call.reply.Error(
+        "ERR a client can subscribe to at most 4096 channels, and as many patterns");
+  }
+  for (const Bytes& name : names) {
+    all.Add(topic, name, who);
+    ReplyWithCount(call, topic, "subscribe", &name);
+  }
+}
+
+void UnsubscribeFrom(Call& call, Topic topic) {
+  if (!MaySubscribe(call)) return;
+  Subscriptions& all = *call.around->subscriptions;
+  const Subscriber& who = *call.client->subscriber;
+  std::vector<Bytes> names(call.words.begin() + 1, call.words.end());
+  if (names.empty()) {
+    const Subscriptions::Names& own = all.NamesOf(topic, who);
+    names.assign(own.begin(), own.end());
+  }
+  for (const Bytes& name : names) {
+    all.Remove(topic, name, who);
+    ReplyWithCount(call, topic, "unsubscribe", &name);
+  }
+  if (names.empty()) ReplyWithCount(call, topic, "unsubscribe", nullptr);
+}
+
+// Asks the servers of all nodes; `then` gets what each has found.
+void AskRegion(Call& call, const Question& question,
+               std::function<void(Call&, const std::vector<Finding>&)> then) {
+  api::Broadcast broadcast;
+  broadcast.body = Encode(question);
+  call.Ask({std::move(broadcast)}, [then = std::move(then)](Call& asked) {
+    std::vector<Finding> findings;
+    for (const Bytes& value : asked.answers[0].values) {
+      if (Result<Finding> finding = Decode<Finding>(value)) findings.push_back(std::move(*finding));
+    }
+    then(asked, findings);
+  });
+}
+
+std::uint64_t SumAt(const std::vector<Finding>& findings, std::size_t place) {
+  std::uint64_t sum = 0;
+  for (const Finding& finding : findings) {
+    if (place < finding.counts.size()) sum += finding.counts[place];
+  }
+  return sum;
+}
+
+void PublishTo(Call& call, Topic topic) {
+  AskRegion(call, {Question::Kind::kTell, topic, {call.words[1], call.words[2]}},
+            [](Call& told, const std::vector<Finding>& findings) {
+              told.reply.Integer(static_cast<std::int64_t>(SumAt(findings, 0)));
+            });
+}
+
+void ListTopics(Call& call, Topic topic, bool counts_only) {
+  const Bytes pattern = call.words.size() > 2 ? call.words[2] : Bytes("*");
+  AskRegion(call, {Question::Kind::kMatching, topic, {pattern}},
+            [counts_only](Call& told, const std::vector<Finding>& findings) {
+              std::set<Bytes> names;
+              for (const Finding& finding : findings) {
+                names.insert(finding.names.begin(), finding.names.end());
+              }
+              if (counts_only) return told.reply.Integer(static_cast<std::int64_t>(names.size()));
+              told.reply.Array(names.size());
+              for (const Bytes& name : names) told.reply.Text(name);
+            });
+}
+
+void CountListeners(Call& call, Topic topic) {
+  const std::vector<Bytes> names(call.words.begin() + 2, call.words.end());
+  AskRegion(call, {Question::Kind::kCount, topic, names},
+            [names](Call& told, const std::vector<Finding>& findings) {
+              told.reply.Array(2 * names.size());
+              for (std::size_t i = 0; i < names.size(); ++i) {
+                told.reply.Text(names[i]);
+                told.reply.Integer(static_cast<std::int64_t>(SumAt(findings, i)));
+              }
+            });
+}
+
+void AboutPubSub(Call& call) {
+  const Bytes& what = call.words[1];
+  const std::size_t words = call.words.size();
+  if (IsWord(what, "channels") && words <= 3) return ListTopics(call, Topic::kChannel, false);
+  if (IsWord(what, "shardchannels") && words <= 3) return ListTopics(call, Topic::kShard, false);
+  if (IsWord(what, "numpat") && words == 2) return ListTopics(call, Topic::kPattern, true);
+  if (IsWord(what, "numsub")) return CountListeners(call, Topic::kChannel);
+  if (IsWord(what, "shardnumsub")) return CountListeners(call, Topic::kShard);
+  call.reply.Error("ERR unknown subcommand or wrong number of arguments for '" + what +
+                   "'. Try PUBSUB HELP.");
+}
+
+constexpr ByteView kInRegion = "delivered within the region only";
+constexpr ByteView kShards = "like the unsharded command: shard channels are region-wide";
+
+constexpr RedisCommand kPubSubCommands[] = {
+    {"psubscribe", -2, Use::kConnection, 0, 0, 0,
+     +[](Call& call) { SubscribeTo(call, Topic::kPattern); }, "pubsub",
+     "Listens for messages published to channels that match one or more patterns.", kInRegion,
+     kWhileSubscribed | kNoMulti},
+    {"publish", 3, Use::kNoKeys, 0, 0, 0, +[](Call& call) { PublishTo(call, Topic::kChannel); },
+     "pubsub", "Posts a message to a channel.", kInRegion, kPublishes},
+    {"pubsub", -2, Use::kNoKeys, 0, 0, 0, AboutPubSub, "pubsub",
+     "A container for Pub/Sub commands.", "counts the clients of all nodes of the region"},
+    {"punsubscribe", -1, Use::kConnection, 0, 0, 0,
+     +[](Call& call) { UnsubscribeFrom(call, Topic::kPattern); }, "pubsub",
+     "Stops listening to messages published to channels that match one or more patterns.", "",
+     kWhileSubscribed | kNoMulti},
+    {"spublish", 3, Use::kNoKeys, 0, 0, 0, +[](Call& call) { PublishTo(call, Topic::kShard); },
+     "pubsub", "Post a message to a shard channel", kShards, kPublishes | kShardChannel},
+    {"ssubscribe", -2, Use::kConnection, 0, 0, 0,
+     +[](Call& call) { SubscribeTo(call, Topic::kShard); }, "pubsub",
+     "Listens for messages published to shard channels.", kShards, kWhileSubscribed | kNoMulti},
+    {"subscribe", -2, Use::kConnection, 0, 0, 0,
+     +[](Call& call) { SubscribeTo(call, Topic::kChannel); }, "pubsub",
+     "Listens for messages published to channels.", kInRegion, kWhileSubscribed | kNoMulti},
+    {"sunsubscribe", -1, Use::kConnection, 0, 0, 0,
+     +[](Call& call) { UnsubscribeFrom(call, Topic::kShard); }, "pubsub",
+     "Stops listening to messages posted to shard channels.", "", kWhileSubscribed | kNoMulti},
+    {"unsubscribe", -1, Use::kConnection, 0, 0, 0,
+     +[](Call& call) { UnsubscribeFrom(call, Topic::kChannel); }, "pubsub",
+     "Stops listening to messages posted to channels.", "", kWhileSubscribed | kNoMulti},
+};
+
+}  // namespace
+
+std::span<const RedisCommand> PubSubCommands() {
+  return kPubSubCommands;
+}
+
+}  // namespace meridian::redis

@@ -1,0 +1,52 @@
+#include "redis/jobs/steps.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/cluster_slot.h"
+#include "redis/command_table.h"
+
+namespace meridian::redis {
+namespace {
+
+bool MayPublish(const Client& client) {
+  return !client.grant || api::ObjectionTo(*client.grant, api::Broadcast{}).empty();
+}
+
+}  // namespace
+
+bool IsOneSlot(const std::vector<ByteView>& keys) {
+  return std::ranges::all_of(keys, [&](ByteView key) { return SlotOf(key) == SlotOf(keys[0]); });
+}
+
+api::Transact TransactOf(const Call& call, Program program) {
+  program.is_resp3 = call.reply.resp() == Resp::k3;
+  for (const std::vector<Bytes>& words : program.commands) {
+    program.may_publish |= FindCommand(words[0])->Has(kScript) && MayPublish(*call.client);
+  }
+  return TransactOf(call.database.space, std::move(program));
+}
+
+void RunAsOneStep(Call& call) {
+  if (!IsOneSlot(KeysOf(*call.command, call.words))) return call.Fail(kCrossSlot);
+  call.Ask({TransactOf(call, {.commands = {call.words}})}, [](Call& done) {
+    ProgramResult result = ResultIn(done.answers[0]);
+    if (result.replies.size() != 1) return done.FailWith(DamagedResult());
+    done.reply.Adopt(std::move(result.replies[0]));
+    PublishAll(done, std::move(result.messages), [](Call&) {});
+  });
+}
+
+void PublishAll(Call& call, std::vector<Bytes> messages, Call::Then then) {
+  if (messages.empty()) return then(call);
+  api::Broadcast first{std::move(messages.front())};
+  messages.erase(messages.begin());
+  const bool took_failures = std::exchange(call.takes_failures, true);
+  call.Ask({std::move(first)}, [took_failures, messages = std::move(messages),
+                                then = std::move(then)](Call& told) mutable {
+    told.takes_failures = took_failures;
+    PublishAll(told, std::move(messages), std::move(then));
+  });
+}
+
+}  // namespace meridian::redis

@@ -1,0 +1,21 @@
+// How a client's node sends commands to the sequencer of their slot, as one step (redis/program.h).
+
+#pragma once
+
+#include "redis/call.h"
+#include "redis/program.h"
+
+namespace meridian::redis {
+
+inline constexpr ByteView kCrossSlot = "CROSSSLOT Keys in request don't hash to the same slot";
+
+bool IsOneSlot(const std::vector<ByteView>& keys);
+// Requires commands to which nothing is objected. Space and protocol are those of the call.
+api::Transact TransactOf(const Call& call, Program program);
+
+// Runs the call alone in a step, and publishes what its script has to say.
+void RunAsOneStep(Call& call);
+// Publishes the messages of a result in order, and then goes on. Like any others, they can be lost.
+void PublishAll(Call& call, std::vector<Bytes> messages, Call::Then then);
+
+}  // namespace meridian::redis

@@ -1,0 +1,51 @@
+#include "types/entry_reader.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "types/key_state.h"
+
+namespace meridian::types {
+namespace {
+
+const crdt::Version* FirstShown(const crdt::Type& type, const crdt::Row& row,
+                                std::uint64_t now_ms) {
+  const auto shown = std::ranges::find_if(
+      row.versions, [&](const auto& version) { return crdt::Shows(type, row, version, now_ms); });
+  return shown == row.versions.end() ? nullptr : &*shown;
+}
+
+}  // namespace
+
+std::optional<ByteView> ShownValueIn(crdt::Policy policy, const crdt::Row& row,
+                                     std::uint64_t now_ms) {
+  const crdt::Version* const shown = FirstShown(crdt::TypeOf(policy), row, now_ms);
+  return shown == nullptr ? std::nullopt : std::optional<ByteView>(*shown->value);
+}
+
+void EntryReader::AddRegister(const KeyView& view, ByteView element, const crdt::Row& row) {
+  const Kind kind = crdt::KindOf(element);
+  const crdt::Type type = view.TypeOf(element);
+  const bool hides_any = view.HidesAny(kind, row);
+  const crdt::Row filtered = hides_any ? view.WithoutHidden(kind, row) : crdt::Row{};
+  const crdt::Row& visible = hides_any ? filtered : row;
+  const crdt::Version* const shown = FirstShown(type, visible, view.now_ms());
+  if (shown == nullptr) return;
+  value_ = hides_any ? *std::ranges::find(row.versions, *shown)->value : *shown->value;
+  ttl_ms_ = crdt::ExpiresInMs(type, visible, view.now_ms());
+}
+
+void EntryReader::Add(const KeyView& view, ByteView element, const crdt::Row& row) {
+  const std::optional<crdt::Element> name = crdt::ParseElement(element);
+  if (!name) return;  // Nobody here writes such a row.
+  if (name->kind == kRankedKind) return score_.Add(view, *name, element, row);
+  name->IsCell() ? counter_.Add(view, *name, row) : AddRegister(view, element, row);
+}
+
+std::optional<Item> EntryReader::Take() {
+  const EntryReader read = std::exchange(*this, {});
+  if (const std::optional<double> score = read.score_.Value()) return Item::OfScore(*score);
+  return Item::Of(read.value_, read.counter_.Value(), read.ttl_ms_);
+}
+
+}  // namespace meridian::types

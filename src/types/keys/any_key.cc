@@ -1,0 +1,50 @@
+#include "types/keys/any_key.h"
+
+#include <algorithm>
+
+#include "types/key_view.h"
+
+namespace meridian::types {
+
+// A key that has expired may still have rows to delete, for another region may have lengthened its
+// TTL.
+bool AnyKey::Delete() {
+  const bool existed = key_->Exists();
+  key_->Erase();
+  return existed;
+}
+
+bool AnyKey::Expire(std::uint64_t ttl_ms, EndRule rule) {
+  bool is_taken = false;
+  for (const Kind kind : State().kinds) is_taken = key_->Expire(kind, ttl_ms, rule) || is_taken;
+  return is_taken;
+}
+
+bool AnyKey::ExpireNow(EndRule rule) {
+  const KeyState state = State();
+  const crdt::NewEnd passed{crdt::kLongAgo, rule};
+  if (!state.Exists() || !passed.Follows(DeadlineAfter(now_ms_, state.expires_in_ms))) return false;
+  key_->Erase();
+  return true;
+}
+
+AnyKey::Copied AnyKey::CopyTo(AnyKey other) {
+  const KeyState state = State();
+  const auto is_other = [&](Kind kind) { return ShapeOf(kind) != state.shown; };
+  if (std::ranges::any_of(state.kinds, is_other)) return Copied::kSeveralTypes;
+  if (state.shown == Shape::kString) {
+    const std::optional<Item> string = key_->Find(Kind::kRegister, {});
+    if (string) other.key_->Replace(string->text(), state.expires_in_ms);
+    return string ? Copied::kDone : Copied::kNoKey;
+  }
+  const Kind kind = KindOf(state.shown);
+  const std::vector<Item> entries = key_->ReadAll(kind);
+  if (entries.empty()) return Copied::kNoKey;
+  other.key_->Erase();
+  for (const Item& entry : entries) other.key_->Put(kind, entry.name, entry.text(), entry.ttl_ms);
+  other.key_->Expire(kind, state.expires_in_ms,
+                     state.expires_in_ms == 0 ? EndRule::kIfSome : EndRule::kAlways);
+  return Copied::kDone;
+}
+
+}  // namespace meridian::types

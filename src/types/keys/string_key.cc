@@ -1,0 +1,24 @@
+#include "types/keys/string_key.h"
+
+#include <utility>
+
+namespace meridian::types {
+
+// The string is read first, because that needs only its own rows.
+std::optional<String> String::Open(Slot& slot, ByteView name) {
+  OpenKey& key = slot.Open(name);
+  std::optional<Item> item = key.Find(Kind::kRegister, {});
+  if (!item && key.HasOnlyOther(Shape::kString)) return std::nullopt;
+  return String(key, std::move(item));
+}
+
+Incremented String::Increase(std::int64_t by, ByteView id) {
+  const Item held = item_.value_or(Item{});
+  if (!IntegerIn(held.base())) return IncrementFailure::kNotAnInteger;
+  const std::optional<std::int64_t> before = Sum(held.base(), held.count.value_or(0));
+  std::int64_t sum = 0;
+  if (!before || __builtin_add_overflow(*before, by, &sum)) return IncrementFailure::kOverflow;
+  return key_->Add(Kind::kRegister, {}, {by, sum, id});
+}
+
+}  // namespace meridian::types
