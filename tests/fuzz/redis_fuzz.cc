@@ -45,9 +45,14 @@ std::size_t CountReplies(ByteView bytes) {
   return count;
 }
 
-// A node that has nothing, or a one wherever something is looked for.
-Bytes AnswerTo(const Bytes& command, bool is_full) {
-  if (!api::DecodeCommand(command)) Stop("redis", "asks what a node does not read", command);
+// A node that has nothing, or a one wherever something is looked for. If it finds every step too
+// large, the handlers run on its other answers.
+Bytes AnswerTo(const Bytes& bytes, bool is_full, bool refuses_steps) {
+  const Result<api::Command> command = api::DecodeCommand(bytes);
+  if (!command) Stop("redis", "asks what a node does not read", bytes);
+  const auto* const on_key = std::get_if<api::KeyCommand>(&*command);
+  if (refuses_steps && on_key != nullptr && api::WriteIn<api::Transact>(*on_key) != nullptr)
+    return api::EncodeAnswer({.status = api::Status::kTooLarge});
   api::ClientAnswer answer;
   if (is_full) answer.values = {"1"};
   if (!is_full) answer.status = api::Status::kNotFound;
@@ -70,8 +75,9 @@ bool Converses(ByteView bytes) {
     for (auto asked = conversation.TakeRequests(); !asked.empty();
          asked = conversation.TakeRequests()) {
       for (const auto& request : asked) {
-        conversation.OnAnswer({}, request.call, request.place,
-                              AnswerTo(request.command, bytes.size() % 2 == 0));
+        conversation.OnAnswer(
+            {}, request.call, request.place,
+            AnswerTo(request.command, bytes.size() % 2 == 0, bytes.size() % 8 < 6));
       }
     }
     replies += conversation.TakeReplies();

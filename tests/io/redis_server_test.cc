@@ -6,6 +6,7 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <deque>
 
+#include "api/program.h"
 #include "io/http_fixture.h"
 
 namespace meridian::io {
@@ -62,6 +63,14 @@ class EmptyNode {
     });
     done.get_future().wait();
   }
+  // The tests send only GET, and MGET for keys of different slots.
+  static api::ClientAnswer NullsFor(const api::Transact& step) {
+    const api::Program program = Decode<api::Program>(step.program).value();
+    api::ProgramResult result;
+    for (const std::vector<Bytes>& words : program.commands)
+      result.replies.emplace_back(words[0] == "MGET" ? "*1\r\n$-1\r\n" : "$-1\r\n");
+    return {.values = {Encode(result)}};
+  }
   // It is a region of one node, with one broadcast at a time.
   void Serve(const Bytes& request, std::function<void(Bytes)> answered) {
     const api::Command command = api::DecodeCommand(request).value();
@@ -74,6 +83,7 @@ class EmptyNode {
     }
     api::ClientAnswer nothing;
     nothing.status = api::Status::kNotFound;
+    if (const auto* step = test::FindAs<api::Transact>(command)) nothing = NullsFor(*step);
     auto answer = [=] { answered(api::EncodeAnswer(nothing)); };
     if (!hold_) return answer();  // within the call, as a driver that refuses
     waiting_.push_back(answer);

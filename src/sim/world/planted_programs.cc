@@ -1,119 +1,149 @@
 #include "sim/world/planted_programs.h"
 
-#include <bit>
 #include <map>
 
 #include "base/double_text.h"
-#include "redis/lookups.h"
 #include "sim/world/sim_programs.h"
 
 namespace meridian::sim {
 namespace {
 
-class PassingTransaction : public api::Transaction {
+class PassingKey : public types::OpenKey {
  public:
-  explicit PassingTransaction(api::Transaction& data) : data_(data) {}
-  virtual ~PassingTransaction() = default;
+  using Kind = crdt::Kind;
 
-  api::ClientAnswer Ask(const api::KeyCommand& command) override { return data_.Ask(command); }
-  bool SharesSlot(ByteView key) const override { return data_.SharesSlot(key); }
-  bool KnowsSizes() const override { return data_.KnowsSizes(); }
-  bool Shows(const Bytes& key, api::Kind kind) override { return data_.Shows(key, kind); }
-  bool Holds(const Bytes& key, api::Kind kind) override { return data_.Holds(key, kind); }
-  std::uint64_t TtlMsOf(const Bytes& key, api::Kind kind) override {
-    return data_.TtlMsOf(key, kind);
+  explicit PassingKey(types::OpenKey& key) : key_(key) {}
+  virtual ~PassingKey() = default;
+
+  bool Shows(Kind kind) override { return key_.Shows(kind); }
+  std::uint64_t TtlMsOf(Kind kind) override { return key_.TtlMsOf(kind); }
+  std::uint64_t WrittenMsOf(Kind kind) override { return key_.WrittenMsOf(kind); }
+  std::optional<types::Item> Find(Kind kind, ByteView name) override {
+    return key_.Find(kind, name);
   }
-  std::uint64_t SizeOf(const Bytes& key, api::Kind kind) override {
-    return data_.SizeOf(key, kind);
+  std::vector<types::Item> ReadAll(Kind kind) override { return key_.ReadAll(kind); }
+  std::uint64_t SizeOf(Kind kind) override { return key_.SizeOf(kind); }
+  std::optional<std::vector<Bytes>> Draw(Kind kind, std::int64_t count) override {
+    return key_.Draw(kind, count);
   }
-  std::optional<Bytes> DrawName(const Bytes& key, api::Kind kind, Random& random) override {
-    return data_.DrawName(key, kind, random);
+  Ranking RankingOf() override { return key_.RankingOf(); }
+  void Put(Kind kind, ByteView name, ByteView value, std::uint64_t ttl_ms) override {
+    key_.Put(kind, name, value, ttl_ms);
   }
-  Ranking RankingOf(const Bytes& key) override { return data_.RankingOf(key); }
-  bool Afford(std::size_t rows) override { return data_.Afford(rows); }
-  std::uint64_t DigestOf(const Bytes& key) override { return data_.DigestOf(key); }
-  std::uint64_t NextSeed() override { return data_.NextSeed(); }
-  void Abort() override { data_.Abort(); }
-  void Spend(Duration time) override { data_.Spend(time); }
+  types::Incremented Add(Kind kind, ByteView name, const types::Increment& increment) override {
+    return key_.Add(kind, name, increment);
+  }
+  void AddToScore(ByteView name, double by) override { key_.AddToScore(name, by); }
+  std::uint64_t Remove(Kind kind, std::span<const Bytes> names) override {
+    return key_.Remove(kind, names);
+  }
+  void Clear(Kind kind) override { key_.Clear(kind); }
+  bool Expire(Kind kind, std::uint64_t ttl_ms, types::EndRule rule) override {
+    return key_.Expire(kind, ttl_ms, rule);
+  }
+  void Replace(ByteView value, std::uint64_t ttl_ms) override { key_.Replace(value, ttl_ms); }
+  void Erase() override { key_.Erase(); }
 
  private:
-  api::Transaction& data_;
+  types::OpenKey& key_;
 };
 
-class CopyingTransaction final : public PassingTransaction {
+class CopyingKey final : public PassingKey {
  public:
-  using PassingTransaction::PassingTransaction;
+  using PassingKey::PassingKey;
 
-  api::ClientAnswer Ask(const api::KeyCommand& command) override {
-    api::ClientAnswer answer = PassingTransaction::Ask(command);
-    const auto* const expire = api::WriteIn<api::Expire>(command);
-    if (expire != nullptr && expire->kind == api::Kind::kRegister && !answer.values.empty()) {
-      PassingTransaction::Ask(api::Put{*expire, answer.values.front(), {}, expire->expires_in_ms});
-    }
-    return answer;
+  bool Expire(Kind kind, std::uint64_t ttl_ms, types::EndRule rule) override {
+    const bool is_taken = PassingKey::Expire(kind, ttl_ms, rule);
+    if (!is_taken || kind != Kind::kRegister) return is_taken;
+    Put(kind, {}, Bytes(Find(kind, {}).value_or(types::Item{}).value.value_or("")), ttl_ms);
+    return true;
   }
 };
 
-class ScoreSettingTransaction final : public PassingTransaction {
+class ScoreSettingKey final : public PassingKey {
  public:
-  using PassingTransaction::PassingTransaction;
+  using PassingKey::PassingKey;
 
-  api::ClientAnswer Ask(const api::KeyCommand& command) override {
-    const auto* const increment = api::WriteIn<api::Increment>(command);
-    if (increment == nullptr || crdt::KindOf(increment->element) != api::Kind::kSortedSet) {
-      return PassingTransaction::Ask(command);
-    }
-    const Bytes name = crdt::ParseElement(increment->element).value().name;
-    const api::List read{
-        {increment->space, increment->key}, api::Kind::kSortedSet, name, name + '\0', {}, 1};
-    const auto member = redis::OnlyElementIn(PassingTransaction::Ask(read));
-    const double sum =
-        (member ? redis::ScoreOf(*member) : 0) + std::bit_cast<double>(increment->by);
-    return PassingTransaction::Ask(api::Put{*increment, ShortestText(sum), {}});
+  void AddToScore(ByteView name, double by) override {
+    const double sum = Find(Kind::kSortedSet, name).value_or(types::Item{}).score + by;
+    Put(Kind::kSortedSet, name, ShortestText(sum), 0);
   }
 };
 
-class StaleRankingTransaction final : public PassingTransaction {
+class StaleRankingKey final : public PassingKey {
  public:
-  using PassingTransaction::PassingTransaction;
+  using PassingKey::PassingKey;
 
-  api::ClientAnswer Ask(const api::KeyCommand& command) override {
-    const api::OnKey& on = api::OnKeyOf(command);
-    if (KnowsSizes() && crdt::KindOf(on.element) == api::Kind::kSortedSet) RankingOf(on.key);
-    return PassingTransaction::Ask(command);
+  void Put(Kind kind, ByteView name, ByteView value, std::uint64_t ttl_ms) override {
+    if (kind == Kind::kSortedSet) RankingOf();
+    PassingKey::Put(kind, name, value, ttl_ms);
+  }
+  void AddToScore(ByteView name, double by) override {
+    RankingOf();
+    PassingKey::AddToScore(name, by);
+  }
+  std::uint64_t Remove(Kind kind, std::span<const Bytes> names) override {
+    if (kind == Kind::kSortedSet) RankingOf();
+    return PassingKey::Remove(kind, names);
   }
 
-  Ranking RankingOf(const Bytes& key) override {
-    const auto [at, is_new] = copies_.try_emplace(key);
-    if (is_new) {
-      for (const ScoredName& member : PassingTransaction::RankingOf(key).Slice(0, SIZE_MAX))
-        at->second.Insert(member);
+  Ranking RankingOf() override {
+    if (!copy_) {
+      copy_.emplace();
+      for (const ScoredName& member : PassingKey::RankingOf().Slice(0, SIZE_MAX))
+        copy_->Insert(member);
     }
-    return Ranking(at->second);
+    return Ranking(*copy_);
   }
 
  private:
-  std::map<Bytes, ScoreIndex> copies_;
+  std::optional<ScoreIndex> copy_;
+};
+
+// It hands out each key wrapped in a `Planted`.
+template <class Planted>
+class PlantedSlot final : public types::OrderedSlot {
+ public:
+  explicit PlantedSlot(types::OrderedSlot& slot) : slot_(slot) {}
+
+  types::OpenKey& Open(ByteView name) override {
+    return keys_.try_emplace(Bytes(name), slot_.Open(name)).first->second;
+  }
+  std::uint64_t now_ms() const override { return slot_.now_ms(); }
+  Random Dice() override { return slot_.Dice(); }
+  bool IsSpoiled() const override { return slot_.IsSpoiled(); }
+  bool Afford(std::size_t rows) override { return slot_.Afford(rows); }
+  bool MayReturn(std::size_t bytes) override { return slot_.MayReturn(bytes); }
+  types::CombinedSets& ResumeCombining() override { return slot_.ResumeCombining(); }
+  bool Contains(ByteView name) const override { return slot_.Contains(name); }
+  std::uint64_t DigestOf(ByteView name) override { return slot_.DigestOf(name); }
+  std::optional<types::SlotRefusal> TakeRefusal() override { return slot_.TakeRefusal(); }
+  void Abort() override { slot_.Abort(); }
+  void Spend(Duration time) override { slot_.Spend(time); }
+
+ private:
+  types::OrderedSlot& slot_;
+  std::map<Bytes, Planted> keys_;
 };
 
 template <class Planted>
-Bytes RunThrough(ByteView program, Moment now, api::Transaction& data) {
-  Planted planted(data);
+Bytes RunThrough(ByteView program, Moment now, types::OrderedSlot& slot) {
+  PlantedSlot<Planted> planted(slot);
   return RunSimProgram(program, now, planted);
 }
 
 }  // namespace
 
-Bytes RunWithCopiedValues(ByteView program, Moment now, api::Transaction& data) {
-  return RunThrough<CopyingTransaction>(program, now, data);
+Bytes RunWithCopiedValues(ByteView program, Moment now, types::OrderedSlot& slot) {
+  return RunThrough<CopyingKey>(program, now, slot);
 }
 
-Bytes RunWithSetScores(ByteView program, Moment now, api::Transaction& data) {
-  return RunThrough<ScoreSettingTransaction>(program, now, data);
+Bytes RunWithSetScores(ByteView program, Moment now, types::OrderedSlot& slot) {
+  return RunThrough<ScoreSettingKey>(program, now, slot);
 }
 
-Bytes RunWithStaleRankings(ByteView program, Moment now, api::Transaction& data) {
-  return RunThrough<StaleRankingTransaction>(program, now, data);
+Bytes RunWithStaleRankings(ByteView program, Moment now, types::OrderedSlot& slot) {
+  return RunThrough<StaleRankingKey>(program, now, slot);
 }
 
 }  // namespace meridian::sim

@@ -1,16 +1,16 @@
-// Bugs that are planted between a program and its transaction.
+// Bugs that are planted between a program and its keys.
 
 #pragma once
 
-#include "api/transaction.h"
+#include "types/slot.h"
 
 namespace meridian::sim {
 
 // A new TTL of a value is a put of that value.
-Bytes RunWithCopiedValues(ByteView program, Moment now, api::Transaction& data);
+Bytes RunWithCopiedValues(ByteView program, Moment now, types::OrderedSlot& slot);
 // An increment of a score is a put of the sum.
-Bytes RunWithSetScores(ByteView program, Moment now, api::Transaction& data);
+Bytes RunWithSetScores(ByteView program, Moment now, types::OrderedSlot& slot);
 // A ranking lacks what the program has written since it first read that key.
-Bytes RunWithStaleRankings(ByteView program, Moment now, api::Transaction& data);
+Bytes RunWithStaleRankings(ByteView program, Moment now, types::OrderedSlot& slot);
 
 }  // namespace meridian::sim

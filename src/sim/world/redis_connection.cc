@@ -5,8 +5,26 @@
 #include "base/check.h"
 #include "base/fail_stop.h"
 #include "base/peer_clock.h"
+#include "redis/command_table.h"
+#include "redis/program.h"
 
 namespace meridian::sim {
+namespace {
+
+bool RunsStepwise(const SimCluster& cluster) {
+  return cluster.plant() == Plant::kRunStepwise;
+}
+
+// Whether this is the step of a single command that would run in parts if it were too large.
+bool MayRunInParts(const api::Command& command) {
+  const auto* const step = api::WriteIn<api::Transact>(std::get<api::KeyCommand>(command));
+  if (step == nullptr) return false;
+  const redis::Program program = OrStop(Decode<redis::Program>(step->program));
+  return program.commands.size() == 1 &&
+         !redis::FindCommand(program.commands[0][0])->Has(redis::kOneStep);
+}
+
+}  // namespace
 
 bool HasSequencers(const SimCluster& cluster, ProcessId node) {
   return cluster.at(node).up() && cluster.ring_node(node).ring().format() >= kNewestFormat;
@@ -25,13 +43,10 @@ redis::Surroundings RedisConnection::MakeSurroundings() const {
   redis::Surroundings around;
   around.databases = [this] {
     const topology::Namespace& space = *cluster_.topology().FindNamespace("last");
-    const bool is_sequenced =
-        HasSequencers(cluster_, node_) && cluster_.plant() != Plant::kRunStepwise;
     return std::vector<redis::Database>{
         {.space = space.name,
          .placement = space.placement.value,
-         .is_sequenced = is_sequenced,
-         .is_linearizable = options_.is_linearizable,
+         .is_linearizable = options_.is_linearizable && !RunsStepwise(cluster_),
          .allows_flush = space.allow_flush,
          .is_global = space.write_level == topology::WriteLevel::kGlobalQuorum,
          .partition_bits = cluster_.topology().partition_bits}};
@@ -40,7 +55,7 @@ redis::Surroundings RedisConnection::MakeSurroundings() const {
     return cluster_.at(node_).up() ? cluster_.ring_node(node_).loading().why() : std::string();
   };
   around.on_fallback = [this](redis::Fallback) {
-    if (options_.on_fallback) options_.on_fallback();
+    if (options_.on_fallback && !RunsStepwise(cluster_)) options_.on_fallback();
   };
   return around;
 }
@@ -70,17 +85,21 @@ void RedisConnection::Advance() {
 
 void RedisConnection::Ask(const redis::Conversation::Request& request) {
   api::Command command = OrStop(api::DecodeCommand(request.command));
+  const auto answered = [self = shared_from_this(), call = request.call,
+                         place = request.place](const api::ClientAnswer& answer) {
+    self->conversation_.OnAnswer(self->cluster_.at(self->node_).Now(), call, place,
+                                 api::EncodeAnswer(answer));
+    self->Advance();
+  };
   if (auto* const on_key = std::get_if<api::KeyCommand>(&command)) {
     api::OnKeyOf(*on_key).options.begin_by_us =
         PeerClock::Told(cluster_.at(node_).ClockAt(cluster_.now() + options_.patience));
+    if (RunsStepwise(cluster_) && MayRunInParts(command)) {
+      cluster_.queue().After({}, [answered] { answered({.status = api::Status::kTooLarge}); });
+      return;
+    }
   }
-  cluster_.Ask(node_, command,
-               [self = shared_from_this(), call = request.call,
-                place = request.place](const api::ClientAnswer& answer) {
-                 self->conversation_.OnAnswer(self->cluster_.at(self->node_).Now(), call, place,
-                                              api::EncodeAnswer(answer));
-                 self->Advance();
-               });
+  cluster_.Ask(node_, command, answered);
 }
 
 }  // namespace meridian::sim

@@ -2,6 +2,7 @@
 
 #include "base/fail_stop.h"
 #include "redis/program.h"
+#include "types/element_range.h"
 
 namespace meridian::sim {
 namespace {
@@ -9,17 +10,50 @@ namespace {
 // No Redis program begins with these bytes.
 constexpr ByteView kSimProgramMark = "sim:";
 
-api::ClientAnswer ReadAndWrite(const api::WriteIf& write, api::Transaction& data) {
-  const api::OnKey& on = write;
-  api::ClientAnswer answer{.values = data.Ask(api::Get{on}).values};
+api::ClientAnswer DoInside(const api::WriteIf& write, types::OpenKey& key) {
+  api::ClientAnswer answer;
+  if (const auto held = key.Find(crdt::Kind::kRegister, {})) answer.values = {Bytes(held->text())};
   if (write.condition == api::Condition::kAbsent && !answer.values.empty()) {
     answer.status = api::Status::kPreconditionFailed;
-  } else if (write.value) {
-    data.Ask(api::Put{on, *write.value, {}});
   } else {
-    data.Ask(api::Delete{on, {}});
+    write.value ? key.Put(crdt::Kind::kRegister, {}, *write.value, 0) : key.Erase();
   }
   return answer;
+}
+
+api::ClientAnswer DoInside(const api::Put& put, types::OpenKey& key) {
+  const crdt::Element entry = crdt::ParseElement(put.element).value();
+  key.Put(entry.kind, entry.name, put.value, put.expires_in_ms);
+  return {};
+}
+
+api::ClientAnswer DoInside(const api::Delete& erase, types::OpenKey& key) {
+  const crdt::Element entry = crdt::ParseElement(erase.element).value();
+  key.Remove(entry.kind, {&entry.name, 1});
+  return {};
+}
+
+api::ClientAnswer DoInside(const api::Clear& clear, types::OpenKey& key) {
+  if (!types::IsWhole(clear.kind, clear.element)) return DoInside(api::Delete{clear, {}}, key);
+  key.Clear(clear.kind);
+  return {};
+}
+
+api::ClientAnswer DoInside(const api::Increment& increment, types::OpenKey& key) {
+  const crdt::Element counter = crdt::ParseElement(increment.element).value();
+  const types::Item held = key.Find(counter.kind, counter.name).value_or(types::Item{});
+  const std::int64_t sum = held.count.value_or(0) + increment.by;
+  key.Add(counter.kind, counter.name, {increment.by, sum, increment.contributor});
+  return {};
+}
+
+api::ClientAnswer DoInside(const api::Expire& expire, types::OpenKey& key) {
+  const bool is_there = key.Expire(expire.kind, expire.expires_in_ms, expire.rule);
+  return {.status = is_there ? api::Status::kOk : api::Status::kNotFound};
+}
+
+api::ClientAnswer DoInside(const api::OnKey&, types::OpenKey&) {
+  return {.status = api::Status::kBadRequest, .message = "no workload sends this"};
 }
 
 }  // namespace
@@ -36,14 +70,19 @@ api::ClientAnswer AnswerInside(const api::ClientAnswer& answer) {
                                            : answer;
 }
 
-Bytes RunSimProgram(ByteView program, Moment now, api::Transaction& data) {
+Bytes RunSimProgram(ByteView program, Moment now, types::OrderedSlot& slot) {
   if (!program.starts_with(kSimProgramMark)) {
-    return redis::ProgramInterpreter(redis::StoppedClock)(program, now, data);
+    return redis::ProgramInterpreter(redis::StoppedClock)(program, now, slot);
   }
   program.remove_prefix(kSimProgramMark.size());
   const auto command = std::get<api::KeyCommand>(OrStop(api::DecodeCommand(program)));
-  const auto* const write = api::WriteIn<api::WriteIf>(command);
-  return api::EncodeAnswer(write != nullptr ? ReadAndWrite(*write, data) : data.Ask(command));
+  types::OpenKey& key = slot.Open(api::OnKeyOf(command).key);
+  const api::ClientAnswer answer =
+      api::Visit([&](const auto& one) { return DoInside(one, key); }, command);
+  const std::optional<types::SlotRefusal> refusal = slot.TakeRefusal();
+  if (!refusal) return api::EncodeAnswer(answer);
+  slot.Abort();
+  return api::EncodeAnswer({.status = api::Status::kBadRequest, .message = refusal->message});
 }
 
 }  // namespace meridian::sim

@@ -1,4 +1,4 @@
-// The programs that simulated nodes run as transactions (api/transaction.h): one command each.
+// The programs that simulated nodes run as transactions (types/slot.h): one command each.
 //
 //     InTransaction(Increment{...})      the same increment, in the order of its slot
 //     InTransaction(WriteIf{kAbsent})    a get, and a put if that finds nothing
@@ -7,7 +7,9 @@
 
 #pragma once
 
-#include "api/transaction.h"
+#include "api/answer.h"
+#include "api/command.h"
+#include "types/slot.h"
 
 namespace meridian::sim {
 
@@ -15,6 +17,6 @@ api::Transact InTransaction(const api::KeyCommand& command);
 // What the command inside was answered, or why the transaction failed.
 api::ClientAnswer AnswerInside(const api::ClientAnswer& answer);
 // Runs these programs, and those of Redis clients.
-Bytes RunSimProgram(ByteView program, Moment now, api::Transaction& data);
+Bytes RunSimProgram(ByteView program, Moment now, types::OrderedSlot& slot);
 
 }  // namespace meridian::sim
