@@ -9,7 +9,8 @@ Majorities::Groups GroupsOf(const topology::Ring& ring, crdt::PartitionKey parti
                             bool with_other_layout) {
   const topology::PreferenceList* const list = ring.ListOf(partition);
   if (list == nullptr) return {};
-  Majorities::Groups groups{list->Primaries()};
+  Majorities::Groups groups;
+  groups.push_back(list->Primaries());
   const topology::PreferenceList* const also = ring.AlsoWrittenTo(partition);
   if (also != nullptr && with_other_layout) groups.push_back(also->Primaries());
   return groups;
@@ -40,11 +41,7 @@ void Majorities::Record(NodeId from) {
 }
 
 bool Majorities::IsMet() const {
-  return !groups_.empty() && std::ranges::all_of(groups_, [&](const std::vector<NodeId>& group) {
-    const auto silent = static_cast<std::size_t>(std::ranges::count_if(
-        group, [&](NodeId node) { return std::ranges::binary_search(waiting_, node); }));
-    return group.size() - silent > group.size() / 2;
-  });
+  return CanBeMet([](NodeId) { return false; });
 }
 
 }  // namespace meridian::local

@@ -12,6 +12,7 @@
 
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <vector>
 
@@ -39,14 +40,17 @@ class Majorities {
   // Those who have not agreed, each once.
   const std::vector<NodeId>& waiting() const { return waiting_; }
   const Groups& groups() const { return groups_; }
+  // Whether nobody else has to be asked, so that a message need not be made.
+  bool WaitsOnlyFor(NodeId node) const { return waiting_.size() == 1 && waiting_[0] == node; }
   // Whether so many would be enough if all of these agreed.
   template <class MayAgree>
   bool CanBeMet(const MayAgree& may_agree) const {
-    Majorities all = *this;
-    for (const NodeId node : waiting_) {
-      if (may_agree(node)) all.Record(node);
-    }
-    return all.IsMet();
+    return !groups_.empty() && std::ranges::all_of(groups_, [&](const std::vector<NodeId>& group) {
+      const auto silent = static_cast<std::size_t>(std::ranges::count_if(group, [&](NodeId node) {
+        return std::ranges::binary_search(waiting_, node) && !may_agree(node);
+      }));
+      return group.size() - silent > group.size() / 2;
+    });
   }
 
  private:

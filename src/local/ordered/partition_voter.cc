@@ -30,6 +30,17 @@ crdt::SeenVector DotsOfVote(const PartitionVote& vote) {
   return dots;
 }
 
+// Returns about the size of the vote's encoding, so that large values need not move as it grows.
+std::size_t RoomFor(const PartitionVote& vote) {
+  std::size_t bytes = kUsualBytes;
+  for (const crdt::RowUpdate& update : vote.rows) {
+    bytes += kUsualBytes + update.key.key.size() + update.key.element.size();
+    for (const crdt::Version& version : update.row.versions)
+      bytes += version.value ? version.value->size() : 0;
+  }
+  return bytes;
+}
+
 std::map<crdt::RowKey, crdt::SeenVector> MarksOfVote(const PartitionVote& vote) {
   std::map<crdt::RowKey, crdt::SeenVector> marks;
   for (const crdt::RowUpdate& update : vote.rows) {
@@ -58,8 +69,11 @@ void PartitionVoter::Load(Moment now) {
 }
 
 void PartitionVoter::Store(crdt::PartitionKey partition, const Record& record) {
-  turn_.Put(Column::kMeta, PartitionVoteKey(partition),
-            EncodeVersioned(kPartitionVoteVersion, record.vote));
+  Bytes stored;
+  stored.reserve(RoomFor(record.vote));
+  stored.push_back(static_cast<char>(kPartitionVoteVersion));
+  EncodeTo(stored, record.vote);
+  turn_.Put(Column::kMeta, PartitionVoteKey(partition), std::move(stored));
 }
 
 bool PartitionVoter::HasVoted(crdt::PartitionKey partition) const {

@@ -19,6 +19,12 @@ std::uint64_t LaneOf(const PendingOrder& pending) {
   return pending.order.keys.front().token().value;
 }
 
+// A partition with one replica sends nothing.
+template <class Body>
+Bytes PackFor(const Majorities& audience, NodeId self, const Body& body) {
+  return audience.WaitsOnlyFor(self) ? Bytes() : Pack(body);
+}
+
 }  // namespace
 
 void SequencerContext::End(std::uint64_t id, BatchOutcome outcome) {
@@ -117,7 +123,9 @@ void Sequencer::Confirm(Moment now, Phase phase) {
   if (compares) ballot_ = {0, context_.replica.actor()};
   const BarrierCall call{
       BarrierCall::Kind::kConfirm, partition_, ballot_, ++round_id_, {log().Digest(partition_)}};
-  round_.Begin(now.monotonic, Majorities::OfVoters(context_.ring, partition_), Pack(call),
+  Majorities voters = Majorities::OfVoters(context_.ring, partition_);
+  Bytes message = PackFor(voters, self(), call);
+  round_.Begin(now.monotonic, std::move(voters), std::move(message),
                compares ? VoterRound::Audience::kAll : VoterRound::Audience::kFew);
   OnConfirmed(now, self(), {.promised = context_.voter.Promised(partition_)});
 }
@@ -189,14 +197,15 @@ void Sequencer::CountConfirmation(Moment now, NodeId from) {
 void Sequencer::AskVoters(Moment now, Phase phase, VoteCall call) {
   Enter(phase);
   call.round = ++round_id_;
-  Bytes message = Pack(call);
+  Majorities voters = Majorities::OfVoters(context_.ring, partition_);
+  Bytes message = PackFor(voters, self(), call);
   const bool syncs = context_.voter.NeedsSync(call);
   std::optional<VoteCall> own = context_.voter.Answer(now, std::move(call));
   if (!own) return FailAll(BatchStatus::kNotReady);
   if (own->kind == VoteCall::Kind::kRefuse) return OnOutbid(now, own->vote.promised);
   MERIDIAN_CHECK(context_.voter.Promised(partition_) == ballot_);
   if (phase == Phase::kPreparing) OnPromise(*std::move(own));
-  round_.Begin(now.monotonic, Majorities::OfVoters(context_.ring, partition_), std::move(message),
+  round_.Begin(now.monotonic, std::move(voters), std::move(message),
                leads_ ? VoterRound::Audience::kFew : VoterRound::Audience::kAll);
   own_answer_in_ = syncs ? context_.turn.Barrier() : BatchId{};
   OnDurable(now, context_.turn.durable());
@@ -340,8 +349,9 @@ void Sequencer::Write(Moment now) {
   write_id_ = context_.replica.minter().NewMessageId();
   Replicate message{write_id_, std::exchange(rows_, {}),
                     RequestDeadline::Until(now.monotonic, patient_until_)};
-  round_.Begin(now.monotonic, Majorities::OfWriters(context_.ring, partition_), Pack(message),
-               VoterRound::Audience::kAll);
+  Majorities writers = Majorities::OfWriters(context_.ring, partition_);
+  Bytes packed = PackFor(writers, self(), message);
+  round_.Begin(now.monotonic, std::move(writers), std::move(packed), VoterRound::Audience::kAll);
   const bool is_shipped = leads_ && context_.ring.LeavesRegion(partition_.placement);
   bool is_kept = true;
   bool syncs = false;
