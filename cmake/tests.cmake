@@ -132,12 +132,12 @@ target_link_libraries(unit_cli PRIVATE meridian_sim)
 # Clients of Redis converse with a whole node.
 meridian_test(unit_redis LABEL unit TIMEOUT 60 FOLDERS unit/redis
               LIBRARIES meridian_test_support meridian_redis meridian_node)
-# The work of a whole node is counted, with the calls of these two functions (tests/cost/work.h).
+# The work of a whole node is counted, with the calls of these functions (tests/cost/work.h).
 # The counts are the same under the sanitizers, which would take far longer.
 if(NOT MERIDIAN_SANITIZE)
   meridian_test(cost_tests LABEL unit TIMEOUT 300 FOLDERS cost
                 LIBRARIES meridian_test_support meridian_io meridian_redis meridian_node)
-  target_link_options(cost_tests PRIVATE LINKER:--wrap=memcmp,--wrap=_Znwm)
+  target_link_options(cost_tests PRIVATE LINKER:--wrap=memcmp,--wrap=_Znwm,--wrap=memcpy,--wrap=memmove)
 endif()
 meridian_test(property_tests LABEL unit TIMEOUT 300 OPTIMISED FOLDERS property
               LIBRARIES meridian_test_support meridian_sim meridian_node)

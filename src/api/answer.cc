@@ -28,8 +28,15 @@ std::optional<Instant> ClockIn(const ClientAnswer& answer) {
   return PeerClock::Heard(micros);
 }
 
+// With room for all, a large value need not move while the fields behind it are encoded.
 Bytes EncodeAnswer(const ClientAnswer& answer) {
-  return EncodeVersioned(kAnswerVersion, answer);
+  std::size_t bytes = kUsualBytes + answer.context.size() + answer.session.size();
+  for (const Bytes& value : answer.values) bytes += value.size();
+  Bytes out;
+  out.reserve(bytes);
+  out.push_back(static_cast<char>(kAnswerVersion));
+  EncodeTo(out, answer);
+  return out;
 }
 
 Result<ClientAnswer> DecodeAnswer(ByteView bytes) {

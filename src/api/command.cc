@@ -8,13 +8,25 @@ namespace {
 
 constexpr std::uint8_t kCommandVersion = 3;  // 2 had keys without elements
 
+// With room for these, a large value need not move while the fields behind it are encoded.
+template <class Other>
+std::size_t PayloadBytesOf(const Other&) {
+  return 0;
+}
+std::size_t PayloadBytesOf(const Put& put) {
+  return put.key.size() + put.value.size() + put.context.size();
+}
+std::size_t PayloadBytesOf(const Transact& transact) {
+  return transact.key.size() + transact.program.size();
+}
+
 template <class Group>
 Bytes EncodeAny(const Group& group) {
   Bytes out;
-  out.reserve(kUsualBytes);
-  out.push_back(static_cast<char>(kCommandVersion));
   Visit(
       [&](const auto& command) {
+        out.reserve(kUsualBytes + PayloadBytesOf(command));
+        out.push_back(static_cast<char>(kCommandVersion));
         out.push_back(static_cast<char>(command.kNumber));
         EncodeTo(out, command);
       },
@@ -70,9 +82,11 @@ Result<Command> DecodeCommand(ByteView bytes) {
                 "it has version " + std::to_string(version) + " of the format, and version " +
                     std::to_string(kCommandVersion) + " is spoken here");
   }
-  Result<Command> command =
-      Fail(ErrorCode::kUnsupportedVersion, "this release has no command " + std::to_string(number));
-  Numbered<Command>::DecodeInto(command, number, bytes.substr(2));
+  Result<Command> command = Command();
+  if (!Numbered<Command>::DecodeInto(command, number, bytes.substr(2))) {
+    return Fail(ErrorCode::kUnsupportedVersion,
+                "this release has no command " + std::to_string(number));
+  }
   const auto* on_key = command ? std::get_if<KeyCommand>(&*command) : nullptr;
   if (on_key != nullptr && OnKeyOf(*on_key).options.level > Level::kGlobalQuorum) {
     return Fail(ErrorCode::kCorrupt, "unknown level");

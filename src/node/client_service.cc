@@ -398,7 +398,7 @@ void ClientService::Settle(Moment now) {
   ordering_.Advance(now);
   for (auto outcomes = ordering_.TakeOutcomes(); !outcomes.empty();
        outcomes = ordering_.TakeOutcomes()) {
-    for (const local::BatchOutcome& outcome : outcomes) EndOrdered(now, outcome);
+    for (local::BatchOutcome& outcome : outcomes) EndOrdered(now, outcome);
   }
   is_settled_ = false;
   for (int round = 0; round < kRoundsOfATurn && !is_settled_; ++round) {
@@ -411,7 +411,7 @@ void ClientService::Settle(Moment now) {
   }
 }
 
-void ClientService::EndOrdered(Moment now, const local::BatchOutcome& outcome) {
+void ClientService::EndOrdered(Moment now, local::BatchOutcome& outcome) {
   const std::uint64_t id = outcome.ticket.value;
   api::ClientAnswer answer = ordered_.End(outcome);
   const std::unique_ptr<api::KeyCommand> spare = std::move(requests_.at(id).spare);

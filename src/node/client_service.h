@@ -151,7 +151,7 @@ class ClientService final : public local::Part {
   api::ClientAnswer NotYet(Moment now, const Waiting& waiting) const;
   void RunOrdered(Moment now, std::uint64_t id, KeyRequest request);
   void Forward(Moment now, std::uint64_t id, KeyRequest request, Route route);
-  void EndOrdered(Moment now, const local::BatchOutcome& outcome);
+  void EndOrdered(Moment now, local::BatchOutcome& outcome);
   void StandIn(Moment now, std::uint64_t id, api::KeyCommand command);
   void EndForwarded(Moment now);
   void EndOutcome(Moment now, std::uint64_t id, const local::Outcome& outcome);

@@ -44,7 +44,7 @@ local::BatchOrder OrderedRequests::OrderOfWrite(Moment now, std::uint64_t id, Ke
   return order;
 }
 
-api::ClientAnswer OrderedRequests::End(const local::BatchOutcome& outcome) {
+api::ClientAnswer OrderedRequests::End(local::BatchOutcome& outcome) {
   const auto conditional = conditional_.extract(outcome.ticket.value);
   return conditional ? conditional.mapped().AnswerTo(outcome, signer_)
                      : AnswerOfTransaction(outcome);

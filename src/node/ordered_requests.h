@@ -24,8 +24,8 @@ class OrderedRequests {
   // Returns a refusal, or nothing if an outcome with `id` as its ticket will follow.
   std::optional<api::ClientAnswer> Start(Moment now, std::uint64_t id, KeyRequest request,
                                          Instant begin_by, Instant deadline);
-  // Call this once for each outcome.
-  api::ClientAnswer End(const local::BatchOutcome& outcome);
+  // Call this once for each outcome. It may move the result out.
+  api::ClientAnswer End(local::BatchOutcome& outcome);
 
  private:
   local::BatchOrder OrderOfWrite(Moment now, std::uint64_t id, KeyRequest request);

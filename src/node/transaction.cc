@@ -110,12 +110,12 @@ local::BatchOrder OrderOf(api::Transact transact, const crdt::RowKey& key,
   return order;
 }
 
-api::ClientAnswer AnswerOfTransaction(const local::BatchOutcome& outcome) {
+api::ClientAnswer AnswerOfTransaction(local::BatchOutcome& outcome) {
   if (outcome.status == local::BatchStatus::kNotMet)
     return OrStop(api::DecodeAnswer(outcome.result));
   if (outcome.status != local::BatchStatus::kDone) return FailureOf(outcome);
   api::ClientAnswer answer;
-  answer.values.push_back(outcome.result);
+  answer.values.push_back(std::move(outcome.result));
   return answer;
 }
 

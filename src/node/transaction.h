@@ -19,6 +19,7 @@ local::BatchOrder OrderOf(api::Transact transact, const crdt::RowKey& key,
                           const topology::Ring& ring, const RingNodeOptions& options,
                           local::Minter& minter);
 
-api::ClientAnswer AnswerOfTransaction(const local::BatchOutcome& outcome);
+// Moves the result out of the outcome.
+api::ClientAnswer AnswerOfTransaction(local::BatchOutcome& outcome);
 
 }  // namespace meridian::node

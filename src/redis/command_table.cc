@@ -92,20 +92,24 @@ std::optional<ByteView> WhyNotOffered(ByteView name) {
   return at == std::end(kNotOffered) ? std::nullopt : std::optional(at->why);
 }
 
-std::vector<ByteView> KeysOf(const RedisCommand& command, Words words) {
-  std::vector<ByteView> keys;
-  if (command.first_key == 0) return keys;
+KeyPlaces KeyPlacesOf(const RedisCommand& command, Words words) {
+  if (command.first_key == 0) return {};
   const auto size = static_cast<int>(words.size());
   int last = command.last_key < 0 ? size + command.last_key : command.last_key;
   if (command.last_key == 0) {
     const auto count = IntegerIn(words[static_cast<std::size_t>(command.first_key - 1)]);
-    if (!count || *count < 0 || *count > size - command.first_key) return keys;
+    if (!count || *count < 0 || *count > size - command.first_key) return {};
     last = command.first_key - 1 + static_cast<int>(*count);
-    if (command.Has(kStores)) keys.emplace_back(words[1]);
   }
-  for (int i = command.first_key; i <= last && i < size; i += command.key_step) {
-    keys.emplace_back(words[static_cast<std::size_t>(i)]);
-  }
+  return {command.last_key == 0 && command.Has(kStores),
+          static_cast<std::size_t>(command.first_key),
+          static_cast<std::size_t>(std::clamp(last + 1, 0, size)),
+          static_cast<std::size_t>(command.key_step)};
+}
+
+std::vector<ByteView> KeysOf(const RedisCommand& command, Words words) {
+  std::vector<ByteView> keys;
+  ForEachKey(command, words, [&](ByteView key) { keys.push_back(key); });
   return keys;
 }
 

@@ -112,7 +112,21 @@ std::string ObjectionToWords(const RedisCommand* command, Words words);
 // `words` counts the command's name too.
 bool SuitsArity(const RedisCommand& command, std::size_t words);
 
-// The keys that a command names.
+// Which words of a command are keys.
+struct KeyPlaces {
+  bool has_destination = false;  // The first word behind the name is a key too.
+  std::size_t first = 0;
+  std::size_t end = 0;
+  std::size_t step = 1;
+};
+KeyPlaces KeyPlacesOf(const RedisCommand& command, Words words);
+
+template <class Visit>
+void ForEachKey(const RedisCommand& command, Words words, const Visit& visit) {
+  const KeyPlaces places = KeyPlacesOf(command, words);
+  if (places.has_destination) visit(ByteView(words[1]));
+  for (std::size_t i = places.first; i < places.end; i += places.step) visit(ByteView(words[i]));
+}
 std::vector<ByteView> KeysOf(const RedisCommand& command, Words words);
 
 std::span<const RedisCommand> ClusterCommands();

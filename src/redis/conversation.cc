@@ -35,10 +35,15 @@ Use UseOf(const Call& call) {
 std::vector<Bytes> LanesOf(const Call& call) {
   const Database& database = call.database;
   std::vector<Bytes> lanes;
-  for (const ByteView key : call.queued ? call.queued->Keys() : KeysOf(*call.command, call.words)) {
+  const auto add = [&](ByteView key) {
+    if (database.is_linearizable && !lanes.empty()) return;
     lanes.push_back(database.space + '/');
-    if (database.is_linearizable) break;
-    lanes.back() += std::to_string(SlotOf(key));
+    if (!database.is_linearizable) lanes.back() += std::to_string(SlotOf(key));
+  };
+  if (call.queued) {
+    std::ranges::for_each(call.queued->Keys(), add);
+  } else {
+    ForEachKey(*call.command, call.words, add);
   }
   return lanes;
 }
@@ -233,7 +238,11 @@ bool Conversation::ReplyInOrder(Moment now) {
   if (call.was_run && call.command->use != Use::kConnection && around_.on_reply) {
     around_.on_reply(now.wall, now.monotonic - call.received, call.has_server_error);
   }
-  if (!call.is_silent) replies_ += call.reply.bytes();
+  if (!call.is_silent && replies_.empty()) {
+    replies_ = call.reply.Take();
+  } else if (!call.is_silent) {
+    replies_ += call.reply.bytes();
+  }
   replies_ += call.heard;
   waiting_bytes_ -= std::exchange(call.answer_bytes, 0) + call.heard.size();
   calls_.pop_front();

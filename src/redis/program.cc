@@ -1,6 +1,6 @@
 #include "redis/program.h"
 
-#include <set>
+#include <algorithm>
 #include <utility>
 
 #include "redis/command_table.h"
@@ -101,20 +101,31 @@ types::Interpreter ProgramInterpreter(CpuClock clock) {
   };
 }
 
-api::Transact TransactOf(const std::string& space, Program program) {
-  program.space = space;
-  std::set<ByteView> keys(program.watched.begin(), program.watched.end());
+// The step names its lowest key first, and then the others in their order.
+api::Transact TransactOf(const Program& program) {
+  std::optional<ByteView> lowest;
+  std::vector<ByteView> others;
+  const auto add = [&](ByteView key) {
+    if (lowest && key != lowest) others.push_back(std::max(key, *lowest));
+    lowest = std::min(key, lowest.value_or(key));
+  };
+  std::ranges::for_each(program.watched, add);
   bool writes = false;
   for (const std::vector<Bytes>& words : program.commands) {
     const RedisCommand& command = *FindCommand(words[0]);
-    for (const ByteView key : KeysOf(command, words)) keys.insert(key);
+    ForEachKey(command, words, add);
     writes |= command.use == Use::kWrites;
   }
-  if (keys.empty()) keys.insert("script");  // it has to run somewhere
-  api::OnKey first{space, Bytes(*keys.begin())};
+  others = types::Distinct(std::move(others));
+  api::OnKey first{program.space, Bytes(lowest.value_or("script"))};  // it has to run somewhere
   first.options.timeout_ms = api::kStepTimeoutMs;
-  return {std::move(first), std::vector<Bytes>(std::next(keys.begin()), keys.end()),
-          Encode(program), writes};
+  return {std::move(first), std::vector<Bytes>(others.begin(), others.end()), Encode(program),
+          writes};
+}
+
+api::Transact TransactOf(const std::string& space, Program program) {
+  program.space = space;
+  return TransactOf(program);
 }
 
 api::ClientAnswer DamagedResult() {

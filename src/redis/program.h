@@ -42,6 +42,7 @@ bool IsWriteCommand(const RedisCommand& command);
 Bytes RunInside(ProgramRun& run, const RedisCommand* command, Words words, Resp resp);
 
 // Requires commands to which nothing is objected.
+api::Transact TransactOf(const Program& program);
 api::Transact TransactOf(const std::string& space, Program program);
 // The failure to report when a result is not what the program must have returned.
 api::ClientAnswer DamagedResult();

@@ -8,6 +8,7 @@
 namespace meridian::redis {
 namespace {
 
+constexpr std::size_t kUsualWords = 8;
 constexpr std::size_t kLineMax = 16 * 1024;
 constexpr std::int64_t kStrangersWords = 10;
 constexpr std::int64_t kStrangersBytes = 16'384;
@@ -145,6 +146,7 @@ bool RespParser::ReadCount(ByteView line) {
     return Refuse("unauthenticated multibulk length");
   }
   words_left_ = static_cast<std::size_t>(std::max<std::int64_t>(*count, 0));
+  command_.words.reserve(std::min(words_left_, kUsualWords));
   return true;
 }
 

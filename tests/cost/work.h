@@ -1,7 +1,7 @@
 // The work that this process has done, in units that are the same on every machine.
 //
-// The linker sends the calls of memcmp and operator new here (cmake/tests.cmake). Keys and names
-// are byte strings, so each comparison of two is a call of memcmp.
+// The linker sends the calls of memcmp, memcpy, memmove and operator new here (cmake/tests.cmake).
+// Keys and names are byte strings, so each comparison of two is a call of memcmp.
 
 #pragma once
 
@@ -15,6 +15,7 @@ struct Work {
   std::uint64_t comparisons = 0;
   std::uint64_t allocations = 0;
   std::uint64_t bytes_allocated = 0;
+  std::uint64_t bytes_copied = 0;
 };
 
 // Returns the counts, which the caller may add to or reset.

@@ -57,9 +57,9 @@ void CountFallback(const Call& call, Fallback why) {
 }
 
 // A command that can fall back does not wait for a majority longer than any other request.
-api::Transact StepOf(const Call& call, std::vector<std::vector<Bytes>> commands) {
-  api::Transact step = TransactOf(call, {.commands = std::move(commands)});
-  if (WorksWithoutMajority(call)) step.options.timeout_ms = 0;
+api::Transact StepOf(const Call& call, Program& program, bool may_fall_back) {
+  api::Transact step = StepFor(call, program);
+  if (may_fall_back) step.options.timeout_ms = 0;
   return step;
 }
 
@@ -123,13 +123,23 @@ void OnStep(Call& call, std::size_t followers) {
   *fallback == Fallback::kNoMajority ? RunInParts(call, handler) : RunWithoutStep(call, handler);
 }
 
+// The calls lend their words to the program while it is encoded.
 void SendStep(Call& call) {
   const std::size_t followers = call.goes_alone ? 0 : call.followers.size();
-  std::vector<std::vector<Bytes>> commands = {call.words};
-  for (std::size_t i = 0; i < followers; ++i) commands.push_back(call.followers[i]->words);
+  const bool may_fall_back = WorksWithoutMajority(call);
+  Program program;
+  program.commands.resize(1 + followers);
+  const auto swap_words = [&] {
+    program.commands[0].swap(call.words);
+    for (std::size_t i = 0; i < followers; ++i)
+      program.commands[i + 1].swap(call.followers[i]->words);
+  };
+  swap_words();
+  std::vector<api::Command> step;
+  step.emplace_back(StepOf(call, program, may_fall_back));
+  swap_words();
   call.takes_failures = true;
-  call.Ask({StepOf(call, std::move(commands))},
-           [followers](Call& answered) { OnStep(answered, followers); });
+  call.Ask(std::move(step), [followers](Call& answered) { OnStep(answered, followers); });
 }
 
 // DEL, EXISTS, MGET and MSET treat each key by itself, so they can be split by slot.
@@ -149,12 +159,13 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
   void Send(Call& call) {
     std::vector<api::Command> steps;
     for (const std::vector<std::size_t>& places : parts_) {
-      std::vector<std::vector<Bytes>> commands;
+      Program program;
+      std::vector<std::vector<Bytes>>& commands = program.commands;
       for (const std::size_t place : places) {
         if (commands.empty() || is_mget_) commands.push_back({call.words[0]});
         AppendKey(call, place, commands.back());
       }
-      steps.emplace_back(StepOf(call, std::move(commands)));
+      steps.emplace_back(StepOf(call, program, WorksWithoutMajority(call)));
     }
     call.takes_failures = true;
     call.Ask(std::move(steps), [self = shared_from_this()](Call& done) { self->OnSteps(done); });
@@ -232,25 +243,31 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
 };
 
 // Its handler only replies with an error.
-bool IsMalformed(const Call& call, const std::vector<ByteView>& keys) {
-  const bool takes_pairs = call.command->key_step == 2;
-  return keys.empty() || (takes_pairs && call.words.size() % 2 == 0);
+bool IsMalformed(const Call& call) {
+  const KeyPlaces places = KeyPlacesOf(*call.command, call.words);
+  const bool has_keys = places.has_destination || places.first < places.end;
+  return !has_keys || (places.step == 2 && call.words.size() % 2 == 0);
 }
 
 }  // namespace
 
 std::optional<std::uint16_t> SharedSlotOf(const Call& call) {
-  if (!IsForSequencer(call)) return std::nullopt;
-  const std::vector<ByteView> keys = KeysOf(*call.command, call.words);
-  if (IsMalformed(call, keys) || !IsOneSlot(keys)) return std::nullopt;
-  return SlotOf(keys[0]);
+  if (!IsForSequencer(call) || IsMalformed(call)) return std::nullopt;
+  std::optional<std::uint16_t> slot;
+  bool is_shared = true;
+  ForEachKey(*call.command, call.words, [&](ByteView key) {
+    const std::uint16_t own = SlotOf(key);
+    is_shared = is_shared && slot.value_or(own) == own;
+    slot = own;
+  });
+  return is_shared ? slot : std::nullopt;
 }
 
 void Dispatch(Call& call) {
   if (SharedSlotOf(call)) return SendStep(call);
   const Runner& run = call.command->run;
   if (run.start != nullptr) return run.start(call);
-  if (!IsForSequencer(call) || IsMalformed(call, KeysOf(*call.command, call.words))) {
+  if (!IsForSequencer(call) || IsMalformed(call)) {
     return RunWithoutStep(call, run.handle);
   }
   if (call.command->Has(kSplitsBySlot)) return std::make_shared<SplitCommand>(call)->Send(call);

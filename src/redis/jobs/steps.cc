@@ -19,12 +19,13 @@ bool IsOneSlot(const std::vector<ByteView>& keys) {
   return std::ranges::all_of(keys, [&](ByteView key) { return SlotOf(key) == SlotOf(keys[0]); });
 }
 
-api::Transact TransactOf(const Call& call, Program program) {
+api::Transact StepFor(const Call& call, Program& program) {
+  program.space = call.database.space;
   program.is_resp3 = call.reply.resp() == Resp::k3;
   for (const std::vector<Bytes>& words : program.commands) {
     program.may_publish |= FindCommand(words[0])->Has(kScript) && MayPublish(*call.client);
   }
-  return TransactOf(call.database.space, std::move(program));
+  return TransactOf(program);
 }
 
 void RunAsOneStep(Call& call) {

@@ -10,8 +10,12 @@ namespace meridian::redis {
 inline constexpr ByteView kCrossSlot = "CROSSSLOT Keys in request don't hash to the same slot";
 
 bool IsOneSlot(const std::vector<ByteView>& keys);
-// Requires commands to which nothing is objected. Space and protocol are those of the call.
-api::Transact TransactOf(const Call& call, Program program);
+// Gives the program the call's space, protocol and rights, and returns its step. Requires commands
+// to which nothing is objected.
+api::Transact StepFor(const Call& call, Program& program);
+inline api::Transact TransactOf(const Call& call, Program program) {
+  return StepFor(call, program);
+}
 
 // Runs the call alone in a step, and publishes what its script has to say.
 void RunAsOneStep(Call& call);

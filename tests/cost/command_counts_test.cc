@@ -1,0 +1,109 @@
+// How often the usual commands allocate and copy their value, from the bytes of a request to those
+// of its reply. Each is sent alone to a node without peers. Sockets and RocksDB are not counted.
+
+#include <gtest/gtest.h>
+
+#include <utility>
+
+#include "cost/work.h"
+#include "redis/conversation.h"
+#include "redis/program.h"
+#include "support/lone_machine.h"
+
+namespace meridian::cost {
+namespace {
+
+class CommandCountsTest : public testing::Test {
+ protected:
+  static constexpr std::size_t kLargeValueBytes = 100'000;
+
+  CommandCountsTest() {
+    around_.databases = [] { return std::vector<redis::Database>{{"first", 1}}; };
+    node_.Start(now_);
+    for (int i = 0; i < 20; ++i) Pass();
+  }
+
+  // The first runs create the key, and take its partition over. Of the later ones the cheapest
+  // counts, because queues allocate only now and then.
+  Work WorkOf(const std::vector<Bytes>& words) {
+    Bytes request = '*' + std::to_string(words.size()) + "\r\n";
+    for (const Bytes& word : words)
+      request += '$' + std::to_string(word.size()) + "\r\n" + word + "\r\n";
+    for (int i = 0; i < 3; ++i) Run(request);
+    return std::ranges::min({Run(request), Run(request), Run(request)}, {}, &Work::allocations);
+  }
+  std::uint64_t CopiesOf(const std::vector<Bytes>& words) {
+    return WorkOf(words).bytes_copied / kLargeValueBytes;
+  }
+
+ private:
+  static node::RingNodeOptions Options() {
+    node::RingNodeOptions options;
+    options.topology = test::TopologyOfOne();
+    options.self = test::Node(1);
+    options.interpreter = redis::ProgramInterpreter(redis::StoppedClock);
+    return options;
+  }
+
+  Work Run(const Bytes& request) {
+    WorkDone() = {};
+    conversation_.Receive(now_, request);
+    for (redis::Conversation::Request& one : conversation_.TakeRequests())
+      node_.Serve(now_, {{one.call}, std::move(one.command)});
+    EndTurns();
+    for (int i = 0; i < 100 && conversation_.IsBusy(); ++i) Pass();
+    const Bytes reply = conversation_.TakeReplies();
+    const Work work = WorkDone();
+    EXPECT_FALSE(reply.empty() || reply.starts_with('-')) << reply;
+    return work;
+  }
+
+  void Pass() {
+    now_.monotonic += std::chrono::milliseconds(100);
+    now_.wall += std::chrono::milliseconds(100);
+    node_.Tick(now_);
+    EndTurns();
+  }
+
+  void EndTurns() {
+    for (bool goes_on = true; goes_on;) {
+      Output output = node_.TakeOutput();
+      goes_on = !output.messages.empty() || !output.writes.writes.empty();
+      const Work before_the_disk = WorkDone();
+      disk_.Apply(output.writes);
+      WorkDone() = before_the_disk;
+      if (output.writes.id != BatchId{}) node_.Durable(now_, output.writes.id);
+      for (const Answer& answer : output.replies)
+        conversation_.OnAnswer(now_, answer.tag.value, 0, answer.body);
+      for (Outgoing& outgoing : output.messages) node_.Receive(now_, std::move(outgoing.message));
+    }
+  }
+
+  Moment now_ = test::At(std::chrono::seconds(1));
+  MemoryDisk disk_;
+  test::PlainSigner signer_;
+  test::MemoryLog log_;
+  node::RingNode node_{Options(), disk_, signer_, log_};
+  redis::Surroundings around_;
+  redis::Conversation conversation_{around_, {}, {}};
+};
+
+// Each bound is what the command needs today. Lower it when the command gets cheaper.
+
+TEST_F(CommandCountsTest, Allocations) {
+  const Bytes value(100, 'x');
+  EXPECT_LE(WorkOf({"SET", "key:1234", value}).allocations, 90U);
+  EXPECT_LE(WorkOf({"GET", "key:1234"}).allocations, 48U);
+  EXPECT_LE(WorkOf({"HSET", "hash:1234", "field", value}).allocations, 103U);
+  EXPECT_LE(WorkOf({"INCR", "count:1234"}).allocations, 112U);
+}
+
+TEST_F(CommandCountsTest, CopiesOfTheValue) {
+  const Bytes value(kLargeValueBytes, 'x');
+  EXPECT_LE(CopiesOf({"SET", "key:1234", value}), 12U);
+  EXPECT_LE(CopiesOf({"GET", "key:1234"}), 6U);
+  EXPECT_LE(CopiesOf({"HSET", "hash:1234", "field", value}), 12U);
+}
+
+}  // namespace
+}  // namespace meridian::cost
