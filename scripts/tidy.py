@@ -349,8 +349,35 @@ def straight_handlers(file):
                                                            "words, its Slot and its Reply")
 
 
+# The files that name the Kind of a collection. All may name those of a string.
+KIND_TABLES = ["crdt/element.*", "crdt/kind_traits.h", "sim/*",
+               # These map a path, a default or a benchmark's operation to its type.
+               "io/http/type_routes.cc", "api/command.h", "cli/bench/bench_calls.cc"]
+OWN_FILES_OF_KINDS = {
+    "kSet": ["types/keys/set_key.*", "cli/data/set_command.cc", "cli/transfer/region_deadlines.cc"],
+    "kMap": ["types/keys/hash_key.*", "cli/data/map_command.cc", "cli/transfer/region_deadlines.cc",
+             # These have the routes, the conditional writes and the counters of fields.
+             "io/http/batch_body.cc", "io/http/type_commands.cc", "node/write_condition.cc",
+             "types/writes.cc", "local/collection/marked_counters.cc"],
+    "kSortedSet": ["types/keys/sorted_set_key.*", "types/sorted_set.*"],
+}
+
+
+def kind_names(file):
+    """What is generic over types reads their traits."""
+    name = file.path.removeprefix("src/")
+    if name == file.path or any(fnmatch(name, table) for table in KIND_TABLES):
+        return
+    for match in re.finditer(r"\bKind::(\w+)", file.code):
+        own_files = OWN_FILES_OF_KINDS.get(match.group(1))
+        if own_files and not any(fnmatch(name, own) for own in own_files):
+            yield file.at(file.line_of(match.start()), f"{match.group()} is named outside its type's "
+                                                       "files: read crdt/kind_traits.h instead")
+
+
 FILE_RULES = [file_size, line_length, function_size, header_comment, split_words, layers,
-              restricted_includes, banned_calls, storage_calls, command_names, straight_handlers]
+              restricted_includes, banned_calls, storage_calls, command_names, straight_handlers,
+              kind_names]
 
 
 # ---- rules on the whole tree

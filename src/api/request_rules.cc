@@ -8,6 +8,7 @@
 #include "api/region_rules.h"
 #include "base/double_text.h"
 #include "base/overloaded.h"
+#include "crdt/kind_traits.h"
 
 namespace meridian::api {
 namespace {
@@ -42,7 +43,7 @@ Objected RowObjection(const OnKey& on, ByteView value, ByteView context) {
   const std::optional<crdt::Element> element = crdt::ParseElement(on.element);
   if (!element || element->IsCell())
     return BadRequest("the request names no value, member or field");
-  if (element->kind == Kind::kSet && (!value.empty() || !context.empty())) {
+  if (crdt::HasOnlyNames(element->kind) && (!value.empty() || !context.empty())) {
     return BadRequest("a set member takes neither a value nor a context");
   }
   return std::nullopt;
@@ -64,7 +65,7 @@ Objected TtlObjection(std::uint64_t ttl_ms) {
 Objected SortedSetObjection(const KeyCommand& command) {
   const auto* const expire = WriteIn<Expire>(command);
   const Kind kind = expire != nullptr ? expire->kind : crdt::KindOf(OnKeyOf(command).element);
-  if (kind != Kind::kSortedSet) return std::nullopt;
+  if (!crdt::HasScores(kind)) return std::nullopt;
   const auto* const put = WriteIn<Put>(command);
   if (put != nullptr && (!DoubleIn(put->value) || put->expires_in_ms != 0)) {
     return BadRequest("a member of a sorted set has a number as its value, and no TTL of its own");
@@ -97,7 +98,7 @@ bool TakesOneValue(const KeyCommand& command) {
 Objected CounterObjection(const OnKey& on) {
   const std::optional<crdt::Element> element = crdt::ParseElement(on.element);
   const bool names_counter = element && element->owner.empty() &&
-                             (element->kind == Kind::kCounter || element->kind == Kind::kMap);
+                             (element->kind == Kind::kCounter || crdt::HasValues(element->kind));
   return names_counter ? std::nullopt : BadRequest("the request names no counter");
 }
 
@@ -163,7 +164,7 @@ bool SuitsOrdering(const RequestOptions& options) {
 Objected WriteIfObjection(const WriteIf& write) {
   const std::optional<crdt::Element> element = crdt::ParseElement(write.element);
   if (!element || element->IsCell() ||
-      (element->kind != Kind::kRegister && element->kind != Kind::kMap)) {
+      (element->kind != Kind::kRegister && !crdt::HasValues(element->kind))) {
     return BadRequest("only values and fields support conditional writes");
   }
   if ((write.condition == Condition::kUnchanged) == write.context.empty()) {
@@ -214,7 +215,7 @@ bool ReadsARange(const KeyCommand& command) {
 bool GoesDown(const KeyCommand& command) {
   const auto is_member = [](const OnKey& on) {
     const auto element = crdt::ParseElement(on.element);
-    return element && (element->kind == Kind::kSet || element->kind == Kind::kSortedSet);
+    return element && crdt::IsCollection(element->kind) && !crdt::HasValues(element->kind);
   };
   return Visit(
       Overloaded{
@@ -327,11 +328,11 @@ std::optional<ClientAnswer> ObjectionInTransaction(const topology::Ring& ring,
   if (increment == nullptr) return Objection(ring, command);
   Increment judged = *increment;
   judged.by = judged.total = increment->by < 0 ? -1 : 1;
-  if (crdt::KindOf(judged.element) == Kind::kSortedSet) {
+  if (crdt::HasScores(crdt::KindOf(judged.element))) {
     if (!std::isfinite(std::bit_cast<double>(increment->by))) {
       return BadRequest("a score increment must be finite");
     }
-    judged.element.front() = crdt::FirstOf(Kind::kMap).front();
+    judged.element.front() = FieldElement({}).front();
   }
   return Objection(ring, WriteCommand(std::move(judged)));
 }

@@ -1,14 +1,11 @@
 #include "crdt/element.h"
 #include <charconv>
 #include "base/big_endian.h"
+#include "crdt/kind_traits.h"
 
 namespace meridian::crdt {
 namespace {
 
-constexpr char kSetTag = 's';
-constexpr char kMapTag = 'm';
-constexpr char kCounterTag = 'c';
-constexpr char kSortedSetTag = 'z';
 constexpr char kLifeTag = 'a';
 constexpr char kNodeOwner = 'a';
 constexpr char kContributorOwner = 'i';
@@ -16,14 +13,7 @@ constexpr ByteView kEscapedZero{"\x00\xff", 2};
 constexpr ByteView kEndOfField{"\x00\x01", 2};
 
 char TagOf(Kind kind) {
-  switch (kind) {
-    case Kind::kRegister: return '\0';
-    case Kind::kSet: return kSetTag;
-    case Kind::kMap: return kMapTag;
-    case Kind::kCounter: return kCounterTag;
-    case Kind::kSortedSet: return kSortedSetTag;
-  }
-  return '\0';
+  return TraitsOf(kind).tag;
 }
 
 // The field's name and what follows its end.
@@ -49,7 +39,7 @@ std::optional<Element> ParseField(Kind kind, ByteView bytes) {
 }  // namespace
 
 Bytes MemberElement(ByteView member) {
-  return kSetTag + Bytes(member);
+  return TagOf(Kind::kSet) + Bytes(member);
 }
 
 Bytes FieldElement(ByteView field) {
@@ -72,19 +62,17 @@ Bytes ElementOfName(Kind kind, ByteView name) {
 }
 
 Bytes CounterElement() {
-  return {kCounterTag};
+  return {TagOf(Kind::kCounter)};
 }
 
 std::optional<Element> ParseElement(ByteView element) {
   if (element.empty()) return Element{};
   const ByteView rest = element.substr(1);
-  switch (element.front()) {
-    case kSetTag: return Element{Kind::kSet, Bytes(rest), {}};
-    case kMapTag: return ParseField(Kind::kMap, rest);
-    case kSortedSetTag: return ParseField(Kind::kSortedSet, rest);
-    case kCounterTag: return Element{Kind::kCounter, {}, Bytes(rest)};
-    default: return std::nullopt;
-  }
+  const Kind kind = KindOf(element);
+  if (HasFields(kind)) return ParseField(kind, rest);
+  if (IsCollection(kind)) return Element{kind, Bytes(rest), {}};
+  if (kind == Kind::kCounter) return Element{kind, {}, Bytes(rest)};
+  return std::nullopt;
 }
 
 Bytes OwnerOf(Actor actor, std::uint64_t generation) {
@@ -120,8 +108,8 @@ std::optional<Kind> KindOfLife(ByteView element) {
 }
 
 Kind KindOf(ByteView element) {
-  for (const Kind kind : {Kind::kSet, Kind::kMap, Kind::kCounter, Kind::kSortedSet}) {
-    if (element.starts_with(TagOf(kind))) return kind;
+  for (const KindTraits& row : kKindTraits) {
+    if (element.starts_with(row.tag)) return row.kind;
   }
   return Kind::kRegister;
 }

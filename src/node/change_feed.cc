@@ -3,6 +3,7 @@
 #include "api/request_rules.h"
 #include "base/big_endian.h"
 #include "base/fail_stop.h"
+#include "crdt/kind_traits.h"
 #include "local/replica/partition_range.h"
 
 namespace meridian::node {
@@ -30,7 +31,7 @@ api::KeyCommand ChangeFeed::ReadOf(const std::string& space, const api::ChangedR
   api::OnKey on{space, row.key, {.timeout_ms = 5000, .sloppy = false}, {}};
   if (row.is_whole) return api::List{on, row.kind, {}, {}, {}, 1};
   if (crdt::HasFields(row.kind)) return api::List{on, row.kind, row.name, row.name + '\0', {}, 1};
-  if (row.kind == api::Kind::kSet) on.element = api::MemberElement(row.name);
+  if (crdt::HasOnlyNames(row.kind)) on.element = api::MemberElement(row.name);
   if (row.kind != api::Kind::kCounter) return api::Get{on};
   on.element = api::CounterElement();
   return api::GetCounter{on};

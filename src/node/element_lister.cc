@@ -1,5 +1,7 @@
 #include "node/element_lister.h"
 
+#include "crdt/kind_traits.h"
+
 namespace meridian::node {
 namespace {
 
@@ -45,7 +47,7 @@ void ElementLister::Push() {
     listed.context = crdt::SealToken(*entry.context, field, signer_);
     listed.values = std::move(entry.value.values);
   }
-  if (name->kind == crdt::Kind::kSortedSet) {
+  if (crdt::HasScores(name->kind)) {
     listed.values = std::move(entry.value.values);
     if (entry.score.HasIncrements()) listed.count = 0;
   }

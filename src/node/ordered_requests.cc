@@ -36,7 +36,7 @@ local::BatchOrder OrderedRequests::OrderOfWrite(Moment now, std::uint64_t id, Ke
   local::BatchOrder order;
   order.keys = {request.row};
   if (!request.row.element.empty()) {
-    order.keys.push_back(request.row.With(crdt::LifeElement(api::Kind::kMap)));
+    order.keys.push_back(request.row.With(crdt::LifeElement(crdt::KindOf(request.row.element))));
   }
   order.decide = [conditional](const std::vector<crdt::Row>& rows) {
     return rows.size() > 1 ? conditional.Decide(rows[0], rows[1]) : conditional.Decide(rows[0]);

@@ -3,6 +3,7 @@
 #include "api/request_rules.h"
 #include "base/overloaded.h"
 #include "crdt/element.h"
+#include "crdt/kind_traits.h"
 #include "node/status/conflicts_json.h"
 
 namespace meridian::node {
@@ -20,7 +21,7 @@ types::RegisterValue RegisterIn(WallTime now, const local::Outcome& outcome,
 bool HasContext(const crdt::RowKey& key) {
   if (key.element.empty()) return true;
   const std::optional<crdt::Element> element = crdt::ParseElement(key.element);
-  return element && element->kind == crdt::Kind::kMap && !element->IsCell();
+  return element && crdt::HasValues(element->kind) && !element->IsCell();
 }
 
 std::string Reached(const topology::Topology& topology, const local::Outcome& outcome) {

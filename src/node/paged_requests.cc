@@ -4,6 +4,7 @@
 
 #include "api/request_rules.h"
 #include "base/overloaded.h"
+#include "crdt/kind_traits.h"
 #include "crdt/types/counter.h"
 #include "node/outcome_answer.h"
 
@@ -64,7 +65,7 @@ void PagedRequests::Prepare(Request& request, const api::List& list) {
   // One more says where the next page begins.
   request.rows_max = std::min(kRowsAtOnce, list.limit + 1);
   // Who asks for one field wants to know what its next value is to follow.
-  const bool is_one = list.kind == api::Kind::kMap && list.to == list.from + '\0';
+  const bool is_one = crdt::HasValues(list.kind) && list.to == list.from + '\0';
   request.lister.emplace(ElementLister::Options{request.what.row, list.limit, list.reverse, is_one},
                          signer_);
 }

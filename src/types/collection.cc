@@ -1,6 +1,7 @@
 #include "types/collection.h"
 
 #include "base/double_text.h"
+#include "crdt/kind_traits.h"
 
 namespace meridian::types {
 
@@ -11,7 +12,7 @@ ElementRange RowsBetween(Kind kind, ByteView from, ByteView to) {
 
 void Entry::Add(const KeyView& view, const crdt::Element& name, ByteView element,
                 const crdt::Row& row) {
-  if (name.kind == Kind::kSortedSet) {
+  if (crdt::HasScores(name.kind)) {
     score.Add(view, name, element, row);
     value.values.clear();
     if (const std::optional<double> sum = score.Value()) value.values = {ShortestText(*sum)};
@@ -19,7 +20,7 @@ void Entry::Add(const KeyView& view, const crdt::Element& name, ByteView element
   }
   if (name.IsCell()) return counter.Add(view, name, row);
   value = ReadRegister(view, element, row);
-  if (name.kind == Kind::kMap) context = {row.context, value.latest, std::nullopt};
+  if (crdt::HasValues(name.kind)) context = {row.context, value.latest, std::nullopt};
 }
 
 }  // namespace meridian::types

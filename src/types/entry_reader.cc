@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "types/key_state.h"
+#include "crdt/kind_traits.h"
 
 namespace meridian::types {
 namespace {
@@ -38,7 +38,7 @@ void EntryReader::AddRegister(const KeyView& view, ByteView element, const crdt:
 void EntryReader::Add(const KeyView& view, ByteView element, const crdt::Row& row) {
   const std::optional<crdt::Element> name = crdt::ParseElement(element);
   if (!name) return;  // Nobody here writes such a row.
-  if (name->kind == kRankedKind) return score_.Add(view, *name, element, row);
+  if (crdt::HasScores(name->kind)) return score_.Add(view, *name, element, row);
   name->IsCell() ? counter_.Add(view, *name, row) : AddRegister(view, element, row);
 }
 

@@ -2,31 +2,7 @@
 
 #include <algorithm>
 
-#include "base/check.h"
-
 namespace meridian::types {
-
-Shape ShapeOf(crdt::Kind kind) {
-  switch (kind) {
-    case crdt::Kind::kRegister:
-    case crdt::Kind::kCounter: break;
-    case crdt::Kind::kMap: return Shape::kHash;
-    case crdt::Kind::kSet: return Shape::kSet;
-    case crdt::Kind::kSortedSet: return Shape::kSortedSet;
-  }
-  return Shape::kString;
-}
-
-crdt::Kind KindOf(Shape shape) {
-  const auto* const kind = std::ranges::find(crdt::kCollections, shape, ShapeOf);
-  MERIDIAN_CHECK(kind != std::end(crdt::kCollections));
-  return *kind;
-}
-
-ByteView NameOf(Shape shape) {
-  static constexpr ByteView kNames[] = {"string", "hash", "set", "zset"};
-  return kNames[static_cast<std::size_t>(shape)];
-}
 
 KeyState StateOf(std::span<const VisibleKind> visible) {
   KeyState state;

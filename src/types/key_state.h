@@ -14,20 +14,27 @@
 #include <span>
 #include <vector>
 
-#include "crdt/element.h"
+#include "crdt/kind_traits.h"
 
 namespace meridian::types {
 
-enum class Shape : std::uint8_t { kString, kHash, kSet, kSortedSet };
+using crdt::Shape;
+
+constexpr Shape ShapeOf(crdt::Kind kind) {
+  return crdt::TraitsOf(kind).shape;
+}
+// That of a string is its register.
+constexpr crdt::Kind KindOf(Shape shape) {
+  return crdt::TraitsOf(shape).kind;
+}
+// Returns the name that TYPE replies with.
+constexpr ByteView NameOf(Shape shape) {
+  return crdt::TraitsOf(shape).redis_name;
+}
 
 // The entries of this kind have scores, and an index that ranks them.
-inline constexpr crdt::Kind kRankedKind = crdt::Kind::kSortedSet;
-
-Shape ShapeOf(crdt::Kind kind);
-// Requires a shape other than a string.
-crdt::Kind KindOf(Shape shape);
-// Returns the name that TYPE replies with.
-ByteView NameOf(Shape shape);
+inline constexpr crdt::Kind kRankedKind =
+    std::ranges::find(crdt::kKindTraits, crdt::Entries::kScores, &crdt::KindTraits::entries)->kind;
 
 // A kind of which the key shows something.
 struct VisibleKind {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "crdt/kind_traits.h"
 #include "types/counter.h"
 
 namespace meridian::types {
@@ -18,7 +19,7 @@ bool KeyView::Add(ByteView element, const crdt::Row& row) {
 bool KeyView::Read(ByteView element, const crdt::Row& row, LastFold& last,
                    std::vector<Content>& contents) const {
   contents.clear();
-  if (crdt::KindOf(element) == Kind::kSet) return ReadValues(element, row, contents);
+  if (crdt::HasOnlyNames(crdt::KindOf(element))) return ReadValues(element, row, contents);
   const std::optional<crdt::Element> name = crdt::ParseElement(element);
   if (!name) return false;
   if (!name->IsCell()) return ReadValues(element, row, contents);
@@ -99,7 +100,7 @@ CellState KeyView::ReadCell(Kind kind, const crdt::Row& row) const {
   }
   for (const crdt::Version& version : row.versions) {
     // A score must not change with the clock alone, because its index would not notice.
-    if (kind == Kind::kSortedSet) break;
+    if (crdt::HasScores(kind)) break;
     if (&version == state.top || !version.value || !Hides(kind, version)) continue;
     const Result<crdt::Cell> one = crdt::DecodeCell(*version.value);
     if (one && one->n < top_n) state.cell.Merge({0, 0, one->n, one->sum});

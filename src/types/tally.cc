@@ -1,5 +1,6 @@
 #include "types/tally.h"
 #include "base/hash.h"
+#include "crdt/kind_traits.h"
 
 #include <algorithm>
 #include <map>
@@ -61,7 +62,7 @@ void Tally::ReplaceScore(ByteView element, const crdt::Row& after,
 }
 
 bool Tally::Add(ByteView element, const crdt::Row& row) {
-  if (kind_ == Kind::kSortedSet) AddScore(element, row);
+  if (crdt::HasScores(kind_)) AddScore(element, row);
   if (!CountIn(element, row, last_fold_) || EntryOf(element) == last_counted_) return false;
   last_counted_ = EntryOf(element);
   ++summary_.count;
@@ -132,8 +133,7 @@ bool Tally::CountOut(ByteView element, const crdt::Row& row, LastFold& last) {
 bool Tally::ReadEntry(ByteView element, const crdt::Row& after, const RowScanner& scan,
                       std::map<Bytes, crdt::Row>& rows) {
   const ByteView entry = EntryOf(element);
-  const bool needs_all =
-      kind_ == Kind::kSortedSet || element.substr(entry.size()) == crdt::kFoldOwner;
+  const bool needs_all = crdt::HasScores(kind_) || element.substr(entry.size()) == crdt::kFoldOwner;
   LastFold fold;
   bool has_visible = false;
   const auto read = [&](const ElementRange& range, std::size_t rows_max) {
@@ -169,7 +169,7 @@ std::optional<int> Tally::Replace(ByteView element, const crdt::Row& before, con
   if (entry == element && !summary_.has_cells) {
     is_visible = CountIn(element, after, fold_after);
     was_visible = CountOut(element, before, fold_before);
-    if (kind_ == Kind::kSortedSet) ReplaceScore(element, after, {{Bytes(element), before}});
+    if (crdt::HasScores(kind_)) ReplaceScore(element, after, {{Bytes(element), before}});
   } else {
     std::map<Bytes, crdt::Row> rows{{Bytes(element), before}};
     if (!ReadEntry(element, after, scan, rows)) return std::nullopt;
@@ -179,7 +179,7 @@ std::optional<int> Tally::Replace(ByteView element, const crdt::Row& before, con
     for (const auto& [name, row] : rows) {
       was_visible = CountOut(name, row, fold_before) || was_visible;
     }
-    if (kind_ == Kind::kSortedSet) ReplaceScore(element, after, rows);
+    if (crdt::HasScores(kind_)) ReplaceScore(element, after, rows);
   }
   if (is_broken_ || (was_visible && summary_.count == 0)) return std::nullopt;
   summary_.count = summary_.count + (is_visible ? 1 : 0) - (was_visible ? 1 : 0);

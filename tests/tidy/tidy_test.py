@@ -59,6 +59,13 @@ class TidyTest(unittest.TestCase):
         self.silent({"src/redis/a.h": HEADER + "void Get(Words, Slot& slot) {\n  slot.Open();\n}\n"
                                                "void Ping(Call& call) {\n  api::Role role;\n}\n"})
 
+    def test_a_kind_outside_the_files_of_its_type(self):
+        text = HEADER + "bool is_ranked = kind == crdt::Kind::kSortedSet;\n"
+        for path in ("src/node/a.h", "src/types/keys/set_key.h"):
+            self.says({path: text}, ".h:5", "Kind::kSortedSet is named outside")
+        for path in ("src/types/keys/sorted_set_key.h", "src/crdt/kind_traits.h", "src/sim/a.h"):
+            self.silent({path: text})
+
     def test_a_command_name_that_decides(self):
         for code in ('call.command->name == "get"', 'command.name.ends_with("scan")',
                      'FindCommand(words[0])->group != "hash"', "name = call.command->name",

@@ -10,6 +10,7 @@
 #include "cli/backup/large_increments.h"
 #include "cli/backup/saved_values.h"
 #include "cli/text.h"
+#include "crdt/kind_traits.h"
 #include "crdt/types/cell.h"
 #include "io/loop/clocks.h"
 
@@ -36,7 +37,7 @@ std::uint64_t ShortestTtl(const std::vector<std::uint64_t>& ttls_ms) {
 }
 
 bool IsScore(const SavedValue& saved) {
-  return crdt::KindOf(saved.on.element) == api::Kind::kSortedSet;
+  return crdt::HasScores(crdt::KindOf(saved.on.element));
 }
 
 Bytes MemberOf(const SavedValue& saved) {
@@ -48,7 +49,7 @@ api::KeyCommand PresentReadOf(const SavedValue& saved) {
   if (!IsScore(saved)) return api::Get{saved.on};
   const Bytes member = MemberOf(saved);
   return api::List{
-      {saved.on.space, saved.on.key}, api::Kind::kSortedSet, member, member + '\0', {}, 1};
+      {saved.on.space, saved.on.key}, crdt::KindOf(saved.on.element), member, member + '\0', {}, 1};
 }
 
 // Makes the listing of one member look like the read of a value.

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/fail_stop.h"
+#include "crdt/kind_traits.h"
 #include "types/collection.h"
 #include "types/string.h"
 
@@ -14,7 +15,7 @@ namespace {
 // A field's register and counter have the same element.
 api::OnKey OtherHalfOf(const SavedValue& saved) {
   api::OnKey on = saved.on;
-  if (crdt::KindOf(on.element) != crdt::Kind::kMap) {
+  if (!crdt::HasValues(crdt::KindOf(on.element))) {
     on.element = saved.is_counter ? Bytes() : crdt::CounterElement();
   }
   return on;
@@ -25,7 +26,7 @@ void PairHalves(std::vector<SavedValue>& all) {
   std::map<std::pair<Bytes, Bytes>, std::size_t> registers;
   const std::size_t saved = all.size();
   for (std::size_t i = 0; i < saved; ++i) {
-    if (crdt::KindOf(all[i].on.element) == crdt::Kind::kSortedSet) continue;
+    if (crdt::HasScores(crdt::KindOf(all[i].on.element))) continue;
     if (!all[i].is_counter) registers[{all[i].on.key, all[i].on.element}] = i;
     if (!all[i].is_counter) continue;
     const auto half = registers.find({all[i].on.key, OtherHalfOf(all[i]).element});
@@ -72,7 +73,7 @@ std::vector<SavedValue> SavedValuesIn(const WholeKeys& rows, const topology::Nam
       whole_ttls_ms[*viewed] = view.TtlMsOf(name->kind);
     }
     const api::OnKey on{space.name, at.key, {}, Bytes(types::CounterOf(at.element, name->owner))};
-    const bool is_scored = name->kind == crdt::Kind::kSortedSet;
+    const bool is_scored = crdt::HasScores(name->kind);
     const bool goes_on = !all.empty() && (all.back().is_counter || is_scored) &&
                          all.back().on.key == on.key && all.back().on.element == on.element;
     if (!goes_on) {

@@ -10,6 +10,7 @@
 #include "cli/exit_codes.h"
 #include "cli/progress.h"
 #include "cli/text.h"
+#include "crdt/kind_traits.h"
 #include "io/http/base64.h"
 #include "io/loop/clocks.h"
 #include "io/process/this_process.h"
@@ -48,7 +49,7 @@ Json NameJson(const Bytes& name) {
 
 Json JsonOf(const api::ListedElement& element, api::Kind kind) {
   Json object;
-  object[kind == api::Kind::kSet ? "member" : "field"] = NameJson(element.name);
+  object[std::string(crdt::TraitsOf(kind).entry_name)] = NameJson(element.name);
   if (element.values.size() == 1) object.update(ValueJson(element.values.front()));
   if (element.values.size() > 1) {
     for (const Bytes& value : element.values) object["versions"].push_back(ValueJson(value));
@@ -67,15 +68,8 @@ std::string LineOf(const api::ListedElement& element) {
   return line;
 }
 
-const char* WordOf(api::Kind kind) {
-  switch (kind) {
-    case api::Kind::kRegister: return "kv";
-    case api::Kind::kSet: return "set";
-    case api::Kind::kMap: return "map";
-    case api::Kind::kCounter: return "counter";
-    case api::Kind::kSortedSet: return "zset";
-  }
-  return "?";
+std::string WordOf(api::Kind kind) {
+  return std::string(kind <= crdt::kLastKind ? crdt::TraitsOf(kind).http_name : "?");
 }
 
 void PrintKey(const api::ListedKey& key, bool as_json) {
@@ -88,8 +82,7 @@ void PrintKey(const api::ListedKey& key, bool as_json) {
     return;
   }
   std::string kinds;
-  for (const api::Kind kind : key.kinds)
-    kinds += (kinds.empty() ? "" : ", ") + std::string(WordOf(kind));
+  for (const api::Kind kind : key.kinds) kinds += (kinds.empty() ? "" : ", ") + WordOf(kind);
   std::printf("%s\t%s\n", Escaped(key.key).c_str(), kinds.c_str());
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "crdt/element.h"
+#include "crdt/kind_traits.h"
 #include "crdt/types/header.h"
 
 namespace meridian::crdt {
@@ -12,8 +13,8 @@ Type TypeOf(Policy policy, ByteView element) {
     if (KindOfLife(element)) return OrSet{};  // all concurrent versions count
     const std::optional<Element> name = ParseElement(element);
     if (name && name->IsCell()) return Counter{};
-    if (name && name->kind == Kind::kSet) return OrSet{};
-    if (name && name->kind == Kind::kSortedSet) return LwwRegister{};
+    if (name && HasOnlyNames(name->kind)) return OrSet{};
+    if (name && HasScores(name->kind)) return LwwRegister{};
   }
   switch (policy) {
     case Policy::kSiblings: return Register{};

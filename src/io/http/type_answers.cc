@@ -3,6 +3,7 @@
 #include <charconv>
 #include <optional>
 
+#include "api/kind_traits.h"
 #include "api/pages.h"
 #include "base/base64url.h"
 #include "base/double_text.h"
@@ -129,14 +130,7 @@ Told TellRemoved(const api::ClientAnswer& answer) {
 
 // As the first part of the path under which it is found.
 std::string_view NameOf(api::Kind kind) {
-  switch (kind) {
-    case api::Kind::kRegister: return "kv";
-    case api::Kind::kSet: return "set";
-    case api::Kind::kMap: return "map";
-    case api::Kind::kCounter: return "counter";
-    case api::Kind::kSortedSet: return "zset";
-  }
-  return "unknown";
+  return kind <= crdt::kLastKind ? api::TraitsOf(kind).http_name : "unknown";
 }
 
 Told TellKeys(const api::ClientAnswer& answer) {
@@ -274,9 +268,9 @@ Told TellChange(api::ChangedRow row, ByteView read) {
   if (now.status > http::status::multiple_choices) return now;
   Told told{http::status::ok, {{"key", NameBody(std::move(row.key))}, {"type", NameOf(row.kind)}}};
   if (crdt::IsCollection(row.kind)) {
-    told.body[row.kind == api::Kind::kMap ? "field" : "member"] = NameBody(std::move(row.name));
+    told.body[std::string(api::TraitsOf(row.kind).entry_name)] = NameBody(std::move(row.name));
   }
-  if (row.kind == api::Kind::kSortedSet && now.body.contains("value")) {
+  if (api::HasScores(row.kind) && now.body.contains("value")) {
     now.body = {{"score", ScoreBody(DoubleIn(now.body["value"].get<Bytes>()).value_or(0))}};
   }
   told.body.update(now.body);

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "api/kind_traits.h"
 #include "base/codec.h"
 #include "base/double_text.h"
-#include "types/key_state.h"
 
 namespace meridian::redis {
 
@@ -27,7 +27,7 @@ std::uint64_t TtlMsLeft(std::uint64_t ttl_ms, std::uint64_t told_ms, std::uint64
 std::optional<types::Item> ItemOf(api::Kind kind, const api::ListedElement& element) {
   std::optional<ByteView> value;
   if (!element.values.empty()) value = element.values[0];
-  if (kind != types::kRankedKind) {
+  if (!api::HasScores(kind)) {
     return types::Item::Of(crdt::HasFields(kind) ? value : ByteView(), element.count,
                            element.expires_in_ms);
   }

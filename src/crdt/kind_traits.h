@@ -1,0 +1,70 @@
+// What is known of each kind of data, in one table. Code that is generic over types reads this, and
+// only a type's own files name its Kind (scripts/tidy.py).
+
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <iterator>
+#include <string_view>
+
+#include "crdt/element.h"
+
+namespace meridian::crdt {
+
+// The type that a key has for Redis. A string is a register and a counter.
+enum class Shape : std::uint8_t { kString, kHash, kSet, kSortedSet };
+
+// What each entry of a collection shows beside its name. Values and scores have counters too.
+enum class Entries : std::uint8_t {
+  kNone,    // The kind is no collection.
+  kNames,   // It shows nothing else.
+  kValues,  // They follow the namespace's policy, and can have contexts, conditions and TTLs.
+  kScores,  // An index ranks them.
+};
+
+struct KindTraits {
+  Kind kind;
+  char tag;  // Its elements begin with this byte, which is stored.
+  Shape shape;
+  std::string_view redis_name;  // TYPE replies with this.
+  std::string_view http_name;   // This is the first part of its path, and its name in listings.
+  Entries entries = Entries::kNone;
+  std::string_view entry_name{};
+};
+
+inline constexpr KindTraits kKindTraits[] = {
+    {Kind::kRegister, '\0', Shape::kString, "string", "kv"},
+    {Kind::kSet, 's', Shape::kSet, "set", "set", Entries::kNames, "member"},
+    {Kind::kMap, 'm', Shape::kHash, "hash", "map", Entries::kValues, "field"},
+    {Kind::kCounter, 'c', Shape::kString, "string", "counter"},
+    {Kind::kSortedSet, 'z', Shape::kSortedSet, "zset", "zset", Entries::kScores, "member"},
+};
+
+// A number that is no kind gets the traits of a register.
+constexpr const KindTraits& TraitsOf(Kind kind) {
+  return kKindTraits[kind <= kLastKind ? static_cast<std::size_t>(kind) : 0];
+}
+// For a string, these are the traits of its register.
+constexpr const KindTraits& TraitsOf(Shape shape) {
+  return *std::ranges::find(kKindTraits, shape, &KindTraits::shape);
+}
+
+constexpr bool HasOnlyNames(Kind kind) {
+  return TraitsOf(kind).entries == Entries::kNames;
+}
+constexpr bool HasValues(Kind kind) {
+  return TraitsOf(kind).entries == Entries::kValues;
+}
+constexpr bool HasScores(Kind kind) {
+  return TraitsOf(kind).entries == Entries::kScores;
+}
+
+static_assert(std::size(kKindTraits) == kKindCount &&
+              std::ranges::all_of(kKindTraits, [](const KindTraits& row) {
+                return &TraitsOf(row.kind) == &row &&
+                       IsCollection(row.kind) == (row.entries != Entries::kNone) &&
+                       HasFields(row.kind) == (HasValues(row.kind) || HasScores(row.kind));
+              }));
+
+}  // namespace meridian::crdt
