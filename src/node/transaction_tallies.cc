@@ -111,7 +111,7 @@ const local::MemberIndex* TransactionTallies::IndexOf(Kind kind) {
 
 // The tally has the writes of the batch and of this run, relative to the index of the stored rows.
 Ranking TransactionTallies::RankingOf() {
-  constexpr Kind kRanked = types::kRankedKind;
+  static constexpr Kind kRanked = types::kRankedKind;
   const types::Tally* const tally = Exact(kRanked);
   if (tally == nullptr) return {};
   if (tally->scores().is_whole) return Ranking(tally->scores().added);

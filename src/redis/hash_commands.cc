@@ -38,7 +38,8 @@ void GetSomeFields(Words words, Slot& slot, Reply& reply) {
   std::size_t bytes = 0;
   for (const Bytes& name : words.subspan(2)) {
     const std::optional<Item> field = hash->Find(name);
-    if (field && !slot.MayReturn(bytes += field->text().size())) return;
+    bytes += field ? field->text().size() : 0;
+    if (!slot.MayReturn(bytes)) return;
     ReplyWithItem(reply, field);
   }
 }

@@ -58,6 +58,7 @@ void PopSample(Words words, Slot& slot, Reply& reply) {
   const types::Sample sample = set->Draw(*count);
   ReplyWithSample(words, sample, true, reply);
   std::vector<Bytes> names;
+  names.reserve(sample.order.size());
   for (const std::size_t place : sample.order) names.push_back(sample.entries[place].name);
   set->Remove(std::move(names));
 }

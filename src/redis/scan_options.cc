@@ -82,6 +82,7 @@ void ScanByHashes(Words words, Shape shape, Slot& slot, Reply& reply) {
   std::vector<Item> entries = key->ReadAll();
   std::erase_if(entries, [&](const Item& entry) { return place_of(entry) < options.cursor; });
   std::vector<std::uint64_t> places;
+  places.reserve(entries.size());
   for (const Item& entry : entries) places.push_back(place_of(entry));
   std::ranges::sort(places);
   const auto count = std::min(std::ssize(places), std::max(options.count, kElementsLeastInside));

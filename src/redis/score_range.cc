@@ -117,7 +117,7 @@ std::optional<ScoreRange> ScoreRangeOf(Words words, RangeForm form, Reply& reply
 }
 
 void ReplyWithMembers(Reply& reply, std::span<const ScoredName> members, bool with_scores) {
-  constexpr std::size_t kReplyBytesMax = std::size_t{128} << 20;
+  static constexpr std::size_t kReplyBytesMax = std::size_t{128} << 20;
   const bool has_pairs = with_scores && reply.resp() == Resp::k3;
   reply.Array(members.size() * (with_scores && !has_pairs ? 2 : 1));
   for (const ScoredName& member : members) {

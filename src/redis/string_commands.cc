@@ -24,7 +24,8 @@ void GetStrings(Words words, Slot& slot, Reply& reply) {
   std::size_t bytes = 0;
   for (const Bytes& key : words.subspan(1)) {
     const std::optional<Item> string = String::Read(slot, key);
-    if (string && !slot.MayReturn(bytes += string->text().size())) return;
+    bytes += string ? string->text().size() : 0;
+    if (!slot.MayReturn(bytes)) return;
     ReplyWithItem(reply, string);
   }
 }

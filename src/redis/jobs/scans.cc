@@ -108,13 +108,14 @@ void ListUncounted(Call& call, api::KeyCount count, const Bytes& place) {
 // Behind a balancer of load the cursor may be another node's.
 void FindPlace(Call& call, std::uint64_t cursor,
                const std::function<void(Call&, const Bytes&)>& then) {
-  constexpr ByteView kUnknown = "ERR unknown or expired cursor on this node: begin again with 0";
+  static constexpr ByteView kUnknown =
+      "ERR unknown or expired cursor on this node: begin again with 0";
   if (cursor == 0) return then(call, {});
   if (const auto place = call.around->places->Find(cursor)) return then(call, *place);
   const api::Broadcast question{PlaceQuestion(cursor)};
   if (call.client->grant && !api::ObjectionTo(*call.client->grant, question).empty())
     return call.Fail(kUnknown);
-  call.Ask({question}, [then, kUnknown](Call& asked) {
+  call.Ask({question}, [then](Call& asked) {
     const std::vector<Bytes>& places = asked.answers[0].values;
     const auto found = std::ranges::find_if_not(places, &Bytes::empty);
     found == places.end() ? asked.Fail(kUnknown) : then(asked, *found);

@@ -19,7 +19,8 @@ Sample Collection::Draw(std::int64_t count) {
       sample.order.push_back(sample.entries.size());
       Item& entry = sample.entries.emplace_back(Find(name).value_or(Item{}));
       entry.name = std::move(name);
-      if (!slot().MayReturn(bytes += entry.text().size())) break;
+      bytes += entry.text().size();
+      if (!slot().MayReturn(bytes)) break;
     }
     return sample;
   }

@@ -7,6 +7,7 @@ namespace meridian::types {
 namespace {
 
 constexpr std::size_t kCombinedBytesMax = std::size_t{128} << 20;
+constexpr std::size_t kBytesOfAMember = 32;  // It takes these beside its name.
 
 std::vector<Bytes> CombineTwo(SetOperation operation, const std::vector<Bytes>& one,
                               const std::vector<Bytes>& other) {
@@ -29,8 +30,8 @@ Set::Combined Set::Combine(Slot& slot, SetOperation operation, std::span<const B
     if (members.empty() && key.HasOnlyOther(Shape::kSet)) return Failure::kWrongType;
     if (slot.IsSpoiled()) return std::span<const Bytes>();
     if (so_far.sets != 0) members = CombineTwo(operation, so_far.members, members);
-    std::size_t bytes = 0;
-    for (const Bytes& member : members) bytes += sizeof member + member.size();
+    std::size_t bytes = members.size() * kBytesOfAMember;
+    for (const Bytes& member : members) bytes += member.size();
     if (bytes > kCombinedBytesMax) return Failure::kTooLarge;
     so_far.members = std::move(members);
   }
