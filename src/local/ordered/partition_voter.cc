@@ -13,6 +13,7 @@ constexpr ByteView kPartitionVotePrefix = "ballot";
 constexpr ByteView kAfterPartitionVotes = "ballou";
 constexpr std::uint8_t kPartitionVoteVersion = 1;
 constexpr std::size_t kPulledBytesMax = std::size_t{256} << 10;
+constexpr std::size_t kVoteBytesInMemory = std::size_t{16} << 10;
 
 Bytes PartitionVoteKey(crdt::PartitionKey partition) {
   Bytes key(kPartitionVotePrefix);
@@ -52,14 +53,32 @@ void PartitionVoter::Load(Moment now) {
     record.dots = DotsOfVote(record.vote);
     record.marks = MarksOfVote(record.vote);
     record.cast_at = now.monotonic;
+    ShedLargeRows(record, entry.value.size());
     return true;
   };
   OrStop(turn_.Scan(Column::kMeta, kPartitionVotePrefix, kAfterPartitionVotes, load));
 }
 
-void PartitionVoter::Store(crdt::PartitionKey partition, const Record& record) {
-  turn_.Put(Column::kMeta, PartitionVoteKey(partition),
-            EncodeVersioned(kPartitionVoteVersion, record.vote));
+void PartitionVoter::Store(crdt::PartitionKey partition, Record& record) {
+  if (record.has_rows_on_disk) record.vote = WholeVote(partition, record);
+  Bytes stored = EncodeVersioned(kPartitionVoteVersion, record.vote);
+  ShedLargeRows(record, stored.size());
+  turn_.Put(Column::kMeta, PartitionVoteKey(partition), std::move(stored));
+}
+
+void PartitionVoter::ShedLargeRows(Record& record, std::size_t stored_bytes) {
+  record.has_rows_on_disk = stored_bytes > kVoteBytesInMemory;
+  if (record.has_rows_on_disk) record.vote.rows = std::vector<crdt::RowUpdate>();
+}
+
+// Only a takeover, and a node that has lost its votes, ask for the rows.
+PartitionVote PartitionVoter::WholeVote(crdt::PartitionKey partition, const Record& record) const {
+  PartitionVote vote = record.vote;
+  if (!record.has_rows_on_disk) return vote;
+  turn_.prefetches().AllowBlocking();
+  const Bytes stored = OrStop(turn_.Get(Column::kMeta, PartitionVoteKey(partition))).value_or("");
+  vote.rows = OrStop(DecodeVersioned<PartitionVote>(kPartitionVoteVersion, stored)).rows;
+  return vote;
 }
 
 bool PartitionVoter::HasVoted(crdt::PartitionKey partition) const {
@@ -87,6 +106,7 @@ void PartitionVoter::Cast(Moment now, crdt::PartitionKey partition, Record& reco
   record.dots = DotsOfVote(vote);
   record.marks = MarksOfVote(vote);
   record.vote = std::move(vote);
+  record.has_rows_on_disk = false;
   record.cast_at = now.monotonic;
 }
 
@@ -95,7 +115,7 @@ std::optional<VoteCall> PartitionVoter::Answer(Moment now, VoteCall call) {
   VoteCall answer{Kind::kTold, call.partition, call.ballot, call.round};
   if (call.kind == Kind::kTell) {
     const auto record = records_.find(call.partition);
-    if (record != records_.end()) answer.vote = record->second.vote;
+    if (record != records_.end()) answer.vote = WholeVote(call.partition, record->second);
     return answer;
   }
   if (!MayVote(call.partition)) return std::nullopt;
@@ -108,7 +128,7 @@ std::optional<VoteCall> PartitionVoter::Answer(Moment now, VoteCall call) {
   bool has_changed = std::exchange(record.vote.promised, call.ballot) != call.ballot;
   if (call.kind == Kind::kPrepare) {
     answer.kind = Kind::kPromise;
-    answer.vote = record.vote;
+    answer.vote = WholeVote(call.partition, record);
     if (!record.vote.IsCast()) answer.slot_votes = slots_.VotesOf(call.partition);
   } else {
     answer.kind = Kind::kAccepted;
@@ -187,6 +207,7 @@ void PartitionVoter::Collect() {
     if (record.dots.empty() || !log.Holds(partition)) continue;
     if (!log.Cut(partition).Covers(record.dots)) continue;
     record.vote.rows = {};
+    record.has_rows_on_disk = false;
     record.dots = {};
     record.marks = {};
     Store(partition, record);

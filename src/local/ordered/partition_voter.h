@@ -6,6 +6,7 @@
 //
 // Each partition has one row in the column `meta`. A vote keeps its rows until another replaces it
 // or the stable cut covers them, because a later sequencer may have to write them again.
+// Large rows are kept on the disk only.
 //
 // The first vote for a partition outranks the votes by slot of format 2, and erases them.
 
@@ -57,10 +58,13 @@ class PartitionVoter {
     crdt::SeenVector dots;  // of its rows
     Instant cast_at;
     std::map<crdt::RowKey, crdt::SeenVector> marks;  // These are keyed by their header.
+    bool has_rows_on_disk = false;                   // `vote` lacks them then.
   };
 
   void Cast(Moment now, crdt::PartitionKey partition, Record& record, PartitionVote vote);
-  void Store(crdt::PartitionKey partition, const Record& record);
+  void Store(crdt::PartitionKey partition, Record& record);
+  static void ShedLargeRows(Record& record, std::size_t stored_bytes);
+  PartitionVote WholeVote(crdt::PartitionKey partition, const Record& record) const;
 
   const topology::Ring& ring_;
   Turn& turn_;

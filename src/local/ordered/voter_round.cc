@@ -46,7 +46,7 @@ bool VoterRound::Record(NodeId from) {
   quorum_.Record(from);
   if (!quorum_.IsMet()) return false;
   quickest_ = answered_;
-  message_ = {};
+  Bytes().swap(message_);  // An assignment would keep its memory.
   return true;
 }
 
