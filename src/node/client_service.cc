@@ -46,6 +46,7 @@ ClientService::ClientService(const RingNodeOptions& options, const topology::Rin
       paged_(ring, coordinator, signer, tickets_),
       lister_(ring, coordinator, signer, tickets_),
       changes_(ring, turn, coordinator, liveness, journal, tickets_),
+      batches_(options.batch_answers_bytes_max),
       sessions_(ring) {}
 
 void ClientService::Serve(Moment now, RequestTag tag, api::KeyCommand command) {
@@ -87,8 +88,7 @@ void ClientService::ReadChanged(Moment now, ChangeFeed::Ended ended) {
   batches_.Begin(at.batch, ended.tag, 1 + page->rows.size());
   AnswerTo(at, Encode(*page), turn_.Barrier());
   for (const api::ChangedRow& row : page->rows) {
-    ++at.place;
-    Admit(now, Waiting{at}, ChangeFeed::ReadOf(ended.space, row), std::nullopt);
+    batches_.Queue({at.batch, ++at.place, ChangeFeed::ReadOf(ended.space, row), now.monotonic});
   }
 }
 
@@ -119,12 +119,24 @@ void ClientService::RunBatch(Moment now, RequestTag tag, api::Batch batch) {
       RefuseTo(place, api::Status::kBadRequest, "the request is neither a read nor a write");
       continue;
     }
-    if (api::IsWrite(*on_key)) batches_.MarkWrite(id, i);
-    Waiting waiting{place, BeginByOf(*on_key)};
+    batches_.Queue({id, i, std::move(*on_key), now.monotonic});
+  }
+  BeginBatched(now);
+}
+
+void ClientService::BeginBatched(Moment now) {
+  while (std::optional<Batches::Next> next = batches_.TakeNext()) {
+    const BatchPlace place{next->batch, next->place};
+    Waiting waiting{place, BeginByOf(next->command)};
+    api::RequestOptions& options = api::OnKeyOf(next->command).options;
+    const auto left_ms = Milliseconds(TimeoutOf(options) - (now.monotonic - next->queued_at));
     if (now.monotonic > waiting.begin_by) {
       RefuseTo(place, api::Status::kUnavailable, kTooLate);
+    } else if (left_ms <= 0) {
+      RefuseTo(place, api::Status::kTimeout, "the reads before it took all the time; not begun");
     } else {
-      Admit(now, std::move(waiting), std::move(*on_key), std::nullopt);
+      options.timeout_ms = static_cast<std::uint32_t>(left_ms);
+      Admit(now, std::move(waiting), std::move(next->command), std::nullopt);
     }
   }
 }
@@ -403,11 +415,13 @@ void ClientService::Settle(Moment now) {
   is_settled_ = false;
   for (int round = 0; round < kRoundsOfATurn && !is_settled_; ++round) {
     for (ChangeFeed::Ended& ended : changes_.TakeEnded()) ReadChanged(now, std::move(ended));
+    BeginBatched(now);
     paged_.ReadSums(now);
     std::vector<local::Outcome> outcomes = coordinator_.TakeOutcomes(now);
     std::vector<local::RangeOutcome> ranges = coordinator_.TakeRanges();
     is_settled_ = outcomes.empty() && ranges.empty();
     SettleOnce(now, std::move(outcomes), std::move(ranges));
+    is_settled_ &= !batches_.MayHaveNext();
   }
 }
 

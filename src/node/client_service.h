@@ -160,6 +160,7 @@ class ClientService final : public local::Part {
   std::optional<api::ClientAnswer> WhyNotListing(const std::string& space) const;
   void ReadChanged(Moment now, ChangeFeed::Ended ended);
   void RunBatch(Moment now, RequestTag tag, api::Batch batch);
+  void BeginBatched(Moment now);
   void SettleOnce(Moment now, std::vector<local::Outcome> outcomes,
                   std::vector<local::RangeOutcome> ranges);
   Duration TimeoutOf(const api::RequestOptions& options) const;

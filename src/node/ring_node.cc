@@ -23,8 +23,6 @@ namespace {
 // Checkpoints carry trees, 8 KiB a partition, so they are spread over their interval.
 constexpr std::size_t kCheckpointParts = 16;
 
-constexpr std::size_t kParkedMessageBytesMax = std::size_t{32} << 20;
-
 api::ClientAnswer ForGateways() {
   return Refused(api::Status::kBadRequest, "this is a node; ask a gateway of the region");
 }
@@ -218,8 +216,8 @@ void RingNode::Take(Moment now, ParkedWork<Arrival>::Item arrival) {
   const bool is_first_try = arrival.gate.id() == 0;
   if (IsOfThisView(now, arrival.work.envelope, message) &&
       !TryDispatch(now, arrival.work, arrival.gate)) {
-    const bool is_full =
-        turn_.prefetches().IsOverloaded() || parked_messages_.bytes() >= kParkedMessageBytesMax;
+    const bool is_full = turn_.prefetches().IsOverloaded() ||
+                         parked_messages_.bytes() >= options_.parked_messages_bytes_max;
     const std::uint64_t id = arrival.gate.id();
     if (is_first_try && is_full) {
       turn_.prefetches().Cancel(id);

@@ -288,6 +288,7 @@ bool GetCoordinator::SettleGet(Moment now, GetMap::iterator get) {
     repair_.Later(now.monotonic, outcome.key, outcome.row, std::move(stale));
   }
   bytes_ -= pending.bytes;
+  outcome_bytes_ += pending.bytes / 2;  // The quorum has counted each row twice.
   outcomes_.push_back(std::move(outcome));
   gets_.erase(get);
   return true;

@@ -76,9 +76,13 @@ class GetCoordinator {
     return std::min({timers_.Next(), hedge_.NextDeadline(), repair_.NextDeadline()});
   }
 
-  std::vector<Outcome> TakeOutcomes() { return std::exchange(outcomes_, {}); }
+  std::vector<Outcome> TakeOutcomes() {
+    outcome_bytes_ = 0;
+    return std::exchange(outcomes_, {});
+  }
   std::size_t in_flight() const { return gets_.size(); }
-  std::size_t bytes() const { return bytes_; }  // of rows, waiting for others
+  // These are the bytes of rows that wait for other replicas, or to be taken as outcomes.
+  std::size_t bytes() const { return bytes_ + outcome_bytes_; }
   const GetCounters& counters() const { return counters_; }
   const Hedge& hedge() const { return hedge_; }
   const ReadRepairCounters& repair_counters() const { return repair_.counters(); }
@@ -124,6 +128,7 @@ class GetCoordinator {
   std::size_t gateway_ = 0;  // the one that is asked; moved on when one was silent
   GetMap gets_;
   std::size_t bytes_ = 0;
+  std::size_t outcome_bytes_ = 0;
   Hedge hedge_;
   ReadRepair repair_;
   TimerQueue timers_;
