@@ -21,6 +21,9 @@ struct Program {
   std::vector<std::uint64_t> digests{};  // The watched keys must have these, or nothing is run.
   std::vector<std::vector<Bytes>> commands{};
   bool may_publish = false;
+  // If the replies have more bytes than this, nothing is done. With 0 there is no such limit. It is
+  // encoded last and only if it is set, so a sender can append it to the encoded program.
+  std::uint64_t room = 0;
 
   // The two flags share a byte.
   template <class Archive>
@@ -30,6 +33,13 @@ struct Program {
     codec::Require(flags < 4, "unknown flags");
     is_resp3 = (flags & 1U) != 0;
     may_publish = (flags & 2U) != 0;
+    if constexpr (requires { archive.empty(); }) {
+      if (archive.empty()) return;
+      archive(room);
+      codec::Require(room != 0, "no limit takes no byte");
+    } else if (room != 0) {
+      archive(room);
+    }
   }
 };
 
@@ -49,5 +59,12 @@ struct ProgramResult {
 
 // A damaged answer gives an empty result.
 ProgramResult ResultIn(const ClientAnswer& answer);
+
+// This is the result of a program whose replies have so many bytes, which is more than its room.
+Bytes ResultWantingRoom(std::size_t reply_bytes);
+std::optional<std::size_t> RoomWantedBy(const ClientAnswer& answer);
+// A sequencer of release 0.3 cannot read a program that names its room. It does nothing, and its
+// result is empty.
+bool HasEmptyResult(const ClientAnswer& answer);
 
 }  // namespace meridian::api

@@ -65,6 +65,13 @@ class BasicByteBudget {
     return {};
   }
 
+  // This counts bytes that exist already, so it may exceed the bound.
+  Share Charge(std::size_t bytes) {
+    if (bytes <= small_) return {nullptr, 0};
+    used_ += bytes;
+    return {this, bytes};
+  }
+
   std::size_t used() const { return used_; }
 
  private:

@@ -21,6 +21,12 @@ std::string ErrorOf(const api::ClientAnswer& answer, const RedisCommand& command
   return (may_repeat ? "CLUSTERDOWN " : "ERR ") + answer.message;
 }
 
+api::ClientAnswer TooMuchAtOnce(std::size_t answer_bytes_max) {
+  return {.status = api::Status::kTooLarge,
+          .message = "what is asked for has more than " + std::to_string(answer_bytes_max >> 20) +
+                     " MiB: ask for less at once"};
+}
+
 void Call::Resume() {
   may_have_written |= answers_may_have_written;
   const auto failure = std::ranges::find_if(answers, api::HasFailed, &api::ClientAnswer::status);
@@ -44,6 +50,7 @@ Call Call::Inner(std::vector<Bytes> inner_words) const {
   const RedisCommand* const inner = FindCommand(inner_words.at(0));
   Call call{inner, std::move(inner_words), database, client, around, now, Reply(reply.resp())};
   call.number = number;
+  call.answer_bytes_max = answer_bytes_max;
   return call;
 }
 

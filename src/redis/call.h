@@ -16,6 +16,7 @@
 #include "api/command.h"
 #include "base/random.h"
 #include "redis/client.h"
+#include "redis/reply_room.h"
 
 namespace meridian::redis {
 
@@ -69,17 +70,29 @@ struct Call {
   bool goes_alone = false;       // Its followers are run after it instead.
   std::vector<api::Command> asked;
   Then then;
-  std::vector<bool> writes;  // Which of the awaited requests can change data.
+  struct Pending {
+    bool writes = false;    // It can change data.
+    bool has_room = false;  // The sequencer was told the room for its answer.
+    std::size_t needed_room = 0;
+    Reservation reserved{};
+  };
+  std::vector<Pending> pending;  // There is one for each of `asked`.
   std::size_t awaited = 0;
+  std::size_t word_bytes = 0;
+  std::size_t request_bytes = 0;
   std::size_t answer_bytes = 0;
-  Bytes session;  // that was sent along
-  Bytes heard;    // what was published while it ran: follows its reply
+  std::size_t answer_bytes_max = MemoryShare().command_bytes_max;
+  bool is_too_large = false;  // Its answers have exceeded that.
+  Bytes session;              // that was sent along
+  Bytes heard;                // what was published while it ran: follows its reply
   Instant received;
   bool was_run = false;
   bool has_server_error = false;
   bool is_done = false;
   bool is_silent = false;  // the client does not want the reply
 };
+
+api::ClientAnswer TooMuchAtOnce(std::size_t answer_bytes_max);
 
 // What the client is told when the node has refused; empty when it has not.
 std::string ErrorOf(const api::ClientAnswer& answer, const RedisCommand& command);

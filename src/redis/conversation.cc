@@ -5,6 +5,7 @@
 
 #include "api/admin_event.h"
 #include "api/perhaps_done.h"
+#include "api/program.h"
 #include "base/cluster_slot.h"
 #include "redis/jobs/dispatch.h"
 #include "redis/server_facts.h"
@@ -13,9 +14,11 @@
 namespace meridian::redis {
 namespace {
 
-constexpr std::size_t kAnswersBytesMax = std::size_t{64} << 20;  // of one command
 constexpr std::size_t kFollowersMax = 127;
 constexpr std::size_t kFollowersBytesMax = std::size_t{256} << 10;
+// Commands whose replies have more than this together get a step each, and so wait for the client.
+constexpr std::size_t kSharedStepRoomMax = std::size_t{1} << 20;
+constexpr std::size_t kStepsForOlderRelease = 1000;
 
 bool NeedsLoadedRegion(const RedisCommand& command) {
   return command.Has(kHealthCheck) ||
@@ -52,13 +55,31 @@ std::size_t BytesOfWords(const Call& call) {
 // `is_read` is false when the node's answer was dropped, and `answer` stands in for it.
 void NoteOutcome(Call& call, std::size_t place, bool is_read) {
   api::ClientAnswer& answer = call.answers[place];
-  if (call.writes[place]) {
+  if (call.pending[place].writes) {
     answer.maybe |= !is_read;
     call.answers_may_have_written |= answer.maybe || answer.status == api::Status::kOk;
   } else if (std::exchange(answer.maybe, false)) {
     // Nodes treat a transaction that only reads as a write.
     answer.message = std::string(api::CauseIn(answer.message)) + "; try again";
   }
+}
+
+api::Transact* StepIn(api::Command& command) {
+  auto* const on_key = std::get_if<api::KeyCommand>(&command);
+  auto* const write = on_key == nullptr ? nullptr : std::get_if<api::WriteCommand>(on_key);
+  return std::get_if<api::Transact>(write);
+}
+
+// A few bytes of EVALSHA may stand for a long script.
+std::size_t PayloadBytesOf(api::Command& command) {
+  if (const api::Transact* const step = StepIn(command)) return step->program.size();
+  if (const auto* const message = std::get_if<api::AdminCommand>(&command)) {
+    const auto* const broadcast = std::get_if<api::Broadcast>(message);
+    return broadcast == nullptr ? 0 : broadcast->body.size();
+  }
+  const auto* const on_key = std::get_if<api::KeyCommand>(&command);
+  const auto* const put = on_key == nullptr ? nullptr : api::WriteIn<api::Put>(*on_key);
+  return put == nullptr ? 0 : put->value.size();
 }
 
 Bytes EncodeFor(const Client& client, const api::Command& command) {
@@ -97,7 +118,8 @@ void Conversation::GoOn(Moment now) {
 }
 
 bool Conversation::MayRead() const {
-  return !ends_ && calls_.size() < kCallsMax && replies_.size() + waiting_bytes_ < kRepliesMax;
+  const std::size_t held = replies_.size() + waiting_bytes_ + word_bytes_;
+  return !ends_ && calls_.size() < kCallsMax && held < room_.share().ahead_bytes;
 }
 
 RespLimits Conversation::Limits() const {
@@ -114,6 +136,7 @@ Call& Conversation::AddCall(Moment now) {
   call.client = &client_;
   call.around = &around_;
   call.reply = Reply(client_.resp);
+  call.answer_bytes_max = room_.share().command_bytes_max;
   call.is_silent = client_.hearing != Hearing::kOn;
   if (client_.hearing == Hearing::kSkipsNext) client_.hearing = Hearing::kOn;
   return call;
@@ -159,7 +182,8 @@ void Conversation::Admit(Call& call, RespParser::Command command) {
   }
   client_.last_command = call.command->name;
   call.is_done = multi_.Admit(call);
-  if (call.queued) waiting_bytes_ += call.queued->bytes;
+  call.word_bytes = BytesOfWords(call) + (call.queued ? call.queued->bytes : 0);
+  word_bytes_ += call.word_bytes;
   if (call.is_done || UseOf(call) != Use::kConnection) return;
   call.command->run.start(call);
   call.is_done = true;
@@ -233,7 +257,9 @@ bool Conversation::ReplyInOrder(Moment now) {
   if (call.was_run && call.command->use != Use::kConnection && around_.on_reply) {
     around_.on_reply(now.wall, now.monotonic - call.received, call.has_server_error);
   }
-  if (!call.is_silent) replies_ += call.reply.bytes();
+  if (!call.is_silent)
+    replies_.empty() ? replies_ = call.reply.Take() : replies_ += call.reply.bytes();
+  word_bytes_ -= call.word_bytes;
   replies_ += call.heard;
   waiting_bytes_ -= std::exchange(call.answer_bytes, 0) + call.heard.size();
   calls_.pop_front();
@@ -253,19 +279,22 @@ void Conversation::Advance(Call& call) {
   call.awaited = call.asked.size();
   call.answers.assign(call.awaited, {});
   call.answers_may_have_written = false;
-  call.writes.assign(call.awaited, false);
+  call.pending.assign(call.awaited, {});
+  call.is_too_large = false;
   call.session = client_.session.text();
   for (std::size_t i = 0; i < call.asked.size(); ++i) {
     auto* const on_key = std::get_if<api::KeyCommand>(&call.asked[i]);
     if (on_key != nullptr) api::OnKeyOf(*on_key).options.session = call.session;
-    call.writes[i] = on_key != nullptr && CanChangeData(*on_key);
-    requests_.push_back({call.number, i, EncodeFor(client_, call.asked[i])});
-    // A few bytes of EVALSHA may stand for a long script.
-    if (on_key != nullptr && api::WriteIn<api::Transact>(*on_key) != nullptr)
-      call.answer_bytes += requests_.back().command.size();
+    call.pending[i].writes = on_key != nullptr && CanChangeData(*on_key);
+    call.pending[i].reserved.request_bytes = PayloadBytesOf(call.asked[i]);
+    call.request_bytes += call.pending[i].reserved.request_bytes;
+    Queue({call.number, i});
   }
-  waiting_bytes_ += call.answer_bytes;
-  call.asked.clear();
+  word_bytes_ += call.request_bytes;
+}
+
+void Conversation::Queue(Place request) {
+  requests_.insert(std::ranges::upper_bound(requests_, request.call, {}, &Place::call), request);
 }
 
 bool Conversation::MayAsk(Call& call) const {
@@ -305,47 +334,114 @@ void Conversation::Close(Call& call) {
   call.asked.clear();
   call.answers.clear();
   call.words.clear();
-  if (call.queued) waiting_bytes_ -= std::exchange(call.queued, nullptr)->bytes;
+  call.queued = nullptr;
+  word_bytes_ -= std::exchange(call.word_bytes, 0);
   call.is_done = true;
 }
 
 std::vector<Conversation::Request> Conversation::TakeRequests(std::size_t at_once) {
   std::vector<Request> requests;
+  awaits_memory_ = false;
   while (!requests_.empty() && asked_ < at_once) {
-    requests.push_back(std::move(requests_.front()));
+    const auto [number, place] = requests_.front();
+    Call& call = calls_[number - first_call_];
+    Call::Pending& pending = call.pending[place];
+    if (call.is_too_large && !pending.writes) {
+      requests_.pop_front();
+      Refuse(call, place, TooMuchAtOnce(call.answer_bytes_max));
+      continue;
+    }
+    pending.reserved.room =
+        std::max(pending.needed_room, room_.RoomForOneOf(requests_.size() + asked_));
+    const bool is_oldest = number == first_call_;
+    const ReplyRoom::Verdict verdict = room_.Reserve(
+        pending.reserved, replies_.size() + (is_oldest ? 0 : waiting_bytes_), is_oldest);
+    if (verdict == ReplyRoom::Verdict::kAwaitsOwn) break;
+    // Commands that waited while they held memory could wait for each other.
+    const bool is_refused = verdict == ReplyRoom::Verdict::kAwaitsOthers;
+    awaits_memory_ = is_refused && call.answer_bytes <= ReplyRoom::kAlwaysGranted;
+    if (awaits_memory_) break;
     requests_.pop_front();
-    ++asked_;
+    if (is_refused) {
+      Refuse(call, place,
+             {.status = api::Status::kOverloaded,
+              .message = "the node has no memory for this reply; try again later"});
+    } else {
+      requests.push_back(Send(call, place));
+    }
   }
   return requests;
+}
+
+Conversation::Request Conversation::Send(Call& call, std::size_t place) {
+  ++asked_;
+  Call::Pending& pending = call.pending[place];
+  if (api::Transact* const step = StepIn(call.asked[place])) {
+    pending.has_room = steps_without_room_ == 0;
+    steps_without_room_ -= pending.has_room ? 0 : 1;
+    step->program.resize(pending.reserved.request_bytes);
+    if (pending.has_room) step->program += Encode(std::uint64_t{pending.reserved.room});
+  }
+  return {call.number, place, EncodeFor(client_, call.asked[place])};
 }
 
 void Conversation::OnAnswer(Moment now, std::uint64_t number, std::size_t place, ByteView bytes) {
   --asked_;
   Call& call = calls_.at(number - first_call_);
   call.now = now;
+  room_.Release(call.pending.at(place).reserved, bytes.size());
   api::ClientAnswer& answer = call.answers.at(place);
   bool is_read = false;
-  if (call.answer_bytes + bytes.size() > kAnswersBytesMax) {
-    answer.status = api::Status::kTooLarge;
-    answer.message = "what is asked for has more than 64 MiB: ask for less at once";
+  if (call.answer_bytes + bytes.size() > call.answer_bytes_max) {
+    answer = TooMuchAtOnce(call.answer_bytes_max);
+    call.is_too_large = true;
   } else if (Result<api::ClientAnswer> decoded = api::DecodeAnswer(bytes)) {
     answer = std::move(*decoded);
     is_read = true;
     client_.session.OnAnswer(call.session, answer.session);
+    if (call.pending[place].has_room && !Judge(call, place)) return Queue({number, place});
     call.answer_bytes += bytes.size();
     waiting_bytes_ += bytes.size();
   } else {
-    answer.status = api::Status::kUnavailable;
-    answer.message = "the node's answer is damaged: " + decoded.error().message;
+    answer = {.status = api::Status::kUnavailable,
+              .message = "the node's answer is damaged: " + decoded.error().message};
   }
   NoteOutcome(call, place, is_read);
-  if (--call.awaited == 0) OnAllAnswered(call);
-  GoOn(now);
+  OnAnswered(call);
 }
 
-void Conversation::OnAllAnswered(Call& call) {
-  call.Resume();
-  Advance(call);
+bool Conversation::Judge(Call& call, std::size_t place) {
+  api::ClientAnswer& answer = call.answers[place];
+  if (api::HasEmptyResult(answer)) {
+    steps_without_room_ = kStepsForOlderRelease;
+    return false;
+  }
+  const std::optional<std::size_t> wanted = api::RoomWantedBy(answer);
+  if (wanted.value_or(0) == 0) return true;
+  const bool is_shared = !call.followers.empty() && !call.goes_alone;
+  call.is_too_large |= call.answer_bytes + *wanted > call.answer_bytes_max;
+  if (call.is_too_large || (is_shared && *wanted > kSharedStepRoomMax)) {
+    answer = TooMuchAtOnce(call.answer_bytes_max);
+    return true;
+  }
+  call.pending[place].needed_room = RoomFor(*wanted);
+  return false;
+}
+
+void Conversation::Refuse(Call& call, std::size_t place, api::ClientAnswer refusal) {
+  call.answers[place] = std::move(refusal);
+  OnAnswered(call);
+}
+
+void Conversation::OnAnswered(Call& call) {
+  const Moment now = call.now;
+  if (--call.awaited == 0) {
+    call.asked.clear();
+    word_bytes_ -= std::exchange(call.request_bytes, 0);
+    call.Resume();
+    Advance(call);
+  }
+  GoOn(now);
 }
 
 bool Conversation::IsListening() const {

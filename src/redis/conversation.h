@@ -7,7 +7,8 @@
 //     conversation.TakeReplies()                            those of the first, in their order
 //
 // Commands about different slots run at the same time; those about one slot in their order. No more
-// is read from the client while much is under way, or waits for it to be read.
+// is read from the client while much is under way, or waits for it to be read. A request leaves
+// only with room for its answer (redis/reply_room.h).
 
 #pragma once
 
@@ -42,8 +43,12 @@ class Conversation {
 
   void Receive(Moment now, ByteView bytes);
   void OnAnswer(Moment now, std::uint64_t call, std::size_t place, ByteView answer);
+  // This holds until it is called again.
+  void Allow(const MemoryShare& share) { room_.Allow(share); }
   // No more than so many are at the node at a time.
   std::vector<Request> TakeRequests(std::size_t at_once = kRequestsMax);
+  // Whether a request waits for memory that other connections hold. No event announces the end.
+  bool AwaitsMemory() const { return awaits_memory_; }
   // To be written now. Empty: nothing.
   Bytes TakeReplies();
   // Something was published that the client listens to: it follows what has been asked before.
@@ -51,6 +56,7 @@ class Conversation {
   // The client reads so slowly that messages were left out: it has to be disconnected, for it could
   // not know.
   bool HasMissed() const { return has_missed_; }
+  void Miss() { has_missed_ = true; }
   bool IsListening() const;
   // Whether it listens to something, and may not any more.
   bool ListensUnasked();
@@ -73,16 +79,23 @@ class Conversation {
   // Whether it has never shown a good access token where one is needed.
   bool IsStranger() const { return static_cast<bool>(around_.check) && !client_.grant; }
   const Client& client() const { return client_; }
-  // What it keeps of words and replies.
+  // What it keeps of words and replies, with the room for those that are awaited.
   std::size_t bytes() const {
-    return parser_.bytes() + multi_.bytes() + replies_.size() + waiting_bytes_;
+    return input_bytes() + word_bytes_ + replies_.size() + waiting_bytes_ + room_.reserved_bytes();
   }
+  // This part of it belongs to commands that have not begun.
+  std::size_t input_bytes() const { return parser_.bytes() + multi_.bytes(); }
+  std::size_t large_request_bytes() const { return room_.large_request_bytes(); }
   std::uint64_t commands() const { return commands_; }
 
  private:
-  static constexpr std::size_t kCallsMax = 1024;  // begun and not replied to
-  static constexpr std::size_t kRepliesMax = std::size_t{4} << 20;
+  static constexpr std::size_t kCallsMax = 1024;                    // begun and not replied to
   static constexpr std::size_t kUnheardMax = std::size_t{8} << 20;  // of bytes that wait
+
+  struct Place {
+    std::uint64_t call = 0;
+    std::size_t place = 0;
+  };
 
   void GoOn(Moment now);
   bool ReadCommand(Moment now);
@@ -102,7 +115,12 @@ class Conversation {
   // After the command or its `then` has run: asks what it wants to know, or ends it.
   void Advance(Call& call);
   bool MayAsk(Call& call) const;
-  void OnAllAnswered(Call& call);
+  void Queue(Place request);
+  Request Send(Call& call, std::size_t place);
+  // Returns false if the answer does not count, and the request has to be sent again.
+  bool Judge(Call& call, std::size_t place);
+  void Refuse(Call& call, std::size_t place, api::ClientAnswer refusal);
+  void OnAnswered(Call& call);
   void End(Call& call);
   void Close(Call& call);
 
@@ -117,10 +135,14 @@ class Conversation {
   std::deque<Call> calls_;        // not replied to yet, in order
   std::uint64_t first_call_ = 0;  // the number of calls_.front()
   std::size_t begun_ = 0;         // so many of calls_, from the front
-  std::deque<Request> requests_;
-  std::size_t asked_ = 0;  // requests at the node
+  std::deque<Place> requests_;    // These wait to be sent, in the order of their calls.
+  ReplyRoom room_;
+  bool awaits_memory_ = false;
+  std::size_t steps_without_room_ = 0;  // So many are still sent in a form that release 0.3 reads.
+  std::size_t asked_ = 0;               // requests at the node
   Bytes replies_;
-  std::size_t waiting_bytes_ = 0;  // of replies that wait for earlier ones
+  std::size_t waiting_bytes_ = 0;  // of answers, and of replies that wait for earlier ones
+  std::size_t word_bytes_ = 0;     // of calls that are not done, and of their requests
   bool ends_ = false;
   bool has_missed_ = false;
   std::uint64_t commands_ = 0;

@@ -43,6 +43,9 @@ Bytes RunProgram(ByteView bytes, Moment now, types::OrderedSlot& slot, CpuClock 
     slot.Abort();
     return Encode(result);
   }
+  if (program->room != 0 && program->commands.empty() && program->watched.empty()) {
+    return api::ResultWantingRoom(0);  // An empty result would say that it was not understood.
+  }
   ProgramRun run{slot, now, clock, program->may_publish};
   const Resp resp = program->is_resp3 ? Resp::k3 : Resp::k2;
   std::size_t replied = 0;
@@ -55,6 +58,11 @@ Bytes RunProgram(ByteView bytes, Moment now, types::OrderedSlot& slot, CpuClock 
   slot.Spend(run.script_budget.time());
   for (const Bytes& message : run.held_messages)
     result.replies.push_back(ProgramResult::kMessageMark + message);
+  for (const Bytes& message : run.held_messages) replied += message.size();
+  if (program->room != 0 && replied > program->room && run.refusal.empty()) {
+    slot.Abort();
+    return api::ResultWantingRoom(replied);
+  }
   // It has only read, so it does not wait at global_quorum. An empty step is there to wait.
   if (!run.has_run_write && !program->commands.empty()) slot.Abort();
   if (run.refusal.empty()) return Encode(result);

@@ -21,6 +21,8 @@ constexpr std::string_view kOverflow =
     "ERR too many commands were sent before their replies were read; this one and all after it "
     "were not run. Send shorter pipelines";
 constexpr Duration kStalledAfter = std::chrono::milliseconds(100);
+constexpr Duration kLookForMemory = std::chrono::milliseconds(5);
+constexpr Duration kSubscriberStalledAfter = std::chrono::seconds(1);
 constexpr std::size_t kUnauthenticatedBytesMax = 32 * 1024;
 // An idle connection can do nothing with a revoked token, but it should not keep its place.
 constexpr std::uint64_t kSweepsPerIdleCheck = 30;
@@ -156,10 +158,8 @@ void RedisSession::GoOnSoon() {
 
 void RedisSession::GoOn() {
   if (is_closed_ || is_lingering_) return;
-  if (conversation_.HasMissed()) {
-    ++shared_->refused_total;
-    return Close();
-  }
+  if (conversation_.HasMissed()) return CloseForLimit();
+  ShareMemory();
   ParseBacklog();
   if (!IsStranger()) deadline_ = kNever;
   Ask();
@@ -168,7 +168,9 @@ void RedisSession::GoOn() {
     commands_ = conversation_.commands();
     ShowClient();
   }
-  if (!CountBytes()) return;
+  CountBytes();
+  if (TakesTooMuch()) return CloseForLimit();
+  if (conversation_.AwaitsMemory()) WatchForMemory();
   Write();
   Read();
 }
@@ -196,15 +198,50 @@ void RedisSession::OnAnswer(std::uint64_t call, std::size_t place, ByteView answ
   GoOnSoon();
 }
 
-bool RedisSession::CountBytes() {
-  share_ = {};
+void RedisSession::CountBytes() {
+  share_ = shared_->bytes.Charge(conversation_.bytes() + writing_.size());
+  requests_share_ = shared_->large_requests.Charge(conversation_.large_request_bytes());
+}
+
+// Connections run ahead only while little memory is in use, so those whose clients read late hold
+// one reply each. The last eighth is for commands that arrive, and for subscribers.
+void RedisSession::ShareMemory() {
+  CountBytes();
+  const RedisOptions& options = shared_->options;
+  const auto left = [](std::size_t most, std::size_t used) { return most - std::min(most, used); };
+  const std::size_t used = shared_->bytes.used();
+  MemoryShare share;
+  if (used > options.bytes_max / 16) share.ahead_bytes = RedisShared::kSmall;
+  share.free_bytes = left(options.bytes_max / 8 * 7, used);
+  share.sendable_bytes = left(options.large_requests_bytes_max, shared_->large_requests.used());
+  share.unwritten_bytes = writing_.size();
+  share.command_bytes_max = std::min(share.command_bytes_max, options.bytes_max / 4);
+  conversation_.Allow(share);
+}
+
+void RedisSession::WatchForMemory() {
+  if (std::exchange(watches_memory_, true)) return;
+  const auto timer = std::make_shared<asio::steady_timer>(stream_.get_executor(), kLookForMemory);
+  timer->async_wait([self = shared_from_this(), timer](const Code&) {
+    self->watches_memory_ = false;
+    self->GoOn();
+  });
+}
+
+bool RedisSession::TakesTooMuch() const {
   const std::size_t bytes = conversation_.bytes() + writing_.size();
-  share_ = shared_->bytes.Take(bytes);
-  const bool awaits_login = deadline_ != kNever;
-  if (share_ && (!awaits_login || bytes <= kUnauthenticatedBytesMax)) return true;
+  if (deadline_ != kNever && IsStranger()) return bytes > kUnauthenticatedBytesMax;
+  if (bytes <= RedisShared::kSmall) return false;
+  const std::size_t used = shared_->bytes.used();
+  const std::size_t most = shared_->options.bytes_max;
+  if (!conversation_.IsListening())
+    return used > most && conversation_.input_bytes() > RedisShared::kSmall;
+  return used > most || (used > most / 2 && HasStalledFor(kSubscriberStalledAfter));
+}
+
+void RedisSession::CloseForLimit() {
   ++shared_->refused_total;
   Close();
-  return false;
 }
 
 void RedisSession::Write() {
@@ -224,7 +261,8 @@ void RedisSession::Write() {
                     [self = shared_from_this()](Code error, std::size_t) {
                       if (self->is_closed_) return;
                       if (error) return self->Close();
-                      self->writing_.clear();
+                      Bytes().swap(self->writing_);  // This frees its memory.
+                      self->ShareMemory();
                       self->conversation_.Receive(Now(), {});  // more may be begun now
                       self->GoOn();
                     });
@@ -250,12 +288,15 @@ void RedisSession::Sweep() {
   if (IsStranger() && deadline_ == kNever)
     deadline_ = Now().monotonic + shared_->options.login_timeout;
   const bool is_stuck = HasStalledFor(shared_->options.stall_max) && !conversation_.IsListening();
-  if (Now().monotonic > deadline_ || is_stuck || conversation_.ListensUnasked()) Close();
+  if (Now().monotonic > deadline_ || is_stuck || conversation_.ListensUnasked()) return Close();
+  if (conversation_.IsListening() && TakesTooMuch()) CloseForLimit();
 }
 
 void RedisSession::Hear(const Heard& heard) {
   if (is_closed_ || is_lingering_) return;
-  conversation_.Hear(heard);
+  // A message for many subscribers is copied only as far as there is memory.
+  TakesTooMuch() ? conversation_.Miss() : conversation_.Hear(heard);
+  CountBytes();
   GoOnSoon();
 }
 
@@ -271,6 +312,7 @@ void RedisSession::Close() {
   Code ignored;
   stream_.socket().close(ignored);
   share_ = {};
+  requests_share_ = {};
   backlog_.Clear();
   loop_->client_list.Remove(id());
   loop_->subscriptions.Drop(*this);

@@ -37,7 +37,9 @@ using meridian::redis::Conversation;
 using meridian::redis::Database;
 using meridian::redis::Finding;
 using meridian::redis::Heard;
+using meridian::redis::MemoryShare;
 using meridian::redis::Question;
+using meridian::redis::ReplyRoom;
 using meridian::redis::RespLimits;
 using meridian::redis::Subscriber;
 using meridian::redis::Subscriptions;
@@ -52,6 +54,7 @@ struct RedisOptions {
   std::size_t requests_max = 4096;  // at the machine, of all connections; the others wait
   // Of all words and replies together that wait for something.
   std::size_t bytes_max = std::size_t{256} << 20;
+  std::size_t large_requests_bytes_max = std::size_t{32} << 20;  // at the machine; the others wait
   // These limit the commands that wait until their clients read replies (command_backlog.h).
   std::size_t backlog_bytes_max = std::size_t{128} << 20;
   std::size_t all_backlogs_bytes_max = std::size_t{256} << 20;
@@ -69,19 +72,20 @@ class RedisSession;
 
 // What the sessions of one server share.
 struct RedisShared {
-  // A connection may keep so much uncounted: their number is bounded.
-  static constexpr std::size_t kSmall = 64 * 1024;
+  static constexpr std::size_t kSmall = ReplyRoom::kAlwaysGranted;  // This much is not counted.
 
   RedisShared(RedisOptions given, std::optional<ServerAccess> access, Moment now)
       : options(std::move(given)),
         security(std::move(access)),
         bytes(options.bytes_max, kSmall),
+        large_requests(options.large_requests_bytes_max),
         backlogs(options.all_backlogs_bytes_max),
         places(now.wall) {}
 
   const RedisOptions options;
   const std::optional<ServerAccess> security;  // nothing: in clear, for everybody
   SharedByteBudget bytes;
+  SharedByteBudget large_requests;
   SharedByteBudget backlogs;
   SharedPlaces places;
   SharedScripts scripts;
@@ -163,8 +167,14 @@ class RedisSession final : public Subscriber, public std::enable_shared_from_thi
   void Linger();
   // Lets the other loops see what CLIENT LIST shows of this connection.
   void ShowClient();
-  // False, and the connection is closed, when all together keep too much.
-  bool CountBytes();
+  void CountBytes();
+  // Tells the conversation what the other connections leave it.
+  void ShareMemory();
+  // Goes on in a moment, for others may have given memory back by then.
+  void WatchForMemory();
+  // Whether it has to be closed, because it keeps too much and cannot be made to wait.
+  bool TakesTooMuch() const;
+  void CloseForLimit();
 
   ByteStream stream_;
   const std::shared_ptr<RedisLoop> loop_;
@@ -175,6 +185,7 @@ class RedisSession final : public Subscriber, public std::enable_shared_from_thi
   Bytes writing_;
   Instant written_at_;  // The last write began or made progress then.
   SharedByteBudget::Share share_;
+  SharedByteBudget::Share requests_share_;
   std::uint64_t commands_ = 0;  // that were counted
   std::uint64_t sweeps_ = 0;
   Instant deadline_ = kNever;
@@ -182,6 +193,7 @@ class RedisSession final : public Subscriber, public std::enable_shared_from_thi
   bool has_all_ = false;         // the client sends no more, and may still want to read
   bool has_overflowed_ = false;  // All further input is thrown away.
   bool is_watching_ = false;
+  bool watches_memory_ = false;
   bool is_asking_ = false;
   bool goes_on_ = false;  // soon
   bool is_lingering_ = false;

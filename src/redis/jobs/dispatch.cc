@@ -169,7 +169,7 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
 
   // Returns the part's failure, if it has one.
   std::optional<api::ClientAnswer> Take(const std::vector<std::size_t>& places,
-                                        const api::ClientAnswer& answer) {
+                                        api::ClientAnswer answer) {
     if (api::HasFailed(answer.status)) return answer;
     const std::vector<Bytes> replies = ResultIn(answer).replies;
     if (replies.size() != (is_mget_ ? places.size() : 1)) return DamagedResult();
@@ -190,7 +190,7 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
     std::vector<Bytes> rest = {call.words[0]};
     std::optional<Fallback> fallback;
     for (std::size_t i = 0; i < parts_.size(); ++i) {
-      const std::optional<api::ClientAnswer> failure = Take(parts_[i], call.answers[i]);
+      const std::optional<api::ClientAnswer> failure = Take(parts_[i], std::move(call.answers[i]));
       if (!failure) continue;
       fallback = FallbackAfter(call, *failure);
       if (!fallback) return call.FailWith(*failure);
@@ -217,11 +217,11 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
         });
   }
 
-  void ReplyTo(Call& call) const {
+  void ReplyTo(Call& call) {
     if (TakesValues()) return call.reply.Ok();
     if (!is_mget_) return call.reply.Integer(count_);
     call.reply.Array(values_.size() - 1);
-    for (const Bytes& value : values_) call.reply.Append(value);
+    for (Bytes& value : values_) call.reply.Append(Bytes(std::move(value)));
   }
 
   const bool is_mget_;

@@ -12,8 +12,7 @@ namespace {
 
 class PartsJob : public std::enable_shared_from_this<PartsJob> {
  public:
-  PartsJob(const Call& call, PartsHandler handler)
-      : handler_(std::move(handler)), slot_(call.database.space, call.Dice()) {}
+  PartsJob(const Call& call, PartsHandler handler) : handler_(std::move(handler)), slot_(call) {}
 
   // Single rows come before whole keys, because they may show that those are not needed.
   void Run(Call& call) {
@@ -29,7 +28,6 @@ class PartsJob : public std::enable_shared_from_this<PartsJob> {
   }
 
  private:
-  static constexpr std::size_t kKeyBytesMax = std::size_t{64} << 20;
   // Beyond this, the handler may end the command after each further key.
   static constexpr std::size_t kBytesReadAhead = std::size_t{256} << 20;
   static constexpr std::size_t kBytesOfAnEntry = 80;
@@ -69,8 +67,10 @@ class PartsJob : public std::enable_shared_from_this<PartsJob> {
       whole.bytes += entry.name.size() + (entry.values.empty() ? 0 : entry.values[0].size());
       whole.entries.push_back(std::move(entry));
     }
-    if (whole.bytes > kKeyBytesMax)
-      return call.Fail("ERR the key exceeds 64 MiB; read it in parts, with SSCAN, HSCAN or ZSCAN");
+    if (whole.bytes > call.answer_bytes_max) {
+      return call.Fail("ERR the key exceeds " + std::to_string(call.answer_bytes_max >> 20) +
+                       " MiB; read it in parts, with SSCAN, HSCAN or ZSCAN");
+    }
     whole.next.after = std::move(page.next);
     if (!whole.next.after.empty()) return AskPage(call, place);
     whole.is_complete = true;
@@ -110,7 +110,7 @@ void RunInParts(Call& call, PartsHandler handler) {
 }
 
 void RefuseInParts(Call& call, ByteView error) {
-  QuorumSlot unread(call.database.space, call.Dice());
+  QuorumSlot unread(call);
   unread.BeginRun(EpochMilliseconds(call.now.wall));
   call.command->run.handle(call.words, unread, call.reply);
   if (unread.HasOpenedAny()) call.Fail(error);

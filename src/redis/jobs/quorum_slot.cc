@@ -216,6 +216,12 @@ types::OpenKey& QuorumSlot::Open(ByteView name) {
 }
 
 // A set that was empty may not be combined yet, because its key's type has to be known first.
+bool QuorumSlot::MayReturn(std::size_t bytes) {
+  if (bytes <= returned_bytes_max_) return true;
+  run_.failure = TooMuchAtOnce(returned_bytes_max_);
+  return false;
+}
+
 types::CombinedSets& QuorumSlot::ResumeCombining() {
   for (WholeRead* const whole : std::exchange(used_before_, {})) {
     if (whole->count != 0) *whole = {};

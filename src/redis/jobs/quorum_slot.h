@@ -13,6 +13,7 @@
 #include <map>
 #include <utility>
 
+#include "redis/call.h"
 #include "redis/jobs/quorum_reads.h"
 #include "redis/jobs/quorum_writes.h"
 #include "types/slot.h"
@@ -86,7 +87,10 @@ class QuorumKey final : public types::OpenKey {
 
 class QuorumSlot final : public types::Slot {
  public:
-  QuorumSlot(std::string space, Random dice) : space_(std::move(space)), dice_(dice) {}
+  explicit QuorumSlot(const Call& call)
+      : space_(call.database.space),
+        dice_(call.Dice()),
+        returned_bytes_max_(call.answer_bytes_max) {}
   QuorumSlot(const QuorumSlot&) = delete;
   QuorumSlot& operator=(const QuorumSlot&) = delete;
 
@@ -99,12 +103,13 @@ class QuorumSlot final : public types::Slot {
   Random Dice() override { return dice_.Fork(); }
   bool IsSpoiled() const override { return run_.IsSpoiled(); }
   bool Afford(std::size_t) override { return true; }
-  bool MayReturn(std::size_t) override { return true; }
+  bool MayReturn(std::size_t bytes) override;
   types::CombinedSets& ResumeCombining() override;
 
  private:
   const std::string space_;
   Random dice_;
+  const std::size_t returned_bytes_max_;
   QuorumRun run_;
   std::map<Bytes, QuorumKey, std::less<>> keys_;
   std::vector<WholeRead*> used_before_;  // The run before this one has used these.

@@ -37,7 +37,10 @@ RedisConnection::RedisConnection(SimCluster& cluster, ProcessId node,
       start_(cluster.at(node).starts()),
       options_(std::move(options)),
       around_(MakeSurroundings()),
-      conversation_(around_, {}, {}) {}
+      conversation_(around_, {}, {}) {
+  // There, a step is sent twice whenever its reply is larger than those before it.
+  if (node.number == 1) conversation_.Allow({.least_room = 0});
+}
 
 redis::Surroundings RedisConnection::MakeSurroundings() const {
   redis::Surroundings around;
