@@ -15,8 +15,8 @@
 #include "io/loop/committer.h"
 #include "io/loop/prefetcher.h"
 #include "io/process/files.h"
-#include "io/process/heap_trimmer.h"
 #include "io/process/machine_size.h"
+#include "io/process/memory_governor.h"
 #include "io/process/this_process.h"
 #include "io/rocksdb/lasting_storage.h"
 #include "io/rocksdb/memory_plan.h"
@@ -84,7 +84,10 @@ void Tune(const Arguments& arguments, node::RingNodeOptions& options) {
   options.line_beat = options.stable_cut.interval / 2;
   options.interpreter = redis::ProgramInterpreter(SignsOfLife::ScriptClock);
   options.hints.bytes_max = arguments.hints_mb << 20;
-  options.row_cache_bytes = io::PlanMemory(arguments.memory_bytes).row_cache_bytes;
+  const io::MemoryPlan plan = io::PlanMemory(arguments.memory_bytes);
+  options.row_cache_bytes = plan.row_cache_bytes;
+  options.coordinator.bytes_max = options.batch_answers_bytes_max = 2 * plan.queue_bytes;
+  options.parked_messages_bytes_max = plan.queue_bytes / 2;
   options.key_index.buckets_max = arguments.memory_bytes / 4096;  // At most 1/64 of the budget.
   options.summaries.score_bytes_max = arguments.memory_bytes / 16;
   options.noted_dots_max = arguments.memory_bytes / kBudgetBytesPerNote;
@@ -161,9 +164,12 @@ void AddConnectionOptions(CLI::App& app, ConnectionOptions& options) {
 }
 
 auto OpenClientPort(Process& process, const topology::Topology& topology,
-                    const topology::Node& node, const Security& security) {
+                    const topology::Node& node, const Security& security,
+                    const ConnectionOptions& connections) {
   io::ClientPort::Options port{topology.system, topology.epoch,
                                ZmqEndpoint(process.ListenAt(topology, node.client))};
+  port.unsent_max = 2 * connections.queue_bytes;
+  port.client_unsent_max = std::min(port.client_unsent_max, connections.queue_bytes);
   port.keys = process.client_keys();
   port.check = process.token_check();
   port.refused = [&process](const std::string& who, const std::string& why) {
@@ -199,7 +205,9 @@ int RunNode(const topology::Topology& topology, const topology::Region& region,
   io::LastingStorage disk(own.storage(), arguments.data,
                           {.low_bytes = reserve, .none_bytes = reserve / 4});
   const io::TableVerifier verifier(own.storage(), {}, StopOnDiskError);
-  const io::HeapTrimmer trimmer(arguments.memory_bytes);
+  const io::MemoryGovernor governor(
+      {arguments.memory_bytes, io::PlanMemory(arguments.memory_bytes).block_cache_bytes},
+      [&own](std::uint64_t bytes) { own.storage().ResizeCache(bytes); });
   const ProcessId self = NodeProcess(region.id, node.id);
   io::ConsoleLog log(node.name);
   node::RingNodeOptions options;
@@ -234,7 +242,7 @@ int RunNode(const topology::Topology& topology, const topology::Region& region,
   if (!process.OpenRing(machine.ring(), node.ring)) return kCannotStart;
   SignsOfLife signs(machine.ring(), std::bind_front(&Process::SendInRingAtOnce, &process));
   process.driver().AfterTurn([&] { signs.OnTurnEnded(); });
-  auto clients = OpenClientPort(process, topology, node, security);
+  auto clients = OpenClientPort(process, topology, node, security, arguments.connections);
   if (!clients) return Refuse("client address", clients.error().message);
   process.OnClientKeys([&] { return (*clients)->Rebind(*process.client_keys()); });
   process.driver().AfterTurn([&] { (*clients)->Flush(); });
@@ -354,5 +362,6 @@ int main(int argc, char** argv) {
   } catch (const CLI::ParseError& error) {
     return app.exit(error) == 0 ? 0 : meridian::apps::kCannotStart;
   }
+  arguments.connections.queue_bytes = meridian::io::PlanMemory(arguments.memory_bytes).queue_bytes;
   return meridian::apps::Main(arguments);
 }

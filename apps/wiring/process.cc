@@ -32,6 +32,8 @@ constexpr std::size_t kPartForUnauthenticated = 16;
 constexpr std::size_t kFewConnections = 1024;
 // Each peer of the region takes a socket, and two more for its monitor.
 constexpr int kZmqSocketsMax = 8192;
+constexpr std::size_t kPeerQueueBytesLeast = std::size_t{8} << 20;  // A row with siblings fits.
+constexpr std::size_t kBodiesBytesLeast = std::size_t{24} << 20;    // A batch's results fit.
 
 constexpr auto kLookAtKeys = std::chrono::seconds(2);
 constexpr auto kWarnBefore = std::chrono::days(30);
@@ -121,7 +123,8 @@ Process::Process(std::string name, Machine& machine, io::Driver::Options options
       security_(security),
       log_(std::move(name)),
       connections_max_(connections.connections_max),
-      connection_loops_(loop_, connections.threads),
+      queue_bytes_(connections.queue_bytes),
+      connection_loops_(loop_, connections.threads, queue_bytes_),
       zmq_(static_cast<int>(std::max(connections.threads, 1U)), kZmqSocketsMax),
       signals_(loop_, SIGINT, SIGTERM),
       key_timer_(loop_) {
@@ -130,6 +133,8 @@ Process::Process(std::string name, Machine& machine, io::Driver::Options options
     status_ = 1;
     loop_.stop();
   };
+  options.requests_bytes_max = options.inbox_bytes_max = queue_bytes_;
+  options.held_bytes_max = 4 * queue_bytes_;
   driver_ = std::make_unique<io::Driver>(loop_, machine, std::move(options));
 }
 
@@ -163,6 +168,9 @@ bool Process::OpenRing(const topology::Ring& ring, const topology::Address& bind
   if (security_.credentials && !UseRingKeys(ring)) return false;
   io::ZmqRing::Options options{ring.self(), ZmqEndpoint(ListenAt(ring.topology(), bind)),
                                RingPeers(ring)};
+  options.queue_bytes_max = std::max(queue_bytes_ / 4, kPeerQueueBytesLeast);
+  // A frame has about a MiB, unless it holds a larger row.
+  options.frames_received_max = static_cast<int>(queue_bytes_ >> 20);
   options.keys = ring_keys_;
   options.unauthenticated = unauthenticated_limits();
   options.refused = [this](const std::string& who, const std::string& why) {
@@ -369,6 +377,10 @@ bool Process::OpenRedis(const topology::Topology& topology, const topology::Addr
   options.exposure = security_.exposure;
   options.value_bytes_max = topology.limits.value_bytes;
   options.connections_max = ConnectionsMax("the Redis protocol");
+  options.bytes_max = std::min(options.bytes_max, 9 * queue_bytes_);
+  options.large_requests_bytes_max = queue_bytes_ / 4;
+  options.backlog_bytes_max = 2 * queue_bytes_;
+  options.all_backlogs_bytes_max = 4 * queue_bytes_;
   const io::Serve serve = [this](Bytes request, std::function<void(Bytes)> answered) {
     driver_->Submit(std::move(request), std::move(answered));
   };
@@ -395,6 +407,7 @@ bool Process::OpenHttp(const topology::Topology& topology, const topology::Addre
   options.port = own.port;
   options.exposure = security_.exposure;
   options.value_bytes_max = topology.limits.value_bytes;
+  options.bodies_bytes_max = std::max(queue_bytes_, kBodiesBytesLeast);
   options.file_bytes_max = topology::kTopologyBytesMax;
   options.connections_max = ConnectionsMax("HTTP");
   const io::Serve serve = [this](Bytes request, std::function<void(Bytes)> answered) {

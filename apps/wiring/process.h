@@ -64,6 +64,7 @@ void AddProtocolOption(CLI::App& app, unsigned& speaks);
 struct ConnectionOptions {
   unsigned threads = 0;                // With none, the deciding thread serves the connections too.
   std::size_t connections_max = 1024;  // HTTP may have so many, and Redis as many.
+  std::size_t queue_bytes = std::size_t{64} << 20;  // See io::MemoryPlan.
 };
 
 // The parts of a running process around its machine, in the order they must go.
@@ -148,6 +149,7 @@ class Process {
   boost::asio::io_context loop_{1};
   io::HistorySampler sampler_{loop_, history_};
   const std::size_t connections_max_;
+  const std::size_t queue_bytes_;
   io::Published<ServedView> served_view_;
   io::Published<std::string> why_loading_;
   io::ConnectionLoops connection_loops_;

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "io/process/memory_governor.h"
 #include "io/rocksdb/memory_plan.h"
 #include "io/scratch_directory.h"
 
@@ -31,6 +32,8 @@ TEST_F(MachineSizeTest, TheLeastLimitOfACgroupAndThoseAboveItCounts) {
   EXPECT_EQ(AvailableMemoryBytes(root_.path()), 300'000'000U);
   Write("/sys/fs/cgroup/system.slice/meridiand@a:1.service/memory.max", "200000000\n");
   EXPECT_EQ(AvailableMemoryBytes(root_.path()), 200'000'000U);
+  Write("/sys/fs/cgroup/system.slice/memory.high", "150000000\n");
+  EXPECT_EQ(AvailableMemoryBytes(root_.path()), 150'000'000U);
 }
 
 // In a container, the group of the process is mounted as the root.
@@ -54,6 +57,16 @@ TEST(MemoryBudgetTest, EveryPlanLeavesAReserveAndHasABlockCache) {
     EXPECT_GT(plan.block_cache_bytes, budget / 5);
     EXPECT_LT(plan.block_cache_bytes, budget);
   }
+}
+
+TEST(MemoryBudgetTest, TheCacheYieldsTheExcessAtOnceAndComesBackSlowly) {
+  constexpr std::uint64_t kMiB = 1 << 20;
+  const CacheShare share{.budget_bytes = 256 * kMiB, .planned_bytes = 100 * kMiB};
+  EXPECT_EQ(share.After(100 * kMiB, 200 * kMiB), 100 * kMiB);
+  EXPECT_EQ(share.After(100 * kMiB, 286 * kMiB), 70 * kMiB);
+  EXPECT_EQ(share.After(70 * kMiB, 900 * kMiB), 16 * kMiB);
+  EXPECT_EQ(share.After(16 * kMiB, 256 * kMiB), 16 * kMiB);
+  EXPECT_EQ(share.After(16 * kMiB, 192 * kMiB), 20 * kMiB);
 }
 
 }  // namespace

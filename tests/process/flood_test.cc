@@ -20,8 +20,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::uint64_t kNodeBytesMax = std::uint64_t{768} << 20;
-constexpr std::uint64_t kNodeBytesAfterwardsMax = std::uint64_t{320} << 20;
+constexpr std::uint64_t kNodeBytesMax = std::uint64_t{320} << 20;
+constexpr std::uint64_t kNodeBytesAfterwardsMax = std::uint64_t{272} << 20;
 constexpr std::uint64_t kGatewayBytesMax = std::uint64_t{512} << 20;
 
 // Many clients that never wait for each other.

@@ -33,7 +33,8 @@ std::uint64_t AvailableMemoryBytes(const std::string& root) {
                                               std::getline(groups, controllers, ':') &&
                                               std::getline(groups, path);) {
     if (controllers.empty()) {
-      bytes = std::min(bytes, LeastLimitAbove(mount, path, "memory.max"));
+      bytes = std::min({bytes, LeastLimitAbove(mount, path, "memory.max"),
+                        LeastLimitAbove(mount, path, "memory.high")});
     } else if (controllers == "memory") {
       bytes = std::min(bytes, LeastLimitAbove(mount + "/memory", path, "memory.limit_in_bytes"));
     }

@@ -12,6 +12,9 @@ namespace {
 constexpr std::size_t kDataBufferBytesMax = std::size_t{32} << 20;
 constexpr std::size_t kRowCacheBytesMax = std::size_t{80} << 20;
 constexpr std::size_t kFixedReserveBytes = std::size_t{48} << 20;
+// The largest request must fit, with some others beside it.
+constexpr std::size_t kQueueBytesLeast = std::size_t{12} << 20;
+constexpr std::size_t kQueueBytesMax = std::size_t{64} << 20;
 
 }  // namespace
 
@@ -23,6 +26,7 @@ MemoryPlan PlanMemory(std::uint64_t budget_bytes) {
   plan.row_cache_bytes = std::min(kRowCacheBytesMax, budget_bytes / 16);
   const std::size_t reserve = kFixedReserveBytes + budget_bytes / 8;
   plan.block_cache_bytes = budget_bytes - reserve - plan.MemtableBytesMax() - plan.row_cache_bytes;
+  plan.queue_bytes = std::clamp(budget_bytes / 16, kQueueBytesLeast, kQueueBytesMax);
   return plan;
 }
 

@@ -1,9 +1,9 @@
-// Divides a node's memory budget among its caches and write buffers.
+// Divides a node's memory budget among its caches, write buffers and queues.
 //
 //     1 GiB   memtables 228 MiB at most, decoded rows 64, reserve 176, block cache 556
 //
 // The reserve is for the program itself, Merkle trees, requests in flight and the allocator's
-// waste.
+// waste. What outgrows it is taken from the block cache (io/process/memory_governor.h).
 
 #pragma once
 
@@ -22,6 +22,8 @@ struct MemoryPlan {
   std::size_t small_buffer_bytes = 0;
   std::size_t row_cache_bytes = 0;
   std::size_t block_cache_bytes = 0;
+  // Every queue of requests, messages or answers is limited to a small multiple of this.
+  std::size_t queue_bytes = 0;
 };
 
 // Requires a budget of at least kMemoryBudgetMin (io/process/machine_size.h).

@@ -136,6 +136,12 @@ rocksdb::ReadOptions CheckedReadOptions() {
   return options;
 }
 
+void RocksdbStorage::ResizeCache(std::size_t bytes) const {
+  db_->GetOptions()
+      .table_factory->GetOptions<rocksdb::Cache>(rocksdb::TableFactory::kBlockCacheOpts())
+      ->SetCapacity(bytes);
+}
+
 std::vector<rocksdb::ColumnFamilyDescriptor> ColumnFamilies(
     const RocksdbStorage::Options& options) {
   // Shards keep readers out of each other's way. They are large, because a block that exceeds one,

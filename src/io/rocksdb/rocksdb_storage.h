@@ -92,6 +92,9 @@ class RocksdbStorage final : public Storage {
   // The table files that are in use. Any thread may ask.
   std::vector<Table> Tables() const;
 
+  // Evicts what no longer fits. Any thread may call this.
+  void ResizeCache(std::size_t bytes) const;
+
   // Adds the state of caches, memtables and compactions. Call this on the machine's thread.
   void Describe(api::Report& report) const;
 

@@ -13,7 +13,6 @@ constexpr int kGoodbyeMs = 300;
 
 // More than this waits for the machine's next turn, so that a flood cannot fill memory.
 constexpr int kRingFramesAWake = 256;
-constexpr std::size_t kRingBytesAWake = std::size_t{32} << 20;
 // Frames are cut about here, so that a long queue does not stall a peer's small messages.
 constexpr std::size_t kRingFrameGoal = std::size_t{1} << 20;
 
@@ -37,7 +36,7 @@ Result<std::unique_ptr<ZmqRing>> ZmqRing::Open(asio::io_context& loop, zmq::cont
   auto router = ZmqSocket::Open(loop, context,
                                 {.kind = ZmqSocket::Kind::kRouter,
                                  .send_mark = 1,
-                                 .receive_mark = 256,
+                                 .receive_mark = ring->options_.frames_received_max,
                                  .curve = CurveOfRing(ring->options_)});
   if (!router) return router.failure();
   ring->router_ = std::move(*router);
@@ -133,9 +132,10 @@ void ZmqRing::Dial(Peer& peer, const std::string& endpoint) {
   peer.blocked = false;  // what fails here is tried again with the next message
   const RingKeys* const keys = options_.keys.get();
   if (keys != nullptr && keys->KeysOf(peer.process).empty()) return DropQueue(peer);
+  ZmqSocket::Options options{.linger_ms = kGoodbyeMs, .probe = keys != nullptr};
+  options.unsent_max = 2 * options_.queue_bytes_max;
   auto dial = ZmqDial::Start(
-      loop_, context_, endpoint, {.linger_ms = kGoodbyeMs, .probe = keys != nullptr},
-      keys != nullptr ? keys->own() : CurveKeys(),
+      loop_, context_, endpoint, options, keys != nullptr ? keys->own() : CurveKeys(),
       keys != nullptr ? keys->KeysOf(peer.process) : std::vector<std::string>(),
       [this, &peer](std::unique_ptr<ZmqSocket> dealer) { OnDialled(peer, std::move(dealer)); });
   if (!dial) return DropQueue(peer);
@@ -215,7 +215,8 @@ void ZmqRing::DropQueue(Peer& peer) {
 void ZmqRing::Drain() {
   std::size_t bytes = 0;
   zmq::message_t part;
-  for (int frames = 0; frames < kRingFramesAWake && bytes < kRingBytesAWake; ++frames) {
+  for (int frames = 0; frames < kRingFramesAWake && bytes < 2 * options_.queue_bytes_max;
+       ++frames) {
     if (!router_->Receive(part)) return router_->Wait();
     if (!part.more()) {  // an address without a frame
       ++counters_.frames_corrupt;

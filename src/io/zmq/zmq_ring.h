@@ -57,6 +57,7 @@ class ZmqRing final : public Transport {
     Exposure exposure = {};
     Protocol speaks = kNewestProtocol;
     UnauthenticatedLimits unauthenticated = {};
+    int frames_received_max = 256;  // This many wait for the machine's thread, of each peer.
     ConnectionGuard::Refused refused = [](const std::string&, const std::string&) {};
   };
   struct Counters {

@@ -1,0 +1,81 @@
+#include "io/process/memory_governor.h"
+
+#include <malloc.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "io/process/processes.h"
+
+namespace meridian::io {
+namespace {
+
+constexpr std::chrono::nanoseconds kBetweenLooks = std::chrono::milliseconds(100);
+constexpr std::chrono::nanoseconds kBetweenLooksMax = std::chrono::seconds(10);
+// A trim locks one arena after the other, so it gets only a small share of the time.
+constexpr int kRestPerTrimTime = 20;
+// A trim leaves the free end of a thread's arena alone, which glibc would let grow to 64 MiB.
+// Setting that limit also fixes the size from which blocks are mapped singly, so both are set.
+constexpr int kArenaEndBytesMax = 8 << 20;
+constexpr int kMappedFromBytes = 4 << 20;
+// The cache always keeps this much, or an eighth of its plan, for indexes and filters.
+constexpr std::uint64_t kCacheBytesLeast = std::uint64_t{16} << 20;
+
+std::uint64_t OwnResidentBytes() {
+  return ResidentBytesOf(::getpid()).value_or(0);
+}
+
+std::chrono::nanoseconds CpuTimeOfThread() {
+  timespec time{};
+  ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
+  return std::chrono::seconds(time.tv_sec) + std::chrono::nanoseconds(time.tv_nsec);
+}
+
+}  // namespace
+
+std::uint64_t CacheShare::After(std::uint64_t capacity, std::uint64_t resident_bytes) const {
+  if (resident_bytes <= budget_bytes) {
+    return std::min(planned_bytes, capacity + (budget_bytes - resident_bytes) / 16);
+  }
+  const std::uint64_t least =
+      std::min(planned_bytes, std::max(kCacheBytesLeast, planned_bytes / 8));
+  return std::max(least, capacity - std::min(capacity, resident_bytes - budget_bytes));
+}
+
+MemoryGovernor::MemoryGovernor(CacheShare share, ResizeCache resize)
+    : share_(share), resize_(std::move(resize)), thread_([this] { Run(); }) {
+  ::mallopt(M_TRIM_THRESHOLD, kArenaEndBytesMax);
+  ::mallopt(M_MMAP_THRESHOLD, kMappedFromBytes);
+}
+
+MemoryGovernor::~MemoryGovernor() {
+  {
+    const std::scoped_lock lock(mutex_);
+    is_stopping_ = true;
+  }
+  woken_.notify_one();
+  thread_.join();
+}
+
+void MemoryGovernor::Run() {
+  std::unique_lock lock(mutex_);
+  for (auto rest = kBetweenLooks; !woken_.wait_for(lock, rest, [this] { return is_stopping_; });) {
+    const std::chrono::nanoseconds began = CpuTimeOfThread();
+    Look();
+    const std::chrono::nanoseconds took = CpuTimeOfThread() - began;
+    rest = std::clamp(kRestPerTrimTime * took, kBetweenLooks, kBetweenLooksMax);
+  }
+}
+
+// The cache pays only for what a trim does not give back.
+void MemoryGovernor::Look() {
+  if (OwnResidentBytes() > share_.budget_bytes) ::malloc_trim(0);
+  const std::uint64_t next = share_.After(capacity_, OwnResidentBytes());
+  const std::uint64_t before = std::exchange(capacity_, next);
+  if (next != before) resize_(next);
+  if (next < before) ::malloc_trim(0);
+}
+
+}  // namespace meridian::io

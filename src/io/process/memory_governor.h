@@ -1,0 +1,50 @@
+// Holds the process to its memory budget: while it is larger, the block cache gives way and freed
+// memory goes back to the system. So buffers, summaries and connections all come out of one budget,
+// and the cache has what they leave.
+//
+// glibc keeps what is freed in the arena of the thread that allocated it. Cached blocks come from
+// dozens of threads, so without a trim each arena would stay as large as it has ever been.
+
+#pragma once
+
+#include <condition_variable>
+#include <cstdint>
+#include <functional>
+#include <mutex>
+#include <thread>
+
+namespace meridian::io {
+
+struct CacheShare {
+  std::uint64_t budget_bytes = 0;
+  std::uint64_t planned_bytes = 0;  // The cache never has more.
+
+  // Returns the capacity that follows `capacity` in a process of this size. It falls by the whole
+  // excess at once, and rises slowly.
+  std::uint64_t After(std::uint64_t capacity, std::uint64_t resident_bytes) const;
+};
+
+class MemoryGovernor {
+ public:
+  using ResizeCache = std::function<void(std::uint64_t capacity)>;
+
+  // Looks ten times a second, and calls `resize`, on a thread of its own.
+  MemoryGovernor(CacheShare share, ResizeCache resize);
+  ~MemoryGovernor();
+  MemoryGovernor(const MemoryGovernor&) = delete;
+  MemoryGovernor& operator=(const MemoryGovernor&) = delete;
+
+ private:
+  void Run();
+  void Look();
+
+  const CacheShare share_;
+  const ResizeCache resize_;
+  std::uint64_t capacity_ = share_.planned_bytes;
+  std::mutex mutex_;
+  std::condition_variable woken_;
+  bool is_stopping_ = false;  // This is guarded by the mutex.
+  std::thread thread_;
+};
+
+}  // namespace meridian::io
