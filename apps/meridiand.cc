@@ -57,6 +57,8 @@ struct Arguments {
 
 // A note of an overwritten dot has 16 bytes and passes through five lists, all within the reserve.
 constexpr std::uint64_t kBudgetBytesPerNote = 2048;
+// A summary with a small score index has a few KiB, and twice as many are kept while in use.
+constexpr std::uint64_t kBudgetBytesPerSummary = 32 * 1024;
 
 int Refuse(const std::string& what, const std::string& why) {
   std::fprintf(stderr, "meridiand: %s: %s\n", Printable(what).c_str(), Printable(why).c_str());
@@ -89,6 +91,8 @@ void Tune(const Arguments& arguments, node::RingNodeOptions& options) {
   options.coordinator.bytes_max = options.batch_answers_bytes_max = 2 * plan.queue_bytes;
   options.parked_messages_bytes_max = plan.queue_bytes / 2;
   options.key_index.buckets_max = arguments.memory_bytes / 4096;  // At most 1/64 of the budget.
+  options.summaries.cached_max =
+      std::min(options.summaries.cached_max, arguments.memory_bytes / kBudgetBytesPerSummary);
   options.summaries.score_bytes_max = arguments.memory_bytes / 16;
   options.noted_dots_max = arguments.memory_bytes / kBudgetBytesPerNote;
 }

@@ -42,7 +42,7 @@ class BudgetTest(SandboxTest):
         keys = [f"page{i % PAGES}" for i in range(1000)]
         with self.assertRaisesRegex(OSError, "ask for less at once"):
             self.client("MGET", *keys)
-        self.assertTrue(self.client("MGET", *keys[:PAGES]) == [self.page] * PAGES)
+        self.assertTrue(self.client("MGET", *keys[:PAGES]).items == (self.page,) * PAGES)
         batch = json.dumps({"operations": [{"op": "get", "key": key} for key in keys]})
         with contextlib.closing(http.client.HTTPConnection("127.0.0.1", 7101)) as link:
             link.request("POST", "/ns/cache/batch?Timeout-Ms=60000", batch)
@@ -65,7 +65,9 @@ class BudgetTest(SandboxTest):
 
     def test_pipelines_of_large_writes_are_made_to_wait(self):
         def write(keys):
-            return self.connect(7131).many([("SET", key, self.page) for key in keys])
+            client = self.connect(7131)
+            client.link.settimeout(300)
+            return client.many([("SET", key, self.page) for key in keys])
 
         self.assertEqual(len(write(["same"] * 100 + [f"key{i}" for i in range(300)])), 400)
         with ThreadPoolExecutor(30) as pool:
