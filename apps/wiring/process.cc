@@ -51,6 +51,18 @@ std::map<ProcessId, std::string> NamesInRing(const topology::Ring& ring) {
   return names;
 }
 
+// While the number of replicas changes, a partition may still have the former one.
+unsigned WriteQuorumOf(const topology::Ring& ring, const topology::Namespace& space) {
+  std::optional<std::uint32_t> fewest;
+  for (const topology::Topology* const topology : {&ring.topology(), ring.former_topology()}) {
+    const auto* const placement = topology ? topology->FindPlacement(space.placement) : nullptr;
+    if (placement == nullptr || !placement->replicas.contains(ring.self().region)) continue;
+    const std::uint32_t replicas = placement->replicas.at(ring.self().region);
+    fewest = std::min(fewest.value_or(replicas), replicas);
+  }
+  return fewest.value_or(1) / 2 + 1;
+}
+
 // By number. One that no namespace serves has no name.
 std::vector<redis::Database> DatabasesIn(const topology::Ring& ring) {
   std::vector<redis::Database> databases;
@@ -62,7 +74,8 @@ std::vector<redis::Database> DatabasesIn(const topology::Ring& ring) {
                         space->linearizable,
                         space->allow_flush,
                         space->write_level == topology::WriteLevel::kGlobalQuorum,
-                        ring.topology().partition_bits};
+                        ring.topology().partition_bits,
+                        WriteQuorumOf(ring, *space)};
   }
   return databases;
 }

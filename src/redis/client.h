@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -27,6 +28,7 @@ struct Database {
   bool allows_flush = false;
   bool is_global = false;  // Its writes are at global_quorum.
   unsigned partition_bits = 0;
+  unsigned write_quorum = 1;  // So many nodes of the region hold each acknowledged write.
 };
 
 // Why a command is run as separate quorum requests instead of in its partition's order.
@@ -36,6 +38,10 @@ enum class Fallback : std::uint8_t { kNoMajority, kTooLarge };
 enum class Hearing : std::uint8_t { kOn, kSkipsNext, kOff };
 
 struct Client {
+  void NoteWriteTo(const Database& written) {
+    fewest_copies = std::min(fewest_copies.value_or(written.write_quorum), written.write_quorum);
+  }
+
   std::uint64_t id = 0;
   std::string address;  // "127.0.0.1:50312"
   Instant since;
@@ -49,7 +55,8 @@ struct Client {
   std::optional<api::Grant> grant;  // what the token grants
   Bytes last_command;
   UserSession session;
-  Subscriber* subscriber = nullptr;  // who is told what is published; null: nobody can be
+  std::optional<unsigned> fewest_copies;  // This is the lowest quorum of any of its writes.
+  Subscriber* subscriber = nullptr;       // who is told what is published; null: nobody can be
 };
 
 // Whether its access token is not for all of the system.

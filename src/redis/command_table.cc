@@ -17,18 +17,15 @@ constexpr NotOffered kNotOffered[] = {
     {"xack xadd xautoclaim xclaim xdel xgroup xinfo xlen xpending xrange xread xreadgroup "
      "xrevrange xsetid xtrim",
      "there are no streams: regions have no order of entries in common"},
-    {"bitcount bitfield bitfield_ro bitop bitpos getbit lcs pfadd pfcount pfmerge setbit",
-     "single bits of a value cannot be changed or counted here"},
-    {"geoadd geodist geohash geopos georadius georadius_ro georadiusbymember "
-     "georadiusbymember_ro geosearch geosearchstore",
-     "there are no geospatial indexes"},
+    {"pfadd pfcount pfmerge", "there are no HyperLogLogs"},
+    {"sort", "it can store a list, and there are no lists; use SORT_RO"},
     {"swapdb", "a database is a namespace, and keeps its keys"},
-    {"dump migrate move object restore sort sort_ro", "values are kept in another form here"},
-    {"acl debug failover latency memory module monitor psync replicaof replconf role save shutdown "
+    {"dump migrate move restore", "values are kept in another form here"},
+    {"acl debug failover latency module monitor psync replicaof replconf role save shutdown "
      "slaveof slowlog bgrewriteaof bgsave lastsave sync",
      "a node is looked after over HTTP and with the command meridian"},
     {"asking", "every node answers for every key"},
-    {"wait waitaof", "a write is answered when a quorum of the region has it"},
+    {"waitaof", "a write is answered when a quorum of the region has it"},
 };
 
 bool HasName(ByteView names, ByteView name) {
@@ -43,13 +40,24 @@ bool HasName(ByteView names, ByteView name) {
 std::vector<RedisCommand> TableOfCommands() {
   std::vector<RedisCommand> all;
   for (const auto group :
-       {ClusterCommands(), ConnectionCommands(), ServerCommands(), KeyCommands(), ExpiryCommands(),
-        StringCommands(), HashCommands(), SetCommands(), SetAlgebraCommands(), SortedSetCommands(),
-        SortedAlgebraCommands(), FlushCommands(), SamplingCommands(), EditingCommands(),
-        CopyingCommands(), MultiCommands(), ScriptCommands(), PubSubCommands()}) {
+       {ClusterCommands(),     ConnectionCommands(), ServerCommands(),        KeyCommands(),
+        ExpiryCommands(),      StringCommands(),     HashCommands(),          SetCommands(),
+        SetAlgebraCommands(),  SortedSetCommands(),  SortedAlgebraCommands(), FlushCommands(),
+        SamplingCommands(),    EditingCommands(),    CopyingCommands(),       MultiCommands(),
+        ScriptCommands(),      PubSubCommands(),     BitmapCommands(),        GeoCommands(),
+        SubsequenceCommands(), SortCommands(),       ObjectCommands(),        WaitCommands()}) {
     all.insert(all.end(), group.begin(), group.end());
   }
   return all;
+}
+
+// The options follow the words that the arity requires. Of several destinations the last counts.
+std::optional<ByteView> DestinationAmong(Words options) {
+  std::optional<ByteView> destination;
+  for (std::size_t i = 0; i + 1 < options.size(); ++i) {
+    if (IsWord(options[i], "store") || IsWord(options[i], "storedist")) destination = options[++i];
+  }
+  return destination;
 }
 
 constexpr std::size_t kWordShown = 128;
@@ -105,6 +113,10 @@ std::vector<ByteView> KeysOf(const RedisCommand& command, Words words) {
   }
   for (int i = command.first_key; i <= last && i < size; i += command.key_step) {
     keys.emplace_back(words[static_cast<std::size_t>(i)]);
+  }
+  if (command.Has(kStoresByOption) && size > -command.arity) {
+    if (const auto key = DestinationAmong(words.subspan(static_cast<std::size_t>(-command.arity))))
+      keys.push_back(*key);
   }
   return keys;
 }

@@ -49,8 +49,9 @@ enum Flag : Flags {
   kTakesConditions = 1U << 14,  // Options of SET can make it read, and then it cannot fall back.
   kSplitsBySlot = 1U << 15,     // It treats each key by itself.
   kRepliesPerKey = 1U << 16,
-  kStores = 1U << 17,   // Its first word is a key that gets the result.
-  kOneStep = 1U << 18,  // It must be atomic, so it is refused where it would run in parts.
+  kStores = 1U << 17,          // Its first word is a key that gets the result.
+  kOneStep = 1U << 18,         // It must be atomic, so it is refused where it would run in parts.
+  kStoresByOption = 1U << 19,  // STORE or STOREDIST may name a further key, which gets the result.
 };
 
 // What a command does to its connection's transaction.
@@ -133,5 +134,11 @@ std::span<const RedisCommand> EditingCommands();
 std::span<const RedisCommand> CopyingCommands();
 std::span<const RedisCommand> MultiCommands();
 std::span<const RedisCommand> ScriptCommands();
+std::span<const RedisCommand> BitmapCommands();
+std::span<const RedisCommand> GeoCommands();
+std::span<const RedisCommand> SubsequenceCommands();
+std::span<const RedisCommand> SortCommands();
+std::span<const RedisCommand> ObjectCommands();
+std::span<const RedisCommand> WaitCommands();
 
 }  // namespace meridian::redis

@@ -181,6 +181,7 @@ void Conversation::Admit(Call& call, RespParser::Command command) {
     return;
   }
   client_.last_command = call.command->name;
+  if (call.command->use == Use::kWrites) client_.NoteWriteTo(call.database);
   call.is_done = multi_.Admit(call);
   call.word_bytes = BytesOfWords(call) + (call.queued ? call.queued->bytes : 0);
   word_bytes_ += call.word_bytes;

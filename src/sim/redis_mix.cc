@@ -18,7 +18,8 @@ constexpr ByteView kTextPatterns[] = {"GET $key",           "GET $key",
                                       "SET $key $text NX",  "SET $key $text XX",
                                       "SET $key $text GET", "SET $key $text EX $ttl",
                                       "APPEND $key $text",  "APPEND $key $text",
-                                      "GETDEL $key",        "EVAL $script 2 $key $other $text"};
+                                      "GETDEL $key",        "EVAL $script 2 $key $other $text",
+                                      "SETBIT $key 7 1"};
 constexpr ByteView kNumberPatterns[] = {"GET $key",         "GET $key",
                                         "INCR $key",        "INCR $key",
                                         "INCRBY $key -1",   "INCRBY $key $number",

@@ -129,6 +129,31 @@ Cases CollectionCommands() {
   };
 }
 
+// The scores of the shared sorted set are positions close to the grid's first corner.
+Cases BitmapGeoAndOtherCommands() {
+  return {
+      {kConstant, "GETBIT $str 3;BITCOUNT $str;BITPOS $str 1;BITFIELD_RO $str GET u4 0"},
+      {kConstant, "SETBIT @str 9 1;BITFIELD @str INCRBY u4 0 1"},
+      {kLinear, "BITFIELD @str< SET u8 1# 1>"},
+      {kLinear, "BITOP OR {t}bits< $str>"},
+      {kConstant, "LCS $str $str"},
+      {kConstant, "GEOPOS $zset m0070;GEOHASH $zset m0070;GEODIST $zset m0070 m0071"},
+      {kConstant, "GEOADD $zset 13 38 here 13.1 38 near"},
+      {kConstant, "GEOSEARCH $zset FROMLONLAT 13 38 BYBOX 90 90 km ASC"},
+      {kConstant, "GEORADIUS $zset 13 38 90 km;GEORADIUS_RO $zset 13 38 90 km"},
+      {kConstant, "GEORADIUSBYMEMBER $zset here 90 km;GEORADIUSBYMEMBER_RO $zset here 90 km"},
+      {kConstant, "GEOSEARCHSTORE {t}near $zset FROMMEMBER here BYRADIUS 90 km"},
+      {kConstant, "GEOSEARCH $zset FROMMEMBER m0070 BYRADIUS 90 km COUNT 5 ANY"},
+      {kLinear, "GEOSEARCH $zset FROMMEMBER m0070 BYRADIUS 90 km WITHCOORD DESC"},
+      {kLinear, "GEOADD @zset< 13 38.# new#>"},
+      {kConstant, "SORT_RO $zset BY nosort LIMIT 40 10"},
+      {kLinear, "SORT_RO @set ALPHA BY {t}w* GET {t}v*;SORT_RO $zset ALPHA"},
+      {kConstant, "OBJECT ENCODING $str;OBJECT ENCODING $hash;WAIT 0 0"},
+      {kConstant, "MEMORY USAGE $str;MEMORY USAGE $hash;MEMORY USAGE $zset"},
+      {kLinear, "MEMORY USAGE $hash SAMPLES 0"},
+  };
+}
+
 Cases ProgramCommands() {
   return {
       // Transactions and scripts.
@@ -249,8 +274,11 @@ Cases Joined(std::initializer_list<Cases> groups) {
 }  // namespace
 
 std::vector<CostCase> RedisCases() {
-  return Joined(
-      {GeneralCommands(), CollectionCommands(), ProgramCommands(), {{kLinear, "FLUSHALL"}}});
+  return Joined({GeneralCommands(),
+                 CollectionCommands(),
+                 BitmapGeoAndOtherCommands(),
+                 ProgramCommands(),
+                 {{kLinear, "FLUSHALL"}}});
 }
 
 std::vector<CostCase> HttpCases() {

@@ -74,6 +74,10 @@ def agree(sent, ours, theirs, slack_ms):
             return False
         if sent.name in UNORDERED:
             return sorted(ours.items, key=repr) == sorted(theirs.items, key=repr)
+        if sent.name == "SORT_RO":
+            # Redis compares texts only up to a zero byte, so it leaves the order of these open.
+            return all(one.rstrip(b"\0") == other.rstrip(b"\0")
+                       for one, other in zip(leaves(ours), leaves(theirs)))
         if sent.name in UNORDERED_PAIRS:
             return sorted(pairs(ours.items), key=repr) == sorted(pairs(theirs.items), key=repr)
     if sent.name in MILLIS_PER_UNIT and all(type(n) is int and n >= 0 for n in (ours, theirs)):

@@ -26,7 +26,7 @@ COMMANDS_PER_ROUND = 200
 def never_drawn(player):
     """Returns the commands on the supported types and on keys that only the grammar lacks."""
     offered = set(leaves(player.nodes[0].call(b"COMMAND", b"LIST")))
-    groups = (b"string", b"hash", b"set", b"sortedset", b"keyspace")
+    groups = (b"string", b"hash", b"set", b"sortedset", b"keyspace", b"bitmap", b"geo")
     wanted = {name for group in groups for name in
               leaves(player.redis.call(b"COMMAND", b"LIST", b"FILTERBY", b"ACLCAT", group))}
     # A flush would delete the keys of other rounds.

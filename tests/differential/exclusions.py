@@ -61,6 +61,16 @@ def copy_names_a_database(step):
                for command in everything(step))
 
 
+def rank_has_an_option(step):
+    return any(command.name in ("ZRANK", "ZREVRANK") and len(command.words) > 3
+               for command in everything(step))
+
+
+def subcommand_has_wrong_arity(step):
+    return len(everything(step)) > 1 and any(command.name == "OBJECT" and len(command.words) != 3
+                                             for command in everything(step))
+
+
 def pick_in_script(step):
     return bool(PICKS & in_scripts(step))
 
@@ -78,6 +88,8 @@ DOCUMENTED = {
                             "is a transaction on one slot.",
     script_loaded_in_transaction: 'Transactions: "Commands without keys ... run after it".',
     copy_names_a_database: 'tests/redis/suite_failures.txt: "COPY stays in its database".',
+    rank_has_an_option: 'Known incompatibilities: "ZRANK and ZREVRANK take WITHSCORE".',
+    subcommand_has_wrong_arity: 'Known incompatibilities: "A subcommand is checked when it runs".',
 }
 # Redis leaves these replies open, and the test can judge them only outside such steps.
 NOT_COMPARABLE = {

@@ -13,6 +13,10 @@ END = "EX,seconds|PX,millis|EXAT,at|PXAT,at_millis"
 IF = "NX|XX|GT|LT|XX,GT|XX,LT|NX,GT|GT,LT?"
 SOURCES = "1,zset|2,zset,zset|2,zset,set|2,zset,zset|0,zset"
 WEIGHING = "WEIGHTS,score,score? AGGREGATE,SUM|AGGREGATE,MIN|AGGREGATE,MAX?"
+BIT_FIELDS = "GET,width,bit_place|SET,width,bit_place,bits|INCRBY,width,bit_place,bits"
+AREA = ("FROMMEMBER,place|FROMLONLAT,longitude,latitude "
+        "BYRADIUS,length,unit|BYBOX,length,length,unit")
+FOUND = "COUNT,count? WITHDIST? WITHHASH? WITHCOORD?"
 # Each form has its weight.
 FORMS = {
     f"SET string value NX|XX? GET? {END}|KEEPTTL?": 8,
@@ -67,7 +71,7 @@ FORMS = {
     "SDIFF set+": 1,
     "SINTER set+": 1,
     "SUNION set+": 1,
-    "SDIFFSTORE key set+": 1,
+    "SDIFFSTORE key set+": 2,
     "SINTERSTORE key set+": 1,
     "SUNIONSTORE key set+": 1,
     "SINTERCARD 1,set|2,set,set|2,set,set|9,set,set|0,set LIMIT,count?": 1,
@@ -108,6 +112,30 @@ FORMS = {
     f"ZINTERCARD {SOURCES} LIMIT,count?": 0.5,
     "ZSCAN zset cursor MATCH,pattern? COUNT,page?": 1,
 
+    "SETBIT string bit_offset bit": 3,
+    "GETBIT string bit_offset": 1,
+    "BITCOUNT string index,index|index,index,BIT|index,index,BYTE?": 2,
+    "BITPOS string bit index|index,index|index,index,BIT|index,index,BYTE?": 2,
+    "BITOP AND|OR|XOR|NOT key string+": 2,
+    f"BITFIELD string OVERFLOW,SAT|OVERFLOW,FAIL|OVERFLOW,WRAP? {BIT_FIELDS}+": 4,
+    f"BITFIELD_RO string GET,width,bit_place {BIT_FIELDS}?": 1,
+    "LCS string string LEN|IDX|IDX,WITHMATCHLEN|IDX,MINMATCHLEN,count|LEN,IDX?": 2,
+
+    # The order of a search is open unless it is asked for, so no damage may take that away.
+    "GEOADD zset NX|XX|CH|XX,CH|NX,XX? longitude,latitude,place+": 6,
+    "GEOPOS zset place+": 1,
+    "GEOHASH zset place+": 1,
+    "GEODIST zset place place unit?": 1,
+    f"GEOSEARCH zset ASC|DESC {AREA} {FOUND}": 2,
+    f"GEOSEARCHSTORE key zset ASC|DESC {AREA} COUNT,count? STOREDIST?": 1,
+    f"GEORADIUS zset longitude latitude length unit ASC ASC|DESC {FOUND}": 0.5,
+    "GEORADIUS zset longitude latitude length unit ASC STORE,key|STOREDIST,key": 0.5,
+    f"GEORADIUS_RO zset longitude latitude length unit ASC ASC|DESC {FOUND}": 0.5,
+    f"GEORADIUSBYMEMBER zset place length unit ASC ASC|DESC {FOUND} STORE,key?": 0.5,
+    f"GEORADIUSBYMEMBER_RO zset place length unit ASC ASC|DESC {FOUND}": 0.5,
+
+    "SORT_RO set|zset ALPHA? DESC? LIMIT,index,page? GET,#?": 2,
+    "OBJECT FREQ key": 0.3,
     "DEL key+": 4,
     "UNLINK key+": 1,
     "EXISTS key+": 2,
@@ -153,6 +181,17 @@ ARGUMENTS = {
     "index": ([0, 1, 2, 5, -1, -2, -5], [1000, -1000, MAX, MIN, *NOT_INTEGERS]),
     "offset": ([0, 1, 3, 9], [-1, 300, 2**29, *NOT_INTEGERS]),
     "count": ([0, 1, 2, 3, 10, -1, -4], NOT_INTEGERS),
+    "bit": ([0, 1], [2, -1, *NOT_INTEGERS]),
+    "bit_offset": ([0, 2, 6, 7, 8, 21, 70], [-1, 2000, 2**32, *NOT_INTEGERS]),
+    "bit_place": ([0, 3, 8, 13, "#0", "#1"], [-1, "#-1", "#", 2000, 2**32, *NOT_INTEGERS]),
+    "width": (["u1", "u4", "u8", "u63", "i1", "i5", "i8", "i64"], ["u64", "i65", "i0", "I8", ""]),
+    "bits": ([0, 1, -1, 7, 100, -200, 2**40], [2**62, -2**62, *NOT_INTEGERS]),
+    # Places have names of their own, so that few of them have a score that is no position.
+    "place": (["p", "q", "r", "s"], [b"p\xff", "P"]),
+    "longitude": ([13, "13.361389", "15.087269", "12.5"], ["-179.9", "179.9", 181, "x", "inf"]),
+    "latitude": ([38, "38.115556", "37.502669", "40.1"], ["-60", "70.5", 86, "", "nan"]),
+    "length": ([1, 100, "170.5", 500, 300000], [0, -1, "x"]),
+    "unit": (["km", "km", "m", "mi", "ft"], ["KM", "yd", ""]),
     "cursor": ([0], ["x", "1.5"]),
     "page": ([1, 2, 10, 1000], [0, -1, "x"]),
     "pattern": (["*", "?", "[fm1]", "[^f]*", "*s*", "*[1-2]"], ["", "\\f", "[", "{*"]),

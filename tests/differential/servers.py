@@ -47,7 +47,9 @@ def redis():
     with tempfile.TemporaryDirectory(prefix="redis-") as home:
         path = Path(home, "socket")
         command = ["redis-server", "--port", "0", "--unixsocket", path, "--dir", home, "--save", ""]
-        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as server:
+        # SORT_RO ALPHA follows the locale there.
+        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True,
+                              env=os.environ | {"LC_ALL": "C"}) as server:
             try:
                 if not any("ready to accept connections" in line.lower() for line in server.stdout):
                     raise RuntimeError("redis-server ended before it was ready")

@@ -20,6 +20,8 @@ const std::vector<Bytes> kPipelines = {
     "WATCH a\r\nMULTI\r\nINCR a\r\nPING\r\nEXEC\r\nMULTI\r\nDEL a b\r\nSPOP c 2\r\nEXEC\r\n",
     "EVAL 'return 1' 1 a\r\nSCRIPT LOAD x\r\nRENAME a b\r\nSINTERCARD 2 a b LIMIT 1\r\n",
     "PUBLISH a b\r\nPUBSUB NUMSUB a b\r\nPUBSUB CHANNELS\r\nSUBSCRIBE a\r\nCLUSTER SLOTS\r\n",
+    "SETBIT b 9 1\r\nBITFIELD b INCRBY i5 #1 9\r\nBITPOS b 0 1 -1 BIT\r\nLCS b b IDX\r\n",
+    "GEOADD g 1 2 m\r\nGEOSEARCH g FROMMEMBER m BYBOX 1 2 km\r\nSORT_RO g ALPHA GET #\r\n",
     "COMMAND DOCS get\r\nINFO server\r\nCONFIG GET *\r\nSELECT 0\r\nRESET\r\nGETRANGE a 0 -1\r\n"};
 
 // How many whole replies these are; stops when something else is between them.

@@ -16,8 +16,6 @@ proc ::redis::__method__config {id fd args} {
     if {[lindex $args 0] in {set resetstat}} { return OK }
     return [::redis::__dispatch__raw__ $id CONFIG $args]
 }
-# A test of hashes asks for it on the way, outside of any case.
-proc ::redis::__method__memory {id fd args} { return 0 }
 
 # With several ports each command goes to the next node. A connection that has a state of its own stays
 # where it is: from WATCH or MULTI to EXEC, and while it speaks RESP3 or sends without waiting.

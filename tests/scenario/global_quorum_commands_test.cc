@@ -34,7 +34,10 @@ const std::vector<Bytes> kLinesThatWait = {
     "zincrby @a 0 m", "zinterstore @a 1 @b", "zinterstore #a 2 #b #c", "zmpop 1 @a min",
     "zpopmax @a", "zpopmin @a", "zrangestore @a @b 0 1", "zrangestore #a #b 0 1", "zrem @a m",
     "zremrangebylex @a - +", "zremrangebyrank @a 0 1", "zremrangebyscore @a 0 1",
-    "zunionstore @a 1 @b", "zunionstore #a 2 #b #c"};
+    "zunionstore @a 1 @b", "zunionstore #a 2 #b #c", "bitfield @a get u1 0", "bitop or @a @b",
+    "bitop or #a #b", "setbit @a 0 0", "geoadd @a xx 0 0 m", "georadius @a 0 0 1 m",
+    "georadius #a 0 0 1 m store #b", "georadiusbymember @a m 1 m store @b",
+    "geosearchstore @a @b frommember m byradius 1 m"};
 const std::vector<Bytes> kLinesThatOnlyRead = {
     "dbsize", "eval \"return redis.call('get', KEYS[1])\" 1 @a", "eval 'return 1' 0",
     "eval \"if redis.call('get', KEYS[1]) then redis.call('del', KEYS[1]) end\" 1 @a",
@@ -48,7 +51,11 @@ const std::vector<Bytes> kLinesThatOnlyRead = {
     "zcount @a 0 1", "zdiff 1 @a", "zinter 1 @a", "zintercard 1 @a", "zlexcount @a - +",
     "zmscore @a m", "zrandmember @a", "zrange @a 0 1", "zrangebylex @a - +", "zrangebyscore @a 0 1",
     "zrank @a m", "zrevrange @a 0 1", "zrevrangebylex @a + -", "zrevrangebyscore @a 1 0",
-    "zrevrank @a m", "zscan @a 0", "zscore @a m", "zunion 2 #a #b"};
+    "zrevrank @a m", "zscan @a 0", "zscore @a m", "zunion 2 #a #b", "bitcount @a",
+    "bitfield_ro @a", "bitpos @a 1", "getbit @a 0", "geodist @a m n", "geohash @a m", "geopos @a m",
+    "georadius_ro @a 0 0 1 m", "georadiusbymember_ro @a m 1 m",
+    "geosearch @a frommember m byradius 1 m", "lcs @a @b", "lcs #a #b", "memory usage @a",
+    "object encoding @a", "sort_ro @a", "wait 0 0"};
 // These are not about keys, or become an EVAL before they leave the connection.
 const std::set<Bytes> kCommandsWithoutARule = {
     "auth", "client", "cluster", "command", "config", "discard", "echo", "evalsha", "evalsha_ro",

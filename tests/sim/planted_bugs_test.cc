@@ -224,7 +224,7 @@ TEST(PlantedBugsTest, BarriersThatHideTheirSeenVectorAreFound) {
 }
 
 TEST(PlantedBugsTest, HiddenVotesAreFoundByRedisClients) {
-  ExpectFound(Plant::kHideVotes, kNotLinearizable, 212, 3);
+  ExpectFound(Plant::kHideVotes, kNotLinearizable, 212, 7);
 }
 
 TEST(PlantedBugsTest, ConcurrentVersionsOfACellThatAreAddedUpAreFound) {

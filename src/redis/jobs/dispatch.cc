@@ -9,6 +9,7 @@
 #include "api/perhaps_done.h"
 #include "base/cluster_slot.h"
 #include "redis/command_table.h"
+#include "redis/jobs/earlier_release.h"
 #include "redis/jobs/global_wait.h"
 #include "redis/jobs/in_parts.h"
 #include "redis/jobs/steps.h"
@@ -102,7 +103,7 @@ void OnStep(Call& call, std::size_t followers) {
   const api::ClientAnswer& answer = call.answers[0];
   if (answer.maybe) return FailUpToLastWrite(call, followers);
   if (!api::HasFailed(answer.status)) {
-    ProgramResult result = ResultIn(answer);
+    ProgramResult result = ExplainedResultIn(answer);
     if (result.replies.size() != 1 + followers) return call.FailWith(DamagedResult());
     if (followers == 0 || !std::ranges::all_of(result.replies, IsErrorReply)) {
       call.reply.Adopt(std::move(result.replies[0]));

@@ -77,7 +77,10 @@ void Flush(Call& call, std::vector<Database> databases) {
   }
   std::vector<api::Command> notes;
   notes.reserve(databases.size());
-  for (const Database& database : databases) notes.emplace_back(api::NoteFlush{database.space});
+  for (const Database& database : databases) {
+    notes.emplace_back(api::NoteFlush{database.space});
+    call.client->NoteWriteTo(database);
+  }
   call.Ask(std::move(notes), [databases](Call& logged) { FlushOn(logged, {databases}); });
 }
 

@@ -10,6 +10,7 @@
 #include "base/cluster_slot.h"
 #include "redis/command_table.h"
 #include "redis/jobs/dispatch.h"
+#include "redis/jobs/earlier_release.h"
 #include "redis/jobs/steps.h"
 #include "redis/multi.h"
 #include "redis/script_cache.h"
@@ -121,7 +122,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
             answer.maybe ? "ERR not run, because an earlier command failed; try again" : error;
         continue;
       }
-      ProgramResult result = ResultIn(answer);
+      ProgramResult result = ExplainedResultIn(answer);
       if (result.digests != digests) return call.reply.NullArray();
       if (result.replies.size() != places.size()) return call.FailWith(DamagedResult());
       for (std::size_t i = 0; i < places.size(); ++i) {

@@ -5,6 +5,7 @@
 
 #include "base/cluster_slot.h"
 #include "redis/command_table.h"
+#include "redis/jobs/earlier_release.h"
 
 namespace meridian::redis {
 namespace {
@@ -30,7 +31,7 @@ api::Transact TransactOf(const Call& call, Program program) {
 void RunAsOneStep(Call& call) {
   if (!IsOneSlot(KeysOf(*call.command, call.words))) return call.Fail(kCrossSlot);
   call.Ask({TransactOf(call, {.commands = {call.words}})}, [](Call& done) {
-    ProgramResult result = ResultIn(done.answers[0]);
+    ProgramResult result = ExplainedResultIn(done.answers[0]);
     if (result.replies.size() != 1) return done.FailWith(DamagedResult());
     done.reply.Adopt(std::move(result.replies[0]));
     PublishAll(done, std::move(result.messages), [](Call&) {});

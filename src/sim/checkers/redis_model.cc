@@ -81,6 +81,15 @@ Bytes ModelAppend(const RedisWords& words, RedisValue& value) {
   return IntegerReply(std::ssize(value.text));
 }
 
+// The words are SETBIT, the key, an offset within the first byte, and the bit.
+Bytes ModelSetBit(const RedisWords& words, RedisValue& value) {
+  if (value.type == ValueType::kNone) value = {.type = ValueType::kString, .text = Bytes(1, '\0')};
+  const int mask = 0x80 >> redis::IntegerIn(words[2]).value();
+  const bool was_set = (value.text.at(0) & mask) != 0;
+  if (was_set != (words[3] == "1")) value.text[0] = static_cast<char>(value.text[0] ^ mask);
+  return FlagReply(was_set);
+}
+
 Bytes ModelDel(const RedisWords&, RedisValue& value) {
   return FlagReply(std::exchange(value, {}).type != ValueType::kNone);
 }
@@ -207,6 +216,7 @@ constexpr ModelCommand kModelCommands[] = {
     {"INCR", ValueType::kString, true, ModelIncr},
     {"INCRBY", ValueType::kString, true, ModelIncr},
     {"APPEND", ValueType::kString, true, ModelAppend},
+    {"SETBIT", ValueType::kString, true, ModelSetBit},
     {"DEL", ValueType::kNone, true, ModelDel},
     {"EXISTS", ValueType::kNone, false, ModelExists},
     {"TYPE", ValueType::kNone, false, ModelType},

@@ -43,7 +43,11 @@ const std::vector<Bytes> kLinesInParts = {
     "SDIFF @ @", "SINTERCARD 2 @ @", "SUNIONSTORE @ @ @", "SINTERSTORE @ @ @", "ZADD @ % # % #",
     "ZADD @ GT CH % #", "ZSCORE @ #", "ZREM @ # #", "ZCARD @", "ZRANK @ #",
     "ZRANGE @ 0 -1 WITHSCORES", "ZREMRANGEBYRANK @ 0 0", "ZRANGESTORE @ @ 0 1",
-    "ZUNIONSTORE @ 2 @ @", "ZINTER 2 @ @ WITHSCORES"};
+    "ZUNIONSTORE @ 2 @ @", "ZINTER 2 @ @ WITHSCORES", "GETBIT @ %", "BITCOUNT @", "BITPOS @ 1",
+    "BITFIELD_RO @ GET u8 %", "BITOP XOR @ @ @", "LCS @ @ IDX", "GEOADD @ % % #", "GEOPOS @ # #",
+    "GEODIST @ # #", "GEOSEARCH @ FROMMEMBER # BYRADIUS 200 km WITHDIST",
+    "GEORADIUS @ % % 200 km STORE @", "SORT_RO @ ALPHA DESC", "OBJECT ENCODING @",
+    "MEMORY USAGE @"};
 // clang-format on
 
 Bytes DrawLineInParts(Random& random) {
