@@ -49,8 +49,9 @@ enum Flag : Flags {
   kTakesConditions = 1U << 14,  // Options of SET can make it read, and then it cannot fall back.
   kSplitsBySlot = 1U << 15,     // It treats each key by itself.
   kRepliesPerKey = 1U << 16,
-  kStores = 1U << 17,   // Its first word is a key that gets the result.
-  kOneStep = 1U << 18,  // It must be atomic, so it is refused where it would run in parts.
+  kStores = 1U << 17,          // Its first word is a key that gets the result.
+  kOneStep = 1U << 18,         // It must be atomic, so it is refused where it would run in parts.
+  kStoresByOption = 1U << 19,  // STORE or STOREDIST may name a further key, which gets the result.
 };
 
 // What a command does to its connection's transaction.
@@ -118,6 +119,7 @@ struct KeyPlaces {
   std::size_t first = 0;
   std::size_t end = 0;
   std::size_t step = 1;
+  std::size_t of_option = 0;  // STORE names a key at this place, unless it is 0.
 };
 KeyPlaces KeyPlacesOf(const RedisCommand& command, Words words);
 
@@ -126,6 +128,7 @@ void ForEachKey(const RedisCommand& command, Words words, const Visit& visit) {
   const KeyPlaces places = KeyPlacesOf(command, words);
   if (places.has_destination) visit(ByteView(words[1]));
   for (std::size_t i = places.first; i < places.end; i += places.step) visit(ByteView(words[i]));
+  if (places.of_option != 0) visit(ByteView(words[places.of_option]));
 }
 std::vector<ByteView> KeysOf(const RedisCommand& command, Words words);
 
@@ -147,5 +150,11 @@ std::span<const RedisCommand> EditingCommands();
 std::span<const RedisCommand> CopyingCommands();
 std::span<const RedisCommand> MultiCommands();
 std::span<const RedisCommand> ScriptCommands();
+std::span<const RedisCommand> BitmapCommands();
+std::span<const RedisCommand> GeoCommands();
+std::span<const RedisCommand> SubsequenceCommands();
+std::span<const RedisCommand> SortCommands();
+std::span<const RedisCommand> ObjectCommands();
+std::span<const RedisCommand> WaitCommands();
 
 }  // namespace meridian::redis

@@ -10,6 +10,9 @@ namespace meridian::redis {
 namespace {
 
 constexpr std::size_t kSpaceBytesMax = 256;
+// With these a program's room can be appended without moving its values.
+constexpr std::size_t kBytesBesideWords = 16;
+constexpr std::size_t kBytesOfALength = 4;
 
 // Redis would have done it, so the program does not expect to be left half done: all is given up.
 void RefuseAll(ProgramRun& run, const std::string& why, Reply& reply) {
@@ -43,6 +46,9 @@ Bytes RunProgram(ByteView bytes, Moment now, types::OrderedSlot& slot, CpuClock 
     slot.Abort();
     return Encode(result);
   }
+  if (program->room != 0 && program->commands.empty() && program->watched.empty()) {
+    return api::ResultWantingRoom(0);  // An empty result would say that it was not understood.
+  }
   ProgramRun run{slot, now, clock, program->may_publish};
   const Resp resp = program->is_resp3 ? Resp::k3 : Resp::k2;
   std::size_t replied = 0;
@@ -55,6 +61,11 @@ Bytes RunProgram(ByteView bytes, Moment now, types::OrderedSlot& slot, CpuClock 
   slot.Spend(run.script_budget.time());
   for (const Bytes& message : run.held_messages)
     result.replies.push_back(ProgramResult::kMessageMark + message);
+  for (const Bytes& message : run.held_messages) replied += message.size();
+  if (program->room != 0 && replied > program->room && run.refusal.empty()) {
+    slot.Abort();
+    return api::ResultWantingRoom(replied);
+  }
   // It has only read, so it does not wait at global_quorum. An empty step is there to wait.
   if (!run.has_run_write && !program->commands.empty()) slot.Abort();
   if (run.refusal.empty()) return Encode(result);
@@ -111,15 +122,20 @@ api::Transact TransactOf(const Program& program) {
   };
   std::ranges::for_each(program.watched, add);
   bool writes = false;
+  std::size_t bytes = kBytesBesideWords;
   for (const std::vector<Bytes>& words : program.commands) {
     const RedisCommand& command = *FindCommand(words[0]);
     ForEachKey(command, words, add);
     writes |= command.use == Use::kWrites;
+    for (const Bytes& word : words) bytes += word.size() + kBytesOfALength;
   }
   others = types::Distinct(std::move(others));
   api::OnKey first{program.space, Bytes(lowest.value_or("script"))};  // it has to run somewhere
   first.options.timeout_ms = api::kStepTimeoutMs;
-  return {std::move(first), std::vector<Bytes>(others.begin(), others.end()), Encode(program),
+  Bytes encoded;
+  encoded.reserve(bytes + program.space.size());
+  EncodeTo(encoded, program);
+  return {std::move(first), std::vector<Bytes>(others.begin(), others.end()), std::move(encoded),
           writes};
 }
 
