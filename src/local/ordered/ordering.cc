@@ -101,6 +101,7 @@ bool Ordering::OnReplicateAck(NodeId from, std::uint64_t id) {
 }
 
 void Ordering::OnDurable(Moment now, BatchId up_to) {
+  voter_.OnDurable(up_to);
   for (const auto& [partition, sequencer] : active_) sequencer->OnDurable(now, up_to);
 }
 

@@ -64,7 +64,7 @@ void PartitionVoter::Load(Moment now) {
     record.dots = DotsOfVote(record.vote);
     record.marks = MarksOfVote(record.vote);
     record.cast_at = now.monotonic;
-    ShedLargeRows(record, entry.value.size());
+    if (entry.value.size() > kVoteBytesInMemory) ShedRows(record);
     return true;
   };
   OrStop(turn_.Scan(Column::kMeta, kPartitionVotePrefix, kAfterPartitionVotes, load));
@@ -72,17 +72,27 @@ void PartitionVoter::Load(Moment now) {
 
 void PartitionVoter::Store(crdt::PartitionKey partition, Record& record) {
   if (record.has_rows_on_disk) record.vote = WholeVote(partition, record);
+  record.has_rows_on_disk = false;
+  record.stored_in = turn_.Open();
   Bytes stored;
   stored.reserve(RoomFor(record.vote));
   stored.push_back(static_cast<char>(kPartitionVoteVersion));
   EncodeTo(stored, record.vote);
-  ShedLargeRows(record, stored.size());
+  if (stored.size() > kVoteBytesInMemory) large_votes_.emplace_back(record.stored_in, partition);
   turn_.Put(Column::kMeta, PartitionVoteKey(partition), std::move(stored));
 }
 
-void PartitionVoter::ShedLargeRows(Record& record, std::size_t stored_bytes) {
-  record.has_rows_on_disk = stored_bytes > kVoteBytesInMemory;
-  if (record.has_rows_on_disk) record.vote.rows = std::vector<crdt::RowUpdate>();
+void PartitionVoter::ShedRows(Record& record) {
+  record.has_rows_on_disk = true;
+  record.vote.rows = std::vector<crdt::RowUpdate>();
+}
+
+// Until then, a read of the disk could return the vote before.
+void PartitionVoter::OnDurable(BatchId up_to) {
+  for (; !large_votes_.empty() && large_votes_.front().first <= up_to; large_votes_.pop_front()) {
+    const auto record = records_.find(large_votes_.front().second);
+    if (record != records_.end() && record->second.stored_in <= up_to) ShedRows(record->second);
+  }
 }
 
 // Only a takeover, and a node that has lost its votes, ask for the rows.
@@ -91,7 +101,9 @@ PartitionVote PartitionVoter::WholeVote(crdt::PartitionKey partition, const Reco
   if (!record.has_rows_on_disk) return vote;
   turn_.prefetches().AllowBlocking();
   const Bytes stored = OrStop(turn_.Get(Column::kMeta, PartitionVoteKey(partition))).value_or("");
-  vote.rows = OrStop(DecodeVersioned<PartitionVote>(kPartitionVoteVersion, stored)).rows;
+  PartitionVote whole = OrStop(DecodeVersioned<PartitionVote>(kPartitionVoteVersion, stored));
+  MERIDIAN_CHECK(whole.accepted == vote.accepted && whole.number == vote.number);
+  vote.rows = std::move(whole.rows);
   return vote;
 }
 

@@ -6,12 +6,13 @@
 //
 // Each partition has one row in the column `meta`. A vote keeps its rows until another replaces it
 // or the stable cut covers them, because a later sequencer may have to write them again.
-// Large rows are kept on the disk only.
+// Large rows are kept only on the disk, once they are durable there.
 //
 // The first vote for a partition outranks the votes by slot of format 2, and erases them.
 
 #pragma once
 
+#include <deque>
 #include <map>
 #include <optional>
 #include <vector>
@@ -46,6 +47,8 @@ class PartitionVoter {
   // What another voter has promised and voted for binds this one, too.
   void Learn(Moment now, crdt::PartitionKey partition, PartitionVote told);
 
+  void OnDurable(BatchId up_to);
+
   // The partitions with a vote from before that instant whose rows have not arrived here.
   std::vector<crdt::PartitionKey> UnappliedSince(Instant before) const;
   // Drops the rows that every replica holds, and the votes of partitions that have left.
@@ -59,11 +62,12 @@ class PartitionVoter {
     Instant cast_at;
     std::map<crdt::RowKey, crdt::SeenVector> marks;  // These are keyed by their header.
     bool has_rows_on_disk = false;                   // `vote` lacks them then.
+    BatchId stored_in{};
   };
 
   void Cast(Moment now, crdt::PartitionKey partition, Record& record, PartitionVote vote);
   void Store(crdt::PartitionKey partition, Record& record);
-  static void ShedLargeRows(Record& record, std::size_t stored_bytes);
+  static void ShedRows(Record& record);
   PartitionVote WholeVote(crdt::PartitionKey partition, const Record& record) const;
 
   const topology::Ring& ring_;
@@ -71,6 +75,7 @@ class PartitionVoter {
   Replica& replica_;
   SlotVoter& slots_;
   std::map<crdt::PartitionKey, Record> records_;
+  std::deque<std::pair<BatchId, crdt::PartitionKey>> large_votes_;  // These are not durable yet.
 };
 
 }  // namespace meridian::local

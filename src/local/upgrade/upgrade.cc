@@ -48,7 +48,7 @@ bool Upgrade::Take(Moment now, const Message& message) {
 
 std::string Upgrade::WhyHeld() const {
   if (gossip_.MeetsFormat2()) return gossip_.Objection();
-  const std::string why =
+  std::string why =
       "its disks have format 2, and are opened once no region runs that format any more";
   if (obstacles_.empty()) return why;
   return why + " (" + obstacles_ + "); " + std::string(kWaysOutOfFormat2) +

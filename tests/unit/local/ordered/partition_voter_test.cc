@@ -25,8 +25,9 @@ TEST(PartitionVoterTest, EveryLaterSequencerIsToldTheRowsOfAVoteOfAnySize) {
     ASSERT_EQ(voter.Answer(At(0), accept).value().kind, Kind::kAccepted);
     expect_row(voter, Kind::kPrepare, 2);
     node.Sync();
+    voter.OnDurable(node.turn.durable());
     expect_row(voter, Kind::kPrepare, 3);
-    node.Sync();
+    EXPECT_EQ(node.Sync().was_allowed_to_block, size > 10) << "only large rows are read again";
     PartitionVoter restarted(node.ring, node.turn, node.replica, slots);
     restarted.Load(At(0));
     EXPECT_EQ(restarted.Promised(partition).round, 3U);
