@@ -303,6 +303,8 @@ void Conversation::Advance(Call& call) {
 }
 
 void Conversation::Queue(Place request) {
+  if (requests_.empty() || requests_.back().call <= request.call)
+    return requests_.push_back(request);
   requests_.insert(std::ranges::upper_bound(requests_, request.call, {}, &Place::call), request);
 }
 
@@ -389,7 +391,7 @@ Conversation::Request Conversation::Send(Call& call, std::size_t place) {
     pending.has_room = steps_without_room_ == 0;
     steps_without_room_ -= pending.has_room ? 0 : 1;
     step->program.resize(pending.reserved.request_bytes);
-    if (pending.has_room) step->program += Encode(std::uint64_t{pending.reserved.room});
+    if (pending.has_room) EncodeTo(step->program, std::uint64_t{pending.reserved.room});
   }
   return {call.number, place, EncodeFor(client_, call.asked[place])};
 }

@@ -32,7 +32,7 @@ struct Reservation {
 class ReplyRoom {
  public:
   // A connection may always use so much: their number is bounded.
-  static constexpr std::size_t kAlwaysGranted = 64 * 1024;
+  static constexpr std::size_t kAlwaysGranted = std::size_t{64} << 10;
   static constexpr std::size_t kSmallRequest = 4096;
 
   enum class Verdict : std::uint8_t { kGranted, kAwaitsOwn, kAwaitsOthers };

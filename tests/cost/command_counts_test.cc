@@ -48,10 +48,12 @@ class CommandCountsTest : public testing::Test {
   Work Run(const Bytes& request) {
     WorkDone() = {};
     conversation_.Receive(now_, request);
-    for (redis::Conversation::Request& one : conversation_.TakeRequests())
-      node_.Serve(now_, {{one.call}, std::move(one.command)});
-    EndTurns();
-    for (int i = 0; i < 100 && conversation_.IsBusy(); ++i) Pass();
+    for (int i = 0; i < 100 && conversation_.IsBusy(); ++i) {
+      for (redis::Conversation::Request& one : conversation_.TakeRequests())
+        node_.Serve(now_, {{one.call}, std::move(one.command)});
+      EndTurns();
+      if (conversation_.IsBusy()) Pass();
+    }
     const Bytes reply = conversation_.TakeReplies();
     const Work work = WorkDone();
     EXPECT_FALSE(reply.empty() || reply.starts_with('-')) << reply;

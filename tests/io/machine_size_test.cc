@@ -60,13 +60,13 @@ TEST(MemoryBudgetTest, EveryPlanLeavesAReserveAndHasABlockCache) {
 }
 
 TEST(MemoryBudgetTest, TheCacheYieldsTheExcessAtOnceAndComesBackSlowly) {
-  constexpr std::uint64_t kMiB = 1 << 20;
-  const CacheShare share{.budget_bytes = 256 * kMiB, .planned_bytes = 100 * kMiB};
-  EXPECT_EQ(share.After(100 * kMiB, 200 * kMiB), 100 * kMiB);
-  EXPECT_EQ(share.After(100 * kMiB, 286 * kMiB), 70 * kMiB);
-  EXPECT_EQ(share.After(70 * kMiB, 900 * kMiB), 16 * kMiB);
-  EXPECT_EQ(share.After(16 * kMiB, 256 * kMiB), 16 * kMiB);
-  EXPECT_EQ(share.After(16 * kMiB, 192 * kMiB), 20 * kMiB);
+  constexpr std::uint64_t kMega = 1 << 20;
+  const CacheShare share{.budget_bytes = 256 * kMega, .planned_bytes = 100 * kMega};
+  EXPECT_EQ(share.After(100 * kMega, 200 * kMega), 100 * kMega);
+  EXPECT_EQ(share.After(100 * kMega, 286 * kMega), 70 * kMega);
+  EXPECT_EQ(share.After(70 * kMega, 900 * kMega), 16 * kMega);
+  EXPECT_EQ(share.After(16 * kMega, 256 * kMega), 16 * kMega);
+  EXPECT_EQ(share.After(16 * kMega, 192 * kMega), 20 * kMega);
 }
 
 }  // namespace

@@ -21,7 +21,8 @@ class ReplyRoomTest : public RedisFixture {
   }
   static Bytes Repeated(const Bytes& before, int count, int pages, const Bytes& after) {
     Bytes all;
-    for (int i = 0; i < count; ++i) all += before + "page" + std::to_string(i % pages) + after;
+    for (int i = 0; i < count; ++i)
+      all.append(before).append("page").append(std::to_string(i % pages)).append(after);
     return all;
   }
   // Returns the most that the conversation has held or reserved meanwhile.
@@ -59,7 +60,7 @@ TEST_F(ReplyRoomTest, AWriteWhoseReplyHadNoRoomIsDoneOnce) {
 TEST_F(ReplyRoomTest, AClientThatReadsLateHoldsItsShareAndGetsAllInOrder) {
   for (const int pages : {1, 20}) {
     StorePages(pages);
-    const MemoryShare share{.ahead_bytes = 512 * 1024};
+    const MemoryShare share{.ahead_bytes = 512 << 10};
     conversation->Receive(node.now(), Repeated("GET ", 200, pages, "\r\n"));
     std::size_t replied = 0;
     while (!conversation->IsIdle()) {

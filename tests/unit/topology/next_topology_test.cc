@@ -12,7 +12,6 @@
 namespace meridian::topology {
 namespace {
 
-using testing::Contains;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
