@@ -60,13 +60,13 @@ TEST(MemoryBudgetTest, EveryPlanLeavesAReserveAndHasABlockCache) {
 }
 
 TEST(MemoryBudgetTest, TheCacheYieldsTheExcessAtOnceAndComesBackSlowly) {
-  constexpr std::uint64_t kMega = 1 << 20;
-  const CacheShare share{.budget_bytes = 256 * kMega, .planned_bytes = 100 * kMega};
-  EXPECT_EQ(share.After(100 * kMega, 200 * kMega), 100 * kMega);
-  EXPECT_EQ(share.After(100 * kMega, 286 * kMega), 70 * kMega);
-  EXPECT_EQ(share.After(70 * kMega, 900 * kMega), 16 * kMega);
-  EXPECT_EQ(share.After(16 * kMega, 256 * kMega), 16 * kMega);
-  EXPECT_EQ(share.After(16 * kMega, 192 * kMega), 20 * kMega);
+  const std::uint64_t mib = 1 << 20;
+  const CacheShare share{.budget_bytes = 256 * mib, .planned_bytes = 100 * mib};
+  EXPECT_EQ(share.After(100 * mib, 200 * mib), 100 * mib);
+  EXPECT_EQ(share.After(100 * mib, 286 * mib), 70 * mib);
+  EXPECT_EQ(share.After(70 * mib, 900 * mib), 16 * mib);
+  EXPECT_EQ(share.After(16 * mib, 256 * mib), 16 * mib);
+  EXPECT_EQ(share.After(16 * mib, 192 * mib), 20 * mib);
 }
 
 }  // namespace
