@@ -229,20 +229,21 @@ int Rescue(const CommonOptions& common, const RegionOrderOptions& options) {
            kExitUsage;
   }
   std::string shown;
+  // Each gateway ships only its own partitions, so all are ordered to. The first one reports.
   const auto is_in = [&] {
+    std::optional<std::string> report;
     for (const topology::Gateway& gateway : region->gateways) {
       io::HttpClient client(UrlOf(gateway.http), kOrderTimeout);
       const auto reply = client.Fetch({.method = "POST", .path = "/region/rescue"});
-      if (!reply || reply->status != 200) continue;
-      const RegionLook look(RegionState::kServing,
-                            nlohmann::json::parse(reply->body, nullptr, false));
-      const std::string line = look.Sentence();
-      if (line != shown) std::printf("%s\n", line.c_str());
-      std::fflush(stdout);
-      shown = line;
-      return look.State() == "left";
+      if (reply && reply->status == 200 && !report) report = reply->body;
     }
-    return false;
+    if (!report) return false;
+    const RegionLook look(RegionState::kServing, nlohmann::json::parse(*report, nullptr, false));
+    const std::string line = look.Sentence();
+    if (line != shown) std::printf("%s\n", line.c_str());
+    std::fflush(stdout);
+    shown = line;
+    return look.State() == "left";
   };
   if (!Await(is_in, options.timeout_s,
              "the rescue is incomplete; its gateways and nodes must be running and connected to "

@@ -212,8 +212,8 @@ RegionPlan::Phase RegionPlan::Return() {
 RegionPlan::Phase RegionPlan::Rescue() {
   const auto life = Life();
   if (life && life->phase == wan::RegionPhase::kRescuing && life->IsDone()) return Phase::kGone;
-  const ProcessId gateway = Processes().back();
-  if (cluster_.IsUp(gateway)) {
+  for (const ProcessId gateway : Processes()) {
+    if (gateway.role != Role::kGateway || !cluster_.IsUp(gateway)) continue;
     cluster_.Ask(gateway, api::RescueRegion{}, [](const api::ClientAnswer&) {});
   }
   return Phase::kReturned;
