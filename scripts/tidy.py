@@ -125,6 +125,7 @@ UNTESTED_FILES = {
     "types/slot.cc": "tests/unit/redis/data_commands_test.cc",
     "types/entry_reader.cc": "tests/unit/redis/data_commands_test.cc",
     "types/keys/*.cc": "tests/unit/redis/in_parts_test.cc",
+    "api/exchange.cc": "tests/unit/redis/conversation_test.cc",
     "api/program.cc": "tests/unit/redis/scripts_test.cc",
     "api/typed_steps.cc": "tests/unit/redis/typed_steps_test.cc",
     # Through conversations with a whole node.

@@ -394,7 +394,7 @@ bool Process::OpenRedis(const topology::Topology& topology, const topology::Addr
   options.large_requests_bytes_max = queue_bytes_ / 4;
   options.backlog_bytes_max = 2 * queue_bytes_;
   options.all_backlogs_bytes_max = 4 * queue_bytes_;
-  const io::Serve serve = [this](Bytes request, std::function<void(Bytes)> answered) {
+  const auto serve = [this](auto request, std::function<void(Bytes)> answered) {
     driver_->Submit(std::move(request), std::move(answered));
   };
   redis_ = std::make_unique<io::redis::RedisServer>(
@@ -423,7 +423,7 @@ bool Process::OpenHttp(const topology::Topology& topology, const topology::Addre
   options.bodies_bytes_max = std::max(queue_bytes_, kBodiesBytesLeast);
   options.file_bytes_max = topology::kTopologyBytesMax;
   options.connections_max = ConnectionsMax("HTTP");
-  const io::Serve serve = [this](Bytes request, std::function<void(Bytes)> answered) {
+  const auto serve = [this](auto request, std::function<void(Bytes)> answered) {
     driver_->Submit(std::move(request), std::move(answered));
   };
   if (role_ == Role::kGateway) sampler_.SampleLagOf(serve);

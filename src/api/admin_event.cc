@@ -100,8 +100,12 @@ Caller CallerOf(const std::optional<Grant>& grant, std::string_view address) {
   return {grant->holder, grant->token_id, std::string(address)};
 }
 
+Command WithCaller(Caller caller, const Command& command) {
+  return Attributed{std::move(caller), EncodeCommand(command)};
+}
+
 Bytes EncodeAttributed(Caller caller, const Command& command) {
-  return EncodeCommand(Attributed{std::move(caller), EncodeCommand(command)});
+  return EncodeCommand(WithCaller(std::move(caller), command));
 }
 
 }  // namespace meridian::api

@@ -61,7 +61,8 @@ const char* NameOf(ActionOutcome outcome);
 std::optional<AdminAction> ActionOf(const Command& command);
 // `address` may have a port, which is dropped.
 Caller CallerOf(const std::optional<Grant>& grant, std::string_view address);
-// Servers encode a command with this if it has an action.
+// Servers pass a command through one of these if it has an action.
+Command WithCaller(Caller caller, const Command& command);
 Bytes EncodeAttributed(Caller caller, const Command& command);
 
 }  // namespace meridian::api

@@ -28,12 +28,22 @@ std::optional<Instant> ClockIn(const ClientAnswer& answer) {
   return PeerClock::Heard(micros);
 }
 
+std::size_t SizeOf(const ClientAnswer& answer) {
+  std::size_t bytes = answer.context.size() + answer.session.size() + answer.message.size();
+  const auto add = [&](const std::vector<Bytes>& texts) {
+    for (const Bytes& text : texts) bytes += 1 + text.size();
+  };
+  add(answer.values);
+  if (!answer.result) return bytes;
+  add(answer.result->replies);
+  add(answer.result->messages);
+  return bytes + sizeof(std::uint64_t) * answer.result->digests.size();
+}
+
 // With room for all, a large value need not move while the fields behind it are encoded.
 Bytes EncodeAnswer(const ClientAnswer& answer) {
-  std::size_t bytes = kUsualBytes + answer.context.size() + answer.session.size();
-  for (const Bytes& value : answer.values) bytes += value.size();
   Bytes out;
-  out.reserve(bytes);
+  out.reserve(kUsualBytes + SizeOf(answer));
   out.push_back(static_cast<char>(kAnswerVersion));
   EncodeTo(out, answer);
   return out;

@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "api/program.h"
 #include "base/bytes.h"
 #include "base/result.h"
 #include "base/time.h"
@@ -47,13 +48,20 @@ struct ClientAnswer {
   Bytes session{};               // of a request that had one: for the user's next
   std::uint64_t generation = 0;  // of an answer about counters: what new ids begin with
   std::uint64_t written_ms = 0;  // of a read: the latest stamp among the rows that it has met
+  // Of a step that ran in this process. It is encoded as the only value.
+  std::optional<ProgramResult> result{};
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(status, values, context, message, maybe, expires_in_ms, session, generation,
-            written_ms);
+    std::vector<Bytes> encoded;
+    if (result) encoded.push_back(EncodeResult(*result));
+    archive(status, result ? encoded : values, context, message, maybe, expires_in_ms, session,
+            generation, written_ms);
   }
 };
+
+// Returns about the size of its encoding.
+std::size_t SizeOf(const ClientAnswer& answer);
 
 // To GetClock: the process's monotonic clock.
 ClientAnswer AnswerWithClock(Instant clock);

@@ -17,7 +17,7 @@ std::size_t PayloadBytesOf(const Put& put) {
   return put.key.size() + put.value.size() + put.context.size();
 }
 std::size_t PayloadBytesOf(const Transact& transact) {
-  return transact.key.size() + transact.program.size();
+  return transact.key.size() + transact.ProgramBytes();
 }
 
 template <class Group>

@@ -11,6 +11,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -19,6 +20,7 @@
 #include <vector>
 
 #include "api/admin_log_commands.h"
+#include "api/program.h"
 #include "base/bytes.h"
 #include "base/codec.h"
 #include "base/result.h"
@@ -230,7 +232,7 @@ struct Expire : OnKey {
 };
 
 // Runs a program on keys of one slot, as one step in the order of conditional writes
-// (api/transaction.h). One value: what the program has returned.
+// (api/program.h). One value: what the program has returned.
 struct Transact : OnKey {
   static constexpr std::uint8_t kNumber = 0x6c;
   static constexpr std::size_t kBytesMax = 8
@@ -239,10 +241,16 @@ struct Transact : OnKey {
   std::vector<Bytes> more_keys;  // that it is likely to need
   Bytes program;
   bool writes = true;  // false: its writes are refused, and the role `read` is enough
+  // Within the process that has made the program, these two stand for `program`.
+  std::shared_ptr<const Program> commands{};
+  std::uint64_t room = 0;
+
+  std::size_t ProgramBytes() const { return commands ? SizeOf(*commands) : program.size(); }
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(space, key, options, element, more_keys, program, writes);
+    Bytes encoded = commands ? EncodeProgram(*commands, room) : Bytes();
+    archive(space, key, options, element, more_keys, commands ? encoded : program, writes);
   }
 };
 

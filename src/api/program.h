@@ -3,13 +3,15 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
-#include "api/answer.h"
 #include "base/codec.h"
 
 namespace meridian::api {
+
+struct ClientAnswer;
 
 // A step may have to wait for many others of its slot.
 inline constexpr std::uint32_t kStepTimeoutMs = 5000;
@@ -22,7 +24,7 @@ struct Program {
   std::vector<std::vector<Bytes>> commands{};
   bool may_publish = false;
   // If the replies have more bytes than this, nothing is done. With 0 there is no such limit. It is
-  // encoded last and only if it is set, so a sender can append it to the encoded program.
+  // encoded last and only if it is set.
   std::uint64_t room = 0;
 
   // The two flags share a byte.
@@ -43,25 +45,23 @@ struct Program {
   }
 };
 
-struct ProgramResult {
-  static constexpr char kMessageMark = '>';  // No command that runs in a step has such a reply.
+// This is the size of its encoding without a room.
+std::size_t SizeOf(const Program& program);
+// Requires a program without a room of its own.
+Bytes EncodeProgram(const Program& program, std::uint64_t room);
 
+struct ProgramResult {
   std::vector<std::uint64_t> digests{};  // These are of the watched keys.
   std::vector<Bytes> replies{};
-  // What its scripts have published. These travel behind the replies, each after the mark.
-  std::vector<Bytes> messages{};
-
-  template <class Archive>
-  void serialize(Archive& archive) {
-    archive(digests, replies);
-  }
+  std::vector<Bytes> messages{};  // Its scripts have published these.
+  // If the replies have more bytes than the program's room, the result has nothing but their size.
+  std::optional<std::uint64_t> wanted_room{};
 };
 
+Bytes EncodeResult(const ProgramResult& result);
 // A damaged answer gives an empty result.
-ProgramResult ResultIn(const ClientAnswer& answer);
+ProgramResult ResultIn(ClientAnswer answer);
 
-// This is the result of a program whose replies have so many bytes, which is more than its room.
-Bytes ResultWantingRoom(std::size_t reply_bytes);
 std::optional<std::size_t> RoomWantedBy(const ClientAnswer& answer);
 // A sequencer of release 0.3 cannot read a program that names its room. It does nothing, and its
 // result is empty.

@@ -179,7 +179,7 @@ Objected WriteIfObjection(const WriteIf& write) {
 }
 
 Objected TransactObjection(const Transact& transact) {
-  if (transact.program.size() > Transact::kBytesMax || transact.more_keys.size() > kPageMax) {
+  if (transact.ProgramBytes() > Transact::kBytesMax || transact.more_keys.size() > kPageMax) {
     return Refused(Status::kTooLarge, "a transaction has at most 8 MiB and 10,000 keys");
   }
   if (!SuitsOrdering(transact.options)) {

@@ -19,6 +19,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -29,6 +30,10 @@
 #include "base/time.h"
 
 namespace meridian {
+
+namespace api {
+struct Exchange;
+}
 
 // The column families of a node's one RocksDB; docs/storage.md says what is in each.
 enum class Column : std::uint8_t { kData, kLog, kHint, kMeta, kTree, kDead };
@@ -85,15 +90,18 @@ struct Outgoing {
 // Names a client's request until it is answered. Chosen by the driver, never reused by it.
 using RequestTag = Id<struct RequestTagTag, std::uint64_t>;
 
+// The servers of this process hand over an exchange (api/exchange.h), and leave the body empty.
 struct Request {
   RequestTag tag;
   Bytes body;  // a Command of api/command.h
+  std::shared_ptr<api::Exchange> exchange{};
 };
 
 struct Answer {
   RequestTag tag;
-  Bytes body;     // a ClientAnswer of api/answer.h
-  BatchId after;  // as in Outgoing
+  Bytes body;                                 // a ClientAnswer of api/answer.h
+  BatchId after;                              // as in Outgoing
+  std::shared_ptr<api::Exchange> exchange{};  // If the body is empty, the answer is in this.
 };
 
 // Something that the clients of this process's own servers are to know at once, such as what

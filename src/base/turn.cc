@@ -27,9 +27,10 @@ void Turn::Send(ProcessId to, Bytes body, BatchId after) {
   output_.messages.push_back({{self_, to, std::move(body), view_}, Unless(after)});
 }
 
-void Turn::Reply(RequestTag tag, Bytes body, BatchId after) {
+void Turn::Reply(Answer answer) {
   Reserve(output_.replies);
-  output_.replies.push_back({tag, std::move(body), Unless(after)});
+  answer.after = Unless(answer.after);
+  output_.replies.push_back(std::move(answer));
 }
 
 BatchId Turn::Barrier() const {

@@ -65,7 +65,10 @@ class Turn final : public Storage {
   void Send(ProcessId to, Bytes body, BatchId after = {});
   // What messages bear from now on.
   void SetView(std::uint64_t number) { view_ = number; }
-  void Reply(RequestTag tag, Bytes body, BatchId after = {});
+  void Reply(RequestTag tag, Bytes body, BatchId after = {}) {
+    Reply({tag, std::move(body), after});
+  }
+  void Reply(Answer answer);
   void Tell(Notice notice) { output_.notices.push_back(std::move(notice)); }
 
   // The batch that the open turn's writes will be.

@@ -49,8 +49,10 @@ ClientService::ClientService(const RingNodeOptions& options, const topology::Rin
       batches_(options.batch_answers_bytes_max),
       sessions_(ring) {}
 
-void ClientService::Serve(Moment now, RequestTag tag, api::KeyCommand command) {
+void ClientService::Serve(Moment now, RequestTag tag, api::KeyCommand command,
+                          std::shared_ptr<api::Exchange> exchange) {
   Waiting waiting{tag, BeginByOf(command)};
+  waiting.exchange = std::move(exchange);
   if (now.monotonic > waiting.begin_by) return RefuseTo(tag, api::Status::kUnavailable, kTooLate);
   Admit(now, std::move(waiting), std::move(command), std::nullopt);
 }
@@ -404,8 +406,8 @@ Duration ClientService::TimeoutOf(const api::RequestOptions& options) const {
 // What is read from this node's own disk alone is there at once, and may lead to more of the same:
 // a turn does some of it, and the next one goes on.
 void ClientService::Settle(Moment now) {
-  for (const EndedRequest& ended : majorities_.TakeEnded()) {
-    Finish(ended.id, ended.answer, ended.after);
+  for (EndedRequest& ended : majorities_.TakeEnded()) {
+    Finish(ended.id, std::move(ended.answer), ended.after);
   }
   ordering_.Advance(now);
   for (auto outcomes = ordering_.TakeOutcomes(); !outcomes.empty();
@@ -496,7 +498,7 @@ void ClientService::End(Moment now, std::uint64_t id, api::ClientAnswer answer, 
   if (waiting.global && !api::HasFailed(answer.status)) {
     return AwaitMajority(now, id, std::move(answer), after);
   }
-  Finish(id, answer, after);
+  Finish(id, std::move(answer), after);
 }
 
 void ClientService::NoteWritten(std::uint64_t id, const crdt::Dot& dot) {
@@ -510,13 +512,13 @@ void ClientService::AwaitMajority(Moment now, std::uint64_t id, api::ClientAnswe
                                   BatchId after) {
   const Waiting& waiting = requests_.at(id);
   GlobalWrite& write = *waiting.global;
-  if (!ring_.LeavesRegion(write.partition.placement)) return Finish(id, answer, after);
+  if (!ring_.LeavesRegion(write.partition.placement)) return Finish(id, std::move(answer), after);
   if (write.builds_on_others || write.dots.empty()) {
     const crdt::SeenVector* const seen = coordinator_.SeenOf(write.partition);
     if (seen == nullptr) {
       answer = Refused(api::Status::kUnavailable, "the ring has changed meanwhile");
       answer.maybe = true;
-      return Finish(id, answer);
+      return Finish(id, std::move(answer));
     }
     write.dots.Merge(
         seen->Only([&](Actor actor) { return actor.region() == ring_.self().region; }));
@@ -525,15 +527,16 @@ void ClientService::AwaitMajority(Moment now, std::uint64_t id, api::ClientAnswe
                   waiting.deadline);
 }
 
-void ClientService::Finish(std::uint64_t id, const api::ClientAnswer& answer, BatchId after) {
+void ClientService::Finish(std::uint64_t id, api::ClientAnswer answer, BatchId after) {
   const auto at = requests_.find(id);
   MERIDIAN_CHECK(at != requests_.end());
-  const Waiting& waiting = at->second;
+  Waiting& waiting = at->second;
   const bool was_forwarded = waiting.may_have_acted && Writes(waiting.shown);
-  if (api::HasFailed(answer.status) && (answer.maybe || was_forwarded)) {
-    api::ClientAnswer uncertain = answer;
-    api::MarkPerhapsDone(uncertain);
-    AnswerTo(waiting.origin, api::EncodeAnswer(uncertain), after);
+  if (api::HasFailed(answer.status) && (answer.maybe || was_forwarded))
+    api::MarkPerhapsDone(answer);
+  if (waiting.exchange) {
+    waiting.exchange->answer = std::move(answer);
+    turn_.Reply({std::get<RequestTag>(waiting.origin), {}, after, std::move(waiting.exchange)});
   } else {
     AnswerTo(waiting.origin, api::EncodeAnswer(answer), after);
   }

@@ -17,8 +17,7 @@
 #include <variant>
 #include <vector>
 
-#include "api/answer.h"
-#include "api/command.h"
+#include "api/exchange.h"
 #include "base/ports.h"
 #include "base/turn.h"
 #include "local/coordinator/coordinator.h"
@@ -60,7 +59,9 @@ class ClientService final : public local::Part {
     incarnation_ = actor.packed;
   }
 
-  void Serve(Moment now, RequestTag tag, api::KeyCommand command);
+  // With an exchange, the answer may be left there.
+  void Serve(Moment now, RequestTag tag, api::KeyCommand command,
+             std::shared_ptr<api::Exchange> exchange);
   void ServeMany(Moment now, RequestTag tag, api::ManyKeysCommand command);
   // The process ends: what peers forward from now on is for others.
   void Leave() {
@@ -132,6 +133,7 @@ class ClientService final : public local::Part {
     std::unique_ptr<GlobalWrite> global{};
     // For the next primary, if this one turns out to be unable to sequence it.
     std::unique_ptr<api::KeyCommand> spare{};
+    std::shared_ptr<api::Exchange> exchange{};
   };
   // What needs more of another region than can be read of it row by row, until that is here.
   struct Delayed {
@@ -169,7 +171,7 @@ class ClientService final : public local::Part {
            const crdt::Row* shown);
   void NoteWritten(std::uint64_t id, const crdt::Dot& dot);
   void AwaitMajority(Moment now, std::uint64_t id, api::ClientAnswer answer, BatchId after);
-  void Finish(std::uint64_t id, const api::ClientAnswer& answer, BatchId after = {});
+  void Finish(std::uint64_t id, api::ClientAnswer answer, BatchId after = {});
   void AnswerTo(const Origin& origin, Bytes answer, BatchId after = {});
   void RefuseTo(const Origin& origin, api::Status status, std::string why);
 

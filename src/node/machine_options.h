@@ -4,6 +4,7 @@
 
 #pragma once
 
+#include "api/interpreter.h"
 #include "base/disk_room.h"
 #include "base/ids.h"
 #include "local/collection/dead_nodes.h"
@@ -24,7 +25,6 @@
 #include "local/transfer/partition_receiver.h"
 #include "node/loading_options.h"
 #include "topology/topology.h"
-#include "types/interpreter.h"
 
 namespace meridian::node {
 
@@ -60,7 +60,7 @@ struct RingNodeOptions {
   std::size_t noted_dots_max = 0;  // See PartitionLog::SetNotedDotsMax.
   Duration line_beat = std::chrono::seconds(15);
   local::OrderingOptions batches;
-  types::Interpreter interpreter;  // of transactions; empty: they are refused
+  api::Interpreter interpreter;  // of transactions; empty: they are refused
   Duration timeout_default = std::chrono::seconds(2);
   // What a session has seen elsewhere may take some seconds to arrive.
   Duration session_timeout_default = std::chrono::seconds(5);

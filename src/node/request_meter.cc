@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "api/exchange.h"
 #include "base/overloaded.h"
 
 namespace meridian::node {
@@ -40,7 +41,7 @@ void RequestMeter::Begin(Instant now, RequestTag tag, std::string_view operation
 void RequestMeter::End(Instant now, const Answer& answer) {
   const auto request = under_way_.find(answer.tag);
   if (request == under_way_.end()) return;
-  const api::Status status = api::StatusIn(answer.body);
+  const api::Status status = api::StatusOf(answer);
   if (answer.after == BatchId{}) {
     Count(now, request->second, status);
   } else {

@@ -509,7 +509,7 @@ void RingNode::Dispatch(Moment now, ProcessId from, local::RingMessage& message)
 
 void RingNode::Serve(Moment now, Request request) {
   now_ = now;
-  Result<api::Command> command = api::DecodeCommand(request.body);
+  Result<api::Command> command = api::TakeCommand(request);
   if (!command) {
     const std::string why = "the request cannot be read: " + command.error().message;
     const auto refusal = Refused(api::Status::kBadRequest, why);
@@ -521,7 +521,7 @@ void RingNode::Serve(Moment now, Request request) {
   std::visit(Overloaded{
                  [&](api::KeyCommand& on_key) {
                    meter_.Begin(now.monotonic, request.tag, LabelOf(on_key));
-                   clients_.Serve(now, request.tag, std::move(on_key));
+                   clients_.Serve(now, request.tag, std::move(on_key), std::move(request.exchange));
                  },
                  [&](api::ManyKeysCommand& many) {
                    // Waiting for a change is not slowness, by which fills would be throttled.

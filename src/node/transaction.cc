@@ -5,7 +5,6 @@
 
 #include "api/request_rules.h"
 #include "base/cluster_slot.h"
-#include "base/fail_stop.h"
 #include "node/transaction_key.h"
 #include "node/write_condition.h"
 
@@ -68,18 +67,18 @@ class TransactionSlot final : public types::OrderedSlot {
   void Abort() override { run_.may_write = false; }
   void Spend(Duration time) override { spent_ += time; }
 
-  // A program that is refused as a whole has the encoded refusal for its result.
-  local::RangeDecision Decide(Bytes result) {
+  // A program that is refused as a whole has the refusal for its result.
+  local::RangeDecision Decide(api::ClientAnswer result) {
     local::RangeDecision decided;
     decided.spent = spent_;
     decided.waits = run_.waits;
     if (run_.waits) return decided;
     local::BatchDecision& decision = decided.decision;
-    decision.is_met = !run_.usage.IsTooLarge() && result.size() <= kResultBytesMax && !run_.no_room;
+    decision.is_met =
+        !run_.usage.IsTooLarge() && api::SizeOf(result) <= kResultBytesMax && !run_.no_room;
     decision.only_reads = !run_.may_write;
-    decision.result = decision.is_met
-                          ? std::move(result)
-                          : api::EncodeAnswer(run_.no_room.value_or(TooLargeForOneStep()));
+    decision.result =
+        decision.is_met ? std::move(result) : run_.no_room.value_or(TooLargeForOneStep());
     if (!decision.is_met || !run_.may_write) return decided;
     for (auto& [name, key] : keys_) key.MoveWritesTo(decided);
     return decided;
@@ -101,22 +100,19 @@ local::BatchOrder OrderOf(api::Transact transact, const crdt::RowKey& key,
   order.keys.push_back(key.With(crdt::CounterElement()));  // no row has this name
   order.may_write = transact.writes;
   order.decide_locally = [&ring, &options, &minter, space = key.space, number = SlotOf(key.key),
-                          writes = transact.writes, program = std::move(transact.program)](
-                             Moment now, local::LocalRows& copy, bool has_waited) {
+                          transact = std::move(transact)](Moment now, local::LocalRows& copy,
+                                                          bool has_waited) {
     TransactionSlot slot({copy, ring, minter, *ring.topology().FindNamespace(space), number,
-                          now.wall, options.Room(), writes, has_waited});
-    return slot.Decide(options.interpreter(program, now, slot));
+                          now.wall, options.Room(), transact.writes, has_waited});
+    return slot.Decide(options.interpreter(transact, now, slot));
   };
   return order;
 }
 
 api::ClientAnswer AnswerOfTransaction(local::BatchOutcome& outcome) {
-  if (outcome.status == local::BatchStatus::kNotMet)
-    return OrStop(api::DecodeAnswer(outcome.result));
-  if (outcome.status != local::BatchStatus::kDone) return FailureOf(outcome);
-  api::ClientAnswer answer;
-  answer.values.push_back(std::move(outcome.result));
-  return answer;
+  const bool has_run =
+      outcome.status == local::BatchStatus::kDone || outcome.status == local::BatchStatus::kNotMet;
+  return has_run ? std::move(outcome.result) : FailureOf(outcome);
 }
 
 }  // namespace meridian::node

@@ -46,6 +46,22 @@ void Call::FailWith(api::ClientAnswer failure) {
   Fail(ErrorOf(failure, *command));
 }
 
+std::shared_ptr<api::Program> Call::LendWords(std::size_t of_followers) {
+  borrower = std::make_shared<api::Program>();
+  std::vector<std::vector<Bytes>>& commands = borrower->commands;
+  commands.reserve(1 + of_followers);
+  commands.push_back(std::move(words));
+  for (std::size_t i = 0; i < of_followers; ++i) commands.push_back(std::move(followers[i]->words));
+  return borrower;
+}
+
+void Call::TakeWordsBack() {
+  const std::shared_ptr<api::Program> program = std::move(borrower);
+  for (std::size_t i = 0; program && i < program->commands.size(); ++i) {
+    (i == 0 ? words : followers[i - 1]->words) = std::move(program->commands[i]);
+  }
+}
+
 Call Call::Inner(std::vector<Bytes> inner_words) const {
   const RedisCommand* const inner = FindCommand(inner_words.at(0));
   Call call{inner, std::move(inner_words), database, client, around, now, Reply(reply.resp())};

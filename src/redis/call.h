@@ -12,8 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "api/answer.h"
-#include "api/command.h"
+#include "api/exchange.h"
 #include "base/random.h"
 #include "redis/client.h"
 #include "redis/reply_room.h"
@@ -60,14 +59,19 @@ struct Call {
   void FailWith(api::ClientAnswer failure);
   // Notes whether a failure that the client is told of is the server's fault.
   void NoteFailure(api::Status status) { has_server_error |= api::HttpStatusOf(status) >= 500; }
+  // Moves its words, and those of its first followers, into a program. They have to be taken back
+  // before they are used, and not while the node has the program.
+  std::shared_ptr<api::Program> LendWords(std::size_t of_followers);
+  void TakeWordsBack();
   // Another command of the same client, which this one runs.
   Call Inner(std::vector<Bytes> inner_words) const;
 
   // For who runs it (redis/conversation).
   std::uint64_t number = 0;
-  std::vector<Bytes> lanes;      // that it has taken (redis/running_keys.h)
-  std::vector<Call*> followers;  // the next calls of its pipeline, which travel with it
-  bool goes_alone = false;       // Its followers are run after it instead.
+  std::vector<Bytes> lanes;                // that it has taken (redis/running_keys.h)
+  std::vector<Call*> followers;            // the next calls of its pipeline, which travel with it
+  bool goes_alone = false;                 // Its followers are run after it instead.
+  std::shared_ptr<api::Program> borrower;  // It has their words.
   std::vector<api::Command> asked;
   Then then;
   struct Pending {
@@ -75,6 +79,7 @@ struct Call {
     bool has_room = false;  // The sequencer was told the room for its answer.
     std::size_t needed_room = 0;
     Reservation reserved{};
+    std::shared_ptr<api::Exchange> exchange{};
   };
   std::vector<Pending> pending;  // There is one for each of `asked`.
   std::size_t awaited = 0;

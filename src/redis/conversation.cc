@@ -77,7 +77,7 @@ api::Transact* StepIn(api::Command& command) {
 
 // A few bytes of EVALSHA may stand for a long script.
 std::size_t PayloadBytesOf(api::Command& command) {
-  if (const api::Transact* const step = StepIn(command)) return step->program.size();
+  if (const api::Transact* const step = StepIn(command)) return step->ProgramBytes();
   if (const auto* const message = std::get_if<api::AdminCommand>(&command)) {
     const auto* const broadcast = std::get_if<api::Broadcast>(message);
     return broadcast == nullptr ? 0 : broadcast->body.size();
@@ -85,11 +85,6 @@ std::size_t PayloadBytesOf(api::Command& command) {
   const auto* const on_key = std::get_if<api::KeyCommand>(&command);
   const auto* const put = on_key == nullptr ? nullptr : api::WriteIn<api::Put>(*on_key);
   return put == nullptr ? 0 : put->value.size();
-}
-
-Bytes EncodeFor(const Client& client, const api::Command& command) {
-  if (!api::ActionOf(command)) return api::EncodeCommand(command);
-  return api::EncodeAttributed(api::CallerOf(client.grant, client.address), command);
 }
 
 }  // namespace
@@ -321,6 +316,7 @@ bool Conversation::MayAsk(Call& call) const {
 }
 
 void Conversation::End(Call& call) {
+  call.TakeWordsBack();
   std::vector<Call*> left;
   for (Call* const follower : std::exchange(call.followers, {})) {
     follower->reply.bytes().empty() ? left.push_back(follower) : Close(*follower);
@@ -387,32 +383,41 @@ std::vector<Conversation::Request> Conversation::TakeRequests(std::size_t at_onc
 Conversation::Request Conversation::Send(Call& call, std::size_t place) {
   ++asked_;
   Call::Pending& pending = call.pending[place];
-  if (api::Transact* const step = StepIn(call.asked[place])) {
+  api::Command& asked = call.asked[place];
+  api::Transact* const step = StepIn(asked);
+  if (step != nullptr) {
     pending.has_room = steps_without_room_ == 0;
     steps_without_room_ -= pending.has_room ? 0 : 1;
-    step->program.resize(pending.reserved.request_bytes);
-    if (pending.has_room) EncodeTo(step->program, std::uint64_t{pending.reserved.room});
+    step->room = pending.has_room ? pending.reserved.room : 0;
   }
-  return {call.number, place, EncodeFor(client_, call.asked[place])};
+  if (api::ActionOf(asked)) {
+    asked = api::WithCaller(api::CallerOf(client_.grant, client_.address), asked);
+  }
+  // Only a step may have to be sent again, and its copy shares the program.
+  pending.exchange = api::ExchangeOf(step != nullptr ? api::Command(asked) : std::move(asked),
+                                     pending.reserved.request_bytes);
+  return {call.number, place, pending.exchange};
 }
 
-void Conversation::OnAnswer(Moment now, std::uint64_t number, std::size_t place, ByteView bytes) {
+void Conversation::OnAnswer(Moment now, std::uint64_t number, std::size_t place, ByteView body) {
   --asked_;
   Call& call = calls_.at(number - first_call_);
   call.now = now;
-  room_.Release(call.pending.at(place).reserved, bytes.size());
+  const std::shared_ptr<api::Exchange> exchange = std::move(call.pending.at(place).exchange);
+  const std::size_t bytes = body.empty() ? api::SizeOf(exchange->answer) : body.size();
+  room_.Release(call.pending[place].reserved, bytes);
   api::ClientAnswer& answer = call.answers.at(place);
   bool is_read = false;
-  if (call.answer_bytes + bytes.size() > call.answer_bytes_max) {
+  if (call.answer_bytes + bytes > call.answer_bytes_max) {
     answer = TooMuchAtOnce(call.answer_bytes_max);
     call.is_too_large = true;
-  } else if (Result<api::ClientAnswer> decoded = api::DecodeAnswer(bytes)) {
+  } else if (Result<api::ClientAnswer> decoded = api::TakeAnswer(*exchange, body)) {
     answer = std::move(*decoded);
     is_read = true;
     client_.session.OnAnswer(call.session, answer.session);
     if (call.pending[place].has_room && !Judge(call, place)) return Queue({number, place});
-    call.answer_bytes += bytes.size();
-    waiting_bytes_ += bytes.size();
+    call.answer_bytes += bytes;
+    waiting_bytes_ += bytes;
   } else {
     answer = {.status = api::Status::kUnavailable,
               .message = "the node's answer is damaged: " + decoded.error().message};

@@ -33,7 +33,7 @@ class Conversation {
   struct Request {
     std::uint64_t call = 0;
     std::size_t place = 0;
-    Bytes command;  // encoded
+    std::shared_ptr<api::Exchange> exchange;
   };
 
   // `around` outlives this.
@@ -42,7 +42,8 @@ class Conversation {
   Conversation& operator=(const Conversation&) = delete;
 
   void Receive(Moment now, ByteView bytes);
-  void OnAnswer(Moment now, std::uint64_t call, std::size_t place, ByteView answer);
+  // If `body` is empty, the answer is in the request's exchange.
+  void OnAnswer(Moment now, std::uint64_t call, std::size_t place, ByteView body);
   // This holds until it is called again.
   void Allow(const MemoryShare& share) { room_.Allow(share); }
   // No more than so many are at the node at a time.

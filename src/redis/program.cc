@@ -10,9 +10,6 @@ namespace meridian::redis {
 namespace {
 
 constexpr std::size_t kSpaceBytesMax = 256;
-// With these a program's room can be appended without moving its values.
-constexpr std::size_t kBytesBesideWords = 16;
-constexpr std::size_t kBytesOfALength = 4;
 
 // Redis would have done it, so the program does not expect to be left half done: all is given up.
 void RefuseAll(ProgramRun& run, const std::string& why, Reply& reply) {
@@ -37,43 +34,43 @@ void RunWithoutKeys(const ProgramRun& run, const RedisCommand& command, Words wo
   reply = std::move(call.reply);
 }
 
-Bytes RunProgram(ByteView bytes, Moment now, types::OrderedSlot& slot, CpuClock clock) {
-  Result<Program> program = Decode<Program>(bytes);
+ProgramResult RunProgram(const Program& program, std::uint64_t room, ProgramRun& run) {
+  types::OrderedSlot& slot = run.slot;
   ProgramResult result;
-  if (!program || program->space.size() > kSpaceBytesMax) return Encode(result);
-  for (const Bytes& key : program->watched) result.digests.push_back(slot.DigestOf(key));
-  if (result.digests != program->digests) {
+  if (program.space.size() > kSpaceBytesMax) return result;
+  for (const Bytes& key : program.watched) result.digests.push_back(slot.DigestOf(key));
+  if (result.digests != program.digests) {
     slot.Abort();
-    return Encode(result);
+    return result;
   }
-  if (program->room != 0 && program->commands.empty() && program->watched.empty()) {
-    return api::ResultWantingRoom(0);  // An empty result would say that it was not understood.
-  }
-  ProgramRun run{slot, now, clock, program->may_publish};
-  const Resp resp = program->is_resp3 ? Resp::k3 : Resp::k2;
+  // An empty result would say that the program was not understood.
+  if (room != 0 && program.commands.empty() && program.watched.empty()) return {.wanted_room = 0};
+  run.may_publish = program.may_publish;
+  const Resp resp = program.is_resp3 ? Resp::k3 : Resp::k2;
+  const Bytes no_name;
   std::size_t replied = 0;
-  for (std::vector<Bytes>& words : program->commands) {
-    if (words.empty()) words.emplace_back();
+  for (const std::vector<Bytes>& given : program.commands) {
+    const Words words = given.empty() ? Words(&no_name, 1) : Words(given);
     result.replies.push_back(RunInside(run, FindCommand(words[0]), words, resp));
     replied += result.replies.back().size();
-    if (replied > 2 * api::Transact::kBytesMax) return Encode(result);  // which the node refuses
+    if (replied > 2 * api::Transact::kBytesMax) return result;  // which the node refuses
   }
   slot.Spend(run.script_budget.time());
-  for (const Bytes& message : run.held_messages)
-    result.replies.push_back(ProgramResult::kMessageMark + message);
-  for (const Bytes& message : run.held_messages) replied += message.size();
-  if (program->room != 0 && replied > program->room && run.refusal.empty()) {
+  result.messages = std::move(run.held_messages);
+  for (const Bytes& message : result.messages) replied += message.size();
+  if (room != 0 && replied > room && run.refusal.empty()) {
     slot.Abort();
-    return api::ResultWantingRoom(replied);
+    return {.wanted_room = replied};
   }
   // It has only read, so it does not wait at global_quorum. An empty step is there to wait.
-  if (!run.has_run_write && !program->commands.empty()) slot.Abort();
-  if (run.refusal.empty()) return Encode(result);
+  if (!run.has_run_write && !program.commands.empty()) slot.Abort();
+  if (run.refusal.empty()) return result;
   slot.Abort();
   Reply refused;
   refused.Error(run.refusal);
-  result.replies.assign(program->commands.size(), refused.bytes());
-  return Encode(result);
+  result.replies.assign(program.commands.size(), refused.bytes());
+  result.messages.clear();
+  return result;
 }
 
 }  // namespace
@@ -106,42 +103,40 @@ Bytes RunInside(ProgramRun& run, const RedisCommand* command, Words words, Resp 
   return reply.Take();
 }
 
-types::Interpreter ProgramInterpreter(CpuClock clock) {
-  return [clock](ByteView program, Moment now, types::OrderedSlot& slot) {
-    return RunProgram(program, now, slot, clock);
+api::Interpreter ProgramInterpreter(CpuClock clock) {
+  return [clock](const api::Transact& step, Moment now, types::OrderedSlot& slot) {
+    ProgramRun run{slot, now, clock};
+    if (step.commands)
+      return api::ClientAnswer{.result = RunProgram(*step.commands, step.room, run)};
+    const Result<Program> sent = Decode<Program>(step.program);
+    return api::ClientAnswer{.result = sent ? RunProgram(*sent, sent->room, run) : ProgramResult{}};
   };
 }
 
 // The step names its lowest key first, and then the others in their order.
-api::Transact TransactOf(const Program& program) {
+api::Transact TransactOf(std::shared_ptr<const Program> program) {
   std::optional<ByteView> lowest;
   std::vector<ByteView> others;
   const auto add = [&](ByteView key) {
     if (lowest && key != lowest) others.push_back(std::max(key, *lowest));
     lowest = std::min(key, lowest.value_or(key));
   };
-  std::ranges::for_each(program.watched, add);
+  std::ranges::for_each(program->watched, add);
   bool writes = false;
-  std::size_t bytes = kBytesBesideWords;
-  for (const std::vector<Bytes>& words : program.commands) {
+  for (const std::vector<Bytes>& words : program->commands) {
     const RedisCommand& command = *FindCommand(words[0]);
     ForEachKey(command, words, add);
     writes |= command.use == Use::kWrites;
-    for (const Bytes& word : words) bytes += word.size() + kBytesOfALength;
   }
   others = types::Distinct(std::move(others));
-  api::OnKey first{program.space, Bytes(lowest.value_or("script"))};  // it has to run somewhere
+  api::OnKey first{program->space, Bytes(lowest.value_or("script"))};  // it has to run somewhere
   first.options.timeout_ms = api::kStepTimeoutMs;
-  Bytes encoded;
-  encoded.reserve(bytes + program.space.size());
-  EncodeTo(encoded, program);
-  return {std::move(first), std::vector<Bytes>(others.begin(), others.end()), std::move(encoded),
-          writes};
+  return {std::move(first), {others.begin(), others.end()}, {}, writes, std::move(program)};
 }
 
 api::Transact TransactOf(const std::string& space, Program program) {
   program.space = space;
-  return TransactOf(program);
+  return TransactOf(std::make_shared<Program>(std::move(program)));
 }
 
 api::ClientAnswer DamagedResult() {

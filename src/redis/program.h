@@ -4,11 +4,11 @@
 #pragma once
 
 #include "api/command.h"
+#include "api/interpreter.h"
 #include "api/program.h"
 #include "redis/cpu_clock.h"
 #include "redis/handler.h"
 #include "redis/script_budget.h"
-#include "types/interpreter.h"
 
 namespace meridian::redis {
 
@@ -34,7 +34,7 @@ struct ProgramRun {
 };
 
 // What a node runs programs with.
-types::Interpreter ProgramInterpreter(CpuClock clock);
+api::Interpreter ProgramInterpreter(CpuClock clock);
 bool MayRunInside(const RedisCommand& command);
 // A script is none: it writes only through the commands that it calls.
 bool IsWriteCommand(const RedisCommand& command);
@@ -42,7 +42,7 @@ bool IsWriteCommand(const RedisCommand& command);
 Bytes RunInside(ProgramRun& run, const RedisCommand* command, Words words, Resp resp);
 
 // Requires commands to which nothing is objected.
-api::Transact TransactOf(const Program& program);
+api::Transact TransactOf(std::shared_ptr<const Program> program);
 api::Transact TransactOf(const std::string& space, Program program);
 // The failure to report when a result is not what the program must have returned.
 api::ClientAnswer DamagedResult();

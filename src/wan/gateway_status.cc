@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "api/exchange.h"
 #include "api/readiness.h"
 #include "api/request_rules.h"
 #include "api/survey.h"
@@ -81,7 +82,7 @@ api::ClientAnswer GatewayNode::ReadyAnswer(Moment now) const {
 
 void GatewayNode::Serve(Moment now, Request request) {
   now_ = now;
-  const Result<api::Command> command = api::DecodeCommand(request.body);
+  const Result<api::Command> command = api::TakeCommand(request);
   const auto* admin = command ? std::get_if<api::AdminCommand>(&*command) : nullptr;
   if (admin != nullptr) return ServeAdmin(now, request.tag, *admin);
   turn_.Reply(request.tag, api::EncodeAnswer(NotForGateways()));

@@ -50,7 +50,7 @@ class CommandCountsTest : public testing::Test {
     conversation_.Receive(now_, request);
     for (int i = 0; i < 100 && conversation_.IsBusy(); ++i) {
       for (redis::Conversation::Request& one : conversation_.TakeRequests())
-        node_.Serve(now_, {{one.call}, std::move(one.command)});
+        node_.Serve(now_, {{one.call}, {}, std::move(one.exchange)});
       EndTurns();
       if (conversation_.IsBusy()) Pass();
     }

@@ -139,15 +139,14 @@ class MeteredNode::Parts {
   }
 
   // The clock moves only if the answers need it to, so that background work is not counted.
-  std::vector<Bytes> Answer(std::vector<Bytes> commands) {
-    for (std::size_t i = 0; i < commands.size(); ++i) {
-      node_->Serve(now, {{i + 1}, std::move(commands[i])});
-    }
+  std::vector<Bytes> Answer(const std::vector<std::shared_ptr<api::Exchange>>& commands) {
+    for (std::size_t i = 0; i < commands.size(); ++i) node_->Serve(now, {{i + 1}, {}, commands[i]});
     EndTurns();
     const Instant deadline = now.monotonic + std::chrono::minutes(1);
     while (answers_.size() < commands.size()) MERIDIAN_CHECK(TickBefore(deadline));
-    for (auto& [tag, answer] : std::exchange(answers_, {})) commands[tag - 1] = std::move(answer);
-    return commands;
+    std::vector<Bytes> bodies(commands.size());
+    for (auto& [tag, answer] : std::exchange(answers_, {})) bodies[tag - 1] = std::move(answer);
+    return bodies;
   }
 
   // Runs the node's next timers. If they are not due before the limit, the clock moves there.
@@ -223,10 +222,10 @@ Bytes MeteredNode::Redis(const std::string& pipeline) {
   Bytes replies = conversation.TakeReplies();
   for (auto requests = conversation.TakeRequests(); !requests.empty();
        requests = conversation.TakeRequests()) {
-    std::vector<Bytes> commands;
+    std::vector<std::shared_ptr<api::Exchange>> commands;
     commands.reserve(requests.size());
-    for (auto& request : requests) commands.push_back(std::move(request.command));
-    const std::vector<Bytes> answers = parts_->Answer(std::move(commands));
+    for (auto& request : requests) commands.push_back(std::move(request.exchange));
+    const std::vector<Bytes> answers = parts_->Answer(commands);
     for (std::size_t i = 0; i < requests.size(); ++i) {
       conversation.OnAnswer(parts_->now, requests[i].call, requests[i].place, answers[i]);
     }
@@ -249,8 +248,8 @@ MeteredNode::HttpResult MeteredNode::Http(const std::string& request) {
   };
   if (const auto* const refusal = std::get_if<io::HttpResponse>(&routed)) return result(*refusal);
   const auto& [command, shape] = std::get<io::Route>(routed);
-  api::ClientAnswer answer =
-      OrStop(api::DecodeAnswer(parts_->Answer({api::EncodeCommand(command)}).front()));
+  const auto exchange = api::ExchangeOf(command);
+  api::ClientAnswer answer = OrStop(api::TakeAnswer(*exchange, parts_->Answer({exchange}).front()));
   if (shape.page == io::Page::kKey) return result(io::KeyResponse(shape, std::move(answer)));
   if (shape.page == io::Page::kTypes) return result(io::TypeResponse(shape, std::move(answer)));
   return {static_cast<unsigned>(api::HttpStatusOf(answer.status)), answer.message};

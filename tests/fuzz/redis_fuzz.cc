@@ -77,9 +77,9 @@ bool Converses(ByteView bytes) {
     for (auto asked = conversation.TakeRequests(); !asked.empty();
          asked = conversation.TakeRequests()) {
       for (const auto& request : asked) {
-        conversation.OnAnswer(
-            {}, request.call, request.place,
-            AnswerTo(request.command, bytes.size() % 2 == 0, bytes.size() % 8 < 6));
+        conversation.OnAnswer({}, request.call, request.place,
+                              AnswerTo(api::EncodeCommand(request.exchange->command),
+                                       bytes.size() % 2 == 0, bytes.size() % 8 < 6));
       }
     }
     replies += conversation.TakeReplies();

@@ -5,7 +5,7 @@
 #include <future>
 #include <numeric>
 
-#include "api/answer.h"
+#include "api/exchange.h"
 #include "io/http_fixture.h"
 #include "io/loop/event_loop.h"
 
@@ -20,17 +20,18 @@ TEST(ConnectionLoopsTest, RequestsAreServedAtHomeAndAnsweredOnTheirLoopInOrder) 
   std::array<std::vector<int>, 2> answers;
   std::atomic<int> left = 2 * kRelayedRequests;
   for (std::size_t i = 0; i < 2; ++i) {
-    const Serve serve = loops.ServeFrom(i, [&](Bytes request, const auto& answered) {
+    const ServeExchange serve = loops.ServeFrom(i, [&](const auto& request, const auto& answered) {
       EXPECT_TRUE(home.get_executor().running_in_this_thread());
-      answered(std::move(request));
+      answered(std::to_string(request->command_bytes));
     });
     for (int n = 0; n < kRelayedRequests; ++n) {
       Post(loops.at(i), [&, serve, i, n] {
-        serve(std::to_string(n), [&, i](const Bytes& answer) {
-          EXPECT_TRUE(loops.at(i).get_executor().running_in_this_thread());
-          answers[i].push_back(std::stoi(answer));
-          if (--left == 0) home.stop();
-        });
+        serve(api::ExchangeOf(api::GetClock{}, static_cast<std::size_t>(n)),
+              [&, i](const Bytes& answer) {
+                EXPECT_TRUE(loops.at(i).get_executor().running_in_this_thread());
+                answers[i].push_back(std::stoi(answer));
+                if (--left == 0) home.stop();
+              });
       });
     }
   }
@@ -47,12 +48,12 @@ TEST(ConnectionLoopsTest, RequestsAreServedAtHomeAndAnsweredOnTheirLoopInOrder) 
 TEST(ConnectionLoopsTest, LargeRequestsAreRefusedWhileTheHomeLoopIsBehind) {
   asio::io_context home;  // It never runs.
   ConnectionLoops loops(home, 1, 25'000);
-  const Serve serve = loops.ServeFrom(0, [](const Bytes&, const auto&) {});
+  const ServeExchange serve = loops.ServeFrom(0, [](const auto&, const auto&) {});
   std::promise<std::vector<api::Status>> refused;
   Post(loops.at(0), [&] {
     std::vector<api::Status> statuses;
     for (const std::size_t size : {10'000U, 10'000U, 10'000U, 100U}) {
-      serve(Bytes(size, 'x'),
+      serve(api::ExchangeOf(api::GetClock{}, size),
             [&](const Bytes& answer) { statuses.push_back(api::DecodeAnswer(answer)->status); });
     }
     refused.set_value(statuses);

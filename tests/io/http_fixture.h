@@ -24,6 +24,7 @@
 #include <mutex>
 #include <thread>
 
+#include "api/exchange.h"
 #include "io/http/http_server.h"
 #include "support/commands.h"
 
@@ -47,7 +48,9 @@ class FakeNode {
       : loops_(context_, threads),
         server_(std::make_unique<HttpServer>(
             loops_, std::move(options),
-            [this](Bytes request, auto answered) { Serve(std::move(request), answered); },
+            [this](const auto& request, auto answered) {
+              Serve(api::EncodeCommand(request->command), answered);
+            },
             std::move(extras))) {
     started_ = server_->Start().has_value();
     loops_.Start();

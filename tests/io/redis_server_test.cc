@@ -18,7 +18,7 @@ class EmptyNode {
       : loops_(context_, threads),
         server_(std::make_unique<redis::RedisServer>(
             loops_, std::move(options),
-            [this](const Bytes& request, auto answered) { Serve(request, std::move(answered)); },
+            [this](const auto& request, auto answered) { Serve(request, std::move(answered)); },
             [] {
               return std::vector<redis::Database>{{"default", 1}};
             },
@@ -65,15 +65,15 @@ class EmptyNode {
   }
   // The tests send only GET, and MGET for keys of different slots.
   static api::ClientAnswer NullsFor(const api::Transact& step) {
-    const api::Program program = Decode<api::Program>(step.program).value();
+    const api::Program& program = *step.commands;
     api::ProgramResult result;
     for (const std::vector<Bytes>& words : program.commands)
       result.replies.emplace_back(words[0] == "MGET" ? "*1\r\n$-1\r\n" : "$-1\r\n");
-    return {.values = {Encode(result)}};
+    return {.result = result};
   }
   // It is a region of one node, with one broadcast at a time.
-  void Serve(const Bytes& request, std::function<void(Bytes)> answered) {
-    const api::Command command = api::DecodeCommand(request).value();
+  void Serve(const std::shared_ptr<api::Exchange>& request, std::function<void(Bytes)> answered) {
+    const api::Command& command = request->command;
     if (const auto* broadcast = test::FindAs<api::Broadcast>(command)) {
       broadcaster_ = std::move(answered);
       return server_->OnNotice({2, broadcast->body});

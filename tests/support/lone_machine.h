@@ -41,7 +41,7 @@ inline topology::Topology TopologyOfOne() {
 
 class LoneMachine {
  public:
-  explicit LoneMachine(types::Interpreter interpreter = {}) {
+  explicit LoneMachine(api::Interpreter interpreter = {}) {
     node::RingNodeOptions options;
     options.topology = TopologyOfOne();
     options.self = Node(1);
@@ -61,8 +61,8 @@ class LoneMachine {
 
   // All of these in one turn; their answers in the order in which they come.
   using Tagged = std::pair<std::uint64_t, Bytes>;
-  std::vector<Tagged> AnswerAll(const std::vector<Tagged>& commands) {
-    for (const auto& [tag, command] : commands) node_->Serve(now_, {{tag}, command});
+  std::vector<Tagged> AnswerAll(const std::vector<Request>& commands) {
+    for (const Request& request : commands) node_->Serve(now_, request);
     Turn();
     for (int i = 0; answers_.size() < commands.size() && i < 100; ++i) {
       Pass(std::chrono::milliseconds(50));
@@ -71,7 +71,7 @@ class LoneMachine {
   }
   // Answers what the node tells the servers of its process; without it nobody does.
   void OnNotice(std::function<Bytes(const Bytes&)> find) { find_ = std::move(find); }
-  Bytes Answer(const Bytes& command) { return AnswerAll({{1, command}}).at(0).second; }
+  Bytes Answer(const Bytes& command) { return AnswerAll({{{1}, command}}).at(0).second; }
 
  private:
   // Until nothing follows from it any more.

@@ -17,6 +17,14 @@ RequestTimer::RequestTimer(History* history, ByteView command) {
   is_long_poll_ = Encodes(command, std::type_identity<api::ReadChanges>());
 }
 
+RequestTimer::RequestTimer(History* history, const api::Command& command) {
+  if (history == nullptr || std::holds_alternative<api::AdminCommand>(command)) return;
+  history_ = history;
+  start_ = Now().monotonic;
+  is_long_poll_ =
+      std::get_if<api::ReadChanges>(std::get_if<api::ManyKeysCommand>(&command)) != nullptr;
+}
+
 void RequestTimer::Finish(int http_status) {
   if (history_ == nullptr) return;
   const Moment now = Now();

@@ -5,6 +5,7 @@
 
 #pragma once
 
+#include "api/command.h"
 #include "base/bytes.h"
 #include "base/time.h"
 
@@ -17,6 +18,7 @@ class RequestTimer {
   RequestTimer() = default;
   // `command` is an encoded api::Command. Nothing is counted if `history` is null.
   RequestTimer(History* history, ByteView command);
+  RequestTimer(History* history, const api::Command& command);
 
   // Only the first call counts. A status of 500 or more is an error.
   void Finish(int http_status);

@@ -2,11 +2,11 @@
 
 namespace meridian::io {
 
-HttpServer::HttpServer(asio::io_context& context, Options options, const Serve& serve,
+HttpServer::HttpServer(asio::io_context& context, Options options, const ServeExchange& serve,
                        HttpExtras extras)
     : HttpServer(ConnectionLoops(context, 0), std::move(options), serve, std::move(extras)) {}
 
-HttpServer::HttpServer(ConnectionLoops& loops, Options options, const Serve& serve,
+HttpServer::HttpServer(ConnectionLoops& loops, Options options, const ServeExchange& serve,
                        HttpExtras extras)
     : shared_(std::make_shared<HttpShared>(loops.home(), std::move(options), std::move(extras))),
       server_(loops, shared_, serve) {

@@ -24,9 +24,10 @@ class HttpServer {
   using Options = HttpOptions;
 
   // Serves connections on `context` itself.
-  HttpServer(boost::asio::io_context& context, Options options, const Serve& serve,
+  HttpServer(boost::asio::io_context& context, Options options, const ServeExchange& serve,
              HttpExtras extras);
-  HttpServer(ConnectionLoops& loops, Options options, const Serve& serve, HttpExtras extras);
+  HttpServer(ConnectionLoops& loops, Options options, const ServeExchange& serve,
+             HttpExtras extras);
   // Drops every connection; what the machine answers later goes nowhere.
   ~HttpServer();
 
@@ -43,7 +44,8 @@ class HttpServer {
   std::size_t connections() const { return shared_->connections; }
 
  private:
-  HttpServer(ConnectionLoops&& loops, Options options, const Serve& serve, HttpExtras extras)
+  HttpServer(ConnectionLoops&& loops, Options options, const ServeExchange& serve,
+             HttpExtras extras)
       : HttpServer(loops, std::move(options), serve, std::move(extras)) {}
 
   const std::shared_ptr<HttpShared> shared_;

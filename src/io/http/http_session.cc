@@ -9,6 +9,7 @@
 #include <boost/beast/http/write.hpp>
 
 #include "api/admin_event.h"
+#include "api/exchange.h"
 #include "base/host_port.h"
 #include "io/history/history.h"
 #include "io/http/admin_log_routes.h"
@@ -299,16 +300,17 @@ void HttpSession::OnRequest(Code error) {
     if (auto response = AnswerPage(request, Cors())) return Respond(std::move(*response));
   }
   const auto timeout_max = static_cast<std::uint32_t>(shared_->options.timeout_max.count());
+  const std::size_t bytes = request.target().size() + request.body().size();
   auto routed = RouteRequest(std::move(request), timeout_max);
   if (auto* response = std::get_if<HttpResponse>(&routed)) return Respond(std::move(*response));
-  const Route& route = std::get<Route>(routed);
+  Route& route = std::get<Route>(routed);
   if (!page_.empty()) {
     if (auto refusal = RefuseOperation(route.shape)) return Respond(std::move(*refusal));
   }
-  Ask(route);
+  Ask(std::move(route), bytes);
 }
 
-void HttpSession::Ask(const Route& route) {
+void HttpSession::Ask(Route route, std::size_t bytes) {
   shape_ = route.shape;
   if (RefuseUngranted(route)) return;
   if (errand_) return AskNeighbours(*std::exchange(errand_, std::nullopt));
@@ -328,14 +330,17 @@ void HttpSession::Ask(const Route& route) {
   const std::uint32_t timeout_ms = on_key ? api::OnKeyOf(*on_key).options.timeout_ms : 0;
   const auto timeout =
       timeout_ms == 0 ? options.timeout_max : std::chrono::milliseconds(timeout_ms);
-  Bytes command = api::ActionOf(route.command)
-                      ? api::EncodeAttributed(api::CallerOf(grant_, Remote()), route.command)
-                      : api::EncodeCommand(route.command);
-  timer_ = RequestTimer(options.history, command);
+  if (api::ActionOf(route.command)) {
+    route.command = api::WithCaller(api::CallerOf(grant_, Remote()), route.command);
+  }
+  timer_ = RequestTimer(options.history, route.command);
   if (!BeginServing(timeout + options.answer_grace)) return;
-  loop_->serve(std::move(command), [weak = weak_from_this(), number = ++number_](Bytes answer) {
-    if (const auto self = weak.lock()) self->OnAnswer(number, answer);
-  });
+  const std::shared_ptr<api::Exchange> exchange = api::ExchangeOf(std::move(route.command), bytes);
+  loop_->serve(exchange,
+               [weak = weak_from_this(), number = ++number_, exchange](const Bytes& body) {
+                 if (const auto self = weak.lock())
+                   self->OnAnswer(number, api::TakeAnswer(*exchange, body));
+               });
 }
 
 bool HttpSession::BeginServing(std::chrono::milliseconds limit) {
@@ -389,10 +394,9 @@ void HttpSession::RespondTo(std::uint64_t number, HttpResponse response) {
   Respond(std::move(response));
 }
 
-void HttpSession::OnAnswer(std::uint64_t number, ByteView bytes) {
+void HttpSession::OnAnswer(std::uint64_t number, Result<api::ClientAnswer> answer) {
   if (state_ != State::kServing || number != number_) return;
   if (grant_ && shape_.shown == Shown::kChanges && RefuseBadToken()) return;
-  Result<api::ClientAnswer> answer = api::DecodeAnswer(bytes);
   if (!answer) {
     return Respond(ErrorResponse(http::status::internal_server_error, "internal",
                                  "the node's answer is damaged: " + answer.error().message));

@@ -101,7 +101,7 @@ struct HttpShared {
 
 // What the sessions of one connection loop share.
 struct HttpLoop {
-  HttpLoop(boost::asio::io_context& loop, std::shared_ptr<HttpShared> server, Serve given)
+  HttpLoop(boost::asio::io_context& loop, std::shared_ptr<HttpShared> server, ServeExchange given)
       : context(loop),
         shared(std::move(server)),
         serve(std::move(given)),
@@ -109,7 +109,7 @@ struct HttpLoop {
 
   boost::asio::io_context& context;
   const std::shared_ptr<HttpShared> shared;
-  const Serve serve;
+  const ServeExchange serve;
   std::shared_ptr<SystemSurvey> survey;  // once somebody has asked
   Sessions<HttpSession> sessions;
 };
@@ -158,8 +158,9 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   void ReadBody();
   void OnRequest(Code error);
   void OnReadError(Code error);
-  void Ask(const Route& route);
-  void OnAnswer(std::uint64_t number, ByteView bytes);
+  // `bytes` is the size of the request.
+  void Ask(Route route, std::size_t bytes);
+  void OnAnswer(std::uint64_t number, Result<api::ClientAnswer> answer);
   // What only other processes can answer.
   void AskNeighbours(Errand errand);
   void AskSystem();

@@ -6,7 +6,7 @@
 #include <boost/asio/post.hpp>
 #include <utility>
 
-#include "api/answer.h"
+#include "api/exchange.h"
 
 namespace meridian::io {
 namespace {
@@ -24,11 +24,11 @@ class ConnectionLoops::Relay {
   using Answered = std::function<void(Bytes)>;
 
   Relay(asio::io_context& home, asio::io_context& loop, std::shared_ptr<SharedByteBudget> budget,
-        Serve serve)
+        ServeExchange serve)
       : home_(home), loop_(loop), budget_(std::move(budget)), serve_(std::move(serve)) {}
 
-  void Submit(Bytes request, Answered answered) {
-    SharedByteBudget::Share share = budget_->Take(request.size());
+  void Submit(std::shared_ptr<api::Exchange> request, Answered answered) {
+    SharedByteBudget::Share share = budget_->Take(request->command_bytes);
     if (!share) {
       return answered(api::EncodeAnswer(
           {.status = api::Status::kOverloaded, .message = "too many requests; try again later"}));
@@ -39,7 +39,7 @@ class ConnectionLoops::Relay {
 
  private:
   struct Request {
-    Bytes body;
+    std::shared_ptr<api::Exchange> exchange;
     Answered answered;
     SharedByteBudget::Share share;
   };
@@ -51,7 +51,7 @@ class ConnectionLoops::Relay {
   void SendRequests() {
     asio::post(home_, [this, batch = Batch{budget_, std::exchange(requests_, {})}]() mutable {
       for (Request& request : batch.requests) {
-        serve_(std::move(request.body),
+        serve_(std::move(request.exchange),
                [this, answered = std::move(request.answered)](Bytes answer) mutable {
                  if (answers_.empty()) asio::post(home_, [this] { SendAnswers(); });
                  answers_.emplace_back(std::move(answered), std::move(answer));
@@ -68,7 +68,7 @@ class ConnectionLoops::Relay {
   asio::io_context& home_;
   asio::io_context& loop_;
   const std::shared_ptr<SharedByteBudget> budget_;
-  const Serve serve_;
+  const ServeExchange serve_;
   std::vector<Request> requests_;                    // Only the connection loop touches these.
   std::vector<std::pair<Answered, Bytes>> answers_;  // Only the home loop touches these.
 };
@@ -84,10 +84,11 @@ ConnectionLoops::~ConnectionLoops() {
   Stop();
 }
 
-Serve ConnectionLoops::ServeFrom(std::size_t index, Serve serve) {
+ServeExchange ConnectionLoops::ServeFrom(std::size_t index, ServeExchange serve) {
   if (loops_.empty()) return serve;
   relays_.push_back(std::make_unique<Relay>(home_, at(index), queued_bytes_, std::move(serve)));
-  return [relay = relays_.back().get()](Bytes request, Relay::Answered answered) {
+  return [relay = relays_.back().get()](std::shared_ptr<api::Exchange> request,
+                                        Relay::Answered answered) {
     relay->Submit(std::move(request), std::move(answered));
   };
 }

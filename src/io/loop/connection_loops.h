@@ -40,7 +40,7 @@ class ConnectionLoops {
 
   // Returns what loop `index` calls to have `serve` called on the home loop. It answers on loop
   // `index`.
-  Serve ServeFrom(std::size_t index, Serve serve);
+  ServeExchange ServeFrom(std::size_t index, ServeExchange serve);
 
   void Start();
   // Returns once no handler runs on any of the threads.

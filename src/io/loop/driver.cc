@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/asio/post.hpp>
 
+#include "api/exchange.h"
 #include "base/check.h"
 #include "io/loop/clocks.h"
 
@@ -21,8 +22,14 @@ Bytes Refusal(api::Status status, std::string message) {
   return api::EncodeAnswer(refusal);
 }
 
+using api::SizeOf;
+
+std::size_t SizeOf(const Message& message) {
+  return message.body.size();
+}
+
 std::size_t SizeOf(const std::variant<Message, Answer>& output) {
-  return std::visit([](const auto& held) { return held.body.size(); }, output);
+  return std::visit([](const auto& held) { return SizeOf(held); }, output);
 }
 
 // Hands over the first arrivals until `bytes_max` is reached, and returns how many they were.
@@ -30,7 +37,7 @@ template <class Arrival, class Take>
 std::size_t TakeFirst(std::vector<Arrival>& arrivals, std::size_t bytes_max, const Take& take) {
   std::size_t count = 0;
   for (std::size_t bytes = 0; count < arrivals.size() && bytes < bytes_max; ++count) {
-    bytes += arrivals[count].body.size();
+    bytes += SizeOf(arrivals[count]);
     take(std::move(arrivals[count]));
   }
   arrivals.erase(arrivals.begin(), arrivals.begin() + static_cast<std::ptrdiff_t>(count));
@@ -84,13 +91,13 @@ bool Driver::Overfull() const {
          held_bytes_ >= options_.held_bytes_max / 2;
 }
 
-void Driver::Submit(Bytes request, Answered answered) {
+void Driver::Enqueue(Request request, Answered answered) {
   if (draining_ || stopped_) {
     ++counters_.requests_refused;
     return answered(Refusal(api::Status::kUnavailable, "shutting down; ask another node"));
   }
   ByteBudget::Share share;
-  if (!Overfull()) share = request_bytes_.Take(request.size());
+  if (!Overfull()) share = request_bytes_.Take(SizeOf(request));
   if (!share) {
     ++counters_.requests_refused;
     return answered(Refusal(api::Status::kOverloaded, "too many requests; try again later"));
@@ -104,7 +111,8 @@ void Driver::Submit(Bytes request, Answered answered) {
   const RequestTag tag{(++last_sequence_ << kSlotBits) | slot};
   slots_[slot] = {tag, std::move(answered), std::move(share)};
   ++in_flight_;
-  requests_.push_back({tag, std::move(request)});
+  request.tag = tag;
+  requests_.push_back(std::move(request));
   ScheduleTurn();
 }
 

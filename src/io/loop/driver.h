@@ -101,8 +101,14 @@ class Driver {
   // The others may be idle now.
   void CheckDrainedSoon() { ScheduleTurn(); }
 
-  void Deliver(Message message);                  // an Inbox
-  void Submit(Bytes request, Answered answered);  // a Serve; may answer at once
+  void Deliver(Message message);  // an Inbox
+  // These are a Serve and a ServeExchange. They may answer at once.
+  void Submit(Bytes request, Answered answered) {
+    Enqueue({{}, std::move(request)}, std::move(answered));
+  }
+  void Submit(std::shared_ptr<api::Exchange> exchange, Answered answered) {
+    Enqueue({{}, {}, std::move(exchange)}, std::move(answered));
+  }
   // From any thread: all batches up to here are on stable storage, or cannot be.
   void Committed(Result<Done> synced, BatchId up_to);
 
@@ -124,6 +130,7 @@ class Driver {
     std::variant<Message, Answer> output;
   };
 
+  void Enqueue(Request request, Answered answered);
   void ScheduleTurn();
   void Turn();
   void Feed(Moment now);

@@ -26,5 +26,9 @@ using Inbox = std::function<void(Message)>;
 // Hands a client's request (an encoded api::Command) to the machine; `answered` gets the
 // encoded api::ClientAnswer, exactly once, on the machine's thread.
 using Serve = std::function<void(Bytes request, std::function<void(Bytes)> answered)>;
+// The same for the servers that make their commands in this process. An empty answer says that it
+// is in the exchange (api/exchange.h).
+using ServeExchange =
+    std::function<void(std::shared_ptr<api::Exchange>, std::function<void(Bytes)> answered)>;
 
 }  // namespace meridian::io

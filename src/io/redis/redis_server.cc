@@ -43,13 +43,13 @@ Surroundings SurroundingsOf(RedisLoop& loop, RedisServer::Databases databases, I
   return around;
 }
 
-void AnswerNotice(const Serve& serve, std::uint64_t id, const Bytes& answer) {
-  serve(api::EncodeCommand(api::AnswerNotice{id, answer}), [](const Bytes&) {});
+void AnswerNotice(const ServeExchange& serve, std::uint64_t id, const Bytes& answer) {
+  serve(api::ExchangeOf(api::AnswerNotice{id, answer}, answer.size()), [](const Bytes&) {});
 }
 
 // A question that every loop is asked. Only the home loop touches what they have found.
 struct Poll {
-  const Serve serve;
+  const ServeExchange serve;
   const std::uint64_t notice;
   const Question question;
   std::size_t awaited;
@@ -63,7 +63,7 @@ struct Poll {
 
 }  // namespace
 
-RedisServer::RedisServer(ConnectionLoops& loops, RedisOptions options, Serve serve,
+RedisServer::RedisServer(ConnectionLoops& loops, RedisOptions options, ServeExchange serve,
                          const Databases& databases, std::optional<ServerAccess> security)
     : home_(loops.home()),
       serve_(std::move(serve)),
@@ -73,7 +73,7 @@ RedisServer::RedisServer(ConnectionLoops& loops, RedisOptions options, Serve ser
   for (const auto& loop : server_.loops()) loop->around = SurroundingsOf(*loop, databases, started);
 }
 
-RedisServer::RedisServer(asio::io_context& context, RedisOptions options, Serve serve,
+RedisServer::RedisServer(asio::io_context& context, RedisOptions options, ServeExchange serve,
                          const Databases& databases, std::optional<ServerAccess> security)
     : RedisServer(ConnectionLoops(context, 0), std::move(options), std::move(serve), databases,
                   std::move(security)) {}

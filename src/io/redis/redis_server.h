@@ -24,10 +24,10 @@ class RedisServer {
   using Databases = std::function<std::vector<Database>()>;
 
   // `security`: nothing where everybody may connect in clear.
-  RedisServer(ConnectionLoops& loops, RedisOptions options, Serve serve, const Databases& databases,
-              std::optional<ServerAccess> security);
+  RedisServer(ConnectionLoops& loops, RedisOptions options, ServeExchange serve,
+              const Databases& databases, std::optional<ServerAccess> security);
   // Serves connections on `context` itself.
-  RedisServer(boost::asio::io_context& context, RedisOptions options, Serve serve,
+  RedisServer(boost::asio::io_context& context, RedisOptions options, ServeExchange serve,
               const Databases& databases, std::optional<ServerAccess> security);
   // Whether clients are told who holds what, as by a cluster of Redis; else they are not.
   void UseCluster(const std::function<bool()>& is_cluster);
@@ -52,12 +52,12 @@ class RedisServer {
   void AddMetrics(api::MetricSet& set) const;
 
  private:
-  RedisServer(ConnectionLoops&& loops, RedisOptions options, Serve serve,
+  RedisServer(ConnectionLoops&& loops, RedisOptions options, ServeExchange serve,
               const Databases& databases, std::optional<ServerAccess> security)
       : RedisServer(loops, std::move(options), std::move(serve), databases, std::move(security)) {}
 
   boost::asio::io_context& home_;
-  const Serve serve_;
+  const ServeExchange serve_;
   const std::shared_ptr<RedisShared> shared_;
   SessionServer<RedisSession> server_;
 };

@@ -183,8 +183,8 @@ void RedisSession::Ask() {
   for (auto requests = conversation_.TakeRequests(share); !requests.empty();
        requests = conversation_.TakeRequests(share)) {
     for (Conversation::Request& request : requests) {
-      loop_->serve(std::move(request.command), [weak = weak_from_this(), call = request.call,
-                                                place = request.place](const Bytes& answer) {
+      loop_->serve(std::move(request.exchange), [weak = weak_from_this(), call = request.call,
+                                                 place = request.place](const Bytes& answer) {
         if (const auto self = weak.lock()) self->OnAnswer(call, place, answer);
       });
     }

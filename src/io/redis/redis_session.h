@@ -104,7 +104,7 @@ struct RedisShared {
 struct RedisLoop {
   static constexpr std::chrono::milliseconds kBetweenSweeps{1'000};
 
-  RedisLoop(boost::asio::io_context& loop, std::shared_ptr<RedisShared> server, Serve given)
+  RedisLoop(boost::asio::io_context& loop, std::shared_ptr<RedisShared> server, ServeExchange given)
       : context(loop),
         shared(std::move(server)),
         serve(std::move(given)),
@@ -113,7 +113,7 @@ struct RedisLoop {
 
   boost::asio::io_context& context;
   const std::shared_ptr<RedisShared> shared;
-  const Serve serve;
+  const ServeExchange serve;
   ClientList& client_list;
   Subscriptions subscriptions;
   Surroundings around;

@@ -27,7 +27,7 @@ class SessionServer {
   using Loop = typename Session::Loop;
   using Shared = typename Session::Shared;
 
-  SessionServer(ConnectionLoops& loops, std::shared_ptr<Shared> shared, const Serve& serve)
+  SessionServer(ConnectionLoops& loops, std::shared_ptr<Shared> shared, const ServeExchange& serve)
       : home_(loops.home()), shared_(std::move(shared)) {
     for (std::size_t i = 0; i < loops.size(); ++i) {
       loops_.push_back(std::make_shared<Loop>(loops.at(i), shared_, loops.ServeFrom(i, serve)));

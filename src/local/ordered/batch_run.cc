@@ -70,7 +70,7 @@ std::optional<BatchOutcome> BatchRun::Add(Moment now, PendingOrder& pending) {
   BatchDecision& decision = decided.decision;
   BatchOutcome outcome =
       BareOutcome(order, decision.is_met ? BatchStatus::kDone : BatchStatus::kNotMet);
-  bytes_ += decision.result.size();
+  bytes_ += api::SizeOf(decision.result);
   outcome.result = std::move(decision.result);
   outcome.only_reads = decision.only_reads;
   const bool tells_rows = !order.decide_locally;

@@ -17,6 +17,7 @@
 #include <optional>
 #include <vector>
 
+#include "api/answer.h"
 #include "base/bytes.h"
 #include "base/read_gate.h"
 #include "base/time.h"
@@ -40,8 +41,8 @@ struct BatchWrite {
 struct BatchDecision {
   bool is_met = true;                // false: the condition does not hold
   std::vector<BatchWrite> writes{};  // each key once at most; all of them are done, or none
-  Bytes result{};           // comes back with the outcome, if this decision is the one that counts
-  bool only_reads = false;  // It has not tried to write, or has given its writes up.
+  api::ClientAnswer result{};        // comes back with the outcome, if this decision counts
+  bool only_reads = false;           // It has not tried to write, or has given its writes up.
 };
 
 // Of a batch that learns only as it runs which rows it reads and writes.
@@ -84,7 +85,7 @@ struct BatchOutcome {
   std::vector<crdt::ContextToken> after;  // a key; of those that were not written what was read
   std::size_t reached = 0;                // of kTooFewUp
   std::size_t needed = 0;
-  Bytes result;
+  api::ClientAnswer result;
   std::vector<crdt::Dot> dots;  // of what was written
   bool only_reads = false;      // This is taken from its decision.
 };

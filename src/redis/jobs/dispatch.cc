@@ -58,8 +58,8 @@ void CountFallback(const Call& call, Fallback why) {
 }
 
 // A command that can fall back does not wait for a majority longer than any other request.
-api::Transact StepOf(const Call& call, Program& program, bool may_fall_back) {
-  api::Transact step = StepFor(call, program);
+api::Transact StepOf(const Call& call, std::shared_ptr<Program> program, bool may_fall_back) {
+  api::Transact step = StepFor(call, std::move(program));
   if (may_fall_back) step.options.timeout_ms = 0;
   return step;
 }
@@ -100,10 +100,11 @@ void SendStep(Call& call);
 // for the others, so each gets a step of its own.
 void OnStep(Call& call, std::size_t followers) {
   call.takes_failures = false;
-  const api::ClientAnswer& answer = call.answers[0];
+  call.TakeWordsBack();
+  api::ClientAnswer& answer = call.answers[0];
   if (answer.maybe) return FailUpToLastWrite(call, followers);
   if (!api::HasFailed(answer.status)) {
-    ProgramResult result = ExplainedResultIn(answer);
+    ProgramResult result = ExplainedResultIn(std::exchange(answer, {}));
     if (result.replies.size() != 1 + followers) return call.FailWith(DamagedResult());
     if (followers == 0 || !std::ranges::all_of(result.replies, IsErrorReply)) {
       call.reply.Adopt(std::move(result.replies[0]));
@@ -124,21 +125,11 @@ void OnStep(Call& call, std::size_t followers) {
   *fallback == Fallback::kNoMajority ? RunInParts(call, handler) : RunWithoutStep(call, handler);
 }
 
-// The calls lend their words to the program while it is encoded.
 void SendStep(Call& call) {
   const std::size_t followers = call.goes_alone ? 0 : call.followers.size();
   const bool may_fall_back = WorksWithoutMajority(call);
-  Program program;
-  program.commands.resize(1 + followers);
-  const auto swap_words = [&] {
-    program.commands[0].swap(call.words);
-    for (std::size_t i = 0; i < followers; ++i)
-      program.commands[i + 1].swap(call.followers[i]->words);
-  };
-  swap_words();
   std::vector<api::Command> step;
-  step.emplace_back(StepOf(call, program, may_fall_back));
-  swap_words();
+  step.emplace_back(StepOf(call, call.LendWords(followers), may_fall_back));
   call.takes_failures = true;
   call.Ask(std::move(step), [followers](Call& answered) { OnStep(answered, followers); });
 }
@@ -160,13 +151,13 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
   void Send(Call& call) {
     std::vector<api::Command> steps;
     for (const std::vector<std::size_t>& places : parts_) {
-      Program program;
-      std::vector<std::vector<Bytes>>& commands = program.commands;
+      auto program = std::make_shared<Program>();
+      std::vector<std::vector<Bytes>>& commands = program->commands;
       for (const std::size_t place : places) {
         if (commands.empty() || is_mget_) commands.push_back({call.words[0]});
         AppendKey(call, place, commands.back());
       }
-      steps.emplace_back(StepOf(call, program, WorksWithoutMajority(call)));
+      steps.emplace_back(StepOf(call, std::move(program), WorksWithoutMajority(call)));
     }
     call.takes_failures = true;
     call.Ask(std::move(steps), [self = shared_from_this()](Call& done) { self->OnSteps(done); });
@@ -183,7 +174,7 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
   std::optional<api::ClientAnswer> Take(const std::vector<std::size_t>& places,
                                         api::ClientAnswer answer) {
     if (api::HasFailed(answer.status)) return answer;
-    const std::vector<Bytes> replies = ResultIn(answer).replies;
+    const std::vector<Bytes> replies = ResultIn(std::move(answer)).replies;
     if (replies.size() != (is_mget_ ? places.size() : 1)) return DamagedResult();
     if (IsErrorReply(replies[0])) {
       const std::size_t begin = replies[0].find(' ') + 1;

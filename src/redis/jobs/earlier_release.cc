@@ -4,10 +4,10 @@
 
 namespace meridian::redis {
 
-ProgramResult ExplainedResultIn(const api::ClientAnswer& answer) {
+ProgramResult ExplainedResultIn(api::ClientAnswer answer) {
   static constexpr ByteView kBegin = "-ERR ";
   static constexpr ByteView kEnd = "; nothing was written\r\n";
-  ProgramResult result = ResultIn(answer);
+  ProgramResult result = ResultIn(std::move(answer));
   for (Bytes& reply : result.replies) {
     if (!reply.starts_with(kBegin) || !reply.ends_with(kEnd)) continue;
     const std::size_t end = reply.find(" is not offered: ", kBegin.size());

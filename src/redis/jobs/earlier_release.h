@@ -8,6 +8,6 @@
 namespace meridian::redis {
 
 // Returns the result of a step, in which such refusals name their true cause.
-ProgramResult ExplainedResultIn(const api::ClientAnswer& answer);
+ProgramResult ExplainedResultIn(api::ClientAnswer answer);
 
 }  // namespace meridian::redis

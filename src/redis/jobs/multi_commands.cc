@@ -110,7 +110,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
     std::string why_not_run;
     std::vector<Bytes> messages;
     for (std::size_t step = 0; step < call.answers.size(); ++step) {
-      const api::ClientAnswer& answer = call.answers[step];
+      api::ClientAnswer& answer = call.answers[step];
       const Places& places = steps[step];
       if (api::HasFailed(answer.status)) {
         call.NoteFailure(answer.status);
@@ -122,7 +122,7 @@ class Execution : public std::enable_shared_from_this<Execution> {
             answer.maybe ? "ERR not run, because an earlier command failed; try again" : error;
         continue;
       }
-      ProgramResult result = ExplainedResultIn(answer);
+      ProgramResult result = ExplainedResultIn(std::move(answer));
       if (result.digests != digests) return call.reply.NullArray();
       if (result.replies.size() != places.size()) return call.FailWith(DamagedResult());
       for (std::size_t i = 0; i < places.size(); ++i) {

@@ -20,19 +20,19 @@ bool IsOneSlot(const std::vector<ByteView>& keys) {
   return std::ranges::all_of(keys, [&](ByteView key) { return SlotOf(key) == SlotOf(keys[0]); });
 }
 
-api::Transact StepFor(const Call& call, Program& program) {
-  program.space = call.database.space;
-  program.is_resp3 = call.reply.resp() == Resp::k3;
-  for (const std::vector<Bytes>& words : program.commands) {
-    program.may_publish |= FindCommand(words[0])->Has(kScript) && MayPublish(*call.client);
+api::Transact StepFor(const Call& call, std::shared_ptr<Program> program) {
+  program->space = call.database.space;
+  program->is_resp3 = call.reply.resp() == Resp::k3;
+  for (const std::vector<Bytes>& words : program->commands) {
+    program->may_publish |= FindCommand(words[0])->Has(kScript) && MayPublish(*call.client);
   }
-  return TransactOf(program);
+  return TransactOf(std::move(program));
 }
 
 void RunAsOneStep(Call& call) {
   if (!IsOneSlot(KeysOf(*call.command, call.words))) return call.Fail(kCrossSlot);
   call.Ask({TransactOf(call, {.commands = {call.words}})}, [](Call& done) {
-    ProgramResult result = ExplainedResultIn(done.answers[0]);
+    ProgramResult result = ExplainedResultIn(std::move(done.answers[0]));
     if (result.replies.size() != 1) return done.FailWith(DamagedResult());
     done.reply.Adopt(std::move(result.replies[0]));
     PublishAll(done, std::move(result.messages), [](Call&) {});

@@ -12,9 +12,9 @@ inline constexpr ByteView kCrossSlot = "CROSSSLOT Keys in request don't hash to 
 bool IsOneSlot(const std::vector<ByteView>& keys);
 // Gives the program the call's space, protocol and rights, and returns its step. Requires commands
 // to which nothing is objected.
-api::Transact StepFor(const Call& call, Program& program);
+api::Transact StepFor(const Call& call, std::shared_ptr<Program> program);
 inline api::Transact TransactOf(const Call& call, Program program) {
-  return StepFor(call, program);
+  return StepFor(call, std::make_shared<Program>(std::move(program)));
 }
 
 // Runs the call alone in a step, and publishes what its script has to say.

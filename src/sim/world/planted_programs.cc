@@ -127,23 +127,26 @@ class PlantedSlot final : public types::OrderedSlot {
 };
 
 template <class Planted>
-Bytes RunThrough(ByteView program, Moment now, types::OrderedSlot& slot) {
+api::ClientAnswer RunThrough(const api::Transact& step, Moment now, types::OrderedSlot& slot) {
   PlantedSlot<Planted> planted(slot);
-  return RunSimProgram(program, now, planted);
+  return RunSimProgram(step, now, planted);
 }
 
 }  // namespace
 
-Bytes RunWithCopiedValues(ByteView program, Moment now, types::OrderedSlot& slot) {
-  return RunThrough<CopyingKey>(program, now, slot);
+api::ClientAnswer RunWithCopiedValues(const api::Transact& step, Moment now,
+                                      types::OrderedSlot& slot) {
+  return RunThrough<CopyingKey>(step, now, slot);
 }
 
-Bytes RunWithSetScores(ByteView program, Moment now, types::OrderedSlot& slot) {
-  return RunThrough<ScoreSettingKey>(program, now, slot);
+api::ClientAnswer RunWithSetScores(const api::Transact& step, Moment now,
+                                   types::OrderedSlot& slot) {
+  return RunThrough<ScoreSettingKey>(step, now, slot);
 }
 
-Bytes RunWithStaleRankings(ByteView program, Moment now, types::OrderedSlot& slot) {
-  return RunThrough<StaleRankingKey>(program, now, slot);
+api::ClientAnswer RunWithStaleRankings(const api::Transact& step, Moment now,
+                                       types::OrderedSlot& slot) {
+  return RunThrough<StaleRankingKey>(step, now, slot);
 }
 
 }  // namespace meridian::sim

@@ -2,15 +2,18 @@
 
 #pragma once
 
+#include "api/interpreter.h"
 #include "types/slot.h"
 
 namespace meridian::sim {
 
 // A new TTL of a value is a put of that value.
-Bytes RunWithCopiedValues(ByteView program, Moment now, types::OrderedSlot& slot);
+api::ClientAnswer RunWithCopiedValues(const api::Transact& step, Moment now,
+                                      types::OrderedSlot& slot);
 // An increment of a score is a put of the sum.
-Bytes RunWithSetScores(ByteView program, Moment now, types::OrderedSlot& slot);
+api::ClientAnswer RunWithSetScores(const api::Transact& step, Moment now, types::OrderedSlot& slot);
 // A ranking lacks what the program has written since it first read that key.
-Bytes RunWithStaleRankings(ByteView program, Moment now, types::OrderedSlot& slot);
+api::ClientAnswer RunWithStaleRankings(const api::Transact& step, Moment now,
+                                       types::OrderedSlot& slot);
 
 }  // namespace meridian::sim

@@ -19,7 +19,7 @@ bool RunsStepwise(const SimCluster& cluster) {
 bool MayRunInParts(const api::Command& command) {
   const auto* const step = api::WriteIn<api::Transact>(std::get<api::KeyCommand>(command));
   if (step == nullptr) return false;
-  const redis::Program program = OrStop(Decode<redis::Program>(step->program));
+  const redis::Program& program = *step->commands;
   return program.commands.size() == 1 &&
          !redis::FindCommand(program.commands[0][0])->Has(redis::kOneStep);
 }
@@ -87,11 +87,11 @@ void RedisConnection::Advance() {
 }
 
 void RedisConnection::Ask(const redis::Conversation::Request& request) {
-  api::Command command = OrStop(api::DecodeCommand(request.command));
-  const auto answered = [self = shared_from_this(), call = request.call,
-                         place = request.place](const api::ClientAnswer& answer) {
-    self->conversation_.OnAnswer(self->cluster_.at(self->node_).Now(), call, place,
-                                 api::EncodeAnswer(answer));
+  api::Command command = request.exchange->command;
+  const auto answered = [self = shared_from_this(), call = request.call, place = request.place,
+                         exchange = request.exchange](const api::ClientAnswer& answer) {
+    exchange->answer = answer;
+    self->conversation_.OnAnswer(self->cluster_.at(self->node_).Now(), call, place, {});
     self->Advance();
   };
   if (auto* const on_key = std::get_if<api::KeyCommand>(&command)) {

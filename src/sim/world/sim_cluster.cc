@@ -437,7 +437,7 @@ api::Command SimCluster::Altered(ProcessId process, const api::Command& command)
 void SimCluster::Ask(ProcessId process, const api::Command& command, Answered answered) {
   if (options_.plant == Plant::kDeleteAgain && RemovesMember(command)) {
     queue_.After(std::chrono::seconds(2), [this, process, again = WithoutEnd(command)] {
-      at(process).Serve(api::EncodeCommand(again), [](const Bytes&) {});
+      at(process).Serve({{}, api::EncodeCommand(again)}, [](const Bytes&) {});
     });
   }
   const bool testifies =
@@ -446,10 +446,15 @@ void SimCluster::Ask(ProcessId process, const api::Command& command, Answered an
     answered = Falsified(answered, ForgetGoals);
   if (testifies && options_.plant == Plant::kFreshWatermarks)
     answered = Falsified(answered, FreshenWatermarks);
+  // Programs that are not encoded are those of the process's own servers.
+  const auto exchange = api::ExchangeOf(Altered(process, command));
+  const auto* const on_key = std::get_if<api::KeyCommand>(&command);
+  const auto* const step = on_key == nullptr ? nullptr : api::WriteIn<api::Transact>(*on_key);
   at(process).Serve(
-      api::EncodeCommand(Altered(process, command)),
-      [answered, hides = HidesUncertainty(options_.plant, command)](const Bytes& body) {
-        api::ClientAnswer answer = OrStop(api::DecodeAnswer(body));
+      step != nullptr && step->commands ? Request{{}, {}, exchange}
+                                        : Request{{}, api::EncodeCommand(exchange->command)},
+      [answered, exchange, hides = HidesUncertainty(options_.plant, command)](const Bytes& body) {
+        api::ClientAnswer answer = OrStop(api::TakeAnswer(*exchange, body));
         if (hides) answer.maybe = false;
         answered(answer);
       });

@@ -1,5 +1,6 @@
 #include "sim/world/sim_process.h"
 
+#include "api/exchange.h"
 #include "base/check.h"
 #include "base/fail_stop.h"
 #include "base/hash.h"
@@ -93,11 +94,11 @@ void SimProcess::Deliver(Message message) {
   ScheduleTurn();
 }
 
-void SimProcess::Serve(Bytes request, Answered answered) {
+void SimProcess::Serve(Request request, Answered answered) {
   if (!up()) return;
-  const RequestTag tag{++last_tag_};
-  waiting_.emplace(tag, std::move(answered));
-  requests_.push_back({tag, std::move(request)});
+  request.tag = {++last_tag_};
+  waiting_.emplace(request.tag, std::move(answered));
+  requests_.push_back(std::move(request));
   ScheduleTurn();
 }
 
@@ -181,8 +182,11 @@ void SimProcess::Feed(Moment now) {
             [&] { machine_->Receive(now, std::move(message)); });
   }
   for (Request& request : std::exchange(requests_, {})) {
-    Measure({Step::Kind::kRequest, ByteAt(request.body, 1)},
-            [&] { machine_->Serve(now, std::move(request)); });
+    const auto number_of = [](const auto& command) { return command.kNumber; };
+    Measure(
+        {Step::Kind::kRequest, request.exchange ? api::Visit(number_of, request.exchange->command)
+                                                : ByteAt(request.body, 1)},
+        [&] { machine_->Serve(now, std::move(request)); });
   }
   if (machine_->NextDeadline() > now.monotonic) return;
   Measure({Step::Kind::kTimer}, [&] { machine_->Tick(now); });
@@ -247,8 +251,9 @@ void SimProcess::LetGo(std::variant<Message, Answer> output) {
     return world_.network.Send(std::move(*message));
   }
   const Answer& answer = std::get<Answer>(output);
+  const Bytes encoded = answer.exchange ? api::EncodeAnswer(answer.exchange->answer) : answer.body;
   world_.trace.Add(world_.queue.now(),
-                   ToString(self_) + " answers " + Hex(HashOf(answer.body, answer.tag.value)));
+                   ToString(self_) + " answers " + Hex(HashOf(encoded, answer.tag.value)));
   const auto waiting = waiting_.find(answer.tag);
   // Once for each request: a second answer, or one to nobody, is a bug of the machine.
   MERIDIAN_CHECK(waiting != waiting_.end());

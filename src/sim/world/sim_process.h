@@ -76,7 +76,8 @@ class SimProcess final : private Log, public DiskGauge {
 
   void Deliver(Message message);  // lost when it is not up
   // `answered` is never called when the process crashes first.
-  void Serve(Bytes request, Answered answered);
+  // It chooses the tag.
+  void Serve(Request request, Answered answered);
 
   Moment Now() const;
   void StepWallClock(Duration step) { wall_offset_ += step; }

@@ -1,5 +1,6 @@
 #include "sim/world/sim_programs.h"
 
+#include "api/request_rules.h"
 #include "base/fail_stop.h"
 #include "redis/program.h"
 #include "types/element_range.h"
@@ -70,9 +71,10 @@ api::ClientAnswer AnswerInside(const api::ClientAnswer& answer) {
                                            : answer;
 }
 
-Bytes RunSimProgram(ByteView program, Moment now, types::OrderedSlot& slot) {
+api::ClientAnswer RunSimProgram(const api::Transact& step, Moment now, types::OrderedSlot& slot) {
+  ByteView program = step.program;
   if (!program.starts_with(kSimProgramMark)) {
-    return redis::ProgramInterpreter(redis::StoppedClock)(program, now, slot);
+    return redis::ProgramInterpreter(redis::StoppedClock)(step, now, slot);
   }
   program.remove_prefix(kSimProgramMark.size());
   const auto command = std::get<api::KeyCommand>(OrStop(api::DecodeCommand(program)));
@@ -80,9 +82,9 @@ Bytes RunSimProgram(ByteView program, Moment now, types::OrderedSlot& slot) {
   const api::ClientAnswer answer =
       api::Visit([&](const auto& one) { return DoInside(one, key); }, command);
   const std::optional<types::SlotRefusal> refusal = slot.TakeRefusal();
-  if (!refusal) return api::EncodeAnswer(answer);
+  if (!refusal) return {.values = {api::EncodeAnswer(answer)}};
   slot.Abort();
-  return api::EncodeAnswer({.status = api::Status::kBadRequest, .message = refusal->message});
+  return {.values = {api::EncodeAnswer(api::Refused(api::Status::kBadRequest, refusal->message))}};
 }
 
 }  // namespace meridian::sim

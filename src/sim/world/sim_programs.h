@@ -17,6 +17,6 @@ api::Transact InTransaction(const api::KeyCommand& command);
 // What the command inside was answered, or why the transaction failed.
 api::ClientAnswer AnswerInside(const api::ClientAnswer& answer);
 // Runs these programs, and those of Redis clients.
-Bytes RunSimProgram(ByteView program, Moment now, types::OrderedSlot& slot);
+api::ClientAnswer RunSimProgram(const api::Transact& step, Moment now, types::OrderedSlot& slot);
 
 }  // namespace meridian::sim

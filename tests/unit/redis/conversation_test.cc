@@ -50,7 +50,7 @@ TEST_F(ConversationTest, RepliesWaitForThoseBeforeThem) {
   const auto requests = conversation->TakeRequests();
   ASSERT_EQ(requests.size(), 2U);
   api::ClientAnswer answer;
-  answer.values = {Encode(ProgramResult{{}, {Text("x")}})};
+  answer.values = {api::EncodeResult({{}, {Text("x")}})};
   conversation->OnAnswer(node.now(), requests[1].call, 0, api::EncodeAnswer(answer));
   EXPECT_EQ(conversation->TakeReplies(), "");
   conversation->OnAnswer(node.now(), requests[0].call, 0, api::EncodeAnswer(answer));

@@ -10,7 +10,7 @@ class EarlierReleaseTest : public RedisFixture {
     conversation->Receive(node.now(), lines + "\r\n");
     const Conversation::Request step = conversation->TakeRequests().at(0);
     api::ClientAnswer answer;
-    answer.values.push_back(Encode(ProgramResult{.replies = std::vector<Bytes>(commands, reply)}));
+    answer.values.push_back(api::EncodeResult({.replies = std::vector<Bytes>(commands, reply)}));
     conversation->OnAnswer(node.now(), step.call, step.place, api::EncodeAnswer(answer));
     return conversation->TakeReplies();
   }

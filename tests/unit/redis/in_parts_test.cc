@@ -14,7 +14,7 @@ class InPartsTest : public RedisFixture {
     asked_.clear();
     for (auto requests = conversation->TakeRequests(); !requests.empty();
          requests = conversation->TakeRequests()) {
-      const auto first = std::get<api::KeyCommand>(*api::DecodeCommand(requests[0].command));
+      const auto first = std::get<api::KeyCommand>(requests[0].exchange->command);
       if (api::WriteIn<api::Transact>(first) == nullptr) {
         asked_.push_back(requests.size());
         Answer(requests);

@@ -75,8 +75,9 @@ class RedisFixture : public testing::Test {
   }
   void Answer(const std::vector<Conversation::Request>& requests) {
     turns += 1;
-    std::vector<test::LoneMachine::Tagged> tagged;
-    for (std::size_t i = 0; i < requests.size(); ++i) tagged.emplace_back(i, requests[i].command);
+    std::vector<Request> tagged;
+    for (std::size_t i = 0; i < requests.size(); ++i)
+      tagged.push_back({{i}, {}, requests[i].exchange});
     const auto answers = node.AnswerAll(tagged);
     ASSERT_EQ(answers.size(), requests.size());
     for (const auto& [tag, answer] : answers) {

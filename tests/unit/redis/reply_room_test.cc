@@ -108,14 +108,15 @@ TEST_F(ReplyRoomTest, WordsThatWaitForTheirSlotStopTheReading) {
 
 TEST_F(ReplyRoomTest, AStepThatAnOlderSequencerCannotReadIsSentAgainWithoutItsRoom) {
   const auto room_of = [](const Conversation::Request& request) {
-    const auto command = std::get<api::KeyCommand>(api::DecodeCommand(request.command).value());
+    const auto command = std::get<api::KeyCommand>(
+        *api::DecodeCommand(api::EncodeCommand(request.exchange->command)));
     return Decode<Program>(api::WriteIn<api::Transact>(command)->program).value().room;
   };
   conversation->Receive(node.now(), "INCR n\r\n");
   const Conversation::Request first = conversation->TakeRequests().at(0);
   EXPECT_NE(room_of(first), 0U);
   conversation->OnAnswer(node.now(), first.call, first.place,
-                         api::EncodeAnswer({.values = {Encode(ProgramResult{})}}));
+                         api::EncodeAnswer({.result = ProgramResult{}}));
   const auto again = conversation->TakeRequests();
   EXPECT_EQ(room_of(again.at(0)), 0U);
   Answer(again);

@@ -102,18 +102,18 @@ TEST(LargeScriptsTest, ThousandsOfCountersFitIntoOneTransaction) {
 
 TEST(SlowScriptsTest, EachHasATurnOfItsOwnAndAllAreAnswered) {
   std::set<Instant> turns;
-  test::LoneMachine node([&](ByteView program, Moment now, types::OrderedSlot& slot) {
-    if (program.empty()) return Bytes();
+  test::LoneMachine node([&](const api::Transact& step, Moment now, types::OrderedSlot& slot) {
+    if (step.program.empty()) return api::ClientAnswer();
     turns.insert(now.monotonic);
     slot.Spend(std::chrono::seconds(1));
-    return Bytes();
+    return api::ClientAnswer();
   });
   // The first round takes the partitions over.
   for (const Bytes program : {"", "slow"}) {
-    std::vector<test::LoneMachine::Tagged> steps;
+    std::vector<Request> steps;
     for (std::uint64_t i = 0; i < 12; ++i) {
       const api::Transact step{{"first", std::to_string(i)}, {}, program, false};
-      steps.emplace_back(i, api::EncodeCommand(api::KeyCommand(step)));
+      steps.push_back({{i}, api::EncodeCommand(api::KeyCommand(step))});
     }
     const auto answers = node.AnswerAll(steps);
     ASSERT_EQ(answers.size(), steps.size());

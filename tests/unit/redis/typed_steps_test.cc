@@ -48,9 +48,9 @@ TEST_F(TypedStepsTest, FailuresAreToldApart) {
   EXPECT_EQ(std::get<1>(api::StandingIn(Do(api::ReadScoreStep(board_, "b")), false)).cause,
             Cause::kWrongType);
   for (const Bytes reply : {"", ":", ":1", ":1\r\nx", "*1\r\n", "*9\r\n$99\r\nx\r\n"}) {
-    const api::ClientAnswer one{.values = {Encode(ProgramResult{{}, {reply}})}};
+    const api::ClientAnswer one{.values = {api::EncodeResult({{}, {reply}})}};
     EXPECT_EQ(std::get<1>(api::NumberOfStep(one)).cause, Cause::kDamaged) << reply;
-    const api::ClientAnswer three{.values = {Encode(ProgramResult{{}, {reply, reply, reply}})}};
+    const api::ClientAnswer three{.values = {api::EncodeResult({{}, {reply, reply, reply}})}};
     EXPECT_EQ(std::get<1>(api::RankedMembersIn(three)).cause, Cause::kDamaged) << reply;
   }
 }
