@@ -16,24 +16,22 @@ char TagOf(Kind kind) {
   return TraitsOf(kind).tag;
 }
 
-// The field's name and what follows its end.
-std::optional<Element> ParseField(Kind kind, ByteView bytes) {
-  Element field{kind, {}, {}};
-  for (std::size_t i = 0; i < bytes.size(); ++i) {
-    if (bytes[i] != '\0') {
-      field.name.push_back(bytes[i]);
-      continue;
-    }
+// Returns what follows the end of the field's name.
+std::optional<ByteView> BehindField(ByteView bytes) {
+  for (std::size_t i = bytes.find('\0'); i != ByteView::npos; i = bytes.find('\0', i + 2)) {
     const ByteView mark = bytes.substr(i, 2);
-    if (mark == kEndOfField) {
-      field.owner = bytes.substr(i + 2);
-      return field;
-    }
-    if (mark != kEscapedZero) return std::nullopt;
-    field.name.push_back('\0');
-    ++i;
+    if (mark == kEndOfField) return bytes.substr(i + 2);
+    if (mark != kEscapedZero) break;
   }
   return std::nullopt;
+}
+
+Bytes Unescaped(ByteView name) {
+  Bytes plain;
+  for (std::size_t i = 0; i < name.size(); i += name[i] == '\0' ? kEscapedZero.size() : 1) {
+    plain.push_back(name[i]);
+  }
+  return plain;
 }
 
 }  // namespace
@@ -65,14 +63,22 @@ Bytes CounterElement() {
   return {TagOf(Kind::kCounter)};
 }
 
-std::optional<Element> ParseElement(ByteView element) {
-  if (element.empty()) return Element{};
-  const ByteView rest = element.substr(1);
+std::optional<ByteView> OwnerIn(ByteView element) {
   const Kind kind = KindOf(element);
-  if (HasFields(kind)) return ParseField(kind, rest);
-  if (IsCollection(kind)) return Element{kind, Bytes(rest), {}};
-  if (kind == Kind::kCounter) return Element{kind, {}, Bytes(rest)};
-  return std::nullopt;
+  if (HasFields(kind)) return BehindField(element.substr(1));
+  if (kind == Kind::kCounter) return element.substr(1);
+  return element.empty() || IsCollection(kind) ? std::optional(ByteView()) : std::nullopt;
+}
+
+std::optional<Element> ParseElement(ByteView element) {
+  const std::optional<ByteView> owner = OwnerIn(element);
+  if (!owner) return std::nullopt;
+  const Kind kind = KindOf(element);
+  if (!IsCollection(kind)) return Element{kind, {}, Bytes(*owner)};
+  ByteView name = element.substr(1);
+  if (!HasFields(kind)) return Element{kind, Bytes(name), {}};
+  name.remove_suffix(kEndOfField.size() + owner->size());
+  return Element{kind, Unescaped(name), Bytes(*owner)};
 }
 
 Bytes OwnerOf(Actor actor, std::uint64_t generation) {

@@ -39,13 +39,17 @@ constexpr bool HasFields(Kind kind) {
   return kind == Kind::kMap || kind == Kind::kSortedSet;
 }
 
+// Of a row: a cell of a map's field is a counter's.
+constexpr bool IsCell(Kind kind, ByteView owner) {
+  return !owner.empty() || kind == Kind::kCounter;
+}
+
 struct Element {
   Kind kind = Kind::kRegister;
   Bytes name;   // of the member or field
   Bytes owner;  // of a counter's cell, also in a field; else empty
 
-  // Of the row: a cell of a map's field is a counter's.
-  bool IsCell() const { return !owner.empty() || kind == Kind::kCounter; }
+  bool IsCell() const { return crdt::IsCell(kind, owner); }
 };
 
 Bytes MemberElement(ByteView member);
@@ -56,6 +60,10 @@ Bytes ElementOfName(Kind kind, ByteView name);
 
 // Nothing when it is the name of no row and of no counter.
 std::optional<Element> ParseElement(ByteView element);
+
+// The same for those who need no name: it returns the owner, which is empty unless the row is a
+// cell.
+std::optional<ByteView> OwnerIn(ByteView element);
 
 // Who increments in its own name: a node under one of its incarnations.
 Bytes OwnerOf(Actor actor, std::uint64_t generation = 0);

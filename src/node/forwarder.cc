@@ -57,20 +57,22 @@ void Forwarder::Start(Moment now, std::uint64_t id, KeyRequest request, Duration
   Try(now, requests_.find(id));
 }
 
+bool Forwarder::MayAsk(const topology::PreferenceList& list, Route route, NodeId node) const {
+  if (node == Self()) return !route.skips_self;
+  const auto place = [&](NodeId one) { return std::ranges::find(list.nodes, one); };
+  return route.sender == NodeId{} || (node != route.sender && place(node) <= place(Self()));
+}
+
 std::vector<NodeId> Forwarder::SequencersFor(Moment now, const topology::PreferenceList& list,
                                              Route route) const {
   std::vector<NodeId> nodes = choice_.Candidates(now.monotonic, list);
-  const auto place = [&](NodeId node) { return std::ranges::find(list.nodes, node); };
-  std::erase_if(nodes, [&](NodeId node) {
-    if (node == Self()) return route.skips_self;
-    return route.sender != NodeId{} && (node == route.sender || place(node) > place(Self()));
-  });
+  std::erase_if(nodes, [&](NodeId node) { return !MayAsk(list, route, node); });
   return nodes;
 }
 
 bool Forwarder::IsSequencer(Moment now, const topology::PreferenceList& list, Route route) const {
-  const std::vector<NodeId> nodes = SequencersFor(now, list, route);
-  return !nodes.empty() && nodes.front() == Self();
+  const auto may_ask = [&](NodeId node) { return MayAsk(list, route, node); };
+  return choice_.Best(now.monotonic, list, may_ask) == Self();
 }
 
 // Who may run the request, best first: primaries that are up; for a sloppy one then the fallbacks

@@ -113,6 +113,7 @@ class Forwarder {
 
   NodeId Self() const { return {ring_.self().number}; }
   std::vector<NodeId> CandidatesFor(Moment now, const Request& request) const;
+  bool MayAsk(const topology::PreferenceList& list, Route route, NodeId node) const;
   std::vector<NodeId> SequencersFor(Moment now, const topology::PreferenceList& list,
                                     Route route) const;
   // Of a command for a sequencer that has had no answer for a while.

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "local/hints/stand_ins.h"
-
 namespace meridian::node {
 
 void SequencerChoice::Asked(Instant now, NodeId peer) {
@@ -21,13 +19,17 @@ bool SequencerChoice::IsSilent(Instant now, NodeId peer) const {
   return known != peers_.end() && known->second.asked_at <= now - kSilent;
 }
 
+std::tuple<bool, bool, bool> SequencerChoice::RankOf(Instant now, NodeId node) const {
+  if (node == self_) return {IsSilent(now, node), !has_room_, false};
+  return {IsSilent(now, node), !liveness_.HasRoom(node),
+          liveness_.StateOf(node) != local::PeerState::kAlive};
+}
+
 std::vector<NodeId> SequencerChoice::Candidates(Instant now,
                                                 const topology::PreferenceList& list) const {
-  std::vector<NodeId> nodes = local::HealthyOf(list, liveness_, self_).primaries;
-  const auto rank = [&](NodeId node) {
-    const bool has_room = node == self_ ? has_room_ : liveness_.HasRoom(node);
-    return std::pair(IsSilent(now, node), !has_room);
-  };
+  std::vector<NodeId> nodes = list.Primaries();
+  std::erase_if(nodes, [this](NodeId node) { return !IsUp(node); });
+  const auto rank = [&](NodeId node) { return RankOf(now, node); };
   if (!std::ranges::is_sorted(nodes, {}, rank)) std::ranges::stable_sort(nodes, {}, rank);
   return nodes;
 }

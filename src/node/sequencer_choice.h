@@ -8,6 +8,9 @@
 #pragma once
 
 #include <map>
+#include <optional>
+#include <span>
+#include <tuple>
 #include <vector>
 
 #include "base/time.h"
@@ -37,8 +40,23 @@ class SequencerChoice {
   bool IsSilent(Instant now, NodeId peer) const;
   // The primaries that are up, best first. This node may be among them.
   std::vector<NodeId> Candidates(Instant now, const topology::PreferenceList& list) const;
+  // Returns the first of those that pass the test, without making the list.
+  template <class Test>
+  std::optional<NodeId> Best(Instant now, const topology::PreferenceList& list,
+                             const Test& passes) const {
+    std::optional<NodeId> best;
+    for (const NodeId node : std::span(list.nodes).first(list.primaries)) {
+      if (IsUp(node) && passes(node) && (!best || RankOf(now, node) < RankOf(now, *best)))
+        best = node;
+    }
+    return best;
+  }
 
  private:
+  bool IsUp(NodeId node) const { return node == self_ || liveness_.IsUp(node); }
+  // Lower is better. Among equals, the list's order decides.
+  std::tuple<bool, bool, bool> RankOf(Instant now, NodeId node) const;
+
   struct Peer {
     Instant heard_at = Instant::min();
     Instant asked_at = kNever;  // for the first time since then

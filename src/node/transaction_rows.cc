@@ -62,12 +62,12 @@ void TransactionRows::LoadRow(ByteView element) {
 
 // Returns where the rest of the range begins.
 Bytes TransactionRows::LoadRange(ByteView from, ByteView to, std::size_t rows_max) {
-  local::OrderRange range{crdt::StorageKey(key_), {}, static_cast<std::uint32_t>(rows_max)};
-  const std::size_t prefix = range.from.size();
-  range.to.append(range.from).append(to);
-  range.from += from;
+  local::OrderRange range{crdt::StorageKey(key_.With(Bytes(from))),
+                          crdt::StorageKey(key_.With(Bytes(to))),
+                          static_cast<std::uint32_t>(rows_max)};
+  const std::size_t prefix = range.from.size() - from.size();
   std::map<Bytes, crdt::Row> read;
-  Bytes until = run_.copy.Read(range, read);
+  Bytes until = run_.copy.Read(std::move(range), read);
   while (!read.empty()) {
     auto node = read.extract(read.begin());
     node.key().erase(0, prefix);
@@ -158,11 +158,13 @@ const types::KeyView& TransactionRows::ViewOf(crdt::Kind kind) {
 void TransactionRows::Write(ByteView element, crdt::Version version) {
   Find(element);
   TransactionUsage& usage = run_.usage;
-  crdt::Row& row = rows_.try_emplace(Bytes(element)).first->second;
+  auto at = rows_.find(element);
+  if (at == rows_.end()) at = rows_.try_emplace(Bytes(element)).first;
+  crdt::Row& row = at->second;
   const bool keeps_values = version.is_header && element.empty();
-  const auto [before, is_first] = before_.try_emplace(Bytes(element));
+  const auto [before, is_first] = before_.try_emplace(at->first);
   if (is_first) {
-    before->second = {row.context, keeps_values ? row.versions : std::exchange(row.versions, {})};
+    before->second.versions = keeps_values ? row.versions : std::exchange(row.versions, {});
     ++usage.rows_written;
     usage.bytes_written += key_.key.size() + element.size();
   } else {
@@ -184,18 +186,20 @@ std::vector<Bytes> TransactionRows::WrittenOf(crdt::Kind kind) const {
   std::vector<Bytes> elements;
   const auto end = before_.lower_bound(crdt::EndOf(kind));
   for (auto at = before_.lower_bound(crdt::FirstOf(kind)); at != end; ++at) {
-    elements.push_back(at->first);
+    elements.emplace_back(at->first);
   }
   return elements;
 }
 
 void TransactionRows::MoveWritesTo(local::RangeDecision& decided) {
   for (auto& [element, before] : before_) {
-    crdt::Version& version = rows_.at(element).versions.front();
+    crdt::Row& row = rows_.find(element)->second;
+    before.context = std::move(row.context);
+    crdt::Version& version = row.versions.front();
     decided.decision.writes.push_back({decided.keys.size(), std::move(version.value),
                                        version.expires_ms, version.stamp, version.lineage,
                                        version.is_header});
-    decided.keys.push_back(key_.With(element));
+    decided.keys.push_back(key_.With(Bytes(element)));
     decided.before.push_back(std::move(before));
   }
 }

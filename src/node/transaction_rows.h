@@ -57,6 +57,8 @@ class TransactionRows {
   void Write(ByteView element, crdt::Version version);
   // Returns the version that this run has written to the row, or null.
   const crdt::Version* OwnVersionOf(ByteView element) const;
+  // Requires a row that this run has written. The result lives as long as this object.
+  ByteView LastingNameOf(ByteView element) const { return before_.find(element)->first; }
   // Returns the elements of the kind that this run has written.
   std::vector<Bytes> WrittenOf(crdt::Kind kind) const;
   void MoveWritesTo(local::RangeDecision& decided);
@@ -78,7 +80,8 @@ class TransactionRows {
   TransactionRun& run_;
   crdt::RowKey key_;
   RowMap rows_;
-  RowMap before_;  // This has each row that was written, as it was before.
+  // This has the earlier versions of each row that was written. Its keys point into `rows_`.
+  std::map<ByteView, crdt::Row> before_;
   bool knows_value_ = false;
   Bytes known_first_;  // All elements before this one are known. It is empty until they are read.
   std::map<Bytes, Bytes, std::less<>> known_;  // These further ranges do not touch each other.

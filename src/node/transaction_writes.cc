@@ -34,8 +34,8 @@ types::Extent TransactionWrites::ExtentForWrite(Kind kind) {
 }
 
 void TransactionWrites::WriteElement(ByteView element, crdt::Version version) {
-  added_[crdt::KindOf(element)].emplace_back(element);
   tallies_.Write(element, std::move(version));
+  added_[static_cast<std::size_t>(crdt::KindOf(element))].push_back(rows_.LastingNameOf(element));
 }
 
 // A value's stamp is its era, so it must lie above the eras of the counter that it replaces.
@@ -68,7 +68,7 @@ void TransactionWrites::Increment(const Bytes& counter, std::int64_t by) {
   const Kind kind = crdt::KindOf(counter);
   const types::WriteRules rules(rows_.ViewOf(kind), kind);
   const types::Extent extent = ExtentForWrite(kind);
-  const auto find = [&](const Bytes& element) { return rows_.Find(element); };
+  const auto find = [&](const Bytes& element) -> const crdt::Row& { return rows_.Find(element); };
   const std::uint64_t young = run_.now_ms() / 1000 / kSecondsOfACell * kSecondsOfACell;
   const std::uint64_t closed = crdt::FoldOf(rows_.Find(types::FoldElementOf(counter))).closed;
   const Actor owner = run_.minter.OrderedActorOf(
@@ -166,7 +166,7 @@ void TransactionWrites::SetTimer(Kind kind, const types::HeaderEdit& edit) {
   const Bytes life = crdt::LifeElement(kind);
   tallies_.Write(life, rules.HeaderAfter(edit, StampFor(life, rules.FloorOf(edit.extent))));
   if (edit.deletes) return;
-  for (const Bytes& element : std::exchange(added_[kind], {})) {
+  for (const ByteView element : std::exchange(added_[static_cast<std::size_t>(kind)], {})) {
     const crdt::Version& own = *rows_.OwnVersionOf(element);
     if (!own.value || own.lineage.deadline_ms == edit.deadline_ms) continue;
     crdt::Version timed = own;

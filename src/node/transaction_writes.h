@@ -6,7 +6,7 @@
 
 #pragma once
 
-#include <map>
+#include <array>
 #include <vector>
 
 #include "node/transaction_tallies.h"
@@ -53,7 +53,7 @@ class TransactionWrites {
   TransactionRows& rows_;
   TransactionTallies& tallies_;
   // These elements were added since their kind's TTL was last set.
-  std::map<Kind, std::vector<Bytes>> added_;
+  std::array<std::vector<ByteView>, crdt::kKindCount> added_;
 };
 
 }  // namespace meridian::node

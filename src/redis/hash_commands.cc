@@ -17,12 +17,17 @@ void SetFields(Words words, Slot& slot, Reply& reply) {
   if (words.size() % 2 != 0) return reply.Error(WrongArityOf(words));
   std::optional<Hash> hash = Hash::Open(slot, words[1]);
   if (!hash) return reply.Error(kWrongType);
-  std::map<ByteView, ByteView> fields;
-  for (std::size_t i = 2; i < words.size(); i += 2) fields[words[i]] = words[i + 1];
+  // The last value of a field wins, and is the only one that is written.
+  std::map<ByteView, ByteView> earlier;
+  const ByteView last = words[words.size() - 2];
+  for (std::size_t i = 2; i + 2 < words.size(); i += 2) {
+    if (words[i] != last) earlier[words[i]] = words[i + 1];
+  }
   std::uint64_t added = 0;
-  for (const auto& [field, value] : fields) {
+  for (const auto& [field, value] : earlier) {
     if (hash->Set(field, value)) ++added;
   }
+  if (hash->Set(last, words.back())) ++added;
   kCountsNew ? reply.Count(added) : reply.Ok();
 }
 

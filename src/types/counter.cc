@@ -14,24 +14,32 @@ std::optional<crdt::Fold> DeleteInFold(const crdt::Fold& fold, ByteView owner) {
 }
 
 void CounterValue::Add(const KeyView& view, ByteView element, const crdt::Row& row) {
-  if (const std::optional<crdt::Element> name = crdt::ParseElement(element)) Add(view, *name, row);
+  if (const auto owner = crdt::OwnerIn(element)) Add(view, crdt::KindOf(element), *owner, row);
 }
 
-void CounterValue::Add(const KeyView& view, const crdt::Element& name, const crdt::Row& row) {
+std::int64_t& CounterValue::SumOf(std::uint64_t generation) {
+  if (lowest_ && generation > lowest_->first) return sums_[generation];
+  if (lowest_ && generation == lowest_->first) return lowest_->second;
+  if (lowest_) sums_.insert(*lowest_);
+  return lowest_.emplace(generation, 0).second;
+}
+
+void CounterValue::Add(const KeyView& view, Kind kind, ByteView owner, const crdt::Row& row) {
   const auto add = [&](std::int64_t amount) {
-    std::int64_t& sum = sums_[crdt::GenerationOf(name.owner)];
+    std::int64_t& sum = SumOf(crdt::GenerationOf(owner));
     sum = crdt::AddWithinBounds(sum, amount);
   };
-  if (name.owner == crdt::kFoldOwner) {
-    fold_ = view.ReadFold(name.kind, row);
-    if (view.ShowsSum(name.kind, fold_)) add(fold_.sum);
-  } else if (const CellState state = view.ReadCell(name.kind, row); state.is_visible) {
+  if (owner == crdt::kFoldOwner) {
+    fold_ = view.ReadFold(kind, row);
+    if (view.ShowsSum(kind, fold_)) add(fold_.sum);
+  } else if (const CellState state = view.ReadCell(kind, row); state.is_visible) {
     add(state.cell.Value());
   }
 }
 
 std::optional<std::int64_t> CounterValue::Value() const {
   std::optional<std::int64_t> value;
+  if (lowest_ && !fold_.Hides(lowest_->first)) value = lowest_->second;
   for (const auto& [generation, sum] : sums_) {
     if (!fold_.Hides(generation)) value = crdt::AddWithinBounds(value.value_or(0), sum);
   }

@@ -32,13 +32,20 @@ class CounterValue {
  public:
   // The rows of one counter may come in any order.
   void Add(const KeyView& view, ByteView element, const crdt::Row& row);
-  void Add(const KeyView& view, const crdt::Element& name, const crdt::Row& row);
+  void Add(const KeyView& view, const crdt::Element& name, const crdt::Row& row) {
+    Add(view, name.kind, name.owner, row);
+  }
   // Returns nothing if every increment has been deleted or has expired.
   std::optional<std::int64_t> Value() const;
 
  private:
+  void Add(const KeyView& view, Kind kind, ByteView owner, const crdt::Row& row);
+  std::int64_t& SumOf(std::uint64_t generation);
+
   crdt::Fold fold_;
-  std::map<std::uint64_t, std::int64_t> sums_;  // These are keyed by generation.
+  // These are keyed by generation. Most counters have one, so the lowest is kept out of the map.
+  std::optional<std::pair<std::uint64_t, std::int64_t>> lowest_;
+  std::map<std::uint64_t, std::int64_t> sums_;
 };
 
 }  // namespace meridian::types

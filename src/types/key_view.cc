@@ -19,20 +19,20 @@ bool KeyView::Add(ByteView element, const crdt::Row& row) {
 bool KeyView::Read(ByteView element, const crdt::Row& row, LastFold& last,
                    std::vector<Content>& contents) const {
   contents.clear();
-  if (crdt::HasOnlyNames(crdt::KindOf(element))) return ReadValues(element, row, contents);
-  const std::optional<crdt::Element> name = crdt::ParseElement(element);
-  if (!name) return false;
-  if (!name->IsCell()) return ReadValues(element, row, contents);
-  const ByteView counter = CounterOf(element, name->owner);
-  if (name->owner == crdt::kFoldOwner) {
-    last = {Bytes(counter), ReadFold(name->kind, row)};
+  const Kind kind = crdt::KindOf(element);
+  const std::optional<ByteView> owner = crdt::OwnerIn(element);
+  if (!owner) return false;
+  if (!crdt::IsCell(kind, *owner)) return ReadValues(element, row, contents);
+  const ByteView counter = CounterOf(element, *owner);
+  if (*owner == crdt::kFoldOwner) {
+    last = {Bytes(counter), ReadFold(kind, row)};
     if (!last.fold.HasSum()) return false;
-    contents.push_back(ContentOf(name->kind, {last.fold.last_ms << 16}, last.fold.lineage));
+    contents.push_back(ContentOf(kind, {last.fold.last_ms << 16}, last.fold.lineage));
   } else {
-    if (counter == last.counter && last.fold.Hides(crdt::GenerationOf(name->owner))) return false;
-    const crdt::Version* const top = ReadCell(name->kind, row).top;
+    if (counter == last.counter && last.fold.Hides(crdt::GenerationOf(*owner))) return false;
+    const crdt::Version* const top = ReadCell(kind, row).top;
     if (top == nullptr) return false;
-    contents.push_back(ContentOf(name->kind, top->stamp, top->lineage));
+    contents.push_back(ContentOf(kind, top->stamp, top->lineage));
   }
   return contents.back().deadline_ms > now_ms_;
 }

@@ -82,12 +82,12 @@ crdt::Lineage WriteRules::Inherit(const Extent& extent, crdt::Stamp stamp, Write
 }
 
 Bytes WriteRules::OwnCellOf(Bytes element,
-                            const std::function<crdt::Row(const Bytes&)>& find) const {
-  const crdt::Row first_row = find(element);
+                            const std::function<const crdt::Row&(const Bytes&)>& find) const {
+  const crdt::Row& first_row = find(element);
   const CellState first = view_.ReadCell(kind_, first_row);
   if (first.is_visible) return element;
   Bytes other = element + kSecondCellSuffix;
-  const crdt::Row second_row = find(other);
+  const crdt::Row& second_row = find(other);
   const CellState second = view_.ReadCell(kind_, second_row);
   if (second.is_visible) return other;
   if (first.top == nullptr) return element;

@@ -47,7 +47,8 @@ class WriteRules {
 
   // Returns the row in which an owner counts. `element` is its first; an expired one is kept for as
   // long as possible, because another region may have lengthened the TTL in time.
-  Bytes OwnCellOf(Bytes element, const std::function<crdt::Row(const Bytes&)>& find) const;
+  // The rows that `find` returns must last until this does.
+  Bytes OwnCellOf(Bytes element, const std::function<const crdt::Row&(const Bytes&)>& find) const;
   // Returns the cell's next version, without a dot.
   crdt::Version CellAfter(const crdt::Row& held, crdt::CellWrite write, crdt::Stamp stamp,
                           crdt::Lineage lineage) const;

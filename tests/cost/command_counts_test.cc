@@ -90,20 +90,18 @@ class CommandCountsTest : public testing::Test {
   redis::Conversation conversation_{around_, {}, {}};
 };
 
-// Each bound is what the command needs today. Lower it when the command gets cheaper.
-
 TEST_F(CommandCountsTest, Allocations) {
   const Bytes value(100, 'x');
-  EXPECT_LE(WorkOf({"SET", "key:1234", value}).allocations, 90U);
-  EXPECT_LE(WorkOf({"GET", "key:1234"}).allocations, 48U);
-  EXPECT_LE(WorkOf({"HSET", "hash:1234", "field", value}).allocations, 103U);
-  EXPECT_LE(WorkOf({"INCR", "count:1234"}).allocations, 112U);
+  EXPECT_LE(WorkOf({"SET", "key:1234", value}).allocations, 70U);
+  EXPECT_LE(WorkOf({"GET", "key:1234"}).allocations, 30U);
+  EXPECT_LE(WorkOf({"HSET", "hash:1234", "field", value}).allocations, 70U);
+  EXPECT_LE(WorkOf({"INCR", "count:1234"}).allocations, 70U);
 }
 
 TEST_F(CommandCountsTest, CopiesOfTheValue) {
   const Bytes value(kLargeValueBytes, 'x');
   EXPECT_LE(CopiesOf({"SET", "key:1234", value}), 12U);
-  EXPECT_LE(CopiesOf({"GET", "key:1234"}), 6U);
+  EXPECT_LE(CopiesOf({"GET", "key:1234"}), 5U);
   EXPECT_LE(CopiesOf({"HSET", "hash:1234", "field", value}), 12U);
 }
 

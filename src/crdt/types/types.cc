@@ -11,10 +11,11 @@ namespace meridian::crdt {
 Type TypeOf(Policy policy, ByteView element) {
   if (!element.empty()) {
     if (KindOfLife(element)) return OrSet{};  // all concurrent versions count
-    const std::optional<Element> name = ParseElement(element);
-    if (name && name->IsCell()) return Counter{};
-    if (name && HasOnlyNames(name->kind)) return OrSet{};
-    if (name && HasScores(name->kind)) return LwwRegister{};
+    const Kind kind = KindOf(element);
+    const std::optional<ByteView> owner = OwnerIn(element);
+    if (owner && IsCell(kind, *owner)) return Counter{};
+    if (owner && HasOnlyNames(kind)) return OrSet{};
+    if (owner && HasScores(kind)) return LwwRegister{};
   }
   switch (policy) {
     case Policy::kSiblings: return Register{};

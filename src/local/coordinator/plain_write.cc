@@ -1,5 +1,7 @@
 #include "local/coordinator/plain_write.h"
 
+#include <forward_list>
+
 #include "local/replica/local_rows.h"
 
 namespace meridian::local {
@@ -22,8 +24,11 @@ PlainWrite::PlainWrite(WallTime now, Replica& replica, Turn& turn, PutOrder& ord
   if (!AddsToKey(order)) return;
   extent_ = rows.GlanceAt(order.key, kind_, view_);
   if (!is_own) return;
-  order.key.element = Rules().OwnCellOf(
-      order.key.element, [&](const Bytes& cell) { return rows.Find(order.key.With(cell)); });
+  std::forward_list<crdt::Row> found;
+  const auto find = [&](const Bytes& cell) -> const crdt::Row& {
+    return found.emplace_front(rows.Find(order.key.With(cell)));
+  };
+  order.key.element = Rules().OwnCellOf(order.key.element, std::cref(find));
 }
 
 bool PlainWrite::Judge(const crdt::Row& held, const PutOrder& order) {

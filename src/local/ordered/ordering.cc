@@ -37,7 +37,8 @@ void Ordering::Run(Moment now, BatchOrder order) {
   } else if (context_.orders.size() >= kPendingOrdersMax) {
     refusal = BareOutcome(order, BatchStatus::kOverloaded);
   } else {
-    refusal = RefusalForTooFew(ring_, liveness_, partition, order);
+    refusal =
+        RefusalForTooFew(ring_, liveness_, partition, SequencerOf(partition).writers(), order);
   }
   if (refusal) return context_.outcomes.push_back(*std::move(refusal));
   ++context_.counters.batches;
@@ -52,9 +53,13 @@ void Ordering::Add(PendingOrder pending) {
   sequencer.Add(last_id_);
 }
 
+Sequencer& Ordering::SequencerOf(crdt::PartitionKey partition) {
+  return sequencers_.try_emplace(partition, context_, partition).first->second;
+}
+
 Sequencer& Ordering::Activate(crdt::PartitionKey partition) {
-  Sequencer& sequencer = sequencers_.try_emplace(partition, context_, partition).first->second;
-  active_.emplace(partition, &sequencer);
+  Sequencer& sequencer = SequencerOf(partition);
+  active_.try_emplace(partition, &sequencer);
   return sequencer;
 }
 

@@ -55,6 +55,7 @@ class Ordering final : public Part {
  private:
   crdt::PartitionKey PartitionOf(const BatchOrder& order) const;
   void Add(PendingOrder pending);
+  Sequencer& SequencerOf(crdt::PartitionKey partition);
   Sequencer& Activate(crdt::PartitionKey partition);
   bool HasVotesToWatch() const;
   void LookAtVotes(Moment now);

@@ -6,7 +6,6 @@
 #include "crdt/sole_value.h"
 #include "crdt/types/types.h"
 #include "local/hints/stand_ins.h"
-#include "local/ordered/majorities.h"
 
 namespace meridian::local {
 namespace {
@@ -33,10 +32,10 @@ BatchOutcome BareOutcome(const BatchOrder& order, BatchStatus status) {
 
 std::optional<BatchOutcome> RefusalForTooFew(const topology::Ring& ring, const Liveness& liveness,
                                              crdt::PartitionKey partition,
-                                             const BatchOrder& order) {
+                                             const Majorities& writers, const BatchOrder& order) {
   const NodeId self{ring.self().number};
   const auto is_up = [&](NodeId node) { return node == self || liveness.IsUp(node); };
-  if (Majorities::OfWriters(ring, partition).CanBeMet(is_up)) return std::nullopt;
+  if (writers.CanBeMet(is_up)) return std::nullopt;
   const topology::PreferenceList& list = *ring.ListOf(partition);
   BatchOutcome outcome = BareOutcome(order, BatchStatus::kTooFewUp);
   outcome.reached = CountHealthy(list, liveness, self, false);

@@ -6,6 +6,7 @@
 
 #include "crdt/hybrid_clock.h"
 #include "local/membership/liveness.h"
+#include "local/ordered/majorities.h"
 #include "local/ordered/ordered_batch.h"
 #include "local/replica/replica.h"
 
@@ -18,7 +19,8 @@ bool MayPropose(const Replica& replica, crdt::PartitionKey partition);
 BatchOutcome BareOutcome(const BatchOrder& order, BatchStatus status);
 // The refusal, if so many of the partition's primaries are down that nothing could be written.
 std::optional<BatchOutcome> RefusalForTooFew(const topology::Ring& ring, const Liveness& liveness,
-                                             crdt::PartitionKey partition, const BatchOrder& order);
+                                             crdt::PartitionKey partition,
+                                             const Majorities& writers, const BatchOrder& order);
 
 // The row after `write` has replaced all of `held`, under the partition's next ordered dot.
 struct MintedRow {

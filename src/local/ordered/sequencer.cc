@@ -42,6 +42,14 @@ void SequencerContext::Fail(std::uint64_t id, BatchStatus status) {
   End(id, std::move(outcome));
 }
 
+const Sequencer::Quorums& Sequencer::FollowRing() {
+  const topology::Ring& ring = context_.ring;
+  if (quorums_.view == ring.view()) return quorums_;
+  quorums_ = {ring.view(), Majorities::OfVoters(ring, partition_),
+              Majorities::OfWriters(ring, partition_)};
+  return quorums_;
+}
+
 // A voter that is no primary any more still finds out what became of its last batch.
 bool Sequencer::MayLead() const {
   return context_.replica.HasStarted() && !context_.replica.IsReadOnly() &&
@@ -121,11 +129,11 @@ void Sequencer::Confirm(Moment now, Phase phase) {
   own_answer_in_.reset();
   const bool compares = phase == Phase::kComparing;
   if (compares) ballot_ = {0, context_.replica.actor()};
-  const BarrierCall call{
-      BarrierCall::Kind::kConfirm, partition_, ballot_, ++round_id_, {log().Digest(partition_)}};
-  Majorities voters = Majorities::OfVoters(context_.ring, partition_);
+  BarrierCall call{BarrierCall::Kind::kConfirm, partition_, ballot_, ++round_id_};
+  const Majorities& voters = FollowRing().voters;
+  if (!voters.WaitsOnlyFor(self())) call.digest = {log().Digest(partition_)};
   Bytes message = PackFor(voters, self(), call);
-  round_.Begin(now.monotonic, std::move(voters), std::move(message),
+  round_.Begin(now.monotonic, voters, std::move(message),
                compares ? VoterRound::Audience::kAll : VoterRound::Audience::kFew);
   OnConfirmed(now, self(), {.promised = context_.voter.Promised(partition_)});
 }
@@ -197,7 +205,7 @@ void Sequencer::CountConfirmation(Moment now, NodeId from) {
 void Sequencer::AskVoters(Moment now, Phase phase, VoteCall call) {
   Enter(phase);
   call.round = ++round_id_;
-  Majorities voters = Majorities::OfVoters(context_.ring, partition_);
+  const Majorities& voters = FollowRing().voters;
   Bytes message = PackFor(voters, self(), call);
   const bool syncs = context_.voter.NeedsSync(call);
   std::optional<VoteCall> own = context_.voter.Answer(now, std::move(call));
@@ -205,7 +213,7 @@ void Sequencer::AskVoters(Moment now, Phase phase, VoteCall call) {
   if (own->kind == VoteCall::Kind::kRefuse) return OnOutbid(now, own->vote.promised);
   MERIDIAN_CHECK(context_.voter.Promised(partition_) == ballot_);
   if (phase == Phase::kPreparing) OnPromise(*std::move(own));
-  round_.Begin(now.monotonic, std::move(voters), std::move(message),
+  round_.Begin(now.monotonic, voters, std::move(message),
                leads_ ? VoterRound::Audience::kFew : VoterRound::Audience::kAll);
   own_answer_in_ = syncs ? context_.turn.Barrier() : BatchId{};
   OnDurable(now, context_.turn.durable());
@@ -349,9 +357,8 @@ void Sequencer::Write(Moment now) {
   write_id_ = context_.replica.minter().NewMessageId();
   Replicate message{write_id_, std::exchange(rows_, {}),
                     RequestDeadline::Until(now.monotonic, patient_until_)};
-  Majorities writers = Majorities::OfWriters(context_.ring, partition_);
-  Bytes packed = PackFor(writers, self(), message);
-  round_.Begin(now.monotonic, std::move(writers), std::move(packed), VoterRound::Audience::kAll);
+  round_.Begin(now.monotonic, writers(), PackFor(writers(), self(), message),
+               VoterRound::Audience::kAll);
   const bool is_shipped = leads_ && context_.ring.LeavesRegion(partition_.placement);
   bool is_kept = true;
   bool syncs = false;

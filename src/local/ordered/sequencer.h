@@ -85,6 +85,7 @@ class Sequencer {
   void Tick(Moment now);
   Instant NextDeadline() const;
 
+  const Majorities& writers() { return FollowRing().writers; }
   bool IsIdle() const {
     return !HasWork() && phase_ == Phase::kIdle && postponed_.empty() && parked_.empty();
   }
@@ -109,7 +110,14 @@ class Sequencer {
     std::uint64_t id = 0;
     BatchOutcome outcome;
   };
+  // Every round begins with a copy of these, which is cheaper than to make them anew.
+  struct Quorums {
+    std::optional<std::uint64_t> view{};
+    Majorities voters{};
+    Majorities writers{};
+  };
 
+  const Quorums& FollowRing();
   NodeId self() const { return {context_.ring.self().number}; }
   const PartitionLog& log() const { return context_.replica.log(); }
   bool MayLead() const;
@@ -169,6 +177,7 @@ class Sequencer {
   unsigned times_outbid_ = 0;
   Instant wake_at_ = kNever;  // in the phases that ask nobody
 
+  Quorums quorums_;
   VoterRound round_;
   std::uint64_t round_id_ = 0;
   std::optional<BatchId> own_answer_in_;       // This node counts once that batch is durable.

@@ -12,9 +12,9 @@ constexpr std::size_t kBytesPerPatience = std::size_t{128} << 10;
 
 }  // namespace
 
-void VoterRound::Begin(Instant now, Majorities quorum, Bytes message, Audience audience) {
+void VoterRound::Begin(Instant now, const Majorities& quorum, Bytes message, Audience audience) {
   const NodeId self{ring_.self().number};
-  quorum_ = std::move(quorum);
+  quorum_ = quorum;
   message_ = std::move(message);
   answered_.clear();
   const auto is_quick = [&](NodeId node) {

@@ -25,7 +25,7 @@ class VoterRound {
   VoterRound(const topology::Ring& ring, Turn& turn) : ring_(ring), turn_(turn) {}
 
   // This node is not asked. The caller records its answer.
-  void Begin(Instant now, Majorities quorum, Bytes message, Audience audience);
+  void Begin(Instant now, const Majorities& quorum, Bytes message, Audience audience);
   void Repeat(Instant now);
   // An answer is on its way in parts, so there is no need to ask again yet.
   void Postpone(Instant now) { repeat_at_ = now + patience_; }

@@ -24,13 +24,13 @@ crdt::Row LocalRows::Find(const crdt::RowKey& key) {
   return row == nullptr ? crdt::Row{} : *row;
 }
 
-Bytes LocalRows::Read(const OrderRange& range, std::map<Bytes, crdt::Row>& rows) {
-  Bytes until = range.to;
+Bytes LocalRows::Read(OrderRange range, std::map<Bytes, crdt::Row>& rows) {
+  std::optional<Bytes> stopped_at;
   std::size_t count = 0;
   std::size_t bytes = 0;
-  OrStop(turn_.Scan(Column::kData, range.from, range.to, [&](const Entry& entry) {
+  const auto take = [&](const Entry& entry) {
     if (count >= range.rows_max || bytes >= range.rows_max * kBytesPerRowAsked) {
-      until = entry.key;
+      stopped_at = entry.key;
       return false;
     }
     ++count;
@@ -41,7 +41,9 @@ Bytes LocalRows::Read(const OrderRange& range, std::map<Bytes, crdt::Row>& rows)
     has_met_damage_ = has_met_damage_ || !row;
     if (row) rows.try_emplace(std::move(key), *std::move(row));
     return true;
-  }));
+  };
+  OrStop(turn_.Scan(Column::kData, range.from, range.to, std::cref(take)));
+  Bytes until = std::move(stopped_at ? *stopped_at : range.to);
   for (auto at = written_.lower_bound(range.from); at != written_.end() && at->first < until;
        ++at) {
     if (count++ >= 2 * std::size_t{range.rows_max}) {
@@ -56,12 +58,12 @@ Bytes LocalRows::Read(const OrderRange& range, std::map<Bytes, crdt::Row>& rows)
 
 // A dot that is replaced within the batch reaches the replicas as a listed one.
 const crdt::Row& LocalRows::Write(const crdt::RowKey& key, const crdt::Row& before, crdt::Row row) {
-  const Bytes storage_key = crdt::StorageKey(key);
+  Bytes storage_key = crdt::StorageKey(key);
   for (const crdt::Version& version : row.versions) {
     if (!before.Has(version.dot)) minted_.push_back(version.dot);
   }
   if (!tallies_.empty()) UpdateTally(key, storage_key, before, row);
-  crdt::RowUpdate& update = written_[storage_key];
+  crdt::RowUpdate& update = written_[std::move(storage_key)];
   for (const crdt::Version& version : update.row.versions) {
     if (!row.Has(version.dot)) update.listed.push_back(version.dot);
   }

@@ -24,7 +24,7 @@ class LocalRows {
 
   crdt::Row Find(const crdt::RowKey& key);
   // Adds the first rows of the range that `rows` lacks. Returns where the rest of the range begins.
-  Bytes Read(const OrderRange& range, std::map<Bytes, crdt::Row>& rows);
+  Bytes Read(OrderRange range, std::map<Bytes, crdt::Row>& rows);
   // `before` is what Find returns.
   const crdt::Row& Write(const crdt::RowKey& key, const crdt::Row& before, crdt::Row row);
   // Returns the storage keys in the range that the batch has written.

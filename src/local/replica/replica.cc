@@ -63,8 +63,11 @@ void Replica::RehearseRead(const crdt::RowKey& key) {
 }
 
 void Replica::RehearseApply(const crdt::RowKey& key) {
-  RehearseRead(key);
-  if (!key.element.empty()) RehearseFollowers(crdt::StorageKey(key));
+  const Token token = key.token();
+  const Bytes storage_key = crdt::StorageKey(key, token);
+  crdt::Row scratch;
+  Look(storage_key, token, scratch);
+  RehearseFollowers(storage_key);
 }
 
 // A cell in a map is compared with the map's mark (local/collection/marked_counters.h).
