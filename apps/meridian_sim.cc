@@ -63,6 +63,7 @@ const std::map<std::string, sim::Plant> kPlants{
     {"open-early", sim::Plant::kOpenEarly},
     {"erase-at-cut", sim::Plant::kEraseAtCut},
     {"finalize-early", sim::Plant::kFinalizeEarly},
+    {"finalize-beside-0.3", sim::Plant::kFinalizeBeside03},
     {"confirm-early", sim::Plant::kConfirmEarly},
     {"hide-remote-rows", sim::Plant::kHideRemoteRows},
     {"forget-goals", sim::Plant::kForgetGoals},

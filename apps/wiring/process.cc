@@ -107,7 +107,8 @@ std::string ZmqEndpoint(const topology::Address& address) {
 
 void AddProtocolOption(CLI::App& app, unsigned& speaks) {
   app.add_option("--protocol", speaks,
-                 "Use at most this protocol version, but at least 3; the newest is " +
+                 "Use at most this protocol version, but at least what the system's format needs; "
+                 "the newest is " +
                      std::to_string(kNewestProtocol))
       ->check(CLI::Range(unsigned{kOldestProtocol}, unsigned{kNewestProtocol}))
       ->envname("MERIDIAN_PROTOCOL");
@@ -213,6 +214,8 @@ bool Process::OpenRing(const topology::Ring& ring, const topology::Address& bind
 void Process::FollowFormat(const local::FormatGossip& formats) {
   speaks_ = formats.speaks();
   driver_->AfterTurn([this, &formats] {
+    speaks_ = formats.speaks();
+    if (ring_) ring_->Speak(speaks_);
     if (!formats.HasGivenUp() || is_stopping_) return;
     log_.Write(Severity::kError, "stopping, with nothing changed: " + formats.Objection());
     status_ = kCannotStart;

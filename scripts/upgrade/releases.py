@@ -20,7 +20,8 @@ class Release:
 # This release runs beside these. docs/changelog.md has the whole table.
 RELEASES = {one.name: one for one in (Release("0.2", "8fd20b4", 2), Release("0.3", "be4f266", 3))}
 PREVIOUS = "0.3"
-NEWEST_FORMAT = 3
+PREVIOUS_FORMAT = 3
+NEWEST_FORMAT = 4
 PROGRAMS = {"meridian": "app_meridian", "meridiand": "app_meridiand",
             "meridian-gateway": "app_meridian_gateway"}
 # The C++ client as the conformance suite drives it. No package has it.

@@ -9,7 +9,7 @@ from .checks import require, wait_until
 from .layout import region_names, region_of, topology_text
 from .ledger import Ledger
 from .load import COUNTER, MEMBERS, Load
-from .releases import NEWEST_FORMAT, Release, version_of
+from .releases import NEWEST_FORMAT, PREVIOUS_FORMAT, Release, version_of
 from .system import System
 
 # In us-east, some requests are forwarded, and one gateway can take over from the other.
@@ -20,7 +20,7 @@ NAMESPACES = {"default": "policy: siblings", "latest": "policy: lww", **old_clie
 REPLICATION_SECONDS = 60
 COMPLAINTS_SHOWN = 10
 # A release of an older format logs these when it meets a finalized disk or system.
-DISK_REFUSAL = f"format version {NEWEST_FORMAT} is newer"
+DISK_REFUSALS = (f"format version {NEWEST_FORMAT} is newer", f"has format {NEWEST_FORMAT}, and")
 FORMAT_2_REFUSAL = "stop all processes of the system"
 GATEWAY_REFUSAL = "does not speak this version of the protocol"
 
@@ -49,13 +49,14 @@ class Rollout:
             self._start_old_system(with_credentials)
             self._load = Load(self.system, self.ledger, self._release.format)
             try:
-                if self._release.format < NEWEST_FORMAT:
+                if self._release.format < PREVIOUS_FORMAT:
                     self._restart_whole_system()
                 else:
                     with self._load:
                         self._upgrade()
                         self._roll_back()
                         self._finalize()
+                        self._refuse_old_processes()
             finally:
                 report(f"load: {self._load.summary()}", self._load.failures())
                 self.ledger.save(self.system.folder / "ledger.json")
@@ -93,12 +94,16 @@ class Rollout:
         self.system.stop(*self.system.processes)
         self.system.start(self._new, self.system.processes)
         for name in self.system.processes:
-            wait_until(lambda: self._formats(name)[0] == NEWEST_FORMAT, f"{name} to take format 3")
+            wait_until(lambda: self._formats(name)[0] == PREVIOUS_FORMAT,
+                       f"{name} to take format 3")
         report("the stopped system has started in format 3")
         with self._load:
             self._finalize()
-            self._refuse_old_node("eu-west-1")
-            self._refuse_old_gateway("us-east-gw-2")
+            self._refuse_old_processes()
+
+    def _refuse_old_processes(self) -> None:
+        self._refuse_old_node("eu-west-1")
+        self._refuse_old_gateway("us-east-gw-2")
 
     def _require_giving_up(self, name: str) -> None:
         """The old release must then run on as if nothing had happened."""
@@ -144,7 +149,7 @@ class Rollout:
             self._replace(self._new, *names)
         for name in ("ap-south-3", "us-east-gw-1"):
             self.system.stop(name)
-            self._require_unfinished("finalized", f"{name} is down")
+            self._require_unfinished("unknown", f"{name} is down")
             self._start(self._new, name)
 
     def _require_state(self, state: str, exit_status: int) -> None:
@@ -168,12 +173,15 @@ class Rollout:
 
     def _require_unfinished(self, state: str, reason: str) -> None:
         self._require_state(state, exit_status=1)
-        report(f"`upgrade status` exits 1 while {reason}")
+        done = self.system.try_meridian(self._new, "upgrade", "finalize")
+        require(done.returncode == 1, f"`upgrade finalize` should refuse while {reason}")
+        report(f"`upgrade status` and `finalize` exit 1 while {reason}")
 
     def _finalize(self) -> None:
-        """The command must succeed, and change nothing."""
-        self._require_state("finalized", exit_status=0)
+        self._require_state("ready", exit_status=0)
+        self._require_format(PREVIOUS_FORMAT)
         self.system.meridian(self._new, "upgrade", "finalize")
+        self._require_state("finalized", exit_status=0)
         self._require_format(NEWEST_FORMAT)
         self._load.await_operations(12)
         report(f"finalized: every process has format {NEWEST_FORMAT}")
@@ -189,7 +197,7 @@ class Rollout:
         logged = self._launch(self._old, name)
         status = self.system.await_exit(name)
         said = self.system.log(name)[logged:].strip()
-        require(status == 2 and DISK_REFUSAL in said,
+        require(status == 2 and any(refusal in said for refusal in DISK_REFUSALS),
                 f"the old meridiand should refuse the disk, but exited with {status}: {said}")
         self._start(self._new, name)
         report("the old meridiand refuses a finalized disk", [said])

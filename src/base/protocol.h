@@ -5,7 +5,8 @@
 //     1   the first
 //     2   large messages within a region are compressed
 //     3   processes agree on the format version (base/format.h)
-//     4   a region that has lost its disks finds out when it has caught up (api/loading.h)
+//     4   a region that has lost its disks finds out when it has caught up (api/loading.h),
+//         and format 4
 //
 // Both ends of a connection tell the newest that they speak; what is sent is of the older of the
 // two, or of an earlier one that says the same.

@@ -34,7 +34,7 @@ bool IsUsableBy(const api::RestoredLayout& sent, const topology::Ring& ring) {
   };
   return given.system == ring.topology().system && given.epoch != Epoch{} &&
          given.partition_bits == ring.topology().partition_bits &&
-         (sent.format == kNewestFormat || !given.UsesFormat3()) &&
+         (sent.format >= kPreviousFormat || !given.UsesFormat3()) &&
          std::ranges::all_of(given.namespaces, is_placed) &&
          std::ranges::all_of(given.placements, has_regions) && given.DecidingRegion() != nullptr &&
          sent.layout.IsComplete(ring.self().region);
@@ -209,7 +209,7 @@ api::ClientAnswer BackupService::TakeLayout(Moment now, const api::RestoreLayout
     return {.values = {{}}};
   }
   // It does not join, for it is filled from the backup, and there may be no other region.
-  if (sent->format >= kNewestFormat) sent->layout.LimitFallbacks();
+  if (sent->format >= kPreviousFormat) sent->layout.LimitFallbacks();
   topology::View first = topology::FirstViewOfComer(std::move(sent->layout));
   first.joining.clear();
   first.format = sent->format;

@@ -164,16 +164,19 @@ void RegionLoading::OnReturn(ProcessId gateway, const local::RegionReturn& told)
   OnAnswer(gateway, {nonce_, told.holds_all, 0, told.missing});
 }
 
-// A region that has heard of no format cannot learn it, so it takes that of a new system.
+// A region that has heard of no format cannot learn it, so it takes the oldest that it can run.
 void RegionLoading::Force(Moment now, RequestTag tag) {
   Prove();
-  if (ring_.IsKnown()) formats_.Learn(kNewestFormat);
+  if (ring_.IsKnown()) formats_.Learn(kPreviousFormat);
   forcing_.push_back(tag);
   forcing_until_ = now.monotonic + kForceWaitsFor;
 }
 
+// A region that comes to a finalized system waits for that format. One that serves already is not
+// held up while an upgrade is finalized.
 bool RegionLoading::HasFormat() const {
-  return ring_.IsKnown() && ring_.format() == kNewestFormat;
+  if (!ring_.IsKnown() || ring_.format() < kPreviousFormat) return false;
+  return !IsLoading() || ring_.format() >= formats_.known();
 }
 
 // So many primaries overlap every write quorum.

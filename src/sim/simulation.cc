@@ -55,6 +55,7 @@ bool Sweeps(std::uint64_t seed, Plant plant) {
 
 Origin OriginOf(std::uint64_t seed, Plant plant) {
   if (plant == Plant::kFinalizeEarly) return Origin::kFormat2;
+  if (plant == Plant::kFinalizeBeside03) return Origin::kFormat3;
   return plant == Plant::kNothing ? DrawOrigin(Random(HashOf("origin", seed))) : Origin::kFinalized;
 }
 
@@ -405,7 +406,8 @@ class Run {
                    fault_options_.ToString() + member_changes_.ToString() +
                    region_changes_.ToString() + absence_.ToString();
     if (cluster_options_.origin == Origin::kNew) report.drawn += "; a new system";
-    if (cluster_options_.origin == Origin::kFormat2) report.drawn += "; an upgrade";
+    if (cluster_options_.origin == Origin::kFormat2) report.drawn += "; an upgrade from format 2";
+    if (cluster_options_.origin == Origin::kFormat3) report.drawn += "; an upgrade from format 3";
     if (!cluster_options_.dead_nodes.waits_for_budget) report.drawn += "; dead nodes are left out";
     if (cluster_options_.cache.is_on()) report.drawn += "; cold disks";
     if (has_redis_) report.drawn += "; Redis clients";

@@ -47,7 +47,7 @@ TEST(ProtocolsTest, ANewSystemIsFinalizedAndNoCeilingGoesBelowItsFormat) {
   for (const std::string process : {"us-east-1", "us-east-gw-1"}) {
     const auto replaced = cluster.Shell("MERIDIAN_PROTOCOL=2 meridian dev restart " + process);
     ASSERT_EQ(replaced.code, 0) << replaced.output;
-    EXPECT_TRUE(Eventually([&] { return cluster.StatusNumber(process, "protocol") == 3; }));
+    EXPECT_TRUE(Eventually([&] { return cluster.StatusNumber(process, "protocol") == 4; }));
   }
   EXPECT_EQ(cluster.Put("us-east", "cart", "milk").status / 100, 2);
   EXPECT_TRUE(Eventually([&] { return cluster.Get("eu-west", "cart").status == 200; }));

@@ -276,13 +276,13 @@ class LoadingOfOneRegionTest : public LoadingTest {
   LoadingOfOneRegionTest() : LoadingTest({3, 1, 1, 3, 4, 1}) {}
 };
 
-TEST_F(LoadingOfOneRegionTest, ItNeedsNoGatewayAndIsReadyOnlyWithTheNewestFormat) {
+TEST_F(LoadingOfOneRegionTest, ItNeedsNoGatewayAndIsReadyOnlyWithFormat3) {
   s_.Crash(Scenario::Gateway(1));
   Wipe(NodesOf(1));
   for (int i = 0; i < 2000 && s_.Ask(kOne, api::GetReadiness{}).status != Status::kOk; ++i) {
     s_.RunFor(std::chrono::milliseconds(1));
   }
-  EXPECT_EQ(s_.cluster().ring_node(kOne).ring().format(), kNewestFormat);
+  EXPECT_EQ(s_.cluster().ring_node(kOne).ring().format(), kPreviousFormat);
   EXPECT_EQ(OnceLoaded({"ZADD", "board", "1", "ada"}), ":1");
 }
 

@@ -1,5 +1,5 @@
-// Disks of format 2 are opened as format 3 once no region runs that format, and a new system needs
-// no operator either.
+// Disks of format 2 are opened as format 3 once no region runs that format. Format 4 needs an
+// operator, except in a new system.
 
 #include <gmock/gmock.h>
 
@@ -73,12 +73,20 @@ TEST_F(UpgradeTest, AStoppedSystemOpensAsFormat3AndKeepsItsEpoch) {
   Stop({1, 2, 3});
   Start({1, 2, 3});
   s_.RunFor(seconds(5));
-  EXPECT_THAT(Formats(), Each(kNewestFormat));
+  EXPECT_THAT(Formats(), Each(kPreviousFormat));
   EXPECT_EQ(s_.cluster().ring({3}).topology().epoch, Epoch{1});
   EXPECT_EQ(s_.Put(kFirst, "milk", "2 litres").status, Status::kOk);
   EXPECT_EQ(s_.Ask(kFirst, api::FinalizeUpgrade{}).status, Status::kOk);
   EXPECT_EQ(s_.RunUntilQuiet(), "");
   EXPECT_EQ(s_.Violated(), "");
+}
+
+TEST_F(UpgradeTest, AWipedRegionDoesNotEndTheChanceToRollBack) {
+  Stop({1, 2, 3});
+  for (const std::uint32_t node : {1U, 2U, 3U}) s_.LoseDisk(Scenario::Node(1, node));
+  Start({1, 2, 3});
+  s_.RunFor(seconds(20));
+  EXPECT_THAT(Formats(), Each(kPreviousFormat));
 }
 
 TEST_F(UpgradeTest, ADeadNodeHoldsNobodyUpAndFollowsLater) {
@@ -89,11 +97,11 @@ TEST_F(UpgradeTest, ADeadNodeHoldsNobodyUpAndFollowsLater) {
   }
   Start({1, 2, 3}, kFirst);
   s_.RunFor(seconds(12));
-  EXPECT_THAT(Formats({2, 3}), Each(kNewestFormat));
+  EXPECT_THAT(Formats({2, 3}), Each(kPreviousFormat));
   EXPECT_EQ(s_.Put(Scenario::Node(1, 2), "milk", "2 litres").status, Status::kOk);
   s_.Restart(kFirst);
   s_.RunFor(seconds(5));
-  EXPECT_THAT(Formats(), Each(kNewestFormat));
+  EXPECT_THAT(Formats(), Each(kPreviousFormat));
 }
 
 TEST_F(UpgradeTest, ANodeBesideFormat2WritesNothingSaysWhatToDoAndGivesUp) {
@@ -131,7 +139,7 @@ TEST_F(UpgradeTest, ARegionWaitsUntilTheOthersHaveStopped) {
   Stop({2, 3});
   Start({2, 3});
   s_.RunFor(seconds(10));
-  EXPECT_THAT(Formats(), Each(kNewestFormat));
+  EXPECT_THAT(Formats(), Each(kPreviousFormat));
 }
 
 TEST_F(UpgradeTest, ASilentRegionIsNamedAndAwaitedUntilAnOperatorForcesIt) {
@@ -142,7 +150,7 @@ TEST_F(UpgradeTest, ASilentRegionIsNamedAndAwaitedUntilAnOperatorForcesIt) {
   EXPECT_THAT(Formats({1, 2}), Each(kOldestFormat));
   EXPECT_EQ(s_.Ask(kFirst, api::AdmitClients{}).status, Status::kOk);
   s_.RunFor(seconds(5));
-  EXPECT_THAT(Formats({1, 2}), Each(kNewestFormat));
+  EXPECT_THAT(Formats({1, 2}), Each(kPreviousFormat));
 }
 
 TEST_F(UpgradeTest, AnOpenVoteOfASlotIsWritten) {
@@ -173,7 +181,7 @@ TEST_F(UpgradeTest, TheFormatOutlastsAChangeOfTheTopology) {
   next.regions.front().nodes.front().weight = 50;
   ASSERT_EQ(s_.Apply(kFirst, next).status, Status::kOk);
   s_.RunFor(seconds(20));
-  EXPECT_THAT(Formats(), Each(kNewestFormat));
+  EXPECT_THAT(Formats(), Each(kPreviousFormat));
 }
 
 class NewSystemTest : public UpgradeTest {
@@ -184,7 +192,41 @@ class NewSystemTest : public UpgradeTest {
 TEST_F(NewSystemTest, ItTakesTheNewestFormatByItself) {
   s_.RunFor(seconds(2));
   EXPECT_THAT(Formats(), Each(kNewestFormat));
-  EXPECT_THAT(s_.Status(kFirst), HasSubstr(R"("in_force":3)"));
+  EXPECT_THAT(s_.Status(kFirst), HasSubstr(R"("in_force":4)"));
+}
+
+TEST_F(NewSystemTest, ItServesWithoutItsLastGatewayAndTakesFormat4WithIt) {
+  const ProcessId late = Scenario::Gateway(2, 2);
+  Stop({1, 2, 3});
+  for (const ProcessId node : s_.cluster().nodes()) s_.LoseDisk(node);
+  Start({1, 2, 3}, late);
+  s_.RunFor(seconds(10));
+  EXPECT_THAT(Formats(), Each(kPreviousFormat));
+  s_.Restart(late);
+  s_.RunFor(seconds(10));
+  EXPECT_THAT(Formats(), Each(kNewestFormat));
+}
+
+class Format3Test : public UpgradeTest {
+ protected:
+  Format3Test() : UpgradeTest(Origin::kFormat3) {}
+};
+
+TEST_F(Format3Test, FinalizingNamesAProcessOfRelease03) {
+  const ProcessId last = Scenario::Node(3, 2);
+  for (const std::uint16_t region : std::initializer_list<std::uint16_t>{1, 2, 3}) {
+    for (const ProcessId process : Processes(region)) {
+      if (process != last) Replace(process);
+    }
+  }
+  s_.RunFor(seconds(5));
+  EXPECT_EQ(s_.Ask(kFirst, api::FinalizeUpgrade{}, 12'000).message, "not upgraded: r3-2");
+  Replace(last);
+  s_.RunFor(seconds(20));
+  EXPECT_THAT(Formats(), Each(kPreviousFormat));
+  EXPECT_EQ(s_.Ask(kFirst, api::FinalizeUpgrade{}, 12'000).status, Status::kOk);
+  s_.RunFor(seconds(5));
+  EXPECT_THAT(Formats(), Each(kNewestFormat));
 }
 
 }  // namespace

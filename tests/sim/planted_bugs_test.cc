@@ -241,6 +241,7 @@ TEST(PlantedBugsTest, AnExpiredWinnerThatIsErasedBeforeItsLoserArrivesIsFound) {
 
 TEST(PlantedBugsTest, AnUpgradeThatIsFinalizedBesideThePreviousReleaseIsFound) {
   ExpectFound(Plant::kFinalizeEarly, "finalized: ");
+  ExpectFound(Plant::kFinalizeBeside03, "still runs release 0.3");
 }
 
 TEST(PlantedBugsTest, AGlobalWriteThatOnlyOneRegionHoldsIsFound) {

@@ -77,7 +77,7 @@ class OldDisks:
         self.await_hints_and_votes()
         self.check_everything("upgraded")
         self.restart()
-        self.await_state("finalized")
+        self.await_state("ready")
         self.meridian("upgrade", "finalize")
         self.check_everything("finalized")
         self.restart()
@@ -128,7 +128,7 @@ class OldDisks:
         self.check_contexts(stage)
         self.check_cursors(stage)
         self.check_restore_of_a_key()
-        self.assertEqual(self.formats(), {3})
+        self.assertEqual(self.formats(), {3 if stage == "upgraded" else 4})
 
     def check_topology(self):
         for process in PROCESSES:
@@ -253,7 +253,7 @@ class BackupTest(FixtureTest):
         self.start_all()
 
     def await_newest_format(self):
-        wait_until(lambda: self.formats() == {3}, "the empty disks to take the newest format")
+        wait_until(lambda: self.formats() == {4}, "the empty disks to take the newest format")
         self.assertEqual(read(self.east, "/ns/default/kv/plain"), [])
 
     def assert_restored(self):

@@ -159,7 +159,7 @@ int Apply(const CommonOptions& common, const ChangeOptions& options) {
   if (!has_epoch) order.version = next.epoch.value;
   // A node of the previous release takes a file literally, so it is sent one that leaves nothing
   // out. Either node refuses the version if another change has come between.
-  const bool is_literal = told->format < kNewestFormat && !told->topology.UsesFormat3();
+  const bool is_literal = told->format < kPreviousFormat && !told->topology.UsesFormat3();
   const int ordered =
       GiveOrder(*told->everybody.DecidingRegion(),
                 ApplyCall(order.version, is_literal ? topology::CompleteText(next, *text) : *text));

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstdio>
 #include <memory>
-#include <sstream>
 
 #include "base/format.h"
 #include "cli/connect.h"
@@ -83,21 +82,8 @@ bool HasNewestFormat(const ProcessRelease& process) {
   return process.answers && process.in_force == kNewestFormat;
 }
 
-std::vector<unsigned> NumbersOfVersion(const std::string& version) {
-  std::vector<unsigned> numbers;
-  std::istringstream text(version);
-  for (unsigned number = 0; text >> number; text.ignore()) numbers.push_back(number);
-  return numbers;
-}
-
 bool LacksNewestFormat(const ProcessRelease& process) {
   return process.answers && process.newest < kNewestFormat;
-}
-
-// Two releases may have the same format, so the version counts too.
-bool IsNotUpgraded(const ProcessRelease& process) {
-  return LacksNewestFormat(process) || (process.answers && NumbersOfVersion(process.version) <
-                                                               NumbersOfVersion(MERIDIAN_VERSION));
 }
 
 void AddRelease(const ProcessRelease& process, Table& table, View& view) {
@@ -110,7 +96,7 @@ void AddRelease(const ProcessRelease& process, Table& table, View& view) {
     if (!process.refusal.empty()) view.complaints.push_back(process.name + ": " + process.refusal);
     return;
   }
-  const bool is_upgraded = !IsNotUpgraded(process);
+  const bool is_upgraded = !LacksNewestFormat(process);
   entry["upgraded"] = is_upgraded;
   entry["format"] = process.in_force;
   entry["version"] = process.version;
@@ -134,18 +120,17 @@ bool KnowsNewestFormat(const ProcessRelease& process) {
 
 // Says which processes are too old or, once the upgrade is finalized, lack its format. Empty if
 // none.
-std::string WhatIsBehind(const std::vector<ProcessRelease>& processes, bool is_final,
-                         bool (*is_too_old)(const ProcessRelease&)) {
+std::string WhatIsBehind(const std::vector<ProcessRelease>& processes, bool is_final) {
   std::string text;
   const auto add = [&](const char* reason, const auto& matches) {
     const std::string names =
         NamesWhere(processes, [&](const auto& one) { return !one.is_away && matches(one); });
     if (!names.empty()) text += (text.empty() ? "" : "; ") + std::string(reason) + ": " + names;
   };
-  add("not upgraded", is_too_old);
+  add("not upgraded", LacksNewestFormat);
   add("not answering", [](const auto& one) { return !one.answers; });
   add("without the new format so far", [&](const auto& one) {
-    return is_final && one.answers && !is_too_old(one) && !HasNewestFormat(one);
+    return is_final && one.answers && !LacksNewestFormat(one) && !HasNewestFormat(one);
   });
   return text;
 }
@@ -156,13 +141,9 @@ View UpgradeView(const topology::Topology& file) {
   Table table({"process", "region", "upgraded", "format", "version"});
   for (const ProcessRelease& process : processes) AddRelease(process, table, view);
   const bool is_final = std::ranges::any_of(processes, KnowsNewestFormat);
-  const std::string behind = WhatIsBehind(processes, is_final, IsNotUpgraded);
-  // An upgrade that keeps the format is under way for as long as the earlier release runs.
-  const bool is_rolling = std::ranges::any_of(processes, [](const ProcessRelease& one) {
-    return !one.is_away && IsNotUpgraded(one) && !LacksNewestFormat(one);
-  });
+  const std::string behind = WhatIsBehind(processes, is_final);
   std::string summary;
-  if (is_final && !is_rolling) {
+  if (is_final) {
     view.json["state"] = "finalized";
     summary =
         "the upgrade is finalized: the system has format " + std::to_string(kNewestFormat) + '\n';
@@ -216,7 +197,7 @@ int FinalizeRegion(const topology::Region& region) {
 std::string AwaitNewestFormat(const topology::Topology& topology) {
   const Instant deadline = io::Now().monotonic + kFinalizeWait;
   for (;; io::SleepFor(kFormatPoll)) {
-    std::string behind = WhatIsBehind(AskReleases(topology, false), true, LacksNewestFormat);
+    std::string behind = WhatIsBehind(AskReleases(topology, false), true);
     if (behind.empty() || io::Now().monotonic > deadline) return behind;
   }
 }

@@ -43,7 +43,7 @@ api::RestoredLayout LayoutForRestore(const topology::Topology& file, const api::
 Result<topology::Topology> GiveLayout(api::RestoredLayout layout, RegionId region) {
   const topology::Topology& given = layout.layout.topology;
   const topology::Region& restored = *given.FindRegion(region);
-  if (given.UsesFormat3()) layout.format = kNewestFormat;
+  if (given.UsesFormat3()) layout.format = std::max(layout.format, kPreviousFormat);
   RegionCopies copies(given, restored);
   return Patiently([&]() -> Result<topology::Topology> {
     auto told = AskRegion(restored);

@@ -83,6 +83,7 @@ class ZmqRing final : public Transport {
   Result<Done> Rebind();
   // From now on these are the others; who is new is connected when there is something to say.
   void SetPeers(const std::map<ProcessId, std::string>& peers);
+  void Speak(Protocol protocol) { options_.speaks = protocol; }
 
   const Counters& counters() const { return counters_; }
 

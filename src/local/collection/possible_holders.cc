@@ -5,7 +5,7 @@
 namespace meridian::local {
 
 bool PossibleHolders::AreBounded() const {
-  return ring_.format() >= kNewestFormat && ring_.stage() == topology::Stage::kStable &&
+  return ring_.format() >= kPreviousFormat && ring_.stage() == topology::Stage::kStable &&
          ring_.HasShortLists();
 }
 

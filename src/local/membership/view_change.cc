@@ -503,7 +503,7 @@ void ViewChange::Apply(Moment now, RequestTag tag, const api::ApplyTopology& com
     next.tables.emplace(region.id,
                         topology::PartitionTable::Build(next.topology, region.id, before));
   }
-  if (view_.format >= kNewestFormat) next.LimitFallbacks();
+  if (view_.format >= kPreviousFormat) next.LimitFallbacks();
   if (const std::size_t size = Encode(next).size(); size > topology::kLayoutBytesMax) {
     return Refuse(tag, api::Status::kBadRequest,
                   "with its tables the topology has " + std::to_string(size) +
@@ -531,7 +531,7 @@ void ViewChange::ProposeFormat(Moment now, Format format) {
 }
 
 bool ViewChange::ProposeLeftOut(Moment now, NodeId node, bool is_left_out) {
-  if (view_.format < kNewestFormat || view_.stage != Stage::kStable) return false;
+  if (view_.format < kPreviousFormat || view_.stage != Stage::kStable) return false;
   if (!paxos_.IsVoter() || paxos_.HasWish()) return false;
   if (!is_left_out && !notices_.contains(ring_.Process(node))) return false;
   paxos_.Propose(now, Encode(ViewWithLeftOut(view_, node, is_left_out)));

@@ -14,7 +14,7 @@ constexpr ByteView kNoFormatKey = "no_format";
 
 Result<DiskOwner> DecodeOwner(ByteView stored) {
   const Format format = stored.empty() ? kNoFormat : static_cast<Format>(stored[0]);
-  if (format < kNewestFormat) return DecodeVersioned<DiskOwner>(kOwnerVersion, stored);
+  if (format < kPreviousFormat) return DecodeVersioned<DiskOwner>(kOwnerVersion, stored);
   if (format > kNewestFormat) {
     return Fail(ErrorCode::kInvalidArgument,
                 "has format " + std::to_string(format) + ", and this release reads formats up to " +
@@ -22,13 +22,13 @@ Result<DiskOwner> DecodeOwner(ByteView stored) {
   }
   // The revision is one byte here, and is judged first: what follows it may have changed.
   const auto revision = Decode<std::uint32_t>(stored.substr(1, 1));
-  if (revision && *revision != kFormatRevision) {
+  if (revision && *revision != RevisionOf(format)) {
     return Fail(ErrorCode::kInvalidArgument,
                 "has revision " + std::to_string(*revision) + " of format " +
                     std::to_string(format) + ", and this build reads only revision " +
-                    std::to_string(kFormatRevision) + "; start the build that wrote it");
+                    std::to_string(RevisionOf(format)) + "; start the build that wrote it");
   }
-  const auto owner = DecodeVersioned<RevisedOwner>(kNewestFormat, stored);
+  const auto owner = DecodeVersioned<RevisedOwner>(format, stored);
   if (!owner) return owner.failure();
   return owner->second;
 }
@@ -71,7 +71,8 @@ Result<Done> RequireOwner(ByteView record, const DiskOwner& self) {
 
 Format ClaimDisk(Turn& turn, const DiskOwner& self) {
   if (const auto stored = OrStop(turn.Get(Column::kMeta, kOwnerKey))) {
-    if (static_cast<Format>(stored->front()) == kNewestFormat) return kNewestFormat;
+    const auto format = static_cast<Format>(stored->front());
+    if (format >= kPreviousFormat) return format;
     return OrStop(turn.Get(Column::kMeta, kNoFormatKey)) ? kNoFormat : kOldestFormat;
   }
   turn.Put(Column::kMeta, Bytes(kOwnerKey), EncodeVersioned(kOwnerVersion, self));
@@ -83,7 +84,7 @@ void SetDiskFormat(Turn& turn, const DiskOwner& self, Format format) {
   turn.Erase(Column::kMeta, Bytes(kNoFormatKey));
   if (format == kOldestFormat) return;
   turn.Put(Column::kMeta, Bytes(kOwnerKey),
-           EncodeVersioned(format, RevisedOwner{kFormatRevision, self}));
+           EncodeVersioned(format, RevisedOwner{RevisionOf(format), self}));
 }
 
 }  // namespace meridian::local

@@ -43,7 +43,7 @@ Result<Done> RequireOwner(ByteView record, const DiskOwner& self);
 // Once, at the start: writes the name on a disk that has none. Returns the disk's format.
 Format ClaimDisk(Turn& turn, const DiskOwner& self);
 
-// Requires a format above the disk's. After format 3, release 0.2 refuses the disk.
+// Requires a format above the disk's. Releases that lack the format refuse the disk from then on.
 void SetDiskFormat(Turn& turn, const DiskOwner& self, Format format);
 
 }  // namespace meridian::local

@@ -15,22 +15,29 @@ constexpr Duration kPeerForgottenAfter = std::chrono::seconds(4);
 // say that the system has left format 2.
 constexpr Duration kGivesUpAfter = std::chrono::seconds(8);
 
+// Only those who speak this protocol know the format that is next.
+constexpr Protocol ProtocolAfter(Format format) {
+  return ProtocolRequiredBy(format >= kPreviousFormat ? kNewestFormat : kPreviousFormat);
+}
+
 }  // namespace
 
 // The first view of every region has format 2, so that proves nothing.
 Format FormatGossip::known() const {
-  return ring_.format() > kOldestFormat ? ring_.format() : learned_;
+  return ring_.format() > kOldestFormat ? std::max(ring_.format(), learned_) : learned_;
 }
 
 bool FormatGossip::Take(Moment now, const Message& message) {
-  if (is_final() && message.speaks < kFormatProtocol) {
+  if (is_running() && message.speaks < ProtocolRequiredBy(known())) {
     Refuse(now, message.from);
     return true;
   }
   const auto notice = UnpackIf<FormatNotice>(message.body);
   const auto call = UnpackIf<FormatCall>(message.body);
   bool is_dropped = false;
-  if (!is_final()) {
+  if (is_running() && !is_final())
+    peers_[message.from] = {message.speaks, true, false, now.monotonic};
+  if (!is_running()) {
     Peer& peer = Meet(now, message);
     const bool ran_format_2 = peer.runs_format_2;
     if (notice && peer.speaks >= kFormatProtocol) {
@@ -77,10 +84,10 @@ std::string FormatGossip::Objection() const {
 }
 
 void FormatGossip::Tell(ProcessId process, bool wants_answer) {
-  turn_.Send(process, Pack(FormatNotice{is_final() ? known() : kNoFormat, wants_answer}));
+  turn_.Send(process, Pack(FormatNotice{is_running() ? known() : kNoFormat, wants_answer}));
 }
 
-// The notice lifts the ceiling of release 0.3, if that has one. Release 0.2 logs it as unknown.
+// The notice lifts the ceiling of a process that has one. Release 0.2 logs it as unknown.
 void FormatGossip::Refuse(Moment now, ProcessId from) {
   ++refused_messages_;
   const auto [entry, is_first] = refused_.try_emplace(from, Refused{now.monotonic, now.monotonic});
@@ -96,8 +103,8 @@ void FormatGossip::Refuse(Moment now, ProcessId from) {
 }
 
 void FormatGossip::OnNotice(ProcessId from, const FormatNotice& notice) {
-  if (notice.format >= kNewestFormat) return Learn(kNewestFormat);
-  if (notice.wants_answer && is_final()) Tell(from, false);
+  if (notice.format >= kPreviousFormat) Learn(std::min(notice.format, kNewestFormat));
+  if (notice.wants_answer && is_running() && notice.format < known()) Tell(from, false);
 }
 
 // A node that has not opened its disk sends nothing else, so it greets its whole region.
@@ -107,9 +114,9 @@ void FormatGossip::Tick(Moment now) {
   std::erase_if(peers_, [&](const auto& peer) {
     return now.monotonic - peer.second.heard_at > kPeerForgottenAfter;
   });
-  JudgePeers(now);
+  if (!is_running()) JudgePeers(now);
   for (const auto& [process, peer] : peers_) {
-    if (peer.speaks >= kFormatProtocol) Tell(process, true);
+    if (peer.speaks >= ProtocolAfter(known())) Tell(process, true);
   }
   if (known() != kOldestFormat) return;
   const auto greet = [this](ProcessId process) {
@@ -122,18 +129,18 @@ void FormatGossip::Tick(Moment now) {
 }
 
 Instant FormatGossip::NextDeadline() const {
-  return is_final() || (peers_.empty() && known() == kNoFormat) ? kNever : next_notice_;
+  return is_final() || (peers_.empty() && known() != kOldestFormat) ? kNever : next_notice_;
 }
 
 // Only gateways are connected to other regions. They are drawn, because one of them may be dead.
-std::optional<ProcessId> FormatGossip::NextHop(ProcessId to) {
+std::optional<ProcessId> FormatGossip::NextHop(ProcessId to, Protocol needed) {
   const ProcessId self = ring_.self();
   const bool is_gateway = self.role == Role::kGateway;
   if (to.region == self.region || (is_gateway && to.role == Role::kGateway)) return to;
   std::vector<ProcessId> gateways;
   for (const auto& [process, peer] : peers_) {
     const bool is_on_way = process.region == (is_gateway ? to.region : self.region);
-    if (peer.speaks >= kFormatProtocol && is_on_way && process.role == Role::kGateway) {
+    if (peer.speaks >= needed && is_on_way && process.role == Role::kGateway) {
       gateways.push_back(process);
     }
   }
@@ -141,22 +148,35 @@ std::optional<ProcessId> FormatGossip::NextHop(ProcessId to) {
   return gateways[HashOf("relay", ++relayed_) % gateways.size()];
 }
 
-// Release 0.2 is never sent a call. The process before it answers in its place.
+// A release is not asked about a format that it does not know, for it would not answer. The process
+// before it answers in its place.
 void FormatGossip::Send(const FormatCall& call) {
   if (call.to == ring_.self()) return answers_.push_back(call);
-  const std::optional<ProcessId> hop = NextHop(call.to);
+  const Protocol needed = call.is_answer ? kFormatProtocol : ProtocolAfter(call.known);
+  const std::optional<ProcessId> hop = NextHop(call.to, needed);
   const auto peer = hop ? peers_.find(*hop) : peers_.end();
   if (peer == peers_.end()) return;
-  if (peer->second.speaks >= kFormatProtocol) return turn_.Send(*hop, Pack(call));
+  if (peer->second.speaks >= needed) return turn_.Send(*hop, Pack(call));
   if (call.is_answer) return;
-  Send({call.round, call.to, call.from, true, kOldestFormat, 0, kOldestFormat, {}});
+  const Format newest = peer->second.speaks >= kFormatProtocol ? kPreviousFormat : kOldestFormat;
+  Send({call.round, call.to, call.from, true, newest, 0, newest, {}});
 }
 
+FormatCall FormatGossip::AnswerTo(const FormatCall& question) const {
+  const bool is_of_this_release = question.newest >= kNewestFormat;
+  const Format offered = is_of_this_release ? newest() : kPreviousFormat;
+  Format told = is_running() ? known() : kNoFormat;
+  if (known() == kOldestFormat && is_of_this_release) told = FormatCall::kHasOldDisk;
+  if (MeetsFormat2()) told = kOldestFormat;
+  return {question.round, question.to,         question.from, true,
+          offered,        RevisionOf(offered), told,          ring_.topology().epoch};
+}
+
+// Whoever asks without knowing what is known here needs no survey.
 void FormatGossip::OnCall(ProcessId from, const FormatCall& call) {
-  if (is_final()) return Tell(from, false);
-  if (call.to != ring_.self() || call.is_answer) return Send(call);
-  Send({call.round, call.to, call.from, true, kNewestFormat, kFormatRevision,
-        MeetsFormat2() ? kOldestFormat : kNoFormat, ring_.topology().epoch});
+  if (is_final() || (is_running() && !call.is_answer && call.known < known()))
+    return Tell(from, false);
+  Send(call.to != ring_.self() || call.is_answer ? call : AnswerTo(call));
 }
 
 void FormatGossip::Describe(api::Report& report) const {

@@ -1,10 +1,10 @@
 // What a node or gateway knows of its system's format, and how that spreads.
 //
-//     none, or 2 from the disk ──> 3      It only rises. A gateway has no disk.
+//     none, or 2 from the disk ──> 3 ──> 4      It only rises. A gateway has no disk.
 //
-// Until the format is 3, a process exchanges a notice with its peers each second. After that it
-// only answers, so a running system pays nothing for this, and it drops all messages of release
-// 0.2.
+// Until the format is 4, a process exchanges a notice with its peers each second. After that it
+// only answers, so a finalized system pays nothing for this. A process drops all messages of
+// releases that lack its format.
 //
 // This release does not run format 2. A peer that does is recognized by its protocol, or by its
 // notice if it is of release 0.3. While such a peer is heard, this process is held: it takes part
@@ -36,9 +36,9 @@ inline constexpr std::string_view kWaysOutOfFormat2 =
 class FormatGossip {
  public:
   // The references must outlive this object. `ceiling` is the newest protocol that the process
-  // speaks, but it never goes below that of format 3.
+  // speaks, but it never goes below that of format 3, and format 4 lifts it.
   FormatGossip(const topology::Ring& ring, Turn& turn, Log& log, Protocol ceiling)
-      : ring_(ring), turn_(turn), log_(log), speaks_(std::max(ceiling, kFormatProtocol)) {}
+      : ring_(ring), turn_(turn), log_(log), ceiling_(std::max(ceiling, kFormatProtocol)) {}
 
   // Call this with every message. If it returns true, nothing else may be done with the message.
   bool Take(Moment now, const Message& message);
@@ -54,10 +54,14 @@ class FormatGossip {
   void Describe(api::Report& report) const;
 
   Format known() const;
+  // Whether the system is known to have a format that this release runs.
+  bool is_running() const { return known() >= kPreviousFormat; }
   bool is_final() const { return known() == kNewestFormat; }
   // The newest protocol that the transports may announce.
-  Protocol speaks() const { return speaks_; }
-  bool MeetsFormat2() const { return !is_final() && met_since_.has_value(); }
+  Protocol speaks() const { return std::max(ceiling_, ProtocolRequiredBy(known())); }
+  // Under a ceiling, the process passes for release 0.3.
+  Format newest() const { return speaks() == kNewestProtocol ? kNewestFormat : kPreviousFormat; }
+  bool MeetsFormat2() const { return !is_running() && met_since_.has_value(); }
   // Names a peer of format 2, and says what to do. Requires MeetsFormat2().
   std::string Objection() const;
   // Whether the process has to end, with that objection.
@@ -81,12 +85,13 @@ class FormatGossip {
   void Refuse(Moment now, ProcessId from);
   void OnNotice(ProcessId from, const FormatNotice& notice);
   void OnCall(ProcessId from, const FormatCall& call);
-  std::optional<ProcessId> NextHop(ProcessId to);
+  std::optional<ProcessId> NextHop(ProcessId to, Protocol needed);
+  FormatCall AnswerTo(const FormatCall& question) const;
 
   const topology::Ring& ring_;
   Turn& turn_;
   Log& log_;
-  const Protocol speaks_;
+  const Protocol ceiling_;
   Format learned_ = kNoFormat;
   std::map<ProcessId, Peer> peers_;
   std::optional<Instant> met_since_;  // Some peer of format 2 has been heard ever since.

@@ -28,7 +28,9 @@ FormatSurvey::FormatSurvey(const topology::Ring& ring, std::uint64_t round)
   for (const topology::Region& region : ring.topology().regions) {
     if (region.id != ring.self().region) {
       if (region.gateways.empty() || ring.region().gateways.empty()) continue;
-      if (region.away || region.state == topology::RegionState::kRemoved) continue;
+      const bool is_skipped = region.away || region.state == topology::RegionState::kRemoved;
+      skips_a_region_ = skips_a_region_ || is_skipped;
+      if (is_skipped) continue;
     }
     for (const topology::Node& node : region.nodes)
       awaited_.insert(NodeProcess(region.id, node.id));
@@ -39,14 +41,18 @@ FormatSurvey::FormatSurvey(const topology::Ring& ring, std::uint64_t round)
   awaited_.erase(ring.self());
 }
 
-FormatCall FormatSurvey::QuestionFor(ProcessId process) const {
-  return {.round = round_, .from = ring_.self(), .to = process};
+FormatCall FormatSurvey::QuestionFor(ProcessId process, Format known) const {
+  return {.round = round_,
+          .from = ring_.self(),
+          .to = process,
+          .newest = kNewestFormat,
+          .known = known};
 }
 
 void FormatSurvey::OnAnswer(const FormatCall& answer) {
   if (answer.round != round_ || !awaited_.contains(answer.from)) return;
   answers_[answer.from] = answer;
-  // A neighbor answers for release 0.2 from memory, which a restart may have outdated.
+  // A neighbor answers for an earlier release from memory, which a restart may have outdated.
   if (answer.newest >= kNewestFormat) awaited_.erase(answer.from);
 }
 
@@ -77,16 +83,28 @@ std::string FormatSurvey::Obstacles() const {
 
 bool FormatSurvey::FoundNoFormat2(Enough enough) const {
   const auto is_free = [](const auto& one) {
-    return one.second.known == kNoFormat && one.second.revision == kFormatRevision;
+    const FormatCall& answer = one.second;
+    return answer.known < kOldestFormat && answer.revision == RevisionOf(answer.newest);
   };
   const auto has_answered = [&](const topology::Region& region) {
     const auto silent = std::ranges::count_if(region.nodes, [&](const topology::Node& node) {
-      return awaited_.contains(NodeProcess(region.id, node.id));
+      const ProcessId process = NodeProcess(region.id, node.id);
+      return awaited_.contains(process) && !answers_.contains(process);
     });
     return silent == 0 || (enough == Enough::kMostNodes && 2 * silent < std::ssize(region.nodes));
   };
   return ring_.topology().epoch == epoch_ && std::ranges::all_of(answers_, is_free) &&
          std::ranges::all_of(ring_.topology().regions, has_answered);
+}
+
+bool FormatSurvey::FoundNewSystem() const {
+  const auto is_new = [](const auto& one) { return one.second.known == kNoFormat; };
+  return !skips_a_region_ && !FoundEarlierRelease() && std::ranges::all_of(answers_, is_new);
+}
+
+bool FormatSurvey::FoundEarlierRelease() const {
+  return std::ranges::any_of(answers_,
+                             [](const auto& one) { return one.second.newest < kNewestFormat; });
 }
 
 }  // namespace meridian::local

@@ -24,7 +24,7 @@ class FormatSurvey {
   // The ring must outlive this object.
   FormatSurvey(const topology::Ring& ring, std::uint64_t round);
 
-  FormatCall QuestionFor(ProcessId process) const;
+  FormatCall QuestionFor(ProcessId process, Format known) const;
   void OnAnswer(const FormatCall& answer);
 
   // The processes that have not said yet that they run this release.
@@ -35,11 +35,16 @@ class FormatSurvey {
   // each region have answered. Gateways have no disks, so those that are silent are not awaited.
   enum class Enough : std::uint8_t { kAllNodes, kMostNodes };
   bool FoundNoFormat2(Enough enough) const;
+  // Whether no region was left out, and nobody who has answered has ever known a format.
+  bool FoundNewSystem() const;
+  // Whether somebody has said that it lacks the newest format.
+  bool FoundEarlierRelease() const;
 
  private:
   const topology::Ring& ring_;
   std::uint64_t round_;
   Epoch epoch_;
+  bool skips_a_region_ = false;
   std::set<ProcessId> awaited_;
   std::map<ProcessId, FormatCall> answers_;
 };

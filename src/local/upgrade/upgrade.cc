@@ -60,7 +60,8 @@ void Upgrade::MarkDisk() {
   on_disk_ = gossip_.known();
   SetDiskFormat(turn_, owner_, on_disk_);
   log_.Write(Severity::kInfo, "the system has format " + std::to_string(on_disk_) +
-                                  "; release 0.2 cannot open this disk");
+                                  (gossip_.is_final() ? "; earlier releases" : "; release 0.2") +
+                                  " cannot open this disk");
 }
 
 void Upgrade::Finalize(Moment now, RequestTag tag) {
@@ -81,6 +82,10 @@ void Upgrade::Finalize(Moment now, RequestTag tag) {
       return refuse(api::Status::kConflict,
                     "a topology change is under way; wait until it is complete");
     }
+    if (gossip_.newest() < kNewestFormat) {
+      return refuse(api::Status::kConflict,
+                    "not upgraded: " + owner_.name + "; start it without --protocol");
+    }
     BeginSurvey(now);  // Answers from before this request are no evidence for it.
   }
   operators_.push_back(tag);
@@ -95,6 +100,7 @@ std::int64_t Upgrade::Rank() const {
 // Every node of a new system must answer, so there it is enough that one in each region asks.
 bool Upgrade::SurveysUnasked() const {
   if (!ring_.IsKnown() || gossip_.is_final()) return false;
+  if (gossip_.is_running()) return is_new_system_;
   return began_in_format_2_ || ring_.region().nodes.front().id.value == ring_.self().number;
 }
 
@@ -115,24 +121,35 @@ void Upgrade::JudgeSurvey(Moment now) {
   }
   const auto enough = is_late ? FormatSurvey::Enough::kMostNodes : FormatSurvey::Enough::kAllNodes;
   const bool may_count = !is_late || (began_in_format_2_ && !has_stood_still);
-  const bool is_free = may_count && !gossip_.MeetsFormat2() && survey_->FoundNoFormat2(enough);
-  if (!survey_->awaited().empty() && !is_late && !is_free) return;
+  if (!gossip_.is_running() && may_count && !gossip_.MeetsFormat2() &&
+      survey_->FoundNoFormat2(enough)) {
+    is_new_system_ =
+        !began_in_format_2_ && gossip_.newest() == kNewestFormat && survey_->FoundNewSystem();
+    Raise(now, kPreviousFormat);
+  }
+  is_new_system_ = is_new_system_ && !survey_->FoundEarlierRelease();
+  if (!survey_->awaited().empty() && !is_late) return;
   std::string obstacles = survey_->Obstacles();
   if (is_late && obstacles.empty()) obstacles = "the answers came too late; try again";
   survey_.reset();
-  if (!is_free) {
-    const bool is_news = std::exchange(obstacles_, obstacles) != obstacles;
-    if (is_news && IsHeld() && !gossip_.MeetsFormat2()) log_.Write(Severity::kWarning, WhyHeld());
-    if (!obstacles.empty()) return AnswerAll(Refused(api::Status::kConflict, obstacles));
-    if (operators_.empty()) return;
-  }
-  gossip_.Learn(kNewestFormat);
+  const bool is_news = std::exchange(obstacles_, obstacles) != obstacles;
+  if (is_news && IsHeld() && !gossip_.MeetsFormat2()) log_.Write(Severity::kWarning, WhyHeld());
+  if (!obstacles.empty()) return AnswerAll(Refused(api::Status::kConflict, obstacles));
+  if (is_new_system_ || !operators_.empty()) Raise(now, kNewestFormat);
+}
+
+void Upgrade::Raise(Moment now, Format format) {
+  gossip_.Learn(format);
   propose_at_ = next_step_ = now.monotonic;
+}
+
+bool Upgrade::AwaitsView() const {
+  return gossip_.is_running() && ring_.IsKnown() && ring_.format() < gossip_.known();
 }
 
 void Upgrade::ProposeView(Moment now) {
   if (!propose_at_) propose_at_ = now.monotonic + kProposersApart * Rank();
-  if (now.monotonic >= *propose_at_) views_.ProposeFormat(now, kNewestFormat);
+  if (now.monotonic >= *propose_at_) views_.ProposeFormat(now, gossip_.known());
 }
 
 void Upgrade::AnswerAll(const api::ClientAnswer& answer) {
@@ -143,6 +160,7 @@ void Upgrade::AnswerAll(const api::ClientAnswer& answer) {
 }
 
 void Upgrade::FollowView(Moment) {
+  if (!AwaitsView()) propose_at_.reset();
   if (ring_.format() != kNewestFormat) return;
   survey_.reset();
   AnswerAll(Finalized());
@@ -150,8 +168,7 @@ void Upgrade::FollowView(Moment) {
 
 bool Upgrade::HasWork() const {
   if (ring_.format() == kNewestFormat) return false;
-  return survey_ || !operators_.empty() || SurveysUnasked() ||
-         (gossip_.is_final() && ring_.IsKnown());
+  return survey_ || !operators_.empty() || SurveysUnasked() || AwaitsView();
 }
 
 void Upgrade::Tick(Moment now) {
@@ -160,19 +177,18 @@ void Upgrade::Tick(Moment now) {
   if (!survey_ && SurveysUnasked() && now.monotonic >= next_survey_) BeginSurvey(now);
   const bool is_slow = ++steps_ > kQuickSteps && operators_.empty();
   next_step_ = now.monotonic + (is_slow ? kSlowUpgradeStep : kUpgradeStep);
-  if (gossip_.is_final()) {
-    survey_.reset();
-    if (now.monotonic >= operators_wait_until_) {
-      api::ClientAnswer late = Refused(api::Status::kTimeout,
-                                       "the upgrade is final, but too few nodes of this region "
-                                       "have answered to put it in force");
-      late.maybe = true;
-      AnswerAll(late);
-    }
-    return ProposeView(now);
+  if (gossip_.is_final() || (operators_.empty() && !SurveysUnasked())) survey_.reset();
+  if (gossip_.is_final() && now.monotonic >= operators_wait_until_) {
+    api::ClientAnswer late = Refused(api::Status::kTimeout,
+                                     "the upgrade is final, but too few nodes of this region "
+                                     "have answered to put it in force");
+    late.maybe = true;
+    AnswerAll(late);
   }
+  if (AwaitsView()) ProposeView(now);
   if (!survey_) return;
-  for (const ProcessId process : survey_->awaited()) gossip_.Send(survey_->QuestionFor(process));
+  for (const ProcessId process : survey_->awaited())
+    gossip_.Send(survey_->QuestionFor(process, gossip_.known()));
   JudgeSurvey(now);
 }
 

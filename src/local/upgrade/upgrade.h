@@ -1,15 +1,16 @@
-// A node's part in bringing its system to format 3.
+// A node's part in raising the format of its system.
 //
-//     empty disks       ──> survey: all nodes answer, and nobody runs format 2 ──────┐
-//     disks of format 2 ──> the same; after a wait, most nodes of each region do ────┤
-//     operator: finalize ──> survey: every process runs release 0.3 or this one ─────┤
-//     another process says so (format_gossip.h) ─────────────────────────────────────┤
-//                                                                                    v
-//                         the disk is marked, and the region decides a view with the new format
+//     to 3   empty disks        survey: all nodes answer, and nobody runs format 2
+//            disks of format 2  the same; after a wait, most nodes of each region do
+//     to 4   operator           survey: every process runs this release
+//            a new system       the same, where the first survey found that nobody had a format
 //
-// The survey is the point of no return. Before it, a node leaves a disk of format 2 as it is, so
-// the earlier release can be started again. From there on the news spreads by itself, also to
-// processes and regions that are down meanwhile. The topology's epoch does not change.
+// Then, or when another process says so (format_gossip.h), the disk is marked, and the region
+// decides a view with the new format.
+//
+// The survey is the point of no return. Before it, a node leaves its disk's format as it is, so the
+// earlier release can be started again. From there on the news spreads by itself, also to processes
+// and regions that are down meanwhile. The topology's epoch does not change.
 
 #pragma once
 
@@ -67,6 +68,8 @@ class Upgrade final : public Part {
   bool HasWork() const;
   void BeginSurvey(Moment now);
   void JudgeSurvey(Moment now);
+  void Raise(Moment now, Format format);
+  bool AwaitsView() const;
   void ProposeView(Moment now);
   void AnswerAll(const api::ClientAnswer& answer);
 
@@ -78,6 +81,7 @@ class Upgrade final : public Part {
   DiskOwner owner_;
   Format on_disk_ = kNoFormat;
   bool began_in_format_2_ = false;
+  bool is_new_system_ = false;
   std::uint64_t last_round_;
   std::optional<FormatSurvey> survey_;
   Instant survey_ends_{};

@@ -6,9 +6,16 @@
 
 namespace meridian::sim {
 
+namespace {
+
+constexpr int kTriesToFinalize = 12;
+
+}  // namespace
+
 Origin DrawOrigin(Random random) {
   const std::uint64_t drawn = random.Below(6);
   if (drawn == 0) return Origin::kFormat2;
+  if (drawn == 2) return Origin::kFormat3;
   return drawn == 1 ? Origin::kNew : Origin::kFinalized;
 }
 
@@ -19,7 +26,8 @@ std::vector<ProcessId> UpgradePlan::Processes() const {
 }
 
 void UpgradePlan::Start() {
-  if (origin_ != Origin::kFormat2) return;
+  if (origin_ == Origin::kFinalized || origin_ == Origin::kNew) return;
+  if (origin_ == Origin::kFormat3) Finalize(kTriesToFinalize);
   to_replace_ = Processes();
   at_once_ = random_.Between(1 + to_replace_.size() / 10, to_replace_.size() / 2 + 1);
   cluster_.queue().After(std::chrono::milliseconds(random_.Below(1000)), [this] { Step(); });
@@ -43,6 +51,16 @@ void UpgradePlan::Step() {
   cluster_.queue().After(std::chrono::milliseconds(random_.Between(200, 1500)), [this] { Step(); });
 }
 
+void UpgradePlan::Finalize(int tries_left) {
+  if (tries_left == 0 || is_finalized_) return;
+  cluster_.Ask(random_.Pick(cluster_.nodes()), api::FinalizeUpgrade{},
+               [this](const api::ClientAnswer& answer) {
+                 is_finalized_ |= answer.status == api::Status::kOk;
+               });
+  cluster_.queue().After(std::chrono::milliseconds(random_.Between(200, 3000)),
+                         [this, tries_left] { Finalize(tries_left - 1); });
+}
+
 // A disk of this run begins with its owner. Its view is what release 0.2 would have stored too.
 void UpgradePlan::CheckDisks(Violations& violations) const {
   for (const ProcessId node : cluster_.nodes()) {
@@ -58,15 +76,40 @@ void UpgradePlan::CheckDisks(Violations& violations) const {
 }
 
 void UpgradePlan::Look(Violations& violations) {
-  if (origin_ != Origin::kFormat2) return;
+  if (origin_ == Origin::kFormat2) LookAtFormat2(violations);
+  if (origin_ == Origin::kFormat3) LookAtFormat3(violations);
+}
+
+void UpgradePlan::LookAtFormat3(Violations& violations) {
+  const auto is_final = [this](ProcessId process) {
+    return cluster_.IsUp(process) && cluster_.formats(process).is_final();
+  };
+  const std::vector<ProcessId> all = Processes();
+  const auto final = std::ranges::find_if(all, is_final);
+  if (final == all.end() || final->role != Role::kNode) return;
+  const topology::Topology& topology = cluster_.ring_node(*final).ring().topology();
+  for (const ProcessId process : all) {
+    const topology::Region* const region = topology.FindRegion(process.region);
+    const bool takes_part =
+        region != nullptr && !region->away && !topology.IsRemoved(region->id) &&
+        (process.role != Role::kNode ||
+         std::ranges::count(region->nodes, NodeId{process.number}, &topology::Node::id) != 0);
+    if (takes_part && cluster_.RunsPreviousRelease(process))
+      violations.Add("finalized: " + ToString(process) + " still runs release 0.3");
+  }
+}
+
+void UpgradePlan::LookAtFormat2(Violations& violations) {
   CheckDisks(violations);
-  bool is_any_final = false;
+  bool is_any_running = false;
   for (const ProcessId process : Processes()) {
     if (!cluster_.IsUp(process)) continue;
-    is_any_final |= cluster_.formats(process).is_final();
+    is_any_running |= cluster_.formats(process).is_running();
+    if (cluster_.formats(process).is_final() && cluster_.disks_lost().empty())
+      violations.Add("finalized: " + ToString(process) + " has format 4, and nobody asked");
     if (cluster_.formats(process).HasGivenUp()) Restart(process);
   }
-  if (!is_any_final || std::exchange(is_final_, true)) return;
+  if (!is_any_running || std::exchange(has_left_format_2_, true)) return;
   for (const topology::Region& region : cluster_.topology().regions) {
     const auto old = std::ranges::count_if(region.nodes, [&](const topology::Node& node) {
       return cluster_.RunsPreviousRelease(NodeProcess(region.id, node.id));
@@ -83,7 +126,10 @@ std::optional<std::string> UpgradePlan::Complaint() const {
     if (!cluster_.IsUp(node)) return ToString(node) + " is down";
     const topology::Ring& ring = cluster_.ring_node(node).ring();
     const bool is_member = ring.IsKnown() && cluster_.ring(node.region).HasNode({node.number});
-    if (is_member && ring.format() != kNewestFormat) {
+    const bool is_due = is_finalized_ && ring.removed() == Epoch{};
+    const Format wanted =
+        std::max(is_due ? kNewestFormat : kPreviousFormat, cluster_.formats(node).known());
+    if (is_member && ring.format() < wanted) {
       return ToString(node) + " still has format " + std::to_string(ring.format());
     }
   }

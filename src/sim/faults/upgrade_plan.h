@@ -1,10 +1,12 @@
-// A system of format 2 is upgraded during the other faults, and its checker.
+// A system of an earlier release is upgraded during the other faults, and its checker.
 //
-//     the processes of release 0.2 are replaced, a few at a time, instead of being stopped first
+//     the processes are replaced a few at a time, also those of format 2, which should be stopped
 //     a new process that gives up is started again, as a service manager would do
+//     in a system of format 3, an operator keeps trying to finalize, also far too early
 //
-// No disk may change, and no process may take format 3, while a region still runs format 2. In the
-// end all have format 3 without an operator, as in a new system.
+// No disk may change, and no process may take format 3, while a region still runs format 2. None
+// may take format 4 unasked, or while a process that takes part runs release 0.3. In the end all
+// have the format that any of them knows.
 
 #pragma once
 
@@ -18,7 +20,7 @@
 
 namespace meridian::sim {
 
-// One run in six upgrades, and one in six begins as a new system.
+// Of six runs, one upgrades from format 2, one from format 3, and one begins as a new system.
 Origin DrawOrigin(Random random);
 
 class UpgradePlan {
@@ -35,6 +37,9 @@ class UpgradePlan {
 
  private:
   void Step();
+  void Finalize(int tries_left);
+  void LookAtFormat2(Violations& violations);
+  void LookAtFormat3(Violations& violations);
   void Restart(ProcessId process);
   std::vector<ProcessId> Processes() const;
   void CheckDisks(Violations& violations) const;
@@ -44,7 +49,8 @@ class UpgradePlan {
   Random random_;
   std::vector<ProcessId> to_replace_;
   std::size_t at_once_ = 1;
-  bool is_final_ = false;
+  bool has_left_format_2_ = false;
+  bool is_finalized_ = false;  // The operator has been told so.
 };
 
 }  // namespace meridian::sim

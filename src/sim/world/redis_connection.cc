@@ -27,7 +27,7 @@ bool MayRunInParts(const api::Command& command) {
 }  // namespace
 
 bool HasSequencers(const SimCluster& cluster, ProcessId node) {
-  return cluster.at(node).up() && cluster.ring_node(node).ring().format() >= kNewestFormat;
+  return cluster.at(node).up() && cluster.ring_node(node).ring().format() >= kPreviousFormat;
 }
 
 RedisConnection::RedisConnection(SimCluster& cluster, ProcessId node,

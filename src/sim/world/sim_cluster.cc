@@ -47,6 +47,7 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kFreshWatermarks:
     case Plant::kReadWholeLeaves:
     case Plant::kFinalizeEarly:
+    case Plant::kFinalizeBeside03:
     case Plant::kCountOneLayout:
     case Plant::kKeepDeleted:
     case Plant::kOpenEarly:
@@ -122,9 +123,8 @@ SimCluster::SimCluster(ClusterOptions options, Random random, Trace& trace, Obse
       observer_(observer),
       network_(queue_, random_.Fork(), trace, observer,
                [this](Message message) { Deliver(std::move(message)); }) {
-  const Format format = options_.origin == Origin::kFinalized ? kNewestFormat : kOldestFormat;
   first_view_ =
-      std::make_shared<topology::View>(topology::FirstView(options_.topology, {}, format));
+      std::make_shared<topology::View>(topology::FirstView(options_.topology, {}, FirstFormat()));
   for (const topology::Region& region : options_.topology.regions) {
     const ProcessId any = NodeProcess(region.id, region.nodes.front().id);
     rings_.emplace(region.id, topology::Ring::Unknown(options_.topology, any))
@@ -138,8 +138,9 @@ SimCluster::SimCluster(ClusterOptions options, Random random, Trace& trace, Obse
   for (const ProcessId process : nodes_) Add(process, options_.topology);
   for (const ProcessId process : gateways_) Add(process, options_.topology);
   if (const auto rewrite = RewriteOf(options_.plant)) network_.SetRewrite(rewrite);
-  if (options_.origin != Origin::kFormat2) return;
+  if (options_.origin == Origin::kFinalized || options_.origin == Origin::kNew) return;
   for (const auto& [id, process] : processes_) Install(id, true);
+  if (options_.origin != Origin::kFormat2) return;
   for (const ProcessId node : nodes_) {
     GiveFormat2(at(node).disk(), local::DiskOwner::Of(options_.topology, node));
   }
@@ -167,8 +168,15 @@ void SimCluster::Install(ProcessId process, bool is_previous) {
 }
 
 Protocol SimCluster::ProtocolOf(ProcessId process) const {
-  const bool is_old = RunsPreviousRelease(process) && options_.plant != Plant::kFinalizeEarly;
-  return is_old ? kFormatProtocol - 1 : kNewestProtocol;
+  const bool lies =
+      options_.plant == Plant::kFinalizeEarly || options_.plant == Plant::kFinalizeBeside03;
+  if (lies || !RunsPreviousRelease(process)) return kNewestProtocol;
+  return options_.origin == Origin::kFormat2 ? kFormatProtocol - 1 : kFormatProtocol;
+}
+
+Format SimCluster::FirstFormat() const {
+  if (options_.origin == Origin::kFinalized) return kNewestFormat;
+  return options_.origin == Origin::kFormat3 ? kPreviousFormat : kOldestFormat;
 }
 
 const local::FormatGossip& SimCluster::formats(ProcessId process) const {
@@ -282,6 +290,7 @@ SimProcess::Factory SimCluster::FactoryOf(ProcessId process, const topology::Top
       wan::GatewayOptions options;
       options.topology = file;
       options.self = process;
+      if (options_.origin == Origin::kFormat3) options.protocol_ceiling = ProtocolOf(process);
       options.boot_id = HashOf(ToString(process), ++starts_) | 1;
       options.beats_per_held_dots = options_.beats_per_held_dots;
       options.large_messages = options_.large_messages;
@@ -333,7 +342,8 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
   options.coordinator.hedge_percent = options_.hedge_percent;
   if (options_.plant == Plant::kReuseIncarnation) options.chance = 0;
   if (options_.plant == Plant::kReadWholeLeaves) options.verifying.small_leaf_rows = SIZE_MAX;
-  if (options_.origin == Origin::kFinalized) options.view_change.first_format = kNewestFormat;
+  options.view_change.first_format = FirstFormat();
+  if (options_.origin == Origin::kFormat3) options.protocol_ceiling = ProtocolOf(process);
   if (Encode(file) == Encode(first_view_->layout.topology))
     options.view_change.first_view = first_view_;
   options.loading.disk_birth = 1 + copies_[process];

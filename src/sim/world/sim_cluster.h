@@ -59,18 +59,19 @@ enum class Plant {
   kReadWholeLeaves,  // collection verifies a Merkle leaf in one turn, however large it is
   kEraseAtCut,       // a line proves no more than the stable cut: expired winners go too early
   kFinalizeEarly,    // release 0.2 answers a survey as if it were this one
-  kConfirmEarly,     // a write at global_quorum is confirmed without waiting for another region
-  kHideRemoteRows,   // other regions that are asked for a row say that they have none
-  kForgetGoals,      // gateways testify that their regions have acknowledged nothing
-  kReleaseEarly,     // a region is released from a placement before it has handed it over
-  kFreshWatermarks,  // gateways testify that the others hold everything up to this moment
-  kRunStepwise,      // Redis commands are put together from quorum requests, without a sequencer
-  kHidePromises,     // voters confirm a sequencer's ballot although they have promised a higher one
-  kHideSeen,         // voters do not tell a sequencer of the writes that it lacks
-  kExpireByCopy,     // EXPIRE writes a string's value again instead of a timer
-  kSetScores,        // ZINCRBY writes the sum instead of an increment
-  kStaleRankings,    // a transaction ranks without its own writes
-  kHideMembers,      // journals do not tell other nodes of a change that names a member
+  kFinalizeBeside03,  // so does release 0.3
+  kConfirmEarly,      // a write at global_quorum is confirmed without waiting for another region
+  kHideRemoteRows,    // other regions that are asked for a row say that they have none
+  kForgetGoals,       // gateways testify that their regions have acknowledged nothing
+  kReleaseEarly,      // a region is released from a placement before it has handed it over
+  kFreshWatermarks,   // gateways testify that the others hold everything up to this moment
+  kRunStepwise,       // Redis commands are put together from quorum requests, without a sequencer
+  kHidePromises,   // voters confirm a sequencer's ballot although they have promised a higher one
+  kHideSeen,       // voters do not tell a sequencer of the writes that it lacks
+  kExpireByCopy,   // EXPIRE writes a string's value again instead of a timer
+  kSetScores,      // ZINCRBY writes the sum instead of an increment
+  kStaleRankings,  // a transaction ranks without its own writes
+  kHideMembers,    // journals do not tell other nodes of a change that names a member
   kForgetTreeChanges,  // a start finds no changes in the last entry of its trees' journal
   kHideMisses,         // a read that must not wait for the disk does
   kClearEarly,         // nodes are told that all their peers hold nothing outside their lists
@@ -84,6 +85,7 @@ enum class Origin {
   kFinalized,  // It has the newest format from its first view on, and serves at once.
   kNew,        // Its disks are empty, and it finds out that no region has a format.
   kFormat2,    // Its disks have format 2, and all its processes run release 0.2.
+  kFormat3,    // It has format 3 from its first view on, and all its processes run release 0.3.
 };
 
 struct ClusterOptions {
@@ -144,8 +146,9 @@ class SimCluster {
   const std::vector<DiskLoss>& disks_lost() const { return disks_lost_; }
   bool WasReplaced(ProcessId node) const { return replaced_.contains(node); }
 
-  // Chooses whether the process's next start is of release 0.2. That is modelled by this release:
-  // it announces protocol 2 and hears nothing, so it never opens its disk.
+  // Chooses whether the process's next start is of the release that the system began with. That is
+  // modelled by this one: as 0.2 it announces protocol 2 and hears nothing, so it never opens its
+  // disk, and as 0.3 it is held to protocol 3.
   void Install(ProcessId process, bool is_previous);
   bool RunsPreviousRelease(ProcessId process) const { return running_previous_.contains(process); }
   // Requires that the process is up.
@@ -190,6 +193,7 @@ class SimCluster {
   void Add(ProcessId process, const topology::Topology& file);
   void Deliver(Message message);
   Protocol ProtocolOf(ProcessId process) const;
+  Format FirstFormat() const;
   node::RingNodeOptions OptionsOf(ProcessId process, const topology::Topology& file);
   SimNetwork::Rewrite RewriteOf(Plant plant) const;
   api::Command Altered(ProcessId process, const api::Command& command) const;

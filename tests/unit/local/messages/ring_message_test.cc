@@ -281,7 +281,9 @@ TEST(MessagesTest, AViewOfFormat3MarksItsStageAndEndsWithTheNodesLeftOut) {
   EXPECT_EQ(back.lists_since, 3U);
   EXPECT_EQ(back.stage, topology::Stage::kStaging);
   expected[2] = 0x21;
-  EXPECT_FALSE(UnpackIf<ViewTold>(expected)) << "format 4";
+  EXPECT_EQ(UnpackIf<ViewTold>(expected).value().view.format, 4);
+  expected[2] = 0x31;
+  EXPECT_FALSE(UnpackIf<ViewTold>(expected)) << "format 5";
 }
 
 TEST(MessagesTest, RangesOfFormat3MayEndWithASummary) {

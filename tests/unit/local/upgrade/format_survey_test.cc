@@ -45,6 +45,16 @@ TEST_F(FormatSurveyTest, OneProcessOfFormat2IsEnoughToHoldAll) {
   EXPECT_FALSE(survey_.FoundNoFormat2(FormatSurvey::Enough::kAllNodes));
 }
 
+TEST_F(FormatSurveyTest, OneOldDiskShowsThatTheSystemIsNotNew) {
+  survey_.OnAnswer(AnswerOf(2));
+  EXPECT_TRUE(survey_.FoundNewSystem());
+  FormatCall existing = AnswerOf(3);
+  existing.known = FormatCall::kHasOldDisk;
+  survey_.OnAnswer(existing);
+  EXPECT_TRUE(survey_.FoundNoFormat2(FormatSurvey::Enough::kAllNodes));
+  EXPECT_FALSE(survey_.FoundNewSystem());
+}
+
 TEST_F(FormatSurveyTest, AProcessThatWasRememberedAsOldMayStillAnswer) {
   FormatCall remembered = AnswerOf(3);
   remembered.newest = kOldestFormat;
