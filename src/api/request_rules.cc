@@ -5,6 +5,7 @@
 
 #include "api/global_quorum.h"
 #include "api/missing_namespace.h"
+#include "api/pages.h"
 #include "api/region_rules.h"
 #include "base/double_text.h"
 #include "base/overloaded.h"
@@ -205,6 +206,21 @@ Objected ElementObjection(const KeyCommand& command) {
                command);
 }
 
+// A node of the previous release could not read a request for a kind that the format lacks. No key
+// has such a kind, so a listing is answered at once.
+Objected FormatObjection(Format format, const KeyCommand& command) {
+  const auto* const list = std::get_if<List>(std::get_if<ReadCommand>(&command));
+  const auto* const expire = WriteIn<Expire>(command);
+  const Kind kind = list != nullptr     ? list->kind
+                    : expire != nullptr ? expire->kind
+                                        : crdt::KindOf(OnKeyOf(command).element);
+  const Format needed = crdt::TraitsOf(kind).format;
+  if (format >= needed) return std::nullopt;
+  if (list != nullptr) return ClientAnswer{.values = {Encode(ElementPage{})}};
+  return BadRequest("this type needs format " + std::to_string(needed) +
+                    ": upgrade all processes, and run `meridian upgrade finalize`");
+}
+
 bool ReadsARange(const KeyCommand& command) {
   const auto* const read = std::get_if<ReadCommand>(&command);
   return read != nullptr &&
@@ -286,6 +302,7 @@ std::optional<ClientAnswer> Objection(const topology::Ring& ring, const KeyComma
   if (auto objection = SortedSetObjection(command)) return objection;
   if (auto objection = ElementObjection(command)) return objection;
   if (auto objection = KeyObjection(ring, on.space, on.key)) return objection;
+  if (auto objection = FormatObjection(ring.format(), command)) return objection;
   const topology::Namespace* space = topology.FindNamespace(on.space);
   if (space->grow_only && GoesDown(command)) {
     return Refused(

@@ -1,7 +1,6 @@
 #include "crdt/element.h"
 #include <charconv>
 #include "base/big_endian.h"
-#include "crdt/kind_traits.h"
 
 namespace meridian::crdt {
 namespace {

@@ -21,23 +21,9 @@
 
 #include "base/bytes.h"
 #include "base/ids.h"
+#include "crdt/kind_traits.h"
 
 namespace meridian::crdt {
-
-// What a key may be, all at the same time.
-enum class Kind : std::uint8_t { kRegister, kSet, kMap, kCounter, kSortedSet };
-inline constexpr Kind kLastKind = Kind::kSortedSet;
-inline constexpr std::size_t kKindCount = static_cast<std::size_t>(kLastKind) + 1;
-
-// These kinds have any number of named entries. They are listed in storage order.
-inline constexpr Kind kCollections[] = {Kind::kMap, Kind::kSet, Kind::kSortedSet};
-constexpr bool IsCollection(Kind kind) {
-  return kind != Kind::kRegister && kind != Kind::kCounter;
-}
-// Whether each of its entries is a register that the cells of a counter may follow.
-constexpr bool HasFields(Kind kind) {
-  return kind == Kind::kMap || kind == Kind::kSortedSet;
-}
 
 // Of a row: a cell of a map's field is a counter's.
 constexpr bool IsCell(Kind kind, ByteView owner) {

@@ -4,13 +4,17 @@
 #pragma once
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <iterator>
 #include <string_view>
 
-#include "crdt/element.h"
+#include "base/format.h"
 
 namespace meridian::crdt {
+
+// What a key may be, all at the same time.
+enum class Kind : std::uint8_t { kRegister, kSet, kMap, kCounter, kSortedSet };
 
 // The type that a key has for Redis. A string is a register and a counter.
 enum class Shape : std::uint8_t { kString, kHash, kSet, kSortedSet };
@@ -21,6 +25,8 @@ enum class Entries : std::uint8_t {
   kNames,   // It shows nothing else.
   kValues,  // They follow the namespace's policy, and can have contexts, conditions and TTLs.
   kScores,  // An index ranks them.
+  kMaxima,  // Concurrent values merge into the larger byte at each place. Only their type reads
+            // them.
 };
 
 struct KindTraits {
@@ -31,6 +37,7 @@ struct KindTraits {
   std::string_view http_name;   // This is the first part of its path, and its name in listings.
   Entries entries = Entries::kNone;
   std::string_view entry_name{};
+  Format format = kOldestFormat;  // No system of an earlier format stores it.
 };
 
 inline constexpr KindTraits kKindTraits[] = {
@@ -40,6 +47,9 @@ inline constexpr KindTraits kKindTraits[] = {
     {Kind::kCounter, 'c', Shape::kString, "string", "counter"},
     {Kind::kSortedSet, 'z', Shape::kSortedSet, "zset", "zset", Entries::kScores, "member"},
 };
+
+inline constexpr std::size_t kKindCount = std::size(kKindTraits);
+inline constexpr Kind kLastKind = kKindTraits[kKindCount - 1].kind;
 
 // A number that is no kind gets the traits of a register.
 constexpr const KindTraits& TraitsOf(Kind kind) {
@@ -59,12 +69,35 @@ constexpr bool HasValues(Kind kind) {
 constexpr bool HasScores(Kind kind) {
   return TraitsOf(kind).entries == Entries::kScores;
 }
+constexpr bool HasMaxima(Kind kind) {
+  return TraitsOf(kind).entries == Entries::kMaxima;
+}
+// Whether a write of an entry can name what it replaces.
+constexpr bool HasContexts(Kind kind) {
+  return HasValues(kind) || HasMaxima(kind);
+}
+// Whether each of its entries is a register that the cells of a counter may follow.
+constexpr bool HasFields(Kind kind) {
+  return HasContexts(kind) || HasScores(kind);
+}
+// These kinds have any number of named entries.
+constexpr bool IsCollection(Kind kind) {
+  return TraitsOf(kind).entries != Entries::kNone;
+}
 
-static_assert(std::size(kKindTraits) == kKindCount &&
-              std::ranges::all_of(kKindTraits, [](const KindTraits& row) {
-                return &TraitsOf(row.kind) == &row &&
-                       IsCollection(row.kind) == (row.entries != Entries::kNone) &&
-                       HasFields(row.kind) == (HasValues(row.kind) || HasScores(row.kind));
-              }));
+// They are listed in storage order.
+inline constexpr auto kCollections = [] {
+  std::array<Kind, std::ranges::count_if(kKindTraits, IsCollection, &KindTraits::kind)> kinds{};
+  std::size_t count = 0;
+  for (const KindTraits& row : kKindTraits) {
+    if (IsCollection(row.kind)) kinds[count++] = row.kind;
+  }
+  std::ranges::sort(kinds, {}, [](Kind kind) { return TraitsOf(kind).tag; });
+  return kinds;
+}();
+
+static_assert(std::ranges::all_of(kKindTraits, [](const KindTraits& row) {
+  return &TraitsOf(row.kind) == &row;
+}));
 
 }  // namespace meridian::crdt

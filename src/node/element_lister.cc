@@ -43,7 +43,7 @@ void ElementLister::Push() {
   if (!name || (!entry.Exists() && !has_context)) return;
   api::ListedElement listed{.count = entry.counter.Value(), .expires_in_ms = entry.value.ttl_ms};
   if (has_context) {
-    const crdt::RowKey field = options_.key.With(crdt::FieldElement(name->name));
+    const crdt::RowKey field = options_.key.With(crdt::ElementOfName(name->kind, name->name));
     listed.context = crdt::SealToken(*entry.context, field, signer_);
     listed.values = std::move(entry.value.values);
   }

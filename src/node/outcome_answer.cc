@@ -21,7 +21,7 @@ types::RegisterValue RegisterIn(WallTime now, const local::Outcome& outcome,
 bool HasContext(const crdt::RowKey& key) {
   if (key.element.empty()) return true;
   const std::optional<crdt::Element> element = crdt::ParseElement(key.element);
-  return element && crdt::HasValues(element->kind) && !element->IsCell();
+  return element && crdt::HasContexts(element->kind) && !element->IsCell();
 }
 
 std::string Reached(const topology::Topology& topology, const local::Outcome& outcome) {

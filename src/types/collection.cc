@@ -20,7 +20,7 @@ void Entry::Add(const KeyView& view, const crdt::Element& name, ByteView element
   }
   if (name.IsCell()) return counter.Add(view, name, row);
   value = ReadRegister(view, element, row);
-  if (crdt::HasValues(name.kind)) context = {row.context, value.latest, std::nullopt};
+  if (crdt::HasContexts(name.kind)) context = {row.context, value.latest, std::nullopt};
 }
 
 }  // namespace meridian::types

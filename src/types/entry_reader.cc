@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "crdt/kind_traits.h"
+#include "types/register.h"
 
 namespace meridian::types {
 namespace {
@@ -32,6 +32,8 @@ void EntryReader::AddRegister(const KeyView& view, ByteView element, const crdt:
   const crdt::Version* const shown = FirstShown(type, visible, view.now_ms());
   if (shown == nullptr) return;
   value_ = hides_any ? *std::ranges::find(row.versions, *shown)->value : *shown->value;
+  if (crdt::HasMaxima(kind) && visible.versions.size() > 1)
+    merged_ = MaximaOf(visible, view.now_ms());
   ttl_ms_ = crdt::ExpiresInMs(type, visible, view.now_ms());
 }
 
@@ -43,8 +45,9 @@ void EntryReader::Add(const KeyView& view, ByteView element, const crdt::Row& ro
 }
 
 std::optional<Item> EntryReader::Take() {
-  const EntryReader read = std::exchange(*this, {});
+  EntryReader read = std::exchange(*this, {});
   if (const std::optional<double> score = read.score_.Value()) return Item::OfScore(*score);
+  if (!read.merged_.empty()) return Item{.computed = std::move(read.merged_)};
   return Item::Of(read.value_, read.counter_.Value(), read.ttl_ms_);
 }
 

@@ -29,6 +29,7 @@ class EntryReader {
   void AddRegister(const KeyView& view, ByteView element, const crdt::Row& row);
 
   std::optional<ByteView> value_;
+  Bytes merged_;
   std::uint64_t ttl_ms_ = 0;
   CounterValue counter_;
   Score score_;

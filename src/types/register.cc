@@ -16,11 +16,30 @@ RegisterValue ValueIn(const crdt::Type& type, const crdt::Row& row, std::uint64_
 
 }  // namespace
 
+Bytes MaximaOf(const crdt::Row& visible, std::uint64_t now_ms) {
+  Bytes maxima;
+  for (const crdt::Version& version : visible.versions) {
+    if (!crdt::Register::Shows(visible, version, now_ms)) continue;
+    const Bytes& value = *version.value;
+    const std::size_t common = std::min(maxima.size(), value.size());
+    for (std::size_t i = 0; i < common; ++i) {
+      maxima[i] = std::ranges::max(maxima[i], value[i], {},
+                                   [](char c) { return static_cast<unsigned char>(c); });
+    }
+    maxima.append(value, common);
+  }
+  return maxima;
+}
+
 RegisterValue ReadRegister(const KeyView& view, ByteView element, const crdt::Row& row) {
   const Kind kind = crdt::KindOf(element);
-  const crdt::Type type = view.TypeOf(element);
-  if (!view.HidesAny(kind, row)) return ValueIn(type, row, view.now_ms());  // This saves a copy.
-  return ValueIn(type, view.WithoutHidden(kind, row), view.now_ms());
+  const bool hides_any = view.HidesAny(kind, row);
+  const crdt::Row filtered = hides_any ? view.WithoutHidden(kind, row) : crdt::Row{};
+  const crdt::Row& visible = hides_any ? filtered : row;
+  RegisterValue read = ValueIn(view.TypeOf(element), visible, view.now_ms());
+  if (crdt::HasMaxima(kind) && read.values.size() > 1)
+    read.values = {MaximaOf(visible, view.now_ms())};
+  return read;
 }
 
 std::uint64_t TtlMsOfValue(const KeyView& view, ByteView element, const crdt::Row& row,

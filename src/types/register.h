@@ -21,6 +21,9 @@ struct RegisterValue {
 
 RegisterValue ReadRegister(const KeyView& view, ByteView element, const crdt::Row& row);
 
+// Returns what the visible values of an entry with maxima merge into.
+Bytes MaximaOf(const crdt::Row& visible, std::uint64_t now_ms);
+
 // Returns the TTL of one of the register's values. Of equal siblings the longest-lived counts.
 std::uint64_t TtlMsOfValue(const KeyView& view, ByteView element, const crdt::Row& row,
                            const Bytes& value);

@@ -29,12 +29,12 @@ std::optional<Item> Item::Of(std::optional<ByteView> value, std::optional<std::i
   if (!value && !count) return std::nullopt;
   Item item{.value = value, .count = count, .ttl_ms = ttl_ms};
   const std::optional<std::int64_t> sum = count ? Sum(item.base(), *count) : std::nullopt;
-  if (sum) item.digits = std::to_string(*sum);
+  if (sum) item.computed = std::to_string(*sum);
   return item;
 }
 
 Item Item::OfScore(double score) {
-  return {.digits = ShortestText(score), .score = score};
+  return {.computed = ShortestText(score), .score = score};
 }
 
 }  // namespace meridian::types

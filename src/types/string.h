@@ -33,14 +33,18 @@ struct Item {
   static Item OfScore(double score);
 
   // A set's member has the empty text, and a sorted set's its score.
-  ByteView text() const { return digits.empty() ? value.value_or(ByteView()) : ByteView(digits); }
+  ByteView text() const {
+    return computed.empty() ? value.value_or(ByteView()) : ByteView(computed);
+  }
   // Returns what the counter is added to.
-  ByteView base() const { return value.value_or("0"); }
+  ByteView base() const {
+    return value || count || computed.empty() ? value.value_or("0") : text();
+  }
 
   Bytes name{};  // This is set only where the reader has not named the entry itself.
   std::optional<ByteView> value{};
   std::optional<std::int64_t> count{};
-  Bytes digits{};  // If there are any, they are shown instead of the value.
+  Bytes computed{};  // A sum, a score or a merged value is shown instead of the stored one.
   double score = 0;
   std::uint64_t ttl_ms = 0;  // This is the value's own TTL.
 };

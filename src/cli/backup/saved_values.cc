@@ -26,7 +26,8 @@ void PairHalves(std::vector<SavedValue>& all) {
   std::map<std::pair<Bytes, Bytes>, std::size_t> registers;
   const std::size_t saved = all.size();
   for (std::size_t i = 0; i < saved; ++i) {
-    if (crdt::HasScores(crdt::KindOf(all[i].on.element))) continue;
+    const crdt::Kind kind = crdt::KindOf(all[i].on.element);
+    if (crdt::IsCollection(kind) && !crdt::HasValues(kind)) continue;
     if (!all[i].is_counter) registers[{all[i].on.key, all[i].on.element}] = i;
     if (!all[i].is_counter) continue;
     const auto half = registers.find({all[i].on.key, OtherHalfOf(all[i]).element});

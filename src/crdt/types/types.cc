@@ -16,6 +16,7 @@ Type TypeOf(Policy policy, ByteView element) {
     if (owner && IsCell(kind, *owner)) return Counter{};
     if (owner && HasOnlyNames(kind)) return OrSet{};
     if (owner && HasScores(kind)) return LwwRegister{};
+    if (owner && HasMaxima(kind)) return Register{};
   }
   switch (policy) {
     case Policy::kSiblings: return Register{};

@@ -24,9 +24,11 @@ std::uint64_t PositionIn(const Entry& entry) {
 
 }  // namespace
 
+// Maxima mean nothing to a reader of the feed, and clients of release 0.3 could not decode them.
 std::optional<api::ChangedRow> ChangedRowOf(const crdt::RowKey& key) {
-  if (const auto kind = crdt::KindOfLife(key.element))
-    return api::ChangedRow{key.key, *kind, {}, *kind != crdt::Kind::kCounter};
+  const std::optional<crdt::Kind> of_life = crdt::KindOfLife(key.element);
+  if (crdt::HasMaxima(of_life.value_or(crdt::KindOf(key.element)))) return std::nullopt;
+  if (of_life) return api::ChangedRow{key.key, *of_life, {}, *of_life != crdt::Kind::kCounter};
   std::optional<crdt::Element> element = crdt::ParseElement(key.element);
   if (!element) return std::nullopt;
   return api::ChangedRow{key.key, element->kind, std::move(element->name)};

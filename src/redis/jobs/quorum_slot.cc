@@ -79,24 +79,33 @@ std::optional<types::Item> QuorumKey::FindString() {
                          IsFound(counted) ? types::IntegerIn(counted.values[0]) : std::nullopt);
 }
 
-std::optional<types::Item> QuorumKey::Find(Kind kind, ByteView name) {
-  if (!crdt::IsCollection(kind)) return FindString();
-  if (const auto whole = wholes_.find({kind, true});
-      whole != wholes_.end() && whole->second.is_complete) {
-    const std::vector<api::ListedElement>& all = whole->second.entries;
+const WholeRead* QuorumKey::KnownWhole(Kind kind) const {
+  const auto whole = wholes_.find({kind, true});
+  return whole != wholes_.end() && whole->second.is_complete ? &whole->second : nullptr;
+}
+
+const api::ListedElement* QuorumKey::FindListed(Kind kind, ByteView name) {
+  if (const WholeRead* const whole = KnownWhole(kind)) {
+    const std::vector<api::ListedElement>& all = whole->entries;
     const auto at = std::ranges::lower_bound(all, name, std::less<>(), &api::ListedElement::name);
-    return at == all.end() || at->name != name ? std::nullopt : ItemOf(kind, *at);
-  }
-  const Bytes element = api::ElementOfName(kind, name);
-  if (!crdt::HasFields(kind)) {
-    const QuorumRead* const read = Await(entries_[element], api::Get{On(element)});
-    if (read == nullptr || read->answer->status == api::Status::kNotFound) return std::nullopt;
-    return types::Item::Of(ByteView(), std::nullopt);
+    return at == all.end() || at->name != name ? nullptr : &*at;
   }
   const QuorumRead* const read =
-      Await(entries_[element], api::List{On(), kind, Bytes(name), Bytes(name) + '\0', {}, 1});
-  if (read == nullptr || read->page.elements.empty()) return std::nullopt;
-  return ItemOf(kind, read->page.elements[0]);
+      Await(entries_[api::ElementOfName(kind, name)],
+            api::List{On(), kind, Bytes(name), Bytes(name) + '\0', {}, 1});
+  return read == nullptr || read->page.elements.empty() ? nullptr : read->page.elements.data();
+}
+
+std::optional<types::Item> QuorumKey::Find(Kind kind, ByteView name) {
+  if (!crdt::IsCollection(kind)) return FindString();
+  if (crdt::HasFields(kind) || KnownWhole(kind) != nullptr) {
+    const api::ListedElement* const listed = FindListed(kind, name);
+    return listed == nullptr ? std::nullopt : ItemOf(kind, *listed);
+  }
+  const Bytes element = api::ElementOfName(kind, name);
+  const QuorumRead* const read = Await(entries_[element], api::Get{On(element)});
+  if (read == nullptr || read->answer->status == api::Status::kNotFound) return std::nullopt;
+  return types::Item::Of(ByteView(), std::nullopt);
 }
 
 std::vector<types::Item> QuorumKey::ReadAll(Kind kind) {
@@ -116,14 +125,16 @@ Ranking QuorumKey::RankingOf() {
   return Ranking(*scores_);
 }
 
-// A field that was counted is cleared first, or its count would be added to the new value.
+// A field that was counted is cleared first, or its count would be added to the new value. Maxima
+// replace only what was read, and merge with the rest.
 void QuorumKey::Put(Kind kind, ByteView name, ByteView value, std::uint64_t ttl_ms) {
   const bool may_be_counted = crdt::HasFields(kind) && erased_by_ != run_.number;
-  const std::optional<types::Item> held = may_be_counted ? Find(kind, name) : std::nullopt;
+  const api::ListedElement* const held = may_be_counted ? FindListed(kind, name) : nullptr;
   if (run_.IsSpoiled()) return;
   const Bytes element = types::ElementOf(kind, name);
-  if (held && held->count) run_.writes.Early(Sort::kPut).Add(ClearOf(kind, element));
-  run_.writes.Late(Sort::kPut).Add(api::Put{On(element), Bytes(value), {}, ttl_ms});
+  if (held != nullptr && held->count) run_.writes.Early(Sort::kPut).Add(ClearOf(kind, element));
+  Bytes context = held != nullptr && crdt::HasMaxima(kind) ? held->context : Bytes();
+  run_.writes.Late(Sort::kPut).Add(api::Put{On(element), Bytes(value), std::move(context), ttl_ms});
 }
 
 // The reply has the sum that the node has read back, so the increment is awaited like a read.

@@ -70,6 +70,9 @@ class QuorumKey final : public types::OpenKey {
   const QuorumRead* LookAt(Kind kind);
   // The result is empty, and the run spoiled, until all pages have been read.
   WholeRead& Whole(Kind kind, bool keeps_entries);
+  const WholeRead* KnownWhole(Kind kind) const;
+  // Requires a kind that has fields, or one that has been read whole.
+  const api::ListedElement* FindListed(Kind kind, ByteView name);
   std::optional<types::Item> FindString();
 
   QuorumRun& run_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "types/key_view.h"
+#include "types/keys/string_key.h"
 
 namespace meridian::types {
 
@@ -33,7 +34,7 @@ AnyKey::Copied AnyKey::CopyTo(AnyKey other) {
   const auto is_other = [&](Kind kind) { return ShapeOf(kind) != state.shown; };
   if (std::ranges::any_of(state.kinds, is_other)) return Copied::kSeveralTypes;
   if (state.shown == Shape::kString) {
-    const std::optional<Item> string = key_->Find(Kind::kRegister, {});
+    const std::optional<Item> string = String::Read(*key_);
     if (string) other.key_->Replace(string->text(), state.expires_in_ms);
     return string ? Copied::kDone : Copied::kNoKey;
   }

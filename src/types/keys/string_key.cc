@@ -4,10 +4,14 @@
 
 namespace meridian::types {
 
+std::optional<Item> String::Read(OpenKey& key) {
+  return key.Find(Kind::kRegister, {});
+}
+
 // The string is read first, because that needs only its own rows.
 std::optional<String> String::Open(Slot& slot, ByteView name) {
   OpenKey& key = slot.Open(name);
-  std::optional<Item> item = key.Find(Kind::kRegister, {});
+  std::optional<Item> item = Read(key);
   if (!item && key.HasOnlyOther(Shape::kString)) return std::nullopt;
   return String(key, std::move(item));
 }

@@ -13,12 +13,12 @@ class String {
   // Returns nothing if the key holds only another type.
   static std::optional<String> Open(Slot& slot, ByteView name);
   // These two do not mind what else the key holds. The second reads nothing, and deletes all that.
-  static std::optional<Item> Read(Slot& slot, ByteView name) {
-    return slot.Open(name).Find(Kind::kRegister, {});
-  }
+  static std::optional<Item> Read(Slot& slot, ByteView name) { return Read(slot.Open(name)); }
   static void Set(Slot& slot, ByteView name, ByteView value, std::uint64_t ttl_ms) {
     slot.Open(name).Replace(value, ttl_ms);
   }
+
+  static std::optional<Item> Read(OpenKey& key);
 
   // These two show the string as it was opened, until it is written. A missing one has no text.
   const std::optional<Item>& item() const { return item_; }
