@@ -74,6 +74,7 @@ const std::map<std::string, sim::Plant> kPlants{
     {"expire-by-copy", sim::Plant::kExpireByCopy},
     {"set-scores", sim::Plant::kSetScores},
     {"stale-rankings", sim::Plant::kStaleRankings},
+    {"merge-half", sim::Plant::kMergeHalf},
     {"hide-members", sim::Plant::kHideMembers},
     {"count-arrivals", sim::Plant::kCountArrivals},
     {"hide-misses", sim::Plant::kHideMisses},

@@ -376,7 +376,7 @@ paths:
                       type: object
                       properties:
                         key: {$ref: '#/components/schemas/Name'}
-                        types: {type: array, items: {type: string, enum: [kv, set, map, counter, zset]}}
+                        types: {type: array, items: {type: string, enum: [kv, set, map, counter, zset, hll]}}
                   next: {$ref: '#/components/schemas/Next'}
         default: {$ref: '#/components/responses/Error'}
 

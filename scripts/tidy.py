@@ -360,6 +360,7 @@ OWN_FILES_OF_KINDS = {
              # These have the routes, the conditional writes and the counters of fields.
              "io/http/batch_body.cc", "io/http/type_commands.cc", "node/write_condition.cc",
              "types/writes.cc", "local/collection/marked_counters.cc"],
+    "kHyperLogLog": ["types/keys/hyperloglog_key.*"],
     "kSortedSet": ["types/keys/sorted_set_key.*", "types/sorted_set.*"],
 }
 

@@ -14,7 +14,7 @@
 namespace meridian::crdt {
 
 // What a key may be, all at the same time.
-enum class Kind : std::uint8_t { kRegister, kSet, kMap, kCounter, kSortedSet };
+enum class Kind : std::uint8_t { kRegister, kSet, kMap, kCounter, kSortedSet, kHyperLogLog };
 
 // The type that a key has for Redis. A string is a register and a counter.
 enum class Shape : std::uint8_t { kString, kHash, kSet, kSortedSet };
@@ -46,6 +46,7 @@ inline constexpr KindTraits kKindTraits[] = {
     {Kind::kMap, 'm', Shape::kHash, "hash", "map", Entries::kValues, "field"},
     {Kind::kCounter, 'c', Shape::kString, "string", "counter"},
     {Kind::kSortedSet, 'z', Shape::kSortedSet, "zset", "zset", Entries::kScores, "member"},
+    {Kind::kHyperLogLog, 'h', Shape::kString, "string", "hll", Entries::kMaxima, "block", 4},
 };
 
 inline constexpr std::size_t kKindCount = std::size(kKindTraits);

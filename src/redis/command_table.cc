@@ -17,7 +17,6 @@ constexpr NotOffered kNotOffered[] = {
     {"xack xadd xautoclaim xclaim xdel xgroup xinfo xlen xpending xrange xread xreadgroup "
      "xrevrange xsetid xtrim",
      "there are no streams: regions have no order of entries in common"},
-    {"pfadd pfcount pfmerge", "there are no HyperLogLogs"},
     {"sort", "it can store a list, and there are no lists; use SORT_RO"},
     {"swapdb", "a database is a namespace, and keeps its keys"},
     {"dump migrate move restore", "values are kept in another form here"},
@@ -40,12 +39,13 @@ bool HasName(ByteView names, ByteView name) {
 std::vector<RedisCommand> TableOfCommands() {
   std::vector<RedisCommand> all;
   for (const auto group :
-       {ClusterCommands(),     ConnectionCommands(), ServerCommands(),        KeyCommands(),
-        ExpiryCommands(),      StringCommands(),     HashCommands(),          SetCommands(),
-        SetAlgebraCommands(),  SortedSetCommands(),  SortedAlgebraCommands(), FlushCommands(),
-        SamplingCommands(),    EditingCommands(),    CopyingCommands(),       MultiCommands(),
-        ScriptCommands(),      PubSubCommands(),     BitmapCommands(),        GeoCommands(),
-        SubsequenceCommands(), SortCommands(),       ObjectCommands(),        WaitCommands()}) {
+       {ClusterCommands(),     ConnectionCommands(),  ServerCommands(),        KeyCommands(),
+        ExpiryCommands(),      StringCommands(),      HashCommands(),          SetCommands(),
+        SetAlgebraCommands(),  SortedSetCommands(),   SortedAlgebraCommands(), FlushCommands(),
+        SamplingCommands(),    EditingCommands(),     CopyingCommands(),       MultiCommands(),
+        ScriptCommands(),      PubSubCommands(),      BitmapCommands(),        GeoCommands(),
+        HyperLogLogCommands(), SubsequenceCommands(), SortCommands(),          ObjectCommands(),
+        WaitCommands()}) {
     all.insert(all.end(), group.begin(), group.end());
   }
   return all;

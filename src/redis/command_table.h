@@ -152,6 +152,7 @@ std::span<const RedisCommand> MultiCommands();
 std::span<const RedisCommand> ScriptCommands();
 std::span<const RedisCommand> BitmapCommands();
 std::span<const RedisCommand> GeoCommands();
+std::span<const RedisCommand> HyperLogLogCommands();
 std::span<const RedisCommand> SubsequenceCommands();
 std::span<const RedisCommand> SortCommands();
 std::span<const RedisCommand> ObjectCommands();

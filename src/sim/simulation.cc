@@ -37,6 +37,7 @@
 #include "sim/pair_workload.h"
 #include "sim/rebuild_run.h"
 #include "sim/redis_workload.h"
+#include "sim/sketch_workload.h"
 #include "sim/type_workload.h"
 #include "sim/workload.h"
 #include "sim/world/sim_topology.h"
@@ -84,6 +85,10 @@ bool HasRedisClients(std::uint64_t seed, Plant plant) {
   if (plant == Plant::kNothing) return HashOf("has redis", seed) % 3 == 0;
   return plant == Plant::kRunStepwise || plant == Plant::kHidePromises ||
          plant == Plant::kHideSeen || plant == Plant::kStaleRankings;
+}
+
+bool HasSketches(std::uint64_t seed, Plant plant) {
+  return plant == Plant::kNothing ? HashOf("sketches", seed) % 4 == 0 : plant == Plant::kMergeHalf;
 }
 
 bool RevokesTokens(std::uint64_t seed, Plant plant) {
@@ -217,6 +222,8 @@ class Run {
         redis_workload_(cluster_, Random(HashOf("redis", seed))),
         has_redis_(options.redis.value_or(HasRedisClients(seed, options.plant))),
         redis_checker_(redis_workload_.history()),
+        sketches_(cluster_, Random(HashOf("sketch clients", seed))),
+        has_sketches_(HasSketches(seed, options.plant)),
         pairs_(cluster_, Random(HashOf("pair races", seed))),
         feed_(cluster_, Random(HashOf("feed reader", seed))),
         has_feed_reader_(HasFeed(seed, options.plant) && ClocksAgree()),
@@ -252,6 +259,7 @@ class Run {
     if (is_ordered_) order_workload_.Start();
     if (ClocksAgree() && options_.plant == Plant::kNothing) redis_workload_.GiveShortTtls();
     if (has_redis_) redis_workload_.Start();
+    if (has_sketches_) sketches_.Start();
     if (RacesPairs(seed, options_.plant)) pairs_.Start();
     if (has_feed_reader_) feed_.Start();
     members_.Start();
@@ -270,6 +278,7 @@ class Run {
     type_workload_.Stop();
     order_workload_.Stop();
     redis_workload_.Stop();
+    sketches_.Stop();
     pairs_.Stop();
     feed_.Stop();
     members_.Stop();
@@ -341,7 +350,7 @@ class Run {
 
   std::optional<std::string> WhyNotAtRest() {
     if (!workload_.idle() || !type_workload_.idle() || !order_workload_.idle() ||
-        !redis_workload_.IsIdle()) {
+        !redis_workload_.IsIdle() || !sketches_.IsIdle()) {
       return "clients still wait";
     }
     if (auto complaint = upgrade_.Complaint()) return complaint;
@@ -375,6 +384,8 @@ class Run {
     if (has_redis_) CheckRedisRepliesAgree(cluster_, redis_workload_.Keys(), violations_);
     // A lost disk may take an acknowledged write of a race along.
     if (cluster_.disks_lost().empty()) pairs_judged_ = pairs_.Check(violations_);
+    if (has_sketches_ && cluster_.disks_lost().empty() && !region_changes_.is_on())
+      sketches_.Check(violations_);
     if (has_feed_reader_) feed_.Check(violations_);
     regions_.Check();
     audits_.Check(cluster_);
@@ -412,6 +423,7 @@ class Run {
     if (cluster_options_.cache.is_on()) report.drawn += "; cold disks";
     if (has_redis_) report.drawn += "; Redis clients";
     if (has_redis_ && redis_workload_.history().is_linearizable) report.drawn += ", linearizable";
+    if (has_sketches_) report.drawn += "; HyperLogLogs";
     if (revocations_.acknowledged() != 0) report.drawn += "; revoked tokens";
     if (has_feed_reader_) report.drawn += "; a reader of the feed";
     if (pairs_judged_ != 0)
@@ -463,6 +475,8 @@ class Run {
   RedisWorkload redis_workload_;
   const bool has_redis_;
   RedisChecker redis_checker_;
+  SketchWorkload sketches_;
+  const bool has_sketches_;
   PairWorkload pairs_;
   std::size_t pairs_judged_ = 0;
   FeedChecker feed_;

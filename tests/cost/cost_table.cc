@@ -137,6 +137,8 @@ Cases BitmapGeoAndOtherCommands() {
       {kLinear, "BITFIELD @str< SET u8 1# 1>"},
       {kLinear, "BITOP OR {t}bits< $str>"},
       {kConstant, "LCS $str $str"},
+      {kLinear, "PFADD {t}sketch< a# b# c# d#>"},
+      {kConstant, "PFADD {t}sketch a0001;PFCOUNT {t}sketch;PFMERGE {t}union {t}sketch"},
       {kConstant, "GEOPOS $zset m0070;GEOHASH $zset m0070;GEODIST $zset m0070 m0071"},
       {kConstant, "GEOADD $zset 13 38 here 13.1 38 near"},
       {kConstant, "GEOSEARCH $zset FROMLONLAT 13 38 BYBOX 90 90 km ASC"},

@@ -82,6 +82,10 @@ def agree(sent, ours, theirs, slack_ms):
             return sorted(pairs(ours.items), key=repr) == sorted(pairs(theirs.items), key=repr)
     if sent.name in MILLIS_PER_UNIT and all(type(n) is int and n >= 0 for n in (ours, theirs)):
         return abs(ours - theirs) <= slack_ms // MILLIS_PER_UNIT[sent.name] + 1
+    if sent.name == "GET" and all(isinstance(text, bytes) and text.startswith(b"HYLL")
+                                  for text in (ours, theirs)):
+        # Bytes 8 to 15 of a HyperLogLog are the count that Redis has cached.
+        return ours[:8] + ours[16:] == theirs[:8] + theirs[16:]
     return ours == theirs
 
 

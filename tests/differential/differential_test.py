@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Sends the same seeded random commands to three nodes and to redis-server, and compares replies.
 
-A run consists of rounds. Each has eight new keys, and ends at its first mismatch or by comparing
+A run consists of rounds. Each has new keys, and ends at its first mismatch or by comparing
 what the keys hold. Every fourth round speaks RESP3. exclusions.py lists what is never sent.
 
 The ports of config/topologies/one-region.yaml must be free, as they are under tests/isolated.
@@ -26,7 +26,8 @@ COMMANDS_PER_ROUND = 200
 def never_drawn(player):
     """Returns the commands on the supported types and on keys that only the grammar lacks."""
     offered = set(leaves(player.nodes[0].call(b"COMMAND", b"LIST")))
-    groups = (b"string", b"hash", b"set", b"sortedset", b"keyspace", b"bitmap", b"geo")
+    groups = (b"string", b"hash", b"set", b"sortedset", b"keyspace", b"bitmap", b"geo",
+              b"hyperloglog")
     wanted = {name for group in groups for name in
               leaves(player.redis.call(b"COMMAND", b"LIST", b"FILTERBY", b"ACLCAT", group))}
     # A flush would delete the keys of other rounds.

@@ -26,10 +26,11 @@ SCRIPTS = [
 
 
 def keys_of(label):
-    """Returns the keys of a round with their usual types. Seven of them share a slot."""
+    """Returns the keys of a round with their usual types. Nine of them share a slot."""
     tagged = {f"{{{label}}}{name}": name[:-1]
-              for name in ("string1", "string2", "hash1", "set1", "set2", "zset1", "zset2")}
-    plain = {f"{label}:{name}": name for name in ("string", "hash", "set", "zset")}
+              for name in ("string1", "string2", "hash1", "set1", "set2", "zset1", "zset2",
+                           "sketch1", "sketch2")}
+    plain = {f"{label}:{name}": name for name in ("string", "hash", "set", "zset", "sketch")}
     return {key.encode(): kind for key, kind in (tagged | plain).items()}
 
 
@@ -57,9 +58,10 @@ class Generator:
 
     def grammar(self):
         """Returns a grammar of all keys, of those with the tag, or of a single key."""
-        keys = list(self.keys)
+        keys = [key for key, kind in self.keys.items() if kind != "sketch"]
+        sketches = [key for key in self.keys if key not in keys]
         chosen = self.random.choice([keys, keys, keys[:5], keys[:5], [self.random.choice(keys)]])
-        return Grammar(self.random, {key: self.keys[key] for key in chosen})
+        return Grammar(self.random, {key: self.keys[key] for key in chosen}, sketches)
 
     def single(self, grammar):
         return [grammar.command()]

@@ -134,6 +134,16 @@ FORMS = {
     f"GEORADIUSBYMEMBER zset place length unit ASC ASC|DESC {FOUND} STORE,key?": 0.5,
     f"GEORADIUSBYMEMBER_RO zset place length unit ASC ASC|DESC {FOUND}": 0.5,
 
+    # Redis caches a count in the string, so no other command changes or reads parts of a sketch.
+    "PFADD sketch element+": 5,
+    "PFADD sketch": 0.5,
+    "PFCOUNT sketch|sketch|sketch|key+": 3,
+    "PFMERGE sketch sketch|sketch|sketch|key+": 2,
+    "COPY sketch sketch REPLACE?": 0.5,
+    "RENAME sketch sketch": 0.5,
+    "DEL sketch": 0.5,
+    "EXPIRE sketch seconds": 0.5,
+
     "SORT_RO set|zset ALPHA? DESC? LIMIT,index,page? GET,#?": 2,
     "OBJECT FREQ key": 0.3,
     "DEL key+": 4,
@@ -192,6 +202,7 @@ ARGUMENTS = {
     "latitude": ([38, "38.115556", "37.502669", "40.1"], ["-60", "70.5", 86, "", "nan"]),
     "length": ([1, 100, "170.5", 500, 300000], [0, -1, "x"]),
     "unit": (["km", "km", "m", "mi", "ft"], ["KM", "yd", ""]),
+    "element": (range(300), ["", b"\0\xff", "long" * 80]),
     "cursor": ([0], ["x", "1.5"]),
     "page": ([1, 2, 10, 1000], [0, -1, "x"]),
     "pattern": (["*", "?", "[fm1]", "[^f]*", "*s*", "*[1-2]"], ["", "\\f", "[", "{*"]),
@@ -205,9 +216,10 @@ TODAY = int(time.time()) // DAY * DAY
 class Grammar:
     """`keys` gives each key that may be used the type that it usually has."""
 
-    def __init__(self, random, keys):
+    def __init__(self, random, keys, sketches):
         self.random = random
         self.keys = keys
+        self.sketches = sketches
 
     def command(self):
         [form] = self.random.choices(list(FORMS), FORMS.values())
@@ -224,7 +236,8 @@ class Grammar:
         elif damage < 0.03:
             # The extra word is a key, because some commands will take it for one.
             words.append(self.key("key"))
-        return command(*words, keys=[word for word in words if word in self.keys])
+        return command(*words, keys=[word for word in words
+                                     if word in self.keys or word in self.sketches])
 
     def key(self, kind):
         usual = [key for key, usual_kind in self.keys.items() if usual_kind == kind]
@@ -234,6 +247,8 @@ class Grammar:
     def argument(self, kind):
         if kind in ("key", "string", "hash", "set", "zset"):
             return self.key(kind)
+        if kind == "sketch":
+            return self.random.choice(self.sketches)
         if kind in ("seconds", "millis", "at", "at_millis"):
             return self.end(kind)
         if kind not in ARGUMENTS:

@@ -91,6 +91,10 @@ TEST(PlantedBugsTest, ARankingWithoutTheTransactionsOwnWritesIsFound) {
   ExpectFound(Plant::kStaleRankings, kNotLinearizable, 2);
 }
 
+TEST(PlantedBugsTest, ConcurrentBlocksOfASketchMergeInPart) {
+  ExpectFound(Plant::kMergeHalf, "wrong sketch: ");
+}
+
 TEST(PlantedBugsTest, AnIndexThatCountsEachArrivalAsAKeyIsFound) {
   ExpectFound(Plant::kCountArrivals, "miscounted: ");
 }

@@ -69,6 +69,10 @@ std::optional<types::Item> QuorumKey::FindString() {
   const QuorumRead* look = LookAt(Kind::kRegister);
   if (look != nullptr && IsFound(*look->answer)) value = look->answer->values[0];
   if (!types::AddsCounter(value)) return types::Item::Of(value, std::nullopt);
+  // A string that has no register may be a sketch, which is looked for in the same round.
+  for (const Kind kind : crdt::kCollections) {
+    if (look != nullptr && !value && crdt::TraitsOf(kind).shape == Shape::kString) LookAt(kind);
+  }
   if (look != nullptr) look = LookAt(Kind::kCounter);
   if (look == nullptr) {
     contents_missed_by_ = run_.number;

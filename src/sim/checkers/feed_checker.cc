@@ -117,7 +117,8 @@ FeedChecker::Copy FeedChecker::ReadStore() const {
     types::KeyView& view = views.try_emplace(key.key, space.policy, now_ms).first->second;
     view.Add(key.element, row);
     const std::optional<crdt::Element> name = crdt::ParseElement(key.element);
-    if (name) entries[{key.key, name->kind, name->name}].Add(view, *name, key.element, row);
+    if (!name || crdt::HasMaxima(name->kind)) continue;
+    entries[{key.key, name->kind, name->name}].Add(view, *name, key.element, row);
   }
   Copy store;
   for (const auto& [row, entry] : entries) {

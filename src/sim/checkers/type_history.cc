@@ -18,6 +18,7 @@ const char* NameOfElement(const TypeOp& op) {
     case crdt::Kind::kSet: return op.element.empty() ? "the set" : "member ";
     case crdt::Kind::kSortedSet: return op.element.empty() ? "the sorted set" : "member ";
     case crdt::Kind::kMap: return op.element.empty() ? "the map" : "field ";
+    case crdt::Kind::kHyperLogLog:
     case crdt::Kind::kRegister: break;
   }
   return "?";

@@ -100,6 +100,18 @@ class StaleRankingKey final : public PassingKey {
   std::optional<ScoreIndex> copy_;
 };
 
+class HalfMergingKey final : public PassingKey {
+ public:
+  using PassingKey::PassingKey;
+
+  // An item is computed only if it has merged several versions. This drops its upper half.
+  std::optional<types::Item> Find(Kind kind, ByteView name) override {
+    std::optional<types::Item> item = PassingKey::Find(kind, name);
+    if (item && kind == Kind::kHyperLogLog) item->computed.resize(item->computed.size() / 2);
+    return item;
+  }
+};
+
 // It hands out each key wrapped in a `Planted`.
 template <class Planted>
 class PlantedSlot final : public types::OrderedSlot {
@@ -147,6 +159,11 @@ api::ClientAnswer RunWithSetScores(const api::Transact& step, Moment now,
 api::ClientAnswer RunWithStaleRankings(const api::Transact& step, Moment now,
                                        types::OrderedSlot& slot) {
   return RunThrough<StaleRankingKey>(step, now, slot);
+}
+
+api::ClientAnswer RunWithHalfMerges(const api::Transact& step, Moment now,
+                                    types::OrderedSlot& slot) {
+  return RunThrough<HalfMergingKey>(step, now, slot);
 }
 
 }  // namespace meridian::sim

@@ -15,5 +15,8 @@ api::ClientAnswer RunWithSetScores(const api::Transact& step, Moment now, types:
 // A ranking lacks what the program has written since it first read that key.
 api::ClientAnswer RunWithStaleRankings(const api::Transact& step, Moment now,
                                        types::OrderedSlot& slot);
+// Of a block that regions have written concurrently, only half is read.
+api::ClientAnswer RunWithHalfMerges(const api::Transact& step, Moment now,
+                                    types::OrderedSlot& slot);
 
 }  // namespace meridian::sim

@@ -42,6 +42,7 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kExpireByCopy:
     case Plant::kSetScores:
     case Plant::kStaleRankings:
+    case Plant::kMergeHalf:
     case Plant::kRunStepwise:
     case Plant::kForgetGoals:
     case Plant::kFreshWatermarks:
@@ -332,6 +333,7 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
   options.interpreter = options_.plant == Plant::kExpireByCopy    ? RunWithCopiedValues
                         : options_.plant == Plant::kSetScores     ? RunWithSetScores
                         : options_.plant == Plant::kStaleRankings ? RunWithStaleRankings
+                        : options_.plant == Plant::kMergeHalf     ? RunWithHalfMerges
                                                                   : RunSimProgram;
   options.trimming.erased_at_once = options_.erase_at_once;
   options.trimming.looked_at_once = options_.erase_at_once;

@@ -2,10 +2,12 @@
 
 #include <utility>
 
+#include "types/keys/hyperloglog_key.h"
+
 namespace meridian::types {
 
 std::optional<Item> String::Read(OpenKey& key) {
-  return key.Find(Kind::kRegister, {});
+  return HyperLogLog::AsString(key, key.Find(Kind::kRegister, {}));
 }
 
 // The string is read first, because that needs only its own rows.

@@ -88,7 +88,7 @@ TEST_F(RedisDataTest, SetsAreCombinedAndMembersMoved) {
 }
 
 TEST_F(RedisDataTest, WhatIsNotOfferedIsRefusedWithTheReason) {
-  for (const char* const line : {"BZPOPMIN a 1", "PFADD a b", "LPUSH a b"}) {
+  for (const char* const line : {"BZPOPMIN a 1", "XLEN a", "LPUSH a b"}) {
     EXPECT_THAT(Say(line), testing::StartsWith("-ERR ")) << line;
     EXPECT_THAT(conversation->IsOver(), false) << line;
   }
