@@ -39,13 +39,13 @@ bool HasName(ByteView names, ByteView name) {
 std::vector<RedisCommand> TableOfCommands() {
   std::vector<RedisCommand> all;
   for (const auto group :
-       {ClusterCommands(),     ConnectionCommands(),  ServerCommands(),        KeyCommands(),
-        ExpiryCommands(),      StringCommands(),      HashCommands(),          SetCommands(),
-        SetAlgebraCommands(),  SortedSetCommands(),   SortedAlgebraCommands(), FlushCommands(),
-        SamplingCommands(),    EditingCommands(),     CopyingCommands(),       MultiCommands(),
-        ScriptCommands(),      PubSubCommands(),      BitmapCommands(),        GeoCommands(),
-        HyperLogLogCommands(), SubsequenceCommands(), SortCommands(),          ObjectCommands(),
-        WaitCommands()}) {
+       {ClusterCommands(), ConnectionCommands(),  ServerCommands(),      KeyCommands(),
+        ExpiryCommands(),  StringCommands(),      HashCommands(),        FieldExpiryCommands(),
+        SetCommands(),     SetAlgebraCommands(),  SortedSetCommands(),   SortedAlgebraCommands(),
+        FlushCommands(),   SamplingCommands(),    EditingCommands(),     CopyingCommands(),
+        MultiCommands(),   ScriptCommands(),      PubSubCommands(),      BitmapCommands(),
+        GeoCommands(),     HyperLogLogCommands(), SubsequenceCommands(), SortCommands(),
+        ObjectCommands(),  WaitCommands()}) {
     all.insert(all.end(), group.begin(), group.end());
   }
   return all;

@@ -140,6 +140,7 @@ std::span<const RedisCommand> ServerCommands();
 std::span<const RedisCommand> StringCommands();
 std::span<const RedisCommand> KeyCommands();
 std::span<const RedisCommand> HashCommands();
+std::span<const RedisCommand> FieldExpiryCommands();
 std::span<const RedisCommand> SetCommands();
 std::span<const RedisCommand> SetAlgebraCommands();
 std::span<const RedisCommand> SortedSetCommands();

@@ -88,7 +88,7 @@ void AddFloatToField(Words words, Slot& slot, Reply& reply) {
   if (!hash) return reply.Error(kWrongType);
   const std::optional<Item> before = hash->Find(words[2]);
   if (before && !FloatIn(before->text())) return reply.Error("ERR hash value is not a float");
-  if (const auto sum = AddFloat(before, words[3], reply)) hash->Set(words[2], *sum);
+  if (const auto sum = AddFloat(before, words[3], reply)) hash->Edit(words[2], *sum);
 }
 
 void SetFieldIfAbsent(Words words, Slot& slot, Reply& reply) {

@@ -22,8 +22,6 @@ void ReplyWithSum(Reply& reply, const types::Incremented& sum, ByteView not_an_i
     case types::IncrementFailure::kNotAnInteger: return reply.Error(not_an_integer);
     case types::IncrementFailure::kOverflow:
       return reply.Error("ERR increment or decrement would overflow");
-    case types::IncrementFailure::kHasOwnTtl:
-      return reply.Error("ERR a field with a TTL of its own cannot be incremented");
     case types::IncrementFailure::kSumUnknown:
       return reply.Error("ERR the increment is done, but the sum could not be read");
   }

@@ -31,7 +31,9 @@ constexpr ByteView kHashPatterns[] = {"HGETALL $key",
                                       "HSET $key $name $number",
                                       "HINCRBY $key $name $number",
                                       "HINCRBY $key $name 1",
-                                      "HDEL $key $name"};
+                                      "HDEL $key $name",
+                                      "HEXPIRE $key $ttl FIELDS 1 $name",
+                                      "HPERSIST $key FIELDS 1 $name"};
 constexpr ByteView kSetPatterns[] = {"SMEMBERS $key",   "SCARD $key",      "SADD $key $name",
                                      "SADD $key $name", "SADD $key $text", "SREM $key $name"};
 constexpr ByteView kSortedSetPatterns[] = {"ZRANGE $key 0 -1 WITHSCORES",
@@ -44,7 +46,8 @@ constexpr ByteView kSortedSetPatterns[] = {"ZRANGE $key 0 -1 WITHSCORES",
                                            "ZINCRBY $key $number $name",
                                            "ZINCRBY $key -1 $name",
                                            "ZREM $key $name",
-                                           "ZPOPMIN $key"};
+                                           "ZPOPMIN $key",
+                                           "GEOADD $key 13.361389 38.115556 $name"};
 constexpr ByteView kAnyTypePatterns[] = {"DEL $key",         "DEL $key",    "EXISTS $key",
                                          "TYPE $key",        "TTL $key",    "EXPIRE $key $ttl",
                                          "EXPIRE $key $ttl", "PERSIST $key"};

@@ -38,7 +38,7 @@ struct Increment {
   ByteView id{};         // An increment with an id counts once, however often it is sent.
 };
 
-enum class IncrementFailure : std::uint8_t { kNotAnInteger, kOverflow, kHasOwnTtl, kSumUnknown };
+enum class IncrementFailure : std::uint8_t { kNotAnInteger, kOverflow, kSumUnknown };
 using Incremented = std::variant<std::int64_t, IncrementFailure>;
 
 // Returns the element of a key's value, of its counter, or of an entry of a collection.

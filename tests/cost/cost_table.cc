@@ -129,6 +129,18 @@ Cases CollectionCommands() {
   };
 }
 
+Cases FieldExpiryCommands() {
+  return {
+      {kConstant, "HTTL $hash FIELDS 1 m0050;HPTTL $hash FIELDS 1 m0050"},
+      {kConstant, "HEXPIRETIME $hash FIELDS 1 m0050;HPEXPIRETIME $hash FIELDS 1 m0050"},
+      {kConstant, "HEXPIRE @hash 9000 FIELDS 1 m0050;HPEXPIRE @hash 9000000 FIELDS 1 m0051"},
+      {kConstant, "HEXPIREAT @hash 9000000000 FIELDS 1 m0050;HPERSIST @hash FIELDS 1 m0050"},
+      {kConstant, "HPEXPIREAT @hash 9000000000000 FIELDS 1 m0050;HGETDEL @hash FIELDS 1 m0051"},
+      {kConstant, "HSETEX @hash EX 9000 FIELDS 1 m0050 1;HGETEX @hash PERSIST FIELDS 1 m0050"},
+      {kLinear, "HEXPIRE @hash 9000 FIELDS %n< m#>"},
+  };
+}
+
 // The scores of the shared sorted set are positions close to the grid's first corner.
 Cases BitmapGeoAndOtherCommands() {
   return {
@@ -278,6 +290,7 @@ Cases Joined(std::initializer_list<Cases> groups) {
 std::vector<CostCase> RedisCases() {
   return Joined({GeneralCommands(),
                  CollectionCommands(),
+                 FieldExpiryCommands(),
                  BitmapGeoAndOtherCommands(),
                  ProgramCommands(),
                  {{kLinear, "FLUSHALL"}}});

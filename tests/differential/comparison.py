@@ -10,6 +10,7 @@ from steps import PICKS, command
 UNORDERED = {"SMEMBERS", "SDIFF", "SINTER", "SUNION", "HKEYS", "HVALS", "KEYS", "SCAN", "SSCAN"}
 UNORDERED_PAIRS = {"HGETALL", "HSCAN", "ZSCAN"}
 MILLIS_PER_UNIT = {"TTL": 1000, "EXPIRETIME": 1000, "PTTL": 1, "PEXPIRETIME": 1}
+FIELD_TTLS = {"H" + name for name in MILLIS_PER_UNIT}
 
 # This runs at Redis in place of a random pick. It returns Redis' own pick and all that could have
 # been picked. SPOP pops from a copy, and the real set loses what Meridian popped.
@@ -74,6 +75,9 @@ def agree(sent, ours, theirs, slack_ms):
             return False
         if sent.name in UNORDERED:
             return sorted(ours.items, key=repr) == sorted(theirs.items, key=repr)
+        if sent.name in FIELD_TTLS:
+            of_a_key = command(sent.name[1:])
+            return all(agree(of_a_key, *pair, slack_ms) for pair in zip(ours.items, theirs.items))
         if sent.name == "SORT_RO":
             # Redis compares texts only up to a zero byte, so it leaves the order of these open.
             return all(one.rstrip(b"\0") == other.rstrip(b"\0")
@@ -82,6 +86,9 @@ def agree(sent, ours, theirs, slack_ms):
             return sorted(pairs(ours.items), key=repr) == sorted(pairs(theirs.items), key=repr)
     if sent.name in MILLIS_PER_UNIT and all(type(n) is int and n >= 0 for n in (ours, theirs)):
         return abs(ours - theirs) <= slack_ms // MILLIS_PER_UNIT[sent.name] + 1
+    if b"FIELDS" in map(bytes.upper, sent.words) and is_error(ours) and is_error(theirs):
+        # Redis has reworded the errors of these commands from release to release.
+        return ours.text.split()[0] == theirs.text.split()[0]
     if sent.name == "GET" and all(isinstance(text, bytes) and text.startswith(b"HYLL")
                                   for text in (ours, theirs)):
         # Bytes 8 to 15 of a HyperLogLog are the count that Redis has cached.

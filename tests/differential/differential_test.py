@@ -15,7 +15,7 @@ from pathlib import Path
 
 import servers
 from generator import Generator
-from grammar import NAMES
+from grammar import FIELD_TTL_FORMS, FORMS, NAMES
 from player import Player, state_steps
 from resp import Connection, leaves
 from shrinker import shrunk
@@ -37,7 +37,8 @@ def never_drawn(player):
 
 def play_round(player, told, number):
     """Prints the round's mismatch, and returns whether there was none."""
-    generator = Generator(f"{told.seed}/{number}", f"r{number}")
+    generator = Generator(f"{told.seed}/{number}", f"r{number}",
+                          FIELD_TTL_FORMS if told.field_ttls else FORMS)
     keys, protocol = list(generator.keys), 3 if number % 4 == 3 else 2
     steps = generator.steps(COMMANDS_PER_ROUND) + state_steps(keys, len(player.nodes))
     again = f"--seed {told.seed} --round {number} (RESP{protocol})"
@@ -62,6 +63,8 @@ def main():
     parser.add_argument("--commands", type=int, default=10000,
                         help="about how many to send (default %(default)s)")
     parser.add_argument("--round", type=int, help="play only this round of the seed")
+    parser.add_argument("--field-ttls", action="store_true",
+                        help="draw HEXPIRE and its family instead, which needs Redis 8")
     parser.add_argument("--shrink", action="store_true",
                         help="shorten what leads to each mismatch, for up to 10 s")
     parser.add_argument("--mismatches", type=int, default=5,
@@ -76,7 +79,7 @@ def main():
         path = stack.enter_context(servers.redis())
         nodes = [Connection.to_port(port) for port in ports]
         player = Player(nodes, Connection.to_path(path))
-        if missing := never_drawn(player):
+        if not told.field_ttls and (missing := never_drawn(player)):
             print("grammar.py lacks commands that Meridian offers:", *missing)
             return 1
         results = []

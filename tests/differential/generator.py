@@ -4,7 +4,7 @@ import hashlib
 from random import Random
 
 from exclusions import is_excluded
-from grammar import Grammar
+from grammar import FORMS, Grammar
 from steps import Step, command
 
 NODES = 3
@@ -37,9 +37,10 @@ def keys_of(label):
 class Generator:
     """The seed alone decides the steps. The label only names their keys."""
 
-    def __init__(self, seed, label):
+    def __init__(self, seed, label, forms=FORMS):
         self.random = Random(seed)
         self.keys = keys_of(label)
+        self.forms = forms
 
     def steps(self, commands):
         steps = []
@@ -61,7 +62,7 @@ class Generator:
         keys = [key for key, kind in self.keys.items() if kind != "sketch"]
         sketches = [key for key in self.keys if key not in keys]
         chosen = self.random.choice([keys, keys, keys[:5], keys[:5], [self.random.choice(keys)]])
-        return Grammar(self.random, {key: self.keys[key] for key in chosen}, sketches)
+        return Grammar(self.random, {key: self.keys[key] for key in chosen}, sketches, self.forms)
 
     def single(self, grammar):
         return [grammar.command()]
@@ -79,7 +80,9 @@ class Generator:
     def transaction(self, grammar):
         queued = self.several(grammar, 0, 5)
         if self.random.random() < 0.05:
-            queued.append(command(self.random.choice(["MULTI", "PING", "UNWATCH", "NONSENSE"])))
+            # Redis 8 words the error for an unknown command differently.
+            unknown = ["NONSENSE"] if self.forms is FORMS else []
+            queued.append(command(self.random.choice(["MULTI", "PING", "UNWATCH", *unknown])))
         ending = self.random.choices([["EXEC"], ["DISCARD"], ["EXEC", "EXEC"]], [30, 2, 1])[0]
         return [command("MULTI"), *queued, *map(command, ending)]
 

@@ -169,6 +169,19 @@ FORMS = {
     "EXPIRETIME key": 1,
     "PEXPIRETIME key": 1,
 }
+# Redis has these from 8.0 on. They are drawn among the commands that change or move a hash.
+FIELDS = "FIELDS,1,field|FIELDS,2,field,field"
+FIELD_TTL_FORMS = {
+    **{f"{name} hash {end} NX|XX|GT|LT? {FIELDS}": 3 for name, end in (
+        ("HEXPIRE", "seconds"), ("HPEXPIRE", "millis"), ("HEXPIREAT", "at"),
+        ("HPEXPIREAT", "at_millis"))},
+    **{f"{name} hash {FIELDS}": 2
+       for name in ("HTTL", "HPTTL", "HEXPIRETIME", "HPEXPIRETIME", "HPERSIST", "HGETDEL")},
+    f"HGETEX hash {END}|PERSIST? {FIELDS}": 3,
+    f"HSETEX hash FNX|FXX? {END}|KEEPTTL? FIELDS,1,field,value|FIELDS,2,field,value,field,value": 6,
+    **{form: weight for form, weight in FORMS.items() if form.split()[0] in (
+        "HSET", "HDEL", "HGETALL", "HINCRBY", "HINCRBYFLOAT", "DEL", "RENAME", "EXPIRE", "TTL")},
+}
 NAMES = {form.split()[0] for form in FORMS}
 
 MAX, MIN = 2**63 - 1, -2**63
@@ -216,13 +229,14 @@ TODAY = int(time.time()) // DAY * DAY
 class Grammar:
     """`keys` gives each key that may be used the type that it usually has."""
 
-    def __init__(self, random, keys, sketches):
+    def __init__(self, random, keys, sketches, forms):
         self.random = random
         self.keys = keys
         self.sketches = sketches
+        self.forms = forms
 
     def command(self):
-        [form] = self.random.choices(list(FORMS), FORMS.values())
+        [form] = self.random.choices(list(self.forms), self.forms.values())
         name, *parts = form.split()
         words = [self.spelled(name)]
         for part in parts:

@@ -37,7 +37,10 @@ const std::vector<Bytes> kLinesThatWait = {
     "zunionstore @a 1 @b", "zunionstore #a 2 #b #c", "bitfield @a get u1 0", "bitop or @a @b",
     "bitop or #a #b", "setbit @a 0 0", "geoadd @a xx 0 0 m", "georadius @a 0 0 1 m",
     "georadius #a 0 0 1 m store #b", "georadiusbymember @a m 1 m store @b",
-    "geosearchstore @a @b frommember m byradius 1 m"};
+    "geosearchstore @a @b frommember m byradius 1 m", "hexpire @a 9 fields 1 f",
+    "hexpireat @a 9 fields 1 f", "hpexpire @a 9 fields 1 f", "hpexpireat @a 9 fields 1 f",
+    "hpersist @a fields 1 f", "hgetdel @a fields 1 f", "hgetex @a persist fields 1 f",
+    "hsetex @a fxx fields 1 f v", "pfadd @a", "pfmerge @a @b", "pfmerge #a #b"};
 const std::vector<Bytes> kLinesThatOnlyRead = {
     "dbsize", "eval \"return redis.call('get', KEYS[1])\" 1 @a", "eval 'return 1' 0",
     "eval \"if redis.call('get', KEYS[1]) then redis.call('del', KEYS[1]) end\" 1 @a",
@@ -55,7 +58,8 @@ const std::vector<Bytes> kLinesThatOnlyRead = {
     "bitfield_ro @a", "bitpos @a 1", "getbit @a 0", "geodist @a m n", "geohash @a m", "geopos @a m",
     "georadius_ro @a 0 0 1 m", "georadiusbymember_ro @a m 1 m",
     "geosearch @a frommember m byradius 1 m", "lcs @a @b", "lcs #a #b", "memory usage @a",
-    "object encoding @a", "sort_ro @a", "wait 0 0"};
+    "object encoding @a", "sort_ro @a", "wait 0 0", "httl @a fields 1 f", "hpttl @a fields 1 f",
+    "hexpiretime @a fields 1 f", "hpexpiretime @a fields 1 f", "pfcount @a", "pfcount #a #b"};
 // These are not about keys, or become an EVAL before they leave the connection.
 const std::set<Bytes> kCommandsWithoutARule = {
     "auth", "client", "cluster", "command", "config", "discard", "echo", "evalsha", "evalsha_ro",

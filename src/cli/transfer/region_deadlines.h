@@ -1,5 +1,5 @@
-// The TTLs of a region's fields and members. Its Redis port has no commands for them, so they are
-// read and written through the native client.
+// The TTLs of a region's fields and members. Its Redis port has no commands for those of members,
+// and under release 0.3 none at all, so they are read and written through the native client.
 
 #pragma once
 

@@ -116,6 +116,7 @@ Bytes ModelTtl(const RedisWords&, RedisValue& value) {
 
 Bytes ModelHSet(const RedisWords& words, RedisValue& value) {
   value.type = ValueType::kHash;
+  value.timed_fields.erase(words[2]);
   return FlagReply(value.elements.insert_or_assign(words[2], words[3]).second);
 }
 Bytes ModelHGet(const RedisWords& words, RedisValue& value) {
@@ -126,6 +127,17 @@ Bytes ModelHIncrBy(const RedisWords& words, RedisValue& value) {
   value.type = ValueType::kHash;
   const auto sum = AddToText(value.elements.try_emplace(words[2], "0").first->second, words[3]);
   return sum ? IntegerReply(*sum) : Bytes(kNoIntegerFieldReply);
+}
+
+// The field is the last word of these two.
+Bytes ModelHExpire(const RedisWords& words, RedisValue& value) {
+  if (!value.elements.contains(words.back())) return "*1\r\n" + IntegerReply(-2);
+  value.timed_fields.insert(words.back());
+  return "*1\r\n" + IntegerReply(1);
+}
+Bytes ModelHPersist(const RedisWords& words, RedisValue& value) {
+  if (!value.elements.contains(words.back())) return "*1\r\n" + IntegerReply(-2);
+  return "*1\r\n" + IntegerReply(value.timed_fields.erase(words.back()) != 0 ? 1 : -1);
 }
 
 Bytes ModelSAdd(const RedisWords& words, RedisValue& value) {
@@ -139,6 +151,7 @@ Bytes ModelSCard(const RedisWords&, RedisValue& value) {
 // A key ends with its last element, and its TTL with it.
 Bytes ModelRemove(const RedisWords& words, RedisValue& value) {
   const bool was_there = value.elements.erase(words[2]) != 0;
+  value.timed_fields.erase(words[2]);
   if (value.elements.empty()) value = {};
   return FlagReply(was_there);
 }
@@ -172,6 +185,12 @@ Bytes RankingReply(const ModelRanking& ranking) {
 Bytes ModelZAdd(const RedisWords& words, RedisValue& value) {
   value.type = ValueType::kSortedSet;
   return FlagReply(value.elements.insert_or_assign(words[3], words[2]).second);
+}
+
+// The model knows one position, and the score that Redis gives it.
+Bytes ModelGeoAdd(const RedisWords& words, RedisValue& value) {
+  MERIDIAN_CHECK(words[2] == "13.361389" && words[3] == "38.115556");
+  return ModelZAdd({"ZADD", words[1], "3479099956230698", words[4]}, value);
 }
 
 Bytes ModelZIncrBy(const RedisWords& words, RedisValue& value) {
@@ -229,11 +248,14 @@ constexpr ModelCommand kModelCommands[] = {
     {"HDEL", ValueType::kHash, true, ModelRemove},
     {"HINCRBY", ValueType::kHash, true, ModelHIncrBy},
     {"HGETALL", ValueType::kHash, false, ModelList},
+    {"HEXPIRE", ValueType::kHash, true, ModelHExpire},
+    {"HPERSIST", ValueType::kHash, true, ModelHPersist},
     {"SADD", ValueType::kSet, true, ModelSAdd},
     {"SREM", ValueType::kSet, true, ModelRemove},
     {"SCARD", ValueType::kSet, false, ModelSCard},
     {"SMEMBERS", ValueType::kSet, false, ModelList},
     {"ZADD", ValueType::kSortedSet, true, ModelZAdd},
+    {"GEOADD", ValueType::kSortedSet, true, ModelGeoAdd},
     {"ZINCRBY", ValueType::kSortedSet, true, ModelZIncrBy},
     {"ZREM", ValueType::kSortedSet, true, ModelRemove},
     {"ZPOPMIN", ValueType::kSortedSet, true, ModelZPopMin},

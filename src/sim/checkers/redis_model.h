@@ -13,6 +13,7 @@
 #include <compare>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 
 #include "base/bytes.h"
@@ -35,7 +36,8 @@ struct RedisValue {
   Type type = Type::kNone;
   Bytes text{};
   std::map<Bytes, Bytes>
-      elements{};  // The members of a set have empty values. Scores are integers.
+      elements{};                  // The members of a set have empty values. Scores are integers.
+  std::set<Bytes> timed_fields{};  // These have TTLs of their own, which outlast the run.
   bool has_ttl = false;
   std::int64_t short_ttl_ms = 0;  // This is its TTL as it was given, if it was a short one.
 

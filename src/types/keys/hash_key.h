@@ -11,19 +11,26 @@ class Hash : public CollectionOfType<Hash, Shape::kHash> {
   explicit Hash(const Collection& opened) : CollectionOfType(opened) {}
 
   // Returns whether the field is new.
-  bool Set(ByteView field, ByteView value) {
+  bool Set(ByteView field, ByteView value, std::uint64_t ttl_ms = 0) {
     const bool is_new = !Find(field);
-    key().Put(Kind::kMap, field, value, 0);
+    key().Put(Kind::kMap, field, value, ttl_ms);
     return is_new;
   }
 
+  // Sets the value, and keeps the field's own TTL.
+  void Edit(ByteView field, ByteView value) {
+    key().Put(Kind::kMap, field, value, Find(field).value_or(Item{}).ttl_ms);
+  }
+
+  // Increments would outlive a field's own TTL, so such a field gets the sum as its value.
   Incremented Increase(ByteView field, std::int64_t by) {
     const std::optional<Item> held = Find(field);
     if (held && !IntegerIn(held->base())) return IncrementFailure::kNotAnInteger;
     const std::optional<std::int64_t> sum = held ? Sum(held->text(), by) : by;
     if (!sum) return IncrementFailure::kOverflow;
-    if (held && held->ttl_ms != 0) return IncrementFailure::kHasOwnTtl;
-    return key().Add(Kind::kMap, field, {by, *sum});
+    if (!held || held->ttl_ms == 0) return key().Add(Kind::kMap, field, {by, *sum});
+    Edit(field, std::to_string(*sum));
+    return *sum;
   }
 };
 
