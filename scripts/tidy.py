@@ -113,6 +113,8 @@ UNTESTED_FILES = {
     "wan/held_questions.cc": "tests/scenario/global_quorum_test.cc",
     "wan/peer_reports.cc": "tests/scenario/global_quorum_test.cc",
     "wan/gateway_evidence.cc": "tests/scenario/verdicts_test.cc",
+    "node/ring_node_*.cc": "tests/unit/node/ring_node_test.cc",
+    "wan/gateway_beats.cc": "tests/unit/wan/gateway_test.cc",
     "wan/gateway_status.cc": "tests/unit/wan/gateway_test.cc",
     "wan/acknowledged_teller.cc": "tests/scenario/loading_test.cc",
     "wan/loading_check.cc": "tests/scenario/loading_test.cc",

@@ -108,7 +108,7 @@ class RingNode final : public Machine {
   // What became of views, and of this node's part in a change.
   void TellProgress(Moment now);
   void Dispatch(Moment now, ProcessId from, local::RingMessage& message);
-  // Who takes which message, by topic; defined and used in ring_node.cc.
+  // Who takes which message, by topic; defined and used in ring_node_dispatch.cc.
   auto ForCopies(Moment now, ProcessId from);
   auto ForClients(Moment now, ProcessId from);
   auto ForLiveness(Moment now, NodeId from);

@@ -89,7 +89,6 @@ class GatewayNode final : public Machine {
  private:
   class NoStorage;
 
-  // Returns true if the message was about the format version, or must be dropped because of it.
   void FollowView();
   // One RemoteRegion for each region of the topology that was not removed.
   void FollowRegions();

@@ -1,0 +1,217 @@
+// Which part of a node takes which message of a peer.
+
+#include "base/overloaded.h"
+#include "local/messages/ring_message.h"
+#include "node/ring_node.h"
+
+namespace meridian::node {
+
+// Of puts and gets, and of the copies that they leave.
+auto RingNode::ForCopies(Moment now, ProcessId from) {
+  const NodeId node{from.number};
+  return Overloaded{
+      [=, this](local::Replicate& m) {
+        if (TimeLeft(from, m)) replica_server_.OnReplicate(from, std::move(m));
+      },
+      [=, this](const local::ReadRow& m) {
+        if (TimeLeft(from, m)) replica_server_.OnReadRow(from, m, begun_);
+      },
+      [=, this](const local::ReadRange& m) {
+        if (TimeLeft(from, m)) replica_server_.OnReadRange(from, m, begun_);
+      },
+      [=, this](local::RangeRead& m) { coordinator_.OnRangeRead(node, std::move(m)); },
+      [=, this](const local::KeepHint& m) { replica_server_.OnKeepHint(now, from, m); },
+      [=, this](const local::ReplicateAck& m) {
+        for (const std::uint64_t id : m.ids) {
+          if (handoff_.OnReplicateAck(now, node, id)) continue;
+          if (ordering_.OnReplicateAck(node, id)) continue;
+          coordinator_.OnReplicateAck(node, id);
+        }
+      },
+      [=, this](local::RowRead& m) { coordinator_.OnRowRead(now, node, std::move(m)); },
+      [=, this](local::HintRead& m) { coordinator_.OnHintRead(now, node, std::move(m)); },
+      [=, this](const local::RowDigest& m) { coordinator_.OnRowDigest(now, node, m); },
+      [=, this](const local::ReadRefused& m) { coordinator_.OnReadRefused(now, node, m); },
+      [=, this](const local::HintRefused& m) { coordinator_.OnHintRefused(now, node, m); },
+      [=, this](const local::RowElsewhere& m) { coordinator_.OnRowElsewhere(now, m); },
+      [=, this](const local::OrderCall& m) { ordering_.OnCall(now, from, m); },
+      [=, this](local::VoteCall& m) { ordering_.OnCall(now, from, std::move(m)); },
+      [=, this](local::BarrierCall& m) {
+        if (m.kind == local::BarrierCall::Kind::kConfirm && !loading_.Knows(m.partition)) return;
+        const bool is_rehearsed = m.kind == local::BarrierCall::Kind::kPull;
+        ordering_.OnCall(now, from, is_rehearsed ? m : std::move(m));
+      },
+      [=, this](const local::SeenProbe& m) {
+        clients_.OnPeerIncarnation(from, m.incarnation);
+        stable_cut_.OnPeerIncarnation(node, m.incarnation);
+        catch_up_.OnProbe(now, node, m);
+      },
+      [=, this](const local::CatchUpRequest& m) { catch_up_.OnAsk(now, node, m); },
+      [=, this](const local::AbridgedCatchUpRequest& m) { catch_up_.OnAsk(now, node, m); },
+      [=, this](local::CatchUpRows& m) { catch_up_.OnRows(now, node, std::move(m)); },
+  };
+}
+
+// Of requests that are another's to answer, and of other regions.
+auto RingNode::ForClients(Moment now, ProcessId from) {
+  return Overloaded{
+      [=, this](local::Forward& m) {
+        if (const auto left = TimeLeft(from, m)) clients_.OnForward(now, from, std::move(m), *left);
+      },
+      [=, this](local::Forwarded& m) { clients_.OnForwarded(now, from, std::move(m)); },
+      [=, this](const local::ForwardRefused& m) { clients_.OnForwardRefused(now, from, m); },
+      [=, this](const local::HeldEverywhere& m) {
+        coordinator_.OnHeldEverywhere(m);
+        clients_.OnHeldElsewhere(m);
+      },
+      [=, this](const local::JournalRead& m) {
+        if (const auto page = journal_.Read(m)) turn_.Send(from, Pack(*page), turn_.Barrier());
+      },
+      [=, this](local::JournalPage& m) {
+        clients_.OnJournalPage(now, {from.number}, std::move(m));
+      },
+      [=, this](local::Notify& m) { broadcasts_.OnNotify(now, from, std::move(m)); },
+      [=, this](local::Notified& m) { broadcasts_.OnNotified(from, std::move(m)); },
+      [=, this](const local::FeedOrder& m) { OnFeedOrder(now, from, m); },
+      [=, this](const local::LastWords& m) { last_words_.OnWords(m); },
+      [=, this](const local::RegionMarks& m) { clients_.OnRegionMarks(now, from, m); },
+      [=, this](const local::LogRead& m) { feed_.OnLogRead(from, m); },
+      // These are for gateways.
+      [=, this](const local::FeedRows&) { ++corrupt_messages_; },
+      [=, this](const local::SeenReport&) { ++corrupt_messages_; },
+      [=, this](const local::LogRows&) { ++corrupt_messages_; },
+      [=, this](const local::HeldRequest&) { ++corrupt_messages_; },
+      [=, this](const local::MajorityRequest&) { ++corrupt_messages_; },
+      [=, this](const local::ReadElsewhere&) { ++corrupt_messages_; },
+  };
+}
+
+void RingNode::OnFeedOrder(Moment now, ProcessId gateway, const local::FeedOrder& order) {
+  last_words_.OnOrder(gateway, order);
+  if (order.incarnation == 0) admin_log_.gossip().Greet(gateway);
+  wan::GatewayFeed::News news;
+  for (const auto& [key, rows] : hints_.partitions()) news.hinted.push_back(key);
+  news.p99 = meter_.RecentP99(now.monotonic);
+  feed_.OnOrder(now, gateway, order, news);
+}
+
+auto RingNode::ForLiveness(Moment now, NodeId from) {
+  return Overloaded{
+      [=, this](const local::LiveGossip& m) { detector_.OnGossip(now, from, m); },
+      [=, this](const local::Ping& m) { detector_.OnPing(from, m); },
+      [=, this](const local::PingAck& m) { detector_.OnPingAck(from, m); },
+      [=, this](const local::PingFor& m) { detector_.OnPingFor(now, from, m); },
+      [=, this](const local::PingForDone& m) { detector_.OnPingForDone(m); },
+  };
+}
+
+auto RingNode::ForAudit(Moment now, ProcessId process) {
+  const NodeId from{process.number};
+  return Overloaded{
+      [=, this](const local::AuditRoots& m) { audit_.OnRoots(now, from, m); },
+      [=, this](const local::AuditBranches& m) { audit_.OnBranches(now, from, m); },
+      [=, this](const local::AuditLeaves& m) { audit_.peer().OnLeaves(from, m); },
+      [=, this](const local::AuditDiffering& m) { audit_.OnDiffering(now, from, m); },
+      [=, this](const local::AuditList& m) { audit_.peer().OnList(from, m); },
+      [=, this](local::AuditRows& m) { audit_.OnRows(now, from, std::move(m)); },
+      [=, this](const local::AuditMend& m) { audit_.peer().OnMend(m); },
+      [=, this](const local::AuditRestore& m) { audit_.peer().OnRestore(from, m); },
+      [=, this](const local::CopyRead& m) { copy_teller_.OnRead(process, m); },
+      [=, this](const local::CopyMend& m) { copy_teller_.OnMend(process, m); },
+      // These are for gateways.
+      [=, this](const local::CopyTold&) { ++corrupt_messages_; },
+      [=, this](const local::CopyMended&) { ++corrupt_messages_; },
+  };
+}
+
+// Of disks, and of partitions that move.
+auto RingNode::ForMoves(Moment now, ProcessId from) {
+  const NodeId node{from.number};
+  return Overloaded{
+      [=, this](const local::DiskRequest& m) {
+        admin_log_.gossip().Greet(from);
+        disk_check_.OnAsk(node, m);
+      },
+      [=, this](const local::DiskKnown& m) {
+        disk_check_.OnKnown(now, node, m);
+        BeginWhenJudged(now);
+      },
+      [=, this](const local::IncarnationMark& m) { disk_check_.OnIncarnationMark(node, m); },
+      // Before it has begun, it is not known whether this disk is an old one.
+      [=, this](const local::FillRequest& m) {
+        sender_.OnAsk(from, m, begun_ && !replica_.log().IsIncomplete(m.key));
+      },
+      [=, this](local::FillRows& m) { OnFillRows(now, from, std::move(m)); },
+      [=, this](const local::RootDigestRequest& m) {
+        bootstrap_.OnRootDigestRequest(node, m, begun_);
+      },
+      [=, this](const local::RootDigest& m) { bootstrap_.OnRootDigest(now, m); },
+      [=, this](const local::HandOn& m) { partition_handoff_.OnHandOn(node, m); },
+      [=, this](const local::HeldHere& m) { partition_handoff_.OnHeldHere(node, m); },
+  };
+}
+
+// Rows without an id come from a node that hands its partition on, and no pages went before them.
+void RingNode::OnFillRows(Moment now, ProcessId from, local::FillRows rows) {
+  if (refill_.OnRows(now, from, rows)) return;
+  if (rows.id == 0) refill_.OnTrimmed(now, from, {0, {{rows.key, rows.trimmed}}, from});
+  receiver_.OnRows(now, {from.number}, std::move(rows));
+}
+
+// Of what everybody holds, and of what is gone from logs since.
+auto RingNode::ForCollection(Moment now, ProcessId from) {
+  return Overloaded{
+      [=, this](const local::CutQuestion& m) { stable_cut_.OnQuestion(now, from, m); },
+      [=, this](const local::CutAnswer& m) { stable_cut_.OnAnswer(now, from, m); },
+      [=, this](const local::Trimmed& m) { refill_.OnTrimmed(now, from, m); },
+      [=, this](const local::FillElsewhere& m) { sender_.OnAsk(from, m); },
+      [=, this](local::FilledElsewhere& m) { refill_.OnRows(now, m.peer, m.answer); },
+      [=, this](const local::CaughtUp& m) { budget_.OnCaughtUp(now, m); },
+      [=, this](const local::ClearedNodes& m) { clearance_.OnCleared(from, m); },
+      [=, this](const local::LineCall& m) { lines_.OnCall(now, m); },
+  };
+}
+
+auto RingNode::ForViews(Moment now, ProcessId from) {
+  return Overloaded{
+      [=, this](local::PaxosCall& m) { view_change_.OnCall(now, {from.number}, std::move(m)); },
+      [=, this](const local::ViewNotice& m) { view_change_.OnNotice(now, from, m); },
+      [=, this](const local::ViewRequest& m) {
+        if (m.number == 0) admin_log_.gossip().Greet(from);
+        view_change_.OnAsk(now, from, m);
+      },
+      [=, this](local::ViewTold& m) { view_change_.OnTold(now, std::move(m)); },
+      [=, this](local::LayoutTold& m) { view_change_.OnLayout(now, std::move(m)); },
+      [=, this](const local::AllHeld& m) { view_change_.OnAllHeld(now, m); },
+      [=, this](const local::HandedOver& m) { view_change_.OnHandedOver(now, m); },
+      [=, this](const local::LoadingQuestion& m) { loading_.OnQuestion(now, from, m); },
+      [=, this](const local::LoadingAnswer& m) { OnLoadingAnswer(now, from, m); },
+      [=, this](const local::RegionReturn& m) {
+        loading_.OnReturn(from, m);
+        region_readiness_.OnReturn(m);
+      },
+      [=, this](const local::RegionStanding& m) {
+        loading_.OnReturn(from, m.returned);
+        region_readiness_.OnStanding(now, from, m);
+        budget_.OnStanding(now, m);
+      },
+      // The upgrade has taken these before they are dispatched.
+      [](const local::FormatNotice&) {},
+      [](const local::FormatCall&) {},
+      [=, this](const local::AdminDigests& m) { admin_log_.gossip().On(now, from, m); },
+      [=, this](const local::AdminPull& m) { admin_log_.gossip().On(now, from, m); },
+      [=, this](const local::AdminRecords& m) { admin_log_.gossip().On(now, from, m); },
+  };
+}
+
+// A message that nobody here takes does not compile.
+void RingNode::Dispatch(Moment now, ProcessId from, local::RingMessage& message) {
+  if (!begun_ && local::NeedsOf(message).incarnation) return;
+  const NodeId node{from.number};
+  std::visit(Overloaded{ForCopies(now, from), ForClients(now, from), ForLiveness(now, node),
+                        ForAudit(now, from), ForMoves(now, from), ForCollection(now, from),
+                        ForViews(now, from)},
+             message);
+}
+
+}  // namespace meridian::node
