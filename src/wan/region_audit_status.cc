@@ -51,8 +51,7 @@ json RowJson(const topology::Topology& topology, const DifferingRow& row) {
   AddText(shown, "key", row.key.key);
   const auto element = crdt::ParseElement(row.key.element);
   if (!element || element->kind == crdt::Kind::kRegister) return shown;
-  constexpr const char* kKinds[] = {"", "set", "map", "counter"};
-  shown["type"] = kKinds[static_cast<std::size_t>(element->kind)];
+  shown["type"] = crdt::TraitsOf(element->kind).http_name;
   if (!element->name.empty()) AddText(shown, "element", element->name);
   return shown;
 }

@@ -248,8 +248,9 @@ HttpResponse FieldResponse(const Shape& shape, const api::ClientAnswer& answer) 
 
 // A value that does not fit into the page is left to the reader; every other failure is the page's.
 Told TellChange(api::ChangedRow row, ByteView read) {
-  constexpr Shown kShown[] = {Shown::kValue, Shown::kMember, Shown::kField, Shown::kCount,
-                              Shown::kField};
+  Shown shown = row.kind == api::Kind::kCounter ? Shown::kCount : Shown::kValue;
+  if (crdt::IsCollection(row.kind))
+    shown = crdt::HasFields(row.kind) ? Shown::kField : Shown::kMember;
   Result<api::ClientAnswer> answer = api::DecodeAnswer(read);
   if (row.is_whole && answer && answer->status == api::Status::kOk) {
     Told whole{
@@ -260,8 +261,7 @@ Told TellChange(api::ChangedRow row, ByteView read) {
     AddExpiry(whole.body, answer->expires_in_ms);
     return whole;
   }
-  Told now =
-      answer ? TellOne(kShown[static_cast<std::size_t>(row.kind)], std::move(*answer)) : Damaged();
+  Told now = answer ? TellOne(shown, std::move(*answer)) : Damaged();
   if (now.status == http::status::not_found) now = {http::status::ok, {{"deleted", true}}};
   if (now.status == http::status::payload_too_large)
     now = {http::status::ok, {{"too_large", true}}};

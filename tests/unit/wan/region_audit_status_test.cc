@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <set>
 
 #include "support/two_regions.h"
 
@@ -48,6 +49,20 @@ TEST_F(RegionAuditStatusTest, AComparisonIsShownWithItsRowsOnceItHasEnded) {
       "region": "eu-west", "cause": "missing_row", "repaired": true}])"));
   EXPECT_TRUE(Shown(1, 5)["rows"].empty());
   EXPECT_TRUE(Shown(2).is_null());
+}
+
+TEST_F(RegionAuditStatusTest, ARowOfAnyCollectionIsShownWithItsType) {
+  for (const crdt::Kind kind : crdt::kCollections) {
+    crdt::RowKey key = Key("basket");
+    key.element = crdt::ElementOfName(kind, "egg");
+    both.Apply(Written(key, {kA, {2 + static_cast<std::uint64_t>(kind)}}));
+    both.Alter(kEu, key, std::nullopt);
+  }
+  both.Compare();
+  const json shown = Shown(1);
+  std::set<std::string> types;
+  for (const json& row : shown["rows"]) types.insert(row["type"].get<std::string>());
+  EXPECT_EQ(types, (std::set<std::string>{"hll", "map", "set", "zset"}));
 }
 
 TEST_F(RegionAuditStatusTest, PairsAreShownWithTheirCauses) {
