@@ -3,6 +3,7 @@
 #include <chrono>
 #include <utility>
 
+#include "io/loop/cheap_thread_clock.h"
 #include "io/loop/clocks.h"
 #include "local/messages/ring_message.h"
 
@@ -25,8 +26,9 @@ SignsOfLife::~SignsOfLife() {
 }
 
 Duration SignsOfLife::ScriptClock() {
-  if (signs_of_process != nullptr) signs_of_process->SendIfDue();
-  return std::chrono::duration_cast<Duration>(io::ThreadTime());
+  static thread_local io::CheapThreadClock clock;
+  if (clock.Advance() && signs_of_process != nullptr) signs_of_process->SendIfDue();
+  return clock.time();
 }
 
 void SignsOfLife::SendIfDue() {

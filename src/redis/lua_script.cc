@@ -39,6 +39,7 @@ int CallRedis(lua_State* lua) {
   };
   if (lua_gettop(lua) == 0)
     return refuse("ERR Please specify at least one argument for this redis lib call");
+  words.reserve(static_cast<std::size_t>(lua_gettop(lua)));
   for (int i = 1; i <= lua_gettop(lua); ++i) {
     if (lua_isstring(lua, i) == 0)
       return refuse("ERR Lua redis lib command arguments must be strings or integers");

@@ -73,9 +73,9 @@ class ScriptCalls {
       return ErrorReply("ERR Write commands are not allowed from read-only scripts.");
     if (command->Has(kPublishes)) return Publish(*command, words);
     if (!MayRunInside(*command)) return Refuse(kNotInScripts);
-    const auto is_near = [this](ByteView key) { return run_->slot.Contains(key); };
-    if (!std::ranges::all_of(KeysOf(*command, words), is_near))
-      return Refuse("ERR " + Bytes(types::kOtherSlot));
+    bool are_near = true;
+    ForEachKey(*command, words, [&](ByteView key) { are_near &= run_->slot.Contains(key); });
+    if (!are_near) return Refuse("ERR " + Bytes(types::kOtherSlot));
     return RunInside(*run_, command, words, resp);
   }
 
