@@ -28,8 +28,8 @@ class PartsJob : public std::enable_shared_from_this<PartsJob> {
   }
 
  private:
-  // Beyond this, the handler may end the command after each further key.
-  static constexpr std::size_t kBytesReadAhead = std::size_t{256} << 20;
+  // Beyond so many times what a command may return, the handler may end it after each further key.
+  static constexpr std::size_t kAnswersReadAhead = 4;
   static constexpr std::size_t kBytesOfAnEntry = 80;
 
   void AskReads(Call& call) {
@@ -75,7 +75,8 @@ class PartsJob : public std::enable_shared_from_this<PartsJob> {
     if (!whole.next.after.empty()) return AskPage(call, place);
     whole.is_complete = true;
     bytes_read_ += whole.bytes + kBytesOfAnEntry * whole.entries.size();
-    const bool reads_on = place + 1 < run_->wholes.size() && bytes_read_ <= kBytesReadAhead;
+    const bool reads_on =
+        place + 1 < run_->wholes.size() && bytes_read_ <= kAnswersReadAhead * call.answer_bytes_max;
     reads_on ? AskPage(call, place + 1) : Run(call);
   }
 
