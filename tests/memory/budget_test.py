@@ -63,6 +63,13 @@ class BudgetTest(SandboxTest):
             self.assertTrue(all(whole))
         eventually(lambda: self.metric("meridian_redis_bytes") == 0)
 
+    def test_many_small_sorted_sets_are_ranked(self):
+        members = [word for place in range(8) for word in (place, f"member{place}")]
+        for first in range(0, 100_000, 1000):
+            keys = [f"board{i}" for i in range(first, first + 1000)]
+            self.client.many([("ZADD", key, *members) for key in keys])
+            self.assertEqual(set(self.client.many([("ZRANK", k, "member7") for k in keys])), {7})
+
     def test_pipelines_of_large_writes_are_made_to_wait(self):
         def write(keys):
             client = self.connect(7131)

@@ -38,6 +38,9 @@ def writes(dice: random.Random) -> list[tuple]:
             ),
             (b"set", ("SADD", *NAMES)),
             (b"zset", ("ZADD", dice.choice(SCORES), name), ("ZINCRBY", dice.random(), "added")),
+            (b"bits", ("SETBIT", dice.randrange(30_000), 1)),
+            (b"geo", ("GEOADD", dice.uniform(-180, 180), dice.uniform(-85, 85), name)),
+            (b"sketch", ("PFADD", *(dice.random() for _ in range(place * place * 200)))),
         ):
             commands += [(command, prefix + key, *rest) for command, *rest in steps]
             if deadline := DEADLINES[place % len(DEADLINES)]:
@@ -89,7 +92,7 @@ class RoundTripTest(SandboxTest):
         region = self.connect(7131)
         region.many(writes(dice))
         wanted = contents(region)
-        self.assertEqual(len(wanted[0]), 2 + 8 * len(NUMBERS))
+        self.assertEqual(len(wanted[0]), 2 + 11 * len(NUMBERS))
         self.shell("meridian backup saved")
 
         redis = self.redis(7390)
@@ -111,6 +114,27 @@ class RoundTripTest(SandboxTest):
         self.assertIn("namespace cache, key large: the value has", told)
         self.assertIn("1 keys were not restored", told)
         self.assert_holds(region, wanted, (b"large",))
+
+    def test_fields_come_back_with_their_own_deadlines(self) -> None:
+        self.sandbox()
+        region = self.connect(7131)
+        deadline = DEADLINES[2]
+        region("HSET", "hash", "ends", 1, "stays", 2, "counted", 3)
+        region("HPEXPIREAT", "hash", deadline, "FIELDS", 2, "ends", "counted")
+        region("HINCRBY", "hash", "counted", 4)
+        wanted = contents(region)
+        self.shell("meridian backup saved")
+        for change, option in (
+            (("HEXPIRE", "hash", 500, "FIELDS", 3, "ends", "stays", "counted"), ""),
+            (("DEL", "hash"), " --undelete"),
+        ):
+            region(*change)
+            self.shell("meridian restore saved -n cache" + option)
+            self.assertEqual(contents(region), wanted)
+            fields = ("FIELDS", 3, "ends", "counted", "stays")
+            *ends, stays = region("HPEXPIRETIME", "hash", *fields).items
+            self.assertLess(max(abs(end - deadline) for end in ends), 600_000)
+            self.assertEqual(stays, -1)
 
     def test_large_counters_come_back_where_redis_would_refuse_them(self) -> None:
         self.sandbox()
