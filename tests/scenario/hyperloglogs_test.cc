@@ -24,6 +24,18 @@ TEST(HyperLogLogsTest, RegionsCountTheUnionAndKeepATtlThatWasSetMeanwhile) {
   EXPECT_EQ(regions.AwaitNoRows(), "");
 }
 
+TEST(HyperLogLogsTest, ARenamedOneKeepsAConcurrentChangeOfItsTtl) {
+  RedisRegions regions(RedisRegions::OptionsOf(2, 3));
+  regions.Say(1, "PFADD {k}old a b c, EXPIRE {k}old 30, RENAME {k}old k");
+  regions.Sync();
+  regions.Isolate();
+  EXPECT_EQ(regions.Say(1, "PFADD k d"), "1");
+  EXPECT_EQ(regions.Say(2, "PERSIST k"), "1");
+  regions.Sync();
+  regions.s.RunFor(std::chrono::seconds(31));
+  EXPECT_EQ(regions.Say(1, "PFCOUNT k"), "4");
+}
+
 TEST(HyperLogLogsTest, AConcurrentAddKeepsOnlyItsBlockFromADelete) {
   RedisRegions regions(RedisRegions::OptionsOf(2, 3));
   RedisWords add = {"PFADD", "k"};

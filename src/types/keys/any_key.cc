@@ -33,12 +33,13 @@ AnyKey::Copied AnyKey::CopyTo(AnyKey other) {
   const KeyState state = State();
   const auto is_other = [&](Kind kind) { return ShapeOf(kind) != state.shown; };
   if (std::ranges::any_of(state.kinds, is_other)) return Copied::kSeveralTypes;
-  if (state.shown == Shape::kString) {
+  // A string that consists of entries is copied as those, so the copy merges as its source does.
+  const Kind kind = state.kinds.size() == 1 ? state.kinds.front() : KindOf(state.shown);
+  if (!crdt::IsCollection(kind)) {
     const std::optional<Item> string = String::Read(*key_);
     if (string) other.key_->Replace(string->text(), state.expires_in_ms);
     return string ? Copied::kDone : Copied::kNoKey;
   }
-  const Kind kind = KindOf(state.shown);
   const std::vector<Item> entries = key_->ReadAll(kind);
   if (entries.empty()) return Copied::kNoKey;
   other.key_->Erase();

@@ -47,7 +47,7 @@ const std::vector<Bytes> kLinesInParts = {
     "BITFIELD_RO @ GET u8 %", "BITOP XOR @ @ @", "LCS @ @ IDX", "GEOADD @ % % #", "GEOPOS @ # #",
     "GEODIST @ # #", "GEOSEARCH @ FROMMEMBER # BYRADIUS 200 km WITHDIST",
     "GEORADIUS @ % % 200 km STORE @", "SORT_RO @ ALPHA DESC", "OBJECT ENCODING @",
-    "MEMORY USAGE @"};
+    "MEMORY USAGE @", "PFADD @ # %", "PFCOUNT @ @", "PFMERGE @ @ @"};
 // clang-format on
 
 Bytes DrawLineInParts(Random& random) {
