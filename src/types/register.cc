@@ -16,17 +16,19 @@ RegisterValue ValueIn(const crdt::Type& type, const crdt::Row& row, std::uint64_
 
 }  // namespace
 
+void MergeMaxima(Bytes& maxima, ByteView value) {
+  const std::size_t common = std::min(maxima.size(), value.size());
+  for (std::size_t i = 0; i < common; ++i) {
+    maxima[i] = std::ranges::max(maxima[i], value[i], {},
+                                 [](char c) { return static_cast<unsigned char>(c); });
+  }
+  maxima.append(value.substr(common));
+}
+
 Bytes MaximaOf(const crdt::Row& visible, std::uint64_t now_ms) {
   Bytes maxima;
   for (const crdt::Version& version : visible.versions) {
-    if (!crdt::Register::Shows(visible, version, now_ms)) continue;
-    const Bytes& value = *version.value;
-    const std::size_t common = std::min(maxima.size(), value.size());
-    for (std::size_t i = 0; i < common; ++i) {
-      maxima[i] = std::ranges::max(maxima[i], value[i], {},
-                                   [](char c) { return static_cast<unsigned char>(c); });
-    }
-    maxima.append(value, common);
+    if (crdt::Register::Shows(visible, version, now_ms)) MergeMaxima(maxima, *version.value);
   }
   return maxima;
 }

@@ -21,6 +21,8 @@ struct RegisterValue {
 
 RegisterValue ReadRegister(const KeyView& view, ByteView element, const crdt::Row& row);
 
+// Keeps the larger byte at each place.
+void MergeMaxima(Bytes& maxima, ByteView value);
 // Returns what the visible values of an entry with maxima merge into.
 Bytes MaximaOf(const crdt::Row& visible, std::uint64_t now_ms);
 

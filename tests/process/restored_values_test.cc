@@ -33,6 +33,9 @@ constexpr RestoredValue kRestoredValues[] = {
     {"hset page n 10\nhincrby page n 5", "hset page n many", "hget page n", "15"},
     {"incr window\nexpire window 9000", "set window 50\nincr window", "persist window", "1"},
     {"set pair 1 ex 9000\nincr pair", "persist pair\nincr pair", "persist pair", "1"},
+    {"pfadd seen a b c", "pfadd seen d e f g h i j k l m n o p", "pfcount seen", "16"},
+    {"pfadd covered a b c", "set covered oops", "pfcount covered", "3"},
+    {"pfadd daily a\nexpire daily 9000", "expire daily 500", "expire daily 8000 gt", "0"},
     {"incr gone", "del gone", "exists gone", "0"},
 };
 

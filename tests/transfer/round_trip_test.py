@@ -40,7 +40,7 @@ def writes(dice: random.Random) -> list[tuple]:
             (b"zset", ("ZADD", dice.choice(SCORES), name), ("ZINCRBY", dice.random(), "added")),
             (b"bits", ("SETBIT", dice.randrange(30_000), 1)),
             (b"geo", ("GEOADD", dice.uniform(-180, 180), dice.uniform(-85, 85), name)),
-            (b"sketch", ("PFADD", *(dice.random() for _ in range(place * place * 200)))),
+            (b"sketch", ("PFADD", *range(place * place * 200))),
         ):
             commands += [(command, prefix + key, *rest) for command, *rest in steps]
             if deadline := DEADLINES[place % len(DEADLINES)]:
@@ -114,6 +114,18 @@ class RoundTripTest(SandboxTest):
         self.assertIn("namespace cache, key large: the value has", told)
         self.assertIn("1 keys were not restored", told)
         self.assert_holds(region, wanted, (b"large",))
+
+    def test_a_deleted_hyperloglog_joins_what_was_added_since(self) -> None:
+        self.sandbox()
+        region = self.connect(7131)
+        region.many([("PFADD", "seen", *range(5000)), ("PFADD", "union", *range(6000))])
+        self.shell("meridian backup saved")
+        region.many([("DEL", "seen"), ("PFADD", "seen", *range(5000, 6000))])
+        since = region("GET", "seen")
+        self.shell("meridian restore saved -n cache")
+        self.assertEqual(region("GET", "seen"), since)
+        self.shell("meridian restore saved -n cache --undelete")
+        self.assertEqual(region("GET", "seen"), region("GET", "union"))
 
     def test_fields_come_back_with_their_own_deadlines(self) -> None:
         self.sandbox()

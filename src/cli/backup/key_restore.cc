@@ -13,6 +13,7 @@
 #include "crdt/kind_traits.h"
 #include "crdt/types/cell.h"
 #include "io/loop/clocks.h"
+#include "types/register.h"
 
 namespace meridian::cli {
 namespace {
@@ -57,6 +58,13 @@ void UnwrapScore(api::ClientAnswer& listed) {
   auto page = Decode<api::ElementPage>(listed.values.empty() ? Bytes() : listed.values[0]);
   listed = {};
   if (page && !page->elements.empty()) listed.values = std::move(page->elements[0].values);
+}
+
+// Maxima only rise, so what is present stays. What it lacks of the saved ones has been deleted.
+void MergePresentMaxima(SavedValue& saved, api::ClientAnswer& present) {
+  if (!crdt::HasMaxima(crdt::KindOf(saved.on.element)) || present.values.empty()) return;
+  types::MergeMaxima(saved.values[0], present.values[0]);
+  if (saved.values != present.values) present.values.clear();
 }
 
 // The result stays within 64 bits.
@@ -177,6 +185,7 @@ class PartitionRestore {
     present_ = Send(reads);
     for (std::size_t i = 0; i < saved_.size(); ++i) {
       if (IsScore(saved_[i])) UnwrapScore(present_[i]);
+      MergePresentMaxima(saved_[i], present_[i]);
     }
   }
 
@@ -330,7 +339,7 @@ class PartitionRestore {
   const KeyRules rules_;
   KeysRestored& figures_;
   const std::uint64_t began_ms_;
-  const std::vector<SavedValue> saved_;
+  std::vector<SavedValue> saved_;
   std::set<std::pair<Bytes, api::Kind>> given_ttls_;
   CallAnswers present_;  // It has the same indexes as `saved_`.
   std::set<Place> cleared_;

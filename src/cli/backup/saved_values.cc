@@ -1,6 +1,7 @@
 #include "cli/backup/saved_values.h"
 
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -43,6 +44,21 @@ void PairHalves(std::vector<SavedValue>& all) {
     if (all[i].other_half || !IsOneInteger(all[i].values)) continue;
     all[i].other_half = all.size();
     all.push_back({OtherHalfOf(all[i]), true});
+  }
+}
+
+// A value that has been set since would hide the entries of a string that has no saved value.
+void PairMaximaWithNoValue(std::vector<SavedValue>& all) {
+  std::set<Bytes> keys_with_value;
+  std::map<Bytes, std::size_t> absent_values;
+  for (std::size_t i = 0, saved = all.size(); i < saved; ++i) {
+    const api::OnKey whole{all[i].on.space, all[i].on.key};
+    if (all[i].on.element.empty()) keys_with_value.insert(whole.key);
+    if (!crdt::HasMaxima(crdt::KindOf(all[i].on.element)) || keys_with_value.contains(whole.key))
+      continue;
+    const auto [absent, is_new] = absent_values.try_emplace(whole.key, all.size());
+    all[i].other_half = absent->second;
+    if (is_new) all.push_back({whole, false});
   }
 }
 
@@ -104,7 +120,9 @@ std::vector<SavedValue> SavedValuesIn(const WholeKeys& rows, const topology::Nam
   for (SavedValue& saved : all) {
     saved.whole_ttl_ms = whole_ttls_ms[{saved.on.key, crdt::KindOf(saved.on.element)}];
   }
-  if (space.policy == crdt::Policy::kLww) PairHalves(all);  // Redis serves no other namespace.
+  if (space.policy != crdt::Policy::kLww) return all;  // Redis serves no other namespace.
+  PairHalves(all);
+  PairMaximaWithNoValue(all);
   return all;
 }
 
