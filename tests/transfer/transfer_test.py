@@ -206,6 +206,17 @@ class TransferTest(SandboxTest):
             [29999, 1],
         )
 
+    def test_verify_compares_hyperloglogs_by_their_registers(self):
+        self.sandbox()
+        source = self.redis(7390)
+        source.many([("PFADD", "few", 1, 2), ("PFADD", "many", *range(9000))])
+        self.shell(f"meridian import {SOURCE}")
+        source.many([("PFCOUNT", "few"), ("PFCOUNT", "many")])
+        self.shell(f"meridian import {SOURCE} --verify")
+        source("PFADD", "few", 3)
+        told = self.shell(f"meridian import {SOURCE} --verify", 1)
+        self.assertIn("key few: its value differs", told)
+
     def test_follow_scans_again_when_it_may_have_missed_a_change(self):
         self.sandbox(nodes=3)
         source, target = self.redis(7390), self.connect(7133)

@@ -7,6 +7,7 @@
 
 #include "base/double_text.h"
 #include "cli/transfer/sync_round.h"
+#include "types/keys/hyperloglog_key.h"
 
 namespace meridian::cli {
 namespace {
@@ -183,7 +184,9 @@ class KeySync {
       SyncJob& job = *strings[i];
       if (!std::exchange(job.is_open, false) || wanted[i].kind != ParsedReply::Kind::kText)
         continue;
-      const bool has_value = held[i].kind == wanted[i].kind && held[i].text == wanted[i].text;
+      const bool has_value = held[i].kind == wanted[i].kind &&
+                             (held[i].text == wanted[i].text ||
+                              types::HyperLogLog::AreEqual(held[i].text, wanted[i].text));
       if (has_value && HasSameDeadline(job)) continue;
       if (!Mends(job, has_value ? "its TTL differs" : "its value differs")) continue;
       CommandWords set = {"SET", job.key, std::move(wanted[i].text)};

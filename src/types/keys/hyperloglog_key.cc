@@ -291,4 +291,11 @@ std::optional<Item> HyperLogLog::AsString(OpenKey& key, std::optional<Item> plai
   return Item{.computed = SketchTextOf(sketch.registers)};
 }
 
+bool HyperLogLog::AreEqual(ByteView one, ByteView other) {
+  if (!IsSketchText(one) || !IsSketchText(other)) return false;
+  Registers first{};
+  Registers second{};
+  return RaiseByText(first, one) && RaiseByText(second, other) && first == second;
+}
+
 }  // namespace meridian::types
