@@ -63,7 +63,10 @@ class PartsJob : public std::enable_shared_from_this<PartsJob> {
     api::ElementPage page = ElementsIn(call.answers[0]);
     whole.count += page.elements.size();
     if (!whole.keeps_entries) page.elements.clear();
+    // Until the last page has come, the TTL of an entry counts from 1970.
+    const std::uint64_t now_ms = EpochMilliseconds(call.now.wall);
     for (api::ListedElement& entry : page.elements) {
+      if (entry.expires_in_ms != 0) entry.expires_in_ms += now_ms;
       whole.bytes += entry.name.size() + (entry.values.empty() ? 0 : entry.values[0].size());
       whole.entries.push_back(std::move(entry));
     }
@@ -73,6 +76,8 @@ class PartsJob : public std::enable_shared_from_this<PartsJob> {
     }
     whole.next.after = std::move(page.next);
     if (!whole.next.after.empty()) return AskPage(call, place);
+    for (api::ListedElement& entry : whole.entries)
+      entry.expires_in_ms = TtlMsLeft(entry.expires_in_ms, 0, now_ms);
     whole.is_complete = true;
     bytes_read_ += whole.bytes + kBytesOfAnEntry * whole.entries.size();
     const bool reads_on =
@@ -86,10 +91,11 @@ class PartsJob : public std::enable_shared_from_this<PartsJob> {
     if (rounds_.empty()) return;
     for (api::Command& request : rounds_.front().requests) {
       auto* const write = std::get_if<api::WriteCommand>(&std::get<api::KeyCommand>(request));
-      if (auto* const expire = std::get_if<api::Expire>(write)) {
-        expire->expires_in_ms =
-            TtlMsLeft(expire->expires_in_ms, run_->now_ms, EpochMilliseconds(call.now.wall));
-      }
+      const auto shorten = [&](std::uint64_t& ttl_ms) {
+        ttl_ms = TtlMsLeft(ttl_ms, run_->now_ms, EpochMilliseconds(call.now.wall));
+      };
+      if (auto* const expire = std::get_if<api::Expire>(write)) shorten(expire->expires_in_ms);
+      if (auto* const put = std::get_if<api::Put>(write)) shorten(put->expires_in_ms);
     }
     call.Ask(std::move(rounds_.front().requests), [self = shared_from_this()](Call& written) {
       self->rounds_.front() = self->rounds_.front().Rest(written.answers);

@@ -138,7 +138,7 @@ void QuorumKey::Put(Kind kind, ByteView name, ByteView value, std::uint64_t ttl_
   const Bytes element = types::ElementOf(kind, name);
   if (held != nullptr && held->count) run_.writes.Early(Sort::kPut).Add(ClearOf(kind, element));
   Bytes context = held != nullptr && crdt::HasMaxima(kind) ? held->context : Bytes();
-  run_.writes.Late(Sort::kPut).Add(api::Put{On(element), Bytes(value), std::move(context), ttl_ms});
+  run_.writes.AddPut({On(element), Bytes(value), std::move(context), ttl_ms});
 }
 
 // The reply has the sum that the node has read back, so the increment is awaited like a read.

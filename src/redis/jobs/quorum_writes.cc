@@ -8,6 +8,8 @@
 namespace meridian::redis {
 namespace {
 
+constexpr std::size_t kTimedPutsAtOnce = 256;
+
 // Much that was deleted may lie before the first entry, and then there is a next page.
 bool MayHaveFound(api::Kind kind, const api::ClientAnswer& look) {
   if (!crdt::IsCollection(kind)) return IsFound(look);
@@ -44,6 +46,12 @@ WriteRound WriteRound::Rest(const std::vector<api::ClientAnswer>& answers) const
     rest.Add(std::move(next));
   }
   return rest;
+}
+
+void QuorumWrites::AddPut(api::Put put) {
+  if (put.expires_in_ms != 0 && Late(Sort::kPut).requests.size() >= kTimedPutsAtOnce)
+    rounds_.resize(rounds_.size() + 2);
+  Late(Sort::kPut).Add(std::move(put));
 }
 
 std::size_t QuorumWrites::Open(Sort sort) {

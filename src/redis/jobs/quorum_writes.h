@@ -42,6 +42,9 @@ class QuorumWrites {
   WriteRound& Early(Sort sort) { return rounds_[Open(sort)]; }
   WriteRound& Late(Sort sort) { return rounds_[Open(sort) + 1]; }
 
+  // A TTL counts from when its request is served, so only a few puts with one go side by side.
+  void AddPut(api::Put put);
+
   std::deque<WriteRound> Take() { return std::move(rounds_); }
 
  private:

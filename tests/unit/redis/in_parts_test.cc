@@ -17,6 +17,7 @@ class InPartsTest : public RedisFixture {
       const auto first = std::get<api::KeyCommand>(requests[0].exchange->command);
       if (api::WriteIn<api::Transact>(first) == nullptr) {
         asked_.push_back(requests.size());
+        if (delay_ != Duration{}) node.Pass(delay_ * std::ssize(requests));
         Answer(requests);
         continue;
       }
@@ -28,6 +29,7 @@ class InPartsTest : public RedisFixture {
     return conversation->TakeReplies();
   }
 
+  Duration delay_{};                // Each request takes so long.
   std::vector<std::size_t> asked_;  // This has the number of requests of each round.
 };
 
@@ -85,6 +87,17 @@ TEST_F(InPartsTest, TheRoundsOfACommandDoNotGrowWithItsWords) {
   EXPECT_EQ(asked_.size(), 2U);
   EXPECT_THAT(SayInParts("MGET" + keys), testing::StartsWith("*200\r\n"));
   EXPECT_EQ(asked_.size(), 2U);
+}
+
+TEST_F(InPartsTest, ASlowCopyKeepsTheDeadlinesOfFields) {
+  for (int field = 1000; field < 4000; ++field)
+    Say("HSETEX from EX 9000 FIELDS 1 " + std::to_string(field) + " v");
+  delay_ = std::chrono::milliseconds(1);
+  EXPECT_EQ(SayInParts("COPY from to"), Number(1));
+  const auto deadline = [&](const Bytes& key) {
+    return std::stoll(Say("HPEXPIRETIME " + key + " FIELDS 1 3999").substr(5));
+  };
+  EXPECT_LT(std::abs(deadline("to") - deadline("from")), 300);
 }
 
 TEST_F(InPartsTest, SettingAFieldOrAScoreDeletesItsIncrements) {
