@@ -3,19 +3,28 @@
 #include "redis/command_table.h"
 
 namespace meridian::redis {
+namespace {
+
+// Returns the command that the error calls unknown or not offered, or else nothing.
+ByteView CommandRefusedIn(ByteView error) {
+  static constexpr ByteView kUnknown = "-ERR unknown command '";
+  const bool is_unknown = error.starts_with(kUnknown);
+  const std::size_t begin = is_unknown ? kUnknown.size() : ByteView("-ERR ").size();
+  const std::size_t end = error.find(is_unknown ? "'" : " is not offered: ", begin);
+  return end == Bytes::npos ? ByteView() : error.substr(begin, end - begin);
+}
+
+}  // namespace
 
 ProgramResult ExplainedResultIn(api::ClientAnswer answer) {
-  static constexpr ByteView kBegin = "-ERR ";
   static constexpr ByteView kEnd = "; nothing was written\r\n";
   ProgramResult result = ResultIn(std::move(answer));
   for (Bytes& reply : result.replies) {
-    if (!reply.starts_with(kBegin) || !reply.ends_with(kEnd)) continue;
-    const std::size_t end = reply.find(" is not offered: ", kBegin.size());
-    if (end == Bytes::npos) continue;
-    if (FindCommand(ByteView(reply).substr(kBegin.size(), end - kBegin.size())) == nullptr)
-      continue;
-    reply.resize(end);
-    reply += " needs release 0.4, and a node of this key is not upgraded yet";
+    if (!reply.starts_with("-ERR ") || !reply.ends_with(kEnd)) continue;
+    const ByteView name = CommandRefusedIn(reply);
+    if (FindCommand(name) == nullptr) continue;
+    reply =
+        "-ERR " + Bytes(name) + " needs release 0.4, and a node of this key is not upgraded yet";
     reply += kEnd;
   }
   return result;

@@ -28,6 +28,13 @@ TEST_F(EarlierReleaseTest, ItsRefusalOfANewCommandNamesTheUpgrade) {
               testing::EndsWith("*2\r\n" + explained + explained));
 }
 
+TEST_F(EarlierReleaseTest, SoDoesItsRefusalOfACommandThatItDoesNotKnow) {
+  const Bytes refusal =
+      "-ERR unknown command 'HTTL', with args beginning with: 'h' ; nothing was written\r\n";
+  EXPECT_THAT(SayAndGet("HTTL h FIELDS 1 f", refusal),
+              testing::StartsWith("-ERR HTTL needs release 0.4"));
+}
+
 TEST_F(EarlierReleaseTest, WhatNoReleaseOffersKeepsItsReason) {
   EXPECT_THAT(Say("EVAL \"redis.call('LPUSH', KEYS[1], 1)\" 1 a"),
               testing::HasSubstr("LPUSH is not offered"));
