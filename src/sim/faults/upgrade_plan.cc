@@ -28,6 +28,12 @@ std::vector<ProcessId> UpgradePlan::Processes() const {
 void UpgradePlan::Start() {
   if (origin_ == Origin::kFinalized || origin_ == Origin::kNew) return;
   if (origin_ == Origin::kFormat3) Finalize(kTriesToFinalize);
+  // The model of release 0.2 stays in its format only while it waits for another node. So the only
+  // node of a system is replaced before it has run.
+  if (origin_ == Origin::kFormat2 && cluster_.nodes().size() == 1) {
+    cluster_.Install(cluster_.nodes().front(), false);
+    Restart(cluster_.nodes().front());
+  }
   to_replace_ = Processes();
   at_once_ = random_.Between(1 + to_replace_.size() / 10, to_replace_.size() / 2 + 1);
   cluster_.queue().After(std::chrono::milliseconds(random_.Below(1000)), [this] { Step(); });
