@@ -77,6 +77,7 @@ const std::map<std::string, sim::Plant> kPlants{
     {"merge-half", sim::Plant::kMergeHalf},
     {"hide-members", sim::Plant::kHideMembers},
     {"count-arrivals", sim::Plant::kCountArrivals},
+    {"sum-arrivals", sim::Plant::kSumArrivals},
     {"hide-misses", sim::Plant::kHideMisses},
     {"clear-early", sim::Plant::kClearEarly},
     {"trust-empty-disks", sim::Plant::kTrustEmptyDisks},

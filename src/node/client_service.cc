@@ -43,7 +43,7 @@ ClientService::ClientService(const RingNodeOptions& options, const topology::Rin
       loading_(loading),
       signer_(signer),
       forwarder_(ring, turn, liveness),
-      paged_(ring, coordinator, signer, tickets_),
+      paged_(ring, coordinator, signer, tickets_, options.summaries),
       lister_(ring, coordinator, signer, tickets_),
       changes_(ring, turn, coordinator, liveness, journal, tickets_),
       batches_(options.batch_answers_bytes_max),

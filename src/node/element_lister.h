@@ -38,6 +38,10 @@ class ElementLister {
   // The next row, in the order of the page; `element` as in its key. False when the page is full:
   // then the row is not on it.
   bool Add(const types::KeyView& view, ByteView element, const crdt::Row& row);
+  // The element that is open shows nothing, whatever the rows say that were added of it.
+  void Discard() { entry_ = {}; }
+  // The element that is open has this count, whatever cells were added of it.
+  void SetCount(std::optional<std::int64_t> sum) { entry_.counter = types::CounterValue(sum); }
   // There are no more rows.
   void Close();
   // Ends the page before the element that is open; false if that is where the page began.

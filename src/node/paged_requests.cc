@@ -66,6 +66,10 @@ void PagedRequests::Prepare(Request& request, const api::List& list) {
   request.rows_max = std::min(kRowsAtOnce, list.limit + 1);
   // Who asks for one field wants to know what its next value is to follow.
   const bool is_one = crdt::HasValues(list.kind) && list.to == list.from + '\0';
+  request.is_one = is_one;
+  if (is_one && !list.reverse && types::CounterTally::Suits(list.kind)) {
+    request.counter = request.start + crdt::ElementOfName(list.kind, list.from);
+  }
   request.lister.emplace(ElementLister::Options{request.what.row, list.limit, list.reverse, is_one},
                          signer_);
 }
@@ -90,6 +94,9 @@ std::optional<api::ClientAnswer> PagedRequests::Prepare(Request& request, const 
 void PagedRequests::PrepareSum(Request& request) const {
   Limit(request, types::CellsOf(request.what.row.element));
   request.counts = true;
+  if (!types::CounterTally::Suits(request.kind)) return;
+  request.counter = request.start + request.what.row.element;
+  request.rows_max = first_cells_;
 }
 
 void PagedRequests::Start(Moment now, std::uint64_t id, KeyRequest request, Instant deadline) {
@@ -130,6 +137,8 @@ void PagedRequests::Start(Moment now, std::uint64_t id, KeyRequest request, Inst
               started.kind = expire.kind;
               started.rows_max = kFirstRowsOfAnExpiry;
               Limit(started, types::AllOf(expire.kind));
+              if (expire.kind == api::Kind::kCounter)
+                started.counter = started.start + crdt::CounterElement();
               ReadOn(now, id, started);
             },
         },
@@ -169,6 +178,9 @@ void PagedRequests::ReadOn(Moment now, std::uint64_t id, Request& request) {
   order.r = request.replicas;
   order.timeout = std::max(request.deadline - now.monotonic, Duration{1});
   order.with_seen = request.sees;
+  order.counter = request.counter;
+  order.skips_hidden = request.skips_hidden;
+  order.acknowledged = request.acknowledged;
   if (!request.life) order.life = request.start + crdt::LifeElement(request.kind);
   if (request.lister) order.wish = {local::SummaryWish::Kind::kIfDead};
   if (api::WriteIn<api::Expire>(request.what.command) != nullptr) {
@@ -196,6 +208,18 @@ void PagedRequests::OnRange(Moment now, local::RangeOutcome outcome) {
   }
   for (const local::StoredRow& row : outcome.rows)
     request.written = std::max(request.written, row.row.MaxStamp());
+  request.acknowledged = std::move(outcome.acknowledged);
+  // Only a sum can do without the header that came with the first page.
+  if (outcome.sum && outcome.sum->AdvanceTo(request.view.now_ms()) &&
+      (request.counts || outcome.sum->HasHeaderOf(request.view))) {
+    if (request.counts) request.view = outcome.sum->view();
+    const types::Extent extent = outcome.sum->ExtentOf();
+    request.view.AddDeadline(request.kind, extent.deadline_ms);
+    request.written = std::max(request.written, extent.latest);
+    outcome.next.clear();
+  } else {
+    outcome.sum.reset();
+  }
   if (request.lister) return AddToList(now, at, outcome);
   if (request.counts) return AddToSum(now, at, outcome);
   request.clears ? ClearPage(now, at, outcome) : ExpireIfThere(now, at, outcome);
@@ -209,7 +233,7 @@ void PagedRequests::ExpireIfThere(Moment now, RequestMap::iterator at,
     request.tally->Add(crdt::ElementOf(row.key), row.row);
   const types::WriteRules rules = RulesOf(request);
   const api::Expire& expire = *api::WriteIn<api::Expire>(request.what.command);
-  types::Extent extent = request.tally->summary().ExtentOf();
+  types::Extent extent = page.sum ? page.sum->ExtentOf() : request.tally->summary().ExtentOf();
   // A timer has to reach every visible era.
   const bool has_summary =
       !page.summary.collection.empty() && (extent.exists || page.summary.count);
@@ -246,12 +270,16 @@ void PagedRequests::AddToList(Moment now, RequestMap::iterator at,
   Request& request = at->second;
   ElementLister& lister = *request.lister;
   bool is_full = false;
+  std::size_t hidden = 0;
   for (const local::StoredRow& row : page.rows) {
     is_full = !lister.Add(request.view, ByteView(row.key).substr(request.start.size()), row.row);
     if (is_full) break;
-    request.view.Add(crdt::ElementOf(row.key), row.row);
+    if (!request.view.Add(crdt::ElementOf(row.key), row.row)) ++hidden;
   }
+  if (!is_full && page.sum) lister.SetCount(page.sum->Value());
+  if (!is_full && page.has_skipped) lister.Discard();
   if (!is_full && !page.next.empty()) {
+    request.skips_hidden = !request.is_one && 2 * hidden > page.rows.size();
     // Much that was deleted may lie ahead; the client goes on where this ends.
     request.rows_max = std::min(kRowsAtOnce, 2 * request.rows_max);
     if (now.monotonic < request.stops || !lister.StopEarly())
@@ -264,6 +292,11 @@ void PagedRequests::AddToList(Moment now, RequestMap::iterator at,
 
 void PagedRequests::AddToSum(Moment now, RequestMap::iterator at, const local::RangeOutcome& page) {
   Request& request = at->second;
+  if (page.sum) {
+    request.sum = types::CounterValue(page.sum->Value());
+    return EndSum(at);
+  }
+  request.rows_max = std::min(kRowsAtOnce, 2 * request.rows_max);
   for (const local::StoredRow& row : page.rows) {
     request.sum.Add(request.view, crdt::ElementOf(row.key), row.row);
     request.view.Add(crdt::ElementOf(row.key), row.row);

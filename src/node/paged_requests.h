@@ -9,7 +9,9 @@
 //     header
 //
 // Requests that need the sum of one counter at the same time share one read, which begins after all
-// of their writes. So a batch of increments with ids reads its cells once, and not once for each.
+// of their writes. Where a counter has many cells, or a listing meets many deleted rows, the pages
+// end as soon as this node's copy can stand in for the rest
+// (local/coordinator/range_coordinator.h).
 //
 // Deleting names dots. `next` of the first page carries what a quorum had seen when it began, so
 // later pages, and a page that is tried again, remove nothing that was added since. A cell has no
@@ -40,8 +42,12 @@ class PagedRequests {
  public:
   // All outlive this.
   PagedRequests(const topology::Ring& ring, local::Coordinator& coordinator, const Signer& signer,
-                Tickets& tickets)
-      : ring_(ring), coordinator_(coordinator), signer_(signer), tickets_(tickets) {}
+                Tickets& tickets, const local::SummaryOptions& summaries = {})
+      : ring_(ring),
+        coordinator_(coordinator),
+        signer_(signer),
+        tickets_(tickets),
+        first_cells_(static_cast<std::uint32_t>(summaries.small_rows + 1)) {}
 
   // Of a List, GetCounter, Clear, Increment, or the Expire of a set, map or counter.
   void Start(Moment now, std::uint64_t id, KeyRequest request, Instant deadline);
@@ -66,6 +72,9 @@ class PagedRequests {
     Bytes to;
     bool backward = false;
     std::uint32_t rows_max = kRowsAtOnce;
+    Bytes counter;  // These three are as in local::RangeOrder.
+    bool skips_hidden = false;
+    std::optional<crdt::SeenVector> acknowledged;
     BatchId after;
     crdt::Dot dot;  // of its last write
 
@@ -76,6 +85,7 @@ class PagedRequests {
     std::optional<api::ClientAnswer> answer;  // to be given once the life is written
 
     std::optional<ElementLister> lister;
+    bool is_one = false;         // It lists one field, whose context is wanted even if deleted.
     bool counts = false;         // sums cells up
     bool has_increased = false;  // and that is done, whatever becomes of the sum
     types::CounterValue sum;
@@ -128,6 +138,7 @@ class PagedRequests {
   local::Coordinator& coordinator_;
   const Signer& signer_;
   Tickets& tickets_;
+  std::uint32_t first_cells_;  // The first page of a counter has so many rows.
   RequestMap requests_;
   std::map<std::uint64_t, std::uint64_t> steps_;  // ticket of the coordinator -> request
   // Requests that wait for ReadSums, by their counter's first storage key and their read quorum.

@@ -27,12 +27,12 @@ void TransactionKey::Reopen() {
 
 std::optional<std::int64_t> TransactionKey::Count() {
   types::CounterValue sum;
-  const types::ElementRange cells = types::CellsOf(crdt::CounterElement());
-  rows_.Scan(cells.from, cells.to, [&](ByteView element, const crdt::Row& row) {
+  const auto add = [&](ByteView element, const crdt::Row& row) {
     sum.Add(rows_.ViewOf(Kind::kCounter), element, row);
     return true;
-  });
-  return sum.Value();
+  };
+  const auto known = tallies_.ScanOrSum(crdt::CounterElement(), add);
+  return known ? known->Value() : sum.Value();
 }
 
 bool TransactionKey::Shows(Kind kind) {
@@ -83,10 +83,11 @@ std::optional<types::Item> TransactionKey::Find(Kind kind, ByteView name) {
       !crdt::HasFields(kind) && name.size() > run_.ring.topology().limits.key_bytes;
   if (may_be_too_long && !run_.Allows(api::Get{OnElement(element)})) return std::nullopt;
   types::EntryReader entry;
-  rows_.Scan(element, crdt::EndOfElement(element), [&](ByteView own, const crdt::Row& row) {
+  const auto sum = tallies_.ScanOrSum(element, [&](ByteView own, const crdt::Row& row) {
     entry.Add(rows_.ViewOf(kind), own, row);
     return true;
   });
+  if (sum) entry.SetCount(sum->Value());
   return entry.Take();
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "types/counter.h"
 #include "types/writes.h"
 
 namespace meridian::node {
@@ -47,11 +48,11 @@ TransactionTallies::Known& TransactionTallies::Open(Kind kind) {
 
 TransactionTallies::Glanced TransactionTallies::Glance(Kind kind) {
   if (kind == Kind::kRegister) return {types::ExtentOfValue(rows_.Find({}), run_.now_ms()), true};
-  const Known* const known = crdt::IsCollection(kind) ? &Open(kind) : nullptr;
-  if (known != nullptr && IsCurrent(*known)) return {known->tally->summary().ExtentOf(), true};
+  if (kind == Kind::kCounter) return {ExtentOfCounter(), true};
+  const Known* const known = &Open(kind);
+  if (IsCurrent(*known)) return {known->tally->summary().ExtentOf(), true};
   types::Tally first(rows_.ViewOf(kind), kind);
-  const bool is_complete =
-      ReadInto(first, kind, known == nullptr ? SIZE_MAX : SmallRows(), known != nullptr);
+  const bool is_complete = ReadInto(first, kind, SmallRows(), true);
   types::Extent extent = first.summary().ExtentOf();
   if (is_complete) return {extent, true};
   if (!extent.exists) {
@@ -61,6 +62,50 @@ TransactionTallies::Glanced TransactionTallies::Glance(Kind kind) {
   if (!known->tally || !known->tally->KeepsExtentAt(run_.now_ms())) return {extent, false};
   extent.Merge(known->tally->summary().ExtentOf());
   return {extent, true};
+}
+
+types::Extent TransactionTallies::ExtentOfCounter() {
+  types::Tally read(rows_.ViewOf(Kind::kCounter), Kind::kCounter);
+  const auto sum = ScanOrSum(crdt::CounterElement(), [&](ByteView element, const crdt::Row& row) {
+    read.Add(element, row);
+    return true;
+  });
+  return sum ? sum->ExtentOf() : read.summary().ExtentOf();
+}
+
+// The stored sum is brought up to date with what has been written since.
+std::optional<types::CounterTally> TransactionTallies::SumOf(const Bytes& counter) {
+  const Kind kind = crdt::KindOf(counter);
+  if (!types::CounterTally::Suits(kind)) return std::nullopt;
+  local::CounterSums& sums = run_.copy.stored_sums();
+  const Bytes name = StorageKey(rows_.key().With(counter));
+  for (std::size_t rows = 1; rows != 0 && !run_.usage.IsOverworked();) {
+    rows = sums.Count(name);
+    run_.usage.work += rows;
+    run_.copy.CountRows(rows);
+  }
+  const types::CounterTally* const stored = sums.Find(name);
+  if (stored == nullptr) return std::nullopt;
+  types::CounterTally sum = *stored;
+  if (!sum.AdvanceTo(run_.now_ms()) || !sum.SetHeader(rows_.Find(crdt::LifeElement(kind))))
+    return std::nullopt;
+  for (const Bytes& element : WrittenElements(kind, types::CellsOf(counter))) {
+    const crdt::Row before = run_.copy.FindStored(rows_.key().With(element));
+    if (!sum.Replace(element, before, rows_.Find(element))) return std::nullopt;
+  }
+  return sum.HasValue() ? std::optional(std::move(sum)) : std::nullopt;
+}
+
+std::optional<types::CounterTally> TransactionTallies::ScanOrSum(ByteView entry, RowVisit visit) {
+  const Kind kind = crdt::KindOf(entry);
+  const Bytes end = types::IsWhole(kind, entry) ? crdt::EndOf(kind) : crdt::EndOfElement(entry);
+  std::optional<types::CounterTally> sum;
+  std::size_t cells = 0;
+  rows_.Scan(entry, end, [&](ByteView element, const crdt::Row& row) {
+    if (element != entry && cells++ == SmallRows()) sum = SumOf(Bytes(entry));
+    return !sum && visit(element, row);
+  });
+  return sum;
 }
 
 const types::Tally* TransactionTallies::Exact(Kind kind) {
@@ -126,15 +171,27 @@ Ranking TransactionTallies::RankingOf() {
   return run_.waits ? Ranking() : Ranking(*index, tally->scores());
 }
 
+std::set<Bytes> TransactionTallies::WrittenElements(Kind kind,
+                                                    const types::ElementRange& range) const {
+  std::set<Bytes> elements;
+  const std::vector<Bytes> own = rows_.WrittenOf(kind);
+  for (const Bytes& element : own) {
+    if (range.from <= element && element < range.to) elements.insert(element);
+  }
+  const crdt::RowKey& key = rows_.key();
+  for (const Bytes& storage_key :
+       run_.copy.WrittenIn(StorageKey(key.With(range.from)), StorageKey(key.With(range.to)))) {
+    elements.emplace(crdt::ElementOf(storage_key));
+  }
+  run_.usage.work += std::max(own.size(), elements.size()) / 16;
+  return elements;
+}
+
 std::set<Bytes> TransactionTallies::WrittenEntries(Kind kind) const {
   std::set<Bytes> entries;
-  for (const Bytes& element : rows_.WrittenOf(kind)) entries.emplace(types::EntryOf(element));
-  const crdt::RowKey& key = rows_.key();
-  for (const Bytes& storage_key : run_.copy.WrittenIn(StorageKey(key.With(crdt::FirstOf(kind))),
-                                                      StorageKey(key.With(crdt::EndOf(kind))))) {
-    entries.emplace(types::EntryOf(crdt::ElementOf(storage_key)));
+  for (const Bytes& element : WrittenElements(kind, types::AllOf(kind))) {
+    entries.emplace(types::EntryOf(element));
   }
-  run_.usage.work += entries.size() / 16;
   return entries;
 }
 

@@ -15,7 +15,7 @@
 
 #include "base/random.h"
 #include "node/transaction_rows.h"
-#include "types/tally.h"
+#include "types/counter_tally.h"
 
 namespace meridian::node {
 
@@ -39,6 +39,9 @@ class TransactionTallies {
   Ranking RankingOf();
   // Visits the rows of a collection in order, but may step over entries that show nothing.
   void ScanVisible(Kind kind, RowVisit visit);
+  // Visits the rows of a counter, member or field in order. If it has many cells whose sum is
+  // known, this stops early and returns that.
+  std::optional<types::CounterTally> ScanOrSum(ByteView entry, RowVisit visit);
 
   void Write(ByteView element, crdt::Version version);
   // Returns the dots for a mark if a set or map is too large to be deleted row by row.
@@ -66,10 +69,13 @@ class TransactionTallies {
   // Returns whether it has read all rows. It may stop at the first visible one.
   bool ReadInto(types::Tally& tally, Kind kind, std::size_t rows_max, bool until_visible);
   Glanced Glance(Kind kind);
+  types::Extent ExtentOfCounter();
+  std::optional<types::CounterTally> SumOf(const Bytes& counter);
   // These two return null if the run has to wait.
   const types::Tally* Exact(Kind kind);
   const local::MemberIndex* IndexOf(Kind kind);
-  // Returns the entries that this run, or an earlier one of its batch, has written.
+  // These return what this run, or an earlier one of its batch, has written.
+  std::set<Bytes> WrittenElements(Kind kind, const types::ElementRange& range) const;
   std::set<Bytes> WrittenEntries(Kind kind) const;
   // Reads the key up to the visible entry of this rank.
   std::optional<Bytes> EntryAt(Kind kind, std::uint64_t rank);

@@ -30,6 +30,12 @@ std::optional<crdt::Fold> DeleteInFold(const crdt::Fold& fold, ByteView owner);
 
 class CounterValue {
  public:
+  CounterValue() = default;
+  // Stands for cells that were added up elsewhere.
+  explicit CounterValue(std::optional<std::int64_t> sum) {
+    if (sum) lowest_.emplace(0, *sum);
+  }
+
   // The rows of one counter may come in any order.
   void Add(const KeyView& view, ByteView element, const crdt::Row& row);
   void Add(const KeyView& view, const crdt::Element& name, const crdt::Row& row) {

@@ -22,6 +22,8 @@ class EntryReader {
  public:
   // The rows of one member or field may come in any order.
   void Add(const KeyView& view, ByteView element, const crdt::Row& row);
+  // Replaces whatever cells were added by their known sum.
+  void SetCount(std::optional<std::int64_t> sum) { counter_ = CounterValue(sum); }
   // Returns nothing if the rows show nothing. The reader is then ready for another entry.
   std::optional<Item> Take();
 

@@ -75,6 +75,10 @@ class KeyView {
   bool Read(ByteView element, const crdt::Row& row, LastFold& last,
             std::vector<Content>& contents) const;
 
+  // Stands for visible rows that were not added, of which this is the longest deadline.
+  void AddDeadline(Kind kind, std::uint64_t deadline_ms) {
+    longest_ms_[IndexOf(kind)] = std::max(longest_ms_[IndexOf(kind)], deadline_ms);
+  }
   // Returns the longest TTL among the rows that were added. If none of them is visible, it returns
   // TtlMsOfEmpty.
   std::uint64_t TtlMsOf(Kind kind) const;

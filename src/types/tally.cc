@@ -183,10 +183,23 @@ std::optional<int> Tally::Replace(ByteView element, const crdt::Row& before, con
   }
   if (is_broken_ || (was_visible && summary_.count == 0)) return std::nullopt;
   summary_.count = summary_.count + (is_visible ? 1 : 0) - (was_visible ? 1 : 0);
+  if (!Settle()) return std::nullopt;
+  return (is_visible ? 1 : 0) - (was_visible ? 1 : 0);
+}
+
+bool Tally::ReplaceCell(ByteView element, const crdt::Row& before, const crdt::Row& after) {
+  if (CountIn(element, after, last_fold_)) {
+    summary_.count = 1;
+    last_counted_ = EntryOf(element);
+  }
+  CountOut(element, before, last_fold_);
+  return !is_broken_ && Settle();
+}
+
+bool Tally::Settle() {
   if (summary_.expired.versions == 0) summary_.expired = {};
   if (summary_.visible.versions == 0) ForgetVisible();
-  if (summary_.visible.versions != 0 && summary_.with_longest == 0) return std::nullopt;
-  return (is_visible ? 1 : 0) - (was_visible ? 1 : 0);
+  return summary_.visible.versions == 0 || summary_.with_longest != 0;
 }
 
 void Tally::ForgetVisible() {

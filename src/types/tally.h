@@ -40,11 +40,13 @@ class Tally {
   // Whether only members' own TTLs may have changed anything by then.
   bool KeepsExtentAt(std::uint64_t now_ms) const;
 
-  // If either of the next two fails, the tally is worthless.
+  // If any of the next three fails, the tally is worthless.
 
   // Returns the change of the count. `scan` shows the key's rows as they are before this change.
   std::optional<int> Replace(ByteView element, const crdt::Row& before, const crdt::Row& after,
                              const RowScanner& scan);
+  // Does the same for a tally of one counter's cells alone, and reads no other row.
+  bool ReplaceCell(ByteView element, const crdt::Row& before, const crdt::Row& after);
   // `seen` has the dots of all rows that were counted.
   bool SetHeader(const crdt::Row& life, const crdt::SeenVector& seen);
 
@@ -73,6 +75,8 @@ class Tally {
   // `rows` are all rows of one member, as they are before the change.
   void ReplaceScore(ByteView element, const crdt::Row& after,
                     const std::map<Bytes, crdt::Row>& rows);
+  // Tidies up after a replacement. Returns false if the longest deadline is no longer known.
+  bool Settle();
   void ExpireAll(std::uint64_t last_ms);
   void ForgetVisible();
 

@@ -18,8 +18,7 @@ namespace meridian::cost {
 
 enum class Growth : std::uint8_t {
   kConstant,
-  kLinear,              // It sends, returns or removes n things.
-  kLinearInTombstones,  // It is constant, but reads past deleted rows until they are collected.
+  kLinear,  // It sends, returns or removes n things.
 };
 
 struct CostCase {

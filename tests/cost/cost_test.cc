@@ -55,9 +55,11 @@ class Experiment {
   }
 
   Work Run(Protocol protocol, const CostCase& one) {
+    ++cases_;
     const std::string request = Expand(WithKeys(one.request));
+    const std::string before = WithKeys(one.before);
     node_.Reconnect();
-    Prepare(one.before);
+    Prepare(before);
     node_.Pass(std::chrono::milliseconds(20));
     WorkDone() = {};
     if (protocol == Protocol::kRedis) {
@@ -94,7 +96,6 @@ class Experiment {
 
   // All keys are in one slot, so that commands on several of them are atomic.
   std::string WithKeys(std::string text) {
-    ++cases_;
     node_.Reconnect();
     for (const std::string name : {"str", "counter", "hash", "set2", "set", "zset2", "zset"}) {
       for (const char sign : {'$', '@'}) {
@@ -164,10 +165,8 @@ constexpr std::array<Measure, 5> kMeasures = {{
 
 // The factors leave room for the depth of search trees. One class worse would be 10 and 100. Linear
 // work is taken to be at least one unit for each thing, since the row cache may hide all reads.
-std::uint64_t AllowedAfter(std::uint64_t less, Growth growth, Keys keys) {
-  const bool is_linear = growth == Growth::kLinear ||
-                         (growth == Growth::kLinearInTombstones && keys == Keys::kChurned);
-  return is_linear ? 20 * std::max<std::uint64_t>(less, kSmallSize) : 2 * less;
+std::uint64_t AllowedAfter(std::uint64_t less, Growth growth) {
+  return growth == Growth::kLinear ? 20 * std::max<std::uint64_t>(less, kSmallSize) : 2 * less;
 }
 
 class CostTest : public testing::TestWithParam<Keys> {
@@ -179,7 +178,7 @@ class CostTest : public testing::TestWithParam<Keys> {
       const Work less = small.Run(protocol, one);
       const Work more = large.Run(protocol, one);
       for (const auto& [name, count, noise] : kMeasures) {
-        if (more.*count <= AllowedAfter(less.*count, one.growth, GetParam()) + noise) continue;
+        if (more.*count <= AllowedAfter(less.*count, one.growth) + noise) continue;
         ADD_FAILURE() << one.before << (one.before.empty() ? "" : ", then ") << one.request << ": "
                       << less.*count << ' ' << name << ", and " << more.*count
                       << " at ten times the size";
@@ -210,9 +209,22 @@ TEST(CostTableTest, EveryMeasureGrowsWithTheWork) {
   const Work less = Experiment(Keys::kPlain, kSmallSize).Run(Protocol::kRedis, copy);
   const Work more = Experiment(Keys::kPlain, kLargeSize).Run(Protocol::kRedis, copy);
   for (const auto& [name, count, noise] : kMeasures) {
-    EXPECT_GT(more.*count, AllowedAfter(less.*count, Growth::kConstant, Keys::kPlain) + noise)
-        << name;
+    EXPECT_GT(more.*count, AllowedAfter(less.*count, Growth::kConstant) + noise) << name;
   }
+}
+
+// A page of a scan has at least 512 rows, which the sizes of the table are too small to show.
+TEST(CostTableTest, AScanStepsOverDeletedMembers) {
+  constexpr std::size_t kDeleted = 6000;
+  std::string members;
+  for (std::size_t i = 0; i < kDeleted; ++i) members += " a" + std::to_string(i);
+  MeteredNode node;
+  node.Redis("SADD k z" + members + ";SREM k" + members);
+  node.Redis("SSCAN k 0");  // The first one has the key indexed.
+  node.Pass(std::chrono::milliseconds(200));
+  WorkDone() = {};
+  EXPECT_EQ(node.Redis("SSCAN k 0"), "*2\r\n$1\r\n0\r\n*1\r\n$1\r\nz\r\n");
+  EXPECT_LT(WorkDone().rows_read, kDeleted / 3);
 }
 
 TEST(CostTableTest, HasEveryRedisCommand) {

@@ -8,6 +8,7 @@
 
 #include "base/random.h"
 #include "types/counter.h"
+#include "types/counter_tally.h"
 
 namespace meridian::types {
 namespace {
@@ -186,6 +187,101 @@ TEST(TallyTest, AFieldWithManyCellsIsFollowedExactlyToo) {
       ASSERT_NO_FATAL_FAILURE(map.ExpectExact()) << "seed " << seed << ", step " << step;
     }
   }
+}
+
+// One counter, whose cells may have concurrent versions.
+class TalliedCounter {
+ public:
+  explicit TalliedCounter(std::uint64_t seed) : random_(seed), tally_(Count(1)) {}
+
+  // Returns whether the tally could follow.
+  bool Change() {
+    bool follows = true;
+    if (random_.OneIn(6)) {
+      header_ = DrawHeader(random_);
+      follows = tally_.SetHeader({{}, {{{}, {}, Encode(header_), 0, {}, true}}});
+    } else if (random_.OneIn(5)) {
+      tally_.AdvanceTo(random_.Between(1, 22));
+    } else {
+      const Bytes owner = random_.OneIn(12) ? "F" : random_.OneIn(2) ? "i5." : "i50.";
+      const Bytes element =
+          crdt::CounterElement() + owner + (owner == "F" ? "" : std::to_string(random_.Below(3)));
+      const crdt::Row after = DrawRow(owner == "F");
+      follows = tally_.Replace(element, rows_[element], after);
+      rows_[element] = after;
+    }
+    if (!follows) tally_ = Count(tally_.view().now_ms());
+    return follows;
+  }
+
+  void ExpectExact() const {
+    const KeyView view = ViewAt(tally_.view().now_ms());
+    CounterValue value;
+    for (const auto& [element, row] : rows_) value.Add(view, element, row);
+    ASSERT_TRUE(tally_.HasValue());
+    ASSERT_EQ(tally_.Value(), value.Value());
+    ASSERT_EQ(tally_.ExtentOf().deadline_ms, Count(view.now_ms()).ExtentOf().deadline_ms);
+  }
+
+ private:
+  KeyView ViewAt(std::uint64_t now_ms) const {
+    KeyView view(crdt::Policy::kLww, now_ms);
+    view.SetHeader(Kind::kCounter, header_);
+    return view;
+  }
+
+  CounterTally Count(std::uint64_t now_ms) const {
+    CounterTally tally(ViewAt(now_ms), Kind::kCounter);
+    for (const auto& [element, row] : rows_) tally.Add(element, row);
+    return tally;
+  }
+
+  crdt::Row DrawRow(bool is_fold) {
+    crdt::Row row;
+    for (std::uint64_t versions = random_.OneIn(8) ? 2 : 1; versions > 0; --versions) {
+      const std::int64_t amount = static_cast<std::int64_t>(random_.Below(200)) - 100;
+      crdt::Cell cell{random_.Between(1, 3), amount, random_.Below(2), 1};
+      if (random_.OneIn(8)) cell.ended = {1, 2, random_.Between(1, 20)};
+      const crdt::Fold fold{9, 9, 9, amount, random_.Between(1, 12), 0, DrawLineage(random_)};
+      row.versions.push_back({{kTallyActor, ++minted_},
+                              DrawStamp(random_),
+                              is_fold ? Encode(fold) : crdt::EncodeCell(cell),
+                              0,
+                              DrawLineage(random_)});
+    }
+    return row;
+  }
+
+  Random random_;
+  crdt::Header header_;
+  std::map<Bytes, crdt::Row> rows_;
+  std::uint64_t minted_ = 0;
+  CounterTally tally_;
+};
+
+TEST(TallyTest, ACounterThatFollowsChangesHasTheSumOfItsCells) {
+  int followed = 0;
+  for (std::uint64_t seed = 1; seed <= 4000; ++seed) {
+    TalliedCounter counter(seed);
+    for (int step = 0; step < 30; ++step) {
+      followed += counter.Change() ? 1 : 0;
+      ASSERT_NO_FATAL_FAILURE(counter.ExpectExact()) << "seed " << seed << ", step " << step;
+    }
+  }
+  EXPECT_GT(followed, 80'000) << "most changes need no count";
+}
+
+TEST(TallyTest, ACounterNearTheEndOfItsRangeHasNoKnownSum) {
+  CounterTally tally({crdt::Policy::kLww, 1}, Kind::kCounter);
+  const auto add = [&](const Bytes& owner, std::int64_t amount) {
+    tally.Add(crdt::CounterElement() + owner,
+              {{}, {{{kTallyActor, 1}, {}, crdt::EncodeCell({1, amount, 0, 0})}}});
+  };
+  add("i0.a", INT64_MAX);
+  EXPECT_EQ(tally.Value(), INT64_MAX);
+  EXPECT_TRUE(tally.HasValue());
+  add("i0.b", 1);
+  EXPECT_FALSE(tally.HasValue());
 }
 
 }  // namespace

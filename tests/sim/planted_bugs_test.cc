@@ -99,6 +99,10 @@ TEST(PlantedBugsTest, AnIndexThatCountsEachArrivalAsAKeyIsFound) {
   ExpectFound(Plant::kCountArrivals, "miscounted: ");
 }
 
+TEST(PlantedBugsTest, ASumThatAddsEachArrivalIsFound) {
+  ExpectFound(Plant::kSumArrivals, "missummed: ", 7);
+}
+
 TEST(PlantedBugsTest, AFeedThatLeavesMembersOutIsFound) {
   ExpectFound(Plant::kHideMembers, "unmirrored: ", 11);
 }

@@ -24,6 +24,9 @@ std::optional<Bytes> LastToldByAll(const std::vector<const RangeRead*>& pages, b
 void RangeCoordinator::Read(Moment now, RangeOrder order, std::optional<RangePage> own) {
   const std::uint64_t id = last_id_ += 2;
   const Instant deadline = now.monotonic + order.timeout;
+  if (own && !own->read.is_last && !order.acknowledged) {
+    order.with_seen |= order.skips_hidden || replica_.sums().Find(order.counter) != nullptr;
+  }
   const auto at = reads_.emplace(id, Pending{std::move(order), deadline, {}, {}, {}}).first;
   if (own && !replica_.WaitsForRoom(own->after)) {
     at->second.after = own->after;
@@ -41,7 +44,16 @@ std::optional<RangePage> RangeCoordinator::ReadOwn(const RangeOrder& order) cons
   range.with_seen = order.with_seen;
   range.life = order.life;
   range.wish = order.wish;
-  return ReadPage(ring_, turn_, replica_, range);
+  std::optional<RangePage> page = ReadPage(ring_, turn_, replica_, range);
+  if (!page || page->read.is_last) return page;
+  KeySummaries& summaries = replica_.summaries();
+  if (!order.counter.empty() && page->read.rows.size() >= summaries.options().small_rows) {
+    replica_.sums().Count(order.counter);
+  }
+  if (order.skips_hidden && !replica_.IsReadOnly()) {
+    summaries.TallyOf(CollectionOf(order.from), SummaryNeed::kIndexed);
+  }
+  return page;
 }
 
 void RangeCoordinator::Ask(Moment now, std::uint64_t id, Pending& read, std::size_t count) {
@@ -120,9 +132,42 @@ void RangeCoordinator::End(ReadMap::iterator at, OutcomeStatus status) {
   if (const auto* const list = ring_.ListOf(read.order.partition)) {
     outcome.end.asked = list->primaries;
   }
-  if (status == OutcomeStatus::kDone) Merge(read, outcome);
+  if (status == OutcomeStatus::kDone) {
+    Merge(read, outcome);
+    UseOwnCopy(read.order, outcome);
+  }
   outcomes_.push_back(std::move(outcome));
   reads_.erase(at);
+}
+
+// A copy that is behind has usually caught up when the next page has been read.
+void RangeCoordinator::UseOwnCopy(const RangeOrder& order, RangeOutcome& outcome) {
+  outcome.acknowledged = order.acknowledged;
+  if (outcome.next.empty() || (order.counter.empty() && !order.skips_hidden)) return;
+  if (order.with_seen) outcome.acknowledged = outcome.seen;
+  const PartitionLog& log = replica_.log();
+  if (!outcome.acknowledged || !log.Holds(order.partition) || replica_.Lacks(order.partition) ||
+      !log.Seen(order.partition).Covers(*outcome.acknowledged) || replica_.IsReadOnly()) {
+    return;
+  }
+  if (order.skips_hidden) {
+    SkipHidden(order.backward, outcome);
+  } else if (const types::CounterTally* const sum = replica_.sums().Find(order.counter)) {
+    outcome.sum = *sum;
+  }
+  if (outcome.sum || outcome.has_skipped) outcome.end.after = turn_.Barrier();
+}
+
+void RangeCoordinator::SkipHidden(bool backward, RangeOutcome& outcome) {
+  if (outcome.rows.empty()) return;
+  const Bytes& last = outcome.rows.back().key;
+  const ByteView element = crdt::ElementOf(last);
+  const MemberIndex* const index = replica_.summaries().CurrentIndexOf(CollectionOf(last));
+  const auto end = index == nullptr ? std::nullopt : index->EndOfHidden(element, backward);
+  if (!end) return;
+  const Bytes next = last.substr(0, last.size() - element.size()) + *end;
+  outcome.next = backward ? std::min(outcome.next, next) : std::max(outcome.next, next);
+  outcome.has_skipped = true;
 }
 
 void RangeCoordinator::Merge(Pending& read, RangeOutcome& outcome) {

@@ -7,6 +7,9 @@
 // Rows are joined as those of a get. Those that were deleted are among them; what they are worth is
 // for the caller to say. Hints count for nothing, so R primaries are needed. This node need not be
 // one of them.
+//
+// Once this node has seen all that R primaries had, its copy is as good as their join. A reader
+// then takes the sum of a counter from it, or steps over the members that it does not show.
 
 #pragma once
 
@@ -38,6 +41,10 @@ struct RangeOrder {
   Bytes life{};  // the storage key of the row that says when these end; empty: it is not wanted
   // With any wish, the next page begins behind a set or map that all replicas know to be empty.
   SummaryWish wish{};
+
+  Bytes counter{};  // The range is this counter's cells, and their sum will do (counter_sums.h).
+  bool skips_hidden = false;  // The range is within a set or map, of which only entries are wanted.
+  std::optional<crdt::SeenVector> acknowledged{};  // This is from the outcome of the last page.
 };
 
 struct RangeOutcome {
@@ -51,6 +58,11 @@ struct RangeOutcome {
   // If the page ends within a set or map that all replicas have told of, under one header, this
   // spans their extents. It has a count if they agree on that.
   RangeSummary summary{};
+
+  // This has every write that was acknowledged before the first page was read.
+  std::optional<crdt::SeenVector> acknowledged{};
+  std::optional<types::CounterTally> sum{};  // It is of the whole counter, and includes `rows`.
+  bool has_skipped = false;  // Nothing is visible from the entry of the last row up to `next`.
 };
 
 class RangeCoordinator {
@@ -62,7 +74,7 @@ class RangeCoordinator {
 
   // Both kinds of reads are refused by the same message, so gets have the even ids.
   void Start() { last_id_ = FirstIdOf(replica_.actor()) + 1; }
-  // Returns this node's page, if it has a copy. This changes nothing, so it can be rehearsed.
+  // Returns this node's page, if it has a copy. This stores nothing, so it can be rehearsed.
   std::optional<RangePage> ReadOwn(const RangeOrder& order) const;
   void Read(Moment now, RangeOrder order, std::optional<RangePage> own);
   void Read(Moment now, const RangeOrder& order) { Read(now, order, ReadOwn(order)); }
@@ -96,6 +108,8 @@ class RangeCoordinator {
   void Settle(ReadMap::iterator at);
   void End(ReadMap::iterator at, OutcomeStatus status);
   static void MergeSummaries(const Pending& read, RangeOutcome& outcome);
+  void UseOwnCopy(const RangeOrder& order, RangeOutcome& outcome);
+  void SkipHidden(bool backward, RangeOutcome& outcome);
   static void Merge(Pending& read, RangeOutcome& outcome);
   NodeId self() const { return {ring_.self().number}; }
 

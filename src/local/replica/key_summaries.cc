@@ -4,6 +4,7 @@
 
 #include "base/big_endian.h"
 #include "base/fail_stop.h"
+#include "crdt/kind_traits.h"
 
 namespace meridian::local {
 namespace {
@@ -220,6 +221,11 @@ const MemberIndex* KeySummaries::IndexOf(const Bytes& collection) const {
   return has ? &*at->second.index : nullptr;
 }
 
+const MemberIndex* KeySummaries::CurrentIndexOf(const Bytes& collection) {
+  const bool is_current = IndexOf(collection) != nullptr && Advance(kept_.at(collection));
+  return is_current ? IndexOf(collection) : nullptr;
+}
+
 std::optional<Bytes> KeySummaries::EntryAt(const Bytes& collection, std::uint64_t rank) {
   const Kept& kept = kept_.at(collection);
   const MemberIndex::Place place = kept.index->Locate(rank);
@@ -348,9 +354,22 @@ void KeySummaries::RehearseChange(ByteView storage_key) {
   const Kept& kept = at->second;
   if (const auto range = OverfullBucket(kept.index, kept.next, element)) skim(*range);
   const ByteView entry = types::EntryOf(element);
-  if (entry != element || kept.tally.summary().has_cells) {
-    skim(types::RowsOf(KindOfCollection(collection), entry));
+  if (entry == element && !kept.tally.summary().has_cells) return;
+  const crdt::Kind kind = KindOfCollection(collection);
+  // A tally reads no further than another visible cell. A second change in the turn may delete
+  // that.
+  bool has_other_cell = false;
+  if (!crdt::HasScores(kind) && crdt::OwnerIn(element) != crdt::kFoldOwner &&
+      rehearsed_.insert(RowOfCollection(collection, entry)).second) {
+    types::KeyView view = kept.tally.view();
+    view.SetNow(NowMs());
+    std::size_t rows = 0;
+    Scan(collection, types::RowsOf(kind, entry), [&](ByteView name, const crdt::Row& row) {
+      has_other_cell = view.Add(name, row) && name != element && name != entry;
+      return !has_other_cell && ++rows < kRowsOfAShortSkim;
+    });
   }
+  if (!has_other_cell) skim(types::RowsOf(kind, entry));
 }
 
 void KeySummaries::OnChange(ByteView storage_key, const crdt::Row& before, const crdt::Row& after) {

@@ -71,6 +71,8 @@ class KeySummaries final : public Part {
   std::optional<types::Tally> TallyOf(const Bytes& collection, SummaryNeed need);
   // The result is valid until anything else is called. It is null if there is none.
   const MemberIndex* IndexOf(const Bytes& collection) const;
+  // The same, but null unless it is true of the present. This reads nothing.
+  const MemberIndex* CurrentIndexOf(const Bytes& collection);
   // Returns the element of the visible member or field with this rank. Requires an index.
   std::optional<Bytes> EntryAt(const Bytes& collection, std::uint64_t rank);
 
@@ -78,6 +80,11 @@ class KeySummaries final : public Part {
   // is valid until anything else is called.
   const ScoreIndex* ScoresOf(const Bytes& collection);
   std::uint64_t rows_counted() const { return rows_counted_; }
+
+  // These two read the stored header and rows, and fail if one of them is damaged.
+  std::optional<types::KeyView> ViewOf(const Bytes& collection);
+  bool Scan(const Bytes& collection, const types::ElementRange& range,
+            const types::RowVisitor& visit) const;
 
   // Makes the reads that a change of the row may need.
   void RehearseChange(ByteView storage_key);
@@ -106,7 +113,6 @@ class KeySummaries final : public Part {
 
   crdt::PartitionKey PartitionOf(ByteView storage_key) const;
   Bytes StoredKeyOf(const Bytes& collection) const;
-  std::optional<types::KeyView> ViewOf(const Bytes& collection);
   KeptMap::iterator Find(const Bytes& collection);
   KeptMap::iterator Begin(const Bytes& collection);
   void MakeRoom();
@@ -116,9 +122,6 @@ class KeySummaries final : public Part {
   void IndexScores(Kept& kept);
   void EvictScores();
   Instant Now() const { return now_ == nullptr ? Instant{} : now_->monotonic; }
-  // Returns false if a row cannot be read.
-  bool Scan(const Bytes& collection, const types::ElementRange& range,
-            const types::RowVisitor& visit) const;
   // Returns false if the pass has failed.
   bool Step(const Bytes& collection, Kept& kept);
   bool Follow(const Bytes& collection, Kept& kept, ByteView element, const crdt::Row& before,

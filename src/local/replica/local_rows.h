@@ -36,8 +36,10 @@ class LocalRows {
   std::optional<types::Tally> TallyOf(const crdt::RowKey& key, crdt::Kind kind, SummaryNeed need);
   // Returns what is known of a set, map or counter without waiting: all of it, or its first rows.
   types::Extent GlanceAt(const crdt::RowKey& key, crdt::Kind kind, const types::KeyView& view);
-  // Its summaries and indexes lack the writes of the batch.
+  // These three lack the writes of the batch.
   KeySummaries& stored() { return replica_.summaries(); }
+  CounterSums& stored_sums() { return replica_.sums(); }
+  crdt::Row FindStored(const crdt::RowKey& key) const { return replica_.Peek(StorageKey(key)); }
 
   bool TakeDamage() { return std::exchange(has_met_damage_, false); }
   std::size_t rows_touched() const { return rows_touched_; }

@@ -83,4 +83,15 @@ std::optional<types::ElementRange> MemberIndex::NextVisible(ByteView from) const
   return std::nullopt;
 }
 
+std::optional<Bytes> MemberIndex::EndOfHidden(ByteView element, bool backward) const {
+  std::size_t place = PlaceOf(element);
+  if (buckets_[place].visible != 0) return std::nullopt;
+  if (backward) {
+    while (place > 0 && buckets_[place - 1].visible == 0) --place;
+    return RangeOf(place).from;
+  }
+  while (place + 1 < buckets_.size() && buckets_[place + 1].visible == 0) ++place;
+  return RangeOf(place).to;
+}
+
 }  // namespace meridian::local

@@ -41,6 +41,9 @@ class MemberIndex {
   Place Locate(std::uint64_t rank) const;
   // Returns the rest of the first bucket, from this element on, that has anything visible.
   std::optional<types::ElementRange> NextVisible(ByteView from) const;
+  // If the bucket of this element has nothing visible, returns the far end of the run of such
+  // buckets in the given direction.
+  std::optional<Bytes> EndOfHidden(ByteView element, bool backward) const;
 
   std::uint64_t visible() const { return visible_; }
   std::size_t buckets() const { return buckets_.size(); }

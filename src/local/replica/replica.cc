@@ -131,6 +131,7 @@ bool Replica::Restore(const crdt::RowUpdate& update, std::uint64_t expected, boo
   if (stored) UpdateExpiryIndex(key, storage_key, *stored, {});
   UpdateExpiryIndex(key, storage_key, {}, row);
   summaries_.OnRepair(storage_key);
+  sums_.OnRepair(storage_key);
   keys_.OnUnknownChange(storage_key);
   TellOfElement(storage_key, stored ? *stored : crdt::Row{}, row);
   log_.DoubtOverwritten(key);  // it may show again what it did not show
@@ -187,6 +188,7 @@ void Replica::Keep(crdt::PartitionKey key, bool from_nothing) {
 
 void Replica::Erase(Bytes storage_key, Token token) {
   summaries_.OnErase(storage_key);
+  sums_.OnErase(storage_key);
   keys_.OnUnknownChange(storage_key);
   cache_.Store(crdt::RowHash(storage_key, token), storage_key, {});
   turn_.Erase(Column::kData, std::move(storage_key));
@@ -281,6 +283,7 @@ void Replica::TellOfElement(const Bytes& storage_key, const crdt::Row& before,
                             const crdt::Row& after) {
   if (crdt::ElementOf(storage_key).empty()) return;
   summaries_.OnChange(storage_key, before, after);
+  sums_.OnChange(storage_key, before, after);
   for (const ElementWatcher& watcher : element_watchers_) watcher(storage_key, before, after);
 }
 

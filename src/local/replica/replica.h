@@ -23,6 +23,7 @@
 
 #include "base/read_gate.h"
 #include "crdt/row_update.h"
+#include "local/replica/counter_sums.h"
 #include "local/replica/dirty_filter.h"
 #include "local/replica/key_index.h"
 #include "local/replica/key_summaries.h"
@@ -165,6 +166,8 @@ class Replica {
   const PartitionTrees& trees() const { return trees_; }
   PartitionTrees& trees() { return trees_; }
   KeySummaries& summaries() { return summaries_; }
+  CounterSums& sums() { return sums_; }
+  const CounterSums& sums() const { return sums_; }
   KeyIndex& keys() { return keys_; }
   const KeyIndex& keys() const { return keys_; }
   LeafVerifier& verifier() { return verifier_; }
@@ -188,6 +191,7 @@ class Replica {
   PartitionLog log_;  // tells trees_
   KeySummaries summaries_{ring_, turn_, log_,
                           [this](ByteView key, ByteView bytes) { return Decoded(key, bytes); }};
+  CounterSums sums_{turn_, summaries_};
   KeyIndex keys_{ring_, turn_, log_, summaries_};
   std::vector<ElementWatcher> element_watchers_;
   DirtyFilter dirty_;

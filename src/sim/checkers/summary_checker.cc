@@ -4,7 +4,8 @@
 
 #include "base/fail_stop.h"
 #include "sim/world/sim_cluster.h"
-#include "types/tally.h"
+#include "types/counter.h"
+#include "types/counter_tally.h"
 
 namespace meridian::sim {
 namespace {
@@ -46,6 +47,26 @@ std::string SummaryDifference(const Storage& disk, crdt::Policy policy, const cr
   return is_within_eras ? "" : "other eras than its rows";
 }
 
+// Whether the sum and its deadline are what adding up the stored cells gives.
+bool IsSumOfItsCells(const Storage& disk, const Bytes& counter, const types::CounterTally& sum) {
+  const crdt::RowKey key = OrStop(crdt::ParseStorageKey(counter));
+  const crdt::Kind kind = crdt::KindOf(key.element);
+  types::KeyView view(crdt::Policy::kLww, sum.view().now_ms());
+  const auto life = OrStop(disk.Get(Column::kData, StorageKey(key.With(crdt::LifeElement(kind)))));
+  if (life) view.SetHeader(kind, OrStop(crdt::DecodeRow(*life)));
+  types::CounterValue value;
+  const types::ElementRange cells = types::CellsOf(key.element);
+  OrStop(disk.Scan(Column::kData, StorageKey(key.With(cells.from)), StorageKey(key.With(cells.to)),
+                   [&](const Entry& entry) {
+                     const crdt::Row row = OrStop(crdt::DecodeRow(entry.value));
+                     value.Add(view, crdt::ElementOf(entry.key), row);
+                     view.Add(crdt::ElementOf(entry.key), row);
+                     return true;
+                   }));
+  return value.Value() == sum.Value() &&
+         (!sum.Value() || view.TtlMsOf(kind) == view.TtlMsUntil(sum.ExtentOf().deadline_ms));
+}
+
 }  // namespace
 
 std::size_t CheckSummaries(const SimCluster& cluster, Violations& violations) {
@@ -65,6 +86,13 @@ std::size_t CheckSummaries(const SimCluster& cluster, Violations& violations) {
       ++judged;
       return true;
     }));
+    const auto judge = [&](const Bytes& counter, const types::CounterTally& sum) {
+      ++judged;
+      if (IsSumOfItsCells(disk, counter, sum)) return;
+      violations.Add("missummed: at " + ToString(node) +
+                     " a counter's sum is not that of its cells");
+    };
+    cluster.ring_node(node).replica().sums().VisitAll(judge);
   }
   return judged;
 }

@@ -1,4 +1,5 @@
-// Checks every stored summary of a set or map (local/replica/key_summaries.h) against its rows.
+// Checks every stored summary of a set or map (local/replica/key_summaries.h) against its rows, and
+// likewise every sum of a counter (local/replica/counter_sums.h).
 //
 //     summary: 3 members, longest deadline 12:30       rows: milk, tea       "missized"
 //

@@ -174,6 +174,15 @@ Bytes HideSeen(const Bytes& body) {
   return local::Pack(*call);
 }
 
+void SumAsNewCells(const Bytes& body, const local::Replica& replica) {
+  const std::optional<local::Replicate> replicate = UnpackIf<local::Replicate>(body);
+  if (!replicate) return;
+  for (const crdt::RowUpdate& update : replicate->rows) {
+    const_cast<local::CounterSums&>(replica.sums())
+        .OnChange(crdt::StorageKey(update.key), {}, update.row);
+  }
+}
+
 void CountAsNewKeys(const Bytes& body, const local::Replica& replica) {
   const std::optional<local::Replicate> replicate = UnpackIf<local::Replicate>(body);
   if (!replicate) return;

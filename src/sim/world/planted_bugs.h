@@ -90,6 +90,8 @@ Bytes HideSeen(const Bytes& body);
 
 // Tells the replica's index of keys that the rows of a Replicate message are new.
 void CountAsNewKeys(const Bytes& body, const local::Replica& replica);
+// Tells the same to the sums of its counters.
+void SumAsNewCells(const Bytes& body, const local::Replica& replica);
 
 // A journal's page lacks the members of sets.
 Bytes HideMembers(const Bytes& body);

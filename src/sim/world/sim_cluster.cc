@@ -59,6 +59,7 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kPushOnly:
     case Plant::kTrustEmptyDisks:
     case Plant::kCountArrivals:
+    case Plant::kSumArrivals:
     case Plant::kHideMisses:
     case Plant::kKeepTrees:
     case Plant::kKeepNotes:
@@ -156,9 +157,10 @@ void SimCluster::Deliver(Message message) {
     return now() < delayed.second && message.body.find(delayed.first) != Bytes::npos;
   };
   if (message.from.region != message.to.region && std::ranges::any_of(delayed_, is_held_up)) return;
-  if (options_.plant == Plant::kCountArrivals && message.to.role == Role::kNode &&
-      to->second->up()) {
-    CountAsNewKeys(message.body, ring_node(message.to).replica());
+  if (message.to.role == Role::kNode && to->second->up()) {
+    const local::Replica& replica = ring_node(message.to).replica();
+    if (options_.plant == Plant::kCountArrivals) CountAsNewKeys(message.body, replica);
+    if (options_.plant == Plant::kSumArrivals) SumAsNewCells(message.body, replica);
   }
   to->second->Deliver(std::move(message));
 }

@@ -78,6 +78,7 @@ enum class Plant {
   kClearEarly,         // nodes are told that all their peers hold nothing outside their lists
   kTrustEmptyDisks,    // a node takes every disk for its first one, so no region is ever loading
   kCountArrivals,      // a replica counts each row that arrives as a new key
+  kSumArrivals,        // a replica adds each cell that arrives to its counter's sum
   kPushOnly,           // revocations and events are pushed once, and never pulled
 };
 

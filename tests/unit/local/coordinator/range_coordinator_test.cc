@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "crdt/element.h"
+#include "crdt/types/cell.h"
 #include "support/local_node.h"
 
 namespace meridian::local {
@@ -48,6 +49,26 @@ class RangeCoordinatorTest : public testing::Test {
     return names;
   }
 
+  // Reads a page of two rows with a peer that has the same ones, and has seen these dots.
+  RangeOutcome ReadBeside(RangeOrder order, const crdt::SeenVector& seen_by_peer) {
+    order.partition = node_.PartitionOf(kMilk);
+    order.rows_max = 2;
+    order.r = 2;
+    order.timeout = std::chrono::seconds(2);
+    RangeRead page = ranges_.ReadOwn(order).value().read;
+    ranges_.Read(At(0), order);
+    const Sent<ReadRange> asked = SentOf<ReadRange>(node_.End()).at(0);
+    page.id = asked.message.id;
+    if (asked.message.with_seen) page.seen = seen_by_peer;
+    ranges_.OnRangeRead({asked.to.number}, std::move(page));
+    return Outcome();
+  }
+  static crdt::SeenVector SeenUpTo(std::uint64_t sequence) {
+    crdt::SeenVector seen;
+    seen.Add(kA, crdt::IntervalSet({1, sequence}));
+    return seen;
+  }
+
   LocalNode node_{1};
   RangeCoordinator ranges_{node_.ring, node_.turn, node_.replica, node_.liveness};
   const Bytes start_ = crdt::StorageKey(kMilk);
@@ -85,6 +106,46 @@ TEST_F(RangeCoordinatorTest, APageEndsWhereOneOfThemHasNotToldOfMore) {
   const RangeOutcome backward = Outcome();
   EXPECT_EQ(NamesOf(backward), (std::vector<Bytes>{"d", "c", "b"}));
   EXPECT_EQ(backward.next, start_ + "sb");
+}
+
+TEST_F(RangeCoordinatorTest, TakesItsOwnSumOnlyOnceItHasWhatItsPeerHad) {
+  node_.replica.summaries().Configure({.small_rows = 1}, nullptr);
+  const auto count = [&](std::uint64_t sequence) {
+    const Bytes cell = crdt::CounterElement() + "i0." + std::to_string(sequence);
+    node_.replica.Apply(
+        {kMilk.With(cell), Written({}, {kA, sequence}, crdt::EncodeCell({1, 10, 0, 0})), {}});
+    node_.Sync();
+  };
+  for (std::uint64_t sequence = 1; sequence <= 7; ++sequence) count(sequence);
+  RangeOrder order{.from = start_ + crdt::FirstOf(crdt::Kind::kCounter),
+                   .to = start_ + crdt::EndOf(crdt::Kind::kCounter),
+                   .counter = start_ + crdt::CounterElement()};
+  EXPECT_EQ(ReadBeside(order, SeenUpTo(7)).sum.value().Value(), 70);
+
+  const RangeOutcome behind = ReadBeside(order, SeenUpTo(8));
+  EXPECT_FALSE(behind.sum);
+  order.from = behind.next;
+  order.acknowledged = behind.acknowledged;
+  EXPECT_FALSE(ReadBeside(order, SeenUpTo(8)).sum);
+  count(8);
+  EXPECT_EQ(ReadBeside(order, SeenUpTo(9)).sum.value().Value(), 80) << "9 came after the request";
+}
+
+TEST_F(RangeCoordinatorTest, StepsOverDeletedMembersOnlyIfItHasWhatItsPeerHad) {
+  node_.replica.summaries().Configure({.small_rows = 1, .bucket_rows = 1}, nullptr);
+  std::uint64_t sequence = 0;
+  for (char name = 'a'; name <= 'z'; ++name) {
+    crdt::Row row = Written({}, {kA, ++sequence}, "");
+    if (name != 'm') row.versions.front().value.reset();
+    node_.replica.Apply({kMilk.With(crdt::MemberElement(Bytes(1, name))), row, {}});
+  }
+  node_.Sync();
+  RangeOrder order{.from = start_ + "s", .to = start_ + "t", .skips_hidden = true};
+  EXPECT_EQ(ReadBeside(order, SeenUpTo(26)).next, start_ + "sm");
+  EXPECT_EQ(ReadBeside(order, SeenUpTo(27)).next, start_ + Bytes("sb\0", 3));
+  order.backward = true;
+  EXPECT_EQ(ReadBeside(order, SeenUpTo(26)).next, start_ + "sn");
+  EXPECT_EQ(ReadBeside(order, SeenUpTo(27)).next, start_ + "sy");
 }
 
 TEST_F(RangeCoordinatorTest, WhoRefusesIsReplacedAndAnswersCountOnce) {

@@ -1,0 +1,55 @@
+// The sums of a node's counters that have many cells, so that a read need not add them up again.
+//
+//     sums.Count(counter)      reads some more of its cells, until it has read them all
+//     sums.Find(counter)       its tally, once that is complete
+//
+// A counter is named by the storage key that its cells begin with. Readers do the counting, and
+// every change of a cell then updates the sum. A change that cannot be followed drops it. Sums live
+// in memory only.
+
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <map>
+
+#include "local/replica/key_summaries.h"
+#include "types/counter_tally.h"
+
+namespace meridian::local {
+
+class CounterSums {
+ public:
+  // Both must outlive this object.
+  CounterSums(const Turn& turn, KeySummaries& summaries) : turn_(turn), summaries_(summaries) {}
+
+  // Returns how many rows it has counted. That is 0 if the sum is complete, if a row cannot be
+  // read, and in a rehearsal that has missed.
+  std::size_t Count(const Bytes& counter);
+  // Returns the tally as of now, or null. It is valid until anything else is called.
+  const types::CounterTally* Find(const Bytes& counter);
+  // Visits the complete tallies, each as of its own instant.
+  void VisitAll(const std::function<void(const Bytes&, const types::CounterTally&)>& visit) const;
+
+  void OnChange(ByteView storage_key, const crdt::Row& before, const crdt::Row& after);
+  void OnErase(ByteView storage_key);
+  void OnRepair(ByteView storage_key);
+
+ private:
+  struct Kept {
+    types::CounterTally tally;
+    Bytes next;  // The counting goes on at this element. It is empty when that has ended.
+  };
+  using KeptMap = std::map<Bytes, Kept, std::less<>>;
+
+  // Drops a tally that cannot advance to the present.
+  KeptMap::iterator FindCurrent(ByteView counter);
+  // Visits each counter that the row means something to, and drops it unless `follow` returns true.
+  void Follow(ByteView storage_key, const std::function<bool(Kept&)>& follow);
+
+  const Turn& turn_;
+  KeySummaries& summaries_;
+  KeptMap kept_;
+};
+
+}  // namespace meridian::local
