@@ -86,34 +86,33 @@ void ExpireFields(Words words, Slot& slot, Reply& reply) {
     reply.Integer(ExpireField(*hash, name, expiry, rule.value_or(EndRule::kAlways), slot.now_ms()));
 }
 
-void PersistFields(Words words, Slot& slot, Reply& reply) {
+// Serves "COMMAND key FIELDS 2 a b" with the number that `number_of` returns for each field.
+template <class NumberOf>
+void ReplyForEachField(Words words, Slot& slot, Reply& reply, const NumberOf& number_of) {
   std::optional<types::Hash> hash = types::Hash::Open(slot, words[1]);
   if (!hash) return reply.Error(kWrongType);
   const std::optional<Words> names = FieldsAt(words, 2, 1, reply);
   if (!names) return;
   reply.Array(names->size());
-  for (const Bytes& name : *names) {
-    const std::int64_t done = ExpireField(*hash, name, {}, EndRule::kIfSome, slot.now_ms());
-    reply.Integer(done == kRuleKeepsTtl ? kFieldHasNoTtl : done);
-  }
+  for (const Bytes& name : *names) reply.Integer(number_of(*hash, name));
+}
+
+void PersistFields(Words words, Slot& slot, Reply& reply) {
+  ReplyForEachField(words, slot, reply, [&](types::Hash& hash, const Bytes& name) {
+    const std::int64_t done = ExpireField(hash, name, {}, EndRule::kIfSome, slot.now_ms());
+    return done == kRuleKeepsTtl ? kFieldHasNoTtl : done;
+  });
 }
 
 // Seconds are rounded up.
 template <std::uint64_t kUnitMs, bool kIsInstant>
 void TellFieldTtls(Words words, Slot& slot, Reply& reply) {
-  std::optional<types::Hash> hash = types::Hash::Open(slot, words[1]);
-  if (!hash) return reply.Error(kWrongType);
-  const std::optional<Words> names = FieldsAt(words, 2, 1, reply);
-  if (!names) return;
-  reply.Array(names->size());
-  for (const Bytes& name : *names) {
-    const std::optional<Item> field = hash->Find(name);
-    if (!field || field->ttl_ms == 0) {
-      reply.Integer(field ? kFieldHasNoTtl : kNoSuchField);
-    } else {
-      reply.Count(((kIsInstant ? slot.now_ms() : 0) + field->ttl_ms + kUnitMs - 1) / kUnitMs);
-    }
-  }
+  ReplyForEachField(words, slot, reply, [&](types::Hash& hash, const Bytes& name) {
+    const std::optional<Item> field = hash.Find(name);
+    if (!field || field->ttl_ms == 0) return field ? kFieldHasNoTtl : kNoSuchField;
+    const std::uint64_t ms = (kIsInstant ? slot.now_ms() : 0) + field->ttl_ms;
+    return static_cast<std::int64_t>((ms + kUnitMs - 1) / kUnitMs);
+  });
 }
 
 // Replies with each field, and then calls `after` with its name.
