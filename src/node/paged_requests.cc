@@ -156,10 +156,9 @@ void PagedRequests::Increase(Moment now, RequestMap::iterator at, const api::Inc
   }
   local::PutOrder order = WriteOf(now, request, request.what.row.element);
   if (increment.contributor.empty()) {
-    order.cell = crdt::CellWrite{increment.by, {}, false};
-    order.is_own = true;
+    order.edit = local::CellEdit{{increment.by, {}, false}, local::CellEdit::Target::kOwn};
   } else {
-    order.cell = crdt::CellWrite{0, {increment.nth, increment.total, 0, 0}, false};
+    order.edit = local::CellEdit{{0, {increment.nth, increment.total, 0, 0}, false}};
     order.key.element += crdt::OwnerOf(increment.contributor);
   }
   PrepareSum(request);
@@ -257,7 +256,7 @@ void PagedRequests::WriteHeader(Moment now, RequestMap::iterator at, types::Head
   if (!MayWrite(at)) return;
   Request& request = at->second;
   local::PutOrder order = WriteOf(now, request, crdt::LifeElement(request.kind));
-  order.header = std::move(edit);
+  order.edit = std::move(edit);
   order.observed.emplace(*std::exchange(request.life, std::nullopt));
   order.yields = yields;
   request.answer = std::move(answer);
@@ -367,11 +366,12 @@ std::optional<local::PutOrder> PagedRequests::DeleteOf(Moment now, Request& requ
     const crdt::Fold fold = crdt::FoldOf(row.row);
     if (Observed(row.row, request.seen).empty() && fold.last_ms >= request.began_ms)
       return std::nullopt;
-    order.cell = crdt::CellWrite{0, {}, true};
-    order.fold = types::DeleteInFold(fold, name.owner);
+    order.edit =
+        local::CellEdit{.write = {0, {}, true}, .in_fold = types::DeleteInFold(fold, name.owner)};
   } else if (name.IsCell()) {
-    order.cell = crdt::CellWrite{0, ObservedCell(row.row, request.seen), true};
-    if (!order.cell->reached.IsLive()) return std::nullopt;
+    const crdt::Cell observed = ObservedCell(row.row, request.seen);
+    if (!observed.IsLive()) return std::nullopt;
+    order.edit = local::CellEdit{{0, observed, true}};
   } else {
     order.only = Observed(row.row, request.seen);  // also what has ended, for that may be put off
     if (order.only.empty()) return std::nullopt;

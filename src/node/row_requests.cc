@@ -124,9 +124,9 @@ void RowRequests::Write(Moment now, PendingWrite write, std::optional<crdt::Row>
   if (auto* const put = std::get_if<api::Put>(&command)) {
     order.value = std::move(put->value);
     order.expires_ms = types::DeadlineAfter(now_ms, put->expires_in_ms);
-    order.keeps_end = put->keeps_end;
+    if (put->keeps_end) order.edit = local::KeptEnd{};
   } else if (const auto* const expire = std::get_if<api::Expire>(&command)) {
-    order.new_end = crdt::NewEnd{types::DeadlineAfter(now_ms, expire->expires_in_ms), expire->rule};
+    order.edit = crdt::NewEnd{types::DeadlineAfter(now_ms, expire->expires_in_ms), expire->rule};
   }
   if (observed) order.observed.emplace(*std::move(observed));
   coordinator_.Put(now, std::move(order));

@@ -93,7 +93,7 @@ bool FoldSweep::End(const Held& held, Writes& writes) {
   if (changes) {
     PutOrder& order = writes.emplace_back();
     order.key.element = counter_ + Bytes(crdt::kFoldOwner);
-    order.fold = next;
+    order.edit = next;
   }
   if (pass_.is_mixed && !changes) return false;
   return changes || next.closed > next.folded || pass_.has_folded_cells ||

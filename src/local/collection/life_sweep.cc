@@ -61,15 +61,15 @@ void LifeSweep::OnFold(ByteView element, const crdt::Row& row, Writes& writes) {
   if (deleted == crdt::FoldOf(row).deleted) return;
   PutOrder& order = writes.emplace_back();
   order.key.element = element;
-  order.fold = crdt::Fold{.deleted = deleted};
+  order.edit = crdt::Fold{.deleted = deleted};
   pass_.has_written = true;
 }
 
 void LifeSweep::Cover(ByteView element, const crdt::Cell& covered, Writes& writes) {
   PutOrder& order = writes.emplace_back();
   order.key.element = element;
-  order.cell = crdt::CellWrite{0, {covered.n0, covered.sum0}, true};
-  order.is_exact = pass_.has_written = true;
+  order.edit = CellEdit{{0, {covered.n0, covered.sum0}, true}, CellEdit::Target::kExact};
+  pass_.has_written = true;
 }
 
 // What only the header covers of a cell that stays is written into the cell, so the header can go.

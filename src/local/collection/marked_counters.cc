@@ -43,13 +43,12 @@ std::optional<PutOrder> MissingDeleteIn(const crdt::RowKey& key, const crdt::Row
   view.SetHeader(crdt::Kind::kMap, std::move(header));
   PutOrder order;
   if (ByteView(key.element).substr(types::EntryOf(key.element).size()) == crdt::kFoldOwner) {
-    order.fold = types::MissingFoldDelete(view, marked, row);
-  } else {
-    order.cell = types::MissingCover(view, marked, row);
+    if (const auto fold = types::MissingFoldDelete(view, marked, row)) order.edit = *fold;
+  } else if (const auto cover = types::MissingCover(view, marked, row)) {
+    order.edit = CellEdit{*cover, CellEdit::Target::kExact};
   }
-  if (!order.fold && !order.cell) return std::nullopt;
+  if (order.As<std::monostate>() != nullptr) return std::nullopt;
   order.key = key;
-  order.is_exact = true;
   return order;
 }
 

@@ -25,11 +25,13 @@ Bytes OwnCell(Replica& replica, crdt::PartitionKey partition,
 }  // namespace
 
 OutcomeStatus ChooseCell(WallTime now, Replica& replica, Token token, PutOrder& order) {
+  const CellEdit* const cell = order.As<CellEdit>();
+  if (cell == nullptr || cell->target == CellEdit::Target::kExact) return OutcomeStatus::kDone;
   const Bytes owner = crdt::ParseElement(order.key.element).value().owner;
   crdt::RowKey fold_key =
       order.key.With(types::FoldElementOf(types::CounterOf(order.key.element, owner)));
   const std::optional<crdt::Fold> fold = KnownFold(replica, fold_key, token);
-  if (std::exchange(order.is_own, false)) {
+  if (cell->target == CellEdit::Target::kOwn) {
     order.key.element +=
         OwnCell(replica, replica.ring().PartitionOfToken(order.key.placement, token), fold);
     return OutcomeStatus::kDone;
@@ -37,7 +39,7 @@ OutcomeStatus ChooseCell(WallTime now, Replica& replica, Token token, PutOrder& 
   const std::uint64_t generation = crdt::GenerationOf(owner);
   if (generation == 0 && owner != crdt::kFoldOwner) return OutcomeStatus::kDone;
   if (!fold) return OutcomeStatus::kFoldUnknown;
-  if (!order.cell->is_delete) {
+  if (!cell->write.is_delete) {
     const bool is_old = generation + crdt::kIdSecondsMax < EpochMilliseconds(now) / 1000;
     // The fold that closed this generation may have been lost with this region's disks.
     const bool may_be_closed = generation + crdt::kIdSecondsMin < replica.minter().begun_s();
@@ -45,10 +47,9 @@ OutcomeStatus ChooseCell(WallTime now, Replica& replica, Token token, PutOrder& 
                                                                 : OutcomeStatus::kDone;
   }
   if (std::optional<crdt::Fold> deleted = types::DeleteInFold(*fold, owner)) {
-    if (order.fold) deleted->Merge(*order.fold);
-    order.fold = deleted;
+    if (cell->in_fold) deleted->Merge(*cell->in_fold);
+    order.edit = *deleted;
     order.key = std::move(fold_key);
-    order.cell.reset();
   }
   return OutcomeStatus::kDone;
 }

@@ -15,8 +15,8 @@
 
 namespace meridian::local {
 
-// Changes the order accordingly and returns kDone, or says why it is refused. Requires
-// `order.cell`.
+// Changes the order accordingly and returns kDone, or says why it is refused. An order without a
+// CellEdit stays as it is.
 OutcomeStatus ChooseCell(WallTime now, Replica& replica, Token token, PutOrder& order);
 
 }  // namespace meridian::local

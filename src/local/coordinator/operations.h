@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <variant>
 #include <vector>
 
 #include "base/ids.h"
@@ -28,6 +29,27 @@ struct Observation {
   bool with_origin = false;  // also in the region that made the write which the delete names
 };
 
+// A write into a cell of a counter (cell_choice.h).
+struct CellEdit {
+  enum class Target : std::uint8_t {
+    kNamed,
+    kOwn,    // The key is the counter's, and the cell is that of the actor which mints the write.
+    kExact,  // A delete covers no more than it names, whatever is being folded.
+  };
+
+  crdt::CellWrite write{};
+  Target target = Target::kNamed;
+  std::optional<crdt::Fold> in_fold{};  // A delete that goes into the fold says at least this.
+};
+
+// The value is replaced, and its end stays.
+struct KeptEnd {};
+
+// How a write follows from the row that is held. A NewEnd keeps the register's value, a Fold is
+// merged into the fold that the key names, and a HeaderEdit changes the header that it names.
+using RowEdit =
+    std::variant<std::monostate, CellEdit, KeptEnd, crdt::NewEnd, crdt::Fold, types::HeaderEdit>;
+
 struct PutOrder {
   Ticket ticket;
   crdt::RowKey key;
@@ -42,28 +64,22 @@ struct PutOrder {
   std::optional<Observation> observed = std::nullopt;
   std::uint64_t expires_ms = 0;   // of the value; 0: never
   std::vector<crdt::Dot> only{};  // a delete of these versions and no others
-  // A write into a cell of a counter. With `is_own` the key is the counter's, and the cell that of
-  // the actor which mints the write.
-  std::optional<crdt::CellWrite> cell = std::nullopt;
-  bool is_own = false;
-  bool is_exact =
-      false;  // a delete that must cover no more than it names, whatever is being folded
-  // Instead of a value: that of the register stays, with another end. Or it is replaced, and its
-  // end stays.
-  std::optional<crdt::NewEnd> new_end = std::nullopt;
-  bool keeps_end = false;
-  bool yields = false;  // it is left out if more than `observed` has been written here since
-  // Instead of a value: this is merged into the fold that the key names.
-  std::optional<crdt::Fold> fold = std::nullopt;
-  // Instead of a value: this is done to the header that the key names.
-  std::optional<types::HeaderEdit> header = std::nullopt;
+  RowEdit edit{};
+  bool yields = false;      // it is left out if more than `observed` has been written here since
   crdt::Lineage lineage{};  // The coordinator fills these two in.
   bool is_header = false;
 
+  // Returns null if the edit is of another kind.
+  template <class Edit>
+  const Edit* As() const {
+    return std::get_if<Edit>(&edit);
+  }
   // Whether what is written follows from what is held, so that a quorum has to be asked for that.
-  bool FollowsFromHeld() const { return new_end || keeps_end; }
+  bool FollowsFromHeld() const { return As<crdt::NewEnd>() != nullptr || As<KeptEnd>() != nullptr; }
   // Whether it names all that it replaces, or replaces nothing.
-  bool KnowsWhatItReplaces() const { return value || cell || fold || header || !only.empty(); }
+  bool KnowsWhatItReplaces() const {
+    return value || !only.empty() || (As<std::monostate>() == nullptr && !FollowsFromHeld());
+  }
 };
 
 struct GetOrder {

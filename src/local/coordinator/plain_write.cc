@@ -8,22 +8,24 @@ namespace meridian::local {
 namespace {
 
 bool AddsToKey(const PutOrder& order) {
-  return order.cell ? !order.cell->is_delete : order.value && !order.fold;
+  if (const auto* const cell = order.As<CellEdit>()) return !cell->write.is_delete;
+  return order.value && order.As<crdt::Fold>() == nullptr;
 }
 
 }  // namespace
 
-PlainWrite::PlainWrite(WallTime now, Replica& replica, Turn& turn, PutOrder& order, bool stands_in,
-                       bool is_own)
+PlainWrite::PlainWrite(WallTime now, Replica& replica, Turn& turn, PutOrder& order, bool stands_in)
     : kind_(crdt::KindOfLife(order.key.element).value_or(crdt::KindOf(order.key.element))),
       view_(replica.ring().topology().FindNamespace(order.key.space)->policy,
             EpochMilliseconds(now)) {
-  if (stands_in || kind_ == crdt::Kind::kRegister || order.header) return;
+  if (stands_in || kind_ == crdt::Kind::kRegister || order.As<types::HeaderEdit>() != nullptr)
+    return;
   LocalRows rows(replica, turn);
   view_.SetHeader(kind_, rows.Find(order.key.With(crdt::LifeElement(kind_))));
   if (!AddsToKey(order)) return;
   extent_ = rows.GlanceAt(order.key, kind_, view_);
-  if (!is_own) return;
+  const auto* const edit = order.As<CellEdit>();
+  if (edit == nullptr || edit->target != CellEdit::Target::kOwn) return;
   std::forward_list<crdt::Row> found;
   const auto find = [&](const Bytes& cell) -> const crdt::Row& {
     return found.emplace_front(rows.Find(order.key.With(cell)));
@@ -32,9 +34,9 @@ PlainWrite::PlainWrite(WallTime now, Replica& replica, Turn& turn, PutOrder& ord
 }
 
 bool PlainWrite::Judge(const crdt::Row& held, const PutOrder& order) {
-  if (order.header) {
+  if (const auto* const header = order.As<types::HeaderEdit>()) {
     view_.SetHeader(kind_, held);
-    extent_ = order.header->extent;
+    extent_ = header->extent;
   } else if (order.FollowsFromHeld()) {
     view_.SetHeader(kind_, crdt::TimersOf(held));
     extent_ = types::ExtentOfValue(held, view_.now_ms());
@@ -43,21 +45,22 @@ bool PlainWrite::Judge(const crdt::Row& held, const PutOrder& order) {
     own.Add(order.key.element, held);
     extent_.Merge(own.summary().ExtentOf());
   }
-  return !order.new_end ||
-         Rules().JudgeExpiry(extent_, *order.new_end, false) == types::ExpiryChange::kChanged;
+  const auto* const end = order.As<crdt::NewEnd>();
+  return end == nullptr ||
+         Rules().JudgeExpiry(extent_, *end, false) == types::ExpiryChange::kChanged;
 }
 
 crdt::Stamp PlainWrite::Complete(const crdt::Row& held, PutOrder& order, crdt::Stamp stamp) const {
   const types::WriteRules rules = Rules();
   crdt::Version next;
-  if (order.header) {
-    next = rules.HeaderAfter(*order.header, stamp);
-  } else if (order.new_end) {
-    next = rules.HeaderAfter({extent_, false, order.new_end->expires_ms}, stamp);
-  } else if (order.cell) {
-    next = rules.CellAfter(held, *std::exchange(order.cell, std::nullopt), stamp,
+  if (const auto* const header = order.As<types::HeaderEdit>()) {
+    next = rules.HeaderAfter(*header, stamp);
+  } else if (const auto* const end = order.As<crdt::NewEnd>()) {
+    next = rules.HeaderAfter({extent_, false, end->expires_ms}, stamp);
+  } else if (const auto* const cell = order.As<CellEdit>()) {
+    next = rules.CellAfter(held, cell->write, stamp,
                            rules.Inherit(extent_, stamp, types::Writer::kPlain));
-  } else if (order.keeps_end) {
+  } else if (order.As<KeptEnd>() != nullptr) {
     order.expires_ms = crdt::OrZero(extent_.deadline_ms);
     return stamp;
   } else {

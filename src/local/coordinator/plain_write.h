@@ -19,9 +19,8 @@ class PlainWrite {
     return !order.key.element.empty() || order.FollowsFromHeld();
   }
 
-  // If `is_own`, the order names its owner's first cell, and this may choose the other.
-  PlainWrite(WallTime now, Replica& replica, Turn& turn, PutOrder& order, bool stands_in,
-             bool is_own);
+  // An order for the coordinator's own cell names the first of two, and this may choose the other.
+  PlainWrite(WallTime now, Replica& replica, Turn& turn, PutOrder& order, bool stands_in);
 
   // `held` is all that is known of the order's row. Returns false if nothing is to be written.
   bool Judge(const crdt::Row& held, const PutOrder& order);

@@ -83,9 +83,9 @@ bool PutCoordinator::CanBeHad(const PutOrder& order, const Place& place) {
 
 std::optional<crdt::Change> PutCoordinator::Decide(const crdt::Row& held, PutOrder& order,
                                                    const Place& place) {
-  if (order.fold) {
-    order.fold->Merge(crdt::FoldOf(held));
-    order.value = Encode(*order.fold);
+  if (auto* const fold = std::get_if<crdt::Fold>(&order.edit)) {
+    fold->Merge(crdt::FoldOf(held));
+    order.value = Encode(*fold);
   }
   const std::size_t added = order.value ? order.value->size() : 0;
   std::optional<crdt::Change> change =
@@ -147,9 +147,9 @@ bool PutCoordinator::IsInMemory(Moment now, const PutOrder& order, Token token, 
   }
   const auto rehearse = [&] {
     PutOrder tried = order;
-    if (tried.cell && !tried.is_exact) ChooseCell(now.wall, replica_, token, tried);
+    ChooseCell(now.wall, replica_, token, tried);
     if (PlainWrite::Concerns(tried)) {
-      const PlainWrite typed(now.wall, replica_, turn_, tried, place.stands_in, order.is_own);
+      const PlainWrite typed(now.wall, replica_, turn_, tried, place.stands_in);
     }
     place.stands_in ? hints_.Rehearse(tried.key) : replica_.RehearseApply(tried.key);
   };
@@ -157,14 +157,11 @@ bool PutCoordinator::IsInMemory(Moment now, const PutOrder& order, Token token, 
 }
 
 void PutCoordinator::Run(Moment now, PutOrder order, const Place& place) {
-  const bool is_own = order.is_own;
-  if (order.cell && !order.is_exact) {
-    const OutcomeStatus chosen = ChooseCell(now.wall, replica_, place.token, order);
-    if (chosen != OutcomeStatus::kDone) return Refuse(order, chosen);
-  }
+  const OutcomeStatus chosen = ChooseCell(now.wall, replica_, place.token, order);
+  if (chosen != OutcomeStatus::kDone) return Refuse(order, chosen);
   std::optional<PlainWrite> typed;
   if (PlainWrite::Concerns(order)) {
-    typed.emplace(now.wall, replica_, turn_, order, place.stands_in, is_own);
+    typed.emplace(now.wall, replica_, turn_, order, place.stands_in);
   }
   crdt::Row scratch;
   Bytes storage_key = crdt::StorageKey(order.key, place.token);
@@ -210,7 +207,7 @@ void PutCoordinator::Run(Moment now, PutOrder order, const Place& place) {
   outcome.token = TokenAfter(message.rows.front(), dot, std::move(read));
   outcome.dot = dot;
   outcome.needed = order.w;
-  if (order.new_end) outcome.row = message.rows.front().row;
+  if (order.As<crdt::NewEnd>() != nullptr) outcome.row = message.rows.front().row;
   const std::uint64_t id = message.id;
   Bytes body = Pack(message);
   WriteOwn(now, stored, std::move(message), order, place, std::move(storage_key));

@@ -107,7 +107,7 @@ TEST_F(CoordinatorTest, AnotherEndIsGivenToWhatAQuorumHolds) {
   elsewhere.versions = {{{kA, 1}, late, "new", 0}};
   PutOrder order = PutOf(std::nullopt, {}, 1, key);
   const std::uint64_t end = EpochMilliseconds(At(5000).wall);
-  order.new_end = crdt::NewEnd{end};
+  order.edit = crdt::NewEnd{end};
   coordinator_.Put(At(0), std::move(order));
   EXPECT_TRUE(Undecided()) << "it reads first";
   const auto asked = SentOf<ReadRow>(node_.End());
@@ -125,7 +125,7 @@ TEST_F(CoordinatorTest, AnotherEndIsGivenToWhatAQuorumHolds) {
 
 TEST_F(CoordinatorTest, WhatIsNotThereIsGivenNoEnd) {
   PutOrder order = PutOf(std::nullopt, {}, 1, KeyOf("milk", kLast));
-  order.new_end = crdt::NewEnd{EpochMilliseconds(At(5000).wall)};
+  order.edit = crdt::NewEnd{EpochMilliseconds(At(5000).wall)};
   coordinator_.Put(At(0), std::move(order));
   EXPECT_TRUE(Undecided());
   const auto asked = SentOf<ReadRow>(node_.End());
