@@ -220,6 +220,35 @@ TEST_F(LastingStorageTest, ADiskThatIsFullAgainAndAgainIsOutlasted) {
   EXPECT_EQ(Rows(disk.storage(), Column::kLog).size(), id);
 }
 
+// The scan begins a purge, whose flush or compaction meets the full disk, or the recovery.
+TEST(LastingStoragePurgeTest, ADiskThatFillsDuringAPurgeIsOutlasted) {
+  Random random(1);
+  for (int round = 0; round < 10; ++round) {
+    RocksdbDisk disk;
+    LastingStorage storage{disk.rocksdb(), disk.path(), {.none_bytes = 0, .retry = 5ms}};
+    std::vector<Write> erasures;
+    erasures.reserve(1200);
+    for (int i = 0; i < 1200; ++i) {
+      erasures.push_back({Column::kData, "one token s" + std::to_string(i), std::nullopt});
+    }
+    ASSERT_TRUE(storage.Apply(Batch(1, std::move(erasures))));
+    ASSERT_TRUE(storage.Sync());
+    disk.SetFull(round % 5 == 0);
+    ASSERT_TRUE(storage.Scan(Column::kData, "one token s", "one token t",
+                             [](const Entry&) { return true; }));
+    std::this_thread::sleep_for(std::chrono::microseconds(random.Below(3000)));
+    disk.SetFull(true);
+    ASSERT_TRUE(storage.Apply(Batch(2, {{Column::kData, "b", "2"}})));
+    auto synced = std::async(std::launch::async, [&] { return storage.Sync().has_value(); });
+    EXPECT_EQ(synced.wait_for(20ms), std::future_status::timeout);
+    disk.SetFull(false);
+    EXPECT_TRUE(synced.get());
+    disk.Crash();
+    EXPECT_EQ(Rows(disk.storage(), Column::kData),
+              (std::vector<std::pair<Bytes, Bytes>>{{"b", "2"}}));
+  }
+}
+
 // Nothing is in memory then, so a recovery has nothing to write out, and no reason to begin another
 // log than the one whose last record is torn.
 TEST_F(LastingStorageTest, AWriteThatFindsNoRoomWhenAllElseIsWrittenOutIsOutlastedToo) {

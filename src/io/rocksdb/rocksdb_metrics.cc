@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "api/report.h"
+#include "io/rocksdb/deletion_purger.h"
 #include "io/rocksdb/rocksdb_storage.h"
 #include "io/rocksdb/table_files.h"
 
@@ -40,6 +41,8 @@ void RocksdbStorage::Describe(api::Report& report) const {
                of_all_columns(Property::kLiveSstFilesSize));
   report.Gauge("rocksdb_compaction_debt_bytes", "What compactions have yet to rewrite, estimated.",
                of_all_columns(Property::kEstimatePendingCompactionBytes));
+  report.Counter("rocksdb_scans_past_deletions_total",
+                 "Reads of one key that stepped over a long run of erased rows.", purger_->notes());
   const bool is_stalled =
       of_store(Property::kIsWriteStopped) != 0 || of_store(Property::kActualDelayedWriteRate) != 0;
   report.Gauge("rocksdb_write_stalled", "1 while RocksDB slows down or stops writes.",

@@ -2,6 +2,8 @@
 
 #include <rocksdb/db.h>
 
+#include "io/rocksdb/damage_status.h"
+#include "io/rocksdb/deletion_purger.h"
 #include "io/rocksdb/rocksdb_calls.h"
 #include "io/rocksdb/rocksdb_options.h"
 #include "io/rocksdb/rocksdb_storage.h"
@@ -9,6 +11,9 @@
 
 namespace meridian::io {
 namespace {
+
+// A longer run of deletion markers within one key is worth a compaction.
+constexpr std::uint64_t kMarkersInARowMax = 1000;
 
 // One for all reads: making it costs as much as a memtable lookup.
 const rocksdb::ReadOptions kRead = CheckedReadOptions();
@@ -75,9 +80,31 @@ bool RocksdbStorage::GetCached(Column column, ByteView key, std::optional<Bytes>
   return true;
 }
 
+// RocksDB tells of a run of markers only by giving up. A second iterator then reads the rest.
 rocksdb::Status RocksdbStorage::Iterate(rocksdb::ReadOptions options, Column column, ByteView from,
                                         ByteView to, Direction direction,
                                         const std::function<bool(const Entry&)>& visit) const {
+  if (purger_ == nullptr || !IsWithinOneKey(column, from, to)) {
+    return IterateOnce(options, column, from, to, direction, visit);
+  }
+  Bytes last;
+  const auto visit_and_remember = [&](const Entry& entry) {
+    last = entry.key;
+    return visit(entry);
+  };
+  options.max_skippable_internal_keys = kMarkersInARowMax;
+  rocksdb::Status status = IterateOnce(options, column, from, to, direction, visit_and_remember);
+  if (!status.IsIncomplete() || !Mentions(status, "Too many internal keys")) return status;
+  if (!last.empty() && direction == Direction::kForward) from = last += '\0';
+  if (!last.empty() && direction == Direction::kBackward) to = last;
+  purger_->Note(from, to);
+  options.max_skippable_internal_keys = 0;
+  return IterateOnce(options, column, from, to, direction, visit);
+}
+
+rocksdb::Status RocksdbStorage::IterateOnce(rocksdb::ReadOptions options, Column column,
+                                            ByteView from, ByteView to, Direction direction,
+                                            const std::function<bool(const Entry&)>& visit) const {
   CountNothing();
   const bool is_forward = direction == Direction::kForward;
   const rocksdb::Slice lowest = SliceOf(from);

@@ -10,6 +10,7 @@
 
 #include "io/process/files.h"
 #include "io/rocksdb/damage_status.h"
+#include "io/rocksdb/deletion_purger.h"
 #include "io/rocksdb/log_file_watch.h"
 #include "io/rocksdb/rocksdb_calls.h"
 #include "io/rocksdb/rocksdb_options.h"
@@ -145,6 +146,7 @@ RocksdbStorage::RocksdbStorage(std::string path)
 
 RocksdbStorage::~RocksdbStorage() {
   if (db_ == nullptr) return;
+  purger_.reset();
   for (rocksdb::ColumnFamilyHandle* family : families_) {
     if (family != nullptr) db_->DestroyColumnFamilyHandle(family);
   }
@@ -167,6 +169,9 @@ Result<std::unique_ptr<RocksdbStorage>> RocksdbStorage::Open(const Options& opti
   const rocksdb::Status status = OpenDatabase(storage->db_, database, options.path,
                                               ColumnFamilies(options), &storage->families_);
   if (!status.ok()) return OpenFailed(options.path, status);
+  storage->purger_ =
+      std::make_unique<DeletionPurger>(*storage->db_, *storage->Family(Column::kData),
+                                       [watch = storage->watch_] { return watch->has_failed(); });
   return storage;
 }
 
@@ -341,6 +346,7 @@ rocksdb::Status RocksdbStorage::ResumeStopped() {
 // background work; and if it fails it stops background work, or Resume itself, which ends the wait.
 Result<bool> RocksdbStorage::Recover() {
   CountNothing();
+  purger_->SetPaused(true);
   watch_->SetFailed(false);
   rocksdb::Status status;
   if (!watch_->is_stopped()) {
@@ -357,7 +363,9 @@ Result<bool> RocksdbStorage::Recover() {
   const Result<bool> room = RoomFor("recovering", status);
   if (!room) return room;
   if (!*room) watch_->SetFailed(true);
-  return !watch_->has_failed();
+  const bool has_recovered = !watch_->has_failed();
+  purger_->SetPaused(!has_recovered);
+  return has_recovered;
 }
 
 std::vector<RocksdbStorage::Table> RocksdbStorage::Tables() const {
@@ -373,6 +381,7 @@ std::vector<RocksdbStorage::Table> RocksdbStorage::Tables() const {
 
 Result<Done> RocksdbStorage::Close() {
   const Result<Done> synced = Sync();
+  purger_.reset();
   for (rocksdb::ColumnFamilyHandle* family : families_) db_->DestroyColumnFamilyHandle(family);
   families_.clear();
   const rocksdb::Status status = db_->Close();

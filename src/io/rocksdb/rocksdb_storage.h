@@ -38,6 +38,8 @@ class Report;
 
 namespace meridian::io {
 
+class DeletionPurger;
+
 // What the nodes of a ring give as data_buffer_bytes: up to a quarter more than `least`. All get
 // about as many writes, so equal memtables would be full at one moment, and all flush at once.
 std::size_t StaggeredBufferBytes(std::uint32_t node, std::size_t least = 32UL << 20);
@@ -120,6 +122,9 @@ class RocksdbStorage final : public Storage {
   rocksdb::Status Iterate(rocksdb::ReadOptions options, Column column, ByteView from, ByteView to,
                           Direction direction,
                           const std::function<bool(const Entry&)>& visit) const;
+  rocksdb::Status IterateOnce(rocksdb::ReadOptions options, Column column, ByteView from,
+                              ByteView to, Direction direction,
+                              const std::function<bool(const Entry&)>& visit) const;
 
   explicit RocksdbStorage(std::string path);
   rocksdb::ColumnFamilyHandle* Family(Column column) const;
@@ -139,6 +144,7 @@ class RocksdbStorage final : public Storage {
   std::vector<rocksdb::ColumnFamilyHandle*> families_;  // by Column, then RocksDB's own default
   std::unique_ptr<rocksdb::WriteBatch> scratch_;        // kept for its memory
   std::shared_ptr<Watch> watch_;
+  std::unique_ptr<DeletionPurger> purger_;  // This is null if the store is only read.
 };
 
 }  // namespace meridian::io
