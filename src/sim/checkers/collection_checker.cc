@@ -154,7 +154,14 @@ std::optional<std::string> ComplaintOfLogs(const SimCluster& cluster) {
       const crdt::PartitionKey partition = PartitionOfLogKey(entry.key);
       const Bytes row = OrStop(local::StorageKeyOfLog(partition, entry.value));
       const crdt::Dot dot = local::DotOfLogKey(entry.key);
-      if (!HidesDot(StoredRow(disk, row), dot)) return true;
+      const crdt::Row stored = StoredRow(disk, row);
+      if (!HidesDot(stored, dot)) return true;
+      // An empty row that a hole keeps needs its log row, by which the collector finds it again.
+      const local::PartitionLog& log = cluster.ring_node(process).replica().log();
+      if (stored.versions.empty() && log.Holds(partition) &&
+          !CanBeCollected(stored, log.Seen(partition))) {
+        return true;
+      }
       complaint = "node " + ToString(process) + " has a log row of " + ToString(dot) +
                   ", which was overwritten";
       return false;
