@@ -54,11 +54,6 @@ Cases GeneralCommands() {
       {kConstant, "SETRANGE @str 0 1"},
       {kConstant, "INCR @str;DECR @str;INCRBY @str 2;DECRBY @str 2"},
       {kConstant, "INCRBYFLOAT @str 0.5"},
-      {kConstant, "MERIDIAN.INCRBY @str 1 ID %g.once"},
-      {kLinear, "<MERIDIAN.INCRBY ids 1 ID %g.#;>"},
-      {kConstant, "MERIDIAN.INCRBY ids 1 ID %g.more"},
-      {kConstant, "GET ids;INCR ids;EXPIRE ids 9000;TTL ids;EXISTS ids;GET ids"},
-      {kLinear, "<MERIDIAN.INCRBY timed 1 ID 0.#;EXPIRE timed 9#;>"},
       {kLinear, "MGET< k#>"},
       {kLinear, "MSET< k# 1>"},
       {kLinear, "MSETNX< {new}# 1>"},
@@ -74,6 +69,16 @@ Cases GeneralCommands() {
       {kLinear, "DEL< {t}s#>"},
       {kLinear, "COPY $hash {t}copy;RENAME {t}copy {t}renamed"},
       {kLinear, "COPY $zset {t}zcopy;RENAMENX {t}zcopy {t}zrenamed"},
+  };
+}
+
+Cases IncrementsWithIds() {
+  return {
+      {kConstant, "MERIDIAN.INCRBY @str 1 ID %g.once"},
+      {kLinear, "<MERIDIAN.INCRBY ids 1 ID %g.#;>"},
+      {kConstant, "MERIDIAN.INCRBY ids 1 ID %g.more"},
+      {kConstant, "GET ids;INCR ids;EXPIRE ids 9000;TTL ids;EXISTS ids;GET ids"},
+      {kLinear, "<MERIDIAN.INCRBY timed 1 ID 0.#;EXPIRE timed 9#;>"},
   };
 }
 
@@ -236,7 +241,12 @@ Cases DataRoutes() {
       {kConstant, "DELETE /zset/$zset/m0052"},
       {kConstant, "PUT /zset/$zset?TTL=1000"},
       {kLinear, "DELETE /zset/$zset"},
-      // Batches. Each id is a row of its counter until that is compacted.
+  };
+}
+
+Cases BatchAndIdRoutes() {
+  return {
+      // Each id is a row of its counter until that is compacted.
       {kLinear, Batch(R"({"op":"put","key":"k#","value":"2"})")},
       {kLinear, Batch(R"({"op":"increment","key":"@counter"})")},
       {kLinear, Batch(R"({"op":"increment","key":"ids","id":"%g.#"})")},
@@ -300,6 +310,7 @@ Cases Joined(std::initializer_list<Cases> groups) {
 
 std::vector<CostCase> RedisCases() {
   return Joined({GeneralCommands(),
+                 IncrementsWithIds(),
                  CollectionCommands(),
                  FieldExpiryCommands(),
                  BitmapGeoAndOtherCommands(),
@@ -308,7 +319,7 @@ std::vector<CostCase> RedisCases() {
 }
 
 std::vector<CostCase> HttpCases() {
-  return Joined({DataRoutes(), AdminRoutes()});
+  return Joined({DataRoutes(), BatchAndIdRoutes(), AdminRoutes()});
 }
 
 }  // namespace meridian::cost

@@ -215,16 +215,16 @@ TEST(CostTableTest, EveryMeasureGrowsWithTheWork) {
 
 // A page of a scan has at least 512 rows, which the sizes of the table are too small to show.
 TEST(CostTableTest, AScanStepsOverDeletedMembers) {
-  constexpr std::size_t kDeleted = 6000;
+  constexpr std::size_t deleted = 6000;
   std::string members;
-  for (std::size_t i = 0; i < kDeleted; ++i) members += " a" + std::to_string(i);
+  for (std::size_t i = 0; i < deleted; ++i) members += " a" + std::to_string(i);
   MeteredNode node;
   node.Redis("SADD k z" + members + ";SREM k" + members);
   node.Redis("SSCAN k 0");  // The first one has the key indexed.
   node.Pass(std::chrono::milliseconds(200));
   WorkDone() = {};
   EXPECT_EQ(node.Redis("SSCAN k 0"), "*2\r\n$1\r\n0\r\n*1\r\n$1\r\nz\r\n");
-  EXPECT_LT(WorkDone().rows_read, kDeleted / 3);
+  EXPECT_LT(WorkDone().rows_read, deleted / 3);
 }
 
 TEST(CostTableTest, HasEveryRedisCommand) {

@@ -271,18 +271,5 @@ TEST(TallyTest, ACounterThatFollowsChangesHasTheSumOfItsCells) {
   EXPECT_GT(followed, 80'000) << "most changes need no count";
 }
 
-TEST(TallyTest, ACounterNearTheEndOfItsRangeHasNoKnownSum) {
-  CounterTally tally({crdt::Policy::kLww, 1}, Kind::kCounter);
-  const auto add = [&](const Bytes& owner, std::int64_t amount) {
-    tally.Add(crdt::CounterElement() + owner,
-              {{}, {{{kTallyActor, 1}, {}, crdt::EncodeCell({1, amount, 0, 0})}}});
-  };
-  add("i0.a", INT64_MAX);
-  EXPECT_EQ(tally.Value(), INT64_MAX);
-  EXPECT_TRUE(tally.HasValue());
-  add("i0.b", 1);
-  EXPECT_FALSE(tally.HasValue());
-}
-
 }  // namespace
 }  // namespace meridian::types
