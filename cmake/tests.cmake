@@ -146,7 +146,7 @@ meridian_test(sim_tests LABEL sim TIMEOUT 600 OPTIMISED FOLDERS sim scenario
 if(MERIDIAN_SANITIZE STREQUAL "thread")
   # What has threads, without the client library, is half the compiling.
   meridian_test(io_tests LABEL io TIMEOUT 120 FOLDERS io
-                ONLY "/(client_port|committer|driver|hmac_signer|.*storage|rocksdb_fault|zmq_ring)"
+                ONLY "/(client_port|committer|deletion|driver|hmac_signer|.*storage|rocksdb_fault|zmq_ring)"
                 LIBRARIES meridian_test_support meridian_io LISTENS)
 else()
   meridian_test(io_tests LABEL io TIMEOUT 120 FOLDERS io
