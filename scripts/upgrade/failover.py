@@ -56,6 +56,11 @@ class RegionClient:
 
         return self._try_nodes("; ".join(commands), attempt)
 
+    def disconnect(self) -> None:
+        """The next requests open new connections."""
+        for node in self._nodes:
+            node.close()
+
     def _try_nodes(self, request: str, attempt: Callable[[Endpoint], Reply]) -> Reply:
         self.may_have_repeated = False
         self._nodes.append(self._nodes.pop(0))

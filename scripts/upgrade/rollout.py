@@ -92,6 +92,9 @@ class Rollout:
             for name in ("us-east-2", "eu-west-gw-1"):
                 self._require_giving_up(name)
         self.system.stop(*self.system.processes)
+        # Every connection has ended, and a client asks each node only once.
+        for worker in self._load.workers:
+            worker.client.disconnect()
         self.system.start(self._new, self.system.processes)
         for name in self.system.processes:
             wait_until(lambda: self._formats(name)[0] == PREVIOUS_FORMAT,
