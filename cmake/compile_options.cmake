@@ -43,7 +43,7 @@ if(MERIDIAN_CCACHE)
   # Without this setting, ccache stores nothing that uses a precompiled header.
   set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_SLOPPINESS=pch_defines,time_macros ${MERIDIAN_CCACHE})
   # scripts/run and scripts/test both build in this directory.
-  if(NOT MERIDIAN_WERROR AND PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/release")
+  if(PROJECT_BINARY_DIR STREQUAL "${PROJECT_SOURCE_DIR}/build/release")
     list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER ${PROJECT_SOURCE_DIR}/cmake/share-cache)
   endif()
 endif()

@@ -120,6 +120,18 @@ class SourceTest(ConsumerCase):
         (self.folder / "one.cc").write_text("#error refused\n")
         self.assertIn("refused", self.execute(*command, status=1))
 
+    def test_a_precompiled_header_is_a_cache_hit_beside_its_last_build(self) -> None:
+        (self.folder / "one.h").write_text("int One();\n")
+        (self.folder / "one.cc").write_text("\n")
+        for source in ("one.h", "one.cc"):
+            os.utime(self.folder / source, (1, 1))  # ccache distrusts a file that is new.
+        ccache = ["env", f"CCACHE_DIR={self.folder}/cache",
+                  "CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_ctime", "ccache"]
+        for flag in ("-Wno-error", "-Werror"):
+            self.execute(SOURCE / "cmake/share-cache", *ccache, "c++", flag, "-x", "c++-header",
+                         "-include", self.folder / "one.h", "-o", "one.h.gch", "-c", "one.cc")
+        self.assertIn("direct_cache_hit\t1", self.execute(*ccache, "--print-stats"))
+
 
 class GitTest(ConsumerCase):
 
