@@ -12,6 +12,8 @@ ROOT = Path(__file__).resolve().parents[2]
 STUBS = {"dpkg-query": "exit 1", "apt-cache": "", "apt-get": "", "cmake": "", "npm": "exit 1",
          "ninja": "exit 1", "id": "echo 1000", "sudo": '[ "$1" != tee ] || cat'}
 NEED_ONLY_PYTHON = {"far_apart.py", "tidy.py", "install-dependencies"}
+IN_PYTHON = {"drill": "drills/*.py", "upgrade-test": "upgrade/*.py",
+             "weaken-rules": "weaken_rules.py"}
 
 
 def scripts_in(folder):
@@ -51,12 +53,20 @@ class DependenciesTest(unittest.TestCase):
                 calls = self.calls_of(script, *arguments.get(script.name, []))
                 self.assertRegex(calls, r"install .*librocksdb-dev")
 
+    def test_a_script_in_python_installs_python_first(self):
+        for tool in ["bash", "dirname", "cat"]:
+            (self.root / "stubs" / tool).symlink_to(shutil.which(tool))
+        for name in IN_PYTHON:
+            (self.root / "calls").write_text("")
+            subprocess.run([f"scripts/{name}"], cwd=self.root, env={"PATH": f"{self.root}/stubs"},
+                           capture_output=True, timeout=60)
+            self.assertRegex((self.root / "calls").read_text(), r"install .* python3\n", name)
+
     def test_every_script_names_an_installer(self):
         for script in scripts_in(ROOT / "scripts"):
             if script.name in NEED_ONLY_PYTHON:
                 continue
-            package = {"drill": "drills", "upgrade-test": "upgrade"}.get(script.name)
-            sources = (ROOT / "scripts" / package).glob("*.py") if package else [script]
+            sources = script.parent.glob(IN_PYTHON.get(script.name, script.name))
             text = "".join(source.read_text() for source in sources)
             self.assertRegex(text, r"(?m)^[^#\n]*scripts/(install-dependencies|build)\b", script)
 

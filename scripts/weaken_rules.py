@@ -1,0 +1,158 @@
+"""Checks the tests of expiry and deletion: each weakened rule must make one of them fail.
+
+    scripts/weaken-rules [NAME...]      all rules, or the named ones
+
+It compiles an altered copy of one folder at a time, and links it into the simulator's tests in
+place of the original. It builds in build/release, touches no source, and takes some minutes.
+"""
+
+import json
+import shlex
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+from typing import NamedTuple
+
+ROOT = Path(__file__).resolve().parent.parent
+BUILD = ROOT / "build" / "release"
+TESTS = "ErasTest.*:MarkedCountersTest.*:KeyLedgerTest.*:LargeKeys*"
+
+
+class Weakening(NamedTuple):
+    file: str
+    rule: str
+    weakened: str
+
+
+WEAKENINGS = {
+    "expire-by-stamp": Weakening(
+        "types/writes.cc", "std::max(edit.extent.highest_era, next.deleted_at)", "stamp"
+    ),
+    "own-era-only": Weakening(
+        "crdt/types/header.cc",
+        "timer.since_ms >= deadline_ms ||",
+        "timer.since_ms >= deadline_ms || timer.era != lineage.era ||",
+    ),
+    "blind-creates": Weakening("types/writes.cc", "writer == Writer::kSequencer", "true"),
+    "del-closes": Weakening(
+        "types/writes.cc",
+        "if (extent.exists) return {extent.highest_era",
+        "if (extent.exists && extent.highest_era >= header().deleted_at) "
+        "return {extent.highest_era",
+    ),
+    "nothing-inherited": Weakening(
+        "types/writes.cc",
+        "{extent.highest_era, crdt::OrZero(extent.deadline_ms)}",
+        "{extent.highest_era, 0}",
+    ),
+    "late-writes-die": Weakening(
+        "crdt/types/header.cc", "std::min(deadline_ms, kLastMillisecond)", "kLastMillisecond"
+    ),
+    "deadline-only": Weakening("crdt/types/header.cc", "std::max(stamp, Stamp{", "(Stamp{"),
+    "no-since": Weakening("crdt/types/header.cc", "timer.since_ms >= deadline_ms ||", ""),
+    "cells-name-set": Weakening(
+        "node/transaction_writes.cc",
+        "extent.Merge(tallies_.GlanceAt(Kind::kRegister));",
+        "if (const auto value = tallies_.GlanceAt(Kind::kRegister); value.exists) {"
+        "  if (extent.exists && extent.lowest_era < value.highest_era)"
+        "    DeleteRows(kind, types::AllOf(kind));"
+        "  extent.Merge(value);"
+        "}",
+    ),
+    "mark-alone": Weakening(
+        "types/writes.cc", "left.top == nullptr || left.cell.n0 >= observed.n", "true"
+    ),
+    "no-holes": Weakening(
+        "types/tally.cc",
+        "sequences->Common(crdt::IntervalSet({1, last.sequence}))",
+        "crdt::IntervalSet({1, last.sequence})",
+    ),
+    "del-skips-expired": Weakening(
+        "node/transaction_writes.cc",
+        "return types::WriteRules(rows_.ViewOf(kind), kind).NeedsMark(",
+        "return tallies_.GlanceAt(kind).exists && "
+        "types::WriteRules(rows_.ViewOf(kind), kind).NeedsMark(",
+    ),
+    "id-per-era": Weakening(
+        "types/writes.cc", "state.top != nullptr && cell.n == state.cell.n", "false"
+    ),
+    "ids-go-early": Weakening(
+        "local/collection/life_sweep.cc", "is_id && generation +", "false && generation +"
+    ),
+    "cut-without-line": Weakening(
+        "local/collection/row_collector.cc",
+        "if (would_hide && !HasAllLosers(",
+        "if (false && would_hide && !HasAllLosers(",
+    ),
+}
+
+
+def commands_of_build() -> list[list[str]]:
+    """Returns the commands that make the simulator's tests. The last one links them."""
+    listed = subprocess.run(
+        ["ninja", "-C", BUILD, "-t", "commands", "sim_tests"],
+        check=True,
+        capture_output=True,
+        text=True,
+    )
+    return [shlex.split(line) for line in listed.stdout.splitlines()]
+
+
+def compile_weakened(weakening: Weakening, commands: list[list[str]], work: Path) -> Path:
+    """Compiles the unit of the build that includes the file, with the altered copy in its place."""
+    original = ROOT / "src" / weakening.file
+    text = original.read_text()
+    if text.count(weakening.rule) != 1:
+        sys.exit(f"scripts/weaken-rules: src/{weakening.file} must have `{weakening.rule}` once")
+    altered = work / original.name
+    altered.write_text(text.replace(weakening.rule, weakening.weakened))
+    include = json.dumps(str(original))
+    for command in commands:
+        if "-c" not in command or include not in (unit := Path(command[-1]).read_text()):
+            continue
+        source, result = work / "unit.cc", work / "unit.o"
+        source.write_text(unit.replace(include, json.dumps(str(altered))))
+        flags = command[: command.index("-MD")]
+        subprocess.run([*flags, "-w", "-c", source, "-o", result], check=True, cwd=BUILD)
+        return result
+    sys.exit(f"scripts/weaken-rules: no unit of the build includes src/{weakening.file}")
+
+
+def first_failure(weakening: Weakening, commands: list[list[str]], work: Path) -> str | None:
+    """Returns the name of the first test that fails under the weakened rule."""
+    link = commands[-1][commands[-1].index("&&") + 1:]
+    link = link[: link.index("&&")]
+    binary = work / "tests"
+    link[link.index("-o") + 1] = str(binary)
+    link.insert(link.index("-o"), str(compile_weakened(weakening, commands, work)))
+    subprocess.run(link, check=True, cwd=BUILD)
+    run = subprocess.run(
+        [binary, f"--gtest_filter={TESTS}", "--gtest_fail_fast"],
+        check=False,
+        capture_output=True,
+        text=True,
+    )
+    failed = [line for line in run.stdout.splitlines() if line.startswith("[  FAILED  ]")]
+    return failed[0].split()[3] if failed else None
+
+
+def main(names: list[str]) -> int:
+    if any(name not in WEAKENINGS for name in names):
+        print(f"{__doc__}\nThe rules: {', '.join(WEAKENINGS)}")
+        return 0 if names[0] in ("-h", "--help") else 2
+    subprocess.run([ROOT / "scripts/install-dependencies"], check=True)
+    subprocess.run(["cmake", "--preset", "release", "--log-level=WARNING"], check=True, cwd=ROOT)
+    subprocess.run(["ninja", "-C", BUILD, "--quiet", "sim_tests"], check=True)
+    commands = commands_of_build()
+    unnoticed = 0
+    for name in names or WEAKENINGS:
+        with tempfile.TemporaryDirectory() as work:
+            failure = first_failure(WEAKENINGS[name], commands, Path(work))
+        print(f"{name:18} {failure or 'NOT NOTICED'}", flush=True)
+        unnoticed += failure is None
+    return 1 if unnoticed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))
