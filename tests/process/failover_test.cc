@@ -64,8 +64,10 @@ TEST(FailoverTest, ForcingAnEmptyRegionFailsUntilAllItsNodesRun) {
       return cluster.Page("eu-west", 1, "/status").body.find(words) != std::string::npos;
     });
   };
-  const std::vector<std::string> force{"region", "undrain", "eu-west", "--force"};
+  const std::vector<std::string> force{"region", "undrain", "eu-west", "--force",
+                                       "--fail-if-loading"};
   EXPECT_TRUE(advises("; start eu-west-3"));
+  ExpectSaid(cluster.Meridian({"region", "undrain", "eu-west", "--force"}), 0, "; start eu-west-3");
   ExpectSaid(cluster.Meridian(force), 1, "; start eu-west-3");
   cluster.Meridian({"dev", "restart", "eu-west-3"});
   EXPECT_TRUE(Eventually([&] { return cluster.Meridian(force).code == 0; }));

@@ -33,6 +33,7 @@ struct RegionOrderOptions {
   std::uint64_t timeout_s = 600;
   std::uint64_t wait_s = 8;  // A node that has just died is noticed within four seconds.
   bool as_json = false;
+  bool fails_if_loading = false;
   bool is_forced = false;
 };
 
@@ -168,7 +169,7 @@ bool AwaitEndOfLoading(const topology::Region& region) {
 }
 
 // Tells every process, because a region in this plight may have lost some of them.
-int Admit(const topology::Region& region) {
+int Admit(const topology::Region& region, bool fails_if_loading) {
   const auto admits = [](const topology::Address& http) {
     io::HttpClient client(UrlOf(http), kOrderTimeout);
     const auto reply = client.Fetch({.method = "POST", .path = "/region/admit"});
@@ -180,7 +181,7 @@ int Admit(const topology::Region& region) {
   for (const topology::Node& node : region.nodes) was_heard |= admits(node.http);
   if (!was_heard)
     return Complain("no process of " + region.name + " accepted the request"), kExitUnavailable;
-  if (!AwaitEndOfLoading(region)) return kExitNo;
+  if (!AwaitEndOfLoading(region) && fails_if_loading) return kExitNo;
   std::printf("%s no longer waits to catch up; it may show stale and deleted data\n",
               region.name.c_str());
   return kExitOk;
@@ -205,7 +206,8 @@ int Undrain(const CommonOptions& common, const RegionOrderOptions& options) {
            kExitNo;
   }
   if (options.is_forced) {
-    if (const int admitted = Admit(*region); admitted != kExitOk) return admitted;
+    const int admitted = Admit(*region, options.fails_if_loading);
+    if (admitted != kExitOk) return admitted;
   } else {
     const RegionReport report =
         ReportOn(Inquire(api::Question::kFitForClients, *topology, options.region, options.wait_s));
@@ -289,6 +291,11 @@ void AddRegionOrders(CLI::App& region, const CommonOptions& common, int& exit_co
           "Example:\n  meridian region undrain us-east", Undrain);
   undrain->add_flag("--force", undrained->is_forced,
                     "Undrain even if it has not caught up, as when the other regions are lost");
+  undrain
+      ->add_flag(
+          "--fail-if-loading", undrained->fails_if_loading,
+          "With --force: exit 1, and leave a drain in place, if a node still loads after 10 s")
+      ->needs("--force");
   undrain->add_option("--wait", undrained->wait_s, "Seconds to wait for the region to catch up");
   add("away", "Stop keeping log entries and tombstones for an unreachable region",
       "The region stays part of the system. When it returns, it keeps its unreplicated writes,\n"
