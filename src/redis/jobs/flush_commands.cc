@@ -9,27 +9,33 @@
 #include "base/cluster_slot.h"
 #include "redis/command_table.h"
 #include "redis/jobs/global_wait.h"
+#include "redis/jobs/in_parts.h"
 #include "redis/program.h"
 #include "redis/text.h"
 
 namespace meridian::redis {
 namespace {
 
-// A DEL writes a few dozen rows for a key at most, so these fit into one step.
+// A DEL writes a few dozen rows for most keys, so these usually fit into one step.
 constexpr std::uint32_t kKeysFlushedAtOnce = 250;
+
+using Deletes = std::vector<std::vector<Bytes>>;
 
 // The last of `left` is being flushed.
 struct FlushPlace {
   std::vector<Database> left;
   Bytes after{};
+  std::vector<Bytes> singles{};  // These keys were too much for one step, and get one each.
 };
 
 void FlushOn(Call& call, FlushPlace place);
+void SendDeletes(Call& call, FlushPlace place, Deletes deletes);
 
-void OnPageDeleted(Call& call, FlushPlace place) {
-  for (const api::ClientAnswer& answer : call.answers) {
-    const std::vector<Bytes> replies = ResultIn(answer).replies;
-    if (replies.size() != 1 || !replies[0].starts_with(':')) return call.FailWith(DamagedResult());
+void GoOnFlushing(Call& call, FlushPlace place) {
+  if (!place.singles.empty()) {
+    Deletes one{{"del", std::move(place.singles.back())}};
+    place.singles.pop_back();
+    return SendDeletes(call, std::move(place), std::move(one));
   }
   if (!place.after.empty()) return FlushOn(call, std::move(place));
   std::vector<api::Command> waits = MajorityWaitsOf(place.left.back());
@@ -38,22 +44,63 @@ void OnPageDeleted(Call& call, FlushPlace place) {
   call.Ask(std::move(waits), [place](Call& held) { FlushOn(held, place); });
 }
 
+// Such a key is a counter with very many ids.
+void DeleteInParts(Call& call, FlushPlace place, std::vector<Bytes> words) {
+  if (call.around->on_fallback) call.around->on_fallback(Fallback::kTooLarge);
+  call.database = place.left.back();
+  RunInParts(call, [words = std::move(words)](Words, Slot& slot, Reply&) {
+    Reply count;
+    FindCommand(words[0])->run.handle(words, slot, count);
+  });
+  RunAtEnd(call, [place = std::move(place)](Call& ended) {
+    if (ended.reply.bytes().empty()) GoOnFlushing(ended, place);
+  });
+}
+
+void OnDeleted(Call& call, FlushPlace place, const Deletes& deletes) {
+  call.takes_failures = false;
+  for (std::size_t i = 0; i < deletes.size(); ++i) {
+    const api::ClientAnswer& answer = call.answers[i];
+    const bool is_too_large = answer.status == api::Status::kTooLarge && !answer.maybe;
+    if (is_too_large && (deletes.size() > 1 || deletes[i].size() > 2)) {
+      place.singles.insert(place.singles.end(), deletes[i].begin() + 1, deletes[i].end());
+      continue;
+    }
+    if (is_too_large && !place.left.back().is_linearizable) {
+      return DeleteInParts(call, std::move(place), deletes[i]);
+    }
+    if (api::HasFailed(answer.status)) return call.FailWith(answer);
+    const std::vector<Bytes> replies = ResultIn(answer).replies;
+    if (replies.size() != 1 || !replies[0].starts_with(':')) return call.FailWith(DamagedResult());
+  }
+  GoOnFlushing(call, std::move(place));
+}
+
+void SendDeletes(Call& call, FlushPlace place, Deletes deletes) {
+  std::vector<api::Command> steps;
+  steps.reserve(deletes.size());
+  for (const std::vector<Bytes>& words : deletes) {
+    steps.emplace_back(TransactOf(place.left.back().space, {.commands = {words}}));
+  }
+  call.takes_failures = true;
+  call.Ask(std::move(steps), [place = std::move(place), deletes = std::move(deletes)](Call& done) {
+    OnDeleted(done, place, deletes);
+  });
+}
+
 void DeletePage(Call& call, FlushPlace place) {
   const std::vector<Bytes>& values = call.answers[0].values;
   Result<api::KeyPage> page = Decode<api::KeyPage>(values.empty() ? ByteView() : values[0]);
   if (!page) return call.FailWith(DamagedResult());
-  std::map<std::uint16_t, std::vector<Bytes>> deletes;
+  std::map<std::uint16_t, std::size_t> delete_of_slot;
+  Deletes deletes;
   for (api::ListedKey& key : page->keys) {
-    std::vector<Bytes>& words = deletes.try_emplace(SlotOf(key.key), 1, "del").first->second;
-    words.push_back(std::move(key.key));
-  }
-  std::vector<api::Command> steps;
-  steps.reserve(deletes.size());
-  for (auto& [slot, words] : deletes) {
-    steps.emplace_back(TransactOf(place.left.back().space, {.commands = {std::move(words)}}));
+    const auto [at, is_new] = delete_of_slot.try_emplace(SlotOf(key.key), deletes.size());
+    if (is_new) deletes.emplace_back(1, "del");
+    deletes[at->second].push_back(std::move(key.key));
   }
   place.after = std::move(page->next);
-  call.Ask(std::move(steps), [place](Call& done) { OnPageDeleted(done, place); });
+  SendDeletes(call, std::move(place), std::move(deletes));
 }
 
 void FlushOn(Call& call, FlushPlace place) {

@@ -6,6 +6,7 @@
 
 #include "base/cluster_slot.h"
 #include "redis/command_table.h"
+#include "redis/jobs/in_parts.h"
 #include "redis/program.h"
 
 namespace meridian::redis {
@@ -29,19 +30,6 @@ std::vector<api::Command> EmptyStepsFor(const Database& database, const KeyOfPar
   return steps;
 }
 
-// A command that has failed asks nothing more.
-void AskAtEnd(Call& call, std::vector<api::Command> steps) {
-  if (call.then) {
-    call.then = [then = std::move(call.then), steps = std::move(steps)](Call& resumed) mutable {
-      then(resumed);
-      AskAtEnd(resumed, std::move(steps));
-    };
-  } else if (!call.has_server_error) {
-    call.takes_failures = false;
-    call.Ask(std::move(steps), [](Call&) {});
-  }
-}
-
 }  // namespace
 
 void AwaitMajorityAtEnd(Call& call) {
@@ -50,7 +38,11 @@ void AwaitMajorityAtEnd(Call& call) {
   for (const ByteView key : KeysOf(*call.command, call.words)) {
     NotePartitionOf(key, call.database, partitions);
   }
-  AskAtEnd(call, EmptyStepsFor(call.database, partitions));
+  RunAtEnd(call, [steps = EmptyStepsFor(call.database, partitions)](Call& ended) {
+    if (ended.has_server_error) return;  // A command that has failed asks nothing more.
+    ended.takes_failures = false;
+    ended.Ask(steps, [](Call&) {});
+  });
 }
 
 std::vector<api::Command> MajorityWaitsOf(const Database& database) {

@@ -116,6 +116,14 @@ void RunInParts(Call& call, PartsHandler handler) {
   std::make_shared<PartsJob>(call, std::move(handler))->Run(call);
 }
 
+void RunAtEnd(Call& call, Call::Then last) {
+  if (!call.then) return last(call);
+  call.then = [then = std::move(call.then), last = std::move(last)](Call& resumed) mutable {
+    then(resumed);
+    RunAtEnd(resumed, std::move(last));
+  };
+}
+
 void RefuseInParts(Call& call, ByteView error) {
   QuorumSlot unread(call);
   unread.BeginRun(EpochMilliseconds(call.now.wall));

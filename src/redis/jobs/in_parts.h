@@ -13,6 +13,9 @@ namespace meridian::redis {
 using PartsHandler = std::function<void(Words words, Slot& slot, Reply& reply)>;
 
 void RunInParts(Call& call, PartsHandler handler);
+// Calls `last` once the job that the call has begun asks nothing more. A request that fails ends
+// the call without it.
+void RunAtEnd(Call& call, Call::Then last);
 
 // This is for a command that must be atomic, and cannot be. It gets its handler's error if its
 // words are wrong, and otherwise this one.

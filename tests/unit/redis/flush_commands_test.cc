@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 
+#include "api/request_rules.h"
 #include "unit/redis/redis_fixture.h"
 
 namespace meridian::redis {
@@ -12,12 +13,47 @@ class FlushTest : public RedisFixture {
   FlushTest() {
     around.databases = [] { return std::vector<Database>{{"last", 1, false, true}, {"first", 1}}; };
   }
+
+  // Every step is refused as too large, as that of a counter with very many ids is.
+  Bytes SayWithoutSteps(const Bytes& line) {
+    conversation->Receive(node.now(), line + "\r\n");
+    for (auto requests = conversation->TakeRequests(); !requests.empty();
+         requests = conversation->TakeRequests()) {
+      const auto* const first = std::get_if<api::KeyCommand>(&requests[0].exchange->command);
+      if (first == nullptr || api::WriteIn<api::Transact>(*first) == nullptr) {
+        Answer(requests);
+        continue;
+      }
+      for (const Conversation::Request& step : requests) {
+        conversation->OnAnswer(node.now(), step.call, step.place,
+                               api::EncodeAnswer(api::Refused(api::Status::kTooLarge, "large")));
+      }
+    }
+    return conversation->TakeReplies();
+  }
 };
 
 TEST_F(FlushTest, DeletesEveryTypeOverSeveralPages) {
   for (int i = 0; i < 600; ++i) Say("SET k" + std::to_string(i) + " v");
   Say("INCR n\r\nHSET h a 1\r\nSADD s a\r\nZADD z 1 a");
   EXPECT_EQ(Say("FLUSHDB ASYNC\r\nSET later v\r\nKEYS *"), kOk + kOk + Texts({"later"}));
+}
+
+TEST_F(FlushTest, KeysThatAreTooLargeForAStepAreDeletedInParts) {
+  Say("MERIDIAN.INCRBY {a}n 1 ID 0.one\r\nHSET {a}h f 1\r\nSET other v");
+  EXPECT_EQ(SayWithoutSteps("FLUSHDB"), kOk);
+  EXPECT_EQ(Say("KEYS *"), Texts({}));
+}
+
+TEST_F(FlushTest, ALinearizableDatabaseRefusesToDeleteInParts) {
+  around.databases = [] {
+    Database database{"last", 1, false, true};
+    database.is_linearizable = true;
+    return std::vector<Database>{database};
+  };
+  Say("SET k v");
+  EXPECT_THAT(SayWithoutSteps("FLUSHDB"), testing::HasSubstr("large"));
+  EXPECT_EQ(Say("GET k"), Text("v"));
 }
 
 TEST_F(FlushTest, ARefusalNamesTheSettingAndDeletesNothing) {
