@@ -13,39 +13,6 @@ namespace {
 
 constexpr std::uint32_t kFirstRowsOfAnExpiry = 32;
 
-// Where a deletion goes on, and what it may remove.
-struct ClearPlace {
-  Bytes from;
-  crdt::SeenVector seen;
-  std::uint64_t began_ms = 0;
-
-  template <class Archive>
-  void serialize(Archive& archive) {
-    archive(from, seen, began_ms);
-  }
-};
-
-// Live or expired, of those that the deletion had seen.
-std::vector<crdt::Dot> Observed(const crdt::Row& row, const crdt::SeenVector& seen) {
-  std::vector<crdt::Dot> dots;
-  for (const crdt::Version& version : row.versions) {
-    if (version.value && seen.Contains(version.dot)) dots.push_back(version.dot);
-  }
-  return dots;
-}
-
-// What of a cell the deletion had seen.
-crdt::Cell ObservedCell(crdt::Row row, const crdt::SeenVector& seen) {
-  std::erase_if(row.versions, [&](const auto& version) { return !seen.Contains(version.dot); });
-  return crdt::CellOf(row);
-}
-
-api::ClientAnswer AnswerWith(Bytes value) {
-  api::ClientAnswer answer;
-  answer.values = {std::move(value)};
-  return answer;
-}
-
 }  // namespace
 
 // Within what the key has, however the caller came by the ends.
@@ -72,23 +39,6 @@ void PagedRequests::Prepare(Request& request, const api::List& list) {
   }
   request.lister.emplace(ElementLister::Options{request.what.row, list.limit, list.reverse, is_one},
                          signer_);
-}
-
-std::optional<api::ClientAnswer> PagedRequests::Prepare(Request& request, const api::Clear& clear) {
-  Limit(request, types::RowsOf(clear.kind, request.what.row.element));
-  request.rows_max = std::min(kRowsAtOnce, clear.limit);
-  request.clears = request.sees = true;
-  request.kind = clear.kind;
-  if (clear.after.empty()) return std::nullopt;
-  Result<ClearPlace> place = Decode<ClearPlace>(clear.after);
-  if (!place)
-    return Refused(api::Status::kBadRequest,
-                   "invalid cursor in 'after': pass 'next' from the previous response");
-  Limit(request, {place->from, crdt::EndOf(clear.kind)});
-  request.seen = std::move(place->seen);
-  request.began_ms = place->began_ms;
-  request.sees = false;
-  return std::nullopt;
 }
 
 void PagedRequests::PrepareSum(Request& request) const {
@@ -208,20 +158,57 @@ void PagedRequests::OnRange(Moment now, local::RangeOutcome outcome) {
   for (const local::StoredRow& row : outcome.rows)
     request.written = std::max(request.written, row.row.MaxStamp());
   request.acknowledged = std::move(outcome.acknowledged);
-  // Only a sum can do without the header that came with the first page.
-  if (outcome.sum && outcome.sum->AdvanceTo(request.view.now_ms()) &&
-      (request.counts || outcome.sum->HasHeaderOf(request.view))) {
-    if (request.counts) request.view = outcome.sum->view();
-    const types::Extent extent = outcome.sum->ExtentOf();
-    request.view.AddDeadline(request.kind, extent.deadline_ms);
-    request.written = std::max(request.written, extent.latest);
-    outcome.next.clear();
-  } else {
-    outcome.sum.reset();
-  }
+  if (outcome.sum && !TakeSum(request, outcome)) outcome.sum.reset();
   if (request.lister) return AddToList(now, at, outcome);
   if (request.counts) return AddToSum(now, at, outcome);
   request.clears ? ClearPage(now, at, outcome) : ExpireIfThere(now, at, outcome);
+}
+
+// Only a request for the sum alone can do without the header that came with the first page.
+bool PagedRequests::TakeSum(Request& request, local::RangeOutcome& page) const {
+  const bool lists_on = request.lister && !request.is_one;
+  if (lists_on && CounterAtEndOf(request, page) != request.counter) return false;
+  if (!page.sum->AdvanceTo(request.view.now_ms())) return false;
+  if (!request.counts && !page.sum->HasHeaderOf(request.view)) return false;
+  if (request.counts) request.view = page.sum->view();
+  const types::Extent extent = page.sum->ExtentOf();
+  request.view.AddDeadline(request.kind, extent.deadline_ms);
+  request.written = std::max(request.written, extent.latest);
+  if (lists_on) {
+    const types::ElementRange cells = types::CellsOf(crdt::ElementOf(request.counter));
+    Limit(request, request.backward ? types::ElementRange{{}, cells.from}
+                                    : types::ElementRange{cells.to, crdt::EndOf(request.kind)});
+  }
+  if (!lists_on || request.from >= request.to) page.next.clear();
+  return true;
+}
+
+Bytes PagedRequests::CounterAtEndOf(const Request& request, const local::RangeOutcome& page) {
+  if (page.rows.empty() || !types::CounterTally::Suits(request.kind)) return {};
+  const ByteView element = crdt::ElementOf(page.rows.back().key);
+  const ByteView entry = types::EntryOf(element);
+  return entry == element ? Bytes() : request.start + Bytes(entry);
+}
+
+// Much that was deleted may lie ahead, or many cells of one field.
+void PagedRequests::PlanNextPage(Request& request, const local::RangeOutcome& page,
+                                 std::size_t hidden) const {
+  request.rows_max = std::min(kRowsAtOnce, 2 * request.rows_max);
+  if (request.is_one) return;
+  // A skip ends at a bucket of the index that has something visible, and the next may have nothing.
+  if (page.has_skipped) request.rows_max = rows_after_skip_;
+  Bytes counter = page.sum || page.has_skipped ? Bytes() : CounterAtEndOf(request, page);
+  if (!counter.empty() && counter != request.counter) {
+    const bool has_many = page.rows.size() >= first_cells_ &&
+                          page.rows[page.rows.size() - first_cells_].key.starts_with(counter);
+    if (has_many) {
+      request.rows_max = first_cells_;
+    } else {
+      counter.clear();
+    }
+  }
+  request.counter = std::move(counter);
+  request.skips_hidden = request.counter.empty() && 2 * hidden > page.rows.size();
 }
 
 void PagedRequests::ExpireIfThere(Moment now, RequestMap::iterator at,
@@ -278,9 +265,8 @@ void PagedRequests::AddToList(Moment now, RequestMap::iterator at,
   if (!is_full && page.sum) lister.SetCount(page.sum->Value());
   if (!is_full && page.has_skipped) lister.Discard();
   if (!is_full && !page.next.empty()) {
-    request.skips_hidden = !request.is_one && 2 * hidden > page.rows.size();
-    // Much that was deleted may lie ahead; the client goes on where this ends.
-    request.rows_max = std::min(kRowsAtOnce, 2 * request.rows_max);
+    PlanNextPage(request, page, hidden);
+    // If time runs out, the client goes on where this page ends.
     if (now.monotonic < request.stops || !lister.StopEarly())
       return ReadOn(now, at->first, request);
   } else if (!is_full) {
@@ -354,98 +340,6 @@ void PagedRequests::FailSum(Moment now, RequestMap::iterator at, const local::Ou
     has_time&& failure.status == local::OutcomeStatus::kTimedOut ? AwaitSum(sharer) : end(sharer);
   }
   end(at);
-}
-
-std::optional<local::PutOrder> PagedRequests::DeleteOf(Moment now, Request& request,
-                                                       const crdt::Element& name,
-                                                       const local::StoredRow& row) const {
-  const ByteView element = crdt::ElementOf(row.key);
-  if (name.IsCell() && request.view.contents().empty()) return std::nullopt;
-  local::PutOrder order = WriteOf(now, request, Bytes(element));
-  if (name.owner == crdt::kFoldOwner) {
-    const crdt::Fold fold = crdt::FoldOf(row.row);
-    if (Observed(row.row, request.seen).empty() && fold.last_ms >= request.began_ms)
-      return std::nullopt;
-    order.edit =
-        local::CellEdit{.write = {0, {}, true}, .in_fold = types::DeleteInFold(fold, name.owner)};
-  } else if (name.IsCell()) {
-    const crdt::Cell observed = ObservedCell(row.row, request.seen);
-    if (!observed.IsLive()) return std::nullopt;
-    order.edit = local::CellEdit{{0, observed, true}};
-  } else {
-    order.only = Observed(row.row, request.seen);  // also what has ended, for that may be put off
-    if (order.only.empty()) return std::nullopt;
-    order.observed.emplace(row.row);  // this node's own copy may lack what others showed
-  }
-  return order;
-}
-
-void PagedRequests::ClearPage(Moment now, RequestMap::iterator at,
-                              const local::RangeOutcome& page) {
-  Request& request = at->second;
-  if (request.sees) request.seen = page.seen;
-  request.sees = false;
-  std::vector<local::PutOrder> orders;
-  for (const local::StoredRow& row : page.rows) {
-    const std::optional<crdt::Element> name = crdt::ParseElement(crdt::ElementOf(row.key));
-    const bool shows = request.view.Add(crdt::ElementOf(row.key), row.row);
-    std::optional<local::PutOrder> order = name ? DeleteOf(now, request, *name, row) : std::nullopt;
-    if (!order) continue;
-    request.has_deleted = true;
-    if (request.last_cleared != name->name && shows) {
-      if (HasClearedEnough(request)) {
-        request.from = row.key;  // the next page begins here
-        break;
-      }
-      ++request.cleared.removed;
-      request.last_cleared = name->name;
-    }
-    orders.push_back(*std::move(order));
-  }
-  if (!orders.empty() && !MayWrite(at)) return;
-  request.writing = orders.size();
-  for (local::PutOrder& order : orders) {
-    steps_.emplace(order.ticket.value, at->first);
-    coordinator_.Put(now, std::move(order));
-  }
-  if (orders.empty()) GoOnClearing(now, at);
-}
-
-// A member, field or counter is one thing to its client; a whole set or map comes in pages.
-bool PagedRequests::IsOne(const Request& request) {
-  return ClearOf(request).kind == api::Kind::kCounter || !request.what.row.element.empty();
-}
-
-bool PagedRequests::HasClearedEnough(const Request& request) {
-  return !IsOne(request) && request.cleared.removed >= ClearOf(request).limit;
-}
-
-const api::Clear& PagedRequests::ClearOf(const Request& request) {
-  return std::get<api::Clear>(std::get<api::WriteCommand>(request.what.command));
-}
-
-void PagedRequests::GoOnClearing(Moment now, RequestMap::iterator at) {
-  Request& request = at->second;
-  if (request.refusal) return End(at, *request.refusal);
-  if (!request.from.empty() && !HasClearedEnough(request) && now.monotonic < request.stops) {
-    // A cell tells its total, not what was added since the first page: of one that is deleted at
-    // once, each page covers what is seen when it is read.
-    request.sees = IsOne(request);
-    return ReadOn(now, at->first, request);
-  }
-  if (!request.from.empty()) {
-    request.cleared.next = Encode(ClearPlace{request.from.substr(request.start.size()),
-                                             std::move(request.seen), request.began_ms});
-  }
-  // What is added from now on begins without an end, unless that was given since.
-  const bool is_whole = types::IsWhole(request.kind, request.what.row.element);
-  const types::WriteRules rules = RulesOf(request);
-  const types::Extent extent{.holds_any = request.has_deleted || !ClearOf(request).after.empty(),
-                             .latest = request.written};
-  if (is_whole && request.from.empty() && rules.NeedsMark(extent)) {
-    return WriteHeader(now, at, {extent, true}, false, AnswerWith(Encode(request.cleared)));
-  }
-  End(at, AnswerWith(Encode(request.cleared)));
 }
 
 bool PagedRequests::OnWritten(Moment now, const local::Outcome& outcome) {

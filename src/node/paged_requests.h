@@ -47,7 +47,8 @@ class PagedRequests {
         coordinator_(coordinator),
         signer_(signer),
         tickets_(tickets),
-        first_cells_(static_cast<std::uint32_t>(summaries.small_rows + 1)) {}
+        first_cells_(static_cast<std::uint32_t>(summaries.small_rows + 1)),
+        rows_after_skip_(static_cast<std::uint32_t>(summaries.bucket_rows + 1)) {}
 
   // Of a List, GetCounter, Clear, Increment, or the Expire of a set, map or counter.
   void Start(Moment now, std::uint64_t id, KeyRequest request, Instant deadline);
@@ -104,6 +105,7 @@ class PagedRequests {
   };
   using RequestMap = std::map<std::uint64_t, Request>;
 
+  static api::ClientAnswer AnswerWith(Bytes value) { return {.values = {std::move(value)}}; }
   void Limit(Request& request, const types::ElementRange& range) const;
   void Prepare(Request& request, const api::List& list);
   std::optional<api::ClientAnswer> Prepare(Request& request, const api::Clear& clear);
@@ -111,6 +113,12 @@ class PagedRequests {
   void Increase(Moment now, RequestMap::iterator at, const api::Increment& increment);
   void ReadOn(Moment now, std::uint64_t id, Request& request);
   void OnIncreased(Moment now, RequestMap::iterator at, const local::Outcome& outcome);
+  // Lets the page's sum stand for the rest of its cells. Returns false if it cannot.
+  bool TakeSum(Request& request, local::RangeOutcome& page) const;
+  // Returns the field's counter of which the page's last row is a cell, or nothing.
+  static Bytes CounterAtEndOf(const Request& request, const local::RangeOutcome& page);
+  // `hidden` says how many rows of the listing's page have shown nothing.
+  void PlanNextPage(Request& request, const local::RangeOutcome& page, std::size_t hidden) const;
   void AddToList(Moment now, RequestMap::iterator at, const local::RangeOutcome& page);
   void AddToSum(Moment now, RequestMap::iterator at, const local::RangeOutcome& page);
   void AwaitSum(RequestMap::iterator at);
@@ -139,6 +147,7 @@ class PagedRequests {
   const Signer& signer_;
   Tickets& tickets_;
   std::uint32_t first_cells_;  // The first page of a counter has so many rows.
+  std::uint32_t rows_after_skip_;
   RequestMap requests_;
   std::map<std::uint64_t, std::uint64_t> steps_;  // ticket of the coordinator -> request
   // Requests that wait for ReadSums, by their counter's first storage key and their read quorum.

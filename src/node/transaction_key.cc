@@ -67,8 +67,15 @@ std::uint64_t TransactionKey::WrittenMsOf(Kind kind) {
     }
     return true;
   };
-  crdt::IsCollection(kind) ? tallies_.ScanVisible(kind, note)
-                           : rows_.Scan(crdt::FirstOf(kind), crdt::EndOf(kind), note);
+  const auto note_sum = [&](const types::CounterTally& sum) {
+    if (!sum.Value()) return;
+    written_ms = std::max(written_ms, EpochMilliseconds(sum.ExtentOf().latest.wall()));
+  };
+  if (crdt::IsCollection(kind)) {
+    tallies_.ScanVisible(kind, note, note_sum);
+  } else if (const auto sum = tallies_.ScanOrSum(crdt::CounterElement(), note)) {
+    note_sum(*sum);
+  }
   return written_ms;
 }
 
@@ -101,12 +108,14 @@ std::vector<types::Item> TransactionKey::ReadAll(Kind kind) {
     item->name = crdt::ParseElement(open).value().name;
     items.push_back(*std::move(item));
   };
-  tallies_.ScanVisible(kind, [&](ByteView element, const crdt::Row& row) {
+  const auto add = [&](ByteView element, const crdt::Row& row) {
     if (types::EntryOf(element) != open) close();
     open = types::EntryOf(element);
     entry.Add(rows_.ViewOf(kind), element, row);
     return true;
-  });
+  };
+  tallies_.ScanVisible(kind, add,
+                       [&](const types::CounterTally& sum) { entry.SetCount(sum.Value()); });
   close();
   return items;
 }
@@ -134,12 +143,13 @@ std::uint64_t TransactionKey::Digest() {
     digest = HashOf(Encode(row.context), digest + (view.Add(element, row) ? 1 : 0));
     return true;
   };
-  rows_.Scan({}, crdt::EndOf(Kind::kCounter), add);
-  for (const Kind kind : crdt::kCollections) {
-    const std::optional<std::uint64_t> print = tallies_.PrintOfLarge(kind);
+  const auto add_kind = [&](Kind kind, std::optional<std::uint64_t> print) {
     if (print) digest = HashOf(std::to_string(*print), digest);
     if (!print) rows_.Scan(crdt::FirstOf(kind), crdt::EndOf(kind), add);
-  }
+  };
+  rows_.Scan({}, crdt::FirstOf(Kind::kCounter), add);
+  add_kind(Kind::kCounter, tallies_.PrintOfLargeCounter());
+  for (const Kind kind : crdt::kCollections) add_kind(kind, tallies_.PrintOfLarge(kind));
   return digest;
 }
 

@@ -16,6 +16,10 @@ constexpr std::size_t kSmallKeysSearched = 8;
 constexpr std::size_t kDrawsMax = 1000;
 constexpr std::size_t kDrawsBeforeDoubt = 16;
 
+std::uint64_t PrintOfSummary(const types::Summary& summary) {
+  return summary.print + summary.count + summary.latest.packed;
+}
+
 }  // namespace
 
 bool TransactionTallies::ReadInto(types::Tally& tally, Kind kind, std::size_t rows_max,
@@ -96,16 +100,36 @@ std::optional<types::CounterTally> TransactionTallies::SumOf(const Bytes& counte
   return sum.HasValue() ? std::optional(std::move(sum)) : std::nullopt;
 }
 
+std::optional<types::CounterTally> TransactionTallies::ScanUntilSum(ByteView from, ByteView to,
+                                                                    RowVisit visit,
+                                                                    ByteView& entry) {
+  std::optional<types::CounterTally> sum;
+  std::size_t cells = 0;
+  rows_.Scan(from, to, [&](ByteView element, const crdt::Row& row) {
+    if (!visit(element, row)) return false;
+    const ByteView own = types::EntryOf(element);
+    if (own == element) return true;
+    if (std::exchange(entry, own) != own) cells = 0;
+    if (cells++ == SmallRows()) sum = SumOf(Bytes(entry));
+    return !sum;
+  });
+  return sum;
+}
+
 std::optional<types::CounterTally> TransactionTallies::ScanOrSum(ByteView entry, RowVisit visit) {
   const Kind kind = crdt::KindOf(entry);
   const Bytes end = types::IsWhole(kind, entry) ? crdt::EndOf(kind) : crdt::EndOfElement(entry);
-  std::optional<types::CounterTally> sum;
-  std::size_t cells = 0;
-  rows_.Scan(entry, end, [&](ByteView element, const crdt::Row& row) {
-    if (element != entry && cells++ == SmallRows()) sum = SumOf(Bytes(entry));
-    return !sum && visit(element, row);
-  });
-  return sum;
+  ByteView summed;
+  return ScanUntilSum(entry, end, visit, summed);
+}
+
+void TransactionTallies::ScanEntries(Bytes from, ByteView to, RowVisit visit,
+                                     const SumVisit& take_sum) {
+  for (ByteView entry; from < to; from = crdt::EndOfElement(entry)) {
+    const std::optional<types::CounterTally> sum = ScanUntilSum(from, to, visit, entry);
+    if (!sum) return;
+    take_sum(*sum);
+  }
 }
 
 const types::Tally* TransactionTallies::Exact(Kind kind) {
@@ -140,7 +164,19 @@ std::optional<std::uint64_t> TransactionTallies::PrintOfLarge(Kind kind) {
   if (exact == nullptr) return 0;
   const types::Summary& summary = exact->summary();
   if (summary.rows <= SmallRows()) return std::nullopt;
-  return summary.count == 0 ? 0 : summary.print + summary.count + summary.latest.packed;
+  return summary.count == 0 ? 0 : PrintOfSummary(summary);
+}
+
+// The result is the same whether or not the sum is kept. A counter has no mark that would tell of
+// its delete, so the latest write counts even if nothing is visible.
+std::optional<std::uint64_t> TransactionTallies::PrintOfLargeCounter() {
+  types::Tally read(rows_.ViewOf(Kind::kCounter), Kind::kCounter);
+  const auto sum = ScanOrSum(crdt::CounterElement(), [&](ByteView element, const crdt::Row& row) {
+    read.Add(element, row);
+    return true;
+  });
+  if (read.summary().rows <= SmallRows()) return std::nullopt;
+  return PrintOfSummary(sum ? sum->summary() : read.summary());
 }
 
 const local::MemberIndex* TransactionTallies::IndexOf(Kind kind) {
@@ -244,13 +280,13 @@ std::optional<Bytes> TransactionTallies::Draw(Kind kind, Random& random) {
   return std::nullopt;
 }
 
-void TransactionTallies::ScanVisible(Kind kind, RowVisit visit) {
+void TransactionTallies::ScanVisible(Kind kind, RowVisit visit, const SumVisit& take_sum) {
   types::KeyView view = rows_.ViewOf(kind);
   const Bytes end = crdt::EndOf(kind);
   std::size_t dead = 0;
   Bytes last_entry;
   Bytes rest;  // The index takes over from here on.
-  rows_.Scan(crdt::FirstOf(kind), end, [&](ByteView element, const crdt::Row& row) {
+  const auto visit_first = [&](ByteView element, const crdt::Row& row) {
     const ByteView entry = types::EntryOf(element);
     if (dead > SmallRows() && entry != last_entry) {
       rest = entry;
@@ -263,7 +299,8 @@ void TransactionTallies::ScanVisible(Kind kind, RowVisit visit) {
       dead = 0;
     }
     return visit(element, row);
-  });
+  };
+  ScanEntries(crdt::FirstOf(kind), end, visit_first, take_sum);
   const std::uint64_t size = rest.empty() ? 0 : SizeOf(kind);
   if (size == 0) return;
   const local::MemberIndex* const index = IndexOf(kind);
@@ -279,9 +316,10 @@ void TransactionTallies::ScanVisible(Kind kind, RowVisit visit) {
     const auto own = written.lower_bound(rest);
     if (own != written.end() && (!next || *own < next->from)) next = types::RowsOf(kind, *own);
     if (!next || next->from >= end) return;
-    rows_.Scan(next->from, std::min(next->to, end), [&](ByteView element, const crdt::Row& row) {
+    const auto visit_next = [&](ByteView element, const crdt::Row& row) {
       return goes_on = visit(element, row);
-    });
+    };
+    ScanEntries(std::move(next->from), std::min(next->to, end), visit_next, take_sum);
     rest = std::move(next->to);
   }
 }

@@ -9,6 +9,7 @@
 
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -22,6 +23,8 @@ namespace meridian::node {
 class TransactionTallies {
  public:
   using Kind = crdt::Kind;
+  // Takes the sum of all cells of the entry whose row was visited last, in place of the rest.
+  using SumVisit = std::function<void(const types::CounterTally&)>;
 
   // `rows` must outlive this object.
   explicit TransactionTallies(TransactionRows& rows) : rows_(rows), run_(rows.run()) {}
@@ -33,12 +36,14 @@ class TransactionTallies {
   // Returns a number that changes with every write to a large set or map, and nothing for a small
   // one.
   std::optional<std::uint64_t> PrintOfLarge(Kind kind);
+  // Does the same for the key's own counter.
+  std::optional<std::uint64_t> PrintOfLargeCounter();
   // Returns the element of a visible member or field, each with the same chance.
   std::optional<Bytes> Draw(Kind kind, Random& random);
   // The result is valid until anything else is called.
   Ranking RankingOf();
   // Visits the rows of a collection in order, but may step over entries that show nothing.
-  void ScanVisible(Kind kind, RowVisit visit);
+  void ScanVisible(Kind kind, RowVisit visit, const SumVisit& take_sum);
   // Visits the rows of a counter, member or field in order. If it has many cells whose sum is
   // known, this stops early and returns that.
   std::optional<types::CounterTally> ScanOrSum(ByteView entry, RowVisit visit);
@@ -71,6 +76,10 @@ class TransactionTallies {
   Glanced Glance(Kind kind);
   types::Extent ExtentOfCounter();
   std::optional<types::CounterTally> SumOf(const Bytes& counter);
+  // Stops in the first entry that has many cells whose sum is known, and names it in `entry`.
+  std::optional<types::CounterTally> ScanUntilSum(ByteView from, ByteView to, RowVisit visit,
+                                                  ByteView& entry);
+  void ScanEntries(Bytes from, ByteView to, RowVisit visit, const SumVisit& take_sum);
   // These two return null if the run has to wait.
   const types::Tally* Exact(Kind kind);
   const local::MemberIndex* IndexOf(Kind kind);

@@ -38,6 +38,7 @@ class CounterTally {
   // Returns nothing if every increment has been deleted or has expired.
   std::optional<std::int64_t> Value() const;
   Extent ExtentOf() const { return tally_.summary().ExtentOf(); }
+  const Summary& summary() const { return tally_.summary(); }
   const KeyView& view() const { return tally_.view(); }
 
  private:

@@ -10,11 +10,6 @@ namespace {
 using enum Growth;
 using Cases = std::vector<CostCase>;
 
-// Returns a request with n such operations. The last is apart because JSON has no trailing comma.
-std::string Batch(const std::string& operation) {
-  return R"(POST /batch {"operations":[<)" + operation + R"(,>{"op":"get","key":"none"}]})";
-}
-
 Cases GeneralCommands() {
   return {
       // The whole database.
@@ -79,6 +74,18 @@ Cases IncrementsWithIds() {
       {kConstant, "MERIDIAN.INCRBY ids 1 ID %g.more"},
       {kConstant, "GET ids;INCR ids;EXPIRE ids 9000;TTL ids;EXISTS ids;GET ids"},
       {kLinear, "<MERIDIAN.INCRBY timed 1 ID 0.#;EXPIRE timed 9#;>"},
+      {kConstant, "WATCH $ids $idmap;MULTI;INCR $ids;HINCRBY $idmap f 1;EXEC"},
+      {kConstant, "MGET $ids;STRLEN $ids;GETRANGE $ids 0 1;GETEX $ids;SETNX $ids 1"},
+      {kConstant, "GETBIT $ids 1;BITCOUNT $ids;LCS $ids $ids;COPY $ids {t}idcopy"},
+      {kConstant, "TYPE $ids;TYPE $idmap;OBJECT ENCODING $ids;OBJECT ENCODING $idmap"},
+      {kConstant, "MEMORY USAGE $ids;MEMORY USAGE $idmap"},
+      {kConstant, "EXISTS $idmap;EXPIRE $idmap 9000;TTL $idmap;PERSIST $idmap;PERSIST $ids"},
+      {kConstant, "HGETALL $idmap;HKEYS $idmap;HVALS $idmap;COPY $idmap {t}idmapcopy"},
+      {kConstant, "HLEN $idmap;HMGET $idmap f z;HEXISTS $idmap f;HTTL $idmap FIELDS 1 f"},
+      {kConstant, "HSET $idmap a 2;HSETNX $idmap f 1;HSET $idmap g 1;HDEL $idmap g"},
+      {kConstant, "HRANDFIELD $idmap;HRANDFIELD $idmap;HRANDFIELD $idmap;HRANDFIELD $idmap -9"},
+      {kLinear, "HSCAN $idmap 0"},
+      {kLinear, "SET $ids 1;HDEL $idmap f"},
   };
 }
 
@@ -259,6 +266,9 @@ Cases BatchAndIdRoutes() {
       {kLinear, Batch(R"({"op":"increment","key":"idmap","field":"f","id":"%g.#"})")},
       {kConstant, R"(POST /map/idmap/f {"id":"%g.more"})"},
       {kConstant, "GET /map/idmap/f"},
+      {kConstant, "GET /map/$idmap?limit=10"},
+      {kConstant, "GET /map/$idmap?limit=10&reverse=true"},
+      {kConstant, "PUT /map/$idmap?TTL=1000"},
       {kLinear, "DELETE /map/idmap/f"},
   };
 }
@@ -307,6 +317,10 @@ Cases Joined(std::initializer_list<Cases> groups) {
 }
 
 }  // namespace
+
+std::string Batch(const std::string& operation) {
+  return R"(POST /batch {"operations":[<)" + operation + R"(,>{"op":"get","key":"none"}]})";
+}
 
 std::vector<CostCase> RedisCases() {
   return Joined({GeneralCommands(),

@@ -2,6 +2,7 @@
 // n other keys. A request is a template:
 //
 //     $hash      a key that the cases share: str, hash, set, set2, zset, zset2 or counter
+//     $ids       a counter with n ids; $idmap has such a field, f, between the fields a and z
 //     @hash      such a key that is made for this case alone
 //     <text>     the text n times; in it, # is 0000, 0001 and so on
 //     %n, %g     n, and the present generation of increment ids
@@ -27,6 +28,9 @@ struct CostCase {
   std::string before{};   // This is sent first, and is not counted.
   unsigned status = 200;  // This is for HTTP only.
 };
+
+// Returns a request with n such operations. The last is apart because JSON has no trailing comma.
+std::string Batch(const std::string& operation);
 
 // The cases of each table run in its order, on one node.
 std::vector<CostCase> RedisCases();

@@ -97,7 +97,8 @@ class Experiment {
   // All keys are in one slot, so that commands on several of them are atomic.
   std::string WithKeys(std::string text) {
     node_.Reconnect();
-    for (const std::string name : {"str", "counter", "hash", "set2", "set", "zset2", "zset"}) {
+    for (const std::string name :
+         {"str", "counter", "ids", "idmap", "hash", "set2", "set", "zset2", "zset"}) {
       for (const char sign : {'$', '@'}) {
         if (text.find(sign + name) == std::string::npos) continue;
         const std::string key = "{t}" + name + (sign == '@' ? '.' + std::to_string(cases_) : "");
@@ -110,6 +111,7 @@ class Experiment {
 
   // The first use of an index builds it, so that is done here.
   void Make(const std::string& type, const std::string& key) {
+    if (type.starts_with("id")) return MakeWithIds(type == "idmap", key);
     struct Steps {
       const char* fill;
       const char* count;
@@ -136,6 +138,15 @@ class Experiment {
     if (keys_ == Keys::kChurned) prepare(steps.churn);
     if (keys_ == Keys::kExpiring) prepare("EXPIRE K 8000;EXPIRE K 9000");
     prepare(steps.index);
+  }
+
+  void MakeWithIds(bool is_map, const std::string& key) {
+    if (is_map) Prepare("HSET " + key + " a 1 z 1");
+    const std::string increment = R"({"op":"increment","id":"%g.made#","key":")" + key +
+                                  (is_map ? R"(","field":"f"})" : R"("})");
+    EXPECT_EQ(node_.Http(Expand(Batch(increment))).status, 200U);
+    if (keys_ == Keys::kExpiring) Prepare("EXPIRE " + key + " 9000");
+    Prepare((is_map ? "HRANDFIELD " : "GET ") + key);
   }
 
   void Prepare(const std::string& commands) {
@@ -225,6 +236,44 @@ TEST(CostTableTest, AScanStepsOverDeletedMembers) {
   WorkDone() = {};
   EXPECT_EQ(node.Redis("SSCAN k 0"), "*2\r\n$1\r\n0\r\n*1\r\n$1\r\nz\r\n");
   EXPECT_LT(WorkDone().rows_read, deleted / 3);
+}
+
+TEST(CostTableTest, AScanStepsOverTheGapsBetweenFewMembers) {
+  constexpr std::size_t members = 10'000;
+  std::string all;
+  std::string removed;
+  for (std::size_t i = 0; i < members; ++i) {
+    const std::string name = ' ' + std::to_string(members + i);
+    all += name;
+    if (i % 1000 != 0) removed += name;
+  }
+  MeteredNode node;
+  node.Redis("SADD k" + all + ";SREM k" + removed + ";SSCAN k 0");
+  node.Pass(std::chrono::milliseconds(200));
+  WorkDone() = {};
+  EXPECT_TRUE(node.Redis("SSCAN k 0").starts_with("*2\r\n$1\r\n0\r\n*10\r\n"));
+  EXPECT_LT(WorkDone().rows_read, members / 4);
+}
+
+// The counters share a slot, and together they have more rows than one step may read.
+TEST(CostTableTest, AFlushOfCountersWithManyIdsWritesEachRowOnce) {
+  constexpr std::size_t counters = 21;
+  constexpr std::size_t ids = 990;
+  MeteredNode node;
+  for (std::size_t counter = 0; counter < counters; ++counter) {
+    std::string operations;
+    for (std::size_t id = 0; id < ids; ++id) {
+      operations += R"({"op":"increment","key":"{t})" + std::to_string(counter) + R"(","id":"0.)" +
+                    std::to_string(id) + R"("},)";
+    }
+    operations.pop_back();
+    ASSERT_EQ(node.Http(R"(POST /batch {"operations":[)" + operations + "]}").status, 200U);
+  }
+  ASSERT_EQ(node.Redis("GET {t}0"), "$3\r\n990\r\n");
+  WorkDone() = {};
+  EXPECT_EQ(node.Redis("FLUSHDB"), "+OK\r\n");
+  EXPECT_LT(WorkDone().rows_written, 4 * counters * ids);  // The log and the feed name each too.
+  EXPECT_EQ(node.Redis("DBSIZE"), ":0\r\n");
 }
 
 TEST(CostTableTest, HasEveryRedisCommand) {

@@ -41,13 +41,115 @@ TEST(KeyCountTest, ReadsNoKeysOfAnyType) {
   }
 }
 
-TEST(KeyCountTest, IsRightAtOnceAfterARestartAndThenCheapAgain) {
-  ManyKeys store(1);
-  store.FillNeighbour(2500);
-  store.Fill("SADD", 200, "m");
-  store.Restart(ManyKeys::NodeOf(1));
-  EXPECT_EQ(store.Say(1, "DBSIZE"), "200");
-  ExpectCountWithoutReads(store, 200, 0);
+// One node, whose checkpoints are so rare that a test can work between two of them.
+class KeyCountAfterRestartTest : public testing::Test {
+ protected:
+  static constexpr Duration kCheckpointInterval = std::chrono::seconds(160);
+
+  static ClusterOptions Options() {
+    ClusterOptions options = ManyKeys::QuietOptions(1);
+    options.checkpoint_interval = kCheckpointInterval;
+    return options;
+  }
+  KeyCountAfterRestartTest() {
+    store_.FillNeighbour(1000);
+    store_.Fill("SADD", 1000, "m");
+    store_.Fill("EXPIRE", 100, "1000");
+    store_.Say(1, "SET plain v");
+    AwaitCheckpoint();
+  }
+
+  void AwaitCheckpoint() { store_.s.RunFor(kCheckpointInterval); }
+  const local::Replica& replica() { return store_.s.cluster().ring_node(node_).replica(); }
+  SimStorage& disk() { return store_.s.cluster().at(node_).disk(); }
+  // Returns how many rows the index has read since the start.
+  std::uint64_t RestartAndExpect(int keys, int expiring) {
+    store_.Restart(node_);
+    ExpectCountWithoutReads(store_, keys, expiring);
+    Violations violations;
+    EXPECT_GT(CheckKeyIndexes(store_.s.cluster(), violations), 0U);
+    EXPECT_THAT(violations.list(), testing::IsEmpty());
+    return replica().keys().rows_read();
+  }
+  std::map<Bytes, Bytes> Snapshots() {
+    std::map<Bytes, Bytes> entries;
+    OrStop(disk().Scan(Column::kTree, "key", "kez", [&](const Entry& entry) {
+      return entries.emplace(entry.key, entry.value).second;
+    }));
+    return entries;
+  }
+  void ReplaceSnapshots(const std::map<Bytes, Bytes>& entries) {
+    for (const auto& [key, value] : Snapshots()) {
+      disk().Rot(Column::kTree, key, [](const Bytes&) { return Bytes(); });
+    }
+    for (const auto& entry : entries) {
+      disk().Rot(Column::kTree, entry.first, [&](const Bytes&) { return entry.second; });
+    }
+  }
+  // Takes the key's value away without logging a dot, as a page of a fill may.
+  void HidePlain() {
+    const Bytes storage_key = crdt::StorageKey({{1}, {2}, "plain", {}});
+    const crdt::Row before = replica().Peek(storage_key);
+    crdt::Row after = before;
+    after.versions.clear();
+    const_cast<local::Replica&>(replica()).Hide(storage_key, before, after);
+    EXPECT_EQ(store_.Say(1, "EXISTS plain"), "0");
+    store_.s.RunFor(std::chrono::seconds(1));
+  }
+
+  ManyKeys store_{Options()};
+  const ProcessId node_ = ManyKeys::NodeOf(1);
+};
+
+TEST_F(KeyCountAfterRestartTest, AStartReadsNoKeys) {
+  EXPECT_EQ(RestartAndExpect(1001, 100), 0U);
+  std::multiset<Bytes> keys;
+  EXPECT_LT(store_.RowsReadBy([&] { store_.Scan("0", keys); }), 100U);
+  EXPECT_FALSE(keys.empty());
+}
+
+TEST_F(KeyCountAfterRestartTest, ACrashReadsOnlyWhatHasChangedSinceTheCheckpoint) {
+  store_.Say(1, "SET new v");
+  store_.Say(1, "HSET other a 1");
+  store_.Say(1, "DEL plain");
+  EXPECT_LT(RestartAndExpect(1002, 100), 20U);
+  AwaitCheckpoint();
+  EXPECT_EQ(RestartAndExpect(1002, 100), 0U);
+}
+
+TEST_F(KeyCountAfterRestartTest, AChangeWithoutADotIsNotLost) {
+  HidePlain();
+  EXPECT_LT(RestartAndExpect(1000, 100), 20U);
+}
+
+TEST_F(KeyCountAfterRestartTest, KeysExpireWhileTheNodeIsDown) {
+  store_.s.StepClock(node_, std::chrono::seconds(2000));
+  EXPECT_LT(RestartAndExpect(901, 0), 500U);
+  AwaitCheckpoint();
+  store_.s.Crash(node_);
+  store_.s.StepClock(node_, -std::chrono::seconds(2000));
+  store_.s.Restart(node_);
+  RestartAndExpect(1001, 100);
+}
+
+// Release 0.3 leaves the snapshots as they are, whatever it does to the rows.
+TEST_F(KeyCountAfterRestartTest, ASnapshotOfAnEarlierCheckpointIsNotUsed) {
+  const std::map<Bytes, Bytes> earlier = Snapshots();
+  HidePlain();
+  AwaitCheckpoint();
+  ReplaceSnapshots(earlier);
+  RestartAndExpect(1000, 100);
+  store_.Fill("DEL", 300, "");
+  AwaitCheckpoint();
+  ReplaceSnapshots(earlier);
+  RestartAndExpect(700, 0);
+}
+
+TEST_F(KeyCountAfterRestartTest, ADiskWithoutSnapshotsIsReadOnceWithoutBeingAsked) {
+  ReplaceSnapshots({});
+  EXPECT_GT(RestartAndExpect(1001, 100), 2000U);
+  AwaitCheckpoint();
+  EXPECT_EQ(RestartAndExpect(1001, 100), 0U);
 }
 
 TEST(KeyCountTest, FollowsAClockThatStepsBack) {
@@ -118,11 +220,13 @@ TEST(KeyCountTest, AgreesWithKeysAfterEachRandomCommand) {
     Random random(seed);
     ClusterOptions options = ManyKeys::QuietOptions(1);
     options.cut_interval = options.line_beat = std::chrono::milliseconds(100);
+    options.checkpoint_interval = std::chrono::milliseconds(160);
     if (seed != 1) options.key_index = {random.Between(0, 8), random.Between(1, 8)};
     ManyKeys store(options);
     for (int i = 0; i < 200; ++i) {
       const Bytes key = "key" + std::to_string(random.Below(24));
       store.Send(ManyKeys::NodeOf(1), CommandsOf(random.Pick(commands), key));
+      if (random.OneIn(10)) store.Restart(ManyKeys::NodeOf(1));
       const auto listed = [&] {
         return std::ssize(ElementsOfReply(store.Send(ManyKeys::NodeOf(1), {{"KEYS", "*"}})));
       };

@@ -42,7 +42,7 @@ struct RangeOrder {
   // With any wish, the next page begins behind a set or map that all replicas know to be empty.
   SummaryWish wish{};
 
-  Bytes counter{};  // The range is this counter's cells, and their sum will do (counter_sums.h).
+  Bytes counter{};  // The page begins in this counter's cells, whose sum will do (counter_sums.h).
   bool skips_hidden = false;  // The range is within a set or map, of which only entries are wanted.
   std::optional<crdt::SeenVector> acknowledged{};  // This is from the outcome of the last page.
 };
@@ -61,7 +61,7 @@ struct RangeOutcome {
 
   // This has every write that was acknowledged before the first page was read.
   std::optional<crdt::SeenVector> acknowledged{};
-  std::optional<types::CounterTally> sum{};  // It is of the whole counter, and includes `rows`.
+  std::optional<types::CounterTally> sum{};  // It is of the whole counter, with its `rows`.
   bool has_skipped = false;  // Nothing is visible from the entry of the last row up to `next`.
 };
 

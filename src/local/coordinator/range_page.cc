@@ -39,9 +39,35 @@ bool ShowsHere(const topology::Ring& ring, Replica& replica, const Bytes& storag
   return view.Add(key->element, row);
 }
 
+// If the row is a cell of its key's own counter, returns what all of those begin with.
+Bytes OwnCounterOf(ByteView storage_key) {
+  const ByteView element = crdt::ElementOf(storage_key);
+  if (crdt::KindOf(element) != crdt::Kind::kCounter) return {};
+  return Bytes(storage_key.substr(0, storage_key.size() - element.size())) + crdt::CounterElement();
+}
+
+// A listing of keys can step over the many dead cells of a counter as over those of a map.
+void AddSum(const Turn& turn, CounterSums& sums, const Bytes& counter, RangePage& page) {
+  sums.Count(counter);
+  const types::CounterTally* const sum = sums.Find(counter);
+  if (sum == nullptr) return;
+  const crdt::Header& header = sum->view().HeaderOf(crdt::Kind::kCounter);
+  page.read.summary = {counter, {HashOf(Encode(header))}, sum->ExtentOf()};
+  page.read.summary.count = sum->summary().count;
+  page.after = turn.Barrier();
+}
+
 // `last` is the storage key of the page's last row.
 void AddSummary(const topology::Ring& ring, const Turn& turn, Replica& replica, SummaryWish wish,
                 const Bytes& last, RangePage& page) {
+  const Bytes counter = OwnCounterOf(last);
+  if (!counter.empty() && wish.kind == SummaryWish::Kind::kOfKeys && !replica.IsReadOnly()) {
+    const bool has_many = page.read.rows.size() > replica.summaries().options().small_rows;
+    if (has_many && !ShowsHere(ring, replica, last, page.read.rows.back().row)) {
+      AddSum(turn, replica.sums(), counter, page);
+    }
+    return;
+  }
   const Bytes collection = CollectionOf(last);
   if (collection.empty() || !last.starts_with(collection) || replica.IsReadOnly()) return;
   KeySummaries& summaries = replica.summaries();
@@ -127,6 +153,7 @@ std::optional<RangePage> ReadPage(const topology::Ring& ring, const Turn& turn, 
     }
     if (lists_keys && (collection.empty() || !entry.key.starts_with(collection))) {
       collection = CollectionOf(entry.key);
+      if (collection.empty()) collection = OwnCounterOf(entry.key);
       rows_of_it = 0;
     }
     const bool has_enough_of_it = lists_keys && rows_of_it++ >= kRowsOfAListedKey;

@@ -127,6 +127,7 @@ void AuditPeer::Recount(const LeafName& leaf) {
   const crdt::Sums sums = replica_.trees().Recount(leaf.key, leaf.leaf);
   if (replica_.trees().LeafMatches(leaf.key, leaf.leaf, sums)) return;
   replica_.trees().Adopt(leaf.key, leaf.leaf, sums);
+  replica_.keys().Rebuild(leaf.key);  // What has escaped the tree has escaped the index too.
   ++counters_.repairs[static_cast<std::size_t>(AuditCause::kTree)];
   lines_.push_back("audit: the hash of a Merkle leaf was wrong and is recomputed from its rows");
 }

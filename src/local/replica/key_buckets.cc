@@ -55,6 +55,13 @@ std::size_t KeyBuckets::MarkStale(Token token) {
   return MarkStale(At(token));
 }
 
+std::size_t KeyBuckets::MarkStaleIn(TokenSpan span) {
+  std::size_t marked = 0;
+  auto at = std::ranges::lower_bound(buckets_, span.first.value & ~mask_, {}, &Bucket::first);
+  for (; at != buckets_.end() && at->first <= span.last.value; ++at) marked += MarkStale(*at);
+  return marked;
+}
+
 std::size_t KeyBuckets::MarkDue(std::uint64_t now_ms) {
   if (now_ms < due_ms_) return 0;
   std::size_t marked = 0;

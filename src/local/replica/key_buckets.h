@@ -42,6 +42,16 @@ struct KeyFigures {
 
 class KeyBuckets {
  public:
+  struct Bucket : KeyFigures {
+    bool is_stale = false;
+    std::uint64_t first = 0;
+  };
+
+  // The tokens of a bucket differ only in the low bits that `mask` has.
+  explicit KeyBuckets(std::uint64_t mask = 0) : mask_(mask) {}
+
+  const std::vector<Bucket>& buckets() const { return buckets_; }
+  std::uint64_t mask() const { return mask_; }
   std::size_t size() const { return buckets_.size(); }
   std::uint64_t keys() const { return keys_; }
   std::uint64_t expiring() const { return expiring_; }
@@ -56,11 +66,13 @@ class KeyBuckets {
   bool Replace(Token token, const KeyFigures& before, const KeyFigures& after,
                std::uint64_t now_ms);
 
-  // Both return how many buckets have become stale.
+  // These three return how many buckets have become stale. Only the first may make a bucket.
   std::size_t MarkStale(Token token);
+  std::size_t MarkStaleIn(TokenSpan span);
   std::size_t MarkDue(std::uint64_t now_ms);
   // Whether TakeStale has anything to return.
   bool HasStale() const { return !stale_.empty(); }
+  std::size_t stale() const { return stale_.size(); }
   // The bucket stays stale until Set is called for it.
   TokenSpan TakeStale();
   // No figures mean that the bucket has no rows. `is_stale`: one has changed while they were read.
@@ -70,11 +82,6 @@ class KeyBuckets {
   void Halve();
 
  private:
-  struct Bucket : KeyFigures {
-    bool is_stale = false;
-    std::uint64_t first = 0;
-  };
-
   // The bucket is made if there is none.
   Bucket& At(Token token);
   std::size_t MarkStale(Bucket& bucket);
@@ -83,7 +90,7 @@ class KeyBuckets {
 
   std::vector<Bucket> buckets_;       // They are in ascending order.
   std::vector<std::uint64_t> stale_;  // These are first tokens. The last one is taken next.
-  std::uint64_t mask_ = 0;            // The tokens of a bucket differ only in these low bits.
+  std::uint64_t mask_;
   std::uint64_t keys_ = 0;
   std::uint64_t expiring_ = 0;
   std::uint64_t due_ms_ = UINT64_MAX;

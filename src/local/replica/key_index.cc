@@ -28,8 +28,9 @@ bool IsLastingValue(const crdt::Row& row) {
   return only.HasClientValue() && only.expires_ms == 0 && only.lineage.deadline_ms == 0;
 }
 
-TokenSpan TokensOfPartition(PartitionId partition, unsigned bits) {
-  const std::uint64_t first = bits == 0 ? 0 : std::uint64_t{partition.value} << (64 - bits);
+// Returns one of the 2^bits equal parts of all tokens.
+TokenSpan TokensOfPart(std::uint64_t part, unsigned bits) {
+  const std::uint64_t first = bits == 0 ? 0 : part << (64 - bits);
   return {{first}, {first | UINT64_MAX >> bits}};
 }
 
@@ -43,7 +44,7 @@ void KeyIndex::Configure(KeyIndexOptions options, const Moment* now) {
 void KeyIndex::FollowClock() {
   const std::uint64_t now_ms = EpochMilliseconds(now_->wall);
   if (now_ms + kStepBackMsMax < as_of_ms_) {
-    while (!partitions_.empty()) Drop(partitions_.begin()->first);
+    for (auto at = partitions_.begin(); at != partitions_.end();) Rebuild((at++)->first);
     as_of_ms_ = 0;
   }
   as_of_ms_ = std::max(as_of_ms_, now_ms);
@@ -57,7 +58,7 @@ crdt::PartitionKey KeyIndex::PartitionOf(ByteView storage_key) const {
 KeyIndex::Partition& KeyIndex::At(crdt::PartitionKey key) {
   const auto [at, is_new] = partitions_.try_emplace(key);
   if (is_new) {
-    const TokenSpan all = TokensOfPartition(key.partition, ring_.topology().partition_bits);
+    const TokenSpan all = TokensOfPart(key.partition.value, ring_.topology().partition_bits);
     at->second.pass = std::make_unique<KeyWalk>(key.placement, all, std::nullopt);
     ++passes_;
     Earn(key, kCreditOfAStaleBucket);
@@ -85,6 +86,7 @@ void KeyIndex::Edit(Partition& partition, NamespaceId space, const Change& chang
   const auto [at, is_new] = partition.spaces.try_emplace(space);
   if (is_new) ++tables_;
   KeyBuckets& table = at->second;
+  partition.is_saved = false;
   buckets_ -= table.size();
   change(table);
   buckets_ += table.size();
@@ -102,6 +104,7 @@ void KeyIndex::Edit(Partition& partition, NamespaceId space, const Change& chang
 void KeyIndex::Halve(Partition& partition, NamespaceId space) {
   if (partition.IsRecounting(space)) partition.recount.reset();
   KeyBuckets& table = partition.spaces.at(space);
+  partition.is_saved = false;
   buckets_ -= table.size();
   table.Halve();
   buckets_ += table.size();
@@ -118,6 +121,73 @@ void KeyIndex::HalveLargest() {
     }
   }
   if (largest.first != nullptr) Halve(*largest.first, largest.second);
+}
+
+// A clock that has stepped back shows keys again that the snapshot counts as expired.
+bool KeyIndex::OnCheckpointRead(crdt::PartitionKey key, std::uint64_t digest) {
+  const std::optional<PartitionTrees::Replayed> replayed = trees_.TakeReplayed(key);
+  if (!IsOn()) return true;
+  FollowClock();
+  Drop(key);
+  std::optional<KeyIndexStore::Snapshot> snapshot = store_.Load(key);
+  if (snapshot && replayed &&
+      snapshot->checkpoint == CheckpointPrint{{digest}, {replayed->root_before}} &&
+      snapshot->as_of_ms <= EpochMilliseconds(now_->wall) + kStepBackMsMax) {
+    as_of_ms_ = std::max(as_of_ms_, snapshot->as_of_ms);
+    Restore(key, std::move(snapshot->tables), replayed->leaves);
+  } else if (!log_.Seen(key).empty()) {
+    At(key);
+  }
+  return true;
+}
+
+// A change that logs no dot never makes a row, so it lies in a bucket that the snapshot has.
+void KeyIndex::Restore(crdt::PartitionKey key, KeyTables tables,
+                       const std::vector<std::uint16_t>& leaves) {
+  constexpr unsigned leaf_bits = crdt::MerkleTree::kLeafBits;
+  const std::uint64_t first_leaf = std::uint64_t{key.partition.value} << leaf_bits;
+  const unsigned bits = ring_.topology().partition_bits + leaf_bits;
+  Partition& partition = partitions_[key];
+  for (auto& loaded : tables) {
+    Edit(partition, loaded.first, [&](KeyBuckets& table) {
+      table = std::move(loaded.second);
+      for (const std::uint16_t leaf : leaves) {
+        table.MarkStaleIn(TokensOfPart(first_leaf + leaf, bits));
+      }
+      Earn(key, kCreditOfAStaleBucket * table.stale());
+    });
+  }
+  partition.is_saved = true;
+}
+
+void KeyIndex::OnTail(crdt::PartitionKey key, ByteView storage_key) {
+  storage_key.empty() ? Rebuild(key) : OnUnknownChange(storage_key);
+}
+
+void KeyIndex::OnCheckpoint(crdt::PartitionKey key, std::uint64_t digest) {
+  const auto at = partitions_.find(key);
+  if (at == partitions_.end() || at->second.pass) return store_.Erase(key);
+  store_.Save(key, {{digest}, {trees_.RootOfBoth(key)}}, as_of_ms_, at->second.spaces);
+  at->second.is_saved = true;
+}
+
+bool KeyIndex::WantsCheckpoint(crdt::PartitionKey key) const {
+  const auto at = partitions_.find(key);
+  return at != partitions_.end() && !at->second.pass && !at->second.is_saved &&
+         !log_.Seen(key).empty();
+}
+
+void KeyIndex::Rebuild(crdt::PartitionKey key) {
+  Drop(key);
+  Want(key);
+}
+
+// Release 0.3 may have begun to erase the partition, and then its snapshot was never loaded.
+void KeyIndex::Forget(crdt::PartitionKey key) {
+  if (!IsOn()) return;
+  Drop(key);
+  store_.Load(key);
+  store_.Erase(key);
 }
 
 KeyIndex::Partition* KeyIndex::Follower(crdt::PartitionKey key, Token token) {
@@ -182,9 +252,7 @@ void KeyIndex::MarkDue() {
 }
 
 void KeyIndex::Want(crdt::PartitionKey key) {
-  if (!IsOn() || !log_.Holds(key)) return;
-  is_wanted_ = true;
-  At(key);
+  if (IsOn() && log_.Holds(key)) At(key);
 }
 
 std::optional<TokenSpan> KeyIndex::NextSpan(crdt::PartitionKey key, NamespaceId space,
@@ -241,8 +309,8 @@ std::optional<std::size_t> KeyIndex::Read(KeyWalk& walk, std::size_t rows_max, S
   KeyWalk rehearsed = walk;
   std::size_t work = 0;
   const auto read = [&] {
-    work =
-        rehearsed.Advance({ring_.topology(), turn_, summaries_, need, as_of_ms_}, rows_max, keys);
+    work = rehearsed.Advance({ring_.topology(), turn_, summaries_, sums_, need, as_of_ms_},
+                             rows_max, keys);
   };
   if (!gate_.Try(turn_, read, options_.rows_at_once)) return std::nullopt;
   walk = std::move(rehearsed);
@@ -319,7 +387,7 @@ std::size_t KeyIndex::Work(std::size_t rows_max, SummaryNeed need) {
 void KeyIndex::Tick(Moment now) {
   if (now.monotonic < NextDeadline()) return;
   MarkDue();
-  if (credit_ == 0 && is_wanted_ && passes_ != 0) credit_ = options_.rows_at_once;
+  if (credit_ == 0 && passes_ != 0) credit_ = options_.rows_at_once;
   const bool may_read = !turn_.prefetches().IsOverloaded();
   const std::size_t rows_max = may_read ? std::min(credit_, options_.rows_at_once) : 0;
   const std::size_t done = Work(rows_max, SummaryNeed::kKept);
@@ -329,7 +397,7 @@ void KeyIndex::Tick(Moment now) {
 
 Instant KeyIndex::NextDeadline() const {
   if (!IsOn() || gate_.IsWaiting(turn_)) return kNever;
-  if (credit_ != 0 || (is_wanted_ && passes_ != 0)) return next_step_;
+  if (credit_ != 0 || passes_ != 0) return next_step_;
   if (due_ms_ == UINT64_MAX) return kNever;
   const std::uint64_t now_ms = std::max(as_of_ms_, EpochMilliseconds(now_->wall));
   const std::uint64_t left_ms = std::min(due_ms_ - std::min(due_ms_, now_ms), kSleepMsMax);
@@ -339,6 +407,7 @@ Instant KeyIndex::NextDeadline() const {
 
 void KeyIndex::Describe(Moment, api::Report& report) const {
   report.Gauge("key_index_buckets", "Entries of the index that locates and counts keys.", buckets_);
+  report.Gauge("key_index_partitions_building", "Partitions whose index is being built.", passes_);
   report.Counter("key_index_rows_read_total", "Rows that were read to keep that index up to date.",
                  rows_read_);
 }

@@ -5,9 +5,9 @@
 //     any other row does,
 //     or a deadline passes ──> its bucket is stale ──> a KeyWalk reads it again
 //
-// The index is only in memory, and is kept from format 3 on. A partition's part is built by one
-// pass over its rows. Background reads are paid for by the changes that cause them, except that the
-// passes also run at a steady pace once somebody has asked for a listing or a count.
+// A partition's part is built by one pass over its rows, at a steady pace, and is then saved with
+// each checkpoint. A start loads it, and takes the buckets that have changed since for stale. Reads
+// of stale buckets are paid for by the changes that cause them.
 
 #pragma once
 
@@ -21,8 +21,10 @@
 #include "base/read_gate.h"
 #include "local/part.h"
 #include "local/replica/key_buckets.h"
+#include "local/replica/key_index_store.h"
 #include "local/replica/key_walk.h"
 #include "local/replica/partition_log.h"
+#include "local/replica/partition_trees.h"
 #include "topology/ring.h"
 
 namespace meridian::local {
@@ -62,15 +64,25 @@ struct PartitionKeys {
   }
 };
 
-class KeyIndex final : public Part {
+class KeyIndex final : public Part, public LogFollower {
  public:
-  // All of these must outlive this object.
-  KeyIndex(const topology::Ring& ring, Turn& turn, const PartitionLog& log, KeySummaries& summaries)
-      : ring_(ring), turn_(turn), log_(log), summaries_(summaries) {}
+  // All of these must outlive this object. It must follow the log after `trees`.
+  KeyIndex(const topology::Ring& ring, Turn& turn, const PartitionLog& log, PartitionTrees& trees,
+           KeySummaries& summaries, CounterSums& sums)
+      : ring_(ring), turn_(turn), log_(log), trees_(trees), summaries_(summaries), sums_(sums) {}
 
   // `now` is the machine's latest event, and must outlive this object.
   void Configure(KeyIndexOptions options, const Moment* now);
   bool IsOn() const { return now_ != nullptr; }
+
+  bool OnCheckpointRead(crdt::PartitionKey key, std::uint64_t digest) override;
+  void OnTail(crdt::PartitionKey key, ByteView storage_key) override;
+  void OnCheckpoint(crdt::PartitionKey key, std::uint64_t digest) override;
+  bool WantsCheckpoint(crdt::PartitionKey key) const override;
+  // Discards what is known of the partition, and begins a new pass.
+  void Rebuild(crdt::PartitionKey key);
+  // The partition is no longer held here. This may wait for the disk.
+  void Forget(crdt::PartitionKey key);
 
   // Every write of the `data` column must call one of these.
   void OnChange(ByteView storage_key, const crdt::Row& before, const crdt::Row& after);
@@ -88,6 +100,7 @@ class KeyIndex final : public Part {
   PartitionKeys CountOf(crdt::PartitionKey key, const std::set<NamespaceId>& spaces) const;
   // Counts are true of this instant.
   std::uint64_t as_of_ms() const { return as_of_ms_; }
+  std::uint64_t rows_read() const { return rows_read_; }
 
   void Tick(Moment now) override;
   Instant NextDeadline() const override;
@@ -104,15 +117,17 @@ class KeyIndex final : public Part {
   struct Partition {
     bool IsRecounting(NamespaceId space) const { return recount && recount->space == space; }
 
-    std::map<NamespaceId, KeyBuckets> spaces;
+    KeyTables spaces;
     std::unique_ptr<KeyWalk> pass;     // It is null once the pass has ended.
     std::unique_ptr<Recount> recount;  // None begins before that.
     NamespaceId last_recounted;
+    bool is_saved = false;  // The snapshot has these very buckets.
   };
 
   void FollowClock();
   Partition& At(crdt::PartitionKey key);
   void Drop(crdt::PartitionKey key);
+  void Restore(crdt::PartitionKey key, KeyTables tables, const std::vector<std::uint16_t>& leaves);
   // Returns null if the row's change need not be followed.
   Partition* Follower(crdt::PartitionKey key, Token token);
   crdt::PartitionKey PartitionOf(ByteView storage_key) const;
@@ -138,7 +153,10 @@ class KeyIndex final : public Part {
   const topology::Ring& ring_;
   Turn& turn_;
   const PartitionLog& log_;
+  PartitionTrees& trees_;
   KeySummaries& summaries_;
+  CounterSums& sums_;
+  KeyIndexStore store_{ring_, turn_};
   KeyIndexOptions options_;
   const Moment* now_ = nullptr;
   ReadGate gate_;
@@ -152,7 +170,6 @@ class KeyIndex final : public Part {
   std::uint64_t as_of_ms_ = 0;
   std::uint64_t due_ms_ = UINT64_MAX;
 
-  bool is_wanted_ = false;
   std::size_t credit_ = 0;  // The background may read so many rows.
   Instant next_step_{};
   std::size_t allowance_ = 0;  // Refresh may read so many until it is renewed.

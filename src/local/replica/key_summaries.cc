@@ -231,11 +231,24 @@ std::optional<Bytes> KeySummaries::EntryAt(const Bytes& collection, std::uint64_
   const MemberIndex::Place place = kept.index->Locate(rank);
   types::Tally bucket(kept.tally.view(), KindOfCollection(collection));
   std::optional<Bytes> entry;
-  Scan(collection, place.bucket, [&](ByteView element, const crdt::Row& row) {
-    if (!bucket.Add(element, row) || bucket.summary().count <= place.rank) return true;
-    entry = types::EntryOf(element);
-    return false;
-  });
+  Bytes counted;
+  // Once a field is counted, its many further cells are stepped over.
+  for (Bytes from = place.bucket.from; !from.empty() && from < place.bucket.to;) {
+    std::size_t idle_rows = 0;
+    const auto visit = [&](ByteView element, const crdt::Row& row) {
+      const ByteView own = types::EntryOf(element);
+      if (bucket.Add(element, row)) {
+        counted = own;
+        idle_rows = 0;
+        if (bucket.summary().count > place.rank) entry = counted;
+        return !entry;
+      }
+      if (own != counted || ++idle_rows <= options_.small_rows) return true;
+      from = crdt::EndOfElement(own);
+      return false;
+    };
+    Scan(collection, {std::exchange(from, {}), place.bucket.to}, visit);
+  }
   return entry;
 }
 

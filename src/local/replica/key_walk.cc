@@ -83,9 +83,7 @@ std::size_t KeyWalk::Advance(const Sources& sources, std::size_t rows_max, std::
       return next == Next::kRead;
     }));
     if (next == Next::kSummary) {
-      const std::uint64_t counted = sources.summaries.rows_counted();
-      AskSummary(sources);
-      work += sources.summaries.rows_counted() - counted;
+      work += AskSummary(sources);
     } else if (next == Next::kRead) {
       Close(keys);
       has_ended_ = true;
@@ -119,13 +117,27 @@ KeyWalk::Next KeyWalk::Take(const Entry& entry) {
   key_.figures.Merge(row ? JudgeRow(view_, element, *row) : KeyFigures{.has_elements = true});
   if (key_.figures.keys != 0 || ++dead_rows_ % kDeadRowsWorthASummary != 0) return Next::kRead;
   next_ = Bytes(entry.key) + '\0';
-  return crdt::IsCollection(crdt::KindOf(element)) ? Next::kSummary : Next::kSeek;
+  const crdt::Kind kind = crdt::KindOf(element);
+  return crdt::IsCollection(kind) || kind == crdt::Kind::kCounter ? Next::kSummary : Next::kSeek;
 }
 
-void KeyWalk::AskSummary(const Sources& sources) {
+std::size_t KeyWalk::AskSummary(const Sources& sources) {
+  if (crdt::KindOf(crdt::ElementOf(next_)) == crdt::Kind::kCounter) {
+    const Bytes counter = start_ + crdt::CounterElement();
+    const std::size_t rows = sources.sums.Count(counter);
+    if (const types::CounterTally* const kept = sources.sums.Find(counter)) {
+      types::CounterTally sum = *kept;
+      if (sum.AdvanceTo(sources.now_ms)) TakeSummary(sum.summary());
+    }
+    return rows;
+  }
+  const std::uint64_t counted = sources.summaries.rows_counted();
   std::optional<types::Tally> tally = sources.summaries.TallyOf(CollectionOf(next_), sources.need);
-  if (!tally || !tally->AdvanceTo(sources.now_ms)) return;
-  const types::Summary& summary = tally->summary();
+  if (tally && tally->AdvanceTo(sources.now_ms)) TakeSummary(tally->summary());
+  return sources.summaries.rows_counted() - counted;
+}
+
+void KeyWalk::TakeSummary(const types::Summary& summary) {
   if (summary.count == 0) {
     next_ = start_ + crdt::EndOf(crdt::KindOf(crdt::ElementOf(next_)));
     return;
@@ -133,7 +145,7 @@ void KeyWalk::AskSummary(const Sources& sources) {
   const std::uint64_t deadline_ms = summary.ExtentOf().deadline_ms;
   const std::uint64_t due_ms = std::min(deadline_ms, summary.next_own_expiry_ms);
   key_.figures.Merge(
-      {std::max(due_ms, sources.now_ms + 1), 1, deadline_ms == crdt::kNoDeadline ? 0U : 1U});
+      {std::max(due_ms, summary.as_of_ms + 1), 1, deadline_ms == crdt::kNoDeadline ? 0U : 1U});
   next_ = start_ + '\xff';
 }
 

@@ -1,7 +1,7 @@
 // A cursor that finds out which keys in a span of tokens are visible on this node.
 //
-// It reads a key up to its first visible row, and skips the rest. A large set or map that begins
-// with dead rows is judged by its summary, if it has one.
+// It reads a key up to its first visible row, and skips the rest. A large set, map or counter
+// that begins with dead rows is judged by its summary or sum, if it has one.
 
 #pragma once
 
@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/turn.h"
+#include "local/replica/counter_sums.h"
 #include "local/replica/key_buckets.h"
 #include "local/replica/key_summaries.h"
 #include "topology/topology.h"
@@ -35,6 +36,7 @@ class KeyWalk {
     const topology::Topology& topology;
     const Turn& turn;
     KeySummaries& summaries;
+    CounterSums& sums;
     SummaryNeed need;
     std::uint64_t now_ms;
   };
@@ -61,7 +63,9 @@ class KeyWalk {
   void Open(const Sources& sources, ByteView storage_key);
   void Close(std::vector<Key>& keys);
   Next Take(const Entry& entry);
-  void AskSummary(const Sources& sources);
+  // Returns how many rows were counted for it.
+  std::size_t AskSummary(const Sources& sources);
+  void TakeSummary(const types::Summary& summary);
   bool IsWanted() const { return !only_ || *only_ == key_.space; }
 
   Bytes next_;

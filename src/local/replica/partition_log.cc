@@ -105,7 +105,8 @@ PartitionLog::Logged PartitionLog::Logged::Gather(const Storage& storage, crdt::
 
 PartitionLog::PartitionLog(const topology::Ring& ring, Turn& turn, LogFollower* follower,
                            AskAbsence ask_absence)
-    : turn_(turn), follower_(follower), ask_absence_(std::move(ask_absence)) {
+    : turn_(turn), ask_absence_(std::move(ask_absence)) {
+  if (follower != nullptr) AddFollower(*follower);
   for (const crdt::PartitionKey key : ring.Partitions()) {
     if (ring.IsWritten(key, {ring.self().number})) keys_.push_back(key);
   }
@@ -125,8 +126,9 @@ void PartitionLog::LoadOne(crdt::PartitionKey key, State& state) {
   if (floor) state.floor = OrStop(DecodeVersioned<crdt::SeenVector>(kSeenVersion, *floor));
   state.checkpoint = state.seen;
   state.filling = OrStop(turn_.Get(Column::kMeta, IncompleteKey(key))).has_value();
-  const bool follows =
-      follower_ == nullptr || follower_->OnCheckpointRead(key, state.seen.Digest());
+  const std::uint64_t digest = state.seen.Digest();
+  bool follows = true;
+  for (LogFollower* const one : followers_) follows = one->OnCheckpointRead(key, digest) && follows;
   const bool has_tail = LoadTail(key, state) || !follows;
   if (!state.seen.empty()) state.changed_at = ++changes_;
   if (!has_tail) state.checkpointed_at = state.changed_at;
@@ -167,10 +169,8 @@ bool PartitionLog::LoadTail(crdt::PartitionKey key, State& state) {
     OrStop(turn_.Scan(Column::kLog, LogKey(key, {*actor, next}), past, [&](const Entry& entry) {
       if (!state.seen.Add(DotOfLogKey(entry.key))) return true;
       found = true;
-      if (follower_ != nullptr) {
-        const Result<Bytes> row = StorageKeyOfLog(key, entry.value);
-        follower_->OnTail(key, row ? *row : Bytes());
-      }
+      const Result<Bytes> row = StorageKeyOfLog(key, entry.value);
+      for (LogFollower* const one : followers_) one->OnTail(key, row ? *row : ByteView());
       return true;
     }));
     from = past;
@@ -225,7 +225,8 @@ void PartitionLog::MarkFilled(crdt::PartitionKey key) {
 void PartitionLog::Checkpoint(std::size_t part, std::size_t parts) {
   for (std::size_t i = part; i < keys_.size(); i += parts) {
     State& state = states_[i];
-    const bool is_wanted = follower_ != nullptr && follower_->WantsCheckpoint(keys_[i]);
+    const bool is_wanted = std::ranges::any_of(
+        followers_, [&](const LogFollower* one) { return one->WantsCheckpoint(keys_[i]); });
     if (state.checkpointed_at != state.changed_at || is_wanted) WriteCheckpoint(keys_[i], state);
   }
 }
@@ -235,7 +236,7 @@ void PartitionLog::WriteCheckpoint(crdt::PartitionKey key, State& state) {
   state.checkpoint = state.seen;
   state.checkpoint_in = turn_.Open();
   turn_.Put(Column::kMeta, SeenCheckpointKey(key), EncodeVersioned(kSeenVersion, state.seen));
-  if (follower_ != nullptr) follower_->OnCheckpoint(key, Digest(key));
+  for (LogFollower* const one : followers_) one->OnCheckpoint(key, Digest(key));
 }
 
 void PartitionLog::NoteOverwritten(crdt::PartitionKey key, const crdt::Dot& dot) {

@@ -61,6 +61,8 @@ class PartitionLog {
   PartitionLog(const topology::Ring& ring, Turn& turn, LogFollower* follower = nullptr,
                AskAbsence ask_absence = {});
 
+  // Followers are told in the order in which they were given. This one must outlive this object.
+  void AddFollower(LogFollower& follower) { followers_.push_back(&follower); }
   // Reads the checkpoints and the tails of the logs. Call this once, before anything else.
   void Load();
 
@@ -233,7 +235,7 @@ class PartitionLog {
 
   Turn& turn_;
   std::size_t noted_dots_max_ = 0;
-  LogFollower* follower_;
+  std::vector<LogFollower*> followers_;
   AskAbsence ask_absence_;
   std::vector<crdt::PartitionKey> keys_;  // ascending
   std::vector<State> states_;             // of keys_

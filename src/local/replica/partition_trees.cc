@@ -198,8 +198,17 @@ bool PartitionTrees::Replay(crdt::PartitionKey key, State& state) {
   if (!changes || !state.has_ttl_snapshot) return false;
   state.is_journaled = true;
   state.first_unsaved = changes->empty() ? 0 : *from;
-  for (const LeafChange& change : *changes) state.Add(change.leaf, change.sums);
+  Replayed replayed{RootOfBoth(key), {}};
+  for (const LeafChange& change : *changes) {
+    state.Add(change.leaf, change.sums);
+    replayed.leaves.push_back(change.leaf);
+  }
+  if (state.marked.none()) state.replayed = std::move(replayed);
   return true;
+}
+
+std::optional<PartitionTrees::Replayed> PartitionTrees::TakeReplayed(crdt::PartitionKey key) {
+  return std::exchange(At(key).replayed, std::nullopt);
 }
 
 // The journal may now lose what this snapshot lacks, so no later start may use it.
@@ -423,6 +432,10 @@ SummedTrees PartitionTrees::Compared(crdt::PartitionKey key, crdt::TtlScope scop
   return SummedTrees(std::move(trees));
 }
 
+std::uint64_t PartitionTrees::RootOfBoth(crdt::PartitionKey key) const {
+  return Compared(key, crdt::TtlScope::StoredOnly()).root();
+}
+
 std::uint64_t PartitionTrees::RootOf(crdt::PartitionKey key) const {
   const State* const state = Find(key);
   return state == nullptr ? 0 : state->lasting.tree.root();
@@ -440,7 +453,7 @@ bool PartitionTrees::LeafMatches(crdt::PartitionKey key, std::size_t leaf, crdt:
 }
 
 bool PartitionTrees::RootMatches(crdt::PartitionKey key, crdt::Sums sums) const {
-  const std::uint64_t both = Compared(key, crdt::TtlScope::StoredOnly()).root();
+  const std::uint64_t both = RootOfBoth(key);
   return sums.lasting == RootOf(key) && (!CoversTtl() || sums.lasting + sums.expiring == both);
 }
 

@@ -65,6 +65,13 @@ class PartitionTrees final : public LogFollower {
   bool WantsCheckpoint(crdt::PartitionKey key) const override;
   // After the log has loaded: recounts what may have changed.
   void FinishLoad();
+  // How a partition's live versions differ from those at its checkpoint.
+  struct Replayed {
+    std::uint64_t root_before = 0;      // This is what RootOfBoth was then.
+    std::vector<std::uint16_t> leaves;  // These have changed since. One may be named often.
+  };
+  // Call this after OnCheckpointRead. It returns nothing unless the journal has every change.
+  std::optional<Replayed> TakeReplayed(crdt::PartitionKey key);
 
   // A row is being changed in this turn. `logged`: a dot was logged for it in the same batch.
   void Change(crdt::PartitionKey key, Token token, ByteView storage_key, const crdt::Row& before,
@@ -90,6 +97,7 @@ class PartitionTrees final : public LogFollower {
 
   // What a comparison of this scope compares.
   SummedTrees Compared(crdt::PartitionKey key, crdt::TtlScope scope) const;
+  std::uint64_t RootOfBoth(crdt::PartitionKey key) const;
   // Of the lasting versions.
   std::uint64_t RootOf(crdt::PartitionKey key) const;
   std::uint64_t LeafOf(crdt::PartitionKey key, std::size_t leaf) const;
@@ -124,6 +132,7 @@ class PartitionTrees final : public LogFollower {
     bool has_ttl_snapshot = false;
     bool is_journaled = false;        // Its snapshot on disk names an entry of the journal.
     std::uint64_t first_unsaved = 0;  // This entry has its first change since then, if any.
+    std::optional<Replayed> replayed;
     RecentErasures erasures;
     std::bitset<crdt::MerkleTree::kLeaves> dirty;   // while loading: not to be trusted
     std::bitset<crdt::MerkleTree::kLeaves> marked;  // marks on disk

@@ -186,6 +186,11 @@ void Replica::Keep(crdt::PartitionKey key, bool from_nothing) {
   trees_.FinishLoad();
 }
 
+void Replica::DropDerived(crdt::PartitionKey key) {
+  trees_.Drop(key);
+  keys_.Forget(key);
+}
+
 void Replica::Erase(Bytes storage_key, Token token) {
   summaries_.OnErase(storage_key);
   sums_.OnErase(storage_key);

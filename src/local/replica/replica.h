@@ -59,7 +59,9 @@ class Replica {
              [this](crdt::PartitionKey key, ByteView storage_key) {
                return verifier_.WhyAbsent(key, storage_key);
              }),
-        cache_(row_cache_bytes) {}
+        cache_(row_cache_bytes) {
+    log_.AddFollower(keys_);
+  }
 
   // Loads the logs. Once, before anything else; then the minter begins.
   void Start();
@@ -156,6 +158,8 @@ class Replica {
   bool WaitsForRoom(BatchId after) const { return read_only_ && after != BatchId{}; }
   // Begins with one partition more; see PartitionLog::Add.
   void Keep(crdt::PartitionKey key, bool from_nothing = false);
+  // Erases what is derived from the rows of a partition that the log has forgotten.
+  void DropDerived(crdt::PartitionKey key);
   // Takes a row off the disk that shows nothing, or whose partition is no longer kept here.
   void Erase(Bytes storage_key, Token token);
 
@@ -188,11 +192,11 @@ class Replica {
   Minter minter_;
   PartitionTrees trees_;
   LeafVerifier verifier_;
-  PartitionLog log_;  // tells trees_
+  PartitionLog log_;  // tells trees_ and keys_
   KeySummaries summaries_{ring_, turn_, log_,
                           [this](ByteView key, ByteView bytes) { return Decoded(key, bytes); }};
   CounterSums sums_{turn_, summaries_};
-  KeyIndex keys_{ring_, turn_, log_, summaries_};
+  KeyIndex keys_{ring_, turn_, log_, trees_, summaries_, sums_};
   std::vector<ElementWatcher> element_watchers_;
   DirtyFilter dirty_;
   RowCache cache_;

@@ -115,7 +115,7 @@ void PartitionHandoff::BeginErasing(crdt::PartitionKey key, Leaving& leaving) {
   leaving.erasing = true;
   Note(key, leaving);
   replica_.log().Forget(key);  // nothing is taken in any more, not even if it is wanted again
-  replica_.trees().Drop(key);  // Its unsaved changes would keep the journal from being trimmed.
+  replica_.DropDerived(key);   // Its unsaved changes would keep the journal from being trimmed.
 }
 
 bool PartitionHandoff::EraseSome(crdt::PartitionKey key, Leaving& leaving, std::size_t& budget) {
@@ -157,7 +157,7 @@ void PartitionHandoff::EraseAll(Moment now) {
       ++at;
       continue;
     }
-    replica_.trees().Drop(key);
+    replica_.DropDerived(key);
     turn_.Erase(Column::kMeta, SeenCheckpointKey(key));
     turn_.Erase(Column::kMeta, IncompleteKey(key));
     turn_.Erase(Column::kMeta, FloorKey(key));
