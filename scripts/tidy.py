@@ -333,7 +333,7 @@ CONTINUATION = re.compile(r"(?:\.|->)(?:Ask\s*\(|(?:then|asked|answers)\b)|\bThe
 HANDLER_HEAD = re.compile(r"\b(?:Slot|OpenKey)&")
 BEYOND_A_HANDLER = re.compile(r"\bapi::\w+|\b(?:Call|function)\b")
 # They carry the requests of jobs to the node, and the answers back.
-JOB_DRIVERS = ("src/redis/call.", "src/redis/conversation.")
+JOB_DRIVERS = ("src/redis/call.", "src/redis/conversation.", "src/redis/conversation_requests.")
 
 
 def straight_handlers(file):

@@ -78,6 +78,7 @@ struct Call {
     bool writes = false;    // It can change data.
     bool has_room = false;  // The sequencer was told the room for its answer.
     std::size_t needed_room = 0;
+    std::size_t answer_bytes = 0;
     Reservation reserved{};
     std::shared_ptr<api::Exchange> exchange{};
   };

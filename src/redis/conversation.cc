@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "api/admin_event.h"
-#include "api/perhaps_done.h"
 #include "api/program.h"
 #include "base/cluster_slot.h"
 #include "redis/jobs/dispatch.h"
@@ -16,9 +14,6 @@ namespace {
 
 constexpr std::size_t kFollowersMax = 127;
 constexpr std::size_t kFollowersBytesMax = std::size_t{256} << 10;
-// Commands whose replies have more than this together get a step each, and so wait for the client.
-constexpr std::size_t kSharedStepRoomMax = std::size_t{1} << 20;
-constexpr std::size_t kStepsForOlderRelease = 1000;
 
 bool NeedsLoadedRegion(const RedisCommand& command) {
   return command.Has(kHealthCheck) ||
@@ -55,36 +50,6 @@ std::size_t BytesOfWords(const Call& call) {
   std::size_t bytes = 0;
   for (const Bytes& word : call.words) bytes += word.size();
   return bytes;
-}
-
-// `is_read` is false when the node's answer was dropped, and `answer` stands in for it.
-void NoteOutcome(Call& call, std::size_t place, bool is_read) {
-  api::ClientAnswer& answer = call.answers[place];
-  if (call.pending[place].writes) {
-    answer.maybe |= !is_read;
-    call.answers_may_have_written |= answer.maybe || answer.status == api::Status::kOk;
-  } else if (std::exchange(answer.maybe, false)) {
-    // Nodes treat a transaction that only reads as a write.
-    answer.message = std::string(api::CauseIn(answer.message)) + "; try again";
-  }
-}
-
-api::Transact* StepIn(api::Command& command) {
-  auto* const on_key = std::get_if<api::KeyCommand>(&command);
-  auto* const write = on_key == nullptr ? nullptr : std::get_if<api::WriteCommand>(on_key);
-  return std::get_if<api::Transact>(write);
-}
-
-// A few bytes of EVALSHA may stand for a long script.
-std::size_t PayloadBytesOf(api::Command& command) {
-  if (const api::Transact* const step = StepIn(command)) return step->ProgramBytes();
-  if (const auto* const message = std::get_if<api::AdminCommand>(&command)) {
-    const auto* const broadcast = std::get_if<api::Broadcast>(message);
-    return broadcast == nullptr ? 0 : broadcast->body.size();
-  }
-  const auto* const on_key = std::get_if<api::KeyCommand>(&command);
-  const auto* const put = on_key == nullptr ? nullptr : api::WriteIn<api::Put>(*on_key);
-  return put == nullptr ? 0 : put->value.size();
 }
 
 }  // namespace
@@ -258,60 +223,13 @@ bool Conversation::ReplyInOrder(Moment now) {
   if (call.was_run && call.command->use != Use::kConnection && around_.on_reply) {
     around_.on_reply(now.wall, now.monotonic - call.received, call.has_server_error);
   }
-  if (!call.is_silent && replies_.empty()) {
-    replies_ = call.reply.Take();
-  } else if (!call.is_silent) {
-    replies_ += call.reply.bytes();
-  }
+  if (!call.is_silent) call.reply.MoveTo(replies_);
   word_bytes_ -= call.word_bytes;
-  replies_ += call.heard;
   waiting_bytes_ -= std::exchange(call.answer_bytes, 0) + call.heard.size();
+  replies_.Push(std::move(call.heard));
   calls_.pop_front();
   ++first_call_;
   --begun_;
-  return true;
-}
-
-void Conversation::Advance(Call& call) {
-  while (call.asked.empty() && call.then) {
-    call.answers.clear();
-    call.answers_may_have_written = false;
-    std::exchange(call.then, nullptr)(call);
-  }
-  if (call.asked.empty() || !MayAsk(call)) return End(call);
-  waiting_bytes_ -= std::exchange(call.answer_bytes, 0);
-  call.awaited = call.asked.size();
-  call.answers.assign(call.awaited, {});
-  call.answers_may_have_written = false;
-  call.pending.assign(call.awaited, {});
-  call.is_too_large = false;
-  call.session = client_.session.text();
-  for (std::size_t i = 0; i < call.asked.size(); ++i) {
-    auto* const on_key = std::get_if<api::KeyCommand>(&call.asked[i]);
-    if (on_key != nullptr) api::OnKeyOf(*on_key).options.session = call.session;
-    call.pending[i].writes = on_key != nullptr && CanChangeData(*on_key);
-    call.pending[i].reserved.request_bytes = PayloadBytesOf(call.asked[i]);
-    call.request_bytes += call.pending[i].reserved.request_bytes;
-    Queue({call.number, i});
-  }
-  word_bytes_ += call.request_bytes;
-}
-
-void Conversation::Queue(Place request) {
-  if (requests_.empty() || requests_.back().call <= request.call)
-    return requests_.push_back(request);
-  requests_.insert(std::ranges::upper_bound(requests_, request.call, {}, &Place::call), request);
-}
-
-bool Conversation::MayAsk(Call& call) const {
-  if (!around_.check) return true;
-  for (const api::Command& command : call.asked) {
-    const std::string why = client_.grant ? api::ObjectionTo(*client_.grant, command)
-                                          : "the access token has expired or was revoked";
-    if (why.empty()) continue;
-    call.FailWith({.status = api::Status::kForbidden, .message = why});
-    return false;
-  }
   return true;
 }
 
@@ -335,7 +253,7 @@ void Conversation::End(Call& call) {
 void Conversation::Close(Call& call) {
   call.was_run = true;
   waiting_bytes_ -= call.answer_bytes;
-  call.answer_bytes = call.reply.bytes().size();
+  call.answer_bytes = call.reply.size();
   waiting_bytes_ += call.answer_bytes;
   call.then = nullptr;
   call.asked.clear();
@@ -344,120 +262,6 @@ void Conversation::Close(Call& call) {
   call.queued = nullptr;
   word_bytes_ -= std::exchange(call.word_bytes, 0);
   call.is_done = true;
-}
-
-std::vector<Conversation::Request> Conversation::TakeRequests(std::size_t at_once) {
-  std::vector<Request> requests;
-  awaits_memory_ = false;
-  while (!requests_.empty() && asked_ < at_once) {
-    const auto [number, place] = requests_.front();
-    Call& call = calls_[number - first_call_];
-    Call::Pending& pending = call.pending[place];
-    if (call.is_too_large && !pending.writes) {
-      requests_.pop_front();
-      Refuse(call, place, TooMuchAtOnce(call.answer_bytes_max));
-      continue;
-    }
-    pending.reserved.room =
-        std::max(pending.needed_room, room_.RoomForOneOf(requests_.size() + asked_));
-    const bool is_oldest = number == first_call_;
-    const ReplyRoom::Verdict verdict = room_.Reserve(
-        pending.reserved, replies_.size() + (is_oldest ? 0 : waiting_bytes_), is_oldest);
-    if (verdict == ReplyRoom::Verdict::kAwaitsOwn) break;
-    // Commands that waited while they held memory could wait for each other.
-    const bool is_refused = verdict == ReplyRoom::Verdict::kAwaitsOthers;
-    awaits_memory_ = is_refused && call.answer_bytes <= ReplyRoom::kAlwaysGranted;
-    if (awaits_memory_) break;
-    requests_.pop_front();
-    if (is_refused) {
-      Refuse(call, place,
-             {.status = api::Status::kOverloaded,
-              .message = "the node has no memory for this reply; try again later"});
-    } else {
-      requests.push_back(Send(call, place));
-    }
-  }
-  return requests;
-}
-
-Conversation::Request Conversation::Send(Call& call, std::size_t place) {
-  ++asked_;
-  Call::Pending& pending = call.pending[place];
-  api::Command& asked = call.asked[place];
-  api::Transact* const step = StepIn(asked);
-  if (step != nullptr) {
-    pending.has_room = steps_without_room_ == 0;
-    steps_without_room_ -= pending.has_room ? 0 : 1;
-    step->room = pending.has_room ? pending.reserved.room : 0;
-  }
-  if (api::ActionOf(asked)) {
-    asked = api::WithCaller(api::CallerOf(client_.grant, client_.address), asked);
-  }
-  // Only a step may have to be sent again, and its copy shares the program.
-  pending.exchange = api::ExchangeOf(step != nullptr ? api::Command(asked) : std::move(asked),
-                                     pending.reserved.request_bytes);
-  return {call.number, place, pending.exchange};
-}
-
-void Conversation::OnAnswer(Moment now, std::uint64_t number, std::size_t place, ByteView body) {
-  --asked_;
-  Call& call = calls_.at(number - first_call_);
-  call.now = now;
-  const std::shared_ptr<api::Exchange> exchange = std::move(call.pending.at(place).exchange);
-  const std::size_t bytes = body.empty() ? api::SizeOf(exchange->answer) : body.size();
-  room_.Release(call.pending[place].reserved, bytes);
-  api::ClientAnswer& answer = call.answers.at(place);
-  bool is_read = false;
-  if (call.answer_bytes + bytes > call.answer_bytes_max) {
-    answer = TooMuchAtOnce(call.answer_bytes_max);
-    call.is_too_large = true;
-  } else if (Result<api::ClientAnswer> decoded = api::TakeAnswer(*exchange, body)) {
-    answer = std::move(*decoded);
-    is_read = true;
-    client_.session.OnAnswer(call.session, answer.session);
-    if (call.pending[place].has_room && !Judge(call, place)) return Queue({number, place});
-    call.answer_bytes += bytes;
-    waiting_bytes_ += bytes;
-  } else {
-    answer = {.status = api::Status::kUnavailable,
-              .message = "the node's answer is damaged: " + decoded.error().message};
-  }
-  NoteOutcome(call, place, is_read);
-  OnAnswered(call);
-}
-
-bool Conversation::Judge(Call& call, std::size_t place) {
-  api::ClientAnswer& answer = call.answers[place];
-  if (api::HasEmptyResult(answer)) {
-    steps_without_room_ = kStepsForOlderRelease;
-    return false;
-  }
-  const std::optional<std::size_t> wanted = api::RoomWantedBy(answer);
-  if (wanted.value_or(0) == 0) return true;
-  const bool is_shared = !call.followers.empty() && !call.goes_alone;
-  call.is_too_large |= call.answer_bytes + *wanted > call.answer_bytes_max;
-  if (call.is_too_large || (is_shared && *wanted > kSharedStepRoomMax)) {
-    answer = TooMuchAtOnce(call.answer_bytes_max);
-    return true;
-  }
-  call.pending[place].needed_room = RoomFor(*wanted);
-  return false;
-}
-
-void Conversation::Refuse(Call& call, std::size_t place, api::ClientAnswer refusal) {
-  call.answers[place] = std::move(refusal);
-  OnAnswered(call);
-}
-
-void Conversation::OnAnswered(Call& call) {
-  const Moment now = call.now;
-  if (--call.awaited == 0) {
-    call.asked.clear();
-    word_bytes_ -= std::exchange(call.request_bytes, 0);
-    call.Resume();
-    Advance(call);
-  }
-  GoOn(now);
 }
 
 bool Conversation::IsListening() const {
@@ -483,15 +287,11 @@ void Conversation::Hear(const Heard& heard) {
   has_missed_ = replies_.size() + waiting_bytes_ + message.bytes().size() > kUnheardMax;
   if (has_missed_) return;
   if (calls_.empty()) {
-    replies_ += message.bytes();
+    replies_.Push(message.Take());
   } else {
     calls_.back().heard += message.bytes();
     waiting_bytes_ += message.bytes().size();
   }
-}
-
-Bytes Conversation::TakeReplies() {
-  return std::exchange(replies_, {});
 }
 
 }  // namespace meridian::redis

@@ -19,6 +19,7 @@
 
 #include "redis/call.h"
 #include "redis/multi.h"
+#include "redis/reply_queue.h"
 #include "redis/resp_parser.h"
 #include "redis/running_keys.h"
 #include "redis/subscriptions.h"
@@ -50,8 +51,8 @@ class Conversation {
   std::vector<Request> TakeRequests(std::size_t at_once = kRequestsMax);
   // Whether a request waits for memory that other connections hold. No event announces the end.
   bool AwaitsMemory() const { return awaits_memory_; }
-  // To be written now. Empty: nothing.
-  Bytes TakeReplies();
+  // To be written now. Empty: nothing. A single value may exceed `bytes_max`.
+  Bytes TakeReplies(std::size_t bytes_max = SIZE_MAX) { return replies_.Take(bytes_max); }
   // Something was published that the client listens to: it follows what has been asked before.
   void Hear(const Heard& heard);
   // The client reads so slowly that messages were left out: it has to be disconnected, for it could
@@ -117,6 +118,9 @@ class Conversation {
   void Advance(Call& call);
   bool MayAsk(Call& call) const;
   void Queue(Place request);
+  // Drops the answers of a command that only reads, so that it can wait for all its room at once.
+  // Returns false if it cannot be asked again.
+  bool BeginAgain(Call& call);
   Request Send(Call& call, std::size_t place);
   // Returns false if the answer does not count, and the request has to be sent again.
   bool Judge(Call& call, std::size_t place);
@@ -141,7 +145,7 @@ class Conversation {
   bool awaits_memory_ = false;
   std::size_t steps_without_room_ = 0;  // So many are still sent in a form that release 0.3 reads.
   std::size_t asked_ = 0;               // requests at the node
-  Bytes replies_;
+  ReplyQueue replies_;
   std::size_t waiting_bytes_ = 0;  // of answers, and of replies that wait for earlier ones
   std::size_t word_bytes_ = 0;     // of calls that are not done, and of their requests
   bool ends_ = false;

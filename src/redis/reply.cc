@@ -25,6 +25,7 @@ void Reply::Error(ByteView text) {
 }
 
 void Reply::Fail(ByteView text) {
+  rest_.clear();
   bytes_.clear();
   Error(text);
 }
@@ -86,6 +87,22 @@ void Reply::Set(std::size_t members) {
 
 void Reply::Push(std::size_t entries) {
   Line(resp_ == Resp::k3 ? '>' : '*', std::to_string(entries));
+}
+
+std::size_t Reply::size() const {
+  std::size_t size = bytes_.size();
+  for (const Bytes& reply : rest_) size += reply.size();
+  return size;
+}
+
+Bytes Reply::Take() {
+  for (const Bytes& reply : std::exchange(rest_, {})) bytes_ += reply;
+  return std::move(bytes_);
+}
+
+void Reply::MoveTo(ReplyQueue& queue) {
+  queue.Push(std::move(bytes_));
+  for (Bytes& reply : std::exchange(rest_, {})) queue.Push(std::move(reply));
 }
 
 }  // namespace meridian::redis

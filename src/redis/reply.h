@@ -10,8 +10,10 @@
 
 #include <cstdint>
 #include <utility>
+#include <vector>
 
 #include "base/bytes.h"
+#include "redis/reply_queue.h"
 
 namespace meridian::redis {
 
@@ -44,6 +46,8 @@ class Reply {
   void Append(ByteView reply) { bytes_ += reply; }
   // The same without a copy. Requires that nothing was replied so far.
   void Adopt(Bytes reply) { bytes_ = std::move(reply); }
+  // Appends whole replies without a copy. Nothing may follow them.
+  void EndWith(std::vector<Bytes> replies) { rest_ = std::move(replies); }
   void Array(std::size_t entries);
   void Map(std::size_t pairs);
   void Set(std::size_t members);
@@ -51,14 +55,18 @@ class Reply {
   void Push(std::size_t entries);
 
   Resp resp() const { return resp_; }
+  // This lacks what EndWith was given.
   const Bytes& bytes() const { return bytes_; }
-  Bytes Take() { return std::move(bytes_); }
+  std::size_t size() const;
+  Bytes Take();
+  void MoveTo(ReplyQueue& queue);
 
  private:
   void Line(char kind, ByteView text);
 
   Resp resp_;
   Bytes bytes_;
+  std::vector<Bytes> rest_;
 };
 
 }  // namespace meridian::redis

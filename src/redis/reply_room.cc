@@ -1,6 +1,7 @@
 #include "redis/reply_room.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace meridian::redis {
 namespace {
@@ -26,7 +27,11 @@ ReplyRoom::Verdict ReplyRoom::Reserve(const Reservation& wanted, std::size_t uns
   const std::size_t held = share_.unwritten_bytes + unsent + rooms_;
   const bool goes_alone = is_oldest && rooms_ == 0;
   if (held + (goes_alone ? 0 : wanted.room) >= share_.ahead_bytes) return Verdict::kAwaitsOwn;
-  const std::size_t counted = held + wanted.room <= kAlwaysGranted ? 0 : wanted.room;
+  if (wanted_ > share_.free_bytes) return goes_alone ? Verdict::kAwaitsOthers : Verdict::kAwaitsOwn;
+  share_.free_bytes -= wanted_;
+  kept_ += std::exchange(wanted_, 0);
+  const bool is_paid = held + wanted.room <= kAlwaysGranted || rooms_ + wanted.room <= kept_;
+  const std::size_t counted = is_paid ? 0 : wanted.room;
   const std::size_t large = LargeBytesOf(wanted);
   if (counted > share_.free_bytes || (large != 0 && share_.sendable_bytes == 0)) {
     return goes_alone ? Verdict::kAwaitsOthers : Verdict::kAwaitsOwn;

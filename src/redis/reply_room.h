@@ -8,6 +8,7 @@
 
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 
@@ -46,8 +47,15 @@ class ReplyRoom {
   // may exceed the share with one request at a time.
   Verdict Reserve(const Reservation& wanted, std::size_t unsent, bool is_oldest);
   void Release(const Reservation& reservation, std::size_t answer_bytes);
+  // The oldest command gets no more room until it can have so much, which is then kept for it.
+  void WantAtOnce(std::size_t bytes) {
+    wanted_ = bytes;
+    kept_ = 0;
+  }
+  // That command now holds an answer of this size.
+  void Draw(std::size_t answer_bytes) { kept_ -= std::min(kept_, answer_bytes); }
 
-  std::size_t reserved_bytes() const { return rooms_; }
+  std::size_t reserved_bytes() const { return std::max(rooms_, kept_); }
   std::size_t large_request_bytes() const { return large_requests_; }
 
  private:
@@ -55,6 +63,8 @@ class ReplyRoom {
   std::size_t rooms_ = 0;
   std::size_t large_requests_ = 0;
   std::size_t expected_ = 0;
+  std::size_t wanted_ = 0;
+  std::size_t kept_ = 0;
 };
 
 // Returns the room for an answer of this size, which may have grown a little meanwhile.

@@ -246,7 +246,7 @@ void RedisSession::CloseForLimit() {
 
 void RedisSession::Write() {
   if (!writing_.empty()) return;
-  writing_ = conversation_.TakeReplies();
+  writing_ = conversation_.TakeReplies(ReplyQueue::kPieceBytes);
   if (writing_.empty()) {
     if (conversation_.IsOver()) return Linger();
     if (has_all_ && !conversation_.IsBusy()) Close();

@@ -39,6 +39,7 @@ using meridian::redis::Finding;
 using meridian::redis::Heard;
 using meridian::redis::MemoryShare;
 using meridian::redis::Question;
+using meridian::redis::ReplyQueue;
 using meridian::redis::ReplyRoom;
 using meridian::redis::RespLimits;
 using meridian::redis::Subscriber;

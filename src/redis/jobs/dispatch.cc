@@ -174,7 +174,7 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
   std::optional<api::ClientAnswer> Take(const std::vector<std::size_t>& places,
                                         api::ClientAnswer answer) {
     if (api::HasFailed(answer.status)) return answer;
-    const std::vector<Bytes> replies = ResultIn(std::move(answer)).replies;
+    std::vector<Bytes> replies = ResultIn(std::move(answer)).replies;
     if (replies.size() != (is_mget_ ? places.size() : 1)) return DamagedResult();
     if (IsErrorReply(replies[0])) {
       const std::size_t begin = replies[0].find(' ') + 1;
@@ -183,7 +183,7 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
     }
     count_ += IntegerOfReply(replies[0]);
     for (std::size_t i = 0; is_mget_ && i < places.size(); ++i) {
-      values_[places[i]] = replies[i].substr(ByteView("*1\r\n").size());
+      values_[places[i]] = std::move(replies[i].erase(0, ByteView("*1\r\n").size()));
     }
     return std::nullopt;
   }
@@ -224,7 +224,7 @@ class SplitCommand : public std::enable_shared_from_this<SplitCommand> {
     if (TakesValues()) return call.reply.Ok();
     if (!is_mget_) return call.reply.Integer(count_);
     call.reply.Array(values_.size() - 1);
-    for (Bytes& value : values_) call.reply.Append(Bytes(std::move(value)));
+    call.reply.EndWith(std::move(values_));
   }
 
   const bool is_mget_;

@@ -158,9 +158,9 @@ class Execution : public std::enable_shared_from_this<Execution> {
     End(call);
   }
 
-  void End(Call& call) const {
+  void End(Call& call) {
     call.reply.Array(replies_.size());
-    for (const Bytes& reply : replies_) call.reply.Append(reply);
+    call.reply.EndWith(std::move(replies_));
   }
 
   const std::vector<std::vector<Bytes>>& commands_;

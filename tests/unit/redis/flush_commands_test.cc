@@ -2,7 +2,6 @@
 
 #include <gmock/gmock.h>
 
-#include "api/request_rules.h"
 #include "unit/redis/redis_fixture.h"
 
 namespace meridian::redis {
@@ -12,24 +11,6 @@ class FlushTest : public RedisFixture {
  protected:
   FlushTest() {
     around.databases = [] { return std::vector<Database>{{"last", 1, false, true}, {"first", 1}}; };
-  }
-
-  // Every step is refused as too large, as that of a counter with very many ids is.
-  Bytes SayWithoutSteps(const Bytes& line) {
-    conversation->Receive(node.now(), line + "\r\n");
-    for (auto requests = conversation->TakeRequests(); !requests.empty();
-         requests = conversation->TakeRequests()) {
-      const auto* const first = std::get_if<api::KeyCommand>(&requests[0].exchange->command);
-      if (first == nullptr || api::WriteIn<api::Transact>(*first) == nullptr) {
-        Answer(requests);
-        continue;
-      }
-      for (const Conversation::Request& step : requests) {
-        conversation->OnAnswer(node.now(), step.call, step.place,
-                               api::EncodeAnswer(api::Refused(api::Status::kTooLarge, "large")));
-      }
-    }
-    return conversation->TakeReplies();
   }
 };
 

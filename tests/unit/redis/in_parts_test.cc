@@ -8,25 +8,12 @@ namespace {
 
 class InPartsTest : public RedisFixture {
  protected:
-  // Every step is refused as too large, and the node serves all other requests.
   Bytes SayInParts(const Bytes& line) {
-    conversation->Receive(node.now(), line + "\r\n");
     asked_.clear();
-    for (auto requests = conversation->TakeRequests(); !requests.empty();
-         requests = conversation->TakeRequests()) {
-      const auto first = std::get<api::KeyCommand>(requests[0].exchange->command);
-      if (api::WriteIn<api::Transact>(first) == nullptr) {
-        asked_.push_back(requests.size());
-        if (delay_ != Duration{}) node.Pass(delay_ * std::ssize(requests));
-        Answer(requests);
-        continue;
-      }
-      for (const Conversation::Request& step : requests) {
-        conversation->OnAnswer(node.now(), step.call, step.place,
-                               api::EncodeAnswer(api::Refused(api::Status::kTooLarge, "large")));
-      }
-    }
-    return conversation->TakeReplies();
+    return SayWithoutSteps(line, [this](std::size_t requests) {
+      asked_.push_back(requests);
+      if (delay_ != Duration{}) node.Pass(delay_ * static_cast<std::int64_t>(requests));
+    });
   }
 
   Duration delay_{};                // Each request takes so long.

@@ -9,8 +9,10 @@
 #include <gtest/gtest.h>
 
 #include <ctime>
+#include <functional>
 #include <memory>
 
+#include "api/request_rules.h"
 #include "redis/conversation.h"
 #include "redis/program.h"
 #include "redis/scan_places.h"
@@ -70,6 +72,25 @@ class RedisFixture : public testing::Test {
     for (auto requests = conversation->TakeRequests(); !requests.empty();
          requests = conversation->TakeRequests()) {
       Answer(requests);
+    }
+    return conversation->TakeReplies();
+  }
+  // Refuses every step as too large. The node serves each other round, after `on_round` was told
+  // its number of requests.
+  Bytes SayWithoutSteps(const Bytes& line, const std::function<void(std::size_t)>& on_round = {}) {
+    conversation->Receive(node.now(), line + "\r\n");
+    for (auto requests = conversation->TakeRequests(); !requests.empty();
+         requests = conversation->TakeRequests()) {
+      const auto* const first = std::get_if<api::KeyCommand>(&requests[0].exchange->command);
+      if (first == nullptr || api::WriteIn<api::Transact>(*first) == nullptr) {
+        if (on_round) on_round(requests.size());
+        Answer(requests);
+        continue;
+      }
+      for (const Conversation::Request& step : requests) {
+        conversation->OnAnswer(node.now(), step.call, step.place,
+                               api::EncodeAnswer(api::Refused(api::Status::kTooLarge, "large")));
+      }
     }
     return conversation->TakeReplies();
   }

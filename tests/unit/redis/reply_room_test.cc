@@ -87,6 +87,23 @@ TEST_F(ReplyRoomTest, WithoutFreeMemorySmallRepliesComeAndLargeOnesWait) {
   EXPECT_EQ(conversation->TakeReplies(), Text(page_));
 }
 
+TEST_F(ReplyRoomTest, AReadThatRunsOutOfMemoryMidwayGivesItBackAndWaitsForAllOfIt) {
+  StorePages(10);
+  conversation->Receive(node.now(), "MGET" + Repeated(" ", 10, 10, "") + "\r\nPING\r\n");
+  while (conversation->bytes() < 4 * kLarge) Answer(conversation->TakeRequests(1));
+  for (const std::size_t free_bytes : {std::size_t{0}, 9 * kLarge}) {
+    AnswerWhatIsAsked({.free_bytes = free_bytes});
+    EXPECT_TRUE(conversation->AwaitsMemory());
+    EXPECT_LT(conversation->bytes(), kLarge);
+  }
+  conversation->Allow({.free_bytes = 14 * kLarge});
+  Answer(conversation->TakeRequests(1));
+  EXPECT_GT(conversation->bytes(), 10 * kLarge);
+  AnswerWhatIsAsked({.free_bytes = 0});
+  EXPECT_TRUE(conversation->TakeReplies() == Texts(std::vector<Bytes>(10, page_)) + "+PONG\r\n");
+  EXPECT_LT(conversation->bytes(), kLarge);
+}
+
 TEST_F(ReplyRoomTest, ACommandThatCannotFitIsRefusedAndTheConnectionGoesOn) {
   StorePages(40);
   const MemoryShare share{.command_bytes_max = 1 << 20};
