@@ -1,5 +1,6 @@
 // The part of PagedRequests that deletes a member, a field, a counter or a whole collection.
 
+#include "api/request_rules.h"
 #include "crdt/types/counter.h"
 #include "node/outcome_answer.h"
 #include "node/paged_requests.h"
@@ -38,7 +39,7 @@ crdt::Cell ObservedCell(crdt::Row row, const crdt::SeenVector& seen) {
 
 std::optional<api::ClientAnswer> PagedRequests::Prepare(Request& request, const api::Clear& clear) {
   Limit(request, types::RowsOf(clear.kind, request.what.row.element));
-  request.rows_max = std::min(kRowsAtOnce, clear.limit);
+  request.rows_max = std::min(IsOne(request) ? first_cells_ + 1 : kRowsAtOnce, clear.limit);
   request.clears = request.sees = true;
   request.kind = clear.kind;
   if (clear.after.empty()) return std::nullopt;
@@ -77,6 +78,14 @@ std::optional<local::PutOrder> PagedRequests::DeleteOf(Moment now, Request& requ
   return order;
 }
 
+// If the page ends amid the many cells of a counter, the rest of them may have been deleted before.
+void PagedRequests::PlanNextDeletion(Request& request, const local::RangeOutcome& page) const {
+  request.rows_max = std::min(kRowsAtOnce, ClearOf(request).limit);
+  Bytes counter = CounterAtEndOf(request, page);
+  if (EndsInManyCells(page, counter)) request.counter = std::move(counter);
+  if (!request.from.starts_with(request.counter)) request.counter.clear();
+}
+
 void PagedRequests::ClearPage(Moment now, RequestMap::iterator at,
                               const local::RangeOutcome& page) {
   Request& request = at->second;
@@ -99,6 +108,7 @@ void PagedRequests::ClearPage(Moment now, RequestMap::iterator at,
     }
     orders.push_back(*std::move(order));
   }
+  PlanNextDeletion(request, page);
   if (!orders.empty() && !MayWrite(at)) return;
   request.writing = orders.size();
   for (local::PutOrder& order : orders) {

@@ -128,6 +128,7 @@ void PagedRequests::ReadOn(Moment now, std::uint64_t id, Request& request) {
   order.timeout = std::max(request.deadline - now.monotonic, Duration{1});
   order.with_seen = request.sees;
   order.counter = request.counter;
+  order.wants_live_cells = request.clears;
   order.skips_hidden = request.skips_hidden;
   order.acknowledged = request.acknowledged;
   if (!request.life) order.life = request.start + crdt::LifeElement(request.kind);
@@ -157,6 +158,7 @@ void PagedRequests::OnRange(Moment now, local::RangeOutcome outcome) {
   }
   for (const local::StoredRow& row : outcome.rows)
     request.written = std::max(request.written, row.row.MaxStamp());
+  request.written = std::max(request.written, outcome.latest);
   request.acknowledged = std::move(outcome.acknowledged);
   if (outcome.sum && !TakeSum(request, outcome)) outcome.sum.reset();
   if (request.lister) return AddToList(now, at, outcome);
@@ -190,6 +192,11 @@ Bytes PagedRequests::CounterAtEndOf(const Request& request, const local::RangeOu
   return entry == element ? Bytes() : request.start + Bytes(entry);
 }
 
+bool PagedRequests::EndsInManyCells(const local::RangeOutcome& page, const Bytes& counter) const {
+  return !counter.empty() && page.rows.size() >= first_cells_ &&
+         page.rows[page.rows.size() - first_cells_].key.starts_with(counter);
+}
+
 // Much that was deleted may lie ahead, or many cells of one field.
 void PagedRequests::PlanNextPage(Request& request, const local::RangeOutcome& page,
                                  std::size_t hidden) const {
@@ -199,9 +206,7 @@ void PagedRequests::PlanNextPage(Request& request, const local::RangeOutcome& pa
   if (page.has_skipped) request.rows_max = rows_after_skip_;
   Bytes counter = page.sum || page.has_skipped ? Bytes() : CounterAtEndOf(request, page);
   if (!counter.empty() && counter != request.counter) {
-    const bool has_many = page.rows.size() >= first_cells_ &&
-                          page.rows[page.rows.size() - first_cells_].key.starts_with(counter);
-    if (has_many) {
+    if (EndsInManyCells(page, counter)) {
       request.rows_max = first_cells_;
     } else {
       counter.clear();

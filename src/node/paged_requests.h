@@ -117,6 +117,7 @@ class PagedRequests {
   bool TakeSum(Request& request, local::RangeOutcome& page) const;
   // Returns the field's counter of which the page's last row is a cell, or nothing.
   static Bytes CounterAtEndOf(const Request& request, const local::RangeOutcome& page);
+  bool EndsInManyCells(const local::RangeOutcome& page, const Bytes& counter) const;
   // `hidden` says how many rows of the listing's page have shown nothing.
   void PlanNextPage(Request& request, const local::RangeOutcome& page, std::size_t hidden) const;
   void AddToList(Moment now, RequestMap::iterator at, const local::RangeOutcome& page);
@@ -125,6 +126,7 @@ class PagedRequests {
   void EndSum(RequestMap::iterator at);
   void FailSum(Moment now, RequestMap::iterator at, const local::Outcome& failure);
   void ClearPage(Moment now, RequestMap::iterator at, const local::RangeOutcome& page);
+  void PlanNextDeletion(Request& request, const local::RangeOutcome& page) const;
   // Nothing when the deletion has seen nothing of the row.
   std::optional<local::PutOrder> DeleteOf(Moment now, Request& request, const crdt::Element& name,
                                           const local::StoredRow& row) const;

@@ -119,6 +119,19 @@ void TransactionRows::Scan(ByteView from, ByteView to, RowVisit visit) {
   } while (Load(from, to));
 }
 
+void TransactionRows::ScanLive(const types::ElementRange& range, const types::RowVisitor& visit) {
+  const auto scan = [&](const types::ElementRange& part, const types::RowVisitor& visit_part) {
+    Scan(part.from, part.to, visit_part);
+  };
+  const auto next_live = [&](ByteView from) {
+    std::optional<Bytes> next = run_.copy.NextLive(key_, from);
+    const auto own = before_.lower_bound(from);
+    if (next && own != before_.end() && own->first < *next) next = own->first;
+    return run_.usage.IsTooLarge() ? std::nullopt : next;
+  };
+  local::ScanLive(range, scan, next_live, visit);
+}
+
 void TransactionRows::ScanKnown(ByteView from, ByteView to, RowVisit visit) {
   for (auto at = rows_.lower_bound(from); at != rows_.end() && at->first < to; ++at) {
     ++run_.usage.work;

@@ -44,6 +44,8 @@ class TransactionRows {
 
   // Visits the rows from `from` on and before `to`.
   void Scan(ByteView from, ByteView to, RowVisit visit);
+  // The same, but this may step over deleted cells.
+  void ScanLive(const types::ElementRange& range, const types::RowVisitor& visit);
   // The same for those that this run has read or written already.
   void ScanKnown(ByteView from, ByteView to, RowVisit visit);
   bool HasAny(ByteView from, ByteView to);

@@ -77,10 +77,8 @@ types::Extent TransactionTallies::ExtentOfCounter() {
   return sum ? sum->ExtentOf() : read.summary().ExtentOf();
 }
 
-// The stored sum is brought up to date with what has been written since.
-std::optional<types::CounterTally> TransactionTallies::SumOf(const Bytes& counter) {
-  const Kind kind = crdt::KindOf(counter);
-  if (!types::CounterTally::Suits(kind)) return std::nullopt;
+const types::CounterTally* TransactionTallies::CountCells(const Bytes& counter) {
+  if (!types::CounterTally::Suits(crdt::KindOf(counter))) return nullptr;
   local::CounterSums& sums = run_.copy.stored_sums();
   const Bytes name = StorageKey(rows_.key().With(counter));
   for (std::size_t rows = 1; rows != 0 && !run_.usage.IsOverworked();) {
@@ -88,31 +86,67 @@ std::optional<types::CounterTally> TransactionTallies::SumOf(const Bytes& counte
     run_.usage.work += rows;
     run_.copy.CountRows(rows);
   }
-  const types::CounterTally* const stored = sums.Find(name);
-  if (stored == nullptr) return std::nullopt;
-  types::CounterTally sum = *stored;
-  if (!sum.AdvanceTo(run_.now_ms()) || !sum.SetHeader(rows_.Find(crdt::LifeElement(kind))))
-    return std::nullopt;
-  for (const Bytes& element : WrittenElements(kind, types::CellsOf(counter))) {
-    const crdt::Row before = run_.copy.FindStored(rows_.key().With(element));
-    if (!sum.Replace(element, before, rows_.Find(element))) return std::nullopt;
-  }
-  return sum.HasValue() ? std::optional(std::move(sum)) : std::nullopt;
+  return sums.Find(name);
 }
 
-std::optional<types::CounterTally> TransactionTallies::ScanUntilSum(ByteView from, ByteView to,
-                                                                    RowVisit visit,
-                                                                    ByteView& entry) {
-  std::optional<types::CounterTally> sum;
+std::optional<types::CounterTally> TransactionTallies::SumOf(const Bytes& counter) {
+  const types::CounterTally* const stored = CountCells(counter);
+  if (stored == nullptr) return std::nullopt;
+  const std::set<Bytes> written = WrittenElements(crdt::KindOf(counter), types::CellsOf(counter));
+  std::optional<types::CounterTally> sum = *stored;
+  if (!BringUpToDate(*sum, crdt::KindOf(counter), written)) sum = SumOfLiveCells(counter, written);
+  return sum && sum->HasValue() ? std::move(sum) : std::nullopt;
+}
+
+bool TransactionTallies::BringUpToDate(types::CounterTally& sum, Kind kind,
+                                       const std::set<Bytes>& written) {
+  const auto follows = [&](const Bytes& element) {
+    const crdt::Row before = run_.copy.FindStored(rows_.key().With(element));
+    return sum.Replace(element, before, rows_.Find(element));
+  };
+  return sum.AdvanceTo(run_.now_ms()) && sum.SetHeader(rows_.Find(crdt::LifeElement(kind))) &&
+         std::ranges::all_of(written, follows);
+}
+
+std::optional<types::CounterTally> TransactionTallies::SumOfLiveCells(
+    const Bytes& counter, const std::set<Bytes>& written) {
+  const local::LiveCells* const live =
+      run_.copy.stored_sums().LiveCellsOf(StorageKey(rows_.key().With(counter)));
+  if (live == nullptr) return std::nullopt;
+  const Kind kind = crdt::KindOf(counter);
+  types::CounterTally sum(rows_.ViewOf(kind), kind);
+  rows_.ScanLive(types::CellsOf(counter), [&](ByteView element, const crdt::Row& row) {
+    sum.Add(element, row);
+    return true;
+  });
+  crdt::Stamp latest = live->latest();
+  for (const Bytes& element : written) latest = std::max(latest, rows_.Find(element).MaxStamp());
+  sum.SetTotals(live->rows(), latest);
+  return sum;
+}
+
+template <class Stops>
+bool TransactionTallies::ScanUntil(ByteView from, ByteView to, RowVisit visit, ByteView& entry,
+                                   const Stops& stops) {
+  bool has_stopped = false;
   std::size_t cells = 0;
   rows_.Scan(from, to, [&](ByteView element, const crdt::Row& row) {
     if (!visit(element, row)) return false;
     const ByteView own = types::EntryOf(element);
     if (own == element) return true;
     if (std::exchange(entry, own) != own) cells = 0;
-    if (cells++ == SmallRows()) sum = SumOf(Bytes(entry));
-    return !sum;
+    has_stopped = cells++ == SmallRows() && stops(entry);
+    return !has_stopped;
   });
+  return has_stopped;
+}
+
+std::optional<types::CounterTally> TransactionTallies::ScanUntilSum(ByteView from, ByteView to,
+                                                                    RowVisit visit,
+                                                                    ByteView& entry) {
+  std::optional<types::CounterTally> sum;
+  ScanUntil(from, to, visit, entry,
+            [&](ByteView counter) { return (sum = SumOf(Bytes(counter))).has_value(); });
   return sum;
 }
 
@@ -121,6 +155,19 @@ std::optional<types::CounterTally> TransactionTallies::ScanOrSum(ByteView entry,
   const Bytes end = types::IsWhole(kind, entry) ? crdt::EndOf(kind) : crdt::EndOfElement(entry);
   ByteView summed;
   return ScanUntilSum(entry, end, visit, summed);
+}
+
+// The live cells of a counter are learned together with its sum.
+void TransactionTallies::ScanLive(const types::ElementRange& range, RowVisit visit) {
+  ByteView last;
+  const auto note = [&](ByteView element, const crdt::Row& row) {
+    last = element;
+    return visit(element, row);
+  };
+  ByteView entry;
+  if (!ScanUntil(range.from, range.to, note, entry, [](ByteView) { return true; })) return;
+  CountCells(Bytes(entry));
+  rows_.ScanLive({Bytes(last) + '\0', range.to}, visit);
 }
 
 void TransactionTallies::ScanEntries(Bytes from, ByteView to, RowVisit visit,
@@ -234,7 +281,7 @@ std::set<Bytes> TransactionTallies::WrittenEntries(Kind kind) const {
 bool TransactionTallies::IsVisible(Kind kind, const Bytes& entry) {
   types::KeyView view = rows_.ViewOf(kind);
   bool shows = false;
-  rows_.Scan(entry, crdt::EndOfElement(entry), [&](ByteView element, const crdt::Row& row) {
+  ScanLive(types::RowsOf(kind, entry), [&](ByteView element, const crdt::Row& row) {
     shows = view.Add(element, row);
     return !shows;
   });
@@ -333,7 +380,7 @@ void TransactionTallies::Write(ByteView element, crdt::Version version) {
     crdt::Row after;
     after.versions.push_back(std::move(version));
     const auto scan = [&](const types::ElementRange& range, const types::RowVisitor& visit) {
-      rows_.Scan(range.from, range.to, visit);
+      rows_.ScanLive(range, visit);
     };
     const bool follows =
         of_life ? known->tally->SetHeader(after, {})

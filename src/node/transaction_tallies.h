@@ -47,6 +47,8 @@ class TransactionTallies {
   // Visits the rows of a counter, member or field in order. If it has many cells whose sum is
   // known, this stops early and returns that.
   std::optional<types::CounterTally> ScanOrSum(ByteView entry, RowVisit visit);
+  // Visits the rows of the range in order, but may step over deleted cells.
+  void ScanLive(const types::ElementRange& range, RowVisit visit);
 
   void Write(ByteView element, crdt::Version version);
   // Returns the dots for a mark if a set or map is too large to be deleted row by row.
@@ -75,7 +77,17 @@ class TransactionTallies {
   bool ReadInto(types::Tally& tally, Kind kind, std::size_t rows_max, bool until_visible);
   Glanced Glance(Kind kind);
   types::Extent ExtentOfCounter();
+  // Returns the sum of the stored cells, or null.
+  const types::CounterTally* CountCells(const Bytes& counter);
   std::optional<types::CounterTally> SumOf(const Bytes& counter);
+  // In these two, `written` are the cells that have changed since the stored sum.
+  bool BringUpToDate(types::CounterTally& sum, Kind kind, const std::set<Bytes>& written);
+  std::optional<types::CounterTally> SumOfLiveCells(const Bytes& counter,
+                                                    const std::set<Bytes>& written);
+  // Asks `stops` about each entry that turns out to have many cells, which is then in `entry`.
+  // Returns whether that has ended the scan.
+  template <class Stops>
+  bool ScanUntil(ByteView from, ByteView to, RowVisit visit, ByteView& entry, const Stops& stops);
   // Stops in the first entry that has many cells whose sum is known, and names it in `entry`.
   std::optional<types::CounterTally> ScanUntilSum(ByteView from, ByteView to, RowVisit visit,
                                                   ByteView& entry);

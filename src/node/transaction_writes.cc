@@ -100,7 +100,7 @@ void TransactionWrites::DeleteRow(ByteView element, const types::KeyView& view) 
 bool TransactionWrites::DeleteRows(Kind kind, const types::ElementRange& range) {
   std::optional<types::KeyView> view;
   bool was_visible = false;
-  rows_.Scan(range.from, range.to, [&](ByteView element, const crdt::Row& row) {
+  tallies_.ScanLive(range, [&](ByteView element, const crdt::Row& row) {
     if (!view) view = rows_.ViewOf(kind);
     was_visible = view->Add(element, row) || was_visible;
     if (!view->contents().empty()) DeleteRow(element, *view);

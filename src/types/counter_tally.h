@@ -23,6 +23,8 @@ class CounterTally {
 
   // Takes the next row in storage order.
   void Add(ByteView element, const crdt::Row& row);
+  // Accounts for deleted cells that were not added. Both figures are of all rows.
+  void SetTotals(std::uint64_t rows, crdt::Stamp latest) { tally_.SetTotals(rows, latest); }
   // If this returns false, the tally stays true of its earlier instant.
   bool AdvanceTo(std::uint64_t now_ms);
 

@@ -183,6 +183,11 @@ std::optional<int> Tally::Replace(ByteView element, const crdt::Row& before, con
   }
   if (is_broken_ || (was_visible && summary_.count == 0)) return std::nullopt;
   summary_.count = summary_.count + (is_visible ? 1 : 0) - (was_visible ? 1 : 0);
+  // Add may go on within this field, and must count it exactly once.
+  if (was_visible && !is_visible && entry == last_counted_) last_counted_.clear();
+  if (!was_visible && is_visible && crdt::HasFields(kind_) && entry > last_counted_) {
+    last_counted_ = entry;
+  }
   if (!Settle()) return std::nullopt;
   return (is_visible ? 1 : 0) - (was_visible ? 1 : 0);
 }

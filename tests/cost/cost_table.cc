@@ -85,7 +85,24 @@ Cases IncrementsWithIds() {
       {kConstant, "HSET $idmap a 2;HSETNX $idmap f 1;HSET $idmap g 1;HDEL $idmap g"},
       {kConstant, "HRANDFIELD $idmap;HRANDFIELD $idmap;HRANDFIELD $idmap;HRANDFIELD $idmap -9"},
       {kLinear, "HSCAN $idmap 0"},
-      {kLinear, "SET $ids 1;HDEL $idmap f"},
+      {kLinear, "SET @ids 1;HDEL @idmap f"},
+  };
+}
+
+// A delete keeps the ids, so that an increment that is sent again does not count.
+constexpr const char* kReuseCounter = "DEL @ids;INCR @ids";
+constexpr const char* kReuseField = "HDEL @idmap f;HINCRBY @idmap f 1;HRANDFIELD @idmap";
+
+Cases CountersWithDeletedIds() {
+  return {
+      {kConstant, "DEL @ids;INCR @ids;GETDEL @ids;INCR @ids;GETSET @ids 1", kReuseCounter},
+      {kConstant, "MERIDIAN.INCRBY @ids 1 ID 0.a;MULTI;DEL @ids;INCR @ids;DEL @ids;EXEC",
+       kReuseCounter},
+      {kConstant, "EXPIRE @ids 9000;RENAME @ids {t}idmoved;INCR @ids;SET @ids 1 XX", kReuseCounter},
+      {kConstant, "HDEL @idmap f;HLEN @idmap;HINCRBY @idmap f 1;HLEN @idmap", kReuseField},
+      {kConstant, "HSET @idmap f 1;HSET @idmap f 2;HEXPIRE @idmap 9000 FIELDS 1 f", kReuseField},
+      {kConstant, "HDEL @idmap f;HRANDFIELD @idmap -9;HGETALL @idmap", kReuseField},
+      {kConstant, "DEL @idmap;HINCRBY @idmap f 1;HDEL @idmap f;HLEN @idmap", kReuseField},
   };
 }
 
@@ -270,6 +287,8 @@ Cases BatchAndIdRoutes() {
       {kConstant, "GET /map/$idmap?limit=10&reverse=true"},
       {kConstant, "PUT /map/$idmap?TTL=1000"},
       {kLinear, "DELETE /map/idmap/f"},
+      {kConstant, "DELETE /counter/@ids", kReuseCounter},
+      {kConstant, "DELETE /map/@idmap/f", kReuseField},
   };
 }
 
@@ -325,11 +344,12 @@ std::string Batch(const std::string& operation) {
 std::vector<CostCase> RedisCases() {
   return Joined({GeneralCommands(),
                  IncrementsWithIds(),
+                 CountersWithDeletedIds(),
                  CollectionCommands(),
                  FieldExpiryCommands(),
                  BitmapGeoAndOtherCommands(),
                  ProgramCommands(),
-                 {{kLinear, "FLUSHALL"}}});
+                 {{.growth = kLinear, .request = "FLUSHALL", .counts_later_work = true}}});
 }
 
 std::vector<CostCase> HttpCases() {

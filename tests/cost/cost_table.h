@@ -27,6 +27,9 @@ struct CostCase {
   std::string request;    // See MeteredNode::Redis and MeteredNode::Http.
   std::string before{};   // This is sent first, and is not counted.
   unsigned status = 200;  // This is for HTTP only.
+  // The change feed names each member of a deleted key in later turns. A command of several turns
+  // overlaps with more or less of that, so for such a command all of it is counted.
+  bool counts_later_work = false;
 };
 
 // Returns a request with n such operations. The last is apart because JSON has no trailing comma.

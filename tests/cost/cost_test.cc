@@ -64,6 +64,7 @@ class Experiment {
     WorkDone() = {};
     if (protocol == Protocol::kRedis) {
       const Bytes replies = node_.Redis(request);
+      if (one.counts_later_work) node_.Pass(std::chrono::milliseconds(20));
       const Work work = WorkDone();
       EXPECT_FALSE(replies.empty() || HasError(replies)) << one.request << replies.substr(0, 300);
       return work;

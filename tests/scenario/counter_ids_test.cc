@@ -1,4 +1,5 @@
-// Counters with many ids: that their kept sums give what their rows would, in listings and WATCH.
+// Counters with many ids: that their kept sums give what their rows would, in listings and WATCH,
+// and that a delete reaches every id that is left.
 
 #include "api/pages.h"
 #include "base/random.h"
@@ -24,7 +25,8 @@ class CountersWithIds : public ManyKeys {
     while (times != 0) {
       api::Batch batch;
       for (; times != 0 && batch.commands.size() < 100; --times) {
-        const Bytes id = std::to_string(NowMs(1) / 1000) + '.' + std::to_string(++ids_);
+        const Bytes id =
+            std::to_string(NowMs(1) / 1000) + '.' + std::to_string(++ids_ * 7919 % 100'003);
         batch.commands.push_back(api::EncodeCommand(api::Increment{On(counter), 1, id, 1, 1}));
       }
       ASSERT_EQ(s.Ask(NodeOf(1), batch).values.size(), batch.commands.size());
@@ -43,6 +45,15 @@ class CountersWithIds : public ManyKeys {
       list.after = std::move(page.next);
     } while (!list.after.empty());
     return counts;
+  }
+
+  // Deletes as an HTTP client does. Without an element, the whole key of that kind goes.
+  void Clear(ProcessId node, crdt::Kind kind, const Bytes& element = {}) {
+    api::Clear clear{On(element), kind};
+    do {
+      const api::ClientAnswer answer = s.Ask(node, api::KeyCommand(api::WriteCommand(clear)));
+      clear.after = OrStop(Decode<api::Cleared>(answer.values.at(0))).next;
+    } while (!clear.after.empty());
   }
 
   // Returns whether a transaction runs if this happens after its WATCH.
@@ -105,6 +116,66 @@ TEST(CounterIdsTest, ListingsShowEverySumInBothDirectionsAndOnALaggingNode) {
         all += (all.empty() ? "" : " ") + name + ' ' + std::to_string(count);
       }
       ASSERT_EQ(map.Say(1, "HGETALL k"), all);
+    }
+  }
+}
+
+// The new ids lie between the deleted ones, and the node that deletes may have missed some.
+TEST(CounterIdsTest, EveryDeleteReachesAllIdsThatCameSinceTheLastOne) {
+  for (std::uint64_t seed = 1; seed <= 8; ++seed) {
+    Random random(seed);
+    CountersWithIds key(seed / 2);
+    const bool is_map = seed % 2 == 0;
+    const crdt::Kind kind = is_map ? crdt::Kind::kMap : crdt::Kind::kCounter;
+    const Bytes counter = is_map ? crdt::FieldElement("f") : crdt::CounterElement();
+    const std::string get = is_map ? "HGET k f" : "GET k";
+    const ProcessId lagging = Scenario::Node(1, 3);
+    for (int step = 0; step < 30; ++step) {
+      SCOPED_TRACE(testing::Message() << "seed " << seed << ", step " << step);
+      const std::size_t times = random.Between(1, step == 0 || random.OneIn(5) ? 80 : 5);
+      if (random.OneIn(2)) key.s.Cut(Scenario::Node(1, 1), lagging);
+      key.Increase(counter, times);
+      key.s.Heal();
+      const ProcessId node = random.OneIn(2) ? lagging : Scenario::Node(1, 1);
+      if (random.OneIn(2)) {
+        ASSERT_EQ(key.Say(1, is_map ? "HINCRBY k f 1" : "INCR k"), std::to_string(times + 1));
+      }
+      switch (random.Below(5)) {
+        case 0: key.Clear(node, kind); break;
+        case 1: key.Clear(node, kind, is_map ? counter : Bytes()); break;
+        case 2: key.Say(1, is_map ? "HSET k f 7, HDEL k f" : "SET k 7, GETDEL k"); break;
+        case 3: key.Say(1, is_map ? "HDEL k f" : "DEL k"); break;
+        default: key.Say(1, "DEL k");
+      }
+      ASSERT_EQ(key.Say(1, get), "nil");
+      ASSERT_EQ(key.Say(1, is_map ? "HLEN k" : "EXISTS k"), "0");
+    }
+  }
+}
+
+TEST(CounterIdsTest, ADeleteDoesNotReadTheIdsThatWereDeletedBefore) {
+  for (const bool is_map : {false, true}) {
+    CountersWithIds key(32);
+    const Bytes counter = is_map ? crdt::FieldElement("f") : crdt::CounterElement();
+    const crdt::Kind kind = is_map ? crdt::Kind::kMap : crdt::Kind::kCounter;
+    const std::vector<std::function<void()>> deletes = {
+        [&] { key.Say(1, is_map ? "HDEL k f, HLEN k" : "DEL k"); },
+        [&] { key.Clear(key.NodeOf(1), kind, is_map ? counter : Bytes()); },
+        [&] { key.Say(1, "DEL k"); },
+        [&] { key.Clear(key.NodeOf(1), kind); },
+    };
+    key.Increase(counter, 6000);
+    for (int round = 0; round < 3; ++round) {
+      for (std::size_t way = 0; way < deletes.size(); ++way) {
+        const std::uint64_t rows = key.RowsReadBy([&] {
+          key.Increase(counter, 3);
+          deletes[way]();
+          EXPECT_EQ(key.Say(1, is_map ? "HGET k f" : "GET k"), "nil");
+        });
+        // The first page of a whole map has 1,000 rows, from each of two replicas.
+        const std::uint64_t most = is_map && way == 3 ? 3000 : 1000;
+        EXPECT_TRUE(round == 0 || rows < most) << is_map << ' ' << way << ": " << rows;
+      }
     }
   }
 }

@@ -103,6 +103,10 @@ TEST(PlantedBugsTest, ASumThatAddsEachArrivalIsFound) {
   ExpectFound(Plant::kSumArrivals, "missummed: ", 7);
 }
 
+TEST(PlantedBugsTest, AListThatLeavesALiveCellOutIsFound) {
+  ExpectFound(Plant::kUnlistCells, "unlisted: ", 7);
+}
+
 TEST(PlantedBugsTest, AFeedThatLeavesMembersOutIsFound) {
   ExpectFound(Plant::kHideMembers, "unmirrored: ", 11);
 }

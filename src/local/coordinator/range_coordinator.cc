@@ -4,6 +4,8 @@
 
 #include "local/coordinator/coordinator_options.h"
 #include "local/hints/stand_ins.h"
+#include "local/replica/key_walk.h"
+#include "types/counter.h"
 
 namespace meridian::local {
 namespace {
@@ -30,6 +32,8 @@ void RangeCoordinator::Read(Moment now, RangeOrder order, std::optional<RangePag
   const auto at = reads_.emplace(id, Pending{std::move(order), deadline, {}, {}, {}}).first;
   if (own && !replica_.WaitsForRoom(own->after)) {
     at->second.after = own->after;
+    at->second.alone = std::move(own->alone);
+    if (at->second.alone) at->second.order.r = 1;
     at->second.answers.push_back({self(), std::move(own->read)});
   }
   Ask(now, id, at->second, at->second.order.r - at->second.answers.size());
@@ -40,6 +44,7 @@ void RangeCoordinator::Read(Moment now, RangeOrder order, std::optional<RangePag
 std::optional<RangePage> RangeCoordinator::ReadOwn(const RangeOrder& order) const {
   const topology::PreferenceList* const list = ring_.ListOf(order.partition);
   if (list == nullptr || !list->IsPrimary(self()) || replica_.Lacks(order.partition)) return {};
+  if (auto live = order.wants_live_cells ? ReadLiveCells(order) : std::nullopt) return live;
   ReadRange range{0, order.partition, order.from, order.to, order.backward, order.rows_max};
   range.with_seen = order.with_seen;
   range.life = order.life;
@@ -53,6 +58,36 @@ std::optional<RangePage> RangeCoordinator::ReadOwn(const RangeOrder& order) cons
   if (order.skips_hidden && !replica_.IsReadOnly()) {
     summaries.TallyOf(CollectionOf(order.from), SummaryNeed::kIndexed);
   }
+  return page;
+}
+
+bool RangeCoordinator::HasSeen(crdt::PartitionKey partition,
+                               const std::optional<crdt::SeenVector>& acknowledged) const {
+  const PartitionLog& log = replica_.log();
+  return acknowledged && log.Holds(partition) && !replica_.Lacks(partition) &&
+         log.Seen(partition).Covers(*acknowledged) && !replica_.IsReadOnly();
+}
+
+std::optional<RangePage> RangeCoordinator::ReadLiveCells(const RangeOrder& order) const {
+  if (order.counter.empty() || !HasSeen(order.partition, order.acknowledged)) return std::nullopt;
+  replica_.sums().Count(order.counter);
+  const LiveCells* const live = replica_.sums().LiveCellsOf(order.counter);
+  if (live == nullptr) return std::nullopt;
+  const ByteView counter = crdt::ElementOf(order.counter);
+  const Bytes key = order.counter.substr(0, order.counter.size() - counter.size());
+  const Bytes end = std::min(order.to, key + types::CellsOf(counter).to);
+  const std::size_t common = CommonStart(order.from, order.to).size();
+  RangePage page{{0, {}, true, {}}, turn_.Barrier()};
+  if (order.with_seen) page.read.seen = replica_.log().Seen(order.partition);
+  Bytes cell = key + live->Next(crdt::ElementOf(order.from));
+  for (std::size_t rows = 0; cell < end && rows < order.rows_max; ++rows) {
+    crdt::Row scratch;
+    const crdt::Row* const row = replica_.Look(cell, TokenOfRow(cell), scratch);
+    if (row == nullptr) return std::nullopt;
+    if (*row != crdt::Row{}) page.read.rows.push_back({cell.substr(common), *row});
+    cell = key + live->Next(Bytes(crdt::ElementOf(cell)) + '\0');
+  }
+  page.alone = {cell < order.to ? std::move(cell) : Bytes(), live->latest()};
   return page;
 }
 
@@ -135,6 +170,10 @@ void RangeCoordinator::End(ReadMap::iterator at, OutcomeStatus status) {
   if (status == OutcomeStatus::kDone) {
     Merge(read, outcome);
     UseOwnCopy(read.order, outcome);
+    if (read.alone) {
+      outcome.next = std::move(read.alone->next);
+      outcome.latest = read.alone->latest;
+    }
   }
   outcomes_.push_back(std::move(outcome));
   reads_.erase(at);
@@ -143,13 +182,9 @@ void RangeCoordinator::End(ReadMap::iterator at, OutcomeStatus status) {
 // A copy that is behind has usually caught up when the next page has been read.
 void RangeCoordinator::UseOwnCopy(const RangeOrder& order, RangeOutcome& outcome) {
   outcome.acknowledged = order.acknowledged;
-  if (outcome.next.empty() || (order.counter.empty() && !order.skips_hidden)) return;
-  if (order.with_seen) outcome.acknowledged = outcome.seen;
-  const PartitionLog& log = replica_.log();
-  if (!outcome.acknowledged || !log.Holds(order.partition) || replica_.Lacks(order.partition) ||
-      !log.Seen(order.partition).Covers(*outcome.acknowledged) || replica_.IsReadOnly()) {
-    return;
-  }
+  if (order.with_seen && !order.acknowledged) outcome.acknowledged = outcome.seen;
+  const bool has_use = order.skips_hidden || (!order.counter.empty() && !order.wants_live_cells);
+  if (outcome.next.empty() || !has_use || !HasSeen(order.partition, outcome.acknowledged)) return;
   if (order.skips_hidden) {
     SkipHidden(order.backward, outcome);
   } else if (const types::CounterTally* const sum = replica_.sums().Find(order.counter)) {

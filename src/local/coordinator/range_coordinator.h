@@ -9,7 +9,8 @@
 // one of them.
 //
 // Once this node has seen all that R primaries had, its copy is as good as their join. A reader
-// then takes the sum of a counter from it, or steps over the members that it does not show.
+// then takes the sum of a counter from it, or its live cells, or steps over the members that it
+// does not show.
 
 #pragma once
 
@@ -43,6 +44,7 @@ struct RangeOrder {
   SummaryWish wish{};
 
   Bytes counter{};  // The page begins in this counter's cells, whose sum will do (counter_sums.h).
+  bool wants_live_cells = false;  // Not that counter's sum is wanted, but its live cells.
   bool skips_hidden = false;  // The range is within a set or map, of which only entries are wanted.
   std::optional<crdt::SeenVector> acknowledged{};  // This is from the outcome of the last page.
 };
@@ -63,6 +65,7 @@ struct RangeOutcome {
   std::optional<crdt::SeenVector> acknowledged{};
   std::optional<types::CounterTally> sum{};  // It is of the whole counter, with its `rows`.
   bool has_skipped = false;  // Nothing is visible from the entry of the last row up to `next`.
+  crdt::Stamp latest{};      // No deleted cell that was left out is younger.
 };
 
 class RangeCoordinator {
@@ -98,6 +101,7 @@ class RangeCoordinator {
     std::vector<NodeId> asked;
     std::vector<Answer> answers;
     BatchId after;
+    std::optional<RangePage::Alone> alone{};
   };
   using ReadMap = std::map<std::uint64_t, Pending>;
 
@@ -108,6 +112,9 @@ class RangeCoordinator {
   void Settle(ReadMap::iterator at);
   void End(ReadMap::iterator at, OutcomeStatus status);
   static void MergeSummaries(const Pending& read, RangeOutcome& outcome);
+  bool HasSeen(crdt::PartitionKey partition,
+               const std::optional<crdt::SeenVector>& acknowledged) const;
+  std::optional<RangePage> ReadLiveCells(const RangeOrder& order) const;
   void UseOwnCopy(const RangeOrder& order, RangeOutcome& outcome);
   void SkipHidden(bool backward, RangeOutcome& outcome);
   static void Merge(Pending& read, RangeOutcome& outcome);

@@ -15,8 +15,15 @@
 namespace meridian::local {
 
 struct RangePage {
+  // A page of a counter's live cells needs no other replica. These are as in RangeOutcome.
+  struct Alone {
+    Bytes next;
+    crdt::Stamp latest;
+  };
+
   RangeRead read;
   BatchId after;  // what an answer that shows it must wait for; 0: nothing
+  std::optional<Alone> alone{};
 };
 
 // What the keys of the range have in common.

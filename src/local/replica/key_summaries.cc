@@ -5,38 +5,16 @@
 #include "base/big_endian.h"
 #include "base/fail_stop.h"
 #include "crdt/kind_traits.h"
+#include "local/replica/counter_sums.h"
 
 namespace meridian::local {
 namespace {
 
 constexpr std::size_t kBytesOfARow = 4096;
-constexpr std::size_t kRowsFollowedMax = 1000;
-constexpr std::size_t kRowsOfAShortSkim = 8;
 constexpr std::size_t kSparedBeyondTheCache = 8;
 constexpr std::size_t kNamespaceAt = 10;
 constexpr ByteView kSummaryPrefix = "size";
 constexpr std::uint8_t kSummaryVersion = 1;
-
-crdt::Kind KindOfCollection(const Bytes& collection) {
-  return crdt::KindOf(crdt::ElementOf(collection));
-}
-
-// Returns the storage key of another row of the same key.
-Bytes RowOfCollection(const Bytes& collection, ByteView element) {
-  return collection.substr(0, collection.size() - 1).append(element);
-}
-
-int RowsIn(const crdt::Row& row) {
-  return row.context.empty() ? 0 : 1;
-}
-
-// While a pass is under way, the index has only the rows before `next`.
-std::optional<types::ElementRange> OverfullBucket(const std::optional<MemberIndex>& index,
-                                                  const Bytes& next, ByteView element) {
-  std::optional<types::ElementRange> range = index ? index->OverfullAt(element) : std::nullopt;
-  if (range && !next.empty()) range->to = std::min(range->to, next);
-  return range;
-}
 
 }  // namespace
 
@@ -46,6 +24,14 @@ Bytes CollectionOf(ByteView storage_key) {
   const crdt::Kind kind = crdt::KindOfLife(element).value_or(crdt::KindOf(element));
   if (!crdt::IsCollection(kind)) return {};
   return Bytes(storage_key.substr(0, storage_key.size() - element.size())) + crdt::FirstOf(kind);
+}
+
+crdt::Kind KeySummaries::KindOfCollection(const Bytes& collection) {
+  return crdt::KindOf(crdt::ElementOf(collection));
+}
+
+Bytes KeySummaries::RowOfCollection(const Bytes& collection, ByteView element) {
+  return collection.substr(0, collection.size() - 1).append(element);
 }
 
 void KeySummaries::Configure(SummaryOptions options, const Moment* now) {
@@ -247,7 +233,7 @@ std::optional<Bytes> KeySummaries::EntryAt(const Bytes& collection, std::uint64_
       from = crdt::EndOfElement(own);
       return false;
     };
-    Scan(collection, {std::exchange(from, {}), place.bucket.to}, visit);
+    ScanLive(collection, {std::exchange(from, {}), place.bucket.to}, visit);
   }
   return entry;
 }
@@ -264,7 +250,20 @@ bool KeySummaries::Scan(const Bytes& collection, const types::ElementRange& rang
   return is_readable;
 }
 
-// A step ends between two fields if it can, for a change of a field that is half counted drops all.
+bool KeySummaries::ScanLive(const Bytes& collection, const types::ElementRange& range,
+                            const types::RowVisitor& visit) const {
+  bool is_readable = true;
+  const auto scan = [&](const types::ElementRange& part, const types::RowVisitor& visit_part) {
+    is_readable &= Scan(collection, part, visit_part);
+  };
+  const auto next_live = [&](ByteView from) {
+    return sums_.NextLive(RowOfCollection(collection, from));
+  };
+  local::ScanLive(range, scan, next_live, visit);
+  return is_readable;
+}
+
+// A step ends between two fields if it can, for some changes of a half counted field drop all.
 bool KeySummaries::Step(const Bytes& collection, Kept& kept) {
   const std::size_t buckets = kept.index->buckets();
   const types::ElementRange rest{std::exchange(kept.next, {}),
@@ -312,107 +311,6 @@ void KeySummaries::Tick(Moment) {
   Advance(at->second);
   if (!Step(collection, at->second)) return Drop(collection);
   if (!at->second.next.empty()) passes_.push_back(collection);
-}
-
-void KeySummaries::SplitIfOverfull(const Bytes& collection, Kept& kept, ByteView element) {
-  const auto range = OverfullBucket(kept.index, kept.next, element);
-  if (!range) return;
-  types::Tally bucket(kept.tally.view(), KindOfCollection(collection));
-  MemberIndex parts(*range, options_.bucket_rows);
-  const bool is_readable = Scan(collection, *range, [&](ByteView name, const crdt::Row& row) {
-    parts.Append(name, bucket.Add(name, row));
-    return true;
-  });
-  buckets_made_ += parts.buckets() - 1;
-  is_readable ? kept.index->Split(std::move(parts)) : kept.index.reset();
-}
-
-bool KeySummaries::Follow(const Bytes& collection, Kept& kept, ByteView element,
-                          const crdt::Row& before, const crdt::Row& after) {
-  Advance(kept);
-  if (crdt::KindOfLife(element)) {
-    const crdt::PartitionKey partition = PartitionOf(collection);
-    if (!log_.Holds(partition) || !kept.tally.SetHeader(after, log_.Seen(partition))) return false;
-    if (kept.index && kept.tally.summary().count == 0) kept.index->HideAll();
-    return true;
-  }
-  if (!kept.next.empty()) {
-    const ByteView entry = types::EntryOf(element);
-    if (entry >= kept.next) return true;
-    if (entry == types::EntryOf(kept.next)) return false;
-  }
-  SplitIfOverfull(collection, kept, element);
-  bool is_readable = true;
-  const std::optional<int> change = kept.tally.Replace(
-      element, before, after,
-      [&](const auto& range, const auto& visit) { is_readable &= Scan(collection, range, visit); });
-  if (change && kept.index) kept.index->Change(element, RowsIn(after) - RowsIn(before), *change);
-  return change && is_readable;
-}
-
-void KeySummaries::RehearseChange(ByteView storage_key) {
-  if (!has_stored_ && kept_.empty()) return;
-  const Bytes collection = CollectionOf(storage_key);
-  const auto at = collection.empty() ? kept_.end() : Find(collection);
-  const ByteView element = crdt::ElementOf(storage_key);
-  if (at == kept_.end() || crdt::KindOfLife(element)) return;
-  const auto skim = [&](const types::ElementRange& range) {
-    const ReadAhead read{Column::kData, RowOfCollection(collection, range.from),
-                         RowOfCollection(collection, range.to), kRowsFollowedMax};
-    if (!rehearsed_.empty() && rehearsed_.contains(read.from + read.to)) return;
-    std::size_t rows = 0;
-    OrStop(Skim(turn_, read, [&](const Entry&) { ++rows; }));
-    if (rows > kRowsOfAShortSkim && !turn_.HasMissed()) rehearsed_.insert(read.from + read.to);
-  };
-  const Kept& kept = at->second;
-  if (const auto range = OverfullBucket(kept.index, kept.next, element)) skim(*range);
-  const ByteView entry = types::EntryOf(element);
-  if (entry == element && !kept.tally.summary().has_cells) return;
-  const crdt::Kind kind = KindOfCollection(collection);
-  // A tally reads no further than another visible cell. A second change in the turn may delete
-  // that.
-  bool has_other_cell = false;
-  if (!crdt::HasScores(kind) && crdt::OwnerIn(element) != crdt::kFoldOwner &&
-      rehearsed_.insert(RowOfCollection(collection, entry)).second) {
-    types::KeyView view = kept.tally.view();
-    view.SetNow(NowMs());
-    std::size_t rows = 0;
-    Scan(collection, types::RowsOf(kind, entry), [&](ByteView name, const crdt::Row& row) {
-      has_other_cell = view.Add(name, row) && name != element && name != entry;
-      return !has_other_cell && ++rows < kRowsOfAShortSkim;
-    });
-  }
-  if (!has_other_cell) skim(types::RowsOf(kind, entry));
-}
-
-void KeySummaries::OnChange(ByteView storage_key, const crdt::Row& before, const crdt::Row& after) {
-  if (!has_stored_ && kept_.empty()) return;
-  const Bytes collection = CollectionOf(storage_key);
-  const auto at = collection.empty() ? kept_.end() : Find(collection);
-  if (at == kept_.end()) return;
-  Kept& kept = at->second;
-  if (!Follow(collection, kept, crdt::ElementOf(storage_key), before, after))
-    return Drop(collection);
-  IndexScores(kept);
-  if (!kept.next.empty()) return;
-  if (kept.tally.summary().rows <= options_.small_rows / 2) return Drop(collection);
-  dirty_.insert(collection);
-}
-
-void KeySummaries::OnErase(const Bytes& storage_key) {
-  if (!has_stored_ && kept_.empty()) return;
-  const Bytes collection = CollectionOf(storage_key);
-  if (collection.empty() || Find(collection) == kept_.end()) return;
-  const auto stored = OrStop(turn_.Get(Column::kData, storage_key));
-  const Result<crdt::Row> row = stored ? crdt::DecodeRow(*stored) : crdt::Row{};
-  const auto has_value = [](const crdt::Version& version) { return version.value.has_value(); };
-  if (!row || std::ranges::any_of(row->versions, has_value)) return Drop(collection);
-  OnChange(storage_key, *row, {});
-}
-
-void KeySummaries::OnRepair(ByteView storage_key) {
-  const Bytes collection = CollectionOf(storage_key);
-  if (!collection.empty() && Find(collection) != kept_.end()) Drop(collection);
 }
 
 void KeySummaries::Flush() {

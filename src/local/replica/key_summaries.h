@@ -26,6 +26,8 @@
 
 namespace meridian::local {
 
+class CounterSums;
+
 struct SummaryOptions {
   std::size_t small_rows = 32;     // A key with no more rows than these is read instead.
   std::size_t rows_at_once = 500;  // A pass reads about so many in one turn.
@@ -57,8 +59,9 @@ class KeySummaries final : public Part {
   using Decoder = std::function<std::optional<crdt::Row>(ByteView storage_key, ByteView bytes)>;
 
   // All of these must outlive this object.
-  KeySummaries(const topology::Ring& ring, Turn& turn, const PartitionLog& log, Decoder decode)
-      : ring_(ring), turn_(turn), log_(log), decode_(std::move(decode)) {}
+  KeySummaries(const topology::Ring& ring, Turn& turn, const PartitionLog& log, Decoder decode,
+               CounterSums& sums)
+      : ring_(ring), turn_(turn), log_(log), decode_(std::move(decode)), sums_(sums) {}
 
   // `now` is the machine's latest event, and must outlive this object.
   void Configure(SummaryOptions options, const Moment* now);
@@ -81,10 +84,13 @@ class KeySummaries final : public Part {
   const ScoreIndex* ScoresOf(const Bytes& collection);
   std::uint64_t rows_counted() const { return rows_counted_; }
 
-  // These two read the stored header and rows, and fail if one of them is damaged.
+  // These three read the stored header and rows, and fail if one of them is damaged.
   std::optional<types::KeyView> ViewOf(const Bytes& collection);
   bool Scan(const Bytes& collection, const types::ElementRange& range,
             const types::RowVisitor& visit) const;
+  // This one may step over deleted cells.
+  bool ScanLive(const Bytes& collection, const types::ElementRange& range,
+                const types::RowVisitor& visit) const;
 
   // Makes the reads that a change of the row may need.
   void RehearseChange(ByteView storage_key);
@@ -108,9 +114,14 @@ class KeySummaries final : public Part {
     Bytes next{};  // A pass goes on at this element. It is empty when the pass has ended.
     std::optional<ScoreIndex> scores{};
     Instant scores_used{};
+    // The last rehearsal of a change of these fields has read only their live cells.
+    std::set<Bytes> by_list{};
   };
   using KeptMap = std::map<Bytes, Kept>;
 
+  static crdt::Kind KindOfCollection(const Bytes& collection);
+  // Returns the storage key of another row of the same key.
+  static Bytes RowOfCollection(const Bytes& collection, ByteView element);
   crdt::PartitionKey PartitionOf(ByteView storage_key) const;
   Bytes StoredKeyOf(const Bytes& collection) const;
   KeptMap::iterator Find(const Bytes& collection);
@@ -126,12 +137,18 @@ class KeySummaries final : public Part {
   bool Step(const Bytes& collection, Kept& kept);
   bool Follow(const Bytes& collection, Kept& kept, ByteView element, const crdt::Row& before,
               const crdt::Row& after);
+  // Whether the change of this row can be followed by its field's live cells.
+  bool HasList(const Bytes& collection, ByteView element) const;
+  // Returns how many rows it has read, or 0 if they were read before in this turn.
+  std::size_t RehearseRows(const Bytes& collection, const types::ElementRange& range);
+  void RehearseByList(const Bytes& collection, ByteView entry);
   void SplitIfOverfull(const Bytes& collection, Kept& kept, ByteView element);
 
   const topology::Ring& ring_;
   Turn& turn_;
   const PartitionLog& log_;
   Decoder decode_;
+  CounterSums& sums_;
   SummaryOptions options_;
   const Moment* now_ = nullptr;
   KeptMap kept_;

@@ -87,10 +87,14 @@ void LocalRows::UpdateTally(const crdt::RowKey& key, const Bytes& storage_key,
       }
     }
   };
+  const auto scan_live = [&](const types::ElementRange& range, const types::RowVisitor& visit) {
+    ScanLive(
+        range, scan, [&](ByteView from) { return NextLive(key, from); }, visit);
+  };
   types::Tally& tally = at->second;
   const bool follows = crdt::KindOfLife(key.element)
                            ? tally.SetHeader(after, SeenFor(key))
-                           : tally.Replace(key.element, before, after, scan).has_value();
+                           : tally.Replace(key.element, before, after, scan_live).has_value();
   if (!follows) tallies_.erase(at);
 }
 
@@ -100,6 +104,17 @@ std::vector<Bytes> LocalRows::WrittenIn(const Bytes& from, const Bytes& to) cons
     keys.push_back(at->first);
   }
   return keys;
+}
+
+std::optional<Bytes> LocalRows::NextLive(const crdt::RowKey& key, ByteView from) const {
+  if (replica_.sums().empty()) return std::nullopt;
+  const Bytes storage_key = StorageKey(key.With(Bytes(from)));
+  std::optional<Bytes> next = replica_.sums().NextLive(storage_key);
+  const auto written = written_.lower_bound(storage_key);
+  if (next && written != written_.end() && written->first < StorageKey(key.With(*next))) {
+    next = crdt::ElementOf(written->first);
+  }
+  return next;
 }
 
 crdt::SeenVector LocalRows::SeenFor(const crdt::RowKey& key) const {

@@ -29,6 +29,8 @@ class LocalRows {
   const crdt::Row& Write(const crdt::RowKey& key, const crdt::Row& before, crdt::Row row);
   // Returns the storage keys in the range that the batch has written.
   std::vector<Bytes> WrittenIn(const Bytes& from, const Bytes& to) const;
+  // Does what a NextLiveCell does. The cells that the batch has written count as live.
+  std::optional<Bytes> NextLive(const crdt::RowKey& key, ByteView from) const;
   // Returns the dots of the key's partition that are here, with those of the batch.
   crdt::SeenVector SeenFor(const crdt::RowKey& key) const;
 

@@ -194,7 +194,8 @@ class Replica {
   LeafVerifier verifier_;
   PartitionLog log_;  // tells trees_ and keys_
   KeySummaries summaries_{ring_, turn_, log_,
-                          [this](ByteView key, ByteView bytes) { return Decoded(key, bytes); }};
+                          [this](ByteView key, ByteView bytes) { return Decoded(key, bytes); },
+                          sums_};
   CounterSums sums_{turn_, summaries_};
   KeyIndex keys_{ring_, turn_, log_, trees_, summaries_, sums_};
   std::vector<ElementWatcher> element_watchers_;

@@ -67,6 +67,24 @@ bool IsSumOfItsCells(const Storage& disk, const Bytes& counter, const types::Cou
          (!sum.Value() || view.TtlMsOf(kind) == view.TtlMsUntil(sum.ExtentOf().deadline_ms));
 }
 
+// A cell that a reader would find content in, visible or expired, must be in the list.
+bool ListsEveryLiveCell(const Storage& disk, const Bytes& counter, const local::LiveCells& live) {
+  const crdt::RowKey key = OrStop(crdt::ParseStorageKey(counter + Bytes(crdt::kFoldOwner)));
+  const crdt::Kind kind = crdt::KindOf(key.element);
+  types::KeyView view(crdt::Policy::kLww, 0);
+  const auto life = OrStop(disk.Get(Column::kData, StorageKey(key.With(crdt::LifeElement(kind)))));
+  if (life) view.SetHeader(kind, OrStop(crdt::DecodeRow(*life)));
+  const types::ElementRange cells = types::CellsOf(types::EntryOf(key.element));
+  bool lists_all = true;
+  OrStop(disk.Scan(Column::kData, StorageKey(key.With(cells.from)), StorageKey(key.With(cells.to)),
+                   [&](const Entry& entry) {
+                     const ByteView element = crdt::ElementOf(entry.key);
+                     view.Add(element, OrStop(crdt::DecodeRow(entry.value)));
+                     return lists_all = view.contents().empty() || live.Next(element) == element;
+                   }));
+  return lists_all;
+}
+
 }  // namespace
 
 std::size_t CheckSummaries(const SimCluster& cluster, Violations& violations) {
@@ -92,7 +110,13 @@ std::size_t CheckSummaries(const SimCluster& cluster, Violations& violations) {
       violations.Add("missummed: at " + ToString(node) +
                      " a counter's sum is not that of its cells");
     };
-    cluster.ring_node(node).replica().sums().VisitAll(judge);
+    const local::CounterSums& sums = cluster.ring_node(node).replica().sums();
+    sums.VisitAll(judge);
+    sums.VisitLists([&](const Bytes& counter, const local::LiveCells& live) {
+      ++judged;
+      if (ListsEveryLiveCell(disk, counter, live)) return;
+      violations.Add("unlisted: at " + ToString(node) + " a delete would step over a live cell");
+    });
   }
   return judged;
 }

@@ -183,6 +183,14 @@ void SumAsNewCells(const Bytes& body, const local::Replica& replica) {
   }
 }
 
+void UnlistFirstCells(const local::Replica& replica) {
+  replica.sums().VisitLists([](const Bytes& counter, const local::LiveCells& live) {
+    if (live.listed() == 0) return;
+    const Bytes first = live.Next(types::FoldElementOf(crdt::ElementOf(counter)) + '\0');
+    const_cast<local::LiveCells&>(live).Erase(first);
+  });
+}
+
 void CountAsNewKeys(const Bytes& body, const local::Replica& replica) {
   const std::optional<local::Replicate> replicate = UnpackIf<local::Replicate>(body);
   if (!replicate) return;

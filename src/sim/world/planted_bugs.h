@@ -92,6 +92,8 @@ Bytes HideSeen(const Bytes& body);
 void CountAsNewKeys(const Bytes& body, const local::Replica& replica);
 // Tells the same to the sums of its counters.
 void SumAsNewCells(const Bytes& body, const local::Replica& replica);
+// Takes the first cell out of each list of live cells.
+void UnlistFirstCells(const local::Replica& replica);
 
 // A journal's page lacks the members of sets.
 Bytes HideMembers(const Bytes& body);

@@ -38,41 +38,8 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kHideRemoteRows: return HideRemoteRows;
     case Plant::kHideMembers: return HideMembers;
     case Plant::kClearEarly: return ClearEverybody;
-    case Plant::kNothing:
-    case Plant::kExpireByCopy:
-    case Plant::kSetScores:
-    case Plant::kStaleRankings:
-    case Plant::kMergeHalf:
-    case Plant::kRunStepwise:
-    case Plant::kForgetGoals:
-    case Plant::kFreshWatermarks:
-    case Plant::kReadWholeLeaves:
-    case Plant::kFinalizeEarly:
-    case Plant::kFinalizeBeside03:
-    case Plant::kCountOneLayout:
-    case Plant::kKeepDeleted:
-    case Plant::kOpenEarly:
-    case Plant::kReleaseEarly:
-    case Plant::kKeepRows:
-    case Plant::kKeepLogRows:
-    case Plant::kForgetTreeChanges:
-    case Plant::kPushOnly:
-    case Plant::kTrustEmptyDisks:
-    case Plant::kCountArrivals:
-    case Plant::kSumArrivals:
-    case Plant::kHideMisses:
-    case Plant::kKeepTrees:
-    case Plant::kKeepNotes:
-    case Plant::kDeleteUnread:
-    case Plant::kDeleteAgain:
-    case Plant::kDenyPlain:
-    case Plant::kDenyTyped:
-    case Plant::kDenyConditional:
-    case Plant::kDenyTransactions:
-    case Plant::kForgetIds:
-    case Plant::kAddVersionsUp: break;
+    default: return nullptr;
   }
-  return nullptr;
 }
 
 void GiveFormat2(SimStorage& disk, const local::DiskOwner& owner) {
@@ -161,6 +128,7 @@ void SimCluster::Deliver(Message message) {
     const local::Replica& replica = ring_node(message.to).replica();
     if (options_.plant == Plant::kCountArrivals) CountAsNewKeys(message.body, replica);
     if (options_.plant == Plant::kSumArrivals) SumAsNewCells(message.body, replica);
+    if (options_.plant == Plant::kUnlistCells) UnlistFirstCells(replica);
   }
   to->second->Deliver(std::move(message));
 }

@@ -79,6 +79,7 @@ enum class Plant {
   kTrustEmptyDisks,    // a node takes every disk for its first one, so no region is ever loading
   kCountArrivals,      // a replica counts each row that arrives as a new key
   kSumArrivals,        // a replica adds each cell that arrives to its counter's sum
+  kUnlistCells,        // a replica takes a live cell of a counter for deleted
   kPushOnly,           // revocations and events are pushed once, and never pulled
 };
 
