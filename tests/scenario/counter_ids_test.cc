@@ -79,6 +79,13 @@ class CountersWithIds : public ManyKeys {
           .OnRepair(crdt::StorageKey({{1}, {2}, "k", crdt::LifeElement(crdt::Kind::kCounter)}));
     }
   }
+  void DropSummaries() {
+    for (const ProcessId node : s.cluster().nodes()) {
+      const_cast<local::Replica&>(s.cluster().ring_node(node).replica())
+          .summaries()
+          .OnRepair(crdt::StorageKey({{1}, {2}, "k", crdt::LifeElement(crdt::Kind::kMap)}));
+    }
+  }
 
  private:
   std::size_t ids_ = 0;
@@ -177,6 +184,25 @@ TEST(CounterIdsTest, ADeleteDoesNotReadTheIdsThatWereDeletedBefore) {
         EXPECT_TRUE(round == 0 || rows < most) << is_map << ' ' << way << ": " << rows;
       }
     }
+  }
+}
+
+// A mark that has missed an increment makes each node count the map again.
+TEST(CounterIdsTest, AMapIsCountedAgainWithoutItsDeletedIds) {
+  CountersWithIds map(32);
+  const Bytes field = crdt::FieldElement("f");
+  map.Increase(field, 6000);
+  map.Say(1, "HDEL k f, HSET k a 1 z 1");
+  for (int round = 0; round < 3; ++round) {
+    const std::uint64_t rows = map.RowsReadBy([&] {
+      map.DropSummaries();
+      map.Increase(field, 3);
+      EXPECT_EQ(map.Say(1, "HLEN k"), "3");
+      map.Say(1, "HDEL k f");
+      EXPECT_EQ(map.Say(1, "HLEN k"), "2");
+      EXPECT_EQ(map.Say(1, "HGETALL k"), "a 1 z 1");
+    });
+    EXPECT_TRUE(round == 0 || rows < 1000) << rows;
   }
 }
 

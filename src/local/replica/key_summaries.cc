@@ -1,6 +1,8 @@
 #include "local/replica/key_summaries.h"
 
 #include <algorithm>
+#include <utility>
+#include <vector>
 
 #include "base/big_endian.h"
 #include "base/fail_stop.h"
@@ -15,6 +17,34 @@ constexpr std::size_t kSparedBeyondTheCache = 8;
 constexpr std::size_t kNamespaceAt = 10;
 constexpr ByteView kSummaryPrefix = "size";
 constexpr std::uint8_t kSummaryVersion = 1;
+
+// Returns the live cells of the field that begins at this storage key, if one step can read them.
+const LiveCells* ShortListOf(const CounterSums& sums, ByteView field, std::size_t rows_max) {
+  const LiveCells* const live = sums.LiveCellsOf(field);
+  return live != nullptr && live->listed() <= rows_max ? live : nullptr;
+}
+
+using FieldRows = std::vector<std::pair<Bytes, crdt::Row>>;
+
+// `rows` are those of a whole field, but for its deleted cells.
+void AddField(const Bytes& field, const FieldRows& rows, const LiveCells& live, types::Tally& tally,
+              MemberIndex& index) {
+  const bool has_value_row = !rows.empty() && rows.front().first == field;
+  const std::uint64_t all_rows = live.rows() + (has_value_row ? 1 : 0);
+  const std::uint64_t rows_before = tally.summary().rows;
+  bool is_visible = false;
+  for (const auto& [element, row] : rows) is_visible = tally.Add(element, row) || is_visible;
+  types::Summary summary = tally.summary();
+  summary.rows = rows_before + all_rows;
+  summary.latest = std::max(summary.latest, live.latest());
+  summary.has_cells = true;
+  tally = types::Tally(tally.view(), crdt::KindOf(field), std::move(summary));
+  // The first row decides the field's bucket, and the last one tells that it needs no split.
+  index.Append(field, is_visible);
+  if (all_rows < 2) return;
+  index.Change(field, static_cast<int>(all_rows - 2), 0);
+  index.Append(field, false);
+}
 
 }  // namespace
 
@@ -264,16 +294,20 @@ bool KeySummaries::ScanLive(const Bytes& collection, const types::ElementRange& 
 }
 
 // A step ends between two fields if it can, for some changes of a half counted field drop all.
+// A field whose live cells are listed is a step of its own, which reads only those.
 bool KeySummaries::Step(const Bytes& collection, Kept& kept) {
   const std::size_t buckets = kept.index->buckets();
-  const types::ElementRange rest{std::exchange(kept.next, {}),
-                                 crdt::EndOf(KindOfCollection(collection))};
+  const Bytes from = std::exchange(kept.next, {});
+  const auto list_of = [&](ByteView field) {
+    if (sums_.empty()) return static_cast<const LiveCells*>(nullptr);
+    return ShortListOf(sums_, RowOfCollection(collection, field), options_.rows_at_once);
+  };
   std::size_t work = 0;
-  Bytes last_entry;
-  const bool is_readable = Scan(collection, rest, [&](ByteView element, const crdt::Row& row) {
+  Bytes last_entry(types::EntryOf(from) == from ? ByteView() : types::EntryOf(from));
+  const auto add = [&](ByteView element, const crdt::Row& row) {
     const ByteView entry = types::EntryOf(element);
     const bool is_within = entry == last_entry;
-    if (work >= options_.rows_at_once * (is_within ? 2 : 1)) {
+    if (work >= options_.rows_at_once * (is_within ? 2 : 1) || (!is_within && list_of(entry))) {
       kept.next = is_within ? element : entry;
       return false;
     }
@@ -284,7 +318,20 @@ bool KeySummaries::Step(const Bytes& collection, Kept& kept) {
       work += one.value ? one.value->size() / kBytesOfARow : 0;
     kept.index->Append(element, kept.tally.Add(element, row));
     return true;
-  });
+  };
+  bool is_readable = true;
+  if (const LiveCells* const live = list_of(from)) {
+    FieldRows rows;
+    kept.next = crdt::EndOfElement(from);
+    is_readable = ScanLive(collection, {from, kept.next}, [&](ByteView name, const crdt::Row& row) {
+      rows.emplace_back(name, row);
+      return true;
+    });
+    rows_counted_ += rows.size();
+    AddField(from, rows, *live, kept.tally, *kept.index);
+  } else {
+    is_readable = Scan(collection, {from, crdt::EndOf(KindOfCollection(collection))}, add);
+  }
   if (turn_.HasMissed()) return false;
   buckets_made_ += kept.index->buckets() - buckets;
   IndexScores(kept);
@@ -300,6 +347,10 @@ void KeySummaries::Tick(Moment) {
   const bool has_ended = at == kept_.end() || at->second.next.empty();
   const auto skim = [&] {
     const Bytes& name = at->first;
+    const Bytes& next = at->second.next;
+    if (ShortListOf(sums_, RowOfCollection(name, next), options_.rows_at_once) != nullptr) {
+      return RehearseByList(name, next);
+    }
     OrStop(Skim(turn_, {Column::kData, RowOfCollection(name, at->second.next),
                         RowOfCollection(name, crdt::EndOf(KindOfCollection(name))),
                         2 * options_.rows_at_once, 4 * options_.rows_at_once * kBytesOfARow}));

@@ -22,7 +22,7 @@ void MemberIndex::Append(ByteView element, bool counts) {
   const bool is_full = buckets_.back().rows >= static_cast<std::int64_t>(bucket_rows_);
   if (is_full && entry != last_entry_) buckets_.push_back({Bytes(entry)});
   last_entry_ = entry;
-  ++buckets_.back().rows;
+  buckets_.back().rows_at_split = ++buckets_.back().rows;
   if (!counts) return;
   ++buckets_.back().visible;
   ++visible_;
@@ -54,7 +54,6 @@ std::optional<types::ElementRange> MemberIndex::OverfullAt(ByteView element) con
 }
 
 void MemberIndex::Split(MemberIndex parts) {
-  for (Bucket& part : parts.buckets_) part.rows_at_split = part.rows;
   const std::size_t place = PlaceOf(parts.buckets_.front().from);
   visible_ += parts.visible_ - static_cast<std::uint64_t>(buckets_[place].visible);
   buckets_[place] = std::move(parts.buckets_.front());
