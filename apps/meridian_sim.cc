@@ -78,7 +78,7 @@ const std::map<std::string, sim::Plant> kPlants{
     {"hide-members", sim::Plant::kHideMembers},
     {"count-arrivals", sim::Plant::kCountArrivals},
     {"sum-arrivals", sim::Plant::kSumArrivals},
-    {"unlist-cells", sim::Plant::kUnlistCells},
+    {"unlist-shards", sim::Plant::kUnlistCells},
     {"hide-misses", sim::Plant::kHideMisses},
     {"clear-early", sim::Plant::kClearEarly},
     {"trust-empty-disks", sim::Plant::kTrustEmptyDisks},
