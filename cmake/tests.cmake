@@ -158,7 +158,7 @@ meridian_test(process_tests LABEL process TIMEOUT 300 FOLDERS process fault
               LISTENS WAITING LivenessTest ALONE "DurabilityTest.WithoutSyncs*")
 if(TARGET process_tests)
   add_dependencies(process_tests app_meridian app_meridian_bench app_meridiand app_meridian_gateway)
-  add_dependencies(process_all process_tests)
+  add_dependencies(process_all process_tests app_meridian_sim)  # Its help and version are tested.
 endif()
 
 set(unoptimized_in_debug)
