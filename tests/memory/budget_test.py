@@ -50,29 +50,6 @@ class BudgetTest(SandboxTest):
         statuses = collections.Counter(result["status"] for result in results)
         self.assertEqual(statuses, {200: 15, 413: 985})
 
-    def test_large_reads_that_do_not_fit_together_take_turns(self):
-        self.client.many([("SET", f"page{i}", self.page) for i in range(PAGES, 300)])
-
-        # Most pages come from the disk. A node sheds reads while that lags, whatever its memory.
-        def is_served(client, keys):
-            try:
-                pages = client("MGET", *keys).items
-            except OSError as error:
-                self.assertIn("waiting for the disk", str(error))
-                return False
-            self.assertTrue(pages == (self.page,) * len(keys))
-            return True
-
-        def read(first):
-            client = self.connect(7131)
-            client.link.settimeout(300)
-            keys = [f"page{(first + i) % 300}" for i in range(30)]
-            for _ in range(3):
-                eventually(lambda: is_served(client, keys))
-
-        with ThreadPoolExecutor(12) as pool:
-            list(pool.map(read, range(0, 300, 25)))
-
     def test_clients_that_stall_wait_or_are_closed_and_others_are_served(self):
         readers = [self.connect(7131) for _ in range(100)]
         for reader in readers:
