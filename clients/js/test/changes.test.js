@@ -14,7 +14,10 @@ test("Aborting a long poll closes its connection and throws the reason", { timeo
     return stop.abort(reason);
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
-  t.after(() => server.close().closeAllConnections());
+  t.after(() => {
+    server.close(); // In Node 18 this returns nothing.
+    server.closeAllConnections();
+  });
   const client = new Client({ regions: { here: [`http://127.0.0.1:${server.address().port}`] } });
   await assert.rejects(client.namespace().changes({ after: "A", wait: 50, signal: stop.signal }), reason);
   assert.equal((await Promise.all(closed)).length, 1);
