@@ -166,7 +166,7 @@ class RingNode final : public Machine {
   local::PartitionHandoff partition_handoff_;
   local::PartitionRefill refill_{turn_, replica_};
   local::LogTrimmer trimmer_{turn_, replica_, options_.trimming};
-  local::Clearance clearance_{turn_, replica_, hints_};
+  local::Clearance clearance_{turn_, replica_, hints_, partition_handoff_};
   local::StableCut stable_cut_{
       ring_, turn_, replica_, hints_, clearance_.holders(), trimmer_, options_.stable_cut};
   local::CutBudget budget_;

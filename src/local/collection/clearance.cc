@@ -32,13 +32,14 @@ void Clearance::OnCleared(ProcessId from, const ClearedNodes& told) {
   turn_.Send(from, Pack(known), turn_.Barrier());
 }
 
+// The log has forgotten a partition that is being erased, although its rows are still here.
 bool Clearance::HoldsOnlyListed() const {
   const auto is_mine = [this](crdt::PartitionKey key) { return ring_.IsMine(key); };
   const auto is_listed = [this](const auto& hinted) {
     const topology::PreferenceList* const list = ring_.ListOf(hinted.first);
     return list != nullptr && list->Contains({ring_.self().number});
   };
-  return std::ranges::all_of(replica_.log().partitions(), is_mine) &&
+  return handoff_.IsDone() && std::ranges::all_of(replica_.log().partitions(), is_mine) &&
          std::ranges::all_of(hints_.partitions(), is_listed);
 }
 

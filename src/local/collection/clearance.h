@@ -13,14 +13,16 @@
 #include "local/hints/hint_store.h"
 #include "local/part.h"
 #include "local/replica/replica.h"
+#include "local/transfer/partition_handoff.h"
 
 namespace meridian::local {
 
 class Clearance final : public Part {
  public:
   // All of these must outlive this object.
-  Clearance(Turn& turn, const Replica& replica, const HintStore& hints)
-      : ring_(replica.ring()), turn_(turn), replica_(replica), hints_(hints) {}
+  Clearance(Turn& turn, const Replica& replica, const HintStore& hints,
+            const PartitionHandoff& handoff)
+      : ring_(replica.ring()), turn_(turn), replica_(replica), hints_(hints), handoff_(handoff) {}
 
   // Call this once, before anything else.
   void Load();
@@ -40,6 +42,7 @@ class Clearance final : public Part {
   Turn& turn_;
   const Replica& replica_;
   const HintStore& hints_;
+  const PartitionHandoff& handoff_;
   PossibleHolders holders_{ring_};
   Random random_{ring_.self().number};
   Instant next_{};
