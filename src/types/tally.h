@@ -34,10 +34,11 @@ class Tally {
 
   // Takes the next row in storage order. Returns true if it is the first visible one of its entry.
   bool Add(ByteView element, const crdt::Row& row);
-  // Accounts for rows without content that were not added. Both figures are of all rows.
+  // Accounts for deleted cells that were not added. Both figures are of all rows.
   void SetTotals(std::uint64_t rows, crdt::Stamp latest) {
     summary_.rows = rows;
     summary_.latest = latest;
+    summary_.has_cells = true;
   }
 
   // If this returns false, the summary stays true of its earlier instant.

@@ -34,11 +34,7 @@ void AddField(const Bytes& field, const FieldRows& rows, const LiveCells& live, 
   const std::uint64_t rows_before = tally.summary().rows;
   bool is_visible = false;
   for (const auto& [element, row] : rows) is_visible = tally.Add(element, row) || is_visible;
-  types::Summary summary = tally.summary();
-  summary.rows = rows_before + all_rows;
-  summary.latest = std::max(summary.latest, live.latest());
-  summary.has_cells = true;
-  tally = types::Tally(tally.view(), crdt::KindOf(field), std::move(summary));
+  tally.SetTotals(rows_before + all_rows, std::max(tally.summary().latest, live.latest()));
   // The first row decides the field's bucket, and the last one tells that it needs no split.
   index.Append(field, is_visible);
   if (all_rows < 2) return;
@@ -298,8 +294,8 @@ bool KeySummaries::ScanLive(const Bytes& collection, const types::ElementRange& 
 bool KeySummaries::Step(const Bytes& collection, Kept& kept) {
   const std::size_t buckets = kept.index->buckets();
   const Bytes from = std::exchange(kept.next, {});
-  const auto list_of = [&](ByteView field) {
-    if (sums_.empty()) return static_cast<const LiveCells*>(nullptr);
+  const auto list_of = [&](ByteView field) -> const LiveCells* {
+    if (sums_.empty()) return nullptr;
     return ShortListOf(sums_, RowOfCollection(collection, field), options_.rows_at_once);
   };
   std::size_t work = 0;
