@@ -59,6 +59,31 @@ class WideRingTest : public ChangingRing {
   }
 };
 
+// Seed 1702989: the log forgets a partition when its erasing begins, which may take long.
+TEST_F(WideRingTest, ANodeIsNotClearedWhileItErasesWhatItHandedOn) {
+  const ProcessId node = Scenario::Node(1, 2);
+  const topology::Ring& ring = s.cluster().ring({1});
+  for (int i = 0, held = 0; held < 600; ++i) {
+    if (!ListOf(1, Key(i)).IsPrimary({node.number})) continue;
+    ASSERT_EQ(s.Ask(node, api::Put{{"last", Key(i), {}}, "v"}).status, Status::kOk);
+    ++held;
+  }
+  topology::Topology next = ring.topology();
+  next.epoch = {2};
+  next.regions.front().nodes.at(1).weight /= 4;
+  Change(next);
+  ASSERT_TRUE(Settles(1, 2));
+  const auto is_cleared = [&] {
+    return s.cluster().ring_node(node).possible_holders().IsCleared({node.number});
+  };
+  for (int i = 0; i < 3000 && !is_cleared(); ++i) s.RunFor(std::chrono::milliseconds(20));
+  ASSERT_TRUE(is_cleared());
+  const std::size_t rows = RowsOn(node.number);
+  EXPECT_LT(rows, 300U);
+  s.RunFor(seconds(30));
+  EXPECT_EQ(RowsOn(node.number), rows);
+}
+
 // The parameter is the region of the dead node. What is collected is watched in region 1.
 class WideRingWithDeadNodeTest : public WideRingTest,
                                  public testing::WithParamInterface<std::uint16_t> {
