@@ -5,6 +5,7 @@
 #include "api/perhaps_done.h"
 #include "api/region_rules.h"
 #include "api/request_rules.h"
+#include "api/write_stall.h"
 #include "base/overloaded.h"
 #include "local/hints/stand_ins.h"
 
@@ -242,10 +243,9 @@ void ClientService::Run(Moment now, std::uint64_t id, KeyRequest request) {
   Waiting& waiting = requests_.at(id);
   if (const auto refusal = RoomObjection(ring_, options_.Room(), request.command))
     return Finish(id, *refusal);
-  if (options_.IsStalled() && api::CanChangeData(request.command)) {
-    return Finish(id, Refused(api::Status::kOverloaded,
-                              "the disk of " + ring_.topology().NameOf(ring_.self()) +
-                                  " is behind with its writes; try again later"));
+  if (api::CanChangeData(request.command) && FollowStall(now)) {
+    return Finish(id, api::StallRefusal(ring_.topology().NameOf(ring_.self()),
+                                        now.monotonic - stalled_since_));
   }
   if (request.options().level == api::Level::kGlobalQuorum && api::IsWrite(request.command)) {
     const bool builds_on_others = api::WriteIn<api::Clear>(request.command) != nullptr ||
@@ -264,6 +264,11 @@ void ClientService::Run(Moment now, std::uint64_t id, KeyRequest request) {
   } else {
     Finish(id, NotYet(now, waiting));
   }
+}
+
+bool ClientService::FollowStall(Moment now) {
+  stalled_since_ = options_.IsStalled() ? std::min(stalled_since_, now.monotonic) : kNever;
+  return stalled_since_ != kNever;
 }
 
 void ClientService::RunPaged(Moment now, std::uint64_t id, KeyRequest request) {
@@ -388,6 +393,7 @@ void ClientService::FollowView(Moment now) {
 
 void ClientService::Tick(Moment now) {
   forwarder_.choice().SetOwnRoom(options_.Room() == DiskRoom::kPlenty);
+  FollowStall(now);
   LookAgain(now);
   changes_.Tick(now);
   majorities_.Tick(now);

@@ -148,6 +148,8 @@ class ClientService final : public local::Part {
   std::optional<api::ClientAnswer> OpenSessionOf(Moment now, Waiting& waiting, KeyRequest& request);
   // By this node's coordinator.
   void Run(Moment now, std::uint64_t id, KeyRequest request);
+  // Returns whether the disk holds writes back, and notes since when.
+  bool FollowStall(Moment now);
   void RunPaged(Moment now, std::uint64_t id, KeyRequest request);
   void LookAgain(Moment now);
   api::ClientAnswer NotYet(Moment now, const Waiting& waiting) const;
@@ -201,6 +203,7 @@ class ClientService final : public local::Part {
   Sessions sessions_;
   std::vector<Delayed> too_early_;
   Instant look_again_ = kNever;
+  Instant stalled_since_ = kNever;
   std::uint64_t incarnation_ = 0;  // the own one, in Forwards of others
   RecentIds forwarded_here_;
   bool leaving_ = false;

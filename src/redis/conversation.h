@@ -23,6 +23,7 @@
 #include "redis/resp_parser.h"
 #include "redis/running_keys.h"
 #include "redis/subscriptions.h"
+#include "redis/write_backoff.h"
 
 namespace meridian::redis {
 
@@ -51,6 +52,9 @@ class Conversation {
   std::vector<Request> TakeRequests(std::size_t at_once = kRequestsMax);
   // Whether a request waits for memory that other connections hold. No event announces the end.
   bool AwaitsMemory() const { return awaits_memory_; }
+  // After a write was refused as overloaded, no request leaves until Tick() has come at this time.
+  Instant NextDeadline() const { return backoff_.paused_until(); }
+  void Tick(Moment now) { backoff_.Tick(now.monotonic); }
   // To be written now. Empty: nothing. A single value may exceed `bytes_max`.
   Bytes TakeReplies(std::size_t bytes_max = SIZE_MAX) { return replies_.Take(bytes_max); }
   // Something was published that the client listens to: it follows what has been asked before.
@@ -124,6 +128,8 @@ class Conversation {
   Request Send(Call& call, std::size_t place);
   // Returns false if the answer does not count, and the request has to be sent again.
   bool Judge(Call& call, std::size_t place);
+  // Returns true if this step was refused as overloaded, and is to be sent again after a pause.
+  bool BacksOff(Call& call, std::size_t place);
   void Refuse(Call& call, std::size_t place, api::ClientAnswer refusal);
   void OnAnswered(Call& call);
   void End(Call& call);
@@ -142,6 +148,7 @@ class Conversation {
   std::size_t begun_ = 0;         // so many of calls_, from the front
   std::deque<Place> requests_;    // These wait to be sent, in the order of their calls.
   ReplyRoom room_;
+  WriteBackoff backoff_;
   bool awaits_memory_ = false;
   std::size_t steps_without_room_ = 0;  // So many are still sent in a form that release 0.3 reads.
   std::size_t asked_ = 0;               // requests at the node

@@ -6,6 +6,7 @@
 #include "api/admin_event.h"
 #include "api/perhaps_done.h"
 #include "api/program.h"
+#include "api/write_stall.h"
 #include "redis/conversation.h"
 #include "redis/jobs/dispatch.h"
 
@@ -94,7 +95,7 @@ bool Conversation::MayAsk(Call& call) const {
 std::vector<Conversation::Request> Conversation::TakeRequests(std::size_t at_once) {
   std::vector<Request> requests;
   awaits_memory_ = false;
-  while (!requests_.empty() && asked_ < at_once) {
+  while (!requests_.empty() && asked_ < at_once && NextDeadline() == kNever) {
     const auto [number, place] = requests_.front();
     Call& call = calls_[number - first_call_];
     Call::Pending& pending = call.pending[place];
@@ -155,6 +156,7 @@ Conversation::Request Conversation::Send(Call& call, std::size_t place) {
   Call::Pending& pending = call.pending[place];
   api::Command& asked = call.asked[place];
   api::Transact* const step = StepIn(asked);
+  pending.is_step = step != nullptr;
   if (step != nullptr) {
     pending.has_room = steps_without_room_ == 0;
     steps_without_room_ -= pending.has_room ? 0 : 1;
@@ -185,7 +187,9 @@ void Conversation::OnAnswer(Moment now, std::uint64_t number, std::size_t place,
     answer = std::move(*decoded);
     is_read = true;
     client_.session.OnAnswer(call.session, answer.session);
-    if (call.pending[place].has_room && !Judge(call, place)) return Queue({number, place});
+    if (BacksOff(call, place) || (call.pending[place].has_room && !Judge(call, place))) {
+      return Queue({number, place});
+    }
     call.pending[place].answer_bytes = bytes;
     call.answer_bytes += bytes;
     if (number == first_call_) room_.Draw(bytes);
@@ -213,6 +217,15 @@ bool Conversation::Judge(Call& call, std::size_t place) {
     return true;
   }
   call.pending[place].needed_room = RoomFor(*wanted);
+  return false;
+}
+
+bool Conversation::BacksOff(Call& call, std::size_t place) {
+  if (!call.pending[place].writes || !call.pending[place].is_step) return false;
+  if (api::IsPassingOverload(call.answers[place])) {
+    return backoff_.PauseAfterRefusal(call.now.monotonic);
+  }
+  backoff_.OnTaken();
   return false;
 }
 

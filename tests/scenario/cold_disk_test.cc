@@ -135,5 +135,21 @@ TEST_F(ColdDiskTest, InAWriteStallReadsGoOnAndWritesAreRefusedAtOnce) {
   Sync();
 }
 
+TEST_F(ColdDiskTest, RedisWritesWaitForAShortStallAndAreDoneOnce) {
+  ASSERT_EQ(Say(1, "INCR count"), "1");
+  for (std::uint32_t node = 1; node <= 3; ++node) {
+    ForEachNode(&SimProcess::SetStalled, true);
+    s.cluster().queue().After(seconds(2), [this] { ForEachNode(&SimProcess::SetStalled, false); });
+    const Instant asked = s.now();
+    EXPECT_EQ(Send(Scenario::Node(1, node),
+                   {{"INCR", "count"}, {"SET", "other", "v"}, {"INCRBY", "count", "9"}}),
+              ":" + std::to_string(1 + 10 * node) + "\r\n");
+    EXPECT_GE(s.now() - asked, seconds(2));
+    EXPECT_LT(s.now() - asked, milliseconds(2500));
+  }
+  Sync();
+  EXPECT_EQ(Say(2, "GET count"), "31");
+}
+
 }  // namespace
 }  // namespace meridian::sim

@@ -21,7 +21,7 @@ constexpr std::string_view kOverflow =
     "ERR too many commands were sent before their replies were read; this one and all after it "
     "were not run. Send shorter pipelines";
 constexpr Duration kStalledAfter = std::chrono::milliseconds(100);
-constexpr Duration kLookForMemory = std::chrono::milliseconds(5);
+constexpr Duration kAskAgainAfter = std::chrono::milliseconds(5);
 constexpr Duration kSubscriberStalledAfter = std::chrono::seconds(1);
 constexpr std::size_t kUnauthenticatedBytesMax = 32 * 1024;
 // An idle connection can do nothing with a revoked token, but it should not keep its place.
@@ -170,7 +170,7 @@ void RedisSession::GoOn() {
   }
   CountBytes();
   if (TakesTooMuch()) return CloseForLimit();
-  if (conversation_.AwaitsMemory()) WatchForMemory();
+  if (conversation_.AwaitsMemory() || conversation_.NextDeadline() != kNever) AskAgainSoon();
   Write();
   Read();
 }
@@ -219,11 +219,12 @@ void RedisSession::ShareMemory() {
   conversation_.Allow(share);
 }
 
-void RedisSession::WatchForMemory() {
-  if (std::exchange(watches_memory_, true)) return;
-  const auto timer = std::make_shared<asio::steady_timer>(stream_.get_executor(), kLookForMemory);
+void RedisSession::AskAgainSoon() {
+  if (std::exchange(asks_again_, true)) return;
+  const auto timer = std::make_shared<asio::steady_timer>(stream_.get_executor(), kAskAgainAfter);
   timer->async_wait([self = shared_from_this(), timer](const Code&) {
-    self->watches_memory_ = false;
+    self->asks_again_ = false;
+    self->conversation_.Tick(Now());
     self->GoOn();
   });
 }

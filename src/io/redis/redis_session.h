@@ -172,7 +172,7 @@ class RedisSession final : public Subscriber, public std::enable_shared_from_thi
   // Tells the conversation what the other connections leave it.
   void ShareMemory();
   // Goes on in a moment, for others may have given memory back by then.
-  void WatchForMemory();
+  void AskAgainSoon();
   // Whether it has to be closed, because it keeps too much and cannot be made to wait.
   bool TakesTooMuch() const;
   void CloseForLimit();
@@ -194,7 +194,7 @@ class RedisSession final : public Subscriber, public std::enable_shared_from_thi
   bool has_all_ = false;         // the client sends no more, and may still want to read
   bool has_overflowed_ = false;  // All further input is thrown away.
   bool is_watching_ = false;
-  bool watches_memory_ = false;
+  bool asks_again_ = false;
   bool is_asking_ = false;
   bool goes_on_ = false;  // soon
   bool is_lingering_ = false;

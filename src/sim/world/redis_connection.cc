@@ -11,6 +11,8 @@
 namespace meridian::sim {
 namespace {
 
+constexpr Duration kAskAgainAfter = std::chrono::milliseconds(20);
+
 bool RunsStepwise(const SimCluster& cluster) {
   return cluster.plant() == Plant::kRunStepwise;
 }
@@ -84,6 +86,13 @@ void RedisConnection::Advance() {
     MERIDIAN_CHECK(replies_ < commands_);
     replied_(replies_++, reply);
   }
+  if (conversation_.NextDeadline() == kNever || std::exchange(asks_again_, true)) return;
+  cluster_.queue().After(kAskAgainAfter, [self = shared_from_this()] {
+    self->asks_again_ = false;
+    if (self->IsBroken()) return;
+    self->conversation_.Tick(self->cluster_.at(self->node_).Now());
+    self->Advance();
+  });
 }
 
 void RedisConnection::Ask(const redis::Conversation::Request& request) {

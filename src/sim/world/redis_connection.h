@@ -60,6 +60,7 @@ class RedisConnection : public std::enable_shared_from_this<RedisConnection> {
   Replied replied_;
   std::size_t commands_ = 0;  // Both count within the current pipeline.
   std::size_t replies_ = 0;
+  bool asks_again_ = false;
 };
 
 }  // namespace meridian::sim
