@@ -4,6 +4,7 @@
 #include <sys/resource.h>
 
 #include <algorithm>
+#include <boost/asio/post.hpp>
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
@@ -490,7 +491,9 @@ int Process::Run() {
   signals_.async_wait([this](const boost::system::error_code& error, int signal) {
     if (!error) OnSignal(signal);
   });
-  connection_loops_.Start();
+  // Connections read what the machine publishes after each turn, so they wait for its first one.
+  driver_->Start();
+  boost::asio::post(loop_, [this] { connection_loops_.Start(); });
   driver_->Run();
   connection_loops_.Stop();
   return status_;
