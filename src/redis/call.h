@@ -76,7 +76,6 @@ struct Call {
   Then then;
   struct Pending {
     bool writes = false;    // It can change data.
-    bool is_step = false;   // It is kept, so it can be sent again.
     bool has_room = false;  // The sequencer was told the room for its answer.
     std::size_t needed_room = 0;
     std::size_t answer_bytes = 0;

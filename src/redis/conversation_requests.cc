@@ -7,6 +7,7 @@
 #include "api/perhaps_done.h"
 #include "api/program.h"
 #include "api/write_stall.h"
+#include "redis/command_table.h"
 #include "redis/conversation.h"
 #include "redis/jobs/dispatch.h"
 
@@ -27,6 +28,12 @@ void NoteOutcome(Call& call, std::size_t place, bool is_read) {
     // Nodes treat a transaction that only reads as a write.
     answer.message = std::string(api::CauseIn(answer.message)) + "; try again";
   }
+}
+
+// A command that runs in parts also reads, and fails as a whole if a read does.
+bool IsPartOfWrite(const Call& call, std::size_t place) {
+  return call.pending[place].writes || (call.command->use == Use::kWrites &&
+                                        std::holds_alternative<api::KeyCommand>(call.asked[place]));
 }
 
 api::Transact* StepIn(api::Command& command) {
@@ -156,7 +163,6 @@ Conversation::Request Conversation::Send(Call& call, std::size_t place) {
   Call::Pending& pending = call.pending[place];
   api::Command& asked = call.asked[place];
   api::Transact* const step = StepIn(asked);
-  pending.is_step = step != nullptr;
   if (step != nullptr) {
     pending.has_room = steps_without_room_ == 0;
     steps_without_room_ -= pending.has_room ? 0 : 1;
@@ -165,8 +171,9 @@ Conversation::Request Conversation::Send(Call& call, std::size_t place) {
   if (api::ActionOf(asked)) {
     asked = api::WithCaller(api::CallerOf(client_.grant, client_.address), asked);
   }
-  // Only a step may have to be sent again, and its copy shares the program.
-  pending.exchange = api::ExchangeOf(step != nullptr ? api::Command(asked) : std::move(asked),
+  // These may have to be sent again. The copy of a step shares its program.
+  const bool is_kept = step != nullptr || IsPartOfWrite(call, place);
+  pending.exchange = api::ExchangeOf(is_kept ? api::Command(asked) : std::move(asked),
                                      pending.reserved.request_bytes);
   return {call.number, place, pending.exchange};
 }
@@ -221,7 +228,7 @@ bool Conversation::Judge(Call& call, std::size_t place) {
 }
 
 bool Conversation::BacksOff(Call& call, std::size_t place) {
-  if (!call.pending[place].writes || !call.pending[place].is_step) return false;
+  if (!IsPartOfWrite(call, place)) return false;
   if (api::IsPassingOverload(call.answers[place])) {
     return backoff_.PauseAfterRefusal(call.now.monotonic);
   }

@@ -46,6 +46,13 @@ TEST_F(WriteBackoffTest, APipelineGoesOnInOrderAfterThePause) {
   EXPECT_EQ(conversation->NextDeadline(), kNever);
 }
 
+TEST_F(WriteBackoffTest, ASetThatFellBackWaitsToo) {
+  ASSERT_EQ(SayRefused("SET a value", api::Refused(api::Status::kTimeout, "no majority")), "");
+  ASSERT_EQ(SayRefused("", Busy()), "");
+  AwaitEndOfPause();
+  EXPECT_EQ(Say("GET a"), "+OK\r\n$5\r\nvalue\r\n");
+}
+
 TEST_F(WriteBackoffTest, PatienceEndsAndReturnsWithAWriteThatIsTaken) {
   const Instant began = node.now().monotonic;
   ASSERT_EQ(SayRefused("SET a 1", Busy()), "");
