@@ -277,8 +277,9 @@ std::string RegionLoading::Advice() const {
     std::string advice = AdviceToStart(UnheardNodes(ring_, peers_));
     if (!advice.empty()) return advice;
   }
-  return "; to let it go on alone, run `meridian region undrain --force " + ring_.region().name +
-         '`';
+  return "; to let it go on alone, though locks may be granted twice, run `meridian region undrain "
+         "--force " +
+         ring_.region().name + '`';
 }
 
 api::ClientAnswer RegionLoading::Refusal() const {
