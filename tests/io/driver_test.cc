@@ -5,6 +5,7 @@
 #include <optional>
 #include <thread>
 
+#include "api/exchange.h"
 #include "io/loop/clocks.h"
 #include "io/loop_fixture.h"
 #include "io/scripted_machine.h"
@@ -183,6 +184,20 @@ TEST_F(DriverTest, TooManyRequestsInFlightAreToldOverloaded) {
   RunReady();
   EXPECT_EQ(tags.size(), 3U);
   EXPECT_NE(tags[2], tags[0]);
+}
+
+TEST_F(DriverTest, SomeProbesPassWhileOtherRequestsAreRefused) {
+  Start([](Driver::Options& options) { options.requests_max = 1; });
+  machine_.on_serve = [](const Request&) {};
+  Submit("r");
+  Submit(api::EncodeCommand(api::GetMetrics{}));
+  driver_->Submit(api::ExchangeOf(api::GetReadiness{}), [](const Bytes&) { ADD_FAILURE(); });
+  EXPECT_TRUE(answers_.empty());
+  Submit(api::EncodeCommand(api::GetHotKeys{}));
+  ASSERT_EQ(answers_.size(), 1U);
+  EXPECT_EQ(LastStatus(), api::Status::kOverloaded);
+  for (int i = 0; i < 100; ++i) Submit(api::EncodeCommand(api::GetStatus{}));
+  EXPECT_EQ(driver_->in_flight(), 65U);
 }
 
 TEST_F(DriverTest, TheBytesOfRequestsInFlightAreBoundedAndSmallOnesPass) {

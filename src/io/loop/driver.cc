@@ -4,6 +4,7 @@
 #include <boost/asio/post.hpp>
 
 #include "api/exchange.h"
+#include "api/probes.h"
 #include "base/check.h"
 #include "io/loop/clocks.h"
 
@@ -14,12 +15,22 @@ constexpr unsigned kSlotBits = 16;
 constexpr std::size_t kSlotsMax = std::size_t{1} << kSlotBits;
 // Requests up to this size are bounded by their number alone.
 constexpr std::size_t kSmallRequest = 4096;
+// So many requests beyond the limit are kept for probes.
+constexpr std::size_t kProbesMax = 64;
 
 Bytes Refusal(api::Status status, std::string message) {
   api::ClientAnswer refusal;
   refusal.status = status;
   refusal.message = std::move(message);
   return api::EncodeAnswer(refusal);
+}
+
+// Health checks and monitoring matter most while the process is overloaded.
+bool IsProbe(const Request& request) {
+  if (request.exchange) return api::IsProbe(request.exchange->command);
+  if (request.body.size() > kSmallRequest) return false;
+  const Result<api::Command> command = api::DecodeCommand(request.body);
+  return command && api::IsProbe(*command);
 }
 
 using api::SizeOf;
@@ -55,7 +66,7 @@ Driver::Driver(asio::io_context& loop, Machine& machine, Options options)
       drain_timer_(loop) {
   MERIDIAN_CHECK(static_cast<bool>(options_.apply) == static_cast<bool>(options_.commit));
   MERIDIAN_CHECK(static_cast<bool>(options_.fatal));
-  MERIDIAN_CHECK(options_.requests_max <= kSlotsMax);
+  MERIDIAN_CHECK(options_.requests_max + kProbesMax <= kSlotsMax);
 }
 
 void Driver::Start() {
@@ -97,7 +108,9 @@ void Driver::Enqueue(Request request, Answered answered) {
     return answered(Refusal(api::Status::kUnavailable, "shutting down; ask another node"));
   }
   ByteBudget::Share share;
-  if (!Overfull()) share = request_bytes_.Take(SizeOf(request));
+  if (!Overfull() || (in_flight_ < options_.requests_max + kProbesMax && IsProbe(request))) {
+    share = request_bytes_.Take(SizeOf(request));
+  }
   if (!share) {
     ++counters_.requests_refused;
     return answered(Refusal(api::Status::kOverloaded, "too many requests; try again later"));

@@ -13,8 +13,8 @@
 // takes only a few MiB of messages and as many of requests, and the rest waits for the next one.
 //
 // Everything is bounded, in number and in bytes: requests in flight, messages queued, outputs that
-// wait for the disk. Too many requests are told kOverloaded; too many messages are dropped, as any
-// message may be.
+// wait for the disk. Too many requests are told kOverloaded, except for a few probes; too many
+// messages are dropped, as any message may be.
 // A disk that fails ends the process (Options::fatal); nothing more leaves it then.
 //
 // All of it runs on the loop's thread, except Committed and Prefetched. The driver is destroyed
