@@ -430,25 +430,14 @@ def markdown_links(root):
 
 
 def runbooks(root):
-    cases = set()
+    tested = set()
     for source in root.glob("tests/**/*_test.cc"):
-        cases.update(".".join(case) for case in re.findall(
-            r"^TEST(?:_F|_P)?\(\s*(\w+),\s*(\w+)\s*\)", source.read_text(encoding="utf-8"), re.M))
+        tested.update(re.findall(r'\bRunbook(?: \w+)?\("([\w-]+)"\)',
+                                 source.read_text(encoding="utf-8")))
     for page in sorted(root.glob("docs/runbooks/*.md")):
-        if page.name == "README.md":
-            continue
-        where = page.relative_to(root).as_posix()
-        text = page.read_text(encoding="utf-8")
-        files = re.findall(r"\btests/[\w./-]*\w", text)
-        for name in files:
-            if not (root / name).exists():
-                yield f"{where}:1: names {name}, which is not there"
-        named = re.findall(r"\b(\w+Test\.\w+)\b", text)
-        for name in named:
-            if name not in cases:
-                yield f"{where}:1: names the test {name}, which is not there"
-        if not files and not named:
-            yield f"{where}:1: names no test that runs it: a path in tests/, or Suite.Case"
+        if page.name != "README.md" and page.stem not in tested:
+            yield (f"{page.relative_to(root).as_posix()}:1: no test runs it as "
+                   f'Runbook("{page.stem}")')
 
 
 # What a file keeps for itself: `namespace {` ... `}  // namespace`, and in it types and constants.

@@ -43,7 +43,6 @@ class TidyTest(unittest.TestCase):
             "src/io/loop.cc": "#include <thread>\nauto t = std::chrono::steady_clock::now();\n",
             "README.md": "# Title\n[docs](docs/a.md#some-words) [web](https://example.org)\n",
             "docs/a.md": "## Some words\n`[not](a-link)`\n",
-            "docs/runbooks/kill.md": "Run by tests/unit/base/a_test.cc, ATest.Holds\n",
         })
 
     def test_a_continuation_outside_the_jobs(self):
@@ -205,11 +204,12 @@ class TidyTest(unittest.TestCase):
         self.says({"docs/adr/a.md": "[a](../b.md)\n"}, "docs/adr/a.md:1:", "../b.md")
         self.says({"README.md": "[a](#gone)\n# Here\n"}, "no heading #gone")
 
-    def test_a_runbook_names_a_test_that_exists(self):
-        self.says({"docs/runbooks/a.md": "Kill it.\n"}, "names no test")
-        self.says({"docs/runbooks/a.md": "See tests/process/a_test.cc.\n"},
-                  "names tests/process/a_test.cc")
-        self.says({"docs/runbooks/a.md": "See KillTest.Survives.\n"}, "KillTest.Survives")
+    def test_each_runbook_is_run_by_a_test(self):
+        page = {"docs/runbooks/kill.md": "Kill it.\n"}
+        test = "tests/process/a_test.cc"
+        self.says(page, "kill.md:1", "no test runs it")
+        self.says(page | {test: '// Runbook("other")\n'}, "no test runs it")
+        self.silent(page | {test: 'void Run() { Runbook("kill").RunAll(cluster); }\n'})
         self.silent({"docs/runbooks/README.md": "All of them.\n"})
 
 
