@@ -1,7 +1,7 @@
-"""Runs the README's examples in the default sandbox.
+"""Runs the examples of the README and of docs/recipes.md in the default sandbox.
 
-What follows a command in the README is what it must print, and "..." stands for any text. A command
-that must print something is repeated until it does, because regions replicate asynchronously.
+What follows a command is what it must print, and "..." stands for any text. A command that must
+print something is repeated until it does, because regions replicate asynchronously.
 """
 
 import re
@@ -14,9 +14,9 @@ sys.path.append(str(ROOT / "tests/transfer"))
 from harness import SandboxTest, eventually  # noqa: E402
 
 
-def examples():
+def examples(page="README.md"):
     """Returns each command with the pattern of its output."""
-    found = re.findall(r"^ {4}\$ (.*)\n((?: {4}(?!\$).*\n)*)", (ROOT / "README.md").read_text(),
+    found = re.findall(r"^ {4}\$ (.*)\n((?: {4}(?!\$).*\n)*)", (ROOT / page).read_text(),
                        re.MULTILINE)
     return [(command, ".*".join(map(re.escape, " ".join(output.split()).split("..."))))
             for command, output in found if not command.startswith("export PATH=")]
@@ -60,6 +60,12 @@ class ReadmeTest(SandboxTest):
                    if "greeting" in command and "hello" in pattern}
         self.assertEqual(readers, {"redis-cli", "curl", "meridian"})
         for command, pattern in examples():
+            self.follow(command, pattern)
+
+    def test_the_recipes(self):
+        recipes = examples("docs/recipes.md")
+        self.assertGreaterEqual(len(recipes), 10)
+        for command, pattern in recipes:
             self.follow(command, pattern)
 
 
