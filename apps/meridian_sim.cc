@@ -84,6 +84,8 @@ const std::map<std::string, sim::Plant> kPlants{
     {"trust-empty-disks", sim::Plant::kTrustEmptyDisks},
     {"push-only", sim::Plant::kPushOnly},
     {"hide-seen", sim::Plant::kHideSeen},
+    {"hide-receipts", sim::Plant::kHideReceipts},
+    {"hide-open-votes", sim::Plant::kHideOpenVotes},
 };
 
 constexpr const char* kFooter =

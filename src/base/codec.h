@@ -52,6 +52,19 @@ inline void Require(bool holds, const char* what) {
   if (!holds) throw Corrupt(what);
 }
 
+// For the last field of a message, which takes no bytes while it is empty. So a message that does
+// not use it keeps the bytes that it had before the field was added.
+template <class Archive, class Field>
+void Trailing(Archive& archive, Field& field) {
+  if constexpr (requires { archive.empty(); }) {
+    if (archive.empty()) return;
+    archive(field);
+    Require(!field.empty(), "an empty last field takes no bytes");
+  } else if (!field.empty()) {
+    archive(field);
+  }
+}
+
 class Writer : public cereal::OutputArchive<Writer> {
  public:
   explicit Writer(Bytes& out) : cereal::OutputArchive<Writer>(this), out_(out) {}

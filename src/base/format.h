@@ -27,7 +27,7 @@ inline constexpr Format kPreviousFormat = 3;
 inline constexpr std::uint32_t kPreviousFormatRevision = 8;
 inline constexpr Format kNewestFormat = 4;
 // It rises with each incompatible change to the newest format until that is released.
-inline constexpr std::uint32_t kFormatRevision = 1;
+inline constexpr std::uint32_t kFormatRevision = 2;
 
 // Requires a format that this release runs.
 constexpr std::uint32_t RevisionOf(Format format) {

@@ -10,7 +10,8 @@
 //     Output output = machine.TakeOutput();
 //     apply output.writes as one batch, not synced; from then on reads see it
 //     send every message and answer whose `after` is durable; keep the others, in order
-//     let a committer sync; then feed Durable(batch) and release what waited for it
+//     unless the output defers it, let a committer sync; then feed Durable(batch) and release what
+//     waited for it
 //     let other threads read output.prefetches into the cache; then feed Prefetched(ids)
 //
 // Messages between processes may be lost, delayed, reordered and repeated, never altered.
@@ -117,6 +118,8 @@ struct Output {
   std::vector<Answer> replies;
   std::vector<Notice> notices;  // of no batch: they are about nothing that is stored
   std::vector<Prefetch> prefetches{};
+  // Nothing waits for the batches that are not synced yet, so this turn need not begin a sync.
+  bool defers_sync = false;
   bool was_allowed_to_block = false;  // See Prefetches::AllowBlocking.
 };
 

@@ -46,6 +46,13 @@ class ReadGate {
     return false;
   }
 
+  // These two are for work that waits for a vote instead (local/replica/open_votes.h).
+  void WaitFor(std::uint64_t id) { id_ = id; }
+  // Returns what was passed at the first call.
+  std::uint64_t ArrivedAt(std::uint64_t now) {
+    return arrived_at_ = arrived_at_ == 0 ? now : arrived_at_;
+  }
+
   // This is the last prefetch, or 0.
   std::uint64_t id() const { return id_; }
   bool IsWaiting(const Turn& turn) const { return turn.prefetches().IsOpen(id_); }
@@ -59,6 +66,7 @@ class ReadGate {
 
  private:
   std::uint64_t id_ = 0;
+  std::uint64_t arrived_at_ = 0;
   std::uint32_t rounds_ = 0;
 };
 

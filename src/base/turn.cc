@@ -7,6 +7,8 @@
 namespace meridian {
 namespace {
 
+// Writes wait in memory until they are synced.
+constexpr std::size_t kLazyBytesMax = std::size_t{16} << 10;
 constexpr std::size_t kMissesNotedMax = 4096;
 // A scan that misses fetches four times as much as its rehearsal has scanned, within these bounds.
 constexpr std::size_t kReadAheadGrowth = 4;
@@ -39,6 +41,8 @@ BatchId Turn::Barrier() const {
 
 Output Turn::Take() {
   if (!output_.writes.writes.empty()) output_.writes.id = last_taken_ = Open();
+  output_.defers_sync = !std::exchange(wants_sync_, false);
+  if (!output_.defers_sync) sync_asked_ = last_taken_;
   prefetches_.MoveTo(output_);
   staged_rows_.Clear();
   staged_hints_.Clear();
@@ -47,6 +51,7 @@ Output Turn::Take() {
 
 void Turn::Stage(Column column, Bytes key, std::optional<Bytes> value) {
   MERIDIAN_CHECK(!IsRehearsing());
+  wants_sync_ = wants_sync_ || !is_lazy_ || (value && value->size() > kLazyBytesMax);
   std::vector<Write>& writes = output_.writes.writes;
   if (IsReadBack(column)) {
     Staging& staged = column == Column::kData ? staged_rows_ : staged_hints_;

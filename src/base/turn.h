@@ -53,6 +53,20 @@ class Turn final : public Storage {
     std::size_t bytes_scanned_ = 0;
   };
 
+  // Small writes that are made while one lives ask for no sync. They share the next one, which
+  // comes at the latest when somebody calls Barrier or Unless about them.
+  class LazyWrites {
+   public:
+    explicit LazyWrites(Turn& turn) : turn_(turn), was_lazy_(std::exchange(turn.is_lazy_, true)) {}
+    ~LazyWrites() { turn_.is_lazy_ = was_lazy_; }
+    LazyWrites(const LazyWrites&) = delete;
+    LazyWrites& operator=(const LazyWrites&) = delete;
+
+   private:
+    Turn& turn_;
+    bool was_lazy_;
+  };
+
   // `disk` outlives this.
   Turn(ProcessId self, const Storage& disk) : self_(self), disk_(disk) {}
   Turn(const Turn&) = delete;
@@ -76,7 +90,12 @@ class Turn final : public Storage {
   // When this batch is durable, so is everything written up to now. 0 when all of it is already.
   BatchId Barrier() const;
   // `batch` if there is still something to wait for, else 0.
-  BatchId Unless(BatchId batch) const { return batch > durable_ ? batch : BatchId{}; }
+  BatchId Unless(BatchId batch) const {
+    wants_sync_ = wants_sync_ || batch > sync_asked_;
+    return batch > durable_ ? batch : BatchId{};
+  }
+  // Whether a batch was taken for which no sync has been asked.
+  bool HasDeferredSync() const { return last_taken_ > std::max(sync_asked_, durable_); }
   void MarkDurable(BatchId up_to) { durable_ = std::max(durable_, up_to); }
   BatchId durable() const { return durable_; }
   // Whether Scan sees all that was written.
@@ -116,6 +135,9 @@ class Turn final : public Storage {
   Staging staged_hints_{output_.writes.writes};
   BatchId last_taken_;
   BatchId durable_;
+  BatchId sync_asked_;
+  mutable bool wants_sync_ = false;
+  bool is_lazy_ = false;
   std::uint64_t view_ = 1;
   Prefetches prefetches_;
   Rehearsal* rehearsal_ = nullptr;

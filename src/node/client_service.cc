@@ -43,7 +43,11 @@ ClientService::ClientService(const RingNodeOptions& options, const topology::Rin
       liveness_(liveness),
       loading_(loading),
       signer_(signer),
-      forwarder_(ring, turn, liveness),
+      forwarder_(ring, turn, liveness,
+                 [this](Moment now, crdt::PartitionKey partition, std::uint16_t slot) {
+                   return loading_.Knows(partition) ? ordering_.ReportOn(now, partition, slot)
+                                                    : std::nullopt;
+                 }),
       paged_(ring, coordinator, signer, tickets_, options.summaries),
       lister_(ring, coordinator, signer, tickets_),
       changes_(ring, turn, coordinator, liveness, journal, tickets_),
@@ -152,6 +156,9 @@ void ClientService::OnForward(Moment now, ProcessId from, local::Forward forward
         from, Pack(local::ForwardRefused{forward.id, forward.incarnation, incarnation_}), known);
   }
   if (counter_.OnForward(from, forward)) return;
+  for (const local::ReceiptAck& ack : forward.for_sequencer.acks) {
+    if (!ordering_.OnReceiptAck(ack)) forwarder_.PassOn(now, {from.number}, ack);
+  }
   const Peer origin{from, forward.id};
   Result<api::Command> command = api::DecodeCommand(forward.request);
   auto* const on_key = command ? std::get_if<api::KeyCommand>(&*command) : nullptr;
@@ -169,6 +176,8 @@ void ClientService::OnForward(Moment now, ProcessId from, local::Forward forward
     return RefuseTo(origin, api::Status::kUnavailable, kTooLate);
   }
   forwarded_here_.Insert(from, forward.id);
+  waiting.terms = {std::move(forward.for_sequencer.report), ring_.view(),
+                   forward.for_sequencer.attempt};
   Admit(now, std::move(waiting), std::move(*on_key), left);
 }
 
@@ -235,6 +244,7 @@ void ClientService::Admit(Moment now, Waiting waiting, api::KeyCommand command,
 void ClientService::Forward(Moment now, std::uint64_t id, KeyRequest request, Route route) {
   const Waiting& waiting = requests_.at(id);
   const Duration open = std::min(waiting.deadline, waiting.begin_by) - now.monotonic;
+  route.attempt = waiting.terms.attempt;
   forwarder_.Start(now, id, std::move(request), open, route);
   EndForwarded(now);
 }
@@ -337,9 +347,10 @@ std::optional<api::ClientAnswer> ClientService::OpenSessionOf(Moment now, Waitin
 }
 
 void ClientService::RunOrdered(Moment now, std::uint64_t id, KeyRequest request) {
-  const Waiting& waiting = requests_.at(id);
-  const auto refusal =
-      ordered_.Start(now, id, std::move(request), waiting.begin_by, waiting.deadline);
+  Waiting& waiting = requests_.at(id);
+  waiting.terms.waits_for_copies = waiting.global != nullptr;
+  const auto refusal = ordered_.Start(now, id, std::move(request), waiting.begin_by,
+                                      waiting.deadline, std::move(waiting.terms));
   if (refusal) Finish(id, *refusal);
 }
 
@@ -358,6 +369,18 @@ void ClientService::StandIn(Moment now, std::uint64_t id, api::KeyCommand comman
   Run(now, id, std::move(request));
 }
 
+// The new id tells the answers of this try from those of the one before.
+void ClientService::Retry(Moment now, Forwarder::Ended ended) {
+  auto request = requests_.extract(ended.id);
+  const std::uint64_t id = request.key() = tickets_.Next();
+  request.mapped().may_have_acted = true;
+  request.mapped().terms.attempt = ended.retry;
+  requests_.insert(std::move(request));
+  auto resolved = Resolve(ring_, signer_, std::move(ended.command));
+  if (const auto* refusal = std::get_if<api::ClientAnswer>(&resolved)) return Finish(id, *refusal);
+  Forward(now, id, std::get<KeyRequest>(std::move(resolved)), {});
+}
+
 void ClientService::EndForwarded(Moment now) {
   for (Forwarder::Ended& ended : forwarder_.TakeEnded()) {
     const auto at = requests_.find(ended.id);
@@ -365,6 +388,8 @@ void ClientService::EndForwarded(Moment now) {
     if (ended.answer) {
       AnswerTo(at->second.origin, std::move(*ended.answer));
       requests_.erase(at);
+    } else if (ended.retry) {
+      Retry(now, std::move(ended));
     } else {
       at->second.may_have_acted = ended.may_have_acted;
       StandIn(now, ended.id, std::move(ended.command));

@@ -134,6 +134,7 @@ class ClientService final : public local::Part {
     // For the next primary, if this one turns out to be unable to sequence it.
     std::unique_ptr<api::KeyCommand> spare{};
     std::shared_ptr<api::Exchange> exchange{};
+    local::OrderTerms terms{};
   };
   // What needs more of another region than can be read of it row by row, until that is here.
   struct Delayed {
@@ -157,6 +158,7 @@ class ClientService final : public local::Part {
   void Forward(Moment now, std::uint64_t id, KeyRequest request, Route route);
   void EndOrdered(Moment now, local::BatchOutcome& outcome);
   void StandIn(Moment now, std::uint64_t id, api::KeyCommand command);
+  void Retry(Moment now, Forwarder::Ended ended);
   void EndForwarded(Moment now);
   void EndOutcome(Moment now, std::uint64_t id, const local::Outcome& outcome);
   void EndPaged(Moment now);

@@ -35,10 +35,11 @@ struct ReplicaCount {
   crdt::PartitionKey partition;
   local::PartitionKeys keys;
   crdt::SeenVector seen{};
+  crdt::SeenVector voted{};  // These dots are of its open vote, which may be acknowledged.
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(partition, keys, seen);
+    archive(partition, keys, seen, voted);
   }
 };
 

@@ -7,6 +7,7 @@
 #include "api/request_rules.h"
 #include "base/hash.h"
 #include "local/hints/stand_ins.h"
+#include "local/replica/slot_changes.h"
 
 namespace meridian::node {
 namespace {
@@ -17,6 +18,8 @@ constexpr Duration kMarginLeast = std::chrono::milliseconds(40);
 constexpr Duration kMarginMost = std::chrono::milliseconds(100);
 // What was refused for its view waits so long for the newer one, at most.
 constexpr Duration kOtherViewAgain = std::chrono::milliseconds(10);
+// The receipts of further commands are left to expire.
+constexpr std::size_t kWaitingAcksMax = 16384;
 constexpr Duration kBetweenProbes = std::chrono::milliseconds(50);
 
 // Under what a peer is asked for its clock for the sake of a request: its answer is not the one to
@@ -42,6 +45,7 @@ Bytes WithMaybe(Bytes answer) {
 
 void Forwarder::Start(Moment now, std::uint64_t id, KeyRequest request, Duration timeout,
                       Route route) {
+  const Token token = request.row.token();
   Request& started = requests_[id];
   started.command = std::move(request.command);
   api::OnKeyOf(started.command).key = std::move(request.row.key);
@@ -52,7 +56,16 @@ void Forwarder::Start(Moment now, std::uint64_t id, KeyRequest request, Duration
   started.deadline = now.monotonic + timeout;
   const bool sloppy = api::OnKeyOf(started.command).options.sloppy;
   const std::uint32_t tries = request.list->primaries + (sloppy ? 1 : 0);
-  if (IsOrdered(started.command)) started.route = route;
+  started.slot = local::SlotOfToken(token);
+  if (IsOrdered(started.command)) {
+    const bool has_receipt =
+        started.writes() && ring_.format() >= kNewestFormat && request.list->primaries > 1;
+    if (has_receipt && !route.attempt) {
+      route.attempt = {{Self(), id}, static_cast<std::uint32_t>(Milliseconds(timeout)) + 1};
+    }
+    started.may_have_acted = route.attempt && route.attempt->is_retry && route.sender == NodeId{};
+    started.route = route;
+  }
   started.share = api::IsOnce(started.command) || started.route ? timeout : timeout / tries;
   Try(now, requests_.find(id));
 }
@@ -146,7 +159,7 @@ void Forwarder::EndTryAt(Instant when, std::uint64_t id, Request& request) {
 
 // The primary is to have its say, a reason for a failure too, before this node's time is over.
 void Forwarder::Send(Moment now, std::uint64_t id, Request& request) {
-  const Peer& peer = peers_[request.at];
+  Peer& peer = peers_[request.at];
   const Duration left = request.deadline - now.monotonic;
   const Duration margin = std::clamp(left / 10, kMarginLeast, kMarginMost);
   const Instant until = request.deadline - std::min(margin, left / 2);
@@ -155,18 +168,61 @@ void Forwarder::Send(Moment now, std::uint64_t id, Request& request) {
   if (request.route) {
     const NodeId node{request.at.number};
     if (request.writes() && choice_.IsQuiet(now.monotonic, node)) request.sent = false;
-    choice_.Asked(now.monotonic, node);
+    // The sender has waited for that node already, or it would not have come here.
+    const bool is_doubted =
+        request.route->sender != NodeId{} && choice_.IsQuiet(now.monotonic, node);
+    const Duration waited =
+        is_doubted ? SequencerChoice::kSilent - SequencerChoice::kQuiet : Duration{};
+    choice_.Asked(now.monotonic - waited, node);
     request.look_at = now.monotonic + SequencerChoice::kQuiet;
     timers_.Arm(request.look_at, id);
   }
   // Also in place of what the client said, on this node's clock.
   api::OnKeyOf(request.command).options.begin_by_us =
       request.writes() ? PeerClock::Told(peer.clock.AtLeast(request.ends)) : 0;
-  turn_.Send(request.at, Pack(local::Forward{request.sent ? id : ClockIdOf(id),
-                                             request.sent ? api::EncodeKeyCommand(request.command)
-                                                          : api::EncodeCommand(api::GetClock{}),
-                                             request.incarnation,
-                                             local::RequestDeadline::Until(now.monotonic, until)}));
+  local::Forward forward{
+      ClockIdOf(id), {}, request.incarnation, local::RequestDeadline::Until(now.monotonic, until)};
+  if (request.sent) {
+    forward.id = id;
+    forward.request = api::EncodeKeyCommand(request.command);
+    if (request.route) forward.for_sequencer = ExtrasOf(now, request, peer);
+  } else {
+    forward.request = api::EncodeCommand(api::GetClock{});
+  }
+  turn_.Send(request.at, Pack(forward));
+}
+
+local::ForSequencer Forwarder::ExtrasOf(Moment now, const Request& request, Peer& peer) {
+  const bool may_report = reporter_ && request.view == ring_.view();
+  return {may_report ? reporter_(now, request.partition, request.slot) : std::nullopt,
+          request.route.value().attempt, std::exchange(peer.acks, {})};
+}
+
+void Forwarder::Acknowledge(ProcessId sequencer, const local::ReceiptAck& ack) {
+  std::vector<local::ReceiptAck>& acks = peers_[sequencer].acks;
+  if (acks.size() < kWaitingAcksMax) acks.push_back(ack);
+}
+
+void Forwarder::PassOn(Moment now, NodeId sender, const local::ReceiptAck& ack) {
+  const topology::PreferenceList* const list = ring_.ListOf(ack.partition);
+  if (list == nullptr) return;
+  const auto may_ask = [&](NodeId node) { return MayAsk(*list, {sender}, node); };
+  const std::optional<NodeId> next = choice_.Best(now.monotonic, *list, may_ask);
+  if (next && next != Self()) Acknowledge(ring_.Process(*next), ack);
+}
+
+bool Forwarder::EndForRetry(RequestMap::iterator at) {
+  const std::optional<Route>& route = at->second.route;
+  if (!route || !route->attempt) return false;
+  local::Attempt retry = *route->attempt;
+  if (route->sender != NodeId{}) {
+    Refuse(at, api::Status::kUnavailable, "the key's sequencer has not answered", true);
+    return true;
+  }
+  retry.is_retry = at->second.may_have_acted = true;
+  End(at, std::nullopt);
+  ended_.back().retry = retry;
+  return true;
 }
 
 void Forwarder::AskForClock(Moment now, std::uint64_t id, const Request& request) {
@@ -183,7 +239,14 @@ void Forwarder::LookAtSilence(Moment now, RequestMap::iterator at) {
   if (request.at == ProcessId{}) return;
   const NodeId node{request.at.number};
   const bool may_move = !request.writes() || !request.sent;
-  if (may_move && choice_.IsSilent(now.monotonic, node)) return Try(now, at);
+  if (choice_.IsSilent(now.monotonic, node)) {
+    if (!may_move || request.bound_to) {
+      if (!FollowRing(at)) return;
+      const auto others = SequencersFor(now, *ring_.ListOf(request.partition), *request.route);
+      if (!others.empty() && others.front() != node && EndForRetry(at)) return;
+    }
+    if (may_move) return Try(now, at);
+  }
   if (!request.sent) return Send(now, id, request);
   Instant& probed_at = peers_[request.at].probed_at;
   if (choice_.IsQuiet(now.monotonic, node) && probed_at <= now.monotonic - kBetweenProbes) {
@@ -227,6 +290,11 @@ void Forwarder::OnForwarded(Moment now, ProcessId from, local::Forwarded forward
   }
   if (request.answer) return End(at, std::move(request.answer));
   if (TryAnother(now, at, forwarded.answer)) return;
+  const std::optional<local::Attempt> attempt =
+      request.route ? request.route->attempt : std::nullopt;
+  if (attempt && succeeded && !attempt->is_retry && request.route->sender == NodeId{}) {
+    Acknowledge(from, {request.partition, attempt->command});
+  }
   if (request.writes() && request.may_have_acted && !succeeded) {
     forwarded.answer = WithMaybe(std::move(forwarded.answer));
   }
@@ -236,8 +304,10 @@ void Forwarder::OnForwarded(Moment now, ProcessId from, local::Forwarded forward
 bool Forwarder::TryAnother(Moment now, RequestMap::iterator at, const Bytes& answer) {
   if (api::StatusIn(answer) != api::Status::kUnavailable) return false;
   const Result<api::ClientAnswer> decoded = api::DecodeAnswer(answer);
-  if (!decoded || decoded->maybe) return false;
+  if (!decoded) return false;
   Request& request = at->second;
+  // An answer that comes at once must not be asked for again and again.
+  if (decoded->maybe) return !request.may_have_acted && EndForRetry(at);
   request.at = {};  // it has done nothing
   request.bound_to.reset();
   if (!FollowRing(at)) return true;
@@ -282,6 +352,7 @@ void Forwarder::OnRefused(Moment now, ProcessId from, const local::ForwardRefuse
 }
 
 void Forwarder::RefuseForRestart(RequestMap::iterator at) {
+  if (EndForRetry(at)) return;
   Refuse(at, api::Status::kUnavailable, "a replica of the key restarted before it answered", true);
 }
 

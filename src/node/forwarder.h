@@ -17,9 +17,13 @@
 // A command for a sequencer goes to the primary that SequencerChoice names, and moves on when that
 // falls silent, unless it may have written there. A primary passes such a command on only to one
 // before it in the preference list, so it cannot go round in circles.
+//
+// From format 4 on, sequencers keep receipts of forwarded writes (local/ordered/receipts.h). So the
+// node that a client has asked tries such a write again, under a new id, if it may have been done.
 
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <utility>
@@ -43,6 +47,7 @@ namespace meridian::node {
 struct Route {
   NodeId sender{};          // that has forwarded it here; nobody if it is of a client
   bool skips_self = false;  // This node cannot run it.
+  std::optional<local::Attempt> attempt{};  // A first try from here has none yet.
 };
 
 class Forwarder {
@@ -51,12 +56,21 @@ class Forwarder {
     std::uint64_t id = 0;
     std::optional<Bytes> answer;  // none: this node is to stand in for the primaries
     api::KeyCommand command;
-    bool may_have_acted = false;  // a primary that did not answer may have done it
+    bool may_have_acted = false;            // a primary that did not answer may have done it
+    std::optional<local::Attempt> retry{};  // If this is set, it is to be started again with it.
   };
+  // Returns what this replica can tell a sequencer of a hash slot.
+  using Reporter =
+      std::function<std::optional<local::ReplicaReport>(Moment, crdt::PartitionKey, std::uint16_t)>;
 
   // All outlive this.
-  Forwarder(const topology::Ring& ring, Turn& turn, const local::Liveness& liveness)
-      : ring_(ring), turn_(turn), liveness_(liveness), choice_(liveness, Self()) {}
+  Forwarder(const topology::Ring& ring, Turn& turn, const local::Liveness& liveness,
+            Reporter reporter = {})
+      : ring_(ring),
+        turn_(turn),
+        liveness_(liveness),
+        reporter_(std::move(reporter)),
+        choice_(liveness, Self()) {}
 
   // To be answered within `timeout`. `id` is unique also over restarts.
   void Start(Moment now, std::uint64_t id, KeyRequest request, Duration timeout, Route route = {});
@@ -65,6 +79,8 @@ class Forwarder {
   SequencerChoice& choice() { return choice_; }
   void OnForwarded(Moment now, ProcessId from, local::Forwarded forwarded);
   void OnRefused(Moment now, ProcessId from, const local::ForwardRefused& refused);
+  // The ack is for a partition whose commands this node passes on.
+  void PassOn(Moment now, NodeId sender, const local::ReceiptAck& ack);
   // A peer says which incarnation it is; 0: none yet.
   void OnPeerIncarnation(ProcessId peer, std::uint64_t incarnation);
   // The ring is another one: what was refused for that is sent to whom it concerns now.
@@ -79,12 +95,14 @@ class Forwarder {
   struct Peer {
     std::uint64_t incarnation = 0;
     PeerClock clock;
-    Instant probed_at = Instant::min();  // for a sign of life
+    Instant probed_at = Instant::min();     // for a sign of life
+    std::vector<local::ReceiptAck> acks{};  // They leave with the next command.
   };
   struct Request {
     api::KeyCommand command;
     std::uint64_t view = 0;  // of the ring when the partition was looked up
     crdt::PartitionKey partition;
+    std::uint16_t slot = 0;
     Instant deadline;
     std::uint64_t turn = 0;  // which primary is asked first, where any will do
     Duration share{};        // of the time, for a try
@@ -118,6 +136,11 @@ class Forwarder {
                                     Route route) const;
   // Of a command for a sequencer that has had no answer for a while.
   void LookAtSilence(Moment now, RequestMap::iterator at);
+  local::ForSequencer ExtrasOf(Moment now, const Request& request, Peer& peer);
+  void Acknowledge(ProcessId sequencer, const local::ReceiptAck& ack);
+  // Ends a write that may have been done, so that the node of its client tries it again. Returns
+  // false if it has no receipt to rely on.
+  bool EndForRetry(RequestMap::iterator at);
   void AskForClock(Moment now, std::uint64_t id, const Request& request);
   static bool WasTried(const Request& request, NodeId node);
   // Looks its place up again if the ring is another one; false when there is none any more, and
@@ -136,6 +159,7 @@ class Forwarder {
   const topology::Ring& ring_;
   Turn& turn_;
   const local::Liveness& liveness_;
+  const Reporter reporter_;
   SequencerChoice choice_;
   RequestMap requests_;
   std::map<ProcessId, Peer> peers_;

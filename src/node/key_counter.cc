@@ -62,7 +62,9 @@ std::vector<ReplicaCount> KeyCounter::AnswerTo(const CountQuestion& question) {
   replica_.keys().Refresh(readable, spaces, !replica_.IsReadOnly());
   for (const crdt::PartitionKey key : readable) {
     answer.push_back({key, replica_.keys().CountOf(key, spaces)});
-    if (question.with_seen) answer.back().seen = replica_.log().Seen(key);
+    if (!question.with_seen) continue;
+    answer.back().seen = replica_.log().Seen(key);
+    if (const auto* const voted = replica_.open_votes().DotsOf(key)) answer.back().voted = *voted;
   }
   return answer;
 }
@@ -154,6 +156,7 @@ void KeyCounter::Take(Count& count, NodeId from, std::vector<ReplicaCount> answe
     if (open.quorum.size() < quorum && std::ranges::count(open.quorum, from) == 0) {
       open.quorum.push_back(from);
       open.goal.Merge(told.seen);
+      open.goal.Merge(told.voted);
     }
     open.latest.insert_or_assign(from, std::move(told));
     if (open.quorum.size() < quorum) continue;

@@ -15,13 +15,15 @@ DiskUse DiskUseOfBody(const T& message) {
   if constexpr (std::is_same_v<T, local::BarrierCall>) {
     if (message.kind == T::Kind::kPull) return DiskUse::kReads;
     return message.kind == T::Kind::kRows ? DiskUse::kApplies : DiskUse::kNone;
+  } else if constexpr (std::is_same_v<T, local::VoteCall>) {
+    return message.vote.chain.decided.empty() ? DiskUse::kNone : DiskUse::kSettles;
   } else if constexpr (kIsOneOf<T, local::ReadRow, local::ReadRange, local::CatchUpRequest,
                                 local::AbridgedCatchUpRequest, local::LogRead, local::JournalRead,
                                 local::FillRequest, local::FillElsewhere, local::AuditList,
                                 local::AuditMend, local::CopyRead>) {
     return DiskUse::kReads;
-  } else if constexpr (kIsOneOf<T, local::Replicate, local::KeepHint, local::CatchUpRows,
-                                local::FillRows, local::FilledElsewhere>) {
+  } else if constexpr (kIsOneOf<T, local::Replicate, local::Decided, local::KeepHint,
+                                local::CatchUpRows, local::FillRows, local::FilledElsewhere>) {
     return DiskUse::kApplies;
   } else {
     return DiskUse::kNone;
@@ -32,6 +34,26 @@ DiskUse DiskUseOfBody(const T& message) {
 
 DiskUse DiskUseOf(const local::RingMessage& message) {
   return std::visit([](const auto& body) { return DiskUseOfBody(body); }, message);
+}
+
+bool MayAnswer(Instant now, const local::RingMessage& message, local::Replica& replica,
+               ReadGate& gate) {
+  using TokenRange = local::OpenVotes::TokenRange;
+  local::OpenVotes& votes = replica.open_votes();
+  if (const auto* const read = std::get_if<local::ReadRow>(&message)) {
+    const Token token = read->key.token();
+    const auto partition = replica.ring().PartitionOfToken(read->key.placement, token);
+    return votes.Admits(gate, partition, {token, token});
+  }
+  if (const auto* const range = std::get_if<local::ReadRange>(&message)) {
+    return votes.Admits(gate, range->partition, TokenRange::Between(range->from, range->to));
+  }
+  // Whoever gains a partition takes this answer as proof that it has all acknowledged writes.
+  if (const auto* const ask = std::get_if<local::RootDigestRequest>(&message)) {
+    return votes.Admits(gate, ask->key, TokenRange::All());
+  }
+  return !std::holds_alternative<local::FeedOrder>(message) ||
+         votes.AdmitsAll(gate, now - kReportPatience);
 }
 
 void RehearseRows(const local::RingMessage& message, const RowTakers& takers) {
@@ -54,6 +76,8 @@ void RehearseRows(const local::RingMessage& message, const RowTakers& takers) {
   };
   std::visit(Overloaded{
                  [&](const local::Replicate& m) { apply(m.rows); },
+                 [&](const local::Decided& m) { apply(m.rows); },
+                 [&](const local::VoteCall& m) { takers.ordering.Rehearse(m); },
                  [&](const local::CatchUpRows& m) { apply(m.rows); },
                  [&](const local::BarrierCall& m) { apply(m.rows); },
                  [&](const local::KeepHint& m) { keep(m); },

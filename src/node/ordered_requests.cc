@@ -9,7 +9,7 @@ namespace meridian::node {
 
 std::optional<api::ClientAnswer> OrderedRequests::Start(Moment now, std::uint64_t id,
                                                         KeyRequest request, Instant begin_by,
-                                                        Instant deadline) {
+                                                        Instant deadline, local::OrderTerms terms) {
   auto* const transact = std::get_if<api::Transact>(&std::get<api::WriteCommand>(request.command));
   if (transact != nullptr && !options_.interpreter) {
     return Refused(api::Status::kBadRequest, "this node runs no transactions");
@@ -20,6 +20,7 @@ std::optional<api::ClientAnswer> OrderedRequests::Start(Moment now, std::uint64_
   order.ticket = {id};
   order.timeout = deadline - now.monotonic;
   order.begin_by = begin_by;
+  order.terms = std::move(terms);
   ordering_.Run(now, std::move(order));
   return std::nullopt;
 }

@@ -23,7 +23,8 @@ class OrderedRequests {
 
   // Returns a refusal, or nothing if an outcome with `id` as its ticket will follow.
   std::optional<api::ClientAnswer> Start(Moment now, std::uint64_t id, KeyRequest request,
-                                         Instant begin_by, Instant deadline);
+                                         Instant begin_by, Instant deadline,
+                                         local::OrderTerms terms);
   // Call this once for each outcome. It may move the result out.
   api::ClientAnswer End(local::BatchOutcome& outcome);
 

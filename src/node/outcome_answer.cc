@@ -153,6 +153,9 @@ api::ClientAnswer AnswerOf(WallTime now, const local::Outcome& outcome, Shown sh
       return Refused(api::Status::kUnavailable,
                      "only a replica that holds all of the counter can do this, and none is "
                      "available here; nothing was written: try again");
+    case OutcomeStatus::kVoteOpen:
+      return Refused(api::Status::kTimeout,
+                     "too few replicas answered in time to decide a write to this key; try again");
     case OutcomeStatus::kOverloaded:
       return Refused(api::Status::kOverloaded,
                      "too many requests in flight here, or waiting for the disk; try again later");

@@ -14,6 +14,9 @@ namespace {
 
 // Checkpoints carry trees, 8 KiB a partition, so they are spread over their interval.
 constexpr std::size_t kCheckpointParts = 16;
+constexpr Duration kLazyWritesWait = std::chrono::milliseconds(50);
+// A message or a page of a backup waits at most so long for an open vote.
+constexpr Duration kOpenVotePatience = std::chrono::seconds(3);
 
 }  // namespace
 
@@ -35,7 +38,7 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
       audit_(ring_, turn_, replica_, options_.audit),
       sender_(ring_, turn_, replica_, options_.receiver.bytes_per_answer),
       receiver_(ring_, turn_, replica_, options_.receiver),
-      bootstrap_(ring_, turn_, replica_, receiver_, options_.filling),
+      bootstrap_(ring_, turn_, replica_, receiver_, ordering_.learner(), options_.filling),
       partition_handoff_(ring_, turn_, replica_, options_.partition_handoff),
       budget_(replica_, stable_cut_, view_change_, options_.gauge, log),
       dead_nodes_(ring_, liveness_, budget_, view_change_, log, options_.dead_nodes),
@@ -170,6 +173,10 @@ void RingNode::Receive(Moment now, Message message) {
   }
   view_change_.Heard(now, message.from);
   loading_.Heard(message.from, message.speaks);
+  Decode(now, std::move(message));
+}
+
+void RingNode::Decode(Moment now, Message message) {
   Result<local::RingMessage> decoded = local::UnpackRingMessage(message.body);
   if (!decoded) {
     ++corrupt_messages_;
@@ -178,7 +185,13 @@ void RingNode::Receive(Moment now, Message message) {
     return;
   }
   const std::size_t bytes = std::exchange(message.body, {}).size();
-  Take(now, {{std::move(message), *std::move(decoded)}, {}, bytes});
+  if (auto* const bundle = std::get_if<local::Bundle>(&*decoded)) {
+    for (Bytes& body : bundle->bodies) {
+      Decode(now, {message.from, message.to, std::move(body), message.view, message.speaks});
+    }
+    return;
+  }
+  Take(now, {{std::move(message), *std::move(decoded), now.monotonic}, {}, bytes});
 }
 
 // A message that was parked is judged anew, as if the network had delayed it.
@@ -206,6 +219,9 @@ void RingNode::Take(Moment now, ParkedWork<Arrival>::Item arrival) {
 
 bool RingNode::TryDispatch(Moment now, Arrival& arrival, ReadGate& gate) {
   const auto dispatch = [&] { Dispatch(now, arrival.envelope.from, arrival.message); };
+  if (!MayAnswer(now.monotonic, arrival.message, replica_, gate)) {
+    return now.monotonic - arrival.at > kOpenVotePatience;
+  }
   const DiskUse use = DiskUseOf(arrival.message);
   if (use == DiskUse::kReads) return gate.Try(turn_, dispatch);
   if (use == DiskUse::kApplies && options_.IsStalled()) {
@@ -213,19 +229,31 @@ bool RingNode::TryDispatch(Moment now, Arrival& arrival, ReadGate& gate) {
     return true;
   }
   const auto rehearse = [&] {
-    RehearseRows(arrival.message, {replica_, hints_, receiver_, refill_});
+    RehearseRows(arrival.message, {replica_, ordering_, hints_, receiver_, refill_});
   };
-  if (use == DiskUse::kApplies && !gate.Try(turn_, rehearse)) return false;
+  if (use != DiskUse::kNone && !gate.Try(turn_, rehearse)) return false;
   dispatch();
   return true;
 }
 
+// Without a majority no vote can be decided, and no copy is known to have all acknowledged writes.
 void RingNode::Take(ParkedWork<BackupRead>::Item request) {
-  const auto& [tag, read] = request.work;
-  if (request.gate.Try(turn_, [&] { backups_.Rehearse(request.work.read); })) {
-    const api::ClientAnswer answer = backups_.ReadWithRoot(read);
+  const BackupRead& work = request.work;
+  const crdt::PartitionKey partition = work.read.partition;
+  const bool waits =
+      coordinator_.MeetsQuorums(partition, 2, true) &&
+      !replica_.open_votes().Admits(request.gate, partition, local::OpenVotes::TokenRange::All());
+  if (waits && now_.monotonic - work.at > kOpenVotePatience) {
+    const auto refusal =
+        Refused(api::Status::kUnavailable, "a write is not decided yet; try again");
+    return turn_.Reply(work.tag, api::EncodeAnswer(refusal));
+  }
+  if (!waits && request.gate.Try(turn_, [&] { backups_.Rehearse(work.read); })) {
+    if (!work.is_rooted) turn_.prefetches().AllowBlocking();
+    const api::ClientAnswer answer =
+        work.is_rooted ? backups_.ReadWithRoot(work.read) : backups_.Read(work.read);
     const BatchId after = answer.status == api::Status::kOk ? turn_.Barrier() : BatchId{};
-    return turn_.Reply(tag, api::EncodeAnswer(answer), after);
+    return turn_.Reply(work.tag, api::EncodeAnswer(answer), after);
   }
   const std::uint64_t id = request.gate.id();
   parked_backups_.Park(id, std::move(request));
@@ -351,13 +379,15 @@ void RingNode::Tick(Moment now) {
 Instant RingNode::NextDeadline() const {
   if (upgrade_.IsHeld()) return upgrade_.NextDeadline();
   if (!is_open_) return now_.monotonic;
-  Instant next = next_checkpoint_;
+  Instant next = std::min({next_checkpoint_, sync_by_, replica_.open_votes().NextDeadline()});
   for (const local::Part* const part : parts_) next = std::min(next, part->NextDeadline());
   return next;
 }
 
 void RingNode::EndTurn() {
   SettleLoading();
+  const std::vector<std::uint64_t> woken = replica_.open_votes().TakeWoken(now_.monotonic);
+  if (!woken.empty()) Prefetched(now_, woken);
   clients_.Settle(now_);
   feed_.Push(now_, coordinator_.TakeMinted());
   feed_.Push(now_, ordering_.TakeMinted());
@@ -365,16 +395,21 @@ void RingNode::EndTurn() {
   replica_server_.SendAcks();
   for (std::string& line : audit_.TakeLines()) log_.Write(Severity::kWarning, std::move(line));
   if (bootstrap_.TakeFilled(now_)) log_.Write(Severity::kInfo, Summary(receiver_.Progress(now_)));
+  admin_log_.Flush();
+  const Turn::LazyWrites lazy(turn_);  // These follow from rows, and are as urgent as those.
   replica_.summaries().Flush();
   replica_.trees().Flush();
-  admin_log_.Flush();
 }
 
 Output RingNode::TakeOutput() {
   upgrade_.MarkDisk();
   if (is_open_) EndTurn();
   if (upgrade_.IsHeld()) loading_.Hold(upgrade_.WhyHeld());
+  if (now_.monotonic >= sync_by_) turn_.Barrier();
   Output output = turn_.Take();
+  sync_by_ =
+      turn_.HasDeferredSync() ? std::min(sync_by_, now_.monotonic + kLazyWritesWait) : kNever;
+  if (ring_.format() >= kNewestFormat) local::BundleByPeer(output.messages);
   admin_log_.OnReplies(output.replies);
   output.writes.needs_handover =
       std::ranges::any_of(ring_.topology().namespaces, [](const topology::Namespace& space) {

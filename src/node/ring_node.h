@@ -30,8 +30,8 @@
 #include "local/membership/failure_detector.h"
 #include "local/membership/liveness.h"
 #include "local/membership/view_change.h"
-#include "local/messages/message.h"
 #include "local/messages/request_deadline.h"
+#include "local/messages/ring_message.h"
 #include "local/ordered/ordering.h"
 #include "local/repair/audit.h"
 #include "local/repair/catch_up.h"
@@ -92,13 +92,17 @@ class RingNode final : public Machine {
   struct Arrival {
     Message envelope;  // Its body has been decoded.
     local::RingMessage message;
+    Instant at;
   };
   struct BackupRead {
     RequestTag tag;
     api::ReadRootedBackup read;
+    bool is_rooted = true;
+    Instant at;
   };
 
-  // These two do the work, or park it until what it reads is in memory.
+  void Decode(Moment now, Message message);
+  // These two do the work, or park it until what it reads is in memory and decided.
   void Take(Moment now, ParkedWork<Arrival>::Item arrival);
   void Take(ParkedWork<BackupRead>::Item request);
   bool TryDispatch(Moment now, Arrival& arrival, ReadGate& gate);
@@ -235,6 +239,7 @@ class RingNode final : public Machine {
   bool begun_ = false;
   bool is_left_out_ = ring_.IsLeftOut({ring_.self().number});  // as of the last view
   Instant next_checkpoint_ = kNever;
+  Instant sync_by_ = kNever;  // Then lazy writes are synced, if nothing else has done that.
   std::size_t checkpoint_part_ = 0;
   local::DeadlineTracker ages_;
   // Messages may be reordered anyway, so each has a lane of its own.

@@ -44,11 +44,10 @@ auto RingNode::ForBackups(RequestTag tag) {
   };
   return Overloaded{
       [=, this](const api::ReadBackup& m) {
-        turn_.prefetches().AllowBlocking();
-        reply(backups_.Read(m));
+        Take({{tag, {m}, false, now_.monotonic}, {}});
       },
       [=, this](const api::ReadRootedBackup& m) {
-        Take({{tag, m}, {}});
+        Take({{tag, m, true, now_.monotonic}, {}});
       },
       [=, this](const api::RestoreBackup& m) {
         turn_.prefetches().AllowBlocking();

@@ -36,6 +36,7 @@ auto RingNode::ForCopies(Moment now, ProcessId from) {
       [=, this](const local::RowElsewhere& m) { coordinator_.OnRowElsewhere(now, m); },
       [=, this](const local::OrderCall& m) { ordering_.OnCall(now, from, m); },
       [=, this](local::VoteCall& m) { ordering_.OnCall(now, from, std::move(m)); },
+      [=, this](local::Decided& m) { ordering_.OnDecided(std::move(m)); },
       [=, this](local::BarrierCall& m) {
         if (m.kind == local::BarrierCall::Kind::kConfirm && !loading_.Knows(m.partition)) return;
         const bool is_rehearsed = m.kind == local::BarrierCall::Kind::kPull;
@@ -90,6 +91,7 @@ void RingNode::OnFeedOrder(Moment now, ProcessId gateway, const local::FeedOrder
   last_words_.OnOrder(gateway, order);
   if (order.incarnation == 0) admin_log_.gossip().Greet(gateway);
   wan::GatewayFeed::News news;
+  news.hinted = replica_.open_votes().CastBefore(now.monotonic - kReportPatience);
   for (const auto& [key, rows] : hints_.partitions()) news.hinted.push_back(key);
   news.p99 = meter_.RecentP99(now.monotonic);
   feed_.OnOrder(now, gateway, order, news);
@@ -198,6 +200,7 @@ auto RingNode::ForViews(Moment now, ProcessId from) {
       // The upgrade has taken these before they are dispatched.
       [](const local::FormatNotice&) {},
       [](const local::FormatCall&) {},
+      [](const local::Bundle&) {},  // Its messages come one by one.
       [=, this](const local::AdminDigests& m) { admin_log_.gossip().On(now, from, m); },
       [=, this](const local::AdminPull& m) { admin_log_.gossip().On(now, from, m); },
       [=, this](const local::AdminRecords& m) { admin_log_.gossip().On(now, from, m); },

@@ -114,6 +114,10 @@ api::ClientAnswer FailureOf(const local::BatchOutcome& outcome) {
                        "no replica of the key can act as its sequencer right now; try again");
       break;
     case BatchStatus::kTooFewUp: answer = TooFewUp(outcome); break;
+    case BatchStatus::kAnswerLost:
+      answer = Refused(api::Status::kTimeout,
+                       "it has run on a replica that fell silent before it answered; read the key");
+      break;
     case BatchStatus::kOverloaded:
       answer =
           Refused(api::Status::kOverloaded,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "api/perhaps_done.h"
 #include "base/peer_clock.h"
 #include "sim/world/sim_programs.h"
 
@@ -118,8 +119,23 @@ void OrderWorkload::End(std::size_t client, std::size_t id, const api::ClientAns
     }
   }
   cluster_.trace().Add(op.ended, "client of order ends " + ToString(op));
+  if (op.fate == OrderFate::kDone) ReadBack(op.region, Bytes(op.key));
   --busy_;
   Think(client);
+}
+
+void OrderWorkload::ReadBack(RegionId region, const Bytes& key) {
+  const std::size_t id = history_.size();
+  history_.push_back(
+      {.id = id, .region = region, .key = key, .invoked = cluster_.now(), .is_read = true});
+  const NodeId node = random_.Pick(cluster_.topology().FindRegion(region)->nodes).id;
+  const api::Get get{{kOrderSpace, key, {.sloppy = false}}};
+  cluster_.Ask(NodeProcess(region, node), get, [this, id](const api::ClientAnswer& answer) {
+    OrderOp& read = history_[id];
+    read.ended = cluster_.now();
+    read.before = answer.values;
+    read.fate = api::HasFailed(answer.status) ? OrderFate::kFailed : OrderFate::kDone;
+  });
 }
 
 }  // namespace meridian::sim

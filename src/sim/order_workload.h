@@ -3,8 +3,9 @@
 //     create, if there is nothing             set or delete, whatever there is
 //     swap or delete, if what the client saw last is still there
 //
-// All ask for what was there before. Requests and answers are lost; nothing is tried again. Runs
-// beside the other workloads, and draws from the seed apart from them.
+// All ask for what was there before. Requests and answers are lost; nothing is tried again. Each
+// write that is done is read back by a plain get. Runs beside the other workloads, and draws from
+// the seed apart from them.
 
 #pragma once
 
@@ -43,6 +44,7 @@ class OrderWorkload {
   void Begin(std::size_t client);
   api::WriteIf Draw(const Client& client, OrderOp& op);
   void Send(std::size_t client, std::size_t op, const api::WriteIf& command);
+  void ReadBack(RegionId region, const Bytes& key);
   void End(std::size_t client, std::size_t op, const api::ClientAnswer* answer);
 
   SimCluster& cluster_;

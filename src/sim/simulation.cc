@@ -84,7 +84,8 @@ bool HasFeed(std::uint64_t seed, Plant plant) {
 bool HasRedisClients(std::uint64_t seed, Plant plant) {
   if (plant == Plant::kNothing) return HashOf("has redis", seed) % 3 == 0;
   return plant == Plant::kRunStepwise || plant == Plant::kHidePromises ||
-         plant == Plant::kHideSeen || plant == Plant::kStaleRankings;
+         plant == Plant::kHideSeen || plant == Plant::kHideReceipts ||
+         plant == Plant::kStaleRankings;
 }
 
 bool HasSketches(std::uint64_t seed, Plant plant) {

@@ -8,6 +8,7 @@
 #include "sim/scenario.h"
 #include "sim/world/redis_connection.h"
 #include "support/changing_ring.h"
+#include "support/three_replicas.h"
 
 namespace meridian::sim {
 namespace {
@@ -16,74 +17,18 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 using testing::StartsWith;
 
-// Empty until the reply has come.
-using LaterReply = std::shared_ptr<Bytes>;
-
-LaterReply BeginRedis(Scenario& s, ProcessId node, const RedisWords& words,
-                      bool is_linearizable = true) {
-  auto reply = std::make_shared<Bytes>();
-  std::make_shared<RedisConnection>(s.cluster(), node, RedisConnectionOptions{is_linearizable})
-      ->Send({words}, [reply](std::size_t, const Bytes& bytes) { *reply = bytes; });
-  return reply;
-}
-
-Bytes AwaitRedis(Scenario& s, const LaterReply& reply) {
-  for (int i = 0; i < 8000 && reply->empty(); ++i) s.RunFor(milliseconds(1));
-  return *reply;
-}
-
-Bytes Bulk(const Bytes& text) {
-  return '$' + std::to_string(text.size()) + "\r\n" + text + "\r\n";
-}
-
-// One region and one partition, whose first three primaries are a_, b_ and c_.
-class SequencerTest : public testing::Test {
+class SequencerTest : public ThreeReplicas {
  protected:
-  explicit SequencerTest(std::uint32_t nodes = 3) : s_({nodes, 1, 1, 3, 0, 1, 3}) {}
+  using ThreeReplicas::ThreeReplicas;
 
-  ProcessId Primary(std::size_t place) {
-    return NodeProcess({1}, s_.cluster().ring({1}).ListOf({{1}, {0}})->nodes.at(place));
-  }
-  LaterReply Begin(ProcessId node, const RedisWords& words) { return BeginRedis(s_, node, words); }
-  Bytes Say(ProcessId node, const RedisWords& words) { return AwaitRedis(s_, Begin(node, words)); }
-
-  void Isolate(ProcessId node) {
-    for (const ProcessId other : s_.cluster().nodes()) {
-      if (other == node) continue;
-      s_.Cut(node, other);
-      s_.Cut(other, node);
-    }
-  }
-  // Until the next call, these nodes can read no message of these types.
-  template <class... Lost>
-  void Lose(const std::vector<ProcessId>& nodes) {
-    s_.cluster().network().SetRewrite([nodes](const Message& message) {
-      const bool is_lost = (UnpackIf<Lost>(message.body).has_value() || ...);
-      return is_lost && std::ranges::count(nodes, message.to) != 0 ? Bytes() : message.body;
-    });
-  }
-  void LoseRows(const std::vector<ProcessId>& nodes) {
-    Lose<local::Replicate, local::CatchUpRows>(nodes);
-  }
-  // x = 50 is decided, but only a_ has written it.
+  // x = 50 is decided and answered, but only a_ has written it.
   void LeaveOrphan() {
     ASSERT_EQ(Say(a_, {"SET", "x", "0"}), "+OK\r\n");
     LoseRows({b_, c_});
-    const LaterReply reply = Begin(a_, {"SET", "x", "50"});
-    s_.RunFor(milliseconds(100));
-    ASSERT_EQ(*reply, "") << "it is answered only once a majority holds it";
+    ASSERT_EQ(Say(a_, {"SET", "x", "50"}), "+OK\r\n");
     Isolate(a_);
     LoseRows({});
   }
-  std::uint64_t CountOf(ProcessId node, const char* name) {
-    return nlohmann::json::parse(s_.Status(node)).at("conditional").at(name);
-  }
-
-  Scenario s_;
-  const ProcessId a_ = Primary(0);
-  const ProcessId b_ = Primary(1);
-  const ProcessId c_ = Primary(2);
-  const Asking in_last_{.space = "last"};
 };
 
 TEST_F(SequencerTest, WaitingCommandsShareABatchAndEachRunsOnce) {
@@ -218,7 +163,7 @@ TEST_F(SequencerTest, AReadShowsNoHalfOfALaterSequencersBatch) {
   s_.Hold(c_, a_);
   const LaterReply read = Begin(a_, {"MGET", "{t}x", "{t}y"});
   s_.cluster().network().SetRewrite([this](const Message& message) {
-    std::optional<local::Replicate> rows = UnpackIf<local::Replicate>(message.body);
+    std::optional<local::Decided> rows = UnpackIf<local::Decided>(message.body);
     if (!rows || message.to != a_) return message.body;
     rows->rows.resize(1);
     return local::Pack(*rows);
@@ -263,7 +208,7 @@ TEST_F(SequencerTest, ANodeThatIsFarBehindLeavesThePartitionToTheNext) {
   RedisWords add = {"SADD", "large"};
   for (int i = 0; i < 3000; ++i) add.push_back(std::to_string(i));
   ASSERT_EQ(Say(b_, add), ":3000\r\n");
-  Lose<local::CatchUpRows>({a_});
+  Lose<local::CatchUpRows, local::Decided>({a_});
   s_.Restart(a_);
   s_.RunFor(seconds(3));
   for (const ProcessId node : {a_, b_, c_}) EXPECT_THAT(Say(node, {"INCR", "n"}), StartsWith(":"));
@@ -301,7 +246,6 @@ class SequencerOfFiveNodesTest : public SequencerTest {
   SequencerOfFiveNodesTest() : SequencerTest(5) {}
 };
 
-// A write that was on its way to the dead node has an unknown outcome, and waits for its timeout.
 TEST_F(SequencerOfFiveNodesTest, KeysAreServedAgainWithinASecondOfACrash) {
   ASSERT_EQ(Say(Primary(4), {"SET", "x", "1"}), "+OK\r\n");
   s_.Crash(a_);

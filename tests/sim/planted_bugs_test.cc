@@ -33,7 +33,7 @@ std::string RunApart(std::uint64_t seed, std::uint64_t variation, Plant plant, b
     options.plant = plant;
     options.variation = variation;
     const bool needs_order = plant == Plant::kHideVotes || plant == Plant::kDenyConditional ||
-                             plant == Plant::kDenyTransactions;
+                             plant == Plant::kDenyTransactions || plant == Plant::kHideOpenVotes;
     if (needs_order) options.ordered = true;
     if (needs_redis) options.redis = true;
     options.quiet_within = std::chrono::seconds(60);
@@ -233,6 +233,14 @@ TEST(PlantedBugsTest, RedisCommandsThatRunStepwiseAreFound) {
 
 TEST(PlantedBugsTest, BarriersThatHideTheirSeenVectorAreFound) {
   ExpectFound(Plant::kHideSeen, kNotLinearizable, 8, 1);
+}
+
+TEST(PlantedBugsTest, ARetryThatRunsAWriteAgainIsFound) {
+  ExpectFound(Plant::kHideReceipts, kNotLinearizable);
+}
+
+TEST(PlantedBugsTest, ReadsThatDoNotWaitForOpenVotesAreFound) {
+  ExpectFound(Plant::kHideOpenVotes, "stale: a quorum read");
 }
 
 TEST(PlantedBugsTest, HiddenVotesAreFoundByRedisClients) {

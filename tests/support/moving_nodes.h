@@ -24,12 +24,15 @@ struct MovingNodes {
         : node(number, {}, SmallTopology(3)),
           source(node.ring, node.turn, node.replica, 16 << 10),
           receiver(node.ring, node.turn, node.replica, {}),
-          filling(node.ring, node.turn, node.replica, receiver, {}),
+          filling(node.ring, node.turn, node.replica, receiver, learner, {}),
           partition_handoff(node.ring, node.turn, node.replica, {}) {
       filling.Start(FirstIdOf(node.replica.actor()));
     }
 
     LocalNode node;
+    SlotVoter slot_voter{node.ring, node.turn, node.replica};
+    PartitionVoter voter{node.ring, node.turn, node.replica, slot_voter};
+    VoteLearner learner{node.ring, node.turn, node.replica, slot_voter, voter};
     PartitionSender source;
     PartitionReceiver receiver;
     PartitionBootstrap filling;

@@ -213,8 +213,8 @@ bool Driver::Perform(Output output) {
     }
     ++counters_.batches;
     applied_ = output.writes.id;
-    options_.commit(applied_);
   }
+  if (!output.defers_sync && applied_ > sync_asked_) options_.commit(sync_asked_ = applied_);
   if (!output.prefetches.empty()) options_.prefetch(std::move(output.prefetches));
   Dispatch(std::move(output));
   return true;

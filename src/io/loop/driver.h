@@ -169,6 +169,7 @@ class Driver {
   std::vector<std::uint64_t> prefetched_;  // This is guarded by that mutex.
 
   BatchId applied_;        // the last batch
+  BatchId sync_asked_;     // of the committer
   BatchId durable_;        // as the machine was told
   BatchId synced_;         // as the committer has said
   std::deque<Held> held_;  // ascending `after`; in order of output among equals

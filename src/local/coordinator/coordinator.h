@@ -33,6 +33,7 @@ class Coordinator final : public Part {
       : ring_(ring),
         turn_(turn),
         replica_(replica),
+        liveness_(liveness),
         options_(options),
         puts_(ring, turn, replica, hints, liveness, options),
         gets_(ring, turn, replica, hints, liveness, options),
@@ -57,6 +58,8 @@ class Coordinator final : public Part {
   // Whether the next call's requirement holds for this key: its namespace is there, and this node
   // has a place in its preference list and is not being filled.
   bool MayRun(const crdt::RowKey& key) const;
+  // Whether a read of so many replicas promises to see every acknowledged write.
+  bool MeetsQuorums(crdt::PartitionKey partition, std::size_t r, bool sloppy) const;
   // Both require that this node is in the partition's preference list and 1 <= w, r <= N.
   void Put(Moment now, PutOrder order);
   void Get(Moment now, GetOrder order);
@@ -113,7 +116,8 @@ class Coordinator final : public Part {
   const ReadRepairCounters& repair_counters() const { return gets_.repair_counters(); }
 
  private:
-  // An order that waits for this node's disk, or behind an earlier one of its key that does.
+  // An order that waits for this node's disk or vote, or behind an earlier one of its key that
+  // does.
   struct Parked {
     std::variant<PutOrder, GetOrder, RangeOrder> order;
     Instant deadline;
@@ -141,6 +145,7 @@ class Coordinator final : public Part {
   const topology::Ring& ring_;
   Turn& turn_;
   Replica& replica_;
+  const Liveness& liveness_;
   CoordinatorOptions options_;
   PutCoordinator puts_;
   GetCoordinator gets_;

@@ -106,6 +106,7 @@ enum class OutcomeStatus : std::uint8_t {
   kOwnWriteMissing,  // a delete names a write that could not be found; nothing was written
   kIdTooOld,         // the generation of an increment is closed; nothing was written
   kFoldUnknown,      // this node cannot know whether it is; nothing was written
+  kVoteOpen,         // a read has waited in vain for an ordered write to be decided
 };
 
 struct Outcome {

@@ -6,6 +6,7 @@
 #include "base/big_endian.h"
 #include "base/overloaded.h"
 #include "local/coordinator/coordinator.h"
+#include "local/hints/stand_ins.h"
 
 namespace meridian::local {
 namespace {
@@ -67,8 +68,20 @@ bool Coordinator::Offer(Moment now, PutOrder& order, ReadGate& gate) {
   return true;
 }
 
+bool Coordinator::MeetsQuorums(crdt::PartitionKey partition, std::size_t r, bool sloppy) const {
+  const topology::PreferenceList* const list = ring_.ListOf(partition);
+  if (list == nullptr || r + list->primaries / 2 + 1 <= list->primaries) return false;
+  return !sloppy || CountHealthy(*list, liveness_, {ring_.self().number}, false) >= r;
+}
+
 bool Coordinator::Offer(Moment now, GetOrder& order, ReadGate& gate) {
   const Token token = order.key.token();
+  const crdt::PartitionKey partition = ring_.PartitionOfToken(order.key.placement, token);
+  OpenVotes& votes = replica_.open_votes();
+  if (votes.DotsOf(partition) != nullptr && MeetsQuorums(partition, order.r, order.sloppy) &&
+      !votes.Admits(gate, partition, {token, token})) {
+    return false;
+  }
   const auto rehearse = [&] { gets_.Rehearse(order, token); };
   if (!gate.Try(turn_, rehearse) || parked_.Holds(token.value)) return false;
   gets_.Get(now, order);
@@ -76,6 +89,11 @@ bool Coordinator::Offer(Moment now, GetOrder& order, ReadGate& gate) {
 }
 
 bool Coordinator::Offer(Moment now, RangeOrder& order, ReadGate& gate) {
+  const auto tokens = OpenVotes::TokenRange::Between(order.from, order.to);
+  if (MeetsQuorums(order.partition, order.r, false) &&
+      !replica_.open_votes().Admits(gate, order.partition, tokens)) {
+    return false;
+  }
   std::optional<RangePage> own;
   const auto read = [&] { own = ranges_.ReadOwn(order); };
   if (!gate.Try(turn_, read, order.rows_max) || parked_.Holds(LaneOf(order))) return false;
@@ -97,7 +115,8 @@ void Coordinator::Resume(Moment now, std::vector<ParkedItem> items) {
       return Offer(now, order, item.gate);
     };
     if (now.monotonic >= parked.deadline) {
-      Refuse(parked, OutcomeStatus::kOverloaded);
+      const bool awaits_vote = OpenVotes::HasParked(item.gate);
+      Refuse(parked, awaits_vote ? OutcomeStatus::kVoteOpen : OutcomeStatus::kOverloaded);
     } else if (!std::visit(may_begin, parked.order)) {
       Refuse(parked, OutcomeStatus::kNotReady);
     } else if (!std::visit(offer, parked.order)) {

@@ -10,8 +10,22 @@
 #include "base/codec.h"
 #include "local/messages/message.h"
 #include "local/messages/request_deadline.h"
+#include "local/messages/sequencer_messages.h"
 
 namespace meridian::local {
+
+// What a sequencer is told beside a command, from format 4 on.
+struct ForSequencer {
+  std::optional<ReplicaReport> report{};
+  std::optional<Attempt> attempt{};
+  std::vector<ReceiptAck> acks{};
+
+  bool empty() const { return !report && !attempt && acks.empty(); }
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(report, attempt, acks);
+  }
+};
 
 // A client's request that is passed on to a primary. Only the incarnation that it names carries it
 // out: a receiver recognises repeated requests from memory, so after a restart it would do a copy
@@ -24,10 +38,12 @@ struct Forward {
   Bytes request;
   std::uint64_t incarnation = 0;  // of the receiver, its actor; 0: the sender does not know it
   RequestDeadline deadline;  // a little less than the sender's own: its answer is to come in time
+  ForSequencer for_sequencer{};
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(id, request, incarnation, deadline);
+    codec::Trailing(archive, for_sequencer);
   }
 };
 

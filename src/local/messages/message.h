@@ -77,7 +77,9 @@ using RingMessage = std::variant<
     // order_messages.h
     struct OrderCall,
     // sequencer_messages.h
-    struct VoteCall, struct BarrierCall,
+    struct VoteCall, struct BarrierCall, struct Decided,
+    // bundle_messages.h
+    struct Bundle,
     // notice_messages.h
     struct Notify, struct Notified,
     // view_messages.h

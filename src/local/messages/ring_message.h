@@ -9,6 +9,7 @@
 
 #include "local/messages/admin_messages.h"
 #include "local/messages/audit_messages.h"
+#include "local/messages/bundle_messages.h"
 #include "local/messages/catch_up_messages.h"
 #include "local/messages/collection_messages.h"
 #include "local/messages/copy_messages.h"

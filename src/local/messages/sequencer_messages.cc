@@ -6,5 +6,6 @@ namespace meridian {
 
 template struct TaggedCodec<local::VoteCall>;
 template struct TaggedCodec<local::BarrierCall>;
+template struct TaggedCodec<local::Decided>;
 
 }  // namespace meridian

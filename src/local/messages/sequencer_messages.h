@@ -9,9 +9,10 @@
 //                                        <-       rows
 //     accept: ballot, number, rows       ->       for each batch that writes
 //                                        <-       accepted
+//     decided: rows                      ->       to all; nobody answers
 //
-// Promises and votes are durable before they are sent. A barrier writes nothing. Both messages are
-// used from format 3 on.
+// Promises and votes are durable before they are sent. A barrier writes nothing. What format 4 has
+// added comes last in its message, and takes no bytes when it says nothing.
 
 #pragma once
 
@@ -20,11 +21,51 @@
 #include <tuple>
 #include <vector>
 
+#include "crdt/context.h"
 #include "crdt/partition_key.h"
 #include "crdt/seen_vector.h"
 #include "local/messages/order_messages.h"
 
 namespace meridian::local {
+
+// Names a write that a node has forwarded, in all of its tries.
+struct CommandId {
+  NodeId origin;
+  std::uint64_t id = 0;
+
+  friend auto operator<=>(const CommandId&, const CommandId&) = default;
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(origin, id);
+  }
+};
+
+// Says that a command has run, so that another try of it does not (local/ordered/receipts.h).
+struct Receipt {
+  CommandId command;
+  std::uint32_t keep_ms = 0;
+  Bytes answer{};  // It is empty if it was too large to keep.
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(command, keep_ms, answer);
+  }
+};
+
+// What each vote hands on to the next, also across ballots.
+struct VoteChain {
+  // The last dot that the batch has minted. Only a batch that is answered before its rows are
+  // written has this name.
+  std::optional<crdt::Dot> name{};
+  crdt::Context decided{};  // It covers the names of all earlier votes that have won.
+  std::vector<Receipt> receipts{};
+
+  bool empty() const { return !name && decided.empty() && receipts.empty(); }
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(name, decided, receipts);
+  }
+};
 
 // What a voter must not forget of a partition.
 struct PartitionVote {
@@ -32,6 +73,7 @@ struct PartitionVote {
   OrderBallot accepted;      // The ballot of the last batch that was voted for.
   std::uint64_t number = 0;  // That batch's place among those of its ballot, from 0 on.
   std::vector<crdt::RowUpdate> rows{};
+  VoteChain chain{};  // Whatever holds the vote encodes this as its own last field.
 
   bool IsAfter(const PartitionVote& other) const {
     return std::tie(accepted, number) > std::tie(other.accepted, other.number);
@@ -69,7 +111,21 @@ struct VoteCall {
   template <class Archive>
   void serialize(Archive& archive) {
     archive(kind, partition, ballot, round, vote, slot_votes);
+    codec::Trailing(archive, vote.chain);
     codec::Require(kind <= Kind::kTold, "unknown call");
+  }
+};
+
+struct BarrierScope {
+  // Of kConfirm: only writes to these hash slots matter. Without any, all do.
+  std::vector<std::uint16_t> slots{};
+  // Of kConfirmed: the voter has an open vote of an earlier ballot, so its dots do not tell all.
+  bool has_earlier_vote = false;
+
+  bool empty() const { return slots.empty() && !has_earlier_vote; }
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(slots, has_earlier_vote);
   }
 };
 
@@ -90,11 +146,62 @@ struct BarrierCall {
   crdt::SeenVector dots{};
   std::vector<crdt::RowUpdate> rows{};
   bool more = false;  // The voter has more of what is wanted.
+  BarrierScope scope{};
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(kind, partition, ballot, round, digest, promised, dots, rows, more);
+    codec::Trailing(archive, scope);
     codec::Require(kind <= Kind::kRows, "unknown call");
+  }
+};
+
+// The rows of a vote that has won. Catch-up, or the next vote, makes up for a lost one.
+struct Decided {
+  static constexpr std::uint8_t kNumber = 132;
+  static constexpr Needs kNeeds{.room = true};
+
+  crdt::PartitionKey partition;
+  Actor minter;  // It has minted the dots of the batch.
+  std::vector<crdt::RowUpdate> rows{};
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(partition, minter, rows);
+  }
+};
+
+// A replica's answer to a barrier, given ahead with a command that it forwards.
+struct ReplicaReport {
+  OrderBallot promised;
+  crdt::SeenVector dots{};  // These include its unordered writes to the command's slot.
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(promised, dots);
+  }
+};
+
+// One try of a forwarded write.
+struct Attempt {
+  CommandId command;
+  std::uint32_t timeout_ms = 0;  // No try of the command begins later than this after any other.
+  bool is_retry = false;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(command, timeout_ms, is_retry);
+  }
+};
+
+// The command was answered at its only try, so its receipt can go.
+struct ReceiptAck {
+  crdt::PartitionKey partition;
+  CommandId command;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(partition, command);
   }
 };
 

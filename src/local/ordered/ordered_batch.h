@@ -25,6 +25,7 @@
 #include "crdt/row.h"
 #include "crdt/row_key.h"
 #include "local/coordinator/operations.h"
+#include "local/messages/sequencer_messages.h"
 
 namespace meridian::local {
 
@@ -56,6 +57,14 @@ struct RangeDecision {
 
 class LocalRows;
 
+// How an order has come to its sequencer, and what its client is promised.
+struct OrderTerms {
+  std::optional<ReplicaReport> report{};  // It is of another replica, under `view`.
+  std::uint64_t view = 0;
+  std::optional<Attempt> attempt{};
+  bool waits_for_copies = false;  // It is answered only once a majority has applied its rows.
+};
+
 struct BatchOrder {
   Ticket ticket;
   std::vector<crdt::RowKey> keys;  // at least one
@@ -65,6 +74,7 @@ struct BatchOrder {
   // In the place of `decide`; then `keys` only names the slot. It is told whether it has waited.
   std::function<RangeDecision(Moment, LocalRows&, bool has_waited)> decide_locally{};
   bool may_write = true;
+  OrderTerms terms{};
 };
 
 enum class BatchStatus : std::uint8_t {
@@ -74,6 +84,7 @@ enum class BatchStatus : std::uint8_t {
   kNotReady,    // this node cannot propose; another one may
   kTooFewUp,    // fewer primaries are up than are needed; nothing was written
   kOverloaded,  // too many are under way here; nothing was written
+  kAnswerLost,  // an earlier try has run it, and its answer was not kept
 };
 
 struct BatchOutcome {

@@ -6,6 +6,8 @@ namespace meridian::local {
 namespace {
 
 constexpr Duration kBetweenLooksAtVotes = std::chrono::milliseconds(500);
+// A read waits so long for the notice of a vote, and then its replica takes the partition over.
+constexpr Duration kNoticePatience = std::chrono::milliseconds(300);
 constexpr Duration kRecoveryPatience = std::chrono::seconds(5);
 constexpr std::size_t kPendingOrdersMax = 16384;
 
@@ -94,10 +96,34 @@ void Ordering::OnCall(Moment now, ProcessId from, VoteCall call) {
 
 void Ordering::OnCall(Moment now, ProcessId from, BarrierCall call) {
   if (call.kind == BarrierCall::Kind::kConfirm || call.kind == BarrierCall::Kind::kPull) {
-    if (const auto answer = voter_.Answer(call)) turn_.Send(from, Pack(*answer));
+    if (const auto answer = voter_.Answer(now, call)) turn_.Send(from, Pack(*answer));
   } else if (const auto active = active_.find(call.partition); active != active_.end()) {
     active->second->OnBarrierAnswer(now, {from.number}, std::move(call));
   }
+}
+
+// To a node that believes that it leads, the rows of another sequencer must count as changes.
+void Ordering::OnDecided(Decided notice) {
+  if (!replica_.log().Holds(notice.partition)) return;
+  const auto own = sequencers_.find(notice.partition);
+  if (own == sequencers_.end() || !own->second.leads()) {
+    replica_.log().SetOrderedActor(notice.partition, notice.minter);
+  }
+  const Turn::LazyWrites lazy(turn_);
+  for (crdt::RowUpdate& update : notice.rows) replica_.Apply(std::move(update));
+}
+
+std::optional<ReplicaReport> Ordering::ReportOn(Moment now, crdt::PartitionKey partition,
+                                                std::uint16_t slot) {
+  if (!ring_.IsMine(partition) || !SequencerOf(partition).TakesReports()) return std::nullopt;
+  return voter_.ReportOn(now, partition, slot);
+}
+
+bool Ordering::OnReceiptAck(const ReceiptAck& ack) {
+  const auto own = sequencers_.find(ack.partition);
+  if (own == sequencers_.end() || !own->second.leads()) return false;
+  own->second.ForgetReceipt(ack.command);
+  return true;
 }
 
 bool Ordering::OnReplicateAck(NodeId from, std::uint64_t id) {
@@ -127,6 +153,10 @@ void Ordering::Tick(Moment now) {
   }
   for (const auto& [partition, sequencer] : active_) sequencer->Tick(now);
   if (HasVotesToWatch() && now.monotonic >= next_look_) LookAtVotes(now);
+  const OpenVotes& open = replica_.open_votes();
+  for (const auto partition : open.AwaitedAndCastBefore(now.monotonic - kNoticePatience)) {
+    Recover(now, partition);
+  }
 }
 
 // Under a view of format 2, a node of release 0.3 may still propose by slot.
@@ -141,7 +171,14 @@ void Ordering::LookAtVotes(Moment now) {
   voter_.Collect();
   const Duration patience = OrphanPatience(ring_, options_.orphaned_after);
   for (const crdt::PartitionKey partition : voter_.UnappliedSince(now.monotonic - patience)) {
-    if (active_.contains(partition) || !MayPropose(replica_, partition)) continue;
+    Recover(now, partition);
+  }
+}
+
+// An open vote may have been answered, so even a region that serves no more finishes it.
+void Ordering::Recover(Moment now, crdt::PartitionKey partition) {
+  if (active_.contains(partition) || !replica_.HasStarted() || replica_.IsReadOnly()) return;
+  if (MayPropose(replica_, partition) || replica_.open_votes().DotsOf(partition) != nullptr) {
     Activate(partition).Recover(now.monotonic + kRecoveryPatience);
   }
 }
@@ -181,6 +218,9 @@ void Ordering::Describe(Moment now, api::Report& report) const {
                  context_.batches);
   report.Counter("sequencer_takeovers_total",
                  "Times that this node began to take a partition over.", context_.takeovers);
+  report.Counter("sequencer_barriers_total",
+                 "Rounds in which this node asked a peer to confirm it before a batch.",
+                 context_.barriers);
   report.Counter("sequencer_pulls_total", "Requests for rows that a batch needed from a peer.",
                  context_.pulls);
 }

@@ -43,6 +43,14 @@ class Ordering final : public Part {
   void OnCall(Moment now, ProcessId from, const OrderCall& call);
   void OnCall(Moment now, ProcessId from, VoteCall call);
   void OnCall(Moment now, ProcessId from, BarrierCall call);
+  void OnDecided(Decided notice);
+  // Makes the reads that OnCall will make.
+  void Rehearse(const VoteCall& call) { voter_.Rehearse(call); }
+  // Returns what this replica adds to a command that it forwards, if that can be of use.
+  std::optional<ReplicaReport> ReportOn(Moment now, crdt::PartitionKey partition,
+                                        std::uint16_t slot);
+  // Returns false if this node does not lead the partition.
+  bool OnReceiptAck(const ReceiptAck& ack);
   // False if the rows were not sent from here.
   bool OnReplicateAck(NodeId from, std::uint64_t id);
   void OnDurable(Moment now, BatchId up_to) override;
@@ -59,6 +67,7 @@ class Ordering final : public Part {
   Sequencer& Activate(crdt::PartitionKey partition);
   bool HasVotesToWatch() const;
   void LookAtVotes(Moment now);
+  void Recover(Moment now, crdt::PartitionKey partition);
 
   const topology::Ring& ring_;
   Turn& turn_;

@@ -22,6 +22,20 @@ Bytes PartitionVoteKey(crdt::PartitionKey partition) {
   return key;
 }
 
+struct StoredVote {
+  PartitionVote vote;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(vote);
+    codec::Trailing(archive, vote.chain);
+  }
+};
+
+PartitionVote DecodeVote(ByteView stored) {
+  return OrStop(DecodeVersioned<StoredVote>(kPartitionVoteVersion, stored)).vote;
+}
+
 crdt::SeenVector DotsOfVote(const PartitionVote& vote) {
   crdt::SeenVector dots;
   for (const crdt::RowUpdate& update : vote.rows) {
@@ -58,12 +72,11 @@ std::map<crdt::RowKey, crdt::SeenVector> MarksOfVote(const PartitionVote& vote) 
 void PartitionVoter::Load(Moment now) {
   const auto load = [&](const Entry& entry) {
     const ByteView place = entry.key.substr(kPartitionVotePrefix.size());
-    Record& record = records_[{{ReadBigEndian<std::uint16_t>(place)},
-                               {ReadBigEndian<std::uint16_t>(place.substr(2))}}];
-    record.vote = OrStop(DecodeVersioned<PartitionVote>(kPartitionVoteVersion, entry.value));
-    record.dots = DotsOfVote(record.vote);
-    record.marks = MarksOfVote(record.vote);
-    record.cast_at = now.monotonic;
+    const crdt::PartitionKey partition{{ReadBigEndian<std::uint16_t>(place)},
+                                       {ReadBigEndian<std::uint16_t>(place.substr(2))}};
+    Record& record = records_[partition];
+    record.vote = DecodeVote(entry.value);
+    Index(now, partition, record);
     if (entry.value.size() > kVoteBytesInMemory) ShedRows(record);
     return true;
   };
@@ -78,6 +91,7 @@ void PartitionVoter::Store(crdt::PartitionKey partition, Record& record) {
   stored.reserve(RoomFor(record.vote));
   stored.push_back(static_cast<char>(kPartitionVoteVersion));
   EncodeTo(stored, record.vote);
+  if (!record.vote.chain.empty()) EncodeTo(stored, record.vote.chain);
   if (stored.size() > kVoteBytesInMemory) large_votes_.emplace_back(record.stored_in, partition);
   turn_.Put(Column::kMeta, PartitionVoteKey(partition), std::move(stored));
 }
@@ -95,13 +109,14 @@ void PartitionVoter::OnDurable(BatchId up_to) {
   }
 }
 
-// Only a takeover, and a node that has lost its votes, ask for the rows.
+// The rows are wanted only by a takeover, by a node that has lost its votes, or after a lost
+// notice.
 PartitionVote PartitionVoter::WholeVote(crdt::PartitionKey partition, const Record& record) const {
   PartitionVote vote = record.vote;
   if (!record.has_rows_on_disk) return vote;
   turn_.prefetches().AllowBlocking();
   const Bytes stored = OrStop(turn_.Get(Column::kMeta, PartitionVoteKey(partition))).value_or("");
-  PartitionVote whole = OrStop(DecodeVersioned<PartitionVote>(kPartitionVoteVersion, stored));
+  PartitionVote whole = DecodeVote(stored);
   MERIDIAN_CHECK(whole.accepted == vote.accepted && whole.number == vote.number);
   vote.rows = std::move(whole.rows);
   return vote;
@@ -125,15 +140,41 @@ bool PartitionVoter::HasVotedToMark(const crdt::RowKey& key, const crdt::Dot& do
   return mark != record->second.marks.end() && mark->second.Contains(dot);
 }
 
+bool PartitionVoter::MustApply(crdt::PartitionKey partition, const Record& record,
+                               const PartitionVote& next) const {
+  const std::optional<crdt::Dot>& name = record.vote.chain.name;
+  return name && next.chain.decided.Covers(*name) &&
+         replica_.open_votes().DotsOf(partition) != nullptr;
+}
+
+void PartitionVoter::Rehearse(const VoteCall& call) {
+  const auto record = records_.find(call.partition);
+  if (record == records_.end() || !MustApply(call.partition, record->second, call.vote)) return;
+  for (const crdt::RowUpdate& update : record->second.vote.rows) replica_.RehearseApply(update.key);
+}
+
+// A row that cannot be applied is damaged here, and the audit brings it.
 void PartitionVoter::Cast(Moment now, crdt::PartitionKey partition, Record& record,
                           PartitionVote vote) {
   if (!record.vote.IsCast()) slots_.EraseVotes(partition);
+  if (MustApply(partition, record, vote)) {
+    for (crdt::RowUpdate& row : WholeVote(partition, record).rows) replica_.Apply(std::move(row));
+  }
   vote.promised = std::max(vote.promised, record.vote.promised);
-  record.dots = DotsOfVote(vote);
-  record.marks = MarksOfVote(vote);
   record.vote = std::move(vote);
   record.has_rows_on_disk = false;
+  Index(now, partition, record);
+}
+
+void PartitionVoter::Index(Moment now, crdt::PartitionKey partition, Record& record) {
+  const PartitionVote& vote = record.vote;
+  record.dots = DotsOfVote(vote);
+  record.marks = MarksOfVote(vote);
   record.cast_at = now.monotonic;
+  if (!vote.chain.name) return replica_.open_votes().Close(partition);
+  replica_.open_votes().Open(now.monotonic, partition, *vote.chain.name, record.dots, vote.rows);
+  PartitionLog& log = replica_.log();
+  if (log.Holds(partition)) log.SetOrderedActor(partition, vote.chain.name->actor);
 }
 
 std::optional<VoteCall> PartitionVoter::Answer(Moment now, VoteCall call) {
@@ -170,18 +211,25 @@ std::optional<VoteCall> PartitionVoter::Answer(Moment now, VoteCall call) {
 
 bool PartitionVoter::NeedsSync(const VoteCall& call) const {
   const bool is_batch = call.kind == VoteCall::Kind::kAccept && call.vote.number != 0;
-  return !is_batch || std::ranges::any_of(call.vote.rows, [&](const crdt::RowUpdate& update) {
+  if (!is_batch || call.vote.rows.empty()) return true;
+  return std::ranges::any_of(call.vote.rows, [&](const crdt::RowUpdate& update) {
     return ring_.topology().Syncs(update.key.space);
   });
 }
 
-std::optional<BarrierCall> PartitionVoter::Answer(const BarrierCall& call) const {
+std::optional<BarrierCall> PartitionVoter::Answer(Moment now, const BarrierCall& call) {
   if (!MayVote(call.partition)) return std::nullopt;
   const PartitionLog& log = replica_.log();
   BarrierCall answer{BarrierCall::Kind::kConfirmed, call.partition, call.ballot, call.round};
   if (call.kind == BarrierCall::Kind::kConfirm) {
     answer.promised = Promised(call.partition);
+    if (!call.scope.slots.empty()) {
+      answer.dots = reports_.DotsFor(now.monotonic, call.partition, call.scope.slots);
+      return answer;
+    }
     if (call.digest.value != log.Digest(call.partition)) answer.dots = log.Seen(call.partition);
+    answer.scope.has_earlier_vote = replica_.open_votes().DotsOf(call.partition) != nullptr &&
+                                    records_.at(call.partition).vote.accepted < call.ballot;
     return answer;
   }
   PartitionLog::Slice slice;
@@ -192,12 +240,19 @@ std::optional<BarrierCall> PartitionVoter::Answer(const BarrierCall& call) const
   return answer;
 }
 
+std::optional<ReplicaReport> PartitionVoter::ReportOn(Moment now, crdt::PartitionKey partition,
+                                                      std::uint16_t slot) {
+  if (!MayVote(partition)) return std::nullopt;
+  return ReplicaReport{Promised(partition), reports_.DotsFor(now.monotonic, partition, {&slot, 1})};
+}
+
 void PartitionVoter::Learn(Moment now, crdt::PartitionKey partition, PartitionVote told) {
   const bool promises_more = told.promised > Promised(partition);
   if (!promises_more && !told.IsCast()) return;
   Record& record = records_[partition];
   if (promises_more) record.vote.promised = told.promised;
   if (told.IsAfter(record.vote)) {
+    if (MustApply(partition, record, told)) turn_.prefetches().AllowBlocking();
     Cast(now, partition, record, std::move(told));
   } else if (!promises_more) {
     return;
@@ -227,6 +282,7 @@ void PartitionVoter::Collect() {
     const bool has_moved = is_stable && !log.Holds(partition) && !ring_.IsWritten(partition, self);
     if (!has_moved && !ring_.WasReleased(partition.placement)) return false;
     turn_.Erase(Column::kMeta, PartitionVoteKey(partition));
+    replica_.open_votes().Close(partition);
     return true;
   });
   for (auto& [partition, record] : records_) {

@@ -8,6 +8,10 @@
 // or the stable cut covers them, because a later sequencer may have to write them again.
 // Large rows are kept only on the disk, once they are durable there.
 //
+// A vote with a name may have been answered to clients before its rows are in any copy. So a voter
+// that replaces it first applies it, if the next vote says that it has won. The majority that has
+// voted for a batch therefore holds it for good, as a vote or as rows.
+//
 // The first vote for a partition outranks the votes by slot of format 2, and erases them.
 
 #pragma once
@@ -18,6 +22,7 @@
 #include <vector>
 
 #include "local/messages/sequencer_messages.h"
+#include "local/ordered/slot_reports.h"
 #include "local/ordered/slot_voter.h"
 
 namespace meridian::local {
@@ -39,7 +44,11 @@ class PartitionVoter {
 
   // Both return nothing if this node has no vote.
   std::optional<VoteCall> Answer(Moment now, VoteCall call);
-  std::optional<BarrierCall> Answer(const BarrierCall& call) const;
+  std::optional<BarrierCall> Answer(Moment now, const BarrierCall& call);
+  std::optional<ReplicaReport> ReportOn(Moment now, crdt::PartitionKey partition,
+                                        std::uint16_t slot);
+  // Makes the reads that answering the call will make.
+  void Rehearse(const VoteCall& call);
   // Whether the answer to `call` waits for a sync. A vote on rows that their namespaces do not
   // sync is not synced either.
   bool NeedsSync(const VoteCall& call) const;
@@ -66,6 +75,10 @@ class PartitionVoter {
   };
 
   void Cast(Moment now, crdt::PartitionKey partition, Record& record, PartitionVote vote);
+  // Whether the record's vote is open, and `next` says that it has won.
+  bool MustApply(crdt::PartitionKey partition, const Record& record,
+                 const PartitionVote& next) const;
+  void Index(Moment now, crdt::PartitionKey partition, Record& record);
   void Store(crdt::PartitionKey partition, Record& record);
   static void ShedRows(Record& record);
   PartitionVote WholeVote(crdt::PartitionKey partition, const Record& record) const;
@@ -74,6 +87,7 @@ class PartitionVoter {
   Turn& turn_;
   Replica& replica_;
   SlotVoter& slots_;
+  SlotReports reports_{replica_.log()};
   std::map<crdt::PartitionKey, Record> records_;
   std::deque<std::pair<BatchId, crdt::PartitionKey>> large_votes_;  // These are not durable yet.
 };

@@ -10,19 +10,36 @@
 namespace meridian::local {
 namespace {
 
-// A node that lacks more dots than this leaves the partition to a peer until it has caught up.
-constexpr std::uint64_t kFarBehind = 2000;
 constexpr Duration kRunPostponedAgain = std::chrono::milliseconds(5);
+constexpr std::size_t kReceiptBytesMax = 1024;
 constexpr Duration kMintAgain = std::chrono::milliseconds(20);
 
 std::uint64_t LaneOf(const PendingOrder& pending) {
   return pending.order.keys.front().token().value;
 }
 
-// A partition with one replica sends nothing.
-template <class Body>
-Bytes PackFor(const Majorities& audience, NodeId self, const Body& body) {
-  return audience.WaitsOnlyFor(self) ? Bytes() : Pack(body);
+// Only a transaction's answer can be made from its result alone.
+Bytes AnswerToKeep(const BatchOrder& order, const BatchOutcome& outcome) {
+  const bool fits = order.decide_locally && api::SizeOf(outcome.result) <= kReceiptBytesMax;
+  return fits ? api::EncodeAnswer(outcome.result) : Bytes();
+}
+
+BatchOutcome OutcomeOfReceipt(const BatchOrder& order, const Bytes& kept) {
+  Result<api::ClientAnswer> answer = api::DecodeAnswer(kept);
+  BatchOutcome outcome = BareOutcome(order, answer ? BatchStatus::kDone : BatchStatus::kAnswerLost);
+  outcome.maybe = !answer;
+  if (answer) outcome.result = *std::move(answer);
+  return outcome;
+}
+
+// Names that every replica has seen need not be handed on.
+crdt::Context AboveFloor(const crdt::Context& decided, const crdt::SeenVector& floor) {
+  crdt::Context above;
+  for (const crdt::Dot& last : decided.entries()) {
+    const crdt::IntervalSet* const held = floor.SequencesOf(last.actor);
+    if (held == nullptr || !held->Covers(crdt::IntervalSet({1, last.sequence}))) above.Add(last);
+  }
+  return above;
 }
 
 }  // namespace
@@ -47,6 +64,10 @@ const Sequencer::Quorums& Sequencer::FollowRing() {
   if (quorums_.view == ring.view()) return quorums_;
   quorums_ = {ring.view(), Majorities::OfVoters(ring, partition_),
               Majorities::OfWriters(ring, partition_)};
+  if (ring.format() >= kNewestFormat && ring.stage() == topology::Stage::kStable) {
+    quorums_.is_alone = quorums_.writers.WaitsOnlyFor(self());
+    quorums_.is_of_three = quorums_.writers.waiting().size() == 3;
+  }
   return quorums_;
 }
 
@@ -58,7 +79,8 @@ bool Sequencer::MayLead() const {
 
 bool Sequencer::MayEnter(Phase next) const {
   const bool has_passed_barrier =
-      leads_ && (phase_ == Phase::kConfirming || phase_ == Phase::kQueued);
+      leads_ &&
+      (phase_ == Phase::kConfirming || phase_ == Phase::kReported || phase_ == Phase::kQueued);
   const bool rests = phase_ == Phase::kIdle && batch_.empty() && !own_answer_in_;
   switch (next) {
     case Phase::kIdle: return batch_.empty() && rows_.empty();
@@ -66,14 +88,18 @@ bool Sequencer::MayEnter(Phase next) const {
     case Phase::kPausing: return rests && !leads_;
     case Phase::kPreparing: return phase_ == Phase::kComparing && !leads_ && ballot_.round != 0;
     case Phase::kConfirming: return rests && leads_;
+    case Phase::kReported: return rests && leads_ && has_caught_up_;
     case Phase::kQueued:
     case Phase::kMinting: return has_passed_barrier && batch_.empty();
     case Phase::kReconfirming: return has_passed_barrier && !batch_.empty();
     // Only a takeover votes without orders, and it has the first number of its ballot.
     case Phase::kVoting:
-      return batch_.empty() ? phase_ == Phase::kPreparing && number_ == 1
-                            : has_passed_barrier && number_ > 1 && !rows_.empty();
-    case Phase::kWriting: return phase_ == Phase::kVoting && leads_ != batch_.empty();
+      return batch_.empty()
+                 ? phase_ == Phase::kPreparing && number_ == 1
+                 : has_passed_barrier && number_ > 1 && (!rows_.empty() || has_new_receipt_);
+    case Phase::kWriting:
+      return (phase_ == Phase::kVoting || (has_passed_barrier && quorums_.is_alone)) &&
+             leads_ != batch_.empty();
   }
   return false;
 }
@@ -84,7 +110,7 @@ void Sequencer::Enter(Phase next) {
 }
 
 void Sequencer::StopLeading(Reason reason) {
-  leads_ = false;
+  leads_ = has_caught_up_ = false;
   reason_ = reason;
 }
 
@@ -119,78 +145,12 @@ void Sequencer::Advance(Moment now) {
   if (!MayLead()) return FailAll(BatchStatus::kNotReady);
   if (leads_ && context_.voter.Promised(partition_) != ballot_) StopLeading(Reason::kOutbid);
   closed_ = waiting_.size();
-  changed_at_ = log().ChangedAt(partition_);
-  Confirm(now, leads_ ? Phase::kConfirming : Phase::kComparing);
+  if (NeedsBarrier()) return Confirm(now, leads_ ? Phase::kConfirming : Phase::kComparing);
+  Enter(Phase::kReported);
+  Run(now);
 }
 
-void Sequencer::Confirm(Moment now, Phase phase) {
-  Enter(phase);
-  wanted_.clear();
-  own_answer_in_.reset();
-  const bool compares = phase == Phase::kComparing;
-  if (compares) ballot_ = {0, context_.replica.actor()};
-  BarrierCall call{BarrierCall::Kind::kConfirm, partition_, ballot_, ++round_id_};
-  const Majorities& voters = FollowRing().voters;
-  if (!voters.WaitsOnlyFor(self())) call.digest = {log().Digest(partition_)};
-  Bytes message = PackFor(voters, self(), call);
-  round_.Begin(now.monotonic, voters, std::move(message),
-               compares ? VoterRound::Audience::kAll : VoterRound::Audience::kFew);
-  OnConfirmed(now, self(), {.promised = context_.voter.Promised(partition_)});
-}
-
-void Sequencer::OnBarrierAnswer(Moment now, NodeId from, BarrierCall call) {
-  if (call.ballot != ballot_ || call.round != round_id_) return;
-  const bool is_awaited =
-      phase_ == Phase::kComparing || phase_ == Phase::kConfirming || phase_ == Phase::kReconfirming;
-  if (!is_awaited) return;
-  if (!MayLead()) return FailAll(BatchStatus::kNotReady);
-  if (call.kind == BarrierCall::Kind::kConfirmed) return OnConfirmed(now, from, call);
-  if (wanted_.contains(from)) OnPulled(now, from, std::move(call));
-}
-
-void Sequencer::OnConfirmed(Moment now, NodeId from, const BarrierCall& call) {
-  const crdt::SeenVector& seen = log().Seen(partition_);
-  if (phase_ == Phase::kComparing) {
-    highest_round_ = std::max(highest_round_, call.promised.round);
-    const std::uint64_t lacking = call.dots.Without(seen).Count();
-    if (lacking > kFarBehind && lacking > seen.Without(call.dots).Count()) {
-      return FailAll(BatchStatus::kNotReady);
-    }
-  } else if (call.promised > ballot_) {
-    return OnOutbid(now, call.promised);
-  } else if (phase_ == Phase::kConfirming && !seen.Covers(call.dots)) {
-    // Only the difference that was reported first is pulled, so the barrier ends under any load.
-    crdt::SeenVector& wanted = wanted_.try_emplace(from, call.dots).first->second;
-    wanted = wanted.Without(seen);
-    if (!wanted.empty()) return Pull(from);
-  }
-  CountConfirmation(now, from);
-}
-
-void Sequencer::Pull(NodeId from) {
-  ++context_.pulls;
-  BarrierCall call{BarrierCall::Kind::kPull, partition_, ballot_, round_id_};
-  call.dots = wanted_.at(from);
-  context_.turn.Send(context_.ring.Process(from), Pack(call));
-}
-
-void Sequencer::OnPulled(Moment now, NodeId from, BarrierCall call) {
-  for (crdt::RowUpdate& update : call.rows) {
-    if (!context_.replica.Apply(std::move(update))) return FailAll(BatchStatus::kNotReady);
-  }
-  crdt::SeenVector& wanted = wanted_.at(from);
-  const std::uint64_t before = wanted.Count();
-  wanted = wanted.Without(log().Seen(partition_));
-  if (!call.more || wanted.empty()) return CountConfirmation(now, from);
-  if (wanted.Count() == before) return;  // The round's repeat asks again.
-  round_.Postpone(now.monotonic);
-  Pull(from);
-}
-
-void Sequencer::CountConfirmation(Moment now, NodeId from) {
-  if (!round_.Record(from)) return;
-  if (phase_ == Phase::kConfirming) return RunOrQueue(now);
-  if (phase_ == Phase::kReconfirming) return Answer();
+void Sequencer::Prepare(Moment now) {
   ++context_.takeovers;
   highest_round_ = std::max(highest_round_, context_.voter.Promised(partition_).round) + 1;
   ballot_.round = highest_round_;
@@ -205,6 +165,7 @@ void Sequencer::CountConfirmation(Moment now, NodeId from) {
 void Sequencer::AskVoters(Moment now, Phase phase, VoteCall call) {
   Enter(phase);
   call.round = ++round_id_;
+  asked_at_ = log().changes();
   const Majorities& voters = FollowRing().voters;
   Bytes message = PackFor(voters, self(), call);
   const bool syncs = context_.voter.NeedsSync(call);
@@ -249,18 +210,27 @@ std::vector<crdt::RowUpdate> Sequencer::TakeRowsToRecover() {
 // A takeover votes even for nothing, so that no lower vote of a minority can win later.
 void Sequencer::CountVote(Moment now, NodeId from) {
   if (!round_.Record(from)) return;
-  if (phase_ == Phase::kVoting) return Write(now);
-  Vote(now, TakeRowsToRecover());
+  if (phase_ == Phase::kVoting) {
+    confirmed_at_ = asked_at_;
+    if (name_) decided_.Add(*name_);
+    return name_ && leads_ ? Announce() : Write(now);
+  }
+  decided_ = AboveFloor(highest_.chain.decided, log().Floor(partition_));
+  receipts_.TakeOver(now.monotonic, std::move(highest_.chain.receipts));
+  // This node may have to apply its own last vote.
+  if (context_.replica.open_votes().DotsOf(partition_) != nullptr) {
+    context_.turn.prefetches().AllowBlocking();
+  }
+  Vote(now, TakeRowsToRecover(), highest_.chain.name);
 }
 
-void Sequencer::Vote(Moment now, std::vector<crdt::RowUpdate> rows) {
+void Sequencer::Vote(Moment now, std::vector<crdt::RowUpdate> rows, std::optional<crdt::Dot> name) {
   rows_ = rows;
+  name_ = name;
+  VoteChain chain{name, decided_, receipts_.ForVote(now.monotonic)};
+  PartitionVote vote{ballot_, ballot_, number_++, std::move(rows), std::move(chain)};
   AskVoters(now, Phase::kVoting,
-            {VoteCall::Kind::kAccept,
-             partition_,
-             ballot_,
-             0,
-             {ballot_, ballot_, number_++, std::move(rows)}});
+            {VoteCall::Kind::kAccept, partition_, ballot_, 0, std::move(vote)});
 }
 
 bool Sequencer::EndIfWritten(std::uint64_t id, PendingOrder& pending) {
@@ -287,6 +257,9 @@ void Sequencer::RunQueued(Moment now) {
 
 void Sequencer::Run(Moment now) {
   MERIDIAN_CHECK(closed_ <= waiting_.size());
+  const OrderBallot promised = context_.voter.Promised(partition_);
+  if (promised > ballot_) return OnOutbid(now, promised);
+  has_new_receipt_ = false;
   BatchRun run(context_.replica, context_.turn, context_.clock);
   const bool may_propose = MayPropose(context_.replica, partition_);
   bool waits_to_mint = false;
@@ -302,7 +275,7 @@ void Sequencer::Run(Moment now) {
         pending.order.may_write && !context_.replica.minter().MayMintOrdered(partition_);
     if (waits_to_mint) break;
     const bool is_behind = !parked_.empty() && parked_.Holds(LaneOf(pending));
-    std::optional<BatchOutcome> outcome = is_behind ? std::nullopt : run.Add(now, pending);
+    std::optional<BatchOutcome> outcome = is_behind ? std::nullopt : RunOnce(now, run, pending);
     if (!outcome) {
       SetAside(now, id, pending);
       continue;
@@ -317,10 +290,41 @@ void Sequencer::Run(Moment now) {
     return;
   }
   ++context_.batches;
-  std::vector<crdt::RowUpdate> rows = run.TakeRows();
-  if (!rows.empty()) return Vote(now, std::move(rows));
-  if (log().ChangedAt(partition_) != changed_at_) return Confirm(now, Phase::kReconfirming);
-  Answer();
+  EndRun(now, run.TakeRows());
+}
+
+std::optional<BatchOutcome> Sequencer::RunOnce(Moment now, BatchRun& run, PendingOrder& pending) {
+  const std::optional<Attempt>& attempt = pending.order.terms.attempt;
+  if (const Bytes* const kept = attempt ? receipts_.Find(attempt->command) : nullptr) {
+    return OutcomeOfReceipt(pending.order, *kept);
+  }
+  std::optional<BatchOutcome> outcome = run.Add(now, pending);
+  if (!attempt || !outcome || outcome->status == BatchStatus::kNotReady) return outcome;
+  if (attempt->is_retry || !outcome->dots.empty()) {
+    receipts_.Add(now.monotonic, *attempt, AnswerToKeep(pending.order, *outcome));
+    has_new_receipt_ = true;
+  }
+  return outcome;
+}
+
+void Sequencer::EndRun(Moment now, std::vector<crdt::RowUpdate> rows) {
+  std::optional<crdt::Dot> name;
+  bool waits_for_copies = !FollowRing().is_of_three;
+  bool is_in_doubt = false;
+  for (const Ran& ran : batch_) {
+    const PendingOrder& pending = context_.orders.at(ran.id);
+    if (!pending.proposed.empty()) name = pending.proposed.back().dots.back();
+    waits_for_copies = waits_for_copies || pending.order.terms.waits_for_copies;
+    is_in_doubt = is_in_doubt || IsInDoubt(pending.order);
+  }
+  if (rows.empty() && !has_new_receipt_) {
+    return is_in_doubt ? Confirm(now, Phase::kReconfirming) : Answer();
+  }
+  if (quorums_.is_alone && !has_new_receipt_) {
+    rows_ = std::move(rows);
+    return Write(now);
+  }
+  Vote(now, std::move(rows), waits_for_copies ? std::nullopt : name);
 }
 
 void Sequencer::SetAside(Moment now, std::uint64_t id, PendingOrder& pending) {
@@ -347,6 +351,43 @@ void Sequencer::OnPrefetched(const std::vector<std::uint64_t>& ids) {
   if (!parked_.empty()) PutBack(parked_.TakeReady(ids));
 }
 
+bool Sequencer::Syncs(const std::vector<crdt::RowUpdate>& rows) const {
+  return std::ranges::any_of(rows, [&](const crdt::RowUpdate& update) {
+    return context_.ring.topology().Syncs(update.key.space);
+  });
+}
+
+// An actor mints only while it holds all that it has minted (rule 2).
+bool Sequencer::Apply(std::vector<crdt::RowUpdate> rows, bool waits_for_sync) {
+  const bool is_shipped = leads_ && context_.ring.LeavesRegion(partition_.placement);
+  bool is_kept = true;
+  for (crdt::RowUpdate& update : rows) {
+    if (is_shipped) {
+      is_kept = context_.replica.Apply(update) && is_kept;
+      const BatchId after = waits_for_sync ? context_.turn.Barrier() : BatchId{};
+      context_.minted.push_back({std::move(update), after});
+    } else {
+      is_kept = context_.replica.Apply(std::move(update)) && is_kept;
+    }
+  }
+  if (!is_kept) context_.replica.minter().EndOrdered(partition_);
+  return is_kept;
+}
+
+// The votes keep the rows safe, so they need no sync of their own.
+void Sequencer::Announce() {
+  Decided notice{partition_, name_.value().actor, std::exchange(rows_, {})};
+  const Bytes message = Pack(notice);
+  for (const NodeId node : writers().waiting()) {
+    if (node != self()) context_.turn.Send(context_.ring.Process(node), message);
+  }
+  const Turn::LazyWrites lazy(context_.turn);
+  const bool is_durable = Syncs(notice.rows);
+  const bool is_kept = Apply(std::move(notice.rows), !is_durable);
+  Answer();
+  if (!is_kept) StopLeading(Reason::kFailure);
+}
+
 // The rows are decided: whoever takes over from now on would write them as well.
 void Sequencer::Write(Moment now) {
   Enter(Phase::kWriting);
@@ -359,20 +400,11 @@ void Sequencer::Write(Moment now) {
                     RequestDeadline::Until(now.monotonic, patient_until_)};
   round_.Begin(now.monotonic, writers(), PackFor(writers(), self(), message),
                VoterRound::Audience::kAll);
-  const bool is_shipped = leads_ && context_.ring.LeavesRegion(partition_.placement);
-  bool is_kept = true;
-  bool syncs = false;
-  for (crdt::RowUpdate& update : message.rows) {
-    syncs = syncs || context_.ring.topology().Syncs(update.key.space);
-    if (is_shipped) {
-      is_kept = context_.replica.Apply(update) && is_kept;
-      context_.minted.push_back({std::move(update), turn.Barrier()});
-    } else {
-      is_kept = context_.replica.Apply(std::move(update)) && is_kept;
-    }
+  const bool syncs = Syncs(message.rows);
+  if (!Apply(std::move(message.rows), true)) {
+    has_caught_up_ = false;
+    return;
   }
-  // An actor mints only while it holds all that it has minted (rule 2).
-  if (!is_kept) return context_.replica.minter().EndOrdered(partition_);
   own_answer_in_ = syncs ? turn.Barrier() : BatchId{};
   OnDurable(now, turn.durable());
 }

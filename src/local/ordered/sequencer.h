@@ -2,11 +2,15 @@
 //
 //     take over   compare seen vectors -> collect promises -> vote and write the highest vote again
 //     each batch  barrier -> run -> vote -> write -> answer
+//     in format 4, with three replicas:  barrier or reports -> run -> vote -> answer
+//                  with one replica:     run -> write -> answer
 //
 // The barrier confirms the ballot with a majority, and pulls the rows that it has and this copy
-// lacks. So a command sees every write that a majority had acknowledged when it arrived. A batch
-// that writes nothing needs no vote. If the copy has changed since its barrier was sent, it
-// confirms the ballot once more, because the change may be a part of a later sequencer's batch.
+// lacks. So a command sees every write that a majority had acknowledged when it arrived. Of three
+// replicas, the one that has forwarded a command and this one are a majority, so its report can
+// stand for the barrier. A batch that writes nothing needs no vote. If its slots have changed since
+// the ballot was last confirmed, it confirms it again, because the change may be a part of a later
+// sequencer's batch.
 //
 // A refusal, a long silence or a new view ends the ballot. Commands that were put to a vote then
 // wait for the next takeover: after its barrier their dots are either here, or never will be.
@@ -27,6 +31,7 @@
 #include "local/coordinator/put_coordinator.h"
 #include "local/ordered/partition_voter.h"
 #include "local/ordered/proposals.h"
+#include "local/ordered/receipts.h"
 #include "local/ordered/voter_round.h"
 
 namespace meridian::local {
@@ -42,9 +47,11 @@ struct SequencerContext {
   std::map<std::uint64_t, PendingOrder> orders{};  // One that has ended is gone from here.
   std::vector<BatchOutcome> outcomes{};
   std::vector<PutCoordinator::Minted> minted{};
+  std::vector<NodeId> quick_peers{};
   BatchCounters counters{};
   std::uint64_t takeovers = 0;
   std::uint64_t batches = 0;
+  std::uint64_t barriers = 0;
   std::uint64_t pulls = 0;
   // Slow scripts of many partitions must not add up in one turn, or the node would seem dead. So
   // batches take turns once this much time is spent.
@@ -60,11 +67,15 @@ struct SequencerContext {
   void Fail(std::uint64_t id, BatchStatus status);
 };
 
+class BatchRun;
+
 class Sequencer {
  public:
   // `context` must outlive this object.
   Sequencer(SequencerContext& context, crdt::PartitionKey partition)
-      : context_(context), partition_(partition), round_(context.ring, context.turn) {}
+      : context_(context),
+        partition_(partition),
+        round_(context.ring, context.turn, context.quick_peers) {}
 
   // Queues an order of the context.
   void Add(std::uint64_t id);
@@ -85,6 +96,11 @@ class Sequencer {
   void Tick(Moment now);
   Instant NextDeadline() const;
 
+  // No other try of this command can come.
+  void ForgetReceipt(CommandId command) { receipts_.Erase(command); }
+  bool leads() const { return leads_; }
+  // Whether a replica's report can stand for a barrier.
+  bool TakesReports() { return FollowRing().is_of_three; }
   const Majorities& writers() { return FollowRing().writers; }
   bool IsIdle() const {
     return !HasWork() && phase_ == Phase::kIdle && postponed_.empty() && parked_.empty();
@@ -96,6 +112,7 @@ class Sequencer {
     kComparing,   // It finds out whether it is far behind, and which ballot it has to beat.
     kPreparing,   // It asks for promises.
     kConfirming,  // The barrier is under way.
+    kReported,    // The batch needs no barrier.
     kQueued,      // The barrier is passed, and the batch waits for a later turn.
     kMinting,     // It waits until it may mint.
     kReconfirming,
@@ -115,6 +132,9 @@ class Sequencer {
     std::optional<std::uint64_t> view{};
     Majorities voters{};
     Majorities writers{};
+    // These two hold only in format 4, and while no partition moves.
+    bool is_alone = false;
+    bool is_of_three = false;
   };
 
   const Quorums& FollowRing();
@@ -133,23 +153,38 @@ class Sequencer {
   void SetAside(Moment now, std::uint64_t id, PendingOrder& pending);
   void PutBack(const std::vector<ParkedWork<std::uint64_t>::Item>& parked);
 
+  // These are in sequencer_barrier.cc.
+  bool IsReported(const BatchOrder& order) const;
+  bool NeedsBarrier();
+  // Whether a later sequencer may have written to the order's slot.
+  bool IsInDoubt(const BatchOrder& order) const;
+  std::vector<std::uint16_t> SlotsOfBarrier() const;
   void Confirm(Moment now, Phase phase);
   void OnConfirmed(Moment now, NodeId from, const BarrierCall& call);
   void OnPulled(Moment now, NodeId from, BarrierCall call);
   void Pull(NodeId from);
   void CountConfirmation(Moment now, NodeId from);
 
+  void Prepare(Moment now);
   void AskVoters(Moment now, Phase phase, VoteCall call);
   void OnPromise(VoteCall promise);
   std::vector<crdt::RowUpdate> TakeRowsToRecover();
   void CountVote(Moment now, NodeId from);
-  void Vote(Moment now, std::vector<crdt::RowUpdate> rows);
+  void Vote(Moment now, std::vector<crdt::RowUpdate> rows, std::optional<crdt::Dot> name);
 
   void RunOrQueue(Moment now);
   void Run(Moment now);
   // True if the order has ended, because an earlier run of it was written.
   bool EndIfWritten(std::uint64_t id, PendingOrder& pending);
+  // Returns nothing if the order has to wait.
+  std::optional<BatchOutcome> RunOnce(Moment now, BatchRun& run, PendingOrder& pending);
+  void EndRun(Moment now, std::vector<crdt::RowUpdate> rows);
+  // These two apply the rows. The first answers at once, and the second once a majority has them.
+  void Announce();
   void Write(Moment now);
+  // Returns false if a row could not be applied.
+  bool Apply(std::vector<crdt::RowUpdate> rows, bool waits_for_sync);
+  bool Syncs(const std::vector<crdt::RowUpdate>& rows) const;
   void Answer();
 
   void OnOutbid(Moment now, OrderBallot promised);
@@ -170,7 +205,8 @@ class Sequencer {
   Instant patient_until_{};  // Then nobody waits for it any more.
 
   OrderBallot ballot_;
-  bool leads_ = false;  // The takeover under this ballot is complete.
+  bool leads_ = false;          // The takeover under this ballot is complete.
+  bool has_caught_up_ = false;  // A barrier has followed it, so this copy has all decided rows.
   Reason reason_ = Reason::kStart;
   std::uint64_t number_ = 0;
   std::uint64_t highest_round_ = 0;  // that was heard of
@@ -180,12 +216,20 @@ class Sequencer {
   Quorums quorums_;
   VoterRound round_;
   std::uint64_t round_id_ = 0;
-  std::optional<BatchId> own_answer_in_;       // This node counts once that batch is durable.
-  std::uint64_t changed_at_ = 0;               // of the copy, when the barrier was sent
+  std::optional<BatchId> own_answer_in_;  // This node counts once that batch is durable.
+  // These count the log's changes: when the round began, and the last one that a majority
+  // confirmed.
+  std::uint64_t asked_at_ = 0;
+  std::uint64_t confirmed_at_ = 0;
+  unsigned earlier_votes_met_ = 0;             // by the barrier
   std::map<NodeId, crdt::SeenVector> wanted_;  // by the barrier
   PartitionVote highest_;                      // of the promises
   std::map<std::uint16_t, SlotVote> slot_votes_;
   std::vector<crdt::RowUpdate> rows_;  // that are voted on, or written
+  std::optional<crdt::Dot> name_;      // of the vote
+  crdt::Context decided_;
+  Receipts receipts_;
+  bool has_new_receipt_ = false;
   std::uint64_t write_id_ = 0;
 };
 

@@ -47,6 +47,7 @@ class VoteLearner final : public Part {
   Instant NextDeadline() const override { return targets_.empty() ? kNever : next_; }
   void Describe(Moment now, api::Report& report) const override;
 
+  bool HasLostVotes(crdt::PartitionKey partition) const { return voter_.HasLostVotes(partition); }
   // Whether this node knows all that a change requires it to know.
   bool HasLearned() const;
 

@@ -1,6 +1,7 @@
 #include "local/ordered/voter_round.h"
 
 #include <algorithm>
+#include <span>
 
 namespace meridian::local {
 namespace {
@@ -16,10 +17,14 @@ void VoterRound::Begin(Instant now, const Majorities& quorum, Bytes message, Aud
   const NodeId self{ring_.self().number};
   quorum_ = quorum;
   message_ = std::move(message);
-  answered_.clear();
+  // The shortest beginning of the quick peers that makes a majority is asked.
+  std::span<const NodeId> few;
   const auto is_quick = [&](NodeId node) {
-    return node == self || std::ranges::count(quickest_, node) != 0;
+    return node == self || std::ranges::find(few, node) != few.end();
   };
+  while (few.size() < quick_peers_.size() && !quorum_.CanBeMet(is_quick)) {
+    few = {quick_peers_.data(), few.size() + 1};
+  }
   const bool asks_few = audience == Audience::kFew && quorum_.CanBeMet(is_quick);
   for (const NodeId node : quorum_.waiting()) {
     if (node != self && (!asks_few || is_quick(node))) turn_.Send(ring_.Process(node), message_);
@@ -31,21 +36,27 @@ void VoterRound::Begin(Instant now, const Majorities& quorum, Bytes message, Aud
 
 void VoterRound::Repeat(Instant now) {
   for (const NodeId node : quorum_.waiting()) {
-    if (node != NodeId{ring_.self().number}) turn_.Send(ring_.Process(node), message_);
+    if (node == NodeId{ring_.self().number}) continue;
+    turn_.Send(ring_.Process(node), message_);
+    if (IsNeeded()) std::erase(quick_peers_, node);
   }
   patience_ = std::max(patience_, std::min(2 * patience_, kRepeatWithin));
   Postpone(now);
 }
 
+bool VoterRound::IsNeeded() const {
+  return !quorum_.CanBeMet([&](NodeId node) { return node.value == ring_.self().number; });
+}
+
 bool VoterRound::Record(NodeId from) {
   const NodeId self{ring_.self().number};
   if (std::ranges::count(quorum_.waiting(), from) == 0) return false;
-  // Peers that answer while only this node's own sync is awaited need not be asked next time.
-  const bool is_needed = !quorum_.CanBeMet([&](NodeId node) { return node == self; });
-  if (from != self && is_needed) answered_.push_back(from);
+  if (from != self && IsNeeded()) {
+    std::erase(quick_peers_, from);
+    quick_peers_.insert(quick_peers_.begin(), from);
+  }
   quorum_.Record(from);
   if (!quorum_.IsMet()) return false;
-  quickest_ = answered_;
   Bytes().swap(message_);  // An assignment would keep its memory.
   return true;
 }

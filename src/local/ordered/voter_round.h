@@ -4,8 +4,8 @@
 //     round.Repeat(now)                          they are slow: asks all that have not answered
 //     round.Record(node)                         true once a majority has
 //
-// The peers that answered the last round are asked first in the next, so a dead or slow one costs
-// one delay.
+// The peers that have answered last, in any partition, are asked first. So a dead or slow one costs
+// one delay, and the rounds of one turn share their messages and their peers' syncs.
 
 #pragma once
 
@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/turn.h"
+#include "local/messages/message.h"
 #include "local/ordered/majorities.h"
 
 namespace meridian::local {
@@ -21,8 +22,10 @@ class VoterRound {
  public:
   enum class Audience : std::uint8_t { kFew, kAll };
 
-  // Both must outlive this object.
-  VoterRound(const topology::Ring& ring, Turn& turn) : ring_(ring), turn_(turn) {}
+  // All of these must outlive this object. The rounds of a node share `quick_peers`, of which the
+  // first has answered last.
+  VoterRound(const topology::Ring& ring, Turn& turn, std::vector<NodeId>& quick_peers)
+      : ring_(ring), turn_(turn), quick_peers_(quick_peers) {}
 
   // This node is not asked. The caller records its answer.
   void Begin(Instant now, const Majorities& quorum, Bytes message, Audience audience);
@@ -34,14 +37,22 @@ class VoterRound {
   Instant repeat_at() const { return repeat_at_; }
 
  private:
+  // Whether a peer is awaited, and not only this node's own sync.
+  bool IsNeeded() const;
+
   const topology::Ring& ring_;
   Turn& turn_;
+  std::vector<NodeId>& quick_peers_;
   Majorities quorum_;
   Bytes message_;
-  std::vector<NodeId> answered_;
-  std::vector<NodeId> quickest_;  // The peers that completed the last majority.
   Duration patience_{};
   Instant repeat_at_ = kNever;
 };
+
+// A partition with one replica sends nothing.
+template <class Body>
+Bytes PackFor(const Majorities& audience, NodeId self, const Body& body) {
+  return audience.WaitsOnlyFor(self) ? Bytes() : Pack(body);
+}
 
 }  // namespace meridian::local

@@ -105,7 +105,7 @@ PartitionLog::Logged PartitionLog::Logged::Gather(const Storage& storage, crdt::
 
 PartitionLog::PartitionLog(const topology::Ring& ring, Turn& turn, LogFollower* follower,
                            AskAbsence ask_absence)
-    : turn_(turn), ask_absence_(std::move(ask_absence)) {
+    : turn_(turn), region_(ring.self().region), ask_absence_(std::move(ask_absence)) {
   if (follower != nullptr) AddFollower(*follower);
   for (const crdt::PartitionKey key : ring.Partitions()) {
     if (ring.IsWritten(key, {ring.self().number})) keys_.push_back(key);
@@ -130,7 +130,7 @@ void PartitionLog::LoadOne(crdt::PartitionKey key, State& state) {
   bool follows = true;
   for (LogFollower* const one : followers_) follows = one->OnCheckpointRead(key, digest) && follows;
   const bool has_tail = LoadTail(key, state) || !follows;
-  if (!state.seen.empty()) state.changed_at = ++changes_;
+  if (!state.seen.empty()) slots_.NoteAll(state.changed_at = ++changes_);
   if (!has_tail) state.checkpointed_at = state.changed_at;
 }
 
@@ -202,6 +202,9 @@ bool PartitionLog::Record(crdt::PartitionKey key, const crdt::Dot& dot, ByteView
   State& state = At(key);
   if (!state.seen.Add(dot)) return false;
   state.changed_at = ++changes_;
+  if (dot.actor != state.ordered_actor) {
+    slots_.Note(storage_key, dot.actor.region() == region_, changes_);
+  }
   Bytes log_key = LogKey(key, dot);
   Bytes value = LogValue(storage_key);
   ++logged_.rows;
@@ -285,7 +288,7 @@ void PartitionLog::TakeTrimmed(crdt::PartitionKey key, const crdt::SeenVector& t
   State& state = At(key);
   if (state.seen.Covers(trimmed)) return;
   state.seen.Merge(trimmed);
-  state.changed_at = ++changes_;
+  slots_.NoteAll(state.changed_at = ++changes_);
   WriteCheckpoint(key, state);
 }
 

@@ -27,6 +27,7 @@
 #include "base/turn.h"
 #include "crdt/row_update.h"
 #include "crdt/seen_vector.h"
+#include "local/replica/slot_changes.h"
 #include "topology/ring.h"
 
 namespace meridian::local {
@@ -91,6 +92,11 @@ class PartitionLog {
   // That count when a partition was last forgotten.
   std::uint64_t forgotten_at() const { return forgotten_at_; }
   std::uint64_t ChangedAt(crdt::PartitionKey key) const { return At(key).changed_at; }
+
+  // This actor mints the partition's ordered dots at present, so they are no changes of a slot.
+  void SetOrderedActor(crdt::PartitionKey key, Actor actor) { At(key).ordered_actor = actor; }
+  Actor OrderedActorOf(crdt::PartitionKey key) const { return At(key).ordered_actor; }
+  const SlotChanges& slots() const { return slots_; }
 
   // An incomplete partition lacks rows that other nodes believe this node to hold: it takes writes
   // but must not be read from (rule 9). The mark survives restarts. MarkFilled counts as a change,
@@ -207,6 +213,7 @@ class PartitionLog {
     std::uint64_t changed_at = 0;
     std::uint64_t checkpointed_at = 0;
     bool filling = false;
+    Actor ordered_actor;
     mutable std::uint64_t digest = 0;
     mutable std::uint64_t digest_at = UINT64_MAX;  // `changed_at` when it was computed
     crdt::SeenVector checkpoint;  // the last one: all of it is logged on disk, or was trimmed
@@ -234,6 +241,8 @@ class PartitionLog {
   bool HasCheckpoint(const State& state) const { return state.checkpoint_in < turn_.Open(); }
 
   Turn& turn_;
+  RegionId region_;
+  SlotChanges slots_;
   std::size_t noted_dots_max_ = 0;
   std::vector<LogFollower*> followers_;
   AskAbsence ask_absence_;

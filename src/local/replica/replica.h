@@ -29,6 +29,7 @@
 #include "local/replica/key_summaries.h"
 #include "local/replica/leaf_verifier.h"
 #include "local/replica/minter.h"
+#include "local/replica/open_votes.h"
 #include "local/replica/partition_log.h"
 #include "local/replica/partition_trees.h"
 #include "local/replica/row_cache.h"
@@ -169,6 +170,8 @@ class Replica {
   PartitionLog& log() { return log_; }
   const PartitionTrees& trees() const { return trees_; }
   PartitionTrees& trees() { return trees_; }
+  OpenVotes& open_votes() { return open_votes_; }
+  const OpenVotes& open_votes() const { return open_votes_; }
   KeySummaries& summaries() { return summaries_; }
   CounterSums& sums() { return sums_; }
   const CounterSums& sums() const { return sums_; }
@@ -193,6 +196,7 @@ class Replica {
   PartitionTrees trees_;
   LeafVerifier verifier_;
   PartitionLog log_;  // tells trees_ and keys_
+  OpenVotes open_votes_{log_};
   KeySummaries summaries_{ring_, turn_, log_,
                           [this](ByteView key, ByteView bytes) { return Decoded(key, bytes); },
                           sums_};

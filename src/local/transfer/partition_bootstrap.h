@@ -14,6 +14,9 @@
 // every quorum write that was acknowledged before the change began. Until then the partition is
 // marked as incomplete (rule 9). No other progress is kept over a restart: rows that are here are
 // not pulled again, and comparing roots is quick.
+//
+// Of three replicas, a source may hold an acknowledged write only as a vote, and apply it at any
+// time. So a node that has lost its votes ends with a pull that begins after it has learned them.
 
 #pragma once
 
@@ -22,6 +25,7 @@
 #include <vector>
 
 #include "local/messages/move_messages.h"
+#include "local/ordered/vote_learner.h"
 #include "local/part.h"
 #include "local/replica/replica.h"
 #include "local/transfer/partition_receiver.h"
@@ -45,8 +49,14 @@ class PartitionBootstrap final : public Part {
  public:
   // All of these must outlive this object.
   PartitionBootstrap(const topology::Ring& ring, Turn& turn, Replica& replica,
-                     PartitionReceiver& receiver, PartitionBootstrapOptions options)
-      : ring_(ring), turn_(turn), replica_(replica), receiver_(receiver), options_(options) {}
+                     PartitionReceiver& receiver, const VoteLearner& votes,
+                     PartitionBootstrapOptions options)
+      : ring_(ring),
+        turn_(turn),
+        replica_(replica),
+        receiver_(receiver),
+        votes_(votes),
+        options_(options) {}
 
   // Call this each time the node begins. Requests are numbered from `first_id` on.
   void Start(std::uint64_t first_id);
@@ -79,6 +89,8 @@ class PartitionBootstrap final : public Part {
   struct Target {
     bool gained = false;  // or kept while N goes down
     bool lost = false;
+    bool began_without_votes = false;
+    bool is_last_pull = false;
     std::vector<NodeId> sources;
     std::size_t needed = 1;
     Phase phase = Phase::kReceiving;
@@ -92,6 +104,7 @@ class PartitionBootstrap final : public Part {
   using Targets = std::map<crdt::PartitionKey, Target>;
 
   void FollowOne(Moment now, crdt::PartitionKey key);
+  void PullAfterVotes(Moment now);
   void Advance(Moment now);
   void NextSource(Target& target);
   void PassSource(crdt::PartitionKey key, Target& target);
@@ -100,8 +113,10 @@ class PartitionBootstrap final : public Part {
   Turn& turn_;
   Replica& replica_;
   PartitionReceiver& receiver_;
+  const VoteLearner& votes_;
   PartitionBootstrapOptions options_;
   Targets targets_;
+  std::set<crdt::PartitionKey> awaiting_votes_;
   bool started_ = false;
   std::uint64_t view_ = 0;
   std::uint64_t last_id_ = 0;

@@ -48,15 +48,41 @@ Linearization<State> OrderOfKey(const std::vector<const OrderOp*>& ops) {
 // An open write whose value nobody was ever shown explains nothing: where it can have been done, an
 // order without it is as good. (Only a write that needs some value to be there would miss it.)
 bool Explains(const OrderOp& op, const std::set<Bytes>& shown) {
-  if (op.fate == OrderFate::kFailed) return false;
+  if (op.fate == OrderFate::kFailed || op.is_read) return false;
   return op.fate != OrderFate::kOpen || !op.value || shown.contains(*op.value);
+}
+
+// A plain read shows the last write that was answered before it began, or one that may be later.
+void CheckRead(const OrderHistory& history, const OrderOp& read, Violations& violations) {
+  const auto is_write = [&](const OrderOp& op) { return !op.is_read && op.key == read.key; };
+  const OrderOp* last = nullptr;
+  for (const OrderOp& op : history) {
+    const bool is_before = is_write(op) && op.fate == OrderFate::kDone && op.ended <= read.invoked;
+    if (is_before && (last == nullptr || op.invoked > last->invoked)) last = &op;
+  }
+  if (last == nullptr) return;
+  const auto explains = [&](const OrderOp& op) {
+    const bool may_be_later =
+        op.fate == OrderFate::kOpen || (op.fate == OrderFate::kDone && op.ended >= last->invoked);
+    const bool is_shown = op.value ? read.before == std::vector{*op.value} : read.before.empty();
+    return is_write(op) && may_be_later && is_shown && op.invoked <= read.ended;
+  };
+  if (std::ranges::any_of(history, explains)) return;
+  violations.Add("stale: a quorum read of " + read.key + " showed " +
+                 (read.before.empty() ? "nothing" : read.before.front()) + " after " +
+                 ToString(*last));
 }
 
 }  // namespace
 
 void OrderChecker::Check(RegionId region, Violations& violations) const {
   std::set<Bytes> shown;
-  for (const OrderOp& op : history_) shown.insert(op.before.begin(), op.before.end());
+  for (const OrderOp& op : history_) {
+    if (!op.is_read) shown.insert(op.before.begin(), op.before.end());
+    if (op.is_read && op.region == region && op.fate == OrderFate::kDone) {
+      CheckRead(history_, op, violations);
+    }
+  }
   std::map<Bytes, std::vector<const OrderOp*>> keys;
   for (const OrderOp& op : history_) {
     if (op.region == region && Explains(op, shown)) keys[op.key].push_back(&op);

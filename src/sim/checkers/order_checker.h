@@ -6,6 +6,8 @@
 //
 // What is not known may have been done at any time since it began, or never. The search is that of
 // linearizability.h. It knows no dots and no clocks of nodes.
+//
+// A plain read must not show what an answered write has replaced.
 
 #pragma once
 

@@ -36,6 +36,7 @@ struct OrderOp {
   OrderFate fate = OrderFate::kOpen;
   std::vector<Bytes> before;  // that the answer told of
   std::string message;
+  bool is_read = false;  // It is a plain read of a quorum of the primaries, outside the order.
 };
 
 using OrderHistory = std::vector<OrderOp>;

@@ -160,7 +160,28 @@ Bytes HideVotes(const Bytes& body) {
   return local::Pack(*call);
 }
 
+Bytes HideReceipts(const Bytes& body) {
+  std::optional<local::VoteCall> call = UnpackIf<local::VoteCall>(body);
+  if (!call) return body;
+  call->vote.chain.receipts.clear();
+  return local::Pack(*call);
+}
+
+Bytes HideOpenVotes(const Bytes& body) {
+  if (const auto notice = UnpackIf<local::Decided>(body)) {
+    return local::Pack(local::Decided{notice->partition, notice->minter});
+  }
+  std::optional<local::VoteCall> call = UnpackIf<local::VoteCall>(body);
+  if (!call) return body;
+  call->vote.chain.name.reset();
+  return local::Pack(*call);
+}
+
 Bytes HidePromises(const Bytes& body) {
+  if (auto forward = UnpackIf<local::Forward>(body); forward && forward->for_sequencer.report) {
+    forward->for_sequencer.report->promised = {};
+    return local::Pack(*forward);
+  }
   std::optional<local::BarrierCall> call = UnpackIf<local::BarrierCall>(body);
   if (!call || call->kind != local::BarrierCall::Kind::kConfirmed) return body;
   call->promised = std::min(call->promised, call->ballot);
@@ -168,6 +189,10 @@ Bytes HidePromises(const Bytes& body) {
 }
 
 Bytes HideSeen(const Bytes& body) {
+  if (auto forward = UnpackIf<local::Forward>(body); forward && forward->for_sequencer.report) {
+    forward->for_sequencer.report->dots = {};
+    return local::Pack(*forward);
+  }
   std::optional<local::BarrierCall> call = UnpackIf<local::BarrierCall>(body);
   if (!call || call->kind != local::BarrierCall::Kind::kConfirmed) return body;
   call->dots = {};

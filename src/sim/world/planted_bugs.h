@@ -87,6 +87,10 @@ Bytes HidePromises(const Bytes& body);
 
 // A voter seems to have seen just what the sequencer has, which then pulls nothing.
 Bytes HideSeen(const Bytes& body);
+// A vote loses its receipts on its way, so the next sequencer runs a retried write again.
+Bytes HideReceipts(const Bytes& body);
+// A vote loses its name on its way, so reads do not wait for it. Its notice is lost too.
+Bytes HideOpenVotes(const Bytes& body);
 
 // Tells the replica's index of keys that the rows of a Replicate message are new.
 void CountAsNewKeys(const Bytes& body, const local::Replica& replica);

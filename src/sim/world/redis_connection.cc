@@ -40,8 +40,7 @@ RedisConnection::RedisConnection(SimCluster& cluster, ProcessId node,
       options_(std::move(options)),
       around_(MakeSurroundings()),
       conversation_(around_, {}, {}) {
-  // There, a step is sent twice whenever its reply is larger than those before it.
-  if (node.number == 1) conversation_.Allow({.least_room = 0});
+  if (node.number == 1 && !options_.has_usual_room) conversation_.Allow({.least_room = 0});
 }
 
 redis::Surroundings RedisConnection::MakeSurroundings() const {

@@ -25,6 +25,8 @@ struct RedisConnectionOptions {
   bool is_linearizable = false;
   Duration patience = std::chrono::seconds(5);  // A request must begin within this time.
   std::function<void()> on_fallback{};
+  // Otherwise node 1 sends a step twice whenever its reply is larger than those before it.
+  bool has_usual_room = false;
 };
 
 // Whether the node is up and its format lets it send commands to sequencers.

@@ -34,6 +34,8 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kHideVotes: return HideVotes;
     case Plant::kHidePromises: return HidePromises;
     case Plant::kHideSeen: return HideSeen;
+    case Plant::kHideReceipts: return HideReceipts;
+    case Plant::kHideOpenVotes: return HideOpenVotes;
     case Plant::kConfirmEarly: return AskForNoDots;
     case Plant::kHideRemoteRows: return HideRemoteRows;
     case Plant::kHideMembers: return HideMembers;

@@ -81,6 +81,8 @@ enum class Plant {
   kSumArrivals,        // a replica adds each cell that arrives to its counter's sum
   kUnlistCells,        // a replica takes a live cell of a counter for deleted
   kPushOnly,           // revocations and events are pushed once, and never pulled
+  kHideReceipts,       // promises do not tell which forwarded writes have run
+  kHideOpenVotes,      // voters are not told that a vote is answered before its rows are written
 };
 
 // How the system of a run begins.

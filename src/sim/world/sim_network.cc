@@ -3,6 +3,7 @@
 #include <array>
 
 #include "base/hash.h"
+#include "local/messages/bundle_messages.h"
 
 namespace meridian::sim {
 namespace {
@@ -81,10 +82,25 @@ void SimNetwork::SetQuality(LinkQuality in_region, LinkQuality between_regions) 
   between_regions_ = between_regions;
 }
 
+void SimNetwork::Inspect(Message& message) {
+  if (!local::Bundle::IsOne(message.body)) {
+    observer_.OnSent(message);
+    if (rewrite_) message.body = rewrite_(message);
+    return;
+  }
+  local::Bundle bundle = UnpackIf<local::Bundle>(message.body).value();
+  for (Bytes& body : bundle.bodies) {
+    message.body = std::move(body);
+    Inspect(message);
+    body = std::move(message.body);
+  }
+  message.body = local::Pack(bundle);
+}
+
 void SimNetwork::Send(Message message) {
   ++counters_.sent;
-  observer_.OnSent(message);
-  if (rewrite_) message.body = rewrite_(message);
+  if (watch_) watch_(message);
+  Inspect(message);
   const Link link{message.from, message.to};
   if (const auto held = held_.find(link); held != held_.end()) {
     held->second.push_back(std::move(message));

@@ -57,7 +57,9 @@ class SimNetwork {
   // Of each link between two gateways of different regions, in bytes; 0: without bound.
   void SetRate(std::uint64_t bytes_per_second) { rate_ = bytes_per_second; }
   std::size_t RoomOf(ProcessId from, ProcessId to) const;
+  // The rewrite and the observer get the messages of a bundle one by one, and the watcher whole.
   void SetRewrite(Rewrite rewrite) { rewrite_ = std::move(rewrite); }
+  void Watch(std::function<void(const Message&)> watch) { watch_ = std::move(watch); }
 
   void Send(Message message);
 
@@ -72,6 +74,7 @@ class SimNetwork {
 
  private:
   using Link = std::pair<ProcessId, ProcessId>;
+  void Inspect(Message& message);
   void Schedule(const Message& message, const LinkQuality& quality, bool is_repeat);
   // How long it takes until the last byte of it is on the wire.
   Duration Carry(const Message& message);
@@ -82,6 +85,7 @@ class SimNetwork {
   Observer& observer_;
   Deliver deliver_;
   Rewrite rewrite_;
+  std::function<void(const Message&)> watch_;
   LinkQuality in_region_;
   LinkQuality between_regions_;
   std::set<Link> cut_;

@@ -83,7 +83,7 @@ void SimProcess::Crash(bool torn) {
   } else {
     disk_.Crash();
   }
-  synced_ = durable_ = {};
+  sync_asked_ = synced_ = durable_ = {};
   syncing_ = turn_scheduled_ = paused_ = false;
   armed_ = kNever;
 }
@@ -203,6 +203,7 @@ void SimProcess::Perform(Output output) {
       ScheduleTurn();
     }
   }
+  if (!output.defers_sync) sync_asked_ = disk_.applied();
   for (Prefetch& prefetch : output.prefetches) BeginPrefetch(std::move(prefetch));
   const auto hold_or_send = [this](BatchId after, std::variant<Message, Answer> out) {
     MERIDIAN_CHECK(after <= disk_.applied());
@@ -264,8 +265,9 @@ void SimProcess::LetGo(std::variant<Message, Answer> output) {
 
 void SimProcess::BeginSync() {
   if (paused_ || syncing_ || is_stalled_ || room_ == DiskRoom::kNone) return;
-  if (disk_.synced() >= disk_.applied()) return;
+  if (disk_.synced() >= sync_asked_) return;
   syncing_ = true;
+  ++syncs_;
   const BatchId up_to = disk_.applied();
   const auto spread = static_cast<std::uint64_t>((sync_most_ - sync_least_).count());
   Later(world_.queue.now() + sync_least_ + Micros(random_.Below(spread + 1)), [this, up_to] {

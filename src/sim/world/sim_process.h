@@ -84,6 +84,7 @@ class SimProcess final : private Log, public DiskGauge {
   // What its monotonic clock shows then.
   Instant ClockAt(Instant then) const { return then + monotonic_offset_; }
   void SetSyncTime(Duration least, Duration most);
+  std::uint64_t syncs() const { return syncs_; }
   // Plants a bug: tells the machine at once that its writes are durable.
   void PretendDurable() { pretends_durable_ = true; }
 
@@ -145,6 +146,8 @@ class SimProcess final : private Log, public DiskGauge {
   std::optional<std::pair<Step, std::string>> blocked_;  // This is the first such read of the turn.
   bool reads_hang_ = false;
   bool is_stalled_ = false;
+  BatchId sync_asked_;
+  std::uint64_t syncs_ = 0;
   bool syncing_ = false;
   bool turn_scheduled_ = false;
   bool paused_ = false;

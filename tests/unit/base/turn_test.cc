@@ -52,6 +52,24 @@ TEST_F(TurnTest, TheBarrierIsTheOpenBatchOnlyWhenItWillBeWritten) {
   EXPECT_EQ(turn_.Barrier(), BatchId{});
 }
 
+TEST_F(TurnTest, LazyWritesAskForASyncOnlyOnceSomethingWaitsForThem) {
+  {
+    const Turn::LazyWrites lazy(turn_);
+    turn_.Put(Column::kData, "a", "1");
+  }
+  EXPECT_TRUE(End().defers_sync);
+  EXPECT_TRUE(turn_.HasDeferredSync());
+  EXPECT_EQ(turn_.Barrier(), BatchId{1});
+  EXPECT_FALSE(End().defers_sync);
+  EXPECT_FALSE(turn_.HasDeferredSync());
+}
+
+TEST_F(TurnTest, ALargeWriteIsNeverLazy) {
+  const Turn::LazyWrites lazy(turn_);
+  turn_.Put(Column::kData, "a", Bytes(1 << 20, 'v'));
+  EXPECT_FALSE(End().defers_sync);
+}
+
 TEST_F(TurnTest, NothingWaitsForWhatIsDurable) {
   turn_.Put(Column::kData, "a", "1");
   End();

@@ -261,6 +261,30 @@ class LostDiskTest : public RingNodeTest {
     disk = {};
     Start(At(1s), {0, 7, 41, false});
   }
+
+  // Answers the questions of the last turn, and those that follow from the answers.
+  void AnswerAsEmptyPeers(Moment now, bool tells_votes) {
+    while (!last.messages.empty()) {
+      const Output asked = std::exchange(last, {});
+      Output next;
+      const auto answer = [&](ProcessId from, const auto& message) {
+        Receive(now, from, message);
+        std::ranges::move(last.messages, std::back_inserter(next.messages));
+      };
+      for (const auto& [to, ask] : Sent<local::FillRequest>(asked)) {
+        answer(to, local::FillRows{.id = ask.id, .key = ask.key, .sound = true});
+      }
+      for (auto [to, call] : Sent<local::OrderCall>(asked)) {
+        call.kind = local::OrderCallKind::kVotes;
+        if (tells_votes) answer(to, call);
+      }
+      for (auto [to, call] : Sent<local::VoteCall>(asked)) {
+        call.kind = local::VoteCall::Kind::kTold;
+        answer(to, call);
+      }
+      last = std::move(next);
+    }
+  }
 };
 
 TEST_F(LostDiskTest, IsNotReadFromAndCoordinatesNothing) {
@@ -286,23 +310,20 @@ TEST_F(LostDiskTest, CountsForNoGateway) {
   EXPECT_TRUE(Sent<local::SeenReport>(last)[0].second.partitions.empty());
 }
 
-TEST_F(LostDiskTest, IsFilledByItsPeersAndThenServes) {
+TEST_F(LostDiskTest, IsFilledByItsPeersAndServesOnceItKnowsTheirVotes) {
   EXPECT_TRUE(StatusPage(At(1s))["filling"].is_object());
-  for (int round = 0; round < 1000 && !StatusPage(At(1s))["filling"].is_null(); ++round) {
+  for (int round = 0; round < 1000; ++round) {
     Tick(At(1s));
-    for (bool asked = true; asked;) {
-      const auto asks = Sent<local::FillRequest>(last);
-      asked = !asks.empty();
-      Output next;
-      for (const auto& [to, ask] : asks) {
-        Receive(At(1s), to, local::FillRows{.id = ask.id, .key = ask.key, .sound = true});
-        std::ranges::move(last.messages, std::back_inserter(next.messages));
-      }
-      last = std::move(next);
-    }
+    AnswerAsEmptyPeers(At(1s), false);
   }
-  EXPECT_TRUE(StatusPage(At(1s))["filling"].is_null());
-  Receive(At(2s), Node(2), local::ReadRow{4, mine});
+  EXPECT_TRUE(StatusPage(At(1s))["filling"].is_object());
+  Duration time = 1s;
+  for (; time < 4s && !StatusPage(At(time))["filling"].is_null(); time += 10ms) {
+    Tick(At(time));
+    AnswerAsEmptyPeers(At(time), true);
+  }
+  EXPECT_TRUE(StatusPage(At(time))["filling"].is_null());
+  Receive(At(time), Node(2), local::ReadRow{4, mine});
   EXPECT_EQ(Sent<local::RowRead>(last).size(), 1U);
 }
 

@@ -203,6 +203,26 @@ std::map<std::string, RingMessage> OrderExamples() {
                              7,
                              {ballot, {299, kB}, 3, {kUpdate}},
                              {{12182, ballot, {299, kB}, false, {}}}}},
+      {"vote_call_format4",
+       VoteCall{VoteCall::Kind::kAccept,
+                {{1}, {5}},
+                ballot,
+                7,
+                {ballot,
+                 ballot,
+                 3,
+                 {kUpdate},
+                 {crdt::Dot{kB, 4}, kUpdate.row.context, {{{{2}, 9}, 5000, "ok"}}}}}},
+      {"barrier_call_format4",
+       BarrierCall{.partition = {{1}, {5}}, .ballot = ballot, .scope = {{12182}, true}}},
+      {"forward_format4",
+       Forward{7,
+               "request",
+               9,
+               {81000, 1500},
+               {ReplicaReport{ballot}, Attempt{{{2}, 9}, 5000, true}, {{{{1}, {5}}, {{2}, 8}}}}}},
+      {"decided", Decided{{{1}, {5}}, kB, {kUpdate}}},
+      {"bundle", Bundle{{"one", "two"}}},
       {"barrier_call",
        BarrierCall{
            BarrierCall::Kind::kRows, {{1}, {5}}, ballot, 7, {9}, {299, kB}, {}, {kUpdate}, true}}};
@@ -226,6 +246,7 @@ std::map<std::string, Bytes> Golden() {
   std::stringstream in;
   in << std::ifstream(MERIDIAN_GOLDEN_DIR "/ring_messages.txt").rdbuf()
      << std::ifstream(MERIDIAN_GOLDEN_DIR "/ring_messages_format3.txt").rdbuf()
+     << std::ifstream(MERIDIAN_GOLDEN_DIR "/ring_messages_format4.txt").rdbuf()
      << std::ifstream(MERIDIAN_GOLDEN_DIR "/ring_messages_protocol4.txt").rdbuf();
   EXPECT_TRUE(in);
   std::map<std::string, Bytes> golden;

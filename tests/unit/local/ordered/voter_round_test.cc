@@ -9,7 +9,8 @@ namespace {
 
 TEST(VoterRoundTest, AsksTheQuickestPeerFirstAndAllWhenItIsSlow) {
   LocalNode node(1);
-  VoterRound round(node.ring, node.turn);
+  std::vector<NodeId> quick_peers;
+  VoterRound round(node.ring, node.turn, quick_peers);
   const auto asked = [&] { return NumbersOf(SentOf<BarrierCall>(node.End())); };
   const auto begin = [&] {
     round.Begin(At(0).monotonic, Majorities::OfVoters(node.ring, node.PartitionOf(kMilk)),

@@ -1,0 +1,69 @@
+#include "local/messages/bundle_messages.h"
+
+#include <algorithm>
+
+#include "base/tagged_codec.h"
+#include "local/messages/forward_messages.h"
+#include "local/messages/sequencer_messages.h"
+
+namespace meridian {
+
+template struct TaggedCodec<local::Bundle>;
+
+namespace local {
+namespace {
+
+// A bundle copies its bodies, which is not worth it for large ones.
+constexpr std::size_t kBundledBytesMax = 4096;
+constexpr std::size_t kBodiesOfABundleMax = 256;
+
+bool MayBeBundled(const Bytes& body) {
+  const auto number = static_cast<std::uint8_t>(body.front());
+  return body.size() <= kBundledBytesMax &&
+         (number == Forward::kNumber || number == Forwarded::kNumber ||
+          number == VoteCall::kNumber || number == BarrierCall::kNumber ||
+          number == Decided::kNumber);
+}
+
+// A message that later ones may join. The bundle is empty until one has.
+struct OpenBundle {
+  std::size_t place = 0;
+  Bundle bundle{};
+};
+
+}  // namespace
+
+void BundleByPeer(std::vector<Outgoing>& messages) {
+  if (messages.size() < 2) return;
+  std::vector<OpenBundle> open;
+  const auto close = [&](const OpenBundle& one) {
+    if (!one.bundle.bodies.empty()) messages[one.place].message.body = Pack(one.bundle);
+  };
+  std::size_t kept = 0;
+  for (Outgoing& next : messages) {
+    const bool may_join = MayBeBundled(next.message.body);
+    const auto at = std::ranges::find_if(open, [&](const OpenBundle& one) {
+      return messages[one.place].message.to == next.message.to &&
+             messages[one.place].after == next.after;
+    });
+    if (at != open.end()) {
+      Message& first = messages[at->place].message;
+      std::vector<Bytes>& bodies = at->bundle.bodies;
+      if (may_join && first.view == next.message.view && bodies.size() < kBodiesOfABundleMax) {
+        if (bodies.empty()) bodies.push_back(std::move(first.body));
+        bodies.push_back(std::move(next.message.body));
+        continue;
+      }
+      close(*at);
+      open.erase(at);
+    }
+    if (may_join) open.push_back({kept});
+    if (&next != &messages[kept]) messages[kept] = std::move(next);
+    ++kept;
+  }
+  std::ranges::for_each(open, close);
+  messages.resize(kept);
+}
+
+}  // namespace local
+}  // namespace meridian

@@ -1,0 +1,41 @@
+#include "local/ordered/slot_reports.h"
+
+#include <algorithm>
+
+namespace meridian::local {
+namespace {
+
+// A write usually reaches all replicas within this time.
+constexpr Duration kBetweenSnapshots = std::chrono::milliseconds(25);
+
+}  // namespace
+
+crdt::SeenVector SlotReports::Unsettled(crdt::PartitionKey partition) const {
+  const crdt::SeenVector& seen = log_.Seen(partition);
+  const crdt::SeenVector& floor = log_.Floor(partition);
+  const Actor ordered = log_.OrderedActorOf(partition);
+  return seen.Only([&](Actor actor) {
+    if (actor == ordered) return false;
+    const crdt::IntervalSet* const settled = floor.SequencesOf(actor);
+    return settled == nullptr || !settled->Covers(*seen.SequencesOf(actor));
+  });
+}
+
+crdt::SeenVector SlotReports::DotsFor(Instant now, crdt::PartitionKey partition,
+                                      std::span<const std::uint16_t> slots) {
+  const auto [at, is_new] = snapshots_.try_emplace(partition);
+  Snapshots& kept = at->second;
+  if (now >= kept.next_at) {
+    kept.next_at = now + kBetweenSnapshots;
+    kept.older = std::exchange(kept.newer, {Unsettled(partition), log_.changes()});
+    if (is_new) kept.older = kept.newer;
+  }
+  std::uint64_t changed_at = 0;
+  for (const std::uint16_t slot : slots) {
+    changed_at = std::max(changed_at, log_.slots().ChangedAt(slot));
+  }
+  if (changed_at <= kept.older.changes) return kept.older.dots;
+  return changed_at <= kept.newer.changes ? kept.newer.dots : Unsettled(partition);
+}
+
+}  // namespace meridian::local

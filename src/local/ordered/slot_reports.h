@@ -1,0 +1,45 @@
+// Which dots a sequencer must hold to have all unordered writes that this copy has of some slots.
+//
+//     the slots have not changed lately    what was seen a moment ago, which it surely has too
+//     they have                            all that is seen now
+//
+// So writes from other regions hold up only the commands on their own slots. Actors of which every
+// replica holds everything are left out, and so is the one of the ordered writes.
+
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <span>
+
+#include "local/replica/partition_log.h"
+
+namespace meridian::local {
+
+class SlotReports {
+ public:
+  // `log` must outlive this object.
+  explicit SlotReports(const PartitionLog& log) : log_(log) {}
+
+  // Requires a partition that the log holds.
+  crdt::SeenVector DotsFor(Instant now, crdt::PartitionKey partition,
+                           std::span<const std::uint16_t> slots);
+
+ private:
+  struct Snapshot {
+    crdt::SeenVector dots;
+    std::uint64_t changes = 0;
+  };
+  struct Snapshots {
+    Snapshot older;
+    Snapshot newer;
+    Instant next_at = Instant::min();
+  };
+
+  crdt::SeenVector Unsettled(crdt::PartitionKey partition) const;
+
+  const PartitionLog& log_;
+  std::map<crdt::PartitionKey, Snapshots> snapshots_;
+};
+
+}  // namespace meridian::local
