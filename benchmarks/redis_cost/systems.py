@@ -1,4 +1,4 @@
-"""Starts and stops the systems that are measured: three nodes of Meridian, or three of Kvrocks."""
+"""Starts and stops the systems that are measured: Meridian, Kvrocks and Valkey."""
 
 import contextlib
 import json
@@ -39,7 +39,7 @@ def wait_until(condition: Callable[[], bool], what: str) -> None:
 
 
 @contextlib.contextmanager
-def meridian(name: str, bin_dir: Path, port_shift: int = 0) -> Iterator[System]:
+def meridian(name: str, bin_dir: Path, port_shift: int = 0, nodes: int = 3) -> Iterator[System]:
     with tempfile.TemporaryDirectory(prefix="meridian-") as home:
         def run(*words: str | Path) -> subprocess.CompletedProcess[str]:
             return subprocess.run([bin_dir.resolve() / "meridian", *words], capture_output=True,
@@ -55,6 +55,9 @@ def meridian(name: str, bin_dir: Path, port_shift: int = 0) -> Iterator[System]:
                       TOPOLOGY.read_text())
         # A baseline may be too old for these fields.
         text = re.sub(r"allow_flush: true, |  db: .*\n", "", text)
+        if nodes == 1:
+            text = re.sub(r".*\{id: [23], rack.*\n", "", text)
+            text = re.sub(r"(replicas: \{[\w-]+): 3", r"\1: 1", text)
         topology = Path(home, TOPOLOGY.name)
         topology.write_text(text)
         try:
@@ -100,8 +103,8 @@ def kvrocks_server(program: str, port: int, settings: str) -> Iterator[int]:
 
 
 @contextlib.contextmanager
-def kvrocks(program: str) -> Iterator[System]:
-    primary, *replicas = KVROCKS_PORTS
+def kvrocks(program: str, nodes: int = 3) -> Iterator[System]:
+    primary, *replicas = ports = KVROCKS_PORTS[:nodes]
 
     def have_caught_up() -> bool:
         wanted = replication(primary).get("master_repl_offset")
@@ -114,6 +117,21 @@ def kvrocks(program: str) -> Iterator[System]:
     with contextlib.ExitStack() as stack:
         pids = [stack.enter_context(kvrocks_server(
             program, port, "" if port == primary else f"slaveof 127.0.0.1 {primary}"))
-            for port in KVROCKS_PORTS]
+            for port in ports]
         catch_up()
         yield System("Kvrocks", [primary], pids, catch_up)
+
+
+@contextlib.contextmanager
+def valkey(program: str) -> Iterator[System]:
+    """One server, which syncs its log before each answer."""
+    port = KVROCKS_PORTS[0]
+    with tempfile.TemporaryDirectory(prefix="valkey-") as home, subprocess.Popen(
+            [program, "--bind", "127.0.0.1", "--port", str(port), "--dir", home, "--save", "",
+             "--appendonly", "yes", "--appendfsync", "always"],
+            stdout=subprocess.DEVNULL) as server:
+        try:
+            wait_until(lambda: bool(replication(port)), "Valkey answers")
+            yield System("Valkey", [port], [server.pid])
+        finally:
+            server.kill()

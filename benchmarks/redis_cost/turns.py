@@ -6,7 +6,7 @@ from typing import Iterator, NamedTuple, Sequence
 
 from .load import connected, drive
 from .systems import System, cpu_us
-from .workloads import WORKLOADS, Workload
+from .workloads import Workload
 
 
 class Turn(NamedTuple):
@@ -51,19 +51,19 @@ def median(turns: Sequence[Turn]) -> Turn:
                 statistics.median(each.wall_us for each in turns))
 
 
-def compare(ours: System, theirs: System, names: Sequence[str], turns: int, seconds: float) -> None:
+def compare(ours: System, theirs: System, workloads: dict[str, Workload], turns: int,
+            seconds: float) -> None:
     print(f"Medians of {turns} turns of {seconds:g} s. CPU is that of all servers for a command.")
-    print(f"{'':22}{'CPU, us':>20}{'ratio of CPU':>22}{'commands a second':>22}")
-    print(f"{'':22}{ours.name:>10}{theirs.name:>10}{'median':>8}{'range':>14}"
+    print(f"{'':26}{'CPU, us':>20}{'ratio of CPU':>22}{'commands a second':>22}")
+    print(f"{'':26}{ours.name:>10}{theirs.name:>10}{'median':>8}{'range':>14}"
           f"{ours.name:>12}{theirs.name:>10}", flush=True)
     medians = {}
-    for name in names:
-        workload = WORKLOADS[name]
+    for name, workload in workloads.items():
         results = measured((ours, theirs), workload, turns, seconds)
         ratios = [a.cpu_us / b.cpu_us for a, b in zip(*results)]
         a, b = medians[name] = [median(result) for result in results]
         spread = f"{min(ratios):.2f}-{max(ratios):.2f}"
-        print(f"{workload.title:22}{a.cpu_us:10.1f}{b.cpu_us:10.1f}{statistics.median(ratios):8.2f}"
+        print(f"{workload.title:26}{a.cpu_us:10.1f}{b.cpu_us:10.1f}{statistics.median(ratios):8.2f}"
               f"{spread:>14}{1e6 / a.wall_us:12,.0f}{1e6 / b.wall_us:10,.0f}", flush=True)
     if "multi" in medians and "pipeline" in medians:
         for system, multi, pipeline in zip((ours, theirs), medians["multi"], medians["pipeline"]):

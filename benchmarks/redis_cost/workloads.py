@@ -56,6 +56,15 @@ def hashes() -> Iterator[bytes]:
         yield encoded(b"HSET", b"record:%d" % key, *fields)
 
 
+def pipelined(workload: Workload, depth: int) -> Workload:
+    if depth == 1:
+        return workload
+    return workload._replace(
+        title=f"{workload.title}, {depth} pipelined",
+        request=lambda: b"".join([workload.request() for _ in range(depth)]),
+        lines=workload.lines * depth, commands=workload.commands * depth)
+
+
 WORKLOADS = {
     "set": Workload("SET", put),
     "setnx": Workload(
@@ -70,13 +79,19 @@ WORKLOADS = {
     "get": Workload("GET", lambda: encoded(b"GET", any_of(b"read")), lines=2, fill=strings),
     "hgetall": Workload("HGETALL", lambda: encoded(b"HGETALL", any_of(b"record", HASHES)),
                         lines=1 + 4 * FIELDS, fill=hashes),
-    "set-p16": Workload("SET, 16 pipelined", lambda: b"".join(put() for _ in range(16)),
-                        lines=16, commands=16),
+    "mget": Workload("MGET of 10",
+                     lambda: encoded(b"MGET", *(any_of(b"read") for _ in range(10))),
+                     lines=21, fill=strings),
+    "zadd": Workload("ZADD", lambda: encoded(b"ZADD", any_of(b"board", HASHES),
+                                             b"%d" % random.randrange(KEYS),
+                                             any_of(b"player", FIELDS))),
     "pipeline": Workload(f"pipeline of {BATCH} SETEX", scattered,
                          lines=BATCH, commands=BATCH, connections=1),
     "multi": Workload(f"MULTI of {BATCH} SETEX",
                       lambda: encoded(b"MULTI") + scattered() + encoded(b"EXEC"),
                       lines=2 * BATCH + 2, commands=BATCH, connections=1),
 }
-BESIDE_KVROCKS = ["set", "setnx", "incr", "hset", "eval", "get", "hgetall"]
-BESIDE_BASELINE = [*BESIDE_KVROCKS, "set-p16", "pipeline", "multi"]
+WORKLOADS["set-p16"] = pipelined(WORKLOADS["set"], 16)
+BESIDE_KVROCKS = ["set", "setnx", "incr", "hset", "zadd", "eval", "get", "hgetall", "mget"]
+BESIDE_BASELINE = ["set", "setnx", "incr", "hset", "eval", "get", "hgetall", "set-p16", "pipeline",
+                   "multi"]
