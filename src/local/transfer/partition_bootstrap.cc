@@ -59,7 +59,6 @@ void PartitionBootstrap::FollowOne(Moment now, crdt::PartitionKey key) {
   const bool is_own = std::erase(target.sources, self) != 0;
   if (is_own && !lacks && target.needed > 1) --target.needed;  // its own copy is one of them
   target.lost = lacks && (is_own || !gained);
-  target.began_without_votes = !gained && primaries == 3 && votes_.HasLostVotes(key);
   const bool goes_on = found != targets_.end() && found->second.gained == gained &&
                        found->second.sources == target.sources;
   if (goes_on) return;
@@ -68,28 +67,28 @@ void PartitionBootstrap::FollowOne(Moment now, crdt::PartitionKey key) {
   const Target& added = targets_.insert_or_assign(key, std::move(target)).first->second;
   if (!lacks && !is_own) replica_.log().MarkIncomplete(key);
   receiver_.Add(now, key, added.sources, added.needed, gained);
+  if (!gained && primaries == 3 && votes_.HasLostVotes(key) && receiver_.IsReceiving(key)) {
+    receiver_.KeepOpen(key);
+    awaiting_votes_.insert(key);
+  }
 }
 
 bool PartitionBootstrap::TakeFilled(Moment now) {
+  PullAfterVotes(now);
   bool whole = false;
   for (const crdt::PartitionKey key : receiver_.TakeFilled()) {
     const auto target = targets_.find(key);
     if (target == targets_.end()) continue;
-    whole = whole || (target->second.tries == 0 && !target->second.is_last_pull);
+    whole = whole || target->second.tries == 0;
     if (target->second.gained) {
       target->second.phase = Phase::kSumming;
       next_ = now.monotonic;
-    } else if (target->second.began_without_votes) {
-      awaiting_votes_.insert(key);
     } else {
       replica_.log().MarkFilled(key);
       targets_.erase(target);
     }
   }
-  if (!awaiting_votes_.empty()) next_ = std::min(next_, now.monotonic + kBeat);
-  if (whole && receiver_.idle()) return true;  // The caller asks for the figures of that fill.
-  PullAfterVotes(now);
-  return false;
+  return whole && receiver_.idle();
 }
 
 void PartitionBootstrap::PullAfterVotes(Moment now) {
@@ -97,10 +96,7 @@ void PartitionBootstrap::PullAfterVotes(Moment now) {
     const auto found = targets_.find(key);
     if (found == targets_.end()) return true;
     if (votes_.HasLostVotes(key)) return false;
-    Target& target = found->second;
-    target.began_without_votes = false;
-    target.is_last_pull = true;
-    receiver_.Add(now, key, target.sources, target.needed, false);
+    receiver_.Add(now, key, found->second.sources, found->second.needed, false);
     return true;
   });
 }

@@ -16,7 +16,7 @@
 // not pulled again, and comparing roots is quick.
 //
 // Of three replicas, a source may hold an acknowledged write only as a vote, and apply it at any
-// time. So a node that has lost its votes ends with a pull that begins after it has learned them.
+// time. So a node that has lost its votes begins its pull again once it has learned them.
 
 #pragma once
 
@@ -89,8 +89,6 @@ class PartitionBootstrap final : public Part {
   struct Target {
     bool gained = false;  // or kept while N goes down
     bool lost = false;
-    bool began_without_votes = false;
-    bool is_last_pull = false;
     std::vector<NodeId> sources;
     std::size_t needed = 1;
     Phase phase = Phase::kReceiving;

@@ -178,7 +178,7 @@ bool PartitionReceiver::EndIfFilled(Moment now, Jobs::iterator job) {
       std::ranges::count_if(sources, [](const Source& s) { return s.passed && s.sound; }));
   const bool filled =
       sound >= job->second.sound_needed || std::ranges::all_of(sources, &Source::passed);
-  if (!filled) return false;
+  if (!filled || job->second.is_kept_open) return false;
   filled_.push_back(job->first);
   jobs_.erase(job);
   ++ended_;

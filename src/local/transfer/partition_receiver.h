@@ -70,6 +70,8 @@ class PartitionReceiver final : public Part {
   // alone for eight times the smaller difference.
   void Add(Moment now, crdt::PartitionKey key, std::vector<NodeId> nodes, std::size_t sound_needed,
            bool gently = false);
+  // The partition's fill does not end before it has been added again.
+  void KeepOpen(crdt::PartitionKey key) { jobs_.at(key).is_kept_open = true; }
   void Drop(crdt::PartitionKey key) { added_ -= jobs_.erase(key); }
   bool IsReceiving(crdt::PartitionKey key) const { return jobs_.contains(key); }
   bool idle() const { return jobs_.empty(); }
@@ -98,6 +100,7 @@ class PartitionReceiver final : public Part {
     std::vector<Source> sources;
     std::size_t sound_needed = 0;
     bool gently = false;
+    bool is_kept_open = false;
     std::size_t at = 0;        // the source that is asked
     std::uint64_t ask_id = 0;  // of the ask that is out; 0: none
     Instant asked_at;
