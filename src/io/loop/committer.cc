@@ -6,6 +6,12 @@
 #include "base/check.h"
 
 namespace meridian::io {
+namespace {
+
+// With fewer, those who wait are most of the clients, and a pause would gather nothing.
+constexpr std::uint64_t kBatchesOfABusySync = 4;
+
+}  // namespace
 
 Committer::Committer(Sync sync, Report done)
     : sync_(std::move(sync)), done_(std::move(done)), thread_([this] { Run(); }) {}
@@ -56,8 +62,9 @@ void Committer::Run() {
     const Result<Done> result = sync_();
     done_(result, up_to);
     if (!result) return;
+    const bool is_busy = up_to.value - synced.value >= kBatchesOfABusySync;
     synced = up_to;
-    Rest(synced, std::chrono::steady_clock::now() - began);
+    if (is_busy) Rest(synced, std::chrono::steady_clock::now() - began);
   }
 }
 
