@@ -20,6 +20,7 @@ namespace meridian::io {
 namespace {
 
 constexpr std::size_t kMegabyte = 1UL << 20;
+constexpr std::size_t kVoteKeyBytes = 10;
 
 bool HasLz4() {
   const auto supported = rocksdb::GetSupportedCompressions();
@@ -158,11 +159,15 @@ std::vector<rocksdb::ColumnFamilyDescriptor> ColumnFamilies(
   data.options.prefix_extractor.reset(rocksdb::NewFixedPrefixTransform(kKeyPrefixBytes));
   rocksdb::ColumnFamilyDescriptor log = family("log", options.data_buffer_bytes / 2, false);
   log.options.memtable_factory = NewLogMemtables();
+  // Each batch overwrites its partition's vote, so the last insertion there shows the place.
+  rocksdb::ColumnFamilyDescriptor meta = family("meta", options.small_buffer_bytes, false);
+  meta.options.memtable_insert_with_hint_prefix_extractor.reset(
+      rocksdb::NewFixedPrefixTransform(kVoteKeyBytes));
   static_assert(kColumnCount == 6);
   return {data,
           log,
           family("hint", options.small_buffer_bytes, true),
-          family("meta", options.small_buffer_bytes, false),
+          meta,
           family("tree", options.small_buffer_bytes, false),
           family("dead", options.small_buffer_bytes, false),
           family(rocksdb::kDefaultColumnFamilyName.c_str(), options.small_buffer_bytes, false)};

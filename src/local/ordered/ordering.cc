@@ -56,7 +56,7 @@ void Ordering::Add(PendingOrder pending) {
 }
 
 Sequencer& Ordering::SequencerOf(crdt::PartitionKey partition) {
-  return sequencers_.try_emplace(partition, context_, partition).first->second;
+  return sequencers_.FindOrAdd(partition, context_, partition);
 }
 
 Sequencer& Ordering::Activate(crdt::PartitionKey partition) {
@@ -67,7 +67,7 @@ Sequencer& Ordering::Activate(crdt::PartitionKey partition) {
 
 void Ordering::Advance(Moment now) {
   for (; !context_.queued.empty() && !context_.IsTurnFull(); context_.queued.pop_front()) {
-    sequencers_.at(context_.queued.front()).RunQueued(now);
+    SequencerOf(context_.queued.front()).RunQueued(now);
   }
   for (const auto& [partition, sequencer] : active_) sequencer->Advance(now);
   context_.spent_in_turn = {};
@@ -105,8 +105,8 @@ void Ordering::OnCall(Moment now, ProcessId from, BarrierCall call) {
 // To a node that believes that it leads, the rows of another sequencer must count as changes.
 void Ordering::OnDecided(Decided notice) {
   if (!replica_.log().Holds(notice.partition)) return;
-  const auto own = sequencers_.find(notice.partition);
-  if (own == sequencers_.end() || !own->second.leads()) {
+  const Sequencer* const own = sequencers_.Find(notice.partition);
+  if (own == nullptr || !own->leads()) {
     replica_.log().SetOrderedActor(notice.partition, notice.minter);
   }
   const Turn::LazyWrites lazy(turn_);
@@ -120,9 +120,9 @@ std::optional<ReplicaReport> Ordering::ReportOn(Moment now, crdt::PartitionKey p
 }
 
 bool Ordering::OnReceiptAck(const ReceiptAck& ack) {
-  const auto own = sequencers_.find(ack.partition);
-  if (own == sequencers_.end() || !own->second.leads()) return false;
-  own->second.ForgetReceipt(ack.command);
+  Sequencer* const own = sequencers_.Find(ack.partition);
+  if (own == nullptr || !own->leads()) return false;
+  own->ForgetReceipt(ack.command);
   return true;
 }
 

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/timer_queue.h"
+#include "crdt/partition_map.h"
 #include "local/coordinator/put_coordinator.h"
 #include "local/membership/liveness.h"
 #include "local/ordered/sequencer.h"
@@ -78,7 +79,7 @@ class Ordering final : public Part {
   PartitionVoter voter_{ring_, turn_, replica_, slot_voter_};
   VoteLearner learner_{ring_, turn_, replica_, slot_voter_, voter_};
   SequencerContext context_;
-  std::map<crdt::PartitionKey, Sequencer> sequencers_;
+  crdt::PartitionMap<Sequencer> sequencers_;
   std::map<crdt::PartitionKey, Sequencer*> active_;  // those that are not idle
   std::uint64_t last_id_ = 0;
   TimerQueue deadlines_;  // of orders

@@ -74,7 +74,7 @@ void PartitionVoter::Load(Moment now) {
     const ByteView place = entry.key.substr(kPartitionVotePrefix.size());
     const crdt::PartitionKey partition{{ReadBigEndian<std::uint16_t>(place)},
                                        {ReadBigEndian<std::uint16_t>(place.substr(2))}};
-    Record& record = records_[partition];
+    Record& record = records_.FindOrAdd(partition);
     record.vote = DecodeVote(entry.value);
     Index(now, partition, record);
     if (entry.value.size() > kVoteBytesInMemory) ShedRows(record);
@@ -104,8 +104,8 @@ void PartitionVoter::ShedRows(Record& record) {
 // Until then, a read of the disk could return the vote before.
 void PartitionVoter::OnDurable(BatchId up_to) {
   for (; !large_votes_.empty() && large_votes_.front().first <= up_to; large_votes_.pop_front()) {
-    const auto record = records_.find(large_votes_.front().second);
-    if (record != records_.end() && record->second.stored_in <= up_to) ShedRows(record->second);
+    Record* const record = records_.Find(large_votes_.front().second);
+    if (record != nullptr && record->stored_in <= up_to) ShedRows(*record);
   }
 }
 
@@ -123,21 +123,20 @@ PartitionVote PartitionVoter::WholeVote(crdt::PartitionKey partition, const Reco
 }
 
 bool PartitionVoter::HasVoted(crdt::PartitionKey partition) const {
-  const auto record = records_.find(partition);
-  return record != records_.end() && record->second.vote.IsCast();
+  const Record* const record = records_.Find(partition);
+  return record != nullptr && record->vote.IsCast();
 }
 
 OrderBallot PartitionVoter::Promised(crdt::PartitionKey partition) const {
-  const auto record = records_.find(partition);
-  return record == records_.end() ? OrderBallot{} : record->second.vote.promised;
+  const Record* const record = records_.Find(partition);
+  return record == nullptr ? OrderBallot{} : record->vote.promised;
 }
 
 bool PartitionVoter::HasVotedToMark(const crdt::RowKey& key, const crdt::Dot& dot) const {
-  const auto record = records_.find(ring_.PartitionOfToken(key.placement, key.token()));
-  if (record == records_.end() || record->second.marks.empty()) return false;
-  const auto mark =
-      record->second.marks.find(key.With(crdt::LifeElement(crdt::KindOf(key.element))));
-  return mark != record->second.marks.end() && mark->second.Contains(dot);
+  const Record* const record = records_.Find(ring_.PartitionOfToken(key.placement, key.token()));
+  if (record == nullptr || record->marks.empty()) return false;
+  const auto mark = record->marks.find(key.With(crdt::LifeElement(crdt::KindOf(key.element))));
+  return mark != record->marks.end() && mark->second.Contains(dot);
 }
 
 bool PartitionVoter::MustApply(crdt::PartitionKey partition, const Record& record,
@@ -148,9 +147,9 @@ bool PartitionVoter::MustApply(crdt::PartitionKey partition, const Record& recor
 }
 
 void PartitionVoter::Rehearse(const VoteCall& call) {
-  const auto record = records_.find(call.partition);
-  if (record == records_.end() || !MustApply(call.partition, record->second, call.vote)) return;
-  for (const crdt::RowUpdate& update : record->second.vote.rows) replica_.RehearseApply(update.key);
+  const Record* const record = records_.Find(call.partition);
+  if (record == nullptr || !MustApply(call.partition, *record, call.vote)) return;
+  for (const crdt::RowUpdate& update : record->vote.rows) replica_.RehearseApply(update.key);
 }
 
 // A row that cannot be applied is damaged here, and the audit brings it.
@@ -181,12 +180,12 @@ std::optional<VoteCall> PartitionVoter::Answer(Moment now, VoteCall call) {
   using Kind = VoteCall::Kind;
   VoteCall answer{Kind::kTold, call.partition, call.ballot, call.round};
   if (call.kind == Kind::kTell) {
-    const auto record = records_.find(call.partition);
-    if (record != records_.end()) answer.vote = WholeVote(call.partition, record->second);
+    const Record* const record = records_.Find(call.partition);
+    if (record != nullptr) answer.vote = WholeVote(call.partition, *record);
     return answer;
   }
   if (!MayVote(call.partition)) return std::nullopt;
-  Record& record = records_[call.partition];
+  Record& record = records_.FindOrAdd(call.partition);
   if (call.ballot < record.vote.promised) {
     answer.kind = Kind::kRefuse;
     answer.vote.promised = record.vote.promised;
@@ -229,7 +228,7 @@ std::optional<BarrierCall> PartitionVoter::Answer(Moment now, const BarrierCall&
     }
     if (call.digest.value != log.Digest(call.partition)) answer.dots = log.Seen(call.partition);
     answer.scope.has_earlier_vote = replica_.open_votes().DotsOf(call.partition) != nullptr &&
-                                    records_.at(call.partition).vote.accepted < call.ballot;
+                                    records_.Find(call.partition)->vote.accepted < call.ballot;
     return answer;
   }
   PartitionLog::Slice slice;
@@ -249,7 +248,7 @@ std::optional<ReplicaReport> PartitionVoter::ReportOn(Moment now, crdt::Partitio
 void PartitionVoter::Learn(Moment now, crdt::PartitionKey partition, PartitionVote told) {
   const bool promises_more = told.promised > Promised(partition);
   if (!promises_more && !told.IsCast()) return;
-  Record& record = records_[partition];
+  Record& record = records_.FindOrAdd(partition);
   if (promises_more) record.vote.promised = told.promised;
   if (told.IsAfter(record.vote)) {
     if (MustApply(partition, record, told)) turn_.prefetches().AllowBlocking();
@@ -277,7 +276,7 @@ void PartitionVoter::Collect() {
   const PartitionLog& log = replica_.log();
   const NodeId self{ring_.self().number};
   const bool is_stable = ring_.IsKnown() && ring_.stage() == topology::Stage::kStable;
-  std::erase_if(records_, [&](const auto& record) {
+  records_.EraseIf([&](const auto& record) {
     const crdt::PartitionKey partition = record.first;
     const bool has_moved = is_stable && !log.Holds(partition) && !ring_.IsWritten(partition, self);
     if (!has_moved && !ring_.WasReleased(partition.placement)) return false;

@@ -21,6 +21,7 @@
 #include <optional>
 #include <vector>
 
+#include "crdt/partition_map.h"
 #include "local/messages/sequencer_messages.h"
 #include "local/ordered/slot_reports.h"
 #include "local/ordered/slot_voter.h"
@@ -88,7 +89,7 @@ class PartitionVoter {
   Replica& replica_;
   SlotVoter& slots_;
   SlotReports reports_{replica_.log()};
-  std::map<crdt::PartitionKey, Record> records_;
+  crdt::PartitionMap<Record> records_;
   std::deque<std::pair<BatchId, crdt::PartitionKey>> large_votes_;  // These are not durable yet.
 };
 

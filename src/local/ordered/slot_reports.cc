@@ -23,9 +23,9 @@ crdt::SeenVector SlotReports::Unsettled(crdt::PartitionKey partition) const {
 
 crdt::SeenVector SlotReports::DotsFor(Instant now, crdt::PartitionKey partition,
                                       std::span<const std::uint16_t> slots) {
-  const auto [at, is_new] = snapshots_.try_emplace(partition);
-  Snapshots& kept = at->second;
+  Snapshots& kept = snapshots_.FindOrAdd(partition);
   if (now >= kept.next_at) {
+    const bool is_new = kept.next_at == Instant::min();
     kept.next_at = now + kBetweenSnapshots;
     kept.older = std::exchange(kept.newer, {Unsettled(partition), log_.changes()});
     if (is_new) kept.older = kept.newer;

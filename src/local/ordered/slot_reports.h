@@ -9,9 +9,9 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <span>
 
+#include "crdt/partition_map.h"
 #include "local/replica/partition_log.h"
 
 namespace meridian::local {
@@ -39,7 +39,7 @@ class SlotReports {
   crdt::SeenVector Unsettled(crdt::PartitionKey partition) const;
 
   const PartitionLog& log_;
-  std::map<crdt::PartitionKey, Snapshots> snapshots_;
+  crdt::PartitionMap<Snapshots> snapshots_;
 };
 
 }  // namespace meridian::local

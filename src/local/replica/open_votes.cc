@@ -24,7 +24,7 @@ OpenVotes::TokenRange OpenVotes::TokenRange::Between(ByteView from, ByteView to)
 
 void OpenVotes::Open(Instant now, crdt::PartitionKey partition, const crdt::Dot& name,
                      const crdt::SeenVector& dots, const std::vector<crdt::RowUpdate>& rows) {
-  Vote& vote = votes_[partition];
+  Vote& vote = votes_.FindOrAdd(partition);
   if (vote.serial != 0 && vote.name == name) return;
   vote.name = name;
   vote.serial = next_serial_++;
@@ -37,8 +37,7 @@ void OpenVotes::Open(Instant now, crdt::PartitionKey partition, const crdt::Dot&
 }
 
 void OpenVotes::Close(crdt::PartitionKey partition) {
-  const auto vote = votes_.find(partition);
-  if (vote != votes_.end()) vote->second.serial = 0;
+  if (Vote* const vote = votes_.Find(partition)) vote->serial = 0;
 }
 
 bool OpenVotes::IsOpen(crdt::PartitionKey partition, const Vote& vote) const {
@@ -46,8 +45,8 @@ bool OpenVotes::IsOpen(crdt::PartitionKey partition, const Vote& vote) const {
 }
 
 const crdt::SeenVector* OpenVotes::DotsOf(crdt::PartitionKey partition) const {
-  const auto vote = votes_.find(partition);
-  return vote != votes_.end() && IsOpen(partition, vote->second) ? &vote->second.dots : nullptr;
+  const Vote* const vote = votes_.Find(partition);
+  return vote != nullptr && IsOpen(partition, *vote) ? &vote->dots : nullptr;
 }
 
 // Those who wait for an earlier vote stay in the list, which is then woken at once.
@@ -58,9 +57,9 @@ void OpenVotes::Park(ReadGate& gate, crdt::PartitionKey partition, const Vote& v
 
 bool OpenVotes::Admits(ReadGate& gate, crdt::PartitionKey partition, TokenRange tokens) {
   const std::uint64_t arrived_at = gate.ArrivedAt(next_serial_);
-  const auto found = votes_.find(partition);
-  if (found == votes_.end() || found->second.serial >= arrived_at) return true;
-  Vote& vote = found->second;
+  Vote* const found = votes_.Find(partition);
+  if (found == nullptr || found->serial >= arrived_at) return true;
+  Vote& vote = *found;
   const auto token = std::ranges::lower_bound(vote.tokens, tokens.first);
   if (token == vote.tokens.end() || *token > tokens.last || !IsOpen(partition, vote)) return true;
   vote.is_awaited = true;
@@ -89,7 +88,7 @@ std::vector<crdt::PartitionKey> OpenVotes::CastBefore(Instant instant) const {
 std::vector<crdt::PartitionKey> OpenVotes::AwaitedAndCastBefore(Instant instant) const {
   std::vector<crdt::PartitionKey> partitions;
   for (const auto& [partition, waiters] : waiters_) {
-    const Vote& vote = votes_.at(partition);
+    const Vote& vote = *votes_.Find(partition);
     if (vote.is_awaited && vote.cast_at < instant && IsOpen(partition, vote)) {
       partitions.push_back(partition);
     }
@@ -98,7 +97,7 @@ std::vector<crdt::PartitionKey> OpenVotes::AwaitedAndCastBefore(Instant instant)
 }
 
 bool OpenVotes::IsOver(crdt::PartitionKey partition, const Waiters& waiters) const {
-  const Vote& vote = votes_.at(partition);
+  const Vote& vote = *votes_.Find(partition);
   return vote.serial != waiters.serial || !IsOpen(partition, vote);
 }
 

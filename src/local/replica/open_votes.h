@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "base/read_gate.h"
+#include "crdt/partition_map.h"
 #include "local/replica/partition_log.h"
 
 namespace meridian::local {
@@ -74,7 +75,7 @@ class OpenVotes {
   void Park(ReadGate& gate, crdt::PartitionKey partition, const Vote& vote);
 
   const PartitionLog& log_;
-  std::map<crdt::PartitionKey, Vote> votes_;
+  crdt::PartitionMap<Vote> votes_;
   std::map<crdt::PartitionKey, Waiters> waiters_;
   std::uint64_t next_serial_ = 1;
   std::uint64_t last_id_ = kFirstId;
