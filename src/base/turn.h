@@ -77,6 +77,11 @@ class Turn final : public Storage {
   }
   void Erase(Column column, Bytes key) { Stage(column, std::move(key), std::nullopt); }
   void Send(ProcessId to, Bytes body, BatchId after = {});
+  // For a message that nobody waits for (Message::may_wait).
+  void SendUnhurried(ProcessId to, Bytes body) {
+    Send(to, std::move(body));
+    output_.messages.back().message.may_wait = true;
+  }
   // What messages bear from now on.
   void SetView(std::uint64_t number) { view_ = number; }
   void Reply(RequestTag tag, Bytes body, BatchId after = {}) {

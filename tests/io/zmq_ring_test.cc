@@ -58,6 +58,36 @@ TEST_F(ZmqRingTest, MessagesOfOneTurnArriveInOrderInOneFrame) {
   EXPECT_EQ(two->counters().frames_received, 1U);
 }
 
+TEST_F(ZmqRingTest, AMessageThatMayWaitSharesTheNextFrame) {
+  const auto one = Open({.self = kOne,
+                         .bind = kOneAddress,
+                         .peers = {{kTwo, kTwoAddress}},
+                         .wait_max = std::chrono::hours(1)},
+                        at_one_);
+  const auto two = OpenTwo();
+  const auto send = [&](const char* body, bool may_wait) {
+    one->Send({.from = kOne, .to = kTwo, .body = body, .may_wait = may_wait});
+    one->Flush();
+  };
+  send("first", false);
+  ASSERT_TRUE(RunUntil([&] { return at_two_.size() == 1; }));
+  send("notice", true);
+  send("call", false);
+  ASSERT_TRUE(RunUntil([&] { return at_two_.size() == 3; }));
+  EXPECT_EQ(at_two_[1].body, "notice");
+  EXPECT_EQ(one->counters().frames_sent, 2U);
+}
+
+TEST_F(ZmqRingTest, AMessageThatMayWaitLeavesAloneIfNoneFollows) {
+  const auto one = OpenOne();
+  const auto two = OpenTwo();
+  for (std::size_t sent = 1; sent <= 2; ++sent) {
+    one->Send({.from = kOne, .to = kTwo, .body = "notice", .may_wait = true});
+    one->Flush();
+    ASSERT_TRUE(RunUntil([&] { return at_two_.size() == sent; }));
+  }
+}
+
 TEST_F(ZmqRingTest, LargeBodiesArriveWhole) {
   const auto one = OpenOne(64 << 20);
   const auto two = OpenTwo();

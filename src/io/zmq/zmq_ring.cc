@@ -16,6 +16,8 @@ constexpr int kRingFramesAWake = 256;
 // Frames are cut about here, so that a long queue does not stall a peer's small messages.
 constexpr std::size_t kRingFrameGoal = std::size_t{1} << 20;
 
+constexpr std::size_t kWaitingBytesMax = std::size_t{64} << 10;
+
 // Names come from outside: no more than so many are told of, and remembered.
 constexpr std::size_t kForeignTold = 16;
 
@@ -99,15 +101,33 @@ void ZmqRing::Send(Message message) {
   }
   peer.queue_bytes += message.body.size() + sizeof(Bytes);
   peer.queue.push_back(std::move(message.body));
-  if (!peer.listed) dirty_.push_back(&peer);
-  peer.listed = true;
+  message.may_wait&& peer.queue_bytes < kWaitingBytesMax ? FlushLater() : List(peer);
+}
+
+void ZmqRing::List(Peer& peer) {
+  if (!std::exchange(peer.listed, true)) dirty_.push_back(&peer);
+}
+
+void ZmqRing::FlushLater() {
+  if (std::exchange(is_flush_armed_, true)) return;
+  flush_timer_.expires_after(options_.wait_max);
+  flush_timer_.async_wait([self = std::weak_ptr<ZmqRing*>(self_)](boost::system::error_code) {
+    const auto alive = self.lock();
+    if (!alive) return;
+    ZmqRing& ring = **alive;
+    ring.is_flush_armed_ = false;
+    for (auto& [process, peer] : ring.peers_) {
+      if (!peer.queue.empty()) ring.List(peer);
+    }
+    ring.Flush();
+  });
 }
 
 void ZmqRing::Flush() {
   for (Peer* peer : std::exchange(dirty_, {})) {
     peer->listed = false;
     if (!peer->blocked) FlushPeer(*peer);
-    if (peer->congested && !std::exchange(peer->listed, true)) dirty_.push_back(peer);
+    if (peer->congested) List(*peer);
   }
 }
 

@@ -10,6 +10,9 @@
 // when more comes the whole queue is dropped and counted, for its oldest messages are of the least
 // use. Nothing ever blocks.
 //
+// A frame costs both sides two wake-ups. So a message that may wait leaves with the next frame for
+// its peer, or after `wait_max`.
+//
 // What arrives is believed as far as the frame goes: protocol and form, and that `from` is a
 // process of the topology, which CURVE proves where the ring has keys. The rest is the machine's to
 // judge. What is of another system is dropped, and the first message of each such system is told
@@ -20,6 +23,7 @@
 
 #pragma once
 
+#include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -59,6 +63,7 @@ class ZmqRing final : public Transport {
     UnauthenticatedLimits unauthenticated = {};
     int frames_received_max = 256;  // This many wait for the machine's thread, of each peer.
     ConnectionGuard::Refused refused = [](const std::string&, const std::string&) {};
+    std::chrono::milliseconds wait_max{2};
   };
   struct Counters {
     std::uint64_t frames_sent = 0;
@@ -113,6 +118,8 @@ class ZmqRing final : public Transport {
   void Block(Peer& peer);
   // Whether there may be another way to it than the one that was tried for a while.
   bool IsLost(const Peer& peer) const;
+  void List(Peer& peer);
+  void FlushLater();
   void FlushPeer(Peer& peer);
   void OnWritable(Peer& peer);
   void DropQueue(Peer& peer);
@@ -130,6 +137,8 @@ class ZmqRing final : public Transport {
   std::map<ProcessId, Peer> peers_;
   std::vector<Peer*> dirty_;
   bool drain_posted_ = false;
+  asio::steady_timer flush_timer_{loop_};
+  bool is_flush_armed_ = false;
   Counters counters_;
   std::shared_ptr<ZmqRing*> self_;  // for what is posted and may outlive the ring
 };

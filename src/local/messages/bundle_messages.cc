@@ -52,6 +52,7 @@ void BundleByPeer(std::vector<Outgoing>& messages) {
       if (may_join && first.view == next.message.view && bodies.size() < kBodiesOfABundleMax) {
         if (bodies.empty()) bodies.push_back(std::move(first.body));
         bodies.push_back(std::move(next.message.body));
+        first.may_wait = first.may_wait && next.message.may_wait;
         continue;
       }
       close(*at);

@@ -379,7 +379,7 @@ void Sequencer::Announce() {
   Decided notice{partition_, name_.value().actor, std::exchange(rows_, {})};
   const Bytes message = Pack(notice);
   for (const NodeId node : writers().waiting()) {
-    if (node != self()) context_.turn.Send(context_.ring.Process(node), message);
+    if (node != self()) context_.turn.SendUnhurried(context_.ring.Process(node), message);
   }
   const Turn::LazyWrites lazy(context_.turn);
   const bool is_durable = Syncs(notice.rows);

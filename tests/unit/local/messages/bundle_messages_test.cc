@@ -43,8 +43,18 @@ TEST(BundleTest, NothingOvertakesAMessageThatIsNotBundled) {
   }
 }
 
+TEST(BundleTest, IsAsUrgentAsItsMostUrgentMessage) {
+  std::vector<Outgoing> messages{To(2, Answer(1)), To(2, Answer(2))};
+  messages[0].message.may_wait = true;
+  BundleByPeer(messages);
+  EXPECT_FALSE(messages.at(0).message.may_wait);
+}
+
 TEST(BundleTest, OneWithinAnotherIsRefused) {
-  EXPECT_FALSE(UnpackIf<Bundle>(Pack(Bundle{{Pack(Bundle{{Answer(1)}})}})));
+  const Bytes inner = Pack(Bundle{{Answer(1)}});
+  const Bytes outer = static_cast<char>(Bundle::kNumber) + Encode(std::vector{inner});
+  EXPECT_TRUE(UnpackIf<Bundle>(inner));
+  EXPECT_FALSE(UnpackIf<Bundle>(outer));
 }
 
 }  // namespace
