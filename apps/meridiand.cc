@@ -85,6 +85,7 @@ void Tune(const Arguments& arguments, node::RingNodeOptions& options) {
   options.stable_cut.interval = std::chrono::seconds(arguments.cut_seconds);
   options.line_beat = options.stable_cut.interval / 2;
   options.interpreter = redis::ProgramInterpreter(SignsOfLife::ScriptClock);
+  options.cpu_clock = [] { return std::chrono::duration_cast<Duration>(io::ThreadTime()); };
   options.hints.bytes_max = arguments.hints_mb << 20;
   const io::MemoryPlan plan = io::PlanMemory(arguments.memory_bytes);
   options.row_cache_bytes = plan.row_cache_bytes;

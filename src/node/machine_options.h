@@ -15,6 +15,7 @@
 #include "local/hints/hint_store.h"
 #include "local/hints/hinted_handoff.h"
 #include "local/membership/failure_detector.h"
+#include "local/membership/starvation_watch.h"
 #include "local/membership/view_change.h"
 #include "local/ordered/ordered_batch.h"
 #include "local/repair/audit.h"
@@ -37,6 +38,7 @@ struct RingNodeOptions {
   local::CoordinatorOptions coordinator;
   local::CatchUpOptions catch_up;
   local::FailureDetectorOptions failure_detector;
+  local::StarvationWatch::CpuClock cpu_clock = nullptr;
   local::HintOptions hints;
   local::HintedHandoffOptions handoff;
   local::AuditOptions audit;

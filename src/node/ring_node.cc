@@ -349,6 +349,13 @@ void RingNode::TellOfPeers() {
   }
 }
 
+void RingNode::TellOfStarvation() {
+  if (!detector_.SetStarved(starvation_.is_starved())) return;
+  if (!starvation_.is_starved()) return log_.Write(Severity::kInfo, "has enough CPU time again");
+  log_.Write(Severity::kWarning,
+             "is short of CPU time, and leaves its partitions to other sequencers");
+}
+
 void RingNode::Tick(Moment now) {
   now_ = now;
   if (upgrade_.IsHeld()) upgrade_.Tick(now);
@@ -367,6 +374,7 @@ void RingNode::Tick(Moment now) {
     BeginWhenJudged(now);  // the disk check is the first of them: the others go on with its verdict
   }
   TellProgress(now);
+  TellOfStarvation();
   if (now.monotonic >= next_checkpoint_) {
     next_checkpoint_ = now.monotonic + options_.checkpoint_interval / kCheckpointParts;
     if (room != DiskRoom::kNone) {

@@ -146,6 +146,7 @@ class RingNode final : public Machine {
   void DescribeSelf(api::Report& report) const;
   void DescribePrefetches(api::Report& report) const;
   void TellOfPeers();
+  void TellOfStarvation();
 
   RingNodeOptions options_;
   topology::Ring ring_;
@@ -153,6 +154,7 @@ class RingNode final : public Machine {
   local::ViewChange view_change_;
   local::Liveness liveness_;
   local::FailureDetector detector_;
+  local::StarvationWatch starvation_{options_.cpu_clock};
   local::Replica replica_;
   local::HintStore hints_;
   local::DiskCheck disk_check_;
@@ -198,41 +200,24 @@ class RingNode final : public Machine {
   RegionReadiness region_readiness_;
   local::AdminLog admin_log_;
   // Each event goes through them in this order: what is held here, then who serves from it.
-  const std::vector<local::Part*> parts_{&disk_check_,
-                                         &partition_handoff_,
-                                         &receiver_,
-                                         &sender_,
-                                         &bootstrap_,
-                                         &catch_up_,
-                                         &detector_,
-                                         &coordinator_,
-                                         &ordering_,
-                                         &clients_,
-                                         &handoff_,
-                                         &audit_,
-                                         &view_change_,
-                                         &meter_,
-                                         &trimmer_,
-                                         &stable_cut_,
-                                         &loser_sweeper_,
-                                         &broadcasts_,
-                                         &refill_,
-                                         &budget_,
-                                         &lines_,
-                                         &type_sweeper_,
-                                         &timer_sweeper_,
-                                         &marked_counters_,
-                                         &replica_.summaries(),
-                                         &replica_.keys(),
-                                         &journal_,
-                                         &backups_,
-                                         &replica_.verifier(),
-                                         &upgrade_,
-                                         &loading_,
-                                         &dead_nodes_,
-                                         &clearance_,
-                                         &admin_log_,
-                                         &replica_.minter().incarnations()};
+  const std::vector<local::Part*> parts_{&disk_check_,      &partition_handoff_,
+                                         &receiver_,        &sender_,
+                                         &bootstrap_,       &catch_up_,
+                                         &detector_,        &starvation_,
+                                         &coordinator_,     &ordering_,
+                                         &clients_,         &handoff_,
+                                         &audit_,           &view_change_,
+                                         &meter_,           &trimmer_,
+                                         &stable_cut_,      &loser_sweeper_,
+                                         &broadcasts_,      &refill_,
+                                         &budget_,          &lines_,
+                                         &type_sweeper_,    &timer_sweeper_,
+                                         &marked_counters_, &replica_.summaries(),
+                                         &replica_.keys(),  &journal_,
+                                         &backups_,         &replica_.verifier(),
+                                         &upgrade_,         &loading_,
+                                         &dead_nodes_,      &clearance_,
+                                         &admin_log_,       &replica_.minter().incarnations()};
   Log& log_;
   Moment now_;            // of the latest event
   bool is_open_ = false;  // The disk is not touched before.

@@ -20,9 +20,10 @@ bool SequencerChoice::IsSilent(Instant now, NodeId peer) const {
 }
 
 std::tuple<bool, bool, bool> SequencerChoice::RankOf(Instant now, NodeId node) const {
-  if (node == self_) return {IsSilent(now, node), !has_room_, false};
+  const bool is_starved = liveness_.IsStarved(node);
+  if (node == self_) return {IsSilent(now, node), !has_room_, is_starved};
   return {IsSilent(now, node), !liveness_.HasRoom(node),
-          liveness_.StateOf(node) != local::PeerState::kAlive};
+          is_starved || liveness_.StateOf(node) != local::PeerState::kAlive};
 }
 
 std::vector<NodeId> SequencerChoice::Candidates(Instant now,

@@ -1,9 +1,9 @@
-// Which primary is asked to be a partition's sequencer: the first that answers and has disk room.
+// Which primary is asked to be a partition's sequencer: the first that is fit for it.
 //
 //     primaries [ 2 5 1 ]     2 was asked 300 ms ago and has said nothing since: [ 5 1 2 ]
 //
-// A takeover is always safe, so this does not wait for the failure detector. All nodes go by the
-// same order, and so they mostly agree.
+// It must answer, have disk room and not be starved of CPU time. A takeover is always safe, so this
+// does not wait for the failure detector. All nodes go by the same order, and so they mostly agree.
 
 #pragma once
 

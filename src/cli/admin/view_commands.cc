@@ -156,6 +156,15 @@ std::string DamageText(const std::vector<Page>& pages) {
   return text;
 }
 
+std::string StarvationText(const std::vector<Page>& pages) {
+  std::string text;
+  for (const Page& page : pages) {
+    if (!page.status || !page.status->value("starved", false)) continue;
+    text += '\n' + page.name + " is short of CPU time: docs/runbooks/a-node-is-down.md\n";
+  }
+  return text;
+}
+
 // Who is being filled, how far it is and how long it takes.
 std::string FillsText(const std::vector<Page>& pages) {
   std::string text;
@@ -195,7 +204,8 @@ View StatusView(const topology::Topology& topology, bool as_json) {
   const std::map<std::string, json> statuses = StatusesOf(pages);
   view.text = table.Text() + RefusalsText(pages) + NodesText(statuses);
   for (const auto& [name, status] : statuses) view.text += HintsText(name, status);
-  view.text += DamageText(pages) + FillsText(pages) + DiskGrowthText(statuses);
+  view.text +=
+      DamageText(pages) + StarvationText(pages) + FillsText(pages) + DiskGrowthText(statuses);
   if (std::ranges::all_of(pages, [](const Page& page) { return page.ready; })) return view;
   view.complaints = {"not all are ready; in a sandbox `meridian dev up` starts what does not run"};
   view.code = kExitNo;

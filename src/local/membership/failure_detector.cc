@@ -57,6 +57,18 @@ void FailureDetector::Leave(Moment) {
     turn_.Send(ring_.Process(node), Pack(LiveGossip{false, {own_}}));
 }
 
+// Peers of an earlier release could neither read it nor choose their sequencers by it.
+bool FailureDetector::SetStarved(bool is_starved) {
+  const bool may_tell =
+      HasStarted() && own_.state != PeerState::kLeft && ring_.format() >= kNewestFormat;
+  if (!may_tell || own_.is_starved == is_starved) return false;
+  own_.is_starved = is_starved;
+  liveness_.SetStarved(own_.node, is_starved);
+  ++own_.beat;
+  Spread();
+  return true;
+}
+
 void FailureDetector::Heard(Moment now, NodeId node) {
   if (const auto peer = peers_.find(node); peer != peers_.end()) {
     peer->second.phi.Heard(now.monotonic);
@@ -199,10 +211,12 @@ bool FailureDetector::Merge(Moment now, NodeId from, const LiveEntry& entry) {
     peer.entry.beat = entry.beat;
     peer.entry.load = entry.load;
     peer.entry.room = entry.room;
+    peer.entry.is_starved = entry.is_starved;
     peer.beat_at = now.monotonic;
     peer.phi.Beat(now.monotonic);
   }
   liveness_.SetRoom(entry.node, peer.entry.room);
+  liveness_.SetStarved(entry.node, peer.entry.is_starved);
   MergeState(now, from, peer, entry);
   return false;
 }
@@ -333,6 +347,7 @@ void FailureDetector::DescribePeer(const PeerView& peer, api::Report& report) co
   report.Show({"peers", name, "incarnation"}, peer.incarnation);
   report.Show({"peers", name, "requests_waiting"}, peer.load);
   report.Show({"peers", name, "disk_room"}, NameOf(peer.room));
+  report.Show({"peers", name, "starved"}, liveness_.IsStarved(peer.node));
   report.Show({"peers", name, "silent_ms"}, Milliseconds(peer.silence));
   report.Show({"peers", name, "phi"}, peer.phi);
   const api::Report::Labels labels{{"peer", name}};

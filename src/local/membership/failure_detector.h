@@ -78,6 +78,8 @@ class FailureDetector final : public Part {
 
   void SetLoad(std::size_t waiting) { own_.load = static_cast<std::uint32_t>(waiting); }
   void SetRoom(DiskRoom room) { own_.room = room; }
+  // Returns whether that is news, which the peers are then told at once.
+  bool SetStarved(bool is_starved);
   // Call this for any message of the peer: it shows that the peer is alive.
   void Heard(Moment now, NodeId node);
   void OnGossip(Moment now, NodeId from, const LiveGossip& gossip);

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 
 #include "base/disk_room.h"
 #include "base/ids.h"
@@ -19,10 +20,19 @@ class Liveness {
  public:
   void Set(NodeId node, PeerState state) { states_[node] = state; }
   void SetRoom(NodeId node, DiskRoom room) { rooms_[node] = room; }
+  // This one is also called for this node itself.
+  void SetStarved(NodeId node, bool is_starved) {
+    if (is_starved) {
+      starved_.insert(node);
+    } else {
+      starved_.erase(node);
+    }
+  }
   // The node has left the ring. If it comes back, it starts with a clean record.
   void Forget(NodeId node) {
     states_.erase(node);
     rooms_.erase(node);
+    starved_.erase(node);
   }
   PeerState StateOf(NodeId node) const {
     const auto found = states_.find(node);
@@ -36,10 +46,12 @@ class Liveness {
     const auto found = rooms_.find(node);
     return found == rooms_.end() || found->second == DiskRoom::kPlenty;
   }
+  bool IsStarved(NodeId node) const { return starved_.contains(node); }
 
  private:
   std::map<NodeId, PeerState> states_;
   std::map<NodeId, DiskRoom> rooms_;
+  std::set<NodeId> starved_;
 };
 
 }  // namespace meridian::local

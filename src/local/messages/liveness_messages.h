@@ -43,6 +43,7 @@ struct LiveEntry {
   PeerState state = PeerState::kAlive;
   bool accused = false;  // the sender itself has found it silent
   DiskRoom room = DiskRoom::kPlenty;
+  bool is_starved = false;  // Only compact entries have this, and only from format 4 on.
 
   template <class Archive>
   void serialize(Archive& archive) {
@@ -58,14 +59,17 @@ struct LiveEntry {
   void SerializeCompactly(Archive& archive, std::uint32_t before) {
     constexpr unsigned kAccused = 4;
     constexpr unsigned kRoom = 8;
+    constexpr unsigned kStarved = 32;
     std::int64_t later = std::int64_t{incarnation} - before;
     std::uint64_t refutations = term - (std::uint64_t{incarnation} << kTermBits);
     unsigned flags = static_cast<unsigned>(state) + (accused ? kAccused : 0) +
-                     kRoom * static_cast<unsigned>(room);
+                     kRoom * static_cast<unsigned>(room) + (is_starved ? kStarved : 0);
     archive(node, later, refutations, beat, load, flags);
     if constexpr (Archive::is_loading::value) {
       codec::Require(later >= -std::int64_t{before} && later <= UINT32_MAX - before,
                      "no such start");
+      is_starved = (flags & kStarved) != 0;
+      flags &= ~kStarved;
       codec::Require(flags / kRoom <= static_cast<unsigned>(DiskRoom::kNone),
                      "unknown room of a disk");
       incarnation = static_cast<std::uint32_t>(before + later);

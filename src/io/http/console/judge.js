@@ -134,6 +134,9 @@ const PROCESS_RULES = [
   ({ name, status }) => status?.disk_room && status.disk_room !== "plenty" && {
     level: "bad", what: `The disk of ${name} is nearly full.`, why: "It refuses new values.", runbook: "a-disk-is-full",
   },
+  ({ name, status }) => status?.starved && {
+    level: "warn", what: `${name} is short of CPU time.`, why: "Its own clients are served slowly.", runbook: "a-node-is-down",
+  },
   ({ name, status }) => status?.damaged_stores > 0 && {
     level: "warn", what: `${name} found damaged files on its disk.`, why: "It has salvaged what could be read, and keeps the files.",
     runbook: "a-disk-is-damaged",

@@ -222,6 +222,9 @@ std::map<std::string, RingMessage> OrderExamples() {
                {81000, 1500},
                {ReplicaReport{ballot}, Attempt{{{2}, 9}, 5000, true}, {{{{1}, {5}}, {{2}, 8}}}}}},
       {"decided", Decided{{{1}, {5}}, kB, {kUpdate}}},
+      {"live_gossip_format4",
+       LiveGossip{
+           false, {{{2}, 3 << 20, 7, 3, 4, PeerState::kAlive, false, DiskRoom::kLow, true}}, true}},
       {"bundle", Bundle{{"one", "two"}}},
       {"barrier_call",
        BarrierCall{
@@ -370,11 +373,21 @@ TEST(MessagesTest, LivesThatLeaveNoNumbersAboveThemAreCorrupt) {
   EXPECT_FALSE(UnpackRingMessage(Pack(IncarnationMark{1, UINT64_MAX})));
 }
 
+// Without the last field that format 4 has added, a message is a whole one of format 3.
+std::size_t SizeInFormat3(RingMessage message) {
+  if (auto* const forward = std::get_if<Forward>(&message)) forward->for_sequencer = {};
+  if (auto* const call = std::get_if<VoteCall>(&message)) call->vote.chain = {};
+  if (auto* const call = std::get_if<BarrierCall>(&message)) call->scope = {};
+  return Pack(message).size();
+}
+
 TEST(MessagesTest, DamagedBodiesAreCorrupt) {
   EXPECT_EQ(UnpackRingMessage("").error().code, ErrorCode::kCorrupt);
   for (const auto& [name, message] : Examples()) {
     const Bytes body = Pack(message);
+    const std::size_t size_in_format3 = SizeInFormat3(message);
     for (std::size_t size = 1; size < body.size(); ++size) {
+      if (size == size_in_format3) continue;
       const Result<RingMessage> cut = UnpackRingMessage(ByteView(body).substr(0, size));
       ASSERT_FALSE(cut) << name << " cut at " << size;
       EXPECT_EQ(cut.error().code, ErrorCode::kCorrupt);
