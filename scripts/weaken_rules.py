@@ -1,4 +1,4 @@
-"""Checks the tests of expiry and deletion: each weakened rule must make one of them fail.
+"""Checks the tests of expiry, deletion and ordering: each weakened rule must make one fail.
 
     scripts/weaken-rules [NAME...]      all rules, or the named ones
 
@@ -16,13 +16,19 @@ from typing import NamedTuple
 
 ROOT = Path(__file__).resolve().parent.parent
 BUILD = ROOT / "build" / "release"
-TESTS = "ErasTest.*:MarkedCountersTest.*:KeyLedgerTest.*:LargeKeys*"
+EXPIRY_TESTS = "ErasTest.*:MarkedCountersTest.*:KeyLedgerTest.*:LargeKeys*"
+ORDER_TESTS = "OneRound*:ReportsTest.*:*ReceiptsTest.*:StarvedNodeTest.*"
 
 
 class Weakening(NamedTuple):
     file: str
     rule: str
     weakened: str
+    tests: str = EXPIRY_TESTS
+
+
+def of_order(file: str, rule: str, weakened: str) -> Weakening:
+    return Weakening(file, rule, weakened, ORDER_TESTS)
 
 
 WEAKENINGS = {
@@ -85,6 +91,52 @@ WEAKENINGS = {
         "if (would_hide && !HasAllLosers(",
         "if (false && would_hide && !HasAllLosers(",
     ),
+    "no-read-delay": of_order(
+        "local/replica/open_votes.cc",
+        "|| !IsOpen(partition, vote)) return true;",
+        "|| true) return true;",
+    ),
+    "wake-on-revote": of_order(
+        "local/replica/open_votes.cc", "vote.serial != 0 && vote.name == name", "false"
+    ),
+    "any-vote-commits": of_order(
+        "local/ordered/partition_voter.cc", "next.chain.decided.Covers(*name)", "true"
+    ),
+    "voter-forgets": of_order(
+        "local/ordered/partition_voter.cc", "next.chain.decided.Covers(*name)", "false"
+    ),
+    "chain-ends": of_order(
+        "local/ordered/sequencer.cc", "AboveFloor(highest_.chain.decided,", "AboveFloor({},"
+    ),
+    "earlier-vote-counts": of_order(
+        "local/ordered/sequencer_barrier.cc", "call.scope.has_earlier_vote &&", "false &&"
+    ),
+    "fill-before-votes": of_order(
+        "local/transfer/partition_bootstrap.cc", "!gained && primaries == 3", "false"
+    ),
+    "no-peer-promise": of_order(
+        "local/ordered/sequencer_barrier.cc", "report->promised <= ballot_", "true"
+    ),
+    "no-peer-dots": of_order(
+        "local/ordered/sequencer_barrier.cc", "log().Seen(partition_).Covers(report->dots)", "true"
+    ),
+    "no-foreign-check": of_order(
+        "local/ordered/sequencer_barrier.cc", "return !quorums_.is_alone &&", "return false &&"
+    ),
+    "shared-report": of_order(
+        "local/ordered/sequencer_barrier.cc", "all_of(waiting_,", "any_of(waiting_,"
+    ),
+    "unfilled-reports": of_order(
+        "local/ordered/partition_voter.cc", "if (!MayVote(partition)) return std::nullopt;", ""
+    ),
+    "digest-ignores-votes": of_order(
+        "node/message_reads.cc", "votes.Admits(gate, ask->key, TokenRange::All())", "true"
+    ),
+    "empty-retry": of_order("local/ordered/sequencer.cc", "attempt->is_retry ||", ""),
+    "receipts-end": of_order(
+        "local/ordered/sequencer.cc", "std::move(highest_.chain.receipts)", "{}"
+    ),
+    "starved-leads": of_order("node/sequencer_choice.cc", "liveness_.IsStarved(node)", "false"),
 }
 
 
@@ -128,13 +180,14 @@ def first_failure(weakening: Weakening, commands: list[list[str]], work: Path) -
     link.insert(link.index("-o"), str(compile_weakened(weakening, commands, work)))
     subprocess.run(link, check=True, cwd=BUILD)
     run = subprocess.run(
-        [binary, f"--gtest_filter={TESTS}", "--gtest_fail_fast"],
+        [binary, f"--gtest_filter={weakening.tests}", "--gtest_fail_fast"],
         check=False,
         capture_output=True,
         text=True,
     )
-    failed = [line for line in run.stdout.splitlines() if line.startswith("[  FAILED  ]")]
-    return failed[0].split()[3] if failed else None
+    # A test fails too if an invariant ends the process in it.
+    begun = [line for line in run.stdout.splitlines() if line.startswith("[ RUN      ]")]
+    return begun[-1].split()[3] if run.returncode != 0 else None
 
 
 def main(names: list[str]) -> int:
@@ -149,7 +202,7 @@ def main(names: list[str]) -> int:
     for name in names or WEAKENINGS:
         with tempfile.TemporaryDirectory() as work:
             failure = first_failure(WEAKENINGS[name], commands, Path(work))
-        print(f"{name:18} {failure or 'NOT NOTICED'}", flush=True)
+        print(f"{name:20} {failure or 'NOT NOTICED'}", flush=True)
         unnoticed += failure is None
     return 1 if unnoticed else 0
 
