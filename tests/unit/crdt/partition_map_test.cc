@@ -5,11 +5,12 @@
 namespace meridian::crdt {
 namespace {
 
+constexpr std::uint16_t kManyPartitions = 4096;
+
 TEST(PartitionMapTest, TellsApartMorePartitionsThanItRemembers) {
-  constexpr std::uint16_t kPartitions = 4096;
   PartitionMap<int> map;
-  for (std::uint16_t id = 0; id < kPartitions; ++id) map.FindOrAdd({{1}, {id}}, id);
-  for (std::uint16_t id = 0; id < kPartitions; ++id) {
+  for (std::uint16_t id = 0; id < kManyPartitions; ++id) map.FindOrAdd({{1}, {id}}, id);
+  for (std::uint16_t id = 0; id < kManyPartitions; ++id) {
     EXPECT_EQ(map.FindOrAdd({{1}, {id}}, -1), id);
     EXPECT_EQ(map.Find({{2}, {id}}), nullptr);
   }
