@@ -17,6 +17,12 @@ constexpr int kLagFactor = 4;
 constexpr unsigned kToken = 100;
 constexpr unsigned kTokensMax = 64 * kToken;
 
+// A peer that is never asked stays unknown, although it may be much quicker than this one.
+bool MayBeBeaten(const LatencyEstimate& latency, const auto& peers) {
+  const auto is_unknown = [](const auto& other) { return !other.second.latency.P95(); };
+  return latency.P95() > kUsual && std::ranges::any_of(peers, is_unknown);
+}
+
 }  // namespace
 
 std::optional<Duration> Hedge::P95Of(NodeId peer) const {
@@ -52,6 +58,7 @@ Hedge::Lag Hedge::LagOf(Instant now, Peer& peer) const {
   const Duration every = hundredths_ >= kToken ? kTriedEvery : kTriedWithoutTokenEvery;
   if (now - peer.asked >= every) return {};
   Lag lag{.slow = peer.latency.P95().value_or(best_) > kLagFactor * best_};
+  lag.slow = lag.slow || (hundredths_ < kToken && MayBeBeaten(peer.latency, peers_));
   if (!peer.asks.empty()) lag.silent = now - peer.asks.front().sent;
   if (lag.silent <= kLagFactor * best_) lag.silent = {};
   if (peer.silent) lag.silent = kKnownFor;
@@ -80,7 +87,8 @@ void Hedge::Note(Instant now, NodeId peer, std::uint64_t id) {
   Forget(now, asked);
   asked.asked = now;
   const Duration usual = std::max(asked.latency.P95().value_or(kUsual), kLeastWait);
-  Instant due = now + std::min(usual, kLagFactor * best_);
+  const bool explores = MayBeBeaten(asked.latency, peers_);
+  Instant due = now + std::min(usual, kLagFactor * (explores ? kLeastWait : best_));
   if (!asked.asks.empty()) due = std::max(due, asked.asks.back().due);
   asked.asks.push_back({id, now, due});
 }

@@ -113,6 +113,20 @@ TEST_F(HedgeTest, APeerFourTimesAsSlowAsTheQuickestIsAskedLastAndHedgedEarly) {
   EXPECT_EQ(hedge_.NextDeadline(), At(708));
 }
 
+TEST_F(HedgeTest, ASlowPeerIsHedgedEarlyWhileNothingIsKnownOfTheOther) {
+  Read(kSecond, 100, 0, 40);
+  OrderAt(200);
+  hedge_.Asked(At(200), kSecond, 1000);
+  EXPECT_EQ(hedge_.NextDeadline(), At(208));
+}
+
+TEST_F(HedgeTest, WithoutATokenAnUnknownPeerIsAskedBeforeASlowOne) {
+  Read(kSecond, 100, 0, 40);
+  while (hedge_.Take()) {
+  }
+  EXPECT_EQ(OrderAt(200).front(), kThird);
+}
+
 TEST_F(HedgeTest, ASlowPeerIsAskedBeforeASilentOne) {
   Read(kSecond, 100, 0, 1);
   Read(kThird, 100, 100, 20);
