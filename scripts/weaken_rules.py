@@ -185,9 +185,11 @@ def first_failure(weakening: Weakening, commands: list[list[str]], work: Path) -
         capture_output=True,
         text=True,
     )
+    lines = run.stdout.splitlines()
+    failed = [line for line in lines if line.startswith("[  FAILED  ]")]
     # A test fails too if an invariant ends the process in it.
-    begun = [line for line in run.stdout.splitlines() if line.startswith("[ RUN      ]")]
-    return begun[-1].split()[3] if run.returncode != 0 else None
+    ended = [line for line in lines if line.startswith("[ RUN      ]")][-1:]
+    return (failed or ended)[0].split()[3] if run.returncode != 0 else None
 
 
 def main(names: list[str]) -> int:

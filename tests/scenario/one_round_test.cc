@@ -155,7 +155,10 @@ TEST_F(OneRoundTest, TheFirstBarrierOfABallotDoesNotCountAVoterThatMissedTheTake
   s_.Heal();
   s_.Crash(a_);
   LoseIf([this](const Message& one) {
-    return BringsRows(one) || (one.from == b_ && IsVoteCall(one, VoteKind::kPrepare));
+    // So b_ does not get far enough with a takeover of its own to outbid c_.
+    const auto call = UnpackIf<local::BarrierCall>(one.body);
+    return BringsRows(one) ||
+           (one.from == b_ && call && call->kind == local::BarrierCall::Kind::kConfirm);
   });
   s_.SetRoom(b_, DiskRoom::kLow);  // So c_ stays the sequencer.
   s_.RunFor(seconds(3));
@@ -274,7 +277,9 @@ TEST_F(ReportsTest, ANodeThatHasLostItsDiskReportsNothing) {
   Depose();
   s_.Crash(b_);
   s_.LoseDisk(b_);
-  LoseIf([](const Message& one) { return BringsRows(one) || Is<local::FillRows>(one); });
+  LoseIf([](const Message& one) {
+    return BringsRows(one) || Is<local::FillRows>(one) || IsVoteCall(one, VoteKind::kTold);
+  });
   s_.Restart(b_);
   s_.RunFor(seconds(5));
   EXPECT_EQ(Say(b_, {"GET", "x"}), Bulk("new"));
