@@ -237,6 +237,12 @@ void Forwarder::LookAtSilence(Moment now, RequestMap::iterator at) {
   auto& [id, request] = *at;
   request.look_at = kNever;
   if (request.at == ProcessId{}) return;
+  // A peer that has restarted may have lost the command, and need not be silent.
+  const std::uint64_t incarnation = peers_[request.at].incarnation;
+  if (request.sent && request.incarnation != 0 && incarnation > request.incarnation) {
+    return OnRefused(now, request.at,
+                     {.id = id, .addressed = request.incarnation, .incarnation = incarnation});
+  }
   const NodeId node{request.at.number};
   const bool may_move = !request.writes() || !request.sent;
   if (choice_.IsSilent(now.monotonic, node)) {

@@ -54,6 +54,23 @@ TEST_P(ReceiptsTest, AReceiptSurvivesTheRestartOfAllReplicasButTheClients) {
   EXPECT_EQ(Say(entry_, {"GET", "n"}), Bulk("2"));
 }
 
+// A node drops what comes before it has begun. Its other answers then keep it from seeming silent.
+TEST_P(ReceiptsTest, AWriteThatARestartHasLostIsTriedAgainUnderLoad) {
+  s_.RunFor(seconds(70));  // A restart within a minute of the last one would wait.
+  ASSERT_EQ(Say(entry_, {"INCR", "n"}), ":2\r\n");
+  Lose<local::Forward>({a_});
+  const LaterReply reply = Begin(entry_, {"INCR", "n"});
+  s_.RunFor(milliseconds(5));
+  s_.Crash(a_);
+  s_.Restart(a_);
+  LoseRows({});
+  for (int i = 0; i < 50; ++i) {
+    Begin(entry_, {"GET", "x"});
+    s_.RunFor(milliseconds(20));
+  }
+  EXPECT_EQ(*reply, ":3\r\n");
+}
+
 TEST_P(ReceiptsTest, ALargeAnswerIsLostButItsCommandIsNotRepeated) {
   ASSERT_EQ(Say(entry_, {"SET", "x", Bytes(5000, 'v')}), "+OK\r\n");
   const LaterReply reply = RunUnanswered({"GETSET", "x", "mine"});
