@@ -54,6 +54,12 @@ void AuditRegion(SimCluster& cluster, RegionId region) {
 // A live row that the region shares with another one; nothing when there is none.
 std::optional<Bytes> AnySharedRow(SimCluster& cluster, RegionId region, bool with_ttl,
                                   Random& random) {
+  // A region that has joined since the clocks jumped is behind, and the others' clocks count too.
+  std::uint64_t latest_ms = 0;
+  for (const ProcessId node : cluster.nodes()) {
+    latest_ms = std::max(latest_ms, EpochMilliseconds(cluster.at(node).Now().wall));
+  }
+  const std::uint64_t far_ms = latest_ms + kLongTtlMs / 2;
   std::vector<Bytes> rows;
   const SimStorage& disk = cluster.at(NodesOf(cluster, region).front()).disk();
   OrStop(disk.Scan(Column::kData, {}, {}, [&](const Entry& entry) {
@@ -61,7 +67,6 @@ std::optional<Bytes> AnySharedRow(SimCluster& cluster, RegionId region, bool wit
     const crdt::Row row = OrStop(crdt::DecodeRow(entry.value));
     // What may expire during the check need not be repaired.
     const bool is_live = std::ranges::any_of(row.versions, [&](const crdt::Version& version) {
-      const auto far_ms = static_cast<std::uint64_t>(version.stamp.milliseconds()) + kLongTtlMs / 2;
       return version.value && (with_ttl ? version.expires_ms > far_ms : version.expires_ms == 0);
     });
     if (is_live && cluster.ring(region).LeavesRegion(key.placement)) rows.emplace_back(entry.key);
