@@ -38,6 +38,10 @@ struct Element {
   bool IsCell() const { return crdt::IsCell(kind, owner); }
 };
 
+// Every element is from the first of these on, and before the second.
+inline constexpr ByteView kFirstElement{"\0", 1};
+inline constexpr ByteView kEndOfElements = "\xff";
+
 Bytes MemberElement(ByteView member);
 Bytes FieldElement(ByteView field);
 Bytes CounterElement();

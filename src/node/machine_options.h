@@ -56,7 +56,7 @@ struct RingNodeOptions {
   local::TypeSweeperOptions sweeps;
   local::SummaryOptions summaries;
   local::KeyIndexOptions key_index;
-  std::size_t row_cache_bytes = local::RowCache::kBytesMax;
+  std::size_t row_cache_bytes = local::RowCache::kUsualBytes;
   std::size_t batch_answers_bytes_max = std::size_t{128} << 20;   // of all batches together
   std::size_t parked_messages_bytes_max = std::size_t{32} << 20;  // that wait for the disk
   std::size_t noted_dots_max = 0;  // See PartitionLog::SetNotedDotsMax.

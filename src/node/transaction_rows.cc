@@ -9,8 +9,6 @@ namespace {
 constexpr std::size_t kFirstElements = 8;
 constexpr std::size_t kRowsAtOnceMax = 1024;
 constexpr std::size_t kStorageKeyOverhead = 14;
-constexpr ByteView kFirstElement{"\0", 1};
-constexpr ByteView kEndOfElements = "\xff";
 
 std::size_t ValueBytesIn(const crdt::Row& row) {
   std::size_t bytes = 0;
@@ -24,11 +22,11 @@ TransactionRows::TransactionRows(TransactionRun& run, ByteView name, bool is_rea
     : run_(run),
       key_{run.space.placement, run.space.id, Bytes(name), {}},
       knows_value_(!is_readable),
-      known_first_(is_readable ? ByteView() : kEndOfElements) {}
+      known_first_(is_readable ? ByteView() : crdt::kEndOfElements) {}
 
 ByteView TransactionRows::KnownUntil(ByteView from) const {
   if (from.empty() && !knows_value_) return from;
-  from = std::max({from, kFirstElement, ByteView(known_first_)});
+  from = std::max({from, crdt::kFirstElement, ByteView(known_first_)});
   const auto after = known_.upper_bound(from);
   return after == known_.begin() ? from : std::max(from, ByteView(std::prev(after)->second));
 }
@@ -89,7 +87,7 @@ bool TransactionRows::Load(ByteView from, ByteView to) {
     LoadRow(from);
     knows_value_ = true;
   } else if (known_first_.empty()) {
-    known_first_ = LoadRange(kFirstElement, kEndOfElements, kFirstElements);
+    known_first_ = LoadRange(crdt::kFirstElement, crdt::kEndOfElements, kFirstElements);
   } else if (to.size() == from.size() + 1 && to.back() == '\0' && to.starts_with(from)) {
     LoadRow(from);
     Cover(Bytes(from), Bytes(to));

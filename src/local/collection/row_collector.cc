@@ -116,7 +116,7 @@ void RowCollector::Erase(crdt::PartitionKey key, const Bytes& storage_key, const
   }
   figures_.tombstones += row.versions.size();
   if (row.context.empty()) return;  // it was gone already
-  replica_.Erase(storage_key, OrStop(crdt::ParseStorageKey(storage_key)).token());
+  replica_.Erase(storage_key);
   ++figures_.rows;
 }
 

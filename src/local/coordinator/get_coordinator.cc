@@ -56,7 +56,7 @@ void GetCoordinator::Get(Moment now, const GetOrder& order) {
 void GetCoordinator::Rehearse(const GetOrder& order, Token token) {
   if (ring_.ListOf(ring_.PartitionOfToken(order.key.placement, token))->IsPrimary(self())) {
     crdt::Row scratch;
-    replica_.Look(crdt::StorageKey(order.key, token), token, scratch);
+    replica_.Look(crdt::StorageKey(order.key, token), scratch);
   } else {
     hints_.Rehearse(order.key);
   }

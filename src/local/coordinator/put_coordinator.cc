@@ -138,7 +138,7 @@ bool PutCoordinator::IsInMemory(Moment now, const PutOrder& order, Token token, 
   if (order.key.element.empty() &&
       ring_.IsMine(ring_.PartitionOfToken(order.key.placement, token))) {
     crdt::Row scratch;
-    return gate.Try(turn_, [&] { replica_.Look(StorageKey(order.key, token), token, scratch); });
+    return gate.Try(turn_, [&] { replica_.Look(StorageKey(order.key, token), scratch); });
   }
   const Place place = PlaceOf(order.key);
   // Put will refuse such an order, or leave it to RunDelayed.
@@ -228,7 +228,7 @@ void PutCoordinator::EndUnchanged(const PutOrder& order, const crdt::Row& held) 
 // read. Else valid as what Replica::Look gives.
 const crdt::Row* PutCoordinator::LookAtOwn(const PutOrder& order, const Place& place,
                                            const Bytes& storage_key, crdt::Row& scratch) {
-  if (!place.stands_in) return replica_.Look(storage_key, place.token, scratch);
+  if (!place.stands_in) return replica_.Look(storage_key, scratch);
   std::optional<Hint> hint = hints_.Find(order.key, place.token);
   if (hint) scratch = std::move(hint->row);
   return &scratch;

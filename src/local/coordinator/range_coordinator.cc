@@ -82,7 +82,7 @@ std::optional<RangePage> RangeCoordinator::ReadLiveCells(const RangeOrder& order
   Bytes cell = key + live->Next(crdt::ElementOf(order.from));
   for (std::size_t rows = 0; cell < end && rows < order.rows_max; ++rows) {
     crdt::Row scratch;
-    const crdt::Row* const row = replica_.Look(cell, TokenOfRow(cell), scratch);
+    const crdt::Row* const row = replica_.Look(cell, scratch);
     if (row == nullptr) return std::nullopt;
     if (*row != crdt::Row{}) page.read.rows.push_back({cell.substr(common), *row});
     cell = key + live->Next(Bytes(crdt::ElementOf(cell)) + '\0');

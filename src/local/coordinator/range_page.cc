@@ -20,7 +20,7 @@ bool AddLife(Replica& replica, const Bytes& storage_key, RangePage& page) {
   if (!crdt::KindOfLife(crdt::ElementOf(storage_key))) return false;
   const Token token{ReadBigEndian<std::uint64_t>(ByteView(storage_key).substr(2))};
   crdt::Row scratch;
-  const crdt::Row* const life = replica.Look(storage_key, token, scratch);
+  const crdt::Row* const life = replica.Look(storage_key, scratch);
   if (life == nullptr) return false;
   page.read.life = *life;
   page.after = replica.DurabilityOf(crdt::RowHash(storage_key, token));

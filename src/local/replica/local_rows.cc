@@ -13,13 +13,12 @@ constexpr std::uint32_t kRowsOfAGlance = 8;
 
 crdt::Row LocalRows::Find(const crdt::RowKey& key) {
   ++rows_touched_;
-  const Token token = key.token();
-  const Bytes storage_key = crdt::StorageKey(key, token);
+  const Bytes storage_key = crdt::StorageKey(key);
   if (const auto written = written_.find(storage_key); written != written_.end()) {
     return written->second.row;
   }
   crdt::Row scratch;
-  const crdt::Row* const row = replica_.Look(storage_key, token, scratch);
+  const crdt::Row* const row = replica_.Look(storage_key, scratch);
   has_met_damage_ = has_met_damage_ || row == nullptr;
   return row == nullptr ? crdt::Row{} : *row;
 }
@@ -42,7 +41,7 @@ Bytes LocalRows::Read(OrderRange range, std::map<Bytes, crdt::Row>& rows) {
     if (row) rows.try_emplace(std::move(key), *std::move(row));
     return true;
   };
-  OrStop(turn_.Scan(Column::kData, range.from, range.to, std::cref(take)));
+  replica_.ScanRows(range.from, range.to, std::cref(take));
   Bytes until = std::move(stopped_at ? *stopped_at : range.to);
   for (auto at = written_.lower_bound(range.from); at != written_.end() && at->first < until;
        ++at) {

@@ -43,6 +43,8 @@ class LocalRows {
   CounterSums& stored_sums() { return replica_.sums(); }
   crdt::Row FindStored(const crdt::RowKey& key) const { return replica_.Peek(StorageKey(key)); }
 
+  // Whether a read has had to be ordered from the disk, so that nothing of this run counts.
+  bool HasMissed() const { return turn_.HasMissed(); }
   bool TakeDamage() { return std::exchange(has_met_damage_, false); }
   std::size_t rows_touched() const { return rows_touched_; }
   void CountRows(std::size_t rows) { rows_touched_ += rows; }

@@ -45,28 +45,25 @@ std::size_t ConcurrentIn(const crdt::Row& row) {
 
 }  // namespace
 
-const crdt::Row* Replica::Look(const Bytes& storage_key, Token token, crdt::Row& scratch) {
-  const std::uint64_t hash = crdt::RowHash(storage_key, token);
-  if (const crdt::Row* const cached = cache_.Find(hash, storage_key)) return cached;
+const crdt::Row* Replica::Look(const Bytes& storage_key, crdt::Row& scratch) {
+  if (const crdt::Row* const cached = cache_.Find(storage_key)) return cached;
   const auto bytes = OrStop(turn_.Get(Column::kData, storage_key));
   std::optional<crdt::Row> row = bytes ? Decoded(storage_key, *bytes) : crdt::Row{};
   if (!row) return nullptr;
-  if (!turn_.HasMissed()) cache_.Store(hash, storage_key, *row);
+  if (!turn_.HasMissed()) cache_.Store(storage_key, *row);
   scratch = std::move(*row);
   return &scratch;
 }
 
 void Replica::RehearseRead(const crdt::RowKey& key) {
-  const Token token = key.token();
   crdt::Row scratch;
-  Look(crdt::StorageKey(key, token), token, scratch);
+  Look(crdt::StorageKey(key), scratch);
 }
 
 void Replica::RehearseApply(const crdt::RowKey& key) {
-  const Token token = key.token();
-  const Bytes storage_key = crdt::StorageKey(key, token);
+  const Bytes storage_key = crdt::StorageKey(key);
   crdt::Row scratch;
-  Look(storage_key, token, scratch);
+  Look(storage_key, scratch);
   RehearseFollowers(storage_key);
 }
 
@@ -87,14 +84,27 @@ void Replica::RehearseHeader(ByteView storage_key) {
   if (kind == crdt::Kind::kRegister) return;
   const Bytes life(storage_key.substr(0, storage_key.size() - element.size()));
   crdt::Row scratch;
-  Look(life + crdt::LifeElement(kind), {ReadBigEndian<std::uint64_t>(storage_key.substr(2))},
-       scratch);
+  Look(life + crdt::LifeElement(kind), scratch);
+}
+
+// Most keys are strings, and every write of one asks whether it has other types.
+void Replica::ScanRows(ByteView from, ByteView to, const std::function<bool(const Entry&)>& visit) {
+  const ByteView value_key = from.substr(0, from.size() - 1);
+  const bool is_all_elements = crdt::ElementOf(from) == crdt::kFirstElement &&
+                               to.starts_with(value_key) &&
+                               to.substr(value_key.size()) == crdt::kEndOfElements;
+  if (is_all_elements && cache_.HasNoElements(value_key)) return;
+  bool has_any = false;
+  const auto note = [&](const Entry& entry) {
+    has_any = true;
+    return visit(entry);
+  };
+  OrStop(turn_.Scan(Column::kData, from, to, std::cref(note)));
+  if (is_all_elements && !has_any && !turn_.HasMissed()) cache_.NoteNoElements(value_key);
 }
 
 crdt::Row Replica::Peek(const Bytes& storage_key) const {
-  const Token token{ReadBigEndian<std::uint64_t>(ByteView(storage_key).substr(2))};
-  const crdt::Row* const cached = cache_.Find(crdt::RowHash(storage_key, token), storage_key);
-  if (cached != nullptr) return *cached;
+  if (const crdt::Row* const cached = cache_.Find(storage_key)) return *cached;
   const auto bytes = OrStop(turn_.Get(Column::kData, storage_key));
   Result<crdt::Row> row = bytes ? crdt::DecodeRow(*bytes) : crdt::Row{};
   return row ? std::move(*row) : crdt::Row{};
@@ -137,10 +147,9 @@ bool Replica::Restore(const crdt::RowUpdate& update, std::uint64_t expected, boo
   log_.DoubtOverwritten(key);  // it may show again what it did not show
   trees_.Repair(key, token, storage_key, stored ? *stored : crdt::Row{}, row);
   if (on_change_) on_change_(storage_key);
-  const std::uint64_t hash = crdt::RowHash(storage_key, token);
-  cache_.Store(hash, storage_key, row);
+  cache_.Store(storage_key, row);
   turn_.Put(Column::kData, storage_key, crdt::EncodeRow(row));
-  dirty_.Mark(hash, turn_.Open());
+  dirty_.Mark(crdt::RowHash(storage_key, token), turn_.Open());
   return true;
 }
 
@@ -154,7 +163,7 @@ bool Replica::Apply(crdt::RowUpdate update, bool absent) {
   }
   Bytes storage_key = crdt::StorageKey(update.key, token);
   crdt::Row scratch;
-  const crdt::Row* const stored = absent ? &scratch : Look(storage_key, token, scratch);
+  const crdt::Row* const stored = absent ? &scratch : Look(storage_key, scratch);
   if (stored == nullptr) return false;
   ApplyOver(std::move(storage_key), *stored, std::move(update), token);
   return true;
@@ -191,11 +200,11 @@ void Replica::DropDerived(crdt::PartitionKey key) {
   keys_.Forget(key);
 }
 
-void Replica::Erase(Bytes storage_key, Token token) {
+void Replica::Erase(Bytes storage_key) {
   summaries_.OnErase(storage_key);
   sums_.OnErase(storage_key);
   keys_.OnUnknownChange(storage_key);
-  cache_.Store(crdt::RowHash(storage_key, token), storage_key, {});
+  cache_.Store(storage_key, {});
   turn_.Erase(Column::kData, std::move(storage_key));
 }
 
@@ -211,7 +220,7 @@ void Replica::Hide(const Bytes& storage_key, const crdt::Row& before, crdt::Row 
   recorded_.clear();
   NoteOverwritten(key, before, after);
   turn_.Put(Column::kData, storage_key, crdt::EncodeRow(after));
-  cache_.Store(crdt::RowHash(storage_key, token), storage_key, std::move(after));
+  cache_.Store(storage_key, std::move(after));
 }
 
 // `stored` may be in the cache, so it is gone once the joined row is.
@@ -236,7 +245,7 @@ void Replica::ApplyOver(Bytes storage_key, const crdt::Row& stored, crdt::RowUpd
     trees_.Change(key, token, storage_key, stored, joined, recorded);
     keys_.OnChange(storage_key, stored, joined);
     Bytes encoded = crdt::EncodeRow(joined);
-    cache_.Store(hash, storage_key, std::move(joined));
+    cache_.Store(storage_key, std::move(joined));
     turn_.Put(Column::kData, std::move(storage_key), std::move(encoded));
   }
   if (changed || recorded) dirty_.Mark(hash, turn_.Open());

@@ -50,7 +50,7 @@ class Replica {
  public:
   // All of these must outlive this object.
   Replica(const topology::Ring& ring, Turn& turn, LeafVerifierOptions verifying = {},
-          std::size_t row_cache_bytes = RowCache::kBytesMax)
+          std::size_t row_cache_bytes = RowCache::kUsualBytes)
       : ring_(ring),
         turn_(turn),
         minter_(ring, turn),
@@ -73,18 +73,20 @@ class Replica {
 
   // The stored row; an empty one when there is none. Null: its bytes cannot be decoded. Valid until
   // the next call of anything here, and as long as `scratch`, where it may be.
-  const crdt::Row* Look(const Bytes& storage_key, Token token, crdt::Row& scratch);
+  const crdt::Row* Look(const Bytes& storage_key, crdt::Row& scratch);
   // What was read from the disk under this key; nothing: it is no row, and the audit will be told.
   std::optional<crdt::Row> Decoded(ByteView storage_key, ByteView bytes);
   // A copy of it; nothing: its bytes cannot be decoded.
   std::optional<crdt::Row> TryRead(const crdt::RowKey& key, Token token) {
     crdt::Row scratch;
-    const crdt::Row* const row = Look(crdt::StorageKey(key, token), token, scratch);
+    const crdt::Row* const row = Look(crdt::StorageKey(key, token), scratch);
     return row == nullptr ? std::nullopt : std::optional(*row);
   }
-  // The same without touching the cache, so that what Look has returned stays valid.
+  // Visits the stored rows between two storage keys.
+  void ScanRows(ByteView from, ByteView to, const std::function<bool(const Entry&)>& visit);
+  // Returns a copy of a row without changing the cache, so that what Look has returned stays valid.
   crdt::Row Peek(const Bytes& storage_key) const;
-  // The same for a caller to whom a copy that cannot be read is none.
+  // The same as TryRead, for a caller to whom a copy that cannot be read is none.
   crdt::Row Read(const crdt::RowKey& key, Token token) {
     return TryRead(key, token).value_or(crdt::Row{});
   }
@@ -162,7 +164,7 @@ class Replica {
   // Erases what is derived from the rows of a partition that the log has forgotten.
   void DropDerived(crdt::PartitionKey key);
   // Takes a row off the disk that shows nothing, or whose partition is no longer kept here.
-  void Erase(Bytes storage_key, Token token);
+  void Erase(Bytes storage_key);
 
   const topology::Ring& ring() const { return ring_; }
   Turn& turn() const { return turn_; }

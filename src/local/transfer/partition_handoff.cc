@@ -136,11 +136,8 @@ bool PartitionHandoff::EraseSome(crdt::PartitionKey key, Leaving& leaving, std::
     return budget != 0;
   };
   const PartitionRange range = PartitionRange::Of(key, ring_.topology().partition_bits);
-  const bool no_rows =
-      erase(Column::kData, range.begin, range.end, leaving.rows_to, [&](Bytes row) {
-        const Token token = OrStop(crdt::ParseStorageKey(row)).token();
-        replica_.Erase(std::move(row), token);
-      });
+  const bool no_rows = erase(Column::kData, range.begin, range.end, leaving.rows_to,
+                             [&](Bytes row) { replica_.Erase(std::move(row)); });
   const auto erase_all = [&](Column column, Bytes begin, Bytes& to) {
     return erase(column, std::move(begin), LogEnd(key), to,
                  [&](Bytes row) { turn_.Erase(column, std::move(row)); });

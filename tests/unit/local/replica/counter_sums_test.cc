@@ -53,7 +53,7 @@ TEST_F(CounterSumsTest, EachFieldHasItsOwnSumAndAnErasureDropsIt) {
   }
   Increase(field, "y", 5);
   EXPECT_EQ(SumOf(field), 6);
-  node_.replica.Erase(NameOf(field + "i0.x"), kMilk.token());
+  node_.replica.Erase(NameOf(field + "i0.x"));
   EXPECT_EQ(SumOf(field), std::nullopt);
   EXPECT_EQ(SumOf(longer), 1);
 }

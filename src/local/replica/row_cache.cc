@@ -1,0 +1,130 @@
+#include "local/replica/row_cache.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/big_endian.h"
+#include "crdt/row_key.h"
+
+namespace meridian::local {
+namespace {
+
+constexpr std::size_t kCachedRowBytesMax = 2048;
+// With the smallest rows, the slots and the bytes run out at about the same time.
+constexpr std::size_t kBytesPerCacheSet = 1536;
+constexpr std::size_t kCacheBytesLeast = std::size_t{16} << 10;
+constexpr std::size_t kBytesOfAnAllocation = 24;
+// The hand spares only so many rows in a row, so that no Store takes long.
+constexpr std::size_t kSecondChancesMax = 16;
+
+std::uint64_t HashOfStorageKey(ByteView storage_key) {
+  return crdt::RowHash(storage_key, {ReadBigEndian<std::uint64_t>(storage_key.substr(2))});
+}
+
+std::size_t HeapBytesOf(const crdt::Row& row) {
+  std::size_t bytes = row.context.entries().size() * sizeof(crdt::Dot) +
+                      row.versions.capacity() * sizeof(crdt::Version);
+  for (const crdt::Version& version : row.versions) {
+    bytes += version.value ? version.value->capacity() : 0;
+  }
+  return bytes;
+}
+
+}  // namespace
+
+RowCache::RowCache(std::size_t bytes)
+    : sets_(std::max<std::size_t>(bytes / kBytesPerCacheSet, 1)),
+      bytes_max_(std::max(bytes - bytes / kBytesPerCacheSet * sizeof(Set), kCacheBytesLeast)) {}
+
+std::size_t RowCache::Set::WayOf(std::uint64_t hash, ByteView storage_key) const {
+  for (std::size_t way = 0; way < kWays; ++way) {
+    if (hashes[way] == hash && slots[way] && slots[way]->storage_key == storage_key) return way;
+  }
+  return kWays;
+}
+
+std::size_t RowCache::Set::WayToReplace(std::size_t first) {
+  for (std::size_t way = 0; way < kWays; ++way) {
+    if (!slots[way]) return way;
+  }
+  std::size_t way = first % kWays;
+  while (std::exchange(slots[way]->was_found, false)) way = (way + 1) % kWays;
+  return way;
+}
+
+// The high bits of a token are its slot, which many keys may share.
+std::size_t RowCache::PlaceOf(std::uint64_t hash) const {
+  return (hash & UINT32_MAX) * sets_.size() >> 32;
+}
+
+RowCache::Cached* RowCache::Lookup(ByteView storage_key) const {
+  const std::uint64_t hash = HashOfStorageKey(storage_key);
+  const Set& set = sets_[PlaceOf(hash)];
+  const std::size_t way = set.WayOf(hash, storage_key);
+  return way == kWays ? nullptr : set.slots[way].get();
+}
+
+const crdt::Row* RowCache::Find(ByteView storage_key) const {
+  Cached* const cached = Lookup(storage_key);
+  if (cached == nullptr) return large_.storage_key == storage_key ? &large_.row : nullptr;
+  cached->was_found = true;
+  return &cached->row;
+}
+
+void RowCache::Store(ByteView storage_key, crdt::Row row) {
+  const std::size_t element_bytes = crdt::ElementOf(storage_key).size();
+  if (element_bytes != 0 && row != crdt::Row{}) {
+    Cached* const value = Lookup(storage_key.substr(0, storage_key.size() - element_bytes));
+    if (value != nullptr) value->has_no_elements = false;
+  }
+  const std::uint64_t hash = HashOfStorageKey(storage_key);
+  Set& set = sets_[PlaceOf(hash)];
+  std::size_t way = set.WayOf(hash, storage_key);
+  const std::size_t row_bytes = HeapBytesOf(row);
+  if (row_bytes > kCachedRowBytesMax) {
+    if (way != kWays) Evict(set.slots[way]);
+    large_ = {Bytes(storage_key), std::move(row)};
+    return;
+  }
+  if (large_.storage_key == storage_key) large_ = {};
+  if (way == kWays) {
+    way = set.WayToReplace(replaced_++);
+    set.hashes[way] = hash;
+    if (!set.slots[way]) set.slots[way] = std::make_unique<Cached>();
+    set.slots[way]->storage_key = storage_key;
+    set.slots[way]->has_no_elements = false;
+  }
+  Cached& cached = *set.slots[way];
+  bytes_ -= cached.bytes;
+  cached.bytes =
+      static_cast<std::uint32_t>(sizeof(Cached) + cached.storage_key.capacity() + row_bytes +
+                                 (4 + row.versions.size()) * kBytesOfAnAllocation);
+  bytes_ += cached.bytes;
+  cached.row = std::move(row);
+  MakeRoom(&cached);
+}
+
+void RowCache::Evict(Slot& slot) {
+  bytes_ -= slot->bytes;
+  slot.reset();
+}
+
+void RowCache::MakeRoom(const Cached* kept) {
+  for (std::size_t spared = 0; bytes_ > std::max<std::size_t>(bytes_max_, kept->bytes);) {
+    hand_ = (hand_ + 1) % (sets_.size() * kWays);
+    Slot& slot = sets_[hand_ / kWays].slots[hand_ % kWays];
+    if (!slot || slot.get() == kept) continue;
+    if (!std::exchange(slot->was_found, false) || ++spared > kSecondChancesMax) Evict(slot);
+  }
+}
+
+void RowCache::NoteNoElements(ByteView value_key) {
+  if (Cached* const value = Lookup(value_key)) value->has_no_elements = true;
+}
+
+bool RowCache::HasNoElements(ByteView value_key) const {
+  const Cached* const value = Lookup(value_key);
+  return value != nullptr && value->has_no_elements;
+}
+
+}  // namespace meridian::local
