@@ -51,6 +51,10 @@ class TransactionSlot final : public types::OrderedSlot {
 
   bool Contains(ByteView name) const override { return SlotOf(name) == run_.slot; }
   std::uint64_t DigestOf(ByteView name) override { return Open(name).Digest(); }
+  bool LoadValue(ByteView name) override {
+    Open(name).LoadValue();
+    return !run_.copy.HasMissed();
+  }
 
   // No client is told of a run that waits or is too large: this only ends its scripts early.
   std::optional<types::SlotRefusal> TakeRefusal() override {

@@ -38,6 +38,7 @@ class TransactionKey final : public types::OpenKey {
 
   // Refuses the run again if the key was refused.
   void Reopen();
+  void LoadValue() { rows_.LoadValue(); }
   std::uint64_t Digest();
   void MoveWritesTo(local::RangeDecision& decided) { rows_.MoveWritesTo(decided); }
 

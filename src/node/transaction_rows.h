@@ -49,6 +49,9 @@ class TransactionRows {
   // The same for those that this run has read or written already.
   void ScanKnown(ByteView from, ByteView to, RowVisit visit);
   bool HasAny(ByteView from, ByteView to);
+  void LoadValue() {
+    if (!knows_value_) Load({}, crdt::kFirstElement);
+  }
   // The row changes when it is written.
   const crdt::Row& Find(ByteView element);
   // The view holds the header of this counter or collection as it is now.

@@ -52,6 +52,10 @@ enum Flag : Flags {
   kStores = 1U << 17,          // Its first word is a key that gets the result.
   kOneStep = 1U << 18,         // It must be atomic, so it is refused where it would run in parts.
   kStoresByOption = 1U << 19,  // STORE or STOREDIST may name a further key, which gets the result.
+
+  // It usually reads nothing but its keys' values, so it begins only once those are in memory. Any
+  // other command begins with the value and the first elements, and has both fetched at once.
+  kReadsValues = 1U << 20,
 };
 
 // What a command does to its connection's transaction.

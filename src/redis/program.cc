@@ -34,6 +34,16 @@ void RunWithoutKeys(const ProgramRun& run, const RedisCommand& command, Words wo
   reply = std::move(call.reply);
 }
 
+// Without its value a key seems absent, and the command would have its other types fetched too.
+bool HasFirstReads(types::OrderedSlot& slot, const RedisCommand* command, Words words) {
+  if (command == nullptr || !command->Has(kReadsValues) || !SuitsArity(*command, words.size())) {
+    return true;
+  }
+  bool has_all = true;
+  ForEachKey(*command, words, [&](ByteView key) { has_all = slot.LoadValue(key); });
+  return has_all;
+}
+
 ProgramResult RunProgram(const Program& program, std::uint64_t room, ProgramRun& run) {
   types::OrderedSlot& slot = run.slot;
   ProgramResult result;
@@ -51,7 +61,9 @@ ProgramResult RunProgram(const Program& program, std::uint64_t room, ProgramRun&
   std::size_t replied = 0;
   for (const std::vector<Bytes>& given : program.commands) {
     const Words words = given.empty() ? Words(&no_name, 1) : Words(given);
-    result.replies.push_back(RunInside(run, FindCommand(words[0]), words, resp));
+    const RedisCommand* const command = FindCommand(words[0]);
+    if (!HasFirstReads(slot, command, words)) continue;
+    result.replies.push_back(RunInside(run, command, words, resp));
     replied += result.replies.back().size();
     if (replied > 2 * api::Transact::kBytesMax) return result;  // which the node refuses
   }

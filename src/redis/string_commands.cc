@@ -156,11 +156,11 @@ constexpr RedisCommand kStringCommands[] = {
     {"decrby", 3, Use::kWrites, 1, 1, 1, IncreaseBy<-1>, "string",
      "Decrements a number from the integer value of a key.", kInOneRegion},
     {"get", 2, Use::kReads, 1, 1, 1, GetString, "string", "Returns the string value of a key.", "",
-     kMayFallBack},
+     kMayFallBack | kReadsValues},
     {"getdel", 2, Use::kWrites, 1, 1, 1, GetAndDelete, "string",
      "Returns the string value of a key after deleting the key.", kOneWins, kOneStep},
     {"getrange", 4, Use::kReads, 1, 1, 1, GetRange, "string",
-     "Returns a substring of the string stored at a key.", "", kMayFallBack},
+     "Returns a substring of the string stored at a key.", "", kMayFallBack | kReadsValues},
     {"getset", 3, Use::kWrites, 1, 1, 1, GetAndSet, "string",
      "Returns the previous string value of a key after setting it to a new value.", kOneWins,
      kOneStep},
@@ -173,7 +173,7 @@ constexpr RedisCommand kStringCommands[] = {
      "a Meridian extension: KEY N ID GENERATION.NAME is idempotent", kNoMulti | kUnsequenced},
     {"mget", -2, Use::kReads, 1, -1, 1, GetStrings, "string",
      "Returns the string values of one or more keys.", "",
-     kMayFallBack | kSplitsBySlot | kRepliesPerKey},
+     kMayFallBack | kSplitsBySlot | kRepliesPerKey | kReadsValues},
     {"mset", -3, Use::kWrites, 1, -1, 2, SetStrings, "string",
      "Sets the string values of one or more keys.",
      "atomic per slot: others may see some slots before the rest", kMayFallBack | kSplitsBySlot},
@@ -189,7 +189,7 @@ constexpr RedisCommand kStringCommands[] = {
     {"setnx", 3, Use::kWrites, 1, 1, 1, SetIfAbsent, "string",
      "Sets the string value of a key only when the key doesn't exist.", kOneWins, kOneStep},
     {"strlen", 2, Use::kReads, 1, 1, 1, StringLength, "string",
-     "Returns the length of a string value.", "", kMayFallBack},
+     "Returns the length of a string value.", "", kMayFallBack | kReadsValues},
 };
 
 }  // namespace

@@ -137,6 +137,8 @@ class OrderedSlot : public Slot {
   virtual bool Contains(ByteView name) const = 0;
   // Returns a number that changes whenever anything of the key is written or expires.
   virtual std::uint64_t DigestOf(ByteView name) = 0;
+  // Reads the row of the key's value. Returns false if the run has to wait for the disk.
+  virtual bool LoadValue(ByteView name) = 0;
   // Returns what has spoiled the run since the last call. The program then has to abort.
   virtual std::optional<SlotRefusal> TakeRefusal() = 0;
   // Nothing is written, whatever was asked or will be.

@@ -67,6 +67,30 @@ TEST_F(ColdDiskTest, CommandsOnSmallAndLargeKeysNeverWait) {
   EXPECT_EQ(AwaitNoRows("set"), "");
 }
 
+TEST_F(ColdDiskTest, AGetFetchesOnlyTheValueAndOtherCommandsFetchTheFirstElementsWithIt) {
+  ASSERT_EQ(Say(1, "SET text ada"), "OK");
+  ASSERT_EQ(Say(1, "HSET hash name ada"), "1");
+  s.RunFor(seconds(20));
+  // For each prefetch that is about the key, this has how many of its reads are.
+  const auto fetches_of = [&](const std::string& command, const std::string& key) {
+    RestartAll();
+    const auto fetches = std::make_shared<std::vector<std::ptrdiff_t>>();
+    const auto note = [fetches, key](const Prefetch& prefetch) {
+      const auto reads = std::ranges::count_if(prefetch.reads, [&](const ReadAhead& read) {
+        return read.column == Column::kData && read.from.find(key) != Bytes::npos;
+      });
+      if (reads != 0) fetches->push_back(reads);
+    };
+    for (std::uint32_t node = 1; node <= 3; ++node) {
+      s.cluster().at(Scenario::Node(1, node)).cache().WatchFetches(note);
+    }
+    EXPECT_EQ(Say(1, command), "ada");
+    return *fetches;
+  };
+  EXPECT_EQ(fetches_of("GET text", "text"), std::vector<std::ptrdiff_t>{1});
+  EXPECT_EQ(fetches_of("HGET hash name", "hash"), std::vector<std::ptrdiff_t>{2});
+}
+
 TEST_F(ColdDiskTest, CatchingUpAndAuditingNeverWait) {
   Isolate();
   s.Crash(Scenario::Node(1, 3));

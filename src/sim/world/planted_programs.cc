@@ -129,6 +129,7 @@ class PlantedSlot final : public types::OrderedSlot {
   types::CombinedSets& ResumeCombining() override { return slot_.ResumeCombining(); }
   bool Contains(ByteView name) const override { return slot_.Contains(name); }
   std::uint64_t DigestOf(ByteView name) override { return slot_.DigestOf(name); }
+  bool LoadValue(ByteView name) override { return slot_.LoadValue(name); }
   std::optional<types::SlotRefusal> TakeRefusal() override { return slot_.TakeRefusal(); }
   void Abort() override { slot_.Abort(); }
   void Spend(Duration time) override { slot_.Spend(time); }

@@ -52,6 +52,7 @@ void SimCache::OnWritten(const WriteBatch& batch) {
 }
 
 void SimCache::Fetch(const Prefetch& prefetch) {
+  if (watch_) watch_(prefetch);
   for (const ReadAhead& read : prefetch.reads) {
     if (read.rows_max == 0) Touch(read.column, read.from);
     OrStop(Skim(disk_, read, [&](const Entry& entry) { Touch(read.column, entry.key); }));

@@ -40,6 +40,7 @@ class SimCache final : public Storage {
   void Clear() { touched_ = {}; }
   void OnWritten(const WriteBatch& batch);
   void Fetch(const Prefetch& prefetch);
+  void WatchFetches(std::function<void(const Prefetch&)> watch) { watch_ = std::move(watch); }
   // Returns the first entry that was read unannounced since the last call.
   std::optional<std::string> TakeUnannounced() { return std::exchange(unannounced_, {}); }
 
@@ -64,6 +65,7 @@ class SimCache final : public Storage {
   const SimStorage& disk_;
   const EventQueue& clock_;
   CacheOptions options_;
+  std::function<void(const Prefetch&)> watch_;
   mutable Random random_{1};
   mutable std::array<std::map<Bytes, Instant, std::less<>>, kColumnCount> touched_;
   mutable std::optional<std::string> unannounced_;
