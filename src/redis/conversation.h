@@ -128,7 +128,7 @@ class Conversation {
   Request Send(Call& call, std::size_t place);
   // Returns false if the answer does not count, and the request has to be sent again.
   bool Judge(Call& call, std::size_t place);
-  // Returns true if this write was refused as overloaded, and is to be sent again after a pause.
+  // Returns true if this request was refused as overloaded, and is to be sent again after a pause.
   bool BacksOff(Call& call, std::size_t place);
   void Refuse(Call& call, std::size_t place, api::ClientAnswer refusal);
   void OnAnswered(Call& call);

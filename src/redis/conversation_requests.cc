@@ -30,16 +30,19 @@ void NoteOutcome(Call& call, std::size_t place, bool is_read) {
   }
 }
 
-// A command that runs in parts also reads, and fails as a whole if a read does.
-bool IsPartOfWrite(const Call& call, std::size_t place) {
-  return call.pending[place].writes || (call.command->use == Use::kWrites &&
-                                        std::holds_alternative<api::KeyCommand>(call.asked[place]));
-}
-
 api::Transact* StepIn(api::Command& command) {
   auto* const on_key = std::get_if<api::KeyCommand>(&command);
   auto* const write = on_key == nullptr ? nullptr : std::get_if<api::WriteCommand>(on_key);
   return std::get_if<api::Transact>(write);
+}
+
+// A step that only reads is refused at once. A command that runs in parts would fail as a whole
+// with any one of them, so those are repeated too.
+bool MayBeRepeated(Call& call, std::size_t place) {
+  if (call.pending[place].writes) return true;
+  api::Command& asked = call.asked[place];
+  return std::holds_alternative<api::KeyCommand>(asked) &&
+         (call.command->use == Use::kWrites || StepIn(asked) == nullptr);
 }
 
 // A few bytes of EVALSHA may stand for a long script.
@@ -172,7 +175,7 @@ Conversation::Request Conversation::Send(Call& call, std::size_t place) {
     asked = api::WithCaller(api::CallerOf(client_.grant, client_.address), asked);
   }
   // These may have to be sent again. The copy of a step shares its program.
-  const bool is_kept = step != nullptr || IsPartOfWrite(call, place);
+  const bool is_kept = step != nullptr || MayBeRepeated(call, place);
   pending.exchange = api::ExchangeOf(is_kept ? api::Command(asked) : std::move(asked),
                                      pending.reserved.request_bytes);
   return {call.number, place, pending.exchange};
@@ -228,11 +231,11 @@ bool Conversation::Judge(Call& call, std::size_t place) {
 }
 
 bool Conversation::BacksOff(Call& call, std::size_t place) {
-  if (!IsPartOfWrite(call, place)) return false;
+  if (!MayBeRepeated(call, place)) return false;
   if (api::IsPassingOverload(call.answers[place])) {
     return backoff_.PauseAfterRefusal(call.now.monotonic);
   }
-  backoff_.OnTaken();
+  if (call.pending[place].writes || call.command->use == Use::kWrites) backoff_.OnTaken();
   return false;
 }
 

@@ -53,6 +53,14 @@ TEST_F(WriteBackoffTest, ASetThatFellBackWaitsToo) {
   EXPECT_EQ(Say("GET a"), "+OK\r\n$5\r\nvalue\r\n");
 }
 
+TEST_F(WriteBackoffTest, SoDoesAReadThatRunsInParts) {
+  ASSERT_EQ(Say("SET {t}a value"), "+OK\r\n");
+  ASSERT_EQ(SayRefused("MGET {t}a {t}b", api::Refused(api::Status::kTooLarge, "too large")), "");
+  ASSERT_EQ(SayRefused("", Busy()), "");
+  AwaitEndOfPause();
+  EXPECT_EQ(Send(""), "*2\r\n$5\r\nvalue\r\n$-1\r\n");
+}
+
 TEST_F(WriteBackoffTest, PatienceEndsAndReturnsWithAWriteThatIsTaken) {
   const Instant began = node.now().monotonic;
   ASSERT_EQ(SayRefused("SET a 1", Busy()), "");
