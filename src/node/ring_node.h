@@ -78,6 +78,7 @@ class RingNode final : public Machine {
   const local::Replica& replica() const { return replica_; }
   const local::Liveness& liveness() const { return liveness_; }
   // Writes kept here for primaries that could not be had.
+  bool is_starved() const { return starvation_.is_starved(); }
   std::uint64_t hint_count() const { return hints_.total().rows(); }
   const local::TypeSweeper& type_sweeper() const { return type_sweeper_; }
   const local::TimerSweeper& timer_sweeper() const { return timer_sweeper_; }

@@ -20,6 +20,7 @@
 #include "sim/checkers/region_checker.h"
 #include "sim/checkers/rest_checker.h"
 #include "sim/checkers/revocation_checker.h"
+#include "sim/checkers/starvation_checker.h"
 #include "sim/checkers/summary_checker.h"
 #include "sim/checkers/type_checker.h"
 #include "sim/checkers/verdict_checker.h"
@@ -138,6 +139,13 @@ ClusterOptions DrawOptions(Random& random, const RunOptions& run, std::uint64_t 
   return options;
 }
 
+// Few runs have a node that stays slow for long.
+Faults DrawFaultsFor(Plant plant, Random& random) {
+  Faults faults = DrawFaults(random);
+  if (plant == Plant::kHideStalls) faults.slowness = {seconds(3), seconds(20)};
+  return faults;
+}
+
 // From the seed, beside what all else is drawn from. A bug that shows only while partitions move
 // gets a run in which they do.
 MemberChanges DrawChangesOf(std::uint64_t seed, Plant plant) {
@@ -210,7 +218,7 @@ class Run {
             WithRoomFor(absence_.is_on() || member_changes_.is_on() || region_changes_.is_on(),
                         DrawOptions(random_, options, seed))),
         workload_options_(DrawWorkload(random_)),
-        fault_options_(DrawFaults(random_)),
+        fault_options_(DrawFaultsFor(options.plant, random_)),
         dots_(cluster_options_.topology.partition_bits, violations_),
         holes_(cluster_options_.topology),
         audits_(violations_),
@@ -313,6 +321,7 @@ class Run {
 
   void Look() {
     watermarks_.Look(cluster_, violations_);
+    starvation_.Look(cluster_, violations_);
     watchers_.collection().Look(cluster_, violations_);
     watchers_.twins().Look(cluster_, violations_);
     CheckSummaries(cluster_, violations_);
@@ -467,6 +476,7 @@ class Run {
   HintChecker hints_;
   AuditChecker audits_;
   WatermarkChecker watermarks_;
+  StarvationChecker starvation_;
   Watchers watchers_;
   SimCluster cluster_;
   Workload workload_;

@@ -239,6 +239,10 @@ TEST(PlantedBugsTest, ARetryThatRunsAWriteAgainIsFound) {
   ExpectFound(Plant::kHideReceipts, kNotLinearizable);
 }
 
+TEST(PlantedBugsTest, ANodeThatDoesNotNoticeItsStarvationIsFound) {
+  ExpectFound(Plant::kHideStalls, "starvation: ");
+}
+
 TEST(PlantedBugsTest, ReadsThatDoNotWaitForOpenVotesAreFound) {
   ExpectFound(Plant::kHideOpenVotes, "stale: a quorum read");
 }

@@ -301,6 +301,11 @@ Write* WriteIn(api::Command& command) {
 
 }  // namespace
 
+Duration RacingCpuClock() {
+  static thread_local Duration used{};
+  return used += std::chrono::minutes(1);
+}
+
 api::Command WithoutId(api::Command command) {
   if (auto* const increment = WriteIn<api::Increment>(command)) increment->contributor.clear();
   return command;

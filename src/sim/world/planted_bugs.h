@@ -127,6 +127,9 @@ Bytes AlterViews(const Bytes& body);
 api::Command DeleteWhatTheCopyHas(api::Command command, const topology::Topology& topology,
                                   const SimStorage& disk, const Signer& signer);
 
+// A clock of CPU time that gains a minute whenever it is read.
+Duration RacingCpuClock();
+
 // An increment whose node does not hear under which id it comes. Other commands as they are.
 api::Command WithoutId(api::Command command);
 

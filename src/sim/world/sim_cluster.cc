@@ -315,6 +315,7 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
   options.coordinator.siblings_max = options_.siblings_max;
   options.coordinator.hedge_percent = options_.hedge_percent;
   if (options_.plant == Plant::kReuseIncarnation) options.chance = 0;
+  if (options_.plant == Plant::kHideStalls) options.cpu_clock = RacingCpuClock;
   if (options_.plant == Plant::kReadWholeLeaves) options.verifying.small_leaf_rows = SIZE_MAX;
   options.view_change.first_format = FirstFormat();
   if (options_.origin == Origin::kFormat3) options.protocol_ceiling = ProtocolOf(process);

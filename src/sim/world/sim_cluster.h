@@ -83,6 +83,7 @@ enum class Plant {
   kPushOnly,           // revocations and events are pushed once, and never pulled
   kHideReceipts,       // promises do not tell which forwarded writes have run
   kHideOpenVotes,      // voters are not told that a vote is answered before its rows are written
+  kHideStalls,         // a node takes the time in which it does not run for its own work
 };
 
 // How the system of a run begins.
@@ -111,7 +112,7 @@ struct ClusterOptions {
   std::size_t rows_between_saves = 30'000;  // of the scrubber's and the trimmer's places
   CacheOptions cache;
   std::uint64_t cache_seed = 0;
-  std::size_t row_cache_bytes = local::RowCache::kBytesMax;
+  std::size_t row_cache_bytes = local::RowCache::kUsualBytes;
   wan::LargeMessageOptions large_messages;
   Plant plant = Plant::kNothing;
   Origin origin = Origin::kFinalized;

@@ -63,6 +63,7 @@ void SimProcess::Later(Instant when, std::function<void()> what) {
 void SimProcess::Start() {
   MERIDIAN_CHECK(!up());
   ++start_;
+  pace_changed_at_ = world_.queue.now();
   machine_ = factory_(cache_, *this, Now());
   ScheduleTurn();
 }
@@ -104,8 +105,13 @@ void SimProcess::Serve(Request request, Answered answered) {
 
 void SimProcess::Resume() {
   if (!std::exchange(paused_, false) || !up()) return;
+  pace_changed_at_ = world_.queue.now();
   ScheduleTurn();
   BeginSync();
+}
+
+void SimProcess::SetTurnTime(Duration most) {
+  if (std::exchange(turn_most_, most) != most) pace_changed_at_ = world_.queue.now();
 }
 
 void SimProcess::SetRoom(DiskRoom room) {

@@ -65,7 +65,10 @@ class SimProcess final : private Log, public DiskGauge {
   void Resume();
   bool paused() const { return paused_; }
   // How much longer a turn may take from now on.
-  void SetTurnTime(Duration most) { turn_most_ = most; }
+  void SetTurnTime(Duration most);
+  Duration turn_time() const { return turn_most_; }
+  // Returns when it was last started, resumed or given another turn time.
+  Instant pace_changed_at() const { return pace_changed_at_; }
 
   // A full one writes nothing out: batches wait, as with io/rocksdb/lasting_storage.h.
   void SetRoom(DiskRoom room);
@@ -153,6 +156,7 @@ class SimProcess final : private Log, public DiskGauge {
   bool paused_ = false;
   DiskRoom room_ = DiskRoom::kPlenty;
   Instant armed_ = kNever;
+  Instant pace_changed_at_{};
 };
 
 }  // namespace meridian::sim
