@@ -202,6 +202,12 @@ io::HttpExtras ExtrasOf(OwnDisk& own, const Arguments& arguments) {
   return extras;
 }
 
+io::MemoryGovernor GovernorOf(const io::RocksdbStorage& disk, std::uint64_t budget_bytes) {
+  return {{budget_bytes, io::PlanMemory(budget_bytes).block_cache_bytes},
+          {[&disk] { return disk.CachedBytes(); },
+           [&disk](std::uint64_t bytes) { disk.ResizeCache(bytes); }}};
+}
+
 // Runs the node until it is told to stop; the committer ends before the disk closes.
 int RunNode(const topology::Topology& topology, const topology::Region& region,
             const topology::Node& node, const Arguments& arguments, OwnDisk& own,
@@ -210,9 +216,7 @@ int RunNode(const topology::Topology& topology, const topology::Region& region,
   io::LastingStorage disk(own.storage(), arguments.data,
                           {.low_bytes = reserve, .none_bytes = reserve / 4});
   const io::TableVerifier verifier(own.storage(), {}, StopOnDiskError);
-  const io::MemoryGovernor governor(
-      {arguments.memory_bytes, io::PlanMemory(arguments.memory_bytes).block_cache_bytes},
-      [&own](std::uint64_t bytes) { own.storage().ResizeCache(bytes); });
+  const io::MemoryGovernor governor = GovernorOf(own.storage(), arguments.memory_bytes);
   const ProcessId self = NodeProcess(region.id, node.id);
   io::ConsoleLog log(node.name);
   node::RingNodeOptions options;

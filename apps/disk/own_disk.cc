@@ -135,7 +135,7 @@ Result<Done> OwnDisk::OpenStore() {
   storage_ = std::move(*opened);
   Result<Done> own = local::RequireOwnDisk(*storage_, setup_.owner);
   if (own) {
-    CopyIdentity(*storage_);
+    FollowIdentity(*storage_);
     return own;
   }
   storage_.reset();
@@ -205,7 +205,15 @@ Result<Done> OwnDisk::Build(const io::DamagedStore& store, const local::DiskIden
 }
 
 void OwnDisk::OnApplied(const WriteBatch& batch, const Storage& disk) {
-  if (local::ChangesIdentity(batch)) CopyIdentity(disk);
+  if (local::ChangesIdentity(batch)) FollowIdentity(disk);
+}
+
+// Release 0.3 cannot salvage blob files, so they wait until it can no longer open the disk.
+void OwnDisk::FollowIdentity(const Storage& disk) {
+  CopyIdentity(disk);
+  if (local::FormatOfDisk(disk) < kNewestFormat) return;
+  const Result<Done> used = storage_->UseBlobFiles();
+  if (!used) log_.Write(Severity::kWarning, used.error().message);
 }
 
 // The store is the original, so the node runs without the copy as well.

@@ -70,6 +70,7 @@ class OwnDisk {
   Result<Done> SalvageOrRefuse(const std::string& damage);
   Result<Done> Build(const io::DamagedStore& store, const local::DiskIdentity& identity);
   local::DiskIdentity IdentityOf(const io::DamagedStore& store) const;
+  void FollowIdentity(const Storage& disk);
   void CopyIdentity(const Storage& disk);
 
   DiskSetup setup_;

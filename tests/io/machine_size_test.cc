@@ -69,5 +69,15 @@ TEST(MemoryBudgetTest, TheCacheYieldsTheExcessAtOnceAndComesBackSlowly) {
   EXPECT_EQ(share.After(16 * mib, 192 * mib), 20 * mib);
 }
 
+TEST(MemoryBudgetTest, TheCacheBorrowsWhatIsUnusedAsItFillsAndGivesThatBackFirst) {
+  const std::uint64_t mib = 1 << 20;
+  const CacheShare share{.budget_bytes = 256 * mib, .planned_bytes = 100 * mib};
+  EXPECT_EQ(share.After(100 * mib, 64 * mib, 10 * mib), 100 * mib);
+  EXPECT_EQ(share.After(100 * mib, 164 * mib, 100 * mib), 115 * mib);
+  EXPECT_EQ(share.After(160 * mib, 226 * mib, 160 * mib), 160 * mib);
+  EXPECT_EQ(share.After(160 * mib, 244 * mib, 160 * mib), 140 * mib);
+  EXPECT_EQ(share.After(160 * mib, 300 * mib, 160 * mib), 100 * mib);
+}
+
 }  // namespace
 }  // namespace meridian::io

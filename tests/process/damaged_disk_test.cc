@@ -164,5 +164,32 @@ TEST_F(DamagedDiskTest, ASoleCopyStartsOnATornLogAndKeepsADamagedOneUntilItIsSal
   EXPECT_EQ(cluster_->Put("us-east", "milk", "2").status, 200);
 }
 
+TEST_F(DamagedDiskTest, LargeValuesGoToBlobFilesFromFormat4OnAndAreSalvagedFromThere) {
+  cluster_.emplace(std::vector<std::string>{"us-east"}, 1);
+  Must("sed -i 's/us-east: 3/us-east: 1/' topology.yaml");
+  {
+    std::ofstream records(cluster_->directory() + "/large");
+    for (std::size_t i = 0; i < kRecords; ++i) {
+      records << "record/" << i << "\tvalue of record " << i << ' ' << Bytes(40'000, 'x') << '\n';
+    }
+  }
+  const std::string up = " MERIDIAN_MEMORY=128M meridian dev up --topology topology.yaml";
+  Must("MERIDIAN_PROTOCOL=3" + up + " && meridian load --format lines large && meridian dev down");
+  EXPECT_FALSE(Store(1).Tables().empty());
+  EXPECT_TRUE(Store(1).Blobs().empty());
+
+  Must(up + " && meridian upgrade finalize && meridian load --format lines large");
+  Must("meridian dev down");
+  const std::size_t blobs = Store(1).Blobs().size();
+  ASSERT_GT(blobs, 0U);
+  std::filesystem::remove(Store(1).path() + "/CURRENT");
+  Must(
+      "meridiand --topology topology.yaml --secret home/secret --name us-east-1 "
+      "--data home/data/us-east-1 --salvage");
+  EXPECT_EQ(io::StoreDirectory(Store(1).DamagedStores().at(0)).Blobs().size(), blobs);
+  ASSERT_TRUE(cluster_->Up());
+  EXPECT_TRUE(Eventually([&] { return AllAreAt(1); }));
+}
+
 }  // namespace
 }  // namespace meridian::process_tests

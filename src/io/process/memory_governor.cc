@@ -35,7 +35,17 @@ std::chrono::nanoseconds CpuTimeOfThread() {
 
 }  // namespace
 
-std::uint64_t CacheShare::After(std::uint64_t capacity, std::uint64_t resident_bytes) const {
+std::uint64_t CacheShare::After(std::uint64_t capacity, std::uint64_t resident_bytes,
+                                std::uint64_t cached_bytes) const {
+  // A burst of requests comes faster than the cache can yield, so an eighth is never lent.
+  const std::uint64_t lent_below = budget_bytes - budget_bytes / 8;
+  if (capacity >= planned_bytes && resident_bytes < lent_below) {
+    return std::max(planned_bytes, cached_bytes + (lent_below - resident_bytes) / 4);
+  }
+  if (capacity > planned_bytes) {
+    const std::uint64_t excess = resident_bytes - lent_below;
+    return capacity - (excess < budget_bytes / 32 ? 0 : std::min(excess, capacity - planned_bytes));
+  }
   if (resident_bytes <= budget_bytes) {
     return std::min(planned_bytes, capacity + (budget_bytes - resident_bytes) / 16);
   }
@@ -44,8 +54,8 @@ std::uint64_t CacheShare::After(std::uint64_t capacity, std::uint64_t resident_b
   return std::max(least, capacity - std::min(capacity, resident_bytes - budget_bytes));
 }
 
-MemoryGovernor::MemoryGovernor(CacheShare share, ResizeCache resize)
-    : share_(share), resize_(std::move(resize)), thread_([this] { Run(); }) {
+MemoryGovernor::MemoryGovernor(CacheShare share, Cache cache)
+    : share_(share), cache_(std::move(cache)), thread_([this] { Run(); }) {
   ::mallopt(M_TRIM_THRESHOLD, kArenaEndBytesMax);
   ::mallopt(M_MMAP_THRESHOLD, kMappedFromBytes);
 }
@@ -72,10 +82,11 @@ void MemoryGovernor::Run() {
 // The cache pays only for what a trim does not give back.
 void MemoryGovernor::Look() {
   if (OwnResidentBytes() > share_.budget_bytes) ::malloc_trim(0);
-  const std::uint64_t next = share_.After(capacity_, OwnResidentBytes());
+  const std::uint64_t cached = cache_.used_bytes();
+  const std::uint64_t next = share_.After(capacity_, OwnResidentBytes(), cached);
   const std::uint64_t before = std::exchange(capacity_, next);
-  if (next != before) resize_(next);
-  if (next < before) ::malloc_trim(0);
+  if (next != before) cache_.resize(next);
+  if (next < std::min(before, cached)) ::malloc_trim(0);
 }
 
 }  // namespace meridian::io

@@ -17,19 +17,23 @@ namespace meridian::io {
 
 struct CacheShare {
   std::uint64_t budget_bytes = 0;
-  std::uint64_t planned_bytes = 0;  // The cache never has more.
+  std::uint64_t planned_bytes = 0;  // The cache has more only while others leave theirs unused.
 
   // Returns the capacity that follows `capacity` in a process of this size. It falls by the whole
-  // excess at once, and rises slowly.
-  std::uint64_t After(std::uint64_t capacity, std::uint64_t resident_bytes) const;
+  // excess at once, and rises slowly. Beyond the plan it stays close to what is cached.
+  std::uint64_t After(std::uint64_t capacity, std::uint64_t resident_bytes,
+                      std::uint64_t cached_bytes = 0) const;
 };
 
 class MemoryGovernor {
  public:
-  using ResizeCache = std::function<void(std::uint64_t capacity)>;
+  struct Cache {
+    std::function<std::uint64_t()> used_bytes;
+    std::function<void(std::uint64_t capacity)> resize;
+  };
 
-  // Looks ten times a second, and calls `resize`, on a thread of its own.
-  MemoryGovernor(CacheShare share, ResizeCache resize);
+  // Looks ten times a second, on a thread of its own.
+  MemoryGovernor(CacheShare share, Cache cache);
   ~MemoryGovernor();
   MemoryGovernor(const MemoryGovernor&) = delete;
   MemoryGovernor& operator=(const MemoryGovernor&) = delete;
@@ -39,7 +43,7 @@ class MemoryGovernor {
   void Look();
 
   const CacheShare share_;
-  const ResizeCache resize_;
+  const Cache cache_;
   std::uint64_t capacity_ = share_.planned_bytes;
   std::mutex mutex_;
   std::condition_variable woken_;

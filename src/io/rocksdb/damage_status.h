@@ -28,7 +28,7 @@ inline bool NamesBadSector(std::string_view message) {
                      {": Input/output error", ": Structure needs cleaning", ": Bad message"});
 }
 
-// A wrong checksum, a footer that makes no sense, a bad sector, or a table file that is gone. A
+// A wrong checksum, a footer that makes no sense, a bad sector, or a file that is gone. A
 // failed write or sync is none: it stops the node, and the next start inspects the files.
 inline bool MeansDamage(const rocksdb::Status& status) {
   if (status.IsCorruption() || status.IsNotSupported()) return true;
@@ -38,7 +38,8 @@ inline bool MeansDamage(const rocksdb::Status& status) {
   const bool was_reading = MentionsAny(
       message, {"While pread", "While prefetching", "for random read:", "for sequentially reading",
                 "While reading file", "stat a file"});
-  return was_reading && (NamesBadSector(message) || Mentions(status, ".sst: No such file"));
+  return was_reading && (NamesBadSector(message) ||
+                         MentionsAny(message, {".sst: No such file", ".blob: No such file"}));
 }
 
 }  // namespace meridian::io

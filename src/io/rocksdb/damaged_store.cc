@@ -11,6 +11,7 @@
 
 #include "base/big_endian.h"
 #include "io/process/files.h"
+#include "io/rocksdb/blob_records.h"
 #include "io/rocksdb/record_log.h"
 #include "io/rocksdb/rocksdb_options.h"
 #include "io/rocksdb/rocksdb_versions.h"
@@ -146,10 +147,16 @@ void DamagedStore::Read(Column column, const Visit& visit) const {
     };
     skipped = ScanAroundDamage(new_cursor, {}, unless_deleted);
   }
+  const Visit following_blobs = [&](const Entry& entry) {
+    const auto reference = column == Column::kData ? BlobReferenceIn(entry.value) : std::nullopt;
+    if (!reference) return unless_deleted(entry);
+    const std::optional<Bytes> value = ReadBlob(directory_.path(), entry.key, *reference);
+    if (value) unless_deleted({entry.key, *value});
+  };
   if (!skipped.empty()) {
     const std::string family = ColumnFamilies({})[place].name;
     for (const std::string& table : directory_.Tables()) {
-      ReadTableRanges(table, family, skipped, unless_deleted);
+      ReadTableRanges(table, family, skipped, following_blobs);
     }
   }
   for (const auto& [key, value] : logged) {

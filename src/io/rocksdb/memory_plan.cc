@@ -10,7 +10,7 @@ namespace {
 
 // Larger memtables save no CPU, and lengthen what a start replays.
 constexpr std::size_t kDataBufferBytesMax = std::size_t{32} << 20;
-constexpr std::size_t kRowCacheBytesMax = std::size_t{80} << 20;
+constexpr std::size_t kRowCacheBytesMax = std::size_t{512} << 20;
 constexpr std::size_t kFixedReserveBytes = std::size_t{48} << 20;
 // The largest request must fit, with some others beside it.
 constexpr std::size_t kQueueBytesLeast = std::size_t{12} << 20;
@@ -23,7 +23,10 @@ MemoryPlan PlanMemory(std::uint64_t budget_bytes) {
   MemoryPlan plan;
   plan.data_buffer_bytes = std::min(kDataBufferBytesMax, budget_bytes / 32);
   plan.small_buffer_bytes = plan.data_buffer_bytes / 8;
-  plan.row_cache_bytes = std::min(kRowCacheBytesMax, budget_bytes / 16);
+  // A hot row takes much less room than its block. But the smallest budget needs its block cache
+  // for indexes and filters.
+  plan.row_cache_bytes =
+      std::min(kRowCacheBytesMax, budget_bytes / 16 + (budget_bytes - kMemoryBudgetMin) / 8);
   const std::size_t reserve = kFixedReserveBytes + budget_bytes / 8;
   plan.block_cache_bytes = budget_bytes - reserve - plan.MemtableBytesMax() - plan.row_cache_bytes;
   plan.queue_bytes = std::clamp(budget_bytes / 16, kQueueBytesLeast, kQueueBytesMax);

@@ -1,9 +1,10 @@
 // Divides a node's memory budget among its caches, write buffers and queues.
 //
-//     1 GiB   memtables 228 MiB at most, decoded rows 64, reserve 176, block cache 556
+//     1 GiB   memtables 228 MiB at most, decoded rows 176, reserve 176, block cache 444
 //
 // The reserve is for the program itself, Merkle trees, requests in flight and the allocator's
-// waste. What outgrows it is taken from the block cache (io/process/memory_governor.h).
+// waste. What outgrows it is taken from the block cache, and what the others leave unused is
+// lent to it (io/process/memory_governor.h).
 
 #pragma once
 

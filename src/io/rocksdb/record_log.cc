@@ -1,11 +1,9 @@
 #include "io/rocksdb/record_log.h"
 
-#include <rocksdb/file_checksum.h>
-
 #include <bit>
 #include <optional>
 
-#include "base/big_endian.h"
+#include "io/rocksdb/masked_crc.h"
 
 namespace meridian::io {
 namespace {
@@ -16,7 +14,6 @@ constexpr std::size_t kSectorBytes = 512;
 // So many zeros at the end of a record are a tear even if they begin within a sector.
 constexpr std::size_t kZerosOfATear = 16;
 constexpr std::uint32_t kCrc32cPolynomial = 0x82f63b78;
-constexpr std::uint32_t kCrcMask = 0xa282ead8;
 
 enum FragmentType : std::uint8_t { kOnly = 1, kFirst, kMiddle, kLast };
 
@@ -38,15 +35,7 @@ struct FragmentHeader {
 
 // The checksum covers the type and the payload.
 std::uint32_t CrcOfFragment(ByteView fragment) {
-  const ByteView summed = fragment.substr(kFragmentHeaderBytes - 1);
-  const auto crc = rocksdb::GetFileChecksumGenCrc32cFactory()->CreateFileChecksumGenerator({});
-  crc->Update(summed.data(), summed.size());
-  crc->Finalize();
-  return ReadBigEndian<std::uint32_t>(crc->GetChecksum());
-}
-
-std::uint32_t Masked(std::uint32_t crc) {
-  return std::rotr(crc, 15) + kCrcMask;
+  return Crc32cOf(fragment.substr(kFragmentHeaderBytes - 1));
 }
 
 std::optional<FragmentHeader> IntactFragmentAt(ByteView file, std::size_t at) {

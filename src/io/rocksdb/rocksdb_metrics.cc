@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "api/report.h"
-#include "io/rocksdb/deletion_purger.h"
+#include "io/rocksdb/manual_compactor.h"
 #include "io/rocksdb/rocksdb_storage.h"
 #include "io/rocksdb/table_files.h"
 
@@ -37,12 +37,18 @@ void RocksdbStorage::Describe(api::Report& report) const {
                  BlockingReadBytes());
   report.Gauge("rocksdb_memtable_bytes", "Writes that are not in a table file yet.",
                of_all_columns(Property::kSizeAllMemTables));
-  report.Gauge("rocksdb_table_bytes", "The size of the table files that are in use.",
-               of_all_columns(Property::kLiveSstFilesSize));
+  const std::uint64_t blob_bytes = of_all_columns(Property::kLiveBlobFileSize);
+  report.Gauge("rocksdb_table_bytes", "The size of the table and blob files that are in use.",
+               of_all_columns(Property::kLiveSstFilesSize) + blob_bytes);
+  report.Gauge("rocksdb_blob_bytes", "The size of the blob files, which hold large rows.",
+               blob_bytes);
+  report.Gauge("rocksdb_blob_garbage_bytes", "The part of those that is known to be replaced.",
+               of_all_columns(Property::kLiveBlobFileGarbageSize));
   report.Gauge("rocksdb_compaction_debt_bytes", "What compactions have yet to rewrite, estimated.",
                of_all_columns(Property::kEstimatePendingCompactionBytes));
   report.Counter("rocksdb_scans_past_deletions_total",
-                 "Reads of one key that stepped over a long run of erased rows.", purger_->notes());
+                 "Reads of one key that stepped over a long run of erased rows.",
+                 compactor_->notes());
   const bool is_stalled =
       of_store(Property::kIsWriteStopped) != 0 || of_store(Property::kActualDelayedWriteRate) != 0;
   report.Gauge("rocksdb_write_stalled", "1 while RocksDB slows down or stops writes.",

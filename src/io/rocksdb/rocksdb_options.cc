@@ -22,9 +22,12 @@ namespace {
 constexpr std::size_t kMegabyte = 1UL << 20;
 constexpr std::size_t kVoteKeyBytes = 10;
 
-bool HasLz4() {
+// A smaller value shares its block with others.
+constexpr std::uint64_t kBlobBytesLeast = 4096;
+
+bool Supports(rocksdb::CompressionType compression) {
   const auto supported = rocksdb::GetSupportedCompressions();
-  return std::ranges::find(supported, rocksdb::kLZ4Compression) != supported.end();
+  return std::ranges::find(supported, compression) != supported.end();
 }
 
 rocksdb::ColumnFamilyOptions FamilyOptions(const std::shared_ptr<rocksdb::Cache>& cache,
@@ -44,7 +47,8 @@ rocksdb::ColumnFamilyOptions FamilyOptions(const std::shared_ptr<rocksdb::Cache>
   rocksdb::ColumnFamilyOptions family;
   family.write_buffer_size = buffer_bytes;
   family.max_write_buffer_number = 3;
-  family.compression = HasLz4() ? rocksdb::kLZ4Compression : rocksdb::kNoCompression;
+  family.compression =
+      Supports(rocksdb::kLZ4Compression) ? rocksdb::kLZ4Compression : rocksdb::kNoCompression;
   family.level_compaction_dynamic_level_bytes = true;
   // Else what was collected stays on the disk until enough new files have gathered.
   family.table_properties_collector_factories.push_back(
@@ -58,6 +62,21 @@ rocksdb::ColumnFamilyOptions FamilyOptions(const std::shared_ptr<rocksdb::Cache>
   }
   family.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
   return family;
+}
+
+// The last level has nearly all rows. Their dots and stamps are alike but not equal, which only an
+// entropy coder makes use of. Blob files stay off until RocksdbStorage::UseBlobFiles.
+void UseZstandard(const std::shared_ptr<rocksdb::Cache>& cache,
+                  rocksdb::ColumnFamilyOptions& data) {
+  data.bottommost_compression = rocksdb::kZSTD;
+  data.bottommost_compression_opts.enabled = true;
+  data.bottommost_compression_opts.level = 1;
+  data.blob_compression_type = rocksdb::kZSTD;
+  data.min_blob_size = kBlobBytesLeast;
+  data.blob_cache = cache;
+  // Files are rewritten or dropped whole, so they are no larger than a flush makes them.
+  data.blob_file_size = data.write_buffer_size;
+  data.blob_compaction_readahead_size = kMegabyte / 16;
 }
 
 // On a full disk RocksDB would try again by itself every five seconds, and be busy meanwhile.
@@ -107,7 +126,8 @@ rocksdb::DBOptions DatabaseOptions(const RocksdbStorage::Options& options) {
   database.max_total_wal_size = 4 * options.data_buffer_bytes;
   // RocksdbStorage::Recover counts on one flush at a time.
   database.max_background_flushes = 1;
-  database.max_background_compactions = options.compaction_threads;
+  // The further thread runs only when level 0 piles up, as it can behind a manual compaction.
+  database.max_background_compactions = std::max(options.compaction_threads, 2);
   database.bytes_per_sync = kMegabyte;
   database.max_open_files = options.open_files_max;
 
@@ -143,6 +163,21 @@ void RocksdbStorage::ResizeCache(std::size_t bytes) const {
       ->SetCapacity(bytes);
 }
 
+std::size_t RocksdbStorage::CachedBytes() const {
+  std::uint64_t bytes = 0;
+  db_->GetIntProperty(rocksdb::DB::Properties::kBlockCacheUsage, &bytes);
+  return bytes;
+}
+
+// RocksDB's own collection of blobs stays off (docs/adr/0065-blob-files.md).
+Result<Done> RocksdbStorage::UseBlobFiles() {
+  rocksdb::ColumnFamilyHandle* const data = Family(Column::kData);
+  if (!Supports(rocksdb::kZSTD) || db_->GetOptions(data).enable_blob_files) return Done{};
+  const rocksdb::Status status = db_->SetOptions(data, {{"enable_blob_files", "true"}});
+  if (!status.ok()) return Failed("turning blob files on in", status);
+  return Done{};
+}
+
 std::vector<rocksdb::ColumnFamilyDescriptor> ColumnFamilies(
     const RocksdbStorage::Options& options) {
   // Shards keep readers out of each other's way. They are large, because a block that exceeds one,
@@ -157,6 +192,7 @@ std::vector<rocksdb::ColumnFamilyDescriptor> ColumnFamilies(
   rocksdb::ColumnFamilyDescriptor data = family("data", options.data_buffer_bytes, true);
   data.options.memtable_factory = NewTokenMemtables(options.data_buffer_bytes);
   data.options.prefix_extractor.reset(rocksdb::NewFixedPrefixTransform(kKeyPrefixBytes));
+  if (Supports(rocksdb::kZSTD)) UseZstandard(cache, data.options);
   rocksdb::ColumnFamilyDescriptor log = family("log", options.data_buffer_bytes / 2, false);
   log.options.memtable_factory = NewLogMemtables();
   // Each batch overwrites its partition's vote, so the last insertion there shows the place.

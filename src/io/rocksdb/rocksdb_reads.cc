@@ -3,7 +3,7 @@
 #include <rocksdb/db.h>
 
 #include "io/rocksdb/damage_status.h"
-#include "io/rocksdb/deletion_purger.h"
+#include "io/rocksdb/manual_compactor.h"
 #include "io/rocksdb/rocksdb_calls.h"
 #include "io/rocksdb/rocksdb_options.h"
 #include "io/rocksdb/rocksdb_storage.h"
@@ -84,7 +84,7 @@ bool RocksdbStorage::GetCached(Column column, ByteView key, std::optional<Bytes>
 rocksdb::Status RocksdbStorage::Iterate(rocksdb::ReadOptions options, Column column, ByteView from,
                                         ByteView to, Direction direction,
                                         const std::function<bool(const Entry&)>& visit) const {
-  if (purger_ == nullptr || !IsWithinOneKey(column, from, to)) {
+  if (compactor_ == nullptr || !IsWithinOneKey(column, from, to)) {
     return IterateOnce(options, column, from, to, direction, visit);
   }
   Bytes last;
@@ -97,7 +97,7 @@ rocksdb::Status RocksdbStorage::Iterate(rocksdb::ReadOptions options, Column col
   if (!status.IsIncomplete() || !Mentions(status, "Too many internal keys")) return status;
   if (!last.empty() && direction == Direction::kForward) from = last += '\0';
   if (!last.empty() && direction == Direction::kBackward) to = last;
-  purger_->Note(from, to);
+  compactor_->NoteMarkers(from, to);
   options.max_skippable_internal_keys = 0;
   return IterateOnce(options, column, from, to, direction, visit);
 }

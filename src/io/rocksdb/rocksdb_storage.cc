@@ -2,19 +2,17 @@
 
 #include <fcntl.h>
 #include <rocksdb/db.h>
-#include <rocksdb/listener.h>
 #include <rocksdb/write_batch.h>
 #include <unistd.h>
 
-#include <atomic>
-
 #include "io/process/files.h"
 #include "io/rocksdb/damage_status.h"
-#include "io/rocksdb/deletion_purger.h"
 #include "io/rocksdb/log_file_watch.h"
+#include "io/rocksdb/manual_compactor.h"
 #include "io/rocksdb/rocksdb_calls.h"
 #include "io/rocksdb/rocksdb_options.h"
 #include "io/rocksdb/rocksdb_versions.h"
+#include "io/rocksdb/storage_watch.h"
 #include "io/rocksdb/table_files.h"
 
 namespace meridian::io {
@@ -24,12 +22,6 @@ constexpr std::size_t kScratchBytesKept = 8UL << 20;
 
 ErrorCode CodeOf(const rocksdb::Status& status) {
   return MeansDamage(status) ? ErrorCode::kCorrupt : ErrorCode::kIo;
-}
-
-// A file is not touched again once it failed; why it did was told then.
-bool LacksRoom(const rocksdb::Status& status) {
-  return status.IsNoSpace() || (status.IsIOError() && (Mentions(status, "has previous error") ||
-                                                       Mentions(status, "Seen error.")));
 }
 
 Failure OpenFailed(const std::string& path, const rocksdb::Status& status) {
@@ -53,92 +45,6 @@ Failure OpenFailed(const std::string& path, const rocksdb::Status& status) {
 
 }  // namespace
 
-// What RocksDB does not take care of when a disk is full.
-//
-// RocksDB 7.8.3 loses the turn of a flush that is scheduled if an error stops its background work
-// before the flush begins; who waits for that flush then waits for ever. So an error by which there
-// is no room stops nothing: it is soft, and what is ordered runs, or fails by itself. Only Recover
-// has background work stopped, as Resume does nothing otherwise: when nothing is ordered, and from
-// then on it orders one flush at a time.
-class RocksdbStorage::Watch final : public rocksdb::EventListener {
- public:
-  using Reason = rocksdb::BackgroundErrorReason;
-
-  // In the thread that failed, and before others can see it: a log whose last record is torn must
-  // not be synced.
-  void OnBackgroundError(Reason reason, rocksdb::Status* error) override {
-    if (reason != Reason::kCompaction) has_failed_ = true;
-    if (on_damage_ && MeansDamage(*error)) {
-      on_damage_({ErrorCode::kCorrupt, "compacting or flushing: " + error->ToString()});
-    }
-    if (!LacksRoom(*error)) return;
-    // The others are of a compaction, which may fail beside the flush that was ordered.
-    const bool stops =
-        flushes_stop_ && (reason == Reason::kFlush || reason == Reason::kFlushNoWAL ||
-                          reason == Reason::kManifestWriteNoWAL || reason == Reason::kMemTable);
-    (stops ? is_stopped_ : is_soft_) = true;
-    *error = rocksdb::Status(
-        rocksdb::Status::NoSpace(error->ToString()),
-        stops ? rocksdb::Status::Severity::kHardError : rocksdb::Status::Severity::kSoftError);
-  }
-  // A log's write fails; whether RocksDB has been told is another question
-  // (io/rocksdb/log_file_watch.h).
-  void OnLogFailing() {
-    has_failed_ = true;
-    is_syncing_.wait(true);
-  }
-  // False: it must not.
-  bool BeginSync() {
-    is_syncing_ = true;
-    if (has_failed_) EndSync();
-    return is_syncing_;
-  }
-  void EndSync() {
-    is_syncing_ = false;
-    is_syncing_.notify_all();
-  }
-
-  // Before the store is opened.
-  void TellDamage(std::function<void(const Error&)> on_damage) {
-    on_damage_ = std::move(on_damage);
-  }
-  bool has_failed() const { return has_failed_; }
-  void SetFailed(bool failed) { has_failed_ = failed; }
-
-  // From now on a flush that has no room stops background work.
-  void LetFlushesStop(bool they_do) { flushes_stop_ = they_do; }
-  bool is_stopped() const { return is_stopped_; }
-  bool is_soft() const { return is_soft_; }
-  void SetSoft() { is_soft_ = true; }
-  void ForgetErrors() { is_stopped_ = is_soft_ = false; }
-
-  // A recovery goes on with the log in which a record is torn, and then fails for good, when
-  // nothing is in memory that it could write out. So something always is: a row of the column that
-  // is not used otherwise, which no log has.
-  void OnFlushBegin(rocksdb::DB*, const rocksdb::FlushJobInfo& flush) override {
-    if (flush.cf_name == rocksdb::kDefaultColumnFamilyName) is_bare_ = true;
-  }
-  rocksdb::Status Fill(rocksdb::DB& db, rocksdb::ColumnFamilyHandle* family, bool may_wait = true) {
-    if (!is_bare_.load(std::memory_order_relaxed)) return rocksdb::Status::OK();
-    is_bare_ = false;
-    rocksdb::WriteOptions unlogged;
-    unlogged.disableWAL = true;
-    unlogged.no_slowdown = !may_wait;
-    const rocksdb::Status filled = db.Put(unlogged, family, "filler", "");
-    if (!filled.ok()) is_bare_ = true;
-    return filled;
-  }
-
- private:
-  std::function<void(const Error&)> on_damage_;
-  std::atomic<bool> has_failed_ = false;
-  std::atomic<bool> is_syncing_ = false;
-  std::atomic<bool> flushes_stop_ = false;
-  std::atomic<bool> is_stopped_ = false;  // RocksDB has a hard error
-  std::atomic<bool> is_soft_ = false;     // it surely has a soft one, once nothing runs
-  std::atomic<bool> is_bare_ = true;
-};
-
 RocksdbStorage::RocksdbStorage(std::string path)
     : path_(std::move(path)),
       scratch_(std::make_unique<rocksdb::WriteBatch>()),
@@ -146,7 +52,8 @@ RocksdbStorage::RocksdbStorage(std::string path)
 
 RocksdbStorage::~RocksdbStorage() {
   if (db_ == nullptr) return;
-  purger_.reset();
+  watch_->TellCompactions(nullptr);
+  compactor_.reset();
   for (rocksdb::ColumnFamilyHandle* family : families_) {
     if (family != nullptr) db_->DestroyColumnFamilyHandle(family);
   }
@@ -169,9 +76,13 @@ Result<std::unique_ptr<RocksdbStorage>> RocksdbStorage::Open(const Options& opti
   const rocksdb::Status status = OpenDatabase(storage->db_, database, options.path,
                                               ColumnFamilies(options), &storage->families_);
   if (!status.ok()) return OpenFailed(options.path, status);
-  storage->purger_ =
-      std::make_unique<DeletionPurger>(*storage->db_, *storage->Family(Column::kData),
-                                       [watch = storage->watch_] { return watch->has_failed(); });
+  storage->compactor_ =
+      std::make_unique<ManualCompactor>(*storage->db_, *storage->Family(Column::kData),
+                                        [watch = storage->watch_] { return watch->has_failed(); });
+  storage->watch_->TellCompactions(storage->compactor_.get());
+  std::uint64_t blob_files = 0;
+  storage->db_->GetAggregatedIntProperty(rocksdb::DB::Properties::kNumBlobFiles, &blob_files);
+  if (blob_files != 0) storage->compactor_->LookAtBlobs();
   return storage;
 }
 
@@ -346,7 +257,7 @@ rocksdb::Status RocksdbStorage::ResumeStopped() {
 // background work; and if it fails it stops background work, or Resume itself, which ends the wait.
 Result<bool> RocksdbStorage::Recover() {
   CountNothing();
-  purger_->SetPaused(true);
+  compactor_->SetPaused(true);
   watch_->SetFailed(false);
   rocksdb::Status status;
   if (!watch_->is_stopped()) {
@@ -364,24 +275,30 @@ Result<bool> RocksdbStorage::Recover() {
   if (!room) return room;
   if (!*room) watch_->SetFailed(true);
   const bool has_recovered = !watch_->has_failed();
-  purger_->SetPaused(!has_recovered);
+  compactor_->SetPaused(!has_recovered);
   return has_recovered;
 }
 
 std::vector<RocksdbStorage::Table> RocksdbStorage::Tables() const {
   std::vector<rocksdb::LiveFileMetaData> files;
   db_->GetLiveFilesMetaData(&files);
+  rocksdb::ColumnFamilyMetaData data;
+  db_->GetColumnFamilyMetaData(Family(Column::kData), &data);
   std::vector<Table> tables;
-  tables.reserve(files.size());
+  tables.reserve(files.size() + data.blob_files.size());
   for (const rocksdb::LiveFileMetaData& file : files) {
     tables.push_back({path_ + file.name, file.file_checksum});
+  }
+  for (const rocksdb::BlobMetaData& file : data.blob_files) {
+    tables.push_back({path_ + file.blob_file_name, file.checksum_value});
   }
   return tables;
 }
 
 Result<Done> RocksdbStorage::Close() {
   const Result<Done> synced = Sync();
-  purger_.reset();
+  watch_->TellCompactions(nullptr);
+  compactor_.reset();
   for (rocksdb::ColumnFamilyHandle* family : families_) db_->DestroyColumnFamilyHandle(family);
   families_.clear();
   const rocksdb::Status status = db_->Close();

@@ -38,7 +38,7 @@ class Report;
 
 namespace meridian::io {
 
-class DeletionPurger;
+class ManualCompactor;
 
 // What the nodes of a ring give as data_buffer_bytes: up to a quarter more than `least`. All get
 // about as many writes, so equal memtables would be full at one moment, and all flush at once.
@@ -91,11 +91,16 @@ class RocksdbStorage final : public Storage {
     std::string path;
     std::string crc32c;  // This covers the whole file. It is empty if an older release wrote that.
   };
-  // The table files that are in use. Any thread may ask.
+  // The table and blob files that are in use. Any thread may ask.
   std::vector<Table> Tables() const;
 
   // Evicts what no longer fits. Any thread may call this.
   void ResizeCache(std::size_t bytes) const;
+  std::size_t CachedBytes() const;
+
+  // Until the store is closed, flushes and compactions put large rows into blob files, which later
+  // compactions do not copy. Call this on the thread that applies.
+  Result<Done> UseBlobFiles();
 
   // Adds the state of caches, memtables and compactions. Call this on the machine's thread.
   void Describe(api::Report& report) const;
@@ -144,7 +149,7 @@ class RocksdbStorage final : public Storage {
   std::vector<rocksdb::ColumnFamilyHandle*> families_;  // by Column, then RocksDB's own default
   std::unique_ptr<rocksdb::WriteBatch> scratch_;        // kept for its memory
   std::shared_ptr<Watch> watch_;
-  std::unique_ptr<DeletionPurger> purger_;  // This is null if the store is only read.
+  std::unique_ptr<ManualCompactor> compactor_;  // This is null if the store is only read.
 };
 
 }  // namespace meridian::io

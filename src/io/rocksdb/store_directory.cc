@@ -30,7 +30,7 @@ std::optional<std::uint64_t> NumberIn(std::string_view name, std::string_view pr
 
 // The lock stays where it is, and so does whatever an operator keeps here.
 bool BelongsToStore(const std::string& name) {
-  return NumberIn(name, "", ".log") || NumberIn(name, "", ".sst") ||
+  return NumberIn(name, "", ".log") || NumberIn(name, "", ".sst") || NumberIn(name, "", ".blob") ||
          NumberIn(name, "MANIFEST-", "") || NumberIn(name, "OPTIONS-", "") ||
          NumberIn(name, "LOG.old.", "") || name == "CURRENT" || name == "IDENTITY" ||
          name == "LOG" || name == "DAMAGED";
@@ -58,7 +58,7 @@ std::vector<std::string> StoreDirectory::Numbered(const std::string& prefix,
 
 std::uint64_t StoreDirectory::StoreBytes() const {
   std::uint64_t bytes = 0;
-  for (const std::vector<std::string>& files : {Logs(), Tables()}) {
+  for (const std::vector<std::string>& files : {Logs(), Tables(), Blobs()}) {
     for (const std::string& file : files) {
       std::error_code unknown;
       const std::uint64_t size = std::filesystem::file_size(file, unknown);

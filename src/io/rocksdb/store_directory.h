@@ -33,8 +33,9 @@ class StoreDirectory {
   // Paths, oldest first.
   std::vector<std::string> Logs() const { return Numbered("", ".log"); }
   std::vector<std::string> Tables() const { return Numbered("", ".sst"); }
+  std::vector<std::string> Blobs() const { return Numbered("", ".blob"); }
   std::vector<std::string> DamagedStores() const { return Numbered("damaged-", ""); }
-  // The size of logs and tables, and the free space beside them.
+  // The size of logs, tables and blobs, and the free space beside them.
   std::uint64_t StoreBytes() const;
   std::uint64_t FreeBytes() const;
 

@@ -1,6 +1,6 @@
-// Verifies the checksums of all table files in a thread of its own: soon after the start, and then
-// again and again. Between two passes it rests a second for each MiB, at least 30 s and at most a
-// day.
+// Verifies the checksums of all table and blob files in a thread of its own: soon after the start,
+// and then again and again. Between two passes it rests a second for each MiB, at least 30 s and at
+// most a day.
 //
 // Without it, damage in a block that nothing reads would lie unnoticed until the other copies are
 // damaged too. The scrubber reads only the rows, and RocksDB passes over a damaged filter.

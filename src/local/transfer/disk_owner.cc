@@ -69,12 +69,16 @@ Result<Done> RequireOwner(ByteView record, const DiskOwner& self) {
                   "the topology");
 }
 
+Format FormatOfDisk(const Storage& disk) {
+  const auto stored = OrStop(disk.Get(Column::kMeta, kOwnerKey));
+  if (!stored) return kNoFormat;
+  const auto format = static_cast<Format>(stored->front());
+  if (format >= kPreviousFormat) return format;
+  return OrStop(disk.Get(Column::kMeta, kNoFormatKey)) ? kNoFormat : kOldestFormat;
+}
+
 Format ClaimDisk(Turn& turn, const DiskOwner& self) {
-  if (const auto stored = OrStop(turn.Get(Column::kMeta, kOwnerKey))) {
-    const auto format = static_cast<Format>(stored->front());
-    if (format >= kPreviousFormat) return format;
-    return OrStop(turn.Get(Column::kMeta, kNoFormatKey)) ? kNoFormat : kOldestFormat;
-  }
+  if (OrStop(turn.Get(Column::kMeta, kOwnerKey))) return FormatOfDisk(turn);
   turn.Put(Column::kMeta, Bytes(kOwnerKey), EncodeVersioned(kOwnerVersion, self));
   turn.Put(Column::kMeta, Bytes(kNoFormatKey), {});
   return kNoFormat;

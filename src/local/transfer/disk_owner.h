@@ -40,6 +40,9 @@ Result<Done> RequireOwnDisk(const Storage& disk, const DiskOwner& self);
 inline constexpr ByteView kOwnerKey = "owner";
 Result<Done> RequireOwner(ByteView record, const DiskOwner& self);
 
+// Returns kNoFormat for a disk that is empty, or has not learned its system's format.
+Format FormatOfDisk(const Storage& disk);
+
 // Once, at the start: writes the name on a disk that has none. Returns the disk's format.
 Format ClaimDisk(Turn& turn, const DiskOwner& self);
 
