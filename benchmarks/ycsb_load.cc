@@ -1,10 +1,11 @@
 // YCSB's core workloads over the Redis protocol, for benchmarks/scale.
 //
-//     ycsb_load PORT RECORDS load            writes every record
+//     ycsb_load PORT RECORDS load [BYTES]    writes every record; prints the longest wait as JSON
 //     ycsb_load PORT RECORDS 95 SECONDS      95% reads and 5% updates; prints rate and p99 as JSON
 //
-// A record is one string of 1,000 random bytes. Records are drawn from a Zipfian distribution with
-// exponent 0.99 and scattered by a hash. Each of 32 connections has one command in flight.
+// A record is one string of random bytes, by default 1,000. Records are drawn from a Zipfian
+// distribution with exponent 0.99 and scattered by a hash. Each of 32 connections has one command
+// in flight, and 16 while it loads.
 // Source: Cooper et al., "Benchmarking Cloud Serving Systems with YCSB", 2010.
 
 #include <hiredis/hiredis.h>
@@ -44,11 +45,10 @@ class Connection {
   void SendGet(std::uint64_t record) {
     redisAppendCommand(context_.get(), "GET %s", KeyOf(record).c_str());
   }
-  void SendSet(std::uint64_t record, Random& random) {
-    std::vector<std::uint64_t> value(kRecordBytes / sizeof(std::uint64_t));
+  void SendSet(std::uint64_t record, Random& random, std::size_t bytes = kRecordBytes) {
+    std::vector<std::uint64_t> value(bytes / sizeof(std::uint64_t) + 1);
     std::ranges::generate(value, [&] { return random.Next(); });
-    redisAppendCommand(context_.get(), "SET %s %b", KeyOf(record).c_str(), value.data(),
-                       kRecordBytes);
+    redisAppendCommand(context_.get(), "SET %s %b", KeyOf(record).c_str(), value.data(), bytes);
   }
   // An error or a missing record ends the run.
   void Await() {
@@ -104,16 +104,26 @@ std::vector<double> OnAllConnections(int port, const Work& work) {
   return all;
 }
 
-void Load(int port, std::uint64_t records) {
-  OnAllConnections(port, [&](Connection& connection, Random& random, std::uint64_t next, auto&) {
-    while (next < records) {
-      std::uint64_t sent = 0;
-      for (; sent < kLoadPipeline && next < records; ++sent, next += kConnections) {
-        connection.SendSet(next, random);
-      }
-      for (; sent > 0; --sent) connection.Await();
-    }
-  });
+double MillisecondsSince(Clock::time_point began) {
+  return std::chrono::duration<double, std::milli>(Clock::now() - began).count();
+}
+
+void Load(int port, std::uint64_t records, std::size_t bytes) {
+  const std::vector<double> waits_ms = OnAllConnections(
+      port,
+      [&](Connection& connection, Random& random, std::uint64_t next, std::vector<double>& noted) {
+        while (next < records) {
+          const Clock::time_point began = Clock::now();
+          std::uint64_t sent = 0;
+          for (; sent < kLoadPipeline && next < records; ++sent, next += kConnections) {
+            connection.SendSet(next, random, bytes);
+          }
+          for (; sent > 0; --sent) connection.Await();
+          noted.push_back(MillisecondsSince(began));
+        }
+      });
+  if (waits_ms.empty()) Stop("nothing was written");
+  std::printf("{\"longest_ms\": %.0f}\n", std::ranges::max(waits_ms));
 }
 
 void Run(int port, std::uint64_t records, std::uint64_t read_percent, int seconds) {
@@ -126,7 +136,7 @@ void Run(int port, std::uint64_t records, std::uint64_t read_percent, int second
           random.Below(100) < read_percent ? connection.SendGet(record)
                                            : connection.SendSet(record, random);
           connection.Await();
-          noted.push_back(std::chrono::duration<double, std::milli>(Clock::now() - began).count());
+          noted.push_back(MillisecondsSince(began));
         }
       });
   if (latencies_ms.empty()) Stop("nothing was measured");
@@ -141,13 +151,14 @@ void Run(int port, std::uint64_t records, std::uint64_t read_percent, int second
 
 int main(int argc, char** argv) {
   const std::vector<std::string> words(argv + 1, argv + argc);
-  if (words.size() == 3 && words[2] == "load") {
-    meridian::Load(std::stoi(words[0]), std::stoull(words[1]));
+  if ((words.size() == 3 || words.size() == 4) && words[2] == "load") {
+    meridian::Load(std::stoi(words[0]), std::stoull(words[1]),
+                   words.size() == 4 ? std::stoull(words[3]) : meridian::kRecordBytes);
   } else if (words.size() == 4) {
     meridian::Run(std::stoi(words[0]), std::stoull(words[1]), std::stoull(words[2]),
                   std::stoi(words[3]));
   } else {
-    std::fputs("usage: ycsb_load PORT RECORDS (load | READ_PERCENT SECONDS)\n", stderr);
+    std::fputs("usage: ycsb_load PORT RECORDS (load [BYTES] | READ_PERCENT SECONDS)\n", stderr);
     return 2;
   }
 }

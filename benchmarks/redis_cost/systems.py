@@ -11,6 +11,7 @@ import time
 from pathlib import Path
 from typing import Callable, Iterator, NamedTuple, Sequence
 
+from . import second_region
 from .load import PATIENCE_S, Failure
 
 TOPOLOGY = Path(__file__).resolve().parents[2] / "config/topologies/one-region.yaml"
@@ -39,7 +40,9 @@ def wait_until(condition: Callable[[], bool], what: str) -> None:
 
 
 @contextlib.contextmanager
-def meridian(name: str, bin_dir: Path, port_shift: int = 0, nodes: int = 3) -> Iterator[System]:
+def meridian(name: str, bin_dir: Path, port_shift: int = 0, nodes: int = 3,
+             has_second_region: bool = False) -> Iterator[System]:
+    """The ports and processes are those of the first region."""
     with tempfile.TemporaryDirectory(prefix="meridian-") as home:
         def run(*words: str | Path) -> subprocess.CompletedProcess[str]:
             return subprocess.run([bin_dir.resolve() / "meridian", *words], capture_output=True,
@@ -59,13 +62,13 @@ def meridian(name: str, bin_dir: Path, port_shift: int = 0, nodes: int = 3) -> I
             text = re.sub(r".*\{id: [23], rack.*\n", "", text)
             text = re.sub(r"(replicas: \{[\w-]+): 3", r"\1: 1", text)
         topology = Path(home, TOPOLOGY.name)
-        topology.write_text(text)
+        topology.write_text(second_region.added_to(text) if has_second_region else text)
         try:
             started = run("dev", "up", "--topology", topology)
             if started.returncode != 0:
                 raise Failure(f"{name} did not start:\n{started.stdout}{started.stderr}")
             wait_until(is_finalized, f"{name} has finalized its format")
-            files = sorted(Path(home, "run").glob("*-[0-9].pid"))
+            files = sorted(Path(home, "run").glob("us-east-*.pid"))
             yield System(name, [int(port) for port in re.findall(r"redis: (\d+)", text)],
                          [int(file.read_text().split()[0]) for file in files])
         finally:
