@@ -18,7 +18,8 @@ REGIONS = f"""\
   far:
     id: 2
     nodes:
-      far: {{id: 1, rack: a, host: 127.0.0.1, http: 7702, ring: 7703, client: 7704, redis: {REDIS_PORT}}}
+      far: {{id: 1, rack: a, host: 127.0.0.1, http: 7702, ring: 7703, client: 7704,
+            redis: {REDIS_PORT}}}
     gateways:
       far-gw: {{id: 1, host: 127.0.0.1, http: 7705, ring: 7706, wan: 7707}}
 

@@ -59,11 +59,9 @@ def small_keys(binaries: Path, memory_mb: int, rows: int, kvrocks: str) -> None:
         theirs = bytes_in(home, ".sst") / rows
     with sandbox(binaries, memory_mb) as box:
         box.run("ycsb_load", str(REDIS_PORT), *words)
-        loaded = bytes_in(box.home, ".sst") / rows
-        wait_until(lambda: metric("log_rows_trimmed_total") >= rows, "the log is trimmed")
         wait_until(lambda: metric("rocksdb_compaction_debt_bytes") == 0, "compactions have ended")
         ours = bytes_in(box.home, ".sst") / rows
     print(
-        f"a key takes {loaded:.0f} bytes of table files after the load, and {ours:.0f} once the "
-        f"log is trimmed; {theirs:.0f} in a compacted Kvrocks, which is {ours / theirs:.2f}"
+        f"a key takes {ours:.0f} bytes of table files, beside {theirs:.0f} in a compacted Kvrocks, "
+        f"which is {ours / theirs:.2f}"
     )
