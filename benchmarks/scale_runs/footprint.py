@@ -45,7 +45,7 @@ def large_values(binaries: Path, memory_mb: int, rows: int, nodes: int) -> None:
 
 def small_keys(binaries: Path, memory_mb: int, rows: int, kvrocks: str) -> None:
     words = (str(rows), "load", str(SMALL_BYTES))
-    with kvrocks_server(kvrocks, KVROCKS_PORTS[0], "") as pid:
+    with kvrocks_server(kvrocks, KVROCKS_PORTS[0], "rocksdb.write_options.sync no") as pid:
         subprocess.run([binaries / "ycsb_load", str(KVROCKS_PORTS[0]), *words], check=True,
                        capture_output=True)
 
