@@ -24,7 +24,8 @@ const char* __tsan_default_suppressions() {
          "race:libzmq.so\n"
          "race:libcurl.so\n"
          "race:libspdlog.so\n"
-         "called_from_lib:liblz4.so\n"  // Only RocksDB calls it, for blocks that its cache shares.
+         "called_from_lib:liblz4.so\n"   // Only RocksDB calls it, for blocks that its cache shares.
+         "called_from_lib:libzstd.so\n"  // RocksDB shares its blocks and its contexts, too.
          "called_from_lib:libzmq.so\n"
          "called_from_lib:librocksdb.so\n";
 }
