@@ -69,6 +69,7 @@ void KeySummaries::Load() {
   const Bytes from(kSummaryPrefix);
   OrStop(turn_.Scan(Column::kTree, from, from + "\xff\xff\xff\xff\xff", [&](const Entry&) {
     has_stored_ = true;
+    may_be_stored_.set();
     return false;
   }));
 }
@@ -99,10 +100,14 @@ std::optional<types::KeyView> KeySummaries::ViewOf(const Bytes& collection) {
   return view;
 }
 
+std::size_t KeySummaries::BitOf(const Bytes& collection) const {
+  return HashOf(collection) % may_be_stored_.size();
+}
+
 KeySummaries::KeptMap::iterator KeySummaries::Find(const Bytes& collection) {
   const auto known = kept_.find(collection);
   if (known != kept_.end() || !has_stored_ || collection == last_missing_) return known;
-  if (dirty_.contains(collection)) return known;
+  if (dirty_.contains(collection) || !may_be_stored_.test(BitOf(collection))) return known;
   const auto stored = OrStop(turn_.Get(Column::kTree, StoredKeyOf(collection)));
   if (!stored) {
     if (!turn_.HasMissed()) last_missing_ = collection;
@@ -372,6 +377,7 @@ void KeySummaries::Flush() {
       continue;
     }
     has_stored_ = true;
+    may_be_stored_.set(BitOf(collection));
     turn_.Put(Column::kTree, StoredKeyOf(collection),
               EncodeVersioned(kSummaryVersion, at->second.tally.summary()));
   }

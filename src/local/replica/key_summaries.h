@@ -9,6 +9,7 @@
 
 #pragma once
 
+#include <bitset>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -124,6 +125,7 @@ class KeySummaries final : public Part {
   static Bytes RowOfCollection(const Bytes& collection, ByteView element);
   crdt::PartitionKey PartitionOf(ByteView storage_key) const;
   Bytes StoredKeyOf(const Bytes& collection) const;
+  std::size_t BitOf(const Bytes& collection) const;
   KeptMap::iterator Find(const Bytes& collection);
   KeptMap::iterator Begin(const Bytes& collection);
   void MakeRoom();
@@ -157,6 +159,9 @@ class KeySummaries final : public Part {
   std::set<Bytes> dirty_;      // The disk's summary of these is out of date until Flush.
   std::set<Bytes> rehearsed_;  // All rows of these large fields were in memory in this turn.
   bool has_stored_ = false;
+  // A collection may have a summary on the disk only if its bit is set. So the first summary does
+  // not make a batch that was rehearsed without any look for those of its own keys.
+  std::bitset<std::size_t{1} << 16> may_be_stored_;
   Bytes last_missing_;  // The rows of one key often come together.
   Bytes last_evicted_;
   std::size_t buckets_made_ = 0;      // since indexes were last counted

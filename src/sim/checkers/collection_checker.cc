@@ -82,6 +82,11 @@ std::vector<ProcessId> JudgedHolders(const SimCluster& cluster, RegionId trimmed
   return holders;
 }
 
+// A row can be collected before the log rows of its earlier versions are trimmed.
+bool HasOnlyLogRow(const Storage& disk, const Bytes& log_key, const Bytes& row) {
+  return OrStop(disk.Get(Column::kLog, log_key)) && !OrStop(disk.Get(Column::kData, row));
+}
+
 }  // namespace
 
 crdt::PartitionKey PartitionOfLogKey(ByteView key) {
@@ -126,6 +131,8 @@ void CollectionChecker::Look(const SimCluster& cluster, Violations& violations) 
   for (const ProcessId node : cluster.nodes()) {
     passed_ms_ = std::max(passed_ms_, EpochMilliseconds(cluster.at(node).Now().wall));
   }
+  std::ranges::stable_partition(
+      erased_, [&](const Erased& one) { return !were_away_.contains(one.node.region); });
   for (const Erased& erased : std::exchange(erased_, {})) {
     const crdt::Row own = StoredRow(cluster.at(erased.node).disk(), erased.row);
     if (!own.context.empty() && !HidesDot(own, erased.dot)) continue;
@@ -133,7 +140,12 @@ void CollectionChecker::Look(const SimCluster& cluster, Violations& violations) 
     const auto log_key = local::LogKey(erased.partition, erased.dot);
     if (!were_away_.contains(erased.node.region)) trimmed_by_present_.insert(log_key);
     // The nodes of a returning region learn one by one what the others have collected.
-    const bool is_inherited = trimmed_by_present_.contains(log_key);
+    const auto has_collected = [&](ProcessId node) {
+      return !were_away_.contains(node.region) &&
+             HasOnlyLogRow(cluster.at(node).disk(), log_key, erased.row);
+    };
+    const bool is_inherited = trimmed_by_present_.contains(log_key) ||
+                              std::ranges::any_of(cluster.nodes(), has_collected);
     for (const ProcessId other : JudgedHolders(cluster, erased.node.region, erased.partition)) {
       if ((other.region != erased.node.region || is_inherited) && were_away_.contains(other.region))
         continue;

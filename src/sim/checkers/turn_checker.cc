@@ -52,12 +52,6 @@ void CheckRowsRead(ProcessId process, Step step, std::uint64_t rows, Violations&
 
 void ReportBlockingRead(ProcessId process, Step step, const std::string& entry,
                         Violations& violations) {
-  // A batch is applied after its vote. The node may have stored its first summary of a large key
-  // meanwhile, and then looks for others.
-  const bool applies_batch =
-      step.kind == Step::Kind::kDurable ||
-      (step.kind == Step::Kind::kMessage && step.number == local::VoteCall::kNumber);
-  if (applies_batch && entry.ends_with("tree")) return;
   violations.Add("blocked: " + ToString(process) + " waited for " + entry + ", for " +
                  NameOfStep(step));
 }
