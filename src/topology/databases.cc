@@ -51,6 +51,37 @@ DatabaseNumbers DatabaseNumbersOf(const Topology& topology) {
   return numbers;
 }
 
+std::string AdviceForAHome(const Topology& topology, RegionId region) {
+  const std::vector<const Namespace*> databases = DatabasesOf(topology);
+  for (std::size_t number = 0; number < databases.size(); ++number) {
+    const Namespace* const space = databases[number];
+    if (space == nullptr || topology.HomeOf(*space) == nullptr) continue;
+    if (topology.MayEnter(space->placement, region))
+      return "database " + std::to_string(number) + " has one";
+  }
+  const Region* const own = topology.FindRegion(region);
+  if (own == nullptr) return "add one to the topology";
+  const auto nodes =
+      std::ranges::count_if(own->nodes, [](const Node& node) { return node.weight > 0; });
+  const auto free_id = [](const auto&... lists) {
+    unsigned id = 1;
+    const auto has_it = [&](const auto& item) {
+      return item.id.value == id || item.file_id.value == id;
+    };
+    while ((std::ranges::any_of(lists, has_it) || ...)) ++id;
+    return std::to_string(id);
+  };
+  std::size_t number = databases.size();
+  for (const Namespace& space : topology.retired)
+    number = std::max<std::size_t>(number, space.database.value_or(0) + 1U);
+  return "to add one to the topology, put `queues: {id: " + free_id(topology.placements) +
+         ", replicas: {" + own->name + ": " + std::to_string(std::min<std::ptrdiff_t>(nodes, 3)) +
+         "}, home: " + own->name +
+         "}` under placements and `jobs: {id: " + free_id(topology.namespaces, topology.retired) +
+         ", placement: queues, database: " + std::to_string(number) +
+         "}` under namespaces, apply it, and use that database";
+}
+
 void KeepDatabases(const Topology& present, Topology& next) {
   std::set<std::uint16_t> taken;
   for (const Namespace& space : next.namespaces) {

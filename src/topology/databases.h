@@ -28,6 +28,9 @@ std::vector<const Namespace*> DatabasesOf(const Topology& topology);
 // The same by namespace.
 std::map<NamespaceId, std::uint16_t> DatabaseNumbersOf(const Topology& topology);
 
+// Tells a client in this region which database has a home, or else the lines that would add one.
+std::string AdviceForAHome(const Topology& topology, RegionId region);
+
 // Gives each namespace of `next` that states no number the one that it has or had in `present`.
 // A new one gets a number above all that were ever given, which may exceed kDatabaseMax.
 void KeepDatabases(const Topology& present, Topology& next);

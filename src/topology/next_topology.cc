@@ -152,8 +152,10 @@ Bytes CompleteText(const Topology& topology, const Bytes& text) {
 
 Topology WithoutFormat3(Topology topology) {
   topology.retired.clear();
+  topology.global_pubsub = false;
   for (Placement& placement : topology.placements) {
     placement.restricted = false;
+    placement.home = {};
     placement.file_id = {};
     placement.replicas = placement.Staying();
     placement.leaving = {};
@@ -165,6 +167,7 @@ Topology WithoutFormat3(Topology topology) {
     space.database.reset();
     space.linearizable = false;
     space.allow_flush = false;
+    space.keyspace_events.clear();
   }
   return topology;
 }

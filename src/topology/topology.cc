@@ -94,11 +94,20 @@ std::string Topology::NameOf(ProcessId process) const {
   return ToString(process);
 }
 
+const Placement* Topology::HomeOf(const Namespace& space) const {
+  const Placement* const placement = FindPlacement(space.placement);
+  return placement != nullptr && placement->IsHome() ? placement : nullptr;
+}
+
+bool Topology::UsesFormat4() const {
+  return global_pubsub || std::ranges::any_of(placements, &Placement::IsHome);
+}
+
 bool Topology::UsesFormat3() const {
   constexpr std::size_t kFormat2NodesMax = 512;
   std::size_t nodes = 0;
   for (const Region& region : regions) nodes += region.nodes.size();
-  return nodes > kFormat2NodesMax || !retired.empty() ||
+  return nodes > kFormat2NodesMax || !retired.empty() || UsesFormat4() ||
          std::ranges::any_of(placements, &Placement::UsesFormat3) ||
          std::ranges::any_of(namespaces, &Namespace::UsesFormat3);
 }

@@ -11,7 +11,8 @@
 // weight above 0. As bytes it travels between processes that agreed on it, and on disk.
 //
 // Fields of format 3 are encoded only where they are used, behind a mark that makes the previous
-// release refuse the bytes. A topology that uses none of them has the bytes of format 2.
+// release refuse the bytes. A topology that uses none of them has the bytes of format 2. Those of
+// format 4 all come last, behind a mark of their own.
 
 #pragma once
 
@@ -129,6 +130,8 @@ struct Placement {
   std::map<RegionId, std::uint32_t> replicas;  // N of each region that holds it; at least 1
   bool restricted = false;   // Its rows neither reach nor pass through any other region.
   PlacementId file_id = {};  // See Namespace::file_id.
+  // If this is set, the placement acts as one Redis server there, and other regions forward to it.
+  RegionId home = {};
 
   // The system keeps these two (topology/placement_holders.h); no file has them.
   RegionId leaving = {};  // One of `replicas` that serves no clients, and is handing its rows over.
@@ -139,6 +142,7 @@ struct Placement {
   // `replicas` as a file gives them: without the region that is leaving.
   std::map<RegionId, std::uint32_t> Staying() const;
   bool HasReleased(RegionId region) const;
+  bool IsHome() const { return home != RegionId{}; }
   bool UsesFormat3() const {
     return restricted || file_id != PlacementId{} || leaving != RegionId{} || !released.empty();
   }
@@ -174,6 +178,7 @@ struct Namespace {
   std::optional<std::uint16_t> database = {};
   bool linearizable = false;  // Redis commands are refused where they cannot be put in order.
   bool allow_flush = false;   // FLUSHDB may delete all of its keys.
+  std::string keyspace_events = {};  // These are the letters of Redis' notify-keyspace-events.
 
   bool UsesFormat3() const {
     return write_level != WriteLevel::kLocalQuorum || file_id != NamespaceId{} ||
@@ -222,6 +227,8 @@ struct Topology {
   // Namespaces that were taken out, in ascending id. Their rows are still stored, so their ids and
   // Redis databases go to no other namespace. The system keeps this list; no file has it.
   std::vector<Namespace> retired = {};
+  // Messages of Pub/Sub reach other regions from every database, and not only from those of homes.
+  bool global_pubsub = false;
 
   std::uint32_t partitions() const { return 1U << partition_bits; }
 
@@ -245,17 +252,33 @@ struct Topology {
   bool Syncs(NamespaceId id) const;
   // "us-east-1", "eu-west-gw-1"; "2.7" for a process that the topology does not have.
   std::string NameOf(ProcessId process) const;
-  // Whether the previous release could not read it.
+  // Returns the placement of the namespace if that is a home, or else null.
+  const Placement* HomeOf(const Namespace& space) const;
+  // A home keeps all its rows in this one of its partitions.
+  PartitionId PartitionOfHome(PlacementId id) const {
+    return {static_cast<std::uint16_t>(id.value % partitions())};
+  }
+  // Whether release 0.2 could not read it.
   bool UsesFormat3() const;
+  // Whether release 0.3 could not read it.
+  bool UsesFormat4() const;
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(system, epoch);
-    const bool has_retired = SerializeMarked(archive, partition_bits, !retired.empty());
+    constexpr unsigned kOfFormat4 = 1U << 8;
+    unsigned bits = partition_bits + (UsesFormat4() ? kOfFormat4 : 0U);
+    const bool has_retired = SerializeMarked(archive, bits, !retired.empty());
+    if (partition_bits != bits % kOfFormat4) partition_bits = bits % kOfFormat4;  // when reading
     archive(limits, decided_by, regions, placements, namespaces, cors, redis_cluster);
     if (has_retired) archive(retired);
     codec::Require(has_retired == !retired.empty(), "a mark without fields");
-    codec::Require(partition_bits <= kSlotBits, "too many partitions");
+    codec::Require(partition_bits <= kSlotBits && bits < 2 * kOfFormat4, "too many partitions");
+    if (bits < kOfFormat4) return;
+    for (Placement& placement : placements) archive(placement.home);
+    for (Namespace& space : namespaces) archive(space.keyspace_events);
+    archive(global_pubsub);
+    codec::Require(UsesFormat4(), "a mark without fields");
   }
 };
 

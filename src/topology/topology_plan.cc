@@ -162,6 +162,17 @@ void CompareRestriction(const Placement& was, const Placement& is, TopologyPlan&
                        " is no longer restricted: its rows may reach other regions");
 }
 
+void CompareHomes(const Placement& was, const Placement& is, TopologyPlan& plan) {
+  if (was.home == is.home) return;
+  plan.changes.push_back("placement " + is.name + " has another home");
+  plan.refusals.push_back("placement " + is.name + " would " +
+                          (!was.IsHome()  ? "become a home"
+                           : !is.IsHome() ? "stop being a home"
+                                          : "move its home") +
+                          ", and its keys cannot be converted in place; add a placement and a "
+                          "namespace, and copy them with `meridian export`");
+}
+
 // Which regions hold a placement: who comes is filled by the others, who goes hands its rows over.
 void CompareHolders(const Topology& present, const Topology& next, const Placement& was,
                     const Placement& is, TopologyPlan& plan) {
@@ -193,6 +204,9 @@ void CompareHolders(const Topology& present, const Topology& next, const Placeme
 }
 
 void CompareSettings(const Namespace& was, const Namespace& is, TopologyPlan& plan) {
+  if (was.keyspace_events != is.keyspace_events) {
+    plan.changes.push_back("namespace " + is.name + " sends other keyspace notifications");
+  }
   if (was.changes_s != is.changes_s) {
     plan.changes.push_back("namespace " + is.name + " keeps its changes for " +
                            std::to_string(is.changes_s) + " s");
@@ -274,6 +288,7 @@ void ComparePlacements(const Topology& present, const Topology& next, TopologyPl
       "placement", present.placements, next.placements, plan,
       [&](const Placement& was, const Placement& is) {
         CompareRestriction(was, is, plan);
+        CompareHomes(was, is, plan);
         if (was.Staying() == is.Staying()) return;
         plan.changes.push_back("placement " + is.name + " has a different replication factor");
         CompareHolders(present, next, was, is, plan);
@@ -356,6 +371,10 @@ void CompareSystems(const Topology& present, const Topology& next, TopologyPlan&
     plan.changes.push_back(std::string("Redis clients are ") +
                            (next.redis_cluster ? "told" : "no longer told") +
                            " the slot map (\"redis_cluster\")");
+  }
+  if (present.global_pubsub != next.global_pubsub) {
+    plan.changes.push_back(std::string("Pub/Sub becomes ") +
+                           (next.global_pubsub ? "global" : "regional"));
   }
   CompareRegions(present, next, plan);
   ComparePlacements(present, next, plan);

@@ -10,6 +10,7 @@
 #include "base/utf8.h"
 #include "topology/database_range.h"
 #include "topology/databases.h"
+#include "topology/home_settings.h"
 #include "topology/web_origin.h"
 #include "topology/yaml_documents.h"
 #include "topology/yaml_map.h"
@@ -82,6 +83,7 @@ class Reader {
     ReadLimits(top);
     ReadCors(top);
     topology_.redis_cluster = top.Choice("redis_cluster", {"false", "true"}, 0) == 1;
+    topology_.global_pubsub = top.Choice("pubsub", {"regional", "global"}, 0) == 1;
     ReadDecidingRegion(top);
     top.Finish();
     SortById(topology_.regions);
@@ -254,6 +256,7 @@ class Reader {
       }
     }
     placement.restricted = map.Choice("restricted", {"false", "true"}, 0) == 1;
+    ReadHome(map, topology_, placement);
     map.Finish();
     topology_.placements.push_back(std::move(placement));
   }
@@ -321,13 +324,16 @@ class Reader {
                                  "; name one of \"placements\""));
     }
     CheckDeprecatedType(map);
-    space.policy = static_cast<Policy>(map.Choice("policy", {"siblings", "lww"}, is_range ? 1 : 0));
+    const bool is_in_home = found != topology_.placements.end() && found->IsHome();
+    space.policy = static_cast<Policy>(
+        map.Choice("policy", {"siblings", "lww"}, is_range || is_in_home ? 1 : 0));
     space.durability = static_cast<Durability>(map.Choice("durability", {"sync", "os"}, 0));
     space.grow_only = map.Choice("grow_only", {"false", "true"}, 0) == 1;
     space.changes_s = map.Seconds("changes");
     space.write_level =
         static_cast<WriteLevel>(map.Choice("write_level", {"local_quorum", "global_quorum"}, 0));
-    space.linearizable = map.Choice("linearizable", {"false", "true"}, 0) == 1;
+    space.linearizable = map.Choice("linearizable", {"false", "true"}, is_in_home ? 1 : 0) == 1;
+    ReadSettingsOfHome(map, is_in_home, space);
     space.allow_flush = map.Choice("allow_flush", {"false", "true"}, is_range ? 1 : 0) == 1;
     if (map.Find("database") != nullptr) {
       space.database = static_cast<std::uint16_t>(map.Number("database", {0, kDatabaseMax}));

@@ -105,7 +105,8 @@ std::string PlacementText(const Topology& topology, const Placement& placement) 
         (replicas.empty() ? "" : ", ") + topology.FindRegion(region)->name + ": " + Text(copies);
   }
   return "  " + placement.name + ": {id: " + Text(placement.id.value) + ", replicas: {" + replicas +
-         (placement.restricted ? "}, restricted: true}\n" : "}}\n");
+         (placement.IsHome() ? "}, home: " + topology.FindRegion(placement.home)->name : "}") +
+         (placement.restricted ? ", restricted: true}\n" : "}\n");
 }
 
 std::string NamespaceText(const Topology& topology, const Namespace& space) {
@@ -118,6 +119,9 @@ std::string NamespaceText(const Topology& topology, const Namespace& space) {
          (space.write_level == WriteLevel::kGlobalQuorum ? ", write_level: global_quorum" : "") +
          (space.linearizable ? ", linearizable: true" : "") +
          (space.allow_flush ? ", allow_flush: true" : "") +
+         (space.keyspace_events.empty()
+              ? ""
+              : ", notify_keyspace_events: \"" + space.keyspace_events + '"') +
          (space.database ? ", database: " + Text(*space.database) : "") + "}\n";
 }
 
@@ -152,7 +156,8 @@ std::string FileText(const Topology& topology, FileUse use) {
   for (const Namespace& space : topology.namespaces) text += NamespaceText(topology, space);
   return text + "limits: {key_bytes: " + Text(topology.limits.key_bytes) +
          ", value_bytes: " + Text(topology.limits.value_bytes) + BudgetText(topology.limits) +
-         "}\n" + CorsText(topology.cors) + (topology.redis_cluster ? "redis_cluster: true\n" : "");
+         "}\n" + CorsText(topology.cors) + (topology.redis_cluster ? "redis_cluster: true\n" : "") +
+         (topology.global_pubsub ? "pubsub: global\n" : "");
 }
 
 }  // namespace

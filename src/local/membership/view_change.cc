@@ -495,6 +495,11 @@ void ViewChange::Apply(Moment now, RequestTag tag, const api::ApplyTopology& com
   const topology::Layout present = PresentLayout(view_);
   const auto [wanted, plan] = PlanFile(present, file);
   if (!plan.refusals.empty()) return Refuse(tag, api::Status::kBadRequest, Lines(plan.refusals));
+  if (view_.format < kNewestFormat && wanted.UsesFormat4() && !present.topology.UsesFormat4()) {
+    return Refuse(tag, api::Status::kBadRequest,
+                  "homes and global Pub/Sub need format 4: upgrade all processes, and run "
+                  "`meridian upgrade finalize`");
+  }
   topology::Layout next{wanted, CompleteText(wanted, command.file), {}};
   for (const topology::Region& region : next.topology.regions) {
     const auto former = present.tables.find(region.id);

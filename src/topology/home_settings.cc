@@ -1,0 +1,65 @@
+#include "topology/home_settings.h"
+
+#include <algorithm>
+#include <string>
+
+namespace meridian::topology {
+namespace {
+
+constexpr const char* kEventsSetting = "notify_keyspace_events";
+// Nothing is evicted and there are no modules, so `e` and `d` are accepted and never happen.
+constexpr const char* kEventLetters = "KEAg$lshztxned";
+
+void ReadKeyspaceEvents(YamlMap& map, bool is_in_home, Namespace& space) {
+  const std::string events = map.Word(kEventsSetting, "letters such as KEA or Ex", "");
+  const int line = map.LineOf(kEventsSetting);
+  const std::string setting = '"' + std::string(kEventsSetting) + '"';
+  if (events.empty()) return;
+  if (!is_in_home) {
+    map.Complain(line, setting + " needs a placement with a \"home\"");
+  } else if (events.find_first_not_of(kEventLetters) != std::string::npos) {
+    map.Complain(line, setting + " is " + Quoted(events) + "; use only the letters " +
+                           kEventLetters + ", such as KEA for all events");
+  } else if (events.find_first_of("KE") == std::string::npos ||
+             events.find_first_not_of("KE") == std::string::npos) {
+    map.Complain(line, setting + " is " + Quoted(events) +
+                           ", which sends nothing; it needs K or E, and a class of events, such "
+                           "as Ex for expired keys");
+  }
+  space.keyspace_events = events;
+}
+
+}  // namespace
+
+void ReadHome(YamlMap& map, const Topology& topology, Placement& placement) {
+  const std::string name = map.Word("home", "the region of its \"replicas\"", "");
+  if (name.empty() || placement.replicas.empty()) return;
+  const Region* const region = topology.FindRegion(name);
+  if (region == nullptr || !placement.replicas.contains(region->id)) {
+    return map.Complain(map.LineOf("home"),
+                        "\"home\" is " + Quoted(name) + "; it must be the region of \"replicas\"");
+  }
+  if (placement.replicas.size() > 1) {
+    map.Complain(map.LineOf("replicas"),
+                 "a home has its replicas in one region, and the others forward to it; keep only " +
+                     name + " in \"replicas\"");
+  }
+  placement.home = region->id;
+}
+
+void ReadSettingsOfHome(YamlMap& map, bool is_in_home, Namespace& space) {
+  ReadKeyspaceEvents(map, is_in_home, space);
+  const auto refuse_if = [&](bool is_wrong, const std::string& key, const std::string& why) {
+    if (!is_in_home || !is_wrong) return;
+    map.Complain(map.LineOf(key),
+                 "its placement is a home, " + why + "; leave \"" + key + "\" out");
+  };
+  refuse_if(space.policy != Policy::kLww, "policy", "where a key has one value");
+  refuse_if(!space.linearizable, "linearizable", "which is always linearizable");
+  refuse_if(space.grow_only, "grow_only", "whose keys can be deleted");
+  refuse_if(space.changes_s != 0, "changes", "which has no feed of changes");
+  refuse_if(space.write_level != WriteLevel::kLocalQuorum, "write_level",
+            "which is held by one region");
+}
+
+}  // namespace meridian::topology
