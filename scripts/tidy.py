@@ -365,6 +365,8 @@ OWN_FILES_OF_KINDS = {
              "io/http/batch_body.cc", "io/http/type_commands.cc", "node/write_condition.cc",
              "types/writes.cc", "local/collection/marked_counters.cc"],
     "kHyperLogLog": ["types/keys/hyperloglog_key.*"],
+    "kList": ["types/keys/list_key.*"],
+    "kStream": ["types/keys/stream_key.*"],
     "kSortedSet": ["types/keys/sorted_set_key.*", "types/sorted_set.*"],
 }
 
@@ -374,7 +376,7 @@ def kind_names(file):
     name = file.path.removeprefix("src/")
     if name == file.path or any(fnmatch(name, table) for table in KIND_TABLES):
         return
-    for match in re.finditer(r"\bKind::(\w+)", file.code):
+    for match in re.finditer(r"\b(?<!ParsedReply::)Kind::(\w+)", file.code):
         own_files = OWN_FILES_OF_KINDS.get(match.group(1))
         if own_files and not any(fnmatch(name, own) for own in own_files):
             yield file.at(file.line_of(match.start()), f"{match.group()} is named outside its type's "

@@ -35,6 +35,7 @@ Ranking::Ranking(const ScoreIndex& index)
     : index_(&index), added_(&EmptyScoreIndex()), removed_(&EmptyScoreIndex()) {}
 
 std::vector<ScoredName> Ranking::Slice(std::size_t rank, std::size_t count) const {
+  if (names_ != nullptr) return names_->Slice(rank, count);
   const std::size_t added_before = FirstFailing(
       added_->size(), [&](std::size_t i) { return RankOf(added_->At(i).Get()) < rank; });
   const std::size_t kept_before = rank - added_before;

@@ -25,18 +25,34 @@ struct ScoreChanges {
   ScoreIndex removed{};
 };
 
+// Whatever else keeps names in the order of their scores.
+class RankedNames {
+ public:
+  virtual std::size_t CountNames() = 0;
+  virtual std::size_t RankOf(ScoredName entry) = 0;
+  virtual std::vector<ScoredName> Slice(std::size_t rank, std::size_t count) = 0;
+
+ protected:
+  ~RankedNames() = default;
+};
+
 // A ranking, and the names that it returns, are valid until its index or its changes are modified.
 class Ranking {
  public:
   Ranking();
   explicit Ranking(const ScoreIndex& index);
+  explicit Ranking(RankedNames& names) : Ranking() { names_ = &names; }
   // Requires changes that are not whole.
   Ranking(const ScoreIndex& index, const ScoreChanges& changes)
       : index_(&index), added_(&changes.added), removed_(&changes.removed) {}
 
-  std::size_t size() const { return index_->size() + added_->size() - removed_->size(); }
+  std::size_t size() const {
+    if (names_ != nullptr) return names_->CountNames();
+    return index_->size() + added_->size() - removed_->size();
+  }
   // Returns how many entries come before this one, which need not be there.
   std::size_t RankOf(ScoredName entry) const {
+    if (names_ != nullptr) return names_->RankOf(entry);
     return index_->RankOf(entry) + added_->RankOf(entry) - removed_->RankOf(entry);
   }
   // Returns up to `count` entries from this rank on.
@@ -46,6 +62,7 @@ class Ranking {
   const ScoreIndex* index_;
   const ScoreIndex* added_;
   const ScoreIndex* removed_;
+  RankedNames* names_ = nullptr;
 };
 
 // Returns the first number below `end` that fails the test, or `end`. Those that pass come first.

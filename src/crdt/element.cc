@@ -1,5 +1,6 @@
 #include "crdt/element.h"
 #include <charconv>
+#include <span>
 #include "base/big_endian.h"
 
 namespace meridian::crdt {
@@ -113,7 +114,7 @@ std::optional<Kind> KindOfLife(ByteView element) {
 }
 
 Kind KindOf(ByteView element) {
-  for (const KindTraits& row : kKindTraits) {
+  for (const KindTraits& row : std::span(kKindTraits).first(kKindCount)) {
     if (element.starts_with(row.tag)) return row.kind;
   }
   return Kind::kRegister;

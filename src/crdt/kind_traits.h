@@ -13,11 +13,20 @@
 
 namespace meridian::crdt {
 
-// What a key may be, all at the same time.
-enum class Kind : std::uint8_t { kRegister, kSet, kMap, kCounter, kSortedSet, kHyperLogLog };
+// What a key may be: outside a home, several of these at the same time.
+enum class Kind : std::uint8_t {
+  kRegister,
+  kSet,
+  kMap,
+  kCounter,
+  kSortedSet,
+  kHyperLogLog,
+  kList,
+  kStream
+};
 
 // The type that a key has for Redis. A string is a register and a counter.
-enum class Shape : std::uint8_t { kString, kHash, kSet, kSortedSet };
+enum class Shape : std::uint8_t { kString, kHash, kSet, kSortedSet, kList, kStream };
 
 // What each entry of a collection shows beside its name. Values and scores have counters too.
 enum class Entries : std::uint8_t {
@@ -29,6 +38,13 @@ enum class Entries : std::uint8_t {
             // them.
 };
 
+// What wakes the clients that wait for a key of the kind.
+enum class Waking : std::uint8_t {
+  kNone,
+  kElements,  // Each new element wakes one.
+  kSignals,   // Its type says when. Such a key also exists without elements.
+};
+
 struct KindTraits {
   Kind kind;
   char tag;  // Its elements begin with this byte, which is stored.
@@ -38,23 +54,37 @@ struct KindTraits {
   Entries entries = Entries::kNone;
   std::string_view entry_name{};
   Format format = kOldestFormat;  // No system of an earlier format stores it.
+  char event_class = '$';         // This is its letter in Redis' notify-keyspace-events.
+  std::string_view encoding{};    // OBJECT ENCODING replies with this, unless it is a string.
+  Waking waking = Waking::kNone;
 };
 
 inline constexpr KindTraits kKindTraits[] = {
     {Kind::kRegister, '\0', Shape::kString, "string", "kv"},
-    {Kind::kSet, 's', Shape::kSet, "set", "set", Entries::kNames, "member"},
-    {Kind::kMap, 'm', Shape::kHash, "hash", "map", Entries::kValues, "field"},
+    {Kind::kSet, 's', Shape::kSet, "set", "set", Entries::kNames, "member", kOldestFormat, 's',
+     "hashtable"},
+    {Kind::kMap, 'm', Shape::kHash, "hash", "map", Entries::kValues, "field", kOldestFormat, 'h',
+     "hashtable"},
     {Kind::kCounter, 'c', Shape::kString, "string", "counter"},
-    {Kind::kSortedSet, 'z', Shape::kSortedSet, "zset", "zset", Entries::kScores, "member"},
+    {Kind::kSortedSet, 'z', Shape::kSortedSet, "zset", "zset", Entries::kScores, "member",
+     kOldestFormat, 'z', "skiplist", Waking::kElements},
     {Kind::kHyperLogLog, 'h', Shape::kString, "string", "hll", Entries::kMaxima, "block", 4},
+    // The kinds without a path do not merge, so only homes have them. They come last.
+    {Kind::kList, 'l', Shape::kList, "list", "", Entries::kNone, "element", 4, 'l', "quicklist",
+     Waking::kElements},
+    {Kind::kStream, 'x', Shape::kStream, "stream", "", Entries::kNone, "entry", 4, 't', "stream",
+     Waking::kSignals},
 };
 
-inline constexpr std::size_t kKindCount = std::size(kKindTraits);
+// These two are about the kinds that merge, which alone have elements and appear in requests.
+inline constexpr auto kKindCount = static_cast<std::size_t>(std::ranges::count_if(
+    kKindTraits, [](const KindTraits& row) { return !row.http_name.empty(); }));
 inline constexpr Kind kLastKind = kKindTraits[kKindCount - 1].kind;
 
 // A number that is no kind gets the traits of a register.
 constexpr const KindTraits& TraitsOf(Kind kind) {
-  return kKindTraits[kind <= kLastKind ? static_cast<std::size_t>(kind) : 0];
+  const auto place = static_cast<std::size_t>(kind);
+  return kKindTraits[place < std::size(kKindTraits) ? place : 0];
 }
 // For a string, these are the traits of its register.
 constexpr const KindTraits& TraitsOf(Shape shape) {

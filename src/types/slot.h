@@ -7,9 +7,10 @@
 // which then counts for nothing and is repeated. So does a write that is refused, but then the
 // command fails. Code on top only has to end, and must have no other effects.
 //
-// There are two sources of rows: the sequencer's copy (node/transaction_key.h), and quorum requests
-// (redis/jobs/quorum_slot.h). Only the first shows a run its own writes, so a command reads what it
-// needs of an entry before it writes that entry.
+// Keys that merge have two sources of rows: the sequencer's copy (node/transaction_key.h), and
+// quorum requests (redis/jobs/quorum_slot.h). Only the first shows a run its own writes, so a
+// command reads what it needs of an entry before it writes that entry. The keys of a home are in
+// types/home.
 
 #pragma once
 
@@ -31,6 +32,9 @@ namespace meridian::types {
 
 using crdt::EndRule;
 using crdt::Kind;
+
+class HomeKey;
+class HomeSlot;
 
 struct Increment {
   std::int64_t by = 0;
@@ -79,11 +83,13 @@ class OpenKey {
   virtual void Replace(ByteView value, std::uint64_t ttl_ms) = 0;
   virtual void Erase() = 0;
 
-  bool Exists();
-  bool Has(Shape shape);
+  virtual bool Exists();
+  virtual bool Has(Shape shape);
   // A command on `own` answers WRONGTYPE then.
-  bool HasOnlyOther(Shape own);
-  KeyState State();
+  virtual bool HasOnlyOther(Shape own);
+  virtual KeyState State();
+  // Returns null outside a home.
+  virtual HomeKey* home() { return nullptr; }
 
  protected:
   ~OpenKey() = default;
@@ -112,6 +118,8 @@ class Slot {
   // Returns what the command's earlier runs have combined, for it to go on with. Those sets are not
   // kept, so a command can combine more of them than fit into memory.
   virtual CombinedSets& ResumeCombining() = 0;
+  // Returns null outside a home.
+  virtual HomeSlot* home() { return nullptr; }
 
  protected:
   ~Slot() = default;

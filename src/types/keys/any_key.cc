@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "types/home/home_key.h"
 #include "types/key_view.h"
 #include "types/keys/string_key.h"
 
@@ -29,7 +30,26 @@ bool AnyKey::ExpireNow(EndRule rule) {
   return true;
 }
 
+void AnyKey::Note(ByteView event) {
+  if (HomeKey* const home = key_->home()) home->Note(event);
+}
+
+AnyKey::Copied AnyKey::MoveTo(AnyKey other) {
+  if (key_->home() != nullptr && Exists()) {
+    other.key_->home()->MoveFrom(*key_->home());
+    return Copied::kDone;
+  }
+  const Copied copied = CopyTo(other);
+  if (copied == Copied::kDone) Delete();
+  return copied;
+}
+
 AnyKey::Copied AnyKey::CopyTo(AnyKey other) {
+  if (key_->home() != nullptr) {
+    if (!Exists()) return Copied::kNoKey;
+    other.key_->home()->CopyFrom(*key_->home());
+    return Copied::kDone;
+  }
   const KeyState state = State();
   const auto is_other = [&](Kind kind) { return ShapeOf(kind) != state.shown; };
   if (std::ranges::any_of(state.kinds, is_other)) return Copied::kSeveralTypes;

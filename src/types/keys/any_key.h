@@ -11,6 +11,7 @@ class AnyKey {
   enum class Copied : std::uint8_t { kDone, kNoKey, kSeveralTypes };
 
   AnyKey(Slot& slot, ByteView name) : key_(&slot.Open(name)), now_ms_(slot.now_ms()) {}
+  AnyKey(OpenKey& key, std::uint64_t now_ms) : key_(&key), now_ms_(now_ms) {}
 
   bool Exists() { return key_->Exists(); }
   KeyState State() { return key_->State(); }
@@ -23,6 +24,10 @@ class AnyKey {
   bool ExpireNow(EndRule rule);
   // Replaces what another key holds by this one's contents and TTL.
   Copied CopyTo(AnyKey other);
+  // The same, but this key is deleted.
+  Copied MoveTo(AnyKey other);
+  // Names the keyspace event of the last change. Only homes have events.
+  void Note(ByteView event);
 
  private:
   OpenKey* key_;

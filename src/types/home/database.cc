@@ -1,0 +1,139 @@
+#include "types/home/database.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace meridian::types {
+namespace {
+
+constexpr std::uint8_t kControlVersion = 1;
+
+using AbandonedPage = std::pair<std::uint64_t, std::uint8_t>;
+
+}  // namespace
+
+HomeKey& HomeDatabase::Open(ByteView name) {
+  if (name.size() > unit_.terms.key_bytes_max) {
+    unit_.rows.Refuse(SlotRefusal::Cause::kInvalid,
+                      "the key has " + std::to_string(name.size()) + " bytes; at most " +
+                          std::to_string(unit_.terms.key_bytes_max) + " are allowed");
+    name = {};
+  }
+  Afford(1);
+  const auto at = keys_.find(name);
+  return at != keys_.end() ? at->second : keys_.try_emplace(Bytes(name), *this, name).first->second;
+}
+
+const HomeControl& HomeDatabase::control() {
+  if (control_) return *control_;
+  control_.emplace();
+  const StoredValue& stored = unit_.rows.Read(info_.space, unit_.terms.layout.ControlRow());
+  if (!stored.value) return *control_;
+  const Result<HomeControl> decoded = DecodeVersioned<HomeControl>(kControlVersion, *stored.value);
+  decoded ? void(control_ = *decoded) : ReportDamage();
+  return *control_;
+}
+
+HomeControl& HomeDatabase::ChangeControl() {
+  control();
+  is_control_changed_ = true;
+  return control_.value();
+}
+
+const HomeControl& HomeDatabase::Count() {
+  SaveKeys();
+  return control();
+}
+
+RowListing HomeDatabase::ListKeys(PositionRange range, std::size_t rows_max) {
+  SaveKeys();
+  RowListing listing = unit_.rows.List(info_.space, range, rows_max);
+  for (Bytes& row : listing.rows) row = Bytes(HomeLayout::NameIn(row));
+  return listing;
+}
+
+void HomeDatabase::Flush() {
+  SaveKeys();
+  keys_.clear();
+  if (control().keys == 0) return;
+  HomeControl& changed = ChangeControl();
+  ++changed.generation;
+  changed.flushed_keys += std::exchange(changed.keys, 0);
+  changed.timed_keys = 0;
+  NoteLitter();
+}
+
+Tree& HomeDatabase::garbage() {
+  if (garbage_) return *garbage_;
+  Tree& tree = garbage_.emplace(*this);
+  const StoredValue& stored = unit_.rows.Read(info_.space, unit_.terms.layout.GarbageRow());
+  if (!stored.value) return tree;
+  Result<TreeNode> root = DecodeVersioned<TreeNode>(kControlVersion, *stored.value);
+  root ? void(tree.root() = std::move(*root)) : ReportDamage();
+  return tree;
+}
+
+bool HomeDatabase::CollectGarbage(std::size_t pages_max) {
+  std::vector<AbandonedPage> pages;
+  for (const TreeEntry* const entry : garbage().Slice(0, pages_max)) {
+    const Result<AbandonedPage> page = Decode<AbandonedPage>(entry->value);
+    if (!page) return true;  // The run is spoiled.
+    pages.push_back(*page);
+    if (page->second != 0) break;  // Its children are enough for one step.
+  }
+  garbage().Erase(0, pages.size());
+  is_garbage_changed_ |= !pages.empty();
+  for (const auto& [page, height] : pages) Tree::Shred(*this, page, height);
+  return !garbage().empty();
+}
+
+void HomeDatabase::SaveKeys() {
+  Afford(keys_.size());
+  for (auto& [name, key] : keys_) key.Save();
+}
+
+void HomeDatabase::Save() {
+  SaveKeys();
+  const HomeLayout& layout = unit_.terms.layout;
+  if (std::exchange(is_garbage_changed_, false)) {
+    garbage().Save();
+    unit_.rows.Write(info_.space, layout.GarbageRow(),
+                     EncodeVersioned(kControlVersion, garbage().root()));
+  }
+  if (std::exchange(is_control_changed_, false)) {
+    unit_.rows.Write(info_.space, layout.ControlRow(), EncodeVersioned(kControlVersion, control()));
+  }
+}
+
+const Bytes* HomeDatabase::ReadPage(std::uint64_t page) {
+  const StoredValue& stored = unit_.rows.Read(info_.space, unit_.terms.layout.PageRow(page));
+  if (!stored.value) ReportDamage();
+  return stored.value ? &*stored.value : nullptr;
+}
+
+void HomeDatabase::WritePage(std::uint64_t page, Bytes bytes) {
+  unit_.rows.Write(info_.space, unit_.terms.layout.PageRow(page), std::move(bytes));
+}
+
+void HomeDatabase::ErasePage(std::uint64_t page) {
+  unit_.rows.Write(info_.space, unit_.terms.layout.PageRow(page), std::nullopt);
+}
+
+void HomeDatabase::AbandonPage(std::uint64_t page, std::uint8_t height) {
+  garbage().Insert(garbage().size(), {{}, Encode(AbandonedPage(page, height))});
+  is_garbage_changed_ = true;
+  NoteLitter();
+}
+
+void HomeDatabase::NoteLitter() {
+  std::vector<NamespaceId>& littered = unit_.effects.littered;
+  if (std::ranges::count(littered, info_.space) == 0) littered.push_back(info_.space);
+}
+
+// No client is told this of a row that only has to be fetched from the disk.
+void HomeDatabase::ReportDamage() {
+  unit_.rows.Refuse(SlotRefusal::Cause::kUnavailable,
+                    "a row of this key is missing or damaged; run `meridian audit`");
+}
+
+}  // namespace meridian::types

@@ -1,0 +1,97 @@
+// One database of a home during one atomic unit: its open keys, its control row and its garbage.
+// Nothing reaches the rows before Save.
+
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+
+#include "types/home/effects.h"
+#include "types/home/home_key.h"
+#include "types/home/rows.h"
+#include "types/home/tree.h"
+
+namespace meridian::types {
+
+// What a request may do in a home.
+struct HomeTerms {
+  HomeLayout layout;
+  HomeDatabaseInfo database{};
+  WallTime now{};
+  std::size_t key_bytes_max = 1024;
+  std::size_t value_bytes_max = std::size_t{1} << 20;
+  std::string why_no_room{};  // If this is set, keys may only shrink.
+};
+
+struct HomeControl {
+  std::uint64_t generation = 0;  // A flush begins a new one, and so hides all keys at once.
+  std::uint64_t last_id = 0;     // This is the last id of a page or a key.
+  std::uint64_t keys = 0;
+  std::uint64_t timed_keys = 0;    // These keys, or fields of them, have a TTL.
+  std::uint64_t flushed_keys = 0;  // These rows are of earlier generations.
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(generation, last_id, keys, timed_keys, flushed_keys);
+  }
+};
+
+// What the databases of one unit share.
+struct HomeUnitState {
+  HomeRows& rows;
+  const HomeTerms& terms;
+  bool may_write = false;
+  bool may_grow = true;
+  bool has_changed = false;  // A key was changed.
+  HomeEffects effects{};
+  std::vector<HomeKey*> changed_keys{};  // These have something to notify, in the order of changes.
+};
+
+class HomeDatabase final : public PageStore {
+ public:
+  // `unit` must outlive this object.
+  HomeDatabase(HomeUnitState& unit, HomeDatabaseInfo info) : unit_(unit), info_(std::move(info)) {}
+  HomeDatabase(const HomeDatabase&) = delete;
+  HomeDatabase& operator=(const HomeDatabase&) = delete;
+
+  HomeUnitState& unit() const { return unit_; }
+  const HomeDatabaseInfo& info() const { return info_; }
+  std::uint64_t now_ms() const { return EpochMilliseconds(unit_.terms.now); }
+
+  HomeKey& Open(ByteView name);
+  const HomeControl& control();
+  HomeControl& ChangeControl();
+  // Returns the control row with the open keys counted in.
+  const HomeControl& Count();
+  // Returns the names of some keys that have a row, which need not exist.
+  RowListing ListKeys(PositionRange range, std::size_t rows_max);
+  void Flush();
+  // Erases up to so many abandoned pages. Returns whether more are left.
+  bool CollectGarbage(std::size_t pages_max);
+  void Save();
+
+  const Bytes* ReadPage(std::uint64_t page) override;
+  std::uint64_t NewPage() override { return ++ChangeControl().last_id; }
+  void WritePage(std::uint64_t page, Bytes bytes) override;
+  void ErasePage(std::uint64_t page) override;
+  void AbandonPage(std::uint64_t page, std::uint8_t height) override;
+  void ReportDamage() override;
+  bool Afford(std::size_t entries) override { return unit_.rows.Afford(entries); }
+
+ private:
+  Tree& garbage();
+  void SaveKeys();
+  void NoteLitter();
+
+  HomeUnitState& unit_;
+  const HomeDatabaseInfo info_;
+  std::map<Bytes, HomeKey, std::less<>> keys_;
+  std::optional<HomeControl> control_;
+  bool is_control_changed_ = false;
+  std::optional<Tree> garbage_;  // It is a queue of abandoned pages.
+  bool is_garbage_changed_ = false;
+};
+
+}  // namespace meridian::types

@@ -1,0 +1,51 @@
+// What a request to a home means for the sequencer's node, beside its rows and its answer. It takes
+// effect only if that run of the request is the one that is decided.
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "base/bytes.h"
+#include "base/ids.h"
+
+namespace meridian::types {
+
+struct HomeEffects {
+  // Something has happened to a key for which clients may wait.
+  struct Ready {
+    NamespaceId space;
+    Bytes key;
+    std::uint64_t wakes = 0;     // So many waiters of each group are to try again.
+    std::uint64_t elements = 0;  // So many could be popped from it now.
+  };
+  // The request has found nothing, and its answer is held back.
+  struct Wait {
+    std::vector<Bytes> keys;
+    // Waiters of one group compete for elements. Those without any are all woken.
+    std::optional<Bytes> group;
+    std::uint64_t waited_ms = 0;
+    std::uint64_t hold_ms = 0;
+  };
+  struct Deadline {
+    NamespaceId space;
+    Bytes key;
+    std::uint64_t at_ms = 0;
+  };
+  // Of a sweep.
+  struct Progress {
+    std::uint64_t cursor = 0;  // This is 0 at the end of a round.
+    bool is_urgent = false;    // Pages or flushed keys are left to be erased.
+  };
+
+  NamespaceId space{};  // This is the request's own database.
+  std::vector<Ready> ready{};
+  std::optional<Wait> wait{};
+  std::vector<Deadline> deadlines{};
+  std::vector<NamespaceId> littered{};  // These databases have something new to be erased.
+  std::vector<Bytes> notifications{};   // These are bodies of broadcasts.
+  std::optional<Progress> progress{};
+};
+
+}  // namespace meridian::types

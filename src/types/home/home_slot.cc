@@ -1,0 +1,117 @@
+#include "types/home/home_slot.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "base/hash.h"
+
+namespace meridian::types {
+namespace {
+
+constexpr std::size_t kReturnedBytesMax = std::size_t{16} << 20;
+// One page of a scan looks at so many rows at most.
+constexpr std::size_t kScannedRowsMax = 2000;
+constexpr std::size_t kScannedRowsLeast = 16;
+
+template <class Effect>
+void AppendAll(std::vector<Effect>& from, std::vector<Effect>& to) {
+  std::ranges::move(from, std::back_inserter(to));
+}
+
+}  // namespace
+
+Random HomeSlot::Dice() {
+  return Random(HashOf(std::to_string(++seeds_), rows_.work()) ^
+                static_cast<std::uint64_t>(terms_.now.time_since_epoch().count()));
+}
+
+bool HomeSlot::MayReturn(std::size_t bytes) {
+  if (bytes <= kReturnedBytesMax) return true;
+  rows_.Refuse(SlotRefusal::Cause::kInvalid, "this reads more than 16 MiB at once");
+  return false;
+}
+
+HomeDatabase& HomeSlot::DatabaseOf(const HomeDatabaseInfo& info) {
+  return databases_.try_emplace(info.space, unit_.value(), info).first->second;
+}
+
+HomeDatabase* HomeSlot::FindDatabase(std::uint64_t number) {
+  const std::optional<HomeDatabaseInfo> info = source_.FindDatabase(number);
+  if (!info) return nullptr;
+  if (info->space != terms_.database.space && !unit_terms_.may_use_all) {
+    rows_.Refuse(SlotRefusal::Cause::kForbidden,
+                 "using another database needs a token that may write everywhere");
+    return &database();
+  }
+  return &DatabaseOf(*info);
+}
+
+// A cursor is a position, so a number that is none begins anew or is past the end.
+HomeKeyPage HomeSlot::ScanKeys(std::uint64_t cursor, std::uint64_t count) {
+  const PositionRange all = terms_.layout.Keys();
+  HomeKeyPage page{.cursor = std::max(cursor, all.from)};
+  for (std::size_t rows = 0; page.cursor < all.to && page.keys.size() < count &&
+                             rows < kScannedRowsMax && (rows == 0 || !rows_.IsFull());) {
+    const auto at_once =
+        std::clamp<std::size_t>(count - page.keys.size(), kScannedRowsLeast, kScannedRowsMax / 2);
+    const RowListing listing = database().ListKeys({page.cursor, all.to}, at_once);
+    for (const Bytes& name : listing.rows) {
+      if (HomeKey& key = Open(name); key.Exists()) page.keys.push_back(&key);
+    }
+    page.cursor = listing.until;
+    rows += at_once;
+  }
+  if (page.cursor >= all.to) page.cursor = 0;
+  return page;
+}
+
+HomeKey* HomeSlot::DrawKey() {
+  if (database().Count().keys == 0) return nullptr;
+  const PositionRange all = terms_.layout.Keys();
+  Random dice = Dice();
+  std::uint64_t cursor = all.from + dice.Below(all.to - all.from);
+  for (int ends = 0; ends < 2 && !IsSpoiled(); ends += cursor == 0 ? 1 : 0) {
+    const HomeKeyPage page = ScanKeys(cursor, 1);
+    if (!page.keys.empty()) return dice.Pick(page.keys);
+    cursor = page.cursor;
+  }
+  return nullptr;
+}
+
+void HomeSlot::Block(Blocking blocking) {
+  if (unit_terms_.may_block) blocking_ = std::move(blocking);
+}
+
+void HomeSlot::Begin(UnitTerms terms) {
+  unit_terms_ = terms;
+  unit_.emplace(
+      HomeUnitState{rows_, terms_, terms.may_write, terms.is_owed || terms_.why_no_room.empty()});
+  blocking_.reset();
+  owed_.clear();
+}
+
+std::optional<SlotRefusal> HomeSlot::Commit() {
+  for (auto& [space, one] : databases_) {
+    if (!rows_.IsSpoiled()) one.Save();
+  }
+  if (std::optional<SlotRefusal> refusal = rows_.TakeRefusal()) {
+    Rollback();
+    return refusal;
+  }
+  rows_.Commit();
+  HomeEffects& own = unit_effects();
+  AppendAll(own.ready, effects_.ready);
+  AppendAll(own.deadlines, effects_.deadlines);
+  AppendAll(own.littered, effects_.littered);
+  AppendAll(own.notifications, effects_.notifications);
+  databases_.clear();
+  return std::nullopt;
+}
+
+void HomeSlot::Rollback() {
+  databases_.clear();
+  rows_.Rollback();
+}
+
+}  // namespace meridian::types

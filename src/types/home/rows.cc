@@ -1,0 +1,113 @@
+#include "types/home/rows.h"
+
+#include <algorithm>
+#include <ranges>
+
+#include "base/hash.h"
+#include "crdt/hybrid_clock.h"
+
+namespace meridian::types {
+namespace {
+
+// Reading a row takes about as long as visiting so many entries of a page.
+constexpr std::size_t kWorkOfARead = 4;
+constexpr std::size_t kPartOfAFullRequest = 8;
+constexpr const char* kTooLargeForAHome =
+    "a command, script or transaction may visit 500,000 elements, read 32 MiB, and write 20,000 "
+    "keys or pages of 16 MiB together; do it in parts";
+
+std::size_t BytesOfValue(const StoredValue& stored) {
+  return stored.value ? stored.value->size() : 0;
+}
+
+}  // namespace
+
+HomeRows::Cached* HomeRows::Find(NamespaceId space, const Bytes& row) {
+  Name name(space, row);
+  const auto at = cached_.lower_bound(name);
+  if (at != cached_.end() && at->first == name) return &at->second;
+  if (!Afford(kWorkOfARead)) return nullptr;
+  Cached& read =
+      cached_.emplace_hint(at, std::move(name), Cached{source_.Read(space, row)})->second;
+  usage_.read_bytes += BytesOfValue(read);
+  return &read;
+}
+
+const StoredValue& HomeRows::Read(NamespaceId space, const Bytes& row) {
+  static const StoredValue kNothing;
+  const Cached* const cached = Find(space, row);
+  return cached == nullptr ? kNothing : *cached;
+}
+
+void HomeRows::Write(NamespaceId space, const Bytes& row, std::optional<Bytes> value) {
+  Cached* const cached = Find(space, row);
+  if (cached == nullptr) return;
+  Cached written{{std::move(value), std::max(crdt::Stamp::Of(now_).packed, cached->stamp) + 1},
+                 true};
+  if (cached->is_written) {
+    usage_.written_bytes -= BytesOfValue(*cached);
+  } else {
+    ++usage_.written_rows;
+    usage_.written_bytes += row.size();
+  }
+  usage_.written_bytes += BytesOfValue(written);
+  undo_.emplace_back(cached, std::exchange(*cached, std::move(written)));
+}
+
+RowListing HomeRows::List(NamespaceId space, PositionRange range, std::size_t rows_max) {
+  if (!Afford(rows_max)) return {{}, range.to};
+  RowListing listing = source_.List(space, range, rows_max);
+  const auto is_written = [&](const Bytes& row) {
+    const auto at = cached_.find({space, row});
+    return at != cached_.end() && at->second.is_written;
+  };
+  std::erase_if(listing.rows, is_written);
+  if (usage_.written_rows == 0 || !Afford(usage_.written_rows)) return listing;
+  for (const auto& [name, cached] : cached_) {
+    if (name.first != space || !cached.is_written || !cached.value) continue;
+    const std::uint64_t position = TokenOf(space, name.second).value >> PositionRange::kShift;
+    if (position >= range.from && position < listing.until) listing.rows.push_back(name.second);
+  }
+  return listing;
+}
+
+void HomeRows::Commit() {
+  undo_.clear();
+  committed_ = usage_;
+}
+
+// The usage goes back too, so that the request can still write its receipt.
+void HomeRows::Rollback() {
+  for (auto& [cached, before] : undo_ | std::views::reverse) *cached = std::move(before);
+  undo_.clear();
+  usage_ = committed_;
+  refusal_.reset();
+}
+
+bool HomeRows::Afford(std::size_t work) {
+  usage_.work += std::min(work, kWorkMax + 1);
+  return !IsTooLarge();
+}
+
+void HomeRows::Refuse(SlotRefusal::Cause cause, std::string message) {
+  if (!refusal_) refusal_ = {cause, std::move(message)};
+}
+
+std::optional<SlotRefusal> HomeRows::TakeRefusal() {
+  if (IsTooLarge()) return SlotRefusal{SlotRefusal::Cause::kInvalid, kTooLargeForAHome};
+  return std::exchange(refusal_, std::nullopt);
+}
+
+bool HomeRows::IsTooLarge() const {
+  return usage_.work > kWorkMax || usage_.read_bytes > kReadBytesMax ||
+         usage_.written_rows > kWrittenRowsMax || usage_.written_bytes > kWrittenBytesMax;
+}
+
+bool HomeRows::IsFull() const {
+  return usage_.work > kWorkMax / kPartOfAFullRequest ||
+         usage_.read_bytes > kReadBytesMax / kPartOfAFullRequest ||
+         usage_.written_rows > kWrittenRowsMax / kPartOfAFullRequest ||
+         usage_.written_bytes > kWrittenBytesMax / kPartOfAFullRequest;
+}
+
+}  // namespace meridian::types
