@@ -57,8 +57,10 @@ unsigned WriteQuorumOf(const topology::Ring& ring, const topology::Namespace& sp
   std::optional<std::uint32_t> fewest;
   for (const topology::Topology* const topology : {&ring.topology(), ring.former_topology()}) {
     const auto* const placement = topology ? topology->FindPlacement(space.placement) : nullptr;
-    if (placement == nullptr || !placement->replicas.contains(ring.self().region)) continue;
-    const std::uint32_t replicas = placement->replicas.at(ring.self().region);
+    if (placement == nullptr) continue;
+    const RegionId region = placement->IsHome() ? placement->home : ring.self().region;
+    if (!placement->replicas.contains(region)) continue;
+    const std::uint32_t replicas = placement->replicas.at(region);
     fewest = std::min(fewest.value_or(replicas), replicas);
   }
   return fewest.value_or(1) / 2 + 1;
@@ -70,13 +72,17 @@ std::vector<redis::Database> DatabasesIn(const topology::Ring& ring) {
   for (const topology::Namespace* space : DatabasesOf(ring.topology())) {
     databases.emplace_back();
     if (space == nullptr || !ServesRedis(*space)) continue;
+    const bool is_home = ring.topology().HomeOf(*space) != nullptr;
     databases.back() = {space->name,
                         space->placement.value,
                         space->linearizable,
                         space->allow_flush,
                         space->write_level == topology::WriteLevel::kGlobalQuorum,
                         ring.topology().partition_bits,
-                        WriteQuorumOf(ring, *space)};
+                        WriteQuorumOf(ring, *space),
+                        is_home,
+                        is_home || ring.topology().global_pubsub,
+                        space->keyspace_events};
   }
   return databases;
 }
@@ -227,7 +233,8 @@ void Process::FollowFormat(const local::FormatGossip& formats) {
 
 void Process::PublishView(const topology::Ring& ring) {
   const topology::Topology& topology = ring.topology();
-  served_view_.Set({DatabasesIn(ring), topology.redis_cluster, topology.cors, MapOf(ring)});
+  served_view_.Set({DatabasesIn(ring), topology.redis_cluster, topology.cors, MapOf(ring),
+                    AdviceForAHome(topology, ring.self().region)});
 }
 
 void Process::FollowView(const topology::Ring& ring) {
@@ -405,6 +412,7 @@ bool Process::OpenRedis(const topology::Topology& topology, const topology::Addr
       connection_loops_, std::move(options), serve,
       [this] { return served_view_.Get()->databases; }, AccessOf("redis"));
   redis_->UseCluster([this] { return served_view_.Get()->is_redis_cluster; });
+  redis_->UseHomeAdvice([this] { return served_view_.Get()->home_advice; });
   why_loading_.Set(why_loading);
   driver_->AfterTurn([this, &why_loading, published = why_loading]() mutable {
     if (why_loading != published) why_loading_.Set(published = why_loading);

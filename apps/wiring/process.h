@@ -122,6 +122,7 @@ class Process {
     bool is_redis_cluster = false;
     decltype(topology::Topology::cors) cors;
     io::SystemMap map;
+    std::string home_advice;
   };
 
   void PublishView(const topology::Ring& ring);

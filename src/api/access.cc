@@ -54,6 +54,7 @@ Need NeedOf(const AdminCommand& command) {
                    [](const RescueRegion&) { return System(Role::kAdmin); },
                    [](const Broadcast&) { return System(Role::kWrite); },
                    [](const AnswerNotice&) { return System(Role::kAdmin); },
+                   [](const SettlePops&) { return Need{.is_internal = true}; },
                    [](const GetClusterMap&) { return Everybody(); },
                    [](const PlanTopology&) { return System(Role::kRead); },
                    [](const GetHotKeys&) { return System(Role::kRead); },

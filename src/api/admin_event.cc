@@ -18,7 +18,7 @@ concept Unlogged =
     OneOf<T, GetStatus, GetMetrics, GetReadiness, GetCopy, GetTopology, GetPartitionSizes,
           GetLayout, GetClock, GetComparison, GetRegionReadiness, GetRegionReadinessWithin,
           GetNodeReadiness, GetEvidence, Broadcast, AnswerNotice, GetClusterMap, PlanTopology,
-          GetHotKeys, GetEvents, GetRevocation, Attributed>;
+          GetHotKeys, GetEvents, GetRevocation, Attributed, SettlePops>;
 
 using MaybeAction = std::optional<AdminAction>;
 

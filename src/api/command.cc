@@ -117,23 +117,24 @@ bool CanChangeData(const KeyCommand& command) {
 }
 
 bool IsOnce(const KeyCommand& command) {
-  return Visit(Overloaded{
-                   [](const Get&) { return false; },
-                   [](const GetConflicts&) { return false; },
-                   [](const List&) { return false; },
-                   [](const GetCounter&) { return false; },
-                   [](const Put&) { return false; },
-                   [](const Delete& erase) { return erase.context.empty(); },
-                   [](const Increment& increment) { return increment.contributor.empty(); },
-                   // The first page covers whatever it finds; later ones name what was there then.
-                   [](const Clear& clear) { return clear.after.empty(); },
-                   // A second attempt would meet the first one's value.
-                   [](const WriteIf&) { return true; },
-                   // Once more, it would take back an end that somebody else has given since.
-                   [](const Expire&) { return true; },
-                   [](const Transact& transact) { return transact.writes; },
-               },
-               command);
+  return Visit(
+      Overloaded{
+          [](const Get&) { return false; },
+          [](const GetConflicts&) { return false; },
+          [](const List&) { return false; },
+          [](const GetCounter&) { return false; },
+          [](const Put&) { return false; },
+          [](const Delete& erase) { return erase.context.empty(); },
+          [](const Increment& increment) { return increment.contributor.empty(); },
+          // The first page covers whatever it finds; later ones name what was there then.
+          [](const Clear& clear) { return clear.after.empty(); },
+          // A second attempt would meet the first one's value.
+          [](const WriteIf&) { return true; },
+          // Once more, it would take back an end that somebody else has given since.
+          [](const Expire&) { return true; },
+          [](const Transact& transact) { return transact.writes && transact.ticket.empty(); },
+      },
+      command);
 }
 
 }  // namespace meridian::api

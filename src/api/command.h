@@ -20,6 +20,7 @@
 #include <vector>
 
 #include "api/admin_log_commands.h"
+#include "api/home_ticket.h"
 #include "api/program.h"
 #include "base/bytes.h"
 #include "base/codec.h"
@@ -232,7 +233,8 @@ struct Expire : OnKey {
 };
 
 // Runs a program on keys of one slot, as one step in the order of conditional writes
-// (api/program.h). One value: what the program has returned.
+// (api/program.h). One value: what the program has returned. In a home, the program and its answer
+// are those of api/home_program.h.
 struct Transact : OnKey {
   static constexpr std::uint8_t kNumber = 0x6c;
   static constexpr std::size_t kBytesMax = 8
@@ -244,6 +246,10 @@ struct Transact : OnKey {
   // Within the process that has made the program, these two stand for `program`.
   std::shared_ptr<const Program> commands{};
   std::uint64_t room = 0;
+  // Only this process's Redis server can say that it is for a home, for this is not encoded. The
+  // node then adds a ticket.
+  HomeUse home_use = HomeUse::kNone;
+  HomeTicket ticket{};
 
   std::size_t ProgramBytes() const { return commands ? SizeOf(*commands) : program.size(); }
 
@@ -251,6 +257,7 @@ struct Transact : OnKey {
   void serialize(Archive& archive) {
     Bytes encoded = commands ? EncodeProgram(*commands, room) : Bytes();
     archive(space, key, options, element, more_keys, commands ? encoded : program, writes);
+    codec::Trailing(archive, ticket);
   }
 };
 
@@ -501,10 +508,30 @@ struct FinalizeUpgrade : NoFields {
 struct Broadcast {
   static constexpr std::uint8_t kNumber = 0x69;
   Bytes body;
+  // If this names a namespace, the nodes of all regions that its rows may enter are told too. Those
+  // do not answer.
+  std::string space{};
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(body);
+    codec::Trailing(archive, space);
+  }
+};
+
+// A server gets this notice if its node has missed a broadcast of another region.
+inline constexpr ByteView kMissedNotice = "missed";
+
+// Says what has become of the reply to a home's request that has popped elements. Unless it was
+// written to its client, the home puts them back.
+struct SettlePops {
+  static constexpr std::uint8_t kNumber = 0x7d;
+  std::uint64_t number = 0;  // This is HomeNote::owed.
+  bool is_delivered = false;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(number, is_delivered);
   }
 };
 
@@ -597,7 +624,7 @@ using AdminCommand =
                  BeginComparison, GetComparison, GetRegionReadiness, RescueRegion, Broadcast,
                  AnswerNotice, GetClusterMap, PlanTopology, GetHotKeys, ReadBackup, RestoreBackup,
                  RestoreLayout, ReadRootedBackup, FinalizeUpgrade, GetRegionReadinessWithin,
-                 GetNodeReadiness, GetEvidence, AdmitClients, AdminLogCommand>;
+                 GetNodeReadiness, GetEvidence, AdmitClients, SettlePops, AdminLogCommand>;
 
 using Command = std::variant<KeyCommand, ManyKeysCommand, AdminCommand>;
 
@@ -649,6 +676,12 @@ inline bool IsForAnyCopy(const KeyCommand& command) {
 template <class Write>
 const Write* WriteIn(const KeyCommand& command) {
   return std::get_if<Write>(std::get_if<WriteCommand>(&command));
+}
+
+// Such a request can be sent any number of times, because the home keeps a receipt.
+inline bool HasHomeTicket(const KeyCommand& command) {
+  const auto* const step = WriteIn<Transact>(command);
+  return step != nullptr && !step->ticket.empty();
 }
 
 // Whether a second attempt, or a first that comes late, could undo what others wrote meanwhile: a

@@ -38,6 +38,11 @@ ClientAnswer NotHeldHere(const topology::Ring& ring, const topology::Namespace& 
   return answer;
 }
 
+ClientAnswer OnlyForRedis(const std::string& space) {
+  return Refused(Status::kBadRequest,
+                 "namespace '" + space + "' is in a home, which serves only the Redis port");
+}
+
 std::optional<ClientAnswer> AwayObjection(const topology::Topology& topology,
                                           const topology::Namespace& space) {
   for (const auto& [region, copies] : topology.FindPlacement(space.placement)->replicas) {

@@ -221,6 +221,17 @@ Objected FormatObjection(Format format, const KeyCommand& command) {
                     ": upgrade all processes, and run `meridian upgrade finalize`");
 }
 
+// The sender of the step may know of a newer topology than this node.
+Objected HomeStepObjection(const topology::Ring& ring, const topology::Namespace* space) {
+  const topology::Placement* const home =
+      space == nullptr ? nullptr : ring.topology().HomeOf(*space);
+  if (home == nullptr || home->home != ring.self().region) {
+    return Refused(Status::kUnavailable,
+                   "region " + ring.region().name + " is not the home of this database");
+  }
+  return RegionObjection(ring, *space, {.reads = true});
+}
+
 bool ReadsARange(const KeyCommand& command) {
   const auto* const read = std::get_if<ReadCommand>(&command);
   return read != nullptr &&
@@ -290,6 +301,7 @@ std::optional<ClientAnswer> SpaceObjection(const topology::Ring& ring,
     return Refused(Status::kBadRequest, MissingNamespace(topology, space_name));
   }
   const topology::Placement* placement = topology.FindPlacement(space->placement);
+  if (placement->IsHome()) return OnlyForRedis(space_name);
   if (placement->IsServedIn(ring.self().region)) return std::nullopt;
   return NotHeldHere(ring, *space);
 }
@@ -297,13 +309,16 @@ std::optional<ClientAnswer> SpaceObjection(const topology::Ring& ring,
 std::optional<ClientAnswer> Objection(const topology::Ring& ring, const KeyCommand& command) {
   const topology::Topology& topology = ring.topology();
   const OnKey& on = OnKeyOf(command);
-  if (auto objection = SizeObjection(topology.limits, command)) return objection;
+  if (auto objection = SizeObjection(topology.limits, command);
+      objection && !HasHomeTicket(command))
+    return objection;
   if (auto objection = TtlObjection(TtlMsIn(command))) return objection;
   if (auto objection = SortedSetObjection(command)) return objection;
   if (auto objection = ElementObjection(command)) return objection;
+  const topology::Namespace* space = topology.FindNamespace(on.space);
+  if (HasHomeTicket(command)) return HomeStepObjection(ring, space);
   if (auto objection = KeyObjection(ring, on.space, on.key)) return objection;
   if (auto objection = FormatObjection(ring.format(), command)) return objection;
-  const topology::Namespace* space = topology.FindNamespace(on.space);
   if (space->grow_only && GoesDown(command)) {
     return Refused(
         Status::kBadRequest,

@@ -25,6 +25,9 @@ void Broadcasts::Begin(Moment now, RequestTag tag, const api::Broadcast& command
                            is_starting ? "this node is starting; try again"
                                        : "too much is being published at once; try again later")));
   }
+  if (const topology::Namespace* const space = ring_.topology().FindNamespace(command.space)) {
+    publications_.Publish(now.monotonic, space->placement, command.body);
+  }
   const std::uint64_t id = ++last_id_;
   Told told{tag, {}, {}};
   const Bytes message = Pack(local::Notify{id, command.body});
@@ -39,6 +42,26 @@ void Broadcasts::Begin(Moment now, RequestTag tag, const api::Broadcast& command
   told_.emplace(id, std::move(told));
   timers_.Arm(now.monotonic + kPatience, id);
   if (tells_own) TellOwnServer(now, {ring_.self(), id}, command.body);
+}
+
+// No broadcast has the id 0, so the answers to these are ignored.
+void Broadcasts::Announce(Moment now, NamespaceId space, const Bytes& body) {
+  const topology::Namespace* const found = ring_.topology().FindNamespace(space);
+  if (found != nullptr) publications_.Publish(now.monotonic, found->placement, body);
+  const Bytes message = Pack(local::Notify{0, body});
+  for (const ProcessId process : Listeners()) {
+    process == ring_.self() ? TellOwnServer(now, {process, 0}, body) : turn_.Send(process, message);
+  }
+}
+
+void Broadcasts::OnPublication(Moment now, local::Publication publication) {
+  const Publications::Verdict verdict = publications_.Receive(now.monotonic, publication);
+  const bool is_dropped = verdict.is_new && askers_.size() >= kWaitingMax * 4;
+  if (verdict.has_gap || is_dropped) {
+    ++gaps_;
+    turn_.Tell({0, Bytes(api::kMissedNotice)});
+  }
+  if (verdict.is_new) TellOwnServer(now, {ring_.self(), 0}, *std::move(publication.body));
 }
 
 void Broadcasts::TellOwnServer(Moment now, Asker asker, Bytes body) {
@@ -60,7 +83,7 @@ void Broadcasts::OnAnswer(api::AnswerNotice answer) {
   if (asker.empty()) return;
   const auto& [process, id] = asker.mapped();
   if (process == ring_.self()) return Take(process, id, std::move(answer.body));
-  turn_.Send(process, Pack(local::Notified{id, std::move(answer.body)}));
+  if (id != 0) turn_.Send(process, Pack(local::Notified{id, std::move(answer.body)}));
 }
 
 void Broadcasts::OnNotified(ProcessId from, local::Notified message) {
@@ -78,6 +101,7 @@ void Broadcasts::Take(ProcessId from, std::uint64_t id, Bytes answer) {
 
 // Numbers of broadcasts are above those of notices (FirstIdOf), so one queue does for both.
 void Broadcasts::Tick(Moment now) {
+  publications_.Tick(now.monotonic);
   for (const std::uint64_t id : timers_.DueBy(now.monotonic)) {
     askers_.erase(id);
     const auto told = told_.extract(id);
@@ -93,6 +117,10 @@ void Broadcasts::Describe(Moment, api::Report& report) const {
   report.Counter("broadcasts_unanswered_total",
                  "Pub/Sub messages whose receiver count was not reported by every node in time.",
                  unanswered_);
+  report.Counter("publication_gaps_total",
+                 "Times that Pub/Sub messages of another region were missed, so that subscribers "
+                 "were disconnected.",
+                 gaps_);
 }
 
 }  // namespace meridian::node

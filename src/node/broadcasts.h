@@ -7,6 +7,7 @@
 // Who is suspected to be down is told, and not waited for.
 // At most once: who is down or late misses it, and nothing is kept for anybody. Messages of one
 // sender come in their order. Only nodes whose topology has a port for clients of Redis are told.
+// A broadcast that names a namespace goes to other regions too (node/publications.h).
 
 #pragma once
 
@@ -21,6 +22,7 @@
 #include "local/membership/liveness.h"
 #include "local/messages/notice_messages.h"
 #include "local/part.h"
+#include "node/publications.h"
 #include "topology/ring.h"
 
 namespace meridian::node {
@@ -30,19 +32,26 @@ class Broadcasts final : public local::Part {
   static constexpr std::size_t kWaitingMax = 4096;
   static constexpr Duration kPatience = std::chrono::seconds(1);
 
-  // All outlive this.
-  Broadcasts(const topology::Ring& ring, Turn& turn, const local::Liveness& liveness)
-      : ring_(ring), turn_(turn), liveness_(liveness) {}
+  // The first three outlive this. `start` differs at each start of the process.
+  Broadcasts(const topology::Ring& ring, Turn& turn, const local::Liveness& liveness,
+             std::uint64_t start = 0)
+      : ring_(ring), turn_(turn), liveness_(liveness), publications_(ring, turn, start) {}
 
   // As this incarnation: answers to an earlier one are not taken for its own.
   void Start(Actor actor) { last_id_ = local::FirstIdOf(actor); }
 
   void Begin(Moment now, RequestTag tag, const api::Broadcast& command);
+  // Tells the servers of all regions that the namespace may reach, and awaits no answers.
+  void Announce(Moment now, NamespaceId space, const Bytes& body);
+  void OnPublication(Moment now, local::Publication publication);
+  void Heard(Moment now, ProcessId gateway) { publications_.Heard(now.monotonic, gateway); }
   void OnNotify(Moment now, ProcessId from, local::Notify message);
   void OnNotified(ProcessId from, local::Notified message);
   void OnAnswer(api::AnswerNotice answer);
   void Tick(Moment now) override;
-  Instant NextDeadline() const override { return timers_.Next(); }
+  Instant NextDeadline() const override {
+    return std::min(timers_.Next(), publications_.NextDeadline());
+  }
   void Describe(Moment now, api::Report& report) const override;
 
  private:
@@ -65,6 +74,7 @@ class Broadcasts final : public local::Part {
   const topology::Ring& ring_;
   Turn& turn_;
   const local::Liveness& liveness_;
+  Publications publications_;
   std::uint64_t last_id_ = 0;      // of broadcasts
   std::uint64_t last_notice_ = 0;  // never leaves this process
   std::map<std::uint64_t, Told> told_;
@@ -72,6 +82,7 @@ class Broadcasts final : public local::Part {
   TimerQueue timers_;                      // of both, each by its number
   std::uint64_t dropped_ = 0;
   std::uint64_t unanswered_ = 0;
+  std::uint64_t gaps_ = 0;
 };
 
 }  // namespace meridian::node

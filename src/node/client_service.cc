@@ -56,6 +56,10 @@ ClientService::ClientService(const RingNodeOptions& options, const topology::Rin
 
 void ClientService::Serve(Moment now, RequestTag tag, api::KeyCommand command,
                           std::shared_ptr<api::Exchange> exchange) {
+  auto* const step = std::get_if<api::Transact>(std::get_if<api::WriteCommand>(&command));
+  if (step != nullptr && step->home_use != api::HomeUse::kNone) {
+    return ServeHome(now, tag, std::move(*step));
+  }
   Waiting waiting{tag, BeginByOf(command)};
   waiting.exchange = std::move(exchange);
   if (now.monotonic > waiting.begin_by) return RefuseTo(tag, api::Status::kUnavailable, kTooLate);
@@ -194,12 +198,23 @@ std::optional<api::ClientAnswer> ClientService::WhyNotServing() const {
   return Refused(api::Status::kUnavailable, "this node is not part of the ring; ask another");
 }
 
+// A node that shuts down still finishes the requests of its own clients to homes.
+std::optional<api::ClientAnswer> ClientService::ObjectionTo(const Origin& origin,
+                                                            const api::KeyCommand& command) const {
+  const auto* const home_try = std::get_if<HomeTry>(&origin);
+  const bool finishes = leaving_ && home_try != nullptr && home_try->way == ring_.self();
+  if (auto refusal = finishes ? std::nullopt : WhyNotServing()) return refusal;
+  const bool is_of_client =
+      std::holds_alternative<RequestTag>(origin) || std::holds_alternative<BatchPlace>(origin);
+  if (is_of_client && api::HasHomeTicket(command)) {
+    return api::OnlyForRedis(api::OnKeyOf(command).space);
+  }
+  return loading_.ObjectionTo(command);
+}
+
 void ClientService::Admit(Moment now, Waiting waiting, api::KeyCommand command,
                           std::optional<Duration> left) {
-  if (const auto refusal = WhyNotServing()) {
-    return AnswerTo(waiting.origin, api::EncodeAnswer(*refusal));
-  }
-  if (const auto refusal = loading_.ObjectionTo(command)) {
+  if (const auto refusal = ObjectionTo(waiting.origin, command)) {
     return AnswerTo(waiting.origin, api::EncodeAnswer(*refusal));
   }
   auto resolved = Resolve(ring_, signer_, std::move(command));
@@ -262,9 +277,12 @@ void ClientService::Run(Moment now, std::uint64_t id, KeyRequest request) {
                                   api::WriteIn<api::Transact>(request.command) != nullptr;
     waiting.global = std::make_unique<GlobalWrite>(request.partition, builds_on_others);
   }
-  hot_keys_.Count(now.monotonic,
-                  api::CanChangeData(request.command) ? HotKeys::Use::kWrite : HotKeys::Use::kRead,
-                  request.row);
+  if (!std::holds_alternative<Sweep>(waiting.origin)) {
+    hot_keys_.Count(
+        now.monotonic,
+        api::CanChangeData(request.command) ? HotKeys::Use::kWrite : HotKeys::Use::kRead,
+        request.row);
+  }
   if (RowRequests::Suits(request.command)) {
     rows_.Start(now, id, std::move(request), {waiting.begin_by, waiting.deadline, waiting.lacks});
   } else if (api::WriteIn<api::WriteIf>(request.command) == nullptr) {
@@ -412,6 +430,7 @@ void ClientService::OnForwardRefused(Moment now, ProcessId from,
 
 void ClientService::FollowView(Moment now) {
   counter_.FollowView(now);
+  sweeper_.FollowView();
   forwarder_.FollowView(now);
   EndForwarded(now);
 }
@@ -423,6 +442,7 @@ void ClientService::Tick(Moment now) {
   changes_.Tick(now);
   majorities_.Tick(now);
   counter_.Tick(now);
+  TickHomes(now);
   forwarder_.Tick(now);
   EndForwarded(now);
 }
@@ -445,6 +465,7 @@ void ClientService::Settle(Moment now) {
        outcomes = ordering_.TakeOutcomes()) {
     for (local::BatchOutcome& outcome : outcomes) EndOrdered(now, outcome);
   }
+  SettleHomes(now);
   is_settled_ = false;
   for (int round = 0; round < kRoundsOfATurn && !is_settled_; ++round) {
     for (ChangeFeed::Ended& ended : changes_.TakeEnded()) ReadChanged(now, std::move(ended));
@@ -469,6 +490,7 @@ void ClientService::EndOrdered(Moment now, local::BatchOutcome& outcome) {
       return Forward(now, id, std::move(*request), {.skips_self = true});
     }
   }
+  if (outcome.effects) return EndHomeStep(now, id, std::move(answer), *outcome.effects);
   if (outcome.only_reads) requests_.at(id).global.reset();
   for (const crdt::Dot& dot : outcome.dots) NoteWritten(id, dot);
   End(now, id, std::move(answer), {}, nullptr);
@@ -589,6 +611,8 @@ void ClientService::AnswerTo(const Origin& origin, Bytes answer, BatchId after) 
                    auto whole = batches_.Add(at.batch, at.place, std::move(answer), after);
                    if (whole) turn_.Reply(whole->tag, std::move(whole->answer), whole->after);
                  },
+                 [&](const HomeTry& one) { AnswerHomeTry(one, std::move(answer)); },
+                 [&](const Sweep& sweep) { ended_sweeps_.push_back(sweep.space); },
              },
              origin);
 }
@@ -596,6 +620,9 @@ void ClientService::AnswerTo(const Origin& origin, Bytes answer, BatchId after) 
 void ClientService::Describe(Moment, api::Report& report) const {
   report.Show({"requests_waiting"}, waiting());
   report.Gauge("requests_waiting", "Requests not answered yet.", waiting());
+  report.Gauge("home_waiters", "Blocked commands of all regions that wait at this sequencer.",
+               waiters_.size());
+  home_requests_.Describe(report);
 }
 
 }  // namespace meridian::node

@@ -4,7 +4,9 @@
 //                             ├── it is not ──> Forwarder ──> a primary ──> answer
 //                             └── none can be had ──> this node stands in, with an executor
 //
-// The executors are RowRequests and PagedRequests, which use quorums, and OrderedRequests.
+// The executors are RowRequests and PagedRequests, which use quorums, and OrderedRequests. A
+// request to a home first passes HomeRequests, each of whose tries is admitted here or in the
+// home's region.
 //
 // Everything a client can get wrong is answered here, with what to do about it. What another node
 // has forwarded is served or refused, never forwarded on: two nodes that disagree on the owner
@@ -22,12 +24,16 @@
 #include "base/turn.h"
 #include "local/coordinator/coordinator.h"
 #include "local/messages/forward_messages.h"
+#include "local/messages/home_messages.h"
 #include "local/messages/message.h"
 #include "local/ordered/ordering.h"
 #include "local/part.h"
 #include "node/batches.h"
 #include "node/change_feed.h"
 #include "node/forwarder.h"
+#include "node/home_requests.h"
+#include "node/home_sweeper.h"
+#include "node/home_waiters.h"
 #include "node/hot_keys.h"
 #include "node/key_counter.h"
 #include "node/key_lister.h"
@@ -56,6 +62,7 @@ class ClientService final : public local::Part {
   // Once the replica has started as this actor.
   void Start(Actor actor) {
     tickets_.Start(actor);
+    home_requests_.Start(actor);
     incarnation_ = actor.packed;
   }
 
@@ -67,6 +74,7 @@ class ClientService final : public local::Part {
   void Leave() {
     leaving_ = true;
     changes_.Leave();
+    waiters_.ReleaseAll();
   }
   void OnJournalPage(Moment now, NodeId from, local::JournalPage page) {
     changes_.OnPage(now, from, std::move(page));
@@ -87,13 +95,21 @@ class ClientService final : public local::Part {
     sessions_.OnMarks(now, gateway, marks);
   }
   void OnHeldElsewhere(const local::HeldEverywhere& held) { majorities_.OnHeld(held.id); }
+  void OnHomeRequest(Moment now, ProcessId gateway, const local::HomeRequest& request);
+  HomeRequests& home_requests() { return home_requests_; }
+  // Returns the keyspace notifications of what was decided here, each with its database.
+  std::vector<std::pair<NamespaceId, Bytes>> TakeNotifications() {
+    return std::exchange(notifications_, {});
+  }
   void FollowView(Moment now) override;
   // Answers what the coordinator has decided, and orders what follows from it.
   void Settle(Moment now);
   void Tick(Moment now) override;
   Instant NextDeadline() const override {
     return is_settled_ ? std::min({forwarder_.NextDeadline(), look_again_, changes_.NextDeadline(),
-                                   majorities_.NextDeadline(), counter_.NextDeadline()})
+                                   majorities_.NextDeadline(), counter_.NextDeadline(),
+                                   home_requests_.NextDeadline(), waiters_.NextDeadline(),
+                                   sweeper_.NextDeadline()})
                        : Instant{};
   }
   void Describe(Moment now, api::Report& report) const override;
@@ -101,7 +117,8 @@ class ClientService final : public local::Part {
   // Of the requests that this node coordinates.
   const HotKeys& hot_keys() const { return hot_keys_; }
   // Requests not answered yet.
-  std::size_t waiting() const { return requests_.size() + counter_.waiting(); }
+  std::size_t waiting() const { return requests_.size() - waiters_.size() + counter_.waiting(); }
+  bool IsIdle() const { return waiting() == 0 && home_requests_.waiting() == 0; }
 
  private:
   // Where an answer goes: a client of this process, a node that forwarded, or a batch.
@@ -113,7 +130,16 @@ class ClientService final : public local::Part {
     std::uint64_t batch;
     std::size_t place;
   };
-  using Origin = std::variant<RequestTag, Peer, BatchPlace>;
+  // It has come by way of a gateway, or is of this node's own HomeRequests.
+  struct HomeTry {
+    ProcessId way;
+    ProcessId asker;
+    std::uint64_t id;
+  };
+  struct Sweep {
+    NamespaceId space;
+  };
+  using Origin = std::variant<RequestTag, Peer, BatchPlace, HomeTry, Sweep>;
 
   // What a majority of the regions must hold before a write at global_quorum is answered.
   struct GlobalWrite {
@@ -125,7 +151,7 @@ class ClientService final : public local::Part {
   struct Waiting {
     Origin origin;
     Instant begin_by = kNever;  // then whoever asked has turned to another node
-    Instant deadline;
+    Instant deadline{};
     Shown shown = Shown::kValues;
     bool may_have_acted = false;  // a primary that was asked before this node stood in
     std::optional<SessionToken> session = std::nullopt;
@@ -179,6 +205,20 @@ class ClientService final : public local::Part {
   void AnswerTo(const Origin& origin, Bytes answer, BatchId after = {});
   void RefuseTo(const Origin& origin, api::Status status, std::string why);
 
+  // Why a request from there is not admitted, whatever its key is.
+  std::optional<api::ClientAnswer> ObjectionTo(const Origin& origin,
+                                               const api::KeyCommand& command) const;
+
+  // These are in client_service_homes.cc.
+  void ServeHome(Moment now, RequestTag tag, api::Transact step);
+  void BeginHomeTries(Moment now);
+  void AnswerHomeTry(const HomeTry& origin, Bytes answer);
+  void EndHomeStep(Moment now, std::uint64_t id, api::ClientAnswer answer,
+                   const types::HomeEffects& effects);
+  void TickHomes(Moment now);
+  void SettleHomes(Moment now);
+  bool Leads(Moment now, crdt::PartitionKey partition) const;
+
   NodeId Self() const { return {ring_.self().number}; }
 
   const RingNodeOptions& options_;
@@ -200,6 +240,14 @@ class ClientService final : public local::Part {
   MajorityWaits majorities_{ring_, turn_};
   Batches batches_;
   HotKeys hot_keys_;
+  HomeRequests home_requests_{ring_, turn_, options_.chance};
+  HomeWaiters waiters_;
+  HomeSweeper sweeper_{ring_,
+                       [this](Moment now, crdt::PartitionKey key) { return Leads(now, key); }};
+  std::vector<std::pair<std::uint64_t, Bytes>>
+      home_answers_;  // These are to this node's own tries.
+  std::vector<NamespaceId> ended_sweeps_;
+  std::vector<std::pair<NamespaceId, Bytes>> notifications_;
   bool is_settled_ = true;                     // else the next turn has more to settle
   std::map<std::uint64_t, Waiting> requests_;  // by ticket of the coordinator, and id of forward
   Sessions sessions_;

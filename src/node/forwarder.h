@@ -123,7 +123,8 @@ class Forwarder {
     Instant ends;
     Instant look_at = kNever;  // for silence
 
-    bool writes() const { return api::CanChangeData(command); }
+    // A request to a home is tried like a read, because it has a receipt there.
+    bool writes() const { return api::CanChangeData(command) && !api::HasHomeTicket(command); }
     bool may_act() const { return at != ProcessId{} && sent; }
     bool may_have_run() const { return may_have_acted || may_act() || bound_to; }
   };

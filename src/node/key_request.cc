@@ -7,6 +7,17 @@
 #include "node/write_condition.h"
 
 namespace meridian::node {
+namespace {
+
+crdt::PartitionKey PartitionFor(const topology::Ring& ring, const topology::Namespace& space,
+                                ByteView key) {
+  if (ring.topology().HomeOf(space) != nullptr) {
+    return {space.placement, ring.topology().PartitionOfHome(space.placement)};
+  }
+  return ring.PartitionOfToken(space.placement, TokenOf(space.id, key));
+}
+
+}  // namespace
 
 std::variant<KeyRequest, api::ClientAnswer> Resolve(const topology::Ring& ring,
                                                     const Signer& signer, api::KeyCommand command) {
@@ -15,7 +26,7 @@ std::variant<KeyRequest, api::ClientAnswer> Resolve(const topology::Ring& ring,
   api::OnKey& on = api::OnKeyOf(request.command);
   const topology::Namespace* space = ring.topology().FindNamespace(on.space);
   request.row = {space->placement, space->id, std::move(on.key), std::move(on.element)};
-  request.partition = ring.PartitionOfToken(space->placement, request.row.token());
+  request.partition = PartitionFor(ring, *space, request.row.key);
   request.list = ring.ListOf(request.partition);
   // Only primaries have votes, so nobody stands in for them.
   if (IsOrdered(request.command)) on.options.sloppy = false;
@@ -35,8 +46,7 @@ std::variant<KeyRequest, api::ClientAnswer> Resolve(const topology::Ring& ring,
 }
 
 crdt::PartitionKey PlaceOf(const topology::Ring& ring, const api::OnKey& on) {
-  const topology::Namespace* space = ring.topology().FindNamespace(on.space);
-  return ring.PartitionOfToken(space->placement, TokenOf(space->id, on.key));
+  return PartitionFor(ring, *ring.topology().FindNamespace(on.space), on.key);
 }
 
 bool IsOrdered(const api::KeyCommand& command) {

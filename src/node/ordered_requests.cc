@@ -3,6 +3,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/home_order.h"
 #include "node/transaction.h"
 
 namespace meridian::node {
@@ -14,8 +15,7 @@ std::optional<api::ClientAnswer> OrderedRequests::Start(Moment now, std::uint64_
   if (transact != nullptr && !options_.interpreter) {
     return Refused(api::Status::kBadRequest, "this node runs no transactions");
   }
-  local::BatchOrder order = transact != nullptr ? OrderOf(std::move(*transact), request.row, ring_,
-                                                          options_, ordering_.minter())
+  local::BatchOrder order = transact != nullptr ? OrderOfStep(std::move(*transact), request.row)
                                                 : OrderOfWrite(now, id, std::move(request));
   order.ticket = {id};
   order.timeout = deadline - now.monotonic;
@@ -23,6 +23,14 @@ std::optional<api::ClientAnswer> OrderedRequests::Start(Moment now, std::uint64_
   order.terms = std::move(terms);
   ordering_.Run(now, std::move(order));
   return std::nullopt;
+}
+
+local::BatchOrder OrderedRequests::OrderOfStep(api::Transact step, const crdt::RowKey& key) {
+  if (step.ticket.empty())
+    return OrderOf(std::move(step), key, ring_, options_, ordering_.minter());
+  step.key = key.key;
+  return OrderOfHomeStep(std::move(step), *ring_.topology().FindNamespace(key.space), ring_,
+                         options_);
 }
 
 local::BatchOrder OrderedRequests::OrderOfWrite(Moment now, std::uint64_t id, KeyRequest request) {

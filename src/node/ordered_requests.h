@@ -29,6 +29,7 @@ class OrderedRequests {
   api::ClientAnswer End(local::BatchOutcome& outcome);
 
  private:
+  local::BatchOrder OrderOfStep(api::Transact step, const crdt::RowKey& key);
   local::BatchOrder OrderOfWrite(Moment now, std::uint64_t id, KeyRequest request);
 
   const RingNodeOptions& options_;

@@ -170,6 +170,9 @@ void RingNode::Receive(Moment now, Message message) {
   if (message.from.role == Role::kNode) {
     detector_.Heard(now, {message.from.number});
     clients_.Heard(now, {message.from.number});
+  } else {
+    clients_.home_requests().Heard(now, message.from);
+    broadcasts_.Heard(now, message.from);
   }
   view_change_.Heard(now, message.from);
   loading_.Heard(message.from, message.speaks);
@@ -315,7 +318,10 @@ void RingNode::Serve(Moment now, Request request) {
   }
   std::visit(Overloaded{
                  [&](api::KeyCommand& on_key) {
-                   meter_.Begin(now.monotonic, request.tag, LabelOf(on_key));
+                   const auto* const step = api::WriteIn<api::Transact>(on_key);
+                   if (step == nullptr || step->home_use != api::HomeUse::kBlocking) {
+                     meter_.Begin(now.monotonic, request.tag, LabelOf(on_key));
+                   }
                    clients_.Serve(now, request.tag, std::move(on_key), std::move(request.exchange));
                  },
                  [&](api::ManyKeysCommand& many) {
@@ -397,6 +403,7 @@ void RingNode::EndTurn() {
   const std::vector<std::uint64_t> woken = replica_.open_votes().TakeWoken(now_.monotonic);
   if (!woken.empty()) Prefetched(now_, woken);
   clients_.Settle(now_);
+  for (auto& [space, body] : clients_.TakeNotifications()) broadcasts_.Announce(now_, space, body);
   feed_.Push(now_, coordinator_.TakeMinted());
   feed_.Push(now_, ordering_.TakeMinted());
   TellOfPeers();

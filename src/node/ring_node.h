@@ -71,7 +71,7 @@ class RingNode final : public Machine {
   void Prefetched(Moment now, const std::vector<std::uint64_t>& ids) override;
   void Tick(Moment now) override;
   void Leave(Moment now) override;
-  bool IsIdle() const override { return clients_.waiting() == 0; }
+  bool IsIdle() const override { return clients_.IsIdle(); }
   Instant NextDeadline() const override;
   Output TakeOutput() override;
 
@@ -137,6 +137,7 @@ class RingNode final : public Machine {
   bool IsHeld() const { return !is_open_ || upgrade_.IsHeld(); }
   void Administer(RequestTag tag, const api::AdminCommand& command);
   auto ForBackups(RequestTag tag);
+  auto ForRedisServer(RequestTag tag);
   auto ForVerdicts(RequestTag tag);
   // What /ready and /ready/region say.
   api::ClientAnswer ServesAnswer() const;
@@ -196,7 +197,7 @@ class RingNode final : public Machine {
   local::Upgrade upgrade_;
   RegionLoading loading_;
   ClientService clients_;
-  Broadcasts broadcasts_{ring_, turn_, liveness_};
+  Broadcasts broadcasts_{ring_, turn_, liveness_, options_.chance};
   RequestMeter meter_;
   RegionReadiness region_readiness_;
   local::AdminLog admin_log_;

@@ -110,6 +110,20 @@ auto RingNode::ForVerdicts(RequestTag tag) {
   };
 }
 
+auto RingNode::ForRedisServer(RequestTag tag) {
+  return Overloaded{
+      [=, this](const api::Broadcast& m) { broadcasts_.Begin(now_, tag, m); },
+      [=, this](const api::AnswerNotice& m) {
+        broadcasts_.OnAnswer(m);
+        turn_.Reply(tag, api::EncodeAnswer({}));
+      },
+      [=, this](const api::SettlePops& m) {
+        clients_.home_requests().Settle(now_, m);
+        turn_.Reply(tag, api::EncodeAnswer({}));
+      },
+  };
+}
+
 void RingNode::Administer(RequestTag tag, const api::AdminCommand& command) {
   const auto reply = [&](const api::ClientAnswer& answer) {
     turn_.Reply(tag, api::EncodeAnswer(answer));
@@ -149,14 +163,10 @@ void RingNode::Administer(RequestTag tag, const api::AdminCommand& command) {
           [&](const api::GetComparison&) { reply(ForGateways()); },
           ForVerdicts(tag),
           [&](const api::RescueRegion&) { reply(ForGateways()); },
-          [&](const api::Broadcast& m) { broadcasts_.Begin(now_, tag, m); },
           [&](const api::GetClusterMap& m) {
             if_member([&] { return ClusterMapAnswer(ring_, liveness_, m.space); });
           },
-          [&](const api::AnswerNotice& m) {
-            broadcasts_.OnAnswer(m);
-            reply({});
-          },
+          ForRedisServer(tag),
           [&](const api::PlanTopology& m) { reply(PlanAnswer(view_change_.view(), m.file)); },
           ForBackups(tag),
           [&](const api::AdminLogCommand& m) {

@@ -73,6 +73,11 @@ auto RingNode::ForClients(Moment now, ProcessId from) {
       },
       [=, this](local::Notify& m) { broadcasts_.OnNotify(now, from, std::move(m)); },
       [=, this](local::Notified& m) { broadcasts_.OnNotified(from, std::move(m)); },
+      [=, this](const local::HomeRequest& m) { clients_.OnHomeRequest(now, from, m); },
+      [=, this](local::HomeAnswer& m) {
+        clients_.home_requests().OnAnswer(now, from, m.id, std::move(m.answer));
+      },
+      [=, this](local::Publication& m) { broadcasts_.OnPublication(now, std::move(m)); },
       [=, this](const local::FeedOrder& m) { OnFeedOrder(now, from, m); },
       [=, this](const local::LastWords& m) { last_words_.OnWords(m); },
       [=, this](const local::RegionMarks& m) { clients_.OnRegionMarks(now, from, m); },

@@ -66,6 +66,12 @@ struct Call {
   // Another command of the same client, which this one runs.
   Call Inner(std::vector<Bytes> inner_words) const;
 
+  // These four are for homes.
+  bool is_blocked = false;  // It has found nothing at least once.
+  Instant sent_at{};
+  std::uint64_t owed = 0;  // The node is to be told under this number what becomes of its reply.
+  std::size_t least_room = 0;
+
   // For who runs it (redis/conversation).
   std::uint64_t number = 0;
   std::vector<Bytes> lanes;                // that it has taken (redis/running_keys.h)

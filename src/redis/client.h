@@ -29,6 +29,9 @@ struct Database {
   bool is_global = false;  // Its writes are at global_quorum.
   unsigned partition_bits = 0;
   unsigned write_quorum = 1;  // So many nodes of the region hold each acknowledged write.
+  bool is_home = false;
+  bool publishes_everywhere = false;  // Its messages reach other regions.
+  std::string keyspace_events{};
 };
 
 // Why a command is run as separate quorum requests instead of in its partition's order.
@@ -81,6 +84,9 @@ struct Surroundings {
   std::function<void(const std::string& who, const std::string& why)> refused;
   std::function<std::vector<Client>()> clients;  // all that are connected
   std::function<std::size_t()> client_count;     // If this is empty, `clients` are counted.
+  std::function<std::size_t()> blocked_count;    // So many clients wait in a blocking command.
+  // Says how to get a database with a home, for the error of a command that needs one.
+  std::function<std::string()> home_advice;
   std::function<void(Fallback)> on_fallback;
   // Called once for each answered command, except connection commands and those queued by MULTI.
   std::function<void(WallTime now, Duration latency, bool failed)> on_reply;

@@ -10,21 +10,26 @@ namespace {
 
 constexpr NotOffered kNotOffered[] = {
     {"fcall fcall_ro function", "no library of functions is kept; send scripts with EVAL"},
-    {"blmove blmpop blpop brpop brpoplpush lindex linsert llen lmove lmpop lpop lpos lpush lpushx "
-     "lrange lrem lset ltrim rpop rpoplpush rpush rpushx",
-     "there are no lists: a queue needs one owner, and regions have none in common"},
-    {"bzmpop bzpopmax bzpopmin", "no command blocks; poll with ZPOPMIN, ZPOPMAX or ZMPOP"},
-    {"xack xadd xautoclaim xclaim xdel xgroup xinfo xlen xpending xrange xread xreadgroup "
-     "xrevrange xsetid xtrim",
-     "there are no streams: regions have no order of entries in common"},
-    {"sort", "it can store a list, and there are no lists; use SORT_RO"},
     {"swapdb", "a database is a namespace, and keeps its keys"},
-    {"dump migrate move restore", "values are kept in another form here"},
+    {"dump migrate restore", "values are kept in another form here"},
     {"acl debug failover latency module monitor psync replicaof replconf role save shutdown "
      "slaveof slowlog bgrewriteaof bgsave lastsave sync",
      "a node is looked after over HTTP and with the command meridian"},
     {"asking", "every node answers for every key"},
     {"waitaof", "a write is answered when a quorum of the region has it"},
+};
+
+// Any other command's event has its own name.
+constexpr std::pair<ByteView, ByteView> kEventsOfCommands[] = {
+    {"bitop getset mset msetnx psetex setex setnx", "set"},
+    {"bitfield", "setbit"},
+    {"decr decrby incr", "incrby"},
+    {"geoadd", "zadd"},
+    {"georadius georadiusbymember", "georadiusstore"},
+    {"hexpireat hpexpire hpexpireat", "hexpire"},
+    {"hmset hsetnx", "hset"},
+    {"pfmerge", "pfadd"},
+    {"zincrby", "zincr"},
 };
 
 bool HasName(ByteView names, ByteView name) {
@@ -45,7 +50,8 @@ std::vector<RedisCommand> TableOfCommands() {
         FlushCommands(),   SamplingCommands(),    EditingCommands(),     CopyingCommands(),
         MultiCommands(),   ScriptCommands(),      PubSubCommands(),      BitmapCommands(),
         GeoCommands(),     HyperLogLogCommands(), SubsequenceCommands(), SortCommands(),
-        ObjectCommands(),  WaitCommands()}) {
+        ObjectCommands(),  WaitCommands(),        ListCommands(),        SortedPopCommands(),
+        StreamCommands()}) {
     all.insert(all.end(), group.begin(), group.end());
   }
   return all;
@@ -98,6 +104,18 @@ std::optional<ByteView> WhyNotOffered(ByteView name) {
   const auto* const at = std::ranges::find_if(
       kNotOffered, [&](const NotOffered& each) { return HasName(each.names, lower); });
   return at == std::end(kNotOffered) ? std::nullopt : std::optional(at->why);
+}
+
+ByteView EventOf(const RedisCommand& command) {
+  for (const auto& [names, event] : kEventsOfCommands) {
+    if (HasName(names, command.name)) return event;
+  }
+  return command.name;
+}
+
+std::string NeedsHomeError(const RedisCommand& command) {
+  return "ERR " + Upper(command.name) +
+         " is not offered: it needs one order of all writes, which only a database with a home has";
 }
 
 KeyPlaces KeyPlacesOf(const RedisCommand& command, Words words) {

@@ -1,7 +1,7 @@
 // The commands of Redis that are served, and those that are not, with the reason.
 //
 //     const RedisCommand* get = FindCommand("get");     {"get", 2, Use::kReads, 1, 1, 1, ...}
-//     WhyNotOffered("lpush")                            "queues need one owner: ..."
+//     WhyNotOffered("swapdb")                           "a database is a namespace, ..."
 //
 // COMMAND and docs/redis.md are made from this table. A command is added in the file of its group.
 
@@ -56,6 +56,11 @@ enum Flag : Flags {
   // It usually reads nothing but its keys' values, so it begins only once those are in memory. Any
   // other command begins with the value and the first elements, and has both fetched at once.
   kReadsValues = 1U << 20,
+
+  kNeedsHome = 1U << 21,     // It needs one order of all writes, so it is refused outside homes.
+  kBlocks = 1U << 22,        // Its handler may call HomeSlot::Block.
+  kPops = 1U << 23,          // What it takes is put back if its client never gets the reply.
+  kListsAllKeys = 1U << 24,  // By itself it runs in pages, even in a home.
 };
 
 // What a command does to its connection's transaction.
@@ -112,6 +117,11 @@ std::span<const NotOffered> CommandsNotOffered();
 // Nothing for what Redis does not know either.
 std::optional<std::string_view> WhyNotOffered(ByteView name);
 
+// Returns the keyspace event of a command whose type names none itself.
+std::string_view EventOf(const RedisCommand& command);
+// Returns the error for a command that needs a home, up to the advice on how to get one.
+std::string NeedsHomeError(const RedisCommand& command);
+
 // Why these words are no command, as a reply; empty: they are. `command`: found by the first.
 std::string ObjectionToWords(const RedisCommand* command, Words words);
 // `words` counts the command's name too.
@@ -162,5 +172,8 @@ std::span<const RedisCommand> SubsequenceCommands();
 std::span<const RedisCommand> SortCommands();
 std::span<const RedisCommand> ObjectCommands();
 std::span<const RedisCommand> WaitCommands();
+std::span<const RedisCommand> ListCommands();
+std::span<const RedisCommand> SortedPopCommands();
+std::span<const RedisCommand> StreamCommands();
 
 }  // namespace meridian::redis

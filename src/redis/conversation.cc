@@ -6,6 +6,7 @@
 #include "api/program.h"
 #include "base/cluster_slot.h"
 #include "redis/jobs/dispatch.h"
+#include "redis/jobs/home_steps.h"
 #include "redis/server_facts.h"
 #include "redis/text.h"
 
@@ -29,9 +30,12 @@ Use UseOf(const Call& call) {
   return call.command->use;
 }
 
-// Within what a connection's commands keep their order: a slot, or all of a linearizable namespace.
+// Within what a connection's commands keep their order: a slot, all of a linearizable namespace, or
+// all databases of a home.
 std::vector<Bytes> LanesOf(const Call& call) {
   const Database& database = call.database;
+  if (database.is_home && !call.command->Has(kPublishes))
+    return {"/" + std::to_string(database.placement)};
   std::vector<Bytes> lanes;
   const auto add = [&](ByteView key) {
     if (database.is_linearizable && !lanes.empty()) return;
@@ -169,6 +173,10 @@ std::string Conversation::ObjectionTo(const Call& call, bool is_too_large) const
            "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this "
            "context";
   }
+  if (call.command->Has(kNeedsHome) && !call.database.is_home) {
+    return NeedsHomeError(*call.command) +
+           (around_.home_advice ? "; " + around_.home_advice() : "");
+  }
   if (!why_loading_.empty() && NeedsLoadedRegion(*call.command)) return "LOADING " + why_loading_;
   if (call.command->use != Use::kConnection && call.database.space.empty()) {
     return "ERR the topology has no namespace with policy lww for this database; name one there";
@@ -182,8 +190,7 @@ bool Conversation::BeginNext(Moment now) {
   if (!call.is_done) {
     if (call.lanes.empty()) call.lanes = LanesOf(call);
     if (!running_.Take(UseOf(call), call.lanes)) return false;
-    GatherFollowers(call);
-    begun_ += call.followers.size();
+    call.database.is_home ? GatherForHome(call) : GatherFollowers(call);
     Begin(now, call);
   }
   ++begun_;
@@ -203,7 +210,47 @@ void Conversation::GatherFollowers(Call& call) {
                        (!around_.check || MayWrite(call) || next.command->use == Use::kReads);
     if (!fits || !suits || SharedSlotOf(next) != slot) return;
     call.followers.push_back(&next);
+    ++begun_;
   }
+}
+
+// Calls that are done already, such as MULTI and what it has queued, do not part the others.
+void Conversation::GatherForHome(Call& call) {
+  if (!JoinsHomeStep(call) || call.command->Has(kPublishes)) return;
+  for (std::size_t i = begun_ + 1; i < calls_.size(); ++i) {
+    Call& next = calls_[i];
+    if (next.is_done) continue;
+    const bool suits = next.database.space == call.database.space &&
+                       next.reply.resp() == call.reply.resp() &&
+                       (!around_.check || MayWrite(call) || next.command->use == Use::kReads);
+    if (!suits || !JoinsHomeStep(next)) return;
+    call.followers.push_back(&next);
+    begun_ = i;
+  }
+}
+
+Bytes Conversation::TakeReplies(std::size_t bytes_max) {
+  Bytes bytes = replies_.Take(bytes_max);
+  taken_bytes_ += bytes.size();
+  return bytes;
+}
+
+std::vector<api::SettlePops> Conversation::TakeDelivered() {
+  std::vector<api::SettlePops> pops;
+  std::erase_if(owed_, [&](const auto& one) {
+    if (one.first <= taken_bytes_) pops.push_back({one.second, true});
+    return one.first <= taken_bytes_;
+  });
+  return pops;
+}
+
+std::vector<api::SettlePops> Conversation::TakeUndelivered() {
+  std::vector<api::SettlePops> pops;
+  for (const auto& [end, number] : std::exchange(owed_, {})) pops.push_back({number, false});
+  for (Call& call : calls_) {
+    if (call.owed != 0) pops.push_back({std::exchange(call.owed, 0), false});
+  }
+  return pops;
 }
 
 bool Conversation::MayWrite(const Call& call) const {
@@ -224,6 +271,7 @@ bool Conversation::ReplyInOrder(Moment now) {
     around_.on_reply(now.wall, now.monotonic - call.received, call.has_server_error);
   }
   if (!call.is_silent) call.reply.MoveTo(replies_);
+  if (call.owed != 0) owed_.emplace_back(taken_bytes_ + replies_.size(), call.owed);
   word_bytes_ -= call.word_bytes;
   waiting_bytes_ -= std::exchange(call.answer_bytes, 0) + call.heard.size();
   replies_.Push(std::move(call.heard));
@@ -267,6 +315,11 @@ void Conversation::Close(Call& call) {
 bool Conversation::IsListening() const {
   return around_.subscriptions != nullptr && client_.subscriber != nullptr &&
          around_.subscriptions->Has(*client_.subscriber);
+}
+
+bool Conversation::ListensEverywhere() const {
+  return IsListening() && client_.database < databases_.size() &&
+         databases_[client_.database].publishes_everywhere;
 }
 
 bool Conversation::ListensUnasked() {

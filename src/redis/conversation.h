@@ -56,7 +56,17 @@ class Conversation {
   Instant NextDeadline() const { return backoff_.paused_until(); }
   void Tick(Moment now) { backoff_.Tick(now.monotonic); }
   // To be written now. Empty: nothing. A single value may exceed `bytes_max`.
-  Bytes TakeReplies(std::size_t bytes_max = SIZE_MAX) { return replies_.Take(bytes_max); }
+  Bytes TakeReplies(std::size_t bytes_max = SIZE_MAX);
+  // Call this when all replies that were taken have been written. The node has to get the result.
+  std::vector<api::SettlePops> TakeDelivered();
+  // The same when the connection has ended: the home then puts back what was popped for it.
+  std::vector<api::SettlePops> TakeUndelivered();
+  // Whether a command waits for a key. A client that sends no more has gone then.
+  bool IsBlocked() const {
+    return !calls_.empty() && calls_.front().is_blocked && !calls_.front().is_done;
+  }
+  // Whether it listens in a database whose messages come from other regions too.
+  bool ListensEverywhere() const;
   // Something was published that the client listens to: it follows what has been asked before.
   void Hear(const Heard& heard);
   // The client reads so slowly that messages were left out: it has to be disconnected, for it could
@@ -106,8 +116,9 @@ class Conversation {
   void GoOn(Moment now);
   bool ReadCommand(Moment now);
   bool BeginNext(Moment now);
-  // Adds the calls behind the next one that can share its step.
+  // These two add the calls behind the next one that can share its step, and count them as begun.
   void GatherFollowers(Call& call);
+  void GatherForHome(Call& call);
   bool MayWrite(const Call& call) const;
   void Begin(Moment now, Call& call);
   // Whether there was something to be written.
@@ -153,6 +164,8 @@ class Conversation {
   std::size_t steps_without_room_ = 0;  // So many are still sent in a form that release 0.3 reads.
   std::size_t asked_ = 0;               // requests at the node
   ReplyQueue replies_;
+  std::uint64_t taken_bytes_ = 0;  // So much of the replies has been taken since the start.
+  std::vector<std::pair<std::uint64_t, std::uint64_t>> owed_;  // Each says where its reply ends.
   std::size_t waiting_bytes_ = 0;  // of answers, and of replies that wait for earlier ones
   std::size_t word_bytes_ = 0;     // of calls that are not done, and of their requests
   bool ends_ = false;

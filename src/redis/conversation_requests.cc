@@ -115,7 +115,8 @@ std::vector<Conversation::Request> Conversation::TakeRequests(std::size_t at_onc
       continue;
     }
     pending.reserved.room =
-        std::max(pending.needed_room, room_.RoomForOneOf(requests_.size() + asked_));
+        std::max({pending.needed_room, StepIn(call.asked[place]) == nullptr ? 0 : call.least_room,
+                  room_.RoomForOneOf(requests_.size() + asked_)});
     const bool is_oldest = number == first_call_;
     const ReplyRoom::Verdict verdict = room_.Reserve(
         pending.reserved, replies_.size() + (is_oldest ? 0 : waiting_bytes_), is_oldest);

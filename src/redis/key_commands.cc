@@ -4,6 +4,7 @@
 
 #include "redis/command_table.h"
 #include "redis/jobs/scans.h"
+#include "types/home/home_slot.h"
 #include "types/keys/any_key.h"
 
 namespace meridian::redis {
@@ -49,10 +50,54 @@ void TimeOfEnd(Words words, Slot& slot, Reply& reply) {
   ReplyWithEnd({slot, words[1]}, slot.now_ms(), kUnitMs, reply);
 }
 
+// The next four handlers are for homes. Elsewhere their commands are jobs.
+void CountKeysOfHome(Words, Slot& slot, Reply& reply) {
+  reply.Count(slot.home()->database().Count().keys);
+}
+
+void ScanKeysOfHome(Words words, Slot& slot, Reply& reply) {
+  const ScanOptions options = ScanOptionsOf(words, std::nullopt);
+  if (!options.error.empty()) return reply.Error(options.error);
+  const types::HomeKeyPage page =
+      slot.home()->ScanKeys(options.cursor, static_cast<std::uint64_t>(options.count));
+  std::vector<Bytes> names;
+  for (types::HomeKey* const key : page.keys) {
+    const bool has_type = options.type.empty() || types::NameOf(key->State().shown) == options.type;
+    if (has_type && Matches(options.pattern, key->name())) names.push_back(key->name());
+  }
+  ReplyWithPage(reply, page.cursor, names);
+}
+
+void MatchKeysOfHome(Words words, Slot& slot, Reply& reply) {
+  std::vector<ByteView> names;
+  types::HomeKeyPage page;
+  do {
+    page = slot.home()->ScanKeys(page.cursor, UINT32_MAX);
+    for (const types::HomeKey* const key : page.keys) {
+      if (Matches(words[1], key->name())) names.emplace_back(key->name());
+    }
+  } while (page.cursor != 0 && !slot.IsSpoiled());
+  reply.Array(names.size());
+  for (const ByteView name : names) reply.Text(name);
+}
+
+void DrawKeyOfHome(Words, Slot& slot, Reply& reply) {
+  const types::HomeKey* const key = slot.home()->DrawKey();
+  key == nullptr ? reply.Null() : reply.Text(key->name());
+}
+
 constexpr ByteView kObserved = "a concurrent write in another region survives";
 
 constexpr RedisCommand kKeyCommands[] = {
-    {"dbsize", 1, Use::kAllKeys, 0, 0, 0, CountKeys, "server", "Returns the number of keys.",
+    {"dbsize",
+     1,
+     Use::kAllKeys,
+     0,
+     0,
+     0,
+     {CountKeys, CountKeysOfHome},
+     "server",
+     "Returns the number of keys.",
      "see Listing and counting keys"},
     {"del", -2, Use::kWrites, 1, -1, 1, DeleteKeys, "generic", "Deletes one or more keys.",
      kObserved, kSplitsBySlot},
@@ -60,16 +105,41 @@ constexpr RedisCommand kKeyCommands[] = {
      "Determines whether one or more keys exist.", "", kMayFallBack | kSplitsBySlot},
     {"expiretime", 2, Use::kReads, 1, 1, 1, TimeOfEnd<1000>, "generic",
      "Returns the expiration time of a key as a Unix timestamp.", "", kOneStep},
-    {"keys", 2, Use::kAllKeys, 0, 0, 0, KeysMatching, "generic",
-     "Returns all key names that match a pattern.", "up to 64 MiB of names"},
+    {"keys",
+     2,
+     Use::kAllKeys,
+     0,
+     0,
+     0,
+     {KeysMatching, MatchKeysOfHome},
+     "generic",
+     "Returns all key names that match a pattern.",
+     "up to 64 MiB of names",
+     kListsAllKeys},
     {"pexpiretime", 2, Use::kReads, 1, 1, 1, TimeOfEnd<1>, "generic",
      "Returns the expiration time of a key as a Unix milliseconds timestamp.", "", kOneStep},
     {"pttl", 2, Use::kReads, 1, 1, 1, TimeLeft<1>, "generic",
      "Returns the expiration time in milliseconds of a key.", "", kMayFallBack},
-    {"randomkey", 1, Use::kAllKeys, 0, 0, 0, RandomKey, "generic", "Returns a random key name.",
+    {"randomkey",
+     1,
+     Use::kAllKeys,
+     0,
+     0,
+     0,
+     {RandomKey, DrawKeyOfHome},
+     "generic",
+     "Returns a random key name.",
      "not all keys are equally likely"},
-    {"scan", -2, Use::kAllKeys, 0, 0, 0, ScanKeys, "generic",
-     "Iterates over the key names in the database.", "a cursor works on any node of the region"},
+    {"scan",
+     -2,
+     Use::kAllKeys,
+     0,
+     0,
+     0,
+     {ScanKeys, ScanKeysOfHome},
+     "generic",
+     "Iterates over the key names in the database.",
+     "a cursor works on any node of the region"},
     {"touch", -2, Use::kReads, 1, -1, 1, CountNamedKeys, "generic",
      "Returns the number of existing keys out of those specified.", "access times are not recorded",
      kMayFallBack | kSplitsBySlot},

@@ -8,6 +8,7 @@
 #include <memory>
 #include <utility>
 
+#include "redis/compiled_scripts.h"
 #include "redis/lua_patterns.h"
 
 namespace meridian::redis {
@@ -167,7 +168,8 @@ void PushCompiled(lua_State* lua, ByteView text, const char* name) {
   if (text.starts_with(LUA_SIGNATURE[0]))
     luaL_error(lua, "a script must be source text, not bytecode");
   lua_gc(lua, LUA_GCSTOP, 0);
-  if (luaL_loadbuffer(lua, text.data(), text.size(), name) != 0) {
+  thread_local CompiledScripts compiled;
+  if (compiled.Load(lua, text, name) != 0) {
     luaL_error(lua, "Error compiling script: %s", lua_tostring(lua, -1));
   }
   lua_gc(lua, LUA_GCRESTART, 0);

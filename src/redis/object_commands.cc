@@ -1,6 +1,7 @@
 // OBJECT and MEMORY USAGE: what tools ask about the way a key is kept.
 
 #include "redis/command_table.h"
+#include "types/home/home_key.h"
 #include "types/keys/any_key.h"
 #include "types/keys/string_key.h"
 
@@ -30,7 +31,7 @@ void ReplyWithHelp(Words words, ByteView container, std::initializer_list<ByteVi
 // A collection gets the name of the encoding that Redis uses for large ones, whose costs it has.
 ByteView EncodingNameOf(Slot& slot, ByteView key, Shape shape) {
   static constexpr std::size_t kEmbeddedBytesMax = 44;
-  if (shape != Shape::kString) return shape == Shape::kSortedSet ? "skiplist" : "hashtable";
+  if (shape != Shape::kString) return crdt::TraitsOf(shape).encoding;
   const Item string = types::String::Read(slot, key).value_or(Item{});
   if (IntegerIn(string.text())) return "int";
   return string.text().size() <= kEmbeddedBytesMax ? "embstr" : "raw";
@@ -60,6 +61,7 @@ void InspectObject(Words words, Slot& slot, Reply& reply) {
 
 // A collection is estimated from so many of its entries, or for 0 from all of them.
 std::uint64_t StoredBytesOf(Slot& slot, ByteView key, Shape shape, std::int64_t samples) {
+  if (types::HomeKey* const of_home = slot.Open(key).home()) return of_home->StoredBytes();
   const auto bytes_of = [&](const Item& item) {
     return kOverheadOfARow + key.size() + item.name.size() + item.text().size();
   };

@@ -4,25 +4,22 @@
 #include <utility>
 
 #include "redis/command_table.h"
+#include "redis/home_program.h"
+#include "redis/keyspace_events.h"
 #include "redis/script_commands.h"
+#include "redis/subscriptions.h"
 
 namespace meridian::redis {
 namespace {
 
 constexpr std::size_t kSpaceBytesMax = 256;
+constexpr std::size_t kHeldMessagesMax = 1000;
+constexpr std::size_t kHeldBytesMax = 1 << 20;
 
 // Redis would have done it, so the program does not expect to be left half done: all is given up.
 void RefuseAll(ProgramRun& run, const std::string& why, Reply& reply) {
   if (run.refusal.empty()) run.refusal = why + "; nothing was written";
   reply.Fail(why);
-}
-
-std::string ErrorOfRefusal(types::SlotRefusal refusal, const RedisCommand& command) {
-  using Cause = types::SlotRefusal::Cause;
-  const api::Status status = refusal.cause == Cause::kForbidden     ? api::Status::kForbidden
-                             : refusal.cause == Cause::kUnavailable ? api::Status::kUnavailable
-                                                                    : api::Status::kBadRequest;
-  return ErrorOf({.status = status, .message = std::move(refusal.message)}, command);
 }
 
 // A command without keys, such as TIME, is answered as for a client of whom nothing is known.
@@ -87,7 +84,27 @@ ProgramResult RunProgram(const Program& program, std::uint64_t room, ProgramRun&
 
 }  // namespace
 
-bool MayRunInside(const RedisCommand& command) {
+std::string ErrorOfRefusal(types::SlotRefusal refusal, const RedisCommand& command) {
+  using Cause = types::SlotRefusal::Cause;
+  const api::Status status = refusal.cause == Cause::kForbidden     ? api::Status::kForbidden
+                             : refusal.cause == Cause::kUnavailable ? api::Status::kUnavailable
+                                                                    : api::Status::kBadRequest;
+  return ErrorOf({.status = status, .message = std::move(refusal.message)}, command);
+}
+
+ByteView HoldMessage(ProgramRun& run, const RedisCommand& command, Words words) {
+  if (!run.may_publish)
+    return "ERR publishing from a script needs a token that may write everywhere";
+  run.held_bytes += words[1].size() + words[2].size();
+  if (run.held_messages.size() >= kHeldMessagesMax || run.held_bytes > kHeldBytesMax)
+    return "ERR a transaction publishes at most 1,000 messages, of 1 MiB together";
+  const Topic topic = command.Has(kShardChannel) ? Topic::kShard : Topic::kChannel;
+  run.held_messages.push_back(Encode(Question{Question::Kind::kTell, topic, {words[1], words[2]}}));
+  return {};
+}
+
+bool MayRunInside(const RedisCommand& command, bool is_in_home) {
+  if (command.use == Use::kAllKeys) return is_in_home && command.run.handle != nullptr;
   const bool has_keys = command.use == Use::kReads || command.use == Use::kWrites;
   return command.Has(kRunsInside) || (has_keys && command.multi_role == MultiRole::kQueued);
 }
@@ -98,9 +115,12 @@ bool IsWriteCommand(const RedisCommand& command) {
 
 Bytes RunInside(ProgramRun& run, const RedisCommand* command, Words words, Resp resp) {
   Reply reply(resp);
+  types::HomeSlot* const home = run.slot.home();
   if (const std::string why = ObjectionToWords(command, words); !why.empty()) {
     command == nullptr ? RefuseAll(run, why, reply) : reply.Error(why);
-  } else if (!MayRunInside(*command)) {
+  } else if (command->Has(kNeedsHome) && home == nullptr) {
+    RefuseAll(run, NeedsHomeError(*command), reply);
+  } else if (!MayRunInside(*command, home != nullptr)) {
     RefuseAll(run, "ERR This Redis command is not allowed from script", reply);
   } else if (command->Has(kScript)) {
     RunScriptCommand(run, *command, words, reply);
@@ -109,6 +129,7 @@ Bytes RunInside(ProgramRun& run, const RedisCommand* command, Words words, Resp 
   } else {
     run.has_run_write |= IsWriteCommand(*command);
     command->run.handle(words, run.slot, reply);
+    if (home != nullptr) NoteKeyspaceEvents(*home, command);
     if (std::optional<types::SlotRefusal> refusal = run.slot.TakeRefusal())
       RefuseAll(run, ErrorOfRefusal(*std::move(refusal), *command), reply);
   }
@@ -117,6 +138,7 @@ Bytes RunInside(ProgramRun& run, const RedisCommand* command, Words words, Resp 
 
 api::Interpreter ProgramInterpreter(CpuClock clock) {
   return [clock](const api::Transact& step, Moment now, types::OrderedSlot& slot) {
+    if (slot.home() != nullptr) return RunHomeProgram(step, now, clock, *slot.home());
     ProgramRun run{slot, now, clock};
     if (step.commands)
       return api::ClientAnswer{.result = RunProgram(*step.commands, step.room, run)};

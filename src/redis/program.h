@@ -35,11 +35,15 @@ struct ProgramRun {
 
 // What a node runs programs with.
 api::Interpreter ProgramInterpreter(CpuClock clock);
-bool MayRunInside(const RedisCommand& command);
+bool MayRunInside(const RedisCommand& command, bool is_in_home = false);
 // A script is none: it writes only through the commands that it calls.
 bool IsWriteCommand(const RedisCommand& command);
 // Runs a command, and returns its reply. `command` is what its first word names, or null.
 Bytes RunInside(ProgramRun& run, const RedisCommand* command, Words words, Resp resp);
+// Keeps a message to be published after the commit. Returns why it cannot, or else nothing.
+ByteView HoldMessage(ProgramRun& run, const RedisCommand& command, Words words);
+// Returns the error for what has spoiled a run of this command.
+std::string ErrorOfRefusal(types::SlotRefusal refusal, const RedisCommand& command);
 
 // Requires commands to which nothing is objected.
 api::Transact TransactOf(std::shared_ptr<const Program> program);

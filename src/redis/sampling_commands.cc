@@ -1,6 +1,7 @@
 // SRANDMEMBER, HRANDFIELD and SPOP: members and fields by chance.
 
 #include "redis/command_table.h"
+#include "types/home/home_slot.h"
 #include "types/keys/set_key.h"
 
 namespace meridian::redis {
@@ -60,6 +61,11 @@ void PopSample(Words words, Slot& slot, Reply& reply) {
   std::vector<Bytes> names;
   names.reserve(sample.order.size());
   for (const std::size_t place : sample.order) names.push_back(sample.entries[place].name);
+  if (slot.home() != nullptr && !names.empty()) {
+    std::vector<Bytes> add{"sadd", words[1]};
+    add.insert(add.end(), names.begin(), names.end());
+    slot.home()->Owe(std::move(add));
+  }
   set->Remove(std::move(names));
 }
 
@@ -68,7 +74,7 @@ constexpr RedisCommand kSamplingCommands[] = {
      "Returns random fields.", "more than 10,000 at once read the whole key, up to 64 MiB",
      kMayFallBack},
     {"spop", -2, Use::kWrites, 1, 1, 1, PopSample, "set", "Removes and returns random members.",
-     "up to 10,000 at once from a larger set; two regions may pop the same one", kOneStep},
+     "up to 10,000 at once from a larger set; two regions may pop the same one", kOneStep | kPops},
     {"srandmember", -2, Use::kReads, 1, 1, 1, ShowSample<Shape::kSet>, "set",
      "Returns random members.", "more than 10,000 at once read the whole key, up to 64 MiB",
      kMayFallBack},

@@ -5,12 +5,14 @@
 
 #include "base/double_text.h"
 #include "base/hash.h"
+#include "types/home/home_key.h"
 
 namespace meridian::redis {
 namespace {
 
 constexpr ByteView kNoCursor = "ERR invalid cursor";
 constexpr std::int64_t kElementsLeastInside = 5000;  // Each page costs a read of the whole key.
+constexpr std::int64_t kElementsOfAHomePage = 10'000;
 
 std::optional<std::uint64_t> CursorIn(ByteView text) {
   std::uint64_t cursor = 0;
@@ -78,6 +80,13 @@ void ScanByHashes(Words words, Shape shape, Slot& slot, Reply& reply) {
   if (!key) return reply.Error(kWrongType);
   if (!options.error.empty())
     return slot.Open(words[1]).Exists() ? reply.Error(options.error) : ReplyWithPage(reply, 0, {});
+  if (types::HomeKey* const of_home = slot.Open(words[1]).home()) {
+    const auto wanted = static_cast<std::uint64_t>(std::min(options.count, kElementsOfAHomePage));
+    if (!of_home->Exists()) return ReplyWithPage(reply, 0, {});
+    types::HomeKey::EntryPage page = of_home->ScanEntries(options.cursor, wanted);
+    std::ranges::sort(page.entries, {}, &Item::name);
+    return ReplyWithEntries(reply, page.cursor, page.entries, options, shape);
+  }
   const auto place_of = [](const Item& entry) { return (HashOf(entry.name) >> 12) + 1; };
   std::vector<Item> entries = key->ReadAll();
   std::erase_if(entries, [&](const Item& entry) { return place_of(entry) < options.cursor; });

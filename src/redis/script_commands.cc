@@ -3,13 +3,11 @@
 #include <algorithm>
 #include <array>
 
-#include "base/codec.h"
 #include "redis/command_table.h"
 #include "redis/jobs/steps.h"
 #include "redis/lua_script.h"
 #include "redis/resp_parser.h"
 #include "redis/script_cache.h"
-#include "redis/subscriptions.h"
 #include "redis/text.h"
 
 namespace meridian::redis {
@@ -17,8 +15,6 @@ namespace {
 
 constexpr ByteView kLongScript = "ERR a script has at most 128 KiB";
 constexpr ByteView kNotInScripts = "ERR This Redis command is not allowed from script";
-constexpr std::size_t kHeldMessagesMax = 1000;
-constexpr std::size_t kHeldBytesMax = 1 << 20;
 // Only the first has an effect.
 constexpr std::array<ByteView, 5> kShebangFlags = {"no-writes", "allow-oom", "allow-stale",
                                                    "no-cluster", "allow-cross-slot-keys"};
@@ -72,7 +68,9 @@ class ScriptCalls {
     if (command->use == Use::kWrites && !may_write_)
       return ErrorReply("ERR Write commands are not allowed from read-only scripts.");
     if (command->Has(kPublishes)) return Publish(*command, words);
-    if (!MayRunInside(*command)) return Refuse(kNotInScripts);
+    const bool is_in_home = run_->slot.home() != nullptr;
+    if (command->Has(kNeedsHome) && !is_in_home) return Refuse(NeedsHomeError(*command));
+    if (!MayRunInside(*command, is_in_home)) return Refuse(kNotInScripts);
     bool are_near = true;
     ForEachKey(*command, words, [&](ByteView key) { are_near &= run_->slot.Contains(key); });
     if (!are_near) return Refuse("ERR " + Bytes(types::kOtherSlot));
@@ -95,15 +93,8 @@ class ScriptCalls {
 
   // The message leaves after the commit, so nobody has received it yet.
   Bytes Publish(const RedisCommand& command, Words words) {
-    if (!run_->may_publish)
-      return Refuse("ERR publishing from a script needs a token that may write everywhere");
-    std::vector<Bytes>& held = run_->held_messages;
-    run_->held_bytes += words[1].size() + words[2].size();
-    if (held.size() >= kHeldMessagesMax || run_->held_bytes > kHeldBytesMax)
-      return Refuse("ERR a transaction publishes at most 1,000 messages, of 1 MiB together");
-    const Topic topic = command.Has(kShardChannel) ? Topic::kShard : Topic::kChannel;
-    held.push_back(Encode(Question{Question::Kind::kTell, topic, {words[1], words[2]}}));
-    return ":0\r\n";
+    const ByteView why = HoldMessage(*run_, command, words);
+    return why.empty() ? ":0\r\n" : Refuse(why);
   }
 
   ProgramRun* run_;

@@ -26,7 +26,24 @@ void TellTime(Call& call) {
   call.reply.Text(std::to_string(since % kMicros));
 }
 
+// Libraries set the notifications that they need. That succeeds if the topology has them already.
+void AskForKeyspaceEvents(Call& call) {
+  const Bytes& given = call.database.keyspace_events;
+  const auto is_given = [&](char letter) {
+    const bool is_among_all = ByteView("g$lshzxetd").find(letter) != ByteView::npos;
+    return given.find(letter) != Bytes::npos || (is_among_all && given.find('A') != Bytes::npos);
+  };
+  if (!given.empty() && std::ranges::all_of(call.words[3], is_given)) return call.reply.Ok();
+  call.reply.Error(
+      "ERR CONFIG SET is not offered: configure the system in the topology file, where a namespace "
+      "of a home takes `notify_keyspace_events`");
+}
+
 void Configure(Call& call) {
+  if (call.words.size() == 4 && IsWord(call.words[1], "set") &&
+      IsWord(call.words[2], "notify-keyspace-events")) {
+    return AskForKeyspaceEvents(call);
+  }
   if (!IsWord(call.words[1], "get")) {
     return call.reply.Error("ERR CONFIG " + Upper(call.words[1]) +
                             " is not offered: configure the system in the topology file");

@@ -1,9 +1,10 @@
-// SORT_RO: the members of a set or sorted set, in the order of their own text or of other keys.
+// SORT and SORT_RO: the members of a list, set or sorted set, in the order of their own text or of
+// other keys.
 //
 //     SORT_RO {shop}ids BY {shop}item:*->price GET {shop}name:* LIMIT 0 10
 //
-// As in Redis Cluster, a pattern must stay in the key's slot. Otherwise the command would be
-// ordered neither with the writes to those keys nor within its own pipeline.
+// Outside a home, a pattern must stay in the key's slot, as in Redis Cluster. Otherwise the command
+// would be ordered neither with the writes to those keys nor within its own pipeline.
 
 #include <algorithm>
 #include <cerrno>
@@ -13,6 +14,7 @@
 
 #include "base/cluster_slot.h"
 #include "redis/command_table.h"
+#include "types/keys/list_key.h"
 #include "types/keys/sorted_set_key.h"
 #include "types/keys/string_key.h"
 
@@ -32,6 +34,9 @@ struct SortOptions {
     return {first, std::min(size - first, limit < 0 ? size : static_cast<std::size_t>(limit))};
   }
 
+  bool may_store = false;
+  bool is_in_home = false;
+  std::optional<ByteView> destination{};
   bool sorts = true;
   bool is_descending = false;
   bool by_text = false;
@@ -64,9 +69,11 @@ Bytes ReadSortOptions(Words words, SortOptions& options) {
       if (!offset || !limit) return Bytes(kNoInteger);
       options.offset = *offset;
       options.limit = *limit;
+    } else if (options.may_store && IsWord(word, "store") && i + 1 < words.size()) {
+      options.destination = words[++i];
     } else if ((IsWord(word, "by") || IsWord(word, "get")) && i + 1 < words.size()) {
       const ByteView pattern = words[++i];
-      if (MayLeaveSlot(pattern, words[1])) {
+      if (!options.is_in_home && MayLeaveSlot(pattern, words[1])) {
         return "ERR " + Upper(word) +
                " option of SORT denied when keys formed by the pattern may be in different slots; "
                "give the pattern the key's {tag}";
@@ -170,18 +177,58 @@ std::optional<std::vector<Bytes>> MembersToSort(ByteView key, const SortOptions&
       members.push_back(std::move(member.name));
     return members;
   }
-  std::optional<types::SortedSet> set = types::SortedSet::Open(slot, key);
-  if (!set) return std::nullopt;
-  const Ranking ranking = set->Ranks();
-  types::RankSpan part = part_of(ranking.size());
-  if (options.is_descending) part.first = ranking.size() - part.first - part.count;
-  for (const ScoredName& member : set->Slice(ranking, part)) members.emplace_back(member.name);
+  const auto directed_part_of = [&](std::size_t size) {
+    types::RankSpan part = part_of(size);
+    if (options.is_descending) part.first = size - part.first - part.count;
+    return part;
+  };
+  if (std::optional<types::List> list = types::List::Open(slot, key)) {
+    const types::RankSpan part = directed_part_of(list->Size());
+    for (const ByteView element : list->Slice(part.first, part.count))
+      members.emplace_back(element);
+  } else if (std::optional<types::SortedSet> set = types::SortedSet::Open(slot, key)) {
+    const Ranking ranking = set->Ranks();
+    for (const ScoredName& member : set->Slice(ranking, directed_part_of(ranking.size())))
+      members.emplace_back(member.name);
+  } else {
+    return std::nullopt;
+  }
   if (options.is_descending) std::ranges::reverse(members);
   return members;
 }
 
-void ShowSorted(Words words, Slot& slot, Reply& reply) {
-  SortOptions options;
+void ShowSorted(const std::vector<Bytes>& members, const SortOptions& options,
+                PatternReader& patterns, Reply& reply) {
+  reply.Array(members.size() * std::max<std::size_t>(options.gets.size(), 1));
+  for (const Bytes& member : members) {
+    if (patterns.IsExhausted()) break;
+    if (options.gets.empty()) reply.Text(member);
+    for (const ByteView pattern : options.gets)
+      ReplyWithItem(reply, patterns.Read(pattern, member));
+  }
+}
+
+// What a pattern does not find is stored as an empty element.
+void StoreSorted(ByteView destination, std::vector<Bytes> members, const SortOptions& options,
+                 PatternReader& patterns, Slot& slot, Reply& reply) {
+  std::vector<Bytes> elements;
+  for (Bytes& member : members) {
+    for (const ByteView pattern : options.gets)
+      elements.emplace_back(patterns.Read(pattern, member).value_or(Item{}).text());
+    if (options.gets.empty()) elements.push_back(std::move(member));
+    if (patterns.IsExhausted()) return;
+  }
+  reply.Count(elements.size());
+  slot.Open(destination).Erase();
+  if (elements.empty()) return;
+  std::optional<types::List> list = types::List::Open(slot, destination);
+  if (list) list->Push(types::ListEnd::kRight, elements);
+  slot.home()->Open(destination).NoteInstead("sortstore");
+}
+
+template <bool kMayStore>
+void ShowOrStoreSorted(Words words, Slot& slot, Reply& reply) {
+  SortOptions options{.may_store = kMayStore, .is_in_home = slot.home() != nullptr};
   const Bytes error = ReadSortOptions(words, options);
   if (!error.empty()) return reply.Error(error);
   std::optional<std::vector<Bytes>> members = MembersToSort(words[1], options, slot);
@@ -192,20 +239,19 @@ void ShowSorted(Words words, Slot& slot, Reply& reply) {
     return reply.Error("ERR One or more scores can't be converted into double");
   // Which members are shown is not known until all weights have been read.
   if (slot.IsSpoiled()) return;
-  reply.Array(members->size() * std::max<std::size_t>(options.gets.size(), 1));
-  for (const Bytes& member : *members) {
-    if (patterns.IsExhausted()) break;
-    if (options.gets.empty()) reply.Text(member);
-    for (const ByteView pattern : options.gets)
-      ReplyWithItem(reply, patterns.Read(pattern, member));
-  }
+  options.destination
+      ? StoreSorted(*options.destination, *std::move(members), options, patterns, slot, reply)
+      : ShowSorted(*members, options, patterns, reply);
   if (patterns.IsExhausted())
     reply.Fail("ERR BY and GET may look up 100,000 keys and 64 MiB; ask for less at once");
 }
 
 constexpr RedisCommand kSortCommands[] = {
-    {"sort_ro", -2, Use::kReads, 1, 1, 1, ShowSorted, "generic",
-     "Returns the members of a set or sorted set in another order.",
+    {"sort", -2, Use::kWrites, 1, 1, 1, ShowOrStoreSorted<true>, "generic",
+     "Returns or stores the members of a list, set or sorted set in another order.",
+     "ALPHA compares bytes", kNeedsHome | kStoresByOption},
+    {"sort_ro", -2, Use::kReads, 1, 1, 1, ShowOrStoreSorted<false>, "generic",
+     "Returns the members of a list, set or sorted set in another order.",
      "patterns need the key's {tag}, as in Redis Cluster; ALPHA compares bytes"},
 };
 

@@ -190,59 +190,6 @@ void RemoveRange(Words words, Slot& slot, Reply& reply) {
   reply.Count(ranks.count);
 }
 
-std::vector<ScoredName> MembersAtEnd(SortedSet& set, std::int64_t wanted, bool highest) {
-  const Ranking ranking = set.Ranks();
-  const std::size_t count = std::min(ranking.size(), static_cast<std::size_t>(wanted));
-  std::vector<ScoredName> members =
-      set.Slice(ranking, {highest ? ranking.size() - count : 0, count});
-  if (highest) std::ranges::reverse(members);
-  return members;
-}
-
-void ReplyWithPair(Reply& reply, ScoredName member) {
-  reply.Array(2);
-  reply.Text(member.name);
-  reply.Double(member.score);
-}
-
-template <FromEnd kEnd>
-void PopScored(Words words, Slot& slot, Reply& reply) {
-  if (words.size() > 3) return reply.Error(kSyntax);
-  const bool has_count = words.size() == 3;
-  const std::int64_t count = has_count ? IntegerIn(words[2]).value_or(-1) : 1;
-  if (count < 0) return reply.Error("ERR value is out of range, must be positive");
-  std::optional<SortedSet> set = SortedSet::Open(slot, words[1]);
-  if (!set) return reply.Error(kWrongType);
-  const std::vector<ScoredName> members = MembersAtEnd(*set, count, kEnd == FromEnd::kHighest);
-  has_count || members.empty() ? ReplyWithMembers(reply, members, true)
-                               : ReplyWithPair(reply, members.front());
-  set->RemoveMembers(members);
-}
-
-void PopFromAny(Words words, Slot& slot, Reply& reply) {
-  const std::int64_t keys = IntegerIn(words[1]).value_or(0);
-  if (keys < 1) return reply.Error("ERR numkeys should be greater than 0");
-  if (keys > std::ssize(words) - 3) return reply.Error(kSyntax);
-  const std::size_t end = 2 + static_cast<std::size_t>(keys);
-  if (!IsWord(words[end], "min") && !IsWord(words[end], "max")) return reply.Error(kSyntax);
-  const bool has_count = words.size() >= end + 3 && IsWord(words[end + 1], "count");
-  const std::int64_t count = has_count ? IntegerIn(words[end + 2]).value_or(0) : 1;
-  if (count < 1) return reply.Error("ERR count should be greater than 0");
-  if (words.size() != end + (has_count ? 3 : 1)) return reply.Error(kSyntax);
-  for (const Bytes& key : words.subspan(2, end - 2)) {
-    std::optional<SortedSet> set = SortedSet::Open(slot, key);
-    if (!set) return reply.Error(kWrongType);
-    const std::vector<ScoredName> members = MembersAtEnd(*set, count, IsWord(words[end], "max"));
-    if (members.empty()) continue;
-    reply.Array(2);
-    reply.Text(key);
-    reply.Array(members.size());
-    for (const ScoredName& member : members) ReplyWithPair(reply, member);
-    return set->RemoveMembers(members);
-  }
-  reply.NullArray();
-}
-
 // A negative count allows repeats. Distinct ranks come from a shuffle that is stopped early.
 std::vector<std::size_t> DrawRanks(Random dice, std::size_t size, std::int64_t count) {
   std::vector<std::size_t> ranks;
@@ -287,7 +234,6 @@ constexpr RedisCommand OnSortedSet(ByteView name, int arity, Use use, Runner run
 
 constexpr ByteView kRangeLimit = "up to 64 MiB";
 constexpr ByteView kRemoveLoses = "a concurrent add or increment in another region survives";
-constexpr ByteView kPopLimit = "up to 10,000 at once; two regions may pop the same one";
 
 // Only reads of single scores fall back. Without its sequencer, each read of a ranking would sort
 // the whole set, and that for all readers at once while a new sequencer builds its index.
@@ -302,15 +248,8 @@ constexpr RedisCommand kSortedSetCommands[] = {
                 "regions add up their increments; the last digits may differ", kOneStep),
     OnSortedSet("zlexcount", 4, Use::kReads, CountRange<kByName>,
                 "Counts the members in a range of names."),
-    {"zmpop", -4, Use::kWrites, 2, 0, 1, PopFromAny, "sorted-set",
-     "Pops members from the first sorted set that has any.", "as ZPOPMIN, for keys of one slot",
-     kOneStep},
     OnSortedSet("zmscore", -3, Use::kReads, ShowScores<true>, "Returns the scores of members.", "",
                 kMayFallBack),
-    OnSortedSet("zpopmax", -2, Use::kWrites, PopScored<FromEnd::kHighest>,
-                "Pops the highest members.", kPopLimit, kOneStep),
-    OnSortedSet("zpopmin", -2, Use::kWrites, PopScored<FromEnd::kLowest>,
-                "Pops the lowest members.", kPopLimit, kOneStep),
     OnSortedSet("zrandmember", -2, Use::kReads, DrawScored, "Returns random members.",
                 "up to 1,000,000 repeats"),
     OnSortedSet("zrange", -4, Use::kReads, ShowOrStoreRange<kByOptions>, "Returns a range.",

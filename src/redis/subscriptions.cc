@@ -85,6 +85,15 @@ Finding Find(const Subscriptions& subscriptions, const Question& question) {
   return finding;
 }
 
+std::uint64_t ReceiversIn(const std::vector<Bytes>& findings) {
+  std::uint64_t receivers = 0;
+  for (const Bytes& encoded : findings) {
+    const Result<Finding> finding = Decode<Finding>(encoded);
+    if (finding && !finding->counts.empty()) receivers += finding->counts[0];
+  }
+  return receivers;
+}
+
 void Merge(const Finding& other, Finding& all) {
   std::vector<Bytes> names;
   std::ranges::set_union(all.names, other.names, std::back_inserter(names));

@@ -93,6 +93,8 @@ struct Finding {
 };
 
 Finding Find(const Subscriptions& subscriptions, const Question& question);
+// Adds up the encoded findings of all servers for a message.
+std::uint64_t ReceiversIn(const std::vector<Bytes>& findings);
 // Adds what was found among other clients for the same question.
 void Merge(const Finding& other, Finding& all);
 

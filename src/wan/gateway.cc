@@ -177,10 +177,7 @@ void GatewayNode::FromNode(Moment now, ProcessId from, std::uint64_t view,
           },
           [&](const local::CutQuestion& m) { cuts_.OnQuestion(from, m, ask); },
           [&](const local::ClearedNodes& m) { view_.possible_holders().Merge(m); },
-          [&](local::LineCall& m) {
-            const RegionId to = m.to.region;
-            ask(to, RegionLineCall{std::move(m)});
-          },
+          [&](const local::LineCall& m) { ask(m.to.region, RegionLineCall{m}); },
           [&](local::FillElsewhere& m) {
             ask(m.peer.region, RegionFillRequest{node, {m.peer.number}, std::move(m.request)});
           },
@@ -201,6 +198,9 @@ void GatewayNode::FromNode(Moment now, ProcessId from, std::uint64_t view,
           [&](const local::LoadingQuestion& m) { OnLoadingQuestion(now, from, view, m); },
           [&](local::CopyTold& m) { copies_.OnTold(now, node, std::move(m)); },
           [&](const local::CopyMended& m) { copies_.OnMended(now, node, m); },
+          [&](local::HomeRequest& m) { SendToHome(now, std::move(m)); },
+          [&](local::HomeAnswer& m) { ask(m.asker.region, RegionHomeAnswer{m}); },
+          [&](local::Publication& m) { Spread(now, std::move(m)); },
           // All primaries are asked anyway.
           [&](const local::ReadRefused&) {},
           [&](const auto&) { ++corrupt_messages_; },
@@ -248,6 +248,23 @@ bool GatewayNode::IsHeld(const HeldQuestion& question) const {
   return std::ranges::all_of(remotes_, [&](const auto& remote) {
     return !remote.second.Concerns(question.key) || holds(remote.first);
   });
+}
+
+// These are on their way from a node of that region to one of this.
+auto GatewayNode::ForNodes(Moment now, RegionId from) {
+  return Overloaded{
+      [=, this](const RegionCutQuestion& m) { cuts_.OnRegionQuestion(from, m); },
+      [=, this](const RegionCutAnswer& m) { cuts_.OnRegionAnswer(from, m); },
+      [=, this](const RegionTrimmed& m) { cuts_.OnRegionTrimmed(from, m); },
+      [=, this](RegionFillRequest& m) { cuts_.OnRegionFill(from, std::move(m)); },
+      [=, this](RegionFillRows& m) { cuts_.OnRegionFill(from, std::move(m)); },
+      [=, this](const RegionCaughtUp& m) { cuts_.OnRegionCaughtUp(from, m); },
+      [=, this](const RegionHandedOver& m) { cuts_.OnRegionHandedOver(from, m); },
+      [=, this](const RegionLineCall& m) { cuts_.OnRegionLine(from, m.call); },
+      [=, this](const RegionHomeRequest& m) { OnHomeRequest(now, from, m); },
+      [=, this](const RegionHomeAnswer& m) { OnHomeAnswer(m); },
+      [=, this](const RegionPublication& m) { OnPublication(m); },
+  };
 }
 
 void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message, Instant began) {
@@ -299,14 +316,7 @@ void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message, In
                  [&](const AcknowledgedAnswer& m) { loading_.OnAnswer(now, from.region, m); },
                  [&](const RescueNotice&) {},  // it has not been removed, as this region knows
                  [&](const FillNotice& m) { remote.OnFillNotice(now, m); },
-                 [&](const RegionCutQuestion& m) { cuts_.OnRegionQuestion(from, m); },
-                 [&](const RegionCutAnswer& m) { cuts_.OnRegionAnswer(from.region, m); },
-                 [&](const RegionTrimmed& m) { cuts_.OnRegionTrimmed(from.region, m); },
-                 [&](RegionFillRequest& m) { cuts_.OnRegionFill(from.region, std::move(m)); },
-                 [&](RegionFillRows& m) { cuts_.OnRegionFill(from.region, std::move(m)); },
-                 [&](const RegionCaughtUp& m) { cuts_.OnRegionCaughtUp(from.region, m); },
-                 [&](const RegionHandedOver& m) { cuts_.OnRegionHandedOver(from.region, m); },
-                 [&](const RegionLineCall& m) { cuts_.OnRegionLine(from.region, m.call); },
+                 ForNodes(now, from.region),
              },
              message);
 }

@@ -146,6 +146,14 @@ class GatewayNode final : public Machine {
   void ServeAdmin(Moment now, RequestTag tag, const api::AdminCommand& command);
   api::ClientAnswer Administer(Moment now, const api::AdminCommand& command);
   api::ClientAnswer BeginRescue();
+  auto ForNodes(Moment now, RegionId from);
+  // These are in gateway_homes.cc.
+  void SendToHome(Moment now, local::HomeRequest request);
+  void OnHomeRequest(Moment now, RegionId from, const local::HomeRequest& request);
+  void OnHomeAnswer(const local::HomeAnswer& answer);
+  void Spread(Moment now, local::Publication publication);
+  void OnPublication(const local::Publication& publication);
+
   std::string StatusJson(Moment now) const;
   api::MetricSet Metrics(Moment now) const;
 

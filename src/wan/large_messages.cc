@@ -12,7 +12,8 @@ bool IsRepeatedState(ByteView body) {
   const auto number = static_cast<std::uint8_t>(body[0]);
   return number == HeldDots::kNumber || number == HoldingsAnswer::kNumber ||
          number == LayoutAnswer::kNumber || number == RegionCutQuestion::kNumber ||
-         number == RegionLineCall::kNumber || number == AcknowledgedAnswer::kNumber;
+         number == RegionLineCall::kNumber || number == AcknowledgedAnswer::kNumber ||
+         number == RegionHomeRequest::kNumber || number == RegionHomeAnswer::kNumber;
 }
 
 }  // namespace

@@ -16,6 +16,7 @@
 #include "crdt/row_update.h"
 #include "local/messages/collection_messages.h"
 #include "local/messages/fill_messages.h"
+#include "local/messages/home_messages.h"
 #include "wan/region_audit_messages.h"
 
 namespace meridian::wan {
@@ -314,6 +315,17 @@ struct RegionLineCall {
   }
 };
 
+// These three carry the messages of local/messages/home_messages.h between regions.
+struct RegionHomeRequest : local::HomeRequest {
+  static constexpr std::uint8_t kNumber = 101;
+};
+struct RegionHomeAnswer : local::HomeAnswer {
+  static constexpr std::uint8_t kNumber = 102;
+};
+struct RegionPublication : local::Publication {
+  static constexpr std::uint8_t kNumber = 103;
+};
+
 // Some of the dots that the receiver's region lacks, and that the node `source` has trimmed.
 struct RegionTrimmed {
   static constexpr std::uint8_t kNumber = 89;
@@ -451,7 +463,8 @@ using WanMessage =
                  HoldingsAnswer, RescueNotice, FillNotice, RegionCutQuestion, RegionCutAnswer,
                  RegionTrimmed, RegionFillRequest, RegionFillRows, RegionCaughtUp, RegionLineCall,
                  LinkState, Relayed, RegionReport, CompleteRowRequest, RegionHandedOver, Fragment,
-                 AcknowledgedRequest, AcknowledgedAnswer>;
+                 AcknowledgedRequest, AcknowledgedAnswer, RegionHomeRequest, RegionHomeAnswer,
+                 RegionPublication>;
 
 template <ListedIn<WanMessage> Message>
 Bytes Pack(const Message& message) {

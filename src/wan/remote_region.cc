@@ -71,6 +71,11 @@ void RemoteRegion::Send(Moment now, const WanMessage& message) {
   if (!targets.empty()) turn_.Send(targets[rotation_++ % targets.size()], Pack(message));
 }
 
+void RemoteRegion::TellInOrder(Moment now, const WanMessage& message) {
+  const std::vector<ProcessId> targets = Listening(now);
+  if (!targets.empty()) turn_.Send(targets.front(), Pack(message));
+}
+
 // One gateway there, so that pieces meet; those of all regions spread over those of each.
 std::optional<ProcessId> RemoteRegion::WayForRows(Moment now, const LinkGauge* links) const {
   std::vector<ProcessId> targets = Listening(now);

@@ -79,6 +79,8 @@ class RemoteRegion {
 
   // To one of its gateways, in turn.
   void Ask(Moment now, const WanMessage& question) { Send(now, question); }
+  // Always takes the same gateway while that is alive, so the messages keep their order.
+  void TellInOrder(Moment now, const WanMessage& message);
   void AskAll(const WanMessage& question) { SendToAll(question); }
 
   // Once a second: tells how far behind it is, and looks for what it lacks.

@@ -30,6 +30,7 @@ Surroundings SurroundingsOf(RedisLoop& loop, RedisServer::Databases databases, I
   around.started = started;
   around.clients = [&loop] { return AllClients(loop); };
   around.client_count = [&shared] { return shared.connections.load(); };
+  around.blocked_count = [&shared] { return shared.blocked.load(); };
   if (History* history = shared.options.history) {
     around.on_reply = std::bind_front(&History::AddRequest, history);
   }
@@ -88,6 +89,10 @@ void RedisServer::UseCluster(const std::function<bool()>& is_cluster) {
   for (const auto& loop : server_.loops()) loop->around.is_cluster = is_cluster;
 }
 
+void RedisServer::UseHomeAdvice(const std::function<std::string()>& advice) {
+  for (const auto& loop : server_.loops()) loop->around.home_advice = advice;
+}
+
 Result<Done> RedisServer::Start() {
   if (Result<Done> listening = server_.Listen(); !listening) {
     return Fail(listening.error().code, "redis: " + listening.error().message);
@@ -97,6 +102,15 @@ Result<Done> RedisServer::Start() {
 }
 
 void RedisServer::OnNotice(const Notice& notice) {
+  if (notice.body == api::kMissedNotice) {
+    for (const auto& loop : server_.loops()) {
+      asio::dispatch(loop->context, [loop] {
+        const auto& all = loop->sessions.all();
+        for (const auto& session : std::vector(all.begin(), all.end())) session->OnMissedMessages();
+      });
+    }
+    return;
+  }
   if (const auto place = shared_->places.AnswerTo(notice.body)) {
     return AnswerNotice(serve_, notice.id, *place);
   }
@@ -125,6 +139,9 @@ void RedisServer::AddMetrics(api::MetricSet& set) const {
     set.metrics.push_back({kind, name, help, {}, value});
   };
   add(MetricKind::kGauge, "meridian_redis_connections", "Open connections of Redis clients.", open);
+  add(MetricKind::kGauge, "meridian_redis_blocked_clients",
+      "Redis clients that wait in a blocking command.",
+      static_cast<std::int64_t>(shared_->blocked));
   add(MetricKind::kGauge, "meridian_redis_bytes",
       "Bytes of commands and replies of Redis clients that wait.", bytes);
   add(MetricKind::kCounter, "meridian_redis_commands_total", "Redis commands read.",

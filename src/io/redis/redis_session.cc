@@ -5,6 +5,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
 
+#include "api/home_program.h"
 #include "base/host_port.h"
 #include "io/loop/clocks.h"
 #include "io/tcp/tcp.h"
@@ -49,6 +50,32 @@ RespLimits LimitsOf(const RedisOptions& options) {
   limits.word_bytes_max = options.value_bytes_max + 1;  // the node says that it is too large
   limits.command_bytes_max = limits.command_bytes_max + options.value_bytes_max + kWordsBeside;
   return limits;
+}
+
+// A node that is overloaded is told again, or a job that was delivered would be put back.
+void TellOfPops(const std::shared_ptr<RedisLoop>& loop, api::SettlePops pops) {
+  const std::shared_ptr<api::Exchange> exchange = api::ExchangeOf(pops);
+  loop->serve(exchange, [weak = std::weak_ptr(loop), pops](const Bytes& answer) {
+    const std::shared_ptr<RedisLoop> alive = weak.lock();
+    if (!alive || answer.empty() || api::StatusIn(answer) != api::Status::kOverloaded) return;
+    const auto timer = std::make_shared<asio::steady_timer>(alive->context, kAskAgainAfter);
+    timer->async_wait([weak, pops, timer](const boost::system::error_code&) {
+      if (const auto still = weak.lock()) TellOfPops(still, pops);
+    });
+  });
+}
+
+// The answer has come for a client that has gone.
+void ReturnPopsOf(const std::shared_ptr<RedisLoop>& loop, const Bytes& body) {
+  const Result<api::ClientAnswer> answer = api::DecodeAnswer(body);
+  const std::uint64_t owed = answer ? api::HomeNoteIn(*answer).owed : 0;
+  if (loop && owed != 0) TellOfPops(loop, {owed, false});
+}
+
+bool IsForHome(const api::Command& command) {
+  const auto* const on_key = std::get_if<api::KeyCommand>(&command);
+  const auto* const step = on_key == nullptr ? nullptr : api::WriteIn<api::Transact>(*on_key);
+  return step != nullptr && step->home_use != api::HomeUse::kNone;
 }
 
 }  // namespace
@@ -159,6 +186,8 @@ void RedisSession::GoOnSoon() {
 void RedisSession::GoOn() {
   if (is_closed_ || is_lingering_) return;
   if (conversation_.HasMissed()) return CloseForLimit();
+  if (conversation_.IsBlocked() && (has_all_ || is_draining_)) return Close();
+  SetBlocked(conversation_.IsBlocked());
   ShareMemory();
   ParseBacklog();
   if (!IsStranger()) deadline_ = kNever;
@@ -183,6 +212,10 @@ void RedisSession::Ask() {
   for (auto requests = conversation_.TakeRequests(share); !requests.empty();
        requests = conversation_.TakeRequests(share)) {
     for (Conversation::Request& request : requests) {
+      if (IsForHome(request.exchange->command)) {
+        AskHome(std::move(request));
+        continue;
+      }
       loop_->serve(std::move(request.exchange), [weak = weak_from_this(), call = request.call,
                                                  place = request.place](const Bytes& answer) {
         if (const auto self = weak.lock()) self->OnAnswer(call, place, answer);
@@ -190,6 +223,25 @@ void RedisSession::Ask() {
     }
   }
   is_asking_ = false;
+}
+
+void RedisSession::AskHome(Conversation::Request request) {
+  loop_->serve(std::move(request.exchange),
+               [weak = weak_from_this(), loop = std::weak_ptr(loop_), call = request.call,
+                place = request.place](const Bytes& answer) {
+                 const auto self = weak.lock();
+                 self && !self->is_closed_ ? self->OnAnswer(call, place, answer)
+                                           : ReturnPopsOf(loop.lock(), answer);
+               });
+}
+
+void RedisSession::SetBlocked(bool is_blocked) {
+  if (std::exchange(is_blocked_, is_blocked) == is_blocked) return;
+  is_blocked ? ++shared_->blocked : --shared_->blocked;
+}
+
+void RedisSession::OnMissedMessages() {
+  if (conversation_.ListensEverywhere()) Close();
 }
 
 void RedisSession::OnAnswer(std::uint64_t call, std::size_t place, ByteView answer) {
@@ -245,8 +297,13 @@ void RedisSession::CloseForLimit() {
   Close();
 }
 
+void RedisSession::ConfirmPops() {
+  for (const api::SettlePops& pops : conversation_.TakeDelivered()) TellOfPops(loop_, pops);
+}
+
 void RedisSession::Write() {
   if (!writing_.empty()) return;
+  ConfirmPops();
   writing_ = conversation_.TakeReplies(ReplyQueue::kPieceBytes);
   if (writing_.empty()) {
     if (conversation_.IsOver()) return Linger();
@@ -263,6 +320,7 @@ void RedisSession::Write() {
                       if (self->is_closed_) return;
                       if (error) return self->Close();
                       Bytes().swap(self->writing_);  // This frees its memory.
+                      self->ConfirmPops();
                       self->ShareMemory();
                       self->conversation_.Receive(Now(), {});  // more may be begun now
                       self->GoOn();
@@ -304,6 +362,7 @@ void RedisSession::Hear(const Heard& heard) {
 void RedisSession::Drain() {
   if (is_lingering_) return;
   if (conversation_.IsIdle() && writing_.empty()) return Close();
+  is_draining_ = true;
   conversation_.Leave();
   GoOn();
 }
@@ -312,6 +371,8 @@ void RedisSession::Close() {
   if (std::exchange(is_closed_, true)) return;
   Code ignored;
   stream_.socket().close(ignored);
+  SetBlocked(false);
+  for (const api::SettlePops& pops : conversation_.TakeUndelivered()) TellOfPops(loop_, pops);
   share_ = {};
   requests_share_ = {};
   backlog_.Clear();

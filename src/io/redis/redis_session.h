@@ -93,6 +93,7 @@ struct RedisShared {
   std::deque<ClientList> client_lists;  // There is one for each loop.
 
   std::atomic<std::size_t> connections = 0;
+  std::atomic<std::size_t> blocked = 0;
   std::atomic<std::uint64_t> last_id = 0;
 
   std::atomic<std::int64_t> commands_total = 0;
@@ -140,6 +141,8 @@ class RedisSession final : public Subscriber, public std::enable_shared_from_thi
   // Closes once all that has begun is answered.
   void Drain();
   void Close();
+  // Messages of another region were lost, and a subscriber could not know that.
+  void OnMissedMessages();
 
   std::uint64_t id() const override { return conversation_.client().id; }
   void Hear(const Heard& heard) override;
@@ -163,12 +166,16 @@ class RedisSession final : public Subscriber, public std::enable_shared_from_thi
   void GoOnSoon();
   void GoOn();
   void Ask();
+  void AskHome(Conversation::Request request);
   void Write();
+  // Requires that no reply is being written.
+  void ConfirmPops();
   void SayLast(std::string_view line);
   void Linger();
   // Lets the other loops see what CLIENT LIST shows of this connection.
   void ShowClient();
   void CountBytes();
+  void SetBlocked(bool is_blocked);
   // Tells the conversation what the other connections leave it.
   void ShareMemory();
   // Goes on in a moment, for others may have given memory back by then.
@@ -194,6 +201,8 @@ class RedisSession final : public Subscriber, public std::enable_shared_from_thi
   bool has_all_ = false;         // the client sends no more, and may still want to read
   bool has_overflowed_ = false;  // All further input is thrown away.
   bool is_watching_ = false;
+  bool is_blocked_ = false;
+  bool is_draining_ = false;
   bool asks_again_ = false;
   bool is_asking_ = false;
   bool goes_on_ = false;  // soon

@@ -91,7 +91,9 @@ using RingMessage = std::variant<
     // loading_messages.h
     struct LoadingQuestion, struct LoadingAnswer,
     // admin_messages.h
-    struct AdminDigests, struct AdminPull, struct AdminRecords>;
+    struct AdminDigests, struct AdminPull, struct AdminRecords,
+    // home_messages.h
+    struct HomeRequest, struct HomeAnswer, struct Publication>;
 
 template <ListedIn<RingMessage> Message>
 Bytes Pack(const Message& message) {

@@ -19,6 +19,7 @@
 #include "local/messages/fill_messages.h"
 #include "local/messages/forward_messages.h"
 #include "local/messages/hint_messages.h"
+#include "local/messages/home_messages.h"
 #include "local/messages/journal_messages.h"
 #include "local/messages/liveness_messages.h"
 #include "local/messages/loading_messages.h"

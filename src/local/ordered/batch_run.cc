@@ -73,6 +73,7 @@ std::optional<BatchOutcome> BatchRun::Add(Moment now, PendingOrder& pending) {
   bytes_ += api::SizeOf(decision.result);
   outcome.result = std::move(decision.result);
   outcome.only_reads = decision.only_reads;
+  outcome.effects = std::move(decision.effects);
   const bool tells_rows = !order.decide_locally;
   if (tells_rows) {
     for (const crdt::Row& row : decided.before) outcome.after.push_back(TokenOfRow(row));

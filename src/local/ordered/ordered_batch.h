@@ -14,6 +14,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -26,6 +27,10 @@
 #include "crdt/row_key.h"
 #include "local/coordinator/operations.h"
 #include "local/messages/sequencer_messages.h"
+
+namespace meridian::types {
+struct HomeEffects;
+}
 
 namespace meridian::local {
 
@@ -44,6 +49,7 @@ struct BatchDecision {
   std::vector<BatchWrite> writes{};  // each key once at most; all of them are done, or none
   api::ClientAnswer result{};        // comes back with the outcome, if this decision counts
   bool only_reads = false;           // It has not tried to write, or has given its writes up.
+  std::shared_ptr<const types::HomeEffects> effects{};  // These come back with the outcome too.
 };
 
 // Of a batch that learns only as it runs which rows it reads and writes.
@@ -75,6 +81,7 @@ struct BatchOrder {
   std::function<RangeDecision(Moment, LocalRows&, bool has_waited)> decide_locally{};
   bool may_write = true;
   OrderTerms terms{};
+  bool spans_partition = false;  // It may read any slot of its partition, as those of a home do.
 };
 
 enum class BatchStatus : std::uint8_t {
@@ -98,7 +105,8 @@ struct BatchOutcome {
   std::size_t needed = 0;
   api::ClientAnswer result;
   std::vector<crdt::Dot> dots;  // of what was written
-  bool only_reads = false;      // This is taken from its decision.
+  bool only_reads = false;      // These two are taken from its decision.
+  std::shared_ptr<const types::HomeEffects> effects{};
 };
 
 struct OrderingOptions {

@@ -18,14 +18,24 @@ std::uint16_t SlotOfOrder(const BatchOrder& order) {
 }  // namespace
 
 bool Sequencer::IsInDoubt(const BatchOrder& order) const {
-  return !quorums_.is_alone && log().slots().ChangedInRegionAt(SlotOfOrder(order)) > confirmed_at_;
+  if (quorums_.is_alone) return false;
+  const unsigned bits = kSlotBits - context_.ring.topology().partition_bits;
+  const unsigned first =
+      order.spans_partition ? unsigned{partition_.partition.value} << bits : SlotOfOrder(order);
+  const unsigned end = first + (order.spans_partition ? 1U << bits : 1U);
+  for (unsigned slot = first; slot < end; ++slot) {
+    if (log().slots().ChangedInRegionAt(static_cast<std::uint16_t>(slot)) > confirmed_at_)
+      return true;
+  }
+  return false;
 }
 
 // The report was made after the command had come, so it is as good as an answer to a barrier.
 bool Sequencer::IsReported(const BatchOrder& order) const {
   const std::optional<ReplicaReport>& report = order.terms.report;
-  return report && order.terms.view == context_.ring.view() && report->promised <= ballot_ &&
-         log().Seen(partition_).Covers(report->dots) && !IsInDoubt(order);
+  return report && !order.spans_partition && order.terms.view == context_.ring.view() &&
+         report->promised <= ballot_ && log().Seen(partition_).Covers(report->dots) &&
+         !IsInDoubt(order);
 }
 
 bool Sequencer::NeedsBarrier() {

@@ -11,6 +11,7 @@
 #include "redis/command_table.h"
 #include "redis/jobs/earlier_release.h"
 #include "redis/jobs/global_wait.h"
+#include "redis/jobs/home_steps.h"
 #include "redis/jobs/in_parts.h"
 #include "redis/jobs/steps.h"
 #include "redis/text.h"
@@ -256,6 +257,8 @@ std::optional<std::uint16_t> SharedSlotOf(const Call& call) {
 }
 
 void Dispatch(Call& call) {
+  // A PUBLISH that follows nothing need not go to the home.
+  if (JoinsHomeStep(call) && !call.command->Has(kPublishes)) return RunAtHome(call);
   if (SharedSlotOf(call)) return SendStep(call);
   const Runner& run = call.command->run;
   if (run.start != nullptr) return run.start(call);

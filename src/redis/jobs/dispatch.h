@@ -8,7 +8,7 @@
 //
 // Where nothing was written, a command may fall back to quorum requests: if it is too large for one
 // step, or if it is a read or a plain SET and the sequencer has no majority. In a linearizable
-// namespace it is refused instead.
+// namespace it is refused instead. A home runs every command whole (redis/jobs/home_steps.h).
 
 #pragma once
 

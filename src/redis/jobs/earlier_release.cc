@@ -22,7 +22,8 @@ ProgramResult ExplainedResultIn(api::ClientAnswer answer) {
   for (Bytes& reply : result.replies) {
     if (!reply.starts_with("-ERR ") || !reply.ends_with(kEnd)) continue;
     const ByteView name = CommandRefusedIn(reply);
-    if (FindCommand(name) == nullptr) continue;
+    const RedisCommand* const command = FindCommand(name);
+    if (command == nullptr || command->Has(kNeedsHome)) continue;
     reply =
         "-ERR " + Bytes(name) + " needs release 0.4, and a node of this key is not upgraded yet";
     reply += kEnd;

@@ -1,4 +1,5 @@
-// FLUSHDB and FLUSHALL. They list the keys, and delete each page of them as DEL does.
+// FLUSHDB and FLUSHALL. They list the keys, and delete each page of them as DEL does. A home hides
+// all keys of a database in one step, and erases them later.
 
 #include <algorithm>
 #include <map>
@@ -9,6 +10,7 @@
 #include "base/cluster_slot.h"
 #include "redis/command_table.h"
 #include "redis/jobs/global_wait.h"
+#include "redis/jobs/home_steps.h"
 #include "redis/jobs/in_parts.h"
 #include "redis/program.h"
 #include "redis/text.h"
@@ -105,6 +107,13 @@ void DeletePage(Call& call, FlushPlace place) {
 
 void FlushOn(Call& call, FlushPlace place) {
   if (place.left.empty()) return call.reply.Ok();
+  if (place.left.back().is_home) {
+    const api::Transact flush = HomeTaskOf(place.left.back(), {.task = api::HomeTask::kFlush});
+    return call.Ask({flush}, [place = std::move(place)](Call& done) {
+      ResultOfHomeTask(done.answers[0]) ? GoOnFlushing(done, place)
+                                        : done.FailWith(DamagedResult());
+    });
+  }
   const api::ListKeys list{place.left.back().space, {}, place.after, kKeysFlushedAtOnce};
   call.Ask({list}, [place = std::move(place)](Call& listed) { DeletePage(listed, place); });
 }

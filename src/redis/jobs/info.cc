@@ -1,13 +1,19 @@
 #include "redis/jobs/info.h"
 
-#include <algorithm>
+#include <map>
 #include <utility>
 
 #include "api/pages.h"
+#include "redis/jobs/home_steps.h"
 #include "redis/server_facts.h"
 
 namespace meridian::redis {
 namespace {
+
+// Clients send INFO when they connect, so it does not wait long for a home.
+constexpr std::uint32_t kHomeCountTimeoutMs = 1000;
+
+using KeyCounts = std::map<std::size_t, std::pair<std::uint64_t, std::uint64_t>>;
 
 bool MayCountKeys(const Call& call, const std::string& space) {
   if (space.empty() || !call.around->check) return !space.empty();
@@ -15,14 +21,29 @@ bool MayCountKeys(const Call& call, const std::string& space) {
   return grant && api::ObjectionTo(*grant, api::CountKeys{{space}}).empty();
 }
 
-InfoLines KeyspaceLines(const std::vector<std::size_t>& numbers, const std::vector<Bytes>& counts) {
+// Each home's database has an answer of its own, and the last answer is for all others.
+KeyCounts KeyCountsIn(const std::vector<api::ClientAnswer>& answers,
+                      const std::vector<std::size_t>& of_homes,
+                      const std::vector<std::size_t>& others) {
+  KeyCounts counts;
+  for (std::size_t i = 0; i < of_homes.size(); ++i) {
+    const std::optional<api::HomeResult> result = ResultOfHomeTask(answers[i]);
+    if (result) counts[of_homes[i]] = {result->numbers.front(), result->numbers.back()};
+  }
+  for (std::size_t i = 0; i < others.size() && i < answers.back().values.size(); ++i) {
+    const Result<api::KeyCount> count = Decode<api::KeyCount>(answers.back().values[i]);
+    if (count) counts[others[i]] = {count->keys, count->expiring};
+  }
+  return counts;
+}
+
+InfoLines KeyspaceLines(const KeyCounts& counts) {
   InfoLines lines;
-  for (std::size_t i = 0; i < std::min(numbers.size(), counts.size()); ++i) {
-    const Result<api::KeyCount> count = Decode<api::KeyCount>(counts[i]);
-    if (!count || count->keys == 0) continue;
-    lines.emplace_back("db" + std::to_string(numbers[i]),
-                       "keys=" + std::to_string(count->keys) +
-                           ",expires=" + std::to_string(count->expiring) + ",avg_ttl=0");
+  for (const auto& [number, count] : counts) {
+    if (count.first == 0) continue;
+    lines.emplace_back("db" + std::to_string(number),
+                       "keys=" + std::to_string(count.first) +
+                           ",expires=" + std::to_string(count.second) + ",avg_ttl=0");
   }
   return lines;
 }
@@ -32,18 +53,28 @@ InfoLines KeyspaceLines(const std::vector<std::size_t>& numbers, const std::vect
 // Databases that the client may not read are left out, like empty ones.
 void ReplyWithInfo(Call& call) {
   if (!InfoCountsKeys(call.words)) return call.reply.Page(InfoPage(call, {}));
+  std::vector<api::Command> questions;
   api::CountKeys count{.is_approximate = true};
-  std::vector<std::size_t> numbers;
+  std::vector<std::size_t> of_homes;
+  std::vector<std::size_t> others;
   const std::vector<Database> databases = call.around->databases();
   for (std::size_t number = 0; number < databases.size(); ++number) {
-    if (!MayCountKeys(call, databases[number].space)) continue;
-    count.spaces.push_back(databases[number].space);
-    numbers.push_back(number);
+    const Database& database = databases[number];
+    if (!MayCountKeys(call, database.space)) continue;
+    (database.is_home ? of_homes : others).push_back(number);
+    if (database.is_home) {
+      api::Transact step = HomeTaskOf(database, {.task = api::HomeTask::kCount});
+      step.options.timeout_ms = kHomeCountTimeoutMs;
+      questions.emplace_back(std::move(step));
+    } else {
+      count.spaces.push_back(database.space);
+    }
   }
-  if (numbers.empty()) return call.reply.Page(InfoPage(call, {}));
+  if (!others.empty()) questions.emplace_back(std::move(count));
+  if (questions.empty()) return call.reply.Page(InfoPage(call, {}));
   call.takes_failures = true;
-  call.Ask({std::move(count)}, [numbers](Call& asked) {
-    asked.reply.Page(InfoPage(asked, KeyspaceLines(numbers, asked.answers[0].values)));
+  call.Ask(std::move(questions), [of_homes, others](Call& asked) {
+    asked.reply.Page(InfoPage(asked, KeyspaceLines(KeyCountsIn(asked.answers, of_homes, others))));
   });
 }
 

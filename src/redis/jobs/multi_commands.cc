@@ -1,6 +1,9 @@
 // WATCH and EXEC. What is queued for keys of one slot is one ordered step, and commands without
 // keys follow it. For several slots, each slot's commands are a step, and the steps run side by
-// side as those of a pipeline do. Any other command waits for the steps before it.
+// side as those of a pipeline do. Any other command waits for the steps before it. In a home, all
+// commands on keys are one step.
+
+#include "redis/jobs/multi_commands.h"
 
 #include <algorithm>
 #include <map>
@@ -11,6 +14,7 @@
 #include "redis/command_table.h"
 #include "redis/jobs/dispatch.h"
 #include "redis/jobs/earlier_release.h"
+#include "redis/jobs/home_steps.h"
 #include "redis/jobs/steps.h"
 #include "redis/multi.h"
 #include "redis/script_cache.h"
@@ -34,8 +38,10 @@ void WatchKeys(Call& call) {
 
 class Execution : public std::enable_shared_from_this<Execution> {
  public:
-  explicit Execution(const Call& call)
-      : commands_(call.queued->commands), replies_(commands_.size()) {}
+  explicit Execution(const Call& call, std::vector<Bytes> replies = {})
+      : commands_(call.queued->commands), replies_(std::move(replies)) {
+    replies_.resize(commands_.size());
+  }
 
   void RunAsOne(Call& call, Program watching) {
     std::vector<std::size_t> places;
@@ -179,6 +185,7 @@ void Execute(Call& call) {
     watching.watched.push_back(one->key);
     watching.digests.push_back(*one->digest);
   }
+  if (call.database.is_home) return RunAtHome(call);
   const auto execution = std::make_shared<Execution>(call);
   if (IsOneSlot(call.queued->Keys())) return execution->RunAsOne(call, std::move(watching));
   const bool is_cluster = call.around->is_cluster && call.around->is_cluster();
@@ -207,6 +214,10 @@ constexpr RedisCommand kMultiCommands[] = {
 };
 
 }  // namespace
+
+void FinishTransaction(Call& call, std::vector<Bytes> replies) {
+  std::make_shared<Execution>(call, std::move(replies))->GoOn(call);
+}
 
 std::span<const RedisCommand> MultiCommands() {
   return kMultiCommands;

@@ -1,12 +1,14 @@
-// SUBSCRIBE, PUBLISH and their kin: messages to whoever of a region's clients listens just then.
+// SUBSCRIBE, PUBLISH and their kin: messages to whoever listens just then.
 //
-// A message goes to all nodes of the region and is kept nowhere (node/broadcasts.h).
+// A message goes to all nodes of the region, or from some databases to those of all regions, and is
+// kept nowhere (node/broadcasts.h).
 
 #include <algorithm>
 #include <set>
 
 #include "base/codec.h"
 #include "redis/command_table.h"
+#include "redis/jobs/steps.h"
 #include "redis/subscriptions.h"
 #include "redis/text.h"
 
@@ -113,10 +115,9 @@ std::uint64_t SumAt(const std::vector<Finding>& findings, std::size_t place) {
 }
 
 void PublishTo(Call& call, Topic topic) {
-  AskRegion(call, {Question::Kind::kTell, topic, {call.words[1], call.words[2]}},
-            [](Call& told, const std::vector<Finding>& findings) {
-              told.reply.Integer(static_cast<std::int64_t>(SumAt(findings, 0)));
-            });
+  const Question question{Question::Kind::kTell, topic, {call.words[1], call.words[2]}};
+  call.Ask({BroadcastOf(call.database, Encode(question))},
+           [](Call& told) { told.reply.Count(ReceiversIn(told.answers[0].values)); });
 }
 
 void ListTopics(Call& call, Topic topic, bool counts_only) {
@@ -157,8 +158,9 @@ void AboutPubSub(Call& call) {
                    "'. Try PUBSUB HELP.");
 }
 
-constexpr ByteView kInRegion = "delivered within the region only";
-constexpr ByteView kShards = "like the unsharded command: shard channels are region-wide";
+constexpr ByteView kInRegion =
+    "within the region, unless the database has a home or Pub/Sub is global";
+constexpr ByteView kShards = "like the unsharded command: shard channels are not bound to slots";
 
 constexpr RedisCommand kPubSubCommands[] = {
     {"psubscribe", -2, Use::kConnection, 0, 0, 0,

@@ -8,6 +8,7 @@
 #include "base/big_endian.h"
 #include "base/cluster_slot.h"
 #include "base/codec.h"
+#include "redis/jobs/home_steps.h"
 #include "redis/jobs/in_parts.h"
 #include "redis/jobs/quorum_reads.h"
 #include "redis/program.h"
@@ -72,6 +73,23 @@ void ReadAllKeys(Call& call, api::ListKeys list, std::function<bool(Call&, api::
     if (next.after.empty()) return then(asked);
     ReadAllKeys(asked, std::move(next), std::move(take), std::move(then));
   });
+}
+
+// The same for a home, which matches the pattern itself.
+void ReadKeysOfHome(Call& call, std::uint64_t cursor,
+                    std::function<bool(Call&, api::KeyPage&)> take, Call::Then then) {
+  const api::HomeProgram list{
+      .task = api::HomeTask::kList, .names = {call.words[1]}, .cursor = cursor};
+  call.Ask({HomeTaskOf(call.database, list)},
+           [take = std::move(take), then = std::move(then)](Call& asked) mutable {
+             std::optional<api::HomeResult> result = ResultOfHomeTask(asked.answers[0]);
+             if (!result) return asked.FailWith(DamagedResult());
+             api::KeyPage page;
+             for (Bytes& name : result->names) page.keys.emplace_back().key = std::move(name);
+             if (!take(asked, page)) return;
+             if (result->numbers[0] == 0) return then(asked);
+             ReadKeysOfHome(asked, result->numbers[0], std::move(take), std::move(then));
+           });
 }
 
 api::ListKeys AllKeysOf(const Call& call, Bytes prefix) {
@@ -153,10 +171,12 @@ void KeysMatching(Call& call) {
     asked.reply.Error("ERR the key names exceed 64 MiB; use SCAN");
     return false;
   };
-  ReadAllKeys(call, AllKeysOf(call, PrefixOf(pattern)), take, [keys](Call& asked) {
+  const auto reply = [keys](Call& asked) {
     asked.reply.Array(keys->size());
     for (const Bytes& key : *keys) asked.reply.Text(key);
-  });
+  };
+  call.database.is_home ? ReadKeysOfHome(call, 0, take, reply)
+                        : ReadAllKeys(call, AllKeysOf(call, PrefixOf(pattern)), take, reply);
 }
 
 void CountKeys(Call& call) {

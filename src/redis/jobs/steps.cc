@@ -8,13 +8,14 @@
 #include "redis/jobs/earlier_release.h"
 
 namespace meridian::redis {
-namespace {
 
 bool MayPublish(const Client& client) {
   return !client.grant || api::ObjectionTo(*client.grant, api::Broadcast{}).empty();
 }
 
-}  // namespace
+api::Broadcast BroadcastOf(const Database& database, Bytes body) {
+  return {std::move(body), database.publishes_everywhere ? database.space : std::string()};
+}
 
 bool IsOneSlot(const std::vector<ByteView>& keys) {
   return std::ranges::all_of(keys, [&](ByteView key) { return SlotOf(key) == SlotOf(keys[0]); });
@@ -41,7 +42,7 @@ void RunAsOneStep(Call& call) {
 
 void PublishAll(Call& call, std::vector<Bytes> messages, Call::Then then) {
   if (messages.empty()) return then(call);
-  api::Broadcast first{std::move(messages.front())};
+  api::Broadcast first = BroadcastOf(call.database, std::move(messages.front()));
   messages.erase(messages.begin());
   const bool took_failures = std::exchange(call.takes_failures, true);
   call.Ask({std::move(first)}, [took_failures, messages = std::move(messages),

@@ -17,6 +17,11 @@ inline api::Transact TransactOf(const Call& call, Program program) {
   return StepFor(call, std::make_shared<Program>(std::move(program)));
 }
 
+// Whether its token may write to all namespaces.
+bool MayPublish(const Client& client);
+// Returns the broadcast of a message that is published in this database.
+api::Broadcast BroadcastOf(const Database& database, Bytes body);
+
 // Runs the call alone in a step, and publishes what its script has to say.
 void RunAsOneStep(Call& call);
 // Publishes the messages of a result in order, and then goes on. Like any others, they can be lost.

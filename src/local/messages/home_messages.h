@@ -1,0 +1,67 @@
+// What nodes of different regions say to each other by way of their gateways, which keep none of
+// it.
+//
+//     HomeRequest  ─> a gateway ─> one of the home's ─> a node there ─> HomeAnswer, the same way
+//     back Publication  ─> a gateway ─> one of each other region ─> all its nodes with a Redis port
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "base/bytes.h"
+#include "base/codec.h"
+#include "local/messages/message.h"
+
+namespace meridian::local {
+
+struct HomeRequest {
+  static constexpr std::uint8_t kNumber = 134;
+  static constexpr Needs kNeeds{.incarnation = true};
+
+  ProcessId asker;
+  std::uint64_t id = 0;
+  PlacementId placement;
+  std::uint32_t tries = 0;  // The home's gateway chooses another node for each.
+  Bytes step;               // This is an encoded api::Transact with a ticket.
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(asker, id, placement, tries, step);
+  }
+};
+
+struct HomeAnswer {
+  static constexpr std::uint8_t kNumber = 135;
+  static constexpr Needs kNeeds{};
+
+  ProcessId asker;
+  std::uint64_t id = 0;
+  Bytes answer;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(asker, id, answer);
+  }
+};
+
+// A node numbers its publications for each placement, so that receivers notice a gap. Without a
+// body, this repeats the last number.
+struct Publication {
+  static constexpr std::uint8_t kNumber = 136;
+  static constexpr Needs kNeeds{};
+
+  ProcessId origin;
+  std::uint64_t start = 0;  // This differs at each start of the origin.
+  PlacementId placement;
+  std::uint64_t number = 0;
+  std::uint64_t quiet_ms = 0;  // So long ago the last earlier body was published.
+  std::optional<Bytes> body;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(origin, start, placement, number, quiet_ms, body);
+  }
+};
+
+}  // namespace meridian::local

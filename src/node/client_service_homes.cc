@@ -1,0 +1,81 @@
+// The part of ClientService that serves homes: the requests of this node's clients and of other
+// regions, the sequencer's sweeps, and what follows from a request once it is decided.
+
+#include <utility>
+
+#include "api/request_rules.h"
+#include "node/client_service.h"
+
+namespace meridian::node {
+
+void ClientService::ServeHome(Moment now, RequestTag tag, api::Transact step) {
+  if (!ring_.IsKnown() || !coordinator_.IsReady()) {
+    return RefuseTo(tag, api::Status::kUnavailable, "this node is starting; try again");
+  }
+  home_requests_.Begin(now, tag, std::move(step));
+  BeginHomeTries(now);
+}
+
+void ClientService::BeginHomeTries(Moment now) {
+  for (HomeRequests::LocalTry& one : home_requests_.TakeLocalTries()) {
+    Admit(now, {HomeTry{ring_.self(), ring_.self(), one.id}}, std::move(one.step), std::nullopt);
+  }
+}
+
+// The asker's node has checked its client's token, and the gateways where its rows may go.
+void ClientService::OnHomeRequest(Moment now, ProcessId gateway,
+                                  const local::HomeRequest& request) {
+  const HomeTry origin{gateway, request.asker, request.id};
+  Result<api::Command> command = api::DecodeCommand(request.step);
+  auto* const on_key = command ? std::get_if<api::KeyCommand>(&*command) : nullptr;
+  if (on_key == nullptr || !api::HasHomeTicket(*on_key)) {
+    return RefuseTo(origin, api::Status::kBadRequest, "this is no request to a home");
+  }
+  const topology::Namespace* const space =
+      ring_.topology().FindNamespace(api::OnKeyOf(*on_key).space);
+  if (space == nullptr || space->placement != request.placement) {
+    return RefuseTo(origin, api::Status::kUnavailable, "the regions have different topologies");
+  }
+  Admit(now, {origin}, std::move(*on_key), std::nullopt);
+}
+
+void ClientService::AnswerHomeTry(const HomeTry& origin, Bytes answer) {
+  if (origin.way == ring_.self())
+    return void(home_answers_.emplace_back(origin.id, std::move(answer)));
+  turn_.Send(origin.way, Pack(local::HomeAnswer{origin.asker, origin.id, std::move(answer)}));
+}
+
+void ClientService::EndHomeStep(Moment now, std::uint64_t id, api::ClientAnswer answer,
+                                const types::HomeEffects& effects) {
+  for (const types::HomeEffects::Ready& ready : effects.ready)
+    waiters_.OnReady(now.monotonic, ready);
+  for (const Bytes& body : effects.notifications) notifications_.emplace_back(effects.space, body);
+  sweeper_.OnEffects(now, effects);
+  if (!effects.wait || leaving_) return Finish(id, std::move(answer));
+  waiters_.Add(now.monotonic, id, effects.space, *effects.wait, std::move(answer));
+}
+
+void ClientService::TickHomes(Moment now) {
+  waiters_.Tick(now.monotonic);
+  home_requests_.Tick(now);
+  BeginHomeTries(now);
+  for (HomeSweeper::Step& one : sweeper_.TakeSteps(now)) {
+    Admit(now, {Sweep{one.space}}, std::move(one.step), std::nullopt);
+  }
+}
+
+void ClientService::SettleHomes(Moment now) {
+  for (EndedRequest& ended : waiters_.TakeEnded()) Finish(ended.id, std::move(ended.answer));
+  for (auto& [id, answer] : std::exchange(home_answers_, {})) {
+    home_requests_.OnAnswer(now, ring_.self(), id, std::move(answer));
+  }
+  for (const NamespaceId space : std::exchange(ended_sweeps_, {})) sweeper_.OnEnded(now, space);
+}
+
+bool ClientService::Leads(Moment now, crdt::PartitionKey partition) const {
+  const topology::PreferenceList* const list = ring_.ListOf(partition);
+  return !leaving_ && list != nullptr && coordinator_.IsReady() &&
+         !coordinator_.IsIncomplete(partition) && forwarder_.IsSequencer(now, *list, {});
+}
+
+}  // namespace meridian::node

@@ -1,0 +1,142 @@
+#include "node/home_order.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "api/perhaps_done.h"
+#include "base/big_endian.h"
+#include "local/replica/local_rows.h"
+#include "node/key_request.h"
+#include "topology/databases.h"
+#include "types/entry_reader.h"
+#include "types/home/home_slot.h"
+
+namespace meridian::node {
+namespace {
+
+using types::PositionRange;
+
+std::uint64_t PositionOfRow(ByteView storage_key) {
+  return ReadBigEndian<std::uint64_t>(storage_key.substr(sizeof(PlacementId))) >>
+         PositionRange::kShift;
+}
+
+// Rows of a home have no TTL of their own, so the time does not matter.
+std::optional<ByteView> ValueOfHomeRow(const crdt::Row& row) {
+  return types::ShownValueIn(crdt::Policy::kLww, row, 0);
+}
+
+// Only notifications need the number, and finding it takes a pass over all namespaces.
+types::HomeDatabaseInfo InfoOfDatabase(const topology::Topology& topology,
+                                       const topology::Namespace& space) {
+  if (space.keyspace_events.empty()) return {space.id};
+  const std::uint16_t number =
+      space.database ? *space.database : DatabaseNumbersOf(topology)[space.id];
+  return {space.id, number, space.keyspace_events};
+}
+
+class SequencersCopy final : public types::HomeSource {
+ public:
+  SequencersCopy(local::LocalRows& rows, const topology::Topology& topology, PlacementId placement)
+      : rows_(rows), topology_(topology), placement_(placement) {}
+
+  types::StoredValue Read(NamespaceId space, const Bytes& row) override {
+    const crdt::Row stored = rows_.Find({placement_, space, row, {}});
+    const std::optional<ByteView> value = ValueOfHomeRow(stored);
+    return {value ? std::optional(Bytes(*value)) : std::nullopt, stored.MaxStamp().packed};
+  }
+
+  types::RowListing List(NamespaceId space, PositionRange range, std::size_t rows_max) override {
+    std::map<Bytes, crdt::Row> read;
+    const Bytes to = Behind(range.to - 1);
+    const Bytes until =
+        rows_.Read({Before(range.from), to, static_cast<std::uint32_t>(rows_max)}, read);
+    types::RowListing listing;
+    listing.until = until == to ? range.to : std::max(PositionOfRow(until), range.from + 1);
+    for (const auto& [storage_key, row] : read) {
+      Result<crdt::RowKey> key = crdt::ParseStorageKey(storage_key);
+      if (!key || key->space != space || PositionOfRow(storage_key) >= listing.until) continue;
+      if (ValueOfHomeRow(row)) listing.rows.push_back(std::move(key->key));
+    }
+    return listing;
+  }
+
+  std::optional<types::HomeDatabaseInfo> FindDatabase(std::uint64_t number) override {
+    const std::vector<const topology::Namespace*> databases = DatabasesOf(topology_);
+    const topology::Namespace* const space =
+        number < databases.size() ? databases[number] : nullptr;
+    if (space == nullptr || space->placement != placement_) return std::nullopt;
+    return InfoOfDatabase(topology_, *space);
+  }
+
+  void MoveWritesTo(types::HomeRows& written, local::RangeDecision& decided) {
+    for (auto& [name, row] : written.cached()) {
+      if (!row.is_written) continue;
+      decided.decision.writes.push_back(
+          {decided.keys.size(), std::move(row.value), 0, crdt::Stamp{row.stamp}});
+      decided.keys.push_back({placement_, name.first, name.second, {}});
+      decided.before.push_back(rows_.Find(decided.keys.back()));
+    }
+  }
+
+ private:
+  // These two return storage keys around all those of a position.
+  Bytes Before(std::uint64_t position) const {
+    Bytes key;
+    AppendBigEndian(key, placement_.value);
+    AppendBigEndian(key, position << PositionRange::kShift);
+    return key;
+  }
+  Bytes Behind(std::uint64_t position) const {
+    Bytes key = Before(position);
+    key.resize(key.size() - PositionRange::kShift / 8);
+    return key.append(sizeof(Token), '\xff');
+  }
+
+  local::LocalRows& rows_;
+  const topology::Topology& topology_;
+  const PlacementId placement_;
+};
+
+types::HomeLayout LayoutOfHome(const topology::Topology& topology, PlacementId placement) {
+  return {topology.PartitionOfHome(placement), topology.partition_bits};
+}
+
+}  // namespace
+
+local::BatchOrder OrderOfHomeStep(api::Transact step, const topology::Namespace& space,
+                                  const topology::Ring& ring, const RingNodeOptions& options) {
+  local::BatchOrder order;
+  // Requests with different first keys do not wait for each other's reads from the disk.
+  order.keys.push_back({space.placement,
+                        space.id,
+                        LayoutOfHome(ring.topology(), space.placement).KeyRow(step.key),
+                        {}});
+  order.may_write = step.writes;
+  order.spans_partition = true;
+  order.decide_locally = [&ring, &options, id = space.id, step = std::move(step)](
+                             Moment now, local::LocalRows& rows, bool) {
+    const topology::Topology& topology = ring.topology();
+    const topology::Namespace& own = *topology.FindNamespace(id);
+    types::HomeTerms terms{LayoutOfHome(topology, own.placement), InfoOfDatabase(topology, own),
+                           now.wall, topology.limits.key_bytes, topology.limits.value_bytes};
+    if (options.Room() != DiskRoom::kPlenty) {
+      terms.why_no_room = RoomObjection(ring, options.Room(), api::Put{}).value().message;
+    }
+    SequencersCopy copy(rows, topology, own.placement);
+    types::HomeSlot slot(copy, std::move(terms));
+    local::RangeDecision decided;
+    decided.decision.result = options.interpreter(step, now, slot);
+    decided.spent = slot.spent();
+    decided.decision.only_reads = !step.writes;
+    rows.CountRows(slot.rows().work() / types::Tree::kLeafEntriesMax);
+    if (api::HasFailed(decided.decision.result.status)) return decided;
+    decided.decision.effects = std::make_shared<types::HomeEffects>(std::move(slot.effects()));
+    if (step.writes) copy.MoveWritesTo(slot.rows(), decided);
+    return decided;
+  };
+  return order;
+}
+
+}  // namespace meridian::node

@@ -1,0 +1,16 @@
+// Runs a request to a home as an ordered batch, on the sequencer's copy of the home's partition.
+
+#pragma once
+
+#include "api/command.h"
+#include "local/ordered/ordered_batch.h"
+#include "node/machine_options.h"
+#include "topology/ring.h"
+
+namespace meridian::node {
+
+// The order has neither ticket nor times. Requires a namespace of a home. The last two outlive it.
+local::BatchOrder OrderOfHomeStep(api::Transact step, const topology::Namespace& space,
+                                  const topology::Ring& ring, const RingNodeOptions& options);
+
+}  // namespace meridian::node

@@ -1,0 +1,59 @@
+#include "redis/home_receipts.h"
+
+#include <algorithm>
+#include <ranges>
+#include <utility>
+
+#include "redis/command_table.h"
+
+namespace meridian::redis {
+namespace {
+
+constexpr std::uint8_t kReceiptVersion = 1;
+constexpr std::size_t kReceiptsOfAStep = 200;
+
+}  // namespace
+
+std::optional<HomeReceipt> ReadReceipt(types::HomeSlot& slot, const Bytes& row) {
+  const types::StoredValue& stored = slot.rows().Read(slot.terms().database.space, row);
+  if (!stored.value) return HomeReceipt{};
+  Result<HomeReceipt> receipt = DecodeVersioned<HomeReceipt>(kReceiptVersion, *stored.value);
+  return receipt ? std::optional(std::move(*receipt)) : std::nullopt;
+}
+
+void WriteReceipt(types::HomeSlot& slot, const Bytes& row, const HomeReceipt& receipt) {
+  slot.rows().Write(slot.terms().database.space, row, EncodeVersioned(kReceiptVersion, receipt));
+  slot.rows().Commit();
+}
+
+bool PutBack(types::HomeSlot& slot, Moment now, const HomeReceipt& receipt) {
+  slot.Begin({.may_write = true, .is_owed = true});
+  ProgramRun run{slot, now};
+  for (const types::HomeSlot::Command& words : receipt.owed | std::views::reverse) {
+    if (!words.empty()) RunInside(run, FindCommand(words[0]), words, Resp::k2);
+  }
+  if (run.refusal.empty()) return !slot.Commit();
+  slot.Rollback();
+  return false;
+}
+
+std::uint64_t PutBackOverdue(types::HomeSlot& slot, Moment now, std::uint64_t cursor) {
+  types::PositionRange range = slot.terms().layout.Receipts();
+  range.from = std::clamp(cursor, range.from, range.to - 1);
+  const types::RowListing listing =
+      slot.rows().List(slot.terms().database.space, range, kReceiptsOfAStep);
+  bool has_put_back = false;
+  for (const Bytes& row : listing.rows) {
+    if (has_put_back && slot.rows().IsFull()) return range.from;
+    if (!types::HomeLayout::IsReceipt(row)) continue;
+    const std::optional<HomeReceipt> receipt = ReadReceipt(slot, row);
+    if (!receipt || receipt->owed.empty()) continue;
+    if (slot.now_ms() < receipt->written_ms + HomeReceipt::kOwedMsMax) continue;
+    if (!PutBack(slot, now, *receipt)) continue;
+    WriteReceipt(slot, row, {receipt->number, receipt->start});
+    has_put_back = true;
+  }
+  return listing.until < range.to ? listing.until : 0;
+}
+
+}  // namespace meridian::redis

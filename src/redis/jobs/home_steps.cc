@@ -1,0 +1,226 @@
+#include "redis/jobs/home_steps.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "api/perhaps_done.h"
+#include "redis/jobs/multi_commands.h"
+#include "redis/jobs/steps.h"
+#include "redis/multi.h"
+#include "redis/script_cache.h"
+#include "redis/subscriptions.h"
+
+namespace meridian::redis {
+namespace {
+
+constexpr std::size_t kHomeStepBytes = std::size_t{2} << 20;  // No further unit is added then.
+constexpr std::size_t kRoomOfAUnit = 2048;
+
+// A PUBLISH travels with its neighbours, so that it is sent once they are committed.
+bool RunsAtHome(const RedisCommand& command, const Client& client) {
+  return command.Has(kPublishes) ? MayPublish(client) : MayRunInside(command, true);
+}
+
+bool RunsAtHome(const std::vector<Bytes>& words, const Client& client) {
+  return RunsAtHome(*FindCommand(words[0]), client);
+}
+
+bool IsTransaction(const Call& call) {
+  return call.command->multi_role == MultiRole::kExecute;
+}
+
+Call& MemberOf(Call& call, std::size_t place) {
+  return place == 0 ? call : *call.followers[place - 1];
+}
+
+api::HomeUnit UnitOf(const Call& call) {
+  api::HomeUnit unit{.is_transaction = IsTransaction(call)};
+  if (!call.queued) {
+    unit.commands.push_back(call.words);
+  } else {
+    for (const auto& one : call.queued->watched) {
+      unit.watched.push_back(one->key);
+      if (unit.is_transaction) unit.digests.push_back(one->digest.value_or(0));
+    }
+    for (const std::vector<Bytes>& words : call.queued->commands) {
+      if (RunsAtHome(words, *call.client)) unit.commands.push_back(words);
+    }
+  }
+  std::size_t script_bytes = 0;  // Beyond the limit, the node refuses all of it.
+  for (std::vector<Bytes>& words : unit.commands) {
+    if (call.around->scripts == nullptr || !FindCommand(words[0])->Has(kScript)) continue;
+    if (script_bytes > api::Transact::kBytesMax) break;
+    call.around->scripts->Resolve(words, IsReadOnly(*call.client));
+    script_bytes += words[1].size();
+  }
+  return unit;
+}
+
+std::uint64_t WaitedMsOf(const Call& call) {
+  if (!call.is_blocked) return 0;
+  return static_cast<std::uint64_t>(
+      std::max<std::int64_t>(Milliseconds(call.now.monotonic - call.sent_at), 1));
+}
+
+void ReplyWithUnit(Call& call, api::HomeUnitResult result) {
+  call.reply = Reply(call.reply.resp());
+  if (result.is_aborted) return call.reply.NullArray();
+  if (IsTransaction(call)) {
+    std::vector<Bytes> replies;
+    auto next = result.replies.begin();
+    for (const std::vector<Bytes>& words : call.queued->commands) {
+      const bool has_run = RunsAtHome(words, *call.client) && next != result.replies.end();
+      replies.push_back(has_run ? std::move(*next++) : Bytes());
+    }
+    return FinishTransaction(call, std::move(replies));
+  }
+  if (!result.replies.empty()) return call.reply.Adopt(std::move(result.replies[0]));
+  if (!call.queued || result.digests.size() != call.queued->watched.size()) {
+    return call.FailWith(DamagedResult());
+  }
+  for (std::size_t i = 0; i < result.digests.size(); ++i) {
+    call.queued->watched[i]->digest = result.digests[i];
+  }
+  call.reply.Ok();
+}
+
+// A unit that has published is answered again, with the number of receivers.
+void OnPublished(Call& call, std::vector<api::HomeUnitResult> units) {
+  const std::vector<api::ClientAnswer> answers = std::move(call.answers);
+  auto answer = answers.begin();
+  for (std::size_t place = 0; place < units.size(); ++place) {
+    api::HomeUnitResult& unit = units[place];
+    if (unit.messages.empty()) continue;
+    for (const api::HomeMessage& message : unit.messages) {
+      Reply reply;
+      api::HasFailed(answer->status) ? reply.Error("ERR " + answer->message)
+                                     : reply.Count(ReceiversIn(answer->values));
+      ++answer;
+      if (message.reply && *message.reply < unit.replies.size())
+        unit.replies[*message.reply] = reply.Take();
+    }
+    ReplyWithUnit(MemberOf(call, place), std::move(unit));
+  }
+}
+
+// Followers get their replies before anything else is asked, or a failure would have them run
+// again.
+void OnUnits(Call& call, std::vector<api::HomeUnitResult> units) {
+  std::vector<api::Command> broadcasts;
+  for (std::size_t place = 0; place < units.size(); ++place) {
+    api::HomeUnitResult& unit = units[place];
+    for (api::HomeMessage& message : unit.messages) {
+      broadcasts.emplace_back(BroadcastOf(call.database, std::move(message.body)));
+    }
+    if (unit.messages.empty()) {
+      ReplyWithUnit(MemberOf(call, place), std::exchange(unit, {}));
+    } else if (place != 0) {
+      ReplyWithUnit(MemberOf(call, place), unit);
+    }
+  }
+  if (broadcasts.empty()) return;
+  call.Ask(std::move(broadcasts),
+           [units = std::move(units)](Call& told) mutable { OnPublished(told, std::move(units)); });
+}
+
+void SendToHome(Call& call, api::HomeTask task);
+
+void OnBlocked(Call& call, api::HomeBlock block, bool is_woken) {
+  const auto& blocked_count = call.around->blocked_count;
+  if (!std::exchange(call.is_blocked, true) && blocked_count &&
+      blocked_count() >= kBlockedClientsMax) {
+    return call.Fail("ERR " + std::to_string(kBlockedClientsMax) +
+                     " clients are blocked at this node already; use more nodes");
+  }
+  call.received = call.now.monotonic;  // Waiting is no latency.
+  if (!block.words.empty()) call.words = std::move(block.words);
+  if (is_woken || block.is_ready) return SendToHome(call, api::HomeTask::kUnits);
+  if (block.timeout_ms != 0 && WaitedMsOf(call) >= block.timeout_ms) return call.reply.NullArray();
+  SendToHome(call, api::HomeTask::kProbe);
+}
+
+void OnHomeAnswer(Call& call, const std::vector<bool>& writes) {
+  const api::ClientAnswer answer = std::move(call.answers[0]);
+  call.may_have_written = false;
+  std::optional<api::HomeResult> result = api::HomeResultIn(answer);
+  if (!result || result->units.size() > writes.size()) {
+    api::ClientAnswer failure = api::HasFailed(answer.status) ? answer : DamagedResult();
+    const api::ClientAnswer unread{.status = failure.status,
+                                   .message = std::string(api::CauseIn(failure.message))};
+    // A reply that is too large is the first unit's. The others have not run.
+    const bool is_of_first = failure.status == api::Status::kTooLarge && !failure.maybe;
+    for (std::size_t place = 0; place < (is_of_first ? 1 : writes.size()); ++place) {
+      MemberOf(call, place).FailWith(writes[place] ? failure : unread);
+    }
+    return;
+  }
+  const api::HomeNote note = api::HomeNoteIn(answer);
+  if (result->block) return OnBlocked(call, *std::move(result->block), note.is_woken);
+  if (result->units.empty()) return SendToHome(call, api::HomeTask::kUnits);
+  MemberOf(call, result->units.size() - 1).owed = note.owed;
+  OnUnits(call, std::move(result->units));
+}
+
+void SendToHome(Call& call, api::HomeTask task) {
+  api::HomeProgram program{task, call.reply.resp() == Resp::k3, MayPublish(*call.client)};
+  program.waited_ms = WaitedMsOf(call);
+  const bool is_probe = task == api::HomeTask::kProbe;
+  std::vector<bool> writes;
+  std::size_t bytes = 0;
+  for (std::size_t place = 0; place <= (is_probe ? 0 : call.followers.size()); ++place) {
+    api::HomeUnit unit = UnitOf(MemberOf(call, place));
+    bool unit_writes = false;
+    for (const std::vector<Bytes>& words : unit.commands) {
+      unit_writes |= FindCommand(words[0])->use == Use::kWrites;
+      for (const Bytes& word : words) bytes += word.size();
+    }
+    if (place != 0 && bytes > kHomeStepBytes) break;
+    writes.push_back(unit_writes && !is_probe);
+    program.units.push_back(std::move(unit));
+  }
+  const auto& first = program.units[0].commands;
+  const std::vector<ByteView> keys =
+      first.empty() ? std::vector<ByteView>() : KeysOf(*FindCommand(first[0][0]), first[0]);
+  api::Transact step =
+      api::HomeStepOf(call.database.space, program, std::ranges::count(writes, true) != 0,
+                      keys.empty() ? ByteView() : keys[0]);
+  if (call.command->Has(kBlocks)) step.home_use = api::HomeUse::kBlocking;
+  call.least_room = writes.size() * kRoomOfAUnit;
+  std::vector<api::Command> steps;
+  steps.emplace_back(std::move(step));
+  call.Ask(std::move(steps),
+           [writes = std::move(writes)](Call& done) { OnHomeAnswer(done, writes); });
+}
+
+}  // namespace
+
+bool JoinsHomeStep(const Call& call) {
+  if (!call.database.is_home || call.command->Has(kListsAllKeys)) return false;
+  if (!call.queued)
+    return call.command->use != Use::kConnection && RunsAtHome(*call.command, *call.client);
+  if (!IsTransaction(call)) return true;
+  const auto is_known = [&](const auto& one) {
+    return one->digest && one->space == call.database.space;
+  };
+  const auto runs_there = [&](const auto& words) { return RunsAtHome(words, *call.client); };
+  return std::ranges::all_of(call.queued->watched, is_known) &&
+         std::ranges::all_of(call.queued->commands, runs_there);
+}
+
+void RunAtHome(Call& call) {
+  call.takes_failures = call.goes_alone = true;
+  call.sent_at = call.now.monotonic;
+  SendToHome(call, api::HomeTask::kUnits);
+}
+
+api::Transact HomeTaskOf(const Database& database, const api::HomeProgram& task) {
+  return api::HomeStepOf(database.space, task, task.task == api::HomeTask::kFlush);
+}
+
+std::optional<api::HomeResult> ResultOfHomeTask(const api::ClientAnswer& answer) {
+  std::optional<api::HomeResult> result = api::HomeResultIn(answer);
+  return result && !result->numbers.empty() ? std::move(result) : std::nullopt;
+}
+
+}  // namespace meridian::redis

@@ -1,0 +1,18 @@
+// Keyspace notifications: what a home publishes about changed keys, if its topology asks for it.
+//
+//     LPOP q, of the last element     __keyspace@0__:q  lpop     __keyevent@0__:lpop  q
+//                                     __keyspace@0__:q  del      __keyevent@0__:del   q
+
+#pragma once
+
+#include "types/home/home_slot.h"
+
+namespace meridian::redis {
+
+struct RedisCommand;
+
+// Call this after each command, and with null after a sweep. The messages become effects of the
+// open unit.
+void NoteKeyspaceEvents(types::HomeSlot& slot, const RedisCommand* command);
+
+}  // namespace meridian::redis

@@ -1,0 +1,11 @@
+// The commands on streams.
+
+#include "redis/command_table.h"
+
+namespace meridian::redis {
+
+std::span<const RedisCommand> StreamCommands() {
+  return {};
+}
+
+}  // namespace meridian::redis

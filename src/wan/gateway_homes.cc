@@ -1,0 +1,51 @@
+// The part of GatewayNode that passes on requests to homes, their answers, and publications. It
+// keeps nothing: nodes repeat their requests, and notice gaps among publications.
+
+#include <algorithm>
+
+#include "wan/gateway.h"
+
+namespace meridian::wan {
+
+void GatewayNode::SendToHome(Moment now, local::HomeRequest request) {
+  const topology::Placement* const placement = ring_.topology().FindPlacement(request.placement);
+  if (placement == nullptr || !ring_.topology().MayEnter(placement->id, ring_.self().region))
+    return;
+  AskRegion(now, placement->home, RegionHomeRequest{std::move(request)});
+}
+
+// The first primary is usually the sequencer. Each further try begins at another one.
+void GatewayNode::OnHomeRequest(Moment now, RegionId from, const local::HomeRequest& request) {
+  const topology::Topology& topology = ring_.topology();
+  if (request.asker.region != from || !topology.MayEnter(request.placement, from)) return;
+  const topology::PreferenceList* const list =
+      ring_.ListOf({request.placement, topology.PartitionOfHome(request.placement)});
+  if (list == nullptr) return;
+  std::vector<NodeId> nodes = list->Primaries();
+  const auto is_silent = [&](NodeId node) { return !Hears(now, node); };
+  if (!std::ranges::all_of(nodes, is_silent)) std::erase_if(nodes, is_silent);
+  turn_.Send(ring_.Process(nodes[request.tries % nodes.size()]), local::Pack(request));
+}
+
+void GatewayNode::OnHomeAnswer(const local::HomeAnswer& answer) {
+  const NodeId node{answer.asker.number};
+  if (answer.asker != ring_.Process(node) || std::ranges::count(ring_.Nodes(), node) == 0) return;
+  turn_.Send(answer.asker, local::Pack(answer));
+}
+
+void GatewayNode::Spread(Moment now, local::Publication publication) {
+  const PlacementId placement = publication.placement;
+  const WanMessage message = RegionPublication{std::move(publication)};
+  for (auto& [id, remote] : remotes_) {
+    if (ring_.topology().MayEnter(placement, id)) remote.TellInOrder(now, message);
+  }
+}
+
+void GatewayNode::OnPublication(const local::Publication& publication) {
+  const Bytes message = local::Pack(publication);
+  for (const topology::Node& node : ring_.region().nodes) {
+    if (node.redis.port != 0) turn_.Send(ring_.Process(node.id), message);
+  }
+}
+
+}  // namespace meridian::wan
