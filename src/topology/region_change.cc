@@ -111,7 +111,7 @@ Result<Topology> WithRegion(const Topology& present, const NewRegion& wanted) {
   ++next.epoch.value;
   for (Placement& placement : next.placements) {
     const auto copies = placement.replicas.find(like->id);
-    if (!placement.IsServedIn(like->id) || placement.restricted) continue;
+    if (!placement.IsServedIn(like->id) || placement.restricted || placement.IsHome()) continue;
     placement.replicas[region.id] = copies->second;
   }
   next.regions.push_back(std::move(region));
@@ -124,6 +124,11 @@ Result<Topology> WithoutRegion(const Topology& present, const std::string& name,
   const auto region = std::ranges::find(next.regions, name, &Region::name);
   if (region == next.regions.end()) return Invalid("there is no region \"" + name + '"');
   if (region->state == RegionState::kRemoved) return Invalid(name + " is removed already");
+  const auto home = std::ranges::find(next.placements, region->id, &Placement::home);
+  if (home != next.placements.end()) {
+    return Invalid(name + " is the home of placement " + home->name +
+                   ", which cannot move, so the region cannot be removed");
+  }
   region->state = for_good ? RegionState::kRemoved : RegionState::kLeaving;
   if (!for_good) return next;
   for (Placement& placement : next.placements) {
