@@ -40,6 +40,9 @@ std::optional<api::ClientAnswer> HomeRequests::ObjectionTo(const topology::Names
   const topology::Topology& topology = ring_.topology();
   const topology::Placement* const home = space == nullptr ? nullptr : topology.HomeOf(*space);
   if (home == nullptr) return Refused(api::Status::kBadRequest, "the database has been removed");
+  if (!ring_.HasSelf() && ring_.stage() != topology::Stage::kStaging) {
+    return Refused(api::Status::kUnavailable, "this node is not part of the ring; ask another");
+  }
   if (home->home == ring_.self().region) return std::nullopt;
   if (!topology.MayEnter(home->id, ring_.self().region)) return api::NotHeldHere(ring_, *space);
   for (const RegionId id : {ring_.self().region, home->home}) {

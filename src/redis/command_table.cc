@@ -66,6 +66,14 @@ std::size_t DestinationIn(const RedisCommand& command, Words words) {
   return place;
 }
 
+// The keys are the first half of what follows STREAMS, and their IDs the second.
+KeyPlaces KeysBehindStreams(Words words) {
+  std::size_t i = 1;
+  while (i < words.size() && !IsWord(words[i], "streams")) i += IsWord(words[i], "group") ? 3U : 1U;
+  if (++i >= words.size()) return {};
+  return {.first = i, .end = i + (words.size() - i) / 2};
+}
+
 constexpr std::size_t kWordShown = 128;
 
 // Word for word as Redis says it: clients look for this.
@@ -115,11 +123,12 @@ ByteView EventOf(const RedisCommand& command) {
 
 std::string NeedsHomeError(const RedisCommand& command) {
   return "ERR " + Upper(command.name) +
-         " is not offered: it needs one order of all writes, which only a database with a home has";
+         " is not offered: a queue needs one owner, so lists, streams, blocking commands, SORT and "
+         "MOVE need a database with a home";
 }
 
 KeyPlaces KeyPlacesOf(const RedisCommand& command, Words words) {
-  if (command.first_key == 0) return {};
+  if (command.first_key == 0) return command.Has(kBlocks) ? KeysBehindStreams(words) : KeyPlaces{};
   const auto size = static_cast<int>(words.size());
   int last = command.last_key < 0 ? size + command.last_key : command.last_key;
   if (command.last_key == 0) {

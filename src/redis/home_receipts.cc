@@ -42,16 +42,22 @@ std::uint64_t PutBackOverdue(types::HomeSlot& slot, Moment now, std::uint64_t cu
   range.from = std::clamp(cursor, range.from, range.to - 1);
   const types::RowListing listing =
       slot.rows().List(slot.terms().database.space, range, kReceiptsOfAStep);
-  bool has_put_back = false;
+  bool has_written = false;
   for (const Bytes& row : listing.rows) {
-    if (has_put_back && slot.rows().IsFull()) return range.from;
+    if (has_written && slot.rows().IsFull()) return range.from;
     if (!types::HomeLayout::IsReceipt(row)) continue;
-    const std::optional<HomeReceipt> receipt = ReadReceipt(slot, row);
+    std::optional<HomeReceipt> receipt = ReadReceipt(slot, row);
     if (!receipt || receipt->owed.empty()) continue;
+    // After a clock was ahead, the minute begins anew.
+    if (receipt->written_ms > slot.now_ms() + HomeReceipt::kOwedMsMax) {
+      receipt->written_ms = slot.now_ms();
+      WriteReceipt(slot, row, *receipt);
+      has_written = true;
+    }
     if (slot.now_ms() < receipt->written_ms + HomeReceipt::kOwedMsMax) continue;
     if (!PutBack(slot, now, *receipt)) continue;
     WriteReceipt(slot, row, {receipt->number, receipt->start});
-    has_put_back = true;
+    has_written = true;
   }
   return listing.until < range.to ? listing.until : 0;
 }

@@ -253,7 +253,6 @@ bool GatewayNode::IsHeld(const HeldQuestion& question) const {
 // These are on their way from a node of that region to one of this.
 auto GatewayNode::ForNodes(Moment now, RegionId from) {
   return Overloaded{
-      [=, this](const RegionCutQuestion& m) { cuts_.OnRegionQuestion(from, m); },
       [=, this](const RegionCutAnswer& m) { cuts_.OnRegionAnswer(from, m); },
       [=, this](const RegionTrimmed& m) { cuts_.OnRegionTrimmed(from, m); },
       [=, this](RegionFillRequest& m) { cuts_.OnRegionFill(from, std::move(m)); },
@@ -316,6 +315,7 @@ void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message, In
                  [&](const AcknowledgedAnswer& m) { loading_.OnAnswer(now, from.region, m); },
                  [&](const RescueNotice&) {},  // it has not been removed, as this region knows
                  [&](const FillNotice& m) { remote.OnFillNotice(now, m); },
+                 [&](const RegionCutQuestion& m) { cuts_.OnRegionQuestion(from, m); },
                  ForNodes(now, from.region),
              },
              message);

@@ -49,6 +49,7 @@ HomeDatabase* HomeSlot::FindDatabase(std::uint64_t number) {
 
 // A cursor is a position, so a number that is none begins anew or is past the end.
 HomeKeyPage HomeSlot::ScanKeys(std::uint64_t cursor, std::uint64_t count) {
+  if (database().Count().keys == 0) return {};
   const PositionRange all = terms_.layout.Keys();
   HomeKeyPage page{.cursor = std::max(cursor, all.from)};
   for (std::size_t rows = 0; page.cursor < all.to && page.keys.size() < count &&
