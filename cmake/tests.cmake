@@ -276,11 +276,11 @@ add_test(NAME redis_differential_comparison
 set_tests_properties(redis_differential redis_differential_comparison PROPERTIES
                      LABELS "process" TIMEOUT 300 ${on_loopback})
 
-# meridian_python_test(<name> <file in tests/>): a process test that reads MERIDIAN_BIN.
+# meridian_python_test(<name> <file in tests/> [<case>...]): a process test that reads MERIDIAN_BIN.
 function(meridian_python_test name file)
   add_test(NAME ${name}
            COMMAND ${CMAKE_COMMAND} -E env MERIDIAN_BIN=${binaries} ${isolated} ${Python3_EXECUTABLE} -B
-                   ${PROJECT_SOURCE_DIR}/tests/${file})
+                   ${PROJECT_SOURCE_DIR}/tests/${file} ${ARGN})
   set_tests_properties(${name} PROPERTIES LABELS "process" TIMEOUT 600 ${on_loopback})
 endfunction()
 
@@ -294,6 +294,9 @@ meridian_python_test(access access/access_test.py)
 meridian_python_test(help_terms help/help_terms_test.py)
 meridian_python_test(readme help/readme_test.py)
 meridian_python_test(transport transport/transport_test.py)
+meridian_python_test(homes queues/homes_test.py)
+meridian_python_test(job_queues queues/programs_test.py QuickTest)
+meridian_python_test(job_ledger queues/job_ledger_test.py)
 
 foreach(name IN ITEMS fixtures interface migrate version)
   add_test(NAME upgrade_${name}
