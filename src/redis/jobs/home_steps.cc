@@ -146,8 +146,9 @@ void OnHomeAnswer(Call& call, const std::vector<bool>& writes) {
   std::optional<api::HomeResult> result = api::HomeResultIn(answer);
   if (!result || result->units.size() > writes.size()) {
     api::ClientAnswer failure = api::HasFailed(answer.status) ? answer : DamagedResult();
-    const api::ClientAnswer unread{.status = failure.status,
-                                   .message = std::string(api::CauseIn(failure.message))};
+    const api::ClientAnswer unread{
+        .status = failure.status,
+        .message = failure.maybe ? std::string(api::CauseIn(failure.message)) : failure.message};
     // A reply that is too large is the first unit's. The others have not run.
     const bool is_of_first = failure.status == api::Status::kTooLarge && !failure.maybe;
     for (std::size_t place = 0; place < (is_of_first ? 1 : writes.size()); ++place) {
