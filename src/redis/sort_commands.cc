@@ -231,6 +231,11 @@ void ShowOrStoreSorted(Words words, Slot& slot, Reply& reply) {
   SortOptions options{.may_store = kMayStore, .is_in_home = slot.home() != nullptr};
   const Bytes error = ReadSortOptions(words, options);
   if (!error.empty()) return reply.Error(error);
+  // What is stored or seen by a script must not depend on how a set is kept.
+  if (options.is_in_home && !options.sorts && slot.Open(words[1]).Has(Shape::kSet)) {
+    options.sorts = options.by_text = true;
+    options.by.reset();
+  }
   std::optional<std::vector<Bytes>> members = MembersToSort(words[1], options, slot);
   if (!members) return reply.Error(kWrongType);
   if (!slot.Afford(members->size() * kWorkOfASortedMember)) return;

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "redis/blocking.h"
 #include "redis/command_table.h"
 #include "redis/stream_group_commands.h"
 #include "redis/stream_words.h"
@@ -253,10 +252,14 @@ std::optional<StreamId> ReadPositionIn(const StreamRead& read, std::size_t place
                                        Reply& reply) {
   const Bytes& word = read.ids[place];
   std::optional<Stream> stream = Stream::Open(slot, read.keys[place]);
-  if (!stream && (read.group || !SkipsOtherTypes(slot))) return RefuseWith(reply, kWrongType);
+  const bool has_waited = slot.home()->has_waited();
+  // Clients know this case by Redis 7.0's words, or by the codes of later releases.
+  const Bytes cause =
+      has_waited && (!stream || !stream->Exists()) ? ": the stream key no longer exists" : "";
+  if (!stream && (read.group || !has_waited)) return RefuseWith(reply, Bytes(kWrongType) + cause);
   if (read.group && !StreamGroup::Open(*stream, *read.group)) {
     return RefuseWith(reply, NoKeyOrGroupError(read.keys[place], *read.group,
-                                               " in XREADGROUP with GROUP option"));
+                                               " in XREADGROUP with GROUP option" + cause));
   }
   if (read.group && (word == "$" || word == "+")) {
     return RefuseWith(reply, "ERR The " + word +

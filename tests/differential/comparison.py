@@ -1,7 +1,8 @@
 """Decides whether two replies agree.
 
 They must be equal, with their RESP types and the texts of errors, except where Redis promises
-nothing: in the order of members, fields and keys, in random picks, and in the time that has passed.
+nothing: in the order of members, fields and keys, in random picks, in the time that has passed, and
+in what XINFO says about the way a stream is stored.
 """
 
 from resp import Line, Many, is_error, leaves
@@ -11,6 +12,9 @@ UNORDERED = {"SMEMBERS", "SDIFF", "SINTER", "SUNION", "HKEYS", "HVALS", "KEYS", 
 UNORDERED_PAIRS = {"HGETALL", "HSCAN", "ZSCAN"}
 MILLIS_PER_UNIT = {"TTL": 1000, "EXPIRETIME": 1000, "PTTL": 1, "PEXPIRETIME": 1}
 FIELD_TTLS = {"H" + name for name in MILLIS_PER_UNIT}
+CONSUMER_TIMES = (b"idle", b"inactive", b"seen-time", b"active-time")
+STREAM_STORAGE = (b"radix-tree-keys", b"radix-tree-nodes")
+NO_DATABASE = b"-ERR DB index is out of range"
 
 # This runs at Redis in place of a random pick. It returns Redis' own pick and all that could have
 # been picked. SPOP pops from a copy, and the real set loses what Meridian popped.
@@ -78,7 +82,9 @@ def agree(sent, ours, theirs, slack_ms):
         if sent.name in FIELD_TTLS:
             of_a_key = command(sent.name[1:])
             return all(agree(of_a_key, *pair, slack_ms) for pair in zip(ours.items, theirs.items))
-        if sent.name == "SORT_RO":
+        if sent.name in ("XINFO", "XPENDING"):
+            return stream_facts_agree(ours, theirs, sent.name == "XPENDING", slack_ms)
+        if sent.name in ("SORT", "SORT_RO"):
             # Redis compares texts only up to a zero byte, so it leaves the order of these open.
             return all(one.rstrip(b"\0") == other.rstrip(b"\0")
                        for one, other in zip(leaves(ours), leaves(theirs)))
@@ -89,11 +95,33 @@ def agree(sent, ours, theirs, slack_ms):
     if b"FIELDS" in map(bytes.upper, sent.words) and is_error(ours) and is_error(theirs):
         # Redis has reworded the errors of these commands from release to release.
         return ours.text.split()[0] == theirs.text.split()[0]
+    if theirs == Line(NO_DATABASE) and is_error(ours):
+        # Meridian goes on to say which databases it could be.
+        return ours.text.startswith(NO_DATABASE)
     if sent.name == "GET" and all(isinstance(text, bytes) and text.startswith(b"HYLL")
                                   for text in (ours, theirs)):
         # Bytes 8 to 15 of a HyperLogLog are the count that Redis has cached.
         return ours[:8] + ours[16:] == theirs[:8] + theirs[16:]
     return ours == theirs
+
+
+def stream_facts_agree(ours: object, theirs: object, is_pending: bool, slack_ms: int) -> bool:
+    """`is_pending` says that these list pending entries, which end with a time and a count."""
+    if not isinstance(ours, Many) or not isinstance(theirs, Many):
+        return ours == theirs
+    if (ours.mark, len(ours.items)) != (theirs.mark, len(theirs.items)):
+        return False
+    is_entry = is_pending and len(ours.items) > 2 and type(ours.items[-1]) is int
+    for at, (one, other) in enumerate(zip(ours.items, theirs.items)):
+        label = ours.items[at - 1] if at % 2 else None
+        are_numbers = all(type(number) is int and number >= 0 for number in (one, other))
+        if are_numbers and (label in CONSUMER_TIMES or is_entry and at == len(ours.items) - 2):
+            if abs(one - other) > slack_ms:
+                return False
+        elif not (are_numbers and label in STREAM_STORAGE or stream_facts_agree(
+                one, other, is_pending or label == b"pending", slack_ms)):
+            return False
+    return True
 
 
 def pairs(items):

@@ -10,6 +10,7 @@ import unittest
 import servers
 from comparison import differences, unfolded
 from generator import Generator
+from home_generator import DATABASES, HomeGenerator
 from player import Player, state_steps
 from resp import Connection, Line, Many, array
 from shrinker import shrunk
@@ -44,6 +45,20 @@ class ReplyTest(unittest.TestCase):
         self.assertFalse(agree("TTL k", 5000, 5002))
         self.assertFalse(agree("TTL k", -1, -2))
         self.assertFalse(agree("INCR k", 5000, 5001))
+
+    def test_of_a_stream_only_times_and_storage_may_differ(self) -> None:
+        def pending(idle: int, deliveries: int) -> Many:
+            return array(array(b"1-0", b"c", idle, deliveries))
+
+        self.assertTrue(agree("XPENDING k g - + 9", pending(500, 1), pending(590, 1)))
+        self.assertFalse(agree("XPENDING k g - + 9", pending(500, 1), pending(700, 1)))
+        self.assertFalse(agree("XPENDING k g - + 9", pending(500, 1), pending(500, 2)))
+        for label, ours, theirs, is_open in [
+                (b"idle", 5, 9, True), (b"inactive", -1, 0, False), (b"lag", 5, 6, False),
+                (b"radix-tree-nodes", 2, 900, True), (b"pending", 5, 6, False),
+                (b"pending", pending(5, 1), pending(9, 1), True)]:
+            self.assertEqual(agree("XINFO STREAM k", array(label, ours), array(label, theirs)),
+                             is_open, label)
 
     def test_a_pick_must_be_possible(self):
         at_redis = array(array(b"a", b"b"), array(b"a", b"b", b"c"))
@@ -109,6 +124,21 @@ class PlayTest(unittest.TestCase):
                 self.ours.call(b"FLUSHALL")
                 player = self.player(lambda words: [run if w == meant else w for w in words])
                 self.assertIsNotNone(self.first_mismatch(player)[0])
+
+    def differs_in_a_home(self, meant: bytes, run: bytes, number: int) -> bool:
+        altered = Altered(self.ours, lambda words: [run if w == meant else w for w in words])
+        generator = HomeGenerator(str(number), "r", number)
+        return Player([altered] * 3, self.theirs, DATABASES).play(
+            generator.steps(200), list(generator.keys)) is not None
+
+    def test_rounds_for_a_home_agree_unless_a_bug_is_planted(self) -> None:
+        for number in range(6):
+            self.assertFalse(self.differs_in_a_home(b"", b"", number), number)
+        for meant, run, first in [(b"MOVE", b"EXISTS", 0), (b"BRPOP", b"BLPOP", 1),
+                                  (b"AFTER", b"BEFORE", 1), (b"JUSTID", b"FORCE", 2),
+                                  (b"~", b"=", 2)]:
+            self.assertTrue(any(self.differs_in_a_home(meant, run, number)
+                                for number in range(first, 30, 3)), meant)
 
     def test_the_final_state_shows_what_no_reply_did(self):
         player = self.player(lambda words: words[:3] if words[0] == b"SET" else words)

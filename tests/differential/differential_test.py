@@ -3,6 +3,7 @@
 
 A run consists of rounds. Each has new keys, and ends at its first mismatch or by comparing
 what the keys hold. Every fourth round speaks RESP3. exclusions.py lists what is never sent.
+With --home the nodes are a home, and the rounds add lists, streams and large keys.
 
 The ports of config/topologies/one-region.yaml must be free, as they are under tests/isolated.
 Exit status: 0 no difference, 1 a difference or a failure, 2 wrong usage.
@@ -16,6 +17,8 @@ from pathlib import Path
 import servers
 from generator import Generator
 from grammar import FIELD_TTL_FORMS, FORMS, NAMES
+from home_generator import DATABASES, HomeGenerator
+from home_grammar import HOME_NAMES
 from player import Player, state_steps
 from resp import Connection, leaves
 from shrinker import shrunk
@@ -27,18 +30,21 @@ def never_drawn(player):
     """Returns the commands on the supported types and on keys that only the grammar lacks."""
     offered = set(leaves(player.nodes[0].call(b"COMMAND", b"LIST")))
     groups = (b"string", b"hash", b"set", b"sortedset", b"keyspace", b"bitmap", b"geo",
-              b"hyperloglog")
+              b"hyperloglog", b"list", b"stream")
     wanted = {name for group in groups for name in
               leaves(player.redis.call(b"COMMAND", b"LIST", b"FILTERBY", b"ACLCAT", group))}
     # A flush would delete the keys of other rounds.
-    drawn = NAMES | {"FLUSHDB", "FLUSHALL"}
+    drawn = NAMES | {"FLUSHDB", "FLUSHALL"} | HOME_NAMES
     return sorted({name.decode().upper() for name in offered & wanted} - drawn)
 
 
 def play_round(player, told, number):
     """Prints the round's mismatch, and returns whether there was none."""
-    generator = Generator(f"{told.seed}/{number}", f"r{number}",
-                          FIELD_TTL_FORMS if told.field_ttls else FORMS)
+    seed, label = f"{told.seed}/{number}", f"r{number}"
+    if told.home and not told.field_ttls:
+        generator = HomeGenerator(seed, label, number, told.streams)
+    else:
+        generator = Generator(seed, label, FIELD_TTL_FORMS if told.field_ttls else FORMS)
     keys, protocol = list(generator.keys), 3 if number % 4 == 3 else 2
     steps = generator.steps(COMMANDS_PER_ROUND) + state_steps(keys, len(player.nodes))
     again = f"--seed {told.seed} --round {number} (RESP{protocol})"
@@ -65,6 +71,9 @@ def main():
     parser.add_argument("--round", type=int, help="play only this round of the seed")
     parser.add_argument("--field-ttls", action="store_true",
                         help="draw HEXPIRE and its family instead, which needs Redis 8")
+    parser.add_argument("--home", action="store_true", help="use the databases of a home")
+    parser.add_argument("--streams", action="store_true",
+                        help="with --home: draw only streams, but in full, which needs Redis 7.4")
     parser.add_argument("--shrink", action="store_true",
                         help="shorten what leads to each mismatch, for up to 10 s")
     parser.add_argument("--mismatches", type=int, default=5,
@@ -72,14 +81,17 @@ def main():
     told = parser.parse_args()
     if told.commands < 1 or told.mismatches < 1:
         parser.error("--commands and --mismatches must be at least 1")
+    if told.streams and (told.field_ttls or not told.home):
+        parser.error("--streams needs --home, and does not go with --field-ttls")
     rounds = range(-(-told.commands // COMMANDS_PER_ROUND)) if told.round is None else [told.round]
 
     with contextlib.ExitStack() as stack:
-        ports = stack.enter_context(servers.meridian(told.bin.resolve()))
+        topology = "one-region-home.yaml" if told.home else "one-region.yaml"
+        ports = stack.enter_context(servers.meridian(told.bin.resolve(), topology))
         path = stack.enter_context(servers.redis())
         nodes = [Connection.to_port(port) for port in ports]
-        player = Player(nodes, Connection.to_path(path))
-        if not told.field_ttls and (missing := never_drawn(player)):
+        player = Player(nodes, Connection.to_path(path), DATABASES if told.home else 1)
+        if not (told.field_ttls or told.streams) and (missing := never_drawn(player)):
             print("grammar.py lacks commands that Meridian offers:", *missing)
             return 1
         results = []

@@ -6,8 +6,16 @@ cases that it links to. Any other difference is a bug in the server or in that p
 The grammar itself stays inside the other limits, and draws nothing from the table "not offered".
 """
 
+from collections.abc import Callable, Iterable
+
 from grammar import TODAY
-from steps import LISTINGS, PICKS, SCANS
+from steps import LISTINGS, PICKS, SCANS, Command, Step
+
+BLOCKING = {"BLPOP", "BRPOP", "BLMOVE", "BRPOPLPUSH", "BLMPOP", "BZPOPMIN", "BZPOPMAX", "BZMPOP"}
+# In Redis these change a stream without a WATCH seeing it.
+UNWATCHED = {"XGROUP", "XREADGROUP", "XACK", "XCLAIM", "XAUTOCLAIM", "XSETID"}
+SUBCOMMAND_ARITIES = {b"CREATE": -5, b"SETID": -5, b"DESTROY": 4, b"CREATECONSUMER": 5,
+                      b"DELCONSUMER": 5, b"STREAM": -3, b"GROUPS": 3, b"CONSUMERS": 4}
 
 
 def slots(keys):
@@ -67,36 +75,77 @@ def rank_has_an_option(step):
 
 
 def subcommand_has_wrong_arity(step):
-    return len(everything(step)) > 1 and any(command.name == "OBJECT" and len(command.words) != 3
-                                             for command in everything(step))
+    return len(everything(step)) > 1 and any(map(has_wrong_arity, everything(step)))
+
+
+def has_wrong_arity(command: Command) -> bool:
+    if command.name not in ("OBJECT", "XGROUP", "XINFO") or len(command.words) < 2:
+        return False
+    arity = 3 if command.name == "OBJECT" else SUBCOMMAND_ARITIES.get(command.words[1].upper(), 0)
+    return len(command.words) < -arity if arity < 0 else len(command.words) != arity
+
+
+def watched_group_changes(step: Step) -> bool:
+    return "WATCH" in names(step) and any(each.name in UNWATCHED for each in everything(step))
+
+
+def blocking_in_script(step: Step) -> bool:
+    return any(call.name in BLOCKING or b"BLOCK" in map(bytes.upper, call.words)
+               for command in step.commands for call in command.calls)
+
+
+def streams_are_unbalanced(step: Step) -> bool:
+    reads = [[word.upper() for word in each.words] for each in everything(step)]
+    return any(b"STREAMS" in words and (len(words) - words.index(b"STREAMS")) % 2 == 0
+               for words in reads)
+
+
+def read_only_script_counts_a_sketch(step: Step) -> bool:
+    return "PFCOUNT" in in_scripts(step) and bool(names(step) & {"EVAL_RO", "EVALSHA_RO"})
 
 
 def pick_in_script(step):
     return bool(PICKS & in_scripts(step))
 
 
+def count_in_transaction(step: Step) -> bool:
+    return "DBSIZE" in in_scripts(step) or {"MULTI", "DBSIZE"} <= names(step)
+
+
 def scan_among_others(step):
     return len(everything(step)) > 1 and any(each.name in SCANS for each in everything(step))
 
 
-DOCUMENTED = {
+WITHOUT_A_HOME = {
     command_needs_one_slot: 'Commands: MSETNX, RENAMENX, SMOVE and ZMPOP take "keys of one slot".',
     script_leaves_its_slot: 'Scripts: "A script that uses another slot ... is aborted".',
     watch_leaves_its_slot: 'Transactions: with WATCH, a cross-slot MULTI "fails with CROSSSLOT".',
-    watched_set_expires_at_once: 'Known incompatibilities: "WATCH ignores a SET of a missing key".',
     listing_in_transaction: 'Transactions: "Commands without keys ... run after it", and a script '
                             "is a transaction on one slot.",
-    script_loaded_in_transaction: 'Transactions: "Commands without keys ... run after it".',
     copy_names_a_database: 'tests/redis/suite_failures.txt: "COPY stays in its database".',
+}
+IN_A_HOME = {
+    watched_group_changes: 'Known incompatibilities: "WATCH sees changes to consumer groups".',
+}
+# Streams and blocking follow Redis 7.4, so these are left out beside Debian's Redis 7.0.
+BEFORE_REDIS_7_2 = {
+    blocking_in_script: "Redis 7.0 refuses these in a script. Later ones run them without waiting.",
+    streams_are_unbalanced: "Redis 7.2 has reworded this error.",
+}
+EVERYWHERE = {
+    read_only_script_counts_a_sketch: 'Known incompatibilities: "EVAL_RO may call PFCOUNT".',
+    watched_set_expires_at_once: 'Known incompatibilities: "WATCH ignores a SET of a missing key".',
+    script_loaded_in_transaction: 'Transactions: "Commands without keys ... run after it".',
     rank_has_an_option: 'Known incompatibilities: "ZRANK and ZREVRANK take WITHSCORE".',
     subcommand_has_wrong_arity: 'Known incompatibilities: "A subcommand is checked when it runs".',
 }
 # Redis leaves these replies open, and the test can judge them only outside such steps.
 NOT_COMPARABLE = {
     pick_in_script: "Redis cannot be made to follow a random pick in the middle of a script.",
+    count_in_transaction: "Redis counts expired keys until a scan, which cannot be put in there.",
     scan_among_others: "The size of a page is open, so a scan is followed to its end by itself.",
 }
 
 
-def is_excluded(step):
-    return any(applies(step) for applies in DOCUMENTED | NOT_COMPARABLE)
+def is_excluded(step: Step, further: Iterable[Callable[[Step], bool]]) -> bool:
+    return any(applies(step) for applies in (*further, *EVERYWHERE, *NOT_COMPARABLE))

@@ -3,8 +3,8 @@
 import hashlib
 from random import Random
 
-from exclusions import is_excluded
-from grammar import FORMS, Grammar
+from exclusions import WITHOUT_A_HOME, is_excluded
+from grammar import FIELD_TTL_FORMS, FORMS, Grammar
 from steps import Step, command
 
 NODES = 3
@@ -37,6 +37,8 @@ def keys_of(label):
 class Generator:
     """The seed alone decides the steps. The label only names their keys."""
 
+    exclusions = WITHOUT_A_HOME
+
     def __init__(self, seed, label, forms=FORMS):
         self.random = Random(seed)
         self.keys = keys_of(label)
@@ -46,14 +48,17 @@ class Generator:
         steps = []
         while commands > 0:
             step = self.step()
-            if not is_excluded(step):
+            if not is_excluded(step, self.exclusions):
                 steps.append(step)
                 commands -= len(step.commands)
         return steps
 
+    def shapes(self):
+        return {self.single: 70, self.pipeline: 8, self.transaction: 9, self.watched: 3,
+                self.script: 10}
+
     def step(self):
-        shapes = {self.single: 70, self.pipeline: 8, self.transaction: 9, self.watched: 3,
-                  self.script: 10}
+        shapes = self.shapes()
         [shape] = self.random.choices(list(shapes), shapes.values())
         return Step(self.random.randrange(NODES), tuple(shape(self.grammar())))
 
@@ -81,7 +86,7 @@ class Generator:
         queued = self.several(grammar, 0, 5)
         if self.random.random() < 0.05:
             # Redis 8 words the error for an unknown command differently.
-            unknown = ["NONSENSE"] if self.forms is FORMS else []
+            unknown = [] if self.forms is FIELD_TTL_FORMS else ["NONSENSE"]
             queued.append(command(self.random.choice(["MULTI", "PING", "UNWATCH", *unknown])))
         ending = self.random.choices([["EXEC"], ["DISCARD"], ["EXEC", "EXEC"]], [30, 2, 1])[0]
         return [command("MULTI"), *queued, *map(command, ending)]
@@ -102,7 +107,8 @@ class Generator:
             keys = list(dict.fromkeys(key for call in calls for key in call.keys))
             keys = keys or [grammar.key("key")]
             source, arguments = self.source(calls), [word for call in calls for word in call.words]
-        count = len(keys) if self.random.random() < 0.97 else self.random.choice([-1, 99, "x"])
+        declared = self.declared(keys) if calls else keys
+        count = len(declared) if self.random.random() < 0.97 else self.random.choice([-1, 99, "x"])
         suffix = "_RO" if self.random.random() < 0.1 else ""
         if self.random.random() < 0.8:
             before, words = [], ["EVAL" + suffix, source]
@@ -111,7 +117,11 @@ class Generator:
             before = [command("SCRIPT", "LOAD", source)]
             digest = hashlib.sha1(source.encode()).hexdigest()
             words = ["EVALSHA" + suffix, digest if self.random.random() < 0.9 else "0" * 40]
-        return [*before, command(*words, count, *keys, *arguments, keys=keys, calls=calls)]
+        return [*before, command(*words, count, *declared, *arguments, keys=keys, calls=calls)]
+
+    def declared(self, keys):
+        """Returns those of a script's keys that its command names."""
+        return keys
 
     def source(self, calls):
         """Returns a script that takes the words of these calls from ARGV."""

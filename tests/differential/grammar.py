@@ -229,6 +229,8 @@ TODAY = int(time.time()) // DAY * DAY
 class Grammar:
     """`keys` gives each key that may be used the type that it usually has."""
 
+    arguments = ARGUMENTS
+
     def __init__(self, random, keys, sketches, forms):
         self.random = random
         self.keys = keys
@@ -265,9 +267,9 @@ class Grammar:
             return self.random.choice(self.sketches)
         if kind in ("seconds", "millis", "at", "at_millis"):
             return self.end(kind)
-        if kind not in ARGUMENTS:
+        if kind not in self.arguments:
             return self.spelled(kind)
-        usual, odd = ARGUMENTS[kind]
+        usual, odd = self.arguments[kind]
         return self.random.choice(odd if self.random.random() < 0.12 else usual)
 
     def end(self, kind):

@@ -55,16 +55,18 @@ def scanned(connections, sent):
 
 
 class Player:
-    def __init__(self, nodes, redis):
+    def __init__(self, nodes, redis, databases=1):
         self.nodes = nodes
         self.redis = redis
+        self.databases = databases
 
     def play(self, steps, keys, protocol=2):
         """Returns the first mismatch, if there is one. Both sides are left without the keys."""
         for connection in (*self.nodes, self.redis):
             connection.call(b"HELLO", b"%d" % protocol)
         mismatch = self.first_mismatch(steps)
-        self.nodes[0].call(b"DEL", *keys)
+        for database in reversed(range(self.databases)):
+            self.nodes[0].pipeline([(b"SELECT", b"%d" % database), (b"DEL", *keys)])
         self.redis.call(b"FLUSHALL")
         return mismatch
 

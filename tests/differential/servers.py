@@ -6,14 +6,15 @@ import os
 import subprocess
 import tempfile
 import time
+from collections.abc import Iterator
 from pathlib import Path
 
-TOPOLOGY = Path(__file__).resolve().parents[2] / "config/topologies/one-region.yaml"
+TOPOLOGIES = Path(__file__).resolve().parents[2] / "config/topologies"
 PORTS = (7631, 7632, 7633)
 
 
 @contextlib.contextmanager
-def meridian(bin_dir):
+def meridian(bin_dir: Path, topology: str = "one-region.yaml") -> Iterator[tuple[int, ...]]:
     """Yields the Redis ports of three nodes, once all of them have the newest format."""
     with tempfile.TemporaryDirectory(prefix="meridian-differential-") as home:
         def run(*words, check=False):
@@ -25,7 +26,7 @@ def meridian(bin_dir):
             return status.returncode == 0 and json.loads(status.stdout)["state"] == "finalized"
 
         try:
-            run("dev", "up", "--topology", TOPOLOGY, check=True)
+            run("dev", "up", "--topology", TOPOLOGIES / topology, check=True)
             deadline = time.monotonic() + 60
             while not is_finalized():
                 if time.monotonic() > deadline:
@@ -46,7 +47,9 @@ def redis():
     """Yields the path of the socket of an empty redis-server, which listens on no port."""
     with tempfile.TemporaryDirectory(prefix="redis-") as home:
         path = Path(home, "socket")
-        command = ["redis-server", "--port", "0", "--unixsocket", path, "--dir", home, "--save", ""]
+        command = ["redis-server", "--port", "0", "--unixsocket", path, "--dir", home, "--save", "",
+                   # Short timeouts end on time, and a node of a stream always takes 100 entries.
+                   "--hz", "200", "--stream-node-max-bytes", "0"]
         # SORT_RO ALPHA follows the locale there.
         with subprocess.Popen(command, stdout=subprocess.PIPE, text=True,
                               env=os.environ | {"LC_ALL": "C"}) as server:

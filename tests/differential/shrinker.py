@@ -4,7 +4,7 @@ import itertools
 import time
 from dataclasses import replace
 
-from generator import keys_of
+from home_generator import home_keys_of
 from steps import Step
 
 FRAME = {"MULTI", "EXEC", "DISCARD", "SCRIPT"}
@@ -42,7 +42,7 @@ def shrunk(player, mismatch, keys, protocol, seconds=10):
             if time.monotonic() > deadline:
                 return mismatch
             # Each attempt has new keys, because a deleted key leaves rows behind.
-            names = dict(zip(keys, keys_of(f"t{next(ATTEMPTS)}")))
+            names = dict(zip(keys, home_keys_of(f"t{next(ATTEMPTS)}")))
             again = [Step(step.node, tuple(renamed(sent, names) for sent in step.commands))
                      for step in shorter]
             found = player.play(again, names.values(), protocol)

@@ -10,6 +10,11 @@ proc ::redis::__method__flushall {id fd args} {
     }
 }
 proc ::redis::__method__flushdb {id fd args} { ::redis::__method__flushall $id $fd }
+# A home has the real commands.
+if {$::env(MERIDIAN_IN_HOME)} {
+    rename ::redis::__method__flushall {}
+    rename ::redis::__method__flushdb {}
+}
 proc ::redis::__method__function {id fd args} { return OK }
 # In capitals it is no method of this file.
 proc ::redis::__method__config {id fd args} {
