@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <climits>
 #include <cmath>
-#include <cstdlib>
 #include <lua5.1/lua.hpp>
 #include <memory>
 #include <utility>
@@ -222,9 +221,7 @@ void* LuaSandbox::Allocate(void* self, void* block, std::size_t before, std::siz
     sandbox.WatchEvery(std::max<std::size_t>(kBytesUnwatched / after, 1));
   }
   sandbox.bytes_ = sandbox.bytes_ + after - before;
-  if (after != 0) return std::realloc(block, after);
-  std::free(block);
-  return nullptr;
+  return sandbox.heap_.Resize(block, before, after);
 }
 
 // Once it is spent every instruction fails, so `pcall` keeps no script alive.

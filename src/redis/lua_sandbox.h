@@ -18,6 +18,7 @@
 #include "base/bytes.h"
 #include "base/time.h"
 #include "redis/cpu_clock.h"
+#include "redis/lua_heap.h"
 #include "redis/script_budget.h"
 
 struct lua_State;
@@ -54,6 +55,7 @@ class LuaSandbox {
   Duration Lap();
 
   lua_State* lua_ = nullptr;  // while it runs
+  LuaHeap heap_;
   ScriptBudget& budget_;
   CpuClock clock_;
   Duration lap_began_;
