@@ -317,6 +317,11 @@ bool Conversation::IsListening() const {
          around_.subscriptions->Has(*client_.subscriber);
 }
 
+bool Conversation::MayBeBlocked() const {
+  return !calls_.empty() && !calls_.front().is_done && calls_.front().awaited != 0 &&
+         calls_.front().command->Has(kBlocks);
+}
+
 bool Conversation::ListensEverywhere() const {
   return IsListening() && client_.database < databases_.size() &&
          databases_[client_.database].publishes_everywhere;

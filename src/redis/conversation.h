@@ -65,6 +65,8 @@ class Conversation {
   bool IsBlocked() const {
     return !calls_.empty() && calls_.front().is_blocked && !calls_.front().is_done;
   }
+  // This also holds during the command's first try, whose answer the home may be holding back.
+  bool MayBeBlocked() const;
   // Whether it listens in a database whose messages come from other regions too.
   bool ListensEverywhere() const;
   // Something was published that the client listens to: it follows what has been asked before.

@@ -187,11 +187,11 @@ void RedisSession::GoOn() {
   if (is_closed_ || is_lingering_) return;
   if (conversation_.HasMissed()) return CloseForLimit();
   if (conversation_.IsBlocked() && (has_all_ || is_draining_)) return Close();
-  SetBlocked(conversation_.IsBlocked());
   ShareMemory();
   ParseBacklog();
   if (!IsStranger()) deadline_ = kNever;
   Ask();
+  SetBlocked(conversation_.MayBeBlocked());
   if (conversation_.commands() != commands_) {
     shared_->commands_total += static_cast<std::int64_t>(conversation_.commands() - commands_);
     commands_ = conversation_.commands();

@@ -129,7 +129,7 @@ void SendToHome(Call& call, api::HomeTask task);
 void OnBlocked(Call& call, api::HomeBlock block, bool is_woken) {
   const auto& blocked_count = call.around->blocked_count;
   if (!std::exchange(call.is_blocked, true) && blocked_count &&
-      blocked_count() >= kBlockedClientsMax) {
+      blocked_count() > kBlockedClientsMax) {
     return call.Fail("ERR " + std::to_string(kBlockedClientsMax) +
                      " clients are blocked at this node already; use more nodes");
   }

@@ -87,7 +87,8 @@ class Tree {
 
   static constexpr std::size_t kLeafEntriesMax = 64;
   static constexpr std::size_t kChildrenMax = 128;
-  static constexpr std::size_t kPageBytes = 4096;
+  // With its frame, a full page stays below the size from which rows go to blob files.
+  static constexpr std::size_t kPageBytes = 3584;
 
   // `pages` must outlive this object.
   explicit Tree(PageStore& pages) : pages_(&pages) {}
