@@ -52,6 +52,7 @@ const std::map<std::string, Command>& EveryCommand() {
       {"note_restore", NoteRestore{"a"}},
       {"note_flush", NoteFlush{"a"}},
       {"note_credentials", NoteCredentials{"a"}},
+      {"settle_pops", SettlePops{300, true}},
       {"admit_clients", AdmitClients{}},
       {"finalize_upgrade", FinalizeUpgrade{}},
       {"rescue_region", RescueRegion{}},
@@ -84,7 +85,8 @@ std::map<std::string, std::string> Golden() {
   std::stringstream in;
   in << std::ifstream(MERIDIAN_GOLDEN_DIR "/commands.txt").rdbuf()
      << std::ifstream(MERIDIAN_GOLDEN_DIR "/commands_format3.txt").rdbuf()
-     << std::ifstream(MERIDIAN_GOLDEN_DIR "/commands_counting.txt").rdbuf();
+     << std::ifstream(MERIDIAN_GOLDEN_DIR "/commands_counting.txt").rdbuf()
+     << std::ifstream(MERIDIAN_GOLDEN_DIR "/commands_format4.txt").rdbuf();
   EXPECT_TRUE(in);
   std::map<std::string, std::string> golden;
   for (std::string line; std::getline(in, line);) {

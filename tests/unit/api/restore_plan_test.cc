@@ -57,6 +57,19 @@ TEST_F(RestorePlanTest, TheSameIdsTakeRowsAtAnyEpoch) {
   EXPECT_FALSE(Plan()->Covers(kEuOnly));
 }
 
+TEST_F(RestorePlanTest, NothingIsRestoredIntoAHomeOrFromOne) {
+  target_.placements[1].home = kUs;
+  EXPECT_THAT(Why(Plan()), HasSubstr("namespace here is in a home here"));
+  EXPECT_THAT(Why(PlanOne("here")), HasSubstr("takes no restore"));
+  request_.without = {"here"};
+  EXPECT_EQ(Matches(Plan()), "rows default:1>1 fast:2>2");
+  request_.without.clear();
+  saved_.topology = target_;
+  saved_.filled.erase({3});
+  EXPECT_EQ(Matches(Plan()), "rows default:1>1 fast:2>2");
+  EXPECT_THAT(Why(PlanOne("here")), HasSubstr("a backup holds nothing"));
+}
+
 TEST_F(RestorePlanTest, OtherIdsAreWrittenByNameIfEveryRegionAnswers) {
   SwapTwoNames();
   EXPECT_EQ(Matches(Plan()), "writes default:1>2 fast:2>1 here:3>3");

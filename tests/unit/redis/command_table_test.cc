@@ -14,11 +14,14 @@ namespace {
 
 // The tables of docs/redis.md.
 std::string TablesForPeople() {
-  std::vector<std::pair<std::string_view, std::string>> rows;  // a difference, and who has it
+  std::vector<std::pair<std::string, std::string>> rows;  // a difference, and who has it
   for (const RedisCommand& command : AllCommands()) {
-    const auto row = std::ranges::find(rows, command.differs, &decltype(rows)::value_type::first);
-    std::string& names =
-        row == rows.end() ? rows.emplace_back(command.differs, "").second : row->second;
+    const std::string differs = !command.Has(kNeedsHome) ? std::string(command.differs)
+                                : command.differs.empty()
+                                    ? "needs a home"
+                                    : "needs a home; " + std::string(command.differs);
+    const auto row = std::ranges::find(rows, differs, &decltype(rows)::value_type::first);
+    std::string& names = row == rows.end() ? rows.emplace_back(differs, "").second : row->second;
     names += (names.empty() ? "" : " ") + Upper(command.name);
   }
   std::string page = "| command | differs from Redis |\n|---|---|\n";
@@ -47,27 +50,33 @@ TEST(CommandTableTest, EachCommandIsThereOnceOrNotOffered) {
     EXPECT_TRUE(names.insert(command.name).second) << command.name;
     EXPECT_EQ(FindCommand(Upper(command.name)), &command);
     EXPECT_FALSE(WhyNotOffered(command.name)) << command.name;
-    EXPECT_EQ(command.use == Use::kReads || command.use == Use::kWrites, command.first_key != 0)
+    // A home routes by no key, so a command for homes may name its keys in any way.
+    EXPECT_EQ(command.use == Use::kReads || command.use == Use::kWrites,
+              command.first_key != 0 || command.Has(kNeedsHome))
         << command.name;
   }
-  EXPECT_EQ(FindCommand("lpush"), nullptr);
-  EXPECT_TRUE(WhyNotOffered("LPUSH"));
+  EXPECT_EQ(FindCommand("swapdb"), nullptr);
+  EXPECT_TRUE(WhyNotOffered("SWAPDB"));
   EXPECT_FALSE(WhyNotOffered("pus"));
 }
 
 TEST(CommandTableTest, FlagsSuitTheirCommands) {
   for (const RedisCommand& command : AllCommands()) {
     SCOPED_TRACE(command.name);
-    const bool has_keys = command.first_key != 0;
+    const bool has_keys = command.first_key != 0 || command.Has(kNeedsHome);
     for (const Flag flag : {kUnsequenced, kMayFallBack, kSplitsBySlot, kStores, kOneStep}) {
       EXPECT_TRUE(has_keys || !command.Has(flag));
     }
     for (const Flag flag : {kBeforeAuth, kWhileSubscribed, kRunsInside, kEndsConnection}) {
       EXPECT_TRUE(command.use == Use::kConnection || !command.Has(flag));
     }
-    // A step can run all that has keys, and any other command has a start.
+    // A step can run all that has keys, and any other command has a start. A home also reads
+    // all keys in a step.
+    const bool reads_all = command.use == Use::kAllKeys && !command.Has(kDeletesAllKeys);
     EXPECT_EQ(command.run.handle != nullptr,
-              has_keys && !command.Has(kScript) && command.multi_role == MultiRole::kQueued);
+              reads_all ||
+                  (has_keys && !command.Has(kScript) && command.multi_role == MultiRole::kQueued));
+    EXPECT_TRUE(command.Has(kNeedsHome) || !command.Has(kBlocks));
     EXPECT_TRUE(command.run.start == nullptr || !has_keys || command.Has(kUnsequenced));
     EXPECT_FALSE(command.Has(kOneStep) && command.Has(kMayFallBack));
     EXPECT_EQ(command.Has(kStores), command.name.ends_with("store"));

@@ -93,6 +93,9 @@ TEST(WanMessagesTest, TagsAreFixedAndNoneIsOneOfTheRings) {
   EXPECT_EQ(Pack(Fragment{7, 1, 3, "ab"}), "\x62\7\1\3\2ab");
   EXPECT_EQ(Pack(AcknowledgedRequest{7}), "\x63\7");
   EXPECT_EQ(Pack(AcknowledgedAnswer{7, 3, {}}), Bytes("\x64\7\3\0", 4));
+  EXPECT_EQ(Pack(RegionHomeRequest{}), '\x65' + local::Pack(local::HomeRequest{}).substr(1));
+  EXPECT_EQ(Pack(RegionHomeAnswer{}), '\x66' + local::Pack(local::HomeAnswer{}).substr(1));
+  EXPECT_EQ(Pack(RegionPublication{}), '\x67' + local::Pack(local::Publication{}).substr(1));
   for (char tag = 0; tag < 64; ++tag)
     EXPECT_FALSE(UnpackWanMessage(Bytes(1, tag) + Bytes(3, '\1')));
 }

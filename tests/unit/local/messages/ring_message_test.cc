@@ -225,6 +225,9 @@ std::map<std::string, RingMessage> OrderExamples() {
       {"live_gossip_format4",
        LiveGossip{
            false, {{{2}, 3 << 20, 7, 3, 4, PeerState::kAlive, false, DiskRoom::kLow, true}}, true}},
+      {"home_request", HomeRequest{{{2}, Role::kNode, 3}, 7, {4}, 1, "step"}},
+      {"home_answer", HomeAnswer{{{2}, Role::kNode, 3}, 7, "ok"}},
+      {"publication", Publication{{{2}, Role::kNode, 3}, 9, {4}, 7, 300, "body"}},
       {"bundle", Bundle{{"one", "two"}}},
       {"barrier_call",
        BarrierCall{

@@ -49,6 +49,18 @@ TEST_F(ClusterMapTest, EachSlotIsOfThePrimariesOfItsKeys) {
   }
 }
 
+TEST_F(ClusterMapTest, AllSlotsOfAHomeAreOfItsOnePartition) {
+  topology::Topology topology = ServingRedis(5);
+  topology.placements[0].home = topology.regions[0].id;
+  const topology::Ring ring(topology, local::NodeOf(1));
+  const api::ClientAnswer answer = ClusterMapAnswer(ring, liveness_, topology.namespaces[0].name);
+  const Result<api::ClusterMap> map = Decode<api::ClusterMap>(answer.values.at(0));
+  ASSERT_EQ(map->ranges.size(), 1U);
+  EXPECT_EQ(map->ranges[0].last, 16383);
+  const auto* const list = ring.ListOf({{1}, topology.PartitionOfHome({1})});
+  EXPECT_EQ(FirstFor(*map, "any"), "r1-" + std::to_string(list->nodes[0].value));
+}
+
 TEST_F(ClusterMapTest, NobodyIsSentToANodeThatIsDown) {
   liveness_.Set({2}, local::PeerState::kDown);
   const api::ClusterMap map = Map();

@@ -1,0 +1,252 @@
+// What a home does beyond the replies of single commands, which the differential test compares.
+
+#include <set>
+#include <sstream>
+
+#include "unit/redis/home_fixture.h"
+
+namespace meridian::redis {
+namespace {
+
+using std::chrono::seconds;
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+class HomeTest : public HomeFixture {
+ protected:
+  Bytes Run(const Bytes& script) { return Say("EVAL \"" + script + "\" 0"); }
+  // Runs the command for i = 1 to `count`.
+  void Repeat(int count, const Bytes& command) {
+    ASSERT_EQ(Run("for i = 1, " + std::to_string(count) + " do redis.call(" + command + ") end"),
+              kNone);
+  }
+  // Returns all names that a scan of keys or entries finds, while `between` runs after each page.
+  std::multiset<Bytes> ScanAll(const Bytes& command, const std::function<void()>& between = {}) {
+    std::multiset<Bytes> names;
+    Bytes cursor = "0";
+    do {
+      std::istringstream lines(Say(command + ' ' + cursor + " COUNT 50"));
+      std::vector<Bytes> texts;
+      for (Bytes line; lines >> line;) {
+        if (line[0] != '*' && line[0] != '$') texts.push_back(line);
+      }
+      cursor = texts.at(0);
+      names.insert(texts.begin() + 1, texts.end());
+      if (between) between();
+    } while (cursor != "0");
+    return names;
+  }
+};
+
+TEST_F(HomeTest, TransactionsAndScriptsTakeAnyKeys) {
+  EXPECT_EQ(Say("MULTI\r\nSET a 1\r\nRPUSH b x\r\nPING\r\nCLIENT ID\r\nDBSIZE\r\nEXEC"),
+            "+OK\r\n+QUEUED\r\n+QUEUED\r\n+QUEUED\r\n+QUEUED\r\n+QUEUED\r\n*5\r\n+OK\r\n:1\r\n+"
+            "PONG\r\n:1\r\n:2\r\n");
+  EXPECT_EQ(
+      Run("return redis.call('incr', 'a') + redis.call('llen', 'b') + #redis.call('keys', '*')"),
+      Number(5));
+}
+
+TEST_F(HomeTest, APipelineIsOneRequestWhateverItHolds) {
+  Connect().Say("SUBSCRIBE c");
+  requests = 0;
+  EXPECT_EQ(Say("SET a 1\r\nMULTI\r\nINCR b\r\nEXEC\r\nPING\r\nEVAL \"return 5\" 0\r\nSCAN 0 MATCH "
+                "z\r\nGET a"),
+            "+OK\r\n+OK\r\n+QUEUED\r\n*1\r\n:1\r\n+PONG\r\n:5\r\n*2\r\n" + Text("0") + "*0\r\n" +
+                Text("1"));
+  EXPECT_EQ(requests, 1U);
+  EXPECT_EQ(Say("SET a 2\r\nPUBLISH c x\r\nMULTI\r\nPUBLISH c y\r\nEXEC"),
+            "+OK\r\n:1\r\n+OK\r\n+QUEUED\r\n*1\r\n:1\r\n");
+}
+
+TEST_F(HomeTest, ARefusedUnitWritesNothingAndSparesItsNeighbours) {
+  const Bytes replies =
+      Say("SET a 1\r\nEVAL \"redis.call('set', 'b', 1) redis.call('set', 'c', ('x'):rep(2^20 + "
+          "1))\" 0\r\nSET d 1");
+  EXPECT_THAT(replies, testing::MatchesRegex(
+                           "\\+OK\r\n-ERR the value has .*nothing was written\r\n\\+OK\r\n"));
+  EXPECT_EQ(Say("EXISTS a d\r\nEXISTS b c"), Number(2) + Number(0));
+}
+
+TEST_F(HomeTest, TooMuchAtOnceIsRefusedWhole) {
+  EXPECT_THAT(Run("for i = 1, 20 do redis.call('set', i, ('x'):rep(2^20)) end"),
+              HasSubstr("16 MiB together; do it in parts"));
+  EXPECT_EQ(Say("DBSIZE"), Number(0));
+}
+
+TEST_F(HomeTest, WatchSeesEveryChangeAndNothingElse) {
+  HomeClient& other = Connect();
+  const auto survives = [&](const Bytes& before, const Bytes& meanwhile) {
+    other.Say("DEL k\r\n" + before);
+    Say("WATCH k");
+    other.Say(meanwhile);
+    Pass(seconds(1));
+    return Say("MULTI\r\nEXEC").ends_with("*0\r\n");
+  };
+  EXPECT_FALSE(survives("SET k 1", "SET k 1"));
+  EXPECT_FALSE(survives("SET k 1", "DEL k\r\nSET k 1"));
+  EXPECT_FALSE(survives("PING", "SET k 1\r\nDEL k"));
+  EXPECT_FALSE(survives("SET k 1 PX 500", "PING"));
+  EXPECT_FALSE(survives("RPUSH k 1", "FLUSHDB"));
+  EXPECT_TRUE(survives("SADD k 1", "SADD k 1\r\nSREM k 2\r\nSET other 1"));
+  EXPECT_TRUE(survives("PING", "DEL k"));
+}
+
+TEST_F(HomeTest, ScansFindWhatStaysWhileOthersAreDeleted) {
+  Repeat(300, "'set', 'k' .. i, 1");
+  Repeat(1000, "'sadd', 'k1000', i");
+  const std::multiset<Bytes> keys = ScanAll("SCAN");
+  EXPECT_EQ(keys.size(), 301U);
+  EXPECT_EQ(std::set(keys.begin(), keys.end()).size(), 301U);
+  EXPECT_TRUE(Say("KEYS k1??").starts_with("*100\r\n"));
+  int deleted = 0;
+  const auto members =
+      ScanAll("SSCAN k1000", [&] { Say("SREM k1000 " + std::to_string(++deleted)); });
+  EXPECT_GT(deleted, 10);
+  for (int i = deleted + 1; i <= 1000; ++i) ASSERT_EQ(members.count(std::to_string(i)), 1U);
+}
+
+TEST_F(HomeTest, WhatIsDeletedExpiredOrFlushedLeavesTheDisk) {
+  Say("SET a 1\r\nDEL a\r\nSELECT 0");
+  const std::size_t empty = CountRows() + 1;  // The queue of garbage gets a row.
+  for (const char* const end : {"DEL big", "PEXPIRE big 50", "FLUSHDB", "SET big 1 PX 50"}) {
+    Repeat(300, "'rpush', 'big', ('x'):rep(3000)");
+    rows_written = 0;
+    Say(end);
+    EXPECT_LE(rows_written, 5U) << end;
+    Pass(seconds(2));
+    EXPECT_EQ(Say("DBSIZE"), Number(0)) << end;
+    EXPECT_EQ(CountRows(), empty) << end;
+  }
+}
+
+TEST_F(HomeTest, RenamingALargeKeyWritesNoEntry) {
+  Repeat(1000, "'zadd', 'big', i, i");
+  rows_written = 0;
+  EXPECT_EQ(Say("RENAME big other\r\nZRANK other 700"), kOk + Number(699));
+  EXPECT_LE(rows_written, 4U);
+}
+
+TEST_F(HomeTest, AJobCostsTheSameRowsHoweverManyCameBefore) {
+  const auto rows_of_a_job = [&] {
+    const std::size_t before = rows_written;
+    EXPECT_EQ(Say("LPUSH q job"), Number(1));
+    EXPECT_EQ(Say("RPOP q"), Text("job"));
+    return rows_written - before;
+  };
+  rows_of_a_job();
+  const std::size_t first = rows_of_a_job();
+  const std::size_t stored = CountRows();
+  for (int round = 0; round < 5; ++round) {
+    Repeat(1000, "'lpush', 'q', i");
+    Repeat(1000, "'rpop', 'q'");
+  }
+  EXPECT_EQ(rows_of_a_job(), first);
+  EXPECT_EQ(CountRows(), stored);
+  EXPECT_LE(first, 6U);
+}
+
+TEST_F(HomeTest, WaitersAreServedInTheirOrderAndWriteNothingWhileIdle) {
+  HomeClient& first = Connect();
+  HomeClient& second = Connect();
+  EXPECT_EQ(first.Say("BLPOP other q 0"), "");
+  Pass(seconds(1));
+  EXPECT_EQ(second.Say("PING\r\nBLPOP q 0\r\nGET after"), "+PONG\r\n");
+  rows_written = 0;
+  Pass(seconds(5));
+  EXPECT_EQ(rows_written, 0U);
+  Say("RPUSH q a");
+  EXPECT_EQ(first.Replies(), Texts({"q", "a"}));
+  EXPECT_TRUE(second.conversation.IsBlocked());
+  Say("RPUSH q b");
+  EXPECT_EQ(second.Replies(), Texts({"q", "b"}) + kNone);
+}
+
+TEST_F(HomeTest, AWaitEndsAtItsTimeoutAndIgnoresOtherTypes) {
+  HomeClient& worker = Connect();
+  worker.Say("BZPOPMIN q 2.5");
+  Say("RPUSH q a");
+  Pass(std::chrono::milliseconds(2400));
+  EXPECT_EQ(worker.Replies(), "");
+  Pass(std::chrono::milliseconds(300));
+  EXPECT_EQ(worker.Replies(), "*-1\r\n");
+  EXPECT_EQ(Run("return redis.call('blpop', 'none', 0)"), kNone);
+}
+
+TEST_F(HomeTest, AWaiterThatHasGoneTakesNothing) {
+  HomeClient& gone = Connect();
+  HomeClient& next = Connect();
+  gone.Say("BRPOP q 0");
+  next.Say("BRPOP q 0");
+  gone.Close();
+  Say("LPUSH q job");
+  Pass(node::HomeWaiters::kWakeAgainAfter);
+  EXPECT_EQ(next.Replies(), Texts({"q", "job"}));
+}
+
+TEST_F(HomeTest, PopsThatWereNotDeliveredGoBackToTheirPlaces) {
+  Say("RPUSH q a b c d\r\nZADD z 1.5 m\r\nSADD s m");
+  HomeClient& worker = Connect();
+  worker.conversation.Receive(now(), "LPOP q\r\nLPOP q 2\r\nRPOP q\r\nZPOPMIN z\r\nSPOP s\r\n");
+  Settle();
+  EXPECT_EQ(Say("EXISTS q z s"), Number(0));
+  worker.Close();
+  Pass(std::chrono::milliseconds(20));
+  EXPECT_EQ(Say("LRANGE q 0 -1\r\nZSCORE z m\r\nSCARD s"),
+            Texts({"a", "b", "c", "d"}) + Text("1.5") + Number(1));
+}
+
+TEST_F(HomeTest, APopGoesBackAfterAMinuteUnlessItWasDelivered) {
+  Say("RPUSH q a b");
+  HomeClient& silent = Connect();
+  silent.conversation.Receive(now(), "LPOP q\r\n");
+  EXPECT_EQ(Say("LPOP q").size(), Text("a").size());
+  Pass(seconds(55));
+  EXPECT_EQ(Say("LLEN q"), Number(0));
+  Pass(seconds(11));
+  EXPECT_EQ(Say("LLEN q"), Number(1));
+  Pass(seconds(20));
+  EXPECT_EQ(Say("LLEN q"), Number(1));
+}
+
+TEST_F(HomeTest, KeyspaceEventsAreThoseOfRedis) {
+  HomeClient& subscriber = Connect();
+  subscriber.Say("PSUBSCRIBE __keyevent@*");
+  const auto events_of = [&](const Bytes& lines, Duration wait = {}) {
+    Say(lines);
+    Pass(wait);
+    std::vector<Bytes> events;
+    for (const Bytes& told : std::exchange(subscriber.listener.told, {}))
+      events.push_back(told.substr(told.find(':') + 1));
+    return events;
+  };
+  EXPECT_THAT(events_of("SET a 1"), ElementsAre());
+  Say("SELECT 1");
+  EXPECT_THAT(events_of("SETEX a 1 1\r\nINCR a", seconds(2)),
+              ElementsAre("new a", "set a", "expire a", "incrby a", "expired a"));
+  EXPECT_THAT(
+      events_of("RPUSH l 1\r\nRENAME l m\r\nLPOP m"),
+      ElementsAre("new l", "rpush l", "rename_from l", "new m", "rename_to m", "lpop m", "del m"));
+  EXPECT_THAT(events_of("HMSET h f 1\r\nHDEL h g\r\nUNLINK h"),
+              ElementsAre("new h", "hset h", "del h"));
+  EXPECT_THAT(events_of("EVAL \"redis.call('set', 'k', 1) redis.call('subscribe', 'c')\" 0"),
+              ElementsAre());
+  EXPECT_EQ(Say("CONFIG SET notify-keyspace-events Egx"), kOk);
+}
+
+TEST_F(HomeTest, KeysMoveOnlyWithinTheHome) {
+  Repeat(200, "'rpush', 'q', i");
+  EXPECT_EQ(Say("MOVE q 1\r\nEXISTS q\r\nSELECT 1\r\nLINDEX q 150\r\nCOPY q r DB 0"),
+            Number(1) + Number(0) + kOk + Text("151") + Number(1));
+  EXPECT_THAT(Say("MOVE q 2"), HasSubstr("same home"));
+  EXPECT_THAT(Say("INFO keyspace"), HasSubstr("db0:keys=1,expires=0,avg_ttl=0\r\ndb1:keys=1"));
+}
+
+TEST_F(HomeTest, ElsewhereListsAreRefusedWithAdvice) {
+  around.home_advice = [] { return "database 0 has one"; };
+  EXPECT_THAT(Say("SELECT 2\r\nLPUSH q a"),
+              testing::EndsWith("a database with a home; database 0 has one\r\n"));
+}
+
+}  // namespace
+}  // namespace meridian::redis
