@@ -98,8 +98,11 @@ class SandboxTest(unittest.TestCase):
         except TimeoutError:
             self.fail(f"no {text!r} in\n{path.read_text()[-3000:]}")
 
-    def sandbox(self, regions=1, nodes=1, options="", settings=("partitions: 16",)):
-        """The namespaces cache and sessions are the databases 0 and 1. It replaces any other."""
+    def sandbox(self, regions=1, nodes=1, options="", settings=("partitions: 16",), has_home=False):
+        """The namespaces cache and sessions are the databases 0 and 1. It replaces any other.
+
+        With a home, which is in us-east, its namespace jobs is database 2.
+        """
         names = list(REGIONS)[:regions]
         lines = ["system: test", *settings, "regions:"]
         for number, name in enumerate(names, 1):
@@ -125,6 +128,10 @@ class SandboxTest(unittest.TestCase):
             "  sessions: {id: 2, placement: all, policy: lww}",
             "  default: {id: 3, placement: all}",
         ]
+        if has_home:
+            home = f"  queues: {{id: 2, replicas: {{us-east: {nodes}}}, home: us-east}}"
+            lines.insert(lines.index("namespaces:"), home)
+            lines.append("  jobs: {id: 4, placement: queues}")
         if (self.folder / "topology.yaml").exists():
             self.shell("meridian dev down --purge")
         else:

@@ -90,6 +90,37 @@ class PeerCases:
         self.shell(f"meridian export {way_back} && meridian export {way_back} --verify")
         self.assert_equal_keys(peer, region)
 
+    def move_queues(self, *servers: Client) -> None:
+        """Moves lists, and streams with groups, into a home and out again."""
+        home = self.connect(7131)
+        home("SELECT", 2)
+        streams = [f"events{number}" for number in range(6)]
+        for key in streams:
+            commands = [f"XADD {key} {number}-1 n {number}" for number in range(1, 30)] + [
+                f"RPUSH list-{key} {' '.join(map(str, range(100)))}",
+                f"XGROUP CREATE {key} workers 0",
+                f"XGROUP CREATECONSUMER {key} workers idle",
+                f"XREADGROUP GROUP workers ann COUNT 9 STREAMS {key} >",
+                f"XTRIM {key} MAXLEN 27",
+                f"XDEL {key} 5-1 29-1",
+            ]
+            (self.folder / "commands").write_text("\n".join(commands) + "\n")
+            self.assertNotIn("ERR", self.shell("redis-cli -c -p 7390 < commands"))
+        url = self.url(*servers)
+        move_in = f"meridian import {url}/0 --db 2"
+        self.assertIn("12 keys are equal", self.shell(f"{move_in} && {move_in} --verify"))
+        for key in streams:
+            self.assertEqual(home("XPENDING", key, "workers").items[:3], (9, b"1-1", b"9-1"))
+            self.assertEqual(home.many([("XLEN", key), ("LLEN", f"list-{key}")]), [25, 100])
+        for server in servers:
+            server("FLUSHALL")
+        move_out = f"meridian export {url.replace('mover:secret@', '')}/0 --db 2"
+        self.assertIn("12 keys are equal", self.shell(f"{move_out} && {move_out} --verify"))
+
+    def test_lists_and_streams_go_both_ways(self) -> None:
+        self.sandbox(has_home=True)
+        self.move_queues(self.server())
+
     def test_idle_connections_may_be_closed(self) -> None:
         """The source's connection idles while the import waits for a region that is paused."""
         self.sandbox()
@@ -127,6 +158,10 @@ class ClusterCases(PeerCases):
         eventually(lambda: all(b"cluster_state:ok" in node("CLUSTER", "INFO") for node in nodes))
         return ClusterClient(nodes)
 
+    def test_lists_and_streams_go_both_ways_with_a_cluster(self) -> None:
+        self.sandbox(has_home=True)
+        self.move_queues(*self.cluster().nodes)
+
     def test_a_cluster_is_imported(self) -> None:
         self.sandbox()
         peer = self.cluster()
@@ -137,6 +172,18 @@ class ClusterCases(PeerCases):
 
 
 class FieldTtlCases(ClusterCases):
+    def test_a_home_takes_and_gives_the_ttls_of_fields(self) -> None:
+        self.sandbox(has_home=True)
+        peer, home = self.server(), self.connect(7131)
+        peer("HSET", "hash", "a", 1, "b", 2)
+        peer("HPEXPIREAT", "hash", 2**42, "FIELDS", 1, "a")
+        self.shell(f"meridian import {SOURCE}/0 --db 2")
+        peer("FLUSHALL")
+        self.shell(f"meridian export {SOURCE}/0 --db 2")
+        home("SELECT", 2)
+        for side in (home, peer):
+            self.assertEqual(side("HPEXPIRETIME", "hash", "FIELDS", 2, "a", "b").items, (2**42, -1))
+
     def test_the_ttls_of_fields_go_both_ways(self) -> None:
         self.sandbox()
         peer, region = self.server(), self.connect(7131)

@@ -1,5 +1,6 @@
 #include "cli/transfer/follower.h"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
@@ -44,9 +45,14 @@ Result<Done> Follower::Work() {
     if (needs_scan_ || !is_tracking_) return BeginScan();
     Collect();
     due_ = std::exchange(collected_, {});
+    unchecked_.assign(mirror_.streams().begin(), mirror_.streams().end());
+    std::erase_if(unchecked_,
+                  [&](const Mirror::KeyName& key) { return due_.contains(key.second); });
   }
   if (!IsIdle()) {
-    const Result<Done> done = mirror_.position() ? mirror_.ScanPage() : SyncSomeDue();
+    const Result<Done> done = mirror_.position() ? mirror_.ScanPage()
+                              : !due_.empty()    ? SyncSomeDue()
+                                                 : RecheckSomeStreams();
     if (!done) return done.failure();
     Collect();  // The source closes a connection that is not read.
   }
@@ -64,6 +70,7 @@ Result<Done> Follower::BeginScan() {
   is_tracking_ = *tracks;
   needs_scan_ = false;
   due_.clear();
+  unchecked_.clear();
   collected_.clear();
   return mirror_.BeginScan(*refreshed);
 }
@@ -80,6 +87,14 @@ Result<Done> Follower::SyncSomeDue() {
   while (!due_.empty() && keys.size() < kDueKeysAtOnce)
     keys.push_back(std::move(due_.extract(due_.begin()).value()));
   return mirror_.SyncEverywhere(std::move(keys));
+}
+
+Result<Done> Follower::RecheckSomeStreams() {
+  const auto first =
+      unchecked_.end() - static_cast<std::ptrdiff_t>(std::min(unchecked_.size(), kDueKeysAtOnce));
+  const std::vector<Mirror::KeyName> streams(first, unchecked_.end());
+  unchecked_.erase(first, unchecked_.end());
+  return mirror_.RecheckStreams(streams);
 }
 
 Result<Done> Follower::EndRound() {

@@ -3,13 +3,15 @@
 //     start the watch ──> scan ──> collect changed keys ──> sync them ──> collect again ...
 //                          ^────── whenever a change may have been missed
 //
-// If the source cannot report changes, one scan follows the other.
+// If the source cannot report changes, one scan follows the other. Redis reports no change of a
+// stream's groups, such as XREADGROUP and XACK make, so each round also looks at all streams.
 
 #pragma once
 
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "cli/transfer/mirror.h"
 
@@ -34,7 +36,7 @@ class Follower {
   // This is when the round or scan began that has last found a difference.
   Instant last_change_found() const { return last_change_found_; }
 
-  bool IsIdle() const { return !mirror_.position() && due_.empty(); }
+  bool IsIdle() const { return !mirror_.position() && due_.empty() && unchecked_.empty(); }
   bool is_tracking() const { return is_tracking_; }
   std::size_t keys_waiting() const { return due_.size() + collected_.size(); }
   // Returns why it has decided to scan again since the last call, or an empty text.
@@ -45,6 +47,7 @@ class Follower {
   Result<Done> BeginScan();
   Result<Done> SyncSomeDue();
   Result<Done> EndRound();
+  Result<Done> RecheckSomeStreams();
   void Collect();
   void WantScan(std::string reason);
 
@@ -55,8 +58,9 @@ class Follower {
   bool is_tracking_ = false;
   bool is_in_round_ = false;  // A scan is a round too.
   Instant round_began_{};
-  std::set<Bytes> due_;        // These belong to the present round.
-  std::set<Bytes> collected_;  // These belong to the next one.
+  std::set<Bytes> due_;                     // These belong to the present round.
+  std::set<Bytes> collected_;               // These belong to the next one.
+  std::vector<Mirror::KeyName> unchecked_;  // The present round has yet to look at these streams.
   std::optional<Instant> complete_until_;
   Instant last_change_{};
   Instant last_change_found_{};

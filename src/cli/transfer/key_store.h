@@ -72,8 +72,8 @@ class KeyStore {
  public:
   virtual ~KeyStore() = default;
 
-  // The second word of each command is its key. Commands on one key run in order, and the whole
-  // list may run more than once.
+  // The second word of each command is its key, or the third behind a subcommand. Commands on one
+  // key run in order, and the whole list may run more than once.
   virtual Result<std::vector<ParsedReply>> Ask(std::uint32_t database,
                                                const std::vector<CommandWords>& commands) = 0;
   virtual Result<KeyPageOfStore> Scan(std::uint32_t database, std::size_t shard,
@@ -85,9 +85,11 @@ class KeyStore {
   // that is left is used.
   virtual bool has_exact_deadlines() const = 0;
   // It is null if no field or member can have a TTL of its own.
-  virtual EntryDeadlines* entry_deadlines() { return nullptr; }
+  virtual EntryDeadlines* entry_deadlines(std::uint32_t /*database*/) { return nullptr; }
   // Whether a key can have further types beside the one that TYPE reports.
-  virtual bool has_mixed_keys() const { return false; }
+  virtual bool has_mixed_keys(std::uint32_t /*database*/) const { return false; }
+  // Whether it is known to have neither lists nor streams.
+  virtual bool lacks_sequences(std::uint32_t /*database*/) const { return false; }
 };
 
 // Tells which keys of a store are written, but not in which database.

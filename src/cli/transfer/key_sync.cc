@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/double_text.h"
+#include "cli/transfer/sequence_sync.h"
 #include "cli/transfer/sync_round.h"
 #include "types/keys/hyperloglog_key.h"
 
@@ -13,9 +14,6 @@ namespace meridian::cli {
 namespace {
 
 constexpr std::size_t kKeysSyncedTogether = 128;
-constexpr std::size_t kSyncBytesAtOnce = std::size_t{16} << 20;
-constexpr std::size_t kSyncCommandBytes = std::size_t{512} << 10;
-constexpr std::size_t kSyncEntriesMax = 500;
 // Deadlines that are derived from the time left may differ by so much, and still count as equal.
 constexpr std::int64_t kDeadlineSlackMs = 2000;
 
@@ -38,7 +36,8 @@ class KeySync {
     for (const Bytes& key : keys) jobs_.push_back({key});
     for (const auto stage :
          {&KeySync::Describe, &KeySync::MatchTypes, &KeySync::FindOtherTypes, &KeySync::SyncStrings,
-          &KeySync::CopyEntries, &KeySync::RemoveOtherEntries, &KeySync::SyncDeadlines}) {
+          &KeySync::CopyEntries, &KeySync::RemoveOtherEntries, &KeySync::SyncSequences,
+          &KeySync::SyncDeadlines}) {
       if (const Result<Done> done = (this->*stage)(); !done) return done.failure();
     }
     for (SyncJob& job : jobs_) outcomes.push_back(std::move(job.outcome));
@@ -58,8 +57,9 @@ class KeySync {
     const bool may_remove = mode_ == SyncMode::kReplace || !job.target_existed;
     if (mode_ != SyncMode::kVerify && (may_remove || !removes))
       return job.outcome.has_changed = true;
-    job.outcome.problem =
-        difference + (mode_ == SyncMode::kAdd ? "; --replace would remove that" : "");
+    const char* const advice = job.from.IsSequence() ? "; --replace would overwrite the key"
+                                                     : "; --replace would remove that";
+    job.outcome.problem = difference + (mode_ == SyncMode::kAdd ? advice : "");
     return job.is_open = false;
   }
 
@@ -93,12 +93,17 @@ class KeySync {
     const std::int64_t now_ms = NowMs();
     if (job.from.deadline_ms.value_or(INT64_MAX) <= now_ms) job.from = {};
     job.outcome.is_in_source = job.from.Exists();
+    job.outcome.is_stream = job.from.type == "stream";
     job.target_existed = job.to.Exists();
     const auto* const commands =
         std::ranges::find(kCollectionCommands, job.from.type, &CollectionCommands::type);
     if (commands != std::end(kCollectionCommands)) job.commands = commands;
-    if (job.from.Exists() && job.from.type != "string" && job.commands == nullptr) {
+    const bool has_parts =
+        job.commands != nullptr || (job.from.IsSequence() && !target_.lacks_sequences());
+    if (job.from.Exists() && job.from.type != "string" && !has_parts) {
       job.outcome.problem = "its type, " + job.from.type + ", is not supported";
+      if (job.from.IsSequence())
+        job.outcome.problem += " here; a database with a home would take it";
       job.is_open = false;
     } else if (job.to.Exists() && job.to.type != job.from.type) {
       const bool is_expiring =
@@ -110,7 +115,7 @@ class KeySync {
       job.to = {};
     } else if (job.from.Exists() && !job.to.Exists()) {
       Mends(job, "the target lacks it");
-    } else if (job.commands != nullptr && job.to.deadline_ms && !HasSameDeadline(job) &&
+    } else if (has_parts && job.to.deadline_ms && !HasSameDeadline(job) &&
                Mends(job, "its TTL differs")) {
       target_.Add(job,
                   {"PERSIST", job.key});  // The old TTL must not end the key while it is copied.
@@ -150,7 +155,7 @@ class KeySync {
   Result<Done> SyncStrings() {
     std::vector<SyncJob*> strings;
     for (SyncJob& job : jobs_) {
-      if (!job.is_open || job.commands != nullptr) continue;
+      if (!job.is_open || job.from.type != "string") continue;
       strings.push_back(&job);
       source_.Add(job, {"STRLEN", job.key},
                   [&job](ParsedReply& reply) { job.from.size = reply.number; });
@@ -211,9 +216,9 @@ class KeySync {
     for (SyncJob& job : jobs_) {
       job.entries.clear();
       if (!is_scanning(job)) continue;
-      side.Add(job,
-               {job.commands->scan, job.key, job.cursor, "COUNT", std::to_string(job.page_entries)},
-               [&job, scans](ParsedReply& page) { TakeEntries(job, page, scans); });
+      side.AddPage(
+          job, {job.commands->scan, job.key, job.cursor, "COUNT", std::to_string(job.page_entries)},
+          job.page_entries, [&job, scans](ParsedReply& page) { TakeEntries(job, page, scans); });
     }
     if (const Result<Done> read = side.Run(); !read) return read.failure();
     return scans != 0;
@@ -368,7 +373,7 @@ class KeySync {
 
   Result<Done> CopyEntries() {
     for (SyncJob& job : jobs_) {
-      if (job.is_open) BeginEntries(job);
+      if (job.is_open && job.commands != nullptr) BeginEntries(job);
     }
     return SyncEntries(true);
   }
@@ -377,7 +382,7 @@ class KeySync {
   // size may still count entries that have expired.
   Result<Done> RemoveOtherEntries() {
     for (SyncJob& job : jobs_) {
-      if (!job.is_open || (!job.to.Exists() && job.pages == 1)) continue;
+      if (!job.is_open || job.commands == nullptr || (!job.to.Exists() && job.pages == 1)) continue;
       source_.Add(job, {job.commands->size, job.key},
                   [&job](ParsedReply& reply) { job.from.size = reply.number; });
       target_.Add(job, {job.commands->size, job.key},
@@ -391,10 +396,31 @@ class KeySync {
     return SyncEntries(false);
   }
 
+  // Most differences show without the elements, which are read only if there is none.
+  Result<Done> SyncSequences() {
+    SequenceSync sequences(source_, target_, clock_);
+    SequenceSync::Jobs alike;
+    SequenceSync::Jobs due;
+    for (SyncJob& job : jobs_) {
+      if (job.is_open && job.from.IsSequence()) (job.to.Exists() ? alike : due).push_back(&job);
+    }
+    for (const bool skips_elements : {true, false}) {
+      const auto differences = sequences.Compare(alike, skips_elements);
+      if (!differences) return differences.failure();
+      for (std::size_t i = 0; i < alike.size(); ++i) {
+        if ((*differences)[i].empty()) continue;
+        SyncJob* const job = std::exchange(alike[i], nullptr);
+        if (Mends(*job, (*differences)[i], true)) due.push_back(job);
+      }
+      std::erase(alike, nullptr);
+    }
+    return sequences.Copy(due);
+  }
+
   // A key that was written gets its TTL even if it is left different, or it would never expire.
   Result<Done> SyncDeadlines() {
     for (SyncJob& job : jobs_) {
-      if (job.commands == nullptr || !job.from.deadline_ms) continue;
+      if ((job.commands == nullptr && !job.from.IsSequence()) || !job.from.deadline_ms) continue;
       if (job.is_open && !HasSameDeadline(job)) Mends(job, "its TTL differs");
       if (!job.outcome.has_changed) continue;
       target_.Add(job, {target_.is_exact() ? "PEXPIREAT" : "PEXPIRE", job.key,
@@ -423,6 +449,24 @@ Result<std::vector<KeyOutcome>> SyncKeys(SyncSide source, SyncSide target,
     keys = keys.subspan(count);
   }
   return outcomes;
+}
+
+Result<std::vector<Bytes>> StreamsOutOfStep(SyncSide source, SyncSide target,
+                                            std::span<const Bytes> keys,
+                                            const TransferClock& clock) {
+  SyncRound from(source, "the source");
+  SyncRound to(target, "the target");
+  std::vector<SyncJob> jobs;
+  jobs.reserve(keys.size());
+  SequenceSync::Jobs streams;
+  for (const Bytes& key : keys) streams.push_back(&jobs.emplace_back(SyncJob{key, {"stream"}}));
+  const auto differences = SequenceSync(from, to, clock).Compare(streams, true);
+  if (!differences) return differences.failure();
+  std::vector<Bytes> found;
+  for (std::size_t i = 0; i < jobs.size(); ++i) {
+    if (!jobs[i].is_open || !(*differences)[i].empty()) found.push_back(keys[i]);
+  }
+  return found;
 }
 
 }  // namespace meridian::cli

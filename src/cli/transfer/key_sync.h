@@ -1,7 +1,7 @@
 // Compares some keys of two stores, and makes those of the target equal to those of the source.
 //
 //     types and TTLs ──> strings, or pages of the source's entries ──> the target's other entries
-//     ──> TTLs
+//     ──> lists and streams (sequence_sync.h) ──> TTLs
 //
 // Only what differs is written. The keys go through each stage together, and a key of any size is
 // read in pages. Nothing here is atomic: a key that changes meanwhile must be synced again.
@@ -26,10 +26,12 @@ enum class SyncMode : std::uint8_t {
 struct SyncSide {
   KeyStore* store = nullptr;
   std::uint32_t database = 0;
+  bool is_followed = false;  // A key that changes while it is read will be synced again.
 };
 
 struct KeyOutcome {
   bool is_in_source = false;
+  bool is_stream = false;
   bool has_changed = false;  // The target differed, and not just by a key that was about to expire.
   std::string problem{};     // This says why the key is not equal now.
 };
@@ -38,5 +40,11 @@ struct KeyOutcome {
 Result<std::vector<KeyOutcome>> SyncKeys(SyncSide source, SyncSide target,
                                          std::span<const Bytes> keys, SyncMode mode,
                                          const TransferClock& clock);
+
+// Returns those of the streams that are not known to be equal in all but the content of their
+// entries.
+Result<std::vector<Bytes>> StreamsOutOfStep(SyncSide source, SyncSide target,
+                                            std::span<const Bytes> keys,
+                                            const TransferClock& clock);
 
 }  // namespace meridian::cli

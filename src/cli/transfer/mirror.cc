@@ -101,6 +101,7 @@ Result<Done> Mirror::BeginScan(StoreState source) {
   if (!found) return found.failure();
   used_.merge(*found);
   problems_.clear();
+  streams_.clear();
   problems_dropped_ = keys_scanned_ = 0;
   if (!used_.empty()) position_ = {*used_.begin()};
   return Done{};
@@ -151,7 +152,8 @@ Result<std::size_t> Mirror::Sync(std::uint32_t database, const std::vector<Bytes
   }
   may_have_written_ = may_have_written_ || (options_.mode != SyncMode::kVerify && !keys.empty());
   Result<std::vector<KeyOutcome>> outcomes =
-      SyncKeys({&source_, database}, {&target_, *at_target}, keys, options_.mode, clock_);
+      SyncKeys({&source_, database, options_.is_followed}, {&target_, *at_target}, keys,
+               options_.mode, clock_);
   if (!outcomes) return outcomes.failure();
   std::size_t equal = 0;
   for (std::size_t i = 0; i < keys.size(); ++i) {
@@ -160,6 +162,11 @@ Result<std::size_t> Mirror::Sync(std::uint32_t database, const std::vector<Bytes
     if (outcome.is_in_source && outcome.problem.empty()) {
       ++equal;
       witness_ = {database, keys[i]};
+    }
+    if (options_.is_followed && outcome.is_stream && outcome.problem.empty()) {
+      streams_.emplace(database, keys[i]);
+    } else if (!streams_.empty()) {
+      streams_.erase({database, keys[i]});
     }
     NoteProblem({database, keys[i]}, std::move(outcome.problem));
   }
@@ -224,6 +231,18 @@ Result<Done> Mirror::SyncEverywhere(std::vector<Bytes> keys) {
       keys, [&](const Bytes& key) { return !io::redis::MatchesPattern(options_.pattern, key); });
   for (const std::uint32_t database : used_) {
     if (const Result<std::size_t> synced = Sync(database, keys); !synced) return synced.failure();
+  }
+  return Done{};
+}
+
+Result<Done> Mirror::RecheckStreams(const std::vector<KeyName>& streams) {
+  std::map<std::uint32_t, std::vector<Bytes>> keys;
+  for (const auto& [database, key] : streams) keys[database].push_back(key);
+  for (const auto& [database, names] : keys) {
+    const auto due = StreamsOutOfStep(
+        {&source_, database}, {&target_, options_.databases.at(database).value()}, names, clock_);
+    const Result<std::size_t> synced = due ? Sync(database, *due) : due.failure();
+    if (!synced) return synced.failure();
   }
   return Done{};
 }

@@ -23,6 +23,7 @@ struct MirrorOptions {
   Bytes pattern = "*";
   SyncMode mode = SyncMode::kAdd;
   bool ignores_other_keys = false;  // Keys that only the target has are no difference.
+  bool is_followed = false;
 };
 
 struct ScanPosition {
@@ -61,6 +62,8 @@ class Mirror {
   Result<std::string> Doubt();
   // Syncs these keys in every database that takes part. Those that do not match are left alone.
   Result<Done> SyncEverywhere(std::vector<Bytes> keys);
+  // Syncs those of the streams whose groups or counters differ.
+  Result<Done> RecheckStreams(const std::vector<KeyName>& streams);
   // Syncs keys that have a problem once more.
   Result<Done> RetryProblems(std::size_t count_max);
 
@@ -68,6 +71,8 @@ class Mirror {
   Result<std::vector<std::uint32_t>> SkippedDatabases();
 
   const std::map<KeyName, std::string>& problems() const { return problems_; }
+  // These were equal when they were last synced. They are noted only if the source is followed.
+  const std::set<KeyName>& streams() const { return streams_; }
   std::uint64_t problem_count() const { return problems_.size() + problems_dropped_; }
   const std::set<std::uint32_t>& used_databases() const { return used_; }
   std::uint64_t keys_scanned() const { return keys_scanned_; }
@@ -94,6 +99,7 @@ class Mirror {
   std::set<std::uint32_t> used_;
   std::optional<ScanPosition> position_;
   std::map<KeyName, std::string> problems_;
+  std::set<KeyName> streams_;
   std::uint64_t problems_dropped_ = 0;
   std::uint64_t keys_scanned_ = 0;  // It counts the source's keys that are equal, in this scan.
   std::uint64_t keys_changed_ = 0;

@@ -46,6 +46,10 @@ void SkipKeysAlreadyMet(const Bytes& cursor, KeyPageOfStore& page) {
   if (page.cursor != "0") page.cursor += page.keys.empty() ? met : ' ' + page.keys.back();
 }
 
+std::uint16_t SlotOfCommand(const CommandWords& words) {
+  return SlotOf(words[words[0] == "XINFO" || words[0] == "XGROUP" ? 2 : 1]);
+}
+
 Failure RefusedByStore(const RedisUrl& server, const std::string& command,
                        const ParsedReply& reply) {
   return Fail(ErrorCode::kInvalidArgument,
@@ -168,18 +172,21 @@ Result<std::uint32_t> RedisStore::CountDatabases(const RedisUrl& server, bool ma
   return taken + 1;
 }
 
-// An ACL may deny the key of the probe, and still allow the command.
+// An ACL may deny the key of the probe, and still allow the command. A home may be out of reach,
+// which must not hold up the copy of another database.
 Result<Done> RedisStore::ProbeDeadlines() {
   has_exact_deadlines_ = true;
-  entry_deadlines_ = options_.region_deadlines;
+  const auto local = std::ranges::find_if(
+      databases_, [&](std::uint32_t number) { return IsActiveActive(number); });
+  const auto probed = local == databases_.end() ? databases_.begin() : local;
   for (const RedisUrl& server : shards_) {
     const auto sent_ms = static_cast<std::int64_t>(EpochMilliseconds(io::Now().wall));
     const Result<Replies> told =
-        AskServer(server, databases_.empty() ? 0 : *databases_.begin(),
+        AskServer(server, databases_.empty() ? 0 : *probed,
                   {{"TIME"}, {"HPTTL", "probe", "FIELDS", "1", "probe"}, {"PEXPIRETIME", "probe"}});
     if (!told) return told.failure();
-    if (!entry_deadlines_ && !IsUnknownCommand((*told)[1])) {
-      entry_deadlines_ = std::make_shared<FieldDeadlines>(*this, io::Now);
+    if (!field_deadlines_ && !IsUnknownCommand((*told)[1])) {
+      field_deadlines_ = std::make_unique<FieldDeadlines>(*this, io::Now);
     }
     const std::vector<ParsedReply>& time = told->front().list;
     const auto part = [&](std::size_t i) { return types::IntegerIn(time[i].text).value_or(0); };
@@ -268,7 +275,7 @@ Result<RedisStore::Replies> RedisStore::AskOnce(std::uint32_t database,
   if (!is_cluster_) return UnlessTransient(AskServer(shards_.front(), database, commands));
   std::vector<std::vector<CommandWords>> parts(shards_.size());
   for (const CommandWords& words : commands)
-    parts[shard_of_slot_[SlotOf(words[1])]].push_back(words);
+    parts[shard_of_slot_[SlotOfCommand(words)]].push_back(words);
   std::vector<RedisLink*> links(shards_.size());
   for (std::size_t shard = 0; shard < shards_.size(); ++shard) {
     if (parts[shard].empty()) continue;
@@ -279,7 +286,7 @@ Result<RedisStore::Replies> RedisStore::AskOnce(std::uint32_t database,
   }
   Replies replies;
   for (const CommandWords& words : commands) {
-    Result<ParsedReply> reply = links[shard_of_slot_[SlotOf(words[1])]]->Receive();
+    Result<ParsedReply> reply = links[shard_of_slot_[SlotOfCommand(words)]]->Receive();
     if (!reply) return reply.failure();
     replies.push_back(std::move(*reply));
   }
@@ -297,7 +304,7 @@ Result<Done> RedisStore::FollowAsks(std::uint32_t database,
     if (!replies[i].IsError() || !error.starts_with("ASK ")) continue;
     const std::size_t host = error.rfind(' ') + 1;
     const std::size_t colon = error.rfind(':');
-    RedisUrl server = shards_[shard_of_slot_[SlotOf(commands[i][1])]];
+    RedisUrl server = shards_[shard_of_slot_[SlotOfCommand(commands[i])]];
     if (colon > host) server.host = error.substr(host, colon - host);
     server.port = static_cast<std::uint16_t>(types::IntegerIn(error.substr(colon + 1)).value_or(0));
     Result<Replies> asked = AskServer(server, database, {{"ASKING"}, commands[i]});

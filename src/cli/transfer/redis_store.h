@@ -17,7 +17,8 @@ struct RedisStoreOptions {
   io::redis::RedisTls tls{};
   // These are the databases of a region. Those of a Redis are found out.
   std::optional<std::set<std::uint32_t>> region_databases{};
-  std::shared_ptr<EntryDeadlines> region_deadlines{};
+  std::set<std::uint32_t> home_databases{};  // These ones of a region act as a Redis server does.
+  std::shared_ptr<EntryDeadlines> region_deadlines{};  // This is for its other databases.
   bool is_source = false;      // It fails for good if a server restarts without most of its keys.
   bool needs_primary = false;  // It fails for good if the server is a replica, or becomes one.
   std::function<void(const Error&)> on_wait{};  // This is called when a call begins to retry.
@@ -35,8 +36,11 @@ class RedisStore final : public KeyStore {
 
   const std::set<std::uint32_t>& databases() const override { return databases_; }
   bool has_exact_deadlines() const override { return has_exact_deadlines_; }
-  EntryDeadlines* entry_deadlines() override { return entry_deadlines_.get(); }
-  bool has_mixed_keys() const override { return options_.region_databases.has_value(); }
+  EntryDeadlines* entry_deadlines(std::uint32_t database) override {
+    return IsActiveActive(database) ? options_.region_deadlines.get() : field_deadlines_.get();
+  }
+  bool has_mixed_keys(std::uint32_t database) const override { return IsActiveActive(database); }
+  bool lacks_sequences(std::uint32_t database) const override { return IsActiveActive(database); }
 
   // Opens one more connection to each shard.
   Result<std::vector<std::unique_ptr<io::redis::RedisLink>>> OpenLinks();
@@ -55,6 +59,9 @@ class RedisStore final : public KeyStore {
 
   explicit RedisStore(RedisStoreOptions options) : options_(std::move(options)) {}
 
+  bool IsActiveActive(std::uint32_t database) const {
+    return options_.region_databases && !options_.home_databases.contains(database);
+  }
   Result<Done> Discover();
   Result<Done> FindDatabases(bool may_have_several);
   Result<std::uint32_t> CountDatabases(const io::redis::RedisUrl& server, bool may_have_several);
@@ -82,7 +89,7 @@ class RedisStore final : public KeyStore {
   bool must_inspect_ = false;  // A new connection may have reached another process.
   bool has_exact_deadlines_ = false;
   bool scans_in_order_ = false;
-  std::shared_ptr<EntryDeadlines> entry_deadlines_;
+  std::unique_ptr<EntryDeadlines> field_deadlines_;
   std::set<std::uint32_t> databases_;
   std::vector<io::redis::RedisUrl> shards_;
   std::vector<std::size_t> shard_of_slot_;

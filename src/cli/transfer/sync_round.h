@@ -4,12 +4,17 @@
 
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "cli/transfer/key_sync.h"
 
 namespace meridian::cli {
+
+inline constexpr std::size_t kSyncBytesAtOnce = std::size_t{16} << 20;
+inline constexpr std::size_t kSyncCommandBytes = std::size_t{512} << 10;
+inline constexpr std::size_t kSyncEntriesMax = 500;
 
 struct CollectionCommands {
   ByteView type;
@@ -23,6 +28,7 @@ struct CollectionCommands {
 
 struct KeyFacts {
   bool Exists() const { return type != "none"; }
+  bool IsSequence() const { return type == "list" || type == "stream"; }
 
   Bytes type = "none";
   std::optional<std::int64_t> deadline_ms{};  // This is by our clock.
@@ -50,10 +56,18 @@ struct SyncJob {
 class SyncRound {
  public:
   using Take = std::function<void(ParsedReply&)>;
+  using Forgives = std::function<bool(const Bytes& error)>;
 
   SyncRound(SyncSide side, const char* name) : side_(side), name_(name) {}
 
   void Add(SyncJob& job, CommandWords words, Take take = nullptr);
+
+  // The same, but an error that is forgiven has no effect.
+  void AddForgiving(SyncJob& job, CommandWords words, Take take, Forgives forgives);
+
+  // The same for a command that asks for `count` elements. If their reply may have been refused for
+  // its size, the count is lowered, and the caller asks again.
+  void AddPage(SyncJob& job, CommandWords words, std::size_t& count, Take take);
 
   // The same for a command that is expected to meet another type.
   void AddProbe(SyncJob& job, CommandWords words, Take take);
@@ -67,14 +81,18 @@ class SyncRound {
                               bool writes);
 
   bool is_exact() const { return side_.store->has_exact_deadlines(); }
-  bool has_mixed_keys() const { return side_.store->has_mixed_keys(); }
+  bool has_mixed_keys() const { return side_.store->has_mixed_keys(side_.database); }
+  bool lacks_sequences() const { return side_.store->lacks_sequences(side_.database); }
+  bool is_followed() const { return side_.is_followed; }
 
  private:
   struct Taker {
     SyncJob* job;
     Take take;
-    bool is_probe = false;
+    Forgives forgives{};
   };
+
+  Result<Done> RunPart(const std::vector<CommandWords>& commands, std::span<const Taker> takers);
 
   SyncSide side_;
   std::string name_;

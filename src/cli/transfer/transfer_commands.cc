@@ -7,13 +7,13 @@
 #include "api/verdict.h"
 #include "cli/admin/region_survey.h"
 #include "cli/exit_codes.h"
+#include "cli/redis_ports.h"
 #include "cli/text.h"
 #include "cli/transfer/region_deadlines.h"
 #include "cli/transfer/transfer_runs.h"
 #include "io/loop/clocks.h"
 #include "io/process/files.h"
 #include "io/process/this_process.h"
-#include "io/security/environment_credentials.h"
 #include "topology/databases.h"
 
 namespace meridian::cli {
@@ -91,19 +91,10 @@ std::map<std::uint32_t, const topology::Namespace*> RedisNamespacesOf(
 
 Result<RedisStoreOptions> RegionOptionsOf(const topology::Topology& topology,
                                           const topology::Region& region, bool exports) {
-  RedisStoreOptions options{.addresses = {}, .region_databases = std::set<std::uint32_t>()};
+  RedisStoreOptions options{.addresses = RedisUrlsOf(region),
+                            .tls = RedisTlsOfSystem(),
+                            .region_databases = std::set<std::uint32_t>()};
   options.on_wait = TellWaiting;
-  const io::Credentials* const credentials = io::EnvironmentCredentials();
-  if (credentials != nullptr) options.tls.authorities = io::PemOf(credentials->authorities);
-  for (const topology::Node& node : region.nodes) {
-    if (node.redis.port == 0) continue;
-    options.addresses.push_back({node.redis.host,
-                                 node.redis.port,
-                                 {},
-                                 credentials != nullptr ? credentials->token : "",
-                                 {},
-                                 credentials != nullptr});
-  }
   if (options.addresses.empty()) {
     return Fail(ErrorCode::kInvalidArgument,
                 "region " + region.name +
@@ -112,7 +103,10 @@ Result<RedisStoreOptions> RegionOptionsOf(const topology::Topology& topology,
   std::map<std::uint32_t, std::string> spaces;
   for (const auto& [number, space] : RedisNamespacesOf(topology)) {
     spaces[number] = space->name;
-    if (topology.FindPlacement(space->placement)->IsServedIn(region.id)) {
+    if (topology.HomeOf(*space) != nullptr && topology.MayEnter(space->placement, region.id)) {
+      options.region_databases->insert(number);
+      options.home_databases.insert(number);
+    } else if (topology.FindPlacement(space->placement)->IsServedIn(region.id)) {
       options.region_databases->insert(number);
     } else if (exports) {
       Complain("namespace " + space->name + " is not held in " + region.name +
@@ -128,8 +122,10 @@ Result<RedisStoreOptions> RegionOptionsOf(const topology::Topology& topology,
 Result<MirrorOptions> MirrorOptionsOf(const TransferArguments& arguments,
                                       std::optional<std::uint32_t> in_url, const KeyStore& source,
                                       const KeyStore& target) {
-  MirrorOptions options{
-      .databases = {}, .pattern = arguments.pattern, .ignores_other_keys = arguments.merges};
+  MirrorOptions options{.databases = {},
+                        .pattern = arguments.pattern,
+                        .ignores_other_keys = arguments.merges,
+                        .is_followed = arguments.follows};
   if (arguments.replaces || arguments.follows) options.mode = SyncMode::kReplace;
   if (arguments.verifies) options.mode = SyncMode::kVerify;
   const std::optional<std::uint32_t> from = arguments.exports ? arguments.database : in_url;
@@ -155,13 +151,15 @@ Result<MirrorOptions> MirrorOptionsOf(const TransferArguments& arguments,
 }
 
 // This is the verdict of `meridian region check`, for each other region that holds imported keys.
+// A home has all that it has acknowledged, whichever region has forwarded it.
 std::string LagOfOtherRegions(const topology::Topology& topology, RegionId own,
                               const MirrorOptions& options, const Mirror& mirror) {
   const auto spaces = RedisNamespacesOf(topology);
   for (const RegionId peer : api::PeersOf(topology, own)) {
     const auto is_held = [&](std::uint32_t database) {
       const std::optional<std::uint32_t> number = options.databases.at(database);
-      return number && topology.FindPlacement(spaces.at(*number)->placement)->IsServedIn(peer);
+      if (!number || topology.HomeOf(*spaces.at(*number)) != nullptr) return false;
+      return topology.FindPlacement(spaces.at(*number)->placement)->IsServedIn(peer);
     };
     if (topology.IsRemoved(peer) || std::ranges::none_of(mirror.used_databases(), is_held))
       continue;
@@ -236,7 +234,8 @@ void AddTransferCommand(CLI::App& app, const CommonOptions& common, int& exit_co
   CLI::Option* const checkpoint = command.add_option(
       "--checkpoint", arguments->checkpoint, "Record progress in this file, and resume from it");
   CLI::Option* const replace = command.add_flag(
-      "--replace", arguments->replaces, "Delete keys, members and fields that only the target has");
+      "--replace", arguments->replaces,
+      "Delete keys, members and fields that only the target has, and overwrite lists and streams");
   CLI::Option* const merge =
       command.add_flag("--merge", arguments->merges,
                        "Leave keys alone that only the target has, and do not report them");
@@ -255,10 +254,12 @@ void AddTransferCommand(CLI::App& app, const CommonOptions& common, int& exit_co
                                                       "A client certificate for Redis");
   command.add_option("--key", arguments->tls.key_file, "The private key of that certificate")
       ->needs(certificate);
-  command.footer(std::string("REDISCLI_AUTH can hold the password. Exit code 1 means that keys are "
-                             "left out or different.\nExample:\n  ") +
-                 (exports ? "meridian export redis://127.0.0.1:6379/1"
-                          : "meridian import redis://:secret@old-cache:6379 --follow"));
+  command.footer(
+      std::string(
+          "REDISCLI_AUTH can hold the password. Exit code 1 means that keys are "
+          "left out or different.\nLists and streams need a database with a home.\nExample:\n  ") +
+      (exports ? "meridian export redis://127.0.0.1:6379/1"
+               : "meridian import redis://:secret@old-cache:6379 --follow"));
   command.callback(
       [&common, &exit_code, arguments] { exit_code = RunTransfer(common, *arguments); });
 }

@@ -1,0 +1,36 @@
+#include "cli/transfer/sequence_reading.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace meridian::cli {
+
+std::string DifferenceOf(const SequenceFingerprint& one, const SequenceFingerprint& other) {
+  if (one.length != other.length) return "its length differs";
+  if (one.elements != other.elements) return "its elements differ";
+  if (one.last_id != other.last_id) return "its last ID differs";
+  if (one.groups != other.groups) return "its groups, consumers or pending entries differ";
+  if (one.counters && other.counters && one.counters != other.counters)
+    return "its counters differ";
+  return {};
+}
+
+void SequenceReading::AskPage(CommandWords words, SyncRound::Take take) {
+  terms_.side->AddPage(*terms_.job, std::move(words), page_count_, std::move(take));
+}
+
+void SequenceReading::SizeNextPage(std::size_t largest_bytes) {
+  static constexpr std::size_t kBytesBesideAnElement = 200;
+  static constexpr std::size_t kElementsOfAPageMax = 2000;
+  page_count_ = std::clamp<std::size_t>(terms_.page_bytes / (largest_bytes + kBytesBesideAnElement),
+                                        1, std::min(8 * page_count_, kElementsOfAPageMax));
+}
+
+void SequenceReading::Write(CommandWords words, ByteView error_of_repeat) {
+  terms_.copy_side->AddForgiving(
+      *terms_.job, std::move(words), nullptr, [error_of_repeat](const Bytes& error) {
+        return !error_of_repeat.empty() && error.find(error_of_repeat) != Bytes::npos;
+      });
+}
+
+}  // namespace meridian::cli
