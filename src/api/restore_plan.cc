@@ -59,10 +59,17 @@ const topology::Region* ForbiddenRegion(const topology::Topology& saved,
 Result<NamespaceMatch> MatchByName(const topology::Topology& saved,
                                    const topology::Topology& target,
                                    const topology::Namespace& space) {
+  if (saved.HomeOf(space) != nullptr)
+    return NoRestore("namespace " + space.name + " is in a home, of which a backup holds nothing");
   const topology::Namespace* const namesake = target.FindNamespace(space.name);
   if (namesake == nullptr) {
     return NoRestore("the topology has no namespace '" + space.name + "'; --renamed " + space.name +
                      "=NAME gives it another");
+  }
+  if (target.HomeOf(*namesake) != nullptr) {
+    return NoRestore("namespace " + space.name +
+                     " is in a home here, which takes no restore; --renamed " + space.name +
+                     "=NAME chooses a namespace without one");
   }
   const bool reads_alike = space.policy == namesake->policy || IsSuccessor(saved, target);
   const NamespaceMatch match{space, *namesake,

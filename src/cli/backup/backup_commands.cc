@@ -22,6 +22,7 @@ struct BackupOptions {
   std::string directory;
   std::string region;
   bool is_full = false;
+  bool omits_homes = false;
   std::size_t streams = kDefaultStreams;
 };
 
@@ -29,12 +30,26 @@ std::vector<crdt::PartitionKey> PartitionsHeldBy(const topology::Topology& topol
                                                  RegionId region) {
   std::vector<crdt::PartitionKey> partitions;
   for (const topology::Placement& placement : topology.placements) {
+    if (placement.IsHome()) continue;
     for (std::uint16_t p = 0; placement.replicas.contains(region) && p < topology.partitions();
          ++p) {
       partitions.push_back({placement.id, {p}});
     }
   }
   return partitions;
+}
+
+// Pages that are read at different times would not make a sound list or tree. Returns the names of
+// the homes that the region's clients can use.
+std::string HomesOmittedFrom(const topology::Topology& topology, RegionId region) {
+  std::string names;
+  for (const topology::Placement& placement : topology.placements) {
+    if (!placement.IsHome() || !topology.MayEnter(placement.id, region) ||
+        std::ranges::count(topology.namespaces, placement.id, &topology::Namespace::placement) == 0)
+      continue;
+    names += (names.empty() ? "" : ", ") + placement.name;
+  }
+  return names;
 }
 
 Result<Manifest> NextManifest(const BackupFolder& folder, const topology::Topology& topology,
@@ -139,6 +154,12 @@ int BackUp(const CommonOptions& common, const BackupOptions& options) {
   const topology::Topology* const topology = &told->everybody;
   const topology::Region* const region = RegionOrComplain(*topology, named->name);
   if (region == nullptr) return kExitUsage;
+  const std::string homes = HomesOmittedFrom(*topology, region->id);
+  if (!homes.empty() && !options.omits_homes) {
+    Complain("homes cannot be backed up, so this would omit: " + homes +
+             ". --without-homes backs up the rest, and `meridian export` copies a home's keys");
+    return kExitUsage;
+  }
   const BackupFolder folder(options.directory);
   Result<Manifest> manifest = NextManifest(folder, *topology, region->name, options.is_full);
   if (!manifest) return BackupFailed(manifest.error());
@@ -150,6 +171,7 @@ int BackUp(const CommonOptions& common, const BackupOptions& options) {
   std::printf("backup %s of %s: %s rows, %s written\n", std::to_string(manifest->number).c_str(),
               region->name.c_str(), FormatCount(totals->rows).c_str(),
               FormatBytes(totals->written_bytes).c_str());
+  if (!homes.empty()) std::printf("homes left out: %s\n", homes.c_str());
   return kExitOk;
 }
 
@@ -164,6 +186,8 @@ void AddBackupCommand(CLI::App& app, const CommonOptions& common, int& exit_code
                      "The region to back up (default: the topology's first)");
   backup->add_flag("--full", options->is_full,
                    "Make a full backup; earlier ones can then be removed");
+  backup->add_flag("--without-homes", options->omits_homes,
+                   "Leave out the homes, which cannot be backed up, instead of failing");
   AddStreamsOption(*backup, options->streams);
   backup->footer("Example:\n  meridian backup /backups/eu-west --region eu-west");
   backup->callback([&common, &exit_code, options] { exit_code = BackUp(common, *options); });

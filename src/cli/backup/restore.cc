@@ -77,6 +77,12 @@ Result<std::uint64_t> CheckPartition(const BackupFolder& folder, const SavedPart
   return rows;
 }
 
+void ShowOmittedHomes(const topology::Topology& saved) {
+  for (const topology::Placement& placement : saved.placements) {
+    if (placement.IsHome()) std::printf("it holds nothing of home %s\n", placement.name.c_str());
+  }
+}
+
 // Reads all of it, and notes which namespaces it has values of.
 int CheckBackup(OpenBackup& backup) {
   const Manifest& manifest = backup.manifest;
@@ -101,6 +107,7 @@ int CheckBackup(OpenBackup& backup) {
   std::printf("backup %s of %s is intact: %s rows, made %s ago\n",
               std::to_string(manifest.number).c_str(), manifest.region.c_str(),
               FormatCount(rows).c_str(), FormatDuration(age).c_str());
+  if (manifest.description) ShowOmittedHomes(manifest.description->topology);
   if (rooted == 0) {
     std::printf("verified checksums only: it holds no Merkle roots\n");
   } else if (rooted == partitions.size()) {

@@ -77,9 +77,12 @@ void Migrator::MatchNamespaces(const OldContents& contents) {
   for (const auto& [name, old] : contents.namespaces) {
     if (old.keys == 0) continue;
     const topology::Namespace* const space = target_.FindNamespace(name);
-    if (space == nullptr) {
-      ports_.Report("not migrated: namespace '" + name + "' with " + FormatCount(old.keys) +
-                    " keys: the running system has none of that name; add it to the topology");
+    if (space == nullptr || target_.HomeOf(*space) != nullptr) {
+      ports_.Report(
+          "not migrated: namespace '" + name + "' with " + FormatCount(old.keys) + " keys: " +
+          (space == nullptr ? "the running system has none of that name; add it to the topology"
+                            : "it is in a home, which serves only the Redis port; give the name to "
+                              "a namespace without one"));
       figures_.refused += old.keys;
       handled_ += old.keys;
       continue;

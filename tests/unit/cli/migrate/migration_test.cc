@@ -239,6 +239,16 @@ TEST(MigrationTest, WhatDoesNotFitIsNamedAndMigratedOnceItFits) {
   EXPECT_TRUE(second->IsComplete());
 }
 
+TEST(MigrationTest, ANamespaceInAHomeIsNamedAndNotWritten) {
+  SimulatedMigration run;
+  run.StoreSiblings("cart", {"milk"});
+  run.target.placements[0].home = {1};
+  const auto figures = run.Start();
+  EXPECT_EQ(figures->refused, 1);
+  EXPECT_EQ(figures->written, 0);
+  EXPECT_THAT(run.reports, ElementsAre(HasSubstr("it is in a home")));
+}
+
 TEST(MigrationTest, TheJournalOfAnotherSystemNeverLetsARunSucceed) {
   SimulatedMigration first;
   SimulatedMigration second;
