@@ -212,7 +212,8 @@ void Inquiry::JudgeForClients(Verdict& verdict) const {
 void Inquiry::JudgeForStop(Verdict& verdict) const {
   const std::string& name = NameOf(region_);
   for (const std::string& space : SoleCopiesIn(topology_, region_)) {
-    std::string reason = "Namespace " + space;
+    const topology::Placement* const home = topology_.HomeOf(*topology_.FindNamespace(space));
+    std::string reason = home != nullptr ? "Home " + home->name : "Namespace " + space;
     reason += " has no copy outside " + name + ".";
     Object(verdict, Safety::kUnsafe, Outlook::kFinal, std::move(reason));
   }

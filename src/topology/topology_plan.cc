@@ -173,6 +173,21 @@ void CompareHomes(const Placement& was, const Placement& is, TopologyPlan& plan)
                           "namespace, and copy them with `meridian export`");
 }
 
+void JudgeHomes(const Topology& present, const Topology& next, TopologyPlan& plan) {
+  for (const Placement& placement : next.placements) {
+    if (!placement.IsHome()) continue;
+    const Region& region = *next.FindRegion(placement.home);
+    if (!Topology::Serves(region)) {
+      plan.refusals.push_back(region.name + " is the home of placement " + placement.name +
+                              ", so it has to go on serving");
+    } else if (ById(present.placements, placement.id) == nullptr) {
+      plan.notes.push_back("placement " + placement.name + " is a home in " + region.name +
+                           ": it serves only Redis clients, no other region has a replica of it, "
+                           "and `meridian backup` needs --without-homes from then on");
+    }
+  }
+}
+
 // Which regions hold a placement: who comes is filled by the others, who goes hands its rows over.
 void CompareHolders(const Topology& present, const Topology& next, const Placement& was,
                     const Placement& is, TopologyPlan& plan) {
@@ -378,6 +393,7 @@ void CompareSystems(const Topology& present, const Topology& next, TopologyPlan&
   }
   CompareRegions(present, next, plan);
   ComparePlacements(present, next, plan);
+  JudgeHomes(present, next, plan);
   CompareNamespaces(present, next, plan);
   CompareDatabases(present, next, plan);
 }

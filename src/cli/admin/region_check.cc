@@ -62,6 +62,20 @@ void TellWhatIsLeft(const api::Inquiry& inquiry, RegionReport& report) {
   }
 }
 
+// Homes do not change the verdict, which is about what the region holds.
+void TellOfHomes(const topology::Topology& topology, RegionId region, RegionReport& report) {
+  report.json["homes"] = json::object();
+  for (const topology::Placement& placement : topology.placements) {
+    if (!placement.IsHome() || !topology.MayEnter(placement.id, region)) continue;
+    const std::string& where = topology.FindRegion(placement.home)->name;
+    report.json["homes"][placement.name] = where;
+    report.text += "Home " + placement.name + " is in " + where +
+                   (placement.home == region
+                        ? ". It has no copy elsewhere, and is lost with the region.\n"
+                        : ". Commands are forwarded there, which this check does not cover.\n");
+  }
+}
+
 std::string StateIn(const api::Inquiry& inquiry) {
   if (inquiry.topology().IsRemoved(inquiry.region())) return "removed";
   if (const api::Evidence* const own = inquiry.survey().Of(inquiry.region())) {
@@ -107,7 +121,9 @@ RegionReport ReportOn(const api::Inquiry& inquiry) {
   report.text += ReasonsText(verdict);
   if (state == "silent" || state == "without gateways") TellWhatIsLeft(inquiry, report);
   if (own != nullptr) TellWhatADeathCosts(inquiry, report);
+  TellOfHomes(inquiry.topology(), inquiry.region(), report);
   for (const std::string& space : sole) {
+    if (inquiry.topology().HomeOf(*inquiry.topology().FindNamespace(space)) != nullptr) continue;
     report.text +=
         "Namespace " + space + " has no copy elsewhere, and is lost with " + name + ".\n";
   }

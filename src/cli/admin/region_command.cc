@@ -90,6 +90,10 @@ int AddOne(const CommonOptions& common, const RegionChangeOptions& options) {
   if (!keys) return Complain(keys.error().message), kExitUsage;
   const RegionId like = present->FindRegion(options.region.like)->id;
   for (const topology::Placement& placement : present->placements) {
+    if (placement.IsHome() && !placement.restricted) {
+      std::printf("placement %s is a home, so %s forwards to %s\n", placement.name.c_str(),
+                  options.region.name.c_str(), present->FindRegion(placement.home)->name.c_str());
+    }
     if (!placement.restricted || !placement.replicas.contains(like)) continue;
     std::printf("placement %s is restricted, so %s does not get it\n", placement.name.c_str(),
                 options.region.name.c_str());

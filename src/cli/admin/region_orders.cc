@@ -137,6 +137,11 @@ int Drain(const CommonOptions& common, const RegionOrderOptions& options) {
   std::fflush(stdout);
   const auto topology = TopologyOrComplain(common);
   if (!topology || NamedOrComplain(*topology, options.region) == nullptr) return kExitUsage;
+  for (const topology::Placement& placement : topology->placements) {
+    if (placement.home != topology->FindRegion(options.region)->id) continue;
+    Complain("warning: home " + placement.name + " stays in " + options.region +
+             ", and stops serving in every region if that is stopped");
+  }
   const api::Verdict verdict =
       Inquire(api::Question::kFitToStop, *topology, options.region, options.timeout_s).Judge();
   if (verdict.safety == api::Safety::kSafe) {

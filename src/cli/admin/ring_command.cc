@@ -118,6 +118,12 @@ int ShowRing(const CommonOptions& common, const RingOptions& options) {
   if (!topology) return kExitUsage;
   const topology::Region* region = RegionOrComplain(*topology, options.region);
   if (region == nullptr) return kExitUsage;
+  const topology::Namespace* const space = topology->FindNamespace(options.space);
+  if (space != nullptr && topology->HomeOf(*space) != nullptr) {
+    Complain("namespace '" + space->name +
+             "' is in a home, whose keys all have the same replicas; `meridian where` shows them");
+    return kExitUsage;
+  }
   const std::map<std::string, json> answers = AskForCopies(*region, options);
   if (answers.empty()) {
     Complain("no node of " + region->name +

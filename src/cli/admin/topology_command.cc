@@ -37,14 +37,17 @@ void Describe(const std::string& file, const topology::Topology& topology) {
       where += (where.empty() ? "" : ", ") + topology.FindRegion(id)->name + " x" +
                std::to_string(copies);
     }
+    if (placement->IsHome()) where += ", home " + placement->name;
     if (placement->restricted) where += ", restricted";
     if (space.write_level == topology::WriteLevel::kGlobalQuorum) where += "; global_quorum";
     if (space.linearizable) where += "; linearizable";
     if (space.allow_flush) where += "; allows FLUSHDB";
+    if (!space.keyspace_events.empty()) where += "; notifies " + space.keyspace_events;
     std::printf("  namespace %-9s %s, %s; %s\n", space.name.c_str(),
                 space.policy == topology::Policy::kLww ? "lww" : "siblings",
                 space.durability == topology::Durability::kSync ? "sync" : "os", where.c_str());
   }
+  if (topology.global_pubsub) std::puts("  Pub/Sub is global");
   for (const std::string& warning : topology::WarningsOfFewPartitions(topology))
     std::puts(warning.c_str());
 }

@@ -5,6 +5,7 @@
 #include <memory>
 #include <set>
 
+#include "cli/admin/where_in_home.h"
 #include "cli/exit_codes.h"
 #include "cli/sandbox/probe.h"
 #include "cli/text.h"
@@ -85,6 +86,7 @@ void AddRegion(Table& table, const RegionVersions& found, std::int64_t now_ms) {
 
 View WhereView(const topology::Topology& topology, const topology::Namespace& space,
                const WhereOptions& options) {
+  if (topology.HomeOf(space) != nullptr) return WhereInHome(topology, space, options.key);
   View view;
   view.json = json::object();
   Table table({"region", "value", "written", "at", "version"});
@@ -122,6 +124,7 @@ void AddWhereCommand(CLI::App& app, const CommonOptions& common, int& exit_code)
                  "Print each region's versions as JSON; null if it does not answer");
   where->footer(
       "Values only; `meridian set`, `map` and `counter` read the rest with --region.\n"
+      "For a key in a home, it shows the home's region and replicas, and the key's type.\n"
       "Exit status: 0 all regions have the same, 1 they differ, one does not answer, or none has "
       "it.\n"
       "Example:\n  meridian where cart --watch");

@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "api/region_rules.h"
 #include "api/request_rules.h"
 #include "base/cluster_slot.h"
 
@@ -50,9 +51,14 @@ api::ClusterMap ClusterMapOf(const topology::Ring& ring, const local::Liveness& 
   const Places places = AddNodes(ring, liveness, map);
   const std::uint32_t partitions = ring.topology().partitions();
   const std::uint32_t slots = (1U << kSlotBits) / partitions;
+  // All slots of a home lead to its one partition, of which other regions have no replica.
+  const bool is_home = ring.topology().FindPlacement(placement)->IsHome();
+  const topology::PreferenceList nobody;
   for (std::uint32_t p = 0; p < partitions && !map.nodes.empty(); ++p) {
-    const auto* const list = ring.ListOf({placement, {static_cast<std::uint16_t>(p)}});
-    std::vector<std::uint32_t> holders = HoldersOf(*list, places, map);
+    const auto* const list =
+        ring.ListOf({placement, is_home ? ring.topology().PartitionOfHome(placement)
+                                        : PartitionId{static_cast<std::uint16_t>(p)}});
+    std::vector<std::uint32_t> holders = HoldersOf(list != nullptr ? *list : nobody, places, map);
     const auto last = static_cast<std::uint16_t>((p + 1) * slots - 1);
     if (!map.ranges.empty() && map.ranges.back().nodes == holders) {
       map.ranges.back().last = last;
@@ -65,10 +71,14 @@ api::ClusterMap ClusterMapOf(const topology::Ring& ring, const local::Liveness& 
 
 api::ClientAnswer ClusterMapAnswer(const topology::Ring& ring, const local::Liveness& liveness,
                                    const std::string& space) {
-  if (auto objection = api::SpaceObjection(ring, space)) return std::move(*objection);
+  const topology::Namespace* const found = ring.topology().FindNamespace(space);
+  if (found == nullptr || ring.topology().HomeOf(*found) == nullptr) {
+    if (auto objection = api::SpaceObjection(ring, space)) return std::move(*objection);
+  } else if (!ring.topology().MayEnter(found->placement, ring.self().region)) {
+    return api::NotHeldHere(ring, *found);
+  }
   api::ClientAnswer answer;
-  const PlacementId placement = ring.topology().FindNamespace(space)->placement;
-  answer.values = {Encode(ClusterMapOf(ring, liveness, placement))};
+  answer.values = {Encode(ClusterMapOf(ring, liveness, found->placement))};
   return answer;
 }
 

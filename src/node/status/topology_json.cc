@@ -57,6 +57,10 @@ std::string TopologyJson(const topology::Ring& ring, const local::ViewChange& vi
   json["stage"] = view.number == 0 ? "waiting" : NameOf(view.stage);
   for (const topology::Placement& placement : view.layout.topology.placements) {
     if (placement.leaving == ring.self().region) json["giving_up"].push_back(placement.name);
+    if (!placement.IsHome()) continue;
+    json["homes"][placement.name] = {
+        {"region", view.layout.topology.FindRegion(placement.home)->name},
+        {"partition", view.layout.topology.PartitionOfHome(placement.id).value}};
   }
   const bool complete = settled && (awaited.empty() || !view.former) &&
                         !json.contains("giving_up") && view.joining.empty();
