@@ -5,10 +5,12 @@
 #include <vector>
 
 #include "cli/in_force.h"
+#include "cli/sample_topology.h"
 #include "cli/text.h"
 #include "client/topology_file.h"
 #include "io/process/files.h"
 #include "io/process/this_process.h"
+#include "topology/databases.h"
 
 namespace meridian::cli {
 namespace {
@@ -17,23 +19,6 @@ using nlohmann::json;
 
 constexpr const char* kInstalledTopology = "/etc/meridian/topology.yaml";
 constexpr const char* kSandboxTopology = "config/topologies/three-regions.yaml";
-
-// The sandbox's topology: below this directory, or below the repository that this binary is in.
-std::optional<std::string> FindSandboxTopology() {
-  if (io::FileExists(kSandboxTopology)) return io::AbsolutePath(kSandboxTopology);
-  std::string directory = io::ParentOf(io::ExecutablePath());
-  while (directory.size() > 1) {
-    const std::string candidate = directory + '/' + kSandboxTopology;
-    if (io::FileExists(candidate)) return candidate;
-    // A user who may not read /etc/meridian is told so, and is not sent to a sample.
-    const std::string installed = directory + "/share/meridian/" + kSandboxTopology;
-    if (io::FileExists(installed) && !io::FileExists(io::ParentOf(kInstalledTopology))) {
-      return installed;
-    }
-    directory = io::ParentOf(directory);
-  }
-  return std::nullopt;
-}
 
 }  // namespace
 
@@ -101,8 +86,9 @@ Result<std::string> Home::TopologyFile() const {
   if (!wanted_topology_.empty()) return io::AbsolutePath(wanted_topology_);
   if (const auto settings = LoadSettings()) return settings->topology;
   if (io::FileExists(kInstalledTopology)) return std::string(kInstalledTopology);
-  if (const auto sandbox = FindSandboxTopology()) return *sandbox;
+  // A user who may not read /etc/meridian is told so, and is not sent to an installed sample.
   const bool is_closed = io::FileExists(io::ParentOf(kInstalledTopology));
+  if (const auto sandbox = FindSampleTopology(kSandboxTopology, !is_closed)) return *sandbox;
   return Fail(ErrorCode::kInvalidArgument,
               "no topology: give one with --topology FILE" +
                   (is_closed ? std::string("; this user may not read ") + kInstalledTopology
@@ -151,6 +137,12 @@ const topology::Region* DataRegionOrComplain(const topology::Topology& topology,
                                              const std::string& name, const std::string& space,
                                              bool fails_over) {
   const topology::Namespace* found = topology.FindNamespace(space);
+  if (found != nullptr && topology.HomeOf(*found) != nullptr) {
+    Complain("namespace '" + space +
+             "' is in a home, which serves only the Redis port; use a Redis client with database " +
+             std::to_string(topology::DatabaseNumbersOf(topology).at(found->id)));
+    return nullptr;
+  }
   if (!name.empty() || found == nullptr) return RegionOrComplain(topology, name);
   std::vector<const topology::Region*> holders;
   for (const auto& [id, copies] : topology.FindPlacement(found->placement)->Staying()) {

@@ -231,12 +231,16 @@ void AddUp(CLI::App& dev, const CommonOptions& common, int& exit_code) {
                  "Bandwidth of each direction of a link (default 100)");
   up->add_option("--wan-port", options->wan_port,
                  "The emulator's control port; its links take the ports after it (default 6900)");
+  up->add_flag("--home", options->with_home,
+               "Start the sample whose Redis databases have a home in us-east, for lists, streams "
+               "and locks in every region");
   up->add_option("--patience", options->patience_s, "Seconds to wait for all to be ready")
       ->capture_default_str();
   up->footer(
       "Omitted options keep their values from the last `dev up`, until `dev down --purge`.\n"
       "Examples:\n"
       "  meridian dev up\n"
+      "  meridian dev up --home\n"
       "  meridian dev up --wan-delay-ms 150 --wan-mbit 10\n"
       "  meridian dev up --topology config/topologies/one-region.yaml --data /tmp/one");
   up->callback([&common, &exit_code, options, emulation, emulate_wan, encryption, encrypted] {

@@ -9,6 +9,8 @@
 #include "cli/credentials_folder.h"
 #include "cli/exit_codes.h"
 #include "cli/in_force.h"
+#include "cli/redis_ports.h"
+#include "cli/sample_topology.h"
 #include "cli/sandbox/probe.h"
 #include "cli/sandbox/running.h"
 #include "cli/sandbox/sandbox_lock.h"
@@ -17,6 +19,7 @@
 #include "io/process/files.h"
 #include "io/process/this_process.h"
 #include "io/tcp/line_client.h"
+#include "topology/databases.h"
 #include "topology/topology_writer.h"
 
 namespace meridian::cli {
@@ -24,6 +27,7 @@ namespace {
 
 constexpr Duration kReadyPoll = std::chrono::milliseconds(50);
 constexpr std::size_t kLogLines = 8;
+constexpr const char* kSampleWithHome = "config/topologies/three-regions-home.yaml";
 
 // Where clients find it: HTTP, and Redis' protocol if it serves that.
 std::string WaysInto(const ProcessSpec& process, const Settings& settings) {
@@ -94,6 +98,26 @@ Result<Done> MayChange(const Sandbox& wanted) {
   return Done{};
 }
 
+// The samples with and without a home have the same names of nodes, and so the same folders. This
+// refuses before the settings are saved, so that a plain `dev up` still starts what the data is of.
+Result<Done> MayUseData(const Sandbox& wanted) {
+  const auto before = wanted.home().LoadSettings();
+  if (!before) return Done{};
+  const Result<topology::Topology> had = LoadTopology(before->topology);
+  const auto has_data = [&](const ProcessSpec& process) {
+    return io::FileExists(wanted.home().DataOf(process.name));
+  };
+  if (!had || had->system == wanted.topology().system ||
+      had->UsesFormat4() == wanted.topology().UsesFormat4() ||
+      std::ranges::none_of(wanted.processes(), has_data)) {
+    return Done{};
+  }
+  return Fail(ErrorCode::kIo, wanted.home().root() + " holds the data of system " + had->system +
+                                  ", and this is " + wanted.topology().system +
+                                  "; remove it with `meridian dev down --purge`, or stop it and "
+                                  "choose another folder with --data");
+}
+
 // An emulated WAN that was started before a region came has no links for it.
 bool LacksLinks(const ProcessSpec& process) {
   return !process.role && std::ranges::any_of(process.ports, [](const ProcessSpec::Port& port) {
@@ -159,6 +183,7 @@ Result<Sandbox> StartAsWanted(const Home& home, const UpOptions& options) {
   Result<topology::Topology> topology = LoadTopology(settings->topology);
   if (!topology) return Fail(ErrorCode::kInvalidArgument, topology.error().message);
   Sandbox sandbox(home, std::move(*topology), *settings);
+  if (const auto may = MayUseData(sandbox); !may) return may.failure();
   if (const auto may = MayChange(sandbox); !may) return may.failure();
   if (const auto prepared = home.Prepare(); !prepared) return prepared.failure();
   if (const auto prepared = PrepareCredentials(sandbox); !prepared) return prepared.failure();
@@ -186,6 +211,46 @@ void AwaitLoaded(const Sandbox& sandbox) {
     }
     if (!why.empty()) std::printf("%-16s %s\n", process.name.c_str(), why.c_str());
   }
+}
+
+// Shows a job that crosses regions, if there are several: the last two regions that reach the home.
+void SuggestAJob(const Sandbox& sandbox) {
+  const topology::Topology& topology = sandbox.topology();
+  const std::vector<const topology::Namespace*> databases = topology::DatabasesOf(topology);
+  const auto first = std::ranges::find_if(databases, [&](const topology::Namespace* space) {
+    return space != nullptr && topology.HomeOf(*space) != nullptr;
+  });
+  if (first == databases.end()) return;
+  const topology::Placement& home = *topology.HomeOf(**first);
+  const std::string number = std::to_string(first - databases.begin());
+  std::printf("database %s has a home in %s\n", number.c_str(),
+              topology.FindRegion(home.home)->name.c_str());
+  std::vector<std::pair<std::string, std::string>> clients;
+  for (const topology::Region& region : topology.regions) {
+    const std::vector<io::redis::RedisUrl> urls = RedisUrlsOf(region);
+    if (urls.empty() || !topology.MayEnter(home.id, region.id)) continue;
+    clients.emplace_back(region.name, "redis-cli -u redis://" +
+                                          JoinHostPort(urls[0].host, urls[0].port) + '/' + number);
+  }
+  if (clients.empty() || sandbox.settings().encrypted) return;  // Those need a token and TLS.
+  const auto& producer = clients[clients.size() - std::min<std::size_t>(clients.size(), 2)];
+  std::printf("queue a job in %s: %s LPUSH jobs hello\n", producer.first.c_str(),
+              producer.second.c_str());
+  std::printf("take it in %s: %s BRPOP jobs 10\n", clients.back().first.c_str(),
+              clients.back().second.c_str());
+}
+
+Result<CommonOptions> WithSampleHome(CommonOptions common) {
+  if (!common.topology.empty()) {
+    return Fail(ErrorCode::kInvalidArgument, "--home chooses the topology; leave --topology out");
+  }
+  const std::optional<std::string> sample = FindSampleTopology(kSampleWithHome, true);
+  if (!sample) {
+    return Fail(ErrorCode::kInvalidArgument,
+                std::string("--home needs ") + kSampleWithHome + "; run this where that is");
+  }
+  common.topology = *sample;
+  return common;
 }
 
 }  // namespace
@@ -241,8 +306,8 @@ bool AwaitReady(const Sandbox& sandbox, const std::vector<const ProcessSpec*>& p
 }
 
 int DevUp(const CommonOptions& common, const UpOptions& options) {
-  const Home home(common);
-  const Result<Sandbox> sandbox = StartAsWanted(home, options);
+  const Result<CommonOptions> chosen = options.with_home ? WithSampleHome(common) : common;
+  const Result<Sandbox> sandbox = chosen ? StartAsWanted(Home(*chosen), options) : chosen.failure();
   if (!sandbox) {
     const Error& error = sandbox.error();
     return Complain(error.message),
@@ -267,6 +332,7 @@ int DevUp(const CommonOptions& common, const UpOptions& options) {
   }
   const topology::Address& http = RegionOrComplain(sandbox->topology(), {})->nodes.front().http;
   std::printf("console: %s/console\n", UrlOf(http).c_str());
+  SuggestAJob(*sandbox);
   const std::string& file = sandbox->settings().topology;
   if (const auto mismatch = MismatchWithRing(file, sandbox->topology())) Complain(*mismatch);
   return kExitOk;

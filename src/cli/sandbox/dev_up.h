@@ -18,6 +18,7 @@ struct UpOptions {
   std::optional<std::uint64_t> wan_mbit;
   std::optional<std::uint16_t> wan_port;
   std::uint64_t patience_s = 60;
+  bool with_home = false;  // It starts the sample topology that has a home.
 };
 
 // An exit code; says a line for each process.
