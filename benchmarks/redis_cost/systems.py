@@ -15,6 +15,7 @@ from . import second_region
 from .load import PATIENCE_S, Failure
 
 TOPOLOGY = Path(__file__).resolve().parents[2] / "config/topologies/one-region.yaml"
+HOME_TOPOLOGY = TOPOLOGY.with_name("one-region-home.yaml")
 KVROCKS_PORTS = (7396, 7397, 7398)
 
 
@@ -41,7 +42,7 @@ def wait_until(condition: Callable[[], bool], what: str) -> None:
 
 @contextlib.contextmanager
 def meridian(name: str, bin_dir: Path, port_shift: int = 0, nodes: int = 3,
-             has_second_region: bool = False) -> Iterator[System]:
+             has_second_region: bool = False, sample: Path = TOPOLOGY) -> Iterator[System]:
     """The ports and processes are those of the first region."""
     with tempfile.TemporaryDirectory(prefix="meridian-") as home:
         def run(*words: str | Path) -> subprocess.CompletedProcess[str]:
@@ -55,13 +56,14 @@ def meridian(name: str, bin_dir: Path, port_shift: int = 0, nodes: int = 3,
                 status.returncode == 0 and json.loads(status.stdout)["state"] == "finalized")
 
         text = re.sub(r"\b76\d\d\b", lambda port: str(int(port[0]) + port_shift),
-                      TOPOLOGY.read_text())
-        # A baseline may be too old for these fields.
-        text = re.sub(r"allow_flush: true, |  db: .*\n", "", text)
+                      sample.read_text())
+        if sample == TOPOLOGY:
+            # A baseline may be too old for these fields.
+            text = re.sub(r"allow_flush: true, |  db: .*\n", "", text)
         if nodes == 1:
             text = re.sub(r".*\{id: [23], rack.*\n", "", text)
             text = re.sub(r"(replicas: \{[\w-]+): 3", r"\1: 1", text)
-        topology = Path(home, TOPOLOGY.name)
+        topology = Path(home, sample.name)
         topology.write_text(second_region.added_to(text) if has_second_region else text)
         try:
             started = run("dev", "up", "--topology", topology)
