@@ -25,7 +25,7 @@ class HomeSandbox(SandboxTest):
             for process in region_of(region, port, count)
         }
         text = topology_text("test", 1, list(self.processes.values()),
-                             {"cache": "policy: lww, database: 1"})
+                             {"default": "policy: siblings", "cache": "policy: lww, database: 1"})
         (self.folder / "topology.yaml").write_text(with_lines(text, placements, namespaces))
         self.addCleanup(self.shell, "meridian dev down --purge")
         self.shell(f"meridian dev up --topology topology.yaml {options}")
@@ -52,7 +52,7 @@ class HomeSandbox(SandboxTest):
         url = f"http://127.0.0.1:{self.processes[node].http_port}/metrics"
         opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
         with opener.open(url, timeout=30) as page:
-            return float(re.search(rf"(?m)^meridian_{name}\b\S* (\S+)$", page.read().decode())[1])
+            return float(re.search(rf"(?m)^meridian_node_{name}\b\S* (\S+)$", page.read().decode())[1])
 
     def sequencer(self):
         """Returns the node whose batches grow most while commands are sent to the home."""
