@@ -23,6 +23,7 @@ struct Arguments {
   bool ordered = false;
   bool redis = false;
   bool cold = false;
+  std::optional<bool> homes;
   bool wide = false;
   bool rebuilds = false;
   bool twice = false;
@@ -86,6 +87,15 @@ const std::map<std::string, sim::Plant> kPlants{
     {"hide-seen", sim::Plant::kHideSeen},
     {"hide-receipts", sim::Plant::kHideReceipts},
     {"hide-open-votes", sim::Plant::kHideOpenVotes},
+    {"forget-home-receipts", sim::Plant::kForgetHomeReceipts},
+    {"skip-idle-receipts", sim::Plant::kSkipIdleReceipts},
+    {"keep-pops", sim::Plant::kKeepPops},
+    {"return-delivered", sim::Plant::kReturnDelivered},
+    {"give-up-early", sim::Plant::kGiveUpEarly},
+    {"oversleep", sim::Plant::kOversleep},
+    {"keep-pages", sim::Plant::kKeepPages},
+    {"sweep-uncounted", sim::Plant::kSweepUncounted},
+    {"hide-gaps", sim::Plant::kHideGaps},
 };
 
 constexpr const char* kFooter =
@@ -108,6 +118,7 @@ sim::RunOptions OptionsOf(const Arguments& arguments) {
   if (arguments.ordered) options.ordered = true;
   if (arguments.redis) options.redis = true;
   if (arguments.cold) options.cold = true;
+  options.homes = arguments.homes;
   options.wide = arguments.wide;
   options.rebuilds = arguments.rebuilds;
   if (arguments.trace) {
@@ -125,9 +136,19 @@ std::string CommandOf(const Arguments& arguments, std::uint64_t seed) {
   if (arguments.ordered) command += " --ordered";
   if (arguments.redis) command += " --redis";
   if (arguments.cold) command += " --cold";
+  if (arguments.homes) command += *arguments.homes ? " --homes" : " --no-homes";
   if (arguments.wide) command += " --wide";
   if (arguments.rebuilds) command += " --rebuilds";
   return command + " --trace";
+}
+
+void PrintCoverage(const sim::HomeCoverage& home) {
+  std::printf(
+      "  home    %zu operations, %zu judged, %zu unknown, %zu histories, %zu undecided, %zu "
+      "elements delivered, %zu of them again, %zu stream entries read, %zu pages, %zu publications "
+      "heard, %zu gaps\n",
+      home.sent, home.judged, home.unknown, home.histories, home.undecided, home.delivered,
+      home.redelivered, home.stream_entries, home.pages, home.publications, home.gaps);
 }
 
 // True when nothing was broken.
@@ -156,6 +177,7 @@ bool RunOne(const Arguments& arguments, std::uint64_t seed) {
         "  redis   %zu operations, %zu judged, %zu short TTLs, %zu histories, %zu undecided\n",
         redis.sent, redis.judged, redis.expiries, redis.histories, redis.undecided);
   }
+  if (figures.home.sent != 0) PrintCoverage(figures.home);
   for (const std::string& violation : report.violations) {
     std::printf("  BROKEN  %s\n", violation.c_str());
   }
@@ -252,9 +274,16 @@ int main(int argc, char** argv) {
                "Redis clients take part in every run (default: in one of three)");
   app.add_flag("--cold", arguments.cold,
                "caches are small and disks stall in every run (default: in one of three)");
+  CLI::Option* const homes = app.add_flag_callback(
+      "--homes", [&] { arguments.homes = true; },
+      "every run has a home, with Redis clients in all regions (default: about one of twelve)");
+  app.add_flag_callback(
+         "--no-homes", [&] { arguments.homes = false; }, "no run has a home")
+      ->excludes(homes);
   app.add_flag("--wide", arguments.wide, "regions have 7 to 10 nodes in every run");
   app.add_flag("--rebuilds", arguments.rebuilds,
-               "whole regions are wiped and restored while Redis clients count and take locks");
+               "whole regions are wiped and restored while Redis clients count and take locks")
+      ->excludes(homes);
   app.add_flag("--twice", arguments.twice, "run each seed twice and compare the traces");
   app.add_flag("--detection", arguments.detection,
                "measure failure detection in simulated rings of 3 to 100 nodes: three tables");

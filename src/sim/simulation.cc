@@ -34,6 +34,7 @@
 #include "sim/faults/member_plan.h"
 #include "sim/faults/region_plan.h"
 #include "sim/faults/upgrade_plan.h"
+#include "sim/homes/home_trial.h"
 #include "sim/order_workload.h"
 #include "sim/pair_workload.h"
 #include "sim/rebuild_run.h"
@@ -101,6 +102,23 @@ bool HasColdDisks(std::uint64_t seed, Plant plant) {
   return plant == Plant::kNothing ? HashOf("is cold", seed) % 3 == 0 : plant == Plant::kHideMisses;
 }
 
+bool IsUpgrade(Origin origin) {
+  return origin == Origin::kFormat2 || origin == Origin::kFormat3;
+}
+
+bool HasHome(std::uint64_t seed, Plant plant) {
+  if (plant != Plant::kNothing)
+    return plant >= Plant::kForgetHomeReceipts && plant <= Plant::kHideGaps;
+  return HashOf("has a home", seed) % 8 == 0 && !IsUpgrade(OriginOf(seed, plant));
+}
+
+// Earlier releases know no homes, so such a run begins with the newest format.
+void DrawHome(Random random, ClusterOptions& options) {
+  if (IsUpgrade(options.origin)) options.origin = Origin::kFinalized;
+  const RegionId region = random.Pick(options.topology.regions).id;
+  AddHome(options.topology, region, random.OneIn(8));
+}
+
 ClusterOptions DrawOptions(Random& random, const RunOptions& run, std::uint64_t seed) {
   const Plant plant = run.plant;
   ClusterOptions options;
@@ -123,6 +141,7 @@ ClusterOptions DrawOptions(Random& random, const RunOptions& run, std::uint64_t 
   if (run.wide || plant == Plant::kClearEarly) shape = Widened(shape, Random(HashOf("wide", seed)));
   options.topology = MakeTopology(shape);
   if (HasFeed(seed, plant)) options.topology.namespaces[1].changes_s = 3600;
+  if (run.homes.value_or(HasHome(seed, plant))) DrawHome(Random(HashOf("home", seed)), options);
   options.checkpoint_interval = seconds(random.Between(1, 10));
   options.beats_per_held_dots = random.Between(2, 6);
   options.siblings_max = random.OneIn(4) ? 8 : 100;
@@ -178,7 +197,7 @@ ClusterOptions WithRoomFor(bool changes, ClusterOptions options) {
 std::string Describe(const topology::Topology& topology, const WorkloadOptions& workload) {
   const topology::Region& region = topology.regions.front();
   const topology::Placement& everywhere = topology.placements.front();
-  const topology::Placement& pair = topology.placements.back();
+  const topology::Placement& pair = topology.placements[1];
   return std::to_string(topology.regions.size()) + " regions, " +
          std::to_string(region.nodes.size()) + " nodes and " +
          std::to_string(region.gateways.size()) + " gateways each, N " +
@@ -245,7 +264,8 @@ class Run {
         upgrade_(cluster_, cluster_options_.origin, Random(HashOf("upgrade", seed))),
         verdicts_(cluster_, workload_.history(), dots_, violations_,
                   Random(HashOf("verdicts", seed))),
-        revocations_(cluster_, Random(HashOf("revocations", seed))) {
+        revocations_(cluster_, Random(HashOf("revocations", seed))),
+        home_(cluster_, Random(HashOf("home clients", seed))) {
     workload_.WatchAcks([this](const Op& op) { CheckAck(op); });
     cluster_.network().SetRate(link_rate_);
     const bool clocks_agree = ClocksAgree();
@@ -268,6 +288,7 @@ class Run {
     if (is_ordered_) order_workload_.Start();
     if (ClocksAgree() && options_.plant == Plant::kNothing) redis_workload_.GiveShortTtls();
     if (has_redis_) redis_workload_.Start();
+    home_.Start(ClocksAgree());
     if (has_sketches_) sketches_.Start();
     if (RacesPairs(seed, options_.plant)) pairs_.Start();
     if (has_feed_reader_) feed_.Start();
@@ -287,6 +308,7 @@ class Run {
     type_workload_.Stop();
     order_workload_.Stop();
     redis_workload_.Stop();
+    home_.Stop();
     sketches_.Stop();
     pairs_.Stop();
     feed_.Stop();
@@ -369,6 +391,7 @@ class Run {
     if (auto difference = DifferenceOfReplicas(cluster_)) return difference;
     if (auto complaint = away_.Complaint()) return complaint;
     if (auto complaint = revocations_.Complaint()) return complaint;
+    if (auto complaint = home_.Complaint()) return complaint;
     if (auto complaint = ComplaintOfSweeps(cluster_, ClocksAgree())) return complaint;
     if (auto complaint = ComplaintOfLogs(cluster_)) return complaint;
     if (auto complaint = ComplaintOfDeleted(cluster_)) return complaint;
@@ -392,6 +415,7 @@ class Run {
     if (has_redis_) redis_workload_.ReadOwnKeys();
     CheckOrder();
     if (has_redis_) CheckRedisRepliesAgree(cluster_, redis_workload_.Keys(), violations_);
+    home_.Judge(violations_);
     // A lost disk may take an acknowledged write of a race along.
     if (cluster_.disks_lost().empty()) pairs_judged_ = pairs_.Check(violations_);
     if (has_sketches_ && cluster_.disks_lost().empty() && !region_changes_.is_on())
@@ -433,6 +457,7 @@ class Run {
     if (cluster_options_.cache.is_on()) report.drawn += "; cold disks";
     if (has_redis_) report.drawn += "; Redis clients";
     if (has_redis_ && redis_workload_.history().is_linearizable) report.drawn += ", linearizable";
+    report.drawn += home_.ToString();
     if (has_sketches_) report.drawn += "; HyperLogLogs";
     if (revocations_.acknowledged() != 0) report.drawn += "; revoked tokens";
     if (has_feed_reader_) report.drawn += "; a reader of the feed";
@@ -455,6 +480,7 @@ class Run {
     report.figures.trimmed = watchers_.collection().trimmed();
     report.figures.safe_verdicts = verdicts_.safe_verdicts();
     report.figures.redis = redis_checker_.Coverage();
+    report.figures.home = home_.coverage();
     report.figures.quiet_after = quiet_after_;
     report.figures.virtual_time = virtual_time;
     return report;
@@ -501,6 +527,7 @@ class Run {
   UpgradePlan upgrade_;
   VerdictChecker verdicts_;
   RevocationChecker revocations_;
+  HomeTrial home_;
   Duration quiet_after_{};
 };
 

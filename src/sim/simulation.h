@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "sim/checkers/redis_checker.h"
+#include "sim/homes/home_coverage.h"
 #include "sim/world/sim_cluster.h"
 #include "sim/world/trace.h"
 
@@ -25,6 +26,9 @@ struct RunOptions {
   std::optional<bool> redis = std::nullopt;
   // Whether caches keep little and disks stall. The default is as for `redis`.
   std::optional<bool> cold = std::nullopt;
+  // Whether there is a home, with clients in all regions. By default one run of eight has one,
+  // unless it begins with an upgrade or a bug is planted elsewhere.
+  std::optional<bool> homes = std::nullopt;
   // Regions have more nodes than a preference list names. Otherwise few runs do.
   bool wide = false;
   // Whole regions lose their disks, in a run of its own kind (rebuild_run.h).
@@ -47,6 +51,7 @@ struct RunFigures {
   std::size_t trimmed = 0;  // log rows of overwritten mutations that were erased
   std::size_t safe_verdicts = 0;
   RedisCoverage redis;
+  HomeCoverage home;
   Duration quiet_after{};  // of the healing
   Duration virtual_time{};
 };

@@ -48,7 +48,9 @@ api::KeyCommand CommandOf(const TypeOp& op, api::OnKey on, std::uint32_t page, b
 TypeWorkload::TypeWorkload(SimCluster& cluster, Random random)
     : cluster_(cluster), random_(random) {
   const topology::Topology& topology = cluster_.topology();
-  space_ = random_.Pick(topology.namespaces).name;
+  do {
+    space_ = random_.Pick(topology.namespaces).name;
+  } while (topology.HomeOf(*topology.FindNamespace(space_)) != nullptr);
   loss_ = random_.OneIn(2) ? 0.1 * random_.NextUnit() : 0;
   again_ = 0.05 + 0.45 * random_.NextUnit();
   for (const topology::Region& region : topology.regions) {

@@ -131,9 +131,11 @@ void Workload::DrawLevel(api::RequestOptions& options) {
 
 std::size_t Workload::ReplicasOf(RegionId region, const std::string& space) const {
   const topology::Topology& topology = cluster_.topology();
-  const auto& replicas = topology.FindPlacement(topology.FindNamespace(space)->placement)->replicas;
-  const auto at = replicas.find(region);
-  return at == replicas.end() ? 0 : at->second;
+  const topology::Placement& placement =
+      *topology.FindPlacement(topology.FindNamespace(space)->placement);
+  const auto at = placement.replicas.find(region);
+  // A home refuses plain requests.
+  return at == placement.replicas.end() || placement.IsHome() ? 0 : at->second;
 }
 
 std::size_t Workload::CopiesOf(const api::OnKey& on, RegionId region) const {

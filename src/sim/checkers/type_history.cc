@@ -19,6 +19,8 @@ const char* NameOfElement(const TypeOp& op) {
     case crdt::Kind::kSortedSet: return op.element.empty() ? "the sorted set" : "member ";
     case crdt::Kind::kMap: return op.element.empty() ? "the map" : "field ";
     case crdt::Kind::kHyperLogLog:
+    case crdt::Kind::kList:
+    case crdt::Kind::kStream:
     case crdt::Kind::kRegister: break;
   }
   return "?";

@@ -149,12 +149,14 @@ void FaultPlan::StrikeDisk() {
 }
 
 // Fewer nodes of a region than are to hold each row. What only they held may be lost; the checkers
-// know of each write who held it.
+// know of each write who held it. A home has no other copy, so most of its replicas keep their
+// disks.
 bool FaultPlan::MayLoseDisk(ProcessId node) const {
   std::size_t copies = cluster_.topology().FindRegion(node.region)->nodes.size();
   for (const topology::Placement& placement : cluster_.topology().placements) {
     const auto at = placement.replicas.find(node.region);
-    if (at != placement.replicas.end()) copies = std::min<std::size_t>(copies, at->second);
+    if (at == placement.replicas.end()) continue;
+    copies = std::min<std::size_t>(copies, placement.IsHome() ? (at->second + 1) / 2 : at->second);
   }
   const bool is_new = !cluster_.WasReplaced(node);
   return cluster_.DisksReplaced(node.region) + (is_new ? 1 : 0) < copies;

@@ -1,15 +1,19 @@
 #include "sim/faults/sequencer_plan.h"
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
-#include "base/hash.h"
+#include "node/key_request.h"
 #include "sim/faults/faults.h"
 
 namespace meridian::sim {
 
-SequencerPlan::SequencerPlan(SimCluster& cluster, Random random)
-    : cluster_(cluster), random_(random), next_(random_.OneIn(2) ? Instant{} : kNever) {}
+SequencerPlan::SequencerPlan(SimCluster& cluster, Random random, std::string space)
+    : cluster_(cluster),
+      random_(random),
+      space_(std::move(space)),
+      next_(random_.OneIn(2) ? Instant{} : kNever) {}
 
 void SequencerPlan::OnCommand(RegionId region, const Bytes& key, Duration latency) {
   using std::chrono::milliseconds;
@@ -24,9 +28,7 @@ void SequencerPlan::OnCommand(RegionId region, const Bytes& key, Duration latenc
 
 void SequencerPlan::Strike(RegionId region, const Bytes& key, Duration length) {
   const topology::Ring& ring = cluster_.ring(region);
-  const topology::Namespace& space = *cluster_.topology().FindNamespace("last");
-  const topology::PreferenceList* const list =
-      ring.ListOf(ring.PartitionOfToken(space.placement, TokenOf(space.id, key)));
+  const topology::PreferenceList* const list = ring.ListOf(node::PlaceOf(ring, {space_, key, {}}));
   if (list == nullptr || list->primaries < 2) return;
   const ProcessId victim = NodeProcess(region, list->nodes[random_.OneIn(6) ? 1 : 0]);
   std::vector<ProcessId> peers = cluster_.nodes();

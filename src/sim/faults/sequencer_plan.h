@@ -8,6 +8,8 @@
 
 #pragma once
 
+#include <string>
+
 #include "base/bytes.h"
 #include "base/random.h"
 #include "sim/world/sim_cluster.h"
@@ -17,9 +19,9 @@ namespace meridian::sim {
 class SequencerPlan {
  public:
   // It strikes in half of the runs. The cluster must outlive this object.
-  SequencerPlan(SimCluster& cluster, Random random);
+  SequencerPlan(SimCluster& cluster, Random random, std::string space = "last");
 
-  // A command on this key of the namespace `last` was just sent, and should take about `latency`.
+  // A command on this key of the namespace was just sent, and should take about `latency`.
   void OnCommand(RegionId region, const Bytes& key, Duration latency);
   void Stop() { next_ = kNever; }
 
@@ -28,6 +30,7 @@ class SequencerPlan {
 
   SimCluster& cluster_;
   Random random_;
+  const std::string space_;
   Instant next_;  // No cut is planned before this.
 };
 

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "api/home_program.h"
 #include "base/check.h"
 #include "base/fail_stop.h"
 #include "base/peer_clock.h"
@@ -46,14 +47,23 @@ RedisConnection::RedisConnection(SimCluster& cluster, ProcessId node,
 redis::Surroundings RedisConnection::MakeSurroundings() const {
   redis::Surroundings around;
   around.databases = [this] {
-    const topology::Namespace& space = *cluster_.topology().FindNamespace("last");
-    return std::vector<redis::Database>{
-        {.space = space.name,
-         .placement = space.placement.value,
-         .is_linearizable = options_.is_linearizable && !RunsStepwise(cluster_),
-         .allows_flush = space.allow_flush,
-         .is_global = space.write_level == topology::WriteLevel::kGlobalQuorum,
-         .partition_bits = cluster_.topology().partition_bits}};
+    const topology::Topology& topology = cluster_.topology();
+    std::vector<redis::Database> databases;
+    for (const std::string& name : options_.spaces) {
+      const topology::Namespace& space = *topology.FindNamespace(name);
+      const bool is_home = topology.HomeOf(space) != nullptr;
+      databases.push_back(
+          {.space = space.name,
+           .placement = space.placement.value,
+           .is_linearizable = is_home || (options_.is_linearizable && !RunsStepwise(cluster_)),
+           .allows_flush = space.allow_flush,
+           .is_global = space.write_level == topology::WriteLevel::kGlobalQuorum,
+           .partition_bits = topology.partition_bits,
+           .is_home = is_home,
+           .publishes_everywhere = is_home,
+           .keyspace_events = space.keyspace_events});
+    }
+    return databases;
   };
   around.why_loading = [this] {
     return cluster_.at(node_).up() ? cluster_.ring_node(node_).loading().why() : std::string();
@@ -65,7 +75,17 @@ redis::Surroundings RedisConnection::MakeSurroundings() const {
 }
 
 bool RedisConnection::IsBroken() const {
-  return !cluster_.at(node_).up() || cluster_.at(node_).starts() != start_;
+  return is_closed_ || !cluster_.at(node_).up() || cluster_.at(node_).starts() != start_;
+}
+
+void RedisConnection::Close() {
+  if (!IsBroken()) Settle(conversation_.TakeUndelivered());
+  is_closed_ = true;
+}
+
+void RedisConnection::Settle(const std::vector<api::SettlePops>& all) {
+  for (const api::SettlePops& pops : all)
+    cluster_.Ask(node_, pops, [](const api::ClientAnswer&) {});
 }
 
 void RedisConnection::Send(const std::vector<RedisWords>& commands, Replied replied) {
@@ -81,10 +101,9 @@ void RedisConnection::Send(const std::vector<RedisWords>& commands, Replied repl
 
 void RedisConnection::Advance() {
   for (const redis::Conversation::Request& request : conversation_.TakeRequests()) Ask(request);
-  for (const Bytes& reply : SplitReplies(conversation_.TakeReplies())) {
-    MERIDIAN_CHECK(replies_ < commands_);
-    replied_(replies_++, reply);
-  }
+  const topology::Topology& topology = cluster_.topology();
+  const bool is_of_home = topology.HomeOf(*topology.FindNamespace(options_.spaces[0])) != nullptr;
+  is_of_home ? Write() : Deliver(conversation_.TakeReplies());
   if (conversation_.NextDeadline() == kNever || std::exchange(asks_again_, true)) return;
   cluster_.queue().After(kAskAgainAfter, [self = shared_from_this()] {
     self->asks_again_ = false;
@@ -94,13 +113,45 @@ void RedisConnection::Advance() {
   });
 }
 
+void RedisConnection::Deliver(ByteView replies) {
+  for (const Bytes& reply : SplitReplies(replies)) {
+    MERIDIAN_CHECK(replies_ < commands_);
+    replied_(replies_++, reply);
+  }
+}
+
+void RedisConnection::Write() {
+  if (is_writing_) return;
+  Bytes replies = conversation_.TakeReplies();
+  if (replies.empty()) return;
+  is_writing_ = true;
+  cluster_.queue().After(options_.write_time,
+                         [this, self = shared_from_this(), replies = std::move(replies)] {
+                           if (IsBroken()) return;
+                           is_writing_ = false;
+                           Settle(conversation_.TakeDelivered());
+                           Deliver(replies);
+                           if (IsBroken()) return;
+                           conversation_.Receive(cluster_.at(node_).Now(), {});
+                           Advance();
+                         });
+}
+
+void RedisConnection::OnAnswer(const redis::Conversation::Request& request,
+                               const api::ClientAnswer& answer) {
+  if (is_closed_) {
+    if (const std::uint64_t owed = api::HomeNoteIn(answer).owed) Settle({{owed, false}});
+    return;
+  }
+  request.exchange->answer = answer;
+  conversation_.OnAnswer(cluster_.at(node_).Now(), request.call, request.place, {});
+  Advance();
+}
+
 void RedisConnection::Ask(const redis::Conversation::Request& request) {
   api::Command command = request.exchange->command;
-  const auto answered = [self = shared_from_this(), call = request.call, place = request.place,
-                         exchange = request.exchange](const api::ClientAnswer& answer) {
-    exchange->answer = answer;
-    self->conversation_.OnAnswer(self->cluster_.at(self->node_).Now(), call, place, {});
-    self->Advance();
+  const auto answered = [self = shared_from_this(), request](const api::ClientAnswer& answer) {
+    self->OnAnswer(request, answer);
   };
   if (auto* const on_key = std::get_if<api::KeyCommand>(&command)) {
     api::OnKeyOf(*on_key).options.begin_by_us =

@@ -6,6 +6,7 @@
 //
 // The conversation belongs to the node's process: if that crashes, no further reply comes. Requests
 // at the node keep the connection alive, so replies still arrive after its client has moved on.
+// It tells the node which pops from a home were delivered, as io/redis/redis_session does.
 
 #pragma once
 
@@ -13,6 +14,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "redis/conversation.h"
@@ -27,6 +29,8 @@ struct RedisConnectionOptions {
   std::function<void()> on_fallback{};
   // Otherwise node 1 sends a step twice whenever its reply is larger than those before it.
   bool has_usual_room = false;
+  std::vector<std::string> spaces{"last"};  // These are its databases, by number.
+  Duration write_time{};                    // Replies of a home take so long to reach the client.
 };
 
 // Whether the node is up and its format lets it send commands to sequencers.
@@ -42,7 +46,10 @@ class RedisConnection : public std::enable_shared_from_this<RedisConnection> {
   // Sends the commands as one pipeline. Requires !IsWaiting() and !IsBroken().
   void Send(const std::vector<RedisWords>& commands, Replied replied);
 
-  // Whether the node has crashed since the connection was made.
+  // The client leaves. It gets no reply that has not been written yet.
+  void Close();
+
+  // Whether the node has crashed since the connection was made, or the client has left.
   bool IsBroken() const;
   // Whether replies are outstanding and can still come.
   bool IsWaiting() const { return replies_ < commands_ && !IsBroken(); }
@@ -51,7 +58,11 @@ class RedisConnection : public std::enable_shared_from_this<RedisConnection> {
  private:
   redis::Surroundings MakeSurroundings() const;
   void Advance();
+  void Deliver(ByteView replies);
+  void Write();
   void Ask(const redis::Conversation::Request& request);
+  void OnAnswer(const redis::Conversation::Request& request, const api::ClientAnswer& answer);
+  void Settle(const std::vector<api::SettlePops>& all);
 
   SimCluster& cluster_;
   const ProcessId node_;
@@ -63,6 +74,8 @@ class RedisConnection : public std::enable_shared_from_this<RedisConnection> {
   std::size_t commands_ = 0;  // Both count within the current pipeline.
   std::size_t replies_ = 0;
   bool asks_again_ = false;
+  bool is_writing_ = false;
+  bool is_closed_ = false;
 };
 
 }  // namespace meridian::sim

@@ -6,6 +6,7 @@
 #include "local/messages/upgrade_messages.h"
 #include "local/messages/view_messages.h"
 #include "sim/world/planted_bugs.h"
+#include "sim/world/planted_homes.h"
 #include "sim/world/planted_programs.h"
 #include "sim/world/sim_programs.h"
 
@@ -40,7 +41,25 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kHideRemoteRows: return HideRemoteRows;
     case Plant::kHideMembers: return HideMembers;
     case Plant::kClearEarly: return ClearEverybody;
+    case Plant::kHideGaps: return HideGaps;
     default: return nullptr;
+  }
+}
+
+api::Interpreter InterpreterOf(Plant plant) {
+  switch (plant) {
+    case Plant::kExpireByCopy: return RunWithCopiedValues;
+    case Plant::kSetScores: return RunWithSetScores;
+    case Plant::kStaleRankings: return RunWithStaleRankings;
+    case Plant::kMergeHalf: return RunWithHalfMerges;
+    case Plant::kForgetHomeReceipts: return RunWithoutReceipts;
+    case Plant::kSkipIdleReceipts: return RunWithoutIdleReceipts;
+    case Plant::kKeepPops: return RunAsIfDelivered;
+    case Plant::kReturnDelivered: return RunAsIfUndelivered;
+    case Plant::kOversleep: return RunWithBlindProbes;
+    case Plant::kKeepPages: return RunWithKeptPages;
+    case Plant::kSweepUncounted: return RunWithUncountedSweeps;
+    default: return RunSimProgram;
   }
 }
 
@@ -302,11 +321,7 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
   options.row_cache_bytes = options_.row_cache_bytes;
   options.sweeps.folds = options_.folds;
   options.sweeps.rows_at_once = options_.erase_at_once;
-  options.interpreter = options_.plant == Plant::kExpireByCopy    ? RunWithCopiedValues
-                        : options_.plant == Plant::kSetScores     ? RunWithSetScores
-                        : options_.plant == Plant::kStaleRankings ? RunWithStaleRankings
-                        : options_.plant == Plant::kMergeHalf     ? RunWithHalfMerges
-                                                                  : RunSimProgram;
+  options.interpreter = InterpreterOf(options_.plant);
   options.trimming.erased_at_once = options_.erase_at_once;
   options.trimming.looked_at_once = options_.erase_at_once;
   options.trimming.collected_at_once = options_.erase_at_once;
@@ -415,6 +430,7 @@ const wan::GatewayNode& SimCluster::gateway(ProcessId process) const {
 
 api::Command SimCluster::Altered(ProcessId process, const api::Command& command) const {
   if (options_.plant == Plant::kForgetIds) return WithoutId(command);
+  if (options_.plant == Plant::kGiveUpEarly) return WithLittlePatience(command);
   if (options_.plant != Plant::kDeleteUnread) return command;
   return DeleteWhatTheCopyHas(command, options_.topology, at(process).disk(), signer_);
 }
@@ -431,13 +447,13 @@ void SimCluster::Ask(ProcessId process, const api::Command& command, Answered an
     answered = Falsified(answered, ForgetGoals);
   if (testifies && options_.plant == Plant::kFreshWatermarks)
     answered = Falsified(answered, FreshenWatermarks);
-  // Programs that are not encoded are those of the process's own servers.
+  // Only the process's own servers send programs that are not encoded, or requests to homes.
   const auto exchange = api::ExchangeOf(Altered(process, command));
   const auto* const on_key = std::get_if<api::KeyCommand>(&command);
   const auto* const step = on_key == nullptr ? nullptr : api::WriteIn<api::Transact>(*on_key);
+  const bool is_own = step != nullptr && (step->commands || step->home_use != api::HomeUse::kNone);
   at(process).Serve(
-      step != nullptr && step->commands ? Request{{}, {}, exchange}
-                                        : Request{{}, api::EncodeCommand(exchange->command)},
+      is_own ? Request{{}, {}, exchange} : Request{{}, api::EncodeCommand(exchange->command)},
       [answered, exchange, hides = HidesUncertainty(options_.plant, command)](const Bytes& body) {
         api::ClientAnswer answer = OrStop(api::TakeAnswer(*exchange, body));
         if (hides) answer.maybe = false;

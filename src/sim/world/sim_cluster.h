@@ -84,6 +84,16 @@ enum class Plant {
   kHideReceipts,       // promises do not tell which forwarded writes have run
   kHideOpenVotes,      // voters are not told that a vote is answered before its rows are written
   kHideStalls,         // a node takes the time in which it does not run for its own work
+  // These are bugs of homes (planted_homes.h).
+  kForgetHomeReceipts,  // a request that comes again is run again
+  kSkipIdleReceipts,    // a request that changes nothing leaves no receipt
+  kKeepPops,            // what was popped for a client that has gone is not put back
+  kReturnDelivered,     // what was popped is put back although it was delivered
+  kGiveUpEarly,         // a node repeats a request only for a moment
+  kOversleep,           // a blocked command that asks again looks at another key
+  kKeepPages,           // sweeps do not erase the pages that they collect
+  kSweepUncounted,      // sweeps do not count the keys that they erase
+  kHideGaps,            // each publication seems to be the first of its origin
 };
 
 // How the system of a run begins.

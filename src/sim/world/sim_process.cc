@@ -1,5 +1,7 @@
 #include "sim/world/sim_process.h"
 
+#include <algorithm>
+
 #include "api/exchange.h"
 #include "base/check.h"
 #include "base/fail_stop.h"
@@ -210,6 +212,7 @@ void SimProcess::Perform(Output output) {
     }
   }
   if (!output.defers_sync) sync_asked_ = disk_.applied();
+  if (on_notice_) std::ranges::for_each(output.notices, on_notice_);
   for (Prefetch& prefetch : output.prefetches) BeginPrefetch(std::move(prefetch));
   const auto hold_or_send = [this](BatchId after, std::variant<Message, Answer> out) {
     MERIDIAN_CHECK(after <= disk_.applied());

@@ -82,6 +82,9 @@ class SimProcess final : private Log, public DiskGauge {
   // It chooses the tag.
   void Serve(Request request, Answered answered);
 
+  // This stands for its servers, over all its starts. Without it, notices are dropped.
+  void WatchNotices(std::function<void(const Notice&)> watch) { on_notice_ = std::move(watch); }
+
   Moment Now() const;
   void StepWallClock(Duration step) { wall_offset_ += step; }
   // What its monotonic clock shows then.
@@ -140,6 +143,7 @@ class SimProcess final : private Log, public DiskGauge {
   std::vector<Message> inbox_;
   std::vector<Request> requests_;
   std::map<RequestTag, Answered> waiting_;
+  std::function<void(const Notice&)> on_notice_;
   std::uint64_t last_tag_ = 0;
   std::deque<Held> held_;  // in the order of output
   BatchId synced_;         // as the sync has said

@@ -6,6 +6,7 @@ namespace meridian::sim {
 namespace {
 
 constexpr std::uint64_t kNodesInAll = 20;
+constexpr std::uint16_t kFirstRedisPort = 20'000;
 
 std::uint32_t Draw(Random& random, std::uint64_t low, std::uint64_t high) {
   return static_cast<std::uint32_t>(random.Between(low, high));
@@ -76,6 +77,29 @@ topology::Topology MakeTopology(const TopologyShape& shape) {
       {{3}, "pair", {2}, topology::Policy::kSiblings, topology::Durability::kSync},
   };
   return topology;
+}
+
+void AddHome(topology::Topology& topology, RegionId region, bool is_restricted) {
+  const std::uint32_t copies = topology.placements.front().replicas.at(region);
+  topology.placements.push_back({.id = kHomePlacement,
+                                 .name = "queues",
+                                 .replicas = {{region, copies}},
+                                 .restricted = is_restricted,
+                                 .home = region});
+  const topology::Namespace space{
+      .placement = kHomePlacement, .policy = topology::Policy::kLww, .linearizable = true};
+  topology::Namespace& jobs = topology.namespaces.emplace_back(space);
+  jobs.id = {4};
+  jobs.name = "jobs";
+  jobs.keyspace_events = "Ex";
+  topology::Namespace& bulk = topology.namespaces.emplace_back(space);
+  bulk.id = {5};
+  bulk.name = "bulk";
+  bulk.allow_flush = true;
+  std::uint16_t port = kFirstRedisPort;
+  for (topology::Region& one : topology.regions) {
+    for (topology::Node& node : one.nodes) node.redis.port = port++;
+  }
 }
 
 }  // namespace meridian::sim

@@ -5,6 +5,7 @@
 //     default     siblings   everywhere, N = 3 mostly
 //     last        lww        everywhere, likewise
 //     pair        siblings   regions 1 and 2 only, N = 1 to 3
+//     jobs, bulk  lww        a home in one region, only after AddHome
 //
 // All are durable by sync.
 
@@ -30,5 +31,11 @@ TopologyShape DrawShape(Random& random);
 // Gives each region so many nodes that no preference list has them all.
 TopologyShape Widened(TopologyShape shape, Random random);
 topology::Topology MakeTopology(const TopologyShape& shape);
+
+inline constexpr PlacementId kHomePlacement{3};
+
+// The home has as many replicas as the first placement has there, and `bulk` may be flushed. All
+// nodes get a Redis port, because only such nodes are told of publications.
+void AddHome(topology::Topology& topology, RegionId region, bool is_restricted = false);
 
 }  // namespace meridian::sim
