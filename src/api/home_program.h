@@ -48,6 +48,7 @@ struct HomeProgram {
   bool may_use_all = false;  // Its client may publish, and write to other databases.
   std::vector<HomeUnit> units{};
   std::uint64_t waited_ms = 0;  // The first unit has been blocked for so long.
+  // For units these are their scripts, each of which a command names by its place here.
   std::vector<Bytes> names{};
   std::optional<std::uint64_t> cursor{};
 

@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "api/loading.h"
 #include "api/request_rules.h"
 #include "node/client_service.h"
 
@@ -10,7 +11,7 @@ namespace meridian::node {
 
 void ClientService::ServeHome(Moment now, RequestTag tag, api::Transact step) {
   if (!ring_.IsKnown() || !coordinator_.IsReady()) {
-    return RefuseTo(tag, api::Status::kUnavailable, "this node is starting; try again");
+    return AnswerTo(tag, api::EncodeAnswer(api::LoadingRefusal("this node is starting")));
   }
   home_requests_.Begin(now, tag, std::move(step));
   BeginHomeTries(now);

@@ -124,9 +124,7 @@ class HomeRun {
       if (const ByteView why = publishes ? HoldMessage(run, *command, words) : ""; !why.empty()) {
         run.refusal = Bytes(why) + "; nothing was written";
       }
-      result.replies.push_back(
-          publishes ? ":0\r\n"
-                    : RunInside(run, command, words, program_.is_resp3 ? Resp::k3 : Resp::k2));
+      result.replies.push_back(publishes ? ":0\r\n" : RunCommand(command, words, run));
       bytes += result.replies.back().size();
       for (std::size_t i = result.messages.size(); i < run.held_messages.size(); ++i) {
         result.messages.push_back(
@@ -134,6 +132,17 @@ class HomeRun {
       }
     }
     return result;
+  }
+
+  Bytes RunCommand(const RedisCommand* command, Words words, ProgramRun& run) const {
+    const Resp resp = program_.is_resp3 ? Resp::k3 : Resp::k2;
+    if (command == nullptr || !command->Has(kScript) || words.size() < 2) {
+      return RunInside(run, command, words, resp);
+    }
+    std::vector<Bytes> whole(words.begin(), words.end());
+    const auto place = static_cast<std::size_t>(IntegerIn(words[1]).value_or(-1));
+    whole[1] = place < program_.names.size() ? program_.names[place] : Bytes();
+    return RunInside(run, command, whole, resp);
   }
 
   bool Stop() {

@@ -34,6 +34,21 @@ Call& MemberOf(Call& call, std::size_t place) {
   return place == 0 ? call : *call.followers[place - 1];
 }
 
+// Puts each script into the list once, and its place there into the command.
+void MoveScriptsOut(const Call& call, api::HomeUnit& unit, std::vector<Bytes>& scripts) {
+  std::size_t bytes = 0;  // Beyond the limit, the node refuses all of it.
+  for (std::vector<Bytes>& words : unit.commands) {
+    if (!FindCommand(words[0])->Has(kScript) || bytes > api::Transact::kBytesMax) continue;
+    if (call.around->scripts != nullptr)
+      call.around->scripts->Resolve(words, IsReadOnly(*call.client));
+    const auto known = std::ranges::find(scripts, words[1]);
+    Bytes script = std::exchange(words[1], std::to_string(known - scripts.begin()));
+    if (known != scripts.end()) continue;
+    bytes += script.size();
+    scripts.push_back(std::move(script));
+  }
+}
+
 api::HomeUnit UnitOf(const Call& call) {
   api::HomeUnit unit{.is_transaction = IsTransaction(call)};
   if (!call.queued) {
@@ -46,13 +61,6 @@ api::HomeUnit UnitOf(const Call& call) {
     for (const std::vector<Bytes>& words : call.queued->commands) {
       if (RunsAtHome(words, *call.client)) unit.commands.push_back(words);
     }
-  }
-  std::size_t script_bytes = 0;  // Beyond the limit, the node refuses all of it.
-  for (std::vector<Bytes>& words : unit.commands) {
-    if (call.around->scripts == nullptr || !FindCommand(words[0])->Has(kScript)) continue;
-    if (script_bytes > api::Transact::kBytesMax) break;
-    call.around->scripts->Resolve(words, IsReadOnly(*call.client));
-    script_bytes += words[1].size();
   }
   return unit;
 }
@@ -171,12 +179,19 @@ void SendToHome(Call& call, api::HomeTask task) {
   std::size_t bytes = 0;
   for (std::size_t place = 0; place <= (is_probe ? 0 : call.followers.size()); ++place) {
     api::HomeUnit unit = UnitOf(MemberOf(call, place));
+    const std::size_t earlier_scripts = program.names.size();
+    MoveScriptsOut(MemberOf(call, place), unit, program.names);
+    for (const Bytes& script : std::span(program.names).subspan(earlier_scripts))
+      bytes += script.size();
     bool unit_writes = false;
     for (const std::vector<Bytes>& words : unit.commands) {
       unit_writes |= FindCommand(words[0])->use == Use::kWrites;
       for (const Bytes& word : words) bytes += word.size();
     }
-    if (place != 0 && bytes > kHomeStepBytes) break;
+    if (place != 0 && bytes > kHomeStepBytes) {
+      program.names.resize(earlier_scripts);
+      break;
+    }
     writes.push_back(unit_writes && !is_probe);
     program.units.push_back(std::move(unit));
   }

@@ -11,6 +11,8 @@ namespace {
 constexpr std::uint8_t kPageVersion = 1;
 // A search that meets missing pages orders so many of them at once.
 constexpr std::size_t kMissedPagesOfASearch = 16;
+// An entry that is only looked at costs far less than one that is returned.
+constexpr std::size_t kVisitsOfOneWork = 16;
 constexpr std::size_t kSplitChildrenLeast = 4;
 
 // Where a full node is split. A queue grows at one end, and so leaves full pages behind.
@@ -196,8 +198,9 @@ std::vector<const TreeEntry*> Tree::Slice(std::uint64_t rank, std::uint64_t coun
 }
 
 void Tree::Visit(std::uint64_t from, std::uint64_t to, Direction direction, const Visitor& visit) {
+  std::size_t visited = 0;
   const Visitor counted = [&](std::uint64_t rank, const TreeEntry& entry) {
-    return pages_->Afford(1) && visit(rank, entry);
+    return (visited++ % kVisitsOfOneWork != 0 || pages_->Afford(1)) && visit(rank, entry);
   };
   Walk walk{from, to, direction, counted, kMissedPagesOfASearch};
   if (from < to) Traverse(root_, 0, walk);

@@ -23,7 +23,7 @@ TEST(HomeProgramTest, AnAnswerThatWantsRoomHasNoResult) {
 TEST(HomeProgramTest, OnlyTheTicketOfAStepLeavesTheProcess) {
   Transact step = HomeStepOf("jobs", {}, true);
   EXPECT_TRUE(IsOnce(step));
-  step.ticket = {{{1}, Role::kNode, 2}, 3, 4};
+  step.ticket = {NodeProcess({1}, {2}), 3, 4};
   const KeyCommand back = std::get<KeyCommand>(*DecodeCommand(EncodeKeyCommand(step)));
   EXPECT_EQ(WriteIn<Transact>(back)->home_use, HomeUse::kNone);
   EXPECT_EQ(WriteIn<Transact>(back)->ticket.lane, 3U);

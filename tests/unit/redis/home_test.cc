@@ -68,6 +68,16 @@ TEST_F(HomeTest, ARefusedUnitWritesNothingAndSparesItsNeighbours) {
   EXPECT_EQ(Say("EXISTS a d\r\nEXISTS b c"), Number(2) + Number(0));
 }
 
+TEST_F(HomeTest, AScriptTravelsOnceHoweverOftenATransactionCallsIt) {
+  const Bytes script = "return redis.call('incr', 'n')" + Bytes(50'000, ' ');
+  Say("SCRIPT LOAD \"" + script + '"');
+  Bytes lines = "MULTI\r\nEVALSHA unknown 0\r\n";
+  for (int i = 0; i < 200; ++i) lines += "EVALSHA " + Sha1Of(script) + " 0\r\n";
+  const Bytes replies = Say(lines + "EXEC");
+  EXPECT_THAT(replies, HasSubstr("*201\r\n-NOSCRIPT"));
+  EXPECT_THAT(replies, testing::EndsWith(Number(200)));
+}
+
 TEST_F(HomeTest, TooMuchAtOnceIsRefusedWhole) {
   EXPECT_THAT(Run("for i = 1, 20 do redis.call('set', i, ('x'):rep(2^20)) end"),
               HasSubstr("16 MiB together; do it in parts"));
