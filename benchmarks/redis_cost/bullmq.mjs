@@ -7,8 +7,8 @@
 import { randomBytes } from "node:crypto";
 import { createRequire } from "node:module";
 
-const require = createRequire(new URL("../../tests/redis/", import.meta.url));
-const { Queue, Worker } = require("bullmq");
+const load = createRequire(new URL("../../tests/redis/", import.meta.url));
+const { Queue, Worker } = load("bullmq");
 
 const IN_FLIGHT = 16;
 const PATIENCE_MS = 600_000;
@@ -18,7 +18,7 @@ const name = `jobs-${process.pid}`;
 // BullMQ does not run unchanged on Kvrocks 2.14, which reports version 4.0 and lacks `MAXLEN ~`.
 const isKvrocks = process.argv[2] === "Kvrocks";
 if (isKvrocks) {
-  for (const script of Object.values(require("bullmq/dist/cjs/scripts"))) {
+  for (const script of Object.values(load("bullmq/dist/cjs/scripts"))) {
     script.content = script.content.replace(/["']~["'],/g, "");
   }
 }

@@ -52,7 +52,7 @@ class HomeSandbox(SandboxTest):
         url = f"http://127.0.0.1:{self.processes[node].http_port}/metrics"
         opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
         with opener.open(url, timeout=30) as page:
-            return float(re.search(rf"(?m)^meridian_node_{name}\b\S* (\S+)$", page.read().decode())[1])
+            return float(re.search(rf"(?m)^meridian_node_{name} (\S+)$", page.read().decode())[1])
 
     def sequencer(self):
         """Returns the node whose batches grow most while commands are sent to the home."""

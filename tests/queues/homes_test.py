@@ -119,7 +119,7 @@ class OneHomeTest(unittest.TestCase):
         self.assertEqual(resident("LPUSH", "records", "private"), 1)
         for command in (("LPUSH", "records", "x"), ("LRANGE", "records", 0, -1), ("KEYS", "*"),
                         ("BRPOP", "records", 1), ("EVAL", "return redis.call('DBSIZE')", 0)):
-            with self.assertRaisesRegex(OSError, "not held in region eu-west"):
+            with self.assertRaisesRegex(OSError, "not held in region eu-west.*us-east"):
                 self.system.client(FAR, 2)(*command)
         resident("PUBLISH", "gossip", "private")
         self.near("PUBLISH", "gossip", "public")

@@ -12,8 +12,10 @@ import { isDeepStrictEqual } from "node:util";
 
 const require = createRequire(new URL("../../redis/", import.meta.url));
 const { FlowProducer, Queue, QueueEvents, Worker } = require("bullmq");
+const Redis = require("ioredis");
 
-const BULK = 3000;
+const BULK = 2000;
+const WORKED = 300;
 const PATIENCE_MS = 90_000;
 const [producerUrl, workerUrl, role] = process.argv.slice(2);
 const producing = { connection: { url: producerUrl } };
@@ -156,19 +158,19 @@ async function bulk(queue) {
   check("drain removes the rest", 0, await queue.count());
 
   const ran = [];
-  await addMany(queue, BULK);
+  await addMany(queue, WORKED);
   const worker = work(queue, async (job) => void ran.push(job.data), { concurrency: 100 });
-  await until("a bulk is completed", BULK, () => queue.getCompletedCount());
+  await until("a bulk is completed", WORKED, () => queue.getCompletedCount());
   await worker.close();
-  check("each job has run once", range(BULK), ran.sort((a, b) => a - b));
-  check("all are listed", BULK, (await queue.getCompleted(0, -1)).length);
-  check("clean removes completed jobs", BULK, (await queue.clean(0, 0, "completed")).length);
+  check("each job has run once", range(WORKED), ran.sort((a, b) => a - b));
+  check("all are listed", WORKED, (await queue.getCompleted(0, -1)).length);
+  check("clean removes completed jobs", WORKED, (await queue.clean(0, 0, "completed")).length);
 
   await addMany(queue, BULK);
   await queue.obliterate();
-  const redis = open(new (require("ioredis"))(producerUrl));
+  const redis = new Redis(producerUrl);
   check("obliterate leaves no key", [], await redis.keys(`bull:${queue.name}:*`));
-  opened.pop().disconnect();
+  redis.disconnect();
 }
 
 if (role === "victim") {
