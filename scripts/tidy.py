@@ -127,6 +127,11 @@ UNTESTED_FILES = {
     "wan/relay.cc": "tests/scenario/relay_test.cc",
     "node/change_feed.cc": "tests/scenario/change_feed_test.cc",
     "node/backup_service.cc": "tests/scenario/backup_test.cc",
+    "node/client_service_homes.cc": "tests/scenario/homes_test.cc",
+    "node/home_order.cc": "tests/scenario/homes_test.cc",
+    "node/home_requests.cc": "tests/scenario/homes_test.cc",
+    "node/home_sweeper.cc": "tests/scenario/homes_test.cc",
+    "wan/gateway_homes.cc": "tests/scenario/homes_test.cc",
     # Through their programs, and through the readers of rows.
     "node/transaction*.cc": "tests/unit/redis/transactions_test.cc",
     "types/slot.cc": "tests/unit/redis/data_commands_test.cc",
