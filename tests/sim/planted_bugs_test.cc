@@ -37,6 +37,10 @@ std::string RunApart(std::uint64_t seed, std::uint64_t variation, Plant plant, b
     if (needs_order) options.ordered = true;
     if (needs_redis) options.redis = true;
     options.quiet_within = std::chrono::seconds(60);
+    if (plant >= Plant::kForgetHomeReceipts && plant <= Plant::kHideGaps) {
+      options.storm = std::chrono::seconds(8);
+      options.quiet_within = std::chrono::seconds(80);  // A pop may be owed for a minute.
+    }
     const RunReport report = RunSeed(seed, options);
     const std::string said = report.violations.empty() ? "" : report.violations.front();
     _exit(write(ends[1], said.data(), said.size()) < 0 ? 2 : 0);
@@ -286,6 +290,42 @@ TEST(PlantedBugsTest, ALossWindowThatIsTooShortIsFound) {
 
 TEST(PlantedBugsTest, AFillThatTakesTheFloorFirstIsFound) {
   ExpectFound(Plant::kFloorFirst, "vanished: ", 2);
+}
+
+TEST(PlantedBugsTest, ARequestThatAHomeRunsTwiceIsFound) {
+  ExpectFound(Plant::kForgetHomeReceipts, "miscounted: the home");
+}
+
+TEST(PlantedBugsTest, ARequestThatLeavesNoReceiptForChangingNothingIsFound) {
+  ExpectFound(Plant::kSkipIdleReceipts, "no order explains the home", 7);
+}
+
+TEST(PlantedBugsTest, PopsThatAreNotPutBackAreFound) {
+  ExpectFound(Plant::kKeepPops, "lost: ", 2);
+}
+
+TEST(PlantedBugsTest, PopsThatArePutBackAlthoughDeliveredAreFound) {
+  ExpectFound(Plant::kReturnDelivered, "doubled: ", 6);
+}
+
+TEST(PlantedBugsTest, OutcomesThatAreLeftUnknownTooEarlyAreFound) {
+  ExpectFound(Plant::kGiveUpEarly, "given up: ");
+}
+
+TEST(PlantedBugsTest, WaitersThatAreNotWokenAreFound) {
+  ExpectFound(Plant::kOversleep, "which has elements", 3000054);
+}
+
+TEST(PlantedBugsTest, PagesThatAreNeverErasedAreFound) {
+  ExpectFound(Plant::kKeepPages, "pages that no key reaches", 3000053);
+}
+
+TEST(PlantedBugsTest, SweepsThatDoNotCountKeysAreFound) {
+  ExpectFound(Plant::kSweepUncounted, "of the home counts ", 3000053);
+}
+
+TEST(PlantedBugsTest, GapsAmongPublicationsThatAreNotToldAreFound) {
+  ExpectFound(Plant::kHideGaps, "missed: ", 5);
 }
 
 }  // namespace

@@ -12,6 +12,7 @@ namespace {
 TEST(RedisSwarmTest, MostOperationsAreJudgedAndSearchesRarelyGiveUp) {
   RunOptions options;
   options.redis = true;
+  options.homes = false;
   RedisCoverage all;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     const RunReport report = RunSeed(seed, options);

@@ -24,14 +24,16 @@ std::uint64_t SeedsWanted() {
 }
 
 // Runs the seed, and reports its violations as failures.
-RunReport CheckedRunOf(std::uint64_t seed) {
+RunReport CheckedRunOf(std::uint64_t seed, const RunOptions& options = {}) {
   // Before the run: a failed check within it ends the process, and this line tells the seed.
   std::printf("seed %llu\n", static_cast<unsigned long long>(seed));
   std::fflush(stdout);
-  RunReport report = RunSeed(seed, {});
+  RunReport report = RunSeed(seed, options);
+  std::string flags = options.cold ? " --cold" : "";
+  if (options.homes) flags += *options.homes ? " --homes" : " --no-homes";
   for (const std::string& violation : report.violations) {
     ADD_FAILURE() << violation << "\n  drawn: " << report.drawn << "\n  again: meridian-sim --seed "
-                  << seed << " --trace";
+                  << seed << flags << " --trace";
   }
   EXPECT_GT(report.figures.acknowledged, 0U) << "seed " << seed << " did nothing";
   return report;
@@ -64,7 +66,13 @@ TEST(SeedsThatFailedTest, KeepThePromisesNow) {
     std::uint64_t seed = 0;
     if (!(text >> seed)) continue;
     ++seeds;
-    EXPECT_TRUE(CheckedRunOf(seed).violations.empty());
+    RunOptions options;
+    options.homes = false;
+    for (std::string flag; text >> flag;) {
+      ASSERT_TRUE(flag == "--cold" || flag == "--homes") << line;
+      (flag == "--cold" ? options.cold : options.homes) = true;
+    }
+    EXPECT_TRUE(CheckedRunOf(seed, options).violations.empty());
   }
   EXPECT_GT(seeds, 0U);
 }
@@ -74,6 +82,7 @@ TEST(SeedsThatFailedTest, KeepThePromisesNow) {
 TEST(SeedsThatFailedTest, AlsoThoseThatNeedConditionalWrites) {
   RunOptions options;
   options.ordered = true;
+  options.homes = false;
   for (const std::uint64_t seed : {56U, 1486U})
     EXPECT_TRUE(RunSeed(seed, options).violations.empty()) << seed;
 }
@@ -83,6 +92,7 @@ TEST(WideRingSeedsTest, KeepThePromises) {
   RunOptions options;
   options.redis = true;
   options.wide = true;
+  options.homes = false;
   for (const std::uint64_t seed : {1U, 2U, 3U, 4U, 104200U})
     EXPECT_EQ(RunSeed(seed, options).violations, std::vector<std::string>{}) << seed;
 }

@@ -110,6 +110,11 @@ void HomeMix::DrawWatch(HomeOp& op) {
   Expand(random_.OneIn(2) ? "WATCH :a" : "WATCH :b", op);
 }
 
+void HomeMix::Feed(const Bytes& queue, HomeOp& op) {
+  Expand(queue.ends_with(":z") ? "ZADD " + queue + " 0 $element" : "RPUSH " + queue + " $element",
+         op);
+}
+
 void HomeMix::Open(HomeOp& op) {
   op.commands = {{"XGROUP", "CREATE", op.tag + ":s", "all", "0", "MKSTREAM"}};
 }

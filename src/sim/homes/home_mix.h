@@ -21,6 +21,7 @@ class HomeMix {
   // These fill in the commands of an operation that has its id, topic and tag.
   void Draw(HomeOp& op);
   void DrawWatch(HomeOp& op);
+  void Feed(const Bytes& queue, HomeOp& op);
   // This creates the consumer group of a stream.
   static void Open(HomeOp& op);
   static void ReadAll(HomeOp& op);

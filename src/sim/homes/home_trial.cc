@@ -64,9 +64,9 @@ std::optional<std::string> HomeTrial::Complaint() {
       if (census.sizes.contains(key)) return client + key + ", which has elements";
     }
   }
-  if (census.complaint || waiting.empty()) return census.complaint;
-  parts_->workload.DisconnectAll();
-  return "the last clients of the home are leaving";
+  if (waiting.empty()) return census.complaint;
+  parts_->workload.FeedWaiters();
+  return "clients still wait for elements of the home";
 }
 
 void HomeTrial::Judge(Violations& violations) {

@@ -24,8 +24,8 @@ class HomeTrial {
   void Start(bool clocks_agree);
   // The faults end now, and no further commands are sent.
   void Stop();
-  // Says why the home is not at rest. Once nothing else is left, the clients that wait for ever
-  // disconnect. Requires that the replicas agree.
+  // Says why the home is not at rest. Clients that wait without a timeout are given elements,
+  // so each has to be woken in the end. Requires that the replicas agree.
   std::optional<std::string> Complaint();
   // Requires a cluster at rest, and lets it run.
   void Judge(Violations& violations);

@@ -62,8 +62,16 @@ std::vector<const HomeOp*> HomeWorkload::Waiting() const {
   return waiting;
 }
 
-void HomeWorkload::DisconnectAll() {
-  for (const Connection& connection : connections_) connection.wire->Close();
+void HomeWorkload::FeedWaiters() {
+  std::vector<HomeOp> waiters;
+  for (const HomeOp* const op : Waiting()) {
+    if (!op->AwaitedForEver().empty()) waiters.push_back(*op);
+  }
+  for (const HomeOp& waiter : waiters) {
+    const std::size_t connection = Connect(random_.Pick(clients_).region).value();
+    mix_.Feed(waiter.AwaitedForEver().front(), Add(connection, waiter.topic, waiter.tag));
+    Send(connection, [] {});
+  }
 }
 
 // Clients often wake at the same moment, so that their commands overlap.

@@ -36,7 +36,8 @@ class HomeWorkload {
 
   // Returns the first unanswered operation of each open connection.
   std::vector<const HomeOp*> Waiting() const;
-  void DisconnectAll();
+  // Adds an element for each client that waits without a timeout. Requires that all nodes are up.
+  void FeedWaiters();
   // Adds a read of each group to the history. Requires a cluster at rest, and lets it run.
   void ReadAllGroups();
 
