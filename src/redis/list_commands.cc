@@ -14,6 +14,8 @@ using types::List;
 using types::ListEnd;
 
 constexpr ByteView kNotPositive = "ERR value is out of range, must be positive";
+constexpr ByteView kRankOutOfRange =
+    "ERR value is out of range, value must between -9223372036854775807 and 9223372036854775807";
 
 std::optional<ListEnd> ListEndIn(ByteView word) {
   if (IsWord(word, "left")) return ListEnd::kLeft;
@@ -221,7 +223,7 @@ void FindElement(Words words, Slot& slot, Reply& reply) {
     if (IsWord(words[i], "rank")) {
       if (!number) return reply.Error(kNoInteger);
       rank = *number;
-      if (rank == INT64_MIN) return reply.Error("ERR value is out of range");
+      if (rank == INT64_MIN) return reply.Error(kRankOutOfRange);
       if (rank != 0) continue;
       return reply.Error(
           "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or "

@@ -20,8 +20,8 @@ THEMES = [
     (LIST_FORMS | SORT_FORMS | KEY_FORMS, ("list",)),
     (STREAM_FORMS | KEY_FORMS, ("stream",)),
 ]
-# A leaf holds 64 entries or 4 KiB, and an inner node 128 children. So these have trees of two,
-# three and more levels.
+# A leaf holds 64 entries or under 4 KiB, and an inner node 128 children. So these have trees of
+# two, three and more levels.
 FILLINGS = [None, Filling(250), None, Filling(600, padding=990), None, Filling(9000)]
 FILLED_AT_ONCE = 500
 FILL_STREAM = ("for i = tonumber(ARGV[1]), tonumber(ARGV[2]) do "
@@ -70,12 +70,18 @@ class HomeGenerator(Generator):
         self.clock = Clock(self.filling.count if self.filling else 1)
 
     def steps(self, commands: int) -> list[Step]:
-        return [*self.filling_steps(), *super().steps(commands), *self.reading_steps()]
+        first = self.filling_steps() if self.filling else self.grouping_steps()
+        return [*first, *super().steps(commands), *self.reading_steps()]
 
     def filling_steps(self) -> list[Step]:
         return [Step(at % NODES, tuple(filling_commands(key, kind, self.filling)))
                 for at, (key, kind) in enumerate(self.keys.items())
-                if self.filling and kind in self.kinds and kind != "string"]
+                if kind in self.kinds and kind != "string"]
+
+    def grouping_steps(self) -> list[Step]:
+        """Without these, most commands on groups would find none for much of the round."""
+        return [Step(0, (command("XGROUP", "CREATE", key, "g", 0, "MKSTREAM", keys=[key]),))
+                for key, kind in self.keys.items() if kind == "stream" and kind in self.kinds]
 
     def reading_steps(self) -> list[Step]:
         """Returns steps that read what the keys hold in each database."""

@@ -39,7 +39,7 @@ LIST_FORMS: Forms = {
     "LTRIM list index index": 2,
     "LINSERT list BEFORE|AFTER|BEFORE|AFTER|LEFT item item": 7,
     "LREM list count item": 5,
-    "LPOS list item RANK,index? COUNT,count? MAXLEN,count?": 6,
+    "LPOS list item RANK,rank? COUNT,count? MAXLEN,count?": 6,
     f"LMOVE list list {SIDE} {SIDE}|{SIDE}|UP": 3,
     "RPOPLPUSH list list": 2,
     f"LMPOP 1,list|2,list,list|2,list,list|0,list|9,list {SIDE} COUNT,count?": 2,
@@ -89,7 +89,7 @@ NEWER_STREAM_FORMS: Forms = {
 HOME_NAMES = {form.split()[0] for form in (
     ON_ANY_KEY | SORTED_POP_FORMS | LIST_FORMS | STREAM_FORMS | NEWER_STREAM_FORMS)}
 # These few of the older commands are drawn among those of lists and streams.
-KEY_FORMS: Forms = {form: weight / 4 for form, weight in (FORMS | ON_ANY_KEY).items()
+KEY_FORMS: Forms = {form: weight / 6 for form, weight in (FORMS | ON_ANY_KEY).items()
                     if form.split()[0] in ("DEL", "TYPE", "RENAME", "COPY", "MOVE", "EXISTS",
                                            "EXPIRE", "PERSIST", "PTTL", "SETNX")}
 
@@ -118,10 +118,12 @@ class HomeGrammar(Grammar):
     arguments = ARGUMENTS | {
         "database": ([1, 1, 0], [99, -1, "x"]),
         "item": (["m", "n", 1, 2, 2, "2.5"], ["", b"\xff", "long" * 80]),
+        # Redis 7.0 overflows on the lowest rank, which later releases refuse.
+        "rank": ([1, 2, 3, -1, -2], [0, 1000, -1000, MAX, *NOT_INTEGERS]),
         # None of these waits for ever.
         "timeout": (["0.002", "0.005"], [-1, "x", "", "nan"]),
         "wait": ([1, 3], [-1, "x", "1.5"]),
-        "group": (["g", "g", "g", "h"], ["", b"g\xff"]),
+        "group": (["g"] * 7 + ["h"], ["", b"g\xff"]),
         "consumer": (["c", "d", "e"], ["", b"c\xff"]),
         "size": ([2, 5, 10, 20, 1000], [0, -1, MAX, *NOT_INTEGERS]),
         # An entry has been idle for seconds at most, or for more than a day.
