@@ -241,7 +241,7 @@ class ClientService final : public local::Part {
   Batches batches_;
   HotKeys hot_keys_;
   HomeRequests home_requests_{ring_, turn_, options_.chance};
-  HomeWaiters waiters_;
+  HomeWaiters waiters_{ring_.self().region};
   HomeSweeper sweeper_{ring_,
                        [this](Moment now, crdt::PartitionKey key) { return Leads(now, key); }};
   std::vector<std::pair<std::uint64_t, Bytes>>

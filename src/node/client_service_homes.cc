@@ -48,12 +48,12 @@ void ClientService::AnswerHomeTry(const HomeTry& origin, Bytes answer) {
 
 void ClientService::EndHomeStep(Moment now, std::uint64_t id, api::ClientAnswer answer,
                                 const types::HomeEffects& effects) {
-  for (const types::HomeEffects::Ready& ready : effects.ready)
-    waiters_.OnReady(now.monotonic, ready);
   for (const Bytes& body : effects.notifications) notifications_.emplace_back(effects.space, body);
   sweeper_.OnEffects(now, effects);
-  if (!effects.wait || leaving_) return Finish(id, std::move(answer));
-  waiters_.Add(now.monotonic, id, effects.space, *effects.wait, std::move(answer));
+  std::optional<api::ClientAnswer> due =
+      waiters_.OnDecided(now.monotonic, id, std::move(answer), effects);
+  if (due) Finish(id, *std::move(due));
+  if (leaving_) waiters_.ReleaseAll();
 }
 
 void ClientService::TickHomes(Moment now) {

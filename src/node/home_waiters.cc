@@ -6,6 +6,32 @@
 
 namespace meridian::node {
 
+// A mover may wake another, and then its own waker waits for that one too.
+std::optional<api::ClientAnswer> HomeWaiters::OnDecided(Instant now, std::uint64_t id,
+                                                        api::ClientAnswer answer,
+                                                        const types::HomeEffects& effects) {
+  moved_from_.reset();
+  for (const types::HomeEffects::Ready& ready : effects.ready) OnReady(now, ready);
+  bool is_move = false;
+  std::erase_if(wakers_, [&](Waker& waker) {
+    const auto takes_from_key = [&](const types::HomeEffects::Ready& ready) {
+      return ready.wakes == 0 && ready.space == waker.key.first && ready.key == waker.key.second;
+    };
+    if (std::ranges::none_of(effects.ready, takes_from_key)) return false;
+    is_move = true;
+    moved_from_ ? void(waker.key = *moved_from_) : ended_.push_back(std::move(waker.request));
+    return !moved_from_;
+  });
+  if (effects.wait) {
+    Add(now, id, effects.space, *effects.wait, std::move(answer));
+  } else if (moved_from_ && !is_move) {
+    wakers_.push_back({{id, std::move(answer), {}}, *moved_from_, now + kMoveAwaitedFor});
+  } else {
+    return answer;
+  }
+  return std::nullopt;
+}
+
 void HomeWaiters::Add(Instant now, std::uint64_t id, NamespaceId space,
                       types::HomeEffects::Wait wait, api::ClientAnswer answer) {
   constexpr std::uint64_t kWaitedMsMax = std::uint64_t{1} << 40;
@@ -42,7 +68,11 @@ void HomeWaiters::Wake(Instant now, const Key& key, std::uint64_t of_each_group)
       woken.push_back(place->second);
     }
   }
-  for (const std::uint64_t id : woken) Release(id, true);
+  for (const std::uint64_t id : woken) {
+    const RegionId mover = waiters_.at(id).wait.mover;
+    if (mover != RegionId{} && mover == home_) moved_from_ = key;
+    Release(id, true);
+  }
 }
 
 void HomeWaiters::Release(std::uint64_t id, bool is_woken) {
@@ -67,6 +97,9 @@ void HomeWaiters::ReleaseAll() {
 }
 
 void HomeWaiters::Tick(Instant now) {
+  for (; !wakers_.empty() && wakers_.front().until <= now; wakers_.pop_front()) {
+    ended_.push_back(std::move(wakers_.front().request));
+  }
   for (const std::uint64_t id : holds_.DueBy(now)) Release(id, false);
   while (!looks_.empty() && looks_.front().first <= now) {
     const auto [at, key] = std::move(looks_.front());
@@ -79,7 +112,8 @@ void HomeWaiters::Tick(Instant now) {
 }
 
 Instant HomeWaiters::NextDeadline() const {
-  return std::min(holds_.Next(), looks_.empty() ? kNever : looks_.front().first);
+  return std::min({holds_.Next(), looks_.empty() ? kNever : looks_.front().first,
+                   wakers_.empty() ? kNever : wakers_.front().until});
 }
 
 }  // namespace meridian::node

@@ -6,6 +6,9 @@
 //
 // Nothing is popped for a waiter, so one that has gone takes nothing with it. If elements are still
 // there a moment after a waiter was woken, the next is. A waiter that is forgotten asks again.
+//
+// In Redis, whoever has pushed finds that BLMOVE has moved the element. So the answer to a request
+// that wakes such a waiter of this region is held until that has run, for a moment at most.
 
 #pragma once
 
@@ -27,6 +30,14 @@ class HomeWaiters {
  public:
   static constexpr Duration kWakeAgainAfter = std::chrono::milliseconds(200);
 
+  static constexpr Duration kMoveAwaitedFor = std::chrono::milliseconds(50);
+
+  explicit HomeWaiters(RegionId home = {}) : home_(home) {}
+
+  // Takes a request that was decided. Returns its answer, unless that will be among those ended.
+  std::optional<api::ClientAnswer> OnDecided(Instant now, std::uint64_t id,
+                                             api::ClientAnswer answer,
+                                             const types::HomeEffects& effects);
   void Add(Instant now, std::uint64_t id, NamespaceId space, types::HomeEffects::Wait wait,
            api::ClientAnswer answer);
   void OnReady(Instant now, const types::HomeEffects::Ready& ready);
@@ -52,10 +63,19 @@ class HomeWaiters {
     std::uint64_t elements = 0;  // The key had so many when it was last written.
     Instant wake_again_at = kNever;
   };
+  // It has woken a waiter that is about to move an element from the key.
+  struct Waker {
+    EndedRequest request;
+    Key key;
+    Instant until;
+  };
 
   void Wake(Instant now, const Key& key, std::uint64_t of_each_group);
   void Release(std::uint64_t id, bool is_woken);
 
+  const RegionId home_;
+  std::deque<Waker> wakers_;
+  std::optional<Key> moved_from_;  // A mover was woken there by the last request.
   std::map<std::uint64_t, Waiter> waiters_;
   std::map<Key, Line> lines_;
   TimerQueue holds_;

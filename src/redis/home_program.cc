@@ -85,7 +85,7 @@ class HomeRun {
     if (std::optional<types::Blocking> blocking = slot_.TakeBlocking()) {
       const bool has_time =
           blocking->timeout_ms == 0 || !IsFirst() || program_.waited_ms < blocking->timeout_ms;
-      if (has_time) return Block(*std::move(blocking));
+      if (has_time) return Block(*std::move(blocking), *single);
     }
     if (IsProbe() && slot_.has_changed()) {
       result_.block = {.is_ready = true};
@@ -162,13 +162,15 @@ class HomeRun {
   }
 
   // The units before it are answered at once, and it waits when it comes again as the first.
-  bool Block(types::Blocking blocking) {
+  bool Block(types::Blocking blocking, const RedisCommand& command) {
     if (!IsFirst()) return Stop();
     IsProbe() ? slot_.Rollback() : void(slot_.Commit());
     const std::uint64_t left_ms =
         blocking.timeout_ms == 0 ? UINT64_MAX : blocking.timeout_ms - program_.waited_ms;
+    const bool moves = !command.Has(kPops) && blocking.group == Bytes();
     slot_.effects().wait = {std::move(blocking.keys), std::move(blocking.group), program_.waited_ms,
-                            std::min<std::uint64_t>(left_ms, api::kHomeHoldMs)};
+                            std::min<std::uint64_t>(left_ms, api::kHomeHoldMs),
+                            moves ? step_.ticket.sender.region : RegionId{}};
     result_.block = {blocking.timeout_ms, std::move(blocking.words)};
     return false;
   }

@@ -111,12 +111,26 @@ void ExplainChosen(Call& call) {
   }
 }
 
+void ShowKeysOfCommand(Call& call) {
+  const Words words = Words(call.words).subspan(2);
+  const RedisCommand* const command = FindCommand(words[0]);
+  if (command == nullptr) return call.reply.Error("ERR Invalid command specified");
+  if (!SuitsArity(*command, words.size()))
+    return call.reply.Error("ERR Invalid number of arguments specified for command");
+  const std::vector<ByteView> keys = KeysOf(*command, words);
+  if (keys.empty()) return call.reply.Error("ERR The command has no key arguments");
+  call.reply.Array(keys.size());
+  for (const ByteView key : keys) call.reply.Text(key);
+}
+
 void AboutCommands(Call& call) {
   const ByteView what = call.words.size() > 1 ? ByteView(call.words[1]) : ByteView("info");
   if (IsWord(what, "info")) {
     DescribeChosen(call);
   } else if (IsWord(what, "docs")) {
     ExplainChosen(call);
+  } else if (IsWord(what, "getkeys") && call.words.size() > 2) {
+    ShowKeysOfCommand(call);
   } else if (IsWord(what, "count")) {
     call.reply.Integer(static_cast<std::int64_t>(AllCommands().size()));
   } else if (IsWord(what, "list")) {

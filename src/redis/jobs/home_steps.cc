@@ -16,6 +16,7 @@ namespace {
 
 constexpr std::size_t kHomeStepBytes = std::size_t{2} << 20;  // No further unit is added then.
 constexpr std::size_t kRoomOfAUnit = 2048;
+constexpr std::uint32_t kProbePatienceMs = 5000;
 
 // A PUBLISH travels with its neighbours, so that it is sent once they are committed.
 bool RunsAtHome(const RedisCommand& command, const Client& client) {
@@ -146,6 +147,12 @@ void OnBlocked(Call& call, api::HomeBlock block, bool is_woken) {
   if (is_woken || block.is_ready) return SendToHome(call, api::HomeTask::kUnits);
   if (block.timeout_ms != 0 && WaitedMsOf(call) >= block.timeout_ms) return call.reply.NullArray();
   SendToHome(call, api::HomeTask::kProbe);
+  // A probe changes nothing, so a command that waits outlasts an outage of its home.
+  call.then = [answered = std::move(call.then), timeout_ms = block.timeout_ms](Call& probed) {
+    const bool is_outage = probed.answers[0].status == api::Status::kUnavailable &&
+                           Milliseconds(probed.now.monotonic - probed.received) >= api::kHomeHoldMs;
+    is_outage ? OnBlocked(probed, {timeout_ms}, false) : answered(probed);
+  };
 }
 
 void OnHomeAnswer(Call& call, const std::vector<bool>& writes) {
@@ -201,6 +208,7 @@ void SendToHome(Call& call, api::HomeTask task) {
   api::Transact step =
       api::HomeStepOf(call.database.space, program, std::ranges::count(writes, true) != 0,
                       keys.empty() ? ByteView() : keys[0]);
+  if (is_probe) step.options.timeout_ms = kProbePatienceMs;
   if (call.command->Has(kBlocks)) step.home_use = api::HomeUse::kBlocking;
   call.least_room = writes.size() * kRoomOfAUnit;
   std::vector<api::Command> steps;

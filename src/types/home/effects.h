@@ -27,6 +27,7 @@ struct HomeEffects {
     std::optional<Bytes> group;
     std::uint64_t waited_ms = 0;
     std::uint64_t hold_ms = 0;
+    RegionId mover{};  // This is its client's region if it moves an element to another list.
   };
   struct Deadline {
     NamespaceId space;

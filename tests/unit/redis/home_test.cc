@@ -69,13 +69,13 @@ TEST_F(HomeTest, ARefusedUnitWritesNothingAndSparesItsNeighbours) {
 }
 
 TEST_F(HomeTest, AScriptTravelsOnceHoweverOftenATransactionCallsIt) {
-  const Bytes script = "return redis.call('incr', 'n')" + Bytes(50'000, ' ');
+  const Bytes script = "return redis.call('incr', 'n')" + Bytes(10'000, ' ');
   Say("SCRIPT LOAD \"" + script + '"');
   Bytes lines = "MULTI\r\nEVALSHA unknown 0\r\n";
-  for (int i = 0; i < 200; ++i) lines += "EVALSHA " + Sha1Of(script) + " 0\r\n";
+  for (int i = 0; i < 900; ++i) lines += "EVALSHA " + Sha1Of(script) + " 0\r\n";
   const Bytes replies = Say(lines + "EXEC");
-  EXPECT_THAT(replies, HasSubstr("*201\r\n-NOSCRIPT"));
-  EXPECT_THAT(replies, testing::EndsWith(Number(200)));
+  EXPECT_THAT(replies, HasSubstr("*901\r\n-NOSCRIPT"));
+  EXPECT_THAT(replies, testing::EndsWith(Number(900)));
 }
 
 TEST_F(HomeTest, TooMuchAtOnceIsRefusedWhole) {
@@ -183,6 +183,21 @@ TEST_F(HomeTest, AWaitEndsAtItsTimeoutAndIgnoresOtherTypes) {
   EXPECT_EQ(Run("return redis.call('blpop', 'none', 0)"), kNone);
 }
 
+TEST_F(HomeTest, WhoeverHasPushedFindsTheElementMoved) {
+  Connect().Say("BRPOPLPUSH a b 0");
+  Connect().Say("BRPOPLPUSH b c 0");
+  client().conversation.Receive(now(),
+                                "RPUSH a job\r\nSELECT 1\r\nGET x\r\nSELECT 0\r\nLLEN c\r\n");
+  Settle();
+  EXPECT_EQ(client().Replies(), Number(1) + kOk + kNone + kOk + Number(1));
+  HomeClient& gone = Connect();
+  gone.Say("BLMOVE a b LEFT LEFT 0");
+  gone.Close();
+  EXPECT_EQ(Say("RPUSH a job"), "");
+  Pass(node::HomeWaiters::kMoveAwaitedFor);
+  EXPECT_EQ(client().Replies(), Number(1));
+}
+
 TEST_F(HomeTest, AWaiterThatHasGoneTakesNothing) {
   HomeClient& gone = Connect();
   HomeClient& next = Connect();
@@ -250,6 +265,12 @@ TEST_F(HomeTest, KeysMoveOnlyWithinTheHome) {
             Number(1) + Number(0) + kOk + Text("151") + Number(1));
   EXPECT_THAT(Say("MOVE q 2"), HasSubstr("same home"));
   EXPECT_THAT(Say("INFO keyspace"), HasSubstr("db0:keys=1,expires=0,avg_ttl=0\r\ndb1:keys=1"));
+}
+
+TEST_F(HomeTest, ClientsCanAskWhichWordsAreKeys) {
+  EXPECT_EQ(Say("COMMAND GETKEYS XREADGROUP GROUP streams c STREAMS a b > >"), Texts({"a", "b"}));
+  EXPECT_EQ(Say("COMMAND GETKEYS SORT a BY w STORE b"), Texts({"a", "b"}));
+  EXPECT_THAT(Say("COMMAND GETKEYS PING"), HasSubstr("no key arguments"));
 }
 
 TEST_F(HomeTest, ElsewhereListsAreRefusedWithAdvice) {
