@@ -271,9 +271,12 @@ set_tests_properties(console console_page console_history
 set(differential ${PROJECT_SOURCE_DIR}/tests/differential)
 add_test(NAME redis_differential
          COMMAND ${isolated} ${Python3_EXECUTABLE} -B ${differential}/differential_test.py ${binaries})
+add_test(NAME redis_differential_home
+         COMMAND ${isolated} ${Python3_EXECUTABLE} -B ${differential}/differential_test.py ${binaries}
+                 --home --commands 3600)
 add_test(NAME redis_differential_comparison
          COMMAND ${isolated} ${Python3_EXECUTABLE} -B ${differential}/comparison_test.py)
-set_tests_properties(redis_differential redis_differential_comparison PROPERTIES
+set_tests_properties(redis_differential redis_differential_home redis_differential_comparison PROPERTIES
                      LABELS "process" TIMEOUT 300 ${on_loopback})
 
 # meridian_python_test(<name> <file in tests/> [<case>...]): a process test that reads MERIDIAN_BIN.
