@@ -54,6 +54,7 @@ regions:
       ap-south-gw-1: {id: 1, host: 127.0.0.1, http: 7309, ring: 7319, wan: 7329}
 
 # Which regions hold a namespace, and the replication factor in each.
+# home us-east: that region puts all its commands in one order, which lists and streams need (docs/homes.md).
 placements:
   everywhere: {id: 1, replicas: {us-east: 3, eu-west: 3, ap-south: 3}}
 
@@ -80,3 +81,6 @@ limits: {key_bytes: 1024, value_bytes: 1048576}
 
 # Redis clients get the slot map, as from Redis Cluster (docs/redis.md).
 # redis_cluster: true
+
+# Pub/Sub messages of every database reach all regions, and not only those of homes (docs/homes.md).
+# pubsub: global
