@@ -10,8 +10,7 @@
 namespace meridian::sim {
 namespace {
 
-bool ServesSubscribers(const SimCluster& cluster, ProcessId node) {
-  if (!cluster.at(node).up() || !cluster.ring_node(node).replica().HasStarted()) return false;
+bool HasRedisPort(const SimCluster& cluster, ProcessId node) {
   return std::ranges::any_of(cluster.ring(node.region).region().nodes, [&](const auto& member) {
     return member.id.value == node.number && member.redis.port != 0;
   });
@@ -25,8 +24,11 @@ void PublicationChecker::Look() {
     SimProcess& process = cluster_.at(node);
     process.WatchNotices([this, node](const Notice& notice) { OnNotice(node, notice); });
     const std::pair key(node, process.starts());
-    if (subscribers_.contains(key) || !ServesSubscribers(cluster_, node)) continue;
-    subscribers_.emplace(key, Subscriber{node, process.starts(), cluster_.now()});
+    if (!HasRedisPort(cluster_, node)) {
+      if (subscribers_.contains(key)) subscribers_.at(key).last_without_port = cluster_.now();
+    } else if (process.up() && cluster_.ring_node(node).replica().HasStarted()) {
+      subscribers_.try_emplace(key, Subscriber{node, process.starts(), cluster_.now()});
+    }
   }
 }
 
@@ -74,7 +76,8 @@ bool PublicationChecker::HasMissed(const Subscriber& subscriber, const HomeOp& o
     if (!heard.op) return false;
     if (*heard.op > op.id && history[*heard.op].connection == op.connection) return true;
   }
-  return !outages.IsGone(op.node, op.start, op.invoked) &&
+  return subscriber.last_without_port < op.invoked &&
+         !outages.IsGone(op.node, op.start, op.invoked) &&
          !outages.IsGone(subscriber.node, subscriber.start, op.invoked);
 }
 

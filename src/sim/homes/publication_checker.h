@@ -47,6 +47,8 @@ class PublicationChecker {
     std::uint64_t start = 0;
     Instant since;
     std::vector<Heard> heard{};
+    // A node that is removed comes back without a Redis port, and so without subscribers.
+    Instant last_without_port{};
   };
 
   void OnNotice(ProcessId node, const Notice& notice);
