@@ -3,15 +3,15 @@
 #include <utility>
 
 #include "api/request_rules.h"
+#include "topology/redis_nodes.h"
 
 namespace meridian::node {
 
 std::vector<ProcessId> Broadcasts::Listeners() const {
   std::vector<ProcessId> listeners;
-  for (const topology::Node& node : ring_.region().nodes) {
-    const ProcessId process = ring_.Process(node.id);
-    const bool is_up = process == ring_.self() || liveness_.IsUp(node.id);
-    if (node.redis.port != 0 && is_up) listeners.push_back(process);
+  for (const NodeId node : RedisNodesOf(ring_)) {
+    const ProcessId process = ring_.Process(node);
+    if (process == ring_.self() || liveness_.IsUp(node)) listeners.push_back(process);
   }
   return listeners;
 }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "topology/redis_nodes.h"
 #include "wan/gateway.h"
 
 namespace meridian::wan {
@@ -43,9 +44,7 @@ void GatewayNode::Spread(Moment now, local::Publication publication) {
 
 void GatewayNode::OnPublication(const local::Publication& publication) {
   const Bytes message = local::Pack(publication);
-  for (const topology::Node& node : ring_.region().nodes) {
-    if (node.redis.port != 0) turn_.Send(ring_.Process(node.id), message);
-  }
+  for (const NodeId node : RedisNodesOf(ring_)) turn_.Send(ring_.Process(node), message);
 }
 
 }  // namespace meridian::wan
