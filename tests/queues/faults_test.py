@@ -2,8 +2,9 @@
 
     MERIDIAN_BIN=build/release/bin python3 tests/queues/faults_test.py
 
-It ends once every kind of fault has happened and MERIDIAN_QUEUE_JOBS (100,000) are acknowledged.
-MERIDIAN_QUEUE_RATE (400) limits the jobs a second, and MERIDIAN_QUEUE_SEED chooses the faults.
+FaultsTest ends once every kind of fault has happened and MERIDIAN_QUEUE_JOBS (100,000) are
+acknowledged. MERIDIAN_QUEUE_RATE (400) limits the jobs a second, and MERIDIAN_QUEUE_SEED chooses
+the faults.
 """
 
 import concurrent.futures
@@ -17,7 +18,7 @@ import unittest
 
 from home_sandbox import HOME, REGIONS, HomeSandbox, eventually
 from job_ledger import JobLedger, Outage
-from resp import Connection, Many, is_error
+from resp import Connection, Many, array, is_error
 
 JOBS = int(os.environ.get("MERIDIAN_QUEUE_JOBS", 100_000))
 JOBS_PER_SECOND = int(os.environ.get("MERIDIAN_QUEUE_RATE", 400))
@@ -146,6 +147,21 @@ class FaultsTest(HomeSandbox):
         finally:
             print(self.ledger.summary(), *sorted(self.errors)[:20], sep="\n", flush=True)
         self.assertEqual(self.ledger.violations()[:20], [], self.logs())
+
+
+class IdleWorkerTest(HomeSandbox):
+    def test_a_blocked_command_outlasts_a_long_cut(self):
+        """An error would end the workers of RQ, which expect only closed connections."""
+        self.start_home([1, 1])
+        worker = self.client("eu-west-1")
+        worker.link.sendall(b"BRPOP jobs 0\r\n")
+        # The first request may pop, so a cut would leave its outcome unknown. The others only look.
+        eventually(lambda: self.metric("eu-west-1", "home_requests_total") >= 2)
+        self.shell("meridian dev cut us-east eu-west")
+        eventually(lambda: self.metric("eu-west-1", "home_requests_unanswered_total") >= 7)
+        self.shell("meridian dev heal us-east eu-west")
+        self.client("us-east-1")("LPUSH", "jobs", "first")
+        self.assertEqual(worker.read(), array(b"jobs", b"first"))
 
 
 if __name__ == "__main__":

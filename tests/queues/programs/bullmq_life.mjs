@@ -166,7 +166,11 @@ async function bulk(queue) {
   check("all are listed", WORKED, (await queue.getCompleted(0, -1)).length);
   check("clean removes completed jobs", WORKED, (await queue.clean(0, 0, "completed")).length);
 
-  await addMany(queue, BULK);
+  // A flow is one transaction, with a script for each job.
+  const node = (children) => ({ name: "part", queueName: queue.name, children });
+  await open(new FlowProducer(producing)).add(node(range(BULK).map(() => node())));
+  check("a wide flow is added", BULK, await queue.getWaitingCount());
+  check("none of its jobs is an orphan", 0, await queue.removeOrphanedJobs());
   await queue.obliterate();
   const redis = new Redis(producerUrl);
   check("obliterate leaves no key", [], await redis.keys(`bull:${queue.name}:*`));
