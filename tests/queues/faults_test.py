@@ -153,15 +153,17 @@ class IdleWorkerTest(HomeSandbox):
     def test_a_blocked_command_outlasts_a_long_cut(self):
         """An error would end the workers of RQ, which expect only closed connections."""
         self.start_home([1, 1])
-        worker = self.client("eu-west-1")
-        worker.link.sendall(b"BRPOP jobs 0\r\n")
-        # The first request may pop, so a cut would leave its outcome unknown. The others only look.
+        idle, new = self.client("eu-west-1"), self.client("eu-west-1")
+        idle.link.sendall(b"BRPOP jobs 0\r\n")
         eventually(lambda: self.metric("eu-west-1", "home_requests_total") >= 2)
         self.shell("meridian dev cut us-east eu-west")
-        eventually(lambda: self.metric("eu-west-1", "home_requests_unanswered_total") >= 7)
+        # A first request may pop, and later ones only look. That one is given up after 30 s.
+        new.link.sendall(b"BRPOP others 0\r\n")
+        eventually(lambda: self.metric("eu-west-1", "home_requests_unanswered_total") >= 9)
         self.shell("meridian dev heal us-east eu-west")
-        self.client("us-east-1")("LPUSH", "jobs", "first")
-        self.assertEqual(worker.read(), array(b"jobs", b"first"))
+        for worker, queue in ((idle, b"jobs"), (new, b"others")):
+            self.client("us-east-1")("LPUSH", queue, "first")
+            self.assertEqual(worker.read(), array(queue, b"first"))
 
 
 if __name__ == "__main__":

@@ -133,7 +133,7 @@ void OnUnits(Call& call, std::vector<api::HomeUnitResult> units) {
            [units = std::move(units)](Call& told) mutable { OnPublished(told, std::move(units)); });
 }
 
-void SendToHome(Call& call, api::HomeTask task);
+void SendToHome(Call& call, api::HomeTask task, std::uint64_t timeout_ms = 0);
 
 void OnBlocked(Call& call, api::HomeBlock block, bool is_woken) {
   const auto& blocked_count = call.around->blocked_count;
@@ -144,20 +144,31 @@ void OnBlocked(Call& call, api::HomeBlock block, bool is_woken) {
   }
   call.received = call.now.monotonic;  // Waiting is no latency.
   if (!block.words.empty()) call.words = std::move(block.words);
-  if (is_woken || block.is_ready) return SendToHome(call, api::HomeTask::kUnits);
+  if (is_woken || block.is_ready) return SendToHome(call, api::HomeTask::kUnits, block.timeout_ms);
   if (block.timeout_ms != 0 && WaitedMsOf(call) >= block.timeout_ms) return call.reply.NullArray();
-  SendToHome(call, api::HomeTask::kProbe);
-  // A probe changes nothing, so a command that waits outlasts an outage of its home.
-  call.then = [answered = std::move(call.then), timeout_ms = block.timeout_ms](Call& probed) {
-    const bool is_outage = probed.answers[0].status == api::Status::kUnavailable &&
-                           Milliseconds(probed.now.monotonic - probed.received) >= api::kHomeHoldMs;
-    is_outage ? OnBlocked(probed, {timeout_ms}, false) : answered(probed);
-  };
+  SendToHome(call, api::HomeTask::kProbe, block.timeout_ms);
 }
 
-void OnHomeAnswer(Call& call, const std::vector<bool>& writes) {
+// What a request was sent with.
+struct SentToHome {
+  std::vector<bool> writes;  // There is one for each unit.
+  Instant at;
+  std::uint64_t timeout_ms = 0;  // This is 0 until the home has said how long the command waits.
+};
+
+// A probe changes nothing, and what a pop may have taken is put back. So these go on waiting.
+bool OutlastsOutage(const Call& call, const SentToHome& sent, const api::ClientAnswer& answer) {
+  const bool is_harmless = call.command->Has(kPops) || (call.is_blocked && !sent.writes[0]);
+  return call.command->Has(kBlocks) && is_harmless && sent.writes.size() == 1 &&
+         answer.status == api::Status::kUnavailable &&
+         Milliseconds(call.now.monotonic - sent.at) >= api::kHomeHoldMs;
+}
+
+void OnHomeAnswer(Call& call, const SentToHome& sent) {
+  const std::vector<bool>& writes = sent.writes;
   const api::ClientAnswer answer = std::move(call.answers[0]);
   call.may_have_written = false;
+  if (OutlastsOutage(call, sent, answer)) return OnBlocked(call, {sent.timeout_ms}, false);
   std::optional<api::HomeResult> result = api::HomeResultIn(answer);
   if (!result || result->units.size() > writes.size()) {
     api::ClientAnswer failure = api::HasFailed(answer.status) ? answer : DamagedResult();
@@ -178,7 +189,7 @@ void OnHomeAnswer(Call& call, const std::vector<bool>& writes) {
   OnUnits(call, std::move(result->units));
 }
 
-void SendToHome(Call& call, api::HomeTask task) {
+void SendToHome(Call& call, api::HomeTask task, std::uint64_t timeout_ms) {
   api::HomeProgram program{task, call.reply.resp() == Resp::k3, MayPublish(*call.client)};
   program.waited_ms = WaitedMsOf(call);
   const bool is_probe = task == api::HomeTask::kProbe;
@@ -213,8 +224,8 @@ void SendToHome(Call& call, api::HomeTask task) {
   call.least_room = writes.size() * kRoomOfAUnit;
   std::vector<api::Command> steps;
   steps.emplace_back(std::move(step));
-  call.Ask(std::move(steps),
-           [writes = std::move(writes)](Call& done) { OnHomeAnswer(done, writes); });
+  call.Ask(std::move(steps), [sent = SentToHome{std::move(writes), call.now.monotonic, timeout_ms}](
+                                 Call& done) { OnHomeAnswer(done, sent); });
 }
 
 }  // namespace

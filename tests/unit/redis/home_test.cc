@@ -198,6 +198,25 @@ TEST_F(HomeTest, WhoeverHasPushedFindsTheElementMoved) {
   EXPECT_EQ(client().Replies(), Number(1));
 }
 
+TEST_F(HomeTest, ABlockingPopOutlastsAnOutageAndAMoveIsToldOfIt) {
+  const auto reply_after_outage = [&](HomeClient& worker, const Bytes& line) {
+    worker.conversation.Receive(now(), line + "\r\n");
+    const Conversation::Request lost = worker.conversation.TakeRequests().at(0);
+    Pass(seconds(2));
+    const api::ClientAnswer silence{
+        .status = api::Status::kUnavailable, .message = "cut off", .maybe = true};
+    worker.conversation.OnAnswer(now(), lost.call, lost.place, api::EncodeAnswer(silence));
+    Settle();
+    return worker.Replies();
+  };
+  EXPECT_THAT(reply_after_outage(client(), "BLMOVE q r LEFT LEFT 0"), HasSubstr("perhaps done"));
+  EXPECT_EQ(reply_after_outage(client(), "BRPOP q 1"), "*-1\r\n");
+  HomeClient& worker = Connect();
+  EXPECT_EQ(reply_after_outage(worker, "BRPOP q 0"), "");
+  Say("LPUSH q job");
+  EXPECT_EQ(worker.Replies(), Texts({"q", "job"}));
+}
+
 TEST_F(HomeTest, AWaiterThatHasGoneTakesNothing) {
   HomeClient& gone = Connect();
   HomeClient& next = Connect();
