@@ -143,10 +143,10 @@ void AboutCommands(Call& call) {
 
 constexpr RedisCommand kServerCommands[] = {
     {"command", -1, Use::kConnection, 0, 0, 0, AboutCommands, "server",
-     "Returns detailed information about all commands.", "COUNT, DOCS, INFO and LIST"},
+     "Returns detailed information about all commands.", "COUNT, DOCS, GETKEYS, INFO and LIST"},
     {"config", -2, Use::kConnection, 0, 0, 0, Configure, "server",
      "A container for server configuration commands.",
-     "only GET, for settings that clients check; configuration is in the topology file"},
+     "GET for settings that clients check, and SET for notifications that the topology has"},
     {"info", -1, Use::kConnection, 0, 0, 0, ReplyWithInfo, "server",
      "Returns information and statistics about the server.",
      "the fields that clients check; see HTTP /metrics for more", kMayCountKeys},
