@@ -58,7 +58,12 @@ void JudgeRecords(const Topology& present, const Topology& next, TopologyPlan& p
   NoteStoredIds("placement", present.placements, next.placements, plan);
   NoteStoredIds("namespace", present.namespaces, next.namespaces, plan);
   for (const Namespace& space : next.namespaces) {
-    if (std::ranges::find(present.retired, space.id, &Namespace::id) != present.retired.end()) {
+    const auto retired = std::ranges::find(present.retired, space.id, &Namespace::id);
+    if (retired != present.retired.end() && retired->placement != space.placement) {
+      plan.notes.push_back("namespace " + space.name +
+                           " was there before in another placement, whose rows do not move; give "
+                           "it another id if it is to be empty");
+    } else if (retired != present.retired.end()) {
       plan.notes.push_back("namespace " + space.name +
                            " was there before, and has its rows again; give it another id if it "
                            "is to be empty");

@@ -124,22 +124,30 @@ Result<Topology> WithoutRegion(const Topology& present, const std::string& name,
   const auto region = std::ranges::find(next.regions, name, &Region::name);
   if (region == next.regions.end()) return Invalid("there is no region \"" + name + '"');
   if (region->state == RegionState::kRemoved) return Invalid(name + " is removed already");
-  const auto home = std::ranges::find(next.placements, region->id, &Placement::home);
-  if (home != next.placements.end()) {
-    return Invalid(name + " is the home of placement " + home->name +
-                   ", which cannot move, so the region cannot be removed");
-  }
   region->state = for_good ? RegionState::kRemoved : RegionState::kLeaving;
-  if (!for_good) return next;
   for (Placement& placement : next.placements) {
+    const bool is_used =
+        std::ranges::count(next.namespaces, placement.id, &Namespace::placement) != 0;
+    if (is_used && placement.home == region->id) {
+      return Invalid(name + " is the home of placement " + placement.name +
+                     ", which cannot move. Save its keys with `meridian export` if it still runs. "
+                     "Then take its namespaces out of the topology, which gives up their keys, "
+                     "apply that, and run this command again. New namespaces in a new home can "
+                     "have the same `database` numbers");
+    }
+    if (!for_good) continue;
     placement.replicas.erase(region->id);
     if (placement.leaving == region->id) placement.leaving = {};
+    if (placement.home == region->id) placement.home = {};
+    if (!placement.Staying().empty() || (!is_used && placement.replicas.empty())) continue;
+    return Invalid("placement " + placement.name + " is held by " + name +
+                   " alone; let another region hold it first" +
+                   (placement.replicas.empty()
+                        ? ", or take its namespaces out of the topology, which gives up their "
+                          "keys, apply that, and run this command again"
+                        : ""));
   }
-  const auto lonely = std::ranges::find_if(
-      next.placements, [](const Placement& placement) { return placement.Staying().empty(); });
-  if (lonely == next.placements.end()) return next;
-  return Invalid("placement " + lonely->name + " is held by " + name +
-                 " alone; let another region hold it first, or take its namespaces out");
+  return next;
 }
 
 Result<Topology> WithState(const Topology& present, const std::string& name, RegionState state) {

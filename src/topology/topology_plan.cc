@@ -177,9 +177,11 @@ void JudgeHomes(const Topology& present, const Topology& next, TopologyPlan& pla
   for (const Placement& placement : next.placements) {
     if (!placement.IsHome()) continue;
     const Region& region = *next.FindRegion(placement.home);
-    if (!Topology::Serves(region)) {
+    const bool is_used =
+        std::ranges::count(next.namespaces, placement.id, &Namespace::placement) != 0;
+    if (is_used && !Topology::Serves(region)) {
       plan.refusals.push_back(region.name + " is the home of placement " + placement.name +
-                              ", so it has to go on serving");
+                              ", so it has to go on serving until that has no namespaces");
     } else if (ById(present.placements, placement.id) == nullptr) {
       plan.notes.push_back("placement " + placement.name + " is a home in " + region.name +
                            ": it serves only Redis clients, no other region has a replica of it, "
@@ -216,6 +218,24 @@ void CompareHolders(const Topology& present, const Topology& next, const Placeme
                          is.name + ": it refuses reads there until it has bootstrapped, " +
                          "and fails /ready/region meanwhile");
   }
+}
+
+// A placement is left without replicas when the last region that held it is removed.
+void CompareVacant(const Topology& present, const Topology& next, const Placement& was,
+                   const Placement& is, TopologyPlan& plan) {
+  if (was.replicas.empty() && is.replicas.empty()) return;
+  if (was.replicas.empty()) {
+    plan.changes.push_back("placement " + is.name + " has replicas again");
+    plan.refusals.push_back("placement " + is.name +
+                            " went with the last region that held it; keep it as it is, and add "
+                            "a placement with another name and id");
+    return;
+  }
+  plan.changes.push_back("placement " + is.name + " has no replicas any more");
+  plan.risks.push_back("placement " + is.name +
+                       " loses its last replicas: the keys of the namespaces that it had are gone "
+                       "for good, and `meridian region rescue` does not bring them in");
+  CompareHolders(present, next, was, is, plan);
 }
 
 void CompareSettings(const Namespace& was, const Namespace& is, TopologyPlan& plan) {
@@ -302,6 +322,8 @@ void ComparePlacements(const Topology& present, const Topology& next, TopologyPl
   CompareLists(
       "placement", present.placements, next.placements, plan,
       [&](const Placement& was, const Placement& is) {
+        if (was.replicas.empty() || is.replicas.empty())
+          return CompareVacant(present, next, was, is, plan);
         CompareRestriction(was, is, plan);
         CompareHomes(was, is, plan);
         if (was.Staying() == is.Staying()) return;

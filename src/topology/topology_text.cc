@@ -242,13 +242,22 @@ class Reader {
     return address;
   }
 
+  // A placement outlasts the last region that held it, so that its id is never used again.
+  bool IsVacant(YamlMap& placement) const {
+    const YamlEntry* const replicas = placement.Find("replicas");
+    return replicas != nullptr && replicas->value.IsMap() && replicas->value.size() == 0 &&
+           std::ranges::count(topology_.regions, RegionState::kRemoved, &Region::state) != 0;
+  }
+
   void ReadPlacement(const YamlEntry& entry) {
     YamlMap map(entry, "placement " + entry.key, mistakes_);
     Placement placement;
     placement.name = entry.key;
     ClaimName(map, "placement", placement.name);
     placement.id = {static_cast<std::uint16_t>(ReadId(map, kShortIds, "placement"))};
-    const bool has_some = !map.Entries("replicas", true, kRegionsMax).empty();
+    if (IsVacant(map)) vacant_.insert(placement.name);
+    const bool has_some =
+        !map.Entries("replicas", !vacant_.contains(placement.name), kRegionsMax).empty();
     if (const YamlEntry* replicas = map.Find("replicas"); replicas != nullptr && has_some) {
       YamlMap copies(*replicas, map.what(), mistakes_);
       for (const std::string& region : copies.Keys()) {
@@ -322,6 +331,11 @@ class Reader {
                    "there is no placement " + Quoted(placement) +
                        Otherwise(Suggestion(placement, NamesOf(topology_.placements)),
                                  "; name one of \"placements\""));
+    }
+    if (vacant_.contains(placement)) {
+      map.Complain(
+          map.LineOf("placement"),
+          "placement " + placement + " has no replicas; name another one of \"placements\"");
     }
     CheckDeprecatedType(map);
     const bool is_in_home = found != topology_.placements.end() && found->IsHome();
@@ -460,6 +474,7 @@ class Reader {
   std::set<RegionId> with_state_;
   std::set<RegionId> with_away_;
   std::set<std::uint16_t> in_ranges_;
+  std::set<std::string> vacant_;  // These placements say `replicas: {}`.
   std::size_t nodes_ = 0;
   std::map<std::string, std::string> claims_;  // what must be unique -> the line that has it
 };

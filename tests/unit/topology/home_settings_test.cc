@@ -153,6 +153,44 @@ TEST(HomeSettingsTest, ANewRegionGetsNoReplicaOfAHomeAndItsRegionCannotLeave) {
               IsEmpty());
 }
 
+TEST(HomeSettingsTest, ARegionTakesAlongWhatOnlyItHoldsOnceThatHasNoNamespaces) {
+  for (const FileWithHome& file : {FileWithHome(), kWithoutHome, kWithAllOfHomes}) {
+    Topology present = file.Read();
+    EXPECT_THAT(WithoutRegion(present, "eu", true).error().message,
+                HasSubstr("take its namespaces out"));
+    present.namespaces.pop_back();
+    const auto plan_of = [](const Topology& from, const Topology& to) {
+      return PlanFile(FirstView(from, {}).layout,
+                      std::get<TopologyFile>(ParseTopologyFile(WriteOperatorFile(to))))
+          .plan;
+    };
+    const Topology leaving = *WithoutRegion(present, "eu", false);
+    EXPECT_THAT(plan_of(present, leaving).refusals, IsEmpty());
+    for (const Topology& before : {present, leaving}) {
+      const TopologyPlan plan = plan_of(before, *WithoutRegion(before, "eu", true));
+      EXPECT_THAT(plan.refusals, IsEmpty());
+      EXPECT_THAT(plan.risks, Contains(HasSubstr("queues loses its last replicas")));
+    }
+
+    const Topology removed = *WithoutRegion(present, "eu", true);
+    EXPECT_TRUE(removed.UsesFormat4());
+    EXPECT_TRUE(Decode<Topology>(Encode(removed)));
+    EXPECT_THAT(Compare(removed, removed).changes, IsEmpty());
+    Topology refilled = removed;
+    refilled.placements.at(1).replicas[{1}] = 1;
+    EXPECT_THAT(Compare(removed, refilled).refusals, Contains(HasSubstr("another name and id")));
+    Topology used = removed;
+    used.namespaces.at(0).placement = {2};
+    EXPECT_THAT(FormatMistakes("f", std::get<std::vector<TopologyMistake>>(
+                                        ParseTopology(WriteTopology(used)))),
+                HasSubstr("queues has no replicas"));
+    Topology abandoned = present;
+    abandoned.placements = removed.placements;
+    EXPECT_THAT(Compare(present, abandoned).refusals, Contains(HasSubstr("without handing")));
+  }
+  EXPECT_THAT(FileWithHome{"replicas: {}"}.Mistakes(), HasSubstr("at least one"));
+}
+
 TEST(HomeSettingsTest, OnlyTheSamplesNamedSoHaveAHomeAndThereItHasSixteenDatabases) {
   for (const std::string name : {"one-node", "one-region", "five-nodes", "three-regions",
                                  "one-region-home", "three-regions-home"}) {
