@@ -35,7 +35,7 @@ const HomeControl& HomeDatabase::control() {
 }
 
 HomeControl& HomeDatabase::ChangeControl() {
-  control();
+  if (control().birth == 0) control_.value().birth = now_ms();
   is_control_changed_ = true;
   return control_.value();
 }

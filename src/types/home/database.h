@@ -31,10 +31,11 @@ struct HomeControl {
   std::uint64_t keys = 0;
   std::uint64_t timed_keys = 0;    // These keys, or fields of them, have a TTL.
   std::uint64_t flushed_keys = 0;  // These rows are of earlier generations.
+  std::uint64_t birth = 0;  // This is the time of the first write, so a lost database gets another.
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(generation, last_id, keys, timed_keys, flushed_keys);
+    archive(generation, last_id, keys, timed_keys, flushed_keys, birth);
   }
 };
 
