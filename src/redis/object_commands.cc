@@ -1,7 +1,7 @@
-// OBJECT and MEMORY USAGE: what tools ask about the way a key is kept.
+// OBJECT and MEMORY: what tools ask about the way keys are kept.
 
 #include "redis/command_table.h"
-#include "types/home/home_key.h"
+#include "types/home/home_slot.h"
 #include "types/keys/any_key.h"
 #include "types/keys/string_key.h"
 
@@ -75,14 +75,30 @@ std::uint64_t StoredBytesOf(Slot& slot, ByteView key, Shape shape, std::int64_t 
   return entries.empty() ? 0 : bytes * collection->Size() / entries.size();
 }
 
+// While a database keeps its data, the first number stays once it is not 0, and the second never
+// falls. Neither a flush nor a failover changes that.
+void ReplyWithHistory(Words words, Slot& slot, Reply& reply) {
+  if (words.size() != 2) return reply.Error(WrongArityOfSubcommand("memory", words[1]));
+  if (slot.home() == nullptr)
+    return reply.Error("ERR this subcommand needs a database with a home");
+  const types::HomeControl& control = slot.home()->database().control();
+  reply.Array(2);
+  reply.Count(control.birth);
+  reply.Count(control.last_id);
+}
+
 void InspectMemory(Words words, Slot& slot, Reply& reply) {
   const Bytes what = Lower(words[1]);
   if (what == "help") {
-    return ReplyWithHelp(words, "memory",
-                         {"MEMORY USAGE <key> [SAMPLES <count>]",
-                          "    Estimates the bytes of one copy of the key, before compression."},
-                         reply);
+    return ReplyWithHelp(
+        words, "memory",
+        {"MEMORY USAGE <key> [SAMPLES <count>]",
+         "    Estimates the bytes of one copy of the key, before compression.", "MEMORY HISTORY",
+         "    In a home, returns when the database was first written, and how many "
+         "keys and pages it has made since."},
+        reply);
   }
+  if (what == "history") return ReplyWithHistory(words, slot, reply);
   if (what == "doctor" || what == "malloc-stats" || what == "purge" || what == "stats")
     return reply.Error("ERR MEMORY " + Upper(what) + " is not offered: see HTTP /metrics");
   if (what != "usage") return reply.Error(UnknownSubcommandOf("memory", words[1]));
@@ -99,7 +115,7 @@ void InspectMemory(Words words, Slot& slot, Reply& reply) {
 
 constexpr RedisCommand kObjectCommands[] = {
     {"memory", -2, Use::kReads, 2, 2, 1, InspectMemory, "server", "Estimates the size of a key.",
-     "only USAGE, which estimates one stored copy before compression"},
+     "only USAGE, which estimates one stored copy before compression, and a home's HISTORY"},
     {"object", -2, Use::kReads, 2, 2, 1, InspectObject, "generic", "Tells how a key is kept.",
      "ENCODING names the closest one of Redis; REFCOUNT is 1; IDLETIME and FREQ are refused"},
 };

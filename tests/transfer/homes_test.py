@@ -1,6 +1,8 @@
 """Moves lists and streams into and out of a home, and runs the other commands that meet one."""
 
 import json
+import re
+import shutil
 import signal
 import unittest
 
@@ -158,6 +160,78 @@ class HomesTest(SandboxTest):
         follower.send_signal(signal.SIGINT)
         self.assertEqual(follower.wait(60), 0, (self.folder / "follow.log").read_text())
         self.assertEqual(contents(home), contents(source))
+
+    def test_followers_copy_a_drained_home_but_stop_at_one_that_has_lost_its_data(self) -> None:
+        self.with_home(regions=2)
+        home = self.connect(7231)
+        home.many([("SELECT", 2), *[("RPUSH", f"queue{n}", n) for n in range(30)]])
+        copies = [self.redis(7390), self.redis(7391)]
+        followers = [
+            self.start(f"meridian export {url}/0 --db 2 --region {region} --follow", region)
+            for url, region in ((SOURCE, "eu-west"), (BACK, "us-east"))
+        ]
+        by_url = "meridian import redis://127.0.0.1:7231/2 --db 1 --region eu-west --follow"
+        importer = self.start(by_url, "import")
+        start_again = "meridian dev up --topology topology.yaml --no-wan-emulation"
+
+        def signal_followers(number: signal.Signals) -> None:
+            for follower in followers:
+                follower.send_signal(number)
+
+        eventually(lambda: all(copy("DBSIZE") == 30 for copy in copies))
+        eventually(lambda: "key queue0" in (self.folder / "import").read_text())
+        signal_followers(signal.SIGSTOP)
+        self.shell(f"meridian dev kill us-east-1 && {start_again}")
+        home.many([("LPOP", f"queue{n}") for n in range(30)])
+        signal_followers(signal.SIGCONT)
+        eventually(lambda: all(copy("DBSIZE") == 0 for copy in copies))
+        home("RPUSH", "jobs", "a", "b")
+        wanted = contents(home)
+        eventually(lambda: all(copy("EXISTS", "jobs") for copy in copies))
+        eventually(lambda: all(contents(copy) == wanted for copy in copies))
+
+        # The new database has made more keys than the old one, and has the name of its only key.
+        signal_followers(signal.SIGSTOP)
+        self.shell("meridian dev kill us-east-1")
+        shutil.rmtree(self.folder / "home/data/us-east-1")
+        self.shell(start_again)
+        home.many([("RPUSH", "jobs", "new"), *[("SET", n, n) for n in range(100)]])
+        signal_followers(signal.SIGCONT)
+        for follower, copy, log in zip(followers, copies, ("eu-west", "us-east"), strict=True):
+            eventually(lambda one=follower, to=copy: one.poll() or contents(to) != wanted)
+            self.assertEqual(contents(copy), wanted)
+            self.assertEqual(follower.wait(), 1)
+            self.assertIn("database 2 has lost its data", (self.folder / log).read_text())
+        self.assertEqual(importer.wait(90), 1)
+        self.assertIn("database 2 has lost its data", (self.folder / "import").read_text())
+
+    def test_a_dead_region_is_removed_and_its_home_replaced_under_the_same_number(self) -> None:
+        self.with_home(regions=2)
+        copy, client = self.redis(7390), self.connect(7231)
+        client.many([("SELECT", 2), ("RPUSH", "jobs", "old")])
+        self.shell(f"meridian export {SOURCE}/0 --db 2 --region eu-west")
+        self.shell("meridian dev kill us-east-1 && meridian dev kill us-east-gw")
+        self.shell("meridian topology take-over eu-west --alone")
+        remove = "meridian region remove us-east --dead --out removed.yaml"
+        self.assertIn("take its namespaces out", self.shell(remove, 2))
+
+        text = re.sub(r"(?m)^epoch:.*\n", "", self.shell("meridian topology show"))
+        text = re.sub(r"(?m)^  jobs:.*", "  jobs2: {id: 5, placement: queues2, database: 2}", text)
+        home = "  queues2: {id: 3, replicas: {eu-west: 1}, home: eu-west}\nnamespaces:"
+        (self.folder / "next.yaml").write_text(text.replace("namespaces:", home))
+        told = self.shell("meridian topology apply next.yaml --yes")
+        self.assertIn("namespace jobs is removed", told)
+        self.shell(remove)
+        epoch = re.findall(r"epoch: (\d+)", (self.folder / "removed.yaml").read_text())[0]
+        told = self.shell(f"meridian topology apply removed.yaml --version {epoch} --yes --watch")
+        self.assertIn("placement queues loses its last replicas", told)
+
+        self.shell("meridian dev restart eu-west-1")
+        self.shell("meridian put a 1 --region eu-west --level each_quorum")
+        client = self.connect(7231)
+        self.assertEqual(client.many([("SELECT", 2), ("DBSIZE",)])[1], 0)
+        self.shell(f"meridian import {SOURCE}/0 --db 2 --region eu-west")
+        self.assertEqual(contents(client), contents(copy))
 
     def test_a_backup_omits_a_home_only_when_told_and_a_restore_never_writes_one(self) -> None:
         self.with_home()

@@ -314,10 +314,57 @@ Result<Done> RedisStore::FollowAsks(std::uint32_t database,
   return Done{};
 }
 
+// The nodes that are asked need not restart when a home loses its data, and a queue may well be
+// empty, so only the home itself can tell.
+Result<Done> RedisStore::CheckHome(std::uint32_t database, const ParsedReply& history) {
+  const bool has_no_home = history.IsError() && history.text.find("subcommand") != Bytes::npos;
+  if (!has_no_home && history.list.size() != 2) {
+    return history.text.starts_with("NOPERM")
+               ? RefusedByStore(shards_.front(), "this token", history)
+               : Fail(ErrorCode::kOverloaded, history.text);
+  }
+  const HomeHistory now =
+      has_no_home ? HomeHistory() : HomeHistory{history.list[0].number, history.list[1].number};
+  HomeHistory& known = histories_[database];
+  if (known.birth != 0 && (now.birth != known.birth || now.last_id < known.last_id)) {
+    return Fail(ErrorCode::kCorrupt, "the home of database " + std::to_string(database) +
+                                         " has lost its data, so the copy is left as it is");
+  }
+  known = now;
+  if (has_no_home) without_home_.insert(database);
+  return Done{};
+}
+
+// The history is read last, so it vouches for all replies before it. Only a single connection keeps
+// that order within one round trip.
+template <class Asker>
+Result<RedisStore::Replies> RedisStore::UnlessHomeIsLost(std::uint32_t database,
+                                                         const std::vector<CommandWords>& commands,
+                                                         const Asker& ask) {
+  if (!options_.is_source || !is_meridian_ || IsActiveActive(database) ||
+      without_home_.contains(database))
+    return ask(commands);
+  const CommandWords question = {"MEMORY", "HISTORY"};
+  std::vector<CommandWords> all = commands;
+  if (!is_cluster_) all.push_back(question);
+  Result<Replies> replies = ask(all);
+  if (!replies) return replies;
+  if (is_cluster_) {
+    Result<Replies> told = ask({question});
+    if (!told) return told;
+    replies->push_back(std::move(told->front()));
+  }
+  if (const Result<Done> checked = CheckHome(database, replies->back()); !checked)
+    return checked.failure();
+  replies->pop_back();
+  return replies;
+}
+
 Result<std::vector<ParsedReply>> RedisStore::Ask(std::uint32_t database,
                                                  const std::vector<CommandWords>& commands) {
   if (commands.empty()) return Replies();
-  Result<Replies> replies = Patiently([&] { return AskOnce(database, commands); });
+  const auto ask = [&](const std::vector<CommandWords>& all) { return AskOnce(database, all); };
+  Result<Replies> replies = Patiently([&] { return UnlessHomeIsLost(database, commands, ask); });
   if (!replies || !options_.region_databases) return replies;
   // A token's rights are the same for all keys of a namespace.
   for (const ParsedReply& reply : *replies) {
@@ -333,11 +380,12 @@ Result<KeyPageOfStore> RedisStore::Scan(std::uint32_t database, std::size_t shar
   const auto server = [&] { return shards_[std::min(shard, shards_.size() - 1)]; };
   const auto count = database_counts_.find(ToString(server()));
   if (count != database_counts_.end() && database >= count->second) return KeyPageOfStore{"0", {}};
-  Result<Replies> replies = Patiently([&] {
-    return UnlessTransient(AskServer(
-        server(), database,
-        {{"SCAN", cursor.substr(0, cursor.find(' ')), "MATCH", pattern, "COUNT", "500"}}));
-  });
+  const CommandWords scan = {"SCAN", cursor.substr(0, cursor.find(' ')), "MATCH", pattern, "COUNT",
+                             "500"};
+  const auto ask = [&](const std::vector<CommandWords>& all) {
+    return UnlessTransient(AskServer(server(), database, all));
+  };
+  Result<Replies> replies = Patiently([&] { return UnlessHomeIsLost(database, {scan}, ask); });
   if (!replies) return replies.failure();
   ParsedReply& reply = replies->front();
   if (reply.list.size() != 2) return RefusedByStore(shards_.front(), "SCAN", reply);
@@ -360,6 +408,7 @@ Result<Done> RedisStore::CheckServer(const RedisUrl& server, const ParsedReply& 
                 name + " is a replica, which may lag; --follow needs the primary");
   }
   scans_in_order_ = !is_cluster_ && !InfoField(info, "kvrocks_version").empty();
+  is_meridian_ = is_meridian_ || InfoField(info, "server_name") == "server_name:meridian";
   const Process now{ProcessIn(info), HasRunId(info) ? KeysInInfo(info) : 0};
   Process& known = processes_.try_emplace(name, now).first->second;
   if (options_.is_source && now.run_id != known.run_id && 2 * now.keys < known.keys) {

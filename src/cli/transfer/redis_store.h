@@ -19,7 +19,8 @@ struct RedisStoreOptions {
   std::optional<std::set<std::uint32_t>> region_databases{};
   std::set<std::uint32_t> home_databases{};  // These ones of a region act as a Redis server does.
   std::shared_ptr<EntryDeadlines> region_deadlines{};  // This is for its other databases.
-  bool is_source = false;      // It fails for good if a server restarts without most of its keys.
+  // It fails for good if a server restarts without most of its keys, or a home loses its data.
+  bool is_source = false;
   bool needs_primary = false;  // It fails for good if the server is a replica, or becomes one.
   std::function<void(const Error&)> on_wait{};  // This is called when a call begins to retry.
 };
@@ -57,6 +58,12 @@ class RedisStore final : public KeyStore {
     std::int64_t keys = 0;
   };
 
+  // This is a home's reply to MEMORY HISTORY.
+  struct HomeHistory {
+    std::int64_t birth = 0;  // It is 0 until the database is first written.
+    std::int64_t last_id = 0;
+  };
+
   explicit RedisStore(RedisStoreOptions options) : options_(std::move(options)) {}
 
   bool IsActiveActive(std::uint32_t database) const {
@@ -76,6 +83,11 @@ class RedisStore final : public KeyStore {
   Result<Done> FollowAsks(std::uint32_t database, const std::vector<CommandWords>& commands,
                           Replies& replies);
   Result<Replies> UnlessTransient(Result<Replies> replies);
+  // Runs `ask` on the commands, and fails if a home has answered them after losing its data.
+  template <class Asker>
+  Result<Replies> UnlessHomeIsLost(std::uint32_t database,
+                                   const std::vector<CommandWords>& commands, const Asker& ask);
+  Result<Done> CheckHome(std::uint32_t database, const ParsedReply& history);
   Result<Done> CheckServer(const io::redis::RedisUrl& server, const ParsedReply& hello,
                            const ParsedReply& info);
   Result<StoreState> InspectOnce();
@@ -89,6 +101,7 @@ class RedisStore final : public KeyStore {
   bool must_inspect_ = false;  // A new connection may have reached another process.
   bool has_exact_deadlines_ = false;
   bool scans_in_order_ = false;
+  bool is_meridian_ = options_.region_databases.has_value();
   std::unique_ptr<EntryDeadlines> field_deadlines_;
   std::set<std::uint32_t> databases_;
   std::vector<io::redis::RedisUrl> shards_;
@@ -96,6 +109,8 @@ class RedisStore final : public KeyStore {
   std::map<std::string, Connection> connections_;  // These are keyed by address.
   std::map<std::string, Process> processes_;       // So are these, as they were inspected last.
   std::map<std::string, std::uint32_t> database_counts_;  // So are these.
+  std::map<std::uint32_t, HomeHistory> histories_;        // These are keyed by database.
+  std::set<std::uint32_t> without_home_;
   std::size_t next_address_ = 0;
   std::uint64_t disruptions_ = 0;
 };

@@ -186,8 +186,9 @@ int RunTransfer(const CommonOptions& common, const TransferArguments& arguments)
   if (region == nullptr) return kExitUsage;
   io::redis::RedisUrl& url = of_outside->addresses.front();
   const bool exports_all = arguments.exports && !arguments.database && !url.database;
-  const Result<RedisStoreOptions> of_region = RegionOptionsOf(*topology, *region, exports_all);
+  Result<RedisStoreOptions> of_region = RegionOptionsOf(*topology, *region, exports_all);
   if (!of_region) return ExitOfTransfer(of_region.error());
+  of_region->is_source = arguments.exports;
   url = ChooseLogin(url, of_outside->tls);
   const auto outside = RedisStore::Open(*of_outside);
   if (!outside) return ExitOfTransfer(outside.error());
