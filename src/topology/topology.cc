@@ -100,9 +100,7 @@ const Placement* Topology::HomeOf(const Namespace& space) const {
 }
 
 bool Topology::UsesFormat4() const {
-  return global_pubsub || std::ranges::any_of(placements, [](const Placement& placement) {
-           return placement.IsHome() || placement.replicas.empty();
-         });
+  return global_pubsub || std::ranges::any_of(placements, &Placement::IsHome);
 }
 
 bool Topology::UsesFormat3() const {

@@ -34,6 +34,12 @@ std::string Lines(const std::vector<std::string>& lines) {
   return text;
 }
 
+// Release 0.3 decodes a placement without replicas, but could not read it in the topology's text.
+bool NeedsFormat4(const topology::Topology& topology) {
+  const auto is_vacant = [](const topology::Placement& one) { return one.replicas.empty(); };
+  return topology.UsesFormat4() || std::ranges::any_of(topology.placements, is_vacant);
+}
+
 }  // namespace
 
 topology::Ring ViewChange::RingAtStart(const topology::Topology& file, ProcessId self,
@@ -495,10 +501,11 @@ void ViewChange::Apply(Moment now, RequestTag tag, const api::ApplyTopology& com
   const topology::Layout present = PresentLayout(view_);
   const auto [wanted, plan] = PlanFile(present, file);
   if (!plan.refusals.empty()) return Refuse(tag, api::Status::kBadRequest, Lines(plan.refusals));
-  if (view_.format < kNewestFormat && wanted.UsesFormat4() && !present.topology.UsesFormat4()) {
-    return Refuse(tag, api::Status::kBadRequest,
-                  "homes and global Pub/Sub need format 4: upgrade all processes, and run "
-                  "`meridian upgrade finalize`");
+  if (view_.format < kNewestFormat && NeedsFormat4(wanted) && !NeedsFormat4(present.topology)) {
+    return Refuse(
+        tag, api::Status::kBadRequest,
+        "homes, global Pub/Sub and placements without replicas need format 4: upgrade all "
+        "processes, and run `meridian upgrade finalize`");
   }
   topology::Layout next{wanted, CompleteText(wanted, command.file), {}};
   for (const topology::Region& region : next.topology.regions) {

@@ -173,7 +173,7 @@ TEST(HomeSettingsTest, ARegionTakesAlongWhatOnlyItHoldsOnceThatHasNoNamespaces) 
     }
 
     const Topology removed = *WithoutRegion(present, "eu", true);
-    EXPECT_TRUE(removed.UsesFormat4());
+    EXPECT_FALSE(WithoutFormat3(removed).UsesFormat4()) << "released clients must read it";
     EXPECT_TRUE(Decode<Topology>(Encode(removed)));
     EXPECT_THAT(Compare(removed, removed).changes, IsEmpty());
     Topology refilled = removed;
