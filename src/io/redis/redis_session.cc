@@ -1,5 +1,11 @@
 #include "io/redis/redis_session.h"
 
+#include <fcntl.h>
+#include <linux/sockios.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
 #include <algorithm>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -23,6 +29,7 @@ constexpr std::string_view kOverflow =
     "were not run. Send shorter pipelines";
 constexpr Duration kStalledAfter = std::chrono::milliseconds(100);
 constexpr Duration kAskAgainAfter = std::chrono::milliseconds(5);
+constexpr Duration kResetAwaitedFor = std::chrono::milliseconds(300);
 constexpr Duration kSubscriberStalledAfter = std::chrono::seconds(1);
 constexpr std::size_t kUnauthenticatedBytesMax = 32 * 1024;
 // An idle connection can do nothing with a revoked token, but it should not keep its place.
@@ -62,6 +69,33 @@ void TellOfPops(const std::shared_ptr<RedisLoop>& loop, api::SettlePops pops) {
     timer->async_wait([weak, pops, timer](const boost::system::error_code&) {
       if (const auto still = weak.lock()) TellOfPops(still, pops);
     });
+  });
+}
+
+// The connection has ended before the client's machine has acknowledged all that was written.
+bool WasReset(int socket) {
+  int unacknowledged = 0;
+  sockaddr_storage peer{};
+  socklen_t size = sizeof peer;
+  return ioctl(socket, SIOCOUTQ, &unacknowledged) == 0 && unacknowledged != 0 &&
+         getpeername(socket, reinterpret_cast<sockaddr*>(&peer), &size) != 0;
+}
+
+// It looks at a duplicate of the socket, because the session may have closed its own by then.
+void TellOfPopsUnlessReset(const std::shared_ptr<RedisLoop>& loop, tcp::socket& socket,
+                           std::vector<api::SettlePops> written) {
+  const std::shared_ptr<const int> duplicate(
+      new int(fcntl(socket.native_handle(), F_DUPFD_CLOEXEC, 0)), [](const int* descriptor) {
+        if (*descriptor >= 0) close(*descriptor);
+        delete descriptor;
+      });
+  const auto timer = std::make_shared<asio::steady_timer>(loop->context, kResetAwaitedFor);
+  timer->async_wait([weak = std::weak_ptr(loop), duplicate, timer,
+                     written = std::move(written)](const boost::system::error_code&) {
+    const std::shared_ptr<RedisLoop> alive = weak.lock();
+    if (!alive) return;
+    const bool is_delivered = !WasReset(*duplicate);
+    for (const api::SettlePops& pops : written) TellOfPops(alive, {pops.number, is_delivered});
   });
 }
 
@@ -297,8 +331,12 @@ void RedisSession::CloseForLimit() {
   Close();
 }
 
+// A client that sends no more may still read, or may have gone. Only a reset tells them apart.
 void RedisSession::ConfirmPops() {
-  for (const api::SettlePops& pops : conversation_.TakeDelivered()) TellOfPops(loop_, pops);
+  std::vector<api::SettlePops> written = conversation_.TakeDelivered();
+  if (has_all_ && !written.empty())
+    return TellOfPopsUnlessReset(loop_, stream_.socket(), std::move(written));
+  for (const api::SettlePops& pops : written) TellOfPops(loop_, pops);
 }
 
 void RedisSession::Write() {
