@@ -79,7 +79,7 @@ std::string AdviceForAHome(const Topology& topology, RegionId region) {
          "}, home: " + own->name +
          "}` under placements and `jobs: {id: " + free_id(topology.namespaces, topology.retired) +
          ", placement: queues, database: " + std::to_string(number) +
-         "}` under namespaces, apply it, and use that database";
+         "}` under namespaces, raise its epoch, apply it, and use that database";
 }
 
 void KeepDatabases(const Topology& present, Topology& next) {

@@ -136,12 +136,7 @@ void OnUnits(Call& call, std::vector<api::HomeUnitResult> units) {
 void SendToHome(Call& call, api::HomeTask task, std::uint64_t timeout_ms = 0);
 
 void OnBlocked(Call& call, api::HomeBlock block, bool is_woken) {
-  const auto& blocked_count = call.around->blocked_count;
-  if (!std::exchange(call.is_blocked, true) && blocked_count &&
-      blocked_count() > kBlockedClientsMax) {
-    return call.Fail("ERR " + std::to_string(kBlockedClientsMax) +
-                     " clients are blocked at this node already; use more nodes");
-  }
+  call.is_blocked = true;
   call.received = call.now.monotonic;  // Waiting is no latency.
   if (!block.words.empty()) call.words = std::move(block.words);
   if (is_woken || block.is_ready) return SendToHome(call, api::HomeTask::kUnits, block.timeout_ms);
@@ -154,6 +149,7 @@ struct SentToHome {
   std::vector<bool> writes;  // There is one for each unit.
   Instant at;
   std::uint64_t timeout_ms = 0;  // This is 0 until the home has said how long the command waits.
+  bool is_one_too_many = false;  // It must not begin to wait.
 };
 
 // A probe changes nothing, and what a pop may have taken is put back. So these go on waiting.
@@ -183,6 +179,10 @@ void OnHomeAnswer(Call& call, const SentToHome& sent) {
     return;
   }
   const api::HomeNote note = api::HomeNoteIn(answer);
+  if (result->block && sent.is_one_too_many) {
+    return call.Fail("ERR " + std::to_string(kBlockedClientsMax) +
+                     " clients are blocked at this node already; use more nodes");
+  }
   if (result->block) return OnBlocked(call, *std::move(result->block), note.is_woken);
   if (result->units.empty()) return SendToHome(call, api::HomeTask::kUnits);
   MemberOf(call, result->units.size() - 1).owed = note.owed;
@@ -224,8 +224,10 @@ void SendToHome(Call& call, api::HomeTask task, std::uint64_t timeout_ms) {
   call.least_room = writes.size() * kRoomOfAUnit;
   std::vector<api::Command> steps;
   steps.emplace_back(std::move(step));
-  call.Ask(std::move(steps), [sent = SentToHome{std::move(writes), call.now.monotonic, timeout_ms}](
-                                 Call& done) { OnHomeAnswer(done, sent); });
+  const auto& blocked_count = call.around->blocked_count;
+  SentToHome sent{std::move(writes), call.now.monotonic, timeout_ms,
+                  !call.is_blocked && blocked_count && blocked_count() >= kBlockedClientsMax};
+  call.Ask(std::move(steps), [sent = std::move(sent)](Call& done) { OnHomeAnswer(done, sent); });
 }
 
 }  // namespace

@@ -23,8 +23,9 @@ constexpr std::size_t kNameHashBytes = 6;
 constexpr std::size_t kNumberBytes = sizeof(std::uint64_t);
 constexpr std::uint64_t kSignBit = std::uint64_t{1} << 63;
 constexpr char kHasDeadline = '\1';
-// A smaller collection is read whole to draw from it, and HSCAN returns it at once, as Redis does.
+// HSCAN returns a small collection at once, as Redis does. But each page ends after so many bytes.
 constexpr std::uint64_t kSmallCollection = 512;
+constexpr std::size_t kScannedBytes = std::size_t{1} << 20;
 
 Bytes HashPrefixOf(std::uint64_t position) {
   Bytes prefix;
@@ -101,7 +102,18 @@ HomeKey::EntryPage HomeKey::ScanEntries(std::uint64_t cursor, std::uint64_t coun
   const std::uint64_t size = entries_.size();
   const std::uint64_t first = cursor == 0 ? 0 : entries_.RankOf(HashPrefixOf(cursor));
   std::uint64_t end = size;
-  if (size > kSmallCollection && count < size - first) {
+  if (count != UINT64_MAX) {
+    const std::uint64_t wanted = size <= kSmallCollection ? size : count;
+    std::size_t bytes = 0;
+    count = 1;
+    entries_.Visit(first, size, Direction::kForward,
+                   [&](std::uint64_t rank, const TreeEntry& entry) {
+                     count = rank - first + 1;
+                     bytes += entry.name.size() + entry.value.size();
+                     return count < wanted && bytes < kScannedBytes;
+                   });
+  }
+  if (count < size - first) {
     page.cursor = PositionOfName(Behind(entries_.At(first + count - 1).name, kNameHashBytes)) + 1;
     if (page.cursor >> 8 * kNameHashBytes == 0) end = entries_.RankOf(HashPrefixOf(page.cursor));
     if (end == size) page.cursor = 0;
@@ -129,7 +141,7 @@ std::uint64_t HomeKey::SizeOf(Kind kind) {
 std::optional<std::vector<Bytes>> HomeKey::Draw(Kind kind, std::int64_t count) {
   const std::uint64_t size = SizeOf(kind);
   const auto wanted = static_cast<std::uint64_t>(std::abs(count));
-  if (size <= kSmallCollection || wanted >= size / 2 || 2 * size < entries_.size()) {
+  if (entries_.root().height == 0 || wanted >= size / 2 || 2 * size < entries_.size()) {
     return std::nullopt;
   }
   HomeUnitState& unit = database_.unit();

@@ -3,6 +3,7 @@
 #include <set>
 #include <sstream>
 
+#include "redis/jobs/home_steps.h"
 #include "unit/redis/home_fixture.h"
 
 namespace meridian::redis {
@@ -114,6 +115,27 @@ TEST_F(HomeTest, ScansFindWhatStaysWhileOthersAreDeleted) {
       ScanAll("SSCAN k1000", [&] { Say("SREM k1000 " + std::to_string(++deleted)); });
   EXPECT_GT(deleted, 10);
   for (int i = deleted + 1; i <= 1000; ++i) ASSERT_EQ(members.count(std::to_string(i)), 1U);
+}
+
+TEST_F(HomeTest, AFewLargeFieldsCanBeScannedAndDrawn) {
+  for (int i = 0; i < 20; ++i)
+    Run("redis.call('hset', 'h', " + std::to_string(i) + ", ('x'):rep(2^20))");
+  EXPECT_EQ(ScanAll("HSCAN h").size(), 40U);
+  EXPECT_THAT(Say("HRANDFIELD h"), testing::StartsWith("$"));
+}
+
+TEST_F(HomeTest, OnlyANewcomerIsRefusedWhenTooManyAreBlocked) {
+  std::size_t blocked = 0;
+  around.blocked_count = [&] { return blocked; };
+  HomeClient& first = Connect();
+  first.Say("BLPOP q 0");
+  blocked = kBlockedClientsMax + 1;
+  HomeClient& late = Connect();
+  late.Say("BLPOP q 0");
+  Pass(seconds(2));
+  EXPECT_THAT(late.Replies(), HasSubstr("blocked at this node already"));
+  Say("RPUSH q job");
+  EXPECT_EQ(first.Replies(), Texts({"q", "job"}));
 }
 
 TEST_F(HomeTest, WhatIsDeletedExpiredOrFlushedLeavesTheDisk) {
