@@ -12,6 +12,8 @@ constexpr Duration kPopsOwedFor = std::chrono::seconds(60);
 constexpr Duration kRequestsRepeatedFor = std::chrono::seconds(30);
 // So long after the healing every node must have reached the home.
 constexpr Duration kHomeRecoversWithin = std::chrono::seconds(15);
+// A region that loads its data serves nobody, and may do so for longer than that.
+constexpr Duration kHomeServesAfterLoading = std::chrono::seconds(2);
 
 bool WasOutside(const HomeOutages& outages, ProcessId node, Instant since) {
   const auto outside = outages.last_outside.find(node);
@@ -33,6 +35,7 @@ void HomeOutages::Look(const SimCluster& cluster) {
     while (ended != 0 && died_at.try_emplace({node, ended}, cluster.now()).second) --ended;
     if (!cluster.ring(node.region).HasNode({node.number})) last_outside[node] = cluster.now();
     if (node.region != home) continue;
+    if (process.up() && cluster.ring_node(node).loading().IsLoading()) last_loading = cluster.now();
     const Duration offset =
         process.Now().wall.time_since_epoch() - cluster.now().time_since_epoch();
     clock_least = std::min(clock_least, offset);
@@ -57,7 +60,8 @@ bool HomeOutages::MayGiveUp(const HomeOp& write) const {
     return OnHomesClocks(*this, write.invoked, write.ended) >= kPopsOwedFor;
   }
   return write.ended - write.invoked >= kRequestsRepeatedFor &&
-         write.ended < healed_at + kHomeRecoversWithin;
+         write.ended <
+             std::max(healed_at + kHomeRecoversWithin, last_loading + kHomeServesAfterLoading);
 }
 
 }  // namespace meridian::sim

@@ -1,7 +1,8 @@
 // The faults after which a home promises less: a client's node has died or left the ring, or a
 // minute has passed on the home's clocks while the node could not reach it.
 //
-// It knows only what was done to the cluster, and nothing of what the nodes made of it.
+// It knows what was done to the cluster and which nodes are loading, and nothing of the home
+// itself.
 
 #pragma once
 
@@ -26,6 +27,7 @@ struct HomeOutages {
   bool MayGiveUp(const HomeOp& write) const;
 
   Instant healed_at = kNever;
+  Instant last_loading{};  // A node of the home's region was still fetching its data then.
   std::map<std::pair<ProcessId, std::uint64_t>, Instant> died_at{};  // These are keyed by start.
   std::map<ProcessId, Instant> last_outside{};
   // The wall clocks of the home's region have been between these two, less the virtual time.
