@@ -77,6 +77,20 @@ class OneHomeTest(unittest.TestCase):
             self.near("LPUSH", "left", node)
             self.assertEqual(self.far("BRPOP", "left", 20).items, (b"left", node.encode()))
 
+    def test_a_pop_that_is_under_way_is_put_back_only_if_its_client_has_gone(self):
+        gone, reader = self.system.client(FAR), self.system.client(FAR)
+        self.near.many([("RPUSH", "abandoned", "job"), ("RPUSH", "awaited", "job")])
+        self.system.shell("meridian dev pause us-east-gw-1")
+        send(reader, "LPOP awaited")
+        reader.link.shutdown(socket.SHUT_WR)
+        send(gone, "LPOP abandoned\r\nSET popped yes")
+        gone.close()
+        self.system.shell("meridian dev resume us-east-gw-1")
+        self.assertEqual(reader.read(), b"job")
+        eventually(lambda: self.near("EXISTS", "popped"))
+        eventually(lambda: self.near("LLEN", "abandoned") == 1)
+        self.assertIsNone(self.far("BLPOP", "awaited", 1))
+
     def test_messages_cross_regions_in_order(self):
         for publisher, node in ((self.near, FAR), (self.far, "us-east-3")):
             listener = subscriber(self.system, node, "SUBSCRIBE", "news")
