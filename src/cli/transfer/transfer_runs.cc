@@ -129,7 +129,7 @@ class FollowRun {
       }
       if (const std::optional<int> code = interrupted_ ? Finish(*interrupted_) : std::nullopt)
         return *code;
-      if (io::Now().monotonic >= next_status_) TellStatus();
+      if (IsStatusDue()) TellStatus();
       if (!done || follower_.IsIdle()) io::SleepFor(kBetweenRounds);
     }
   }
@@ -176,6 +176,15 @@ class FollowRun {
     return behind +
            "; safe to switch if the source's writers are stopped: press Ctrl-C, then start the "
            "clients";
+  }
+
+  // A repeated scan forgets the known problems until it meets them again, so a line waits a while
+  // for its end.
+  bool IsStatusDue() const {
+    const bool is_scanning_again =
+        !follower_.is_tracking() && follower_.complete_until() && !follower_.IsIdle();
+    const Duration delay = is_scanning_again ? kBetweenStatusLines : Duration::zero();
+    return io::Now().monotonic >= next_status_ + delay;
   }
 
   void TellStatus() {
