@@ -89,7 +89,7 @@ class OneHomeTest(unittest.TestCase):
         self.assertEqual(reader.read(), b"job")
         eventually(lambda: self.near("EXISTS", "popped"))
         eventually(lambda: self.near("LLEN", "abandoned") == 1)
-        self.assertIsNone(self.far("BLPOP", "awaited", 1))
+        self.assertEqual(self.far("BLPOP", "awaited", 1).text, b"*-1")
 
     def test_messages_cross_regions_in_order(self):
         for publisher, node in ((self.near, FAR), (self.far, "us-east-3")):
