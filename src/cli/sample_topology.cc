@@ -9,9 +9,9 @@ std::optional<std::string> FindSampleTopology(const std::string& file, bool may_
   if (io::FileExists(file)) return io::AbsolutePath(file);
   std::string directory = io::ParentOf(io::ExecutablePath());
   while (directory.size() > 1) {
-    const std::string candidate = directory + '/' + file;
+    std::string candidate = std::string(directory).append("/").append(file);
     if (io::FileExists(candidate)) return candidate;
-    const std::string installed = directory + "/share/meridian/" + file;
+    std::string installed = std::string(directory).append("/share/meridian/").append(file);
     if (may_be_installed && io::FileExists(installed)) return installed;
     directory = io::ParentOf(directory);
   }

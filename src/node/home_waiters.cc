@@ -5,6 +5,11 @@
 #include "api/home_program.h"
 
 namespace meridian::node {
+namespace {
+
+constexpr std::uint64_t kWaitedMsMax = std::uint64_t{1} << 40;
+
+}  // namespace
 
 // A mover may wake another, and then its own waker waits for that one too.
 std::optional<api::ClientAnswer> HomeWaiters::OnDecided(Instant now, std::uint64_t id,
@@ -34,7 +39,6 @@ std::optional<api::ClientAnswer> HomeWaiters::OnDecided(Instant now, std::uint64
 
 void HomeWaiters::Add(Instant now, std::uint64_t id, NamespaceId space,
                       types::HomeEffects::Wait wait, api::ClientAnswer answer) {
-  constexpr std::uint64_t kWaitedMsMax = std::uint64_t{1} << 40;
   const Instant since = now - std::chrono::milliseconds(std::min(wait.waited_ms, kWaitedMsMax));
   for (const Bytes& key : wait.keys) {
     Line& line = lines_[{space, key}];

@@ -58,9 +58,9 @@ void Duplicate(Words words, Slot& slot, Reply& reply) {
       replaces = true;
     } else if (IsWord(words[i], "db") && slot.home() == nullptr) {
       return reply.Error("ERR syntax error: COPY stays in its database, unless that has a home");
-    } else if (!IsWord(words[i], "db") || ++i == words.size()) {
+    } else if (!IsWord(words[i], "db") || i + 1 == words.size()) {
       return reply.Error(kSyntax);
-    } else if (database = DatabaseNamedBy(words[i], slot, reply); database == nullptr) {
+    } else if (database = DatabaseNamedBy(words[++i], slot, reply); database == nullptr) {
       return;
     }
   }

@@ -35,9 +35,9 @@ std::optional<GroupOptions> GroupOptionsIn(Words words, bool creates, Reply& rep
       options.makes_stream = true;
       continue;
     }
-    if (!IsWord(words[i], "entriesread") || ++i == words.size())
+    if (!IsWord(words[i], "entriesread") || i + 1 == words.size())
       return RefuseWith(reply, BadSubcommandOptionsError("xgroup", words));
-    const std::optional<std::int64_t> read = IntegerIn(words[i]);
+    const std::optional<std::int64_t> read = IntegerIn(words[++i]);
     if (!read) return RefuseWith(reply, kNoInteger);
     if (*read < -1) return RefuseWith(reply, "ERR value for ENTRIESREAD must be positive or -1");
     options.entries_read = *read == -1 ? std::nullopt : std::optional(AtLeastZero(*read));
@@ -297,8 +297,8 @@ void ClaimIdleEntries(Words words, Slot& slot, Reply& reply) {
       terms.is_just_id = true;
       continue;
     }
-    if (!IsWord(words[i], "count") || ++i == words.size()) return reply.Error(kSyntax);
-    count = IntegerIn(words[i]).value_or(0);
+    if (!IsWord(words[i], "count") || i + 1 == words.size()) return reply.Error(kSyntax);
+    count = IntegerIn(words[++i]).value_or(0);
     if (count < 1 || count > kAutoclaimedMax) return reply.Error("ERR COUNT must be > 0");
   }
   std::optional<Stream> stream;

@@ -352,6 +352,43 @@ std::vector<CostCase> RedisCases() {
                  {{.growth = kLinear, .request = "FLUSHALL", .counts_later_work = true}}});
 }
 
+std::vector<CostCase> HomeCases() {
+  return {
+      // Lists.
+      {kConstant, "LLEN $list;LINDEX $list 50;LRANGE $list 40 49;LPOS $list m0003"},
+      {kConstant, "LPUSH @list a;RPUSH @list b;LPUSHX @list c;RPUSHX @list d"},
+      {kConstant, "LPOP @list;RPOP @list;LMPOP 1 @list LEFT"},
+      {kConstant, "BLPOP @list 0;BRPOP @list 0;BLMPOP 0 1 @list LEFT"},
+      {kConstant, "LMOVE @list {t}to LEFT RIGHT;RPOPLPUSH @list {t}to"},
+      {kConstant, "BLMOVE @list {t}to LEFT RIGHT 0;BRPOPLPUSH @list {t}to 0"},
+      {kConstant, "LSET @list 50 a"},
+      {kConstant, "LINSERT @list BEFORE m0003 a"},
+      {kConstant, "LREM @list 1 m0003"},
+      {kConstant, "LTRIM @list 1 -2"},
+      {kLinear, "LRANGE $list 0 -1;LPOS $list none"},
+      {kLinear, "RPUSH @list< new#>;LPOP @list %n"},
+      {kLinear, "LREM @list 0 none;LTRIM @list 0 9"},
+      // Streams.
+      {kConstant, "XLEN $stream;XRANGE $stream 1-40 + COUNT 10;XREVRANGE $stream + - COUNT 10"},
+      {kConstant, "XREAD COUNT 10 STREAMS $stream 1-40"},
+      {kConstant, "XINFO STREAM $stream;XINFO GROUPS $stream"},
+      {kConstant, "XPENDING $stream g;XPENDING $stream g 1-40 + 10"},
+      {kConstant, "XADD @stream 2-1 a 1;XREADGROUP GROUP g c COUNT 1 STREAMS @stream >"},
+      {kConstant, "XDEL @stream 1-50;XSETID @stream 2-1"},
+      {kConstant, "XTRIM @stream MINID 1-3"},
+      {kConstant, "XGROUP CREATE @stream other 0"},
+      {kConstant, "XACK @stream g 1-50"},
+      {kConstant, "XCLAIM @stream g d 0 1-50;XAUTOCLAIM @stream g d 0 1-60 COUNT 2"},
+      {kLinear, "XRANGE $stream - +"},
+      {kLinear, "XACK @stream g< 1-#>;XTRIM @stream MAXLEN 1"},
+      // Other types.
+      {kConstant, "BZPOPMIN @zset 0;BZPOPMAX @zset 0;BZMPOP 0 1 @zset MIN"},
+      {kConstant, "MOVE @str 1"},
+      {kLinear, "MOVE @list 1"},
+      {kLinear, "SORT $list ALPHA STORE {t}sorted"},
+  };
+}
+
 std::vector<CostCase> HttpCases() {
   return Joined({DataRoutes(), BatchAndIdRoutes(), AdminRoutes()});
 }

@@ -2,6 +2,7 @@
 // n other keys. A request is a template:
 //
 //     $hash      a key that the cases share: str, hash, set, set2, zset, zset2 or counter
+//     $list      in a home, there are also list and stream; all its entries are pending in group g
 //     $ids       a counter with n ids; $idmap has such a field, f, between the fields a and z
 //     @hash      such a key that is made for this case alone
 //     <text>     the text n times; in it, # is 0000, 0001 and so on
@@ -37,6 +38,7 @@ std::string Batch(const std::string& operation);
 
 // The cases of each table run in its order, on one node.
 std::vector<CostCase> RedisCases();
+std::vector<CostCase> HomeCases();  // These commands need a home.
 std::vector<CostCase> HttpCases();
 
 }  // namespace meridian::cost

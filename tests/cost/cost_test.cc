@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <map>
 #include <set>
 
@@ -25,6 +26,7 @@ enum class Keys : std::uint8_t {
   kCounted,   // They have been incremented.
   kExpiring,  // They have a TTL, which was renewed.
   kChurned,   // They were overwritten, and as many members were deleted as are left.
+  kInHome,    // They are plain, and their database has a home.
 };
 enum class Protocol : std::uint8_t { kRedis, kHttp };
 
@@ -47,7 +49,7 @@ bool HasError(const Bytes& replies) {
 // A node with keys of one kind and size.
 class Experiment {
  public:
-  Experiment(Keys keys, std::size_t size) : keys_(keys), size_(size) {
+  Experiment(Keys keys, std::size_t size) : keys_(keys), size_(size), node_(keys == Keys::kInHome) {
     Prepare(keys == Keys::kExpiring ? "<SET k# 1 EX 9000;>" : "MSET< k# 1>");
     if (keys == Keys::kCounted) Prepare("<INCR c#;>");
     if (keys == Keys::kChurned) Prepare("MSET< k# 2>;MSET< gone# 1>;DEL< gone#>");
@@ -98,8 +100,8 @@ class Experiment {
   // All keys are in one slot, so that commands on several of them are atomic.
   std::string WithKeys(std::string text) {
     node_.Reconnect();
-    for (const std::string name :
-         {"str", "counter", "ids", "idmap", "hash", "set2", "set", "zset2", "zset"}) {
+    for (const std::string name : {"stream", "str", "counter", "ids", "idmap", "hash", "set2",
+                                   "set", "zset2", "zset", "list"}) {
       for (const char sign : {'$', '@'}) {
         if (text.find(sign + name) == std::string::npos) continue;
         const std::string key = "{t}" + name + (sign == '@' ? '.' + std::to_string(cases_) : "");
@@ -128,6 +130,11 @@ class Experiment {
         {"zset",
          {"ZADD K< # m#>", "ZINCRBY K 1 m0003", "ZADD K< 0 a#>;ZREM K< a#>",
           "ZRANK K m0003;ZRANDMEMBER K"}},
+        {"list", {"RPUSH K< m#>", "", "", ""}},
+        // The last write removes the receipt that holds the long reply before it.
+        {"stream",
+         {"XGROUP CREATE K g 0 MKSTREAM;<XADD K 1-* a #;>XREADGROUP GROUP g c STREAMS K >", "", "",
+          "XGROUP CREATECONSUMER K g d"}},
     };
     const auto prepare = [&](std::string commands) {
       ReplaceAll(commands, " K", ' ' + key);
@@ -181,30 +188,29 @@ std::uint64_t AllowedAfter(std::uint64_t less, Growth growth) {
   return growth == Growth::kLinear ? 20 * std::max<std::uint64_t>(less, kSmallSize) : 2 * less;
 }
 
-class CostTest : public testing::TestWithParam<Keys> {
- protected:
-  static void Compare(Protocol protocol, const std::vector<CostCase>& cases) {
-    Experiment small(GetParam(), kSmallSize);
-    Experiment large(GetParam(), kLargeSize);
-    for (const CostCase& one : cases) {
-      const Work less = small.Run(protocol, one);
-      const Work more = large.Run(protocol, one);
-      for (const auto& [name, count, noise] : kMeasures) {
-        if (more.*count <= AllowedAfter(less.*count, one.growth) + noise) continue;
-        ADD_FAILURE() << one.before << (one.before.empty() ? "" : ", then ") << one.request << ": "
-                      << less.*count << ' ' << name << ", and " << more.*count
-                      << " at ten times the size";
-      }
+void Compare(Keys keys, Protocol protocol, const std::vector<CostCase>& cases) {
+  Experiment small(keys, kSmallSize);
+  Experiment large(keys, kLargeSize);
+  for (const CostCase& one : cases) {
+    const Work less = small.Run(protocol, one);
+    const Work more = large.Run(protocol, one);
+    for (const auto& [name, count, noise] : kMeasures) {
+      if (more.*count <= AllowedAfter(less.*count, one.growth) + noise) continue;
+      ADD_FAILURE() << one.before << (one.before.empty() ? "" : ", then ") << one.request << ": "
+                    << less.*count << ' ' << name << ", and " << more.*count
+                    << " at ten times the size";
     }
   }
-};
+}
+
+class CostTest : public testing::TestWithParam<Keys> {};
 
 TEST_P(CostTest, RedisCommandsCostWhatTheTableSays) {
-  Compare(Protocol::kRedis, RedisCases());
+  Compare(GetParam(), Protocol::kRedis, RedisCases());
 }
 
 TEST_P(CostTest, HttpRoutesCostWhatTheTableSays) {
-  Compare(Protocol::kHttp, HttpCases());
+  Compare(GetParam(), Protocol::kHttp, HttpCases());
 }
 
 std::string NameOfKeys(const testing::TestParamInfo<Keys>& keys) {
@@ -215,6 +221,10 @@ INSTANTIATE_TEST_SUITE_P(Keys, CostTest,
                          testing::Values(Keys::kPlain, Keys::kCounted, Keys::kExpiring,
                                          Keys::kChurned),
                          NameOfKeys);
+
+TEST(CostTableTest, HomeCommandsCostWhatTheTableSays) {
+  Compare(Keys::kInHome, Protocol::kRedis, HomeCases());
+}
 
 TEST(CostTableTest, EveryMeasureGrowsWithTheWork) {
   const CostCase copy{Growth::kLinear, "COPY $hash {t}copy"};
@@ -279,7 +289,9 @@ TEST(CostTableTest, AFlushOfCountersWithManyIdsWritesEachRowOnce) {
 
 TEST(CostTableTest, HasEveryRedisCommand) {
   std::set<const redis::RedisCommand*> measured;
-  for (CostCase& one : RedisCases()) {
+  std::vector<CostCase> cases = RedisCases();
+  std::ranges::move(HomeCases(), std::back_inserter(cases));
+  for (CostCase& one : cases) {
     std::erase_if(one.request, [](char sign) { return sign == '<' || sign == '>'; });
     for (const std::string& command : Split(one.request, ';')) {
       measured.insert(redis::FindCommand(Split(command, ' ').front()));

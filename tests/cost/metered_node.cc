@@ -61,8 +61,21 @@ struct DeafSubscriber final : redis::Subscriber {
   void Hear(const redis::Heard&) override {}
 };
 
-redis::Database DatabaseOf(const std::string& space) {
-  return {.space = space, .placement = 1, .allows_flush = true, .partition_bits = 4};
+redis::Database DatabaseOf(const std::string& space, bool is_home) {
+  redis::Database database{
+      .space = space, .placement = 1, .allows_flush = true, .partition_bits = 4};
+  database.is_linearizable = database.is_home = is_home;
+  return database;
+}
+
+std::string HomeTopologyText() {
+  const std::string text = TopologyText();
+  return text.substr(0, text.find("placements:")) + R"(placements:
+  here: {id: 1, replicas: {here: 1}, home: here}
+namespaces:
+  default: {id: 1, placement: here, database: 0}
+  small: {id: 2, placement: here, database: 1}
+)";
 }
 
 Bytes RespOf(const std::string& pipeline) {
@@ -108,9 +121,10 @@ namespaces:
 
 class MeteredNode::Parts {
  public:
-  Parts() {
+  explicit Parts(bool is_home) {
     node::RingNodeOptions options;
-    options.topology = std::get<topology::Topology>(topology::ParseTopology(TopologyText()));
+    options.topology = std::get<topology::Topology>(
+        topology::ParseTopology(is_home ? HomeTopologyText() : TopologyText()));
     options.topology.epoch = {1};
     options.self = kSelf;
     options.sweeps.folds.id_seconds = 60;  // These two shorten the wait for compaction.
@@ -118,11 +132,12 @@ class MeteredNode::Parts {
     options.interpreter = redis::ProgramInterpreter(redis::StoppedClock);
     node_ = std::make_unique<node::RingNode>(std::move(options), disk, signer_, log_);
     node_->Start(now);
-    around_.databases = [] {
-      return std::vector<redis::Database>{DatabaseOf("default"), DatabaseOf("small")};
+    around_.databases = [is_home] {
+      return std::vector<redis::Database>{DatabaseOf("default", is_home),
+                                          DatabaseOf("small", is_home)};
     };
     around_.clients = [this] { return std::vector<redis::Client>{conversation->client()}; };
-    around_.is_cluster = [] { return true; };
+    around_.is_cluster = [is_home] { return !is_home; };
     around_.scripts = &scripts_;
     around_.places = &places_;
     around_.subscriptions = &subscriptions_;
@@ -205,7 +220,7 @@ class MeteredNode::Parts {
   std::unique_ptr<redis::Conversation> conversation;  // It refers to the members above.
 };
 
-MeteredNode::MeteredNode() : parts_(std::make_unique<Parts>()) {
+MeteredNode::MeteredNode(bool is_home) : parts_(std::make_unique<Parts>(is_home)) {
   Pass(std::chrono::seconds(2));
   Reconnect();
 }

@@ -32,7 +32,7 @@ class MeteredNode {
     std::string body;
   };
 
-  MeteredNode();
+  explicit MeteredNode(bool is_home = false);  // In a home, there is no feed and no HTTP.
   ~MeteredNode();
 
   // Replaces the Redis connection by a new one.

@@ -5,6 +5,7 @@
 
 #include <gmock/gmock.h>
 
+#include <cstdlib>
 #include <set>
 
 #include "redis/command_table.h"
@@ -122,9 +123,25 @@ TEST(GlobalQuorumTableTest, EveryCommandIsInTheTable) {
     for (const Bytes& line : *lines) names.insert(CommandsOfLine(line, 0).back().front());
   }
   for (const redis::RedisCommand& command : redis::AllCommands()) {
+    if (command.Has(redis::kNeedsHome)) continue;  // The next test has these.
     EXPECT_EQ(names.erase(Bytes(command.name)), 1U) << command.name << " needs a line";
   }
   EXPECT_THAT(names, testing::IsEmpty());
+}
+
+TEST_F(GlobalQuorumCommandsTest, WhatNeedsAHomeIsRefusedWithoutWaiting) {
+  CutOffWithWritesOfItsOwn();
+  std::vector<Bytes> lines;
+  for (const redis::RedisCommand& command : redis::AllCommands()) {
+    if (!command.Has(redis::kNeedsHome)) continue;
+    lines.emplace_back(command.name);
+    for (int word = 1; word < std::abs(command.arity); ++word) lines.back() += " 1";
+  }
+  ASSERT_FALSE(lines.empty());
+  const std::vector<Bytes> replies = Run(lines);
+  for (std::size_t i = 0; i < replies.size(); ++i) {
+    EXPECT_THAT(replies[i], testing::ContainsRegex("^-ERR .*home")) << lines[i];
+  }
 }
 
 TEST_F(GlobalQuorumCommandsTest, AWriteWaitsEvenIfItChangesNothing) {

@@ -183,6 +183,7 @@ TEST(HomesTest, ADeliveryIsConfirmedWithoutAFurtherCommand) {
 TEST(HomesTest, APipelineFromAnotherRegionCostsOneRoundTrip) {
   HomeSchedule h;
   std::vector<RedisWords> pipeline;
+  pipeline.reserve(20);
   for (int i = 0; i < 20; ++i) pipeline.push_back({"SET", "key" + std::to_string(i), "v"});
   pipeline.insert(pipeline.end(), {{"MULTI"},
                                    {"RPUSH", "q", "job"},

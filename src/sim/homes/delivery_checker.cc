@@ -80,7 +80,7 @@ void CheckDeliveries(const HomeHistory& history, const HomeOutages& outages, Hom
     if (op.commands[0][0] == "XREADGROUP" && !op.replies.empty()) {
       coverage.stream_entries += TextsOfReply(op.replies[0]).size();
     }
-    if (op.outcome != RedisOutcome::kUnknown || !op.Writes()) continue;
+    if (op.outcome != RedisOutcome::kUnknown || !op.WritesInHome()) continue;
     ++coverage.unknown;
     if (op.error.empty() || outages.MayGiveUp(op)) continue;
     violations.Add("given up: after " + std::to_string(Milliseconds(op.ended - op.invoked)) +

@@ -17,7 +17,7 @@ bool IsQueueElement(const Bytes& word) {
 
 }  // namespace
 
-bool HomeOp::Writes() const {
+bool HomeOp::WritesInHome() const {
   return !std::ranges::all_of(commands, IsReadOnlyInHome);
 }
 

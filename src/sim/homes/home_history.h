@@ -27,7 +27,7 @@ enum class HomeTopic : std::uint8_t {
 };
 
 struct HomeOp : RedisOp {
-  bool Writes() const;
+  bool WritesInHome() const;
   // Returns the elements of queues that it pushes.
   std::vector<Bytes> Pushed() const;
   // Returns the elements of queues in its replies.

@@ -29,7 +29,7 @@ struct HomeEvent {
 
 void AddEventsOf(const HomeOp& op, bool is_settled, std::vector<HomeEvent>& events) {
   const bool is_known = op.outcome == RedisOutcome::kDone;
-  if (op.outcome == RedisOutcome::kRefused || (!is_known && !op.Writes())) return;
+  if (op.outcome == RedisOutcome::kRefused || (!is_known && !op.WritesInHome())) return;
   events.push_back(
       {HomeEvent::Kind::kOp, &op, {op.invoked, is_known ? op.ended : kNever}, is_settled});
   if (op.IsPop() && !is_settled) events.push_back({HomeEvent::Kind::kPutBack, &op, {op.invoked}});

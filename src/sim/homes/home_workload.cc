@@ -22,7 +22,7 @@ constexpr Duration kPauseAfterRefusal = milliseconds(400);
 
 // The model has no state for the creation of a consumer group.
 bool WidensSearch(const HomeOp& op) {
-  return op.Writes() && op.commands[0][0] != "XGROUP";
+  return op.WritesInHome() && op.commands[0][0] != "XGROUP";
 }
 
 }  // namespace

@@ -191,6 +191,7 @@ TEST_F(StreamTest, KeyspaceEventsAreThoseOfRedis) {
       "XADD s MAXLEN 1 2 a b\r\nXDEL s 2\r\nXDEL s 2\r\nXSETID s 5\r\nXGROUP SETID s g 0\r\n"
       "XGROUP DELCONSUMER s g c\r\nXGROUP DESTROY s g");
   std::vector<Bytes> events;
+  events.reserve(subscriber.listener.told.size());
   for (const Bytes& told : subscriber.listener.told)
     events.push_back(told.substr(told.rfind(' ') + 1));
   EXPECT_THAT(events, ElementsAre("new", "xgroup-create", "xadd", "xgroup-createconsumer", "xadd",
