@@ -17,14 +17,19 @@ bool SkipsOtherTypes(Slot& slot);
 // Replies with a null array, and waits for one of the keys unless the command may not block.
 void BlockOn(Words keys, std::uint64_t timeout_ms, Slot& slot, Reply& reply);
 
-// The words of LMPOP and ZMPOP, from the number of keys on.
-struct PopFromAny {
-  Words keys{};
-  bool is_second_end = false;
-  std::uint64_t count = 1;
+// How the elements of one type are popped.
+struct Popping {
+  ByteView first_end;
+  ByteView second_end;
+  // Returns false, without a reply, if the key counts as empty.
+  bool (*pop)(const Bytes& key, bool is_second_end, std::optional<std::uint64_t> count, Slot& slot,
+              Reply& reply);
 };
-// Returns nothing after it has replied with an error.
-std::optional<PopFromAny> PopFromAnyIn(Words words, ByteView first_end, ByteView second_end,
-                                       Reply& reply);
+
+// Runs BLPOP, BZPOPMIN and their counterparts for the other end.
+void AwaitOneElement(const Popping& popping, bool is_second_end, Words words, Slot& slot,
+                     Reply& reply);
+// Runs LMPOP and ZMPOP, or their blocking forms.
+void PopFromAny(const Popping& popping, bool waits, Words words, Slot& slot, Reply& reply);
 
 }  // namespace meridian::redis

@@ -82,42 +82,32 @@ void PopElements(Words words, Slot& slot, Reply& reply) {
   has_count || elements.empty() ? ReplyWithElements(reply, elements) : reply.Text(elements[0]);
 }
 
-// Pops from the first of the lists that has elements. Returns false, without a reply, if none has.
-bool PopFromFirstList(Words keys, ListEnd end, std::optional<std::uint64_t> count, Slot& slot,
-                      Reply& reply) {
-  for (const Bytes& key : keys) {
-    std::optional<List> list = List::Open(slot, key);
-    if (list ? list->Size() == 0 : SkipsOtherTypes(slot)) continue;
-    if (!list) {
-      reply.Error(kWrongType);
-      return true;
-    }
-    const std::vector<Bytes> elements = PopOwed(slot, *list, key, end, count.value_or(1));
-    reply.Array(2);
-    reply.Text(key);
-    count || elements.empty() ? ReplyWithElements(reply, elements) : reply.Text(elements[0]);
+bool PopFromList(const Bytes& key, bool is_right, std::optional<std::uint64_t> count, Slot& slot,
+                 Reply& reply) {
+  std::optional<List> list = List::Open(slot, key);
+  if (list ? list->Size() == 0 : SkipsOtherTypes(slot)) return false;
+  if (!list) {
+    reply.Error(kWrongType);
     return true;
   }
-  return false;
+  const std::vector<Bytes> elements =
+      PopOwed(slot, *list, key, is_right ? ListEnd::kRight : ListEnd::kLeft, count.value_or(1));
+  reply.Array(2);
+  reply.Text(key);
+  count || elements.empty() ? ReplyWithElements(reply, elements) : reply.Text(elements[0]);
+  return true;
 }
+
+constexpr Popping kPoppingOfLists{"left", "right", PopFromList};
 
 template <ListEnd kEnd>
 void AwaitElement(Words words, Slot& slot, Reply& reply) {
-  const std::optional<std::uint64_t> timeout_ms = TimeoutIn(words.back(), slot, reply);
-  const Words keys = words.subspan(1, words.size() - 2);
-  if (timeout_ms && !PopFromFirstList(keys, kEnd, {}, slot, reply))
-    BlockOn(keys, *timeout_ms, slot, reply);
+  AwaitOneElement(kPoppingOfLists, kEnd == ListEnd::kRight, words, slot, reply);
 }
 
 template <bool kWaits>
 void PopFromAnyList(Words words, Slot& slot, Reply& reply) {
-  const auto pop = PopFromAnyIn(words.subspan(kWaits ? 2 : 1), "left", "right", reply);
-  const std::optional<std::uint64_t> timeout_ms =
-      pop && kWaits ? TimeoutIn(words[1], slot, reply) : 0;
-  if (!pop || !timeout_ms) return;
-  const ListEnd end = pop->is_second_end ? ListEnd::kRight : ListEnd::kLeft;
-  if (!PopFromFirstList(pop->keys, end, pop->count, slot, reply))
-    BlockOn(pop->keys, *timeout_ms, slot, reply);
+  PopFromAny(kPoppingOfLists, kWaits, words, slot, reply);
 }
 
 // It pushes first, so a list that is rotated never becomes empty and keeps its TTL.
@@ -141,7 +131,8 @@ template <bool kWaits>
 void MoveElement(Words words, Slot& slot, Reply& reply) {
   const std::optional<ListEnd> from = ListEndIn(words[3]);
   const std::optional<ListEnd> to = ListEndIn(words[4]);
-  from&& to ? MoveBetweenLists(words, *from, *to, kWaits, slot, reply) : reply.Error(kSyntax);
+  if (!from || !to) return reply.Error(kSyntax);
+  MoveBetweenLists(words, *from, *to, kWaits, slot, reply);
 }
 
 template <bool kWaits>

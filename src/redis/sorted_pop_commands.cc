@@ -58,49 +58,39 @@ void PopScored(Words words, Slot& slot, Reply& reply) {
   RemovePopped(slot, *set, words[1], members, kHighest);
 }
 
-// Pops from the first of the sets that has members. Returns false, without a reply, if none has.
-bool PopFromFirstSet(Words keys, bool highest, std::optional<std::uint64_t> count, Slot& slot,
-                     Reply& reply) {
-  for (const Bytes& key : keys) {
-    std::optional<types::SortedSet> set = types::SortedSet::Open(slot, key);
-    if (!set && SkipsOtherTypes(slot)) continue;
-    if (!set) {
-      reply.Error(kWrongType);
-      return true;
-    }
-    const std::vector<ScoredName> members = MembersAtEnd(*set, count.value_or(1), highest);
-    if (members.empty()) continue;
-    reply.Array(count ? 2 : 3);
-    reply.Text(key);
-    if (count) {
-      reply.Array(members.size());
-      for (const ScoredName& member : members) ReplyWithPair(reply, member);
-    } else {
-      reply.Text(members[0].name);
-      reply.Double(members[0].score);
-    }
-    RemovePopped(slot, *set, key, members, highest);
+bool PopFromSortedSet(const Bytes& key, bool highest, std::optional<std::uint64_t> count,
+                      Slot& slot, Reply& reply) {
+  std::optional<types::SortedSet> set = types::SortedSet::Open(slot, key);
+  if (!set && SkipsOtherTypes(slot)) return false;
+  if (!set) {
+    reply.Error(kWrongType);
     return true;
   }
-  return false;
+  const std::vector<ScoredName> members = MembersAtEnd(*set, count.value_or(1), highest);
+  if (members.empty()) return false;
+  reply.Array(count ? 2 : 3);
+  reply.Text(key);
+  if (count) {
+    reply.Array(members.size());
+    for (const ScoredName& member : members) ReplyWithPair(reply, member);
+  } else {
+    reply.Text(members[0].name);
+    reply.Double(members[0].score);
+  }
+  RemovePopped(slot, *set, key, members, highest);
+  return true;
 }
+
+constexpr Popping kPoppingOfSortedSets{"min", "max", PopFromSortedSet};
 
 template <bool kHighest>
 void AwaitScored(Words words, Slot& slot, Reply& reply) {
-  const std::optional<std::uint64_t> timeout_ms = TimeoutIn(words.back(), slot, reply);
-  const Words keys = words.subspan(1, words.size() - 2);
-  if (timeout_ms && !PopFromFirstSet(keys, kHighest, {}, slot, reply))
-    BlockOn(keys, *timeout_ms, slot, reply);
+  AwaitOneElement(kPoppingOfSortedSets, kHighest, words, slot, reply);
 }
 
 template <bool kWaits>
 void PopFromAnySet(Words words, Slot& slot, Reply& reply) {
-  const auto pop = PopFromAnyIn(words.subspan(kWaits ? 2 : 1), "min", "max", reply);
-  const std::optional<std::uint64_t> timeout_ms =
-      pop && kWaits ? TimeoutIn(words[1], slot, reply) : 0;
-  if (!pop || !timeout_ms) return;
-  if (PopFromFirstSet(pop->keys, pop->is_second_end, pop->count, slot, reply)) return;
-  kWaits ? BlockOn(pop->keys, *timeout_ms, slot, reply) : reply.NullArray();
+  PopFromAny(kPoppingOfSortedSets, kWaits, words, slot, reply);
 }
 
 constexpr ByteView kPopLimit = "up to 10,000 at once; two regions may pop the same one";
