@@ -1,19 +1,13 @@
 #include "io/redis/redis_session.h"
 
-#include <fcntl.h>
-#include <linux/sockios.h>
-#include <sys/ioctl.h>
-#include <sys/socket.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
 
-#include "api/home_program.h"
 #include "base/host_port.h"
 #include "io/loop/clocks.h"
+#include "io/redis/pop_delivery.h"
 #include "io/tcp/tcp.h"
 
 namespace meridian::io::redis {
@@ -29,7 +23,6 @@ constexpr std::string_view kOverflow =
     "were not run. Send shorter pipelines";
 constexpr Duration kStalledAfter = std::chrono::milliseconds(100);
 constexpr Duration kAskAgainAfter = std::chrono::milliseconds(5);
-constexpr Duration kResetAwaitedFor = std::chrono::milliseconds(300);
 constexpr Duration kSubscriberStalledAfter = std::chrono::seconds(1);
 constexpr std::size_t kUnauthenticatedBytesMax = 32 * 1024;
 // An idle connection can do nothing with a revoked token, but it should not keep its place.
@@ -57,53 +50,6 @@ RespLimits LimitsOf(const RedisOptions& options) {
   limits.word_bytes_max = options.value_bytes_max + 1;  // the node says that it is too large
   limits.command_bytes_max = limits.command_bytes_max + options.value_bytes_max + kWordsBeside;
   return limits;
-}
-
-// A node that is overloaded is told again, or a job that was delivered would be put back.
-void TellOfPops(const std::shared_ptr<RedisLoop>& loop, api::SettlePops pops) {
-  const std::shared_ptr<api::Exchange> exchange = api::ExchangeOf(pops);
-  loop->serve(exchange, [weak = std::weak_ptr(loop), pops](const Bytes& answer) {
-    const std::shared_ptr<RedisLoop> alive = weak.lock();
-    if (!alive || answer.empty() || api::StatusIn(answer) != api::Status::kOverloaded) return;
-    const auto timer = std::make_shared<asio::steady_timer>(alive->context, kAskAgainAfter);
-    timer->async_wait([weak, pops, timer](const boost::system::error_code&) {
-      if (const auto still = weak.lock()) TellOfPops(still, pops);
-    });
-  });
-}
-
-// The connection has ended before the client's machine has acknowledged all that was written.
-bool WasReset(int socket) {
-  int unacknowledged = 0;
-  sockaddr_storage peer{};
-  socklen_t size = sizeof peer;
-  return ioctl(socket, SIOCOUTQ, &unacknowledged) == 0 && unacknowledged != 0 &&
-         getpeername(socket, reinterpret_cast<sockaddr*>(&peer), &size) != 0;
-}
-
-// It looks at a duplicate of the socket, because the session may have closed its own by then.
-void TellOfPopsUnlessReset(const std::shared_ptr<RedisLoop>& loop, tcp::socket& socket,
-                           std::vector<api::SettlePops> written) {
-  const std::shared_ptr<const int> duplicate(
-      new int(fcntl(socket.native_handle(), F_DUPFD_CLOEXEC, 0)), [](const int* descriptor) {
-        if (*descriptor >= 0) close(*descriptor);
-        delete descriptor;
-      });
-  const auto timer = std::make_shared<asio::steady_timer>(loop->context, kResetAwaitedFor);
-  timer->async_wait([weak = std::weak_ptr(loop), duplicate, timer,
-                     written = std::move(written)](const boost::system::error_code&) {
-    const std::shared_ptr<RedisLoop> alive = weak.lock();
-    if (!alive) return;
-    const bool is_delivered = !WasReset(*duplicate);
-    for (const api::SettlePops& pops : written) TellOfPops(alive, {pops.number, is_delivered});
-  });
-}
-
-// The answer has come for a client that has gone.
-void ReturnPopsOf(const std::shared_ptr<RedisLoop>& loop, const Bytes& body) {
-  const Result<api::ClientAnswer> answer = api::DecodeAnswer(body);
-  const std::uint64_t owed = answer ? api::HomeNoteIn(*answer).owed : 0;
-  if (loop && owed != 0) TellOfPops(loop, {owed, false});
 }
 
 bool IsForHome(const api::Command& command) {
