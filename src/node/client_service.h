@@ -244,8 +244,8 @@ class ClientService final : public local::Part {
   HomeWaiters waiters_{ring_.self().region};
   HomeSweeper sweeper_{ring_,
                        [this](Moment now, crdt::PartitionKey key) { return Leads(now, key); }};
-  std::vector<std::pair<std::uint64_t, Bytes>>
-      home_answers_;  // These are to this node's own tries.
+  // These are to this node's own tries.
+  std::vector<std::pair<std::uint64_t, Bytes>> home_answers_;
   std::vector<NamespaceId> ended_sweeps_;
   std::vector<std::pair<NamespaceId, Bytes>> notifications_;
   bool is_settled_ = true;                     // else the next turn has more to settle

@@ -1,8 +1,9 @@
 // What nodes of different regions say to each other by way of their gateways, which keep none of
 // it.
 //
-//     HomeRequest  ─> a gateway ─> one of the home's ─> a node there ─> HomeAnswer, the same way
-//     back Publication  ─> a gateway ─> one of each other region ─> all its nodes with a Redis port
+//     HomeRequest  ─> a gateway ─> one of the home's ─> a node there
+//     HomeAnswer   ─> the same way back
+//     Publication  ─> a gateway ─> one of each other region ─> all its nodes with a Redis port
 
 #pragma once
 

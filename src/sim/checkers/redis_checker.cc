@@ -1,12 +1,11 @@
 #include "sim/checkers/redis_checker.h"
 
 #include <algorithm>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "sim/checkers/linearizability.h"
+#include "sim/checkers/redis_intervals.h"
 #include "sim/checkers/redis_model.h"
 
 namespace meridian::sim {
@@ -14,11 +13,10 @@ namespace {
 
 constexpr std::size_t kUnexplainedOpsShown = 4;
 
-// Nodes round their clocks to milliseconds.
-constexpr Duration kTtlRounding = std::chrono::milliseconds(1);
-
 // An operation, or the end of the short TTL that one of its commands gave.
 struct TagEvent {
+  bool IsOp() const { return expiring == nullptr; }
+
   const RedisOp* op = nullptr;
   const RedisWords* expiring = nullptr;
   OpInterval interval;
@@ -34,34 +32,14 @@ std::vector<TagEvent> EventsOfTag(const RedisHistory& history, const Bytes& tag,
     if (!is_known && !op.Writes()) continue;
     events.push_back({&op, nullptr, {op.invoked, is_known ? op.ended : kNever}});
     for (const RedisWords& words : op.commands) {
-      const Duration ttl = std::chrono::milliseconds(ShortTtlOf(words));
-      if (ttl == Duration{}) continue;
-      const Instant latest = is_known ? op.ended + ttl + kTtlRounding : kNever;
-      events.push_back(
-          {&op, &words, {op.invoked + ttl - kTtlRounding, latest < until ? latest : kNever}});
+      std::optional<OpInterval> end = IntervalOfExpiry(op, words, is_known);
+      if (!end) continue;
+      if (end->ended >= until) end->ended = kNever;
+      events.push_back({&op, &words, *end});
     }
   }
   std::ranges::stable_sort(events, {}, [](const TagEvent& one) { return one.interval.invoked; });
   return events;
-}
-
-// An operation follows the last known one of its pipeline, and the end of a TTL its operation.
-std::vector<OpInterval> IntervalsOf(const std::vector<TagEvent>& events) {
-  std::vector<OpInterval> intervals;
-  std::map<std::size_t, std::size_t> last_of_pipeline;
-  std::map<const RedisOp*, std::size_t> places;
-  for (const TagEvent& event : events) {
-    const std::size_t place = intervals.size();
-    OpInterval& interval = intervals.emplace_back(event.interval);
-    if (event.expiring != nullptr) {
-      if (places.contains(event.op)) interval.follows = places.at(event.op);
-      continue;
-    }
-    const auto last = last_of_pipeline.find(event.op->pipeline);
-    if (last != last_of_pipeline.end()) interval.follows = last->second;
-    if (interval.is_known()) last_of_pipeline[event.op->pipeline] = places[event.op] = place;
-  }
-  return intervals;
 }
 
 std::optional<RedisState> StateAfter(const TagEvent& event, RedisState state) {
@@ -99,7 +77,7 @@ void RedisChecker::CheckTag(const Bytes& tag, Instant until, Violations& violati
   const std::vector<TagEvent> events = EventsOfTag(history_, tag, until);
   if (events.empty()) return;
   const auto result = Linearize<RedisState>(
-      IntervalsOf(events), {},
+      IntervalsOfEvents(events), {},
       [&](std::size_t event, const RedisState& state) { return StateAfter(events[event], state); });
   ++coverage_.histories;
   if (result.verdict == Linearizable::kUndecided) {

@@ -5,7 +5,7 @@
 #include <set>
 #include <string>
 
-#include "sim/checkers/linearizability.h"
+#include "sim/checkers/redis_intervals.h"
 #include "sim/homes/delivery_checker.h"
 #include "sim/homes/home_model.h"
 
@@ -14,11 +14,11 @@ namespace {
 
 constexpr std::size_t kHomeEventsShown = 4;
 constexpr std::size_t kHomeSearchStepsMax = 50'000;
-// Nodes round their clocks to milliseconds.
-constexpr Duration kHomeTtlRounding = std::chrono::milliseconds(1);
 
 struct HomeEvent {
   enum class Kind : std::uint8_t { kOp, kExpiry, kPutBack };
+
+  bool IsOp() const { return kind == Kind::kOp; }
 
   Kind kind = Kind::kOp;
   const HomeOp* op = nullptr;
@@ -34,31 +34,9 @@ void AddEventsOf(const HomeOp& op, bool is_settled, std::vector<HomeEvent>& even
       {HomeEvent::Kind::kOp, &op, {op.invoked, is_known ? op.ended : kNever}, is_settled});
   if (op.IsPop() && !is_settled) events.push_back({HomeEvent::Kind::kPutBack, &op, {op.invoked}});
   for (const RedisWords& words : op.commands) {
-    const Duration ttl = std::chrono::milliseconds(ShortTtlOf(words));
-    if (ttl == Duration{}) continue;
-    const OpInterval interval{op.invoked + ttl - kHomeTtlRounding,
-                              is_known ? op.ended + ttl + kHomeTtlRounding : kNever};
-    events.push_back({HomeEvent::Kind::kExpiry, &op, interval, true, &words});
+    if (const std::optional<OpInterval> end = IntervalOfExpiry(op, words, is_known))
+      events.push_back({HomeEvent::Kind::kExpiry, &op, *end, true, &words});
   }
-}
-
-// An operation follows the last known one of its pipeline, and any other event its operation.
-std::vector<OpInterval> IntervalsOfHome(const std::vector<HomeEvent>& events) {
-  std::vector<OpInterval> intervals;
-  std::map<std::size_t, std::size_t> last_of_pipeline;
-  std::map<const HomeOp*, std::size_t> places;
-  for (const HomeEvent& event : events) {
-    const std::size_t place = intervals.size();
-    OpInterval& interval = intervals.emplace_back(event.interval);
-    if (event.kind != HomeEvent::Kind::kOp) {
-      if (places.contains(event.op)) interval.follows = places.at(event.op);
-      continue;
-    }
-    const auto last = last_of_pipeline.find(event.op->pipeline);
-    if (last != last_of_pipeline.end()) interval.follows = last->second;
-    if (interval.is_known()) last_of_pipeline[event.op->pipeline] = places[event.op] = place;
-  }
-  return intervals;
 }
 
 std::optional<HomeState> StateAfterExpiry(const RedisWords& words, HomeState state) {
@@ -84,7 +62,8 @@ void CheckGroup(const Bytes& tag, std::vector<HomeEvent> events, HomeCoverage& c
   const auto step = [&](std::size_t event, const HomeState& state) {
     return StateAfterEvent(events[event], state);
   };
-  const auto result = Linearize<HomeState>(IntervalsOfHome(events), {}, step, kHomeSearchStepsMax);
+  const auto result =
+      Linearize<HomeState>(IntervalsOfEvents(events), {}, step, kHomeSearchStepsMax);
   ++coverage.histories;
   if (result.verdict == Linearizable::kUndecided) return void(++coverage.undecided);
   for (const HomeEvent& event : events) {
