@@ -17,7 +17,7 @@ from typing import NamedTuple
 ROOT = Path(__file__).resolve().parent.parent
 BUILD = ROOT / "build" / "release"
 EXPIRY_TESTS = "ErasTest.*:MarkedCountersTest.*:KeyLedgerTest.*:LargeKeys*"
-ORDER_TESTS = "OneRound*:ReportsTest.*:*ReceiptsTest.*:StarvedNodeTest.*"
+ORDER_TESTS = "OneRound*:ReportsTest.*:*ReceiptsTest.*:StarvedNodeTest.*:SlowCommandTest.*"
 
 
 class Weakening(NamedTuple):
@@ -137,6 +137,8 @@ WEAKENINGS = {
         "local/ordered/sequencer.cc", "std::move(highest_.chain.receipts)", "{}"
     ),
     "starved-leads": of_order("node/sequencer_choice.cc", "liveness_.IsStarved(node)", "false"),
+    "no-excuse": of_order("node/sequencer_choice.cc", "now + 2 * silence", "now"),
+    "no-yield": of_order("local/ordered/sequencer.cc", "lost * 3 / 2", "lost * 0"),
 }
 
 

@@ -1,8 +1,22 @@
 #include "node/sequencer_choice.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace meridian::node {
+namespace {
+
+// No command that has a chance of its answer takes longer.
+constexpr Duration kExcusedSilenceMost = std::chrono::seconds(4);
+
+}  // namespace
+
+void SequencerChoice::Heard(Instant now, NodeId peer) {
+  Peer& known = peers_[peer];
+  const Duration silence = now - std::min(now, std::exchange(known.asked_at, kNever));
+  known.heard_at = now;
+  if (silence >= kSilent && silence <= kExcusedSilenceMost) known.excused_until = now + 2 * silence;
+}
 
 void SequencerChoice::Asked(Instant now, NodeId peer) {
   Instant& asked_at = peers_[peer].asked_at;
@@ -16,7 +30,8 @@ bool SequencerChoice::IsQuiet(Instant now, NodeId peer) const {
 
 bool SequencerChoice::IsSilent(Instant now, NodeId peer) const {
   const auto known = peers_.find(peer);
-  return known != peers_.end() && known->second.asked_at <= now - kSilent;
+  return known != peers_.end() && known->second.asked_at <= now - kSilent &&
+         known->second.excused_until <= now;
 }
 
 std::tuple<bool, bool, bool> SequencerChoice::RankOf(Instant now, NodeId node) const {

@@ -4,6 +4,9 @@
 //
 // It must answer, have disk room and not be starved of CPU time. A takeover is always safe, so this
 // does not wait for the failure detector. All nodes go by the same order, and so they mostly agree.
+//
+// A peer that speaks again after such a silence may have run a long command, which the takeover has
+// made it lose. So its next silence is excused, or it would lose that command again and again.
 
 #pragma once
 
@@ -31,7 +34,9 @@ class SequencerChoice {
       : liveness_(liveness), self_(self) {}
 
   // Any message counts.
-  void Heard(Instant now, NodeId peer) { peers_[peer] = {now, kNever}; }
+  void Heard(Instant now, NodeId peer);
+  // The peer has restarted, so no command was the reason for its silence.
+  void EndExcuse(NodeId peer) { peers_[peer].excused_until = Instant::min(); }
   // The peer was sent something that it answers.
   void Asked(Instant now, NodeId peer);
   void SetOwnRoom(bool has_room) { has_room_ = has_room; }
@@ -60,6 +65,7 @@ class SequencerChoice {
   struct Peer {
     Instant heard_at = Instant::min();
     Instant asked_at = kNever;  // for the first time since then
+    Instant excused_until = Instant::min();
   };
 
   const local::Liveness& liveness_;

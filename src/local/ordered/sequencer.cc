@@ -13,6 +13,7 @@ namespace {
 constexpr Duration kRunPostponedAgain = std::chrono::milliseconds(5);
 constexpr std::size_t kReceiptBytesMax = 1024;
 constexpr Duration kMintAgain = std::chrono::milliseconds(20);
+constexpr Duration kYieldedAtMost = std::chrono::seconds(3);
 
 std::uint64_t LaneOf(const PendingOrder& pending) {
   return pending.order.keys.front().token().value;
@@ -141,9 +142,10 @@ void Sequencer::Recover(Instant until) {
 void Sequencer::Advance(Moment now) {
   if (phase_ != Phase::kIdle) return;
   std::erase_if(waiting_, [&](std::uint64_t id) { return !context_.orders.contains(id); });
-  if (!HasWork()) return;
+  if (!HasWork()) return void(times_outbid_ = 0);
   if (!MayLead()) return FailAll(BatchStatus::kNotReady);
   if (leads_ && context_.voter.Promised(partition_) != ballot_) StopLeading(Reason::kOutbid);
+  if (!leads_) bid_at_ = now.monotonic;
   closed_ = waiting_.size();
   if (NeedsBarrier()) return Confirm(now, leads_ ? Phase::kConfirming : Phase::kComparing);
   Enter(Phase::kReported);
@@ -439,13 +441,16 @@ void Sequencer::Answer() {
   recovers_ = false;
 }
 
+// In a duel the rival may have the same commands, so it is left more time than they took here.
 void Sequencer::OnOutbid(Moment now, OrderBallot promised) {
   ++context_.counters.outbid;
   highest_round_ = std::max(highest_round_, promised.round);
   Resign(Reason::kOutbid);
   recovers_ = false;  // The other sequencer does that.
   Enter(Phase::kPausing);
-  wake_at_ = now.monotonic + PauseOf(ballot_, times_outbid_++);
+  const Duration lost = times_outbid_ == 0 ? Duration{} : now.monotonic - bid_at_;
+  const Duration yielded = std::min(lost * 3 / 2, kYieldedAtMost);
+  wake_at_ = now.monotonic + yielded + PauseOf(ballot_, times_outbid_++);
 }
 
 void Sequencer::Resign(Reason reason) {

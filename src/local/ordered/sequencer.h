@@ -210,8 +210,9 @@ class Sequencer {
   Reason reason_ = Reason::kStart;
   std::uint64_t number_ = 0;
   std::uint64_t highest_round_ = 0;  // that was heard of
-  unsigned times_outbid_ = 0;
-  Instant wake_at_ = kNever;  // in the phases that ask nobody
+  unsigned times_outbid_ = 0;  // It has had work, and answered none, since the first of these.
+  Instant bid_at_{};           // Its last takeover began then.
+  Instant wake_at_ = kNever;   // in the phases that ask nobody
 
   Quorums quorums_;
   VoterRound round_;

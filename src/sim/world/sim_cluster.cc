@@ -5,6 +5,7 @@
 #include "base/fail_stop.h"
 #include "local/messages/upgrade_messages.h"
 #include "local/messages/view_messages.h"
+#include "redis/home_receipts.h"
 #include "sim/world/planted_bugs.h"
 #include "sim/world/planted_homes.h"
 #include "sim/world/planted_programs.h"
@@ -61,6 +62,14 @@ api::Interpreter InterpreterOf(Plant plant) {
     case Plant::kSweepUncounted: return RunWithUncountedSweeps;
     default: return RunSimProgram;
   }
+}
+
+// Such a request is answered from its receipt.
+bool HasRunInHome(const api::Transact& step, types::OrderedSlot& slot) {
+  types::HomeSlot* const home = slot.home();
+  if (home == nullptr) return false;
+  const Bytes row = home->terms().layout.ReceiptRow(step.ticket.sender, step.ticket.lane);
+  return redis::ReadReceipt(*home, row).value().number >= step.ticket.number;
 }
 
 void GiveFormat2(SimStorage& disk, const local::DiskOwner& owner) {
@@ -321,7 +330,11 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
   options.row_cache_bytes = options_.row_cache_bytes;
   options.sweeps.folds = options_.folds;
   options.sweeps.rows_at_once = options_.erase_at_once;
-  options.interpreter = InterpreterOf(options_.plant);
+  options.interpreter = [this, process, run = InterpreterOf(options_.plant)](
+                            const api::Transact& step, Moment now, types::OrderedSlot& slot) {
+    if (options_.run_time && !HasRunInHome(step, slot)) at(process).Occupy(options_.run_time(step));
+    return run(step, now, slot);
+  };
   options.trimming.erased_at_once = options_.erase_at_once;
   options.trimming.looked_at_once = options_.erase_at_once;
   options.trimming.collected_at_once = options_.erase_at_once;

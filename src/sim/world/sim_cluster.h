@@ -124,6 +124,8 @@ struct ClusterOptions {
   std::uint64_t cache_seed = 0;
   std::size_t row_cache_bytes = local::RowCache::kUsualBytes;
   wan::LargeMessageOptions large_messages;
+  // Returns how long each run of a transaction keeps its node busy. Without it, none does.
+  std::function<Duration(const api::Transact&)> run_time;
   Plant plant = Plant::kNothing;
   Origin origin = Origin::kFinalized;
 };

@@ -171,6 +171,17 @@ void SimProcess::Turn() {
   if (blocked && !output.was_allowed_to_block) {
     world_.observer.OnBlocked(self_, blocked->first, blocked->second);
   }
+  if (occupied_for_ == Duration{}) return EndTurn(std::move(output));
+  turn_scheduled_ = true;
+  Later(world_.queue.now() + std::exchange(occupied_for_, {}),
+        [this, held = std::make_shared<Output>(std::move(output))] {
+          turn_scheduled_ = false;
+          EndTurn(std::move(*held));
+          ScheduleTurn();
+        });
+}
+
+void SimProcess::EndTurn(Output output) {
   Perform(std::move(output));
   BeginSync();
   ArmTimer();

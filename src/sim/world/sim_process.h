@@ -66,6 +66,8 @@ class SimProcess final : private Log, public DiskGauge {
   bool paused() const { return paused_; }
   // How much longer a turn may take from now on.
   void SetTurnTime(Duration most);
+  // The present turn takes so much longer. Its output leaves only then.
+  void Occupy(Duration time) { occupied_for_ += time; }
   Duration turn_time() const { return turn_most_; }
   // Returns when it was last started, resumed or given another turn time.
   Instant pace_changed_at() const { return pace_changed_at_; }
@@ -111,6 +113,7 @@ class SimProcess final : private Log, public DiskGauge {
   void Later(Instant when, std::function<void()> what);
   void ScheduleTurn();
   void Turn();
+  void EndTurn(Output output);
   void Feed(Moment now);
   template <class Call>
   void Measure(Step step, const Call& call);
@@ -137,6 +140,7 @@ class SimProcess final : private Log, public DiskGauge {
   Duration sync_least_ = std::chrono::microseconds(200);
   Duration sync_most_ = std::chrono::milliseconds(2);
   Duration turn_most_{};
+  Duration occupied_for_{};
   bool pretends_durable_ = false;
   Protocol speaks_ = kNewestProtocol;
 

@@ -33,6 +33,22 @@ TEST_F(SequencerChoiceTest, APrimaryIsPassedOverFromItsSilenceUntilItIsHeard) {
   EXPECT_EQ(FirstAfter(9400), 2U);
 }
 
+TEST_F(SequencerChoiceTest, ASilenceExcusesTheNextOneUnlessThePeerHasRestartedOrWasLongAway) {
+  const auto come_back = [&](int from, int until) {
+    choice_.Asked(After(from), {2});
+    choice_.Heard(After(until), {2});
+    choice_.Asked(After(until), {2});
+  };
+  come_back(0, 1000);
+  EXPECT_EQ(FirstAfter(2999), 2U);
+  EXPECT_EQ(FirstAfter(3000), 5U);
+  come_back(1000, 6000);
+  EXPECT_EQ(FirstAfter(6300), 5U);
+  come_back(6000, 7000);
+  choice_.EndExcuse({2});
+  EXPECT_EQ(FirstAfter(7300), 5U);
+}
+
 TEST_F(SequencerChoiceTest, APrimaryWithoutRoomComesLate) {
   liveness_.SetRoom({2}, DiskRoom::kLow);
   liveness_.SetRoom({5}, DiskRoom::kLow);
