@@ -61,6 +61,7 @@ enum Flag : Flags {
   kBlocks = 1U << 22,        // Its handler may call HomeSlot::Block.
   kPops = 1U << 23,          // What it takes is put back if its client never gets the reply.
   kListsAllKeys = 1U << 24,  // By itself it runs in pages, even in a home.
+  kSelects = 1U << 25,       // Only a home's transactions and scripts may have it.
 };
 
 // What a command does to its connection's transaction.

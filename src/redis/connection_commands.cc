@@ -7,6 +7,7 @@
 #include "redis/server_facts.h"
 #include "redis/subscriptions.h"
 #include "redis/text.h"
+#include "types/home/home_slot.h"
 
 namespace meridian::redis {
 namespace {
@@ -167,6 +168,13 @@ void Select(Call& call) {
   call.reply.Ok();
 }
 
+void SelectInHome(Words words, Slot& slot, Reply& reply) {
+  const std::optional<std::int64_t> number = IntegerIn(words[1]);
+  if (!number) return reply.Error(kNoInteger);
+  slot.home()->Select(static_cast<std::uint64_t>(*number));
+  reply.Ok();
+}
+
 void SetLibrary(Call& call) {
   if (!IsName(call.words[3])) {
     return call.reply.Error("ERR " + call.words[2] +
@@ -278,8 +286,17 @@ constexpr RedisCommand kConnectionCommands[] = {
      kBeforeAuth | kWhileSubscribed | kEndsConnection, MultiRole::kReset},
     {"reset", 1, Use::kConnection, 0, 0, 0, Reset, "connection", "Resets the connection.", "",
      kBeforeAuth | kWhileSubscribed, MultiRole::kReset},
-    {"select", 2, Use::kConnection, 0, 0, 0, Select, "connection", "Changes the selected database.",
-     "a database is a namespace with policy lww, and keeps its number", kNoMulti},
+    {"select",
+     2,
+     Use::kConnection,
+     0,
+     0,
+     0,
+     {Select, SelectInHome},
+     "connection",
+     "Changes the selected database.",
+     "a database is a namespace with policy lww, and keeps its number",
+     kSelects},
 };
 
 }  // namespace

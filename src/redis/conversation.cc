@@ -86,7 +86,9 @@ void Conversation::GoOn(Moment now) {
   }
 }
 
+// The database of later commands depends on whether a transaction that selects one is run.
 bool Conversation::MayRead() const {
+  if (!calls_.empty() && calls_.back().queued && calls_.back().queued->selects) return false;
   const std::size_t held = replies_.size() + waiting_bytes_ + word_bytes_;
   return !ends_ && calls_.size() < kCallsMax && held < room_.share().ahead_bytes;
 }

@@ -75,11 +75,13 @@ bool Multi::Close(Call& call) {
 }
 
 void Multi::Queue(Call& call) {
-  if (call.command->Has(kNoMulti)) {
+  const bool selects = call.command->Has(kSelects);
+  if (call.command->Has(kNoMulti) || (selects && !call.database.is_home)) {
     call.Fail("ERR Command not allowed inside a transaction");
     return Spoil();
   }
   if (!Count(call)) return Spoil();
+  queued_.selects |= selects;
   queued_.commands.push_back(std::move(call.words));
   call.reply.Simple("QUEUED");
 }

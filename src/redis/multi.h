@@ -22,6 +22,7 @@ struct Queued {
   std::vector<std::shared_ptr<WatchedKey>> watched;
   std::vector<std::vector<Bytes>> commands;
   std::size_t bytes = 0;
+  bool selects = false;
 
   std::vector<ByteView> Keys() const;
   // kAllKeys if one of the commands has to wait for all before it, else kWrites.

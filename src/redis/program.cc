@@ -104,7 +104,8 @@ ByteView HoldMessage(ProgramRun& run, const RedisCommand& command, Words words) 
 }
 
 bool MayRunInside(const RedisCommand& command, bool is_in_home) {
-  if (command.use == Use::kAllKeys) return is_in_home && command.run.handle != nullptr;
+  if (command.use == Use::kAllKeys || command.Has(kSelects))
+    return is_in_home && command.run.handle != nullptr;
   const bool has_keys = command.use == Use::kReads || command.use == Use::kWrites;
   return command.Has(kRunsInside) || (has_keys && command.multi_role == MultiRole::kQueued);
 }

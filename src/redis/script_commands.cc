@@ -9,6 +9,7 @@
 #include "redis/resp_parser.h"
 #include "redis/script_cache.h"
 #include "redis/text.h"
+#include "types/home/home_slot.h"
 
 namespace meridian::redis {
 namespace {
@@ -176,8 +177,11 @@ void RunScriptCommand(ProgramRun& run, const RedisCommand& command, Words words,
   const auto call = [&](const std::vector<Bytes>& called, Resp resp) {
     return calls.Run(called, resp);
   };
+  types::HomeSlot* const home = run.slot.home();
+  types::HomeDatabase* const callers = home != nullptr ? &home->database() : nullptr;
   const bool has_ended = RunScript({words[1], keys, words.subspan(3 + keys.size()), call},
                                    run.cpu_clock, run.script_budget, reply);
+  if (home != nullptr) home->Select(*callers);  // A script selects only for itself.
   calls.OnResult(reply.bytes());
   if (!has_ended) run.refusal = kScriptStopped;
 }

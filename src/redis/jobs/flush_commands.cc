@@ -128,8 +128,9 @@ void Flush(Call& call, std::vector<Database> databases) {
   for (const Database& database : databases) {
     if (database.allows_flush) continue;
     return call.Fail("ERR " + Upper(call.command->name) +
-                     " deletes keys in all regions; to allow it, give namespace '" +
-                     database.space + "' the setting `allow_flush: true` in the topology");
+                     (database.is_home ? " deletes all keys" : " deletes keys in all regions") +
+                     "; to allow it, give namespace '" + database.space +
+                     "' the setting `allow_flush: true` in the topology");
   }
   std::vector<api::Command> notes;
   notes.reserve(databases.size());

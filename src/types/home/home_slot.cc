@@ -47,6 +47,12 @@ HomeDatabase* HomeSlot::FindDatabase(std::uint64_t number) {
   return &DatabaseOf(*info);
 }
 
+void HomeSlot::Select(std::uint64_t number) {
+  if (HomeDatabase* const found = FindDatabase(number)) return Select(*found);
+  rows_.Refuse(SlotRefusal::Cause::kInvalid,
+               "DB index is out of range: it must be a database of the same home");
+}
+
 // A cursor is a position, so a number that is none begins anew or is past the end.
 HomeKeyPage HomeSlot::ScanKeys(std::uint64_t cursor, std::uint64_t count) {
   if (database().Count().keys == 0) return {};
@@ -106,11 +112,13 @@ std::optional<SlotRefusal> HomeSlot::Commit() {
   AppendAll(own.deadlines, effects_.deadlines);
   AppendAll(own.littered, effects_.littered);
   AppendAll(own.notifications, effects_.notifications);
+  selected_ = nullptr;
   databases_.clear();
   return std::nullopt;
 }
 
 void HomeSlot::Rollback() {
+  selected_ = nullptr;
   databases_.clear();
   rows_.Rollback();
 }

@@ -63,7 +63,13 @@ class HomeSlot final : public OrderedSlot {
   void Spend(Duration time) override { spent_ += time; }
 
   // These are for commands.
-  HomeDatabase& database() { return DatabaseOf(terms_.database); }
+  HomeDatabase& database() {
+    return selected_ != nullptr ? *selected_ : DatabaseOf(terms_.database);
+  }
+  // These two choose the database for the rest of the unit. The commands that follow were meant for
+  // it, so a number that is not of this home refuses the unit.
+  void Select(std::uint64_t number);
+  void Select(HomeDatabase& database) { selected_ = &database; }
   // Returns null unless that database is in this home.
   HomeDatabase* FindDatabase(std::uint64_t number);
   // Returns about `count` keys from the cursor on, or fewer if it meets many deleted ones.
@@ -105,6 +111,7 @@ class HomeSlot final : public OrderedSlot {
   UnitTerms unit_terms_;
   std::optional<HomeUnitState> unit_;
   std::map<NamespaceId, HomeDatabase> databases_;
+  HomeDatabase* selected_ = nullptr;  // Null stands for that of the request.
   std::optional<Blocking> blocking_;
   std::vector<Command> owed_;
   CombinedSets combined_;

@@ -12,9 +12,6 @@ namespace {
 // Reading a row takes about as long as visiting so many entries of a page.
 constexpr std::size_t kWorkOfARead = 4;
 constexpr std::size_t kPartOfAFullRequest = 8;
-constexpr const char* kTooLargeForAHome =
-    "a command, script or transaction may visit 500,000 elements, read 32 MiB, and write 20,000 "
-    "keys or pages of 16 MiB together; do it in parts";
 
 std::size_t BytesOfValue(const StoredValue& stored) {
   return stored.value ? stored.value->size() : 0;
@@ -94,13 +91,20 @@ void HomeRows::Refuse(SlotRefusal::Cause cause, std::string message) {
 }
 
 std::optional<SlotRefusal> HomeRows::TakeRefusal() {
-  if (IsTooLarge()) return SlotRefusal{SlotRefusal::Cause::kInvalid, kTooLargeForAHome};
-  return std::exchange(refusal_, std::nullopt);
+  const char* const limit = ExceededLimit();
+  if (limit == nullptr) return std::exchange(refusal_, std::nullopt);
+  return SlotRefusal{
+      SlotRefusal::Cause::kInvalid,
+      std::string("a command, script or transaction may ") + limit + "; do it in parts"};
 }
 
-bool HomeRows::IsTooLarge() const {
-  return usage_.work > kWorkMax || usage_.read_bytes > kReadBytesMax ||
-         usage_.written_rows > kWrittenRowsMax || usage_.written_bytes > kWrittenBytesMax;
+const char* HomeRows::ExceededLimit() const {
+  if (usage_.written_rows > kWrittenRowsMax) return "write or delete 20,000 keys or pages";
+  if (usage_.written_bytes > kWrittenBytesMax) return "write 16 MiB";
+  if (usage_.read_bytes > kReadBytesMax) return "read 32 MiB";
+  if (usage_.work <= kWorkMax) return nullptr;
+  return "do the work of reading 500,000 elements, and one that it sorts or removes counts several "
+         "times";
 }
 
 bool HomeRows::IsFull() const {

@@ -79,7 +79,7 @@ class HomeRows {
   void Refuse(SlotRefusal::Cause cause, std::string message);
   std::optional<SlotRefusal> TakeRefusal();
   bool IsSpoiled() const { return refusal_ || IsTooLarge(); }
-  bool IsTooLarge() const;
+  bool IsTooLarge() const { return ExceededLimit() != nullptr; }
   // Whether the request has done enough for one turn of the node.
   bool IsFull() const;
   std::size_t work() const { return usage_.work; }
@@ -96,6 +96,8 @@ class HomeRows {
   };
 
   Cached* Find(NamespaceId space, const Bytes& row);
+  // Returns null, or the limit in words that follow "may".
+  const char* ExceededLimit() const;
 
   HomeSource& source_;
   const WallTime now_;

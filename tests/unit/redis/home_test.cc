@@ -81,7 +81,9 @@ TEST_F(HomeTest, AScriptTravelsOnceHoweverOftenATransactionCallsIt) {
 
 TEST_F(HomeTest, TooMuchAtOnceIsRefusedWhole) {
   EXPECT_THAT(Run("for i = 1, 20 do redis.call('set', i, ('x'):rep(2^20)) end"),
-              HasSubstr("16 MiB together; do it in parts"));
+              HasSubstr("may write 16 MiB; do it in parts"));
+  EXPECT_THAT(Run("for i = 1, 20001 do redis.call('set', i, 1) end"),
+              HasSubstr("may write or delete 20,000 keys or pages; do it in parts"));
   EXPECT_EQ(Say("DBSIZE"), Number(0));
 }
 
@@ -306,6 +308,27 @@ TEST_F(HomeTest, KeysMoveOnlyWithinTheHome) {
             Number(1) + Number(0) + kOk + Text("151") + Number(1));
   EXPECT_THAT(Say("MOVE q 2"), HasSubstr("same home"));
   EXPECT_THAT(Say("INFO keyspace"), HasSubstr("db0:keys=1,expires=0,avg_ttl=0\r\ndb1:keys=1"));
+}
+
+TEST_F(HomeTest, AScriptSelectsADatabaseForItself) {
+  const Bytes script = "EVAL \"redis.call('select', 1) return redis.call('incr', 'n')\" 0\r\n";
+  EXPECT_THAT(Say("MULTI\r\n" + script + "EXISTS n\r\nEXEC"),
+              testing::EndsWith("*2\r\n:1\r\n:0\r\n"));
+  EXPECT_EQ(Say(script + "EXISTS n\r\nSELECT 1\r\nGET n"), Number(2) + Number(0) + kOk + Text("2"));
+  EXPECT_THAT(Run("redis.call('incr', 'n') redis.pcall('select', 2) redis.call('incr', 'n')"),
+              HasSubstr("same home; nothing was written"));
+  EXPECT_EQ(Say("GET n"), Text("2"));
+}
+
+TEST_F(HomeTest, ATransactionSelectsADatabaseForItsConnectionIfItRuns) {
+  const Bytes lines = "MULTI\r\nSET k zero\r\nSELECT 1\r\nSET k one\r\nEXEC\r\nGET k";
+  EXPECT_THAT(Say(lines), testing::EndsWith("*3\r\n+OK\r\n+OK\r\n+OK\r\n" + Text("one")));
+  EXPECT_EQ(Say("SELECT 0\r\nGET k"), kOk + Text("zero"));
+  EXPECT_THAT(Say("WATCH k\r\nSET k mine\r\n" + lines),
+              testing::EndsWith("*-1\r\n" + Text("mine")));
+  EXPECT_THAT(Say("MULTI\r\nDEL k\r\nSELECT 2\r\nEXEC\r\nGET k"),
+              testing::EndsWith("same home; nothing was written\r\n" + Text("mine")));
+  EXPECT_THAT(Say("SELECT 2\r\nMULTI\r\nSELECT 0\r\nEXEC"), HasSubstr("EXECABORT"));
 }
 
 TEST_F(HomeTest, ClientsCanAskWhichWordsAreKeys) {
