@@ -81,9 +81,11 @@ void ReplyWithUnit(Call& call, api::HomeUnitResult result) {
     for (const std::vector<Bytes>& words : call.queued->commands) {
       const bool has_run = RunsAtHome(words, *call.client) && next != result.replies.end();
       replies.push_back(has_run ? std::move(*next++) : Bytes());
-      // The connection follows the home to that database, by running the command too.
-      if (FindCommand(words[0])->Has(kSelects) && replies.back().starts_with('+'))
-        replies.back().clear();
+      // The connection follows the home to that database.
+      if (FindCommand(words[0])->Has(kSelects) && replies.back().starts_with('+')) {
+        Call select = call.Inner(words);
+        select.command->run.start(select);
+      }
     }
     return FinishTransaction(call, std::move(replies));
   }

@@ -331,6 +331,15 @@ TEST_F(HomeTest, ATransactionSelectsADatabaseForItsConnectionIfItRuns) {
   EXPECT_THAT(Say("SELECT 2\r\nMULTI\r\nSELECT 0\r\nEXEC"), HasSubstr("EXECABORT"));
 }
 
+TEST_F(HomeTest, ATransactionBehindOtherCommandsRunsOnceWhateverItHolds) {
+  int runs = 0;
+  for (const char* const command :
+       {"SELECT 0", "PING", "CLIENT ID", "PUBLISH c x", "UNWATCH", "INFO keyspace", "DBSIZE"}) {
+    Say("GET x\r\nMULTI\r\nINCR n\r\n" + Bytes(command) + "\r\nEXEC\r\nGET x");
+    EXPECT_EQ(Say("GET n"), Text(std::to_string(++runs))) << command;
+  }
+}
+
 TEST_F(HomeTest, ClientsCanAskWhichWordsAreKeys) {
   EXPECT_EQ(Say("COMMAND GETKEYS XREADGROUP GROUP streams c STREAMS a b > >"), Texts({"a", "b"}));
   EXPECT_EQ(Say("COMMAND GETKEYS SORT a BY w STORE b"), Texts({"a", "b"}));
