@@ -11,6 +11,7 @@
 #include "base/fail_stop.h"
 #include "base/printable.h"
 #include "disk/own_disk.h"
+#include "io/loop/cheap_thread_clock.h"
 #include "io/loop/clocks.h"
 #include "io/loop/committer.h"
 #include "io/loop/prefetcher.h"
@@ -24,13 +25,13 @@
 #include "io/rocksdb/table_verifier.h"
 #include "io/rocksdb/unsynced_env.h"
 #include "io/zmq/client_port.h"
+#include "local/messages/liveness_messages.h"
 #include "local/transfer/disk_owner.h"
 #include "node/ring_node.h"
 #include "redis/program.h"
 #include "usage_error.h"
 #include "wiring/process.h"
 #include "wiring/revocations.h"
-#include "wiring/signs_of_life.h"
 
 namespace meridian::apps {
 namespace {
@@ -76,6 +77,23 @@ std::pair<const topology::Region*, const topology::Node*> FindNode(
   return {nullptr, nullptr};
 }
 
+Duration ScriptClock() {
+  static thread_local io::CheapThreadClock clock;
+  clock.Advance();
+  return clock.time();
+}
+
+// Any message ends a node's silence, so each peer gets the answer to no ping.
+std::vector<Message> SignsOfLifeIn(const topology::Ring& ring) {
+  std::vector<Message> signs;
+  for (const NodeId node : ring.Nodes()) {
+    const ProcessId peer = ring.Process(node);
+    if (peer != ring.self())
+      signs.push_back({ring.self(), peer, local::Pack(local::PingAck{}), ring.view()});
+  }
+  return signs;
+}
+
 void Tune(const Arguments& arguments, node::RingNodeOptions& options) {
   options.protocol_ceiling = static_cast<Protocol>(arguments.speaks);
   options.receiver.bytes_per_second = arguments.fill_mb * 1'000'000;
@@ -84,7 +102,7 @@ void Tune(const Arguments& arguments, node::RingNodeOptions& options) {
   options.disk_check.grace = std::chrono::milliseconds(arguments.grace_ms);
   options.stable_cut.interval = std::chrono::seconds(arguments.cut_seconds);
   options.line_beat = options.stable_cut.interval / 2;
-  options.interpreter = redis::ProgramInterpreter(SignsOfLife::ScriptClock);
+  options.interpreter = redis::ProgramInterpreter(ScriptClock);
   options.cpu_clock = [] { return std::chrono::duration_cast<Duration>(io::ThreadTime()); };
   options.hints.bytes_max = arguments.hints_mb << 20;
   const io::MemoryPlan plan = io::PlanMemory(arguments.memory_bytes);
@@ -249,8 +267,11 @@ int RunNode(const topology::Topology& topology, const topology::Region& region,
 
   process.FollowFormat(machine.formats());
   if (!process.OpenRing(machine.ring(), node.ring)) return kCannotStart;
-  SignsOfLife signs(machine.ring(), std::bind_front(&Process::SendInRingAtOnce, &process));
-  process.driver().AfterTurn([&] { signs.OnTurnEnded(); });
+  process.driver().AfterTurn([&, view = std::optional<std::uint64_t>()]() mutable {
+    const topology::Ring& ring = machine.ring();
+    if (std::exchange(view, ring.view()) != ring.view())
+      process.driver().SetSignsOfLife(SignsOfLifeIn(ring));
+  });
   auto clients = OpenClientPort(process, topology, node, security, arguments.connections);
   if (!clients) return Refuse("client address", clients.error().message);
   process.OnClientKeys([&] { return (*clients)->Rebind(*process.client_keys()); });

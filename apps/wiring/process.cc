@@ -180,11 +180,6 @@ io::UnauthenticatedLimits Process::unauthenticated_limits() const {
   return limits;
 }
 
-void Process::SendInRingAtOnce(Message message) {
-  ring_->Send(std::move(message));
-  ring_->Flush();
-}
-
 bool Process::OpenRing(const topology::Ring& ring, const topology::Address& bind) {
   if (security_.credentials && !UseRingKeys(ring)) return false;
   io::ZmqRing::Options options{ring.self(), ZmqEndpoint(ListenAt(ring.topology(), bind)),

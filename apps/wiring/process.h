@@ -80,8 +80,6 @@ class Process {
   void FollowFormat(const local::FormatGossip& formats);
   // Each says on stderr why when it fails.
   bool OpenRing(const topology::Ring& ring, const topology::Address& bind);
-  // Sends in the middle of a turn, and so only what promises nothing. Requires an open ring.
-  void SendInRingAtOnce(Message message);
   // After OpenRing, which says what is in force.
   bool OpenHttp(const topology::Topology& topology, const topology::Address& bind,
                 io::HttpExtras extras);

@@ -1,4 +1,5 @@
-// A command that keeps its sequencer busy for longer than the other nodes wait for a sign of life.
+// A command that keeps its sequencer silent for longer than the other nodes wait for a sign of
+// life, as it does if it has to wait for the disk.
 
 #include "api/program.h"
 #include "support/three_replicas.h"

@@ -69,6 +69,16 @@ Driver::Driver(asio::io_context& loop, Machine& machine, Options options)
   MERIDIAN_CHECK(options_.requests_max + kProbesMax <= kSlotsMax);
 }
 
+void Driver::SetSignsOfLife(std::vector<Message> signs, BusyWatch::Options options) {
+  signs_of_life_ = std::move(signs);
+  if (watch_ || ring_ == nullptr) return;
+  const auto send = [this] {
+    for (const Message& sign : signs_of_life_) ring_->Send(sign);
+    ring_->Flush();
+  };
+  watch_ = std::make_unique<BusyWatch>(send, options);
+}
+
 void Driver::Start() {
   ScheduleTurn();
 }
@@ -154,12 +164,21 @@ void Driver::ScheduleTurn() {
   asio::post(loop_, [this] { Turn(); });
 }
 
+template <class Call>
+auto Driver::Watched(const Call& call) {
+  const BusyWatch::Work work(watch_.get());
+  return call();
+}
+
 void Driver::Turn() {
   turn_posted_ = false;
   if (stopped_) return;
+  // What has arrived meanwhile is read first, or the peers would seem to have been silent.
+  if (std::exchange(was_turn_long_, false)) return ScheduleTurn();
   ++counters_.turns;
   Feed(Now());
-  if (!Perform(machine_.TakeOutput())) return;
+  if (!Perform(Watched([this] { return machine_.TakeOutput(); }))) return;
+  was_turn_long_ = watch_ && watch_->EndTurn();
   Flush();
   ArmTimer();
   if (!inbox_.empty() || !requests_.empty()) ScheduleTurn();
@@ -170,9 +189,10 @@ void Driver::Feed(Moment now) {
   if (synced_ > durable_) {
     MERIDIAN_CHECK(synced_ <= applied_);
     durable_ = synced_;
-    machine_.Durable(now, durable_);
+    Watched([&] { machine_.Durable(now, durable_); });
     Release();
   }
+  const BusyWatch::Work work(watch_.get());
   std::vector<std::uint64_t> prefetched;
   {
     const std::scoped_lock lock(prefetched_mutex_);
@@ -207,7 +227,7 @@ bool Driver::Perform(Output output) {
   if (!output.writes.writes.empty()) {
     MERIDIAN_CHECK(static_cast<bool>(options_.apply));
     MERIDIAN_CHECK(output.writes.id > applied_);
-    if (Result<Done> applied = options_.apply(output.writes); !applied) {
+    if (Result<Done> applied = Watched([&] { return options_.apply(output.writes); }); !applied) {
       Fail(applied.error());
       return false;
     }

@@ -17,7 +17,10 @@
 // messages are dropped, as any message may be.
 // A disk that fails ends the process (Options::fatal); nothing more leaves it then.
 //
-// All of it runs on the loop's thread, except Committed and Prefetched. The driver is destroyed
+// A long turn answers nobody, so peers would take the process for dead. While the machine works,
+// another thread therefore borrows the ring's transport and sends them signs of life.
+//
+// All else runs on the loop's thread, except Committed and Prefetched. The driver is destroyed
 // after the loop has stopped and before its transports; what it was given outlives it.
 
 #pragma once
@@ -27,6 +30,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <memory>
 #include <mutex>
 #include <variant>
 #include <vector>
@@ -34,6 +38,7 @@
 #include "api/answer.h"
 #include "base/byte_budget.h"
 #include "base/ports.h"
+#include "io/loop/busy_watch.h"
 #include "io/loop/transport.h"
 
 namespace meridian::io {
@@ -80,6 +85,9 @@ class Driver {
   // Start; without one its messages are dropped.
   void UseRing(Transport& ring) { ring_ = &ring; }
   void UseWan(Transport& wan) { wan_ = &wan; }
+  // These are sent again and again during a long turn. Call this on the loop's thread, after
+  // UseRing.
+  void SetSignsOfLife(std::vector<Message> signs, BusyWatch::Options options = {});
   // Called at the end of each turn, in the order added: ClientPort::Flush.
   void AfterTurn(std::function<void()> flush) { after_turn_.push_back(std::move(flush)); }
   // Who is handed the machine's notices; without anybody they are dropped.
@@ -134,6 +142,9 @@ class Driver {
   void ScheduleTurn();
   void Turn();
   void Feed(Moment now);
+  // Returns what the call does. It must not use a transport.
+  template <class Call>
+  auto Watched(const Call& call);
   void Release();
   bool Perform(Output output);
   void Dispatch(Output output);
@@ -176,6 +187,7 @@ class Driver {
   std::size_t held_bytes_ = 0;
 
   bool turn_posted_ = false;
+  bool was_turn_long_ = false;
   bool stopped_ = false;
   asio::steady_timer timer_;
   Instant armed_ = kNever;  // when timer_ fires at the latest
@@ -185,6 +197,9 @@ class Driver {
   std::function<void(bool)> drained_;
   std::function<bool()> others_are_idle_;
   Counters counters_;
+
+  std::vector<Message> signs_of_life_;
+  std::unique_ptr<BusyWatch> watch_;
 };
 
 }  // namespace meridian::io
