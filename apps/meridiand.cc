@@ -226,6 +226,14 @@ io::MemoryGovernor GovernorOf(const io::RocksdbStorage& disk, std::uint64_t budg
            [&disk](std::uint64_t bytes) { disk.ResizeCache(bytes); }}};
 }
 
+// Each new view may change who must hear from this node during a long turn.
+void RenewSignsOfLife(io::Driver& driver, const node::RingNode& machine) {
+  driver.AfterTurn([&driver, &machine, view = std::optional<std::uint64_t>()]() mutable {
+    const topology::Ring& ring = machine.ring();
+    if (std::exchange(view, ring.view()) != ring.view()) driver.SetSignsOfLife(SignsOfLifeIn(ring));
+  });
+}
+
 // Runs the node until it is told to stop; the committer ends before the disk closes.
 int RunNode(const topology::Topology& topology, const topology::Region& region,
             const topology::Node& node, const Arguments& arguments, OwnDisk& own,
@@ -267,11 +275,7 @@ int RunNode(const topology::Topology& topology, const topology::Region& region,
 
   process.FollowFormat(machine.formats());
   if (!process.OpenRing(machine.ring(), node.ring)) return kCannotStart;
-  process.driver().AfterTurn([&, view = std::optional<std::uint64_t>()]() mutable {
-    const topology::Ring& ring = machine.ring();
-    if (std::exchange(view, ring.view()) != ring.view())
-      process.driver().SetSignsOfLife(SignsOfLifeIn(ring));
-  });
+  RenewSignsOfLife(process.driver(), machine);
   auto clients = OpenClientPort(process, topology, node, security, arguments.connections);
   if (!clients) return Refuse("client address", clients.error().message);
   process.OnClientKeys([&] { return (*clients)->Rebind(*process.client_keys()); });
