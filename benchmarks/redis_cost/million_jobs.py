@@ -32,8 +32,9 @@ def metrics_of(system: System) -> dict[str, float]:
     sums: dict[str, float] = {}
     for port in system.ports:
         with opener.open(f"http://127.0.0.1:{port - HTTP_BELOW_REDIS}/metrics") as page:
-            for name, number in re.findall(r"(?m)^meridian_node_(\w+) (\S+)$", page.read().decode()):
-                sums[name] = sums.get(name, 0) + float(number)
+            text = page.read().decode()
+        for name, number in re.findall(r"(?m)^meridian_node_(\w+) (\S+)$", text):
+            sums[name] = sums.get(name, 0) + float(number)
     return sums
 
 
@@ -64,7 +65,8 @@ def measure(system: System) -> None:
     jobs = 1_000_000 // STAGES
     with connected(system.ports, 1) as links:
         drive(links, (push() for _ in range(BACKLOG)), lines=1)
-    print(f"{'jobs':>10}{'rows written':>14}{'block lookups':>15}{'CPU, us':>10}{'tables, MiB':>13}")
+    print(f"{'jobs':>10}{'rows written':>14}{'block lookups':>15}{'CPU, us':>10}"
+          f"{'tables, MiB':>13}")
     stages = []
     for number in range(1, STAGES + 1):
         stages.append(stage := run_stage(system, jobs))
