@@ -48,8 +48,18 @@ struct Tally {
   std::size_t bytes = 0;
 };
 
+// Each line is one job in a home, behind a backlog of several pages.
+constexpr std::array kHomeUses = {
+    "LPUSH list R;RPOP list",
+    "ZADD delayed R R;ZPOPMIN delayed",
+    "HSET job.R data 1;LPUSH wait R;LMOVE wait active RIGHT LEFT;RPOP active;DEL job.R",
+    "XADD stream MAXLEN 80 R-1 a 1;XREADGROUP GROUP all one STREAMS stream >;XACK stream all R-1",
+};
+
 class ChurnedNode {
  public:
+  explicit ChurnedNode(bool is_home = false) : node_(is_home) {}
+
   // K, R and G are replaced where no other capital stands beside them.
   std::string Filled(const std::string& use, const std::string& key) const {
     const std::map<char, std::string> values = {{'K', key},
@@ -89,6 +99,19 @@ class ChurnedNode {
       for (int i = 0; i < 40; ++i) large += " f" + std::to_string(i) + " 1";
       Redis(large + ";EXPIRE large 2592000;DEL large");
       node_.Pass(Duration(200s) / rounds);
+    }
+    node_.Pass(8min);
+  }
+
+  void RunJobs(int jobs) {
+    Redis("XGROUP CREATE stream all 0 MKSTREAM");
+    for (int i = 0; i < 200; ++i) {
+      Redis(Filled("LPUSH list R;LPUSH wait R;ZADD delayed R R", ""));
+      ++rounds_;
+    }
+    for (int job = 0; job < jobs; ++job, ++rounds_) {
+      for (const char* const use : kHomeUses) Redis(Filled(use, ""));
+      if (job % 100 == 0) node_.Pass(1s);
     }
     node_.Pass(8min);
   }
@@ -139,6 +162,22 @@ TEST(GrowthTest, TenTimesTheWritesLeaveNoMoreOnTheDisk) {
   }
   EXPECT_GT(less["dead"].entries, 0U);
   EXPECT_GT(less["meta time"].entries, 0U);
+}
+
+TEST(GrowthTest, TenTimesTheJobsLeaveNoMoreInAHome) {
+  const auto census_after = [](int jobs) {
+    ChurnedNode churned(/*is_home=*/true);
+    churned.RunJobs(jobs);
+    return churned.Census();
+  };
+  std::map<std::string, Tally> less = census_after(100);
+  std::map<std::string, Tally> more = census_after(1000);
+  // Each of the five trees may reach into one page more.
+  for (const char* const name : {"data", "log", "dead"}) {
+    EXPECT_LE(more[name].entries, less[name].entries + 5) << name;
+    EXPECT_LE(more[name].bytes, less[name].bytes * 11 / 10) << name;
+  }
+  EXPECT_GT(less["data"].entries, 20U);
 }
 
 TEST(GrowthTest, ARenewedTtlHasOneEntryAtAllTimes) {

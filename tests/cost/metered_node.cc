@@ -245,6 +245,9 @@ Bytes MeteredNode::Redis(const std::string& pipeline) {
       conversation.OnAnswer(parts_->now, requests[i].call, requests[i].place, answers[i]);
     }
     replies += conversation.TakeReplies();
+    for (const api::SettlePops& pops : conversation.TakeDelivered()) {
+      parts_->Answer({api::ExchangeOf(pops)});
+    }
   }
   MERIDIAN_CHECK(!conversation.IsBusy());
   return replies;
