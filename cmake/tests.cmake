@@ -141,7 +141,12 @@ if(NOT MERIDIAN_SANITIZE)
 endif()
 meridian_test(property_tests LABEL unit TIMEOUT 300 OPTIMISED FOLDERS property
               LIBRARIES meridian_test_support meridian_sim meridian_node)
-meridian_test(sim_tests LABEL sim TIMEOUT 600 OPTIMISED FOLDERS sim scenario
+# The limit only ends a test that hangs. Under ASan a simulation takes 8 to 15 times as long.
+set(sim_timeout 600)
+if(MERIDIAN_SANITIZE)
+  set(sim_timeout 2400)
+endif()
+meridian_test(sim_tests LABEL sim TIMEOUT ${sim_timeout} OPTIMISED FOLDERS sim scenario
               LIBRARIES meridian_test_support meridian_sim)
 if(MERIDIAN_SANITIZE STREQUAL "thread")
   # What has threads, without the client library, is half the compiling.
