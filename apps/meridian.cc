@@ -6,6 +6,7 @@
 #include "cli/admin/conflicts_command.h"
 #include "cli/admin/credentials_command.h"
 #include "cli/admin/events_command.h"
+#include "cli/admin/home_command.h"
 #include "cli/admin/hot_command.h"
 #include "cli/admin/region_command.h"
 #include "cli/admin/repair_command.h"
@@ -80,6 +81,7 @@ int Run(int argc, char** argv) {
   cli::AddViewCommands(app, common, exit_code);
   cli::AddTopologyCommand(app, common, exit_code);
   cli::AddRegionCommand(app, common, exit_code);
+  cli::AddHomeCommand(app, common, exit_code);
   cli::AddUpgradeCommand(app, common, exit_code);
   cli::AddRingCommand(app, common, exit_code);
   cli::AddConflictsCommand(app, common, exit_code);

@@ -1,8 +1,8 @@
 #include "cli/admin/region_check.h"
 
 #include <chrono>
-#include <ctime>
 
+#include "cli/admin/utc_text.h"
 #include "cli/exit_codes.h"
 #include "cli/text.h"
 
@@ -10,16 +10,6 @@ namespace meridian::cli {
 namespace {
 
 using nlohmann::json;
-
-std::string TimeText(std::uint64_t epoch_ms) {
-  const auto seconds = static_cast<std::time_t>(epoch_ms / 1000);
-  std::tm parts{};
-  gmtime_r(&seconds, &parts);
-  char text[32];
-  const std::size_t size = std::strftime(text, sizeof text, "%Y-%m-%d %H:%M:%S", &parts);
-  std::string millis = std::to_string(1000 + epoch_ms % 1000).substr(1);
-  return std::string(text, size) + '.' + millis + " UTC";
-}
 
 void TellWhatADeathCosts(const api::Inquiry& inquiry, RegionReport& report) {
   report.json["loss"] = nullptr;
@@ -53,7 +43,7 @@ void TellWhatIsLeft(const api::Inquiry& inquiry, RegionReport& report) {
     report.json["complete_until"][survivor] = remains.until_ms;
     report.text += survivor + " holds everything that " +
                    topology.FindRegion(inquiry.region())->name + " had acknowledged until " +
-                   TimeText(remains.until_ms) + " by its clock";
+                   UtcText(remains.until_ms) + " by its clock";
     if (remains.mutations != 0) {
       report.text +=
           ", and is not known to hold " + FormatCount(remains.mutations) + " mutations after that";
@@ -62,11 +52,32 @@ void TellWhatIsLeft(const api::Inquiry& inquiry, RegionReport& report) {
   }
 }
 
+void TellOfHomeWithStandbys(const HomeSurvey& survey, RegionId region, RegionReport& report) {
+  const std::string& name = survey.placement->name;
+  const RegionId where = survey.Where();
+  report.json["homes"][name] = where == RegionId{} ? json() : json(survey.NameOf(where));
+  if (!survey.Serves()) {
+    report.text += survey.Outage("Home") + ". See `meridian home status`.\n";
+    return;
+  }
+  report.text += "Home " + name + " is in " + survey.NameOf(where) + ". ";
+  report.text += survey.placement->replicas.contains(region)
+                     ? "Losing " + survey.NameOf(region) + " would cost it " +
+                           survey.CostOfLosing(region) + ".\n"
+                     : "Commands are forwarded there, which this check does not cover.\n";
+}
+
 // Homes do not change the verdict, which is about what the region holds.
-void TellOfHomes(const topology::Topology& topology, RegionId region, RegionReport& report) {
+void TellOfHomes(const topology::Topology& topology, RegionId region, const HomeSurveys& surveys,
+                 RegionReport& report) {
   report.json["homes"] = json::object();
   for (const topology::Placement& placement : topology.placements) {
     if (!placement.IsHome() || !topology.MayEnter(placement.id, region)) continue;
+    if (HasStandbys(placement)) {
+      const auto survey = surveys.find(placement.id);
+      if (survey != surveys.end()) TellOfHomeWithStandbys(survey->second, region, report);
+      continue;
+    }
     const std::string& where = topology.FindRegion(placement.home)->name;
     report.json["homes"][placement.name] = where;
     report.text += "Home " + placement.name + " is in " + where +
@@ -96,7 +107,7 @@ std::string ReasonsText(const api::Verdict& verdict) {
   return text;
 }
 
-RegionReport ReportOn(const api::Inquiry& inquiry) {
+RegionReport ReportOn(const api::Inquiry& inquiry, const HomeSurveys& homes) {
   const api::Verdict verdict = inquiry.Judge();
   const std::string& name = inquiry.topology().FindRegion(inquiry.region())->name;
   const std::string state = StateIn(inquiry);
@@ -121,7 +132,7 @@ RegionReport ReportOn(const api::Inquiry& inquiry) {
   report.text += ReasonsText(verdict);
   if (state == "silent" || state == "without gateways") TellWhatIsLeft(inquiry, report);
   if (own != nullptr) TellWhatADeathCosts(inquiry, report);
-  TellOfHomes(inquiry.topology(), inquiry.region(), report);
+  TellOfHomes(inquiry.topology(), inquiry.region(), homes, report);
   for (const std::string& space : sole) {
     if (inquiry.topology().HomeOf(*inquiry.topology().FindNamespace(space)) != nullptr) continue;
     report.text +=

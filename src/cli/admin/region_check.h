@@ -9,6 +9,7 @@
 #include <string>
 
 #include "api/verdict.h"
+#include "cli/admin/home_survey.h"
 
 namespace meridian::cli {
 
@@ -18,8 +19,9 @@ struct RegionReport {
   nlohmann::json json;
 };
 
-// Requires an inquiry into whether the region is fit for clients.
-RegionReport ReportOn(const api::Inquiry& inquiry);
+// Requires an inquiry into whether the region is fit for clients. A home with standbys is named
+// only if it has a survey.
+RegionReport ReportOn(const api::Inquiry& inquiry, const HomeSurveys& homes = {});
 
 // The verdict's reasons, one to a line.
 std::string ReasonsText(const api::Verdict& verdict);

@@ -1,10 +1,13 @@
 #include "cli/admin/region_command.h"
 
+#include <algorithm>
 #include <cstdio>
 #include <memory>
 #include <string>
 #include <vector>
 
+#include "cli/admin/home_evacuation.h"
+#include "cli/admin/home_survey.h"
 #include "cli/admin/region_orders.h"
 #include "cli/admin/region_states.h"
 #include "cli/credentials_folder.h"
@@ -48,8 +51,9 @@ int WriteNext(const Result<topology::Topology>& next, const std::string& out,
   const std::string file = out.empty() ? "topology-" + epoch + ".yaml" : out;
   const auto written = io::WriteFile(file, topology::WriteOperatorFile(*next));
   if (!written) return Complain(written.error().message), kExitUnavailable;
-  std::printf("%s is the next topology, epoch %s. Nothing has changed yet. Then:\n%s", file.c_str(),
-              epoch.c_str(), before.c_str());
+  const bool may_have_moved = std::ranges::any_of(next->placements, &topology::Placement::HasLog);
+  std::printf("%s is the next topology, epoch %s. %s. Then:\n%s", file.c_str(), epoch.c_str(),
+              may_have_moved ? "It is not applied yet" : "Nothing has changed yet", before.c_str());
   std::printf("  meridian topology plan %s\n  meridian topology apply %s --version %s\n",
               ShellQuoted(file).c_str(), ShellQuoted(file).c_str(), epoch.c_str());
   std::printf("  meridian region status --watch\n");
@@ -92,7 +96,9 @@ int AddOne(const CommonOptions& common, const RegionChangeOptions& options) {
   for (const topology::Placement& placement : present->placements) {
     if (placement.IsHome() && !placement.restricted) {
       std::printf("placement %s is a home, so %s forwards to %s\n", placement.name.c_str(),
-                  options.region.name.c_str(), present->FindRegion(placement.home)->name.c_str());
+                  options.region.name.c_str(),
+                  HasStandbys(placement) ? "wherever that is, and is no standby"
+                                         : present->FindRegion(placement.home)->name.c_str());
     }
     if (!placement.restricted || !placement.replicas.contains(like)) continue;
     std::printf("placement %s is restricted, so %s does not get it\n", placement.name.c_str(),
@@ -103,15 +109,35 @@ int AddOne(const CommonOptions& common, const RegionChangeOptions& options) {
                        " with this file; they wait until it is applied\n");
 }
 
+// Such a home answers nothing while it has one voter, which is from the first stage to the second.
+bool WouldStopAHome(const topology::Topology& topology, const topology::Region& region) {
+  for (const topology::Placement& placement : topology.placements) {
+    if (placement.survives != topology::Survives::kRegion || !placement.IsServedIn(region.id) ||
+        placement.Staying().size() != 2) {
+      continue;
+    }
+    Complain("home " + placement.name + " cannot survive a region without " + region.name +
+             "; first give it another standby, or make it `survives: node`");
+    return true;
+  }
+  return false;
+}
+
 int RemoveOne(const CommonOptions& common, const RegionChangeOptions& options) {
   int exit_code = kExitOk;
   const auto present = PresentOrComplain(common, exit_code);
   if (!present) return exit_code;
   const topology::Region* region = present->FindRegion(options.region.name);
   const bool leaves = region != nullptr && region->state == topology::RegionState::kLeaving;
-  return WriteNext(
-      topology::WithoutRegion(*present, options.region.name, leaves || options.for_good),
-      options.out, "");
+  const auto next =
+      topology::WithoutRegion(*present, options.region.name, leaves || options.for_good);
+  if (!next || region == nullptr) return WriteNext(next, options.out, "");
+  if (!leaves && !options.for_good && WouldStopAHome(*present, *region)) return kExitNo;
+  exit_code = MoveHomesFrom(*present, region->id);
+  if (exit_code == kExitOk && leaves && !options.for_good) {
+    exit_code = AwaitEndOfVoting(*present, region->id);
+  }
+  return exit_code == kExitOk ? WriteNext(next, options.out, "") : exit_code;
 }
 
 View StatesView(const topology::Topology& topology) {
@@ -181,6 +207,8 @@ void AddChanges(CLI::App& region, const CommonOptions& common, int& exit_code) {
       "Removal has two stages. First the region leaves: it refuses writes and replicates what it\n"
       "has. When `meridian region status` shows that the others hold all of it, the same command\n"
       "writes the topology that removes it permanently.\n"
+      "A home with standbys is moved out of the region at once. If the region is dead, run\n"
+      "`meridian home promote` first.\n"
       "Example:\n"
       "  meridian region remove eu-west");
   remove->callback([&common, &exit_code, options] { exit_code = RemoveOne(common, *options); });

@@ -4,7 +4,10 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
+#include "cli/admin/home_evacuation.h"
+#include "cli/admin/home_links.h"
 #include "cli/admin/order.h"
 #include "cli/admin/region_check.h"
 #include "cli/admin/region_states.h"
@@ -56,11 +59,17 @@ api::Inquiry Inquire(api::Question question, const topology::Topology& topology,
   return inquiry;
 }
 
+RegionReport CheckForClients(const topology::Topology& topology,
+                             const RegionOrderOptions& options) {
+  const api::Inquiry inquiry =
+      Inquire(api::Question::kFitForClients, topology, options.region, options.wait_s);
+  return ReportOn(inquiry, SurveyHomesFor(topology, inquiry.region()));
+}
+
 int Check(const CommonOptions& common, const RegionOrderOptions& options) {
   const auto topology = TopologyOrComplain(common);
   if (!topology || NamedOrComplain(*topology, options.region) == nullptr) return kExitUsage;
-  const RegionReport report =
-      ReportOn(Inquire(api::Question::kFitForClients, *topology, options.region, options.wait_s));
+  const RegionReport report = CheckForClients(*topology, options);
   std::fputs((options.as_json ? report.json.dump(2) + "\n" : report.text).c_str(), stdout);
   return report.exit_code;
 }
@@ -125,7 +134,15 @@ Result<topology::Topology> WithDrained(const topology::Topology& present,
                   "it anyway");
     }
   }
-  return WithState(present, options.region, RegionState::kDrained);
+  Result<topology::Topology> next = WithState(present, options.region, RegionState::kDrained);
+  if (!next) return next;
+  if (MoveHomesFrom(present, present.FindRegion(options.region)->id) != kExitOk &&
+      !options.is_forced) {
+    return Fail(ErrorCode::kInvalidArgument,
+                options.region + " was not drained, because a home may still be there; --force " +
+                    "drains it anyway");
+  }
+  return next;
 }
 
 int Drain(const CommonOptions& common, const RegionOrderOptions& options) {
@@ -137,19 +154,22 @@ int Drain(const CommonOptions& common, const RegionOrderOptions& options) {
   std::fflush(stdout);
   const auto topology = TopologyOrComplain(common);
   if (!topology || NamedOrComplain(*topology, options.region) == nullptr) return kExitUsage;
+  const RegionId drained = topology->FindRegion(options.region)->id;
   for (const topology::Placement& placement : topology->placements) {
-    if (placement.home != topology->FindRegion(options.region)->id) continue;
+    if (HasStandbys(placement) || placement.home != drained) continue;
     Complain("warning: home " + placement.name + " stays in " + options.region +
              ", and stops serving in every region if that is stopped");
   }
   const api::Verdict verdict =
       Inquire(api::Question::kFitToStop, *topology, options.region, options.timeout_s).Judge();
-  if (verdict.safety == api::Safety::kSafe) {
+  const std::vector<std::string> of_homes = HomesNeeding(*topology, drained);
+  if (verdict.safety == api::Safety::kSafe && of_homes.empty()) {
     std::printf("safe: every other region holds all that %s has\n", options.region.c_str());
     return kExitOk;
   }
   std::string reasons;
   for (const std::string& reason : verdict.reasons) reasons += ' ' + reason;
+  for (const std::string& reason : of_homes) reasons += ' ' + reason;
   Complain(options.region + " is drained, but stopping it is not known to be safe." + reasons);
   return kExitNo;
 }
@@ -214,8 +234,7 @@ int Undrain(const CommonOptions& common, const RegionOrderOptions& options) {
     const int admitted = Admit(*region, options.fails_if_loading);
     if (admitted != kExitOk) return admitted;
   } else {
-    const RegionReport report =
-        ReportOn(Inquire(api::Question::kFitForClients, *topology, options.region, options.wait_s));
+    const RegionReport report = CheckForClients(*topology, options);
     if (report.exit_code != kExitOk) {
       std::fputs(report.text.c_str(), stdout);
       std::fflush(stdout);
@@ -285,12 +304,13 @@ void AddRegionOrders(CLI::App& region, const CommonOptions& common, int& exit_co
   const auto [drain, drained] =
       add("drain", "Send a region's clients elsewhere, and wait until its writes are replicated",
           "Once the region learns of the drain, its /ready/region answers 503. It still serves\n"
-          "requests.\n"
+          "requests. Homes with standbys are moved to another region first.\n"
           "Example:\n"
           "  meridian region drain us-east",
           Drain);
   drain->add_option("--timeout", drained->timeout_s, "How long to wait, in seconds");
-  drain->add_flag("--force", drained->is_forced, "Drain even if no other region accepts clients");
+  drain->add_flag("--force", drained->is_forced,
+                  "Drain even if no other region accepts clients, or a home cannot move");
   const auto [undrain, undrained] =
       add("undrain", "Let clients return to a region once it has caught up",
           "Example:\n  meridian region undrain us-east", Undrain);

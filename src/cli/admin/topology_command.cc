@@ -38,6 +38,10 @@ void Describe(const std::string& file, const topology::Topology& topology) {
                std::to_string(copies);
     }
     if (placement->IsHome()) where += ", home " + placement->name;
+    if (placement->HasLog()) {
+      where += placement->survives == topology::Survives::kRegion ? ", survives a region"
+                                                                  : ", survives a node";
+    }
     if (placement->restricted) where += ", restricted";
     if (space.write_level == topology::WriteLevel::kGlobalQuorum) where += "; global_quorum";
     if (space.linearizable) where += "; linearizable";

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "cli/admin/disk_growth.h"
+#include "cli/admin/home_status.h"
 #include "cli/admin/peer_views.h"
 #include "cli/exit_codes.h"
 #include "cli/sandbox/probe.h"
@@ -186,6 +187,20 @@ std::string FillsText(const std::vector<Page>& pages) {
   return text;
 }
 
+std::string HomesText(const topology::Topology& topology, const std::vector<Page>& pages) {
+  std::string text;
+  for (const topology::Placement& placement : topology.placements) {
+    if (!HasStandbys(placement)) continue;
+    std::vector<std::pair<std::string, json>> told;
+    for (const Page& page : pages) {
+      const json homes = page.status ? page.status->value("homes", json()) : json();
+      if (homes.contains(placement.name)) told.emplace_back(page.region, homes[placement.name]);
+    }
+    text += HomeLineOfStatus(placement.name, told);
+  }
+  return text.empty() ? text : '\n' + text;
+}
+
 View StatusView(const topology::Topology& topology, bool as_json) {
   const std::vector<Page> pages = PagesOf(topology);
   View view;
@@ -204,6 +219,7 @@ View StatusView(const topology::Topology& topology, bool as_json) {
   const std::map<std::string, json> statuses = StatusesOf(pages);
   view.text = table.Text() + RefusalsText(pages) + NodesText(statuses);
   for (const auto& [name, status] : statuses) view.text += HintsText(name, status);
+  view.text += HomesText(topology, pages);
   view.text +=
       DamageText(pages) + StarvationText(pages) + FillsText(pages) + DiskGrowthText(statuses);
   if (std::ranges::all_of(pages, [](const Page& page) { return page.ready; })) return view;

@@ -2,6 +2,7 @@
 
 #include <vector>
 
+#include "cli/admin/home_links.h"
 #include "cli/exit_codes.h"
 #include "cli/in_force.h"
 #include "cli/redis_ports.h"
@@ -47,12 +48,23 @@ Result<Bytes> TypeInHome(const topology::Region& region, std::uint16_t database,
 View WhereInHome(const topology::Topology& topology, const topology::Namespace& space,
                  const std::string& key) {
   const topology::Placement& home = *topology.HomeOf(space);
-  const topology::Region& region = *topology.FindRegion(home.home);
+  RegionId where = home.home;
+  View view;
+  if (HasStandbys(home)) {
+    const HomeSurvey survey = HomeLinks(topology).Survey(home);
+    if (!survey.Serves()) {
+      view.json = {{"home", home.name}, {"region", nullptr}, {"type", nullptr}};
+      view.complaints.push_back(survey.Outage());
+      view.code = kExitNo;
+      return view;
+    }
+    where = survey.Where();
+  }
+  const topology::Region& region = *topology.FindRegion(where);
   const std::uint16_t partition = topology.PartitionOfHome(home.id).value;
   const std::vector<std::string> replicas = ReplicasOfHome(region, home.id);
   const Result<Bytes> type =
       TypeInHome(region, topology::DatabaseNumbersOf(topology).at(space.id), key);
-  View view;
   view.json = {{"home", home.name},
                {"region", region.name},
                {"partition", partition},

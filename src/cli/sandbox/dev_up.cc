@@ -223,8 +223,12 @@ void SuggestAJob(const Sandbox& sandbox) {
   if (first == databases.end()) return;
   const topology::Placement& home = *topology.HomeOf(**first);
   const std::string number = std::to_string(first - databases.begin());
-  std::printf("database %s has a home in %s\n", number.c_str(),
-              topology.FindRegion(home.home)->name.c_str());
+  if (home.HasLog()) {
+    std::printf("database %s has a home, and `meridian home status` shows where\n", number.c_str());
+  } else {
+    std::printf("database %s has a home in %s\n", number.c_str(),
+                topology.FindRegion(home.home)->name.c_str());
+  }
   std::vector<std::pair<std::string, std::string>> clients;
   for (const topology::Region& region : topology.regions) {
     const std::vector<io::redis::RedisUrl> urls = RedisUrlsOf(region);

@@ -1,0 +1,175 @@
+#include "cli/admin/home_survey.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <tuple>
+#include <utility>
+
+namespace meridian::cli {
+namespace {
+
+std::size_t VotersHeardBy(const api::HomeReport& report, RegionId except = {}) {
+  return static_cast<std::size_t>(
+      std::ranges::count_if(report.peers, [&](const api::HomePeerReport& peer) {
+        return peer.is_heard && peer.is_voter && peer.region != except;
+      }));
+}
+
+std::string CostOfLosingHome(const api::HomeReport& home, bool survives_region) {
+  const std::size_t heard = VotersHeardBy(home);
+  if (home.voters.size() == 1) return "all data: no other region is a voter yet";
+  if (heard == 0) {
+    return survives_region ? "an outage until a standby returns"
+                           : "an outage until a standby returns, and the writes that it lacks";
+  }
+  if (2 * heard > home.voters.size()) {
+    return survives_region ? "nothing: it fails over by itself"
+                           : "up to 5 s of writes, and an outage until `home promote`";
+  }
+  return survives_region && home.voters.size() == 2
+             ? "an outage until `home promote --force`"
+             : "the writes that the standby lacks, and an outage until `home promote --force`";
+}
+
+}  // namespace
+
+bool HasStandbys(const topology::Placement& placement) {
+  return placement.HasLog() && placement.replicas.size() > 1;
+}
+
+std::vector<RegionId> RegionsOfHome(const topology::Placement& placement) {
+  std::vector<RegionId> regions;
+  regions.reserve(placement.replicas.size());
+  for (const auto& [region, copies] : placement.replicas) regions.push_back(region);
+  return regions;
+}
+
+bool EndsEarlier(const api::LogEnd& one, const api::LogEnd& other) {
+  return std::tie(one.generation, one.round, one.index) <
+         std::tie(other.generation, other.round, other.index);
+}
+
+bool IsOfEarlierTerm(const api::LogEnd& one, const api::LogEnd& other) {
+  return std::tie(one.generation, one.round) < std::tie(other.generation, other.round);
+}
+
+bool Hears(const api::HomeReport& report, RegionId region) {
+  return std::ranges::any_of(report.peers, [&](const api::HomePeerReport& peer) {
+    return peer.region == region && peer.is_heard;
+  });
+}
+
+std::string HomeSurvey::NameOf(RegionId region) const {
+  const topology::Region* const found = topology->FindRegion(region);
+  return found != nullptr ? found->name : "region " + std::to_string(region.value);
+}
+
+const api::HomeReport* HomeSurvey::Of(RegionId region) const {
+  const auto found = reports.find(region);
+  return found == reports.end() ? nullptr : &found->second;
+}
+
+const api::HomeReport* HomeSurvey::Furthest() const {
+  const api::HomeReport* best = nullptr;
+  for (const auto& [region, report] : reports) {
+    if (report.condition != api::CopyCondition::kComplete) continue;
+    if (best == nullptr || EndsEarlier(best->last, report.last)) best = &report;
+  }
+  return best;
+}
+
+const api::HomeReport* HomeSurvey::Home() const {
+  const api::HomeReport* home = nullptr;
+  for (const auto& [region, report] : reports) {
+    if (report.is_home && (home == nullptr || EndsEarlier(home->last, report.last))) home = &report;
+  }
+  const api::HomeReport* const furthest = Furthest();
+  if (home == nullptr || furthest == nullptr) return home;
+  return IsOfEarlierTerm(home->last, furthest->last) ? nullptr : home;
+}
+
+RegionId HomeSurvey::Where() const {
+  if (const api::HomeReport* const home = Home()) return home->region;
+  for (const auto& [region, report] : reports) {
+    if (report.follows != RegionId{}) return report.follows;
+  }
+  const api::HomeReport* const furthest = Furthest();
+  return furthest == nullptr ? RegionId{} : furthest->last.written_by;
+}
+
+bool HomeSurvey::Serves() const {
+  const api::HomeReport* const home = Home();
+  return home != nullptr && home->why_not_serving.empty();
+}
+
+std::string HomeSurvey::Outage(const std::string& noun) const {
+  const std::string subject = noun + ' ' + placement->name;
+  if (const api::HomeReport* const home = Home()) {
+    return subject + " does not serve: " + home->why_not_serving;
+  }
+  if (reports.empty()) {
+    const auto& [region, why] = *silences.begin();
+    return subject + " has no region that reports (" + NameOf(region) + ": " + why + ')';
+  }
+  const RegionId last = Where();
+  if (last == RegionId{} || Of(last) != nullptr) {
+    const api::HomeReport* const furthest = Furthest();
+    return subject + " does not serve: " +
+           (furthest != nullptr ? *furthest : reports.begin()->second).why_not_serving;
+  }
+  const bool is_followed =
+      std::ranges::any_of(reports, [&](const auto& one) { return one.second.follows == last; });
+  return subject + (is_followed ? " is in " : " does not serve: it was in ") + NameOf(last) +
+         ", which does not report";
+}
+
+const api::HomeReport* HomeSurvey::Candidate() const {
+  const api::HomeReport* best = nullptr;
+  for (const auto& [region, report] : reports) {
+    const bool may_win = !report.is_home && report.is_voter &&
+                         report.condition == api::CopyCondition::kComplete &&
+                         2 * (1 + VotersHeardBy(report)) > report.voters.size();
+    if (may_win && (best == nullptr || EndsEarlier(best->last, report.last))) best = &report;
+  }
+  return best;
+}
+
+bool HomeSurvey::IsSettled() const {
+  return std::ranges::all_of(reports, [&](const auto& one) {
+    return std::ranges::all_of(one.second.peers, [&](const api::HomePeerReport& peer) {
+      return peer.is_heard == reports.contains(peer.region);
+    });
+  });
+}
+
+RegionId HomeSurvey::Successor() const {
+  RegionId best{};
+  std::pair<bool, std::uint64_t> best_rank;
+  for (const api::HomePeerReport& peer : Home()->peers) {
+    const topology::Region* const region = topology->FindRegion(peer.region);
+    if (!peer.is_heard || !peer.is_voter || region == nullptr ||
+        !topology::Topology::Serves(*region) || !placement->IsServedIn(peer.region)) {
+      continue;
+    }
+    const std::pair<bool, std::uint64_t> rank(region->state != topology::RegionState::kServing,
+                                              peer.behind_ms.value_or(UINT64_MAX));
+    if (best != RegionId{} && rank >= best_rank) continue;
+    best = peer.region;
+    best_rank = rank;
+  }
+  return best;
+}
+
+// Under `survives: node`, a home with two voters waits for nobody.
+bool HomeSurvey::StopsWithout(RegionId standby) const {
+  const api::HomeReport& home = *Home();
+  return (SurvivesRegion() || home.voters.size() > 2) &&
+         2 * (1 + VotersHeardBy(home, standby)) <= home.voters.size();
+}
+
+std::string HomeSurvey::CostOfLosing(RegionId region) const {
+  if (region == Home()->region) return CostOfLosingHome(*Home(), SurvivesRegion());
+  return StopsWithout(region) ? "an outage until `home promote --force`" : "nothing";
+}
+
+}  // namespace meridian::cli
