@@ -239,3 +239,48 @@ groups:
           summary: >-
             The disk of {{ $labels.process }} has lost rows. Keep it, and run an audit.
           runbook: docs/runbooks/the-audit-found-something.md
+
+  # Only homes with `survives` have these metrics.
+  - name: homes
+    rules:
+      - alert: MeridianHomeDoesNotServe
+        expr: max by (placement) (meridian_node_home_serving) == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            No region serves home {{ $labels.placement }}. `meridian home status` says why.
+          runbook: docs/runbooks/a-region-is-lost.md
+
+      - alert: MeridianStandbyNotReady
+        expr: min by (placement, standby) (meridian_node_home_standby_ready) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $labels.standby }} could not take over home {{ $labels.placement }}: it is not
+            heard, or is still copying.
+          runbook: docs/runbooks/lag-grows.md
+
+      # 0 while the standby is not ready, which is the alert above.
+      - alert: MeridianStandbyBehind
+        expr: >-
+          max by (placement, standby)
+          (meridian_node_home_standby_behind_seconds * meridian_node_home_standby_ready) > 10
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $labels.standby }} is {{ $value | humanizeDuration }} behind home
+            {{ $labels.placement }}.
+          runbook: docs/runbooks/lag-grows.md
+
+      # Until the region forgets them, after seven days.
+      - alert: MeridianWritesDiscarded
+        expr: max by (placement, region) (meridian_node_home_discarded_requests) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            A failover of home {{ $labels.placement }} has undone writes of {{ $labels.region }}.
+            `meridian home discarded` lists them.
+          runbook: docs/runbooks/a-region-returns.md

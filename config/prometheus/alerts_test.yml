@@ -404,3 +404,65 @@ tests:
               summary: us-east-1 found damaged files and salvaged what could be read. Check its disk.
               runbook: docs/runbooks/a-disk-is-damaged.md
       - {alertname: MeridianDiskDamaged, eval_time: 25m}
+
+  # The home is lost, and ten minutes later its standby is promoted.
+  - interval: 1m
+    input_series:
+      - series: 'meridian_node_home_serving{region="us-east",process="us-east-1",placement="queues"}'
+        values: 1+0x10 stale
+      - series: 'meridian_node_home_serving{region="eu-west",process="eu-west-1",placement="queues"}'
+        values: 0+0x20 1+0x10
+    alert_rule_test:
+      - {alertname: MeridianHomeDoesNotServe, eval_time: 9m}
+      - alertname: MeridianHomeDoesNotServe
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {severity: critical, placement: queues}
+            exp_annotations:
+              summary: No region serves home queues. `meridian home status` says why.
+              runbook: docs/runbooks/a-region-is-lost.md
+      - {alertname: MeridianHomeDoesNotServe, eval_time: 25m}
+
+  # A standby is silent, returns far behind, and catches up.
+  - interval: 1m
+    input_series:
+      - series: 'meridian_node_home_standby_ready{process="us-east-1",placement="queues",standby="eu-west"}'
+        values: 1+0x10 0+0x9 1+0x20
+      - series: 'meridian_node_home_standby_behind_seconds{process="us-east-1",placement="queues",standby="eu-west"}'
+        values: 1+0x10 60+60x9 120+0x9 1+0x10
+    alert_rule_test:
+      - {alertname: MeridianStandbyNotReady, eval_time: 13m}
+      - alertname: MeridianStandbyNotReady
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {severity: warning, placement: queues, standby: eu-west}
+            exp_annotations:
+              summary: "eu-west could not take over home queues: it is not heard, or is still copying."
+              runbook: docs/runbooks/lag-grows.md
+      - {alertname: MeridianStandbyNotReady, eval_time: 25m}
+      - {alertname: MeridianStandbyBehind, eval_time: 18m}
+      - alertname: MeridianStandbyBehind
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning, placement: queues, standby: eu-west}
+            exp_annotations:
+              summary: eu-west is 2m 0s behind home queues.
+              runbook: docs/runbooks/lag-grows.md
+      - {alertname: MeridianStandbyBehind, eval_time: 35m}
+
+  - interval: 1m
+    input_series:
+      - series: 'meridian_node_home_discarded_requests{region="us-east",process="us-east-1",placement="queues"}'
+        values: 0+0x10 3+0x10 0+0x10
+    alert_rule_test:
+      - {alertname: MeridianWritesDiscarded, eval_time: 9m}
+      - alertname: MeridianWritesDiscarded
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, placement: queues, region: us-east}
+            exp_annotations:
+              summary: >-
+                A failover of home queues has undone writes of us-east. `meridian home discarded`
+                lists them.
+              runbook: docs/runbooks/a-region-returns.md
+      - {alertname: MeridianWritesDiscarded, eval_time: 25m}

@@ -60,6 +60,17 @@ await test("plots regions, or the nodes of one", async () => {
   assert.deepEqual(await texts("#plot-requests li"), ["eu-west-1 4.1K", "eu-west-2 no data", "eu-west-3 4.1K"]);
 });
 
+await test("shows homes only where there are any", async () => {
+  const system = wellSystem();
+  await open(system);
+  assert.equal(await browser.evaluate("homes.hidden"), true);
+  const standbys = { "eu-west": { copy: "copying", heard: true, voter: false, behind_ms: 0 } };
+  find(system, "us-east-1").status.homes = { queues: { is_home: true, serves: true, standbys } };
+  await open(system);
+  assert.deepEqual(await texts("#homes tbody tr"), ["queues us-east serves eu-west is still copying"]);
+  await fits(browser, "mock-homes");
+});
+
 await test("tells releases apart", async () => {
   const system = wellSystem(["us-east"]);
   Object.assign(find(system, "us-east-1").status, { version: "0.2.0", protocol: 3, format: { in_force: 2, newest: 3 } });

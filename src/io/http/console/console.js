@@ -1,10 +1,11 @@
 // The console: asks the system how it is every two seconds while somebody looks, and says what is wrong first.
 
 import { ask, Refused, useToken } from "./ask.js";
-import { make, show } from "./dom.js";
+import { make, show, table } from "./dom.js";
 import { auditLog } from "./events.js";
 import { duration, printable } from "./format.js";
 import { Histories } from "./history.js";
+import { homeRow, homesOf } from "./homes.js";
 import { hottest } from "./hot.js";
 import { judge } from "./judge.js";
 import { linkTable } from "./links.js";
@@ -86,6 +87,9 @@ function showAll() {
   show(at("map"), mapOf(model, levels, Math.min(at("map").clientWidth, MAP_MAX)));
   show(at("lags"), linkTable(model.links));
   show(at("regions"), model.regions.map((region) => regionCard(region, levels[region.name] ?? "good", model)));
+  const homes = homesOf(model);
+  at("homes").hidden = !homes.length;
+  show(at("home-list"), homes.length ? [table(["Home", "Region", "State", "Standbys"], homes.map(homeRow))] : []);
   show(at("releases"), versionTables(model.regions));
   show(at("scope"), [make("option", { value: "" }, "All regions"), ...model.regions.map(({ name }) => make("option", {}, name))]);
   show(at("space"), model.namespaces.map(({ name }) => make("option", {}, name)));

@@ -4,6 +4,7 @@
 //     { level: "bad", what: "eu-west is 12 s behind us-east.", why: "...", runbook: "lag-grows", regions: [...] }
 
 import { bytes, clock, duration, list, plural, sentence, waits } from "./format.js";
+import { judgeHomes } from "./homes.js";
 
 export const BEHIND = 3; // seconds; less is the way there, and load
 const FAR_BEHIND = 60;
@@ -209,7 +210,7 @@ const LEVELS = ["bad", "warn", "note"];
 
 export function judge(model) {
   const found = [...model.regions.flatMap((region) => judgeRegion(region, model)),
-    ...model.links.flatMap((link) => judgeLink(link, model)), ...judgeCut(model)];
+    ...model.links.flatMap((link) => judgeLink(link, model)), ...judgeHomes(model), ...judgeCut(model)];
   const isOnce = (finding, index) => found.findIndex(({ what }) => what === finding.what) === index;
   return found.filter(isOnce).sort((a, b) =>
     LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level) || a.rank - b.rank || (b.weight ?? 0) - (a.weight ?? 0));
