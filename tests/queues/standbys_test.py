@@ -1,0 +1,157 @@
+"""An operator moves, loses, promotes, drains and removes the regions of a home with standbys.
+
+    MERIDIAN_BIN=build/release/bin python3 tests/queues/standbys_test.py
+"""
+
+import concurrent.futures
+import datetime
+import json
+import re
+import shlex
+import shutil
+import threading
+import unittest
+import urllib.request
+
+from home_sandbox import JOBS, REGIONS, ROOT, HomeSandbox, eventually
+
+NEAR_WAN = "--wan-delay-ms 5"
+AUTHORITY = "home/credentials/admin.keys"
+
+
+class StandbysTest(HomeSandbox):
+    def start_standbys(self, count, survives, options=""):
+        self.regions = list(REGIONS)[:count]
+        replicas = ", ".join(f"{region}: 1" for region in self.regions)
+        home = f"queues: {{id: 2, replicas: {{{replicas}}}, home: us-east, survives: {survives}}}"
+        self.start_system([1] * count, [home], [JOBS], f"{NEAR_WAN} {options}")
+        self.await_voters()
+
+    def home(self):
+        return json.loads(self.shell("meridian home status --json", None))["queues"]
+
+    def await_voters(self):
+        def all_follow():
+            home = self.home()
+            return home["serves"] and all(
+                one["voter"] and one["heard"] and one["copy"] == "complete"
+                for one in home["regions"].values())
+
+        try:
+            eventually(all_follow)
+        except TimeoutError:
+            self.fail(self.shell("meridian home status", None) + self.logs())
+
+    def kill(self, region):
+        self.shell(f"meridian dev kill {region}-1 && meridian dev kill {region}-gw-1")
+
+    def start_region(self, region):
+        self.shell(f"meridian dev restart {region}-1 && meridian dev restart {region}-gw-1")
+
+    def push_until(self, is_over):
+        client = self.client("ap-south-1")
+        client.link.settimeout(90)
+        while not is_over.wait(0.01):
+            job = b"%d" % len(self.pushed)
+            client("RPUSH", "jobs", job)
+            self.pushed.append(job)
+
+    def await_pushes(self, pusher):
+        known = len(self.pushed)
+        eventually(lambda: pusher.done() or len(self.pushed) > known + 10)
+        if pusher.done():
+            pusher.result()
+
+    def assert_alerts_have_their_metrics(self, node):
+        rules = (ROOT / "config/prometheus/alerts.yml").read_text()
+        url = f"http://127.0.0.1:{self.processes[node].http_port}/metrics"
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url) as page:
+            served = set(re.findall(r'(?m)^(\w+)\{.*placement="queues"', page.read().decode()))
+        wanted = set(re.findall(r"meridian_node_home_\w+", rules))
+        self.assertTrue(wanted)
+        self.assertEqual(wanted - served, set())
+
+    def test_three_regions_lose_nothing_and_need_no_operator(self):
+        self.start_standbys(3, "region")
+        self.assert_alerts_have_their_metrics("us-east-1")
+        self.pushed, is_over = [], threading.Event()
+        pool = self.enterContext(concurrent.futures.ThreadPoolExecutor(1))
+        self.addCleanup(is_over.set)
+        pusher = pool.submit(self.push_until, is_over)
+        self.await_pushes(pusher)
+
+        self.assertIn("is in eu-west", self.shell("meridian home move queues eu-west"))
+        self.await_pushes(pusher)
+        self.assertIn("home queues serves in eu-west", self.shell("meridian status"))
+        self.assertRegex(self.shell("meridian where -n jobs jobs"), r"queues +eu-west")
+        self.assertIn("is the home, and serves",
+                      self.shell("meridian home promote queues us-east --force", 1))
+
+        self.kill("eu-west")
+        self.await_pushes(pusher)
+        shutil.rmtree(self.folder / "home/data/eu-west-1")
+        self.shell("meridian dev up")
+        self.await_voters()
+
+        drained = self.home()["home"]
+        self.assertNotEqual(drained, "eu-west")
+        self.assertIn("safe", self.shell(f"meridian region drain {drained}"))
+        self.assertNotEqual(self.home()["home"], drained)
+        self.shell(f"meridian region undrain {drained} --wait 60")
+
+        self.shell("meridian home promote queues eu-west")
+        self.shell("meridian region remove eu-west --out leaving.yaml")
+        self.assertNotEqual(self.home()["home"], "eu-west")
+        self.shell("meridian topology apply leaving.yaml --version 4 --yes")
+        self.shell("meridian region remove eu-west --out removed.yaml")
+        self.assertEqual(self.home()["voters"], ["us-east", "ap-south"])
+        self.await_pushes(pusher)
+        is_over.set()
+        pusher.result()
+        jobs = self.client("us-east-1")("LRANGE", "jobs", 0, -1)
+        self.assertEqual(list(jobs.items), self.pushed)
+
+    def login(self, node):
+        client = self.client(node, authority=AUTHORITY)
+        client("AUTH", self.token)
+        return client
+
+    def test_two_regions_need_force_which_says_what_is_lost(self):
+        self.start_standbys(2, "node", "--encrypted")
+        self.token = self.shell("meridian credentials token app --role write 2>/dev/null").strip()
+        client = self.login("us-east-1")
+        client("RPUSH", "jobs", "kept")
+        index = self.home()["index"]
+
+        def standby_has_it():
+            home = self.home()
+            behind = home["regions"]["eu-west"]["behind_entries"]
+            return behind is not None and home["index"] - behind >= index
+
+        eventually(standby_has_it)
+        self.kill("eu-west")
+        client("RPUSH", "jobs", b'lost "\n\xff')
+        self.kill("us-east")
+        self.start_region("eu-west")
+
+        refusal = self.shell("meridian home promote queues eu-west", 1)
+        self.assertIn("no election is possible", refusal)
+        forced = self.shell("meridian home promote queues eu-west --force")
+        loss = re.search(r"writes after (\S+ \S+) UTC, by the clock of us-east", forced)
+        self.assertIn(loss[0], refusal)
+        self.assertEqual(self.login("eu-west-1")("LRANGE", "jobs", 0, -1).items, (b"kept",))
+
+        self.shell("meridian dev up")
+        self.await_voters()
+        [line] = self.shell("meridian home discarded queues").splitlines()
+        self.assertTrue(line.endswith(r' jobs "RPUSH" "jobs" "lost \"\n\xff"'), line)
+        day, time, _, region = shlex.split(line)[:4]
+        self.assertEqual(region, "us-east")
+        self.assertGreater(datetime.datetime.fromisoformat(f"{day} {time}"),
+                           datetime.datetime.fromisoformat(loss[1]))
+        self.assertEqual(self.login("us-east-1")("LRANGE", "jobs", 0, -1).items, (b"kept",))
+        self.assertIn("queues by force", self.shell("meridian events"))
+
+
+if __name__ == "__main__":
+    unittest.main()
