@@ -51,7 +51,8 @@ endfunction()
 
 set(MERIDIAN_ALL_LIBRARIES
   meridian_cli meridian_client meridian_sim meridian_io meridian_node meridian_wan meridian_local
-  meridian_redis meridian_api meridian_topology meridian_types meridian_crdt meridian_base)
+  meridian_redis meridian_api meridian_topology meridian_types meridian_homelog meridian_crdt
+  meridian_base)
 
 add_custom_target(apps)
 

@@ -119,7 +119,7 @@ endfunction()
 
 # What is tested is called A, B and C in each file of these.
 meridian_test(unit_crdt LABEL unit TIMEOUT 60 APART FOLDERS unit/crdt LIBRARIES meridian_crdt)
-foreach(folder IN ITEMS base types topology api local)
+foreach(folder IN ITEMS base types homelog topology api local)
   meridian_test(unit_${folder} LABEL unit TIMEOUT 60 FOLDERS unit/${folder}
                 LIBRARIES meridian_${folder})
 endforeach()
@@ -259,7 +259,8 @@ set_tests_properties(clients_javascript_unit clients_python_unit PROPERTIES LABE
 
 # The page at /console: what it makes of what processes say, and the whole of it in Chromium.
 add_test(NAME console_unit COMMAND ${MERIDIAN_NODE} --test ${PROJECT_SOURCE_DIR}/tests/console/judge.test.mjs
-                                   ${PROJECT_SOURCE_DIR}/tests/console/history.test.mjs)
+                                   ${PROJECT_SOURCE_DIR}/tests/console/history.test.mjs
+                                   ${PROJECT_SOURCE_DIR}/tests/console/homes.test.mjs)
 set_tests_properties(console_unit PROPERTIES LABELS "unit" TIMEOUT 60)
 add_test(NAME console
          COMMAND ${isolated} ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/tests/console/console_test.py
@@ -304,6 +305,7 @@ meridian_python_test(help_terms help/help_terms_test.py)
 meridian_python_test(readme help/readme_test.py)
 meridian_python_test(transport transport/transport_test.py)
 meridian_python_test(homes queues/homes_test.py)
+meridian_python_test(standbys queues/standbys_test.py)
 meridian_python_test(job_queues queues/programs_test.py QuickTest)
 meridian_python_test(job_ledger queues/job_ledger_test.py)
 

@@ -1,0 +1,360 @@
+#include "homelog/member.h"
+
+#include <algorithm>
+#include <functional>
+
+namespace meridian::homelog {
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr Duration kAfterFailedLogStep = milliseconds(100);
+constexpr Duration kBetweenPolls = milliseconds(200);
+constexpr Duration kBetweenProbes = milliseconds(200);
+// A candidate is given this long to win, by itself and by those who have voted for it.
+constexpr Duration kElectionTakes = milliseconds(1500);
+constexpr Duration kOrdersHoldFor = std::chrono::seconds(10);
+constexpr std::uint64_t kEntriesWorthATrim = 256;
+constexpr std::size_t kAppendBytesMax = std::size_t{256} << 10;
+constexpr std::size_t kInboxMessagesMax = 2048;
+constexpr std::size_t kInboxBytesMax = std::size_t{8} << 20;
+
+// A page comes first, because entries must not pass the index at which it was read.
+std::uint64_t RankInInbox(const Message& message) {
+  const Append& append = message.append;
+  return append.page || append.entries.empty() ? 0 : append.entries.front().header.at.index;
+}
+
+std::size_t BytesInInbox(const Message& message) {
+  std::size_t bytes = message.append.page ? SizeOf(message.append.page->rows) : 0;
+  for (const Entry& entry : message.append.entries) bytes += SizeOf(entry);
+  return bytes;
+}
+
+}  // namespace
+
+Member::Member(Settings settings, std::uint64_t seed) : random_(seed) {
+  Configure(std::move(settings));
+}
+
+void Member::Configure(Settings settings) {
+  memory_.settings = std::move(settings);
+  const auto& members = memory_.settings.members;
+  std::erase_if(memory_.peers, [&](const auto& peer) { return !members.contains(peer.first); });
+  for (const auto& [region, name] : members) {
+    if (region != memory_.settings.self) memory_.peers.try_emplace(region);
+  }
+}
+
+// What it notes here only ever delays a vote or renews a fact, so it needs no transaction.
+void Member::Receive(Instant now, Message message) {
+  const Standing& from = message.from;
+  const auto at = memory_.peers.find(from.copy.region);
+  if (at == memory_.peers.end()) return;
+  Peer& peer = at->second;
+  const State& own = memory_.state;
+  const bool is_new = from.copy != peer.standing.copy;
+  if (is_new || from.serial >= peer.standing.serial || now - peer.heard_at >= kHeardFor) {
+    peer.standing = from;
+    peer.echoed_copy = message.echoed_copy;
+    peer.echoed_index = message.echoed_index;
+    peer.heard_at = now;
+    // A step finds out whether the home has only missed an outcome, or has forgotten entries.
+    if (memory_.Leads(own) && from.last.term == own.promised && from.last > own.last.at) {
+      has_work_ = true;
+    } else if (memory_.Leads(own)) {
+      peer.progress.OnReport(now, from, own);
+      Commit();
+    }
+  }
+  if (is_new) newly_heard_.push_back(from.copy.region);
+  has_work_ = has_work_ || is_new || message.kind != Message::Kind::kReport ||
+              (own.condition == Condition::kBlank && own.id.region == memory_.settings.first_home);
+  if (message.kind == Message::Kind::kAppend && from.promised >= own.promised) {
+    memory_.heard_home_at = now;
+  }
+  if (message.kind == Message::Kind::kMismatch) memory_.mismatched = from.promised;
+  CountVoice(message);
+  if (message.kind == Message::Kind::kAppend || message.kind == Message::Kind::kPoll ||
+      message.kind == Message::Kind::kAsk) {
+    Keep(std::move(message));
+  }
+}
+
+void Member::CountVoice(const Message& message) {
+  Campaign& campaign = memory_.campaign;
+  if (message.kind == Message::Kind::kWilling && campaign.is_polling) {
+    campaign.willing.insert(message.from.copy);
+  } else if (message.kind == Message::Kind::kVote && message.from.promised == campaign.term) {
+    campaign.votes.insert(message.from.copy);
+  }
+}
+
+// What is dropped is furthest ahead, and the home sends it again.
+void Member::Keep(Message message) {
+  const auto place = std::ranges::upper_bound(inbox_, RankInInbox(message), {}, RankInInbox);
+  inbox_bytes_ += BytesInInbox(message);
+  inbox_.insert(place, std::move(message));
+  while (inbox_.size() > kInboxMessagesMax ||
+         (inbox_bytes_ > kInboxBytesMax && inbox_bytes_ > BytesInInbox(inbox_.back()))) {
+    inbox_bytes_ -= BytesInInbox(inbox_.back());
+    inbox_.pop_back();
+  }
+}
+
+void Member::Obey(Order order) {
+  orders_.push_back(order);
+  has_work_ = true;
+}
+
+Instant Member::StepDue(Instant now) const {
+  if (running_) return kNever;
+  Instant due =
+      has_work_ ? kLongAgo : std::min(memory_.beat_at, PollsAt(memory_, memory_.state, now));
+  if (memory_.Leads(memory_.state)) due = std::min(due, StepDueAtHome(now));
+  return std::max(due, rests_until_);
+}
+
+Instant Member::StepDueAtHome(Instant now) const {
+  const State& own = memory_.state;
+  const bool must_write = own.last.heir == RegionId{} && memory_.awaited > own.last.at.index;
+  const bool must_trim = memory_.TrimBound(own) >= own.floor + kEntriesWorthATrim;
+  if (must_write || must_trim || memory_.HigherTerm(own) || memory_.NextVoters(now, own) ||
+      memory_.Heir(now, own) != RegionId{}) {
+    return kLongAgo;
+  }
+  Instant due = kNever;
+  for (const auto& [region, peer] : memory_.peers) {
+    const Progress& progress = peer.progress;
+    if (!memory_.SendsTo(now, region)) continue;
+    if (progress.WantedPage() || progress.WantsEntries(own, own.last.at.index)) return kLongAgo;
+    due = std::min(due, progress.rewinds_at());
+    if (!progress.is_matched() && !progress.is_copying())
+      due = std::min(due, peer.probed_at + kBetweenProbes);
+  }
+  return due;
+}
+
+void Member::BeginStep(Instant now) {
+  running_ = {random_.Next() | 1, std::exchange(inbox_, {}), std::exchange(orders_, {})};
+  inbox_bytes_ = 0;
+  has_work_ = false;
+  for (auto& [region, peer] : memory_.peers) peer.progress.RewindIfLate(now, memory_.state);
+}
+
+std::optional<StepResult> Member::RunStep(Moment now, Rows& rows) const {
+  Copy copy(rows);
+  if (!copy.is_readable()) return std::nullopt;
+  return Step(now, memory_, running_.value(), copy).Run();
+}
+
+std::vector<Order> Member::FailStep(Instant now) {
+  rests_until_ = now + kAfterFailedLogStep;
+  has_work_ = true;
+  return std::exchange(running_, std::nullopt).value().orders;
+}
+
+std::vector<Order> Member::Pause() {
+  inbox_.clear();
+  inbox_bytes_ = 0;
+  memory_.state.reign = 0;
+  has_work_ = true;
+  return std::exchange(orders_, {});
+}
+
+void Member::EndStep(Instant now, const StepResult& result) {
+  StepInput input = std::exchange(running_, std::nullopt).value();
+  for (const std::size_t place : result.kept) Keep(std::move(input.messages[place]));
+  has_work_ = has_work_ || result.has_more;
+  if (result.is_beat) memory_.beat_at = result.ran_at + kBeat;
+  open_.clear();
+  FollowRole(now, result);
+  FollowCampaign(now, result);
+  for (const auto& [region, kind] : std::set(result.replies.begin(), result.replies.end())) {
+    if (memory_.peers.contains(region)) Send(region, kind);
+  }
+  if (memory_.Leads(memory_.state)) Ship(now, result);
+  for (const auto& [region, peer] : memory_.peers) {
+    if (result.polls) Send(region, Message::Kind::kPoll);
+    if (result.asks) Send(region, Message::Kind::kAsk);
+    if (result.is_beat || std::ranges::count(newly_heard_, region) != 0)
+      Send(region, Message::Kind::kReport, true);
+  }
+  newly_heard_.clear();
+  for (const OrderResult& done : result.orders) {
+    if (!done.refusal.empty()) continue;
+    if (done.order.kind == Order::Kind::kStand) memory_.stands_until = now + kOrdersHoldFor;
+    if (done.order.kind != Order::Kind::kMove) continue;
+    memory_.moves_to = done.order.region;
+    memory_.moves_until = now + kOrdersHoldFor;
+  }
+}
+
+void Member::FollowRole(Instant now, const StepResult& result) {
+  Memory& memory = memory_;
+  const State& own = memory.state = result.state;
+  memory.has_rows = result.has_rows;
+  if (result.is_new_reign) {
+    memory.reign_began = now;
+    if (!own.is_home) memory.heard_home_at = now;
+  }
+  if (!own.is_home) return;
+  if (memory.led != own.promised) {
+    memory.led = own.promised;
+    memory.led_since = now;
+    memory.committed = memory.released = memory.awaited = 0;
+    memory.written.clear();
+    memory.leased_at = memory.moves_until = memory.stands_until = kLongAgo;
+    memory.handed_over_at = kNever;
+    for (auto& [region, peer] : memory.peers) {
+      peer.progress = Progress(own.last.at.index - (result.written ? 1 : 0));
+    }
+  }
+  if (own.last.heir != RegionId{}) memory.handed_over_at = std::min(memory.handed_over_at, now);
+  if (result.written) memory.written.emplace_back(result.written->header.at.index, result.ran_at);
+  while (!memory.written.empty() && now - memory.written.front().second >= kLease) {
+    memory.written.pop_front();
+  }
+  Commit();
+}
+
+void Member::FollowCampaign(Instant now, const StepResult& result) {
+  Campaign& campaign = memory_.campaign;
+  const State& own = memory_.state;
+  if (result.asks || result.has_voted) {
+    campaign = {.polls_at = now + kElectionTakes, .term = result.asks ? own.promised : Term{}};
+  } else if (result.polls) {
+    campaign.is_polling = true;
+    campaign.polls_at = now + kBetweenPolls + milliseconds(random_.Below(100));
+  } else if (PollsAt(memory_, own, now) > std::max(now, campaign.polls_at)) {
+    campaign.is_polling = false;
+    campaign.willing.clear();
+  }
+  // A sole voter is its own majority.
+  has_work_ = has_work_ || ((result.polls || result.asks) && own.last.voters.ids.size() == 1);
+}
+
+// Only a decided step repeats anything, so a home that has lost its quorum falls silent.
+void Member::Ship(Instant now, const StepResult& result) {
+  for (auto& [region, peer] : memory_.peers) {
+    if (!memory_.SendsTo(now, region)) continue;
+    const auto page = result.pages.find(region);
+    if (page != result.pages.end() && page->second.copy == peer.standing.copy) {
+      peer.progress.OnPageSent(now, page->second);
+      AppendTo(region).page = page->second;
+      open_.erase(region);
+      peer.probed_at = now;
+    }
+    if (const auto read = result.entries.find(region); read != result.entries.end()) {
+      for (const Entry& entry : read->second) Offer(now, region, entry);
+    }
+    if (result.written) Offer(now, region, *result.written);
+    const bool is_probed = !peer.progress.is_matched() && now >= peer.probed_at + kBetweenProbes;
+    if (!result.is_beat && !is_probed) continue;
+    AppendTo(region);
+    peer.probed_at = now;
+  }
+}
+
+void Member::Offer(Instant now, RegionId region, const Entry& entry) {
+  if (!memory_.SendsTo(now, region) || !memory_.peers.at(region).progress.Take(now, entry)) return;
+  AppendTo(region).entries.push_back(entry);
+  std::size_t& bytes = open_.at(region).second;
+  bytes += SizeOf(entry);
+  if (bytes >= kAppendBytesMax) open_.erase(region);
+}
+
+// An entry of an earlier term may be held by a majority and still be replaced.
+void Member::Commit() {
+  const State& own = memory_.state;
+  const Voters& voters = own.last.voters;
+  std::vector<std::uint64_t> held;
+  for (const CopyId voter : voters.ids) {
+    const auto peer = memory_.peers.find(voter.region);
+    held.push_back(voter == own.id               ? own.last.at.index
+                   : peer != memory_.peers.end() ? peer->second.progress.HeldBy(voter)
+                                                 : 0);
+  }
+  std::ranges::sort(held, std::greater());
+  const std::uint64_t index = std::min(held.at(held.size() / 2), own.last.at.index);
+  if (index < own.history.FirstOfLastTerm()) return;
+  memory_.committed = std::max(memory_.committed, index);
+  if (voters.ids.size() > 1 || voters.may_serve_alone) {
+    memory_.released = std::max(memory_.released, index);
+  }
+  for (auto& written = memory_.written; !written.empty() && written.front().first <= index;) {
+    memory_.leased_at = written.front().second;
+    written.pop_front();
+  }
+}
+
+// A request that writes nothing waits for the next entry, which shows that this was still the home.
+Logged Member::Log(Moment now, Copy& copy, std::vector<Change> changes, Bytes commands) const {
+  Logged logged;
+  EntryHeader header = copy.NextHeader(EpochMilliseconds(now.wall));
+  if (memory_.settings.survives_region && header.voters.ids.size() > 1) logged.awaits = header.at;
+  if (changes.empty()) return logged;
+  logged.entry = Entry{std::move(header), std::move(changes)};
+  copy.Apply(*logged.entry, {std::move(commands), logged.awaits.has_value()});
+  copy.Save();
+  return logged;
+}
+
+void Member::OnLogged(Instant now, const Logged& logged) {
+  State& own = memory_.state;
+  if (!memory_.Leads(own)) return;
+  if (logged.awaits && logged.awaits->term == own.promised) {
+    memory_.awaited = std::max(memory_.awaited, logged.awaits->index);
+  }
+  if (!logged.entry || logged.entry->header.at.term != own.promised) return;
+  if (logged.entry->header.at.index > own.last.at.index) own.last = logged.entry->header;
+  for (const auto& [region, peer] : memory_.peers) Offer(now, region, *logged.entry);
+  Commit();
+}
+
+Fate Member::FateOf(const Position& awaited) const {
+  if (awaited.term == memory_.led && awaited.index <= memory_.released) return Fate::kCommitted;
+  return awaited.term == memory_.led && memory_.Leads(memory_.state) ? Fate::kOpen : Fate::kUnknown;
+}
+
+Message Member::MessageTo(RegionId region, Message::Kind kind) const {
+  const State& own = memory_.state;
+  const Standing& theirs = memory_.peers.at(region).standing;
+  return {kind,
+          {own.id, own.serial, own.condition, memory_.has_rows, own.promised, own.is_home,
+           own.last.at, own.last.time_ms, own.cursor},
+          theirs.copy,
+          theirs.last.index};
+}
+
+void Member::Send(RegionId region, Message::Kind kind, bool is_beat) {
+  outbox_.push_back({region, MessageTo(region, kind), is_beat});
+}
+
+Append& Member::AppendTo(RegionId region) {
+  const auto [open, is_new] = open_.try_emplace(region, outbox_.size(), 0);
+  if (is_new) {
+    const State& own = memory_.state;
+    Send(region, Message::Kind::kAppend);
+    outbox_.back().detours = memory_.peers.at(region).progress.detours();
+    outbox_.back().message.append = {own.history, own.floor, memory_.CommittedOf(own)};
+  }
+  return outbox_[open->second.first].message.append;
+}
+
+std::vector<Addressed> Member::TakeMessages() {
+  open_.clear();
+  return std::exchange(outbox_, {});
+}
+
+// A vote that is taken away for good is no worse than a standby that is destroyed.
+bool Member::HasHandedOver() const {
+  const State& own = memory_.state;
+  if (own.id == CopyId{} || memory_.settings.Stays(memory_.settings.self)) return false;
+  if (own.condition == Condition::kBlank) return !memory_.has_rows;
+  if (own.condition == Condition::kClearing || own.condition == Condition::kCopying) return true;
+  return own.condition == Condition::kComplete && !own.last.voters.Has(own.id) &&
+         own.committed >= own.last.voters.since;
+}
+
+}  // namespace meridian::homelog

@@ -1,0 +1,177 @@
+#include "homelog/memory.h"
+
+#include <algorithm>
+
+namespace meridian::homelog {
+namespace {
+
+constexpr std::size_t kVotersMax = 3;
+// A new home, or a new sequencer of it, is given this long to be heard and to hear.
+constexpr Duration kGrace = std::chrono::seconds(2);
+
+// An isolated home must not lose the need for a lease by dropping a voter.
+std::size_t MostVoters(const Memory& memory, const State& own) {
+  const Voters& voters = own.last.voters;
+  const bool is_committed = memory.CommittedOf(own) >= voters.since;
+  return std::max<std::size_t>(voters.ids.size(), is_committed ? 0 : voters.former_count);
+}
+
+// With two voters no election can do without this one, so nobody is waited for.
+bool NeedsLease(const Memory& memory, const State& own) {
+  return memory.settings.survives_region || MostVoters(memory, own) > 2;
+}
+
+bool HasSettledVoters(const Memory& memory, const State& own) {
+  return memory.Leads(own) && own.last.heir == RegionId{} &&
+         memory.CommittedOf(own) >= std::max(own.last.voters.since, own.history.FirstOfLastTerm());
+}
+
+// Returns null unless the region has spoken since it heard of the present voters. An earlier report
+// may be of a copy that is gone.
+const Peer* FreshPeer(const Memory& memory, Instant now, const State& own, RegionId region) {
+  const Peer* const peer = memory.Heard(now, region);
+  const bool is_fresh =
+      peer != nullptr && peer->echoed_copy == own.id && peer->echoed_index >= own.last.voters.since;
+  return is_fresh ? peer : nullptr;
+}
+
+// A region that leaves goes on voting while the others would be no majority, or a sole one that
+// waits for a successor.
+bool IsNeeded(const Memory& memory, Instant now, const State& own, CopyId leaver) {
+  Voters others = own.last.voters;
+  std::erase(others.ids, leaver);
+  const bool has_successor = std::ranges::any_of(memory.settings.members, [&](const auto& member) {
+    return memory.settings.Stays(member.first) && !others.HasRegion(member.first);
+  });
+  return (others.ids.size() == 1 && has_successor) ||
+         !others.IsMajority([&](CopyId id) { return id == own.id || memory.HearsCopy(now, id); });
+}
+
+bool MustGo(const Memory& memory, Instant now, const State& own, CopyId voter) {
+  const Settings& settings = memory.settings;
+  if (voter == own.id) return false;
+  if (!settings.members.contains(voter.region)) return true;
+  const Peer* const peer = FreshPeer(memory, now, own, voter.region);
+  if (peer != nullptr && peer->standing.copy != voter) return true;
+  return !settings.Stays(voter.region) && !IsNeeded(memory, now, own, voter);
+}
+
+Refusal RefusalOfStandby(const Memory& memory, Instant now, const State& own) {
+  const Settings& settings = memory.settings;
+  const RegionId home = own.promised.home.region;
+  const Peer* const peer = memory.Heard(now, home);
+  if (peer != nullptr && peer->standing.is_home && now - peer->heard_at < kGrace) {
+    return {home, "its home is " + settings.NameOf(home)};
+  }
+  if (memory.has_rows && memory.HigherTerm(own)) {
+    return {{}, settings.NameOf(settings.self) + " has rows that the log of another region lacks"};
+  }
+  if (own.promised == Term{}) {
+    return {{}, "its log has not begun, because not all of its regions have reported yet"};
+  }
+  return {{}, settings.NameOf(settings.self) + " hears no region that is its home"};
+}
+
+}  // namespace
+
+std::string Settings::NameOf(RegionId region) const {
+  const auto member = members.find(region);
+  return member != members.end() ? member->second : "region " + std::to_string(region.value);
+}
+
+const Peer* Memory::Heard(Instant now, RegionId region) const {
+  const auto peer = peers.find(region);
+  return peer != peers.end() && now - peer->second.heard_at < kHeardFor ? &peer->second : nullptr;
+}
+
+bool Memory::HearsCopy(Instant now, CopyId copy) const {
+  const Peer* const peer = Heard(now, copy.region);
+  return peer != nullptr && peer->standing.copy == copy;
+}
+
+bool Memory::SendsTo(Instant now, RegionId region) const {
+  return Heard(now, region) != nullptr || now - reign_began < kGrace;
+}
+
+std::optional<Term> Memory::HigherTerm(const State& own) const {
+  Term highest = own.promised;
+  for (const auto& [region, peer] : peers) highest = std::max(highest, peer.standing.promised);
+  return highest > own.promised ? std::optional(highest) : std::nullopt;
+}
+
+std::uint64_t Memory::CommittedOf(const State& own) const {
+  return std::max(own.committed, Leads(own) ? std::min(committed, own.last.at.index) : 0);
+}
+
+std::optional<Refusal> Memory::RefusalOf(Instant now, const State& own) const {
+  if (!own.is_home) return RefusalOfStandby(*this, now, own);
+  const auto self = [&] { return settings.NameOf(settings.self); };
+  if (own.last.heir != RegionId{}) {
+    return Refusal{own.last.heir, "it is moving to " + settings.NameOf(own.last.heir)};
+  }
+  if (const std::optional<Term> higher = HigherTerm(own)) {
+    return Refusal{higher->home.region, self() + " is no longer its home"};
+  }
+  // Its first step finds out whether the copy can be trusted.
+  if (own.reign != state.reign) return Refusal{settings.self, "it has a new sequencer"};
+  const Voters& voters = own.last.voters;
+  if (settings.survives_region && voters.ids.size() == 1 && !voters.may_serve_alone) {
+    return Refusal{settings.self, "no other region than " + self() + " has a complete copy of it"};
+  }
+  if (!NeedsLease(*this, own) || (Leads(own) && now - leased_at < kLease)) return std::nullopt;
+  const bool is_new = !Leads(own) || now - std::max(led_since, reign_began) < kGrace;
+  return Refusal{is_new ? settings.self : RegionId{},
+                 "no majority of its regions has confirmed " + self() + " as its home"};
+}
+
+std::optional<Voters> Memory::NextVoters(Instant now, const State& own) const {
+  if (!HasSettledVoters(*this, own)) return std::nullopt;
+  const Voters& voters = own.last.voters;
+  Voters next{voters.ids, own.last.at.index + 1, static_cast<std::uint32_t>(voters.ids.size())};
+  for (const CopyId voter : voters.ids) {
+    if (!MustGo(*this, now, own, voter)) continue;
+    std::erase(next.ids, voter);
+    return next;
+  }
+  for (const auto& [region, peer] : peers) {
+    if (voters.ids.size() >= kVotersMax || !settings.Stays(region) || voters.HasRegion(region))
+      continue;
+    const bool is_ready = FreshPeer(*this, now, own, region) != nullptr &&
+                          peer.progress.KeepsUp(state) &&
+                          peer.progress.HeldBy(peer.standing.copy) != 0;
+    if (!is_ready) continue;
+    next.ids.push_back(peer.standing.copy);
+    return next;
+  }
+  return std::nullopt;
+}
+
+RegionId Memory::Heir(Instant now, const State& own) const {
+  if (!HasSettledVoters(*this, own)) return {};
+  for (const auto& [region, peer] : peers) {
+    const bool is_wanted = now < moves_until ? region == moves_to : !settings.Stays(settings.self);
+    const bool is_ready = now - peer.heard_at < kBeat && own.last.voters.Has(peer.standing.copy) &&
+                          peer.progress.KeepsUp(state);
+    if (is_wanted && is_ready && settings.Stays(region)) return region;
+  }
+  return {};
+}
+
+std::uint64_t Memory::TrimBound(const State& own) const {
+  if (!Leads(own)) return own.floor;
+  std::uint64_t bound = CommittedOf(own);
+  for (const auto& [region, peer] : peers) bound = std::min(bound, peer.progress.Pin(own));
+  return bound;
+}
+
+// Standbys that fall off the log are copied anew, and cannot be elected meanwhile. So what is not
+// committed stays, unless the home does not need them anyway.
+std::uint64_t Memory::TrimBoundInNeed(const State& own) const {
+  return own.is_home && !NeedsLease(*this, own) ? own.last.at.index : CommittedOf(own);
+}
+
+bool Memory::IsOverBudget(const State& own) const {
+  return settings.log_bytes_max != 0 && own.log_bytes > settings.log_bytes_max;
+}
+
+}  // namespace meridian::homelog

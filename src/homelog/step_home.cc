@@ -1,0 +1,125 @@
+// The part of a step that only the home takes.
+
+#include <algorithm>
+
+#include "homelog/step.h"
+
+namespace meridian::homelog {
+namespace {
+
+std::string NamesOfVoters(const Settings& settings, const Voters& voters) {
+  std::string names;
+  for (const CopyId voter : voters.ids) {
+    names += (names.empty() ? "" : ", ") + settings.NameOf(voter.region);
+  }
+  return names;
+}
+
+}  // namespace
+
+// A region that was wiped is blank too, so every other one has to say that it holds nothing, and
+// say so after it has heard of this copy. A home that had no log goes on serving while it is
+// copied.
+void Step::BeginLog() {
+  if (!result_.has_rows && settings_.self != settings_.first_home) return;
+  for (const auto& [region, peer] : memory_.peers) {
+    const bool holds_nothing = peer.standing.condition == Condition::kBlank &&
+                               !peer.standing.has_rows && peer.echoed_copy == own_.id;
+    if (!holds_nothing || memory_.Heard(now_, region) == nullptr) return;
+  }
+  const bool is_nothing = !result_.has_rows && memory_.peers.empty();
+  BecomeHome({{is_nothing ? kGenerationOfNothing : 1, own_.id}, 0, own_.id},
+             Voters{{own_.id}, 1, 0, result_.has_rows}, "begins its log");
+}
+
+void Step::BecomeHome(const Term& term, std::optional<Voters> voters, const std::string& how) {
+  own_.promised = term;
+  own_.is_home = true;
+  own_.condition = Condition::kComplete;
+  own_.inherited_from = own_.last.at.term.home.region;
+  own_.inherited_ms = own_.last.time_ms;
+  result_.has_rows = false;
+  result_.is_beat = true;
+  EntryHeader header = copy_.NextHeader(now_ms_);
+  if (voters) header.voters = *std::move(voters);
+  Write(std::move(header));
+  Note(how + " as the home, in round " + std::to_string(term.round) + " of generation " +
+       std::to_string(term.generation.number));
+}
+
+// Its disks have gone back in time, and no node has noticed.
+bool Step::HasLostEntries() const {
+  if (own_.is_home && memory_.mismatched == own_.promised) return true;
+  return own_.is_home && std::ranges::any_of(memory_.peers, [&](const auto& peer) {
+           const Position& theirs = peer.second.standing.last;
+           return theirs.term == own_.promised && theirs.index > own_.last.at.index;
+         });
+}
+
+void Step::Write(EntryHeader header) {
+  result_.written = Entry{std::move(header)};
+  copy_.Apply(*result_.written);
+}
+
+void Step::Lead() {
+  if (result_.written) return;
+  own_.committed = memory_.CommittedOf(own_);
+  bool has_listener = own_.last.voters.ids.size() == 1 || result_.is_new_reign;
+  for (const auto& [region, peer] : memory_.peers) {
+    if (!memory_.SendsTo(now_, region)) continue;
+    has_listener = true;
+    if (memory_.Leads(own_)) Supply(region, peer.progress);
+  }
+  EntryHeader header = copy_.NextHeader(now_ms_);
+  std::optional<Voters> voters = memory_.NextVoters(now_, own_);
+  if (voters) {
+    header.voters = *std::move(voters);
+    Note("makes " + NamesOfVoters(settings_, header.voters) + " its voters");
+  } else if (header.heir = memory_.Heir(now_, own_); header.heir != RegionId{}) {
+    Note("hands over to " + settings_.NameOf(header.heir));
+  }
+  const bool is_news = header.voters.since == header.at.index || header.heir != RegionId{};
+  const bool is_awaited = memory_.Leads(own_) && memory_.awaited >= header.at.index;
+  if (own_.last.heir == RegionId{} && (is_news || is_awaited || (result_.is_beat && has_listener)))
+    Write(std::move(header));
+  Trim(memory_.TrimBound(own_), memory_.TrimBoundInNeed(own_));
+}
+
+// The requests of this batch send their entries themselves, unless their outcome is lost. Those are
+// found at the next beat.
+void Step::Supply(RegionId region, const Progress& progress) {
+  std::uint64_t limit = progress.limit();
+  if (const std::optional<Bytes> from = progress.WantedPage()) {
+    Rows::Listing listing = copy_.rows().List(*from, Budget::kRowsMax);
+    result_.pages[region] = {memory_.peers.at(region).standing.copy, *from,
+                             std::move(listing.until), own_.last, std::move(listing.rows)};
+    limit = own_.last.at.index;
+  }
+  const std::uint64_t known = (result_.is_beat ? own_ : memory_.state).last.at.index;
+  if (!progress.WantsEntries(own_, known)) return;
+  std::vector<Entry>& entries = result_.entries[region];
+  std::uint64_t missing = 0;
+  Budget budget(progress.room());
+  for (std::uint64_t index = progress.sent() + 1;
+       index <= std::min(limit, own_.last.at.index) && !budget.IsSpent(); ++index) {
+    std::optional<Entry> entry = copy_.ReadEntry(index);
+    budget.Spend(1, entry ? SizeOf(*entry) : 0);
+    if (!entry) missing = index;
+    if (missing == 0) entries.push_back(*std::move(entry));
+  }
+  // If this run counts, the entry is really gone, and whoever needs it has to be copied.
+  if (missing != 0) Trim(missing, missing);
+}
+
+std::string Step::ObjectionToMove(RegionId region) const {
+  const std::string name = settings_.NameOf(region);
+  if (!own_.is_home) return settings_.NameOf(settings_.self) + " is not its home";
+  if (region == settings_.self) return {};
+  if (!settings_.members.contains(region)) return name + " has no copy of it";
+  if (!settings_.Stays(region)) return name + " is giving its copy up";
+  const Peer* const peer = memory_.Heard(now_, region);
+  if (peer == nullptr) return settings_.NameOf(settings_.self) + " does not hear " + name;
+  return own_.last.voters.Has(peer->standing.copy) ? "" : name + " has no complete copy of it yet";
+}
+
+}  // namespace meridian::homelog
