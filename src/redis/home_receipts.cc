@@ -49,7 +49,7 @@ std::uint64_t PutBackOverdue(types::HomeSlot& slot, Moment now, std::uint64_t cu
     std::optional<HomeReceipt> receipt = ReadReceipt(slot, row);
     if (!receipt || receipt->owed.empty()) continue;
     // After a clock was ahead, the minute begins anew.
-    if (receipt->written_ms > slot.now_ms() + HomeReceipt::kOwedMsMax) {
+    if (receipt->written_ms > slot.now_ms()) {
       receipt->written_ms = slot.now_ms();
       WriteReceipt(slot, row, *receipt);
       has_written = true;

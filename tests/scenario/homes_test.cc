@@ -3,8 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "sim/homes/home_census.h"
-#include "support/redis_regions.h"
-#include "support/three_replicas.h"
+#include "support/home_clients.h"
 #include "wan/messages.h"
 
 namespace meridian::sim {
@@ -13,36 +12,14 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-class HomeSchedule {
+class HomeSchedule : public HomeClients {
  public:
-  struct Sent {
-    std::shared_ptr<RedisConnection> connection;
-    std::shared_ptr<std::vector<Bytes>> replies = std::make_shared<std::vector<Bytes>>();
-  };
-
   explicit HomeSchedule(Plant plant = Plant::kNothing, bool is_restricted = false)
-      : s(OptionsOf(plant, is_restricted)) {}
+      : HomeClients(OptionsOf(plant, is_restricted)) {}
+  explicit HomeSchedule(ClusterOptions options) : HomeClients(std::move(options)) {}
 
-  Sent Begin(ProcessId node, const std::vector<RedisWords>& commands) {
-    const Sent sent{std::make_shared<RedisConnection>(
-        s.cluster(), node, RedisConnectionOptions{.has_usual_room = true, .spaces = {"jobs"}})};
-    sent.connection->Send(commands, [replies = sent.replies](std::size_t, const Bytes& reply) {
-      replies->push_back(reply);
-    });
-    return sent;
-  }
-  // Returns the last reply, without its framing.
-  std::string Await(const Sent& sent) {
-    RunUntil([&] { return !sent.connection->IsWaiting(); });
-    return sent.replies->empty() ? "no reply" : PlainReply(sent.replies->back());
-  }
-  std::string Say(ProcessId node, const RedisWords& words) { return Await(Begin(node, {words})); }
   std::string Queue() { return Say(b, {"LRANGE", "q", "0", "-1"}); }
 
-  void RunUntil(const std::function<bool()>& is_met) {
-    for (int i = 0; i < 20'000 && !is_met(); ++i) s.RunFor(milliseconds(1));
-    EXPECT_TRUE(is_met());
-  }
   // The home has taken the first of two jobs for a client in region 2, which has no reply yet.
   Sent PopInFlight() {
     EXPECT_EQ(Say(a, {"RPUSH", "q", "one", "two"}), "2");
@@ -55,23 +32,12 @@ class HomeSchedule {
     s.Cut(one, other);
     s.Cut(other, one);
   }
-  // From now on it keeps these messages, in place of those that it kept before.
-  template <class... Types>
-  void Keep() {
-    kept.clear();
-    s.cluster().network().SetRewrite([this](const Message& message) {
-      if (ThreeReplicas::Is<Types...>(message)) kept.push_back(message);
-      return message.body;
-    });
-  }
 
-  Scenario s;
   // These are the replicas of the home. The first is its sequencer.
   const ProcessId a = ReplicasOfHome(s.cluster())[0];
   const ProcessId b = ReplicasOfHome(s.cluster())[1];
   const ProcessId c = ReplicasOfHome(s.cluster())[2];
   const ProcessId far = Scenario::Node(2, 1);
-  std::vector<Message> kept;
 
  private:
   static ClusterOptions OptionsOf(Plant plant, bool is_restricted) {
@@ -162,12 +128,48 @@ TEST(HomesTest, AJobGoesBackWhenItsNodeWritesAgainAfterARestart) {
 }
 
 TEST(HomesTest, AJobGoesBackAlthoughTheHomesClocksStepBack) {
+  for (const Duration step : {Duration(std::chrono::hours(5)), Duration(seconds(55))}) {
+    HomeSchedule h;
+    h.PopInFlight();
+    h.s.Crash(h.far);
+    for (const ProcessId node : {h.a, h.b, h.c}) h.s.StepClock(node, -step);
+    h.s.RunFor(seconds(72));
+    EXPECT_EQ(h.Queue(), "one two");
+  }
+}
+
+TEST(HomesTest, AFirstTryThatHasRunAndLostItsReplyIsNotCalledRefused) {
   HomeSchedule h;
-  h.PopInFlight();
-  h.s.Crash(h.far);
-  for (const ProcessId node : {h.a, h.b, h.c}) h.s.StepClock(node, -std::chrono::hours(5));
-  h.s.RunFor(seconds(72));
-  EXPECT_EQ(h.Queue(), "one two");
+  EXPECT_EQ(h.Say(h.a, {"RPUSH", "q", "job"}), "1");
+  h.Keep<wan::RegionHomeRequest>();
+  h.s.Cut(Scenario::Gateway(1), Scenario::Gateway(2));
+  const HomeSchedule::Sent both = h.Begin(h.far, {{"LPOP", "q"}, {"INCR", "n"}});
+  h.RunUntil([&] { return CensusOfHome(h.s.cluster(), h.a).sizes.contains("n"); });
+  h.s.Pause(h.far);
+  for (const ProcessId node : {h.a, h.b, h.c}) h.s.StepClock(node, std::chrono::minutes(2));
+  h.s.RunFor(seconds(7));
+  h.s.Heal();
+  h.s.cluster().network().Send(Message(h.kept.at(0)));
+  h.s.RunFor(seconds(1));
+  h.s.Resume(h.far);
+  EXPECT_THAT(h.Await(both), testing::HasSubstr("perhaps done: its reply was not delivered"));
+}
+
+TEST(HomesTest, ABlockingPopThatWasGivenUpOnceIsNeverCalledRefused) {
+  ClusterOptions options;
+  options.topology = MakeTopology({.partition_bits = 4, .regions = 2});
+  options.topology.decided_by = {2};
+  AddHome(options.topology, {1});
+  HomeSchedule h(options);
+  EXPECT_EQ(h.Say(h.a, {"RPUSH", "q", "job"}), "1");
+  h.s.Cut(Scenario::Gateway(1), Scenario::Gateway(2));
+  const HomeSchedule::Sent pop = h.Begin(h.far, {{"BLPOP", "q", "0"}});
+  h.s.RunFor(seconds(32));
+  topology::Topology next = h.s.topology();
+  ++next.epoch.value;
+  next.placements.back().restricted = true;
+  ASSERT_EQ(h.s.Apply(h.far, next).status, api::Status::kOk);
+  EXPECT_THAT(h.Await(pop), testing::HasSubstr("perhaps done: namespace 'jobs' is not held"));
 }
 
 TEST(HomesTest, ADeliveryIsConfirmedWithoutAFurtherCommand) {

@@ -138,22 +138,29 @@ void OnUnits(Call& call, std::vector<api::HomeUnitResult> units) {
            [units = std::move(units)](Call& told) mutable { OnPublished(told, std::move(units)); });
 }
 
-void SendToHome(Call& call, api::HomeTask task, std::uint64_t timeout_ms = 0);
+// What a blocking command carries from one of its requests to the next.
+struct HomeWait {
+  std::uint64_t timeout_ms = 0;  // This is 0 until the home has said how long the command waits.
+  bool may_have_popped = false;  // One of them was given up.
+};
 
-void OnBlocked(Call& call, api::HomeBlock block, bool is_woken) {
+void SendToHome(Call& call, api::HomeTask task, HomeWait wait = {});
+
+void OnBlocked(Call& call, api::HomeBlock block, bool is_woken, bool may_have_popped) {
+  const HomeWait wait{block.timeout_ms, may_have_popped};
   call.is_blocked = true;
   call.received = call.now.monotonic;  // Waiting is no latency.
   if (!block.words.empty()) call.words = std::move(block.words);
-  if (is_woken || block.is_ready) return SendToHome(call, api::HomeTask::kUnits, block.timeout_ms);
+  if (is_woken || block.is_ready) return SendToHome(call, api::HomeTask::kUnits, wait);
   if (block.timeout_ms != 0 && WaitedMsOf(call) >= block.timeout_ms) return call.reply.NullArray();
-  SendToHome(call, api::HomeTask::kProbe, block.timeout_ms);
+  SendToHome(call, api::HomeTask::kProbe, wait);
 }
 
 // What a request was sent with.
 struct SentToHome {
   std::vector<bool> writes;  // There is one for each unit.
   Instant at;
-  std::uint64_t timeout_ms = 0;  // This is 0 until the home has said how long the command waits.
+  HomeWait wait;
   bool is_one_too_many = false;  // It must not begin to wait.
 };
 
@@ -169,7 +176,10 @@ void OnHomeAnswer(Call& call, const SentToHome& sent) {
   const std::vector<bool>& writes = sent.writes;
   const api::ClientAnswer answer = std::move(call.answers[0]);
   call.may_have_written = false;
-  if (OutlastsOutage(call, sent, answer)) return OnBlocked(call, {sent.timeout_ms}, false);
+  const bool may_have_popped = sent.wait.may_have_popped;
+  if (OutlastsOutage(call, sent, answer)) {
+    return OnBlocked(call, {sent.wait.timeout_ms}, false, may_have_popped || answer.maybe);
+  }
   std::optional<api::HomeResult> result = api::HomeResultIn(answer);
   if (!result || result->units.size() > writes.size()) {
     api::ClientAnswer failure = api::HasFailed(answer.status) ? answer : DamagedResult();
@@ -179,7 +189,9 @@ void OnHomeAnswer(Call& call, const SentToHome& sent) {
     // A reply that is too large is the first unit's. The others have not run.
     const bool is_of_first = failure.status == api::Status::kTooLarge && !failure.maybe;
     for (std::size_t place = 0; place < (is_of_first ? 1 : writes.size()); ++place) {
-      MemberOf(call, place).FailWith(writes[place] ? failure : unread);
+      api::ClientAnswer own = writes[place] ? failure : unread;
+      if (place == 0 && may_have_popped) api::MarkPerhapsDone(own);
+      MemberOf(call, place).FailWith(own);
     }
     return;
   }
@@ -188,13 +200,14 @@ void OnHomeAnswer(Call& call, const SentToHome& sent) {
     return call.Fail("ERR " + std::to_string(kBlockedClientsMax) +
                      " clients are blocked at this node already; use more nodes");
   }
-  if (result->block) return OnBlocked(call, *std::move(result->block), note.is_woken);
+  if (result->block)
+    return OnBlocked(call, *std::move(result->block), note.is_woken, may_have_popped);
   if (result->units.empty()) return SendToHome(call, api::HomeTask::kUnits);
   MemberOf(call, result->units.size() - 1).owed = note.owed;
   OnUnits(call, std::move(result->units));
 }
 
-void SendToHome(Call& call, api::HomeTask task, std::uint64_t timeout_ms) {
+void SendToHome(Call& call, api::HomeTask task, HomeWait wait) {
   api::HomeProgram program{task, call.reply.resp() == Resp::k3, MayPublish(*call.client)};
   program.waited_ms = WaitedMsOf(call);
   const bool is_probe = task == api::HomeTask::kProbe;
@@ -230,7 +243,7 @@ void SendToHome(Call& call, api::HomeTask task, std::uint64_t timeout_ms) {
   std::vector<api::Command> steps;
   steps.emplace_back(std::move(step));
   const auto& blocked_count = call.around->blocked_count;
-  SentToHome sent{std::move(writes), call.now.monotonic, timeout_ms,
+  SentToHome sent{std::move(writes), call.now.monotonic, wait,
                   !call.is_blocked && blocked_count && blocked_count() >= kBlockedClientsMax};
   call.Ask(std::move(steps), [sent = std::move(sent)](Call& done) { OnHomeAnswer(done, sent); });
 }
