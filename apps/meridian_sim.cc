@@ -6,6 +6,7 @@
 #include "base/printable.h"
 #include "io/loop/clocks.h"
 #include "sim/detection/detection_figures.h"
+#include "sim/homelog/log_schedule.h"
 #include "sim/simulation.h"
 #include "usage_error.h"
 
@@ -24,6 +25,8 @@ struct Arguments {
   bool redis = false;
   bool cold = false;
   std::optional<bool> homes;
+  bool failovers = false;
+  bool log_alone = false;
   bool wide = false;
   bool rebuilds = false;
   bool twice = false;
@@ -96,6 +99,7 @@ const std::map<std::string, sim::Plant> kPlants{
     {"keep-pages", sim::Plant::kKeepPages},
     {"sweep-uncounted", sim::Plant::kSweepUncounted},
     {"hide-gaps", sim::Plant::kHideGaps},
+    {"tear-entries", sim::Plant::kTearEntries},
 };
 
 constexpr const char* kFooter =
@@ -121,6 +125,7 @@ sim::RunOptions OptionsOf(const Arguments& arguments) {
   options.homes = arguments.homes;
   options.wide = arguments.wide;
   options.rebuilds = arguments.rebuilds;
+  options.failovers = arguments.failovers;
   if (arguments.trace) {
     options.show = [](const std::string& line) { std::printf("%s\n", line.c_str()); };
   }
@@ -139,6 +144,8 @@ std::string CommandOf(const Arguments& arguments, std::uint64_t seed) {
   if (arguments.homes) command += *arguments.homes ? " --homes" : " --no-homes";
   if (arguments.wide) command += " --wide";
   if (arguments.rebuilds) command += " --rebuilds";
+  if (arguments.failovers) command += " --failovers";
+  if (arguments.log_alone) command += " --home-log";
   return command + " --trace";
 }
 
@@ -152,10 +159,31 @@ void PrintCoverage(const sim::HomeCoverage& home) {
 }
 
 // True when nothing was broken.
+bool PrintVerdict(const Arguments& arguments, std::uint64_t seed,
+                  const std::vector<std::string>& violations) {
+  for (const std::string& violation : violations) std::printf("  BROKEN  %s\n", violation.c_str());
+  if (violations.empty()) {
+    std::printf("  ok\n");
+  } else {
+    std::printf("  again   %s\n", CommandOf(arguments, seed).c_str());
+  }
+  return violations.empty();
+}
+
+bool RunLogAlone(const Arguments& arguments, std::uint64_t seed) {
+  const sim::LogReport report = sim::RunLogSchedule(seed, {}, OptionsOf(arguments).show);
+  std::printf("  drawn   %s\n", report.schedule.c_str());
+  std::printf("  totals  %zu answered pushes, %llu steps\n", report.pushes,
+              static_cast<unsigned long long>(report.steps));
+  return PrintVerdict(arguments, seed, report.violations);
+}
+
+// True when nothing was broken.
 bool RunOne(const Arguments& arguments, std::uint64_t seed) {
   // Before the run: a failed check within it ends the process, and this line tells the seed.
   std::printf("seed %llu\n", static_cast<unsigned long long>(seed));
   std::fflush(stdout);
+  if (arguments.log_alone) return RunLogAlone(arguments, seed);
   sim::RunReport report = sim::RunSeed(seed, OptionsOf(arguments));
   if (arguments.twice && sim::RunSeed(seed, OptionsOf(arguments)).trace_hash != report.trace_hash) {
     report.violations.emplace_back("a second run of the seed produced a different trace");
@@ -178,15 +206,7 @@ bool RunOne(const Arguments& arguments, std::uint64_t seed) {
         redis.sent, redis.judged, redis.expiries, redis.histories, redis.undecided);
   }
   if (figures.home.sent != 0) PrintCoverage(figures.home);
-  for (const std::string& violation : report.violations) {
-    std::printf("  BROKEN  %s\n", violation.c_str());
-  }
-  if (report.violations.empty()) {
-    std::printf("  ok\n");
-  } else {
-    std::printf("  again   %s\n", CommandOf(arguments, seed).c_str());
-  }
-  return report.violations.empty();
+  return PrintVerdict(arguments, seed, report.violations);
 }
 
 std::optional<std::pair<std::uint64_t, std::uint64_t>> ParseRange(const std::string& text) {
@@ -250,6 +270,33 @@ int Main(const Arguments& arguments) {
   return 2;
 }
 
+void AddKindsOfRuns(CLI::App& app, Arguments& arguments) {
+  app.add_flag("--ordered", arguments.ordered,
+               "clients also issue conditional writes in every run (default: in one of three)");
+  app.add_flag("--redis", arguments.redis,
+               "Redis clients take part in every run (default: in one of three)");
+  app.add_flag("--cold", arguments.cold,
+               "caches are small and disks stall in every run (default: in one of three)");
+  CLI::Option* const homes = app.add_flag_callback(
+      "--homes", [&] { arguments.homes = true; },
+      "every run has a home, with Redis clients in all regions (default: about one of twelve)");
+  app.add_flag_callback(
+         "--no-homes", [&] { arguments.homes = false; }, "no run has a home")
+      ->excludes(homes);
+  app.add_flag("--wide", arguments.wide, "regions have 7 to 10 nodes in every run");
+  CLI::Option* const rebuilds =
+      app.add_flag("--rebuilds", arguments.rebuilds,
+                   "whole regions are wiped and restored while Redis clients count and take locks")
+          ->excludes(homes);
+  CLI::Option* const failovers =
+      app.add_flag("--failovers", arguments.failovers,
+                   "a home has standbys, and its region is cut off, stopped, wiped or left")
+          ->excludes(homes, rebuilds);
+  app.add_flag("--home-log", arguments.log_alone,
+               "the log of a home runs alone, without rings and clients, in a few milliseconds")
+      ->excludes(homes, rebuilds, failovers);
+}
+
 }  // namespace
 }  // namespace meridian::apps
 
@@ -268,22 +315,7 @@ int main(int argc, char** argv) {
   app.add_option("--storm", arguments.storm_seconds,
                  "virtual seconds of faults and client load (default 20)");
   app.add_flag("--trace", arguments.trace, "print every event, one line each");
-  app.add_flag("--ordered", arguments.ordered,
-               "clients also issue conditional writes in every run (default: in one of three)");
-  app.add_flag("--redis", arguments.redis,
-               "Redis clients take part in every run (default: in one of three)");
-  app.add_flag("--cold", arguments.cold,
-               "caches are small and disks stall in every run (default: in one of three)");
-  CLI::Option* const homes = app.add_flag_callback(
-      "--homes", [&] { arguments.homes = true; },
-      "every run has a home, with Redis clients in all regions (default: about one of twelve)");
-  app.add_flag_callback(
-         "--no-homes", [&] { arguments.homes = false; }, "no run has a home")
-      ->excludes(homes);
-  app.add_flag("--wide", arguments.wide, "regions have 7 to 10 nodes in every run");
-  app.add_flag("--rebuilds", arguments.rebuilds,
-               "whole regions are wiped and restored while Redis clients count and take locks")
-      ->excludes(homes);
+  meridian::apps::AddKindsOfRuns(app, arguments);
   app.add_flag("--twice", arguments.twice, "run each seed twice and compare the traces");
   app.add_flag("--detection", arguments.detection,
                "measure failure detection in simulated rings of 3 to 100 nodes: three tables");
@@ -292,7 +324,8 @@ int main(int argc, char** argv) {
   std::vector<std::string> plants;
   for (const auto& [name, plant] : meridian::apps::kPlants) plants.push_back(name);
   app.add_option("--plant", arguments.plant, "inject a bug, to verify that the checkers find it")
-      ->check(CLI::IsMember(plants));
+      ->check(CLI::IsMember(plants))
+      ->excludes("--home-log");
   app.failure_message(meridian::apps::UsageError);
   try {
     app.parse(argc, argv);

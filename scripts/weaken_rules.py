@@ -1,4 +1,4 @@
-"""Checks the tests of expiry, deletion and ordering: each weakened rule must make one fail.
+"""Checks the tests of expiry, deletion, ordering and failover: each weakened rule must make one fail.
 
     scripts/weaken-rules [NAME...]      all rules, or the named ones
 
@@ -29,6 +29,10 @@ class Weakening(NamedTuple):
 
 def of_order(file: str, rule: str, weakened: str) -> Weakening:
     return Weakening(file, rule, weakened, ORDER_TESTS)
+
+
+def of_log(file: str, rule: str, weakened: str) -> Weakening:
+    return Weakening("homelog/" + file, rule, weakened, "HomeLogTest.*")
 
 
 WEAKENINGS = {
@@ -139,6 +143,21 @@ WEAKENINGS = {
     "starved-leads": of_order("node/sequencer_choice.cc", "liveness_.IsStarved(node)", "false"),
     "no-excuse": of_order("node/sequencer_choice.cc", "now + 2 * silence", "now"),
     "no-yield": of_order("local/ordered/sequencer.cc", "lost * 3 / 2", "lost * 0"),
+    "no-undo": of_log("copy.cc", "i-- != 0;) {", "i-- != 0 && false;) {"),
+    "early-answer": of_log("member.cc", "logged.awaits = header.at;", "{}"),
+    "any-candidate": of_log("step_election.cc", " && candidate.last >= own_.last.at", ""),
+    "unlogged-read": of_log("member.cc", "empty()) return logged", "empty()) return {}"),
+    "no-wait": of_log("member.cc", "    memory_.heard_home_at = now;", ""),
+    "no-lease": of_log("memory.cc", " || MostVoters(memory, own) > 2", ""),
+    "restart-forgets": of_log("member.cc", "if (!own.is_home) memory.heard_home_at = now;", ""),
+    "early-shrink": of_log("memory.cc", "is_committed ? 0 : voters.former_count", "0"),
+    "same-id": of_log("step.cc", "if (copy_.rows().Read(DoubtRow()))", "if (false)"),
+    "sole-voter": of_log("member.cc", "voters.ids.size() > 1 || voters.may_serve_alone", "true"),
+    "late-page": of_log("step_standby.cc", "page.after.at.index < own_.last.at.index", "false"),
+    "early-trim": of_log("memory.cc", "own.is_home && !NeedsLease(*this, own) ?", "own.is_home ?"),
+    "old-generation": of_log("step_election.cc", "NewestGeneration(memory, own);", "Generation{};"),
+    "second-log": of_log("step_home.cc", "region) == nullptr) return;", "region) == nullptr) {}"),
+    "unlisted-loss": of_log("copy.cc", " && !is_unanswered", " && false"),
 }
 
 

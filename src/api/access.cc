@@ -55,6 +55,9 @@ Need NeedOf(const AdminCommand& command) {
                    [](const Broadcast&) { return System(Role::kWrite); },
                    [](const AnswerNotice&) { return System(Role::kAdmin); },
                    [](const SettlePops&) { return Need{.is_internal = true}; },
+                   [](const OrderHome& m) {
+                     return System(m.order == HomeOrder::kReport ? Role::kRead : Role::kAdmin);
+                   },
                    [](const GetClusterMap&) { return Everybody(); },
                    [](const PlanTopology&) { return System(Role::kRead); },
                    [](const GetHotKeys&) { return System(Role::kRead); },

@@ -47,6 +47,17 @@ MaybeAction ComparisonAction(const BeginComparison& order) {
   return order.mends ? Background("repair", detail) : Series("compare", detail);
 }
 
+MaybeAction HomeAction(const OrderHome& order) {
+  switch (order.order) {
+    case HomeOrder::kReport: break;
+    case HomeOrder::kDiscarded: return Series("home discarded", order.placement);
+    case HomeOrder::kStand: return Series("home promote", order.placement);
+    case HomeOrder::kMove: return Series("home move", order.placement + " to " + order.region);
+    case HomeOrder::kForce: return Series("home promote", order.placement + " by force");
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 const char* NameOf(ActionOutcome outcome) {
@@ -71,6 +82,7 @@ std::optional<AdminAction> ActionOf(const Command& command) {
           [](const BeginAudit& m) { return Background("audit", m.rebuild ? "rebuild" : ""); },
           [](const BeginComparison& m) { return ComparisonAction(m); },
           [](const AdmitClients&) { return Single("region admit"); },
+          [](const OrderHome& m) { return HomeAction(m); },
           [](const RescueRegion&) { return Series("region rescue"); },
           [](const FinalizeUpgrade&) { return Single("upgrade finalize"); },
           // Without rows it only finds the replicas, which a restore does too.

@@ -535,6 +535,31 @@ struct SettlePops {
   }
 };
 
+enum class HomeOrder : std::uint8_t {
+  kReport,
+  kDiscarded,  // Lists the writes that this region has undone, from the number `from` on.
+  kStand,      // This region stands for election, for the next ten seconds.
+  kMove,       // This region hands the home over to `region`, within the next ten seconds.
+  kForce,      // This region goes on alone as the home.
+};
+
+// For a home that has a log. Only the node that is its sequencer in a region obeys, and the others
+// answer kUnavailable, as does that one while a refusal will pass. kConflict is a lasting refusal.
+// Values: an encoded HomeReport, and for kDiscarded a DiscardedPage (api/home_report.h).
+struct OrderHome {
+  static constexpr std::uint8_t kNumber = 0x7e;
+  std::string placement;
+  HomeOrder order = HomeOrder::kReport;
+  std::string region{};
+  std::uint64_t from = 0;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(placement, order, region, from);
+    codec::Require(order <= HomeOrder::kForce, "unknown order for a home");
+  }
+};
+
 // One value: an encoded ClusterMap (api/cluster_map.h) of the namespace.
 struct GetClusterMap {
   static constexpr std::uint8_t kNumber = 0x6b;
@@ -624,7 +649,8 @@ using AdminCommand =
                  BeginComparison, GetComparison, GetRegionReadiness, RescueRegion, Broadcast,
                  AnswerNotice, GetClusterMap, PlanTopology, GetHotKeys, ReadBackup, RestoreBackup,
                  RestoreLayout, ReadRootedBackup, FinalizeUpgrade, GetRegionReadinessWithin,
-                 GetNodeReadiness, GetEvidence, AdmitClients, SettlePops, AdminLogCommand>;
+                 GetNodeReadiness, GetEvidence, AdmitClients, SettlePops, OrderHome,
+                 AdminLogCommand>;
 
 using Command = std::variant<KeyCommand, ManyKeysCommand, AdminCommand>;
 

@@ -52,4 +52,20 @@ void MarkWoken(ClientAnswer& answer) {
   if (answer.values.size() == 2) answer.values[1] = Encode(note);
 }
 
+void MarkHome(ClientAnswer& answer, RegionId home) {
+  HomeNote note = HomeNoteIn(answer);
+  note.home = home;
+  if (answer.values.size() == 2) answer.values[1] = Encode(note);
+}
+
+ClientAnswer HomeRedirect(RegionId home, std::string why) {
+  return {.status = Status::kUnavailable, .values = {Encode(home)}, .message = std::move(why)};
+}
+
+std::optional<RegionId> HomeRedirectIn(const ClientAnswer& answer) {
+  if (answer.status != Status::kUnavailable || answer.values.size() != 1) return std::nullopt;
+  const Result<RegionId> home = Decode<RegionId>(answer.values[0]);
+  return home ? std::optional(*home) : std::nullopt;
+}
+
 }  // namespace meridian::api

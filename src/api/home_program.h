@@ -113,10 +113,11 @@ struct HomeNote {
   // Nothing was done, because the lane's receipt has this later number.
   std::uint64_t overtaken_by = 0;
   bool is_woken = false;
+  RegionId home{};  // A home that can move says which region has answered.
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(owed, overtaken_by, is_woken);
+    archive(owed, overtaken_by, is_woken, home);
   }
 };
 
@@ -131,5 +132,10 @@ ClientAnswer HomeAnswerOf(Bytes result, const HomeNote& note);
 HomeNote HomeNoteIn(const ClientAnswer& answer);
 std::optional<HomeResult> HomeResultIn(const ClientAnswer& answer);
 void MarkWoken(ClientAnswer& answer);
+void MarkHome(ClientAnswer& answer, RegionId home);
+
+// The region is no home that serves, whichever of its nodes is asked. `home` is where to ask, or 0.
+ClientAnswer HomeRedirect(RegionId home, std::string why);
+std::optional<RegionId> HomeRedirectIn(const ClientAnswer& answer);
 
 }  // namespace meridian::api

@@ -35,7 +35,7 @@ std::vector<RegionId> RegionsAwaitedBy(const topology::Ring& ring) {
 
 bool JoinsAsAWhole(const topology::Ring& ring) {
   const auto is_complete = [&](const topology::Placement& placement) {
-    return placement.replicas.contains(ring.self().region) && placement.replicas.size() > 1 &&
+    return placement.replicas.contains(ring.self().region) && placement.IsShared() &&
            !ring.IsJoining(placement.id);
   };
   return ring.IsJoining() && std::ranges::none_of(ring.topology().placements, is_complete);

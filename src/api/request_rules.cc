@@ -225,7 +225,7 @@ Objected FormatObjection(Format format, const KeyCommand& command) {
 Objected HomeStepObjection(const topology::Ring& ring, const topology::Namespace* space) {
   const topology::Placement* const home =
       space == nullptr ? nullptr : ring.topology().HomeOf(*space);
-  if (home == nullptr || home->home != ring.self().region) {
+  if (home == nullptr || !home->replicas.contains(ring.self().region)) {
     return Refused(Status::kUnavailable,
                    "region " + ring.region().name + " is not the home of this database");
   }

@@ -116,7 +116,7 @@ Remains Survey::RemainsIn(RegionId survivor, RegionId lost) const {
 std::optional<LossBound> Survey::LossOf(const topology::Topology& topology, RegionId region) const {
   std::optional<LossBound> worst;
   for (const topology::Placement& placement : topology.placements) {
-    if (!placement.replicas.contains(region) || IsSoleHolder(placement, region)) continue;
+    if (!placement.IsSharedWith(region) || IsSoleHolder(placement, region)) continue;
     const std::optional<LossBound> bound = BoundOf(*this, placement, region);
     if (!bound) return std::nullopt;
     if (!worst || bound->window > worst->window) worst = bound;
@@ -127,7 +127,7 @@ std::optional<LossBound> Survey::LossOf(const topology::Topology& topology, Regi
 std::vector<RegionId> PeersOf(const topology::Topology& topology, RegionId region) {
   std::set<RegionId> peers;
   for (const topology::Placement& placement : topology.placements) {
-    if (!placement.replicas.contains(region)) continue;
+    if (!placement.IsSharedWith(region)) continue;
     for (const auto& [other, copies] : placement.replicas) peers.insert(other);
   }
   peers.erase(region);

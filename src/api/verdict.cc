@@ -121,7 +121,7 @@ std::optional<std::uint64_t> Inquiry::Lacking(const Dots& wanted, RegionId from,
   std::uint64_t lacking = 0;
   bool is_known = true;
   for (const topology::Placement& placement : topology_.placements) {
-    if (!placement.replicas.contains(from) || !placement.replicas.contains(to.region)) continue;
+    if (!placement.IsSharedWith(from) || !placement.IsSharedWith(to.region)) continue;
     for (std::uint32_t p = 0; p < topology_.partitions(); ++p) {
       const crdt::PartitionKey key{placement.id, {static_cast<std::uint16_t>(p)}};
       const auto goal = wanted.find(key);

@@ -8,6 +8,7 @@
 #include "api/write_stall.h"
 #include "base/overloaded.h"
 #include "local/hints/stand_ins.h"
+#include "node/standbys/home_logs.h"
 
 namespace meridian::node {
 namespace {
@@ -34,7 +35,7 @@ Instant BeginByOf(const api::KeyCommand& command) {
 ClientService::ClientService(const RingNodeOptions& options, const topology::Ring& ring, Turn& turn,
                              local::Coordinator& coordinator, local::Ordering& ordering,
                              const local::Liveness& liveness, const local::ChangeJournal& journal,
-                             const RegionLoading& loading, const Signer& signer)
+                             const RegionLoading& loading, const Signer& signer, Log& log)
     : options_(options),
       ring_(ring),
       turn_(turn),
@@ -48,11 +49,14 @@ ClientService::ClientService(const RingNodeOptions& options, const topology::Rin
                    return loading_.Knows(partition) ? ordering_.ReportOn(now, partition, slot)
                                                     : std::nullopt;
                  }),
+      home_logs_(MakeHomeLogs(log)),
       paged_(ring, coordinator, signer, tickets_, options.summaries),
       lister_(ring, coordinator, signer, tickets_),
       changes_(ring, turn, coordinator, liveness, journal, tickets_),
       batches_(options.batch_answers_bytes_max),
       sessions_(ring) {}
+
+ClientService::~ClientService() = default;
 
 void ClientService::Serve(Moment now, RequestTag tag, api::KeyCommand command,
                           std::shared_ptr<api::Exchange> exchange) {
@@ -431,6 +435,7 @@ void ClientService::OnForwardRefused(Moment now, ProcessId from,
 void ClientService::FollowView(Moment now) {
   counter_.FollowView(now);
   sweeper_.FollowView();
+  home_logs_->FollowView();
   forwarder_.FollowView(now);
   EndForwarded(now);
 }
@@ -447,6 +452,14 @@ void ClientService::Tick(Moment now) {
   EndForwarded(now);
 }
 
+Instant ClientService::NextDeadline() const {
+  if (!is_settled_) return Instant{};
+  return std::min({forwarder_.NextDeadline(), look_again_, changes_.NextDeadline(),
+                   majorities_.NextDeadline(), counter_.NextDeadline(),
+                   home_requests_.NextDeadline(), waiters_.NextDeadline(), sweeper_.NextDeadline(),
+                   home_logs_->NextDeadline()});
+}
+
 Duration ClientService::TimeoutOf(const api::RequestOptions& options) const {
   if (options.timeout_ms == 0) {
     return options.session.empty() ? options_.timeout_default : options_.session_timeout_default;
@@ -460,6 +473,7 @@ void ClientService::Settle(Moment now) {
   for (EndedRequest& ended : majorities_.TakeEnded()) {
     Finish(ended.id, std::move(ended.answer), ended.after);
   }
+  home_logs_->BeginSteps(now);
   ordering_.Advance(now);
   for (auto outcomes = ordering_.TakeOutcomes(); !outcomes.empty();
        outcomes = ordering_.TakeOutcomes()) {
@@ -480,6 +494,7 @@ void ClientService::Settle(Moment now) {
 }
 
 void ClientService::EndOrdered(Moment now, local::BatchOutcome& outcome) {
+  if (home_logs_->EndStep(now, outcome)) return;
   const std::uint64_t id = outcome.ticket.value;
   api::ClientAnswer answer = ordered_.End(outcome);
   const std::unique_ptr<api::KeyCommand> spare = std::move(requests_.at(id).spare);
@@ -489,6 +504,10 @@ void ClientService::EndOrdered(Moment now, local::BatchOutcome& outcome) {
     if (auto* const request = std::get_if<KeyRequest>(&resolved)) {
       return Forward(now, id, std::move(*request), {.skips_self = true});
     }
+  }
+  if (outcome.effects && outcome.effects->logged) {
+    return home_logs_->OnDecided(now, outcome.effects->placement,
+                                 {id, std::move(answer), outcome.effects});
   }
   if (outcome.effects) return EndHomeStep(now, id, std::move(answer), *outcome.effects);
   if (outcome.only_reads) requests_.at(id).global.reset();
@@ -617,12 +636,13 @@ void ClientService::AnswerTo(const Origin& origin, Bytes answer, BatchId after) 
              origin);
 }
 
-void ClientService::Describe(Moment, api::Report& report) const {
+void ClientService::Describe(Moment now, api::Report& report) const {
   report.Show({"requests_waiting"}, waiting());
   report.Gauge("requests_waiting", "Requests not answered yet.", waiting());
   report.Gauge("home_waiters", "Blocked commands of all regions that wait at this sequencer.",
                waiters_.size());
   home_requests_.Describe(report);
+  home_logs_->Describe(now, report);
 }
 
 }  // namespace meridian::node

@@ -15,6 +15,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <variant>
 #include <vector>
@@ -51,13 +52,16 @@
 
 namespace meridian::node {
 
+class HomeLogs;
+
 class ClientService final : public local::Part {
  public:
   // All outlive this.
   ClientService(const RingNodeOptions& options, const topology::Ring& ring, Turn& turn,
                 local::Coordinator& coordinator, local::Ordering& ordering,
                 const local::Liveness& liveness, const local::ChangeJournal& journal,
-                const RegionLoading& loading, const Signer& signer);
+                const RegionLoading& loading, const Signer& signer, Log& log);
+  ~ClientService();
 
   // Once the replica has started as this actor.
   void Start(Actor actor) {
@@ -97,6 +101,7 @@ class ClientService final : public local::Part {
   void OnHeldElsewhere(const local::HeldEverywhere& held) { majorities_.OnHeld(held.id); }
   void OnHomeRequest(Moment now, ProcessId gateway, const local::HomeRequest& request);
   HomeRequests& home_requests() { return home_requests_; }
+  HomeLogs& home_logs() { return *home_logs_; }
   // Returns the keyspace notifications of what was decided here, each with its database.
   std::vector<std::pair<NamespaceId, Bytes>> TakeNotifications() {
     return std::exchange(notifications_, {});
@@ -105,13 +110,7 @@ class ClientService final : public local::Part {
   // Answers what the coordinator has decided, and orders what follows from it.
   void Settle(Moment now);
   void Tick(Moment now) override;
-  Instant NextDeadline() const override {
-    return is_settled_ ? std::min({forwarder_.NextDeadline(), look_again_, changes_.NextDeadline(),
-                                   majorities_.NextDeadline(), counter_.NextDeadline(),
-                                   home_requests_.NextDeadline(), waiters_.NextDeadline(),
-                                   sweeper_.NextDeadline()})
-                       : Instant{};
-  }
+  Instant NextDeadline() const override;
   void Describe(Moment now, api::Report& report) const override;
 
   // Of the requests that this node coordinates.
@@ -210,6 +209,7 @@ class ClientService final : public local::Part {
                                                const api::KeyCommand& command) const;
 
   // These are in client_service_homes.cc.
+  std::unique_ptr<HomeLogs> MakeHomeLogs(Log& log);
   void ServeHome(Moment now, RequestTag tag, api::Transact step);
   void BeginHomeTries(Moment now);
   void AnswerHomeTry(const HomeTry& origin, Bytes answer);
@@ -232,7 +232,8 @@ class ClientService final : public local::Part {
   Forwarder forwarder_;
   Tickets tickets_;
   RowRequests rows_{ring_, coordinator_, tickets_};
-  OrderedRequests ordered_{options_, ring_, ordering_, signer_};
+  const std::unique_ptr<HomeLogs> home_logs_;
+  OrderedRequests ordered_{options_, ring_, ordering_, *home_logs_, signer_};
   PagedRequests paged_;
   KeyLister lister_;
   KeyCounter counter_{coordinator_.replica(), liveness_, tickets_};

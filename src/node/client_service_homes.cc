@@ -6,8 +6,21 @@
 #include "api/loading.h"
 #include "api/request_rules.h"
 #include "node/client_service.h"
+#include "node/standbys/home_logs.h"
 
 namespace meridian::node {
+
+std::unique_ptr<HomeLogs> ClientService::MakeHomeLogs(Log& log) {
+  const auto sequencers = [this](Instant now, const topology::PreferenceList& list) {
+    return leaving_ ? std::vector<NodeId>() : forwarder_.choice().Candidates(now, list);
+  };
+  return std::make_unique<HomeLogs>(HomeLogsHost{
+      ring_, turn_, log, coordinator_.replica(), ordering_, options_.gauge, options_.chance,
+      sequencers, [this](Instant now) { return home_requests_.gateways().Candidates(now); },
+      [this] { return tickets_.Next(); },
+      [this](crdt::PartitionKey key) { return loading_.Knows(key) && !loading_.IsLoading(); },
+      [this] { return loading_.IsInDoubt(); }});
+}
 
 void ClientService::ServeHome(Moment now, RequestTag tag, api::Transact step) {
   if (!ring_.IsKnown() || !coordinator_.IsReady()) {
@@ -57,6 +70,7 @@ void ClientService::EndHomeStep(Moment now, std::uint64_t id, api::ClientAnswer 
 }
 
 void ClientService::TickHomes(Moment now) {
+  home_logs_->Tick(now);
   waiters_.Tick(now.monotonic);
   home_requests_.Tick(now);
   BeginHomeTries(now);
@@ -66,6 +80,10 @@ void ClientService::TickHomes(Moment now) {
 }
 
 void ClientService::SettleHomes(Moment now) {
+  for (HomeLogs::Decided& one : home_logs_->EndTurn(now)) {
+    one.effects ? EndHomeStep(now, one.id, std::move(one.answer), *one.effects)
+                : Finish(one.id, std::move(one.answer));
+  }
   for (EndedRequest& ended : waiters_.TakeEnded()) Finish(ended.id, std::move(ended.answer));
   for (auto& [id, answer] : std::exchange(home_answers_, {})) {
     home_requests_.OnAnswer(now, ring_.self(), id, std::move(answer));
@@ -76,7 +94,8 @@ void ClientService::SettleHomes(Moment now) {
 bool ClientService::Leads(Moment now, crdt::PartitionKey partition) const {
   const topology::PreferenceList* const list = ring_.ListOf(partition);
   return !leaving_ && list != nullptr && coordinator_.IsReady() &&
-         !coordinator_.IsIncomplete(partition) && forwarder_.IsSequencer(now, *list, {});
+         !coordinator_.IsIncomplete(partition) && forwarder_.IsSequencer(now, *list, {}) &&
+         !home_logs_->IsStandby(partition.placement);
 }
 
 }  // namespace meridian::node

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "api/home_program.h"
 #include "api/perhaps_done.h"
 #include "api/request_rules.h"
 #include "base/hash.h"
@@ -312,7 +313,8 @@ void Forwarder::OnForwarded(Moment now, ProcessId from, local::Forwarded forward
 bool Forwarder::TryAnother(Moment now, RequestMap::iterator at, const Bytes& answer) {
   if (api::StatusIn(answer) != api::Status::kUnavailable) return false;
   const Result<api::ClientAnswer> decoded = api::DecodeAnswer(answer);
-  if (!decoded) return false;
+  // Another replica would only take the partition over to say the same.
+  if (!decoded || api::HomeRedirectIn(*decoded)) return false;
   Request& request = at->second;
   // An answer that comes at once must not be asked for again and again.
   if (decoded->maybe) return !request.may_have_acted && EndForRetry(at);

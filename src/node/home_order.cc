@@ -4,10 +4,12 @@
 #include <map>
 #include <utility>
 
+#include "api/home_program.h"
 #include "api/perhaps_done.h"
 #include "base/big_endian.h"
 #include "local/replica/local_rows.h"
 #include "node/key_request.h"
+#include "node/standbys/logged_request.h"
 #include "topology/databases.h"
 #include "types/entry_reader.h"
 #include "types/home/home_slot.h"
@@ -106,7 +108,8 @@ types::HomeLayout LayoutOfHome(const topology::Topology& topology, PlacementId p
 }  // namespace
 
 local::BatchOrder OrderOfHomeStep(api::Transact step, const topology::Namespace& space,
-                                  const topology::Ring& ring, const RingNodeOptions& options) {
+                                  const topology::Ring& ring, const RingNodeOptions& options,
+                                  std::shared_ptr<const homelog::Member> member) {
   local::BatchOrder order;
   // Requests with different first keys do not wait for each other's reads from the disk.
   order.keys.push_back({space.placement,
@@ -115,25 +118,39 @@ local::BatchOrder OrderOfHomeStep(api::Transact step, const topology::Namespace&
                         {}});
   order.may_write = step.writes;
   order.spans_partition = true;
-  order.decide_locally = [&ring, &options, id = space.id, step = std::move(step)](
-                             Moment now, local::LocalRows& rows, bool) {
+  order.decide_locally = [&ring, &options, id = space.id, step = std::move(step),
+                          member = std::move(member)](Moment now, local::LocalRows& rows, bool) {
     const topology::Topology& topology = ring.topology();
     const topology::Namespace& own = *topology.FindNamespace(id);
+    local::RangeDecision decided;
+    decided.decision.only_reads = !step.writes;
+    std::optional<LoggedRequest> logged;
+    if (member) logged.emplace(*member, rows, topology, own.placement);
+    std::optional<api::ClientAnswer> refusal = logged ? logged->Refusal(now) : std::nullopt;
+    // The home may have got a log while this order waited.
+    if (!logged && topology.HomeOf(own)->HasLog()) refusal = api::HomeRedirect({}, "it has a log");
+    if (refusal) {
+      decided.decision.result = *std::move(refusal);
+      return decided;
+    }
     types::HomeTerms terms{LayoutOfHome(topology, own.placement), InfoOfDatabase(topology, own),
                            now.wall, topology.limits.key_bytes, topology.limits.value_bytes};
+    terms.notes_writes = logged.has_value();
     if (options.Room() != DiskRoom::kPlenty) {
       terms.why_no_room = RoomObjection(ring, options.Room(), api::Put{}).value().message;
     }
     SequencersCopy copy(rows, topology, own.placement);
     types::HomeSlot slot(copy, std::move(terms));
-    local::RangeDecision decided;
     decided.decision.result = options.interpreter(step, now, slot);
     decided.spent = slot.spent();
-    decided.decision.only_reads = !step.writes;
     rows.CountRows(slot.rows().work() / types::Tree::kLeafEntriesMax);
     if (api::HasFailed(decided.decision.result.status)) return decided;
+    if (logged) {
+      logged->Log(now, own.name, slot, step.writes, decided);
+    } else if (step.writes) {
+      copy.MoveWritesTo(slot.rows(), decided);
+    }
     decided.decision.effects = std::make_shared<types::HomeEffects>(std::move(slot.effects()));
-    if (step.writes) copy.MoveWritesTo(slot.rows(), decided);
     return decided;
   };
   return order;

@@ -2,15 +2,23 @@
 
 #pragma once
 
+#include <memory>
+
 #include "api/command.h"
 #include "local/ordered/ordered_batch.h"
 #include "node/machine_options.h"
 #include "topology/ring.h"
 
+namespace meridian::homelog {
+class Member;
+}
+
 namespace meridian::node {
 
-// The order has neither ticket nor times. Requires a namespace of a home. The last two outlive it.
+// The order has neither ticket nor times. Requires a namespace of a home. The ring and the options
+// outlive it. `member` is null unless the home has a log.
 local::BatchOrder OrderOfHomeStep(api::Transact step, const topology::Namespace& space,
-                                  const topology::Ring& ring, const RingNodeOptions& options);
+                                  const topology::Ring& ring, const RingNodeOptions& options,
+                                  std::shared_ptr<const homelog::Member> member);
 
 }  // namespace meridian::node

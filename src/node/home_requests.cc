@@ -18,6 +18,7 @@ constexpr Duration kFarSilence = std::chrono::seconds(1);
 constexpr std::size_t kFarBytesPerMs = 1000;  // A large request is given time to travel.
 constexpr Duration kPauseAfterFailure = milliseconds(20);
 constexpr std::uint32_t kPauseDoublingsMax = 4;
+constexpr std::uint32_t kFailuresOfAMiss = 3;
 constexpr Duration kSettleWithin = milliseconds(10);
 constexpr Duration kSettleAfterFailure = std::chrono::seconds(1);
 // By then the home has put the pops back, so this only frees a lane that nobody has reported on.
@@ -43,7 +44,7 @@ std::optional<api::ClientAnswer> HomeRequests::ObjectionTo(const topology::Names
   if (!ring_.HasSelf() && ring_.stage() != topology::Stage::kStaging) {
     return Refused(api::Status::kUnavailable, "this node is not part of the ring; ask another");
   }
-  if (home->home == ring_.self().region) return std::nullopt;
+  if (home->replicas.contains(ring_.self().region)) return std::nullopt;
   if (!topology.MayEnter(home->id, ring_.self().region)) return api::NotHeldHere(ring_, *space);
   for (const RegionId id : {ring_.self().region, home->home}) {
     const topology::Region& region = *topology.FindRegion(id);
@@ -91,22 +92,52 @@ void HomeRequests::Try(Moment now, RequestMap::iterator at) {
   repeated_ += request.tries == 0 ? 0 : 1;
   request.step.space = space->name;
   request.try_at = kNever;
-  if (ring_.topology().HomeOf(*space)->home == ring_.self().region) {
+  const RegionId region = NextRegionOf(request, *ring_.topology().HomeOf(*space));
+  if (region == ring_.self().region) {
     local_tries_.push_back({id, request.step});
   } else {
-    SendFar(now, at, space->placement);
+    SendFar(now, at, space->placement, region);
   }
   ++request.tries;
 }
 
-void HomeRequests::SendFar(Moment now, RequestMap::iterator at, PlacementId placement) {
+// A standby in this region is asked first, because it says at once where the home is.
+RegionId HomeRequests::NextRegionOf(Request& request, const topology::Placement& home) const {
+  const auto found = found_in_.find(home.id);
+  auto region = home.replicas.find(found != found_in_.end() ? found->second : ring_.self().region);
+  if (region == home.replicas.end()) region = home.replicas.find(home.home);
+  if (std::exchange(request.is_unanswered, true)) ++request.misses;
+  if (std::exchange(request.believed, region->first) != region->first) request.misses = 0;
+  for (std::size_t i = request.misses % home.replicas.size(); i != 0; --i) {
+    if (++region == home.replicas.end()) region = home.replicas.begin();
+  }
+  return region->first;
+}
+
+// A failure that is no redirect usually passes with a failover within that region.
+void HomeRequests::NoteWhereabouts(Request& request, const api::ClientAnswer& answer,
+                                   RegionId named) {
+  const topology::Namespace* const space = ring_.topology().FindNamespace(request.space);
+  const std::optional<RegionId> redirect = api::HomeRedirectIn(answer);
+  const RegionId home = redirect.value_or(named);
+  request.is_unanswered = false;
+  if (home != RegionId{} && space != nullptr) {
+    found_in_[space->placement] = home;
+    request.misses = 0;
+  } else if (redirect || ++request.failures % kFailuresOfAMiss == 0) {
+    ++request.misses;
+  }
+}
+
+void HomeRequests::SendFar(Moment now, RequestMap::iterator at, PlacementId placement,
+                           RegionId region) {
   auto& [id, request] = *at;
   const std::vector<ProcessId> gateways = gateways_.Candidates(now.monotonic);
   const auto last =
       static_cast<std::size_t>(std::ranges::find(gateways, last_gateway_) - gateways.begin());
   turn_.Send(gateways[(last + request.tries) % gateways.size()],
              Pack(local::HomeRequest{ring_.self(), id, placement, request.tries,
-                                     api::EncodeKeyCommand(request.step)}));
+                                     api::EncodeKeyCommand(request.step), region}));
   const bool may_be_held = request.step.home_use == api::HomeUse::kBlocking;
   const auto extra_ms = static_cast<std::int64_t>((may_be_held ? api::kHomeHoldMs : 0) +
                                                   request.step.program.size() / kFarBytesPerMs);
@@ -126,6 +157,7 @@ void HomeRequests::OnAnswer(Moment now, ProcessId from, std::uint64_t id, Bytes 
   Result<api::ClientAnswer> answer = api::DecodeAnswer(encoded);
   if (!answer) answer = Refused(api::Status::kUnavailable, "the home's answer is damaged");
   const api::HomeNote note = api::HomeNoteIn(*answer);
+  NoteWhereabouts(request, *answer, note.home);
   if (answer->status == api::Status::kOk && note.overtaken_by == 0) {
     return Succeed(now, at, std::move(encoded), note.owed);
   }
@@ -134,7 +166,9 @@ void HomeRequests::OnAnswer(Moment now, ProcessId from, std::uint64_t id, Bytes 
     last_number_ = std::max(last_number_, note.overtaken_by) + 1;
     request.step.ticket.number = last_number_;
   } else if (note.overtaken_by == 0 && !IsPassingFailure(answer->status)) {
-    return Fail(now, at, std::move(*answer), request.tries > 1);
+    // Even a first try can reach the home twice, and kGone says that it has run.
+    const bool may_have_run = request.tries > 1 || answer->status == api::Status::kGone;
+    return Fail(now, at, std::move(*answer), may_have_run);
   }
   request.last_failure = api::CauseIn(answer->message);
   const Duration pause =

@@ -6,6 +6,9 @@
 //
 // All tries of a request have one ticket, so the home runs it once and answers the others from its
 // receipt. Only a home that is unreachable for all of the patience leaves an outcome unknown.
+//
+// A home with standbys may have moved. The node asks the region that has answered last, follows a
+// standby's redirect, and tries the home's other regions in turn while it gets neither.
 
 #pragma once
 
@@ -48,6 +51,7 @@ class HomeRequests {
   void OnAnswer(Moment now, ProcessId from, std::uint64_t id, Bytes answer);
   void Settle(Moment now, const api::SettlePops& pops);
   void Heard(Moment now, ProcessId gateway) { gateways_.Heard(now.monotonic, gateway); }
+  const GatewayChoice& gateways() const { return gateways_; }
   void Tick(Moment now);
   Instant NextDeadline() const;
   void Describe(api::Report& report) const;
@@ -64,6 +68,10 @@ class HomeRequests {
     Instant try_at = kNever;
     std::uint32_t tries = 0;
     std::string last_failure{};
+    RegionId believed{};       // This was taken for the home at its last try.
+    std::uint32_t misses = 0;  // So many tries since then have found no home.
+    std::uint32_t failures = 0;
+    bool is_unanswered = false;
   };
   using RequestMap = std::map<std::uint64_t, Request>;
   // Its client has the reply, or is about to get it.
@@ -76,7 +84,9 @@ class HomeRequests {
   void Add(Moment now, std::optional<RequestTag> tag, api::Transact step, NamespaceId space);
   void Try(Moment now, RequestMap::iterator at);
   void TryAgainAt(Instant when, RequestMap::iterator at);
-  void SendFar(Moment now, RequestMap::iterator at, PlacementId placement);
+  RegionId NextRegionOf(Request& request, const topology::Placement& home) const;
+  void NoteWhereabouts(Request& request, const api::ClientAnswer& answer, RegionId named);
+  void SendFar(Moment now, RequestMap::iterator at, PlacementId placement, RegionId region);
   void Succeed(Moment now, RequestMap::iterator at, Bytes answer, std::uint64_t owed);
   void Fail(Moment now, RequestMap::iterator at, api::ClientAnswer failure, bool may_have_run);
   void SettleLanes(Moment now);
@@ -88,6 +98,7 @@ class HomeRequests {
   ProcessId last_gateway_{};  // It has brought the last answer.
   std::uint64_t last_number_ = 0;
   RequestMap requests_;
+  std::map<PlacementId, RegionId> found_in_;  // These homes were last found there.
   std::map<NamespaceId, HomeLanes> lanes_;
   std::map<std::uint64_t, Owed> owed_;  // These are keyed by their requests' numbers.
   TimerQueue timers_;

@@ -24,7 +24,7 @@ void HomeSweeper::FollowLead(Moment now) {
   look_at_ = kNever;
   for (const topology::Namespace& space : topology.namespaces) {
     const topology::Placement* const home = topology.HomeOf(space);
-    if (home == nullptr || home->home != ring_.self().region) continue;
+    if (home == nullptr || !home->replicas.contains(ring_.self().region)) continue;
     look_at_ = now.monotonic + kBetweenLooksAtLead;
     if (leads_(now, {home->id, topology.PartitionOfHome(home->id)})) led.insert(space.id);
   }

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "node/home_order.h"
+#include "node/standbys/home_logs.h"
 #include "node/transaction.h"
 
 namespace meridian::node {
@@ -15,8 +16,10 @@ std::optional<api::ClientAnswer> OrderedRequests::Start(Moment now, std::uint64_
   if (transact != nullptr && !options_.interpreter) {
     return Refused(api::Status::kBadRequest, "this node runs no transactions");
   }
-  local::BatchOrder order = transact != nullptr ? OrderOfStep(std::move(*transact), request.row)
-                                                : OrderOfWrite(now, id, std::move(request));
+  if (auto refusal = home_logs_.ObjectionTo(request.partition)) return refusal;
+  local::BatchOrder order = transact != nullptr
+                                ? OrderOfStep(now, std::move(*transact), request.row)
+                                : OrderOfWrite(now, id, std::move(request));
   order.ticket = {id};
   order.timeout = deadline - now.monotonic;
   order.begin_by = begin_by;
@@ -25,12 +28,13 @@ std::optional<api::ClientAnswer> OrderedRequests::Start(Moment now, std::uint64_
   return std::nullopt;
 }
 
-local::BatchOrder OrderedRequests::OrderOfStep(api::Transact step, const crdt::RowKey& key) {
+local::BatchOrder OrderedRequests::OrderOfStep(Moment now, api::Transact step,
+                                               const crdt::RowKey& key) {
   if (step.ticket.empty())
     return OrderOf(std::move(step), key, ring_, options_, ordering_.minter());
   step.key = key.key;
   return OrderOfHomeStep(std::move(step), *ring_.topology().FindNamespace(key.space), ring_,
-                         options_);
+                         options_, home_logs_.MemberFor(now, key.placement));
 }
 
 local::BatchOrder OrderedRequests::OrderOfWrite(Moment now, std::uint64_t id, KeyRequest request) {

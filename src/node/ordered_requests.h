@@ -14,12 +14,18 @@
 
 namespace meridian::node {
 
+class HomeLogs;
+
 class OrderedRequests {
  public:
   // All of these must outlive this object.
   OrderedRequests(const RingNodeOptions& options, const topology::Ring& ring,
-                  local::Ordering& ordering, const Signer& signer)
-      : options_(options), ring_(ring), ordering_(ordering), signer_(signer) {}
+                  local::Ordering& ordering, HomeLogs& home_logs, const Signer& signer)
+      : options_(options),
+        ring_(ring),
+        ordering_(ordering),
+        home_logs_(home_logs),
+        signer_(signer) {}
 
   // Returns a refusal, or nothing if an outcome with `id` as its ticket will follow.
   std::optional<api::ClientAnswer> Start(Moment now, std::uint64_t id, KeyRequest request,
@@ -29,12 +35,13 @@ class OrderedRequests {
   api::ClientAnswer End(local::BatchOutcome& outcome);
 
  private:
-  local::BatchOrder OrderOfStep(api::Transact step, const crdt::RowKey& key);
+  local::BatchOrder OrderOfStep(Moment now, api::Transact step, const crdt::RowKey& key);
   local::BatchOrder OrderOfWrite(Moment now, std::uint64_t id, KeyRequest request);
 
   const RingNodeOptions& options_;
   const topology::Ring& ring_;
   local::Ordering& ordering_;
+  HomeLogs& home_logs_;
   const Signer& signer_;
   std::map<std::uint64_t, ConditionalWrite> conditional_;  // These are keyed by request id.
 };

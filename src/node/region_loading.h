@@ -65,6 +65,11 @@ class RegionLoading final : public local::Part {
   // when the doubt has just ended.
   bool Settle(Moment now, bool is_filled, bool may_write);
 
+  // Whether its disk may lack what it has acknowledged, and whether it did at any time of this
+  // start.
+  bool IsInDoubt() const { return doubt_ != Doubt::kNone; }
+  bool has_doubted() const { return has_doubted_; }
+
   // These three are about the node as a whole, as of the last turn.
   bool IsLoading() const { return !why_.empty(); }
   const std::string& why() const { return why_; }

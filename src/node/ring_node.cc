@@ -7,6 +7,7 @@
 #include "base/overloaded.h"
 #include "local/messages/ring_message.h"
 #include "node/message_reads.h"
+#include "node/standbys/home_logs.h"
 #include "node/status/topology_json.h"
 
 namespace meridian::node {
@@ -46,7 +47,7 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
       upgrade_(ring_, turn_, log, view_change_, options_.protocol_ceiling, options_.chance),
       loading_(ring_, turn_, log, upgrade_.gossip(), options_.loading, options_.chance),
       clients_(options_, ring_, turn_, coordinator_, ordering_, liveness_, journal_, loading_,
-               signer),
+               signer, log),
       admin_log_(ring_, turn_, log, options_.chance, options_.gauge),
       log_(log) {
   const auto note = [this](const Bytes& storage_key, const crdt::Row& row) {
@@ -140,6 +141,8 @@ void RingNode::Begin(Moment now) {
   disk_check_.Begin(now);
   coordinator_.Start();
   clients_.Start(replica_.actor());
+  clients_.home_logs().Begin(disk_check_.must_fill() ||
+                             (!disk_check_.is_empty() && loading_.has_doubted()));
   broadcasts_.Start(replica_.actor());
   catch_up_.Start(now);
   audit_.Start(now);

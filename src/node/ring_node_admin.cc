@@ -6,6 +6,7 @@
 #include "api/request_rules.h"
 #include "base/overloaded.h"
 #include "node/ring_node.h"
+#include "node/standbys/home_logs.h"
 #include "node/status/audit_status.h"
 #include "node/status/cluster_map.h"
 #include "node/status/copy_json.h"
@@ -121,6 +122,7 @@ auto RingNode::ForRedisServer(RequestTag tag) {
         clients_.home_requests().Settle(now_, m);
         turn_.Reply(tag, api::EncodeAnswer({}));
       },
+      [=, this](const api::OrderHome& m) { clients_.home_logs().Obey(tag, m); },
   };
 }
 

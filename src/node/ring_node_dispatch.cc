@@ -3,6 +3,7 @@
 #include "base/overloaded.h"
 #include "local/messages/ring_message.h"
 #include "node/ring_node.h"
+#include "node/standbys/home_logs.h"
 
 namespace meridian::node {
 
@@ -38,7 +39,9 @@ auto RingNode::ForCopies(Moment now, ProcessId from) {
       [=, this](local::VoteCall& m) { ordering_.OnCall(now, from, std::move(m)); },
       [=, this](local::Decided& m) { ordering_.OnDecided(std::move(m)); },
       [=, this](local::BarrierCall& m) {
-        if (m.kind == local::BarrierCall::Kind::kConfirm && !loading_.Knows(m.partition)) return;
+        const bool abstains =
+            !loading_.Knows(m.partition) || clients_.home_logs().Abstains(m.partition);
+        if (m.kind == local::BarrierCall::Kind::kConfirm && abstains) return;
         const bool is_rehearsed = m.kind == local::BarrierCall::Kind::kPull;
         ordering_.OnCall(now, from, is_rehearsed ? m : std::move(m));
       },
@@ -77,6 +80,8 @@ auto RingNode::ForClients(Moment now, ProcessId from) {
       [=, this](local::HomeAnswer& m) {
         clients_.home_requests().OnAnswer(now, from, m.id, std::move(m.answer));
       },
+      [=, this](const local::HomeLogMessage& m) { clients_.home_logs().Receive(now, from, m); },
+      [=, this](const local::SuspicionCall& m) { clients_.home_logs().OnSuspicionCall(from, m); },
       [=, this](local::Publication& m) { broadcasts_.OnPublication(now, std::move(m)); },
       [=, this](const local::FeedOrder& m) { OnFeedOrder(now, from, m); },
       [=, this](const local::LastWords& m) { last_words_.OnWords(m); },

@@ -71,7 +71,7 @@ bool Sessions::HoldsAllOf(RegionId region) const {
 std::vector<RegionId> Sessions::Neighbours() const {
   std::set<RegionId> neighbours;
   for (const topology::Placement& placement : ring_.topology().placements) {
-    if (!placement.replicas.contains(ring_.self().region)) continue;
+    if (!placement.IsSharedWith(ring_.self().region)) continue;
     for (const RegionId region : RegionsOf(ring_.topology(), placement)) neighbours.insert(region);
   }
   return {neighbours.begin(), neighbours.end()};

@@ -16,6 +16,7 @@ namespace {
 constexpr std::size_t kReadRepliesBytesMax = std::size_t{16} << 20;
 constexpr std::size_t kKeptRepliesBytesMax = std::size_t{8} << 20;  // A receipt has to hold these.
 constexpr Duration kTimeOfAFullRequest = std::chrono::milliseconds(20);
+constexpr std::size_t kNotedScriptBytesMax = 200;
 constexpr std::size_t kKeysOfASweep = 200;
 constexpr std::size_t kPagesOfASweep = 128;
 // A sweep goes on at once if at least this part of its keys has expired.
@@ -98,13 +99,35 @@ class HomeRun {
       return Stop();
     }
     std::vector<types::HomeSlot::Command> owed = slot_.TakeOwed();
+    const bool has_changed = slot_.has_changed();
     if (const std::optional<types::SlotRefusal> refusal = slot_.Commit()) {
       return Refuse(unit, "ERR " + refusal->message + "; nothing was written");
     }
+    if (has_changed && slot_.terms().notes_writes) NoteWrites(unit);
     if (single != nullptr && single->Has(kPops)) std::ranges::move(owed, std::back_inserter(owed_));
     replied_ += bytes;
     result_.units.push_back(std::move(result));
     return true;
+  }
+
+  // A script is named by its beginning.
+  void NoteWrites(const api::HomeUnit& unit) {
+    std::vector<std::vector<Bytes>>& writes = slot_.effects().writes;
+    if (unit.is_transaction) writes.push_back({"MULTI"});
+    for (const std::vector<Bytes>& words : unit.commands) {
+      std::vector<Bytes>& noted = writes.emplace_back(words);
+      const RedisCommand* const command = words.size() < 2 ? nullptr : FindCommand(words[0]);
+      if (command == nullptr || !command->Has(kScript)) continue;
+      const ByteView script = ScriptOf(words);
+      noted[1] = script.substr(0, kNotedScriptBytesMax);
+      if (script.size() > kNotedScriptBytesMax) noted[1] += "...";
+    }
+    if (unit.is_transaction) writes.push_back({"EXEC"});
+  }
+
+  ByteView ScriptOf(Words words) const {
+    const auto place = static_cast<std::size_t>(IntegerIn(words[1]).value_or(-1));
+    return place < program_.names.size() ? ByteView(program_.names[place]) : ByteView();
   }
 
   api::HomeUnitResult RunCommands(const api::HomeUnit& unit, ProgramRun& run) {
@@ -140,8 +163,7 @@ class HomeRun {
       return RunInside(run, command, words, resp);
     }
     std::vector<Bytes> whole(words.begin(), words.end());
-    const auto place = static_cast<std::size_t>(IntegerIn(words[1]).value_or(-1));
-    whole[1] = place < program_.names.size() ? program_.names[place] : Bytes();
+    whole[1] = ScriptOf(words);
     return RunInside(run, command, whole, resp);
   }
 
@@ -195,7 +217,9 @@ class HomeRun {
   void Flush() {
     slot_.Begin({.may_write = true});
     slot_.database().Flush();
-    if (!slot_.Commit()) result_.numbers = {0};
+    if (slot_.Commit()) return;
+    result_.numbers = {0};
+    if (slot_.terms().notes_writes) slot_.effects().writes.push_back({"FLUSHDB"});
   }
 
   void Sweep() {

@@ -26,6 +26,7 @@
 #include "sim/checkers/verdict_checker.h"
 #include "sim/checkers/watchers.h"
 #include "sim/checkers/watermark_checker.h"
+#include "sim/failover_run.h"
 #include "sim/faults/away_plan.h"
 #include "sim/faults/dead_node_plan.h"
 #include "sim/faults/disk_plan.h"
@@ -534,6 +535,7 @@ class Run {
 }  // namespace
 
 RunReport RunSeed(std::uint64_t seed, const RunOptions& options) {
+  if (options.failovers || options.plant == Plant::kTearEntries) return RunFailovers(seed, options);
   return options.rebuilds ? RunRebuilds(seed, options) : Run(seed, options).Go(seed);
 }
 

@@ -33,6 +33,9 @@ struct RunOptions {
   bool wide = false;
   // Whole regions lose their disks, in a run of its own kind (rebuild_run.h).
   bool rebuilds = false;
+  // A home has standbys, and its region is cut off, wiped or left, in a run of its own kind
+  // (failover_run.h).
+  bool failovers = false;
   // Another number keeps the seed's topology and faults, and draws other delays and losses.
   std::uint64_t variation = 0;
   Duration storm = std::chrono::seconds(20);          // while faults strike and clients work

@@ -161,6 +161,7 @@ Topology WithoutFormat3(Topology topology) {
   for (Placement& placement : topology.placements) {
     placement.restricted = false;
     placement.home = {};
+    placement.survives = {};
     placement.file_id = {};
     placement.replicas = placement.Staying();
     placement.leaving = {};

@@ -11,8 +11,10 @@ namespace {
 std::optional<std::string> ObjectionToLeaving(const Topology& next, const Placement& was,
                                               const Placement& is, const Region& leaver) {
   const std::string refusal = "region " + leaver.name + " cannot give up placement " + is.name;
-  if (was.IsHome())
-    return refusal + ", because a home cannot move; copy its keys with `meridian export`";
+  if (was.IsHome() && !was.HasLog()) {
+    return refusal + ", because a home cannot move without a standby; first add the other region " +
+           "to its \"replicas\", with `survives: node`";
+  }
   if (is.leaving != RegionId{}) {
     return refusal + " together with " + next.FindRegion(is.leaving)->name +
            "; let one region go at a time";

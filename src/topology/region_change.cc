@@ -128,6 +128,13 @@ Result<Topology> WithoutRegion(const Topology& present, const std::string& name,
   for (Placement& placement : next.placements) {
     const bool is_used =
         std::ranges::count(next.namespaces, placement.id, &Namespace::placement) != 0;
+    std::map<RegionId, std::uint32_t> others = placement.Staying();
+    others.erase(region->id);
+    if (placement.HasLog() && placement.replicas.contains(region->id) && !others.empty()) {
+      if (!for_good) continue;
+      if (placement.home == region->id) placement.home = others.begin()->first;
+      if (others.size() == 1) placement.survives = Survives::kNode;
+    }
     if (is_used && placement.home == region->id) {
       return Invalid(name + " is the home of placement " + placement.name +
                      ", which cannot move. Save its keys with `meridian export` if it still runs. "
@@ -139,6 +146,7 @@ Result<Topology> WithoutRegion(const Topology& present, const std::string& name,
     placement.replicas.erase(region->id);
     if (placement.leaving == region->id) placement.leaving = {};
     if (placement.home == region->id) placement.home = {};
+    if (!placement.IsHome()) placement.survives = {};
     if (!placement.Staying().empty() || (!is_used && placement.replicas.empty())) continue;
     return Invalid("placement " + placement.name + " is held by " + name +
                    " alone; let another region hold it first" +

@@ -58,12 +58,14 @@ class Ring {
   // Whether other regions hold it as well: one held by one only has nobody to ship to.
   bool LeavesRegion(PlacementId id) const {
     const Placement* placement = now_.topology.FindPlacement(id);
-    return placement != nullptr && placement->replicas.size() > 1;
+    return placement != nullptr && placement->IsShared();
   }
-  // Whether this region holds the placement, and is not giving it up.
+  // Whether this region holds the placement, and is not giving it up. A home with a log is given
+  // up by way of that, so the region goes on ordering it meanwhile.
   bool Serves(PlacementId id) const {
     const Placement* placement = now_.topology.FindPlacement(id);
-    return placement != nullptr && placement->IsServedIn(self_.region);
+    return placement != nullptr && (placement->HasLog() ? placement->replicas.contains(self_.region)
+                                                        : placement->IsServedIn(self_.region));
   }
   // Whether this region has given the placement up, so that its rows here are to be erased.
   bool WasReleased(PlacementId id) const {

@@ -124,6 +124,9 @@ bool SerializeMarked(Archive& archive, Number& number, bool is_marked) {
   return both >= mark;
 }
 
+// What a home can lose without losing an answered write. With either, it keeps a log for standbys.
+enum class Survives : std::uint8_t { kUnset, kNode, kRegion };
+
 struct Placement {
   PlacementId id;
   std::string name;
@@ -131,11 +134,14 @@ struct Placement {
   bool restricted = false;   // Its rows neither reach nor pass through any other region.
   PlacementId file_id = {};  // See Namespace::file_id.
   // If this is set, the placement acts as one Redis server there, and other regions forward to it.
+  // With a log, this is only where that begins, and the log says where the home is now.
   RegionId home = {};
 
   // The system keeps these two (topology/placement_holders.h); no file has them.
   RegionId leaving = {};  // One of `replicas` that serves no clients, and is handing its rows over.
   std::vector<RegionId> released = {};  // Former holders that must erase their rows, ascending.
+
+  Survives survives = Survives::kUnset;
 
   // Whether clients may read and write it in that region.
   bool IsServedIn(RegionId region) const { return region != leaving && replicas.contains(region); }
@@ -143,6 +149,11 @@ struct Placement {
   std::map<RegionId, std::uint32_t> Staying() const;
   bool HasReleased(RegionId region) const;
   bool IsHome() const { return home != RegionId{}; }
+  // Then each region has a private copy, whose rows are never merged with another's.
+  bool HasLog() const { return survives != Survives::kUnset; }
+  // Whether rows are merged between regions.
+  bool IsShared() const { return replicas.size() > 1 && !HasLog(); }
+  bool IsSharedWith(RegionId region) const { return replicas.contains(region) && !HasLog(); }
   bool UsesFormat3() const {
     return restricted || file_id != PlacementId{} || leaving != RegionId{} || !released.empty();
   }
@@ -275,7 +286,13 @@ struct Topology {
     codec::Require(has_retired == !retired.empty(), "a mark without fields");
     codec::Require(partition_bits <= kSlotBits && bits < 2 * kOfFormat4, "too many partitions");
     if (bits < kOfFormat4) return;
-    for (Placement& placement : placements) archive(placement.home);
+    for (Placement& placement : placements) {
+      if (!SerializeMarked(archive, placement.home.value, placement.HasLog())) continue;
+      archive(placement.survives);
+      codec::Require(
+          placement.HasLog() && placement.survives <= Survives::kRegion && placement.IsHome(),
+          "an unknown kind of home");
+    }
     for (Namespace& space : namespaces) archive(space.keyspace_events);
     archive(global_pubsub);
     codec::Require(UsesFormat4(), "a mark without fields");

@@ -162,9 +162,32 @@ void CompareRestriction(const Placement& was, const Placement& is, TopologyPlan&
                        " is no longer restricted: its rows may reach other regions");
 }
 
+void CompareSurvival(const Placement& was, const Placement& is, TopologyPlan& plan) {
+  if (was.survives == is.survives) return;
+  const std::string home = "home " + is.name;
+  plan.changes.push_back(home + " is to survive the loss of a " +
+                         (is.survives == Survives::kRegion ? "region" : "node"));
+  if (!is.HasLog()) {
+    plan.refusals.push_back(home + " has a log, which says where it is; keep `survives: node`");
+  } else if (!was.HasLog()) {
+    plan.notes.push_back(home + " begins a log: its commands wait until each of its regions has " +
+                         "this epoch, so all of them must be running");
+  } else if (is.survives == Survives::kNode) {
+    plan.risks.push_back(home + " no longer waits for a second region: with its own it can lose " +
+                         "answered writes, and it no longer fails over by itself");
+  }
+}
+
+// The first home of a log matters no more, and is replaced only because it has to be a member.
 void CompareHomes(const Placement& was, const Placement& is, TopologyPlan& plan) {
-  if (was.home == is.home) return;
+  if (was.IsHome() && is.IsHome()) CompareSurvival(was, is, plan);
+  if (was.home == is.home || (was.HasLog() && is.IsHome() && !is.IsServedIn(was.home))) return;
   plan.changes.push_back("placement " + is.name + " has another home");
+  if (was.IsHome() && is.HasLog()) {
+    plan.refusals.push_back("the \"home\" of placement " + is.name + " only says where it began; " +
+                            "keep that, and move it with `meridian home move`");
+    return;
+  }
   plan.refusals.push_back("placement " + is.name + " would " +
                           (!was.IsHome()  ? "become a home"
                            : !is.IsHome() ? "stop being a home"
@@ -179,13 +202,21 @@ void JudgeHomes(const Topology& present, const Topology& next, TopologyPlan& pla
     const Region& region = *next.FindRegion(placement.home);
     const bool is_used =
         std::ranges::count(next.namespaces, placement.id, &Namespace::placement) != 0;
-    if (is_used && !Topology::Serves(region)) {
+    const auto serving = std::ranges::count_if(placement.Staying(), [&](const auto& holder) {
+      return Topology::Serves(*next.FindRegion(holder.first));
+    });
+    if (is_used && serving == 1 && placement.survives == Survives::kRegion) {
+      plan.refusals.push_back("home " + placement.name + " would stop with only one serving " +
+                              "region; first add another, or make it `survives: node`");
+    } else if (is_used && serving == 0) {
       plan.refusals.push_back(region.name + " is the home of placement " + placement.name +
                               ", so it has to go on serving until that has no namespaces");
     } else if (ById(present.placements, placement.id) == nullptr) {
       plan.notes.push_back("placement " + placement.name + " is a home in " + region.name +
-                           ": it serves only Redis clients, no other region has a replica of it, "
-                           "and `meridian backup` needs --without-homes from then on");
+                           ": it serves only Redis clients, " +
+                           (placement.replicas.size() > 1 ? "it begins once all of its regions run"
+                                                          : "no other region has a replica of it") +
+                           ", and `meridian backup` needs --without-homes from then on");
     }
   }
 }
@@ -204,8 +235,11 @@ void CompareHolders(const Topology& present, const Topology& next, const Placeme
     }
     plan.changes.push_back("region " + holder->name + " gives up placement " + is.name);
     plan.risks.push_back("region " + holder->name + " gives up placement " + is.name +
-                         ": it sends its clients elsewhere at once, and erases its rows when all " +
-                         "other holders have them; that takes one more epoch");
+                         (is.HasLog() ? ": it hands the home over if it has that, and erases its "
+                                        "copy when the others no longer need it"
+                                      : ": it sends its clients elsewhere at once, and erases its "
+                                        "rows when all other holders have them") +
+                         "; that takes one more epoch");
   }
   for (const auto& [region, copies] : is.Staying()) {
     if (was.leaving == region) {
@@ -215,8 +249,11 @@ void CompareHolders(const Topology& present, const Topology& next, const Placeme
     if (was.replicas.contains(region)) continue;
     JudgeWidening(present, was, is, *next.FindRegion(region), plan);
     plan.notes.push_back("region " + next.FindRegion(region)->name + " is to hold placement " +
-                         is.name + ": it refuses reads there until it has bootstrapped, " +
-                         "and fails /ready/region meanwhile");
+                         is.name +
+                         (is.HasLog() ? ": it is a standby once it has copied the home, which "
+                                        "`meridian home status` shows"
+                                      : ": it refuses reads there until it has bootstrapped, and "
+                                        "fails /ready/region meanwhile"));
   }
 }
 

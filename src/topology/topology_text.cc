@@ -347,7 +347,7 @@ class Reader {
     space.write_level =
         static_cast<WriteLevel>(map.Choice("write_level", {"local_quorum", "global_quorum"}, 0));
     space.linearizable = map.Choice("linearizable", {"false", "true"}, is_in_home ? 1 : 0) == 1;
-    ReadSettingsOfHome(map, is_in_home, space);
+    ReadSettingsOfHome(map, is_in_home ? &*found : nullptr, space);
     space.allow_flush = map.Choice("allow_flush", {"false", "true"}, is_range ? 1 : 0) == 1;
     if (map.Find("database") != nullptr) {
       space.database = static_cast<std::uint16_t>(map.Number("database", {0, kDatabaseMax}));

@@ -106,6 +106,9 @@ std::string PlacementText(const Topology& topology, const Placement& placement) 
   }
   return "  " + placement.name + ": {id: " + Text(placement.id.value) + ", replicas: {" + replicas +
          (placement.IsHome() ? "}, home: " + topology.FindRegion(placement.home)->name : "}") +
+         (!placement.HasLog()                       ? ""
+          : placement.survives == Survives::kRegion ? ", survives: region"
+                                                    : ", survives: node") +
          (placement.restricted ? ", restricted: true}\n" : "}\n");
 }
 

@@ -51,7 +51,7 @@ View FirstViewOfComer(Layout layout) {
   View view;
   view.number = layout.epoch().value * kViewsAnEpoch;
   for (const Placement& placement : layout.topology.placements) {
-    if (placement.replicas.size() > 1) view.joining.push_back(placement.id);
+    if (placement.IsShared()) view.joining.push_back(placement.id);
   }
   view.layout = std::move(layout);
   return view;
@@ -112,6 +112,8 @@ void TakeRegionsOver(const Layout& from, Layout& to) {
   for (Placement& placement : to.topology.placements) {
     const Placement* latest = from.topology.FindPlacement(placement.id);
     if (latest == nullptr) continue;
+    placement.home = latest->home;
+    placement.survives = latest->survives;
     for (const auto& [region, copies] : latest->replicas) {
       if (!placement.replicas.emplace(region, copies).second) continue;
       to.tables.at(region).TakeOver(placement.id, from.tables.at(region));
@@ -138,7 +140,7 @@ Layout PresentLayout(const View& view) {
 std::vector<PlacementId> JoiningIn(const View& view, RegionId region, const Layout& next) {
   std::vector<PlacementId> joining;
   for (const Placement& placement : next.topology.placements) {
-    if (!placement.replicas.contains(region) || placement.replicas.size() < 2) continue;
+    if (!placement.replicas.contains(region) || !placement.IsShared()) continue;
     const Placement* before = ServingLayout(view).topology.FindPlacement(placement.id);
     const bool comes = before != nullptr && !before->replicas.contains(region);
     const bool is_joining = std::ranges::find(view.joining, placement.id) != view.joining.end();

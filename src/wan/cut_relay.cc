@@ -11,7 +11,7 @@ void CutRelay::OnQuestion(ProcessId node, const local::CutQuestion& question, co
   std::map<RegionId, RegionCutQuestion> questions;
   for (const crdt::PartitionSeen& one : question.partitions) {
     const topology::Placement* const placement = ring_.topology().FindPlacement(one.key.placement);
-    if (placement == nullptr) continue;
+    if (placement == nullptr || placement->HasLog()) continue;
     for (const auto& [region, n] : placement->replicas) {
       if (region != ring_.self().region) questions[region].partitions.push_back(one);
     }
@@ -56,7 +56,7 @@ void CutRelay::OnRegionTrimmed(RegionId region, const RegionTrimmed& trimmed) {
 // A region is shown only what it is to hold.
 void CutRelay::OnRegionFill(RegionId region, RegionFillRequest fill) {
   const auto* const placement = ring_.topology().FindPlacement(fill.request.key.placement);
-  if (placement == nullptr || !placement->replicas.contains(region)) return;
+  if (placement == nullptr || !placement->IsSharedWith(region)) return;
   Tell(fill.to,
        local::Pack(local::FillElsewhere{NodeProcess(region, fill.from), std::move(fill.request)}));
 }

@@ -148,6 +148,19 @@ void GatewayNode::TakeBeforeView(ProcessId from, const WanMessage& message) {
   }
 }
 
+// These are on their way from a node of this region to other regions.
+auto GatewayNode::ForHomes(Moment now) {
+  return Overloaded{
+      [=, this](local::HomeRequest& m) { SendToHome(now, std::move(m)); },
+      [=, this](local::HomeAnswer& m) { AskRegion(now, m.asker.region, RegionHomeAnswer{m}); },
+      [=, this](local::HomeLogMessage& m) { SendHomeLog(now, std::move(m)); },
+      [=, this](local::HandedOver& m) {
+        TellHandedOver(now, {m.epoch, m.placement});
+      },
+      [=, this](local::Publication& m) { Spread(now, std::move(m)); },
+  };
+}
+
 void GatewayNode::FromNode(Moment now, ProcessId from, std::uint64_t view,
                            local::RingMessage message) {
   const NodeId node{from.number};
@@ -198,9 +211,7 @@ void GatewayNode::FromNode(Moment now, ProcessId from, std::uint64_t view,
           [&](const local::LoadingQuestion& m) { OnLoadingQuestion(now, from, view, m); },
           [&](local::CopyTold& m) { copies_.OnTold(now, node, std::move(m)); },
           [&](const local::CopyMended& m) { copies_.OnMended(now, node, m); },
-          [&](local::HomeRequest& m) { SendToHome(now, std::move(m)); },
-          [&](local::HomeAnswer& m) { ask(m.asker.region, RegionHomeAnswer{m}); },
-          [&](local::Publication& m) { Spread(now, std::move(m)); },
+          ForHomes(now),
           // All primaries are asked anyway.
           [&](const local::ReadRefused&) {},
           [&](const auto&) { ++corrupt_messages_; },
@@ -262,6 +273,7 @@ auto GatewayNode::ForNodes(Moment now, RegionId from) {
       [=, this](const RegionLineCall& m) { cuts_.OnRegionLine(from, m.call); },
       [=, this](const RegionHomeRequest& m) { OnHomeRequest(now, from, m); },
       [=, this](const RegionHomeAnswer& m) { OnHomeAnswer(m); },
+      [=, this](const RegionHomeLog& m) { OnHomeLog(from, m); },
       [=, this](const RegionPublication& m) { OnPublication(m); },
   };
 }

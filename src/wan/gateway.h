@@ -107,6 +107,7 @@ class GatewayNode final : public Machine {
   void AskRegion(Moment now, RegionId region, const WanMessage& question);
   void OfferPage(Moment now, NodeId from, local::FilledElsewhere page);
   void BeatOfExits(Moment now);
+  void TellHandedOver(Moment now, const RegionHandedOver& word);
   void TellCaughtUp(Moment now);
   void ChooseSource(Moment now);
   // Regions that hold what this one joins to hold, and can be heard; the nearest first.
@@ -147,10 +148,13 @@ class GatewayNode final : public Machine {
   api::ClientAnswer Administer(Moment now, const api::AdminCommand& command);
   api::ClientAnswer BeginRescue();
   auto ForNodes(Moment now, RegionId from);
+  auto ForHomes(Moment now);
   // These are in gateway_homes.cc.
   void SendToHome(Moment now, local::HomeRequest request);
   void OnHomeRequest(Moment now, RegionId from, const local::HomeRequest& request);
   void OnHomeAnswer(const local::HomeAnswer& answer);
+  void SendHomeLog(Moment now, local::HomeLogMessage message);
+  void OnHomeLog(RegionId from, const local::HomeLogMessage& message);
   void Spread(Moment now, local::Publication publication);
   void OnPublication(const local::Publication& publication);
 

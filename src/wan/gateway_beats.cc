@@ -141,15 +141,14 @@ void GatewayNode::BeatOfRegion(Moment now) {
 void GatewayNode::BeatOfExits(Moment now) {
   exits_.Beat(now, [&](RegionId region, const WanMessage& ask) { AskRegion(now, region, ask); });
   for (const ExitFigures& figures : exits_.figures()) {
-    if (!figures.IsDone()) continue;
-    const RegionHandedOver word{ring_.topology().epoch, figures.placement};
-    const RegionId decides = ring_.topology().DecidingRegion()->id;
-    if (decides == options_.self.region) {
-      cuts_.OnRegionHandedOver(decides, word);
-    } else {
-      AskRegion(now, decides, word);
-    }
+    if (figures.IsDone()) TellHandedOver(now, {ring_.topology().epoch, figures.placement});
   }
+}
+
+void GatewayNode::TellHandedOver(Moment now, const RegionHandedOver& word) {
+  const RegionId decides = ring_.topology().DecidingRegion()->id;
+  if (decides == options_.self.region) return cuts_.OnRegionHandedOver(decides, word);
+  AskRegion(now, decides, word);
 }
 
 void GatewayNode::TellCaughtUp(Moment now) {

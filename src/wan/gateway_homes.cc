@@ -1,5 +1,6 @@
-// The part of GatewayNode that passes on requests to homes, their answers, and publications. It
-// keeps nothing: nodes repeat their requests, and notice gaps among publications.
+// The part of GatewayNode that passes on requests to homes, their answers, the messages of their
+// logs, and publications. It keeps nothing: nodes repeat what is lost, and notice gaps among
+// publications.
 
 #include <algorithm>
 
@@ -10,9 +11,12 @@ namespace meridian::wan {
 
 void GatewayNode::SendToHome(Moment now, local::HomeRequest request) {
   const topology::Placement* const placement = ring_.topology().FindPlacement(request.placement);
-  if (placement == nullptr || !ring_.topology().MayEnter(placement->id, ring_.self().region))
+  const RegionId region = request.region;
+  if (placement == nullptr || !placement->replicas.contains(region) ||
+      !ring_.topology().MayEnter(placement->id, ring_.self().region)) {
     return;
-  AskRegion(now, placement->home, RegionHomeRequest{std::move(request)});
+  }
+  AskRegion(now, region, RegionHomeRequest{std::move(request)});
 }
 
 // The first primary is usually the sequencer. Each further try begins at another one.
@@ -32,6 +36,25 @@ void GatewayNode::OnHomeAnswer(const local::HomeAnswer& answer) {
   const NodeId node{answer.asker.number};
   if (answer.asker != ring_.Process(node) || std::ranges::count(ring_.Nodes(), node) == 0) return;
   turn_.Send(answer.asker, local::Pack(answer));
+}
+
+void GatewayNode::SendHomeLog(Moment now, local::HomeLogMessage message) {
+  const topology::Placement* const placement = ring_.topology().FindPlacement(message.placement);
+  const auto remote = remotes_.find(message.region);
+  if (placement == nullptr || remote == remotes_.end()) return;
+  if (!placement->replicas.contains(message.region)) return;
+  remote->second.TellInOrder(now, RegionHomeLog{std::move(message)});
+}
+
+void GatewayNode::OnHomeLog(RegionId from, const local::HomeLogMessage& message) {
+  const topology::PreferenceList* const list =
+      ring_.ListOf({message.placement, ring_.topology().PartitionOfHome(message.placement)});
+  if (list == nullptr || message.from.region != from) return;
+  const Bytes packed = local::Pack(message);
+  for (const NodeId node : list->Primaries()) {
+    if (node == message.node || !list->IsPrimary(message.node))
+      turn_.Send(ring_.Process(node), packed);
+  }
 }
 
 void GatewayNode::Spread(Moment now, local::Publication publication) {

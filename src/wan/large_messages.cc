@@ -13,7 +13,8 @@ bool IsRepeatedState(ByteView body) {
   return number == HeldDots::kNumber || number == HoldingsAnswer::kNumber ||
          number == LayoutAnswer::kNumber || number == RegionCutQuestion::kNumber ||
          number == RegionLineCall::kNumber || number == AcknowledgedAnswer::kNumber ||
-         number == RegionHomeRequest::kNumber || number == RegionHomeAnswer::kNumber;
+         number == RegionHomeRequest::kNumber || number == RegionHomeAnswer::kNumber ||
+         number == RegionHomeLog::kNumber;
 }
 
 }  // namespace

@@ -38,6 +38,7 @@ template struct TaggedCodec<wan::AcknowledgedAnswer>;
 template struct TaggedCodec<wan::RegionHomeRequest>;
 template struct TaggedCodec<wan::RegionHomeAnswer>;
 template struct TaggedCodec<wan::RegionPublication>;
+template struct TaggedCodec<wan::RegionHomeLog>;
 
 namespace wan {
 

@@ -315,7 +315,7 @@ struct RegionLineCall {
   }
 };
 
-// These three carry the messages of local/messages/home_messages.h between regions.
+// These four carry the messages of local/messages/home_messages.h between regions.
 struct RegionHomeRequest : local::HomeRequest {
   static constexpr std::uint8_t kNumber = 101;
 };
@@ -324,6 +324,9 @@ struct RegionHomeAnswer : local::HomeAnswer {
 };
 struct RegionPublication : local::Publication {
   static constexpr std::uint8_t kNumber = 103;
+};
+struct RegionHomeLog : local::HomeLogMessage {
+  static constexpr std::uint8_t kNumber = 104;
 };
 
 // Some of the dots that the receiver's region lacks, and that the node `source` has trimmed.
@@ -464,7 +467,7 @@ using WanMessage =
                  RegionTrimmed, RegionFillRequest, RegionFillRows, RegionCaughtUp, RegionLineCall,
                  LinkState, Relayed, RegionReport, CompleteRowRequest, RegionHandedOver, Fragment,
                  AcknowledgedRequest, AcknowledgedAnswer, RegionHomeRequest, RegionHomeAnswer,
-                 RegionPublication>;
+                 RegionPublication, RegionHomeLog>;
 
 template <ListedIn<WanMessage> Message>
 Bytes Pack(const Message& message) {

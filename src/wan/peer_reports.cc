@@ -10,7 +10,7 @@ constexpr Duration kReportLastsFor = std::chrono::seconds(3);
 // Only such a region can take this one's clients. Sole copies have no better region in any case.
 bool HoldsAllShared(const topology::Ring& ring, const RegionReport& report) {
   return std::ranges::all_of(ring.topology().placements, [&](const topology::Placement& one) {
-    const bool is_shared = one.replicas.size() > 1 && one.replicas.contains(ring.self().region);
+    const bool is_shared = one.IsShared() && one.replicas.contains(ring.self().region);
     return !is_shared || std::ranges::count(report.complete, one.id) != 0;
   });
 }

@@ -33,7 +33,7 @@ void PlacementExit::Beat(Moment now, const Ask& ask) {
   if (ring_.removed() != Epoch{}) return;
   std::set<RegionId> others;
   for (const topology::Placement& placement : ring_.topology().placements) {
-    if (placement.leaving != ring_.self().region) continue;
+    if (placement.leaving != ring_.self().region || placement.HasLog()) continue;
     for (const auto& [region, copies] : placement.Staying()) others.insert(region);
     figures_.push_back(Measure(now, placement));
   }

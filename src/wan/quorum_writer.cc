@@ -40,7 +40,7 @@ void QuorumWriter::Write(Moment now, Ticket ticket, std::vector<crdt::RowUpdate>
     pending.size += row.ApproximateBytes();
     const auto key = ring_.PartitionOfToken(row.key.placement, row.key.token());
     const topology::PreferenceList* list = ring_.ListOf(key);
-    if (list == nullptr) {
+    if (list == nullptr || ring_.topology().FindPlacement(key.placement)->HasLog()) {
       pending.without_list.push_back(place);
       continue;
     }

@@ -125,8 +125,7 @@ api::ClientAnswer BeginComparison(const topology::Ring& ring, RegionAudit& audit
       return Refused(api::Status::kBadRequest, "there is no namespace " + command.space);
     }
     const topology::Placement* const placement = topology.FindPlacement(space->placement);
-    if (!placement->replicas.contains(with->id) ||
-        !placement->replicas.contains(ring.self().region)) {
+    if (!placement->IsSharedWith(with->id) || !placement->replicas.contains(ring.self().region)) {
       return Refused(api::Status::kBadRequest, "namespace " + command.space + " is not in both");
     }
     order.space = space->id;

@@ -47,7 +47,7 @@ std::vector<RegionId> RegionLife::Others() const {
   for (const topology::Region& region : ring_.topology().regions) {
     const bool shares =
         std::ranges::any_of(ring_.topology().placements, [&](const topology::Placement& placement) {
-          return placement.replicas.contains(region.id) && placement.replicas.contains(self) &&
+          return placement.IsSharedWith(region.id) && placement.IsSharedWith(self) &&
                  (figures_.phase != RegionPhase::kJoining || ring_.IsJoining(placement.id));
         });
     // Two regions that are away do not wait for each other: one of them may be dead.

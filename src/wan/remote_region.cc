@@ -32,7 +32,7 @@ RemoteRegion::RemoteRegion(const topology::Ring& ring, RegionId id, ReplicaProgr
 
 bool RemoteRegion::Concerns(crdt::PartitionKey key) const {
   const topology::Placement* placement = ring_.topology().FindPlacement(key.placement);
-  return placement != nullptr && placement->replicas.contains(id_);
+  return placement != nullptr && placement->IsSharedWith(id_);
 }
 
 std::size_t RemoteRegion::GatewaysAlive(Moment now) const {

@@ -30,7 +30,7 @@ void ReplicaProgress::FindKeys() {
       });
   for (const topology::Placement& placement : ring_.topology().placements) {
     const bool is_shared = placement.replicas.size() > 1 || may_be_asked;
-    if (!is_shared || !placement.replicas.contains(ring_.self().region)) continue;
+    if (!is_shared || !placement.IsSharedWith(ring_.self().region)) continue;
     for (std::uint32_t p = 0; p < ring_.topology().partitions(); ++p) {
       keys_.push_back({placement.id, {static_cast<std::uint16_t>(p)}});
     }

@@ -23,8 +23,7 @@ std::vector<crdt::PartitionKey> RingCopies::SharedWith(RegionId other, Placement
   std::erase_if(keys, [&](crdt::PartitionKey key) {
     if (placement.value != 0 && key.placement != placement) return true;
     const topology::Placement* const held = ring_.topology().FindPlacement(key.placement);
-    return held == nullptr || !held->replicas.contains(other) ||
-           key.partition.value % shares != share;
+    return held == nullptr || !held->IsSharedWith(other) || key.partition.value % shares != share;
   });
   return keys;
 }

@@ -84,7 +84,8 @@ void Lines::GoOnWithoutSilent() {
 
 bool Lines::Concerns(crdt::PartitionKey key, RegionId region) const {
   const topology::Placement* const placement = ring_.topology().FindPlacement(key.placement);
-  return placement != nullptr && placement->replicas.contains(region);
+  return placement != nullptr && placement->replicas.contains(region) &&
+         (region == ring_.self().region || !placement->HasLog());
 }
 
 // A region that is away waits for all others.

@@ -35,7 +35,9 @@ std::vector<NodeId> StableCut::HoldersOf(crdt::PartitionKey key) const {
 
 std::vector<RegionId> StableCut::RegionsOf(crdt::PartitionKey key) const {
   std::vector<RegionId> regions;
-  for (const auto& [region, n] : ring_.topology().FindPlacement(key.placement)->replicas) {
+  const topology::Placement& placement = *ring_.topology().FindPlacement(key.placement);
+  if (placement.HasLog()) return regions;
+  for (const auto& [region, n] : placement.replicas) {
     if (ring_.topology().IsAway(region) && !ring_.region().away) continue;
     if (region != ring_.self().region) regions.push_back(region);
   }

@@ -7,5 +7,7 @@ namespace meridian {
 template struct TaggedCodec<local::HomeRequest>;
 template struct TaggedCodec<local::HomeAnswer>;
 template struct TaggedCodec<local::Publication>;
+template struct TaggedCodec<local::HomeLogMessage>;
+template struct TaggedCodec<local::SuspicionCall>;
 
 }  // namespace meridian

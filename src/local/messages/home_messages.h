@@ -4,6 +4,7 @@
 //     HomeRequest  ─> a gateway ─> one of the home's ─> a node there
 //     HomeAnswer   ─> the same way back
 //     Publication  ─> a gateway ─> one of each other region ─> all its nodes with a Redis port
+//     HomeLogMessage ─> a gateway ─> one of another region of the home ─> its replicas there
 
 #pragma once
 
@@ -25,10 +26,11 @@ struct HomeRequest {
   PlacementId placement;
   std::uint32_t tries = 0;  // The home's gateway chooses another node for each.
   Bytes step;               // This is an encoded api::Transact with a ticket.
+  RegionId region{};        // The asker takes this one for the home.
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(asker, id, placement, tries, step);
+    archive(asker, id, placement, tries, step, region);
   }
 };
 
@@ -62,6 +64,39 @@ struct Publication {
   template <class Archive>
   void serialize(Archive& archive) {
     archive(origin, start, placement, number, quiet_ms, body);
+  }
+};
+
+// Without a body, it comes from a replica of the same region that cannot be the sequencer for now,
+// and asks the receiver to take its part.
+struct HomeLogMessage {
+  static constexpr std::uint8_t kNumber = 137;
+  static constexpr Needs kNeeds{.incarnation = true};
+
+  ProcessId from;
+  RegionId region;
+  NodeId node;  // With 0 it is for all replicas in that region.
+  PlacementId placement;
+  Bytes body;  // This is an encoded homelog::Message.
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(from, region, node, placement, body);
+  }
+};
+
+// A replica of a home asks the others whether they have lost their disks too, within its region.
+struct SuspicionCall {
+  static constexpr std::uint8_t kNumber = 138;
+  static constexpr Needs kNeeds{.incarnation = true};
+
+  std::uint64_t nonce = 0;  // This is the asker's.
+  bool is_answer = false;
+  bool is_sound = false;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(nonce, is_answer, is_sound);
   }
 };
 

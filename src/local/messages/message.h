@@ -93,7 +93,8 @@ using RingMessage = std::variant<
     // admin_messages.h
     struct AdminDigests, struct AdminPull, struct AdminRecords,
     // home_messages.h
-    struct HomeRequest, struct HomeAnswer, struct Publication>;
+    struct HomeRequest, struct HomeAnswer, struct Publication, struct HomeLogMessage,
+    struct SuspicionCall>;
 
 template <ListedIn<RingMessage> Message>
 Bytes Pack(const Message& message) {

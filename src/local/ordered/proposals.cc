@@ -44,11 +44,13 @@ std::optional<BatchOutcome> RefusalForTooFew(const topology::Ring& ring, const L
 }
 
 MintedRow MintRow(Moment now, Replica& replica, crdt::HybridClock& clock, const crdt::RowKey& key,
-                  const crdt::Row& held, BatchWrite write) {
+                  const crdt::Row& held, BatchWrite write, std::optional<crdt::Dot> dot) {
   const topology::Ring& ring = replica.ring();
   const crdt::PartitionKey partition = ring.PartitionOfToken(key.placement, key.token());
-  const topology::Namespace& space = *ring.topology().FindNamespace(key.space);
-  std::optional<crdt::Change> change = crdt::ChangeOf(crdt::TypeOf(space.policy, key.element), held,
+  // A home's log has rows of no namespace, and brings some of those that this region lacks.
+  const topology::Namespace* const space = ring.topology().FindNamespace(key.space);
+  const crdt::Policy policy = space != nullptr ? space->policy : crdt::Policy::kLww;
+  std::optional<crdt::Change> change = crdt::ChangeOf(crdt::TypeOf(policy, key.element), held,
                                                       {std::move(write.value),
                                                        TokenOfRow(held),
                                                        write.expires_ms,
@@ -58,7 +60,7 @@ MintedRow MintRow(Moment now, Replica& replica, crdt::HybridClock& clock, const 
                                                        write.is_header},
                                                       {});
   MERIDIAN_CHECK(change.has_value());  // It leaves nothing beside itself.
-  change->dot = replica.minter().MintOrdered(partition);
+  change->dot = dot ? *dot : replica.minter().MintOrdered(partition);
   change->stamp = write.stamp ? *write.stamp : clock.Next(now.wall, held.MaxStamp());
   MintedRow minted{change->dot, {}};
   minted.row = crdt::Updated(held, *std::move(change));

@@ -22,13 +22,14 @@ std::optional<BatchOutcome> RefusalForTooFew(const topology::Ring& ring, const L
                                              crdt::PartitionKey partition,
                                              const Majorities& writers, const BatchOrder& order);
 
-// The row after `write` has replaced all of `held`, under the partition's next ordered dot.
+// The row after `write` has replaced all of `held`, under the partition's next ordered dot, unless
+// another one is given.
 struct MintedRow {
   crdt::Dot dot;
   crdt::Row row;
 };
 MintedRow MintRow(Moment now, Replica& replica, crdt::HybridClock& clock, const crdt::RowKey& key,
-                  const crdt::Row& held, BatchWrite write);
+                  const crdt::Row& held, BatchWrite write, std::optional<crdt::Dot> dot = {});
 
 // How long a node waits after it was outbid so many times. It differs from the other node's pause.
 Duration PauseOf(const OrderBallot& ballot, unsigned rounds);

@@ -480,7 +480,8 @@ void Sequencer::FollowView() {
     const auto at = context_.orders.find(id);
     if (at == context_.orders.end()) continue;
     const NamespaceId space = at->second.order.keys.front().space;
-    const bool has_space = context_.ring.topology().FindNamespace(space) != nullptr;
+    const bool has_space =
+        space == NamespaceId{} || context_.ring.topology().FindNamespace(space) != nullptr;
     if (!has_space || (!may_propose && at->second.proposed.empty())) {
       context_.Fail(id, BatchStatus::kNotReady);
     }

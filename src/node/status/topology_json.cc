@@ -33,6 +33,18 @@ topology::Topology WithFormerProcesses(const topology::View& view) {
   return all;
 }
 
+// Of a home with a log, "region" is only where that has begun.
+nlohmann::json HomeJson(const topology::Topology& topology, const topology::Placement& home) {
+  nlohmann::json json = {{"region", topology.FindRegion(home.home)->name},
+                         {"partition", topology.PartitionOfHome(home.id).value}};
+  if (!home.HasLog()) return json;
+  json["survives"] = home.survives == topology::Survives::kRegion ? "region" : "node";
+  for (const auto& [region, copies] : home.Staying()) {
+    json["regions"].push_back(topology.FindRegion(region)->name);
+  }
+  return json;
+}
+
 }  // namespace
 
 std::string TopologyJson(const topology::Ring& ring, const local::ViewChange& view_change,
@@ -57,10 +69,8 @@ std::string TopologyJson(const topology::Ring& ring, const local::ViewChange& vi
   json["stage"] = view.number == 0 ? "waiting" : NameOf(view.stage);
   for (const topology::Placement& placement : view.layout.topology.placements) {
     if (placement.leaving == ring.self().region) json["giving_up"].push_back(placement.name);
-    if (!placement.IsHome()) continue;
-    json["homes"][placement.name] = {
-        {"region", view.layout.topology.FindRegion(placement.home)->name},
-        {"partition", view.layout.topology.PartitionOfHome(placement.id).value}};
+    if (placement.IsHome())
+      json["homes"][placement.name] = HomeJson(view.layout.topology, placement);
   }
   const bool complete = settled && (awaited.empty() || !view.former) &&
                         !json.contains("giving_up") && view.joining.empty();

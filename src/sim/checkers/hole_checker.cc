@@ -63,6 +63,9 @@ void HoleChecker::Check(const SimCluster& cluster, Violations& violations) const
     for (const auto& [minted, highest] : expected) {
       const auto& [partition, actor] = minted;
       if (highest == 0 || !log.Holds(partition)) continue;
+      const topology::Placement& placement =
+          *cluster.ring_node(process).ring().topology().FindPlacement(partition.placement);
+      if (placement.HasLog() && actor.region() != process.region) continue;
       const crdt::IntervalSet* seen = log.Seen(partition).SequencesOf(actor);
       if (seen != nullptr && seen->Covers(crdt::IntervalSet({1, highest}))) continue;
       violations.Add("node " + ToString(process) + " lacks dots of " + ToString(actor) +

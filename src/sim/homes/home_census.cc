@@ -98,22 +98,52 @@ class DatabaseCensus {
   std::uint64_t timed_keys_ = 0;
 };
 
+std::map<homelog::RowName, Bytes> ClientRowsOfReplica(const SimCluster& cluster,
+                                                      ProcessId replica) {
+  std::map<homelog::RowName, Bytes> rows;
+  for (auto& [place, change] : CopyOfHomeOn(cluster, replica)) {
+    if (change.row.space != NamespaceId{})
+      rows.emplace(change.row, std::move(change.value).value());
+  }
+  return rows;
+}
+
+const topology::Placement& PlacementOfTheHome(const SimCluster& cluster) {
+  return *cluster.ring(cluster.topology().regions.front().id)
+              .topology()
+              .FindPlacement(kHomePlacement);
+}
+
 }  // namespace
 
-HomeCensus CensusOfHome(const SimCluster& cluster, ProcessId replica) {
-  const topology::Topology& topology = cluster.topology();
-  const crdt::PartitionKey partition = PartitionOfTheHome(cluster);
-  const auto range = local::PartitionRange::Of(partition, topology.partition_bits);
-  std::map<NamespaceId, CountedRows> databases;
+LogDisk CopyOfHomeOn(const SimCluster& cluster, ProcessId replica) {
+  const auto range =
+      local::PartitionRange::Of(PartitionOfTheHome(cluster), cluster.topology().partition_bits);
+  LogDisk disk;
+  Random unused(0);
+  LogTransaction rows(disk, unused);
   OrStop(cluster.at(replica).disk().Scan(
       Column::kData, range.begin, range.end, [&](const Entry& entry) {
         const crdt::RowKey key = OrStop(crdt::ParseStorageKey(entry.key));
         const crdt::Row row = OrStop(crdt::DecodeRow(entry.value));
+        const bool is_of_log = key.space == NamespaceId{};
         if (const auto value = types::ShownValueIn(crdt::Policy::kLww, row, 0)) {
-          databases[key.space].values.emplace(key.key, *value);
+          rows.Write({key.space, is_of_log ? Bytes(types::HomeLayout::NameIn(key.key)) : key.key},
+                     Bytes(*value));
         }
         return true;
       }));
+  rows.CommitTo(disk);
+  return disk;
+}
+
+HomeCensus CensusOfHome(const SimCluster& cluster, ProcessId replica) {
+  const topology::Topology& topology = cluster.topology();
+  const crdt::PartitionKey partition = PartitionOfTheHome(cluster);
+  std::map<NamespaceId, CountedRows> databases;
+  for (const auto& [name, value] : ClientRowsOfReplica(cluster, replica)) {
+    databases[name.space].values.emplace(name.key, value);
+  }
   HomeCensus census;
   for (auto& [space, rows] : databases) {
     types::HomeTerms terms{
@@ -124,12 +154,55 @@ HomeCensus CensusOfHome(const SimCluster& cluster, ProcessId replica) {
 }
 
 std::vector<ProcessId> ReplicasOfHome(const SimCluster& cluster) {
-  const RegionId region = cluster.topology().FindPlacement(kHomePlacement)->home;
+  return ReplicasOfHome(cluster, RegionOfHome(cluster));
+}
+
+std::vector<ProcessId> ReplicasOfHome(const SimCluster& cluster, RegionId region) {
   std::vector<ProcessId> replicas;
-  for (const NodeId node : cluster.ring(region).ListOf(PartitionOfTheHome(cluster))->Primaries()) {
-    replicas.push_back(NodeProcess(region, node));
-  }
+  const topology::PreferenceList* const list =
+      cluster.ring(region).ListOf(PartitionOfTheHome(cluster));
+  if (list == nullptr) return replicas;
+  for (const NodeId node : list->Primaries()) replicas.push_back(NodeProcess(region, node));
   return replicas;
+}
+
+RegionId RegionOfHome(const SimCluster& cluster) {
+  const topology::Placement& placement = PlacementOfTheHome(cluster);
+  if (!placement.HasLog()) return placement.home;
+  homelog::Term latest{.home = {placement.home}};
+  for (const auto& [region, copies] : placement.replicas) {
+    for (const ProcessId replica : ReplicasOfHome(cluster, region)) {
+      const homelog::State state = StateOn(CopyOfHomeOn(cluster, replica));
+      if (state.is_home) latest = std::max(latest, state.promised);
+    }
+  }
+  return latest.home.region;
+}
+
+std::optional<std::string> ComplaintOfStandbys(const SimCluster& cluster) {
+  const topology::Placement& placement = PlacementOfTheHome(cluster);
+  const ProcessId first = ReplicasOfHome(cluster).front();
+  const homelog::State home = StateOn(CopyOfHomeOn(cluster, first));
+  const homelog::Voters& voters = home.last.voters;
+  if (!home.is_home) return "no region is the home";
+  if (voters.ids.size() != placement.replicas.size() ||
+      home.committed < std::max(voters.since, home.history.FirstOfLastTerm())) {
+    return "not all regions of the home are known to vote";
+  }
+  const std::map<homelog::RowName, Bytes> rows = ClientRowsOfReplica(cluster, first);
+  for (const auto& [region, copies] : placement.replicas) {
+    for (const ProcessId replica : ReplicasOfHome(cluster, region)) {
+      const LogDisk disk = CopyOfHomeOn(cluster, replica);
+      const homelog::State own = StateOn(disk);
+      if (!voters.Has(own.id) || own.last.at.term != home.promised ||
+          own.last.at.index < voters.since || IsDoubted(disk)) {
+        return ToString(replica) + " does not follow the home";
+      }
+      if (ClientRowsOfReplica(cluster, replica) != rows)
+        return "the home's rows differ between " + ToString(first) + " and " + ToString(replica);
+    }
+  }
+  return std::nullopt;
 }
 
 }  // namespace meridian::sim

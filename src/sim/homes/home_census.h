@@ -12,6 +12,7 @@
 #include <optional>
 #include <string>
 
+#include "sim/homelog/log_rows.h"
 #include "sim/world/sim_cluster.h"
 
 namespace meridian::sim {
@@ -26,5 +27,12 @@ HomeCensus CensusOfHome(const SimCluster& cluster, ProcessId replica);
 
 // Returns the primaries of the home's partition. The first is its usual sequencer.
 std::vector<ProcessId> ReplicasOfHome(const SimCluster& cluster);
+std::vector<ProcessId> ReplicasOfHome(const SimCluster& cluster, RegionId region);
+// Of a home with a log, this is the region that its disks show as the home of the latest term.
+RegionId RegionOfHome(const SimCluster& cluster);
+// Returns the rows of the home and its log on that disk.
+LogDisk CopyOfHomeOn(const SimCluster& cluster, ProcessId replica);
+// Says why not every replica of every region has the home's rows, and every region a vote.
+std::optional<std::string> ComplaintOfStandbys(const SimCluster& cluster);
 
 }  // namespace meridian::sim

@@ -28,13 +28,13 @@ Duration OnHomesClocks(const HomeOutages& outages, Instant from, Instant to) {
 }  // namespace
 
 void HomeOutages::Look(const SimCluster& cluster) {
-  const RegionId home = cluster.topology().FindPlacement(kHomePlacement)->home;
+  const topology::Placement& home = *cluster.topology().FindPlacement(kHomePlacement);
   for (const ProcessId node : cluster.nodes()) {
     const SimProcess& process = cluster.at(node);
     std::uint64_t ended = process.starts() - (process.up() ? 1 : 0);
     while (ended != 0 && died_at.try_emplace({node, ended}, cluster.now()).second) --ended;
     if (!cluster.ring(node.region).HasNode({node.number})) last_outside[node] = cluster.now();
-    if (node.region != home) continue;
+    if (!home.replicas.contains(node.region)) continue;
     if (process.up() && cluster.ring_node(node).loading().IsLoading()) last_loading = cluster.now();
     const Duration offset =
         process.Now().wall.time_since_epoch() - cluster.now().time_since_epoch();

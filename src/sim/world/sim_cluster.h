@@ -94,6 +94,7 @@ enum class Plant {
   kKeepPages,           // sweeps do not erase the pages that they collect
   kSweepUncounted,      // sweeps do not count the keys that they erase
   kHideGaps,            // each publication seems to be the first of its origin
+  kTearEntries,         // standbys are sent entries without their last row (failover_run.h)
 };
 
 // How the system of a run begins.

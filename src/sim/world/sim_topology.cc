@@ -102,4 +102,12 @@ void AddHome(topology::Topology& topology, RegionId region, bool is_restricted) 
   }
 }
 
+void AddStandbys(topology::Topology& topology, std::uint16_t regions, topology::Survives survives) {
+  topology::Placement& home = topology.placements.back();
+  home.survives = survives;
+  for (std::uint16_t id = 1; id <= regions; ++id) {
+    home.replicas[{id}] = topology.placements.front().replicas.at({id});
+  }
+}
+
 }  // namespace meridian::sim

@@ -37,5 +37,7 @@ inline constexpr PlacementId kHomePlacement{3};
 // The home has as many replicas as the first placement has there, and `bulk` may be flushed. All
 // nodes get a Redis port, because only such nodes are told of publications.
 void AddHome(topology::Topology& topology, RegionId region, bool is_restricted = false);
+// Gives the home a log, and replicas in the first so many regions, which must include its own.
+void AddStandbys(topology::Topology& topology, std::uint16_t regions, topology::Survives survives);
 
 }  // namespace meridian::sim

@@ -23,6 +23,7 @@ struct HomeTerms {
   std::size_t key_bytes_max = 1024;
   std::size_t value_bytes_max = std::size_t{1} << 20;
   std::string why_no_room{};  // If this is set, keys may only shrink.
+  bool notes_writes = false;  // The effects list the commands that have changed something.
 };
 
 struct HomeControl {

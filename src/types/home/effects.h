@@ -4,11 +4,17 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <vector>
 
 #include "base/bytes.h"
 #include "base/ids.h"
+
+namespace meridian::homelog {
+struct Logged;
+struct StepResult;
+}  // namespace meridian::homelog
 
 namespace meridian::types {
 
@@ -47,6 +53,12 @@ struct HomeEffects {
   std::vector<NamespaceId> littered{};  // These databases have something new to be erased.
   std::vector<Bytes> notifications{};   // These are bodies of broadcasts.
   std::optional<Progress> progress{};
+
+  // The rest is for a home with a log.
+  PlacementId placement{};
+  std::vector<std::vector<Bytes>> writes{};
+  std::shared_ptr<const homelog::Logged> logged{};
+  std::shared_ptr<const homelog::StepResult> step{};
 };
 
 }  // namespace meridian::types

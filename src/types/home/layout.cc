@@ -68,4 +68,8 @@ Bytes HomeLayout::KeyRow(ByteView name) const {
   return Tagged(slots_ / 2 + HashOf(name) % (slots_ / 2), name);
 }
 
+Bytes HomeLayout::LogRow(ByteView name) const {
+  return Tagged(1 + HashOf(name) % (slots_ / 2 - 1), name);
+}
+
 }  // namespace meridian::types

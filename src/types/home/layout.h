@@ -2,7 +2,7 @@
 //
 //     slots of its partition   first          next, up to the middle     second half
 //                              control rows   pages of trees             the clients' keys
-//                              and receipts
+//                              and receipts   and the log
 //
 // Each stored key begins with a hash tag of two bytes that leads to its slot. So the rows spread
 // over all Merkle leaves of the partition, and a scan of the keys meets no other rows.
@@ -35,6 +35,8 @@ class HomeLayout {
   Bytes ReceiptRow(ProcessId sender, std::uint32_t lane) const;
   Bytes PageRow(std::uint64_t page) const;
   Bytes KeyRow(ByteView name) const;
+  // These are stored under the namespace 0 (homelog/copy.h).
+  Bytes LogRow(ByteView name) const;
 
   PositionRange Receipts() const { return Between(0, 1); }
   PositionRange Keys() const { return Between(slots_ / 2, slots_); }

@@ -53,6 +53,7 @@ const std::map<std::string, Command>& EveryCommand() {
       {"note_flush", NoteFlush{"a"}},
       {"note_credentials", NoteCredentials{"a"}},
       {"settle_pops", SettlePops{300, true}},
+      {"order_home", OrderHome{"a", HomeOrder::kMove, "b", 300}},
       {"admit_clients", AdmitClients{}},
       {"finalize_upgrade", FinalizeUpgrade{}},
       {"rescue_region", RescueRegion{}},

@@ -28,7 +28,7 @@ TEST(HomeProgramTest, TheirBytesAreAsTheyEverWere) {
   EXPECT_EQ(Encode(program), "\1\1\0\1\1\1\1\1x\1\1w\1\x09\7\1\1s\0\5"s);
   const HomeResult result{{{{"r"}, {9}, true, {{"m", 0}}}}, HomeBlock{7, {"w"}, true}, {"n"}, {5}};
   EXPECT_EQ(EncodeHomeResult(result), "\1\1\1\1r\1\x09\1\1\1m\0\0\0\7\1\1w\1\1\1n\1\5"s);
-  EXPECT_EQ(Encode(HomeNote{7, 5, true}), "\7\5\1");
+  EXPECT_EQ(Encode(HomeNote{7, 5, true, {2}}), "\7\5\1\2");
 }
 
 TEST(HomeProgramTest, OnlyTheTicketOfAStepLeavesTheProcess) {

@@ -68,12 +68,15 @@ TEST(HomeSettingsTest, ANamespaceInAHomeIsALinearizableRedisDatabase) {
   EXPECT_EQ(topology.HomeOf(*topology.FindNamespace("default")), nullptr);
 }
 
-TEST(HomeSettingsTest, AHomeIsTheOneRegionOfItsReplicas) {
+TEST(HomeSettingsTest, AHomeIsARegionOfItsReplicasAndSaysWhatSeveralSurvive) {
   for (const auto& [placement, why] :
-       {std::pair{"replicas: {eu: 1}, home: us", "it must be the region of \"replicas\""},
-        {"replicas: {eu: 1}, home: mars", "it must be the region of \"replicas\""},
+       {std::pair{"replicas: {eu: 1}, home: us", "it must be a region of \"replicas\""},
+        {"replicas: {eu: 1}, home: mars", "it must be a region of \"replicas\""},
         {"replicas: {eu: 1}, home: [eu]", "\"home\""},
-        {"replicas: {us: 1, eu: 1}, home: eu", "keep only eu"}}) {
+        {"replicas: {us: 1, eu: 1}, home: eu", "needs \"survives\""},
+        {"replicas: {us: 1, eu: 1}, home: eu, survives: rack", "\"survives\""},
+        {"replicas: {eu: 1}, home: eu, survives: region", "cannot survive its only region"},
+        {"replicas: {us: 1, eu: 1}, survives: node", "is for a placement with a \"home\""}}) {
     EXPECT_THAT(FileWithHome{placement}.Mistakes(), AllOf(HasSubstr("f:7:"), HasSubstr(why)));
   }
 }
@@ -134,6 +137,47 @@ TEST(HomeSettingsTest, APlacementIsNotConverted) {
   EXPECT_THAT(allowed.refusals, IsEmpty());
   EXPECT_THAT(allowed.changes, Contains("Pub/Sub becomes global"));
   EXPECT_THAT(allowed.changes, Contains(HasSubstr("other keyspace notifications")));
+}
+
+const FileWithHome kWithStandby{"replicas: {us: 1, eu: 1}, home: eu, survives: region"};
+
+TEST(HomeSettingsTest, AHomeWithALogSharesNoRowsAndIsWrittenBack) {
+  const Topology topology = kWithStandby.Read();
+  const Topology written = std::get<Topology>(ParseTopology(WriteTopology(topology)));
+  for (const Topology& again : {topology, written, *Decode<Topology>(Encode(topology))}) {
+    EXPECT_EQ(again.placements.at(1).survives, Survives::kRegion);
+    EXPECT_EQ(again.placements.at(1).home, RegionId{2});
+    EXPECT_FALSE(again.placements.at(1).IsShared());
+  }
+  EXPECT_THAT((FileWithHome{kWithStandby.placement, ", durability: os"}.Mistakes()),
+              HasSubstr("always synced"));
+}
+
+TEST(HomeSettingsTest, StandbysComeAndGoButTheLogStaysAndTheFileDoesNotMoveTheHome) {
+  EXPECT_THAT(kWithStandby.PlanFrom(FileWithHome()).refusals, IsEmpty());
+  EXPECT_THAT(FileWithHome().PlanFrom(kWithStandby).refusals,
+              Contains(HasSubstr("keep `survives: node`")));
+  EXPECT_THAT(FileWithHome{"replicas: {us: 1, eu: 1}, home: us, survives: region"}
+                  .PlanFrom(kWithStandby)
+                  .refusals,
+              Contains(HasSubstr("meridian home move")));
+  const TopologyPlan alone =
+      FileWithHome{"replicas: {us: 1}, home: us, survives: node"}.PlanFrom(kWithStandby);
+  EXPECT_THAT(alone.refusals, IsEmpty());
+  EXPECT_THAT(alone.risks, Contains(HasSubstr("no longer waits for a second region")));
+}
+
+TEST(HomeSettingsTest, TheSecondRegionThatAHomeWaitsForDoesNotBeginToLeave) {
+  const Topology present = kWithStandby.Read();
+  EXPECT_THAT(Compare(present, *WithoutRegion(present, "us", false)).refusals,
+              Contains(HasSubstr("would stop with only one serving region")));
+}
+
+TEST(HomeSettingsTest, TheFirstHomeOfALogCanBeRemoved) {
+  const Topology next = *WithoutRegion(kWithStandby.Read(), "eu", true);
+  EXPECT_EQ(next.placements.at(1).home, RegionId{1});
+  EXPECT_EQ(next.placements.at(1).survives, Survives::kNode);
+  EXPECT_THAT(WithoutRegion(next, "us", false).error().message, HasSubstr("is the home of"));
 }
 
 TEST(HomeSettingsTest, ANewRegionGetsNoReplicaOfAHomeAndItsRegionCannotLeave) {

@@ -1,0 +1,58 @@
+// Finds out whether a region's copy of a home has lost rows along with this node's disk.
+//
+// Other regions cannot give back the rows of a private copy. So after a start on an empty, old or
+// copied disk the node takes no part in ordering a home with a log, until it is filled and
+//
+//     the sound replicas overlap every write quorum     then nothing is lost
+//     or too many others are suspect as well            then it writes the copy's doubt row
+//
+// That row is in this node's copy before it confirms any barrier, so each sequencer that relies on
+// this node finds it, and the region takes a new copy id.
+
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+
+#include "base/turn.h"
+#include "local/messages/home_messages.h"
+#include "local/replica/replica.h"
+
+namespace meridian::node {
+
+class DiskSuspicion {
+ public:
+  // The references must outlive this object. `nonce` differs at every start.
+  DiskSuspicion(Turn& turn, Log& log, local::Replica& replica, std::uint64_t nonce)
+      : ring_(replica.ring()), turn_(turn), log_(log), replica_(replica), nonce_(nonce) {}
+
+  // The peers have judged the disk. A late answer may lead to a second call.
+  void Begin(bool is_suspect);
+  bool Abstains(PlacementId placement) const;
+  void OnCall(ProcessId from, const local::SuspicionCall& call);
+  // While `is_in_doubt` is set, the node may yet learn of homes that its topology lacks.
+  void Tick(Moment now, bool is_in_doubt);
+  Instant NextDeadline() const { return is_stored_ ? asks_at_ : kNever; }
+
+ private:
+  void Store();
+  // Returns whether that is settled for this home.
+  bool Judge(Moment now, const topology::Placement& home);
+  bool WriteDoubt(Moment now, const topology::Placement& home, crdt::PartitionKey partition);
+
+  const topology::Ring& ring_;
+  Turn& turn_;
+  Log& log_;
+  local::Replica& replica_;
+  std::uint64_t nonce_;
+  bool is_suspect_ = false;
+  bool is_stored_ = false;
+  std::set<PlacementId> judged_;
+  std::set<NodeId> sound_;
+  // These were suspect at the same time as this node. Each that has asked has its nonce here.
+  std::map<NodeId, std::uint64_t> fellows_;
+  Instant asks_at_{};
+};
+
+}  // namespace meridian::node

@@ -1,0 +1,317 @@
+#include "node/standbys/home_logs.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "api/home_program.h"
+#include "api/request_rules.h"
+#include "local/collection/cut_budget.h"
+#include "local/messages/view_messages.h"
+#include "local/ordered/proposals.h"
+#include "node/standbys/copy_rows.h"
+#include "node/standbys/member_report.h"
+#include "types/home/effects.h"
+
+namespace meridian::node {
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr std::uint8_t kLogMessageVersion = 1;
+constexpr Duration kBetweenLogLooks = milliseconds(250);
+constexpr Duration kStandsInFor = 3 * kBetweenLogLooks;
+constexpr Duration kLogStepTimeout = std::chrono::seconds(3);
+constexpr Duration kUnableFor = std::chrono::seconds(1);
+// A node that is not the chosen one stays active so long after it has run a request.
+constexpr Duration kActiveAfterRequest = milliseconds(300);
+constexpr Duration kActiveWhileHolding = std::chrono::seconds(1);
+// Then the client's node sends the request again, and it is answered from its receipt.
+constexpr Duration kHeldForCommit = std::chrono::seconds(3);
+constexpr Duration kWayLastsFor = milliseconds(1500);
+
+api::ClientAnswer NotTheSequencer() {
+  return Refused(api::Status::kUnavailable, "this node is not the home's sequencer in its region");
+}
+
+homelog::Order::Kind KindOfOrder(api::HomeOrder order) {
+  switch (order) {
+    case api::HomeOrder::kReport: break;
+    case api::HomeOrder::kDiscarded: return homelog::Order::Kind::kDiscards;
+    case api::HomeOrder::kStand: return homelog::Order::Kind::kStand;
+    case api::HomeOrder::kMove: return homelog::Order::Kind::kMove;
+    case api::HomeOrder::kForce: return homelog::Order::Kind::kForce;
+  }
+  return homelog::Order::Kind::kReport;
+}
+
+}  // namespace
+
+const std::string& HomeLogs::NameOf(const Home& home) const {
+  return ring_.topology().FindPlacement(home.partition.placement)->name;
+}
+
+homelog::Settings HomeLogs::SettingsOf(const topology::Placement& placement) const {
+  const topology::Topology& topology = ring_.topology();
+  const DiskSpace space = host_.gauge == nullptr ? DiskSpace{} : host_.gauge->Space();
+  homelog::Settings settings{.self = ring_.self().region,
+                             .first_home = placement.home,
+                             .survives_region = placement.survives == topology::Survives::kRegion,
+                             .log_bytes_max = local::BudgetOf(topology.limits, space)};
+  for (const auto& [id, copies] : placement.replicas) {
+    const topology::Region& region = *topology.FindRegion(id);
+    settings.members[id] = region.name;
+    if (id == placement.leaving || !topology::Topology::Serves(region)) settings.leaving.insert(id);
+  }
+  return settings;
+}
+
+void HomeLogs::FollowView() {
+  FollowTopology();
+  look_at_ = {};
+}
+
+void HomeLogs::FollowTopology() {
+  const auto is_mine = [&](PlacementId id) {
+    const topology::Placement* const placement = ring_.topology().FindPlacement(id);
+    return placement != nullptr && placement->HasLog() && ring_.IsKnown() &&
+           ring_.removed() == Epoch{} && ring_.IsMine({id, ring_.topology().PartitionOfHome(id)});
+  };
+  for (auto at = homes_.begin(); at != homes_.end();) {
+    Home& home = at->second;
+    if (!is_mine(at->first)) Deactivate(home);
+    at = is_mine(at->first) || home.step != 0 ? std::next(at) : homes_.erase(at);
+  }
+  for (const topology::Placement& placement : ring_.topology().placements) {
+    if (!is_mine(placement.id)) continue;
+    const auto [at, is_new] = homes_.try_emplace(placement.id);
+    Home& home = at->second;
+    home.partition = {placement.id, ring_.topology().PartitionOfHome(placement.id)};
+    is_new ? void(home.member = std::make_shared<homelog::Member>(SettingsOf(placement),
+                                                                  host_.chance + ++last_number_))
+           : home.member->Configure(SettingsOf(placement));
+  }
+}
+
+bool HomeLogs::IsAble(Moment now, const Home& home) const {
+  const local::Replica& replica = host_.replica;
+  return local::MayPropose(replica, home.partition) && ring_.removed() == Epoch{} &&
+         !replica.IsReadOnly() && host_.has_loaded(home.partition) && !Abstains(home.partition) &&
+         now.monotonic >= home.unable_until;
+}
+
+void HomeLogs::Look(Moment now, Home& home) {
+  const topology::PreferenceList* const list = ring_.ListOf(home.partition);
+  if (list == nullptr) return Deactivate(home);
+  const std::vector<NodeId> nodes = host_.sequencers(now.monotonic, *list);
+  const auto self = std::ranges::find(nodes, NodeId{ring_.self().number});
+  const bool is_chosen =
+      self != nodes.end() && (self == nodes.begin() || now.monotonic < home.stands_in_until);
+  const bool is_able = IsAble(now, home);
+  const PlacementId id = home.partition.placement;
+  if (is_chosen && !is_able && self + 1 != nodes.end()) {
+    host_.turn.Send(ring_.Process(self[1]), Pack(local::HomeLogMessage{ring_.self(), {}, {}, id}));
+  }
+  const Duration lingers = home.held.empty() ? kActiveAfterRequest : kActiveWhileHolding;
+  if (!is_able || (!is_chosen && now.monotonic >= home.ran_at + lingers)) return Deactivate(home);
+  home.is_active = true;
+  const bool leaves = ring_.topology().FindPlacement(id)->leaving == ring_.self().region;
+  if (!leaves || !home.member->HasHandedOver()) return;
+  for (const ProcessId gateway : host_.gateways(now.monotonic)) {
+    host_.turn.Send(gateway,
+                    Pack(local::HandedOver{ring_.self().region, ring_.topology().epoch, id}));
+  }
+}
+
+void HomeLogs::Deactivate(Home& home) {
+  home.is_active = false;
+  FailOrders(home, home.member->Pause());
+  for (const Held& held : std::exchange(home.held, {})) FailHeld(held);
+}
+
+void HomeLogs::FailOrders(Home& home, const std::vector<homelog::Order>& orders) {
+  for (const homelog::Order& order : orders) {
+    host_.turn.Reply(home.orders.extract(order.id).mapped(), api::EncodeAnswer(NotTheSequencer()));
+  }
+}
+
+void HomeLogs::FailHeld(const Held& held) {
+  due_.push_back({held.request.id, api::HomeRedirect(ring_.self().region,
+                                                     "no second region has confirmed its log")});
+}
+
+void HomeLogs::Receive(Moment now, ProcessId from, const local::HomeLogMessage& message) {
+  const auto at = homes_.find(message.placement);
+  if (at == homes_.end()) return;
+  Home& home = at->second;
+  if (message.body.empty()) {
+    home.stands_in_until = now.monotonic + kStandsInFor;
+    return;
+  }
+  if (!home.is_active) return;
+  Result<homelog::Message> decoded =
+      DecodeVersioned<homelog::Message>(kLogMessageVersion, message.body);
+  if (!decoded || decoded->from.copy.region != message.from.region) return;
+  home.ways[message.from.region] = {{message.from.number}, from, now.monotonic};
+  home.member->Receive(now.monotonic, std::move(*decoded));
+}
+
+void HomeLogs::Obey(RequestTag tag, const api::OrderHome& command) {
+  const auto refuse = [&](const api::ClientAnswer& answer) {
+    host_.turn.Reply(tag, api::EncodeAnswer(answer));
+  };
+  const topology::Topology& topology = ring_.topology();
+  const auto placement =
+      std::ranges::find(topology.placements, command.placement, &topology::Placement::name);
+  if (placement == topology.placements.end() || !placement->HasLog()) {
+    return refuse(Refused(api::Status::kBadRequest,
+                          "there is no home '" + command.placement + "' with `survives`"));
+  }
+  const topology::Region* const region = topology.FindRegion(command.region);
+  if (command.order == api::HomeOrder::kMove && region == nullptr) {
+    return refuse(Refused(api::Status::kBadRequest, "there is no region '" + command.region + "'"));
+  }
+  const auto at = homes_.find(placement->id);
+  if (at == homes_.end() || !at->second.is_active) return refuse(NotTheSequencer());
+  at->second.orders[++last_number_] = tag;
+  at->second.member->Obey({last_number_, KindOfOrder(command.order),
+                           region != nullptr ? region->id : RegionId{}, command.from});
+}
+
+std::optional<api::ClientAnswer> HomeLogs::ObjectionTo(crdt::PartitionKey partition) const {
+  if (!Abstains(partition)) return std::nullopt;
+  return Refused(api::Status::kUnavailable, "its sequencer has yet to check its new disk");
+}
+
+std::shared_ptr<const homelog::Member> HomeLogs::MemberFor(Moment now, PlacementId placement) {
+  const auto at = homes_.find(placement);
+  if (at == homes_.end()) return nullptr;
+  Home& home = at->second;
+  home.ran_at = now.monotonic;
+  home.is_active = home.is_active || IsAble(now, home);
+  return home.member;
+}
+
+void HomeLogs::OnDecided(Moment now, PlacementId placement, Decided request) {
+  const homelog::Logged& logged = *request.effects->logged;
+  const auto at = homes_.find(placement);
+  const bool is_active = at != homes_.end() && at->second.is_active;
+  if (is_active) at->second.member->OnLogged(now.monotonic, logged);
+  if (!logged.awaits) return due_.push_back(std::move(request));
+  Held held{std::move(request), now.monotonic + kHeldForCommit};
+  is_active ? at->second.held.push_back(std::move(held)) : FailHeld(held);
+}
+
+bool HomeLogs::IsStandby(PlacementId placement) const {
+  const auto at = homes_.find(placement);
+  return at != homes_.end() && !(at->second.is_active && at->second.member->memory().state.is_home);
+}
+
+// The order names the doubt row, so that its barrier is about that row's slot.
+void HomeLogs::BeginSteps(Moment now) {
+  now_ = now.monotonic;
+  for (auto& [id, home] : homes_) {
+    if (!home.is_active || home.member->StepDue(now_) > now_) continue;
+    home.member->BeginStep(now_);
+    home.step = host_.next_ticket();
+    local::BatchOrder order{.ticket = {home.step},
+                            .keys = {KeyOfHomeRow(ring_.topology(), id, homelog::DoubtRow())},
+                            .timeout = kLogStepTimeout,
+                            .spans_partition = true};
+    order.decide_locally = [&ring = ring_, placement = id, member = home.member](
+                               Moment at, local::LocalRows& local_rows, bool) {
+      local::RangeDecision decided;
+      CopyRows rows(local_rows, ring.topology(), placement);
+      std::optional<homelog::StepResult> result = member->RunStep(at, rows);
+      if (!result) return decided;
+      rows.MoveWritesTo(decided);
+      decided.decision.effects = std::make_shared<types::HomeEffects>(
+          types::HomeEffects{.step = std::make_shared<homelog::StepResult>(*std::move(result))});
+      return decided;
+    };
+    host_.ordering.Run(now, std::move(order));
+  }
+}
+
+bool HomeLogs::EndStep(Moment now, const local::BatchOutcome& outcome) {
+  const auto at = std::ranges::find(homes_, outcome.ticket.value,
+                                    [](const auto& one) { return one.second.step; });
+  if (at == homes_.end()) return false;
+  Home& home = at->second;
+  home.step = 0;
+  if (outcome.status != local::BatchStatus::kDone || !outcome.effects) {
+    FailOrders(home, home.member->FailStep(now.monotonic));
+    if (outcome.status == local::BatchStatus::kNotReady)
+      home.unable_until = now.monotonic + kUnableFor;
+    return true;
+  }
+  const homelog::StepResult& result = *outcome.effects->step;
+  home.member->EndStep(now.monotonic, result);
+  for (const std::string& event : result.events) {
+    host_.log.Write(Severity::kInfo, "home " + NameOf(home) + ": this region " + event);
+  }
+  for (const homelog::OrderResult& done : result.orders) {
+    host_.turn.Reply(home.orders.extract(done.order.id).mapped(),
+                     api::EncodeAnswer(AnswerOfOrder(now.monotonic, home.member->memory(), done)));
+  }
+  return true;
+}
+
+void HomeLogs::Send(Moment now, const Home& home, const homelog::Addressed& addressed) {
+  const std::vector<ProcessId> gateways = host_.gateways(now.monotonic);
+  const auto way = home.ways.find(addressed.to);
+  const bool is_known = way != home.ways.end() && now.monotonic - way->second.at < kWayLastsFor;
+  const bool takes_all = addressed.is_beat || !is_known;
+  const Bytes packed = Pack(local::HomeLogMessage{
+      ring_.self(), addressed.to, takes_all ? NodeId{} : way->second.node, home.partition.placement,
+      EncodeVersioned(kLogMessageVersion, addressed.message)});
+  if (addressed.is_beat) {
+    for (const ProcessId gateway : gateways) host_.turn.Send(gateway, packed);
+  } else if (!gateways.empty()) {
+    const auto last =
+        is_known ? std::ranges::find(gateways, way->second.gateway) : gateways.begin();
+    const std::size_t place = static_cast<std::size_t>(last - gateways.begin()) + addressed.detours;
+    host_.turn.Send(gateways[place % gateways.size()], packed);
+  }
+}
+
+std::vector<HomeLogs::Decided> HomeLogs::EndTurn(Moment now) {
+  for (auto& [id, home] : homes_) {
+    for (const homelog::Addressed& one : home.member->TakeMessages()) Send(now, home, one);
+    for (; !home.held.empty(); home.held.pop_front()) {
+      Held& first = home.held.front();
+      const homelog::Fate fate = home.member->FateOf(*first.request.effects->logged->awaits);
+      if (fate == homelog::Fate::kOpen && now.monotonic < first.until) break;
+      fate == homelog::Fate::kCommitted ? due_.push_back(std::move(first.request))
+                                        : FailHeld(first);
+    }
+  }
+  return std::exchange(due_, {});
+}
+
+void HomeLogs::Tick(Moment now) {
+  suspicion_.Tick(now, host_.is_in_doubt());
+  if (now.monotonic < look_at_) return;
+  FollowTopology();
+  for (auto& [id, home] : homes_) Look(now, home);
+  look_at_ = homes_.empty() ? kNever : now.monotonic + kBetweenLogLooks;
+}
+
+Instant HomeLogs::NextDeadline() const {
+  Instant next = std::min(look_at_, suspicion_.NextDeadline());
+  for (const auto& [id, home] : homes_) {
+    if (home.is_active) next = std::min(next, home.member->StepDue(now_));
+    if (!home.held.empty()) next = std::min(next, home.held.front().until);
+  }
+  return std::max(next, Instant{});
+}
+
+// What a node remembers is shown only while its steps are decided.
+void HomeLogs::Describe(Moment now, api::Report& report) const {
+  for (const auto& [id, home] : homes_) {
+    const homelog::Memory& memory = home.member->memory();
+    if (home.is_active && now.monotonic < memory.beat_at + kLogStepTimeout)
+      DescribeHome(now.monotonic, NameOf(home), memory, report);
+  }
+}
+
+}  // namespace meridian::node

@@ -1,0 +1,55 @@
+#include "node/standbys/logged_request.h"
+
+#include <utility>
+
+#include "api/home_program.h"
+#include "api/home_report.h"
+
+namespace meridian::node {
+namespace {
+
+Bytes EncodeWrittenCommands(const std::string& space, std::vector<std::vector<Bytes>> commands) {
+  if (commands.empty()) return {};
+  api::WrittenCommands written{space};
+  std::size_t room = api::WrittenCommands::kBytesMax;
+  for (std::vector<Bytes>& words : commands) {
+    std::vector<Bytes>& kept = written.commands.emplace_back();
+    for (Bytes& word : words) {
+      written.is_cut = word.size() >= room;
+      if (written.is_cut) word.resize(room);
+      room -= std::min(room, word.size() + 1);
+      kept.push_back(std::move(word));
+      if (written.is_cut) return Encode(written);
+    }
+  }
+  return Encode(written);
+}
+
+}  // namespace
+
+std::optional<api::ClientAnswer> LoggedRequest::Refusal(Moment now) {
+  if (!copy_.is_readable()) return api::HomeRedirect({}, "the state of its log is damaged");
+  std::optional<homelog::Refusal> refusal =
+      member_.memory().RefusalOf(now.monotonic, copy_.state());
+  return refusal ? std::optional(api::HomeRedirect(refusal->home, std::move(refusal->why)))
+                 : std::nullopt;
+}
+
+void LoggedRequest::Log(Moment now, const std::string& space, types::HomeSlot& slot, bool writes,
+                        local::RangeDecision& decided) {
+  std::vector<homelog::Change> changes;
+  for (auto& [name, row] : slot.rows().cached()) {
+    if (!writes || !row.is_written) continue;
+    changes.push_back({{name.first, name.second}, std::move(row.value)});
+    rows_.SetStamp(changes.back().row, crdt::Stamp{row.stamp});
+  }
+  types::HomeEffects& effects = slot.effects();
+  effects.placement = placement_;
+  Bytes commands = EncodeWrittenCommands(space, std::exchange(effects.writes, {}));
+  effects.logged = std::make_shared<homelog::Logged>(
+      member_.Log(now, copy_, std::move(changes), std::move(commands)));
+  rows_.MoveWritesTo(decided);
+  api::MarkHome(decided.decision.result, member_.memory().settings.self);
+}
+
+}  // namespace meridian::node

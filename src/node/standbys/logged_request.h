@@ -1,0 +1,34 @@
+// What the log adds to one run of a client's request: a check before it, and an entry after it.
+
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "homelog/member.h"
+#include "node/standbys/copy_rows.h"
+#include "types/home/home_slot.h"
+
+namespace meridian::node {
+
+class LoggedRequest {
+ public:
+  // The references must outlive this object.
+  LoggedRequest(const homelog::Member& member, local::LocalRows& rows,
+                const topology::Topology& topology, PlacementId placement)
+      : member_(member), placement_(placement), rows_(rows, topology, placement), copy_(rows_) {}
+
+  // Returns nothing if this region may run the request.
+  std::optional<api::ClientAnswer> Refusal(Moment now);
+  // Adds the slot's rows to the decision if `writes` is set, and with them their entry.
+  void Log(Moment now, const std::string& space, types::HomeSlot& slot, bool writes,
+           local::RangeDecision& decided);
+
+ private:
+  const homelog::Member& member_;
+  const PlacementId placement_;
+  CopyRows rows_;
+  homelog::Copy copy_;
+};
+
+}  // namespace meridian::node

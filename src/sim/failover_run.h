@@ -1,0 +1,16 @@
+// A run in which a home has standbys, and faults of nodes and of whole regions strike together
+// (homes/failover_plan.h). No operator accepts a loss, so the home's usual checkers judge it as one
+// server. In the end every replica of every region must have the same rows, and no dot of another
+// region.
+
+#pragma once
+
+#include <cstdint>
+
+#include "sim/simulation.h"
+
+namespace meridian::sim {
+
+RunReport RunFailovers(std::uint64_t seed, const RunOptions& options);
+
+}  // namespace meridian::sim

@@ -1,0 +1,395 @@
+// Written schedules for a home with standbys, on whole nodes and gateways. It begins in region 1.
+
+#include <gmock/gmock.h>
+
+#include "api/home_report.h"
+#include "sim/checkers/region_checker.h"
+#include "sim/homes/home_census.h"
+#include "support/home_clients.h"
+#include "wan/messages.h"
+
+namespace meridian::sim {
+namespace {
+
+using std::chrono::milliseconds;
+using std::chrono::seconds;
+using topology::Survives;
+
+class StandbySchedule : public HomeClients {
+ public:
+  explicit StandbySchedule(Survives survives = Survives::kRegion, std::uint16_t members = 3)
+      : HomeClients(OptionsOf(survives, members)) {
+    if (survives != Survives::kUnset) AwaitWhole();
+  }
+
+  static ProcessId In(std::uint16_t region) { return Scenario::Node(region, 2); }
+  std::uint16_t Home() { return RegionOfHome(s.cluster()).value; }
+  ProcessId Replica(std::uint16_t region, std::size_t place = 0) {
+    return ReplicasOfHome(s.cluster(), {region}).at(place);
+  }
+  homelog::State StateOf(std::uint16_t region, std::size_t place = 0) {
+    return StateOn(CopyOfHomeOn(s.cluster(), Replica(region, place)));
+  }
+  void AwaitThat(const std::function<bool()>& is_met) {
+    for (int i = 0; i < 300; ++i) {
+      if (is_met()) return;
+      s.RunFor(milliseconds(200));
+    }
+    ADD_FAILURE() << "a minute has passed";
+  }
+  void AwaitWhole() {
+    AwaitThat([&] { return !ComplaintOfStandbys(s.cluster()); });
+    EXPECT_EQ(ComplaintOfStandbys(s.cluster()), std::nullopt);
+  }
+
+  static std::vector<ProcessId> ProcessesOf(std::uint16_t region) {
+    return {Scenario::Node(region, 1), Scenario::Node(region, 2), Scenario::Node(region, 3),
+            Scenario::Gateway(region)};
+  }
+  void Kill(std::uint16_t region) {
+    for (const ProcessId process : ProcessesOf(region)) s.Crash(process);
+  }
+  void Revive(std::uint16_t region, bool is_wiped = false) {
+    for (const ProcessId process : ProcessesOf(region)) {
+      if (is_wiped && process.role == Role::kNode) s.LoseDisk(process);
+      s.Restart(process);
+    }
+  }
+  void Isolate(std::uint16_t region) {
+    for (std::uint16_t other = 1; other <= 3; ++other) {
+      if (other != region) s.CutRegions(region, other);
+    }
+  }
+  // The order is repeated while its refusal may pass.
+  api::ClientAnswer Order(std::uint16_t region, api::HomeOrder order, const std::string& to = {}) {
+    api::ClientAnswer answer;
+    AwaitThat([&] {
+      answer = s.Ask(Replica(region), api::OrderHome{"queues", order, to});
+      return answer.status != api::Status::kUnavailable;
+    });
+    return answer;
+  }
+  void Change(const std::function<void(topology::Placement&)>& change) {
+    topology::Topology next = s.cluster().ring({1}).topology();
+    ++next.epoch.value;
+    change(next.placements.back());
+    const api::ClientAnswer answer = s.Apply(In(1), next);
+    EXPECT_EQ(answer.status, api::Status::kOk) << answer.message;
+  }
+  // One client increments `n` without a pause, and each reply has to be the next number.
+  void CountFrom(ProcessId node) {
+    if (!counts) return;
+    const auto connection = std::make_shared<RedisConnection>(
+        s.cluster(), node, RedisConnectionOptions{.has_usual_room = true, .spaces = {"jobs"}});
+    connection->Send(
+        {{"INCR", "n"}}, [this, node, sent = s.now()](std::size_t, const Bytes& reply) {
+          EXPECT_EQ(PlainReply(reply), std::to_string(++counted));
+          longest_wait = std::max(longest_wait, s.now() - sent);
+          s.cluster().queue().After(milliseconds(5), [this, node] { CountFrom(node); });
+        });
+  }
+  void CountSomeMore() {
+    AwaitThat([&, goal = counted + 5] { return counted >= goal; });
+  }
+  void StopCounting() {
+    CountSomeMore();
+    counts = false;
+    AwaitWhole();
+  }
+
+  bool counts = true;
+  std::size_t counted = 0;
+  Duration longest_wait{};
+
+ private:
+  static ClusterOptions OptionsOf(Survives survives, std::uint16_t members) {
+    ClusterOptions options;
+    options.topology = MakeTopology({.partition_bits = 4});
+    AddHome(options.topology, {1});
+    if (survives != Survives::kUnset) AddStandbys(options.topology, members, survives);
+    return options;
+  }
+};
+
+TEST(StandbysTest, AHomeFailsOverByItselfAndItsRegionReturnsAsAStandby) {
+  for (const bool is_wiped : {false, true}) {
+    StandbySchedule h;
+    h.CountFrom(h.In(2));
+    h.CountSomeMore();
+    const homelog::CopyId before = h.StateOf(1).id;
+    h.Kill(1);
+    h.CountSomeMore();
+    EXPECT_LT(h.longest_wait, seconds(10));
+    h.Revive(1, is_wiped);
+    h.s.RunFor(seconds(5));
+    h.StopCounting();
+    EXPECT_NE(h.Home(), 1);
+    EXPECT_EQ(h.StateOf(1).id != before, is_wiped);
+  }
+}
+
+TEST(StandbysTest, ClientsThatRetryAtEveryNodeDoNotHoldUpTheElection) {
+  StandbySchedule h;
+  h.Kill(1);
+  const Instant killed = h.s.now();
+  std::vector<HomeClients::Sent> all;
+  for (const ProcessId node : h.s.cluster().nodes()) {
+    if (node.region != RegionId{1}) all.push_back(h.Begin(node, {{"INCR", "n"}}));
+  }
+  for (const HomeClients::Sent& sent : all) h.Await(sent);
+  EXPECT_LT(h.s.now() - killed, seconds(10));
+  EXPECT_EQ(h.Say(h.In(2), {"GET", "n"}), "6");
+}
+
+TEST(StandbysTest, AHomeWhoseMachinesWentBackUnnoticedStopsInsteadOfDiverging) {
+  StandbySchedule h(Survives::kNode, 2);
+  for (std::size_t i = 0; i < 3; ++i) h.s.BackUp(h.Replica(1, i));
+  EXPECT_EQ(h.Say(h.In(1), {"SET", "k", "forgotten"}), "OK");
+  h.AwaitWhole();
+  h.Isolate(1);
+  h.Kill(1);
+  for (std::size_t i = 0; i < 3; ++i) h.s.RestoreDisk(h.Replica(1, i));
+  h.Revive(1);
+  h.s.RunFor(seconds(2));
+  for (int i = 1; i <= 10; ++i) ASSERT_EQ(h.Say(h.In(1), {"INCR", "n"}), std::to_string(i));
+  ASSERT_GT(h.StateOf(1).last.at.index, h.StateOf(2).last.at.index);
+  h.s.Heal();
+  h.AwaitThat([&] { return h.StateOf(1).condition == homelog::Condition::kDoubtful; });
+  h.s.RunFor(seconds(2));
+  EXPECT_EQ(h.Order(2, api::HomeOrder::kForce).status, api::Status::kOk);
+  h.AwaitWhole();
+  EXPECT_EQ(h.Say(h.In(1), {"GET", "k"}), "forgotten");
+}
+
+TEST(StandbysTest, ALogThatWasForcedOutOfNothingErasesNoRows) {
+  StandbySchedule h(Survives::kUnset);
+  EXPECT_EQ(h.Say(h.In(1), {"SET", "k", "all there is"}), "OK");
+  topology::Topology next = h.s.topology();
+  ++next.epoch.value;
+  AddStandbys(next, 2, Survives::kNode);
+  // The regions hear of the epoch, and nothing of each other's copies.
+  h.s.cluster().network().SetRewrite([](const Message& message) {
+    return ThreeReplicas::Is<wan::RegionHomeLog>(message) ? wan::Pack(wan::RegionHomeLog{})
+                                                          : message.body;
+  });
+  ASSERT_EQ(h.s.Apply(h.In(1), next).status, api::Status::kOk);
+  h.AwaitThat([&] { return !ReplicasOfHome(h.s.cluster(), {2}).empty(); });
+  h.s.RunFor(seconds(2));
+  EXPECT_EQ(h.Order(2, api::HomeOrder::kForce).status, api::Status::kOk);
+  h.Keep<wan::RegionHomeLog>();
+  h.s.RunFor(seconds(5));
+  EXPECT_EQ(h.Order(1, api::HomeOrder::kForce).status, api::Status::kOk);
+  h.AwaitWhole();
+  EXPECT_EQ(h.Say(h.In(2), {"GET", "k"}), "all there is");
+}
+
+TEST(StandbysTest, AHomeThatIsCutOffInEitherDirectionIsReplaced) {
+  for (const bool is_mute : {false, true}) {
+    StandbySchedule h;
+    h.CountFrom(h.In(3));
+    h.CountSomeMore();
+    for (const ProcessId other : {Scenario::Gateway(2), Scenario::Gateway(3)}) {
+      is_mute ? h.s.Cut(Scenario::Gateway(1), other) : h.s.Cut(other, Scenario::Gateway(1));
+    }
+    h.s.RunFor(seconds(1));
+    h.CountSomeMore();
+    EXPECT_NE(h.Home(), 1);
+    EXPECT_LT(h.longest_wait, seconds(12));
+    h.s.Heal();
+    h.StopCounting();
+  }
+}
+
+TEST(StandbysTest, NothingOfARequestIsSeenBeforeASecondRegionHasIt) {
+  StandbySchedule h;
+  const HomeClients::Sent worker = h.Begin(h.In(1), {{"BLPOP", "q", "0"}});
+  h.s.RunFor(milliseconds(300));
+  h.Isolate(1);
+  const HomeClients::Sent push = h.Begin(h.In(1), {{"RPUSH", "q", "job"}});
+  const HomeClients::Sent read = h.Begin(h.In(1), {{"LLEN", "q"}});
+  h.s.RunFor(seconds(9));
+  for (const auto* const sent : {&worker, &push, &read}) EXPECT_TRUE(sent->replies->empty());
+  EXPECT_EQ(h.Say(h.In(2), {"LLEN", "q"}), "0");
+  h.s.Heal();
+  EXPECT_EQ(h.Await(push), "1");
+  EXPECT_EQ(h.Await(worker), "q job");
+  h.AwaitWhole();
+  EXPECT_EQ(h.StateOf(1).next_discard, 0U);
+}
+
+// A one-way trip takes 20 to 25 ms, and all else next to nothing.
+TEST(StandbysTest, AWriteTakesOneRoundTripUnderRegionAndNoneUnderNode) {
+  for (const Survives survives : {Survives::kRegion, Survives::kNode}) {
+    StandbySchedule h(survives);
+    EXPECT_EQ(h.Say(h.In(1), {"SET", "k", "first"}), "OK");
+    for (const RedisWords& words : {RedisWords{"SET", "k", "v"}, RedisWords{"GET", "k"}}) {
+      const Instant sent = h.s.now();
+      h.Say(h.In(1), words);
+      EXPECT_EQ((h.s.now() - sent) / milliseconds(40), survives == Survives::kRegion ? 1 : 0);
+    }
+  }
+}
+
+TEST(StandbysTest, RequestsOfOneBatchShareTheirMessages) {
+  StandbySchedule h;
+  EXPECT_EQ(h.Say(h.Replica(1), {"SET", "k", "first"}), "OK");
+  h.Keep<wan::RegionHomeLog>();
+  std::vector<HomeClients::Sent> all;
+  all.reserve(100);
+  for (int i = 0; i < 100; ++i) all.push_back(h.Begin(h.Replica(1), {{"INCR", "n"}}));
+  for (const HomeClients::Sent& sent : all) h.Await(sent);
+  EXPECT_EQ(h.Say(h.In(1), {"GET", "n"}), "100");
+  EXPECT_LE(h.kept.size(), 30U);
+}
+
+TEST(StandbysTest, AMoveLosesAndRepeatsNothing) {
+  for (const Survives survives : {Survives::kRegion, Survives::kNode}) {
+    StandbySchedule h(survives, 2);
+    h.CountFrom(h.In(3));
+    h.CountSomeMore();
+    EXPECT_THAT(h.Order(1, api::HomeOrder::kMove, "r3").message, testing::HasSubstr("no copy"));
+    EXPECT_EQ(h.Order(1, api::HomeOrder::kMove, "r2").status, api::Status::kOk);
+    h.AwaitThat([&] { return h.Home() == 2; });
+    h.StopCounting();
+    EXPECT_LT(h.longest_wait, seconds(1));
+  }
+}
+
+TEST(StandbysTest, AnIsolatedHomeOfThreeUnderNodeStopsBeforeAnotherIsPromoted) {
+  StandbySchedule h(Survives::kNode);
+  h.Isolate(1);
+  EXPECT_EQ(h.Say(h.In(1), {"SET", "k", "lost"}), "OK");
+  h.s.RunFor(seconds(5));
+  const HomeClients::Sent late = h.Begin(h.In(1), {{"GET", "k"}});
+  h.s.RunFor(seconds(5));
+  EXPECT_EQ(h.Home(), 1);
+  EXPECT_THAT(h.Order(2, api::HomeOrder::kForce).message, testing::HasSubstr("election"));
+  EXPECT_EQ(h.Order(2, api::HomeOrder::kStand).status, api::Status::kOk);
+  EXPECT_EQ(h.Say(h.In(3), {"SET", "k", "new"}), "OK");
+  EXPECT_TRUE(late.replies->empty());
+  h.s.Heal();
+  EXPECT_EQ(h.Await(late), "new");
+}
+
+TEST(StandbysTest, AForcedPromotionTellsItsLossAndTheOldHomeListsIt) {
+  StandbySchedule h(Survives::kNode, 2);
+  const auto clock_ms = [&] {
+    return EpochMilliseconds(h.s.cluster().at(h.Replica(1)).Now().wall);
+  };
+  EXPECT_EQ(h.Say(h.In(1), {"RPUSH", "q", "kept"}), "1");
+  const std::uint64_t kept_ms = clock_ms();
+  EXPECT_THAT(h.Order(2, api::HomeOrder::kForce).message, testing::HasSubstr("r1 is its home"));
+  h.s.RunFor(seconds(2));
+  h.Isolate(1);
+  const std::uint64_t lost_ms = clock_ms();
+  EXPECT_EQ(h.Await(h.Begin(h.In(1), {{"RPUSH", "q", "lost"}, {"LLEN", "q"}})), "2");
+  h.Kill(1);
+  h.s.RunFor(seconds(4));
+  const auto report = *Decode<api::HomeReport>(h.Order(2, api::HomeOrder::kForce).values.at(0));
+  EXPECT_THAT(report.inherited_ms, testing::AllOf(testing::Ge(kept_ms), testing::Le(lost_ms)));
+  EXPECT_EQ(h.Say(h.In(3), {"RPUSH", "q", "new"}), "2");
+  h.s.Heal();
+  h.Revive(1);
+  h.AwaitWhole();
+  EXPECT_EQ(h.Say(h.In(1), {"LRANGE", "q", "0", "-1"}), "kept new");
+  const auto page =
+      *Decode<api::DiscardedPage>(h.Order(1, api::HomeOrder::kDiscarded).values.at(1));
+  ASSERT_EQ(page.writes.size(), 1U);
+  EXPECT_THAT(page.writes[0].written.value().commands,
+              testing::ElementsAre(RedisWords{"RPUSH", "q", "lost"}));
+}
+
+TEST(StandbysTest, ACopyIsGivenUpOnlyIfMostOfItsDisksAreLost) {
+  for (const std::size_t lost : {1U, 2U}) {
+    StandbySchedule h;
+    h.CountFrom(h.In(2));
+    h.CountSomeMore();
+    const homelog::CopyId before = h.StateOf(1).id;
+    for (std::size_t i = 0; i < lost; ++i) h.s.Crash(h.Replica(1, i));
+    for (std::size_t i = 0; i < lost; ++i) h.s.LoseDisk(h.Replica(1, i));
+    for (std::size_t i = 0; i < lost; ++i) h.s.Restart(h.Replica(1, i));
+    h.s.RunFor(seconds(10));
+    h.StopCounting();
+    EXPECT_EQ(h.StateOf(1).id == before, lost == 1);
+    EXPECT_EQ(h.Home() == 1, lost == 1);
+  }
+}
+
+TEST(StandbysTest, AFailoverWithinARegionCausesNoElection) {
+  StandbySchedule h(Survives::kRegion, 2);
+  h.CountFrom(h.In(3));
+  h.CountSomeMore();
+  const homelog::Term term = h.StateOf(1).promised;
+  h.s.Crash(h.Replica(1));
+  h.CountSomeMore();
+  h.s.SetRoom(h.Replica(2), DiskRoom::kNone);
+  h.s.RunFor(seconds(1));
+  h.CountSomeMore();
+  h.s.Restart(h.Replica(1));
+  h.s.SetRoom(h.Replica(2), DiskRoom::kPlenty);
+  h.StopCounting();
+  EXPECT_EQ(h.StateOf(1).promised, term);
+  EXPECT_LT(h.longest_wait, seconds(5));
+}
+
+TEST(StandbysTest, ARunningHomeGetsStandbysAndThenLeavesItsRegion) {
+  StandbySchedule h(Survives::kUnset);
+  for (int part = 0; part < 5; ++part) {
+    RedisWords words = {"MSET"};
+    for (int i = 0; i < 1000; ++i)
+      words.insert(words.end(), {std::to_string(part * 1000 + i), "v"});
+    EXPECT_EQ(h.Say(h.In(1), words), "OK");
+  }
+  h.CountFrom(h.In(3));
+  h.Change([](topology::Placement& home) {
+    home.replicas = {{{1}, 3}, {{2}, 3}, {{3}, 3}};
+    home.survives = Survives::kRegion;
+  });
+  h.AwaitThat([&] { return h.StateOf(1).last.voters.ids.size() == 3; });
+  h.Change([](topology::Placement& home) {
+    home.replicas.erase({1});
+    home.home = {2};
+  });
+  h.AwaitThat([&] { return h.s.cluster().ring({1}).WasReleased(kHomePlacement); });
+  h.StopCounting();
+  EXPECT_EQ(h.Say(h.In(1), {"DBSIZE"}), "5001");
+  h.AwaitThat([&] { return CopyOfHomeOn(h.s.cluster(), h.In(1)).empty(); });
+}
+
+TEST(StandbysTest, TheLargestTransactionReachesTheStandbys) {
+  StandbySchedule h;
+  RedisWords words = {"MSET"};
+  for (int i = 0; i < 7; ++i) words.insert(words.end(), {std::to_string(i), Bytes(1 << 20, 'x')});
+  EXPECT_EQ(h.Say(h.In(1), words), "OK");
+  h.Kill(1);
+  EXPECT_EQ(h.Say(h.In(2), {"STRLEN", "6"}), "1048576");
+}
+
+TEST(StandbysTest, CopiesArePrivateAndAreCollectedWithoutTheOtherRegions) {
+  StandbySchedule h;
+  EXPECT_EQ(h.Say(h.In(1), {"SET", "gone", "v"}), "OK");
+  h.Isolate(3);
+  EXPECT_EQ(h.Say(h.In(1), {"DEL", "gone"}), "1");
+  const auto has_tombstone = [&](std::uint16_t region) {
+    bool is_found = false;
+    OrStop(h.s.cluster()
+               .at(h.Replica(region))
+               .disk()
+               .Scan(Column::kData, {}, {}, [&](const Entry& entry) {
+                 return !(is_found = entry.key.ends_with("gone"));
+               }));
+    return is_found;
+  };
+  EXPECT_TRUE(has_tombstone(1));
+  h.AwaitThat([&] { return !has_tombstone(1) && !has_tombstone(2); });
+  h.s.Heal();
+  h.AwaitWhole();
+  h.AwaitThat([&] { return h.StateOf(1).last.at.index - h.StateOf(1).floor <= 2; });
+  Violations violations;
+  CheckRegionsAreEqual(h.s.cluster(), violations);
+  EXPECT_THAT(violations.list(), testing::IsEmpty());
+  EXPECT_EQ(h.s.Violated(), "");
+}
+
+}  // namespace
+}  // namespace meridian::sim

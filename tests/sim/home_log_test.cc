@@ -1,0 +1,118 @@
+// The log of a home: the schedules that break simpler rules, random ones, and runs of whole
+// regions. scripts/weaken-rules shows that each written schedule fails without its rule.
+
+#include <gmock/gmock.h>
+
+#include "sim/homelog/log_schedule.h"
+#include "sim/simulation.h"
+
+namespace meridian::sim {
+namespace {
+
+void ExpectSoundLog(const std::string& schedule, std::uint64_t seeds = 12) {
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    ASSERT_THAT(RunLogSchedule(seed, schedule).violations, testing::IsEmpty()) << "seed " << seed;
+  }
+}
+
+TEST(HomeLogTest, ADeposedHomeUndoesWhatOnlyItHolds) {
+  ExpectSoundLog("region ABC, A MOVE, cut A, A MOVE, A DEL, A PUSH, wait, wait");
+}
+
+TEST(HomeLogTest, ARegionThatLacksAnAnsweredWriteIsNotElected) {
+  ExpectSoundLog("region ABC, cut C, A PUSH, A PUSH, cut A, heal, cut A, wait, wait");
+}
+
+TEST(HomeLogTest, ADeposedHomeWithASlowClockServesNoOldValue) {
+  ExpectSoundLog("region ABC, cut A, skew B, skew C, A READ, BC PUSH, A READ, BC PUSH, A READ");
+}
+
+TEST(HomeLogTest, AnElectionWaitsForTheLease) {
+  ExpectSoundLog("node ABC, cut A, promote B, promote C, BC PUSH, BC PUSH, A PUSH");
+}
+
+TEST(HomeLogTest, AnIsolatedHomeOfThreeStops) {
+  ExpectSoundLog("node ABC, cut A, wait, promote B, promote C, BC PUSH, BC PUSH, A PUSH");
+}
+
+TEST(HomeLogTest, ANewSequencerWaitsForALeaseThatItHasNotGiven) {
+  ExpectSoundLog(
+      "node ABC, cut A, crash B, crash C, promote B, promote C, BC PUSH, BC PUSH, A PUSH");
+}
+
+TEST(HomeLogTest, AnIsolatedHomeDoesNotDropItsLeaseWithAVoter) {
+  ExpectSoundLog("node ABC, lose append BC, drop C, wait, cut A, promote B, wait, B PUSH, A PUSH");
+}
+
+TEST(HomeLogTest, ARestoredRegionDoesNotElectOneThatLacksAnAnsweredWrite) {
+  ExpectSoundLog(
+      "region ABC, save B, cut C, A PUSH, A PUSH, cut A, restore B, heal, cut A, wait, wait, "
+      "BC PUSH");
+}
+
+TEST(HomeLogTest, RemovingAWipedStandbyReleasesNoReply) {
+  ExpectSoundLog("region AB, lose append B, A PUSH, destroy B, wait");
+}
+
+TEST(HomeLogTest, ALatePageOverwritesNothing) {
+  std::string schedule = "region ABC";
+  for (int i = 0; i < 8; ++i) schedule += ", A PUSH";
+  schedule += ", slow append C, destroy C";
+  for (int i = 0; i < 30; ++i) schedule += ", A MOVE";
+  ExpectSoundLog(schedule, 30);
+}
+
+TEST(HomeLogTest, StandbysAreNotErasedForEntriesThatAreNotCommitted) {
+  ExpectSoundLog(
+      "region ABC, A PUSH, lose append BC, A MOVE, A MOVE, trim A, heal, lose report A, A READ, "
+      "A READ, destroy A");
+}
+
+TEST(HomeLogTest, TheOldMajorityDoesNotOverturnAForcedPromotion) {
+  ExpectSoundLog(
+      "node ABC, cut C, wait, force C, C PUSH, heal, lose append AB, wait, cut C, promote A, wait, "
+      "A PUSH");
+}
+
+TEST(HomeLogTest, AWipedFirstHomeBeginsNoSecondLog) {
+  ExpectSoundLog("region ABC, A PUSH, A PUSH, destroy A, wait, ABC PUSH");
+}
+
+TEST(HomeLogTest, AnOldHomeListsWhatAForceHasLost) {
+  ExpectSoundLog("node AB, A PUSH, cut A, A PUSH, A PUSH, wait, force B, B PUSH, A PUSH");
+}
+
+TEST(HomeLogTest, RandomSchedulesKeepThePromises) {
+  std::size_t pushes = 0;
+  for (std::uint64_t seed = 1; seed <= 150; ++seed) {
+    const LogReport report = RunLogSchedule(seed);
+    ASSERT_THAT(report.violations, testing::IsEmpty()) << "--home-log --seed " << seed;
+    pushes += report.pushes;
+  }
+  EXPECT_GT(pushes, 600U);
+}
+
+TEST(FailoverSwarmTest, SeedsKeepThePromises) {
+  std::size_t judged = 0;
+  for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+    const RunReport report = RunSeed(seed, {.failovers = true});
+    EXPECT_THAT(report.violations, testing::IsEmpty()) << "--failovers --seed " << seed;
+    judged += report.figures.home.judged;
+  }
+  EXPECT_GT(judged, 300U);
+}
+
+TEST(FailoverSwarmTest, ASeedLeavesOneTrace) {
+  const RunOptions options{.failovers = true, .storm = std::chrono::seconds(8)};
+  EXPECT_EQ(RunSeed(1, options).trace_hash, RunSeed(1, options).trace_hash);
+}
+
+TEST(PlantedBugsInFailoversTest, AnEntryThatLacksARowIsFound) {
+  const RunReport report = RunSeed(1, {.plant = Plant::kTearEntries,
+                                       .storm = std::chrono::seconds(2),
+                                       .quiet_within = std::chrono::seconds(20)});
+  EXPECT_THAT(report.violations, testing::Contains(testing::HasSubstr("the home's rows differ")));
+}
+
+}  // namespace
+}  // namespace meridian::sim
