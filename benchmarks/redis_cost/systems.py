@@ -40,41 +40,73 @@ def wait_until(condition: Callable[[], bool], what: str) -> None:
         time.sleep(0.02)
 
 
+class Sandbox(NamedTuple):
+    """A system of `meridian dev up`."""
+    bin_dir: Path
+    home: Path
+    memory: str | None = None
+
+    def run(self, *words: str | Path) -> subprocess.CompletedProcess[str]:
+        settings = {"MERIDIAN_HOME": str(self.home)}
+        if self.memory:
+            settings["MERIDIAN_MEMORY"] = self.memory
+        return subprocess.run([self.bin_dir.resolve() / "meridian", *words], capture_output=True,
+                              text=True, env=os.environ | settings)
+
+    def require(self, *words: str | Path) -> str:
+        done = self.run(*words)
+        if done.returncode != 0:
+            raise Failure(f"`meridian {' '.join(map(str, words))}` failed with {self.bin_dir}:\n"
+                          f"{done.stdout}{done.stderr}")
+        return done.stdout
+
+    def is_finalized(self) -> bool:
+        status = self.run("upgrade", "status", "--json")
+        # Exit status 2 is from a release that has no such command, and nothing to finalize.
+        return status.returncode == 2 or (
+            status.returncode == 0 and json.loads(status.stdout)["state"] == "finalized")
+
+    def pids(self, pattern: str) -> dict[str, int]:
+        return {file.stem: int(file.read_text().split()[0])
+                for file in sorted(self.home.glob(f"run/{pattern}.pid"))}
+
+
+@contextlib.contextmanager
+def sandbox(bin_dir: Path, topology: str, memory: str | None = None) -> Iterator[Sandbox]:
+    with tempfile.TemporaryDirectory(prefix="meridian-") as home:
+        box = Sandbox(bin_dir, Path(home), memory)
+        (box.home / "first.yaml").write_text(topology)
+        try:
+            box.require("dev", "up", "--topology", box.home / "first.yaml")
+            wait_until(box.is_finalized, "the system has finalized its format")
+            yield box
+        finally:
+            box.run("dev", "down")
+
+
+def with_nodes(topology: str, nodes: int) -> str:
+    """Takes a sample of three nodes a region, and leaves one or all of them."""
+    if nodes == 3:
+        return topology
+    topology = re.sub(r".*\{id: [23], rack.*\n", "", topology)
+    return re.sub(r"replicas: \{.*?\}", lambda copies: copies[0].replace(": 3", ": 1"), topology)
+
+
+def redis_ports(topology: str) -> list[int]:
+    return [int(port) for port in re.findall(r"redis: (\d+)", topology)]
+
+
 @contextlib.contextmanager
 def meridian(name: str, bin_dir: Path, port_shift: int = 0, nodes: int = 3,
              has_second_region: bool = False, sample: Path = TOPOLOGY) -> Iterator[System]:
     """The ports and processes are those of the first region."""
-    with tempfile.TemporaryDirectory(prefix="meridian-") as home:
-        def run(*words: str | Path) -> subprocess.CompletedProcess[str]:
-            return subprocess.run([bin_dir.resolve() / "meridian", *words], capture_output=True,
-                                  text=True, env=os.environ | {"MERIDIAN_HOME": home})
-
-        def is_finalized() -> bool:
-            status = run("upgrade", "status", "--json")
-            # Exit status 2 is from a release that has no such command, and nothing to finalize.
-            return status.returncode == 2 or (
-                status.returncode == 0 and json.loads(status.stdout)["state"] == "finalized")
-
-        text = re.sub(r"\b76\d\d\b", lambda port: str(int(port[0]) + port_shift),
-                      sample.read_text())
-        if sample == TOPOLOGY:
-            # A baseline may be too old for these fields.
-            text = re.sub(r"allow_flush: true, |  db: .*\n", "", text)
-        if nodes == 1:
-            text = re.sub(r".*\{id: [23], rack.*\n", "", text)
-            text = re.sub(r"(replicas: \{[\w-]+): 3", r"\1: 1", text)
-        topology = Path(home, sample.name)
-        topology.write_text(second_region.added_to(text) if has_second_region else text)
-        try:
-            started = run("dev", "up", "--topology", topology)
-            if started.returncode != 0:
-                raise Failure(f"{name} did not start:\n{started.stdout}{started.stderr}")
-            wait_until(is_finalized, f"{name} has finalized its format")
-            files = sorted(Path(home, "run").glob("us-east-*.pid"))
-            yield System(name, [int(port) for port in re.findall(r"redis: (\d+)", text)],
-                         [int(file.read_text().split()[0]) for file in files])
-        finally:
-            run("dev", "down")
+    text = re.sub(r"\b76\d\d\b", lambda port: str(int(port[0]) + port_shift), sample.read_text())
+    if sample == TOPOLOGY:
+        # A baseline may be too old for these fields.
+        text = re.sub(r"allow_flush: true, |  db: .*\n", "", text)
+    text = with_nodes(text, nodes)
+    with sandbox(bin_dir, second_region.added_to(text) if has_second_region else text) as box:
+        yield System(name, redis_ports(text), list(box.pids("us-east-*").values()))
 
 
 def replication(port: int) -> dict[str, str]:
