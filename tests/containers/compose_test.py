@@ -1,0 +1,74 @@
+"""Runs the services of packaging/container/compose.yaml, as Compose itself reads them."""
+
+import json
+import re
+import signal
+import unittest
+from pathlib import Path
+
+from engine import ROOT, ContainerTest, eventually, run
+
+NODES = ["us-east-1", "eu-west-1", "ap-south-1"]
+ACTIVE_ACTIVE = 16
+
+
+class ComposeTest(ContainerTest):
+    def setUp(self):
+        super().setUp()
+        self.project = json.loads(run("docker-compose", "--file",
+                                      ROOT / "packaging/container/compose.yaml",
+                                      "config", "--format", "json"))
+        self.running = {}
+
+    def start_service(self, name):
+        service = self.project["services"][name]
+        self.assertEqual(service["image"], "meridian")
+        mounts = [(self.volume(mount["source"], mount["target"]), mount["target"],
+                   "ro" if mount.get("read_only") else "rw") for mount in service["volumes"]]
+        mounts += [(Path(self.project["configs"][config["source"]]["file"]), config["target"], "ro")
+                   for config in service["configs"]]
+        self.running[name] = self.start(*service["command"], names=[name], mounts=mounts)
+        return self.running[name]
+
+    def up(self):
+        """Returns the passwords that were printed."""
+        first = self.start_service("credentials")
+        self.assertEqual(first.wait(), 0, first.logs())
+        servers = [name for name, service in self.project["services"].items()
+                   if "credentials" in service.get("depends_on", {})]
+        for container in [self.start_service(name) for name in servers]:
+            container.await_health()
+        return re.findall(r"(?m)^password: (\S+)$", first.logs())
+
+    def ask(self, node, *command, database=0):
+        client = self.connect(node, self.authority, self.password)
+        client("SELECT", database)
+        return client(*command)
+
+    def test_three_regions_replicate_fail_over_and_keep_their_data(self):
+        [self.password] = self.up()
+        console = self.running["eu-west-1"]
+        self.authority = console.execute("meridian-container", "ca")
+        for number, node in enumerate(NODES):
+            eventually(lambda: self.ask(node, "LLEN", "jobs") == number)
+            self.ask(node, "RPUSH", "jobs", node)
+            self.ask(node, "INCR", "visits", database=ACTIVE_ACTIVE)
+        for node in NODES:
+            eventually(lambda: self.ask(node, "GET", "visits", database=ACTIVE_ACTIVE) == b"3")
+        eventually(lambda: console.succeeds("meridian", "status"))
+
+        for name in ["us-east-1", "us-east-gw-1"]:
+            self.running[name].stop(signal.SIGKILL)
+        eventually(lambda: self.ask("eu-west-1", "LLEN", "jobs") == 3)
+        self.assertEqual(self.ask("ap-south-1", "RPUSH", "jobs", "later"), 4)
+
+        for name, container in self.running.items():
+            if not name.startswith("us-east"):
+                self.assertEqual(container.stop(), 0, name)
+        self.assertEqual(self.up(), [])
+        jobs = eventually(lambda: self.ask("us-east-1", "LRANGE", "jobs", 0, -1))
+        self.assertEqual([job.decode() for job in jobs.items], [*NODES, "later"])
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,177 @@
+"""Tries the image with no configuration, as docs/containers.md tells a new user to."""
+
+import os
+import re
+import signal
+import ssl
+import unittest
+from pathlib import Path
+
+from engine import ROOT, VOLUME, ContainerTest, eventually, run
+
+
+def passwords_in(container):
+    return re.findall(r"(?m)^password: (\S+)$", container.logs())
+
+
+def server_of(container):
+    """Returns the folder in /proc of the only child of the container's first process."""
+    [child] = Path(f"/proc/{container.pid}/task/{container.pid}/children").read_text().split()
+    return Path("/proc", child)
+
+
+class ImageTest(ContainerTest):
+    def launch(self, *arguments, mounts=(), volume="data", names=("meridian",), **options):
+        return self.start(*arguments, names=names,
+                          mounts=[(self.volume(volume), VOLUME, "rw"), *mounts], **options)
+
+    def serve(self, *arguments, **options):
+        container = self.launch(*arguments, **options)
+        container.await_health()
+        return container
+
+    def first_start(self):
+        container = self.serve()
+        [password] = passwords_in(container)
+        return container, container.execute("meridian-container", "ca"), password
+
+    def test_the_archive_has_the_name_and_the_ports_of_the_manual(self):
+        self.assertEqual({tag.split("/")[-1] for tag in self.image.tags}, {"meridian:latest"})
+        self.assertEqual(set(self.image.config["ExposedPorts"]), {"6379/tcp", "7101/tcp"})
+        self.assertEqual(set(self.image.config["Volumes"]), {VOLUME})
+
+    def test_redis_benchmark_and_sidekiq_run(self):
+        container, authority, password = self.first_start()
+        file = self.folder / "ca.pem"
+        file.write_text(authority)
+        report = container.beside("redis-benchmark", "--tls", "--cacert", file, "-a", password,
+                                  "-n", "300", "--csv")
+        for test in ["PING_INLINE", "SET", "INCR", "LPUSH", "RPOP", "ZADD", "LRANGE_600", "MSET"]:
+            self.assertIn(f'\n"{test}', report)
+        self.connect("meridian", authority, password)("FLUSHALL")
+        url = f"rediss://:{password}@localhost:6379"
+        life = container.beside("ruby", ROOT / "tests/queues/programs/sidekiq_life.rb", url, url,
+                                env=os.environ | {"SSL_CERT_FILE": str(file)})
+        self.assertIn("the statistics count the jobs", life)
+
+    def test_data_and_password_outlive_a_stop_and_a_kill(self):
+        container, authority, password = self.first_start()
+        self.connect("meridian", authority, password)("RPUSH", "list", "stopped")
+        self.assertEqual(container.stop(), 0)
+        self.assertRegex(container.logs(), r"local-1: stopped\n$")
+        container = self.serve()
+        self.assertEqual(passwords_in(container), [])
+        self.connect("meridian", authority, password)("RPUSH", "list", "killed")
+        container.stop(signal.SIGKILL)
+        self.serve()
+        found = self.connect("meridian", authority, password)("LRANGE", "list", 0, -1)
+        self.assertEqual(found.items, (b"stopped", b"killed"))
+
+    def test_it_runs_as_an_ordinary_user_and_asks_for_the_password(self):
+        container, authority, _ = self.first_start()
+        self.assertRegex((server_of(container) / "status").read_text(),
+                         r"^Name:\tmeridiand\n(.*\n)*Uid:(\t999){4}\n")
+        self.assertNotIn("PRIVATE", authority)
+        with self.assertRaisesRegex(OSError, "NOAUTH"):
+            self.connect("meridian", authority)("GET", "key")
+        with self.assertRaisesRegex(OSError, "WRONGPASS"):
+            self.connect("meridian", authority, "guess")
+
+    def test_the_command_line_needs_no_options_and_makes_another_password(self):
+        container, authority, _ = self.first_start()
+        self.assertRegex(container.execute("meridian", "status"), r"local-1 +local +up +yes")
+        password = container.execute("meridian", "credentials", "token", "web", "--role", "write")
+        self.assertEqual(self.connect("meridian", authority, password.strip())("INCR", "n"), 1)
+
+    def test_the_certificate_follows_the_host_name(self):
+        container, authority, password = self.first_start()
+        self.network.names["cache.example"] = container.address
+        with self.assertRaises(ssl.SSLCertVerificationError):
+            self.connect("cache.example", authority)
+        container.stop()
+        self.serve(names=["cache.example"], environment={"MERIDIAN_HOST": "cache.example"})
+        self.assertEqual(self.connect("cache.example", authority, password)("INCR", "n"), 1)
+
+    def test_credentials_can_be_made_beforehand_and_given_without_the_ca(self):
+        keys = self.volume("keys", f"{VOLUME}/credentials")
+        maker = self.start("credentials", mounts=[(keys, f"{VOLUME}/credentials", "rw")])
+        self.assertEqual(maker.wait(), 0, maker.logs())
+        (keys / "authority.keys").unlink()
+        container = self.serve(mounts=[(keys, f"{VOLUME}/credentials", "ro")], names=["localhost"])
+        self.assertEqual(passwords_in(container), [])
+        client = self.connect("localhost", container.execute("meridian-container", "ca"),
+                              *passwords_in(maker))
+        self.assertEqual(client("INCR", "n"), 1)
+
+    def test_a_first_start_that_was_interrupted_is_completed(self):
+        container = self.serve()
+        container.stop()
+        for name in ["credentials/app.keys", "credentials/admin.keys", "certified.yaml"]:
+            (self.volume("data") / name).unlink()
+        _, authority, password = self.first_start()
+        self.assertEqual(self.connect("meridian", authority, password)("LPUSH", "list", 1), 1)
+
+    def test_plaintext_lasts_only_while_it_is_asked_for(self):
+        container = self.serve(environment={"MERIDIAN_PLAINTEXT": "yes"})
+        self.assertIn("no TLS and no password", container.logs())
+        self.connect("meridian")("RPUSH", "list", "plain")
+        container.execute("env", "MERIDIAN_CREDENTIALS=", "meridian", "status")
+        self.assertEqual(container.stop(), 0)
+        _, authority, password = self.first_start()
+        self.assertEqual(self.connect("meridian", authority, password)("LPOP", "list"), b"plain")
+
+    def test_any_user_who_owns_the_volume_will_do(self):
+        run("chown", "--recursive", "1234:1234", self.volume("data"))
+        refused = self.launch()
+        self.assertEqual(refused.wait(), 2)
+        self.assertIn(f"user 999 cannot write to {VOLUME}", refused.logs())
+        self.assertEqual(len(passwords_in(self.serve(user="1234:1234"))), 1)
+
+    def test_memory_and_threads_follow_the_files_of_a_cgroup(self):
+        cases = {
+            "2": ({"memory.max": 600 << 20, "cpu.max": "50000 100000"}, True),
+            "1": ({"memory/memory.limit_in_bytes": 600 << 20, "cpu/cpu.cfs_quota_us": 100000,
+                   "cpu/cpu.cfs_period_us": 100000}, True),
+            "no-quota": ({"memory.max": 600 << 20, "cpu.max": "max 100000"}, False),
+        }
+        groups = Path("/proc/self/cgroup").read_text()
+        for name, (files, has_quota) in cases.items():
+            for file, value in files.items():
+                (self.folder / name / file).parent.mkdir(parents=True, exist_ok=True)
+                (self.folder / name / file).write_text(f"{value}\n")
+            container = self.serve(mounts=[(self.folder / name, "/sys/fs/cgroup", "ro")],
+                                   environment={"MERIDIAN_PLAINTEXT": "yes"})
+            variables = (server_of(container) / "environ").read_text().split("\0")
+            self.assertEqual("MERIDIAN_CONNECTION_THREADS=0" in variables,
+                             has_quota and len(os.sched_getaffinity(0)) > 1, name)
+            # The node reads the files of those versions that this machine's kernel lists.
+            if (":memory:" if name == "1" else "0::") in groups:
+                metrics = container.execute("curl", "--silent", "http://127.0.0.1:7101/metrics")
+                [budget] = re.findall(r"(?m)^meridian_node_memory_budget_bytes (\S+)$", metrics)
+                self.assertEqual(float(budget), 300 << 20, name)
+            self.assertEqual(container.stop(), 0)
+
+    def test_a_stop_during_the_first_start_leaves_a_volume_that_serves(self):
+        container = self.launch()
+        eventually(lambda: (self.volume("data") / "local-1").exists())
+        self.assertIn(container.stop(), [0, 128 + signal.SIGTERM])
+        authority = self.serve().execute("meridian-container", "ca")
+        client = self.connect("meridian", authority, *passwords_in(container))
+        self.assertEqual(client("LPUSH", "list", 1), 1)
+
+    def test_wrong_settings_are_refused(self):
+        for arguments, environment, complaint in [
+            ([], {"MERIDIAN_PASSWORD": "secret", "MERIDIAN_PLAINTEXT": "yes"}, "cannot be chosen"),
+            ([], {"MERIDIAN_PLAINTEXT": "false"}, "must be yes or no"),
+            ([], {"MERIDIAN_HOST": "a b"}, "one host name"),
+            (["--memory", "1M"], {}, "at least 128M"),
+            (["node"], {}, "needs its name"),
+            (["node", "other"], {}, "no such node"),
+        ]:
+            container = self.launch(*arguments, environment=environment)
+            self.assertEqual(container.wait(), 2, container.logs())
+            self.assertIn(complaint, container.logs())
+
+
+if __name__ == "__main__":
+    unittest.main()
