@@ -134,6 +134,7 @@ UNTESTED_FILES = {
     "node/home_sweeper.cc": "tests/scenario/homes_test.cc",
     "wan/gateway_homes.cc": "tests/scenario/homes_test.cc",
     "node/standbys/*.cc": "tests/scenario/standbys_test.cc",
+    "node/home_backups/*.cc": "tests/scenario/home_backups_test.cc",
     "homelog/mem*.cc": "tests/sim/home_log_test.cc",
     "homelog/step*.cc": "tests/sim/home_log_test.cc",
     "homelog/progress.cc": "tests/sim/home_log_test.cc",

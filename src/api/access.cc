@@ -63,6 +63,8 @@ Need NeedOf(const AdminCommand& command) {
                    [](const GetHotKeys&) { return System(Role::kRead); },
                    [](const ReadBackup&) { return System(Role::kAdmin); },
                    [](const RestoreBackup&) { return System(Role::kAdmin); },
+                   [](const ReadHome&) { return System(Role::kAdmin); },
+                   [](const RestoreHome&) { return System(Role::kAdmin); },
                    [](const RestoreLayout&) { return System(Role::kAdmin); },
                    [](const ReadRootedBackup&) { return System(Role::kAdmin); },
                    [](const Attributed&) { return Need{.is_internal = true}; },

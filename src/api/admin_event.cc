@@ -54,6 +54,7 @@ MaybeAction HomeAction(const OrderHome& order) {
     case HomeOrder::kStand: return Series("home promote", order.placement);
     case HomeOrder::kMove: return Series("home move", order.placement + " to " + order.region);
     case HomeOrder::kForce: return Series("home promote", order.placement + " by force");
+    case HomeOrder::kOutrank: return Series("restore", "of a home");
   }
   return std::nullopt;
 }
@@ -88,6 +89,8 @@ std::optional<AdminAction> ActionOf(const Command& command) {
           // Without rows it only finds the replicas, which a restore does too.
           [](const ReadBackup& m) { return m.with_rows ? Series("backup") : std::nullopt; },
           [](const RestoreBackup&) { return Series("restore"); },
+          [](const ReadHome&) { return Series("backup"); },
+          [](const RestoreHome&) { return Series("restore", "of a home"); },
           [](const RevokeToken& m) {
             return MaybeAction({"token revoke", m.token_id, ActionOutcome::kDone, true});
           },

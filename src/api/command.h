@@ -541,6 +541,7 @@ enum class HomeOrder : std::uint8_t {
   kStand,      // This region stands for election, for the next ten seconds.
   kMove,       // This region hands the home over to `region`, within the next ten seconds.
   kForce,      // This region goes on alone as the home.
+  kOutrank,    // A home whose log has begun from nothing takes a generation above `from`.
 };
 
 // For a home that has a log. Only the node that is its sequencer in a region obeys, and the others
@@ -556,7 +557,7 @@ struct OrderHome {
   template <class Archive>
   void serialize(Archive& archive) {
     archive(placement, order, region, from);
-    codec::Require(order <= HomeOrder::kForce, "unknown order for a home");
+    codec::Require(order <= HomeOrder::kOutrank, "unknown order for a home");
   }
 };
 
@@ -641,6 +642,22 @@ struct ReadRootedBackup : ReadBackup {
   static constexpr std::uint8_t kNumber = 0x75;
 };
 
+// These two carry an encoded HomeBackupStep (api/home_backup.h): the first one that only reads, and
+// the second any in pieces. One value: an encoded HomeBackupResult, or nothing for an earlier
+// piece.
+struct ReadHome {
+  static constexpr std::uint8_t kNumber = 0x54;
+  Bytes step;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(step);
+  }
+};
+struct RestoreHome : RestoreBackup {
+  static constexpr std::uint8_t kNumber = 0x55;
+};
+
 // About one process and for its operators. A gateway serves the first three, comparisons and
 // rescues; a node all but these.
 using AdminCommand =
@@ -649,8 +666,8 @@ using AdminCommand =
                  BeginComparison, GetComparison, GetRegionReadiness, RescueRegion, Broadcast,
                  AnswerNotice, GetClusterMap, PlanTopology, GetHotKeys, ReadBackup, RestoreBackup,
                  RestoreLayout, ReadRootedBackup, FinalizeUpgrade, GetRegionReadinessWithin,
-                 GetNodeReadiness, GetEvidence, AdmitClients, SettlePops, OrderHome,
-                 AdminLogCommand>;
+                 GetNodeReadiness, GetEvidence, AdmitClients, SettlePops, OrderHome, ReadHome,
+                 RestoreHome, AdminLogCommand>;
 
 using Command = std::variant<KeyCommand, ManyKeysCommand, AdminCommand>;
 

@@ -1,5 +1,7 @@
 #include "api/request_rules.h"
 
+#include "api/home_backup.h"
+
 #include <bit>
 #include <cmath>
 
@@ -180,7 +182,8 @@ Objected WriteIfObjection(const WriteIf& write) {
 }
 
 Objected TransactObjection(const Transact& transact) {
-  if (transact.ProgramBytes() > Transact::kBytesMax || transact.more_keys.size() > kPageMax) {
+  if (transact.ProgramBytes() > ProgramBytesMaxOf(transact) ||
+      transact.more_keys.size() > kPageMax) {
     return Refused(Status::kTooLarge, "a transaction has at most 8 MiB and 10,000 keys");
   }
   if (!SuitsOrdering(transact.options)) {

@@ -1,6 +1,7 @@
 #include "api/restore_plan.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "topology/next_topology.h"
@@ -59,17 +60,16 @@ const topology::Region* ForbiddenRegion(const topology::Topology& saved,
 Result<NamespaceMatch> MatchByName(const topology::Topology& saved,
                                    const topology::Topology& target,
                                    const topology::Namespace& space) {
-  if (saved.HomeOf(space) != nullptr)
-    return NoRestore("namespace " + space.name + " is in a home, of which a backup holds nothing");
   const topology::Namespace* const namesake = target.FindNamespace(space.name);
   if (namesake == nullptr) {
     return NoRestore("the topology has no namespace '" + space.name + "'; --renamed " + space.name +
                      "=NAME gives it another");
   }
-  if (target.HomeOf(*namesake) != nullptr) {
-    return NoRestore("namespace " + space.name +
-                     " is in a home here, which takes no restore; --renamed " + space.name +
-                     "=NAME chooses a namespace without one");
+  if (const bool is_home = target.HomeOf(*namesake) != nullptr;
+      is_home != (saved.HomeOf(space) != nullptr)) {
+    return NoRestore("namespace " + space.name + (is_home ? " is" : " is not") +
+                     " in a home here, unlike the saved one; --renamed " + space.name +
+                     "=NAME chooses another");
   }
   const bool reads_alike = space.policy == namesake->policy || IsSuccessor(saved, target);
   const NamespaceMatch match{space, *namesake,
@@ -271,6 +271,7 @@ Result<RestorePlan> PlanRegionRestore(const SavedRegion& saved, const topology::
   RestoreObstacles obstacles(request);
   AddUnknownIds(saved, **names, obstacles);
   for (const topology::Namespace& space : (*names)->namespaces) {
+    if ((*names)->HomeOf(space) != nullptr) continue;
     const bool is_filled = saved.filled.contains(space.id);
     Result<NamespaceMatch> match = MatchIn(**names, target, **region, space);
     if (!match && is_filled) obstacles.Add(space.name, match.error().message);
@@ -313,6 +314,8 @@ Result<RestorePlan> PlanNamespaceRestore(const SavedRegion& saved, const topolog
     return NoRestore(std::string(saved.topology ? "the backup" : "the topology") +
                      " has no namespace '" + space + "'");
   }
+  if ((*names)->HomeOf(*was) != nullptr)
+    return NoRestore("namespace " + space + " is in a home, of which this backup holds nothing");
   Result<NamespaceMatch> match = MatchByName(**names, target, *was);
   if (!match) return match.failure();
   const auto chosen = RegionToRestore(target, region.empty() ? saved.region : region);
@@ -321,6 +324,30 @@ Result<RestorePlan> PlanNamespaceRestore(const SavedRegion& saved, const topolog
   if (!region.empty()) return chosen ? NotHeldIn(**chosen, *match) : chosen.failure();
   const RegionId holder = target.FindPlacement(match->target.placement)->Staying().begin()->first;
   return RestorePlan{RestoreMethod::kWrites, holder, {*match}, {}};
+}
+
+Result<std::vector<NamespaceMatch>> PlanHomeRestore(const SavedRegion& saved,
+                                                    const topology::Topology& target,
+                                                    const HomeRestoreRequest& request) {
+  std::vector<NamespaceMatch> matches;
+  std::vector<NamespaceMatch> empty;
+  for (const topology::Namespace& space : saved.topology.value().namespaces) {
+    if (space.placement != request.placement || request.without.contains(space.name)) continue;
+    if (!request.only.empty() && space.name != request.only) continue;
+    const bool is_needed = request.filled.contains(space.id) || !request.only.empty();
+    const Result<NamespaceMatch> match = MatchByName(*saved.topology, target, space);
+    if (match) (is_needed ? matches : empty).push_back(*match);
+    if (match || !is_needed) continue;
+    return NoRestore(match.error().message +
+                     (request.only.empty() ? " (--without " + space.name + " leaves it out)" : ""));
+  }
+  if (matches.empty() && empty.empty()) return matches;
+  const PlacementId home = (matches.empty() ? empty : matches).front().target.placement;
+  const auto is_there = [&](const NamespaceMatch& match) { return match.target.placement == home; };
+  if (!std::ranges::all_of(matches, is_there))
+    return NoRestore("its namespaces are in several homes here; restore each with --namespace");
+  std::ranges::copy_if(empty, std::back_inserter(matches), is_there);
+  return matches;
 }
 
 }  // namespace meridian::api

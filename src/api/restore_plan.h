@@ -79,4 +79,16 @@ Result<RestorePlan> PlanRegionRestore(const SavedRegion& saved, const topology::
 Result<RestorePlan> PlanNamespaceRestore(const SavedRegion& saved, const topology::Topology& target,
                                          const std::string& space, const std::string& region);
 
+struct HomeRestoreRequest {
+  PlacementId placement{};         // This is its id in the backup.
+  std::set<NamespaceId> filled{};  // The snapshot has keys of these.
+  std::set<std::string> without{};
+  std::string only{};  // If this is set, it names the only namespace.
+};
+
+// For the snapshot of a home, which requires the saved topology. All matches lead into one home.
+Result<std::vector<NamespaceMatch>> PlanHomeRestore(const SavedRegion& saved,
+                                                    const topology::Topology& target,
+                                                    const HomeRestoreRequest& request);
+
 }  // namespace meridian::api

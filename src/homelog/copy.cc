@@ -59,10 +59,15 @@ RowName StateRow() {
   return {{}, "s"};
 }
 
+std::optional<State> StateIn(ByteView stored) {
+  Result<State> state = DecodeVersioned<State>(kLogRowVersion, stored);
+  return state ? std::optional(std::move(*state)) : std::nullopt;
+}
+
 Copy::Copy(Rows& rows) : rows_(rows), stored_(rows.Read(StateRow()).value_or(Bytes())) {
   if (stored_.empty()) return;
-  Result<State> state = DecodeVersioned<State>(kLogRowVersion, stored_);
-  is_readable_ = static_cast<bool>(state);
+  std::optional<State> state = StateIn(stored_);
+  is_readable_ = state.has_value();
   if (state) state_ = std::move(*state);
 }
 

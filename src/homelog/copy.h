@@ -80,6 +80,9 @@ struct State {
   }
 };
 
+// Returns nothing if the value of the state's row is of no known format.
+std::optional<State> StateIn(ByteView stored);
+
 // Only the home that has run a request keeps this beside its entry.
 struct Source {
   Bytes commands{};            // The operator is shown these if the entry is undone.

@@ -84,6 +84,7 @@ OrderResult Step::Obey(const Order& order) {
       JudgeForce(result);
       if (result.refusal.empty()) GoOnAlone(NumberOfForcedGeneration());
       break;
+    case Order::Kind::kOutrank: Outrank(result); break;
   }
   return result;
 }

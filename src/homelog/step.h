@@ -23,12 +23,12 @@ namespace meridian::homelog {
 inline constexpr std::uint64_t kGenerationOfNothing = 0;
 
 struct Order {
-  enum class Kind : std::uint8_t { kReport, kDiscards, kStand, kMove, kForce };
+  enum class Kind : std::uint8_t { kReport, kDiscards, kStand, kMove, kForce, kOutrank };
 
   std::uint64_t id = 0;
   Kind kind = Kind::kReport;
   RegionId region{};       // A move goes there.
-  std::uint64_t from = 0;  // The listed discards begin with this number.
+  std::uint64_t from = 0;  // This is the first discard to list, or the generation to outrank.
 };
 
 struct OrderResult {
@@ -118,6 +118,7 @@ class Step {
   void Stand();
   void JudgeForce(OrderResult& result) const;
   std::uint64_t NumberOfForcedGeneration() const;
+  void Outrank(OrderResult& result);
   void GoOnAlone(std::uint64_t generation);
 
   const Instant now_;

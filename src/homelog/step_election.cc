@@ -134,6 +134,16 @@ std::uint64_t Step::NumberOfForcedGeneration() const {
   return is_nothing ? kGenerationOfNothing : std::max<std::uint64_t>(newest.number, 1) + 1;
 }
 
+// Once a backup is restored into a log, that must no longer yield to the one that was backed up.
+void Step::Outrank(OrderResult& result) {
+  if (const std::optional<Refusal> refusal = memory_.RefusalOf(now_, own_)) {
+    result.refusal = refusal->why;
+    result.may_be_repeated = true;
+  } else if (own_.promised.generation.number == kGenerationOfNothing) {
+    GoOnAlone(std::max<std::uint64_t>(result.order.from, 1) + 1);
+  }
+}
+
 // The log of a doubtful copy no longer says what its rows are, so all others have to copy them.
 void Step::GoOnAlone(std::uint64_t generation) {
   if (own_.condition == Condition::kDoubtful) own_.history = {};

@@ -40,6 +40,8 @@ class BackupService final : public local::Part {
   // A view may have been adopted when this returns.
   api::ClientAnswer TakeLayout(Moment now, const api::RestoreLayout& restore,
                                local::ViewChange& view_change);
+  // Adds a piece. Returns the answer, unless all pieces have come and are in `whole`.
+  std::optional<api::ClientAnswer> Gather(const api::RestoreBackup& piece, Bytes& whole);
 
   void FollowView(Moment) override { pass_.reset(); }
 
@@ -55,8 +57,6 @@ class BackupService final : public local::Part {
   std::optional<api::ClientAnswer> ReadInto(const api::ReadBackup& read, api::RootedPage& rooted);
   // Returns the sum of the pages before this one, and forgets their reading.
   std::optional<crdt::Sums> Resume(const api::ReadBackup& read);
-  // Adds a piece. Returns the answer, unless all pieces have come and are in `whole`.
-  std::optional<api::ClientAnswer> Gather(const api::RestoreBackup& piece, Bytes& whole);
   void Suspend(Reading reading);
   std::optional<api::ClientAnswer> ObjectionTo(crdt::PartitionKey partition) const;
   api::ClientAnswer Take(api::BackupPage page);

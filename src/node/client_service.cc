@@ -8,6 +8,7 @@
 #include "api/write_stall.h"
 #include "base/overloaded.h"
 #include "local/hints/stand_ins.h"
+#include "node/home_backups/row_journals.h"
 #include "node/standbys/home_logs.h"
 
 namespace meridian::node {
@@ -50,6 +51,7 @@ ClientService::ClientService(const RingNodeOptions& options, const topology::Rin
                                                     : std::nullopt;
                  }),
       home_logs_(MakeHomeLogs(log)),
+      row_journals_(std::make_unique<RowJournals>(coordinator.replica(), options.chance)),
       paged_(ring, coordinator, signer, tickets_, options.summaries),
       lister_(ring, coordinator, signer, tickets_),
       changes_(ring, turn, coordinator, liveness, journal, tickets_),
@@ -436,6 +438,7 @@ void ClientService::FollowView(Moment now) {
   counter_.FollowView(now);
   sweeper_.FollowView();
   home_logs_->FollowView();
+  row_journals_->FollowView();
   forwarder_.FollowView(now);
   EndForwarded(now);
 }

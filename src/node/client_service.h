@@ -53,6 +53,7 @@
 namespace meridian::node {
 
 class HomeLogs;
+class RowJournals;
 
 class ClientService final : public local::Part {
  public:
@@ -100,6 +101,8 @@ class ClientService final : public local::Part {
   }
   void OnHeldElsewhere(const local::HeldEverywhere& held) { majorities_.OnHeld(held.id); }
   void OnHomeRequest(Moment now, ProcessId gateway, const local::HomeRequest& request);
+  // `step` is an encoded api::HomeBackupStep.
+  void ServeHomeBackup(Moment now, RequestTag tag, ByteView step, bool may_write);
   HomeRequests& home_requests() { return home_requests_; }
   HomeLogs& home_logs() { return *home_logs_; }
   // Returns the keyspace notifications of what was decided here, each with its database.
@@ -233,7 +236,8 @@ class ClientService final : public local::Part {
   Tickets tickets_;
   RowRequests rows_{ring_, coordinator_, tickets_};
   const std::unique_ptr<HomeLogs> home_logs_;
-  OrderedRequests ordered_{options_, ring_, ordering_, *home_logs_, signer_};
+  const std::unique_ptr<RowJournals> row_journals_;
+  OrderedRequests ordered_{options_, ring_, ordering_, *home_logs_, *row_journals_, signer_};
   PagedRequests paged_;
   KeyLister lister_;
   KeyCounter counter_{coordinator_.replica(), liveness_, tickets_};

@@ -3,9 +3,11 @@
 
 #include <utility>
 
+#include "api/home_backup.h"
 #include "api/loading.h"
 #include "api/request_rules.h"
 #include "node/client_service.h"
+#include "node/home_backups/row_journals.h"
 #include "node/standbys/home_logs.h"
 
 namespace meridian::node {
@@ -28,6 +30,15 @@ void ClientService::ServeHome(Moment now, RequestTag tag, api::Transact step) {
   }
   home_requests_.Begin(now, tag, std::move(step));
   BeginHomeTries(now);
+}
+
+void ClientService::ServeHomeBackup(Moment now, RequestTag tag, ByteView step, bool may_write) {
+  const Result<api::HomeBackupStep> decoded = Decode<api::HomeBackupStep>(step);
+  if (!decoded || (decoded->Writes() && !may_write)) {
+    return RefuseTo(tag, api::Status::kBadRequest, "this is no such step of a home's backup");
+  }
+  const topology::Namespace* const space = ring_.topology().FindNamespace(decoded->spaces.front());
+  ServeHome(now, tag, api::HomeStepOf(space == nullptr ? "" : space->name, *decoded));
 }
 
 void ClientService::BeginHomeTries(Moment now) {
@@ -71,6 +82,7 @@ void ClientService::EndHomeStep(Moment now, std::uint64_t id, api::ClientAnswer 
 
 void ClientService::TickHomes(Moment now) {
   home_logs_->Tick(now);
+  row_journals_->Tick(now.monotonic);
   waiters_.Tick(now.monotonic);
   home_requests_.Tick(now);
   BeginHomeTries(now);

@@ -6,8 +6,10 @@
 
 #include "api/home_program.h"
 #include "api/perhaps_done.h"
+#include "api/request_rules.h"
 #include "base/big_endian.h"
 #include "local/replica/local_rows.h"
+#include "node/home_backups/backup_run.h"
 #include "node/key_request.h"
 #include "node/standbys/logged_request.h"
 #include "topology/databases.h"
@@ -105,11 +107,22 @@ types::HomeLayout LayoutOfHome(const topology::Topology& topology, PlacementId p
   return {topology.PartitionOfHome(placement), topology.partition_bits};
 }
 
+api::ClientAnswer RunBackupStep(const api::Transact& transact, const topology::Topology& topology,
+                                PlacementId placement, local::LocalRows& rows,
+                                types::HomeSlot& slot, const RowJournal* journal) {
+  const Result<api::HomeBackupStep> step = api::HomeBackupStepIn(transact);
+  if (!step || step->Writes() != transact.writes) {
+    return Refused(api::Status::kBadRequest, "the step of the backup is damaged");
+  }
+  return HomeBackupRun(*step, topology, placement, rows, slot).Run(journal);
+}
+
 }  // namespace
 
 local::BatchOrder OrderOfHomeStep(api::Transact step, const topology::Namespace& space,
                                   const topology::Ring& ring, const RingNodeOptions& options,
-                                  std::shared_ptr<const homelog::Member> member) {
+                                  std::shared_ptr<const homelog::Member> member,
+                                  std::shared_ptr<const RowJournal> journal) {
   local::BatchOrder order;
   // Requests with different first keys do not wait for each other's reads from the disk.
   order.keys.push_back({space.placement,
@@ -119,7 +132,8 @@ local::BatchOrder OrderOfHomeStep(api::Transact step, const topology::Namespace&
   order.may_write = step.writes;
   order.spans_partition = true;
   order.decide_locally = [&ring, &options, id = space.id, step = std::move(step),
-                          member = std::move(member)](Moment now, local::LocalRows& rows, bool) {
+                          member = std::move(member),
+                          journal = std::move(journal)](Moment now, local::LocalRows& rows, bool) {
     const topology::Topology& topology = ring.topology();
     const topology::Namespace& own = *topology.FindNamespace(id);
     local::RangeDecision decided;
@@ -141,7 +155,14 @@ local::BatchOrder OrderOfHomeStep(api::Transact step, const topology::Namespace&
     }
     SequencersCopy copy(rows, topology, own.placement);
     types::HomeSlot slot(copy, std::move(terms));
-    decided.decision.result = options.interpreter(step, now, slot);
+    if (api::IsHomeBackupStep(step)) {
+      decided.decision.result =
+          RunBackupStep(step, topology, own.placement, rows, slot, journal.get());
+    } else if (auto objection = ObjectionOfRestore(slot)) {
+      decided.decision.result = *std::move(objection);
+    } else {
+      decided.decision.result = options.interpreter(step, now, slot);
+    }
     decided.spent = slot.spent();
     rows.CountRows(slot.rows().work() / types::Tree::kLeafEntriesMax);
     if (api::HasFailed(decided.decision.result.status)) return decided;

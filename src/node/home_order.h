@@ -15,10 +15,14 @@ class Member;
 
 namespace meridian::node {
 
+class RowJournal;
+
 // The order has neither ticket nor times. Requires a namespace of a home. The ring and the options
-// outlive it. `member` is null unless the home has a log.
+// outlive it. `member` is null unless the home has a log, and `journal` unless the step reads for a
+// backup.
 local::BatchOrder OrderOfHomeStep(api::Transact step, const topology::Namespace& space,
                                   const topology::Ring& ring, const RingNodeOptions& options,
-                                  std::shared_ptr<const homelog::Member> member);
+                                  std::shared_ptr<const homelog::Member> member,
+                                  std::shared_ptr<const RowJournal> journal);
 
 }  // namespace meridian::node

@@ -3,6 +3,8 @@
 #include <utility>
 #include <vector>
 
+#include "api/home_backup.h"
+#include "node/home_backups/row_journals.h"
 #include "node/home_order.h"
 #include "node/standbys/home_logs.h"
 #include "node/transaction.h"
@@ -33,8 +35,10 @@ local::BatchOrder OrderedRequests::OrderOfStep(Moment now, api::Transact step,
   if (step.ticket.empty())
     return OrderOf(std::move(step), key, ring_, options_, ordering_.minter());
   step.key = key.key;
+  const bool reads_backup = api::IsHomeBackupStep(step) && !step.writes;
   return OrderOfHomeStep(std::move(step), *ring_.topology().FindNamespace(key.space), ring_,
-                         options_, home_logs_.MemberFor(now, key.placement));
+                         options_, home_logs_.MemberFor(now, key.placement),
+                         reads_backup ? row_journals_.Open(now.monotonic, key.placement) : nullptr);
 }
 
 local::BatchOrder OrderedRequests::OrderOfWrite(Moment now, std::uint64_t id, KeyRequest request) {

@@ -15,16 +15,19 @@
 namespace meridian::node {
 
 class HomeLogs;
+class RowJournals;
 
 class OrderedRequests {
  public:
   // All of these must outlive this object.
   OrderedRequests(const RingNodeOptions& options, const topology::Ring& ring,
-                  local::Ordering& ordering, HomeLogs& home_logs, const Signer& signer)
+                  local::Ordering& ordering, HomeLogs& home_logs, RowJournals& row_journals,
+                  const Signer& signer)
       : options_(options),
         ring_(ring),
         ordering_(ordering),
         home_logs_(home_logs),
+        row_journals_(row_journals),
         signer_(signer) {}
 
   // Returns a refusal, or nothing if an outcome with `id` as its ticket will follow.
@@ -42,6 +45,7 @@ class OrderedRequests {
   const topology::Ring& ring_;
   local::Ordering& ordering_;
   HomeLogs& home_logs_;
+  RowJournals& row_journals_;
   const Signer& signer_;
   std::map<std::uint64_t, ConditionalWrite> conditional_;  // These are keyed by request id.
 };

@@ -54,6 +54,12 @@ auto RingNode::ForBackups(RequestTag tag) {
         turn_.prefetches().AllowBlocking();
         reply(backups_.Restore(m));
       },
+      [=, this](const api::ReadHome& m) { clients_.ServeHomeBackup(now_, tag, m.step, false); },
+      [=, this](const api::RestoreHome& m) {
+        Bytes step;
+        if (const auto answer = backups_.Gather(m, step)) return reply(*answer);
+        clients_.ServeHomeBackup(now_, tag, step, true);
+      },
       [=, this](const api::RestoreLayout& m) {
         reply(backups_.TakeLayout(now_, m, view_change_));
         TellProgress(now_);

@@ -213,10 +213,9 @@ void JudgeHomes(const Topology& present, const Topology& next, TopologyPlan& pla
                               ", so it has to go on serving until that has no namespaces");
     } else if (ById(present.placements, placement.id) == nullptr) {
       plan.notes.push_back("placement " + placement.name + " is a home in " + region.name +
-                           ": it serves only Redis clients, " +
+                           ": it serves only Redis clients, and " +
                            (placement.replicas.size() > 1 ? "it begins once all of its regions run"
-                                                          : "no other region has a replica of it") +
-                           ", and `meridian backup` needs --without-homes from then on");
+                                                          : "no other region has a replica of it"));
     }
   }
 }

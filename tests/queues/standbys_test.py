@@ -152,6 +152,23 @@ class StandbysTest(HomeSandbox):
         self.assertEqual(self.login("us-east-1")("LRANGE", "jobs", 0, -1).items, (b"kept",))
         self.assertIn("queues by force", self.shell("meridian events"))
 
+        # No copy survives, and one region stays away.
+        self.assertRegex(self.shell("meridian backup saved --region us-east"),
+                         r"home queues: 1 keys as of .*, at entry \d+")
+        self.kill("us-east")
+        self.kill("eu-west")
+        shutil.rmtree(self.folder / "home/data/us-east-1")
+        self.start_region("us-east")
+        self.assertIn("--home queues", self.shell("meridian restore saved"))
+        self.shell("meridian region undrain us-east --force")
+        self.shell("meridian home promote queues us-east --force --yes")
+        self.shell("meridian restore saved --home queues")
+        self.login("us-east-1")("RPUSH", "jobs", "since")
+        self.start_region("eu-west")
+        self.await_voters()
+        self.assertEqual(self.login("eu-west-1")("LRANGE", "jobs", 0, -1).items,
+                         (b"kept", b"since"))
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -26,7 +26,8 @@ def fill(source: Client) -> None:
         ("RPUSH", "}" + "k" * 1023, *range(8)),
         ("RPUSH", "long", *range(30_000)),
         # The page that meets the large elements is more than a home replies with.
-        ("RPUSH", "heavy", *range(8), *[b"x" * 900_000] * 20),
+        ("RPUSH", "heavy", *range(8)),
+        *[("RPUSH", "heavy", *[b"x" * 900_000] * 5)] * 4,
         ("XGROUP", "CREATE", "unused", "early", "$", "MKSTREAM"),
         ("XADD", "emptied", "MAXLEN", 0, "5-5", "a", 1),
         ("XADD", "full", f"{TOP}-{TOP}", "a", 1, "a", 2),
@@ -233,19 +234,41 @@ class HomesTest(SandboxTest):
         self.shell(f"meridian import {SOURCE}/0 --db 2 --region eu-west")
         self.assertEqual(contents(client), contents(copy))
 
-    def test_a_backup_omits_a_home_only_when_told_and_a_restore_never_writes_one(self) -> None:
+    def test_a_backup_brings_a_home_back_from_nothing_and_replaces_keys_only_if_told(self) -> None:
         self.with_home()
-        self.connect(7131).many([("SET", "a", 1), ("SELECT", 2), ("RPUSH", "jobs", 1)])
-        self.assertIn("would omit: queues", self.shell("meridian backup saved", 2))
-        self.assertIn("no backup", self.shell("meridian restore saved", 2))
-        self.assertIn("homes left out: queues", self.shell("meridian backup saved --without-homes"))
+        self.connect(7131)("SET", "a", 1)
+        home = self.connect(7131)
+        home("SELECT", 2)
+        fill(home)
+        wanted = contents(home)
+        saved = self.shell("meridian backup saved")
+        self.assertIn(f"home queues: {len(wanted)} keys as of", saved)
+        self.assertIn("queues: left out", self.shell("meridian backup saved --without-homes"))
         self.assertIn("holds nothing", self.shell("meridian restore saved -n jobs", 2))
-        into_home = "meridian restore saved -n jobs --renamed cache=jobs --renamed jobs=other"
-        self.assertIn("takes no restore", self.shell(into_home, 2))
+        self.assertIn("holds no home", self.shell("meridian restore saved --home queues", 2))
+        first = "meridian restore saved --backup 1"
+        self.assertIn("unlike the saved", self.shell(
+            f"{first} -n cache --renamed cache=jobs --renamed jobs=cache", 2))
+        self.assertIn("only as a whole", self.shell(f"{first} -n jobs --key long", 2))
+
+        home.many([("DEL", "long"), ("SET", "later", 1)])
+        self.assertIn("has lost nothing", self.shell(first))
+        self.assertIn("--replace", self.shell(f"{first} --home queues", 2))
+        self.assertEqual(home("GET", "later"), b"1")
+        self.shell(f"{first} -n jobs --replace")
+        self.assertEqual(contents(home), wanted)
+
         self.with_home()
-        self.assertIn("nothing of home queues", self.shell("meridian restore saved"))
-        replies = self.connect(7131).many([("GET", "a"), ("SELECT", 2), ("RPUSH", "jobs", 2)])
-        self.assertEqual(replies[::2], [b"1", 1])
+        self.assertIn("home queues holds the snapshot", self.shell(first))
+        home = self.connect(7131)
+        self.assertEqual(home.many([("GET", "a"), ("SELECT", 2)])[0], b"1")
+        self.assertEqual(contents(home), wanted)
+        self.assertEqual(home("RPUSH", "long", "more"), 30_001)
+
+        (self.folder / "saved/1/2-home.zst").write_bytes(b"damaged")
+        for options in ("--check", "--home queues --replace"):
+            self.assertIn("2-home.zst is damaged", self.shell(f"{first} {options}", 1))
+        self.assertEqual(home("LLEN", "long"), 30_001)
 
     def test_the_sample_runs_a_job_across_regions_and_the_commands_know_its_home(self) -> None:
         self.addCleanup(self.shell, "meridian dev down --purge")

@@ -5,6 +5,7 @@
 #include <deque>
 #include <mutex>
 
+#include "cli/backup/home_backup.h"
 #include "cli/backup/partition_walk.h"
 #include "cli/backup/region_copies.h"
 #include "cli/backup/region_layout.h"
@@ -39,17 +40,34 @@ std::vector<crdt::PartitionKey> PartitionsHeldBy(const topology::Topology& topol
   return partitions;
 }
 
-// Pages that are read at different times would not make a sound list or tree. Returns the names of
-// the homes that the region's clients can use.
-std::string HomesOmittedFrom(const topology::Topology& topology, RegionId region) {
-  std::string names;
+bool IsHomeInUse(const topology::Topology& topology, const topology::Placement& placement) {
+  return placement.IsHome() && std::ranges::count(topology.namespaces, placement.id,
+                                                  &topology::Namespace::placement) != 0;
+}
+
+Result<Done> BackUpHomes(const BackupFolder& folder, Manifest& manifest,
+                         const topology::Topology& topology) {
+  const topology::Region& region = *topology.FindRegion(manifest.region);
   for (const topology::Placement& placement : topology.placements) {
-    if (!placement.IsHome() || !topology.MayEnter(placement.id, region) ||
-        std::ranges::count(topology.namespaces, placement.id, &topology::Namespace::placement) == 0)
-      continue;
-    names += (names.empty() ? "" : ", ") + placement.name;
+    if (!IsHomeInUse(topology, placement) || !placement.replicas.contains(region.id)) continue;
+    Result<SavedHome> saved = BackUpHome(folder, manifest.number, topology, region, placement);
+    if (!saved) return saved.failure();
+    manifest.description->homes.push_back(*std::move(saved));
   }
-  return names;
+  return Done{};
+}
+
+// It also names the homes that the region's clients can use, and that the backup lacks.
+void ShowHomes(const BackupDescription& saved, RegionId region) {
+  for (const topology::Placement& placement : saved.topology.placements) {
+    if (!IsHomeInUse(saved.topology, placement) || !saved.topology.MayEnter(placement.id, region))
+      continue;
+    const auto home = std::ranges::find(saved.homes, placement.id, &SavedHome::placement);
+    std::string text = home != saved.homes.end() ? DescribeSavedHome(*home) : "left out";
+    if (!placement.replicas.contains(region))
+      text += "; it is in the backups of " + saved.topology.FindRegion(placement.home)->name;
+    std::printf("home %s: %s\n", placement.name.c_str(), text.c_str());
+  }
 }
 
 Result<Manifest> NextManifest(const BackupFolder& folder, const topology::Topology& topology,
@@ -87,7 +105,11 @@ Result<Done> DescribeBackup(Manifest& manifest, const topology::Topology& began_
     const topology::Namespace* const same_id = now.FindNamespace(space.id);
     return same_id != nullptr && same_id->name != space.name;
   };
+  const auto is_gone = [&](const SavedHome& home) {
+    return now.FindPlacement(home.placement) == nullptr;
+  };
   if (std::ranges::any_of(began_under.namespaces, is_renamed) ||
+      std::ranges::any_of(manifest.description->homes, is_gone) ||
       PartitionsHeldBy(now, region.id) != PartitionsHeldBy(began_under, region.id)) {
     return Fail(ErrorCode::kIo, "what the region holds has changed meanwhile; run it again");
   }
@@ -154,24 +176,23 @@ int BackUp(const CommonOptions& common, const BackupOptions& options) {
   const topology::Topology* const topology = &told->everybody;
   const topology::Region* const region = RegionOrComplain(*topology, named->name);
   if (region == nullptr) return kExitUsage;
-  const std::string homes = HomesOmittedFrom(*topology, region->id);
-  if (!homes.empty() && !options.omits_homes) {
-    Complain("homes cannot be backed up, so this would omit: " + homes +
-             ". --without-homes backs up the rest, and `meridian export` copies a home's keys");
-    return kExitUsage;
-  }
   const BackupFolder folder(options.directory);
   Result<Manifest> manifest = NextManifest(folder, *topology, region->name, options.is_full);
   if (!manifest) return BackupFailed(manifest.error());
-  const auto totals = BackUpPartitions(folder, *manifest, *topology, options.streams);
+  auto totals = BackUpPartitions(folder, *manifest, *topology, options.streams);
   if (!totals) return BackupFailed(totals.error());
-  Result<Done> done = DescribeBackup(*manifest, *topology);
+  Result<Done> done = options.omits_homes ? Done{} : BackUpHomes(folder, *manifest, *topology);
+  if (done) done = DescribeBackup(*manifest, *topology);
   if (done) done = folder.Complete(*manifest);
   if (!done) return BackupFailed(done.error());
+  for (const SavedHome& home : manifest->description->homes) {
+    totals->rows += home.rows;
+    totals->written_bytes += home.stored_bytes;
+  }
   std::printf("backup %s of %s: %s rows, %s written\n", std::to_string(manifest->number).c_str(),
               region->name.c_str(), FormatCount(totals->rows).c_str(),
               FormatBytes(totals->written_bytes).c_str());
-  if (!homes.empty()) std::printf("homes left out: %s\n", homes.c_str());
+  ShowHomes(*manifest->description, region->id);
   return kExitOk;
 }
 
@@ -187,7 +208,7 @@ void AddBackupCommand(CLI::App& app, const CommonOptions& common, int& exit_code
   backup->add_flag("--full", options->is_full,
                    "Make a full backup; earlier ones can then be removed");
   backup->add_flag("--without-homes", options->omits_homes,
-                   "Leave out the homes, which cannot be backed up, instead of failing");
+                   "Leave out the homes, of which each backup otherwise holds a whole snapshot");
   AddStreamsOption(*backup, options->streams);
   backup->footer("Example:\n  meridian backup /backups/eu-west --region eu-west");
   backup->callback([&common, &exit_code, options] { exit_code = BackUp(common, *options); });
@@ -196,7 +217,7 @@ void AddBackupCommand(CLI::App& app, const CommonOptions& common, int& exit_code
 void AddRestoreCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
   const auto options = std::make_shared<RestoreOptions>();
   CLI::App* restore =
-      app.add_subcommand("restore", "Restore a region, a namespace or a key from a backup");
+      app.add_subcommand("restore", "Restore a region, a home, a namespace or a key from a backup");
   restore->add_option("DIR", options->directory, "A directory written by `meridian backup`")
       ->required();
   restore->add_option("--backup", options->number, "The backup's number (default: the latest)")
@@ -210,6 +231,10 @@ void AddRestoreCommand(CLI::App& app, const CommonOptions& common, int& exit_cod
                   ->check([](const std::string& text) {
                     return std::string(text.empty() ? "is empty" : "");
                   });
+  restore->add_option("--home", options->home, "Restore only this home, from the backup's snapshot")
+      ->excludes(space, key);
+  restore->add_flag("--replace", options->replaces,
+                    "Erase the keys that a home's databases have, instead of refusing");
   restore->add_flag("--undelete", options->undeletes,
                     "With --key or --namespace: also restore data deleted since the backup");
   restore

@@ -76,6 +76,10 @@ std::string BackupFolder::PathOf(const BackupFile& file) const {
          std::to_string(file.partition.partition.value) + ".zst";
 }
 
+std::string BackupFolder::PathOfHome(std::uint64_t backup, PlacementId home) const {
+  return path_ + '/' + std::to_string(backup) + '/' + std::to_string(home.value) + "-home.zst";
+}
+
 std::string BackupFolder::ManifestOf(std::uint64_t number) const {
   return path_ + '/' + std::to_string(number) + "/manifest";
 }

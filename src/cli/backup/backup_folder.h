@@ -17,6 +17,7 @@
 #include <optional>
 
 #include "api/backup.h"
+#include "api/home_backup.h"
 #include "base/result.h"
 #include "topology/topology.h"
 
@@ -39,14 +40,32 @@ struct BackupFile {
   }
 };
 
+// The snapshot of a home, which is a file of the same backup (home_backup.h).
+struct SavedHome {
+  PlacementId placement{};
+  std::uint64_t rows = 0;
+  std::uint64_t bytes = 0;  // This is before compression.
+  std::uint64_t stored_bytes = 0;
+  std::uint64_t checksum = 0;
+  api::LogEnd at{};
+  std::vector<std::pair<NamespaceId, api::HomeDatabaseState>> databases{};
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(placement, rows, bytes, stored_bytes, checksum, at, databases);
+  }
+};
+
 struct BackupDescription {
   topology::Topology topology;  // What the region went by when the last row had been read.
   Format format = kOldestFormat;
   std::map<crdt::PartitionKey, std::uint64_t> roots;
+  std::vector<SavedHome> homes{};
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(topology, format, roots);
+    codec::Trailing(archive, homes);
   }
 };
 
@@ -84,6 +103,7 @@ class BackupFolder {
 
   const std::string& path() const { return path_; }
   std::string PathOf(const BackupFile& file) const;
+  std::string PathOfHome(std::uint64_t backup, PlacementId home) const;
 
  private:
   std::string ManifestOf(std::uint64_t number) const;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "api/loading.h"
 #include "base/hash.h"
 #include "cli/backup/patience.h"
 #include "cli/connect.h"
@@ -150,6 +151,23 @@ Result<Done> RegionCopies::HandLayout(const api::RestoredLayout& layout) {
     if (SendInPieces<api::RestoreLayout>(peers_[i], encoded)) return Done{};
   }
   return first.failure();
+}
+
+Result<api::HomeBackupResult> RegionCopies::AskHome(const api::HomeBackupStep& step) {
+  const Bytes encoded = Encode(step);
+  const std::string loading = api::LoadingRefusal("").message;
+  bool is_loading = false;
+  const auto once = [&]() -> Result<api::HomeBackupResult> {
+    Peer& peer = peers_[asked_for_homes_];
+    const Result<Bytes> answer = step.kind == api::HomeBackupStep::Kind::kRead
+                                     ? Ask(peer, api::ReadHome{encoded})
+                                     : SendInPieces<api::RestoreHome>(peer, encoded);
+    if (answer) return Decode<api::HomeBackupResult>(*answer);
+    asked_for_homes_ = (asked_for_homes_ + 1) % peers_.size();
+    is_loading = answer.error().message.find(loading) != std::string::npos;
+    return answer.failure();
+  };
+  return Patiently(once, [&] { return is_loading && !step.Writes(); });
 }
 
 Result<std::uint64_t> RegionCopies::Restore(const BackupFolder& folder, const SavedPartition& saved,

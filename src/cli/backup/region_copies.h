@@ -13,6 +13,7 @@
 #include <mutex>
 
 #include "api/command.h"
+#include "api/home_backup.h"
 #include "base/time.h"
 #include "cli/backup/partition_backup.h"
 #include "io/http/http_client.h"
@@ -35,6 +36,8 @@ class RegionCopies {
   // These two try once. The first returns what any of a quorum of the primaries has seen.
   Result<crdt::SeenVector> SeenOf(crdt::PartitionKey partition);
   Result<Done> HandLayout(const api::RestoredLayout& layout);
+  // Any node takes the step to its home. A read is not repeated if the region is loading.
+  Result<api::HomeBackupResult> AskHome(const api::HomeBackupStep& step);
   // Whether Restore has sent rows to any node.
   bool may_have_written() const { return may_have_written_; }
 
@@ -63,6 +66,7 @@ class RegionCopies {
   const topology::Topology& topology_;
   RegionId region_;
   std::vector<Peer> peers_;
+  std::size_t asked_for_homes_ = 0;  // This is a place among the peers.
   bool may_have_written_ = false;
   bool is_backup_unreadable_ = false;
 };

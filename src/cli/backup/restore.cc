@@ -14,6 +14,8 @@
 #include "base/hash.h"
 #include "cli/admin/all_processes.h"
 #include "cli/admin/region_survey.h"
+#include "cli/backup/home_backup.h"
+#include "cli/backup/home_restore.h"
 #include "cli/backup/key_restore.h"
 #include "cli/backup/partition_walk.h"
 #include "cli/backup/region_copies.h"
@@ -77,9 +79,25 @@ Result<std::uint64_t> CheckPartition(const BackupFolder& folder, const SavedPart
   return rows;
 }
 
-void ShowOmittedHomes(const topology::Topology& saved) {
-  for (const topology::Placement& placement : saved.placements) {
-    if (placement.IsHome()) std::printf("it holds nothing of home %s\n", placement.name.c_str());
+Result<Done> CheckHomes(const OpenBackup& backup) {
+  if (!backup.manifest.description) return Done{};
+  for (const SavedHome& home : backup.manifest.description->homes) {
+    const auto skip = [](const auto&) { return Result<Done>(Done{}); };
+    if (auto read = ReadSavedHome(backup.folder, backup.manifest.number, home, skip); !read)
+      return read;
+  }
+  return Done{};
+}
+
+void ShowSavedHomes(const BackupDescription& saved) {
+  for (const topology::Placement& placement : saved.topology.placements) {
+    const auto home = std::ranges::find(saved.homes, placement.id, &SavedHome::placement);
+    if (home != saved.homes.end()) {
+      std::printf("it holds home %s: %s\n", placement.name.c_str(),
+                  DescribeSavedHome(*home).c_str());
+    } else if (placement.IsHome()) {
+      std::printf("it holds nothing of home %s\n", placement.name.c_str());
+    }
   }
 }
 
@@ -101,13 +119,14 @@ int CheckBackup(OpenBackup& backup) {
     for (const NamespaceId space : filled) backup.saved.filled.emplace(space, partition.placement);
     return Done{};
   };
-  const auto done = ForPartitions("check", partitions, backup.streams, count);
+  Result<Done> done = ForPartitions("check", partitions, backup.streams, count);
+  if (done) done = CheckHomes(backup);
   if (!done) return Complain(done.error().message), kExitNo;
   const Duration age = io::Now().wall - WallTime(std::chrono::milliseconds(manifest.began_ms));
   std::printf("backup %s of %s is intact: %s rows, made %s ago\n",
               std::to_string(manifest.number).c_str(), manifest.region.c_str(),
               FormatCount(rows).c_str(), FormatDuration(age).c_str());
-  if (manifest.description) ShowOmittedHomes(manifest.description->topology);
+  if (manifest.description) ShowSavedHomes(*manifest.description);
   if (rooted == 0) {
     std::printf("verified checksums only: it holds no Merkle roots\n");
   } else if (rooted == partitions.size()) {
@@ -286,9 +305,21 @@ int RestoreRegion(const CommonOptions& common, const RestoreOptions& options, Op
   if (!plan) return BackupFailed(plan.error());
   ShowMatchesById(backup, *plan);
   for (const std::string& name : options.without) std::printf("left out: %s\n", name.c_str());
-  if (plan->method == api::RestoreMethod::kRows) return RestoreRows(backup, *plan, *target);
-  std::printf("ids or partitions differ from the backup's, so its values are written by name\n");
-  return RestoreByWrites(common, options, backup, *plan, *target);
+  const bool is_by_rows = plan->method == api::RestoreMethod::kRows;
+  if (!is_by_rows)
+    std::printf("ids or partitions differ from the backup's, so its values are written by name\n");
+  const int code = is_by_rows ? RestoreRows(backup, *plan, *target)
+                              : RestoreByWrites(common, options, backup, *plan, *target);
+  if (code != kExitOk && code != kExitNo) return code;
+  const HomeRestoreTerms terms{backup.folder, backup.manifest, backup.saved, *target, options};
+  return std::max(code, RestoreHomesOf(terms, plan->region));
+}
+
+int RestoreHome(const CommonOptions& common, const RestoreOptions& options,
+                const OpenBackup& backup, const SavedHome& home) {
+  const auto target = TopologyOrComplain(common);
+  if (!target) return kExitUsage;
+  return RestoreNamedHome({backup.folder, backup.manifest, backup.saved, *target, options}, home);
 }
 
 // The backup is compared with one region's values, so a write that the region lacks is not undone.
@@ -338,6 +369,13 @@ int RestoreFromBackup(const CommonOptions& common, const RestoreOptions& options
     return BackupFailed(renamed.error());
   OpenBackup backup{folder, std::move(*manifest), std::move(*saved), options.streams};
   if (options.only_checks) return CheckBackup(backup);
+  if (const SavedHome* const home = NamedHome(backup.manifest, backup.saved, options))
+    return RestoreHome(common, options, backup, *home);
+  if (!options.home.empty())
+    return Complain("the backup holds no home " + options.home + "; --check lists them"),
+           kExitUsage;
+  if (options.replaces)
+    return Complain("--replace requires --home, or a --namespace of a saved home"), kExitUsage;
   return options.is_of_keys ? RestoreNamespace(common, options, backup)
                             : RestoreRegion(common, options, backup);
 }

@@ -1,4 +1,5 @@
-// `meridian restore`: checks a backup, or brings back a region, a namespace or a key from it.
+// `meridian restore`: checks a backup, or brings back a region, a home, a namespace or a key from
+// it.
 //
 // api/restore_plan.h decides what goes where. This reads the backup, carries the plan out and
 // reports. It exits 0 only if all that was asked for has been restored.
@@ -19,6 +20,7 @@ struct RestoreOptions : KeyOptions {
   std::string directory;
   std::uint64_t number = 0;    // 0: the latest
   std::string saved_topology;  // The file, for a backup that has none.
+  std::string home;
   std::vector<std::string> without;
   std::vector<std::string> renames;
   std::size_t streams = kDefaultStreams;
@@ -26,6 +28,7 @@ struct RestoreOptions : KeyOptions {
   bool shows_topology = false;
   bool is_of_keys = false;
   bool undeletes = false;
+  bool replaces = false;
 };
 
 // Returns the exit code.

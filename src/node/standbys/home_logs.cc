@@ -40,6 +40,7 @@ homelog::Order::Kind KindOfOrder(api::HomeOrder order) {
     case api::HomeOrder::kStand: return homelog::Order::Kind::kStand;
     case api::HomeOrder::kMove: return homelog::Order::Kind::kMove;
     case api::HomeOrder::kForce: return homelog::Order::Kind::kForce;
+    case api::HomeOrder::kOutrank: return homelog::Order::Kind::kOutrank;
   }
   return homelog::Order::Kind::kReport;
 }

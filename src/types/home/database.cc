@@ -6,8 +6,6 @@
 namespace meridian::types {
 namespace {
 
-constexpr std::uint8_t kControlVersion = 1;
-
 using AbandonedPage = std::pair<std::uint64_t, std::uint8_t>;
 
 }  // namespace

@@ -26,6 +26,8 @@ struct HomeTerms {
   bool notes_writes = false;  // The effects list the commands that have changed something.
 };
 
+inline constexpr std::uint8_t kControlVersion = 1;
+
 struct HomeControl {
   std::uint64_t generation = 0;  // A flush begins a new one, and so hides all keys at once.
   std::uint64_t last_id = 0;     // This is the last id of a page or a key.

@@ -68,6 +68,19 @@ Bytes HomeLayout::KeyRow(ByteView name) const {
   return Tagged(slots_ / 2 + HashOf(name) % (slots_ / 2), name);
 }
 
+bool HomeLayout::IsInFirstSlot(ByteView row) const {
+  return SlotOf(row) == first_slot_;
+}
+
+std::optional<Bytes> HomeLayout::RowFrom(const HomeLayout& other, ByteView row) const {
+  const ByteView name = NameIn(row);
+  if (row == other.KeyRow(name)) return KeyRow(name);
+  if (row == other.Tagged(0, name)) return Tagged(0, name);
+  if (name.size() != sizeof(std::uint64_t)) return std::nullopt;
+  const auto page = ReadBigEndian<std::uint64_t>(name);
+  return row == other.PageRow(page) ? std::optional(PageRow(page)) : std::nullopt;
+}
+
 Bytes HomeLayout::LogRow(ByteView name) const {
   return Tagged(1 + HashOf(name) % (slots_ / 2 - 1), name);
 }

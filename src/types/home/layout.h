@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 
 #include "base/bytes.h"
 #include "base/ids.h"
@@ -32,11 +33,15 @@ class HomeLayout {
 
   Bytes ControlRow() const { return Tagged(0, "c"); }
   Bytes GarbageRow() const { return Tagged(0, "g"); }
+  Bytes RestoreRow() const { return Tagged(0, "b"); }
   Bytes ReceiptRow(ProcessId sender, std::uint32_t lane) const;
   Bytes PageRow(std::uint64_t page) const;
   Bytes KeyRow(ByteView name) const;
   // These are stored under the namespace 0 (homelog/copy.h).
   Bytes LogRow(ByteView name) const;
+  // Returns the key that a database's row of the other layout has in this one, if it is such a row.
+  std::optional<Bytes> RowFrom(const HomeLayout& other, ByteView row) const;
+  bool IsInFirstSlot(ByteView row) const;
 
   PositionRange Receipts() const { return Between(0, 1); }
   PositionRange Keys() const { return Between(slots_ / 2, slots_); }

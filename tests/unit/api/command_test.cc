@@ -54,6 +54,8 @@ const std::map<std::string, Command>& EveryCommand() {
       {"note_credentials", NoteCredentials{"a"}},
       {"settle_pops", SettlePops{300, true}},
       {"order_home", OrderHome{"a", HomeOrder::kMove, "b", 300}},
+      {"read_home", ReadHome{"body"}},
+      {"restore_home", RestoreHome{{7, 300, "body", true}}},
       {"admit_clients", AdmitClients{}},
       {"finalize_upgrade", FinalizeUpgrade{}},
       {"rescue_region", RescueRegion{}},

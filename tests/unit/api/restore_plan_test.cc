@@ -57,17 +57,45 @@ TEST_F(RestorePlanTest, TheSameIdsTakeRowsAtAnyEpoch) {
   EXPECT_FALSE(Plan()->Covers(kEuOnly));
 }
 
-TEST_F(RestorePlanTest, NothingIsRestoredIntoAHomeOrFromOne) {
+TEST_F(RestorePlanTest, RowsThatMergeAreNotRestoredIntoAHomeOrFromOne) {
   target_.placements[1].home = kUs;
   EXPECT_THAT(Why(Plan()), HasSubstr("namespace here is in a home here"));
-  EXPECT_THAT(Why(PlanOne("here")), HasSubstr("takes no restore"));
+  EXPECT_THAT(Why(PlanOne("here")), HasSubstr("unlike the saved one"));
   request_.without = {"here"};
   EXPECT_EQ(Matches(Plan()), "rows default:1>1 fast:2>2");
   request_.without.clear();
   saved_.topology = target_;
   saved_.filled.erase({3});
   EXPECT_EQ(Matches(Plan()), "rows default:1>1 fast:2>2");
-  EXPECT_THAT(Why(PlanOne("here")), HasSubstr("a backup holds nothing"));
+  EXPECT_THAT(Why(PlanOne("here")), HasSubstr("this backup holds nothing"));
+}
+
+TEST_F(RestorePlanTest, TheSnapshotOfAHomeGoesIntoOneHomeByName) {
+  target_.placements[0].home = target_.placements[1].home = kUs;
+  target_.placements[0].restricted = target_.placements[1].restricted = false;
+  saved_.topology = target_;
+  HomeRestoreRequest request{kEverywhere, {{1}}};
+  const auto plan = [&] {
+    const auto matches = PlanHomeRestore(saved_, target_, request);
+    std::string text = matches ? "" : matches.error().message;
+    for (std::size_t i = 0; matches && i < matches->size(); ++i) {
+      text += (*matches)[i].saved.name + '>' + std::to_string((*matches)[i].target.id.value) + ' ';
+    }
+    return text;
+  };
+  SwapTwoNames();
+  EXPECT_EQ(plan(), "default>2 fast>1 ");
+  target_.namespaces[0].placement = kUsOnly;
+  EXPECT_EQ(plan(), "default>2 ") << "a database without keys need not have a place";
+  request.filled.insert({2});
+  EXPECT_THAT(plan(), HasSubstr("several homes"));
+  request.only = "fast";
+  EXPECT_EQ(plan(), "fast>1 ");
+  request.only.clear();
+  target_.placements[1].home = {};
+  EXPECT_THAT(plan(), HasSubstr("is not in a home here"));
+  request.without = {"fast"};
+  EXPECT_EQ(plan(), "default>2 ");
 }
 
 TEST_F(RestorePlanTest, OtherIdsAreWrittenByNameIfEveryRegionAnswers) {

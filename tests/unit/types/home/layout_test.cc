@@ -40,5 +40,16 @@ TEST(HomeLayoutTest, AScanOfKeysMeetsNoOtherRows) {
   EXPECT_FALSE(HomeLayout::IsReceipt(layout.GarbageRow()));
 }
 
+TEST(HomeLayoutTest, TheRowsOfADatabaseFindTheirPlacesInAnotherLayout) {
+  const HomeLayout saved({2}, 4);
+  const HomeLayout here({700}, 12);
+  EXPECT_EQ(here.RowFrom(saved, saved.ControlRow()), here.ControlRow());
+  EXPECT_EQ(here.RowFrom(saved, saved.PageRow(77)), here.PageRow(77));
+  for (const Bytes& name : {Bytes("c"), Bytes(), Bytes(HomeLayout::NameIn(saved.PageRow(77)))}) {
+    EXPECT_EQ(here.RowFrom(saved, saved.KeyRow(name)), here.KeyRow(name));
+  }
+  EXPECT_EQ(here.RowFrom(saved, here.KeyRow("key")), std::nullopt);
+}
+
 }  // namespace
 }  // namespace meridian::types

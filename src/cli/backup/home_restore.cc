@@ -1,0 +1,239 @@
+#include "cli/backup/home_restore.h"
+
+#include <algorithm>
+#include <cstdio>
+#include <map>
+#include <utility>
+
+#include "cli/admin/home_links.h"
+#include "cli/backup/home_backup.h"
+#include "cli/backup/patience.h"
+#include "cli/backup/region_copies.h"
+#include "cli/exit_codes.h"
+#include "cli/in_force.h"
+#include "cli/progress.h"
+#include "cli/text.h"
+
+namespace meridian::cli {
+namespace {
+
+template <class Databases>
+api::HomeDatabaseState StateIn(const Databases& databases, NamespaceId space) {
+  const auto at = std::ranges::find(databases, space, &Databases::value_type::first);
+  return at == databases.end() ? api::HomeDatabaseState{} : at->second;
+}
+
+Result<std::vector<api::NamespaceMatch>> PlanOf(const HomeRestoreTerms& terms,
+                                                const SavedHome& home) {
+  api::HomeRestoreRequest request{.placement = home.placement};
+  for (const auto& [space, state] : home.databases) {
+    if (state.keys != 0) request.filled.insert(space);
+  }
+  request.without = {terms.options.without.begin(), terms.options.without.end()};
+  if (terms.options.is_of_keys) request.only = terms.options.space;
+  return api::PlanHomeRestore(terms.saved, terms.target, request);
+}
+
+// One restore of some databases of a snapshot.
+class HomeRestoration {
+ public:
+  // Requires a match.
+  HomeRestoration(const HomeRestoreTerms& terms, const SavedHome& home,
+                  const std::vector<api::NamespaceMatch>& matches, const topology::Region& region)
+      : terms_(terms),
+        home_(home),
+        target_(*terms.target.FindPlacement(matches.front().target.placement)),
+        nodes_(terms.target, region),
+        restore_([this](const api::HomeBackupStep& step) { return nodes_.AskHome(step); },
+                 TargetsOf(matches), PlaceOf(*terms.saved.topology, home.placement)) {
+    for (const api::NamespaceMatch& match : matches) ids_[match.saved.id] = match.target.id;
+  }
+
+  Result<api::HomeBackupResult> Look() { return restore_.Look(); }
+
+  // Requires a look, and returns the exit code.
+  int Run(const api::HomeBackupResult& look, bool replaces) {
+    for (const auto& [from, to] : ids_) {
+      const std::uint64_t keys = StateIn(look.databases, to).keys;
+      if (keys == 0 || replaces) continue;
+      Complain("namespace " + terms_.target.FindNamespace(to)->name + " has " + FormatCount(keys) +
+               " keys, and a snapshot does not merge with them. `meridian restore " +
+               terms_.options.directory + " --home " + SavedName() + " --replace` erases them");
+      return kExitUsage;
+    }
+    const Result<Done> done = Replace(look, replaces);
+    if (done) {
+      std::printf("home %s holds %s of the backup: %s\n", target_.name.c_str(),
+                  terms_.options.is_of_keys ? ("namespace " + terms_.options.space).c_str()
+                                            : "the snapshot",
+                  DescribeSavedHome(Restored()).c_str());
+      return kExitOk;
+    }
+    Complain("home " + target_.name + ": " + done.error().message +
+             "\nits databases may refuse their clients until this is run again");
+    return kExitMaybe;
+  }
+
+ private:
+  static std::vector<NamespaceId> TargetsOf(const std::vector<api::NamespaceMatch>& matches) {
+    std::vector<NamespaceId> ids;
+    ids.reserve(matches.size());
+    for (const api::NamespaceMatch& match : matches) ids.push_back(match.target.id);
+    return ids;
+  }
+  static api::HomePlace PlaceOf(const topology::Topology& topology, PlacementId home) {
+    return {topology.PartitionOfHome(home), static_cast<std::uint8_t>(topology.partition_bits)};
+  }
+  std::string SavedName() const {
+    return terms_.saved.topology->FindPlacement(home_.placement)->name;
+  }
+  SavedHome Restored() const {
+    SavedHome restored = home_;
+    std::erase_if(restored.databases, [&](const auto& one) { return !ids_.contains(one.first); });
+    return restored;
+  }
+
+  Result<Done> Replace(const api::HomeBackupResult& look, bool replaces) {
+    const auto chance = static_cast<std::uint64_t>(io::Now().wall.time_since_epoch().count());
+    if (auto begun = restore_.Begin(chance, replaces); !begun) return begun;
+    Progress progress("restore home " + target_.name, home_.rows);
+    std::uint64_t count = 0;
+    const auto write = [&](std::vector<api::HomeRow> rows) {
+      progress.Update(io::Now().monotonic, count += rows.size());
+      std::erase_if(rows, [&](const api::HomeRow& row) { return !ids_.contains(row.space); });
+      for (api::HomeRow& row : rows) row.space = ids_.at(row.space);
+      return restore_.Write(std::move(rows));
+    };
+    Result<Done> done = ReadSavedHome(terms_.folder, terms_.manifest.number, home_, write);
+    progress.Finish(io::Now().monotonic, count);
+    if (done && target_.HasLog() && look.at.generation == 0) done = Outrank();
+    return done ? restore_.End() : done;
+  }
+
+  // A log that was forced to begin from nothing would yield to any old copy that returns.
+  Result<Done> Outrank() {
+    HomeLinks links(terms_.target);
+    const api::OrderHome order{target_.name, api::HomeOrder::kOutrank, {}, home_.at.generation};
+    return Patiently([&]() -> Result<Done> {
+      std::string why;
+      for (const auto& [region, answer] : links.Ask(RegionsOfHome(target_), order)) {
+        if (answer.status == api::Status::kOk) return Done{};
+        why += "; " + terms_.target.FindRegion(region)->name + ": " + answer.message;
+      }
+      return Fail(ErrorCode::kIo, "it cannot begin a new generation" + why);
+    });
+  }
+
+  const HomeRestoreTerms& terms_;
+  const SavedHome& home_;
+  const topology::Placement& target_;
+  RegionCopies nodes_;
+  api::HomeRestore restore_;
+  std::map<NamespaceId, NamespaceId> ids_;  // These lead from the saved ids to those here.
+};
+
+const topology::Region& RegionToAsk(const topology::Topology& target,
+                                    const topology::Placement& home) {
+  for (const auto& [id, copies] : home.replicas) {
+    if (IsReachable(*target.FindRegion(id))) return *target.FindRegion(id);
+  }
+  return *target.FindRegion(home.home);
+}
+
+// A database with the saved time of birth has gone on from the snapshot, and has lost nothing.
+int RestoreIfLost(const HomeRestoreTerms& terms, const SavedHome& home,
+                  std::vector<api::NamespaceMatch> matches, const topology::Region& region) {
+  const std::string& name = terms.saved.topology->FindPlacement(home.placement)->name;
+  const Result<api::HomeBackupResult> look = HomeRestoration(terms, home, matches, region).Look();
+  if (!look) {
+    Complain("home " + name + " is not restored yet: " + look.error().message +
+             "\nkeep its clients away, start the gateways, and run this again");
+    return kExitMaybe;
+  }
+  std::erase_if(matches, [&](const api::NamespaceMatch& match) {
+    const api::HomeDatabaseState saved = StateIn(home.databases, match.saved.id);
+    const api::HomeDatabaseState now = StateIn(look->databases, match.target.id);
+    return !now.is_being_restored && (saved.keys == 0 || saved.birth == now.birth);
+  });
+  if (matches.empty()) {
+    std::printf("home %s has lost nothing, and stays as it is\n", name.c_str());
+    return kExitOk;
+  }
+  HomeRestoration restoration(terms, home, matches, region);
+  const Result<api::HomeBackupResult> again = restoration.Look();
+  if (!again) return Complain(again.error().message), kExitMaybe;
+  const int code = restoration.Run(*again, false);
+  return code == kExitUsage ? kExitNo : code;
+}
+
+}  // namespace
+
+const SavedHome* NamedHome(const Manifest& manifest, const api::SavedRegion& saved,
+                           const RestoreOptions& options) {
+  if (!manifest.description) return nullptr;
+  const topology::Namespace* const space =
+      options.is_of_keys ? saved.topology->FindNamespace(options.space) : nullptr;
+  for (const SavedHome& home : manifest.description->homes) {
+    if (space != nullptr ? space->placement == home.placement
+                         : saved.topology->FindPlacement(home.placement)->name == options.home)
+      return &home;
+  }
+  return nullptr;
+}
+
+int RestoreNamedHome(const HomeRestoreTerms& terms, const SavedHome& home) {
+  if (!terms.options.key.empty() || terms.options.undeletes) {
+    Complain(
+        "a database of a home is restored only as a whole. For some of its keys, restore it "
+        "into an empty one with --renamed, and COPY them from there");
+    return kExitUsage;
+  }
+  const auto matches = PlanOf(terms, home);
+  if (!matches) return BackupFailed(matches.error());
+  if (matches->empty()) return Complain("the backup has no keys of that home to restore"), kExitNo;
+  const auto read = ReadSavedHome(terms.folder, terms.manifest.number, home,
+                                  [](const auto&) { return Result<Done>(Done{}); });
+  if (!read) return BackupFailed(read.error());
+  const topology::Placement& target =
+      *terms.target.FindPlacement(matches->front().target.placement);
+  const topology::Region* const region = terms.options.region.empty()
+                                             ? &RegionToAsk(terms.target, target)
+                                             : RegionOrComplain(terms.target, terms.options.region);
+  if (region == nullptr) return kExitUsage;
+  HomeRestoration restoration(terms, home, *matches, *region);
+  const Result<api::HomeBackupResult> look = restoration.Look();
+  if (look) return restoration.Run(*look, terms.options.replaces);
+  const int code = BackupFailed(look.error());
+  if (code == kExitUnavailable && HasStandbys(target)) {
+    Complain("if a region of the home stays away, `meridian home promote " + target.name +
+             " REGION --force` lets it begin without that one");
+  }
+  return code;
+}
+
+int RestoreHomesOf(const HomeRestoreTerms& terms, RegionId region) {
+  if (!terms.manifest.description) return kExitOk;
+  int worst = kExitOk;
+  for (const SavedHome& home : terms.manifest.description->homes) {
+    const std::string& name = terms.saved.topology->FindPlacement(home.placement)->name;
+    auto matches = PlanOf(terms, home);
+    if (!matches) {
+      Complain("home " + name + " is not restored: " + matches.error().message);
+      worst = std::max<int>(worst, kExitNo);
+    }
+    if (!matches || matches->empty()) continue;
+    const auto& regions = terms.target.FindPlacement(matches->front().target.placement)->replicas;
+    if (regions.size() == 1 && regions.contains(region)) {
+      worst = std::max(
+          worst, RestoreIfLost(terms, home, *std::move(matches), *terms.target.FindRegion(region)));
+    } else {
+      std::printf(
+          "home %s comes from its other regions. If none has it, start the gateways and run "
+          "`meridian restore %s --home %s`\n",
+          name.c_str(), terms.options.directory.c_str(), name.c_str());
+    }
+  }
+  return worst;
+}
+
+}  // namespace meridian::cli

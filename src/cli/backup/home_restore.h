@@ -1,0 +1,30 @@
+// Brings the databases of a home back from a backup's snapshot. Snapshots never merge, so what a
+// database holds is erased first, and only if the operator says so.
+
+#pragma once
+
+#include "api/restore_plan.h"
+#include "cli/backup/backup_folder.h"
+#include "cli/backup/restore.h"
+
+namespace meridian::cli {
+
+// All of these outlive the calls that are given it.
+struct HomeRestoreTerms {
+  const BackupFolder& folder;
+  const Manifest& manifest;
+  const api::SavedRegion& saved;
+  const topology::Topology& target;
+  const RestoreOptions& options;
+};
+
+// Returns the snapshot that --home or --namespace names, or null.
+const SavedHome* NamedHome(const Manifest& manifest, const api::SavedRegion& saved,
+                           const RestoreOptions& options);
+
+// These two return the exit code.
+int RestoreNamedHome(const HomeRestoreTerms& terms, const SavedHome& home);
+// Restores the homes that only this region had, where it has lost them, and names the others.
+int RestoreHomesOf(const HomeRestoreTerms& terms, RegionId region);
+
+}  // namespace meridian::cli
