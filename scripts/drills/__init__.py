@@ -6,6 +6,7 @@
     runbooks    runs the runbooks' commands, and checks what they claim against the writes
     steps       the incidents and changes of a drill, and their order
     report      what was measured
+    homes       the drill of a home with standbys
 """
 
 import upgrade  # noqa: F401  It makes the Python client visible.

@@ -15,14 +15,31 @@ A drill fails if a region is called safe while it lacks a write, if anything tha
 more than 90 s (180 s for one command), or if a write is lost whose loss was not announced. Only
 restore-all may lose a write at global_quorum. The seed fixes the choices, but not the timing.
 
-It listens on ports from 19100 of 127.0.0.1, as root in a network namespace of its own. After a
-failure, the logs, the disks, the ledger and a record of all commands are kept.
+--homes drills a home with standbys instead, in regions that are 40 ms apart and not encrypted.
+Every region has clients of redis-py's Sentinel, with a timeout of 2 s.
+
+  --survives region  They run a job queue, a lock and transfers between accounts. The home's region
+                     is destroyed N times and comes back empty, and N times it is cut off: both
+                     ways, outbound or inbound. The drill fails if an acknowledged job or transfer
+                     is lost, the lock has two holders, the accounts do not add up through some
+                     region, or a client is not served again without an operator. A gap is the time
+                     between two answers to one client.
+  --survives node    They make transfers. N times in three regions and N times in two, the home's
+                     region is cut off; then it is killed, stays so, or is destroyed, and a standby
+                     is promoted. The drill fails if `home promote` names a wrong time, three
+                     regions lose over 5 s, or `home discarded` omits a write of a surviving disk.
+
+It listens on ports from 19100 (with --homes also from 6900) of 127.0.0.1, as root in a network
+namespace of its own. After a failure, the logs, the disks, the ledger and a record of all commands
+are kept.
 
 Exit status: 0 everything held, 1 something did not, 2 wrong usage or no build.
 """
 
 import argparse
+import importlib.util
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
@@ -34,6 +51,8 @@ from upgrade.system import isolate_network
 
 from .report import LEGEND
 from .steps import STEPS, Drill
+
+DEBIAN_MODULES = "/usr/lib/python3/dist-packages"
 
 
 def step_list(text: str) -> list[str]:
@@ -60,6 +79,10 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--destroy", type=positive, metavar="N",
                         help="destroy one of three regions at N random moments: the same as "
                              "--steps destroy --seeds N")
+    parser.add_argument("--homes", type=positive, metavar="N",
+                        help="drill a home with standbys, with N incidents of each sort")
+    parser.add_argument("--survives", choices=("region", "node"),
+                        help="the setting of that home (default region)")
     parser.add_argument("--nodes", type=int, choices=range(1, 7), default=3, metavar="N",
                         help="of each region, 1 to 6 (default 3)")
     parser.add_argument("--bin", type=Path, metavar="DIR",
@@ -70,6 +93,10 @@ def parse_arguments() -> argparse.Namespace:
     arguments = parser.parse_args()
     if arguments.destroy and (arguments.steps or arguments.seeds):
         parser.error("--destroy goes with neither --steps nor --seeds")
+    if arguments.homes and (arguments.steps or arguments.destroy):
+        parser.error("--homes goes with neither --steps nor --destroy")
+    if arguments.survives and not arguments.homes:
+        parser.error("--survives needs --homes")
     arguments.seeds = arguments.destroy or arguments.seeds or 1
     arguments.steps = ["destroy"] if arguments.destroy else arguments.steps or STEPS
     return arguments
@@ -82,10 +109,31 @@ def build() -> Path:
     return ROOT / "build/release/bin"
 
 
+def provide_redis_py() -> None:
+    """The python3 on PATH need not be Debian's, and then does not see Debian's modules."""
+    if importlib.util.find_spec("redis") is None:
+        subprocess.run([ROOT / "scripts/install-dependencies", "--only", "python3-redis"])
+        sys.path.append(DEBIAN_MODULES)
+        importlib.invalidate_caches()
+    require(importlib.util.find_spec("redis"), "--homes needs the Python module redis")
+
+
+def run(seed: int, folder: Path, binaries: Path, arguments: argparse.Namespace) -> None:
+    if not arguments.homes:
+        Drill(folder, binaries, arguments.nodes, seed).run(arguments.steps, arguments.plant_loss)
+        return
+    from .homes import failovers  # Only this drill needs redis-py.
+
+    # A sandbox's processes would outlive the drill, unless it stops them.
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    failovers.drill(folder, binaries, arguments.nodes, seed, arguments.survives or "region",
+                    arguments.homes, arguments.plant_loss)
+
+
 def passes(seed: int, folder: Path, binaries: Path, arguments: argparse.Namespace) -> bool:
     print(f"== seed {seed}", flush=True)
     try:
-        Drill(folder, binaries, arguments.nodes, seed).run(arguments.steps, arguments.plant_loss)
+        run(seed, folder, binaries, arguments)
     except (Failure, subprocess.TimeoutExpired) as error:
         print(f"seed {seed} FAILED: {error}", flush=True)
         return False
@@ -98,6 +146,8 @@ def main() -> int:
     arguments = parse_arguments()
     folder = Path(tempfile.mkdtemp(prefix="meridian-drill-"))
     try:
+        if arguments.homes:
+            provide_redis_py()
         # The copy keeps a build during the drill from changing the programs.
         binaries = releases.copy_programs(arguments.bin or build(), folder / "bin")
     except (Failure, OSError) as error:
@@ -107,7 +157,7 @@ def main() -> int:
     isolate_network()
     seeds = range(arguments.seed, arguments.seed + arguments.seeds)
     failed = [seed for seed in seeds if not passes(seed, folder / str(seed), binaries, arguments)]
-    print(f"\n{LEGEND}\n")
+    print("" if arguments.homes else f"\n{LEGEND}\n")
     if failed or arguments.keep:
         print(f"logs, disks, commands and the ledger are in {folder}")
     else:
