@@ -184,6 +184,11 @@ void AddConnectionOptions(CLI::App& app, ConnectionOptions& options) {
                  "thread does that too (default: half of the cores, at most 8)")
       ->check(CLI::Range(0, 64))
       ->envname("MERIDIAN_CONNECTION_THREADS");
+  app.add_option("--sentinel-names", options.sentinel_names,
+                 "The master names that SENTINEL MASTERS and +switch-master give. Other Sentinel "
+                 "commands take any name (default mymaster)")
+      ->delimiter(',')
+      ->envname("MERIDIAN_SENTINEL_NAMES");
 }
 
 auto OpenClientPort(Process& process, const topology::Topology& topology,
@@ -201,6 +206,7 @@ auto OpenClientPort(Process& process, const topology::Topology& topology,
   port.unauthenticated = process.unauthenticated_limits();
   port.exposure = security.exposure;
   port.history = &process.history();
+  port.gate = &process.drain_gate();
   return io::ClientPort::Open(process.loop(), process.zmq(), std::move(port),
                               [&process](Bytes request, std::function<void(Bytes)> answered) {
                                 process.driver().Submit(std::move(request), std::move(answered));

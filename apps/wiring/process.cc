@@ -145,6 +145,7 @@ Process::Process(std::string name, Machine& machine, io::Driver::Options options
       log_(std::move(name)),
       connections_max_(connections.connections_max),
       queue_bytes_(connections.queue_bytes),
+      sentinel_names_(std::move(connections.sentinel_names)),
       connection_loops_(loop_, connections.threads, queue_bytes_),
       zmq_(static_cast<int>(std::max(connections.threads, 1U)), kZmqSocketsMax),
       signals_(loop_, SIGINT, SIGTERM),
@@ -208,6 +209,7 @@ bool Process::OpenRing(const topology::Ring& ring, const topology::Address& bind
   role_ = ring.self().role;
   view_ = ring.view();
   PublishView(ring);
+  if (role_ == Role::kNode) WatchFromOutside();
   driver_->UseRing(*ring_);
   driver_->AfterTurn([this, &ring] { FollowView(ring); });
   return true;
@@ -229,7 +231,9 @@ void Process::FollowFormat(const local::FormatGossip& formats) {
 void Process::PublishView(const topology::Ring& ring) {
   const topology::Topology& topology = ring.topology();
   served_view_.Set({DatabasesIn(ring), topology.redis_cluster, topology.cors, MapOf(ring),
-                    AdviceForAHome(topology, ring.self().region)});
+                    AdviceForAHome(topology, ring.self().region),
+                    api::WitnessesFor(topology, ring.self().region)});
+  if (role_ == Role::kNode) steering_.Follow(ring);
 }
 
 void Process::FollowView(const topology::Ring& ring) {
@@ -338,12 +342,32 @@ void Process::WarnOfEnd() {
                                            act);
 }
 
+io::Neighbours Process::Neighbours() {
+  return {[this] { return served_view_.Get()->map; },
+          [this] {
+            return security_.credentials ? security_.credentials->tls(io::TlsPeer::kGateway)
+                                         : io::TlsContext();
+          }};
+}
+
+void Process::WatchFromOutside() {
+  outside_watch_ = std::make_shared<io::OutsideWatch>(
+      loop_.get_executor(),
+      [this](Bytes request, std::function<void(Bytes)> answered) {
+        driver_->Submit(std::move(request), std::move(answered));
+      },
+      [this] { return served_view_.Get()->witnesses; }, Neighbours());
+  outside_watch_->Start();
+}
+
 // What /status and /metrics tell of every process: its protocol, and when its certificates end.
 void Process::AddFacts(io::HttpExtras& extras) {
   extras.status = [this, others = std::move(extras.status)] {
     nlohmann::json status = others ? nlohmann::json::parse(others()) : nlohmann::json::object();
     status["version"] = MERIDIAN_VERSION;
     status["protocol"] = speaks_;
+    const std::string why_cut_off = outside_watch_ ? outside_watch_->WhyCutOff() : "";
+    if (!why_cut_off.empty()) status["why_cut_off"] = why_cut_off;
     if (security_.credentials) {
       const std::chrono::milliseconds end = security_.credentials->ends_at().time_since_epoch();
       status["keys"] = {{"certificate", certificate_}, {"end_ms", end.count()}};
@@ -357,6 +381,12 @@ void Process::AddFacts(io::HttpExtras& extras) {
     };
     if (redis_) redis_->AddMetrics(set);
     add("meridian_protocol", "The newest protocol that this process speaks.", speaks_);
+    set.metrics.push_back({api::MetricKind::kGauge,
+                           "meridian_clock_timestamp_seconds",
+                           "What this process's wall clock shows.",
+                           {},
+                           Milliseconds(io::Now().wall.time_since_epoch()),
+                           api::kMilliseconds});
     if (!security_.credentials) return set;
     add("meridian_certificate_end_timestamp_seconds",
         "When the first of this process's certificates expires.",
@@ -393,6 +423,7 @@ bool Process::OpenRedis(const topology::Topology& topology, const topology::Addr
   options.host = own.host;
   options.port = own.port;
   options.node = name_;
+  options.gate = &steering_.gate();
   options.exposure = security_.exposure;
   options.value_bytes_max = topology.limits.value_bytes;
   options.connections_max = ConnectionsMax("the Redis protocol");
@@ -415,6 +446,9 @@ bool Process::OpenRedis(const topology::Topology& topology, const topology::Addr
   redis_->UseLoading([this] { return *why_loading_.Get(); });
   driver_->OnNotice([this](const Notice& notice) { redis_->OnNotice(notice); });
   if (const auto started = redis_->Start(); !started) return Say("redis address", started.error());
+  steering_.StartSentinel({loop_, *redis_, steering_.gate(), *security_.signer, log_, serve,
+                           Neighbours().tls, [&why_loading] { return !why_loading.empty(); }},
+                          sentinel_names_);
   return true;
 }
 
@@ -436,13 +470,13 @@ bool Process::OpenHttp(const topology::Topology& topology, const topology::Addre
   if (role_ == Role::kGateway) sampler_.SampleLagOf(serve);
   extras.cors = [this] { return served_view_.Get()->cors; };
   AddFacts(extras);
-  extras.neighbours = {[this] { return served_view_.Get()->map; },
-                       [this] {
-                         return security_.credentials
-                                    ? security_.credentials->tls(io::TlsPeer::kGateway)
-                                    : io::TlsContext();
-                       }};
+  extras.neighbours = Neighbours();
+  if (outside_watch_) extras.why_cut_off = [this] { return outside_watch_->WhyCutOff(); };
   extras.security = AccessOf("http");
+  if (role_ == Role::kNode) {
+    options.gate = &steering_.gate();
+    extras.steering = std::bind_front(&ClientSteering::Answer, &steering_);
+  }
   http_ = std::make_unique<io::HttpServer>(connection_loops_, options, serve, std::move(extras));
   if (const auto started = http_->Start(); !started) return Say("http address", started.error());
   return true;
@@ -461,6 +495,7 @@ void Process::Stop() {
     driver_->CheckDrainedSoon();
   };
   open_servers_ = redis_ ? 2 : 1;
+  steering_.Stop();
   http_->Stop(stopped);
   if (redis_) redis_->Stop(stopped);
   driver_->Drain(

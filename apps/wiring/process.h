@@ -21,6 +21,7 @@
 #include "base/protocol.h"
 #include "io/history/history_sampler.h"
 #include "io/http/http_server.h"
+#include "io/http/outside_watch.h"
 #include "io/loop/clocks.h"
 #include "io/loop/connection_loops.h"
 #include "io/loop/driver.h"
@@ -34,6 +35,7 @@
 #include "io/zmq/zmq_ring.h"
 #include "local/upgrade/format_gossip.h"
 #include "topology/ring.h"
+#include "wiring/client_steering.h"
 #include "wiring/security.h"
 
 namespace meridian::apps {
@@ -65,6 +67,7 @@ struct ConnectionOptions {
   unsigned threads = 0;                // With none, the deciding thread serves the connections too.
   std::size_t connections_max = 1024;  // HTTP may have so many, and Redis as many.
   std::size_t queue_bytes = std::size_t{64} << 20;  // See io::MemoryPlan.
+  std::vector<std::string> sentinel_names{"mymaster"};
 };
 
 // The parts of a running process around its machine, in the order they must go.
@@ -94,6 +97,7 @@ class Process {
   io::History& history() { return history_; }
   io::Driver& driver() { return *driver_; }
   io::ConsoleLog& log() { return log_; }
+  io::DrainGate& drain_gate() { return steering_.gate(); }
   // Of the client ports of this region; nothing: all is in clear.
   std::optional<io::CurveKeys> client_keys() const;
   // Called when those may have changed.
@@ -121,6 +125,7 @@ class Process {
     decltype(topology::Topology::cors) cors;
     io::SystemMap map;
     std::string home_advice;
+    std::vector<api::Witness> witnesses;
   };
 
   void PublishView(const topology::Ring& ring);
@@ -134,6 +139,8 @@ class Process {
   Result<Done> UseNewCredentials();
   void NoteKeysInUse();
   void WarnOfEnd();
+  io::Neighbours Neighbours();
+  void WatchFromOutside();
   void AddFacts(io::HttpExtras& extras);
   // How many connections of clients one of its servers may have.
   std::size_t ConnectionsMax(const std::string& over);
@@ -149,6 +156,8 @@ class Process {
   io::HistorySampler sampler_{loop_, history_};
   const std::size_t connections_max_;
   const std::size_t queue_bytes_;
+  const std::vector<std::string> sentinel_names_;
+  ClientSteering steering_{log_};
   io::Published<ServedView> served_view_;
   io::Published<std::string> why_loading_;
   io::ConnectionLoops connection_loops_;
@@ -170,7 +179,8 @@ class Process {
   std::unique_ptr<io::Driver> driver_;
   std::unique_ptr<io::ZmqRing> ring_;
   Role role_ = Role::kNode;
-  std::uint64_t view_ = 0;  // whose peers ring_ has
+  std::uint64_t view_ = 0;                           // whose peers ring_ has
+  std::shared_ptr<io::OutsideWatch> outside_watch_;  // A gateway has none.
   std::unique_ptr<io::HttpServer> http_;
   std::unique_ptr<io::redis::RedisServer> redis_;  // null: the topology names no port for it
 };

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -14,6 +15,7 @@
 #include "base/result.h"
 #include "base/time.h"
 #include "redis/reply.h"
+#include "redis/sentinel_view.h"
 #include "redis/user_session.h"
 
 namespace meridian::redis {
@@ -60,6 +62,8 @@ struct Client {
   UserSession session;
   std::optional<unsigned> fewest_copies;  // This is the lowest quorum of any of its writes.
   Subscriber* subscriber = nullptr;       // who is told what is published; null: nobody can be
+  bool has_asked_sentinel = false;
+  bool has_asked_role = false;
 };
 
 // Whether its access token is not for all of the system.
@@ -97,6 +101,14 @@ struct Surroundings {
   std::function<bool()> is_cluster;
   // Why the region is loading (api/loading.h), or an empty string while it serves.
   std::function<std::string()> why_loading;
+  // Called before each command that may write. If it returns a reason, the connection ends with it.
+  std::function<std::string_view(const Client&)> why_read_only;
+  // These two must not be empty. `refer` returns whom a Sentinel client is told, or null.
+  std::function<std::shared_ptr<const SentinelView>()> sentinel = [] {
+    return std::make_shared<const SentinelView>();
+  };
+  std::function<const SentinelNode*(const SentinelView&, const Client&)> refer =
+      [](const SentinelView& view, const Client&) { return view.master ? &*view.master : nullptr; };
   std::string node;  // its name
   std::uint16_t port = 0;
   Instant started;

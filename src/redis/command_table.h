@@ -151,6 +151,7 @@ std::span<const RedisCommand> ClusterCommands();
 std::span<const RedisCommand> ConnectionCommands();
 std::span<const RedisCommand> ExpiryCommands();
 std::span<const RedisCommand> PubSubCommands();
+std::span<const RedisCommand> SentinelCommands();
 std::span<const RedisCommand> ServerCommands();
 std::span<const RedisCommand> StringCommands();
 std::span<const RedisCommand> KeyCommands();

@@ -151,6 +151,7 @@ void Conversation::Admit(Call& call, RespParser::Command command) {
     call.is_done = true;
     return;
   }
+  if (RefuseWrite(call)) return;
   client_.last_command = call.command->name;
   if (call.command->use == Use::kWrites) client_.NoteWriteTo(call.database);
   call.is_done = multi_.Admit(call);
@@ -160,6 +161,15 @@ void Conversation::Admit(Call& call, RespParser::Command command) {
   call.command->run.start(call);
   call.is_done = true;
   ends_ |= call.command->Has(kEndsConnection);
+}
+
+bool Conversation::RefuseWrite(Call& call) {
+  const bool writes = call.command->use == Use::kWrites || call.command->Has(kDeletesAllKeys);
+  const ByteView why = writes && around_.why_read_only ? around_.why_read_only(client_) : "";
+  if (why.empty()) return false;
+  call.reply.Error("READONLY " + Bytes(why));
+  call.is_done = ends_ = true;
+  return true;
 }
 
 std::string Conversation::ObjectionTo(const Call& call, bool is_too_large) const {

@@ -129,6 +129,8 @@ class Conversation {
   void Admit(Call& call, RespParser::Command command);
   // Why it cannot be begun, as a reply; empty: it can.
   std::string ObjectionTo(const Call& call, bool is_too_large) const;
+  // Returns true if the call would write and must not, which ends the conversation.
+  bool RefuseWrite(Call& call);
   void AddLastError(Moment now, ByteView error);
   RespLimits Limits() const;
   // After the command or its `then` has run: asks what it wants to know, or ends it.

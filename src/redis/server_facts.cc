@@ -71,6 +71,15 @@ bool WantsSection(const std::vector<Bytes>& words, ByteView section) {
 
 }  // namespace
 
+std::string NodeIdOf(const std::string& node) {
+  char digits[41];
+  std::snprintf(digits, sizeof digits, "%016llx%016llx%08x",
+                static_cast<unsigned long long>(HashOf(node)),
+                static_cast<unsigned long long>(HashOf(node + '/')),
+                static_cast<unsigned>(HashOf(node + '+')));
+  return digits;
+}
+
 ByteView ModeOf(const Surroundings& around) {
   return around.is_cluster && around.is_cluster() ? "cluster" : "standalone";
 }

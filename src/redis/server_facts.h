@@ -19,6 +19,8 @@ inline constexpr ByteView kRedisVersion = "7.0.15";
 
 using InfoLines = std::vector<std::pair<std::string, std::string>>;  // These are names and values.
 
+// Returns 40 digits, which are always the same for a node of this name.
+std::string NodeIdOf(const std::string& node);
 // "cluster" where clients are told who holds what, else "standalone".
 ByteView ModeOf(const Surroundings& around);
 // Returns the sections that the words of INFO ask for.

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/admin/drain_clients.h"
 #include "cli/admin/home_evacuation.h"
 #include "cli/admin/home_links.h"
 #include "cli/admin/order.h"
@@ -38,6 +39,7 @@ struct RegionOrderOptions {
   bool as_json = false;
   bool fails_if_loading = false;
   bool is_forced = false;
+  bool disconnects = false;
 };
 
 // Null after telling which there are.
@@ -160,8 +162,11 @@ int Drain(const CommonOptions& common, const RegionOrderOptions& options) {
     Complain("warning: home " + placement.name + " stays in " + options.region +
              ", and stops serving in every region if that is stopped");
   }
-  const api::Verdict verdict =
-      Inquire(api::Question::kFitToStop, *topology, options.region, options.timeout_s).Judge();
+  api::Verdict verdict;
+  WatchClientsDuring(*topology->FindRegion(drained), options.disconnects, [&] {
+    verdict =
+        Inquire(api::Question::kFitToStop, *topology, options.region, options.timeout_s).Judge();
+  });
   const std::vector<std::string> of_homes = HomesNeeding(*topology, drained);
   if (verdict.safety == api::Safety::kSafe && of_homes.empty()) {
     std::printf("safe: every other region holds all that %s has\n", options.region.c_str());
@@ -303,14 +308,17 @@ void AddRegionOrders(CLI::App& region, const CommonOptions& common, int& exit_co
   check->add_option("--wait", checked->wait_s, "Seconds to wait for the region to catch up");
   const auto [drain, drained] =
       add("drain", "Send a region's clients elsewhere, and wait until its writes are replicated",
-          "Once the region learns of the drain, its /ready/region answers 503. It still serves\n"
-          "requests. Homes with standbys are moved to another region first.\n"
+          "Once the region learns of the drain, its /ready/region answers 503, and Sentinel\n"
+          "clients are moved. It still serves the others, and those that write are listed.\n"
+          "Homes with standbys are moved to another region first.\n"
           "Example:\n"
           "  meridian region drain us-east",
           Drain);
   drain->add_option("--timeout", drained->timeout_s, "How long to wait, in seconds");
   drain->add_flag("--force", drained->is_forced,
                   "Drain even if no other region accepts clients, or a home cannot move");
+  drain->add_flag("--disconnect", drained->disconnects,
+                  "Close its Redis connections, and refuse all clients' writes until undrain");
   const auto [undrain, undrained] =
       add("undrain", "Let clients return to a region once it has caught up",
           "Example:\n  meridian region undrain us-east", Undrain);

@@ -28,7 +28,8 @@ std::string_view TokenIn(const HttpRequest& request) {
 
 bool IsForEverybody(Page page) {
   return page == Page::kHealth || page == Page::kReady || page == Page::kRegionReady ||
-         page == Page::kNodeReady || page == Page::kOpenApi || page == Page::kConsole;
+         page == Page::kNodeReady || page == Page::kRedisReady || page == Page::kOpenApi ||
+         page == Page::kConsole;
 }
 
 bool IsForEverybody(const HttpRequest& request) {
@@ -38,7 +39,8 @@ bool IsForEverybody(const HttpRequest& request) {
   const std::string_view path = std::string_view(target.data(), target.size());
   const std::string_view page = path.substr(0, path.find('?'));
   return page == "/health" || page == "/ready" || page == "/ready/region" ||
-         page == "/ready/node" || page == "/openapi.yaml" || FindConsoleFile(page) != nullptr;
+         page == "/ready/node" || page == "/ready/redis" || page == "/openapi.yaml" ||
+         FindConsoleFile(page) != nullptr;
 }
 
 HttpResponse UnauthorizedResponse(std::string_view why) {

@@ -64,6 +64,7 @@ std::optional<HttpResponse> AnswerPage(const HttpRequest& request, const WebOrig
 
 std::optional<HttpResponse> RefuseOperation(const Shape& shape) {
   const bool operates = shape.page == Page::kAudit || shape.page == Page::kRevocation ||
+                        shape.page == Page::kDisconnect ||
                         (shape.page == Page::kTopology && shape.write);
   if (!operates) return std::nullopt;
   return Forbidden("this is for operators, not for web pages: use `meridian`");

@@ -43,6 +43,9 @@ std::optional<Page> PageAt(ByteView path) {
   if (path == "/ready") return Page::kReady;
   if (path == "/ready/region") return Page::kRegionReady;
   if (path == "/ready/node") return Page::kNodeReady;
+  if (path == "/ready/redis") return Page::kRedisReady;
+  if (path == "/region/writers") return Page::kWriters;
+  if (path == "/region/disconnect") return Page::kDisconnect;
   if (path == "/region/evidence") return Page::kEvidence;
   if (path == "/region/admit") return Page::kAdmit;
   if (path == "/region/rescue") return Page::kRescue;
@@ -127,6 +130,7 @@ const char* MethodsOf(Page page) {
     case Page::kTopology: return "GET, HEAD, PUT, DELETE";
     case Page::kRepairOrder:
     case Page::kAdmit:
+    case Page::kDisconnect:
     case Page::kRescue:
     case Page::kFinalize:
     case Page::kPlan:
@@ -139,6 +143,8 @@ const char* MethodsOf(Page page) {
     case Page::kReady:
     case Page::kRegionReady:
     case Page::kNodeReady:
+    case Page::kRedisReady:
+    case Page::kWriters:
     case Page::kEvidence:
     case Page::kMetrics:
     case Page::kStatus:
@@ -178,6 +184,19 @@ Result<api::Command> ReadChange(HttpRequest& request, ByteView query) {
   return api::Command(api::ApplyTopology{epoch, std::move(request.body())});
 }
 
+// Takes the parameter from either end of the query. The machine does not judge it.
+bool TakeCutOffParameter(ByteView& query) {
+  constexpr ByteView kLast = "&cut_off=fail";
+  if (query == kLast.substr(1)) {
+    query = {};
+  } else if (query.ends_with(kLast)) {
+    query.remove_suffix(kLast.size());
+  } else {
+    return Skip(query, "cut_off=fail&");
+  }
+  return true;
+}
+
 Result<api::Command> ReadRegionReadiness(ByteView query) {
   if (query.empty()) return api::Command(api::GetRegionReadiness{});
   double seconds = -1;
@@ -186,7 +205,9 @@ Result<api::Command> ReadRegionReadiness(ByteView query) {
   const auto parsed = std::from_chars(query.data(), end, seconds, std::chars_format::fixed);
   if (!is_named || parsed.ec != std::errc() || parsed.ptr != end ||
       !(seconds >= 0 && seconds <= 1e9)) {
-    return Bad("the only parameter is max_lag, in seconds: /ready/region?max_lag=30");
+    return Bad(
+        "the parameters are max_lag, in seconds, and cut_off: "
+        "/ready/region?max_lag=30&cut_off=fail");
   }
   return api::Command(api::GetRegionReadinessWithin{static_cast<std::uint64_t>(seconds * 1000)});
 }
@@ -226,6 +247,8 @@ Result<api::Command> ReadBackupCommand(ByteView body) {
   if (std::get_if<api::ReadBackup>(admin) != nullptr ||
       std::get_if<api::ReadRootedBackup>(admin) != nullptr ||
       std::get_if<api::RestoreBackup>(admin) != nullptr ||
+      std::get_if<api::ReadHome>(admin) != nullptr ||
+      std::get_if<api::RestoreHome>(admin) != nullptr ||
       std::get_if<api::NoteRestore>(std::get_if<api::AdminLogCommand>(admin)) != nullptr ||
       std::get_if<api::RestoreLayout>(admin) != nullptr)
     return command;
@@ -240,16 +263,19 @@ Result<api::Command> CommandOf(HttpRequest& request, Path path, ByteView query,
     case Page::kTypes:  // a Route of their own
     case Page::kOpenApi:
     case Page::kConsole:
+    case Page::kRedisReady:
     case Page::kHealth:  // answered without the machine
     case Page::kReady: return api::Command(api::GetReadiness{});
     case Page::kRegionReady: return ReadRegionReadiness(query);
     case Page::kNodeReady: return api::Command(api::GetNodeReadiness{});
     case Page::kEvidence: return api::Command(api::GetEvidence{});
+    case Page::kDisconnect:  // needs the same rights
     case Page::kAdmit: return api::Command(api::AdmitClients{});
     case Page::kRescue: return api::Command(api::RescueRegion{});
     case Page::kFinalize: return api::Command(api::FinalizeUpgrade{});
     case Page::kMetrics: return api::Command(api::GetMetrics{});
     case Page::kHistory:
+    case Page::kWriters:
     case Page::kSystem:  // takes what this takes
     case Page::kStatus: return api::Command(api::GetStatus{});
     case Page::kRing: return api::Command(api::GetCopy{std::move(path.space), std::move(path.key)});
@@ -284,7 +310,7 @@ Result<Done> RefuseExtras(const HttpRequest& request, ByteView query, Page page)
   }
   const bool repairs = page == Page::kRepairOrder || page == Page::kRepair;
   if (!query.empty() && page != Page::kKey && !changes && !repairs && page != Page::kRegionReady &&
-      page != Page::kEvents) {
+      page != Page::kEvents && page != Page::kRedisReady) {
     return Bad("this path takes no query parameters");
   }
   return Done{};
@@ -296,7 +322,7 @@ Shape ShapeOf(const HttpRequest& request, Page page) {
   shape.page = page;
   const bool orders = page == Page::kAudit || page == Page::kRepairOrder || page == Page::kRescue ||
                       page == Page::kPlan || page == Page::kBackup || page == Page::kFinalize ||
-                      page == Page::kAdmit;
+                      page == Page::kAdmit || page == Page::kDisconnect;
   shape.write = !IsRead(request.method()) && !orders;
   return shape;
 }
@@ -349,6 +375,8 @@ Result<Route> RouteOf(HttpRequest& request, Path path, ByteView query,
   }
   Shape shape = ShapeOf(request, path.page);
   shape.file = path.file;
+  if (path.page == Page::kRedisReady) shape.query = query;
+  shape.fails_if_cut_off = path.page == Page::kRegionReady && TakeCutOffParameter(query);
   auto command = CommandOf(request, std::move(path), query, timeout_ms_max);
   if (!command) return command.failure();
   return Route{std::move(*command), shape};
@@ -387,6 +415,9 @@ std::vector<OfferedPath> OfferedPaths() {
       {"/region/admit", Page::kAdmit},
       {"/events", Page::kEvents},
       {"/revocations/{id}", Page::kRevocation},
+      {"/ready/redis", Page::kRedisReady},
+      {"/region/writers", Page::kWriters},
+      {"/region/disconnect", Page::kDisconnect},
   };
   for (const auto& [path, page] : pages) paths.push_back({path, MethodsOf(page)});
   paths.push_back({"/at/{process}/{path}", "GET, HEAD"});  // io/http/errand

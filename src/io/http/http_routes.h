@@ -35,6 +35,9 @@ enum class Page : std::uint8_t {
   kReady,
   kRegionReady,  // whether clients should come to this region
   kNodeReady,    // whether they should come to this node
+  kRedisReady,   // how fit this node is for Sentinel clients
+  kWriters,      // who still writes to a drained region
+  kDisconnect,   // sends those clients away
   kEvidence,     // for verdicts about the region
   kAdmit,        // clients, to a region that has not caught up
   kRescue,       // of a region that was removed
@@ -59,6 +62,11 @@ enum class Page : std::uint8_t {
   kSystem,   // what all processes say of themselves
   kTypes     // counters, sets, maps, lists of keys and batches: `shown` says what
 };
+
+// The process answers these pages itself, by HttpExtras::steering.
+inline bool SteersClients(Page page) {
+  return page == Page::kRedisReady || page == Page::kWriters || page == Page::kDisconnect;
+}
 
 // What an answer about data types tells (io/http/type_answers).
 enum class Shown : std::uint8_t {
@@ -94,7 +102,9 @@ struct Shape {
   // The preconditions of a read (io/http/conditional_read.h).
   std::optional<std::string> if_match = {};
   std::optional<std::string> if_none_match = {};
-  std::uint32_t intervals = 0;  // of Page::kHistory
+  std::uint32_t intervals = 0;    // of Page::kHistory
+  std::string query = {};         // of Page::kRedisReady
+  bool fails_if_cut_off = false;  // of Page::kRegionReady
 };
 
 struct Route {

@@ -24,6 +24,7 @@
 
 #include "api/access.h"
 #include "api/metrics.h"
+#include "io/drain/drain_gate.h"
 #include "io/history/request_timer.h"
 #include "io/http/cors.h"
 #include "io/http/errand.h"
@@ -55,6 +56,7 @@ struct HttpOptions {
   std::chrono::milliseconds linger{2'000};
   Exposure exposure = {};
   History* history = nullptr;  // It outlives the server.
+  DrainGate* gate = nullptr;   // So does this.
 };
 
 // What the process knows and the machine does not tell; each may be empty. `status` and
@@ -65,6 +67,9 @@ struct HttpExtras {
   std::function<WebOrigins()> cors;         // whose pages may use this server; empty: none
   std::optional<ServerAccess> security;     // nothing: in clear, for everybody
   std::optional<Neighbours> neighbours;     // nothing: it is asked about itself only
+  // This is called on the machine's thread, for the pages that steer clients.
+  std::function<HttpResponse(Page, std::string_view query, const std::string& caller)> steering;
+  std::function<std::string()> why_cut_off{};  // See io/http/outside_watch.h.
 };
 
 class HttpSession;
@@ -164,6 +169,9 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
   // What only other processes can answer.
   void AskNeighbours(Errand errand);
   void AskSystem();
+  void AskSteering();
+  // Returns true if it is a write to a region whose clients were sent away.
+  bool RefuseDrained(const api::Command& command);
   void RespondTo(std::uint64_t number, HttpResponse response);
   bool BeginServing(std::chrono::milliseconds limit);
   // What the process adds to /status or /metrics.

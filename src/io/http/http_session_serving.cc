@@ -4,7 +4,9 @@
 #include <boost/asio/post.hpp>
 
 #include "api/admin_event.h"
+#include "api/cut_off.h"
 #include "api/exchange.h"
+#include "api/request_rules.h"
 #include "io/history/history.h"
 #include "io/http/admin_log_routes.h"
 #include "io/http/console_file.h"
@@ -65,6 +67,16 @@ api::MetricSet ServerMetrics(const HttpShared& shared) {
   }};
 }
 
+// The watch may be a beat behind, and a region that hears others again is ready at once.
+api::ClientAnswer UnlessCutOff(api::ClientAnswer answer, const HttpExtras& extras) {
+  if (answer.status != api::Status::kOk || answer.values.empty() || !extras.why_cut_off ||
+      api::StandingIn(answer.values[0]) != api::RegionStanding::kIsolated) {
+    return answer;
+  }
+  std::string why = extras.why_cut_off();
+  return why.empty() ? answer : api::Refused(api::Status::kUnavailable, std::move(why));
+}
+
 }  // namespace
 
 void HttpSession::Ask(Route route, std::size_t bytes) {
@@ -79,6 +91,8 @@ void HttpSession::Ask(Route route, std::size_t bytes) {
   }
   if (shape_.page == Page::kConsole) return Respond(ConsoleResponse(*shape_.file));
   if (shape_.page == Page::kSystem) return AskSystem();
+  if (SteersClients(shape_.page)) return AskSteering();
+  if (RefuseDrained(route.command)) return;
   const HttpOptions& options = shared_->options;
   if (shape_.page == Page::kHistory) {
     return Respond(HistoryResponse(options.history, shape_.intervals));
@@ -146,6 +160,33 @@ void HttpSession::AskSystem() {
   });
 }
 
+void HttpSession::AskSteering() {
+  if (!shared_->extras.steering) {
+    return Respond(ErrorResponse(http::status::bad_request, "bad_request",
+                                 "this process has no clients; ask a node of the region"));
+  }
+  if (!BeginServing(shared_->options.timeout_max)) return;
+  asio::post(shared_->home, [weak = weak_from_this(), shared = loop_->shared, number = ++number_,
+                             &loop = loop_->context, page = shape_.page, query = shape_.query,
+                             caller = (grant_ ? grant_->holder + " at " : "") + Remote()] {
+    asio::post(loop, [weak, number, response = shared->extras.steering(page, query, caller)] {
+      if (const auto self = weak.lock()) self->RespondTo(number, response);
+    });
+  });
+}
+
+// The connection ends too, so that a load balancer chooses anew.
+bool HttpSession::RefuseDrained(const api::Command& command) {
+  DrainGate* const gate = shared_->options.gate;
+  if (gate == nullptr || !gate->is_drained() || !IsClientWrite(command)) return false;
+  if (gate->Admit(Now().monotonic, {"HTTP", Remote(), "", grant_ ? grant_->holder : ""})) {
+    return false;
+  }
+  keep_alive_ = false;
+  Respond(RefusalResponse({.status = api::Status::kUnavailable, .message = DrainGate::kRefusal}));
+  return true;
+}
+
 void HttpSession::RespondTo(std::uint64_t number, HttpResponse response) {
   if (state_ != State::kServing || number != number_) return;
   Respond(std::move(response));
@@ -161,6 +202,7 @@ void HttpSession::OnAnswer(std::uint64_t number, Result<api::ClientAnswer> answe
   if (shape_.page == Page::kStatus || shape_.page == Page::kMetrics) {
     return FetchProcessFacts(number, std::move(*answer));
   }
+  if (shape_.fails_if_cut_off) *answer = UnlessCutOff(std::move(*answer), shared_->extras);
   RespondWith(std::move(*answer), {});
 }
 
@@ -221,6 +263,9 @@ HttpResponse HttpSession::ResponseOf(api::ClientAnswer answer, const ProcessFact
     case Page::kOpenApi:
     case Page::kConsole:
     case Page::kSystem:
+    case Page::kRedisReady:
+    case Page::kWriters:
+    case Page::kDisconnect:
     case Page::kKey:
     case Page::kHealth: break;
   }

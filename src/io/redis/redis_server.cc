@@ -8,6 +8,8 @@
 namespace meridian::io::redis {
 namespace {
 
+constexpr std::size_t kNameShown = 128;
+
 // The clients of this loop are shown as they are, in the middle of a pipeline too.
 std::vector<Client> AllClients(const RedisLoop& loop) {
   std::vector<Client> clients;
@@ -17,6 +19,26 @@ std::vector<Client> AllClients(const RedisLoop& loop) {
   }
   std::ranges::sort(clients, {}, &Client::id);
   return clients;
+}
+
+void AddSteering(RedisShared& shared, Surroundings& around) {
+  SentinelDesk& desk = shared.sentinel;
+  around.sentinel = [&desk] {
+    desk.is_used = true;
+    return desk.view.Get();
+  };
+  around.refer = [&desk](const meridian::redis::SentinelView& view, const Client& client) {
+    return desk.WithReferrals(
+        [&](auto& referrals) { return referrals.Refer(Now().monotonic, view, HostOf(client)); });
+  };
+  DrainGate* const gate = shared.options.gate;
+  if (gate == nullptr) return;
+  around.why_read_only = [gate](const Client& client) -> std::string_view {
+    if (!gate->is_drained()) return {};
+    const std::string user = client.grant ? client.grant->holder : "";
+    const DrainedWriter writer{"Redis", client.address, client.name.substr(0, kNameShown), user};
+    return gate->Admit(Now().monotonic, writer) ? "" : DrainGate::kRefusal;
+  };
 }
 
 Surroundings SurroundingsOf(RedisLoop& loop, RedisServer::Databases databases, Instant started) {
@@ -38,6 +60,7 @@ Surroundings SurroundingsOf(RedisLoop& loop, RedisServer::Databases databases, I
     const bool is_large = why == meridian::redis::Fallback::kTooLarge;
     ++(is_large ? shared.large_fallbacks_total : shared.fallbacks_total);
   };
+  AddSteering(shared, around);
   if (!shared.security) return around;
   around.check = shared.security->check;
   around.refused = shared.security->refused;
@@ -101,16 +124,37 @@ Result<Done> RedisServer::Start() {
   return Done{};
 }
 
-void RedisServer::OnNotice(const Notice& notice) {
-  if (notice.body == api::kMissedNotice) {
-    for (const auto& loop : server_.loops()) {
-      asio::dispatch(loop->context, [loop] {
-        const auto& all = loop->sessions.all();
-        for (const auto& session : std::vector(all.begin(), all.end())) session->OnMissedMessages();
-      });
-    }
-    return;
+void RedisServer::ForEachSession(void (RedisSession::*act)()) {
+  for (const auto& loop : server_.loops()) {
+    asio::dispatch(loop->context, [loop, act] {
+      const auto& all = loop->sessions.all();
+      for (const auto& session : std::vector(all.begin(), all.end())) ((*session).*act)();
+    });
   }
+}
+
+void RedisServer::MoveFollowers() {
+  ForEachSession(&RedisSession::FollowSentinel);
+}
+
+void RedisServer::SendAllAway() {
+  ForEachSession(&RedisSession::SendAway);
+}
+
+void RedisServer::TellOfSwitch(const std::string& message) {
+  static constexpr ByteView kChannel = meridian::redis::kSwitchMasterChannel;
+  for (const auto& loop : server_.loops()) {
+    asio::dispatch(loop->context, [loop, message] {
+      for (const auto& session : loop->sessions.all()) {
+        if (!session->HearsSwitches()) continue;
+        session->Hear({.name = kChannel, .channel = kChannel, .payload = message});
+      }
+    });
+  }
+}
+
+void RedisServer::OnNotice(const Notice& notice) {
+  if (notice.body == api::kMissedNotice) return ForEachSession(&RedisSession::OnMissedMessages);
   if (const auto place = shared_->places.AnswerTo(notice.body)) {
     return AnswerNotice(serve_, notice.id, *place);
   }

@@ -50,6 +50,14 @@ class RedisServer {
   // What somebody has published, or asks about who listens, here or at another node.
   void OnNotice(const Notice& notice);
 
+  SentinelDesk& sentinel() { return shared_->sentinel; }
+  // Call this when the desk has a new view.
+  void MoveFollowers();
+  // Publishes it on +switch-master, to the subscribers of this node only.
+  void TellOfSwitch(const std::string& message);
+  // Ends every connection but those to the sentinel. New ones are accepted.
+  void SendAllAway();
+
   std::uint16_t port() const { return server_.port(); }
   void AddMetrics(api::MetricSet& set) const;
 
@@ -57,6 +65,9 @@ class RedisServer {
   RedisServer(ConnectionLoops&& loops, RedisOptions options, ServeExchange serve,
               const Databases& databases, std::optional<ServerAccess> security)
       : RedisServer(loops, std::move(options), std::move(serve), databases, std::move(security)) {}
+
+  // Calls it on each session, on that session's loop.
+  void ForEachSession(void (RedisSession::*act)());
 
   boost::asio::io_context& home_;
   const ServeExchange serve_;

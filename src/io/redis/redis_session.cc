@@ -24,6 +24,7 @@ constexpr std::string_view kOverflow =
 constexpr Duration kStalledAfter = std::chrono::milliseconds(100);
 constexpr Duration kAskAgainAfter = std::chrono::milliseconds(5);
 constexpr Duration kSubscriberStalledAfter = std::chrono::seconds(1);
+constexpr Duration kLeaveWithin = std::chrono::seconds(1);
 constexpr std::size_t kUnauthenticatedBytesMax = 32 * 1024;
 // An idle connection can do nothing with a revoked token, but it should not keep its place.
 constexpr std::uint64_t kSweepsPerIdleCheck = 30;
@@ -58,7 +59,16 @@ bool IsForHome(const api::Command& command) {
   return step != nullptr && step->home_use != api::HomeUse::kNone;
 }
 
+void SetCounted(bool& flag, bool value, std::atomic<std::size_t>& count) {
+  if (std::exchange(flag, value) != value) value ? ++count : --count;
+}
+
 }  // namespace
+
+std::string HostOf(const Client& client) {
+  const std::optional<HostPort> split = SplitHostPort(client.address);
+  return split ? split->host : client.address;
+}
 
 RedisSession::RedisSession(tcp::socket socket, std::shared_ptr<RedisLoop> loop)
     : stream_(std::move(socket),
@@ -206,6 +216,7 @@ void RedisSession::Ask() {
 }
 
 void RedisSession::AskHome(Conversation::Request request) {
+  has_used_home_ = true;
   loop_->serve(std::move(request.exchange),
                [weak = weak_from_this(), loop = std::weak_ptr(loop_), call = request.call,
                 place = request.place](const Bytes& answer) {
@@ -216,8 +227,43 @@ void RedisSession::AskHome(Conversation::Request request) {
 }
 
 void RedisSession::SetBlocked(bool is_blocked) {
-  if (std::exchange(is_blocked_, is_blocked) == is_blocked) return;
-  is_blocked ? ++shared_->blocked : --shared_->blocked;
+  SetCounted(is_blocked_, is_blocked, shared_->blocked);
+}
+
+bool RedisSession::HearsSwitches() const {
+  const Subscriptions& all = loop_->subscriptions;
+  return all.NamesOf(meridian::redis::Topic::kChannel, *this)
+      .contains(meridian::redis::kSwitchMasterChannel);
+}
+
+void RedisSession::FollowSentinel() {
+  if (is_closed_) return;
+  SentinelDesk& desk = shared_->sentinel;
+  SetCounted(hears_switches_, HearsSwitches(), desk.subscribers);
+  if (hears_switches_ || client().has_asked_role) desk.is_used = true;
+  if (!desk.is_used) return;
+  const Instant now = Now().monotonic;
+  const auto was_referred = [&](const SentinelDesk::Referrals& referrals) {
+    return referrals.Explains(now, HostOf(client()), since());
+  };
+  const bool is_young = now <= since() + SentinelDesk::Referrals::kWindow;
+  const bool follows =
+      is_follower_ || client().has_asked_role || (is_young && desk.WithReferrals(was_referred));
+  SetCounted(is_follower_, follows && !hears_switches_ && !client().has_asked_sentinel,
+             desk.followers);
+  if (!is_follower_) return;
+  const auto view = desk.view.Get();
+  const bool is_stranded = view->is_stranded && has_used_home_;
+  if (is_stranded) {
+    desk.WithReferrals([&](auto& referrals) { referrals.NoteHomeClient(HostOf(client())); });
+  }
+  if (is_stranded || !view->NamesSelf()) SendAway();
+}
+
+void RedisSession::SendAway() {
+  if (gone_by_ != kNever || client().has_asked_sentinel || HearsSwitches()) return;
+  gone_by_ = Now().monotonic + kLeaveWithin;
+  Drain();
 }
 
 void RedisSession::OnMissedMessages() {
@@ -331,8 +377,10 @@ void RedisSession::Sweep() {
   if (IsStranger() && deadline_ == kNever)
     deadline_ = Now().monotonic + shared_->options.login_timeout;
   const bool is_stuck = HasStalledFor(shared_->options.stall_max) && !conversation_.IsListening();
-  if (Now().monotonic > deadline_ || is_stuck || conversation_.ListensUnasked()) return Close();
-  if (conversation_.IsListening() && TakesTooMuch()) CloseForLimit();
+  const bool is_late = Now().monotonic > std::min(deadline_, gone_by_);
+  if (is_late || is_stuck || conversation_.ListensUnasked()) return Close();
+  if (conversation_.IsListening() && TakesTooMuch()) return CloseForLimit();
+  FollowSentinel();
 }
 
 void RedisSession::Hear(const Heard& heard) {
@@ -356,6 +404,8 @@ void RedisSession::Close() {
   Code ignored;
   stream_.socket().close(ignored);
   SetBlocked(false);
+  SetCounted(is_follower_, false, shared_->sentinel.followers);
+  SetCounted(hears_switches_, false, shared_->sentinel.subscribers);
   for (const api::SettlePops& pops : conversation_.TakeUndelivered()) TellOfPops(loop_, pops);
   share_ = {};
   requests_share_ = {};

@@ -18,10 +18,12 @@
 #include <string>
 
 #include "api/metrics.h"
+#include "io/drain/drain_gate.h"
 #include "io/history/history.h"
 #include "io/loop/connection_loops.h"
 #include "io/loop/transport.h"
 #include "io/redis/command_backlog.h"
+#include "io/redis/sentinel_desk.h"
 #include "io/redis/shared_tables.h"
 #include "io/security/byte_stream.h"
 #include "io/security/exposure.h"
@@ -67,9 +69,13 @@ struct RedisOptions {
   std::chrono::seconds linger{2};
   Exposure exposure = {};
   History* history = nullptr;  // It outlives the server.
+  DrainGate* gate = nullptr;   // So does this.
 };
 
 class RedisSession;
+
+// Returns the address of the client without its port.
+std::string HostOf(const Client& client);
 
 // What the sessions of one server share.
 struct RedisShared {
@@ -90,6 +96,7 @@ struct RedisShared {
   SharedByteBudget backlogs;
   SharedPlaces places;
   SharedScripts scripts;
+  SentinelDesk sentinel;
   std::deque<ClientList> client_lists;  // There is one for each loop.
 
   std::atomic<std::size_t> connections = 0;
@@ -143,6 +150,12 @@ class RedisSession final : public Subscriber, public std::enable_shared_from_thi
   void Close();
   // Messages of another region were lost, and a subscriber could not know that.
   void OnMissedMessages();
+  // Sends the client away if it came by way of Sentinel, and that now names another node.
+  void FollowSentinel();
+  // Drains, and closes a second later at the latest. A connection to the sentinel itself stays.
+  void SendAway();
+  // A pattern does not count, for it is probably meant for an application's own channels.
+  bool HearsSwitches() const;
 
   std::uint64_t id() const override { return conversation_.client().id; }
   void Hear(const Heard& heard) override;
@@ -197,6 +210,10 @@ class RedisSession final : public Subscriber, public std::enable_shared_from_thi
   std::uint64_t commands_ = 0;  // that were counted
   std::uint64_t sweeps_ = 0;
   Instant deadline_ = kNever;
+  Instant gone_by_ = kNever;  // This is set once it has been sent away.
+  bool is_follower_ = false;  // It came by way of Sentinel.
+  bool hears_switches_ = false;
+  bool has_used_home_ = false;
   bool is_reading_ = false;
   bool has_all_ = false;         // the client sends no more, and may still want to read
   bool has_overflowed_ = false;  // All further input is thrown away.

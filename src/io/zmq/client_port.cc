@@ -6,6 +6,8 @@
 #include "api/answer.h"
 #include "api/command_kind.h"
 #include "base/check.h"
+#include "io/drain/drain_gate.h"
+#include "io/loop/clocks.h"
 
 namespace meridian::io {
 namespace {
@@ -129,6 +131,7 @@ void ClientPort::TakeFrame(Bytes address, zmq::message_t& part) {
   if (frame->system == options_.system) {
     if (options_.keys) return TakeGranted(client, std::move(*frame), part);
     for (ClientItem& item : frame->items) {
+      if (RefuseDrained(client, item, {}, part)) continue;
       AttributeIfLogged(item.body, nullptr, part);
       Start(client, std::move(item));
     }
@@ -151,6 +154,7 @@ void ClientPort::TakeGranted(Client& client, ClientFrame frame, zmq::message_t& 
     // What is no command the machine says.
     const std::string objection = command ? api::ObjectionTo(*grant, *command) : std::string();
     if (objection.empty()) {
+      if (RefuseDrained(client, item, grant->holder, part)) continue;
       AttributeIfLogged(item.body, &*grant, part);
       const bool is_poll = Encodes(item.body, std::type_identity<api::ReadChanges>());
       Start(client, std::move(item), is_poll ? frame.token : std::string());
@@ -160,6 +164,18 @@ void ClientPort::TakeGranted(Client& client, ClientFrame frame, zmq::message_t& 
     options_.refused(AddressOf(part), objection);
     Refuse(client, item.id, api::Status::kForbidden, objection);
   }
+}
+
+bool ClientPort::RefuseDrained(Client& client, const ClientItem& item, const std::string& user,
+                               zmq::message_t& part) {
+  DrainGate* const gate = options_.gate;
+  if (gate == nullptr || !gate->is_drained()) return false;
+  const Result<api::Command> command = api::DecodeCommand(item.body);
+  if (!command || !IsClientWrite(*command)) return false;
+  if (gate->Admit(Now().monotonic, {"native", AddressOf(part), "", user})) return false;
+  ++counters_.requests;
+  Refuse(client, item.id, api::Status::kUnavailable, DrainGate::kRefusal);
+  return true;
 }
 
 // Only the first are told: a frame has room for more requests than answers to them would have.

@@ -35,6 +35,8 @@
 
 namespace meridian::io {
 
+class DrainGate;
+
 // Of client ports, for the ZapHandler.
 inline constexpr const char* kClientDomain = "clients";
 
@@ -57,6 +59,7 @@ class ClientPort {
     Exposure exposure = {};
     UnauthenticatedLimits unauthenticated = {};  // They apply until a valid token is shown.
     History* history = nullptr;                  // It outlives the port.
+    DrainGate* gate = nullptr;                   // So does this.
   };
   struct Counters {
     std::uint64_t requests = 0;
@@ -103,6 +106,9 @@ class ClientPort {
   void TakeGranted(Client& client, ClientFrame frame, zmq::message_t& part);
   void RefuseAll(Client& client, const ClientFrame& frame, api::Status status,
                  const std::string& why);
+  // Returns true if it is a write to a region whose clients were sent away.
+  bool RefuseDrained(Client& client, const ClientItem& item, const std::string& user,
+                     zmq::message_t& part);
   void Start(Client& client, ClientItem item, std::string poll_token = {});
   void Refuse(Client& client, std::uint64_t id, api::Status status, std::string why);
   void Answer(std::uint32_t slot, Bytes body);

@@ -4,13 +4,12 @@
 // map only makes one step more. On by `redis_cluster` in the topology file.
 
 #include <algorithm>
-#include <cstdio>
 
 #include "api/cluster_map.h"
 #include "base/cluster_slot.h"
 #include "base/codec.h"
-#include "base/hash.h"
 #include "redis/command_table.h"
+#include "redis/server_facts.h"
 #include "redis/text.h"
 
 namespace meridian::redis {
@@ -18,16 +17,6 @@ namespace {
 
 constexpr ByteView kNoCluster = "ERR This instance has cluster support disabled";
 constexpr std::uint16_t kBusOffset = 10'000;  // where a Redis would have its bus; nobody asks there
-
-// 40 digits, always the same for a node of this name.
-std::string MapIdOf(const std::string& node) {
-  char digits[41];
-  std::snprintf(digits, sizeof digits, "%016llx%016llx%08x",
-                static_cast<unsigned long long>(HashOf(node)),
-                static_cast<unsigned long long>(HashOf(node + '/')),
-                static_cast<unsigned>(HashOf(node + '+')));
-  return digits;
-}
 
 using ThenMap = void (*)(Call&, const api::ClusterMap&);
 
@@ -45,7 +34,7 @@ void TellNode(Reply& reply, const api::ClusterNode& node) {
   reply.Array(4);
   reply.Text(node.host);
   reply.Integer(node.port);
-  reply.Text(MapIdOf(node.name));
+  reply.Text(NodeIdOf(node.name));
   reply.Array(0);
 }
 
@@ -87,7 +76,7 @@ void TellShard(Reply& reply, const api::ClusterMap& map, std::size_t at) {
   reply.Text("nodes");
   reply.Array(1);
   reply.Map(7);
-  for (const auto& [name, text] : {std::pair<ByteView, std::string>{"id", MapIdOf(node.name)},
+  for (const auto& [name, text] : {std::pair<ByteView, std::string>{"id", NodeIdOf(node.name)},
                                    {"ip", node.host},
                                    {"endpoint", node.host},
                                    {"role", "master"},
@@ -108,7 +97,7 @@ void TellShards(Call& call, const api::ClusterMap& map) {
 
 std::string MapLineOf(const Call& call, const api::ClusterMap& map, std::size_t at) {
   const api::ClusterNode& node = map.nodes[at];
-  std::string line = MapIdOf(node.name) + ' ' + node.host + ':' + std::to_string(node.port) + '@' +
+  std::string line = NodeIdOf(node.name) + ' ' + node.host + ':' + std::to_string(node.port) + '@' +
                      std::to_string(node.port + kBusOffset) +
                      (node.name == call.around->node ? " myself,master" : " master") +
                      (node.is_up ? "" : ",fail") + " - 0 0 " + std::to_string(map.epoch) +
@@ -156,7 +145,7 @@ void AboutCluster(Call& call) {
     return call.reply.Integer(SlotOf(call.words[2]));
   }
   if (IsWord(what, "myid") && call.words.size() == 2) {
-    return call.reply.Text(MapIdOf(call.around->node));
+    return call.reply.Text(NodeIdOf(call.around->node));
   }
   const auto* const found = std::ranges::find_if(
       kOfMap, [&](const MapSubcommand& each) { return IsWord(what, each.name); });

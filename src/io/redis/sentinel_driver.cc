@@ -1,0 +1,201 @@
+#include "io/redis/sentinel_driver.h"
+
+#include <charconv>
+#include <nlohmann/json.hpp>
+#include <ranges>
+
+#include "api/exchange.h"
+#include "api/home_program.h"
+#include "io/http/http_answers.h"
+#include "io/http/http_fetch.h"
+#include "io/loop/clocks.h"
+
+namespace meridian::io::redis {
+namespace {
+
+using meridian::redis::SentinelReport;
+using meridian::redis::SentinelView;
+
+constexpr Duration kBetweenSentinelTurns = std::chrono::milliseconds(250);
+constexpr Duration kBetweenDormantTurns = std::chrono::seconds(1);
+// From another continent, the handshakes alone take most of a second.
+constexpr std::chrono::milliseconds kPeerReportTimeout{2000};
+constexpr std::size_t kPeerReportBytesMax = 4096;
+constexpr std::size_t kHostsInAProbe = 200;
+constexpr std::string_view kSentIs = "sent=";
+constexpr std::string_view kProofIs = "&proof=";
+
+// The secret signs other things too, and none of those begins like this.
+std::string SignedTextOf(std::string_view hosts) {
+  return "clients of Sentinel\n" + std::string(hosts);
+}
+
+bool IsTrueIn(const nlohmann::json& page, const char* name) {
+  return page.is_object() && page.contains(name) && page[name] == true;
+}
+
+std::optional<SentinelReport> SentinelReportIn(const Result<HttpResponse>& reply) {
+  if (!reply || reply->result_int() != 200) return std::nullopt;
+  const auto page = nlohmann::json::parse(reply->body(), nullptr, false);
+  if (!page.is_object() || !page.contains("unable")) return std::nullopt;
+  return SentinelReport{{IsTrueIn(page, "unable"), IsTrueIn(page, "uninvited"),
+                         IsTrueIn(page, "isolated"), IsTrueIn(page, "lacks_home")},
+                        IsTrueIn(page, "followers")};
+}
+
+std::string AdviceIn(const SentinelView& view) {
+  if (view.is_stranded) return "Sentinel clients of homes are sent to other sentinels";
+  return view.master ? "Sentinel clients are sent to " + view.master->name
+                     : "Sentinel clients are told that no node is known to serve";
+}
+
+}  // namespace
+
+SentinelDriver::SentinelDriver(Host host, std::vector<std::string> master_names)
+    : host_(std::move(host)),
+      desk_(host_.server.sentinel()),
+      timer_(host_.loop),
+      watch_(std::move(master_names)) {}
+
+void SentinelDriver::Follow(SentinelMap map) {
+  map_ = std::move(map);
+  watch_.SetSystem(map_.nodes, map_.homes, host_.gate.is_drained());
+  Refresh();
+}
+
+void SentinelDriver::Stop() {
+  is_stopped_ = true;
+  timer_.cancel();
+}
+
+void SentinelDriver::Schedule(Duration after) {
+  if (is_stopped_) return;
+  timer_.expires_after(after);
+  timer_.async_wait([weak = weak_from_this()](const boost::system::error_code& error) {
+    if (const auto self = weak.lock(); self && !error) self->AskMachine();
+  });
+}
+
+void SentinelDriver::Ask(api::Command command, std::function<void(const api::ClientAnswer&)> then) {
+  const std::shared_ptr<api::Exchange> exchange = api::ExchangeOf(std::move(command));
+  host_.serve(exchange, [weak = weak_from_this(), exchange, then = std::move(then)](Bytes body) {
+    const auto self = weak.lock();
+    if (!self || self->is_stopped_) return;
+    const Result<api::ClientAnswer> answer = api::TakeAnswer(*exchange, body);
+    then(answer ? *answer : api::ClientAnswer{.status = api::Status::kUnavailable});
+  });
+}
+
+// A region that invites clients may lack a few quorums, so /ready counts only where it does not.
+void SentinelDriver::AskMachine() {
+  Ask(api::GetNodeReadiness{}, [this](const api::ClientAnswer& node) {
+    if (node.status != api::Status::kOk) return Act({.is_unable = true});
+    Ask(api::GetRegionReadiness{}, [this](const api::ClientAnswer& region) {
+      if (region.status == api::Status::kOk && !region.values.empty()) {
+        const auto page = nlohmann::json::parse(region.values[0], nullptr, false);
+        return Act({.is_isolated = IsTrueIn(page, "isolated")});
+      }
+      Ask(api::GetReadiness{}, [this](const api::ClientAnswer& ready) {
+        Act({.is_unable = ready.status != api::Status::kOk, .is_uninvited = true});
+      });
+    });
+  });
+}
+
+void SentinelDriver::Act(Handicap own) {
+  const Instant now = Now().monotonic;
+  own.is_unable = own.is_unable || host_.is_loading() || host_.gate.is_shut();
+  watch_.OnOwn(own);
+  if (desk_.is_used) watch_.NoteUse();
+  for (const std::string& space : watch_.TakeHomeProbes(now)) {
+    Ask(api::HomeStepOf(space, {}, false), [this, space](const api::ClientAnswer& answer) {
+      watch_.OnHome(space, answer.status == api::Status::kOk);
+    });
+  }
+  Decide();
+  const SentinelView& view = watch_.view();
+  const bool has_hosts = desk_.WithReferrals([&](SentinelDesk::Referrals& referrals) {
+    referrals.Forget(now, view);
+    return referrals.HasHostsToPassOn();
+  });
+  const std::string urgent = has_hosts ? view.master->name : "";
+  for (const std::string& node : watch_.TakePeerProbes(now, desk_.subscribers != 0, urgent)) {
+    AskPeer(node);
+  }
+  Schedule(watch_.IsDormant() ? kBetweenDormantTurns : kBetweenSentinelTurns);
+}
+
+void SentinelDriver::AskPeer(const std::string& node) {
+  std::string hosts;
+  if (watch_.view().master && watch_.view().master->name == node) {
+    const auto take = [](auto& referrals) { return referrals.TakeHostsToPassOn(kHostsInAProbe); };
+    for (const std::string& host : desk_.WithReferrals(take)) {
+      hosts += (hosts.empty() ? "" : ",") + host;
+    }
+  }
+  std::string target = "/ready/redis";
+  if (!hosts.empty()) {
+    target += '?' + std::string(kSentIs) + hosts + std::string(kProofIs) +
+              std::to_string(host_.signer.Sign(SignedTextOf(hosts)));
+  }
+  FetchOrder order{map_.http.at(node), {map_.system, node}, host_.tls()};
+  order.request = HttpRequest(boost::beast::http::verb::get, target, 11);
+  order.timeout = kPeerReportTimeout;
+  order.body_bytes_max = kPeerReportBytesMax;
+  Fetch(host_.loop.get_executor(), std::move(order),
+        [weak = weak_from_this(), node](const Result<HttpResponse>& reply) {
+          const auto self = weak.lock();
+          if (self) self->watch_.OnReport(Now().monotonic, node, SentinelReportIn(reply));
+        });
+}
+
+// Clients must get the new answer when the message or the end of their connection makes them ask.
+void SentinelDriver::Decide() {
+  const auto switches = watch_.Decide(Now().monotonic);
+  const SentinelView& view = watch_.view();
+  const std::shared_ptr<const SentinelView> before = desk_.view.Get();
+  if (view != *before) {
+    desk_.view.Set(view);
+    host_.server.MoveFollowers();
+    if (desk_.is_used && AdviceIn(view) != AdviceIn(*before)) {
+      host_.log.Write(Severity::kInfo, AdviceIn(view));
+    }
+  }
+  for (const auto& [from, to] : switches) {
+    for (const std::string& name : view.master_names) {
+      host_.server.TellOfSwitch(name + ' ' + from.host + ' ' + std::to_string(from.port) + ' ' +
+                                to.host + ' ' + std::to_string(to.port));
+    }
+  }
+}
+
+HttpResponse SentinelDriver::AnswerPeer(std::string_view query) {
+  const Instant now = Now().monotonic;
+  if (!query.empty()) {
+    const std::size_t end = query.find(kProofIs);
+    const bool is_whole = query.starts_with(kSentIs) && end != std::string_view::npos;
+    const std::string_view hosts =
+        is_whole ? query.substr(kSentIs.size(), end - kSentIs.size()) : "";
+    std::uint64_t proof = 0;
+    if (is_whole) std::from_chars(query.begin() + end + kProofIs.size(), query.end(), proof);
+    if (!is_whole || !host_.signer.HasSigned(SignedTextOf(hosts), proof)) {
+      return ErrorResponse(boost::beast::http::status::bad_request, "bad_request",
+                           "only nodes of this system can give parameters here");
+    }
+    desk_.WithReferrals([&](SentinelDesk::Referrals& referrals) {
+      for (const auto host : std::views::split(hosts, ',')) {
+        referrals.OnReferred(now, std::string(host.begin(), host.end()));
+      }
+    });
+  }
+  desk_.is_used = true;
+  const Handicap own = watch_.HandicapForOthers(now);
+  const nlohmann::ordered_json page{{"unable", own.is_unable || is_stopped_},
+                                    {"uninvited", own.is_uninvited},
+                                    {"isolated", own.is_isolated},
+                                    {"lacks_home", own.lacks_home},
+                                    {"followers", desk_.followers != 0}};
+  return PageResponse("application/json", page.dump() + '\n');
+}
+
+}  // namespace meridian::io::redis

@@ -1,0 +1,175 @@
+"""Clients that know only Sentinel change node and region, and a drain names and ends the others.
+
+    MERIDIAN_BIN=build/release/bin python3 tests/queues/sentinel_test.py
+"""
+
+import concurrent.futures
+import contextlib
+import http.client
+import json
+import select
+import socket
+import ssl
+import subprocess
+import threading
+import unittest
+
+from home_sandbox import JOBS, REGIONS, HomeSandbox, eventually
+from programs_test import FOLDER, PYTHON, kill_group
+
+AUTHORITY = "home/credentials/admin.keys"
+LIBRARIES = {
+    "ioredis": ("node", FOLDER / "sentinel_ioredis.mjs"),
+    "redis-py": (*PYTHON, FOLDER / "sentinel_redis_py.py"),
+    "sidekiq": ("ruby", FOLDER / "sentinel_sidekiq.rb"),
+}
+
+
+class SentinelTest(HomeSandbox):
+    def launch(self, name, sentinels):
+        ports = [str(self.processes[node].redis_port) for node in sentinels]
+        with (self.folder / f"{name}.log").open("w") as log:
+            process = self.enterContext(subprocess.Popen(
+                [*LIBRARIES[name], *ports], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                stderr=log, text=True, bufsize=1, start_new_session=True))
+        self.addCleanup(kill_group, process)
+        return process
+
+    def work(self):
+        """Has each library do a job, and returns the nodes that they are then connected to."""
+        self.jobs += 1
+        nodes = set()
+        for process in self.libraries.values():
+            print(self.jobs, file=process.stdin)
+        for name, process in self.libraries.items():
+            has_ended = select.select([process.stdout], [], [], 90)[0]
+            node = process.stdout.readline().strip() if has_ended else ""
+            if not node:
+                self.fail(f"{name}: {(self.folder / f'{name}.log').read_text()}{self.logs()}")
+            nodes.add(node)
+        return nodes
+
+    def await_clients_in(self, *regions):
+        eventually(lambda: all(node.startswith(regions) for node in self.work()))
+
+    def master_of(self, sentinel):
+        port = sentinel("SENTINEL", "get-master-addr-by-name", "mymaster")
+        names = {b"%d" % one.redis_port: one.name for one in self.processes.values()}
+        return names[port.items[1]] if getattr(port, "items", None) else None
+
+    def test_libraries_leave_a_dead_node_and_a_drained_a_cut_off_and_a_dead_region(self):
+        home = ("queues: {id: 2, replicas: {us-east: 3, eu-west: 1, ap-south: 1}, home: eu-west, "
+                "survives: region}")
+        self.start_system([3, 1, 1], [home], [JOBS], "--wan-delay-ms 5")
+        eventually(lambda: json.loads(self.shell("meridian home status --json", None))
+                   ["queues"]["serves"])
+        sentinels = ["us-east-1", "us-east-2", "eu-west-1", "ap-south-1"]
+        for node in sentinels:
+            sentinel = self.client(node)
+            eventually(lambda: self.master_of(sentinel) == node)  # noqa: B023
+        plain = socket.create_connection(("127.0.0.1", self.processes["us-east-2"].redis_port),
+                                         source_address=("127.0.0.2", 0))
+        self.enterContext(plain)
+        self.jobs = 0
+        self.libraries = {name: self.launch(name, sentinels) for name in LIBRARIES}
+        self.assertEqual(self.work(), {"us-east-1"})
+
+        self.shell("meridian dev kill us-east-1")
+        self.await_clients_in("us-east")
+
+        self.shell("meridian region drain us-east")
+        self.await_clients_in("eu-west", "ap-south")
+        plain.sendall(b"PING\r\n")
+        self.assertEqual(plain.recv(100), b"+PONG\r\n")
+        self.shell("meridian region undrain us-east --force")
+
+        # Some of its clients have never asked the node that now has to send them away.
+        cut_off = min(self.work())[:-2]
+        others = [region for region in REGIONS if region != cut_off]
+        self.shell(" && ".join(f"meridian dev cut {cut_off} {other}" for other in others))
+        self.await_clients_in(*others)
+        self.shell(" && ".join(f"meridian dev heal {cut_off} {other}" for other in others))
+        sentinel = self.client(f"{cut_off}-1")
+        eventually(lambda: self.master_of(sentinel) == f"{cut_off}-1")
+
+        dead = min(self.work())[:-2]
+        for process in self.processes.values():
+            if process.region == dead and process.name != "us-east-1":
+                self.shell(f"meridian dev kill {process.name}")
+        living = [region for region in REGIONS if region != dead]
+        self.await_clients_in(*living)
+        for name in LIBRARIES:
+            self.assertEqual(self.client(f"{living[-1]}-1")("SCARD", f"done:{name}"), self.jobs)
+
+    def login(self, node, token):
+        client = self.client(node, authority=AUTHORITY)
+        client("AUTH", token)
+        return client
+
+    def fetch(self, method, path, token, body=None):
+        context = ssl.create_default_context(cafile=self.folder / AUTHORITY)
+        link = http.client.HTTPSConnection("127.0.0.1", self.processes["us-east-1"].http_port,
+                                           context=context)
+        with contextlib.closing(link):
+            link.request(method, path, body, {"Authorization": f"Bearer {token}"} if token else {})
+            reply = link.getresponse()
+            return reply.status, reply.read().decode()
+
+    def test_a_drain_names_its_writers_and_disconnects_them(self):
+        self.start_system([1, 1], options="--wan-delay-ms 5 --encrypted")
+        token = self.shell("meridian credentials token app --role write 2>/dev/null").strip()
+        reader = self.shell("meridian credentials token looker --role read 2>/dev/null").strip()
+        with self.assertRaisesRegex(OSError, "NOAUTH"):
+            self.master_of(self.client("us-east-1", authority=AUTHORITY))
+        self.assertEqual(self.fetch("POST", "/region/disconnect", token)[0], 403)
+        self.assertEqual(self.fetch("GET", "/region/writers", None)[0], 401)
+        self.assertEqual(self.fetch("GET", "/ready/redis?sent=127.0.0.1&proof=1", None)[0], 400)
+        listener = self.login("us-east-1", reader)
+        listener("SUBSCRIBE", "+switch-master")
+        writer = self.login("us-east-1", token)
+        writer.many([("CLIENT", "SETNAME", "billing"), ("SELECT", 1)])
+        is_over = threading.Event()
+
+        def put():
+            return self.fetch("PUT", "/ns/cache/kv/a", token, '{"value": "1"}')
+
+        def put_natively():
+            return self.shell("meridian put b 1 -n cache -r us-east --timeout-ms 1000", None)
+
+        def repeat(write):
+            while not is_over.wait(0.1):
+                write()
+
+        pool = self.enterContext(concurrent.futures.ThreadPoolExecutor(3))
+        self.addCleanup(is_over.set)
+        over_redis, *others = [pool.submit(repeat, write)
+                               for write in (lambda: writer("INCR", "n"), put, put_natively)]
+        drain = self.start("meridian region drain us-east", "drain.log")
+        for line in ("over Redis at us-east-1, name billing, user app",
+                     "over HTTP at us-east-1, user app", "over native at us-east-1"):
+            eventually(lambda: line in (self.folder / "drain.log").read_text())  # noqa: B023
+        self.assertIsNone(drain.poll())
+        self.assertFalse(over_redis.done())
+        self.assertEqual(listener.read().items[2], b"mymaster 127.0.0.1 7131 127.0.0.1 7231")
+
+        self.assertIn("1 of 1 nodes have sent their clients away",
+                      self.shell("meridian region drain us-east --disconnect"))
+        self.assertEqual(drain.wait(90), 0)
+        self.assertIsNotNone(over_redis.exception(90))
+        self.assertEqual([one.done() for one in others], [False, False])
+        is_over.set()
+        with self.assertRaisesRegex(OSError, "READONLY"):
+            self.login("us-east-1", token).many([("SELECT", 1), ("INCR", "n")])
+        self.assertEqual(put()[0], 503)
+        self.assertEqual(self.fetch("GET", "/ns/cache/kv/a", token)[0], 200)
+        self.assertIn("its clients were sent away", put_natively())
+        sentinel = self.login("us-east-1", reader)
+        self.assertEqual(self.master_of(sentinel), "eu-west-1")
+
+        self.shell("meridian region undrain us-east --wait 60")
+        eventually(lambda: self.master_of(sentinel) == "us-east-1")
+        self.assertEqual(put()[0], 200)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,75 @@
+// What a node tells clients that take it for a Redis Sentinel, and those that it sends away.
+
+#include "redis/server_facts.h"
+#include "unit/redis/redis_fixture.h"
+
+namespace meridian::redis {
+namespace {
+
+class SentinelCommandsTest : public RedisFixture {
+ protected:
+  SentinelCommandsTest() {
+    around.sentinel = [this] { return std::make_shared<const SentinelView>(view_); };
+  }
+  static auto HasField(const char* name, const Bytes& value) {
+    return testing::HasSubstr(Text(name) + Text(value));
+  }
+
+  const SentinelNode other_{"eu-west-1", "eu-west", "eu.example", 7231, Vicinity::kAbroad};
+  SentinelView view_{
+      {"mymaster", "jobs"}, {{"us-east-1", "us-east", "us.example", 7131}, other_}, other_};
+};
+
+TEST_F(SentinelCommandsTest, AnyNameHasTheMaster) {
+  EXPECT_EQ(Say("SENTINEL get-master-addr-by-name any"),
+            "*2\r\n" + Text("eu.example") + Text("7231"));
+  EXPECT_THAT(Say("SENTINEL MASTER any"),
+              testing::AllOf(testing::StartsWith("*20\r\n"), HasField("name", "any"),
+                             HasField("ip", "eu.example"), HasField("port", "7231"),
+                             HasField("flags", "master"), HasField("num-other-sentinels", "1")));
+  EXPECT_EQ(Say("SENTINEL MASTERS"),
+            "*2\r\n" + Say("SENTINEL MASTER mymaster") + Say("SENTINEL MASTER jobs"));
+  EXPECT_THAT(Say("SENTINEL CKQUORUM any"), testing::StartsWith("+OK 2 "));
+}
+
+TEST_F(SentinelCommandsTest, WithoutAMasterClientsAreToldToAskElsewhere) {
+  view_.master.reset();
+  EXPECT_EQ(Say("SENTINEL GET-MASTER-ADDR-BY-NAME any"), "*-1\r\n");
+  EXPECT_THAT(Say("SENTINEL MASTERS"), HasField("flags", "s_down,o_down,master"));
+  EXPECT_THAT(Say("SENTINEL CKQUORUM any"), testing::StartsWith("-NOQUORUM"));
+}
+
+TEST_F(SentinelCommandsTest, TheOtherNodesAreSentinelsAndNoneIsAReplica) {
+  EXPECT_THAT(Say("SENTINEL SENTINELS any"),
+              testing::AllOf(testing::StartsWith("*1\r\n*10\r\n"), HasField("ip", "eu.example"),
+                             HasField("runid", NodeIdOf("eu-west-1"))));
+  EXPECT_EQ(Say("SENTINEL MYID"), Text(NodeIdOf("us-east-1")));
+  EXPECT_EQ(Say("SENTINEL REPLICAS any\r\nSENTINEL SLAVES any"), "*0\r\n*0\r\n");
+  EXPECT_EQ(Say("ROLE"), "*3\r\n" + Text("master") + Number(0) + "*0\r\n");
+}
+
+TEST_F(SentinelCommandsTest, Resp3HasMaps) {
+  Say("HELLO 3");
+  EXPECT_THAT(Say("SENTINEL MASTER any"), testing::StartsWith("%10\r\n"));
+  EXPECT_THAT(Say("SENTINEL SENTINELS any"), testing::StartsWith("*1\r\n%5\r\n"));
+}
+
+TEST_F(SentinelCommandsTest, OtherWordsAreRefused) {
+  EXPECT_THAT(Say("SENTINEL FAILOVER any"), testing::StartsWith("-ERR unknown subcommand"));
+  EXPECT_THAT(Say("SENTINEL MASTER"), testing::StartsWith("-ERR wrong number"));
+  EXPECT_THAT(Say("SENTINEL HELP"), testing::HasSubstr("+SENTINELS <master-name>\r\n"));
+}
+
+TEST_F(SentinelCommandsTest, ARefusedWriteEndsTheConnectionAndItsTransaction) {
+  bool is_shut = false;
+  around.why_read_only = [&](const Client&) { return is_shut ? "drained" : ""; };
+  Say("SET a 1\r\nMULTI\r\nSET a 2");
+  is_shut = true;
+  EXPECT_EQ(Say("SET a 3\r\nEXEC"), "-READONLY drained\r\n");
+  EXPECT_TRUE(conversation->IsOver());
+  Connect();
+  EXPECT_EQ(Say("GET a\r\nFLUSHDB"), Text("1") + "-READONLY drained\r\n");
+}
+
+}  // namespace
+}  // namespace meridian::redis
