@@ -441,6 +441,7 @@ paths:
       security: []
       parameters:
         - {name: max_lag, in: query, description: Seconds of lag beyond which a better region is preferred, schema: {type: number, minimum: 0}}
+        - {name: cut_off, in: query, description: Fail while the region is cut off and two others serve, schema: {type: string, enum: [fail]}}
       responses: *report
   /ready/node:
     get: {tags: [operations], summary: Whether this node serves as well as its peers, security: [], responses: *report}
@@ -453,6 +454,12 @@ paths:
         default: {$ref: '#/components/responses/Error'}
   /region/admit:
     post: {tags: [operations], summary: Invite clients although the region has not caught up, responses: *report}
+  /region/writers:
+    get: {tags: [operations], summary: The clients that have just written to this node of a drained region, responses: *report}
+  /region/disconnect:
+    post: {tags: [operations], summary: Have this node of a drained region refuse its clients' writes, responses: *report}
+  /ready/redis:
+    get: {tags: [operations], summary: What other nodes need to know to name this one to Sentinel clients, security: [], responses: *report}
   /region/rescue:
     post:
       tags: [operations]

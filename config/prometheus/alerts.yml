@@ -284,3 +284,39 @@ groups:
             A failover of home {{ $labels.placement }} has undone writes of {{ $labels.region }}.
             `meridian home discarded` lists them.
           runbook: docs/runbooks/a-region-returns.md
+
+  # All three leave out what delay could explain. The limit is that of the verdicts.
+  - name: clocks
+    rules:
+      - alert: MeridianRegionClockAhead
+        expr: max by (origin, region) (meridian_gateway_clock_ahead_seconds) > 2
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            The clock of {{ $labels.origin }} is at least {{ $value | humanizeDuration }} ahead of
+            that of {{ $labels.region }}.
+          runbook: docs/runbooks/a-clock-is-wrong.md
+
+      - alert: MeridianNodeClockOff
+        expr: max by (region, peer) (abs(meridian_gateway_node_clock_offset_seconds)) > 2
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            The clock of {{ $labels.peer }} is at least {{ $value | humanizeDuration }} from that of
+            a gateway of {{ $labels.region }}.
+          runbook: docs/runbooks/a-clock-is-wrong.md
+
+      # This one needs no gateway.
+      - alert: MeridianClockUnlikePrometheus
+        expr: >-
+          max by (region) (abs(meridian_clock_timestamp_seconds
+          - timestamp(meridian_clock_timestamp_seconds)) - scrape_duration_seconds) > 2
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            A clock in {{ $labels.region }} is at least {{ $value | humanizeDuration }} from that of
+            Prometheus.
+          runbook: docs/runbooks/a-clock-is-wrong.md

@@ -466,3 +466,39 @@ tests:
                 lists them.
               runbook: docs/runbooks/a-region-returns.md
       - {alertname: MeridianWritesDiscarded, eval_time: 25m}
+
+  - interval: 1m
+    input_series:
+      - series: 'meridian_gateway_clock_ahead_seconds{region="us-east",origin="eu-west"}'
+        values: 1+0x10 3600+0x10
+      - series: 'meridian_gateway_node_clock_offset_seconds{region="us-east",peer="us-east-2"}'
+        values: -1+0x10 -30+0x10
+      - series: 'meridian_clock_timestamp_seconds{region="us-east",process="us-east-1"}'
+        values: 8+60x10 691+60x10
+      - series: 'scrape_duration_seconds{region="us-east",process="us-east-1"}'
+        values: 9+0x10 1+0x10
+    alert_rule_test:
+      - {alertname: MeridianRegionClockAhead, eval_time: 9m}
+      - {alertname: MeridianNodeClockOff, eval_time: 9m}
+      - {alertname: MeridianClockUnlikePrometheus, eval_time: 9m}
+      - alertname: MeridianRegionClockAhead
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, origin: eu-west, region: us-east}
+            exp_annotations:
+              summary: The clock of eu-west is at least 1h 0m 0s ahead of that of us-east.
+              runbook: docs/runbooks/a-clock-is-wrong.md
+      - alertname: MeridianNodeClockOff
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, peer: us-east-2, region: us-east}
+            exp_annotations:
+              summary: The clock of us-east-2 is at least 30s from that of a gateway of us-east.
+              runbook: docs/runbooks/a-clock-is-wrong.md
+      - alertname: MeridianClockUnlikePrometheus
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, region: us-east}
+            exp_annotations:
+              summary: A clock in us-east is at least 30s from that of Prometheus.
+              runbook: docs/runbooks/a-clock-is-wrong.md

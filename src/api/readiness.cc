@@ -38,7 +38,7 @@ std::string ReasonOfReturn(const topology::Ring& ring, const ReadinessEvidence& 
   if (evidence.has_caught_up || needs_nobody) return "";
   if (!evidence.missing) return "no gateway of this region has compared it with the others yet";
   if (*evidence.missing != 0) {
-    return "this region has returned and lacks " + std::to_string(*evidence.missing) +
+    return "this region has returned and lacks at least " + std::to_string(*evidence.missing) +
            " mutations that others hold";
   }
   return "this region has returned and waits to hear what the others hold; if they are lost, run "

@@ -40,7 +40,7 @@ std::optional<LossBound> BoundBy(const Survey& survey, RegionId region, RegionId
     return std::nullopt;
   }
   return LossBound{FromMilliseconds(own->clock_ms - remains.until_ms),
-                   std::max(mutations, remains.mutations), other, true};
+                   std::max(mutations, remains.mutations), other, true, true};
 }
 
 // A region that is known to run is preferred to one that may be lost itself.
@@ -96,6 +96,14 @@ std::uint64_t Survey::Undelivered(RegionId from, RegionId to) const {
   return sum;
 }
 
+ClockComparison Survey::Clocks() const {
+  std::vector<ClockReading> all;
+  for (const auto& [id, region] : regions) {
+    all.insert(all.end(), region.clocks.begin(), region.clocks.end());
+  }
+  return ClockComparison(all);
+}
+
 bool Survey::Hears(RegionId region, RegionId other) const {
   bool hears = false;
   VisitLinks(*this, region, other,
@@ -115,11 +123,18 @@ Remains Survey::RemainsIn(RegionId survivor, RegionId lost) const {
 
 std::optional<LossBound> Survey::LossOf(const topology::Topology& topology, RegionId region) const {
   std::optional<LossBound> worst;
+  std::vector<LossBound> bounds;
   for (const topology::Placement& placement : topology.placements) {
     if (!placement.IsSharedWith(region) || IsSoleHolder(placement, region)) continue;
     const std::optional<LossBound> bound = BoundOf(*this, placement, region);
     if (!bound) return std::nullopt;
     if (!worst || bound->window > worst->window) worst = bound;
+    bounds.push_back(*bound);
+  }
+  // The count is of one link, and other placements may rely on other links.
+  for (const LossBound& bound : bounds) {
+    const bool adds = bound.best != worst->best && bound.mutations != 0;
+    worst->is_count_partial = worst->is_count_partial || bound.is_count_partial || adds;
   }
   return worst;
 }

@@ -111,11 +111,11 @@ const Evidence* Inquiry::Require(RegionId region, Verdict& verdict) const {
   } else {
     return evidence;
   }
+  verdict.is_missing_partial = true;
   return nullptr;
 }
 
-std::optional<std::uint64_t> Inquiry::Lacking(const Dots& wanted, RegionId from,
-                                              const Evidence& to) const {
+Inquiry::Lack Inquiry::Lacking(const Dots& wanted, RegionId from, const Evidence& to) const {
   std::map<crdt::PartitionKey, const crdt::SeenVector*> held;
   for (const PartitionEvidence& one : to.partitions) held[one.key] = &one.held;
   std::uint64_t lacking = 0;
@@ -131,28 +131,29 @@ std::optional<std::uint64_t> Inquiry::Lacking(const Dots& wanted, RegionId from,
       lacking += goal->second.Without(*there->second).Count();
     }
   }
-  return is_known || lacking != 0 ? std::optional(lacking) : std::nullopt;
+  return {lacking, is_known};
 }
 
 // Requires evidence of both regions.
 void Inquiry::JudgeHolding(RegionId from, RegionId to, Verdict& verdict) const {
   const Evidence* const target = survey_.FreshOf(to);
-  std::optional<std::uint64_t> lacking;
+  Lack lack;
   if (!survey_.Of(from)->has_dots || !survey_.Of(to)->has_dots) {
     const std::optional<Duration> ago = survey_.DeliveredAgo(from, to);
-    if (ago && *ago <= survey_.asked_at && survey_.Hears(from, to)) lacking = 0;
+    lack.is_whole = ago && *ago <= survey_.asked_at && survey_.Hears(from, to);
   } else if (const auto goal = goals_.find(from); goal != goals_.end() && target != nullptr) {
-    lacking = Lacking(goal->second, from, *target);
+    lack = Lacking(goal->second, from, *target);
   }
-  if (!lacking) {
+  verdict.is_missing_partial = verdict.is_missing_partial || !lack.is_whole;
+  if (!lack.is_whole && lack.mutations == 0) {
     Object(verdict, Safety::kUnknown, Outlook::kMayImprove,
            "It is not known whether " + NameOf(to) + " holds all that " + NameOf(from) +
                " has: nodes do not answer, or hints are pending.");
-  } else if (*lacking != 0) {
-    verdict.missing = std::max(verdict.missing, *lacking);
+  } else if (lack.mutations != 0) {
+    verdict.missing = std::max(verdict.missing, lack.mutations);
     Object(verdict, Safety::kUnsafe, Outlook::kMayImprove,
-           NameOf(to) + " lacks " + std::to_string(*lacking) + " mutations that " + NameOf(from) +
-               " has.");
+           NameOf(to) + (lack.is_whole ? " lacks " : " lacks at least ") +
+               std::to_string(lack.mutations) + " mutations that " + NameOf(from) + " has.");
   }
 }
 
@@ -181,6 +182,18 @@ void Inquiry::JudgeComparison(RegionId with, Verdict& verdict) const {
   }
 }
 
+// Wrong clocks count against a region only where another's are better, so one is always left.
+void Inquiry::JudgeClocks(Verdict& verdict) const {
+  const ClockComparison clocks = survey_.Clocks();
+  for (std::string& finding : clocks.Findings(topology_)) {
+    Object(verdict, Safety::kSafe, Outlook::kFinal, std::move(finding));
+  }
+  const auto is_better = [&](const auto& other) { return clocks.IsWorse(region_, other.id); };
+  if (std::ranges::none_of(topology_.regions, is_better)) return;
+  Object(verdict, Safety::kUnsafe, Outlook::kFinal,
+         "Values with a TTL expire at the wrong time in " + NameOf(region_) + ".");
+}
+
 void Inquiry::JudgeForClients(Verdict& verdict) const {
   const std::string& name = NameOf(region_);
   const Evidence* const own = Require(region_, verdict);
@@ -205,6 +218,7 @@ void Inquiry::JudgeForClients(Verdict& verdict) const {
   for (const RegionId peer : peers) {
     if (Require(peer, verdict) != nullptr) JudgeHolding(peer, region_, verdict);
   }
+  JudgeClocks(verdict);
   if (verdict.safety != Safety::kSafe) return;
   for (const RegionId peer : peers) JudgeComparison(peer, verdict);
 }
@@ -235,24 +249,33 @@ void Inquiry::JudgeForStop(Verdict& verdict) const {
 }
 
 void Inquiry::JudgeForDrain(Verdict& verdict) const {
+  const ClockComparison clocks = survey_.Clocks();
+  std::vector<std::string> of_clocks;
   Verdict silence;
   for (const topology::Region& other : topology_.regions) {
     if (other.id == region_ || other.state != topology::RegionState::kServing || other.away)
       continue;
     const Evidence* const evidence = Require(other.id, silence);
-    if (evidence != nullptr && evidence->invites_clients) return;
+    if (evidence != nullptr && evidence->invites_clients) {
+      if (!clocks.IsWorse(other.id, region_)) return;
+      of_clocks = clocks.Findings(topology_);
+      continue;
+    }
     // A gateway that has just started needs a moment to compare its region with the others.
     if (evidence != nullptr) silence.may_improve = true;
   }
   verdict = std::move(silence);
   Object(verdict, verdict.reasons.empty() ? Safety::kUnsafe : Safety::kUnknown, Outlook::kFinal,
-         "No region but " + NameOf(region_) + " is known to accept clients.");
+         "No region but " + NameOf(region_) + " is known to accept clients" +
+             (of_clocks.empty() ? "." : " and to have the right time."));
+  verdict.reasons.insert(verdict.reasons.end(), of_clocks.begin(), of_clocks.end());
 }
 
 Verdict Inquiry::Judge() const {
   Verdict verdict;
   if (topology_.IsRemoved(region_)) {
     Object(verdict, Safety::kUnsafe, Outlook::kFinal, NameOf(region_) + " was removed.");
+    verdict.is_missing_partial = true;
     return verdict;
   }
   switch (question_) {

@@ -42,6 +42,7 @@ struct Verdict {
   std::uint64_t missing = 0;           // the most mutations that one region lacks of another
   bool may_improve = false;            // Waiting could remove one of the reasons.
   std::optional<RegionId> uncompared;  // Only a comparison with this region stands in the way.
+  bool is_missing_partial = false;     // Not all could be counted, so `missing` is a lower bound.
 };
 
 // How a Merkle comparison between two regions ended.
@@ -79,14 +80,20 @@ class Inquiry {
     int tries = 0;
   };
 
+  struct Lack {
+    std::uint64_t mutations = 0;
+    bool is_whole = false;  // No partition was left out.
+  };
+
   void NoteOwnWrites();
   const std::string& NameOf(RegionId region) const;
   // Returns the region's evidence, or null after adding why there is none to go by.
   const Evidence* Require(RegionId region, Verdict& verdict) const;
-  // How many of these dots the evidence does not show as held. Nothing if a partition is missing.
-  std::optional<std::uint64_t> Lacking(const Dots& wanted, RegionId from, const Evidence& to) const;
+  // How many of these dots the evidence does not show as held.
+  Lack Lacking(const Dots& wanted, RegionId from, const Evidence& to) const;
   void JudgeHolding(RegionId from, RegionId to, Verdict& verdict) const;
   void JudgeComparison(RegionId with, Verdict& verdict) const;
+  void JudgeClocks(Verdict& verdict) const;
   void JudgeForClients(Verdict& verdict) const;
   void JudgeForStop(Verdict& verdict) const;
   void JudgeForDrain(Verdict& verdict) const;

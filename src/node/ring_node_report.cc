@@ -35,6 +35,7 @@ void RingNode::DescribeSelf(api::Report& report) const {
   report.Show({"role"}, "node");
   report.Show({"region"}, ring_.region().name);
   report.Show({"ready"}, is_ready);
+  report.Show({"clock", "now_ms"}, EpochMilliseconds(now_.wall));
   report.Show({"incarnation"}, replica_.actor().incarnation());
   report.Show({"partitions"}, replica_.log().partitions().size());
   report.Show({"mutations_seen"}, dots);

@@ -174,6 +174,7 @@ void GatewayNode::FromNode(Moment now, ProcessId from, std::uint64_t view,
       Overloaded{
           [&](const local::FeedRows& m) { OnFeed(m); },
           [&](const local::SeenReport& m) {
+            clocks_.OnReport(now, from, m);
             if (view > ring_.view()) return;  // other nodes may make the quorums by now
             view_.OnReport(node, m, view == ring_.view());
             FollowShares(now);
@@ -302,6 +303,7 @@ void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message, In
                  [&](const wan::Heartbeat& m) {
                    view_change_.OnHeartbeat(from, m);
                    remote.OnHeartbeat(now, from, m);
+                   clocks_.OnHeartbeat(now, from, m);
                  },
                  [&](const RowRequest& m) { OnRowRequest(now, from, m, false); },
                  [&](const CompleteRowRequest& m) { OnRowRequest(now, from, m, true); },

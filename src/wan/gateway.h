@@ -24,6 +24,7 @@
 #include "topology/ring.h"
 #include "wan/acknowledged_teller.h"
 #include "wan/byte_rate.h"
+#include "wan/clock_watch.h"
 #include "wan/cut_relay.h"
 #include "wan/fill_pace.h"
 #include "wan/fill_source.h"
@@ -180,6 +181,7 @@ class GatewayNode final : public Machine {
   Relay relay_{ring_};
   LargeMessages large_{options_.boot_id, options_.large_messages};
   PeerReports reports_{ring_};
+  ClockWatch clocks_;
   std::map<RegionId, RemoteRegion> remotes_;
   RingCopies copies_;
   RegionAuditPeer audit_peer_;

@@ -146,6 +146,7 @@ api::ClientAnswer GatewayNode::Administer(Moment now, const api::AdminCommand& c
           [&](const api::PlanTopology&) { answer = NotForGateways(); },
           [&](const api::GetHotKeys&) { answer = NotForGateways(); },
           [&](const api::ReadBackup&) { answer = NotForGateways(); },
+          [&](const api::ReadHome&) { answer = NotForGateways(); },
           [&](const api::RestoreBackup&) { answer = NotForGateways(); },
           [&](const api::AdminLogCommand&) {},  // ServeAdmin has taken these.
       },
@@ -175,6 +176,7 @@ std::string GatewayNode::StatusJson(Moment now) const {
                     {"known", formats_.known()},
                     {"newest", kNewestFormat},
                     {"revision", kFormatRevision}};
+  json["clock"] = clocks_.Json(now, ring_.topology());
   json["rows_fed"] = rows_fed_;
   json["dangling_log_rows"] = dangling_;
   json["orphaned_log_rows"] = dangling_;  // its deprecated name
@@ -192,9 +194,10 @@ std::string GatewayNode::StatusJson(Moment now) const {
 }
 
 api::MetricSet GatewayNode::Metrics(Moment now) const {
-  api::Report formats("meridian_gateway_");
-  formats_.Describe(formats);
-  api::MetricSet set = formats.metrics();
+  api::Report report("meridian_gateway_");
+  formats_.Describe(report);
+  clocks_.AddMetrics(now, ring_.topology(), report);
+  api::MetricSet set = report.metrics();
   const auto add = [&](api::MetricKind kind, const char* name, const char* help,
                        std::map<std::string, std::string> labels, std::uint64_t value) {
     set.metrics.push_back({kind, std::string("meridian_gateway_") + name, help, std::move(labels),

@@ -23,6 +23,7 @@ nlohmann::json StateJson(const topology::Topology& topology, const RegionLifeFig
   if (life.phase == RegionPhase::kReady || life.phase == RegionPhase::kRemoved) return json;
   json["mutations"] = life.mutations;
   json["missing"] = life.missing;
+  json["missing_is_lower_bound"] = !life.awaited.empty();
   json["bytes_per_second"] = bytes_per_second;
   json["waits_for"] = nlohmann::json::array();
   for (const RegionId region : life.awaited) {
@@ -37,6 +38,8 @@ nlohmann::json LagJson(const RemoteRegion& remote, const std::string& own, Momen
   nlohmann::json json{{"origin", remote.region().name}, {"target", own},
                       {"heard", state.heard},           {"unknown", state.unknown || !state.heard},
                       {"mutations", state.mutations},   {"bytes", state.bytes}};
+  // The origin counts them, so what it has acknowledged since it was last heard is left out.
+  json["mutations_is_lower_bound"] = json["unknown"];
   if (state.heard) json["seconds"] = SecondsOf(state.age);
   // What the origin had acknowledged until then, by its clock, is here.
   if (state.complete_until_ms != 0) json["complete_until_ms"] = state.complete_until_ms;

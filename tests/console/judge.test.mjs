@@ -96,6 +96,29 @@ test("a lost quorum, a full disk, old hints and a certificate have their runbook
   }
 });
 
+test("a clock is named only where delay cannot explain it", () => {
+  const system = wellSystem();
+  const clock = { limit_ms: 2000, nodes: { "us-east-1": { ahead_at_least_ms: -9000, ahead_at_most_ms: 1 } }, regions: { "eu-west": {} } };
+  find(system, "us-east-gw-1").status.clock = clock;
+  assert.deepEqual(judged(system), []);
+  clock.nodes["us-east-1"].ahead_at_most_ms = -8000;
+  clock.regions["eu-west"].ahead_at_least_ms = 3_600_000;
+  assert.deepEqual(judged(system).map(({ what }) => what), [
+    "The clock of us-east-1 is at least 8.0 s behind that of us-east-gw-1.", "The clock of eu-west is at least 1 h ahead of that of us-east."]);
+});
+
+test("a backlog that a gateway cannot count in full is a lower bound", () => {
+  const system = wellSystem();
+  lag(system, { behind_seconds: 12, behind_mutations: 7, knows_extent: false });
+  assert.match(judged(system)[0].why, /At least 7 writes are pending/);
+});
+
+test("a region that has learned that it is cut off says so", () => {
+  const system = wellSystem();
+  find(system, "us-east-1").status.why_cut_off = "others serve without it";
+  assert.deepEqual(judged(system).map(({ what }) => what), ["us-east is cut off from the others."]);
+});
+
 test("durations are short at any length", () => {
   assert.deepEqual([0, 0.25, 1.25, 59, 61, 3600, 90_000].map(duration), ["0 ms", "250 ms", "1.3 s", "59 s", "1 min 1 s", "1 h", "1 d 1 h"]);
 });

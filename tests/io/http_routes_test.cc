@@ -49,6 +49,20 @@ TEST(HttpRoutesTest, TheKeyIsEverythingAfterKvWithPercentsDecoded) {
   }
 }
 
+TEST(HttpRoutesTest, RegionReadinessTakesItsParametersInAnyOrder) {
+  EXPECT_FALSE(Routed(http::verb::get, "/ready/region?max_lag=2").shape.fails_if_cut_off);
+  As<api::GetRegionReadiness>(Routed(http::verb::get, "/ready/region?cut_off=fail").command);
+  for (const std::string query : {"cut_off=fail&max_lag=2", "max_lag=2&cut_off=fail"}) {
+    const Route route = Routed(http::verb::get, "/ready/region?" + query);
+    EXPECT_TRUE(route.shape.fails_if_cut_off);
+    EXPECT_EQ(As<api::GetRegionReadinessWithin>(route.command).max_lag_ms, 2000U);
+  }
+  for (const std::string query : {"cut_off", "cut_off=yes", "cut_off=fail&cut_off=fail"}) {
+    const HttpRequest request(http::verb::get, "/ready/region?" + query, 11);
+    EXPECT_EQ(std::get<HttpResponse>(RouteRequest(request, 1000)).result_int(), 400U);
+  }
+}
+
 TEST(HttpRoutesTest, PagesAskTheMachineForWhatTheyShow) {
   EXPECT_EQ(Routed(http::verb::get, "/health").shape.page, Page::kHealth);
   As<api::GetReadiness>(Routed(http::verb::get, "/ready").command);

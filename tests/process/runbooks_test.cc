@@ -111,6 +111,13 @@ TEST_F(RunbooksTest, AChangeDoesNotEnd) {
   Runbook("a-change-does-not-end").RunAll(cluster);
 }
 
+// tests/regions/figures_test.py has the symptom.
+TEST_F(RunbooksTest, AClockIsWrong) {
+  Cluster cluster({"us-east"});
+  ASSERT_TRUE(cluster.Up());
+  Runbook("a-clock-is-wrong").RunAll(cluster);
+}
+
 TEST_F(RunbooksTest, CertificatesEnd) {
   Cluster cluster({"us-east"});
   ASSERT_TRUE(cluster.Up({"--encrypted"}));

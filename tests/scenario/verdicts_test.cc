@@ -2,6 +2,9 @@
 
 #include <gmock/gmock.h>
 
+#include <nlohmann/json.hpp>
+
+#include "api/cut_off.h"
 #include "api/verdict.h"
 #include "sim/scenario.h"
 #include "topology/region_change.h"
@@ -36,6 +39,7 @@ class VerdictsTest : public testing::Test {
     api::Survey survey{s_.now() - began};
     for (const ProcessId gateway : s_.cluster().gateways()) {
       if (!s_.cluster().IsUp(gateway)) continue;
+      ReadClocks(gateway, survey.regions[gateway.region].clocks);
       const api::ClientAnswer answer = s_.Ask(gateway, api::GetEvidence{});
       survey.regions[gateway.region].told.push_back(*api::DecodeEvidence(answer.values.at(0)));
     }
@@ -43,6 +47,59 @@ class VerdictsTest : public testing::Test {
     survey.ended_at = s_.now() - began;
     return survey;
   }
+  nlohmann::json StatusPageOf(ProcessId gateway) {
+    return nlohmann::json::parse(s_.Ask(gateway, api::GetStatus{}).values.at(0));
+  }
+  // The observer's own clock is far from all of them, which must not matter.
+  void ReadClocks(ProcessId gateway, std::vector<api::ClockReading>& clocks) {
+    const WallTime asked(s_.now().time_since_epoch());
+    const nlohmann::json status = StatusPageOf(gateway);
+    const api::ClockOffset own =
+        api::OffsetOfClock(status["clock"]["now_ms"], asked, WallTime(s_.now().time_since_epoch()));
+    clocks.push_back({status["name"], gateway.region, own});
+    for (const auto& [node, told] : status["clock"]["nodes"].items()) {
+      const api::ClockOffset offset{milliseconds(told["ahead_at_least_ms"].get<std::int64_t>()),
+                                    milliseconds(told["ahead_at_most_ms"].get<std::int64_t>())};
+      clocks.push_back({node, gateway.region, own + offset});
+    }
+  }
+  void StepClocksOf(std::uint16_t region, Duration step) {
+    for (const std::uint32_t node : {1U, 2U, 3U}) s_.StepClock(Scenario::Node(region, node), step);
+    for (const std::uint32_t one : {1U, 2U}) s_.StepClock(Scenario::Gateway(region, one), step);
+  }
+  std::int64_t LeadOfThirdMs() {
+    return StatusPageOf(Scenario::Gateway(1))["clock"]["regions"].at("r3").value(
+        "ahead_at_least_ms", 0);
+  }
+
+  api::RegionStanding StandingOf(std::uint16_t region) {
+    if (!s_.cluster().IsUp(Scenario::Node(region, 1))) return api::RegionStanding::kNotReady;
+    const api::ClientAnswer answer = Ready(region);
+    return answer.status == Status::kOk ? api::StandingIn(answer.values.at(0))
+                                        : api::RegionStanding::kNotReady;
+  }
+  // Drives the watch of each region, and returns those that call themselves cut off in the end.
+  std::vector<int> CutOffAfter(int beats) {
+    std::vector<int> cut_off;
+    for (int beat = 0; beat < beats; ++beat) {
+      s_.RunFor(api::CutOffWatch::kBeat);
+      cut_off.clear();
+      for (std::uint16_t region = 1; region <= 3; ++region) {
+        api::CutOffWatch& watch = watches_[region];
+        const api::RegionStanding own = StandingOf(region);
+        for (const auto& question :
+             watch.Beat(s_.now(), own, api::WitnessesFor(s_.topology(), {region}))) {
+          const RegionId asked = s_.topology().FindRegion(question.region)->id;
+          if (s_.cluster().IsUp(Scenario::Node(asked.value, 1)))
+            watch.OnAnswer(question, StandingOf(asked.value));
+        }
+        if (!watch.WhyCutOff(s_.now()).empty()) cut_off.push_back(region);
+      }
+      EXPECT_LT(cut_off.size(), 2U);
+    }
+    return cut_off;
+  }
+
   Safety SafetyOf(Question question, std::uint16_t region) {
     return Inquire(question, region).Judge().safety;
   }
@@ -69,6 +126,7 @@ class VerdictsTest : public testing::Test {
 
   Scenario s_;
   int writes_ = 0;
+  std::map<std::uint16_t, api::CutOffWatch> watches_;
 };
 
 TEST_F(VerdictsTest, ARegionIsSafeUnderLoadWithANodeAndAGatewayDown) {
@@ -132,6 +190,80 @@ TEST_F(VerdictsTest, ARegionThatIsCutOffStaysReadyAndItsLossIsBounded) {
     ASSERT_TRUE(loss);
     EXPECT_GE(loss->window, milliseconds(50) * (writes_ - 8));
     EXPECT_LE(loss->window, milliseconds(50) * writes_ + seconds(3));
+  }
+}
+
+TEST_F(VerdictsTest, ACutOffRegionLearnsSoUntilItIsTheSurvivor) {
+  IsolateThird();
+  EXPECT_THAT(CutOffAfter(10), testing::ElementsAre(3));
+  s_.Heal();
+  EXPECT_THAT(CutOffAfter(4), testing::IsEmpty());
+  IsolateThird();
+  EXPECT_THAT(CutOffAfter(10), testing::ElementsAre(3));
+  Switch(1, false);
+  Switch(2, false);
+  EXPECT_THAT(CutOffAfter(6), testing::IsEmpty());
+  EXPECT_EQ(Ready(3).status, Status::kOk);
+}
+
+TEST_F(VerdictsTest, NoRegionIsCutOffOnceAllAreApart) {
+  IsolateThird();
+  EXPECT_THAT(CutOffAfter(10), testing::ElementsAre(3));
+  s_.CutRegions(1, 2);
+  EXPECT_THAT(CutOffAfter(10), testing::IsEmpty());
+}
+
+TEST_F(VerdictsTest, TheLossOfACutOffRegionThatDiedIsOnlyALowerBound) {
+  Load(3);
+  s_.RunFor(seconds(3));
+  IsolateThird();
+  s_.RunFor(seconds(10));
+  Switch(3, false);
+  const api::Inquiry inquiry = Inquire(Question::kFitForClients, 3);
+  EXPECT_LT(inquiry.survey().RemainsIn({1}, {3}).mutations, 100U) << "About 200 are lost.";
+  EXPECT_TRUE(inquiry.Judge().is_missing_partial);
+}
+
+TEST_F(VerdictsTest, ARegionWhoseClocksAreAnHourAheadIsNotSafe) {
+  StepClocksOf(3, std::chrono::hours(1));
+  s_.RunFor(seconds(3));
+  const api::Verdict verdict = Inquire(Question::kFitForClients, 3).Judge();
+  EXPECT_EQ(verdict.safety, Safety::kUnsafe);
+  EXPECT_THAT(verdict.reasons, Contains(HasSubstr("clocks of r3 are at least 3599.9 s ahead")));
+  EXPECT_EQ(SafetyOf(Question::kFitForClients, 1), Safety::kSafe);
+  EXPECT_THAT(LeadOfThirdMs(), testing::AllOf(testing::Gt(3'597'000), testing::Le(3'600'000)));
+  Switch(2, false);
+  EXPECT_NE(SafetyOf(Question::kFitToDrain, 1), Safety::kSafe);
+  EXPECT_EQ(SafetyOf(Question::kFitToDrain, 3), Safety::kSafe);
+  Switch(2, true);
+  StepClocksOf(3, -std::chrono::hours(1));
+  s_.RunFor(seconds(10));
+  EXPECT_EQ(SafetyOf(Question::kFitForClients, 3), Safety::kSafe);
+  EXPECT_EQ(LeadOfThirdMs(), 0);
+}
+
+TEST_F(VerdictsTest, OneWrongClockCountsAgainstARegionOnlyWhileAnotherIsBetter) {
+  s_.StepClock(Scenario::Node(1, 2), -seconds(30));
+  s_.RunFor(seconds(2));
+  EXPECT_EQ(SafetyOf(Question::kFitForClients, 1), Safety::kUnsafe);
+  s_.StepClock(Scenario::Node(2, 2), seconds(30));
+  s_.StepClock(Scenario::Node(3, 2), seconds(90));
+  s_.RunFor(seconds(2));
+  const api::Verdict verdict = Inquire(Question::kFitForClients, 1).Judge();
+  EXPECT_EQ(verdict.safety, Safety::kSafe);
+  EXPECT_THAT(verdict.reasons, Contains(HasSubstr("in r1 is at least 29.9 s behind")));
+}
+
+TEST_F(VerdictsTest, MessagesThatAreHeldUpAreNoSkew) {
+  const std::pair<ProcessId, ProcessId> ways[] = {{Scenario::Gateway(3), Scenario::Gateway(1)},
+                                                  {Scenario::Node(1, 1), Scenario::Gateway(1)},
+                                                  {Scenario::Gateway(1), Scenario::Node(1, 2)}};
+  for (const auto& [from, to] : ways) s_.Hold(from, to);
+  s_.RunFor(seconds(20));
+  for (const auto& [from, to] : ways) s_.Release(from, to);
+  for (int look = 0; look < 10; ++look) {
+    EXPECT_EQ(LeadOfThirdMs(), 0);
+    EXPECT_THAT(Survey(s_.now()).Clocks().Findings(s_.topology()), testing::IsEmpty());
   }
 }
 

@@ -40,15 +40,18 @@ json AddMemberOfHome(const HomeSurvey& survey, RegionId region, Table& table) {
   const api::HomeReport* const own = survey.Of(region);
   const bool is_home = survey.Home() != nullptr && survey.Where() == region;
   const std::string copy = member.condition ? NameOf(*member.condition) : "unknown";
+  const bool is_stale = own == nullptr && !member.is_heard;
+  const std::string copy_text = is_stale && member.condition ? "was " + copy : copy;
   const std::string cost = survey.Serves() ? survey.CostOfLosing(region) : "-";
   const std::string role = own == nullptr ? Wrong("silent") : (is_home ? "home" : "standby");
-  table.Add({survey.NameOf(region), role, copy == "complete" ? copy : Wrong(copy),
+  table.Add({survey.NameOf(region), role, copy_text == "complete" ? copy : Wrong(copy_text),
              survey.reports.empty() ? "-" : (member.is_voter ? "yes" : Wrong("no")),
              survey.Home() == nullptr || is_home ? "-" : LagOfStandby(member), cost});
   return {{"role", Plain(role)},
           {"copy", copy},
           {"voter", survey.reports.empty() ? json() : json(member.is_voter)},
           {"heard", is_home || member.is_heard},
+          {"stale", is_stale},
           {"behind_entries", member.behind_entries ? json(*member.behind_entries) : json()},
           {"behind_ms", member.behind_ms ? json(*member.behind_ms) : json()},
           {"discarded", own != nullptr ? json(own->discarded) : json()},
@@ -92,9 +95,13 @@ void AddHomeWithStandbys(const HomeSurvey& survey, View& view) {
   if (const api::HomeReport* const log = survey.Home() ? survey.Home() : survey.Furthest()) {
     shown["term"] = {{"generation", log->last.generation}, {"round", log->last.round}};
     shown["index"] = log->last.index;
+    // A region that does not report may have a longer log than any that does.
+    const bool may_be_longer = survey.Home() == nullptr && !survey.silences.empty();
+    shown["index_is_lower_bound"] = may_be_longer;
     for (const RegionId voter : log->voters) shown["voters"].push_back(survey.NameOf(voter));
     view.text += "; generation " + std::to_string(log->last.generation) + ", round " +
-                 std::to_string(log->last.round) + ", entry " + FormatCount(log->last.index);
+                 std::to_string(log->last.round) + ", entry " + FormatCount(log->last.index) +
+                 (may_be_longer ? " or later" : "");
   }
   Table table({"region", "role", "copy", "voter", "behind", "losing it would cost"});
   for (const RegionId region : RegionsOfHome(*survey.placement)) {

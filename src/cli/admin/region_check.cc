@@ -22,17 +22,23 @@ void TellWhatADeathCosts(const api::Inquiry& inquiry, RegionReport& report) {
   const double seconds = std::chrono::duration<double>(loss->window).count();
   const std::string& best = inquiry.topology().FindRegion(loss->best)->name;
   report.text += "If it died now, what was written in the last " + FormatNumber(seconds, 1) +
-                 " s could be lost: " + FormatCount(loss->mutations) + " mutations that " + best +
+                 " s could be lost: " + (loss->is_count_partial ? "at least " : "") +
+                 FormatCount(loss->mutations) + " mutations that " + best +
                  " is not known to hold, and any writes in flight.\n";
-  report.json["loss"] = {{"seconds", seconds}, {"mutations", loss->mutations}, {"best", best}};
+  report.json["loss"] = {{"seconds", seconds},
+                         {"mutations", loss->mutations},
+                         {"mutations_is_lower_bound", loss->is_count_partial},
+                         {"best", best}};
 }
 
 // Of each survivor: up to when everything of the silent region is there.
 void TellWhatIsLeft(const api::Inquiry& inquiry, RegionReport& report) {
   const topology::Topology& topology = inquiry.topology();
-  report.json["complete_until"] = json::object();
+  report.json["complete_until"] = report.json["missing_at_least"] = json::object();
+  bool is_heard = false;
   for (const RegionId peer : api::PeersOf(topology, inquiry.region())) {
     const std::string& survivor = topology.FindRegion(peer)->name;
+    is_heard = is_heard || inquiry.survey().Hears(peer, inquiry.region());
     const api::Remains remains = inquiry.survey().RemainsIn(peer, inquiry.region());
     if (remains.until_ms == 0) {
       const bool answers = inquiry.survey().Of(peer) != nullptr;
@@ -41,15 +47,20 @@ void TellWhatIsLeft(const api::Inquiry& inquiry, RegionReport& report) {
       continue;
     }
     report.json["complete_until"][survivor] = remains.until_ms;
+    report.json["missing_at_least"][survivor] = remains.mutations;
     report.text += survivor + " holds everything that " +
                    topology.FindRegion(inquiry.region())->name + " had acknowledged until " +
                    UtcText(remains.until_ms) + " by its clock";
     if (remains.mutations != 0) {
-      report.text +=
-          ", and is not known to hold " + FormatCount(remains.mutations) + " mutations after that";
+      report.text += ", and is not known to hold at least " + FormatCount(remains.mutations) +
+                     " mutations after that";
     }
     report.text += ".\n";
   }
+  if (is_heard || report.json["complete_until"].empty()) return;
+  report.text +=
+      "Nobody has counted what it acknowledged after it was last heard, so any number of later "
+      "writes may be missing.\n";
 }
 
 void TellOfHomeWithStandbys(const HomeSurvey& survey, RegionId region, RegionReport& report) {
@@ -122,6 +133,8 @@ RegionReport ReportOn(const api::Inquiry& inquiry, const HomeSurveys& homes) {
                  {"verdict", NameOf(verdict.safety)},
                  {"reasons", verdict.reasons},
                  {"missing", verdict.missing},
+                 {"missing_is_lower_bound", verdict.is_missing_partial},
+                 {"clocks", inquiry.survey().Clocks().Findings(inquiry.topology())},
                  {"sole_copies", sole}};
   if (own != nullptr) report.text = name + " runs: " + state + ".\n";
   if (is_safe && !api::PeersOf(inquiry.topology(), inquiry.region()).empty()) {

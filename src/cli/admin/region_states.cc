@@ -16,15 +16,23 @@ std::uint64_t RegionLook::Number(const char* field) const {
   return told_.is_object() ? told_.value(field, std::uint64_t{0}) : 0;
 }
 
+bool RegionLook::IsPartial() const {
+  return told_.is_object() && !told_.value("waits_for", json::array()).empty();
+}
+
+std::string RegionLook::CountText(const char* field) const {
+  return (IsPartial() ? "at least " : "") + FormatCount(Number(field));
+}
+
 std::string RegionLook::State() const {
   if (state_ == RegionState::kRemoved) return "removed";
   if (!told_.is_object()) return "silent";
   const std::string state = told_.value("state", "ready");
   if (state == "ready" && told_.value("isolated", false)) return "isolated";
   if (state == "ready" && state_ == RegionState::kDrained) return "drained";
-  const bool waits = !told_.value("waits_for", json::array()).empty();
   const bool gives = state == "leaving" || state == "rescuing";
-  return gives && !waits && Number("missing") == 0 && told_.contains("mutations") ? "left" : state;
+  return gives && !IsPartial() && Number("missing") == 0 && told_.contains("mutations") ? "left"
+                                                                                        : state;
 }
 
 bool RegionLook::IsSettled() const {
@@ -46,9 +54,11 @@ std::vector<std::string> RegionLook::Cells(const std::string& name) const {
   const bool knows_left = told_.contains("left_ms");
   return {name,
           state,
-          FormatCount(all),
-          FormatCount(missing),
-          all == 0 ? "-" : std::to_string((all - std::min(all, missing)) * 100 / all) + " %",
+          CountText("mutations"),
+          CountText("missing"),
+          all == 0 || IsPartial()
+              ? "-"
+              : std::to_string((all - std::min(all, missing)) * 100 / all) + " %",
           State() == "joining" ? FormatBytes(Number("bytes_stored")) + ", " +
                                      FormatBytes(Number("bytes_per_second")) + "/s"
                                : "-",
@@ -57,8 +67,8 @@ std::vector<std::string> RegionLook::Cells(const std::string& name) const {
 }
 
 std::string RegionLook::Sentence() const {
-  return State() + ": " + FormatCount(Number("missing")) + " of " +
-         FormatCount(Number("mutations")) + " mutations are missing";
+  return State() + ": " + CountText("missing") + " of " + FormatCount(Number("mutations")) +
+         " mutations are missing";
 }
 
 std::string RegionLook::Remarks(const std::string& name) const {
@@ -68,6 +78,7 @@ std::string RegionLook::Remarks(const std::string& name) const {
     text = name + (State() == "refused" ? " refuses the request: " : " takes no clients: ") +
            told_.value("why_not", "") + '\n';
   }
+  if (told_.contains("why_cut_off")) text += name + ": " + told_.value("why_cut_off", "") + '\n';
   for (const json& one : told_.value("giving_up", json::array())) {
     text += name + " is giving up placement " + one.value("placement", "");
     if (const json missing = one.value("missing", json()); missing.is_number()) {
@@ -114,6 +125,8 @@ json StateByGateways(std::span<const Answer> gateways) {
 void AddReadiness(std::span<const Answer> nodes, json& told) {
   for (const Answer& answer : nodes) {
     if (!answer.status || !answer.status->contains("region_ready")) continue;
+    if (answer.status->contains("why_cut_off"))
+      told["why_cut_off"] = (*answer.status)["why_cut_off"];
     told["takes_clients"] = answer.status->value("region_ready", false);
     if (told["takes_clients"].get<bool>()) return void(told.erase("why_not"));
     told["why_not"] = answer.status->value("why_region_not_ready", "");

@@ -35,6 +35,9 @@ class RegionLook {
 
  private:
   std::uint64_t Number(const char* field) const;
+  // Whether regions that have not answered are left out of the counts.
+  bool IsPartial() const;
+  std::string CountText(const char* field) const;
   bool HasCount() const {
     return State() == "joining" || State() == "leaving" || State() == "left";
   }

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "cli/admin/clock_readings.h"
 #include "cli/connect.h"
 #include "io/http/http_client.h"
 #include "io/loop/clocks.h"
@@ -38,44 +39,65 @@ std::string RefusalIn(const Result<io::HttpReply>& reply) {
   return reply->status >= 400 && reply->status <= 403 ? why : "";
 }
 
-api::RegionSurvey AskForEvidence(const topology::Region& region, const topology::Address& http) {
-  io::HttpClient client(UrlOf(http), kEvidenceTimeout);
-  const Result<io::HttpReply> reply = client.Fetch({.path = "/region/evidence"});
-  if (reply && reply->status == 200) {
-    Result<api::Evidence> evidence = api::DecodeEvidence(reply->body);
-    if (evidence && evidence->region == region.id) return {{std::move(*evidence)}, {}};
-  }
-  return {{}, RefusalIn(reply)};
+struct Surveyed {
+  std::string name;
+  topology::Address http;
+};
+
+std::vector<api::ClockReading> AskForClocks(io::HttpClient& client, RegionId region) {
+  const WallTime asked = io::Now().wall;
+  const Result<io::HttpReply> reply = client.Fetch({.path = "/status"});
+  const WallTime answered = io::Now().wall;
+  return ClocksIn(ObjectOf(reply), region, asked, answered);
 }
 
-api::RegionSurvey AskAllOf(const topology::Region& region,
-                           const std::vector<topology::Address>& addresses) {
+api::RegionSurvey AskForEvidence(const topology::Region& region, const Surveyed& process) {
+  io::HttpClient client(UrlOf(process.http), kEvidenceTimeout);
+  const WallTime asked = io::Now().wall;
+  const Result<io::HttpReply> reply = client.Fetch({.path = "/region/evidence"});
+  const WallTime answered = io::Now().wall;
+  if (!reply || reply->status != 200) return {{}, RefusalIn(reply)};
+  Result<api::Evidence> evidence = api::DecodeEvidence(reply->body);
+  if (!evidence || evidence->region != region.id) return {};
+  std::vector<api::ClockReading> clocks = AskForClocks(client, region.id);
+  // A gateway of the previous release tells its clock only here.
+  if (evidence->clock_ms != 0) {
+    clocks.push_back(
+        {process.name, region.id, api::OffsetOfClock(evidence->clock_ms, asked, answered)});
+  }
+  return {{std::move(*evidence)}, {}, std::move(clocks)};
+}
+
+api::RegionSurvey AskAllOf(const topology::Region& region, const std::vector<Surveyed>& processes) {
   std::vector<std::future<api::RegionSurvey>> asked;
-  asked.reserve(addresses.size());
-  for (const topology::Address& address : addresses) {
+  asked.reserve(processes.size());
+  for (const Surveyed& process : processes) {
     asked.push_back(std::async(std::launch::async,
-                               [&region, address] { return AskForEvidence(region, address); }));
+                               [&region, &process] { return AskForEvidence(region, process); }));
   }
   api::RegionSurvey all;
   for (std::future<api::RegionSurvey>& each : asked) {
     api::RegionSurvey one = each.get();
     for (api::Evidence& evidence : one.told) all.told.push_back(std::move(evidence));
+    all.clocks.insert(all.clocks.end(), one.clocks.begin(), one.clocks.end());
     if (!one.refusal.empty()) all.refusal = std::move(one.refusal);
   }
   return all;
 }
 
 api::RegionSurvey SurveyRegion(const topology::Topology& topology, const topology::Region& region) {
-  std::vector<topology::Address> addresses;
+  std::vector<Surveyed> processes;
   // A region that shares nothing has no dots to show, and its nodes speak for themselves.
   if (!api::PeersOf(topology, region.id).empty()) {
-    for (const topology::Gateway& gateway : region.gateways) addresses.push_back(gateway.http);
+    for (const topology::Gateway& gateway : region.gateways) {
+      processes.push_back({gateway.name, gateway.http});
+    }
   }
-  api::RegionSurvey survey = AskAllOf(region, addresses);
+  api::RegionSurvey survey = AskAllOf(region, processes);
   if (!survey.told.empty() || !survey.refusal.empty()) return survey;
-  addresses.clear();
-  for (const topology::Node& node : region.nodes) addresses.push_back(node.http);
-  return AskAllOf(region, addresses);
+  processes.clear();
+  for (const topology::Node& node : region.nodes) processes.push_back({node.name, node.http});
+  return AskAllOf(region, processes);
 }
 
 api::Survey SurveyAll(const topology::Topology& topology, Instant began) {

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/admin/clock_readings.h"
 #include "cli/admin/disk_growth.h"
 #include "cli/admin/home_status.h"
 #include "cli/admin/peer_views.h"
@@ -57,6 +58,7 @@ struct Page {
   bool ready = false;
   std::optional<json> status = {};
   std::string refusal = {};  // why it does not say how it is
+  std::vector<api::ClockReading> clocks = {};
 };
 
 std::vector<Page> PagesOf(const topology::Topology& topology) {
@@ -73,6 +75,10 @@ std::vector<Page> PagesOf(const topology::Topology& topology) {
   }
   std::vector<Answer> answers = AskAll(addresses);
   for (std::size_t i = 0; i < pages.size(); ++i) {
+    if (answers[i].status) {
+      pages[i].clocks = ClocksIn(*answers[i].status, topology.FindRegion(pages[i].region)->id,
+                                 answers[i].asked, answers[i].answered);
+    }
     pages[i].ready = answers[i].is_ready;
     pages[i].status = std::move(answers[i].status);
     pages[i].refusal = std::move(answers[i].refusal);
@@ -139,11 +145,13 @@ std::string NodesText(const std::map<std::string, json>& statuses) {
   const auto seen = GatherViews(statuses);
   for (const auto& [name, node] : seen) {
     const bool heard = node.incarnation > 0 && node.silent_ms.has_value();
+    // Its load and its disk are as it last told them.
+    const std::string was = node.states.contains("alive") ? "" : "was ";
     table.Add({name, StatesText(node), node.incarnation ? std::to_string(node.incarnation) : "-",
                heard ? FormatNumber(static_cast<double>(*node.silent_ms) / 1000, 1) : "-",
                node.phi ? FormatNumber(*node.phi, 1) : "-",
-               node.waiting ? FormatCount(*node.waiting) : "-",
-               node.room.empty() ? "-" : node.room});
+               node.waiting ? was + FormatCount(*node.waiting) : "-",
+               node.room.empty() ? "-" : was + node.room});
   }
   return seen.empty() ? std::string() : '\n' + table.Text();
 }
@@ -201,6 +209,12 @@ std::string HomesText(const topology::Topology& topology, const std::vector<Page
   return text.empty() ? text : '\n' + text;
 }
 
+std::string ClocksOfPages(const topology::Topology& topology, const std::vector<Page>& pages) {
+  std::vector<api::ClockReading> all;
+  for (const Page& page : pages) all.insert(all.end(), page.clocks.begin(), page.clocks.end());
+  return ClocksText(topology, all);
+}
+
 View StatusView(const topology::Topology& topology, bool as_json) {
   const std::vector<Page> pages = PagesOf(topology);
   View view;
@@ -219,7 +233,7 @@ View StatusView(const topology::Topology& topology, bool as_json) {
   const std::map<std::string, json> statuses = StatusesOf(pages);
   view.text = table.Text() + RefusalsText(pages) + NodesText(statuses);
   for (const auto& [name, status] : statuses) view.text += HintsText(name, status);
-  view.text += HomesText(topology, pages);
+  view.text += HomesText(topology, pages) + ClocksOfPages(topology, pages);
   view.text +=
       DamageText(pages) + StarvationText(pages) + FillsText(pages) + DiskGrowthText(statuses);
   if (std::ranges::all_of(pages, [](const Page& page) { return page.ready; })) return view;
@@ -232,6 +246,21 @@ std::string Milliseconds(std::optional<double> number) {
   return number ? FormatNumber(*number, 0) : "-";
 }
 
+// Times are differences of the two regions' clocks. One line for each pair, whoever tells of it.
+std::string LagClocksText(const WanFigures& figures) {
+  std::map<std::pair<std::string, std::string>, double> leads;
+  for (const Lag& lag : figures.lags) {
+    if (lag.clock_ahead_ms) leads[{lag.origin, lag.target}] = *lag.clock_ahead_ms;
+  }
+  std::string text;
+  for (const auto& [pair, ms] : leads) {
+    text += Wrong("the times between " + pair.first + " and " + pair.second + " are wrong") +
+            ": the clock of " + pair.first + " is at least " +
+            FormatCount(static_cast<std::uint64_t>(ms / 1000)) + " s ahead\n";
+  }
+  return text;
+}
+
 std::string LagText(const WanFigures& figures) {
   Table lags(
       {"origin", "target", "lag s", "mutations", "p50 ms", "p99 ms", "max ms", "reported by"});
@@ -242,7 +271,8 @@ std::string LagText(const WanFigures& figures) {
               Milliseconds(lag.p50_ms), Milliseconds(lag.p99_ms), Milliseconds(lag.max_ms),
               lag.told_by});
   }
-  if (figures.links.empty()) return lags.Text();
+  const std::string text = lags.Text() + LagClocksText(figures);
+  if (figures.links.empty()) return text;
   Table links({"link", "sent", "received", "before compression"});
   const auto bytes = [](std::optional<std::uint64_t> count) {
     return count ? FormatBytes(*count) : "-";
@@ -251,7 +281,7 @@ std::string LagText(const WanFigures& figures) {
     links.Add({link.gateway + " > " + link.peer, bytes(link.bytes_sent), bytes(link.bytes_received),
                bytes(link.plain_bytes)});
   }
-  return lags.Text() + '\n' + links.Text();
+  return text + '\n' + links.Text();
 }
 
 template <class T>
@@ -267,6 +297,8 @@ json LagJson(const WanFigures& figures) {
                     {"unknown", lag.unknown},
                     {"seconds", OrNull(lag.seconds)},
                     {"mutations", OrNull(lag.mutations)},
+                    {"mutations_is_lower_bound", lag.unknown},
+                    {"clock_ahead_ms", OrNull(lag.clock_ahead_ms)},
                     {"p50_ms", OrNull(lag.p50_ms)},
                     {"p99_ms", OrNull(lag.p99_ms)},
                     {"max_ms", OrNull(lag.max_ms)},

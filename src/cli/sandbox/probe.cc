@@ -4,8 +4,10 @@
 #include <chrono>
 #include <future>
 
+#include "api/clocks.h"
 #include "cli/connect.h"
 #include "io/http/http_client.h"
+#include "io/loop/clocks.h"
 
 namespace meridian::cli {
 namespace {
@@ -23,6 +25,13 @@ std::string TextIn(const json& object, const char* name) {
                                                            : std::string();
 }
 
+std::optional<double> ClockLeadOf(const std::string& origin, const json& status) {
+  const auto at = json::json_pointer("/clock/regions") / origin;
+  if (!status.contains(at)) return std::nullopt;
+  const std::optional<double> ahead = NumberIn<double>(status[at], "ahead_at_least_ms");
+  return ahead > static_cast<double>(Milliseconds(api::kClockSkewMax)) ? ahead : std::nullopt;
+}
+
 void AddFrom(const std::string& gateway, const json& status, WanFigures& figures) {
   if (status.contains("lag") && status["lag"].is_array()) {
     for (const json& lag : status["lag"]) {
@@ -31,7 +40,8 @@ void AddFrom(const std::string& gateway, const json& status, WanFigures& figures
           {TextIn(lag, "origin"), TextIn(lag, "target"), gateway,
            lag.value("unknown", json(false)) == json(true), NumberIn<double>(lag, "seconds"),
            NumberIn<std::uint64_t>(lag, "mutations"), NumberIn<double>(lag, "p50_ms"),
-           NumberIn<double>(lag, "p99_ms"), NumberIn<double>(lag, "max_ms")});
+           NumberIn<double>(lag, "p99_ms"), NumberIn<double>(lag, "max_ms"),
+           ClockLeadOf(TextIn(lag, "origin"), status)});
     }
   }
   if (!status.contains("links") || !status["links"].is_array()) return;
@@ -72,7 +82,9 @@ std::optional<json> ObjectAt(const topology::Address& http, std::string path,
 
 Answer Ask(const topology::Address& http) {
   io::HttpClient client(UrlOf(http), kProbeTimeout);
+  const WallTime asked = io::Now().wall;
   const Result<io::HttpReply> reply = client.Fetch({.path = "/status"});
+  const WallTime answered = io::Now().wall;
   if (!reply) {
     const std::string& why = reply.error().message;
     if (why.find("certificate") != std::string::npos) return {{}, false, why};
@@ -85,7 +97,7 @@ Answer Ask(const topology::Address& http) {
     return {{}, false, why.empty() ? "HTTP status " + std::to_string(reply->status) : why};
   }
   if (!told.is_object()) return {};
-  return {std::move(told), IsReadyOver(client), {}};
+  return {std::move(told), IsReadyOver(client), {}, asked, answered};
 }
 
 // Every byte but letters, digits and what RFC 3986 calls unreserved.

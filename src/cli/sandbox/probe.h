@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/bytes.h"
+#include "base/time.h"
 #include "cli/sandbox/sandbox.h"
 #include "topology/topology.h"
 
@@ -29,6 +30,8 @@ struct Answer {
   std::optional<nlohmann::json> status;
   bool is_ready = false;
   std::string refusal;  // empty: it did not refuse; without `status` it does not answer
+  WallTime asked{};     // `status` was made between these two, by this machine's clock.
+  WallTime answered{};
 };
 // Asks all of them at once, for one that is far away takes its time. In their order.
 std::vector<Answer> AskAll(const std::vector<topology::Address>& http);
@@ -58,6 +61,8 @@ struct Lag {
   std::optional<double> p50_ms;
   std::optional<double> p99_ms;
   std::optional<double> max_ms;
+  // The origin's clock is at least so far ahead of the target's, if that is beyond the limit.
+  std::optional<double> clock_ahead_ms{};
 };
 
 // What a gateway's connection to a peer has carried.

@@ -48,6 +48,14 @@ TEST_F(InquiryTest, ReportsFromBeforeTheInquiryAreNoEvidence) {
   EXPECT_EQ(inquiry_.Judge().safety, Safety::kUnknown);
 }
 
+TEST_F(InquiryTest, ACountThatLeavesAPartitionOutSaysSo) {
+  Evidence partial = EvidenceOf(kAp, Seen(kA, 1, 3));
+  partial.partitions.pop_back();
+  See(partial, Seen(kA, 1, 5));
+  EXPECT_TRUE(inquiry_.Judge().is_missing_partial);
+  EXPECT_THAT(inquiry_.Judge().reasons, Contains(HasSubstr("lacks at least 6 ")));
+}
+
 TEST_F(InquiryTest, RowsThatDifferAreUnsafe) {
   See(EvidenceOf(kAp), {});
   CompareAll({true, true, 2});

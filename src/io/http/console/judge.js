@@ -3,6 +3,7 @@
 //
 //     { level: "bad", what: "eu-west is 12 s behind us-east.", why: "...", runbook: "lag-grows", regions: [...] }
 
+import { judgeClocks } from "./clocks.js";
 import { bytes, clock, duration, list, plural, sentence, waits } from "./format.js";
 import { judgeHomes } from "./homes.js";
 
@@ -17,7 +18,7 @@ const names = (things) => list(things.map(({ name }) => name));
 const isSilent = (process) => process.silent !== undefined;
 
 function waiting(link) {
-  return link.mutations ? `${waits(link.mutations)} in ${link.from}, ${bytes(link.bytes)}. ` : "";
+  return link.mutations ? `${link.isPartial ? "At least " : ""}${waits(link.mutations)} in ${link.from}, ${bytes(link.bytes)}. ` : "";
 }
 
 // What is known of a region that does not speak to the others: up to when they have what it wrote, and what waits
@@ -26,7 +27,8 @@ function remains(region, model) {
   const [held] = model.links.filter(({ from, completeUntil }) => from === region.name && completeUntil)
     .sort((a, b) => b.completeUntil - a.completeUntil);
   const late = lateFor(region, model);
-  return (held ? `${held.to} holds everything that ${region.name} had acknowledged until ${clock(held.completeUntil)}. ` : "")
+  return (held ? `${held.to} holds everything that ${region.name} had acknowledged until ${clock(held.completeUntil)}. `
+    + (held.isHeard ? "" : "Nobody has counted its later writes. ") : "")
     + (late ? waiting(late) : "");
 }
 
@@ -182,6 +184,10 @@ function judgeRegion(region, model) {
     found.push({ level: "bad", rank: 0, what: `Some keys cannot be read in ${region.name}.`, why: `${idle.name}: ${idle.status.why_not}.`,
       runbook: "a-node-is-down" });
   }
+  const apart = region.nodes.find(({ status }) => status?.why_cut_off);
+  if (apart) {
+    found.push({ level: "bad", rank: 1, what: `${region.name} is cut off from the others.`, why: sentence(apart.status.why_cut_off), runbook: "lag-grows" });
+  }
   const changing = region.nodes.find(({ status }) => status && status.stage !== "stable" && status.member);
   if (changing) {
     found.push({ level: "note", rank: 4, what: `The ring of ${region.name} is changing.`, why: `It is rebalancing, at stage ${changing.status.stage}.`,
@@ -210,7 +216,7 @@ const LEVELS = ["bad", "warn", "note"];
 
 export function judge(model) {
   const found = [...model.regions.flatMap((region) => judgeRegion(region, model)),
-    ...model.links.flatMap((link) => judgeLink(link, model)), ...judgeHomes(model), ...judgeCut(model)];
+    ...model.links.flatMap((link) => judgeLink(link, model)), ...judgeHomes(model), ...judgeClocks(model), ...judgeCut(model)];
   const isOnce = (finding, index) => found.findIndex(({ what }) => what === finding.what) === index;
   return found.filter(isOnce).sort((a, b) =>
     LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level) || a.rank - b.rank || (b.weight ?? 0) - (a.weight ?? 0));

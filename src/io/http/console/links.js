@@ -23,7 +23,7 @@ function stateOf(link) {
 function rowOf(link) {
   const silence = link.silentFor ? `silent for ${duration(link.silentFor)}` : "unknown";
   const lag = link.isHeard || link.mutations ? duration(link.behind ?? 0) : silence;
-  const backlog = link.mutations ? `${count(link.mutations)} (${bytes(link.bytes)})` : "0";
+  const backlog = (link.isPartial ? "≥ " : "") + (link.mutations ? `${count(link.mutations)} (${bytes(link.bytes)})` : "0");
   return [link.to, link.from, [lag, levelOf(link)], [link.isTold ? backlog : "–", link.mutations > 0 && "waits"],
     orNone(stateOf(link)), orNone(link.roundTrip ? duration(link.roundTrip / 1000) : "–")];
 }

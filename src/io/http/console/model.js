@@ -43,6 +43,8 @@ export function linkBetween(from, to, before) {
     sockets,
     isHeard,
     isTold,
+    // Each gateway counts its own share, and only once it knows what the other region holds.
+    isPartial: outbound.length < from.gateways.length || outbound.some(({ knows_extent: knows }) => knows === false),
     via,
     isConnected,
     isUp,

@@ -38,7 +38,7 @@ function movesOf({ nodes, gateways }) {
     return `${name} is bootstrapping: ${filling.filled} of ${filling.partitions} partitions, ${filling.percent ?? 0} %${left}.`;
   });
   const lives = gateways.map(({ status }) => status?.region_state).filter((life) => life && life.state !== "ready").slice(0, 1)
-    .map((life) => `The region is ${life.state}: ${plural(life.missing ?? 0, "write")} to receive${life.left_ms ? `, ${duration(life.left_ms / 1000)} left` : ""}.`);
+    .map((life) => `The region is ${life.state}: ${life.missing_is_lower_bound ? "at least " : ""}${plural(life.missing ?? 0, "write")} to receive${life.left_ms ? `, ${duration(life.left_ms / 1000)} left` : ""}.`);
   const refusals = (nodes.some(({ status }) => status?.region_ready) ? [] : nodes)
     .map(({ status }) => status?.why_region_not_ready).filter(Boolean).slice(0, 1)
     .map((why) => `It is not ready for clients: ${why}.`);

@@ -38,6 +38,26 @@ TEST(RegionCheckTest, OfADeadRegionEachSurvivorSaysHowFarItIs) {
   EXPECT_THAT(report.text, HasSubstr("ap-south has no watermark"));
 }
 
+TEST(RegionCheckTest, WhatARegionWroteAfterItWasLastHeardIsNotCounted) {
+  api::Evidence eu = EvidenceOf(kEu);
+  for (api::LinkEvidence& link : eu.links) link.is_heard = false;
+  const RegionReport report = CheckOfUs(SurveyOf({eu}));
+  EXPECT_THAT(report.text, HasSubstr("at least 3 mutations"));
+  EXPECT_THAT(report.text, HasSubstr("any number of later writes may be missing"));
+  EXPECT_EQ(report.json["missing_is_lower_bound"], true);
+  EXPECT_EQ(report.json["missing_at_least"]["eu-west"], 3);
+}
+
+TEST(RegionCheckTest, TheLossIsALowerBoundWhileAGatewayDoesNotCountItsShare) {
+  api::Evidence us = EvidenceOf(kUs);
+  const auto check = [&] { return CheckOfUs(SurveyOf({us, EvidenceOf(kEu), EvidenceOf(kAp)})); };
+  EXPECT_EQ(check().json["loss"]["mutations_is_lower_bound"], false);
+  EXPECT_EQ(check().json["missing_is_lower_bound"], false);
+  us.shares = 2;
+  EXPECT_EQ(check().json["loss"]["mutations_is_lower_bound"], true);
+  EXPECT_THAT(check().text, HasSubstr("at least 12 mutations"));
+}
+
 TEST(RegionCheckTest, ARegionThatRefusesIsNotCalledSilent) {
   api::Survey survey;
   survey.regions[kUs].refusal = "the token has expired";

@@ -16,7 +16,7 @@ TEST(RegionReadinessTest, ARegionIsReadyOnceItHoldsWhatTheOthersHeld) {
   RegionReadiness readiness;
   EXPECT_THAT(readiness.Answer(At(0s), ring, 0).message, HasSubstr("no gateway"));
   readiness.OnReturn({false, 12});
-  EXPECT_THAT(readiness.Answer(At(0s), ring, 0).message, HasSubstr("lacks 12 mutations"));
+  EXPECT_THAT(readiness.Answer(At(0s), ring, 0).message, HasSubstr("lacks at least 12 mutations"));
   readiness.OnReturn({true, 0});
   EXPECT_EQ(readiness.Answer(At(0s), ring, 0).status, Status::kOk);
   readiness.OnReturn({false, 3});

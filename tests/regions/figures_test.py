@@ -1,0 +1,80 @@
+"""A region whose clock is an hour ahead, and one that is cut off and then dies.
+
+    MERIDIAN_BIN=build/release/bin python3 tests/regions/figures_test.py
+"""
+
+import glob
+import json
+import re
+import sys
+import unittest
+import urllib.error
+import urllib.request
+from pathlib import Path
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "queues"))
+
+from home_sandbox import JOBS, HomeSandbox, eventually  # noqa: E402
+
+ASK = "/ready/region?cut_off=fail"
+QUEUES = ("queues: {id: 2, replicas: {us-east: 1, eu-west: 1, ap-south: 1}, home: ap-south, "
+          "survives: node}")
+
+
+class FiguresTest(HomeSandbox):
+    def page(self, process, path):
+        url = f"http://127.0.0.1:{self.processes[process].http_port}{path}"
+        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        try:
+            with opener.open(url, timeout=30) as page:
+                return page.status, page.read().decode()
+        except urllib.error.HTTPError as refusal:
+            with refusal:
+                return refusal.code, refusal.read().decode()
+
+    def home(self):
+        return json.loads(self.shell("meridian home status --json", None))["queues"]
+
+    def test_a_region_that_is_an_hour_ahead_is_named_and_not_safe(self):
+        self.start_system([1, 1, 1])
+        self.assertIn("the 6 clocks that were read differ by", self.shell("meridian status"))
+        library = glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")[0]
+        self.shell("meridian dev kill ap-south-1 && meridian dev kill ap-south-gw-1")
+        self.shell(f"LD_PRELOAD={library} FAKETIME=+1h FAKETIME_DONT_FAKE_MONOTONIC=1 "
+                   "meridian dev up")
+
+        finding = r"The clocks of ap-south are at least 3\d\d\d\.\d s ahead of the others"
+        self.assertRegex(self.shell("meridian status"), finding)
+        self.assertRegex(self.shell("meridian region undrain ap-south", 1), finding)
+        self.assertRegex(self.shell("meridian region check eu-west --wait 60"), finding)
+        lead = r'clock_ahead_seconds\{origin="ap-south"\} 3\d\d\d'
+        eventually(lambda: re.search(lead, self.page("us-east-gw-1", "/metrics")[1]))
+        self.assertIn("between ap-south and us-east are wrong", self.shell("meridian lag"))
+        self.assertEqual(self.page("ap-south-1", "/ready/region")[0], 200)
+
+    def test_a_cut_off_region_learns_so_and_its_loss_is_a_lower_bound(self):
+        self.start_system([1, 1, 1], [QUEUES], [JOBS])
+        eventually(lambda: all(one["voter"] for one in self.home()["regions"].values()))
+        self.assertFalse(self.home()["index_is_lower_bound"])
+        eventually(lambda: "complete_until_ms" in
+                   json.loads(self.page("us-east-gw-1", "/status")[1])["lag"][1])
+        self.shell("meridian dev cut ap-south us-east && meridian dev cut ap-south eu-west")
+        self.client("ap-south-1", 1).many([["SET", key, 1] for key in range(100)])
+        eventually(lambda: "is cut off" in self.page("ap-south-1", ASK)[1])
+        self.assertEqual(self.page("ap-south-1", ASK + "&max_lag=5")[0], 503)
+        self.assertEqual(self.page("ap-south-1", "/ready/region")[0], 200)
+        self.assertEqual(self.page("us-east-1", ASK)[0], 200)
+        self.assertIn("is cut off", self.shell("meridian region status", 1))
+
+        self.shell("meridian dev kill ap-south-1 && meridian dev kill ap-south-gw-1")
+        self.assertIn("any number of later writes", self.shell("meridian region check ap-south", 1))
+        report = json.loads(self.shell("meridian region check ap-south --json", 1))
+        self.assertTrue(report["missing_is_lower_bound"])
+        self.assertEqual(report["missing_at_least"]["us-east"], 0)
+        self.assertTrue(self.home()["index_is_lower_bound"])
+        self.assertRegex(self.shell("meridian home status", 1),
+                         r"(?s)or later.*ap-south +silent +was complete")
+
+
+if __name__ == "__main__":
+    unittest.main()
