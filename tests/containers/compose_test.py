@@ -27,7 +27,8 @@ class ComposeTest(ContainerTest):
                    "ro" if mount.get("read_only") else "rw") for mount in service["volumes"]]
         mounts += [(Path(self.project["configs"][config["source"]]["file"]), config["target"], "ro")
                    for config in service["configs"]]
-        self.running[name] = self.start(*service["command"], names=[name], mounts=mounts)
+        self.running[name] = self.start(*service["command"], names=[name], mounts=mounts,
+                                        label=name)
         return self.running[name]
 
     def up(self):

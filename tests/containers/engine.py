@@ -26,6 +26,7 @@ from harness import Client, eventually  # noqa: E402
 
 VOLUME = "/var/lib/meridian"
 BRIDGE = "containers"
+BRIDGE_ADDRESS = "10.88.0.1"
 DEVICES = ["null", "zero", "random", "urandom"]
 
 
@@ -67,7 +68,7 @@ class Network:
 
     def __init__(self, hosts):
         run("ip", "link", "add", "name", BRIDGE, "type", "bridge")
-        run("ip", "address", "add", "10.88.0.1/24", "dev", BRIDGE)
+        run("ip", "address", "add", f"{BRIDGE_ADDRESS}/24", "dev", BRIDGE)
         run("ip", "link", "set", BRIDGE, "up")
         self.hosts, self.names, self.numbers = hosts, {}, itertools.count(2)
         hosts.touch(0o644)
@@ -81,6 +82,11 @@ class Network:
         lines = ["127.0.0.1 localhost", *(f"{at} {name}" for name, at in self.names.items())]
         with self.hosts.open("r+") as file:
             file.write("\n".join(lines).ljust(8191) + "\n")
+
+    def address_of(self, name):
+        if address := self.names.get(name):
+            return address
+        raise OSError(f"{name} does not resolve")
 
     def attach(self, pid, names):
         number = next(self.numbers)
@@ -101,12 +107,12 @@ class Network:
 class Container:
     """`mounts` has a source, a target and "ro" or "rw" for each. `user` is "UID:GID"."""
 
-    def __init__(self, image, network, log, arguments=(), *, entrypoint=None, names=(), mounts=(),
-                 environment=None, user=None):
+    def __init__(self, image, network, log, arguments=(), *, names=(), mounts=(), environment=None,
+                 user=None):
         self.image, self.network, self.log = image, network, log
         self.user = user or image.config["User"]
         self.environment = image.config["Env"] + list(map("=".join, (environment or {}).items()))
-        command = (entrypoint or image.config["Entrypoint"]) + list(arguments)
+        command = image.config["Entrypoint"] + list(arguments)
         setup = ["echo", "read _", *self.mount_commands(mounts)]
         setup.append(f"exec chroot {image.root} {shlex.join(self.as_user(command))} >&2")
         with log.open("w") as output:
@@ -131,9 +137,10 @@ class Container:
         devices = [(Path("/dev", name), f"/dev/{name}", "rw") for name in DEVICES]
         for source, target, mode in sorted([*devices, (self.network.hosts, "/etc/hosts", "ro"),
                                             *mounts], key=lambda mount: mount[1]):
-            yield f"[ -e {root}{target} ] || {'mkdir -p' if source.is_dir() else 'touch'} " \
-                  f"{root}{target}"
-            yield f"mount --bind -o {mode} {source} {root}{target}"
+            # A link such as /var/run must be followed within the image.
+            yield f"at={root}$(chroot {root} realpath --canonicalize-missing {target})"
+            yield f"[ -e $at ] || {'mkdir -p' if source.is_dir() else 'touch'} $at"
+            yield f"mount --bind -o {mode} {source} $at"
         yield f"mount -o remount,bind,ro {root}"
 
     def as_user(self, command):
@@ -178,7 +185,10 @@ class Container:
 
 
 class ContainerTest(unittest.TestCase):
-    """Each test has a folder and a network of its own, and its containers end with it."""
+    """Each test has a folder and a network of its own, and its containers end with it.
+
+    Their logs stay in build/image/logs.
+    """
 
     @classmethod
     def setUpClass(cls):
@@ -189,7 +199,10 @@ class ContainerTest(unittest.TestCase):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.network = Network(self.folder / "hosts")
         self.addCleanup(self.network.close)
-        self.containers = []
+        self.numbers = itertools.count()
+        self.kept_logs = ROOT / "build/image/logs" / self.id().removeprefix("__main__.")
+        shutil.rmtree(self.kept_logs, ignore_errors=True)
+        self.kept_logs.mkdir(parents=True)
 
     def volume(self, name, target=VOLUME):
         """A new volume gets the contents and the owner that its target has in the image."""
@@ -199,22 +212,19 @@ class ContainerTest(unittest.TestCase):
             run("cp", "--archive", f"{self.image.root}{target}", path)
         return path
 
+    def launch(self, *arguments, label="container", **options):
+        """The caller has to stop the container."""
+        log = self.kept_logs / f"{next(self.numbers):02}-{label}.log"
+        return Container(self.image, self.network, log, arguments, **options)
+
     def start(self, *arguments, **options):
-        log = self.folder / f"{len(self.containers)}.log"
-        container = Container(self.image, self.network, log, arguments, **options)
-        self.containers.append(container)
-        self.addCleanup(self.remove, container)
+        container = self.launch(*arguments, **options)
+        self.addCleanup(container.stop, signal.SIGKILL)
         return container
 
-    def remove(self, container):
-        container.stop(signal.SIGKILL)
-        kept = ROOT / "build/image/logs" / self.id().removeprefix("__main__.")
-        kept.mkdir(parents=True, exist_ok=True)
-        shutil.copy(container.log, kept)
-
-    def connect(self, name, authority=None, password=None, port=6379):
+    def connect(self, name, authority=None, password=None):
         """With the text of a CA, the server's certificate must be one for that name."""
-        link = socket.create_connection((self.network.names[name], port), 30)
+        link = socket.create_connection((self.network.address_of(name), 6379), 30)
         if authority:
             context = ssl.create_default_context(cadata=authority)
             link = context.wrap_socket(link, server_hostname=name)
