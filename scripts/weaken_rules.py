@@ -152,6 +152,7 @@ WEAKENINGS = {
     "restart-forgets": of_log("member.cc", "if (!own.is_home) memory.heard_home_at = now;", ""),
     "early-shrink": of_log("memory.cc", "is_committed ? 0 : voters.former_count", "0"),
     "same-id": of_log("step.cc", "if (copy_.rows().Read(DoubtRow()))", "if (false)"),
+    "lost-vote": of_log("step_standby.cc", "own_.complete_at = common;", "TakeNewId();"),
     "sole-voter": of_log("member.cc", "voters.ids.size() > 1 || voters.may_serve_alone", "true"),
     "late-page": of_log("step_standby.cc", "page.after.at.index < own_.last.at.index", "false"),
     "early-trim": of_log("memory.cc", "own.is_home && !NeedsLease(*this, own) ?", "own.is_home ?"),

@@ -3,7 +3,7 @@
 //
 //     blank ──> clearing ──> copying ──> complete ──> doubtful
 //                  ^            │           │            │
-//                  └────────────┴───────────┴────────────┘    each time under a new id
+//                  └────────────┴───────────┴────────────┘    under a new id if its disks were lost
 //
 // A blank, doubtful or complete copy may also become the home, which is always complete.
 
@@ -63,7 +63,7 @@ struct State {
   std::uint64_t committed = 0;
   std::uint64_t log_bytes = 0;
   std::optional<Bytes> cursor{};  // While it lacks pages, the next one begins here.
-  std::uint64_t complete_at = 0;  // Its latest page was read at this index.
+  std::uint64_t complete_at = 0;  // It lacks something until its log has reached this index.
   std::uint64_t sourced_at = 0;   // This is the last entry that was run here for a client.
   std::uint64_t first_discard = 0;
   std::uint64_t next_discard = 0;

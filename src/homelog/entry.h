@@ -15,7 +15,7 @@
 
 namespace meridian::homelog {
 
-// A region takes a new id whenever its copy may lack something that it has promised or held.
+// A region takes a new id whenever its disks may lack something that it has promised or held.
 struct CopyId {
   RegionId region{};
   std::uint64_t serial = 0;

@@ -8,6 +8,8 @@ namespace {
 constexpr std::size_t kVotersMax = 3;
 // A new home, or a new sequencer of it, is given this long to be heard and to hear.
 constexpr Duration kGrace = std::chrono::seconds(2);
+// The others elect no successor of a deaf home until it has stopped sending.
+constexpr Duration kSendsUnheardFor = 2 * kBeat;
 
 // An isolated home must not lose the need for a lease by dropping a voter.
 std::size_t MostVoters(const Memory& memory, const State& own) {
@@ -86,11 +88,13 @@ const Peer* Memory::Heard(Instant now, RegionId region) const {
 
 bool Memory::HearsCopy(Instant now, CopyId copy) const {
   const Peer* const peer = Heard(now, copy.region);
-  return peer != nullptr && peer->standing.copy == copy;
+  return peer != nullptr && peer->standing.copy == copy &&
+         peer->standing.condition == Condition::kComplete;
 }
 
 bool Memory::SendsTo(Instant now, RegionId region) const {
-  return Heard(now, region) != nullptr || now - reign_began < kGrace;
+  const Peer* const peer = Heard(now, region);
+  return (peer != nullptr && now - peer->heard_at < kSendsUnheardFor) || now - reign_began < kGrace;
 }
 
 std::optional<Term> Memory::HigherTerm(const State& own) const {

@@ -91,6 +91,7 @@ struct Memory {
 
   // Returns null unless that region was heard lately.
   const Peer* Heard(Instant now, RegionId region) const;
+  // Only a complete copy counts, for no other would vote.
   bool HearsCopy(Instant now, CopyId copy) const;
   // Whether the home sends to it. A region that it does not hear must be free to elect another.
   bool SendsTo(Instant now, RegionId region) const;

@@ -66,7 +66,6 @@ void Progress::OnPageSent(Instant now, const Page& page) {
   page_until_ = page.until;
   page_bytes_ = SizeOf(page.rows);
   page_index_ = page.after.at.index;
-  first_page_index_ = std::min(first_page_index_, page_index_);
 }
 
 Instant Progress::rewinds_at() const {
@@ -94,10 +93,9 @@ bool Progress::WantsEntries(const State& home, std::uint64_t last) const {
          room() >= kWindowBytes / 2;
 }
 
+// Another node may have sent it a page meanwhile, so nothing is known of one that is not matched.
 std::uint64_t Progress::Pin(const State& home) const {
-  if (is_matched_) return held_;
-  if (!condition_ || condition_ == Condition::kComplete) return home.floor;
-  return first_page_index_;
+  return is_matched_ ? held_ : home.floor;
 }
 
 }  // namespace meridian::homelog

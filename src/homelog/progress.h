@@ -71,7 +71,6 @@ class Progress {
   std::optional<Bytes> page_until_;  // A page that ends there is under way.
   std::size_t page_bytes_ = 0;
   std::uint64_t page_index_ = 0;
-  std::uint64_t first_page_index_ = UINT64_MAX;
   Instant progress_at_{};
   std::uint32_t rewinds_ = 0;
   std::uint32_t rewinds_in_a_row_ = 0;

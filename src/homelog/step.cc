@@ -52,10 +52,10 @@ void Step::TakeNewId() {
 // The rows stay until a home replaces them, because they may be the last that there are.
 void Step::Doubt(const std::string& why) {
   if (own_.condition == Condition::kBlank) return;
+  TakeNewId();
   if (own_.condition == Condition::kClearing || own_.condition == Condition::kCopying) {
     return BeginCopy(why);
   }
-  TakeNewId();
   own_.condition = Condition::kDoubtful;
   Note("no longer trusts its copy, because " + why);
 }

@@ -60,6 +60,7 @@ bool Step::Outweighs(const Term& term) const {
 void Step::Promise(const Term& term) {
   if (term <= own_.promised) return;
   own_.promised = term;
+  own_.complete_at = 0;
   if (std::exchange(own_.is_home, false)) {
     Note("is no longer the home, because " + settings_.NameOf(term.home.region) +
          " has a later term");
@@ -77,6 +78,7 @@ bool Step::Align(const Append& home) {
     if (own_.sourced_at > common) {
       copy_.AddDiscard({now_ms_, own_.last.time_ms, own_.last.at.index});
     }
+    own_.complete_at = common;
     BeginCopy(own_.condition == Condition::kDoubtful ? "it does not trust the one that it has"
               : is_prefix                            ? "the home has trimmed entries that it lacks"
                                                      : "it cannot undo what the home lacks");
@@ -96,8 +98,9 @@ bool Step::UndoBehind(std::uint64_t index) {
   return true;
 }
 
+// It keeps its id, and so its place among the voters, because the home may have no majority without
+// it. It counts for nothing until it again holds all that it has reported in this term.
 void Step::BeginCopy(const std::string& why) {
-  TakeNewId();
   own_.condition = Condition::kClearing;
   own_.cursor.reset();
   result_.has_rows = false;
@@ -112,7 +115,7 @@ bool Step::Clear() {
   own_.cursor = Bytes();
   own_.last = {};
   own_.history = {};
-  own_.floor = own_.committed = own_.complete_at = own_.sourced_at = own_.log_bytes = 0;
+  own_.floor = own_.committed = own_.sourced_at = own_.log_bytes = 0;
   return true;
 }
 

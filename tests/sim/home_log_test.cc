@@ -68,6 +68,12 @@ TEST(HomeLogTest, StandbysAreNotErasedForEntriesThatAreNotCommitted) {
       "A READ, destroy A");
 }
 
+TEST(HomeLogTest, AVoterThatIsCopiedAnewKeepsItsVote) {
+  ExpectSoundLog(
+      "region ABC, cut C, A PUSH, A PUSH, trim A, trim B, destroy A, heal, wait, wait, wait, "
+      "serves");
+}
+
 TEST(HomeLogTest, TheOldMajorityDoesNotOverturnAForcedPromotion) {
   ExpectSoundLog(
       "node ABC, cut C, wait, force C, C PUSH, heal, lose append AB, wait, cut C, promote A, wait, "

@@ -17,7 +17,8 @@ std::size_t VotersHeardBy(const api::HomeReport& report, RegionId except = {}) {
 
 std::string CostOfLosingHome(const api::HomeReport& home, bool survives_region) {
   const std::size_t heard = VotersHeardBy(home);
-  if (home.voters.size() == 1) return "all data: no other region is a voter yet";
+  if (std::ranges::none_of(home.peers, &api::HomePeerReport::is_voter))
+    return "all data: no other region is a voter yet";
   if (heard == 0) {
     return survives_region ? "an outage until a standby returns"
                            : "an outage until a standby returns, and the writes that it lacks";

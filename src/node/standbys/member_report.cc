@@ -26,7 +26,9 @@ api::HomePeerReport ReportOfPeer(Instant now, const homelog::Memory& memory, Reg
   api::HomePeerReport report{region, memory.Heard(now, region) != nullptr};
   const bool is_known = theirs.copy != homelog::CopyId{};
   if (is_known) report.condition = ReportedCondition(theirs.condition);
-  report.is_voter = is_known ? own.last.voters.Has(theirs.copy) : own.last.voters.HasRegion(region);
+  report.is_voter = is_known ? own.last.voters.Has(theirs.copy) &&
+                                   theirs.condition == homelog::Condition::kComplete
+                             : own.last.voters.HasRegion(region);
   if (!memory.Leads(own) || !peer.progress.is_matched() || theirs.promised != own.promised)
     return report;
   report.behind_entries = own.last.at.index - std::min(own.last.at.index, theirs.last.index);

@@ -91,6 +91,7 @@ class LogPlay {
     is_rebuilding_ = is_rebuilding_ && !world_.IsWhole();
     if (verb == "wait") return world_.RunFor(seconds(8));
     if (verb == "heal") return world_.Heal();
+    if (verb == "serves") return IsServing() ? void() : world_.checker().Complain("no home serves");
     if (const auto command = kLogCommands.find(words.back()); command != kLogCommands.end()) {
       for (const char letter : verb) world_.Send(RegionOfLetter(letter), command->second);
       return world_.RunFor(milliseconds(1000));

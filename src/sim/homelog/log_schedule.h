@@ -14,6 +14,7 @@
 //     trim A                            its log is over budget for a moment
 //     promote A, move A, force A        an operator's orders
 //     drop A                            it leaves the topology, or else the one that left returns
+//     serves                            a home must serve now, without any further order
 //     wait                              for eight seconds
 
 #pragma once
