@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Callable, Sequence
 
 from . import systems
-from .load import connected, drive
+from .load import Failure, connected, drive
 from .turns import requests_for
 from .workloads import Workload, encoded, put
 
@@ -38,6 +38,14 @@ def all_follow(box: systems.Sandbox, name: str) -> bool:
     return bool(home["serves"]) and "regions" in home and all(
         region["voter"] and region["heard"] and region["copy"] == "complete"
         and (region["behind_ms"] or 0) < 1000 for region in home["regions"].values())
+
+
+def await_standbys(box: systems.Sandbox) -> None:
+    try:
+        systems.wait_until(lambda: all_follow(box, "region") and all_follow(box, "node"),
+                           "all standbys follow")
+    except Failure as failure:
+        raise Failure(f"{failure}:\n{box.run('home', 'status').stdout}") from None
 
 
 def select(name: str) -> bytes:
@@ -69,8 +77,7 @@ def in_turns(box: systems.Sandbox, names: Sequence[str], turns: int,
     results: dict[str, list[float]] = {name: [] for name in names}
     for number in range(turns + 1):
         for name in names[::-1 if number % 2 else 1]:
-            systems.wait_until(lambda: all_follow(box, "region") and all_follow(box, "node"),
-                               "all standbys follow")
+            await_standbys(box)
             results[name].append(turn(name))
     return {name: figures[1:] for name, figures in results.items()}
 
@@ -95,7 +102,7 @@ def measure(bin_dir: Path, nodes: int, clients: int, turns: int, seconds: float)
         is_quick = statistics.median(times["region"]) <= allowed
         print(f"goal for region: the round trip, twice alone and {SLACK_MS} ms, or "
               f"{allowed:.1f} ms: {'met' if is_quick else 'MISSED'}", flush=True)
-        rates = in_turns(box, ["region", "node"], turns,
+        rates = in_turns(box, list(HOMES), turns,
                          lambda name: rate(ports, name, clients, seconds))
     for name, figures in rates.items():
         print(f"{clients:,} clients, {name}: {shown(figures, ',.0f')} SETs a second")
