@@ -65,8 +65,9 @@ const std::vector<Bytes> kLinesThatOnlyRead = {
 const std::set<Bytes> kCommandsWithoutARule = {
     "auth", "client", "cluster", "command", "config", "discard", "echo", "evalsha", "evalsha_ro",
     "hello", "info", "meridian.session", "multi", "ping", "psubscribe", "publish", "pubsub",
-    "punsubscribe", "quit", "readonly", "readwrite", "reset", "role", "script", "select", "sentinel",
-    "spublish", "ssubscribe", "subscribe", "sunsubscribe", "time", "unsubscribe", "unwatch"};
+    "punsubscribe", "quit", "readonly", "readwrite", "reset", "role", "script", "select",
+    "sentinel", "spublish", "ssubscribe", "subscribe", "sunsubscribe", "time", "unsubscribe",
+    "unwatch"};
 // clang-format on
 
 std::vector<RedisWords> CommandsOfLine(const Bytes& line, std::size_t number) {

@@ -78,12 +78,13 @@ void SentinelDriver::Schedule(Duration after) {
 
 void SentinelDriver::Ask(api::Command command, std::function<void(const api::ClientAnswer&)> then) {
   const std::shared_ptr<api::Exchange> exchange = api::ExchangeOf(std::move(command));
-  host_.serve(exchange, [weak = weak_from_this(), exchange, then = std::move(then)](Bytes body) {
-    const auto self = weak.lock();
-    if (!self || self->is_stopped_) return;
-    const Result<api::ClientAnswer> answer = api::TakeAnswer(*exchange, body);
-    then(answer ? *answer : api::ClientAnswer{.status = api::Status::kUnavailable});
-  });
+  host_.serve(exchange,
+              [weak = weak_from_this(), exchange, then = std::move(then)](const Bytes& body) {
+                const auto self = weak.lock();
+                if (!self || self->is_stopped_) return;
+                const Result<api::ClientAnswer> answer = api::TakeAnswer(*exchange, body);
+                then(answer ? *answer : api::ClientAnswer{.status = api::Status::kUnavailable});
+              });
 }
 
 // A region that invites clients may lack a few quorums, so /ready counts only where it does not.
