@@ -6,8 +6,9 @@
 
 # Any image of Debian 12 will do.
 ARG BASE=debian:12-slim
-# The stage that has the package: compiled, or ready.
-ARG PACKAGE=compiled
+# The stage that has the package: compiled, or ready. Its default is where it is used, because buildah
+# 1.28 overlooks one given here, and skips that stage.
+ARG PACKAGE
 
 FROM ${BASE} AS compiled
 # The number of compilers. The default is one for each core.
@@ -18,7 +19,7 @@ RUN /source/scripts/package --output /package
 FROM scratch AS ready
 COPY meridian_*.deb /package/
 
-FROM ${PACKAGE} AS package
+FROM ${PACKAGE:-compiled} AS package
 
 FROM ${BASE}
 # The user's number is fixed, because volumes outlive images.

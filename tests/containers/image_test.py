@@ -21,12 +21,12 @@ def server_of(container):
 
 
 class ImageTest(ContainerTest):
-    def launch(self, *arguments, mounts=(), volume="data", names=("meridian",), **options):
+    def create(self, *arguments, mounts=(), volume="data", names=("meridian",), **options):
         return self.start(*arguments, names=names,
                           mounts=[(self.volume(volume), VOLUME, "rw"), *mounts], **options)
 
     def serve(self, *arguments, **options):
-        container = self.launch(*arguments, **options)
+        container = self.create(*arguments, **options)
         container.await_health()
         return container
 
@@ -92,6 +92,13 @@ class ImageTest(ContainerTest):
         self.serve(names=["cache.example"], environment={"MERIDIAN_HOST": "cache.example"})
         self.assertEqual(self.connect("cache.example", authority, password)("INCR", "n"), 1)
 
+    def test_a_restart_gives_a_reissued_certificate_its_host_name_back(self):
+        container, authority, password = self.first_start()
+        container.execute("meridian", "credentials", "issue")
+        container.stop()
+        self.serve()
+        self.assertEqual(self.connect("meridian", authority, password)("INCR", "n"), 1)
+
     def test_credentials_can_be_made_beforehand_and_given_without_the_ca(self):
         keys = self.volume("keys", f"{VOLUME}/credentials")
         maker = self.start("credentials", mounts=[(keys, f"{VOLUME}/credentials", "rw")])
@@ -122,7 +129,7 @@ class ImageTest(ContainerTest):
 
     def test_any_user_who_owns_the_volume_will_do(self):
         run("chown", "--recursive", "1234:1234", self.volume("data"))
-        refused = self.launch()
+        refused = self.create()
         self.assertEqual(refused.wait(), 2)
         self.assertIn(f"user 999 cannot write to {VOLUME}", refused.logs())
         self.assertEqual(len(passwords_in(self.serve(user="1234:1234"))), 1)
@@ -152,7 +159,7 @@ class ImageTest(ContainerTest):
             self.assertEqual(container.stop(), 0)
 
     def test_a_stop_during_the_first_start_leaves_a_volume_that_serves(self):
-        container = self.launch()
+        container = self.create()
         eventually(lambda: (self.volume("data") / "local-1").exists())
         self.assertIn(container.stop(), [0, 128 + signal.SIGTERM])
         authority = self.serve().execute("meridian-container", "ca")
@@ -168,7 +175,7 @@ class ImageTest(ContainerTest):
             (["node"], {}, "needs its name"),
             (["node", "other"], {}, "no such node"),
         ]:
-            container = self.launch(*arguments, environment=environment)
+            container = self.create(*arguments, environment=environment)
             self.assertEqual(container.wait(), 2, container.logs())
             self.assertIn(complaint, container.logs())
 
