@@ -1,4 +1,4 @@
-"""Checks the tests of expiry, deletion, ordering and failover: each weakened rule must make one fail.
+"""Checks the tests of expiry, deletion, ordering and failover: a weakened rule must fail one.
 
     scripts/weaken-rules [NAME...]      all rules, or the named ones
 

@@ -22,8 +22,8 @@ enum class CopyCondition : std::uint8_t {
 
 // "blank", "doubtful", "copying", "complete".
 constexpr const char* NameOf(CopyCondition condition) {
-  constexpr const char* kNames[] = {"blank", "doubtful", "copying", "complete"};
-  return kNames[static_cast<std::size_t>(condition)];
+  constexpr const char* names[] = {"blank", "doubtful", "copying", "complete"};
+  return names[static_cast<std::size_t>(condition)];
 }
 
 // The later of two logs ends at the higher generation, round and index, in that order.

@@ -29,11 +29,11 @@ class BackupSchedule : public StandbySchedule {
     const auto connection = std::make_shared<RedisConnection>(
         s.cluster(), node, RedisConnectionOptions{.has_usual_room = true, .spaces = {"jobs"}});
     const auto account = [&] { return std::to_string(dice_.Below(kAccounts)); };
-    connection->Send({{"EVAL",
-                       "redis.call('DECR', KEYS[1]) redis.call('INCR', KEYS[2]) "
-                       "redis.call('RPUSH', 'journal', string.rep('x', 200)) "
-                       "return redis.call('INCR', 'transfers')",
-                       "2", account(), account()}},
+    const char* const script =
+        "redis.call('DECR', KEYS[1]) redis.call('INCR', KEYS[2]) "
+        "redis.call('RPUSH', 'journal', string.rep('x', 200)) "
+        "return redis.call('INCR', 'transfers')";
+    connection->Send({{"EVAL", script, "2", account(), account()}},
                      [this, node](std::size_t, const Bytes& reply) {
                        if (reply.starts_with(':'))
                          counted = std::max<std::size_t>(counted, std::stoul(PlainReply(reply)));

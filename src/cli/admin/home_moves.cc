@@ -19,6 +19,8 @@ namespace {
 constexpr Duration kBetweenHomeSurveys = std::chrono::milliseconds(200);
 // A region counts another as heard for three seconds after its last message.
 constexpr Duration kHearingSettlesIn = std::chrono::seconds(4);
+constexpr Duration kHandoverTakes = std::chrono::seconds(2);
+constexpr Duration kLeaseLasts = std::chrono::seconds(5);
 constexpr Duration kFailoverTakes = std::chrono::seconds(10);
 
 void TellOfMove(const std::string& line) {
@@ -210,10 +212,12 @@ int OrderForce(HomeLinks& links, const HomeMove& move, const HomeSurvey& before)
   }
 }
 
-}  // namespace
-
-int MoveHome(HomeLinks& links, const HomeMove& move) {
+// A home that was just cut off serves until its lease ends, and cannot move. So with `may_elect`,
+// it returns nothing once the home has been out for longer than a handover takes.
+std::optional<int> FollowMove(HomeLinks& links, const HomeMove& move, bool may_elect) {
   const Instant deadline = DeadlineOfMove(move);
+  const Instant doubts_until = io::Now().monotonic + (may_elect ? kLeaseLasts : Duration{});
+  Instant served_at = io::Now().monotonic;
   const Instant must_serve_by = std::min(deadline, io::Now().monotonic + kFailoverTakes);
   for (bool is_ordered = false;; io::SleepFor(kBetweenHomeSurveys)) {
     const HomeSurvey survey = links.Survey(move.home);
@@ -222,15 +226,19 @@ int MoveHome(HomeLinks& links, const HomeMove& move) {
       return TellOfMove("home " + move.home.name + " is in " + target + ", and serves"), kExitOk;
     }
     if (survey.Serves()) {
+      served_at = io::Now().monotonic;
       const api::ClientAnswer answer =
           links.AskOne(survey.Where(), {move.home.name, api::HomeOrder::kMove, target});
-      if (!is_ordered && IsLastingRefusal(answer)) {
+      const bool is_final = answer.status != api::Status::kConflict || served_at >= doubts_until;
+      if (!is_ordered && IsLastingRefusal(answer) && is_final) {
         return ComplainOfRefusal(
             "home " + move.home.name + " stays in " + survey.NameOf(survey.Where()), answer);
       }
       is_ordered = is_ordered || answer.status == api::Status::kOk || answer.maybe;
     } else if (survey.is_forbidden) {
       return Complain(survey.Outage()), kExitUsage;
+    } else if (may_elect && io::Now().monotonic >= served_at + kHandoverTakes) {
+      return std::nullopt;
     } else if (!is_ordered && io::Now().monotonic >= must_serve_by) {
       Complain(survey.Outage() + "\nonly a home that serves can move; see `" +
                PromoteLine(survey, move.to) + '`');
@@ -243,15 +251,24 @@ int MoveHome(HomeLinks& links, const HomeMove& move) {
   }
 }
 
+}  // namespace
+
+int MoveHome(HomeLinks& links, const HomeMove& move) {
+  return FollowMove(links, move, false).value_or(kExitMaybe);
+}
+
 int PromoteHome(HomeLinks& links, const HomeMove& move) {
-  const HomeSurvey survey = SettledSurvey(links, move.home);
-  const api::HomeReport* const target = survey.Of(move.to);
-  if (target == nullptr) return ComplainOfSilence(survey, move.to);
-  if (!survey.Serves()) {
-    if (survey.Candidate() == nullptr) return ComplainOfNoElection(survey, *target);
-    if (const int code = ElectHome(links, move, survey); code != kExitOk) return code;
+  for (bool may_elect = true;; may_elect = false) {
+    const HomeSurvey survey = SettledSurvey(links, move.home);
+    const api::HomeReport* const target = survey.Of(move.to);
+    if (target == nullptr) return ComplainOfSilence(survey, move.to);
+    if (!survey.Serves()) {
+      if (survey.Candidate() == nullptr) return ComplainOfNoElection(survey, *target);
+      const int code = ElectHome(links, move, survey);
+      return code == kExitOk ? MoveHome(links, move) : code;
+    }
+    if (const std::optional<int> code = FollowMove(links, move, may_elect)) return *code;
   }
-  return MoveHome(links, move);
 }
 
 int ForceHome(HomeLinks& links, const HomeMove& move, bool yes) {

@@ -22,13 +22,11 @@ void HomeBackupRun::Read(const RowJournal& journal) {
     result_.refusal = "its sequencer or its ring has changed meanwhile";
   } else if (!journal.HasAllAfter(reading.changes)) {
     result_.refusal = "its rows change faster than they can be read";
-  } else if (reading.place && journal.last() - reading.changes < kBacklogOfChanges) {
-    ReadPage(*step_.reading.place);
-  } else if (!ReadChanges(journal)) {
-    return;
   } else if (reading.place) {
-    ReadPage(*step_.reading.place);
-  } else {
+    const bool has_backlog = journal.last() - reading.changes >= kBacklogOfChanges;
+    const Bytes place = *reading.place;
+    if (!has_backlog || ReadChanges(journal)) ReadPage(place);
+  } else if (ReadChanges(journal)) {
     result_.is_done = true;
     DescribeStored();
   }

@@ -70,6 +70,7 @@ void HomeBackupRun::Begin() {
 void HomeBackupRun::GoOn() {
   using Kind = api::HomeBackupStep::Kind;
   std::vector<Progress> all;
+  all.reserve(step_.spaces.size());
   for (const NamespaceId space : step_.spaces) all.push_back(ProgressOf(space));
   const auto is_erased = [&] {
     return std::ranges::none_of(all,

@@ -190,7 +190,7 @@ class LogPlay {
 }  // namespace
 
 LogReport RunLogSchedule(std::uint64_t seed, std::string schedule,
-                         std::function<void(const std::string&)> show) {
+                         const std::function<void(const std::string&)>& show) {
   if (schedule.empty()) schedule = DrawLogSchedule(Random(HashOf("log schedule", seed)));
   const std::vector<Words> steps = StepsOf(schedule);
   LogPlay play(steps.at(0), Random(seed), show);

@@ -34,6 +34,6 @@ struct LogReport {
 };
 
 LogReport RunLogSchedule(std::uint64_t seed, std::string schedule = {},
-                         std::function<void(const std::string&)> show = {});
+                         const std::function<void(const std::string&)>& show = {});
 
 }  // namespace meridian::sim
