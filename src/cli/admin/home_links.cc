@@ -134,13 +134,15 @@ api::ClientAnswer HomeLinks::AskOne(RegionId region, const api::OrderHome& order
 
 std::map<RegionId, api::ClientAnswer> HomeLinks::Insist(std::vector<RegionId> regions,
                                                         const api::OrderHome& order) {
-  const Instant deadline = io::Now().monotonic + kHomeAnswersWithin;
+  Instant deadline = kNever;
   std::map<RegionId, api::ClientAnswer> all;
   for (;; io::SleepFor(kBetweenHomeOrders)) {
     for (auto& [region, answer] : Ask(regions, order)) {
       if (answer.status != api::Status::kUnavailable) std::erase(regions, region);
       all[region] = std::move(answer);
     }
+    // The first round may have spent all of that time on a silent region.
+    deadline = std::min(deadline, io::Now().monotonic + kHomeAnswersWithin);
     if (regions.empty() || io::Now().monotonic >= deadline) return all;
   }
 }
