@@ -20,9 +20,9 @@ struct UndoneRequest {
 };
 
 void AppendForRedisCli(char c, std::string& line) {
-  constexpr std::string_view kSpecial = "\\\"\n\r\t\a\b";
-  constexpr std::string_view kLetters = "\\\"nrtab";
-  constexpr std::string_view kDigits = "0123456789abcdef";
+  static constexpr std::string_view kSpecial = "\\\"\n\r\t\a\b";
+  static constexpr std::string_view kLetters = "\\\"nrtab";
+  static constexpr std::string_view kDigits = "0123456789abcdef";
   const auto byte = static_cast<unsigned char>(c);
   if (const std::size_t at = kSpecial.find(c); at != std::string_view::npos) {
     line += {'\\', kLetters[at]};
