@@ -132,7 +132,7 @@ TEST(PlantedBugsTest, ReadsThatDoNotShowWhatAQuorumHoldsAreFound) {
 }
 
 TEST(PlantedBugsTest, DeletesThatCoverLessThanAQuorumHoldsAreFound) {
-  ExpectFound(Plant::kDeleteUnread, "undeleted: ", 215, 1);
+  ExpectFound(Plant::kDeleteUnread, "undeleted: ", 215, 13);
 }
 
 TEST(PlantedBugsTest, TwoLayoutsOfOneEpochAreFound) {
@@ -140,7 +140,7 @@ TEST(PlantedBugsTest, TwoLayoutsOfOneEpochAreFound) {
 }
 
 TEST(PlantedBugsTest, WritesThatASleeperDoesAfterTheirClientWasAnsweredAreFound) {
-  ExpectFound(Plant::kForgetEnds, "late: ", 50, 29);
+  ExpectFound(Plant::kForgetEnds, "late: ", 63);
 }
 
 TEST(PlantedBugsTest, RowsThatStayWithAFormerOwnerAreFound) {
@@ -168,7 +168,7 @@ TEST(PlantedBugsTest, NodesThatAreClearedWhileTheyHoldRowsAreFound) {
 }
 
 TEST(PlantedBugsTest, RevocationsThatAreOnlyPushedAreFound) {
-  ExpectFound(Plant::kPushOnly, "lacks the revocation", 5);
+  ExpectFound(Plant::kPushOnly, "lacks the revocation", 6);
 }
 
 TEST(PlantedBugsTest, NotesThatStayWithAFormerOwnerAreFound) {
@@ -176,7 +176,7 @@ TEST(PlantedBugsTest, NotesThatStayWithAFormerOwnerAreFound) {
 }
 
 TEST(PlantedBugsTest, RemovalsThatCoverWhatNobodyObservedAreFound) {
-  ExpectFound(Plant::kDeleteAgain, "gone: ", 234);
+  ExpectFound(Plant::kDeleteAgain, "gone: ", 239);
 }
 
 TEST(PlantedBugsTest, IncrementsThatCountAsOftenAsTheyAreTriedAreFound) {
@@ -188,7 +188,7 @@ TEST(PlantedBugsTest, RefusedPutsThatTakeEffectAreFound) {
 }
 
 TEST(PlantedBugsTest, RefusedTypedWritesThatTakeEffectAreFound) {
-  ExpectFound(Plant::kDenyTyped, "surfaced: ", 5, 1);
+  ExpectFound(Plant::kDenyTyped, "surfaced: ", 7);
 }
 
 TEST(PlantedBugsTest, RefusedIncrementsThatTakeEffectAreFound) {
@@ -196,7 +196,7 @@ TEST(PlantedBugsTest, RefusedIncrementsThatTakeEffectAreFound) {
 }
 
 TEST(PlantedBugsTest, RefusedConditionalWritesThatTakeEffectAreFound) {
-  ExpectFound(Plant::kDenyConditional, "surfaced: ", 197);
+  ExpectFound(Plant::kDenyConditional, "surfaced: ", 204);
 }
 
 TEST(PlantedBugsTest, RefusedTransactionsThatTakeEffectAreFound) {
@@ -208,11 +208,11 @@ TEST(PlantedBugsTest, TrimmingWhatNotAllRegionsHaveOverwrittenIsFound) {
 }
 
 TEST(PlantedBugsTest, ClosingInOneRoundIsFound) {
-  ExpectFound(Plant::kCloseInOneRound, "miscounted: ", 213, 28);
+  ExpectFound(Plant::kCloseInOneRound, "miscounted: ", 213, 50);
 }
 
 TEST(PlantedBugsTest, TakingARowInFlightForALostOneIsFound) {
-  ExpectFound(Plant::kSeeTheFuture, "the audit between regions has", 4);
+  ExpectFound(Plant::kSeeTheFuture, "the audit between regions has", 4, 3);
 }
 
 TEST(PlantedBugsTest, RowsThatAreAcknowledgedWithoutAListForThemAreFound) {
@@ -220,7 +220,7 @@ TEST(PlantedBugsTest, RowsThatAreAcknowledgedWithoutAListForThemAreFound) {
 }
 
 TEST(PlantedBugsTest, AMajorityOfOneLayoutWhilePartitionsMoveIsFound) {
-  ExpectFound(Plant::kCountOneLayout, "", 592, 5);
+  ExpectFound(Plant::kCountOneLayout, "", 592, 9);
 }
 
 TEST(PlantedBugsTest, ARegionThatAnswersReadsBeforeItIsCompleteIsFound) {
@@ -228,7 +228,7 @@ TEST(PlantedBugsTest, ARegionThatAnswersReadsBeforeItIsCompleteIsFound) {
 }
 
 TEST(PlantedBugsTest, VotesThatAreNotToldAreFound) {
-  ExpectFound(Plant::kHideVotes, "unordered: ", 505);
+  ExpectFound(Plant::kHideVotes, "unordered: ", 505, 76);
 }
 
 TEST(PlantedBugsTest, RedisCommandsThatRunStepwiseAreFound) {
@@ -240,11 +240,11 @@ TEST(PlantedBugsTest, BarriersThatHideTheirSeenVectorAreFound) {
 }
 
 TEST(PlantedBugsTest, ARetryThatRunsAWriteAgainIsFound) {
-  ExpectFound(Plant::kHideReceipts, kNotLinearizable);
+  ExpectFound(Plant::kHideReceipts, kNotLinearizable, 1, 1);
 }
 
 TEST(PlantedBugsTest, ANodeThatDoesNotNoticeItsStarvationIsFound) {
-  ExpectFound(Plant::kHideStalls, "starvation: ");
+  ExpectFound(Plant::kHideStalls, "starvation: ", 7);
 }
 
 TEST(PlantedBugsTest, ReadsThatDoNotWaitForOpenVotesAreFound) {
@@ -252,11 +252,11 @@ TEST(PlantedBugsTest, ReadsThatDoNotWaitForOpenVotesAreFound) {
 }
 
 TEST(PlantedBugsTest, HiddenVotesAreFoundByRedisClients) {
-  ExpectFound(Plant::kHideVotes, kNotLinearizable, 212, 7);
+  ExpectFound(Plant::kHideVotes, kNotLinearizable, 214);
 }
 
 TEST(PlantedBugsTest, ConcurrentVersionsOfACellThatAreAddedUpAreFound) {
-  ExpectFound(Plant::kAddVersionsUp, "miscounted: ", 39);
+  ExpectFound(Plant::kAddVersionsUp, "miscounted: ", 42);
 }
 
 TEST(PlantedBugsTest, ARegionThatReturnsAndKeepsWhatWasDeletedIsFound) {
@@ -277,15 +277,15 @@ TEST(PlantedBugsTest, AGlobalWriteThatOnlyOneRegionHoldsIsFound) {
 }
 
 TEST(PlantedBugsTest, AGlobalReadThatMissesAGlobalWriteIsFound) {
-  ExpectFound(Plant::kHideRemoteRows, "unseen: ", 50, 7);
+  ExpectFound(Plant::kHideRemoteRows, "unseen: ", 50, 20);
 }
 
 TEST(PlantedBugsTest, AStaleRegionThatIsCalledSafeIsFound) {
-  ExpectFound(Plant::kForgetGoals, "called safe: ", 72, 8);
+  ExpectFound(Plant::kForgetGoals, "called safe: ", 87);
 }
 
 TEST(PlantedBugsTest, ALossWindowThatIsTooShortIsFound) {
-  ExpectFound(Plant::kFreshWatermarks, "understated: ", 4);
+  ExpectFound(Plant::kFreshWatermarks, "understated: ", 5);
 }
 
 TEST(PlantedBugsTest, AFillThatTakesTheFloorFirstIsFound) {
@@ -293,11 +293,11 @@ TEST(PlantedBugsTest, AFillThatTakesTheFloorFirstIsFound) {
 }
 
 TEST(PlantedBugsTest, ARequestThatAHomeRunsTwiceIsFound) {
-  ExpectFound(Plant::kForgetHomeReceipts, "miscounted: the home");
+  ExpectFound(Plant::kForgetHomeReceipts, "miscounted: the home", 2);
 }
 
 TEST(PlantedBugsTest, ARequestThatLeavesNoReceiptForChangingNothingIsFound) {
-  ExpectFound(Plant::kSkipIdleReceipts, "no order explains the home", 7);
+  ExpectFound(Plant::kSkipIdleReceipts, "no order explains the home", 13);
 }
 
 TEST(PlantedBugsTest, PopsThatAreNotPutBackAreFound) {
@@ -321,7 +321,7 @@ TEST(PlantedBugsTest, PagesThatAreNeverErasedAreFound) {
 }
 
 TEST(PlantedBugsTest, SweepsThatDoNotCountKeysAreFound) {
-  ExpectFound(Plant::kSweepUncounted, "of the home counts ", 3000053);
+  ExpectFound(Plant::kSweepUncounted, "of the home counts ", 3000054);
 }
 
 TEST(PlantedBugsTest, GapsAmongPublicationsThatAreNotToldAreFound) {
