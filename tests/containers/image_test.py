@@ -148,10 +148,11 @@ class ImageTest(ContainerTest):
                 (self.folder / name / file).write_text(f"{value}\n")
             container = self.serve(mounts=[(self.folder / name, "/sys/fs/cgroup", "ro")],
                                    environment={"MERIDIAN_PLAINTEXT": "yes"})
-            variables = (server_of(container) / "environ").read_text().split("\0")
-            self.assertEqual("MERIDIAN_CONNECTION_THREADS=0" in variables,
-                             has_quota and len(os.sched_getaffinity(0)) > 1, name)
             # The node reads the files of those versions that this machine's kernel lists.
+            if re.search(r"[:,]cpu[:,]" if name == "1" else "0::", groups):
+                threads = [file.read_text() for file in server_of(container).glob("task/*/comm")]
+                self.assertEqual("connections\n" in threads,
+                                 not has_quota and len(os.sched_getaffinity(0)) > 1, name)
             if (":memory:" if name == "1" else "0::") in groups:
                 metrics = container.execute("curl", "--silent", "http://127.0.0.1:7101/metrics")
                 [budget] = re.findall(r"(?m)^meridian_node_memory_budget_bytes (\S+)$", metrics)

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 
@@ -41,6 +42,31 @@ TEST_F(MachineSizeTest, TheLimitOfACgroupOfVersion1Counts) {
   Write("/proc/self/cgroup", "5:cpu,cpuacct:/docker/a\n4:memory:/docker/a\n");
   Write("/sys/fs/cgroup/memory/memory.limit_in_bytes", "400000000\n");
   EXPECT_EQ(AvailableMemoryBytes(root_.path()), 400'000'000U);
+}
+
+TEST_F(MachineSizeTest, TheLeastQuotaOfACgroupAndThoseAboveItLowersTheCores) {
+  const unsigned machine = AvailableCores(root_.path());
+  Write("/proc/self/cgroup", "0::/pods/a\n");
+  Write("/sys/fs/cgroup/pods/a/cpu.max", "max 100000\n");
+  EXPECT_EQ(AvailableCores(root_.path()), machine);
+  Write("/sys/fs/cgroup/pods/a/cpu.max", "900000000 100000\n");
+  EXPECT_EQ(AvailableCores(root_.path()), machine);
+  Write("/sys/fs/cgroup/pods/a/cpu.max", "110000 100000\n");
+  EXPECT_EQ(AvailableCores(root_.path()), std::min(machine, 2U));
+  Write("/sys/fs/cgroup/pods/cpu.max", "5000 100000\n");
+  EXPECT_EQ(AvailableCores(root_.path()), 1U);
+}
+
+TEST_F(MachineSizeTest, TheQuotaOfACgroupOfVersion1LowersTheCores) {
+  const unsigned machine = AvailableCores(root_.path());
+  Write("/proc/self/cgroup", "6:cpuset:/other\n5:cpu,cpuacct:/docker/a\n");
+  Write("/sys/fs/cgroup/cpu/other/cpu.cfs_quota_us", "1000\n");
+  Write("/sys/fs/cgroup/cpu/other/cpu.cfs_period_us", "1000\n");
+  Write("/sys/fs/cgroup/cpu/cpu.cfs_quota_us", "-1\n");
+  Write("/sys/fs/cgroup/cpu/cpu.cfs_period_us", "250000\n");
+  EXPECT_EQ(AvailableCores(root_.path()), machine);
+  Write("/sys/fs/cgroup/cpu/cpu.cfs_quota_us", "250000\n");
+  EXPECT_EQ(AvailableCores(root_.path()), 1U);
 }
 
 TEST(MemoryBudgetTest, NodesShareHalfOfTheMemoryButGetTheMinimum) {

@@ -6,19 +6,45 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <vector>
 
 namespace meridian::io {
 namespace {
 
-// A file that is missing, or says "max", sets no limit.
-std::uint64_t LeastLimitAbove(const std::string& mount, std::filesystem::path group,
-                              const char* file) {
-  std::uint64_t least = UINT64_MAX;
-  for (;; group = group.parent_path()) {
-    std::uint64_t limit = 0;
-    if (std::ifstream(mount + (group / file).string()) >> limit) least = std::min(least, limit);
-    if (!group.has_relative_path()) return least;
+// A file that is missing, or says "max" or -1, sets no limit.
+std::uint64_t CgroupLimitIn(std::istream& file) {
+  std::int64_t limit = 0;
+  return file >> limit && limit > 0 ? static_cast<std::uint64_t>(limit) : UINT64_MAX;
+}
+
+// A quota is so much time in each period. A part of a core counts as a whole one.
+std::uint64_t CoresOfQuota(std::istream& quota_file, std::istream& period_file) {
+  const std::uint64_t quota = CgroupLimitIn(quota_file);
+  const std::uint64_t period = CgroupLimitIn(period_file);
+  return quota == UINT64_MAX || period == UINT64_MAX ? UINT64_MAX : (quota + period - 1) / period;
+}
+
+// Returns the folders of this process's cgroups and of all above them: those of version 2, and
+// those of version 1 that have this controller.
+std::vector<std::string> CgroupFolders(const std::string& root, const std::string& controller) {
+  std::vector<std::string> folders;
+  std::ifstream groups(root + "/proc/self/cgroup");
+  // A line is "0::PATH" in version 2 of cgroups, and "NUMBER:CONTROLLERS:PATH" in version 1.
+  for (std::string number, controllers, path; std::getline(groups, number, ':') &&
+                                              std::getline(groups, controllers, ':') &&
+                                              std::getline(groups, path);) {
+    std::string mount = root + "/sys/fs/cgroup";
+    if (!controllers.empty()) {
+      // Controllers that share a mount, as in "cpu,cpuacct", each have a link to it.
+      if (("," + controllers + ",").find("," + controller + ",") == std::string::npos) continue;
+      mount += "/" + controller;
+    }
+    for (std::filesystem::path group = path;; group = group.parent_path()) {
+      folders.push_back(mount + group.string());
+      if (!group.has_relative_path()) break;
+    }
   }
+  return folders;
 }
 
 }  // namespace
@@ -26,17 +52,10 @@ std::uint64_t LeastLimitAbove(const std::string& mount, std::filesystem::path gr
 std::uint64_t AvailableMemoryBytes(const std::string& root) {
   std::uint64_t bytes = static_cast<std::uint64_t>(sysconf(_SC_PHYS_PAGES)) *
                         static_cast<std::uint64_t>(sysconf(_SC_PAGESIZE));
-  const std::string mount = root + "/sys/fs/cgroup";
-  std::ifstream groups(root + "/proc/self/cgroup");
-  // A line is "0::PATH" in version 2 of cgroups, and "NUMBER:CONTROLLERS:PATH" in version 1.
-  for (std::string number, controllers, path; std::getline(groups, number, ':') &&
-                                              std::getline(groups, controllers, ':') &&
-                                              std::getline(groups, path);) {
-    if (controllers.empty()) {
-      bytes = std::min({bytes, LeastLimitAbove(mount, path, "memory.max"),
-                        LeastLimitAbove(mount, path, "memory.high")});
-    } else if (controllers == "memory") {
-      bytes = std::min(bytes, LeastLimitAbove(mount + "/memory", path, "memory.limit_in_bytes"));
+  for (const std::string& folder : CgroupFolders(root, "memory")) {
+    for (const char* name : {"/memory.max", "/memory.high", "/memory.limit_in_bytes"}) {
+      std::ifstream file(folder + name);
+      bytes = std::min(bytes, CgroupLimitIn(file));
     }
   }
   return bytes;
@@ -50,10 +69,18 @@ unsigned DefaultConnectionThreads(unsigned cores) {
   return std::min(cores / 2, 8U);
 }
 
-unsigned AvailableCores() {
-  cpu_set_t cores;
-  if (sched_getaffinity(0, sizeof cores, &cores) != 0) return 1;
-  return static_cast<unsigned>(CPU_COUNT(&cores));
+unsigned AvailableCores(const std::string& root) {
+  cpu_set_t allowed;
+  if (sched_getaffinity(0, sizeof allowed, &allowed) != 0) return 1;
+  auto cores = static_cast<std::uint64_t>(CPU_COUNT(&allowed));
+  for (const std::string& folder : CgroupFolders(root, "cpu")) {
+    // Version 2 has the quota and the period in one file, and version 1 has a file for each.
+    std::ifstream both(folder + "/cpu.max");
+    std::ifstream quota(folder + "/cpu.cfs_quota_us");
+    std::ifstream period(folder + "/cpu.cfs_period_us");
+    cores = std::min({cores, CoresOfQuota(both, both), CoresOfQuota(quota, period)});
+  }
+  return static_cast<unsigned>(cores);
 }
 
 }  // namespace meridian::io

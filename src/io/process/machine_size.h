@@ -17,8 +17,9 @@ std::uint64_t AvailableMemoryBytes(const std::string& root = "");
 // leave the rest to the page cache and to other processes.
 std::uint64_t DefaultMemoryBudget(std::uint64_t available_bytes, std::size_t nodes = 1);
 
-// Returns the number of cores that this process may run on.
-unsigned AvailableCores();
+// Returns the number of cores that this process may run on, or fewer if its cgroup or one above it
+// has a CPU quota, which is rounded up. Tests give the root as above.
+unsigned AvailableCores(const std::string& root = "");
 
 // Returns how many threads serve the connections of a node that has so many cores to itself.
 unsigned DefaultConnectionThreads(unsigned cores);
