@@ -148,9 +148,11 @@ TEST_F(FloodTest, MemoryStaysBoundedTheRefusedAreToldWhenToComeBackAndAllIsWellA
                .headers = {"Content-Type: application/octet-stream"},
                .body = Bytes(1 << 20, 'x')},
               "large");
+  // Linux shares time out among sessions first. In that of the crowd's 150 threads, the library
+  // would need minutes to offer its puts.
   auto library = std::async(std::launch::async, [this] {
-    cluster_.Bench(
-        {"--rate", "60000", "--value-bytes", "2000", "--seconds", "5", "--warm-up", "1"});
+    return cluster_.Shell("setsid --wait meridian-bench --topology " + cluster_.topology_file() +
+                          " --rate 60000 --value-bytes 2000 --seconds 5 --warm-up 1");
   });
   // Both have to have had their part, however long a busy machine takes for it.
   const Crowd::Told& so_far = large.told();
@@ -162,7 +164,7 @@ TEST_F(FloodTest, MemoryStaysBoundedTheRefusedAreToldWhenToComeBackAndAllIsWellA
                library.wait_for(0s) == std::future_status::ready;
       },
       200s));
-  library.wait();
+  EXPECT_NE(library.get().output.find(" calls in "), std::string::npos);
   const Crowd::Told& told = large.End();
   RecordProperty("node_mib", static_cast<int>(nodes >> 20));
   std::printf(

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <cstring>
 
 namespace meridian::cli {
 namespace {
@@ -14,7 +15,10 @@ Bytes Numbered(const std::string& prefix, std::uint64_t number) {
 
 Bytes RandomValue(std::size_t size, Random& random) {
   Bytes value(size, '\0');
-  for (char& byte : value) byte = static_cast<char>(random.Next() >> 56);
+  for (std::size_t at = 0; at < size; at += sizeof(std::uint64_t)) {
+    const std::uint64_t word = random.Next();
+    std::memcpy(value.data() + at, &word, std::min(sizeof word, size - at));
+  }
   return value;
 }
 
