@@ -32,6 +32,12 @@ bool MayStand(const Memory& memory, const State& own) {
          own.last.at.term.generation >= NewestGeneration(memory, own);
 }
 
+// An absent region may have been forced any number of times, so the clock decides which force is
+// the later one.
+std::uint64_t GenerationAfter(std::uint64_t known, std::uint64_t now_ms) {
+  return std::max<std::uint64_t>({known, 1, now_ms / 1000}) + 1;
+}
+
 }  // namespace
 
 // Under `survives: node` an election loses writes, so only the last home stands unasked.
@@ -131,7 +137,7 @@ std::uint64_t Step::NumberOfForcedGeneration() const {
   const Generation newest = NewestGeneration(memory_, own_);
   const bool is_nothing =
       own_.condition == Condition::kBlank && !result_.has_rows && newest == Generation{};
-  return is_nothing ? kGenerationOfNothing : std::max<std::uint64_t>(newest.number, 1) + 1;
+  return is_nothing ? kGenerationOfNothing : GenerationAfter(newest.number, now_ms_);
 }
 
 // Once a backup is restored into a log, that must no longer yield to the one that was backed up.
@@ -140,7 +146,7 @@ void Step::Outrank(OrderResult& result) {
     result.refusal = refusal->why;
     result.may_be_repeated = true;
   } else if (own_.promised.generation.number == kGenerationOfNothing) {
-    GoOnAlone(std::max<std::uint64_t>(result.order.from, 1) + 1);
+    GoOnAlone(GenerationAfter(result.order.from, now_ms_));
   }
 }
 

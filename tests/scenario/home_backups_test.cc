@@ -199,7 +199,12 @@ TEST(HomeBackupsTest, AHomeThatWasRestoredAloneOutranksAnOldCopyThatReturns) {
   BackupSchedule h(topology::Survives::kRegion);
   h.Fill();
   const auto whole = h.BackUp();
-  for (std::uint16_t region = 1; region <= 3; ++region) h.Kill(region);
+  // The old copy is of a generation that the backup does not know.
+  h.Kill(1);
+  h.Kill(2);
+  h.s.RunFor(std::chrono::seconds(7));
+  ASSERT_EQ(h.Order(3, api::HomeOrder::kForce).status, api::Status::kOk);
+  h.Kill(3);
   h.Revive(1, true);
   h.Revive(2, true);
   h.s.RunFor(std::chrono::seconds(3));

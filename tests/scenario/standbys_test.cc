@@ -175,6 +175,21 @@ TEST(StandbysTest, AnIsolatedHomeOfThreeUnderNodeStopsBeforeAnotherIsPromoted) {
   EXPECT_EQ(h.Await(late), "new");
 }
 
+TEST(StandbysTest, OfTwoForcesThatDoNotKnowOfEachOtherTheLaterWins) {
+  for (const auto& [first, second] : {std::pair<std::uint16_t, std::uint16_t>(1, 2), {2, 1}}) {
+    StandbySchedule h(Survives::kRegion, 2);
+    h.Isolate(1);
+    for (const std::uint16_t region : {first, second}) {
+      h.s.RunFor(seconds(7));
+      ASSERT_EQ(h.Order(region, api::HomeOrder::kForce).status, api::Status::kOk);
+      ASSERT_EQ(h.Say(h.In(region), {"SET", "forced", std::to_string(region)}), "OK");
+    }
+    h.s.Heal();
+    h.AwaitWhole();
+    EXPECT_EQ(h.Say(h.In(first), {"GET", "forced"}), std::to_string(second));
+  }
+}
+
 TEST(StandbysTest, AForcedPromotionTellsItsLossAndTheOldHomeListsIt) {
   StandbySchedule h(Survives::kNode, 2);
   const auto clock_ms = [&] {
