@@ -89,6 +89,8 @@ class StandbysTest(HomeSandbox):
 
         self.kill("eu-west")
         self.await_pushes(pusher)
+        eventually(lambda: {"an outage until `home promote --force`", "nothing"} == {
+            one["cost_of_loss"] for one in self.home()["regions"].values()})
         shutil.rmtree(self.folder / "home/data/eu-west-1")
         self.shell("meridian dev up")
         self.await_voters()
@@ -111,6 +113,29 @@ class StandbysTest(HomeSandbox):
         jobs = self.client("us-east-1")("LRANGE", "jobs", 0, -1)
         self.assertEqual(list(jobs.items), self.pushed)
 
+    def test_a_home_without_a_majority_keeps_its_writes_and_is_told_how_to_go_on(self):
+        self.start_standbys(3, "node")
+        self.client("us-east-1")("RPUSH", "jobs", "kept")
+        self.shell("meridian dev kill us-east-gw-1")
+
+        def is_isolated():
+            home = self.home()
+            return not home["serves"] and not home["regions"]["eu-west"]["heard"]
+
+        eventually(is_isolated)
+        self.assertIn("us-east cannot be elected",
+                      self.shell("meridian home promote queues us-east", 1))
+
+        for region in "eu-west", "ap-south":
+            self.kill(region)
+            shutil.rmtree(self.folder / f"home/data/{region}-1")
+        self.shell("meridian dev up")
+        advice = "meridian home promote queues us-east --force"
+        eventually(lambda: advice in self.shell("meridian home status", 1))
+        self.assertIn(advice, self.shell("meridian home promote queues eu-west", 1))
+        self.assertIn("no write that us-east has acknowledged", self.shell(advice))
+        self.assertEqual(self.client("eu-west-1")("LRANGE", "jobs", 0, -1).items, (b"kept",))
+
     def login(self, node):
         client = self.client(node, authority=AUTHORITY)
         client("AUTH", self.token)
@@ -121,6 +146,7 @@ class StandbysTest(HomeSandbox):
         self.token = self.shell("meridian credentials token app --role write 2>/dev/null").strip()
         client = self.login("us-east-1")
         client("RPUSH", "jobs", "kept")
+        self.shell("meridian --credentials home/credentials/app.keys region drain us-east", 2)
         index = self.home()["index"]
 
         def standby_has_it():

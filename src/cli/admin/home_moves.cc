@@ -65,6 +65,16 @@ std::string LossAfter(const HomeSurvey& survey, RegionId clock, std::uint64_t ti
   return "writes after " + UtcText(time_ms) + ", by the clock of " + survey.NameOf(clock);
 }
 
+// A home goes on writing entries while nobody confirms them, so the end of its own log is no bound.
+bool HasWrittenLast(const api::HomeReport& copy) {
+  return copy.condition == api::CopyCondition::kComplete && copy.last.written_by == copy.region;
+}
+
+std::string LossOfOtherHomes(const HomeSurvey& survey, RegionId region) {
+  return "no write that " + survey.NameOf(region) +
+         " has acknowledged, but all that any other region has taken as a later home";
+}
+
 // Returns the other region of two, if each reply has waited for this copy. With a third region, the
 // voters may have changed without its knowing.
 RegionId SolePartnerOf(const HomeSurvey& survey, const api::HomeReport& copy) {
@@ -84,6 +94,7 @@ std::string ForecastOfForce(const HomeSurvey& survey, const api::HomeReport& cop
                 ? ", and cannot be promoted"
                 : ", so " + command + " may lose any of the data");
   }
+  if (HasWrittenLast(copy)) return command + " would lose " + LossOfOtherHomes(survey, copy.region);
   const std::string loss = LossAfter(survey, copy.last.written_by, copy.last.time_ms);
   const RegionId partner = SolePartnerOf(survey, copy);
   if (partner == RegionId{}) return command + " would lose any " + loss;
@@ -91,7 +102,10 @@ std::string ForecastOfForce(const HomeSurvey& survey, const api::HomeReport& cop
          " was itself promoted by force and took " + loss;
 }
 
-int ComplainOfNoElection(const HomeSurvey& survey, const api::HomeReport& target) {
+// A region that hears the home refuses to be forced.
+int ComplainOfNoElection(const HomeSurvey& survey, const api::HomeReport& named) {
+  const api::HomeReport* const home = survey.Home();
+  const api::HomeReport& target = home != nullptr && Hears(named, home->region) ? *home : named;
   std::string text = survey.Outage() +
                      "\nno election is possible, because no standby hears a majority of the "
                      "voters; nothing was changed\n" +
@@ -103,6 +117,15 @@ int ComplainOfNoElection(const HomeSurvey& survey, const api::HomeReport& target
     text += ForecastOfForce(survey, *furthest);
   }
   Complain(text);
+  return kExitNo;
+}
+
+// Under `survives: node` the election would discard the writes of the very region that was named.
+int ComplainOfIsolation(const HomeSurvey& survey, RegionId target) {
+  const RegionId candidate = survey.Candidate()->region;
+  Complain(survey.Outage() + '\n' + survey.NameOf(target) + " cannot be elected, because " +
+           survey.NameOf(candidate) + " does not hear it; nothing was changed\n`" +
+           PromoteLine(survey, candidate) + "` would fail over without it");
   return kExitNo;
 }
 
@@ -177,6 +200,7 @@ void TellOfForce(const HomeSurvey& before, const api::HomeReport& home) {
   TellOfMove("home " + before.placement->name + " is in " + name + ", which goes on alone");
   const api::HomeReport& was = *before.Of(home.region);
   if (home.inherited_from == RegionId{}) return TellOfMove("it has inherited no log");
+  if (HasWrittenLast(was)) return TellOfMove("this loses " + LossOfOtherHomes(before, home.region));
   if (const RegionId partner = SolePartnerOf(before, was); partner != RegionId{}) {
     return TellOfMove("no acknowledged write is lost, unless " + before.NameOf(partner) +
                       " was itself promoted by force and took " +
@@ -263,7 +287,10 @@ int PromoteHome(HomeLinks& links, const HomeMove& move) {
     const api::HomeReport* const target = survey.Of(move.to);
     if (target == nullptr) return ComplainOfSilence(survey, move.to);
     if (!survey.Serves()) {
-      if (survey.Candidate() == nullptr) return ComplainOfNoElection(survey, *target);
+      const api::HomeReport* const candidate = survey.Candidate();
+      if (candidate == nullptr) return ComplainOfNoElection(survey, *target);
+      if (candidate != target && !Hears(*candidate, move.to) && !survey.SurvivesRegion())
+        return ComplainOfIsolation(survey, move.to);
       const int code = ElectHome(links, move, survey);
       return code == kExitOk ? MoveHome(links, move) : code;
     }

@@ -63,6 +63,11 @@ std::string RemarksOnHome(const HomeSurvey& survey) {
   for (const auto& [region, why] : survey.silences) {
     text += survey.NameOf(region) + " does not report: " + why + '\n';
   }
+  if (survey.HasLostItsVoters()) {
+    text += "too many of its voters have lost their copies: `meridian home promote " +
+            survey.placement->name + ' ' + survey.NameOf(survey.Where()) +
+            " --force` lets it go on\n";
+  }
   for (const auto& [region, report] : survey.reports) {
     if (report.why_not_serving.empty() && &report != survey.Home()) {
       text += Wrong(survey.NameOf(region) + " still acts as the home") +

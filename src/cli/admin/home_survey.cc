@@ -8,6 +8,9 @@
 namespace meridian::cli {
 namespace {
 
+// A region counts as heard for this long after its last message.
+constexpr std::uint64_t kLeastSilenceMs = 3000;
+
 std::size_t VotersHeardBy(const api::HomeReport& report, RegionId except = {}) {
   return static_cast<std::size_t>(
       std::ranges::count_if(report.peers, [&](const api::HomePeerReport& peer) {
@@ -27,7 +30,11 @@ std::string CostOfLosingHome(const api::HomeReport& home, bool survives_region) 
     return survives_region ? "nothing: it fails over by itself"
                            : "up to 5 s of writes, and an outage until `home promote`";
   }
-  return survives_region && home.voters.size() == 2
+  // What a silent voter has confirmed is older than its silence.
+  const bool holds_all = std::ranges::any_of(home.peers, [](const api::HomePeerReport& peer) {
+    return peer.is_heard && peer.is_voter && peer.behind_ms.value_or(UINT64_MAX) < kLeastSilenceMs;
+  });
+  return survives_region && (home.voters.size() == 2 || holds_all)
              ? "an outage until `home promote --force`"
              : "the writes that the standby lacks, and an outage until `home promote --force`";
 }
@@ -133,6 +140,13 @@ const api::HomeReport* HomeSurvey::Candidate() const {
     if (may_win && (best == nullptr || EndsEarlier(best->last, report.last))) best = &report;
   }
   return best;
+}
+
+bool HomeSurvey::HasLostItsVoters() const {
+  const api::HomeReport* const home = Home();
+  return home != nullptr && !Serves() &&
+         std::ranges::all_of(home->peers, &api::HomePeerReport::is_heard) &&
+         2 * (1 + VotersHeardBy(*home)) <= home->voters.size();
 }
 
 bool HomeSurvey::IsSettled() const {

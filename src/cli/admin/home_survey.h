@@ -43,6 +43,8 @@ struct HomeSurvey {
 
   // Returns the furthest standby that hears a majority of its voters, or null.
   const api::HomeReport* Candidate() const;
+  // Whether the home hears all of its regions, and too few of them are the copies that may vote.
+  bool HasLostItsVoters() const;
   // Whether each region that has reported hears exactly the others that have.
   bool IsSettled() const;
 

@@ -124,7 +124,7 @@ int CallAway(const CommonOptions& common, const RegionOrderOptions& options) {
 
 // The check and the change are of one epoch, so two drains at once cannot both pass.
 Result<topology::Topology> WithDrained(const topology::Topology& present,
-                                       const RegionOrderOptions& options) {
+                                       const RegionOrderOptions& options, bool& is_forbidden) {
   if (!options.is_forced && present.FindRegion(options.region)->state == RegionState::kServing) {
     const api::Verdict verdict =
         Inquire(api::Question::kFitToDrain, present, options.region, options.wait_s).Judge();
@@ -138,8 +138,10 @@ Result<topology::Topology> WithDrained(const topology::Topology& present,
   }
   Result<topology::Topology> next = WithState(present, options.region, RegionState::kDrained);
   if (!next) return next;
-  if (MoveHomesFrom(present, present.FindRegion(options.region)->id) != kExitOk &&
-      !options.is_forced) {
+  const int moved = MoveHomesFrom(present, present.FindRegion(options.region)->id);
+  is_forbidden = moved == kExitUsage;
+  if (is_forbidden) return Fail(ErrorCode::kInvalidArgument, options.region + " was not drained");
+  if (moved != kExitOk && !options.is_forced) {
     return Fail(ErrorCode::kInvalidArgument,
                 options.region + " was not drained, because a home may still be there; --force " +
                     "drains it anyway");
@@ -148,9 +150,11 @@ Result<topology::Topology> WithDrained(const topology::Topology& present,
 }
 
 int Drain(const CommonOptions& common, const RegionOrderOptions& options) {
-  const int set = ChangeRegion(common, options.region,
-                               [&](const auto& present) { return WithDrained(present, options); });
-  if (set != kExitOk) return set;
+  bool is_forbidden = false;
+  const int set = ChangeRegion(common, options.region, [&](const auto& present) {
+    return WithDrained(present, options, is_forbidden);
+  });
+  if (set != kExitOk) return is_forbidden ? kExitUsage : set;
   std::printf("waiting until %s has heard of it, and the others hold all that it has\n",
               options.region.c_str());
   std::fflush(stdout);
