@@ -10,7 +10,7 @@
 namespace meridian::sim {
 namespace {
 
-using homelog::Message;
+using MessageKind = homelog::Message::Kind;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 using OrderKind = homelog::Order::Kind;
@@ -20,11 +20,11 @@ using Words = std::vector<std::string>;
 constexpr std::uint64_t kStepsOfARestingSecond = 3;
 constexpr std::size_t kLogRowsAtRest = 8;
 
-const std::map<std::string, Message::Kind> kMessageKinds = {{"append", Message::Kind::kAppend},
-                                                            {"report", Message::Kind::kReport},
-                                                            {"poll", Message::Kind::kPoll},
-                                                            {"ask", Message::Kind::kAsk},
-                                                            {"vote", Message::Kind::kVote}};
+const std::map<std::string, MessageKind> kMessageKinds = {{"append", MessageKind::kAppend},
+                                                          {"report", MessageKind::kReport},
+                                                          {"poll", MessageKind::kPoll},
+                                                          {"ask", MessageKind::kAsk},
+                                                          {"vote", MessageKind::kVote}};
 const std::map<std::string, LogWorld::Command> kLogCommands = {{"PUSH", LogWorld::Command::kPush},
                                                                {"MOVE", LogWorld::Command::kMove},
                                                                {"DEL", LogWorld::Command::kDelete},
