@@ -12,7 +12,7 @@ ROOT = Path(__file__).resolve().parents[2]
 STUBS = {"dpkg-query": "exit 1", "apt-cache": "", "apt-get": "", "cmake": "", "npm": "exit 1",
          "ninja": "exit 1", "id": "echo 1000", "sudo": '[ "$1" != tee ] || cat'}
 NEED_ONLY_PYTHON = {"far_apart.py", "tidy.py", "install-dependencies"}
-IN_PYTHON = {"drill": "drills/*.py", "upgrade-test": "upgrade/*.py",
+IN_PYTHON = {"drill": "drills/*.py", "soak": "drills/*.py", "upgrade-test": "upgrade/*.py",
              "weaken-rules": "weaken_rules.py"}
 
 

@@ -6,7 +6,7 @@ import shutil
 import signal
 import subprocess
 import time
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -32,19 +32,23 @@ def is_alive(pid: int) -> bool:
 
 class Sandbox:
     def __init__(self, folder: Path, binaries: Path, regions: int, nodes: int,
-                 survives: str) -> None:
+                 survives: str, namespaces: Mapping[str, str] | None = None,
+                 environment: Mapping[str, str] | None = None) -> None:
+        """`namespaces` are further ones without a home. `environment` is for all processes."""
         self.folder = folder
         self.regions = list(FIRST_REGIONS)[:regions]
         self._binaries = binaries
-        self._processes = [process for region in self.regions
-                           for process in region_of(region, FIRST_REGIONS[region], nodes)]
-        self._pids: dict[str, int] = {}
+        self._environment = {"MERIDIAN_HOME": str(folder), **(environment or {})}
+        self.processes = [process for region in self.regions
+                          for process in region_of(region, FIRST_REGIONS[region], nodes)]
+        self.pids: dict[str, int] = {}
         self._cuts: list[tuple[str, str]] = []
         replicas = ", ".join(f"{region}: {min(3, nodes)}" for region in self.regions)
         home = (f"  {HOME}: {{id: 2, replicas: {{{replicas}}}, home: {self.regions[0]}, "
                 f"survives: {survives}}}\n")
         jobs = f"  jobs: {{id: 10, placement: {HOME}, database: 0}}\n"
-        text = topology_text("drill", 1, self._processes, {"default": "policy: siblings"})
+        text = topology_text("drill", 1, self.processes,
+                             {"default": "policy: siblings", **(namespaces or {})})
         folder.mkdir(parents=True)
         (folder / "first.yaml").write_text(
             text.replace("namespaces:\n", f"{home}namespaces:\n{jobs}"))
@@ -58,7 +62,7 @@ class Sandbox:
         environment = {name: value for name, value in os.environ.items()
                        if not name.startswith("MERIDIAN_")}
         done = subprocess.run([self._binaries / "meridian", *arguments], cwd=self.folder,
-                              env=environment | {"MERIDIAN_HOME": str(self.folder)}, text=True,
+                              env=environment | self._environment, text=True,
                               stdin=subprocess.DEVNULL, capture_output=True,
                               timeout=COMMAND_SECONDS)
         self.note(f"exit {done.returncode}\n{done.stdout}{done.stderr}")
@@ -71,7 +75,7 @@ class Sandbox:
         return done.stdout
 
     def addresses(self, region: str) -> list[tuple[str, int]]:
-        return [(HOST, node.redis_port) for node in nodes_of(self._processes, region)]
+        return [(HOST, node.redis_port) for node in nodes_of(self.processes, region)]
 
     def others(self, region: str) -> list[str]:
         return [other for other in self.regions if other != region]
@@ -79,8 +83,8 @@ class Sandbox:
     def _launch(self, *options: str) -> None:
         self.require_alive()
         self.run("dev", "up", *options)
-        files = {one.name: self.folder / f"run/{one.name}.pid" for one in self._processes}
-        self._pids = {name: int(file.read_text().split()[0]) for name, file in files.items()}
+        files = {one.name: self.folder / f"run/{one.name}.pid" for one in self.processes}
+        self.pids = {name: int(file.read_text().split()[0]) for name, file in files.items()}
 
     def start(self) -> None:
         self._launch("--topology", "first.yaml", "--wan-delay-ms", str(WAN_DELAY_MS))
@@ -92,7 +96,7 @@ class Sandbox:
         self.try_run("dev", "down")
 
     def require_alive(self) -> None:
-        dead = [name for name, pid in self._pids.items() if not is_alive(pid)]
+        dead = [name for name, pid in self.pids.items() if not is_alive(pid)]
         require(not dead, f"{', '.join(dead)} ended by itself")
 
     def status(self) -> dict[str, Any]:
@@ -114,16 +118,19 @@ class Sandbox:
         return wait_until(whole_home, "every region to follow the home and vote")
 
     def kill(self, region: str) -> None:
+        self.end([one.name for one in self.processes if one.region == region], signal.SIGKILL)
+
+    def end(self, names: Sequence[str], how: signal.Signals) -> None:
         self.require_alive()
-        self.note(f"kill -9 all of {region}")
-        pids = [self._pids.pop(one.name) for one in self._processes if one.region == region]
+        self.note(f"{how.name} to {', '.join(names)}")
+        pids = [self.pids.pop(name) for name in names]
         for pid in pids:
-            os.kill(pid, signal.SIGKILL)
-        wait_until(lambda: not any(map(is_alive, pids)), f"the processes of {region} to end")
+            os.kill(pid, how)
+        wait_until(lambda: not any(map(is_alive, pids)), f"{', '.join(names)} to end")
 
     def wipe(self, region: str) -> None:
         self.note(f"erase the disks of {region}")
-        for node in nodes_of(self._processes, region):
+        for node in nodes_of(self.processes, region):
             shutil.rmtree(self.folder / "data" / node.name)
 
     def cut(self, directions: Sequence[tuple[str, str]]) -> None:
@@ -135,5 +142,5 @@ class Sandbox:
         """Heals all cuts, and starts what was killed."""
         while self._cuts:
             self.run("dev", "heal", "--one-way", *self._cuts.pop())
-        if len(self._pids) < len(self._processes):
+        if len(self.pids) < len(self.processes):
             self._launch()
