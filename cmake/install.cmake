@@ -39,7 +39,8 @@ string(CONFIGURE [[
   get_filename_component(bin "@CMAKE_INSTALL_BINDIR@" ABSOLUTE BASE_DIR "${prefix}")
   get_filename_component(share "@CMAKE_INSTALL_DATADIR@" ABSOLUTE BASE_DIR "${prefix}")
   file(GLOB units "@PROJECT_SOURCE_DIR@/packaging/systemd/*.service"
-                  "@PROJECT_SOURCE_DIR@/packaging/systemd/*.target")
+                  "@PROJECT_SOURCE_DIR@/packaging/systemd/*.target"
+                  "@PROJECT_SOURCE_DIR@/packaging/systemd/*.timer")
   file(INSTALL ${units} DESTINATION "${prefix}/lib/systemd/system")
   foreach(unit IN LISTS units)
     file(READ "${unit}" text)

@@ -240,6 +240,16 @@ groups:
             The disk of {{ $labels.process }} has lost rows. Keep it, and run an audit.
           runbook: docs/runbooks/the-audit-found-something.md
 
+      # Backups run daily. A region has this metric from its first good backup on.
+      - alert: MeridianBackupOld
+        expr: min by (region) (meridian_node_backup_age_seconds) > 30 * 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The last good backup of {{ $labels.region }} is {{ $value | humanizeDuration }} old.
+          runbook: docs/backup.md
+
   # Only homes with `survives` have these metrics.
   - name: homes
     rules:

@@ -502,3 +502,21 @@ tests:
             exp_annotations:
               summary: A clock in us-east is at least 30s from that of Prometheus.
               runbook: docs/runbooks/a-clock-is-wrong.md
+
+  # A node that has missed the latest backup raises nothing.
+  - interval: 1m
+    input_series:
+      - series: 'meridian_node_backup_age_seconds{region="us-east",process="us-east-1"}'
+        values: 86400+0x10 172800+0x10 60+0x10
+      - series: 'meridian_node_backup_age_seconds{region="us-east",process="us-east-2"}'
+        values: 259200+0x32
+    alert_rule_test:
+      - {alertname: MeridianBackupOld, eval_time: 9m}
+      - alertname: MeridianBackupOld
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, region: us-east}
+            exp_annotations:
+              summary: The last good backup of us-east is 2d 0h 0m 0s old.
+              runbook: docs/backup.md
+      - {alertname: MeridianBackupOld, eval_time: 30m}

@@ -61,3 +61,17 @@ gateways:
 rollout:
   enabled: true
   deadlineSeconds: 3600
+
+# With `to`, a cron job backs the region up into TO/REGION; see docs/backup.md. It needs adminSecret.
+backup:
+  # An s3:// URL.
+  to: ""
+  # A secret of variables: AWS_ENDPOINT_URL, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and so on.
+  bucketSecret: ""
+  # A secret that has backup.key. Without it, backups are not encrypted.
+  keySecret: ""
+  schedule: "0 2 * * *"
+  # Further arguments of `meridian backup`.
+  options: [--keep-days, "14"]
+  resources:
+    requests: {cpu: 250m, memory: 256Mi}

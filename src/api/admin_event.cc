@@ -4,6 +4,7 @@
 #include <concepts>
 #include <utility>
 
+#include "api/backup_note.h"
 #include "base/overloaded.h"
 
 namespace meridian::api {
@@ -95,6 +96,8 @@ std::optional<AdminAction> ActionOf(const Command& command) {
             return MaybeAction({"token revoke", m.token_id, ActionOutcome::kDone, true});
           },
           [](const NoteRestore& m) {
+            if (const auto region = BackedUpRegionIn(m))
+              return Single(kBackupCompleteAction, *region);
             return Series("restore", "by writes to namespace " + m.space);
           },
           [](const NoteFlush& m) { return Series("flush", "namespace " + m.space); },

@@ -1,5 +1,6 @@
 // What a node says of itself in /status and /metrics. Its parts add their own.
 
+#include "local/admin/backup_age.h"
 #include "node/ring_node.h"
 
 namespace meridian::node {
@@ -13,6 +14,8 @@ api::Report RingNode::Describe() const {
     report.Show({"region_ready"}, verdict.status == api::Status::kOk);
     if (verdict.status != api::Status::kOk) report.Show({"why_region_not_ready"}, verdict.message);
   }
+  if (const auto age = local::BackupAgeOf(admin_log_, ring_.region().name, now_.wall))
+    report.Seconds("backup_age_seconds", "Time since the region's last good backup ended.", *age);
   for (const local::Part* const part : parts_) part->Describe(now_, report);
   return report;
 }

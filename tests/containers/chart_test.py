@@ -7,13 +7,18 @@ import json
 import os
 import re
 import shutil
+import sys
 import tempfile
 import unittest
 import urllib.error
 
 from control_plane import CORE, NAMESPACE, ControlPlane
-from engine import ROOT, VOLUME, ContainerTest, eventually, run
+from engine import BRIDGE_ADDRESS, ROOT, VOLUME, ContainerTest, eventually, run
 from kubelet import DOMAIN, SLICES, Kubelet
+
+sys.path.append(str(ROOT / "tests/buckets"))
+
+from mock_s3 import MockS3  # noqa: E402
 
 CHART = ROOT / "packaging/helm"
 EXAMPLE = ["--values", CHART / "three-regions.yaml", "--set", "image=meridian:1"]
@@ -70,6 +75,9 @@ class TemplateTest(unittest.TestCase):
             ("regions.eu-west.wanHosts={a.example}", "each of its 2 gateways"),
             ("regions.us-east.nodesPerZone=0", "nodesPerZone"),
             ("regions.us-east.replicas=3", "replicas"),
+            ("backup.to=/backups", "s3://"),
+            ("backup.to=s3://backups", "needs backup.bucketSecret"),
+            ("backup.to=s3://backups,backup.bucketSecret=bucket", "needs adminSecret"),
             ("topology.epoch=null", "set topology.epoch"),
         ]:
             self.assertIn(complaint,
@@ -111,8 +119,11 @@ class ClusterTest(ContainerTest):
         return container.logs()
 
     def store_secret(self, name, pattern):
-        data = {file.name: base64.b64encode(file.read_bytes()).decode()
-                for file in (self.desk / "credentials").glob(pattern)}
+        self.store_texts(name, {file.name: file.read_text()
+                                for file in (self.desk / "credentials").glob(pattern)})
+
+    def store_texts(self, name, texts):
+        data = {key: base64.b64encode(text.encode()).decode() for key, text in texts.items()}
         with contextlib.suppress(urllib.error.HTTPError):
             self.api.create(f"{CORE}/secrets", name)
         self.api.send("PATCH", f"{CORE}/secrets/{name}", {"data": data})
@@ -139,6 +150,7 @@ class ClusterTest(ContainerTest):
     def test_the_life_of_a_system(self):
         self.install()
         self.check_zones_and_services()
+        self.check_backup()
         self.check_budget()
         self.upgrade_under_load()
         self.roll_a_broken_upgrade_back()
@@ -176,6 +188,19 @@ class ClusterTest(ContainerTest):
         authority.write_text(self.authority)
         self.assertEqual(run("redis-cli", "-h", self.network.names[f"us-east.{DOMAIN}"], "--tls",
                              "--cacert", authority, "-a", self.password, "LLEN", "jobs"), "1\n")
+
+    def check_backup(self):
+        """Runs the cron job at once, as `kubectl create job --from` does."""
+        s3 = self.enterContext(MockS3(BRIDGE_ADDRESS))
+        self.store_texts("bucket", s3.environment)
+        self.store_texts("key", {"backup.key": "a" * 64})
+        self.deploy("us-east", "--set", "backup.to=s3://backups/shop/,backup.bucketSecret=bucket,"
+                    "backup.keySecret=key,backup.schedule=0 0 29 2 *")
+        batch = f"/apis/batch/v1/namespaces/{NAMESPACE}"
+        job = self.api.get(f"{batch}/cronjobs/us-east-backup")["spec"]["jobTemplate"]
+        self.api.create(f"{batch}/jobs", "backup-now", spec=job["spec"])
+        self.until(lambda: self.api.get(f"{batch}/jobs/backup-now")["status"].get("succeeded"))
+        self.assertTrue(s3.objects["shop/us-east/1/manifest"].startswith(b"MRDSEAL1"))
 
     def check_budget(self):
         def evict(pod):

@@ -134,6 +134,9 @@ class Kubelet:
             return
         if not pod.container:
             variables, context = pod.environment(), pod.spec["securityContext"]
+            for source in pod.wanted.get("envFrom", []):
+                secret = {"secretName": source["secretRef"]["name"]}
+                variables |= self.files_of(pod, "secret", secret)
             arguments = [re.sub(r"\$\((\w+)\)", lambda name: variables[name[1]], word)
                          for word in pod.wanted["args"]]
             pod.container = self.test.launch(
@@ -172,6 +175,10 @@ class Kubelet:
                 path.chmod(0o2775)
                 pod.folder.mkdir(parents=True, exist_ok=True)
                 folder.symlink_to(path)
+            return folder
+        if "emptyDir" in volume:
+            folder.mkdir(parents=True, exist_ok=True)
+            folder.chmod(0o777)
             return folder
         [(kind, source)] = [entry for entry in volume.items() if entry[0] != "name"]
         files = self.files_of(pod, kind, source)

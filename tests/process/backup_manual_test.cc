@@ -93,7 +93,7 @@ TEST_F(BackupManualTest, ANamespaceIsRestoredIntoAnotherSystemAndAWrongRootIsFou
 
   // Every checksum holds, but a file has dropped out of the chain.
   const cli::BackupFolder folder(cluster_.directory() + "/backups/eu-west");
-  cli::Manifest manifest = folder.Open(folder.Numbers().back()).value();
+  cli::Manifest manifest = folder.Open(folder.Latest().value()).value();
   manifest.files.pop_back();
   ASSERT_TRUE(folder.Complete(manifest));
   EXPECT_THAT(Sh("meridian restore backups/eu-west --check", 1), HasSubstr("its Merkle root"));

@@ -309,6 +309,7 @@ class FiguresTest : public ::testing::Test {
 TEST_F(FiguresTest, ARunningSystemHasThemAllAndRaisesNoAlert) {
   EXPECT_TRUE(Eventually([&] { return Raised().empty(); })) << testing::PrintToString(Raised());
   Request();
+  ASSERT_EQ(cluster_.Shell("meridian backup saved").code, 0);
   for (const auto& figures : {FiguresOfDashboards(prometheus_), FiguresOfAlerts(prometheus_)}) {
     EXPECT_GE(figures.size(), 10);
     std::vector<std::string> complaints;

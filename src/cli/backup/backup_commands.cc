@@ -5,25 +5,31 @@
 #include <deque>
 #include <mutex>
 
+#include "cli/admin/region_survey.h"
+#include "cli/backup/admin_records.h"
+#include "cli/backup/backup_place.h"
+#include "cli/backup/backup_upkeep.h"
 #include "cli/backup/home_backup.h"
 #include "cli/backup/partition_walk.h"
+#include "cli/backup/patience.h"
 #include "cli/backup/region_copies.h"
 #include "cli/backup/region_layout.h"
 #include "cli/backup/restore.h"
 #include "cli/exit_codes.h"
 #include "cli/text.h"
 #include "io/loop/clocks.h"
-#include "io/process/file_lock.h"
-#include "io/process/files.h"
 
 namespace meridian::cli {
 namespace {
 
 struct BackupOptions {
-  std::string directory;
+  BackupPlace place;
   std::string region;
   bool is_full = false;
   bool omits_homes = false;
+  bool only_lists = false;
+  bool only_prunes = false;
+  Retention retention;
   std::size_t streams = kDefaultStreams;
 };
 
@@ -72,17 +78,18 @@ void ShowHomes(const BackupDescription& saved, RegionId region) {
 
 Result<Manifest> NextManifest(const BackupFolder& folder, const topology::Topology& topology,
                               const std::string& region, bool is_full) {
-  const std::vector<std::uint64_t> numbers = folder.Numbers();
-  Manifest next{numbers.empty() ? 1 : numbers.back() + 1,
+  const Result<std::uint64_t> latest = folder.Latest();
+  if (!latest) return latest.failure();
+  Manifest next{*latest + 1,
                 topology.system,
                 region,
                 topology.partitions(),
                 EpochMilliseconds(io::Now().wall),
                 {},
                 BackupDescription{}};
-  if (numbers.empty()) return next;
-  const Result<Manifest> last = folder.Open(numbers.back());
-  if (!last) return is_full ? next : last;
+  if (*latest == 0) return next;
+  const Result<Manifest> last = folder.Open(*latest);
+  if (!last) return is_full && last.error().code != ErrorCode::kInvalidArgument ? next : last;
   if (last->system != next.system || last->region != region ||
       last->partitions != next.partitions) {
     return Fail(ErrorCode::kInvalidArgument, "the backups there are of region " + last->region +
@@ -93,6 +100,17 @@ Result<Manifest> NextManifest(const BackupFolder& folder, const topology::Topolo
   next.files = last->files;
   if (last->description) next.description->roots = last->description->roots;
   return next;
+}
+
+// It takes the number that follows the latest backup's, which the store may raise.
+Result<Done> ClaimNumber(const BackupFolder& folder, Manifest& manifest) {
+  const Result<std::uint64_t> number = folder.store().Claim(manifest.number);
+  const Result<std::uint64_t> latest = number ? folder.Latest() : number;
+  if (!latest) return latest.failure();
+  if (*latest + 1 != manifest.number)
+    return Fail(ErrorCode::kIo, "another backup has just ended there; run this again");
+  manifest.number = *number;
+  return Done{};
 }
 
 // The topology is asked for again at the end, so that it names every namespace that has rows.
@@ -115,6 +133,11 @@ Result<Done> DescribeBackup(Manifest& manifest, const topology::Topology& began_
   }
   manifest.description->format = told->format;
   manifest.description->topology = now;
+  if (!UsesCredentials(region)) return Done{};
+  Result<std::optional<TokenIds>> revoked = RevocationsIn(region);
+  if (!revoked) return revoked.failure();
+  manifest.revoked = std::move(*revoked);
+  if (!manifest.revoked) Complain("nodes of an earlier release cannot add revocations to a backup");
   return Done{};
 }
 
@@ -127,7 +150,7 @@ Result<BackupTotals> BackUpPartitions(const BackupFolder& folder, Manifest& mani
                                       const topology::Topology& topology, std::size_t streams) {
   const topology::Region& region = *topology.FindRegion(manifest.region);
   std::deque<RegionCopies> copies;
-  for (std::size_t i = 0; i < streams; ++i) copies.emplace_back(topology, region);
+  for (std::size_t i = 0; i < streams; ++i) copies.emplace_back(topology, region, &folder.cap());
   std::mutex mutex;
   std::map<crdt::PartitionKey, BackedUp> results;
   const auto save = [&](crdt::PartitionKey partition, std::size_t stream) -> Result<Done> {
@@ -161,64 +184,140 @@ void AddStreamsOption(CLI::App& command, std::size_t& streams) {
       ->check(CLI::Range(std::size_t{1}, kStreamsMax));
 }
 
-int BackUp(const CommonOptions& common, const BackupOptions& options) {
-  const auto known = TopologyOrComplain(common);
-  const topology::Region* const named = known ? RegionOrComplain(*known, options.region) : nullptr;
-  if (named == nullptr) return kExitUsage;
-  if (const auto made = io::MakeDirectories(options.directory); !made)
-    return BackupFailed(made.error());
-  const auto lock = io::FileLock::Take(options.directory + "/lock", [](io::Pid) {
-    Complain("waiting for another backup into this directory");
-  });
-  if (!lock) return BackupFailed(lock.error());
-  const Result<InForce> told = InForceIn(*named);
-  if (!told) return BackupFailed(told.error());
-  const topology::Topology* const topology = &told->everybody;
-  const topology::Region* const region = RegionOrComplain(*topology, named->name);
-  if (region == nullptr) return kExitUsage;
-  const BackupFolder folder(options.directory);
-  Result<Manifest> manifest = NextManifest(folder, *topology, region->name, options.is_full);
-  if (!manifest) return BackupFailed(manifest.error());
-  auto totals = BackUpPartitions(folder, *manifest, *topology, options.streams);
-  if (!totals) return BackupFailed(totals.error());
-  Result<Done> done = options.omits_homes ? Done{} : BackUpHomes(folder, *manifest, *topology);
-  if (done) done = DescribeBackup(*manifest, *topology);
-  if (done) done = folder.Complete(*manifest);
-  if (!done) return BackupFailed(done.error());
-  for (const SavedHome& home : manifest->description->homes) {
+void AddPlaceOptions(CLI::App& command, BackupPlace& place) {
+  command
+      .add_option_function<std::string>(
+          "--encryption-key", [&place](const std::string& file) { place.key_file = file; },
+          "The file with the key of encrypted backups, made by `openssl rand -hex 32`")
+      ->type_name("FILE")
+      ->envname("MERIDIAN_BACKUP_KEY_FILE");
+  command
+      .add_option(
+          "--mb-per-second", place.mb_per_second,
+          "Cap the traffic with nodes and bucket together, at 0.1 or more (default: no cap)")
+      ->check(CLI::Range(0.1, 1e6).description(""));
+}
+
+// Warns if the region is not known to be up to date, and returns whether it is known not to be.
+bool WarnIfStale(const topology::Topology& topology, RegionId id) {
+  if (api::PeersOf(topology, id).empty()) return false;
+  const api::Verdict verdict =
+      JudgeWithoutComparison({api::Question::kFitForClients, topology, id, kCatchUpPatience});
+  const bool is_stale = verdict.missing != 0 || topology.IsAway(id);
+  if (!is_stale && !verdict.is_missing_partial) return false;
+  std::string warning = "warning: this backup of " + topology.FindRegion(id)->name +
+                        (is_stale ? " is stale." : " may be stale.");
+  for (const std::string& reason : verdict.reasons) warning += ' ' + reason;
+  Complain(warning);
+  return is_stale;
+}
+
+// Writes all files of the backup, the manifest last.
+Result<BackupTotals> WriteBackup(const BackupFolder& folder, Manifest& manifest,
+                                 const topology::Topology& topology, const BackupOptions& options) {
+  Result<BackupTotals> totals = BackUpPartitions(folder, manifest, topology, options.streams);
+  Result<Done> done = totals ? Result<Done>(Done{}) : totals.failure();
+  if (done && !options.omits_homes) done = BackUpHomes(folder, manifest, topology);
+  if (done) done = DescribeBackup(manifest, topology);
+  if (!done) {
+    // What cannot be removed now is left to pruning.
+    static_cast<void>(AbandonBackup(folder, manifest.number));
+    return done.failure();
+  }
+  if (const auto completed = folder.Complete(manifest); !completed) return completed.failure();
+  for (const SavedHome& home : manifest.description->homes) {
     totals->rows += home.rows;
     totals->written_bytes += home.stored_bytes;
   }
+  return totals;
+}
+
+// A backup that is not good must neither silence the alert nor push good ones out.
+int FollowUp(const BackupFolder& folder, const topology::Region& region, const Retention& retention,
+             bool is_good) {
+  if (!is_good) {
+    if (retention.IsSet()) Complain("nothing is pruned after a stale or empty backup");
+    return retention.IsSet() ? kExitNo : kExitOk;
+  }
+  if (const auto noted = NoteGoodBackup(region); !noted)
+    Complain("the nodes go on reporting the age of an earlier backup: " + noted.error().message);
+  return retention.IsSet() ? PruneAndReport(folder, retention) : kExitOk;
+}
+
+int BackUp(const CommonOptions& common, const BackupOptions& options, const BackupFolder& folder) {
+  const auto known = TopologyOrComplain(common);
+  const topology::Region* const named = known ? RegionOrComplain(*known, options.region) : nullptr;
+  if (named == nullptr) return kExitUsage;
+  if (const auto locked = folder.store().Lock(); !locked) return BackupFailed(locked.error());
+  const Result<InForce> told = InForceIn(*named);
+  if (!told) return BackupFailed(told.error());
+  const topology::Topology& topology = told->everybody;
+  const topology::Region* const region = RegionOrComplain(topology, named->name);
+  if (region == nullptr) return kExitUsage;
+  Result<Manifest> manifest = NextManifest(folder, topology, region->name, options.is_full);
+  if (!manifest) return BackupFailed(manifest.error());
+  if (const auto claimed = ClaimNumber(folder, *manifest); !claimed)
+    return BackupFailed(claimed.error());
+  const bool is_stale = WarnIfStale(topology, region->id);
+  const Result<BackupTotals> totals = WriteBackup(folder, *manifest, topology, options);
+  if (!totals) return BackupFailed(totals.error());
   std::printf("backup %s of %s: %s rows, %s written\n", std::to_string(manifest->number).c_str(),
               region->name.c_str(), FormatCount(totals->rows).c_str(),
               FormatBytes(totals->written_bytes).c_str());
   ShowHomes(*manifest->description, region->id);
-  return kExitOk;
+  if (totals->rows == 0) Complain("warning: this backup of " + region->name + " is empty");
+  return FollowUp(folder, *region, options.retention, !is_stale && totals->rows != 0);
+}
+
+int RunBackupCommand(const CommonOptions& common, const BackupOptions& options) {
+  if (options.only_prunes && !options.retention.IsSet())
+    return Complain("--prune requires --keep or --keep-days"), kExitUsage;
+  const Result<BackupFolder> folder = OpenBackupPlace(options.place);
+  if (!folder) return BackupFailed(folder.error());
+  if (options.only_lists) return ListBackups(*folder);
+  return options.only_prunes ? OnlyPrune(*folder, options.retention)
+                             : BackUp(common, options, *folder);
 }
 
 void AddBackupCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
   const auto options = std::make_shared<BackupOptions>();
   CLI::App* backup = app.add_subcommand("backup", "Back up a region while it serves");
   backup
-      ->add_option("DIR", options->directory,
-                   "The backup directory; only changes since its last backup are added")
+      ->add_option(
+          "DIR", options->place.directory,
+          "A directory or s3://BUCKET/PREFIX; only changes since its last backup are added")
       ->required();
   backup->add_option("--region,-r", options->region,
                      "The region to back up (default: the topology's first)");
-  backup->add_flag("--full", options->is_full,
-                   "Make a full backup; earlier ones can then be removed");
+  auto* full = backup->add_flag("--full", options->is_full,
+                                "Make a full backup; earlier ones can then be removed");
   backup->add_flag("--without-homes", options->omits_homes,
                    "Leave out the homes, of which each backup otherwise holds a whole snapshot");
   AddStreamsOption(*backup, options->streams);
-  backup->footer("Example:\n  meridian backup /backups/eu-west --region eu-west");
-  backup->callback([&common, &exit_code, options] { exit_code = BackUp(common, *options); });
+  AddPlaceOptions(*backup, options->place);
+  auto* keep = backup->add_option("--keep", options->retention.count,
+                                  "Then prune, but keep the latest N backups");
+  auto* days = backup->add_option("--keep-days", options->retention.days,
+                                  "Then prune, but keep the backups of the last N days");
+  for (CLI::Option* const rule : {keep, days}) rule->type_name("N")->check(CLI::Range(1, 100'000));
+  auto* prune = backup->add_flag("--prune", options->only_prunes, "Only prune")->excludes(full);
+  backup->add_flag("--list", options->only_lists, "Only list the backups")
+      ->excludes(full, keep, days, prune);
+  backup->footer(
+      "A bucket needs AWS_ENDPOINT_URL, and AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY or\n"
+      "~/.aws/credentials.\nExamples:\n  meridian backup /backups/eu-west --region eu-west\n"
+      "  meridian backup s3://backups/eu-west -r eu-west --encryption-key backup.key --keep 14");
+  backup->callback(
+      [&common, &exit_code, options] { exit_code = RunBackupCommand(common, *options); });
 }
 
 void AddRestoreCommand(CLI::App& app, const CommonOptions& common, int& exit_code) {
   const auto options = std::make_shared<RestoreOptions>();
   CLI::App* restore =
       app.add_subcommand("restore", "Restore a region, a home, a namespace or a key from a backup");
-  restore->add_option("DIR", options->directory, "A directory written by `meridian backup`")
+  restore
+      ->add_option("DIR", options->place.directory,
+                   "A directory or s3:// URL written by `meridian backup`")
       ->required();
   restore->add_option("--backup", options->number, "The backup's number (default: the latest)")
       ->check(CLI::PositiveNumber);
@@ -253,6 +352,7 @@ void AddRestoreCommand(CLI::App& app, const CommonOptions& common, int& exit_cod
   restore->add_flag("--show-topology", options->shows_topology, "Only print the backup's topology")
       ->excludes(check, space, key);
   AddStreamsOption(*restore, options->streams);
+  AddPlaceOptions(*restore, options->place);
   restore->footer(
       "Restoring a region undoes nothing that any region knows of, and can be "
       "repeated.\nExamples:\n  meridian restore /backups/eu-west\n  meridian restore "

@@ -1,4 +1,4 @@
-// The backups of one region, in a directory.
+// The backups of one region, in a store (backup_store.h).
 //
 //     1/manifest   1/1-0.zst  1/1-1.zst ...      the first: a file for each partition that has rows
 //     2/manifest   2/1-7.zst                     the next: what has changed, where something has
@@ -9,21 +9,28 @@
 //
 // Beside each manifest lies a `description`, with the topology and the Merkle roots. It is a file
 // of its own so that release 0.2 can read the backups of a system that is not finalized. Those
-// of a finalized system have a manifest of version 2, which is refused without its description.
+// of a finalized system have a manifest of version 2, which is refused without its description. The
+// file `revocations` has the ids of the revoked tokens, if the system has credentials.
 
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
+#include <set>
 
 #include "api/backup.h"
 #include "api/home_backup.h"
 #include "base/result.h"
+#include "cli/backup/backup_store.h"
 #include "topology/topology.h"
 
 namespace meridian::cli {
 
 inline constexpr std::uint8_t kBackupVersion = 1;
+inline constexpr const char* kManifestFile = "manifest";
+
+using TokenIds = std::set<std::string>;
 
 Failure DamagedFile(const std::string& path);
 Failure MissingFile(const std::string& path);
@@ -77,6 +84,7 @@ struct Manifest {
   std::uint64_t began_ms = 0;     // it has all that the region had acknowledged by then
   std::vector<BackupFile> files;  // oldest first
   std::optional<BackupDescription> description = {};  // Nothing if release 0.2 made it.
+  std::optional<TokenIds> revoked = {};
 
   // Returns those of the partition, oldest first.
   std::vector<BackupFile> FilesOf(crdt::PartitionKey partition) const;
@@ -90,26 +98,55 @@ struct Manifest {
   }
 };
 
+// These return the names of files in a store.
+std::string NameIn(std::uint64_t backup, const std::string& file);
+std::string NameOfFile(const BackupFile& file);
+std::string NameOfSnapshot(std::uint64_t backup, PlacementId home);
+
 class BackupFolder {
  public:
-  explicit BackupFolder(std::string path) : path_(std::move(path)) {}
+  // This is a local directory, without a key or a cap.
+  explicit BackupFolder(const std::string& path);
+  BackupFolder(std::string path, std::unique_ptr<BackupStore> store,
+               std::shared_ptr<io::RateCap> cap, bool is_encrypted);
 
   // Of those that are complete, ascending.
-  std::vector<std::uint64_t> Numbers() const;
-  // Errors name the file that is missing or damaged.
+  Result<std::vector<std::uint64_t>> Numbers() const;
+  // Returns the last of these, or 0.
+  Result<std::uint64_t> Latest() const;
+  Result<bool> IsComplete(std::uint64_t number) const;
+  // Returns the files in a backup's own directory, but for those that no backup would write.
+  Result<std::vector<StoredFile>> FilesOf(std::uint64_t number) const;
+
+  // Errors of these two name the file that is missing or damaged.
   Result<Manifest> Open(std::uint64_t number) const;
+  Result<io::SharedFile> Fetch(const std::string& name, std::uint64_t checksum) const;
+  // Stores a draft, and returns its checksum.
+  Result<std::uint64_t> Keep(const std::string& name, io::OpenFile& draft) const;
   // Requires a manifest with a description.
   Result<Done> Complete(const Manifest& manifest) const;
 
+  BackupStore& store() const { return *store_; }
+  // All that a backup or a restore sends or receives counts toward this cap.
+  io::RateCap& cap() const { return *cap_; }
+  // These are for messages. The path may be a URL.
   const std::string& path() const { return path_; }
-  std::string PathOf(const BackupFile& file) const;
-  std::string PathOfHome(std::uint64_t backup, PlacementId home) const;
+  std::string PathOf(const std::string& name) const { return path_ + '/' + name; }
 
  private:
-  std::string ManifestOf(std::uint64_t number) const;
-  std::string DescriptionOf(std::uint64_t number) const;
+  // Returns nothing if there is no such file.
+  Result<std::optional<Bytes>> ReadWithChecksum(const std::string& name) const;
+  Result<Done> WriteWithChecksum(const std::string& name, const Bytes& content) const;
+  // Reads a file that belongs to the manifest with this checksum.
+  template <class Content>
+  Result<std::optional<Content>> ReadCompanion(const std::string& name, std::uint64_t checksum,
+                                               bool is_required) const;
+  Result<Done> RequireFilesOf(const Manifest& manifest) const;
 
   std::string path_;
+  std::shared_ptr<io::RateCap> cap_;
+  std::shared_ptr<BackupStore> store_;
+  bool is_encrypted_;
 };
 
 }  // namespace meridian::cli

@@ -9,18 +9,26 @@
 #include "cli/progress.h"
 #include "cli/text.h"
 #include "io/loop/clocks.h"
-#include "io/process/files.h"
 
 namespace meridian::cli {
 namespace {
 
 constexpr int kTriesOfASnapshot = 5;
 
-Result<SavedHome> SaveSnapshot(const std::string& path, RegionCopies& nodes, NamespaceId space,
+// Unlike the other refusals of a read, this one would meet every further try.
+Result<api::HomeBackupResult> ReadOpenHome(RegionCopies& nodes, const api::HomeBackupStep& step) {
+  Result<api::HomeBackupResult> result = nodes.AskHome(step);
+  const auto is_closed = [](const auto& database) { return database.second.is_being_restored; };
+  if (!result || std::ranges::none_of(result->databases, is_closed)) return result;
+  return Fail(ErrorCode::kIo, result->refusal + "; if that was interrupted, run the restore again");
+}
+
+Result<SavedHome> SaveSnapshot(const BackupFolder& folder, const std::string& name,
+                               RegionCopies& nodes, NamespaceId space,
                                const topology::Placement& home) {
-  if (auto made = io::MakeDirectories(io::ParentOf(path)); !made) return made.failure();
-  const auto file = io::ZstdFileWriter::Create(path);
-  if (!file) return file.failure();
+  const Result<io::SharedFile> draft = folder.store().Draft(name);
+  if (!draft) return draft.failure();
+  io::ZstdFileWriter file(*draft);
   SavedHome saved{.placement = home.id};
   Progress progress("backup home " + home.name, kUnknownTotal);
   const auto take = [&](const std::vector<api::HomeRow>& rows) {
@@ -28,17 +36,17 @@ Result<SavedHome> SaveSnapshot(const std::string& path, RegionCopies& nodes, Nam
     const Bytes encoded = EncodeVersioned(kBackupVersion, rows);
     Bytes length;
     AppendBigEndian(length, static_cast<std::uint32_t>(encoded.size()));
-    return (*file)->Append(length + encoded);
+    return file.Append(length + encoded);
   };
-  const auto ask = [&](const api::HomeBackupStep& step) { return nodes.AskHome(step); };
+  const auto ask = [&](const api::HomeBackupStep& step) { return ReadOpenHome(nodes, step); };
   const Result<api::HomeBackupResult> end = api::ReadHomeSnapshot(ask, space, take);
   progress.Finish(io::Now().monotonic, saved.rows);
   if (!end) return end.failure();
-  const Result<std::uint64_t> size = (*file)->Finish();
-  const Result<std::uint64_t> checksum = size ? io::HashOfFile(path) : size;
+  if (const auto finished = file.Finish(); !finished) return finished.failure();
+  const Result<std::uint64_t> checksum = folder.Keep(name, **draft);
   if (!checksum) return checksum.failure();
-  saved.bytes = (*file)->content_bytes();
-  saved.stored_bytes = *size;
+  saved.bytes = file.content_bytes();
+  saved.stored_bytes = (*draft)->size();
   saved.checksum = *checksum;
   saved.at = end->at;
   saved.databases = end->databases;
@@ -52,9 +60,10 @@ Result<SavedHome> BackUpHome(const BackupFolder& folder, std::uint64_t backup,
                              const topology::Placement& home) {
   const NamespaceId space =
       std::ranges::find(topology.namespaces, home.id, &topology::Namespace::placement)->id;
-  RegionCopies nodes(topology, region);
+  RegionCopies nodes(topology, region, &folder.cap());
+  const std::string name = NameOfSnapshot(backup, home.id);
   for (int tries = 1;; ++tries) {
-    Result<SavedHome> saved = SaveSnapshot(folder.PathOfHome(backup, home.id), nodes, space, home);
+    Result<SavedHome> saved = SaveSnapshot(folder, name, nodes, space, home);
     if (saved) return saved;
     if (saved.error().code == ErrorCode::kOverloaded && tries < kTriesOfASnapshot) continue;
     return Fail(saved.error().code, "home " + home.name + ": " + saved.error().message +
@@ -63,22 +72,21 @@ Result<SavedHome> BackUpHome(const BackupFolder& folder, std::uint64_t backup,
 }
 
 Result<Done> ReadSavedHome(const BackupFolder& folder, std::uint64_t backup, const SavedHome& home,
-                           const api::TakeHomeRows& take) {
-  const std::string path = folder.PathOfHome(backup, home.placement);
-  if (!io::FileExists(path)) return MissingFile(path);
-  const Result<std::uint64_t> checksum = io::HashOfFile(path);
-  if (!checksum) return checksum.failure();
-  if (*checksum != home.checksum) return DamagedFile(path);
-  const auto file = io::ZstdFileReader::Open(path);
-  if (!file) return file.failure();
+                           const api::TakeHomeRows& take,
+                           const std::function<Result<Done>()>& begin) {
+  const std::string name = NameOfSnapshot(backup, home.placement);
+  const Result<io::SharedFile> content = folder.Fetch(name, home.checksum);
+  if (!content) return content.failure();
+  if (auto begun = begin ? begin() : Done{}; !begun) return begun;
+  io::ZstdFileReader file(*content);
   for (std::uint64_t read = 0; read < home.bytes;) {
-    const Result<Bytes> length = (*file)->Read(sizeof(std::uint32_t));
+    const Result<Bytes> length = file.Read(sizeof(std::uint32_t));
     const Result<Bytes> encoded =
-        length ? (*file)->Read(ReadBigEndian<std::uint32_t>(*length)) : length;
+        length ? file.Read(ReadBigEndian<std::uint32_t>(*length)) : length;
     if (!encoded) return encoded.failure();
     read += length->size() + encoded->size();
     auto rows = DecodeVersioned<std::vector<api::HomeRow>>(kBackupVersion, *encoded);
-    if (!rows) return DamagedFile(path);
+    if (!rows) return DamagedFile(folder.PathOf(name));
     if (auto taken = take(*std::move(rows)); !taken) return taken;
   }
   return Done{};

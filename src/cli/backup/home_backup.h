@@ -16,9 +16,10 @@ Result<SavedHome> BackUpHome(const BackupFolder& folder, std::uint64_t backup,
                              const topology::Topology& topology, const topology::Region& region,
                              const topology::Placement& home);
 
-// Verifies the file's checksum before it hands out any row.
+// Verifies the file's checksum before it calls `begin` and hands out any row.
 Result<Done> ReadSavedHome(const BackupFolder& folder, std::uint64_t backup, const SavedHome& home,
-                           const api::TakeHomeRows& take);
+                           const api::TakeHomeRows& take,
+                           const std::function<Result<Done>()>& begin = {});
 
 // Returns words such as "1,200 keys as of 2026-03-01 10:00:00.000 UTC, at entry 57 of its log".
 std::string DescribeSavedHome(const SavedHome& home);

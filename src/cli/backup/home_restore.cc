@@ -43,10 +43,15 @@ class HomeRestoration {
       : terms_(terms),
         home_(home),
         target_(*terms.target.FindPlacement(matches.front().target.placement)),
-        nodes_(terms.target, region),
+        nodes_(terms.target, region, &terms.folder.cap()),
         restore_([this](const api::HomeBackupStep& step) { return nodes_.AskHome(step); },
                  TargetsOf(matches), PlaceOf(*terms.saved.topology, home.placement)) {
     for (const api::NamespaceMatch& match : matches) ids_[match.saved.id] = match.target.id;
+    if (!terms.options.region.empty()) return;
+    // The home may outlive the region that is asked first.
+    for (const auto& [id, copies] : target_.replicas) {
+      if (id != region.id) nodes_.AddNodesOf(*terms.target.FindRegion(id));
+    }
   }
 
   Result<api::HomeBackupResult> Look() { return restore_.Look(); }
@@ -58,7 +63,7 @@ class HomeRestoration {
       if (keys == 0 || replaces) continue;
       Complain("namespace " + terms_.target.FindNamespace(to)->name + " has " + FormatCount(keys) +
                " keys, and a snapshot does not merge with them. `meridian restore " +
-               terms_.options.directory + " --home " + SavedName() + " --replace` erases them");
+               terms_.folder.path() + " --home " + SavedName() + " --replace` erases them");
       return kExitUsage;
     }
     const Result<Done> done = Replace(look, replaces);
@@ -95,7 +100,8 @@ class HomeRestoration {
 
   Result<Done> Replace(const api::HomeBackupResult& look, bool replaces) {
     const auto chance = static_cast<std::uint64_t>(io::Now().wall.time_since_epoch().count());
-    if (auto begun = restore_.Begin(chance, replaces); !begun) return begun;
+    // The databases are erased only once the snapshot is at hand.
+    const auto begin = [&] { return restore_.Begin(chance, replaces); };
     Progress progress("restore home " + target_.name, home_.rows);
     std::uint64_t count = 0;
     const auto write = [&](std::vector<api::HomeRow> rows) {
@@ -104,7 +110,7 @@ class HomeRestoration {
       for (api::HomeRow& row : rows) row.space = ids_.at(row.space);
       return restore_.Write(std::move(rows));
     };
-    Result<Done> done = ReadSavedHome(terms_.folder, terms_.manifest.number, home_, write);
+    Result<Done> done = ReadSavedHome(terms_.folder, terms_.manifest.number, home_, write, begin);
     progress.Finish(io::Now().monotonic, count);
     if (done && target_.HasLog() && look.at.generation == 0) done = Outrank();
     return done ? restore_.End() : done;
@@ -230,7 +236,7 @@ int RestoreHomesOf(const HomeRestoreTerms& terms, RegionId region) {
       std::printf(
           "home %s comes from its other regions. If none has it, start the gateways and run "
           "`meridian restore %s --home %s`\n",
-          name.c_str(), terms.options.directory.c_str(), name.c_str());
+          name.c_str(), terms.folder.path().c_str(), name.c_str());
     }
   }
   return worst;

@@ -37,7 +37,7 @@ class PartitionBackup::Attempt {
       }
       if (!output_) {
         least = page.seen;
-        output_.emplace(backup_.folder_, backup_.number_, result_.saved.key, least);
+        output_.emplace(backup_.files_.folder(), backup_.number_, result_.saved.key, least);
       }
       for (crdt::RowUpdate& row : page.rows) {
         if (const auto taken = Take(std::move(row)); !taken) return taken.failure();
@@ -65,7 +65,7 @@ class PartitionBackup::Attempt {
   Result<Done> OpenChain() {
     SavedPartition& saved = result_.saved = backup_.before_;
     if (saved.files.size() >= kChainFilesMax) saved = {saved.key, {saved.files.front()}, {}};
-    auto chain = PartitionReader::Open(backup_.folder_, saved);
+    auto chain = PartitionReader::Open(backup_.files_, saved);
     if (!chain) return chain.failure();
     chain_ = std::move(*chain);
     if (!with_all_values_) known_ = chain_->seen();
@@ -129,9 +129,9 @@ Result<std::optional<BackedUp>> PartitionBackup::IfUnchanged(const crdt::SeenVec
   // The last file alone tells what the chain has seen.
   SavedPartition last{before_.key, {}, {}};
   if (!before_.files.empty()) last.files = {before_.files.back()};
-  auto chain = PartitionReader::Open(folder_, last);
+  auto chain = PartitionReader::Open(files_, last);
   if (chain && (*chain)->seen() != seen) return std::optional<BackedUp>();
-  if (chain) chain = PartitionReader::Open(folder_, before_);
+  if (chain) chain = PartitionReader::Open(files_, before_);
   if (!chain) return failed(chain.failure());
   const Result<std::uint64_t> rows = (*chain)->SkipRest();
   if (!rows) return failed(rows.failure());

@@ -32,7 +32,7 @@ class PartitionBackup {
 
   // `folder` outlives this.
   PartitionBackup(const BackupFolder& folder, std::uint64_t number, SavedPartition before)
-      : folder_(folder), number_(number), before_(std::move(before)) {}
+      : files_(folder), number_(number), before_(std::move(before)) {}
 
   // Verifies the chain and returns it, if it has a root and has seen just this.
   Result<std::optional<BackedUp>> IfUnchanged(const crdt::SeenVector& seen);
@@ -44,7 +44,7 @@ class PartitionBackup {
  private:
   class Attempt;
 
-  const BackupFolder& folder_;
+  FetchedFiles files_;
   const std::uint64_t number_;
   const SavedPartition before_;
   bool has_failed_locally_ = false;

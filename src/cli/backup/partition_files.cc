@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "base/big_endian.h"
-#include "io/process/files.h"
 #include "types/format2_rows.h"
 
 namespace meridian::cli {
@@ -24,15 +23,13 @@ class PartitionReader::Run {
  public:
   enum class Part { kLeadingGone, kRest };
 
-  Run(std::string path, std::uint64_t bytes, Part part)
-      : path_(std::move(path)), bytes_left_(bytes), part_(part) {}
+  // It stands on no row until it has advanced.
+  Run(std::string path, io::SharedFile file, std::uint64_t bytes, Part part)
+      : path_(std::move(path)),
+        bytes_left_(bytes),
+        part_(part),
+        input_(std::make_unique<io::ZstdFileReader>(std::move(file))) {}
 
-  Result<Done> Start() {
-    auto input = io::ZstdFileReader::Open(path_);
-    if (!input) return input.failure();
-    input_ = std::move(*input);
-    return Advance();
-  }
   const crdt::SeenVector& seen() const { return page_.seen; }
   bool begins_with_gone() const { return has_skipped_; }
   std::optional<SavedRow>& row() { return row_; }
@@ -92,26 +89,32 @@ class PartitionReader::Run {
   std::optional<SavedRow> row_;
 };
 
+Result<io::SharedFile> FetchedFiles::Of(const BackupFile& file) {
+  if (by_backup_.contains(file.backup)) return by_backup_.at(file.backup);
+  Result<io::SharedFile> fetched = folder_.Fetch(NameOfFile(file), file.checksum);
+  if (fetched) by_backup_.emplace(file.backup, *fetched);
+  return fetched;
+}
+
 PartitionReader::PartitionReader(std::string folder, const SavedPartition& saved)
     : folder_(std::move(folder)), partition_(saved.key), root_(saved.root) {}
 
 PartitionReader::~PartitionReader() = default;
 
-Result<std::unique_ptr<PartitionReader>> PartitionReader::Open(const BackupFolder& folder,
+Result<std::unique_ptr<PartitionReader>> PartitionReader::Open(FetchedFiles& files,
                                                                const SavedPartition& saved) {
-  std::unique_ptr<PartitionReader> reader(new PartitionReader(folder.path(), saved));
+  std::unique_ptr<PartitionReader> reader(new PartitionReader(files.folder().path(), saved));
   for (const BackupFile& file : saved.files) {
-    const std::string path = folder.PathOf(file);
-    if (!io::FileExists(path)) return MissingFile(path);
-    const Result<std::uint64_t> checksum = io::HashOfFile(path);
-    if (!checksum) return checksum.failure();
-    if (*checksum != file.checksum) return DamagedFile(path);
-    auto rest = std::make_unique<Run>(path, file.bytes, Run::Part::kRest);
-    if (const auto started = rest->Start(); !started) return started.failure();
+    const std::string path = files.folder().PathOf(NameOfFile(file));
+    const Result<io::SharedFile> content = files.Of(file);
+    if (!content) return content.failure();
+    auto rest = std::make_unique<Run>(path, *content, file.bytes, Run::Part::kRest);
+    if (const auto started = rest->Advance(); !started) return started.failure();
     reader->seen_ = rest->seen();
     if (rest->begins_with_gone()) {
-      reader->runs_.push_back(std::make_unique<Run>(path, file.bytes, Run::Part::kLeadingGone));
-      if (const auto started = reader->runs_.back()->Start(); !started) return started.failure();
+      reader->runs_.push_back(
+          std::make_unique<Run>(path, *content, file.bytes, Run::Part::kLeadingGone));
+      if (const auto started = reader->runs_.back()->Advance(); !started) return started.failure();
     }
     if (rest->row()) reader->runs_.push_back(std::move(rest));
   }
@@ -154,10 +157,11 @@ Result<std::uint64_t> PartitionReader::SkipRest() {
 
 Result<Done> ForWholeKeys(const BackupFolder& folder, const SavedPartition& saved,
                           const WholeKeysStep& step) {
-  auto opened = PartitionReader::Open(folder, saved);
+  FetchedFiles files(folder);
+  auto opened = PartitionReader::Open(files, saved);
   if (!opened) return opened.failure();
   if (const auto verified = (*opened)->SkipRest(); !verified) return verified.failure();
-  opened = PartitionReader::Open(folder, saved);
+  opened = PartitionReader::Open(files, saved);
   if (!opened) return opened.failure();
   PartitionReader& reader = **opened;
   while (reader.row() != nullptr) {
@@ -178,9 +182,7 @@ Result<Done> ForWholeKeys(const BackupFolder& folder, const SavedPartition& save
 
 PartitionWriter::PartitionWriter(const BackupFolder& folder, std::uint64_t backup,
                                  crdt::PartitionKey partition, crdt::SeenVector seen)
-    : file_{backup, partition},
-      path_(folder.PathOf(file_)),
-      page_{partition, std::move(seen), {}, {}, {}} {}
+    : file_{backup, partition}, folder_(folder), page_{partition, std::move(seen), {}, {}, {}} {}
 
 Result<Done> PartitionWriter::Add(crdt::RowUpdate row) {
   has_rows_ = true;
@@ -191,10 +193,10 @@ Result<Done> PartitionWriter::Add(crdt::RowUpdate row) {
 
 Result<Done> PartitionWriter::WritePage() {
   if (!output_) {
-    if (auto made = io::MakeDirectories(io::ParentOf(path_)); !made) return made;
-    auto output = io::ZstdFileWriter::Create(path_);
-    if (!output) return output.failure();
-    output_ = std::move(*output);
+    const Result<io::SharedFile> draft = folder_.store().Draft(NameOfFile(file_));
+    if (!draft) return draft.failure();
+    draft_ = *draft;
+    output_ = std::make_unique<io::ZstdFileWriter>(draft_);
   }
   const Bytes encoded = EncodeVersioned(kBackupVersion, page_);
   page_.rows.clear();
@@ -206,13 +208,12 @@ Result<Done> PartitionWriter::WritePage() {
 
 Result<std::pair<BackupFile, std::uint64_t>> PartitionWriter::Finish() {
   if (const auto written = WritePage(); !written) return written.failure();
-  const Result<std::uint64_t> size = output_->Finish();
-  if (!size) return size.failure();
-  const Result<std::uint64_t> checksum = io::HashOfFile(path_);
+  if (const auto finished = output_->Finish(); !finished) return finished.failure();
+  const Result<std::uint64_t> checksum = folder_.Keep(NameOfFile(file_), *draft_);
   if (!checksum) return checksum.failure();
   file_.bytes = output_->content_bytes();
   file_.checksum = *checksum;
-  return std::pair(file_, *size);
+  return std::pair(file_, draft_->size());
 }
 
 }  // namespace meridian::cli

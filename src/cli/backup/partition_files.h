@@ -36,10 +36,25 @@ struct SavedPartition {
   std::optional<std::uint64_t> root;  // This is what the rows must add up to.
 };
 
+// The files that were fetched for one partition, so that it can be read several times.
+class FetchedFiles {
+ public:
+  // `folder` outlives this.
+  explicit FetchedFiles(const BackupFolder& folder) : folder_(folder) {}
+
+  // Verifies the checksum.
+  Result<io::SharedFile> Of(const BackupFile& file);
+  const BackupFolder& folder() const { return folder_; }
+
+ private:
+  const BackupFolder& folder_;
+  std::map<std::uint64_t, io::SharedFile> by_backup_;
+};
+
 class PartitionReader {
  public:
   // Verifies the checksums of all files.
-  static Result<std::unique_ptr<PartitionReader>> Open(const BackupFolder& folder,
+  static Result<std::unique_ptr<PartitionReader>> Open(FetchedFiles& files,
                                                        const SavedPartition& saved);
   ~PartitionReader();
 
@@ -90,11 +105,12 @@ class PartitionWriter {
   Result<Done> WritePage();
 
   BackupFile file_;
-  const std::string path_;
+  const BackupFolder& folder_;
   api::BackupPage page_;
   std::size_t page_bytes_ = 0;
   bool has_rows_ = false;
-  std::unique_ptr<io::ZstdFileWriter> output_;  // It is made for the first page.
+  io::SharedFile draft_;  // These two are made for the first page.
+  std::unique_ptr<io::ZstdFileWriter> output_;
 };
 
 }  // namespace meridian::cli

@@ -12,6 +12,9 @@
 
 namespace meridian::cli {
 
+// A region gets so long to receive what the others have, before it is read.
+inline constexpr Duration kCatchUpPatience = std::chrono::seconds(8);
+
 // `once` returns a Result. kInvalidArgument is not tried again, nor is anything once `is_hopeless`.
 // The time counts from the first failure, since a large partition may take longer by itself.
 template <class Try>

@@ -4,6 +4,7 @@
 
 #include "api/loading.h"
 #include "base/hash.h"
+#include "cli/admin/all_processes.h"
 #include "cli/backup/patience.h"
 #include "cli/connect.h"
 
@@ -21,21 +22,28 @@ std::size_t LockAny(const std::vector<std::mutex*>& locks) {
 
 }  // namespace
 
-RegionCopies::RegionCopies(const topology::Topology& topology, const topology::Region& region)
-    : topology_(topology), region_(region.id) {
+RegionCopies::RegionCopies(const topology::Topology& topology, const topology::Region& region,
+                           io::RateCap* cap)
+    : topology_(topology), region_(region.id), cap_(cap) {
+  AddNodesOf(region);
+}
+
+void RegionCopies::AddNodesOf(const topology::Region& region) {
   for (const topology::Node& node : region.nodes) {
-    peers_.push_back({node.name, io::HttpClient(UrlOf(node.http), std::chrono::seconds(10))});
+    peers_.push_back({node.name, io::HttpClient(UrlOf(node.http), std::chrono::seconds(10)), cap_});
   }
 }
 
 Result<Bytes> RegionCopies::Ask(Peer& peer, const api::AdminCommand& command) {
-  Result<io::HttpReply> reply = peer.client.Fetch(
-      {"POST", "/backup", {"Content-Type: application/octet-stream"}, api::EncodeCommand(command)});
+  const io::HttpCall call{
+      "POST", "/backup", {"Content-Type: application/octet-stream"}, api::EncodeCommand(command)};
+  Result<io::HttpReply> reply = peer.client.Fetch(call);
+  if (reply && peer.cap != nullptr) peer.cap->Pace(call.body.size() + reply->body.size());
   peer.was_silent = !reply;
   if (!reply) return Fail(ErrorCode::kIo, peer.name + ": " + reply.error().message);
   if (reply->status == 200) return std::move(reply->body);
   return Fail(reply->status < 404 ? ErrorCode::kInvalidArgument : ErrorCode::kIo,
-              peer.name + " answers " + reply->body);
+              peer.name + " answers: " + EndpointReply{reply->status, reply->body}.Problem());
 }
 
 Result<api::BackupPage> RegionCopies::PageOf(Peer& peer, const api::ReadBackup& read) {
@@ -173,13 +181,14 @@ Result<api::HomeBackupResult> RegionCopies::AskHome(const api::HomeBackupStep& s
 Result<std::uint64_t> RegionCopies::Restore(const BackupFolder& folder, const SavedPartition& saved,
                                             const KeepsRow& keeps,
                                             std::deque<std::mutex>& node_locks) {
+  FetchedFiles files(folder);
   const auto once = [&]() -> Result<std::uint64_t> {
     Result<Primaries> primaries = FindPrimaries(saved.key);
     if (!primaries) return primaries.failure();
     std::vector<Peer*>& left = primaries->peers;
     Result<std::uint64_t> kept = std::uint64_t{0};
     while (kept && !left.empty()) {
-      const auto rows = PartitionReader::Open(folder, saved);
+      const auto rows = PartitionReader::Open(files, saved);
       is_backup_unreadable_ = !rows;
       if (!rows) return rows.failure();
       if ((*rows)->seen().empty()) break;

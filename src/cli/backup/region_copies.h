@@ -22,8 +22,9 @@ namespace meridian::cli {
 
 class RegionCopies {
  public:
-  // Both outlive this.
-  RegionCopies(const topology::Topology& topology, const topology::Region& region);
+  // All three outlive this.
+  RegionCopies(const topology::Topology& topology, const topology::Region& region,
+               io::RateCap* cap = nullptr);
 
   // Values that the backup has do not travel again.
   Result<BackedUp> BackUp(crdt::PartitionKey partition, PartitionBackup& backup);
@@ -38,6 +39,8 @@ class RegionCopies {
   Result<Done> HandLayout(const api::RestoredLayout& layout);
   // Any node takes the step to its home. A read is not repeated if the region is loading.
   Result<api::HomeBackupResult> AskHome(const api::HomeBackupStep& step);
+  // Lets AskHome go on to this region's nodes. Afterwards, no other function may be called.
+  void AddNodesOf(const topology::Region& region);
   // Whether Restore has sent rows to any node.
   bool may_have_written() const { return may_have_written_; }
 
@@ -45,6 +48,7 @@ class RegionCopies {
   struct Peer {
     std::string name;
     io::HttpClient client;
+    io::RateCap* cap = nullptr;
     bool was_silent = false;  // it is asked again only when the others are too few
     bool tells_roots = true;  // Release 0.2 does not.
   };
@@ -65,6 +69,7 @@ class RegionCopies {
 
   const topology::Topology& topology_;
   RegionId region_;
+  io::RateCap* cap_;
   std::vector<Peer> peers_;
   std::size_t asked_for_homes_ = 0;  // This is a place among the peers.
   bool may_have_written_ = false;

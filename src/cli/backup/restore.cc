@@ -12,12 +12,14 @@
 
 #include "api/restore_plan.h"
 #include "base/hash.h"
-#include "cli/admin/all_processes.h"
 #include "cli/admin/region_survey.h"
+#include "cli/backup/admin_records.h"
+#include "cli/backup/backup_upkeep.h"
 #include "cli/backup/home_backup.h"
 #include "cli/backup/home_restore.h"
 #include "cli/backup/key_restore.h"
 #include "cli/backup/partition_walk.h"
+#include "cli/backup/patience.h"
 #include "cli/backup/region_copies.h"
 #include "cli/backup/region_layout.h"
 #include "cli/exit_codes.h"
@@ -27,8 +29,6 @@
 
 namespace meridian::cli {
 namespace {
-
-constexpr Duration kCatchUpPatience = std::chrono::seconds(8);
 
 struct OpenBackup {
   BackupFolder folder;
@@ -68,7 +68,8 @@ Result<std::uint64_t> CheckPartition(const BackupFolder& folder, const SavedPart
   const auto is_value = [&](const crdt::Version& one) {
     return one.value && !one.HasExpired(now_ms);
   };
-  const auto reader = PartitionReader::Open(folder, saved);
+  FetchedFiles files(folder);
+  const auto reader = PartitionReader::Open(files, saved);
   if (!reader) return reader.failure();
   std::uint64_t rows = 0;
   for (; const SavedRow* const row = (*reader)->row(); ++rows) {
@@ -121,12 +122,14 @@ int CheckBackup(OpenBackup& backup) {
   };
   Result<Done> done = ForPartitions("check", partitions, backup.streams, count);
   if (done) done = CheckHomes(backup);
-  if (!done) return Complain(done.error().message), kExitNo;
+  if (!done) return UnreadableBackup(backup.folder, done.error());
   const Duration age = io::Now().wall - WallTime(std::chrono::milliseconds(manifest.began_ms));
   std::printf("backup %s of %s is intact: %s rows, made %s ago\n",
               std::to_string(manifest.number).c_str(), manifest.region.c_str(),
               FormatCount(rows).c_str(), FormatDuration(age).c_str());
   if (manifest.description) ShowSavedHomes(*manifest.description);
+  if (manifest.revoked && !manifest.revoked->empty())
+    std::printf("it holds %zu revocations of tokens\n", manifest.revoked->size());
   if (rooted == 0) {
     std::printf("verified checksums only: it holds no Merkle roots\n");
   } else if (rooted == partitions.size()) {
@@ -165,7 +168,8 @@ int RestoreRows(const OpenBackup& backup, const api::RestorePlan& plan,
                 const topology::Topology& target) {
   const topology::Region& region = *target.FindRegion(plan.region);
   std::deque<RegionCopies> copies;
-  for (std::size_t i = 0; i < backup.streams; ++i) copies.emplace_back(target, region);
+  for (std::size_t i = 0; i < backup.streams; ++i)
+    copies.emplace_back(target, region, &backup.folder.cap());
   std::deque<std::mutex> node_locks(region.nodes.size());
   std::vector<std::uint64_t> rows_by_stream(backup.streams);
   const auto restore = [&](crdt::PartitionKey partition, std::size_t stream) -> Result<Done> {
@@ -232,16 +236,14 @@ int ReportWritten(const KeysRestored& figures) {
 
 // The servers cannot tell these writes from others, so they are told.
 void LogRestore(const topology::Region& region, const std::string& space) {
-  const io::HttpCall call{"POST",
-                          "/backup",
-                          {"Content-Type: application/octet-stream"},
-                          api::EncodeCommand(api::NoteRestore{space})};
-  EndpointReply reply;
-  for (const topology::Node& node : region.nodes) {
-    reply = FetchFromAll({{node.name, node.http}}, call).front();
-    if (reply.status == 200) return;
-  }
-  Complain("the restore goes on without an entry in the audit log: " + reply.Problem());
+  if (const auto noted = NoteInAuditLog(region, {space}); !noted)
+    Complain("the restore goes on without an entry in the audit log: " + noted.error().message);
+}
+
+std::size_t BytesOfRows(const WholeKeys& rows) {
+  std::size_t bytes = 0;
+  for (const auto& [key, row] : rows) bytes += key.size() + Encode(row).size();
+  return bytes;
 }
 
 int RestoreByWrites(const CommonOptions& common, RestoreOptions options, const OpenBackup& backup,
@@ -262,6 +264,7 @@ int RestoreByWrites(const CommonOptions& common, RestoreOptions options, const O
   std::optional<bool> is_new;  // The first partition with rows decides.
   const auto restore = [&](crdt::PartitionKey partition, std::size_t) {
     const auto write = [&](const crdt::SeenVector& seen, const WholeKeys& rows) -> Result<Done> {
+      if (options.key.empty()) backup.folder.cap().Pace(BytesOfRows(rows));
       for (const api::NamespaceMatch& match : plan.matches) {
         if (match.saved.placement != partition.placement) continue;
         const bool fills = !options.is_of_keys || options.undeletes || !match.has_same_ids;
@@ -280,6 +283,16 @@ int RestoreByWrites(const CommonOptions& common, RestoreOptions options, const O
       figures.written + figures.equal + figures.left_deleted + figures.failed_keys == 0)
     return Complain("the backup has nothing of it in namespace " + options.space), kExitNo;
   return ReportWritten(figures);
+}
+
+// This comes before the rows, so that a revoked token can never read them.
+Result<Done> RevokeAsSaved(const Manifest& manifest, const topology::Region& region) {
+  if (!manifest.revoked && UsesCredentials(region))
+    Complain("the backup holds no revocations; if no region has kept them, rotate the credentials");
+  const auto count = RestoreRevocations(region, manifest.revoked.value_or(TokenIds()));
+  if (!count) return count.failure();
+  if (*count != 0) std::printf("%zu tokens are revoked again\n", *count);
+  return Done{};
 }
 
 int RestoreRegion(const CommonOptions& common, const RestoreOptions& options, OpenBackup& backup) {
@@ -303,6 +316,8 @@ int RestoreRegion(const CommonOptions& common, const RestoreOptions& options, Op
   if (!target) return BackupFailed(target.error());
   plan = PlanRegionRestore(backup.saved, *target, request);
   if (!plan) return BackupFailed(plan.error());
+  if (const auto done = RevokeAsSaved(backup.manifest, *target->FindRegion(plan->region)); !done)
+    return BackupFailed(done.error());
   ShowMatchesById(backup, *plan);
   for (const std::string& name : options.without) std::printf("left out: %s\n", name.c_str());
   const bool is_by_rows = plan->method == api::RestoreMethod::kRows;
@@ -349,19 +364,23 @@ int RestoreNamespace(const CommonOptions& common, const RestoreOptions& options,
 }  // namespace
 
 int RestoreFromBackup(const CommonOptions& common, const RestoreOptions& options) {
-  const BackupFolder folder(options.directory);
-  if (folder.Numbers().empty())
-    return Complain("there is no backup in " + options.directory), kExitUsage;
-  if (options.number != 0 && !std::ranges::binary_search(folder.Numbers(), options.number)) {
-    Complain("there is no backup " + std::to_string(options.number) + " in " + options.directory +
-             "; the latest is " + std::to_string(folder.Numbers().back()));
+  const Result<BackupFolder> opened = OpenBackupPlace(options.place);
+  if (!opened) return BackupFailed(opened.error());
+  const BackupFolder& folder = *opened;
+  const Result<std::uint64_t> latest = folder.Latest();
+  if (!latest) return BackupFailed(latest.error());
+  if (*latest == 0) return NoBackupIn(folder);
+  const Result<bool> is_there = options.number == 0 ? true : folder.IsComplete(options.number);
+  if (!is_there) return BackupFailed(is_there.error());
+  if (!*is_there) {
+    Complain("there is no backup " + std::to_string(options.number) + " in " + folder.path() +
+             "; the latest is " + std::to_string(*latest));
     return kExitUsage;
   }
   if (options.undeletes && !options.is_of_keys)
     return Complain("--undelete requires --key or --namespace"), kExitUsage;
-  Result<Manifest> manifest =
-      folder.Open(options.number != 0 ? options.number : folder.Numbers().back());
-  if (!manifest) return Complain(manifest.error().message), kExitNo;
+  Result<Manifest> manifest = folder.Open(options.number != 0 ? options.number : *latest);
+  if (!manifest) return UnreadableBackup(folder, manifest.error());
   if (options.shows_topology) return ShowSavedTopology(*manifest);
   Result<api::SavedRegion> saved = SavedRegionOf(*manifest, options.saved_topology);
   if (!saved) return BackupFailed(saved.error());

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/backup/backup_place.h"
 #include "cli/backup/partition_walk.h"
 #include "cli/data/session.h"
 #include "cli/home.h"
@@ -17,7 +18,7 @@
 namespace meridian::cli {
 
 struct RestoreOptions : KeyOptions {
-  std::string directory;
+  BackupPlace place;
   std::uint64_t number = 0;    // 0: the latest
   std::string saved_topology;  // The file, for a backup that has none.
   std::string home;

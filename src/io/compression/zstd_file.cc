@@ -1,16 +1,10 @@
 #include "io/compression/zstd_file.h"
 
-#include <fcntl.h>
-#include <unistd.h>
 #include <zstd.h>
 
-#include <cerrno>
-#include <cstdio>
-#include <system_error>
 #include <utility>
 
 #include "base/check.h"
-#include "base/hasher.h"
 
 namespace meridian::io {
 namespace {
@@ -25,52 +19,25 @@ constexpr std::size_t kSizeBytes = 8;
 constexpr int kFileWindowLog = 18;  // A reader holds a window for each file that it has open.
 constexpr std::size_t kFilePieceBytes = 64 << 10;
 
-struct CloseFile {
-  void operator()(std::FILE* file) const { static_cast<void>(std::fclose(file)); }
-};
-using StdioFile = std::unique_ptr<std::FILE, CloseFile>;
-
-Failure FileFailed(const char* attempt, const std::string& path) {
-  const std::string why = std::generic_category().message(errno);
-  return Fail(ErrorCode::kIo, std::string("cannot ") + attempt + ' ' + path + ": " + why);
-}
-
-bool WriteTo(std::FILE* file, ByteView bytes) {
-  return bytes.empty() || std::fwrite(bytes.data(), 1, bytes.size(), file) == bytes.size();
-}
-
 }  // namespace
 
 struct ZstdFileWriter::State {
-  std::string path;
-  StdioFile file;  // This is null once the file is finished.
+  SharedFile file;
   std::unique_ptr<ZSTD_CCtx, decltype(&ZSTD_freeCCtx)> context{ZSTD_createCCtx(), ZSTD_freeCCtx};
   Bytes header = {};
   Bytes piece = Bytes(kFilePieceBytes, '\0');
   std::uint64_t content_bytes = 0;
-  std::uint64_t file_bytes = kSizeBytes;
+  std::uint64_t file_bytes = kHeaderBytes + kSizeBytes;
 };
 
-ZstdFileWriter::ZstdFileWriter(std::unique_ptr<State> state) : state_(std::move(state)) {}
-
-ZstdFileWriter::~ZstdFileWriter() {
-  if (state_->file) ::unlink(state_->path.c_str());
+ZstdFileWriter::ZstdFileWriter(SharedFile file)
+    : state_(std::make_unique<State>(State{std::move(file)})) {
+  MERIDIAN_CHECK(state_->context != nullptr);
+  ZSTD_CCtx_setParameter(state_->context.get(), ZSTD_c_contentSizeFlag, 0);
+  ZSTD_CCtx_setParameter(state_->context.get(), ZSTD_c_windowLog, kFileWindowLog);
 }
 
-Result<std::unique_ptr<ZstdFileWriter>> ZstdFileWriter::Create(const std::string& path) {
-  ::unlink(path.c_str());
-  const int descriptor = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-  if (descriptor < 0) return FileFailed("write", path);
-  auto state = std::make_unique<State>(State{path, StdioFile(::fdopen(descriptor, "w"))});
-  MERIDIAN_CHECK(state->file != nullptr && state->context != nullptr);
-  ZSTD_CCtx_setParameter(state->context.get(), ZSTD_c_contentSizeFlag, 0);
-  ZSTD_CCtx_setParameter(state->context.get(), ZSTD_c_windowLog, kFileWindowLog);
-  std::unique_ptr<ZstdFileWriter> writer(new ZstdFileWriter(std::move(state)));
-  if (!WriteTo(writer->state_->file.get(), Bytes(kHeaderBytes + kSizeBytes, '\0'))) {
-    return FileFailed("write", path);
-  }
-  return writer;
-}
+ZstdFileWriter::~ZstdFileWriter() = default;
 
 Result<Done> ZstdFileWriter::Compress(ByteView content, bool is_last) {
   State& state = *state_;
@@ -84,10 +51,9 @@ Result<Done> ZstdFileWriter::Compress(ByteView content, bool is_last) {
     const ByteView made(state.piece.data(), output.pos);
     const ByteView of_header = made.substr(0, kHeaderBytes - state.header.size());
     state.header += of_header;
-    state.file_bytes += made.size();
-    if (!WriteTo(state.file.get(), made.substr(of_header.size()))) {
-      return FileFailed("write", state.path);
-    }
+    const ByteView rest = made.substr(of_header.size());
+    if (auto written = state.file->WriteAt(state.file_bytes, rest); !written) return written;
+    state.file_bytes += rest.size();
   }
   return Done{};
 }
@@ -101,7 +67,7 @@ std::uint64_t ZstdFileWriter::content_bytes() const {
   return state_->content_bytes;
 }
 
-Result<std::uint64_t> ZstdFileWriter::Finish() {
+Result<Done> ZstdFileWriter::Finish() {
   if (const auto ended = Compress({}, true); !ended) return ended.failure();
   Bytes header = state_->header;
   MERIDIAN_CHECK(header.size() == kHeaderBytes && header[kFrameDescriptorAt] == 0);
@@ -109,34 +75,23 @@ Result<std::uint64_t> ZstdFileWriter::Finish() {
   for (std::size_t i = 0; i < kSizeBytes; ++i) {
     header += static_cast<char>(state_->content_bytes >> (8 * i));
   }
-  std::FILE* const file = state_->file.get();
-  if (std::fseek(file, 0, SEEK_SET) != 0 || !WriteTo(file, header) || std::fflush(file) != 0 ||
-      ::fdatasync(::fileno(file)) != 0) {
-    return FileFailed("write", state_->path);
-  }
-  state_->file.reset();
-  return state_->file_bytes;
+  return state_->file->WriteAt(0, header);
 }
 
 struct ZstdFileReader::State {
-  std::string path;
-  StdioFile file;
+  SharedFile file;
   std::unique_ptr<ZSTD_DCtx, decltype(&ZSTD_freeDCtx)> context{ZSTD_createDCtx(), ZSTD_freeDCtx};
-  Bytes piece = Bytes(kFilePieceBytes, '\0');
+  std::uint64_t offset = 0;
+  Bytes piece = {};
   ZSTD_inBuffer input = {};
 };
 
-ZstdFileReader::ZstdFileReader(std::unique_ptr<State> state) : state_(std::move(state)) {}
+ZstdFileReader::ZstdFileReader(SharedFile file)
+    : state_(std::make_unique<State>(State{std::move(file)})) {
+  MERIDIAN_CHECK(state_->context != nullptr);
+}
 
 ZstdFileReader::~ZstdFileReader() = default;
-
-Result<std::unique_ptr<ZstdFileReader>> ZstdFileReader::Open(const std::string& path) {
-  StdioFile file(std::fopen(path.c_str(), "re"));
-  if (!file) return FileFailed("read", path);
-  auto state = std::make_unique<State>(State{path, std::move(file)});
-  MERIDIAN_CHECK(state->context != nullptr);
-  return std::unique_ptr<ZstdFileReader>(new ZstdFileReader(std::move(state)));
-}
 
 Result<Bytes> ZstdFileReader::Read(std::size_t size) {
   State& state = *state_;
@@ -144,29 +99,19 @@ Result<Bytes> ZstdFileReader::Read(std::size_t size) {
   ZSTD_outBuffer output{content.data(), size, 0};
   while (output.pos < size) {
     if (state.input.pos == state.input.size) {
-      const std::size_t read =
-          std::fread(state.piece.data(), 1, state.piece.size(), state.file.get());
-      if (std::ferror(state.file.get()) != 0) return FileFailed("read", state.path);
-      state.input = {state.piece.data(), read, 0};
+      Result<Bytes> piece = state.file->ReadAt(state.offset, kFilePieceBytes);
+      if (!piece) return piece.failure();
+      state.piece = std::move(*piece);
+      state.offset += state.piece.size();
+      state.input = {state.piece.data(), state.piece.size(), 0};
     }
     const std::size_t before = output.pos;
     const std::size_t hint = ZSTD_decompressStream(state.context.get(), &output, &state.input);
     if (ZSTD_isError(hint) != 0 || (state.input.size == 0 && output.pos == before)) {
-      return Fail(ErrorCode::kCorrupt, state.path + " cannot be decompressed");
+      return Fail(ErrorCode::kCorrupt, state.file->name() + " cannot be decompressed");
     }
   }
   return content;
-}
-
-Result<std::uint64_t> HashOfFile(const std::string& path) {
-  const StdioFile file(std::fopen(path.c_str(), "re"));
-  if (!file) return FileFailed("read", path);
-  Bytes piece(kFilePieceBytes, '\0');
-  const std::uint64_t hash = HashOfPieces([&] {
-    return ByteView(piece.data(), std::fread(piece.data(), 1, piece.size(), file.get()));
-  });
-  if (std::ferror(file.get()) != 0) return FileFailed("read", path);
-  return hash;
 }
 
 }  // namespace meridian::io

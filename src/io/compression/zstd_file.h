@@ -5,29 +5,26 @@
 
 #include <cstdint>
 #include <memory>
-#include <string>
 
 #include "base/bytes.h"
 #include "base/result.h"
+#include "io/process/open_file.h"
 
 namespace meridian::io {
 
 // All errors name the file.
 class ZstdFileWriter {
  public:
-  // Replaces what is there. Only the owner may read the file.
-  static Result<std::unique_ptr<ZstdFileWriter>> Create(const std::string& path);
-  // Removes the file unless it is finished.
+  // Requires an empty file.
+  explicit ZstdFileWriter(SharedFile file);
   ~ZstdFileWriter();
 
   Result<Done> Append(ByteView content);
-  // Syncs the file, though not its name, and returns its size.
-  Result<std::uint64_t> Finish();
+  Result<Done> Finish();
   std::uint64_t content_bytes() const;
 
  private:
   struct State;
-  explicit ZstdFileWriter(std::unique_ptr<State> state);
   Result<Done> Compress(ByteView content, bool is_last);
 
   std::unique_ptr<State> state_;
@@ -35,7 +32,7 @@ class ZstdFileWriter {
 
 class ZstdFileReader {
  public:
-  static Result<std::unique_ptr<ZstdFileReader>> Open(const std::string& path);
+  explicit ZstdFileReader(SharedFile file);
   ~ZstdFileReader();
 
   // Returns the next so many bytes. The error is kCorrupt if there are fewer, or they are damaged.
@@ -43,12 +40,8 @@ class ZstdFileReader {
 
  private:
   struct State;
-  explicit ZstdFileReader(std::unique_ptr<State> state);
 
   std::unique_ptr<State> state_;
 };
-
-// Returns HashOf the file as it is stored.
-Result<std::uint64_t> HashOfFile(const std::string& path);
 
 }  // namespace meridian::io

@@ -7,6 +7,17 @@
 #include "base/overloaded.h"
 
 namespace meridian::local {
+namespace {
+
+api::ClientAnswer ListOfRevocations(const RecordSet::Records& revoked) {
+  std::string ids;
+  for (const auto& [id, nothing] : revoked) {
+    if (api::IsTokenId(id)) ids.append(ids.empty() ? "\"" : ",\"").append(id).append("\"");
+  }
+  return {.values = {R"({"revoked":[)" + ids + "]}"}};
+}
+
+}  // namespace
 
 void AdminLog::Load() {
   for (const AdminSet set : kAdminSets) gossip_.Of(set).Load(turn_);
@@ -18,16 +29,19 @@ void AdminLog::Serve(Moment now, RequestTag tag, const api::AdminLogCommand& com
     turn_.Reply(tag, api::EncodeAnswer(answer));
   };
   recorder_.Settle(turn_.durable());
-  std::visit(Overloaded{
-                 [&](const api::Attributed& m) { ServeAttributed(now, tag, m, run); },
-                 [&](const api::GetEvents& m) { reply({.values = {Encode(Events(m))}}); },
-                 [&](const api::RevokeToken& m) { Revoke(tag, m.token_id); },
-                 [&](const api::GetRevocation& m) { reply(RevocationOf(m.token_id)); },
-                 [&](const api::NoteRestore&) { reply({.values = {""}}); },
-                 [&](const api::NoteFlush&) { reply({}); },
-                 [&](const api::NoteCredentials&) { reply({}); },
-             },
-             command);
+  std::visit(
+      Overloaded{
+          [&](const api::Attributed& m) { ServeAttributed(now, tag, m, run); },
+          [&](const api::GetEvents& m) { reply({.values = {Encode(Events(m))}}); },
+          [&](const api::RevokeToken& m) { Revoke(tag, m.token_id); },
+          [&](const api::GetRevocation& m) {
+            reply(m.token_id.empty() ? ListOfRevocations(revoked()) : RevocationOf(m.token_id));
+          },
+          [&](const api::NoteRestore&) { reply({.values = {""}}); },
+          [&](const api::NoteFlush&) { reply({}); },
+          [&](const api::NoteCredentials&) { reply({}); },
+      },
+      command);
 }
 
 void AdminLog::ServeAttributed(Moment now, RequestTag tag, const api::Attributed& request,

@@ -112,7 +112,7 @@ TEST_F(PartitionBackupTest, ReleasedToolsCanReadAFileAtOnce) {
   Change(2000);
   BackUp();
   const BackupFile& file = saved_.files.at(0);
-  const Bytes frame = OrStop(io::ReadFile(folder_.PathOf(file)));
+  const Bytes frame = OrStop(io::ReadFile(folder_.PathOf(NameOfFile(file))));
   EXPECT_EQ(HashOf(frame), file.checksum);
   ASSERT_EQ(ZSTD_getFrameContentSize(frame.data(), frame.size()), file.bytes);
   Bytes content(file.bytes, ' ');
@@ -160,10 +160,10 @@ TEST_F(PartitionBackupTest, NothingIsBuiltOnAChainThatIsDamagedOrIncomplete) {
   EXPECT_THAT(Try().error().message, testing::HasSubstr("do not match its Merkle root"));
   EXPECT_TRUE(has_failed_locally_);
   saved_.files.push_back(last);
-  OrStop(io::TruncateFile(folder_.PathOf(last), 100));
+  OrStop(io::TruncateFile(folder_.PathOf(NameOfFile(last)), 100));
   EXPECT_THAT(Try().error().message, testing::HasSubstr("is damaged"));
   EXPECT_TRUE(has_failed_locally_);
-  OrStop(io::Remove(folder_.PathOf(last)));
+  OrStop(io::Remove(folder_.PathOf(NameOfFile(last))));
   EXPECT_EQ(Try().error().code, ErrorCode::kCorrupt);
 }
 

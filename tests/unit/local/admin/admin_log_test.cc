@@ -24,6 +24,16 @@ TEST_F(AdminLogTest, AtTheLimitItRefusesAndForgetsNoRevocation) {
   EXPECT_EQ(log_.revoked().size(), AdminLog::kRevocationsMax + 1);
 }
 
+TEST_F(AdminLogTest, AnEmptyIdListsAllRevocations) {
+  const std::string other = api::TokenIdFrom("lost");
+  Act(0, revoke_);
+  Act(0, api::RevokeToken{other});
+  log_.Serve(At(0), RequestTag{9}, api::GetRevocation{}, {});
+  const auto [first, second] = std::minmax(other, revoke_.token_id);
+  EXPECT_EQ(api::DecodeAnswer(node_.End().replies.at(0).body)->values.at(0),
+            R"({"revoked":[")" + first + R"(",")" + second + R"("]})");
+}
+
 TEST_F(AdminLogTest, ReadsTheStoredRowsOfFormat3) {
   const Bytes stored = "\1\4\5\1w\1t\1h\1p\1a\1d\1m";
   node_.disk.Apply({{1}, {{Column::kMeta, "event01", stored}, {Column::kMeta, "revoked02", ""}}});

@@ -1,0 +1,112 @@
+#include "cli/backup/admin_records.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "api/backup_note.h"
+#include "api/token_id.h"
+#include "cli/admin/all_processes.h"
+#include "cli/backup/patience.h"
+#include "cli/connect.h"
+
+namespace meridian::cli {
+namespace {
+
+constexpr const char* kRevocationsPath = "/revocations/";
+
+std::vector<Endpoint> NodeEndpointsOf(const topology::Region& region) {
+  std::vector<Endpoint> nodes;
+  nodes.reserve(region.nodes.size());
+  for (const topology::Node& node : region.nodes) nodes.push_back({node.name, node.http});
+  return nodes;
+}
+
+// The node that takes the call moves to the front, so that the next call goes to it at once.
+Result<Done> SendToAnyNode(std::vector<Endpoint>& nodes, const io::HttpCall& call) {
+  EndpointReply reply;
+  for (Endpoint& node : nodes) {
+    reply = FetchFromAll({node}, call).front();
+    if (reply.status / 100 == 4) return Fail(ErrorCode::kInvalidArgument, reply.Problem());
+    if (reply.status != 200) continue;
+    std::swap(node, nodes.front());
+    return Done{};
+  }
+  return Fail(ErrorCode::kIo, reply.Problem());
+}
+
+Result<Done> SendNote(std::vector<Endpoint> nodes, const api::NoteRestore& note) {
+  return SendToAnyNode(
+      nodes,
+      {"POST", "/backup", {"Content-Type: application/octet-stream"}, api::EncodeCommand(note)});
+}
+
+struct RevocationSurvey {
+  std::vector<Endpoint> listing;  // These nodes have listed theirs.
+  TokenIds ids;
+};
+
+Result<RevocationSurvey> SurveyRevocations(const topology::Region& region) {
+  const std::vector<Endpoint> nodes = NodeEndpointsOf(region);
+  const std::vector<EndpointReply> replies = FetchFromAll(nodes, {.path = kRevocationsPath});
+  RevocationSurvey survey;
+  bool has_earlier_release = false;
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    has_earlier_release |= replies[i].status == 400 || replies[i].status == 404;
+    const auto body = nlohmann::json::parse(replies[i].body, nullptr, false);
+    if (replies[i].status != 200 || !body.contains("revoked")) continue;
+    survey.listing.push_back(nodes[i]);
+    for (const nlohmann::json& id : body["revoked"]) {
+      if (id.is_string()) survey.ids.insert(id.get<std::string>());
+    }
+  }
+  if (!survey.listing.empty() || has_earlier_release) return survey;
+  return Fail(ErrorCode::kIo,
+              "no node of " + region.name + " lists revoked tokens: " + replies.front().Problem());
+}
+
+}  // namespace
+
+bool UsesCredentials(const topology::Region& region) {
+  return UrlOf(region.nodes.front().http).starts_with("https:");
+}
+
+Result<std::optional<TokenIds>> RevocationsIn(const topology::Region& region) {
+  Result<RevocationSurvey> survey = Patiently([&] { return SurveyRevocations(region); });
+  if (!survey) return survey.failure();
+  return survey->listing.empty() ? std::nullopt : std::optional(std::move(survey->ids));
+}
+
+Result<std::size_t> RestoreRevocations(const topology::Region& region, const TokenIds& saved) {
+  if (saved.empty()) return std::size_t{0};
+  const Result<std::optional<TokenIds>> known = RevocationsIn(region);
+  if (!known) return known.failure();
+  std::vector<Endpoint> nodes = NodeEndpointsOf(region);
+  std::size_t count = 0;
+  for (const std::string& id : saved) {
+    if (!api::IsTokenId(id) || (*known && (*known)->contains(id))) continue;
+    const Result<Done> stored = Patiently([&] {
+      return SendToAnyNode(nodes, {"PUT", kRevocationsPath + id});
+    });
+    if (!stored) {
+      return Fail(stored.error().code, "the backup has token " + id +
+                                           " as revoked, which fails: " + stored.error().message);
+    }
+    ++count;
+  }
+  return count;
+}
+
+Result<Done> NoteInAuditLog(const topology::Region& region, const api::NoteRestore& note) {
+  return SendNote(NodeEndpointsOf(region), note);
+}
+
+Result<Done> NoteGoodBackup(const topology::Region& region) {
+  return Patiently([&]() -> Result<Done> {
+    const Result<RevocationSurvey> survey = SurveyRevocations(region);
+    if (!survey) return survey.failure();
+    if (survey->listing.empty()) return Done{};
+    return SendNote(survey->listing, api::BackupNoteOf(region.name));
+  });
+}
+
+}  // namespace meridian::cli

@@ -1,0 +1,224 @@
+"""Backs up into a mock S3 service, and restores from it. minio_test.py has a real one."""
+
+import collections
+import os
+import threading
+import unittest
+import urllib.request
+
+from bucket_harness import BucketTest, eventually
+from mock_s3 import KEY_ID, SECRET, MockS3, Refusal
+
+PREFIX = "a b+c&ü=/us-east"
+URL = f"'s3://backups/{PREFIX}'"
+KEY = "--encryption-key backup.key"
+
+
+class MockTest(BucketTest):
+    def setUp(self):
+        super().setUp()
+        self.s3 = self.enterContext(MockS3())
+        self.use_service(self.s3.environment)
+
+    def says(self, line, code, text):
+        self.assertIn(text, self.shell(line, code))
+
+    def listed(self, place=URL):
+        lines = self.shell(f"meridian backup {place} --list {KEY}").splitlines()
+        return [int(line.split()[0]) for line in lines[1:]]
+
+    def has_age(self, port=7101):
+        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        with opener.open(f"http://127.0.0.1:{port}/metrics") as reply:
+            return b"\nmeridian_node_backup_age_seconds " in reply.read()
+
+    def fail_each_request_in_turn(self):
+        """Each request about a home's snapshot is refused, and then loses its reply."""
+        tries = collections.Counter()
+
+        def fault(request):
+            if "home" not in request.key:
+                return None
+            kind = request.command, *request.query.items()
+            tries[kind] += 1
+            if tries[kind] == 1:
+                raise Refusal(503, "SlowDown")
+            if tries[kind] == 2 and request.command == "POST":
+                raise Refusal(200, "InternalError")
+            if tries[kind] == 2 and request.command == "GET":
+                return "half"
+            return "silence" if tries[kind] == 2 + (request.command == "POST") else None
+
+        self.s3.fault = fault
+
+    def test_an_encrypted_chain_with_a_home_comes_back_through_faults(self):
+        self.sandbox(has_home=True)
+        client = self.connect(7131)
+        client.many([("SET", f"key-{number}", "in clear") for number in range(200)])
+        self.fill_home(client, 9)
+        wanted = client("LRANGE", "list-3", 0, -1)
+        self.fail_each_request_in_turn()
+        self.says(f"meridian backup {URL} {KEY}", 0, "backup 1 of us-east")
+        self.assertIn("2", [query.get("partNumber") for _, _, query, _ in self.s3.requests])
+        self.assertTrue(self.has_age())
+        self.shell("meridian put later yes")
+        self.says(f"meridian backup {URL} {KEY} --keep 1 --mb-per-second 500", 0, "pruned 1 ")
+        self.assertEqual(self.listed(), [2])
+        self.assertNotIn(f"{PREFIX}/1/2-home.zst", self.s3.objects)
+        self.assertFalse([body for body in self.s3.objects.values() if b"us-east" in body])
+
+        self.shell("meridian dev down && rm -r home/data/* && meridian dev up")
+        eventually(lambda: "lost nothing" in self.shell(f"meridian restore {URL} {KEY}", None))
+        self.assertTrue(any(resumed for *_, resumed in self.s3.requests))
+        client = self.connect(7131)
+        self.assertEqual(client("MGET", *[f"key-{n}" for n in range(200)]).items,
+                         (b"in clear",) * 200)
+        client("SELECT", 2)
+        self.assertEqual(client("LRANGE", "list-3", 0, -1), wanted)
+        self.says("meridian get later", 0, "yes")
+
+        self.s3.fault = lambda request: None
+        before = set(self.s3.objects)
+        self.s3.capacity = sum(map(len, self.s3.objects.values())) + 8_600_000
+        self.says(f"meridian backup {URL} {KEY} --full", 4, "3/2-home.zst: the bucket is full")
+        self.assertEqual(set(self.s3.objects) - before, {f"{PREFIX}/3/claim"})
+        self.assertEqual(self.s3.uploads, {})
+
+        self.shell("meridian backup saved")
+        self.start("meridian restore saved --home queues --replace --mb-per-second 0.1", "slow.log")
+        eventually(lambda: "run the restore again" in self.shell("meridian backup other", None))
+
+    def test_what_goes_wrong_is_named(self):
+        self.sandbox()
+        self.says(f"meridian restore {URL}", 2, "there is no backup in s3://backups/a b")
+        self.says(f"meridian backup {URL} {KEY}", 0, "this backup of us-east is empty")
+        self.says(f"meridian backup {URL} {KEY} --keep 1", 1, "nothing is pruned")
+        self.assertEqual(self.listed(), [1, 2])
+        self.assertFalse(self.has_age())
+        self.shell(f"meridian put cart milk && meridian backup {URL} {KEY}")
+        self.check_keys()
+        self.check_damage()
+        self.check_settings()
+        self.check_overlap()
+
+    def check_keys(self):
+        before = dict(self.s3.objects)
+        for command in ["restore", "backup", "backup --full", "backup --prune --keep 1"]:
+            self.says(f"meridian {command} {URL}", 2, "is encrypted; pass --encryption-key")
+            self.says(f"meridian {command} {URL} --encryption-key other.key", 2, "another key")
+        self.says(f"meridian backup {URL} --encryption-key topology.yaml", 2, "topology.yaml")
+        self.says(f"meridian backup {URL} --encryption-key ''", 2, "cannot read")
+        self.assertEqual(self.s3.objects, before)
+        self.shell("meridian backup s3://backups && meridian restore s3://backups/ --check")
+        self.says(f"meridian backup s3://backups {KEY}", 2, "1/manifest is not encrypted")
+        for _ in range(2):
+            self.shell("MERIDIAN_BACKUP_KEY_FILE=backup.key meridian backup folder --full --keep 1")
+        self.assertEqual(sorted(os.listdir(self.folder / "folder")), ["2", "lock"])
+        self.shell(f"meridian restore folder --check {KEY}")
+        self.says("meridian restore folder --check", 2, "is encrypted")
+
+    def check_damage(self):
+        objects, check = self.s3.objects, f"meridian restore {URL} {KEY} --check"
+        for name in [name for name in objects if "/3/" in name and "claim" not in name]:
+            whole = objects[name]
+            for damaged in [whole[:-1], whole[:60] + bytes([whole[60] ^ 1]) + whole[61:],
+                            objects[f"{PREFIX}/2/manifest"]]:
+                objects[name] = damaged
+                self.says(check, 1, f"s3://backups/{name} is damaged")
+            del objects[name]
+            if "manifest" not in name:
+                self.says(check, 1, f"s3://backups/{name} is missing")
+            objects[name] = whole
+
+        def refuse_rows(request):
+            if request.key.endswith(".zst"):
+                raise Refusal(500, "InternalError")
+
+        self.s3.fault = refuse_rows
+        self.says(f"AWS_MAX_ATTEMPTS=2 {check}", 4, "the mock says so (tried 2 times)")
+        self.s3.fault = lambda request: None
+
+    def check_settings(self):
+        listing = f"meridian backup {URL} {KEY} --list"
+        unset = "AWS_ACCESS_KEY_ID= AWS_SECRET_ACCESS_KEY="
+        for variables, complaint in [
+            ("AWS_ENDPOINT_URL=", "set AWS_ENDPOINT_URL"),
+            ("AWS_SECRET_ACCESS_KEY=wrong", "SignatureDoesNotMatch"),
+            ("AWS_SECRET_ACCESS_KEY=", "set both"),
+            ("AWS_ACCESS_KEY_ID='two\nlines'", "line break"),
+            ("AWS_MAX_ATTEMPTS=0", "positive number"),
+            (unset, "a bucket needs credentials"),
+        ]:
+            self.says(f"{variables} {listing}", 2, complaint)
+        for place, complaint in [("s3://other", "NoSuchBucket"), ("s3://", "is not like"),
+                                 ("s3://backups/../x", "is not like"), ("gs://b", "is neither")]:
+            self.says(f"meridian backup {place}", 2, complaint)
+        self.shell(f"AWS_ENDPOINT_URL_S3=$AWS_ENDPOINT_URL/{{bucket}}/ {listing}")
+
+        file = self.folder / ".aws/credentials"
+        file.parent.mkdir()
+        file.touch(0o600)
+        file.write_text(f"# A comment.\n[a.b]\naws_access_key_id = {KEY_ID}\n"
+                        f"aws_secret_access_key={SECRET}\naws_session_token = t+/=\n")
+        self.says(f"{unset} {listing}", 2, "under [default]")
+        self.s3.session_token = "t+/="
+        self.shell(f"{unset} AWS_PROFILE=a.b {listing}")
+        self.s3.session_token = None
+
+    def check_overlap(self):
+        """An upload of the earlier run lands after the later run has ended."""
+        is_held, may_land = threading.Event(), threading.Event()
+        self.addCleanup(may_land.set)
+
+        def hold(request):
+            if request.command == "PUT" and request.key.endswith("/4/description"):
+                is_held.set()
+                may_land.wait()
+
+        self.s3.fault = hold
+        earlier = self.start(f"meridian backup {URL} {KEY}", "earlier.log")
+        eventually(is_held.is_set)
+        self.says(f"meridian put cart tea && meridian backup {URL} {KEY}", 0, "backup 5 of")
+        may_land.set()
+        self.assertEqual(earlier.wait(), 4)
+        self.says("cat earlier.log", 0, "a later backup into the same place has begun")
+        self.shell(f"meridian backup {URL} {KEY} --prune --keep 2 --keep-days 1")
+        self.assertEqual(self.listed(), [1, 2, 3, 5])
+        self.assertFalse([name for name in self.s3.objects if "/4/" in name])
+        self.shell(f"meridian restore {URL} {KEY} --check")
+
+    def test_a_region_that_lacks_writes_makes_no_good_backup(self):
+        self.sandbox(regions=2)
+        self.shell("meridian put cart milk -r eu-west && meridian dev cut us-east eu-west")
+        self.shell("meridian put bag tea -r us-east")
+        self.says(f"meridian backup {URL} -r eu-west", 0, "is stale. eu-west lacks")
+        self.assertFalse(self.has_age(7201))
+        self.shell("meridian dev kill us-east-gw")
+        self.says(f"meridian backup {URL} -r eu-west", 0, "may be stale. No gateway of us-east")
+        self.assertEqual([self.has_age(7101), self.has_age(7201)], [False, True])
+
+    def test_a_revoked_token_stays_revoked_after_all_disks_are_lost(self):
+        self.sandbox(options="--encrypted")
+        self.shell("meridian credentials token web --role write && meridian put cart milk")
+        read = "meridian get cart --credentials home/credentials/web.keys"
+        self.shell(f"{read} && meridian credentials revoke home/credentials/web.keys")
+        self.shell("meridian credentials token reader --role read")
+        self.says(f"meridian backup {URL} --credentials home/credentials/reader.keys", 2,
+                  'answers: "reader" has the role read')
+        self.shell(f"meridian backup {URL}")
+        self.shell("meridian dev down && rm -r home/data/* && meridian dev up")
+        self.assertNotIn("revoked", self.shell(read, 1))
+        self.says(f"meridian restore {URL}", 0, "1 tokens are revoked again")
+        self.says(read, None, "was revoked")
+        self.assertNotIn("revoked", self.shell(f"meridian restore {URL}"))
+        del self.s3.objects[f"{PREFIX}/1/revocations"]
+        self.says(f"meridian restore {URL}", 0, "holds no revocations")
+
+    def test_the_servers_do_not_load_libcurl(self):
+        for program in ["meridian", "meridiand", "meridian-gateway"]:
+            needed = self.shell(f"readelf --dynamic $(command -v {program})")
+            self.assertEqual("libcurl" in needed, program == "meridian", program)
+
+
+if __name__ == "__main__":
+    unittest.main()
