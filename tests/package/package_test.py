@@ -114,7 +114,8 @@ class PackageTest(unittest.TestCase):
     @unittest.skipUnless(shutil.which("systemd-analyze"), "systemd is not installed")
     def test_systemd_finds_nothing_wrong_with_the_units(self):
         units = ["meridiand@us-east-1.service", "meridian-gateway@us-east-gw-1.service",
-                 "meridian.target"]
+                 "meridian.target", "meridian-backup@us-east.service",
+                 "meridian-backup@us-east.timer"]
         said = self.machine.run("systemd-analyze", "verify", "--man=no", *units)
         self.assertNotIn("meridian", said)
 
@@ -157,6 +158,7 @@ class PackageTest(unittest.TestCase):
         self.assertNotRegex(asked.read_text(), "stop|restart")
         self.machine.run("dpkg", "--remove", "meridian")
         self.assertRegex(asked.read_text(), "stop .*meridiand@")
+        self.assertRegex(asked.read_text(), r"stop .*meridian-backup@\*\.timer")
 
     def test_an_upgrade_keeps_a_topology_that_was_never_edited(self):
         """Release 0.3 had it as a conffile, without the databases."""
