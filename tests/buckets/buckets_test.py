@@ -211,7 +211,7 @@ class MockTest(BucketTest):
         self.says(f"meridian restore {URL}", 0, "1 tokens are revoked again")
         self.says(read, None, "was revoked")
         self.assertNotIn("revoked", self.shell(f"meridian restore {URL}"))
-        del self.s3.objects[f"{PREFIX}/1/revocations"]
+        del self.s3.objects[f"{PREFIX}/2/revocations"]
         self.says(f"meridian restore {URL}", 0, "holds no revocations")
 
     def test_the_servers_do_not_load_libcurl(self):

@@ -126,9 +126,9 @@ Result<Done> SealingKey::Unseal(const std::string& name, const OpenFile& sealed,
   if (header->substr(kSealMagic.size(), kSealIdBytes) != Id())
     return Fail(ErrorCode::kInvalidArgument, "is encrypted with another key");
   PieceCipher cipher(Derive(*header + name));
-  constexpr std::size_t kStoredBytes = kSealPieceBytes + kSealTagBytes;
-  for (std::uint64_t at = kSealHeaderBytes; at <= sealed.size(); at += kStoredBytes) {
-    Result<Bytes> piece = sealed.ReadAt(at, kStoredBytes);
+  const std::size_t stored_bytes = kSealPieceBytes + kSealTagBytes;
+  for (std::uint64_t at = kSealHeaderBytes; at <= sealed.size(); at += stored_bytes) {
+    Result<Bytes> piece = sealed.ReadAt(at, stored_bytes);
     if (!piece) return piece.failure();
     if (!cipher.Decrypt(*piece)) return Fail(ErrorCode::kCorrupt, "is damaged");
     if (auto written = plain.Append(*piece); !written) return written;
