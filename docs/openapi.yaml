@@ -522,6 +522,8 @@ paths:
         default: {$ref: '#/components/responses/Error'}
   /hot:
     get: {tags: [operations], summary: Of a node. The keys that it is asked for most, responses: *report}
+  /slow:
+    get: {tags: [operations], summary: "Of a node. Its latest slow Redis commands, newest first", responses: *report}
   /history:
     get:
       tags: [operations]
@@ -577,6 +579,8 @@ paths:
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}}
         - {name: before, in: query, schema: {type: string}, description: the last id of the previous page}
       responses: *report
+  /revocations/:
+    get: {tags: [operations], summary: "The ids of all tokens that this process knows as revoked, in `revoked`", responses: *report}
   /revocations/{id}:
     parameters:
       - {name: id, in: path, required: true, schema: {type: string}, description: the id of an access token}

@@ -472,6 +472,7 @@ bool Process::OpenHttp(const topology::Topology& topology, const topology::Addre
   AddFacts(extras);
   extras.neighbours = Neighbours();
   if (outside_watch_) extras.why_cut_off = [this] { return outside_watch_->WhyCutOff(); };
+  if (redis_) extras.slow_commands = [this] { return redis_->SlowCommands(); };
   extras.security = AccessOf("http");
   if (role_ == Role::kNode) {
     options.gate = &steering_.gate();

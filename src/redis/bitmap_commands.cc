@@ -252,8 +252,7 @@ void UseBitFields(Words words, Slot& slot, Reply& reply) {
   if (*text != string->text()) string->Edit(*text);
 }
 
-constexpr ByteView kLastBitmapStays =
-    "atomic in a region; across regions the last writer's whole string wins";
+constexpr ByteView kLastBitmapStays = "atomic in a region; across regions the last writer wins";
 
 constexpr RedisCommand kBitmapCommands[] = {
     {"bitcount", -2, Use::kReads, 1, 1, 1, CountBits, "bitmap",

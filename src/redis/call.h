@@ -98,6 +98,7 @@ struct Call {
   Bytes session;              // that was sent along
   Bytes heard;                // what was published while it ran: follows its reply
   Instant received;
+  Instant timed_from = kNever;  // It stays so if it may wait for a key, which is not slowness.
   bool was_run = false;
   bool has_server_error = false;
   bool is_done = false;

@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -49,6 +50,7 @@ struct Client {
 
   std::uint64_t id = 0;
   std::string address;  // "127.0.0.1:50312"
+  std::string local_address;
   Instant since;
   Resp resp = Resp::k2;
   std::size_t database = 0;
@@ -59,6 +61,14 @@ struct Client {
   Bytes token;                      // that it has logged in with
   std::optional<api::Grant> grant;  // what the token grants
   Bytes last_command;
+  Instant last_command_at;
+  std::size_t channels = 0;  // These three count its subscriptions.
+  std::size_t patterns = 0;
+  std::size_t shard_channels = 0;
+  std::optional<std::size_t> queued_commands;  // This has a value between MULTI and EXEC.
+  bool is_blocked = false;
+  bool is_monitor = false;
+  bool has_killed_itself = false;
   UserSession session;
   std::optional<unsigned> fewest_copies;  // This is the lowest quorum of any of its writes.
   Subscriber* subscriber = nullptr;       // who is told what is published; null: nobody can be
@@ -75,6 +85,7 @@ inline bool IsReadOnly(const Client& client) {
   return client.grant && client.grant->role == api::Role::kRead;
 }
 
+class Activity;
 class ScanPlaces;
 class ScriptCache;
 class Subscriptions;
@@ -89,11 +100,14 @@ struct Surroundings {
   std::function<std::vector<Client>()> clients;  // all that are connected
   std::function<std::size_t()> client_count;     // If this is empty, `clients` are counted.
   std::function<std::size_t()> blocked_count;    // So many clients wait in a blocking command.
+  // Closes the connections with these ids. It must not be empty if there are other clients.
+  std::function<void(const std::set<std::uint64_t>& ids)> disconnect;
   // Says how to get a database with a home, for the error of a command that needs one.
   std::function<std::string()> home_advice;
   std::function<void(Fallback)> on_fallback;
   // Called once for each answered command, except connection commands and those queued by MULTI.
   std::function<void(WallTime now, Duration latency, bool failed)> on_reply;
+  Activity* activity = nullptr;            // If this is null, no commands are counted or shown.
   ScanPlaces* places = nullptr;            // where SSCAN and HSCAN go on
   ScriptCache* scripts = nullptr;          // null: none is kept
   Subscriptions* subscriptions = nullptr;  // null: nothing is published here
@@ -111,6 +125,7 @@ struct Surroundings {
       [](const SentinelView& view, const Client&) { return view.master ? &*view.master : nullptr; };
   std::string node;  // its name
   std::uint16_t port = 0;
+  std::size_t clients_max = 0;
   Instant started;
 
   std::string WhyLoading() const { return why_loading ? why_loading() : std::string(); }

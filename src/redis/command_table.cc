@@ -12,8 +12,8 @@ constexpr NotOffered kNotOffered[] = {
     {"fcall fcall_ro function", "no library of functions is kept; send scripts with EVAL"},
     {"swapdb", "a database is a namespace, and keeps its keys"},
     {"dump migrate restore", "values are kept in another form here"},
-    {"acl debug failover latency module monitor psync replicaof replconf save shutdown "
-     "slaveof slowlog bgrewriteaof bgsave lastsave sync",
+    {"acl debug failover latency module psync replicaof replconf save shutdown "
+     "slaveof bgrewriteaof bgsave lastsave sync",
      "a node is looked after over HTTP and with the command meridian"},
     {"asking", "every node answers for every key"},
     {"waitaof", "a write is answered when a quorum of the region has it"},
@@ -51,7 +51,7 @@ std::vector<RedisCommand> TableOfCommands() {
         MultiCommands(),   ScriptCommands(),      PubSubCommands(),      BitmapCommands(),
         GeoCommands(),     HyperLogLogCommands(), SubsequenceCommands(), SortCommands(),
         ObjectCommands(),  WaitCommands(),        ListCommands(),        SortedPopCommands(),
-        StreamCommands(),  SentinelCommands()}) {
+        StreamCommands(),  SentinelCommands(),    ActivityCommands()}) {
     all.insert(all.end(), group.begin(), group.end());
   }
   return all;

@@ -62,6 +62,9 @@ enum Flag : Flags {
   kPops = 1U << 23,          // What it takes is put back if its client never gets the reply.
   kListsAllKeys = 1U << 24,  // By itself it runs in pages, even in a home.
   kSelects = 1U << 25,       // Only a home's transactions and scripts may have it.
+
+  kHasSecrets = 1U << 26,   // MONITOR and SLOWLOG show none of its arguments.
+  kUnmonitored = 1U << 27,  // MONITOR does not show it at all.
 };
 
 // What a command does to its connection's transaction.
@@ -147,6 +150,7 @@ void ForEachKey(const RedisCommand& command, Words words, const Visit& visit) {
 }
 std::vector<ByteView> KeysOf(const RedisCommand& command, Words words);
 
+std::span<const RedisCommand> ActivityCommands();
 std::span<const RedisCommand> ClusterCommands();
 std::span<const RedisCommand> ConnectionCommands();
 std::span<const RedisCommand> ExpiryCommands();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "redis/client_list.h"
 #include "redis/command_table.h"
 #include "redis/server_facts.h"
 #include "redis/subscriptions.h"
@@ -146,6 +147,8 @@ void Reset(Call& call) {
   Client fresh;
   fresh.id = client.id;
   fresh.address = client.address;
+  fresh.local_address = client.local_address;
+  fresh.last_command_at = client.last_command_at;
   fresh.since = client.since;
   fresh.subscriber = client.subscriber;
   if (call.around->subscriptions != nullptr && client.subscriber != nullptr) {
@@ -190,12 +193,6 @@ void SetLibrary(Call& call) {
   call.reply.Ok();
 }
 
-void ListClients(Call& call) {
-  std::string lines;
-  for (const Client& client : call.around->clients()) lines += LineOf(client, call.now) + '\n';
-  call.reply.Page(lines);
-}
-
 void SetHearing(Call& call) {
   const Bytes& wanted = call.words[2];
   if (IsWord(wanted, "on")) {
@@ -230,6 +227,7 @@ struct Subcommand {
   ByteView name;
   std::size_t words;  // of the whole command
   void (*run)(Call&);
+  bool takes_more = false;
 };
 
 constexpr Subcommand kOfClient[] = {
@@ -240,7 +238,8 @@ constexpr Subcommand kOfClient[] = {
      }},
     {"id", 2, [](Call& call) { call.reply.Integer(static_cast<std::int64_t>(call.client->id)); }},
     {"info", 2, [](Call& call) { call.reply.Page(LineOf(*call.client, call.now) + '\n'); }},
-    {"list", 2, ListClients},
+    {"kill", 3, KillClients, true},
+    {"list", 2, ListClients, true},
     {"no-evict", 3, Heed},  // nobody is
     {"no-touch", 3, Heed},  // no time of last use is kept
     {"reply", 3, SetHearing},
@@ -257,7 +256,7 @@ void AboutClient(Call& call) {
   if (found == std::end(kOfClient)) {
     return call.reply.Error("ERR unknown subcommand '" + call.words[1] + "'. Try CLIENT HELP.");
   }
-  if (call.words.size() != found->words) {
+  if (found->takes_more ? call.words.size() < found->words : call.words.size() != found->words) {
     return call.reply.Error("ERR wrong number of arguments for 'client|" +
                             std::string(found->name) + "' command");
   }
@@ -268,17 +267,17 @@ constexpr RedisCommand kConnectionCommands[] = {
     {"auth", -2, Use::kConnection, 0, 0, 0, Authenticate, "connection",
      "Authenticates the connection.",
      "the password is an access token, the user \"default\" or its subject",
-     kBeforeAuth | kNoMulti},
+     kBeforeAuth | kNoMulti | kHasSecrets},
     {"client", -2, Use::kConnection, 0, 0, 0, AboutClient, "connection",
      "A container for client connection commands.",
-     "GETNAME, ID, INFO, LIST, NO-EVICT, NO-TOUCH, REPLY, SETINFO and SETNAME"},
+     "GETNAME, ID, INFO, KILL, LIST, NO-EVICT, NO-TOUCH, REPLY, SETINFO and SETNAME"},
     {"echo", 2, Use::kConnection, 0, 0, 0, Echo, "connection", "Returns the given string.", "",
      kRunsInside},
     {"hello", -1, Use::kConnection, 0, 0, 0, Hello, "connection", "Handshakes with the server.", "",
-     kBeforeAuth | kNoMulti},
+     kBeforeAuth | kNoMulti | kHasSecrets},
     {"meridian.session", -1, Use::kConnection, 0, 0, 0, KeepSession, "connection",
-     "Starts, resumes or returns a read-your-writes session.",
-     "not a Redis command; gives read-your-writes across regions", kNoMulti},
+     "Starts, resumes or returns a read-your-writes session.", "see Sessions",
+     kNoMulti | kHasSecrets},
     {"ping", -1, Use::kConnection, 0, 0, 0, Ping, "connection",
      "Returns the server's liveliness response.", "",
      kWhileSubscribed | kHealthCheck | kRunsInside},
@@ -295,7 +294,7 @@ constexpr RedisCommand kConnectionCommands[] = {
      {Select, SelectInHome},
      "connection",
      "Changes the selected database.",
-     "a database is a namespace with policy lww, and keeps its number",
+     "see Keys and databases",
      kSelects},
 };
 

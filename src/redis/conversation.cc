@@ -5,6 +5,8 @@
 
 #include "api/program.h"
 #include "base/cluster_slot.h"
+#include "redis/activity.h"
+#include "redis/client_rights.h"
 #include "redis/jobs/dispatch.h"
 #include "redis/jobs/home_steps.h"
 #include "redis/server_facts.h"
@@ -84,6 +86,7 @@ void Conversation::GoOn(Moment now) {
     while (BeginNext(now)) goes_on = true;
     while (ReplyInOrder(now)) goes_on = true;
   }
+  client_.is_blocked = MayBeBlocked();
 }
 
 // The database of later commands depends on whether a transaction that selects one is run.
@@ -142,6 +145,7 @@ void Conversation::EndWith(Moment now, ByteView error) {
 
 void Conversation::Admit(Call& call, RespParser::Command command) {
   ++commands_;
+  client_.last_command_at = call.now.monotonic;
   call.words = std::move(command.words);
   if (!call.words.empty()) call.command = FindCommand(call.words[0]);
   if (client_.database < databases_.size()) call.database = databases_[client_.database];
@@ -149,18 +153,39 @@ void Conversation::Admit(Call& call, RespParser::Command command) {
     call.reply.Error(objection);
     multi_.Spoil();
     call.is_done = true;
-    return;
+    return ReportRejected(call);
   }
-  if (RefuseWrite(call)) return;
+  if (RefuseWrite(call)) return ReportRejected(call);
+  ReportReceived(call);
   client_.last_command = call.command->name;
   if (call.command->use == Use::kWrites) client_.NoteWriteTo(call.database);
   call.is_done = multi_.Admit(call);
+  client_.queued_commands = multi_.queued_commands();
   call.word_bytes = BytesOfWords(call) + (call.queued ? call.queued->bytes : 0);
   word_bytes_ += call.word_bytes;
-  if (call.is_done || UseOf(call) != Use::kConnection) return;
+  if (!call.is_done && UseOf(call) == Use::kConnection) return RunAtOnce(call);
+  // A command that was queued is counted with its EXEC.
+  if (call.reply.bytes().starts_with('-')) ReportEnded(call, {});
+}
+
+void Conversation::RunAtOnce(Call& call) {
+  const auto time = [&] { return around_.activity ? around_.activity->Time() : Instant(); };
+  const Instant began = time();
   call.command->run.start(call);
+  ReportEnded(call, time() - began);
   call.is_done = true;
-  ends_ |= call.command->Has(kEndsConnection);
+  ends_ |= call.command->Has(kEndsConnection) || client_.has_killed_itself;
+  if (call.command->Has(kWhileSubscribed)) CountSubscriptions();
+}
+
+void Conversation::CountSubscriptions() {
+  if (around_.subscriptions == nullptr || client_.subscriber == nullptr) return;
+  const auto count = [&](Topic topic) {
+    return around_.subscriptions->NamesOf(topic, *client_.subscriber).size();
+  };
+  client_.channels = count(Topic::kChannel);
+  client_.patterns = count(Topic::kPattern);
+  client_.shard_channels = count(Topic::kShard);
 }
 
 bool Conversation::RefuseWrite(Call& call) {
@@ -272,6 +297,8 @@ bool Conversation::MayWrite(const Call& call) const {
 
 void Conversation::Begin(Moment now, Call& call) {
   call.now = now;
+  call.timed_from = call.command->Has(kBlocks) ? kNever : now.monotonic;
+  for (Call* const follower : call.followers) follower->timed_from = call.timed_from;
   Dispatch(call);
   Advance(call);
 }
@@ -297,6 +324,7 @@ void Conversation::End(Call& call) {
   call.TakeWordsBack();
   std::vector<Call*> left;
   for (Call* const follower : std::exchange(call.followers, {})) {
+    follower->now = call.now;
     follower->reply.bytes().empty() ? left.push_back(follower) : Close(*follower);
   }
   Close(call);
@@ -311,6 +339,8 @@ void Conversation::End(Call& call) {
 
 // What its reply takes is counted until it is written.
 void Conversation::Close(Call& call) {
+  ReportEnded(call, call.now.monotonic - std::min(call.timed_from, call.now.monotonic));
+  ends_ |= client_.has_killed_itself;
   call.was_run = true;
   waiting_bytes_ -= call.answer_bytes;
   call.answer_bytes = call.reply.size();
@@ -340,8 +370,9 @@ bool Conversation::ListensEverywhere() const {
 }
 
 bool Conversation::ListensUnasked() {
-  if (!around_.check || !IsListening()) return false;
+  if (!around_.check || !IsFed()) return false;
   RenewGrant();
+  if (client_.is_monitor) return !IsAdminOfAll(client_, around_);
   return !client_.grant || IsForSomeSpaces(client_);
 }
 
@@ -354,14 +385,20 @@ void Conversation::Hear(const Heard& heard) {
   if (by_pattern) message.Text(heard.name);
   message.Text(heard.channel);
   message.Text(heard.payload);
-  has_missed_ = replies_.size() + waiting_bytes_ + message.bytes().size() > kUnheardMax;
+  Feed(message.Take());
+}
+
+void Conversation::Overhear(Bytes lines) {
+  if (has_missed_ || client_.hearing == Hearing::kOff) return;
+  if (client_.is_monitor && IsAdminOfAll(client_, around_)) Feed(std::move(lines));
+}
+
+void Conversation::Feed(Bytes bytes) {
+  has_missed_ = replies_.size() + waiting_bytes_ + bytes.size() > kUnheardMax;
   if (has_missed_) return;
-  if (calls_.empty()) {
-    replies_.Push(message.Take());
-  } else {
-    calls_.back().heard += message.bytes();
-    waiting_bytes_ += message.bytes().size();
-  }
+  if (calls_.empty()) return replies_.Push(std::move(bytes));
+  calls_.back().heard += bytes;
+  waiting_bytes_ += bytes.size();
 }
 
 }  // namespace meridian::redis

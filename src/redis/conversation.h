@@ -30,6 +30,8 @@ namespace meridian::redis {
 class Conversation {
  public:
   static constexpr std::size_t kRequestsMax = 1024;
+  // So many bytes may wait for a subscriber or a monitor.
+  static constexpr std::size_t kUnheardMax = std::size_t{8} << 20;
 
   // What is asked of the node, and for whom.
   struct Request {
@@ -71,12 +73,16 @@ class Conversation {
   bool ListensEverywhere() const;
   // Something was published that the client listens to: it follows what has been asked before.
   void Hear(const Heard& heard);
+  // The same holds for the lines that a monitor gets.
+  void Overhear(Bytes lines);
   // The client reads so slowly that messages were left out: it has to be disconnected, for it could
   // not know.
   bool HasMissed() const { return has_missed_; }
   void Miss() { has_missed_ = true; }
   bool IsListening() const;
-  // Whether it listens to something, and may not any more.
+  // Whether it is sent what it has not asked for, as a subscriber or as a monitor.
+  bool IsFed() const { return client_.is_monitor || IsListening(); }
+  // Whether it is fed, and may not be any more.
   bool ListensUnasked();
   // Logs the client out if its token is no longer valid.
   void RenewGrant();
@@ -107,8 +113,7 @@ class Conversation {
   std::uint64_t commands() const { return commands_; }
 
  private:
-  static constexpr std::size_t kCallsMax = 1024;                    // begun and not replied to
-  static constexpr std::size_t kUnheardMax = std::size_t{8} << 20;  // of bytes that wait
+  static constexpr std::size_t kCallsMax = 1024;  // begun and not replied to
 
   struct Place {
     std::uint64_t call = 0;
@@ -127,6 +132,9 @@ class Conversation {
   bool ReplyInOrder(Moment now);
   Call& AddCall(Moment now);
   void Admit(Call& call, RespParser::Command command);
+  void RunAtOnce(Call& call);
+  void CountSubscriptions();
+  void Feed(Bytes bytes);
   // Why it cannot be begun, as a reply; empty: it can.
   std::string ObjectionTo(const Call& call, bool is_too_large) const;
   // Returns true if the call would write and must not, which ends the conversation.

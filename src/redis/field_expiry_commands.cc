@@ -200,7 +200,7 @@ void SetAndExpireFields(Words words, Slot& slot, Reply& reply) {
   reply.Flag(true);
 }
 
-constexpr ByteView kWritesTheField = "across regions it counts as a write of the field; see Expiry";
+constexpr ByteView kWritesTheField = "see Expiry";
 
 constexpr RedisCommand kFieldExpiryCommands[] = {
     {"hexpire", -6, Use::kWrites, 1, 1, 1, ExpireFields<ExpiryUnit::kSeconds>, "hash",

@@ -88,7 +88,7 @@ constexpr RedisCommand kHashCommands[] = {
     {"hget", 3, Use::kReads, 1, 1, 1, GetField, "hash", "Returns the value of a field.", "",
      kMayFallBack},
     {"hgetall", 2, Use::kReads, 1, 1, 1, ListFields<Part::kBoth>, "hash",
-     "Returns all fields and values.", "up to 64 MiB; sorted by field name", kMayFallBack},
+     "Returns all fields and values.", "up to 64 MiB; sorted bytewise", kMayFallBack},
     {"hincrby", 4, Use::kWrites, 1, 1, 1, IncreaseField, "hash",
      "Increments the integer value of a field by a number.", "increments from all regions add up"},
     {"hkeys", 2, Use::kReads, 1, 1, 1, ListFields<Part::kNames>, "hash", "Returns all fields.",

@@ -35,14 +35,13 @@ void MergeSketches(Words words, Slot& slot, Reply& reply) {
   failure ? ReplyWithFailure(reply, *failure) : reply.Ok();
 }
 
-constexpr ByteView kUnionOfRegions = "regions merge into the union; see HyperLogLogs";
+constexpr ByteView kUnionOfRegions = "see HyperLogLogs";
 
 constexpr RedisCommand kHyperLogLogCommands[] = {
     {"pfadd", -2, Use::kWrites, 1, 1, 1, AddToSketch, "hyperloglog",
      "Adds elements to a HyperLogLog.", kUnionOfRegions},
     {"pfcount", -2, Use::kReads, 1, -1, 1, CountSketches, "hyperloglog",
-     "Estimates the number of distinct elements.", "it caches nothing, so it never writes",
-     kMayFallBack},
+     "Estimates the number of distinct elements.", "it never writes", kMayFallBack},
     {"pfmerge", -2, Use::kWrites, 1, -1, 1, MergeSketches, "hyperloglog",
      "Merges HyperLogLogs into the first.", kUnionOfRegions},
 };

@@ -114,7 +114,7 @@ constexpr RedisCommand kKeyCommands[] = {
      {KeysMatching, MatchKeysOfHome},
      "generic",
      "Returns all key names that match a pattern.",
-     "up to 64 MiB of names",
+     "up to 64 MiB",
      kListsAllKeys},
     {"pexpiretime", 2, Use::kReads, 1, 1, 1, TimeOfEnd<1>, "generic",
      "Returns the expiration time of a key as a Unix milliseconds timestamp.", "", kOneStep},

@@ -36,6 +36,10 @@ class Multi {
   // A command was refused: between MULTI and EXEC, all are.
   void Spoil() { is_spoiled_ = is_open_; }
   std::size_t bytes() const { return queued_.bytes; }
+  // Returns nothing outside of a transaction.
+  std::optional<std::size_t> queued_commands() const {
+    return is_open_ ? std::optional(queued_.commands.size()) : std::nullopt;
+  }
 
  private:
   bool Watch(Call& call);

@@ -149,7 +149,7 @@ void AboutScripts(Call& call) {
     call.reply.Integer(scripts.Has(sha) ? 1 : 0);
 }
 
-constexpr ByteView kScripted = "atomic in a region, for keys of one slot; see Scripts";
+constexpr ByteView kScripted = "see Scripts";
 
 constexpr RedisCommand kScriptCommands[] = {
     {"eval", -3, Use::kWrites, 3, 0, 1, Evaluate, "scripting", "Executes a Lua script.", kScripted,

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "redis/activity.h"
+#include "redis/client_rights.h"
 #include "redis/command_table.h"
 #include "redis/jobs/info.h"
 #include "redis/server_facts.h"
@@ -39,10 +41,23 @@ void AskForKeyspaceEvents(Call& call) {
       "of a home takes `notify_keyspace_events`");
 }
 
+void ConfigureSlowLog(Call& call) {
+  if (!IsAdminOfAll(*call.client, *call.around)) return call.reply.Error(kNeedsAdminOfAll);
+  const std::optional<std::int64_t> micros = IntegerIn(call.words[3]);
+  if (!micros || *micros < -1) {
+    return call.reply.Error("ERR " + Bytes(kSlowFromSetting) +
+                            " takes a number of microseconds, or -1 to log nothing");
+  }
+  call.around->activity->SetSlowFrom(Duration(*micros));
+  call.reply.Ok();
+}
+
 void Configure(Call& call) {
-  if (call.words.size() == 4 && IsWord(call.words[1], "set") &&
-      IsWord(call.words[2], "notify-keyspace-events")) {
-    return AskForKeyspaceEvents(call);
+  if (call.words.size() == 4 && IsWord(call.words[1], "set")) {
+    if (IsWord(call.words[2], "notify-keyspace-events")) return AskForKeyspaceEvents(call);
+    if (IsWord(call.words[2], kSlowFromSetting) && call.around->activity != nullptr) {
+      return ConfigureSlowLog(call);
+    }
   }
   if (!IsWord(call.words[1], "get")) {
     return call.reply.Error("ERR CONFIG " + Upper(call.words[1]) +
@@ -146,10 +161,11 @@ constexpr RedisCommand kServerCommands[] = {
      "Returns detailed information about all commands.", "COUNT, DOCS, GETKEYS, INFO and LIST"},
     {"config", -2, Use::kConnection, 0, 0, 0, Configure, "server",
      "A container for server configuration commands.",
-     "GET for settings that clients check, and SET for notifications that the topology has"},
+     "GET for settings that clients check; SET for the slow log's threshold, and for notifications "
+     "that the topology has",
+     kHasSecrets},
     {"info", -1, Use::kConnection, 0, 0, 0, ReplyWithInfo, "server",
-     "Returns information and statistics about the server.",
-     "the fields that clients check; see HTTP /metrics for more", kMayCountKeys},
+     "Returns information and statistics about the server.", "see Monitoring", kMayCountKeys},
     {"time", 1, Use::kConnection, 0, 0, 0, TellTime, "server", "Returns the server time.", "",
      kRunsInside},
 };

@@ -4,19 +4,11 @@
 #include <cstdio>
 
 #include "base/hash.h"
+#include "redis/activity.h"
 #include "redis/text.h"
 
 namespace meridian::redis {
 namespace {
-
-struct Section {
-  std::string name;
-  InfoLines lines;
-};
-
-std::int64_t SecondsSince(Instant then, Moment now) {
-  return std::chrono::duration_cast<std::chrono::seconds>(now.monotonic - then).count();
-}
 
 // 40 digits, others after each start.
 std::string RunId(const Surroundings& around) {
@@ -28,45 +20,145 @@ std::string RunId(const Surroundings& around) {
   return digits;
 }
 
-std::vector<Section> AllSections(const Call& call, const InfoLines& keyspace) {
+std::string WithDecimals(double number, int decimals) {
+  char digits[48];
+  std::snprintf(digits, sizeof digits, "%.*f", decimals, number);
+  return digits;
+}
+
+// Returns "1.50M", as Redis writes it.
+std::string BytesForPeople(std::uint64_t bytes) {
+  constexpr ByteView kUnits = "KMGT";
+  double number = static_cast<double>(bytes) / 1024;
+  std::size_t unit = 0;
+  for (; number >= 1024 && unit + 1 < kUnits.size(); ++unit) number /= 1024;
+  return WithDecimals(number, 2) + kUnits[unit];
+}
+
+InfoLines ServerSection(const Call& call) {
   const Surroundings& around = *call.around;
-  const std::int64_t up = SecondsSince(around.started, call.now);
+  const std::int64_t up = (call.now.monotonic - around.started) / std::chrono::seconds(1);
+  return {{"redis_version", std::string(kRedisVersion)},
+          {"redis_mode", std::string(ModeOf(around))},
+          {"server_name", "meridian"},
+          {"node", around.node},
+          {"arch_bits", "64"},
+          {"run_id", RunId(around)},
+          {"tcp_port", std::to_string(around.port)},
+          {"uptime_in_seconds", std::to_string(up)},
+          {"uptime_in_days", std::to_string(up / 86'400)}};
+}
+
+InfoLines ClientsSection(const Call& call) {
+  const Surroundings& around = *call.around;
   const std::size_t clients = around.client_count ? around.client_count()
                               : around.clients    ? around.clients().size()
                                                   : 0;
-  return {
-      {"Server",
-       {{"redis_version", std::string(kRedisVersion)},
-        {"redis_mode", std::string(ModeOf(around))},
-        {"server_name", "meridian"},
-        {"node", around.node},
-        {"arch_bits", "64"},
-        {"run_id", RunId(around)},
-        {"tcp_port", std::to_string(around.port)},
-        {"uptime_in_seconds", std::to_string(up)},
-        {"uptime_in_days", std::to_string(up / 86'400)}}},
-      {"Clients",
-       {{"connected_clients", std::to_string(clients)},
-        {"blocked_clients", std::to_string(around.blocked_count ? around.blocked_count() : 0)}}},
-      {"Memory", {{"maxmemory", "0"}, {"maxmemory_policy", "noeviction"}}},
-      {"Persistence",
-       {{"loading", around.WhyLoading().empty() ? "0" : "1"},
-        {"rdb_bgsave_in_progress", "0"},
-        {"aof_enabled", "0"}}},
-      {"Replication", {{"role", "master"}, {"connected_slaves", "0"}}},
-      {"Cluster", {{"cluster_enabled", ModeOf(around) == "cluster" ? "1" : "0"}}},
-      {"Keyspace", keyspace},
+  InfoLines lines = {
+      {"connected_clients", std::to_string(clients)},
+      {"blocked_clients", std::to_string(around.blocked_count ? around.blocked_count() : 0)}};
+  if (around.clients_max != 0) lines.emplace_back("maxclients", std::to_string(around.clients_max));
+  return lines;
+}
+
+// The memory budget is no `maxmemory`: caches fill it, and it does not limit the data.
+InfoLines MemorySection(const Call& call) {
+  const Activity* const activity = call.around->activity;
+  const ProcessUse use = activity == nullptr ? ProcessUse() : activity->UseOfProcess();
+  InfoLines lines;
+  const auto add = [&](const std::string& name, std::uint64_t bytes) {
+    if (bytes == 0) return;
+    lines.emplace_back(name, std::to_string(bytes));
+    lines.emplace_back(name + "_human", BytesForPeople(bytes));
   };
+  add("used_memory", use.resident_bytes);
+  add("used_memory_rss", use.resident_bytes);
+  add("used_memory_peak", use.peak_resident_bytes);
+  lines.emplace_back("maxmemory", "0");
+  lines.emplace_back("maxmemory_policy", "noeviction");
+  return lines;
 }
 
-bool IsAll(const Bytes& section) {
-  return IsWord(section, "all") || IsWord(section, "everything") || IsWord(section, "default");
+InfoLines PersistenceSection(const Call& call) {
+  return {{"loading", call.around->WhyLoading().empty() ? "0" : "1"},
+          {"rdb_bgsave_in_progress", "0"},
+          {"aof_enabled", "0"},
+          {"aof_rewrite_in_progress", "0"}};
 }
 
-bool WantsSection(const std::vector<Bytes>& words, ByteView section) {
-  return words.size() == 1 || std::any_of(words.begin() + 1, words.end(), [&](const Bytes& word) {
-           return IsAll(word) || IsWord(word, section);
-         });
+InfoLines StatsSection(const Call& call) {
+  if (call.around->activity == nullptr) return {};
+  const Traffic traffic = call.around->activity->TrafficAt(call.now.monotonic);
+  std::uint64_t calls = 0;
+  for (const CommandCounts& counts : traffic.commands) calls += counts.calls;
+  return {{"total_connections_received", std::to_string(traffic.connections)},
+          {"total_commands_processed", std::to_string(calls)},
+          {"instantaneous_ops_per_sec", std::to_string(traffic.calls_last_second)},
+          {"total_net_input_bytes", std::to_string(traffic.input_bytes)},
+          {"total_net_output_bytes", std::to_string(traffic.output_bytes)},
+          {"rejected_connections", std::to_string(traffic.rejected_connections)},
+          {"evicted_keys", "0"}};
+}
+
+InfoLines ReplicationSection(const Call&) {
+  return {{"role", "master"}, {"connected_slaves", "0"}};
+}
+
+InfoLines CpuSection(const Call& call) {
+  if (call.around->activity == nullptr) return {};
+  const ProcessUse use = call.around->activity->UseOfProcess();
+  const auto seconds = [](std::chrono::duration<double> time) {
+    return WithDecimals(time.count(), 6);
+  };
+  return {{"used_cpu_sys", seconds(use.system_time)}, {"used_cpu_user", seconds(use.user_time)}};
+}
+
+// These counts would tell a tenant what the others send.
+InfoLines CommandsSection(const Call& call) {
+  if (call.around->activity == nullptr || IsForSomeSpaces(*call.client)) return {};
+  const Traffic traffic = call.around->activity->TrafficAt(call.now.monotonic);
+  InfoLines lines;
+  for (std::size_t i = 0; i < traffic.commands.size(); ++i) {
+    const auto& [calls, micros, rejected, failed] = traffic.commands[i];
+    if (calls == 0 && rejected == 0) continue;
+    const double each = calls == 0 ? 0 : static_cast<double>(micros) / static_cast<double>(calls);
+    lines.emplace_back("cmdstat_" + std::string(AllCommands()[i].name),
+                       "calls=" + std::to_string(calls) + ",usec=" + std::to_string(micros) +
+                           ",usec_per_call=" + WithDecimals(each, 2) + ",rejected_calls=" +
+                           std::to_string(rejected) + ",failed_calls=" + std::to_string(failed));
+  }
+  return lines;
+}
+
+InfoLines ClusterSection(const Call& call) {
+  return {{"cluster_enabled", ModeOf(*call.around) == "cluster" ? "1" : "0"}};
+}
+
+struct InfoSection {
+  ByteView name;
+  InfoLines (*lines)(const Call&);
+  bool is_default = true;
+};
+
+constexpr InfoSection kInfoSections[] = {
+    {"Server", ServerSection},   {"Clients", ClientsSection},
+    {"Memory", MemorySection},   {"Persistence", PersistenceSection},
+    {"Stats", StatsSection},     {"Replication", ReplicationSection},
+    {"CPU", CpuSection},         {"Commandstats", CommandsSection, false},
+    {"Cluster", ClusterSection},
+};
+
+bool WantsSection(const std::vector<Bytes>& words, ByteView section, bool is_default) {
+  if (words.size() == 1) return is_default;
+  return std::any_of(words.begin() + 1, words.end(), [&](const Bytes& word) {
+    return IsWord(word, section) || IsWord(word, "all") || IsWord(word, "everything") ||
+           (is_default && IsWord(word, "default"));
+  });
+}
+
+void AppendSection(ByteView name, const InfoLines& lines, std::string& page) {
+  page.append(page.empty() ? "# " : "\r\n# ").append(name).append("\r\n");
+  for (const auto& [field, value] : lines) page += field + ':' + value + "\r\n";
 }
 
 }  // namespace
@@ -85,39 +177,38 @@ ByteView ModeOf(const Surroundings& around) {
 }
 
 bool InfoCountsKeys(const std::vector<Bytes>& words) {
-  return WantsSection(words, "Keyspace");
+  return WantsSection(words, "Keyspace", true);
 }
 
 std::string InfoPage(const Call& call, const InfoLines& keyspace) {
   std::string page;
-  for (const Section& section : AllSections(call, keyspace)) {
-    if (!WantsSection(call.words, section.name)) continue;
-    page += (page.empty() ? "# " : "\r\n# ") + section.name + "\r\n";
-    for (const auto& [name, value] : section.lines) page += name + ':' + value + "\r\n";
+  for (const auto& [name, lines, is_default] : kInfoSections) {
+    if (WantsSection(call.words, name, is_default)) AppendSection(name, lines(call), page);
   }
+  if (InfoCountsKeys(call.words)) AppendSection("Keyspace", keyspace, page);
   return page;
 }
 
 InfoLines Settings(const Call& call) {
-  return {{"appendonly", "no"},
-          {"databases", std::to_string(call.around->databases().size())},
-          {"maxmemory", "0"},
-          {"maxmemory-policy", "noeviction"},
-          {"notify-keyspace-events", call.database.keyspace_events},
-          {"port", std::to_string(call.around->port)},
-          {"replica-read-only", "yes"},
-          {"save", ""},
-          {"slave-read-only", "yes"},
-          {"timeout", "0"}};
-}
-
-std::string LineOf(const Client& client, Moment now) {
-  return "id=" + std::to_string(client.id) + " addr=" + client.address + " name=" + client.name +
-         " age=" + std::to_string(SecondsSince(client.since, now)) +
-         " db=" + std::to_string(client.database) + " cmd=" + client.last_command +
-         " user=" + (client.grant ? client.grant->holder : "default") +
-         " resp=" + std::to_string(static_cast<int>(client.resp)) + " lib-name=" + client.library +
-         " lib-ver=" + client.library_version;
+  const Surroundings& around = *call.around;
+  InfoLines settings = {{"appendonly", "no"},
+                        {"databases", std::to_string(around.databases().size())},
+                        {"maxmemory", "0"},
+                        {"maxmemory-policy", "noeviction"},
+                        {"notify-keyspace-events", call.database.keyspace_events},
+                        {"port", std::to_string(around.port)},
+                        {"replica-read-only", "yes"},
+                        {"save", ""},
+                        {"slave-read-only", "yes"},
+                        {"timeout", "0"}};
+  if (around.clients_max != 0) {
+    settings.emplace_back("maxclients", std::to_string(around.clients_max));
+  }
+  if (around.activity != nullptr) {
+    settings.emplace_back(kSlowFromSetting, std::to_string(around.activity->SlowFrom().count()));
+    settings.emplace_back("slowlog-max-len", std::to_string(SlowLog::kEntriesMax));
+  }
+  return settings;
 }
 
 }  // namespace meridian::redis

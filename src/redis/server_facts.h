@@ -1,9 +1,9 @@
-// What a node tells of itself to those who take it for a Redis: INFO, CONFIG GET, CLIENT LIST.
+// What a node tells of itself to those who take it for a Redis: INFO and CONFIG GET.
 //
 //     INFO replication    "# Replication\r\nrole:master\r\nconnected_slaves:0\r\n"
 //
 // Clients decide by some of these lines what they may ask for; the version is that of the Redis
-// whose behaviour is followed.
+// whose behaviour is followed. A figure that is not known is left out.
 
 #pragma once
 
@@ -16,6 +16,7 @@
 namespace meridian::redis {
 
 inline constexpr ByteView kRedisVersion = "7.0.15";
+inline constexpr ByteView kSlowFromSetting = "slowlog-log-slower-than";
 
 using InfoLines = std::vector<std::pair<std::string, std::string>>;  // These are names and values.
 
@@ -29,7 +30,5 @@ std::string InfoPage(const Call& call, const InfoLines& keyspace);
 bool InfoCountsKeys(const std::vector<Bytes>& words);
 // Name and value of each setting.
 InfoLines Settings(const Call& call);
-// "id=7 addr=127.0.0.1:50312 name=web ..."
-std::string LineOf(const Client& client, Moment now);
 
 }  // namespace meridian::redis

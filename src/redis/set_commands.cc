@@ -45,7 +45,7 @@ constexpr RedisCommand kSetCommands[] = {
     {"smismember", -3, Use::kReads, 1, 1, 1, HasMembers, "set",
      "Determines whether members belong to a set.", "", kMayFallBack},
     {"srem", -3, Use::kWrites, 1, 1, 1, RemoveEntries<Shape::kSet>, "set",
-     "Removes one or more members from a set.", "a concurrent add in another region survives"},
+     "Removes one or more members from a set.", "a concurrent write in another region survives"},
     {"sscan", -3, Use::kReads, 1, 1, 1, kEntryScan<Shape::kSet>, "set",
      "Iterates over members of a set.", kCursorOfANode, kUnsequenced},
 };

@@ -233,7 +233,7 @@ constexpr RedisCommand OnSortedSet(ByteView name, int arity, Use use, Runner run
 }
 
 constexpr ByteView kRangeLimit = "up to 64 MiB";
-constexpr ByteView kRemoveLoses = "a concurrent add or increment in another region survives";
+constexpr ByteView kRemoveLoses = "a concurrent write in another region survives";
 
 // Only reads of single scores fall back. Without its sequencer, each read of a ranking would sort
 // the whole set, and that for all readers at once while a new sequencer builds its index.

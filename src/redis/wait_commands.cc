@@ -24,8 +24,7 @@ void CountWrittenReplicas(Call& call) {
 
 constexpr RedisCommand kWaitCommands[] = {
     {"wait", 3, Use::kNoKeys, 0, 0, 0, CountWrittenReplicas, "generic",
-     "Returns how many further replicas hold the connection's acknowledged writes.",
-     "never blocks, and counts only within the region; see WAIT"},
+     "Returns how many further replicas hold the connection's acknowledged writes.", "see WAIT"},
 };
 
 }  // namespace

@@ -23,6 +23,7 @@ let mock;
 function replyTo(url) {
   if (url === "/system") return [200, mock.system];
   if (url === "/events?limit=50") return mock.events;
+  if (url.endsWith("/slow")) return mock.slow[url.split("/")[2]] ?? [404, {}];
   const lag_ms = Object.fromEntries(REGIONS.map((name) => [name, 250]));
   return [200, historyPage(url, 1_798_000_000_000, () => ({ requests: 41_000, errors: 5, latency_us: { 2048: 41_000 }, lag_ms }))];
 }
@@ -49,6 +50,25 @@ async function open(system, events = [200, { events: [], more: false }]) {
 
 const texts = (selector) => browser.evaluate(
   `[...document.querySelectorAll("${selector}")].map(({ innerText }) => innerText.replace(/\\s+/g, " ").trim())`);
+
+await test("lists the slowest commands of all nodes as text, and names the nodes that it lacks", async () => {
+  const system = wellSystem();
+  silence(find(system, "eu-west-2"));
+  await open(system);
+  const slow = (duration_us, command) =>
+    ({ time_ms: EVENT.time_ms, duration_us, command, namespace: "cache", client: "10.0.0.7:50312", client_name: "web" });
+  mock.slow = {
+    "us-east-1": [200, { commands: [slow(12_000, '"GET" "<b>a</b>"'), slow(900, `"SET" "${"x".repeat(250)}...`)] }],
+    "eu-west-1": [200, { commands: [slow(2_500_000, '"KEYS" "*"')] }],
+    "eu-west-3": [403, {}],
+  };
+  await browser.evaluate(`document.getElementById("ask-slow").click()`);
+  await browser.until(`!!document.querySelector("#slowest table")`);
+  assert.deepEqual(await texts("#slowest tbody th"), ["2.5 s", "12 ms", "900 µs"]);
+  assert.deepEqual((await texts("#slowest code")).slice(0, 2), ['"KEYS" "*"', '"GET" "<b>a</b>"']);
+  assert.deepEqual(await texts("#slowest p"), ["Cannot read the slow log of eu-west-2 and eu-west-3 from here."]);
+  await fits(browser, "slow");
+});
 
 await test("plots regions, or the nodes of one", async () => {
   const system = wellSystem();

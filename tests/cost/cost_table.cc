@@ -26,6 +26,7 @@ Cases GeneralCommands() {
       // The connection and the server.
       {kConstant, "AUTH default any"},
       {kConstant, "CLIENT LIST"},
+      {kConstant, "SLOWLOG GET;MONITOR"},
       {kConstant, "CLUSTER SLOTS"},
       {kConstant, "ROLE;SENTINEL GET-MASTER-ADDR-BY-NAME mymaster"},
       {kConstant, "COMMAND COUNT"},
@@ -309,6 +310,7 @@ Cases AdminRoutes() {
       {kConstant, "GET /console"},
       {kConstant, "GET /openapi.yaml"},
       {kConstant, "GET /hot"},
+      {kConstant, "GET /slow"},
       {kConstant, "GET /events"},
       {kConstant, "PUT /revocations/" + token},
       {kConstant, "GET /revocations/" + token},

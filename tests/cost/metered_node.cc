@@ -10,6 +10,7 @@
 #include "io/http/errand.h"
 #include "io/http/http_answers.h"
 #include "io/http/type_answers.h"
+#include "io/redis/loop_activity.h"
 #include "node/ring_node.h"
 #include "redis/conversation.h"
 #include "redis/program.h"
@@ -142,6 +143,8 @@ class MeteredNode::Parts {
     around_.places = &places_;
     around_.subscriptions = &subscriptions_;
     around_.node = "n1";
+    activity_.slow_from = Duration(-1);  // What is slow depends on the machine.
+    around_.activity = &activity_.loops.emplace_back(activity_);
   }
 
   void Reconnect() {
@@ -213,6 +216,8 @@ class MeteredNode::Parts {
   redis::ScriptCache scripts_;
   redis::ScanPlaces places_{now.wall};
   redis::Subscriptions subscriptions_;
+  io::SharedByteBudget monitor_bytes_{0};
+  io::redis::NodeActivity activity_{monitor_bytes_, 0};
   DeafSubscriber subscriber_;
   redis::Surroundings around_;
 

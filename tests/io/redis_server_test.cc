@@ -242,6 +242,114 @@ TEST(RedisServerTest, ClientsShareScriptsChannelsAndTheClientListWhateverTheirTh
   }
 }
 
+TEST(RedisServerTest, InfoAndTheSlowLogAddUpAllThreads) {
+  using testing::HasSubstr;
+  const EmptyNode node;
+  std::deque<RawClient> clients;
+  const std::string slow = "CONFIG SET slowlog-log-slower-than 0";
+  std::size_t output_bytes = 0;
+  for (int i = 0; i < 6; ++i) {
+    output_bytes += Converse(clients.emplace_back(node.port()), slow + "\r\nGET a\r\nGET").size();
+  }
+  const std::string page = Converse(clients[0], "INFO stats commandstats memory");
+  EXPECT_THAT(page, HasSubstr("total_connections_received:6\r\ntotal_commands_processed:18\r\n"));
+  EXPECT_THAT(page, testing::ContainsRegex("cmdstat_get:calls=6,[^\r]*rejected_calls=6,"));
+  EXPECT_THAT(page, testing::ContainsRegex("used_memory:[1-9].*used_memory_peak:[1-9]"));
+  EXPECT_THAT(page, HasSubstr("total_net_input_bytes:" + std::to_string(6 * 60 + 42) + "\r\n"));
+  EXPECT_THAT(Converse(clients[1], "SLOWLOG LEN"), testing::StartsWith(":20\r\n"));
+  EXPECT_THAT(Converse(clients[2], "SLOWLOG RESET\r\nSLOWLOG LEN"), HasSubstr("+OK\r\n:1\r\n"));
+  const std::string later = Converse(clients[0], "INFO stats");
+  const std::string_view field = "total_net_output_bytes:";
+  EXPECT_GE(std::stoul(later.substr(later.find(field) + field.size())), output_bytes);
+}
+
+TEST(RedisServerTest, TheRateOfCommandsIsThatOfTheLastWholeSecond) {
+  SharedByteBudget budget(0);
+  redis::NodeActivity node(budget, 0);
+  const auto at = [](int ms) { return Instant(std::chrono::milliseconds(ms)); };
+  for (int loop = 0; loop < 2; ++loop) {
+    redis::LoopActivity& activity = node.loops.emplace_back(node);
+    for (const int ms : {5100, 7000, 7999, 8000}) {
+      activity.Count(*meridian::redis::FindCommand("get"), {}, {}, at(ms));
+    }
+  }
+  EXPECT_EQ(node.loops[0].TrafficAt(at(8500)).calls_last_second, 4U);
+  EXPECT_EQ(node.loops[0].TrafficAt(at(9000)).calls_last_second, 2U);
+  EXPECT_EQ(node.loops[0].TrafficAt(at(10'000)).calls_last_second, 0U);
+}
+
+TEST(RedisServerTest, ClientKillReachesEveryThread) {
+  for (const unsigned threads : {0U, 3U}) {
+    const EmptyNode node({}, threads);
+    std::deque<RawClient> victims;
+    for (int i = 0; i < 6; ++i) Converse(victims.emplace_back(node.port()), "SUBSCRIBE a");
+    RawClient bystander(node.port());
+    Converse(bystander, "PING");
+    RawClient admin(node.port());
+    EXPECT_THAT(Converse(admin, "CLIENT KILL TYPE pubsub\r\nCLIENT LIST TYPE pubsub"),
+                testing::StartsWith(":6\r\n$0\r\n"));
+    for (RawClient& victim : victims) {
+      victim.Send("PING\r\n");
+      EXPECT_TRUE(victim.Ends());
+    }
+    EXPECT_THAT(Converse(bystander, "PING"), testing::StartsWith("+PONG"));
+  }
+}
+
+TEST(RedisServerTest, AMonitorSeesTheCommandsOfAllThreadsInTheirOrderUntilItResets) {
+  const EmptyNode node;
+  RawClient monitor(node.port());
+  monitor.Send("MONITOR\r\n");
+  ASSERT_TRUE(monitor.ReadUntil("+OK\r\n"));
+  std::deque<RawClient> clients;
+  std::string expected = "^";
+  for (int i = 0; i < 6; ++i) {
+    const std::string key = std::to_string(i);
+    clients.emplace_back(node.port()).Send("GET " + key + "\r\n");
+    ASSERT_TRUE(clients.back().ReadUntil("$-1\r\n"));
+    expected += R"(\+[0-9]+\.[0-9]{6} \[0 127.0.0.1:[0-9]+\] "GET" ")" + key + "\"\r\n";
+  }
+  EXPECT_THAT(monitor.ReadThrough("\"5\"\r\n"), testing::MatchesRegex(expected));
+  monitor.Send("RESET\r\n");
+  ASSERT_TRUE(monitor.ReadUntil("+RESET\r\n"));
+  Converse(clients[0], "GET a");
+  EXPECT_EQ(Converse(monitor, "PING"), "+PONG\r\n$3\r\nend\r\n");
+}
+
+TEST(RedisServerTest, AMonitorThatDoesNotReadIsClosedAndHoldsNobodyUp) {
+  const EmptyNode node;
+  RawClient monitor(node.port());
+  monitor.Send("MONITOR\r\n");
+  ASSERT_TRUE(monitor.ReadUntil("+OK\r\n"));
+  RawClient client(node.port());
+  const Bytes command = "*2\r\n$3\r\nGET\r\n$4000\r\n" + Bytes(4000, '\1') + "\r\n";
+  EXPECT_TRUE(Eventually([&] {
+    for (int i = 0; i < 200; ++i) client.Send(command);
+    return Converse(client, "CLIENT LIST").find("flags=O") == Bytes::npos;
+  }));
+  monitor.ReadAll();
+  EXPECT_TRUE(monitor.Ends());
+}
+
+TEST(RedisServerTest, LinesThatWaitForAMonitorsThreadCountAgainstBothLimits) {
+  for (const bool is_shared_limit : {false, true}) {
+    SharedByteBudget budget(is_shared_limit ? 10 : 100);
+    redis::MonitorFeeds feeds(budget, is_shared_limit ? 100 : 10);
+    int wakes = 0;
+    feeds.Add(1, [&] { ++wakes; });
+    for (const char* const line : {"abcd", "efgh"}) feeds.Tell(line);
+    EXPECT_EQ(budget.used(), 8U);
+    EXPECT_EQ(feeds.Take(1), "abcdefgh");
+    EXPECT_EQ(budget.used(), 0U);
+    for (const char* const line : {"abcd", "efgh", "ijkl", "m"}) feeds.Tell(line);
+    EXPECT_EQ(budget.used(), 0U);
+    EXPECT_EQ(feeds.Take(1), std::nullopt);
+    EXPECT_EQ(wakes, 2);
+    feeds.Remove(1);
+    EXPECT_FALSE(feeds.has_any());
+  }
+}
+
 TEST(RedisServerTest, ScriptsMayBeFlushedWhileOtherThreadsLoadThem) {
   const EmptyNode node;
   Bytes commands;

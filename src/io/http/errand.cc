@@ -65,7 +65,8 @@ std::optional<HttpResponse> ResidencyRefusal(const SystemMap& map, const Neighbo
     return ErrorResponse(http::status::forbidden, "forbidden",
                          what + " restricted to other regions: ask " + there.name + " itself");
   };
-  const bool names_keys = route.shape.page == Page::kHot || route.shape.page == Page::kRepair;
+  const Page page = route.shape.page;
+  const bool names_keys = page == Page::kHot || page == Page::kSlow || page == Page::kRepair;
   if (names_keys && there.holds_restricted) return forbidden("this may name keys that are");
   const std::string* space = SpaceReadBy(route.command);
   if (space == nullptr) return std::nullopt;

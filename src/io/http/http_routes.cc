@@ -61,6 +61,7 @@ std::optional<Page> PageAt(ByteView path) {
   if (path == "/events") return Page::kEvents;
   if (path.starts_with("/revocations/")) return Page::kRevocation;
   if (path == "/hot") return Page::kHot;
+  if (path == "/slow") return Page::kSlow;
   if (path == "/system") return Page::kSystem;
   if (FindConsoleFile(path) != nullptr) return Page::kConsole;
   if (path == "/topology/plan") return Page::kPlan;
@@ -155,6 +156,7 @@ const char* MethodsOf(Page page) {
     case Page::kConsole:
     case Page::kSystem:
     case Page::kHot:
+    case Page::kSlow:
     case Page::kSizes: return "GET, HEAD";
     case Page::kTypes: break;  // each has its own
   }
@@ -275,6 +277,7 @@ Result<api::Command> CommandOf(HttpRequest& request, Path path, ByteView query,
     case Page::kFinalize: return api::Command(api::FinalizeUpgrade{});
     case Page::kMetrics: return api::Command(api::GetMetrics{});
     case Page::kHistory:
+    case Page::kSlow:
     case Page::kWriters:
     case Page::kSystem:  // takes what this takes
     case Page::kStatus: return api::Command(api::GetStatus{});
@@ -409,6 +412,7 @@ std::vector<OfferedPath> OfferedPaths() {
       {"/console", Page::kConsole},
       {"/system", Page::kSystem},
       {"/hot", Page::kHot},
+      {"/slow", Page::kSlow},
       {"/backup", Page::kBackup},
       {"/ready/node", Page::kNodeReady},
       {"/region/evidence", Page::kEvidence},

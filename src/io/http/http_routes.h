@@ -53,6 +53,7 @@ enum class Page : std::uint8_t {
   kRepairOrder,  // of a gateway: has it compare regions
   kRepair,       // how far that is
   kHot,          // keys that are asked for most
+  kSlow,         // The slow log of Redis commands.
   kPlan,         // of a change of the topology
   kBackup,       // encoded commands of `meridian backup` and `restore`
   kEvents,       // the audit log

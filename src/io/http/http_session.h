@@ -69,7 +69,8 @@ struct HttpExtras {
   std::optional<Neighbours> neighbours;     // nothing: it is asked about itself only
   // This is called on the machine's thread, for the pages that steer clients.
   std::function<HttpResponse(Page, std::string_view query, const std::string& caller)> steering;
-  std::function<std::string()> why_cut_off{};  // See io/http/outside_watch.h.
+  std::function<std::string()> why_cut_off{};    // See io/http/outside_watch.h.
+  std::function<std::string()> slow_commands{};  // This returns the JSON of /slow.
 };
 
 class HttpSession;

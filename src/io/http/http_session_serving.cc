@@ -31,6 +31,11 @@ HttpResponse HistoryResponse(const History* history, std::uint32_t last) {
   return ErrorResponse(http::status::not_found, "not_found", "this process keeps no history");
 }
 
+HttpResponse SlowCommandsResponse(const HttpExtras& extras) {
+  if (extras.slow_commands) return PageResponse("application/json", extras.slow_commands());
+  return ErrorResponse(http::status::not_found, "not_found", "this process has no Redis port");
+}
+
 api::MetricSet ServerMetrics(const HttpShared& shared) {
   using api::MetricKind;
   const auto bodies = static_cast<std::int64_t>(shared.bodies.used());
@@ -91,6 +96,7 @@ void HttpSession::Ask(Route route, std::size_t bytes) {
   }
   if (shape_.page == Page::kConsole) return Respond(ConsoleResponse(*shape_.file));
   if (shape_.page == Page::kSystem) return AskSystem();
+  if (shape_.page == Page::kSlow) return Respond(SlowCommandsResponse(shared_->extras));
   if (SteersClients(shape_.page)) return AskSteering();
   if (RefuseDrained(route.command)) return;
   const HttpOptions& options = shared_->options;
@@ -260,6 +266,7 @@ HttpResponse HttpSession::ResponseOf(api::ClientAnswer answer, const ProcessFact
     case Page::kBackup: return KeyResponse({.raw = true}, std::move(answer));
     case Page::kTypes: return TypeResponse(shape_, std::move(answer));
     case Page::kHistory:
+    case Page::kSlow:
     case Page::kOpenApi:
     case Page::kConsole:
     case Page::kSystem:

@@ -21,6 +21,19 @@ std::vector<Client> AllClients(const RedisLoop& loop) {
   return clients;
 }
 
+using WeakRedisLoops = std::vector<std::weak_ptr<RedisLoop>>;
+
+void DisconnectEverywhere(const RedisLoop& own, const WeakRedisLoops& loops,
+                          const std::set<std::uint64_t>& ids) {
+  own.Disconnect(ids);
+  for (const std::weak_ptr<RedisLoop>& weak : loops) {
+    const std::shared_ptr<RedisLoop> loop = weak.lock();
+    if (!loop || loop.get() == &own) continue;
+    loop->client_list.Kill(ids);
+    asio::post(loop->context, [loop] { loop->DisconnectKilled(); });
+  }
+}
+
 void AddSteering(RedisShared& shared, Surroundings& around) {
   SentinelDesk& desk = shared.sentinel;
   around.sentinel = [&desk] {
@@ -50,6 +63,8 @@ Surroundings SurroundingsOf(RedisLoop& loop, RedisServer::Databases databases, I
   around.subscriptions = &loop.subscriptions;
   around.node = shared.options.node;
   around.started = started;
+  around.activity = &loop.activity;
+  around.clients_max = shared.options.connections_max;
   around.clients = [&loop] { return AllClients(loop); };
   around.client_count = [&shared] { return shared.connections.load(); };
   around.blocked_count = [&shared] { return shared.blocked.load(); };
@@ -94,7 +109,11 @@ RedisServer::RedisServer(ConnectionLoops& loops, RedisOptions options, ServeExch
       shared_(std::make_shared<RedisShared>(std::move(options), std::move(security), Now())),
       server_(loops, shared_, serve_) {
   const Instant started = Now().monotonic;
-  for (const auto& loop : server_.loops()) loop->around = SurroundingsOf(*loop, databases, started);
+  const WeakRedisLoops all(server_.loops().begin(), server_.loops().end());
+  for (const auto& loop : server_.loops()) {
+    loop->around = SurroundingsOf(*loop, databases, started);
+    loop->around.disconnect = std::bind_front(DisconnectEverywhere, std::cref(*loop), all);
+  }
 }
 
 RedisServer::RedisServer(asio::io_context& context, RedisOptions options, ServeExchange serve,
@@ -173,6 +192,10 @@ void RedisServer::OnNotice(const Notice& notice) {
 
 void RedisServer::Stop(std::function<void()> drained) {
   server_.Drain(std::move(drained));
+}
+
+std::string RedisServer::SlowCommands() const {
+  return SlowCommandsJson(shared_->activity.loops.front());
 }
 
 void RedisServer::AddMetrics(api::MetricSet& set) const {

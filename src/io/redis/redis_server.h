@@ -60,6 +60,8 @@ class RedisServer {
 
   std::uint16_t port() const { return server_.port(); }
   void AddMetrics(api::MetricSet& set) const;
+  // Returns the slow log as JSON. Any thread may call this.
+  std::string SlowCommands() const;
 
  private:
   RedisServer(ConnectionLoops&& loops, RedisOptions options, ServeExchange serve,

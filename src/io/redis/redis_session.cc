@@ -31,17 +31,17 @@ constexpr std::uint64_t kSweepsPerIdleCheck = 30;
 constexpr std::size_t kRequestsLeast = 4;        // that a connection may always have at the node
 constexpr std::size_t kWordsBeside = 64 * 1024;  // names and options beside a value
 
-std::string RemoteOf(const tcp::socket& socket) {
-  boost::system::error_code gone;
-  const auto remote = socket.remote_endpoint(gone);
-  return gone ? "?" : JoinHostPort(UnmappedHost(remote.address().to_string()), remote.port());
+std::string ClientAddressOf(const tcp::endpoint& end, const boost::system::error_code& gone) {
+  return gone ? "?" : JoinHostPort(UnmappedHost(end.address().to_string()), end.port());
 }
 
 Client NewClient(const tcp::socket& socket, std::uint64_t id, Subscriber& subscriber) {
   Client client;
   client.subscriber = &subscriber;
   client.id = id;
-  client.address = RemoteOf(socket);
+  boost::system::error_code gone;
+  client.address = ClientAddressOf(socket.remote_endpoint(gone), gone);
+  client.local_address = ClientAddressOf(socket.local_endpoint(gone), gone);
   client.since = Now().monotonic;
   return client;
 }
@@ -70,6 +70,16 @@ std::string HostOf(const Client& client) {
   return split ? split->host : client.address;
 }
 
+void RedisLoop::Disconnect(const std::set<std::uint64_t>& ids) const {
+  for (const auto& session : std::vector(sessions.all().begin(), sessions.all().end())) {
+    if (ids.contains(session->id())) session->Close();
+  }
+}
+
+void RedisLoop::DisconnectKilled() const {
+  if (client_list.has_killed()) Disconnect(client_list.TakeKilled());
+}
+
 RedisSession::RedisSession(tcp::socket socket, std::shared_ptr<RedisLoop> loop)
     : stream_(std::move(socket),
               loop->shared->security ? loop->shared->security->tls() : TlsContext()),
@@ -85,6 +95,7 @@ void RedisSession::ShowClient() {
 
 void RedisSession::Start() {
   TuneForClient(stream_.socket());
+  loop_->activity.connections.Add(1);
   ShowClient();
   if (shared_->security) deadline_ = Now().monotonic + shared_->options.login_timeout;
   stream_.Handshake(ByteStream::Side::kAccepted, [self = shared_from_this()](const auto& why) {
@@ -99,6 +110,7 @@ void RedisSession::OnHandshake(const std::string& why) {
 }
 
 void RedisSession::RefuseAsOneTooMany() {
+  loop_->activity.rejected_connections.Add(1);
   if (shared_->security) shared_->security->refused(client().address, "too many connections");
   // Shaking hands with everybody who is too much would be the most that a flood could cost.
   if (stream_.is_encrypted()) return Close();
@@ -154,7 +166,9 @@ void RedisSession::Read() {
 
 void RedisSession::OnRead(Code error, std::size_t size) {
   is_reading_ = false;
+  loop_->DisconnectKilled();  // Nothing that is sent after the reply to CLIENT KILL may run.
   if (is_closed_) return;
+  loop_->activity.input_bytes.Add(size);
   if (error && (is_lingering_ || error != asio::error::eof)) return Close();
   if (error) {
     has_all_ = is_reading_ = true;
@@ -181,11 +195,13 @@ void RedisSession::GoOn() {
   ParseBacklog();
   if (!IsStranger()) deadline_ = kNever;
   Ask();
-  SetBlocked(conversation_.MayBeBlocked());
+  if (is_closed_) return;
+  if (conversation_.commands() != commands_ || client().is_blocked != is_blocked_) ShowClient();
+  SetBlocked(client().is_blocked);
+  SetMonitoring(client().is_monitor);
   if (conversation_.commands() != commands_) {
     shared_->commands_total += static_cast<std::int64_t>(conversation_.commands() - commands_);
     commands_ = conversation_.commands();
-    ShowClient();
   }
   CountBytes();
   if (TakesTooMuch()) return CloseForLimit();
@@ -228,6 +244,24 @@ void RedisSession::AskHome(Conversation::Request request) {
 
 void RedisSession::SetBlocked(bool is_blocked) {
   SetCounted(is_blocked_, is_blocked, shared_->blocked);
+}
+
+void RedisSession::SetMonitoring(bool is_monitoring) {
+  if (std::exchange(is_monitoring_, is_monitoring) == is_monitoring) return;
+  MonitorFeeds& feeds = shared_->activity.monitors;
+  if (!is_monitoring) return feeds.Remove(id());
+  feeds.Add(id(), [weak = weak_from_this(), &context = loop_->context] {
+    asio::post(context, [weak] {
+      if (const auto self = weak.lock()) self->TakeMonitorLines();
+    });
+  });
+}
+
+void RedisSession::TakeMonitorLines() {
+  std::optional<Bytes> lines = shared_->activity.monitors.Take(id());
+  if (is_closed_ || is_lingering_) return;
+  !lines || TakesTooMuch() ? conversation_.Miss() : conversation_.Overhear(std::move(*lines));
+  GoOn();
 }
 
 bool RedisSession::HearsSwitches() const {
@@ -313,7 +347,7 @@ bool RedisSession::TakesTooMuch() const {
   if (bytes <= RedisShared::kSmall) return false;
   const std::size_t used = shared_->bytes.used();
   const std::size_t most = shared_->options.bytes_max;
-  if (!conversation_.IsListening())
+  if (!conversation_.IsFed())
     return used > most && conversation_.input_bytes() > RedisShared::kSmall;
   return used > most || (used > most / 2 && HasStalledFor(kSubscriberStalledAfter));
 }
@@ -346,7 +380,8 @@ void RedisSession::Write() {
     return asio::transfer_all()(error, written);
   };
   asio::async_write(stream_, asio::buffer(writing_), note_progress,
-                    [self = shared_from_this()](Code error, std::size_t) {
+                    [self = shared_from_this()](Code error, std::size_t written) {
+                      self->loop_->activity.output_bytes.Add(written);
                       if (self->is_closed_) return;
                       if (error) return self->Close();
                       Bytes().swap(self->writing_);  // This frees its memory.
@@ -376,10 +411,10 @@ void RedisSession::Sweep() {
   }
   if (IsStranger() && deadline_ == kNever)
     deadline_ = Now().monotonic + shared_->options.login_timeout;
-  const bool is_stuck = HasStalledFor(shared_->options.stall_max) && !conversation_.IsListening();
+  const bool is_stuck = HasStalledFor(shared_->options.stall_max) && !conversation_.IsFed();
   const bool is_late = Now().monotonic > std::min(deadline_, gone_by_);
   if (is_late || is_stuck || conversation_.ListensUnasked()) return Close();
-  if (conversation_.IsListening() && TakesTooMuch()) return CloseForLimit();
+  if (conversation_.IsFed() && TakesTooMuch()) return CloseForLimit();
   FollowSentinel();
 }
 
@@ -404,6 +439,7 @@ void RedisSession::Close() {
   Code ignored;
   stream_.socket().close(ignored);
   SetBlocked(false);
+  SetMonitoring(false);
   SetCounted(is_follower_, false, shared_->sentinel.followers);
   SetCounted(hears_switches_, false, shared_->sentinel.subscribers);
   for (const api::SettlePops& pops : conversation_.TakeUndelivered()) TellOfPops(loop_, pops);

@@ -23,6 +23,7 @@
 #include "io/loop/connection_loops.h"
 #include "io/loop/transport.h"
 #include "io/redis/command_backlog.h"
+#include "io/redis/loop_activity.h"
 #include "io/redis/sentinel_desk.h"
 #include "io/redis/shared_tables.h"
 #include "io/security/byte_stream.h"
@@ -63,7 +64,7 @@ struct RedisOptions {
   std::size_t all_backlogs_bytes_max = std::size_t{256} << 20;
   // A client that reads nothing for this long while its backlog is full gets an error.
   Duration overflow_after = std::chrono::seconds(10);
-  // One that reads nothing for this long is disconnected, unless it is a subscriber.
+  // One that reads nothing for this long is disconnected, unless it subscribes or monitors.
   Duration stall_max = std::chrono::minutes(5);
   std::chrono::seconds login_timeout{10};  // to shake hands and to log in, where there are keys
   std::chrono::seconds linger{2};
@@ -87,7 +88,8 @@ struct RedisShared {
         bytes(options.bytes_max, kSmall),
         large_requests(options.large_requests_bytes_max),
         backlogs(options.all_backlogs_bytes_max),
-        places(now.wall) {}
+        places(now.wall),
+        activity(bytes, Conversation::kUnheardMax) {}
 
   const RedisOptions options;
   const std::optional<ServerAccess> security;  // nothing: in clear, for everybody
@@ -97,6 +99,7 @@ struct RedisShared {
   SharedPlaces places;
   SharedScripts scripts;
   SentinelDesk sentinel;
+  NodeActivity activity;
   std::deque<ClientList> client_lists;  // There is one for each loop.
 
   std::atomic<std::size_t> connections = 0;
@@ -118,12 +121,19 @@ struct RedisLoop {
         shared(std::move(server)),
         serve(std::move(given)),
         client_list(shared->client_lists.emplace_back()),
+        activity(shared->activity.loops.emplace_back(shared->activity)),
         sessions(loop, kBetweenSweeps, shared->connections) {}
+
+  // Closes those of these clients that belong to this loop.
+  void Disconnect(const std::set<std::uint64_t>& ids) const;
+  // Closes the clients that CLIENT KILL has chosen on another loop.
+  void DisconnectKilled() const;
 
   boost::asio::io_context& context;
   const std::shared_ptr<RedisShared> shared;
   const ServeExchange serve;
   ClientList& client_list;
+  LoopActivity& activity;
   Subscriptions subscriptions;
   Surroundings around;
   Sessions<RedisSession> sessions;
@@ -189,6 +199,8 @@ class RedisSession final : public Subscriber, public std::enable_shared_from_thi
   void ShowClient();
   void CountBytes();
   void SetBlocked(bool is_blocked);
+  void SetMonitoring(bool is_monitoring);
+  void TakeMonitorLines();
   // Tells the conversation what the other connections leave it.
   void ShareMemory();
   // Goes on in a moment, for others may have given memory back by then.
@@ -219,6 +231,7 @@ class RedisSession final : public Subscriber, public std::enable_shared_from_thi
   bool has_overflowed_ = false;  // All further input is thrown away.
   bool is_watching_ = false;
   bool is_blocked_ = false;
+  bool is_monitoring_ = false;
   bool is_draining_ = false;
   bool asks_again_ = false;
   bool is_asking_ = false;

@@ -2,8 +2,11 @@
 
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <mutex>
+#include <set>
+#include <utility>
 #include <vector>
 
 #include "redis/client.h"
@@ -53,9 +56,11 @@ class ClientList {
 
   void Show(const Client& client) {
     const std::scoped_lock lock(mutex_);
+    if (killed_.contains(client.id)) return;
     Client& shown = clients_[client.id];
     shown.id = client.id;
     shown.address = client.address;
+    shown.local_address = client.local_address;
     shown.since = client.since;
     shown.resp = client.resp;
     shown.database = client.database;
@@ -64,6 +69,27 @@ class ClientList {
     shown.library_version = client.library_version;
     shown.grant = client.grant;
     shown.last_command = client.last_command;
+    shown.last_command_at = client.last_command_at;
+    shown.channels = client.channels;
+    shown.patterns = client.patterns;
+    shown.shard_channels = client.shard_channels;
+    shown.queued_commands = client.queued_commands;
+    shown.is_blocked = client.is_blocked;
+    shown.is_monitor = client.is_monitor;
+  }
+  // Those of them that it shows vanish from it at once, and their loop has to close them.
+  void Kill(const std::set<std::uint64_t>& ids) {
+    const std::scoped_lock lock(mutex_);
+    for (const std::uint64_t id : ids) {
+      if (clients_.erase(id) != 0) killed_.insert(id);
+    }
+    has_killed_ = !killed_.empty();
+  }
+  bool has_killed() const { return has_killed_; }
+  std::set<std::uint64_t> TakeKilled() {
+    const std::scoped_lock lock(mutex_);
+    has_killed_ = false;
+    return std::exchange(killed_, {});
   }
   void Remove(std::uint64_t id) {
     const std::scoped_lock lock(mutex_);
@@ -77,6 +103,8 @@ class ClientList {
  private:
   mutable std::mutex mutex_;
   std::map<std::uint64_t, Client> clients_;
+  std::set<std::uint64_t> killed_;
+  std::atomic<bool> has_killed_ = false;
 };
 
 }  // namespace meridian::io::redis

@@ -149,7 +149,7 @@ void FlushDatabase(Call& call) {
   Flush(call, {call.database});
 }
 
-constexpr ByteView kFlushDiffers = "needs allow_flush; deletes key by key; see Flushing";
+constexpr ByteView kFlushDiffers = "see Flushing";
 
 constexpr RedisCommand kFlushCommands[] = {
     {"flushall", -1, Use::kAllKeys, 0, 0, 0, FlushAll, "server",

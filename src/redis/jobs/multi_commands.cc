@@ -197,7 +197,7 @@ void Confirm(Call& call) {
   call.reply.Ok();
 }
 
-constexpr ByteView kOneSlot = "atomic in a region for keys of one slot; see Transactions";
+constexpr ByteView kOneSlot = "see Transactions";
 
 constexpr RedisCommand kMultiCommands[] = {
     {"discard", 1, Use::kConnection, 0, 0, 0, Confirm, "transactions", "Discards a transaction.",

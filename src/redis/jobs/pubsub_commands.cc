@@ -158,8 +158,7 @@ void AboutPubSub(Call& call) {
                    "'. Try PUBSUB HELP.");
 }
 
-constexpr ByteView kInRegion =
-    "within the region, unless the database has a home or Pub/Sub is global";
+constexpr ByteView kInRegion = "see Pub/Sub";
 constexpr ByteView kShards = "like the unsharded command: shard channels are not bound to slots";
 
 constexpr RedisCommand kPubSubCommands[] = {

@@ -17,6 +17,7 @@ import { showPlots } from "./plots.js";
 import { regionCard } from "./regions.js";
 import { openRunbook } from "./runbook.js";
 import { seriesOf } from "./series.js";
+import { slowCommands } from "./slow.js";
 import { versionTables } from "./versions.js";
 
 const EVERY_MS = 2000;
@@ -176,6 +177,7 @@ at("lookup").addEventListener("submit", (event) => {
 });
 at("scope").addEventListener("change", plot);
 at("ask-hot").addEventListener("click", () => void fill(at("hottest"), () => hottest(model)));
+at("ask-slow").addEventListener("click", () => void fill(at("slowest"), () => slowCommands(model)));
 at("file").addEventListener("change", () => plan(at("file").files));
 for (const type of ["dragover", "drop"]) {
   document.addEventListener(type, (event) => {

@@ -47,6 +47,11 @@ export function show(place, children) {
   for (const rest of before.slice(children.length)) rest.remove();
 }
 
+/** A cell with a second, quieter line. @param {string} main @param {string} detail */
+export function detailed(main, detail) {
+  return make("div", {}, main, make("small", { class: "quiet" }, detail));
+}
+
 // `rows`: of cells, each text, an element or [text, class].
 export function table(heads, rows) {
   const cell = (content, index) => {

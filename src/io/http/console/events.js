@@ -1,8 +1,8 @@
 // The audit log (GET /events). Every field is users' text.
 
 import { ask } from "./ask.js";
-import { make, table } from "./dom.js";
-import { clock, printable } from "./format.js";
+import { detailed, make, table } from "./dom.js";
+import { clock, day, printable } from "./format.js";
 
 /**
  * @typedef {"who" | "token" | "from" | "process" | "action" | "detail" | "outcome" | "message"} TextField
@@ -13,12 +13,12 @@ const LIMIT = 50;
 const LEVELS = new Map([["done", "good"], ["started", "good"], ["failed", "bad"]]);
 
 /** @param {string} main @param {string} detail */
-const cell = (main, detail) => make("div", {}, printable(main), make("small", { class: "quiet" }, printable(detail)));
+const cell = (main, detail) => detailed(printable(main), printable(detail));
 
 /** @param {AuditEvent} event */
 function rowOf({ time_ms, who, token, from, process, action, detail, outcome, message }) {
   return [
-    cell(clock(time_ms), new Date(time_ms).toLocaleDateString("en-GB", { dateStyle: "medium" })),
+    cell(clock(time_ms), day(time_ms)),
     cell(who || "–", token ? `token ${token}` : "no token"),
     cell(action, detail),
     cell(process, from && `from ${from}`),

@@ -39,6 +39,11 @@ export function clock(milliseconds) {
   return new Date(milliseconds).toLocaleTimeString("en-GB");
 }
 
+/** @param {number} milliseconds */
+export function day(milliseconds) {
+  return new Date(milliseconds).toLocaleDateString("en-GB", { dateStyle: "medium" });
+}
+
 // "a", "a and b", "a, b and c"
 export function list(names) {
   if (names.length < 2) return names.join("");

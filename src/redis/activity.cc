@@ -1,0 +1,44 @@
+#include "redis/activity.h"
+
+#include "redis/multi.h"
+#include "redis/shown_words.h"
+
+namespace meridian::redis {
+namespace {
+
+// An EXEC that was aborted replies with an error or with null.
+bool HasRunItsQueue(const Call& call) {
+  const Bytes& reply = call.reply.bytes();
+  return call.queued && reply.starts_with('*') && !reply.starts_with("*-1");
+}
+
+}  // namespace
+
+void ReportReceived(const Call& call) {
+  Activity* const activity = call.around->activity;
+  if (activity == nullptr || !activity->IsMonitored() || call.command->Has(kUnmonitored)) return;
+  activity->TellMonitors(MonitorLineOf(call));
+}
+
+void ReportRejected(const Call& call) {
+  Activity* const activity = call.around->activity;
+  if (activity == nullptr || call.command == nullptr) return;
+  activity->Count(*call.command, Ending::kRejected, {}, call.now.monotonic);
+}
+
+void ReportEnded(const Call& call, Duration took) {
+  Activity* const activity = call.around->activity;
+  if (activity == nullptr) return;
+  const Instant now = call.now.monotonic;
+  const bool has_failed = call.reply.bytes().starts_with('-');
+  activity->Count(*call.command, has_failed ? Ending::kFailed : Ending::kDone, took, now);
+  if (HasRunItsQueue(call)) {
+    for (const std::vector<Bytes>& words : call.queued->commands) {
+      activity->Count(*FindCommand(words[0]), Ending::kDone, {}, now);
+    }
+  }
+  const Duration slow_from = activity->SlowFrom();
+  if (slow_from >= Duration::zero() && took >= slow_from) activity->KeepSlow(call, took);
+}
+
+}  // namespace meridian::redis
