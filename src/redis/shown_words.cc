@@ -24,9 +24,9 @@ void AppendQueuedCommand(Words words, std::size_t bytes_max, Bytes& shown) {
 }
 
 void AppendEscapedByte(char byte, std::string& line) {
-  constexpr ByteView kSpecial = "\\\"\n\r\t\a\b";
-  constexpr ByteView kLetters = "\\\"nrtab";
-  constexpr ByteView kHexDigits = "0123456789abcdef";
+  static constexpr ByteView kSpecial = "\\\"\n\r\t\a\b";
+  static constexpr ByteView kLetters = "\\\"nrtab";
+  static constexpr ByteView kHexDigits = "0123456789abcdef";
   if (const std::size_t at = kSpecial.find(byte); at != ByteView::npos) {
     line += {'\\', kLetters[at]};
   } else if (byte >= ' ' && byte <= '~') {
@@ -69,7 +69,7 @@ std::string QuotedWords(const std::vector<Bytes>& words) {
 }
 
 Bytes MonitorLineOf(const Call& call) {
-  constexpr long long kMicrosOfASecond = 1'000'000;
+  static constexpr long long kMicrosOfASecond = 1'000'000;
   const long long micros = call.now.wall.time_since_epoch().count();
   char head[64];
   std::snprintf(head, sizeof head, "+%lld.%06lld [%zu ", micros / kMicrosOfASecond,

@@ -51,14 +51,14 @@ struct PlainActivity final : Activity {
 class ActivityTest : public RedisFixture {
  protected:
   ActivityTest() {
-    around.activity = &activity;
+    around.activity = &activity_;
     around.clients = [this] {
-      std::vector<Client> all = others;
+      std::vector<Client> all = others_;
       all.push_back(conversation->client());
       return all;
     };
     around.disconnect = [this](const std::set<std::uint64_t>& ids) {
-      std::erase_if(others, [&](const Client& client) { return ids.contains(client.id); });
+      std::erase_if(others_, [&](const Client& client) { return ids.contains(client.id); });
     };
   }
 
@@ -75,7 +75,7 @@ class ActivityTest : public RedisFixture {
     around.check = [](std::string_view token) { return Result<api::Grant>(GrantOf(token)); };
   }
   Client& AddOther(std::uint64_t id) {
-    Client& client = others.emplace_back();
+    Client& client = others_.emplace_back();
     client.id = id;
     client.address = "10.0.0.1:" + std::to_string(id);
     client.local_address = "10.0.0.2:6379";
@@ -104,10 +104,10 @@ class ActivityTest : public RedisFixture {
     conversation->OnAnswer(now, requests[0].call, requests[0].place, answers.begin()->second);
     conversation->TakeReplies();
   }
-  std::vector<Bytes> NewestSlowWords() const { return activity.SlowCommands().at(0).words; }
+  std::vector<Bytes> NewestSlowWords() const { return activity_.SlowCommands().at(0).words; }
 
-  PlainActivity activity;
-  std::vector<Client> others;
+  PlainActivity activity_;
+  std::vector<Client> others_;
 };
 
 TEST_F(ActivityTest, InfoCountsCallsFailuresAndRejectionsOfEachCommand) {
@@ -135,7 +135,7 @@ TEST_F(ActivityTest, AQueuedCommandCountsOnlyIfItsTransactionRuns) {
 
 TEST_F(ActivityTest, InfoLeavesOutMemoryThatIsNotKnown) {
   EXPECT_THAT(Say("INFO memory"), Not(HasSubstr("used_memory")));
-  activity.use = {3 << 19, std::uint64_t{5} << 30, Duration(1'500'000), Duration(20)};
+  activity_.use = {3 << 19, std::uint64_t{5} << 30, Duration(1'500'000), Duration(20)};
   EXPECT_THAT(Say("INFO memory cpu"),
               AllOf(HasSubstr("used_memory:1572864\r\nused_memory_human:1.50M\r\n"),
                     HasSubstr("used_memory_peak_human:5.00G\r\n"),
@@ -166,7 +166,7 @@ TEST_F(ActivityTest, TheSlowLogKeepsTheNewestAndFollowsItsThreshold) {
   EXPECT_EQ(Say("SLOWLOG LEN"), Number(128));
   EXPECT_THAT(Say("SLOWLOG GET"), StartsWith("*10\r\n*6\r\n:300\r\n"));
   EXPECT_THAT(Say("SLOWLOG GET -1"), StartsWith("*128\r\n"));
-  EXPECT_THAT(activity.SlowCommands().back().words, ElementsAre("ECHO", "172"));
+  EXPECT_THAT(activity_.SlowCommands().back().words, ElementsAre("ECHO", "172"));
   EXPECT_EQ(Say("CONFIG GET slowlog*"),
             Texts({"slowlog-log-slower-than", "-1", "slowlog-max-len", "128"}));
 }
@@ -197,28 +197,28 @@ TEST_F(ActivityTest, ATenantSeesAndResetsOnlyItsOwnSlowCommands) {
   EXPECT_THAT(Say("AUTH admin:last\r\nCONFIG SET slowlog-log-slower-than 0"), HasSubstr("-NOPERM"));
   EXPECT_EQ(Say("SLOWLOG RESET\r\nSLOWLOG LEN"), kOk + Number(0));
   EXPECT_EQ(Say("AUTH write\r\nSLOWLOG LEN"), kOk + Number(2));
-  SaySlowly("GET before", activity.slow_from, "AUTH write:first\r\n");
+  SaySlowly("GET before", activity_.slow_from, "AUTH write:first\r\n");
   EXPECT_THAT(NewestSlowWords(), ElementsAre("GET", "before"));
   EXPECT_THAT(Say("SLOWLOG GET"), AllOf(StartsWith("*1\r\n"), HasSubstr("of-first")));
 }
 
 TEST_F(ActivityTest, NoSecretReachesAMonitorOrTheSlowLog) {
   RequireTokens();
-  activity.slow_from = {};
+  activity_.slow_from = {};
   Say("GET secret\r\nAUTH admin-secret\r\nHELLO 2 AUTH default admin-secret\r\nAUHT secret\r\n"
       "CONFIG SET requirepass secret\r\nMERIDIAN.SESSION secret\r\n"
       "MULTI\r\nCONFIG SET masterauth secret\r\nEXEC\r\nMULTI\r\nAUTH secret\r\nEXEC");
-  EXPECT_EQ(activity.lines.at(0), "[0 127.0.0.1:50312] \"AUTH\" \"(redacted)\"");
-  EXPECT_THAT(activity.lines, testing::Each(Not(HasSubstr("secret"))));
+  EXPECT_EQ(activity_.lines.at(0), "[0 127.0.0.1:50312] \"AUTH\" \"(redacted)\"");
+  EXPECT_THAT(activity_.lines, testing::Each(Not(HasSubstr("secret"))));
   EXPECT_THAT(Say("SLOWLOG GET -1"), AllOf(HasSubstr("HELLO"), Not(HasSubstr("secret"))));
 }
 
 TEST_F(ActivityTest, AMonitorsLinesAreEscapedAndBounded) {
   Say("MONITOR\r\nSELECT 1");
   Send(Texts({"set", "a", "x\"\n\x01 \xff\\"}) + Texts({"echo", Bytes(5000, 'x')}));
-  EXPECT_THAT(activity.lines, ElementsAre(EndsWith(R"("SELECT" "1")"),
-                                          R"([1 127.0.0.1:50312] "set" "a" "x\"\n\x01 \xff\\")",
-                                          EndsWith("xxx... (904 more bytes)\"")));
+  EXPECT_THAT(activity_.lines, ElementsAre(EndsWith(R"("SELECT" "1")"),
+                                           R"([1 127.0.0.1:50312] "set" "a" "x\"\n\x01 \xff\\")",
+                                           EndsWith("xxx... (904 more bytes)\"")));
 }
 
 TEST_F(ActivityTest, OnlyAnAdminOfAllNamespacesMonitorsAndOnlyWhileItIsOne) {
