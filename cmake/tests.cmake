@@ -311,6 +311,9 @@ meridian_python_test(sentinel queues/sentinel_test.py)
 meridian_python_test(job_queues queues/programs_test.py QuickTest)
 meridian_python_test(job_ledger queues/job_ledger_test.py)
 meridian_python_test(drill_checks drill/home_checks_test.py)
+meridian_python_test(soak_trend drill/soak_trend_test.py)
+meridian_python_test(buckets buckets/buckets_test.py)
+meridian_python_test(redis_tools redis/tools_test.py)
 
 foreach(name IN ITEMS fixtures interface migrate version)
   add_test(NAME upgrade_${name}
