@@ -124,6 +124,7 @@ class AccessTest(SandboxTest):
             {
                 ("ops", "topology apply", "done"),
                 ("ops", "backup", "started"),
+                ("ops", "backup complete", "done"),
                 ("ops", "restore", "started"),
                 ("ops", "repair", "started"),
                 ("web", "flush", "started"),
