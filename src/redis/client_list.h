@@ -1,5 +1,5 @@
-// CLIENT LIST, INFO and KILL. They know the connections of this node, as far as the client may see
-// them (redis/client_rights.h).
+// CLIENT LIST, INFO and KILL. They know the connections of this node. Any client may list all of
+// them, and redis/client_rights.h says whom it may kill.
 
 #pragma once
 
