@@ -28,7 +28,7 @@ std::string WithDecimals(double number, int decimals) {
 
 // Returns "1.50M", as Redis writes it.
 std::string BytesForPeople(std::uint64_t bytes) {
-  constexpr ByteView kUnits = "KMGT";
+  static constexpr ByteView kUnits = "KMGT";
   double number = static_cast<double>(bytes) / 1024;
   std::size_t unit = 0;
   for (; number >= 1024 && unit + 1 < kUnits.size(); ++unit) number /= 1024;
@@ -158,7 +158,8 @@ bool WantsSection(const std::vector<Bytes>& words, ByteView section, bool is_def
 
 void AppendSection(ByteView name, const InfoLines& lines, std::string& page) {
   page.append(page.empty() ? "# " : "\r\n# ").append(name).append("\r\n");
-  for (const auto& [field, value] : lines) page += field + ':' + value + "\r\n";
+  for (const auto& [field, value] : lines)
+    page.append(field).append(":").append(value).append("\r\n");
 }
 
 }  // namespace
