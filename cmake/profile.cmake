@@ -31,8 +31,10 @@ elseif(EXISTS ${MERIDIAN_PROFILE})
   string(SUBSTRING ${hash} 0 16 hash)
   set(directory ${CMAKE_BINARY_DIR}/servers.profile/${hash})
   file(ARCHIVE_EXTRACT INPUT ${MERIDIAN_PROFILE} DESTINATION ${directory})
+  # Only the counts of branches are used. With the counts of values, gcc 12 has crashed on a stale
+  # profile (in stream_out_histogram_value).
   set(MERIDIAN_PROFILE_FLAGS --profile-use=${directory} --profile-partial-training
-      --profile-correction -Wno-missing-profile -Wno-coverage-mismatch)
+      --profile-correction --no-vpt --no-profile-values -Wno-missing-profile -Wno-coverage-mismatch)
 endif()
 
 if(MERIDIAN_PROFILE_FLAGS)

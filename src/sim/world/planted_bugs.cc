@@ -20,6 +20,7 @@
 #include "local/messages/sequencer_messages.h"
 #include "local/messages/view_messages.h"
 #include "local/replica/tree_journal.h"
+#include "types/counter.h"
 #include "wan/messages.h"
 
 namespace meridian::sim {
