@@ -250,6 +250,17 @@ groups:
             The last good backup of {{ $labels.region }} is {{ $value | humanizeDuration }} old.
           runbook: docs/backup.md
 
+      # The alert above needs one good backup that the audit log still holds.
+      - alert: MeridianNoBackup
+        expr: >-
+          max(time() - process_start_time_seconds{job="meridian-node"}) > 30 * 3600
+          unless count(meridian_node_backup_age_seconds)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: No region is known to have a good backup.
+          runbook: docs/backup.md
+
   # Only homes with `survives` have these metrics.
   - name: homes
     rules:

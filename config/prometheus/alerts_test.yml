@@ -520,3 +520,21 @@ tests:
               summary: The last good backup of us-east is 2d 0h 0m 0s old.
               runbook: docs/backup.md
       - {alertname: MeridianBackupOld, eval_time: 30m}
+
+  # The node has run for 30 hours after ten minutes, and a backup succeeds after twenty.
+  - interval: 1m
+    input_series:
+      - series: 'process_start_time_seconds{job="meridian-node",process="us-east-1"}'
+        values: -107400+0x25
+      - series: 'meridian_node_backup_age_seconds{region="eu-west",process="eu-west-1"}'
+        values: _x20 60+60x5
+    alert_rule_test:
+      - {alertname: MeridianNoBackup, eval_time: 9m}
+      - alertname: MeridianNoBackup
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: No region is known to have a good backup.
+              runbook: docs/backup.md
+      - {alertname: MeridianNoBackup, eval_time: 22m}
