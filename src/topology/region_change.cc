@@ -132,8 +132,12 @@ Result<Topology> WithoutRegion(const Topology& present, const std::string& name,
     others.erase(region->id);
     if (placement.HasLog() && placement.replicas.contains(region->id) && !others.empty()) {
       if (!for_good) continue;
-      if (placement.home == region->id) placement.home = others.begin()->first;
-      if (others.size() == 1) placement.survives = Survives::kNode;
+      const RegionId any = others.begin()->first;
+      std::erase_if(
+          others, [&](const auto& one) { return !Topology::Serves(*next.FindRegion(one.first)); });
+      if (placement.home == region->id)
+        placement.home = others.empty() ? any : others.begin()->first;
+      if (others.size() <= 1) placement.survives = Survives::kNode;
     }
     if (is_used && placement.home == region->id) {
       return Invalid(name + " is the home of placement " + placement.name +

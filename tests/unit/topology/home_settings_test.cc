@@ -180,6 +180,17 @@ TEST(HomeSettingsTest, TheFirstHomeOfALogCanBeRemoved) {
   EXPECT_THAT(WithoutRegion(next, "us", false).error().message, HasSubstr("is the home of"));
 }
 
+TEST(HomeSettingsTest, ALeavingRegionIsNoPartnerForTheLastOneOfAHome) {
+  Topology present = *WithRegion(kWithStandby.Read(), {"sa", "eu", {}});
+  const RegionId last = present.FindRegion("sa")->id;
+  present.placements.at(1).replicas[last] = 1;
+  present = *WithoutRegion(present, "us", false);
+  const Topology next = *WithoutRegion(present, "eu", true);
+  EXPECT_THAT(Compare(present, next).refusals, IsEmpty());
+  EXPECT_EQ(next.placements.at(1).survives, Survives::kNode);
+  EXPECT_EQ(next.placements.at(1).home, last);
+}
+
 TEST(HomeSettingsTest, ANewRegionGetsNoReplicaOfAHomeAndItsRegionCannotLeave) {
   const Topology present = FileWithHome().Read();
   const Result<Topology> wider = WithRegion(present, {"sa", "eu", {}});
