@@ -7,6 +7,7 @@
 #include "base/printable.h"
 #include "base/utf8.h"
 #include "cli/text.h"
+#include "io/loop/clocks.h"
 #include "io/process/output_filter.h"
 #include "io/process/this_process.h"
 
@@ -102,7 +103,10 @@ std::string ProgressLine(const std::string& label, std::uint64_t done, std::uint
 }
 
 Progress::Progress(std::string label, std::uint64_t total)
-    : label_(std::move(label)), total_(total), terminal_(io::IsTerminal()) {}
+    : label_(std::move(label)),
+      total_(total),
+      terminal_(io::IsTerminal()),
+      start_(io::Now().monotonic) {}
 
 std::string Progress::Line(Instant now, std::uint64_t done) const {
   std::string line = ProgressLine(Printable(label_), done, total_, now - start_,
@@ -112,7 +116,6 @@ std::string Progress::Line(Instant now, std::uint64_t done) const {
 }
 
 void Progress::Update(Instant now, std::uint64_t done) {
-  if (!begun_) start_ = now;
   if (terminal_) {
     if (begun_ && now - last_ < kRedraw) return;
     last_ = now;
@@ -125,7 +128,6 @@ void Progress::Update(Instant now, std::uint64_t done) {
 }
 
 void Progress::Finish(Instant now, std::uint64_t done) {
-  if (!begun_) start_ = now;
   const std::string line = Line(now, done);
   io::WriteUnfiltered(stderr, terminal_ ? '\r' + line + "\033[K\n" : line + '\n');
 }
