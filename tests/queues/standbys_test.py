@@ -99,6 +99,7 @@ class StandbysTest(HomeSandbox):
         self.assertNotEqual(drained, "eu-west")
         self.assertIn("safe", self.shell(f"meridian region drain {drained}"))
         self.assertNotEqual(self.home()["home"], drained)
+        self.assertIn("is drained", self.shell(f"meridian home move queues {drained}", 1))
         self.shell(f"meridian region undrain {drained} --wait 60")
 
         self.shell("meridian home promote queues eu-west")
@@ -112,6 +113,15 @@ class StandbysTest(HomeSandbox):
         pusher.result()
         jobs = self.client("us-east-1")("LRANGE", "jobs", 0, -1)
         self.assertEqual(list(jobs.items), self.pushed)
+
+    def test_only_the_node_that_obeys_an_order_logs_it(self):
+        home = "queues: {id: 2, replicas: {us-east: 3, eu-west: 1}, home: us-east, survives: node}"
+        self.start_system([3, 1], [home], [JOBS], NEAR_WAN)
+        self.await_voters()
+        self.shell("meridian home move queues eu-west")
+        self.shell("meridian home discarded queues")
+        eventually(lambda: "home move" in self.shell("meridian events"))
+        self.assertNotIn("sequencer", self.shell("meridian events"))
 
     def test_a_home_without_a_majority_keeps_its_writes_and_is_told_how_to_go_on(self):
         self.start_standbys(3, "node")

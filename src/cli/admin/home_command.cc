@@ -82,6 +82,13 @@ int TakeHomeTo(const CommonOptions& common, const HomeCommandOptions& options, b
     Complain("'" + options.region + "' is no region of home " + home->name + "; those are" + names);
     return kExitUsage;
   }
+  // A drained region may be the last one that is left, so a promotion goes there.
+  if (region->state == topology::RegionState::kDrained) {
+    const std::string advice = region->name + " is drained, and may be stopped; run " +
+                               "`meridian region undrain " + region->name + '`';
+    if (!may_elect) return Complain(advice + " first"), kExitNo;
+    Complain("warning: " + advice);
+  }
   HomeLinks links(*topology);
   const HomeMove move{*home, region->id, options.timeout_s};
   if (options.is_forced) return ForceHome(links, move, options.yes);

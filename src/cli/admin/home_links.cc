@@ -79,6 +79,7 @@ void HomeLinks::Take(Place from, std::uint64_t id, ByteView body) {
   if (!answer || WorthOfHomeAnswer(*answer) <= WorthOfHomeAnswer(best)) return;
   best = std::move(*answer);
   if (best.status == api::Status::kOk || best.status == api::Status::kConflict) {
+    sequencers_[from.first] = from.second;
     std::erase_if(awaited_, [&](const Place& place) { return place.first == from.first; });
   }
 }
@@ -98,10 +99,25 @@ void HomeLinks::AwaitAnswers() {
 
 std::map<RegionId, api::ClientAnswer> HomeLinks::Ask(const std::vector<RegionId>& regions,
                                                      const api::OrderHome& order) {
+  if (order.order == api::HomeOrder::kReport) return Exchange(regions, order);
+  std::vector<RegionId> known = regions;
+  std::vector<RegionId> unknown = regions;
+  std::erase_if(unknown, [&](RegionId region) { return sequencers_.contains(region); });
+  std::map<RegionId, api::ClientAnswer> answers = Exchange(unknown, {order.placement});
+  // A region without a sequencer gets no order, so it cannot have obeyed one.
+  for (auto& [region, answer] : answers) answer.maybe = false;
+  std::erase_if(known, [&](RegionId region) { return !sequencers_.contains(region); });
+  for (auto& [region, answer] : Exchange(known, order)) answers[region] = std::move(answer);
+  return answers;
+}
+
+std::map<RegionId, api::ClientAnswer> HomeLinks::Exchange(const std::vector<RegionId>& regions,
+                                                          const api::OrderHome& order) {
   ++round_;
   const Bytes body = api::EncodeCommand(api::AdminCommand(order));
   for (const RegionId id : regions) {
     const topology::Region& region = *topology_.FindRegion(id);
+    const auto sequencer = sequencers_.extract(id);
     const Result<io::ClientLink*> link = LinkTo(region);
     if (!link) {
       const bool is_wrong = link.error().code == ErrorCode::kInvalidArgument;
@@ -111,6 +127,7 @@ std::map<RegionId, api::ClientAnswer> HomeLinks::Ask(const std::vector<RegionId>
     }
     answers_[id] = LocalHomeAnswer(api::Status::kTimeout, "no node answers on its client port");
     for (const topology::Node& node : region.nodes) {
+      if (order.order != api::HomeOrder::kReport && node.id != sequencer.mapped()) continue;
       (*link)->Send(node.id, round_, body, kNever);
       awaited_.emplace(id, node.id);
     }

@@ -1,7 +1,9 @@
 // Sends api::OrderHome to the regions of a home, over the nodes' client ports.
 //
-// Only one node of a region obeys, so all are asked, and all regions at once. A node that has once
-// let the timeout pass is given only a moment from then on, until it answers again.
+// Only the sequencer of a region obeys. All nodes are asked for a report, and all regions at once.
+// Other orders go only to the node that has reported, because every node that receives one writes
+// it to the audit log. A node that has once let the timeout pass is given only a moment from then
+// on, until it answers again.
 
 #pragma once
 
@@ -42,11 +44,14 @@ class HomeLinks {
   Result<io::ClientLink*> LinkTo(const topology::Region& region);
   void Take(Place from, std::uint64_t id, ByteView body);
   void AwaitAnswers();
+  std::map<RegionId, api::ClientAnswer> Exchange(const std::vector<RegionId>& regions,
+                                                 const api::OrderHome& order);
 
   const topology::Topology& topology_;
   io::EventLoop loop_;
   std::map<RegionId, std::unique_ptr<io::ClientLink>> links_;
   std::set<Place> silent_;
+  std::map<RegionId, NodeId> sequencers_;  // These have obeyed the latest order to their region.
   std::uint64_t round_ = 0;
   std::set<Place> awaited_;
   std::map<RegionId, api::ClientAnswer> answers_;
