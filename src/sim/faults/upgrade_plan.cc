@@ -96,8 +96,9 @@ void UpgradePlan::LookAtFormat3(Violations& violations) {
   const topology::Topology& topology = cluster_.ring_node(*final).ring().topology();
   for (const ProcessId process : all) {
     const topology::Region* const region = topology.FindRegion(process.region);
+    if (region != nullptr && region->away) unasked_.insert(region->id);
     const bool takes_part =
-        region != nullptr && !region->away && !topology.IsRemoved(region->id) &&
+        region != nullptr && !unasked_.contains(region->id) && !topology.IsRemoved(region->id) &&
         (process.role != Role::kNode ||
          std::ranges::count(region->nodes, NodeId{process.number}, &topology::Node::id) != 0);
     if (takes_part && cluster_.RunsPreviousRelease(process))

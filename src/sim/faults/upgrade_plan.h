@@ -11,6 +11,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -48,6 +49,8 @@ class UpgradePlan {
   Origin origin_;
   Random random_;
   std::vector<ProcessId> to_replace_;
+  // These were away when the format rose. They can learn the format before they learn that.
+  std::set<RegionId> unasked_;
   std::size_t at_once_ = 1;
   bool has_left_format_2_ = false;
   bool is_finalized_ = false;  // The operator has been told so.
