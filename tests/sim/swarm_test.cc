@@ -69,8 +69,10 @@ TEST(SeedsThatFailedTest, KeepThePromisesNow) {
     RunOptions options;
     options.homes = false;
     for (std::string flag; text >> flag;) {
-      ASSERT_TRUE(flag == "--cold" || flag == "--homes") << line;
-      (flag == "--cold" ? options.cold : options.homes) = true;
+      ASSERT_TRUE(flag == "--cold" || flag == "--homes" || flag == "--redis") << line;
+      if (flag == "--cold") options.cold = true;
+      if (flag == "--homes") options.homes = true;
+      if (flag == "--redis") options.redis = true;
     }
     EXPECT_TRUE(CheckedRunOf(seed, options).violations.empty());
   }
