@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <vector>
 
 #include "base/fail_stop.h"
 #include "sim/checkers/held_writes.h"
@@ -116,8 +117,12 @@ void VerdictChecker::CheckLoss() {
   const auto loss = inquiry_->survey().LossOf(inquiry_->topology(), region);
   if (!loss || loss->is_by_clock) return;
   const Instant from = began_ + inquiry_->survey().asked_at - loss->window;
+  // These are announced as lost whole, also while a region that gives them up still has a copy.
+  const std::vector<std::string> sole = api::SoleCopiesIn(inquiry_->topology(), region);
   for (const Op& put : history_) {
     if (put.region != region || !IsPromised(put, from)) continue;
+    const std::string& space = cluster_.topology().FindNamespace(put.key.first)->name;
+    if (std::ranges::count(sole, space) != 0) continue;
     const auto& holders = inquiry_->topology().FindPlacement(PlacementOf(cluster_, put))->replicas;
     const bool is_elsewhere = std::ranges::any_of(holders, [&](const auto& holder) {
       return holder.first != region && !LacksPut(cluster_, dots_, holder.first, put);
