@@ -254,7 +254,7 @@ groups:
       - alert: MeridianNoBackup
         expr: >-
           max(time() - process_start_time_seconds{job="meridian-node"}) > 30 * 3600
-          unless count(meridian_node_backup_age_seconds)
+          and max(meridian_node_backed_up) == 0
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -526,8 +526,10 @@ tests:
     input_series:
       - series: 'process_start_time_seconds{job="meridian-node",process="us-east-1"}'
         values: -107400+0x25
-      - series: 'meridian_node_backup_age_seconds{region="eu-west",process="eu-west-1"}'
-        values: _x20 60+60x5
+      - series: 'meridian_node_backed_up{region="us-east",process="us-east-1"}'
+        values: 0x25
+      - series: 'meridian_node_backed_up{region="eu-west",process="eu-west-1"}'
+        values: 0x19 1x5
     alert_rule_test:
       - {alertname: MeridianNoBackup, eval_time: 9m}
       - alertname: MeridianNoBackup

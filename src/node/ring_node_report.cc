@@ -14,7 +14,9 @@ api::Report RingNode::Describe() const {
     report.Show({"region_ready"}, verdict.status == api::Status::kOk);
     if (verdict.status != api::Status::kOk) report.Show({"why_region_not_ready"}, verdict.message);
   }
-  if (const auto age = local::BackupAgeOf(admin_log_, ring_.region().name, now_.wall))
+  const auto age = local::BackupAgeOf(admin_log_, ring_.region().name, now_.wall);
+  report.Gauge("backed_up", "1 if the region is known to have a good backup.", age ? 1 : 0);
+  if (age)
     report.Seconds("backup_age_seconds", "Time since the region's last good backup ended.", *age);
   for (const local::Part* const part : parts_) part->Describe(now_, report);
   return report;
