@@ -95,9 +95,10 @@ def agree(sent, ours, theirs, slack_ms):
     if b"FIELDS" in map(bytes.upper, sent.words) and is_error(ours) and is_error(theirs):
         # Redis has reworded the errors of these commands from release to release.
         return ours.text.split()[0] == theirs.text.split()[0]
-    if theirs == Line(NO_DATABASE) and is_error(ours):
-        # Meridian goes on to say which databases it could be.
-        return ours.text.startswith(NO_DATABASE)
+    if is_error(theirs) and is_error(ours) and theirs.text.startswith(NO_DATABASE):
+        # Meridian goes on to say which databases it could be. A script then adds its name and line.
+        return (ours.text.startswith(NO_DATABASE)
+                and ours.text.endswith(theirs.text.removeprefix(NO_DATABASE)))
     if sent.name == "GET" and all(isinstance(text, bytes) and text.startswith(b"HYLL")
                                   for text in (ours, theirs)):
         # Bytes 8 to 15 of a HyperLogLog are the count that Redis has cached.
