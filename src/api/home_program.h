@@ -97,6 +97,7 @@ struct HomeBlock {
 struct HomeResult {
   std::vector<HomeUnitResult> units{};
   std::optional<HomeBlock> block{};
+  // For units these are the namespaces that they have flushed, which go into the audit log.
   std::vector<Bytes> names{};
   std::vector<std::uint64_t> numbers{};
 

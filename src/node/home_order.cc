@@ -34,10 +34,10 @@ std::optional<ByteView> ValueOfHomeRow(const crdt::Row& row) {
 // Only notifications need the number, and finding it takes a pass over all namespaces.
 types::HomeDatabaseInfo InfoOfDatabase(const topology::Topology& topology,
                                        const topology::Namespace& space) {
-  if (space.keyspace_events.empty()) return {space.id};
-  const std::uint16_t number =
-      space.database ? *space.database : DatabaseNumbersOf(topology)[space.id];
-  return {space.id, number, space.keyspace_events};
+  types::HomeDatabaseInfo info{space.id, 0, space.keyspace_events, space.name, space.allow_flush};
+  if (!space.keyspace_events.empty())
+    info.number = space.database ? *space.database : DatabaseNumbersOf(topology)[space.id];
+  return info;
 }
 
 class SequencersCopy final : public types::HomeSource {
@@ -72,6 +72,17 @@ class SequencersCopy final : public types::HomeSource {
         number < databases.size() ? databases[number] : nullptr;
     if (space == nullptr || space->placement != placement_) return std::nullopt;
     return InfoOfDatabase(topology_, *space);
+  }
+
+  std::vector<std::uint64_t> NumbersOfAllDatabases() override {
+    const std::vector<const topology::Namespace*> databases = DatabasesOf(topology_);
+    std::vector<std::uint64_t> numbers;
+    for (std::size_t number = 0; number < databases.size(); ++number) {
+      if (databases[number] == nullptr) continue;
+      if (databases[number]->placement != placement_) return {};
+      numbers.push_back(number);
+    }
+    return numbers;
   }
 
   void MoveWritesTo(types::HomeRows& written, local::RangeDecision& decided) {

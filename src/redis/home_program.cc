@@ -105,6 +105,7 @@ class HomeRun {
     }
     if (has_changed && slot_.terms().notes_writes) NoteWrites(unit);
     if (single != nullptr && single->Has(kPops)) std::ranges::move(owed, std::back_inserter(owed_));
+    std::ranges::move(slot_.TakeFlushed(), std::back_inserter(result_.names));
     replied_ += bytes;
     result_.units.push_back(std::move(result));
     return true;

@@ -76,7 +76,8 @@ bool Multi::Close(Call& call) {
 
 void Multi::Queue(Call& call) {
   const bool selects = call.command->Has(kSelects);
-  if (call.command->Has(kNoMulti) || (selects && !call.database.is_home)) {
+  const bool needs_home = selects || call.command->Has(kDeletesAllKeys);
+  if (call.command->Has(kNoMulti) || (needs_home && !call.database.is_home)) {
     call.Fail("ERR Command not allowed inside a transaction");
     return Spoil();
   }

@@ -66,10 +66,11 @@ class ScriptCalls {
     if (!SuitsArity(*command, words.size()))
       return ErrorReply("ERR Wrong number of args calling Redis command from script");
     if (command->Has(kScript)) return ErrorReply(kNotInScripts);
-    if (command->use == Use::kWrites && !may_write_)
+    const bool is_in_home = run_->slot.home() != nullptr;
+    const bool flushes = is_in_home && command->Has(kDeletesAllKeys);
+    if ((command->use == Use::kWrites || flushes) && !may_write_)
       return ErrorReply("ERR Write commands are not allowed from read-only scripts.");
     if (command->Has(kPublishes)) return Publish(*command, words);
-    const bool is_in_home = run_->slot.home() != nullptr;
     if (command->Has(kNeedsHome) && !is_in_home) return Refuse(NeedsHomeError(*command));
     if (!MayRunInside(*command, is_in_home)) return Refuse(kNotInScripts);
     bool are_near = true;

@@ -12,8 +12,6 @@ from grammar import TODAY
 from steps import LISTINGS, PICKS, SCANS, Command, Step
 
 BLOCKING = {"BLPOP", "BRPOP", "BLMOVE", "BRPOPLPUSH", "BLMPOP", "BZPOPMIN", "BZPOPMAX", "BZMPOP"}
-# In Redis these change a stream without a WATCH seeing it.
-UNWATCHED = {"XGROUP", "XREADGROUP", "XACK", "XCLAIM", "XAUTOCLAIM", "XSETID"}
 SUBCOMMAND_ARITIES = {b"CREATE": -5, b"SETID": -5, b"DESTROY": 4, b"CREATECONSUMER": 5,
                       b"DELCONSUMER": 5, b"STREAM": -3, b"GROUPS": 3, b"CONSUMERS": 4}
 
@@ -85,10 +83,6 @@ def has_wrong_arity(command: Command) -> bool:
     return len(command.words) < -arity if arity < 0 else len(command.words) != arity
 
 
-def watched_group_changes(step: Step) -> bool:
-    return "WATCH" in names(step) and any(each.name in UNWATCHED for each in everything(step))
-
-
 def blocking_in_script(step: Step) -> bool:
     return any(call.name in BLOCKING or b"BLOCK" in map(bytes.upper, call.words)
                for command in step.commands for call in command.calls)
@@ -125,7 +119,6 @@ WITHOUT_A_HOME = {
     copy_names_a_database: 'tests/redis/suite_failures.txt: "COPY stays in its database".',
 }
 IN_A_HOME = {
-    watched_group_changes: 'Known incompatibilities: "WATCH sees changes to consumer groups".',
 }
 # Streams and blocking follow Redis 7.4, so these are left out beside Debian's Redis 7.0.
 BEFORE_REDIS_7_2 = {

@@ -2,6 +2,7 @@
 
 import concurrent.futures
 import itertools
+import json
 import re
 import socket
 import threading
@@ -264,6 +265,35 @@ class TokensTest(HomeSandbox):
         self.assertEqual(writer("KEYS", "*").items, (b"mail",))
         self.assertEqual(writer("LRANGE", "mail", 0, -1).items, (b"b", b"a"))
         self.assertEqual(writer.many([("SELECT", 2), ("KEYS", "*")])[1].items, (b"pay",))
+
+    def test_a_flush_in_a_script_needs_its_rights_and_is_audited(self):
+        self.start_home([1, 1], options=f"--encrypted {NEAR_WAN}", namespaces=[
+            "jobs: {id: 10, placement: queues, database: 0, allow_flush: true}",
+            "payroll: {id: 11, placement: queues, database: 2}",
+            "scratch: {id: 12, placement: queues, database: 3, allow_flush: true}"])
+        writer, reader = self.login("writer", "--role write"), self.login("reader", "--role read")
+        narrow = self.login("narrow", "--role write --namespace jobs")
+
+        def flush(database):
+            return "EVAL", f"redis.call('SELECT', {database}) return redis.call('FLUSHDB')", 0
+
+        for database in (3, 2, 0):
+            writer.many([("SELECT", database), ("SET", "a", 1)])
+        self.refused(writer, flush(2), reason="allow_flush")
+        self.refused(narrow, flush(3))
+        self.refused(reader, flush(0), reason="NOPERM|read-only")
+        with self.assertRaisesRegex(OSError, "NOPERM|EXECABORT"):
+            reader.many([("MULTI",), ("FLUSHDB",), ("EXEC",)])
+        self.assertEqual(writer("DBSIZE"), 1)
+
+        writer(*flush(3))
+        narrow.many([("MULTI",), ("FLUSHDB",), ("EXEC",)])
+        for database, keys in ((0, 0), (2, 1), (3, 0)):
+            self.assertEqual(writer.many([("SELECT", database), ("DBSIZE",)])[1], keys)
+        events = json.loads(self.shell("meridian events --json"))["events"]
+        self.assertEqual(
+            sorted((one["who"], one["detail"]) for one in events if one["action"] == "flush"),
+            [("narrow", "namespace jobs"), ("writer", "namespace scratch")])
 
 
 if __name__ == "__main__":

@@ -1,5 +1,6 @@
 // FLUSHDB and FLUSHALL. They list the keys, and delete each page of them as DEL does. A home hides
-// all keys of a database in one step, and erases them later.
+// all keys of a database in one step, and erases them later. There a transaction or script may
+// flush.
 
 #include <algorithm>
 #include <map>
@@ -14,6 +15,7 @@
 #include "redis/jobs/in_parts.h"
 #include "redis/program.h"
 #include "redis/text.h"
+#include "types/home/home_slot.h"
 
 namespace meridian::redis {
 namespace {
@@ -119,18 +121,24 @@ void FlushOn(Call& call, FlushPlace place) {
 }
 
 // ASYNC is accepted, but the reply waits all the same, so that OK means that the keys are gone.
+bool SuitsFlush(Words words) {
+  return words.size() == 1 ||
+         (words.size() == 2 && (IsWord(words[1], "sync") || IsWord(words[1], "async")));
+}
+
+std::string WhyFlushIsRefused(ByteView command, ByteView space, bool is_home) {
+  return Upper(command) + (is_home ? " deletes all keys" : " deletes keys in all regions") +
+         "; to allow it, give namespace '" + Bytes(space) +
+         "' the setting `allow_flush: true` in the topology";
+}
+
 void Flush(Call& call, std::vector<Database> databases) {
-  const std::vector<Bytes>& words = call.words;
-  const bool has_mode =
-      words.size() == 2 && (IsWord(words[1], "sync") || IsWord(words[1], "async"));
-  if (words.size() > 1 && !has_mode) return call.Fail(kSyntax);
+  if (!SuitsFlush(call.words)) return call.Fail(kSyntax);
   std::erase_if(databases, [](const Database& database) { return database.space.empty(); });
   for (const Database& database : databases) {
     if (database.allows_flush) continue;
-    return call.Fail("ERR " + Upper(call.command->name) +
-                     (database.is_home ? " deletes all keys" : " deletes keys in all regions") +
-                     "; to allow it, give namespace '" + database.space +
-                     "' the setting `allow_flush: true` in the topology");
+    return call.Fail("ERR " +
+                     WhyFlushIsRefused(call.command->name, database.space, database.is_home));
   }
   std::vector<api::Command> notes;
   notes.reserve(databases.size());
@@ -149,13 +157,38 @@ void FlushDatabase(Call& call) {
   Flush(call, {call.database});
 }
 
+// A refusal undoes the whole transaction or script.
+void FlushInside(Words words, types::HomeSlot& home,
+                 const std::vector<types::HomeDatabase*>& databases, Reply& reply) {
+  if (!SuitsFlush(words)) return reply.Fail(kSyntax);
+  const auto refuse = [&](const std::string& why) {
+    home.rows().Refuse(types::SlotRefusal::Cause::kInvalid, why);
+  };
+  if (databases.empty())
+    return refuse("FLUSHALL in a transaction or script needs all databases in one home");
+  for (types::HomeDatabase* const database : databases) {
+    if (!database->info().allows_flush)
+      return refuse(WhyFlushIsRefused(words[0], database->info().name, true));
+    database->Flush();
+  }
+  reply.Ok();
+}
+
+void FlushAllInside(Words words, Slot& slot, Reply& reply) {
+  FlushInside(words, *slot.home(), slot.home()->FindAllDatabases(), reply);
+}
+
+void FlushDatabaseInside(Words words, Slot& slot, Reply& reply) {
+  FlushInside(words, *slot.home(), {&slot.home()->database()}, reply);
+}
+
 constexpr ByteView kFlushDiffers = "see Flushing";
 
 constexpr RedisCommand kFlushCommands[] = {
-    {"flushall", -1, Use::kAllKeys, 0, 0, 0, FlushAll, "server",
-     "Deletes the keys of all databases.", kFlushDiffers, kDeletesAllKeys | kNoMulti},
-    {"flushdb", -1, Use::kAllKeys, 0, 0, 0, FlushDatabase, "server",
-     "Deletes the keys of the database.", kFlushDiffers, kDeletesAllKeys | kNoMulti},
+    {"flushall", -1, Use::kAllKeys, 0, 0, 0, Runner(FlushAll, FlushAllInside), "server",
+     "Deletes the keys of all databases.", kFlushDiffers, kDeletesAllKeys},
+    {"flushdb", -1, Use::kAllKeys, 0, 0, 0, Runner(FlushDatabase, FlushDatabaseInside), "server",
+     "Deletes the keys of the database.", kFlushDiffers, kDeletesAllKeys},
 };
 
 }  // namespace

@@ -120,12 +120,12 @@ void OnPublished(Call& call, std::vector<api::HomeUnitResult> units) {
 
 // Followers get their replies before anything else is asked, or a failure would have them run
 // again.
-void OnUnits(Call& call, std::vector<api::HomeUnitResult> units) {
-  std::vector<api::Command> broadcasts;
+void OnUnits(Call& call, std::vector<api::HomeUnitResult> units, std::vector<Bytes> flushed) {
+  std::vector<api::Command> asked;
   for (std::size_t place = 0; place < units.size(); ++place) {
     api::HomeUnitResult& unit = units[place];
     for (api::HomeMessage& message : unit.messages) {
-      broadcasts.emplace_back(BroadcastOf(call.database, std::move(message.body)));
+      asked.emplace_back(BroadcastOf(call.database, std::move(message.body)));
     }
     if (unit.messages.empty()) {
       ReplyWithUnit(MemberOf(call, place), std::exchange(unit, {}));
@@ -133,8 +133,10 @@ void OnUnits(Call& call, std::vector<api::HomeUnitResult> units) {
       ReplyWithUnit(MemberOf(call, place), unit);
     }
   }
-  if (broadcasts.empty()) return;
-  call.Ask(std::move(broadcasts),
+  if (!flushed.empty()) call.client->NoteWriteTo(call.database);
+  for (Bytes& space : flushed) asked.emplace_back(api::NoteFlush{std::move(space)});
+  if (asked.empty()) return;
+  call.Ask(std::move(asked),
            [units = std::move(units)](Call& told) mutable { OnPublished(told, std::move(units)); });
 }
 
@@ -204,7 +206,7 @@ void OnHomeAnswer(Call& call, const SentToHome& sent) {
     return OnBlocked(call, *std::move(result->block), note.is_woken, may_have_popped);
   if (result->units.empty()) return SendToHome(call, api::HomeTask::kUnits);
   MemberOf(call, result->units.size() - 1).owed = note.owed;
-  OnUnits(call, std::move(result->units));
+  OnUnits(call, std::move(result->units), std::move(result->names));
 }
 
 void SendToHome(Call& call, api::HomeTask task, HomeWait wait) {
@@ -221,7 +223,8 @@ void SendToHome(Call& call, api::HomeTask task, HomeWait wait) {
       bytes += script.size();
     bool unit_writes = false;
     for (const std::vector<Bytes>& words : unit.commands) {
-      unit_writes |= FindCommand(words[0])->use == Use::kWrites;
+      const RedisCommand& command = *FindCommand(words[0]);
+      unit_writes |= command.use == Use::kWrites || command.Has(kDeletesAllKeys);
       for (const Bytes& word : words) bytes += word.size();
     }
     if (place != 0 && bytes > kHomeStepBytes) {
@@ -251,7 +254,8 @@ void SendToHome(Call& call, api::HomeTask task, HomeWait wait) {
 }  // namespace
 
 bool JoinsHomeStep(const Call& call) {
-  if (!call.database.is_home || call.command->Has(kListsAllKeys)) return false;
+  const bool is_job = call.command->Has(kListsAllKeys) || call.command->Has(kDeletesAllKeys);
+  if (!call.database.is_home || is_job) return false;
   if (!call.queued)
     return call.command->use != Use::kConnection && RunsAtHome(*call.command, *call.client);
   if (!IsTransaction(call)) return true;

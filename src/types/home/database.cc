@@ -51,9 +51,13 @@ RowListing HomeDatabase::ListKeys(PositionRange range, std::size_t rows_max) {
 }
 
 void HomeDatabase::Flush() {
+  if (!unit_.may_write)
+    return unit_.rows.Refuse(SlotRefusal::Cause::kForbidden, "this request is read-only");
   SaveKeys();
   keys_.clear();
+  if (std::ranges::count(unit_.flushed, info_.name) == 0) unit_.flushed.emplace_back(info_.name);
   if (control().keys == 0) return;
+  unit_.has_changed = true;
   HomeControl& changed = ChangeControl();
   ++changed.generation;
   changed.flushed_keys += std::exchange(changed.keys, 0);

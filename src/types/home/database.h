@@ -51,6 +51,7 @@ struct HomeUnitState {
   bool has_changed = false;  // A key was changed.
   HomeEffects effects{};
   std::vector<HomeKey*> changed_keys{};  // These have something to notify, in the order of changes.
+  std::vector<Bytes> flushed{};          // These are names of databases, for the audit log.
 };
 
 class HomeDatabase final : public PageStore {

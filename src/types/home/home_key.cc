@@ -141,7 +141,7 @@ KeyChange HomeKey::TakeChange() {
   return std::exchange(change_, std::nullopt).value_or(KeyChange{});
 }
 
-bool HomeKey::Change() {
+bool HomeKey::Change(Watch watch) {
   HomeUnitState& unit = database_.unit();
   if (!unit.may_write)
     unit.rows.Refuse(SlotRefusal::Cause::kForbidden, "this request is read-only");
@@ -150,10 +150,11 @@ bool HomeKey::Change() {
   for (Tree& tree : std::exchange(dead_trees_, {})) tree.Clear();
   is_dead_ = false;
   unit.has_changed = is_changed_ = true;
+  needs_new_version_ |= watch == Watch::kSees;
   return true;
 }
 
-bool HomeKey::Grow(Kind kind, std::size_t value_bytes) {
+bool HomeKey::Grow(Kind kind, std::size_t value_bytes, Watch watch) {
   const HomeTerms& terms = database_.unit().terms;
   HomeRows& rows = database_.unit().rows;
   if (value_bytes > terms.value_bytes_max) {
@@ -162,7 +163,7 @@ bool HomeKey::Grow(Kind kind, std::size_t value_bytes) {
                     std::to_string(terms.value_bytes_max) + " are allowed");
   }
   if (!database_.unit().may_grow) rows.Refuse(SlotRefusal::Cause::kUnavailable, terms.why_no_room);
-  if (!rows.Afford(1) || !Change()) return false;
+  if (!rows.Afford(1) || !Change(watch)) return false;
   if (!Shows(kind)) {
     Reset();
     has_type_ = true;
@@ -320,7 +321,7 @@ void HomeKey::Save() {
   std::optional<Bytes> value;
   if (has_type_) {
     if (id_ == 0) id_ = database_.NewPage();
-    ++version_;
+    if (std::exchange(needs_new_version_, false)) ++version_;
     entries_.Save();
     index_.Save();
     Record record{kind_, database_.control().generation, id_, version_, deadline_ms_};

@@ -34,6 +34,9 @@ struct KeyChange {
   std::vector<ByteView> events{};  // Its type has named these itself.
 };
 
+// As in Redis, WATCH ignores what changes only a stream's groups or its last ID.
+enum class Watch : std::uint8_t { kSees, kIgnores };
+
 class HomeKey final : public OpenKey, private RankedNames {
  public:
   // A page of entries in the order of their hashes. Its cursor is 0 at the end.
@@ -75,8 +78,8 @@ class HomeKey final : public OpenKey, private RankedNames {
   Tree& index() { return index_; }
   // Call one of these two before each change, and make it only if that returns true. The first is
   // for adding a value of so many bytes, and creates the key if it does not exist.
-  bool Grow(Kind kind, std::size_t value_bytes);
-  bool Change();
+  bool Grow(Kind kind, std::size_t value_bytes, Watch watch = Watch::kSees);
+  bool Change(Watch watch = Watch::kSees);
   // Names the keyspace event of the last change. It must be a literal. An empty one sends nothing.
   void Note(ByteView event);
   // The same, in the place of those that were named for this command so far.
@@ -150,6 +153,7 @@ class HomeKey final : public OpenKey, private RankedNames {
   std::vector<Tree> dead_trees_;  // These are of a key that has expired or was flushed.
   bool is_dead_ = false;
   bool is_changed_ = false;
+  bool needs_new_version_ = false;
   std::uint64_t deleted_at_ = 0;  // This is the stamp of its deleted row.
   // These three are as of the last Save.
   Kind saved_kind_ = Kind::kRegister;

@@ -47,6 +47,13 @@ HomeDatabase* HomeSlot::FindDatabase(std::uint64_t number) {
   return &DatabaseOf(*info);
 }
 
+std::vector<HomeDatabase*> HomeSlot::FindAllDatabases() {
+  std::vector<HomeDatabase*> all;
+  for (const std::uint64_t number : source_.NumbersOfAllDatabases())
+    all.push_back(FindDatabase(number));
+  return all;
+}
+
 void HomeSlot::Select(std::uint64_t number) {
   if (HomeDatabase* const found = FindDatabase(number)) return Select(*found);
   rows_.Refuse(SlotRefusal::Cause::kInvalid,

@@ -72,6 +72,8 @@ class HomeSlot final : public OrderedSlot {
   void Select(HomeDatabase& database) { selected_ = &database; }
   // Returns null unless that database is in this home.
   HomeDatabase* FindDatabase(std::uint64_t number);
+  // Returns none unless all databases of the system are in this home.
+  std::vector<HomeDatabase*> FindAllDatabases();
   // Returns about `count` keys from the cursor on, or fewer if it meets many deleted ones.
   HomeKeyPage ScanKeys(std::uint64_t cursor, std::uint64_t count);
   // Returns null if there is none.
@@ -90,10 +92,11 @@ class HomeSlot final : public OrderedSlot {
   // Returns why the unit was rolled back instead, if it was.
   std::optional<SlotRefusal> Commit();
   void Rollback();
-  // These five are about the open unit.
+  // These six are about the open unit.
   bool has_changed() const { return unit_.value().has_changed; }
   HomeEffects& unit_effects() { return unit_.value().effects; }
   std::vector<HomeKey*> TakeChangedKeys() { return std::exchange(unit_.value().changed_keys, {}); }
+  std::vector<Bytes> TakeFlushed() { return std::exchange(unit_.value().flushed, {}); }
   std::optional<Blocking> TakeBlocking() { return std::exchange(blocking_, std::nullopt); }
   std::vector<Command> TakeOwed() { return std::exchange(owed_, {}); }
 

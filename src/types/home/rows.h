@@ -35,6 +35,8 @@ struct HomeDatabaseInfo {
   NamespaceId space{};
   std::uint16_t number = 0;
   std::string keyspace_events{};
+  std::string_view name{};  // It points into the topology.
+  bool allows_flush = false;
 };
 
 // This is the sequencer's copy. A read that has to wait for the disk finds nothing, and the request
@@ -46,6 +48,8 @@ class HomeSource {
   virtual RowListing List(NamespaceId space, PositionRange range, std::size_t rows_max) = 0;
   // Returns nothing unless the database is in the same home.
   virtual std::optional<HomeDatabaseInfo> FindDatabase(std::uint64_t number) = 0;
+  // Returns the numbers of all databases of the system, or none if one of them is elsewhere.
+  virtual std::vector<std::uint64_t> NumbersOfAllDatabases() { return {}; }
 
  protected:
   ~HomeSource() = default;

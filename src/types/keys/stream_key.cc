@@ -99,8 +99,8 @@ Stream::Stream(HomeSlot& slot, HomeKey& key) : slot_(&slot), key_(&key) {
   if (Exists()) head_ = Decoded<StreamHead>(key.head());
 }
 
-bool Stream::Grow(std::size_t bytes) {
-  return key_->Grow(Kind::kStream, bytes);
+bool Stream::Grow(std::size_t bytes, Watch watch) {
+  return key_->Grow(Kind::kStream, bytes, watch);
 }
 
 std::uint64_t Stream::StepAt(std::uint64_t rank) {
@@ -151,7 +151,7 @@ std::vector<Bytes> Stream::FieldsOf(const StreamEntry& entry) {
 void Stream::Add(StreamId id, std::span<const Bytes> fields) {
   std::size_t bytes = 0;
   for (const Bytes& field : fields) bytes += field.size();
-  if (!Grow(bytes)) return;
+  if (!Grow(bytes, Watch::kSees)) return;
   if (Size() == 0) head_.first_id = id;
   if (Size() == 0 || head_.room_in_step == 0) {
     ++head_.step;
@@ -203,7 +203,7 @@ std::uint64_t Stream::Trim(const StreamTrim& trim) {
 }
 
 void Stream::SetHistory(StreamId last_id, std::uint64_t added, StreamId max_deleted_id) {
-  if (!key_->Change()) return;
+  if (!key_->Change(Watch::kIgnores)) return;
   head_.last_id = last_id;
   head_.added = added;
   head_.max_deleted_id = max_deleted_id;
@@ -235,14 +235,14 @@ std::uint64_t StreamGroup::CountOf(Stream& stream) {
 }
 
 void StreamGroup::Create(Stream& stream, ByteView name, GroupPosition position) {
-  if (!stream.Grow(name.size())) return;
+  if (!stream.Grow(name.size(), Watch::kIgnores)) return;
   StreamGroup(stream, name, {++stream.head_.last_group, position}).Save();
   stream.SaveHead();
   stream.key_->Note("xgroup-create");
 }
 
 bool StreamGroup::Change(std::size_t bytes) {
-  return stream_->slot_->Afford(1 + bytes / kNameBytesOfOneWork) && key().Change();
+  return stream_->slot_->Afford(1 + bytes / kNameBytesOfOneWork) && key().Change(Watch::kIgnores);
 }
 
 void StreamGroup::Save() {

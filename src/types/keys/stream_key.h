@@ -118,7 +118,7 @@ class Stream {
   Stream(HomeSlot& slot, HomeKey& key);
 
   // Creates the stream if it does not exist. Returns whether it may be changed.
-  bool Grow(std::size_t bytes);
+  bool Grow(std::size_t bytes, Watch watch);
   std::uint64_t StepAt(std::uint64_t rank);
   // Returns the rank of the first entry that shares a step with this one.
   std::uint64_t StartOfStepAt(std::uint64_t rank);

@@ -71,10 +71,9 @@ TEST(CommandTableTest, FlagsSuitTheirCommands) {
       EXPECT_TRUE(command.use == Use::kConnection || !command.Has(flag));
     }
     // A step can run all that has keys, and any other command has a start. A home also reads
-    // all keys in a step, and selects there.
-    const bool reads_all = command.use == Use::kAllKeys && !command.Has(kDeletesAllKeys);
+    // or flushes all keys in a step, and selects there.
     EXPECT_EQ(command.run.handle != nullptr,
-              reads_all || command.Has(kSelects) ||
+              command.use == Use::kAllKeys || command.Has(kSelects) ||
                   (has_keys && !command.Has(kScript) && command.multi_role == MultiRole::kQueued));
     EXPECT_TRUE(command.Has(kNeedsHome) || !command.Has(kBlocks));
     EXPECT_TRUE(command.run.start == nullptr || !has_keys || command.Has(kUnsequenced));

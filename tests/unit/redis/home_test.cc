@@ -103,6 +103,39 @@ TEST_F(HomeTest, WatchSeesEveryChangeAndNothingElse) {
   EXPECT_FALSE(survives("RPUSH k 1", "FLUSHDB"));
   EXPECT_TRUE(survives("SADD k 1", "SADD k 1\r\nSREM k 2\r\nSET other 1"));
   EXPECT_TRUE(survives("PING", "DEL k"));
+  const Bytes stream = "XADD k 1-1 f v\r\nXGROUP CREATE k g 0";
+  EXPECT_TRUE(survives(stream,
+                       "XREADGROUP GROUP g c STREAMS k >\r\nXCLAIM k g d 0 1-1\r\nXACK k g 1-1\r\n"
+                       "XGROUP CREATE k h 0\r\nXGROUP DESTROY k g\r\nXSETID k 5-5"));
+  EXPECT_FALSE(survives(stream, "MULTI\r\nXADD k 2-1 f v\r\nXGROUP DESTROY k g\r\nEXEC"));
+  EXPECT_FALSE(survives("PING", "XGROUP CREATE k g 0 MKSTREAM"));
+  EXPECT_FALSE(survives("SET k 1", "MULTI\r\nFLUSHDB\r\nSET k 1\r\nEXEC"));
+}
+
+TEST_F(HomeTest, ATransactionOrScriptFlushesAtItsPlace) {
+  Say("SET old 1\r\nSELECT 1\r\nSET kept 1\r\nSELECT 0");
+  EXPECT_THAT(Say("MULTI\r\nRPUSH a 1\r\nFLUSHDB\r\nRPUSH a 2\r\nDBSIZE\r\nEXEC"),
+              testing::EndsWith("*4\r\n:1\r\n+OK\r\n:1\r\n:1\r\n"));
+  EXPECT_EQ(Say("KEYS *\r\nLRANGE a 0 -1"), Texts({"a"}) + Texts({"2"}));
+  EXPECT_EQ(Say("MULTI\r\nFLUSHDB ASYNC\r\nEXEC\r\nDBSIZE"),
+            "+OK\r\n+QUEUED\r\n*1\r\n+OK\r\n:0\r\n");
+  EXPECT_EQ(Run("redis.call('set', 'b', 1) redis.call('flushdb') return redis.call('incr', 'b')"),
+            Number(1));
+  EXPECT_EQ(Say("SELECT 1\r\nDBSIZE\r\nSELECT 0"), kOk + Number(1) + kOk);
+  EXPECT_EQ(Run("redis.call('select', 1) redis.call('flushdb') return redis.call('dbsize')"),
+            Number(0));
+  EXPECT_EQ(Say("GET b"), Text("1"));
+}
+
+TEST_F(HomeTest, AFlushThatIsRefusedOrUndoneDeletesNothing) {
+  Say("SET a 1");
+  EXPECT_THAT(Say("EVAL_RO \"return redis.call('flushdb')\" 0"), HasSubstr("read-only scripts"));
+  EXPECT_THAT(Run("return redis.call('flushdb', 'soon')"), HasSubstr("syntax error"));
+  EXPECT_THAT(Run("redis.call('flushdb') redis.call('set', 'c', ('x'):rep(2^20 + 1))"),
+              HasSubstr("nothing was written"));
+  EXPECT_THAT(Say("MULTI\r\nSET a 2\r\nFLUSHALL\r\nEXEC"),
+              HasSubstr("needs all databases in one home; nothing was written"));
+  EXPECT_EQ(Say("GET a"), Text("1"));
 }
 
 TEST_F(HomeTest, ScansFindWhatStaysWhileOthersAreDeleted) {
