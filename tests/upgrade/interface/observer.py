@@ -136,12 +136,15 @@ class Observer:
         self.found[subject] = seen
 
     def _make_traffic(self) -> None:
-        """Requests go to the nodes in turn, so each node gets both writes and reads."""
-        for region in ("us-east", "eu-west"):
+        """Requests go to the nodes in turn, so each node gets both writes and reads.
+
+        A node shows a peer's latency only after 20 recent reads, so one call makes more than that.
+        """
+        for region, reads in (("eu-west", 10), ("us-east", 80)):
             client = self.system.client(region)
             for _ in range(10):
                 client.http("PUT", "/ns/latest/kv/busy", {"value": region})
-            for _ in range(10):
+            for _ in range(reads):
                 client.http("GET", "/ns/latest/kv/busy")
 
     def _try(self, probe: Probe) -> tuple[int, set[str]]:

@@ -127,7 +127,8 @@ VIEWS = [
         "GET /hot", "GET /status", "gateway GET /status", "GET /system", "gateway GET /system")),
     *settled(0, "meridian credentials status", "meridian upgrade finalize"),
     Probe("meridian-bench --seconds 1 --warm-up 0 --rate 20 --namespace latest --json", 0),
-    *settled(200, "GET /metrics", "gateway GET /metrics")]
+    Probe("GET /metrics", 200, needs_traffic=True),
+    *settled(200, "gateway GET /metrics")]
 
 # Only us-east-1 and the gateway of us-east still run.
 OUTAGE = [
