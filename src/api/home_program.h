@@ -51,10 +51,12 @@ struct HomeProgram {
   // For units these are their scripts, each of which a command names by its place here.
   std::vector<Bytes> names{};
   std::optional<std::uint64_t> cursor{};
+  // The units may flush only these namespaces, because the audit log has recorded that.
+  std::vector<Bytes> audited_flushes{};
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(task, is_resp3, may_use_all, units, waited_ms, names, cursor);
+    archive(task, is_resp3, may_use_all, units, waited_ms, names, cursor, audited_flushes);
     codec::Require(task <= HomeTask::kReturnPops, "unknown task");
   }
 };
@@ -97,7 +99,7 @@ struct HomeBlock {
 struct HomeResult {
   std::vector<HomeUnitResult> units{};
   std::optional<HomeBlock> block{};
-  // For units these are the namespaces that they have flushed, which go into the audit log.
+  // For units: the first has not run, because it would flush these namespaces unaudited.
   std::vector<Bytes> names{};
   std::vector<std::uint64_t> numbers{};
 

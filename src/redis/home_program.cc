@@ -83,6 +83,10 @@ class HomeRun {
                     " MiB: ask for less at once; nothing was written";
     }
     if (!run.refusal.empty()) return Refuse(unit, run.refusal);
+    if (std::vector<Bytes> unaudited = TakeUnauditedFlushes(); !unaudited.empty()) {
+      if (IsFirst()) result_.names = std::move(unaudited);
+      return Stop();
+    }
     if (std::optional<types::Blocking> blocking = slot_.TakeBlocking()) {
       const bool has_time =
           blocking->timeout_ms == 0 || !IsFirst() || program_.waited_ms < blocking->timeout_ms;
@@ -105,10 +109,17 @@ class HomeRun {
     }
     if (has_changed && slot_.terms().notes_writes) NoteWrites(unit);
     if (single != nullptr && single->Has(kPops)) std::ranges::move(owed, std::back_inserter(owed_));
-    std::ranges::move(slot_.TakeFlushed(), std::back_inserter(result_.names));
     replied_ += bytes;
     result_.units.push_back(std::move(result));
     return true;
+  }
+
+  std::vector<Bytes> TakeUnauditedFlushes() {
+    std::vector<Bytes> flushed = slot_.TakeFlushed();
+    std::erase_if(flushed, [&](const Bytes& space) {
+      return std::ranges::count(program_.audited_flushes, space) != 0;
+    });
+    return flushed;
   }
 
   // A script is named by its beginning.

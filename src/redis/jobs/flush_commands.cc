@@ -165,7 +165,9 @@ void FlushInside(Words words, types::HomeSlot& home,
     home.rows().Refuse(types::SlotRefusal::Cause::kInvalid, why);
   };
   if (databases.empty())
-    return refuse("FLUSHALL in a transaction or script needs all databases in one home");
+    return refuse(
+        "FLUSHALL in a transaction or script needs all databases in one home, but some are "
+        "elsewhere (see `meridian topology show`); use FLUSHDB");
   for (types::HomeDatabase* const database : databases) {
     if (!database->info().allows_flush)
       return refuse(WhyFlushIsRefused(words[0], database->info().name, true));

@@ -120,12 +120,12 @@ void OnPublished(Call& call, std::vector<api::HomeUnitResult> units) {
 
 // Followers get their replies before anything else is asked, or a failure would have them run
 // again.
-void OnUnits(Call& call, std::vector<api::HomeUnitResult> units, std::vector<Bytes> flushed) {
-  std::vector<api::Command> asked;
+void OnUnits(Call& call, std::vector<api::HomeUnitResult> units) {
+  std::vector<api::Command> broadcasts;
   for (std::size_t place = 0; place < units.size(); ++place) {
     api::HomeUnitResult& unit = units[place];
     for (api::HomeMessage& message : unit.messages) {
-      asked.emplace_back(BroadcastOf(call.database, std::move(message.body)));
+      broadcasts.emplace_back(BroadcastOf(call.database, std::move(message.body)));
     }
     if (unit.messages.empty()) {
       ReplyWithUnit(MemberOf(call, place), std::exchange(unit, {}));
@@ -133,17 +133,16 @@ void OnUnits(Call& call, std::vector<api::HomeUnitResult> units, std::vector<Byt
       ReplyWithUnit(MemberOf(call, place), unit);
     }
   }
-  if (!flushed.empty()) call.client->NoteWriteTo(call.database);
-  for (Bytes& space : flushed) asked.emplace_back(api::NoteFlush{std::move(space)});
-  if (asked.empty()) return;
-  call.Ask(std::move(asked),
+  if (broadcasts.empty()) return;
+  call.Ask(std::move(broadcasts),
            [units = std::move(units)](Call& told) mutable { OnPublished(told, std::move(units)); });
 }
 
-// What a blocking command carries from one of its requests to the next.
+// What a command carries from one of its requests to the next.
 struct HomeWait {
   std::uint64_t timeout_ms = 0;  // This is 0 until the home has said how long the command waits.
   bool may_have_popped = false;  // One of them was given up.
+  std::vector<Bytes> audited_flushes{};
 };
 
 void SendToHome(Call& call, api::HomeTask task, HomeWait wait = {});
@@ -172,6 +171,22 @@ bool OutlastsOutage(const Call& call, const SentToHome& sent, const api::ClientA
   return call.command->Has(kBlocks) && is_harmless && sent.writes.size() == 1 &&
          answer.status == api::Status::kUnavailable &&
          Milliseconds(call.now.monotonic - sent.at) >= api::kHomeHoldMs;
+}
+
+// As for a flush by itself, the event is on disk before any key is deleted.
+void AuditFlushes(Call& call, const std::vector<Bytes>& spaces, HomeWait wait) {
+  std::vector<api::Command> notes;
+  for (const Bytes& space : spaces) {
+    notes.emplace_back(api::NoteFlush{space});
+    wait.audited_flushes.push_back(space);
+  }
+  call.client->NoteWriteTo(call.database);
+  call.Ask(std::move(notes), [wait = std::move(wait)](Call& logged) {
+    for (const api::ClientAnswer& answer : logged.answers) {
+      if (api::HasFailed(answer.status)) return logged.FailWith(answer);
+    }
+    SendToHome(logged, api::HomeTask::kUnits, wait);
+  });
 }
 
 void OnHomeAnswer(Call& call, const SentToHome& sent) {
@@ -204,14 +219,16 @@ void OnHomeAnswer(Call& call, const SentToHome& sent) {
   }
   if (result->block)
     return OnBlocked(call, *std::move(result->block), note.is_woken, may_have_popped);
+  if (!result->names.empty()) return AuditFlushes(call, result->names, sent.wait);
   if (result->units.empty()) return SendToHome(call, api::HomeTask::kUnits);
   MemberOf(call, result->units.size() - 1).owed = note.owed;
-  OnUnits(call, std::move(result->units), std::move(result->names));
+  OnUnits(call, std::move(result->units));
 }
 
 void SendToHome(Call& call, api::HomeTask task, HomeWait wait) {
   api::HomeProgram program{task, call.reply.resp() == Resp::k3, MayPublish(*call.client)};
   program.waited_ms = WaitedMsOf(call);
+  program.audited_flushes = wait.audited_flushes;
   const bool is_probe = task == api::HomeTask::kProbe;
   std::vector<bool> writes;
   std::size_t bytes = 0;
@@ -246,7 +263,7 @@ void SendToHome(Call& call, api::HomeTask task, HomeWait wait) {
   std::vector<api::Command> steps;
   steps.emplace_back(std::move(step));
   const auto& blocked_count = call.around->blocked_count;
-  SentToHome sent{std::move(writes), call.now.monotonic, wait,
+  SentToHome sent{std::move(writes), call.now.monotonic, std::move(wait),
                   !call.is_blocked && blocked_count && blocked_count() >= kBlockedClientsMax};
   call.Ask(std::move(steps), [sent = std::move(sent)](Call& done) { OnHomeAnswer(done, sent); });
 }

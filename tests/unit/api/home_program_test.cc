@@ -24,8 +24,8 @@ TEST(HomeProgramTest, TheirBytesAreAsTheyEverWere) {
   using namespace std::string_literals;
   EXPECT_EQ(Encode(HomeTicket{NodeProcess({1}, {2}), 3, 4, 5, 6, 7}), "\1\0\2\3\4\5\6\7"s);
   const HomeProgram program{
-      HomeTask::kProbe, true, false, {{true, {{"x"}}, {"w"}, {9}}}, 7, {"s"}, 5};
-  EXPECT_EQ(Encode(program), "\1\1\0\1\1\1\1\1x\1\1w\1\x09\7\1\1s\0\5"s);
+      HomeTask::kProbe, true, false, {{true, {{"x"}}, {"w"}, {9}}}, 7, {"s"}, 5, {"f"}};
+  EXPECT_EQ(Encode(program), "\1\1\0\1\1\1\1\1x\1\1w\1\x09\7\1\1s\0\5\1\1f"s);
   const HomeResult result{{{{"r"}, {9}, true, {{"m", 0}}}}, HomeBlock{7, {"w"}, true}, {"n"}, {5}};
   EXPECT_EQ(EncodeHomeResult(result), "\1\1\1\1r\1\x09\1\1\1m\0\0\0\7\1\1w\1\1\1n\1\5"s);
   EXPECT_EQ(Encode(HomeNote{7, 5, true, {2}}), "\7\5\1\2");

@@ -111,6 +111,17 @@ class HomeFixture : public testing::Test {
     }
   }
 
+  // Hands the requests of a client to the node, and returns whether there were any.
+  bool SendRequestsOf(HomeClient& one) {
+    if (one.is_closed()) return false;
+    std::vector<Conversation::Request> taken = one.conversation.TakeRequests();
+    for (Conversation::Request& request : taken) {
+      node_->Serve(now_, {{++requests}, {}, request.exchange});
+      asked_.emplace(requests, Asked{&one, std::move(request)});
+    }
+    return !taken.empty();
+  }
+
   // Returns how many rows of the home hold a value.
   std::size_t CountRows() const {
     std::size_t rows = 0;
@@ -133,16 +144,6 @@ class HomeFixture : public testing::Test {
     HomeClient* client;
     Conversation::Request request;
   };
-
-  bool SendRequestsOf(HomeClient& one) {
-    if (one.is_closed()) return false;
-    std::vector<Conversation::Request> taken = one.conversation.TakeRequests();
-    for (Conversation::Request& request : taken) {
-      node_->Serve(now_, {{++requests}, {}, request.exchange});
-      asked_.emplace(requests, Asked{&one, std::move(request)});
-    }
-    return !taken.empty();
-  }
 
   bool Turn() {
     Output output = node_->TakeOutput();

@@ -127,6 +127,20 @@ TEST_F(HomeTest, ATransactionOrScriptFlushesAtItsPlace) {
   EXPECT_EQ(Say("GET b"), Text("1"));
 }
 
+// A client that goes away must not get a flush that the audit log lacks.
+TEST_F(HomeTest, AFlushInsideWaitsForItsAuditEvent) {
+  Say("SET a 1");
+  HomeClient& leaving = Connect();
+  leaving.conversation.Receive(now(), "MULTI\r\nFLUSHDB\r\nEXEC\r\n");
+  ASSERT_TRUE(SendRequestsOf(leaving));
+  leaving.Close();
+  Settle();
+  EXPECT_EQ(Say("GET a"), Text("1"));
+  EXPECT_EQ(
+      Say("INCR a\r\nEVAL \"redis.call('flushdb') return redis.call('incr', 'a')\" 0\r\nINCR a"),
+      Number(2) + Number(1) + Number(2));
+}
+
 TEST_F(HomeTest, AFlushThatIsRefusedOrUndoneDeletesNothing) {
   Say("SET a 1");
   EXPECT_THAT(Say("EVAL_RO \"return redis.call('flushdb')\" 0"), HasSubstr("read-only scripts"));
@@ -134,7 +148,7 @@ TEST_F(HomeTest, AFlushThatIsRefusedOrUndoneDeletesNothing) {
   EXPECT_THAT(Run("redis.call('flushdb') redis.call('set', 'c', ('x'):rep(2^20 + 1))"),
               HasSubstr("nothing was written"));
   EXPECT_THAT(Say("MULTI\r\nSET a 2\r\nFLUSHALL\r\nEXEC"),
-              HasSubstr("needs all databases in one home; nothing was written"));
+              HasSubstr("use FLUSHDB; nothing was written"));
   EXPECT_EQ(Say("GET a"), Text("1"));
 }
 
