@@ -137,8 +137,8 @@ void Flush(Call& call, std::vector<Database> databases) {
   std::erase_if(databases, [](const Database& database) { return database.space.empty(); });
   for (const Database& database : databases) {
     if (database.allows_flush) continue;
-    return call.Fail("ERR " +
-                     WhyFlushIsRefused(call.command->name, database.space, database.is_home));
+    const std::string name = Upper(call.command->name);
+    return call.Fail("ERR " + WhyFlushIsRefused(name, database.space, database.is_home));
   }
   std::vector<api::Command> notes;
   notes.reserve(databases.size());
