@@ -120,7 +120,6 @@ void FlushOn(Call& call, FlushPlace place) {
   call.Ask({list}, [place = std::move(place)](Call& listed) { DeletePage(listed, place); });
 }
 
-// ASYNC is accepted, but the reply waits all the same, so that OK means that the keys are gone.
 bool SuitsFlush(Words words) {
   return words.size() == 1 ||
          (words.size() == 2 && (IsWord(words[1], "sync") || IsWord(words[1], "async")));
@@ -132,6 +131,7 @@ std::string WhyFlushIsRefused(ByteView command, ByteView space, bool is_home) {
          "' the setting `allow_flush: true` in the topology";
 }
 
+// ASYNC is accepted, but the reply waits all the same, so that OK means that the keys are gone.
 void Flush(Call& call, std::vector<Database> databases) {
   if (!SuitsFlush(call.words)) return call.Fail(kSyntax);
   std::erase_if(databases, [](const Database& database) { return database.space.empty(); });
