@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "api/pages.h"
+#include "api/perhaps_done.h"
 #include "base/cluster_slot.h"
 #include "redis/command_table.h"
 #include "redis/jobs/global_wait.h"
