@@ -10,6 +10,11 @@ using AbandonedPage = std::pair<std::uint64_t, std::uint8_t>;
 
 }  // namespace
 
+bool HomeUnitState::AdmitChange() {
+  if (!may_write) rows.Refuse(SlotRefusal::Cause::kForbidden, "this request is read-only");
+  return !rows.IsSpoiled();
+}
+
 HomeKey& HomeDatabase::Open(ByteView name) {
   if (name.size() > unit_.terms.key_bytes_max) {
     unit_.rows.Refuse(SlotRefusal::Cause::kInvalid,
@@ -51,8 +56,7 @@ RowListing HomeDatabase::ListKeys(PositionRange range, std::size_t rows_max) {
 }
 
 void HomeDatabase::Flush() {
-  if (!unit_.may_write)
-    return unit_.rows.Refuse(SlotRefusal::Cause::kForbidden, "this request is read-only");
+  if (!unit_.AdmitChange()) return;
   SaveKeys();
   keys_.clear();
   if (std::ranges::count(unit_.flushed, info_.name) == 0) unit_.flushed.emplace_back(info_.name);

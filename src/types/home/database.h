@@ -52,6 +52,9 @@ struct HomeUnitState {
   HomeEffects effects{};
   std::vector<HomeKey*> changed_keys{};  // These have something to notify, in the order of changes.
   std::vector<Bytes> flushed{};          // These are names of databases, for the audit log.
+
+  // Returns whether a change may follow. It refuses the unit if that is read-only.
+  bool AdmitChange();
 };
 
 class HomeDatabase final : public PageStore {

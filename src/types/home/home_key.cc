@@ -143,9 +143,7 @@ KeyChange HomeKey::TakeChange() {
 
 bool HomeKey::Change(Watch watch) {
   HomeUnitState& unit = database_.unit();
-  if (!unit.may_write)
-    unit.rows.Refuse(SlotRefusal::Cause::kForbidden, "this request is read-only");
-  if (unit.rows.IsSpoiled()) return false;
+  if (!unit.AdmitChange()) return false;
   NoteChange();
   for (Tree& tree : std::exchange(dead_trees_, {})) tree.Clear();
   is_dead_ = false;
