@@ -37,7 +37,7 @@ void MeasureValueOnTop(lua_State* lua, int depth, std::size_t& bytes) {
   const std::size_t text_bytes = lua_type(lua, -1) == LUA_TSTRING ? lua_objlen(lua, -1) : 0;
   LuaSandbox::Count(lua, kStepsPerJsonValue + text_bytes);
   bytes += kBytesPerJsonValue + text_bytes;
-  if (bytes > kJsonValueBytesMax) luaL_error(lua, "Cannot serialise more than 8 MiB");
+  if (bytes > kJsonValueBytesMax) LuaSandbox::RaiseLimit(lua, "Cannot serialise more than 8 MiB");
   if (!lua_istable(lua, -1)) return;
   if (depth > kJsonDepthMax) luaL_error(lua, "Cannot serialise, excessive nesting (%d)", depth);
   luaL_checkstack(lua, 2, "JSON");
@@ -58,13 +58,13 @@ int GuardDecode(lua_State* lua) {
   LuaSandbox::Count(lua, 2 * text.size());
   const auto is_token = [](char c) { return c == '[' || c == '{' || c == ',' || c == ':'; };
   if (text.size() > kJsonTextBytesMax || std::ranges::count_if(text, is_token) > kJsonTokensMax)
-    return luaL_error(lua, "Cannot decode more than 2 MiB or 500,000 values");
+    return LuaSandbox::RaiseLimit(lua, "Cannot decode more than 2 MiB or 500,000 values");
   return CallOriginal(lua);
 }
 
 // A looser ratio would let one element stand for billions of nulls.
 int GuardSparseArrays(lua_State* lua) {
-  if (lua_gettop(lua) > 1) return luaL_error(lua, "only the first argument can be set");
+  if (lua_gettop(lua) > 1) return LuaSandbox::RaiseLimit(lua, "only the first argument can be set");
   return CallOriginal(lua);
 }
 

@@ -57,7 +57,7 @@ int GuardPattern(lua_State* lua) {
   const SearchCost cost = CostOf(search);
   LuaSandbox::Count(lua, kStepsOfAMatchStep * cost.steps);
   if (!cost.is_affordable) {
-    return luaL_error(lua, "this pattern would take too long for this text");
+    return LuaSandbox::RaiseLimit(lua, "this pattern would take too long for this text");
   }
   return CallGuarded(lua);
 }
@@ -68,7 +68,7 @@ int GuardIndices(lua_State* lua) {
   bool fits = !lua_istable(lua, 1) || static_cast<double>(lua_objlen(lua, 1)) <= kIndexMax;
   for (int i = 2; i <= lua_gettop(lua) - kValues; ++i)
     fits &= std::abs(lua_tonumber(lua, i)) <= kIndexMax;
-  return fits ? CallGuarded(lua) : luaL_error(lua, "an index or a count is too large");
+  return fits ? CallGuarded(lua) : LuaSandbox::RaiseLimit(lua, "an index or a count is too large");
 }
 
 // These functions build their result byte by byte.
@@ -178,6 +178,11 @@ LuaSandbox& LuaSandbox::Of(lua_State* lua) {
   void* self = nullptr;
   lua_getallocf(lua, &self);
   return *static_cast<LuaSandbox*>(self);
+}
+
+int LuaSandbox::RaiseLimit(lua_State* lua, const char* limit) {
+  Of(lua).limit_ = limit;
+  return luaL_error(lua, "%s", limit);
 }
 
 void LuaSandbox::CallUninterrupted(lua_State* lua, int arguments) {

@@ -44,7 +44,8 @@ int CallRedis(lua_State* lua) {
     if (lua_isstring(lua, i) == 0)
       return refuse("ERR Lua redis lib command arguments must be strings or integers");
     bytes += words.emplace_back(WordAt(lua, i)).size();
-    if (bytes > kScriptWordsBytesMax) return luaL_error(lua, "a command has at most 8 MiB");
+    if (bytes > kScriptWordsBytesMax)
+      return LuaSandbox::RaiseLimit(lua, "a command has at most 8 MiB");
   }
   const Script& script = ScriptOf(lua);
   const Bytes reply =
@@ -145,7 +146,7 @@ int NoteErrorPlace(lua_State* lua) {
 
 }  // namespace
 
-bool RunScript(Script script, CpuClock clock, ScriptBudget& budget, Reply& reply) {
+ScriptOutcome RunScript(Script script, CpuClock clock, ScriptBudget& budget, Reply& reply) {
   LuaSandbox sandbox(budget, clock);
   Reply result(reply.resp());
   Bytes error_place;
@@ -165,7 +166,7 @@ bool RunScript(Script script, CpuClock clock, ScriptBudget& budget, Reply& reply
     *error += " script: " + Sha1Of(script.text) + ", on " + error_place + '.';
   }
   error ? reply.Error(*error) : reply.Append(result.bytes());
-  return !sandbox.is_spent();
+  return {sandbox.is_spent(), sandbox.limit()};
 }
 
 }  // namespace meridian::redis

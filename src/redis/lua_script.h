@@ -24,7 +24,12 @@ struct Script {
   Resp resp = Resp::k2;                                 // redis.setresp changes this.
 };
 
-// Replies with its result or its error; false when it was stopped. Its work is added to `budget`.
-bool RunScript(Script script, CpuClock clock, ScriptBudget& budget, Reply& reply);
+struct ScriptOutcome {
+  bool was_stopped = false;
+  ByteView limit{};  // This is the last one that raised an error, which the script may have caught.
+};
+
+// Replies with its result or its error. Its work is added to `budget`.
+ScriptOutcome RunScript(Script script, CpuClock clock, ScriptBudget& budget, Reply& reply);
 
 }  // namespace meridian::redis

@@ -61,8 +61,10 @@ class ResultWriter {
       : lua_(lua), inner_(inner), reply_(&reply) {}
 
   void Write(int depth) {
-    if (depth > kNestingMax || reply_->bytes().size() > kResultBytesMax)
-      luaL_error(lua_, "the result is too deep or too large");
+    if (depth > kNestingMax || reply_->bytes().size() > kResultBytesMax) {
+      LuaSandbox::RaiseLimit(
+          lua_, "the result is too deep or too large: a script may return 64 levels and 8 MiB");
+    }
     luaL_checkstack(lua_, 4, "the result");
     lua_istable(lua_, -1) ? AddTable(depth) : AddScalar();
     lua_pop(lua_, 1);

@@ -79,11 +79,18 @@ class ScriptCalls {
     return RunInside(*run_, command, words, resp);
   }
 
-  // A script may catch the refusal of a command that Redis would have run. If it fails with that
+  // A script may catch the refusal of something that Redis would have done. If it fails with that
   // instead, it did not expect to be left half done, so none of its writes count.
-  void OnResult(const Bytes& reply) const {
-    if (refusal_.empty() || !reply.starts_with('-') || reply.find(refusal_) == Bytes::npos) return;
-    if (run_->refusal.empty()) run_->refusal = refusal_ + "; nothing was written";
+  void OnResult(const Bytes& reply, ByteView limit) const {
+    if (!reply.starts_with('-') || !run_->refusal.empty()) return;
+    const auto failed_with = [&](ByteView why) {
+      return !why.empty() && reply.find(why) != Bytes::npos;
+    };
+    if (failed_with(refusal_)) {
+      run_->refusal = refusal_ + "; nothing was written";
+    } else if (failed_with(limit)) {
+      run_->refusal = "ERR " + Bytes(limit) + "; nothing was written";
+    }
   }
 
  private:
@@ -180,11 +187,11 @@ void RunScriptCommand(ProgramRun& run, const RedisCommand& command, Words words,
   };
   types::HomeSlot* const home = run.slot.home();
   types::HomeDatabase* const callers = home != nullptr ? &home->database() : nullptr;
-  const bool has_ended = RunScript({words[1], keys, words.subspan(3 + keys.size()), call},
-                                   run.cpu_clock, run.script_budget, reply);
+  const ScriptOutcome outcome = RunScript({words[1], keys, words.subspan(3 + keys.size()), call},
+                                          run.cpu_clock, run.script_budget, reply);
   if (home != nullptr) home->Select(*callers);  // A script selects only for itself.
-  calls.OnResult(reply.bytes());
-  if (!has_ended) run.refusal = kScriptStopped;
+  calls.OnResult(reply.bytes(), outcome.limit);
+  if (outcome.was_stopped) run.refusal = kScriptStopped;
 }
 
 std::span<const RedisCommand> ScriptCommands() {

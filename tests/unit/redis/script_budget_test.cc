@@ -27,7 +27,7 @@ class ScriptBudgetTest : public testing::Test {
     };
     commands_ = 0;
     Reply reply;
-    const bool has_ended = RunScript({text, {}, {}, call}, clock, budget_, reply);
+    const bool has_ended = !RunScript({text, {}, {}, call}, clock, budget_, reply).was_stopped;
     EXPECT_EQ(has_ended, !reply.bytes().starts_with('-')) << text << ": " << reply.bytes();
     return has_ended;
   }

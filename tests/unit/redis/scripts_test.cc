@@ -28,6 +28,21 @@ TEST_F(ScriptsTest, EverydayPatternsWork) {
   EXPECT_EQ(Eval("return (pcall(string.find, ('a'):rep(9999), 'a*b'))"), kNone);
 }
 
+TEST_F(ScriptsTest, OneThatFailsAtALimitOfTheSandboxWritesNothing) {
+  const Bytes write = "redis.call('set', KEYS[1], 1) local long = ('x'):rep(2^20) ";
+  for (const char* const end :
+       {"local t = {} for i = 1, 10 do t[i] = long end return t", "local t = {} t[1] = t return t",
+        "redis.call('exists', long, long, long, long, long, long, long, long, long)",
+        "return ('a'):rep(9999):find('a*b')", "unpack({}, 1, 2^30)", "cjson.decode(long:rep(3))",
+        "cjson.encode({long, long, long, long, long, long, long, long, long})",
+        "return redis.error_reply(select(2, pcall(unpack, {}, 1, 2^30)))"}) {
+    EXPECT_THAT(Eval(write + end), HasSubstr("nothing was written")) << end;
+    EXPECT_EQ(Say("EXISTS k"), Number(0)) << end;
+  }
+  EXPECT_THAT(Eval(write + "pcall(unpack, {}, 1, 2^30) error('its own')"), HasSubstr("its own"));
+  EXPECT_EQ(Say("EXISTS k"), Number(1));
+}
+
 TEST_F(ScriptsTest, JsonIsDecodedAndEncoded) {
   EXPECT_EQ(
       Eval(R"(local v = cjson.decode('{"a":[1,null,"x"]}') v.a[1] = 2.5 return cjson.encode(v))"),
