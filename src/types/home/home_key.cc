@@ -78,7 +78,7 @@ void HomeKey::Load() {
   is_dead_ = is_flushed || (deadline_ms_ != 0 && deadline_ms_ <= database_.now_ms());
   saved_kind_ = kind_;
   saved_id_ = id_;
-  saved_size_ = entries_.size();
+  saved_size_ = CountEntries();
   if (!is_dead_) return;
   dead_trees_.push_back(std::exchange(entries_, Tree(database_)));
   dead_trees_.push_back(std::exchange(index_, Tree(database_)));
@@ -88,10 +88,12 @@ void HomeKey::Load() {
 }
 
 bool HomeKey::IsTimed() const {
-  return deadline_ms_ != 0 || (crdt::HasValues(kind_) && !index_.empty());
+  return deadline_ms_ != 0 || (crdt::HasValues(kind_) && !index_.empty()) ||
+         CountStaleEntries() != 0;
 }
 
 std::uint64_t HomeKey::NextDeadline() {
+  if (CountStaleEntries() != 0) return database_.now_ms();
   if (!crdt::HasValues(kind_) || index_.empty()) return deadline_ms_;
   const Bytes& first = index_.At(0).name;
   const auto of_field = first.empty() ? deadline_ms_ : ReadBigEndian<std::uint64_t>(first);
@@ -105,10 +107,15 @@ std::uint64_t HomeKey::CountExpiredFields() {
   return index_.RankOf(later);
 }
 
+std::uint64_t HomeKey::CountStaleEntries() const {
+  return crdt::HasScores(kind_) ? entries_.size() - std::min(entries_.size(), index_.size()) : 0;
+}
+
 bool HomeKey::Exists() {
   if (!has_type_) return false;
   if (kind_ == Kind::kRegister || crdt::TraitsOf(kind_).waking == crdt::Waking::kSignals)
     return true;
+  if (crdt::HasScores(kind_)) return !index_.empty();
   return !entries_.empty() && (index_.empty() || entries_.size() > CountExpiredFields());
 }
 
@@ -267,6 +274,7 @@ bool HomeKey::IsUnchangedSince(std::uint64_t digest) {
 
 void HomeKey::Sweep() {
   if (is_dead_) return void(Change());
+  SweepStaleEntries();
   const std::uint64_t expired = std::min<std::uint64_t>(CountExpiredFields(), kFieldsSweptAtOnce);
   std::vector<Bytes> fields;
   for (const TreeEntry* const entry : index_.Slice(0, expired)) {
@@ -298,7 +306,7 @@ void HomeKey::ReportToWaiters() {
   const Waking now = has_type_ ? crdt::TraitsOf(kind_).waking : Waking::kNone;
   HomeEffects::Ready ready{database_.info().space, {}, std::exchange(signals_, 0)};
   if (now == Waking::kElements) {
-    ready.elements = entries_.size();
+    ready.elements = CountEntries();
     ready.wakes = ready.elements - (is_same ? std::min(saved_size_, ready.elements) : 0);
   }
   if (!is_same && (before == Waking::kSignals || now == Waking::kSignals)) ready.wakes = UINT32_MAX;
@@ -330,7 +338,7 @@ void HomeKey::Save() {
   unit.rows.Write(database_.info().space, row_, std::move(value));
   saved_kind_ = kind_;
   saved_id_ = id_;
-  saved_size_ = entries_.size();
+  saved_size_ = CountEntries();
 }
 
 }  // namespace meridian::types

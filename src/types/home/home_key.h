@@ -10,6 +10,9 @@
 //
 // Names follow their hashes, so that a number can say where HSCAN goes on. A key that has expired
 // or was flushed seems absent, and its rows go when it is next written or swept.
+//
+// The index of a sorted set says which members it has. A long range is removed only from there, and
+// leaves stale entries, which no command sees. The head holds the rank where their sweep resumes.
 
 #pragma once
 
@@ -89,6 +92,8 @@ class HomeKey final : public OpenKey, private RankedNames {
   // Wakes so many clients of each group that wait for this key, and all that have no group.
   void Signal(std::uint32_t waiters = 1) { signals_ += waiters; }
 
+  // Removes so many members of a sorted set, from this rank on. It reads only the two ends.
+  void RemoveRanks(std::uint64_t rank, std::uint64_t count);
   EntryPage ScanEntries(std::uint64_t cursor, std::uint64_t count);
   // This is an estimate from some of its entries.
   std::uint64_t StoredBytes();
@@ -101,7 +106,7 @@ class HomeKey final : public OpenKey, private RankedNames {
   std::uint64_t Digest();
   bool IsUnchangedSince(std::uint64_t digest);
 
-  // Removes the key if it has expired or was flushed, or else some of its expired fields.
+  // Removes the key if it has expired or was flushed, or else some expired or stale entries.
   void Sweep();
   void Save();
 
@@ -120,12 +125,17 @@ class HomeKey final : public OpenKey, private RankedNames {
   std::uint64_t NextDeadline();
   bool IsTimed() const;
   std::uint64_t CountExpiredFields();
+  std::uint64_t CountStaleEntries() const;
+  // Returns the number of entries that are not stale.
+  std::uint64_t CountEntries() const { return entries_.size() - CountStaleEntries(); }
+  bool IsStale(ByteView name, ByteView stored_value);
+  void SweepStaleEntries();
   // Drops whatever is stored. This begins a new life of the key.
   void Reset();
   void NoteChange();
   void SetContentsChanged();
-  // Returns nothing for a field that has expired.
-  std::optional<Item> ItemOf(ByteView stored_value) const;
+  // Returns nothing for a field that has expired, and for a stale entry.
+  std::optional<Item> ItemOf(ByteView name, ByteView stored_value);
   // Returns the name of the entry's counterpart in the index, if it has one.
   std::optional<Bytes> IndexNameOf(ByteView name, ByteView stored_value) const;
   // Returns whether it was visible.

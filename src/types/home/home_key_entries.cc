@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <bit>
 #include <cstdlib>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -26,6 +27,7 @@ constexpr char kHasDeadline = '\1';
 // HSCAN returns a small collection at once, as Redis does. But each page ends after so many bytes.
 constexpr std::uint64_t kSmallCollection = 512;
 constexpr std::size_t kScannedBytes = std::size_t{1} << 20;
+constexpr std::uint64_t kEntriesOfASweep = 512;
 
 Bytes HashPrefixOf(std::uint64_t position) {
   Bytes prefix;
@@ -73,7 +75,12 @@ Bytes StoredValueOf(Kind kind, ByteView value, std::uint64_t deadline_ms) {
 
 }  // namespace
 
-std::optional<Item> HomeKey::ItemOf(ByteView stored) const {
+bool HomeKey::IsStale(ByteView name, ByteView stored) {
+  return CountStaleEntries() != 0 && index_.Find(*IndexNameOf(name, stored)) == nullptr;
+}
+
+std::optional<Item> HomeKey::ItemOf(ByteView name, ByteView stored) {
+  if (IsStale(name, stored)) return std::nullopt;
   if (crdt::HasScores(kind_)) return Item::OfScore(ScoreIn(stored));
   if (!crdt::HasValues(kind_)) return Item{.value = stored};
   if (!HasFieldDeadline(stored)) return Item{.value = Behind(stored, 1)};
@@ -93,7 +100,7 @@ std::optional<Item> HomeKey::Find(Kind kind, ByteView name) {
   if (!crdt::IsCollection(kind)) return Item{.value = head_};
   database_.Afford(1);
   const Bytes* const stored = entries_.Find(StoredNameOf(name));
-  return stored == nullptr ? std::nullopt : ItemOf(*stored);
+  return stored == nullptr ? std::nullopt : ItemOf(name, *stored);
 }
 
 HomeKey::EntryPage HomeKey::ScanEntries(std::uint64_t cursor, std::uint64_t count) {
@@ -119,9 +126,10 @@ HomeKey::EntryPage HomeKey::ScanEntries(std::uint64_t cursor, std::uint64_t coun
     if (end == size) page.cursor = 0;
   }
   for (const TreeEntry* const entry : entries_.Slice(first, end - std::min(first, end))) {
-    std::optional<Item> item = ItemOf(entry->value);
+    const ByteView name = Behind(entry->name, kNameHashBytes);
+    std::optional<Item> item = ItemOf(name, entry->value);
     if (!item) continue;
-    item->name = Behind(entry->name, kNameHashBytes);
+    item->name = name;
     page.entries.push_back(*std::move(item));
   }
   return page;
@@ -129,13 +137,19 @@ HomeKey::EntryPage HomeKey::ScanEntries(std::uint64_t cursor, std::uint64_t coun
 
 std::vector<Item> HomeKey::ReadAll(Kind kind) {
   if (kind != kind_) return {};
-  std::vector<Item> items = ScanEntries(0, UINT64_MAX).entries;
+  std::vector<Item> items;
+  if (crdt::HasScores(kind)) {
+    for (const ScoredName& member : Slice(0, index_.size()))
+      items.emplace_back(Item::OfScore(member.score)).name = member.name;
+  } else {
+    items = ScanEntries(0, UINT64_MAX).entries;
+  }
   std::ranges::sort(items, {}, &Item::name);
   return items;
 }
 
 std::uint64_t HomeKey::SizeOf(Kind kind) {
-  return kind == kind_ ? entries_.size() - CountExpiredFields() : 0;
+  return kind == kind_ ? CountEntries() - CountExpiredFields() : 0;
 }
 
 std::optional<std::vector<Bytes>> HomeKey::Draw(Kind kind, std::int64_t count) {
@@ -152,7 +166,8 @@ std::optional<std::vector<Bytes>> HomeKey::Draw(Kind kind, std::int64_t count) {
     const std::uint64_t rank = dice.Below(entries_.size());
     if (count > 0 && !drawn.insert(rank).second) continue;
     const TreeEntry& entry = entries_.At(rank);
-    if (ItemOf(entry.value)) names.emplace_back(Behind(entry.name, kNameHashBytes));
+    const ByteView name = Behind(entry.name, kNameHashBytes);
+    if (ItemOf(name, entry.value)) names.emplace_back(name);
   }
   return names;
 }
@@ -185,7 +200,8 @@ void HomeKey::Put(Kind kind, ByteView name, ByteView value, std::uint64_t ttl_ms
   Bytes stored_name = StoredNameOf(name);
   Bytes stored = StoredValueOf(kind, value, DeadlineAfter(database_.now_ms(), ttl_ms));
   const Bytes* before = Shows(kind) ? entries_.Find(stored_name) : nullptr;
-  if (before != nullptr && *before == stored && !crdt::HasValues(kind)) return;
+  if (before != nullptr && *before == stored && !crdt::HasValues(kind) && !IsStale(name, stored))
+    return;
   if (!Grow(kind, std::max(name.size(), value.size()))) return;
   const ByteView own_name = Behind(stored_name, kNameHashBytes);
   if (const auto old = before == nullptr ? std::nullopt : IndexNameOf(own_name, *before)) {
@@ -215,7 +231,7 @@ bool HomeKey::RemoveEntry(ByteView name) {
   const Bytes stored_name = StoredNameOf(name);
   const Bytes* const stored = entries_.Find(stored_name);
   if (stored == nullptr) return false;
-  const bool is_visible = crdt::HasScores(kind_) || ItemOf(*stored).has_value();
+  const bool is_visible = ItemOf(name, *stored).has_value();
   if (const std::optional<Bytes> indexed = IndexNameOf(name, *stored)) index_.Remove(*indexed);
   entries_.Remove(stored_name);
   return is_visible;
@@ -229,6 +245,32 @@ std::uint64_t HomeKey::Remove(Kind kind, std::span<const Bytes> names) {
     if (RemoveEntry(name)) ++removed;
   }
   return removed;
+}
+
+void HomeKey::RemoveRanks(std::uint64_t rank, std::uint64_t count) {
+  if (!Change()) return;
+  SetContentsChanged();
+  index_.Erase(rank, count);
+  has_new_deadline_ = true;
+}
+
+// Writes between two steps shift the ranks. An entry that is passed over is met in the next lap.
+void HomeKey::SweepStaleEntries() {
+  if (CountStaleEntries() == 0) return;
+  std::uint64_t next = head_.size() == kNumberBytes ? ReadBigEndian<std::uint64_t>(head_) : 0;
+  if (next >= entries_.size()) next = 0;
+  std::vector<std::uint64_t> stale;
+  entries_.Visit(next, next + kEntriesOfASweep, Direction::kForward,
+                 [&](std::uint64_t rank, const TreeEntry& entry) {
+                   if (IsStale(Behind(entry.name, kNameHashBytes), entry.value))
+                     stale.push_back(rank);
+                   next = rank + 1;
+                   return !database_.unit().rows.IsFull();
+                 });
+  if (!Change(Watch::kIgnores)) return;
+  for (const std::uint64_t rank : stale | std::views::reverse) entries_.Erase(rank, 1);
+  head_.clear();
+  if (CountStaleEntries() != 0) AppendBigEndian<std::uint64_t>(head_, next - stale.size());
 }
 
 }  // namespace meridian::types

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/double_text.h"
+#include "types/home/home_key.h"
 
 namespace meridian::types {
 namespace {
@@ -68,8 +69,11 @@ void SortedSet::RemoveMembers(std::span<const ScoredName> members) {
 }
 
 void SortedSet::RemoveRanks(const Ranking& ranking, RankSpan ranks) {
-  const bool is_all = ranks.count == ranking.size() && ranks.count >= kMembersWorthAMark;
-  is_all ? key().Clear(Kind::kSortedSet) : RemoveMembers(Slice(ranking, ranks));
+  if (ranks.count >= kMembersWorthAMark) {
+    if (ranks.count == ranking.size()) return key().Clear(Kind::kSortedSet);
+    if (HomeKey* const home = key().home()) return home->RemoveRanks(ranks.first, ranks.count);
+  }
+  RemoveMembers(Slice(ranking, ranks));
 }
 
 }  // namespace meridian::types

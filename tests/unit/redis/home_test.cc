@@ -201,6 +201,95 @@ TEST_F(HomeTest, WhatIsDeletedExpiredOrFlushedLeavesTheDisk) {
   }
 }
 
+TEST_F(HomeTest, ALongRangeOfASortedSetGoesAtOnceAndIsSweptLater) {
+  for (int i = 0; i < 40'000; i += 10'000) {
+    const Bytes number = "i + " + std::to_string(i);
+    Repeat(10'000, "'zadd', 'z', " + number + ", " + number);
+  }
+  const std::size_t full = CountRows();
+  rows_written = 0;
+  EXPECT_EQ(Say("ZREMRANGEBYSCORE z 0 39900\r\nZCARD z"), Number(39'900) + Number(100));
+  EXPECT_LE(rows_written, 30U);
+  Pass(seconds(20));
+  // Pages are never merged, so each member may keep one.
+  EXPECT_LT(CountRows(), 130U) << "of " << full;
+  EXPECT_EQ(ScanAll("ZSCAN z").size(), 200U);
+  Pass(seconds(60));  // The deleted rows are collected.
+  rows_written = 0;
+  Pass(seconds(60));
+  EXPECT_EQ(rows_written, 0U);
+}
+
+// The key `short` loses the same members in ranges that leave no stale entries.
+TEST_F(HomeTest, NoCommandSeesTheStaleEntriesOfASortedSet) {
+  const std::vector<Bytes> commands = {"ZSCORE @ 700",
+                                       "ZMSCORE @ 1 700 2999",
+                                       "ZRANK @ 700",
+                                       "ZRANK @ 2900",
+                                       "ZCARD @",
+                                       "ZREM @ 701 2",
+                                       "ZADD @ 702 702",
+                                       "ZADD @ XX 1 703",
+                                       "ZADD @ NX 1 704",
+                                       "ZINCRBY @ 1 705",
+                                       "ZADD @ GT CH 1 706",
+                                       "ZRANGE @ 0 -1 WITHSCORES",
+                                       "ZUNION 1 @ WITHSCORES",
+                                       "ZINTERCARD 2 @ @",
+                                       "SORT @",
+                                       "COPY @ @2",
+                                       "ZSCORE @2 707",
+                                       "RENAME @2 @3",
+                                       "ZCARD @3",
+                                       "ZPOPMIN @3 500",
+                                       "EXISTS @3",
+                                       "ZSCORE @3 708",
+                                       "ZADD @3 709 709",
+                                       "ZRANGE @3 0 -1",
+                                       "DEL @3"};
+  const auto say_to = [&](const Bytes& key, Bytes command) {
+    for (std::size_t at = 0; (at = command.find('@')) != Bytes::npos;) command.replace(at, 1, key);
+    return Say(command);
+  };
+  for (const int swept_ms : {0, 200, 5000}) {
+    Say("DEL long short");
+    for (const Bytes key : {"long", "short"}) Repeat(3000, "'zadd', '" + key + "', i, i");
+    for (int i = 0; i < 3; ++i) Say("ZREMRANGEBYRANK short 100 999");
+    EXPECT_EQ(Say("ZREMRANGEBYRANK long 100 2799"), Number(2700));
+    Pass(std::chrono::milliseconds(swept_ms));
+    for (const Bytes& command : commands) {
+      EXPECT_EQ(say_to("long", command), say_to("short", command)) << command << ' ' << swept_ms;
+    }
+    EXPECT_EQ(ScanAll("ZSCAN long"), ScanAll("ZSCAN short"));
+    Pass(seconds(5));
+    EXPECT_EQ(ScanAll("ZSCAN long"), ScanAll("ZSCAN short"));
+  }
+}
+
+TEST_F(HomeTest, TheSweepOfStaleEntriesTripsNoWatchAndSendsNoEvent) {
+  Say("SELECT 1");
+  Repeat(2000, "'zadd', 'z', i, i");
+  HomeClient& subscriber = Connect();
+  subscriber.Say("SUBSCRIBE __keyspace@1__:z");
+  const auto events = [&] { return subscriber.listener.told.size(); };
+  Say("ZREMRANGEBYRANK z 0 1499\r\nWATCH z");
+  EXPECT_EQ(events(), 1U);
+  const std::size_t stored = CountRows();
+  rows_written = 0;
+  Pass(seconds(5));
+  EXPECT_GT(rows_written, 0U);
+  EXPECT_LE(CountRows(), stored);
+  EXPECT_EQ(events(), 1U);
+  EXPECT_THAT(Say("MULTI\r\nEXEC"), testing::EndsWith("*0\r\n"));
+}
+
+TEST_F(HomeTest, AScriptKeepsWhatItCannotReturn) {
+  Repeat(100, "'rpush', 'q', ('x'):rep(1e5)");
+  EXPECT_THAT(Run("local all = redis.call('lrange', 'q', 0, -1) redis.call('del', 'q') return all"),
+              HasSubstr("8 MiB; nothing was written"));
+  EXPECT_EQ(Say("LLEN q"), Number(100));
+}
+
 TEST_F(HomeTest, RenamingALargeKeyWritesNoEntry) {
   Repeat(1000, "'zadd', 'big', i, i");
   rows_written = 0;
