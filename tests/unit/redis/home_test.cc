@@ -202,10 +202,7 @@ TEST_F(HomeTest, WhatIsDeletedExpiredOrFlushedLeavesTheDisk) {
 }
 
 TEST_F(HomeTest, ALongRangeOfASortedSetGoesAtOnceAndIsSweptLater) {
-  for (int i = 0; i < 40'000; i += 10'000) {
-    const Bytes number = "i + " + std::to_string(i);
-    Repeat(10'000, "'zadd', 'z', " + number + ", " + number);
-  }
+  Repeat(40'000, "'zadd', 'z', i, i");
   const std::size_t full = CountRows();
   rows_written = 0;
   EXPECT_EQ(Say("ZREMRANGEBYSCORE z 0 39900\r\nZCARD z"), Number(39'900) + Number(100));
