@@ -57,14 +57,13 @@ add_dependencies(system_all apps process_all)
 include(GoogleTest)
 
 # meridian_test(<name> LABEL <label> TIMEOUT <seconds> FOLDERS <folder>... LIBRARIES <library>...
-#               [OPTIMISED] [APART] [LISTENS] [ONLY <regex>] [WAITING <suite> ALONE <filter>])
+#               [OPTIMISED] [APART] [LISTENS] [ONLY <regex>] [WAITING <suite>])
 # One gtest binary of all the sources in the folders, one ctest a case. Nothing, if they are empty.
 # Tests whose own code works hard (many seeds, many cases) are OPTIMISED; the others compile faster.
 # Files that are APART may use the same names for other things, and are compiled each for itself.
-# A binary that LISTENS uses ports. A WAITING suite mostly sleeps, so it begins first. The tests that
-# run ALONE need the whole machine.
+# A binary that LISTENS uses ports. A WAITING suite mostly sleeps, so it begins first.
 function(meridian_test name)
-  cmake_parse_arguments(ARG "OPTIMISED;APART;LISTENS" "LABEL;TIMEOUT;ONLY;WAITING;ALONE" "FOLDERS;LIBRARIES" ${ARGN})
+  cmake_parse_arguments(ARG "OPTIMISED;APART;LISTENS" "LABEL;TIMEOUT;ONLY;WAITING" "FOLDERS;LIBRARIES" ${ARGN})
   set(sources)
   foreach(folder IN LISTS ARG_FOLDERS)
     file(GLOB_RECURSE found CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/${folder}/*.cc)
@@ -96,11 +95,7 @@ function(meridian_test name)
   endif()
   set(filter)
   if(ARG_WAITING)
-    set(filter TEST_FILTER "-${ARG_WAITING}.*:${ARG_ALONE}")
-    gtest_discover_tests(${name} TEST_FILTER "${ARG_ALONE}"
-      DISCOVERY_MODE PRE_TEST
-      DISCOVERY_TIMEOUT 60
-      PROPERTIES LABELS "${ARG_LABEL}" TIMEOUT ${ARG_TIMEOUT} RUN_SERIAL TRUE)
+    set(filter TEST_FILTER "-${ARG_WAITING}.*")
     gtest_discover_tests(${name} TEST_FILTER "${ARG_WAITING}.*"
       DISCOVERY_MODE PRE_TEST
       DISCOVERY_TIMEOUT 60
@@ -160,9 +155,13 @@ else()
 endif()
 meridian_test(process_tests LABEL process TIMEOUT 300 FOLDERS process fault
               LIBRARIES meridian_test_support meridian_cli meridian_client meridian_io meridian_node
-              LISTENS WAITING LivenessTest ALONE "DurabilityTest.WithoutSyncs*")
+              LISTENS WAITING LivenessTest)
 if(TARGET process_tests)
-  add_dependencies(process_tests app_meridian app_meridian_bench app_meridiand app_meridian_gateway)
+  add_library(slow_sync MODULE ${PROJECT_SOURCE_DIR}/tests/preload/slow_sync.cc)
+  set_target_properties(slow_sync PROPERTIES PREFIX ""
+                        LIBRARY_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+  add_dependencies(process_tests app_meridian app_meridian_bench app_meridiand app_meridian_gateway
+                   slow_sync)
   add_dependencies(process_all process_tests app_meridian_sim)  # Its help and version are tested.
 endif()
 

@@ -184,8 +184,11 @@ TEST_F(DurabilityTest, ARegionThatCrashesAsAWholeLosesNothingThatWasAcknowledged
 // The same crash with `durability: os` loses acknowledged writes: the disks do forget, and the
 // tests above could fail.
 TEST_F(DurabilityTest, WithoutSyncsACrashOfTheRegionLosesAcknowledgedWrites) {
-  // Only about one crash in three comes before the background sync. The first loss ends the test.
-  constexpr int kTries = 40;
+  // On a fast disk a crash rarely comes before the background sync. The first loss ends the test.
+  region_.Kill(ForgetfulRegion::kAll);
+  region_.SlowDownSyncs();
+  ASSERT_TRUE(region_.Start(ForgetfulRegion::kAll));
+  constexpr int kTries = 20;
   for (int crash = 0; crash < kTries; ++crash) {
     Load load(region_, "hasty", "hasty-" + std::to_string(crash));
     ASSERT_TRUE(load.AwaitMore(random_.Between(500, 2000)));

@@ -61,11 +61,13 @@ ForgetfulRegion::~ForgetfulRegion() {
 bool ForgetfulRegion::Start(const std::vector<std::size_t>& nodes) {
   for (const std::size_t node : nodes) {
     const std::string& name = NodeOf(node).name;
-    const Result<io::Pid> pid =
-        io::StartDetached({std::string(MERIDIAN_BIN_DIR) + "/meridiand", "--topology",
-                           directory_ + "/topology.yaml", "--name", name, "--data", DataOf(node),
-                           "--secret", directory_ + "/secret", "--testing-discard-unsynced"},
-                          LogOf(node));
+    const std::string programs = MERIDIAN_BIN_DIR;
+    std::vector<std::string> command(
+        {programs + "/meridiand", "--topology", directory_ + "/topology.yaml", "--name", name,
+         "--data", DataOf(node), "--secret", directory_ + "/secret", "--testing-discard-unsynced"});
+    if (has_slow_syncs_)
+      command.insert(command.begin(), {"/usr/bin/env", "LD_PRELOAD=" + programs + "/slow_sync.so"});
+    const Result<io::Pid> pid = io::StartDetached(command, LogOf(node));
     if (!pid) return ADD_FAILURE() << pid.error().message, false;
     pids_[node] = *pid;
   }

@@ -35,6 +35,8 @@ class ForgetfulRegion {
 
   // Starts these nodes and waits until they are ready.
   [[nodiscard]] bool Start(const std::vector<std::size_t>& nodes);
+  // The nodes that start from now on take at least 50 ms for a sync.
+  void SlowDownSyncs() { has_slow_syncs_ = true; }
   // kill -9 to all of these, then waits until they are gone.
   void Kill(const std::vector<std::size_t>& nodes);
 
@@ -63,6 +65,7 @@ class ForgetfulRegion {
   std::string directory_;
   topology::Topology topology_;
   std::array<io::Pid, kNodes> pids_{};  // 0: does not run
+  bool has_slow_syncs_ = false;
 };
 
 }  // namespace meridian::process_tests
