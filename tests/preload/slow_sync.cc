@@ -7,7 +7,7 @@
 
 // NOLINTNEXTLINE(readability-identifier-naming,readability-inconsistent-declaration-parameter-name)
 extern "C" [[gnu::visibility("default")]] int fdatasync(int descriptor) {
-  constexpr timespec kLatency{.tv_sec = 0, .tv_nsec = 50'000'000};
-  nanosleep(&kLatency, nullptr);
+  const timespec latency{.tv_sec = 0, .tv_nsec = 50'000'000};
+  nanosleep(&latency, nullptr);
   return static_cast<int>(syscall(SYS_fdatasync, descriptor));
 }
