@@ -189,6 +189,7 @@ class MockTest(BucketTest):
 
     def test_a_region_that_lacks_writes_makes_no_good_backup(self):
         self.sandbox(regions=2)
+        self.shell("meridian region check eu-west --wait 90")
         self.shell("meridian put cart milk -r eu-west && meridian dev cut us-east eu-west")
         self.shell("meridian put bag tea -r us-east")
         self.says(f"meridian backup {URL} -r eu-west", 0, "is stale. eu-west lacks")
