@@ -6,6 +6,7 @@
 import concurrent.futures
 import datetime
 import json
+import random
 import re
 import shlex
 import shutil
@@ -145,6 +146,23 @@ class StandbysTest(HomeSandbox):
         self.assertIn(advice, self.shell("meridian home promote queues eu-west", 1))
         self.assertIn("no write that us-east has acknowledged", self.shell(advice))
         self.assertEqual(self.client("eu-west-1")("LRANGE", "jobs", 0, -1).items, (b"kept",))
+
+    def test_a_restore_outlives_the_region_that_it_began_in(self):
+        self.start_standbys(3, "region")
+        chance = random.Random(1)
+        saved = tuple(chance.randbytes(100_000) for _ in range(15))
+        client = self.client("us-east-1")
+        client.many([("RPUSH", "jobs", job) for job in saved])
+        self.shell("meridian backup saved --region us-east")
+        client("LPOP", "jobs", 5)
+        restore = self.start("meridian restore saved --home queues --replace --mb-per-second 0.1",
+                             "restore.log")
+        eventually(lambda: "is being restored"
+                   in self.shell("meridian backup other --region eu-west", None))
+        self.kill("us-east")
+        self.assertIsNone(restore.poll())
+        self.assertEqual(restore.wait(), 0, (self.folder / "restore.log").read_text())
+        self.assertEqual(self.client("eu-west-1")("LRANGE", "jobs", 0, -1).items, saved)
 
     def login(self, node):
         client = self.client(node, authority=AUTHORITY)
