@@ -20,8 +20,8 @@ namespace meridian::redis {
 struct Handicap {
   bool is_unable = false;     // It would refuse commands, so it is never named.
   bool is_uninvited = false;  // /ready/region fails there.
-  bool is_isolated = false;   // Its region hears no other.
   bool lacks_home = false;    // A home with standbys does not answer it.
+  bool is_isolated = false;   // Its region hears no other, which fails no command by itself.
 
   friend auto operator<=>(const Handicap&, const Handicap&) = default;
 };

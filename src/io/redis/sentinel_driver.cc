@@ -39,7 +39,7 @@ std::optional<SentinelReport> SentinelReportIn(const Result<HttpResponse>& reply
   const auto page = nlohmann::json::parse(reply->body(), nullptr, false);
   if (!page.is_object() || !page.contains("unable")) return std::nullopt;
   return SentinelReport{{IsTrueIn(page, "unable"), IsTrueIn(page, "uninvited"),
-                         IsTrueIn(page, "isolated"), IsTrueIn(page, "lacks_home")},
+                         IsTrueIn(page, "lacks_home"), IsTrueIn(page, "isolated")},
                         IsTrueIn(page, "followers")};
 }
 

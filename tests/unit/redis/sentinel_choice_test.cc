@@ -33,9 +33,9 @@ TEST(SentinelChoiceTest, GoesFromTheNodeToItsRegionAndThenToTheNearestOther) {
 
 TEST(SentinelChoiceTest, ALesserHandicapWinsAtAnyDistanceAndAnEqualOneMovesNobody) {
   const std::vector<Handicap> ascending{{},
-                                        {.lacks_home = true},
                                         {.is_isolated = true},
-                                        {.is_isolated = true, .lacks_home = true},
+                                        {.lacks_home = true},
+                                        {.lacks_home = true, .is_isolated = true},
                                         {.is_uninvited = true}};
   for (std::size_t own = 0; own < ascending.size(); ++own) {
     for (std::size_t other = 0; other < ascending.size(); ++other) {

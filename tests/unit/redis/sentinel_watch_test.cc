@@ -96,6 +96,17 @@ TEST_F(SentinelWatchTest, LeavesForARegionThatTheHomeAnswers) {
   EXPECT_EQ(switches_, Lines{"us-1 to ap-1"});
 }
 
+TEST_F(SentinelWatchTest, AnIsolatedRegionKeepsItsClientsWhileOnlyItReachesTheHome) {
+  watch_.NoteUse();
+  watch_.OnOwn({.is_isolated = true});
+  for (auto& [node, report] : reports_) report.handicap.lacks_home = true;
+  RunSeconds(10);
+  EXPECT_EQ(switches_, Lines());
+  reports_["eu-1"] = {};
+  RunSeconds(5);
+  EXPECT_EQ(switches_, Lines{"us-1 to eu-1"});
+}
+
 TEST_F(SentinelWatchTest, ARegionThatReachesNobodyNamesItselfAndIsStrandedWithoutItsHome) {
   watch_.NoteUse();
   reports_.clear();
