@@ -45,6 +45,7 @@ std::optional<api::ClientAnswer> HomeRequests::ObjectionTo(const topology::Names
   if (!ring_.HasSelf() && ring_.stage() != topology::Stage::kStaging) {
     return Refused(api::Status::kUnavailable, "this node is not part of the ring; ask another");
   }
+  if (auto objection = api::RegionObjection(ring_, *space, {})) return objection;
   if (home->replicas.contains(ring_.self().region)) return std::nullopt;
   if (!topology.MayEnter(home->id, ring_.self().region)) return api::NotHeldHere(ring_, *space);
   for (const RegionId id : {ring_.self().region, home->home}) {
@@ -54,7 +55,7 @@ std::optional<api::ClientAnswer> HomeRequests::ObjectionTo(const topology::Names
                    "the home of this database is in another region, and " + region.name +
                        " has no gateway; add one");
   }
-  return api::RegionObjection(ring_, *space, {});
+  return std::nullopt;
 }
 
 void HomeRequests::Begin(Moment now, RequestTag tag, api::Transact step) {
