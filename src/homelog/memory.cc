@@ -68,7 +68,7 @@ Refusal RefusalOfStandby(const Memory& memory, Instant now, const State& own) {
   if (memory.has_rows && memory.HigherTerm(own)) {
     return {{}, settings.NameOf(settings.self) + " has rows that the log of another region lacks"};
   }
-  if (own.promised == Term{}) {
+  if (own.promised == Term{} && !memory.HigherTerm(own)) {
     return {{}, "its log has not begun, because not all of its regions have reported yet"};
   }
   return {{}, settings.NameOf(settings.self) + " hears no region that is its home"};

@@ -29,6 +29,9 @@ test("a home that nobody serves comes before the region that is lost", () => {
   const system = systemWith({ standby: { why_not: "eu-west hears no region that is its home" } });
   system.processes.filter(({ region }) => region === "us-east").forEach(silence);
   assert.equal(headlines(system)[0], "Home queues does not serve.");
+  Object.assign(find(system, "eu-west-gw-1").status.lag[0], { unknown: true, seconds: 8 });
+  const lost = judge(modelOf(system)).find(({ what }) => what === "us-east is lost.");
+  assert.match(lost.why, /had acknowledged outside homes until/);
 });
 
 test("a standby that could not take over is named", () => {

@@ -63,9 +63,9 @@ std::string RemarksOnHome(const HomeSurvey& survey) {
   for (const auto& [region, why] : survey.silences) {
     text += survey.NameOf(region) + " does not report: " + why + '\n';
   }
-  if (survey.HasLostItsVoters()) {
+  if (const api::HomeReport* const copy = survey.CopyWithoutVoters()) {
     text += "too many of its voters have lost their copies: `meridian home promote " +
-            survey.placement->name + ' ' + survey.NameOf(survey.Where()) +
+            survey.placement->name + ' ' + survey.NameOf(copy->region) +
             " --force` lets it go on\n";
   }
   for (const auto& [region, report] : survey.reports) {

@@ -41,6 +41,10 @@ std::string CostOfLosingHome(const api::HomeReport& home, bool survives_region) 
 
 }  // namespace
 
+bool HasHomes(const topology::Topology& topology) {
+  return std::ranges::any_of(topology.placements, &topology::Placement::IsHome);
+}
+
 bool HasStandbys(const topology::Placement& placement) {
   return placement.HasLog() && placement.replicas.size() > 1;
 }
@@ -77,10 +81,10 @@ const api::HomeReport* HomeSurvey::Of(RegionId region) const {
   return found == reports.end() ? nullptr : &found->second;
 }
 
-const api::HomeReport* HomeSurvey::Furthest() const {
+const api::HomeReport* HomeSurvey::Furthest(RegionId except) const {
   const api::HomeReport* best = nullptr;
   for (const auto& [region, report] : reports) {
-    if (report.condition != api::CopyCondition::kComplete) continue;
+    if (region == except || report.condition != api::CopyCondition::kComplete) continue;
     if (best == nullptr || EndsEarlier(best->last, report.last)) best = &report;
   }
   return best;
@@ -142,11 +146,12 @@ const api::HomeReport* HomeSurvey::Candidate() const {
   return best;
 }
 
-bool HomeSurvey::HasLostItsVoters() const {
-  const api::HomeReport* const home = Home();
-  return home != nullptr && !Serves() &&
-         std::ranges::all_of(home->peers, &api::HomePeerReport::is_heard) &&
-         2 * (1 + VotersHeardBy(*home)) <= home->voters.size();
+const api::HomeReport* HomeSurvey::CopyWithoutVoters() const {
+  const api::HomeReport* const copy = Home() != nullptr ? Home() : Furthest();
+  if (copy == nullptr || Serves()) return nullptr;
+  const bool has_lost_them = std::ranges::all_of(copy->peers, &api::HomePeerReport::is_heard) &&
+                             2 * (1 + VotersHeardBy(*copy)) <= copy->voters.size();
+  return has_lost_them ? copy : nullptr;
 }
 
 bool HomeSurvey::IsSettled() const {

@@ -11,6 +11,7 @@
 
 namespace meridian::cli {
 
+bool HasHomes(const topology::Topology& topology);
 // Without standbys, Placement::home is where the home is. With them, only its regions know that.
 bool HasStandbys(const topology::Placement& placement);
 std::vector<RegionId> RegionsOfHome(const topology::Placement& placement);
@@ -32,7 +33,7 @@ struct HomeSurvey {
   // Returns null unless that region has reported.
   const api::HomeReport* Of(RegionId region) const;
   // Returns the complete copy whose log ends last, or null.
-  const api::HomeReport* Furthest() const;
+  const api::HomeReport* Furthest(RegionId except = {}) const;
   // Returns null if no region that reported is the home, or if another knows of a later one.
   const api::HomeReport* Home() const;
   // Returns the present home, or else the last that is known. It is unset if none is.
@@ -43,8 +44,9 @@ struct HomeSurvey {
 
   // Returns the furthest standby that hears a majority of its voters, or null.
   const api::HomeReport* Candidate() const;
-  // Whether the home hears all of its regions, and too few of them are the copies that may vote.
-  bool HasLostItsVoters() const;
+  // Returns the home, or else the furthest copy, if that hears all of its regions and too few of
+  // them are the copies that may vote. Returns null otherwise.
+  const api::HomeReport* CopyWithoutVoters() const;
   // Whether each region that has reported hears exactly the others that have.
   bool IsSettled() const;
 

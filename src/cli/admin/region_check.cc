@@ -11,6 +11,11 @@ namespace {
 
 using nlohmann::json;
 
+// Watermarks and counts of mutations cover only the data that regions merge.
+const char* ScopeOf(const api::Inquiry& inquiry) {
+  return HasHomes(inquiry.topology()) ? " outside homes" : "";
+}
+
 void TellWhatADeathCosts(const api::Inquiry& inquiry, RegionReport& report) {
   report.json["loss"] = nullptr;
   if (api::PeersOf(inquiry.topology(), inquiry.region()).empty()) return;
@@ -21,7 +26,8 @@ void TellWhatADeathCosts(const api::Inquiry& inquiry, RegionReport& report) {
   }
   const double seconds = std::chrono::duration<double>(loss->window).count();
   const std::string& best = inquiry.topology().FindRegion(loss->best)->name;
-  report.text += "If it died now, what was written in the last " + FormatNumber(seconds, 1) +
+  report.text += std::string("If it died now, what was written") + ScopeOf(inquiry) +
+                 " in the last " + FormatNumber(seconds, 1) +
                  " s could be lost: " + (loss->is_count_partial ? "at least " : "") +
                  FormatCount(loss->mutations) + " mutations that " + best +
                  " is not known to hold, and any writes in flight.\n";
@@ -49,8 +55,8 @@ void TellWhatIsLeft(const api::Inquiry& inquiry, RegionReport& report) {
     report.json["complete_until"][survivor] = remains.until_ms;
     report.json["missing_at_least"][survivor] = remains.mutations;
     report.text += survivor + " holds everything that " +
-                   topology.FindRegion(inquiry.region())->name + " had acknowledged until " +
-                   UtcText(remains.until_ms) + " by its clock";
+                   topology.FindRegion(inquiry.region())->name + " had acknowledged" +
+                   ScopeOf(inquiry) + " until " + UtcText(remains.until_ms) + " by its clock";
     if (remains.mutations != 0) {
       report.text += ", and is not known to hold at least " + FormatCount(remains.mutations) +
                      " mutations after that";
@@ -63,12 +69,26 @@ void TellWhatIsLeft(const api::Inquiry& inquiry, RegionReport& report) {
       "writes may be missing.\n";
 }
 
+// Returns a sentence on what is left of a home if that region is lost.
+std::string RemainsOfHome(const HomeSurvey& survey, RegionId region) {
+  const std::string without = "Without " + survey.NameOf(region) + ", ";
+  const api::HomeReport* const copy = survey.Furthest(region);
+  if (copy == nullptr) return without + "no complete copy of it is known.";
+  return without + "its furthest known copy is in " + survey.NameOf(copy->region) +
+         ", and ends at " + UtcText(copy->last.time_ms) + " by the clock of " +
+         survey.NameOf(copy->last.written_by) + '.';
+}
+
 void TellOfHomeWithStandbys(const HomeSurvey& survey, RegionId region, RegionReport& report) {
   const std::string& name = survey.placement->name;
   const RegionId where = survey.Where();
   report.json["homes"][name] = where == RegionId{} ? json() : json(survey.NameOf(where));
   if (!survey.Serves()) {
-    report.text += survey.Outage("Home") + ". See `meridian home status`.\n";
+    report.json["homes_not_serving"].push_back(name);
+    report.text += survey.Outage("Home") + ". ";
+    if (survey.placement->replicas.contains(region))
+      report.text += RemainsOfHome(survey, region) + ' ';
+    report.text += "See `meridian home status`.\n";
     return;
   }
   report.text += "Home " + name + " is in " + survey.NameOf(where) + ". ";
@@ -82,6 +102,7 @@ void TellOfHomeWithStandbys(const HomeSurvey& survey, RegionId region, RegionRep
 void TellOfHomes(const topology::Topology& topology, RegionId region, const HomeSurveys& surveys,
                  RegionReport& report) {
   report.json["homes"] = json::object();
+  report.json["homes_not_serving"] = json::array();
   for (const topology::Placement& placement : topology.placements) {
     if (!placement.IsHome() || !topology.MayEnter(placement.id, region)) continue;
     if (HasStandbys(placement)) {
@@ -138,9 +159,8 @@ RegionReport ReportOn(const api::Inquiry& inquiry, const HomeSurveys& homes) {
                  {"sole_copies", sole}};
   if (own != nullptr) report.text = name + " runs: " + state + ".\n";
   if (is_safe && !api::PeersOf(inquiry.topology(), inquiry.region()).empty()) {
-    report.text +=
-        "It holds all that the others had acknowledged when this check began, and their rows "
-        "agree.\n";
+    report.text += std::string("It holds all that the others had acknowledged") + ScopeOf(inquiry) +
+                   " when this check began, and their rows agree.\n";
   }
   report.text += ReasonsText(verdict);
   if (state == "silent" || state == "without gateways") TellWhatIsLeft(inquiry, report);
@@ -151,7 +171,10 @@ RegionReport ReportOn(const api::Inquiry& inquiry, const HomeSurveys& homes) {
     report.text +=
         "Namespace " + space + " has no copy elsewhere, and is lost with " + name + ".\n";
   }
-  report.text += std::string("Verdict for clients: ") + NameOf(verdict.safety) + ".\n";
+  report.text += std::string("Verdict for clients: ") + NameOf(verdict.safety);
+  if (is_safe && !report.json["homes_not_serving"].empty())
+    report.text += ", but not every home serves";
+  report.text += ".\n";
   return report;
 }
 

@@ -211,8 +211,10 @@ int RestoreNamedHome(const HomeRestoreTerms& terms, const SavedHome& home) {
   if (look) return restoration.Run(*look, terms.options.replaces);
   const int code = BackupFailed(look.error());
   if (code == kExitUnavailable && HasStandbys(target)) {
-    Complain("if a region of the home stays away, `meridian home promote " + target.name +
-             " REGION --force` lets it begin without that one");
+    Complain(
+        "the home needs the gateways of its regions to run. If a region stays away, `meridian "
+        "home promote " +
+        target.name + " REGION --force` lets it begin without that one");
   }
   return code;
 }

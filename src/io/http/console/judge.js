@@ -5,7 +5,7 @@
 
 import { judgeClocks } from "./clocks.js";
 import { bytes, clock, duration, list, plural, sentence, waits } from "./format.js";
-import { judgeHomes } from "./homes.js";
+import { homesOf, judgeHomes } from "./homes.js";
 
 export const BEHIND = 3; // seconds; less is the way there, and load
 const FAR_BEHIND = 60;
@@ -27,7 +27,8 @@ function remains(region, model) {
   const [held] = model.links.filter(({ from, completeUntil }) => from === region.name && completeUntil)
     .sort((a, b) => b.completeUntil - a.completeUntil);
   const late = lateFor(region, model);
-  return (held ? `${held.to} holds everything that ${region.name} had acknowledged until ${clock(held.completeUntil)}. `
+  const scope = homesOf(model).length > 0 ? " outside homes" : "";
+  return (held ? `${held.to} holds everything that ${region.name} had acknowledged${scope} until ${clock(held.completeUntil)}. `
     + (held.isHeard ? "" : "Nobody has counted its later writes. ") : "")
     + (late ? waiting(late) : "");
 }

@@ -58,6 +58,43 @@ TEST(RegionCheckTest, TheLossIsALowerBoundWhileAGatewayDoesNotCountItsShare) {
   EXPECT_THAT(check().text, HasSubstr("at least 12 mutations"));
 }
 
+// The home was in us-east, and does not serve. Only eu-west reports on it.
+RegionReport CheckOfUsWithAHome(api::Survey survey, api::CopyCondition copy_of_eu) {
+  topology::Topology topology = ThreeRegions();
+  topology::Placement& home =
+      topology.placements.emplace_back(topology::Placement{{4}, "queues", {{kUs, 3}, {kEu, 3}}});
+  home.home = kUs;
+  home.survives = topology::Survives::kNode;
+  HomeSurvey of_home{&topology, &home};
+  of_home.reports[kEu] = {.region = kEu,
+                          .condition = copy_of_eu,
+                          .why_not_serving = "it hears no home",
+                          .last = {1, 0, 7, kUs, 1'799'999'990'000}};
+  api::Inquiry inquiry(api::Question::kFitForClients, topology, kUs, 0s);
+  inquiry.Add(std::move(survey));
+  for (const RegionId other : {kEu, kAp}) inquiry.Add(other, {true, true});
+  return ReportOn(inquiry, {{home.id, of_home}});
+}
+
+TEST(RegionCheckTest, AWatermarkSaysNothingOfAHome) {
+  const api::Survey survey = SurveyOf({EvidenceOf(kEu), EvidenceOf(kAp)});
+  const std::string text = CheckOfUsWithAHome(survey, api::CopyCondition::kComplete).text;
+  EXPECT_THAT(text, HasSubstr("outside homes until 2027-01-15 08:00:00.123 UTC"));
+  EXPECT_THAT(text, HasSubstr("is in eu-west, and ends at 2027-01-15 07:59:50.000 UTC"));
+  EXPECT_THAT(CheckOfUsWithAHome(survey, api::CopyCondition::kCopying).text,
+              HasSubstr("Without us-east, no complete copy of it is known."));
+}
+
+TEST(RegionCheckTest, ASafeVerdictTellsOfAHomeThatDoesNotServe) {
+  const RegionReport report = CheckOfUsWithAHome(
+      SurveyOf({EvidenceOf(kUs), EvidenceOf(kEu), EvidenceOf(kAp)}), api::CopyCondition::kBlank);
+  EXPECT_EQ(report.exit_code, 0);
+  EXPECT_THAT(report.text, HasSubstr("had acknowledged outside homes when this check began"));
+  EXPECT_THAT(report.text, HasSubstr("written outside homes in the last 0.4 s"));
+  EXPECT_THAT(report.text, HasSubstr("safe, but not every home serves."));
+  EXPECT_EQ(report.json["homes_not_serving"], nlohmann::json::array({"queues"}));
+}
+
 TEST(RegionCheckTest, ARegionThatRefusesIsNotCalledSilent) {
   api::Survey survey;
   survey.regions[kUs].refusal = "the token has expired";
