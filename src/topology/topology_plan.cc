@@ -106,10 +106,21 @@ void CompareAway(const Region& was, const Region& is, TopologyPlan& plan) {
   }
 }
 
+// A removed region takes no part in a home's log, so it neither undoes nor lists anything.
+void WarnOfDiscards(const Topology& present, const Region& removed, TopologyPlan& plan) {
+  for (const Placement& home : present.placements) {
+    if (!home.HasLog() || !home.replicas.contains(removed.id)) continue;
+    plan.risks.push_back("writes of home " + home.name + " that a failover has left behind in " +
+                         removed.name +
+                         " cannot be rescued, and `meridian home discarded` no longer lists them");
+  }
+}
+
 void CompareRegions(const Topology& present, const Topology& next, TopologyPlan& plan) {
   CompareLists("region", present.regions, next.regions, plan,
                [&](const Region& was, const Region& is) {
                  CompareStates(was, is, plan);
+                 if (is.state == RegionState::kRemoved) WarnOfDiscards(present, is, plan);
                  CompareAway(was, is, plan);
                  CompareNodes(was, is, plan);
                });

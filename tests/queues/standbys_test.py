@@ -147,6 +147,33 @@ class StandbysTest(HomeSandbox):
         self.assertIn("no write that us-east has acknowledged", self.shell(advice))
         self.assertEqual(self.client("eu-west-1")("LRANGE", "jobs", 0, -1).items, (b"kept",))
 
+    def test_the_last_copy_of_a_standby_is_told_how_to_go_on(self):
+        self.start_standbys(3, "region")
+        for region in "us-east", "ap-south":
+            self.kill(region)
+        self.shell("rm -r home/data/us-east-1 home/data/ap-south-1 && meridian dev up")
+        advice = "meridian home promote queues eu-west --force"
+        eventually(lambda: advice in self.shell("meridian home status", 1))
+        self.assertIn("but not every home serves",
+                      self.shell("meridian region check us-east --wait 90"))
+        self.shell(advice)
+        self.await_voters()
+
+    def test_a_removed_home_refuses_clients_and_its_rescue_says_what_it_leaves(self):
+        self.start_standbys(3, "node")
+        self.kill("us-east")
+        self.shell("meridian topology take-over eu-west && meridian home promote queues eu-west")
+        written = self.shell("meridian region remove us-east --dead --out removed.yaml")
+        apply = re.search(r"meridian topology apply .*", written)[0]
+        self.assertIn("left behind in us-east cannot be rescued", self.shell(f"{apply} --yes"))
+        self.start_region("us-east")
+        self.assertIn("neither rescued nor listed", self.shell("meridian region rescue us-east"))
+        self.assertIn("us-east was removed", self.shell("meridian home discarded queues"))
+        port = self.processes["us-east-1"].redis_port
+        eventually(lambda: "was removed" in self.shell(f"redis-cli -p {port} -n 1 GET key"))
+        self.assertRegex(self.shell(f"redis-cli -p {port} RPUSH jobs late"),
+                         r"^ERR region us-east was removed")
+
     def test_a_restore_outlives_the_region_that_it_began_in(self):
         self.start_standbys(3, "region")
         chance = random.Random(1)

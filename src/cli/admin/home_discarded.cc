@@ -130,6 +130,10 @@ View DiscardedView(const topology::Topology& topology, HomeLinks& links,
   });
   for (const UndoneRequest& request : undone) AddUndoneRequest(request, view);
   if (undone.empty() && view.code == kExitOk) view.text = "no region keeps discarded writes\n";
+  for (const topology::Region& region : topology.regions) {
+    if (region.state != topology::RegionState::kRemoved) continue;
+    view.complaints.push_back(region.name + " was removed, so any that it has are not listed");
+  }
   if (survey.is_forbidden) view.code = kExitUsage;
   return view;
 }

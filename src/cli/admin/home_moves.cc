@@ -132,7 +132,7 @@ int ComplainOfIsolation(const HomeSurvey& survey, RegionId target) {
 void TellOfLoss(const HomeSurvey& survey, RegionId clock, std::uint64_t time_ms) {
   TellOfMove("any " + LossAfter(survey, clock, time_ms) + ", are lost");
   TellOfMove("`meridian home discarded " + survey.placement->name +
-             "` lists them once their region returns with its disks");
+             "` lists them if their region returns with its disks before it is removed");
 }
 
 // A region that was elected twice in a row has inherited from itself, and then the end of its log

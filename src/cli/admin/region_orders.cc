@@ -285,8 +285,10 @@ int Rescue(const CommonOptions& common, const RegionOrderOptions& options) {
              "the other regions")) {
     return kExitNo;
   }
-  std::printf("the others hold all that %s has; its machines are free now\n",
-              options.region.c_str());
+  std::printf("the others hold all that %s has%s\n", options.region.c_str(),
+              HasHomes(*topology) ? " outside homes. Writes to a home that only it has are neither "
+                                    "rescued nor listed, and are lost with its disks"
+                                  : "; its machines are free now");
   return kExitOk;
 }
 
@@ -344,7 +346,8 @@ void AddRegionOrders(CLI::App& region, const CommonOptions& common, int& exit_co
   const auto [rescue, rescued] =
       add("rescue", "Recover unreplicated writes from a removed region that is running again",
           "Its nodes and gateways must be running, with their disks. Data that has since been\n"
-          "overwritten or deleted does not return. The command is idempotent.\n"
+          "overwritten or deleted does not return, nor do writes to homes. The command is\n"
+          "idempotent.\n"
           "Example:\n"
           "  meridian region rescue us-east",
           Rescue);

@@ -219,6 +219,19 @@ TEST_F(TopologyPlanTest, ARegionGoesByBeingToldAndForGood) {
   EXPECT_THAT(Plan().refusals, Contains(HasSubstr("was removed permanently")));
 }
 
+TEST_F(TopologyPlanTest, ARemovedRegionTakesTheDiscardedWritesOfItsHomesWithIt) {
+  Placement& home = present.placements.front();
+  home.home = kUs;
+  home.survives = Survives::kNode;
+  next.placements = present.placements;
+  next.regions[2].state = RegionState::kLeaving;
+  const auto warning = Contains(HasSubstr("left behind in ap-south cannot be rescued"));
+  EXPECT_THAT(Plan().risks, testing::Not(warning));
+  next.regions[2].state = RegionState::kRemoved;
+  next.placements.front().replicas.erase(test::kAp);
+  EXPECT_THAT(Plan().risks, warning);
+}
+
 TEST_F(TopologyPlanTest, WhoTakesOverMayLeapToItsOwnEpochs) {
   next.decided_by = {2};
   next.epoch = TakeOverEpoch(present.epoch, {2});
