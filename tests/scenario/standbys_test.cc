@@ -2,6 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include <set>
+
 #include "api/home_report.h"
 #include "sim/checkers/region_checker.h"
 #include "sim/homes/home_census.h"
@@ -231,6 +233,29 @@ TEST(StandbysTest, ACopyIsGivenUpOnlyIfMostOfItsDisksAreLost) {
     h.StopCounting();
     EXPECT_EQ(h.StateOf(1).id == before, lost == 1);
     EXPECT_EQ(h.Home() == 1, lost == 1);
+  }
+}
+
+TEST(StandbysTest, OneLossEndsOneCopyHoweverLateANodeIsFilled) {
+  for (const std::size_t late : {0U, 1U}) {
+    StandbySchedule h;
+    std::set<homelog::CopyId> ids = {h.StateOf(2).id};
+    const auto watch = [&](Duration length) {
+      for (const Instant end = h.s.now() + length; h.s.now() < end; h.s.RunFor(milliseconds(20)))
+        ids.insert(StateOn(CopyOfHomeOn(h.s.cluster(), h.Replica(2, 2))).id);
+    };
+    for (std::size_t i = 0; i < 2; ++i) h.s.Crash(h.Replica(2, i));
+    for (std::size_t i = 0; i < 2; ++i) h.s.LoseDisk(h.Replica(2, i));
+    for (std::size_t i = 0; i < 2; ++i) h.s.Restart(h.Replica(2, i));
+    const ProcessId node = h.Replica(2, late);
+    while (!h.s.cluster().ring_node(node).replica().HasStarted()) h.s.RunFor(milliseconds(1));
+    h.s.RunFor(milliseconds(2));
+    h.s.SetRoom(node, DiskRoom::kNone);
+    watch(seconds(8));
+    h.s.SetRoom(node, DiskRoom::kPlenty);
+    watch(seconds(8));
+    h.AwaitWhole();
+    EXPECT_EQ(ids.size(), 2U) << late;
   }
 }
 

@@ -69,7 +69,10 @@ TEST(SeedsThatFailedTest, KeepThePromisesNow) {
     RunOptions options;
     options.homes = false;
     for (std::string flag; text >> flag;) {
-      ASSERT_TRUE(flag == "--cold" || flag == "--homes" || flag == "--redis") << line;
+      ASSERT_TRUE(flag == "--cold" || flag == "--homes" || flag == "--redis" ||
+                  flag == "--failovers")
+          << line;
+      if (flag == "--failovers") options = {.failovers = true};
       if (flag == "--cold") options.cold = true;
       if (flag == "--homes") options.homes = true;
       if (flag == "--redis") options.redis = true;

@@ -13,6 +13,7 @@
 
 #include "base/bytes.h"
 #include "base/codec.h"
+#include "crdt/dot.h"
 #include "local/messages/message.h"
 
 namespace meridian::local {
@@ -93,10 +94,14 @@ struct SuspicionCall {
   std::uint64_t nonce = 0;  // This is the asker's.
   bool is_answer = false;
   bool is_sound = false;
+  PlacementId home{};
+  bool abstains = false;  // The answering node has yet to judge that home.
+  // It has written this doubt about that home after it first heard the asker's nonce.
+  std::optional<crdt::Dot> doubt{};
 
   template <class Archive>
   void serialize(Archive& archive) {
-    archive(nonce, is_answer, is_sound);
+    archive(nonce, is_answer, is_sound, home, abstains, doubt);
   }
 };
 

@@ -5,22 +5,30 @@
 #include "base/fail_stop.h"
 #include "local/ordered/proposals.h"
 #include "node/standbys/copy_rows.h"
+#include "types/entry_reader.h"
 
 namespace meridian::node {
 namespace {
 
-constexpr ByteView kSuspicionKey = "suspect";
 constexpr Duration kBetweenSuspicionCalls = std::chrono::milliseconds(200);
+
+// The erasure of an earlier doubt can have a later timestamp, and then no step would see this one.
+bool IsHiddenIn(const crdt::Row& row, crdt::Dot doubt) {
+  return std::ranges::count(row.versions, doubt, &crdt::Version::dot) != 0 &&
+         !types::ShownValueIn(crdt::Policy::kLww, row, 0);
+}
 
 }  // namespace
 
 void DiskSuspicion::Begin(bool is_suspect) {
-  is_stored_ = OrStop(turn_.Get(Column::kMeta, kSuspicionKey)).has_value();
+  is_stored_ = OrStop(turn_.Get(Column::kMeta, kKey)).has_value();
   is_suspect_ = is_suspect_ || is_suspect || is_stored_;
   ++nonce_;
   judged_.clear();
   sound_.clear();
   fellows_.clear();
+  last_answers_.clear();
+  written_.clear();
   Store();
 }
 
@@ -29,8 +37,8 @@ void DiskSuspicion::Store() {
       is_suspect_ && std::ranges::any_of(ring_.topology().placements, &topology::Placement::HasLog);
   if (matters == is_stored_ || replica_.IsReadOnly()) return;
   is_stored_ = matters;
-  matters ? turn_.Put(Column::kMeta, Bytes(kSuspicionKey), Bytes(1, '\1'))
-          : turn_.Erase(Column::kMeta, Bytes(kSuspicionKey));
+  matters ? turn_.Put(Column::kMeta, Bytes(kKey), Bytes(1, '\1'))
+          : turn_.Erase(Column::kMeta, Bytes(kKey));
 }
 
 bool DiskSuspicion::Abstains(PlacementId placement) const {
@@ -46,9 +54,16 @@ void DiskSuspicion::OnCall(ProcessId from, const local::SuspicionCall& call) {
     if (is_suspect_) fellows_[node] = call.nonce;
     const auto fellow = fellows_.find(node);
     const bool is_sound = fellow == fellows_.end() || fellow->second != call.nonce;
-    return turn_.Send(from, Pack(local::SuspicionCall{call.nonce, true, is_sound}));
+    local::SuspicionCall answer{call.nonce, true, is_sound, call.home, Abstains(call.home)};
+    if (const auto doubt = written_.find(call.home); doubt != written_.end()) {
+      const auto covered = doubt->second.fellows.find(node);
+      if (covered != doubt->second.fellows.end() && covered->second == call.nonce)
+        answer.doubt = doubt->second.dot;
+    }
+    return turn_.Send(from, Pack(answer));
   }
   if (!is_suspect_ || call.nonce != nonce_) return;
+  last_answers_[{call.home, node}] = call;
   call.is_sound ? void(sound_.insert(node)) : void(fellows_.try_emplace(node, 0));
 }
 
@@ -76,31 +91,51 @@ bool DiskSuspicion::Judge(Moment now, const topology::Placement& home) {
   const std::vector<NodeId> replicas = ring_.ListOf(partition)->Primaries();
   for (const NodeId node : replicas) {
     if (ring_.Process(node) == ring_.self()) continue;
-    if (!sound_.contains(node)) turn_.Send(ring_.Process(node), Pack(local::SuspicionCall{nonce_}));
+    if (!sound_.contains(node) || fellows_.contains(node))
+      turn_.Send(ring_.Process(node), Pack(local::SuspicionCall{.nonce = nonce_, .home = home.id}));
     if (!fellows_.contains(node)) ++(sound_.contains(node) ? sound : open);
   }
   const std::size_t needed = (replicas.size() + 1) / 2;
   if (replica_.Lacks(partition)) return false;
-  return sound >= needed || (sound + open < needed && WriteDoubt(now, home, partition));
+  return sound >= needed || (sound + open < needed && HoldDoubt(now, home, partition));
 }
 
-bool DiskSuspicion::WriteDoubt(Moment now, const topology::Placement& home,
-                               crdt::PartitionKey partition) {
-  local::Minter& minter = replica_.minter();
-  if (replica_.IsReadOnly()) return false;
-  minter.Ensure(partition, local::TermKind::kPrimary);
-  if (!minter.MayMint(partition)) return false;
+bool DiskSuspicion::HoldDoubt(Moment now, const topology::Placement& home,
+                              crdt::PartitionKey partition) {
+  std::optional<crdt::Dot> told;
+  bool waits = false;
+  for (const NodeId node : ring_.ListOf(partition)->Primaries()) {
+    const auto fellow = fellows_.find(node);
+    if (fellow == fellows_.end()) continue;
+    const auto answer = last_answers_.find({home.id, node});
+    const bool has_answered = answer != last_answers_.end();
+    if (has_answered && answer->second.doubt) told = answer->second.doubt;
+    // A doubt can serve a fellow only if its nonce was known before.
+    const bool goes_first = node.value < ring_.self().number || fellow->second == 0;
+    waits = waits || (goes_first && (!has_answered || answer->second.abstains));
+  }
+  if (told ? !replica_.log().Seen(partition).Contains(*told) : waits) return false;
   turn_.prefetches().AllowBlocking();
   const crdt::RowKey key = KeyOfHomeRow(ring_.topology(), home.id, homelog::DoubtRow());
   const std::optional<crdt::Row> held = replica_.TryRead(key, key.token());
   if (!held) return false;
+  if (told && !IsHiddenIn(*held, *told)) return true;
+  local::Minter& minter = replica_.minter();
+  if (replica_.IsReadOnly()) return false;
+  minter.Ensure(partition, local::TermKind::kPrimary);
+  if (!minter.MayMint(partition)) return false;
+  WriteDoubt(now, home, key, *held, minter.Mint(partition));
+  return true;
+}
+
+void DiskSuspicion::WriteDoubt(Moment now, const topology::Placement& home, const crdt::RowKey& key,
+                               const crdt::Row& held, crdt::Dot dot) {
   crdt::HybridClock clock(local::OrderingOptions().clock_drift_max);
   const local::BatchWrite write{.value = Bytes(1, '\1')};
-  replica_.Apply(
-      {key, MintRow(now, replica_, clock, key, *held, write, minter.Mint(partition)).row});
+  replica_.Apply({key, MintRow(now, replica_, clock, key, held, write, dot).row});
+  written_[home.id] = {dot, fellows_};
   log_.Write(Severity::kWarning, "most replicas of home " + home.name +
                                      " in this region have started on empty or restored disks");
-  return true;
 }
 
 }  // namespace meridian::node

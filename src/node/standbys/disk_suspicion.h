@@ -8,12 +8,16 @@
 //
 // That row is in this node's copy before it confirms any barrier, so each sequencer that relies on
 // this node finds it, and the region takes a new copy id.
+//
+// One loss needs one doubt. A second could come after the copy was renewed or forced, and end that
+// one too. So a node leaves the writing to a fellow with a lower id, and only waits for its row.
 
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <set>
+#include <utility>
 
 #include "base/turn.h"
 #include "local/messages/home_messages.h"
@@ -23,6 +27,9 @@ namespace meridian::node {
 
 class DiskSuspicion {
  public:
+  // This row of the meta column is there while the node is suspect.
+  static constexpr ByteView kKey = "suspect";
+
   // The references must outlive this object. `nonce` differs at every start.
   DiskSuspicion(Turn& turn, Log& log, local::Replica& replica, std::uint64_t nonce)
       : ring_(replica.ring()), turn_(turn), log_(log), replica_(replica), nonce_(nonce) {}
@@ -36,10 +43,18 @@ class DiskSuspicion {
   Instant NextDeadline() const { return is_stored_ ? asks_at_ : kNever; }
 
  private:
+  struct Doubt {
+    crdt::Dot dot;
+    std::map<NodeId, std::uint64_t> fellows;  // These had lost their disks by then.
+  };
+
   void Store();
   // Returns whether that is settled for this home.
   bool Judge(Moment now, const topology::Placement& home);
-  bool WriteDoubt(Moment now, const topology::Placement& home, crdt::PartitionKey partition);
+  // Returns whether this copy has a doubt that was written after the node's start.
+  bool HoldDoubt(Moment now, const topology::Placement& home, crdt::PartitionKey partition);
+  void WriteDoubt(Moment now, const topology::Placement& home, const crdt::RowKey& key,
+                  const crdt::Row& held, crdt::Dot dot);
 
   const topology::Ring& ring_;
   Turn& turn_;
@@ -52,6 +67,8 @@ class DiskSuspicion {
   std::set<NodeId> sound_;
   // These were suspect at the same time as this node. Each that has asked has its nonce here.
   std::map<NodeId, std::uint64_t> fellows_;
+  std::map<std::pair<PlacementId, NodeId>, local::SuspicionCall> last_answers_;
+  std::map<PlacementId, Doubt> written_;
   Instant asks_at_{};
 };
 

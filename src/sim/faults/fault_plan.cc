@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "base/fail_stop.h"
+#include "node/standbys/disk_suspicion.h"
+
 namespace meridian::sim {
 namespace {
 
@@ -150,7 +153,8 @@ void FaultPlan::StrikeDisk() {
 
 // Fewer nodes of a region than are to hold each row. What only they held may be lost; the checkers
 // know of each write who held it. A home has no other copy, so most of its replicas keep their
-// disks.
+// disks. A node that came late to the first start, and is not filled yet, cannot tell that from a
+// loss, and so it counts as one.
 bool FaultPlan::MayLoseDisk(ProcessId node) const {
   std::size_t copies = cluster_.topology().FindRegion(node.region)->nodes.size();
   for (const topology::Placement& placement : cluster_.topology().placements) {
@@ -158,8 +162,18 @@ bool FaultPlan::MayLoseDisk(ProcessId node) const {
     if (at == placement.replicas.end()) continue;
     copies = std::min<std::size_t>(copies, placement.IsHome() ? (at->second + 1) / 2 : at->second);
   }
-  const bool is_new = !cluster_.WasReplaced(node);
-  return cluster_.DisksReplaced(node.region) + (is_new ? 1 : 0) < copies;
+  const bool has_log =
+      std::ranges::any_of(cluster_.topology().placements, &topology::Placement::HasLog);
+  const auto is_suspect = [&](ProcessId other) {
+    return has_log &&
+           OrStop(cluster_.at(other).disk().Get(Column::kMeta, node::DiskSuspicion::kKey))
+               .has_value();
+  };
+  const auto more = std::ranges::count_if(cluster_.nodes(), [&](ProcessId other) {
+    return other.region == node.region && !cluster_.WasReplaced(other) &&
+           (other == node || is_suspect(other));
+  });
+  return cluster_.DisksReplaced(node.region) + static_cast<std::size_t>(more) < copies;
 }
 
 void FaultPlan::StepClock() {

@@ -227,7 +227,7 @@ std::map<std::string, RingMessage> OrderExamples() {
            false, {{{2}, 3 << 20, 7, 3, 4, PeerState::kAlive, false, DiskRoom::kLow, true}}, true}},
       {"home_request", HomeRequest{{{2}, Role::kNode, 3}, 7, {4}, 1, "step", {5}}},
       {"home_log_message", HomeLogMessage{{{2}, Role::kNode, 3}, {5}, {1}, {4}, "body"}},
-      {"suspicion_call", SuspicionCall{7, true, false}},
+      {"suspicion_call", SuspicionCall{7, true, false, {2}, true}},
       {"home_answer", HomeAnswer{{{2}, Role::kNode, 3}, 7, "ok"}},
       {"publication", Publication{{{2}, Role::kNode, 3}, 9, {4}, 7, 300, "body"}},
       {"bundle", Bundle{{"one", "two"}}},
