@@ -159,6 +159,14 @@ WEAKENINGS = {
     "old-generation": of_log("step_election.cc", "NewestGeneration(memory, own);", "Generation{};"),
     "second-log": of_log("step_home.cc", "region) == nullptr) return;", "region) == nullptr) {}"),
     "unlisted-loss": of_log("copy.cc", " && !is_unanswered", " && false"),
+    "stale-leaver": of_log(
+        "member.cc", "if (!has_stepped_as_leaver_)",
+        "if (own.id == CopyId{} || memory_.settings.Stays(memory_.settings.self))"
+    ),
+    "second-doubt": Weakening(
+        "node/standbys/disk_suspicion.cc", "if (fellow == fellows_.end()) continue;", "continue;",
+        "StandbysTest.*"
+    ),
 }
 
 

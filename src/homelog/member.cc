@@ -39,6 +39,7 @@ Member::Member(Settings settings, std::uint64_t seed) : random_(seed) {
 
 void Member::Configure(Settings settings) {
   memory_.settings = std::move(settings);
+  if (memory_.settings.Stays(memory_.settings.self)) has_stepped_as_leaver_ = false;
   const auto& members = memory_.settings.members;
   std::erase_if(memory_.peers, [&](const auto& peer) { return !members.contains(peer.first); });
   for (const auto& [region, name] : members) {
@@ -166,6 +167,7 @@ void Member::EndStep(Instant now, const StepResult& result) {
   StepInput input = std::exchange(running_, std::nullopt).value();
   for (const std::size_t place : result.kept) Keep(std::move(input.messages[place]));
   has_work_ = has_work_ || result.has_more;
+  has_stepped_as_leaver_ = !memory_.settings.Stays(memory_.settings.self);
   if (result.is_beat) memory_.beat_at = result.ran_at + kBeat;
   open_.clear();
   FollowRole(now, result);
@@ -350,7 +352,7 @@ std::vector<Addressed> Member::TakeMessages() {
 // A vote that is taken away for good is no worse than a standby that is destroyed.
 bool Member::HasHandedOver() const {
   const State& own = memory_.state;
-  if (own.id == CopyId{} || memory_.settings.Stays(memory_.settings.self)) return false;
+  if (!has_stepped_as_leaver_) return false;
   if (own.condition == Condition::kBlank) return !memory_.has_rows;
   if (own.condition == Condition::kClearing || own.condition == Condition::kCopying) return true;
   return own.condition == Condition::kComplete && !own.last.voters.Has(own.id) &&

@@ -91,6 +91,8 @@ class Member {
   std::vector<Order> orders_;
   std::optional<StepInput> running_;
   bool has_work_ = true;
+  // An earlier state may date from before another sequencer made this region a voter.
+  bool has_stepped_as_leaver_ = false;
   Instant rests_until_ = kLongAgo;
   std::vector<RegionId> newly_heard_;  // These are told at once that their copy is known.
   std::vector<Addressed> outbox_;

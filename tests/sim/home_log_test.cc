@@ -98,6 +98,13 @@ TEST(HomeLogTest, RandomSchedulesKeepThePromises) {
   EXPECT_GT(pushes, 600U);
 }
 
+// 6604605: a new sequencer gave the last copy up, because of a state that it had seen long before.
+// The others: the checker took a force for harmless although the old home had gained a third voter.
+TEST(HomeLogTest, SeedsThatFailedKeepThePromisesNow) {
+  for (const std::uint64_t seed : {6500791U, 6500806U, 6502773U, 6604605U})
+    EXPECT_THAT(RunLogSchedule(seed).violations, testing::IsEmpty()) << seed;
+}
+
 TEST(FailoverSwarmTest, SeedsKeepThePromises) {
   std::size_t judged = 0;
   for (std::uint64_t seed = 1; seed <= 4; ++seed) {

@@ -17,6 +17,9 @@ void LogChecker::Complain(std::string violation) {
 void LogChecker::OnWritten(RegionId region, const homelog::State& before, const LogDisk& disk) {
   const homelog::State after = StateOn(disk);
   if (after.is_home && after.last.at.term != before.last.at.term) OnNewHome(before, after);
+  if (after.is_home && after.last.voters.since > before.last.at.index)
+    voters_at_[after.last.at] = after.last.voters;
+  may_lose_ = may_lose_ || (was_forced_ && HasBypassedTheForcedCopy());
   if (after.condition != homelog::Condition::kComplete) return;
   const std::map<Bytes, Bytes> rows = ClientRowsOn(disk);
   if (rows_at_.try_emplace(after.last.at, rows).first->second != rows) Complain("a copy is torn");
@@ -41,6 +44,18 @@ void LogChecker::OnNewHome(const homelog::State& before, const homelog::State& a
                        voters.ids.size() <= 2 && voters.since <= before.committed;
   may_lose_ = may_lose_ || !is_safe || was_forced_;
   was_forced_ = true;
+  forced_ = before;
+  forced_generation_ = term.generation;
+}
+
+// The old home may have found a majority of other voters, without the forced copy's knowing.
+bool LogChecker::HasBypassedTheForcedCopy() const {
+  return std::ranges::any_of(voters_at_, [&](const auto& change) {
+    const auto& [at, voters] = change;
+    return at > forced_.last.at && at.term.generation < forced_generation_ &&
+           voters.ids.size() > 1 &&
+           voters.IsMajority([&](homelog::CopyId id) { return id != forced_.id; });
+  });
 }
 
 void LogChecker::OnRun(const homelog::Term& term) {

@@ -49,6 +49,7 @@ class LogChecker {
   };
 
   void OnNewHome(const homelog::State& before, const homelog::State& after);
+  bool HasBypassedTheForcedCopy() const;
   static bool IsListed(const Push& push, const LogDisk& disk);
 
   const bool survives_region_;
@@ -57,6 +58,9 @@ class LogChecker {
   std::map<homelog::Generation, homelog::Term> latest_run_;
   std::map<homelog::Term, std::uint64_t> kept_until_ms_;  // An election has continued that term.
   std::vector<Push> pushes_;
+  std::map<homelog::Position, homelog::Voters> voters_at_;  // These entries have changed them.
+  homelog::State forced_;  // This was the state of the forced copy, just before that.
+  homelog::Generation forced_generation_;
   bool was_forced_ = false;
   bool may_lose_ = false;
   std::vector<std::string> violations_;
