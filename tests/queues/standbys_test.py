@@ -174,6 +174,12 @@ class StandbysTest(HomeSandbox):
         self.assertRegex(self.shell(f"redis-cli -p {port} RPUSH jobs late"),
                          r"^ERR region us-east was removed")
 
+    def test_a_force_just_after_a_cut_is_not_refused(self):
+        self.start_standbys(2, "node")
+        forced = self.shell("meridian dev cut us-east eu-west && "
+                            "meridian home promote queues eu-west --force --yes")
+        self.assertIn("is in eu-west, which goes on alone", forced)
+
     def test_a_restore_outlives_the_region_that_it_began_in(self):
         self.start_standbys(3, "region")
         chance = random.Random(1)

@@ -48,12 +48,15 @@ int ComplainOfSilence(const HomeSurvey& survey, RegionId region) {
 }
 
 // A region that has just died or returned would make an election seem possible, or impossible.
-HomeSurvey SettledSurvey(HomeLinks& links, const topology::Placement& home) {
+// After a cut all regions still report, so a force is refused only once the whole time has passed.
+HomeSurvey SettledSurvey(HomeLinks& links, const HomeMove& move, bool forces) {
   const Instant deadline = io::Now().monotonic + kHearingSettlesIn;
   for (;; io::SleepFor(kBetweenHomeSurveys)) {
     const bool is_last = io::Now().monotonic >= deadline;
-    HomeSurvey survey = links.Survey(home);
-    if (is_last || survey.Serves() || survey.IsSettled()) return survey;
+    HomeSurvey survey = links.Survey(move.home);
+    const bool is_there = survey.Serves() && survey.Where() == move.to;
+    const bool would_refuse = forces && !is_there && survey.Candidate() != nullptr;
+    if (is_last || (!would_refuse && (survey.Serves() || survey.IsSettled()))) return survey;
   }
 }
 
@@ -283,7 +286,7 @@ int MoveHome(HomeLinks& links, const HomeMove& move) {
 
 int PromoteHome(HomeLinks& links, const HomeMove& move) {
   for (bool may_elect = true;; may_elect = false) {
-    const HomeSurvey survey = SettledSurvey(links, move.home);
+    const HomeSurvey survey = SettledSurvey(links, move, false);
     const api::HomeReport* const target = survey.Of(move.to);
     if (target == nullptr) return ComplainOfSilence(survey, move.to);
     if (!survey.Serves()) {
@@ -299,7 +302,7 @@ int PromoteHome(HomeLinks& links, const HomeMove& move) {
 }
 
 int ForceHome(HomeLinks& links, const HomeMove& move, bool yes) {
-  const HomeSurvey survey = SettledSurvey(links, move.home);
+  const HomeSurvey survey = SettledSurvey(links, move, true);
   const api::HomeReport* const target = survey.Of(move.to);
   if (target == nullptr) return ComplainOfSilence(survey, move.to);
   if (survey.Serves() && survey.Where() == move.to) return MoveHome(links, move);
