@@ -57,6 +57,26 @@ TEST_F(MembersTest, ANodeGoesAndItsRowsAreOnOthers) {
   EXPECT_EQ(s.RunUntilQuiet(), "");
 }
 
+TEST_F(MembersTest, ANodeThatReturnsToTheRingMakesNoDiskSeemOld) {
+  const topology::Topology four = With({1, 2, 3, 4}, 2);
+  s.Join(Scenario::Node(1, 4), four);
+  Change(four);
+  ASSERT_EQ(RunUntilComplete(), "");
+  const auto incarnation = [&] {
+    return s.cluster().ring_node(Scenario::Node(1, 1)).replica().actor().incarnation();
+  };
+  const std::uint32_t before = incarnation();
+  // The ring knows of a former node for one more epoch.
+  for (const topology::Topology& next :
+       {With({1, 3, 4}, 3), With({1, 3, 4}, 4), With({1, 2, 3, 4}, 5)}) {
+    Change(next);
+    ASSERT_EQ(RunUntilComplete(), "");
+  }
+  s.RunFor(seconds(3));
+  EXPECT_EQ(incarnation(), before);
+  ExpectAllThere(2);
+}
+
 TEST_F(MembersTest, ADeadNodeIsReplaced) {
   s.Crash(Scenario::Node(1, 2));
   const topology::Topology next = With({1, 3, 4}, 2);

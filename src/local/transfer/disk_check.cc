@@ -48,10 +48,12 @@ void DiskCheck::Start(Moment now) {
   Judge(now);
 }
 
+// A node that has answered and left is not asked again if it returns. It would tell the marks that
+// it was sent since, and this disk would seem to be an old one.
 void DiskCheck::FollowView(Moment) {
   const std::vector<NodeId>& nodes = ring_.Nodes();
   std::erase_if(peers_, [&](const auto& peer) {
-    return std::ranges::find(nodes, peer.first) == nodes.end();
+    return !peer.second.answered && std::ranges::find(nodes, peer.first) == nodes.end();
   });
   for (const NodeId node : nodes) {
     if (node.value == ring_.self().number || peers_.contains(node)) continue;
@@ -176,7 +178,7 @@ void DiskCheck::Tick(Moment now) {
   const IncarnationMark mark{replica_.minter().latest(), mark_};
   std::vector<NodeId> answered;
   for (const auto& [node, peer] : peers_) {
-    if (peer.answered) answered.push_back(node);
+    if (peer.answered && std::ranges::binary_search(ring_.Nodes(), node)) answered.push_back(node);
   }
   const bool is_new = mark.incarnation != told_.incarnation || mark.mark != told_.mark;
   for (const NodeId node : rotation_.Next(answered, is_new ? PeerRotation::kFewPeers : 1)) {
