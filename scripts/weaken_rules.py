@@ -163,9 +163,13 @@ WEAKENINGS = {
         "member.cc", "if (!has_stepped_as_leaver_)",
         "if (own.id == CopyId{} || memory_.settings.Stays(memory_.settings.self))"
     ),
+    "asked-again": Weakening(
+        "local/transfer/disk_check.cc", "!peer.second.answered && ", "", "MembersTest.*"
+    ),
     "second-doubt": Weakening(
-        "node/standbys/disk_suspicion.cc", "if (fellow == fellows_.end()) continue;", "continue;",
-        "StandbysTest.*"
+        "node/standbys/disk_suspicion.cc",
+        "if (told ? !Holds(partition, *told) : waits) return false;",
+        "told.reset();", "StandbysTest.*"
     ),
 }
 

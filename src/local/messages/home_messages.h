@@ -96,7 +96,8 @@ struct SuspicionCall {
   bool is_sound = false;
   PlacementId home{};
   bool abstains = false;  // The answering node has yet to judge that home.
-  // It has written this doubt about that home after it first heard the asker's nonce.
+  // With `is_sound`, it is sound only for a node that holds this doubt about that home. Without, it
+  // has written the doubt after it heard the asker's nonce.
   std::optional<crdt::Dot> doubt{};
 
   template <class Archive>

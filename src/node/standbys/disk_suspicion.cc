@@ -1,6 +1,7 @@
 #include "node/standbys/disk_suspicion.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/fail_stop.h"
 #include "local/ordered/proposals.h"
@@ -25,10 +26,7 @@ void DiskSuspicion::Begin(bool is_suspect) {
   is_suspect_ = is_suspect_ || is_suspect || is_stored_;
   ++nonce_;
   judged_.clear();
-  sound_.clear();
-  fellows_.clear();
-  last_answers_.clear();
-  written_.clear();
+  inquiries_.clear();
   Store();
 }
 
@@ -47,24 +45,26 @@ bool DiskSuspicion::Abstains(PlacementId placement) const {
   return home != nullptr && home->HasLog();
 }
 
-// A fellow is never told that this node is sound, so both come to the same verdict.
+// A fellow is told that this node is sound only once that rests on a doubt, so both come to the
+// same verdict.
 void DiskSuspicion::OnCall(ProcessId from, const local::SuspicionCall& call) {
   const NodeId node{from.number};
-  if (!call.is_answer) {
-    if (is_suspect_) fellows_[node] = call.nonce;
-    const auto fellow = fellows_.find(node);
-    const bool is_sound = fellow == fellows_.end() || fellow->second != call.nonce;
-    local::SuspicionCall answer{call.nonce, true, is_sound, call.home, Abstains(call.home)};
-    if (const auto doubt = written_.find(call.home); doubt != written_.end()) {
-      const auto covered = doubt->second.fellows.find(node);
-      if (covered != doubt->second.fellows.end() && covered->second == call.nonce)
-        answer.doubt = doubt->second.dot;
-    }
-    return turn_.Send(from, Pack(answer));
+  Inquiry& inquiry = inquiries_[call.home];
+  if (call.is_answer) {
+    if (!is_suspect_ || call.nonce != nonce_) return;
+    inquiry.answers[node] = call;
+    call.is_sound ? void(inquiry.sound.insert(node)) : void(inquiry.fellows.try_emplace(node, 0));
+    return;
   }
-  if (!is_suspect_ || call.nonce != nonce_) return;
-  last_answers_[{call.home, node}] = call;
-  call.is_sound ? void(sound_.insert(node)) : void(fellows_.try_emplace(node, 0));
+  if (is_suspect_ && !inquiry.doubt &&
+      std::exchange(inquiry.fellows[node], call.nonce) != call.nonce) {
+    inquiry.answers.erase(node);
+  }
+  const auto fellow = inquiry.fellows.find(node);
+  const bool is_fellow = fellow != inquiry.fellows.end() && fellow->second == call.nonce;
+  const bool is_sound = !is_fellow || (inquiry.doubt && !inquiry.has_written);
+  turn_.Send(from, Pack(local::SuspicionCall{call.nonce, true, is_sound, call.home,
+                                             Abstains(call.home), inquiry.doubt}));
 }
 
 void DiskSuspicion::Tick(Moment now, bool is_in_doubt) {
@@ -85,46 +85,66 @@ void DiskSuspicion::Tick(Moment now, bool is_in_doubt) {
 bool DiskSuspicion::Judge(Moment now, const topology::Placement& home) {
   const crdt::PartitionKey partition{home.id, ring_.topology().PartitionOfHome(home.id)};
   if (!ring_.IsMine(partition)) return true;
-  if (replica_.Lacks(partition)) sound_.clear();
+  Inquiry& inquiry = inquiries_[home.id];
+  if (replica_.Lacks(partition)) inquiry.sound.clear();
   std::size_t sound = 0;
   std::size_t open = 0;
   const std::vector<NodeId> replicas = ring_.ListOf(partition)->Primaries();
   for (const NodeId node : replicas) {
     if (ring_.Process(node) == ring_.self()) continue;
-    if (!sound_.contains(node) || fellows_.contains(node))
+    const local::SuspicionCall answer = inquiry.AnswerOf(node);
+    const bool is_lost = inquiry.fellows.contains(node) && !(answer.is_sound && answer.doubt);
+    const bool vouches = !is_lost && inquiry.sound.contains(node) &&
+                         (!answer.doubt || Holds(partition, *answer.doubt));
+    if (!vouches)
       turn_.Send(ring_.Process(node), Pack(local::SuspicionCall{.nonce = nonce_, .home = home.id}));
-    if (!fellows_.contains(node)) ++(sound_.contains(node) ? sound : open);
+    if (!is_lost) ++(vouches ? sound : open);
   }
   const std::size_t needed = (replicas.size() + 1) / 2;
   if (replica_.Lacks(partition)) return false;
   return sound >= needed || (sound + open < needed && HoldDoubt(now, home, partition));
 }
 
+bool DiskSuspicion::Holds(crdt::PartitionKey partition, crdt::Dot doubt) const {
+  return replica_.log().Seen(partition).Contains(doubt);
+}
+
+local::SuspicionCall DiskSuspicion::Inquiry::AnswerOf(NodeId node) const {
+  const auto answer = answers.find(node);
+  return answer != answers.end() ? answer->second : local::SuspicionCall{.abstains = true};
+}
+
 bool DiskSuspicion::HoldDoubt(Moment now, const topology::Placement& home,
                               crdt::PartitionKey partition) {
+  Inquiry& inquiry = inquiries_[home.id];
   std::optional<crdt::Dot> told;
   bool waits = false;
   for (const NodeId node : ring_.ListOf(partition)->Primaries()) {
-    const auto fellow = fellows_.find(node);
-    if (fellow == fellows_.end()) continue;
-    const auto answer = last_answers_.find({home.id, node});
-    const bool has_answered = answer != last_answers_.end();
-    if (has_answered && answer->second.doubt) told = answer->second.doubt;
+    const auto fellow = inquiry.fellows.find(node);
+    if (fellow == inquiry.fellows.end()) continue;
+    const local::SuspicionCall answer = inquiry.AnswerOf(node);
+    if (answer.doubt && !answer.is_sound) told = answer.doubt;
     // A doubt can serve a fellow only if its nonce was known before.
     const bool goes_first = node.value < ring_.self().number || fellow->second == 0;
-    waits = waits || (goes_first && (!has_answered || answer->second.abstains));
+    waits = waits || (goes_first && answer.abstains);
   }
-  if (told ? !replica_.log().Seen(partition).Contains(*told) : waits) return false;
+  if (told ? !Holds(partition, *told) : waits) return false;
   turn_.prefetches().AllowBlocking();
   const crdt::RowKey key = KeyOfHomeRow(ring_.topology(), home.id, homelog::DoubtRow());
   const std::optional<crdt::Row> held = replica_.TryRead(key, key.token());
   if (!held) return false;
-  if (told && !IsHiddenIn(*held, *told)) return true;
+  if (told && !IsHiddenIn(*held, *told)) {
+    inquiry.doubt = told;
+    return true;
+  }
   local::Minter& minter = replica_.minter();
   if (replica_.IsReadOnly()) return false;
   minter.Ensure(partition, local::TermKind::kPrimary);
   if (!minter.MayMint(partition)) return false;
-  WriteDoubt(now, home, key, *held, minter.Mint(partition));
+  const crdt::Dot dot = minter.Mint(partition);
+  WriteDoubt(now, home, key, *held, dot);
+  inquiry.doubt = dot;
+  inquiry.has_written = true;
   return true;
 }
 
@@ -133,7 +153,6 @@ void DiskSuspicion::WriteDoubt(Moment now, const topology::Placement& home, cons
   crdt::HybridClock clock(local::OrderingOptions().clock_drift_max);
   const local::BatchWrite write{.value = Bytes(1, '\1')};
   replica_.Apply({key, MintRow(now, replica_, clock, key, held, write, dot).row});
-  written_[home.id] = {dot, fellows_};
   log_.Write(Severity::kWarning, "most replicas of home " + home.name +
                                      " in this region have started on empty or restored disks");
 }

@@ -16,8 +16,8 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
-#include <utility>
 
 #include "base/turn.h"
 #include "local/messages/home_messages.h"
@@ -43,14 +43,23 @@ class DiskSuspicion {
   Instant NextDeadline() const { return is_stored_ ? asks_at_ : kNever; }
 
  private:
-  struct Doubt {
-    crdt::Dot dot;
-    std::map<NodeId, std::uint64_t> fellows;  // These had lost their disks by then.
+  // This is what the node has found out about one home.
+  struct Inquiry {
+    std::set<NodeId> sound;
+    // These were suspect at the same time as this node. Each that has asked has its nonce here.
+    std::map<NodeId, std::uint64_t> fellows;
+    std::map<NodeId, local::SuspicionCall> answers;
+    std::optional<crdt::Dot> doubt;  // It has settled the matter, and is in this copy.
+    bool has_written = false;        // That doubt is this node's own.
+
+    // Returns the latest answer. A node that has given none is taken to abstain.
+    local::SuspicionCall AnswerOf(NodeId node) const;
   };
 
   void Store();
   // Returns whether that is settled for this home.
   bool Judge(Moment now, const topology::Placement& home);
+  bool Holds(crdt::PartitionKey partition, crdt::Dot doubt) const;
   // Returns whether this copy has a doubt that was written after the node's start.
   bool HoldDoubt(Moment now, const topology::Placement& home, crdt::PartitionKey partition);
   void WriteDoubt(Moment now, const topology::Placement& home, const crdt::RowKey& key,
@@ -64,11 +73,7 @@ class DiskSuspicion {
   bool is_suspect_ = false;
   bool is_stored_ = false;
   std::set<PlacementId> judged_;
-  std::set<NodeId> sound_;
-  // These were suspect at the same time as this node. Each that has asked has its nonce here.
-  std::map<NodeId, std::uint64_t> fellows_;
-  std::map<std::pair<PlacementId, NodeId>, local::SuspicionCall> last_answers_;
-  std::map<PlacementId, Doubt> written_;
+  std::map<PlacementId, Inquiry> inquiries_;
   Instant asks_at_{};
 };
 
