@@ -43,6 +43,7 @@ void FaultPlan::Repeat(Recurring fault, std::function<void()> strike) {
   if (!fault.is_on()) return;
   cluster_.queue().After(DrawLength(2 * fault.every), [this, fault, strike] {
     if (healed_) return;
+    if (has_log_) NoteSettledNodes();
     strike();
     Repeat(fault, strike);
   });
@@ -151,10 +152,20 @@ void FaultPlan::StrikeDisk() {
   }
 }
 
+void FaultPlan::NoteSettledNodes() {
+  for (const ProcessId node : cluster_.nodes()) {
+    if (settled_.contains(node) || !cluster_.IsUp(node)) continue;
+    const node::RingNode& running = cluster_.ring_node(node);
+    if (!running.replica().HasStarted() || running.loading().IsInDoubt()) continue;
+    if (!OrStop(cluster_.at(node).disk().Get(Column::kMeta, node::DiskSuspicion::kKey)))
+      settled_.insert(node);
+  }
+}
+
 // Fewer nodes of a region than are to hold each row. What only they held may be lost; the checkers
 // know of each write who held it. A home has no other copy, so most of its replicas keep their
-// disks. A node that came late to the first start, and is not filled yet, cannot tell that from a
-// loss, and so it counts as one.
+// disks. A node whose first start is late or interrupted cannot tell that from a loss, and so
+// it counts as one until it has settled.
 bool FaultPlan::MayLoseDisk(ProcessId node) const {
   std::size_t copies = cluster_.topology().FindRegion(node.region)->nodes.size();
   for (const topology::Placement& placement : cluster_.topology().placements) {
@@ -162,16 +173,9 @@ bool FaultPlan::MayLoseDisk(ProcessId node) const {
     if (at == placement.replicas.end()) continue;
     copies = std::min<std::size_t>(copies, placement.IsHome() ? (at->second + 1) / 2 : at->second);
   }
-  const bool has_log =
-      std::ranges::any_of(cluster_.topology().placements, &topology::Placement::HasLog);
-  const auto is_suspect = [&](ProcessId other) {
-    return has_log &&
-           OrStop(cluster_.at(other).disk().Get(Column::kMeta, node::DiskSuspicion::kKey))
-               .has_value();
-  };
   const auto more = std::ranges::count_if(cluster_.nodes(), [&](ProcessId other) {
     return other.region == node.region && !cluster_.WasReplaced(other) &&
-           (other == node || is_suspect(other));
+           (other == node || (has_log_ && !settled_.contains(other)));
   });
   return cluster_.DisksReplaced(node.region) + static_cast<std::size_t>(more) < copies;
 }

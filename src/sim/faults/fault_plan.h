@@ -7,7 +7,9 @@
 
 #pragma once
 
+#include <algorithm>
 #include <functional>
+#include <set>
 #include <vector>
 
 #include "base/random.h"
@@ -39,6 +41,7 @@ class FaultPlan {
   void BlackOut();
   void Crash(ProcessId process, Duration down_most);
   void StrikeDisk();
+  void NoteSettledNodes();
   bool MayLoseDisk(ProcessId node) const;
   void StepClock();
   void Pause();
@@ -50,6 +53,9 @@ class FaultPlan {
   SimCluster& cluster_;
   Faults faults_;
   Random random_;
+  const bool has_log_ =
+      std::ranges::any_of(cluster_.topology().placements, &topology::Placement::HasLog);
+  std::set<ProcessId> settled_;  // These nodes were seen to trust their disks.
   bool healed_ = false;
   std::uint64_t crashes_ = 0;
 };
