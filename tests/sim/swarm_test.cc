@@ -31,11 +31,14 @@ RunReport CheckedRunOf(std::uint64_t seed, const RunOptions& options = {}) {
   RunReport report = RunSeed(seed, options);
   std::string flags = options.cold ? " --cold" : "";
   if (options.homes) flags += *options.homes ? " --homes" : " --no-homes";
+  if (options.failovers) flags += " --failovers";
   for (const std::string& violation : report.violations) {
     ADD_FAILURE() << violation << "\n  drawn: " << report.drawn << "\n  again: meridian-sim --seed "
                   << seed << flags << " --trace";
   }
-  EXPECT_GT(report.figures.acknowledged, 0U) << "seed " << seed << " did nothing";
+  // A run with failovers has no other clients than those of the home.
+  const auto done = options.failovers ? report.figures.home.judged : report.figures.acknowledged;
+  EXPECT_GT(done, 0U) << "seed " << seed << " did nothing";
   return report;
 }
 
