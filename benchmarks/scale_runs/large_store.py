@@ -7,8 +7,10 @@ import signal
 import statistics
 import sys
 import time
+from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from typing import Any
 
 from .sandbox import PATIENCE_S, REDIS_PORT, ROUND_S, ROUNDS
 from .sandbox import Sandbox, kept_cold, metric, running, sandbox, status
@@ -17,6 +19,9 @@ RESTARTS = 5
 READERS = 32
 BLOCK = 4096
 WARM_KEYS = 1000
+
+Figures = dict[str, float]
+Measurement = Callable[[Sandbox, int], list[Figures]]
 
 
 def disk_reads_per_second(node: Sandbox) -> float:
@@ -48,9 +53,16 @@ def warm_p99_us(node: Sandbox, other_keys: int, other_rate: float) -> float:
     return float(warm["get"]["p99_us"])
 
 
-def cold_round(node: Sandbox, rows: int) -> dict[str, float]:
+def measure_with_reads(node: Sandbox, rows: int, operation: str) -> tuple[dict[str, Any], float]:
+    """Returns the report, and the bytes that the node read from its disk for each request."""
+    before = node.figure("io", "read_bytes")
+    report = node.measure(rows, "-o", operation)
+    return report, (node.figure("io", "read_bytes") - before) / report["ended"]
+
+
+def cold_round(node: Sandbox, rows: int) -> Figures:
     disk = disk_reads_per_second(node)
-    gets = node.measure(rows, "-o", "get")
+    gets, bytes_read = measure_with_reads(node, rows, "get")
     rate = gets["ended"] / gets["seconds"]
     beside_cold = warm_p99_us(node, rows, rate / 4)
     beside_warm = warm_p99_us(node, WARM_KEYS, rate / 4)
@@ -62,38 +74,33 @@ def cold_round(node: Sandbox, rows: int) -> dict[str, float]:
         "beside warm ones, us": beside_warm,
         "the ratio of those": beside_cold / beside_warm,
         "CPU of a cold get, us": gets["cpu_us_per_op_total"],
+        "bytes read from disk for a cold get": bytes_read,
     }
 
 
-def cold(binaries: Path, memory_mb: int, rows: int) -> None:
-    for size in (rows, 10 * rows):
-        with sandbox(binaries, memory_mb) as node:
-            node.fill(size)
-            while metric("rocksdb_compaction_debt_bytes") > 0:
-                time.sleep(1)
-            blocking = metric("rocksdb_blocking_read_bytes_total")
-            with kept_cold(node.home):
-                rounds = [cold_round(node, size) for _ in range(ROUNDS)]
-                for figures in rounds:
-                    puts = node.measure(size, "-o", "put")
-                    figures["CPU of a cold put, us"] = puts["cpu_us_per_op_total"]
-            blocking = metric("rocksdb_blocking_read_bytes_total") - blocking
-            peak = node.figure("status", "VmHWM") / (memory_mb << 10)
-        print(f"{size:,} rows, medians of {ROUNDS}:")
-        for name in rounds[0]:
-            values = sorted(figures[name] for figures in rounds)
-            middle = statistics.median(values)
-            print(f"  {name}: {middle:,.2f} ({values[0]:,.2f} to {values[-1]:,.2f})")
-        print(f"  read by the deciding thread: {blocking:,.0f} bytes")
-        print(f"  peak memory: {peak:.2f} times the budget", flush=True)
+def cold_rounds(node: Sandbox, rows: int) -> list[Figures]:
+    while metric("rocksdb_compaction_debt_bytes") > 0:
+        time.sleep(1)
+    blocking = metric("rocksdb_blocking_read_bytes_total")
+    with kept_cold(node.home):
+        rounds = [cold_round(node, rows) for _ in range(ROUNDS)]
+        for figures in rounds:
+            puts, bytes_read = measure_with_reads(node, rows, "put")
+            figures["CPU of a cold put, us"] = puts["cpu_us_per_op_total"]
+            figures["bytes read from disk for a cold put"] = bytes_read
+    blocking = metric("rocksdb_blocking_read_bytes_total") - blocking
+    totals = {
+        "bytes read by the deciding thread": blocking,
+        "peak memory since the first start, MiB": node.figure("status", "VmHWM") / 1024,
+    }
+    return [figures | totals for figures in rounds]
 
 
-def restart_under_load(node: Sandbox, rows: int) -> tuple[float, int, int]:
-    """Returns the seconds and the bytes that a start took, and the peak memory before the kill."""
+def restart_under_load(node: Sandbox, rows: int) -> Figures:
     load = [str(node.binaries / "meridian-bench"), *node.bench(rows)]
     with running([*load, "-o", "mix", "--no-fill", "--rate", "4000", "--seconds", "60"], node):
         time.sleep(12)  # This is longer than the time between two checkpoints.
-        peak_bytes = node.figure("status", "VmHWM") * 1024
+        peak_mb = node.figure("status", "VmHWM") / 1024
         os.kill(node.pid(), signal.SIGKILL)
     time.sleep(0.5)
     node.drop_files_from_cache()
@@ -103,26 +110,43 @@ def restart_under_load(node: Sandbox, rows: int) -> tuple[float, int, int]:
             if time.monotonic() - began > PATIENCE_S:
                 sys.exit("benchmarks/scale: the node did not start again")
             time.sleep(0.01)
-        cost = time.monotonic() - began, node.figure("io", "rchar"), peak_bytes
+        cost = {
+            "seconds until it serves again": time.monotonic() - began,
+            "MB read by then": node.figure("io", "rchar") / 1e6,
+            "peak memory before the kill, MiB": peak_mb,
+        }
         up.wait()
     return cost
 
 
-def restart(binaries: Path, memory_mb: int, rows: int) -> None:
-    medians = []
+def restarts(node: Sandbox, rows: int) -> list[Figures]:
+    return [restart_under_load(node, rows) for _ in range(RESTARTS)]
+
+
+def compare_sizes(
+    measurements: Sequence[Measurement], binaries: Path, memory_mb: int, rows: int
+) -> None:
+    """Fills a store, and then one ten times as large. The measurements share each filling."""
+    smaller: Figures = {}
     for size in (rows, 10 * rows):
         with sandbox(binaries, memory_mb) as node:
             node.fill(size)
-            costs = [restart_under_load(node, size) for _ in range(RESTARTS)]
-        seconds, read, peaks = zip(*costs, strict=True)
-        medians.append(statistics.median(seconds))
-        print(
-            f"{size:,} rows: a start takes {medians[-1]:.2f} s ({min(seconds):.2f} to "
-            f"{max(seconds):.2f}) and reads {statistics.median(read) / 1e6:.0f} MB; "
-            f"peak memory {max(peaks) / (memory_mb << 20):.2f} times the budget",
-            flush=True,
-        )
-    print(f"ten times the rows take {medians[1] / medians[0]:.2f} times as long")
+            print(f"{size:,} rows, with a budget of {memory_mb} MiB (medians and ranges):")
+            medians: Figures = {}
+            for measurement in measurements:
+                medians |= report_medians(measurement(node, size), smaller)
+        smaller = medians
+
+
+def report_medians(rounds: list[Figures], smaller: Figures) -> Figures:
+    medians = {name: statistics.median(each[name] for each in rounds) for name in rounds[0]}
+    for name, median in medians.items():
+        values = [each[name] for each in rounds]
+        line = f"  {name}: {median:,.2f} ({min(values):,.2f} to {max(values):,.2f})"
+        if smaller.get(name):
+            line += f", {median / smaller[name]:.2f} times that of the smaller store"
+        print(line, flush=True)
+    return medians
 
 
 def expiry(binaries: Path, memory_mb: int) -> None:
