@@ -18,6 +18,7 @@ ROOT = Path(__file__).resolve().parent.parent
 BUILD = ROOT / "build" / "release"
 EXPIRY_TESTS = "ErasTest.*:MarkedCountersTest.*:KeyLedgerTest.*:LargeKeys*"
 ORDER_TESTS = "OneRound*:ReportsTest.*:*ReceiptsTest.*:StarvedNodeTest.*:SlowCommandTest.*"
+OLD_DISK_TESTS = "*OldDiskQuorumsTest.*"
 
 
 class Weakening(NamedTuple):
@@ -114,6 +115,12 @@ WEAKENINGS = {
     ),
     "earlier-vote-counts": of_order(
         "local/ordered/sequencer_barrier.cc", "call.scope.has_earlier_vote &&", "false &&"
+    ),
+    "unchecked-disk-counts": Weakening(
+        "node/ring_node_dispatch.cc", "needs.checked_disk &&", "false &&", OLD_DISK_TESTS
+    ),
+    "old-copy-stays-counted": Weakening(
+        "node/ring_node.cc", "coordinator_.ReadAgain(now);", "", OLD_DISK_TESTS
     ),
     "fill-before-votes": of_order(
         "local/transfer/partition_bootstrap.cc", "!gained && primaries == 3", "false"

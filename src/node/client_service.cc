@@ -36,7 +36,8 @@ Instant BeginByOf(const api::KeyCommand& command) {
 ClientService::ClientService(const RingNodeOptions& options, const topology::Ring& ring, Turn& turn,
                              local::Coordinator& coordinator, local::Ordering& ordering,
                              const local::Liveness& liveness, const local::ChangeJournal& journal,
-                             const RegionLoading& loading, const Signer& signer, Log& log)
+                             const RegionLoading& loading, const local::DiskCheck& disk_check,
+                             const Signer& signer, Log& log)
     : options_(options),
       ring_(ring),
       turn_(turn),
@@ -46,9 +47,10 @@ ClientService::ClientService(const RingNodeOptions& options, const topology::Rin
       loading_(loading),
       signer_(signer),
       forwarder_(ring, turn, liveness,
-                 [this](Moment now, crdt::PartitionKey partition, std::uint16_t slot) {
-                   return loading_.Knows(partition) ? ordering_.ReportOn(now, partition, slot)
-                                                    : std::nullopt;
+                 [this, &disk_check](Moment now, NodeId sequencer, crdt::PartitionKey partition,
+                                     std::uint16_t slot) {
+                   const bool counts = loading_.Knows(partition) && !disk_check.Awaits(sequencer);
+                   return counts ? ordering_.ReportOn(now, partition, slot) : std::nullopt;
                  }),
       home_logs_(MakeHomeLogs(log)),
       row_journals_(std::make_unique<RowJournals>(coordinator.replica(), options.chance)),

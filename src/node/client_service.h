@@ -29,6 +29,7 @@
 #include "local/messages/message.h"
 #include "local/ordered/ordering.h"
 #include "local/part.h"
+#include "local/transfer/disk_check.h"
 #include "node/batches.h"
 #include "node/change_feed.h"
 #include "node/forwarder.h"
@@ -61,7 +62,8 @@ class ClientService final : public local::Part {
   ClientService(const RingNodeOptions& options, const topology::Ring& ring, Turn& turn,
                 local::Coordinator& coordinator, local::Ordering& ordering,
                 const local::Liveness& liveness, const local::ChangeJournal& journal,
-                const RegionLoading& loading, const Signer& signer, Log& log);
+                const RegionLoading& loading, const local::DiskCheck& disk_check,
+                const Signer& signer, Log& log);
   ~ClientService();
 
   // Once the replica has started as this actor.

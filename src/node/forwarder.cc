@@ -196,7 +196,8 @@ void Forwarder::Send(Moment now, std::uint64_t id, Request& request) {
 local::ForSequencer Forwarder::ExtrasOf(Moment now, const Request& request, Peer& peer) {
   const bool may_report =
       reporter_ && request.view == ring_.view() && !api::HasHomeTicket(request.command);
-  return {may_report ? reporter_(now, request.partition, request.slot) : std::nullopt,
+  return {may_report ? reporter_(now, {request.at.number}, request.partition, request.slot)
+                     : std::nullopt,
           request.route.value().attempt, std::exchange(peer.acks, {})};
 }
 

@@ -60,8 +60,8 @@ class Forwarder {
     std::optional<local::Attempt> retry{};  // If this is set, it is to be started again with it.
   };
   // Returns what this replica can tell a sequencer of a hash slot.
-  using Reporter =
-      std::function<std::optional<local::ReplicaReport>(Moment, crdt::PartitionKey, std::uint16_t)>;
+  using Reporter = std::function<std::optional<local::ReplicaReport>(
+      Moment, NodeId sequencer, crdt::PartitionKey, std::uint16_t slot)>;
 
   // All outlive this.
   Forwarder(const topology::Ring& ring, Turn& turn, const local::Liveness& liveness,

@@ -47,7 +47,7 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
       upgrade_(ring_, turn_, log, view_change_, options_.protocol_ceiling, options_.chance),
       loading_(ring_, turn_, log, upgrade_.gossip(), options_.loading, options_.chance),
       clients_(options_, ring_, turn_, coordinator_, ordering_, liveness_, journal_, loading_,
-               signer, log),
+               disk_check_, signer, log),
       admin_log_(ring_, turn_, log, options_.chance, options_.gauge),
       log_(log) {
   const auto note = [this](const Bytes& storage_key, const crdt::Row& row) {
@@ -140,6 +140,7 @@ void RingNode::Begin(Moment now) {
   replica_.minter().Begin(now, used, options_.chance);
   disk_check_.Begin(now);
   coordinator_.Start();
+  coordinator_.ReadAgain(now);
   clients_.Start(replica_.actor());
   clients_.home_logs().Begin(disk_check_.must_fill() ||
                              (!disk_check_.is_empty() && loading_.has_doubted()));
@@ -173,6 +174,7 @@ void RingNode::Receive(Moment now, Message message) {
   if (message.from.role == Role::kNode) {
     detector_.Heard(now, {message.from.number});
     clients_.Heard(now, {message.from.number});
+    disk_check_.Heard(now, {message.from.number});
   } else {
     clients_.home_requests().Heard(now, message.from);
     broadcasts_.Heard(now, message.from);

@@ -219,8 +219,11 @@ auto RingNode::ForViews(Moment now, ProcessId from) {
 
 // A message that nobody here takes does not compile.
 void RingNode::Dispatch(Moment now, ProcessId from, local::RingMessage& message) {
-  if (!begun_ && local::NeedsOf(message).incarnation) return;
+  const local::Needs needs = local::NeedsOf(message);
+  if (!begun_ && needs.incarnation) return;
   const NodeId node{from.number};
+  // Before it has begun, this node refuses reads and abstains anyway.
+  if (begun_ && needs.checked_disk && from.role == Role::kNode && disk_check_.Awaits(node)) return;
   std::visit(Overloaded{ForCopies(now, from), ForClients(now, from), ForLiveness(now, node),
                         ForAudit(now, from), ForMoves(now, from), ForCollection(now, from),
                         ForViews(now, from)},

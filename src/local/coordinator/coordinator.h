@@ -88,6 +88,10 @@ class Coordinator final : public Part {
   }
   void FollowView(Moment now) override {
     puts_.FollowView(now);
+    ReadAgain(now);
+  }
+  // Starts the pending reads over, so that no answer counts that they have had.
+  void ReadAgain(Moment now) {
     gets_.FollowView(now);
     ranges_.FollowView(now);
   }

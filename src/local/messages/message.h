@@ -33,6 +33,9 @@ struct Needs {
   bool incarnation = false;
   // The sender's view of the ring: for what says something about a quorum.
   bool same_view = false;
+  // What the sending node remembers of this disk: for what makes the two a quorum of votes or
+  // reads. That node may know that the disk is an old copy (transfer/disk_check.h).
+  bool checked_disk = false;
 };
 
 // The ids of a node's messages are above this. Unique to the actor's incarnation, so none may leave

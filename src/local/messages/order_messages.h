@@ -100,7 +100,8 @@ enum class OrderCallKind : std::uint8_t {
 
 struct OrderCall {
   static constexpr std::uint8_t kNumber = 63;
-  static constexpr Needs kNeeds{.room = true, .incarnation = true, .same_view = true};
+  static constexpr Needs kNeeds{
+      .room = true, .incarnation = true, .same_view = true, .checked_disk = true};
 
   OrderCallKind kind = OrderCallKind::kPrepare;
   OrderSlot slot;

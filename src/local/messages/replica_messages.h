@@ -59,7 +59,7 @@ struct ReplicateAck {
 // Answered by RowRead, or by RowDigest if that will do for the asker.
 struct ReadRow {
   static constexpr std::uint8_t kNumber = 2;
-  static constexpr Needs kNeeds{.same_view = true};
+  static constexpr Needs kNeeds{.same_view = true, .checked_disk = true};
 
   std::uint64_t id = 0;
   crdt::RowKey key;
@@ -86,7 +86,7 @@ struct StoredRow {
 
 struct RowRead {
   static constexpr std::uint8_t kNumber = 3;
-  static constexpr Needs kNeeds{};
+  static constexpr Needs kNeeds{.checked_disk = true};
 
   std::uint64_t id = 0;
   crdt::Row row;  // with an empty context when there is none
@@ -100,7 +100,7 @@ struct RowRead {
 // "My row of that key has this digest" (local/replica/row_digest.h).
 struct RowDigest {
   static constexpr std::uint8_t kNumber = 35;
-  static constexpr Needs kNeeds{};
+  static constexpr Needs kNeeds{.checked_disk = true};
 
   std::uint64_t id = 0;
   Fixed64 digest;
@@ -156,7 +156,7 @@ struct RangeSummary {
 // the last one backwards if so wanted. Answered by RangeRead.
 struct ReadRange {
   static constexpr std::uint8_t kNumber = 51;
-  static constexpr Needs kNeeds{.same_view = true};
+  static constexpr Needs kNeeds{.same_view = true, .checked_disk = true};
 
   std::uint64_t id = 0;
   crdt::PartitionKey partition;
@@ -177,7 +177,7 @@ struct ReadRange {
 
 struct RangeRead {
   static constexpr std::uint8_t kNumber = 52;
-  static constexpr Needs kNeeds{};
+  static constexpr Needs kNeeds{.checked_disk = true};
 
   std::uint64_t id = 0;
   std::vector<StoredRow> rows;  // in the order asked for

@@ -88,7 +88,8 @@ struct PartitionVote {
 
 struct VoteCall {
   static constexpr std::uint8_t kNumber = 125;
-  static constexpr Needs kNeeds{.room = true, .incarnation = true, .same_view = true};
+  static constexpr Needs kNeeds{
+      .room = true, .incarnation = true, .same_view = true, .checked_disk = true};
 
   enum class Kind : std::uint8_t {
     kPrepare,
@@ -131,7 +132,7 @@ struct BarrierScope {
 
 struct BarrierCall {
   static constexpr std::uint8_t kNumber = 126;
-  static constexpr Needs kNeeds{.incarnation = true, .same_view = true};
+  static constexpr Needs kNeeds{.incarnation = true, .same_view = true, .checked_disk = true};
 
   enum class Kind : std::uint8_t { kConfirm, kConfirmed, kPull, kRows };
 

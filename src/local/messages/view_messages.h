@@ -43,7 +43,7 @@ enum class PaxosCallKind : std::uint8_t {
 
 struct PaxosCall {
   static constexpr std::uint8_t kNumber = 42;
-  static constexpr Needs kNeeds{};
+  static constexpr Needs kNeeds{.checked_disk = true};
 
   PaxosCallKind kind = PaxosCallKind::kPrepare;
   std::uint64_t slot = 0;

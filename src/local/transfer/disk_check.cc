@@ -63,11 +63,28 @@ void DiskCheck::FollowView(Moment) {
   }
 }
 
-void DiskCheck::AskSilent() {
+void DiskCheck::Ask(NodeId peer) {
   const DiskRequest ask{nonce_, first_, begun_ ? replica_.minter().latest() : 0};
+  turn_.Send(ring_.Process(peer), Pack(ask));
+}
+
+void DiskCheck::AskSilent() {
   for (const auto& [node, peer] : peers_) {
-    if (!peer.answered) turn_.Send(ring_.Process(node), Pack(ask));
+    if (!peer.answered) Ask(node);
   }
+}
+
+bool DiskCheck::Awaits(NodeId peer) const {
+  const auto found = peers_.find(peer);
+  return found != peers_.end() && !found->second.answered;
+}
+
+void DiskCheck::Heard(Moment now, NodeId peer) {
+  if (!begun_ || !Awaits(peer)) return;
+  Instant& prompt_from = peers_.at(peer).prompt_from;
+  if (now.monotonic < prompt_from) return;
+  prompt_from = now.monotonic + options_.ask_again;
+  Ask(peer);
 }
 
 void DiskCheck::Judge(Moment now) {

@@ -13,8 +13,9 @@
 //
 // A disk that lacks something must be filled before it counts for reads (rule 9). Peers that did
 // not answer in time are asked again, and a later answer may still reveal that the disk is an old
-// one. A copy that is less than about a second old cannot be told from a crash. In a large ring
-// each mark goes to four peers, which change every second.
+// one. So this node forms no quorum of votes or reads with a peer until that peer has answered.
+// A copy cannot be told from a crash by a peer that last heard this node less than about a second
+// after the copy was made. In a large ring each mark goes to four peers, which change every second.
 
 #pragma once
 
@@ -56,6 +57,11 @@ class DiskCheck final : public Part {
   // before, so that the node must begin again.
   bool contradicted() const { return contradicted_; }
 
+  // Whether the peer has yet to say what it remembers of this disk.
+  bool Awaits(NodeId peer) const;
+  // A message of the peer has come. If it is awaited, it is asked without waiting for the beat.
+  void Heard(Moment now, NodeId peer);
+
   // Call this when rows have come back that no peer remembered. They may be of a later incarnation.
   void LookAtOwnDots();
 
@@ -73,10 +79,12 @@ class DiskCheck final : public Part {
     bool answered = false;
     bool is_new = false;  // it holds nothing and knows nothing of us
     bool came_later = false;
+    Instant prompt_from{};  // Until then, a message of it does not make this node ask again.
     // What we remember of it.
     std::uint32_t incarnation = 0;
     std::uint64_t mark = 0;
   };
+  void Ask(NodeId peer);
   void AskSilent();
   void Judge(Moment now);
   void AdvanceMark();
