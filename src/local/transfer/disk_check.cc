@@ -26,8 +26,8 @@ Bytes KnownKey(NodeId node) {
 DiskCheck::DiskCheck(const topology::Ring& ring, Turn& turn, Replica& replica,
                      DiskCheckOptions options, std::uint64_t nonce)
     : ring_(ring), turn_(turn), replica_(replica), options_(options), nonce_(nonce) {
-  for (const topology::Node& node : ring_.region().nodes) {
-    if (node.id.value != ring_.self().number) peers_[node.id] = {};
+  for (const NodeId node : ring_.Nodes()) {
+    if (node.value != ring_.self().number) peers_[node] = {};
   }
 }
 
@@ -74,9 +74,12 @@ void DiskCheck::AskSilent() {
   }
 }
 
+// Nobody answers a node outside the ring. Release 0.3 may not answer one that is leaving it either.
 bool DiskCheck::Awaits(NodeId peer) const {
   const auto found = peers_.find(peer);
-  return found != peers_.end() && !found->second.answered;
+  if (found == peers_.end() || found->second.answered) return false;
+  if (ring_.format() < kNewestFormat) return ring_.HasSelf();
+  return std::ranges::binary_search(ring_.Nodes(), NodeId{ring_.self().number});
 }
 
 void DiskCheck::Heard(Moment now, NodeId peer) {

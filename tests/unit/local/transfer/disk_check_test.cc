@@ -245,5 +245,28 @@ TEST_F(DiskCheckTest, WhoJoinsLaterDoesNotMakeANewRingAnOldOne) {
       << "and hears of this disk now";
 }
 
+TEST_F(DiskCheckTest, ASilentPeerIsAskedWhenItIsHeardButNotForEachMessage) {
+  LiveOnce();
+  Life again(disk_, 0);
+  again.Hear(2, {kNonce, 0, 0, false});
+  again.Begin(1000);
+  EXPECT_FALSE(again.check.Awaits({2}));
+  EXPECT_TRUE(again.check.Awaits({3}));
+  for (const std::uint32_t peer : {2U, 3U, 3U}) again.check.Heard(At(1100), {peer});
+  EXPECT_EQ(NumbersOf(SentOf<DiskRequest>(again.End())), std::vector<std::uint32_t>{3});
+  again.Hear(3, {kNonce, 0, 0, false}, 1110);
+  EXPECT_FALSE(again.check.Awaits({3}));
+}
+
+TEST_F(DiskCheckTest, ANodeThatStartsDuringAChangeAnswersOneThatIsLeaving) {
+  Life life(disk_, 0);
+  topology::Ring ring = topology::Ring::Unknown(SmallTopology(4), life.ring.self());
+  const topology::View view = topology::FirstView(SmallTopology(4), "");
+  ring.Adopt(*topology::ViewForLayout(view, {1}, LayoutAfter(view, SmallTopology(3))));
+  DiskCheck check(ring, life.turn, life.replica, {}, kNonce);
+  check.OnAsk({4}, {5, 0, 0});
+  EXPECT_EQ(NumbersOf(SentOf<DiskKnown>(life.End())), std::vector<std::uint32_t>{4});
+}
+
 }  // namespace
 }  // namespace meridian::local
