@@ -39,8 +39,10 @@ auto RingNode::ForCopies(Moment now, ProcessId from) {
       [=, this](local::VoteCall& m) { ordering_.OnCall(now, from, std::move(m)); },
       [=, this](local::Decided& m) { ordering_.OnDecided(std::move(m)); },
       [=, this](local::BarrierCall& m) {
-        const bool abstains =
-            !loading_.Knows(m.partition) || clients_.home_logs().Abstains(m.partition);
+        // A takeover begins without a ballot. It must go on, because loading waits for open votes.
+        const bool is_barrier = m.ballot.round != 0;
+        const bool abstains = (is_barrier && !loading_.Knows(m.partition)) ||
+                              clients_.home_logs().Abstains(m.partition);
         if (m.kind == local::BarrierCall::Kind::kConfirm && abstains) return;
         const bool is_rehearsed = m.kind == local::BarrierCall::Kind::kPull;
         ordering_.OnCall(now, from, is_rehearsed ? m : std::move(m));

@@ -5,6 +5,7 @@
 
 #include "sim/scenario.h"
 #include "sim/world/redis_connection.h"
+#include "support/three_replicas.h"
 #include "topology/region_change.h"
 
 namespace meridian::sim {
@@ -205,6 +206,25 @@ TEST_F(LoadingTest, ASurvivorDoesNotServeAloneWhatTheOtherTwoHadAcknowledged) {
   EXPECT_THAT(Say(survivor, {"GET", "lock"}), StartsWith("-LOADING "));
   s_.Heal();
   EXPECT_EQ(OnceLoaded({"SET", "lock", "yours", "NX"}, survivor), "$-1");
+}
+
+// A replica with an open vote does not count for the end of the wait.
+TEST_F(LoadingTest, VotesThatAreOpenOnCopiedDisksAreDecidedWhileTheRegionLoads) {
+  ASSERT_EQ(OnceLoaded({"SET", "x", "old"}), "+OK");
+  ASSERT_EQ(s_.RunUntilQuiet(), "");
+  Isolate();
+  s_.cluster().network().SetRewrite([](const Message& message) {
+    return ThreeReplicas::Is<local::Decided, local::CatchUpRows>(message) ? Bytes() : message.body;
+  });
+  ASSERT_EQ(Say(kOne, {"SET", "x", "new"}), "+OK");
+  s_.Crash(Scenario::Gateway(1));
+  Restart(NodesOf(1), [this](ProcessId node) { s_.cluster().MarkCopied(node); });
+  s_.cluster().network().SetRewrite([](const Message& message) { return message.body; });
+  s_.Restart(Scenario::Gateway(1));
+  s_.RunFor(seconds(10));
+  ASSERT_THAT(Say(kOne, {"GET", "x"}), StartsWith("-LOADING "));
+  s_.Heal();
+  EXPECT_EQ(OnceLoaded({"GET", "x"}), "new");
 }
 
 TEST_F(LoadingTest, RegionsThatStartOneAfterTheOtherWaitForTheLast) {
