@@ -158,8 +158,10 @@ std::optional<std::size_t> Workload::DrawToken(const Client& client, const KeyNa
 
 NodeId Workload::DrawNodeOf(const topology::Region& region, const Op& op) {
   if (op.deletes_unread()) {
-    const std::vector<NodeId> returned =
+    std::vector<NodeId> returned =
         cluster_.ReturnedSince(region.id, cluster_.queue().now() - kOutOfDate);
+    std::erase_if(returned,
+                  [&](NodeId node) { return !cluster_.IsUp(NodeProcess(region.id, node)); });
     if (!returned.empty() && !random_.OneIn(4)) return random_.Pick(returned);
   }
   return random_.Pick(region.nodes).id;

@@ -426,7 +426,7 @@ std::vector<NodeId> SimCluster::ReturnedSince(RegionId region, Instant since) co
   std::vector<NodeId> nodes;
   for (const auto& [process, when] : returned_) {
     if (process.region != region || process.role != Role::kNode || when < since) continue;
-    if (at(process).up()) nodes.push_back({process.number});
+    nodes.push_back({process.number});
   }
   return nodes;
 }
