@@ -333,6 +333,7 @@ int SalvageAndExit(const Arguments& arguments, DiskSetup setup) {
 }
 
 int Main(const Arguments& arguments) {
+  io::FitAllocatorTo(arguments.memory_bytes, io::AvailableCores());
   BecomeServer();
   const auto topology = ReadTopology(arguments.topology);
   if (!topology) return kCannotStart;

@@ -105,5 +105,58 @@ TEST(MemoryBudgetTest, TheCacheBorrowsWhatIsUnusedAsItFillsAndGivesThatBackFirst
   EXPECT_EQ(share.After(160 * mib, 300 * mib, 160 * mib), 100 * mib);
 }
 
+// A process with a full cache, of whose memory a trim gives `free` back.
+struct GovernedProcess {
+  static constexpr std::uint64_t kMib = 1 << 20;
+
+  std::uint64_t LookAndCountCachedMib() {
+    const MemoryGovernor::Cache cache{[&] { return cached * kMib; },
+                                      [&](std::uint64_t capacity) {
+                                        const std::uint64_t kept =
+                                            std::min(cached, capacity / kMib);
+                                        free += cached - kept;
+                                        cached = kept;
+                                      }};
+    const MemoryGovernor::Heap heap{[&] { return (cached + other + free) * kMib; },
+                                    [&] {
+                                      free = 0;
+                                      ++trims;
+                                    }};
+    MemoryGovernor::Look({.budget_bytes = 256 * kMib, .planned_bytes = 100 * kMib}, cached * kMib,
+                         cache, heap);
+    return cached;
+  }
+
+  std::uint64_t cached = 0;
+  std::uint64_t other = 0;
+  std::uint64_t free = 0;
+  int trims = 0;
+};
+
+TEST(MemoryBudgetTest, TheCacheDoesNotPayForFreeGapsInTheHeap) {
+  GovernedProcess within_budget{.cached = 160, .other = 64, .free = 20};
+  EXPECT_EQ(within_budget.LookAndCountCachedMib(), 160);
+  EXPECT_EQ(within_budget.free, 0);
+
+  GovernedProcess over_budget{.cached = 100, .other = 150, .free = 20};
+  EXPECT_EQ(over_budget.LookAndCountCachedMib(), 100);
+  EXPECT_EQ(over_budget.free, 0);
+}
+
+TEST(MemoryBudgetTest, WhatTheCacheYieldsGoesBackToTheSystem) {
+  GovernedProcess process{.cached = 160, .other = 84, .free = 10};
+  EXPECT_EQ(process.LookAndCountCachedMib(), 140);
+  EXPECT_EQ(process.free, 0);
+}
+
+TEST(MemoryBudgetTest, TheHeapIsNotTrimmedWhileTheCacheLosesNothing) {
+  for (GovernedProcess process : {GovernedProcess{.cached = 160, .other = 40, .free = 26},
+                                  GovernedProcess{.cached = 100, .other = 140, .free = 10}}) {
+    const std::uint64_t cached = process.cached;
+    EXPECT_EQ(process.LookAndCountCachedMib(), cached);
+    EXPECT_EQ(process.trims, 0);
+  }
+}
+
 }  // namespace
 }  // namespace meridian::io

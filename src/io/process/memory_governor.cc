@@ -20,6 +20,9 @@ constexpr int kRestPerTrimTime = 20;
 // Setting that limit also fixes the size from which blocks are mapped singly, so both are set.
 constexpr int kArenaEndBytesMax = 8 << 20;
 constexpr int kMappedFromBytes = 4 << 20;
+// An arena saves its threads from waiting for others, and costs the gaps that only they can fill.
+constexpr std::uint64_t kBudgetBytesOfAnArena = std::uint64_t{128} << 20;
+constexpr std::uint64_t kArenasOfACoreMax = 8;  // This is glibc's own limit.
 // The cache always keeps this much, or an eighth of its plan, for indexes and filters.
 constexpr std::uint64_t kCacheBytesLeast = std::uint64_t{16} << 20;
 
@@ -54,11 +57,16 @@ std::uint64_t CacheShare::After(std::uint64_t capacity, std::uint64_t resident_b
   return std::max(least, capacity - std::min(capacity, resident_bytes - budget_bytes));
 }
 
-MemoryGovernor::MemoryGovernor(CacheShare share, Cache cache)
-    : share_(share), cache_(std::move(cache)), thread_([this] { Run(); }) {
+void FitAllocatorTo(std::uint64_t budget_bytes, unsigned cores) {
+  const auto arenas = std::clamp<std::uint64_t>(budget_bytes / kBudgetBytesOfAnArena, 1,
+                                                kArenasOfACoreMax * std::max(cores, 1U));
+  ::mallopt(M_ARENA_MAX, static_cast<int>(arenas));
   ::mallopt(M_TRIM_THRESHOLD, kArenaEndBytesMax);
   ::mallopt(M_MMAP_THRESHOLD, kMappedFromBytes);
 }
+
+MemoryGovernor::MemoryGovernor(CacheShare share, Cache cache)
+    : share_(share), cache_(std::move(cache)), thread_([this] { Run(); }) {}
 
 MemoryGovernor::~MemoryGovernor() {
   {
@@ -70,23 +78,30 @@ MemoryGovernor::~MemoryGovernor() {
 }
 
 void MemoryGovernor::Run() {
+  const Heap heap{OwnResidentBytes, [] { ::malloc_trim(0); }};
+  std::uint64_t capacity = share_.planned_bytes;
   std::unique_lock lock(mutex_);
   for (auto rest = kBetweenLooks; !woken_.wait_for(lock, rest, [this] { return is_stopping_; });) {
     const std::chrono::nanoseconds began = CpuTimeOfThread();
-    Look();
+    capacity = Look(share_, capacity, cache_, heap);
     const std::chrono::nanoseconds took = CpuTimeOfThread() - began;
     rest = std::clamp(kRestPerTrimTime * took, kBetweenLooks, kBetweenLooksMax);
   }
 }
 
-// The cache pays only for what a trim does not give back.
-void MemoryGovernor::Look() {
-  if (OwnResidentBytes() > share_.budget_bytes) ::malloc_trim(0);
-  const std::uint64_t cached = cache_.used_bytes();
-  const std::uint64_t next = share_.After(capacity_, OwnResidentBytes(), cached);
-  const std::uint64_t before = std::exchange(capacity_, next);
-  if (next != before) cache_.resize(next);
-  if (next < std::min(before, cached)) ::malloc_trim(0);
+std::uint64_t MemoryGovernor::Look(const CacheShare& share, std::uint64_t capacity,
+                                   const Cache& cache, const Heap& heap) {
+  const std::uint64_t cached = cache.used_bytes();
+  const std::uint64_t resident = heap.resident_bytes();
+  std::uint64_t next = share.After(capacity, resident, cached);
+  const auto evicts = [&] { return next < std::min(capacity, cached); };
+  if (resident > share.budget_bytes || evicts()) {
+    heap.trim();
+    next = share.After(capacity, heap.resident_bytes(), cached);
+  }
+  if (next != capacity) cache.resize(next);
+  if (evicts()) heap.trim();
+  return next;
 }
 
 }  // namespace meridian::io

@@ -3,7 +3,8 @@
 // and the cache has what they leave.
 //
 // glibc keeps what is freed in the arena of the thread that allocated it. Cached blocks come from
-// dozens of threads, so without a trim each arena would stay as large as it has ever been.
+// dozens of threads, so without a trim each arena would stay as large as it has ever been. Gaps
+// that are smaller than a page survive a trim, so a small budget also gets few arenas.
 
 #pragma once
 
@@ -25,12 +26,26 @@ struct CacheShare {
                       std::uint64_t cached_bytes = 0) const;
 };
 
+// Sets how many arenas the allocator has, and how much each keeps at its end. Call it before the
+// process starts any thread.
+void FitAllocatorTo(std::uint64_t budget_bytes, unsigned cores);
+
 class MemoryGovernor {
  public:
   struct Cache {
     std::function<std::uint64_t()> used_bytes;
     std::function<void(std::uint64_t capacity)> resize;
   };
+
+  struct Heap {
+    std::function<std::uint64_t()> resident_bytes;
+    std::function<void()> trim;  // Gives the free pages back to the system.
+  };
+
+  // Looks once, and returns the cache's new capacity. The cache pays only for what a trim does not
+  // give back.
+  static std::uint64_t Look(const CacheShare& share, std::uint64_t capacity, const Cache& cache,
+                            const Heap& heap);
 
   // Looks ten times a second, on a thread of its own.
   MemoryGovernor(CacheShare share, Cache cache);
@@ -40,11 +55,9 @@ class MemoryGovernor {
 
  private:
   void Run();
-  void Look();
 
   const CacheShare share_;
   const Cache cache_;
-  std::uint64_t capacity_ = share_.planned_bytes;
   std::mutex mutex_;
   std::condition_variable woken_;
   bool is_stopping_ = false;  // This is guarded by the mutex.

@@ -74,9 +74,10 @@ bool HoldsSocket(const fs::path& process, const std::string& inode) {
 
 // Ours, and memory at hand: of blocks of one size a thread of glibc keeps seven that were freed; a
 // server's turn under load frees dozens, and the rest goes the slow way, with locks. It can only be
-// set from outside (docs/adr/0013-a-put-for-less.md).
+// set from outside (docs/adr/0013-a-put-for-less.md). More would cost a node's dozens of threads
+// memory that no trim gives back.
 std::vector<char*> EnvironmentOfServers() {
-  static char tunables[] = "GLIBC_TUNABLES=glibc.malloc.tcache_count=256";
+  static char tunables[] = "GLIBC_TUNABLES=glibc.malloc.tcache_count=64";
   std::vector<char*> variables;
   bool is_set = false;
   for (char** variable = environ; *variable != nullptr; ++variable) {
