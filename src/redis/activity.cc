@@ -29,6 +29,8 @@ void ReportRejected(const Call& call) {
 void ReportEnded(const Call& call, Duration took) {
   Activity* const activity = call.around->activity;
   if (activity == nullptr) return;
+  // The node that runs a command is the one that checks the client's rights.
+  if (call.reply.bytes().starts_with("-NOPERM ")) return ReportRejected(call);
   const Instant now = call.now.monotonic;
   const bool has_failed = call.reply.bytes().starts_with('-');
   activity->Count(*call.command, has_failed ? Ending::kFailed : Ending::kDone, took, now);

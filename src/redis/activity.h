@@ -6,6 +6,8 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
+#include <string>
 #include <vector>
 
 #include "redis/command_table.h"
@@ -40,6 +42,11 @@ struct ProcessUse {
   Duration system_time{};
 };
 
+struct KeyTotals {
+  std::uint64_t keys = 0;
+  std::uint64_t expiring = 0;
+};
+
 class Activity {
  public:
   // This times the commands that are answered within one turn.
@@ -47,6 +54,10 @@ class Activity {
   virtual void Count(const RedisCommand& command, Ending ending, Duration took, Instant now) = 0;
   virtual Traffic TrafficAt(Instant now) const = 0;
   virtual ProcessUse UseOfProcess() const = 0;
+
+  // The node keeps the last count of each namespace, for the times when none can be had.
+  virtual void KeepKeyTotals(const std::string& space, KeyTotals totals) = 0;
+  virtual std::optional<KeyTotals> LastKeyTotals(const std::string& space) const = 0;
 
   // A command that takes at least this long is slow. If it is negative, none is.
   virtual Duration SlowFrom() const = 0;

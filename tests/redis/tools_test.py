@@ -69,6 +69,14 @@ class ToolsTest(SandboxTest):
         slow = json.loads(self.fetch("127.0.0.1:7101/slow"))["commands"]
         self.assertEqual([entry["command"] for entry in slow], ['"SLOWLOG" "RESET"'])
 
+    def test_a_home_without_a_quorum_does_not_look_empty(self):
+        self.sandbox(nodes=3, has_home=True)
+        client = self.connect(PORT)
+        client.many([("SELECT", 2), *[("RPUSH", i, "job") for i in range(30)]])
+        eventually(lambda: b"db2:keys=30," in client("INFO", "keyspace"))
+        self.shell("meridian dev kill us-east-2 && meridian dev kill us-east-3")
+        self.assertIn(b"db2:keys=30,", client("INFO", "keyspace"))
+
 
 if __name__ == "__main__":
     unittest.main()

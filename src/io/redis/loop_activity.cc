@@ -85,6 +85,18 @@ meridian::redis::ProcessUse LoopActivity::UseOfProcess() const {
   return use;
 }
 
+void LoopActivity::KeepKeyTotals(const std::string& space, meridian::redis::KeyTotals totals) {
+  const std::scoped_lock lock(node_.key_totals_mutex);
+  node_.key_totals[space] = totals;
+}
+
+std::optional<meridian::redis::KeyTotals> LoopActivity::LastKeyTotals(
+    const std::string& space) const {
+  const std::scoped_lock lock(node_.key_totals_mutex);
+  const auto last = node_.key_totals.find(space);
+  return last == node_.key_totals.end() ? std::nullopt : std::optional(last->second);
+}
+
 Duration LoopActivity::SlowFrom() const {
   return node_.slow_from.load(std::memory_order_relaxed);
 }

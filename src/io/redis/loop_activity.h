@@ -8,6 +8,7 @@
 #include <atomic>
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <mutex>
 #include <string>
 #include <vector>
@@ -42,6 +43,8 @@ class alignas(64) LoopActivity final : public meridian::redis::Activity {
              Duration took, Instant now) override;
   meridian::redis::Traffic TrafficAt(Instant now) const override;
   meridian::redis::ProcessUse UseOfProcess() const override;
+  void KeepKeyTotals(const std::string& space, meridian::redis::KeyTotals totals) override;
+  std::optional<meridian::redis::KeyTotals> LastKeyTotals(const std::string& space) const override;
   Duration SlowFrom() const override;
   void SetSlowFrom(Duration least) override;
   void KeepSlow(const meridian::redis::Call& call, Duration took) override;
@@ -87,6 +90,8 @@ struct NodeActivity {
   std::deque<LoopActivity> loops;  // All are added before their threads start.
   std::atomic<Duration> slow_from = kSlowFromDefault;
   MonitorFeeds monitors;
+  std::mutex key_totals_mutex;
+  std::map<std::string, meridian::redis::KeyTotals> key_totals;  // The mutex guards this.
   alignas(64) std::atomic<std::uint64_t> next_slow_id = 0;
 };
 

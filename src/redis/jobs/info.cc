@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "api/pages.h"
+#include "redis/activity.h"
 #include "redis/jobs/home_steps.h"
 #include "redis/server_facts.h"
 
@@ -13,7 +14,8 @@ namespace {
 // Clients send INFO when they connect, so it does not wait long for a home.
 constexpr std::uint32_t kHomeCountTimeoutMs = 1000;
 
-using KeyCounts = std::map<std::size_t, std::pair<std::uint64_t, std::uint64_t>>;
+using KeyCounts = std::map<std::size_t, KeyTotals>;
+using SpacesByNumber = std::map<std::size_t, std::string>;
 
 bool MayCountKeys(const Call& call, const std::string& space) {
   if (space.empty() || !call.around->check) return !space.empty();
@@ -37,13 +39,24 @@ KeyCounts KeyCountsIn(const std::vector<api::ClientAnswer>& answers,
   return counts;
 }
 
+// Tools take a database that is left out for empty, so one that gave no count shows its last.
+void FillGapsInCounts(KeyCounts& counts, const SpacesByNumber& spaces, Activity& activity) {
+  for (const auto& [number, space] : spaces) {
+    if (counts.contains(number)) {
+      activity.KeepKeyTotals(space, counts.at(number));
+    } else if (const std::optional<KeyTotals> last = activity.LastKeyTotals(space)) {
+      counts[number] = *last;
+    }
+  }
+}
+
 InfoLines KeyspaceLines(const KeyCounts& counts) {
   InfoLines lines;
   for (const auto& [number, count] : counts) {
-    if (count.first == 0) continue;
+    if (count.keys == 0) continue;
     lines.emplace_back("db" + std::to_string(number),
-                       "keys=" + std::to_string(count.first) +
-                           ",expires=" + std::to_string(count.second) + ",avg_ttl=0");
+                       "keys=" + std::to_string(count.keys) +
+                           ",expires=" + std::to_string(count.expiring) + ",avg_ttl=0");
   }
   return lines;
 }
@@ -57,10 +70,12 @@ void ReplyWithInfo(Call& call) {
   api::CountKeys count{.is_approximate = true};
   std::vector<std::size_t> of_homes;
   std::vector<std::size_t> others;
+  SpacesByNumber spaces;
   const std::vector<Database> databases = call.around->databases();
   for (std::size_t number = 0; number < databases.size(); ++number) {
     const Database& database = databases[number];
     if (!MayCountKeys(call, database.space)) continue;
+    spaces[number] = database.space;
     (database.is_home ? of_homes : others).push_back(number);
     if (database.is_home) {
       api::Transact step = HomeTaskOf(database, {.task = api::HomeTask::kCount});
@@ -73,8 +88,11 @@ void ReplyWithInfo(Call& call) {
   if (!others.empty()) questions.emplace_back(std::move(count));
   if (questions.empty()) return call.reply.Page(InfoPage(call, {}));
   call.takes_failures = true;
-  call.Ask(std::move(questions), [of_homes, others](Call& asked) {
-    asked.reply.Page(InfoPage(asked, KeyspaceLines(KeyCountsIn(asked.answers, of_homes, others))));
+  call.Ask(std::move(questions), [of_homes, others, spaces](Call& asked) {
+    KeyCounts counts = KeyCountsIn(asked.answers, of_homes, others);
+    Activity* const activity = asked.around->activity;
+    if (activity != nullptr) FillGapsInCounts(counts, spaces, *activity);
+    asked.reply.Page(InfoPage(asked, KeyspaceLines(counts)));
   });
 }
 

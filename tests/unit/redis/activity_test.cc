@@ -26,6 +26,10 @@ struct PlainActivity final : Activity {
   }
   Traffic TrafficAt(Instant) const override { return traffic; }
   ProcessUse UseOfProcess() const override { return use; }
+  void KeepKeyTotals(const std::string& space, KeyTotals totals) override { keys[space] = totals; }
+  std::optional<KeyTotals> LastKeyTotals(const std::string& space) const override {
+    return keys.contains(space) ? std::optional(keys.at(space)) : std::nullopt;
+  }
   Duration SlowFrom() const override { return slow_from; }
   void SetSlowFrom(Duration least) override { slow_from = least; }
   void KeepSlow(const Call& call, Duration took) override { log.Keep(next_id++, call, took); }
@@ -42,6 +46,7 @@ struct PlainActivity final : Activity {
 
   Traffic traffic{.commands = std::vector<CommandCounts>(AllCommands().size())};
   ProcessUse use;
+  std::map<std::string, KeyTotals> keys;
   Duration slow_from = std::chrono::milliseconds(10);
   SlowLog log;
   std::uint64_t next_id = 0;
@@ -131,6 +136,27 @@ TEST_F(ActivityTest, AQueuedCommandCountsOnlyIfItsTransactionRuns) {
   const Bytes page = Say("INFO commandstats");
   EXPECT_THAT(page, HasSubstr("cmdstat_incr:calls=2,usec=0,usec_per_call=0.00,rejected_calls=1,"));
   EXPECT_THAT(page, testing::ContainsRegex("cmdstat_exec:calls=3,[^\r]*failed_calls=1"));
+}
+
+TEST_F(ActivityTest, ACommandForWhichTheClientLacksTheRightIsRejected) {
+  RequireTokens();
+  EXPECT_THAT(Say("AUTH writer\r\nSLOWLOG RESET"), HasSubstr("-NOPERM"));
+  EXPECT_THAT(Say("INFO commandstats"),
+              HasSubstr("cmdstat_slowlog:calls=0,usec=0,usec_per_call=0.00,rejected_calls=1,"));
+}
+
+TEST_F(ActivityTest, InfoShowsTheLastCountOfKeysWhileItGetsNoOther) {
+  const auto refused_page = [&] {
+    conversation->Receive(node.now(), "INFO keyspace\r\n");
+    const Conversation::Request asked = conversation->TakeRequests().at(0);
+    conversation->OnAnswer(node.now(), asked.call, asked.place,
+                           api::EncodeAnswer({.status = api::Status::kOverloaded}));
+    return conversation->TakeReplies();
+  };
+  Say("SET a 1\r\nSET b 2 EX 100\r\nINFO keyspace");
+  EXPECT_THAT(refused_page(), HasSubstr("db0:keys=2,expires=1,"));
+  Say("DEL a b\r\nINFO keyspace");
+  EXPECT_THAT(refused_page(), Not(HasSubstr("db0")));
 }
 
 TEST_F(ActivityTest, InfoLeavesOutMemoryThatIsNotKnown) {
