@@ -187,6 +187,55 @@ class MockTest(BucketTest):
         self.assertFalse([name for name in self.s3.objects if "/4/" in name])
         self.shell(f"meridian restore {URL} {KEY} --check")
 
+    def test_a_run_whose_files_a_later_one_prunes_reports_no_damage(self):
+        self.sandbox()
+        is_held, may_land = threading.Event(), threading.Event()
+        self.addCleanup(may_land.set)
+
+        def hold(request):
+            if request.command == "PUT" and request.key.endswith("/1/description"):
+                is_held.set()
+                may_land.wait()
+
+        self.s3.fault = hold
+        self.shell("meridian put cart milk")
+        earlier = self.start(f"meridian backup {URL}", "earlier.log")
+        eventually(is_held.is_set)
+        self.says(f"meridian backup {URL} --keep 1", 0, "backup 2 of")
+        may_land.set()
+        self.assertEqual(earlier.wait(), 4)
+        self.says("cat earlier.log", 0, "a later backup into the same place has begun")
+
+    def test_a_schedule_does_not_bury_the_backups_of_a_region_that_awaits_its_restore(self):
+        scheduled = f"meridian backup {URL} {KEY} --keep 1"
+        self.sandbox(has_home=True)
+        self.connect(7131).many([("SET", "cart", "milk"), ("SELECT", 2), ("RPUSH", "jobs", "a")])
+        self.shell(scheduled)
+
+        self.sandbox(has_home=True)
+        refusal = "none of the writes that backup 1 holds of cache, sessions, default, jobs"
+        self.says(scheduled, 2, refusal)
+        client = self.connect(7131)
+        client.many([("SET", "cart", "tea"), ("SELECT", 2), ("SET", "heartbeat", 1)])
+        self.says(f"{scheduled} --full", 2, refusal)
+        self.assertEqual(self.listed(), [1])
+        self.assertFalse(self.has_age())
+
+        self.says(f"meridian restore {URL} {KEY}", 1, "this command with `--home queues --replace`")
+        self.says(scheduled, 2, "backup 1 holds of jobs, so")
+        self.says(f"meridian restore {URL} {KEY} -n jobs", 2, "this command with `--replace`")
+        self.shell(f"meridian restore {URL} {KEY} -n jobs --replace")
+        self.assertEqual(client("LPOP", "jobs"), b"a")
+        self.assertNotIn("none of", self.shell(scheduled))
+        [restored] = self.listed()
+
+        self.sandbox(has_home=True)
+        self.says(f"meridian backup {URL} {KEY}", 0, f"now needs --backup {restored}")
+        told = self.shell(f"meridian restore {URL} {KEY}")
+        self.assertIn("this backup is empty", told)
+        self.assertNotIn("lost nothing", told)
+        self.says(f"meridian put cart rice && {scheduled}", 0, "pruned 2 ")
+
     def test_a_region_that_lacks_writes_makes_no_good_backup(self):
         self.sandbox(regions=2)
         self.shell("meridian region check eu-west --wait 90")

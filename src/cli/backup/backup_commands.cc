@@ -10,6 +10,7 @@
 #include "cli/backup/backup_place.h"
 #include "cli/backup/backup_upkeep.h"
 #include "cli/backup/home_backup.h"
+#include "cli/backup/lost_data.h"
 #include "cli/backup/partition_walk.h"
 #include "cli/backup/patience.h"
 #include "cli/backup/region_copies.h"
@@ -76,8 +77,13 @@ void ShowHomes(const BackupDescription& saved, RegionId region) {
   }
 }
 
-Result<Manifest> NextManifest(const BackupFolder& folder, const topology::Topology& topology,
-                              const std::string& region, bool is_full) {
+struct BackupRun {
+  Manifest next;
+  std::optional<Manifest> last;  // This is the latest backup, if there is one that can be read.
+};
+
+Result<BackupRun> PlanRun(const BackupFolder& folder, const topology::Topology& topology,
+                          const std::string& region, bool is_full) {
   const Result<std::uint64_t> latest = folder.Latest();
   if (!latest) return latest.failure();
   Manifest next{*latest + 1,
@@ -87,19 +93,21 @@ Result<Manifest> NextManifest(const BackupFolder& folder, const topology::Topolo
                 EpochMilliseconds(io::Now().wall),
                 {},
                 BackupDescription{}};
-  if (*latest == 0) return next;
+  if (*latest == 0) return BackupRun{next};
   const Result<Manifest> last = folder.Open(*latest);
-  if (!last) return is_full && last.error().code != ErrorCode::kInvalidArgument ? next : last;
+  if (!last && is_full && last.error().code != ErrorCode::kInvalidArgument) return BackupRun{next};
+  if (!last) return last.failure();
   if (last->system != next.system || last->region != region ||
       last->partitions != next.partitions) {
     return Fail(ErrorCode::kInvalidArgument, "the backups there are of region " + last->region +
                                                  " of system " + last->system +
                                                  "; choose another directory");
   }
-  if (is_full) return next;
-  next.files = last->files;
-  if (last->description) next.description->roots = last->description->roots;
-  return next;
+  if (!is_full) {
+    next.files = last->files;
+    if (last->description) next.description->roots = last->description->roots;
+  }
+  return BackupRun{next, *last};
 }
 
 // It takes the number that follows the latest backup's, which the store may raise.
@@ -212,13 +220,36 @@ bool WarnIfStale(const topology::Topology& topology, RegionId id) {
   return is_stale;
 }
 
+// A schedule that runs between a loss and its restore must not bury the backups that are needed.
+// A run without a retention only warns, as it may be meant to begin anew.
+Result<Done> CheckForLoss(const BackupFolder& folder, const BackupRun& run,
+                          const Retention& retention) {
+  if (!run.last) return Done{};
+  const auto lost = NamespacesLostSince(folder, *run.last, run.next);
+  if (!lost) return lost.failure();
+  if (lost->empty()) return Done{};
+  const std::string number = std::to_string(run.last->number);
+  std::string text =
+      run.next.region + " has none of the writes that backup " + number + " holds of";
+  for (const std::string& name : *lost) text += (name == lost->front() ? " " : ", ") + name;
+  if (retention.IsSet()) {
+    return Fail(ErrorCode::kInvalidArgument,
+                text + ", so nothing is saved or pruned. Restore the region. To give that data " +
+                    "up, make one backup without --keep and --keep-days");
+  }
+  Complain("warning: " + text + "; `restore` now needs --backup " + number + " for them");
+  return Done{};
+}
+
 // Writes all files of the backup, the manifest last.
-Result<BackupTotals> WriteBackup(const BackupFolder& folder, Manifest& manifest,
+Result<BackupTotals> WriteBackup(const BackupFolder& folder, BackupRun& run,
                                  const topology::Topology& topology, const BackupOptions& options) {
+  Manifest& manifest = run.next;
   Result<BackupTotals> totals = BackUpPartitions(folder, manifest, topology, options.streams);
   Result<Done> done = totals ? Result<Done>(Done{}) : totals.failure();
   if (done && !options.omits_homes) done = BackUpHomes(folder, manifest, topology);
   if (done) done = DescribeBackup(manifest, topology);
+  if (done) done = CheckForLoss(folder, run, options.retention);
   if (!done) {
     // What cannot be removed now is left to pruning.
     static_cast<void>(AbandonBackup(folder, manifest.number));
@@ -254,17 +285,22 @@ int BackUp(const CommonOptions& common, const BackupOptions& options, const Back
   const topology::Topology& topology = told->everybody;
   const topology::Region* const region = RegionOrComplain(topology, named->name);
   if (region == nullptr) return kExitUsage;
-  Result<Manifest> manifest = NextManifest(folder, topology, region->name, options.is_full);
-  if (!manifest) return BackupFailed(manifest.error());
-  if (const auto claimed = ClaimNumber(folder, *manifest); !claimed)
+  Result<BackupRun> run = PlanRun(folder, topology, region->name, options.is_full);
+  if (!run) return BackupFailed(run.error());
+  const Manifest& manifest = run->next;
+  if (const auto claimed = ClaimNumber(folder, run->next); !claimed)
     return BackupFailed(claimed.error());
   const bool is_stale = WarnIfStale(topology, region->id);
-  const Result<BackupTotals> totals = WriteBackup(folder, *manifest, topology, options);
+  const Result<BackupTotals> totals = WriteBackup(folder, *run, topology, options);
+  if (!totals && totals.error().code == ErrorCode::kCorrupt) {
+    // Files that are missing may have been pruned by a run that has overtaken this one.
+    if (const auto alone = folder.store().Confirm(); !alone) return BackupFailed(alone.error());
+  }
   if (!totals) return BackupFailed(totals.error());
-  std::printf("backup %s of %s: %s rows, %s written\n", std::to_string(manifest->number).c_str(),
+  std::printf("backup %s of %s: %s rows, %s written\n", std::to_string(manifest.number).c_str(),
               region->name.c_str(), FormatCount(totals->rows).c_str(),
               FormatBytes(totals->written_bytes).c_str());
-  ShowHomes(*manifest->description, region->id);
+  ShowHomes(*manifest.description, region->id);
   if (totals->rows == 0) Complain("warning: this backup of " + region->name + " is empty");
   return FollowUp(folder, *region, options.retention, !is_stale && totals->rows != 0);
 }

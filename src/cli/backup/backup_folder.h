@@ -14,6 +14,7 @@
 
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <optional>
@@ -46,6 +47,13 @@ struct BackupFile {
     archive(backup, partition, bytes, checksum);
   }
 };
+
+// Returns the state of an empty database for one that is not listed.
+template <class Databases>
+api::HomeDatabaseState StateIn(const Databases& databases, NamespaceId space) {
+  const auto at = std::ranges::find(databases, space, &Databases::value_type::first);
+  return at == databases.end() ? api::HomeDatabaseState{} : at->second;
+}
 
 // The snapshot of a home, which is a file of the same backup (home_backup.h).
 struct SavedHome {

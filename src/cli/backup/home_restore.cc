@@ -17,12 +17,6 @@
 namespace meridian::cli {
 namespace {
 
-template <class Databases>
-api::HomeDatabaseState StateIn(const Databases& databases, NamespaceId space) {
-  const auto at = std::ranges::find(databases, space, &Databases::value_type::first);
-  return at == databases.end() ? api::HomeDatabaseState{} : at->second;
-}
-
 Result<std::vector<api::NamespaceMatch>> PlanOf(const HomeRestoreTerms& terms,
                                                 const SavedHome& home) {
   api::HomeRestoreRequest request{.placement = home.placement};
@@ -61,9 +55,10 @@ class HomeRestoration {
     for (const auto& [from, to] : ids_) {
       const std::uint64_t keys = StateIn(look.databases, to).keys;
       if (keys == 0 || replaces) continue;
+      const bool is_named = terms_.options.is_of_keys || !terms_.options.home.empty();
       Complain("namespace " + terms_.target.FindNamespace(to)->name + " has " + FormatCount(keys) +
-               " keys, and a snapshot does not merge with them. `meridian restore " +
-               terms_.folder.path() + " --home " + SavedName() + " --replace` erases them");
+               " keys, and a snapshot does not merge with them. To erase them, repeat this " +
+               "command with `" + (is_named ? "" : "--home " + SavedName() + ' ') + "--replace`");
       return kExitUsage;
     }
     const Result<Done> done = Replace(look, replaces);
@@ -162,7 +157,10 @@ int RestoreIfLost(const HomeRestoreTerms& terms, const SavedHome& home,
     return !now.is_being_restored && (saved.keys == 0 || saved.birth == now.birth);
   });
   if (matches.empty()) {
-    std::printf("home %s has lost nothing, and stays as it is\n", name.c_str());
+    const bool has_keys =
+        std::ranges::any_of(home.databases, [](const auto& one) { return one.second.keys != 0; });
+    std::printf("home %s %s, and stays as it is\n", name.c_str(),
+                has_keys ? "has lost nothing" : "has no keys in this backup");
     return kExitOk;
   }
   HomeRestoration restoration(terms, home, matches, region);
@@ -236,9 +234,9 @@ int RestoreHomesOf(const HomeRestoreTerms& terms, RegionId region) {
           worst, RestoreIfLost(terms, home, *std::move(matches), *terms.target.FindRegion(region)));
     } else {
       std::printf(
-          "home %s comes from its other regions. If none has it, start the gateways and run "
-          "`meridian restore %s --home %s`\n",
-          name.c_str(), terms.folder.path().c_str(), name.c_str());
+          "home %s comes from its other regions. If none has it, start the gateways and repeat "
+          "this command with `--home %s`\n",
+          name.c_str(), name.c_str());
     }
   }
   return worst;

@@ -126,12 +126,10 @@ Result<std::optional<BackedUp>> PartitionBackup::IfUnchanged(const crdt::SeenVec
     has_failed_locally_ = true;
     return failure;
   };
-  // The last file alone tells what the chain has seen.
-  SavedPartition last{before_.key, {}, {}};
-  if (!before_.files.empty()) last.files = {before_.files.back()};
-  auto chain = PartitionReader::Open(files_, last);
-  if (chain && (*chain)->seen() != seen) return std::optional<BackedUp>();
-  if (chain) chain = PartitionReader::Open(files_, before_);
+  const Result<crdt::SeenVector> saved = SeenByChain(files_, before_);
+  if (!saved) return failed(saved.failure());
+  if (*saved != seen) return std::optional<BackedUp>();
+  const auto chain = PartitionReader::Open(files_, before_);
   if (!chain) return failed(chain.failure());
   const Result<std::uint64_t> rows = (*chain)->SkipRest();
   if (!rows) return failed(rows.failure());

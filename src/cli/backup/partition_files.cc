@@ -155,6 +155,14 @@ Result<std::uint64_t> PartitionReader::SkipRest() {
   return rows;
 }
 
+Result<crdt::SeenVector> SeenByChain(FetchedFiles& files, const SavedPartition& saved) {
+  SavedPartition last{saved.key, {}, {}};
+  if (!saved.files.empty()) last.files = {saved.files.back()};
+  const auto reader = PartitionReader::Open(files, last);
+  if (!reader) return reader.failure();
+  return (*reader)->seen();
+}
+
 Result<Done> ForWholeKeys(const BackupFolder& folder, const SavedPartition& saved,
                           const WholeKeysStep& step) {
   FetchedFiles files(folder);

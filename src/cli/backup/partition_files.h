@@ -80,6 +80,9 @@ class PartitionReader {
   std::uint64_t sum_ = 0;
 };
 
+// Returns the writes that the partition's region had seen. It reads only the chain's last file.
+Result<crdt::SeenVector> SeenByChain(FetchedFiles& files, const SavedPartition& saved);
+
 // All rows of some keys, by their storage keys.
 using WholeKeys = std::map<Bytes, crdt::Row>;
 using WholeKeysStep = std::function<Result<Done>(const crdt::SeenVector&, const WholeKeys&)>;

@@ -123,10 +123,14 @@ int CheckBackup(OpenBackup& backup) {
   Result<Done> done = ForPartitions("check", partitions, backup.streams, count);
   if (done) done = CheckHomes(backup);
   if (!done) return UnreadableBackup(backup.folder, done.error());
+  if (manifest.description) {
+    for (const SavedHome& home : manifest.description->homes) rows += home.rows;
+  }
   const Duration age = io::Now().wall - WallTime(std::chrono::milliseconds(manifest.began_ms));
   std::printf("backup %s of %s is intact: %s rows, made %s ago\n",
               std::to_string(manifest.number).c_str(), manifest.region.c_str(),
               FormatCount(rows).c_str(), FormatDuration(age).c_str());
+  if (rows == 0) Complain("warning: this backup is empty; `meridian backup --list` shows all");
   if (manifest.description) ShowSavedHomes(*manifest.description);
   if (manifest.revoked && !manifest.revoked->empty())
     std::printf("it holds %zu revocations of tokens\n", manifest.revoked->size());
