@@ -56,8 +56,8 @@ struct Arguments {
   ConnectionOptions connections{io::DefaultConnectionThreads(io::AvailableCores()), 10'000};
 };
 
-// A note of an overwritten dot has 16 bytes and passes through five lists, all within the reserve.
-constexpr std::uint64_t kBudgetBytesPerNote = 2048;
+// A note of an overwritten dot has 16 bytes, which come out of the reserve.
+constexpr std::uint64_t kBudgetBytesPerNote = 512;
 // A summary with a small score index has a few KiB, and twice as many are kept while in use.
 constexpr std::uint64_t kBudgetBytesPerSummary = 32 * 1024;
 

@@ -59,7 +59,7 @@ struct RingNodeOptions {
   std::size_t row_cache_bytes = local::RowCache::kUsualBytes;
   std::size_t batch_answers_bytes_max = std::size_t{128} << 20;   // of all batches together
   std::size_t parked_messages_bytes_max = std::size_t{32} << 20;  // that wait for the disk
-  std::size_t noted_dots_max = 0;  // See PartitionLog::SetNotedDotsMax.
+  std::size_t noted_dots_max = 0;                                 // See local::NoteBudget.
   Duration line_beat = std::chrono::seconds(15);
   local::OrderingOptions batches;
   api::Interpreter interpreter;  // of transactions; empty: they are refused

@@ -98,7 +98,7 @@ void LogTrimmer::Advance(crdt::PartitionKey key, Trimming& trimming) {
     }
   }
   // While somebody is away, deletes gather here up to a bound; the log has all of them.
-  const auto has_room = [&] { return trimming.held.size() < replica_.log().NotedDotsOfOneMax(); };
+  const auto has_room = [&] { return replica_.log().note_budget().HasRoom(trimming.held.size()); };
   while (has_room() &&
          (trimming.waiting.empty() || replica_.log().Cut(key).Covers(trimming.until))) {
     trimming.ripe.insert(trimming.ripe.end(), trimming.waiting.begin(), trimming.waiting.end());
@@ -121,7 +121,7 @@ void LogTrimmer::TakeNoted(crdt::PartitionKey key, Trimming& trimming) {
 bool LogTrimmer::LookThrough(crdt::PartitionKey key, Trimming& trimming, std::size_t& budget) {
   const PartitionLog::Overwritten& all_noted = replica_.log().NotedOverwritten(key);
   const std::size_t noted = std::max(all_noted.dots.size(), all_noted.dead.size());
-  if (!trimming.looks || budget == 0 || noted > replica_.log().NotedDotsOfOneMax() / 2)
+  if (!trimming.looks || budget == 0 || !replica_.log().note_budget().HasAmpleRoom(noted))
     return false;
   const Bytes from = trimming.looked_to.empty() ? LogKey(key, {}) : trimming.looked_to + '\0';
   LogPage page;
@@ -203,6 +203,22 @@ std::size_t LogTrimmer::TakeCollectionBudget() {
   return usual + extra;
 }
 
+void LogTrimmer::RecountNotes() {
+  PartitionLog& log = replica_.log();
+  std::size_t notes = 0;
+  for (const crdt::PartitionKey key : log.partitions()) {
+    notes += log.NotedOverwritten(key).dots.size() + log.NotedOverwritten(key).dead.size();
+  }
+  for (auto& [key, trimming] : trimmings_) {
+    for (auto* const dots : {&trimming.waiting, &trimming.ripe, &trimming.dead, &trimming.held}) {
+      notes += dots->size();
+      // A partition that was hot once must not keep the memory that it borrowed.
+      if (dots->empty() && dots->capacity() > NoteBudget::kShareOfAList) dots->shrink_to_fit();
+    }
+  }
+  log.note_budget().Recount(notes);
+}
+
 void LogTrimmer::Tick(Moment now) {
   pruner_.Tick(now);
   if (look_gate_.TakeWake(turn_)) next_ = next_look_ = now.monotonic;
@@ -230,7 +246,7 @@ void LogTrimmer::Tick(Moment now) {
     const std::size_t dead = trimming.dead.size();
     // Each value that is erased leaves a note, and one that is lost costs a search of the log.
     const bool has_room_for_notes =
-        replica_.log().NotedOverwritten(key).dead.size() < replica_.log().NotedDotsOfOneMax() / 2;
+        replica_.log().note_budget().HasAmpleRoom(replica_.log().NotedOverwritten(key).dead.size());
     collector_.Collect(key, trimming.dead, to_collect, trimming.held);
     const bool has_expired = trimming.looks_at_expired && to_collect != 0 && has_room_for_notes;
     if (has_expired) {
@@ -245,6 +261,7 @@ void LogTrimmer::Tick(Moment now) {
     has_more |= is_busy && has_left;
     if (trimming.looks || has_left || has_progress) next_ = now.monotonic + kTrimLater;
   }
+  RecountNotes();
   const std::size_t deferred = collector_.TakeDeferred();
   credit_ = has_backlog || collector_.gate().IsWaiting(turn_) ? credit_ + deferred : 0;
   const bool has_erased = to_erase < options_.erased_at_once || to_collect + deferred < may_collect;

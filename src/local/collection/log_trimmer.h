@@ -103,6 +103,7 @@ class LogTrimmer final : public Part {
   // Returns how many rows this turn may collect.
   std::size_t TakeCollectionBudget();
   void Advance(crdt::PartitionKey key, Trimming& trimming);
+  void RecountNotes();
   void TakeNoted(crdt::PartitionKey key, Trimming& trimming);
   // True when there is more that may be looked at.
   bool LookThrough(crdt::PartitionKey key, Trimming& trimming, std::size_t& budget);

@@ -44,8 +44,8 @@ void AddRow(crdt::PartitionKey key, crdt::RowUpdate update, const std::vector<cr
 }
 
 // Up to the bound.
-void Note(const crdt::Dot& dot, std::size_t most, std::vector<crdt::Dot>& noted, bool& is_all) {
-  if (noted.size() < most) {
+void Note(const crdt::Dot& dot, NoteBudget& budget, std::vector<crdt::Dot>& noted, bool& is_all) {
+  if (budget.Take(noted.size())) {
     noted.push_back(dot);
   } else {
     is_all = false;
@@ -247,12 +247,12 @@ void PartitionLog::WriteCheckpoint(crdt::PartitionKey key, State& state) {
 
 void PartitionLog::NoteOverwritten(crdt::PartitionKey key, const crdt::Dot& dot) {
   Overwritten& noted = At(key).overwritten;
-  Note(dot, NotedDotsOfOneMax(), noted.dots, noted.is_all);
+  Note(dot, note_budget_, noted.dots, noted.is_all);
 }
 
 void PartitionLog::NoteDead(crdt::PartitionKey key, const crdt::Dot& dot) {
   Overwritten& noted = At(key).overwritten;
-  Note(dot, NotedDotsOfOneMax(), noted.dead, noted.is_all);
+  Note(dot, note_budget_, noted.dead, noted.is_all);
 }
 
 void PartitionLog::LogAgain(crdt::PartitionKey key, const crdt::Dot& dot, ByteView storage_key) {

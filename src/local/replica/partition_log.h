@@ -27,6 +27,7 @@
 #include "base/turn.h"
 #include "crdt/row_update.h"
 #include "crdt/seen_vector.h"
+#include "local/replica/note_budget.h"
 #include "local/replica/slot_changes.h"
 #include "topology/ring.h"
 
@@ -192,11 +193,7 @@ class PartitionLog {
     std::size_t missed_bytes = 0;  // This estimates the rows that a rehearsal has missed.
   };
   static constexpr std::size_t kDotsPerRead = 4096;
-  // The partitions share this many notes of overwritten dots, but each gets at least 16,384.
-  void SetNotedDotsMax(std::size_t dots) { noted_dots_max_ = dots; }
-  std::size_t NotedDotsOfOneMax() const {
-    return std::max<std::size_t>(16384, noted_dots_max_ / std::max<std::size_t>(keys_.size(), 1));
-  }
+  NoteBudget& note_budget() { return note_budget_; }
   // Appends the rows of the wanted dots that are logged here, until the slice has about
   // `bytes_max`. At most `dots_max` dots are looked at in one step, which bounds the memory. If the
   // log rows of a whole step are dangling, the next step follows, at most eight times, so that rows
@@ -243,7 +240,7 @@ class PartitionLog {
   Turn& turn_;
   RegionId region_;
   SlotChanges slots_;
-  std::size_t noted_dots_max_ = 0;
+  NoteBudget note_budget_;
   std::vector<LogFollower*> followers_;
   AskAbsence ask_absence_;
   std::vector<crdt::PartitionKey> keys_;  // ascending

@@ -97,6 +97,53 @@ TEST_F(LogTrimmerTest, UnderASteadyLoadWhatIsOldLeaves) {
   EXPECT_EQ(Logged(), (Sequences{4, 5, 6, 7, 8}));
 }
 
+// Between two cuts, one partition is overwritten more often than a list has room of its own.
+class HotPartitionTest : public LogTrimmerTest {
+ protected:
+  static constexpr std::uint64_t kWritesOfARound = NoteBudget::kShareOfAList * 3 / 2;
+
+  // Returns the length of the log. As under a steady load, each cut is one round old.
+  std::size_t RunRound(LogTrimmer& trimmer) {
+    crdt::SeenVector cut;
+    if (written_ != 0) cut.Add(kA, crdt::IntervalSet({1, written_}));
+    Write(written_ + 1, written_ + kWritesOfARound);
+    written_ += kWritesOfARound;
+    Checkpoint();
+    trimmer.OnCut(now_, key_, cut, 0);
+    for (int turns = 0; turns < 300 && trimmer.NextDeadline() != kNever; ++turns) {
+      now_.monotonic = std::max(now_.monotonic, trimmer.NextDeadline());
+      trimmer.Tick(now_);
+      node_.Sync();
+    }
+    return node_.disk.Count(Column::kLog);
+  }
+
+  std::uint64_t written_ = 0;
+};
+
+TEST_F(HotPartitionTest, ItsLogDoesNotGrowWithItsWrites) {
+  node_.replica.log().note_budget() = NoteBudget(10 * kWritesOfARound);
+  LogTrimmer trimmer(node_.turn, node_.replica, {});
+  for (int round = 0; round < 2; ++round) RunRound(trimmer);
+  for (int round = 0; round < 2; ++round) EXPECT_LE(RunRound(trimmer), kWritesOfARound + 1);
+}
+
+TEST_F(HotPartitionTest, WhatWasOverwrittenBeforeAStartLeavesBesideTheLoad) {
+  node_.replica.log().note_budget() = NoteBudget(10 * kWritesOfARound);
+  Write(1, written_ = kWritesOfARound);
+  node_.replica.log().TakeOverwritten(key_);  // A restart loses these notes.
+  LogTrimmer trimmer(node_.turn, node_.replica, {});
+  for (int round = 0; round < 2; ++round) RunRound(trimmer);
+  EXPECT_LE(RunRound(trimmer), kWritesOfARound + 1);
+}
+
+TEST_F(HotPartitionTest, ItBorrowsNoMoreThanTheNodeHas) {
+  node_.replica.log().note_budget() = NoteBudget(kWritesOfARound);
+  Write(1, 2 * kWritesOfARound);
+  EXPECT_EQ(node_.replica.log().NotedOverwritten(key_).dots.size(), kWritesOfARound);
+  EXPECT_FALSE(node_.replica.log().NotedOverwritten(key_).is_all);
+}
+
 TEST_F(LogTrimmerTest, AfterAStartTheLogIsLookedThrough) {
   Write(1, 9);
   Checkpoint();
