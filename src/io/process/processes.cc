@@ -77,7 +77,7 @@ bool HoldsSocket(const fs::path& process, const std::string& inode) {
 // set from outside (docs/adr/0013-a-put-for-less.md). More would cost a node's dozens of threads
 // memory that no trim gives back.
 std::vector<char*> EnvironmentOfServers() {
-  static char tunables[] = "GLIBC_TUNABLES=glibc.malloc.tcache_count=64";
+  static char tunables[] = "GLIBC_TUNABLES=glibc.malloc.tcache_count=16";
   std::vector<char*> variables;
   bool is_set = false;
   for (char** variable = environ; *variable != nullptr; ++variable) {
