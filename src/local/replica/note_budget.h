@@ -17,8 +17,8 @@ class NoteBudget {
 
   explicit NoteBudget(std::size_t notes_of_all = 0) : all_(notes_of_all), spare_(notes_of_all) {}
 
-  // These tell whether a list of so many notes may grow. Work that can wait asks for ample room, and
-  // leaves the rest to new writes.
+  // These tell whether a list of so many notes may grow. Work that can wait asks for ample room,
+  // and leaves the rest to new writes.
   bool HasRoom(std::size_t listed) const { return listed < kShareOfAList || spare_ != 0; }
   bool HasAmpleRoom(std::size_t listed) const {
     return listed < kShareOfAList / 2 || spare_ > all_ / 2;
