@@ -64,6 +64,7 @@ class MockTest(BucketTest):
         self.shell("meridian put later yes")
         self.says(f"meridian backup {URL} {KEY} --keep 1 --mb-per-second 500", 0, "pruned 1 ")
         self.assertEqual(self.listed(), [2])
+        self.says(f"meridian backup {URL} {KEY} --list", 0, " incremental")
         self.assertNotIn(f"{PREFIX}/1/2-home.zst", self.s3.objects)
         self.assertFalse([body for body in self.s3.objects.values() if b"us-east" in body])
 

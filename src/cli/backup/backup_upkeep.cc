@@ -20,14 +20,11 @@ Result<std::vector<std::string>> ListedRowOf(const BackupFolder& folder, std::ui
   if (!files) return files.failure();
   std::uint64_t bytes = 0;
   for (const StoredFile& file : *files) bytes += file.bytes;
-  const std::uint64_t first = manifest->files.empty() ? number : manifest->files.front().backup;
+  const bool is_full = manifest->files.empty() || manifest->files.front().backup == number;
   const WallTime began(std::chrono::milliseconds(manifest->began_ms));
-  return std::vector{std::to_string(number),
-                     manifest->region,
-                     UtcText(manifest->began_ms),
-                     FormatDuration(io::Now().wall - began),
-                     FormatBytes(bytes),
-                     first == number ? "full" : "changes since " + std::to_string(first)};
+  return std::vector{std::to_string(number),      manifest->region,
+                     UtcText(manifest->began_ms), FormatDuration(io::Now().wall - began),
+                     FormatBytes(bytes),          std::string(is_full ? "full" : "incremental")};
 }
 
 }  // namespace
