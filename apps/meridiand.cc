@@ -113,7 +113,7 @@ void Tune(const Arguments& arguments, node::RingNodeOptions& options) {
   options.summaries.cached_max =
       std::min(options.summaries.cached_max, arguments.memory_bytes / kBudgetBytesPerSummary);
   options.summaries.score_bytes_max = arguments.memory_bytes / 16;
-  options.noted_dots_max = arguments.memory_bytes / kBudgetBytesPerNote;
+  options.notes = local::NoteBudget(arguments.memory_bytes / kBudgetBytesPerNote);
 }
 
 // Each may be set in the environment as well: what starts many servers sets it once for all.

@@ -20,6 +20,7 @@
 #include "local/ordered/ordered_batch.h"
 #include "local/repair/audit.h"
 #include "local/repair/catch_up.h"
+#include "local/replica/note_budget.h"
 #include "local/transfer/disk_check.h"
 #include "local/transfer/partition_bootstrap.h"
 #include "local/transfer/partition_handoff.h"
@@ -59,7 +60,7 @@ struct RingNodeOptions {
   std::size_t row_cache_bytes = local::RowCache::kUsualBytes;
   std::size_t batch_answers_bytes_max = std::size_t{128} << 20;   // of all batches together
   std::size_t parked_messages_bytes_max = std::size_t{32} << 20;  // that wait for the disk
-  std::size_t noted_dots_max = 0;                                 // See local::NoteBudget.
+  local::NoteBudget notes;
   Duration line_beat = std::chrono::seconds(15);
   local::OrderingOptions batches;
   api::Interpreter interpreter;  // of transactions; empty: they are refused

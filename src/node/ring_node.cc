@@ -57,7 +57,7 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
     timer_sweeper_.OnRow(storage_key, row);
   };
   turn_.prefetches().SetClock(&now_);
-  replica_.log().note_budget() = local::NoteBudget(options_.noted_dots_max);
+  replica_.log().note_budget() = options_.notes;
   replica_.summaries().Configure(options_.summaries, &now_);
   replica_.keys().Configure(options_.key_index, &now_);
   trimmer_.collector().WatchDeadlines(

@@ -136,6 +136,12 @@ ClusterOptions DrawOptions(Random& random, const RunOptions& run, std::uint64_t 
   // In two runs of three, keys share the buckets of their index, which are read over several turns.
   Random buckets(HashOf("key index", seed));
   if (!buckets.OneIn(3)) options.key_index = {buckets.Between(0, 20), buckets.Between(1, 20)};
+  // In one run of three, the notes of overwritten dots overflow, so that logs must be searched.
+  Random notes(HashOf("notes", seed));
+  if (notes.OneIn(3)) {
+    const std::size_t of_all = notes.Between(0, 100);
+    options.notes = local::NoteBudget(of_all, notes.Between(4, 20));
+  }
   if (HashOf("saves", seed) % 2 == 0) options.rows_between_saves = 10;
   options.line_beat = std::chrono::milliseconds(200);
   TopologyShape shape = DrawShape(random);

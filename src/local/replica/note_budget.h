@@ -15,14 +15,14 @@ class NoteBudget {
  public:
   static constexpr std::size_t kShareOfAList = 16384;
 
-  explicit NoteBudget(std::size_t notes_of_all = 0) : all_(notes_of_all), spare_(notes_of_all) {}
+  NoteBudget() = default;
+  explicit NoteBudget(std::size_t notes_of_all, std::size_t share_of_a_list = kShareOfAList)
+      : share_(share_of_a_list), all_(notes_of_all), spare_(notes_of_all) {}
 
   // These tell whether a list of so many notes may grow. Work that can wait asks for ample room,
   // and leaves the rest to new writes.
-  bool HasRoom(std::size_t listed) const { return listed < kShareOfAList || spare_ != 0; }
-  bool HasAmpleRoom(std::size_t listed) const {
-    return listed < kShareOfAList / 2 || spare_ > all_ / 2;
-  }
+  bool HasRoom(std::size_t listed) const { return listed < share_ || spare_ != 0; }
+  bool HasAmpleRoom(std::size_t listed) const { return listed < share_ / 2 || spare_ > all_ / 2; }
 
   // Returns false if there is no room for one more.
   bool Take(std::size_t listed) {
@@ -34,8 +34,9 @@ class NoteBudget {
   void Recount(std::size_t in_use) { spare_ = all_ - std::min(all_, in_use); }
 
  private:
-  std::size_t all_;
-  std::size_t spare_;
+  std::size_t share_ = kShareOfAList;
+  std::size_t all_ = 0;
+  std::size_t spare_ = 0;
 };
 
 }  // namespace meridian::local

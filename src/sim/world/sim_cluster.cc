@@ -324,6 +324,7 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
   options.partition_handoff.erase_at_once = options_.erase_at_once;
   options.stable_cut.interval = options_.cut_interval;
   options.dead_nodes = options_.dead_nodes;
+  options.notes = options_.notes;
   options.line_beat = options_.line_beat;
   options.summaries = options_.summaries;
   options.key_index = options_.key_index;

@@ -119,6 +119,7 @@ struct ClusterOptions {
   local::SummaryOptions summaries;
   local::KeyIndexOptions key_index;
   local::DeadNodeOptions dead_nodes;
+  local::NoteBudget notes;
   std::size_t erase_at_once = 4;            // so that what leaves is not gone in one turn
   std::size_t rows_between_saves = 30'000;  // of the scrubber's and the trimmer's places
   CacheOptions cache;
