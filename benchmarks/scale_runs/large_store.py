@@ -97,6 +97,8 @@ def cold_rounds(node: Sandbox, rows: int) -> list[Figures]:
 
 
 def restart_under_load(node: Sandbox, rows: int) -> Figures:
+    # A start within a minute of the last one waits for the clock's next second, at any size.
+    time.sleep(55)
     load = [str(node.binaries / "meridian-bench"), *node.bench(rows)]
     with running([*load, "-o", "mix", "--no-fill", "--rate", "4000", "--seconds", "60"], node):
         time.sleep(12)  # This is longer than the time between two checkpoints.
