@@ -11,15 +11,9 @@
 
 #include "base/codec.h"
 #include "crdt/dot.h"
+#include "crdt/interval_list.h"
 
 namespace meridian::crdt {
-
-struct Interval {
-  std::uint64_t first = 0;
-  std::uint64_t last = 0;  // inclusive
-
-  friend bool operator==(const Interval&, const Interval&) = default;
-};
 
 class IntervalSet {
  public:
@@ -41,7 +35,7 @@ class IntervalSet {
   std::uint64_t Max() const { return intervals_.empty() ? 0 : intervals_.back().last; }
   std::uint64_t Count() const;
   bool empty() const { return intervals_.empty(); }
-  const std::vector<Interval>& intervals() const { return intervals_; }
+  const IntervalList& intervals() const { return intervals_; }
   std::string ToString() const;  // "1-40,42-57"
 
   friend bool operator==(const IntervalSet&, const IntervalSet&) = default;
@@ -58,7 +52,7 @@ class IntervalSet {
   }
   template <class Archive>
   void load(Archive& archive) {
-    intervals_.clear();
+    intervals_ = {};
     std::uint64_t before = 0;
     for (std::uint64_t left = archive.Count(); left > 0; --left) {
       std::uint64_t gap = 0;
@@ -69,7 +63,7 @@ class IntervalSet {
                      "intervals out of order");
       const std::uint64_t first = before + gap;
       codec::Require(length <= kMax - first, "interval too long");
-      intervals_.push_back({first, first + length});
+      intervals_.Add({first, first + length});
       before = first + length;
     }
   }
@@ -77,7 +71,7 @@ class IntervalSet {
  private:
   static constexpr std::uint64_t kMax = Dot::kSequenceMax;
 
-  std::vector<Interval> intervals_;  // ascending, never touching each other
+  IntervalList intervals_;
 };
 
 }  // namespace meridian::crdt
