@@ -97,8 +97,11 @@ void LogTrimmer::Advance(crdt::PartitionKey key, Trimming& trimming) {
       dots->clear();
     }
   }
-  // While somebody is away, deletes gather here up to a bound; the log has all of them.
-  const auto has_room = [&] { return replica_.log().note_budget().HasRoom(trimming.held.size()); };
+  // While somebody is away or erasing lags, notes gather here up to a bound; the log has them all.
+  const auto has_room = [&] {
+    const std::size_t longest = std::max(trimming.held.size(), trimming.ripe.size());
+    return replica_.log().note_budget().HasRoom(longest);
+  };
   while (has_room() &&
          (trimming.waiting.empty() || replica_.log().Cut(key).Covers(trimming.until))) {
     trimming.ripe.insert(trimming.ripe.end(), trimming.waiting.begin(), trimming.waiting.end());
@@ -120,7 +123,9 @@ void LogTrimmer::TakeNoted(crdt::PartitionKey key, Trimming& trimming) {
 
 bool LogTrimmer::LookThrough(crdt::PartitionKey key, Trimming& trimming, std::size_t& budget) {
   const PartitionLog::Overwritten& all_noted = replica_.log().NotedOverwritten(key);
-  const std::size_t noted = std::max(all_noted.dots.size(), all_noted.dead.size());
+  // A search that ran ahead of the erasing would find the same dots again in every pass.
+  const std::size_t noted = std::max(all_noted.dots.size() + trimming.ripe.size(),
+                                     all_noted.dead.size() + trimming.dead.size());
   if (!trimming.looks || budget == 0 || !replica_.log().note_budget().HasAmpleRoom(noted))
     return false;
   const Bytes from = trimming.looked_to.empty() ? LogKey(key, {}) : trimming.looked_to + '\0';
@@ -203,20 +208,26 @@ std::size_t LogTrimmer::TakeCollectionBudget() {
   return usual + extra;
 }
 
-void LogTrimmer::RecountNotes() {
-  PartitionLog& log = replica_.log();
+std::size_t LogTrimmer::CountNotes() const {
+  const PartitionLog& log = replica_.log();
   std::size_t notes = 0;
   for (const crdt::PartitionKey key : log.partitions()) {
     notes += log.NotedOverwritten(key).dots.size() + log.NotedOverwritten(key).dead.size();
   }
+  for (const auto& [key, one] : trimmings_) {
+    notes += one.waiting.size() + one.ripe.size() + one.dead.size() + one.held.size();
+  }
+  return notes;
+}
+
+void LogTrimmer::RecountNotes() {
   for (auto& [key, trimming] : trimmings_) {
     for (auto* const dots : {&trimming.waiting, &trimming.ripe, &trimming.dead, &trimming.held}) {
-      notes += dots->size();
       // A partition that was hot once must not keep the memory that it borrowed.
       if (dots->empty() && dots->capacity() > NoteBudget::kShareOfAList) dots->shrink_to_fit();
     }
   }
-  log.note_budget().Recount(notes);
+  replica_.log().note_budget().Recount(CountNotes());
 }
 
 void LogTrimmer::Tick(Moment now) {
@@ -255,11 +266,11 @@ void LogTrimmer::Tick(Moment now) {
     }
     has_backlog |= has_expired || trimming.dead.size() != dead;
     const bool has_progress = erased != 0 || has_expired || trimming.dead.size() != dead;
-    const bool has_left =
-        !trimming.ripe.empty() || !trimming.dead.empty() || trimming.looks_at_expired;
+    const bool has_left = !trimming.ripe.empty() || !trimming.dead.empty() || trimming.looks ||
+                          trimming.looks_at_expired;
     is_busy |= has_progress;
     has_more |= is_busy && has_left;
-    if (trimming.looks || has_left || has_progress) next_ = now.monotonic + kTrimLater;
+    if (has_left || has_progress) next_ = now.monotonic + kTrimLater;
   }
   RecountNotes();
   const std::size_t deferred = collector_.TakeDeferred();

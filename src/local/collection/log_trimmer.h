@@ -72,6 +72,8 @@ class LogTrimmer final : public Part {
   }
   void Describe(Moment now, api::Report& report) const override;
 
+  // Returns how many notes of overwritten and deleted dots the node keeps in memory.
+  std::size_t CountNotes() const;
   const LogTrimmerFigures& figures() const { return figures_; }
   RowCollector& collector() { return collector_; }
 

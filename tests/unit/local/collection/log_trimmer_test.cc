@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "base/fail_stop.h"
+#include "crdt/element.h"
 #include "local/replica/log_keys.h"
 #include "support/local_node.h"
 
@@ -142,6 +143,50 @@ TEST_F(HotPartitionTest, ItBorrowsNoMoreThanTheNodeHas) {
   Write(1, 2 * kWritesOfARound);
   EXPECT_EQ(node_.replica.log().NotedOverwritten(key_).dots.size(), kWritesOfARound);
   EXPECT_FALSE(node_.replica.log().NotedOverwritten(key_).is_all);
+}
+
+// Until a checkpoint is written nothing can be erased, as on a disk that is full or stalled.
+class BlockedTrimmerTest : public LogTrimmerTest {
+ protected:
+  static constexpr std::size_t kShare = 8;
+
+  BlockedTrimmerTest() { node_.replica.log().note_budget() = NoteBudget(0, kShare); }
+
+  void ExpectFewNotesAndThenTheLog(const Sequences& left) {
+    EXPECT_LE(trimmer_.CountNotes(), 3 * kShare);
+    Checkpoint();
+    for (int i = 0; i < 5; ++i) Work();
+    EXPECT_EQ(Logged(), left);
+    EXPECT_EQ(trimmer_.CountNotes(), 0U);
+  }
+};
+
+TEST_F(BlockedTrimmerTest, ASearchDoesNotPileUpOverwrittenDots) {
+  Write(1, 100);
+  Cut(100);
+  Work();
+  ExpectFewNotesAndThenTheLog({100});
+}
+
+TEST_F(BlockedTrimmerTest, ASearchDoesNotPileUpDeletes) {
+  for (std::uint64_t sequence = 1; sequence <= 100; ++sequence) {
+    const crdt::Row tombstone = crdt::Updated({}, {{kA, sequence}, {sequence << 16}, {}, {}, {}});
+    const Bytes member = crdt::MemberElement(std::to_string(sequence));
+    node_.replica.Apply({kMilk.With(member), tombstone, {}});
+  }
+  node_.Sync();
+  Cut(100);
+  Work();
+  ExpectFewNotesAndThenTheLog({});
+}
+
+TEST_F(BlockedTrimmerTest, NewWritesDoNotPileUpTheirNotes) {
+  for (std::uint64_t sequence = 1; sequence <= 100; ++sequence) {
+    Write(sequence, sequence);
+    Cut(sequence);
+    Work();
+  }
+  ExpectFewNotesAndThenTheLog({100});
 }
 
 TEST_F(LogTrimmerTest, AfterAStartTheLogIsLookedThrough) {
