@@ -177,7 +177,8 @@ void Sequencer::AskVoters(Moment now, Phase phase, VoteCall call) {
   MERIDIAN_CHECK(context_.voter.Promised(partition_) == ballot_);
   if (phase == Phase::kPreparing) OnPromise(*std::move(own));
   round_.Begin(now.monotonic, voters, std::move(message),
-               leads_ ? VoterRound::Audience::kFew : VoterRound::Audience::kAll);
+               leads_ ? VoterRound::Audience::kFew : VoterRound::Audience::kAll,
+               context_.orders.size());
   own_answer_in_ = syncs ? context_.turn.Barrier() : BatchId{};
   OnDurable(now, context_.turn.durable());
 }
@@ -401,7 +402,7 @@ void Sequencer::Write(Moment now) {
   Replicate message{write_id_, std::exchange(rows_, {}),
                     RequestDeadline::Until(now.monotonic, patient_until_)};
   round_.Begin(now.monotonic, writers(), PackFor(writers(), self(), message),
-               VoterRound::Audience::kAll);
+               VoterRound::Audience::kAll, context_.orders.size());
   const bool syncs = Syncs(message.rows);
   if (!Apply(std::move(message.rows), true)) {
     has_caught_up_ = false;

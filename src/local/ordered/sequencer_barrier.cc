@@ -77,7 +77,8 @@ void Sequencer::Confirm(Moment now, Phase phase) {
   }
   Bytes message = PackFor(voters, self(), call);
   round_.Begin(now.monotonic, voters, std::move(message),
-               compares ? VoterRound::Audience::kAll : VoterRound::Audience::kFew);
+               compares ? VoterRound::Audience::kAll : VoterRound::Audience::kFew,
+               context_.orders.size());
   OnConfirmed(now, self(), {.promised = context_.voter.Promised(partition_)});
 }
 

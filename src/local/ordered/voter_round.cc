@@ -10,10 +10,13 @@ constexpr Duration kHedgeAfter = std::chrono::milliseconds(20);
 constexpr Duration kRepeatWithin = std::chrono::milliseconds(250);
 // A large message takes longer to send and to store, and is costly to repeat.
 constexpr std::size_t kBytesPerPatience = std::size_t{128} << 10;
+// Behind many commands every answer is late, and asking again would only add to the peers' work.
+constexpr Duration kPatiencePerCommand = std::chrono::microseconds(500);
 
 }  // namespace
 
-void VoterRound::Begin(Instant now, const Majorities& quorum, Bytes message, Audience audience) {
+void VoterRound::Begin(Instant now, const Majorities& quorum, Bytes message, Audience audience,
+                       std::size_t backlog) {
   const NodeId self{ring_.self().number};
   quorum_ = quorum;
   message_ = std::move(message);
@@ -30,7 +33,9 @@ void VoterRound::Begin(Instant now, const Majorities& quorum, Bytes message, Aud
     if (node != self && (!asks_few || is_quick(node))) turn_.Send(ring_.Process(node), message_);
   }
   const auto weight = static_cast<Duration::rep>(message_.size() / kBytesPerPatience);
-  patience_ = kHedgeAfter * ((asks_few ? 1 : 4) + weight);
+  const Duration queueing =
+      std::min(kPatiencePerCommand * static_cast<Duration::rep>(backlog), kRepeatWithin);
+  patience_ = std::max(kHedgeAfter * ((asks_few ? 1 : 4) + weight), queueing);
   Postpone(now);
 }
 

@@ -27,8 +27,10 @@ class VoterRound {
   VoterRound(const topology::Ring& ring, Turn& turn, std::vector<NodeId>& quick_peers)
       : ring_(ring), turn_(turn), quick_peers_(quick_peers) {}
 
-  // This node is not asked. The caller records its answer.
-  void Begin(Instant now, const Majorities& quorum, Bytes message, Audience audience);
+  // This node is not asked. The caller records its answer. `backlog` counts the commands that all
+  // sequencers of this node have under way.
+  void Begin(Instant now, const Majorities& quorum, Bytes message, Audience audience,
+             std::size_t backlog);
   void Repeat(Instant now);
   // An answer is on its way in parts, so there is no need to ask again yet.
   void Postpone(Instant now) { repeat_at_ = now + patience_; }
