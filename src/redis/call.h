@@ -85,6 +85,7 @@ struct Call {
     bool has_room = false;  // The sequencer was told the room for its answer.
     std::size_t needed_room = 0;
     std::size_t answer_bytes = 0;
+    Instant sent_at = kNever;  // This is set only while it counts against the window of writes.
     Reservation reserved{};
     std::shared_ptr<api::Exchange> exchange{};
   };

@@ -64,6 +64,7 @@ Conversation::Conversation(const Surroundings& around, Client client, RespLimits
     : around_(around), client_(std::move(client)), limits_(limits), parser_(limits) {}
 
 void Conversation::Receive(Moment now, ByteView bytes) {
+  last_event_at_ = now.monotonic;
   if (!bytes.empty()) parser_.Append(bytes);
   why_loading_ = around_.WhyLoading();
   databases_ = around_.databases();

@@ -8,7 +8,8 @@
 //
 // Commands about different slots run at the same time; those about one slot in their order. No more
 // is read from the client while much is under way, or waits for it to be read. A request leaves
-// only with room for its answer (redis/reply_room.h).
+// only with room for its answer (redis/reply_room.h), and a write only while few others are on
+// their way (redis/write_window.h).
 
 #pragma once
 
@@ -24,6 +25,7 @@
 #include "redis/running_keys.h"
 #include "redis/subscriptions.h"
 #include "redis/write_backoff.h"
+#include "redis/write_window.h"
 
 namespace meridian::redis {
 
@@ -56,7 +58,7 @@ class Conversation {
   bool AwaitsMemory() const { return awaits_memory_; }
   // After a write was refused as overloaded, no request leaves until Tick() has come at this time.
   Instant NextDeadline() const { return backoff_.paused_until(); }
-  void Tick(Moment now) { backoff_.Tick(now.monotonic); }
+  void Tick(Moment now) { backoff_.Tick(last_event_at_ = now.monotonic); }
   // To be written now. Empty: nothing. A single value may exceed `bytes_max`.
   Bytes TakeReplies(std::size_t bytes_max = SIZE_MAX);
   // Call this when all replies that were taken have been written. The node has to get the result.
@@ -149,6 +151,7 @@ class Conversation {
   // Returns false if it cannot be asked again.
   bool BeginAgain(Call& call);
   Request Send(Call& call, std::size_t place);
+  void LeaveWindow(Call::Pending& pending, api::Status status);
   // Returns false if the answer does not count, and the request has to be sent again.
   bool Judge(Call& call, std::size_t place);
   // Returns true if this request was refused as overloaded, and is to be sent again after a pause.
@@ -172,6 +175,8 @@ class Conversation {
   std::deque<Place> requests_;    // These wait to be sent, in the order of their calls.
   ReplyRoom room_;
   WriteBackoff backoff_;
+  WriteWindow window_;
+  Instant last_event_at_{};  // Requests are taken right after an event.
   bool awaits_memory_ = false;
   std::size_t steps_without_room_ = 0;  // So many are still sent in a form that release 0.3 reads.
   std::size_t asked_ = 0;               // requests at the node

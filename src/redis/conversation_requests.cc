@@ -45,6 +45,12 @@ bool MayBeRepeated(Call& call, std::size_t place) {
          (call.command->use == Use::kWrites || StepIn(asked) == nullptr);
 }
 
+// A connection has one step at a home at a time, which may also block there.
+bool UsesWindow(Call& call, std::size_t place) {
+  return call.pending[place].writes && !call.database.is_home &&
+         StepIn(call.asked[place]) != nullptr;
+}
+
 // A few bytes of EVALSHA may stand for a long script.
 std::size_t PayloadBytesOf(api::Command& command) {
   if (const api::Transact* const step = StepIn(command)) return step->ProgramBytes();
@@ -114,6 +120,7 @@ std::vector<Conversation::Request> Conversation::TakeRequests(std::size_t at_onc
       Refuse(call, place, TooMuchAtOnce(call.answer_bytes_max));
       continue;
     }
+    if (!window_.IsOpen() && UsesWindow(call, place)) break;
     pending.reserved.room =
         std::max({pending.needed_room, StepIn(call.asked[place]) == nullptr ? 0 : call.least_room,
                   room_.RoomForOneOf(requests_.size() + asked_)});
@@ -172,6 +179,10 @@ Conversation::Request Conversation::Send(Call& call, std::size_t place) {
     steps_without_room_ -= pending.has_room ? 0 : 1;
     step->room = pending.has_room ? pending.reserved.room : 0;
   }
+  if (UsesWindow(call, place)) {
+    pending.sent_at = last_event_at_;
+    window_.OnSent(pending.reserved.request_bytes);
+  }
   if (api::ActionOf(asked)) {
     asked = api::WithCaller(api::CallerOf(client_.grant, client_.address), asked);
   }
@@ -184,11 +195,13 @@ Conversation::Request Conversation::Send(Call& call, std::size_t place) {
 
 void Conversation::OnAnswer(Moment now, std::uint64_t number, std::size_t place, ByteView body) {
   --asked_;
+  last_event_at_ = now.monotonic;
   Call& call = calls_.at(number - first_call_);
   call.now = now;
   const std::shared_ptr<api::Exchange> exchange = std::move(call.pending.at(place).exchange);
   const std::size_t bytes = body.empty() ? api::SizeOf(exchange->answer) : body.size();
   room_.Release(call.pending[place].reserved, bytes);
+  LeaveWindow(call.pending[place], body.empty() ? exchange->answer.status : api::StatusIn(body));
   api::ClientAnswer& answer = call.answers.at(place);
   bool is_read = false;
   if (call.answer_bytes + bytes > call.answer_bytes_max) {
@@ -211,6 +224,13 @@ void Conversation::OnAnswer(Moment now, std::uint64_t number, std::size_t place,
   }
   NoteOutcome(call, place, is_read);
   OnAnswered(call);
+}
+
+void Conversation::LeaveWindow(Call::Pending& pending, api::Status status) {
+  if (pending.sent_at == kNever) return;
+  const Duration took = last_event_at_ - std::exchange(pending.sent_at, kNever);
+  const std::size_t bytes = pending.reserved.request_bytes;
+  api::HasFailed(status) ? window_.OnCongestion(bytes) : window_.OnDone(bytes, took);
 }
 
 bool Conversation::Judge(Call& call, std::size_t place) {
