@@ -149,6 +149,13 @@ WEAKENINGS = {
     ),
     "starved-leads": of_order("node/sequencer_choice.cc", "liveness_.IsStarved(node)", "false"),
     "no-excuse": of_order("node/sequencer_choice.cc", "now + 2 * silence", "now"),
+    "excuse-lasts": Weakening(
+        "node/sequencer_choice.cc", "now - kRunsAgainWithin", "now - 100 * kRunsAgainWithin",
+        "ReturningNodeTest.*"
+    ),
+    "starting-leads": Weakening(
+        "node/sequencer_choice.cc", "now < one.starting_until ||", "", "ReturningNodeTest.*"
+    ),
     "no-yield": of_order("local/ordered/sequencer.cc", "lost * 3 / 2", "lost * 0"),
     "no-undo": of_log("copy.cc", "i-- != 0;) {", "i-- != 0 && false;) {"),
     "early-answer": of_log("member.cc", "logged.awaits = header.at;", "{}"),

@@ -5,6 +5,7 @@
 #include "api/perhaps_done.h"
 #include "api/region_rules.h"
 #include "api/request_rules.h"
+#include "api/starting.h"
 #include "api/write_stall.h"
 #include "base/overloaded.h"
 #include "local/hints/stand_ins.h"
@@ -94,8 +95,7 @@ void ClientService::ServeMany(Moment now, RequestTag tag, api::ManyKeysCommand c
 std::optional<api::ClientAnswer> ClientService::WhyNotListing(const std::string& space) const {
   if (auto refusal = WhyNotServing()) return refusal;
   if (auto refusal = api::SpaceObjection(ring_, space)) return refusal;
-  if (!coordinator_.IsReady())
-    return Refused(api::Status::kUnavailable, "this node is starting; try again");
+  if (!coordinator_.IsReady()) return api::StartingRefusal();
   return api::RegionObjection(ring_, *ring_.topology().FindNamespace(space), {.reads = true});
 }
 
@@ -241,7 +241,10 @@ void ClientService::Admit(Moment now, Waiting waiting, api::KeyCommand command,
   const bool is_listed = std::ranges::find(list.nodes, Self()) != list.nodes.end();
   // Until then ids repeat those of an earlier start, so nothing may be forwarded.
   if ((!may_run || is_sequenced) && !coordinator_.IsReady()) {
-    return RefuseTo(waiting.origin, api::Status::kUnavailable, "this node is starting; try again");
+    if (sender == nullptr)
+      return AnswerTo(waiting.origin, api::EncodeAnswer(api::StartingRefusal()));
+    return RefuseTo(waiting.origin, api::Status::kUnavailable,
+                    "a replica of the key is starting; try again");
   }
   // Who forwards to a fallback believes that no primary can be had.
   if (!is_filled_primary && left && (is_filling || !request.options().sloppy || !is_listed)) {
@@ -431,6 +434,10 @@ void ClientService::OnForwarded(Moment now, ProcessId from, local::Forwarded for
 
 void ClientService::OnForwardRefused(Moment now, ProcessId from,
                                      const local::ForwardRefused& refused) {
+  if (refused.incarnation == 0) {
+    forwarder_.choice().OnStarting(now.monotonic, {from.number});
+    if (refused.addressed != 0) return;  // It cannot tell what an earlier start has done.
+  }
   if (counter_.OnRefused(now, refused)) return;
   forwarder_.OnRefused(now, from, refused);
   EndForwarded(now);

@@ -270,7 +270,7 @@ void Forwarder::LookAtSilence(Moment now, RequestMap::iterator at) {
 void Forwarder::OnPeerIncarnation(ProcessId peer, std::uint64_t incarnation) {
   if (incarnation == 0 || peers_[peer].incarnation == incarnation) return;
   peers_[peer] = {incarnation, {}};
-  choice_.EndExcuse({peer.number});
+  choice_.OnStarted({peer.number});
 }
 
 // Now the request itself can leave.

@@ -222,7 +222,14 @@ auto RingNode::ForViews(Moment now, ProcessId from) {
 // A message that nobody here takes does not compile.
 void RingNode::Dispatch(Moment now, ProcessId from, local::RingMessage& message) {
   const local::Needs needs = local::NeedsOf(message);
-  if (!begun_ && needs.incarnation) return;
+  if (!begun_ && needs.incarnation) {
+    // The sender hears other messages of this node, and would go on waiting for the answer.
+    const auto* const forward = std::get_if<local::Forward>(&message);
+    if (forward != nullptr && ring_.format() >= kNewestFormat) {
+      turn_.Send(from, Pack(local::ForwardRefused{forward->id, forward->incarnation, 0}));
+    }
+    return;
+  }
   const NodeId node{from.number};
   // Before it has begun, this node refuses reads and abstains anyway.
   if (begun_ && needs.checked_disk && from.role == Role::kNode && disk_check_.Awaits(node)) return;

@@ -8,6 +8,8 @@ namespace {
 
 // No command that has a chance of its answer takes longer.
 constexpr Duration kExcusedSilenceMost = std::chrono::seconds(4);
+// A peer that still answers so long after its return is not running its lost command again.
+constexpr Duration kRunsAgainWithin = std::chrono::milliseconds(500);
 
 }  // namespace
 
@@ -15,7 +17,17 @@ void SequencerChoice::Heard(Instant now, NodeId peer) {
   Peer& known = peers_[peer];
   const Duration silence = now - std::min(now, std::exchange(known.asked_at, kNever));
   known.heard_at = now;
-  if (silence >= kSilent && silence <= kExcusedSilenceMost) known.excused_until = now + 2 * silence;
+  if (silence >= kSilent && silence <= kExcusedSilenceMost) {
+    known.excused_at = now;
+    known.excused_until = now + 2 * silence;
+  } else if (known.excused_at <= now - kRunsAgainWithin) {
+    known.excused_until = Instant::min();
+  }
+}
+
+void SequencerChoice::OnStarted(NodeId peer) {
+  Peer& known = peers_[peer];
+  known.excused_until = known.starting_until = Instant::min();
 }
 
 void SequencerChoice::Asked(Instant now, NodeId peer) {
@@ -30,8 +42,9 @@ bool SequencerChoice::IsQuiet(Instant now, NodeId peer) const {
 
 bool SequencerChoice::IsSilent(Instant now, NodeId peer) const {
   const auto known = peers_.find(peer);
-  return known != peers_.end() && known->second.asked_at <= now - kSilent &&
-         known->second.excused_until <= now;
+  if (known == peers_.end()) return false;
+  const Peer& one = known->second;
+  return now < one.starting_until || (one.asked_at <= now - kSilent && one.excused_until <= now);
 }
 
 std::tuple<bool, bool, bool> SequencerChoice::RankOf(Instant now, NodeId node) const {

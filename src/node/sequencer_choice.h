@@ -6,7 +6,8 @@
 // does not wait for the failure detector. All nodes go by the same order, and so they mostly agree.
 //
 // A peer that speaks again after such a silence may have run a long command, which the takeover has
-// made it lose. So its next silence is excused, or it would lose that command again and again.
+// made it lose. So a silence that begins soon after is excused, or it would lose that command again
+// and again.
 
 #pragma once
 
@@ -35,8 +36,10 @@ class SequencerChoice {
 
   // Any message counts.
   void Heard(Instant now, NodeId peer);
+  // The peer speaks, but takes no commands yet. It counts as silent for a while.
+  void OnStarting(Instant now, NodeId peer) { peers_[peer].starting_until = now + kSilent; }
   // The peer has restarted, so no command was the reason for its silence.
-  void EndExcuse(NodeId peer) { peers_[peer].excused_until = Instant::min(); }
+  void OnStarted(NodeId peer);
   // The peer was sent something that it answers.
   void Asked(Instant now, NodeId peer);
   void SetOwnRoom(bool has_room) { has_room_ = has_room; }
@@ -65,7 +68,9 @@ class SequencerChoice {
   struct Peer {
     Instant heard_at = Instant::min();
     Instant asked_at = kNever;  // for the first time since then
+    Instant excused_at = Instant::min();
     Instant excused_until = Instant::min();
+    Instant starting_until = Instant::min();
   };
 
   const local::Liveness& liveness_;

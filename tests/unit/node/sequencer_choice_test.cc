@@ -45,7 +45,7 @@ TEST_F(SequencerChoiceTest, ASilenceExcusesTheNextOneUnlessThePeerHasRestartedOr
   come_back(1000, 6000);
   EXPECT_EQ(FirstAfter(6300), 5U);
   come_back(6000, 7000);
-  choice_.EndExcuse({2});
+  choice_.OnStarted({2});
   EXPECT_EQ(FirstAfter(7300), 5U);
 }
 
