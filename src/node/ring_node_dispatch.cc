@@ -223,9 +223,11 @@ auto RingNode::ForViews(Moment now, ProcessId from) {
 void RingNode::Dispatch(Moment now, ProcessId from, local::RingMessage& message) {
   const local::Needs needs = local::NeedsOf(message);
   if (!begun_ && needs.incarnation) {
-    // The sender hears other messages of this node, and would go on waiting for the answer.
+    // The sender hears other messages of this node, and would go on waiting for the answer. One
+    // that knows no incarnation would take the refusal for one of its view, and ask here again at
+    // once.
     const auto* const forward = std::get_if<local::Forward>(&message);
-    if (forward != nullptr && ring_.format() >= kNewestFormat) {
+    if (forward != nullptr && forward->incarnation != 0 && ring_.format() >= kNewestFormat) {
       turn_.Send(from, Pack(local::ForwardRefused{forward->id, forward->incarnation, 0}));
     }
     return;
