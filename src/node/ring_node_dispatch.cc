@@ -2,6 +2,7 @@
 
 #include "base/overloaded.h"
 #include "local/messages/ring_message.h"
+#include "node/message_reads.h"
 #include "node/ring_node.h"
 #include "node/standbys/home_logs.h"
 
