@@ -44,8 +44,17 @@ void DeleteLargeSet(Scenario& s, ProcessId node) {
 const TopologyShape kOneNodeShape{
     .nodes = 1, .pair_n = 1, .partition_bits = 0, .regions = 1, .n = 1};
 
-TEST(BoundedTurnsTest, ALargeSetIsCollectedWithoutALongTurn) {
-  Scenario s(kOneNodeShape);
+// A leaf is verified when a search of the log meets a collected row. The search runs beside the
+// collection only if the node has room for all notes.
+ClusterOptions OneNodeWithRoomForNotes(Plant plant) {
+  ClusterOptions options;
+  options.topology = MakeTopology(kOneNodeShape);
+  options.notes = local::NoteBudget(100 * kLargeSetMembers);
+  options.plant = plant;
+  return options;
+}
+
+void ExpectCollectionWithoutALongTurn(Scenario& s) {
   const ProcessId node = Scenario::Node(1, 1);
   DeleteLargeSet(s, node);
   s.RunFor(std::chrono::minutes(15));
@@ -54,8 +63,18 @@ TEST(BoundedTurnsTest, ALargeSetIsCollectedWithoutALongTurn) {
   EXPECT_EQ(RowsOnDisk(s, node, Column::kLog), 0U);
 }
 
+TEST(BoundedTurnsTest, ALargeSetIsCollectedWithoutALongTurn) {
+  Scenario s(kOneNodeShape);
+  ExpectCollectionWithoutALongTurn(s);
+}
+
+TEST(BoundedTurnsTest, SoItIsBesideASearchOfTheLog) {
+  Scenario s(OneNodeWithRoomForNotes(Plant::kNothing));
+  ExpectCollectionWithoutALongTurn(s);
+}
+
 TEST(BoundedTurnsTest, ALeafThatIsReadWholeIsFound) {
-  Scenario s(kOneNodeShape, 5, Plant::kReadWholeLeaves);
+  Scenario s(OneNodeWithRoomForNotes(Plant::kReadWholeLeaves));
   DeleteLargeSet(s, Scenario::Node(1, 1));
   s.RunFor(std::chrono::minutes(3));
   EXPECT_THAT(s.Violated(), testing::StartsWith("unbounded: "));
