@@ -13,7 +13,24 @@ constexpr std::size_t kFewIntervals = 8;
 
 void IntervalSet::Add(Interval added) {
   MERIDIAN_CHECK(added.first >= 1 && added.first <= added.last && added.last <= kMax);
-  intervals_.Add(added);
+  // The usual case by far: the next sequence of an actor.
+  if (!intervals_.empty() && intervals_.back().last + 1 == added.first) {
+    intervals_.back().last = added.last;
+    return;
+  }
+  // [from, to) are the intervals that `added` overlaps or touches.
+  const auto from = std::ranges::lower_bound(intervals_, added.first - 1, {}, &Interval::last);
+  auto to = from;
+  for (; to != intervals_.end() && to->first <= added.last + 1; ++to) {
+    added.first = std::min(added.first, to->first);
+    added.last = std::max(added.last, to->last);
+  }
+  if (from == to) {
+    intervals_.insert(from, added);
+  } else {
+    *from = added;
+    intervals_.erase(from + 1, to);
+  }
 }
 
 void IntervalSet::Merge(const IntervalSet& other) {
@@ -29,7 +46,7 @@ void IntervalSet::Merge(const IntervalSet& other) {
   all.reserve(intervals_.size() + other.intervals_.size());
   std::ranges::merge(intervals_, other.intervals_, std::back_inserter(all), {}, &Interval::first,
                      &Interval::first);
-  intervals_ = {};
+  intervals_.clear();
   for (const Interval& interval : all) Add(interval);  // each at the end
 }
 

@@ -11,9 +11,15 @@
 
 #include "base/codec.h"
 #include "crdt/dot.h"
-#include "crdt/interval_list.h"
 
 namespace meridian::crdt {
+
+struct Interval {
+  std::uint64_t first = 0;
+  std::uint64_t last = 0;  // inclusive
+
+  friend bool operator==(const Interval&, const Interval&) = default;
+};
 
 class IntervalSet {
  public:
@@ -35,7 +41,7 @@ class IntervalSet {
   std::uint64_t Max() const { return intervals_.empty() ? 0 : intervals_.back().last; }
   std::uint64_t Count() const;
   bool empty() const { return intervals_.empty(); }
-  const IntervalList& intervals() const { return intervals_; }
+  const std::vector<Interval>& intervals() const { return intervals_; }
   std::string ToString() const;  // "1-40,42-57"
 
   friend bool operator==(const IntervalSet&, const IntervalSet&) = default;
@@ -52,7 +58,7 @@ class IntervalSet {
   }
   template <class Archive>
   void load(Archive& archive) {
-    intervals_ = {};
+    intervals_.clear();
     std::uint64_t before = 0;
     for (std::uint64_t left = archive.Count(); left > 0; --left) {
       std::uint64_t gap = 0;
@@ -63,7 +69,7 @@ class IntervalSet {
                      "intervals out of order");
       const std::uint64_t first = before + gap;
       codec::Require(length <= kMax - first, "interval too long");
-      intervals_.Add({first, first + length});
+      intervals_.push_back({first, first + length});
       before = first + length;
     }
   }
@@ -71,7 +77,7 @@ class IntervalSet {
  private:
   static constexpr std::uint64_t kMax = Dot::kSequenceMax;
 
-  IntervalList intervals_;
+  std::vector<Interval> intervals_;  // ascending, never touching each other
 };
 
 }  // namespace meridian::crdt

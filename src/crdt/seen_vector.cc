@@ -103,7 +103,6 @@ SeenVector SeenVector::Without(const SeenVector& other) const {
 
 SeenVector SeenVector::Common(const SeenVector& other) const {
   SeenVector common;
-  common.entries_.reserve(std::min(entries_.size(), other.entries_.size()));
   EntryCursor cursor(other.entries_);
   for (const Entry& entry : entries_) {
     const IntervalSet* theirs = cursor.Find(entry.actor);
