@@ -178,7 +178,9 @@ void RingNode::Administer(RequestTag tag, const api::AdminCommand& command) {
           [&](const api::PlanTopology& m) { reply(PlanAnswer(view_change_.view(), m.file)); },
           ForBackups(tag),
           [&](const api::AdminLogCommand& m) {
-            admin_log_.Serve(now_, tag, m, [&](const auto& inner) { Administer(tag, inner); });
+            admin_log_.Serve(
+                now_, tag, m, [&](const auto& inner) { Administer(tag, inner); },
+                [&](const auto& inner) { return clients_.home_logs().IsMisdirected(inner); });
           },
           [&](const api::GetHotKeys&) {
             show(HotKeysJson(ring_.topology().NameOf(ring_.self()), ring_.topology(),

@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "api/admin_event.h"
 #include "api/home_report.h"
 #include "sim/checkers/region_checker.h"
 #include "sim/homes/home_census.h"
@@ -333,6 +334,41 @@ TEST(StandbysTest, CopiesArePrivateAndAreCollectedWithoutTheOtherRegions) {
   CheckRegionsAreEqual(h.s.cluster(), violations);
   EXPECT_THAT(violations.list(), testing::IsEmpty());
   EXPECT_EQ(h.s.Violated(), "");
+}
+
+std::vector<std::string> OutcomesLoggedAt(Scenario& s, ProcessId node) {
+  const Result<api::EventPage> page =
+      Decode<api::EventPage>(s.Ask(node, api::GetEvents{api::GetEvents::kLimitMax}).values.at(0));
+  std::vector<std::string> outcomes;
+  for (const auto& [id, event] : page->events) {
+    outcomes.push_back(api::NameOf(event.outcome) + (':' + event.message));
+  }
+  return outcomes;
+}
+
+api::Command LoggedHomeOrder() {
+  return api::WithCaller({}, api::OrderHome{"queues", api::HomeOrder::kDiscarded});
+}
+
+// The sequencer can change after the operator's command has looked for it.
+TEST(StandbysTest, ANodeThatIsNotTheSequencerDoesNotLogTheOrderThatItTurnsAway) {
+  StandbySchedule h;
+  h.s.RunFor(seconds(3));
+  EXPECT_THAT(h.s.Ask(h.Replica(1, 1), LoggedHomeOrder()).message,
+              testing::HasSubstr("not the home's sequencer"));
+  EXPECT_EQ(h.s.Ask(h.Replica(1), LoggedHomeOrder()).status, api::Status::kOk);
+  h.s.RunFor(seconds(3));
+  EXPECT_THAT(OutcomesLoggedAt(h.s, h.Replica(1, 1)), testing::ElementsAre("started:"));
+}
+
+TEST(StandbysTest, AnOrderThatTheSequencerCannotFinishIsLoggedWithThatReason) {
+  StandbySchedule h;
+  h.s.RunFor(seconds(3));
+  const ProcessId sequencer = h.Replica(1);
+  for (const ProcessId other : {h.Replica(1, 1), h.Replica(1, 2)}) h.s.Crash(other);
+  EXPECT_EQ(h.s.Ask(sequencer, LoggedHomeOrder(), 10'000).status, api::Status::kUnavailable);
+  EXPECT_THAT(OutcomesLoggedAt(h.s, sequencer),
+              testing::ElementsAre(testing::HasSubstr("have not confirmed")));
 }
 
 }  // namespace

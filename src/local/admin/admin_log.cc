@@ -24,14 +24,14 @@ void AdminLog::Load() {
 }
 
 void AdminLog::Serve(Moment now, RequestTag tag, const api::AdminLogCommand& command,
-                     const Run& run) {
+                     const Run& run, const IsMisdirected& is_misdirected) {
   const auto reply = [&](const api::ClientAnswer& answer) {
     turn_.Reply(tag, api::EncodeAnswer(answer));
   };
   recorder_.Settle(turn_.durable());
   std::visit(
       Overloaded{
-          [&](const api::Attributed& m) { ServeAttributed(now, tag, m, run); },
+          [&](const api::Attributed& m) { ServeAttributed(now, tag, m, run, is_misdirected); },
           [&](const api::GetEvents& m) { reply({.values = {Encode(Events(m))}}); },
           [&](const api::RevokeToken& m) { Revoke(tag, m.token_id); },
           [&](const api::GetRevocation& m) {
@@ -45,7 +45,7 @@ void AdminLog::Serve(Moment now, RequestTag tag, const api::AdminLogCommand& com
 }
 
 void AdminLog::ServeAttributed(Moment now, RequestTag tag, const api::Attributed& request,
-                               const Run& run) {
+                               const Run& run, const IsMisdirected& is_misdirected) {
   const Result<api::Command> command = api::DecodeCommand(request.command);
   const auto action = command ? api::ActionOf(*command) : std::nullopt;
   if (!action) {
@@ -57,8 +57,9 @@ void AdminLog::ServeAttributed(Moment now, RequestTag tag, const api::Attributed
     const auto refusal = Refused(api::Status::kForbidden, "the access token was revoked");
     return turn_.Reply(tag, api::EncodeAnswer(refusal));
   }
-  recorder_.Begin(now, tag, request.caller, *action);
-  run(std::get<api::AdminCommand>(*command));
+  const auto& inner = std::get<api::AdminCommand>(*command);
+  if (!is_misdirected || !is_misdirected(inner)) recorder_.Begin(now, tag, request.caller, *action);
+  run(inner);
 }
 
 api::ClientAnswer AdminLog::RevocationOf(const std::string& token_id) const {

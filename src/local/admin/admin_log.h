@@ -25,6 +25,8 @@ namespace meridian::local {
 class AdminLog final : public Part {
  public:
   using Run = std::function<void(const api::AdminCommand&)>;
+  // Says whether this process will turn the command away, because it is for another one.
+  using IsMisdirected = std::function<bool(const api::AdminCommand&)>;
   static constexpr std::size_t kRevocationsMax = 10'000;
 
   // All that is referred to must outlive this object. Without a gauge, the disk always has room.
@@ -33,7 +35,9 @@ class AdminLog final : public Part {
       : ring_(ring), turn_(turn), gauge_(gauge), recorder_(ring, gossip_, log, boot_id) {}
 
   void Load();
-  void Serve(Moment now, RequestTag tag, const api::AdminLogCommand& command, const Run& run);
+  // A misdirected command is not logged here. The process that it reaches next logs it.
+  void Serve(Moment now, RequestTag tag, const api::AdminLogCommand& command, const Run& run,
+             const IsMisdirected& is_misdirected = {});
   void Flush();
   void OnReplies(std::vector<Answer>& replies);
 
@@ -50,7 +54,8 @@ class AdminLog final : public Part {
  private:
   bool IsDiskFull() const { return gauge_ != nullptr && gauge_->Room() == DiskRoom::kNone; }
   bool CanSave() const;
-  void ServeAttributed(Moment now, RequestTag tag, const api::Attributed& request, const Run& run);
+  void ServeAttributed(Moment now, RequestTag tag, const api::Attributed& request, const Run& run,
+                       const IsMisdirected& is_misdirected);
   void Revoke(RequestTag tag, const std::string& token_id);
   api::ClientAnswer RevocationOf(const std::string& token_id) const;
 

@@ -33,6 +33,17 @@ api::ClientAnswer NotTheSequencer() {
   return Refused(api::Status::kUnavailable, "this node is not the home's sequencer in its region");
 }
 
+api::ClientAnswer OrderUnconfirmed() {
+  return Refused(api::Status::kUnavailable,
+                 "the home's replicas in this region have not confirmed the request");
+}
+
+const topology::Placement* LoggedHomeNamed(const topology::Topology& topology,
+                                           const std::string& name) {
+  const auto found = std::ranges::find(topology.placements, name, &topology::Placement::name);
+  return found != topology.placements.end() && found->HasLog() ? &*found : nullptr;
+}
+
 homelog::Order::Kind KindOfOrder(api::HomeOrder order) {
   switch (order) {
     case api::HomeOrder::kReport: break;
@@ -131,7 +142,7 @@ void HomeLogs::Deactivate(Home& home) {
 
 void HomeLogs::FailOrders(Home& home, const std::vector<homelog::Order>& orders) {
   for (const homelog::Order& order : orders) {
-    host_.turn.Reply(home.orders.extract(order.id).mapped(), api::EncodeAnswer(NotTheSequencer()));
+    host_.turn.Reply(home.orders.extract(order.id).mapped(), api::EncodeAnswer(OrderUnconfirmed()));
   }
 }
 
@@ -156,14 +167,22 @@ void HomeLogs::Receive(Moment now, ProcessId from, const local::HomeLogMessage& 
   home.member->Receive(now.monotonic, std::move(*decoded));
 }
 
+bool HomeLogs::IsMisdirected(const api::AdminCommand& command) const {
+  const auto* const order = std::get_if<api::OrderHome>(&command);
+  if (order == nullptr) return false;
+  const topology::Placement* const placement = LoggedHomeNamed(ring_.topology(), order->placement);
+  if (placement == nullptr) return false;
+  const auto at = homes_.find(placement->id);
+  return at == homes_.end() || !at->second.is_active;
+}
+
 void HomeLogs::Obey(RequestTag tag, const api::OrderHome& command) {
   const auto refuse = [&](const api::ClientAnswer& answer) {
     host_.turn.Reply(tag, api::EncodeAnswer(answer));
   };
   const topology::Topology& topology = ring_.topology();
-  const auto placement =
-      std::ranges::find(topology.placements, command.placement, &topology::Placement::name);
-  if (placement == topology.placements.end() || !placement->HasLog()) {
+  const topology::Placement* const placement = LoggedHomeNamed(topology, command.placement);
+  if (placement == nullptr) {
     return refuse(Refused(api::Status::kBadRequest,
                           "there is no home '" + command.placement + "' with `survives`"));
   }
@@ -171,11 +190,11 @@ void HomeLogs::Obey(RequestTag tag, const api::OrderHome& command) {
   if (command.order == api::HomeOrder::kMove && region == nullptr) {
     return refuse(Refused(api::Status::kBadRequest, "there is no region '" + command.region + "'"));
   }
-  const auto at = homes_.find(placement->id);
-  if (at == homes_.end() || !at->second.is_active) return refuse(NotTheSequencer());
-  at->second.orders[++last_number_] = tag;
-  at->second.member->Obey({last_number_, KindOfOrder(command.order),
-                           region != nullptr ? region->id : RegionId{}, command.from});
+  if (IsMisdirected(command)) return refuse(NotTheSequencer());
+  Home& home = homes_.at(placement->id);
+  home.orders[++last_number_] = tag;
+  home.member->Obey({last_number_, KindOfOrder(command.order),
+                     region != nullptr ? region->id : RegionId{}, command.from});
 }
 
 std::optional<api::ClientAnswer> HomeLogs::ObjectionTo(crdt::PartitionKey partition) const {

@@ -66,6 +66,8 @@ class HomeLogs {
 
   void FollowView();
   void Receive(Moment now, ProcessId from, const local::HomeLogMessage& message);
+  // Whether it is an order for a home whose sequencer is another node.
+  bool IsMisdirected(const api::AdminCommand& command) const;
   void Obey(RequestTag tag, const api::OrderHome& command);
 
   // Returns why this node cannot run an ordered request there, if that is a home with a log.
