@@ -39,7 +39,7 @@ meridian_library(homelog  meridian_base)
 meridian_library(topology meridian_crdt meridian_base third_party_yaml)
 meridian_library(api      meridian_topology meridian_crdt meridian_base)
 meridian_library(redis    meridian_api meridian_types meridian_base third_party_lua
-                          third_party_openssl)
+                          third_party_mpack third_party_openssl)
 meridian_library(local    meridian_api meridian_topology meridian_types meridian_crdt meridian_base)
 meridian_library(wan      meridian_local meridian_api meridian_topology meridian_crdt meridian_base
                           third_party_json)
@@ -59,7 +59,7 @@ meridian_library(cli      meridian_client meridian_io meridian_api meridian_topo
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS docs/openapi.yaml)
 file(READ docs/openapi.yaml MERIDIAN_OPENAPI)
 configure_file(src/io/http/openapi_description.h.in generated/io/http/openapi_description.h @ONLY)
-# Scripts get cmsgpack from a library that is written in Lua.
+# Scripts get cmsgpack.pack from a library that is written in Lua.
 file(READ ${MERIDIAN_MESSAGEPACK_FILE} MERIDIAN_MESSAGEPACK)
 configure_file(src/redis/lua_cmsgpack.h.in generated/redis/lua_cmsgpack.h @ONLY)
 target_include_directories(meridian_redis PRIVATE ${PROJECT_BINARY_DIR}/generated)

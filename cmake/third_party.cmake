@@ -36,6 +36,7 @@ third_party(openssl HEADER openssl/ssl.h LIBRARIES OpenSSL::SSL OpenSSL::Crypto)
 third_party(hiredis HEADER hiredis/hiredis.h LIBRARIES hiredis)
 # Built as C++: its errors are exceptions, so they pass through our code without a leak.
 third_party(lua HEADER lua5.1/lua.hpp LIBRARIES lua5.1-cjson lua5.1-bitop lua5.1-c++)
+third_party(mpack HEADER mpack.h LIBRARIES mpack)
 find_file(MERIDIAN_MESSAGEPACK_FILE MessagePack.lua PATH_SUFFIXES share/lua/5.1 REQUIRED)
 third_party(curl HEADER curl/curl.h LIBRARIES CURL::libcurl)
 third_party(boost HEADER boost/asio.hpp LIBRARIES Threads::Threads)

@@ -41,7 +41,7 @@ RESTRICTED_INCLUDES = [
     (r"zmq\.hpp?|zmq_addon\.hpp", ["io"], "go through io/loop/transport.h"),
     (r"rocksdb/.*", ["io"], "take a Storage (base/ports.h)"),
     # What UTF-8 is, Boost.Locale says in a header without I/O.
-    (r"lua5\.1/.*|openssl/sha\.h", ["redis", "io"], "scripts and their names belong to src/redis"),
+    (r"lua5\.1/.*|mpack\.h|openssl/sha\.h", ["redis", "io"], "scripts and their names belong to src/redis"),
     (r"(openssl(?!/sha\.h)|curl|hiredis|boost(?!/locale/utf\.hpp)|spdlog|prometheus)/.*|zstd\.h", ["io"],
      "keep it behind src/io"),
     (rf"({THREADING})", ["io"], "machines are single-threaded; threads live in src/io"),

@@ -9,6 +9,7 @@ extern "C" {
 }
 
 #include "redis/lua_cmsgpack.h"
+#include "redis/lua_msgpack_reader.h"
 #include "redis/lua_sandbox.h"
 #include "redis/lua_struct.h"
 
@@ -100,6 +101,26 @@ void PushBit(lua_State* lua) {
   GuardFieldOfTop(lua, "tohex", GuardToHex);
 }
 
+// Loading the encoder costs as much as a whole script of a job queue, and most only decode.
+int LoadEncoderAndPack(lua_State* lua) {
+  if (lua_isnil(lua, lua_upvalueindex(1))) {
+    PushCompiled(lua, static_cast<const char*>(kCmsgpackSource), "@cmsgpack");
+    lua_call(lua, 0, 1);
+    lua_replace(lua, lua_upvalueindex(1));
+  }
+  lua_pushvalue(lua, lua_upvalueindex(1));
+  lua_insert(lua, 1);
+  lua_call(lua, lua_gettop(lua) - 1, 1);
+  return 1;
+}
+
+void PushCmsgpack(lua_State* lua) {
+  PushMsgpackReader(lua);
+  lua_pushnil(lua);
+  lua_pushcclosure(lua, LoadEncoderAndPack, 1);
+  lua_setfield(lua, -2, "pack");
+}
+
 // This is called for each global that does not exist.
 int LoadLibrary(lua_State* lua) {
   const ByteView name = lua_type(lua, 2) == LUA_TSTRING ? TextAt(lua, 2) : ByteView();
@@ -108,8 +129,7 @@ int LoadLibrary(lua_State* lua) {
   } else if (name == "bit") {
     PushBit(lua);
   } else if (name == "cmsgpack") {
-    PushCompiled(lua, static_cast<const char*>(kCmsgpackSource), "@cmsgpack");
-    lua_call(lua, 0, 1);
+    PushCmsgpack(lua);
   } else if (name == "struct") {
     PushStructLibrary(lua);
   } else if (name == "server") {

@@ -229,11 +229,15 @@ void* LuaSandbox::Allocate(void* self, void* block, std::size_t before, std::siz
   return sandbox.heap_.Resize(block, before, after);
 }
 
-// Once it is spent every instruction fails, so `pcall` keeps no script alive.
 void LuaSandbox::Watch(lua_State* lua, lua_Debug* event) {
+  CountOrStop(lua, event->event == LUA_HOOKCOUNT ? Of(lua).watch_every_ : kStepsOfACall);
+}
+
+// Once it is spent every instruction fails, so `pcall` keeps no script alive.
+void LuaSandbox::CountOrStop(lua_State* lua, std::uint64_t steps) {
   LuaSandbox& sandbox = Of(lua);
   ScriptBudget& budget = sandbox.budget_;
-  budget.steps += event->event == LUA_HOOKCOUNT ? sandbox.watch_every_ : kStepsOfACall;
+  budget.steps += steps;
   if (budget.steps - sandbox.watched_at_ >= sandbox.watch_every_) {
     sandbox.watched_at_ = budget.steps;
     budget.lua_time += sandbox.Lap();

@@ -44,6 +44,8 @@ class LuaSandbox {
 
   // Counts the work of a C function. It takes effect at one of the next instructions.
   static void Count(lua_State* lua, std::uint64_t steps) { Of(lua).budget_.steps += steps; }
+  // Counts such work, and raises an error at once if the budget is spent.
+  static void CountOrStop(lua_State* lua, std::uint64_t steps);
   // Runs a command of the server, whose time is not the script's own.
   static Bytes RunCommand(lua_State* lua, const std::function<Bytes()>& command);
 

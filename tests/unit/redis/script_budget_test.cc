@@ -69,6 +69,7 @@ TEST_F(ScriptBudgetTest, EveryKindOfEndlessLoopIsStoppedByItsCount) {
       {"cjson.encode(s)", 50},
       {"cjson.decode('\"' .. s .. '\"')", 50},
       {"cmsgpack.pack(t)", 200},
+      {"cmsgpack.unpack('\\220\\195\\80' .. s)", 5},
       {"table.sort(t)", 50}};
   for (const auto& [work, most] : commands_at_most) {
     budget_ = {.steps = ScriptBudget::kStepsMax - 2'000'000, .lua_time = milliseconds(201)};
@@ -79,6 +80,14 @@ TEST_F(ScriptBudgetTest, EveryKindOfEndlessLoopIsStoppedByItsCount) {
     EXPECT_GT(commands_, 0) << work;
     EXPECT_LE(commands_, most) << work;
   }
+}
+
+// A flow of BullMQ does this for each of its jobs, all within one budget.
+TEST_F(ScriptBudgetTest, DecodingArgumentsAddsLittleToAnEmptyScript) {
+  EXPECT_TRUE(Ends("return 1"));
+  const std::uint64_t empty = std::exchange(budget_, {}).steps;
+  EXPECT_TRUE(Ends(R"(return cmsgpack.unpack('\146\161a\129\161b\1'))"));
+  EXPECT_LT(budget_.steps, empty + 1000);
 }
 
 TEST_F(ScriptBudgetTest, TimeStopsWhatIsNotCounted) {

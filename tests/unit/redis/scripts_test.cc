@@ -81,6 +81,36 @@ TEST_F(ScriptsTest, MessagePackHasTheBytesOfRedis) {
   EXPECT_THAT(Eval("cmsgpack.unpack('\\146\\1')"), HasSubstr("Missing bytes"));
 }
 
+TEST_F(ScriptsTest, MessagePackDecodesEveryKindOfValue) {
+  EXPECT_EQ(Eval(R"(
+      local same = 0
+      for bits = 0, 64 do
+        for _, n in ipairs({2^bits - 1, 2^bits, -2^bits, -2^bits - 1, 2^-bits, bits / 7}) do
+          if cmsgpack.unpack(cmsgpack.pack(n)) == n then same = same + 1 end
+        end
+      end
+      return same)"),
+            Number(390));
+  EXPECT_EQ(Eval("return cjson.encode(cmsgpack.unpack(cmsgpack.pack("
+                 "{{a = {b = {true, {}}}}, '', {{1}}, false})))"),
+            Text(R"([{"a":{"b":[true,{}]}},"",[[1]],false])"));
+  EXPECT_EQ(
+      Eval(R"(return cjson.encode(cmsgpack.unpack('\148\192\212\1x\196\2ab\130\192\1\1\2')))"),
+      Text(R"([null,null,"ab",[2]])"));
+  EXPECT_EQ(Eval(R"(return {cmsgpack.unpack_limit('\7\8\9', 5, 1)})"),
+            "*3\r\n" + Number(-1) + Number(8) + Number(9));
+}
+
+TEST_F(ScriptsTest, BadMessagePackRaisesAnError) {
+  for (const char* const cut : {R"(\205\1)", R"(\163ab)", R"(\129\1)", R"(\221\255\255\255\255)"}) {
+    EXPECT_THAT(Eval("cmsgpack.unpack('" + Bytes(cut) + "')"), HasSubstr("Missing bytes")) << cut;
+  }
+  EXPECT_THAT(Eval(R"(cmsgpack.unpack('\193'))"), HasSubstr("Bad data format"));
+  EXPECT_THAT(Eval(R"(cmsgpack.unpack(('\145'):rep(100000)))"), HasSubstr("too many values"));
+  EXPECT_THAT(Eval(R"(cmsgpack.unpack_one('\1', 2))"), HasSubstr("Invalid offset"));
+  EXPECT_THAT(Eval(R"(cmsgpack.unpack_one('\1', 0/0))"), HasSubstr("Invalid offset"));
+}
+
 TEST_F(ScriptsTest, RecordsArePackedAndUnpacked) {
   EXPECT_EQ(Eval(R"(return struct.pack('>Hs<i2c2', 258, 'ab', -2, 'xyz') == '\1\2ab\0\254\255xy')"),
             Number(1));
