@@ -101,10 +101,23 @@ void PushBit(lua_State* lua) {
   GuardFieldOfTop(lua, "tohex", GuardToHex);
 }
 
-// Loading the encoder costs as much as a whole script of a job queue, and most only decode.
+void PushCopyOfGlobals(lua_State* lua) {
+  lua_newtable(lua);
+  for (lua_pushnil(lua); lua_next(lua, LUA_GLOBALSINDEX) != 0; lua_rawset(lua, -4)) {
+    lua_pushvalue(lua, -2);
+    lua_insert(lua, -2);
+  }
+  lua_pushvalue(lua, -1);
+  lua_setfield(lua, -2, "_G");
+}
+
+// Loading the encoder costs as much as a whole script of a job queue, and most only decode. Until
+// then the upvalue holds the encoder's globals, because the script may overwrite its own.
 int LoadEncoderAndPack(lua_State* lua) {
-  if (lua_isnil(lua, lua_upvalueindex(1))) {
+  if (lua_istable(lua, lua_upvalueindex(1))) {
     PushCompiled(lua, static_cast<const char*>(kCmsgpackSource), "@cmsgpack");
+    lua_pushvalue(lua, lua_upvalueindex(1));
+    lua_setfenv(lua, -2);
     lua_call(lua, 0, 1);
     lua_replace(lua, lua_upvalueindex(1));
   }
@@ -116,7 +129,7 @@ int LoadEncoderAndPack(lua_State* lua) {
 
 void PushCmsgpack(lua_State* lua) {
   PushMsgpackReader(lua);
-  lua_pushnil(lua);
+  PushCopyOfGlobals(lua);
   lua_pushcclosure(lua, LoadEncoderAndPack, 1);
   lua_setfield(lua, -2, "pack");
 }

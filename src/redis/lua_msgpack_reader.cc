@@ -55,7 +55,7 @@ class MsgpackReader {
     mpack_tokbuf_init(&state);
     const char* next = rest_.data();
     std::size_t left = rest_.size();
-    mpack_token_t token{};
+    mpack_token_t token = mpack_pack_nil();
     const int status = left == 0 ? MPACK_EOF : mpack_read(&state, &next, &left, &token);
     if (status == MPACK_EOF) Fail(kMsgpackEndsEarly);
     if (status != MPACK_OK) Fail("Bad data format in input.");

@@ -101,6 +101,11 @@ TEST_F(ScriptsTest, MessagePackDecodesEveryKindOfValue) {
             "*3\r\n" + Number(-1) + Number(8) + Number(9));
 }
 
+TEST_F(ScriptsTest, GlobalsThatAreSetAfterDecodingDoNotDisturbTheEncoder) {
+  EXPECT_EQ(Eval(R"(type, string = cmsgpack.unpack('\1\2') return cmsgpack.pack(type, string))"),
+            Text("\1\2"));
+}
+
 TEST_F(ScriptsTest, BadMessagePackRaisesAnError) {
   for (const char* const cut : {R"(\205\1)", R"(\163ab)", R"(\129\1)", R"(\221\255\255\255\255)"}) {
     EXPECT_THAT(Eval("cmsgpack.unpack('" + Bytes(cut) + "')"), HasSubstr("Missing bytes")) << cut;
