@@ -51,15 +51,16 @@ void IntervalSet::Merge(const IntervalSet& other) {
 }
 
 bool IntervalSet::Contains(std::uint64_t sequence) const {
-  const auto at = std::ranges::lower_bound(intervals_, sequence, {}, &Interval::last);
-  return at != intervals_.end() && at->first <= sequence;
+  return ContainsAll({sequence, sequence});
+}
+
+bool IntervalSet::ContainsAll(Interval interval) const {
+  const auto at = std::ranges::lower_bound(intervals_, interval.last, {}, &Interval::last);
+  return at != intervals_.end() && at->first <= interval.first;
 }
 
 bool IntervalSet::Covers(const IntervalSet& other) const {
-  return std::ranges::all_of(other.intervals_, [this](const Interval& interval) {
-    const auto at = std::ranges::lower_bound(intervals_, interval.first, {}, &Interval::last);
-    return at != intervals_.end() && at->first <= interval.first && at->last >= interval.last;
-  });
+  return std::ranges::all_of(other.intervals_, [this](Interval one) { return ContainsAll(one); });
 }
 
 IntervalSet IntervalSet::Without(const IntervalSet& other) const {

@@ -31,6 +31,7 @@ class IntervalSet {
   void Merge(const IntervalSet& other);
 
   bool Contains(std::uint64_t sequence) const;
+  bool ContainsAll(Interval interval) const;
   bool Covers(const IntervalSet& other) const;
 
   // What is in here and not in `other`.

@@ -12,7 +12,8 @@
 
 namespace meridian::crdt {
 
-class Settled {
+template <class Snapshot>
+class BasicSettled {
  public:
   // At every beat of the timer, with what is seen now and a number that changes with it.
   void Advance(const SeenVector& seen, std::uint64_t changed_at) {
@@ -21,22 +22,24 @@ class Settled {
       old_at_ = recent_at_;
     }
     if (recent_at_ != changed_at) {
-      recent_ = seen;
+      recent_ = Snapshot(seen);
       recent_at_ = changed_at;
     }
   }
   // Everything seen so far counts as settled (at a start: nothing is in flight).
   void Reset(const SeenVector& seen, std::uint64_t changed_at) {
-    old_ = recent_ = seen;
+    old_ = recent_ = Snapshot(seen);
     old_at_ = recent_at_ = changed_at;
   }
-  const SeenVector& vector() const { return old_; }
+  const Snapshot& vector() const { return old_; }
 
  private:
-  SeenVector old_;
-  SeenVector recent_;
+  Snapshot old_;
+  Snapshot recent_;
   std::uint64_t old_at_ = 0;
   std::uint64_t recent_at_ = 0;
 };
+
+class Settled : public BasicSettled<SeenVector> {};
 
 }  // namespace meridian::crdt

@@ -12,6 +12,8 @@
 #include <set>
 #include <vector>
 
+#include "local/replica/seen_snapshot.h"
+
 namespace meridian::crdt {
 
 void showValue(const SeenVector& seen, std::ostream& out) {
@@ -64,6 +66,21 @@ Model Apply(Operation operation, const Model& a, const Model& b) {
 const auto kUnion = [](auto... arguments) { return std::set_union(arguments...); };
 const auto kDifference = [](auto... arguments) { return std::set_difference(arguments...); };
 const auto kIntersection = [](auto... arguments) { return std::set_intersection(arguments...); };
+
+RC_GTEST_PROP(SeenVectorModel, ASnapshotAnswersAsItsVectorDid, ()) {
+  const Pair a = AnyPair();
+  const Pair b = AnyPair();
+  const local::SeenSnapshot snapshot(a.seen);
+  RC_ASSERT(snapshot.ToVector() == a.seen);
+  RC_ASSERT(snapshot.Without(b.seen) == Of(Apply(kDifference, a.model, b.model)));
+  const Model both = Apply(kUnion, a.model, b.model);
+  const SeenVector all = Of(both);
+  RC_ASSERT(snapshot.IsCoveredBy(all));
+  for (const Dot& dot : both) {
+    RC_ASSERT(snapshot.Contains(dot) == a.model.contains(dot));
+    RC_ASSERT(snapshot.IsCoveredBy(all.Without(Of({dot}))) != a.model.contains(dot));
+  }
+}
 
 RC_GTEST_PROP(SeenVectorModel, TheOrderOfAddingDoesNotMatter, ()) {
   const Pair pair = AnyPair();

@@ -42,7 +42,7 @@ void Lines::Begin() {
         ring_.topology().regions,
         [&](const topology::Region& one) { return one.away && Concerns(key, one.id); });
     if (!ring_.IsMine(key) || (is_partial && !wanted_for_expiry_.contains(key))) continue;
-    drawing_[key] = {replica_.log().Seen(key), {}, is_partial};
+    drawing_[key] = {SeenSnapshot(replica_.log().Seen(key)), {}, is_partial};
   }
   ++begun_;
   rounds_ = 0;
@@ -119,7 +119,7 @@ void Lines::NextRound(Moment now) {
 LineCall Lines::QuestionFor(ProcessId node) const {
   LineCall question{round_id_, ring_.self(), node, ring_.topology().epoch, false, 0, {}};
   for (const auto& [key, drawing] : drawing_) {
-    if (IsAsked(key, node)) question.partitions.push_back({key, drawing.seen});
+    if (IsAsked(key, node)) question.partitions.push_back({key, drawing.seen.ToVector()});
   }
   return question;
 }

@@ -30,6 +30,7 @@
 #include "local/ordered/partition_voter.h"
 #include "local/part.h"
 #include "local/replica/replica.h"
+#include "local/replica/seen_snapshot.h"
 
 namespace meridian::local {
 
@@ -79,7 +80,7 @@ class Lines final : public Part {
  private:
   static constexpr int kRounds = 3;
   struct Drawing {
-    crdt::SeenVector seen;     // here, at the beginning
+    SeenSnapshot seen;         // here, at the beginning
     crdt::SeenVector besides;  // by those who have answered in this round
     bool is_partial = false;   // A region of the placement is away.
   };

@@ -103,7 +103,7 @@ void LogTrimmer::Advance(crdt::PartitionKey key, Trimming& trimming) {
     return replica_.log().note_budget().HasRoom(longest);
   };
   while (has_room() &&
-         (trimming.waiting.empty() || replica_.log().Cut(key).Covers(trimming.until))) {
+         (trimming.waiting.empty() || trimming.until.IsCoveredBy(replica_.log().Cut(key)))) {
     trimming.ripe.insert(trimming.ripe.end(), trimming.waiting.begin(), trimming.waiting.end());
     TakeNoted(key, trimming);
     if (trimming.waiting.empty()) return;
@@ -115,7 +115,7 @@ void LogTrimmer::TakeNoted(crdt::PartitionKey key, Trimming& trimming) {
   PartitionLog::Overwritten noted = replica_.log().TakeOverwritten(key);
   trimming.waiting = std::move(noted.dots);
   trimming.dead.insert(trimming.dead.end(), noted.dead.begin(), noted.dead.end());
-  trimming.until = replica_.log().Seen(key);
+  trimming.until = SeenSnapshot(replica_.log().Seen(key));
   if (noted.is_all) return;
   trimming.looks_again = trimming.looks;
   trimming.looks = true;

@@ -28,6 +28,7 @@
 #include "local/collection/row_collector.h"
 #include "local/part.h"
 #include "local/replica/replica.h"
+#include "local/replica/seen_snapshot.h"
 
 namespace meridian::local {
 
@@ -80,7 +81,7 @@ class LogTrimmer final : public Part {
  private:
   struct Trimming {
     std::vector<crdt::Dot> waiting;  // not shown when all of `until` had been seen
-    crdt::SeenVector until;
+    SeenSnapshot until;
     std::vector<crdt::Dot> ripe;
     std::vector<crdt::Dot> dead;    // of rows that show nothing
     std::vector<crdt::Dot> held;    // of those that have to stay until the cut has grown

@@ -94,9 +94,12 @@ void StableCut::Begin(Moment now, crdt::PartitionKey key) {
   }
   if (log.Seen(key).empty() || !Holds({key, {}})) return;
   Round round;
-  round.seen = log.Seen(key);
-  round.sent = known == rounds_.end() ? round.seen : round.seen.Without(known->second.seen);
-  round.digest = round.sent.Digest();
+  const crdt::SeenVector& seen = log.Seen(key);
+  const crdt::SeenVector sent =
+      known == rounds_.end() ? seen : seen.Without(known->second.seen.ToVector());
+  round.seen = SeenSnapshot(seen);
+  round.sent = SeenSnapshot(sent);
+  round.digest = sent.Digest();
   round.changed_at = log.ChangedAt(key);
   round.durable_in = turn_.Barrier();
   round.passed_ms = EpochMilliseconds(now.wall);
@@ -112,7 +115,7 @@ void StableCut::AskAll(bool is_cut) {
     CutQuestion& one = question->second;
     one.is_cut = is_cut;
     one.passed_ms = is_new ? round.passed_ms : std::min(one.passed_ms, round.passed_ms);
-    one.partitions.push_back({key, round.sent});
+    one.partitions.push_back({key, round.sent.ToVector()});
   };
   const std::optional<ProcessId> gateway = is_cut ? std::nullopt : AnyGateway();
   for (const auto& [key, round] : rounds_) {
@@ -136,9 +139,10 @@ bool StableCut::Conclude(Moment now, crdt::PartitionKey key, Round& round) {
   held_since_.erase(key);
   round.is_cut = true;
   round.sent = round.seen;
-  round.digest = round.sent.Digest();
+  const crdt::SeenVector cut = round.seen.ToVector();
+  round.digest = cut.Digest();
   round.nodes.clear();
-  trimmer_.OnCut(now, key, round.seen, round.passed_ms);
+  trimmer_.OnCut(now, key, cut, round.passed_ms);
   return true;
 }
 

@@ -34,6 +34,7 @@
 #include "local/messages/collection_messages.h"
 #include "local/part.h"
 #include "local/replica/replica.h"
+#include "local/replica/seen_snapshot.h"
 
 namespace meridian::local {
 
@@ -75,8 +76,8 @@ class StableCut final : public Part {
  private:
   // What is asked about a partition, and who has answered.
   struct Round {
-    crdt::SeenVector seen;
-    crdt::SeenVector sent;         // While it is asked about, this is only what is new.
+    SeenSnapshot seen;
+    SeenSnapshot sent;             // While it is asked about, this is only what is new.
     std::uint64_t digest = 0;      // of `sent`
     std::uint64_t changed_at = 0;  // of the log, then
     BatchId durable_in;            // when this batch is durable, all of `seen` is

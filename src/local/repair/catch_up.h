@@ -28,6 +28,7 @@
 #include "local/messages/catch_up_messages.h"
 #include "local/part.h"
 #include "local/replica/replica.h"
+#include "local/replica/seen_snapshot.h"
 
 namespace meridian::local {
 
@@ -84,7 +85,7 @@ class CatchUp final : public Part {
   Replica& replica_;
   CatchUpOptions options_;
   std::map<NodeId, Peer> peers_;
-  std::map<crdt::PartitionKey, crdt::Settled> settled_;
+  std::map<crdt::PartitionKey, crdt::BasicSettled<SeenSnapshot>> settled_;
   std::size_t rotation_ = 0;  // The peers in sync take turns from here.
   Instant next_probe_ = kNever;
   BatchId probed_after_;  // what the last probes wait for

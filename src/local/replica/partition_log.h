@@ -28,6 +28,7 @@
 #include "crdt/row_update.h"
 #include "crdt/seen_vector.h"
 #include "local/replica/note_budget.h"
+#include "local/replica/seen_snapshot.h"
 #include "local/replica/slot_changes.h"
 #include "topology/ring.h"
 
@@ -161,7 +162,7 @@ class PartitionLog {
   // What the lines of this node have proved (local/collection/lines.h): it has every write that was
   // made without knowing of these dots, or before a clock showed that moment. Empty after a start.
   struct Settled {
-    crdt::SeenVector seen;
+    SeenSnapshot seen;
     std::uint64_t passed_ms = 0;
   };
   const Settled& SettledOf(crdt::PartitionKey key) const { return At(key).settled; }

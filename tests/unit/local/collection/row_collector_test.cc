@@ -218,7 +218,7 @@ class TimedExpiryTest : public ExpiryTest {
   std::ptrdiff_t CollectAt(std::uint64_t passed_ms, std::uint64_t settled_ms) {
     const crdt::PartitionKey key = node_.PartitionOf(timed_);
     node_.replica.log().RaiseCut(key, all_, passed_ms);
-    node_.replica.log().Settle(key, {all_, settled_ms});
+    node_.replica.log().Settle(key, {SeenSnapshot(all_), settled_ms});
     std::size_t budget = 10;
     Bytes from;
     collector_.HideExpired(key, from, budget);
