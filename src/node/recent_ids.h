@@ -6,10 +6,11 @@
 
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <map>
-#include <set>
 
 #include "base/ids.h"
 
@@ -20,15 +21,17 @@ class RecentIds {
   bool WasMet(ProcessId from, std::uint64_t id) const {
     const auto sender = senders_.find(from);
     return sender != senders_.end() &&
-           (id <= sender->second.floor || sender->second.ids.contains(id));
+           (id <= sender->second.floor || std::ranges::binary_search(sender->second.ids, id));
   }
   // False when this id of the sender was met before, or is too old to tell.
   bool Insert(ProcessId from, std::uint64_t id) {
     Sender& sender = senders_[from];
-    if (id <= sender.floor || !sender.ids.insert(id).second) return false;
+    const auto place = std::ranges::lower_bound(sender.ids, id);
+    if (id <= sender.floor || (place != sender.ids.end() && *place == id)) return false;
+    sender.ids.insert(place, id);
     if (sender.ids.size() > kKept) {
-      sender.floor = *sender.ids.begin();
-      sender.ids.erase(sender.ids.begin());
+      sender.floor = sender.ids.front();
+      sender.ids.pop_front();
     }
     return true;
   }
@@ -38,7 +41,7 @@ class RecentIds {
 
   struct Sender {
     std::uint64_t floor = 0;
-    std::set<std::uint64_t> ids;
+    std::deque<std::uint64_t> ids;  // They ascend, and most arrive in that order.
   };
   std::map<ProcessId, Sender> senders_;
 };
