@@ -32,7 +32,7 @@ class DamagedTableTest : public testing::Test {
     // These small files are to have several partitions of their index and filter, as large ones do.
     columns.front()
         .options.table_factory->GetOptions<rocksdb::BlockBasedTableOptions>()
-        ->metadata_block_size = 128;
+        ->metadata_block_size = 64;
     std::vector<rocksdb::ColumnFamilyHandle*> families;
     std::unique_ptr<rocksdb::DB> database;
     ASSERT_TRUE(
@@ -87,6 +87,7 @@ class DamagedTableTest : public testing::Test {
     rocksdb::TablePropertiesCollection properties;
     ASSERT_TRUE(database.GetPropertiesOfAllTables(family, &properties).ok());
     middle_data_bytes_ = properties.at(middle_)->data_size;
+    ASSERT_GE(properties.at(middle_)->index_partitions, 3U);
   }
 
   test::ScratchDirectory scratch_;

@@ -1,11 +1,16 @@
 #include "io/rocksdb/rocksdb_options.h"
 
 #include <gtest/gtest.h>
+#include <rocksdb/sst_file_reader.h>
+#include <rocksdb/sst_file_writer.h>
 #include <rocksdb/table.h>
 
 #include <algorithm>
 #include <cstddef>
+#include <string>
 #include <vector>
+
+#include "io/scratch_directory.h"
 
 namespace meridian::io {
 namespace {
@@ -31,6 +36,23 @@ TEST(ColumnFamiliesTest, TheCacheHasRoomForTheLargestFilter) {
   const auto data = ColumnFamilies({}).front();
   const std::string options = data.options.table_factory->GetPrintableOptions();
   EXPECT_NE(options.find("num_shard_bits : 0"), std::string::npos) << options;
+}
+
+TEST(ColumnFamiliesTest, TheIndexTakesFewBytesOfTheCacheForABlock) {
+  const test::ScratchDirectory scratch;
+  const std::string path = scratch.path() / "table.sst";
+  const rocksdb::Options options({}, ColumnFamilies({}).front().options);
+  rocksdb::SstFileWriter writer({}, options);
+  ASSERT_TRUE(writer.Open(path).ok());
+  for (std::uint64_t row = 0; row < 4000; ++row) {
+    const std::string key = std::to_string(1'000'000'000'000 + row * 7919) + "-name";
+    ASSERT_TRUE(writer.Put(key, std::string(1000, 'v')).ok());
+  }
+  ASSERT_TRUE(writer.Finish().ok());
+  rocksdb::SstFileReader reader(options);
+  ASSERT_TRUE(reader.Open(path).ok());
+  const auto table = reader.GetTableProperties();
+  EXPECT_LT(table->index_size, 10 * table->num_data_blocks);
 }
 
 }  // namespace

@@ -43,6 +43,9 @@ rocksdb::ColumnFamilyOptions FamilyOptions(const std::shared_ptr<rocksdb::Cache>
   table.index_type = rocksdb::BlockBasedTableOptions::kTwoLevelIndexSearch;
   table.partition_filters = true;
   table.pin_top_level_index_and_filter = true;
+  // Delta encoding shrinks an index in the cache too. Compression would only make a miss dearer.
+  table.index_block_restart_interval = 16;
+  table.enable_index_compression = false;
 
   rocksdb::ColumnFamilyOptions family;
   family.write_buffer_size = buffer_bytes;
