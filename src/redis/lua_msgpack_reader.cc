@@ -17,6 +17,7 @@ namespace {
 
 constexpr std::uint64_t kStepsOfAMsgpackValue = 10;
 constexpr std::size_t kMsgpackBytesPerStep = 64;
+constexpr std::size_t kMsgpackDepthOfAFrame = 1000;
 constexpr const char* kMsgpackEndsEarly = "Missing bytes in input.";
 
 class MsgpackReader {
@@ -28,7 +29,7 @@ class MsgpackReader {
   // Open tables wait on Lua's stack, so deep nesting cannot overflow the thread's.
   void PushValue() {
     do {
-      PushToken(ReadToken());
+      open_.size() < kMsgpackDepthOfAFrame ? PushToken(ReadToken()) : PushValueInNewFrame();
       while (!open_.empty() && lua_gettop(lua_) > open_.back().index && StoreInOpenTable()) {
         open_.pop_back();
       }
@@ -43,13 +44,30 @@ class MsgpackReader {
     std::uint32_t stored = 0;
   };
 
+  // Lua gives each call of a C function 8,000 places on its stack, and lets 200 of them nest.
+  void PushValueInNewFrame() {
+    const lua_CFunction read = [](lua_State* lua) {
+      ByteView& rest = *static_cast<ByteView*>(lua_touserdata(lua, 1));
+      MsgpackReader inner(lua, rest);
+      inner.PushValue();
+      rest = inner.rest_;
+      return 1;
+    };
+    MakeRoom();
+    lua_pushcfunction(lua_, read);
+    lua_pushlightuserdata(lua_, &rest_);
+    lua_call(lua_, 1, 1);
+  }
+
+  void MakeRoom() { luaL_checkstack(lua_, 2, "too many values in MessagePack"); }
+
   void Fail(const char* why) {
     lua_pushstring(lua_, why);
     lua_error(lua_);
   }
 
   mpack_token_t ReadToken() {
-    luaL_checkstack(lua_, 2, "too many values in MessagePack");
+    MakeRoom();
     LuaSandbox::CountOrStop(lua_, kStepsOfAMsgpackValue);
     mpack_tokbuf_t state;
     mpack_tokbuf_init(&state);

@@ -106,12 +106,23 @@ TEST_F(ScriptsTest, GlobalsThatAreSetAfterDecodingDoNotDisturbTheEncoder) {
             Text("\1\2"));
 }
 
+// Release 0.3 decoded in Lua, which allows 20,000 nested calls.
+TEST_F(ScriptsTest, DeeplyNestedMessagePackIsDecoded) {
+  EXPECT_EQ(
+      Eval(R"(local map = cmsgpack.unpack(('\130\1'):rep(20000) .. '\192' .. ('\2\3'):rep(20000))
+                    local sum = 0
+                    while map do sum, map = sum + map[2], map[1] end
+                    return sum)"),
+      Number(60000));
+}
+
 TEST_F(ScriptsTest, BadMessagePackRaisesAnError) {
   for (const char* const cut : {R"(\205\1)", R"(\163ab)", R"(\129\1)", R"(\221\255\255\255\255)"}) {
     EXPECT_THAT(Eval("cmsgpack.unpack('" + Bytes(cut) + "')"), HasSubstr("Missing bytes")) << cut;
   }
   EXPECT_THAT(Eval(R"(cmsgpack.unpack('\193'))"), HasSubstr("Bad data format"));
-  EXPECT_THAT(Eval(R"(cmsgpack.unpack(('\145'):rep(100000)))"), HasSubstr("too many values"));
+  EXPECT_THAT(Eval(R"(cmsgpack.unpack(('\145'):rep(300000)))"), HasSubstr("stack overflow"));
+  EXPECT_THAT(Eval(R"(cmsgpack.unpack(('\1'):rep(100000)))"), HasSubstr("too many values"));
   EXPECT_THAT(Eval(R"(cmsgpack.unpack_one('\1', 2))"), HasSubstr("Invalid offset"));
   EXPECT_THAT(Eval(R"(cmsgpack.unpack_one('\1', 0/0))"), HasSubstr("Invalid offset"));
 }
