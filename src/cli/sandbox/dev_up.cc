@@ -296,7 +296,7 @@ bool AwaitReady(const Sandbox& sandbox, const std::vector<const ProcessSpec*>& p
       }
     }
     std::erase(waiting, nullptr);
-    if (waiting.empty()) return true;
+    if (waiting.empty()) break;
     if (io::Now().monotonic > deadline) {
       for (const ProcessSpec* process : waiting) {
         Complain(process->name + " is not ready after " + FormatDuration(patience));
@@ -306,6 +306,8 @@ bool AwaitReady(const Sandbox& sandbox, const std::vector<const ProcessSpec*>& p
     }
     io::SleepFor(kReadyPoll);
   }
+  if (!joining.empty())
+    std::puts("Those that a running system already lists rejoin by themselves.");
   return true;
 }
 
