@@ -156,6 +156,15 @@ WEAKENINGS = {
     "starting-leads": Weakening(
         "node/sequencer_choice.cc", "now < one.starting_until ||", "", "ReturningNodeTest.*"
     ),
+    "no-window": Weakening(
+        "redis/conversation_requests.cc", "!window_.IsOpen()", "false", "BulkLoadTest.*"
+    ),
+    "unshared-window": Weakening(
+        "sim/world/redis_connection.cc", "= options_.write_bytes", "", "BulkLoadTest.*"
+    ),
+    "delay-ignored": Weakening(
+        "redis/conversation_requests.cc", "(bytes, took)", "(bytes, {})", "BulkLoadTest.*"
+    ),
     "no-yield": of_order("local/ordered/sequencer.cc", "lost * 3 / 2", "lost * 0"),
     "no-undo": of_log("copy.cc", "i-- != 0;) {", "i-- != 0 && false;) {"),
     "early-answer": of_log("member.cc", "logged.awaits = header.at;", "{}"),

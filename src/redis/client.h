@@ -123,6 +123,8 @@ struct Surroundings {
   };
   std::function<const SentinelNode*(const SentinelView&, const Client&)> refer =
       [](const SentinelView& view, const Client&) { return view.master ? &*view.master : nullptr; };
+  // So many bytes of writes are on their way, of all connections with these surroundings.
+  std::shared_ptr<std::size_t> write_bytes = std::make_shared<std::size_t>();
   std::string node;  // its name
   std::uint16_t port = 0;
   std::size_t clients_max = 0;

@@ -175,7 +175,7 @@ class Conversation {
   std::deque<Place> requests_;    // These wait to be sent, in the order of their calls.
   ReplyRoom room_;
   WriteBackoff backoff_;
-  WriteWindow window_;
+  WriteWindow window_{around_.write_bytes};
   Instant last_event_at_{};  // Requests are taken right after an event.
   bool awaits_memory_ = false;
   std::size_t steps_without_room_ = 0;  // So many are still sent in a form that release 0.3 reads.

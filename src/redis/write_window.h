@@ -2,13 +2,17 @@
 // its socket. In the nodes' queues each write would use up its own timeout.
 //
 // This is congestion control by delay. The window grows while it is in use and answers come nearly
-// as fast as they ever have. Late answers and failures halve it in each round trip.
+// as fast as they ever have. Late answers and failures halve it in each round trip. The connections
+// of one thread share their first window, or hundreds of them would flood the node before any
+// answer came.
 
 #pragma once
 
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <memory>
+#include <utility>
 
 #include "base/time.h"
 
@@ -17,28 +21,50 @@ namespace meridian::redis {
 class WriteWindow {
  public:
   static constexpr std::size_t kBytesLeast = std::size_t{32} << 10;
+  static constexpr std::size_t kBytesLeastBesideOthers = std::size_t{4} << 10;
   static constexpr std::size_t kBytesAtFirst = std::size_t{256} << 10;
   static constexpr Duration kQueueingMax = std::chrono::milliseconds(100);
+  // A longer round trip has a queue in it, even if the connection has never seen a shorter one.
+  static constexpr Duration kRoundTripMax = std::chrono::milliseconds(500);
+
+  explicit WriteWindow(std::shared_ptr<std::size_t> all_in_flight)
+      : all_in_flight_(std::move(all_in_flight)) {}
+  WriteWindow(const WriteWindow&) = delete;
+  WriteWindow& operator=(const WriteWindow&) = delete;
+  ~WriteWindow() { Release(in_flight_); }
 
   // A write of any size may leave while it is open.
-  bool IsOpen() const { return in_flight_ < size_; }
-  void OnSent(std::size_t bytes) { in_flight_ += bytes; }
+  bool IsOpen() const { return in_flight_ < UsableBytes(); }
+  void OnSent(std::size_t bytes) {
+    in_flight_ += bytes;
+    *all_in_flight_ += bytes;
+  }
 
   void OnDone(std::size_t bytes, Duration took) {
     fastest_ = std::min(fastest_, took);
     if (took - fastest_ > kQueueingMax) return OnCongestion(bytes);
-    if (2 * in_flight_ > size_) size_ += bytes / 4;
-    in_flight_ -= bytes;
+    if (2 * in_flight_ > UsableBytes()) size_ += bytes / 4;
+    Release(bytes);
   }
   void OnCongestion(std::size_t bytes) {
     size_ -= std::min(size_ - kBytesLeast, bytes / 2);
-    in_flight_ -= bytes;
+    Release(bytes);
   }
 
  private:
+  std::size_t UsableBytes() const {
+    const std::size_t of_others = *all_in_flight_ - in_flight_;
+    return size_ - std::min(of_others, std::min(size_, kBytesAtFirst) - kBytesLeastBesideOthers);
+  }
+  void Release(std::size_t bytes) {
+    in_flight_ -= bytes;
+    *all_in_flight_ -= bytes;
+  }
+
+  const std::shared_ptr<std::size_t> all_in_flight_;
   std::size_t size_ = kBytesAtFirst;
   std::size_t in_flight_ = 0;
-  Duration fastest_ = Duration::max();
+  Duration fastest_ = kRoundTripMax;
 };
 
 }  // namespace meridian::redis

@@ -46,6 +46,7 @@ RedisConnection::RedisConnection(SimCluster& cluster, ProcessId node,
 
 redis::Surroundings RedisConnection::MakeSurroundings() const {
   redis::Surroundings around;
+  around.write_bytes = options_.write_bytes;
   around.databases = [this] {
     const topology::Topology& topology = cluster_.topology();
     std::vector<redis::Database> databases;

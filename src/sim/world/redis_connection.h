@@ -31,6 +31,8 @@ struct RedisConnectionOptions {
   bool has_usual_room = false;
   std::vector<std::string> spaces{"last"};  // These are its databases, by number.
   Duration write_time{};                    // Replies of a home take so long to reach the client.
+  // Connections that are made from the same options count as those of one thread.
+  std::shared_ptr<std::size_t> write_bytes = std::make_shared<std::size_t>();
 };
 
 // Whether the node is up and its format lets it send commands to sequencers.

@@ -56,6 +56,32 @@ TEST_F(WriteWindowTest, ItDoesNotGrowWhileItIsHardlyUsed) {
   EXPECT_EQ(RoundTrip(1), kWritesAtFirst);
 }
 
+TEST_F(WriteWindowTest, AnotherConnectionHoldsTheFirstWindowUntilItEnds) {
+  Pipeline(100);
+  {
+    WriteWindow other(around.write_bytes);
+    other.OnSent(WriteWindow::kBytesAtFirst);
+    EXPECT_EQ(RoundTrip(1), 1U);
+  }
+  EXPECT_GE(RoundTrip(1), kWritesAtFirst);
+}
+
+TEST_F(WriteWindowTest, BesideABulkLoadAShortPipelineLeavesAtOnceAndALongOneGrows) {
+  WriteWindow other(around.write_bytes);
+  other.OnSent(10 * WriteWindow::kBytesAtFirst);
+  Pipeline(16, 100);
+  EXPECT_EQ(RoundTrip(1), 16U);
+  Pipeline(400);
+  for (int i = 0; i < 20; ++i) RoundTrip(1);
+  EXPECT_GT(RoundTrip(1), 8U);
+}
+
+TEST_F(WriteWindowTest, AQueueThatWasThereFromTheStartHalvesIt) {
+  Pipeline(100);
+  RoundTrip(1000);
+  EXPECT_EQ(RoundTrip(1000), kWritesAtFirst / 2);
+}
+
 TEST_F(WriteWindowTest, RefusalsHalveItToo) {
   Pipeline(100);
   const Bytes busy = api::EncodeAnswer(api::Refused(api::Status::kOverloaded, "busy"));
