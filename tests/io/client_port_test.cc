@@ -192,7 +192,10 @@ TEST_F(ClientPortTest, RefusalsDoNotPileUp) {
 #endif
   for (int frame = 0; frame < kFrames; ++frame) Ask(client, items);
   const std::size_t before = PeakBytes();
-  ASSERT_TRUE(RunUntil([&] { return port_->counters().overloaded == kFrames * items.size() - 1; }));
+  for (std::size_t read = 1; read <= kFrames; ++read) {
+    ASSERT_TRUE(RunUntil([&] { return port_->counters().overloaded >= read * items.size() - 1; }));
+  }
+  EXPECT_EQ(port_->counters().overloaded, kFrames * items.size() - 1);
 #ifndef __SANITIZE_THREAD__
   EXPECT_GT(port_->counters().answers_dropped, 0U);
   EXPECT_LT(PeakBytes(), before + (std::size_t{250} << 20));
