@@ -60,7 +60,9 @@ TEST(VerdictsOfSeedsTest, RegionsAreCalledSafeAmidTheFaults) {
   EXPECT_GE(safe, 10U);
 }
 
-TEST(SeedsThatFailedTest, KeepThePromisesNow) {
+class ListedSeedsTest : public testing::TestWithParam<std::uint64_t> {};
+
+TEST_P(ListedSeedsTest, KeepThePromisesNow) {
   std::ifstream file(MERIDIAN_SOURCE_DIR "/scripts/seeds.txt");
   ASSERT_TRUE(file) << "scripts/seeds.txt is not there";
   std::size_t seeds = 0;
@@ -68,7 +70,7 @@ TEST(SeedsThatFailedTest, KeepThePromisesNow) {
     std::istringstream text(line.substr(0, line.find('#')));
     std::uint64_t seed = 0;
     if (!(text >> seed)) continue;
-    ++seeds;
+    if (seeds++ % kShards != GetParam()) continue;
     RunOptions options;
     options.homes = false;
     for (std::string flag; text >> flag;) {
@@ -82,8 +84,10 @@ TEST(SeedsThatFailedTest, KeepThePromisesNow) {
     }
     EXPECT_TRUE(CheckedRunOf(seed, options).violations.empty());
   }
-  EXPECT_GT(seeds, 0U);
+  EXPECT_GE(seeds, kShards);
 }
+
+INSTANTIATE_TEST_SUITE_P(Shard, ListedSeedsTest, testing::Range(std::uint64_t{0}, kShards));
 
 // 56: a proposer whose rows another had brought waited for a batch that it never wrote.
 // 1486: cells of a clock that is ahead asked for a line again and again.
