@@ -242,7 +242,7 @@ class ClusterTest(ContainerTest):
                       {"spec": {"activeDeadlineSeconds": 1}})
         self.assertIn("us-east-rollout", upgrade.result())
         self.helm("rollback", "us-east")
-        self.assertEqual({pod for pod, _ in self.events_since(mark)}, {NODES[0]})
+        self.assertEqual([event for event in self.events_since(mark) if event[0] != NODES[0]], [])
         self.assertEqual(self.events_since(mark)[-1], (NODES[0], "ready"))
 
     def add_a_node(self):

@@ -67,7 +67,9 @@ class Network:
     """A bridge, and a file of host names that all containers share. No address is used twice."""
 
     def __init__(self, hosts):
-        run("ip", "link", "add", "name", BRIDGE, "type", "bridge")
+        # Without a MAC address, a bridge borrows a port's. When that container ends, the others
+        # cannot reach the host until their ARP entries expire.
+        run("ip", "link", "add", "name", BRIDGE, "address", "02:00:0a:58:00:01", "type", "bridge")
         run("ip", "address", "add", f"{BRIDGE_ADDRESS}/24", "dev", BRIDGE)
         run("ip", "link", "set", BRIDGE, "up")
         self.hosts, self.names, self.numbers = hosts, {}, itertools.count(2)
