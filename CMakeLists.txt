@@ -105,7 +105,7 @@ foreach(main IN ITEMS meridian meridian_bench meridian_sim meridiand meridian_ga
 endforeach()
 if(MERIDIAN_PRECOMPILE)
   # Position-independent code cannot share the header of the servers.
-  target_precompile_headers(meridian_sdk PRIVATE ${MERIDIAN_HEADERS_api})
+  meridian_own_header(meridian_sdk api)
 endif()
 
 include(cmake/install.cmake)

@@ -17,6 +17,13 @@ set(MERIDIAN_HEADERS_local ${MERIDIAN_HEADERS_api} [["local/part.h"]] [["local/r
 set(MERIDIAN_HEADERS_sim ${MERIDIAN_HEADERS_api} [["sim/world/sim_cluster.h"]])
 set(MERIDIAN_HEADERS_test ${MERIDIAN_HEADERS_api} <gmock/gmock.h>)
 
+# meridian_own_header(<target> <layer>): the target precompiles the layer's headers itself.
+function(meridian_own_header target layer)
+  target_precompile_headers(${target} PRIVATE ${MERIDIAN_HEADERS_${layer}})
+  set_property(TARGET ${target} PROPERTY CXX_COMPILER_LAUNCHER
+               ${PROJECT_SOURCE_DIR}/cmake/retry-header ${CMAKE_CXX_COMPILER_LAUNCHER})
+endfunction()
+
 # meridian_precompile(<target> <layer> [UNOPTIMIZED]): g++ accepts a precompiled header only if it
 # was made with optimization or without, like the target.
 function(meridian_precompile target layer)
@@ -29,7 +36,7 @@ function(meridian_precompile target layer)
     add_library(${header} OBJECT EXCLUDE_FROM_ALL ${PROJECT_BINARY_DIR}/generated/precompiled.cc)
     target_link_libraries(${header} PRIVATE meridian_options third_party_cereal third_party_cli11
                           third_party_json)
-    target_precompile_headers(${header} PRIVATE ${MERIDIAN_HEADERS_${layer}})
+    meridian_own_header(${header} ${layer})
     if(ARGN)
       target_compile_options(${header} PRIVATE -O0)
     endif()

@@ -120,6 +120,17 @@ class SourceTest(ConsumerCase):
         (self.folder / "one.cc").write_text("#error refused\n")
         self.assertIn("refused", self.execute(*command, status=1))
 
+    def test_only_a_crash_over_a_precompiled_header_is_retried(self) -> None:
+        crash = "internal compiler error: in gt_pch_save"
+        for error, failures, runs, status in [(crash, 1, 2, 0), (crash, 9, 3, 1),
+                                              ("error: expected a name", 9, 1, 1)]:
+            (self.folder / "runs").write_text("")
+            compiler = (f"echo >> runs; [ $(wc -l < runs) -gt {failures} ] && exit 0; "
+                        f"echo {error} >&2; exit 1")
+            said = self.execute(SOURCE / "cmake/retry-header", "sh", "-c", compiler, status=status)
+            self.assertEqual(said.count(error), status)
+            self.assertEqual((self.folder / "runs").read_text(), "\n" * runs)
+
     def test_a_precompiled_header_is_a_cache_hit_beside_its_last_build(self) -> None:
         (self.folder / "one.h").write_text("int One();\n")
         (self.folder / "one.cc").write_text("\n")
