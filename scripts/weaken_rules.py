@@ -32,6 +32,10 @@ def of_order(file: str, rule: str, weakened: str) -> Weakening:
     return Weakening(file, rule, weakened, ORDER_TESTS)
 
 
+def of_offer(file: str, rule: str, weakened: str) -> Weakening:
+    return Weakening("local/ordered/" + file, rule, weakened, "Offers*:MarkedCountersTest.*")
+
+
 def of_log(file: str, rule: str, weakened: str) -> Weakening:
     return Weakening("homelog/" + file, rule, weakened, "HomeLogTest.*")
 
@@ -132,13 +136,37 @@ WEAKENINGS = {
         "local/ordered/sequencer_barrier.cc", "log().Seen(partition_).Covers(report->dots)", "true"
     ),
     "no-foreign-check": of_order(
-        "local/ordered/sequencer_barrier.cc", "return !quorums_.is_alone &&", "return false &&"
+        "local/ordered/sequencer_barrier.cc", "if (quorums_.is_alone) return", "return"
     ),
     "shared-report": of_order(
         "local/ordered/sequencer_barrier.cc", "all_of(waiting_,", "any_of(waiting_,"
     ),
     "unfilled-reports": of_order(
         "local/ordered/partition_voter.cc", "if (!MayVote(partition)) return std::nullopt;", ""
+    ),
+    "no-check": of_offer("partition_voter.cc", "check.seen.Covers(held)", "true"),
+    "own-region-only": of_offer(
+        "partition_voter.cc", "Covers(held)",
+        "Covers(held.Only([&](Actor actor) { return actor.region() == ring_.self().region; }))"
+    ),
+    "any-start-passes": of_offer("partition_voter.cc", "is_named && !is_outbid", "!is_outbid"),
+    "own-vote-first": of_offer(
+        "sequencer.cc", "offer_ = std::move(call);",
+        "offer_ = call; context_.voter.Answer(now, CallForVote(now));"
+    ),
+    "no-empty-rerun": of_offer("voter_round.cc", "declined_.size() == peers_asked_", "true"),
+    "unchecked-no-op": of_offer("sequencer.cc", "Confirm(now, Phase::kValidating)", "Answer()"),
+    "written-keys": of_offer(
+        "sequencer_barrier.cc", "at != context_.orders.end()",
+        "at != context_.orders.end() && at->second.order.may_write"
+    ),
+    "unchecked-parked": of_offer(
+        "sequencer_barrier.cc", "slots.push_back(SlotOfToken({token}));", ""
+    ),
+    "refill-keeps-ballot": of_offer("ordering.cc", "own->OnVoteTold();", "{}"),
+    "declined-receipts": of_offer("sequencer_speculation.cc", "receipts_.Withdraw(command);", "{}"),
+    "unwatched-offer": of_offer(
+        "sequencer_speculation.cc", "context_.voter.NoteOwnOffer(call);", ""
     ),
     "digest-ignores-votes": of_order(
         "node/message_reads.cc", "votes.Admits(gate, ask->key, TokenRange::All())", "true"

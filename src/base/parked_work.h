@@ -29,6 +29,10 @@ class ParkedWork {
   std::size_t size() const { return size_; }
   std::size_t bytes() const { return bytes_; }
   bool Holds(std::uint64_t lane) const { return lanes_.contains(lane); }
+  template <class Visitor>
+  void VisitLanes(const Visitor& visit) const {
+    for (const auto& [lane, items] : lanes_) visit(lane);
+  }
 
   // The first item of a lane must have a gate that is waiting.
   void Park(std::uint64_t lane, Item item) {

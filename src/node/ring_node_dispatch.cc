@@ -37,7 +37,11 @@ auto RingNode::ForCopies(Moment now, ProcessId from) {
       [=, this](const local::HintRefused& m) { coordinator_.OnHintRefused(now, node, m); },
       [=, this](const local::RowElsewhere& m) { coordinator_.OnRowElsewhere(now, m); },
       [=, this](const local::OrderCall& m) { ordering_.OnCall(now, from, m); },
-      [=, this](local::VoteCall& m) { ordering_.OnCall(now, from, std::move(m)); },
+      [=, this](local::VoteCall& m) {
+        // An offer carries a barrier, so a loading node declines it.
+        if (!m.check.voters.empty() && !loading_.Knows(m.partition)) m.check.voters.clear();
+        ordering_.OnCall(now, from, std::move(m));
+      },
       [=, this](local::Decided& m) { ordering_.OnDecided(std::move(m)); },
       [=, this](local::BarrierCall& m) {
         // A takeover begins without a ballot. It must go on, because loading waits for open votes.

@@ -88,7 +88,7 @@ bool HasRedisClients(std::uint64_t seed, Plant plant) {
   if (plant == Plant::kNothing) return HashOf("has redis", seed) % 3 == 0;
   return plant == Plant::kRunStepwise || plant == Plant::kHidePromises ||
          plant == Plant::kHideSeen || plant == Plant::kHideReceipts ||
-         plant == Plant::kStaleRankings;
+         plant == Plant::kStaleRankings || plant == Plant::kDenyVotes;
 }
 
 bool HasSketches(std::uint64_t seed, Plant plant) {

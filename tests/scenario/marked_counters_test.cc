@@ -1,6 +1,7 @@
 // A DEL of a large hash races with another region's HINCRBY. Only the increment may survive.
 
 #include "support/redis_regions.h"
+#include "support/three_replicas.h"
 
 namespace meridian::sim {
 namespace {
@@ -95,6 +96,37 @@ TEST(MarkedCountersTest, AnIncrementThatArrivesDuringTheVoteDoesNotKeepTheDelete
   set_sync_time(microseconds(300));
   EXPECT_EQ(race.HashAtRest(), "n 1");
   EXPECT_EQ(*reply, ":1\r\n");
+}
+
+// Only the sequencer holds the count of 13, and it has not voted for its own offer yet.
+TEST(MarkedCountersTest, AnIncrementThatArrivesDuringTheOfferDoesNotKeepTheDeletedCount) {
+  MarkedCountersRace race(3);
+  Scenario& s = race.s;
+  EXPECT_EQ(race.Say(2, "HSET k f0 w"), "0");
+  const ProcessId sequencer =
+      NodeProcess({2}, s.cluster().ring({2}).ListOf({{1}, {0}})->nodes.at(0));
+  s.cluster().network().SetRewrite([=](const Message& message) {
+    const bool is_lost = message.to == sequencer
+                             ? ThreeReplicas::Is<local::VoteCall>(message)
+                             : ThreeReplicas::Is<local::Replicate, local::CatchUpRows>(message);
+    return is_lost && message.to.region == RegionId{2} ? Bytes() : message.body;
+  });
+  race.ReleaseIncrement();
+  s.RunFor(std::chrono::milliseconds(100));
+  const LaterReply reply = BeginRedis(s, sequencer, {"DEL", "k"});
+  s.RunFor(std::chrono::milliseconds(10));
+  EXPECT_EQ(race.Say(1, "HINCRBY k n 1"), "14");
+  s.RunFor(std::chrono::milliseconds(200));
+  s.cluster().network().SetRewrite([](const Message& message) {
+    return ThreeReplicas::Is<local::Replicate, local::CatchUpRows>(message) ? Bytes()
+                                                                            : message.body;
+  });
+  EXPECT_EQ(AwaitRedis(s, reply), ":1\r\n");
+  s.RunFor(seconds(10));
+  s.cluster().network().SetRewrite({});
+  s.RunFor(seconds(20));
+  EXPECT_EQ(race.Say(1, "HGETALL k"), "n 1");
+  EXPECT_EQ(race.Say(2, "HGETALL k"), "n 1");
 }
 
 // This is how applications harvest counters. No region may ever show the harvested count again.

@@ -164,7 +164,7 @@ TEST(PlantedBugsTest, ReadsThatWaitForTheDiskAreFound) {
 }
 
 TEST(PlantedBugsTest, NodesThatAreClearedWhileTheyHoldRowsAreFound) {
-  ExpectFound(Plant::kClearEarly, "unasked: ", 9, 4);
+  ExpectFound(Plant::kClearEarly, "unasked: ", 9, 22);
 }
 
 TEST(PlantedBugsTest, RevocationsThatAreOnlyPushedAreFound) {
@@ -196,11 +196,11 @@ TEST(PlantedBugsTest, RefusedIncrementsThatTakeEffectAreFound) {
 }
 
 TEST(PlantedBugsTest, RefusedConditionalWritesThatTakeEffectAreFound) {
-  ExpectFound(Plant::kDenyConditional, "surfaced: ", 204);
+  ExpectFound(Plant::kDenyConditional, "surfaced: ", 222);
 }
 
 TEST(PlantedBugsTest, RefusedTransactionsThatTakeEffectAreFound) {
-  ExpectFound(Plant::kDenyTransactions, "surfaced: ", 16);
+  ExpectFound(Plant::kDenyTransactions, "surfaced: ", 16, 5);
 }
 
 TEST(PlantedBugsTest, TrimmingWhatNotAllRegionsHaveOverwrittenIsFound) {
@@ -220,7 +220,7 @@ TEST(PlantedBugsTest, RowsThatAreAcknowledgedWithoutAListForThemAreFound) {
 }
 
 TEST(PlantedBugsTest, AMajorityOfOneLayoutWhilePartitionsMoveIsFound) {
-  ExpectFound(Plant::kCountOneLayout, "", 592, 9);
+  ExpectFound(Plant::kCountOneLayout, "", 592, 13);
 }
 
 TEST(PlantedBugsTest, ARegionThatAnswersReadsBeforeItIsCompleteIsFound) {
@@ -228,7 +228,7 @@ TEST(PlantedBugsTest, ARegionThatAnswersReadsBeforeItIsCompleteIsFound) {
 }
 
 TEST(PlantedBugsTest, VotesThatAreNotToldAreFound) {
-  ExpectFound(Plant::kHideVotes, "unordered: ", 505, 76);
+  ExpectFound(Plant::kHideVotes, "unordered: ", 594);
 }
 
 TEST(PlantedBugsTest, RedisCommandsThatRunStepwiseAreFound) {
@@ -236,7 +236,11 @@ TEST(PlantedBugsTest, RedisCommandsThatRunStepwiseAreFound) {
 }
 
 TEST(PlantedBugsTest, BarriersThatHideTheirSeenVectorAreFound) {
-  ExpectFound(Plant::kHideSeen, kNotLinearizable, 8, 1);
+  ExpectFound(Plant::kHideSeen, kNotLinearizable, 8, 3);
+}
+
+TEST(PlantedBugsTest, AVoteForADeclinedOfferIsFound) {
+  ExpectFound(Plant::kDenyVotes, "names two versions", 1, 10);
 }
 
 TEST(PlantedBugsTest, ARetryThatRunsAWriteAgainIsFound) {
@@ -252,7 +256,7 @@ TEST(PlantedBugsTest, ReadsThatDoNotWaitForOpenVotesAreFound) {
 }
 
 TEST(PlantedBugsTest, HiddenVotesAreFoundByRedisClients) {
-  ExpectFound(Plant::kHideVotes, kNotLinearizable, 214);
+  ExpectFound(Plant::kHideVotes, kNotLinearizable, 214, 3);
 }
 
 TEST(PlantedBugsTest, ConcurrentVersionsOfACellThatAreAddedUpAreFound) {
@@ -297,7 +301,7 @@ TEST(PlantedBugsTest, ARequestThatAHomeRunsTwiceIsFound) {
 }
 
 TEST(PlantedBugsTest, ARequestThatLeavesNoReceiptForChangingNothingIsFound) {
-  ExpectFound(Plant::kSkipIdleReceipts, "no order explains the home", 13);
+  ExpectFound(Plant::kSkipIdleReceipts, "no order explains the home", 26);
 }
 
 TEST(PlantedBugsTest, PopsThatAreNotPutBackAreFound) {

@@ -9,8 +9,9 @@
 //
 //     meta   "cover" | storage key | actor (8) | sequence (8)   ->   version | expiry | row
 //
-// A mark that is being voted on counts too. The sequencer votes in the turn in which it has read
-// the versions, so none is replaced unnoticed. Such a note waits until the mark is written.
+// A mark that is being voted on counts too. The sequencer asks for votes in the turn in which it
+// has read the versions, so none is replaced unnoticed. Such a note waits until the mark is
+// written.
 
 #pragma once
 

@@ -216,6 +216,7 @@ bool FailureDetector::Merge(Moment now, NodeId from, const LiveEntry& entry) {
     peer.phi.Beat(now.monotonic);
   }
   liveness_.SetRoom(entry.node, peer.entry.room);
+  liveness_.SetIncarnation(entry.node, peer.entry.incarnation);
   liveness_.SetStarved(entry.node, peer.entry.is_starved);
   MergeState(now, from, peer, entry);
   return false;

@@ -20,6 +20,7 @@ class Liveness {
  public:
   void Set(NodeId node, PeerState state) { states_[node] = state; }
   void SetRoom(NodeId node, DiskRoom room) { rooms_[node] = room; }
+  void SetIncarnation(NodeId node, std::uint32_t incarnation) { incarnations_[node] = incarnation; }
   // This one is also called for this node itself.
   void SetStarved(NodeId node, bool is_starved) {
     if (is_starved) {
@@ -32,6 +33,7 @@ class Liveness {
   void Forget(NodeId node) {
     states_.erase(node);
     rooms_.erase(node);
+    incarnations_.erase(node);
     starved_.erase(node);
   }
   PeerState StateOf(NodeId node) const {
@@ -47,10 +49,16 @@ class Liveness {
     return found == rooms_.end() || found->second == DiskRoom::kPlenty;
   }
   bool IsStarved(NodeId node) const { return starved_.contains(node); }
+  // Returns that of the node's last known start, or 0.
+  std::uint32_t IncarnationOf(NodeId node) const {
+    const auto found = incarnations_.find(node);
+    return found == incarnations_.end() ? 0 : found->second;
+  }
 
  private:
   std::map<NodeId, PeerState> states_;
   std::map<NodeId, DiskRoom> rooms_;
+  std::map<NodeId, std::uint32_t> incarnations_;
   std::set<NodeId> starved_;
 };
 

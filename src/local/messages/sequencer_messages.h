@@ -9,6 +9,8 @@
 //                                        <-       rows
 //     accept: ballot, number, rows       ->       for each batch that writes
 //                                        <-       accepted
+//     offer: the same, and a check       ->       in place of confirm and accept
+//                                        <-       checked and then accepted, or else declined
 //     decided: rows                      ->       to all; nobody answers
 //
 // Promises and votes are durable before they are sent. A barrier writes nothing. What format 4 has
@@ -86,6 +88,18 @@ struct PartitionVote {
   }
 };
 
+// The barrier of a batch that has run without one.
+struct OfferCheck {
+  std::vector<std::uint16_t> slots{};  // The batch has read and written only these.
+  crdt::SeenVector seen{};             // The sequencer held these dots when the batch ran.
+  std::vector<Actor> voters{};         // Only these starts of its peers may vote for it.
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(slots, seen, voters);
+  }
+};
+
 struct VoteCall {
   static constexpr std::uint8_t kNumber = 125;
   static constexpr Needs kNeeds{
@@ -99,6 +113,9 @@ struct VoteCall {
     kRefuse,  // `vote` has the higher promise.
     kTell,    // A node that learns votes asks for this one.
     kTold,
+    kOffer,     // It is a kAccept for a voter that passes `check`.
+    kChecked,   // The voter has passed it, and is syncing its vote.
+    kDeclined,  // The voter has not voted for the offer, and never will.
   };
 
   Kind kind = Kind::kPrepare;
@@ -108,12 +125,14 @@ struct VoteCall {
   PartitionVote vote{};
   // Of a promise whose voter has cast no vote for the partition yet: its votes of format 2.
   std::vector<SlotVote> slot_votes{};
+  OfferCheck check{};
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(kind, partition, ballot, round, vote, slot_votes);
+    if (kind == Kind::kOffer) archive(check);
     codec::Trailing(archive, vote.chain);
-    codec::Require(kind <= Kind::kTold, "unknown call");
+    codec::Require(kind <= Kind::kDeclined, "unknown call");
   }
 };
 

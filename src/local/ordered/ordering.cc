@@ -20,7 +20,8 @@ Ordering::Ordering(const topology::Ring& ring, Turn& turn, Log& log, Replica& re
       replica_(replica),
       liveness_(liveness),
       options_(options),
-      context_{ring, turn, log, replica, voter_, crdt::HybridClock(options.clock_drift_max)} {}
+      context_{
+          ring, turn, log, replica, liveness, voter_, crdt::HybridClock(options.clock_drift_max)} {}
 
 void Ordering::Load(Moment now) {
   slot_voter_.Load(now);
@@ -83,15 +84,38 @@ void Ordering::OnCall(Moment now, ProcessId from, const OrderCall& call) {
 
 void Ordering::OnCall(Moment now, ProcessId from, VoteCall call) {
   using Kind = VoteCall::Kind;
-  if (call.kind == Kind::kTold) return learner_.OnTold(now, {from.number}, std::move(call));
-  if (call.kind == Kind::kPromise || call.kind == Kind::kAccepted || call.kind == Kind::kRefuse) {
-    const auto active = active_.find(call.partition);
-    if (active != active_.end()) active->second->OnVoteAnswer(now, {from.number}, std::move(call));
-    return;
+  const auto active = active_.find(call.partition);
+  Sequencer* const own = active == active_.end() ? nullptr : active->second;
+  switch (call.kind) {
+    case Kind::kTold: return learner_.OnTold(now, {from.number}, std::move(call));
+    case Kind::kTell:
+      if (own != nullptr) own->OnVoteTold();
+      [[fallthrough]];
+    case Kind::kPrepare:
+    case Kind::kAccept:
+    case Kind::kOffer: return AnswerAsVoter(now, from, std::move(call));
+    case Kind::kPromise:
+    case Kind::kAccepted:
+    case Kind::kRefuse:
+    case Kind::kChecked:
+    case Kind::kDeclined:
+      if (own != nullptr) own->OnVoteAnswer(now, {from.number}, std::move(call));
   }
+}
+
+// A sequencer hears at once that its offer has passed, so that its sync overlaps with this one.
+void Ordering::AnswerAsVoter(Moment now, ProcessId from, VoteCall call) {
+  using Kind = VoteCall::Kind;
+  const bool is_offer = call.kind == Kind::kOffer;
   const bool syncs = voter_.NeedsSync(call);
   const std::optional<VoteCall> answer = voter_.Answer(now, std::move(call));
-  if (answer) turn_.Send(from, Pack(*answer), syncs ? turn_.Barrier() : BatchId{});
+  if (!answer) return;
+  if (!syncs || answer->kind == Kind::kDeclined) return turn_.Send(from, Pack(*answer));
+  if (is_offer && answer->kind == Kind::kAccepted) {
+    turn_.Send(from,
+               Pack(VoteCall{Kind::kChecked, answer->partition, answer->ballot, answer->round}));
+  }
+  turn_.Send(from, Pack(*answer), turn_.Barrier());
 }
 
 void Ordering::OnCall(Moment now, ProcessId from, BarrierCall call) {
@@ -199,6 +223,7 @@ void Ordering::Describe(Moment now, api::Report& report) const {
   report.Show({"conditional", "not_met"}, counted.not_met);
   report.Show({"conditional", "outbid"}, counted.outbid);
   report.Show({"conditional", "batches"}, context_.batches);
+  report.Show({"conditional", "second_runs"}, context_.second_runs);
   report.Counter("conditional_writes_total",
                  "Conditional writes, transactions and Redis commands that were ordered here.",
                  counted.batches);
@@ -223,6 +248,9 @@ void Ordering::Describe(Moment now, api::Report& report) const {
                  context_.barriers);
   report.Counter("sequencer_pulls_total", "Requests for rows that a batch needed from a peer.",
                  context_.pulls);
+  report.Counter("sequencer_second_runs_total",
+                 "Batches that ran before their barrier, and had to run again after it.",
+                 context_.second_runs);
 }
 
 }  // namespace meridian::local

@@ -63,6 +63,7 @@ class Ordering final : public Part {
 
  private:
   crdt::PartitionKey PartitionOf(const BatchOrder& order) const;
+  void AnswerAsVoter(Moment now, ProcessId from, VoteCall call);
   void Add(PendingOrder pending);
   Sequencer& SequencerOf(crdt::PartitionKey partition);
   Sequencer& Activate(crdt::PartitionKey partition);

@@ -139,6 +139,12 @@ bool PartitionVoter::HasVotedToMark(const crdt::RowKey& key, const crdt::Dot& do
   return mark != record->marks.end() && mark->second.Contains(dot);
 }
 
+void PartitionVoter::NoteOwnOffer(const VoteCall& offer) {
+  for (const auto& [header, deleted] : MarksOfVote(offer.vote)) {
+    records_.FindOrAdd(offer.partition).marks[header].Merge(deleted);
+  }
+}
+
 bool PartitionVoter::MustApply(crdt::PartitionKey partition, const Record& record,
                                const PartitionVote& next) const {
   const std::optional<crdt::Dot>& name = record.vote.chain.name;
@@ -176,6 +182,24 @@ void PartitionVoter::Index(Moment now, crdt::PartitionKey partition, Record& rec
   if (log.Holds(partition)) log.SetOrderedActor(partition, vote.chain.name->actor);
 }
 
+// The sequencer mints the dots of a declined offer again, so no copy of it may ever get a vote.
+// Therefore each start judges an offer once, and only a start that it names can pass it.
+bool PartitionVoter::Declines(Moment now, Record& record, const VoteCall& offer) {
+  const OfferCheck& check = offer.check;
+  const bool is_named = std::ranges::count(check.voters, replica_.actor()) != 0;
+  const bool is_outbid = offer.ballot < record.vote.promised;
+  const std::pair vote(offer.ballot, offer.vote.number);
+  Verdict& verdict = record.verdicts[offer.ballot.proposer.node()];
+  if (vote < verdict.vote) return true;  // Nobody waits for this answer any more.
+  if (vote != verdict.vote) {
+    const crdt::SeenVector& held = reports_.AllDotsFor(now.monotonic, offer.partition, check.slots);
+    verdict = {vote, is_named && !is_outbid && check.seen.Covers(held)};
+  }
+  if (is_named || verdict.has_passed) return !verdict.has_passed;
+  // An earlier start may have voted for it. Only while its ballot stands does the record tell.
+  return !is_outbid && offer.vote.IsAfter(record.vote);
+}
+
 std::optional<VoteCall> PartitionVoter::Answer(Moment now, VoteCall call) {
   using Kind = VoteCall::Kind;
   VoteCall answer{Kind::kTold, call.partition, call.ballot, call.round};
@@ -186,8 +210,9 @@ std::optional<VoteCall> PartitionVoter::Answer(Moment now, VoteCall call) {
   }
   if (!MayVote(call.partition)) return std::nullopt;
   Record& record = records_.FindOrAdd(call.partition);
-  if (call.ballot < record.vote.promised) {
-    answer.kind = Kind::kRefuse;
+  const bool declines = call.kind == Kind::kOffer && Declines(now, record, call);
+  if (declines || call.ballot < record.vote.promised) {
+    answer.kind = declines ? Kind::kDeclined : Kind::kRefuse;
     answer.vote.promised = record.vote.promised;
     return answer;
   }
@@ -209,7 +234,8 @@ std::optional<VoteCall> PartitionVoter::Answer(Moment now, VoteCall call) {
 }
 
 bool PartitionVoter::NeedsSync(const VoteCall& call) const {
-  const bool is_batch = call.kind == VoteCall::Kind::kAccept && call.vote.number != 0;
+  const bool is_batch = call.kind == VoteCall::Kind::kOffer ||
+                        (call.kind == VoteCall::Kind::kAccept && call.vote.number != 0);
   if (!is_batch || call.vote.rows.empty()) return true;
   return std::ranges::any_of(call.vote.rows, [&](const crdt::RowUpdate& update) {
     return ring_.topology().Syncs(update.key.space);

@@ -3,6 +3,7 @@
 //     prepare 7      ->  promised 7, and the last vote
 //     accept 7.3     ->  voted for batch 3 of ballot 7, with its rows
 //     accept 6.9     ->  refused
+//     offer 7.4      ->  declined, because the batch has not seen a write that this copy has
 //
 // Each partition has one row in the column `meta`. A vote keeps its rows until another replaces it
 // or the stable cut covers them, because a later sequencer may have to write them again.
@@ -40,8 +41,10 @@ class PartitionVoter {
   bool MayVote(crdt::PartitionKey partition) const { return slots_.MayVote(partition); }
   bool HasVoted(crdt::PartitionKey partition) const;
   OrderBallot Promised(crdt::PartitionKey partition) const;
-  // Whether the last vote has a mark that deletes this version of the key's map.
+  // Whether the last vote, or an offer of this node since, has a mark that deletes this version of
+  // the key's map.
   bool HasVotedToMark(const crdt::RowKey& key, const crdt::Dot& dot) const;
+  void NoteOwnOffer(const VoteCall& offer);
 
   // Both return nothing if this node has no vote.
   std::optional<VoteCall> Answer(Moment now, VoteCall call);
@@ -66,6 +69,11 @@ class PartitionVoter {
   bool empty() const { return records_.empty() && slots_.open() == 0; }
 
  private:
+  // How this start has judged a sequencer's latest offer.
+  struct Verdict {
+    std::pair<OrderBallot, std::uint64_t> vote{};
+    bool has_passed = false;
+  };
   struct Record {
     PartitionVote vote;
     crdt::SeenVector dots;  // of its rows
@@ -73,8 +81,10 @@ class PartitionVoter {
     std::map<crdt::RowKey, crdt::SeenVector> marks;  // These are keyed by their header.
     bool has_rows_on_disk = false;                   // `vote` lacks them then.
     BatchId stored_in{};
+    std::map<NodeId, Verdict> verdicts{};
   };
 
+  bool Declines(Moment now, Record& record, const VoteCall& offer);
   void Cast(Moment now, crdt::PartitionKey partition, Record& record, PartitionVote vote);
   // Whether the record's vote is open, and `next` says that it has won.
   bool MustApply(crdt::PartitionKey partition, const Record& record,

@@ -35,6 +35,11 @@ void Receipts::Erase(CommandId command) {
   if (at != kept_.end() && at->command == command) at->until = Instant::min();
 }
 
+void Receipts::Withdraw(CommandId command) {
+  const auto found = std::ranges::equal_range(kept_, command, {}, &Kept::command);
+  kept_.erase(found.begin(), found.end());
+}
+
 std::vector<Receipt> Receipts::ForVote(Instant now) {
   std::erase_if(kept_, [&](const Kept& one) { return one.until <= now; });
   std::vector<Receipt> receipts;

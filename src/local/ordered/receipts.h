@@ -25,6 +25,8 @@ class Receipts {
   const Bytes* Find(CommandId command) const;
   void Add(Instant now, const Attempt& attempt, Bytes answer);
   void Erase(CommandId command);
+  // The command has not run after all.
+  void Withdraw(CommandId command);
   // Forgets those whose time is over, and returns the others.
   std::vector<Receipt> ForVote(Instant now);
 

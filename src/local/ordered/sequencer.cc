@@ -80,8 +80,10 @@ bool Sequencer::MayLead() const {
 
 bool Sequencer::MayEnter(Phase next) const {
   const bool has_passed_barrier =
-      leads_ &&
-      (phase_ == Phase::kConfirming || phase_ == Phase::kReported || phase_ == Phase::kQueued);
+      leads_ && (phase_ == Phase::kConfirming || phase_ == Phase::kValidating ||
+                 phase_ == Phase::kReported || phase_ == Phase::kQueued);
+  const bool speculates = leads_ && phase_ == Phase::kSpeculating;
+  const bool needs_vote = !rows_.empty() || !new_receipts_.empty();
   const bool rests = phase_ == Phase::kIdle && batch_.empty() && !own_answer_in_;
   switch (next) {
     case Phase::kIdle: return batch_.empty() && rows_.empty();
@@ -90,14 +92,17 @@ bool Sequencer::MayEnter(Phase next) const {
     case Phase::kPreparing: return phase_ == Phase::kComparing && !leads_ && ballot_.round != 0;
     case Phase::kConfirming: return rests && leads_;
     case Phase::kReported: return rests && leads_ && has_caught_up_;
-    case Phase::kQueued:
-    case Phase::kMinting: return has_passed_barrier && batch_.empty();
+    case Phase::kSpeculating: return rests && leads_ && has_caught_up_ && quorums_.is_of_three;
+    case Phase::kOffering: return speculates && !batch_.empty() && needs_vote;
+    case Phase::kValidating: return speculates && !batch_.empty() && !needs_vote;
+    case Phase::kQueued: return has_passed_barrier && batch_.empty();
+    case Phase::kMinting: return (has_passed_barrier || speculates) && batch_.empty();
     case Phase::kReconfirming: return has_passed_barrier && !batch_.empty();
     // Only a takeover votes without orders, and it has the first number of its ballot.
     case Phase::kVoting:
       return batch_.empty()
                  ? phase_ == Phase::kPreparing && number_ == 1
-                 : has_passed_barrier && number_ > 1 && (!rows_.empty() || has_new_receipt_);
+                 : (has_passed_barrier || phase_ == Phase::kOffering) && number_ > 1 && needs_vote;
     case Phase::kWriting:
       return (phase_ == Phase::kVoting || (has_passed_barrier && quorums_.is_alone)) &&
              leads_ != batch_.empty();
@@ -147,8 +152,11 @@ void Sequencer::Advance(Moment now) {
   if (leads_ && context_.voter.Promised(partition_) != ballot_) StopLeading(Reason::kOutbid);
   if (!leads_) bid_at_ = now.monotonic;
   closed_ = waiting_.size();
-  if (NeedsBarrier()) return Confirm(now, leads_ ? Phase::kConfirming : Phase::kComparing);
-  Enter(Phase::kReported);
+  const bool needs_barrier = NeedsBarrier();
+  if (!MayRunAtOnce() || (needs_barrier && !MaySpeculate(now.monotonic))) {
+    return Confirm(now, leads_ ? Phase::kConfirming : Phase::kComparing);
+  }
+  Enter(needs_barrier ? Phase::kSpeculating : Phase::kReported);
   Run(now);
 }
 
@@ -163,32 +171,53 @@ void Sequencer::Prepare(Moment now) {
   AskVoters(now, Phase::kPreparing, {VoteCall::Kind::kPrepare, partition_, ballot_});
 }
 
-// This node answers first. So a voter that has lost its disk can learn from it what it counts on.
+// This node answers first, except to an offer. So a voter that has lost its disk can learn from it
+// what it counts on.
 void Sequencer::AskVoters(Moment now, Phase phase, VoteCall call) {
   Enter(phase);
   call.round = ++round_id_;
   asked_at_ = log().changes();
   const Majorities& voters = FollowRing().voters;
   Bytes message = PackFor(voters, self(), call);
-  const bool syncs = context_.voter.NeedsSync(call);
-  std::optional<VoteCall> own = context_.voter.Answer(now, std::move(call));
-  if (!own) return FailAll(BatchStatus::kNotReady);
-  if (own->kind == VoteCall::Kind::kRefuse) return OnOutbid(now, own->vote.promised);
-  MERIDIAN_CHECK(context_.voter.Promised(partition_) == ballot_);
-  if (phase == Phase::kPreparing) OnPromise(*std::move(own));
+  if (phase == Phase::kOffering) {
+    offer_ = std::move(call);
+  } else if (!AskSelf(now, std::move(call))) {
+    return;
+  }
   round_.Begin(now.monotonic, voters, std::move(message),
                leads_ ? VoterRound::Audience::kFew : VoterRound::Audience::kAll,
                context_.orders.size());
-  own_answer_in_ = syncs ? context_.turn.Barrier() : BatchId{};
   OnDurable(now, context_.turn.durable());
+}
+
+bool Sequencer::AskSelf(Moment now, VoteCall call) {
+  const bool syncs = context_.voter.NeedsSync(call);
+  std::optional<VoteCall> own = context_.voter.Answer(now, std::move(call));
+  if (!own || own->kind == VoteCall::Kind::kRefuse) {
+    own ? OnOutbid(now, own->vote.promised) : FailAll(BatchStatus::kNotReady);
+    return false;
+  }
+  MERIDIAN_CHECK(context_.voter.Promised(partition_) == ballot_);
+  if (phase_ == Phase::kPreparing) OnPromise(*std::move(own));
+  own_answer_in_ = syncs ? context_.turn.Barrier() : BatchId{};
+  return true;
 }
 
 void Sequencer::OnVoteAnswer(Moment now, NodeId from, VoteCall call) {
   if (call.ballot != ballot_ || call.round != round_id_) return;
-  if (phase_ != Phase::kPreparing && phase_ != Phase::kVoting) return;
+  if (phase_ != Phase::kPreparing && phase_ != Phase::kOffering && phase_ != Phase::kVoting) return;
   if (call.kind == VoteCall::Kind::kRefuse) return OnOutbid(now, call.vote.promised);
-  if (phase_ == Phase::kPreparing) OnPromise(std::move(call));
-  CountVote(now, from);
+  if (call.kind == VoteCall::Kind::kDeclined) {
+    OnDeclined(now, from);
+    if (call.vote.promised > ballot_) OnOutbid(now, call.vote.promised);
+    return;
+  }
+  if (phase_ == Phase::kPreparing) {
+    OnPromise(std::move(call));
+    return CountVote(now, from);
+  }
+  if (phase_ == Phase::kOffering) OnOfferPassed(now);
+  if (phase_ == Phase::kVoting && call.kind == VoteCall::Kind::kAccepted) CountVote(now, from);
 }
 
 void Sequencer::OnPromise(VoteCall promise) {
@@ -228,12 +257,17 @@ void Sequencer::CountVote(Moment now, NodeId from) {
 }
 
 void Sequencer::Vote(Moment now, std::vector<crdt::RowUpdate> rows, std::optional<crdt::Dot> name) {
-  rows_ = rows;
+  rows_ = std::move(rows);
   name_ = name;
-  VoteChain chain{name, decided_, receipts_.ForVote(now.monotonic)};
-  PartitionVote vote{ballot_, ballot_, number_++, std::move(rows), std::move(chain)};
-  AskVoters(now, Phase::kVoting,
-            {VoteCall::Kind::kAccept, partition_, ballot_, 0, std::move(vote)});
+  ++number_;
+  if (phase_ == Phase::kSpeculating) return Offer(now, CallForVote(now));
+  AskVoters(now, Phase::kVoting, CallForVote(now));
+}
+
+VoteCall Sequencer::CallForVote(Moment now) {
+  VoteChain chain{name_, decided_, receipts_.ForVote(now.monotonic)};
+  PartitionVote vote{ballot_, ballot_, number_ - 1, rows_, std::move(chain)};
+  return {VoteCall::Kind::kAccept, partition_, ballot_, round_id_, std::move(vote)};
 }
 
 bool Sequencer::EndIfWritten(std::uint64_t id, PendingOrder& pending) {
@@ -262,7 +296,8 @@ void Sequencer::Run(Moment now) {
   MERIDIAN_CHECK(closed_ <= waiting_.size());
   const OrderBallot promised = context_.voter.Promised(partition_);
   if (promised > ballot_) return OnOutbid(now, promised);
-  has_new_receipt_ = false;
+  new_receipts_.clear();
+  first_dot_.reset();
   BatchRun run(context_.replica, context_.turn, context_.clock);
   const bool may_propose = MayPropose(context_.replica, partition_);
   bool waits_to_mint = false;
@@ -283,7 +318,10 @@ void Sequencer::Run(Moment now) {
       SetAside(now, id, pending);
       continue;
     }
-    if (!outcome->dots.empty()) pending.proposed.push_back(std::exchange(*outcome, {}));
+    if (!outcome->dots.empty()) {
+      if (!first_dot_) first_dot_ = outcome->dots.front();
+      pending.proposed.push_back(std::exchange(*outcome, {}));
+    }
     batch_.push_back({id, *std::move(outcome)});
   }
   context_.spent_in_turn += run.spent();
@@ -305,7 +343,7 @@ std::optional<BatchOutcome> Sequencer::RunOnce(Moment now, BatchRun& run, Pendin
   if (!attempt || !outcome || outcome->status == BatchStatus::kNotReady) return outcome;
   if (attempt->is_retry || !outcome->dots.empty()) {
     receipts_.Add(now.monotonic, *attempt, AnswerToKeep(pending.order, *outcome));
-    has_new_receipt_ = true;
+    new_receipts_.push_back(attempt->command);
   }
   return outcome;
 }
@@ -320,10 +358,11 @@ void Sequencer::EndRun(Moment now, std::vector<crdt::RowUpdate> rows) {
     waits_for_copies = waits_for_copies || pending.order.terms.waits_for_copies;
     is_in_doubt = is_in_doubt || IsInDoubt(pending.order);
   }
-  if (rows.empty() && !has_new_receipt_) {
+  if (rows.empty() && new_receipts_.empty()) {
+    if (phase_ == Phase::kSpeculating) return Confirm(now, Phase::kValidating);
     return is_in_doubt ? Confirm(now, Phase::kReconfirming) : Answer();
   }
-  if (quorums_.is_alone && !has_new_receipt_) {
+  if (quorums_.is_alone && new_receipts_.empty()) {
     rows_ = std::move(rows);
     return Write(now);
   }
@@ -454,14 +493,21 @@ void Sequencer::OnOutbid(Moment now, OrderBallot promised) {
   wake_at_ = now.monotonic + yielded + PauseOf(ballot_, times_outbid_++);
 }
 
-void Sequencer::Resign(Reason reason) {
-  // Dots that are never written must be the last of their actor, or they would leave a gap.
-  if (phase_ == Phase::kVoting && leads_) context_.replica.minter().EndOrdered(partition_);
+void Sequencer::PutBatchBack() {
   PutBack(parked_.TakeLanesWith([](std::uint64_t) { return true; }));
   for (const Ran& ran : batch_ | std::views::reverse) waiting_.push_front(ran.id);
   ResumePostponed();
   batch_.clear();
   rows_.clear();
+  offer_ = {};
+}
+
+void Sequencer::Resign(Reason reason) {
+  // Dots that are never written must be the last of their actor, or they would leave a gap.
+  if (phase_ == Phase::kOffering || (phase_ == Phase::kVoting && leads_)) {
+    context_.replica.minter().EndOrdered(partition_);
+  }
+  PutBatchBack();
   own_answer_in_.reset();
   Enter(Phase::kIdle);
   StopLeading(reason);
@@ -501,6 +547,8 @@ void Sequencer::Tick(Moment now) {
   if (now.monotonic >= patient_until_) return FailAll(BatchStatus::kTimedOut);
   if (phase_ == Phase::kPausing || phase_ == Phase::kMinting) {
     Enter(Phase::kIdle);
+  } else if (phase_ == Phase::kOffering && round_.has_decline()) {
+    Resign(Reason::kOpenVote);  // The silent peer may have voted.
   } else if (phase_ != Phase::kQueued) {
     round_.Repeat(now.monotonic);
   }

@@ -3,6 +3,7 @@
 //     take over   compare seen vectors -> collect promises -> vote and write the highest vote again
 //     each batch  barrier -> run -> vote -> write -> answer
 //     in format 4, with three replicas:  barrier or reports -> run -> vote -> answer
+//                                        or run -> a vote that carries the barrier -> answer
 //                  with one replica:     run -> write -> answer
 //
 // The barrier confirms the ballot with a majority, and pulls the rows that it has and this copy
@@ -42,6 +43,7 @@ struct SequencerContext {
   Turn& turn;
   Log& log;
   Replica& replica;
+  const Liveness& liveness;
   PartitionVoter& voter;
   crdt::HybridClock clock;
   std::map<std::uint64_t, PendingOrder> orders{};  // One that has ended is gone from here.
@@ -53,6 +55,7 @@ struct SequencerContext {
   std::uint64_t batches = 0;
   std::uint64_t barriers = 0;
   std::uint64_t pulls = 0;
+  std::uint64_t second_runs = 0;
   // Slow scripts of many partitions must not add up in one turn, or the node would seem dead. So
   // batches take turns once this much time is spent.
   static constexpr Duration kTimeOfAFullTurn = std::chrono::milliseconds(100);
@@ -88,6 +91,8 @@ class Sequencer {
 
   void OnVoteAnswer(Moment now, NodeId from, VoteCall call);
   void OnBarrierAnswer(Moment now, NodeId from, BarrierCall call);
+  // This node has told its vote to a peer, which may have lost its disk.
+  void OnVoteTold();
   // False if the rows were not sent from here.
   bool OnReplicateAck(NodeId from, std::uint64_t id);
   void OnDurable(Moment now, BatchId up_to);
@@ -109,12 +114,15 @@ class Sequencer {
  private:
   enum class Phase : std::uint8_t {
     kIdle,
-    kComparing,   // It finds out whether it is far behind, and which ballot it has to beat.
-    kPreparing,   // It asks for promises.
-    kConfirming,  // The barrier is under way.
-    kReported,    // The batch needs no barrier.
-    kQueued,      // The barrier is passed, and the batch waits for a later turn.
-    kMinting,     // It waits until it may mint.
+    kComparing,    // It finds out whether it is far behind, and which ballot it has to beat.
+    kPreparing,    // It asks for promises.
+    kConfirming,   // The barrier is under way.
+    kReported,     // The batch needs no barrier.
+    kSpeculating,  // The batch runs before its barrier.
+    kOffering,     // Its vote carries the barrier, and no peer has passed that yet.
+    kValidating,   // It has nothing to vote on, so its barrier follows alone.
+    kQueued,       // The barrier is passed, and the batch waits for a later turn.
+    kMinting,      // It waits until it may mint.
     kReconfirming,
     kVoting,
     kWriting,
@@ -155,9 +163,11 @@ class Sequencer {
 
   // These are in sequencer_barrier.cc.
   bool IsReported(const BatchOrder& order) const;
+  bool MayRunAtOnce() const;
   bool NeedsBarrier();
   // Whether a later sequencer may have written to the order's slot.
   bool IsInDoubt(const BatchOrder& order) const;
+  std::vector<std::uint16_t> SlotsOfBatch() const;
   std::vector<std::uint16_t> SlotsOfBarrier() const;
   void Confirm(Moment now, Phase phase);
   void OnConfirmed(Moment now, NodeId from, const BarrierCall& call);
@@ -165,12 +175,24 @@ class Sequencer {
   void Pull(NodeId from);
   void CountConfirmation(Moment now, NodeId from);
 
+  // These are in sequencer_speculation.cc.
+  bool MaySpeculate(Instant now) const;
+  void PauseSpeculation(Instant now);
+  void Offer(Moment now, VoteCall call);
+  void OnOfferPassed(Moment now);
+  void OnDeclined(Moment now, NodeId from);
+  void OnValidated(Moment now);
+  void DiscardRun();
+
   void Prepare(Moment now);
   void AskVoters(Moment now, Phase phase, VoteCall call);
+  // Returns false if that has ended the ballot.
+  bool AskSelf(Moment now, VoteCall call);
   void OnPromise(VoteCall promise);
   std::vector<crdt::RowUpdate> TakeRowsToRecover();
   void CountVote(Moment now, NodeId from);
   void Vote(Moment now, std::vector<crdt::RowUpdate> rows, std::optional<crdt::Dot> name);
+  VoteCall CallForVote(Moment now);
 
   void RunOrQueue(Moment now);
   void Run(Moment now);
@@ -188,6 +210,7 @@ class Sequencer {
   void Answer();
 
   void OnOutbid(Moment now, OrderBallot promised);
+  void PutBatchBack();
   // Ends the ballot, and puts the orders of the batch back.
   void Resign(Reason reason);
   void FailAll(BatchStatus status);
@@ -230,7 +253,10 @@ class Sequencer {
   std::optional<crdt::Dot> name_;      // of the vote
   crdt::Context decided_;
   Receipts receipts_;
-  bool has_new_receipt_ = false;
+  std::vector<CommandId> new_receipts_;  // The running batch has added these.
+  std::optional<crdt::Dot> first_dot_;   // It has minted this one first.
+  VoteCall offer_;                       // This node votes for it once a peer has.
+  Instant speculates_from_ = Instant::min();
   std::uint64_t write_id_ = 0;
 };
 

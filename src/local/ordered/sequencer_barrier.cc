@@ -15,6 +15,12 @@ std::uint16_t SlotOfOrder(const BatchOrder& order) {
   return SlotOfToken(order.keys.front().token());
 }
 
+std::vector<std::uint16_t> DistinctSlots(std::vector<std::uint16_t> slots) {
+  std::ranges::sort(slots);
+  slots.erase(std::ranges::unique(slots).begin(), slots.end());
+  return slots;
+}
+
 }  // namespace
 
 bool Sequencer::IsInDoubt(const BatchOrder& order) const {
@@ -38,8 +44,11 @@ bool Sequencer::IsReported(const BatchOrder& order) const {
          !IsInDoubt(order);
 }
 
+bool Sequencer::MayRunAtOnce() const {
+  return has_caught_up_ && !context_.IsTurnFull() && context_.queued.empty();
+}
+
 bool Sequencer::NeedsBarrier() {
-  if (!has_caught_up_ || context_.IsTurnFull() || !context_.queued.empty()) return true;
   const auto is_reported = [&](std::uint64_t id) {
     return IsReported(context_.orders.at(id).order);
   };
@@ -47,17 +56,28 @@ bool Sequencer::NeedsBarrier() {
          !(quorums_.is_of_three && std::ranges::all_of(waiting_, is_reported));
 }
 
+std::vector<std::uint16_t> Sequencer::SlotsOfBatch() const {
+  std::vector<std::uint16_t> slots;
+  slots.reserve(batch_.size());
+  for (const Ran& ran : batch_) {
+    const auto at = context_.orders.find(ran.id);
+    if (at != context_.orders.end()) slots.push_back(SlotOfOrder(at->second.order));
+  }
+  return DistinctSlots(std::move(slots));
+}
+
 // The first barrier of a ballot is about all slots, because it brings the earlier ballots' rows.
 std::vector<std::uint16_t> Sequencer::SlotsOfBarrier() const {
   std::vector<std::uint16_t> slots;
   if (!has_caught_up_ || context_.ring.format() < kNewestFormat) return slots;
   if (phase_ == Phase::kReconfirming) return {0};  // Its dots are not looked at.
+  if (phase_ == Phase::kValidating) return SlotsOfBatch();
   for (const std::uint64_t id : waiting_) {
     slots.push_back(SlotOfOrder(context_.orders.at(id).order));
   }
-  std::ranges::sort(slots);
-  slots.erase(std::ranges::unique(slots).begin(), slots.end());
-  return slots;
+  // These may join the batch, and those that a speculative run has parked have had no barrier.
+  parked_.VisitLanes([&](std::uint64_t token) { slots.push_back(SlotOfToken({token})); });
+  return DistinctSlots(std::move(slots));
 }
 
 void Sequencer::Confirm(Moment now, Phase phase) {
@@ -84,8 +104,8 @@ void Sequencer::Confirm(Moment now, Phase phase) {
 
 void Sequencer::OnBarrierAnswer(Moment now, NodeId from, BarrierCall call) {
   if (call.ballot != ballot_ || call.round != round_id_) return;
-  const bool is_awaited =
-      phase_ == Phase::kComparing || phase_ == Phase::kConfirming || phase_ == Phase::kReconfirming;
+  const bool is_awaited = phase_ == Phase::kComparing || phase_ == Phase::kConfirming ||
+                          phase_ == Phase::kValidating || phase_ == Phase::kReconfirming;
   if (!is_awaited) return;
   if (!MayLead()) return FailAll(BatchStatus::kNotReady);
   if (call.kind == BarrierCall::Kind::kConfirmed) return OnConfirmed(now, from, call);
@@ -106,7 +126,7 @@ void Sequencer::OnConfirmed(Moment now, NodeId from, const BarrierCall& call) {
     // Another peer may do. If none does, the next takeover tells this one what became of its vote.
     if (++earlier_votes_met_ == kEarlierVotesMetMax) Resign(Reason::kOpenVote);
     return;
-  } else if (phase_ == Phase::kConfirming && !seen.Covers(call.dots)) {
+  } else if (phase_ != Phase::kReconfirming && !seen.Covers(call.dots)) {
     // Only the difference that was reported first is pulled, so the barrier ends under any load.
     crdt::SeenVector& wanted = wanted_.try_emplace(from, call.dots).first->second;
     wanted = wanted.Without(seen);
@@ -123,6 +143,7 @@ void Sequencer::Pull(NodeId from) {
 }
 
 void Sequencer::OnPulled(Moment now, NodeId from, BarrierCall call) {
+  PauseSpeculation(now.monotonic);
   for (crdt::RowUpdate& update : call.rows) {
     if (!context_.replica.Apply(std::move(update))) return FailAll(BatchStatus::kNotReady);
   }
@@ -140,6 +161,7 @@ void Sequencer::CountConfirmation(Moment now, NodeId from) {
   if (phase_ == Phase::kComparing) return Prepare(now);
   confirmed_at_ = asked_at_;
   if (phase_ == Phase::kReconfirming) return Answer();
+  if (phase_ == Phase::kValidating) return OnValidated(now);
   has_caught_up_ = true;
   RunOrQueue(now);
 }

@@ -24,10 +24,15 @@ class SlotReports {
   // Requires a partition that the log holds.
   crdt::SeenVector DotsFor(Instant now, crdt::PartitionKey partition,
                            std::span<const std::uint16_t> slots);
+  // The same with no actor left out, for a batch that has run already: what every replica holds
+  // now, its sequencer may have lacked then.
+  const crdt::SeenVector& AllDotsFor(Instant now, crdt::PartitionKey partition,
+                                     std::span<const std::uint16_t> slots);
 
  private:
   struct Snapshot {
-    crdt::SeenVector dots;
+    crdt::SeenVector unsettled;
+    crdt::SeenVector seen;
     std::uint64_t changes = 0;
   };
   struct Snapshots {
@@ -37,6 +42,9 @@ class SlotReports {
   };
 
   crdt::SeenVector Unsettled(crdt::PartitionKey partition) const;
+  // Returns the oldest one since the slots last changed, or null.
+  const Snapshot* SnapshotFor(Instant now, crdt::PartitionKey partition,
+                              std::span<const std::uint16_t> slots);
 
   const PartitionLog& log_;
   crdt::PartitionMap<Snapshots> snapshots_;

@@ -29,8 +29,12 @@ void VoterRound::Begin(Instant now, const Majorities& quorum, Bytes message, Aud
     few = {quick_peers_.data(), few.size() + 1};
   }
   const bool asks_few = audience == Audience::kFew && quorum_.CanBeMet(is_quick);
+  peers_asked_ = 0;
+  declined_.clear();
   for (const NodeId node : quorum_.waiting()) {
-    if (node != self && (!asks_few || is_quick(node))) turn_.Send(ring_.Process(node), message_);
+    if (node == self || (asks_few && !is_quick(node))) continue;
+    turn_.Send(ring_.Process(node), message_);
+    ++peers_asked_;
   }
   const auto weight = static_cast<Duration::rep>(message_.size() / kBytesPerPatience);
   const Duration queueing =
@@ -40,9 +44,11 @@ void VoterRound::Begin(Instant now, const Majorities& quorum, Bytes message, Aud
 }
 
 void VoterRound::Repeat(Instant now) {
+  peers_asked_ = 0;
   for (const NodeId node : quorum_.waiting()) {
     if (node == NodeId{ring_.self().number}) continue;
     turn_.Send(ring_.Process(node), message_);
+    ++peers_asked_;
     if (IsNeeded()) std::erase(quick_peers_, node);
   }
   patience_ = std::max(patience_, std::min(2 * patience_, kRepeatWithin));
@@ -51,6 +57,17 @@ void VoterRound::Repeat(Instant now) {
 
 bool VoterRound::IsNeeded() const {
   return !quorum_.CanBeMet([&](NodeId node) { return node.value == ring_.self().number; });
+}
+
+bool VoterRound::HasQuickMajority(const Majorities& quorum) const {
+  return quorum.CanBeMet([&](NodeId node) {
+    return node.value == ring_.self().number || std::ranges::count(quick_peers_, node) != 0;
+  });
+}
+
+bool VoterRound::RecordDecline(NodeId from) {
+  declined_.insert(from);
+  return declined_.size() == peers_asked_;
 }
 
 bool VoterRound::Record(NodeId from) {

@@ -10,6 +10,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <vector>
 
 #include "base/turn.h"
@@ -35,7 +36,12 @@ class VoterRound {
   // An answer is on its way in parts, so there is no need to ask again yet.
   void Postpone(Instant now) { repeat_at_ = now + patience_; }
   bool Record(NodeId from);
+  // Returns true once every peer that was asked has declined. Requires that none has agreed.
+  bool RecordDecline(NodeId from);
+  // Whether the peers that have answered lately make a majority with this node.
+  bool HasQuickMajority(const Majorities& quorum) const;
 
+  bool has_decline() const { return !declined_.empty(); }
   Instant repeat_at() const { return repeat_at_; }
 
  private:
@@ -47,6 +53,8 @@ class VoterRound {
   std::vector<NodeId>& quick_peers_;
   Majorities quorum_;
   Bytes message_;
+  std::size_t peers_asked_ = 0;
+  std::set<NodeId> declined_;
   Duration patience_{};
   Instant repeat_at_ = kNever;
 };

@@ -51,6 +51,11 @@ crdt::Dot Minter::MintIn(Term& term) {
   return {term.actor, ++term.minted};
 }
 
+void Minter::RewindOrdered(crdt::PartitionKey key, const crdt::Dot& first) {
+  std::optional<Term>& term = terms_[key].ordered;
+  if (term && term->actor == first.actor) term->minted = first.sequence - 1;
+}
+
 void Minter::Renew(crdt::PartitionKey key) {
   terms_[key].plain.reset();
   EndOrdered(key);

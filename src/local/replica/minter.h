@@ -74,6 +74,8 @@ class Minter {
   Actor OrderedActorOf(crdt::PartitionKey key) { return OrderedOf(key).actor; }
   crdt::Dot MintOrdered(crdt::PartitionKey key) { return MintIn(OrderedOf(key)); }
   void EndOrdered(crdt::PartitionKey key) { terms_[key].ordered.reset(); }
+  // Takes back `first` and the dots after it. Requires that no node holds them, or ever will.
+  void RewindOrdered(crdt::PartitionKey key, const crdt::Dot& first);
 
   // When this start began, in seconds since 1970.
   std::uint32_t begun_s() const { return begun_s_; }

@@ -178,6 +178,13 @@ Bytes HideOpenVotes(const Bytes& body) {
   return local::Pack(*call);
 }
 
+Bytes DenyVotes(const Bytes& body) {
+  std::optional<local::VoteCall> call = UnpackIf<local::VoteCall>(body);
+  if (!call || call->kind != local::VoteCall::Kind::kChecked) return body;
+  call->kind = local::VoteCall::Kind::kDeclined;
+  return local::Pack(*call);
+}
+
 Bytes HidePromises(const Bytes& body) {
   if (auto forward = UnpackIf<local::Forward>(body); forward && forward->for_sequencer.report) {
     forward->for_sequencer.report->promised = {};

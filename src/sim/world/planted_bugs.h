@@ -91,6 +91,8 @@ Bytes HideSeen(const Bytes& body);
 Bytes HideReceipts(const Bytes& body);
 // A vote loses its name on its way, so reads do not wait for it. Its notice is lost too.
 Bytes HideOpenVotes(const Bytes& body);
+// A voter seems to decline each offer that it passes, so the dots of its vote are minted again.
+Bytes DenyVotes(const Bytes& body);
 
 // Tells the replica's index of keys that the rows of a Replicate message are new.
 void CountAsNewKeys(const Bytes& body, const local::Replica& replica);

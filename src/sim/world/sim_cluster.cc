@@ -38,6 +38,7 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kHideSeen: return HideSeen;
     case Plant::kHideReceipts: return HideReceipts;
     case Plant::kHideOpenVotes: return HideOpenVotes;
+    case Plant::kDenyVotes: return DenyVotes;
     case Plant::kConfirmEarly: return AskForNoDots;
     case Plant::kHideRemoteRows: return HideRemoteRows;
     case Plant::kHideMembers: return HideMembers;

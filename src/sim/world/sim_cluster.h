@@ -84,6 +84,7 @@ enum class Plant {
   kHideReceipts,       // promises do not tell which forwarded writes have run
   kHideOpenVotes,      // voters are not told that a vote is answered before its rows are written
   kHideStalls,         // a node takes the time in which it does not run for its own work
+  kDenyVotes,          // a voter that has voted for an offer says that it has declined it
   // These are bugs of homes (planted_homes.h).
   kForgetHomeReceipts,  // a request that comes again is run again
   kSkipIdleReceipts,    // a request that changes nothing leaves no receipt

@@ -1,0 +1,102 @@
+// The part of Sequencer that runs a batch before its barrier, which saves a write one round.
+//
+//     it writes, and a peer passes the offer      this node votes too, while the peer syncs
+//     all peers that were asked decline it        it runs again after a barrier, with the same dots
+//     one declines, and the other is silent       a takeover decides whether it has happened
+//     it writes nothing                           a barrier follows, and it runs again if need be
+//
+// A peer passes an offer if the batch has seen all that the peer holds of its slots. So each vote
+// that a takeover may find is for a run that has missed nothing.
+
+#include <algorithm>
+
+#include "local/ordered/sequencer.h"
+
+namespace meridian::local {
+namespace {
+
+constexpr Duration kSpeculationPause = std::chrono::seconds(1);
+// An offer holds the whole seen vector, which grows with every start of a node. A barrier does not.
+constexpr std::size_t kOfferedActorsMax = 64;
+
+}  // namespace
+
+// An offer that nobody answers is perhaps written, so none is made to peers that have been silent.
+bool Sequencer::MaySpeculate(Instant now) const {
+  if (!quorums_.is_of_three || now < speculates_from_) return false;
+  if (log().Seen(partition_).entries().size() > kOfferedActorsMax) return false;
+  bool may_write = false;
+  for (const std::uint64_t id : waiting_) {
+    const BatchOrder& order = context_.orders.at(id).order;
+    if (order.spans_partition || (order.terms.report && !IsReported(order))) return false;
+    may_write = may_write || order.may_write;
+  }
+  return may_write && round_.HasQuickMajority(quorums_.voters);
+}
+
+// While others write the same keys, most batches would run twice.
+void Sequencer::PauseSpeculation(Instant now) {
+  speculates_from_ = now + kSpeculationPause;
+}
+
+void Sequencer::Offer(Moment now, VoteCall call) {
+  call.kind = VoteCall::Kind::kOffer;
+  call.check = {SlotsOfBatch(), log().Seen(partition_)};
+  call.check.voters.reserve(quorums_.voters.waiting().size());
+  for (const NodeId node : quorums_.voters.waiting()) {
+    const std::uint32_t incarnation = context_.liveness.IncarnationOf(node);
+    if (node == self() || incarnation == 0) continue;
+    call.check.voters.push_back(Actor::Of(context_.ring.self().region, node, incarnation));
+  }
+  context_.voter.NoteOwnOffer(call);
+  AskVoters(now, Phase::kOffering, std::move(call));
+}
+
+void Sequencer::OnOfferPassed(Moment now) {
+  if (!MayLead()) return FailAll(BatchStatus::kNotReady);
+  Enter(Phase::kVoting);
+  offer_.kind = VoteCall::Kind::kAccept;
+  if (AskSelf(now, std::exchange(offer_, {}))) OnDurable(now, context_.turn.durable());
+}
+
+void Sequencer::OnDeclined(Moment now, NodeId from) {
+  PauseSpeculation(now.monotonic);
+  // The other peer has passed the offer, so this one need not check it.
+  if (phase_ == Phase::kVoting) {
+    return context_.turn.Send(context_.ring.Process(from), Pack(CallForVote(now)));
+  }
+  if (phase_ != Phase::kOffering) return;
+  if (!round_.RecordDecline(from)) return round_.Postpone(now.monotonic);
+  DiscardRun();
+  Enter(Phase::kIdle);
+}
+
+// The peer may have voted for the offer before it lost its disk, and has now learned no such vote.
+void Sequencer::OnVoteTold() {
+  if (phase_ == Phase::kOffering) Resign(Reason::kOpenVote);
+}
+
+// If the barrier has left the slots as they were, a second run would only repeat the first.
+void Sequencer::OnValidated(Moment now) {
+  const auto has_changed = [&](std::uint16_t slot) {
+    return log().slots().ChangedAt(slot) > asked_at_;
+  };
+  if (std::ranges::none_of(SlotsOfBatch(), has_changed)) return Answer();
+  const std::size_t validated = batch_.size();
+  DiscardRun();
+  closed_ = validated;
+  RunOrQueue(now);
+}
+
+void Sequencer::DiscardRun() {
+  ++context_.second_runs;
+  if (first_dot_) context_.replica.minter().RewindOrdered(partition_, *first_dot_);
+  for (const CommandId command : new_receipts_) receipts_.Withdraw(command);
+  for (const Ran& ran : batch_) {
+    const auto at = context_.orders.find(ran.id);
+    if (at != context_.orders.end()) at->second.proposed.clear();
+  }
+  PutBatchBack();
+}
+
+}  // namespace meridian::local
