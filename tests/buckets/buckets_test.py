@@ -94,6 +94,7 @@ class MockTest(BucketTest):
         self.says(f"meridian restore {URL}", 2, "there is no backup in s3://backups/a b")
         self.says(f"meridian backup {URL} {KEY}", 0, "this backup of us-east is empty")
         self.says(f"meridian backup {URL} {KEY} --keep 1", 1, "nothing is pruned")
+        self.says(f"meridian backup {URL} {KEY} --prune --keep 1", 1, "nothing is pruned")
         self.assertEqual(self.listed(), [1, 2])
         self.assertFalse(self.has_age())
         self.shell(f"meridian put cart milk && meridian backup {URL} {KEY}")
@@ -120,16 +121,22 @@ class MockTest(BucketTest):
 
     def check_damage(self):
         objects, check = self.s3.objects, f"meridian restore {URL} {KEY} --check"
+        prune = f"meridian backup {URL} {KEY} --prune --keep 1"
         for name in [name for name in objects if "/3/" in name and "claim" not in name]:
             whole = objects[name]
             for damaged in [whole[:-1], whole[:60] + bytes([whole[60] ^ 1]) + whole[61:],
                             objects[f"{PREFIX}/2/manifest"]]:
                 objects[name] = damaged
                 self.says(check, 1, f"s3://backups/{name} is damaged")
+            self.says(prune, 1, "nothing is pruned")
             del objects[name]
-            if "manifest" not in name:
+            if "manifest" in name:
+                self.says(check, 0, "backup 3 is incomplete, so backup 2 is used")
+            else:
                 self.says(check, 1, f"s3://backups/{name} is missing")
+                self.says(prune, 1, "nothing is pruned")
             objects[name] = whole
+        self.assertEqual(self.listed(), [1, 2, 3])
 
         def refuse_rows(request):
             if request.key.endswith(".zst"):

@@ -101,7 +101,7 @@ Result<BackupRun> PlanRun(const BackupFolder& folder, const topology::Topology& 
       last->partitions != next.partitions) {
     return Fail(ErrorCode::kInvalidArgument, "the backups there are of region " + last->region +
                                                  " of system " + last->system +
-                                                 "; choose another directory");
+                                                 "; check --region, or choose another directory");
   }
   if (!is_full) {
     next.files = last->files;
@@ -311,7 +311,7 @@ int RunBackupCommand(const CommonOptions& common, const BackupOptions& options) 
   const Result<BackupFolder> folder = OpenBackupPlace(options.place);
   if (!folder) return BackupFailed(folder.error());
   if (options.only_lists) return ListBackups(*folder);
-  return options.only_prunes ? OnlyPrune(*folder, options.retention)
+  return options.only_prunes ? OnlyPrune(*folder, options.retention, options.streams)
                              : BackUp(common, options, *folder);
 }
 
@@ -336,7 +336,9 @@ void AddBackupCommand(CLI::App& app, const CommonOptions& common, int& exit_code
   auto* days = backup->add_option("--keep-days", options->retention.days,
                                   "Then prune, but keep the backups of the last N days");
   for (CLI::Option* const rule : {keep, days}) rule->type_name("N")->check(CLI::Range(1, 100'000));
-  auto* prune = backup->add_flag("--prune", options->only_prunes, "Only prune")->excludes(full);
+  auto* prune =
+      backup->add_flag("--prune", options->only_prunes, "Only check the latest backup, and prune")
+          ->excludes(full);
   backup->add_flag("--list", options->only_lists, "Only list the backups")
       ->excludes(full, keep, days, prune);
   backup->footer(

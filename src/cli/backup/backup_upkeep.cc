@@ -6,6 +6,7 @@
 #include "cli/admin/utc_text.h"
 #include "cli/backup/bucket_store.h"
 #include "cli/backup/partition_walk.h"
+#include "cli/backup/restore.h"
 #include "cli/exit_codes.h"
 #include "cli/text.h"
 #include "io/loop/clocks.h"
@@ -45,11 +46,15 @@ int ListBackups(const BackupFolder& folder) {
   return code;
 }
 
-int OnlyPrune(const BackupFolder& folder, const Retention& retention) {
+int OnlyPrune(const BackupFolder& folder, const Retention& retention, std::size_t streams) {
   const Result<std::uint64_t> latest = folder.Latest();
   if (!latest) return BackupFailed(latest.error());
   if (*latest == 0) return NoBackupIn(folder);
   if (const auto locked = folder.store().Lock(); !locked) return BackupFailed(locked.error());
+  if (const int code = RequireRestorable(folder, *latest, streams); code != kExitOk) {
+    Complain("nothing is pruned, because the earlier backups may be needed");
+    return code;
+  }
   return PruneAndReport(folder, retention);
 }
 

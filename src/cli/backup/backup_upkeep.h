@@ -10,7 +10,8 @@
 namespace meridian::cli {
 
 int ListBackups(const BackupFolder& folder);
-int OnlyPrune(const BackupFolder& folder, const Retention& retention);
+// Prunes nothing unless the latest backup is intact and has rows.
+int OnlyPrune(const BackupFolder& folder, const Retention& retention, std::size_t streams);
 // Requires the store's lock.
 int PruneAndReport(const BackupFolder& folder, const Retention& retention);
 

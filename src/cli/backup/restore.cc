@@ -35,6 +35,7 @@ struct OpenBackup {
   Manifest manifest;
   api::SavedRegion saved;
   std::size_t streams;
+  bool is_empty = false;  // CheckBackup sets this.
 };
 
 int RestoreFailed(const Error& error, bool may_have_written) {
@@ -130,7 +131,9 @@ int CheckBackup(OpenBackup& backup) {
   std::printf("backup %s of %s is intact: %s rows, made %s ago\n",
               std::to_string(manifest.number).c_str(), manifest.region.c_str(),
               FormatCount(rows).c_str(), FormatDuration(age).c_str());
-  if (rows == 0) Complain("warning: this backup is empty; `meridian backup --list` shows all");
+  backup.is_empty = rows == 0;
+  if (backup.is_empty)
+    Complain("warning: this backup is empty; `meridian backup --list` shows all");
   if (manifest.description) ShowSavedHomes(*manifest.description);
   if (manifest.revoked && !manifest.revoked->empty())
     std::printf("it holds %zu revocations of tokens\n", manifest.revoked->size());
@@ -365,7 +368,23 @@ int RestoreNamespace(const CommonOptions& common, const RestoreOptions& options,
   return verdict.safety == api::Safety::kUnsafe ? kExitNo : kExitOk;
 }
 
+// A backup that has lost its manifest cannot be told from one that was interrupted.
+void WarnOfLaterRun(const BackupFolder& folder, std::uint64_t latest) {
+  const Result<std::vector<std::uint64_t>> begun = NumberedDirectoriesOf(folder.store());
+  if (!begun || begun->empty() || begun->back() <= latest) return;
+  Complain("warning: backup " + std::to_string(begun->back()) + " is incomplete, so backup " +
+           std::to_string(latest) + " is used");
+}
+
 }  // namespace
+
+int RequireRestorable(const BackupFolder& folder, std::uint64_t number, std::size_t streams) {
+  Result<Manifest> manifest = folder.Open(number);
+  if (!manifest) return UnreadableBackup(folder, manifest.error());
+  OpenBackup backup{folder, std::move(*manifest), {}, streams};
+  const int code = CheckBackup(backup);
+  return backup.is_empty ? kExitNo : code;
+}
 
 int RestoreFromBackup(const CommonOptions& common, const RestoreOptions& options) {
   const Result<BackupFolder> opened = OpenBackupPlace(options.place);
@@ -385,6 +404,7 @@ int RestoreFromBackup(const CommonOptions& common, const RestoreOptions& options
     return Complain("--undelete requires --key or --namespace"), kExitUsage;
   Result<Manifest> manifest = folder.Open(options.number != 0 ? options.number : *latest);
   if (!manifest) return UnreadableBackup(folder, manifest.error());
+  if (options.number == 0) WarnOfLaterRun(folder, *latest);
   if (options.shows_topology) return ShowSavedTopology(*manifest);
   Result<api::SavedRegion> saved = SavedRegionOf(*manifest, options.saved_topology);
   if (!saved) return BackupFailed(saved.error());
