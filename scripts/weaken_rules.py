@@ -108,9 +108,7 @@ WEAKENINGS = {
     "wake-on-revote": of_order(
         "local/replica/open_votes.cc", "vote.serial != 0 && vote.name == name", "false"
     ),
-    "any-vote-commits": of_order(
-        "local/ordered/partition_voter.cc", "next.chain.decided.Covers(*name)", "true"
-    ),
+    "any-vote-commits": of_offer("partition_voter.cc", "next.chain.decided.Covers(*name)", "true"),
     "voter-forgets": of_order(
         "local/ordered/partition_voter.cc", "next.chain.decided.Covers(*name)", "false"
     ),

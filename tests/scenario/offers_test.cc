@@ -118,6 +118,9 @@ TEST_F(OffersTest, TheKeysThatABatchOnlyReadsAreCheckedToo) {
 }
 
 TEST_F(OffersTest, AForwardedWriteOfADeclinedBatchIsDoneOnce) {
+  // A node forwards a write at once only if it has just heard the sequencer's clock.
+  ASSERT_EQ(Say(first_, {"SET", "x", "new"}), "+OK\r\n");
+  s_.RunFor(milliseconds(30));
   s_.Pause(a_);
   const LaterReply forwarded = Begin(first_, {"INCR", "n"});
   s_.RunFor(milliseconds(5));
@@ -126,6 +129,7 @@ TEST_F(OffersTest, AForwardedWriteOfADeclinedBatchIsDoneOnce) {
   s_.RunFor(milliseconds(1));
   s_.Resume(a_);
   EXPECT_EQ(AwaitRedis(s_, forwarded), ":1\r\n");
+  EXPECT_EQ(UnpackIf<local::VoteCall>(offers_.at(1).body).value().vote.chain.receipts.size(), 1U);
   EXPECT_EQ(CountOf(a_, "second_runs"), 1U);
   EXPECT_EQ(ValueAtRest("n"), Bulk("1"));
 }
@@ -175,6 +179,18 @@ TEST_F(OffersTest, AFirstRunIsNotRevivedFromASilentPeer) {
   s_.Release(first_, a_);
   EXPECT_EQ(AwaitRedis(s_, reply), ":0\r\n");
   EXPECT_EQ(ValueAtRest("z"), Bulk("put"));
+}
+
+TEST_F(OffersTest, APeerDropsItsVoteForAnOfferThatHasLost) {
+  s_.Cut(first_, a_);
+  Begin(a_, {"SET", "x", "lost"});
+  s_.RunFor(milliseconds(10));
+  Isolate(first_);
+  s_.Crash(a_);
+  s_.Restart(a_);
+  s_.RunFor(seconds(5));
+  ASSERT_EQ(Say(second_, {"GET", "x"}), Bulk("old"));
+  EXPECT_EQ(ValueAtRest("x"), Bulk("old"));
 }
 
 TEST_F(OffersTest, APeerThatHasDeclinedVotesOnceTheOtherHasPassedTheOffer) {
