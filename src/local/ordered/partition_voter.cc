@@ -298,6 +298,7 @@ std::vector<crdt::PartitionKey> PartitionVoter::UnappliedSince(Instant before) c
   return partitions;
 }
 
+// Marks stay until the next vote, because some may be those of an offer that is under way.
 void PartitionVoter::Collect() {
   const PartitionLog& log = replica_.log();
   const NodeId self{ring_.self().number};
@@ -316,7 +317,6 @@ void PartitionVoter::Collect() {
     record.vote.rows = {};
     record.has_rows_on_disk = false;
     record.dots = {};
-    record.marks = {};
     Store(partition, record);
   }
 }

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "crdt/types/header.h"
 #include "support/local_node.h"
 
 namespace meridian::local {
@@ -33,6 +34,30 @@ TEST(PartitionVoterTest, EveryLaterSequencerIsToldTheRowsOfAVoteOfAnySize) {
     EXPECT_EQ(restarted.Promised(partition).round, 3U);
     expect_row(restarted, Kind::kTell, 0);
   }
+}
+
+TEST(PartitionVoterTest, TheMarksOfAnOfferOutliveTheRowsOfTheLastVote) {
+  LocalNode node(1);
+  const crdt::PartitionKey partition = node.PartitionOf(kMilk);
+  SlotVoter slots(node.ring, node.turn, node.replica);
+  PartitionVoter voter(node.ring, node.turn, node.replica, slots);
+  const crdt::RowKey field = kMilk.With(crdt::FieldElement("n"));
+  VoteCall call{VoteCall::Kind::kAccept, partition, {1, kA}};
+  call.vote = {call.ballot, call.ballot, 1, {{field, Written({}, {kA, 1}, "v"), {}}}};
+  ASSERT_EQ(voter.Answer(At(0), call).value().kind, VoteCall::Kind::kAccepted);
+
+  crdt::Header header;
+  header.deleted.Add({kA, 1});
+  crdt::Row mark = Written({}, {kA, 2}, Encode(header));
+  mark.versions.front().is_header = true;
+  call.vote.rows = {{kMilk.With(crdt::LifeElement(crdt::Kind::kMap)), mark, {}}};
+  voter.NoteOwnOffer(call);
+  ASSERT_TRUE(voter.HasVotedToMark(field, {kA, 1}));
+
+  node.replica.log().RaiseCut(partition, header.deleted, 0);
+  voter.Collect();
+  ASSERT_TRUE(voter.Answer(At(0), {VoteCall::Kind::kTell, partition}).value().vote.rows.empty());
+  EXPECT_TRUE(voter.HasVotedToMark(field, {kA, 1}));
 }
 
 }  // namespace
