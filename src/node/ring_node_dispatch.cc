@@ -149,7 +149,9 @@ auto RingNode::ForMoves(Moment now, ProcessId from) {
   return Overloaded{
       [=, this](const local::DiskRequest& m) {
         admin_log_.gossip().Greet(from);
-        disk_check_.OnAsk(node, m);
+        std::vector<Actor> unlogged = ordering_.voter().Actors();
+        for (const auto& [writer, versions] : hints_.writers()) unlogged.push_back(writer);
+        disk_check_.OnAsk(node, m, unlogged);
       },
       [=, this](const local::DiskKnown& m) {
         disk_check_.OnKnown(now, node, m);

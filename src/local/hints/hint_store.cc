@@ -77,6 +77,7 @@ void HintStore::Count(crdt::PartitionKey key, std::size_t bytes, const Hint& hin
   total_.Add(bytes, hint.since_ms);
   ++partitions_[key];
   for (const NodeId node : hint.absent) targets_[node].Add(bytes, hint.since_ms);
+  for (const crdt::Version& version : hint.row.versions) ++writers_[version.dot.actor];
 }
 
 void HintStore::Discount(crdt::PartitionKey key, std::size_t bytes, const Hint& hint) {
@@ -87,6 +88,9 @@ void HintStore::Discount(crdt::PartitionKey key, std::size_t bytes, const Hint& 
     const auto target = targets_.find(node);
     target->second.Remove(bytes, hint.since_ms);
     if (target->second.rows() == 0) targets_.erase(target);
+  }
+  for (const crdt::Version& version : hint.row.versions) {
+    if (--writers_[version.dot.actor] == 0) writers_.erase(version.dot.actor);
   }
 }
 

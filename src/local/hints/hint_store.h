@@ -111,6 +111,8 @@ class HintStore {
   const std::map<crdt::PartitionKey, std::uint64_t>& partitions() const { return partitions_; }
   // The hints by the primary that they are kept for. One hint may be kept for several.
   const std::map<NodeId, HintTally>& targets() const { return targets_; }
+  // How many versions in the hints each actor has written.
+  const std::map<Actor, std::uint64_t>& writers() const { return writers_; }
   const HintCounters& counters() const { return counters_; }
 
  private:
@@ -129,6 +131,7 @@ class HintStore {
   HintTally total_;
   std::map<crdt::PartitionKey, std::uint64_t> partitions_;
   std::map<NodeId, HintTally> targets_;
+  std::map<Actor, std::uint64_t> writers_;
   HintCounters counters_;
 };
 

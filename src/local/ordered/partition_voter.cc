@@ -145,6 +145,17 @@ void PartitionVoter::NoteOwnOffer(const VoteCall& offer) {
   }
 }
 
+std::vector<Actor> PartitionVoter::Actors() const {
+  std::vector<Actor> actors;
+  for (const auto& [partition, record] : records_) {
+    actors.push_back(record.vote.promised.proposer);
+    actors.push_back(record.vote.accepted.proposer);
+    for (const crdt::SeenVector::Entry& entry : record.dots.entries())
+      actors.push_back(entry.actor);
+  }
+  return actors;
+}
+
 bool PartitionVoter::MustApply(crdt::PartitionKey partition, const Record& record,
                                const PartitionVote& next) const {
   const std::optional<crdt::Dot>& name = record.vote.chain.name;

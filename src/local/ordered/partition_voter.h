@@ -41,6 +41,8 @@ class PartitionVoter {
   bool MayVote(crdt::PartitionKey partition) const { return slots_.MayVote(partition); }
   bool HasVoted(crdt::PartitionKey partition) const;
   OrderBallot Promised(crdt::PartitionKey partition) const;
+  // Returns the actors of all ballots and dots that are kept here, with repeats.
+  std::vector<Actor> Actors() const;
   // Whether the last vote, or an offer of this node since, has a mark that deletes this version of
   // the key's map.
   bool HasVotedToMark(const crdt::RowKey& key, const crdt::Dot& dot) const;

@@ -116,7 +116,8 @@ void DiskCheck::AdvanceMark() {
 }
 
 // Of its dots that are seen here, too: a peer may have died before anybody heard its mark.
-std::uint32_t DiskCheck::IncarnationSeen(NodeId node, const DiskRequest& ask) const {
+std::uint32_t DiskCheck::IncarnationSeen(NodeId node, const DiskRequest& ask,
+                                         std::span<const Actor> unlogged) const {
   const auto is_news = [&](std::uint32_t number) {
     return number < ask.first || number > ask.last;
   };
@@ -125,13 +126,16 @@ std::uint32_t DiskCheck::IncarnationSeen(NodeId node, const DiskRequest& ask) co
   if (known != peers_.end() && is_news(known->second.incarnation)) {
     highest = known->second.incarnation;
   }
+  const auto count = [&](Actor actor) {
+    if (actor.region() != ring_.self().region || actor.node() != node) return;
+    if (is_news(actor.incarnation())) highest = std::max(highest, actor.incarnation());
+  };
   for (const crdt::PartitionKey key : replica_.log().partitions()) {
     for (const crdt::SeenVector::Entry& entry : replica_.log().Seen(key).entries()) {
-      const Actor actor = entry.actor;
-      if (actor.region() != ring_.self().region || actor.node() != node) continue;
-      if (is_news(actor.incarnation())) highest = std::max(highest, actor.incarnation());
+      count(entry.actor);
     }
   }
+  std::ranges::for_each(unlogged, count);
   return highest;
 }
 
@@ -142,10 +146,10 @@ void DiskCheck::LookAtOwnDots() {
   contradicted_ = contradicted_ || seen > latest;
 }
 
-void DiskCheck::OnAsk(NodeId from, const DiskRequest& ask) {
+void DiskCheck::OnAsk(NodeId from, const DiskRequest& ask, std::span<const Actor> unlogged) {
   const auto peer = peers_.find(from);
   if (peer == peers_.end()) return;
-  DiskKnown known{ask.nonce, IncarnationSeen(from, ask), peer->second.mark, true};
+  DiskKnown known{ask.nonce, IncarnationSeen(from, ask, unlogged), peer->second.mark, true};
   for (const crdt::PartitionKey key : replica_.log().partitions()) {
     known.empty = known.empty && replica_.log().Seen(key).empty();
   }

@@ -20,6 +20,7 @@
 #pragma once
 
 #include <map>
+#include <span>
 
 #include "local/membership/peer_rotation.h"
 #include "local/messages/disk_messages.h"
@@ -65,7 +66,8 @@ class DiskCheck final : public Part {
   // Call this when rows have come back that no peer remembered. They may be of a later incarnation.
   void LookAtOwnDots();
 
-  void OnAsk(NodeId from, const DiskRequest& ask);
+  // `unlogged` are the actors of what this node holds outside its logs: promises, votes and hints.
+  void OnAsk(NodeId from, const DiskRequest& ask, std::span<const Actor> unlogged = {});
   void OnKnown(Moment now, NodeId from, const DiskKnown& known);
   void OnIncarnationMark(NodeId from, const IncarnationMark& mark);
   // The ring has changed. New peers are asked what they remember of this node, but not whether the
@@ -88,7 +90,8 @@ class DiskCheck final : public Part {
   void AskSilent();
   void Judge(Moment now);
   void AdvanceMark();
-  std::uint32_t IncarnationSeen(NodeId node, const DiskRequest& ask) const;
+  std::uint32_t IncarnationSeen(NodeId node, const DiskRequest& ask,
+                                std::span<const Actor> unlogged = {}) const;
 
   const topology::Ring& ring_;
   Turn& turn_;
