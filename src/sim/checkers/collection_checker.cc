@@ -82,9 +82,12 @@ std::vector<ProcessId> JudgedHolders(const SimCluster& cluster, RegionId trimmed
   return holders;
 }
 
-// A row can be collected before the log rows of its earlier versions are trimmed.
-bool HasOnlyLogRow(const Storage& disk, const Bytes& log_key, const Bytes& row) {
-  return OrStop(disk.Get(Column::kLog, log_key)) && !OrStop(disk.Get(Column::kData, row));
+// Whether `row` has lost what replaced a dot that `stale` still shows. A tombstone is collected
+// with its whole row, or from beside siblings, and that can precede the trimming of the dot's log
+// row.
+bool LacksReplacement(const crdt::Row& row, const crdt::Row& stale, const crdt::Dot& dot) {
+  const auto is_known = [&](const crdt::Version& one) { return stale.context.Covers(one.dot); };
+  return row.context.empty() || (HidesDot(row, dot) && std::ranges::all_of(row.versions, is_known));
 }
 
 }  // namespace
@@ -140,18 +143,23 @@ void CollectionChecker::Look(const SimCluster& cluster, Violations& violations) 
     const auto log_key = local::LogKey(erased.partition, erased.dot);
     if (!were_away_.contains(erased.node.region)) trimmed_by_present_.insert(log_key);
     // The nodes of a returning region learn one by one what the others have collected.
-    const auto has_collected = [&](ProcessId node) {
-      return !were_away_.contains(node.region) &&
-             HasOnlyLogRow(cluster.at(node).disk(), log_key, erased.row);
+    const auto is_inherited = [&](const crdt::Row& stale) {
+      const auto has_collected = [&](ProcessId node) {
+        const Storage& disk = cluster.at(node).disk();
+        return !were_away_.contains(node.region) && OrStop(disk.Get(Column::kLog, log_key)) &&
+               LacksReplacement(StoredRow(disk, erased.row), stale, erased.dot);
+      };
+      return trimmed_by_present_.contains(log_key) ||
+             std::ranges::any_of(cluster.nodes(), has_collected);
     };
-    const bool is_inherited = trimmed_by_present_.contains(log_key) ||
-                              std::ranges::any_of(cluster.nodes(), has_collected);
     for (const ProcessId other : JudgedHolders(cluster, erased.node.region, erased.partition)) {
-      if ((other.region != erased.node.region || is_inherited) && were_away_.contains(other.region))
-        continue;
       if (were_left_out_.contains(other)) continue;
-      if (!ShowsLive(StoredRow(cluster.at(other).disk(), erased.row), erased.dot, passed_ms_))
+      const crdt::Row row = StoredRow(cluster.at(other).disk(), erased.row);
+      if (!ShowsLive(row, erased.dot, passed_ms_)) continue;
+      if (were_away_.contains(other.region) &&
+          (other.region != erased.node.region || is_inherited(row))) {
         continue;
+      }
       violations.Add("trimmed: " + ToString(erased.node) + " has no log row of " +
                      ToString(erased.dot) + " any more, and " + ToString(other) + " shows it");
     }
