@@ -56,6 +56,17 @@ add_dependencies(system_all apps process_all)
 
 include(GoogleTest)
 
+# The linker keeps the first copy of each inline function and template. In a debug build that would
+# be the tests' unoptimized one, which slows the libraries down too. So these come before the tests.
+function(meridian_link_optimized_first name)
+  if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
+    return()
+  endif()
+  set(archives ${ARGN} node wan local api topology types homelog crdt base)
+  list(TRANSFORM archives REPLACE ".+" "$<TARGET_FILE:meridian_\\0>")
+  target_link_options(${name} PRIVATE LINKER:--whole-archive ${archives} LINKER:--no-whole-archive)
+endfunction()
+
 # meridian_test(<name> LABEL <label> TIMEOUT <seconds> FOLDERS <folder>... LIBRARIES <library>...
 #               [OPTIMISED] [APART] [LISTENS] [ONLY <regex>] [WAITING <suite>])
 # One gtest binary of all the sources in the folders, one ctest a case. Nothing, if they are empty.
@@ -143,6 +154,9 @@ if(MERIDIAN_SANITIZE)
 endif()
 meridian_test(sim_tests LABEL sim TIMEOUT ${sim_timeout} OPTIMISED FOLDERS sim scenario
               LIBRARIES meridian_test_support meridian_sim)
+foreach(simulating IN ITEMS sim_tests property_tests unit_sim unit_cli)
+  meridian_link_optimized_first(${simulating} sim)
+endforeach()
 if(MERIDIAN_SANITIZE STREQUAL "thread")
   # What has threads, without the client library, is half the compiling.
   meridian_test(io_tests LABEL io TIMEOUT 120 FOLDERS io
@@ -176,6 +190,7 @@ foreach(fuzzer IN LISTS fuzzers)
   target_link_libraries(${name} PRIVATE meridian_cli meridian_client meridian_io meridian_node
                                         meridian_test_options)
   meridian_unity(${name})
+  meridian_link_optimized_first(${name})
   meridian_precompile(${name} api ${unoptimized_in_debug})
   if(MERIDIAN_FUZZ)
     target_compile_definitions(${name} PRIVATE MERIDIAN_LIBFUZZER)
