@@ -392,6 +392,7 @@ int main(int argc, char** argv) {
       "files, and exit. A node that has peers to rebuild from does this automatically");
   arguments.command_line.assign(argv, argv + argc);
   meridian::apps::AddKeyOptions(app, arguments.keys);
+  meridian::apps::AddRedisLoginOptions(app, arguments.keys);
   meridian::apps::AddProtocolOption(app, arguments.speaks);
   meridian::apps::AddLimits(app, arguments);
   meridian::apps::AddConnectionOptions(app, arguments.connections);

@@ -425,6 +425,7 @@ bool Process::OpenRedis(const topology::Topology& topology, const topology::Addr
   options.node = name_;
   options.gate = &steering_.gate();
   options.exposure = security_.exposure;
+  options.is_tls_optional = security_.is_redis_tls_optional;
   options.value_bytes_max = topology.limits.value_bytes;
   options.connections_max = ConnectionsMax("the Redis protocol");
   options.bytes_max = std::min(options.bytes_max, 9 * queue_bytes_);
@@ -434,9 +435,11 @@ bool Process::OpenRedis(const topology::Topology& topology, const topology::Addr
   const auto serve = [this](auto request, std::function<void(Bytes)> answered) {
     driver_->Submit(std::move(request), std::move(answered));
   };
+  std::optional<io::ServerAccess> access = AccessOf("redis");
+  if (access) access->check = std::bind_front(&Security::CheckRedisLogin, &security_);
   redis_ = std::make_unique<io::redis::RedisServer>(
       connection_loops_, std::move(options), serve,
-      [this] { return served_view_.Get()->databases; }, AccessOf("redis"));
+      [this] { return served_view_.Get()->databases; }, std::move(access));
   redis_->UseCluster([this] { return served_view_.Get()->is_redis_cluster; });
   redis_->UseHomeAdvice([this] { return served_view_.Get()->home_advice; });
   why_loading_.Set(why_loading);

@@ -22,11 +22,41 @@ void AddKeyOptions(CLI::App& app, KeyOptions& options) {
       ->excludes(credentials);
 }
 
+void AddRedisLoginOptions(CLI::App& app, KeyOptions& options) {
+  app.add_option_function<std::string>(
+         "--redis-password-from",
+         [&options](const std::string& source) { options.redis_password_source = source; },
+         "With credentials: file:PATH (mode 600) or env:NAME with passwords, one on each line. "
+         "Redis clients may give one instead of a token, and get the role write")
+      ->type_name("SOURCE")
+      ->envname("MERIDIAN_REDIS_PASSWORD_FROM");
+  app.add_option_function<std::string>(
+         "--redis-tls",
+         [&options](const std::string& use) { options.is_redis_tls_optional = use == "optional"; },
+         "With optional, Redis clients may connect without TLS. They still log in, but the "
+         "network sees their password and data (default required)")
+      ->check(CLI::IsMember({"required", "optional"}))
+      ->needs("--credentials")
+      ->envname("MERIDIAN_REDIS_TLS");
+}
+
+Result<api::Grant> Security::CheckRedisLogin(std::string_view password) const {
+  if (redis_passwords.empty()) return credentials->Check(password);
+  if (redis_passwords.Contains(password))
+    return api::Grant{.holder = "default", .role = api::Role::kWrite};
+  Result<api::Grant> grant = credentials->Check(password);
+  if (grant || io::ReadAccessToken(password)) return grant;
+  return Fail(ErrorCode::kInvalidArgument, "the password is wrong");
+}
+
 Result<Security> Security::Of(const KeyOptions& options, const std::string& system,
                               const std::string& process) {
   Security security;
   security.exposure.trusted = options.trusted;
   if (options.credentials.empty()) {
+    // The other ports are then open to everyone, so a password would protect nothing.
+    if (options.redis_password_source)
+      return Fail(ErrorCode::kInvalidArgument, "--redis-password-from requires --credentials");
     if (options.secret.empty()) return security;
     auto signer = io::HmacSigner::FromFile(options.secret);
     if (!signer) return signer.failure();
@@ -45,6 +75,13 @@ Result<Security> Security::Of(const KeyOptions& options, const std::string& syst
   security.signer->Use(now.signing_secrets);
   security.credentials = std::move(*credentials);
   security.exposure.is_encrypted = true;
+  security.is_redis_tls_optional = options.is_redis_tls_optional;
+  if (options.redis_password_source) {
+    auto passwords = io::Passwords::Load(*options.redis_password_source);
+    if (!passwords)
+      return Fail(passwords.error().code, "--redis-password-from: " + passwords.error().message);
+    security.redis_passwords = std::move(*passwords);
+  }
   return security;
 }
 

@@ -8,12 +8,14 @@
 
 #include <CLI/CLI.hpp>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "io/security/exposure.h"
 #include "io/security/hmac_signer.h"
 #include "io/security/live_credentials.h"
+#include "io/security/passwords.h"
 
 namespace meridian::apps {
 
@@ -21,14 +23,23 @@ struct KeyOptions {
   std::string credentials;
   std::string secret;
   std::vector<std::string> trusted;
+  std::optional<std::string> redis_password_source;
+  bool is_redis_tls_optional = false;
 };
 
 void AddKeyOptions(CLI::App& app, KeyOptions& options);
+// Only nodes have these, and add them after the others.
+void AddRedisLoginOptions(CLI::App& app, KeyOptions& options);
 
 struct Security {
   std::unique_ptr<io::LiveCredentials> credentials;  // null: all is in clear
   std::unique_ptr<io::HmacSigner> signer;            // null: a gateway without a secret
   io::Exposure exposure;
+  io::Passwords redis_passwords;
+  bool is_redis_tls_optional = false;
+
+  // Returns what a chosen password or an access token grants. It needs `credentials`.
+  Result<api::Grant> CheckRedisLogin(std::string_view password) const;
 
   // kInvalidArgument when they are not those of this process.
   static Result<Security> Of(const KeyOptions& options, const std::string& system,

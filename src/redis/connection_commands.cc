@@ -266,7 +266,7 @@ void AboutClient(Call& call) {
 constexpr RedisCommand kConnectionCommands[] = {
     {"auth", -2, Use::kConnection, 0, 0, 0, Authenticate, "connection",
      "Authenticates the connection.",
-     "the password is an access token, the user \"default\" or its subject",
+     "takes an access token or a chosen password; the user is \"default\" or the token's subject",
      kBeforeAuth | kNoMulti | kHasSecrets},
     {"client", -2, Use::kConnection, 0, 0, 0, AboutClient, "connection",
      "A container for client connection commands.",

@@ -98,9 +98,11 @@ void RedisSession::Start() {
   loop_->activity.connections.Add(1);
   ShowClient();
   if (shared_->security) deadline_ = Now().monotonic + shared_->options.login_timeout;
-  stream_.Handshake(ByteStream::Side::kAccepted, [self = shared_from_this()](const auto& why) {
+  auto done = [self = shared_from_this()](const std::string& why) {
     if (!self->is_closed_) self->OnHandshake(why);
-  });
+  };
+  if (shared_->options.is_tls_optional) return stream_.AcceptTlsOrPlaintext(std::move(done));
+  stream_.Handshake(ByteStream::Side::kAccepted, std::move(done));
 }
 
 void RedisSession::OnHandshake(const std::string& why) {
@@ -113,7 +115,7 @@ void RedisSession::RefuseAsOneTooMany() {
   loop_->activity.rejected_connections.Add(1);
   if (shared_->security) shared_->security->refused(client().address, "too many connections");
   // Shaking hands with everybody who is too much would be the most that a flood could cost.
-  if (stream_.is_encrypted()) return Close();
+  if (stream_.is_encrypted() && !shared_->options.is_tls_optional) return Close();
   SayLast(kTooMany);
 }
 

@@ -69,8 +69,9 @@ struct RedisOptions {
   std::chrono::seconds login_timeout{10};  // to shake hands and to log in, where there are keys
   std::chrono::seconds linger{2};
   Exposure exposure = {};
-  History* history = nullptr;  // It outlives the server.
-  DrainGate* gate = nullptr;   // So does this.
+  History* history = nullptr;    // It outlives the server.
+  DrainGate* gate = nullptr;     // So does this.
+  bool is_tls_optional = false;  // A client without TLS must still log in.
 };
 
 class RedisSession;

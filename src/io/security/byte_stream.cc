@@ -43,6 +43,17 @@ void ByteStream::Handshake(Side side, std::function<void(const std::string& why)
   });
 }
 
+void ByteStream::AcceptTlsOrPlaintext(std::function<void(const std::string& why)> done) {
+  const auto first = std::make_shared<unsigned char>(0);
+  // After an error the byte is still 0, and the caller's first read finds the connection closed.
+  socket_.async_receive(
+      boost::asio::buffer(first.get(), 1), Socket::message_peek,
+      [this, first, done = std::move(done)](boost::system::error_code, std::size_t) mutable {
+        if (*first != SSL3_RT_HANDSHAKE) tls_.reset();
+        Handshake(Side::kAccepted, std::move(done));
+      });
+}
+
 std::optional<PeerName> ByteStream::peer() {
   return tls_ ? PeerOf(tls_->native_handle()) : std::nullopt;
 }

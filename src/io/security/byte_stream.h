@@ -37,6 +37,8 @@ class ByteStream {
 
   // `done` is told why it failed; empty: it succeeded. The stream outlives it.
   void Handshake(Side side, std::function<void(const std::string& why)> done);
+  // Like Handshake for an accepted connection, but a client that begins in plaintext stays so.
+  void AcceptTlsOrPlaintext(std::function<void(const std::string& why)> done);
   std::optional<PeerName> peer();
 
   template <class Buffers, class Handler>
