@@ -154,6 +154,13 @@ if(MERIDIAN_SANITIZE)
 endif()
 meridian_test(sim_tests LABEL sim TIMEOUT ${sim_timeout} OPTIMISED FOLDERS sim scenario
               LIBRARIES meridian_test_support meridian_sim)
+# Simulations take a seventh less CPU with tcmalloc. The sanitizers bring their own allocator.
+find_library(MERIDIAN_TCMALLOC libtcmalloc_minimal.so.4)
+mark_as_advanced(MERIDIAN_TCMALLOC)
+if(MERIDIAN_TCMALLOC AND NOT MERIDIAN_SANITIZE)
+  target_link_libraries(sim_tests PRIVATE ${MERIDIAN_TCMALLOC})
+  target_link_libraries(property_tests PRIVATE ${MERIDIAN_TCMALLOC})
+endif()
 foreach(simulating IN ITEMS sim_tests property_tests unit_sim unit_cli)
   meridian_link_optimized_first(${simulating} sim)
 endforeach()
