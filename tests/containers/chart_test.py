@@ -190,7 +190,7 @@ class ClusterTest(ContainerTest):
                              "--cacert", authority, "-a", self.password, "LLEN", "jobs"), "1\n")
 
     def check_backup(self):
-        """Runs the cron job at once, as `kubectl create job --from` does."""
+        """Runs the cron job at once, as `kubectl create job --from` does, and restores."""
         s3 = self.enterContext(MockS3(BRIDGE_ADDRESS))
         self.store_texts("bucket", s3.environment)
         self.store_texts("key", {"backup.key": "a" * 64})
@@ -201,6 +201,14 @@ class ClusterTest(ContainerTest):
         self.api.create(f"{batch}/jobs", "backup-now", spec=job["spec"])
         self.until(lambda: self.api.get(f"{batch}/jobs/backup-now")["status"].get("succeeded"))
         self.assertTrue(s3.objects["shop/us-east/1/manifest"].startswith(b"MRDSEAL1"))
+        [admin] = self.until(lambda: [
+            pod.container for pod in list(self.kubelet.pods.values())
+            if "admin" in pod.name and "envFrom" in pod.wanted and pod.container])
+        self.until(lambda: admin.succeeds("meridian", "--version"))
+        self.ask("eu-west-a-0", "DEL", "jobs")
+        admin.execute("meridian", "restore", "s3://backups/shop/us-east", "--home", "queues",
+                      "--replace")
+        self.assertEqual(self.ask("eu-west-a-0", "LINDEX", "jobs", 0), b"first")
 
     def check_budget(self):
         def evict(pod):

@@ -106,3 +106,26 @@ volumes:
 {{- $values := get (index . 0).Values (printf "%ss" (index . 1).role) -}}
 r{{ print (include "meridian.server" .) (toJson $values.podAnnotations) | sha256sum | trunc 16 }}
 {{- end -}}
+
+{{/* The end of a pod whose last container runs the command line, with all that backups and restores need. */}}
+{{- define "meridian.commandLine" }}
+    env:
+      - {name: TMPDIR, value: /var/tmp}
+      {{- if .Values.backup.keySecret }}
+      - {name: MERIDIAN_BACKUP_KEY_FILE, value: /mnt/backup.key}
+      {{- end }}
+    {{- with .Values.backup.bucketSecret }}
+    envFrom: [{secretRef: {name: {{ quote . }}}}]
+    {{- end }}
+    volumeMounts:
+      {{- include "meridian.mounts" . | nindent 6 }}
+      - {name: scratch, mountPath: /var/tmp}
+      {{- if .Values.backup.keySecret }}
+      - {name: key, mountPath: /mnt, readOnly: true}
+      {{- end }}
+{{ include "meridian.volumes" (list . .Values.adminSecret) }}
+  - {name: scratch, emptyDir: {}}
+  {{- with .Values.backup.keySecret }}
+  - {name: key, secret: {secretName: {{ quote . }}, defaultMode: 0440}}
+  {{- end }}
+{{- end -}}

@@ -19,7 +19,5 @@ spec:
           {{- include "meridian.container" . | nindent 10 }}
           args: [sleep, infinity]
           resources: {requests: {cpu: 10m, memory: 64Mi}}
-          volumeMounts:
-            {{- include "meridian.mounts" . | nindent 12 }}
-      {{- include "meridian.volumes" (list . .Values.adminSecret) | nindent 6 }}
+      {{- include "meridian.commandLine" . | nindent 6 }}
 {{- end }}

@@ -1,5 +1,7 @@
 {{- with .Values.backup }}
 {{- if .to }}
+{{- $_ := required "backup.to needs backup.bucketSecret" .bucketSecret }}
+{{- $_ := required "backup.to needs adminSecret" $.Values.adminSecret }}
 {{- $region := include "meridian.region" $ }}
 {{- $labels := printf "%s, app.kubernetes.io/component: backup" (include "meridian.labels" $) }}
 {{- $url := printf "%s/%s" (trimSuffix "/" .to) $region }}
@@ -28,21 +30,7 @@ spec:
             - name: backup
               {{- include "meridian.container" $ | nindent 14 }}
               args: {{ concat (list "meridian" "backup" $url "--region" $region) (toStrings .options) | toJson }}
-              envFrom: [{secretRef: {name: {{ required "backup.to needs backup.bucketSecret" .bucketSecret | quote }}}}]
-              {{- if .keySecret }}
-              env: [{name: MERIDIAN_BACKUP_KEY_FILE, value: /mnt/backup.key}]
-              {{- end }}
               resources: {{ toJson .resources }}
-              volumeMounts:
-                {{- include "meridian.mounts" $ | nindent 16 }}
-                - {name: scratch, mountPath: /var/tmp}
-                {{- if .keySecret }}
-                - {name: key, mountPath: /mnt, readOnly: true}
-                {{- end }}
-          {{- include "meridian.volumes" (list $ (required "backup.to needs adminSecret" $.Values.adminSecret)) | nindent 10 }}
-            - {name: scratch, emptyDir: {}}
-            {{- if .keySecret }}
-            - {name: key, secret: {secretName: {{ quote .keySecret }}, defaultMode: 0440}}
-            {{- end }}
+          {{- include "meridian.commandLine" $ | nindent 10 }}
 {{- end }}
 {{- end }}
