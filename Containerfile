@@ -39,9 +39,10 @@ RUN chmod 755 /usr/local/bin/meridian-container && chmod 644 /etc/meridian/topol
 
 LABEL org.opencontainers.image.title="Meridian" \
       org.opencontainers.image.description="An active-active key-value store for several regions"
-# Servers take less CPU with the first of these.
+# Servers take less CPU with the first of these. Backups need a TMPDIR, also under a read-only root.
 ENV GLIBC_TUNABLES=glibc.malloc.tcache_count=16 \
     MERIDIAN_CREDENTIALS=/var/lib/meridian/credentials/admin.keys \
+    TMPDIR=/var/lib/meridian \
     PATH=/usr/local/bin:/usr/bin:/bin
 USER 999:999
 WORKDIR /var/lib/meridian

@@ -8,6 +8,7 @@ name: meridian
 x-container: &container
   image: ${MERIDIAN_IMAGE:-meridian}
   pull_policy: never
+  environment: [MERIDIAN_PASSWORD, MERIDIAN_REDIS_TLS]
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
@@ -24,7 +25,7 @@ x-server: &server
   volumes: ["credentials:/var/lib/meridian/credentials:ro"]
 
 services:
-  # Its first run prints the password.
+  # Its first run prints a password, unless one is given.
   credentials:
     <<: *container
     command: [credentials]

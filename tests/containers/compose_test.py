@@ -15,9 +15,6 @@ ACTIVE_ACTIVE = 16
 class ComposeTest(ContainerTest):
     def setUp(self):
         super().setUp()
-        self.project = json.loads(run("docker-compose", "--file",
-                                      ROOT / "packaging/container/compose.yaml",
-                                      "config", "--format", "json"))
         self.running = {}
 
     def start_service(self, name):
@@ -27,12 +24,16 @@ class ComposeTest(ContainerTest):
                    "ro" if mount.get("read_only") else "rw") for mount in service["volumes"]]
         mounts += [(Path(self.project["configs"][config["source"]]["file"]), config["target"], "ro")
                    for config in service["configs"]]
+        given = {key: value for key, value in service["environment"].items() if value is not None}
         self.running[name] = self.start(*service["command"], names=[name], mounts=mounts,
-                                        label=name)
+                                        label=name, environment=given)
         return self.running[name]
 
-    def up(self):
+    def up(self, *variables):
         """Returns the passwords that were printed."""
+        self.project = json.loads(run("env", *variables, "docker-compose", "--file",
+                                      ROOT / "packaging/container/compose.yaml",
+                                      "config", "--format", "json"))
         first = self.start_service("credentials")
         self.assertEqual(first.wait(), 0, first.logs())
         servers = [name for name, service in self.project["services"].items()
@@ -69,6 +70,13 @@ class ComposeTest(ContainerTest):
         self.assertEqual(self.up(), [])
         jobs = eventually(lambda: self.ask("us-east-1", "LRANGE", "jobs", 0, -1))
         self.assertEqual([job.decode() for job in jobs.items], [*NODES, "later"])
+
+    def test_a_given_password_opens_every_region(self):
+        self.assertEqual(self.up("MERIDIAN_PASSWORD=chosen", "MERIDIAN_REDIS_TLS=optional"), [])
+        self.authority, self.password = None, "chosen"
+        for number, node in enumerate(NODES):
+            eventually(lambda: self.ask(node, "LLEN", "jobs") == number)
+            self.assertEqual(self.ask(node, "RPUSH", "jobs", node), number + 1)
 
 
 if __name__ == "__main__":

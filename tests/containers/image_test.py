@@ -61,11 +61,47 @@ class ImageTest(ContainerTest):
         self.assertRegex(container.logs(), r"local-1: stopped\n$")
         container = self.serve()
         self.assertEqual(passwords_in(container), [])
+        self.assertIn("if it is lost", container.logs())
         self.connect("meridian", authority, password)("RPUSH", "list", "killed")
         container.stop(signal.SIGKILL)
         self.serve()
         found = self.connect("meridian", authority, password)("LRANGE", "list", 0, -1)
         self.assertEqual(found.items, (b"stopped", b"killed"))
+
+    def test_a_given_password_serves_redis_benchmark_and_sidekiq_without_tls(self):
+        container = self.serve(environment={"MERIDIAN_PASSWORD": "chosen-word",
+                                            "MERIDIAN_REDIS_TLS": "optional"})
+        self.assertNotRegex(container.logs(), "password|chosen-word")
+        self.assertRaisesRegex(OSError, "NOAUTH", self.connect("meridian"), "GET", "key")
+        url = "redis://:chosen-word@localhost:6379"
+        life = container.beside("ruby", ROOT / "tests/queues/programs/sidekiq_life.rb", url, url)
+        self.assertIn("the statistics count the jobs", life)
+        self.assertIn('\n"MSET', container.beside("redis-benchmark", "-a", "chosen-word",
+                                                  "-n", "300", "--csv"))
+
+    def test_a_given_password_lasts_only_while_it_is_given(self):
+        secrets = self.folder / "secrets"
+        secrets.mkdir()
+        (secrets / "redis").write_bytes(b"from a $file\\\r\n")
+        container = self.serve(mounts=[(secrets, "/mnt", "ro")],
+                               environment={"MERIDIAN_PASSWORD_FILE": "/mnt/redis"})
+        authority = container.execute("meridian-container", "ca")
+        self.assertEqual(self.connect("meridian", authority, "from a $file\\")("INCR", "n"), 1)
+        container.stop()
+        for forgetful in ([], ["node", "local-1"], ["credentials"]):
+            container = self.create(*forgetful)
+            self.assertEqual(container.wait(), 2)
+            self.assertIn("which every start needs", container.logs())
+        (self.volume("data") / "credentials/password-is-given").unlink()
+        container, _, printed = self.first_start()
+        with self.assertRaisesRegex(OSError, "WRONGPASS"):
+            self.connect("meridian", authority, "from a $file\\")
+        self.assertEqual(self.connect("meridian", authority, printed)("INCR", "n"), 2)
+        container.stop()
+        container = self.serve(environment={"MERIDIAN_PASSWORD": "next"})
+        container.execute(*re.search(r"unless you have run: (.*)", container.logs())[1].split())
+        self.assertRaisesRegex(OSError, "WRONGPASS", self.connect, "meridian", authority, printed)
+        self.assertEqual(self.connect("meridian", authority, "next")("INCR", "n"), 3)
 
     def test_it_runs_as_an_ordinary_user_and_asks_for_the_password(self):
         container, authority, _ = self.first_start()
@@ -82,6 +118,17 @@ class ImageTest(ContainerTest):
         self.assertRegex(container.execute("meridian", "status"), r"local-1 +local +up +yes")
         password = container.execute("meridian", "credentials", "token", "web", "--role", "write")
         self.assertEqual(self.connect("meridian", authority, password.strip())("INCR", "n"), 1)
+
+    def test_an_encrypted_backup_is_made_and_restored_under_a_read_only_root(self):
+        container, authority, password = self.first_start()
+        client = self.connect("meridian", authority, password)
+        client("RPUSH", "list", "saved")
+        container.execute("sh", "-c", f"umask 077; echo {os.urandom(32).hex()} > key")
+        backup = ["saved", "--encryption-key", "key"]
+        container.execute("meridian", "backup", *backup, "--region", "local")
+        client("DEL", "list")
+        container.execute("meridian", "restore", *backup, "--home", "queues", "--replace")
+        self.assertEqual(client("LPOP", "list"), b"saved")
 
     def test_the_certificate_follows_the_host_name(self):
         container, authority, password = self.first_start()
@@ -169,7 +216,10 @@ class ImageTest(ContainerTest):
 
     def test_wrong_settings_are_refused(self):
         for arguments, environment, complaint in [
-            ([], {"MERIDIAN_PASSWORD": "secret", "MERIDIAN_PLAINTEXT": "yes"}, "cannot be chosen"),
+            ([], {"MERIDIAN_PASSWORD": "secret", "MERIDIAN_PLAINTEXT": "yes"}, "TLS=optional"),
+            ([], {"MERIDIAN_PASSWORD": ""}, "is empty"),
+            ([], {"MERIDIAN_PASSWORD_FILE": "/absent"}, "names no file"),
+            ([], {"MERIDIAN_PASSWORD": "a", "MERIDIAN_PASSWORD_FILE": "/a"}, "not both"),
             ([], {"MERIDIAN_PLAINTEXT": "false"}, "must be yes or no"),
             ([], {"MERIDIAN_HOST": "a b"}, "one host name"),
             (["--memory", "1M"], {}, "at least 128M"),

@@ -16,8 +16,8 @@ namespace {
 constexpr std::string_view kTooMany = "-ERR max number of clients reached\r\n";
 // To a client that speaks no TLS where it is spoken.
 constexpr std::string_view kEncrypted =
-    "-ERR this port is encrypted: connect with TLS (rediss://), and log in with an access "
-    "token\r\n";
+    "-ERR this port is encrypted: connect with TLS (rediss://), or start the node with "
+    "MERIDIAN_REDIS_TLS=optional\r\n";
 constexpr std::string_view kOverflow =
     "ERR too many commands were sent before their replies were read; this one and all after it "
     "were not run. Send shorter pipelines";
