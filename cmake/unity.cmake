@@ -8,8 +8,14 @@ function(meridian_unity target)
   endif()
 endfunction()
 
-# Rooms that are compiled at once with each other: what they read and instantiate is nearly all Asio.
-set(MERIDIAN_ASIO_ROOMS io/emulator io/loop io/tcp io/wan io/zmq)
+# Each entry is the name of an object, followed by the rooms that share it. Alone, each of them would
+# spend about ten seconds on the templates of Asio, CLI11 or the simulated cluster.
+set(MERIDIAN_JOINED_ROOMS
+  "io/asio io/emulator io/loop io/tcp io/wan io/zmq"
+  "cli cli/bench cli/data cli/sandbox"
+  "cli/backup cli/migrate cli/transfer"
+  "sim sim/detection sim/homelog sim/homes"
+  "sim/world sim/checkers sim/faults")
 
 # meridian_unity_by_room(<target> <source>...): a room keeps its object's name while files come and go,
 # and by that its profile (profile.cmake).
@@ -21,9 +27,12 @@ function(meridian_unity_by_room target)
   foreach(source IN LISTS ARGN)
     cmake_path(GET source PARENT_PATH room)
     cmake_path(RELATIVE_PATH room BASE_DIRECTORY ${PROJECT_SOURCE_DIR}/src)
-    if(room IN_LIST MERIDIAN_ASIO_ROOMS)
-      set(room io/asio)
-    endif()
+    foreach(joined IN LISTS MERIDIAN_JOINED_ROOMS)
+      separate_arguments(joined)
+      if(room IN_LIST joined)
+        list(GET joined 0 room)
+      endif()
+    endforeach()
     string(REPLACE "/" "_" room ${room})
     set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${room})
   endforeach()
