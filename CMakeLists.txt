@@ -61,7 +61,7 @@ file(READ docs/openapi.yaml MERIDIAN_OPENAPI)
 configure_file(src/io/http/openapi_description.h.in generated/io/http/openapi_description.h @ONLY)
 # Scripts get cmsgpack.pack from a library that is written in Lua.
 file(READ ${MERIDIAN_MESSAGEPACK_FILE} MERIDIAN_MESSAGEPACK)
-configure_file(src/redis/lua_cmsgpack.h.in generated/redis/lua_cmsgpack.h @ONLY)
+configure_file(src/redis/lua/lua_cmsgpack.h.in generated/redis/lua/lua_cmsgpack.h @ONLY)
 target_include_directories(meridian_redis PRIVATE ${PROJECT_BINARY_DIR}/generated)
 include(cmake/console.cmake)
 target_include_directories(meridian_io PUBLIC ${PROJECT_BINARY_DIR}/generated)

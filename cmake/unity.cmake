@@ -9,16 +9,18 @@ function(meridian_unity target)
 endfunction()
 
 # Each entry is the name of an object, followed by the rooms that share it. Alone, each of them would
-# spend about ten seconds on the templates of Asio, CLI11 or the simulated cluster.
+# spend about ten seconds on the templates of Asio, CLI11, the messages or the simulated cluster.
 set(MERIDIAN_JOINED_ROOMS
   "io/asio io/emulator io/loop io/tcp io/wan io/zmq"
+  "wan wan/audit wan/feed wan/lifecycle wan/messages wan/shipping"
+  "node node/homes node/listings node/requests node/transactions"
+  "redis redis/commands redis/lua redis/sentinel"
   "cli cli/bench cli/data cli/sandbox"
   "cli/backup cli/migrate cli/transfer"
   "sim sim/detection sim/homelog sim/homes"
   "sim/world sim/checkers sim/faults")
 
-# meridian_unity_by_room(<target> <source>...): a room keeps its object's name while files come and go,
-# and by that its profile (profile.cmake).
+# meridian_unity_by_room(<target> <source>...): each room, or group of rooms, becomes one object.
 function(meridian_unity_by_room target)
   if(NOT MERIDIAN_UNITY)
     return()

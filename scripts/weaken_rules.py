@@ -67,7 +67,7 @@ WEAKENINGS = {
     "deadline-only": Weakening("crdt/types/header.cc", "std::max(stamp, Stamp{", "(Stamp{"),
     "no-since": Weakening("crdt/types/header.cc", "timer.since_ms >= deadline_ms ||", ""),
     "cells-name-set": Weakening(
-        "node/transaction_writes.cc",
+        "node/transactions/transaction_writes.cc",
         "extent.Merge(tallies_.GlanceAt(Kind::kRegister));",
         "if (const auto value = tallies_.GlanceAt(Kind::kRegister); value.exists) {"
         "  if (extent.exists && extent.lowest_era < value.highest_era)"
@@ -84,7 +84,7 @@ WEAKENINGS = {
         "crdt::IntervalSet({1, last.sequence})",
     ),
     "del-skips-expired": Weakening(
-        "node/transaction_writes.cc",
+        "node/transactions/transaction_writes.cc",
         "return types::WriteRules(rows_.ViewOf(kind), kind).NeedsMark(",
         "return tallies_.GlanceAt(kind).exists && "
         "types::WriteRules(rows_.ViewOf(kind), kind).NeedsMark(",
@@ -173,14 +173,16 @@ WEAKENINGS = {
     "receipts-end": of_order(
         "local/ordered/sequencer.cc", "std::move(highest_.chain.receipts)", "{}"
     ),
-    "starved-leads": of_order("node/sequencer_choice.cc", "liveness_.IsStarved(node)", "false"),
-    "no-excuse": of_order("node/sequencer_choice.cc", "now + 2 * silence", "now"),
+    "starved-leads": of_order(
+        "node/requests/sequencer_choice.cc", "liveness_.IsStarved(node)", "false"
+    ),
+    "no-excuse": of_order("node/requests/sequencer_choice.cc", "now + 2 * silence", "now"),
     "excuse-lasts": Weakening(
-        "node/sequencer_choice.cc", "now - kRunsAgainWithin", "now - 100 * kRunsAgainWithin",
+        "node/requests/sequencer_choice.cc", "now - kRunsAgainWithin", "now - 100 * kRunsAgainWithin",
         "ReturningNodeTest.*"
     ),
     "starting-leads": Weakening(
-        "node/sequencer_choice.cc", "now < one.starting_until ||", "", "ReturningNodeTest.*"
+        "node/requests/sequencer_choice.cc", "now < one.starting_until ||", "", "ReturningNodeTest.*"
     ),
     "no-window": Weakening(
         "redis/conversation_requests.cc", "!window_.IsOpen()", "false", "BulkLoadTest.*"

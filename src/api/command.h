@@ -296,7 +296,7 @@ struct Batch {
   }
 };
 
-// The next page of a namespace's feed of changes (node/change_feed.h). Values: an encoded
+// The next page of a namespace's feed of changes (node/listings/change_feed.h). Values: an encoded
 // ChangePage (api/pages.h), and for each of its rows the encoded answer to a read of it.
 struct ReadChanges {
   static constexpr std::uint8_t kNumber = 0x06;

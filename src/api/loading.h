@@ -2,7 +2,7 @@
 //
 // A region that starts on empty or restored disks cannot tell a new system from its own loss. Until
 // it holds what the other regions hold, it refuses whatever promises an order.
-// node/region_loading.h decides when that is, with the help of wan/loading_check.h.
+// node/region_loading.h decides when that is, with the help of wan/lifecycle/loading_check.h.
 
 #pragma once
 

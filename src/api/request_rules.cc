@@ -111,7 +111,7 @@ Objected WholeObjection(const OnKey& on, std::uint32_t limit) {
   return PageObjection(limit);
 }
 
-// Whether a page of this list may have ended there (node/element_lister.h).
+// Whether a page of this list may have ended there (node/requests/element_lister.h).
 bool IsPlaceIn(const List& list) {
   const auto start =
       list.reverse ? crdt::ElementBefore(list.after) : std::optional<Bytes>(list.after);

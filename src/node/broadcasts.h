@@ -7,7 +7,7 @@
 // Who is suspected to be down is told, and not waited for.
 // At most once: who is down or late misses it, and nothing is kept for anybody. Messages of one
 // sender come in their order. Only nodes whose topology has a port for clients of Redis are told.
-// A broadcast that names a namespace goes to other regions too (node/publications.h).
+// A broadcast that names a namespace goes to other regions too (node/homes/publications.h).
 
 #pragma once
 
@@ -22,7 +22,7 @@
 #include "local/membership/liveness.h"
 #include "local/messages/notice_messages.h"
 #include "local/part.h"
-#include "node/publications.h"
+#include "node/homes/publications.h"
 #include "topology/ring.h"
 
 namespace meridian::node {

@@ -10,7 +10,7 @@
 //
 // Everything a client can get wrong is answered here, with what to do about it. What another node
 // has forwarded is served or refused, never forwarded on: two nodes that disagree on the owner
-// would play ball. node/forwarder.h has the one exception.
+// would play ball. node/requests/forwarder.h has the one exception.
 
 #pragma once
 
@@ -30,26 +30,26 @@
 #include "local/ordered/ordering.h"
 #include "local/part.h"
 #include "local/transfer/disk_check.h"
-#include "node/batches.h"
-#include "node/change_feed.h"
-#include "node/forwarder.h"
-#include "node/home_requests.h"
-#include "node/home_sweeper.h"
-#include "node/home_waiters.h"
+#include "node/homes/home_requests.h"
+#include "node/homes/home_sweeper.h"
+#include "node/homes/home_waiters.h"
 #include "node/hot_keys.h"
-#include "node/key_counter.h"
-#include "node/key_lister.h"
-#include "node/key_request.h"
-#include "node/machine_options.h"
-#include "node/majority_waits.h"
+#include "node/listings/change_feed.h"
+#include "node/listings/key_counter.h"
+#include "node/listings/key_lister.h"
 #include "node/ordered_requests.h"
-#include "node/outcome_answer.h"
-#include "node/paged_requests.h"
-#include "node/recent_ids.h"
 #include "node/region_loading.h"
-#include "node/row_requests.h"
-#include "node/sessions.h"
-#include "node/tickets.h"
+#include "node/requests/batches.h"
+#include "node/requests/forwarder.h"
+#include "node/requests/key_request.h"
+#include "node/requests/machine_options.h"
+#include "node/requests/majority_waits.h"
+#include "node/requests/outcome_answer.h"
+#include "node/requests/paged_requests.h"
+#include "node/requests/recent_ids.h"
+#include "node/requests/row_requests.h"
+#include "node/requests/sessions.h"
+#include "node/requests/tickets.h"
 
 namespace meridian::node {
 

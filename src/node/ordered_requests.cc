@@ -5,9 +5,9 @@
 
 #include "api/home_backup.h"
 #include "node/home_backups/row_journals.h"
-#include "node/home_order.h"
+#include "node/homes/home_order.h"
 #include "node/standbys/home_logs.h"
-#include "node/transaction.h"
+#include "node/transactions/transaction.h"
 
 namespace meridian::node {
 

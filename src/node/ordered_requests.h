@@ -8,9 +8,9 @@
 #include <optional>
 
 #include "local/ordered/ordering.h"
-#include "node/key_request.h"
-#include "node/machine_options.h"
-#include "node/write_condition.h"
+#include "node/requests/key_request.h"
+#include "node/requests/machine_options.h"
+#include "node/requests/write_condition.h"
 
 namespace meridian::node {
 

@@ -6,7 +6,7 @@
 #include "api/loading.h"
 #include "api/request_rules.h"
 #include "base/fail_stop.h"
-#include "node/key_request.h"
+#include "node/requests/key_request.h"
 
 namespace meridian::node {
 namespace {
@@ -96,7 +96,8 @@ void RegionLoading::Store() {
             EncodeVersioned(kLoadingVersion, static_cast<std::uint64_t>(doubt_)));
 }
 
-// A region has joined once it holds what every other region had reported (wan/region_life.h).
+// A region has joined once it holds what every other region had reported
+// (wan/lifecycle/region_life.h).
 void RegionLoading::FollowView(Moment) {
   if (!ring_.IsKnown()) return;
   const bool was_joining = is_joining_;

@@ -27,7 +27,7 @@
 #include "local/messages/view_messages.h"
 #include "local/part.h"
 #include "local/upgrade/format_gossip.h"
-#include "node/loading_options.h"
+#include "node/requests/loading_options.h"
 #include "topology/ring.h"
 
 namespace meridian::node {

@@ -48,12 +48,12 @@
 #include "node/backup_service.h"
 #include "node/broadcasts.h"
 #include "node/client_service.h"
-#include "node/machine_options.h"
 #include "node/region_loading.h"
 #include "node/request_meter.h"
+#include "node/requests/machine_options.h"
 #include "node/status/region_readiness.h"
-#include "wan/gateway_feed.h"
-#include "wan/last_word_store.h"
+#include "wan/feed/gateway_feed.h"
+#include "wan/feed/last_word_store.h"
 
 namespace meridian::node {
 

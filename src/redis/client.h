@@ -16,7 +16,7 @@
 #include "base/result.h"
 #include "base/time.h"
 #include "redis/reply.h"
-#include "redis/sentinel_view.h"
+#include "redis/sentinel/sentinel_view.h"
 #include "redis/user_session.h"
 
 namespace meridian::redis {

@@ -5,7 +5,7 @@
 
 #include "api/answer.h"
 #include "api/command.h"
-#include "redis/cpu_clock.h"
+#include "redis/lua/cpu_clock.h"
 #include "types/home/home_slot.h"
 
 namespace meridian::redis {

@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "redis/command_table.h"
+#include "redis/commands/script_commands.h"
 #include "redis/home_program.h"
 #include "redis/keyspace_events.h"
-#include "redis/script_commands.h"
 #include "redis/subscriptions.h"
 
 namespace meridian::redis {

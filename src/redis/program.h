@@ -6,9 +6,9 @@
 #include "api/command.h"
 #include "api/interpreter.h"
 #include "api/program.h"
-#include "redis/cpu_clock.h"
 #include "redis/handler.h"
-#include "redis/script_budget.h"
+#include "redis/lua/cpu_clock.h"
+#include "redis/lua/script_budget.h"
 
 namespace meridian::redis {
 

@@ -13,7 +13,7 @@
 #include "sim/homes/home_census.h"
 #include "sim/homes/home_trial.h"
 #include "sim/world/sim_topology.h"
-#include "wan/messages.h"
+#include "wan/messages/messages.h"
 
 namespace meridian::sim {
 namespace {

@@ -1,7 +1,7 @@
 // How a region gives a placement up.
 //
 //     a file leaves it out    it stays a holder, marked as leaving, and serves no clients there
-//     the others hold all     the next epoch releases it (wan/placement_exit.h), and it erases
+//     the others hold all     the next epoch releases it (wan/lifecycle), and it erases
 //     a file names it again   it serves again, or is filled anew if it was released
 //
 // One region at a time leaves a placement. So every majority of the holders before a release

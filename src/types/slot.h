@@ -7,10 +7,10 @@
 // which then counts for nothing and is repeated. So does a write that is refused, but then the
 // command fails. Code on top only has to end, and must have no other effects.
 //
-// Keys that merge have two sources of rows: the sequencer's copy (node/transaction_key.h), and
-// quorum requests (redis/jobs/quorum_slot.h). Only the first shows a run its own writes, so a
-// command reads what it needs of an entry before it writes that entry. The keys of a home are in
-// types/home.
+// Keys that merge have two sources of rows: the sequencer's copy
+// (node/transactions/transaction_key.h), and quorum requests (redis/jobs/quorum_slot.h). Only the
+// first shows a run its own writes, so a command reads what it needs of an entry before it writes
+// that entry. The keys of a home are in types/home.
 
 #pragma once
 

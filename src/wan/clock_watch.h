@@ -13,7 +13,7 @@
 #include "api/clocks.h"
 #include "api/report.h"
 #include "local/messages/feed_messages.h"
-#include "wan/messages.h"
+#include "wan/messages/messages.h"
 
 namespace meridian::wan {
 

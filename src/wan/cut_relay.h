@@ -14,8 +14,8 @@
 #include <map>
 
 #include "base/turn.h"
-#include "wan/messages.h"
-#include "wan/replica_progress.h"
+#include "wan/messages/messages.h"
+#include "wan/shipping/replica_progress.h"
 
 namespace meridian::wan {
 

@@ -15,7 +15,8 @@ constexpr std::size_t kBeatsPerWords = 60;
 
 }  // namespace
 
-// Twice a beat: who does not renew its order loses its share to the others (wan/gateway_feed.h).
+// Twice a beat: who does not renew its order loses its share to the others
+// (wan/feed/gateway_feed.h).
 void GatewayNode::Order(Moment now) {
   next_order_ = now.monotonic + options_.beat / 2;
   if (!ring_.IsKnown()) return;

@@ -7,9 +7,9 @@
 #include <optional>
 
 #include "api/evidence.h"
-#include "wan/relay.h"
-#include "wan/remote_region.h"
-#include "wan/replica_progress.h"
+#include "wan/shipping/relay.h"
+#include "wan/shipping/remote_region.h"
+#include "wan/shipping/replica_progress.h"
 
 namespace meridian::wan {
 

@@ -8,9 +8,9 @@
 #include "api/survey.h"
 #include "base/overloaded.h"
 #include "local/membership/quorum_health.h"
+#include "wan/audit/region_audit_status.h"
 #include "wan/gateway.h"
 #include "wan/gateway_evidence.h"
-#include "wan/region_audit_status.h"
 #include "wan/region_status.h"
 
 namespace meridian::wan {

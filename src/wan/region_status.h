@@ -12,8 +12,8 @@
 
 #include "api/metrics.h"
 #include "topology/topology.h"
-#include "wan/region_life.h"
-#include "wan/remote_region.h"
+#include "wan/lifecycle/region_life.h"
+#include "wan/shipping/remote_region.h"
 
 namespace meridian::wan {
 

@@ -16,7 +16,7 @@
 #include "local/messages/message.h"
 #include "topology/ring.h"
 #include "topology/start_file.h"
-#include "wan/messages.h"
+#include "wan/messages/messages.h"
 
 namespace meridian::wan {
 

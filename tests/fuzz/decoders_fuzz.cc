@@ -18,7 +18,7 @@
 #include "local/hints/hint_store.h"
 #include "local/messages/ring_message.h"
 #include "local/replica/log_keys.h"
-#include "wan/messages.h"
+#include "wan/messages/messages.h"
 
 namespace meridian::fuzz {
 namespace {

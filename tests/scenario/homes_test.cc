@@ -4,7 +4,7 @@
 
 #include "sim/homes/home_census.h"
 #include "support/home_clients.h"
-#include "wan/messages.h"
+#include "wan/messages/messages.h"
 
 namespace meridian::sim {
 namespace {

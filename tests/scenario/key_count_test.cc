@@ -1,7 +1,7 @@
 // DBSIZE and INFO keyspace: that they are right, and read no keys.
 
 #include "base/random.h"
-#include "node/count_messages.h"
+#include "node/listings/count_messages.h"
 #include "sim/checkers/key_index_checker.h"
 #include "support/many_keys.h"
 

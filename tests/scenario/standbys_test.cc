@@ -9,7 +9,7 @@
 #include "sim/checkers/region_checker.h"
 #include "sim/homes/home_census.h"
 #include "support/standby_schedule.h"
-#include "wan/messages.h"
+#include "wan/messages/messages.h"
 
 namespace meridian::sim {
 namespace {

@@ -7,8 +7,8 @@
 #pragma once
 
 #include "local/coordinator/coordinator.h"
-#include "node/key_request.h"
-#include "node/tickets.h"
+#include "node/requests/key_request.h"
+#include "node/requests/tickets.h"
 #include "support/local_node.h"
 #include "support/three_regions.h"
 

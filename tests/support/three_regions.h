@@ -19,7 +19,7 @@
 #include "local/messages/ring_message.h"
 #include "support/memory_disk.h"
 #include "topology/ring.h"
-#include "wan/messages.h"
+#include "wan/messages/messages.h"
 
 namespace meridian::test {
 

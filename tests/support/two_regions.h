@@ -16,8 +16,8 @@
 #include "local/repair/audit_peer.h"
 #include "local/repair/copy_teller.h"
 #include "support/three_regions.h"
-#include "wan/region_audit.h"
-#include "wan/region_audit_peer.h"
+#include "wan/audit/region_audit.h"
+#include "wan/audit/region_audit_peer.h"
 
 namespace meridian::test {
 

@@ -6,7 +6,7 @@
 #include <mutex>
 
 #include "io/loop/published.h"
-#include "redis/sentinel_referrals.h"
+#include "redis/sentinel/sentinel_referrals.h"
 
 namespace meridian::io::redis {
 

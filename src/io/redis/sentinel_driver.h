@@ -19,7 +19,7 @@
 #include "io/http/http_routes.h"
 #include "io/redis/redis_server.h"
 #include "io/security/tls.h"
-#include "redis/sentinel_watch.h"
+#include "redis/sentinel/sentinel_watch.h"
 
 namespace meridian::io::redis {
 

@@ -141,7 +141,7 @@ struct RegionMark {
     archive(origin, complete_until_ms);
   }
 };
-// From each gateway to the nodes before each FeedOrder, for sessions (node/sessions.h).
+// From each gateway to the nodes before each FeedOrder, for sessions (node/requests/sessions.h).
 struct RegionMarks {
   static constexpr std::uint8_t kNumber = 120;
   static constexpr Needs kNeeds{};

@@ -1,4 +1,5 @@
-// How the node that serves a feed of changes reads the journals of all (node/change_feed.h).
+// How the node that serves a feed of changes reads the journals of all
+// (node/listings/change_feed.h).
 //
 //     JournalRead(namespace, after 1700)  ─>
 //                                         <─  JournalPage(rows that changed since, up to 1742)

@@ -3,7 +3,8 @@
 namespace meridian::local {
 namespace {
 
-// From 64 to 107 are those of other regions (wan/messages.h): no body can be taken for one.
+// From 64 to 107 are those of other regions (wan/messages/messages.h): no body can be taken for
+// one.
 constexpr std::uint8_t kLastNumber = 159;
 
 }  // namespace

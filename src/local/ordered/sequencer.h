@@ -16,8 +16,8 @@
 // A refusal, a long silence or a new view ends the ballot. Commands that were put to a vote then
 // wait for the next takeover: after its barrier their dots are either here, or never will be.
 //
-// Any voter may take over at any time, which is safe. node/sequencer_choice makes it rare, and each
-// takeover is logged with its reason.
+// Any voter may take over at any time, which is safe. node/requests/sequencer_choice makes it rare,
+// and each takeover is logged with its reason.
 //
 // Source: Lamport, "Paxos made simple", 2001, section 3.
 

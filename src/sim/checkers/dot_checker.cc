@@ -7,7 +7,7 @@
 #include "local/messages/ring_message.h"
 #include "local/replica/log_keys.h"
 #include "sim/checkers/collection_checker.h"
-#include "wan/messages.h"
+#include "wan/messages/messages.h"
 
 namespace meridian::sim {
 namespace {

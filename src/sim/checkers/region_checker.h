@@ -5,7 +5,7 @@
 
 #include "base/random.h"
 #include "sim/checkers/violations.h"
-#include "wan/comparison.h"
+#include "wan/audit/comparison.h"
 
 namespace meridian::sim {
 

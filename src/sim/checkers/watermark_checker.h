@@ -1,5 +1,5 @@
 // Watches what gateways claim of other regions: "all that was acknowledged here until then is
-// there" (wan/watermark.h).
+// there" (wan/shipping/watermark.h).
 //
 //     WatermarkChecker watermarks;
 //     each second:   watermarks.Look(cluster, violations);

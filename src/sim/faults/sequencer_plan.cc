@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "node/key_request.h"
+#include "node/requests/key_request.h"
 #include "sim/faults/faults.h"
 
 namespace meridian::sim {

@@ -1,7 +1,7 @@
 #include "sim/homes/home_plan.h"
 
 #include "sim/faults/faults.h"
-#include "wan/messages.h"
+#include "wan/messages/messages.h"
 
 namespace meridian::sim {
 

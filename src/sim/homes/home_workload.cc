@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "node/home_requests.h"
+#include "node/homes/home_requests.h"
 #include "sim/faults/faults.h"
 #include "sim/homes/home_wire.h"
 #include "sim/world/sim_topology.h"

@@ -21,7 +21,7 @@
 #include "local/messages/view_messages.h"
 #include "local/replica/tree_journal.h"
 #include "types/counter.h"
-#include "wan/messages.h"
+#include "wan/messages/messages.h"
 
 namespace meridian::sim {
 

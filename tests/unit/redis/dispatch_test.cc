@@ -1,7 +1,7 @@
 #include "redis/jobs/dispatch.h"
 
 #include "api/perhaps_done.h"
-#include "redis_fixture.h"
+#include "unit/redis/redis_fixture.h"
 
 namespace meridian::redis {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "redis/lua_script.h"
+#include "redis/lua/lua_script.h"
 #include "unit/redis/redis_fixture.h"
 
 namespace meridian::redis {

@@ -1,0 +1,191 @@
+#include "node/homes/home_order.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "api/home_program.h"
+#include "api/perhaps_done.h"
+#include "api/request_rules.h"
+#include "base/big_endian.h"
+#include "local/replica/local_rows.h"
+#include "node/home_backups/backup_run.h"
+#include "node/requests/key_request.h"
+#include "node/standbys/logged_request.h"
+#include "topology/databases.h"
+#include "types/entry_reader.h"
+#include "types/home/home_slot.h"
+
+namespace meridian::node {
+namespace {
+
+using types::PositionRange;
+
+std::uint64_t PositionOfRow(ByteView storage_key) {
+  return ReadBigEndian<std::uint64_t>(storage_key.substr(sizeof(PlacementId))) >>
+         PositionRange::kShift;
+}
+
+// Rows of a home have no TTL of their own, so the time does not matter.
+std::optional<ByteView> ValueOfHomeRow(const crdt::Row& row) {
+  return types::ShownValueIn(crdt::Policy::kLww, row, 0);
+}
+
+// Only notifications need the number, and finding it takes a pass over all namespaces.
+types::HomeDatabaseInfo InfoOfDatabase(const topology::Topology& topology,
+                                       const topology::Namespace& space) {
+  types::HomeDatabaseInfo info{space.id, 0, space.keyspace_events, space.name, space.allow_flush};
+  if (!space.keyspace_events.empty())
+    info.number = space.database ? *space.database : DatabaseNumbersOf(topology)[space.id];
+  return info;
+}
+
+class SequencersCopy final : public types::HomeSource {
+ public:
+  SequencersCopy(local::LocalRows& rows, const topology::Topology& topology, PlacementId placement)
+      : rows_(rows), topology_(topology), placement_(placement) {}
+
+  types::StoredValue Read(NamespaceId space, const Bytes& row) override {
+    const crdt::Row stored = rows_.Find({placement_, space, row, {}});
+    const std::optional<ByteView> value = ValueOfHomeRow(stored);
+    return {value ? std::optional(Bytes(*value)) : std::nullopt, stored.MaxStamp().packed};
+  }
+
+  types::RowListing List(NamespaceId space, PositionRange range, std::size_t rows_max) override {
+    std::map<Bytes, crdt::Row> read;
+    const Bytes to = Behind(range.to - 1);
+    const Bytes until =
+        rows_.Read({Before(range.from), to, static_cast<std::uint32_t>(rows_max)}, read);
+    types::RowListing listing;
+    listing.until = until == to ? range.to : std::max(PositionOfRow(until), range.from + 1);
+    for (const auto& [storage_key, row] : read) {
+      Result<crdt::RowKey> key = crdt::ParseStorageKey(storage_key);
+      if (!key || key->space != space || PositionOfRow(storage_key) >= listing.until) continue;
+      if (ValueOfHomeRow(row)) listing.rows.push_back(std::move(key->key));
+    }
+    return listing;
+  }
+
+  std::optional<types::HomeDatabaseInfo> FindDatabase(std::uint64_t number) override {
+    const std::vector<const topology::Namespace*> databases = DatabasesOf(topology_);
+    const topology::Namespace* const space =
+        number < databases.size() ? databases[number] : nullptr;
+    if (space == nullptr || space->placement != placement_) return std::nullopt;
+    return InfoOfDatabase(topology_, *space);
+  }
+
+  std::vector<std::uint64_t> NumbersOfAllDatabases() override {
+    const std::vector<const topology::Namespace*> databases = DatabasesOf(topology_);
+    std::vector<std::uint64_t> numbers;
+    for (std::size_t number = 0; number < databases.size(); ++number) {
+      if (databases[number] == nullptr) continue;
+      if (databases[number]->placement != placement_) return {};
+      numbers.push_back(number);
+    }
+    return numbers;
+  }
+
+  void MoveWritesTo(types::HomeRows& written, local::RangeDecision& decided) {
+    for (auto& [name, row] : written.cached()) {
+      if (!row.is_written) continue;
+      decided.decision.writes.push_back(
+          {decided.keys.size(), std::move(row.value), 0, crdt::Stamp{row.stamp}});
+      decided.keys.push_back({placement_, name.first, name.second, {}});
+      decided.before.push_back(rows_.Find(decided.keys.back()));
+    }
+  }
+
+ private:
+  // These two return storage keys around all those of a position.
+  Bytes Before(std::uint64_t position) const {
+    Bytes key;
+    AppendBigEndian(key, placement_.value);
+    AppendBigEndian(key, position << PositionRange::kShift);
+    return key;
+  }
+  Bytes Behind(std::uint64_t position) const {
+    Bytes key = Before(position);
+    key.resize(key.size() - PositionRange::kShift / 8);
+    return key.append(sizeof(Token), '\xff');
+  }
+
+  local::LocalRows& rows_;
+  const topology::Topology& topology_;
+  const PlacementId placement_;
+};
+
+types::HomeLayout LayoutOfHome(const topology::Topology& topology, PlacementId placement) {
+  return {topology.PartitionOfHome(placement), topology.partition_bits};
+}
+
+api::ClientAnswer RunBackupStep(const api::Transact& transact, const topology::Topology& topology,
+                                PlacementId placement, local::LocalRows& rows,
+                                types::HomeSlot& slot, const RowJournal* journal) {
+  const Result<api::HomeBackupStep> step = api::HomeBackupStepIn(transact);
+  if (!step || step->Writes() != transact.writes) {
+    return Refused(api::Status::kBadRequest, "the step of the backup is damaged");
+  }
+  return HomeBackupRun(*step, topology, placement, rows, slot).Run(journal);
+}
+
+}  // namespace
+
+local::BatchOrder OrderOfHomeStep(api::Transact step, const topology::Namespace& space,
+                                  const topology::Ring& ring, const RingNodeOptions& options,
+                                  std::shared_ptr<const homelog::Member> member,
+                                  std::shared_ptr<const RowJournal> journal) {
+  local::BatchOrder order;
+  // Requests with different first keys do not wait for each other's reads from the disk.
+  order.keys.push_back({space.placement,
+                        space.id,
+                        LayoutOfHome(ring.topology(), space.placement).KeyRow(step.key),
+                        {}});
+  order.may_write = step.writes;
+  order.spans_partition = true;
+  order.decide_locally = [&ring, &options, id = space.id, step = std::move(step),
+                          member = std::move(member),
+                          journal = std::move(journal)](Moment now, local::LocalRows& rows, bool) {
+    const topology::Topology& topology = ring.topology();
+    const topology::Namespace& own = *topology.FindNamespace(id);
+    local::RangeDecision decided;
+    decided.decision.only_reads = !step.writes;
+    std::optional<LoggedRequest> logged;
+    if (member) logged.emplace(*member, rows, topology, own.placement);
+    std::optional<api::ClientAnswer> refusal = logged ? logged->Refusal(now) : std::nullopt;
+    // The home may have got a log while this order waited.
+    if (!logged && topology.HomeOf(own)->HasLog()) refusal = api::HomeRedirect({}, "it has a log");
+    if (refusal) {
+      decided.decision.result = *std::move(refusal);
+      return decided;
+    }
+    types::HomeTerms terms{LayoutOfHome(topology, own.placement), InfoOfDatabase(topology, own),
+                           now.wall, topology.limits.key_bytes, topology.limits.value_bytes};
+    terms.notes_writes = logged.has_value();
+    if (options.Room() != DiskRoom::kPlenty) {
+      terms.why_no_room = RoomObjection(ring, options.Room(), api::Put{}).value().message;
+    }
+    SequencersCopy copy(rows, topology, own.placement);
+    types::HomeSlot slot(copy, std::move(terms));
+    if (api::IsHomeBackupStep(step)) {
+      decided.decision.result =
+          RunBackupStep(step, topology, own.placement, rows, slot, journal.get());
+    } else if (auto objection = ObjectionOfRestore(slot)) {
+      decided.decision.result = *std::move(objection);
+    } else {
+      decided.decision.result = options.interpreter(step, now, slot);
+    }
+    decided.spent = slot.spent();
+    rows.CountRows(slot.rows().work() / types::Tree::kLeafEntriesMax);
+    if (api::HasFailed(decided.decision.result.status)) return decided;
+    if (logged) {
+      logged->Log(now, own.name, slot, step.writes, decided);
+    } else if (step.writes) {
+      copy.MoveWritesTo(slot.rows(), decided);
+    }
+    decided.decision.effects = std::make_shared<types::HomeEffects>(std::move(slot.effects()));
+    return decided;
+  };
+  return order;
+}
+
+}  // namespace meridian::node

@@ -1,0 +1,269 @@
+#include "node/homes/home_requests.h"
+
+#include <algorithm>
+
+#include "api/home_backup.h"
+#include "api/home_program.h"
+#include "api/perhaps_done.h"
+#include "api/region_rules.h"
+#include "api/request_rules.h"
+#include "local/messages/home_messages.h"
+
+namespace meridian::node {
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr std::uint32_t kTryTimeoutMs = 3000 + api::kHomeHoldMs;
+constexpr Duration kFarSilence = std::chrono::seconds(1);
+constexpr std::size_t kFarBytesPerMs = 1000;  // A large request is given time to travel.
+constexpr Duration kPauseAfterFailure = milliseconds(20);
+constexpr std::uint32_t kPauseDoublingsMax = 4;
+constexpr std::uint32_t kFailuresOfAMiss = 3;
+constexpr Duration kSettleWithin = milliseconds(10);
+constexpr Duration kSettleAfterFailure = std::chrono::seconds(1);
+// By then the home has put the pops back, so this only frees a lane that nobody has reported on.
+constexpr Duration kOwedAtMost = std::chrono::seconds(70);
+// A larger answer is not left in its receipt.
+constexpr std::size_t kKeptAnswerBytesMax = 4096;
+
+bool IsPassingFailure(api::Status status) {
+  return status == api::Status::kUnavailable || status == api::Status::kTimeout ||
+         status == api::Status::kOverloaded;
+}
+
+}  // namespace
+
+void HomeRequests::Start(Actor actor) {
+  last_number_ = std::max(last_number_, local::FirstIdOf(actor));
+}
+
+std::optional<api::ClientAnswer> HomeRequests::ObjectionTo(const topology::Namespace* space) const {
+  const topology::Topology& topology = ring_.topology();
+  const topology::Placement* const home = space == nullptr ? nullptr : topology.HomeOf(*space);
+  if (home == nullptr) return Refused(api::Status::kBadRequest, "the database has been removed");
+  if (!ring_.HasSelf() && ring_.stage() != topology::Stage::kStaging) {
+    return Refused(api::Status::kUnavailable, "this node is not part of the ring; ask another");
+  }
+  if (auto objection = api::RegionObjection(ring_, *space, {})) return objection;
+  if (home->replicas.contains(ring_.self().region)) return std::nullopt;
+  if (!topology.MayEnter(home->id, ring_.self().region)) return api::NotHeldHere(ring_, *space);
+  for (const RegionId id : {ring_.self().region, home->home}) {
+    const topology::Region& region = *topology.FindRegion(id);
+    if (!region.gateways.empty()) continue;
+    return Refused(api::Status::kBadRequest,
+                   "the home of this database is in another region, and " + region.name +
+                       " has no gateway; add one");
+  }
+  return std::nullopt;
+}
+
+void HomeRequests::Begin(Moment now, RequestTag tag, api::Transact step) {
+  const topology::Namespace* const space = ring_.topology().FindNamespace(step.space);
+  std::optional<api::ClientAnswer> objection = ObjectionTo(space);
+  if (step.program.size() > api::ProgramBytesMaxOf(step)) {
+    objection = Refused(api::Status::kTooLarge, "a command or transaction has at most 8 MiB");
+  }
+  if (objection) return turn_.Reply(tag, api::EncodeAnswer(*objection));
+  ++begun_;
+  Add(now, tag, std::move(step), space->id);
+}
+
+void HomeRequests::Add(Moment now, std::optional<RequestTag> tag, api::Transact step,
+                       NamespaceId space) {
+  const std::uint32_t timeout_ms = step.options.timeout_ms;
+  const Duration patience = timeout_ms == 0 ? kPatience : milliseconds(timeout_ms);
+  step.options = {.timeout_ms = kTryTimeoutMs};
+  step.ticket = {ring_.self(), 0, ++last_number_, start_, 0, step.room};
+  if (step.writes) {
+    HomeLanes& lanes = lanes_[space];
+    step.ticket.lane = lanes.Take();
+    step.ticket.delivered = lanes.delivered(step.ticket.lane);
+  }
+  Request request{tag, std::move(step), space, now.monotonic + patience};
+  if (timeout_ms != 0) timers_.Arm(request.give_up_at, last_number_);
+  Try(now, requests_.emplace(last_number_, std::move(request)).first);
+}
+
+void HomeRequests::Try(Moment now, RequestMap::iterator at) {
+  auto& [id, request] = *at;
+  const topology::Namespace* const space = ring_.topology().FindNamespace(request.space);
+  if (auto objection = ObjectionTo(space)) {
+    return Fail(now, at, *std::move(objection), request.tries != 0);
+  }
+  repeated_ += request.tries == 0 ? 0 : 1;
+  request.step.space = space->name;
+  request.try_at = kNever;
+  const RegionId region = NextRegionOf(request, *ring_.topology().HomeOf(*space));
+  if (region == ring_.self().region) {
+    local_tries_.push_back({id, request.step});
+  } else {
+    SendFar(now, at, space->placement, region);
+  }
+  ++request.tries;
+}
+
+// A standby in this region is asked first, because it says at once where the home is.
+RegionId HomeRequests::NextRegionOf(Request& request, const topology::Placement& home) const {
+  const auto found = found_in_.find(home.id);
+  auto region = home.replicas.find(found != found_in_.end() ? found->second : ring_.self().region);
+  if (region == home.replicas.end()) region = home.replicas.find(home.home);
+  if (std::exchange(request.is_unanswered, true)) ++request.misses;
+  if (std::exchange(request.believed, region->first) != region->first) request.misses = 0;
+  for (std::size_t i = request.misses % home.replicas.size(); i != 0; --i) {
+    if (++region == home.replicas.end()) region = home.replicas.begin();
+  }
+  return region->first;
+}
+
+// A failure that is no redirect usually passes with a failover within that region.
+void HomeRequests::NoteWhereabouts(Request& request, const api::ClientAnswer& answer,
+                                   RegionId named) {
+  const topology::Namespace* const space = ring_.topology().FindNamespace(request.space);
+  const std::optional<RegionId> redirect = api::HomeRedirectIn(answer);
+  const RegionId home = redirect.value_or(named);
+  request.is_unanswered = false;
+  if (home != RegionId{} && space != nullptr) {
+    found_in_[space->placement] = home;
+    request.misses = 0;
+  } else if (redirect || ++request.failures % kFailuresOfAMiss == 0) {
+    ++request.misses;
+  }
+}
+
+void HomeRequests::SendFar(Moment now, RequestMap::iterator at, PlacementId placement,
+                           RegionId region) {
+  auto& [id, request] = *at;
+  const std::vector<ProcessId> gateways = gateways_.Candidates(now.monotonic);
+  const auto last =
+      static_cast<std::size_t>(std::ranges::find(gateways, last_gateway_) - gateways.begin());
+  turn_.Send(gateways[(last + request.tries) % gateways.size()],
+             Pack(local::HomeRequest{ring_.self(), id, placement, request.tries,
+                                     api::EncodeKeyCommand(request.step), region}));
+  const bool may_be_held = request.step.home_use == api::HomeUse::kBlocking;
+  const auto extra_ms = static_cast<std::int64_t>((may_be_held ? api::kHomeHoldMs : 0) +
+                                                  request.step.program.size() / kFarBytesPerMs);
+  TryAgainAt(now.monotonic + kFarSilence + milliseconds(extra_ms), at);
+}
+
+void HomeRequests::TryAgainAt(Instant when, RequestMap::iterator at) {
+  at->second.try_at = std::min(when, at->second.give_up_at);
+  timers_.Arm(at->second.try_at, at->first);
+}
+
+void HomeRequests::OnAnswer(Moment now, ProcessId from, std::uint64_t id, Bytes encoded) {
+  if (from.role == Role::kGateway) last_gateway_ = from;
+  const auto at = requests_.find(id);
+  if (at == requests_.end()) return;
+  Request& request = at->second;
+  Result<api::ClientAnswer> answer = api::DecodeAnswer(encoded);
+  if (!answer) answer = Refused(api::Status::kUnavailable, "the home's answer is damaged");
+  const api::HomeNote note = api::HomeNoteIn(*answer);
+  NoteWhereabouts(request, *answer, note.home);
+  if (answer->status == api::Status::kOk && note.overtaken_by == 0) {
+    return Succeed(now, at, std::move(encoded), note.owed);
+  }
+  // An earlier start of this node has had higher numbers, for its clock was ahead.
+  if (note.overtaken_by >= request.step.ticket.number) {
+    last_number_ = std::max(last_number_, note.overtaken_by) + 1;
+    request.step.ticket.number = last_number_;
+  } else if (note.overtaken_by == 0 && !IsPassingFailure(answer->status)) {
+    // Even a first try can reach the home twice, and kGone says that it has run.
+    const bool may_have_run = request.tries > 1 || answer->status == api::Status::kGone;
+    return Fail(now, at, std::move(*answer), may_have_run);
+  }
+  request.last_failure = api::CauseIn(answer->message);
+  const Duration pause =
+      kPauseAfterFailure * (1U << std::min(request.tries - 1, kPauseDoublingsMax));
+  TryAgainAt(now.monotonic + pause, at);
+}
+
+void HomeRequests::Succeed(Moment now, RequestMap::iterator at, Bytes answer, std::uint64_t owed) {
+  const Request& request = at->second;
+  const std::uint32_t lane = request.step.ticket.lane;
+  if (owed != 0) {
+    owed_[owed] = {request.space, lane};
+    owed_timers_.Arm(now.monotonic + kOwedAtMost, owed);
+  } else if (request.step.writes && answer.size() > kKeptAnswerBytesMax) {
+    lanes_[request.space].SettleBy(lane, now.monotonic + kSettleAfterFailure);
+  } else if (request.step.writes) {
+    lanes_[request.space].Free(lane);
+  }
+  if (request.tag) turn_.Reply(*request.tag, std::move(answer));
+  requests_.erase(at);
+}
+
+// The lane's next request fences this one, and puts back whatever it may have popped.
+void HomeRequests::Fail(Moment now, RequestMap::iterator at, api::ClientAnswer failure,
+                        bool may_have_run) {
+  const Request& request = at->second;
+  if (request.step.writes) {
+    lanes_[request.space].SettleBy(request.step.ticket.lane, now.monotonic + kSettleAfterFailure);
+    if (may_have_run) api::MarkPerhapsDone(failure);
+  }
+  if (request.tag) turn_.Reply(*request.tag, api::EncodeAnswer(failure));
+  requests_.erase(at);
+}
+
+void HomeRequests::Settle(Moment now, const api::SettlePops& pops) {
+  const auto owed = owed_.extract(pops.number);
+  if (owed.empty()) return;
+  HomeLanes& lanes = lanes_[owed.mapped().space];
+  if (pops.is_delivered) lanes.delivered(owed.mapped().lane) = pops.number;
+  lanes.SettleBy(owed.mapped().lane,
+                 now.monotonic + (pops.is_delivered ? kSettleWithin : Duration{}));
+}
+
+void HomeRequests::SettleLanes(Moment now) {
+  for (auto& [id, lanes] : lanes_) {
+    while (lanes.NextDue() <= now.monotonic) {
+      const topology::Namespace* const space = ring_.topology().FindNamespace(id);
+      if (ObjectionTo(space)) {
+        lanes.Free(lanes.Take());
+      } else {
+        Add(now, std::nullopt, api::HomeStepOf(space->name, {}, true), id);
+      }
+    }
+  }
+}
+
+void HomeRequests::Tick(Moment now) {
+  for (const std::uint64_t number : owed_timers_.DueBy(now.monotonic)) Settle(now, {number, false});
+  for (const std::uint64_t id : timers_.DueBy(now.monotonic)) {
+    const auto at = requests_.find(id);
+    if (at == requests_.end()) continue;
+    const Request& request = at->second;
+    if (now.monotonic >= request.give_up_at) {
+      if (request.tag) ++given_up_;
+      const std::string why = "the home of namespace '" + request.step.space +
+                              "' has not answered" +
+                              (request.last_failure.empty() ? "" : ": " + request.last_failure);
+      Fail(now, at, Refused(api::Status::kUnavailable, why), true);
+    } else if (now.monotonic >= request.try_at) {
+      Try(now, at);
+    }
+  }
+  SettleLanes(now);
+}
+
+Instant HomeRequests::NextDeadline() const {
+  Instant next = std::min(timers_.Next(), owed_timers_.Next());
+  for (const auto& [id, lanes] : lanes_) next = std::min(next, lanes.NextDue());
+  return next;
+}
+
+std::size_t HomeRequests::waiting() const {
+  std::size_t count = requests_.size() + owed_.size();
+  for (const auto& [id, lanes] : lanes_) count += lanes.unsettled();
+  return count;
+}
+
+void HomeRequests::Describe(api::Report& report) const {
+  report.Counter("home_requests_total", "Requests of this node's Redis clients to homes.", begun_);
+  report.Counter("home_repeats_total", "Further tries of requests to homes.", repeated_);
+  report.Counter("home_requests_unanswered_total",
+                 "Requests to homes that were given up, so that a write's outcome is unknown.",
+                 given_up_);
+}
+
+}  // namespace meridian::node

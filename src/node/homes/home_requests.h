@@ -1,0 +1,112 @@
+// Takes the requests of this node's Redis clients to their homes, and repeats them until they are
+// answered (docs/adr/0067-receipts.md).
+//
+//     the home is this region      a try is served like any request, and forwarded to the sequencer
+//     it is another                a try goes by way of the gateways, and may be lost
+//
+// All tries of a request have one ticket, so the home runs it once and answers the others from its
+// receipt. Only a home that is unreachable for all of the patience leaves an outcome unknown.
+//
+// A home with standbys may have moved. The node asks the region that has answered last, follows a
+// standby's redirect, and tries the home's other regions in turn while it gets neither.
+
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "api/answer.h"
+#include "api/command.h"
+#include "api/report.h"
+#include "base/timer_queue.h"
+#include "base/turn.h"
+#include "node/homes/gateway_choice.h"
+#include "node/homes/home_lanes.h"
+
+namespace meridian::node {
+
+class HomeRequests {
+ public:
+  static constexpr Duration kPatience = std::chrono::seconds(30);
+
+  struct LocalTry {
+    std::uint64_t id = 0;
+    api::Transact step;
+  };
+
+  // Both must outlive this object. `start` differs at each start of the process.
+  HomeRequests(const topology::Ring& ring, Turn& turn, std::uint64_t start)
+      : ring_(ring), turn_(turn), start_(start) {}
+
+  // Numbers ascend from here on. Requests are begun only once the actor's incarnation is durable.
+  void Start(Actor actor);
+  // It is answered within the step's timeout, or else within kPatience.
+  void Begin(Moment now, RequestTag tag, api::Transact step);
+  // Each of these has to be answered.
+  std::vector<LocalTry> TakeLocalTries() { return std::exchange(local_tries_, {}); }
+  // `from` is a gateway, or this node.
+  void OnAnswer(Moment now, ProcessId from, std::uint64_t id, Bytes answer);
+  void Settle(Moment now, const api::SettlePops& pops);
+  void Heard(Moment now, ProcessId gateway) { gateways_.Heard(now.monotonic, gateway); }
+  const GatewayChoice& gateways() const { return gateways_; }
+  void Tick(Moment now);
+  Instant NextDeadline() const;
+  void Describe(api::Report& report) const;
+
+  // This includes receipts that have to be settled before the process ends.
+  std::size_t waiting() const;
+
+ private:
+  struct Request {
+    std::optional<RequestTag> tag;  // One without only settles its lane.
+    api::Transact step;
+    NamespaceId space;
+    Instant give_up_at;
+    Instant try_at = kNever;
+    std::uint32_t tries = 0;
+    std::string last_failure{};
+    RegionId believed{};       // This was taken for the home at its last try.
+    std::uint32_t misses = 0;  // So many tries since then have found no home.
+    std::uint32_t failures = 0;
+    bool is_unanswered = false;
+  };
+  using RequestMap = std::map<std::uint64_t, Request>;
+  // Its client has the reply, or is about to get it.
+  struct Owed {
+    NamespaceId space;
+    std::uint32_t lane = 0;
+  };
+
+  std::optional<api::ClientAnswer> ObjectionTo(const topology::Namespace* space) const;
+  void Add(Moment now, std::optional<RequestTag> tag, api::Transact step, NamespaceId space);
+  void Try(Moment now, RequestMap::iterator at);
+  void TryAgainAt(Instant when, RequestMap::iterator at);
+  RegionId NextRegionOf(Request& request, const topology::Placement& home) const;
+  void NoteWhereabouts(Request& request, const api::ClientAnswer& answer, RegionId named);
+  void SendFar(Moment now, RequestMap::iterator at, PlacementId placement, RegionId region);
+  void Succeed(Moment now, RequestMap::iterator at, Bytes answer, std::uint64_t owed);
+  void Fail(Moment now, RequestMap::iterator at, api::ClientAnswer failure, bool may_have_run);
+  void SettleLanes(Moment now);
+
+  const topology::Ring& ring_;
+  Turn& turn_;
+  const std::uint64_t start_;
+  GatewayChoice gateways_{ring_};
+  ProcessId last_gateway_{};  // It has brought the last answer.
+  std::uint64_t last_number_ = 0;
+  RequestMap requests_;
+  std::map<PlacementId, RegionId> found_in_;  // These homes were last found there.
+  std::map<NamespaceId, HomeLanes> lanes_;
+  std::map<std::uint64_t, Owed> owed_;  // These are keyed by their requests' numbers.
+  TimerQueue timers_;
+  TimerQueue owed_timers_;
+  std::vector<LocalTry> local_tries_;
+  std::uint64_t begun_ = 0;
+  std::uint64_t repeated_ = 0;
+  std::uint64_t given_up_ = 0;
+};
+
+}  // namespace meridian::node

@@ -1,0 +1,411 @@
+#include "node/requests/forwarder.h"
+
+#include <algorithm>
+#include <iterator>
+
+#include "api/home_program.h"
+#include "api/perhaps_done.h"
+#include "api/request_rules.h"
+#include "base/hash.h"
+#include "local/hints/stand_ins.h"
+#include "local/replica/slot_changes.h"
+
+namespace meridian::node {
+namespace {
+
+// What a forwarded request has less time than the one that was asked: for timers, which are rounded
+// up, and the way back.
+constexpr Duration kMarginLeast = std::chrono::milliseconds(40);
+constexpr Duration kMarginMost = std::chrono::milliseconds(100);
+// What was refused for its view waits so long for the newer one, at most.
+constexpr Duration kOtherViewAgain = std::chrono::milliseconds(10);
+// The receipts of further commands are left to expire.
+constexpr std::size_t kWaitingAcksMax = 16384;
+constexpr Duration kBetweenProbes = std::chrono::milliseconds(50);
+
+// Under what a peer is asked for its clock for the sake of a request: its answer is not the one to
+// the request, whatever that has for values.
+std::uint64_t ClockIdOf(std::uint64_t id) {
+  return ~id;
+}
+
+bool IsSuccess(api::Status status) {
+  return status == api::Status::kOk || status == api::Status::kSiblings ||
+         status == api::Status::kNotFound;
+}
+
+// An earlier try may have done it, whatever the last one says.
+Bytes WithMaybe(Bytes answer) {
+  Result<api::ClientAnswer> decoded = api::DecodeAnswer(answer);
+  if (!decoded) return answer;
+  api::MarkPerhapsDone(*decoded);
+  return api::EncodeAnswer(*decoded);
+}
+
+}  // namespace
+
+void Forwarder::Start(Moment now, std::uint64_t id, KeyRequest request, Duration timeout,
+                      Route route) {
+  const Token token = request.row.token();
+  Request& started = requests_[id];
+  started.command = std::move(request.command);
+  api::OnKeyOf(started.command).key = std::move(request.row.key);
+  api::OnKeyOf(started.command).element = std::move(request.row.element);
+  started.view = ring_.view();
+  started.partition = request.partition;
+  started.turn = HashOf("copy", id);
+  started.deadline = now.monotonic + timeout;
+  const bool sloppy = api::OnKeyOf(started.command).options.sloppy;
+  const std::uint32_t tries = request.list->primaries + (sloppy ? 1 : 0);
+  started.slot = local::SlotOfToken(token);
+  if (IsOrdered(started.command)) {
+    const bool has_receipt =
+        started.writes() && ring_.format() >= kNewestFormat && request.list->primaries > 1;
+    if (has_receipt && !route.attempt) {
+      route.attempt = {{Self(), id}, static_cast<std::uint32_t>(Milliseconds(timeout)) + 1};
+    }
+    started.may_have_acted = route.attempt && route.attempt->is_retry && route.sender == NodeId{};
+    started.route = route;
+  }
+  started.share = api::IsOnce(started.command) || started.route ? timeout : timeout / tries;
+  Try(now, requests_.find(id));
+}
+
+bool Forwarder::MayAsk(const topology::PreferenceList& list, Route route, NodeId node) const {
+  if (node == Self()) return !route.skips_self;
+  const auto place = [&](NodeId one) { return std::ranges::find(list.nodes, one); };
+  return route.sender == NodeId{} || (node != route.sender && place(node) <= place(Self()));
+}
+
+std::vector<NodeId> Forwarder::SequencersFor(Moment now, const topology::PreferenceList& list,
+                                             Route route) const {
+  std::vector<NodeId> nodes = choice_.Candidates(now.monotonic, list);
+  std::erase_if(nodes, [&](NodeId node) { return !MayAsk(list, route, node); });
+  return nodes;
+}
+
+bool Forwarder::IsSequencer(Moment now, const topology::PreferenceList& list, Route route) const {
+  const auto may_ask = [&](NodeId node) { return MayAsk(list, route, node); };
+  return choice_.Best(now.monotonic, list, may_ask) == Self();
+}
+
+// Who may run the request, best first: primaries that are up; for a sloppy one then the fallbacks
+// that are, this node perhaps among them.
+std::vector<NodeId> Forwarder::CandidatesFor(Moment now, const Request& request) const {
+  if (request.bound_to) return {*request.bound_to};
+  if (request.route) return SequencersFor(now, *ring_.ListOf(request.partition), *request.route);
+  local::Healthy healthy = local::HealthyOf(*ring_.ListOf(request.partition), liveness_, Self());
+  std::erase(healthy.primaries, Self());  // a primary only while it is being filled
+  if (api::IsForAnyCopy(request.command) && !healthy.primaries.empty()) {
+    const auto first = static_cast<std::ptrdiff_t>(request.turn % healthy.primaries.size());
+    std::ranges::rotate(healthy.primaries, healthy.primaries.begin() + first);
+  }
+  // Who has no room would refuse a new value.
+  if (LeastRoomFor(request.command) == DiskRoom::kPlenty) {
+    std::ranges::stable_partition(healthy.primaries,
+                                  [&](NodeId node) { return liveness_.HasRoom(node); });
+  }
+  if (api::OnKeyOf(request.command).options.sloppy) {
+    std::ranges::move(healthy.fallbacks, std::back_inserter(healthy.primaries));
+  }
+  return std::move(healthy.primaries);
+}
+
+bool Forwarder::WasTried(const Request& request, NodeId node) {
+  return std::ranges::find(request.tried, node) != request.tried.end();
+}
+
+bool Forwarder::FollowRing(RequestMap::iterator at) {
+  Request& request = at->second;
+  if (request.view == ring_.view()) return true;
+  if (const auto objection = api::Objection(ring_, request.command)) {
+    Refuse(at, objection->status, objection->message, request.may_have_run());
+    return false;
+  }
+  request.view = ring_.view();
+  request.partition = PlaceOf(ring_, api::OnKeyOf(request.command));
+  return true;
+}
+
+// At the best node that was not tried yet; again from the first when all were.
+void Forwarder::Try(Moment now, RequestMap::iterator at) {
+  if (!FollowRing(at)) return;
+  auto& [id, request] = *at;
+  const std::vector<NodeId> candidates = CandidatesFor(now, request);
+  if (candidates.empty()) {
+    return Refuse(at, api::Status::kUnavailable,
+                  "none of the key's " +
+                      std::to_string(ring_.ListOf(request.partition)->primaries) +
+                      " replicas is up; allow fallback nodes (sloppy)",
+                  request.may_have_run());
+  }
+  auto next =
+      std::ranges::find_if_not(candidates, [&](NodeId node) { return WasTried(request, node); });
+  if (next == candidates.end()) {
+    request.tried.clear();
+    next = candidates.begin();
+  }
+  request.may_have_acted |= request.may_act();
+  request.tried.push_back(*next);
+  if (*next == Self()) return End(at, std::nullopt);
+  request.at = ring_.Process(*next);
+  EndTryAt(now.monotonic + request.share, id, request);
+  Send(now, id, request);
+}
+
+void Forwarder::EndTryAt(Instant when, std::uint64_t id, Request& request) {
+  request.ends = std::min(when, request.deadline);
+  timers_.Arm(request.ends, id);
+}
+
+// The primary is to have its say, a reason for a failure too, before this node's time is over.
+void Forwarder::Send(Moment now, std::uint64_t id, Request& request) {
+  Peer& peer = peers_[request.at];
+  const Duration left = request.deadline - now.monotonic;
+  const Duration margin = std::clamp(left / 10, kMarginLeast, kMarginMost);
+  const Instant until = request.deadline - std::min(margin, left / 2);
+  if (!request.bound_to) request.incarnation = peer.incarnation;
+  request.sent = !request.writes() || peer.clock.IsFresh(now.monotonic);
+  if (request.route) {
+    const NodeId node{request.at.number};
+    if (request.writes() && choice_.IsQuiet(now.monotonic, node)) request.sent = false;
+    // The sender has waited for that node already, or it would not have come here.
+    const bool is_doubted =
+        request.route->sender != NodeId{} && choice_.IsQuiet(now.monotonic, node);
+    const Duration waited =
+        is_doubted ? SequencerChoice::kSilent - SequencerChoice::kQuiet : Duration{};
+    choice_.Asked(now.monotonic - waited, node);
+    request.look_at = now.monotonic + SequencerChoice::kQuiet;
+    timers_.Arm(request.look_at, id);
+  }
+  // Also in place of what the client said, on this node's clock.
+  api::OnKeyOf(request.command).options.begin_by_us =
+      request.writes() ? PeerClock::Told(peer.clock.AtLeast(request.ends)) : 0;
+  local::Forward forward{
+      ClockIdOf(id), {}, request.incarnation, local::RequestDeadline::Until(now.monotonic, until)};
+  if (request.sent) {
+    forward.id = id;
+    forward.request = api::EncodeKeyCommand(request.command);
+    if (request.route) forward.for_sequencer = ExtrasOf(now, request, peer);
+  } else {
+    forward.request = api::EncodeCommand(api::GetClock{});
+  }
+  turn_.Send(request.at, Pack(forward));
+}
+
+local::ForSequencer Forwarder::ExtrasOf(Moment now, const Request& request, Peer& peer) {
+  const bool may_report =
+      reporter_ && request.view == ring_.view() && !api::HasHomeTicket(request.command);
+  return {may_report ? reporter_(now, {request.at.number}, request.partition, request.slot)
+                     : std::nullopt,
+          request.route.value().attempt, std::exchange(peer.acks, {})};
+}
+
+void Forwarder::Acknowledge(ProcessId sequencer, const local::ReceiptAck& ack) {
+  std::vector<local::ReceiptAck>& acks = peers_[sequencer].acks;
+  if (acks.size() < kWaitingAcksMax) acks.push_back(ack);
+}
+
+void Forwarder::PassOn(Moment now, NodeId sender, const local::ReceiptAck& ack) {
+  const topology::PreferenceList* const list = ring_.ListOf(ack.partition);
+  if (list == nullptr) return;
+  const auto may_ask = [&](NodeId node) { return MayAsk(*list, {sender}, node); };
+  const std::optional<NodeId> next = choice_.Best(now.monotonic, *list, may_ask);
+  if (next && next != Self()) Acknowledge(ring_.Process(*next), ack);
+}
+
+bool Forwarder::EndForRetry(RequestMap::iterator at) {
+  const std::optional<Route>& route = at->second.route;
+  if (!route || !route->attempt) return false;
+  local::Attempt retry = *route->attempt;
+  if (route->sender != NodeId{}) {
+    Refuse(at, api::Status::kUnavailable, "the key's sequencer has not answered", true);
+    return true;
+  }
+  retry.is_retry = at->second.may_have_acted = true;
+  End(at, std::nullopt);
+  ended_.back().retry = retry;
+  return true;
+}
+
+void Forwarder::AskForClock(Moment now, std::uint64_t id, const Request& request) {
+  turn_.Send(
+      request.at,
+      Pack(local::Forward{ClockIdOf(id), api::EncodeCommand(api::GetClock{}), request.incarnation,
+                          local::RequestDeadline::Until(now.monotonic, request.deadline)}));
+}
+
+// A peer answers the question for its clock at once, however long its commands take.
+void Forwarder::LookAtSilence(Moment now, RequestMap::iterator at) {
+  auto& [id, request] = *at;
+  request.look_at = kNever;
+  if (request.at == ProcessId{}) return;
+  // A peer that has restarted may have lost the command, and need not be silent.
+  const std::uint64_t incarnation = peers_[request.at].incarnation;
+  if (request.sent && request.incarnation != 0 && incarnation > request.incarnation) {
+    return OnRefused(now, request.at,
+                     {.id = id, .addressed = request.incarnation, .incarnation = incarnation});
+  }
+  const NodeId node{request.at.number};
+  const bool may_move = !request.writes() || !request.sent;
+  if (choice_.IsSilent(now.monotonic, node)) {
+    if (!may_move || request.bound_to) {
+      if (!FollowRing(at)) return;
+      const auto others = SequencersFor(now, *ring_.ListOf(request.partition), *request.route);
+      if (!others.empty() && others.front() != node && EndForRetry(at)) return;
+    }
+    if (may_move) return Try(now, at);
+  }
+  if (!request.sent) return Send(now, id, request);
+  Instant& probed_at = peers_[request.at].probed_at;
+  if (choice_.IsQuiet(now.monotonic, node) && probed_at <= now.monotonic - kBetweenProbes) {
+    probed_at = now.monotonic;
+    choice_.Asked(now.monotonic, node);
+    AskForClock(now, id, request);
+  }
+  request.look_at = now.monotonic + SequencerChoice::kQuiet;
+  timers_.Arm(request.look_at, id);
+}
+
+void Forwarder::OnPeerIncarnation(ProcessId peer, std::uint64_t incarnation) {
+  if (incarnation == 0 || peers_[peer].incarnation == incarnation) return;
+  peers_[peer] = {incarnation, {}};
+  choice_.OnStarted({peer.number});
+}
+
+// Now the request itself can leave.
+void Forwarder::OnClock(Moment now, RequestMap::iterator at, const Bytes& answer) {
+  auto& [id, request] = *at;
+  const Result<api::ClientAnswer> decoded = api::DecodeAnswer(answer);
+  const auto clock = decoded ? api::ClockIn(*decoded) : std::nullopt;
+  if (!clock || request.sent) return;
+  peers_[request.at].clock.Hear(now.monotonic, *clock);
+  Send(now, id, request);
+}
+
+void Forwarder::OnForwarded(Moment now, ProcessId from, local::Forwarded forwarded) {
+  if (const auto asker = requests_.find(ClockIdOf(forwarded.id)); asker != requests_.end()) {
+    if (asker->second.at == from) OnClock(now, asker, forwarded.answer);
+    return;
+  }
+  const auto at = requests_.find(forwarded.id);
+  if (at == requests_.end()) return;
+  Request& request = at->second;
+  const bool succeeded = IsSuccess(api::StatusIn(forwarded.answer));
+  if (request.at != from || !request.sent) {  // an earlier try
+    if (!succeeded) return;
+    if (!request.writes() || !request.may_act()) return End(at, std::move(forwarded.answer));
+    request.answer = std::move(forwarded.answer);
+    return;
+  }
+  if (request.answer) return End(at, std::move(request.answer));
+  if (TryAnother(now, at, forwarded.answer)) return;
+  const std::optional<local::Attempt> attempt =
+      request.route ? request.route->attempt : std::nullopt;
+  if (attempt && succeeded && !attempt->is_retry && request.route->sender == NodeId{}) {
+    Acknowledge(from, {request.partition, attempt->command});
+  }
+  if (request.writes() && request.may_have_acted && !succeeded) {
+    forwarded.answer = WithMaybe(std::move(forwarded.answer));
+  }
+  End(at, std::move(forwarded.answer));
+}
+
+bool Forwarder::TryAnother(Moment now, RequestMap::iterator at, const Bytes& answer) {
+  if (api::StatusIn(answer) != api::Status::kUnavailable) return false;
+  const Result<api::ClientAnswer> decoded = api::DecodeAnswer(answer);
+  // Another replica would only take the partition over to say the same.
+  if (!decoded || api::HomeRedirectIn(*decoded)) return false;
+  Request& request = at->second;
+  // An answer that comes at once must not be asked for again and again.
+  if (decoded->maybe) return !request.may_have_acted && EndForRetry(at);
+  request.at = {};  // it has done nothing
+  request.bound_to.reset();
+  if (!FollowRing(at)) return true;
+  if (std::ranges::all_of(CandidatesFor(now, request),
+                          [&](NodeId node) { return WasTried(request, node); })) {
+    return false;
+  }
+  Try(now, at);
+  return true;
+}
+
+void Forwarder::OnRefused(Moment now, ProcessId from, const local::ForwardRefused& refused) {
+  OnPeerIncarnation(from, refused.incarnation);
+  auto at = requests_.find(refused.id);
+  if (at == requests_.end()) at = requests_.find(ClockIdOf(refused.id));
+  if (at == requests_.end() || at->second.at != from) return;  // an earlier try
+  Request& request = at->second;
+  if (refused.incarnation == refused.addressed) {
+    // One of the two has an older view. That says nothing about a command that was sent before or
+    // after the refused question for the clock.
+    if (refused.id != at->first && request.sent) return;
+    // Another incarnation cannot know whether the one that was addressed has run it.
+    const bool has_restarted =
+        request.sent && request.incarnation != 0 && request.incarnation != refused.incarnation;
+    request.may_have_acted |= has_restarted;
+    if (has_restarted && api::IsOnce(request.command)) return RefuseForRestart(at);
+    if (request.sent && request.writes() && api::IsOnce(request.command)) {
+      request.bound_to = NodeId{from.number};
+    }
+    if (request.answer) return End(at, std::move(request.answer));
+    request.tried.pop_back();
+    request.at = {};
+    return EndTryAt(now.monotonic + kOtherViewAgain, at->first, request);
+  }
+  if (request.incarnation != refused.addressed) return;  // sent again since
+  if (refused.addressed != 0 && (request.sent || request.bound_to)) request.may_have_acted = true;
+  if (!api::IsOnce(request.command) || !request.may_have_acted) {
+    request.bound_to.reset();
+    return Send(now, at->first, request);
+  }
+  RefuseForRestart(at);
+}
+
+void Forwarder::RefuseForRestart(RequestMap::iterator at) {
+  if (EndForRetry(at)) return;
+  Refuse(at, api::Status::kUnavailable, "a replica of the key restarted before it answered", true);
+}
+
+void Forwarder::FollowView(Moment now) {
+  std::vector<std::uint64_t> refused;
+  for (const auto& [id, request] : requests_) {
+    if (request.at == ProcessId{}) refused.push_back(id);
+  }
+  for (const std::uint64_t id : refused) Try(now, requests_.find(id));
+}
+
+void Forwarder::Tick(Moment now) {
+  for (const std::uint64_t id : timers_.DueBy(now.monotonic)) {
+    const auto at = requests_.find(id);
+    if (at == requests_.end()) continue;
+    Request& request = at->second;
+    if (now.monotonic < request.ends) {
+      if (now.monotonic >= request.look_at) LookAtSilence(now, at);
+    } else if (request.answer) {
+      End(at, std::move(request.answer));
+    } else if (now.monotonic < request.deadline) {
+      Try(now, at);
+    } else {
+      Refuse(at, api::Status::kTimeout, "no replica of the key answered; try again",
+             request.may_have_run());
+    }
+  }
+}
+
+// `maybe`: it may have been done, if it writes.
+void Forwarder::Refuse(RequestMap::iterator at, api::Status status, const std::string& why,
+                       bool maybe) {
+  api::ClientAnswer refusal = api::Refused(status, why);
+  if (maybe && at->second.writes()) api::MarkPerhapsDone(refusal);
+  End(at, api::EncodeAnswer(refusal));
+}
+
+void Forwarder::End(RequestMap::iterator at, std::optional<Bytes> answer) {
+  Request& request = at->second;
+  ended_.push_back(
+      {at->first, std::move(answer), std::move(request.command), request.may_have_acted});
+  requests_.erase(at);
+}
+
+}  // namespace meridian::node

@@ -1,0 +1,420 @@
+#include "node/requests/paged_requests.h"
+
+#include <algorithm>
+
+#include "api/request_rules.h"
+#include "base/overloaded.h"
+#include "crdt/kind_traits.h"
+#include "crdt/types/counter.h"
+#include "node/requests/outcome_answer.h"
+
+namespace meridian::node {
+namespace {
+
+constexpr std::uint32_t kFirstRowsOfAnExpiry = 32;
+
+}  // namespace
+
+// Within what the key has, however the caller came by the ends.
+void PagedRequests::Limit(Request& request, const types::ElementRange& range) const {
+  request.from = std::max(request.from, request.start + range.from);
+  request.to = std::min(request.to, request.start + range.to);
+}
+
+void PagedRequests::Prepare(Request& request, const api::List& list) {
+  Limit(request, types::RowsBetween(list.kind, list.from, list.to));
+  if (!list.after.empty()) {
+    Limit(request, {list.reverse ? Bytes() : list.after,
+                    list.reverse ? list.after : crdt::EndOf(list.kind)});
+  }
+  request.backward = list.reverse;
+  request.kind = list.kind;
+  // One more says where the next page begins.
+  request.rows_max = std::min(kRowsAtOnce, list.limit + 1);
+  // Who asks for one field wants to know what its next value is to follow.
+  const bool is_one = crdt::HasValues(list.kind) && list.to == list.from + '\0';
+  request.is_one = is_one;
+  if (is_one && !list.reverse && types::CounterTally::Suits(list.kind)) {
+    request.counter = request.start + crdt::ElementOfName(list.kind, list.from);
+  }
+  request.lister.emplace(ElementLister::Options{request.what.row, list.limit, list.reverse, is_one},
+                         signer_);
+}
+
+void PagedRequests::PrepareSum(Request& request) const {
+  Limit(request, types::CellsOf(request.what.row.element));
+  request.counts = true;
+  if (!types::CounterTally::Suits(request.kind)) return;
+  request.counter = request.start + request.what.row.element;
+  request.rows_max = first_cells_;
+}
+
+void PagedRequests::Start(Moment now, std::uint64_t id, KeyRequest request, Instant deadline) {
+  const Instant stops = deadline - (deadline - now.monotonic) / 4;
+  const auto at = requests_.emplace(id, Request{std::move(request), deadline, stops}).first;
+  Request& started = at->second;
+  started.replicas = api::ReplicasAsked(started.what.options(), started.what.list->primaries);
+  crdt::RowKey whole = started.what.row;
+  whole.element.clear();
+  started.start = crdt::StorageKey(whole);
+  started.from = started.start;
+  started.kind = crdt::KindOf(started.what.row.element);
+  started.began_ms = EpochMilliseconds(now.wall);
+  started.view = {ring_.topology().FindNamespace(whole.space)->policy, started.began_ms};
+  started.to = started.start + '\xff';
+  const auto belongs_elsewhere = [](const auto&) { MERIDIAN_CHECK(false); };
+  Visit(Overloaded{
+            [&](const api::List& list) {
+              Prepare(started, list);
+              ReadOn(now, id, started);
+            },
+            [&](const api::Clear& clear) {
+              if (auto refusal = Prepare(started, clear)) return End(at, std::move(*refusal));
+              ReadOn(now, id, started);
+            },
+            [&](const api::GetCounter&) {
+              PrepareSum(started);
+              AwaitSum(at);
+            },
+            [&](const api::Increment& increment) { Increase(now, at, increment); },
+            [&](const api::Get& command) { belongs_elsewhere(command); },
+            [&](const api::GetConflicts& command) { belongs_elsewhere(command); },
+            [&](const api::Put& command) { belongs_elsewhere(command); },
+            [&](const api::Delete& command) { belongs_elsewhere(command); },
+            [&](const api::WriteIf& command) { belongs_elsewhere(command); },
+            [&](const api::Transact& command) { belongs_elsewhere(command); },
+            [&](const api::Expire& expire) {
+              started.kind = expire.kind;
+              started.rows_max = kFirstRowsOfAnExpiry;
+              Limit(started, types::AllOf(expire.kind));
+              if (expire.kind == api::Kind::kCounter)
+                started.counter = started.start + crdt::CounterElement();
+              ReadOn(now, id, started);
+            },
+        },
+        started.what.command);
+}
+
+void PagedRequests::Increase(Moment now, RequestMap::iterator at, const api::Increment& increment) {
+  Request& request = at->second;
+  constexpr std::uint64_t kSecondsAheadMax = 24 * 3600;
+  if (crdt::GenerationOf(crdt::OwnerOf(increment.contributor)) >
+      request.view.now_ms() / 1000 + kSecondsAheadMax) {
+    return End(at,
+               Refused(api::Status::kBadRequest,
+                       "the generation of this id is in the future; it is the seconds since 1970"));
+  }
+  local::PutOrder order = WriteOf(now, request, request.what.row.element);
+  if (increment.contributor.empty()) {
+    order.edit = local::CellEdit{{increment.by, {}, false}, local::CellEdit::Target::kOwn};
+  } else {
+    order.edit = local::CellEdit{{0, {increment.nth, increment.total, 0, 0}, false}};
+    order.key.element += crdt::OwnerOf(increment.contributor);
+  }
+  PrepareSum(request);
+  steps_.emplace(order.ticket.value, at->first);
+  coordinator_.Put(now, std::move(order));
+}
+
+void PagedRequests::ReadOn(Moment now, std::uint64_t id, Request& request) {
+  local::RangeOrder order;
+  order.ticket = {tickets_.Next()};
+  order.partition = request.what.partition;
+  order.from = request.from;
+  order.to = request.to;
+  order.backward = request.backward;
+  order.rows_max = request.rows_max;
+  order.r = request.replicas;
+  order.timeout = std::max(request.deadline - now.monotonic, Duration{1});
+  order.with_seen = request.sees;
+  order.counter = request.counter;
+  order.wants_live_cells = request.clears;
+  order.skips_hidden = request.skips_hidden;
+  order.acknowledged = request.acknowledged;
+  if (!request.life) order.life = request.start + crdt::LifeElement(request.kind);
+  if (request.lister) order.wish = {local::SummaryWish::Kind::kIfDead};
+  if (api::WriteIn<api::Expire>(request.what.command) != nullptr) {
+    order.wish = {local::SummaryWish::Kind::kAlways};
+  }
+  steps_.emplace(order.ticket.value, id);
+  coordinator_.ReadRange(now, std::move(order));
+}
+
+void PagedRequests::OnRange(Moment now, local::RangeOutcome outcome) {
+  const auto step = steps_.extract(outcome.end.ticket.value);
+  const auto at = step.empty() ? requests_.end() : requests_.find(step.mapped());
+  if (at == requests_.end()) return;
+  Request& request = at->second;
+  if (outcome.end.status != local::OutcomeStatus::kDone) {
+    if (request.counts) return FailSum(now, at, outcome.end);
+    return End(at, AnswerOf(now.wall, outcome.end, Shown::kValues, ring_.topology(), signer_));
+  }
+  request.after = std::max(request.after, outcome.end.after);
+  (request.backward ? request.to : request.from) = outcome.next;
+  if (request.from >= request.to) outcome.next.clear();  // The rest is known to be empty.
+  if (!request.life) {
+    request.view.SetHeader(request.kind, outcome.life);
+    request.life = std::move(outcome.life);
+  }
+  for (const local::StoredRow& row : outcome.rows)
+    request.written = std::max(request.written, row.row.MaxStamp());
+  request.written = std::max(request.written, outcome.latest);
+  request.acknowledged = std::move(outcome.acknowledged);
+  if (outcome.sum && !TakeSum(request, outcome)) outcome.sum.reset();
+  if (request.lister) return AddToList(now, at, outcome);
+  if (request.counts) return AddToSum(now, at, outcome);
+  request.clears ? ClearPage(now, at, outcome) : ExpireIfThere(now, at, outcome);
+}
+
+// Only a request for the sum alone can do without the header that came with the first page.
+bool PagedRequests::TakeSum(Request& request, local::RangeOutcome& page) const {
+  const bool lists_on = request.lister && !request.is_one;
+  if (lists_on && CounterAtEndOf(request, page) != request.counter) return false;
+  if (!page.sum->AdvanceTo(request.view.now_ms())) return false;
+  if (!request.counts && !page.sum->HasHeaderOf(request.view)) return false;
+  if (request.counts) request.view = page.sum->view();
+  const types::Extent extent = page.sum->ExtentOf();
+  request.view.AddDeadline(request.kind, extent.deadline_ms);
+  request.written = std::max(request.written, extent.latest);
+  if (lists_on) {
+    const types::ElementRange cells = types::CellsOf(crdt::ElementOf(request.counter));
+    Limit(request, request.backward ? types::ElementRange{{}, cells.from}
+                                    : types::ElementRange{cells.to, crdt::EndOf(request.kind)});
+  }
+  if (!lists_on || request.from >= request.to) page.next.clear();
+  return true;
+}
+
+Bytes PagedRequests::CounterAtEndOf(const Request& request, const local::RangeOutcome& page) {
+  if (page.rows.empty() || !types::CounterTally::Suits(request.kind)) return {};
+  const ByteView element = crdt::ElementOf(page.rows.back().key);
+  const ByteView entry = types::EntryOf(element);
+  return entry == element ? Bytes() : request.start + Bytes(entry);
+}
+
+bool PagedRequests::EndsInManyCells(const local::RangeOutcome& page, const Bytes& counter) const {
+  return !counter.empty() && page.rows.size() >= first_cells_ &&
+         page.rows[page.rows.size() - first_cells_].key.starts_with(counter);
+}
+
+// Much that was deleted may lie ahead, or many cells of one field.
+void PagedRequests::PlanNextPage(Request& request, const local::RangeOutcome& page,
+                                 std::size_t hidden) const {
+  request.rows_max = std::min(kRowsAtOnce, 2 * request.rows_max);
+  if (request.is_one) return;
+  // A skip ends at a bucket of the index that has something visible, and the next may have nothing.
+  if (page.has_skipped) request.rows_max = rows_after_skip_;
+  Bytes counter = page.sum || page.has_skipped ? Bytes() : CounterAtEndOf(request, page);
+  if (!counter.empty() && counter != request.counter) {
+    if (EndsInManyCells(page, counter)) {
+      request.rows_max = first_cells_;
+    } else {
+      counter.clear();
+    }
+  }
+  request.counter = std::move(counter);
+  request.skips_hidden = request.counter.empty() && 2 * hidden > page.rows.size();
+}
+
+void PagedRequests::ExpireIfThere(Moment now, RequestMap::iterator at,
+                                  const local::RangeOutcome& page) {
+  Request& request = at->second;
+  if (!request.tally) request.tally.emplace(request.view, request.kind);
+  for (const local::StoredRow& row : page.rows)
+    request.tally->Add(crdt::ElementOf(row.key), row.row);
+  const types::WriteRules rules = RulesOf(request);
+  const api::Expire& expire = *api::WriteIn<api::Expire>(request.what.command);
+  types::Extent extent = page.sum ? page.sum->ExtentOf() : request.tally->summary().ExtentOf();
+  // A timer has to reach every visible era.
+  const bool has_summary =
+      !page.summary.collection.empty() && (extent.exists || page.summary.count);
+  if (has_summary) extent.Merge(page.summary.extent);
+  const bool knows_enough = has_summary || (extent.exists && expire.if_empty);
+  request.rows_max = kRowsAtOnce;
+  if (!knows_enough && !page.next.empty()) return ReadOn(now, at->first, request);
+  const crdt::NewEnd end{types::DeadlineAfter(request.view.now_ms(), expire.expires_in_ms),
+                         expire.rule};
+  switch (rules.JudgeExpiry(extent, end, expire.if_empty)) {
+    case types::ExpiryChange::kNoKey: return End(at, Refused(api::Status::kNotFound, {}));
+    case types::ExpiryChange::kRuleNotMet: return End(at, {});
+    case types::ExpiryChange::kChanged: break;
+  }
+  WriteHeader(now, at, types::WriteRules::EditForExpiry(extent, end.expires_ms), expire.if_empty,
+              AnswerWith({}));
+}
+
+void PagedRequests::WriteHeader(Moment now, RequestMap::iterator at, types::HeaderEdit edit,
+                                bool yields, api::ClientAnswer answer) {
+  if (!MayWrite(at)) return;
+  Request& request = at->second;
+  local::PutOrder order = WriteOf(now, request, crdt::LifeElement(request.kind));
+  order.edit = std::move(edit);
+  order.observed.emplace(*std::exchange(request.life, std::nullopt));
+  order.yields = yields;
+  request.answer = std::move(answer);
+  steps_.emplace(order.ticket.value, at->first);
+  coordinator_.Put(now, std::move(order));
+}
+
+void PagedRequests::AddToList(Moment now, RequestMap::iterator at,
+                              const local::RangeOutcome& page) {
+  Request& request = at->second;
+  ElementLister& lister = *request.lister;
+  bool is_full = false;
+  std::size_t hidden = 0;
+  for (const local::StoredRow& row : page.rows) {
+    is_full = !lister.Add(request.view, ByteView(row.key).substr(request.start.size()), row.row);
+    if (is_full) break;
+    if (!request.view.Add(crdt::ElementOf(row.key), row.row)) ++hidden;
+  }
+  if (!is_full && page.sum) lister.SetCount(page.sum->Value());
+  if (!is_full && page.has_skipped) lister.Discard();
+  if (!is_full && !page.next.empty()) {
+    PlanNextPage(request, page, hidden);
+    // If time runs out, the client goes on where this page ends.
+    if (now.monotonic < request.stops || !lister.StopEarly())
+      return ReadOn(now, at->first, request);
+  } else if (!is_full) {
+    lister.Close();
+  }
+  End(at, AnswerWith(Encode(lister.TakePage())));
+}
+
+void PagedRequests::AddToSum(Moment now, RequestMap::iterator at, const local::RangeOutcome& page) {
+  Request& request = at->second;
+  if (page.sum) {
+    request.sum = types::CounterValue(page.sum->Value());
+    return EndSum(at);
+  }
+  request.rows_max = std::min(kRowsAtOnce, 2 * request.rows_max);
+  for (const local::StoredRow& row : page.rows) {
+    request.sum.Add(request.view, crdt::ElementOf(row.key), row.row);
+    request.view.Add(crdt::ElementOf(row.key), row.row);
+  }
+  if (!page.next.empty()) return ReadOn(now, at->first, request);
+  EndSum(at);
+}
+
+void PagedRequests::AwaitSum(RequestMap::iterator at) {
+  awaiting_sum_[{at->second.from, at->second.replicas}].push_back(at->first);
+}
+
+// The request with the earliest deadline reads, as of the instant at which the last one began.
+void PagedRequests::ReadSums(Moment now) {
+  for (auto& [counter, ids] : std::exchange(awaiting_sum_, {})) {
+    const std::uint64_t first =
+        std::ranges::min(ids, {}, [&](std::uint64_t id) { return requests_.at(id).deadline; });
+    Request& reader = requests_.at(first);
+    std::erase(ids, first);
+    for (const std::uint64_t id : ids) {
+      reader.view.SetNow(std::max(reader.view.now_ms(), requests_.at(id).view.now_ms()));
+    }
+    reader.sharers = std::move(ids);
+    ReadOn(now, first, reader);
+  }
+}
+
+void PagedRequests::EndSum(RequestMap::iterator at) {
+  const Request& reader = at->second;
+  const auto end = [&, sum = reader.sum.Value()](RequestMap::iterator one) {
+    End(one, sum || one->second.has_increased ? AnswerWith(std::to_string(sum.value_or(0)))
+                                              : Refused(api::Status::kNotFound, {}));
+  };
+  for (const std::uint64_t id : reader.sharers) {
+    const auto sharer = requests_.find(id);
+    Request& request = sharer->second;
+    request.view = reader.view;
+    request.life = reader.life;
+    request.written = reader.written;
+    request.after = reader.after;
+    end(sharer);
+  }
+  end(at);
+}
+
+// An increment is done, and its answer tells so. A request that has time left reads again.
+void PagedRequests::FailSum(Moment now, RequestMap::iterator at, const local::Outcome& failure) {
+  const auto end = [&](RequestMap::iterator one) {
+    End(one, one->second.has_increased
+                 ? api::ClientAnswer{}
+                 : AnswerOf(now.wall, failure, Shown::kValues, ring_.topology(), signer_));
+  };
+  for (const std::uint64_t id : at->second.sharers) {
+    const auto sharer = requests_.find(id);
+    const bool has_time = now.monotonic < sharer->second.deadline;
+    has_time&& failure.status == local::OutcomeStatus::kTimedOut ? AwaitSum(sharer) : end(sharer);
+  }
+  end(at);
+}
+
+bool PagedRequests::OnWritten(Moment now, const local::Outcome& outcome) {
+  const auto step = steps_.extract(outcome.ticket.value);
+  if (step.empty()) return false;
+  const auto at = requests_.find(step.mapped());
+  if (at == requests_.end()) return true;
+  Request& request = at->second;
+  const bool done = outcome.status == local::OutcomeStatus::kDone;
+  request.dot = outcome.dot;
+  if (request.answer) {
+    End(at, done ? *request.answer
+                 : AnswerOf(now.wall, outcome, Shown::kNothing, ring_.topology(), signer_));
+    return true;
+  }
+  if (request.counts) {
+    OnIncreased(now, at, outcome);
+    return true;
+  }
+  if (!done && !request.refusal) {
+    request.refusal = AnswerOf(now.wall, outcome, Shown::kNothing, ring_.topology(), signer_);
+    request.refusal->maybe = true;  // others of the page are gone
+  }
+  if (--request.writing == 0) GoOnClearing(now, at);
+  return true;
+}
+
+void PagedRequests::OnIncreased(Moment now, RequestMap::iterator at,
+                                const local::Outcome& outcome) {
+  Request& request = at->second;
+  const auto& write = std::get<api::WriteCommand>(request.what.command);
+  const bool is_over = outcome.status != local::OutcomeStatus::kDone ||
+                       !std::get<api::Increment>(write).returns_value;
+  if (is_over) {
+    return End(at, AnswerOf(now.wall, outcome, Shown::kNothing, ring_.topology(), signer_));
+  }
+  request.has_increased = true;
+  AwaitSum(at);
+}
+
+bool PagedRequests::MayWrite(RequestMap::iterator at) {
+  if (coordinator_.MayRun(at->second.what.row)) return true;
+  End(at, Refused(api::Status::kUnavailable, "the ring has changed meanwhile; try again"));
+  return false;
+}
+
+local::PutOrder PagedRequests::WriteOf(Moment now, const Request& request, Bytes element) const {
+  local::PutOrder order;
+  order.ticket = {tickets_.Next()};
+  order.key = request.what.row;
+  order.key.element = std::move(element);
+  order.w = request.replicas;
+  order.timeout = std::max(request.deadline - now.monotonic, Duration{1});
+  order.sloppy = request.what.options().sloppy;
+  order.everywhere = request.what.options().level == api::Level::kEachQuorum;
+  return order;
+}
+
+// A deletion that fails on a later page has removed what was on those before.
+void PagedRequests::End(RequestMap::iterator at, api::ClientAnswer answer) {
+  answer.maybe |= answer.status != api::Status::kOk && at->second.cleared.removed != 0;
+  const Request& request = at->second;
+  if (request.life) {
+    answer.expires_in_ms = request.clears ? request.view.TtlMsOfEmpty(request.kind)
+                                          : request.view.TtlMsOf(request.kind);
+  }
+  answer.written_ms = EpochMilliseconds(request.written.wall());
+  answer.generation = request.view.now_ms() / 1000;
+  ended_.push_back({at->first, std::move(answer), request.after, request.dot});
+  requests_.erase(at);
+}
+
+}  // namespace meridian::node

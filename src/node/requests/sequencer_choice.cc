@@ -1,0 +1,66 @@
+#include "node/requests/sequencer_choice.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace meridian::node {
+namespace {
+
+// No command that has a chance of its answer takes longer.
+constexpr Duration kExcusedSilenceMost = std::chrono::seconds(4);
+// A peer that still answers so long after its return is not running its lost command again.
+constexpr Duration kRunsAgainWithin = std::chrono::milliseconds(500);
+
+}  // namespace
+
+void SequencerChoice::Heard(Instant now, NodeId peer) {
+  Peer& known = peers_[peer];
+  const Duration silence = now - std::min(now, std::exchange(known.asked_at, kNever));
+  known.heard_at = now;
+  if (silence >= kSilent && silence <= kExcusedSilenceMost) {
+    known.excused_at = now;
+    known.excused_until = now + 2 * silence;
+  } else if (known.excused_at <= now - kRunsAgainWithin) {
+    known.excused_until = Instant::min();
+  }
+}
+
+void SequencerChoice::OnStarted(NodeId peer) {
+  Peer& known = peers_[peer];
+  known.excused_until = known.starting_until = Instant::min();
+}
+
+void SequencerChoice::Asked(Instant now, NodeId peer) {
+  Instant& asked_at = peers_[peer].asked_at;
+  asked_at = std::min(asked_at, now);
+}
+
+bool SequencerChoice::IsQuiet(Instant now, NodeId peer) const {
+  const auto known = peers_.find(peer);
+  return known == peers_.end() || known->second.heard_at <= now - kQuiet;
+}
+
+bool SequencerChoice::IsSilent(Instant now, NodeId peer) const {
+  const auto known = peers_.find(peer);
+  if (known == peers_.end()) return false;
+  const Peer& one = known->second;
+  return now < one.starting_until || (one.asked_at <= now - kSilent && one.excused_until <= now);
+}
+
+std::tuple<bool, bool, bool> SequencerChoice::RankOf(Instant now, NodeId node) const {
+  const bool is_starved = liveness_.IsStarved(node);
+  if (node == self_) return {IsSilent(now, node), !has_room_, is_starved};
+  return {IsSilent(now, node), !liveness_.HasRoom(node),
+          is_starved || liveness_.StateOf(node) != local::PeerState::kAlive};
+}
+
+std::vector<NodeId> SequencerChoice::Candidates(Instant now,
+                                                const topology::PreferenceList& list) const {
+  std::vector<NodeId> nodes = list.Primaries();
+  std::erase_if(nodes, [this](NodeId node) { return !IsUp(node); });
+  const auto rank = [&](NodeId node) { return RankOf(now, node); };
+  if (!std::ranges::is_sorted(nodes, {}, rank)) std::ranges::stable_sort(nodes, {}, rank);
+  return nodes;
+}
+
+}  // namespace meridian::node

@@ -1,0 +1,122 @@
+#include "node/transactions/transaction.h"
+
+#include <map>
+#include <utility>
+
+#include "api/request_rules.h"
+#include "base/cluster_slot.h"
+#include "node/requests/write_condition.h"
+#include "node/transactions/transaction_key.h"
+
+namespace meridian::node {
+namespace {
+
+// So many entries of an index in memory take about as long as one stored row.
+constexpr std::size_t kEntriesOfARowRead = 32;
+constexpr std::size_t kResultBytesMax = 2 * api::Transact::kBytesMax;
+
+api::ClientAnswer TooLargeForOneStep() {
+  return Refused(api::Status::kTooLarge,
+                 "an atomic transaction reads and writes at most 20,000 members or fields and 8 "
+                 "MiB, in 500,000 accesses; nothing was written: do it in parts");
+}
+
+class TransactionSlot final : public types::OrderedSlot {
+ public:
+  explicit TransactionSlot(TransactionRun run) : run_(std::move(run)) {}
+
+  TransactionKey& Open(ByteView name) override {
+    const auto at = keys_.find(name);
+    if (at == keys_.end()) return keys_.try_emplace(Bytes(name), run_, name).first->second;
+    at->second.Reopen();
+    return at->second;
+  }
+  std::uint64_t now_ms() const override { return run_.now_ms(); }
+  Random Dice() override { return run_.Dice(); }
+  bool IsSpoiled() const override { return run_.IsSpoiled(); }
+
+  bool Afford(std::size_t rows) override {
+    run_.usage.work += rows;
+    run_.copy.CountRows(rows / kEntriesOfARowRead);
+    return !run_.usage.IsTooLarge();
+  }
+
+  bool MayReturn(std::size_t bytes) override {
+    if (bytes <= kResultBytesMax) return true;
+    run_.Refuse(Refused(api::Status::kTooLarge, "this reads more than 16 MiB at once"));
+    return false;
+  }
+
+  types::CombinedSets& ResumeCombining() override { return combined_ = {}; }
+
+  bool Contains(ByteView name) const override { return SlotOf(name) == run_.slot; }
+  std::uint64_t DigestOf(ByteView name) override { return Open(name).Digest(); }
+  bool LoadValue(ByteView name) override {
+    Open(name).LoadValue();
+    return !run_.copy.HasMissed();
+  }
+
+  // No client is told of a run that waits or is too large: this only ends its scripts early.
+  std::optional<types::SlotRefusal> TakeRefusal() override {
+    using Cause = types::SlotRefusal::Cause;
+    if (!run_.IsSpoiled()) return std::nullopt;
+    api::ClientAnswer answer = std::exchange(run_.refusal, std::nullopt)
+                                   .value_or(Refused(api::Status::kUnavailable, "not read yet"));
+    return types::SlotRefusal{answer.status == api::Status::kForbidden     ? Cause::kForbidden
+                              : answer.status == api::Status::kUnavailable ? Cause::kUnavailable
+                                                                           : Cause::kInvalid,
+                              std::move(answer.message)};
+  }
+
+  void Abort() override { run_.may_write = false; }
+  void Spend(Duration time) override { spent_ += time; }
+
+  // A program that is refused as a whole has the refusal for its result.
+  local::RangeDecision Decide(api::ClientAnswer result) {
+    local::RangeDecision decided;
+    decided.spent = spent_;
+    decided.waits = run_.waits;
+    if (run_.waits) return decided;
+    local::BatchDecision& decision = decided.decision;
+    decision.is_met =
+        !run_.usage.IsTooLarge() && api::SizeOf(result) <= kResultBytesMax && !run_.no_room;
+    decision.only_reads = !run_.may_write;
+    decision.result =
+        decision.is_met ? std::move(result) : run_.no_room.value_or(TooLargeForOneStep());
+    if (!decision.is_met || !run_.may_write) return decided;
+    for (auto& [name, key] : keys_) key.MoveWritesTo(decided);
+    return decided;
+  }
+
+ private:
+  TransactionRun run_;
+  std::map<Bytes, TransactionKey, std::less<>> keys_;
+  types::CombinedSets combined_;
+  Duration spent_{};
+};
+
+}  // namespace
+
+local::BatchOrder OrderOf(api::Transact transact, const crdt::RowKey& key,
+                          const topology::Ring& ring, const RingNodeOptions& options,
+                          local::Minter& minter) {
+  local::BatchOrder order;
+  order.keys.push_back(key.With(crdt::CounterElement()));  // no row has this name
+  order.may_write = transact.writes;
+  order.decide_locally = [&ring, &options, &minter, space = key.space, number = SlotOf(key.key),
+                          transact = std::move(transact)](Moment now, local::LocalRows& copy,
+                                                          bool has_waited) {
+    TransactionSlot slot({copy, ring, minter, *ring.topology().FindNamespace(space), number,
+                          now.wall, options.Room(), transact.writes, has_waited});
+    return slot.Decide(options.interpreter(transact, now, slot));
+  };
+  return order;
+}
+
+api::ClientAnswer AnswerOfTransaction(local::BatchOutcome& outcome) {
+  const bool has_run =
+      outcome.status == local::BatchStatus::kDone || outcome.status == local::BatchStatus::kNotMet;
+  return has_run ? std::move(outcome.result) : FailureOf(outcome);
+}
+
+}  // namespace meridian::node

@@ -1,0 +1,62 @@
+// A key as one run of a transaction has opened it, on the sequencer's copy (types/slot.h).
+//
+// Operations mean what the requests of api/command.h mean outside, and have the same limits.
+
+#pragma once
+
+#include "node/transactions/transaction_writes.h"
+#include "types/slot.h"
+
+namespace meridian::node {
+
+class TransactionKey final : public types::OpenKey {
+ public:
+  using Kind = crdt::Kind;
+
+  // `run` outlives this. A key that it may not read is refused, and seems empty.
+  TransactionKey(TransactionRun& run, ByteView name);
+  TransactionKey(const TransactionKey&) = delete;
+  TransactionKey& operator=(const TransactionKey&) = delete;
+
+  bool Shows(Kind kind) override;
+  std::uint64_t TtlMsOf(Kind kind) override;
+  std::uint64_t WrittenMsOf(Kind kind) override;
+  std::optional<types::Item> Find(Kind kind, ByteView name) override;
+  std::vector<types::Item> ReadAll(Kind kind) override;
+  std::uint64_t SizeOf(Kind kind) override { return tallies_.SizeOf(kind); }
+  std::optional<std::vector<Bytes>> Draw(Kind kind, std::int64_t count) override;
+  Ranking RankingOf() override { return tallies_.RankingOf(); }
+
+  void Put(Kind kind, ByteView name, ByteView value, std::uint64_t ttl_ms) override;
+  types::Incremented Add(Kind kind, ByteView name, const types::Increment& increment) override;
+  void AddToScore(ByteView name, double by) override;
+  std::uint64_t Remove(Kind kind, std::span<const Bytes> names) override;
+  void Clear(Kind kind) override;
+  bool Expire(Kind kind, std::uint64_t ttl_ms, types::EndRule rule) override;
+  void Replace(ByteView value, std::uint64_t ttl_ms) override;
+  void Erase() override;
+
+  // Refuses the run again if the key was refused.
+  void Reopen();
+  void LoadValue() { rows_.LoadValue(); }
+  std::uint64_t Digest();
+  void MoveWritesTo(local::RangeDecision& decided) { rows_.MoveWritesTo(decided); }
+
+ private:
+  api::OnKey On(ByteView name, Bytes element = {}) const {
+    return {run_.space.name, Bytes(name), {}, std::move(element)};
+  }
+  api::OnKey OnElement(Bytes element = {}) const { return On(rows_.key().key, std::move(element)); }
+  std::optional<std::int64_t> Count();
+  // Deletes the counter and the collections, where that has anything to write.
+  void ClearHeld();
+  void ForgetTtlIfEmpty(Kind kind);
+
+  TransactionRun& run_;
+  const bool is_readable_;
+  TransactionRows rows_;
+  TransactionTallies tallies_{rows_};
+  TransactionWrites writes_{rows_, tallies_};
+};
+
+}  // namespace meridian::node

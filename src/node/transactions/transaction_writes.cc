@@ -1,0 +1,211 @@
+#include "node/transactions/transaction_writes.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "crdt/types/counter.h"
+#include "types/counter.h"
+#include "types/string.h"
+
+namespace meridian::node {
+namespace {
+
+// A young cell is open even if this region has forgotten the last fold.
+constexpr std::uint64_t kSecondsOfACell = crdt::kIdSecondsMin / 2;
+
+}  // namespace
+
+types::KeyView TransactionWrites::ViewOfValue() {
+  types::KeyView view(run_.space.policy, run_.now_ms());
+  view.SetHeader(Kind::kRegister, crdt::TimersOf(rows_.Find({})));
+  return view;
+}
+
+crdt::Stamp TransactionWrites::StampFor(ByteView element, crdt::Stamp floor) {
+  return {std::max({crdt::Stamp::Of(run_.now), rows_.Find(element).MaxStamp(), floor}).packed + 1};
+}
+
+types::Extent TransactionWrites::ExtentForWrite(Kind kind) {
+  types::Extent extent = tallies_.GlanceAt(kind);
+  if (kind == Kind::kCounter && run_.space.policy == crdt::Policy::kLww) {
+    extent.Merge(tallies_.GlanceAt(Kind::kRegister));
+  }
+  return extent;
+}
+
+void TransactionWrites::WriteElement(ByteView element, crdt::Version version) {
+  tallies_.Write(element, std::move(version));
+  added_[static_cast<std::size_t>(crdt::KindOf(element))].push_back(rows_.LastingNameOf(element));
+}
+
+// A value's stamp is its era, so it must lie above the eras of the counter that it replaces.
+void TransactionWrites::Put(ByteView element, Bytes value, std::uint64_t expires_ms) {
+  if (element.empty()) {
+    const bool has_cells = rows_.HasAny(crdt::FirstOf(Kind::kCounter), crdt::EndOf(Kind::kCounter));
+    const crdt::Stamp floor = has_cells ? tallies_.GlanceAt(Kind::kCounter).latest : crdt::Stamp{};
+    return tallies_.Write(element, {{}, StampFor(element, floor), std::move(value), expires_ms});
+  }
+  const Kind kind = crdt::KindOf(element);
+  const types::WriteRules rules(rows_.ViewOf(kind), kind);
+  const types::Extent extent = ExtentForWrite(kind);
+  const crdt::Stamp stamp = StampFor(element, rules.FloorOf(extent));
+  WriteElement(element, {{},
+                         stamp,
+                         std::move(value),
+                         expires_ms,
+                         rules.Inherit(extent, stamp, types::Writer::kSequencer)});
+  if (crdt::HasFields(kind)) DeleteRows(kind, types::CellsOf(element));
+}
+
+void TransactionWrites::DeleteValue() {
+  if (Holds(Kind::kRegister)) DeleteRow({}, {run_.space.policy, run_.now_ms()});
+}
+
+// The cell belongs to the actor of the sequencer's dots, which holds all that it has written. A
+// cell of the whole region would begin anew after the loss of its disks, and replace the forgotten
+// count.
+void TransactionWrites::Increment(const Bytes& counter, std::int64_t by) {
+  const Kind kind = crdt::KindOf(counter);
+  const types::WriteRules rules(rows_.ViewOf(kind), kind);
+  const types::Extent extent = ExtentForWrite(kind);
+  const auto find = [&](const Bytes& element) -> const crdt::Row& { return rows_.Find(element); };
+  const std::uint64_t young = run_.now_ms() / 1000 / kSecondsOfACell * kSecondsOfACell;
+  const std::uint64_t closed = crdt::FoldOf(rows_.Find(types::FoldElementOf(counter))).closed;
+  const Actor owner = run_.minter.OrderedActorOf(
+      run_.ring.PartitionOfToken(rows_.key().placement, rows_.key().token()));
+  // Whatever a lost disk knew of folds was closed before this start.
+  const std::uint64_t generation = std::max({closed, young, std::uint64_t{run_.minter.begun_s()}});
+  const Bytes cell = rules.OwnCellOf(counter + crdt::OwnerOf(owner, generation), find);
+  const crdt::Stamp stamp = StampFor(cell, rules.FloorOf(extent));
+  WriteElement(cell, rules.CellAfter(rows_.Find(cell), {by, {}, false}, stamp,
+                                     rules.Inherit(extent, stamp, types::Writer::kSequencer)));
+}
+
+void TransactionWrites::DeleteRow(ByteView element, const types::KeyView& view) {
+  const crdt::Element name = crdt::ParseElement(element).value();
+  const types::WriteRules rules(view, name.kind);
+  const auto stamp_for = [&](ByteView row) { return StampFor(row, rules.FloorOf({})); };
+  if (!name.IsCell()) return tallies_.Write(element, {{}, stamp_for(element), std::nullopt});
+  const Bytes fold_element = types::FoldElementOf(types::CounterOf(element, name.owner));
+  crdt::Fold fold = view.ReadFold(name.kind, rows_.Find(fold_element));
+  if (const std::optional<crdt::Fold> deleted = types::DeleteInFold(fold, name.owner)) {
+    fold.Merge(*deleted);
+    return tallies_.Write(fold_element, {{}, stamp_for(fold_element), Encode(fold)});
+  }
+  const crdt::Row& held = rows_.Find(element);
+  tallies_.Write(element,
+                 rules.CellAfter(held, {0, crdt::CellOf(held), true}, stamp_for(element), {}));
+}
+
+bool TransactionWrites::DeleteRows(Kind kind, const types::ElementRange& range) {
+  std::optional<types::KeyView> view;
+  bool was_visible = false;
+  tallies_.ScanLive(range, [&](ByteView element, const crdt::Row& row) {
+    if (!view) view = rows_.ViewOf(kind);
+    was_visible = view->Add(element, row) || was_visible;
+    if (!view->contents().empty()) DeleteRow(element, *view);
+    return true;
+  });
+  return was_visible;
+}
+
+bool TransactionWrites::Holds(Kind kind) {
+  if (kind == Kind::kRegister) return tallies_.GlanceAt(kind).holds_any;
+  if (!rows_.HasAny(crdt::FirstOf(kind), crdt::EndOf(kind)) &&
+      rows_.Find(crdt::LifeElement(kind)).versions.empty()) {
+    return false;
+  }
+  return types::WriteRules(rows_.ViewOf(kind), kind).NeedsMark(tallies_.GlanceAt(kind));
+}
+
+// A concurrent increment replaces the version that a mark names, and shows its count again until
+// the replicas have noticed (local/collection/marked_counters.h). A delete in the cell prevents
+// that.
+void TransactionWrites::DeleteKnownCells(Kind kind) {
+  types::KeyView view = rows_.ViewOf(kind);
+  const auto delete_cell = [&](ByteView element, const crdt::Row& row) {
+    view.Add(element, row);
+    if (element != types::EntryOf(element) && !view.contents().empty()) DeleteRow(element, view);
+    return true;
+  };
+  if (tallies_.IsWorthSearchingForCells(kind)) {
+    rows_.Scan(crdt::FirstOf(kind), crdt::EndOf(kind), delete_cell);
+  } else {
+    rows_.ScanKnown(crdt::FirstOf(kind), crdt::EndOf(kind), delete_cell);
+  }
+}
+
+bool TransactionWrites::Remove(Kind kind, ByteView element) {
+  return DeleteRows(kind, types::RowsOf(kind, element));
+}
+
+void TransactionWrites::Clear(Kind kind) {
+  const types::WriteRules rules(rows_.ViewOf(kind), kind);
+  const std::optional<crdt::SeenVector> dots = tallies_.MarkFor(kind);
+  const types::Extent extent = tallies_.GlanceAt(kind);
+  if (dots) {
+    tallies_.SizeOf(kind);  // This waits for a summary of the present.
+  } else {
+    DeleteRows(kind, types::AllOf(kind));
+  }
+  if (run_.waits || !rules.NeedsMark(extent)) return;
+  if (dots && crdt::HasFields(kind)) DeleteKnownCells(kind);
+  // A mark names dots, and this run's own versions have none yet.
+  for (const Bytes& element : dots ? rows_.WrittenOf(kind) : std::vector<Bytes>()) {
+    Remove(kind, types::EntryOf(element));
+  }
+  const Bytes life = crdt::LifeElement(kind);
+  crdt::Version header = rules.HeaderAfter({extent, true, 0, dots.value_or(crdt::SeenVector{})},
+                                           StampFor(life, rules.FloorOf(extent)));
+  dots ? tallies_.WriteMark(kind, std::move(header)) : tallies_.Write(life, std::move(header));
+}
+
+// What this run has added carries the new deadline, so no region sees it without a TTL.
+void TransactionWrites::SetTimer(Kind kind, const types::HeaderEdit& edit) {
+  const types::WriteRules rules(rows_.ViewOf(kind), kind);
+  const Bytes life = crdt::LifeElement(kind);
+  tallies_.Write(life, rules.HeaderAfter(edit, StampFor(life, rules.FloorOf(edit.extent))));
+  if (edit.deletes) return;
+  for (const ByteView element : std::exchange(added_[static_cast<std::size_t>(kind)], {})) {
+    const crdt::Version& own = *rows_.OwnVersionOf(element);
+    if (!own.value || own.lineage.deadline_ms == edit.deadline_ms) continue;
+    crdt::Version timed = own;
+    timed.lineage.deadline_ms = edit.deadline_ms;
+    tallies_.Write(element, std::move(timed));
+  }
+}
+
+void TransactionWrites::ExpireValue(const types::Extent& extent, std::uint64_t deadline_ms) {
+  if (const crdt::Version* const own = rows_.OwnVersionOf({}); own != nullptr && !own->is_header) {
+    crdt::Version timed = *own;
+    timed.expires_ms = own->value ? deadline_ms : 0;
+    return tallies_.Write({}, std::move(timed));
+  }
+  const types::KeyView view = ViewOfValue();
+  const types::WriteRules rules(view, Kind::kRegister);
+  tallies_.Write(
+      {}, rules.HeaderAfter({extent, false, deadline_ms}, StampFor({}, rules.FloorOf(extent))));
+}
+
+// A string gets timers for both of its kinds, since another region may be writing the other.
+types::ExpiryChange TransactionWrites::Expire(Kind kind, const crdt::NewEnd& end, bool if_empty) {
+  const types::KeyView view = kind == Kind::kRegister ? ViewOfValue() : rows_.ViewOf(kind);
+  const bool is_string =
+      run_.space.policy == crdt::Policy::kLww && !if_empty && !crdt::IsCollection(kind);
+  const types::Extent extent = is_string ? ExtentForWrite(Kind::kCounter) : tallies_.ExtentOf(kind);
+  const types::ExpiryChange change =
+      types::WriteRules(view, kind).JudgeExpiry(extent, end, if_empty);
+  if (change != types::ExpiryChange::kChanged) return change;
+  if (is_string || kind == Kind::kRegister) ExpireValue(extent, end.expires_ms);
+  if (is_string) {
+    const crdt::Version* const text = crdt::LastWriteIn(rows_.Find({}), run_.now_ms());
+    const bool may_count = text == nullptr || types::IntegerIn(*text->value) ||
+                           tallies_.GlanceAt(Kind::kCounter).exists;
+    if (may_count) SetTimer(Kind::kCounter, {extent, false, end.expires_ms});
+  } else if (kind != Kind::kRegister) {
+    SetTimer(kind, types::WriteRules::EditForExpiry(extent, end.expires_ms));
+  }
+  return change;
+}
+
+}  // namespace meridian::node

@@ -1,0 +1,59 @@
+// Turns the writes to one key in one run of a transaction into versions, by the rules of
+// types/writes.h.
+//
+// A sequencer has all that its region has acknowledged, so it knows when it creates a key. It
+// treats a key's value and its counter as one string, as Redis does.
+
+#pragma once
+
+#include <array>
+#include <vector>
+
+#include "node/transactions/transaction_tallies.h"
+#include "types/writes.h"
+
+namespace meridian::node {
+
+class TransactionWrites {
+ public:
+  using Kind = crdt::Kind;
+
+  // Both must outlive this object.
+  TransactionWrites(TransactionRows& rows, TransactionTallies& tallies)
+      : run_(rows.run()), rows_(rows), tallies_(tallies) {}
+
+  // A field's value also replaces its counter, so the map is never empty in between.
+  void Put(ByteView element, Bytes value, std::uint64_t expires_ms);
+  // This deletes the value also if it has expired, for another region may have lengthened its TTL.
+  void DeleteValue();
+  // `counter` is the element that its cells begin with.
+  void Increment(const Bytes& counter, std::int64_t by);
+  // Deletes a member or field, and returns whether it was visible.
+  bool Remove(Kind kind, ByteView element);
+  // Deletes the counter or a whole collection.
+  void Clear(Kind kind);
+  // Whether a delete of the whole kind would write anything.
+  bool Holds(Kind kind);
+  types::ExpiryChange Expire(Kind kind, const crdt::NewEnd& end, bool if_empty);
+
+ private:
+  // The view's header is what the value's timers say.
+  types::KeyView ViewOfValue();
+  crdt::Stamp StampFor(ByteView element, crdt::Stamp floor);
+  types::Extent ExtentForWrite(Kind kind);
+  void WriteElement(ByteView element, crdt::Version version);
+  void DeleteRow(ByteView element, const types::KeyView& view);
+  // Returns whether any of the rows was visible.
+  bool DeleteRows(Kind kind, const types::ElementRange& range);
+  void DeleteKnownCells(Kind kind);
+  void SetTimer(Kind kind, const types::HeaderEdit& edit);
+  void ExpireValue(const types::Extent& extent, std::uint64_t deadline_ms);
+
+  TransactionRun& run_;
+  TransactionRows& rows_;
+  TransactionTallies& tallies_;
+  // These elements were added since their kind's TTL was last set.
+  std::array<std::vector<ByteView>, crdt::kKindCount> added_;
+};
+
+}  // namespace meridian::node

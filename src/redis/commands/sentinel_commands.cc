@@ -1,0 +1,159 @@
+// SENTINEL and ROLE: how clients that were set up for Redis Sentinel find a node.
+//
+// Every node is a sentinel and a master, and none is a replica. Any master name is taken.
+
+#include <algorithm>
+
+#include "redis/command_table.h"
+#include "redis/sentinel/sentinel_view.h"
+#include "redis/server_facts.h"
+#include "redis/text.h"
+
+namespace meridian::redis {
+namespace {
+
+void TellFields(Reply& reply, const InfoLines& fields) {
+  reply.Map(fields.size());
+  for (const auto& [name, value] : fields) {
+    reply.Text(name);
+    reply.Text(value);
+  }
+}
+
+InfoLines FieldsOfInstance(const std::string& name, const SentinelNode& node, const char* flags) {
+  return {{"name", name},
+          {"ip", node.host},
+          {"port", std::to_string(node.port)},
+          {"runid", NodeIdOf(node.name)},
+          {"flags", flags}};
+}
+
+std::vector<SentinelNode> OtherSentinels(const SentinelView& view) {
+  std::vector<SentinelNode> others = view.nodes;
+  std::erase_if(others, [](const SentinelNode& node) { return node.vicinity == Vicinity::kSelf; });
+  return others;
+}
+
+// Without a master the node shows itself as one that is down, and clients ask the next sentinel.
+void TellMasterNamed(Call& call, const SentinelView& view, const std::string& name) {
+  const SentinelNode* const master = call.around->refer(view, *call.client);
+  const SentinelNode down{call.around->node, "", "?", call.around->port};
+  InfoLines fields = master != nullptr ? FieldsOfInstance(name, *master, "master")
+                                       : FieldsOfInstance(name, down, "s_down,o_down,master");
+  fields.insert(fields.end(), {{"role-reported", "master"},
+                               {"config-epoch", "0"},
+                               {"num-slaves", "0"},
+                               {"num-other-sentinels", std::to_string(OtherSentinels(view).size())},
+                               {"quorum", "1"}});
+  TellFields(call.reply, fields);
+}
+
+void TellMaster(Call& call, const SentinelView& view) {
+  TellMasterNamed(call, view, call.words[2]);
+}
+
+void TellMasters(Call& call, const SentinelView& view) {
+  call.reply.Array(view.master_names.size());
+  for (const std::string& name : view.master_names) TellMasterNamed(call, view, name);
+}
+
+void TellMasterAddress(Call& call, const SentinelView& view) {
+  const SentinelNode* const master = call.around->refer(view, *call.client);
+  if (master == nullptr) return call.reply.NullArray();
+  call.reply.Array(2);
+  call.reply.Text(master->host);
+  call.reply.Text(std::to_string(master->port));
+}
+
+void TellSentinels(Call& call, const SentinelView& view) {
+  const std::vector<SentinelNode> others = OtherSentinels(view);
+  call.reply.Array(others.size());
+  for (const SentinelNode& node : others) {
+    TellFields(call.reply, FieldsOfInstance(NodeIdOf(node.name), node, "sentinel"));
+  }
+}
+
+void TellNoReplicas(Call& call, const SentinelView&) {
+  call.reply.Array(0);
+}
+
+void TellSentinelId(Call& call, const SentinelView&) {
+  call.reply.Text(NodeIdOf(call.around->node));
+}
+
+void TellQuorum(Call& call, const SentinelView& view) {
+  if (!view.master) return call.reply.Error("NOQUORUM this node knows of no node that serves");
+  call.reply.Simple("OK " + std::to_string(view.nodes.size()) +
+                    " Sentinels are configured. Each decides by itself");
+}
+
+void TellSentinelHelp(Call& call, const SentinelView& view);
+
+struct SentinelSubcommand {
+  ByteView name;
+  bool takes_name;
+  void (*run)(Call&, const SentinelView&);
+  ByteView help;
+};
+
+constexpr SentinelSubcommand kOfSentinel[] = {
+    {"ckquorum", true, TellQuorum, "Check that this node can name a master."},
+    {"get-master-addr-by-name", true, TellMasterAddress, "Return the address of the node to use."},
+    {"master", true, TellMaster, "Show the node to use."},
+    {"masters", false, TellMasters, "Show the node to use, under each configured name."},
+    {"myid", false, TellSentinelId, "Return the ID of this node."},
+    {"replicas", true, TellNoReplicas, "Return an empty list, for every node is a master."},
+    {"sentinels", true, TellSentinels, "Show the other nodes of all regions."},
+    {"slaves", true, TellNoReplicas, "The same as REPLICAS."},
+    {"help", false, TellSentinelHelp, "Print this help."},
+};
+
+void TellSentinelHelp(Call& call, const SentinelView&) {
+  call.reply.Array(1 + 2 * std::size(kOfSentinel));
+  call.reply.Simple("SENTINEL <subcommand> [<arg> ...]. Subcommands are:");
+  for (const SentinelSubcommand& each : kOfSentinel) {
+    call.reply.Simple(Upper(each.name) + (each.takes_name ? " <master-name>" : ""));
+    call.reply.Simple("    " + Bytes(each.help));
+  }
+}
+
+void AboutSentinel(Call& call) {
+  const auto* const found = std::ranges::find_if(kOfSentinel, [&](const SentinelSubcommand& each) {
+    return IsWord(call.words[1], each.name);
+  });
+  if (found == std::end(kOfSentinel)) {
+    return call.reply.Error("ERR unknown subcommand '" + call.words[1] + "'. Try SENTINEL HELP.");
+  }
+  if (call.words.size() != (found->takes_name ? 3U : 2U)) {
+    return call.reply.Error("ERR wrong number of arguments for 'sentinel|" + Bytes(found->name) +
+                            "' command");
+  }
+  call.client->has_asked_sentinel = true;
+  found->run(call, *call.around->sentinel());
+}
+
+// Clients that have found a node by way of Sentinel ask this first.
+void TellRole(Call& call) {
+  call.client->has_asked_role = true;
+  call.reply.Array(3);
+  call.reply.Text("master");
+  call.reply.Integer(0);
+  call.reply.Array(0);
+}
+
+constexpr RedisCommand kSentinelCommands[] = {
+    {"role", 1, Use::kConnection, 0, 0, 0, TellRole, "server", "Returns the replication role.",
+     "every node is a master without replicas"},
+    {"sentinel", -2, Use::kConnection, 0, 0, 0, AboutSentinel, "sentinel",
+     "A container for Redis Sentinel commands.",
+     "CKQUORUM, GET-MASTER-ADDR-BY-NAME, HELP, MASTER, MASTERS, MYID, REPLICAS, SENTINELS and "
+     "SLAVES; see Sentinel clients"},
+};
+
+}  // namespace
+
+std::span<const RedisCommand> SentinelCommands() {
+  return kSentinelCommands;
+}
+
+}  // namespace meridian::redis

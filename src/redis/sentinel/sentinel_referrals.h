@@ -1,0 +1,43 @@
+// Tells the connections that came by way of Sentinel from those that did not.
+//
+// A client asks on one connection and works on another, and only its host is common to both. So a
+// connection counts as referred if it was opened at about the time when its host was named this
+// node. A node that names another passes the host on to it. All tables are bounded.
+
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "redis/sentinel/sentinel_view.h"
+
+namespace meridian::redis {
+
+class SentinelReferrals {
+ public:
+  // A referral explains the connections that are opened within this time before or after it.
+  static constexpr Duration kWindow = std::chrono::seconds(4);
+  static constexpr std::size_t kHostsMax = 16'384;
+
+  // Returns whom a client on that host is told, or null for nobody.
+  const SentinelNode* Refer(Instant now, const SentinelView& view, const std::string& host);
+  // Another node has named this one to that host.
+  void OnReferred(Instant now, const std::string& host);
+  // Ask this while the connection is young, for referrals of other nodes arrive late.
+  bool Explains(Instant now, const std::string& host, Instant opened) const;
+  // A client on that host was sent away because it needs a home.
+  void NoteHomeClient(const std::string& host);
+
+  bool HasHostsToPassOn() const { return !to_pass_on_.empty(); }
+  std::vector<std::string> TakeHostsToPassOn(std::size_t most);
+  void Forget(Instant now, const SentinelView& view);
+
+ private:
+  std::map<std::string, Instant> referred_at_;
+  std::set<std::string> to_pass_on_;
+  std::set<std::string> home_clients_;
+};
+
+}  // namespace meridian::redis

@@ -1,0 +1,40 @@
+// What a node tells Sentinel clients at the moment.
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "redis/sentinel/sentinel_choice.h"
+
+namespace meridian::redis {
+
+inline constexpr std::string_view kSwitchMasterChannel = "+switch-master";
+
+// This is a node with a Redis port, under the address that clients use.
+struct SentinelNode {
+  std::string name;
+  std::string region;
+  std::string host;
+  std::uint16_t port = 0;
+  Vicinity vicinity = Vicinity::kSelf;
+
+  friend bool operator==(const SentinelNode&, const SentinelNode&) = default;
+};
+
+struct SentinelView {
+  std::vector<std::string> master_names;  // SENTINEL MASTERS lists these.
+  std::vector<SentinelNode> nodes;        // The nearer ones come first.
+  std::optional<SentinelNode> master;
+  // The node names itself for want of a better one, but is cut off from a home. That home's clients
+  // are named nobody, so that they ask the other sentinels that they know.
+  bool is_stranded = false;
+
+  bool NamesSelf() const { return master && master->vicinity == Vicinity::kSelf; }
+  friend bool operator==(const SentinelView&, const SentinelView&) = default;
+};
+
+}  // namespace meridian::redis

@@ -1,0 +1,83 @@
+// Finds out for loading nodes whether their region holds what the others hold (api/loading.h).
+//
+//     a node asks with a new nonce ─> every awaited region is asked what it has acknowledged
+//                                  ─> a quorum of each partition here reports all of that
+//                                  ─> the nodes that had asked before it all began are told so
+//
+// Nothing from before the question counts, because this process may have outlived the disks. The
+// goal does not grow, so it is reached under load. It shrinks when a later answer lacks a part of
+// it, which was then lost over there before it could be sent.
+
+#pragma once
+
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "base/turn.h"
+#include "local/messages/loading_messages.h"
+#include "wan/messages/messages.h"
+#include "wan/shipping/replica_progress.h"
+
+namespace meridian::wan {
+
+class LoadingCheck {
+ public:
+  // The references must outlive this object. `boot_id` differs at every start.
+  LoadingCheck(const topology::Ring& ring, const ReplicaProgress& replicas, Turn& turn,
+               std::uint64_t boot_id)
+      : ring_(ring), replicas_(replicas), turn_(turn), last_id_(boot_id) {}
+
+  // Call this with every message from another region.
+  void Heard(Moment now, ProcessId gateway, Protocol speaks) {
+    gateways_[gateway] = {now.monotonic, speaks >= kLoadingProtocol};
+  }
+  // The questions drive the check, so it ends when no node asks any more.
+  void OnQuestion(Moment now, ProcessId from, const local::LoadingQuestion& question);
+  void OnAnswer(Moment now, RegionId from, const AcknowledgedAnswer& answer);
+  // A gateway of release 0.3 tells only what its region was last reported to hold.
+  void OnHoldings(Moment now, ProcessId from, const HoldingsAnswer& answer);
+
+  // Whether some node of this region has lately said that it is loading.
+  bool IsLoading(Moment now) const;
+  // Returns true once for each check that finds mutations missing.
+  bool TakeHasFoundMissing() { return std::exchange(has_found_missing_, false); }
+
+ private:
+  using Dots = std::map<crdt::PartitionKey, crdt::SeenVector>;
+  struct Asker {
+    std::uint64_t nonce = 0;
+    Instant asked_at;
+    bool is_cleared = false;
+  };
+  struct Gateway {
+    Instant heard_at;
+    bool can_be_asked = false;
+  };
+  struct Goal {
+    std::uint64_t id = 0;  // The request that is open has this one.
+    Instant ask_at{};
+    std::optional<Dots> dots{};
+  };
+
+  void Restart(Moment now);
+  void Step(Moment now);
+  void Ask(Moment now, RegionId region, Goal& goal);
+  void Take(Moment now, Goal& goal, const std::vector<crdt::PartitionSeen>& partitions);
+  std::uint64_t CountMissing(const Dots& wanted) const;
+
+  const topology::Ring& ring_;
+  const ReplicaProgress& replicas_;
+  Turn& turn_;
+  std::uint64_t last_id_;
+  std::map<ProcessId, Asker> askers_;
+  std::map<ProcessId, Gateway> gateways_;
+  std::map<RegionId, Goal> goals_;
+  Epoch epoch_;  // The goals are for the placements of this one.
+  Instant began_{};
+  Instant next_step_{};
+  local::LoadingAnswer state_;
+  bool has_found_missing_ = false;
+};
+
+}  // namespace meridian::wan

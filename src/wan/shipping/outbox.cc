@@ -1,0 +1,400 @@
+#include "wan/shipping/outbox.h"
+
+#include <algorithm>
+#include <numeric>
+
+namespace meridian::wan {
+namespace {
+
+constexpr unsigned kDoublingsMax = 5;
+constexpr std::size_t kAssumedRowBytes = 200;  // before any was seen
+// A link with little room gets at least this much at a time: smaller ones compress badly.
+constexpr std::size_t kParcelBytesMin = 16 * 1024;
+
+// Places in SendOrder. A live row that travels in pieces has a line of its own, so that small ones
+// need not wait until all of it has left.
+constexpr std::size_t kLive = 0;
+constexpr std::size_t kLargeLive = 1;
+constexpr std::size_t kCatchUp = 2;
+constexpr std::array<std::size_t, kAllPriorities.size()> kLineOf{kLive, kCatchUp, 3, 4};
+
+// The dots that a region holds once it has applied the row.
+crdt::SeenVector DotsOf(const crdt::RowUpdate& update) {
+  crdt::SeenVector dots;
+  for (const crdt::Version& version : update.row.versions) dots.Add(version.dot);
+  for (const crdt::Dot& dot : update.listed) dots.Add(dot);
+  return dots;
+}
+
+const crdt::SeenVector& Find(const std::map<crdt::PartitionKey, crdt::SeenVector>& vectors,
+                             crdt::PartitionKey key) {
+  static const crdt::SeenVector kNothing;
+  const auto at = vectors.find(key);
+  return at == vectors.end() ? kNothing : at->second;
+}
+
+}  // namespace
+
+void Outbox::Believe(crdt::PartitionKey partition, const crdt::SeenVector& held,
+                     const crdt::SeenVector& denied) {
+  crdt::SeenVector& ours = held_[partition];
+  ours.Merge(held);
+  if (!denied.empty()) ours = ours.Without(denied);
+}
+
+std::size_t Outbox::LineOf(const OutgoingRow& row, Priority priority) const {
+  const bool is_large = row.update.ApproximateBytes() > options_.piece_bytes;
+  return priority == Priority::kLive && is_large ? kLargeLive
+                                                 : kLineOf[static_cast<std::size_t>(priority)];
+}
+
+// More is written than the link carries, or it was down: who comes now would wait behind all of it.
+// What one batch carries is soon gone, and may stay.
+void Outbox::LeaveLateOnesToTheLog(Line& line) {
+  while (IsFull(line) && now_ > line.pending.front().since + options_.live_wait_max) {
+    const OutgoingRow& row = line.pending.front().row;
+    NotOnWay(row);
+    line.pending_bytes -= row.update.ApproximateBytes();
+    line.pending.pop_front();
+  }
+}
+
+bool Outbox::Offer(OutgoingRow row, Priority priority) {
+  const crdt::SeenVector dots = DotsOf(row.update);
+  if (Rests(row.partition)) return false;
+  // An audit knows better than we do what is held there.
+  const bool is_repair = priority == Priority::kRepair;
+  const crdt::SeenVector lacking =
+      is_repair ? dots.Without(OnWay(row.partition)) : Missing(row.partition, dots);
+  if (lacking.empty()) return true;
+  const std::size_t bytes = row.update.ApproximateBytes();
+  ++offered_rows_;
+  offered_bytes_ += bytes;
+  Line& line = lines_[LineOf(row, priority)];
+  if (priority == Priority::kLive) LeaveLateOnesToTheLog(line);
+  if (line.pending_bytes + bytes > options_.pending_bytes_max && !line.pending.empty()) {
+    return false;
+  }
+  on_way_[row.partition].Merge(dots);
+  line.pending_bytes += bytes;
+  line.pending.push_back({std::move(row), now_});
+  return true;
+}
+
+std::size_t Outbox::usual_row_bytes() const {
+  return offered_rows_ == 0 ? kAssumedRowBytes : offered_bytes_ / offered_rows_;
+}
+
+const crdt::SeenVector& Outbox::OnWay(crdt::PartitionKey partition) const {
+  return Find(on_way_, partition);
+}
+
+crdt::SeenVector Outbox::Missing(crdt::PartitionKey partition, const crdt::SeenVector& seen) const {
+  const crdt::SeenVector missing = NotHeld(partition, seen);
+  return missing.empty() ? missing : missing.Without(Find(on_way_, partition));
+}
+
+crdt::SeenVector Outbox::NotHeld(crdt::PartitionKey partition, const crdt::SeenVector& seen) const {
+  return seen.Without(Find(held_, partition));
+}
+
+bool Outbox::Holds(crdt::PartitionKey partition, const crdt::Dot& dot) const {
+  return Find(held_, partition).Contains(dot);
+}
+
+bool Outbox::HoldsAll(crdt::PartitionKey partition, const crdt::SeenVector& dots) const {
+  return Find(held_, partition).Covers(dots);
+}
+
+bool Outbox::HasRoom(Priority priority) const {
+  const Line& line = lines_[kLineOf[static_cast<std::size_t>(priority)]];
+  return line.pending_bytes < options_.pending_bytes_max / 2;
+}
+
+std::size_t Outbox::pending_bytes() const {
+  return std::accumulate(
+      lines_.begin(), lines_.end(), std::size_t{0},
+      [](std::size_t bytes, const Line& line) { return bytes + line.pending_bytes; });
+}
+
+std::size_t Outbox::in_flight_bytes() const {
+  return std::accumulate(
+      lines_.begin(), lines_.end(), std::size_t{0},
+      [](std::size_t bytes, const Line& line) { return bytes + line.in_flight_bytes; });
+}
+
+std::size_t Outbox::waiting_bytes() const {
+  return pending_bytes() + in_flight_bytes();
+}
+
+std::size_t Outbox::waiting_bytes(Priority priority) const {
+  const auto of = [this](std::size_t line) {
+    return lines_[line].pending_bytes + lines_[line].in_flight_bytes;
+  };
+  return of(kLineOf[static_cast<std::size_t>(priority)]) +
+         (priority == Priority::kLive ? of(kLargeLive) : 0);
+}
+
+bool Outbox::IsFull(const Line& line) const {
+  return line.pending_bytes >= options_.batch_bytes;
+}
+
+// Whether another batch may be under way.
+bool Outbox::IsOpen(const Line& line) const {
+  const std::size_t credit = &line == &lines_[kLive] ? credit_ : credit_ - credit_ / 4;
+  return line.in_flight_bytes < options_.window_bytes && in_flight_bytes() < credit;
+}
+
+Instant Outbox::DueAt(const Line& line) const {
+  if (!line.unsent.empty()) return Instant{};
+  if (line.pending.empty() || !IsOpen(line)) return kNever;
+  return IsFull(line) ? Instant{} : line.last_batch + options_.gather;
+}
+
+bool Outbox::IsDue(const Line& line, Instant now) const {
+  const Instant due = DueAt(line);
+  return due != kNever && now >= due;
+}
+
+std::optional<Outbox::Parcel> Outbox::Next(Instant now, std::size_t room) {
+  now_ = now;
+  std::erase_if(resting_, [&](const auto& one) { return now >= one.second; });
+  if (room == 0) {
+    held_up_ = true;
+    return std::nullopt;
+  }
+  if (std::exchange(held_up_, false)) OnRoom(now);
+  had_room_ = now;
+  FindOverdue(now);
+  SendOrder::Ready ready{};
+  std::ranges::transform(lines_, ready.begin(), [&](const Line& line) { return IsDue(line, now); });
+  const std::optional<std::size_t> line = order_.Choose(ready);
+  if (!line) return std::nullopt;
+  const std::uint64_t number =
+      lines_[*line].unsent.empty() ? BeginBatch(now, *line, room) : lines_[*line].unsent.front();
+  Parcel parcel = Send(now, number, room);
+  order_.OnSent(*line, parcel.bytes, ready);
+  return parcel;
+}
+
+// Takes what is pending into flight: rows that fit one message, or one that travels in pieces.
+std::uint64_t Outbox::BeginBatch(Instant now, std::size_t of, std::size_t room) {
+  Line& line = lines_[of];
+  const std::size_t limit = std::min(options_.batch_bytes, std::max(room, kParcelBytesMin));
+  InFlight flight{of, {}};
+  do {
+    const std::size_t bytes = line.pending.front().row.update.ApproximateBytes();
+    const bool is_large = bytes > options_.piece_bytes;
+    if (is_large && !flight.rows.empty()) break;
+    flight.bytes += bytes;
+    flight.rows.push_back(std::move(line.pending.front().row));
+    line.pending.pop_front();
+    if (!is_large) continue;
+    flight.packed = Pack(MakeBatch(last_number_ + 1, flight));
+    break;
+  } while (!line.pending.empty() && flight.bytes < limit);
+  line.pending_bytes -= flight.bytes;
+  line.in_flight_bytes += flight.bytes;
+  line.last_batch = now;
+  in_flight_.emplace(++last_number_, std::move(flight));
+  line.unsent.push_back(last_number_);
+  return last_number_;
+}
+
+Outbox::Parcel Outbox::Send(Instant now, std::uint64_t number, std::size_t room) {
+  InFlight& flight = in_flight_.at(number);
+  Parcel parcel = flight.packed.empty() ? Parcel{MakeBatch(number, flight), flight.bytes}
+                                        : SendPiece(number, flight, room);
+  if (flight.offset < flight.packed.size()) return parcel;  // there is more of it
+  std::erase(lines_[flight.line].unsent, number);
+  flight.sent = now;
+  if (++flight.times_sent > 1) ++resent_batches_;
+  return parcel;
+}
+
+Outbox::Parcel Outbox::SendPiece(std::uint64_t number, InFlight& flight, std::size_t room) const {
+  const std::size_t most = std::min(options_.piece_bytes, std::max(room, kParcelBytesMin));
+  BatchPiece piece{boot_id_, number, flight.packed.size(), flight.offset,
+                   flight.packed.substr(flight.offset, most)};
+  flight.offset += piece.bytes.size();
+  const std::size_t bytes = piece.bytes.size();
+  return {std::move(piece), bytes};
+}
+
+Batch Outbox::MakeBatch(std::uint64_t number, const InFlight& flight) const {
+  Batch batch{boot_id_, number, {}};
+  batch.rows.reserve(flight.rows.size());
+  for (const OutgoingRow& row : flight.rows) batch.rows.push_back(row.update);
+  return batch;
+}
+
+// Patient with a slow link: resending into a full pipe only fills it further.
+Duration Outbox::ResendAfter() const {
+  return std::max(options_.resend_after, 4 * round_trip_) * (1 << doublings_);
+}
+
+bool Outbox::IsUnsent(std::uint64_t number, const InFlight& flight) const {
+  return std::ranges::find(lines_[flight.line].unsent, number) != lines_[flight.line].unsent.end();
+}
+
+// What was sent since there last was room has been waiting behind the link's queue until now.
+void Outbox::OnRoom(Instant now) {
+  for (auto& [number, flight] : in_flight_) {
+    if (flight.sent >= had_room_) flight.sent = now;
+  }
+}
+
+void Outbox::FindOverdue(Instant now) {
+  for (auto& [number, flight] : in_flight_) {
+    if (IsUnsent(number, flight) || now < flight.sent + ResendAfter()) continue;
+    // Batches that were sent together count as one silence.
+    if (flight.sent >= doubled_at_ && doublings_ < kDoublingsMax) {
+      ++doublings_;
+      doubled_at_ = now;
+    }
+    // Of pieces the last one: who lacks others says so.
+    const std::size_t size = flight.packed.size();
+    SendAgain(number, flight, size - std::min(size, options_.piece_bytes));
+  }
+}
+
+// What was live is no longer fresh: after an outage there may be much of it, and it goes with the
+// other rows that are late.
+void Outbox::SendAgain(std::uint64_t number, InFlight& flight, std::size_t from) {
+  flight.offset = from;
+  if (IsUnsent(number, flight)) return;
+  if (flight.line == kLive) {
+    lines_[kLive].in_flight_bytes -= flight.bytes;
+    lines_[kCatchUp].in_flight_bytes += flight.bytes;
+    flight.line = kCatchUp;
+  }
+  lines_[flight.line].unsent.push_back(number);
+}
+
+void Outbox::SendAllAgain() {
+  for (auto& [number, flight] : in_flight_) SendAgain(number, flight, 0);
+}
+
+void Outbox::WithdrawBacklog() {
+  for (const Priority priority : {Priority::kCatchUp, Priority::kBootstrap}) {
+    const std::size_t line = kLineOf[static_cast<std::size_t>(priority)];
+    for (const Pending& pending : lines_[line].pending) NotOnWay(pending.row);
+    std::erase_if(in_flight_, [&](const auto& entry) {
+      if (entry.second.line != line) return false;
+      for (const OutgoingRow& row : entry.second.rows) NotOnWay(row);
+      return true;
+    });
+    lines_[line] = {};
+  }
+}
+
+void Outbox::Withdraw(PlacementId placement) {
+  const auto is_its = [&](const OutgoingRow& row) { return row.partition.placement == placement; };
+  for (Line& line : lines_) DropPending(line, is_its);
+  std::erase_if(in_flight_, [&](const auto& entry) {
+    const auto& [number, flight] = entry;
+    if (std::ranges::none_of(flight.rows, is_its)) return false;
+    for (const OutgoingRow& row : flight.rows) NotOnWay(row);
+    lines_[flight.line].in_flight_bytes -= flight.bytes;
+    std::erase(lines_[flight.line].unsent, number);
+    return true;
+  });
+  std::erase_if(held_, [&](const auto& held) { return held.first.placement == placement; });
+}
+
+void Outbox::DropPending(Line& line, const std::function<bool(const OutgoingRow&)>& is_dropped) {
+  std::erase_if(line.pending, [&](const Pending& pending) {
+    if (!is_dropped(pending.row)) return false;
+    NotOnWay(pending.row);
+    line.pending_bytes -= pending.row.update.ApproximateBytes();
+    return true;
+  });
+}
+
+void Outbox::OnPiecesWanted(const PiecesWanted& wanted) {
+  const auto flight = in_flight_.find(wanted.number);
+  if (wanted.boot_id != boot_id_ || flight == in_flight_.end()) return;
+  if (wanted.from >= flight->second.packed.size()) return;
+  SendAgain(wanted.number, flight->second, wanted.from);
+}
+
+Instant Outbox::NextDeadline() const {
+  Instant next = kNever;
+  for (const Line& line : lines_) next = std::min(next, DueAt(line));
+  for (const auto& [number, flight] : in_flight_) {
+    if (!IsUnsent(number, flight)) next = std::min(next, flight.sent + ResendAfter());
+  }
+  // Nothing tells when the link has room again.
+  return held_up_ ? std::max(next, now_ + options_.gather) : next;
+}
+
+void Outbox::OnAck(Instant now, const BatchAck& ack) {
+  if (ack.boot_id != boot_id_) return;
+  for (const std::uint64_t number : ack.numbers) {
+    const auto at = in_flight_.find(number);
+    if (at == in_flight_.end()) continue;
+    const InFlight& flight = at->second;
+    if (flight.times_sent == 1) {
+      const Duration sample = now - flight.sent;
+      round_trip_ = round_trip_ == Duration{} ? sample : (7 * round_trip_ + sample) / 8;
+      doublings_ = 0;
+    }
+    End(now, number, {});
+  }
+  // How long these took says how long the region waited for its nodes, and nothing of the link.
+  for (const BatchPart& part : ack.parts) {
+    if (!std::ranges::is_sorted(part.left)) continue;
+    doublings_ = 0;
+    End(now, part.number, part.left);
+  }
+}
+
+void Outbox::End(Instant now, std::uint64_t number, const std::vector<std::uint32_t>& left) {
+  const auto flight = in_flight_.extract(number);
+  if (!flight) return;
+  Line& line = lines_[flight.mapped().line];
+  line.in_flight_bytes -= flight.mapped().bytes;
+  std::erase(line.unsent, number);
+  std::uint32_t place = 0;
+  for (const OutgoingRow& row : flight.mapped().rows) {
+    NotOnWay(row);
+    if (std::ranges::binary_search(left, place++)) {
+      LetRest(now, row.partition);
+    } else {
+      held_[row.partition].Merge(DotsOf(row.update));
+    }
+  }
+}
+
+void Outbox::NotOnWay(const OutgoingRow& row) {
+  crdt::SeenVector& on_way = on_way_[row.partition];
+  on_way = on_way.Without(DotsOf(row.update));
+}
+
+// What is pending of it would only come back as well.
+void Outbox::LetRest(Instant now, crdt::PartitionKey partition) {
+  if (!resting_.insert_or_assign(partition, now + options_.rest).second) return;
+  for (Line& line : lines_) {
+    DropPending(line, [&](const OutgoingRow& row) { return row.partition == partition; });
+  }
+}
+
+std::optional<crdt::Stamp> Outbox::OldestStamp(RegionId origin) const {
+  std::optional<crdt::Stamp> oldest;
+  const auto consider = [&](const OutgoingRow& row) {
+    for (const crdt::Version& version : row.update.row.versions) {
+      if (oldest && !(version.stamp < *oldest)) continue;
+      if (version.dot.actor.region() == origin && !Holds(row.partition, version.dot)) {
+        oldest = version.stamp;
+      }
+    }
+  };
+  // Rows from logs come after fresh ones, so the oldest may be anywhere.
+  for (const auto& [number, flight] : in_flight_) std::ranges::for_each(flight.rows, consider);
+  for (const Line& line : lines_) {
+    for (const Pending& pending : line.pending) consider(pending.row);
+  }
+  return oldest;
+}
+
+}  // namespace meridian::wan

@@ -1,0 +1,63 @@
+#include "redis/sentinel/sentinel_referrals.h"
+
+#include <gtest/gtest.h>
+
+namespace meridian::redis {
+namespace {
+
+Instant AtReferralSecond(int second) {
+  return Instant{} + std::chrono::seconds(second);
+}
+
+SentinelView ViewThatNames(Vicinity vicinity) {
+  return {.master = SentinelNode{"node", "us", "host", 1, vicinity}};
+}
+
+TEST(SentinelReferralsTest, ExplainOnlyConnectionsOfTheSameHostAndTime) {
+  SentinelReferrals referrals;
+  ASSERT_NE(referrals.Refer(AtReferralSecond(100), ViewThatNames(Vicinity::kSelf), "app"), nullptr);
+  const auto explains = [&](const char* host, int opened) {
+    return referrals.Explains(AtReferralSecond(std::max(opened, 100) + 1), host,
+                              AtReferralSecond(opened));
+  };
+  EXPECT_TRUE(explains("app", 100));
+  EXPECT_TRUE(explains("app", 99));
+  EXPECT_FALSE(explains("other", 100));
+  EXPECT_FALSE(explains("app", 90));
+  EXPECT_FALSE(explains("app", 110));
+}
+
+TEST(SentinelReferralsTest, AHostThatIsSentElsewhereIsPassedOnOnce) {
+  SentinelReferrals referrals;
+  referrals.Refer({}, ViewThatNames(Vicinity::kAbroad), "app");
+  EXPECT_FALSE(referrals.Explains({}, "app", {}));
+  EXPECT_EQ(referrals.TakeHostsToPassOn(5), std::vector<std::string>{"app"});
+  EXPECT_FALSE(referrals.HasHostsToPassOn());
+}
+
+TEST(SentinelReferralsTest, AStrandedNodeRefusesOnlyTheClientsOfHomesAndOnlyWhileItIs) {
+  SentinelReferrals referrals;
+  SentinelView view = ViewThatNames(Vicinity::kSelf);
+  view.is_stranded = true;
+  referrals.NoteHomeClient("worker");
+  EXPECT_EQ(referrals.Refer({}, view, "worker"), nullptr);
+  EXPECT_NE(referrals.Refer({}, view, "cache"), nullptr);
+  referrals.Forget({}, ViewThatNames(Vicinity::kSelf));
+  EXPECT_NE(referrals.Refer({}, view, "worker"), nullptr);
+}
+
+TEST(SentinelReferralsTest, AFullTableTakesHostsAgainOnceItHasForgotten) {
+  SentinelReferrals referrals;
+  for (std::size_t i = 0; i < SentinelReferrals::kHostsMax; ++i) {
+    referrals.OnReferred({}, std::to_string(i));
+  }
+  const Instant later = AtReferralSecond(60);
+  referrals.OnReferred(later, "app");
+  EXPECT_FALSE(referrals.Explains(later, "app", later));
+  referrals.Forget(later, {});
+  referrals.OnReferred(later, "app");
+  EXPECT_TRUE(referrals.Explains(later, "app", later));
+}
+
+}  // namespace
+}  // namespace meridian::redis
