@@ -1,16 +1,16 @@
 # The tests that are written in Python or JavaScript. tests.cmake explains the labels.
 
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
+set(python ${PROJECT_SOURCE_DIR}/tests/python)
 foreach(name IN ITEMS package hosts)
   add_test(NAME ${name}
-           COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/tests/${name}/${name}_test.py
+           COMMAND ${python} ${PROJECT_SOURCE_DIR}/tests/${name}/${name}_test.py
                    ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
   # 77: this machine does not let it install anything.
   set_tests_properties(${name} PROPERTIES LABELS "process" TIMEOUT 300 SKIP_RETURN_CODE 77)
 endforeach()
 
 add_test(NAME install
-         COMMAND ${isolated} ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/package/install_test.py
+         COMMAND ${isolated} ${python} ${PROJECT_SOURCE_DIR}/tests/package/install_test.py
                  ${PROJECT_BINARY_DIR})
 set_tests_properties(install PROPERTIES LABELS "process" TIMEOUT 300 ${on_loopback})
 
@@ -18,7 +18,7 @@ set_tests_properties(install PROPERTIES LABELS "process" TIMEOUT 300 ${on_loopba
 find_program(MERIDIAN_NODE NAMES node nodejs REQUIRED)
 mark_as_advanced(MERIDIAN_NODE)
 set(clients ${PROJECT_SOURCE_DIR}/clients)
-set(conformance ${isolated} ${Python3_EXECUTABLE} ${clients}/conformance/conformance.py)
+set(conformance ${isolated} ${python} ${clients}/conformance/conformance.py)
 set(binaries ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
 add_test(NAME clients_javascript
          COMMAND ${conformance} ${binaries} ${MERIDIAN_NODE} ${clients}/conformance/runner.mjs)
@@ -26,7 +26,7 @@ add_test(NAME clients_browser
          COMMAND ${conformance} --only values,types,conditions,batches,changes ${binaries}
                  ${MERIDIAN_NODE} ${clients}/conformance/runner.mjs browser)
 add_test(NAME clients_python
-         COMMAND ${conformance} ${binaries} ${Python3_EXECUTABLE} ${clients}/conformance/runner.py)
+         COMMAND ${conformance} ${binaries} ${python} ${clients}/conformance/runner.py)
 add_executable(conformance_runner ${clients}/conformance/runner.cc)
 target_link_libraries(conformance_runner PRIVATE meridian_cli)
 target_compile_options(conformance_runner PRIVATE -O0)
@@ -36,13 +36,13 @@ add_test(NAME clients_cpp
          COMMAND ${conformance} --only values,types,faults --without regions,http,conveniences
                  ${binaries} $<TARGET_FILE:conformance_runner>)
 add_test(NAME clients_pages
-         COMMAND ${isolated} ${Python3_EXECUTABLE} ${clients}/conformance/pages.py ${binaries})
+         COMMAND ${isolated} ${python} ${clients}/conformance/pages.py ${binaries})
 add_test(NAME clients_etags
-         COMMAND ${isolated} ${Python3_EXECUTABLE} ${clients}/conformance/etags.py ${binaries})
+         COMMAND ${isolated} ${python} ${clients}/conformance/etags.py ${binaries})
 set_tests_properties(clients_javascript clients_browser clients_python clients_cpp clients_pages
                      clients_etags PROPERTIES LABELS "process" TIMEOUT 300 ${on_loopback})
 add_test(NAME clients_javascript_unit COMMAND ${MERIDIAN_NODE} --test WORKING_DIRECTORY ${clients}/js)
-add_test(NAME clients_python_unit COMMAND ${Python3_EXECUTABLE} -B -m unittest discover tests
+add_test(NAME clients_python_unit COMMAND ${python} -m unittest discover tests
          WORKING_DIRECTORY ${clients}/python)
 set_tests_properties(clients_javascript_unit clients_python_unit PROPERTIES LABELS "unit" TIMEOUT 60)
 
@@ -52,12 +52,12 @@ add_test(NAME console_unit COMMAND ${MERIDIAN_NODE} --test ${PROJECT_SOURCE_DIR}
                                    ${PROJECT_SOURCE_DIR}/tests/console/homes.test.mjs)
 set_tests_properties(console_unit PROPERTIES LABELS "unit" TIMEOUT 60)
 add_test(NAME console
-         COMMAND ${isolated} ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/tests/console/console_test.py
+         COMMAND ${isolated} ${python} ${PROJECT_SOURCE_DIR}/tests/console/console_test.py
                  ${binaries})
 add_test(NAME console_page
          COMMAND ${isolated} ${MERIDIAN_NODE} ${PROJECT_SOURCE_DIR}/tests/console/page.test.mjs)
 add_test(NAME console_history
-         COMMAND ${isolated} ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/tests/console/history_test.py
+         COMMAND ${isolated} ${python} ${PROJECT_SOURCE_DIR}/tests/console/history_test.py
                  ${binaries})
 set_tests_properties(console console_page console_history
                      PROPERTIES LABELS "process" TIMEOUT 300 ${on_loopback})
@@ -65,19 +65,19 @@ set_tests_properties(console console_page console_history
 # Random commands go to three nodes and to redis-server. The second test plants bugs for the first.
 set(differential ${PROJECT_SOURCE_DIR}/tests/differential)
 add_test(NAME redis_differential
-         COMMAND ${isolated} ${Python3_EXECUTABLE} -B ${differential}/differential_test.py ${binaries})
+         COMMAND ${isolated} ${python} ${differential}/differential_test.py ${binaries})
 add_test(NAME redis_differential_home
-         COMMAND ${isolated} ${Python3_EXECUTABLE} -B ${differential}/differential_test.py ${binaries}
+         COMMAND ${isolated} ${python} ${differential}/differential_test.py ${binaries}
                  --home --commands 3600)
 add_test(NAME redis_differential_comparison
-         COMMAND ${isolated} ${Python3_EXECUTABLE} -B ${differential}/comparison_test.py)
+         COMMAND ${isolated} ${python} ${differential}/comparison_test.py)
 set_tests_properties(redis_differential redis_differential_home redis_differential_comparison PROPERTIES
                      LABELS "process" TIMEOUT 300 ${on_loopback})
 
 # meridian_python_test(<name> <file in tests/> [<case>...]): a process test that reads MERIDIAN_BIN.
 function(meridian_python_test name file)
   add_test(NAME ${name}
-           COMMAND ${CMAKE_COMMAND} -E env MERIDIAN_BIN=${binaries} ${isolated} ${Python3_EXECUTABLE} -B
+           COMMAND ${CMAKE_COMMAND} -E env MERIDIAN_BIN=${binaries} ${isolated} ${python}
                    ${PROJECT_SOURCE_DIR}/tests/${file} ${ARGN})
   set_tests_properties(${name} PROPERTIES LABELS "process" TIMEOUT 600 ${on_loopback})
 endfunction()
@@ -100,14 +100,14 @@ meridian_python_test(standbys queues/standbys_test.py)
 meridian_python_test(sentinel queues/sentinel_test.py)
 meridian_python_test(job_queues queues/programs_test.py QuickTest)
 meridian_python_test(job_ledger queues/job_ledger_test.py)
-meridian_python_test(drill_checks drill/home_checks_test.py)
-meridian_python_test(soak_trend drill/soak_trend_test.py)
+meridian_python_test(drill_checks drills/home_checks_test.py)
+meridian_python_test(soak_trend drills/soak_trend_test.py)
 meridian_python_test(buckets buckets/buckets_test.py)
 meridian_python_test(redis_tools redis/tools_test.py)
 
 foreach(name IN ITEMS fixtures interface migrate version)
   add_test(NAME upgrade_${name}
-           COMMAND ${isolated} ${Python3_EXECUTABLE} -B
+           COMMAND ${isolated} ${python}
                    ${PROJECT_SOURCE_DIR}/tests/upgrade/${name}_test.py ${binaries})
   set_tests_properties(upgrade_${name} PROPERTIES LABELS "process" TIMEOUT 600 ${on_loopback})
 endforeach()
@@ -116,19 +116,19 @@ add_test(NAME drill
                  --seed 2 --nodes 1 --steps fail-back,restore,destroy)
 set_tests_properties(drill PROPERTIES LABELS "process" TIMEOUT 600 COST 1000 ${on_loopback})
 add_test(NAME upgrade_frozen
-         COMMAND ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/upgrade/frozen_test.py)
-add_test(NAME lint_test COMMAND ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/tidy/lint_test.py)
+         COMMAND ${python} ${PROJECT_SOURCE_DIR}/tests/upgrade/frozen_test.py)
+add_test(NAME lint_test COMMAND ${python} ${PROJECT_SOURCE_DIR}/tests/tidy/lint_test.py)
 add_test(NAME dependencies
-         COMMAND ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/tidy/dependencies_test.py)
+         COMMAND ${python} ${PROJECT_SOURCE_DIR}/tests/tidy/dependencies_test.py)
 add_test(NAME lint COMMAND ${PROJECT_SOURCE_DIR}/scripts/lint --new)
 set_tests_properties(upgrade_frozen lint_test dependencies PROPERTIES LABELS "tidy" TIMEOUT 300)
 set_tests_properties(lint PROPERTIES LABELS "tidy" TIMEOUT 1800 COST 1000)
 
 if(EXISTS ${PROJECT_SOURCE_DIR}/scripts/tidy.py)
   add_test(NAME tidy
-           COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/scripts/tidy.py)
+           COMMAND ${python} ${PROJECT_SOURCE_DIR}/scripts/tidy.py)
   add_test(NAME tidy_test
-           COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/tests/tidy/tidy_test.py)
+           COMMAND ${python} ${PROJECT_SOURCE_DIR}/tests/tidy/tidy_test.py)
   set_tests_properties(tidy tidy_test PROPERTIES LABELS "tidy" TIMEOUT 60)
 endif()
 add_test(NAME clients_types COMMAND ${PROJECT_SOURCE_DIR}/scripts/lint --types)

@@ -17,6 +17,8 @@ from new_files import language, new_files
 
 HERE = Path(__file__).resolve().parent
 ESLINT = str(HERE / "node_modules/.bin/eslint")
+# These are libraries and commands, although they are below tests/.
+TYPED_TEST_TOOLS = ["tests/harness", "tests/drills", "tests/upgrade/rolling"]
 
 
 def findings(*command: str | Path, **environment: str) -> str:
@@ -83,6 +85,8 @@ LINTERS = [
 
 def is_source(path: Path) -> bool:
     """Tells source from tests and from the configuration of tools."""
+    if any(map(path.is_relative_to, TYPED_TEST_TOOLS)):
+        return not path.name.endswith("_test.py")
     return ({"test", "tests", "conformance"}.isdisjoint(path.parent.parts)
             and not path.name.endswith(".config.js"))
 

@@ -1,16 +1,12 @@
-"""What make_fixtures.py and fixtures_test.py share. Importing it makes scripts/upgrade visible."""
+"""What make_fixtures.py and fixtures_test.py share."""
 
 import json
 import ssl
-import sys
 import urllib.request
-from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "scripts"))
-
-from upgrade.layout import region_of  # noqa: E402
-from upgrade.queries import lasting_mismatches  # noqa: E402
+from tests.harness import ROOT
+from tests.harness.layout import region_of
+from tests.harness.queries import lasting_mismatches
 
 # The disks hold these ports, so they cannot be changed.
 PROCESSES = [*region_of("us-east", 18500, nodes=4), *region_of("eu-west", 18600, nodes=1)]

@@ -2,8 +2,7 @@
 
 import time
 
-import fixture  # noqa: F401
-from upgrade.endpoint import transaction
+from tests.harness.endpoint import transaction
 
 LONG_TTL = 3650 * 86400  # This is the longest that is allowed.
 SIBLINGS = "/ns/default"

@@ -1,6 +1,6 @@
 """Starts this release on what releases 0.2 and 0.3 have written (tests/fixtures/README.md).
 
-    python3 tests/upgrade/fixtures_test.py BIN_DIR [TEST_CLASS...]
+    tests/run tests/upgrade/fixtures_test.py BIN_DIR [TEST_CLASS...]
 """
 
 import json
@@ -14,11 +14,12 @@ from pathlib import Path
 
 import fixture
 from fixture import FIRST_PROCESSES, PROCESSES, REGIONS, SURVIVORS
-from upgrade.checks import wait_until
-from upgrade.endpoint import Endpoint, Login
-from upgrade.queries import read, values_in
-from upgrade.releases import RELEASES
-from upgrade.system import System, isolate_network
+from tests.harness.checks import wait_until
+from tests.harness.endpoint import Endpoint, Login
+from tests.harness.programs import isolate_network
+from tests.harness.queries import read, values_in
+from tests.harness.system import System
+from tests.upgrade.rolling.releases import RELEASES
 
 FEED_RETENTION_DAYS = 365
 VALIDITY_DAYS = 3650

@@ -1,6 +1,6 @@
 """Holds today's programs to the interface of each release in tests/fixtures/interface.
 
-    python3 tests/upgrade/interface_test.py BIN_DIR
+    tests/run tests/upgrade/interface_test.py BIN_DIR
 
 Additions pass. If a failure is a corrected wrong result, add it to CORRECTIONS and the changelog.
 """
@@ -12,8 +12,8 @@ from pathlib import Path
 
 from interface import RECORDS, declared, facts
 from interface.observer import observe
-from upgrade.releases import PREVIOUS
-from upgrade.system import isolate_network
+from tests.harness.programs import isolate_network
+from tests.upgrade.rolling.releases import PREVIOUS
 
 # Maps a release to the breaks that are accepted, each as this test prints it.
 CORRECTIONS: dict[str, list[str]] = {}

@@ -21,12 +21,13 @@ import fixture_data as data
 import fixture_disks as disks
 from fixture import ADDED_NODE, FIRST_PROCESSES, PROCESSES, REGIONS, STAGES, SURVIVORS
 from fixture_data import LATEST, SIBLINGS, put
-from upgrade import releases
-from upgrade.checks import Failure, require, wait_until
-from upgrade.endpoint import transaction
-from upgrade.failover import RegionClient, RequestFailed
-from upgrade.layout import nodes_of, topology_text
-from upgrade.system import System, isolate_network
+from tests.harness.checks import Failure, require, wait_until
+from tests.harness.endpoint import transaction
+from tests.harness.failover import RegionClient, RequestFailed
+from tests.harness.layout import nodes_of, topology_text
+from tests.harness.programs import isolate_network
+from tests.harness.system import System
+from tests.upgrade.rolling import releases
 
 FIRST_NAMESPACES = {"default": "policy: siblings", "latest": "policy: lww",
                     "feed": "policy: lww, changes: 365d"}

@@ -10,9 +10,9 @@ from pathlib import Path
 
 from interface import RECORDS, facts
 from interface.observer import observe
-from upgrade import releases
-from upgrade.checks import Failure
-from upgrade.system import isolate_network
+from tests.harness.checks import Failure
+from tests.harness.programs import isolate_network
+from tests.upgrade.rolling import releases
 
 OBSERVATIONS = 3
 

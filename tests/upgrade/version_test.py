@@ -1,6 +1,6 @@
 """Checks that everything that tells a version tells that of CMakeLists.txt.
 
-    python3 tests/upgrade/version_test.py BIN_DIR
+    tests/run tests/upgrade/version_test.py BIN_DIR
 
 tests/package checks the Debian package.
 """
@@ -15,10 +15,11 @@ import tomllib
 import unittest
 from pathlib import Path
 
-from fixture import ROOT
-from upgrade.layout import region_of, topology_text
-from upgrade.releases import NEWEST_FORMAT, RELEASES
-from upgrade.system import System, environment, isolate_network
+from tests.harness import ROOT
+from tests.harness.layout import region_of, topology_text
+from tests.harness.programs import environment, isolate_network
+from tests.harness.system import System
+from tests.upgrade.rolling.releases import NEWEST_FORMAT, RELEASES
 
 VERSION = re.search(r"project\(Meridian VERSION (\S+)", (ROOT / "CMakeLists.txt").read_text())[1]
 PROGRAMS = ("meridian", "meridiand", "meridian-gateway", "meridian-bench", "meridian-sim")

@@ -8,9 +8,6 @@
 record_interface.py stores a release's facts, and interface_test.py holds today's programs to them.
 """
 
-import sys
-from pathlib import Path
+from tests.harness import ROOT
 
-ROOT = Path(__file__).resolve().parents[3]
 RECORDS = ROOT / "tests/fixtures/interface"
-sys.path.insert(0, str(ROOT / "scripts"))

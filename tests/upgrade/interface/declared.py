@@ -7,7 +7,8 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from upgrade.system import environment
+
+from tests.harness.programs import environment
 
 from .facts import Facts
 

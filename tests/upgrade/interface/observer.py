@@ -12,10 +12,11 @@ from collections.abc import Iterator
 from http.client import HTTPSConnection
 from pathlib import Path
 
-from upgrade.checks import PATIENCE_SECONDS, require, wait_until
-from upgrade.endpoint import RedisConnection, RedisError
-from upgrade.layout import HOST, region_of, topology_text
-from upgrade.system import System, environment
+from tests.harness.checks import PATIENCE_SECONDS, require, wait_until
+from tests.harness.layout import HOST, region_of, topology_text
+from tests.harness.programs import environment
+from tests.harness.resp import Connection, RedisError
+from tests.harness.system import System
 
 from . import declared, facts, probes
 from .facts import Facts
@@ -206,10 +207,10 @@ class Observer:
 
 @contextlib.contextmanager
 def _redis_server(folder: Path) -> Iterator[None]:
-    def connect() -> RedisConnection | None:
+    def connect() -> Connection | None:
         require(server.poll() is None, "redis-server has exited")
         with contextlib.suppress(ConnectionRefusedError):
-            return RedisConnection(REDIS_PORT, None)
+            return Connection.to_port(REDIS_PORT)
         return None
 
     server = subprocess.Popen(["setpriv", "--pdeathsig", "KILL", "redis-server", "--bind", HOST,
@@ -218,7 +219,7 @@ def _redis_server(folder: Path) -> Iterator[None]:
     try:
         with contextlib.closing(wait_until(connect, "redis-server to listen")) as connection:
             for command in ("SET in-0 a", "SELECT 1", "SET in-1 b"):
-                connection.call(command)
+                connection.text(command)
         yield
     finally:
         server.kill()

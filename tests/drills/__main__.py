@@ -1,0 +1,163 @@
+"""Runs the runbooks' commands in a seeded random order on real, encrypted processes.
+
+Clients write in every region throughout, half of them at global_quorum, and a ledger outside the
+system records what is acknowledged. The steps are:
+
+  fail-back    a region is lost, and returns with its disks
+  restore      a region is lost with its disks, and is restored from a backup
+  destroy      a region is lost for good, and is removed
+  rescue       a region is removed as dead, and its writes are then rescued
+  add          a region joins; this also happens whenever only two are left
+  remove       a region is drained, leaves and is removed
+  restore-all  all regions are lost with their disks, and are restored from backups
+
+A drill fails if a region is called safe while it lacks a write, if anything that it waits for takes
+more than 90 s (180 s for one command), or if a write is lost whose loss was not announced. Only
+restore-all may lose a write at global_quorum. The seed fixes the choices, but not the timing.
+
+--homes drills a home with standbys instead, in regions that are 40 ms apart and not encrypted.
+Every region has clients of redis-py's Sentinel, with a timeout of 2 s.
+
+  --survives region  They run a job queue, a lock and transfers between accounts. The home's region
+                     is destroyed N times and comes back empty, and N times it is cut off: both
+                     ways, outbound or inbound. The drill fails if an acknowledged job or transfer
+                     is lost, the lock has two holders, the accounts do not add up through some
+                     region, or a client is not served again without an operator. A gap is the time
+                     between two answers to one client.
+  --survives node    They make transfers. N times in three regions and N times in two, the home's
+                     region is cut off; then it is killed, stays so, or is destroyed, and a standby
+                     is promoted. The drill fails if `home promote` names a wrong time, three
+                     regions lose over 5 s, or `home discarded` omits a write of a surviving disk.
+
+It listens on ports from 19100 (with --homes also from 6900) of 127.0.0.1, as root in a network
+namespace of its own. After a failure, the logs, the disks, the ledger and a record of all commands
+are kept.
+
+Exit status: 0 everything held, 1 something did not, 2 wrong usage or no build.
+"""
+
+import argparse
+import importlib.util
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+from tests.harness import ROOT
+from tests.harness.checks import Failure, require
+from tests.harness.programs import build, copy_programs, isolate_network
+
+from .report import LEGEND
+from .steps import STEPS, Drill
+
+DEBIAN_MODULES = "/usr/lib/python3/dist-packages"
+
+
+def step_list(text: str) -> list[str]:
+    steps = text.split(",")
+    if not set(steps) <= set(STEPS):
+        raise argparse.ArgumentTypeError(f"the steps are {', '.join(STEPS)}")
+    return steps
+
+
+def positive(text: str) -> int:
+    if int(text) < 1:
+        raise argparse.ArgumentTypeError("it must be at least 1")
+    return int(text)
+
+
+def parse_arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="scripts/drill", description=__doc__,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--seed", type=int, default=1, help="the first seed (default 1)")
+    parser.add_argument("--seeds", type=positive, metavar="N",
+                        help="run N drills, each on a new system (default 1)")
+    parser.add_argument("--steps", type=step_list, metavar="STEP,...",
+                        help="take these, in the seed's order (default: each once)")
+    parser.add_argument("--destroy", type=positive, metavar="N",
+                        help="destroy one of three regions at N random moments: the same as "
+                             "--steps destroy --seeds N")
+    parser.add_argument("--homes", type=positive, metavar="N",
+                        help="drill a home with standbys, with N incidents of each sort")
+    parser.add_argument("--survives", choices=("region", "node"),
+                        help="the setting of that home (default region)")
+    parser.add_argument("--nodes", type=int, choices=range(1, 7), default=3, metavar="N",
+                        help="of each region, 1 to 6 (default 3)")
+    parser.add_argument("--bin", type=Path, metavar="DIR",
+                        help="use these programs instead of building them")
+    parser.add_argument("--plant-loss", action="store_true",
+                        help="undo a write at the end, to show that the ledger check fails")
+    parser.add_argument("--keep", action="store_true", help="keep the files after a success too")
+    arguments = parser.parse_args()
+    if arguments.destroy and (arguments.steps or arguments.seeds):
+        parser.error("--destroy goes with neither --steps nor --seeds")
+    if arguments.homes and (arguments.steps or arguments.destroy):
+        parser.error("--homes goes with neither --steps nor --destroy")
+    if arguments.survives and not arguments.homes:
+        parser.error("--survives needs --homes")
+    arguments.seeds = arguments.destroy or arguments.seeds or 1
+    arguments.steps = ["destroy"] if arguments.destroy else arguments.steps or STEPS
+    return arguments
+
+
+def provide_redis_py() -> None:
+    """The python3 on PATH need not be Debian's, and then does not see Debian's modules."""
+    if importlib.util.find_spec("redis") is None:
+        subprocess.run([ROOT / "scripts/install-dependencies", "--only", "python3-redis"])
+        sys.path.append(DEBIAN_MODULES)
+        importlib.invalidate_caches()
+    require(importlib.util.find_spec("redis"), "--homes needs the Python module redis")
+
+
+def run(seed: int, folder: Path, binaries: Path, arguments: argparse.Namespace) -> None:
+    if not arguments.homes:
+        Drill(folder, binaries, arguments.nodes, seed).run(arguments.steps, arguments.plant_loss)
+        return
+    from .homes import failovers  # Only this drill needs redis-py.
+
+    # A sandbox's processes would outlive the drill, unless it stops them.
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    failovers.drill(folder, binaries, arguments.nodes, seed, arguments.survives or "region",
+                    arguments.homes, arguments.plant_loss)
+
+
+def passes(seed: int, folder: Path, binaries: Path, arguments: argparse.Namespace) -> bool:
+    print(f"== seed {seed}", flush=True)
+    try:
+        run(seed, folder, binaries, arguments)
+    except (Failure, subprocess.TimeoutExpired) as error:
+        print(f"seed {seed} FAILED: {error}", flush=True)
+        return False
+    if not arguments.keep:
+        shutil.rmtree(folder)
+    return True
+
+
+def main() -> int:
+    arguments = parse_arguments()
+    folder = Path(tempfile.mkdtemp(prefix="meridian-drill-"))
+    try:
+        if arguments.homes:
+            provide_redis_py()
+        # The copy keeps a build during the drill from changing the programs.
+        binaries = copy_programs(arguments.bin or build(), folder / "bin")
+    except (Failure, OSError) as error:
+        shutil.rmtree(folder)
+        print(f"drill: {error}", file=sys.stderr)
+        return 2
+    isolate_network()
+    seeds = range(arguments.seed, arguments.seed + arguments.seeds)
+    failed = [seed for seed in seeds if not passes(seed, folder / str(seed), binaries, arguments)]
+    print("" if arguments.homes else f"\n{LEGEND}\n")
+    if failed or arguments.keep:
+        print(f"logs, disks, commands and the ledger are in {folder}")
+    else:
+        shutil.rmtree(folder)
+    print(f"FAILED: seeds {', '.join(map(str, failed))}" if failed else "PASSED")
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,16 @@
+"""What tests, drills and benchmarks share. tests/run and tests/python make it importable.
+
+    programs    finds, builds and copies the programs
+    checks      fails a check, or waits for a condition
+    layout      names, ports and the text of topology files
+    system      starts each process by itself, with the programs of any release
+    resp        the Redis client
+    endpoint    sends HTTP requests and Redis commands to one process
+    failover    sends a request to the nodes of a region in turn
+    queries     reads any type in a form that can be compared
+    routine     a client that repeats its operations in a thread
+"""
+
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]

@@ -1,0 +1,10 @@
+"""The parts of scripts/upgrade-test. Processes, ports and clients are those of tests/harness.
+
+    __main__    the command line
+    releases    knows the earlier releases, and builds them and this one
+    ledger      records what was acknowledged, and compares regions with it
+    load        the clients that run during the upgrade
+    old_clients runs an earlier release's clients against the upgraded system
+    conformance runs its whole conformance suite against the new servers
+    rollout     the steps of the upgrade, and the report
+"""
