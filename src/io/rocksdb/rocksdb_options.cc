@@ -14,6 +14,7 @@
 #include <bit>
 
 #include "io/rocksdb/log_memtable.h"
+#include "io/rocksdb/rocksdb_versions.h"
 #include "io/rocksdb/token_memtable.h"
 
 namespace meridian::io {

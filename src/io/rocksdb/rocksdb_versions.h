@@ -1,9 +1,14 @@
-// The calls whose signatures differ between the supported versions of RocksDB.
+// The headers and calls that differ between the supported versions of RocksDB.
 
 #pragma once
 
 #include <rocksdb/db.h>
 #include <rocksdb/version.h>
+
+// Since version 8, <rocksdb/cache.h> only declares the class Cache.
+#if ROCKSDB_MAJOR >= 8
+#include <rocksdb/advanced_cache.h>
+#endif
 
 #include <memory>
 
