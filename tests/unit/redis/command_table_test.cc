@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <fstream>
+#include <map>
 #include <set>
 #include <sstream>
 
@@ -12,23 +13,54 @@
 namespace meridian::redis {
 namespace {
 
+// Each group of commands with its heading, in the order of the page.
+constexpr std::pair<std::string_view, std::string_view> kHeadings[] = {
+    {"generic", "Key"},
+    {"string", "String"},
+    {"hash", "Hash"},
+    {"set", "Set"},
+    {"sorted-set", "Sorted set"},
+    {"list", "List"},
+    {"stream", "Stream"},
+    {"bitmap", "Bitmap"},
+    {"geo", "Geo"},
+    {"hyperloglog", "HyperLogLog"},
+    {"transactions", "Transaction"},
+    {"scripting", "Script"},
+    {"pubsub", "Pub/Sub"},
+    {"connection", "Connection"},
+    {"server", "Server"},
+    {"cluster", "Cluster"},
+    {"sentinel", "Sentinel"},
+};
+
+// Commands that differ from Redis in the same way share a row.
+std::string TableOfGroup(std::string_view group) {
+  std::map<std::string, std::string> cells_by_name;
+  for (const RedisCommand& command : AllCommands()) {
+    if (command.group != group) continue;
+    std::string& cells = cells_by_name[Upper(command.name)];
+    cells += command.Has(kNeedsHome) ? "yes | " : "no | ";
+    cells += command.differs.empty() ? "none" : command.differs;
+  }
+  std::vector<std::pair<std::string, std::string>> rows;  // the cells, and who has them
+  for (const auto& [name, cells] : cells_by_name) {
+    const auto row = std::ranges::find(rows, cells, &decltype(rows)::value_type::first);
+    std::string& names = row == rows.end() ? rows.emplace_back(cells, "").second : row->second;
+    names += (names.empty() ? "" : " ") + name;
+  }
+  std::string table = "| Command | Needs a home | Differences |\n|---|---|---|\n";
+  for (const auto& [cells, names] : rows) table += "| " + names + " | " + cells + " |\n";
+  return table;
+}
+
 // The tables of docs/redis.md.
 std::string TablesForPeople() {
-  std::vector<std::pair<std::string, std::string>> rows;  // a difference, and who has it
-  for (const RedisCommand& command : AllCommands()) {
-    const std::string differs = !command.Has(kNeedsHome) ? std::string(command.differs)
-                                : command.differs.empty()
-                                    ? "needs a home"
-                                    : "needs a home; " + std::string(command.differs);
-    const auto row = std::ranges::find(rows, differs, &decltype(rows)::value_type::first);
-    std::string& names = row == rows.end() ? rows.emplace_back(differs, "").second : row->second;
-    names += (names.empty() ? "" : " ") + Upper(command.name);
+  std::string page;
+  for (const auto& [group, heading] : kHeadings) {
+    page += "### " + std::string(heading) + " commands\n\n" + TableOfGroup(group) + "\n";
   }
-  std::string page = "| command | differs from Redis |\n|---|---|\n";
-  for (const auto& [differs, names] : rows) {
-    page += "| " + names + " | " + std::string(differs.empty() ? "in nothing" : differs) + " |\n";
-  }
-  page += "\n| not offered | because |\n|---|---|\n";
+  page += "### Commands that are not offered\n\n| Command | Reason |\n|---|---|\n";
   for (const NotOffered& each : CommandsNotOffered()) {
     page += "| " + Upper(each.names) + " | " + std::string(each.why) + " |\n";
   }
@@ -42,6 +74,14 @@ TEST(CommandTableTest, ThePageForPeopleSaysWhatTheTableDoes) {
   EXPECT_NE(page.str().find(TablesForPeople()), std::string::npos)
       << "docs/redis.md should have these tables:\n"
       << TablesForPeople();
+}
+
+TEST(CommandTableTest, ThePageHasATableForEachGroup) {
+  std::set<std::string_view> served;
+  for (const RedisCommand& command : AllCommands()) served.insert(command.group);
+  std::set<std::string_view> shown;
+  for (const auto& heading : kHeadings) shown.insert(heading.first);
+  EXPECT_EQ(shown, served);
 }
 
 TEST(CommandTableTest, EachCommandIsThereOnceOrNotOffered) {
