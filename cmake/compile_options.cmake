@@ -10,7 +10,7 @@ if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYP
   set(CMAKE_BUILD_TYPE Release CACHE STRING "Release or Debug" FORCE)
 endif()
 # Only packages and benchmarks pay for full optimisation.
-option(MERIDIAN_OPTIMIZE "Use -O2, link-time optimisation and the servers' profile" OFF)
+option(MERIDIAN_OPTIMIZE "Use -O2 and link-time optimisation" OFF)
 if(MERIDIAN_OPTIMIZE)
   # Not -O3: g++ 12 gives false warnings there, and the gain was not measurable.
   set(CMAKE_CXX_FLAGS_RELEASE "-O2 -DNDEBUG")

@@ -1,21 +1,20 @@
-# What a server spends its time on, as a training run counted it: gcc lays out and inlines the code of
-# the servers accordingly, which is 5 % less CPU for a put (docs/adr/0013).
+# Profile-guided optimization of the servers, which saves 5 % of a put's CPU (docs/adr/0013).
 #
-#   scripts/train  builds with MERIDIAN_TRAIN, loads a region, and writes cmake/servers.profile.tar.zst
-#   any other      build of the preset `optimized` with gcc 12 unpacks that and compiles with it
+#   scripts/train             builds with MERIDIAN_TRAIN, loads a region, and writes the profile
+#   scripts/package --train   runs that, and builds the preset `trained`, which sets MERIDIAN_PROFILE
 #
-# A profile goes stale by the function: one whose branches are others now is optimised as if there were
-# none. So nobody has to train after a change; before a release is enough. Functions of one file (in
-# anonymous namespaces) go by the path of their source, so only a checkout at the training's path has
-# counts for them; the others' are for everyone.
+# gcc names the functions of unnamed namespaces by the path of their source. So a profile fits only
+# the checkout and the compiler that made it, and the repository has none.
 
 option(MERIDIAN_TRAIN "Build servers that count what they execute (scripts/train)" OFF)
-set(MERIDIAN_PROFILE ${PROJECT_SOURCE_DIR}/cmake/servers.profile.tar.zst)
+set(MERIDIAN_PROFILE "" CACHE FILEPATH "Optimize the servers with this file of scripts/train")
 set(MERIDIAN_PROFILE_FLAGS)
 
-if(NOT MERIDIAN_LTO_COMPILE OR NOT CMAKE_CXX_COMPILER_VERSION MATCHES "^12\\.")
-  # Other compilers read other formats, and other builds are not measured.
+if(NOT MERIDIAN_TRAIN AND NOT MERIDIAN_PROFILE)
   return()
+endif()
+if(NOT MERIDIAN_LTO_COMPILE)
+  message(FATAL_ERROR "A profile needs g++, MERIDIAN_OPTIMIZE and the build type Release.")
 endif()
 
 # gcc takes --x for -fx. ccache 4.7 gives up at -fprofile options that it does not know.
@@ -35,11 +34,11 @@ elseif(EXISTS ${MERIDIAN_PROFILE})
   # profile (in stream_out_histogram_value).
   set(MERIDIAN_PROFILE_FLAGS --profile-use=${directory} --profile-partial-training
       --profile-correction --no-vpt --no-profile-values -Wno-missing-profile -Wno-coverage-mismatch)
+else()
+  message(FATAL_ERROR "${MERIDIAN_PROFILE} does not exist. scripts/train writes it.")
 endif()
 
-if(MERIDIAN_PROFILE_FLAGS)
-  # So that a profile has no path of the machine in its files' names. gcc must know the build by the
-  # same name, also where a link leads to it.
-  list(APPEND MERIDIAN_PROFILE_FLAGS --profile-prefix-path=${CMAKE_BINARY_DIR})
-  list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER env PWD=${CMAKE_BINARY_DIR})
-endif()
+# The files of a profile are named relative to the build, so another build directory can use them.
+# gcc must know the build by the same name, also where a link leads to it.
+list(APPEND MERIDIAN_PROFILE_FLAGS --profile-prefix-path=${CMAKE_BINARY_DIR})
+list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER env PWD=${CMAKE_BINARY_DIR})

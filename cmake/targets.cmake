@@ -1,6 +1,6 @@
 # How a folder of src/ becomes a library, and a file of apps/ a binary.
 
-# What servers consist of is compiled with the profile of what they execute (profile.cmake). What every put
+# What servers consist of can be compiled with a profile of what they execute (profile.cmake). What every put
 # runs through is optimised across its files as well, for meridiand; gateways, tests and tools link the same
 # objects as they are (compile_options.cmake).
 set(MERIDIAN_SERVING base crdt types topology api local wan node redis io)
