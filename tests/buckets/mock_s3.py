@@ -12,6 +12,8 @@ from xml.sax.saxutils import escape
 KEY_ID, SECRET, REGION, BUCKET = "tester", "a/secret+of:tests", "mars-1", "backups"
 PAGE = 7
 LEAST_PART = 5 << 20
+# Tokens and ids begin with what is easily encoded or signed wrongly.
+AWKWARD = "+/= %2B%&?#*~é"
 
 
 class Refusal(Exception):
@@ -131,7 +133,7 @@ class Handler(BaseHTTPRequestHandler):
 
     def listing(self):
         prefix, objects = self.query["prefix"], self.server.objects
-        after = self.query.get("continuation-token", "+/= ")[4:]
+        after = self.query.get("continuation-token", "").removeprefix(AWKWARD)
         names = {prefix + "".join(key[len(prefix):].partition(self.query["delimiter"])[:2])
                  for key in objects if key.startswith(prefix)}
         names = sorted(name for name in names if name > after)
@@ -139,7 +141,7 @@ class Handler(BaseHTTPRequestHandler):
                 else f"<Contents>{tags(Key=name, Size=len(objects[name]))}</Contents>"
                 for name in names[:PAGE]]
         if len(names) > PAGE:
-            page.append(tags(IsTruncated="true", NextContinuationToken="+/= " + names[PAGE - 1]))
+            page.append(tags(IsTruncated="true", NextContinuationToken=AWKWARD + names[PAGE - 1]))
         return f'<?xml version="1.0"?>\n<ListBucketResult>{"".join(page)}</ListBucketResult>'
 
     def parts(self):
@@ -158,7 +160,7 @@ class Handler(BaseHTTPRequestHandler):
 
     def post(self):
         if "uploads" in self.query:
-            upload = f"an+id/{self.key}"
+            upload = AWKWARD + self.key
             self.server.uploads[upload] = {}
             root = "InitiateMultipartUploadResult"
             return f"<{root}>{tags(UploadId=upload)}</{root}>"

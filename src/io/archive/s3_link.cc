@@ -1,7 +1,3 @@
-// libcurl signs, but its version 7.88 signs the path and the query as they are given, hashes no
-// uploaded body, and signs headers that it was told to omit. So URLs are made canonical here, the
-// hash is given in a header, and no header is omitted.
-
 #include "io/archive/s3_link.h"
 
 #include <curl/curl.h>
@@ -14,7 +10,9 @@
 #include <optional>
 #include <utility>
 
+#include "io/archive/s3_signature.h"
 #include "io/archive/s3_xml.h"
+#include "io/loop/clocks.h"
 #include "io/process/this_process.h"
 
 namespace meridian::io {
@@ -27,22 +25,31 @@ constexpr long kS3SilenceSeconds = 60;
 constexpr Duration kS3FirstPause = std::chrono::milliseconds(100);
 constexpr Duration kS3LongestPause = std::chrono::seconds(8);
 
-std::string UriEncoded(const std::string& text, bool keeps_slashes) {
-  char* const escaped = curl_easy_escape(nullptr, text.c_str(), static_cast<int>(text.size()));
-  MERIDIAN_CHECK(escaped != nullptr);
-  std::string encoded = escaped;
-  curl_free(escaped);
-  for (std::size_t at = 0; keeps_slashes && (at = encoded.find("%2F", at)) != std::string::npos;)
-    encoded.replace(at, 3, 1, '/');
-  return encoded;
-}
+struct BucketAddress {
+  std::string origin;  // This is the URL without its path.
+  std::string host;    // This is the value of the Host header.
+  std::string path;    // This is decoded, and ends with a slash.
+};
 
-std::string CanonicalTargetOf(const S3Request& request) {
-  std::string target = UriEncoded(request.key, true);
-  char separator = '?';
-  for (const auto& [name, value] : request.query)
-    target += std::exchange(separator, '&') + name + '=' + UriEncoded(value, false);
-  return target;
+Result<BucketAddress> ParseBucketAddress(const std::string& url) {
+  const std::unique_ptr<CURLU, decltype(&curl_url_cleanup)> parsed(curl_url(), curl_url_cleanup);
+  MERIDIAN_CHECK(parsed != nullptr);
+  CURLUcode code = curl_url_set(parsed.get(), CURLUPART_URL, url.c_str(), 0);
+  const auto part_of = [&](CURLUPart part, unsigned flags) {
+    char* text = nullptr;
+    if (code == CURLUE_OK) code = curl_url_get(parsed.get(), part, &text, flags);
+    const std::unique_ptr<char, decltype(&curl_free)> owned(text, curl_free);
+    return std::string(owned ? text : "");
+  };
+  const std::size_t host_at = url.find_first_not_of('/', url.find('/'));
+  BucketAddress address{.origin = url.substr(0, url.find('/', host_at)),
+                        .host = part_of(CURLUPART_HOST, CURLU_PUNYCODE),
+                        .path = part_of(CURLUPART_PATH, CURLU_URLDECODE)};
+  const std::string port = part_of(CURLUPART_PORT, CURLU_NO_DEFAULT_PORT);
+  if (!port.empty()) address.host += ':' + port;
+  if (code == CURLUE_OK || code == CURLUE_NO_PORT) return address;
+  return Fail(ErrorCode::kInvalidArgument,
+              std::string(curl_url_strerror(code)) + "; check AWS_ENDPOINT_URL");
 }
 
 std::uint64_t BodySizeOf(const S3Request& request) {
@@ -119,8 +126,8 @@ class S3Link::Transfer {
     failure_.reset();
     cause_.front() = '\0';
     curl_easy_reset(curl_.get());
-    Address();
-    Sign(hash);
+    Configure();
+    if (const auto done = AddressAndSign(hash); !done) return {done.failure()};
     Wire();
     const CURLcode code = curl_easy_perform(curl_.get());
     if (failure_) return {*failure_};
@@ -155,9 +162,8 @@ class S3Link::Transfer {
     return code == CURLHE_OK ? header->value : "";
   }
 
-  void Address() {
+  void Configure() {
     const S3Settings& settings = link_.settings_;
-    Set(CURLOPT_URL, (settings.UrlOf(link_.bucket_) + CanonicalTargetOf(*request_)).c_str());
     Set(CURLOPT_CUSTOMREQUEST, request_->method.c_str());
     Set(CURLOPT_PROTOCOLS_STR, "http,https");
     Set(CURLOPT_NOSIGNAL, 1L);
@@ -167,16 +173,18 @@ class S3Link::Transfer {
     if (resumed_at_ != 0) Set(CURLOPT_RANGE, (std::to_string(resumed_at_) + '-').c_str());
     if (!settings.authorities.empty()) Set(CURLOPT_CAINFO, settings.authorities.c_str());
   }
-  void Sign(const std::string& hash) {
-    const S3Settings& settings = link_.settings_;
+  Result<Done> AddressAndSign(const std::string& hash) {
+    const Result<BucketAddress> bucket = ParseBucketAddress(link_.settings_.UrlOf(link_.bucket_));
+    if (!bucket) return bucket.failure();
+    const SignedS3Request sent = SignS3Request(
+        {request_->method, bucket->host, bucket->path + request_->key, request_->query, hash},
+        link_.settings_, Now().wall);
     headers_.reset();
-    AddHeader("x-amz-content-sha256: " + hash);
-    if (!settings.session_token.empty())
-      AddHeader("x-amz-security-token: " + settings.session_token);
+    for (const std::string& line : sent.headers) AddHeader(line);
     Set(CURLOPT_HTTPHEADER, headers_.get());
-    Set(CURLOPT_AWS_SIGV4, ("aws:amz:" + settings.region + ":s3").c_str());
-    Set(CURLOPT_USERNAME, settings.key_id.c_str());
-    Set(CURLOPT_PASSWORD, settings.secret.c_str());
+    Set(CURLOPT_URL, (bucket->origin + sent.target).c_str());
+    Set(CURLOPT_PATH_AS_IS, 1L);
+    return Done{};
   }
   void Wire() {
     Set(CURLOPT_ERRORBUFFER, cause_.data());

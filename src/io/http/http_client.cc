@@ -6,6 +6,7 @@
 #include <boost/beast/core/string.hpp>
 
 #include "io/http/access_refusal.h"
+#include "io/http/percent_encoding.h"
 #include "io/security/environment_credentials.h"
 
 namespace meridian::io {
@@ -148,26 +149,7 @@ Result<HttpReply> HttpClient::Fetch(const HttpCall& call) {
 }
 
 std::string KeyPath(std::string_view space, ByteView key) {
-  const auto encode = [](std::string& out, ByteView bytes) {
-    constexpr std::string_view kHex = "0123456789ABCDEF";
-    constexpr std::string_view kPlain = "-._~";
-    for (const char letter : bytes) {
-      const auto byte = static_cast<std::uint8_t>(letter);
-      const bool plain = (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z') ||
-                         (letter >= '0' && letter <= '9') ||
-                         kPlain.find(letter) != std::string_view::npos;
-      if (plain) {
-        out.push_back(letter);
-      } else {
-        out.append({'%', kHex[byte >> 4U], kHex[byte & 15U]});
-      }
-    }
-  };
-  std::string path = "/ns/";
-  encode(path, space);
-  path += "/kv/";
-  encode(path, key);
-  return path;
+  return "/ns/" + PercentEncoded(space) + "/kv/" + PercentEncoded(key);
 }
 
 }  // namespace meridian::io
