@@ -1,9 +1,10 @@
 # The tests that are written in Python or JavaScript. tests.cmake explains the labels.
 
+# It is python3, with the PYTHONPATH for tests/harness.
 set(python ${PROJECT_SOURCE_DIR}/tests/python)
 foreach(name IN ITEMS package hosts)
   add_test(NAME ${name}
-           COMMAND ${python} ${PROJECT_SOURCE_DIR}/tests/${name}/${name}_test.py
+           COMMAND ${python} ${PROJECT_SOURCE_DIR}/tests/package/${name}_test.py
                    ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
   # 77: this machine does not let it install anything.
   set_tests_properties(${name} PROPERTIES LABELS "process" TIMEOUT 300 SKIP_RETURN_CODE 77)
@@ -87,14 +88,14 @@ meridian_python_test(redis_sorted_sets transfer/sorted_sets_test.py)
 meridian_python_test(cli_files transfer/files_test.py)
 meridian_python_test(round_trip transfer/round_trip_test.py)
 meridian_python_test(cli_homes transfer/homes_test.py)
-meridian_python_test(memory_budget memory/budget_test.py)
-meridian_python_test(figures regions/figures_test.py)
-meridian_python_test(first_ping loading/first_ping_test.py)
+meridian_python_test(memory_budget process/memory_budget_test.py)
+meridian_python_test(figures process/figures_test.py)
+meridian_python_test(first_ping process/first_ping_test.py)
 meridian_python_test(access access/access_test.py)
 meridian_python_test(redis_passwords access/passwords_test.py)
-meridian_python_test(help_terms help/help_terms_test.py)
-meridian_python_test(readme help/readme_test.py)
-meridian_python_test(transport transport/transport_test.py)
+meridian_python_test(help_terms process/help_terms_test.py)
+meridian_python_test(readme process/readme_test.py)
+meridian_python_test(transport access/transport_test.py)
 meridian_python_test(homes queues/homes_test.py)
 meridian_python_test(standbys queues/standbys_test.py)
 meridian_python_test(sentinel queues/sentinel_test.py)
@@ -120,8 +121,10 @@ add_test(NAME upgrade_frozen
 add_test(NAME lint_test COMMAND ${python} ${PROJECT_SOURCE_DIR}/tests/tidy/lint_test.py)
 add_test(NAME dependencies
          COMMAND ${python} ${PROJECT_SOURCE_DIR}/tests/tidy/dependencies_test.py)
+add_test(NAME python_imports COMMAND ${python} ${PROJECT_SOURCE_DIR}/tests/tidy/imports_test.py)
 add_test(NAME lint COMMAND ${PROJECT_SOURCE_DIR}/scripts/lint --new)
-set_tests_properties(upgrade_frozen lint_test dependencies PROPERTIES LABELS "tidy" TIMEOUT 300)
+set_tests_properties(upgrade_frozen lint_test dependencies python_imports
+                     PROPERTIES LABELS "tidy" TIMEOUT 300)
 set_tests_properties(lint PROPERTIES LABELS "tidy" TIMEOUT 1800 COST 1000)
 
 if(EXISTS ${PROJECT_SOURCE_DIR}/scripts/tidy.py)

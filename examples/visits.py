@@ -11,10 +11,8 @@ REGIONS names a node of each region: REGIONS="http://127.0.0.1:7101 http://127.0
 
 import os
 import sys
-from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parent.parent / "clients/python"))  # unless it is installed
-from meridian import Client, MeridianError  # noqa: E402
+from meridian import Client, MeridianError  # examples/meridian is a link to the client
 
 NODES = os.environ.get(
     "REGIONS", "http://127.0.0.1:7101 http://127.0.0.1:7201 http://127.0.0.1:7301"

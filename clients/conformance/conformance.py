@@ -1,9 +1,8 @@
-#!/usr/bin/env python3
 """Plays the cases of this folder to a client, against a system that it starts.
 
-    clients/conformance/conformance.py [--only FILE,FILE] BINARIES RUNNER...
+    tests/run clients/conformance/conformance.py [--only FILE,FILE] BINARIES RUNNER...
 
-for instance: clients/conformance/conformance.py build/release/bin node clients/conformance/runner.mjs
+for instance: tests/run clients/conformance/conformance.py build/release/bin node clients/conformance/runner.mjs
 
 A runner makes the calls that it reads, a line of JSON each, and answers each with a line. README.md has the
 words of cases and of runners.
@@ -17,9 +16,9 @@ import sys
 import time
 from pathlib import Path
 
-sys.dont_write_bytecode = True
-from race import race  # noqa: E402
-from system import System  # noqa: E402
+from clients.conformance.race import race
+from clients.conformance.system import stage
+from tests.harness.checks import poll
 
 FOLDER = Path(__file__).resolve().parent
 PATIENCE_SECONDS = 30
@@ -97,19 +96,15 @@ def play(step, runner, system, names):
 
 def play_patiently(step, runner, system, names):
     """As often as it takes, if it is to be so eventually."""
-    deadline = time.monotonic() + PATIENCE_SECONDS
-    while (trouble := play(step, runner, system, names)) is not None:
-        if "eventually" not in step or time.monotonic() > deadline:
-            return trouble
-        time.sleep(0.1)
-    return None
+    return poll(lambda: play(step, runner, system, names), PATIENCE_SECONDS if "eventually" in step else 0,
+                until=lambda trouble: trouble is None)
 
 
 def play_race(step, runner, system, names):
     """The rival is a second process, which lists the regions in the opposite order."""
     client = {**filled_in(system.client, names), "timeout_ms": RACE_TIMEOUT_MS}
     runner.ask({"client": client})
-    rival = Runner(runner.process.args, system.folder / "topology.yaml")
+    rival = Runner(runner.process.args, system.box.topology)
     try:
         rival.ask({"client": {**client, "regions": dict(reversed(client["regions"].items()))}})
         return race(step["race"], [runner.ask, rival.ask],
@@ -140,8 +135,8 @@ def play_case(case, runner, system):
 def play_files(paths, binaries, command, without, is_encrypted=False):
     """How many cases failed."""
     failed = 0
-    with System(binaries, is_encrypted) as system:
-        runner = Runner(command, system.folder / "topology.yaml")
+    with stage(binaries, is_encrypted) as system:
+        runner = Runner(command, system.box.topology)
         for case in (case for path in paths for case in json.loads(path.read_text(encoding="utf-8"))):
             if case.get("needs") in without.split(","):
                 print(f"left out     {case['name']}", flush=True)

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Checks ETags and preconditions as a plain HTTP client sees them: etags.py BINARIES"""
 
 import json
@@ -9,8 +8,8 @@ from contextlib import closing
 from http.client import HTTPConnection, HTTPMessage
 from typing import NamedTuple
 
-sys.dont_write_bytecode = True
-from system import PATIENCE_SECONDS, TIMEOUT_MS, System  # noqa: E402
+from clients.conformance.system import PATIENCE_SECONDS, TIMEOUT_MS, stage
+from tests.harness.checks import wait_until
 
 RAW = "Accept: application/octet-stream"
 
@@ -26,7 +25,7 @@ class ETagTest(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls) -> None:
-        ports = cls.enterClassContext(System(sys.argv[1])).ports["us-east"]
+        ports = cls.enterClassContext(stage(sys.argv[1])).ports["us-east"]
         cls.connections = [cls.enterClassContext(closing(HTTPConnection("127.0.0.1", port)))
                            for port in ports]
 
@@ -91,11 +90,14 @@ class ETagTest(unittest.TestCase):
                 self.connections[0].request("PUT", f"{owner}?TTL=1")
                 self.assertNotIn("error", json.load(self.connections[0].getresponse()))
             bodies: dict[str, bytes] = {}
-            while (response := self.ask("GET", path)).status != 404:
-                first = bodies.setdefault(response.headers["ETag"], response.body)
-                self.assertEqual(first, response.body)
-                self.assertLess(time.monotonic(), deadline)
-                time.sleep(0.1)
+
+            def has_expired() -> bool:
+                if (response := self.ask("GET", path)).status != 404:
+                    first = bodies.setdefault(response.headers["ETag"], response.body)
+                    self.assertEqual(first, response.body)
+                return response.status == 404
+
+            wait_until(has_expired, f"{path} to expire", deadline - time.monotonic())
             self.expect(412, "PUT", path, f"If-Match: {tag}")
 
     def test_siblings_and_counters_have_no_tag(self) -> None:

@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
 """Runs the code of docs/clients/*.md, against a system that it starts: does it print what the comments say?
 
-    clients/conformance/pages.py BINARIES
+    tests/run clients/conformance/pages.py BINARIES
 
 A block that begins with "no-run" is only to be read.
 """
@@ -10,9 +9,8 @@ import re
 import subprocess
 import sys
 
-sys.dont_write_bytecode = True
-from conformance import FOLDER  # noqa: E402
-from system import System  # noqa: E402
+from clients.conformance.conformance import FOLDER
+from clients.conformance.system import stage
 
 SOURCE = FOLDER.parent.parent
 PATIENCE_SECONDS = 60
@@ -49,7 +47,7 @@ def is_right(page, language, command, comment, ports):
 def main():
     if len(sys.argv) != 2:
         sys.exit(__doc__)
-    with System(sys.argv[1]) as system:
+    with stage(sys.argv[1]) as system:
         right = [is_right(page, *how, system.ports) for page, how in PAGES.items()]
     if not all(right):
         sys.exit(1)

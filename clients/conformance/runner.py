@@ -3,11 +3,8 @@
 import json
 import sys
 import threading
-from pathlib import Path
 
-sys.dont_write_bytecode = True
-sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "python"))
-import meridian  # noqa: E402
+import meridian
 
 MERGES = {"joined": lambda values: "+".join(sorted(values))}
 OPTIONS = {"from": "first", "to": "end"}

@@ -3,15 +3,12 @@
 import http.client
 import json
 import ssl
-import sys
 import threading
 import time
 import unittest
-from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "transfer"))
-
-from harness import SandboxTest, eventually  # noqa: E402
+from tests.harness.case import SandboxTest
+from tests.harness.checks import eventually
 
 ADMIN = "home/credentials/admin.keys"
 WEB = "home/credentials/web.keys"
@@ -80,7 +77,7 @@ class AccessTest(SandboxTest):
         self.assertRaises((ConnectionError, ssl.SSLError), redis.read)
 
         self.shell("meridian dev down && meridian dev up")
-        for port in (7101, 7102, 7109, 7201, 7209):
+        for port in (7101, 7102, 7107, 7201, 7207):
             eventually(lambda: self.ask(self.https(port), leaked)[0] == 401)
             self.assertEqual(self.ask(self.https(port), good)[0], 200)
         self.assertIn("at 8 of 8", self.shell(f"meridian credentials revoke {leaked}"))
@@ -110,7 +107,7 @@ class AccessTest(SandboxTest):
         self.assertEqual(self.events(), [])
 
         with (self.folder / "topology.yaml").open("a") as file:
-            file.write("  carts: {id: 4, placement: all}\n")
+            file.write("  carts: {id: 4, placement: everywhere}\n")
         self.shell(f"{ops} topology apply topology.yaml --yes --watch")
         self.shell("meridian put cart milk --region eu-west")
         self.shell(f"{ops} backup --region eu-west saved")
@@ -136,7 +133,7 @@ class AccessTest(SandboxTest):
             self.assertEqual(event["from"], "127.0.0.1")
             self.assertTrue(began <= event["time_ms"] / 1000 <= time.time())
         eventually(
-            lambda: json.loads(self.ask(self.https(7209), reader, "/events")[1])["events"] == events
+            lambda: json.loads(self.ask(self.https(7207), reader, "/events")[1])["events"] == events
         )
         self.shell("meridian dev kill us-east-1")
         self.assertRegex(self.shell("meridian events", 1), r"ops .* done +topology apply")

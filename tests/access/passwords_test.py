@@ -1,13 +1,9 @@
 """Chosen passwords and optional TLS at the Redis port, with real processes."""
 
 import socket
-import sys
 import unittest
-from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "transfer"))
-
-from harness import SandboxTest  # noqa: E402
+from tests.harness.case import SandboxTest
 
 ADMIN = "home/credentials/admin.keys"
 
@@ -15,8 +11,8 @@ ADMIN = "home/credentials/admin.keys"
 class PasswordsTest(SandboxTest):
     def serve(self, regions=1, **variables):
         self.shell("umask 077 && printf 'old-word\\nnew-word\\n' > passwords")
-        self.environment |= variables
-        self.environment["MERIDIAN_REDIS_PASSWORD_FROM"] = f"file:{self.folder}/passwords"
+        self.box.environment |= variables
+        self.box.environment["MERIDIAN_REDIS_PASSWORD_FROM"] = f"file:{self.folder}/passwords"
         self.sandbox(regions=regions, options="--encrypted", has_home=True)
 
     def test_a_password_writes_at_the_redis_port_and_does_nothing_else(self):

@@ -4,10 +4,11 @@ import collections
 import os
 import threading
 import unittest
-import urllib.request
 
-from bucket_harness import BucketTest, eventually
-from mock_s3 import KEY_ID, SECRET, MockS3, Refusal
+from tests.buckets.bucket_case import BucketTest
+from tests.buckets.mock_s3 import KEY_ID, SECRET, MockS3, Refusal
+from tests.harness.checks import eventually
+from tests.harness.web import fetch_metrics
 
 PREFIX = "a b+c&ü=/us-east"
 URL = f"'s3://backups/{PREFIX}'"
@@ -20,17 +21,12 @@ class MockTest(BucketTest):
         self.s3 = self.enterContext(MockS3())
         self.use_service(self.s3.environment)
 
-    def says(self, line, code, text):
-        self.assertIn(text, self.shell(line, code))
-
     def listed(self, place=URL):
         lines = self.shell(f"meridian backup {place} --list {KEY}").splitlines()
         return [int(line.split()[0]) for line in lines[1:]]
 
     def has_age(self, port=7101):
-        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-        with opener.open(f"http://127.0.0.1:{port}/metrics") as reply:
-            return b"\nmeridian_node_backup_age_seconds " in reply.read()
+        return "meridian_node_backup_age_seconds" in fetch_metrics(port)
 
     def fail_each_request_in_turn(self):
         """Each request about a home's snapshot is refused, and then loses its reply."""
@@ -251,7 +247,7 @@ class MockTest(BucketTest):
         self.shell("meridian put bag tea -r us-east")
         self.says(f"meridian backup {URL} -r eu-west", 0, "is stale. eu-west lacks")
         self.assertFalse(self.has_age(7201))
-        self.shell("meridian dev kill us-east-gw")
+        self.shell("meridian dev kill us-east-gw-1")
         self.says(f"meridian backup {URL} -r eu-west", 0, "may be stale. No gateway of us-east")
         self.assertEqual([self.has_age(7101), self.has_age(7201)], [False, True])
 

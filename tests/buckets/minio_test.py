@@ -8,8 +8,10 @@ import re
 import shutil
 import unittest
 
-from bucket_harness import ROOT, BucketTest, eventually
-from homes_test import contents, fill
+from tests.buckets.bucket_case import BucketTest
+from tests.harness import ROOT
+from tests.harness.checks import eventually, poll
+from tests.transfer.homes_test import contents, fill
 
 REGIONS = {"us-east": 7131, "eu-west": 7231, "ap-south": 7331}
 USER, PASSWORD = "tester", "a/secret+of-tests"
@@ -46,9 +48,6 @@ class MinioTest(BucketTest):
         self.minio = self.start(f"{program} server --address 127.0.0.1:9000 --certs-dir certs disk",
                                 "minio.log")
 
-    def says(self, line, code, text):
-        self.assertIn(text, self.shell(line, code))
-
     def follow(self, section):
         for command, prints in commands_of(section):
             line = command.replace(" backups/", " s3://backups/")
@@ -63,9 +62,7 @@ class MinioTest(BucketTest):
             if "waits to join" in prints:
                 self.shell(line, None)
                 continue
-            try:
-                eventually(is_as_written)
-            except TimeoutError:
+            if not poll(is_as_written):
                 self.fail(f"$ {line}\n{self.last}")
 
     def everything(self, port):

@@ -1,36 +1,25 @@
-#!/usr/bin/env python3
 """Checks GET /history against known loads over HTTP, Redis and the C++ client.
 
-    tests/console/history_test.py build/release/bin
+    tests/run tests/console/history_test.py build/release/bin
 """
 
 import json
-import re
 import socket
 import sys
 import time
 import unittest
-import urllib.error
-import urllib.request
-from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "clients" / "conformance"))
+from clients.conformance.system import PATIENCE_SECONDS, stage
+from tests.harness.checks import wait_until
+from tests.harness.web import fetch
 
-from system import PATIENCE_SECONDS, System  # noqa: E402
-
-REDIS_OFFSET = 3
+REDIS_OFFSET = 30
 
 
 def http(port, path, value=None):
-    body = value and json.dumps({"value": value}).encode()
-    request = urllib.request.Request(f"http://127.0.0.1:{port}{path}", body,
-                                     {"Content-Type": "application/json"} if body else {},
-                                     method="PUT" if body else "GET")
-    try:
-        with urllib.request.urlopen(request, timeout=PATIENCE_SECONDS) as reply:
-            return reply.status, json.load(reply)
-    except urllib.error.HTTPError as refusal:
-        return refusal.code, json.load(refusal)
+    status, text = fetch(port, path, value and {"value": value}, "PUT" if value else "GET",
+                         PATIENCE_SECONDS)
+    return status, json.loads(text)
 
 
 def pipeline(port, commands):
@@ -41,9 +30,11 @@ def pipeline(port, commands):
 
 def history(port, until):
     """Waits until the interval that holds the time `until` has ended."""
-    while (page := http(port, "/history")[1])["end_ms"] <= until * 1000:
-        time.sleep(0.1)
-    return page["intervals"]
+    def ended():
+        page = http(port, "/history")[1]
+        return page["end_ms"] > until * 1000 and page
+
+    return wait_until(ended, "an interval to end")["intervals"]
 
 
 def totals(intervals):
@@ -54,12 +45,7 @@ def totals(intervals):
 
 class HistoryTest(unittest.TestCase):
     def test_known_loads(self):
-        self.system = System(sys.argv[1])
-        file = self.system.folder / "topology.yaml"
-        file.write_text(re.sub(r"http: (\d+), (?=ring: \d+, client)",
-                               lambda port: f"{port[0]}redis: {int(port[1]) + REDIS_OFFSET}, ",
-                               file.read_text()))
-        with self.system:
+        with stage(sys.argv[1]) as self.system:
             self.ports = self.system.ports["us-east"] + self.system.ports["eu-west"]
             history(self.ports[0], time.time())  # A process leaves out its first interval.
             self.check_each_request_counts_once()
@@ -95,10 +81,7 @@ class HistoryTest(unittest.TestCase):
         self.assertRegex(pipeline(survivor, ["INCR n"]), "^-")
         self.assertEqual(totals(history(survivor, time.time())), (2, 2, 2))
         self.assertFalse([each for each in history(far, 0) if each["start_ms"] < restart * 1000])
-        deadline = time.monotonic() + PATIENCE_SECONDS
-        while self.largest_lag(far) < 2000:
-            self.assertLess(time.monotonic(), deadline)
-            time.sleep(0.1)
+        wait_until(lambda: self.largest_lag(far) >= 2000, "a lag of 2 s", PATIENCE_SECONDS)
 
     def largest_lag(self, port):
         intervals = http(port, "/at/eu-west-gw-1/history")[1]["intervals"]

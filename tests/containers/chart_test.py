@@ -7,18 +7,16 @@ import json
 import os
 import re
 import shutil
-import sys
 import tempfile
 import unittest
 import urllib.error
 
-from control_plane import CORE, NAMESPACE, ControlPlane
-from engine import BRIDGE_ADDRESS, ROOT, VOLUME, ContainerTest, eventually, run
-from kubelet import DOMAIN, SLICES, Kubelet
-
-sys.path.append(str(ROOT / "tests/buckets"))
-
-from mock_s3 import MockS3  # noqa: E402
+from tests.buckets.mock_s3 import MockS3
+from tests.containers.control_plane import CORE, NAMESPACE, ControlPlane
+from tests.containers.engine import BRIDGE_ADDRESS, VOLUME, ContainerTest, run
+from tests.containers.kubelet import DOMAIN, SLICES, Kubelet
+from tests.harness import ROOT
+from tests.harness.checks import eventually
 
 CHART = ROOT / "packaging/helm"
 EXAMPLE = ["--values", CHART / "three-regions.yaml", "--set", "image=meridian:1"]

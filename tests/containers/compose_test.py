@@ -6,7 +6,9 @@ import signal
 import unittest
 from pathlib import Path
 
-from engine import ROOT, ContainerTest, eventually, run
+from tests.containers.engine import ContainerTest, run
+from tests.harness import ROOT
+from tests.harness.checks import eventually
 
 NODES = ["us-east-1", "eu-west-1", "ap-south-1"]
 ACTIVE_ACTIVE = 16

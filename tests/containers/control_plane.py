@@ -7,7 +7,8 @@ import subprocess
 import urllib.error
 import urllib.request
 
-from engine import BRIDGE_ADDRESS, eventually, run
+from tests.containers.engine import BRIDGE_ADDRESS, run
+from tests.harness.checks import eventually
 
 PORT = 6443
 NAMESPACE = "meridian"

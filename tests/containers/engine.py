@@ -13,16 +13,14 @@ import signal
 import socket
 import ssl
 import subprocess
-import sys
 import tarfile
 import tempfile
 import unittest
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
-sys.path.append(str(ROOT / "tests/transfer"))
-
-from harness import Client, eventually  # noqa: E402
+from tests.harness import ROOT
+from tests.harness.checks import eventually
+from tests.harness.resp import Connection
 
 VOLUME = "/var/lib/meridian"
 BRIDGE = "containers"
@@ -230,7 +228,7 @@ class ContainerTest(unittest.TestCase):
         if authority:
             context = ssl.create_default_context(cadata=authority)
             link = context.wrap_socket(link, server_hostname=name)
-        client = Client(link)
+        client = Connection(link)
         self.addCleanup(client.close)
         if password:
             client("AUTH", password)

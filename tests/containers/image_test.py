@@ -7,7 +7,9 @@ import ssl
 import unittest
 from pathlib import Path
 
-from engine import ROOT, VOLUME, ContainerTest, eventually, run
+from tests.containers.engine import VOLUME, ContainerTest, run
+from tests.harness import ROOT
+from tests.harness.checks import eventually
 
 
 def passwords_in(container):

@@ -11,8 +11,8 @@ import urllib.error
 import urllib.request
 from pathlib import Path
 
-from control_plane import CORE, NAMESPACE, PORT
-from engine import BRIDGE_ADDRESS
+from tests.containers.control_plane import CORE, NAMESPACE, PORT
+from tests.containers.engine import BRIDGE_ADDRESS
 
 DOMAIN = f"{NAMESPACE}.svc.cluster.local"
 SLICES = f"/apis/discovery.k8s.io/v1/namespaces/{NAMESPACE}/endpointslices"

@@ -5,8 +5,8 @@ nothing: in the order of members, fields and keys, in random picks, in the time 
 in what XINFO says about the way a stream is stored.
 """
 
-from resp import Line, Many, is_error, leaves
-from steps import PICKS, command
+from tests.differential.steps import PICKS, command
+from tests.harness.resp import Line, Many, is_error, leaves
 
 UNORDERED = {"SMEMBERS", "SDIFF", "SINTER", "SUNION", "HKEYS", "HVALS", "KEYS", "SCAN", "SSCAN"}
 UNORDERED_PAIRS = {"HGETALL", "HSCAN", "ZSCAN"}

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Shows that the differential test notices differences, and only those.
 
 A second redis-server stands in for Meridian, so this needs no build and no port.
@@ -7,14 +6,13 @@ A second redis-server stands in for Meridian, so this needs no build and no port
 import contextlib
 import unittest
 
-import servers
-from comparison import differences, unfolded
-from generator import Generator
-from home_generator import DATABASES, HomeGenerator
-from player import Player, state_steps
-from resp import Connection, Line, Many, array
-from shrinker import shrunk
-from steps import Step, command
+from tests.differential.comparison import differences, unfolded
+from tests.differential.generator import Generator
+from tests.differential.home_generator import DATABASES, HomeGenerator
+from tests.differential.player import Player, reference, state_steps
+from tests.differential.shrinker import shrunk
+from tests.differential.steps import Step, command
+from tests.harness.resp import Line, Many, array
 
 OK, NIL, QUEUED = Line(b"+OK"), Line(b"$-1"), Line(b"+QUEUED")
 
@@ -96,8 +94,7 @@ class PlayTest(unittest.TestCase):
         stack = contextlib.ExitStack()
         self.addCleanup(stack.close)
         self.ours, self.theirs = (
-            stack.enter_context(contextlib.closing(
-                Connection.to_path(stack.enter_context(servers.redis())))) for _ in range(2))
+            stack.enter_context(reference()) for _ in range(2))
 
     def player(self, alter):
         return Player([Altered(self.ours, alter)] * 3, self.theirs)

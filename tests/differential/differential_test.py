@@ -1,11 +1,10 @@
-#!/usr/bin/env python3
 """Sends the same seeded random commands to three nodes and to redis-server, and compares replies.
 
 A run consists of rounds. Each has new keys, and ends at its first mismatch or by comparing
 what the keys hold. Every fourth round speaks RESP3. exclusions.py lists what is never sent.
 With --home the nodes are a home, and the rounds add lists, streams and large keys.
 
-The ports of config/topologies/one-region.yaml must be free, as they are under tests/isolated.
+The ports of config/topologies/one-region.yaml must be free, as they are under tests/run.
 Exit status: 0 no difference, 1 a difference or a failure, 2 wrong usage.
 """
 
@@ -14,16 +13,18 @@ import contextlib
 import sys
 from pathlib import Path
 
-import servers
-from generator import Generator
-from grammar import FIELD_TTL_FORMS, FORMS, NAMES
-from home_generator import DATABASES, HomeGenerator
-from home_grammar import HOME_NAMES
-from player import Player, state_steps
-from resp import Connection, leaves
-from shrinker import shrunk
+from tests.differential.generator import Generator
+from tests.differential.grammar import FIELD_TTL_FORMS, FORMS, NAMES
+from tests.differential.home_generator import DATABASES, HomeGenerator
+from tests.differential.home_grammar import HOME_NAMES
+from tests.differential.player import Player, reference, state_steps
+from tests.differential.shrinker import shrunk
+from tests.harness.layout import sample_topology
+from tests.harness.resp import Connection, leaves
+from tests.harness.sandbox import temporary_sandbox
 
 COMMANDS_PER_ROUND = 200
+PORTS = (7631, 7632, 7633)
 
 
 def never_drawn(player):
@@ -86,11 +87,10 @@ def main():
     rounds = range(-(-told.commands // COMMANDS_PER_ROUND)) if told.round is None else [told.round]
 
     with contextlib.ExitStack() as stack:
-        topology = "one-region-home.yaml" if told.home else "one-region.yaml"
-        ports = stack.enter_context(servers.meridian(told.bin.resolve(), topology))
-        path = stack.enter_context(servers.redis())
-        nodes = [Connection.to_port(port) for port in ports]
-        player = Player(nodes, Connection.to_path(path), DATABASES if told.home else 1)
+        topology = sample_topology("one-region-home" if told.home else "one-region")
+        stack.enter_context(temporary_sandbox(told.bin, topology)).await_newest_format(60)
+        nodes = [Connection.to_port(port) for port in PORTS]
+        player = Player(nodes, stack.enter_context(reference()), DATABASES if told.home else 1)
         if not (told.field_ttls or told.streams) and (missing := never_drawn(player)):
             print("grammar.py lacks commands that Meridian offers:", *missing)
             return 1

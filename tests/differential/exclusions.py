@@ -8,8 +8,8 @@ The grammar itself stays inside the other limits, and draws nothing from the tab
 
 from collections.abc import Callable, Iterable
 
-from grammar import TODAY
-from steps import LISTINGS, PICKS, SCANS, Command, Step
+from tests.differential.grammar import TODAY
+from tests.differential.steps import LISTINGS, PICKS, SCANS, Command, Step
 
 BLOCKING = {"BLPOP", "BRPOP", "BLMOVE", "BRPOPLPUSH", "BLMPOP", "BZPOPMIN", "BZPOPMAX", "BZMPOP"}
 SUBCOMMAND_ARITIES = {b"CREATE": -5, b"SETID": -5, b"DESTROY": 4, b"CREATECONSUMER": 5,

@@ -3,9 +3,9 @@
 import hashlib
 from random import Random
 
-from exclusions import WITHOUT_A_HOME, is_excluded
-from grammar import FIELD_TTL_FORMS, FORMS, Grammar
-from steps import Step, command
+from tests.differential.exclusions import WITHOUT_A_HOME, is_excluded
+from tests.differential.grammar import FIELD_TTL_FORMS, FORMS, Grammar
+from tests.differential.steps import Step, command
 
 NODES = 3
 # These are like the scripts of rate limiters and locks, and the ways in which a script can end.

@@ -7,7 +7,7 @@ ends in `+` comes up to three times. Upper-case words stand for themselves. The 
 
 import time
 
-from steps import command
+from tests.differential.steps import command
 
 END = "EX,seconds|PX,millis|EXAT,at|PXAT,at_millis"
 IF = "NX|XX|GT|LT|XX,GT|XX,LT|NX,GT|GT,LT?"

@@ -5,12 +5,13 @@ Rounds take turns with the older types, lists and streams. Half of them begin wi
 
 from collections.abc import Callable
 
-from exclusions import BEFORE_REDIS_7_2, IN_A_HOME
-from generator import NODES, Generator, keys_of
-from grammar import FORMS
-from home_grammar import (KEY_FORMS, LIST_FORMS, NEWER_STREAM_FORMS, ON_ANY_KEY, SORTED_POP_FORMS,
-                          STREAM_FORMS, Clock, Filling, HomeGrammar)
-from steps import Command, Step, command
+from tests.differential.exclusions import BEFORE_REDIS_7_2, IN_A_HOME
+from tests.differential.generator import NODES, Generator, keys_of
+from tests.differential.grammar import FORMS
+from tests.differential.home_grammar import (KEY_FORMS, LIST_FORMS, NEWER_STREAM_FORMS, ON_ANY_KEY,
+                                             SORTED_POP_FORMS, STREAM_FORMS, Clock, Filling,
+                                             HomeGrammar)
+from tests.differential.steps import Command, Step, command
 
 DATABASES = 2
 SORT_FORMS = {form: weight for form, weight in ON_ANY_KEY.items() if form.startswith("SORT")}

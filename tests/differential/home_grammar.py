@@ -6,7 +6,7 @@ grammar.py says how a form is written.
 from dataclasses import dataclass
 from random import Random
 
-from grammar import ARGUMENTS, DAY, FORMS, MAX, MIN, NOT_INTEGERS, TODAY, Grammar
+from tests.differential.grammar import ARGUMENTS, DAY, FORMS, MAX, MIN, NOT_INTEGERS, TODAY, Grammar
 
 Forms = dict[str, float]
 

@@ -1,12 +1,16 @@
 """Plays steps to Meridian and to Redis, and finds the first reply in which they differ."""
 
+import contextlib
 import itertools
+import tempfile
 import time
 from dataclasses import dataclass
+from pathlib import Path
 
-from comparison import differences, for_redis, pairs, unfolded
-from resp import Many, array
-from steps import SCANS, Command, Step, command
+from tests.differential.comparison import differences, for_redis, pairs, unfolded
+from tests.differential.steps import SCANS, Command, Step, command
+from tests.harness.resp import Connection, Many, array
+from tests.harness.servers import redis_server
 
 
 @dataclass
@@ -25,6 +29,17 @@ class Mismatch:
     def describe(self, steps):
         return "\n".join([*map(str, steps), f"differs:  {self.command}",
                           f"Meridian: {self.ours!r}", f"Redis:    {self.theirs!r}"])
+
+
+@contextlib.contextmanager
+def reference():
+    """Yields a connection to an empty redis-server, which listens on no port."""
+    # Short timeouts end on time, and a node of a stream always takes 100 entries.
+    options = ("--hz", "200", "--stream-node-max-bytes", "0")
+    with tempfile.TemporaryDirectory(prefix="redis-") as folder:
+        path = Path(folder, "socket")
+        with redis_server(path, *options), Connection.to_path(path) as connection:
+            yield connection
 
 
 def state_steps(keys, nodes):

@@ -4,8 +4,8 @@ import itertools
 import time
 from dataclasses import replace
 
-from home_generator import home_keys_of
-from steps import Step
+from tests.differential.home_generator import home_keys_of
+from tests.differential.steps import Step
 
 FRAME = {"MULTI", "EXEC", "DISCARD", "SCRIPT"}
 ATTEMPTS = itertools.count(1)

@@ -38,6 +38,7 @@ Exit status: 0 everything held, 1 something did not, 2 wrong usage or no build.
 
 import argparse
 import importlib.util
+import os
 import shutil
 import signal
 import subprocess
@@ -52,7 +53,7 @@ from tests.harness.programs import build, copy_programs, isolate_network
 from .report import LEGEND
 from .steps import STEPS, Drill
 
-DEBIAN_MODULES = "/usr/lib/python3/dist-packages"
+DEBIAN_PYTHON = "/usr/bin/python3"
 
 
 def step_list(text: str) -> list[str]:
@@ -103,10 +104,11 @@ def parse_arguments() -> argparse.Namespace:
 
 
 def provide_redis_py() -> None:
-    """The python3 on PATH need not be Debian's, and then does not see Debian's modules."""
+    """Starts the drill again with Debian's Python, if the one on PATH lacks the module."""
     if importlib.util.find_spec("redis") is None:
         subprocess.run([ROOT / "scripts/install-dependencies", "--only", "python3-redis"])
-        sys.path.append(DEBIAN_MODULES)
+        if sys.executable != DEBIAN_PYTHON:
+            os.execv(DEBIAN_PYTHON, [DEBIAN_PYTHON, *sys.orig_argv[1:]])
         importlib.invalidate_caches()
     require(importlib.util.find_spec("redis"), "--homes needs the Python module redis")
 
@@ -137,14 +139,16 @@ def passes(seed: int, folder: Path, binaries: Path, arguments: argparse.Namespac
 
 def main() -> int:
     arguments = parse_arguments()
-    folder = Path(tempfile.mkdtemp(prefix="meridian-drill-"))
+    folder = None
     try:
         if arguments.homes:
             provide_redis_py()
+        folder = Path(tempfile.mkdtemp(prefix="meridian-drill-"))
         # The copy keeps a build during the drill from changing the programs.
         binaries = copy_programs(arguments.bin or build(), folder / "bin")
     except (Failure, OSError) as error:
-        shutil.rmtree(folder)
+        if folder:
+            shutil.rmtree(folder)
         print(f"drill: {error}", file=sys.stderr)
         return 2
     isolate_network()

@@ -11,7 +11,7 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any
 
-from tests.harness.checks import PATIENCE_SECONDS, require
+from tests.harness.checks import poll, require
 from tests.harness.failover import RegionClient, RequestFailed
 
 NAMESPACES = {"default": "policy: siblings", "latest": "policy: lww"}
@@ -69,19 +69,18 @@ class WriteLedger:
 
 def _results(client: RegionClient, namespace: str, writes: Sequence[Write]) -> list[dict[str, Any]]:
     """Repeats a batch until every read in it is served, for a refusal shows nothing."""
-    deadline = time.monotonic() + PATIENCE_SECONDS
-    while True:
+    def attempt() -> tuple[str, list[dict[str, Any]]]:
         try:
-            results: list[dict[str, Any]] = client.http(
+            results = client.http(
                 "POST", f"/ns/{namespace}/batch",
                 {"operations": [write.question for write in writes]}).body["results"]
-            refusal = next((str(one) for one in results if one["status"] not in SERVED), "")
         except RequestFailed as error:
-            refusal = str(error)
-        if not refusal:
-            return results
-        require(time.monotonic() < deadline, f"{client.region} serves no reads: {refusal}")
-        time.sleep(0.5)
+            return str(error), []
+        return next((str(one) for one in results if one["status"] not in SERVED), ""), results
+
+    refusal, results = poll(attempt, pause=0.5, until=lambda outcome: not outcome[0])
+    require(not refusal, f"{client.region} serves no reads: {refusal}")
+    return results
 
 
 def missing_from(client: RegionClient, writes: Sequence[Write]) -> list[Write]:
@@ -101,10 +100,12 @@ def missing_from(client: RegionClient, writes: Sequence[Write]) -> list[Write]:
 def require_held(client: RegionClient, writes: Sequence[Write], claim: str,
                  seconds: float = 0) -> None:
     """`claim` says why the region must hold them, at once or within so many seconds."""
-    deadline = time.monotonic() + seconds
-    missing = missing_from(client, writes)
-    while missing and time.monotonic() < deadline:
-        time.sleep(0.5)
-        missing = missing_from(client, missing)
+    missing = list(writes)
+
+    def holds_all() -> bool:
+        missing[:] = missing_from(client, missing)
+        return not missing
+
+    poll(holds_all, seconds, pause=0.5)
     require(not missing, f"{claim}, but {client.region} lacks {len(missing)} of {len(writes)} "
                          "writes:" + "".join(f"\n    {write}" for write in missing[:5]))

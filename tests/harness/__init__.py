@@ -3,7 +3,12 @@
     programs    finds, builds and copies the programs
     checks      fails a check, or waits for a condition
     layout      names, ports and the text of topology files
-    system      starts each process by itself, with the programs of any release
+    sandbox     starts a system with `meridian dev`, which is the usual way
+    system      starts each process by itself, so that releases can be mixed and disks swapped
+    servers     runs Redis and other programs beside a system
+    case        the base of tests with a sandbox; home_case is that of tests of homes
+    usage       reads the CPU and the memory of processes
+    web         fetches pages and metrics
     resp        the Redis client
     endpoint    sends HTTP requests and Redis commands to one process
     failover    sends a request to the nodes of a region in turn

@@ -3,7 +3,11 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
+from . import ROOT
+
 HOST = "127.0.0.1"
+# These are the regions of the sample topologies, and the ports at which each begins.
+REGIONS = {"us-east": 7100, "eu-west": 7200, "ap-south": 7300}
 
 
 @dataclass(frozen=True)
@@ -12,6 +16,7 @@ class Process:
     number: int
     is_gateway: bool
     http_port: int
+    port_step: int = 10  # Its other ports follow at this distance.
 
     @property
     def name(self) -> str:
@@ -19,14 +24,15 @@ class Process:
 
     @property
     def redis_port(self) -> int:
-        return self.http_port + 30
+        return self.http_port + 3 * self.port_step
 
     def topology_entry(self) -> str:
-        port = self.http_port
-        rest = (f"wan: {port + 20}" if self.is_gateway else
-                f"client: {port + 20}, redis: {self.redis_port}, rack: r{self.number}")
+        ring, outer = self.http_port + self.port_step, self.http_port + 2 * self.port_step
+        rest = (f"wan: {outer}" if self.is_gateway else
+                f"client: {outer}, redis: {self.redis_port}, rack: r{self.number}")
         return (f"      {self.name}: "
-                f"{{id: {self.number}, host: {HOST}, http: {port}, ring: {port + 10}, {rest}}}")
+                f"{{id: {self.number}, host: {HOST}, http: {self.http_port}, ring: {ring}, "
+                f"{rest}}}")
 
 
 def region_of(name: str, first_port: int, nodes: int, gateways: int = 1) -> list[Process]:
@@ -43,20 +49,31 @@ def nodes_of(processes: Sequence[Process], region: str) -> list[Process]:
     return [one for one in processes if one.region == region and not one.is_gateway]
 
 
-def topology_text(system: str, epoch: int, processes: Sequence[Process],
-                  namespaces: Mapping[str, str]) -> str:
-    """Every region stores every namespace. `namespaces` maps names to their settings."""
-    lines = [f"system: {system}", f"epoch: {epoch}", "partitions: 16", "regions:"]
+def sample_topology(name: str) -> str:
+    return (ROOT / f"config/topologies/{name}.yaml").read_text()
+
+
+def topology_text(system: str, epoch: int | None, processes: Sequence[Process],
+                  namespaces: Mapping[str, str], placements: Sequence[str] = (),
+                  other_namespaces: Sequence[str] = (),
+                  settings: Sequence[str] = ("partitions: 16",)) -> str:
+    """Every region stores the `namespaces`, which map names to their settings.
+
+    The last three arguments are whole lines, without their indentation.
+    """
+    lines = [f"system: {system}", *([f"epoch: {epoch}"] if epoch else []), *settings, "regions:"]
     copies = []
     for number, region in enumerate(region_names(processes), 1):
         nodes = nodes_of(processes, region)
         gateways = [one for one in processes if one.region == region and one.is_gateway]
         lines += [f"  {region}:", f"    id: {number}",
-                  "    nodes:", *(node.topology_entry() for node in nodes),
-                  "    gateways:", *(gateway.topology_entry() for gateway in gateways)]
+                  "    nodes:", *(node.topology_entry() for node in nodes)]
+        if gateways:
+            lines += ["    gateways:", *(gateway.topology_entry() for gateway in gateways)]
         copies.append(f"{region}: {min(3, len(nodes))}")
     lines += ["placements:", f"  everywhere: {{id: 1, replicas: {{{', '.join(copies)}}}}}",
-              "namespaces:"]
+              *(f"  {line}" for line in placements), "namespaces:"]
     lines += [f"  {name}: {{id: {number}, placement: everywhere, {settings}}}"
               for number, (name, settings) in enumerate(namespaces.items(), 1)]
+    lines += [f"  {line}" for line in other_namespaces]
     return "\n".join(lines) + "\n"

@@ -2,6 +2,7 @@
 
 import ctypes
 import os
+import resource
 import shutil
 import subprocess
 from pathlib import Path
@@ -46,3 +47,9 @@ def isolate_network() -> None:
     """Gives this program a loopback of its own where that is allowed, so no port is in use."""
     if shutil.which("ip") and ctypes.CDLL(None).unshare(CLONE_NEWNET) == 0:
         subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+
+
+def raise_file_limit() -> None:
+    """Lets this program, and those that it starts, open as many files as may be allowed."""
+    most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))

@@ -9,10 +9,10 @@ A query is a Redis command, or an HTTP path that begins with /ns/NAME:
     HGET ada name               "Ada"
 """
 
-import time
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
+from .checks import poll
 from .failover import RegionClient, RequestFailed
 
 
@@ -44,17 +44,19 @@ def read(client: RegionClient, query: str) -> Any:
 def lasting_mismatches(client: RegionClient, queries: Iterable[str],
                        judge: Callable[[str, Any], str | None], seconds: float) -> list[str]:
     """Repeats each query until `judge` has no complaint, because replication takes a moment."""
-    deadline = time.monotonic() + seconds
-    while True:
-        complaints = {}
-        for query in queries:
+    complaints = dict.fromkeys(queries, "")
+
+    def all_match() -> bool:
+        for query in list(complaints):
             try:
                 complaint = judge(query, read(client, query))
             except RequestFailed as error:
                 complaint = str(error)
             if complaint:
                 complaints[query] = f"{client.region}: {query}: {complaint}"
-        if not complaints or time.monotonic() > deadline:
-            return list(complaints.values())
-        queries = list(complaints)
-        time.sleep(0.2)
+            else:
+                del complaints[query]
+        return not complaints
+
+    poll(all_match, seconds, pause=0.2)
+    return list(complaints.values())

@@ -71,10 +71,13 @@ def plain(reply: Reply) -> Any:
     return reply.decode() if isinstance(reply, bytes) else reply
 
 
-def encode(command: Command) -> bytes:
+def encode(*words: object) -> bytes:
     """Words that are not bytes are sent as they print."""
-    words = [word if isinstance(word, bytes) else str(word).encode() for word in command]
-    return b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(one), one) for one in words)
+    parts = [b"*%d\r\n" % len(words)]
+    for word in words:
+        data = word if isinstance(word, bytes) else str(word).encode()
+        parts.append(b"$%d\r\n%s\r\n" % (len(data), data))
+    return b"".join(parts)
 
 
 class Connection:
@@ -116,7 +119,7 @@ class Connection:
         self.link.close()
 
     def send(self, *commands: Command) -> None:
-        self.link.sendall(b"".join(map(encode, commands)))
+        self.link.sendall(b"".join(encode(*command) for command in commands))
 
     def read(self) -> Reply:
         line = self.stream.readline()

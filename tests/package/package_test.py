@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
 """Makes the Debian package, installs it on a copy of this machine, and uses it as operators do.
 
-    tests/package/package_test.py BINARIES      for instance build/release/bin
+    tests/python tests/package/package_test.py BINARIES      for instance build/release/bin
 
 Exit status 77: skipped, for this machine cannot be copied; it says why.
 """
@@ -10,17 +9,14 @@ import json
 import shutil
 import signal
 import ssl
-import sys
 import tempfile
-import time
 import unittest
 import urllib.error
 import urllib.request
 from pathlib import Path
 
-sys.dont_write_bytecode = True
-sys.path.append(str(Path(__file__).resolve().parent.parent / "machines"))
-from machine import SOURCE, Machine, make_package, run_on_machines  # noqa: E402
+from tests.harness.checks import poll
+from tests.package.machine import SOURCE, Machine, make_package, run_on_machines
 
 PATIENCE_SECONDS = 20
 NODE = ("meridiand@.service", "us-east-1")
@@ -82,11 +78,13 @@ class PackageTest(unittest.TestCase):
         process = self.machine.start(*service)
         self.addCleanup(self.end, process)
         port = {NODE: 7101, GATEWAY: 7109}[service]
-        deadline = time.monotonic() + PATIENCE_SECONDS
-        while self.call(port, "/ready")[0] != 200:
+
+        def answer():
             self.assertIsNone(process.poll(), f"{service[1]} ended instead of being ready")
-            self.assertLess(time.monotonic(), deadline, f"{service[1]}: {self.call(port, '/ready')}")
-            time.sleep(0.05)
+            return self.call(port, "/ready")
+
+        status, body = poll(answer, PATIENCE_SECONDS, pause=0.05, until=lambda told: told[0] == 200)
+        self.assertEqual(status, 200, f"{service[1]}: {body}")
         return process
 
     def stop(self, process):

@@ -111,7 +111,7 @@ TEST_F(RunbooksTest, AChangeDoesNotEnd) {
   Runbook("a-change-does-not-end").RunAll(cluster);
 }
 
-// tests/regions/figures_test.py has the symptom.
+// tests/process/figures_test.py has the symptom.
 TEST_F(RunbooksTest, AClockIsWrong) {
   Cluster cluster({"us-east"});
   ASSERT_TRUE(cluster.Up());

@@ -1,6 +1,6 @@
 """Producers and workers in three regions move jobs through kills, pauses and cuts.
 
-    MERIDIAN_BIN=build/release/bin python3 tests/queues/faults_test.py
+    tests/run tests/queues/faults_test.py
 
 FaultsTest ends once every kind of fault has happened and MERIDIAN_QUEUE_JOBS (100,000) are
 acknowledged. MERIDIAN_QUEUE_RATE (400) limits the jobs a second, and MERIDIAN_QUEUE_SEED chooses
@@ -16,9 +16,11 @@ import threading
 import time
 import unittest
 
-from home_sandbox import HOME, REGIONS, HomeSandbox, eventually
-from job_ledger import JobLedger, Outage
-from resp import Connection, Many, array, is_error
+from tests.harness.checks import eventually
+from tests.harness.home_case import HOME, HomeCase
+from tests.harness.layout import REGIONS
+from tests.harness.resp import Connection, Many, array, is_error
+from tests.queues.job_ledger import JobLedger, Outage
 
 JOBS = int(os.environ.get("MERIDIAN_QUEUE_JOBS", 100_000))
 JOBS_PER_SECOND = int(os.environ.get("MERIDIAN_QUEUE_RATE", 400))
@@ -31,7 +33,7 @@ PATIENCE_SECONDS = 120
 FAR_REGIONS = [region for region in REGIONS if region != HOME]
 
 
-class FaultsTest(HomeSandbox):
+class FaultsTest(HomeCase):
     def keep_calling(self, node, step, is_over):
         """Connects again whenever the node has closed the connection, as clients do."""
         while not is_over.is_set():
@@ -146,10 +148,10 @@ class FaultsTest(HomeSandbox):
                 worker.result()
         finally:
             print(self.ledger.summary(), *sorted(self.errors)[:20], sep="\n", flush=True)
-        self.assertEqual(self.ledger.violations()[:20], [], self.logs())
+        self.assertEqual(self.ledger.violations()[:20], [], self.box.logs())
 
 
-class IdleWorkerTest(HomeSandbox):
+class IdleWorkerTest(HomeCase):
     def test_a_blocked_command_outlasts_a_long_cut(self):
         """An error would end the workers of RQ, which expect only closed connections."""
         self.start_home([1, 1])

@@ -7,10 +7,10 @@ import re
 import socket
 import threading
 import unittest
-import urllib.error
-import urllib.request
 
-from home_sandbox import HOME, JOBS, HomeSandbox, eventually, with_lines
+from tests.harness.checks import eventually
+from tests.harness.home_case import HOME, JOBS, HomeCase
+from tests.harness.web import fetch
 
 FAR = "eu-west-1"
 NEAR_WAN = "--wan-delay-ms 5"
@@ -39,7 +39,7 @@ class OneHomeTest(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.system = HomeSandbox()
+        cls.system = HomeCase()
         cls.addClassCleanup(cls.system.doCleanups)
         cls.system.setUp()
         cls.system.start_home(
@@ -143,17 +143,14 @@ class OneHomeTest(unittest.TestCase):
         self.assertEqual(resident("LRANGE", "records", 0, -1).items, (b"private",))
 
     def test_http_is_refused(self):
-        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
         for node, (method, path, body) in itertools.product((FAR, "us-east-1"), (
-                ("GET", "kv/page", None), ("PUT", "kv/page", b'{"value": "x"}'),
+                ("GET", "kv/page", None), ("PUT", "kv/page", {"value": "x"}),
                 ("GET", "keys", None))):
-            url = f"http://127.0.0.1:{self.system.processes[node].http_port}/ns/jobs/{path}"
-            with self.subTest(f"{method} {url}"):
-                with self.assertRaises(urllib.error.HTTPError) as refusal:
-                    opener.open(urllib.request.Request(url, body, method=method), timeout=30)
-                with refusal.exception as answer:
-                    self.assertEqual(answer.code, 400)
-                    self.assertIn("serves only the Redis port", answer.read().decode())
+            with self.subTest(f"{method} {path} at {node}"):
+                port = self.system.processes[node].http_port
+                status, text = fetch(port, f"/ns/jobs/{path}", body, method)
+                self.assertEqual(status, 400)
+                self.assertIn("serves only the Redis port", text)
         self.assertEqual(self.near("EXISTS", "page"), 0)
 
     def test_a_list_command_elsewhere_names_the_home(self):
@@ -161,7 +158,7 @@ class OneHomeTest(unittest.TestCase):
             self.system.client(FAR, 1)("LPUSH", "mail", "x")
 
 
-class FailoverTest(HomeSandbox):
+class FailoverTest(HomeCase):
     def produce(self, client, counts):
         while not self.is_over.is_set():
             counts.append(client("INCR", "count"))
@@ -205,7 +202,7 @@ class FailoverTest(HomeSandbox):
         self.assertGreater(sum(self.metric(node, "home_repeats_total") for node in set(nodes)), 0)
 
 
-class WithoutAHomeTest(HomeSandbox):
+class WithoutAHomeTest(HomeCase):
     def test_the_advised_lines_and_global_pubsub_work_when_applied(self):
         self.start_system([1, 1], options=NEAR_WAN)
         near = self.client("us-east-1", 1)
@@ -216,8 +213,9 @@ class WithoutAHomeTest(HomeSandbox):
         near("PUBLISH", "news", "regional")
 
         text = (self.folder / "topology.yaml").read_text().replace("epoch: 1", "epoch: 2")
-        (self.folder / "next.yaml").write_text(
-            with_lines(text, [placement], [namespace]) + "pubsub: global\n")
+        text = text.replace("placements:\n", f"placements:\n  {placement}\n")
+        text = text.replace("namespaces:\n", f"namespaces:\n  {namespace}\n")
+        (self.folder / "next.yaml").write_text(text + "pubsub: global\n")
         self.shell("meridian topology apply next.yaml --version 2 --watch")
         database = int(re.search(r"database: (\d+)", namespace)[1])
         self.assertEqual(eventually(lambda: self.client("us-east-1", database)("LPUSH", "mail", 7)),
@@ -227,7 +225,7 @@ class WithoutAHomeTest(HomeSandbox):
         self.assertEqual(messages(listener, 1), [("news", "global")])
 
 
-class TokensTest(HomeSandbox):
+class TokensTest(HomeCase):
     def login(self, holder, rights):
         token = self.shell(f"meridian credentials token {holder} {rights} 2>/dev/null").strip()
         client = self.client(FAR, authority=AUTHORITY)

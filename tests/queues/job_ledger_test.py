@@ -2,7 +2,7 @@
 
 import unittest
 
-from job_ledger import JobLedger, Outage
+from tests.queues.job_ledger import JobLedger, Outage
 
 
 def violations(*deliveries):

@@ -3,7 +3,7 @@
 Each program in programs/ takes a URL for its producer and one for its workers. It starts the
 workers itself, and prints the name of each check that has passed.
 
-    MERIDIAN_BIN=build/release/bin python3 tests/queues/programs_test.py QuickTest
+    tests/run tests/queues/programs_test.py QuickTest
 """
 
 import contextlib
@@ -13,7 +13,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from home_sandbox import HomeSandbox
+from tests.harness.home_case import HomeCase
 
 FOLDER = Path(__file__).resolve().parent / "programs"
 CONTROL_PORT = 7400
@@ -37,7 +37,7 @@ def kill_group(process):
     process.wait()
 
 
-class ProgramsTest(HomeSandbox):
+class ProgramsTest(HomeCase):
     def launch(self, name, server, urls):
         """Returns a function that waits for the program's success, and returns its checks."""
         folder = self.folder / f"{name}-{server}"
@@ -53,7 +53,7 @@ class ProgramsTest(HomeSandbox):
             passed = (folder / "checks").read_text()
             if process.returncode != 0:
                 self.fail(f"{name} on {server} has passed only:\n{passed}\n"
-                          f"{(folder / 'log').read_text()[-4000:]}{self.logs()}")
+                          f"{(folder / 'log').read_text()[-4000:]}{self.box.logs()}")
             return passed.splitlines()
 
         return result

@@ -1,6 +1,6 @@
 """Clients that know only Sentinel change node and region, and a drain names and ends the others.
 
-    MERIDIAN_BIN=build/release/bin python3 tests/queues/sentinel_test.py
+    tests/run tests/queues/sentinel_test.py
 """
 
 import concurrent.futures
@@ -14,8 +14,10 @@ import subprocess
 import threading
 import unittest
 
-from home_sandbox import JOBS, REGIONS, HomeSandbox, eventually
-from programs_test import FOLDER, PYTHON, kill_group
+from tests.harness.checks import eventually
+from tests.harness.home_case import JOBS, HomeCase
+from tests.harness.layout import REGIONS
+from tests.queues.programs_test import FOLDER, PYTHON, kill_group
 
 AUTHORITY = "home/credentials/admin.keys"
 LIBRARIES = {
@@ -25,7 +27,7 @@ LIBRARIES = {
 }
 
 
-class SentinelTest(HomeSandbox):
+class SentinelTest(HomeCase):
     def launch(self, name, sentinels):
         ports = [str(self.processes[node].redis_port) for node in sentinels]
         with (self.folder / f"{name}.log").open("w") as log:
@@ -45,7 +47,7 @@ class SentinelTest(HomeSandbox):
             has_ended = select.select([process.stdout], [], [], 90)[0]
             node = process.stdout.readline().strip() if has_ended else ""
             if not node:
-                self.fail(f"{name}: {(self.folder / f'{name}.log').read_text()}{self.logs()}")
+                self.fail(f"{name}: {(self.folder / f'{name}.log').read_text()}{self.box.logs()}")
             nodes.add(node)
         return nodes
 

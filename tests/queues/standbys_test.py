@@ -1,6 +1,6 @@
 """An operator moves, loses, promotes, drains and removes the regions of a home with standbys.
 
-    MERIDIAN_BIN=build/release/bin python3 tests/queues/standbys_test.py
+    tests/run tests/queues/standbys_test.py
 """
 
 import concurrent.futures
@@ -12,15 +12,19 @@ import shlex
 import shutil
 import threading
 import unittest
-import urllib.request
 
-from home_sandbox import JOBS, REGIONS, ROOT, HomeSandbox, eventually
+from tests.harness import ROOT
+from tests.harness.checks import eventually, poll
+from tests.harness.home_case import JOBS, HomeCase
+from tests.harness.layout import REGIONS
+from tests.harness.sandbox import all_follow
+from tests.harness.web import fetch_text
 
 NEAR_WAN = "--wan-delay-ms 5"
 AUTHORITY = "home/credentials/admin.keys"
 
 
-class StandbysTest(HomeSandbox):
+class StandbysTest(HomeCase):
     def start_standbys(self, count, survives, options=""):
         self.regions = list(REGIONS)[:count]
         replicas = ", ".join(f"{region}: 1" for region in self.regions)
@@ -32,16 +36,8 @@ class StandbysTest(HomeSandbox):
         return json.loads(self.shell("meridian home status --json", None))["queues"]
 
     def await_voters(self):
-        def all_follow():
-            home = self.home()
-            return home["serves"] and all(
-                one["voter"] and one["heard"] and one["copy"] == "complete"
-                for one in home["regions"].values())
-
-        try:
-            eventually(all_follow)
-        except TimeoutError:
-            self.fail(self.shell("meridian home status", None) + self.logs())
+        if not poll(lambda: all_follow(self.home())):
+            self.fail(self.shell("meridian home status", None) + self.box.logs())
 
     def kill(self, region):
         self.shell(f"meridian dev kill {region}-1 && meridian dev kill {region}-gw-1")
@@ -65,9 +61,8 @@ class StandbysTest(HomeSandbox):
 
     def assert_alerts_have_their_metrics(self, node):
         rules = (ROOT / "config/prometheus/alerts.yml").read_text()
-        url = f"http://127.0.0.1:{self.processes[node].http_port}/metrics"
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url) as page:
-            served = set(re.findall(r'(?m)^(\w+)\{.*placement="queues"', page.read().decode()))
+        page = fetch_text(self.processes[node].http_port, "/metrics")
+        served = set(re.findall(r'(?m)^(\w+)\{.*placement="queues"', page))
         wanted = set(re.findall(r"meridian_node_home_\w+", rules))
         self.assertTrue(wanted)
         self.assertEqual(wanted - served, set())

@@ -2,13 +2,10 @@
 
 import json
 import re
-import sys
 import unittest
-from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "transfer"))
-
-from harness import SandboxTest, eventually  # noqa: E402
+from tests.harness.case import SandboxTest
+from tests.harness.checks import eventually
 
 PORT = 7131
 EXPORTER = "127.0.0.1:7190"

@@ -5,9 +5,9 @@ import shutil
 import subprocess
 from pathlib import Path
 
-from hosts_test import HOME, PATH, TERMINAL, USER
-from machine import PLACE, mount
-from upgrade.checks import require, wait_until
+from tests.harness.checks import require, wait_until
+from tests.package.hosts_test import HOME, PATH, TERMINAL, USER
+from tests.package.machine import PLACE, mount
 
 COMMAND_SECONDS = 300
 

@@ -1,6 +1,6 @@
 """Makes in build/systemd what the hosts need, while there is still a network.
 
-    tests/systemd/prepare.py BINARIES EARLIER_BINARIES      the second may be empty
+    tests/python tests/systemd/prepare.py BINARIES EARLIER_BINARIES      the second may be empty
 
     debian      a minimal Debian 12. What the packages depend on is downloaded, but not installed.
     current     this release's package
@@ -13,11 +13,9 @@ import subprocess
 import sys
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
-sys.path += [str(ROOT / "tests/machines"), str(ROOT / "scripts")]
-
-from machine import make_package  # noqa: E402
-from upgrade import releases  # noqa: E402
+from tests.harness import ROOT
+from tests.package.machine import make_package
+from tests.upgrade.rolling import releases
 
 FOLDER = ROOT / "build/systemd"
 DEBIAN = FOLDER / "debian"

@@ -1,21 +1,17 @@
 """The manual's commands on three hosts with a real systemd. scripts/check-systemd runs this.
 
-    tests/systemd/systemd_test.py FOLDER      what prepare.py has made
+    tests/python tests/systemd/systemd_test.py FOLDER      what prepare.py has made
 """
 
 import re
 import subprocess
-import sys
 import unittest
-from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
-sys.path += [str(ROOT / folder) for folder in ("tests/hosts", "tests/machines", "scripts")]
-
-from booted import BootedHost  # noqa: E402
-from hosts_test import ADDRESSES, GUIDE, HOME, blocks_of  # noqa: E402
-from machine import run_on_machines  # noqa: E402
-from upgrade.checks import wait_until  # noqa: E402
+from tests.harness import ROOT
+from tests.harness.checks import wait_until
+from tests.package.hosts_test import ADDRESSES, GUIDE, HOME, blocks_of
+from tests.package.machine import run_on_machines
+from tests.systemd.booted import BootedHost
 
 NODE, GATEWAY = "meridiand@us-east-1", "meridian-gateway@us-east-gw-1"
 UNITS = (NODE, GATEWAY)

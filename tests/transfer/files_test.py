@@ -10,7 +10,7 @@ import subprocess
 import tty
 import unittest
 
-from harness import SandboxTest
+from tests.harness.case import SandboxTest
 
 CONTROLS = "a\x1b[2J\x07\r\x7f\x9b'\\\nforged"
 RAW_CONTROL = r"[\x00-\x08\x0b-\x1f\x7f-\x9f]"
@@ -19,7 +19,7 @@ RAW_CONTROL = r"[\x00-\x08\x0b-\x1f\x7f-\x9f]"
 class FilesTest(SandboxTest):
     def run_piped(self, *words: str, code: int = 0) -> bytes:
         done = subprocess.run(
-            words, cwd=self.folder, env=self.environment, capture_output=True, check=False
+            words, cwd=self.folder, env=self.box.environment, capture_output=True, check=False
         )
         self.assertEqual(done.returncode, code, done.stderr)
         return done.stdout + done.stderr
@@ -30,7 +30,7 @@ class FilesTest(SandboxTest):
         tty.setraw(terminal)
         shown = b""
         with subprocess.Popen(
-            words, cwd=self.folder, env=self.environment, stdout=terminal, stderr=terminal
+            words, cwd=self.folder, env=self.box.environment, stdout=terminal, stderr=terminal
         ):
             os.close(terminal)
             with contextlib.suppress(OSError):  # Linux reports the end as EIO.

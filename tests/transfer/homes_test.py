@@ -6,15 +6,17 @@ import shutil
 import signal
 import unittest
 
-from harness import ROOT, Client, SandboxTest, eventually
-from resp import Many
+from tests.harness import ROOT
+from tests.harness.case import SandboxTest
+from tests.harness.checks import eventually
+from tests.harness.resp import Connection, Many
 
 SOURCE, BACK = "redis://127.0.0.1:7390", "redis://127.0.0.1:7391"
 TOP = 2**64 - 1
 LATER = 2**42
 
 
-def fill(source: Client) -> None:
+def fill(source: Connection) -> None:
     """Writes each type, and the states of a stream that no single command makes."""
     commands: list[tuple] = [
         ("SET", "text", "a", "PXAT", LATER),
@@ -53,7 +55,7 @@ def fields(reply: Many, *names: bytes) -> list:
     return [found[name] for name in names]
 
 
-def stream(client: Client, key: bytes) -> list:
+def stream(client: Connection, key: bytes) -> list:
     header = client("XINFO", "STREAM", key)
     state = [
         client("XRANGE", key, "-", "+"),
@@ -70,7 +72,7 @@ def stream(client: Client, key: bytes) -> list:
     return state
 
 
-def contents(client: Client) -> dict:
+def contents(client: Connection) -> dict:
     """Returns the deadline of each key, with a hash of its value."""
     readers = {
         b"+string": lambda key: client("GET", key),
@@ -211,7 +213,7 @@ class HomesTest(SandboxTest):
         copy, client = self.redis(7390), self.connect(7231)
         client.many([("SELECT", 2), ("RPUSH", "jobs", "old")])
         self.shell(f"meridian export {SOURCE}/0 --db 2 --region eu-west")
-        self.shell("meridian dev kill us-east-1 && meridian dev kill us-east-gw")
+        self.shell("meridian dev kill us-east-1 && meridian dev kill us-east-gw-1")
         self.shell("meridian topology take-over eu-west --alone")
         remove = "meridian region remove us-east --dead --out removed.yaml"
         self.assertIn("take its namespaces out", self.shell(remove, 2))

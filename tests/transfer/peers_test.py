@@ -8,8 +8,11 @@ import time
 import unittest
 from pathlib import Path
 
-from harness import ROOT, Client, SandboxTest, eventually
-from transfer_test import CLUSTER_PORTS, SOURCE, ClusterClient, contents, write_of
+from tests.harness import ROOT
+from tests.harness.case import SandboxTest
+from tests.harness.checks import eventually
+from tests.harness.resp import Connection
+from tests.transfer.transfer_test import CLUSTER_PORTS, SOURCE, ClusterClient, contents, write_of
 
 PEERS = Path(os.environ["MERIDIAN_PEERS"]).resolve()
 NUMBERS = range(600)
@@ -22,21 +25,21 @@ class PeerCases:
     options = "--save ''"
     has_databases = True
 
-    def server(self, port: int = 7390, options: str = "") -> Client:
+    def server(self, port: int = 7390, options: str = "") -> Connection:
         line = f"{PEERS / self.program} --bind 127.0.0.1 --port {port} {self.options} {options}"
         self.start(line, f"{port}.log")
         client = self.connect(port)
         eventually(lambda: client("PING"))
         return client
 
-    def fill(self, client: Client | ClusterClient) -> None:
+    def fill(self, client: Connection | ClusterClient) -> None:
         client.many([write_of(number, number) for number in NUMBERS])
         client.many([("EXPIRE", f"k{number}", 90000) for number in NUMBERS[::3]])
 
-    def assert_equal_keys(self, one: Client | ClusterClient, other: Client) -> None:
+    def assert_equal_keys(self, one: Connection | ClusterClient, other: Connection) -> None:
         """Redis 6.2 has no PEXPIRETIME, and each server prints scores in its own way."""
 
-        def read(client: Client | ClusterClient) -> tuple[list, list]:
+        def read(client: Connection | ClusterClient) -> tuple[list, list]:
             values, ttls = contents(
                 lambda commands: client.many(
                     [
@@ -53,7 +56,7 @@ class PeerCases:
 
         self.assertEqual(read(one), read(other))
 
-    def url(self, *servers: Client) -> str:
+    def url(self, *servers: Connection) -> str:
         """Creates the manual's user."""
         line = re.search(r"ACL SETUSER .*", (ROOT / "docs/import.md").read_text())[0]
         for port in CLUSTER_PORTS[: len(servers)]:
@@ -90,7 +93,7 @@ class PeerCases:
         self.shell(f"meridian export {way_back} && meridian export {way_back} --verify")
         self.assert_equal_keys(peer, region)
 
-    def move_queues(self, *servers: Client) -> None:
+    def move_queues(self, *servers: Connection) -> None:
         """Moves lists, and streams with groups, into a home and out again."""
         home = self.connect(7131)
         home("SELECT", 2)
@@ -268,7 +271,7 @@ class KvrocksTest(PeerCases, SandboxTest):
     options = "--dir kvrocks --workers 1"
     has_databases = False
 
-    def url(self, *servers: Client) -> str:
+    def url(self, *servers: Connection) -> str:
         servers[0]("CONFIG", "SET", "requirepass", "secret")
         servers[0]("AUTH", "secret")
         return "redis://secret@127.0.0.1:7390"

@@ -1,12 +1,12 @@
 """Backs up, restores and exports seeded data of all types and their extremes. SEED varies it."""
 
-import json
 import os
 import random
 import unittest
-import urllib.request
 
-from harness import Client, SandboxTest
+from tests.harness.case import SandboxTest
+from tests.harness.resp import Connection
+from tests.harness.web import fetch_json
 
 SEED = int(os.environ.get("SEED", "1"))
 TOP, STEP = 2**63 - 1, 2**53
@@ -48,7 +48,7 @@ def writes(dice: random.Random) -> list[tuple]:
     return commands
 
 
-def contents(client: Client) -> tuple[dict, dict]:
+def contents(client: Connection) -> tuple[dict, dict]:
     """Returns the value of each key, and its deadline."""
     values, deadlines = {}, {}
     for key in client("KEYS", "*").items:
@@ -67,14 +67,8 @@ def contents(client: Client) -> tuple[dict, dict]:
     return values, deadlines
 
 
-def http(path: str, body: dict | None = None) -> dict:
-    data = body and json.dumps(body).encode()
-    with urllib.request.urlopen(f"http://127.0.0.1:7101{path}", data) as response:
-        return json.load(response)
-
-
 class RoundTripTest(SandboxTest):
-    def assert_holds(self, client: Client, wanted: tuple, left_out: tuple = ()) -> None:
+    def assert_holds(self, client: Connection, wanted: tuple, left_out: tuple = ()) -> None:
         """A restore by writes sends the time that is left, so a deadline moves by its delay."""
         values, deadlines = contents(client)
         self.assertEqual(values.keys() ^ wanted[0].keys(), set(left_out), f"seed {SEED}")
@@ -82,7 +76,7 @@ class RoundTripTest(SandboxTest):
             self.assertEqual(value, wanted[0][key], f"seed {SEED}, key {key[:20]}")
             self.assertLess(abs(deadlines[key] - wanted[1][key]), 600_000, key[:20])
 
-    def new_system(self, *settings: str) -> Client:
+    def new_system(self, *settings: str) -> Connection:
         self.sandbox(settings=settings)
         return self.connect(7131)
 
@@ -166,17 +160,18 @@ class RoundTripTest(SandboxTest):
         def add(times: int) -> None:
             for path, amount in paths.items():
                 for _ in range(abs(times)):
-                    http(path, {"by": amount if times > 0 else -amount})
+                    fetch_json(7101, path, {"by": amount if times > 0 else -amount})
 
         add(5)
         self.shell("meridian backup saved")
         add(-8)
         for space in ("default", "cache"):
             self.shell(f"meridian restore saved -n {space}")
-            self.assertEqual(http(f"/ns/{space}/kv/beside")["value"], "text")
-            self.assertEqual(http(f"/ns/{space}/map/beside/field")["value"], "text")
+            self.assertEqual(fetch_json(7101, f"/ns/{space}/kv/beside")["value"], "text")
+            self.assertEqual(fetch_json(7101, f"/ns/{space}/map/beside/field")["value"], "text")
         for path, amount in paths.items():
-            self.assertEqual(int(http(path)["count" if "/map/" in path else "value"]), 5 * amount)
+            body = fetch_json(7101, path)
+            self.assertEqual(int(body["count" if "/map/" in path else "value"]), 5 * amount)
 
     def test_a_restore_gives_up_on_a_region_that_is_down(self) -> None:
         self.sandbox(nodes=3)

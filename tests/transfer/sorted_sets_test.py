@@ -6,24 +6,19 @@ import itertools
 import json
 import random
 import unittest
-import urllib.error
-import urllib.request
 
-from harness import REGIONS, SandboxTest, eventually
+from tests.harness.case import SandboxTest
+from tests.harness.checks import eventually
+from tests.harness.layout import REGIONS
+from tests.harness.web import fetch
 
 
 def http(method, path, body=None):
-    request = urllib.request.Request(
-        f"http://127.0.0.1:7101/ns/cache{path}",
-        method=method,
-        data=None if body is None else json.dumps(body).encode(),
-    )
-    try:
-        with urllib.request.urlopen(request, timeout=30) as response:
-            lines = [json.loads(line) for line in response]
-            return lines[0] if len(lines) == 1 else lines
-    except urllib.error.HTTPError as error:
-        return error.code
+    status, text = fetch(7101, f"/ns/cache{path}", body, method)
+    if status >= 300:
+        return status
+    lines = [json.loads(line) for line in text.splitlines()]
+    return lines[0] if len(lines) == 1 else lines
 
 
 def play(client, seed):

@@ -9,7 +9,10 @@ import threading
 import time
 import unittest
 
-from harness import REGIONS, ROOT, SandboxTest, eventually
+from tests.harness import ROOT
+from tests.harness.case import SandboxTest
+from tests.harness.checks import eventually
+from tests.harness.layout import REGIONS
 
 KEYS = int(os.environ.get("KEYS", "4000"))
 CLUSTER_PORTS = (7390, 7391, 7392)
@@ -119,7 +122,7 @@ class TransferTest(SandboxTest):
                 + [("EXPIRE", f"k{number}", 90000) for number in numbers[::3]]
             )
         self.sandbox(regions=3, nodes=3 if "KEYS" in os.environ else 1, options="--encrypted")
-        self.environment["REDISCLI_AUTH"] = export.split("=")[1]
+        self.box.environment["REDISCLI_AUTH"] = export.split("=")[1]
         stop = threading.Event()
         writer = threading.Thread(target=self.write_until, args=(source, stop))
         self.addCleanup(writer.join)

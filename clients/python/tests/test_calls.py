@@ -1,14 +1,11 @@
-import sys
 import threading
 import unittest
-from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
-from meridian.calls import Calls, Request  # noqa: E402
-from meridian.errors import BadRequestError, MaybeError, OverloadedError, UnavailableError  # noqa: E402
-from meridian.pages import remove_all  # noqa: E402
-from meridian.regions import Regions  # noqa: E402
-from meridian.transport import Answer, NoAnswer  # noqa: E402
+from meridian.calls import Calls, Request
+from meridian.errors import BadRequestError, MaybeError, OverloadedError, UnavailableError
+from meridian.pages import remove_all
+from meridian.regions import Regions
+from meridian.transport import Answer, NoAnswer
 
 ADD = Request("POST", "/counter/a", body={}, is_write=True)
 

@@ -1,11 +1,8 @@
 import socket
-import sys
 import threading
 import unittest
-from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
-from meridian.cancellation import shut_down_on  # noqa: E402
+from meridian.cancellation import shut_down_on
 
 
 class CancellationTest(unittest.TestCase):

@@ -1,9 +1,6 @@
-import sys
 import unittest
-from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
-from meridian.regions import Regions  # noqa: E402
+from meridian.regions import Regions
 
 RETURN_AFTER = 10
 

@@ -3,7 +3,6 @@
 import os
 import ssl
 import subprocess
-import sys
 import tempfile
 import threading
 import unittest
@@ -11,8 +10,7 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 from unittest import mock
 
-sys.path.insert(0, str(Path(__file__).resolve().parent.parent))
-from meridian.transport import Message, NoAnswer, Transport  # noqa: E402
+from meridian.transport import Message, NoAnswer, Transport
 
 
 class EmptyObject(BaseHTTPRequestHandler):

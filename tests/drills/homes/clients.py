@@ -16,7 +16,7 @@ from tests.harness.checks import Failure, require, wait_until
 
 from ..writes import now_ms
 from .history import ACCOUNTS, Call, History, Hold, Transfer, check_sum
-from .sandbox import Sandbox
+from .regions import HomeRegions
 
 MASTER_NAME = "mymaster"
 TIMEOUT_SECONDS = 2
@@ -38,7 +38,7 @@ class Stopped(Exception):
 
 
 class Client:
-    def __init__(self, region: str, sandbox: Sandbox, history: History,
+    def __init__(self, region: str, sandbox: HomeRegions, history: History,
                  stop: threading.Event) -> None:
         self.name = f"{region}-{type(self).__name__.lower()}"
         self.calls: list[Call] = []  # Only those that succeeded.
@@ -161,7 +161,7 @@ def balances_in(reply: Sequence[str | None]) -> list[int]:
     return [int(balance or 0) for balance in reply]
 
 
-def through(sandbox: Sandbox, region: str) -> Any:
+def through(sandbox: HomeRegions, region: str) -> Any:
     """Sentinel could name a node of another region, so the checks do not ask it."""
     return redis.Redis(*sandbox.addresses(region)[-1], **OPTIONS)
 
@@ -177,7 +177,7 @@ class Auditor(Client):
 
 
 class Application:
-    def __init__(self, sandbox: Sandbox, kinds: Sequence[type[Client]]) -> None:
+    def __init__(self, sandbox: HomeRegions, kinds: Sequence[type[Client]]) -> None:
         self.history = History()
         self._sandbox = sandbox
         self._stop = threading.Event()

@@ -15,7 +15,7 @@ from ..writes import now_ms
 from . import history
 from .clients import Application, Client, Locker, Producer, Teller, Worker
 from .history import Call, Transfer
-from .sandbox import HOME, Sandbox
+from .regions import HOME, HomeRegions
 
 GOAL_SECONDS = 10
 CUTS = ("cut both ways", "cut outbound", "cut inbound")
@@ -26,7 +26,7 @@ LONGEST_CUT_SECONDS = 8  # This is longer than the home's lease.
 
 
 class HomeDrill:
-    def __init__(self, sandbox: Sandbox, kinds: Sequence[type[Client]], seed: int) -> None:
+    def __init__(self, sandbox: HomeRegions, kinds: Sequence[type[Client]], seed: int) -> None:
         self._sandbox = sandbox
         self._application = Application(sandbox, kinds)
         self._history = self._application.history
@@ -99,7 +99,7 @@ class RegionDrill(HomeDrill):
     """Until all clients are served again, it runs no command."""
 
     def __init__(self, folder: Path, binaries: Path, nodes: int, seed: int) -> None:
-        super().__init__(Sandbox(folder, binaries, 3, nodes, "region"),
+        super().__init__(HomeRegions(folder, binaries, 3, nodes, "region"),
                          [Producer, Worker, Locker, Teller], seed)
         self._gaps: dict[str, list[float]] = {}
 
@@ -152,7 +152,7 @@ class NodeDrill(HomeDrill):
     """A promotion may forget jobs and locks, so its clients only make transfers."""
 
     def __init__(self, folder: Path, binaries: Path, nodes: int, seed: int, regions: int) -> None:
-        super().__init__(Sandbox(folder, binaries, regions, nodes, "node"), [Teller], seed)
+        super().__init__(HomeRegions(folder, binaries, regions, nodes, "node"), [Teller], seed)
         self._needs_force = regions == 2
         self._losses_ms: list[float] = []
 

@@ -2,12 +2,12 @@
 
 import contextlib
 import os
-import re
-import urllib.request
 from pathlib import Path
 
 from tests.harness.checks import require
-from tests.harness.layout import HOST, Process
+from tests.harness.layout import Process
+from tests.harness.usage import figure_of
+from tests.harness.web import fetch_metrics
 
 from .trend import Tolerance
 
@@ -30,21 +30,14 @@ def cpu_seconds(pid: int) -> float:
     return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
 
 
-def _metric(page: str, name: str) -> float:
-    found = re.findall(rf"(?m)^{name} (\S+)$", page)
-    require(found, f"/metrics has no {name}")
-    return float(found[0])
-
-
 def memory_of(process: Process, pid: int) -> dict[str, float]:
     """RocksDB's caches are left out: they fill slowly, and they shrink to make room for a leak."""
-    status = Path(f"/proc/{pid}/status").read_text()
-    used = sum(int(size) * 1024.0 for size in re.findall(r"(?:RssAnon|VmSwap):\s+(\d+)", status))
+    used = sum(figure_of(pid, "status", name) * 1024.0 for name in ("RssAnon", "VmSwap"))
     if not process.is_gateway:
-        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-        with opener.open(f"http://{HOST}:{process.http_port}/metrics", timeout=60) as answer:
-            page = answer.read().decode()
-        used -= sum(_metric(page, name) for name in CACHES)
+        metrics = fetch_metrics(process.http_port, 60)
+        for name in CACHES:
+            require(name in metrics, f"/metrics has no {name}")
+            used -= metrics[name]
     return {MEMORY: used / MIB, FILES: len(os.listdir(f"/proc/{pid}/fd"))}
 
 

@@ -11,7 +11,7 @@ from pathlib import Path
 from tests.harness.checks import require, wait_until
 from tests.harness.layout import nodes_of
 
-from ..homes.sandbox import Sandbox
+from ..homes.regions import HomeRegions
 from . import gauges, trend
 from .load import NAMESPACES, Load
 
@@ -26,7 +26,8 @@ ENVIRONMENT = {"MERIDIAN_MEMORY": "128M"}
 
 class Soak:
     def __init__(self, folder: Path, binaries: Path, rate: int, seed: int) -> None:
-        self._sandbox = sandbox = Sandbox(folder, binaries, 3, 3, "region", NAMESPACES, ENVIRONMENT)
+        sandbox = HomeRegions(folder, binaries, 3, 3, "region", NAMESPACES, ENVIRONMENT)
+        self._sandbox = sandbox
         self._load = Load([nodes_of(sandbox.processes, region) for region in sandbox.regions],
                           rate, seed, folder / "clients.log")
         self._random = random.Random(seed)
@@ -66,7 +67,8 @@ class Soak:
 
     def _work(self) -> tuple[float, int]:
         self._sandbox.require_alive()
-        return sum(map(gauges.cpu_seconds, self._sandbox.pids.values())), sum(self._load.commands())
+        cpu = sum(map(gauges.cpu_seconds, self._sandbox.living.values()))
+        return cpu, sum(self._load.commands())
 
     def _sample(self) -> None:
         cpu_before, commands_before = self._work()
@@ -77,9 +79,9 @@ class Soak:
         for process in self._sandbox.processes:
             readings: dict[str, float] = {}
             if process.region != self._mortal:
-                readings |= gauges.memory_of(process, self._sandbox.pids[process.name])
+                readings |= gauges.memory_of(process, self._sandbox.living[process.name])
             if not process.is_gateway:
-                readings |= gauges.disk_of(self._sandbox.folder / "data" / process.name)
+                readings |= gauges.disk_of(self._sandbox.disk(process.name))
             for gauge, value in readings.items():
                 self._series[gauge, process.name].append(value)
 

@@ -2,8 +2,10 @@
 
 import subprocess
 import sys
-import time
 from pathlib import Path
+
+from tests.harness import ROOT
+from tests.harness.checks import poll
 
 FOLDER = Path(__file__).resolve().parent
 PATIENCE_SECONDS = 90
@@ -16,14 +18,11 @@ def check(what, expected, found):
 
 
 def until(what, expected, look):
-    deadline = time.monotonic() + PATIENCE_SECONDS
-    while (found := look()) != expected and time.monotonic() < deadline:
-        time.sleep(0.1)
-    check(what, expected, found)
+    check(what, expected, poll(look, PATIENCE_SECONDS, until=lambda found: found == expected))
 
 
 def start_python(*arguments, environment=None):
     """The process can import this folder's modules, and its output is kept out of the checks."""
     settings = [f"{name}={value}" for name, value in (environment or {}).items()]
-    return subprocess.Popen(["env", f"PYTHONPATH={FOLDER}", *settings, sys.executable, "-B",
+    return subprocess.Popen(["env", f"PYTHONPATH={FOLDER}:{ROOT}", *settings, sys.executable, "-B",
                              *arguments], stdout=sys.stderr)

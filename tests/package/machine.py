@@ -19,7 +19,7 @@ from pathlib import Path
 SOURCE = Path(__file__).resolve().parent.parent.parent
 IN_NAMESPACES = "MERIDIAN_TEST_IN_NAMESPACES"
 PLACE = Path("/mnt")
-SKIPPED = 77  # the exit status, as tests.cmake knows it
+SKIPPED = 77  # the exit status, as script_tests.cmake knows it
 
 
 class NotHere(Exception):

@@ -5,14 +5,13 @@ import contextlib
 import http.client
 import json
 import os
-import sys
 import unittest
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "transfer"))
-
-from harness import SandboxTest, eventually  # noqa: E402
+from tests.harness.case import SandboxTest
+from tests.harness.checks import eventually
+from tests.harness.usage import figure_of
+from tests.harness.web import fetch_metrics
 
 MIB = 1 << 20
 PAGES = 20
@@ -21,22 +20,14 @@ PAGES = 20
 class BudgetTest(SandboxTest):
     def setUp(self):
         super().setUp()
-        self.environment["MERIDIAN_MEMORY"] = "256M"
+        self.box.environment["MERIDIAN_MEMORY"] = "256M"
         self.sandbox(settings=("partitions: 256",))
         self.client = self.connect(7131)
         self.page = os.urandom(MIB)
         self.client.many([("SET", f"page{i}", self.page) for i in range(PAGES)])
 
     def tearDown(self):
-        (file,) = (self.folder / "home/run").glob("us-east-1.pid")
-        status = Path(f"/proc/{file.read_text().split()[0]}/status").read_text()
-        self.assertLess(int(status.split("VmHWM:")[1].split()[0]) // 1024, 320)
-
-    def metric(self, name):
-        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", 7101)) as link:
-            link.request("GET", "/metrics")
-            lines = link.getresponse().read().decode().splitlines()
-        return next(int(line.split()[1]) for line in lines if line.startswith(name + " "))
+        self.assertLess(figure_of(self.box.pid("us-east-1"), "status", "VmHWM") // 1024, 320)
 
     def test_reads_of_a_gigabyte_are_refused_and_smaller_ones_are_served(self):
         keys = [f"page{i % PAGES}" for i in range(1000)]
@@ -61,7 +52,7 @@ class BudgetTest(SandboxTest):
         with ThreadPoolExecutor(len(readers)) as pool:
             whole = pool.map(lambda one: all(one.read() == self.page for _ in range(12)), readers)
             self.assertTrue(all(whole))
-        eventually(lambda: self.metric("meridian_redis_bytes") == 0)
+        eventually(lambda: fetch_metrics(7101)["meridian_redis_bytes"] == 0)
 
     def test_many_small_sorted_sets_are_ranked(self):
         members = [word for place in range(8) for word in (place, f"member{place}")]

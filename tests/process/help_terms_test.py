@@ -3,12 +3,12 @@
 MERIDIAN_BIN names the directory of the programs.
 """
 
-import os
 import re
 import subprocess
 import unittest
 from collections.abc import Iterator
-from pathlib import Path
+
+from tests.harness.programs import under_test
 
 PROGRAMS = ("meridian", "meridiand", "meridian-gateway", "meridian-bench", "meridian-sim")
 
@@ -49,7 +49,7 @@ def private_terms(page: str) -> list[str]:
 
 def help_pages(program: str, *words: str) -> Iterator[tuple[str, str]]:
     """Yields the name and help of a command and of all its subcommands."""
-    path = Path(os.environ["MERIDIAN_BIN"]) / program
+    path = under_test() / program
     page = subprocess.check_output([str(path), *words, "--help"], text=True)
     yield " ".join((program, *words)), page
     listing = page.partition("\nSubcommands:\n")[2].partition("\n\n")[0]

@@ -1,36 +1,25 @@
 """A region whose clock is an hour ahead, and one that is cut off and then dies.
 
-    MERIDIAN_BIN=build/release/bin python3 tests/regions/figures_test.py
+    tests/run tests/process/figures_test.py
 """
 
 import glob
 import json
 import re
-import sys
 import unittest
-import urllib.error
-import urllib.request
-from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "queues"))
-
-from home_sandbox import JOBS, HomeSandbox, eventually  # noqa: E402
+from tests.harness.checks import eventually
+from tests.harness.home_case import JOBS, HomeCase
+from tests.harness.web import fetch
 
 ASK = "/ready/region?cut_off=fail"
 QUEUES = ("queues: {id: 2, replicas: {us-east: 1, eu-west: 1, ap-south: 1}, home: ap-south, "
           "survives: node}")
 
 
-class FiguresTest(HomeSandbox):
+class FiguresTest(HomeCase):
     def page(self, process, path):
-        url = f"http://127.0.0.1:{self.processes[process].http_port}{path}"
-        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-        try:
-            with opener.open(url, timeout=30) as page:
-                return page.status, page.read().decode()
-        except urllib.error.HTTPError as refusal:
-            with refusal:
-                return refusal.code, refusal.read().decode()
+        return fetch(self.processes[process].http_port, path)
 
     def home(self):
         return json.loads(self.shell("meridian home status --json", None))["queues"]

@@ -3,19 +3,16 @@
 import contextlib
 import http.client
 import json
-import resource
 import select
 import socket
 import ssl
-import sys
 import threading
 import unittest
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "transfer"))
-
-from harness import SandboxTest, eventually  # noqa: E402
+from tests.harness.case import SandboxTest
+from tests.harness.checks import eventually
+from tests.harness.programs import raise_file_limit
 
 CREDENTIALS = "home/credentials/admin.keys"
 
@@ -79,12 +76,11 @@ class EncryptedTest(SandboxTest):
         self.assertIn("count-1", self.shell("meridian changes -n cache --cursor cursor"))
 
     def test_every_port_closes_silent_connections_and_keeps_serving(self) -> None:
-        hard = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-        resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
+        raise_file_limit()
         self.sandbox(regions=2, options="--encrypted")
         self.token = self.issue_token()
         silent = select.poll()
-        counts = {7101: 50, 7131: 50, 7111: 600, 7121: 600, 7129: 100}
+        counts = {7101: 50, 7131: 50, 7111: 600, 7121: 600, 7127: 100}
         for port, count in counts.items():
             for _ in range(count):
                 link = self.enterContext(socket.create_connection(("127.0.0.1", port)))

@@ -5,13 +5,12 @@ print something is repeated until it does, because regions replicate asynchronou
 """
 
 import re
-import sys
 import unittest
-from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
-sys.path.append(str(ROOT / "tests/transfer"))
-from harness import SandboxTest, eventually  # noqa: E402
+from tests.harness import ROOT
+from tests.harness.case import SandboxTest
+from tests.harness.checks import poll
+from tests.harness.layout import sample_topology
 
 
 def examples(page="README.md"):
@@ -26,8 +25,7 @@ class ReadmeTest(SandboxTest):
 
     def setUp(self):
         super().setUp()
-        self.addCleanup(self.shell, "meridian dev down --purge")
-        self.shell(f"meridian dev up --topology '{ROOT}/config/topologies/three-regions.yaml'")
+        self.up(sample_topology("three-regions"))
 
     def follow(self, command, pattern):
         if not pattern:
@@ -42,9 +40,7 @@ class ReadmeTest(SandboxTest):
             said[:] = self.shell("bash example", None).split()
             return re.fullmatch(pattern, " ".join(said))
 
-        try:
-            eventually(matches, 30)
-        except TimeoutError:
+        if not poll(matches, 30):
             self.fail(f"{command}\nprints: {' '.join(said)}")
 
     def test_sixteen_databases_and_then_the_examples(self):

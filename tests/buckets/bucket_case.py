@@ -1,18 +1,14 @@
 """A sandbox whose commands reach one S3 service, and nothing that the machine has configured."""
 
 import random
-import sys
-from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "transfer"))
-
-from harness import ROOT, SandboxTest, eventually  # noqa: E402, F401
+from tests.harness.case import SandboxTest
 
 
 class BucketTest(SandboxTest):
     def use_service(self, variables):
-        self.environment = {
-            name: value for name, value in self.environment.items()
+        self.box.environment = {
+            name: value for name, value in self.box.environment.items()
             if not name.startswith("AWS_") and not name.lower().endswith("_proxy")
         } | variables | {"HOME": str(self.folder)}
         self.shell("umask 077 && for key in backup other; do openssl rand -hex 32 >$key.key; done")

@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
 """Three hosts in three places, made a system by the commands of docs/getting-started.md.
 
-    tests/hosts/hosts_test.py BINARIES      for instance build/release/bin
+    tests/python tests/package/hosts_test.py BINARIES      for instance build/release/bin
 
 Each host is a copy of this machine with a network card of its own, 40 ms there and back from the
 others, and some packets are lost. Exit status 77: skipped, for this machine cannot be copied; it
@@ -13,17 +12,14 @@ import secrets
 import shutil
 import signal
 import subprocess
-import sys
 import tempfile
 import textwrap
-import time
 import unittest
 from pathlib import Path
 
-sys.dont_write_bytecode = True
-sys.path.append(str(Path(__file__).resolve().parent.parent / "machines"))
-from capture import Capture  # noqa: E402
-from machine import SOURCE, Machine, make_package, run_on_machines  # noqa: E402
+from tests.harness.checks import eventually
+from tests.package.capture import Capture
+from tests.package.machine import SOURCE, Machine, make_package, run_on_machines
 
 GUIDE = SOURCE / "docs/getting-started.md"
 ADDRESSES = {"us-east": "10.0.1.1", "eu-west": "10.0.2.1", "ap-south": "10.0.3.1"}
@@ -82,14 +78,9 @@ class Host(Machine):
         asked.unlink()
 
     def follow_again(self, commands):
-        deadline = time.monotonic() + PATIENCE_SECONDS
-        while True:
-            try:
-                return self.follow(commands)
-            except AssertionError:
-                if time.monotonic() > deadline:
-                    raise
-                time.sleep(0.2)
+        # The list makes empty output count as a success.
+        return eventually(lambda: [self.follow(commands)], PATIENCE_SECONDS, pause=0.2,
+                          despite=AssertionError)[0]
 
 
 class HostsTest(unittest.TestCase):
