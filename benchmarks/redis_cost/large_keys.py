@@ -4,8 +4,11 @@ import socket
 import statistics
 from typing import Iterator, Sequence
 
-from .load import PATIENCE_S, Failure, connected, drive
-from .systems import System, cpu_us
+from tests.harness.checks import Failure
+from tests.harness.usage import cpu_us
+
+from .load import PATIENCE_S, connected, drive
+from .systems import System
 
 SIZES = (100, 50_000)
 TURNS = 5

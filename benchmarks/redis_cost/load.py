@@ -9,11 +9,9 @@ import select
 import socket
 from typing import Iterator, Sequence
 
+from tests.harness.checks import Failure
+
 PATIENCE_S = 60
-
-
-class Failure(Exception):
-    """A server did not do what the measurement needs."""
 
 
 @contextlib.contextmanager

@@ -1,20 +1,22 @@
 """Measures the cost of a job in a home, and the size of its disks, over a million jobs."""
 
-import re
 import statistics
-import urllib.request
 from typing import NamedTuple, Sequence
 
-from .load import Failure, connected, drive
+from tests.harness.checks import Failure
+from tests.harness.resp import encode
+from tests.harness.usage import cpu_us
+from tests.harness.web import fetch_metrics
+
+from .load import connected, drive
 from .queues import push
-from .systems import System, cpu_us
-from .workloads import encoded
+from .systems import System
 
 STAGES = 10
 BACKLOG = 1000  # So many jobs always wait, so pages are made and erased all the time.
 CONNECTIONS = 12
 JOBS_OF_A_PIPELINE = 25
-POP, LINES_OF_A_JOB = encoded(b"RPOP", b"jobs"), 3
+POP, LINES_OF_A_JOB = encode(b"RPOP", b"jobs"), 3
 HTTP_BELOW_REDIS = 30  # The samples place a node's two ports so far apart.
 GROWTH_MAX = 1.25
 
@@ -28,13 +30,11 @@ class Stage(NamedTuple):
 
 
 def metrics_of(system: System) -> dict[str, float]:
-    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
     sums: dict[str, float] = {}
     for port in system.ports:
-        with opener.open(f"http://127.0.0.1:{port - HTTP_BELOW_REDIS}/metrics") as page:
-            text = page.read().decode()
-        for name, number in re.findall(r"(?m)^meridian_node_(\w+) (\S+)$", text):
-            sums[name] = sums.get(name, 0) + float(number)
+        for full_name, number in fetch_metrics(port - HTTP_BELOW_REDIS).items():
+            name = full_name.removeprefix("meridian_node_")
+            sums[name] = sums.get(name, 0) + number
     return sums
 
 

@@ -2,7 +2,6 @@
 
 import hashlib
 import random
-import re
 import socket
 import threading
 import time
@@ -10,10 +9,14 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Iterator, Sequence
 
+from tests.harness.checks import Failure, poll, wait_until
+from tests.harness.resp import Connection, array, encode
+from tests.harness.sandbox import Sandbox, all_follow, temporary_sandbox
+from tests.harness.usage import figure_of
+
 from . import systems
-from .load import PATIENCE_S, Failure, connected, drive
-from .standbys import all_follow, topology_with
-from .workloads import encoded
+from .load import PATIENCE_S, connected, drive
+from .standbys import topology_with
 
 BUDGET_MIB = 256
 MOST_MIB = BUDGET_MIB * 1.25  # docs/sizing.md allows a burst this much.
@@ -39,14 +42,14 @@ class Rows:
     def fill(self) -> Iterator[bytes]:
         for first in range(0, self.count, ROWS_OF_A_REQUEST):
             rows = range(first, min(first + ROWS_OF_A_REQUEST, self.count))
-            yield encoded(b"MSET", *(word for row in rows for word in self.pair(row)))
+            yield encode(b"MSET", *(word for row in rows for word in self.pair(row)))
 
     def overwrite_until(self, links: Sequence[socket.socket], is_over: threading.Event) -> None:
         while not is_over.is_set():
             rows = random.sample(range(self.count), min(len(links), self.count))
             self.versions.update({row: self.versions.get(row, 0) + 1 for row in rows})
             began = time.monotonic()
-            self.overwrites += drive(links, (encoded(b"SET", *self.pair(row)) for row in rows), 1)
+            self.overwrites += drive(links, (encode(b"SET", *self.pair(row)) for row in rows), 1)
             took = time.monotonic() - began
             self.longest_round_s = max(self.longest_round_s, took)
             is_over.wait(1 / ROUNDS_A_SECOND - took)
@@ -55,27 +58,20 @@ class Rows:
         """Reads all overwritten rows and a sample of the others, and returns their number."""
         sample = random.sample(range(self.count), min(UNTOUCHED_ROWS_READ, self.count))
         rows = sorted({*self.versions, *sample})
-        with (socket.create_connection(("127.0.0.1", port), PATIENCE_S) as link,
-              link.makefile("rb") as replies):
+        with Connection.to_port(port, seconds=PATIENCE_S) as node:
             for at in range(0, len(rows), ROWS_OF_A_REQUEST):
                 keys, values = zip(*map(self.pair, rows[at:at + ROWS_OF_A_REQUEST]))
-                link.sendall(encoded(b"MGET", *keys))
-                for line in encoded(*values).split(b"\n")[:-1]:
-                    if (got := replies.readline()) != line + b"\n":
-                        raise Failure(f"the copy differs at or after {keys[0]!r}: {got!r}")
+                if (got := node.call("MGET", *keys)) != array(*values):
+                    raise Failure(f"the copy differs at or after {keys[0]!r}: {got!r:.200}")
         return len(rows)
 
 
-def peak_mib(pid: int) -> float:
-    return int(re.findall(r"VmHWM:\s*(\d+)", Path(f"/proc/{pid}/status").read_text())[0]) / 1024
+def add_standby(box: Sandbox, topology: str) -> None:
+    (box.folder / "next.yaml").write_text(topology.replace("epoch: 1", "epoch: 2"))
+    box.run("topology", "apply", box.folder / "next.yaml", "--version", "2", "--yes")
 
 
-def add_standby(box: systems.Sandbox, topology: str) -> None:
-    (box.home / "next.yaml").write_text(topology.replace("epoch: 1", "epoch: 2"))
-    box.require("topology", "apply", box.home / "next.yaml", "--version", "2", "--yes")
-
-
-def copy(box: systems.Sandbox, rows: Rows, ports: Sequence[int], topology: str) -> float:
+def copy(box: Sandbox, rows: Rows, ports: Sequence[int], topology: str) -> float:
     """Returns the seconds until the standby votes, and is less than a second behind."""
     is_over = threading.Event()
     with connected(ports, WRITERS) as links, ThreadPoolExecutor(1) as pool:
@@ -83,10 +79,9 @@ def copy(box: systems.Sandbox, rows: Rows, ports: Sequence[int], topology: str) 
         began = time.monotonic()
         try:
             add_standby(box, topology)
-            while not load.done() and not all_follow(box, "large"):
-                if time.monotonic() - began > PATIENCE_S + rows.count / SLOWEST_ROWS_A_SECOND:
-                    raise Failure(f"the copy does not end:\n{box.run('home', 'status').stdout}")
-                time.sleep(1)
+            if not poll(lambda: load.done() or all_follow(box.home_status("large")),
+                        PATIENCE_S + rows.count / SLOWEST_ROWS_A_SECOND, pause=1):
+                raise Failure(f"the copy does not end:\n{box.try_run('home', 'status').stdout}")
         finally:
             is_over.set()
         load.result()
@@ -97,8 +92,10 @@ def measure(bin_dir: Path, nodes: int, count: int) -> None:
     before, after = (topology_with({"large": f"replicas: {{{regions}}}, survives: node"}, nodes)
                      for regions in ("us-east: 3", "us-east: 3, eu-west: 3"))
     ports, rows = systems.redis_ports(before), Rows(count)
-    with systems.sandbox(bin_dir, before, f"{BUDGET_MIB}M") as box:
-        systems.wait_until(lambda: box.run("home", "status").returncode == 0, "the home serves")
+    with temporary_sandbox(bin_dir, before, settings={"MERIDIAN_MEMORY": f"{BUDGET_MIB}M"}) as box:
+        box.await_newest_format(PATIENCE_S)
+        wait_until(lambda: box.try_run("home", "status").returncode == 0, "the home to serve",
+                   PATIENCE_S)
         began = time.monotonic()
         with connected(ports[:nodes], 4) as links:
             drive(links, rows.fill(), lines=1)
@@ -107,12 +104,12 @@ def measure(bin_dir: Path, nodes: int, count: int) -> None:
         for pid in pids.values():
             Path(f"/proc/{pid}/clear_refs").write_text("5")  # This resets the peak.
         seconds = copy(box, rows, ports[:nodes], after)
-        peaks = {name: peak_mib(pid) for name, pid in pids.items()}
+        peaks = {name: figure_of(pid, "status", "VmHWM") / 1024 for name, pid in pids.items()}
         print(f"copied in {seconds:.0f} s, beside {rows.overwrites / seconds:.0f} SETs a second: "
               f"none failed, and none took over {rows.longest_round_s:.2f} s")
         print(f"peak MiB, with a budget of {BUDGET_MIB} for a node:",
               ", ".join(f"{name} {peak:.0f}" for name, peak in peaks.items()), flush=True)
-        box.require("home", "move", "large", "eu-west")
+        box.run("home", "move", "large", "eu-west")
         print(f"as the home, the copy gave the right value of all {rows.check(ports[nodes]):,} "
               "rows that were read")
     if max(peaks.values()) > MOST_MIB:

@@ -10,22 +10,26 @@ import time
 from pathlib import Path
 from typing import Callable, Sequence
 
-from .load import PATIENCE_S, Failure, connected, drive
-from .systems import System, cpu_us
+from tests.harness.checks import Failure
+from tests.harness.resp import encode
+from tests.harness.usage import cpu_us
+
+from .load import PATIENCE_S, connected, drive
+from .systems import System
 from .turns import Turn, median
-from .workloads import encoded, value
+from .workloads import value
 
 BULLMQ = Path(__file__).with_name("bullmq.mjs")
 PRODUCERS = WORKERS = 25
-POP, POP_LINES = encoded(b"BRPOP", b"jobs", b"0"), 5
+POP, POP_LINES = encode(b"BRPOP", b"jobs", b"0"), 5
 # Among many workers, Kvrocks 2.14 leaves some asleep beside waiting jobs until their timeout.
-BRIEF_POP, NILS = encoded(b"BRPOP", b"jobs", b"0.1"), (b"*-1\r\n", b"$-1\r\n")
+BRIEF_POP, NILS = encode(b"BRPOP", b"jobs", b"0.1"), (b"*-1\r\n", b"$-1\r\n")
 # A worker's BRPOP has no reply to wait for, so it is given this long to arrive.
 TIME_TO_BLOCK_S = 0.01
 
 
 def push(key: bytes = b"jobs") -> bytes:
-    return encoded(b"LPUSH", key, value())
+    return encode(b"LPUSH", key, value())
 
 
 def pop_all(workers: Sequence[socket.socket], count: int) -> float:

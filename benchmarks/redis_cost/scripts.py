@@ -2,11 +2,13 @@
 
 import socket
 import statistics
-import subprocess
+
+from tests.harness.servers import redis_server
+from tests.harness.usage import cpu_us
 
 from .large_keys import expect
 from .load import PATIENCE_S
-from .systems import System, cpu_us, replication, wait_until
+from .systems import System
 
 CALLS, RUNS, TURNS = 5000, 20, 7
 FILL = f"for i = 1, {CALLS} do redis.call('SET', KEYS[1] .. i, 'value' .. i) end return 1"
@@ -40,10 +42,5 @@ def compare(ours: System, theirs: System) -> None:
 
 
 def measure(ours: System, redis_port: int) -> None:
-    with subprocess.Popen(["redis-server", "--port", str(redis_port), "--save", ""],
-                          stdout=subprocess.DEVNULL) as redis:
-        try:
-            wait_until(lambda: bool(replication(redis_port)), "Redis answers")
-            compare(ours, System("Redis", [redis_port], [redis.pid]))
-        finally:
-            redis.terminate()
+    with redis_server(redis_port, seconds=PATIENCE_S) as pid:
+        compare(ours, System("Redis", [redis_port], [pid]))

@@ -6,8 +6,11 @@ import re
 import time
 from typing import Iterator
 
-from .load import Failure, connected, drive
-from .workloads import any_of, encoded, value
+from tests.harness.checks import Failure
+from tests.harness.resp import encode
+
+from .load import connected, drive
+from .workloads import any_of, value
 
 WRITES_PER_SECOND = 500
 AT_ONCE = 5
@@ -37,7 +40,7 @@ def paced() -> Iterator[bytes]:
         due += AT_ONCE / WRITES_PER_SECOND
         time.sleep(max(0.0, due - time.monotonic()))
         keys = (any_of(prefix) for prefix in (b"string", b"read", b"string", b"read", b"read"))
-        yield b"".join(encoded(b"SET", key, value()) for key in keys)
+        yield b"".join(encode(b"SET", key, value()) for key in keys)
 
 
 def write() -> None:

@@ -4,9 +4,11 @@ import random
 import time
 from typing import Iterator
 
+from tests.harness.usage import cpu_us
+
 from .large_keys import MEMBERS_PER_COMMAND, cost, expect, key, report
 from .load import connected, drive
-from .systems import System, cpu_us
+from .systems import System
 
 SIZES = (1000, 1_000_000)
 TURNS = 9

@@ -1,17 +1,20 @@
 """Measures what `survives: region` costs a write, beside other homes of the same system."""
 
-import json
 import re
-import resource
 import statistics
 import time
 from pathlib import Path
 from typing import Callable, Sequence
 
+from tests.harness.checks import Failure, poll
+from tests.harness.programs import raise_file_limit
+from tests.harness.resp import encode
+from tests.harness.sandbox import Sandbox, all_follow, temporary_sandbox
+
 from . import systems
-from .load import Failure, connected, drive
+from .load import PATIENCE_S, connected, drive
 from .turns import requests_for
-from .workloads import Workload, encoded, put
+from .workloads import Workload, put
 
 SAMPLE = systems.TOPOLOGY.with_name("three-regions-standbys.yaml")
 ROUND_TRIP_MS = 80  # It is that of the sandbox's emulated WAN.
@@ -33,23 +36,14 @@ def topology_with(homes: dict[str, str], nodes: int) -> str:
     return systems.with_nodes(re.sub(r"  db: .*\n", namespaces, text), nodes)
 
 
-def all_follow(box: systems.Sandbox, name: str) -> bool:
-    home = json.loads(box.run("home", "status", name, "--json").stdout)[name]
-    return bool(home["serves"]) and "regions" in home and all(
-        region["voter"] and region["heard"] and region["copy"] == "complete"
-        and (region["behind_ms"] or 0) < 1000 for region in home["regions"].values())
-
-
-def await_standbys(box: systems.Sandbox) -> None:
-    try:
-        systems.wait_until(lambda: all_follow(box, "region") and all_follow(box, "node"),
-                           "all standbys follow")
-    except Failure as failure:
-        raise Failure(f"{failure}:\n{box.run('home', 'status').stdout}") from None
+def await_standbys(box: Sandbox) -> None:
+    if not poll(lambda: all(all_follow(box.home_status(name)) for name in ("region", "node")),
+                PATIENCE_S):
+        raise Failure(f"not all standbys follow:\n{box.try_run('home', 'status').stdout}")
 
 
 def select(name: str) -> bytes:
-    return encoded(b"SELECT", b"%d" % list(HOMES).index(name))
+    return encode(b"SELECT", b"%d" % list(HOMES).index(name))
 
 
 def median_ms(ports: Sequence[int], name: str, seconds: float) -> float:
@@ -71,7 +65,7 @@ def rate(ports: Sequence[int], name: str, clients: int, seconds: float) -> float
         return drive(links, requests_for(SET, seconds), lines=1) / (time.monotonic() - began)
 
 
-def in_turns(box: systems.Sandbox, names: Sequence[str], turns: int,
+def in_turns(box: Sandbox, names: Sequence[str], turns: int,
              turn: Callable[[str], float]) -> dict[str, list[float]]:
     """The first round only warms up. No turn begins while a standby is catching up."""
     results: dict[str, list[float]] = {name: [] for name in names}
@@ -89,12 +83,12 @@ def shown(figures: Sequence[float], form: str) -> str:
 
 def measure(bin_dir: Path, nodes: int, clients: int, turns: int, seconds: float) -> bool:
     """Returns whether both goals are met."""
-    _, most_files = resource.getrlimit(resource.RLIMIT_NOFILE)
-    resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
+    raise_file_limit()
     topology = topology_with(HOMES, nodes)
     ports = systems.redis_ports(topology)[:nodes]
     print(f"Medians and ranges of {turns} turns of {seconds:g} s, with clients in the home region.")
-    with systems.sandbox(bin_dir, topology) as box:
+    with temporary_sandbox(bin_dir, topology) as box:
+        box.await_newest_format(PATIENCE_S)
         times = in_turns(box, list(HOMES), turns, lambda name: median_ms(ports, name, seconds))
         for name, figures in times.items():
             print(f"one SET, {name}: {shown(figures, '.1f')} ms")

@@ -10,7 +10,9 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from typing import Iterator
 
-from .load import Failure, connected
+from tests.harness.checks import Failure
+
+from .load import connected
 from .systems import System
 from .workloads import put
 

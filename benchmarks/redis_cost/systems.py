@@ -1,20 +1,21 @@
-"""Starts and stops the systems that are measured: Meridian, Kvrocks and Valkey."""
+"""Describes the systems that are measured: Meridian, Kvrocks and Valkey."""
 
 import contextlib
-import json
-import os
 import re
-import socket
-import subprocess
 import tempfile
-import time
 from pathlib import Path
 from typing import Callable, Iterator, NamedTuple, Sequence
 
-from . import second_region
-from .load import PATIENCE_S, Failure
+from tests.harness import ROOT
+from tests.harness.checks import wait_until
+from tests.harness.resp import Connection, RedisError
+from tests.harness.sandbox import temporary_sandbox
+from tests.harness.servers import redis_server, serving
 
-TOPOLOGY = Path(__file__).resolve().parents[2] / "config/topologies/one-region.yaml"
+from . import second_region
+from .load import PATIENCE_S
+
+TOPOLOGY = ROOT / "config/topologies/one-region.yaml"
 HOME_TOPOLOGY = TOPOLOGY.with_name("one-region-home.yaml")
 KVROCKS_PORTS = (7396, 7397, 7398)
 
@@ -25,63 +26,6 @@ class System(NamedTuple):
     ports: Sequence[int]
     pids: Sequence[int]
     catch_up: Callable[[], None] = lambda: None
-
-
-def cpu_us(pids: Sequence[int]) -> float:
-    tasks = (task for pid in pids for task in Path(f"/proc/{pid}/task").glob("*/schedstat"))
-    return sum(int(task.read_text().split()[0]) for task in tasks) / 1e3
-
-
-def wait_until(condition: Callable[[], bool], what: str) -> None:
-    deadline = time.monotonic() + PATIENCE_S
-    while not condition():
-        if time.monotonic() > deadline:
-            raise Failure(f"waited {PATIENCE_S} s in vain until {what}")
-        time.sleep(0.02)
-
-
-class Sandbox(NamedTuple):
-    """A system of `meridian dev up`."""
-    bin_dir: Path
-    home: Path
-    memory: str | None = None
-
-    def run(self, *words: str | Path) -> subprocess.CompletedProcess[str]:
-        settings = {"MERIDIAN_HOME": str(self.home)}
-        if self.memory:
-            settings["MERIDIAN_MEMORY"] = self.memory
-        return subprocess.run([self.bin_dir.resolve() / "meridian", *words], capture_output=True,
-                              text=True, env=os.environ | settings)
-
-    def require(self, *words: str | Path) -> str:
-        done = self.run(*words)
-        if done.returncode != 0:
-            raise Failure(f"`meridian {' '.join(map(str, words))}` failed with {self.bin_dir}:\n"
-                          f"{done.stdout}{done.stderr}")
-        return done.stdout
-
-    def is_finalized(self) -> bool:
-        status = self.run("upgrade", "status", "--json")
-        # Exit status 2 is from a release that has no such command, and nothing to finalize.
-        return status.returncode == 2 or (
-            status.returncode == 0 and json.loads(status.stdout)["state"] == "finalized")
-
-    def pids(self, pattern: str) -> dict[str, int]:
-        return {file.stem: int(file.read_text().split()[0])
-                for file in sorted(self.home.glob(f"run/{pattern}.pid"))}
-
-
-@contextlib.contextmanager
-def sandbox(bin_dir: Path, topology: str, memory: str | None = None) -> Iterator[Sandbox]:
-    with tempfile.TemporaryDirectory(prefix="meridian-") as home:
-        box = Sandbox(bin_dir, Path(home), memory)
-        (box.home / "first.yaml").write_text(topology)
-        try:
-            box.require("dev", "up", "--topology", box.home / "first.yaml")
-            wait_until(box.is_finalized, "the system has finalized its format")
-            yield box
-        finally:
-            box.run("dev", "down")
 
 
 def with_nodes(topology: str, nodes: int) -> str:
@@ -105,18 +49,19 @@ def meridian(name: str, bin_dir: Path, port_shift: int = 0, nodes: int = 3,
         # A baseline may be too old for these fields.
         text = re.sub(r"allow_flush: true, |  db: .*\n", "", text)
     text = with_nodes(text, nodes)
-    with sandbox(bin_dir, second_region.added_to(text) if has_second_region else text) as box:
+    whole = second_region.added_to(text) if has_second_region else text
+    with temporary_sandbox(bin_dir, whole) as box:
+        # Exit status 2 is from a release that has no such command, and nothing to finalize.
+        if box.try_run("upgrade", "status").returncode != 2:
+            box.await_newest_format(PATIENCE_S)
         yield System(name, redis_ports(text), list(box.pids("us-east-*").values()))
 
 
 def replication(port: int) -> dict[str, str]:
     """Returns that section of a server's INFO, or nothing while it does not answer."""
-    with contextlib.suppress(ConnectionError), socket.create_connection(
-            ("127.0.0.1", port), PATIENCE_S) as link, link.makefile("rb") as stream:
-        link.sendall(b"INFO replication\r\n")
-        head = stream.readline()
-        if head.startswith(b"$"):
-            return dict(re.findall(r"(\w+):(.*)\r", stream.read(int(head[1:])).decode()))
+    with (contextlib.suppress(ConnectionError, RedisError),
+          Connection.to_port(port, seconds=PATIENCE_S) as server):
+        return dict(re.findall(r"(\w+):(.*)\r", server.text("INFO replication")))
     return {}
 
 
@@ -124,19 +69,11 @@ def replication(port: int) -> dict[str, str]:
 def kvrocks_server(program: str, port: int, settings: str) -> Iterator[int]:
     """Yields the process id. All settings but the given ones and the sync are the defaults."""
     with tempfile.TemporaryDirectory(prefix="kvrocks-") as home:
-        config, log = Path(home, "kvrocks.conf"), Path(home, "output")
+        config = Path(home, "kvrocks.conf")
         config.write_text(f"bind 127.0.0.1\nport {port}\ndir {home}\nlog-dir stdout\n"
                           f"rocksdb.write_options.sync yes\n{settings}\n")
-        with log.open("w") as output, subprocess.Popen(
-                [program, "-c", config], stdout=output, stderr=output) as server:
-            try:
-                wait_until(lambda: server.poll() is not None or bool(replication(port)),
-                           "Kvrocks answers")
-                if server.poll() is not None:
-                    raise Failure(f"Kvrocks did not start:\n{log.read_text()}")
-                yield server.pid
-            finally:
-                server.kill()
+        with serving([program, "-c", config], Path(home), port, PATIENCE_S) as pid:
+            yield pid
 
 
 @contextlib.contextmanager
@@ -149,7 +86,7 @@ def kvrocks(program: str, nodes: int = 3) -> Iterator[System]:
                    for info in map(replication, replicas))
 
     def catch_up() -> None:
-        wait_until(have_caught_up, "the replicas of Kvrocks have all writes")
+        wait_until(have_caught_up, "the replicas of Kvrocks to have all writes", PATIENCE_S, 0.02)
 
     with contextlib.ExitStack() as stack:
         pids = [stack.enter_context(kvrocks_server(
@@ -163,12 +100,6 @@ def kvrocks(program: str, nodes: int = 3) -> Iterator[System]:
 def valkey(program: str) -> Iterator[System]:
     """One server, which syncs its log before each answer."""
     port = KVROCKS_PORTS[0]
-    with tempfile.TemporaryDirectory(prefix="valkey-") as home, subprocess.Popen(
-            [program, "--bind", "127.0.0.1", "--port", str(port), "--dir", home, "--save", "",
-             "--appendonly", "yes", "--appendfsync", "always"],
-            stdout=subprocess.DEVNULL) as server:
-        try:
-            wait_until(lambda: bool(replication(port)), "Valkey answers")
-            yield System("Valkey", [port], [server.pid])
-        finally:
-            server.kill()
+    with redis_server(port, "--appendonly", "yes", "--appendfsync", "always", program=program,
+                      seconds=PATIENCE_S) as pid:
+        yield System("Valkey", [port], [pid])

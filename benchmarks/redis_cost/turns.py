@@ -4,8 +4,10 @@ import statistics
 import time
 from typing import Iterator, NamedTuple, Sequence
 
+from tests.harness.usage import cpu_us
+
 from .load import connected, drive
-from .systems import System, cpu_us
+from .systems import System
 from .workloads import Workload
 
 

@@ -4,6 +4,8 @@ import itertools
 import random
 from typing import Callable, Iterator, NamedTuple
 
+from tests.harness.resp import encode
+
 KEYS = 10_000
 HASHES = 1_000
 FIELDS = 10
@@ -26,10 +28,6 @@ class Workload(NamedTuple):
     fill: Callable[[], Iterator[bytes]] = lambda: iter(())
 
 
-def encoded(*words: bytes) -> bytes:
-    return b"*%d\r\n" % len(words) + b"".join([b"$%d\r\n%s\r\n" % (len(w), w) for w in words])
-
-
 def value() -> bytes:
     return random.randbytes(100).translate(WITHOUT_MARKS)
 
@@ -39,21 +37,21 @@ def any_of(prefix: bytes, count: int = KEYS) -> bytes:
 
 
 def put() -> bytes:
-    return encoded(b"SET", any_of(b"string"), value())
+    return encode(b"SET", any_of(b"string"), value())
 
 
 def scattered() -> bytes:
-    return b"".join(encoded(b"SETEX", any_of(b"cached"), b"86400", value()) for _ in range(BATCH))
+    return b"".join(encode(b"SETEX", any_of(b"cached"), b"86400", value()) for _ in range(BATCH))
 
 
 def strings() -> Iterator[bytes]:
-    return (encoded(b"SET", b"read:%d" % key, value()) for key in range(KEYS))
+    return (encode(b"SET", b"read:%d" % key, value()) for key in range(KEYS))
 
 
 def hashes() -> Iterator[bytes]:
     for key in range(HASHES):
         fields = (word for field in range(FIELDS) for word in (b"field:%d" % field, value()))
-        yield encoded(b"HSET", b"record:%d" % key, *fields)
+        yield encode(b"HSET", b"record:%d" % key, *fields)
 
 
 def pipelined(workload: Workload, depth: int) -> Workload:
@@ -68,27 +66,27 @@ def pipelined(workload: Workload, depth: int) -> Workload:
 WORKLOADS = {
     "set": Workload("SET", put),
     "setnx": Workload(
-        "SET NX", lambda: encoded(b"SET", b"new:%d" % next(NEW_NUMBERS), value(), b"NX")),
-    "incr": Workload("INCR", lambda: encoded(b"INCR", any_of(b"number"))),
+        "SET NX", lambda: encode(b"SET", b"new:%d" % next(NEW_NUMBERS), value(), b"NX")),
+    "incr": Workload("INCR", lambda: encode(b"INCR", any_of(b"number"))),
     "hset": Workload(
         "HSET",
-        lambda: encoded(b"HSET", any_of(b"hash", HASHES), any_of(b"field", FIELDS), value())),
-    "eval": Workload("EVAL on one key", lambda: encoded(b"EVAL", SCRIPT, b"1", b"limit")),
+        lambda: encode(b"HSET", any_of(b"hash", HASHES), any_of(b"field", FIELDS), value())),
+    "eval": Workload("EVAL on one key", lambda: encode(b"EVAL", SCRIPT, b"1", b"limit")),
     "eval-spread": Workload(
-        "EVAL on any key", lambda: encoded(b"EVAL", SCRIPT, b"1", any_of(b"limit"))),
-    "get": Workload("GET", lambda: encoded(b"GET", any_of(b"read")), lines=2, fill=strings),
-    "hgetall": Workload("HGETALL", lambda: encoded(b"HGETALL", any_of(b"record", HASHES)),
+        "EVAL on any key", lambda: encode(b"EVAL", SCRIPT, b"1", any_of(b"limit"))),
+    "get": Workload("GET", lambda: encode(b"GET", any_of(b"read")), lines=2, fill=strings),
+    "hgetall": Workload("HGETALL", lambda: encode(b"HGETALL", any_of(b"record", HASHES)),
                         lines=1 + 4 * FIELDS, fill=hashes),
     "mget": Workload("MGET of 10",
-                     lambda: encoded(b"MGET", *(any_of(b"read") for _ in range(10))),
+                     lambda: encode(b"MGET", *(any_of(b"read") for _ in range(10))),
                      lines=21, fill=strings),
-    "zadd": Workload("ZADD", lambda: encoded(b"ZADD", any_of(b"board", HASHES),
-                                             b"%d" % random.randrange(KEYS),
-                                             any_of(b"player", FIELDS))),
+    "zadd": Workload("ZADD", lambda: encode(b"ZADD", any_of(b"board", HASHES),
+                                            b"%d" % random.randrange(KEYS),
+                                            any_of(b"player", FIELDS))),
     "pipeline": Workload(f"pipeline of {BATCH} SETEX", scattered,
                          lines=BATCH, commands=BATCH, connections=1),
     "multi": Workload(f"MULTI of {BATCH} SETEX",
-                      lambda: encoded(b"MULTI") + scattered() + encoded(b"EXEC"),
+                      lambda: encode(b"MULTI") + scattered() + encode(b"EXEC"),
                       lines=2 * BATCH + 2, commands=BATCH, connections=1),
 }
 WORKLOADS["set-p16"] = pipelined(WORKLOADS["set"], 16)

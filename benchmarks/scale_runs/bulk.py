@@ -6,9 +6,12 @@ import subprocess
 import time
 from pathlib import Path
 
-from .sandbox import Sandbox, kept_cold, metric, sandbox, status, topology_text, wait_until
+from tests.harness.checks import wait_until
+from tests.harness.sandbox import Sandbox, temporary_sandbox
 
-GATEWAY_PORT = 7651
+from .stores import (GATEWAY_PORT, PATIENCE_S, PAUSE_S, await_compactions, budget, fill, kept_cold,
+                     measure, metric, shape, status)
+
 LINK_MBIT = 100
 
 
@@ -26,31 +29,33 @@ def tell_cost(box: Sandbox, label: str, rows: int, *words: str) -> None:
 
 
 def backup(binaries: Path, memory_mb: int, rows: int) -> None:
-    with sandbox(binaries, memory_mb) as box:
-        box.fill(rows)
+    with temporary_sandbox(binaries, shape(), settings=budget(memory_mb)) as box:
+        fill(box, rows)
         folder = str(box.home / "backups")
         with kept_cold(box.home):
             tell_cost(box, "a full backup", rows, "backup", folder)
-            box.measure(rows, "-o", "put")
+            measure(box, rows, "-o", "put")
             tell_cost(box, "an incremental one", rows, "backup", folder)
         tell_cost(box, "a check", rows, "restore", folder, "--check")
-        box.run("meridian", "dev", "down")
+        box.run("dev", "down")
         shutil.rmtree(box.home / "data")
-        box.run("meridian", "dev", "up")
+        box.run("dev", "up")
         tell_cost(box, "a restore", rows, "restore", folder)
 
 
 def catchup(binaries: Path, memory_mb: int, rows: int) -> None:
-    text = topology_text(regions=2, partitions=256)
-    with sandbox(binaries, memory_mb, text, "--wan-mbit", str(LINK_MBIT)) as box:
-        box.run("meridian", "dev", "cut", "r1", "r2")
-        box.fill(rows)
-        wait_until(lambda: metric("rocksdb_compaction_debt_bytes") == 0, "compactions have ended")
+    text = shape(regions=2, partitions=256)
+    with temporary_sandbox(binaries, text, "--wan-mbit", str(LINK_MBIT),
+                           settings=budget(memory_mb)) as box:
+        box.run("dev", "cut", "r1", "r2")
+        fill(box, rows)
+        await_compactions()
         with kept_cold(box.home):
             before = status(GATEWAY_PORT)["links"][0]["bytes_sent"]
-            box.run("meridian", "dev", "heal", "r1", "r2")
+            box.run("dev", "heal", "r1", "r2")
             began = time.monotonic()
-            wait_until(lambda: status(7602)["mutations_seen"] >= rows, "all rows have arrived")
+            wait_until(lambda: int(status(7602)["mutations_seen"]) >= rows, "all rows to arrive",
+                       PATIENCE_S, PAUSE_S)
             seconds = time.monotonic() - began
         sent = status(GATEWAY_PORT)["links"][0]["bytes_sent"] - before
     capacity = LINK_MBIT * 1e6 / 8 * seconds
@@ -61,15 +66,17 @@ def catchup(binaries: Path, memory_mb: int, rows: int) -> None:
 
 
 def join(binaries: Path, memory_mb: int, rows: int) -> None:
-    with sandbox(binaries, memory_mb, topology_text(nodes=3, partitions=64)) as box:
-        box.fill(rows)
-        box.topology.write_text(topology_text(nodes=4, partitions=64))
-        box.run("meridian", "dev", "up")
+    text = shape(nodes=3, partitions=64)
+    with temporary_sandbox(binaries, text, settings=budget(memory_mb)) as box:
+        fill(box, rows)
+        box.up(shape(nodes=4, partitions=64))
         with kept_cold(box.home):
-            box.run("meridian", "topology", "apply", str(box.topology), "--yes")
-            wait_until(lambda: status(7604).get("filling"), "the new node is being filled")
+            box.run("topology", "apply", str(box.topology), "--yes")
+            wait_until(lambda: status(7604).get("filling"), "the new node to be filling",
+                       PATIENCE_S, PAUSE_S)
             began, before = time.monotonic(), metric("fill_bytes_received_total", 7604)
-            wait_until(lambda: not status(7604)["filling"], "the new node is full")
+            wait_until(lambda: not status(7604)["filling"], "the new node to be full",
+                       PATIENCE_S, PAUSE_S)
             seconds = time.monotonic() - began
         received = metric("fill_bytes_received_total", 7604) - before
     print(f"{received / 1e6:.0f} MB in {seconds:.0f} s: {received / 1e6 / seconds:.1f} MB/s")

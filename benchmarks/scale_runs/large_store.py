@@ -1,19 +1,23 @@
 """One node with more data than memory: cold reads, restarts and expiry."""
 
+import math
 import mmap
 import os
 import random
 import signal
 import statistics
-import sys
 import time
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-from .sandbox import PATIENCE_S, REDIS_PORT, ROUND_S, ROUNDS
-from .sandbox import Sandbox, kept_cold, metric, running, sandbox, status
+from tests.harness.checks import poll, wait_until
+from tests.harness.sandbox import Sandbox, temporary_sandbox
+from tests.harness.servers import running
+
+from .stores import (FIRST_NODE, PATIENCE_S, REDIS_PORT, ROUNDS, ROUND_S, bench_options, budget,
+                     drop_from_cache, figure, fill, kept_cold, measure, metric, shape, status)
 
 RESTARTS = 5
 READERS = 32
@@ -25,7 +29,7 @@ Measurement = Callable[[Sandbox, int], list[Figures]]
 
 
 def disk_reads_per_second(node: Sandbox) -> float:
-    files = [os.open(path, os.O_RDONLY | os.O_DIRECT) for path in node.tables()]
+    files = [os.open(path, os.O_RDONLY | os.O_DIRECT) for path in node.home.rglob("*.sst")]
     blocks = [max(1, os.fstat(file).st_size // BLOCK) for file in files]
     end = time.monotonic() + ROUND_S
 
@@ -47,17 +51,18 @@ def disk_reads_per_second(node: Sandbox) -> float:
 
 def warm_p99_us(node: Sandbox, other_keys: int, other_rate: float) -> float:
     with ThreadPoolExecutor(1) as pool:
-        other = pool.submit(node.measure, other_keys, "-o", "get", "--rate", str(round(other_rate)))
-        warm = node.measure(WARM_KEYS, "-o", "get", "--rate", "1000")
+        rate = str(round(other_rate))
+        other = pool.submit(measure, node, other_keys, "-o", "get", "--rate", rate)
+        warm = measure(node, WARM_KEYS, "-o", "get", "--rate", "1000")
         other.result()
     return float(warm["get"]["p99_us"])
 
 
 def measure_with_reads(node: Sandbox, rows: int, operation: str) -> tuple[dict[str, Any], float]:
     """Returns the report, and the bytes that the node read from its disk for each request."""
-    before = node.figure("io", "read_bytes")
-    report = node.measure(rows, "-o", operation)
-    return report, (node.figure("io", "read_bytes") - before) / report["ended"]
+    before = figure(node, "io", "read_bytes")
+    report = measure(node, rows, "-o", operation)
+    return report, (figure(node, "io", "read_bytes") - before) / report["ended"]
 
 
 def cold_round(node: Sandbox, rows: int) -> Figures:
@@ -79,8 +84,7 @@ def cold_round(node: Sandbox, rows: int) -> Figures:
 
 
 def cold_rounds(node: Sandbox, rows: int) -> list[Figures]:
-    while metric("rocksdb_compaction_debt_bytes") > 0:
-        time.sleep(1)
+    poll(lambda: not metric("rocksdb_compaction_debt_bytes") > 0, math.inf, pause=1)
     blocking = metric("rocksdb_blocking_read_bytes_total")
     with kept_cold(node.home):
         rounds = [cold_round(node, rows) for _ in range(ROUNDS)]
@@ -91,7 +95,7 @@ def cold_rounds(node: Sandbox, rows: int) -> list[Figures]:
     blocking = metric("rocksdb_blocking_read_bytes_total") - blocking
     totals = {
         "bytes read by the deciding thread": blocking,
-        "peak memory since the first start, MiB": node.figure("status", "VmHWM") / 1024,
+        "peak memory since the first start, MiB": figure(node, "status", "VmHWM") / 1024,
     }
     return [figures | totals for figures in rounds]
 
@@ -99,22 +103,20 @@ def cold_rounds(node: Sandbox, rows: int) -> list[Figures]:
 def restart_under_load(node: Sandbox, rows: int) -> Figures:
     # A start within a minute of the last one waits for the clock's next second, at any size.
     time.sleep(55)
-    load = [str(node.binaries / "meridian-bench"), *node.bench(rows)]
-    with running([*load, "-o", "mix", "--no-fill", "--rate", "4000", "--seconds", "60"], node):
+    load = [str(node.binaries / "meridian-bench"), *bench_options(rows)]
+    load += ["-o", "mix", "--no-fill", "--rate", "4000", "--seconds", "60"]
+    with running(load, node.folder, node.environment):
         time.sleep(12)  # This is longer than the time between two checkpoints.
-        peak_mb = node.figure("status", "VmHWM") / 1024
-        os.kill(node.pid(), signal.SIGKILL)
+        peak_mb = figure(node, "status", "VmHWM") / 1024
+        os.kill(node.pid(FIRST_NODE), signal.SIGKILL)
     time.sleep(0.5)
-    node.drop_files_from_cache()
+    drop_from_cache(node.home)
     began = time.monotonic()
-    with running([str(node.binaries / "meridian"), "dev", "up"], node) as up:
-        while not status().get("ready"):
-            if time.monotonic() - began > PATIENCE_S:
-                sys.exit("benchmarks/scale: the node did not start again")
-            time.sleep(0.01)
+    with running([node.binaries / "meridian", "dev", "up"], node.folder, node.environment) as up:
+        wait_until(lambda: status().get("ready"), "the node to start again", PATIENCE_S, 0.01)
         cost = {
             "seconds until it serves again": time.monotonic() - began,
-            "MB read by then": node.figure("io", "rchar") / 1e6,
+            "MB read by then": figure(node, "io", "rchar") / 1e6,
             "peak memory before the kill, MiB": peak_mb,
         }
         up.wait()
@@ -131,8 +133,8 @@ def compare_sizes(
     """Fills a store, and then one ten times as large. The measurements share each filling."""
     smaller: Figures = {}
     for size in (rows, 10 * rows):
-        with sandbox(binaries, memory_mb) as node:
-            node.fill(size)
+        with temporary_sandbox(binaries, shape(), settings=budget(memory_mb)) as node:
+            fill(node, size)
             print(f"{size:,} rows, with a budget of {memory_mb} MiB (medians and ranges):")
             medians: Figures = {}
             for measurement in measurements:
@@ -154,8 +156,9 @@ def report_medians(rounds: list[Figures], smaller: Figures) -> Figures:
 def expiry(binaries: Path, memory_mb: int) -> None:
     words = f"redis-benchmark -p {REDIS_PORT} -c 16 -P 32 -n 2000000000 -r 2000000000"
     words += " set k__rand_int__ v"
-    os.environ["MERIDIAN_CUT_SECONDS"] = "3"
-    with sandbox(binaries, memory_mb) as node, running([*words.split(), "px", "1000"], node):
+    settings = budget(memory_mb) | {"MERIDIAN_CUT_SECONDS": "3"}
+    with (temporary_sandbox(binaries, shape(), settings=settings) as node,
+          running([*words.split(), "px", "1000"], node.folder)):
         counts = []
         for seconds in (45, 60):  # Both are several rounds of garbage collection.
             time.sleep(seconds)

@@ -1,15 +1,16 @@
 """Many nodes in a region, and many connections to a node."""
 
 import contextlib
-import resource
 import socket
 import ssl
 import time
 from pathlib import Path
 
-from redis_cost.systems import cpu_us
+from tests.harness.programs import raise_file_limit
+from tests.harness.sandbox import temporary_sandbox
+from tests.harness.usage import cpu_us, figure_of
 
-from .sandbox import HTTP_PORT, REDIS_PORT, figure_of, sandbox, topology_text
+from .stores import FIRST_NODE, HTTP_PORT, REDIS_PORT, budget, shape
 
 SETTLE_S = 10
 IDLE_S = 30
@@ -19,8 +20,9 @@ CONNECTIONS = 5000
 def idle(binaries: Path, memory_mb: int) -> None:
     costs = []
     for nodes in (3, 30):
-        with sandbox(binaries, memory_mb, topology_text(nodes=nodes, partitions=256)) as box:
-            pids = [box.pid(f"n{n}") for n in range(1, nodes + 1)]
+        text = shape(nodes=nodes, partitions=256)
+        with temporary_sandbox(binaries, text, settings=budget(memory_mb)) as box:
+            pids = box.pids("r1-*").values()
             time.sleep(SETTLE_S)
             before = cpu_us(pids)
             time.sleep(IDLE_S)
@@ -47,16 +49,16 @@ def deciding_thread_cpu_us(pid: int) -> float:
 
 
 def connections(binaries: Path, memory_mb: int) -> None:
-    most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-    resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
+    raise_file_limit()
     trusting = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)  # The server is this script's own.
     trusting.check_hostname = False
     trusting.verify_mode = ssl.CERT_NONE
     for option, tls in (("--in-clear", None), ("--encrypted", trusting)):
-        with sandbox(binaries, memory_mb, "", option) as box, contextlib.ExitStack() as links:
-            pid = box.pid()
+        with (temporary_sandbox(binaries, shape(), option, settings=budget(memory_mb)) as box,
+              contextlib.ExitStack() as links):
+            pid = box.pid(FIRST_NODE)
             count = CONNECTIONS
-            token = "" if tls is None else box.run("meridian", "credentials", "token", "bench")
+            token = "" if tls is None else box.run("credentials", "token", "bench")
             for port in (REDIS_PORT, HTTP_PORT):
                 memory = figure_of(pid, "status", "VmRSS")
                 cpu, deciding = cpu_us([pid]), deciding_thread_cpu_us(pid)

@@ -4,10 +4,12 @@ import json
 import statistics
 from pathlib import Path
 
-from redis_cost.systems import KVROCKS_PORTS, kvrocks_server
+from tests.harness.sandbox import Sandbox, temporary_sandbox
+from tests.harness.usage import figure_of
 
-from .sandbox import REDIS_PORT, ROUND_S, ROUNDS, Sandbox, figure_of, kept_cold, metric, sandbox
-from .sandbox import wait_until
+from ..redis_cost.systems import KVROCKS_PORTS, kvrocks_server
+from .stores import (FIRST_NODE, REDIS_PORT, ROUNDS, ROUND_S, await_compactions, budget, kept_cold,
+                     shape)
 
 READ_PERCENT = {"A": 50, "B": 95, "C": 100}
 
@@ -17,7 +19,7 @@ def compare(box: Sandbox, rows: int, workload: str) -> None:
     for _ in range(ROUNDS):
         for port, reports in turns.items():
             words = (port, rows, READ_PERCENT[workload], ROUND_S)
-            reports.append(json.loads(box.run("ycsb_load", *map(str, words))))
+            reports.append(json.loads(box.run(*map(str, words), program="ycsb_load")))
     rates, p99s = (
         [statistics.median(report[name] for report in reports) for reports in turns.values()]
         for name in ("rate", "p99_ms")
@@ -39,15 +41,15 @@ def ycsb(binaries: Path, memory_mb: int, kvrocks: str) -> None:
         "rocksdb.cache_index_and_filter_blocks yes"
     )
     with (
-        sandbox(binaries, memory_mb) as box,
+        temporary_sandbox(binaries, shape(), settings=budget(memory_mb)) as box,
         kvrocks_server(kvrocks, KVROCKS_PORTS[0], settings) as theirs,
     ):
         for port in (KVROCKS_PORTS[0], REDIS_PORT):
-            box.run("ycsb_load", str(port), str(rows), "load")
-        wait_until(lambda: metric("rocksdb_compaction_debt_bytes") == 0, "compactions have ended")
+            box.run(str(port), str(rows), "load", program="ycsb_load")
+        await_compactions()
         their_home = Path(Path(f"/proc/{theirs}/cmdline").read_text().split("\0")[2]).parent
         with kept_cold(box.home), kept_cold(their_home):
             for workload in READ_PERCENT:
                 compare(box, rows, workload)
-        peaks = [figure_of(pid, "status", "VmHWM") >> 10 for pid in (box.pid(), theirs)]
+        peaks = [figure_of(pid, "status", "VmHWM") >> 10 for pid in (box.pid(FIRST_NODE), theirs)]
     print(f"{rows:,} records; peak memory {peaks[0]} MiB beside {peaks[1]}")
