@@ -2,7 +2,7 @@
 
 They must be equal, with their RESP types and the texts of errors, except where Redis promises
 nothing: in the order of members, fields and keys, in random picks, in the time that has passed, and
-in what XINFO says about the way a stream is stored.
+in what XINFO says about the way a stream is stored. Coordinates may have the notation of Redis 7.
 """
 
 from tests.differential.steps import PICKS, command
@@ -79,6 +79,9 @@ def agree(sent, ours, theirs, slack_ms):
             return False
         if sent.name in UNORDERED:
             return sorted(ours.items, key=repr) == sorted(theirs.items, key=repr)
+        if sent.name.startswith("GEO"):
+            depth = 2 if sent.name == "GEOPOS" else 3
+            return ours in (theirs, with_long_coordinates(theirs, depth))
         if sent.name in FIELD_TTLS:
             of_a_key = command(sent.name[1:])
             return all(agree(of_a_key, *pair, slack_ms) for pair in zip(ours.items, theirs.items))
@@ -104,6 +107,21 @@ def agree(sent, ours, theirs, slack_ms):
         # Bytes 8 to 15 of a HyperLogLog are the count that Redis has cached.
         return ours[:8] + ours[16:] == theirs[:8] + theirs[16:]
     return ours == theirs
+
+
+def with_long_coordinates(reply: object, depth: int) -> object:
+    """Writes the numbers that are inside `depth` arrays with 17 decimals, as Redis 7 does.
+
+    Redis 8 writes the fewest digits that give the same double, so this loses nothing.
+    """
+    if isinstance(reply, Many):
+        items = tuple(with_long_coordinates(item, depth - 1) for item in reply.items)
+        return Many(reply.mark, items)
+    if depth == 0 and isinstance(reply, bytes):
+        return (b"%.17f" % float(reply)).rstrip(b"0").rstrip(b".")
+    if depth == 0 and isinstance(reply, Line) and reply.text.startswith(b","):
+        return Line(b",%b" % with_long_coordinates(reply.text[1:], 0))
+    return reply
 
 
 def stream_facts_agree(ours: object, theirs: object, is_pending: bool, slack_ms: int) -> bool:

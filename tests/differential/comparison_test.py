@@ -7,6 +7,7 @@ import contextlib
 import unittest
 
 from tests.differential.comparison import differences, unfolded
+from tests.differential.exclusions import has_malformed_bit_range
 from tests.differential.generator import Generator
 from tests.differential.home_generator import DATABASES, HomeGenerator
 from tests.differential.player import Player, reference, state_steps
@@ -57,6 +58,23 @@ class ReplyTest(unittest.TestCase):
                 (b"pending", pending(5, 1), pending(9, 1), True)]:
             self.assertEqual(agree("XINFO STREAM k", array(label, ours), array(label, theirs)),
                              is_open, label)
+
+    def test_coordinates_must_be_the_same_doubles(self) -> None:
+        short = array(b"12.499997913837433", b"38.000000992563194")
+        for longitude, is_same in [(b"12.49999791383743286", True),
+                                   (b"12.49999791383743287", False), (b"12.4999979138", False)]:
+            ours = array(longitude, b"38.0000009925631943")
+            self.assertEqual(agree("GEOPOS k p", array(ours), array(short)), is_same)
+            found = [array(array(b"p", place)) for place in (ours, short)]
+            self.assertEqual(agree("GEOSEARCH k WITHCOORD", *found), is_same)
+        distances = [array(array(b"1", distance)) for distance in (b"2.5", b"2.5000")]
+        self.assertFalse(agree("GEOSEARCH k WITHDIST", *distances))
+
+    def test_a_valid_range_of_bits_is_sent_to_every_redis(self) -> None:
+        for text in "BITCOUNT k", "BITCOUNT k 0 -1 bit", "BITPOS k x", "BITPOS k 1 5":
+            self.assertFalse(has_malformed_bit_range(command(*text.split())), text)
+        for text in "BITCOUNT k 0", "BITCOUNT k 0 -0", "BITPOS k 1 x", "BITPOS k 1 0 1 k":
+            self.assertTrue(has_malformed_bit_range(command(*text.split())), text)
 
     def test_a_pick_must_be_possible(self):
         at_redis = array(array(b"a", b"b"), array(b"a", b"b", b"c"))

@@ -13,8 +13,9 @@ import contextlib
 import sys
 from pathlib import Path
 
+from tests.differential.exclusions import AFTER_REDIS_7_0
 from tests.differential.generator import Generator
-from tests.differential.grammar import FIELD_TTL_FORMS, FORMS, NAMES
+from tests.differential.grammar import FIELD_TTL_FORMS, FIELD_TTL_NAMES, FORMS, NAMES
 from tests.differential.home_generator import DATABASES, HomeGenerator
 from tests.differential.home_grammar import HOME_NAMES
 from tests.differential.player import Player, reference, state_steps
@@ -35,8 +36,12 @@ def never_drawn(player):
     wanted = {name for group in groups for name in
               leaves(player.redis.call(b"COMMAND", b"LIST", b"FILTERBY", b"ACLCAT", group))}
     # A flush would delete the keys of other rounds.
-    drawn = NAMES | {"FLUSHDB", "FLUSHALL"} | HOME_NAMES
+    drawn = NAMES | {"FLUSHDB", "FLUSHALL"} | HOME_NAMES | FIELD_TTL_NAMES
     return sorted({name.decode().upper() for name in offered & wanted} - drawn)
+
+
+def is_beside_redis_7_0(player: Player) -> bool:
+    return player.redis.call(b"EVAL", b"return redis.REDIS_VERSION", b"0").startswith(b"7.0.")
 
 
 def play_round(player, told, number):
@@ -46,6 +51,8 @@ def play_round(player, told, number):
         generator = HomeGenerator(seed, label, number, told.streams)
     else:
         generator = Generator(seed, label, FIELD_TTL_FORMS if told.field_ttls else FORMS)
+    if not is_beside_redis_7_0(player):
+        generator.exclusions = generator.exclusions | AFTER_REDIS_7_0
     keys, protocol = list(generator.keys), 3 if number % 4 == 3 else 2
     steps = generator.steps(COMMANDS_PER_ROUND) + state_steps(keys, len(player.nodes))
     again = f"--seed {told.seed} --round {number} (RESP{protocol})"

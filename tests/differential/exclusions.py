@@ -6,9 +6,10 @@ cases that it links to. Any other difference is a bug in the server or in that p
 The grammar itself stays inside the other limits, and draws nothing from the table "not offered".
 """
 
+import re
 from collections.abc import Callable, Iterable
 
-from tests.differential.grammar import TODAY
+from tests.differential.grammar import MAX, MIN, TODAY
 from tests.differential.steps import LISTINGS, PICKS, SCANS, Command, Step
 
 BLOCKING = {"BLPOP", "BRPOP", "BLMOVE", "BRPOPLPUSH", "BLMPOP", "BZPOPMIN", "BZPOPMAX", "BZMPOP"}
@@ -98,6 +99,21 @@ def read_only_script_counts_a_sketch(step: Step) -> bool:
     return "PFCOUNT" in in_scripts(step) and bool(names(step) & {"EVAL_RO", "EVALSHA_RO"})
 
 
+def bit_range_is_malformed(step: Step) -> bool:
+    return any(map(has_malformed_bit_range, everything(step)))
+
+
+def has_malformed_bit_range(command: Command) -> bool:
+    if command.name not in ("BITCOUNT", "BITPOS"):
+        return False
+    words = command.words[2 if command.name == "BITCOUNT" else 3:]
+    are_integers = all(re.fullmatch(rb"0|-?[1-9]\d*", word) and MIN <= int(word) <= MAX
+                       for word in words[:2])
+    lacks_end = command.name == "BITCOUNT" and len(words) == 1
+    unit = [word.upper() for word in words[2:]]
+    return not are_integers or lacks_end or unit not in ([], [b"BIT"], [b"BYTE"])
+
+
 def pick_in_script(step):
     return bool(PICKS & in_scripts(step))
 
@@ -124,6 +140,11 @@ IN_A_HOME = {
 BEFORE_REDIS_7_2 = {
     blocking_in_script: "Redis 7.0 refuses these in a script. Later ones run them without waiting.",
     streams_are_unbalanced: "Redis 7.2 has reworded this error.",
+}
+# These are sent only beside Redis 7.0, whose replies Meridian gives.
+AFTER_REDIS_7_0 = {
+    bit_range_is_malformed: 'Known incompatibilities: "BITCOUNT and BITPOS look at the key before '
+                            'they check a range".',
 }
 EVERYWHERE = {
     read_only_script_counts_a_sketch: 'Known incompatibilities: "EVAL_RO may call PFCOUNT".',

@@ -183,6 +183,7 @@ FIELD_TTL_FORMS = {
         "HSET", "HDEL", "HGETALL", "HINCRBY", "HINCRBYFLOAT", "DEL", "RENAME", "EXPIRE", "TTL")},
 }
 NAMES = {form.split()[0] for form in FORMS}
+FIELD_TTL_NAMES = {form.split()[0] for form in FIELD_TTL_FORMS}
 
 MAX, MIN = 2**63 - 1, -2**63
 NOT_INTEGERS = ["", "x", "1.5", " 1", "1 ", "+1", "01", "-0", "0x10", MAX + 1]
