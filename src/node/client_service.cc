@@ -9,8 +9,6 @@
 #include "api/write_stall.h"
 #include "base/overloaded.h"
 #include "local/hints/stand_ins.h"
-#include "node/home_backups/row_journals.h"
-#include "node/standbys/home_logs.h"
 
 namespace meridian::node {
 namespace {
@@ -53,8 +51,12 @@ ClientService::ClientService(const RingNodeOptions& options, const topology::Rin
                    const bool counts = loading_.Knows(partition) && !disk_check.Awaits(sequencer);
                    return counts ? ordering_.ReportOn(now, partition, slot) : std::nullopt;
                  }),
-      home_logs_(MakeHomeLogs(log)),
-      row_journals_(std::make_unique<RowJournals>(coordinator.replica(), options.chance)),
+      homes_(
+          {options, ring, turn, log, coordinator, ordering, loading, forwarder_, tickets_,
+           [this](Moment now, const HomeOrigin& origin, api::KeyCommand command) {
+             Admit(now, {origin}, std::move(command), std::nullopt);
+           },
+           [this](std::uint64_t id, api::ClientAnswer answer) { Finish(id, std::move(answer)); }}),
       paged_(ring, coordinator, signer, tickets_, options.summaries),
       lister_(ring, coordinator, signer, tickets_),
       changes_(ring, turn, coordinator, liveness, journal, tickets_),
@@ -65,10 +67,7 @@ ClientService::~ClientService() = default;
 
 void ClientService::Serve(Moment now, RequestTag tag, api::KeyCommand command,
                           std::shared_ptr<api::Exchange> exchange) {
-  auto* const step = std::get_if<api::Transact>(std::get_if<api::WriteCommand>(&command));
-  if (step != nullptr && step->home_use != api::HomeUse::kNone) {
-    return ServeHome(now, tag, std::move(*step));
-  }
+  if (homes_.Serve(now, tag, command)) return;
   Waiting waiting{tag, BeginByOf(command)};
   waiting.exchange = std::move(exchange);
   if (now.monotonic > waiting.begin_by) return RefuseTo(tag, api::Status::kUnavailable, kTooLate);
@@ -209,8 +208,8 @@ std::optional<api::ClientAnswer> ClientService::WhyNotServing() const {
 // A node that shuts down still finishes the requests of its own clients to homes.
 std::optional<api::ClientAnswer> ClientService::ObjectionTo(const Origin& origin,
                                                             const api::KeyCommand& command) const {
-  const auto* const home_try = std::get_if<HomeTry>(&origin);
-  const bool finishes = leaving_ && home_try != nullptr && home_try->way == ring_.self();
+  const auto* const home = std::get_if<HomeOrigin>(&origin);
+  const bool finishes = leaving_ && home != nullptr && homes_.IsOfOwnClient(*home);
   if (auto refusal = finishes ? std::nullopt : WhyNotServing()) return refusal;
   const bool is_of_client =
       std::holds_alternative<RequestTag>(origin) || std::holds_alternative<BatchPlace>(origin);
@@ -288,7 +287,7 @@ void ClientService::Run(Moment now, std::uint64_t id, KeyRequest request) {
                                   api::WriteIn<api::Transact>(request.command) != nullptr;
     waiting.global = std::make_unique<GlobalWrite>(request.partition, builds_on_others);
   }
-  if (!std::holds_alternative<Sweep>(waiting.origin)) {
+  if (std::get_if<HomeSweep>(std::get_if<HomeOrigin>(&waiting.origin)) == nullptr) {
     hot_keys_.Count(
         now.monotonic,
         api::CanChangeData(request.command) ? HotKeys::Use::kWrite : HotKeys::Use::kRead,
@@ -445,9 +444,7 @@ void ClientService::OnForwardRefused(Moment now, ProcessId from,
 
 void ClientService::FollowView(Moment now) {
   counter_.FollowView(now);
-  sweeper_.FollowView();
-  home_logs_->FollowView();
-  row_journals_->FollowView();
+  homes_.FollowView();
   forwarder_.FollowView(now);
   EndForwarded(now);
 }
@@ -459,7 +456,7 @@ void ClientService::Tick(Moment now) {
   changes_.Tick(now);
   majorities_.Tick(now);
   counter_.Tick(now);
-  TickHomes(now);
+  homes_.Tick(now);
   forwarder_.Tick(now);
   EndForwarded(now);
 }
@@ -467,9 +464,7 @@ void ClientService::Tick(Moment now) {
 Instant ClientService::NextDeadline() const {
   if (!is_settled_) return Instant{};
   return std::min({forwarder_.NextDeadline(), look_again_, changes_.NextDeadline(),
-                   majorities_.NextDeadline(), counter_.NextDeadline(),
-                   home_requests_.NextDeadline(), waiters_.NextDeadline(), sweeper_.NextDeadline(),
-                   home_logs_->NextDeadline()});
+                   majorities_.NextDeadline(), counter_.NextDeadline(), homes_.NextDeadline()});
 }
 
 Duration ClientService::TimeoutOf(const api::RequestOptions& options) const {
@@ -485,13 +480,13 @@ void ClientService::Settle(Moment now) {
   for (EndedRequest& ended : majorities_.TakeEnded()) {
     Finish(ended.id, std::move(ended.answer), ended.after);
   }
-  home_logs_->BeginSteps(now);
+  homes_.BeginSteps(now);
   ordering_.Advance(now);
   for (auto outcomes = ordering_.TakeOutcomes(); !outcomes.empty();
        outcomes = ordering_.TakeOutcomes()) {
     for (local::BatchOutcome& outcome : outcomes) EndOrdered(now, outcome);
   }
-  SettleHomes(now);
+  homes_.EndTurn(now);
   is_settled_ = false;
   for (int round = 0; round < kRoundsOfATurn && !is_settled_; ++round) {
     for (ChangeFeed::Ended& ended : changes_.TakeEnded()) ReadChanged(now, std::move(ended));
@@ -506,7 +501,7 @@ void ClientService::Settle(Moment now) {
 }
 
 void ClientService::EndOrdered(Moment now, local::BatchOutcome& outcome) {
-  if (home_logs_->EndStep(now, outcome)) return;
+  if (homes_.EndStep(now, outcome)) return;
   const std::uint64_t id = outcome.ticket.value;
   api::ClientAnswer answer = ordered_.End(outcome);
   const std::unique_ptr<api::KeyCommand> spare = std::move(requests_.at(id).spare);
@@ -517,11 +512,7 @@ void ClientService::EndOrdered(Moment now, local::BatchOutcome& outcome) {
       return Forward(now, id, std::move(*request), {.skips_self = true});
     }
   }
-  if (outcome.effects && outcome.effects->logged) {
-    return home_logs_->OnDecided(now, outcome.effects->placement,
-                                 {id, std::move(answer), outcome.effects});
-  }
-  if (outcome.effects) return EndHomeStep(now, id, std::move(answer), *outcome.effects);
+  if (outcome.effects) return homes_.OnDecided(now, id, std::move(answer), outcome.effects);
   if (outcome.only_reads) requests_.at(id).global.reset();
   for (const crdt::Dot& dot : outcome.dots) NoteWritten(id, dot);
   End(now, id, std::move(answer), {}, nullptr);
@@ -642,8 +633,7 @@ void ClientService::AnswerTo(const Origin& origin, Bytes answer, BatchId after) 
                    auto whole = batches_.Add(at.batch, at.place, std::move(answer), after);
                    if (whole) turn_.Reply(whole->tag, std::move(whole->answer), whole->after);
                  },
-                 [&](const HomeTry& one) { AnswerHomeTry(one, std::move(answer)); },
-                 [&](const Sweep& sweep) { ended_sweeps_.push_back(sweep.space); },
+                 [&](const HomeOrigin& home) { homes_.Answer(home, std::move(answer)); },
              },
              origin);
 }
@@ -651,10 +641,7 @@ void ClientService::AnswerTo(const Origin& origin, Bytes answer, BatchId after) 
 void ClientService::Describe(Moment now, api::Report& report) const {
   report.Show({"requests_waiting"}, waiting());
   report.Gauge("requests_waiting", "Requests not answered yet.", waiting());
-  report.Gauge("home_waiters", "Blocked commands of all regions that wait at this sequencer.",
-               waiters_.size());
-  home_requests_.Describe(report);
-  home_logs_->Describe(now, report);
+  homes_.Describe(now, report);
 }
 
 }  // namespace meridian::node

@@ -5,7 +5,7 @@
 //                             └── none can be had ──> this node stands in, with an executor
 //
 // The executors are RowRequests and PagedRequests, which use quorums, and OrderedRequests. A
-// request to a home first passes HomeRequests, each of whose tries is admitted here or in the
+// request to a home first passes HomeService, each of whose tries is admitted here or in the
 // home's region.
 //
 // Everything a client can get wrong is answered here, with what to do about it. What another node
@@ -25,14 +25,11 @@
 #include "base/turn.h"
 #include "local/coordinator/coordinator.h"
 #include "local/messages/forward_messages.h"
-#include "local/messages/home_messages.h"
 #include "local/messages/message.h"
 #include "local/ordered/ordering.h"
 #include "local/part.h"
 #include "local/transfer/disk_check.h"
-#include "node/homes/home_requests.h"
-#include "node/homes/home_sweeper.h"
-#include "node/homes/home_waiters.h"
+#include "node/homes/home_service.h"
 #include "node/hot_keys.h"
 #include "node/listings/change_feed.h"
 #include "node/listings/key_counter.h"
@@ -53,9 +50,6 @@
 
 namespace meridian::node {
 
-class HomeLogs;
-class RowJournals;
-
 class ClientService final : public local::Part {
  public:
   // All outlive this.
@@ -69,7 +63,7 @@ class ClientService final : public local::Part {
   // Once the replica has started as this actor.
   void Start(Actor actor) {
     tickets_.Start(actor);
-    home_requests_.Start(actor);
+    homes_.Start(actor);
     incarnation_ = actor.packed;
   }
 
@@ -81,7 +75,7 @@ class ClientService final : public local::Part {
   void Leave() {
     leaving_ = true;
     changes_.Leave();
-    waiters_.ReleaseAll();
+    homes_.Leave();
   }
   void OnJournalPage(Moment now, NodeId from, local::JournalPage page) {
     changes_.OnPage(now, from, std::move(page));
@@ -102,15 +96,7 @@ class ClientService final : public local::Part {
     sessions_.OnMarks(now, gateway, marks);
   }
   void OnHeldElsewhere(const local::HeldEverywhere& held) { majorities_.OnHeld(held.id); }
-  void OnHomeRequest(Moment now, ProcessId gateway, const local::HomeRequest& request);
-  // `step` is an encoded api::HomeBackupStep.
-  void ServeHomeBackup(Moment now, RequestTag tag, ByteView step, bool may_write);
-  HomeRequests& home_requests() { return home_requests_; }
-  HomeLogs& home_logs() { return *home_logs_; }
-  // Returns the keyspace notifications of what was decided here, each with its database.
-  std::vector<std::pair<NamespaceId, Bytes>> TakeNotifications() {
-    return std::exchange(notifications_, {});
-  }
+  HomeService& homes() { return homes_; }
   void FollowView(Moment now) override;
   // Answers what the coordinator has decided, and orders what follows from it.
   void Settle(Moment now);
@@ -121,11 +107,11 @@ class ClientService final : public local::Part {
   // Of the requests that this node coordinates.
   const HotKeys& hot_keys() const { return hot_keys_; }
   // Requests not answered yet.
-  std::size_t waiting() const { return requests_.size() - waiters_.size() + counter_.waiting(); }
-  bool IsIdle() const { return waiting() == 0 && home_requests_.waiting() == 0; }
+  std::size_t waiting() const { return requests_.size() - homes_.blocked() + counter_.waiting(); }
+  bool IsIdle() const { return waiting() == 0 && homes_.IsIdle(); }
 
  private:
-  // Where an answer goes: a client of this process, a node that forwarded, or a batch.
+  // Where an answer goes: a client of this process, a node that forwarded, a batch, or the homes.
   struct Peer {
     ProcessId process;
     std::uint64_t id;
@@ -134,16 +120,7 @@ class ClientService final : public local::Part {
     std::uint64_t batch;
     std::size_t place;
   };
-  // It has come by way of a gateway, or is of this node's own HomeRequests.
-  struct HomeTry {
-    ProcessId way;
-    ProcessId asker;
-    std::uint64_t id;
-  };
-  struct Sweep {
-    NamespaceId space;
-  };
-  using Origin = std::variant<RequestTag, Peer, BatchPlace, HomeTry, Sweep>;
+  using Origin = std::variant<RequestTag, Peer, BatchPlace, HomeOrigin>;
 
   // What a majority of the regions must hold before a write at global_quorum is answered.
   struct GlobalWrite {
@@ -213,17 +190,6 @@ class ClientService final : public local::Part {
   std::optional<api::ClientAnswer> ObjectionTo(const Origin& origin,
                                                const api::KeyCommand& command) const;
 
-  // These are in client_service_homes.cc.
-  std::unique_ptr<HomeLogs> MakeHomeLogs(Log& log);
-  void ServeHome(Moment now, RequestTag tag, api::Transact step);
-  void BeginHomeTries(Moment now);
-  void AnswerHomeTry(const HomeTry& origin, Bytes answer);
-  void EndHomeStep(Moment now, std::uint64_t id, api::ClientAnswer answer,
-                   const types::HomeEffects& effects);
-  void TickHomes(Moment now);
-  void SettleHomes(Moment now);
-  bool Leads(Moment now, crdt::PartitionKey partition) const;
-
   NodeId Self() const { return {ring_.self().number}; }
 
   const RingNodeOptions& options_;
@@ -237,9 +203,8 @@ class ClientService final : public local::Part {
   Forwarder forwarder_;
   Tickets tickets_;
   RowRequests rows_{ring_, coordinator_, tickets_};
-  const std::unique_ptr<HomeLogs> home_logs_;
-  const std::unique_ptr<RowJournals> row_journals_;
-  OrderedRequests ordered_{options_, ring_, ordering_, *home_logs_, *row_journals_, signer_};
+  HomeService homes_;
+  OrderedRequests ordered_{options_, ring_, ordering_, homes_.logs(), homes_.journals(), signer_};
   PagedRequests paged_;
   KeyLister lister_;
   KeyCounter counter_{coordinator_.replica(), liveness_, tickets_};
@@ -247,14 +212,6 @@ class ClientService final : public local::Part {
   MajorityWaits majorities_{ring_, turn_};
   Batches batches_;
   HotKeys hot_keys_;
-  HomeRequests home_requests_{ring_, turn_, options_.chance};
-  HomeWaiters waiters_{ring_.self().region};
-  HomeSweeper sweeper_{ring_,
-                       [this](Moment now, crdt::PartitionKey key) { return Leads(now, key); }};
-  // These are to this node's own tries.
-  std::vector<std::pair<std::uint64_t, Bytes>> home_answers_;
-  std::vector<NamespaceId> ended_sweeps_;
-  std::vector<std::pair<NamespaceId, Bytes>> notifications_;
   bool is_settled_ = true;                     // else the next turn has more to settle
   std::map<std::uint64_t, Waiting> requests_;  // by ticket of the coordinator, and id of forward
   Sessions sessions_;

@@ -142,8 +142,8 @@ void RingNode::Begin(Moment now) {
   coordinator_.Start();
   coordinator_.ReadAgain(now);
   clients_.Start(replica_.actor());
-  clients_.home_logs().Begin(disk_check_.must_fill() ||
-                             (!disk_check_.is_empty() && loading_.has_doubted()));
+  clients_.homes().logs().Begin(disk_check_.must_fill() ||
+                                (!disk_check_.is_empty() && loading_.has_doubted()));
   broadcasts_.Start(replica_.actor());
   catch_up_.Start(now);
   audit_.Start(now);
@@ -176,7 +176,7 @@ void RingNode::Receive(Moment now, Message message) {
     clients_.Heard(now, {message.from.number});
     disk_check_.Heard(now, {message.from.number});
   } else {
-    clients_.home_requests().Heard(now, message.from);
+    clients_.homes().requests().Heard(now, message.from);
     broadcasts_.Heard(now, message.from);
   }
   view_change_.Heard(now, message.from);
@@ -408,7 +408,8 @@ void RingNode::EndTurn() {
   const std::vector<std::uint64_t> woken = replica_.open_votes().TakeWoken(now_.monotonic);
   if (!woken.empty()) Prefetched(now_, woken);
   clients_.Settle(now_);
-  for (auto& [space, body] : clients_.TakeNotifications()) broadcasts_.Announce(now_, space, body);
+  for (auto& [space, body] : clients_.homes().TakeNotifications())
+    broadcasts_.Announce(now_, space, body);
   feed_.Push(now_, coordinator_.TakeMinted());
   feed_.Push(now_, ordering_.TakeMinted());
   TellOfPeers();

@@ -54,11 +54,11 @@ auto RingNode::ForBackups(RequestTag tag) {
         turn_.prefetches().AllowBlocking();
         reply(backups_.Restore(m));
       },
-      [=, this](const api::ReadHome& m) { clients_.ServeHomeBackup(now_, tag, m.step, false); },
+      [=, this](const api::ReadHome& m) { clients_.homes().ServeBackup(now_, tag, m.step, false); },
       [=, this](const api::RestoreHome& m) {
         Bytes step;
         if (const auto answer = backups_.Gather(m, step)) return reply(*answer);
-        clients_.ServeHomeBackup(now_, tag, step, true);
+        clients_.homes().ServeBackup(now_, tag, step, true);
       },
       [=, this](const api::RestoreLayout& m) {
         reply(backups_.TakeLayout(now_, m, view_change_));
@@ -125,10 +125,10 @@ auto RingNode::ForRedisServer(RequestTag tag) {
         turn_.Reply(tag, api::EncodeAnswer({}));
       },
       [=, this](const api::SettlePops& m) {
-        clients_.home_requests().Settle(now_, m);
+        clients_.homes().requests().Settle(now_, m);
         turn_.Reply(tag, api::EncodeAnswer({}));
       },
-      [=, this](const api::OrderHome& m) { clients_.home_logs().Obey(tag, m); },
+      [=, this](const api::OrderHome& m) { clients_.homes().logs().Obey(tag, m); },
   };
 }
 
@@ -180,7 +180,7 @@ void RingNode::Administer(RequestTag tag, const api::AdminCommand& command) {
           [&](const api::AdminLogCommand& m) {
             admin_log_.Serve(
                 now_, tag, m, [&](const auto& inner) { Administer(tag, inner); },
-                [&](const auto& inner) { return clients_.home_logs().IsMisdirected(inner); });
+                [&](const auto& inner) { return clients_.homes().logs().IsMisdirected(inner); });
           },
           [&](const api::GetHotKeys&) {
             show(HotKeysJson(ring_.topology().NameOf(ring_.self()), ring_.topology(),

@@ -47,7 +47,7 @@ auto RingNode::ForCopies(Moment now, ProcessId from) {
         // A takeover begins without a ballot. It must go on, because loading waits for open votes.
         const bool is_barrier = m.ballot.round != 0;
         const bool abstains = (is_barrier && !loading_.Knows(m.partition)) ||
-                              clients_.home_logs().Abstains(m.partition);
+                              clients_.homes().logs().Abstains(m.partition);
         if (m.kind == local::BarrierCall::Kind::kConfirm && abstains) return;
         const bool is_rehearsed = m.kind == local::BarrierCall::Kind::kPull;
         ordering_.OnCall(now, from, is_rehearsed ? m : std::move(m));
@@ -83,12 +83,14 @@ auto RingNode::ForClients(Moment now, ProcessId from) {
       },
       [=, this](local::Notify& m) { broadcasts_.OnNotify(now, from, std::move(m)); },
       [=, this](local::Notified& m) { broadcasts_.OnNotified(from, std::move(m)); },
-      [=, this](const local::HomeRequest& m) { clients_.OnHomeRequest(now, from, m); },
+      [=, this](const local::HomeRequest& m) { clients_.homes().OnRequest(now, from, m); },
       [=, this](local::HomeAnswer& m) {
-        clients_.home_requests().OnAnswer(now, from, m.id, std::move(m.answer));
+        clients_.homes().requests().OnAnswer(now, from, m.id, std::move(m.answer));
       },
-      [=, this](const local::HomeLogMessage& m) { clients_.home_logs().Receive(now, from, m); },
-      [=, this](const local::SuspicionCall& m) { clients_.home_logs().OnSuspicionCall(from, m); },
+      [=, this](const local::HomeLogMessage& m) { clients_.homes().logs().Receive(now, from, m); },
+      [=, this](const local::SuspicionCall& m) {
+        clients_.homes().logs().OnSuspicionCall(from, m);
+      },
       [=, this](local::Publication& m) { broadcasts_.OnPublication(now, std::move(m)); },
       [=, this](const local::FeedOrder& m) { OnFeedOrder(now, from, m); },
       [=, this](const local::LastWords& m) { last_words_.OnWords(m); },

@@ -148,17 +148,8 @@ void GatewayNode::TakeBeforeView(ProcessId from, const WanMessage& message) {
   }
 }
 
-// These are on their way from a node of this region to other regions.
-auto GatewayNode::ForHomes(Moment now) {
-  return Overloaded{
-      [=, this](local::HomeRequest& m) { SendToHome(now, std::move(m)); },
-      [=, this](local::HomeAnswer& m) { AskRegion(now, m.asker.region, RegionHomeAnswer{m}); },
-      [=, this](local::HomeLogMessage& m) { SendHomeLog(now, std::move(m)); },
-      [=, this](local::HandedOver& m) {
-        TellHandedOver(now, {m.epoch, m.placement});
-      },
-      [=, this](local::Publication& m) { Spread(now, std::move(m)); },
-  };
+void GatewayNode::OnHandedOver(Moment now, const local::HandedOver& word) {
+  TellHandedOver(now, {word.epoch, word.placement});
 }
 
 void GatewayNode::FromNode(Moment now, ProcessId from, std::uint64_t view,
@@ -212,7 +203,8 @@ void GatewayNode::FromNode(Moment now, ProcessId from, std::uint64_t view,
           [&](const local::LoadingQuestion& m) { OnLoadingQuestion(now, from, view, m); },
           [&](local::CopyTold& m) { copies_.OnTold(now, node, std::move(m)); },
           [&](const local::CopyMended& m) { copies_.OnMended(now, node, m); },
-          ForHomes(now),
+          [&](const local::HandedOver& m) { OnHandedOver(now, m); },
+          homes_.Outbound(now),
           // All primaries are asked anyway.
           [&](const local::ReadRefused&) {},
           [&](const auto&) { ++corrupt_messages_; },
@@ -272,10 +264,7 @@ auto GatewayNode::ForNodes(Moment now, RegionId from) {
       [=, this](const RegionCaughtUp& m) { cuts_.OnRegionCaughtUp(from, m); },
       [=, this](const RegionHandedOver& m) { cuts_.OnRegionHandedOver(from, m); },
       [=, this](const RegionLineCall& m) { cuts_.OnRegionLine(from, m.call); },
-      [=, this](const RegionHomeRequest& m) { OnHomeRequest(now, from, m); },
-      [=, this](const RegionHomeAnswer& m) { OnHomeAnswer(m); },
-      [=, this](const RegionHomeLog& m) { OnHomeLog(from, m); },
-      [=, this](const RegionPublication& m) { OnPublication(m); },
+      homes_.Inbound(now, from),
   };
 }
 

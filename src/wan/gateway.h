@@ -9,6 +9,7 @@
 
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <vector>
@@ -26,6 +27,7 @@
 #include "wan/audit/region_audit_peer.h"
 #include "wan/clock_watch.h"
 #include "wan/cut_relay.h"
+#include "wan/home_relay.h"
 #include "wan/lifecycle/acknowledged_teller.h"
 #include "wan/lifecycle/fill_pace.h"
 #include "wan/lifecycle/fill_source.h"
@@ -117,6 +119,7 @@ class GatewayNode final : public Machine {
   bool IsFirst() const;
   // A region that was removed is silent, unless it is being rescued.
   bool Ships() const { return ring_.removed() == Epoch{} || life_.rescues(); }
+  void OnHandedOver(Moment now, const local::HandedOver& word);
   void OnFeed(const local::FeedRows& rows);
   void OnReport(Moment now, RegionId from, const RegionReport& report);
   void OnHoldingsRequest(Moment now, ProcessId from, const HoldingsRequest& ask);
@@ -149,15 +152,6 @@ class GatewayNode final : public Machine {
   api::ClientAnswer Administer(Moment now, const api::AdminCommand& command);
   api::ClientAnswer BeginRescue();
   auto ForNodes(Moment now, RegionId from);
-  auto ForHomes(Moment now);
-  // These are in gateway_homes.cc.
-  void SendToHome(Moment now, local::HomeRequest request);
-  void OnHomeRequest(Moment now, RegionId from, const local::HomeRequest& request);
-  void OnHomeAnswer(const local::HomeAnswer& answer);
-  void SendHomeLog(Moment now, local::HomeLogMessage message);
-  void OnHomeLog(RegionId from, const local::HomeLogMessage& message);
-  void Spread(Moment now, local::Publication publication);
-  void OnPublication(const local::Publication& publication);
 
   std::string StatusJson(Moment now) const;
   api::MetricSet Metrics(Moment now) const;
@@ -183,6 +177,11 @@ class GatewayNode final : public Machine {
   PeerReports reports_{ring_};
   ClockWatch clocks_;
   std::map<RegionId, RemoteRegion> remotes_;
+  HomeRelay homes_{
+      ring_,
+      turn_,
+      remotes_,
+      {std::bind_front(&GatewayNode::AskRegion, this), std::bind_front(&GatewayNode::Hears, this)}};
   RingCopies copies_;
   RegionAuditPeer audit_peer_;
   RegionAudit audit_;

@@ -1,44 +1,46 @@
-// The part of GatewayNode that passes on requests to homes, their answers, the messages of their
-// logs, and publications. It keeps nothing: nodes repeat what is lost, and notice gaps among
-// publications.
+#include "wan/home_relay.h"
 
 #include <algorithm>
 
 #include "topology/redis_nodes.h"
-#include "wan/gateway.h"
 
 namespace meridian::wan {
 
-void GatewayNode::SendToHome(Moment now, local::HomeRequest request) {
+void HomeRelay::SendRequest(Moment now, local::HomeRequest request) {
   const topology::Placement* const placement = ring_.topology().FindPlacement(request.placement);
   const RegionId region = request.region;
   if (placement == nullptr || !placement->replicas.contains(region) ||
       !ring_.topology().MayEnter(placement->id, ring_.self().region)) {
     return;
   }
-  AskRegion(now, region, RegionHomeRequest{std::move(request)});
+  host_.ask_region(now, region, RegionHomeRequest{std::move(request)});
 }
 
 // The first primary is usually the sequencer. Each further try begins at another one.
-void GatewayNode::OnHomeRequest(Moment now, RegionId from, const local::HomeRequest& request) {
+void HomeRelay::DeliverRequest(Moment now, RegionId from, const local::HomeRequest& request) {
   const topology::Topology& topology = ring_.topology();
   if (request.asker.region != from || !topology.MayEnter(request.placement, from)) return;
   const topology::PreferenceList* const list =
       ring_.ListOf({request.placement, topology.PartitionOfHome(request.placement)});
   if (list == nullptr) return;
   std::vector<NodeId> nodes = list->Primaries();
-  const auto is_silent = [&](NodeId node) { return !Hears(now, node); };
+  const auto is_silent = [&](NodeId node) { return !host_.hears(now, node); };
   if (!std::ranges::all_of(nodes, is_silent)) std::erase_if(nodes, is_silent);
   turn_.Send(ring_.Process(nodes[request.tries % nodes.size()]), local::Pack(request));
 }
 
-void GatewayNode::OnHomeAnswer(const local::HomeAnswer& answer) {
+void HomeRelay::SendAnswer(Moment now, local::HomeAnswer answer) {
+  const RegionId region = answer.asker.region;
+  host_.ask_region(now, region, RegionHomeAnswer{std::move(answer)});
+}
+
+void HomeRelay::DeliverAnswer(const local::HomeAnswer& answer) {
   const NodeId node{answer.asker.number};
   if (answer.asker != ring_.Process(node) || std::ranges::count(ring_.Nodes(), node) == 0) return;
   turn_.Send(answer.asker, local::Pack(answer));
 }
 
-void GatewayNode::SendHomeLog(Moment now, local::HomeLogMessage message) {
+void HomeRelay::SendLog(Moment now, local::HomeLogMessage message) {
   const topology::Placement* const placement = ring_.topology().FindPlacement(message.placement);
   const auto remote = remotes_.find(message.region);
   if (placement == nullptr || remote == remotes_.end()) return;
@@ -46,7 +48,7 @@ void GatewayNode::SendHomeLog(Moment now, local::HomeLogMessage message) {
   remote->second.TellInOrder(now, RegionHomeLog{std::move(message)});
 }
 
-void GatewayNode::OnHomeLog(RegionId from, const local::HomeLogMessage& message) {
+void HomeRelay::DeliverLog(RegionId from, const local::HomeLogMessage& message) {
   const topology::PreferenceList* const list =
       ring_.ListOf({message.placement, ring_.topology().PartitionOfHome(message.placement)});
   if (list == nullptr || message.from.region != from) return;
@@ -57,7 +59,7 @@ void GatewayNode::OnHomeLog(RegionId from, const local::HomeLogMessage& message)
   }
 }
 
-void GatewayNode::Spread(Moment now, local::Publication publication) {
+void HomeRelay::SendPublication(Moment now, local::Publication publication) {
   const PlacementId placement = publication.placement;
   const WanMessage message = RegionPublication{std::move(publication)};
   for (auto& [id, remote] : remotes_) {
@@ -65,7 +67,7 @@ void GatewayNode::Spread(Moment now, local::Publication publication) {
   }
 }
 
-void GatewayNode::OnPublication(const local::Publication& publication) {
+void HomeRelay::DeliverPublication(const local::Publication& publication) {
   const Bytes message = local::Pack(publication);
   for (const NodeId node : RedisNodesOf(ring_)) turn_.Send(ring_.Process(node), message);
 }

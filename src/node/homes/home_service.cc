@@ -1,0 +1,188 @@
+#include "node/homes/home_service.h"
+
+#include <algorithm>
+
+#include "api/home_backup.h"
+#include "api/loading.h"
+#include "api/request_rules.h"
+#include "node/home_backups/row_journals.h"
+#include "node/region_loading.h"
+#include "node/standbys/home_logs.h"
+
+namespace meridian::node {
+namespace {
+
+Bytes EncodedRefusal(api::Status status, std::string why) {
+  return api::EncodeAnswer(api::Refused(status, std::move(why)));
+}
+
+}  // namespace
+
+HomeService::HomeService(HomeServiceHost host)
+    : host_(std::move(host)),
+      ring_(host_.ring),
+      logs_(MakeLogs()),
+      journals_(std::make_unique<RowJournals>(host_.coordinator.replica(), host_.options.chance)),
+      requests_(ring_, host_.turn, host_.options.chance),
+      waiters_(ring_.self().region),
+      sweeper_(ring_, [this](Moment now, crdt::PartitionKey key) { return Leads(now, key); }) {}
+
+HomeService::~HomeService() = default;
+
+std::unique_ptr<HomeLogs> HomeService::MakeLogs() {
+  const auto sequencers = [this](Instant now, const topology::PreferenceList& list) {
+    return is_leaving_ ? std::vector<NodeId>() : host_.forwarder.choice().Candidates(now, list);
+  };
+  const auto has_loaded = [this](crdt::PartitionKey key) {
+    return host_.loading.Knows(key) && !host_.loading.IsLoading();
+  };
+  return std::make_unique<HomeLogs>(
+      HomeLogsHost{ring_, host_.turn, host_.log, host_.coordinator.replica(), host_.ordering,
+                   host_.options.gauge, host_.options.chance, sequencers,
+                   [this](Instant now) { return requests_.gateways().Candidates(now); },
+                   [this] { return host_.tickets.Next(); }, has_loaded,
+                   [this] { return host_.loading.IsInDoubt(); }});
+}
+
+void HomeService::Leave() {
+  is_leaving_ = true;
+  waiters_.ReleaseAll();
+}
+
+bool HomeService::Serve(Moment now, RequestTag tag, api::KeyCommand& command) {
+  auto* const step = std::get_if<api::Transact>(std::get_if<api::WriteCommand>(&command));
+  if (step == nullptr || step->home_use == api::HomeUse::kNone) return false;
+  Begin(now, tag, std::move(*step));
+  return true;
+}
+
+void HomeService::ServeBackup(Moment now, RequestTag tag, ByteView step, bool may_write) {
+  const Result<api::HomeBackupStep> decoded = Decode<api::HomeBackupStep>(step);
+  if (!decoded || (decoded->Writes() && !may_write)) {
+    return host_.turn.Reply(
+        tag, EncodedRefusal(api::Status::kBadRequest, "this is no such step of a home's backup"));
+  }
+  const topology::Namespace* const space = ring_.topology().FindNamespace(decoded->spaces.front());
+  Begin(now, tag, api::HomeStepOf(space == nullptr ? "" : space->name, *decoded));
+}
+
+void HomeService::Begin(Moment now, RequestTag tag, api::Transact step) {
+  if (!ring_.IsKnown() || !host_.coordinator.IsReady()) {
+    return host_.turn.Reply(tag, api::EncodeAnswer(api::LoadingRefusal("this node is starting")));
+  }
+  requests_.Begin(now, tag, std::move(step));
+  AdmitOwnTries(now);
+}
+
+void HomeService::AdmitOwnTries(Moment now) {
+  for (HomeRequests::LocalTry& one : requests_.TakeLocalTries()) {
+    host_.admit(now, HomeTry{ring_.self(), ring_.self(), one.id}, std::move(one.step));
+  }
+}
+
+// The asker's node has checked its client's token, and the gateways where its rows may go.
+void HomeService::OnRequest(Moment now, ProcessId gateway, const local::HomeRequest& request) {
+  const HomeTry origin{gateway, request.asker, request.id};
+  Result<api::Command> command = api::DecodeCommand(request.step);
+  auto* const on_key = command ? std::get_if<api::KeyCommand>(&*command) : nullptr;
+  if (on_key == nullptr || !api::HasHomeTicket(*on_key)) {
+    return Answer(origin, EncodedRefusal(api::Status::kBadRequest, "this is no request to a home"));
+  }
+  const topology::Namespace* const space =
+      ring_.topology().FindNamespace(api::OnKeyOf(*on_key).space);
+  if (space == nullptr || space->placement != request.placement) {
+    return Answer(
+        origin, EncodedRefusal(api::Status::kUnavailable, "the regions have different topologies"));
+  }
+  host_.admit(now, origin, std::move(*on_key));
+}
+
+bool HomeService::IsOfOwnClient(const HomeOrigin& origin) const {
+  const auto* const one = std::get_if<HomeTry>(&origin);
+  return one != nullptr && one->way == ring_.self();
+}
+
+void HomeService::Answer(const HomeOrigin& origin, Bytes answer) {
+  const auto* const one = std::get_if<HomeTry>(&origin);
+  if (one == nullptr) {
+    ended_sweeps_.push_back(std::get<HomeSweep>(origin).space);
+  } else if (IsOfOwnClient(origin)) {
+    own_answers_.emplace_back(one->id, std::move(answer));
+  } else {
+    host_.turn.Send(one->way, Pack(local::HomeAnswer{one->asker, one->id, std::move(answer)}));
+  }
+}
+
+void HomeService::BeginSteps(Moment now) {
+  logs_->BeginSteps(now);
+}
+
+bool HomeService::EndStep(Moment now, const local::BatchOutcome& outcome) {
+  return logs_->EndStep(now, outcome);
+}
+
+void HomeService::OnDecided(Moment now, std::uint64_t id, api::ClientAnswer answer,
+                            const std::shared_ptr<const types::HomeEffects>& effects) {
+  if (!effects->logged) return OnCommitted(now, id, std::move(answer), *effects);
+  logs_->OnDecided(now, effects->placement, {id, std::move(answer), effects});
+}
+
+void HomeService::OnCommitted(Moment now, std::uint64_t id, api::ClientAnswer answer,
+                              const types::HomeEffects& effects) {
+  for (const Bytes& body : effects.notifications) notifications_.emplace_back(effects.space, body);
+  sweeper_.OnEffects(now, effects);
+  std::optional<api::ClientAnswer> due =
+      waiters_.OnDecided(now.monotonic, id, std::move(answer), effects);
+  if (due) host_.finish(id, *std::move(due));
+  if (is_leaving_) waiters_.ReleaseAll();
+}
+
+void HomeService::EndTurn(Moment now) {
+  for (HomeLogs::Decided& one : logs_->EndTurn(now)) {
+    one.effects ? OnCommitted(now, one.id, std::move(one.answer), *one.effects)
+                : host_.finish(one.id, std::move(one.answer));
+  }
+  for (EndedRequest& ended : waiters_.TakeEnded()) host_.finish(ended.id, std::move(ended.answer));
+  for (auto& [id, answer] : std::exchange(own_answers_, {})) {
+    requests_.OnAnswer(now, ring_.self(), id, std::move(answer));
+  }
+  for (const NamespaceId space : std::exchange(ended_sweeps_, {})) sweeper_.OnEnded(now, space);
+}
+
+void HomeService::FollowView() {
+  sweeper_.FollowView();
+  logs_->FollowView();
+  journals_->FollowView();
+}
+
+void HomeService::Tick(Moment now) {
+  logs_->Tick(now);
+  journals_->Tick(now.monotonic);
+  waiters_.Tick(now.monotonic);
+  requests_.Tick(now);
+  AdmitOwnTries(now);
+  for (HomeSweeper::Step& one : sweeper_.TakeSteps(now)) {
+    host_.admit(now, HomeSweep{one.space}, std::move(one.step));
+  }
+}
+
+Instant HomeService::NextDeadline() const {
+  return std::min({requests_.NextDeadline(), waiters_.NextDeadline(), sweeper_.NextDeadline(),
+                   logs_->NextDeadline()});
+}
+
+void HomeService::Describe(Moment now, api::Report& report) const {
+  report.Gauge("home_waiters", "Blocked commands of all regions that wait at this sequencer.",
+               waiters_.size());
+  requests_.Describe(report);
+  logs_->Describe(now, report);
+}
+
+bool HomeService::Leads(Moment now, crdt::PartitionKey partition) const {
+  const topology::PreferenceList* const list = ring_.ListOf(partition);
+  return !is_leaving_ && list != nullptr && host_.coordinator.IsReady() &&
+         !host_.coordinator.IsIncomplete(partition) &&
+         host_.forwarder.IsSequencer(now, *list, {}) && !logs_->IsStandby(partition.placement);
+}
+
+}  // namespace meridian::node

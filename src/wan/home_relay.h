@@ -1,0 +1,70 @@
+// The part of a gateway that passes on requests to homes, their answers, the messages of their
+// logs, and publications.
+//
+//     a node here ── Send ──> a gateway there ── Deliver ──> a node there
+//
+// It keeps nothing: nodes repeat what is lost, and notice gaps among publications.
+
+#pragma once
+
+#include <functional>
+#include <map>
+#include <utility>
+
+#include "base/overloaded.h"
+#include "base/turn.h"
+#include "topology/ring.h"
+#include "wan/messages/messages.h"
+#include "wan/shipping/remote_region.h"
+
+namespace meridian::wan {
+
+class HomeRelay {
+ public:
+  // This is what the relay needs of its gateway.
+  struct Host {
+    std::function<void(Moment, RegionId, const WanMessage&)> ask_region;
+    std::function<bool(Moment, NodeId)> hears;
+  };
+
+  // The references must outlive this object.
+  HomeRelay(const topology::Ring& ring, Turn& turn, std::map<RegionId, RemoteRegion>& remotes,
+            Host host)
+      : ring_(ring), turn_(turn), remotes_(remotes), host_(std::move(host)) {}
+
+  // Returns a visitor for the messages that go from a node of this region to other regions.
+  auto Outbound(Moment now) {
+    return Overloaded{
+        [=, this](local::HomeRequest& m) { SendRequest(now, std::move(m)); },
+        [=, this](local::HomeAnswer& m) { SendAnswer(now, std::move(m)); },
+        [=, this](local::HomeLogMessage& m) { SendLog(now, std::move(m)); },
+        [=, this](local::Publication& m) { SendPublication(now, std::move(m)); },
+    };
+  }
+  // Returns a visitor for the messages that go from a node of that region to nodes of this one.
+  auto Inbound(Moment now, RegionId from) {
+    return Overloaded{
+        [=, this](const RegionHomeRequest& m) { DeliverRequest(now, from, m); },
+        [this](const RegionHomeAnswer& m) { DeliverAnswer(m); },
+        [=, this](const RegionHomeLog& m) { DeliverLog(from, m); },
+        [this](const RegionPublication& m) { DeliverPublication(m); },
+    };
+  }
+
+ private:
+  void SendRequest(Moment now, local::HomeRequest request);
+  void DeliverRequest(Moment now, RegionId from, const local::HomeRequest& request);
+  void SendAnswer(Moment now, local::HomeAnswer answer);
+  void DeliverAnswer(const local::HomeAnswer& answer);
+  void SendLog(Moment now, local::HomeLogMessage message);
+  void DeliverLog(RegionId from, const local::HomeLogMessage& message);
+  void SendPublication(Moment now, local::Publication publication);
+  void DeliverPublication(const local::Publication& publication);
+
+  const topology::Ring& ring_;
+  Turn& turn_;
+  std::map<RegionId, RemoteRegion>& remotes_;
+  const Host host_;
+};
+
+}  // namespace meridian::wan
