@@ -68,6 +68,7 @@ const std::map<std::string, sim::Plant> kPlants{
     {"erase-at-cut", sim::Plant::kEraseAtCut},
     {"finalize-early", sim::Plant::kFinalizeEarly},
     {"finalize-beside-0.3", sim::Plant::kFinalizeBeside03},
+    {"finalize-beside-0.4", sim::Plant::kFinalizeBeside04},
     {"confirm-early", sim::Plant::kConfirmEarly},
     {"hide-remote-rows", sim::Plant::kHideRemoteRows},
     {"forget-goals", sim::Plant::kForgetGoals},

@@ -397,9 +397,29 @@ def kind_names(file):
                                                        "files: read crdt/kind_traits.h instead")
 
 
+# The code that raises a format, stores it on a disk, or simulates that.
+UPGRADE_CODE = ["src/base/format.h", "src/local/upgrade/*", "src/local/transfer/disk_owner.cc",
+                "src/cli/admin/upgrade_command.cc", "src/sim/faults/upgrade_plan.cc",
+                "src/sim/world/sim_cluster.cc"]
+UNNAMED_FORMAT = re.compile(r"\bk(Newest|Previous)Format\w*|\bkFormat(Revision|Releases)\b"
+                            r"|\bis_final\(|(<|[<>=!]=) *kNewestProtocol\b"
+                            r"|\bformat(\(\)|_)? *([<>]|[<>=!]=) *\d+")
+
+
+def format_names(file):
+    """What depends on the newest format would switch off in running systems with the next one."""
+    if not file.path.startswith(("src/", "apps/")):
+        return
+    if any(fnmatch(file.path, pattern) for pattern in UPGRADE_CODE):
+        return
+    for match in UNNAMED_FORMAT.finditer(file.code):
+        yield file.at(file.line_of(match.start()), f"{match.group()} belongs to the code of upgrades: "
+                                                   "ask for a capability of base/capability.h")
+
+
 FILE_RULES = [file_size, line_length, function_size, header_comment, split_words, layers,
               restricted_includes, banned_calls, storage_calls, command_names, straight_handlers,
-              kind_names]
+              kind_names, format_names]
 
 
 # ---- rules on the whole tree

@@ -5,6 +5,7 @@
 #include <mutex>
 #include <utility>
 
+#include "base/capability.h"
 #include "base/fail_stop.h"
 #include "io/process/files.h"
 #include "io/process/restart.h"
@@ -211,7 +212,7 @@ void OwnDisk::OnApplied(const WriteBatch& batch, const Storage& disk) {
 // Release 0.3 cannot salvage blob files, so they wait until it can no longer open the disk.
 void OwnDisk::FollowIdentity(const Storage& disk) {
   CopyIdentity(disk);
-  if (local::FormatOfDisk(disk) < kNewestFormat) return;
+  if (!Supports(local::FormatOfDisk(disk), Capability::kBlobFiles)) return;
   const Result<Done> used = storage_->UseBlobFiles();
   if (!used) log_.Write(Severity::kWarning, used.error().message);
 }

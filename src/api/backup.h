@@ -63,7 +63,7 @@ struct RestoredLayout {
   template <class Archive>
   void serialize(Archive& archive) {
     archive(layout, format, is_in_force);
-    codec::Require(format >= kOldestFormat && format <= kNewestFormat, "unknown format");
+    codec::Require(IsKnownFormat(format), "unknown format");
   }
 };
 

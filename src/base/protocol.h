@@ -7,6 +7,7 @@
 //     3   processes agree on the format version (base/format.h)
 //     4   a region that has lost its disks finds out when it has caught up (api/loading.h),
 //         and format 4
+//     5   format 5
 //
 // Both ends of a connection tell the newest that they speak; what is sent is of the older of the
 // two, or of an earlier one that says the same.
@@ -20,7 +21,7 @@ namespace meridian {
 using Protocol = std::uint8_t;
 
 inline constexpr Protocol kOldestProtocol = 1;
-inline constexpr Protocol kNewestProtocol = 4;
+inline constexpr Protocol kNewestProtocol = 5;
 // The first that has compressed frames.
 inline constexpr Protocol kCompressedFrames = 2;
 // The first that knows format 3, and the messages that agree on it.

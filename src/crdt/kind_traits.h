@@ -9,7 +9,7 @@
 #include <iterator>
 #include <string_view>
 
-#include "base/format.h"
+#include "base/capability.h"
 
 namespace meridian::crdt {
 
@@ -68,12 +68,13 @@ inline constexpr KindTraits kKindTraits[] = {
     {Kind::kCounter, 'c', Shape::kString, "string", "counter"},
     {Kind::kSortedSet, 'z', Shape::kSortedSet, "zset", "zset", Entries::kScores, "member",
      kOldestFormat, 'z', "skiplist", Waking::kElements},
-    {Kind::kHyperLogLog, 'h', Shape::kString, "string", "hll", Entries::kMaxima, "block", 4},
+    {Kind::kHyperLogLog, 'h', Shape::kString, "string", "hll", Entries::kMaxima, "block",
+     FirstFormatWith(Capability::kHyperLogLogs)},
     // The kinds without a path do not merge, so only homes have them. They come last.
-    {Kind::kList, 'l', Shape::kList, "list", "", Entries::kNone, "element", 4, 'l', "quicklist",
-     Waking::kElements},
-    {Kind::kStream, 'x', Shape::kStream, "stream", "", Entries::kNone, "entry", 4, 't', "stream",
-     Waking::kSignals},
+    {Kind::kList, 'l', Shape::kList, "list", "", Entries::kNone, "element",
+     FirstFormatWith(Capability::kHomes), 'l', "quicklist", Waking::kElements},
+    {Kind::kStream, 'x', Shape::kStream, "stream", "", Entries::kNone, "entry",
+     FirstFormatWith(Capability::kHomes), 't', "stream", Waking::kSignals},
 };
 
 // These two are about the kinds that merge, which alone have elements and appear in requests.

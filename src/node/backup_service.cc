@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "api/request_rules.h"
+#include "base/capability.h"
 #include "base/fail_stop.h"
 #include "base/hash.h"
 #include "crdt/merkle_tree.h"
@@ -34,7 +35,7 @@ bool IsUsableBy(const api::RestoredLayout& sent, const topology::Ring& ring) {
   };
   return given.system == ring.topology().system && given.epoch != Epoch{} &&
          given.partition_bits == ring.topology().partition_bits &&
-         (sent.format >= kPreviousFormat || !given.UsesFormat3()) &&
+         (Supports(sent.format, Capability::kChosenIds) || !given.UsesFormat3()) &&
          std::ranges::all_of(given.namespaces, is_placed) &&
          std::ranges::all_of(given.placements, has_regions) && given.DecidingRegion() != nullptr &&
          sent.layout.IsComplete(ring.self().region);
@@ -209,7 +210,7 @@ api::ClientAnswer BackupService::TakeLayout(Moment now, const api::RestoreLayout
     return {.values = {{}}};
   }
   // It does not join, for it is filled from the backup, and there may be no other region.
-  if (sent->format >= kPreviousFormat) sent->layout.LimitFallbacks();
+  if (Supports(sent->format, Capability::kShortFallbackLists)) sent->layout.LimitFallbacks();
   topology::View first = topology::FirstViewOfComer(std::move(sent->layout));
   first.joining.clear();
   first.format = sent->format;

@@ -168,7 +168,7 @@ void RegionLoading::OnReturn(ProcessId gateway, const local::RegionReturn& told)
 // A region that has heard of no format cannot learn it, so it takes the oldest that it can run.
 void RegionLoading::Force(Moment now, RequestTag tag) {
   Prove();
-  if (ring_.IsKnown()) formats_.Learn(kPreviousFormat);
+  if (ring_.IsKnown()) formats_.Learn(kOldestRunningFormat);
   forcing_.push_back(tag);
   forcing_until_ = now.monotonic + kForceWaitsFor;
 }
@@ -176,7 +176,7 @@ void RegionLoading::Force(Moment now, RequestTag tag) {
 // A region that comes to a finalized system waits for that format. One that serves already is not
 // held up while an upgrade is finalized.
 bool RegionLoading::HasFormat() const {
-  if (!ring_.IsKnown() || ring_.format() < kPreviousFormat) return false;
+  if (!ring_.IsKnown() || !ring_.Supports(Capability::kSequencers)) return false;
   return !IsLoading() || ring_.format() >= formats_.known();
 }
 

@@ -430,7 +430,7 @@ Output RingNode::TakeOutput() {
   Output output = turn_.Take();
   sync_by_ =
       turn_.HasDeferredSync() ? std::min(sync_by_, now_.monotonic + kLazyWritesWait) : kNever;
-  if (ring_.format() >= kNewestFormat) local::BundleByPeer(output.messages);
+  if (ring_.Supports(Capability::kBundles)) local::BundleByPeer(output.messages);
   admin_log_.OnReplies(output.replies);
   output.writes.needs_handover =
       std::ranges::any_of(ring_.topology().namespaces, [](const topology::Namespace& space) {

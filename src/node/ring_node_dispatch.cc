@@ -236,7 +236,8 @@ void RingNode::Dispatch(Moment now, ProcessId from, local::RingMessage& message)
     // that knows no incarnation would take the refusal for one of its view, and ask here again at
     // once.
     const auto* const forward = std::get_if<local::Forward>(&message);
-    if (forward != nullptr && forward->incarnation != 0 && ring_.format() >= kNewestFormat) {
+    if (forward != nullptr && forward->incarnation != 0 &&
+        ring_.Supports(Capability::kStartingRefusals)) {
       turn_.Send(from, Pack(local::ForwardRefused{forward->id, forward->incarnation, 0}));
     }
     return;

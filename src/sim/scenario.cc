@@ -166,6 +166,15 @@ void Scenario::RepeatEverything(Duration within) {
 void Scenario::Crash(ProcessId process) {
   cluster_.Crash(process, false);
 }
+void Scenario::UpgradeAll() {
+  for (const std::vector<ProcessId>& processes : {cluster_.nodes(), cluster_.gateways()}) {
+    for (const ProcessId process : processes) {
+      Crash(process);
+      cluster_.Install(process, false);
+      Restart(process);
+    }
+  }
+}
 void Scenario::Restart(ProcessId process) {
   cluster_.Start(process);
 }

@@ -78,6 +78,8 @@ class Scenario {
   void RepeatEverything(Duration within);
 
   void Crash(ProcessId process);  // loses what was not synced
+  // Restarts all processes with this release, which leaves the format as it is.
+  void UpgradeAll();
   void Restart(ProcessId process);
   void Pause(ProcessId process);  // it stands still; messages gather
   void Resume(ProcessId process);

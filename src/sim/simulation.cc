@@ -60,6 +60,7 @@ bool Sweeps(std::uint64_t seed, Plant plant) {
 Origin OriginOf(std::uint64_t seed, Plant plant) {
   if (plant == Plant::kFinalizeEarly) return Origin::kFormat2;
   if (plant == Plant::kFinalizeBeside03) return Origin::kFormat3;
+  if (plant == Plant::kFinalizeBeside04) return Origin::kFormat4;
   return plant == Plant::kNothing ? DrawOrigin(Random(HashOf("origin", seed))) : Origin::kFinalized;
 }
 
@@ -103,19 +104,19 @@ bool HasColdDisks(std::uint64_t seed, Plant plant) {
   return plant == Plant::kNothing ? HashOf("is cold", seed) % 3 == 0 : plant == Plant::kHideMisses;
 }
 
-bool IsUpgrade(Origin origin) {
+bool PredatesHomes(Origin origin) {
   return origin == Origin::kFormat2 || origin == Origin::kFormat3;
 }
 
 bool HasHome(std::uint64_t seed, Plant plant) {
   if (plant != Plant::kNothing)
     return plant >= Plant::kForgetHomeReceipts && plant <= Plant::kHideGaps;
-  return HashOf("has a home", seed) % 8 == 0 && !IsUpgrade(OriginOf(seed, plant));
+  return HashOf("has a home", seed) % 8 == 0 && !PredatesHomes(OriginOf(seed, plant));
 }
 
-// Earlier releases know no homes, so such a run begins with the newest format.
+// Releases before 0.4 know no homes, so such a run begins with the newest format.
 void DrawHome(Random random, ClusterOptions& options) {
-  if (IsUpgrade(options.origin)) options.origin = Origin::kFinalized;
+  if (PredatesHomes(options.origin)) options.origin = Origin::kFinalized;
   const RegionId region = random.Pick(options.topology.regions).id;
   AddHome(options.topology, region, random.OneIn(8));
 }
@@ -460,6 +461,7 @@ class Run {
     if (cluster_options_.origin == Origin::kNew) report.drawn += "; a new system";
     if (cluster_options_.origin == Origin::kFormat2) report.drawn += "; an upgrade from format 2";
     if (cluster_options_.origin == Origin::kFormat3) report.drawn += "; an upgrade from format 3";
+    if (cluster_options_.origin == Origin::kFormat4) report.drawn += "; an upgrade from format 4";
     if (!cluster_options_.dead_nodes.waits_for_budget) report.drawn += "; dead nodes are left out";
     if (cluster_options_.cache.is_on()) report.drawn += "; cold disks";
     if (has_redis_) report.drawn += "; Redis clients";

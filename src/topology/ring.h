@@ -13,6 +13,7 @@
 #include <optional>
 #include <vector>
 
+#include "base/capability.h"
 #include "base/ids.h"
 #include "crdt/partition_key.h"
 #include "crdt/row_key.h"
@@ -41,6 +42,7 @@ class Ring {
   std::uint64_t view() const { return view_; }
   bool IsKnown() const { return view_ != 0; }
   Format format() const { return format_; }
+  bool Supports(Capability capability) const { return meridian::Supports(format_, capability); }
   Stage stage() const { return stage_; }
   const Topology& topology() const { return now_.topology; }
   // Null when there was no former one.

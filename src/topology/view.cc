@@ -4,6 +4,7 @@
 
 #include "topology/stored_ids.h"
 
+#include "base/capability.h"
 #include "topology/placement_holders.h"
 
 namespace meridian::topology {
@@ -41,8 +42,9 @@ View FirstView(Topology topology, Bytes text, Format format) {
   }
   view.layout.topology = std::move(topology);
   view.layout.text = std::move(text);
-  // Otherwise the previous release must be able to compute the same view.
-  if (format >= kPreviousFormat || view.layout.topology.UsesFormat3()) view.layout.LimitFallbacks();
+  // Otherwise release 0.2 must be able to compute the same view.
+  if (Supports(format, Capability::kShortFallbackLists) || view.layout.topology.UsesFormat3())
+    view.layout.LimitFallbacks();
   return view;
 }
 
@@ -68,7 +70,9 @@ View ViewWithFormat(const View& view, Format format) {
   View after = view;
   ++after.number;
   after.format = format;
-  if (format < kPreviousFormat || view.format >= kPreviousFormat) return after;
+  if (!Supports(format, Capability::kShortFallbackLists) ||
+      Supports(view.format, Capability::kShortFallbackLists))
+    return after;
   after.layout.LimitFallbacks();
   if (after.former) after.former->LimitFallbacks();
   after.lists_since = after.number;
@@ -127,7 +131,8 @@ Layout PresentLayout(const View& view) {
   present.topology.epoch = view.layout.epoch();
   present.topology.decided_by = view.layout.topology.decided_by;
   if (view.stage == Stage::kStaging) TakeRegionsOver(view.layout, present);
-  if (view.format < kPreviousFormat && !view.layout.topology.UsesFormat3()) return present;
+  if (!Supports(view.format, Capability::kChosenIds) && !view.layout.topology.UsesFormat3())
+    return present;
   // A namespace that came with a change that is given up may have rows already. One that went with
   // the last change before the upgrade was finalized is known only by the former layout.
   RetireMissing(view.layout.topology, present.topology);
@@ -195,7 +200,7 @@ Result<View> ViewForLayout(const View& view, RegionId region, Layout next) {
   after.number = view.number + 1;
   after.format = view.format;
   after.left_out = view.left_out;
-  if (view.format >= kPreviousFormat) {
+  if (Supports(view.format, Capability::kShortFallbackLists)) {
     next.LimitFallbacks();
     const bool has_same_lists = TableIn(next, region) == TableIn(view.layout, region);
     after.lists_since =
@@ -223,7 +228,7 @@ View NextStep(const View& view) {
   View after = view;
   ++after.number;
   after.stage = view.stage == Stage::kStaging ? Stage::kTransitional : Stage::kStable;
-  if (view.format >= kPreviousFormat) after.lists_since = after.number;
+  if (Supports(view.format, Capability::kShortFallbackLists)) after.lists_since = after.number;
   return after;
 }
 

@@ -78,7 +78,7 @@ struct View {
     unsigned both = own;
     archive(number, both, layout, former, joining, removed);
     codec::Require(both % kStages <= static_cast<unsigned>(Stage::kTransitional), "unknown stage");
-    codec::Require(both / kStages <= kNewestFormat - kOldestFormat, "a newer format");
+    codec::Require(IsKnownFormat(kOldestFormat + both / kStages), "a newer format");
     if (both >= kStages) archive(left_out, lists_since);
     if (both == own) return;  // It is being written, or has its defaults.
     stage = static_cast<Stage>(both % kStages);

@@ -174,8 +174,8 @@ std::string GatewayNode::StatusJson(Moment now) const {
   }
   json["format"] = {{"in_force", ring_.format()},
                     {"known", formats_.known()},
-                    {"newest", kNewestFormat},
-                    {"revision", kFormatRevision}};
+                    {"newest", local::FormatGossip::kOwnRelease.format},
+                    {"revision", local::FormatGossip::kOwnRelease.revision}};
   json["clock"] = clocks_.Json(now, ring_.topology());
   json["rows_fed"] = rows_fed_;
   json["dangling_log_rows"] = dangling_;

@@ -17,8 +17,13 @@ Bytes KeyOfRound(int number) {
 
 class CommandRounds {
  public:
-  CommandRounds(std::uint32_t nodes, std::uint16_t regions)
-      : s({nodes, 1, 1, nodes, 4, regions, nodes}), nodes_(nodes) {
+  CommandRounds(Origin origin, std::uint32_t nodes, std::uint16_t regions)
+      : s({nodes, 1, 1, nodes, 4, regions, nodes}, 5, Plant::kNothing, origin), nodes_(nodes) {
+    if (origin == Origin::kFormat4) {
+      s.UpgradeAll();
+      s.RunFor(std::chrono::seconds(15));
+      EXPECT_EQ(s.cluster().ring({1}).format(), 4);
+    }
     for (int i = 0; i < 4 * kRounds; ++i) Say(i, {"SET", KeyOfRound(i), "first"});
     s.cluster().network().Watch([this](const Message& message) {
       const bool is_of_commands =
@@ -73,8 +78,16 @@ RedisWords GetOfRound(int round) {
   return {"GET", KeyOfRound(round)};
 }
 
-TEST(CommandRoundsTest, ALoneCommandTakesFewMessages) {
-  CommandRounds region(3, 1);
+// An upgraded system has the same counts before it is finalized.
+class CommandRoundsTest : public testing::TestWithParam<Origin> {};
+
+INSTANTIATE_TEST_SUITE_P(, CommandRoundsTest, testing::Values(Origin::kFinalized, Origin::kFormat4),
+                         [](const auto& one) {
+                           return one.param == Origin::kFormat4 ? "Format4" : "NewestFormat";
+                         });
+
+TEST_P(CommandRoundsTest, ALoneCommandTakesFewMessages) {
+  CommandRounds region(GetParam(), 3, 1);
   EXPECT_LE(region.MessagesOf(GetOfRound), 2);
   EXPECT_LE(region.MessagesOf([](int round) {
     return RedisWords{"SET", KeyOfRound(round), "v"};
@@ -88,18 +101,18 @@ TEST(CommandRoundsTest, ALoneCommandTakesFewMessages) {
   EXPECT_LE(region.MessagesOf(mget), 8);
 }
 
-TEST(CommandRoundsTest, WritesOfAnotherRegionCostAReadNoRound) {
-  CommandRounds region(3, 2);
+TEST_P(CommandRoundsTest, WritesOfAnotherRegionCostAReadNoRound) {
+  CommandRounds region(GetParam(), 3, 2);
   region.WriteElsewhere();
   region.s.RunFor(milliseconds(300));
   EXPECT_LE(region.MessagesOf(GetOfRound), 2);
 }
 
 // A sync takes much longer than all messages together, so the time says how many follow each other.
-TEST(CommandRoundsTest, AWriteWaitsForOneSync) {
+TEST_P(CommandRoundsTest, AWriteWaitsForOneSync) {
   const Duration sync = milliseconds(15);
   for (const std::uint32_t nodes : {1U, 3U}) {
-    CommandRounds region(nodes, 1);
+    CommandRounds region(GetParam(), nodes, 1);
     region.SetSyncTime(sync);
     std::vector<Duration> times;
     for (int i = 0; i < kRounds; ++i) {
@@ -115,8 +128,8 @@ TEST(CommandRoundsTest, AWriteWaitsForOneSync) {
   }
 }
 
-TEST(CommandRoundsTest, RowsShareTheSyncsOfLaterVotes) {
-  CommandRounds region(3, 1);
+TEST_P(CommandRoundsTest, RowsShareTheSyncsOfLaterVotes) {
+  CommandRounds region(GetParam(), 3, 1);
   const std::uint64_t before = region.Syncs();
   for (int i = 0; i < 3 * kRounds; ++i) region.Say(i, {"SET", KeyOfRound(i), "v"});
   EXPECT_LT(region.Syncs() - before, 3 * kRounds * 22 / 10) << "two for each write, and a few";

@@ -302,7 +302,7 @@ TEST_F(LoadingOfOneRegionTest, ItNeedsNoGatewayAndIsReadyOnlyWithFormat3) {
   for (int i = 0; i < 2000 && s_.Ask(kOne, api::GetReadiness{}).status != Status::kOk; ++i) {
     s_.RunFor(std::chrono::milliseconds(1));
   }
-  EXPECT_EQ(s_.cluster().ring_node(kOne).ring().format(), kPreviousFormat);
+  EXPECT_EQ(s_.cluster().ring_node(kOne).ring().format(), kOldestRunningFormat);
   EXPECT_EQ(OnceLoaded({"ZADD", "board", "1", "ada"}), ":1");
 }
 

@@ -1,4 +1,4 @@
-// Disks of format 2 are opened as format 3 once no region runs that format. Format 4 needs an
+// Disks of format 2 are opened as format 3 once no region runs that format. A later one needs an
 // operator, except in a new system.
 
 #include <gmock/gmock.h>
@@ -73,7 +73,7 @@ TEST_F(UpgradeTest, AStoppedSystemOpensAsFormat3AndKeepsItsEpoch) {
   Stop({1, 2, 3});
   Start({1, 2, 3});
   s_.RunFor(seconds(5));
-  EXPECT_THAT(Formats(), Each(kPreviousFormat));
+  EXPECT_THAT(Formats(), Each(kOldestRunningFormat));
   EXPECT_EQ(s_.cluster().ring({3}).topology().epoch, Epoch{1});
   EXPECT_EQ(s_.Put(kFirst, "milk", "2 litres").status, Status::kOk);
   EXPECT_EQ(s_.Ask(kFirst, api::FinalizeUpgrade{}).status, Status::kOk);
@@ -86,7 +86,7 @@ TEST_F(UpgradeTest, AWipedRegionDoesNotEndTheChanceToRollBack) {
   for (const std::uint32_t node : {1U, 2U, 3U}) s_.LoseDisk(Scenario::Node(1, node));
   Start({1, 2, 3});
   s_.RunFor(seconds(20));
-  EXPECT_THAT(Formats(), Each(kPreviousFormat));
+  EXPECT_THAT(Formats(), Each(kOldestRunningFormat));
 }
 
 TEST_F(UpgradeTest, ADeadNodeHoldsNobodyUpAndFollowsLater) {
@@ -97,11 +97,11 @@ TEST_F(UpgradeTest, ADeadNodeHoldsNobodyUpAndFollowsLater) {
   }
   Start({1, 2, 3}, kFirst);
   s_.RunFor(seconds(12));
-  EXPECT_THAT(Formats({2, 3}), Each(kPreviousFormat));
+  EXPECT_THAT(Formats({2, 3}), Each(kOldestRunningFormat));
   EXPECT_EQ(s_.Put(Scenario::Node(1, 2), "milk", "2 litres").status, Status::kOk);
   s_.Restart(kFirst);
   s_.RunFor(seconds(5));
-  EXPECT_THAT(Formats(), Each(kPreviousFormat));
+  EXPECT_THAT(Formats(), Each(kOldestRunningFormat));
 }
 
 TEST_F(UpgradeTest, ANodeBesideFormat2WritesNothingSaysWhatToDoAndGivesUp) {
@@ -139,7 +139,7 @@ TEST_F(UpgradeTest, ARegionWaitsUntilTheOthersHaveStopped) {
   Stop({2, 3});
   Start({2, 3});
   s_.RunFor(seconds(10));
-  EXPECT_THAT(Formats(), Each(kPreviousFormat));
+  EXPECT_THAT(Formats(), Each(kOldestRunningFormat));
 }
 
 TEST_F(UpgradeTest, ASilentRegionIsNamedAndAwaitedUntilAnOperatorForcesIt) {
@@ -150,7 +150,7 @@ TEST_F(UpgradeTest, ASilentRegionIsNamedAndAwaitedUntilAnOperatorForcesIt) {
   EXPECT_THAT(Formats({1, 2}), Each(kOldestFormat));
   EXPECT_EQ(s_.Ask(kFirst, api::AdmitClients{}).status, Status::kOk);
   s_.RunFor(seconds(5));
-  EXPECT_THAT(Formats({1, 2}), Each(kPreviousFormat));
+  EXPECT_THAT(Formats({1, 2}), Each(kOldestRunningFormat));
 }
 
 TEST_F(UpgradeTest, AnOpenVoteOfASlotIsWritten) {
@@ -181,7 +181,7 @@ TEST_F(UpgradeTest, TheFormatOutlastsAChangeOfTheTopology) {
   next.regions.front().nodes.front().weight = 50;
   ASSERT_EQ(s_.Apply(kFirst, next).status, Status::kOk);
   s_.RunFor(seconds(20));
-  EXPECT_THAT(Formats(), Each(kPreviousFormat));
+  EXPECT_THAT(Formats(), Each(kOldestRunningFormat));
 }
 
 class NewSystemTest : public UpgradeTest {
@@ -192,19 +192,103 @@ class NewSystemTest : public UpgradeTest {
 TEST_F(NewSystemTest, ItTakesTheNewestFormatByItself) {
   s_.RunFor(seconds(2));
   EXPECT_THAT(Formats(), Each(kNewestFormat));
-  EXPECT_THAT(s_.Status(kFirst), HasSubstr(R"("in_force":4)"));
+  EXPECT_THAT(s_.Status(kFirst), HasSubstr(R"("in_force":5)"));
 }
 
-TEST_F(NewSystemTest, ItServesWithoutItsLastGatewayAndTakesFormat4WithIt) {
+TEST_F(NewSystemTest, ItServesWithoutItsLastGatewayAndTakesTheNewestFormatWithIt) {
   const ProcessId late = Scenario::Gateway(2, 2);
   Stop({1, 2, 3});
   for (const ProcessId node : s_.cluster().nodes()) s_.LoseDisk(node);
   Start({1, 2, 3}, late);
   s_.RunFor(seconds(10));
-  EXPECT_THAT(Formats(), Each(kPreviousFormat));
+  EXPECT_THAT(Formats(), Each(kOldestRunningFormat));
   s_.Restart(late);
   s_.RunFor(seconds(10));
   EXPECT_THAT(Formats(), Each(kNewestFormat));
+}
+
+TEST_F(NewSystemTest, BesideRelease04ItTakesFormat4AndRisesNoFurtherUnasked) {
+  const ProcessId old = Scenario::Node(2, 3);
+  Stop({1, 2, 3});
+  for (const ProcessId node : s_.cluster().nodes()) s_.LoseDisk(node);
+  s_.cluster().Install(old, true);
+  Start({1, 2, 3});
+  s_.RunFor(seconds(5));
+  EXPECT_THAT(Formats(), Each(4));
+  Replace(old);
+  s_.RunFor(seconds(20));
+  EXPECT_THAT(Formats(), Each(4));
+}
+
+TEST_F(NewSystemTest, HeldToProtocol4ItTakesFormat4) {
+  Stop({1, 2, 3});
+  for (const ProcessId gateway : s_.cluster().gateways()) s_.cluster().Install(gateway, true);
+  for (const ProcessId node : s_.cluster().nodes()) {
+    s_.LoseDisk(node);
+    s_.cluster().Install(node, true);
+  }
+  Start({1, 2, 3});
+  s_.RunFor(seconds(5));
+  EXPECT_THAT(Formats(), Each(4));
+}
+
+class Format4Test : public UpgradeTest {
+ protected:
+  Format4Test() : UpgradeTest(Origin::kFormat4) {
+    s_.UpgradeAll();
+    s_.RunFor(seconds(10));
+  }
+};
+
+TEST_F(Format4Test, FinalizingNamesAProcessThatWentBackToRelease04) {
+  const ProcessId old = Scenario::Node(3, 2);
+  s_.Crash(old);
+  s_.cluster().Install(old, true);
+  s_.Restart(old);
+  s_.RunFor(seconds(5));
+  EXPECT_EQ(s_.Ask(kFirst, api::FinalizeUpgrade{}, 12'000).message, "not upgraded: r3-2");
+  Replace(old);
+  s_.RunFor(seconds(20));
+  EXPECT_THAT(Formats(), Each(4));
+  EXPECT_EQ(s_.Ask(kFirst, api::FinalizeUpgrade{}, 12'000).status, Status::kOk);
+  s_.RunFor(seconds(5));
+  EXPECT_THAT(Formats(), Each(kNewestFormat));
+}
+
+TEST_F(Format4Test, ARegionThatStopsRightAfterTheSurveyFollowsLater) {
+  ASSERT_EQ(s_.Ask(kFirst, api::FinalizeUpgrade{}, 12'000).status, Status::kOk);
+  ASSERT_THAT(Formats({3}), Each(4));
+  Stop({3});
+  s_.RunFor(seconds(30));
+  Start({3});
+  s_.RunFor(seconds(10));
+  EXPECT_THAT(Formats(), Each(kNewestFormat));
+}
+
+TEST_F(Format4Test, OnlyGatewaysPollForTheNextFormatAndOnlyUntilItComes) {
+  const auto notices_by_role = [this] {
+    std::map<Role, int> notices;
+    s_.cluster().network().Watch([&](const Message& message) {
+      if (!UnpackIf<local::FormatNotice>(message.body)) return;
+      ++notices[message.to.role == Role::kNode ? Role::kNode : message.from.role];
+    });
+    s_.RunFor(seconds(10));
+    s_.cluster().network().Watch({});
+    return notices;
+  };
+  // Each of six gateways asks the four of the other regions once a second.
+  EXPECT_THAT(notices_by_role(),
+              testing::ElementsAre(testing::Pair(Role::kGateway, testing::Le(6 * 4 * 11))));
+  ASSERT_EQ(s_.Ask(kFirst, api::FinalizeUpgrade{}, 12'000).status, Status::kOk);
+  s_.RunFor(seconds(5));
+  EXPECT_THAT(notices_by_role(), testing::IsEmpty());
+}
+
+TEST(LargeFormat4Test, FinalizingReachesNodesThatHaveNotBeenHeardLately) {
+  Scenario s({40, 1, 1, 3, 4, 1}, 5, Plant::kNothing, Origin::kFormat4);
+  s.UpgradeAll();
+  s.RunFor(seconds(15));
+  EXPECT_EQ(s.Ask(Scenario::Node(1, 1), api::FinalizeUpgrade{}, 12'000).message, "");
 }
 
 class Format3Test : public UpgradeTest {
@@ -223,7 +307,7 @@ TEST_F(Format3Test, FinalizingNamesAProcessOfRelease03) {
   EXPECT_EQ(s_.Ask(kFirst, api::FinalizeUpgrade{}, 12'000).message, "not upgraded: r3-2");
   Replace(last);
   s_.RunFor(seconds(20));
-  EXPECT_THAT(Formats(), Each(kPreviousFormat));
+  EXPECT_THAT(Formats(), Each(kOldestRunningFormat));
   EXPECT_EQ(s_.Ask(kFirst, api::FinalizeUpgrade{}, 12'000).status, Status::kOk);
   s_.RunFor(seconds(5));
   EXPECT_THAT(Formats(), Each(kNewestFormat));

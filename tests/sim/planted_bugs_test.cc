@@ -274,6 +274,7 @@ TEST(PlantedBugsTest, AnExpiredWinnerThatIsErasedBeforeItsLoserArrivesIsFound) {
 TEST(PlantedBugsTest, AnUpgradeThatIsFinalizedBesideThePreviousReleaseIsFound) {
   ExpectFound(Plant::kFinalizeEarly, "finalized: ");
   ExpectFound(Plant::kFinalizeBeside03, "still runs release 0.3");
+  ExpectFound(Plant::kFinalizeBeside04, "still runs release 0.4");
 }
 
 TEST(PlantedBugsTest, AGlobalWriteThatOnlyOneRegionHoldsIsFound) {

@@ -65,6 +65,13 @@ class TidyTest(unittest.TestCase):
         for path in ("src/types/keys/sorted_set_key.h", "src/crdt/kind_traits.h", "src/sim/a.h"):
             self.silent({path: text})
 
+    def test_a_relative_or_unnamed_format(self):
+        for code in ("format >= kNewestFormat", "format < kPreviousFormat", "ring.format() >= 4",
+                     "speaks == kNewestProtocol", "formats.is_final()"):
+            text = HEADER + f"bool is_on = {code};\n"
+            self.says({"src/node/a.h": text}, "a.h:5", "ask for a capability")
+            self.silent({"src/local/upgrade/a.h": text})
+
     def test_a_command_name_that_decides(self):
         for code in ('call.command->name == "get"', 'command.name.ends_with("scan")',
                      'FindCommand(words[0])->group != "hash"', "name = call.command->name",

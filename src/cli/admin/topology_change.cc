@@ -7,6 +7,7 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "base/capability.h"
 #include "cli/admin/consent.h"
 #include "cli/admin/order.h"
 #include "cli/admin/reachability.h"
@@ -157,9 +158,10 @@ int Apply(const CommonOptions& common, const ChangeOptions& options) {
   if (const auto refused = RefusalFor(RisksOf(*told, plan, next), options.yes)) return *refused;
   ChangeOptions order = options;
   if (!has_epoch) order.version = next.epoch.value;
-  // A node of the previous release takes a file literally, so it is sent one that leaves nothing
+  // A node of release 0.2 takes a file literally, so it is sent one that leaves nothing
   // out. Either node refuses the version if another change has come between.
-  const bool is_literal = told->format < kPreviousFormat && !told->topology.UsesFormat3();
+  const bool is_literal =
+      !Supports(told->format, Capability::kChosenIds) && !told->topology.UsesFormat3();
   const int ordered =
       GiveOrder(*told->everybody.DecidingRegion(),
                 ApplyCall(order.version, is_literal ? topology::CompleteText(next, *text) : *text));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/capability.h"
 #include "cli/backup/patience.h"
 #include "cli/backup/region_copies.h"
 #include "cli/in_force.h"
@@ -43,7 +44,8 @@ api::RestoredLayout LayoutForRestore(const topology::Topology& file, const api::
 Result<topology::Topology> GiveLayout(api::RestoredLayout layout, RegionId region) {
   const topology::Topology& given = layout.layout.topology;
   const topology::Region& restored = *given.FindRegion(region);
-  if (given.UsesFormat3()) layout.format = std::max(layout.format, kPreviousFormat);
+  if (given.UsesFormat3())
+    layout.format = std::max(layout.format, FirstFormatWith(Capability::kChosenIds));
   RegionCopies copies(given, restored);
   return Patiently([&]() -> Result<topology::Topology> {
     auto told = AskRegion(restored);

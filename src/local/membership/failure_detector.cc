@@ -59,8 +59,8 @@ void FailureDetector::Leave(Moment) {
 
 // Peers of an earlier release could neither read it nor choose their sequencers by it.
 bool FailureDetector::SetStarved(bool is_starved) {
-  const bool may_tell =
-      HasStarted() && own_.state != PeerState::kLeft && ring_.format() >= kNewestFormat;
+  const bool may_tell = HasStarted() && own_.state != PeerState::kLeft &&
+                        ring_.Supports(Capability::kStarvationNotices);
   if (!may_tell || own_.is_starved == is_starved) return false;
   own_.is_starved = is_starved;
   liveness_.SetStarved(own_.node, is_starved);

@@ -4,6 +4,7 @@
 #include <iterator>
 
 #include "api/request_rules.h"
+#include "base/capability.h"
 #include "base/fail_stop.h"
 #include "local/messages/view_messages.h"
 #include "topology/next_topology.h"
@@ -501,7 +502,8 @@ void ViewChange::Apply(Moment now, RequestTag tag, const api::ApplyTopology& com
   const topology::Layout present = PresentLayout(view_);
   const auto [wanted, plan] = PlanFile(present, file);
   if (!plan.refusals.empty()) return Refuse(tag, api::Status::kBadRequest, Lines(plan.refusals));
-  if (view_.format < kNewestFormat && NeedsFormat4(wanted) && !NeedsFormat4(present.topology)) {
+  if (!Supports(view_.format, Capability::kHomes) && NeedsFormat4(wanted) &&
+      !NeedsFormat4(present.topology)) {
     return Refuse(
         tag, api::Status::kBadRequest,
         "homes, global Pub/Sub and placements without replicas need format 4: upgrade all "
@@ -515,7 +517,7 @@ void ViewChange::Apply(Moment now, RequestTag tag, const api::ApplyTopology& com
     next.tables.emplace(region.id,
                         topology::PartitionTable::Build(next.topology, region.id, before));
   }
-  if (view_.format >= kPreviousFormat) next.LimitFallbacks();
+  if (Supports(view_.format, Capability::kShortFallbackLists)) next.LimitFallbacks();
   if (const std::size_t size = Encode(next).size(); size > topology::kLayoutBytesMax) {
     return Refuse(tag, api::Status::kBadRequest,
                   "with its tables the topology has " + std::to_string(size) +
@@ -543,7 +545,8 @@ void ViewChange::ProposeFormat(Moment now, Format format) {
 }
 
 bool ViewChange::ProposeLeftOut(Moment now, NodeId node, bool is_left_out) {
-  if (view_.format < kPreviousFormat || view_.stage != Stage::kStable) return false;
+  if (!Supports(view_.format, Capability::kLeftOutNodes) || view_.stage != Stage::kStable)
+    return false;
   if (!paxos_.IsVoter() || paxos_.HasWish()) return false;
   if (!is_left_out && !notices_.contains(ring_.Process(node))) return false;
   paxos_.Propose(now, Encode(ViewWithLeftOut(view_, node, is_left_out)));

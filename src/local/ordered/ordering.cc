@@ -185,7 +185,7 @@ void Ordering::Tick(Moment now) {
 
 // Under a view of format 2, a node of release 0.3 may still propose by slot.
 bool Ordering::HasVotesToWatch() const {
-  return ring_.format() >= kPreviousFormat && !voter_.empty();
+  return ring_.Supports(Capability::kSequencers) && !voter_.empty();
 }
 
 // A vote whose rows do not arrive has lost its sequencer, and may be decided.

@@ -70,7 +70,7 @@ void VoteLearner::OnVotes(Moment now, NodeId from, const OrderCall& call) {
       after >= OrderSlot::kCount ||
       voter_.PartitionOf({partition.placement, static_cast<std::uint16_t>(after)}) != partition;
   // No vote for a partition is cast under a view of format 2, and release 0.3 then tells none.
-  if (is_last && ring_.format() < kPreviousFormat) return OnAllTold(now, partition, from);
+  if (is_last && !ring_.Supports(Capability::kSequencers)) return OnAllTold(now, partition, from);
   next->second = is_last ? OrderSlot::kCount : static_cast<std::uint16_t>(after);
   Ask(partition, target, from);
 }

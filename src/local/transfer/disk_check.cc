@@ -78,7 +78,7 @@ void DiskCheck::AskSilent() {
 bool DiskCheck::Awaits(NodeId peer) const {
   const auto found = peers_.find(peer);
   if (found == peers_.end() || found->second.answered) return false;
-  if (ring_.format() < kNewestFormat) return ring_.HasSelf();
+  if (!ring_.Supports(Capability::kLeavingDiskChecks)) return ring_.HasSelf();
   return std::ranges::binary_search(ring_.Nodes(), NodeId{ring_.self().number});
 }
 

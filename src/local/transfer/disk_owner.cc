@@ -8,13 +8,14 @@ namespace {
 
 // The record's first byte is 1 in format 2. From format 3 on it is the format, then the revision.
 constexpr std::uint8_t kOwnerVersion = 1;
+constexpr Format kFirstRevisedFormat = 3;
 using RevisedOwner = std::pair<std::uint32_t, DiskOwner>;
 // It is there while a disk that began empty has not learned its system's format.
 constexpr ByteView kNoFormatKey = "no_format";
 
 Result<DiskOwner> DecodeOwner(ByteView stored) {
   const Format format = stored.empty() ? kNoFormat : static_cast<Format>(stored[0]);
-  if (format < kPreviousFormat) return DecodeVersioned<DiskOwner>(kOwnerVersion, stored);
+  if (format < kFirstRevisedFormat) return DecodeVersioned<DiskOwner>(kOwnerVersion, stored);
   if (format > kNewestFormat) {
     return Fail(ErrorCode::kInvalidArgument,
                 "has format " + std::to_string(format) + ", and this release reads formats up to " +
@@ -73,7 +74,7 @@ Format FormatOfDisk(const Storage& disk) {
   const auto stored = OrStop(disk.Get(Column::kMeta, kOwnerKey));
   if (!stored) return kNoFormat;
   const auto format = static_cast<Format>(stored->front());
-  if (format >= kPreviousFormat) return format;
+  if (format >= kFirstRevisedFormat) return format;
   return OrStop(disk.Get(Column::kMeta, kNoFormatKey)) ? kNoFormat : kOldestFormat;
 }
 

@@ -17,7 +17,7 @@ constexpr Duration kGivesUpAfter = std::chrono::seconds(8);
 
 // Only those who speak this protocol know the format that is next.
 constexpr Protocol ProtocolAfter(Format format) {
-  return ProtocolRequiredBy(format >= kPreviousFormat ? kNewestFormat : kPreviousFormat);
+  return ProtocolRequiredBy(static_cast<Format>(ReleaseOf(format).format + 1));
 }
 
 }  // namespace
@@ -103,8 +103,23 @@ void FormatGossip::Refuse(Moment now, ProcessId from) {
 }
 
 void FormatGossip::OnNotice(ProcessId from, const FormatNotice& notice) {
-  if (notice.format >= kPreviousFormat) Learn(std::min(notice.format, kNewestFormat));
+  if (notice.format >= kOldestRunningFormat) Learn(std::min(notice.format, kNewestFormat));
   if (notice.wants_answer && is_running() && notice.format < known()) Tell(from, false);
+}
+
+bool FormatGossip::Polls(ProcessId process, const Peer& peer) const {
+  return !is_final() && peer.speaks >= ProtocolAfter(known()) &&
+         (!IsQuiet() || process.region != ring_.self().region);
+}
+
+std::vector<ProcessId> FormatGossip::OthersOfRegion() const {
+  std::vector<ProcessId> others;
+  for (const topology::Node& node : ring_.region().nodes) others.push_back(ring_.Process(node.id));
+  for (const topology::Gateway& gateway : ring_.region().gateways) {
+    others.push_back({ring_.self().region, Role::kGateway, gateway.id});
+  }
+  std::erase(others, ring_.self());
+  return others;
 }
 
 // A node that has not opened its disk sends nothing else, so it greets its whole region.
@@ -116,19 +131,19 @@ void FormatGossip::Tick(Moment now) {
   });
   if (!is_running()) JudgePeers(now);
   for (const auto& [process, peer] : peers_) {
-    if (peer.speaks >= ProtocolAfter(known())) Tell(process, true);
+    if (Polls(process, peer)) Tell(process, true);
+  }
+  if (OwesRegionNews()) {
+    for (const ProcessId process : OthersOfRegion()) Tell(process, false);
   }
   if (known() != kOldestFormat) return;
-  const auto greet = [this](ProcessId process) {
-    if (process != ring_.self() && !peers_.contains(process)) Tell(process, true);
-  };
-  for (const topology::Node& node : ring_.region().nodes) greet(ring_.Process(node.id));
-  for (const topology::Gateway& gateway : ring_.region().gateways) {
-    greet({ring_.self().region, Role::kGateway, gateway.id});
+  for (const ProcessId process : OthersOfRegion()) {
+    if (!peers_.contains(process)) Tell(process, true);
   }
 }
 
 Instant FormatGossip::NextDeadline() const {
+  if (OwesRegionNews()) return next_notice_;
   return is_final() || (peers_.empty() && known() != kOldestFormat) ? kNever : next_notice_;
 }
 
@@ -154,19 +169,26 @@ void FormatGossip::Send(const FormatCall& call) {
   if (call.to == ring_.self()) return answers_.push_back(call);
   const Protocol needed = call.is_answer ? kFormatProtocol : ProtocolAfter(call.known);
   const std::optional<ProcessId> hop = NextHop(call.to, needed);
-  const auto peer = hop ? peers_.find(*hop) : peers_.end();
-  if (peer == peers_.end()) return;
+  if (!hop) return;
+  const auto peer = peers_.find(*hop);
+  if (peer == peers_.end()) {
+    // Without polls, a node of a large region hears only some of its peers. Every release that can
+    // be there replies to a call, at least with a notice.
+    if (IsQuiet()) turn_.Send(*hop, Pack(call));
+    return;
+  }
   if (peer->second.speaks >= needed) return turn_.Send(*hop, Pack(call));
   if (call.is_answer) return;
-  const Format newest = peer->second.speaks >= kFormatProtocol ? kPreviousFormat : kOldestFormat;
+  const Format newest = NewestFormatOf(peer->second.speaks);
   Send({call.round, call.to, call.from, true, newest, 0, newest, {}});
 }
 
+// An earlier release is answered as if its own format were the newest.
 FormatCall FormatGossip::AnswerTo(const FormatCall& question) const {
-  const bool is_of_this_release = question.newest >= kNewestFormat;
-  const Format offered = is_of_this_release ? newest() : kPreviousFormat;
+  const bool is_of_release_03 = question.newest == kNoFormat;
+  const Format offered = std::clamp(question.newest, kOldestRunningFormat, newest());
   Format told = is_running() ? known() : kNoFormat;
-  if (known() == kOldestFormat && is_of_this_release) told = FormatCall::kHasOldDisk;
+  if (known() == kOldestFormat && !is_of_release_03) told = FormatCall::kHasOldDisk;
   if (MeetsFormat2()) told = kOldestFormat;
   return {question.round, question.to,         question.from, true,
           offered,        RevisionOf(offered), told,          ring_.topology().epoch};

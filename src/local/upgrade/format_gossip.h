@@ -1,10 +1,11 @@
 // What a node or gateway knows of its system's format, and how that spreads.
 //
-//     none, or 2 from the disk ──> 3 ──> 4      It only rises. A gateway has no disk.
+//     none, or 2 from the disk ──> 3 ──> 4 ──> 5      It only rises, and may skip a step.
 //
-// Until the format is 4, a process exchanges a notice with its peers each second. After that it
-// only answers, so a finalized system pays nothing for this. A process drops all messages of
-// releases that lack its format.
+// Under a view of format 3 or less, a process exchanges a notice with its peers each second. From
+// format 4 on, only gateways of different regions do, and whoever knows more than its region's view
+// tells that region until the view has followed. So a finalized system pays nothing for this. A
+// process drops all messages of releases that lack its format.
 //
 // This release does not run format 2. A peer that does is recognized by its protocol, or by its
 // notice if it is of release 0.3. While such a peer is heard, this process is held: it takes part
@@ -35,8 +36,11 @@ inline constexpr std::string_view kWaysOutOfFormat2 =
 
 class FormatGossip {
  public:
+  // Status pages show this.
+  static constexpr FormatRelease kOwnRelease = ReleaseOf(kNewestFormat);
+
   // The references must outlive this object. `ceiling` is the newest protocol that the process
-  // speaks, but it never goes below that of format 3, and format 4 lifts it.
+  // speaks, but it never goes below that of format 3, and a later format lifts it.
   FormatGossip(const topology::Ring& ring, Turn& turn, Log& log, Protocol ceiling)
       : ring_(ring), turn_(turn), log_(log), ceiling_(std::max(ceiling, kFormatProtocol)) {}
 
@@ -55,12 +59,12 @@ class FormatGossip {
 
   Format known() const;
   // Whether the system is known to have a format that this release runs.
-  bool is_running() const { return known() >= kPreviousFormat; }
+  bool is_running() const { return known() >= kOldestRunningFormat; }
   bool is_final() const { return known() == kNewestFormat; }
   // The newest protocol that the transports may announce.
   Protocol speaks() const { return std::max(ceiling_, ProtocolRequiredBy(known())); }
-  // Under a ceiling, the process passes for release 0.3.
-  Format newest() const { return speaks() == kNewestProtocol ? kNewestFormat : kPreviousFormat; }
+  // Under a ceiling, the process passes for an earlier release.
+  Format newest() const { return NewestFormatOf(speaks()); }
   bool MeetsFormat2() const { return !is_running() && met_since_.has_value(); }
   // Names a peer of format 2, and says what to do. Requires MeetsFormat2().
   std::string Objection() const;
@@ -79,6 +83,10 @@ class FormatGossip {
     Instant next_warning;
   };
 
+  bool IsQuiet() const { return ring_.Supports(Capability::kQuietFormatGossip); }
+  bool OwesRegionNews() const { return IsQuiet() && ring_.format() < known(); }
+  bool Polls(ProcessId process, const Peer& peer) const;
+  std::vector<ProcessId> OthersOfRegion() const;
   Peer& Meet(Moment now, const Message& message);
   void JudgePeers(Moment now);
   void Tell(ProcessId process, bool wants_answer);

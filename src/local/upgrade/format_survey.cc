@@ -23,8 +23,8 @@ void AddObstacle(std::string& text, const topology::Topology& topology, const ch
 
 }  // namespace
 
-FormatSurvey::FormatSurvey(const topology::Ring& ring, std::uint64_t round)
-    : ring_(ring), round_(round), epoch_(ring.topology().epoch) {
+FormatSurvey::FormatSurvey(const topology::Ring& ring, std::uint64_t round, Format goal)
+    : ring_(ring), round_(round), goal_(goal), epoch_(ring.topology().epoch) {
   for (const topology::Region& region : ring.topology().regions) {
     if (region.id != ring.self().region) {
       if (region.gateways.empty() || ring.region().gateways.empty()) continue;
@@ -42,18 +42,14 @@ FormatSurvey::FormatSurvey(const topology::Ring& ring, std::uint64_t round)
 }
 
 FormatCall FormatSurvey::QuestionFor(ProcessId process, Format known) const {
-  return {.round = round_,
-          .from = ring_.self(),
-          .to = process,
-          .newest = kNewestFormat,
-          .known = known};
+  return {.round = round_, .from = ring_.self(), .to = process, .newest = goal_, .known = known};
 }
 
 void FormatSurvey::OnAnswer(const FormatCall& answer) {
   if (answer.round != round_ || !awaited_.contains(answer.from)) return;
   answers_[answer.from] = answer;
   // A neighbor answers for an earlier release from memory, which a restart may have outdated.
-  if (answer.newest >= kNewestFormat) awaited_.erase(answer.from);
+  if (answer.newest >= goal_) awaited_.erase(answer.from);
 }
 
 std::string FormatSurvey::Obstacles() const {
@@ -61,9 +57,9 @@ std::string FormatSurvey::Obstacles() const {
   std::vector<ProcessId> other_revision;
   std::vector<ProcessId> other_epoch;
   for (const auto& [process, answer] : answers_) {
-    if (answer.newest < kNewestFormat) {
+    if (answer.newest < goal_) {
       old.push_back(process);
-    } else if (answer.revision != kFormatRevision) {
+    } else if (answer.revision != RevisionOf(goal_)) {
       other_revision.push_back(process);
     } else if (answer.epoch != epoch_) {
       other_epoch.push_back(process);
@@ -99,12 +95,13 @@ bool FormatSurvey::FoundNoFormat2(Enough enough) const {
 
 bool FormatSurvey::FoundNewSystem() const {
   const auto is_new = [](const auto& one) { return one.second.known == kNoFormat; };
-  return !skips_a_region_ && !FoundEarlierRelease() && std::ranges::all_of(answers_, is_new);
+  return !skips_a_region_ && std::ranges::all_of(answers_, is_new);
 }
 
-bool FormatSurvey::FoundEarlierRelease() const {
-  return std::ranges::any_of(answers_,
-                             [](const auto& one) { return one.second.newest < kNewestFormat; });
+Format FormatSurvey::CommonFormat() const {
+  Format common = goal_;
+  for (const auto& [process, answer] : answers_) common = std::min(common, answer.newest);
+  return common;
 }
 
 }  // namespace meridian::local

@@ -1,9 +1,9 @@
 // The evidence for raising the format: a fresh answer from every process of the system.
 //
-//     FormatSurvey survey(ring, round);
+//     FormatSurvey survey(ring, round, goal);
 //     for (ProcessId process : survey.awaited()) ...ask it...
 //     survey.OnAnswer(answer);
-//     survey.Obstacles()     empty when every process has said that it runs this release
+//     survey.Obstacles()     empty when every process has said that it knows the format `goal`
 //
 // Regions that are away or removed are not asked; they must be upgraded before they return. A
 // region without a gateway exchanges nothing with the others, and is finalized by itself.
@@ -22,12 +22,13 @@ namespace meridian::local {
 class FormatSurvey {
  public:
   // The ring must outlive this object.
-  FormatSurvey(const topology::Ring& ring, std::uint64_t round);
+  FormatSurvey(const topology::Ring& ring, std::uint64_t round, Format goal);
 
+  Format goal() const { return goal_; }
   FormatCall QuestionFor(ProcessId process, Format known) const;
   void OnAnswer(const FormatCall& answer);
 
-  // The processes that have not said yet that they run this release.
+  // The processes that have not said yet that they know the goal.
   const std::set<ProcessId>& awaited() const { return awaited_; }
   // Why the format must not be raised, for an operator. Empty if it may be.
   std::string Obstacles() const;
@@ -37,12 +38,13 @@ class FormatSurvey {
   bool FoundNoFormat2(Enough enough) const;
   // Whether no region was left out, and nobody who has answered has ever known a format.
   bool FoundNewSystem() const;
-  // Whether somebody has said that it lacks the newest format.
-  bool FoundEarlierRelease() const;
+  // The newest format that all who have answered know, but at most the goal.
+  Format CommonFormat() const;
 
  private:
   const topology::Ring& ring_;
   std::uint64_t round_;
+  Format goal_;
   Epoch epoch_;
   bool skips_a_region_ = false;
   std::set<ProcessId> awaited_;

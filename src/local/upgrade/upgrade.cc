@@ -60,8 +60,7 @@ void Upgrade::MarkDisk() {
   on_disk_ = gossip_.known();
   SetDiskFormat(turn_, owner_, on_disk_);
   log_.Write(Severity::kInfo, "the system has format " + std::to_string(on_disk_) +
-                                  (gossip_.is_final() ? "; earlier releases" : "; release 0.2") +
-                                  " cannot open this disk");
+                                  "; releases that lack it cannot open this disk");
 }
 
 void Upgrade::Finalize(Moment now, RequestTag tag) {
@@ -86,7 +85,7 @@ void Upgrade::Finalize(Moment now, RequestTag tag) {
       return refuse(api::Status::kConflict,
                     "not upgraded: " + owner_.name + "; start it without --protocol");
     }
-    BeginSurvey(now);  // Answers from before this request are no evidence for it.
+    BeginSurvey(now, kNewestFormat);  // Answers from before this request are no evidence for it.
   }
   operators_.push_back(tag);
   operators_wait_until_ = now.monotonic + kFinalizeTimeout;
@@ -97,15 +96,21 @@ std::int64_t Upgrade::Rank() const {
                                [&](NodeId node) { return node.value < ring_.self().number; });
 }
 
+// A new system passes through the oldest format that runs, and then rises once more.
+bool Upgrade::RisesUnasked() const {
+  return is_new_system_ && gossip_.known() == kOldestRunningFormat &&
+         common_format_ > kOldestRunningFormat;
+}
+
 // Every node of a new system must answer, so there it is enough that one in each region asks.
 bool Upgrade::SurveysUnasked() const {
   if (!ring_.IsKnown() || gossip_.is_final()) return false;
-  if (gossip_.is_running()) return is_new_system_;
+  if (gossip_.is_running()) return RisesUnasked();
   return began_in_format_2_ || ring_.region().nodes.front().id.value == ring_.self().number;
 }
 
-void Upgrade::BeginSurvey(Moment now) {
-  survey_.emplace(ring_, ++last_round_);
+void Upgrade::BeginSurvey(Moment now, Format goal) {
+  survey_.emplace(ring_, ++last_round_, goal);
   survey_ends_ = now.monotonic + kSurveyTimeout;
   next_step_ = now.monotonic;
 }
@@ -123,11 +128,14 @@ void Upgrade::JudgeSurvey(Moment now) {
   const bool may_count = !is_late || (began_in_format_2_ && !has_stood_still);
   if (!gossip_.is_running() && may_count && !gossip_.MeetsFormat2() &&
       survey_->FoundNoFormat2(enough)) {
-    is_new_system_ =
-        !began_in_format_2_ && gossip_.newest() == kNewestFormat && survey_->FoundNewSystem();
-    Raise(now, kPreviousFormat);
+    is_new_system_ = !began_in_format_2_ && survey_->FoundNewSystem();
+    Raise(now, kOldestRunningFormat);
   }
-  is_new_system_ = is_new_system_ && !survey_->FoundEarlierRelease();
+  if (is_new_system_) common_format_ = std::min(common_format_, survey_->CommonFormat());
+  const Format goal = survey_->goal();
+  if (RisesUnasked() && operators_.empty() && common_format_ < goal) {
+    return BeginSurvey(now, common_format_);
+  }
   if (!survey_->awaited().empty() && !is_late) return;
   std::string obstacles = survey_->Obstacles();
   if (is_late && obstacles.empty()) obstacles = "the answers came too late; try again";
@@ -135,7 +143,7 @@ void Upgrade::JudgeSurvey(Moment now) {
   const bool is_news = std::exchange(obstacles_, obstacles) != obstacles;
   if (is_news && IsHeld() && !gossip_.MeetsFormat2()) log_.Write(Severity::kWarning, WhyHeld());
   if (!obstacles.empty()) return AnswerAll(Refused(api::Status::kConflict, obstacles));
-  if (is_new_system_ || !operators_.empty()) Raise(now, kNewestFormat);
+  if (RisesUnasked() || !operators_.empty()) Raise(now, goal);
 }
 
 void Upgrade::Raise(Moment now, Format format) {
@@ -174,7 +182,9 @@ bool Upgrade::HasWork() const {
 void Upgrade::Tick(Moment now) {
   gossip_.Tick(now);
   if (!HasWork() || now.monotonic < next_step_) return;
-  if (!survey_ && SurveysUnasked() && now.monotonic >= next_survey_) BeginSurvey(now);
+  if (!survey_ && SurveysUnasked() && now.monotonic >= next_survey_) {
+    BeginSurvey(now, RisesUnasked() ? common_format_ : kNewestFormat);
+  }
   const bool is_slow = ++steps_ > kQuickSteps && operators_.empty();
   next_step_ = now.monotonic + (is_slow ? kSlowUpgradeStep : kUpgradeStep);
   if (gossip_.is_final() || (operators_.empty() && !SurveysUnasked())) survey_.reset();

@@ -2,8 +2,10 @@
 //
 //     to 3   empty disks        survey: all nodes answer, and nobody runs format 2
 //            disks of format 2  the same; after a wait, most nodes of each region do
-//     to 4   operator           survey: every process runs this release
+//     to 5   operator           survey: every process runs this release
 //            a new system       the same, where the first survey found that nobody had a format
+//
+// A new system with processes of an earlier release takes the newest format that all of them know.
 //
 // Then, or when another process says so (format_gossip.h), the disk is marked, and the region
 // decides a view with the new format.
@@ -64,9 +66,10 @@ class Upgrade final : public Part {
 
  private:
   std::int64_t Rank() const;
+  bool RisesUnasked() const;
   bool SurveysUnasked() const;
   bool HasWork() const;
-  void BeginSurvey(Moment now);
+  void BeginSurvey(Moment now, Format goal);
   void JudgeSurvey(Moment now);
   void Raise(Moment now, Format format);
   bool AwaitsView() const;
@@ -82,6 +85,7 @@ class Upgrade final : public Part {
   Format on_disk_ = kNoFormat;
   bool began_in_format_2_ = false;
   bool is_new_system_ = false;
+  Format common_format_ = gossip_.newest();  // No survey has found a process that lacks it.
   std::uint64_t last_round_;
   std::optional<FormatSurvey> survey_;
   Instant survey_ends_{};

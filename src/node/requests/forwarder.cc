@@ -60,7 +60,7 @@ void Forwarder::Start(Moment now, std::uint64_t id, KeyRequest request, Duration
   started.slot = local::SlotOfToken(token);
   if (IsOrdered(started.command)) {
     const bool has_receipt =
-        started.writes() && ring_.format() >= kNewestFormat && request.list->primaries > 1;
+        started.writes() && ring_.Supports(Capability::kReceipts) && request.list->primaries > 1;
     if (has_receipt && !route.attempt) {
       route.attempt = {{Self(), id}, static_cast<std::uint32_t>(Milliseconds(timeout)) + 1};
     }

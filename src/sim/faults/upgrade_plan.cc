@@ -15,7 +15,7 @@ constexpr int kTriesToFinalize = 12;
 Origin DrawOrigin(Random random) {
   const std::uint64_t drawn = random.Below(6);
   if (drawn == 0) return Origin::kFormat2;
-  if (drawn == 2) return Origin::kFormat3;
+  if (drawn == 2) return random.OneIn(2) ? Origin::kFormat3 : Origin::kFormat4;
   return drawn == 1 ? Origin::kNew : Origin::kFinalized;
 }
 
@@ -27,7 +27,7 @@ std::vector<ProcessId> UpgradePlan::Processes() const {
 
 void UpgradePlan::Start() {
   if (origin_ == Origin::kFinalized || origin_ == Origin::kNew) return;
-  if (origin_ == Origin::kFormat3) Finalize(kTriesToFinalize);
+  if (IsRolling()) Finalize(kTriesToFinalize);
   // The model of release 0.2 stays in its format only while it waits for another node. So the only
   // node of a system is replaced before it has run.
   if (origin_ == Origin::kFormat2 && cluster_.nodes().size() == 1) {
@@ -83,10 +83,10 @@ void UpgradePlan::CheckDisks(Violations& violations) const {
 
 void UpgradePlan::Look(Violations& violations) {
   if (origin_ == Origin::kFormat2) LookAtFormat2(violations);
-  if (origin_ == Origin::kFormat3) LookAtFormat3(violations);
+  if (IsRolling()) LookAtFinalizing(violations);
 }
 
-void UpgradePlan::LookAtFormat3(Violations& violations) {
+void UpgradePlan::LookAtFinalizing(Violations& violations) {
   const auto is_final = [this](ProcessId process) {
     return cluster_.IsUp(process) && cluster_.formats(process).is_final();
   };
@@ -102,7 +102,8 @@ void UpgradePlan::LookAtFormat3(Violations& violations) {
         (process.role != Role::kNode ||
          std::ranges::count(region->nodes, NodeId{process.number}, &topology::Node::id) != 0);
     if (takes_part && cluster_.RunsPreviousRelease(process))
-      violations.Add("finalized: " + ToString(process) + " still runs release 0.3");
+      violations.Add("finalized: " + ToString(process) + " still runs release " +
+                     (origin_ == Origin::kFormat3 ? "0.3" : "0.4"));
   }
 }
 
@@ -113,7 +114,8 @@ void UpgradePlan::LookAtFormat2(Violations& violations) {
     if (!cluster_.IsUp(process)) continue;
     is_any_running |= cluster_.formats(process).is_running();
     if (cluster_.formats(process).is_final() && cluster_.disks_lost().empty())
-      violations.Add("finalized: " + ToString(process) + " has format 4, and nobody asked");
+      violations.Add("finalized: " + ToString(process) +
+                     " has the newest format, and nobody asked");
     if (cluster_.formats(process).HasGivenUp()) Restart(process);
   }
   if (!is_any_running || std::exchange(has_left_format_2_, true)) return;
@@ -135,7 +137,7 @@ std::optional<std::string> UpgradePlan::Complaint() const {
     const bool is_member = ring.IsKnown() && cluster_.ring(node.region).HasNode({node.number});
     const bool is_due = is_finalized_ && ring.removed() == Epoch{};
     const Format wanted =
-        std::max(is_due ? kNewestFormat : kPreviousFormat, cluster_.formats(node).known());
+        std::max(is_due ? kNewestFormat : kOldestRunningFormat, cluster_.formats(node).known());
     if (is_member && ring.format() < wanted) {
       return ToString(node) + " still has format " + std::to_string(ring.format());
     }

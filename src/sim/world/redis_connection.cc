@@ -30,7 +30,7 @@ bool MayRunInParts(const api::Command& command) {
 }  // namespace
 
 bool HasSequencers(const SimCluster& cluster, ProcessId node) {
-  return cluster.at(node).up() && cluster.ring_node(node).ring().format() >= kPreviousFormat;
+  return cluster.at(node).up() && cluster.ring_node(node).ring().Supports(Capability::kSequencers);
 }
 
 RedisConnection::RedisConnection(SimCluster& cluster, ProcessId node,

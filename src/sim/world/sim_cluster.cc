@@ -170,15 +170,18 @@ void SimCluster::Install(ProcessId process, bool is_previous) {
 }
 
 Protocol SimCluster::ProtocolOf(ProcessId process) const {
-  const bool lies =
-      options_.plant == Plant::kFinalizeEarly || options_.plant == Plant::kFinalizeBeside03;
+  const bool lies = options_.plant == Plant::kFinalizeEarly ||
+                    options_.plant == Plant::kFinalizeBeside03 ||
+                    options_.plant == Plant::kFinalizeBeside04;
   if (lies || !RunsPreviousRelease(process)) return kNewestProtocol;
-  return options_.origin == Origin::kFormat2 ? kFormatProtocol - 1 : kFormatProtocol;
+  if (options_.origin == Origin::kFormat2) return kFormatProtocol - 1;
+  return ProtocolRequiredBy(options_.origin == Origin::kNew ? kPreviousFormat : FirstFormat());
 }
 
 Format SimCluster::FirstFormat() const {
   if (options_.origin == Origin::kFinalized) return kNewestFormat;
-  return options_.origin == Origin::kFormat3 ? kPreviousFormat : kOldestFormat;
+  if (options_.origin == Origin::kFormat4) return 4;
+  return options_.origin == Origin::kFormat3 ? 3 : kOldestFormat;
 }
 
 const local::FormatGossip& SimCluster::formats(ProcessId process) const {
@@ -292,7 +295,7 @@ SimProcess::Factory SimCluster::FactoryOf(ProcessId process, const topology::Top
       wan::GatewayOptions options;
       options.topology = file;
       options.self = process;
-      if (options_.origin == Origin::kFormat3) options.protocol_ceiling = ProtocolOf(process);
+      if (options_.origin != Origin::kFormat2) options.protocol_ceiling = ProtocolOf(process);
       options.boot_id = HashOf(ToString(process), ++starts_) | 1;
       options.beats_per_held_dots = options_.beats_per_held_dots;
       options.large_messages = options_.large_messages;
@@ -348,7 +351,7 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
   if (options_.plant == Plant::kHideStalls) options.cpu_clock = RacingCpuClock;
   if (options_.plant == Plant::kReadWholeLeaves) options.verifying.small_leaf_rows = SIZE_MAX;
   options.view_change.first_format = FirstFormat();
-  if (options_.origin == Origin::kFormat3) options.protocol_ceiling = ProtocolOf(process);
+  if (options_.origin != Origin::kFormat2) options.protocol_ceiling = ProtocolOf(process);
   if (Encode(file) == Encode(first_view_->layout.topology))
     options.view_change.first_view = first_view_;
   options.loading.disk_birth = 1 + copies_[process];

@@ -60,6 +60,7 @@ enum class Plant {
   kEraseAtCut,       // a line proves no more than the stable cut: expired winners go too early
   kFinalizeEarly,    // release 0.2 answers a survey as if it were this one
   kFinalizeBeside03,  // so does release 0.3
+  kFinalizeBeside04,  // so does release 0.4
   kConfirmEarly,      // a write at global_quorum is confirmed without waiting for another region
   kHideRemoteRows,    // other regions that are asked for a row say that they have none
   kForgetGoals,       // gateways testify that their regions have acknowledged nothing
@@ -104,6 +105,7 @@ enum class Origin {
   kNew,        // Its disks are empty, and it finds out that no region has a format.
   kFormat2,    // Its disks have format 2, and all its processes run release 0.2.
   kFormat3,    // It has format 3 from its first view on, and all its processes run release 0.3.
+  kFormat4,    // It has format 4 from its first view on, and all its processes run release 0.4.
 };
 
 struct ClusterOptions {
@@ -169,7 +171,7 @@ class SimCluster {
 
   // Chooses whether the process's next start is of the release that the system began with. That is
   // modelled by this one: as 0.2 it announces protocol 2 and hears nothing, so it never opens its
-  // disk, and as 0.3 it is held to protocol 3.
+  // disk, and as a later release it is held to that one's protocol.
   void Install(ProcessId process, bool is_previous);
   bool RunsPreviousRelease(ProcessId process) const { return running_previous_.contains(process); }
   // Requires that the process is up.

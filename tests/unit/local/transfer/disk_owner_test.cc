@@ -70,24 +70,28 @@ TEST_F(DiskOwnerTest, ADiskThatNamesNobodyAndIsNotEmptyIsRefused) {
 TEST_F(DiskOwnerTest, ADiskKeepsTheFormatThatItHasLearned) {
   Turn turn(NodeOf(1), disk);
   EXPECT_EQ(ClaimDisk(turn, self), kNoFormat);
-  for (const Format format : {kOldestFormat, kPreviousFormat}) {
+  for (const Format format : {kOldestFormat, kOldestRunningFormat}) {
     SetDiskFormat(turn, self, format);
     disk.Apply(turn.Take().writes);
     EXPECT_EQ(ClaimDisk(turn, self), format);
     EXPECT_EQ(Refusal(self), "");
   }
   EXPECT_EQ(**disk.Get(Column::kMeta, "owner"), "\3\10\4test\1\1\4r1-1");
+  SetDiskFormat(turn, self, 4);
+  disk.Apply(turn.Take().writes);
+  EXPECT_EQ(Refusal(self), "");
+  EXPECT_EQ(**disk.Get(Column::kMeta, "owner"), "\4\2\4test\1\1\4r1-1");
   SetDiskFormat(turn, self, kNewestFormat);
   disk.Apply(turn.Take().writes);
   EXPECT_EQ(ClaimDisk(turn, self), kNewestFormat);
   EXPECT_EQ(Refusal(self), "");
   EXPECT_EQ(**disk.Get(Column::kMeta, "owner"),
-            "\4" + Encode(kFormatRevision) + "\4test\1\1\4r1-1");
+            "\5" + Encode(kFormatRevision) + "\4test\1\1\4r1-1");
 }
 
 TEST_F(DiskOwnerTest, ANewerFormatAndAnotherRevisionAreRefusedByName) {
-  disk.Apply({{2}, {{Column::kMeta, "owner", "\5 whatever follows"}}});
-  EXPECT_TRUE(Refusal(self).starts_with("has format 5, ")) << Refusal(self);
+  disk.Apply({{2}, {{Column::kMeta, "owner", "\6 whatever follows"}}});
+  EXPECT_TRUE(Refusal(self).starts_with("has format 6, ")) << Refusal(self);
   disk.Apply({{3}, {{Column::kMeta, "owner", "\3\77 whatever follows"}}});
   EXPECT_TRUE(Refusal(self).starts_with("has revision 63 of format 3, ")) << Refusal(self);
 }

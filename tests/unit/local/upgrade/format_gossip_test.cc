@@ -46,7 +46,7 @@ TEST_F(FormatGossipTest, Release03IsAskedBeforeItIsHeard) {
   EXPECT_TRUE(Admits(0, 2, kFormatProtocol));
   Notify(2, kFormatProtocol, kOldestFormat);
   EXPECT_TRUE(gossip_.MeetsFormat2());
-  Notify(2, kFormatProtocol, kPreviousFormat);
+  Notify(2, kFormatProtocol, kOldestRunningFormat);
   EXPECT_TRUE(Admits(0, 2, kFormatProtocol));
 }
 
@@ -80,19 +80,19 @@ TEST_F(FormatGossipTest, AFinalizedProcessRefusesRelease02AndSaysSoOnce) {
 }
 
 TEST_F(FormatGossipTest, TheFormatNeverFalls) {
-  gossip_.Learn(kPreviousFormat);
+  gossip_.Learn(kOldestRunningFormat);
   Notify(2, kFormatProtocol, kOldestFormat);
-  EXPECT_EQ(gossip_.known(), kPreviousFormat);
+  EXPECT_EQ(gossip_.known(), kOldestRunningFormat);
   EXPECT_THAT(Receivers(), testing::ElementsAre(NodeOf(2)));
 }
 
 TEST_F(FormatGossipTest, Release03TakesPartUntilFormat4) {
-  gossip_.Learn(kPreviousFormat);
+  gossip_.Learn(kOldestRunningFormat);
   EXPECT_TRUE(Admits(0, 2, kFormatProtocol));
   EXPECT_TRUE(Admits(0, 3, kNewestProtocol));
   gossip_.Tick(At(0));
-  gossip_.Send({.round = 7, .from = NodeOf(1), .to = NodeOf(2), .known = kPreviousFormat});
-  EXPECT_EQ(gossip_.TakeAnswers().at(0).newest, kPreviousFormat);
+  gossip_.Send({.round = 7, .from = NodeOf(1), .to = NodeOf(2), .known = kOldestRunningFormat});
+  EXPECT_EQ(gossip_.TakeAnswers().at(0).newest, kOldestRunningFormat);
   EXPECT_THAT(Receivers(), testing::ElementsAre(NodeOf(3)));
   Notify(3, kNewestProtocol, kNewestFormat);
   EXPECT_FALSE(Admits(0, 2, kFormatProtocol));
@@ -102,14 +102,34 @@ TEST_F(FormatGossipTest, Release03IsAnsweredInItsOwnTerms) {
   const FormatCall question{.round = 7, .from = NodeOf(2), .to = NodeOf(1)};
   gossip_.Take(At(0), {NodeOf(2), NodeOf(1), Pack(question), 1, kFormatProtocol});
   const FormatCall answer = SentOf<FormatCall>(node_.End()).at(0).message;
-  EXPECT_EQ(answer.newest, kPreviousFormat);
+  EXPECT_EQ(answer.newest, kOldestRunningFormat);
   EXPECT_EQ(answer.revision, 8U);
+}
+
+TEST_F(FormatGossipTest, Release04IsAnsweredInItsOwnTerms) {
+  gossip_.Learn(3);
+  const FormatCall question{
+      .round = 7, .from = NodeOf(2), .to = NodeOf(1), .newest = 4, .known = 3};
+  gossip_.Take(At(0), {NodeOf(2), NodeOf(1), Pack(question), 1, 4});
+  const FormatCall answer = SentOf<FormatCall>(node_.End()).at(0).message;
+  EXPECT_EQ(answer.newest, 4);
+  EXPECT_EQ(answer.revision, 2U);
+}
+
+TEST_F(FormatGossipTest, Release04TakesPartUntilFormat5) {
+  gossip_.Learn(4);
+  EXPECT_TRUE(Admits(0, 2, 4));
+  EXPECT_FALSE(Admits(0, 3, 3));
+  gossip_.Send({.round = 7, .from = NodeOf(1), .to = NodeOf(2), .newest = 5, .known = 4});
+  EXPECT_EQ(gossip_.TakeAnswers().at(0).newest, 4);
+  Notify(3, 5, 5);
+  EXPECT_FALSE(Admits(0, 2, 4));
 }
 
 TEST_F(FormatGossipTest, Format4LiftsACeiling) {
   FormatGossip held(node_.ring, node_.turn, *this, kFormatProtocol);
-  held.Learn(kPreviousFormat);
-  EXPECT_EQ(held.newest(), kPreviousFormat);
+  held.Learn(kOldestRunningFormat);
+  EXPECT_EQ(held.newest(), kOldestRunningFormat);
   held.Learn(kNewestFormat);
   EXPECT_EQ(held.speaks(), kNewestProtocol);
 }

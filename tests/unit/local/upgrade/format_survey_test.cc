@@ -15,7 +15,7 @@ class FormatSurveyTest : public testing::Test {
 
   // Its regions have no gateways, so only the first is asked.
   topology::Ring ring_{SmallTopology(), NodeOf(1)};
-  FormatSurvey survey_{ring_, 7};
+  FormatSurvey survey_{ring_, 7, kNewestFormat};
 };
 
 TEST_F(FormatSurveyTest, OnlyAnswersOfThisRoundCount) {

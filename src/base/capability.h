@@ -1,0 +1,60 @@
+// What a system may store and do in each format (base/format.h).
+//
+//     if (ring.Supports(Capability::kReceipts)) ...
+//
+// A capability comes with one format, and all later formats have it. Its number never changes once
+// it is released, so a new format switches nothing off in a system that has not been finalized.
+
+#pragma once
+
+#include <cstdint>
+
+#include "base/format.h"
+
+namespace meridian {
+
+enum class Capability : std::uint8_t {
+  kSequencers,          // One node orders a partition. Without that, this release serves no client.
+  kShortFallbackLists,  // Preference lists have few fallbacks, and views say since when.
+  kLeftOutNodes,        // A view can leave a dead node out of garbage collection.
+  kChosenIds,           // The system chooses and retires the ids of a topology.
+  kOneRoundWrites,      // A sequencer answers after one synced round.
+  kSlotBarriers,        // A barrier names the slots that it is about.
+  kReceipts,            // Sequencers keep receipts of forwarded writes.
+  kBundles,             // A turn's messages to one peer travel together.
+  kStarvationNotices,   // A node tells its peers that it lacks CPU.
+  kStartingRefusals,    // A starting node refuses what is forwarded to it.
+  kLeavingDiskChecks,   // Peers answer the disk check of a node that leaves the ring.
+  kBlobFiles,           // Large values are stored beside the table files.
+  kHyperLogLogs,
+  kHomes,  // This includes lists, streams, global Pub/Sub and placements without replicas.
+  kQuietFormatGossip,  // Nodes do not poll their peers for a later format.
+};
+
+// Returns the first format that has the capability.
+constexpr Format FirstFormatWith(Capability capability) {
+  switch (capability) {
+    case Capability::kSequencers:
+    case Capability::kShortFallbackLists:
+    case Capability::kLeftOutNodes:
+    case Capability::kChosenIds: return 3;
+    case Capability::kOneRoundWrites:
+    case Capability::kSlotBarriers:
+    case Capability::kReceipts:
+    case Capability::kBundles:
+    case Capability::kStarvationNotices:
+    case Capability::kStartingRefusals:
+    case Capability::kLeavingDiskChecks:
+    case Capability::kBlobFiles:
+    case Capability::kHyperLogLogs:
+    case Capability::kHomes:
+    case Capability::kQuietFormatGossip: return 4;
+  }
+  return UINT8_MAX;  // No format has a number that is no capability.
+}
+
+constexpr bool Supports(Format format, Capability capability) {
+  return format >= FirstFormatWith(capability);
+}
+
+}  // namespace meridian
