@@ -234,11 +234,10 @@ class CappedLinkTest : public WanLinkTest {
     }
     us_->link.Flush();
   }
-  void FillFor(std::chrono::milliseconds time) {
-    const auto end = std::chrono::steady_clock::now() + time;
+  void FillUntilSent(std::uint64_t bytes) {
     EXPECT_TRUE(RunUntil(io_, [&] {
       Fill();
-      return std::chrono::steady_clock::now() >= end;
+      return us_->figures().bytes_sent >= bytes;
     }));
   }
 
@@ -248,29 +247,27 @@ class CappedLinkTest : public WanLinkTest {
   std::unique_ptr<Gateway> eu_;
 };
 
-TEST_F(CappedLinkTest, NoMoreThanTheCapLeavesAndHardlyLess) {
-  FillFor(std::chrono::milliseconds(200));
-  const std::uint64_t before = us_->figures().bytes_sent;
+// A slow machine only raises the allowance. ByteCapTest shows that all of it can be used.
+TEST_F(CappedLinkTest, BytesKeepLeavingAndNoMoreThanTheCapAllows) {
   const auto begun = std::chrono::steady_clock::now();
-  FillFor(std::chrono::milliseconds(2000));
+  FillUntilSent(2 * kBytesPerSecond);
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begun;
-  const auto sent = static_cast<double>(us_->figures().bytes_sent - before);
-  EXPECT_LT(sent, 1.05 * kBytesPerSecond * took.count());
-  EXPECT_GT(sent, 0.8 * kBytesPerSecond * took.count()) << "unless this machine stood still";
+  const double allowance = 1.05 * kBytesPerSecond * took.count();
+  EXPECT_LT(static_cast<double>(us_->figures().bytes_sent), allowance);
 }
 
 TEST_F(CappedLinkTest, AMessageNeverWaitsLongBehindTheOthers) {
-  FillFor(std::chrono::milliseconds(300));
+  FillUntilSent(kBytesPerSecond / 3);
+  const std::ptrdiff_t arrived = std::ssize(eu_->got);
   us_->link.Send({kUs, kEu, "urgent"});
   us_->link.Flush();
-  const auto begun = std::chrono::steady_clock::now();
+  const auto urgent = [&] { return std::ranges::find(eu_->got, Bytes("urgent"), &Message::body); };
   ASSERT_TRUE(RunUntil(io_, [&] {
     Fill();
-    return !eu_->got.empty() && std::ranges::any_of(eu_->got, [](const Message& message) {
-      return message.body == "urgent";
-    });
+    return urgent() != eu_->got.end();
   }));
-  EXPECT_LT(std::chrono::steady_clock::now() - begun, std::chrono::milliseconds(500));
+  const auto ahead = static_cast<std::size_t>(urgent() - eu_->got.begin() - arrived);
+  EXPECT_LT(ahead * kMessageBytes, kBytesPerSecond / 4);
 }
 
 TEST_F(CappedLinkTest, WhoIsNotConnectedHasNoRoom) {

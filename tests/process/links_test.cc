@@ -1,14 +1,13 @@
 // Two regions of real processes and what is between them: a cap that holds, fresh rows that pass a
 // backlog, gateways that take over from each other. The run of some minutes is benchmarks/links.
+// How long each takes is checked on the simulator's clock, in tests/scenario/links_test.cc.
 
 #include <gtest/gtest.h>
 
-#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstdlib>
 #include <thread>
-#include <vector>
 
 #include "base/random.h"
 #include "process/cluster.h"
@@ -44,12 +43,10 @@ class CappedRegionsTest : public ::testing::Test {
   std::uint64_t OfGateway(const std::string& field) {
     return cluster_.StatusNumber("us-east-gw-1", field);
   }
-  // How long a fresh row takes to eu-west.
-  std::chrono::duration<double> Lag(const std::string& key) {
-    const auto begun = Clock::now();
+  // Writes a fresh row, and waits until eu-west has it.
+  void Ship(const std::string& key) {
     EXPECT_EQ(cluster_.Put("us-east", key, "fresh").status, 200);
     EXPECT_TRUE(Eventually([&] { return cluster_.Get("eu-west", key).status == 200; }));
-    return Clock::now() - begun;
   }
   Cluster cluster_{{"us-east", "eu-west"}};
 };
@@ -60,15 +57,13 @@ TEST_F(CappedRegionsTest, FreshRowsPassABacklogAndTheCapHolds) {
       Eventually([&] { return OfGateway("outbound/0/waiting_here/catch_up") > 1'000'000; }));
   const auto begun = Clock::now();
   const std::uint64_t before = OfGateway("links/0/bytes_sent");
-  std::vector<std::chrono::duration<double>> lags;
-  while (Clock::now() - begun < 15s) lags.push_back(Lag(Key("fresh", lags.size())));
+  for (std::size_t row = 0; row < 30; ++row) Ship(Key("fresh", row));
+  EXPECT_GT(OfGateway("outbound/0/waiting_here/catch_up"), 1'000'000U) << "the backlog came first";
+  ASSERT_TRUE(Eventually([&] { return OfGateway("links/0/bytes_sent") > before + 3'000'000; }));
   const auto sent = static_cast<double>(OfGateway("links/0/bytes_sent") - before);
   const std::chrono::duration<double> took = Clock::now() - begun;
-  EXPECT_GT(OfGateway("outbound/0/waiting_here/catch_up"), 1'000'000U) << "the backlog was gone";
-  std::ranges::sort(lags);
-  EXPECT_LT(lags[lags.size() * 99 / 100], 2s) << "of " << lags.size();
-  EXPECT_LT(sent, 1.05 * kBytesPerSecond * took.count());
-  EXPECT_GT(sent, 0.8 * kBytesPerSecond * took.count()) << "unless this machine stood still";
+  const double allowance = 1.05 * kBytesPerSecond * took.count();  // A slow machine raises it.
+  EXPECT_LT(sent, allowance);
   EXPECT_EQ(OfGateway("links/0/cap_mbit"), 4U);
 }
 
@@ -76,13 +71,13 @@ TEST_F(CappedRegionsTest, FreshRowsPassABacklogAndTheCapHolds) {
 TEST_F(CappedRegionsTest, LargeValuesHoldUpNoSmallOne) {
   Random random(1);
   std::string value(1'000'000, ' ');
-  Lag("first");
+  Ship("first");
   for (std::size_t i = 0; i < 5; ++i) {
     for (char& letter : value) letter = static_cast<char>('a' + random.Below(26));
     ASSERT_EQ(cluster_.Put("us-east", Key("large", i), value).status, 200);
   }
-  EXPECT_LT(Lag("small"), 1s);
-  EXPECT_EQ(cluster_.Get("eu-west", Key("large", 4)).status, 404) << "this shows nothing";
+  Ship("small");
+  EXPECT_EQ(cluster_.Get("eu-west", Key("large", 4)).status, 404) << "the small one came last";
   EXPECT_TRUE(Eventually([&] { return cluster_.Get("eu-west", Key("large", 4)).status == 200; }));
 }
 
@@ -95,8 +90,12 @@ class TwoGatewaysTest : public ::testing::Test {
    public:
     Writer(Cluster& cluster, std::string prefix)
         : prefix_(std::move(prefix)), thread_([this, &cluster] { Run(cluster); }) {}
-    // When each row was written.
-    std::vector<Clock::time_point> End() {
+    void AwaitMore(std::size_t rows) {
+      const std::size_t goal = written_ + rows;
+      EXPECT_TRUE(Eventually([&] { return written_ >= goal; }));
+    }
+    // Returns how many rows were written.
+    std::size_t End() {
       ended_ = true;
       thread_.join();
       return written_;
@@ -105,38 +104,40 @@ class TwoGatewaysTest : public ::testing::Test {
    private:
     void Run(Cluster& cluster) {
       while (!ended_) {
-        const auto now = Clock::now();
-        const std::string key = Key(prefix_, written_.size());
-        if (cluster.Put("us-east", key, "value").status == 200) written_.push_back(now);
+        const std::string key = Key(prefix_, written_);
+        if (cluster.Put("us-east", key, "value").status == 200) ++written_;
         std::this_thread::sleep_for(5ms);
       }
     }
     const std::string prefix_;
     std::atomic<bool> ended_{false};
-    std::vector<Clock::time_point> written_;
+    std::atomic<std::size_t> written_{0};
     std::thread thread_;
   };
 
-  // Three seconds, and what a mutation takes anyway.
-  static constexpr auto kTakeOver = 3s + 500ms;
   Cluster cluster_{{"us-east", "eu-west"}, 3, 2};
 };
 
-TEST_F(TwoGatewaysTest, WhatAKilledOneShouldHaveShippedIsThereWithinThreeSeconds) {
+TEST_F(TwoGatewaysTest, WhatAKilledOneShouldHaveShippedArrives) {
   for (const std::string killed : {"us-east-gw-1", "eu-west-gw-1"}) {
     ASSERT_TRUE(cluster_.Up());
-    std::this_thread::sleep_for(3s);  // until both have their shares
     Writer writer(cluster_, killed);
-    std::this_thread::sleep_for(2s);
-    ASSERT_EQ(cluster_.Meridian({"dev", "kill", killed}).code, 0);
-    std::this_thread::sleep_for(2s);
-    const auto written = writer.End();
-    std::this_thread::sleep_until(written.back() + kTakeOver);
-    std::size_t missing = 0;
-    for (std::size_t row = 0; row < written.size(); ++row) {
-      missing += cluster_.Get("eu-west", Key(killed, row)).status == 200 ? 0U : 1U;
+    for (const std::string sender : {"us-east-gw-1", "us-east-gw-2"}) {
+      const std::uint64_t fed = cluster_.StatusNumber(sender, "rows_fed");
+      EXPECT_TRUE(Eventually([&] { return cluster_.StatusNumber(sender, "rows_fed") > fed + 20; }))
+          << sender << " has no share";
     }
-    EXPECT_EQ(missing, 0U) << "of " << written.size() << " after " << killed << " was killed";
+    EXPECT_EQ(cluster_.Meridian({"dev", "kill", killed}).code, 0);
+    writer.AwaitMore(100);
+    const std::size_t written = writer.End();
+    std::size_t arrived = 0;
+    const auto have_all_arrived = [&] {
+      while (arrived < written && cluster_.Get("eu-west", Key(killed, arrived)).status == 200)
+        ++arrived;
+      return arrived == written;
+    };
+    EXPECT_TRUE(Eventually(have_all_arrived))
+        << arrived << " of " << written << " after " << killed << " was killed";
   }
 }
 
