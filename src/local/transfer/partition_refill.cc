@@ -1,16 +1,31 @@
 #include "local/transfer/partition_refill.h"
 
 #include <algorithm>
+#include <set>
 
 namespace meridian::local {
 namespace {
 
-// A seen vector is full of gaps while its pages come.
-constexpr std::ptrdiff_t kRefillsAtOnce = 2;
+// A seen vector is full of gaps while its pages come, and is stored and reported whole. So a pass
+// waits while those before it have this many intervals.
+constexpr std::size_t kRefillIntervalsMax = 65'536;
 constexpr int kTriesOfRequest = 10;
 constexpr int kTriesOfSource = 5;  // after these another one may take its place
 constexpr Duration kFirstPatience = std::chrono::seconds(2);  // each try waits that much longer
 constexpr Duration kRefillTick = std::chrono::milliseconds(500);
+
+std::size_t IntervalCountOf(const crdt::SeenVector& seen) {
+  std::size_t count = 0;
+  for (const auto& [actor, sequences] : seen.entries()) count += sequences.intervals().size();
+  return count;
+}
+
+std::size_t ApproximateBytesOf(const FillRows& answer) {
+  constexpr std::size_t kKnownRowBytes = 20;
+  std::size_t bytes = answer.page ? answer.page->known.size() * kKnownRowBytes : 0;
+  for (const crdt::RowUpdate& row : answer.rows) bytes += row.ApproximateBytes();
+  return bytes;
+}
 
 }  // namespace
 
@@ -40,7 +55,7 @@ void PartitionRefill::OnTrimmed(Moment now, ProcessId from, const Trimmed& trimm
     Job& job = jobs_.try_emplace(key, fresh).first->second;
     const bool is_near = job.way == job.source;
     if (!is_near && from != trimmed.source) job.way = from;  // that gateway runs
-    if (job.source != fresh.source && (job.id == 0 || job.tries > kTriesOfSource)) job = fresh;
+    if (job.source != fresh.source && (!job.has_begun || job.tries > kTriesOfSource)) job = fresh;
   }
   Pump(now);
 }
@@ -56,9 +71,14 @@ bool PartitionRefill::OnRows(Moment now, ProcessId source, FillRows& rows) {
   if (found == jobs_.end() || rows.id == 0) return false;
   Job& job = found->second;
   if (job.id != rows.id || job.source != source) return false;
+  if (job.tries == 1 && job.way != job.source) {
+    windows_[source.region].OnAnswer(now.monotonic, job.request, ApproximateBytesOf(rows));
+  }
   job.pass.Take(turn_, replica_, rows);
+  job.id = 0;
   job.tries = 0;
-  if (rows.more) return Ask(now, job), true;
+  job.intervals = IntervalCountOf(replica_.log().Seen(rows.key));
+  if (rows.more) return Pump(now), true;
   ++refilled_;
   ended_.insert_or_assign(rows.key,
                           std::pair(now.monotonic + kRepairsWaitAfterRefill, std::move(job.pass)));
@@ -69,7 +89,14 @@ bool PartitionRefill::OnRows(Moment now, ProcessId source, FillRows& rows) {
 
 // A request keeps its id when it is repeated, so that a slow answer counts.
 void PartitionRefill::Ask(Moment now, Job& job) {
-  if (job.tries++ == 0) job.id = ++last_id_;
+  FillWindow& window = windows_[job.source.region];
+  if (job.tries++ == 0) {
+    job.id = ++last_id_;
+    job.has_begun = true;
+    job.request = window.OnRequest(now.monotonic);
+  } else {
+    window.OnTimeout();
+  }
   job.ask_again = now.monotonic + kFirstPatience * job.tries;
   const FillRequest request = job.pass.Request(job.id, replica_.log());
   turn_.Send(job.way,
@@ -77,20 +104,60 @@ void PartitionRefill::Ask(Moment now, Job& job) {
 }
 
 void PartitionRefill::Pump(Moment now) {
-  auto running = std::ranges::count_if(jobs_, [](const auto& job) { return job.second.id != 0; });
-  for (auto& [key, job] : jobs_) {
-    if (job.id == 0 && running++ < kRefillsAtOnce) Ask(now, job);
+  std::size_t under_way = 0;
+  std::map<RegionId, std::size_t> under_way_to;
+  for (const auto& [key, job] : jobs_) {
+    if (job.id == 0) continue;
+    ++under_way;
+    ++under_way_to[job.source.region];
   }
+  std::size_t intervals_before = 0;
+  const auto turn_of = [&](const Job& job) {
+    if (under_way < FillWindow::kRequestsMin) return Instant{};
+    const FillWindow& window = windows_[job.source.region];
+    const bool has_room = window.limit() > FillWindow::kRequestsMin &&
+                          under_way < window.memory_limit() &&
+                          intervals_before <= kRefillIntervalsMax;
+    return has_room ? window.NextRequestAt(under_way_to[job.source.region]) : kNever;
+  };
+  next_request_ = kNever;
+  for (const bool has_begun : {true, false}) {
+    for (auto& [key, job] : jobs_) {
+      if (job.has_begun != has_begun) continue;
+      const Instant turn = job.id == 0 ? turn_of(job) : kNever;
+      intervals_before += job.intervals;
+      if (turn > now.monotonic) {
+        next_request_ = std::min(next_request_, turn);
+        continue;
+      }
+      Ask(now, job);
+      ++under_way;
+      ++under_way_to[job.source.region];
+    }
+  }
+  if (jobs_.empty()) windows_.clear();  // The links may have changed before the next refill.
   if (!jobs_.empty() || !ended_.empty()) next_ = std::min(next_, now.monotonic + kRefillTick);
 }
 
+// Paused passes would otherwise find out two at a time that their source is gone.
+void PartitionRefill::DropJobsOfSilentSources(Moment now) {
+  std::set<ProcessId> silent;
+  for (const auto& [key, job] : jobs_) {
+    if (job.tries >= kTriesOfSource) silent.insert(job.source);
+  }
+  std::erase_if(jobs_, [&](const auto& one) {
+    const Job& job = one.second;
+    if (job.id == 0) return job.has_begun && silent.contains(job.source);
+    return job.tries == kTriesOfRequest && now.monotonic >= job.ask_again;
+  });
+}
+
 void PartitionRefill::Tick(Moment now) {
+  if (now.monotonic >= next_request_) Pump(now);
   if (now.monotonic < next_) return;
   next_ = kNever;
   std::erase_if(ended_, [&](const auto& one) { return one.second.first <= now.monotonic; });
-  std::erase_if(jobs_, [&](const auto& job) {
-    return job.second.tries == kTriesOfRequest && now.monotonic >= job.second.ask_again;
-  });
+  DropJobsOfSilentSources(now);
   for (auto& [key, job] : jobs_) {
     if (job.id != 0 && now.monotonic >= job.ask_again) Ask(now, job);
   }

@@ -7,14 +7,19 @@
 // To believe "trimmed" without the pages would keep milk for ever. The source is a node of this
 // ring, or of another region by way of the gateways. The copy serves meanwhile, as any that lags.
 // Nothing of this is on disk: who still lacks the dots is told so again.
+//
+// A pass has one request out at a time. Two passes always run, and from another region as many as
+// its FillWindow allows. Those that have begun go first, and pause when the window shrinks.
 
 #pragma once
 
+#include <algorithm>
 #include <map>
 
 #include "local/messages/collection_messages.h"
 #include "local/part.h"
 #include "local/transfer/fill_pass.h"
+#include "local/transfer/fill_window.h"
 
 namespace meridian::local {
 
@@ -37,7 +42,7 @@ class PartitionRefill final : public Part {
 
   void FollowView(Moment) override;
   void Tick(Moment now) override;
-  Instant NextDeadline() const override { return next_; }
+  Instant NextDeadline() const override { return std::min(next_, next_request_); }
   void Describe(Moment now, api::Report& report) const override;
 
  private:
@@ -48,8 +53,12 @@ class PartitionRefill final : public Part {
     std::uint64_t id = 0;  // of the request that is out; 0: it waits for its turn
     int tries = 0;
     Instant ask_again{};
+    bool has_begun = false;
+    FillWindow::Request request{};
+    std::size_t intervals = 0;  // The partition's seen vector had so many after the last page.
   };
   bool IsWhole(crdt::PartitionKey key) const;
+  void DropJobsOfSilentSources(Moment now);
   void Pump(Moment now);
   void Ask(Moment now, Job& job);
 
@@ -57,9 +66,11 @@ class PartitionRefill final : public Part {
   Replica& replica_;
   std::map<crdt::PartitionKey, Job> jobs_;
   std::map<crdt::PartitionKey, std::pair<Instant, FillPass>> ended_;  // kept until then
+  std::map<RegionId, FillWindow> windows_;
   std::uint64_t last_id_ = 0;
   std::uint64_t refilled_ = 0;
   Instant next_ = kNever;
+  Instant next_request_ = kNever;
 };
 
 }  // namespace meridian::local

@@ -1,0 +1,45 @@
+#include "local/transfer/fill_window.h"
+
+#include <algorithm>
+
+namespace meridian::local {
+namespace {
+
+// Small answers say little about the link. Should all the next ones be full pages, the measured
+// rate must still bring them within this time, long before they are asked for again.
+constexpr Duration kWindowDrainsWithin = std::chrono::seconds(1);
+
+// Scales an amount that came within `measured` to the time `wanted`.
+std::size_t AtSameRate(std::uint64_t amount, Duration measured, Duration wanted) {
+  return amount * static_cast<std::uint64_t>(wanted.count()) /
+         static_cast<std::uint64_t>(measured.count());
+}
+
+}  // namespace
+
+// A burst would be answered in one long turn of the source, while its clients wait.
+Instant FillWindow::NextRequestAt(std::size_t under_way) const {
+  if (under_way < kRequestsMin) return Instant{};
+  if (under_way >= limit_) return kNever;
+  return last_request_at_ + shortest_round_trip_ / static_cast<Duration::rep>(2 * limit_);
+}
+
+FillWindow::Request FillWindow::OnRequest(Instant now) {
+  last_request_at_ = now;
+  return {now, answers_, bytes_};
+}
+
+void FillWindow::OnAnswer(Instant now, const Request& request, std::size_t bytes) {
+  ++answers_;
+  bytes_ += bytes;
+  expected_bytes_ = std::max({kPageBytes, bytes, expected_bytes_ - expected_bytes_ / 16});
+  const Duration round_trip = std::max(now - request.sent_at, Duration(1));
+  shortest_round_trip_ = std::min(shortest_round_trip_, round_trip);
+  const std::size_t by_delay = kRequestsMin + AtSameRate(answers_ - request.answers, round_trip,
+                                                         shortest_round_trip_ * 3 / 2);
+  const std::size_t by_rate =
+      AtSameRate(bytes_ - request.bytes, round_trip, kWindowDrainsWithin) / expected_bytes_;
+  limit_ = std::max(kRequestsMin, std::min({by_delay, by_rate, memory_limit()}));
+}
+
+}  // namespace meridian::local
