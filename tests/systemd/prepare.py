@@ -44,7 +44,7 @@ def download_dependencies(package):
 def make_earlier_package(binaries):
     release = releases.RELEASES[releases.PREVIOUS]
     source = releases.extract(release, FOLDER / "earlier", "CMakeLists.txt", "config", "docs",
-                              "packaging", "scripts/package")
+                              "packaging", "scripts")
     made = subprocess.run(
         [source / "scripts/package", "--binaries", binaries or releases.programs_of(release),
          "--output", source], env=os.environ | {"DPKG_DEB_COMPRESSOR_TYPE": "none"},
