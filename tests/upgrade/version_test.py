@@ -69,8 +69,8 @@ class VersionTest(unittest.TestCase):
         folder = self.new_folder()
         shutil.copy(self.binaries / "../install/meridian-config-version.cmake", folder)
         (folder / "meridian-config.cmake").touch()
-        for wanted, is_found in (("0.1", True), ("0.3", True), (f"{VERSION} EXACT", True),
-                                 ("99", False)):
+        for wanted, is_found in (("0.1", True), ("0.3", True), ("0.4", True),
+                                 (f"{VERSION} EXACT", True), ("99", False)):
             (folder / "CMakeLists.txt").write_text(
                 "cmake_minimum_required(VERSION 3.25)\nproject(user NONE)\n"
                 f"find_package(Meridian {wanted} REQUIRED PATHS {folder} NO_DEFAULT_PATH)\n")

@@ -1,8 +1,9 @@
 """Upgrades three regions from an earlier release to this one under load, and checks the result.
 
-It installs what is missing, builds the earlier release from git once, and builds this one. From 0.3
-it then replaces the processes one by one, and takes a gateway and a whole region back and forward
-again. From 0.2, a single new node or gateway must give up; then the whole system is stopped and
+It installs what is missing, builds the earlier release from git once, and builds this one. From 0.4
+and 0.3 it then replaces the processes one by one, and takes a gateway and a whole region back and
+forward again. In format 4 a home with two standbys is under load too, and moves between the
+releases. From 0.2, a single new node or gateway must give up; then the whole system is stopped and
 started anew, after which the old servers must be refused. No request may fail for a client that
 tries the next node, and every region must hold every acknowledged write.
 Last, the earlier release's clients must pass its whole conformance suite against the new servers.
@@ -35,6 +36,8 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--from", dest="release", choices=releases.RELEASES,
                         default=releases.PREVIOUS,
                         help="the earlier release (default %(default)s)")
+    parser.add_argument("--unfinalized", action="store_true",
+                        help="begin with a system of 0.4 that still has format 3")
     parser.add_argument("--old-bin", type=Path, metavar="DIR",
                         help="use these programs instead of building the earlier release; its C++ "
                              f"client is tested only if {releases.CPP_RUNNER} is among them")
@@ -46,8 +49,11 @@ def parse_arguments() -> argparse.Namespace:
                         help="undo a few writes at the end, to show that the ledger check fails")
     parser.add_argument("--keep", action="store_true", help="keep the files after a success too")
     arguments = parser.parse_args()
-    if arguments.only == "conformance" and (arguments.plaintext or arguments.plant_loss):
-        parser.error("--plaintext and --plant-loss concern the rollout")
+    if arguments.only == "conformance" and (arguments.plaintext or arguments.plant_loss
+                                            or arguments.unfinalized):
+        parser.error("--plaintext, --plant-loss and --unfinalized concern the rollout")
+    if arguments.unfinalized and releases.RELEASES[arguments.release].format < 4:
+        parser.error("--unfinalized needs release 0.4 or later")
     return arguments
 
 
@@ -68,8 +74,9 @@ def main() -> int:
     isolate_network()
     try:
         if arguments.only != "conformance":
-            Rollout(folder, release, source, old, new).run(not arguments.plaintext,
-                                                           arguments.plant_loss)
+            first_format = releases.OLDEST_RUN_FORMAT if arguments.unfinalized else release.format
+            Rollout(folder, release, first_format, source, old, new).run(not arguments.plaintext,
+                                                                         arguments.plant_loss)
         if arguments.only != "rollout":
             for line in conformance.run(source, old, new, folder / "logs"):
                 report(line)

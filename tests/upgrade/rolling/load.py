@@ -17,6 +17,7 @@ from tests.harness.queries import values_in
 from tests.harness.routine import Routine
 from tests.harness.system import System
 
+from .homes import DatabaseClient
 from .ledger import Ledger
 
 PAUSE_SECONDS = 0.25
@@ -27,6 +28,8 @@ COUNTER = f"{SIBLINGS}/counter/visits"
 MEMBERS = f"{SIBLINGS}/set/visitors"
 REDIS_COUNTER = f"{LATEST}/counter/hits"
 FOUND_OR_NOT = (200, 300, 404)
+HOME_DATABASE = 9
+BLOB_BYTES = 5000
 
 
 class Worker(Routine):
@@ -164,16 +167,11 @@ class RedisWorker(Worker):
         self.record_claim(key, [holder] if holder else [], name, has_won, is_unsure)
 
 
-class Format3Worker(Worker):
-    """Uses what needs format 3, and the indexes that must stay right across a rollback."""
-
+class CountingWorker(Worker):
     def __init__(self, name: str, client: RegionClient, ledger: Ledger) -> None:
         super().__init__(name, client, ledger)
         self._count = 0
         self._doubtful_attempts = 0
-
-    def operations(self) -> Sequence[Callable[[str], None]]:
-        return [self.count, self.score, self.renew, self.count, self.expire, self.put_globally]
 
     def count(self, _: str) -> None:
         """Nobody else increments this key, so only a failed attempt can add more than one."""
@@ -185,6 +183,13 @@ class Format3Worker(Worker):
         extra = count - before - 1
         require(0 <= extra <= self._doubtful_attempts, f"INCR answered {count} after {before}")
         self._doubtful_attempts -= extra
+
+
+class Format3Worker(CountingWorker):
+    """Uses what needs format 3, and the indexes that must stay right across a rollback."""
+
+    def operations(self) -> Sequence[Callable[[str], None]]:
+        return [self.count, self.score, self.renew, self.count, self.expire, self.put_globally]
 
     def score(self, name: str) -> None:
         self.client.redis(f"ZADD board {self.finished} {name}")
@@ -204,6 +209,68 @@ class Format3Worker(Worker):
         path = f"{LATEST}/kv/{name}"
         self.client.http("PUT", path, {"value": name}, {"Consistency": "global_quorum"})
         self.ledger.record(path, [name])
+
+
+class Format4Worker(Worker):
+    """Uses what release 0.4 has added outside homes."""
+
+    def operations(self) -> Sequence[Callable[[str], None]]:
+        return [self.estimate, self.expire_field, self.set_blob]
+
+    def estimate(self, name: str) -> None:
+        self.client.redis(f"PFADD {name} a b c")
+        self.ledger.record(f"PFCOUNT {name}", 3)
+
+    def expire_field(self, name: str) -> None:
+        self.client.redis(f"HSET {name} long v short v", f"HEXPIRE {name} 86400 FIELDS 1 long",
+                          f"HEXPIRE {name} 2 FIELDS 1 short")
+        self.ledger.record(f"HKEYS {name}", ["long"])
+
+    def set_blob(self, name: str) -> None:
+        self.client.redis(f"SET {name} {'x' * BLOB_BYTES}{name}")
+        self.ledger.record(f"GETRANGE {name} {BLOB_BYTES} -1", name)
+
+
+class HomeWorker(CountingWorker):
+    """Uses a home, which must run each command once, and in one order for all regions."""
+
+    def __init__(self, name: str, client: RegionClient, ledger: Ledger) -> None:
+        super().__init__(name, client, ledger)
+        self._stream = f"{name}-stream"
+        self._pending: list[str] = []
+        client.redis(f"XGROUP CREATE {self._stream} group 0 MKSTREAM")
+
+    def operations(self) -> Sequence[Callable[[str], None]]:
+        return [self.count, self.append, self.pop, self.count, self.consume, self.lock]
+
+    def append(self, name: str) -> None:
+        length, count = self.client.redis(*transaction([f"RPUSH journal {name}", "INCR appended"]))
+        require(length == count, f"the journal has {length} elements after {count} transactions")
+        first = self.ledger.record_first(f"LINDEX journal {length - 1}", name)
+        require(first == name, f"both {first} and {name} got place {length} of the journal")
+
+    def pop(self, name: str) -> None:
+        self.client.redis(f"RPUSH {name} job")
+        popped = self.client.redis(f"BLPOP {name} 1")
+        require(popped == [name, "job"] or (popped is None and self.client.may_have_repeated),
+                f"BLPOP {name} answered {popped}")
+
+    def consume(self, name: str) -> None:
+        """Nothing is acknowledged, so the group must go on listing every entry."""
+        self.client.redis(f"XADD {self._stream} * job {name}")
+        self._pending.append(name)
+        read = f"XREADGROUP GROUP group worker STREAMS {self._stream}"
+        entries = self.client.redis(f"{read} >", f"{read} 0")[0][1]
+        jobs = list(dict.fromkeys(job for _, (_, job) in entries))
+        require(jobs == self._pending, f"{self._stream} has {jobs} pending, not {self._pending}")
+        self.ledger.record(f"XLEN {self._stream}", len(entries))
+
+    def lock(self, name: str) -> None:
+        """The clients of all regions compete for the same keys."""
+        key = f"lock-{next(self._claims)}"
+        holder = self.client.redis(f"SET {key} {name} NX GET EX 86400") or name
+        first = self.ledger.record_first(f"GET {key}", holder)
+        require(first == holder, f"{key} was won by both {first} and {holder}")
 
 
 class Traveler(Worker):
@@ -234,7 +301,8 @@ class Traveler(Worker):
 
 
 class Load:
-    def __init__(self, system: System, ledger: Ledger, first_format: int) -> None:
+    def __init__(self, system: System, ledger: Ledger, home_ledger: Ledger,
+                 first_format: int) -> None:
         regions = region_names(list(system.processes.values()))
         self.workers: list[Worker] = []
         for region, next_region in zip(regions, regions[1:] + regions[:1]):
@@ -247,6 +315,11 @@ class Load:
             if first_format >= 3:
                 self.workers.append(
                     Format3Worker(f"{region}-format3", system.client(region), ledger))
+            if first_format >= 4:
+                self.workers += [
+                    Format4Worker(f"{region}-format4", system.client(region), ledger),
+                    HomeWorker(f"{region}-home", DatabaseClient(system, region, HOME_DATABASE),
+                               home_ledger)]
         self._stop = threading.Event()
         self._threads: list[threading.Thread] = []
 
@@ -274,7 +347,7 @@ class Load:
 
     def summary(self) -> str:
         workers = self.workers
-        far = (Traveler, Format3Worker)
+        far = (Traveler, Format3Worker, HomeWorker)
         local = max(one.slowest for one in workers if not isinstance(one, far))
         remote = max(one.slowest for one in workers if isinstance(one, far))
         return (f"{len(workers)} clients, {sum(one.finished for one in workers)} operations, "

@@ -1,6 +1,7 @@
 """Knows the earlier releases, builds them from git, and builds this one from the work tree."""
 
 import os
+import shlex
 import shutil
 import subprocess
 from dataclasses import dataclass
@@ -18,11 +19,13 @@ class Release:
     format: int
 
 
-# This release runs beside these. docs/changelog.md has the whole table.
-RELEASES = {one.name: one for one in (Release("0.2", "8fd20b4", 2), Release("0.3", "be4f266", 3))}
-PREVIOUS = "0.3"
-PREVIOUS_FORMAT = 3
-NEWEST_FORMAT = 4
+# This release opens the disks of these. docs/changelog.md has the whole table.
+RELEASES = {one.name: one for one in (Release("0.2", "8fd20b4", 2), Release("0.3", "be4f266", 3),
+                                      Release("0.4", "94637dd", 4))}
+PREVIOUS = "0.4"
+# A system of an older format takes this one when it is opened.
+OLDEST_RUN_FORMAT = 3
+NEWEST_FORMAT = 5
 # The C++ client as the conformance suite drives it. No package has it.
 CPP_RUNNER = "conformance_runner"
 RELEASE_PROGRAMS = {**PROGRAMS, "meridian-bench": "app_meridian_bench", CPP_RUNNER: CPP_RUNNER}
@@ -89,6 +92,16 @@ def _require_release(release: Release, folder: Path) -> None:
                  "0.2" if "\n  backup " in listed.stdout else "0.1")
     require(found == release.name,
             f"{folder} has the programs of release {found or 'unknown'}, not {release.name}")
+
+
+def held_to_protocol(folder: Path, protocol: int, target: Path) -> Path:
+    """Returns a folder of servers that found a system as the release of that protocol would."""
+    target.mkdir()
+    for program in ("meridiand", "meridian-gateway"):
+        (target / program).write_text(
+            f'#!/bin/sh\nexec {shlex.quote(str(folder / program))} --protocol {protocol} "$@"\n')
+        (target / program).chmod(0o755)
+    return target
 
 
 def version_of(folder: Path) -> str:

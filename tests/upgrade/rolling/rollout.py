@@ -8,16 +8,20 @@ from tests.harness.checks import require, wait_until
 from tests.harness.layout import region_names, region_of, topology_text
 from tests.harness.system import System
 
-from . import old_clients
+from . import homes, old_clients
 from .ledger import Ledger
-from .load import COUNTER, MEMBERS, Load
-from .releases import NEWEST_FORMAT, PREVIOUS_FORMAT, Release, version_of
+from .load import COUNTER, HOME_DATABASE, MEMBERS, Load
+from .releases import NEWEST_FORMAT, OLDEST_RUN_FORMAT, Release, held_to_protocol, version_of
 
 # In us-east, some requests are forwarded, and one gateway can take over from the other.
 PROCESSES = [*region_of("us-east", 18100, nodes=4, gateways=2),
              *region_of("eu-west", 18200, nodes=3), *region_of("ap-south", 18300, nodes=3)]
 REGIONS = region_names(PROCESSES)
 NAMESPACES = {"default": "policy: siblings", "latest": "policy: lww", **old_clients.NAMESPACES}
+HOME = "queues"
+HOME_PLACEMENT = (f"{HOME}: {{id: 2, replicas: {{us-east: 3, eu-west: 3, ap-south: 3}}, "
+                  "home: us-east, survives: region}")
+HOME_NAMESPACE = f"jobs: {{id: 20, placement: {HOME}, database: {HOME_DATABASE}}}"
 REPLICATION_SECONDS = 60
 COMPLAINTS_SHOWN = 10
 # A release of an older format logs these when it meets a finalized disk or system.
@@ -33,11 +37,15 @@ def report(line: str, complaints: list[str] | None = None) -> None:
 
 
 class Rollout:
-    def __init__(self, folder: Path, release: Release, source: Path, old: Path, new: Path) -> None:
+    def __init__(self, folder: Path, release: Release, first_format: int, source: Path, old: Path,
+                 new: Path) -> None:
         """`source` has the clients of `release` and `old` its programs; `new` has today's."""
         self.system = System(folder, PROCESSES)
         self.ledger = Ledger()
+        self.home_ledger = Ledger()
         self._release = release
+        self._format = first_format
+        self._has_home = first_format >= 4
         self._source = source
         self._old = old
         self._new = new
@@ -48,9 +56,9 @@ class Rollout:
         """Raises Failure unless everything held."""
         try:
             self._start_old_system(with_credentials)
-            self._load = Load(self.system, self.ledger, self._release.format)
+            self._load = Load(self.system, self.ledger, self.home_ledger, self._format)
             try:
-                if self._release.format < PREVIOUS_FORMAT:
+                if self._format < OLDEST_RUN_FORMAT:
                     self._restart_whole_system()
                 else:
                     with self._load:
@@ -61,6 +69,7 @@ class Rollout:
             finally:
                 report(f"load: {self._load.summary()}", self._load.failures())
                 self.ledger.save(self.system.folder / "ledger.json")
+                self.home_ledger.save(self.system.folder / "home-ledger.json")
             if plants_loss:
                 self._plant_loss()
             self._check_ledger()
@@ -73,19 +82,37 @@ class Rollout:
     def _start_old_system(self, with_credentials: bool) -> None:
         system = self.system
         (system.folder / "topology.yaml").write_text(
-            topology_text("upgrade", 1, PROCESSES, NAMESPACES))
+            topology_text("upgrade", 1, PROCESSES, NAMESPACES,
+                          placements=[HOME_PLACEMENT] if self._has_home else [],
+                          other_namespaces=[HOME_NAMESPACE] if self._has_home else []))
         if with_credentials:
             system.create_credentials(self._old)
         else:
             system.create_secret()
-        system.start(self._old, system.processes)
+        if self._format < self._release.format:
+            self._start_all(held_to_protocol(self._old, self._format, system.folder / "held"))
+            system.stop(*system.processes)
+        self._start_all(self._old)
+        if self._has_home:
+            homes.await_standbys(system, self._old, HOME)
+        report(f"{len(PROCESSES)} processes run release {self._release.name} in format "
+               f"{self._format}, {'with' if with_credentials else 'without'} credentials")
+
+    def _start_all(self, binaries: Path) -> None:
+        system = self.system
+        system.start(binaries, system.processes)
         for region in REGIONS:
             wait_until(lambda: system.page(f"{region}-1", "/ready/region"), f"{region} to serve")
         for name in system.processes:
-            wait_until(lambda: self._formats(name)[0] == self._release.format,
-                       f"{name} to take format {self._release.format}")
-        report(f"{len(PROCESSES)} processes run release {self._release.name}, "
-               f"{'with' if with_credentials else 'without'} credentials")
+            wait_until(lambda: self._formats(name)[0] == self._format,
+                       f"{name} to take format {self._format}")
+            wait_until(lambda: not system.status(name).get("why_loading"), f"{name} to end loading")
+
+    def _move_home(self, binaries: Path, region: str) -> None:
+        if self._has_home:
+            homes.move(self.system, binaries, HOME, region)
+            self._load.await_operations(6)
+            report(f"the home serves in {region}")
 
     def _restart_whole_system(self) -> None:
         with self._load:
@@ -98,7 +125,7 @@ class Rollout:
             worker.client.disconnect()
         self.system.start(self._new, self.system.processes)
         for name in self.system.processes:
-            wait_until(lambda: self._formats(name)[0] == PREVIOUS_FORMAT,
+            wait_until(lambda: self._formats(name)[0] == OLDEST_RUN_FORMAT,
                        f"{name} to take format 3")
         report("the stopped system has started in format 3")
         with self._load:
@@ -117,7 +144,7 @@ class Rollout:
         require(status == 2 and FORMAT_2_REFUSAL in said,
                 f"{name} should give up beside format 2, but exited with {status}: {said}")
         self._start(self._old, name)
-        self._require_format(self._release.format)
+        self._require_format(self._format)
         report(f"a new {name} gives up beside format 2", said.splitlines()[-2:])
 
     def _replace(self, binaries: Path, *names: str) -> None:
@@ -139,8 +166,11 @@ class Rollout:
                       "us-east-gw-1", "us-east-gw-2")
         report("us-east is upgraded")
         self._require_unfinished("upgrading", "two regions are old")
+        # Each release hands the home to the other, and follows the other's log.
+        self._move_home(self._new, "ap-south")
         self._replace(self._new, "eu-west-gw-1", "eu-west-1", "eu-west-2", "eu-west-3")
         report("eu-west is upgraded")
+        self._move_home(self._old, "eu-west")
         self._replace(self._new, "ap-south-1", "ap-south-gw-1", "ap-south-2", "ap-south-3")
         report("ap-south is upgraded")
 
@@ -149,6 +179,7 @@ class Rollout:
         for names in (["ap-south-gw-1"], ["eu-west-2", "eu-west-1", "eu-west-gw-1", "eu-west-3"]):
             self._replace(self._old, *names)
             self._require_unfinished("upgrading", f"{', '.join(names)} went back")
+            self._move_home(self._new, "eu-west")
             self._load.await_operations(12)
             self._replace(self._new, *names)
         for name in ("ap-south-3", "us-east-gw-1"):
@@ -183,7 +214,7 @@ class Rollout:
 
     def _finalize(self) -> None:
         self._require_state("ready", exit_status=0)
-        self._require_format(PREVIOUS_FORMAT)
+        self._require_format(max(self._format, OLDEST_RUN_FORMAT))
         self.system.meridian(self._new, "upgrade", "finalize")
         self._require_state("finalized", exit_status=0)
         self._require_format(NEWEST_FORMAT)
@@ -230,6 +261,9 @@ class Rollout:
         client.http("POST", COUNTER, {"by": -1})
         client.redis(f"SREM guests {self.ledger.expected('SMEMBERS guests')[0]}")
         report("planted the loss of a value, two members and an increment")
+        if self._has_home:
+            homes.DatabaseClient(self.system, REGIONS[0], HOME_DATABASE).redis("DEL lock-0")
+            report("planted the loss of a lock in the home")
 
     def _check_ledger(self) -> None:
         deadline = time.monotonic() + REPLICATION_SECONDS
@@ -237,6 +271,13 @@ class Rollout:
         for region in REGIONS:
             found = self.ledger.mismatches(self.system.client(region), deadline - time.monotonic())
             report(f"{region}: {len(self.ledger)} ledger entries, {len(found)} mismatches", found)
+            total += len(found)
+        for region in REGIONS if self._has_home else []:
+            homes.move(self.system, self._new, HOME, region)
+            client = homes.DatabaseClient(self.system, region, HOME_DATABASE)
+            found = self.home_ledger.mismatches(client, seconds=0)
+            report(f"the home in {region}: {len(self.home_ledger)} ledger entries, "
+                   f"{len(found)} mismatches", found)
             total += len(found)
         require(total == 0, f"{total} results differ from the ledger")
 

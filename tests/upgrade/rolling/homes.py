@@ -1,0 +1,43 @@
+"""Reaches a home's database, and waits for its standbys."""
+
+import json
+from pathlib import Path
+from typing import Any
+
+from tests.harness.checks import require, wait_until
+from tests.harness.failover import RegionClient
+from tests.harness.layout import nodes_of
+from tests.harness.sandbox import all_follow
+from tests.harness.system import System
+
+
+class DatabaseClient(RegionClient):
+    """Sends its Redis commands to one database."""
+
+    def __init__(self, system: System, region: str, database: int) -> None:
+        nodes = nodes_of(list(system.processes.values()), region)
+        super().__init__([system.endpoint(node.name) for node in nodes])
+        self._database = database
+
+    def redis(self, *commands: str) -> Any:
+        return super().redis(f"SELECT {self._database}", *commands)
+
+
+def status(system: System, binaries: Path, home: str) -> Any:
+    system.require_alive()
+    done = system.try_meridian(binaries, "home", "status", home, "--json")
+    require(done.stdout.startswith("{"), f"`home status` failed: {done.stderr}")
+    return json.loads(done.stdout)[home]
+
+
+def await_standbys(system: System, binaries: Path, home: str) -> None:
+    wait_until(lambda: all_follow(status(system, binaries, home)),
+               f"every region of {home} to follow it and vote")
+
+
+def move(system: System, binaries: Path, home: str, region: str) -> None:
+    """A standby serves no reads, so its copy shows only once the home is there."""
+    await_standbys(system, binaries, home)
+    system.meridian(binaries, "home", "move", home, region)
+    found = status(system, binaries, home)["home"]
+    require(found == region, f"{home} should have moved to {region}, but is in {found}")
