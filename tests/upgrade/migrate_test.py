@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
 """Migrates directories that release 0.1 wrote into running systems.
 
-    python3 tests/upgrade/migrate_test.py BIN_DIR [unittest options]
+    tests/run tests/upgrade/migrate_test.py BIN_DIR [unittest options]
 
 MERIDIAN_FORMAT1_ARCHIVE names another archive of tests/fixtures/format1/write.py, such as a larger
 one. Ports 7801 to 7929 must be free.
@@ -17,10 +16,12 @@ import subprocess
 import sys
 import tarfile
 import tempfile
-import time
 import unittest
 import urllib.parse
 from pathlib import Path
+
+from tests.harness.checks import poll
+from tests.harness.sandbox import Sandbox
 
 FIXTURE = Path(__file__).resolve().parent.parent / "fixtures/format1/sandbox.tar.xz"
 ARCHIVE = os.environ.get("MERIDIAN_FORMAT1_ARCHIVE", FIXTURE)
@@ -59,6 +60,7 @@ class MigrateTest(unittest.TestCase):
     def setUp(self):
         self.root = Path(tempfile.mkdtemp(prefix="meridian-migrate-"))
         self.addCleanup(shutil.rmtree, self.root)
+        self.sandbox = Sandbox(self.root, self.bin_dir, command_seconds=600)
         self.old = self.root / "old"
         with tarfile.open(ARCHIVE) as archive:
             archive.extractall(self.old)
@@ -69,11 +71,9 @@ class MigrateTest(unittest.TestCase):
         self.live = sum(1 for values in self.expected.values() if values)
 
     def meridian(self, *words, code=0):
-        done = subprocess.run([self.bin_dir / "meridian", "--data", self.root / "new", *words],
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, cwd=self.root,
-                              errors="replace", timeout=600)
-        self.assertEqual(done.returncode, code, done.stdout)
-        return done.stdout
+        done = self.sandbox.try_run(*words)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout + done.stderr
 
     def start(self, *options, changes=()):
         """Starts a new system from the old topology file, with these replacements in its text."""
@@ -81,21 +81,14 @@ class MigrateTest(unittest.TestCase):
         for before, after in changes:
             self.assertIn(before, text)
             text = text.replace(before, after)
-        (self.root / "new.yaml").write_text(text)
         self.addCleanup(self.meridian, "dev", "down")
-        self.meridian("dev", "up", "--topology", self.root / "new.yaml", "--no-wan-emulation",
-                      *options)
-
-    def wait_for(self, observe, wanted, what):
-        deadline = time.monotonic() + 120
-        while (seen := observe()) != wanted and time.monotonic() < deadline:
-            time.sleep(0.05)
-        self.assertEqual(seen, wanted, what)
+        self.sandbox.up(text, "--no-wan-emulation", *options)
 
     def assert_regions_hold_expected(self):
         for (space, key), values in self.expected.items():
             for port in [EU_WEST] if space == "local" else [US_EAST, EU_WEST]:
-                self.wait_for(lambda: read(port, space, key), values, (port, space, key))
+                seen = poll(lambda: read(port, space, key), 120, until=lambda one: one == values)
+                self.assertEqual(seen, values, (port, space, key))
 
     def versions(self):
         """Returns the dots of all stored versions, which also tell equal siblings apart."""
@@ -157,7 +150,7 @@ class MigrateTest(unittest.TestCase):
         self.assertEqual(read(US_EAST, "default", b"key-3"), [])
         self.assertEqual(read(US_EAST, "default", b"key-1"), [b"second of key-1"])
 
-        current = self.root / "new/data/us-east-1"
+        current = self.sandbox.disk("us-east-1")
         self.assertIn("in use by a running node", self.meridian("migrate", current, code=2))
         self.meridian("dev", "down")
         self.assertIn("has format 2 or later", self.meridian("migrate", current, code=2))
