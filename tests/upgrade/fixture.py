@@ -2,6 +2,8 @@
 
 import json
 import ssl
+import subprocess
+import time
 import urllib.request
 
 from tests.harness import ROOT
@@ -23,6 +25,13 @@ def folder_of(release):
     return ROOT / f"tests/fixtures/format{release.format}"
 
 
+def pack(folder, archive, *more):
+    """Archives what every system has, and `more` of the folder."""
+    subprocess.run(["tar", "--create", "--xz", "--file", archive, "--directory", folder,
+                    "--sort=name", "--owner=0", "--group=0", "--exclude=LOG", "--exclude=LOG.old.*",
+                    "topology.yaml", "credentials", "backup", "data", *more], check=True)
+
+
 def mismatches(client, expected, seconds=60):
     """Compares a region with a map from queries to their results."""
     def judge(query, found):
@@ -35,7 +44,12 @@ def time_left(client, query):
     """Returns the TTL in seconds that a Redis command or an HTTP path shows."""
     if query.startswith("/"):
         return client.http("GET", query).body["expires_in"]
-    return client.redis(query)
+    reply = client.redis(query)
+    return reply[0] if query.startswith("HTTL") else reply
+
+
+def expiries(client, queries):
+    return {query: int(time.time()) + time_left(client, query) for query in queries}
 
 
 def changes(system, binaries, cursor_file):

@@ -7,6 +7,8 @@ from tests.harness.endpoint import transaction
 LONG_TTL = 3650 * 86400  # This is the longest that is allowed.
 SIBLINGS = "/ns/default"
 LATEST = "/ns/latest"  # This is Redis' database 0.
+FORMAT4_TTL_QUERIES = ["TTL timed-visitors", "HTTL fields FIELDS 1 timed",
+                       "HTTL fields FIELDS 1 counted"]
 
 
 def put(client, path, value, headers=None, **more):
@@ -115,6 +117,23 @@ def write_format3(east, west):
             "GET renewed": "v", "/ns/cache/kv/flushed": [], "/ns/cache/kv/cached": ["v"],
             "SCARD crowd": 599, "SISMEMBER crowd m0007": 0, "SISMEMBER crowd m0599": 1,
             f"{SIBLINGS}/kv/global": ["agreed"]}
+
+
+def write_format4(east, west):
+    """Writes what release 0.4 has added outside homes."""
+    east.redis("PFADD visitors a b c", "PFADD no-visitors a", "DEL no-visitors",
+               "PFADD timed-visitors a", f"EXPIRE timed-visitors {LONG_TTL}",
+               "SETBIT bits 9 1", "GEOADD places 13.361389 38.115556 Palermo",
+               "HSET fields lasting a timed b expired c counted 1",
+               f"HEXPIRE fields {LONG_TTL} FIELDS 2 timed counted", "HINCRBY fields counted 2",
+               "HPEXPIRE fields 1 FIELDS 1 expired", f"SET blob {'abcdefghij' * 2000}",
+               *transaction(["INCRBY {u}count 4", "PFADD {u}visitors a"]))
+    west.redis("PFADD visitors c d")
+    return {"PFCOUNT visitors": 4, "EXISTS no-visitors": 0, "PFCOUNT timed-visitors": 1,
+            "BITPOS bits 1": 9, "GEOHASH places Palermo": ["sqc8b49rny0"],
+            "HMGET fields lasting timed expired counted": ["a", "b", None, "3"],
+            "HTTL fields FIELDS 1 lasting": [-1], "GETRANGE blob 19995 -1": "fghij",
+            "GET {u}count": "4", "PFCOUNT {u}visitors": 1}
 
 
 def write_with_ttl(client, key, seconds, expires):

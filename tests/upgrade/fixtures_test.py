@@ -1,4 +1,4 @@
-"""Starts this release on what releases 0.2 and 0.3 have written (tests/fixtures/README.md).
+"""Starts this release on what releases 0.2 to 0.4 have written (tests/fixtures/README.md).
 
     tests/run tests/upgrade/fixtures_test.py BIN_DIR [TEST_CLASS...]
 """
@@ -13,14 +13,19 @@ import unittest
 from pathlib import Path
 
 import fixture
+import fixture_homes
 from fixture import FIRST_PROCESSES, PROCESSES, REGIONS, SURVIVORS
+from fixture_homes import DATABASES, ENCRYPTED, MERGED_KEY, WITH_STANDBYS, names_in
 from tests.harness.checks import wait_until
 from tests.harness.endpoint import Endpoint, Login
 from tests.harness.programs import isolate_network
 from tests.harness.queries import read, values_in
+from tests.harness.resp import Connection, leaves
 from tests.harness.system import System
-from tests.upgrade.rolling.releases import RELEASES
+from tests.upgrade.rolling import homes
+from tests.upgrade.rolling.releases import NEWEST_FORMAT, OLDEST_RUN_FORMAT, RELEASES
 
+DISCARDS_KEPT_DAYS = 7
 FEED_RETENTION_DAYS = 365
 VALIDITY_DAYS = 3650
 
@@ -30,15 +35,15 @@ class FixtureTest(unittest.TestCase):
     release = None
     maxDiff = None
 
-    def unpack(self, processes):
+    def unpack(self, processes, archive="system.tar.xz", expected="expected.json"):
         source = fixture.folder_of(self.release)
-        self.expected = json.loads((source / "expected.json").read_text())
+        self.expected = json.loads((source / expected).read_text())
         self.age_days = (time.time() - self.expected["written_at"]) / 86400
         self.assertTrue(0 <= self.age_days < VALIDITY_DAYS,
                         "by this clock the fixture's certificates are not valid; see the README")
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="meridian-")))
         subprocess.run(["tar", "--extract", "--no-same-owner", "--touch", "--file",
-                        source / "system.tar.xz"], cwd=self.folder, check=True)
+                        source / archive], cwd=self.folder, check=True)
         self.system = System(self.folder, processes)
         self.addCleanup(self.system.kill_all)
         self.system.log_in(self.expected["tokens"]["writer"])
@@ -46,6 +51,10 @@ class FixtureTest(unittest.TestCase):
 
     def meridian(self, *arguments):
         return self.system.meridian(self.binaries, *arguments)
+
+    def erase_disks(self):
+        shutil.rmtree(self.folder / "data")
+        (self.folder / "data").mkdir()
 
     def start_all(self, without=()):
         self.system.start(self.binaries, self.system.processes.keys() - set(without))
@@ -60,6 +69,26 @@ class FixtureTest(unittest.TestCase):
                 before = time.time()
                 left = fixture.time_left(client, query)
                 self.assertTrue(before - 5 < expires_at - left < time.time() + 5, (query, left))
+
+    def restart(self):
+        self.system.stop(*self.system.processes)
+        for client in (self.east, self.west):
+            client.disconnect()
+        self.start_all()
+        for region in REGIONS:
+            wait_until(lambda: self.system.page(f"{region}-1", "/ready/region"), region)
+
+    def await_state(self, state):
+        def has_state():
+            done = self.system.try_meridian(self.binaries, "upgrade", "status", "--json")
+            return done.returncode == 0 and json.loads(done.stdout)["state"] == state
+
+        wait_until(has_state, f"the upgrade to be {state}")
+
+    def answer_to(self, token, method, path, body=None):
+        node = Endpoint(PROCESSES[0], Login(self.system.login.authority, token))
+        self.addCleanup(node.close)
+        return node.http(method, path, body, {"Timeout-Ms": "20000"}).status
 
     def formats(self):
         return {self.system.status(name)["format"]["in_force"] for name in self.system.processes}
@@ -86,19 +115,6 @@ class OldDisks:
         self.check_everything("restarted")
         self.system.stop(*self.system.processes)
 
-    def restart(self):
-        self.system.stop(*self.system.processes)
-        self.start_all()
-        for region in REGIONS:
-            wait_until(lambda: self.system.page(f"{region}-1", "/ready/region"), region)
-
-    def await_state(self, state):
-        def has_state():
-            done = self.system.try_meridian(self.binaries, "upgrade", "status", "--json")
-            return done.returncode == 0 and json.loads(done.stdout)["state"] == state
-
-        wait_until(has_state, f"the upgrade to be {state}")
-
     def hints(self, field):
         return sum(self.system.status(name)["hints"][field] for name in SURVIVORS)
 
@@ -109,7 +125,7 @@ class OldDisks:
         wait_until(lambda: self.hints("rows") == self.expected["hints"], "the old hints to load")
 
     def open_disks(self):
-        """Disks of format 3 open at once."""
+        """Disks of format 3 and later open at once."""
 
     def await_hints_and_votes(self):
         """Reads in eu-west cannot repair us-east, so the nodes there finish the votes unasked."""
@@ -129,7 +145,8 @@ class OldDisks:
         self.check_contexts(stage)
         self.check_cursors(stage)
         self.check_restore_of_a_key()
-        self.assertEqual(self.formats(), {3 if stage == "upgraded" else 4})
+        opened = max(self.release.format, OLDEST_RUN_FORMAT)
+        self.assertEqual(self.formats(), {opened if stage == "upgraded" else NEWEST_FORMAT})
 
     def check_topology(self):
         for process in PROCESSES:
@@ -137,11 +154,6 @@ class OldDisks:
                 status = self.system.status(process.name)
                 self.assertEqual((status["epoch"], status["stage"], status["member"]),
                                  (2, "stable", True), process.name)
-
-    def answer_to(self, token, method, path, body=None):
-        node = Endpoint(PROCESSES[0], Login(self.system.login.authority, token))
-        self.addCleanup(node.close)
-        return node.http(method, path, body, {"Timeout-Ms": "20000"}).status
 
     def check_credentials(self, stage):
         reader, plain = self.expected["tokens"]["reader"], "/ns/default/kv/plain"
@@ -243,18 +255,30 @@ class DisksOf03(OldDisks, FixtureTest):
         self.results |= written
 
 
+class DisksOf04(DisksOf03):
+    release = RELEASES["0.4"]
+
+    def check_everything(self, stage):
+        super().check_everything(stage)
+        self.west.redis(f"PFADD visitors a {stage}")
+        self.results["PFCOUNT visitors"] += 1
+        self.assert_results({"PFCOUNT visitors": self.results["PFCOUNT visitors"]})
+        for client in (self.east, self.west):
+            wait_until(lambda: client.redis("DBSIZE") == len(client.redis("KEYS *")),
+                       f"the index of keys in {client.region} to agree with the rows")
+
+
 class BackupTest(FixtureTest):
     def start_empty_system(self, partitions=16):
         self.unpack(FIRST_PROCESSES)
-        shutil.rmtree(self.folder / "data")
-        (self.folder / "data").mkdir()
+        self.erase_disks()
         text = (self.folder / "first-topology.yaml").read_text()
         (self.folder / "topology.yaml").write_text(
             text.replace("partitions: 16", f"partitions: {partitions}"))
         self.start_all()
 
     def await_newest_format(self):
-        wait_until(lambda: self.formats() == {4}, "the empty disks to take the newest format")
+        wait_until(lambda: self.formats() == {NEWEST_FORMAT}, "the empty disks to take a format")
         self.assertEqual(read(self.east, "/ns/default/kv/plain"), [])
 
     def assert_restored(self):
@@ -306,6 +330,122 @@ class BackupOf03(BackupTest):
         self.await_newest_format()
         self.meridian("restore", "backup")
         self.assert_restored()
+        self.system.stop(*self.system.processes)
+
+
+class BackupOf04(BackupOf03):
+    release = RELEASES["0.4"]
+
+
+class HomesOf04(FixtureTest):
+    release = RELEASES["0.4"]
+
+    def setUp(self):
+        self.unpack(fixture_homes.PROCESSES, "homes.tar.xz", "homes.json")
+        self.results = self.expected["results"]
+        self.last_delivered = 3
+
+    def client(self, home, region="eu-west"):
+        return homes.DatabaseClient(self.system, region, DATABASES[home])
+
+    def assert_home(self, home):
+        client = self.client(home)
+        self.assertEqual(fixture.mismatches(client, self.results[home]), [])
+        wait_until(lambda: client.redis("DBSIZE") == len(client.redis("KEYS *")),
+                   f"the count of keys in {home} to agree with the rows")
+
+    def assert_every_copy(self):
+        for home, regions in (("queues", fixture_homes.REGIONS), ("sessions", REGIONS)):
+            for region in reversed(regions):
+                homes.move(self.system, self.binaries, home, region)
+                self.assert_home(home)
+                if home == "queues":
+                    self.assert_expiries()
+                    self.write_to_old_keys()
+        self.assert_home("alone")
+        self.assert_results({MERGED_KEY: ["v"]})
+
+    def write_to_old_keys(self):
+        """The group goes on where it was, and the list's pages take another element."""
+        client, results = self.client("queues"), self.results["queues"]
+        self.last_delivered += 1
+        entry = [f"{self.last_delivered}-1", ["n", str(self.last_delivered)]]
+        self.assertEqual(client.redis("XREADGROUP GROUP workers ada COUNT 1 STREAMS stream >"),
+                         [["stream", [entry]]])
+        self.assertEqual(client.redis(f"XACK stream workers {entry[0]}"), 1)
+        results["LLEN long-list"] += 1
+        self.assertEqual(client.redis("RPUSH long-list new"), results["LLEN long-list"])
+
+    def assert_discarded_write(self):
+        writes = self.expected["discarded"]
+        days = (time.time() - writes[0]["undone_ms"] / 1000) / 86400
+        allowed = [writes] * (days < DISCARDS_KEPT_DAYS) + [[]] * (days > DISCARDS_KEPT_DAYS - 1)
+        listed = json.loads(self.meridian("home", "discarded", "sessions", "--json"))
+        self.assertIn(listed["writes"], allowed)
+
+    def assert_notifications(self):
+        login = self.system.login
+        with Connection.to_port(PROCESSES[0].redis_port, login.authority) as subscriber:
+            subscriber("AUTH", login.token)
+            subscriber("SUBSCRIBE", "__keyspace@0__:renamed")
+            self.client("queues").redis("SET renamed v")
+            self.assertEqual(leaves(subscriber.read())[-1], b"set")
+
+    def test_every_copy_holds_before_and_after_finalizing_and_after_a_restart(self):
+        # Of these two only us-east can be elected, so it commits what it never answered, and the
+        # popped element can come back only from its receipt.
+        self.start_all(without=names_in("ap-south"))
+        self.results["queues"]["GET unanswered"] = "<unanswered>"
+        self.assert_home("queues")
+        self.system.start(self.binaries, names_in("ap-south"))
+        self.assert_every_copy()
+        self.assert_discarded_write()
+        self.assertEqual(self.formats(), {self.release.format})
+        self.await_state("ready")
+        self.meridian("upgrade", "finalize")
+        self.assert_every_copy()
+        self.assert_notifications()
+        self.restart()
+        self.await_state("finalized")
+        self.assert_every_copy()
+        self.assert_discarded_write()
+        self.assertEqual(self.formats(), {NEWEST_FORMAT})
+        self.system.stop(*self.system.processes)
+
+    def test_the_standbys_take_over_and_the_old_home_undoes_what_they_lack(self):
+        self.start_all(without=names_in("us-east"))
+        wait_until(lambda: homes.status(self.system, self.binaries, "queues")["serves"],
+                   "the standbys to elect a home")
+        self.results["queues"]["GET unanswered"] = None
+        self.assert_home("queues")
+        self.meridian("home", "promote", "sessions", "eu-west", "--force", "--yes")
+        self.results["sessions"]["LRANGE late 0 -1"] = []
+        self.assert_home("sessions")
+        self.system.start(self.binaries, names_in("us-east"))
+        self.assert_every_copy()
+        self.assertIn("<late>", self.meridian("home", "discarded", "sessions"))
+        self.system.stop(*self.system.processes)
+
+    def test_its_backups_restore_into_a_new_system_of_the_newest_format(self):
+        self.erase_disks()
+        self.start_all()
+        self.await_state("finalized")
+        self.results = {home: {query: self.results[home][query] for query in queries}
+                        for home, queries in self.expected["in_backup"].items()}
+        for home in WITH_STANDBYS:
+            homes.await_standbys(self.system, self.binaries, home)
+        self.assertEqual(self.system.try_meridian(self.binaries, "restore", "sealed").returncode, 2)
+        self.meridian("restore", *ENCRYPTED)
+        self.assertEqual(self.answer_to(self.expected["tokens"]["revoked"], "GET", MERGED_KEY), 401)
+        for home in WITH_STANDBYS:
+            self.meridian("restore", *ENCRYPTED, "--home", home)
+        saved = dict(self.results["queues"])
+        self.assert_every_copy()
+        self.meridian("restore", "backup", "--home", "queues", "--replace")
+        self.results["queues"] = saved
+        self.assert_home("queues")
+        self.meridian("backup", *ENCRYPTED, "--region", "us-east")
+        self.assertIn("the Merkle roots of all", self.meridian("restore", *ENCRYPTED, "--check"))
         self.system.stop(*self.system.processes)
 
 

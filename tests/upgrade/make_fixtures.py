@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Has an earlier release write the fixture of its format into a new folder.
 
 It needs `ldb` (Debian's rocksdb-tools), and builds the release unless scripts/upgrade-test has.
@@ -10,7 +9,6 @@ import itertools
 import json
 import shutil
 import signal
-import subprocess
 import tempfile
 import threading
 import time
@@ -21,6 +19,7 @@ import fixture_data as data
 import fixture_disks as disks
 from fixture import ADDED_NODE, FIRST_PROCESSES, PROCESSES, REGIONS, STAGES, SURVIVORS
 from fixture_data import LATEST, SIBLINGS, put
+from fixture_home_generator import HomeGenerator
 from tests.harness.checks import Failure, require, wait_until
 from tests.harness.endpoint import transaction
 from tests.harness.failover import RegionClient, RequestFailed
@@ -62,6 +61,8 @@ class Generator:
         self.start()
         self.write_first_epoch()
         self.back_up()
+        if self.format >= 4:
+            self.leave_blob_files()
         self.change_topology()
         self.save_contexts()
         self.save_cursors()
@@ -92,6 +93,9 @@ class Generator:
         system.start(self.binaries, (process.name for process in FIRST_PROCESSES))
         if self.format >= 3:
             wait_until(self.has_format, f"the new system to take format {self.format}")
+        for process in FIRST_PROCESSES:
+            wait_until(lambda: not system.status(process.name).get("why_loading"),
+                       f"{process.name} to end loading")
         # Counters without ids must not be sent twice, so each client has only one node.
         self.east, self.west = (self.clients([f"{region}-1"]) for region in REGIONS)
 
@@ -102,13 +106,16 @@ class Generator:
     def write_first_epoch(self):
         if self.format >= 3:
             self.results |= data.write_format3(self.east, self.west)
+        timed = data.ttl_queries("long")
+        if self.format >= 4:
+            self.results |= data.write_format4(self.east, self.west)
+            timed += data.FORMAT4_TTL_QUERIES
         for write in (data.write_values, data.write_counters, data.write_collections):
             self.results |= write(self.east, self.west)
         self.results |= data.write_with_ttl(self.east, "expired", 5, expires=True)
         self.results |= data.write_with_ttl(self.east, "long", data.LONG_TTL, expires=False)
         self.await_results(self.east, self.west)
-        self.facts["expiries"] = {query: int(time.time()) + fixture.time_left(self.east, query)
-                                  for query in data.ttl_queries("long")}
+        self.facts["expiries"] = fixture.expiries(self.east, timed)
 
     def back_up(self):
         """The second backup is incremental, and has a delete of something in the first."""
@@ -120,6 +127,21 @@ class Generator:
         self.await_results(self.east, self.west)
         self.meridian("backup", "backup")
         self.facts["in_backup"] = list(self.results)
+
+    def leave_blob_files(self):
+        """Only a running node writes them, so one key is overwritten until the memtables fill."""
+        def have_blob_files():
+            put(self.east, path, "x" * 1_000_000, {"Consistency": "each_quorum"})
+            return all(any(disk.glob("*.blob")) for disk in (self.folder / "data").iterdir())
+
+        path = f"{LATEST}/kv/filler"
+        wait_until(have_blob_files, "blob files")
+        self.east.http("DELETE", path)
+        self.results[path] = []
+        self.await_results(self.east, self.west)
+        # A restart empties the large write-ahead log. change_topology restarts the other nodes.
+        self.system.stop("us-east-2")
+        self.system.start(self.binaries, ["us-east-2"])
 
     def change_topology(self):
         """The restart before the change moves the first writes from the log into table files."""
@@ -265,15 +287,12 @@ class Generator:
     def check_files(self):
         disk = self.folder / "data" / SURVIVORS[0]
         require(any(disk.glob("*.sst")), f"{disk} has no table file")
+        require(self.format < 4 or any(disk.glob("*.blob")), f"{disk} has no blob file")
         require(any(b"<late-" in log.read_bytes() for log in disk.glob("*.log")),
                 f"the last writes are not in the write-ahead log of {disk}")
 
     def save(self, output):
-        output.mkdir(parents=True)
-        subprocess.run(["tar", "--create", "--xz", "--file", output / "system.tar.xz",
-                        "--directory", self.folder, "--sort=name", "--owner=0", "--group=0",
-                        "--exclude=LOG", "--exclude=LOG.old.*", "topology.yaml",
-                        "first-topology.yaml", "credentials", "backup", "data"], check=True)
+        fixture.pack(self.folder, output / "system.tar.xz", "first-topology.yaml")
         (output / "expected.json").write_text(
             json.dumps({**self.facts, "results": self.results}, indent=1) + "\n")
 
@@ -291,14 +310,19 @@ def main():
     binaries = releases.programs_of(release, arguments.old_bin)
     isolate_network()
     folder = Path(tempfile.mkdtemp(prefix="meridian-fixture-"))
-    generator = Generator(folder, binaries, release)
-    try:
-        generator.run()
-    except Failure as failure:
-        raise SystemExit(f"make_fixtures.py: {failure}\nlogs and disks are in {folder}")
-    finally:
-        generator.system.kill_all()
-    generator.save(output)
+    # The wait at the end of Generator also outlasts the short TTL in the homes.
+    generators = [HomeGenerator(folder / "homes", binaries)] if release.format >= 4 else []
+    generators.append(Generator(folder / "system", binaries, release))
+    for generator in generators:
+        try:
+            generator.run()
+        except Failure as failure:
+            raise SystemExit(f"make_fixtures.py: {failure}\nlogs and disks are in {folder}")
+        finally:
+            generator.system.kill_all()
+    output.mkdir(parents=True)
+    for generator in generators:
+        generator.save(output)
     shutil.rmtree(folder)
 
 

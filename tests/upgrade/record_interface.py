@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """Records a release's flags, routes, JSON fields, metrics, exit codes and defaults.
 
 It observes the release's programs several times, and keeps what held every time. It builds the

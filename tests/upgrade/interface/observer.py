@@ -7,16 +7,16 @@ import re
 import ssl
 import subprocess
 import tempfile
-import time
-from collections.abc import Iterator
 from http.client import HTTPSConnection
 from pathlib import Path
 
-from tests.harness.checks import PATIENCE_SECONDS, require, wait_until
+from tests.harness.checks import PATIENCE_SECONDS, poll, require, wait_until
 from tests.harness.layout import HOST, region_of, topology_text
 from tests.harness.programs import environment
 from tests.harness.resp import Connection, RedisError
+from tests.harness.servers import redis_server
 from tests.harness.system import System
+from tests.upgrade.rolling import homes
 
 from . import declared, facts, probes
 from .facts import Facts
@@ -25,11 +25,15 @@ from .probes import Probe
 PROCESSES = [*region_of("us-east", 18700, nodes=2), *region_of("eu-west", 18800, nodes=1)]
 NODE, GATEWAY = "us-east-1", "us-east-gw-1"
 NAMESPACES = {"default": "", "latest": "policy: lww", "feed": "policy: lww, changes: 1h"}
+HOME = {"placements": ["queues: {id: 2, replicas: {us-east: 2, eu-west: 1}, home: us-east, "
+                       "survives: node}"],
+        "other_namespaces": ["jobs: {id: 20, placement: queues, database: 7}"]}
 REDIS_PORT = 18699
 # How long a probe that can be repeated gets to show what was recorded.
 SETTLING_SECONDS = 40
 UNPROMISED_HEADERS = {"connection", "content-length", "date", "transfer-encoding"}
-FILES = {"records.tsv": "a\t1\nloaded\t2\n",
+FILES = {"backup.key": "0123456789abcdef" * 4,
+         "records.tsv": "a\t1\nloaded\t2\n",
          "operations.jsonl": '{"op": "put", "key": "c", "value": "x"}\n'
                              '{"op": "get", "key": "absent"}\n'}
 
@@ -62,32 +66,36 @@ class Observer:
                        "$largest-value": "v" * (1 << 20)}
 
     def run(self) -> None:
-        self._start()
         for program in declared.PROGRAMS:
             self.found |= declared.flags(self._binaries, program)
+        self._start(has_home=probes.HOMES in (self._recorded or self.found))
         self.found |= declared.routes(self._request("GET /openapi.yaml")[2])
         for probe in (*probes.ROUTES, *probes.COMMANDS, *probes.REDIS):
             self._observe("try", probe)
         self._observe_redis_commands()
-        with _redis_server(self.system.folder):
+        with redis_server(REDIS_PORT), Connection.to_port(REDIS_PORT) as source:
+            for command in ("SET in-0 a", "SELECT 1", "SET in-1 b"):
+                source.text(command)
             for probe in probes.TRANSFERS:
                 self._observe("try", probe)
-        for probe in probes.VIEWS:
+        for probe in (*probes.SINCE_04, *probes.VIEWS):
             self._observe("try", probe)
         self.system.stop(*self.system.processes.keys() - {NODE, GATEWAY})
         for probe in probes.OUTAGE:
             self._observe("in an outage, try", probe)
 
-    def _start(self) -> None:
+    def _start(self, has_home: bool) -> None:
         """The topology leaves out what it may, so that the defaults apply."""
         system = self.system
-        first = topology_text("interface", 1, PROCESSES, NAMESPACES).replace(", }", "}")
-        self._names["$next.yaml"] = topology_text(
-            "interface", 2, PROCESSES, NAMESPACES | {"added": "policy: lww"}).replace(", }", "}")
+        home = HOME if has_home else {}
+        first, self._names["$next.yaml"] = (
+            topology_text("interface", epoch, PROCESSES, namespaces, **home).replace(", }", "}")
+            for epoch, namespaces in ((1, NAMESPACES), (2, NAMESPACES | {"added": "policy: lww"})))
         self._names["$no-partitions.yaml"] = self._names["$next.yaml"].replace("partitions: 16", "")
         for name, text in {**FILES, "topology.yaml": first,
                            "next.yaml": self._names["$next.yaml"]}.items():
             (system.folder / name).write_text(text)
+        (system.folder / "backup.key").chmod(0o600)
         system.create_credentials(self._binaries)
         self._names["$reader"] = system.create_token(self._binaries, "reader", "--role", "read")
         claims = system.create_token(self._binaries, "spare").split(".")[1]
@@ -100,6 +108,8 @@ class Observer:
                        or shown["in_force"] == shown["newest"], f"{name} to take its format")
         for name in (NODE, "eu-west-1"):
             wait_until(lambda: system.page(name, "/ready/region"), f"the region of {name}")
+        if has_home:
+            homes.await_standbys(system, self._binaries, "queues")
 
     def _is_offered(self, probe: Probe) -> bool:
         words = probe.text.removeprefix("gateway ").split()
@@ -116,23 +126,22 @@ class Observer:
         if not (self._is_offered(probe) if self._recorded is None else subject in self._recorded):
             return
         seen: set[str] = set()
-        deadline = time.monotonic() + self._patience
-        while True:
+
+        def settles() -> bool:
+            nonlocal seen
             if probe.needs_traffic:
                 self._make_traffic()
             code, statements = self._try(probe)
             if self._recorded is None:
-                seen, is_settled = statements, code == probe.settles_at
-            else:
-                seen |= statements
-                is_settled = not facts.broken(self._recorded[subject], seen)
-            if is_settled or probe.settles_at is None:
-                break
-            if time.monotonic() > deadline:
-                self._patience = 2  # The system has had its time.
-                break
-            time.sleep(0.5)
-        require(is_settled or probe.settles_at is None or self._recorded is not None,
+                seen = statements
+                return code == probe.settles_at
+            seen |= statements
+            return not facts.broken(self._recorded[subject], seen)
+
+        is_settled = poll(lambda: settles() or probe.settles_at is None, self._patience, pause=0.5)
+        if not is_settled:
+            self._patience = 2  # The system has had its time.
+        require(is_settled or self._recorded is not None,
                 f"{subject}: it does not settle at {probe.settles_at}: {sorted(seen)}")
         self.found[subject] = seen
 
@@ -203,27 +212,6 @@ class Observer:
         self.found["redis commands"] = {f"has {command[0]}" for command in node.redis("COMMAND")}
         self.found["redis INFO"] = {
             f"has {field}" for field in re.findall(r"^(\w+):", node.redis("INFO"), re.M)}
-
-
-@contextlib.contextmanager
-def _redis_server(folder: Path) -> Iterator[None]:
-    def connect() -> Connection | None:
-        require(server.poll() is None, "redis-server has exited")
-        with contextlib.suppress(ConnectionRefusedError):
-            return Connection.to_port(REDIS_PORT)
-        return None
-
-    server = subprocess.Popen(["setpriv", "--pdeathsig", "KILL", "redis-server", "--bind", HOST,
-                               "--port", str(REDIS_PORT), "--save", ""], cwd=folder,
-                              stdout=subprocess.DEVNULL)
-    try:
-        with contextlib.closing(wait_until(connect, "redis-server to listen")) as connection:
-            for command in ("SET in-0 a", "SELECT 1", "SET in-1 b"):
-                connection.text(command)
-        yield
-    finally:
-        server.kill()
-        server.wait()
 
 
 def observe(binaries: Path, recorded: Facts | None = None) -> Facts:

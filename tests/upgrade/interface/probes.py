@@ -111,6 +111,37 @@ TRANSFERS = [Probe(text, needs="meridian import --merge") for text in (
 REDIS = once("redis SET text a", "redis INCR hits", "redis SELECT 1; GET text", "redis SELECT 2",
              "redis FLUSHDB", "redis CLUSTER INFO", "redis MERIDIAN.INCRBY hits 2 ID 0.once")
 
+# The system has the home `queues`, with the database 7, if the release declares this subject.
+HOMES = "meridian home"
+SINCE_04 = [probe._replace(needs=HOMES) for probe in (
+    *once(*(f"redis {commands}" for commands in (
+        "PFADD visitors a b; PFCOUNT visitors", "TYPE visitors", "SETBIT bits 9 1; BITCOUNT bits",
+        "GEOADD places 13.361389 38.115556 Palermo; GEOHASH places Palermo",
+        "HSET fields a b; HEXPIRE fields 3600 FIELDS 2 a absent", "RPUSH list a",
+        "SLOWLOG RESET", "CONFIG GET slowlog-log-slower-than", "CLIENT KILL ID 999999",
+        "CONFIG SET slowlog-log-slower-than 0; GET text",
+        "SENTINEL REPLICAS mymaster", "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster"))),
+    *once(*(f"redis SELECT 7; {commands}" for commands in (
+        "RPUSH list c b a; BLPOP list 1", "BLPOP absent 0.01", "SORT list ALPHA",
+        "MULTI; SET a 1; INCR b; EXEC", "EVAL return(redis.call('GET','a')) 0",
+        "XADD stream 1-1 a b; XGROUP CREATE stream g 0; XREADGROUP GROUP g c STREAMS stream >",
+        "XPENDING stream g", "DBSIZE", "MOVE a 0", "FLUSHDB", "PUBLISH channel a",
+        "CONFIG GET notify-keyspace-events", "CONFIG SET notify-keyspace-events KEA"))),
+    *once("GET /ns/jobs/kv/a", "GET /revocations/", "GET /region/writers",
+          "POST /region/disconnect", "meridian get a --namespace jobs",
+          "meridian home status absent", "meridian home move queues absent",
+          "meridian home move queues eu-west --credentials credentials/reader.keys"),
+    *settled(200, "GET /ready/redis", "GET /ready/region?cut_off=fail", "GET /slow"),
+    *settled(0, "meridian home move queues eu-west", "meridian home promote queues us-east",
+             "meridian home status --json", "meridian home discarded queues --json",
+             "meridian backup sealed --encryption-key backup.key --keep 1"),
+    *once("meridian backup sealed --encryption-key backup.key --list",
+          "meridian backup sealed --encryption-key backup.key --prune --keep-days 1",
+          "meridian backup partial --without-homes", "meridian restore sealed --check",
+          "meridian restore sealed --encryption-key backup.key --check",
+          "meridian restore sealed --encryption-key backup.key --home queues",
+          "meridian restore sealed --encryption-key backup.key --home queues --replace"))]
+
 VIEWS = [
     *settled(200, *(f"{who}GET {path}" for who in ("", "gateway ") for path in (
         "/health", "/ready", "/history", "/events", "/console", "/region/evidence",
@@ -135,4 +166,5 @@ OUTAGE = [
     *settled(503, 'PUT /kv/a?Sloppy=false {"value": "a"}', "GET /ready", "GET /ready/region"),
     *settled(502, "GET /at/us-east-2/status"),
     *settled(4, "meridian get plain --region eu-west", "meridian put a b --region eu-west"),
-    *settled(1, "meridian status", "meridian region status", "meridian upgrade status")]
+    *settled(1, "meridian status", "meridian region status", "meridian upgrade status",
+             "meridian home status")]
