@@ -316,7 +316,9 @@ TEST(MessagesTest, AViewOfFormat3MarksItsStageAndEndsWithTheNodesLeftOut) {
   expected[2] = 0x21;
   EXPECT_EQ(UnpackIf<ViewTold>(expected).value().view.format, 4);
   expected[2] = 0x31;
-  EXPECT_FALSE(UnpackIf<ViewTold>(expected)) << "format 5";
+  EXPECT_EQ(UnpackIf<ViewTold>(expected).value().view.format, 5);
+  expected[2] = 0x41;
+  EXPECT_FALSE(UnpackIf<ViewTold>(expected)) << "format 6";
 }
 
 TEST(MessagesTest, RangesOfFormat3MayEndWithASummary) {
