@@ -1,15 +1,12 @@
 #!/usr/bin/env python3
 """Each rule of scripts/tidy.py fires on a bad sample, and none on a good tree."""
 
-import sys
 import tempfile
 import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent.parent
-sys.path.insert(0, str(ROOT / "scripts"))
-sys.dont_write_bytecode = True
-import tidy  # noqa: E402
+from scripts import tidy
 
 HEADER = "// A thing.\n\n#pragma once\n\n"
 
