@@ -11,6 +11,9 @@
 #             tests/upgrade, which opens what earlier releases wrote
 #   tidy      scripts/tidy.py, the linters, their own tests, and clang-format
 #
+# A label that ends in -slow is run by `scripts/test --slow`, and any other by `scripts/test`
+# (test_tiers.cmake).
+#
 # `ninja unit_all` builds what the labels unit and fuzz run, `ninja process_all` what the label process
 # does, and `ninja system_all` that and all the rest, with the benchmarks. Their main() is gmock's.
 
@@ -56,26 +59,24 @@ add_custom_target(process_all)
 add_dependencies(system_all apps process_all)
 
 include(GoogleTest)
+include(${CMAKE_CURRENT_LIST_DIR}/test_tiers.cmake)
 
-# The linker keeps the first copy of each inline function and template. In a debug build that would
+# The linker keeps the first copy of each inline function and template. That would
 # be the tests' unoptimized one, which slows the libraries down too. So these come before the tests.
 function(meridian_link_optimized_first name)
-  if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
-    return()
-  endif()
   set(archives ${ARGN} node wan local api topology types homelog crdt base)
   list(TRANSFORM archives REPLACE ".+" "$<TARGET_FILE:meridian_\\0>")
   target_link_options(${name} PRIVATE LINKER:--whole-archive ${archives} LINKER:--no-whole-archive)
 endfunction()
 
 # meridian_test(<name> LABEL <label> TIMEOUT <seconds> FOLDERS <folder>... LIBRARIES <library>...
-#               [OPTIMISED] [APART] [LISTENS] [ONLY <regex>] [WAITING <suite>])
+#               [OPTIMISED] [APART] [LISTENS] [ONLY <regex>])
 # One gtest binary of all the sources in the folders, one ctest a case. Nothing, if they are empty.
 # Tests whose own code works hard (many seeds, many cases) are OPTIMISED; the others compile faster.
 # Files that are APART may use the same names for other things, and are compiled each for itself.
-# A binary that LISTENS uses ports. A WAITING suite mostly sleeps, so it begins first.
+# A binary that LISTENS uses ports.
 function(meridian_test name)
-  cmake_parse_arguments(ARG "OPTIMISED;APART;LISTENS" "LABEL;TIMEOUT;ONLY;WAITING" "FOLDERS;LIBRARIES" ${ARGN})
+  cmake_parse_arguments(ARG "OPTIMISED;APART;LISTENS" "LABEL;TIMEOUT;ONLY" "FOLDERS;LIBRARIES" ${ARGN})
   set(sources)
   foreach(folder IN LISTS ARG_FOLDERS)
     file(GLOB_RECURSE found CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/${folder}/*.cc)
@@ -105,18 +106,25 @@ function(meridian_test name)
     # This is the only prefix for a test's command that CMake 3.25 has.
     set_target_properties(${name} PROPERTIES CROSSCOMPILING_EMULATOR "${isolated}")
   endif()
+  set(label ${ARG_LABEL})
+  if(name IN_LIST MERIDIAN_SLOW_BINARIES)
+    string(APPEND label -slow)
+  else()
+    add_dependencies(first_tier ${name})
+  endif()
   set(filter)
-  if(ARG_WAITING)
-    set(filter TEST_FILTER "-${ARG_WAITING}.*")
-    gtest_discover_tests(${name} TEST_FILTER "${ARG_WAITING}.*"
+  list(JOIN MERIDIAN_LONG_CASES_${name} ":" long_cases)
+  if(long_cases)
+    set(filter TEST_FILTER "-${long_cases}")
+    gtest_discover_tests(${name} TEST_FILTER "${long_cases}"
       DISCOVERY_MODE PRE_TEST
       DISCOVERY_TIMEOUT 60
-      PROPERTIES LABELS "${ARG_LABEL}" TIMEOUT ${ARG_TIMEOUT} COST 1000 ${lock})
+      PROPERTIES LABELS "${ARG_LABEL}-slow" TIMEOUT ${ARG_TIMEOUT} COST 500 ${lock})
   endif()
   gtest_discover_tests(${name} ${filter}
     DISCOVERY_MODE PRE_TEST
     DISCOVERY_TIMEOUT 60
-    PROPERTIES LABELS "${ARG_LABEL}" TIMEOUT ${ARG_TIMEOUT} ${lock})
+    PROPERTIES LABELS "${label}" TIMEOUT ${ARG_TIMEOUT} ${lock})
   if(ARG_LABEL STREQUAL "unit")
     add_dependencies(unit_all ${name})
   else()
@@ -153,7 +161,7 @@ set(sim_timeout 600)
 if(MERIDIAN_SANITIZE)
   set(sim_timeout 2400)
 endif()
-meridian_test(sim_tests LABEL sim TIMEOUT ${sim_timeout} OPTIMISED FOLDERS sim scenario
+meridian_test(sim_tests LABEL sim TIMEOUT ${sim_timeout} FOLDERS sim scenario
               LIBRARIES meridian_test_support meridian_sim)
 # Simulations take a seventh less CPU with tcmalloc. The sanitizers bring their own allocator.
 find_library(MERIDIAN_TCMALLOC libtcmalloc_minimal.so.4)
@@ -177,7 +185,7 @@ else()
 endif()
 meridian_test(process_tests LABEL process TIMEOUT 300 FOLDERS process fault
               LIBRARIES meridian_test_support meridian_cli meridian_client meridian_io meridian_node
-              LISTENS WAITING LivenessTest)
+              LISTENS)
 if(TARGET process_tests)
   add_library(slow_sync MODULE ${PROJECT_SOURCE_DIR}/tests/support/runtime/slow_sync.cc)
   set_target_properties(slow_sync PROPERTIES PREFIX ""
@@ -234,3 +242,4 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release")
 endif()
 
 include(${CMAKE_CURRENT_LIST_DIR}/script_tests.cmake)
+meridian_label_slow_scripts()

@@ -178,11 +178,12 @@ WEAKENINGS = {
     ),
     "no-excuse": of_order("node/requests/sequencer_choice.cc", "now + 2 * silence", "now"),
     "excuse-lasts": Weakening(
-        "node/requests/sequencer_choice.cc", "now - kRunsAgainWithin", "now - 100 * kRunsAgainWithin",
-        "ReturningNodeTest.*"
+        "node/requests/sequencer_choice.cc", "now - kRunsAgainWithin",
+        "now - 100 * kRunsAgainWithin", "ReturningNodeTest.*"
     ),
     "starting-leads": Weakening(
-        "node/requests/sequencer_choice.cc", "now < one.starting_until ||", "", "ReturningNodeTest.*"
+        "node/requests/sequencer_choice.cc", "now < one.starting_until ||", "",
+        "ReturningNodeTest.*"
     ),
     "no-window": Weakening(
         "redis/conversation_requests.cc", "!window_.IsOpen()", "false", "BulkLoadTest.*"
@@ -262,7 +263,9 @@ def first_failure(weakening: Weakening, commands: list[list[str]], work: Path) -
     link = link[: link.index("&&")]
     binary = work / "tests"
     link[link.index("-o") + 1] = str(binary)
-    link.insert(link.index("-o"), str(compile_weakened(weakening, commands, work)))
+    # The libraries are linked whole, and the first definition of each function is kept.
+    weakened = compile_weakened(weakening, commands, work)
+    link[1:1] = ["-Wl,--allow-multiple-definition", str(weakened)]
     subprocess.run(link, check=True, cwd=BUILD)
     run = subprocess.run(
         [binary, f"--gtest_filter={weakening.tests}", "--gtest_fail_fast"],
