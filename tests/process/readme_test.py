@@ -1,4 +1,4 @@
-"""Runs the examples of the README and of docs/recipes.md in the default sandbox.
+"""Runs the examples of the README and of two pages of docs/ in the default sandbox.
 
 What follows a command is what it must print, and "..." stands for any text. A command that must
 print something is repeated until it does, because regions replicate asynchronously.
@@ -62,6 +62,12 @@ class ReadmeTest(SandboxTest):
         recipes = examples("docs/recipes.md")
         self.assertGreaterEqual(len(recipes), 10)
         for command, pattern in recipes:
+            self.follow(command, pattern)
+
+    def test_how_it_works(self):
+        steps = examples("docs/how-it-works.md")
+        self.assertGreaterEqual(len(steps), 10)
+        for command, pattern in steps:
             self.follow(command, pattern)
 
 
