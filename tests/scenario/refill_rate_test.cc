@@ -65,7 +65,7 @@ class WipedRegion {
 class RefillRateTest : public testing::TestWithParam<int> {};
 
 TEST_P(RefillRateTest, PagesKeepTheLinkBusyAndCrossItOnce) {
-  constexpr std::size_t kRows = 5000;
+  static constexpr std::size_t kRows = 5000;
   WipedRegion region(1, kRows, milliseconds(GetParam()));
   const Instant began = region.Await(10);
   const std::size_t before = region.arrived;

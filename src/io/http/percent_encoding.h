@@ -13,8 +13,8 @@ namespace meridian::io {
 // Only the unreserved characters of RFC 3986 and those in `kept` stay as they are. The hex digits
 // are in upper case, as the signatures of S3 require.
 inline std::string PercentEncoded(ByteView bytes, std::string_view kept = {}) {
-  constexpr std::string_view kHex = "0123456789ABCDEF";
-  constexpr std::string_view kPlain = "-._~";
+  static constexpr std::string_view kHex = "0123456789ABCDEF";
+  static constexpr std::string_view kPlain = "-._~";
   std::string encoded;
   for (const char letter : bytes) {
     const auto byte = static_cast<std::uint8_t>(letter);
