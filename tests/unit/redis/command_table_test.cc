@@ -50,7 +50,9 @@ std::string TableOfGroup(std::string_view group) {
     names += (names.empty() ? "" : " ") + name;
   }
   std::string table = "| Command | Needs a home | Differences |\n|---|---|---|\n";
-  for (const auto& [cells, names] : rows) table += "| " + names + " | " + cells + " |\n";
+  for (const auto& [cells, names] : rows) {
+    table.append("| ").append(names).append(" | ").append(cells).append(" |\n");
+  }
   return table;
 }
 
