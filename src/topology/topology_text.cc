@@ -528,6 +528,8 @@ std::variant<TopologyFile, Mistakes> ParseTopologyFile(const std::string& text) 
     }
     TopologyFile file = Reader(mistakes).Read(YAML::Load(text));
     if (mistakes.empty()) return file;
+    // yaml-cpp 0.8 reads some such files, and then finds other mistakes in them.
+    if (HasCrLineEnds(text)) mistakes.insert(mistakes.begin(), {1, kCrLineEnds});
   } catch (const YAML::Exception& exception) {
     const int line = exception.mark.is_null() ? 1 : exception.mark.line + 1;
     mistakes.push_back({line, SyntaxErrorText(text, exception)});
