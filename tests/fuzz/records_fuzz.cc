@@ -3,6 +3,7 @@
 // `meridian batch` reads them.
 
 #include <algorithm>
+#include <cctype>
 #include <set>
 
 #include "base/printable.h"
@@ -46,12 +47,17 @@ bool Parses(ByteView bytes) {
   return ParsesAs(bytes, kFormat, {});
 }
 
+// A CSV header may name that column in any case.
+bool MayNameKeyColumn(ByteView bytes) {
+  const auto lower = [](unsigned char c) { return static_cast<char>(std::tolower(c)); };
+  return !std::ranges::search(bytes, ByteView("key"), {}, lower).empty();
+}
+
 // dpkg used to be the default, so detection must not read such a file differently.
 bool ParsesDetected(ByteView bytes) {
   const auto dpkg = cli::ParseRecords(Bytes(bytes), cli::RecordFormat::kDpkg);
   const auto detected = cli::ParseRecords(Bytes(bytes), std::nullopt);
-  if (dpkg && bytes.find("key") == ByteView::npos &&
-      (!detected || detected->records != dpkg->records)) {
+  if (dpkg && !MayNameKeyColumn(bytes) && (!detected || detected->records != dpkg->records)) {
     Stop("DetectFormat", "misses dpkg", bytes);
   }
   return ParsesAs(bytes, std::nullopt, {});
