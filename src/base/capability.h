@@ -29,6 +29,8 @@ enum class Capability : std::uint8_t {
   kHyperLogLogs,
   kHomes,  // This includes lists, streams, global Pub/Sub and placements without replicas.
   kQuietFormatGossip,  // Nodes do not poll their peers for a later format.
+  kPageStreams,        // Pages come in streams, skip unchanged leaves, and serve large backlogs.
+  kLinkSettings,       // A topology caps and pauses links, and names the source of a new region.
 };
 
 // Returns the first format that has the capability.
@@ -49,6 +51,8 @@ constexpr Format FirstFormatWith(Capability capability) {
     case Capability::kHyperLogLogs:
     case Capability::kHomes:
     case Capability::kQuietFormatGossip: return 4;
+    case Capability::kPageStreams:
+    case Capability::kLinkSettings: return 5;
   }
   return UINT8_MAX;  // No format has a number that is no capability.
 }

@@ -94,6 +94,7 @@ class Reader : public cereal::InputArchive<Reader> {
     in_.remove_prefix(size);
     return raw;
   }
+  ByteView Rest() { return Raw(in_.size()); }
   std::uint64_t Varint() {
     std::uint64_t number = 0;
     for (unsigned shift = 0; shift < 64; shift += 7) {

@@ -32,7 +32,7 @@ class Prefetches {
   // While this is true, requests that need the disk are refused.
   bool IsOverloaded() const;
 
-  // Marks the open turn as one of the rare ones that may wait for the disk (docs/limits.md lists
+  // Marks the open turn as one of the rare ones that may wait for the disk (docs/internals.md lists
   // them). The simulator fails a run in which any other does.
   void AllowBlocking() { may_block_ = true; }
 

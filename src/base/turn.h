@@ -105,6 +105,7 @@ class Turn final : public Storage {
   BatchId durable() const { return durable_; }
   // Whether Scan sees all that was written.
   bool IsClean() const { return output_.writes.writes.empty(); }
+  const std::vector<Write>& OpenWrites() const { return output_.writes.writes; }
 
   bool IsRehearsing() const { return rehearsal_ != nullptr; }
   bool HasMissed() const { return IsRehearsing() && !rehearsal_->misses_.empty(); }

@@ -99,6 +99,19 @@ const Placement* Topology::HomeOf(const Namespace& space) const {
   return placement != nullptr && placement->IsHome() ? placement : nullptr;
 }
 
+Link Topology::LinkBetween(RegionId one, RegionId other) const {
+  if (other < one) std::swap(one, other);
+  const auto found = std::ranges::find_if(
+      links, [&](const Link& link) { return link.one == one && link.other == other; });
+  return found == links.end() ? Link{one, other} : *found;
+}
+
+bool Topology::UsesFormat5() const {
+  return !links.empty() || std::ranges::any_of(regions, [](const Region& region) {
+    return region.filled_from != RegionId{};
+  });
+}
+
 bool Topology::UsesFormat4() const {
   return global_pubsub || std::ranges::any_of(placements, &Placement::IsHome);
 }

@@ -12,7 +12,7 @@
 //
 // Fields of format 3 are encoded only where they are used, behind a mark that makes the previous
 // release refuse the bytes. A topology that uses none of them has the bytes of format 2. Those of
-// format 4 all come last, behind a mark of their own.
+// formats 4 and 5 come last, each behind a mark of their own.
 
 #pragma once
 
@@ -104,7 +104,8 @@ struct Region {
   RegionState state = RegionState::kServing;
   std::vector<Node> nodes;        // ascending id
   std::vector<Gateway> gateways;  // ascending id
-  bool away = false;  // the others collect without waiting for it, until it has caught up
+  bool away = false;          // the others collect without waiting for it, until it has caught up
+  RegionId filled_from = {};  // While it joins, it prefers this source to the nearest one.
 
   template <class Archive>
   void serialize(Archive& archive) {
@@ -222,6 +223,21 @@ struct Limits {
   }
 };
 
+// The settings of the link between two regions. They hold in both directions.
+struct Link {
+  RegionId one;
+  RegionId other;                         // This is the higher id.
+  std::uint64_t cap_bits_per_second = 0;  // With 0, each gateway's own setting holds.
+  bool paused = false;                    // Merged rows wait, and everything else passes.
+
+  friend bool operator==(const Link&, const Link&) = default;
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(one, other, cap_bits_per_second, paused);
+    codec::Require(one < other, "the regions of a link are out of order");
+  }
+};
+
 struct Topology {
   std::string system;           // its name, by which disks and processes of another one are refused
   Epoch epoch{1};               // 0: a file that leaves it out
@@ -240,6 +256,7 @@ struct Topology {
   std::vector<Namespace> retired = {};
   // Messages of Pub/Sub reach other regions from every database, and not only from those of homes.
   bool global_pubsub = false;
+  std::vector<Link> links = {};  // They ascend by their regions.
 
   std::uint32_t partitions() const { return 1U << partition_bits; }
 
@@ -250,6 +267,8 @@ struct Topology {
   const Region* DecidingRegion() const;
   bool IsRemoved(RegionId id) const;
   bool IsAway(RegionId id) const;
+  // The regions may come in either order. A link that is not listed has the defaults.
+  Link LinkBetween(RegionId one, RegionId other) const;
 
   // Whether the region serves, drained or not.
   static bool Serves(const Region& region) { return region.state < RegionState::kLeaving; }
@@ -273,19 +292,35 @@ struct Topology {
   bool UsesFormat3() const;
   // Whether release 0.3 could not read it.
   bool UsesFormat4() const;
+  // Whether it has fields that came with release 0.5.
+  bool UsesFormat5() const;
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(system, epoch);
     constexpr unsigned kOfFormat4 = 1U << 8;
-    unsigned bits = partition_bits + (UsesFormat4() ? kOfFormat4 : 0U);
+    constexpr unsigned kOfFormat5 = 1U << 9;
+    unsigned bits =
+        partition_bits + (UsesFormat4() ? kOfFormat4 : 0U) + (UsesFormat5() ? kOfFormat5 : 0U);
     const bool has_retired = SerializeMarked(archive, bits, !retired.empty());
     if (partition_bits != bits % kOfFormat4) partition_bits = bits % kOfFormat4;  // when reading
     archive(limits, decided_by, regions, placements, namespaces, cors, redis_cluster);
     if (has_retired) archive(retired);
     codec::Require(has_retired == !retired.empty(), "a mark without fields");
-    codec::Require(partition_bits <= kSlotBits && bits < 2 * kOfFormat4, "too many partitions");
-    if (bits < kOfFormat4) return;
+    codec::Require(partition_bits <= kSlotBits && bits < 2 * kOfFormat5, "too many partitions");
+    if ((bits & kOfFormat4) != 0) SerializeFormat4(archive);
+    if ((bits & kOfFormat5) != 0) SerializeFormat5(archive);
+  }
+
+ private:
+  template <class Archive>
+  void SerializeFormat5(Archive& archive) {
+    for (Region& region : regions) archive(region.filled_from);
+    archive(links);
+    codec::Require(UsesFormat5(), "a mark without fields");
+  }
+  template <class Archive>
+  void SerializeFormat4(Archive& archive) {
     for (Placement& placement : placements) {
       if (!SerializeMarked(archive, placement.home.value, placement.HasLog())) continue;
       archive(placement.survives);
