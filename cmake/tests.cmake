@@ -230,8 +230,8 @@ foreach(benchmark IN LISTS benchmarks)
   add_dependencies(system_all ${name})
 endforeach()
 
-# For benchmarks/audit and benchmarks/scale.
-foreach(name IN ITEMS alter_rows large_system ycsb_load)
+# docs/benchmarks.md has the results of these.
+foreach(name IN ITEMS large_system ycsb_load)
   add_executable(${name} ${PROJECT_SOURCE_DIR}/benchmarks/${name}.cc)
   target_link_libraries(${name} PRIVATE ${MERIDIAN_ALL_LIBRARIES} meridian_test_options)
   add_dependencies(system_all ${name})
@@ -240,6 +240,11 @@ target_link_libraries(ycsb_load PRIVATE third_party_hiredis)
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
   meridian_precompile(large_system sim)
 endif()
+
+add_test(NAME benchmark_figures
+         COMMAND ${PROJECT_SOURCE_DIR}/tests/python
+                 ${PROJECT_SOURCE_DIR}/tests/tidy/benchmarks_test.py)
+set_tests_properties(benchmark_figures PROPERTIES LABELS "tidy" TIMEOUT 300)
 
 include(${CMAKE_CURRENT_LIST_DIR}/script_tests.cmake)
 meridian_label_slow_scripts()

@@ -50,6 +50,7 @@ from tests.harness.resp import encode
 from tests.harness.servers import redis_server
 from tests.harness.usage import cpu_us
 
+from ..sandboxes import default_binaries
 from . import (large_keys, million_jobs, new_standby, queues, scripts, second_region, sorted_sets,
                standbys, starved, systems, turns, workloads)
 
@@ -117,7 +118,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("what", nargs="?", choices=("kvrocks", "valkey", "queues", "million", "standbys", "copy", "builds", "cpu", "script", "large", "sorted", "starved", "fuzz"), help="--baseline implies builds")
     parser.add_argument("--seconds", type=int, default=600, help="of fuzzing")
     parser.add_argument("--rows", type=int, default=5_000_000, help="of the home that is copied (default 5,000,000)")
-    parser.add_argument("--bin", default=ROOT / "build/optimized/bin", type=Path)
+    parser.add_argument("--bin", default=default_binaries(), type=Path)
     parser.add_argument("--baseline", type=Path, metavar="DIR", help="the binaries of the other build")
     parser.add_argument("--kvrocks", default="kvrocks", metavar="PROGRAM", help="default: the one on PATH")
     parser.add_argument("--valkey", default="valkey-server", metavar="PROGRAM", help="default: the one on PATH")

@@ -11,9 +11,10 @@ from typing import Iterator, Sequence
 
 from tests.harness.checks import Failure, poll, wait_until
 from tests.harness.resp import Connection, array, encode
-from tests.harness.sandbox import Sandbox, all_follow, temporary_sandbox
+from tests.harness.sandbox import Sandbox, all_follow
 from tests.harness.usage import figure_of
 
+from ..sandboxes import measured_sandbox
 from . import systems
 from .load import PATIENCE_S, connected, drive
 from .standbys import topology_with
@@ -27,17 +28,18 @@ UNTOUCHED_ROWS_READ = 50_000
 
 
 class Rows:
-    """Knows what each row must hold. Values are 100 bytes that do not compress."""
+    """Knows what each row must hold. Values do not compress."""
 
-    def __init__(self, count: int) -> None:
+    def __init__(self, count: int, value_bytes: int = 100) -> None:
         self.count = count
+        self.value_bytes = value_bytes
         self.versions: dict[int, int] = {}
         self.overwrites = 0
         self.longest_round_s = 0.0
 
     def pair(self, row: int) -> tuple[bytes, bytes]:
         seed = b"%d.%d" % (row, self.versions.get(row, 0))
-        return b"row:%d" % row, hashlib.shake_128(seed).digest(100)
+        return b"row:%d" % row, hashlib.shake_128(seed).digest(self.value_bytes)
 
     def fill(self) -> Iterator[bytes]:
         for first in range(0, self.count, ROWS_OF_A_REQUEST):
@@ -92,7 +94,7 @@ def measure(bin_dir: Path, nodes: int, count: int) -> None:
     before, after = (topology_with({"large": f"replicas: {{{regions}}}, survives: node"}, nodes)
                      for regions in ("us-east: 3", "us-east: 3, eu-west: 3"))
     ports, rows = systems.redis_ports(before), Rows(count)
-    with temporary_sandbox(bin_dir, before, settings={"MERIDIAN_MEMORY": f"{BUDGET_MIB}M"}) as box:
+    with measured_sandbox(bin_dir, before, settings={"MERIDIAN_MEMORY": f"{BUDGET_MIB}M"}) as box:
         box.await_newest_format(PATIENCE_S)
         wait_until(lambda: box.try_run("home", "status").returncode == 0, "the home to serve",
                    PATIENCE_S)

@@ -9,8 +9,9 @@ from typing import Callable, Sequence
 from tests.harness.checks import Failure, poll
 from tests.harness.programs import raise_file_limit
 from tests.harness.resp import encode
-from tests.harness.sandbox import Sandbox, all_follow, temporary_sandbox
+from tests.harness.sandbox import Sandbox, all_follow
 
+from ..sandboxes import measured_sandbox
 from . import systems
 from .load import PATIENCE_S, connected, drive
 from .turns import requests_for
@@ -87,7 +88,7 @@ def measure(bin_dir: Path, nodes: int, clients: int, turns: int, seconds: float)
     topology = topology_with(HOMES, nodes)
     ports = systems.redis_ports(topology)[:nodes]
     print(f"Medians and ranges of {turns} turns of {seconds:g} s, with clients in the home region.")
-    with temporary_sandbox(bin_dir, topology) as box:
+    with measured_sandbox(bin_dir, topology) as box:
         box.await_newest_format(PATIENCE_S)
         times = in_turns(box, list(HOMES), turns, lambda name: median_ms(ports, name, seconds))
         for name, figures in times.items():

@@ -9,9 +9,9 @@ from typing import Callable, Iterator, NamedTuple, Sequence
 from tests.harness import ROOT
 from tests.harness.checks import wait_until
 from tests.harness.resp import Connection, RedisError
-from tests.harness.sandbox import temporary_sandbox
 from tests.harness.servers import redis_server, serving
 
+from ..sandboxes import measured_sandbox
 from . import second_region
 from .load import PATIENCE_S
 
@@ -50,7 +50,7 @@ def meridian(name: str, bin_dir: Path, port_shift: int = 0, nodes: int = 3,
         text = re.sub(r"allow_flush: true, |  db: .*\n", "", text)
     text = with_nodes(text, nodes)
     whole = second_region.added_to(text) if has_second_region else text
-    with temporary_sandbox(bin_dir, whole) as box:
+    with measured_sandbox(bin_dir, whole) as box:
         # Exit status 2 is from a release that has no such command, and nothing to finalize.
         if box.try_run("upgrade", "status").returncode != 2:
             box.await_newest_format(PATIENCE_S)

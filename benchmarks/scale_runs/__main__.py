@@ -50,6 +50,7 @@ from pathlib import Path
 from tests.harness import ROOT
 from tests.harness.checks import exit_on_failure
 
+from ..sandboxes import default_binaries
 from . import bulk, footprint, large_store, many, ycsb
 
 WITH_ROWS: dict[str, Callable[[Path, int, int], None]] = {
@@ -76,7 +77,7 @@ def main() -> None:
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
     parser.add_argument("what", choices=(*WITH_ROWS, *WITHOUT_ROWS, *OVER_REDIS))
-    parser.add_argument("--bin", default=ROOT / "build/optimized/bin", type=Path)
+    parser.add_argument("--bin", default=default_binaries(), type=Path)
     parser.add_argument("--rows", type=int, default=1_000_000, help="of the (smaller) store")
     parser.add_argument("--memory-mb", type=int, default=128, help="each node's budget")
     parser.add_argument("--nodes", type=int, choices=(1, 3), default=1, help="of large-values")

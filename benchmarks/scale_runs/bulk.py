@@ -7,8 +7,9 @@ import time
 from pathlib import Path
 
 from tests.harness.checks import wait_until
-from tests.harness.sandbox import Sandbox, temporary_sandbox
+from tests.harness.sandbox import Sandbox
 
+from ..sandboxes import measured_sandbox
 from .stores import (GATEWAY_PORT, PATIENCE_S, PAUSE_S, await_compactions, budget, fill, kept_cold,
                      measure, metric, shape, status)
 
@@ -29,7 +30,7 @@ def tell_cost(box: Sandbox, label: str, rows: int, *words: str) -> None:
 
 
 def backup(binaries: Path, memory_mb: int, rows: int) -> None:
-    with temporary_sandbox(binaries, shape(), settings=budget(memory_mb)) as box:
+    with measured_sandbox(binaries, shape(), settings=budget(memory_mb)) as box:
         fill(box, rows)
         folder = str(box.home / "backups")
         with kept_cold(box.home):
@@ -45,8 +46,8 @@ def backup(binaries: Path, memory_mb: int, rows: int) -> None:
 
 def catchup(binaries: Path, memory_mb: int, rows: int) -> None:
     text = shape(regions=2, partitions=256)
-    with temporary_sandbox(binaries, text, "--wan-mbit", str(LINK_MBIT),
-                           settings=budget(memory_mb)) as box:
+    with measured_sandbox(binaries, text, "--wan-mbit", str(LINK_MBIT),
+                          settings=budget(memory_mb)) as box:
         box.run("dev", "cut", "r1", "r2")
         fill(box, rows)
         await_compactions()
@@ -67,7 +68,7 @@ def catchup(binaries: Path, memory_mb: int, rows: int) -> None:
 
 def join(binaries: Path, memory_mb: int, rows: int) -> None:
     text = shape(nodes=3, partitions=64)
-    with temporary_sandbox(binaries, text, settings=budget(memory_mb)) as box:
+    with measured_sandbox(binaries, text, settings=budget(memory_mb)) as box:
         fill(box, rows)
         box.up(shape(nodes=4, partitions=64))
         with kept_cold(box.home):

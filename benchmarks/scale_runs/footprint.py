@@ -7,9 +7,9 @@ from pathlib import Path
 
 from tests.harness.checks import wait_until
 from tests.harness.resp import Connection
-from tests.harness.sandbox import temporary_sandbox
 from tests.harness.usage import figure_of
 
+from ..sandboxes import measured_sandbox
 from ..redis_cost.systems import KVROCKS_PORTS, kvrocks_server
 from .stores import PATIENCE_S, PAUSE_S, REDIS_PORT, await_compactions, budget, shape
 
@@ -23,7 +23,7 @@ def bytes_in(directory: Path, *suffixes: str) -> int:
 
 def large_values(binaries: Path, memory_mb: int, rows: int, nodes: int) -> None:
     payload = rows * LARGE_BYTES
-    with temporary_sandbox(binaries, shape(nodes), settings=budget(memory_mb)) as box:
+    with measured_sandbox(binaries, shape(nodes), settings=budget(memory_mb)) as box:
         pids = box.pids("r1-*").values()
         written = 0
         for name in ("loaded", "overwritten"):
@@ -53,7 +53,7 @@ def small_keys(binaries: Path, memory_mb: int, rows: int, kvrocks: str) -> None:
                        PATIENCE_S, PAUSE_S)
         home = Path(Path(f"/proc/{pid}/cmdline").read_text().split("\0")[2]).parent
         theirs = bytes_in(home, ".sst") / rows
-    with temporary_sandbox(binaries, shape(), settings=budget(memory_mb)) as box:
+    with measured_sandbox(binaries, shape(), settings=budget(memory_mb)) as box:
         box.run(str(REDIS_PORT), *words, program="ycsb_load")
         await_compactions()
         ours = bytes_in(box.home, ".sst") / rows

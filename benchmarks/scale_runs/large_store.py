@@ -13,9 +13,10 @@ from pathlib import Path
 from typing import Any
 
 from tests.harness.checks import poll, wait_until
-from tests.harness.sandbox import Sandbox, temporary_sandbox
+from tests.harness.sandbox import Sandbox
 from tests.harness.servers import running
 
+from ..sandboxes import measured_sandbox
 from .stores import (FIRST_NODE, PATIENCE_S, REDIS_PORT, ROUNDS, ROUND_S, bench_options, budget,
                      drop_from_cache, figure, fill, kept_cold, measure, metric, shape, status)
 
@@ -133,7 +134,7 @@ def compare_sizes(
     """Fills a store, and then one ten times as large. The measurements share each filling."""
     smaller: Figures = {}
     for size in (rows, 10 * rows):
-        with temporary_sandbox(binaries, shape(), settings=budget(memory_mb)) as node:
+        with measured_sandbox(binaries, shape(), settings=budget(memory_mb)) as node:
             fill(node, size)
             print(f"{size:,} rows, with a budget of {memory_mb} MiB (medians and ranges):")
             medians: Figures = {}
@@ -157,7 +158,7 @@ def expiry(binaries: Path, memory_mb: int) -> None:
     words = f"redis-benchmark -p {REDIS_PORT} -c 16 -P 32 -n 2000000000 -r 2000000000"
     words += " set k__rand_int__ v"
     settings = budget(memory_mb) | {"MERIDIAN_CUT_SECONDS": "3"}
-    with (temporary_sandbox(binaries, shape(), settings=settings) as node,
+    with (measured_sandbox(binaries, shape(), settings=settings) as node,
           running([*words.split(), "px", "1000"], node.folder)):
         counts = []
         for seconds in (45, 60):  # Both are several rounds of garbage collection.

@@ -7,9 +7,9 @@ import time
 from pathlib import Path
 
 from tests.harness.programs import raise_file_limit
-from tests.harness.sandbox import temporary_sandbox
 from tests.harness.usage import cpu_us, figure_of
 
+from ..sandboxes import measured_sandbox
 from .stores import FIRST_NODE, HTTP_PORT, REDIS_PORT, budget, shape
 
 SETTLE_S = 10
@@ -21,7 +21,7 @@ def idle(binaries: Path, memory_mb: int) -> None:
     costs = []
     for nodes in (3, 30):
         text = shape(nodes=nodes, partitions=256)
-        with temporary_sandbox(binaries, text, settings=budget(memory_mb)) as box:
+        with measured_sandbox(binaries, text, settings=budget(memory_mb)) as box:
             pids = box.pids("r1-*").values()
             time.sleep(SETTLE_S)
             before = cpu_us(pids)
@@ -54,7 +54,7 @@ def connections(binaries: Path, memory_mb: int) -> None:
     trusting.check_hostname = False
     trusting.verify_mode = ssl.CERT_NONE
     for option, tls in (("--in-clear", None), ("--encrypted", trusting)):
-        with (temporary_sandbox(binaries, shape(), option, settings=budget(memory_mb)) as box,
+        with (measured_sandbox(binaries, shape(), option, settings=budget(memory_mb)) as box,
               contextlib.ExitStack() as links):
             pid = box.pid(FIRST_NODE)
             count = CONNECTIONS

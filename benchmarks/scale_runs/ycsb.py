@@ -4,9 +4,10 @@ import json
 import statistics
 from pathlib import Path
 
-from tests.harness.sandbox import Sandbox, temporary_sandbox
+from tests.harness.sandbox import Sandbox
 from tests.harness.usage import figure_of
 
+from ..sandboxes import measured_sandbox
 from ..redis_cost.systems import KVROCKS_PORTS, kvrocks_server
 from .stores import (FIRST_NODE, REDIS_PORT, ROUNDS, ROUND_S, await_compactions, budget, kept_cold,
                      shape)
@@ -41,7 +42,7 @@ def ycsb(binaries: Path, memory_mb: int, kvrocks: str) -> None:
         "rocksdb.cache_index_and_filter_blocks yes"
     )
     with (
-        temporary_sandbox(binaries, shape(), settings=budget(memory_mb)) as box,
+        measured_sandbox(binaries, shape(), settings=budget(memory_mb)) as box,
         kvrocks_server(kvrocks, KVROCKS_PORTS[0], settings) as theirs,
     ):
         for port in (KVROCKS_PORTS[0], REDIS_PORT):

@@ -1,5 +1,5 @@
 # One region of five nodes and replication factor 3, so each key has two fallback nodes. For trying
-# outages, and for benchmarks/outage. three-regions.yaml explains every field.
+# outages. three-regions.yaml explains every field.
 system: five-nodes
 epoch: 1
 partitions: 256

@@ -1,5 +1,5 @@
 // Two regions of real processes and what is between them: a cap that holds, fresh rows that pass a
-// backlog, gateways that take over from each other. The run of some minutes is benchmarks/links.
+// backlog, gateways that take over from each other.
 // How long each takes is checked on the simulator's clock, in tests/scenario/links_test.cc.
 
 #include <gtest/gtest.h>

@@ -126,7 +126,6 @@ TEST_F(FullHintsTest, PastTheirBoundAPutThatNeedsAStandInIsRefusedAtOnce) {
   for (const int number : refused) EXPECT_EQ(Put(number).status, 200);
 }
 
-// The run of a minute, with its figures, is benchmarks/outage.
 TEST_F(OutageTest, ANodeThatDiesUnderLoadFailsNoRequestAndIsEqualSoonAfterItsReturn) {
   auto load = std::async(std::launch::async, [this] {
     return cluster_.Bench({"-o", "mix", "--rate", "500", "--keys", std::to_string(kRowsLoaded),

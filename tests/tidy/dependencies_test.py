@@ -49,7 +49,8 @@ class DependenciesTest(unittest.TestCase):
     def calls_of(self, *command):
         (self.root / "calls").write_text("")
         path = f"{self.root}/stubs:{os.environ['PATH']}"
-        done = subprocess.run(command, cwd=self.root, env=os.environ | {"PATH": path}, text=True,
+        variables = os.environ | {"PATH": path, "MERIDIAN_BIN": ""}
+        done = subprocess.run(command, cwd=self.root, env=variables, text=True,
                               capture_output=True, timeout=60)
         self.assertNotEqual(done.returncode, 0, done.stdout + done.stderr)
         return (self.root / "calls").read_text()
@@ -75,8 +76,8 @@ class DependenciesTest(unittest.TestCase):
                          r"install .*librocksdb-dev(.|\n)*\ncmake .*-DMERIDIAN_TESTS=OFF\nninja")
 
     def test_every_benchmark_installs_before_it_measures(self):
-        arguments = {"collection": ["churn"], "redis": ["cpu"], "scale": ["ycsb"],
-                     "prepare": ["outage", "build/optimized/bin"]}
+        arguments = {"replication": ["repair"], "redis": ["cpu"], "scale": ["ycsb"],
+                     "prepare": ["redis", "build/optimized/bin"]}
         for script in scripts_in(self.root / "benchmarks"):
             with self.subTest(script.name):
                 calls = self.calls_of(script, *arguments.get(script.name, []))

@@ -1,1 +1,0 @@
-"""What a system does beside serving: audits, garbage collection, and changes of regions."""
