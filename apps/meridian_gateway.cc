@@ -69,7 +69,8 @@ bool Override(const topology::Topology& topology, RegionId own, const std::strin
 }
 
 // The links' figures, for /status: what only the sockets know.
-std::string LinksJson(const topology::Topology& topology, const io::WanLink& wan) {
+std::string LinksJson(const topology::Topology& topology, const io::WanLink& wan,
+                      double link_mbit) {
   nlohmann::json links = nlohmann::json::array();
   for (const io::LinkFigures& link : wan.Figures()) {
     links.push_back({{"peer", topology.NameOf(link.peer)},
@@ -81,6 +82,7 @@ std::string LinksJson(const topology::Topology& topology, const io::WanLink& wan
                      {"plain_bytes_sent", link.plain_bytes_sent},
                      {"messages_sent", link.messages_sent},
                      {"compression", link.compression},
+                     {"incompressible_bytes_sent", link.incompressible_bytes_sent},
                      {"drops", link.drops},
                      {"queued_bytes", link.queued_bytes},
                      {"cap_mbit", static_cast<double>(link.cap_bits_per_second) / 1e6},
@@ -89,7 +91,7 @@ std::string LinksJson(const topology::Topology& topology, const io::WanLink& wan
                      {"messages_received", link.messages_received},
                      {"corrupt", link.corrupt}});
   }
-  return nlohmann::json{{"links", links}}.dump();
+  return nlohmann::json{{"links", links}, {"link_mbit", link_mbit}}.dump();
 }
 
 api::MetricSet LinkMetrics(const topology::Topology& topology, const io::WanLink& wan) {
@@ -125,6 +127,13 @@ Endpoints WhomToDial(const topology::Topology& topology, RegionId own,
       endpoint = other->second;
   }
   return endpoints;
+}
+
+void SetCaps(const topology::Topology& topology, RegionId own, io::WanLink& wan) {
+  for (const topology::Region& region : topology.regions) {
+    if (region.id != own)
+      wan.SetCap(region.id, topology.LinkBetween(own, region.id).cap_bits_per_second);
+  }
 }
 
 io::WanSecurity SecurityOf(const io::LiveCredentials& credentials,
@@ -165,6 +174,7 @@ int RunGateway(const topology::Topology& topology, const topology::Region& regio
       [&](Message message) { process.driver().Deliver(std::move(message)); }, random.Fork(), log);
   process.driver().UseWan(wan);
   machine.UseLinks(wan);
+  SetCaps(topology, region.id, wan);
   // Until nodes have told, all gateways of the region count.
   wan.SetSharing(region.gateways.size());
   process.driver().AfterTurn([&, view = std::uint64_t{0}]() mutable {
@@ -172,13 +182,14 @@ int RunGateway(const topology::Topology& topology, const topology::Region& regio
     if (machine.sharing() > 0) wan.SetSharing(machine.sharing());
     if (std::exchange(view, machine.ring().view()) == machine.ring().view()) return;
     wan.SetPeers(WhomToDial(machine.ring().topology(), region.id, overridden));
+    SetCaps(machine.ring().topology(), region.id, wan);
   });
   if (const auto started = wan.Start(); !started) {
     return Refuse("wan address", started.error().message);
   }
   if (!process.OpenRing(machine.ring(), gateway.ring)) return kCannotStart;
   io::HttpExtras extras;
-  extras.status = [&] { return LinksJson(machine.ring().topology(), wan); };
+  extras.status = [&] { return LinksJson(machine.ring().topology(), wan, arguments.link_mbit); };
   extras.metrics = [&] { return LinkMetrics(machine.ring().topology(), wan); };
   if (!process.OpenHttp(topology, gateway.http, std::move(extras))) return kCannotStart;
   machine.Start(io::Now());
@@ -230,7 +241,7 @@ int main(int argc, char** argv) {
                  "topology's; put an IPv6 address in brackets");
   app.add_option("--link-mbit", arguments.link_mbit,
                  "Bandwidth limit to each other region, in Mbit/s, shared by all gateways of this "
-                 "region (default 0: no limit)")
+                 "region, where the topology's `links` set none (default 0: no limit)")
       ->check(CLI::Range(0.0, 1e6))
       ->envname("MERIDIAN_LINK_MBIT");
   app.failure_message(meridian::apps::UsageError);

@@ -75,6 +75,11 @@ namespaces:
 # held_percent (10), or held_bytes: what a disk keeps for a region that is out of reach (docs/operations.md).
 limits: {key_bytes: 1024, value_bytes: 1048576}
 
+# The cap of a link in Mbit/s, for each direction, or a pause of its merged rows (docs/operations.md).
+# links:
+#   - {between: [us-east, eu-west], mbit: 200}
+#   - {between: [us-east, ap-south], paused: true}
+
 # Web pages of these origins may read and write over HTTP from a browser (docs/http.md); "*": all pages.
 # Without it none may.
 # cors: [https://app.example.com]

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include "topology/links.h"
 
 namespace meridian::api {
 namespace {
@@ -19,6 +20,14 @@ void Object(Verdict& verdict, Safety safety, Outlook outlook, std::string reason
   verdict.may_improve = verdict.may_improve || outlook == Outlook::kMayImprove;
   if (std::ranges::count(verdict.reasons, reason) == 0)
     verdict.reasons.push_back(std::move(reason));
+}
+
+void ObjectIfPaused(const topology::Topology& topology, const topology::Link& link,
+                    Verdict& verdict) {
+  if (!link.paused) return;
+  Object(verdict, Safety::kUnknown, Outlook::kFinal,
+         "The " + LinkName(topology, link) +
+             " is paused, so their rows are neither sent nor compared.");
 }
 
 // Nodes take seconds to notice a dead peer, so a survey of nodes counts who answered.
@@ -145,13 +154,16 @@ void Inquiry::JudgeHolding(RegionId from, RegionId to, Verdict& verdict) const {
     lack = Lacking(goal->second, from, *target);
   }
   verdict.is_missing_partial = verdict.is_missing_partial || !lack.is_whole;
+  const topology::Link link = topology_.LinkBetween(from, to);
+  if (question_ == Question::kFitForClients || lack.mutations != 0)
+    ObjectIfPaused(topology_, link, verdict);
   if (!lack.is_whole && lack.mutations == 0) {
     Object(verdict, Safety::kUnknown, Outlook::kMayImprove,
            "It is not known whether " + NameOf(to) + " holds all that " + NameOf(from) +
                " has: nodes do not answer, or hints are pending.");
   } else if (lack.mutations != 0) {
     verdict.missing = std::max(verdict.missing, lack.mutations);
-    Object(verdict, Safety::kUnsafe, Outlook::kMayImprove,
+    Object(verdict, Safety::kUnsafe, link.paused ? Outlook::kFinal : Outlook::kMayImprove,
            NameOf(to) + (lack.is_whole ? " lacks " : " lacks at least ") +
                std::to_string(lack.mutations) + " mutations that " + NameOf(from) + " has.");
   }

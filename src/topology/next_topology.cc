@@ -158,6 +158,8 @@ Bytes CompleteText(const Topology& topology, const Bytes& text) {
 Topology WithoutFormat3(Topology topology) {
   topology.retired.clear();
   topology.global_pubsub = false;
+  topology.links.clear();
+  for (Region& region : topology.regions) region.filled_from = {};
   for (Placement& placement : topology.placements) {
     placement.restricted = false;
     placement.home = {};

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/name.h"
+#include "topology/links.h"
 
 namespace meridian::topology {
 namespace {
@@ -91,7 +92,12 @@ Result<Topology> WithRegion(const Topology& present, const NewRegion& wanted) {
     return Invalid(wanted.like + " has " + std::to_string(like->nodes.size()) +
                    " nodes; give as many hosts, not " + std::to_string(wanted.hosts.size()));
   }
+  const Region* const source = present.FindRegion(wanted.from);
+  if (!wanted.from.empty() && (source == nullptr || !Topology::Serves(*source))) {
+    return Invalid("there is no serving region \"" + wanted.from + "\" to fill it from");
+  }
   Region region = *like;
+  region.filled_from = source == nullptr ? RegionId{} : source->id;
   region.name = wanted.name;
   region.state = RegionState::kServing;
   region.away = false;
@@ -115,6 +121,8 @@ Result<Topology> WithRegion(const Topology& present, const NewRegion& wanted) {
     placement.replicas[region.id] = copies->second;
   }
   next.regions.push_back(std::move(region));
+  if (auto objection = ObjectionToSource(present, next, next.regions.back()))
+    return Invalid(std::move(*objection));
   return next;
 }
 
@@ -125,6 +133,7 @@ Result<Topology> WithoutRegion(const Topology& present, const std::string& name,
   if (region == next.regions.end()) return Invalid("there is no region \"" + name + '"');
   if (region->state == RegionState::kRemoved) return Invalid(name + " is removed already");
   region->state = for_good ? RegionState::kRemoved : RegionState::kLeaving;
+  DropLinksOfRemoved(next);
   for (Placement& placement : next.placements) {
     const bool is_used =
         std::ranges::count(next.namespaces, placement.id, &Namespace::placement) != 0;

@@ -23,11 +23,13 @@ struct NewRegion {
   std::string name;
   std::string like;                // an existing region, whose shape it gets
   std::vector<std::string> hosts;  // of its nodes, in order; empty: those of `like`
+  std::string from = {};           // the region that fills it; empty: the nearest
 };
 
 // The new region holds what `like` does, except for restricted placements.
 // On a host that has the same ports already, all ports of the region are higher by some hundreds.
-// kInvalidArgument when the name is taken, `like` does not exist, or the hosts are too few.
+// kInvalidArgument when the name is taken, `like` does not exist, the hosts are too few, or `from`
+// cannot fill it.
 Result<Topology> WithRegion(const Topology& present, const NewRegion& wanted);
 
 // kInvalidArgument when there is no such region, or it is removed already.

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "topology/databases.h"
+#include "topology/links.h"
 
 namespace meridian::topology {
 namespace {
@@ -463,6 +464,7 @@ void CompareSystems(const Topology& present, const Topology& next, TopologyPlan&
   CompareRegions(present, next, plan);
   ComparePlacements(present, next, plan);
   JudgeHomes(present, next, plan);
+  CompareLinks(present, next, plan);
   CompareNamespaces(present, next, plan);
   CompareDatabases(present, next, plan);
 }

@@ -11,6 +11,7 @@
 #include "topology/database_range.h"
 #include "topology/databases.h"
 #include "topology/home_settings.h"
+#include "topology/link_settings.h"
 #include "topology/web_origin.h"
 #include "topology/yaml_documents.h"
 #include "topology/yaml_map.h"
@@ -69,7 +70,8 @@ class Reader {
     topology_.system = top.Find("system") == nullptr ? kDefaultSystem : top.Name("system");
     topology_.epoch = {top.Find("epoch") == nullptr ? 0 : top.Number("epoch", kEpochs)};
     ReadPartitions(top);
-    for (const YamlEntry& entry : top.Entries("regions", true, kRegionsMax)) ReadRegion(entry);
+    ReadRegions(top);
+    topology_.links = ReadLinks(top, topology_, mistakes_);
     for (const YamlEntry& entry : top.Entries("placements", true, kPlacementsMax)) {
       ReadPlacement(entry);
     }
@@ -130,10 +132,22 @@ class Reader {
     return id;
   }
 
-  void ReadRegion(const YamlEntry& entry) {
-    YamlMap map(entry, "region " + entry.key, mistakes_);
+  // A region may name a later one as its source.
+  void ReadRegions(YamlMap& top) {
+    std::vector<YamlMap> maps;
+    for (const YamlEntry& entry : top.Entries("regions", true, kRegionsMax)) {
+      ReadRegion(maps.emplace_back(entry, "region " + entry.key, mistakes_), entry.key);
+    }
+    for (std::size_t i = 0; i < maps.size(); ++i) {
+      Region& region = topology_.regions[i];
+      region.filled_from = ReadFilledFrom(maps[i], topology_, region);
+      maps[i].Finish();
+    }
+  }
+
+  void ReadRegion(YamlMap& map, const std::string& name) {
     Region region;
-    region.name = entry.key;
+    region.name = name;
     ClaimName(map, "region", region.name);
     region.id = {static_cast<std::uint16_t>(ReadId(map, kRegionIds, "region"))};
     region.state = static_cast<RegionState>(
@@ -154,7 +168,6 @@ class Reader {
     for (const YamlEntry& each : map.Entries("gateways", false, kGatewaysMax)) {
       region.gateways.push_back(ReadGateway(each, region.name));
     }
-    map.Finish();
     SortById(region.nodes);
     SortById(region.gateways);
     topology_.regions.push_back(std::move(region));
@@ -275,9 +288,7 @@ class Reader {
     const Region* region = topology_.FindRegion(name);
     const int line = copies.LineOf(name);
     if (region == nullptr) {
-      copies.Complain(line, "there is no region " + Quoted(name) +
-                                Otherwise(Suggestion(name, NamesOf(topology_.regions)),
-                                          "; name one of \"regions\""));
+      copies.Complain(line, NoSuchRegion(name, topology_));
       return;
     }
     if (region->state == RegionState::kRemoved) {

@@ -1,6 +1,7 @@
 #include "topology/topology_writer.h"
 
 #include <set>
+#include "topology/links.h"
 
 namespace meridian::topology {
 namespace {
@@ -74,9 +75,13 @@ std::string ConditionText(const Region& region, FileUse use) {
   return text + (region.away ? "    # away: true\n" : "");
 }
 
-std::string RegionText(const Region& region, FileUse use, Ports& ports) {
+std::string RegionText(const Topology& topology, const Region& region, FileUse use, Ports& ports) {
   std::string text = "  " + region.name + ":\n    id: " + Text(region.id.value) + '\n' +
-                     ConditionText(region, use) + "    nodes:\n";
+                     ConditionText(region, use);
+  if (const Region* const source = topology.FindRegion(region.filled_from)) {
+    text += "    filled_from: " + source->name + '\n';
+  }
+  text += "    nodes:\n";
   for (const Node& node : region.nodes) {
     text += "      " + node.name + ": {id: " + Text(node.id.value) +
             ", rack: " + (node.rack.empty() ? "r" : node.rack) + ", weight: " + Text(node.weight) +
@@ -96,6 +101,15 @@ std::string RegionText(const Region& region, FileUse use, Ports& ports) {
             ", wan: " + ports.Of(gateway.wan, gateway.http) + "}\n";
   }
   return text;
+}
+
+std::string LinkText(const Topology& topology, const Link& link) {
+  const Region* const one = topology.FindRegion(link.one);
+  const Region* const other = topology.FindRegion(link.other);
+  if (one == nullptr || other == nullptr) return "";
+  return "  - {between: [" + one->name + ", " + other->name + ']' +
+         (link.cap_bits_per_second == 0 ? "" : ", mbit: " + MbitText(link.cap_bits_per_second)) +
+         (link.paused ? ", paused: true}\n" : "}\n");
 }
 
 std::string PlacementText(const Topology& topology, const Placement& placement) {
@@ -150,7 +164,9 @@ std::string FileText(const Topology& topology, FileUse use) {
   }
   text += "regions:\n";
   Ports ports(topology);
-  for (const Region& region : topology.regions) text += RegionText(region, use, ports);
+  for (const Region& region : topology.regions) text += RegionText(topology, region, use, ports);
+  if (!topology.links.empty()) text += "links:\n";
+  for (const Link& link : topology.links) text += LinkText(topology, link);
   text += "placements:\n";
   for (const Placement& placement : topology.placements) {
     text += PlacementText(topology, placement);

@@ -5,6 +5,7 @@
 #include "topology/stored_ids.h"
 
 #include "base/capability.h"
+#include "topology/links.h"
 #include "topology/placement_holders.h"
 
 namespace meridian::topology {
@@ -99,8 +100,14 @@ bool AnyComes(const Layout& next, const Layout& serving, RegionId region) {
   });
 }
 
-// Regions that came with the change, and what regions hold since.
+// Regions that came with the change, their links, and what regions hold since.
 void TakeRegionsOver(const Layout& from, Layout& to) {
+  for (const Link& link : from.topology.links) {
+    if (to.topology.FindRegion(link.one) == nullptr ||
+        to.topology.FindRegion(link.other) == nullptr)
+      to.topology.links.push_back(link);
+  }
+  SortLinks(to.topology.links);
   for (const Region& region : from.topology.regions) {
     auto& regions = to.topology.regions;
     const auto known = std::ranges::find(regions, region.id, &Region::id);
@@ -124,6 +131,7 @@ void TakeRegionsOver(const Layout& from, Layout& to) {
     }
   }
   DropFormerHolders(from.topology, to);
+  DropLinksOfRemoved(to.topology);
 }
 
 Layout PresentLayout(const View& view) {

@@ -214,4 +214,13 @@ std::uint32_t YamlMap::Seconds(const std::string& key) {
   return 0;
 }
 
+std::string NoSuchRegion(const std::string& name, const Topology& topology) {
+  std::vector<std::string> names;
+  names.reserve(topology.regions.size());
+  for (const Region& region : topology.regions) names.push_back(region.name);
+  const std::string advice = Suggestion(name, names);
+  return "there is no region " + Quoted(name) +
+         (advice.empty() ? "; name one of \"regions\"" : advice);
+}
+
 }  // namespace meridian::topology

@@ -87,4 +87,7 @@ std::string Quoted(const std::string& text);
 // "; did you mean "http"?" when one of the words is near; else "".
 std::string Suggestion(const std::string& text, const std::vector<std::string>& words);
 
+// The complaint about a name that no region has, with advice.
+std::string NoSuchRegion(const std::string& name, const Topology& topology);
+
 }  // namespace meridian::topology

@@ -45,6 +45,15 @@ test("says that more was written than a link carries, and what its cap is", () =
   assert.equal(finding.level, "warn");
 });
 
+test("tells of a paused link once, and does not call it slow", () => {
+  const system = wellSystem();
+  lag(system, { paused: true, behind_seconds: 90, behind_mutations: 1204, waiting_bytes: 3_400_000 });
+  find(system, "eu-west-gw-1").status.outbound[0].paused = true;
+  const findings = judged(system);
+  assert.deepEqual(findings.map(({ what }) => what), ["The link between eu-west and us-east is paused."]);
+  assert.match(findings[0].why, /1,204 writes are pending in us-east/);
+});
+
 test("a region that is lost comes first, with what the others have of it", () => {
   const system = wellSystem();
   system.processes.filter(({ region }) => region === "eu-west").forEach(silence);

@@ -119,6 +119,16 @@ await test("keeps the order of rows, and shows no round trip for a dead link", a
   }
 });
 
+await test("shows a pause, and how far a joining region is", async () => {
+  const system = wellSystem();
+  const { status } = find(system, "us-east-gw-1");
+  status.outbound[0].paused = true;
+  status.region_state = { state: "joining", missing: 9, bytes: 3e6, bytes_per_second: 1e6, bytes_left: 8e6, left_ms: 12_000 };
+  await open(system);
+  assert.match((await texts("#lags tbody tr"))[1], / paused 80 ms$/);
+  assert.match((await texts("body"))[0], /about 8\.0 MB and 12 s left\. It has received 3\.0 MB, now at 1\.0 MB\/s/);
+});
+
 await test("labels do not overlap when every link lags", async () => {
   for (const regions of [2, 3, 5, 8]) {
     const system = wellSystem(REGIONS.slice(0, regions));

@@ -55,7 +55,7 @@ Result<std::vector<Bytes>> SplitBodies(ByteView plain) {
 
 Bytes JoinBodies(const std::vector<Bytes>& bodies) {
   Bytes plain;
-  for (const Bytes& body : bodies) io::AppendMessage(plain, body);
+  for (const Bytes& body : bodies) plain.append(io::EncodeFrameLength(body.size())).append(body);
   return plain;
 }
 
@@ -68,11 +68,10 @@ Result<std::vector<Bytes>> ReadLink(ByteView received) {
     if (!frame) return frame.failure();
     if (!*frame) return Fail(ErrorCode::kCorrupt, "not whole");
     if ((*frame)->size > received.size()) Stop("ReadLink", "took more than there is", received);
-    Bytes plain;
-    const auto unzipped = unzip.Decompress((*frame)->value, plain);
-    if (!unzipped) return unzipped.failure();
-    if (plain.size() > kUnzippedMax) Stop("ReadLink", "unzipped more than its limit", received);
-    const auto split = SplitBodies(plain);
+    const Result<ByteView> plain = unzip.Decompress((*frame)->value);
+    if (!plain) return plain.failure();
+    if (plain->size() > kUnzippedMax) Stop("ReadLink", "unzipped more than its limit", received);
+    const auto split = SplitBodies(*plain);
     if (!split) return split.failure();
     bodies.insert(bodies.end(), split->begin(), split->end());
     received.remove_prefix((*frame)->size);
@@ -84,9 +83,9 @@ Bytes WriteLink(const std::vector<Bytes>& bodies) {
   io::Compressor zip;
   Bytes sent;
   for (const Bytes& body : bodies) {
-    Bytes zipped;
-    zip.Compress(JoinBodies({body, "and more"}), zipped);
-    sent += io::EncodeFrameLength(zipped.size()) + zipped;
+    zip.Add(JoinBodies({body, "and more"}));
+    const ByteView zipped = zip.EndBatch();
+    sent.append(io::EncodeFrameLength(zipped.size())).append(zipped);
   }
   return sent;
 }

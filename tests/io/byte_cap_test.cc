@@ -66,5 +66,14 @@ TEST(NoByteCapTest, WithoutACapEverythingMayLeave) {
   EXPECT_EQ(none.Take({}, kMuch), kMuch);
 }
 
+TEST_F(ByteCapTest, ANewCapHoldsAtOnceAndIsStillShared) {
+  cap_.SetShares(2);
+  SendUntil(now_ + 1s, 0us);
+  cap_.Set(kBits / 10);
+  EXPECT_NEAR(static_cast<double>(SendUntil(now_ + 1s, 0us)), 125'000, 6'250);
+  cap_.Set(0);
+  EXPECT_EQ(cap_.Take(now_, kMuch), kMuch);
+}
+
 }  // namespace
 }  // namespace meridian::io

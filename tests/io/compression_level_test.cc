@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "io/compression/zstd_stream.h"
+
 namespace meridian::io {
 namespace {
 
@@ -21,6 +23,18 @@ class CompressionLevelTest : public testing::Test {
       level_.Judge(now_, worked_);
     }
     return level_.level();
+  }
+  // Sends frames of a quarter of a sample, which shrink to `percent`. Returns how many got effort.
+  int Compressed(int frames, std::size_t percent) {
+    static constexpr std::size_t kFrame = CompressionLevel::kSampleBytes / 4;
+    int compressed = 0;
+    for (int i = 0; i < frames; ++i) {
+      level_.Judge(now_, worked_);
+      const bool is_spared = level_.Setting() == kCheapestCompression;
+      compressed += is_spared ? 0 : 1;
+      level_.OnCompressed(now_, kFrame, is_spared ? kFrame : kFrame * percent / 100);
+    }
+    return compressed;
   }
   CompressionLevel level_{3};
   CompressionLevel::Clock::time_point now_{1h};
@@ -48,6 +62,27 @@ TEST_F(CompressionLevelTest, FallsWhenTheThreadIsBusy) {
 TEST_F(CompressionLevelTest, ReturnsWhenTheLinkIsOftenIdle) {
   EXPECT_EQ(After(11, 1, 0.1), 9);
   EXPECT_EQ(After(6, 0.2, 0.1), 3);
+}
+
+TEST_F(CompressionLevelTest, WhatHardlyShrinksIsOnlySampled) {
+  EXPECT_EQ(Compressed(1000, 90), 1000);
+  EXPECT_EQ(Compressed(1320, 97), 40);
+}
+
+TEST_F(CompressionLevelTest, ARestEndsByBytesOrByTime) {
+  Compressed(4, 100);
+  EXPECT_EQ(level_.level(), 3);
+  EXPECT_EQ(Compressed(200, 30), 200 - 128);
+  EXPECT_EQ(Compressed(5, 100), 4);
+  now_ += CompressionLevel::kRestTime;
+  EXPECT_EQ(Compressed(200, 30), 200);
+}
+
+TEST_F(CompressionLevelTest, DoesNotRiseForWhatHardlyShrinks) {
+  Compressed(4, 100);
+  EXPECT_EQ(After(20, 1, 0.1), 3);
+  Compressed(4, 30);
+  EXPECT_EQ(After(5, 1, 0.1), 6);
 }
 
 }  // namespace

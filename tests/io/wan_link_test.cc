@@ -80,8 +80,9 @@ class WanLinkTest : public testing::Test {
     return Say(port, EncodeHello({kUs, kEu, Epoch{1}, "production"}) + frames);
   }
   static Bytes Frame(const Bytes& plain) {
-    Bytes wire;
-    Compressor().Compress(plain, wire);
+    Compressor zip;
+    zip.Add(plain);
+    const Bytes wire(zip.EndBatch());
     return EncodeFrameLength(wire.size()) + wire;
   }
 
@@ -270,6 +271,40 @@ TEST_F(CappedLinkTest, AMessageNeverWaitsLongBehindTheOthers) {
   EXPECT_LT(ahead * kMessageBytes, kBytesPerSecond / 4);
 }
 
+TEST_F(CappedLinkTest, ACapChangesOnTheSameConnectionAndFallsBackToTheOption) {
+  const std::size_t room = us_->link.RoomTo(kEu).value_or(0);
+  us_->link.SetCap(kEu.region, 16 * kBytesPerSecond);
+  EXPECT_EQ(us_->link.RoomTo(kEu), 2 * room);
+  FillUntilSent(kBytesPerSecond / 10);
+  us_->link.SetCap(kEu.region, 0);
+  EXPECT_EQ(us_->figures().cap_bits_per_second, 8 * kBytesPerSecond);
+  FillUntilSent(kBytesPerSecond / 5);
+  EXPECT_EQ(us_->figures().reconnects, 0U);
+}
+
+TEST_F(CappedLinkTest, RandomBytesGetNoEffortAndTextIsCompressedAgainAfterThem) {
+  us_->link.SetCap(kEu.region, 8000 * kBytesPerSecond);
+  FillUntilSent(3 * CompressionLevel::kSampleBytes);
+  EXPECT_GT(us_->figures().incompressible_bytes_sent, 0U);
+  EXPECT_GE(us_->figures().compression, 1);
+  const auto bytes_for_text = [&](std::size_t number) {
+    Bytes text;
+    while (text.size() < CompressionLevel::kSampleBytes)
+      text.append("the row ").append(std::to_string(number));
+    const std::uint64_t before = eu_->figures().bytes_received;
+    us_->link.Send({kUs, kEu, text});
+    us_->link.Flush();
+    EXPECT_TRUE(RunUntil(io_, [&] { return eu_->got.back().body == text; }));
+    return eu_->figures().bytes_received - before;
+  };
+  static constexpr std::size_t kRest =
+      CompressionLevel::kRestBytes / CompressionLevel::kSampleBytes;
+  ASSERT_TRUE(RunUntil(io_, [&] { return !eu_->got.empty(); }));
+  for (std::size_t number = 0; number < kRest; ++number) bytes_for_text(number);
+  EXPECT_LT(bytes_for_text(kRest), 10'000U);
+  EXPECT_EQ(eu_->figures().corrupt, 0U);
+}
+
 TEST_F(CappedLinkTest, WhoIsNotConnectedHasNoRoom) {
   EXPECT_FALSE(us_->link.RoomTo(kStranger));
   EXPECT_TRUE(us_->link.RoomTo(kEu));
@@ -368,8 +403,7 @@ TEST_F(WanLinkTest, GatewaysOfTwoSystemsRefuseEachOtherAndSaySoOnce) {
 TEST_F(WanLinkTest, WhatCannotBeReadClosesTheConnectionAndIsCounted) {
   const auto eu = StartEu();
   const Bytes welcome{'\0', static_cast<char>(kNewestProtocol)};
-  Bytes bomb;
-  AppendMessage(bomb, Bytes(kBatchBytesMax + 1, '\0'));
+  const Bytes bomb = EncodeFrameLength(kBatchBytesMax + 1) + Bytes(kBatchBytesMax + 1, '\0');
   EXPECT_EQ(SayFrames(eu_port_, EncodeFrameLength(5) + "nonse"), welcome);
   EXPECT_EQ(SayFrames(eu_port_, EncodeFrameLength(kWanFrameBytesMax + 1)), welcome);
   EXPECT_EQ(SayFrames(eu_port_, Bytes(1, '\0')), welcome);

@@ -17,6 +17,7 @@
 #include "cli/view.h"
 #include "io/process/files.h"
 #include "io/security/environment_credentials.h"
+#include "topology/links.h"
 #include "topology/region_change.h"
 #include "topology/topology_writer.h"
 
@@ -157,6 +158,9 @@ View StatesView(const topology::Topology& topology) {
       view.code = kExitNo;
     }
   }
+  for (const topology::Link& link : topology.links) {
+    if (link.paused) view.text += "the " + LinkName(topology, link) + " is paused\n";
+  }
   view.text.insert(0, table.Text());
   return view;
 }
@@ -185,6 +189,9 @@ void AddChanges(CLI::App& region, const CommonOptions& common, int& exit_code) {
   add->add_option("--like", options->region.like,
                   "The region to use as a template for nodes, replication factors and gateways")
       ->required();
+  add->add_option("--from", options->region.from,
+                  "The region to copy the data from; it must hold all that the new one is to hold "
+                  "(default: the nearest)");
   add->add_option("--hosts", options->region.hosts,
                   "The hosts of its nodes, in order (default: those of --like)")
       ->delimiter(',');

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cli/admin/region_states.h"
 #include "cli/text.h"
 
 namespace meridian::cli {
@@ -71,7 +72,11 @@ std::string ProgressLine(const std::string& region, const json& progress,
   for (const json& name : progress.value("giving_up", json::array())) {
     line += ", giving up placement " + name.get<std::string>() + " (see `meridian region status`)";
   }
-  if (progress.value("joining", false)) line += ", joining (see `meridian region status`)";
+  if (progress.value("joining", false)) {
+    line += ", joining (see `meridian region status`)";
+    const RegionLook look(topology::RegionState::kServing, progress.value("region_state", json()));
+    if (look.IsReceiving()) line += ": " + look.FillText();
+  }
   line += AwaitedText(progress);
   const json awaited = progress.value("awaited", json::array());
   if (progress.value("stage", "") == "stable" && !awaited.empty() &&

@@ -42,16 +42,41 @@ bool RegionLook::IsSettled() const {
   return state == "drained" || state == "removed" || state == "left";
 }
 
+bool RegionLook::IsReceiving() const {
+  const std::string state = State();
+  return state == "joining" ||
+         ((state == "returning" || state == "away") && told_.contains("bytes"));
+}
+
+std::string RegionLook::ReceivedCell() const {
+  if (!IsReceiving()) return "-";
+  return FormatBytes(Number(told_.contains("bytes") ? "bytes" : "bytes_stored")) + ", " +
+         FormatBytes(Number("bytes_per_second")) + "/s";
+}
+
+std::string RegionLook::LeftCell() const {
+  std::string text;
+  if (IsReceiving() && told_.contains("bytes_left")) text = FormatBytes(Number("bytes_left"));
+  if ((IsReceiving() || HasCount()) && told_.contains("left_ms")) {
+    text += (text.empty() ? "" : ", ") + FormatNumber(told_.value("left_ms", 0.0) / 1000, 0) + " s";
+  }
+  return text.empty() ? "-" : text;
+}
+
+std::string RegionLook::FillText() const {
+  const std::string left = LeftCell();
+  return "received " + ReceivedCell() + (left == "-" ? "" : "; " + left + " left");
+}
+
 std::vector<std::string> RegionLook::Cells(const std::string& name) const {
   const std::string state = IsSettled() ? State() : Wrong(State());
-  if (!HasCount()) return {name, state, "-", "-", "-", "-", "-", "-"};
+  if (!HasCount()) return {name, state, "-", "-", "-", ReceivedCell(), LeftCell(), "-"};
   const std::uint64_t all = Number("mutations");
   const std::uint64_t missing = Number("missing");
   std::string awaited;
   for (const json& region : told_.value("waits_for", json::array())) {
     awaited += (awaited.empty() ? "" : ", ") + region.get<std::string>();
   }
-  const bool knows_left = told_.contains("left_ms");
   return {name,
           state,
           CountText("mutations"),
@@ -59,10 +84,8 @@ std::vector<std::string> RegionLook::Cells(const std::string& name) const {
           all == 0 || IsPartial()
               ? "-"
               : std::to_string((all - std::min(all, missing)) * 100 / all) + " %",
-          State() == "joining" ? FormatBytes(Number("bytes_stored")) + ", " +
-                                     FormatBytes(Number("bytes_per_second")) + "/s"
-                               : "-",
-          knows_left ? FormatNumber(told_.value("left_ms", 0.0) / 1000, 0) + " s" : "-",
+          ReceivedCell(),
+          LeftCell(),
           awaited.empty() ? "-" : awaited};
 }
 
@@ -113,9 +136,11 @@ json StateByGateways(std::span<const Answer> gateways) {
       continue;
     }
     if (!state.value("isolated", false)) told.erase("isolated");
-    for (const char* const sum : {"bytes_stored", "bytes_per_second"}) {
+    const auto add = [&](const char* sum) {
       told[sum] = told.value(sum, std::uint64_t{0}) + state.value(sum, std::uint64_t{0});
-    }
+    };
+    add("bytes_stored");
+    if (!told.contains("bytes") && !state.contains("bytes")) add("bytes_per_second");
   }
   if (told.is_null() && !refusal.empty()) return {{"state", "refused"}, {"why_not", refusal}};
   return told;

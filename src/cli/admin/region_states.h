@@ -1,9 +1,9 @@
 // How far a region is in joining or leaving, as its gateways tell it, for people.
 //
-//     sa-east   joining   200,114   48,220   75 %   31 MB, 2.6 MB/s   12 s   -
+//     sa-east   joining   200,114   48,220   75 %   31 MB, 2.6 MB/s   10 MB, 4 s   -
 //
-// A gateway counts mutations for the whole region, so the first that answers speaks for all. Bytes
-// are those that each of them has stored, so they are added up.
+// A gateway counts mutations and `bytes` for the whole region, so one speaks for all. Gateways of
+// release 0.4 tell only the bytes that each of them has stored, so those are added up.
 
 #pragma once
 
@@ -26,6 +26,10 @@ class RegionLook {
   std::string State() const;
   // Whether nothing is under way in it.
   bool IsSettled() const;
+  // Whether other regions are filling it, as it joins or returns.
+  bool IsReceiving() const;
+  // "received 31.0 MB, 2.6 MB/s; 10.0 MB, 4 s left". Requires IsReceiving().
+  std::string FillText() const;
   std::vector<std::string> Cells(const std::string& name) const;
   // "rescuing: 120 of 3,400 mutations are missing".
   std::string Sentence() const;
@@ -38,6 +42,8 @@ class RegionLook {
   // Whether regions that have not answered are left out of the counts.
   bool IsPartial() const;
   std::string CountText(const char* field) const;
+  std::string ReceivedCell() const;
+  std::string LeftCell() const;
   bool HasCount() const {
     return State() == "joining" || State() == "leaving" || State() == "left";
   }

@@ -17,6 +17,7 @@
 #include "io/http/http_client.h"
 #include "io/loop/clocks.h"
 #include "io/process/this_process.h"
+#include "topology/links.h"
 
 namespace meridian::cli {
 namespace {
@@ -225,6 +226,11 @@ int CodeOfRepair(const json& ended) {
   return ended.value("complete", false) ? kExitOk : kExitUnavailable;
 }
 
+std::string NotComparedText(const topology::Topology& topology, const topology::Link& link) {
+  return "the " + LinkName(topology, link) +
+         " is paused, so they are not compared; to resume it, apply a topology without `paused`";
+}
+
 int RunRepair(const CommonOptions& common, const RepairOptions& options) {
   const auto topology = TopologyOrComplain(common);
   if (!topology) return kExitUsage;
@@ -235,6 +241,9 @@ int RunRepair(const CommonOptions& common, const RepairOptions& options) {
     Complain("name two regions; replicas of one are compared by `meridian audit`");
     return kExitUsage;
   }
+  const topology::Link link = topology->LinkBetween(topology->FindRegion(options.regions[0])->id,
+                                                    topology->FindRegion(options.regions[1])->id);
+  if (link.paused) return Complain(NotComparedText(*topology, link)), kExitUnavailable;
   int exit_code = kExitOk;
   const auto ordered = Order(*topology, options, exit_code);
   if (!ordered) return exit_code;
@@ -347,6 +356,9 @@ View RepairView(const topology::Topology& topology) {
                                   {"left_to_ring", pair.left_to_ring},
                                   {"bytes", pair.bytes}});
   }
+  for (const topology::Link& link : topology.links) {
+    if (link.paused) view.complaints.push_back(NotComparedText(topology, link));
+  }
   if (lacks_ttl) view.complaints.emplace_back(kTtlNotCompared);
   view.text = table.Text();
   return view;
@@ -389,7 +401,7 @@ void AddComparing(CLI::App& repair, const CommonOptions& common, int& exit_code,
           "nodes have read their rows; `meridian audit --rebuild` makes them do so now.\n") +
       "Exit status: 0 equal" + (mends ? ", or all repaired" : "") +
       "; 1 differences are left; 2 wrong usage; 4 a region or nodes\n"
-      "did not answer, so that not everything was compared.\n" +
+      "did not answer, or the link is paused, so that not everything was compared.\n" +
       (mends ? "Example:\n  meridian repair run us-east eu-west -n packages --limit 5"
              : "Example:\n  meridian repair diff us-east eu-west --prefix user: --json"));
   command->callback([&common, &exit_code, options] { exit_code = RunRepair(common, *options); });

@@ -5,7 +5,9 @@
 
 #include "api/partition_name.h"
 #include "cli/connect.h"
+#include "cli/sandbox/probe.h"
 #include "io/http/http_client.h"
+#include "topology/links.h"
 
 namespace meridian::cli {
 namespace {
@@ -33,6 +35,28 @@ void AskNode(const topology::Node& node, RegionSizes& sizes) {
     place = next;
     path = kFirstPage + ('/' + api::TextOf(*next));
   }
+}
+
+// The --link-mbit of the region's gateways, in bits a second; 0 if they have none, or do not say.
+std::uint64_t AskGatewaysCap(const topology::Region& region) {
+  for (const topology::Gateway& gateway : region.gateways) {
+    const std::optional<json> status = StatusOf(gateway.http);
+    if (status)
+      return static_cast<std::uint64_t>(status->value("link_mbit", 0.0) * topology::kBitsInMbit);
+  }
+  return 0;
+}
+
+void AddSources(const topology::Topology& present, const topology::Topology& next,
+                const topology::Region& region, RegionSizes& sizes) {
+  std::set<std::uint64_t> caps;
+  for (const RegionId id : SourcesOfFill(present, next, region)) {
+    const topology::Region& source = *present.FindRegion(id);
+    const std::uint64_t cap = next.LinkBetween(id, region.id).cap_bits_per_second;
+    caps.insert(cap != 0 ? cap : AskGatewaysCap(source));
+    sizes.sources.push_back(source.name);
+  }
+  if (!caps.empty() && !caps.contains(0)) sizes.link_bits_per_second = *caps.rbegin();
 }
 
 // Asks each region at most once.
@@ -102,11 +126,14 @@ std::optional<crdt::PartitionKey> AddPage(const std::string& body, RegionSizes& 
   return api::ParsePlace(next->get<std::string>());
 }
 
-PartitionSizes AskSizes(const topology::Topology& present, const topology::TopologyPlan& plan) {
+PartitionSizes AskSizes(const topology::Topology& present, const topology::Topology& next,
+                        const topology::TopologyPlan& plan) {
   SizeSurvey survey(present);
   PartitionSizes all;
   for (const topology::RegionPlan& moving : plan.regions) {
-    if (!moving.moves.empty()) all.emplace(moving.id, survey.SizesFor(moving));
+    if (moving.moves.empty()) continue;
+    all[moving.id] = survey.SizesFor(moving);
+    AddSources(present, next, *next.FindRegion(moving.id), all[moving.id]);
   }
   return all;
 }

@@ -14,7 +14,8 @@
 namespace meridian::cli {
 
 // `present` says where the nodes are.
-PartitionSizes AskSizes(const topology::Topology& present, const topology::TopologyPlan& plan);
+PartitionSizes AskSizes(const topology::Topology& present, const topology::Topology& next,
+                        const topology::TopologyPlan& plan);
 
 // Takes one page in; the place where the next one begins, or nothing after the last, when it is no
 // page, or when what it says is no place.

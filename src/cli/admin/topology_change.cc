@@ -12,6 +12,7 @@
 #include "cli/admin/order.h"
 #include "cli/admin/reachability.h"
 #include "cli/admin/region_progress.h"
+#include "cli/admin/region_states.h"
 #include "cli/admin/size_survey.h"
 #include "cli/admin/topology_report.h"
 #include "cli/connect.h"
@@ -51,7 +52,9 @@ json LookAt(const topology::Region& region) {
     const auto reply = client.Fetch({.method = "GET", .path = "/topology"});
     if (reply && reply->status == 200) pages.push_back(json::parse(reply->body, nullptr, false));
   }
-  return RegionProgress(pages);
+  json progress = RegionProgress(pages);
+  if (progress.contains("joining")) progress["region_state"] = LookAtRegion(region).ToJson();
+  return progress;
 }
 
 // Shows each region; true when all are complete at the newest epoch of any, and at `version` or
@@ -130,11 +133,12 @@ std::optional<InForce> DecidersOrComplain(const CommonOptions& common, int& exit
 }
 
 // Its risks are shown with the question about them.
-void PrintPlan(const topology::Topology& present, topology::TopologyPlan plan) {
+void PrintPlan(const topology::Topology& present, const topology::Topology& next,
+               topology::TopologyPlan plan) {
   plan.risks.clear();
   std::printf("epoch %s to %s\n%s", std::to_string(present.epoch.value).c_str(),
               std::to_string(present.epoch.value + 1).c_str(),
-              PlanText(plan, AskSizes(present, plan)).c_str());
+              PlanText(plan, AskSizes(present, next, plan)).c_str());
   std::fflush(stdout);
 }
 
@@ -154,7 +158,7 @@ int Apply(const CommonOptions& common, const ChangeOptions& options) {
   const auto [next, plan] = topology::PlanFile(told->serving, *file);
   for (const std::string& refusal : plan.refusals) Complain(refusal);
   if (!plan.refusals.empty()) return kExitNo;
-  if (!has_epoch) PrintPlan(told->serving.topology, plan);
+  if (!has_epoch) PrintPlan(told->serving.topology, next, plan);
   if (const auto refused = RefusalFor(RisksOf(*told, plan, next), options.yes)) return *refused;
   ChangeOptions order = options;
   if (!has_epoch) order.version = next.epoch.value;

@@ -14,6 +14,7 @@
 #include "cli/text.h"
 #include "client/topology_file.h"
 #include "io/process/files.h"
+#include "topology/links.h"
 #include "topology/next_topology.h"
 #include "topology/topology_text.h"
 #include "topology/topology_writer.h"
@@ -27,8 +28,11 @@ void Describe(const std::string& file, const topology::Topology& topology) {
   std::printf("%s is valid: %s, %u partitions\n", Printable(file).c_str(), epoch.c_str(),
               topology.partitions());
   for (const topology::Region& region : topology.regions) {
-    std::printf("  region %-12s %zu nodes, %zu gateways\n", region.name.c_str(),
-                region.nodes.size(), region.gateways.size());
+    std::printf("  region %-12s %zu nodes, %zu gateways", region.name.c_str(), region.nodes.size(),
+                region.gateways.size());
+    const topology::Region* const source = topology.FindRegion(region.filled_from);
+    if (source != nullptr) std::printf(", filled from %s", source->name.c_str());
+    std::puts("");
   }
   for (const topology::Namespace& space : topology.namespaces) {
     const topology::Placement* placement = topology.FindPlacement(space.placement);
@@ -50,6 +54,12 @@ void Describe(const std::string& file, const topology::Topology& topology) {
     std::printf("  namespace %-9s %s, %s; %s\n", space.name.c_str(),
                 space.policy == topology::Policy::kLww ? "lww" : "siblings",
                 space.durability == topology::Durability::kSync ? "sync" : "os", where.c_str());
+  }
+  for (const topology::Link& link : topology.links) {
+    std::printf("  %s", LinkName(topology, link).c_str());
+    if (link.cap_bits_per_second != 0)
+      std::printf(", %s Mbit/s", topology::MbitText(link.cap_bits_per_second).c_str());
+    std::puts(link.paused ? ", paused" : "");
   }
   if (topology.global_pubsub) std::puts("  Pub/Sub is global");
   for (const std::string& warning : topology::WarningsOfFewPartitions(topology))
@@ -122,7 +132,7 @@ int Plan(const CommonOptions& common, const PlanOptions& options) {
     before.epoch = {std::max<std::uint64_t>(file->topology.epoch.value, 2) - 1};
   }
   const auto [next, plan] = topology::PlanFile(present.layout, *file);
-  const PartitionSizes sizes = options.offline ? PartitionSizes{} : AskSizes(before, plan);
+  const PartitionSizes sizes = options.offline ? PartitionSizes{} : AskSizes(before, next, plan);
   if (options.as_json) {
     nlohmann::json json = PlanJson(plan, sizes);
     json["from_epoch"] = before.epoch.value;

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "cli/text.h"
+#include "topology/links.h"
 
 namespace meridian::cli {
 namespace {
@@ -50,21 +51,6 @@ Flow TotalOf(const Flows& flows) {
   return total;
 }
 
-// How long it takes at least, by the node that gains most.
-std::optional<double> SecondsAtLeast(const RegionPlan& region, const Flows& flows,
-                                     const PartitionSizes& sizes) {
-  const auto known = sizes.find(region.id);
-  if (known == sizes.end() || known->second.bytes_per_second == 0) return std::nullopt;
-  std::map<NodeId, std::uint64_t> gained;
-  std::uint64_t most = 0;
-  for (const auto& [pair, flow] : flows) {
-    if (pair.second.value == 0) continue;
-    if (!flow.bytes) return std::nullopt;
-    most = std::max(most, gained[pair.second] += *flow.bytes);
-  }
-  return static_cast<double>(most) / static_cast<double>(known->second.bytes_per_second);
-}
-
 // Each partition crosses the WAN once, however many copies the region makes of it.
 std::uint64_t BytesFromElsewhere(const RegionSizes& sizes) {
   std::uint64_t sum = 0;
@@ -72,6 +58,45 @@ std::uint64_t BytesFromElsewhere(const RegionSizes& sizes) {
     if (sizes.from_elsewhere.contains(key.placement)) sum += bytes;
   }
   return sum;
+}
+
+double SecondsOnLink(const RegionSizes& sizes, std::uint64_t bits_per_second) {
+  return 8 * static_cast<double>(BytesFromElsewhere(sizes)) / static_cast<double>(bits_per_second);
+}
+
+std::string AtLeastText(double seconds) {
+  return "at least " + FormatNumber(seconds, seconds < 10 ? 1 : 0) + " s";
+}
+
+// Nobody has measured the link to a region that is not there yet, so only a cap gives its rate.
+std::string LinkTimeText(const RegionSizes& sizes) {
+  static constexpr std::uint64_t kAssumedBits = 1000 * topology::kBitsInMbit;
+  const bool is_capped = sizes.link_bits_per_second != 0;
+  const std::uint64_t bits = is_capped ? sizes.link_bits_per_second : kAssumedBits;
+  std::string text;
+  for (const std::string& source : sizes.sources)
+    text.append(text.empty() ? "from " : " or ").append(source);
+  return text + " that takes " + AtLeastText(SecondsOnLink(sizes, bits)) + ", at " +
+         FormatBytes(bits / 8) +
+         (is_capped ? "/s (the cap of " : "/s (no cap; assuming a link of ") +
+         topology::MbitText(bits) + " Mbit/s)";
+}
+
+// How long it takes at least, by the cap of the link or else by the node that gains most.
+std::optional<double> SecondsAtLeast(const RegionPlan& region, const Flows& flows,
+                                     const PartitionSizes& sizes) {
+  const auto known = sizes.find(region.id);
+  if (known == sizes.end() || !TotalOf(flows).bytes) return std::nullopt;
+  if (const std::uint64_t cap = known->second.link_bits_per_second; cap != 0)
+    return SecondsOnLink(known->second, cap);
+  if (known->second.bytes_per_second == 0) return std::nullopt;
+  std::map<NodeId, std::uint64_t> gained;
+  std::uint64_t most = 0;
+  for (const auto& [pair, flow] : flows) {
+    if (pair.second.value == 0) continue;
+    most = std::max(most, gained[pair.second] += flow.bytes.value_or(0));
+  }
+  return static_cast<double>(most) / static_cast<double>(known->second.bytes_per_second);
 }
 
 // "about 61.4 MB; at least 3 s, at 24.0 MB/s to a node", or why that is not known.
@@ -87,9 +112,10 @@ std::string BytesText(const RegionPlan& region, const Flows& flows, const Flow& 
   if (!known->second.from_elsewhere.empty()) {
     text += "; other regions send it about " + FormatBytes(BytesFromElsewhere(known->second));
   }
+  if (!known->second.sources.empty()) return text + '\n' + LinkTimeText(known->second);
   if (const auto seconds = SecondsAtLeast(region, flows, sizes)) {
-    text += "; at least " + FormatNumber(*seconds, *seconds < 10 ? 1 : 0) + " s, at " +
-            FormatBytes(known->second.bytes_per_second) + "/s to a node";
+    text += "; " + AtLeastText(*seconds) + ", at " + FormatBytes(known->second.bytes_per_second) +
+            "/s to a node";
   }
   return text;
 }
@@ -199,10 +225,13 @@ json RegionJson(const RegionPlan& region, const PartitionSizes& sizes) {
   const auto known = sizes.find(region.id);
   std::optional<std::uint64_t> sent;
   if (total.bytes) sent = known == sizes.end() ? 0 : BytesFromElsewhere(known->second);
+  const std::uint64_t cap = known == sizes.end() ? 0 : known->second.link_bits_per_second;
   return {{"copies", region.copies},
           {"copies_moving", total.copies},
           {"bytes_moving", JsonOf(total.bytes)},
           {"bytes_from_other_regions", JsonOf(sent)},
+          {"sources", known == sizes.end() ? json::array() : json(known->second.sources)},
+          {"cap_bytes_per_second", cap == 0 ? json() : json(cap / 8)},
           {"seconds_at_least", JsonOf(SecondsAtLeast(region, flows, sizes))},
           {"flows", moves},
           {"partitions", PartitionsJson(region, sizes)},

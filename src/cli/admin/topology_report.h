@@ -5,7 +5,7 @@
 //       us-east-1  us-east-4      64  20.5 MB
 //
 // What is not known (bytes of nodes that do not answer) is shown as "-", and null in JSON. The time
-// is that of the node that gains most.
+// is that of the node that gains most, or of the link for a region that others fill.
 
 #pragma once
 
@@ -24,6 +24,8 @@ struct RegionSizes {
   std::map<crdt::PartitionKey, std::uint64_t> bytes;  // of one copy
   std::uint64_t bytes_per_second = 0;                 // to one node, at most; 0: not told
   std::set<PlacementId> from_elsewhere = {};  // It is to hold them, and other regions fill it.
+  std::vector<std::string> sources = {};      // One of these regions does that.
+  std::uint64_t link_bits_per_second = 0;     // The highest cap of their links; 0 if one has none.
 };
 // Regions that were not asked are not in it.
 using PartitionSizes = std::map<RegionId, RegionSizes>;

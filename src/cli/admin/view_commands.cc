@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include <set>
 #include "cli/admin/clock_readings.h"
 #include "cli/admin/disk_growth.h"
 #include "cli/admin/home_status.h"
@@ -261,6 +262,19 @@ std::string LagClocksText(const WanFigures& figures) {
   return text;
 }
 
+std::string LagPausesText(const WanFigures& figures) {
+  std::set<std::pair<std::string, std::string>> pairs;
+  for (const Lag& lag : figures.lags) {
+    if (lag.paused) pairs.emplace(std::minmax(lag.origin, lag.target));
+  }
+  std::string text;
+  for (const auto& [one, other] : pairs) {
+    text.append("the link between ").append(one).append(" and ").append(other);
+    text += " is " + Wrong("paused") + ": rows wait until the topology resumes it\n";
+  }
+  return text;
+}
+
 std::string LagText(const WanFigures& figures) {
   Table lags(
       {"origin", "target", "lag s", "mutations", "p50 ms", "p99 ms", "max ms", "reported by"});
@@ -271,7 +285,7 @@ std::string LagText(const WanFigures& figures) {
               Milliseconds(lag.p50_ms), Milliseconds(lag.p99_ms), Milliseconds(lag.max_ms),
               lag.told_by});
   }
-  const std::string text = lags.Text() + LagClocksText(figures);
+  const std::string text = lags.Text() + LagPausesText(figures) + LagClocksText(figures);
   if (figures.links.empty()) return text;
   Table links({"link", "sent", "received", "before compression"});
   const auto bytes = [](std::optional<std::uint64_t> count) {
@@ -295,6 +309,7 @@ json LagJson(const WanFigures& figures) {
     lags.push_back({{"origin", lag.origin},
                     {"target", lag.target},
                     {"unknown", lag.unknown},
+                    {"paused", lag.paused},
                     {"seconds", OrNull(lag.seconds)},
                     {"mutations", OrNull(lag.mutations)},
                     {"mutations_is_lower_bound", lag.unknown},

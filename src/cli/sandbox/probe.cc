@@ -41,7 +41,8 @@ void AddFrom(const std::string& gateway, const json& status, WanFigures& figures
            lag.value("unknown", json(false)) == json(true), NumberIn<double>(lag, "seconds"),
            NumberIn<std::uint64_t>(lag, "mutations"), NumberIn<double>(lag, "p50_ms"),
            NumberIn<double>(lag, "p99_ms"), NumberIn<double>(lag, "max_ms"),
-           ClockLeadOf(TextIn(lag, "origin"), status)});
+           ClockLeadOf(TextIn(lag, "origin"), status),
+           lag.value("paused", json(false)) == json(true)});
     }
   }
   if (!status.contains("links") || !status["links"].is_array()) return;

@@ -63,6 +63,7 @@ struct Lag {
   std::optional<double> max_ms;
   // The origin's clock is at least so far ahead of the target's, if that is beyond the limit.
   std::optional<double> clock_ahead_ms{};
+  bool paused = false;
 };
 
 // What a gateway's connection to a peer has carried.

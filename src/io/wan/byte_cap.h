@@ -19,9 +19,13 @@ class ByteCap {
  public:
   using Clock = std::chrono::steady_clock;
 
-  explicit ByteCap(std::uint64_t bits_per_second)
-      : all_bytes_per_second_(static_cast<double>(bits_per_second) / 8),
-        bytes_per_second_(all_bytes_per_second_) {}
+  explicit ByteCap(std::uint64_t bits_per_second) { Set(bits_per_second); }
+
+  // It holds from now on, also for a frame that has begun to leave.
+  void Set(std::uint64_t bits_per_second) {
+    all_bytes_per_second_ = static_cast<double>(bits_per_second) / 8;
+    SetShares(shares_);
+  }
 
   bool is_set() const { return all_bytes_per_second_ > 0; }
   // Of all that share it; 0: none.
@@ -35,6 +39,7 @@ class ByteCap {
 
   // So many processes share the cap, each with an equal part. Requires shares > 0.
   void SetShares(std::size_t shares) {
+    shares_ = shares;
     bytes_per_second_ = all_bytes_per_second_ / static_cast<double>(shares);
   }
 
@@ -43,8 +48,9 @@ class ByteCap {
   Clock::time_point ReadyAt() const { return ready_at_; }
 
  private:
-  double all_bytes_per_second_;
-  double bytes_per_second_;
+  std::size_t shares_ = 1;
+  double all_bytes_per_second_ = 0;
+  double bytes_per_second_ = 0;
   double tokens_ = 0;
   Clock::time_point filled_at_{};
   Clock::time_point ready_at_{};

@@ -5,6 +5,7 @@
 #include <boost/asio/write.hpp>
 #include <utility>
 
+#include <array>
 #include "base/name.h"
 #include "io/loop/clocks.h"
 
@@ -163,12 +164,12 @@ void WanDialer::Require(Protocol oldest) {
 
 // It follows the verdict, up to the end of the connection.
 void WanDialer::AskWhichSystem(const ConnectionPtr& connection) {
-  connection->plain.resize(kSystemBytesMax);
+  connection->other_system.resize(kSystemBytesMax);
   asio::async_read(
-      connection->stream, asio::buffer(connection->plain),
+      connection->stream, asio::buffer(connection->other_system),
       [this, self = shared_from_this(), connection](const error_code&, std::size_t size) {
         if (!IsCurrent(connection)) return;
-        const std::string theirs = connection->plain.substr(0, size);
+        const std::string theirs = connection->other_system.substr(0, size);
         Lose("it is of system \"" + (IsName(theirs) ? theirs : "?") + "\", and this is \"" +
              options_.hello.system + "\": the address is wrong");
       });
@@ -213,33 +214,35 @@ std::optional<std::size_t> WanDialer::Room() const {
 void WanDialer::WriteFrame() {
   const ConnectionPtr connection = connection_;
   if (!figures_.connected || connection->writing || queue_.empty()) return;
-  std::size_t messages = 0;
-  connection->plain.clear();
-  do {
-    figures_.queued_bytes -= queue_.front().size() + kQueueOverhead;
-    AppendMessage(connection->plain, queue_.front());
-    queue_.pop_front();
-    ++messages;
-  } while (!queue_.empty() && connection->plain.size() + queue_.front().size() <= FrameGoal());
-  level_.Judge(steady_clock::now(), ThreadTime());
-  level_.OnBegin(steady_clock::now());
+  const auto now = steady_clock::now();
+  level_.Judge(now, ThreadTime());
+  level_.OnBegin(now);
   figures_.compression = level_.level();
-  connection->compressor.SetLevel(level_.level());
-  connection->compressed.clear();
-  connection->compressor.Compress(connection->plain, connection->compressed);
-  connection->frame = EncodeFrameLength(connection->compressed.size());
-  connection->frame += connection->compressed;
-  connection->written = 0;
-  figures_.messages += messages;
-  figures_.plain_bytes += connection->plain.size();
+  connection->compressor.SetLevel(level_.Setting());
+  std::size_t plain_bytes = 0;
+  do {
+    const Bytes& body = queue_.front();
+    const Bytes length = EncodeFrameLength(body.size());
+    connection->compressor.Add(length);
+    connection->compressor.Add(body);
+    plain_bytes += length.size() + body.size();
+    figures_.queued_bytes -= body.size() + kQueueOverhead;
+    ++figures_.messages;
+    queue_.pop_front();
+  } while (!queue_.empty() && plain_bytes + queue_.front().size() <= FrameGoal());
+  connection->compressed = connection->compressor.EndBatch();
+  connection->length = EncodeFrameLength(connection->compressed.size());
+  figures_.plain_bytes += plain_bytes;
+  if (level_.Setting() == kCheapestCompression) figures_.incompressible_bytes += plain_bytes;
+  level_.OnCompressed(now, plain_bytes, connection->compressed.size());
   connection->writing = true;
   WriteOn(connection);
 }
 
 // What the cap allows of the frame now, and the rest when it does.
 void WanDialer::WriteOn(const ConnectionPtr& connection) {
-  const ByteView left = ByteView(connection->frame).substr(connection->written);
-  const std::size_t size = options_.cap->Take(steady_clock::now(), left.size());
+  const std::size_t left = connection->length.size() + connection->compressed.size();
+  const std::size_t size = options_.cap->Take(steady_clock::now(), left);
   if (size == 0) {
     timer_.expires_at(options_.cap->ReadyAt());
     timer_.async_wait([this, self = shared_from_this(), connection](const error_code& error) {
@@ -247,18 +250,22 @@ void WanDialer::WriteOn(const ConnectionPtr& connection) {
     });
     return;
   }
-  asio::async_write(
-      connection->stream, asio::buffer(left.data(), size),
-      [this, self = shared_from_this(), connection](const error_code& error, std::size_t bytes) {
-        figures_.bytes += bytes;
-        if (!IsCurrent(connection)) return;
-        if (error) return Lose(error.message());
-        connection->written += bytes;
-        if (connection->written < connection->frame.size()) return WriteOn(connection);
-        connection->writing = false;
-        level_.OnEnd(steady_clock::now());
-        WriteFrame();
-      });
+  const std::size_t of_length = std::min(size, connection->length.size());
+  const std::array pieces{asio::const_buffer(connection->length.data(), of_length),
+                          asio::const_buffer(connection->compressed.data(), size - of_length)};
+  asio::async_write(connection->stream, pieces,
+                    [this, self = shared_from_this(), connection, of_length](
+                        const error_code& error, std::size_t bytes) {
+                      figures_.bytes += bytes;
+                      if (!IsCurrent(connection)) return;
+                      if (error) return Lose(error.message());
+                      connection->length.erase(0, of_length);
+                      connection->compressed.remove_prefix(bytes - of_length);
+                      if (!connection->compressed.empty()) return WriteOn(connection);
+                      connection->writing = false;
+                      level_.OnEnd(steady_clock::now());
+                      WriteFrame();
+                    });
 }
 
 void WanDialer::Lose(const std::string& reason) {

@@ -41,6 +41,7 @@ struct SendFigures {
   int compression = 0;            // the level that it has now
   std::uint64_t drops = 0;        // messages given up before they were handed to TCP
   std::size_t queued_bytes = 0;
+  std::uint64_t incompressible_bytes = 0;  // of `plain_bytes`, at zstd's cheapest setting
 };
 
 class WanDialer : public std::enable_shared_from_this<WanDialer> {
@@ -78,10 +79,10 @@ class WanDialer : public std::enable_shared_from_this<WanDialer> {
     Compressor compressor;
     Bytes hello;
     std::uint8_t answer = 0;
-    Bytes plain;
-    Bytes compressed;
-    Bytes frame;  // being written: that, with its length before it
-    std::size_t written = 0;
+    Bytes other_system;
+    // These two are what is still to be written of a frame. The compressor owns the second.
+    Bytes length;
+    ByteView compressed;
     bool writing = false;
     std::chrono::steady_clock::time_point since;  // the welcome
   };

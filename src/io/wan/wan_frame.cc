@@ -92,12 +92,6 @@ Result<std::optional<Parsed<ByteView>>> ParseFrame(ByteView received) {
   return std::optional(Parsed<ByteView>{received.substr(header, size), header + size});
 }
 
-void AppendMessage(Bytes& plain, ByteView body) {
-  codec::Writer writer(plain);
-  writer.Varint(body.size());
-  writer.Raw(body.data(), body.size());
-}
-
 Result<std::vector<ByteView>> SplitBatch(ByteView plain) {
   std::vector<ByteView> bodies;
   while (!plain.empty()) {

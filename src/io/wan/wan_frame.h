@@ -67,13 +67,11 @@ Bytes EncodeHello(const WanHello& hello);
 // Nothing: more bytes are needed. kCorrupt, or kUnsupportedVersion, as soon as that can be told.
 Result<std::optional<Parsed<WanHello>>> ParseHello(ByteView received);
 
-// What precedes the compressed bytes of a frame.
+// What precedes the compressed bytes of a frame, and each body within a batch.
 Bytes EncodeFrameLength(std::size_t length);
 // The compressed bytes of the first frame. Nothing: more bytes are needed.
 Result<std::optional<Parsed<ByteView>>> ParseFrame(ByteView received);
 
-// Requires a body of 1 to kWanMessageBytesMax bytes.
-void AppendMessage(Bytes& plain, ByteView body);
 // The bodies, as views into `plain`.
 Result<std::vector<ByteView>> SplitBatch(ByteView plain);
 

@@ -46,14 +46,12 @@ void WanLink::SetPeers(const std::map<ProcessId, Endpoint>& peers) {
   options_.peers = peers;
   for (const auto& [peer, address] : peers) {
     if (dialers_.contains(peer)) continue;
-    std::shared_ptr<ByteCap>& cap = caps_[peer.region];
-    if (!cap) cap = std::make_shared<ByteCap>(options_.cap_bits_per_second);
     const WanDialer::Options dial{
         .hello = {options_.self, peer, options_.epoch, options_.system, options_.speaks},
         .address = address,
         .compression = options_.compression,
         .queue_bytes_max = options_.queue_bytes_max,
-        .cap = cap,
+        .cap = CapTo(peer.region),
         .security = options_.security};
     const auto dialer = std::make_shared<WanDialer>(io_, dial, random_.Fork(), log_);
     dialer->Require(oldest_);
@@ -92,6 +90,16 @@ std::optional<std::size_t> WanLink::RoomTo(ProcessId peer) const {
   return dialer == dialers_.end() ? std::nullopt : dialer->second->Room();
 }
 
+const std::shared_ptr<ByteCap>& WanLink::CapTo(RegionId region) {
+  std::shared_ptr<ByteCap>& cap = caps_[region];
+  if (!cap) cap = std::make_shared<ByteCap>(options_.cap_bits_per_second);
+  return cap;
+}
+
+void WanLink::SetCap(RegionId region, std::uint64_t bits_per_second) {
+  CapTo(region)->Set(bits_per_second != 0 ? bits_per_second : options_.cap_bits_per_second);
+}
+
 void WanLink::SetSharing(std::size_t gateways) {
   for (const auto& [region, cap] : caps_) cap->SetShares(gateways);
 }
@@ -111,6 +119,7 @@ std::vector<LinkFigures> WanLink::Figures() const {
                    .plain_bytes_sent = sent.plain_bytes,
                    .messages_sent = sent.messages,
                    .compression = sent.compression,
+                   .incompressible_bytes_sent = sent.incompressible_bytes,
                    .drops = sent.drops,
                    .queued_bytes = sent.queued_bytes,
                    .cap_bits_per_second = caps_.at(peer.region)->bits_per_second(),

@@ -35,8 +35,9 @@ struct LinkFigures {
   std::uint64_t bytes_sent = 0;  // TCP payload
   std::uint64_t plain_bytes_sent = 0;
   std::uint64_t messages_sent = 0;
-  int compression = 0;      // the level of zstd it has now
-  std::uint64_t drops = 0;  // messages never sent
+  int compression = 0;                          // the level of zstd it has now
+  std::uint64_t incompressible_bytes_sent = 0;  // plain bytes that no effort was spent on
+  std::uint64_t drops = 0;                      // messages never sent
   std::size_t queued_bytes = 0;
   std::uint64_t cap_bits_per_second = 0;  // to its region, of all gateways here; 0: none
   bool heard = false;                     // its connection to us
@@ -80,6 +81,8 @@ class WanLink : public Transport, public LinkGauge {
   void Flush() override;
 
   std::optional<std::size_t> RoomTo(ProcessId peer) const override;
+  // Caps what goes to that region from now on. With 0, the cap of the options holds again.
+  void SetCap(RegionId region, std::uint64_t bits_per_second);
   // So many gateways of this region send to the others.
   void SetSharing(std::size_t gateways);
 
@@ -88,6 +91,8 @@ class WanLink : public Transport, public LinkGauge {
   std::uint64_t unroutable() const { return unroutable_; }        // messages to strangers
 
  private:
+  const std::shared_ptr<ByteCap>& CapTo(RegionId region);
+
   asio::io_context& io_;
   Options options_;  // with the peers of now
   Random random_;

@@ -1,7 +1,6 @@
 #include "io/wan/wan_listener.h"
 
 #include <algorithm>
-#include <array>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
 #include <optional>
@@ -50,6 +49,7 @@ class WanListener::Accepted : public std::enable_shared_from_this<Accepted> {
   void Read();
   // Takes one hello or frame off `received_`; false when there is none, or the end has come.
   bool Take();
+  ByteView Untaken() const { return {received_.data() + taken_, filled_ - taken_}; }
   bool TakeHello();
   bool TakeFrame();
   void Welcome(const WanHello& hello);
@@ -68,11 +68,10 @@ class WanListener::Accepted : public std::enable_shared_from_this<Accepted> {
   std::optional<ProcessId> peer_;  // once welcomed
   Protocol speaks_ = 0;            // as its hello said
   Bytes answer_;                   // to the hello
-  std::array<char, kReadBytes> chunk_;
-  Bytes received_;  // and not yet taken, from taken_ on
+  Bytes received_;                 // The socket reads into it, and it never shrinks.
   std::size_t taken_ = 0;
+  std::size_t filled_ = 0;
   Decompressor decompressor_{kBatchBytesMax};
-  Bytes plain_;
 };
 
 void WanListener::Accepted::Start() {
@@ -126,19 +125,21 @@ std::string WanListener::Accepted::Name() const {
 }
 
 void WanListener::Accepted::Read() {
-  stream_.async_read_some(asio::buffer(chunk_), [this, self = shared_from_this()](
-                                                    const error_code& error, std::size_t bytes) {
-    if (closed_ || refused_) return;
-    if (error) return Close(error.message());
-    received_.append(chunk_.data(), bytes);
-    if (peer_) figures().bytes += bytes;
-    while (Take()) {
-    }
-    if (closed_ || refused_) return;
-    received_.erase(0, taken_);
-    taken_ = 0;
-    Read();
-  });
+  if (received_.size() < filled_ + kReadBytes) received_.resize(filled_ + kReadBytes);
+  const auto room = asio::buffer(received_.data() + filled_, kReadBytes);
+  stream_.async_read_some(
+      room, [this, self = shared_from_this()](const error_code& error, std::size_t bytes) {
+        if (closed_ || refused_) return;
+        if (error) return Close(error.message());
+        filled_ += bytes;
+        if (peer_) figures().bytes += bytes;
+        while (Take()) {
+        }
+        if (closed_ || refused_) return;
+        if (taken_ != 0) std::ranges::copy(Untaken(), received_.data());
+        filled_ -= std::exchange(taken_, 0);
+        Read();
+      });
 }
 
 bool WanListener::Accepted::Take() {
@@ -146,7 +147,7 @@ bool WanListener::Accepted::Take() {
 }
 
 bool WanListener::Accepted::TakeHello() {
-  const auto hello = ParseHello(ByteView(received_).substr(taken_));
+  const auto hello = ParseHello(Untaken());
   if (!hello) {
     if (hello.error().code == ErrorCode::kUnsupportedVersion) {
       Refuse(WanVerdict::kOtherVersion, hello.error().message);
@@ -195,7 +196,7 @@ void WanListener::Accepted::Welcome(const WanHello& hello) {
   peer_ = hello.from;
   speaks_ = hello.speaks;
   figures().connected = true;
-  figures().bytes += received_.size();
+  figures().bytes += filled_;
   const Protocol protocol = std::min(hello.speaks, listener_->options_.speaks);
   listener_->log_.Write(Severity::kInfo, "wan connection from " + ToString(hello.from) +
                                              " welcomed, epoch " +
@@ -218,7 +219,7 @@ void WanListener::Accepted::Refuse(WanVerdict verdict, const std::string& reason
 }
 
 bool WanListener::Accepted::TakeFrame() {
-  const auto frame = ParseFrame(ByteView(received_).substr(taken_));
+  const auto frame = ParseFrame(Untaken());
   if (!frame) {
     CloseCorrupt(frame.error().message);
     return false;
@@ -233,18 +234,19 @@ bool WanListener::Accepted::TakeFrame() {
     return false;
   }
   const auto& [compressed, size] = **frame;
-  if (const auto done = decompressor_.Decompress(compressed, plain_); !done) {
-    CloseCorrupt(done.error().message);
+  const Result<ByteView> plain = decompressor_.Decompress(compressed);
+  if (!plain) {
+    CloseCorrupt(plain.error().message);
     return false;
   }
   taken_ += size;
-  const auto bodies = SplitBatch(plain_);
+  const auto bodies = SplitBatch(*plain);
   if (!bodies) {
     CloseCorrupt(bodies.error().message);
     return false;
   }
   figures().messages += bodies->size();
-  figures().plain_bytes += plain_.size();
+  figures().plain_bytes += plain->size();
   for (const ByteView body : *bodies) {
     if (closed_) return false;  // the inbox stopped us
     listener_->inbox_(Message{*peer_, listener_->options_.self, Bytes(body), 1, speaks_});

@@ -1,6 +1,7 @@
 #include "io/zmq/frame.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "base/codec.h"
 #include "base/name.h"
@@ -27,9 +28,14 @@ Bytes Begin(FrameKind kind, const std::string& system, std::size_t body_bytes, s
 
 // The frame in protocol 2, if that is at least an eighth shorter.
 Bytes CompressedIfShorter(Bytes frame) {
-  Bytes compressed(ByteView(frame).substr(0, kFramePrefixBytes));
-  Compressor(kQuickCompression).Compress(ByteView(frame).substr(kFramePrefixBytes), compressed);
-  if (compressed.size() > frame.size() - frame.size() / 8) return frame;
+  const ByteView payload = ByteView(frame).substr(kFramePrefixBytes);
+  if (!LooksCompressible(payload)) return frame;
+  Compressor zip(kQuickCompression);
+  zip.Add(payload);
+  const ByteView zipped = zip.EndBatch();
+  if (kFramePrefixBytes + zipped.size() > frame.size() - frame.size() / 8) return frame;
+  Bytes compressed = frame.substr(0, kFramePrefixBytes);
+  compressed += zipped;
   compressed[0] = static_cast<char>(kCompressedFrames);
   return compressed;
 }
@@ -122,11 +128,10 @@ Bytes EncodeTokenFrame(const std::string& system, const std::string& token, Epoc
 Result<PeerFrame> DecodePeerFrame(ByteView bytes, Protocol ours) {
   Result<ByteView> payload = Payload(FrameKind::kPeer, bytes, ours);
   if (!payload) return payload.failure();
-  Bytes plain;
+  std::optional<Decompressor> unzip;  // It owns the plain payload.
   if (static_cast<Protocol>(bytes[0]) >= kCompressedFrames) {
-    const Result<Done> done = Decompressor(kFrameBytesMax).Decompress(*payload, plain);
-    if (!done) return done.failure();
-    payload = ByteView(plain);
+    payload = unzip.emplace(kFrameBytesMax).Decompress(*payload);
+    if (!payload) return payload.failure();
   }
   try {
     codec::Reader reader(*payload);

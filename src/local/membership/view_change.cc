@@ -41,6 +41,17 @@ bool NeedsFormat4(const topology::Topology& topology) {
   return topology.UsesFormat4() || std::ranges::any_of(topology.placements, is_vacant);
 }
 
+// Returns null if the format allows the change. A new system may have begun with later fields.
+const char* UnmetFormatNeed(Format format, const topology::Topology& present,
+                            const topology::Topology& wanted) {
+  if (!Supports(format, Capability::kHomes) && NeedsFormat4(wanted) && !NeedsFormat4(present))
+    return "homes, global Pub/Sub and placements without replicas need format 4";
+  if (!Supports(format, Capability::kLinkSettings) && wanted.UsesFormat5() &&
+      !present.UsesFormat5())
+    return "`links` and `filled_from` need format 5";
+  return nullptr;
+}
+
 }  // namespace
 
 topology::Ring ViewChange::RingAtStart(const topology::Topology& file, ProcessId self,
@@ -502,12 +513,10 @@ void ViewChange::Apply(Moment now, RequestTag tag, const api::ApplyTopology& com
   const topology::Layout present = PresentLayout(view_);
   const auto [wanted, plan] = PlanFile(present, file);
   if (!plan.refusals.empty()) return Refuse(tag, api::Status::kBadRequest, Lines(plan.refusals));
-  if (!Supports(view_.format, Capability::kHomes) && NeedsFormat4(wanted) &&
-      !NeedsFormat4(present.topology)) {
+  if (const char* const need = UnmetFormatNeed(view_.format, present.topology, wanted)) {
     return Refuse(
         tag, api::Status::kBadRequest,
-        "homes, global Pub/Sub and placements without replicas need format 4: upgrade all "
-        "processes, and run `meridian upgrade finalize`");
+        std::string(need) + ": upgrade all processes, and run `meridian upgrade finalize`");
   }
   topology::Layout next{wanted, CompleteText(wanted, command.file), {}};
   for (const topology::Region& region : next.topology.regions) {

@@ -5,6 +5,7 @@
 
 #include "api/client_layout.h"
 #include "base/base64url.h"
+#include "topology/links.h"
 #include "topology/next_topology.h"
 
 namespace meridian::node {
@@ -45,6 +46,23 @@ nlohmann::json HomeJson(const topology::Topology& topology, const topology::Plac
   return json;
 }
 
+void AddLinkSettings(const topology::Topology& topology, nlohmann::json& json) {
+  for (const topology::Link& link : topology.links) {
+    const topology::Region* const one = topology.FindRegion(link.one);
+    const topology::Region* const other = topology.FindRegion(link.other);
+    if (one == nullptr || other == nullptr) continue;
+    nlohmann::json entry = {{"between", nlohmann::json::array({one->name, other->name})},
+                            {"paused", link.paused}};
+    if (link.cap_bits_per_second != 0)
+      entry["mbit"] = static_cast<double>(link.cap_bits_per_second) / topology::kBitsInMbit;
+    json["links"].push_back(std::move(entry));
+  }
+  for (const topology::Region& region : topology.regions) {
+    if (const topology::Region* const source = topology.FindRegion(region.filled_from))
+      json["filled_from"][region.name] = source->name;
+  }
+}
+
 }  // namespace
 
 std::string TopologyJson(const topology::Ring& ring, const local::ViewChange& view_change,
@@ -72,6 +90,7 @@ std::string TopologyJson(const topology::Ring& ring, const local::ViewChange& vi
     if (placement.IsHome())
       json["homes"][placement.name] = HomeJson(view.layout.topology, placement);
   }
+  AddLinkSettings(view.layout.topology, json);
   const bool complete = settled && (awaited.empty() || !view.former) &&
                         !json.contains("giving_up") && view.joining.empty();
   if (!view.joining.empty()) json["joining"] = true;

@@ -121,5 +121,17 @@ TEST(InquiryToStopTest, ASoleCopyIsNeverSafe) {
   EXPECT_EQ(inquiry.Next().kind, Inquiry::Step::Kind::kDone);
 }
 
+TEST_F(InquiryTest, APausedLinkIsNamedAndNotWaitedFor) {
+  topology::Topology paused = ThreeRegions();
+  paused.links = {{kUs, kAp, 0, true}, {kEu, kAp, 0, true}};
+  inquiry_ = {Question::kFitForClients, paused, kAp, 8s};
+  for (const std::uint64_t held : {3U, 5U}) {
+    See(EvidenceOf(kAp, Seen(kA, 1, held)), Seen(kA, 1, 5));
+    EXPECT_EQ(inquiry_.Judge().safety, held == 5 ? Safety::kUnknown : Safety::kUnsafe);
+    EXPECT_THAT(inquiry_.Judge().reasons, Contains(HasSubstr("us-east and ap-south is paused")));
+    EXPECT_EQ(inquiry_.Next().kind, Inquiry::Step::Kind::kDone);
+  }
+}
+
 }  // namespace
 }  // namespace meridian::api

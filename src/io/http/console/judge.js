@@ -100,12 +100,23 @@ function judgeDetour(link) {
   }] : [];
 }
 
+// Both directions of a pause give the same finding, which is shown once.
+function judgePause(link, back) {
+  const [one, other] = link.from < link.to ? [link, back] : [back, link];
+  return [{
+    level: "warn", rank: 2, what: `The link between ${one.from} and ${one.to} is paused.`,
+    why: `${waiting(one)}${waiting(other)}Rows wait until a topology without the pause is applied.`,
+    runbook: "lag-grows", regions: [one.from, one.to],
+  }];
+}
+
 function judgeLink(link, model) {
   const [from, to] = [link.from, link.to].map((name) => model.regions.find((region) => region.name === name));
   if ([from, to].some((region) => !region.answers || isCutOff(region))) return []; // that tells of its links
+  const back = model.links.find((other) => other.from === link.to && other.to === link.from);
+  if (link.isPaused && link.isHeard) return judgePause(link, back);
   const isLate = link.behind >= BEHIND && (link.mutations > 0 || !link.isTold);
   if (!isLate && link.isHeard) return judgeDetour(link);
-  const back = model.links.find((other) => other.from === link.to && other.to === link.from);
   // A cut has two directions: the one in which something waits tells of both.
   const isSame = !isLate && !back.isHeard && (back.mutations > 0 || back.from < link.from);
   if (isSame) return [];

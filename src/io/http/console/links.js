@@ -15,6 +15,7 @@ function stateOf(link) {
   if (link.via) return `down, relayed by ${link.via}`;
   if (!link.isConnected) return "not connected";
   if (!link.isUp) return "no response";
+  if (link.isPaused) return "paused";
   const rate = link.rate === undefined ? "" : `${bytes(link.rate)}/s, `;
   return `${rate}compressed ${Math.max(link.packed, 1).toFixed(1)}×`;
 }

@@ -9,7 +9,7 @@ const ALL_LABELS = { regions: 4, width: 420 }; // with more of them, or less roo
 
 export function levelOf(link) {
   if (!link.isHeard || link.behind === undefined) return "bad";
-  return link.behind < BEHIND && !link.via ? "good" : "warn";
+  return link.behind < BEHIND && !link.via && !link.isPaused ? "good" : "warn";
 }
 
 const ruler = document.createElement("canvas").getContext("2d");
@@ -49,7 +49,8 @@ function drawLink(link, from, to, middle, claim) {
   const outwards = Math.abs(to.x - middle) - Math.abs(from.x - middle);
   const shift = Math.abs(outwards) < 1 ? 0 : 0.14 * Math.sign(outwards);
   const path = `M${from.x.toFixed(1)} ${from.y.toFixed(1)}Q${(midX + sideX).toFixed(1)} ${(midY + sideY).toFixed(1)} ${to.x.toFixed(1)} ${to.y.toFixed(1)}`;
-  const text = link.isHeard || link.mutations ? duration(link.behind ?? 0) : "silent";
+  const lag = link.isHeard || link.mutations ? duration(link.behind ?? 0) : "silent";
+  const text = link.isPaused && link.isHeard ? "paused" : lag;
   const size = { width: widthOf(text, "650 12px") + 6, height: 18 };
   const label = [shift, 0, -shift].map((along) => ({ ...size, x: midX + sideX * 0.7 + dx * along, y: midY + sideY * 0.7 + dy * along })).find(claim);
   const arrow = (Math.atan2(dy, dx) * 180) / Math.PI;

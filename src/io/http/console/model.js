@@ -48,13 +48,14 @@ export function linkBetween(from, to, before) {
     via,
     isConnected,
     isUp,
+    isPaused: [...outbound, ...lag].some(({ paused }) => paused),
     behind: isTold ? largest(outbound, "behind_seconds") : heardAgo,
     silentFor: isHeard ? 0 : heardAgo, // undefined: the region that should hear it does not say
     mutations: sum(outbound, "behind_mutations"),
     bytes: sum(outbound, "waiting_bytes"),
     roundTrip: isUp ? largest(outbound, "round_trip_ms") : undefined, // A gateway keeps its last measurement.
     rate: sockets.some(({ rate }) => rate !== undefined) ? sum(sockets, "rate") : undefined,
-    cap: sum(sockets, "cap_mbit") * 125_000,
+    cap: (largest(sockets, "cap_mbit") ?? 0) * 125_000, // Each socket tells the cap that they all share.
     packed: sum(sockets, "plain_bytes_sent") / Math.max(sum(sockets, "bytes_sent"), 1),
     completeUntil: largest(lag, "complete_until_ms"),
   };

@@ -32,13 +32,21 @@ function ringOf(region) {
   ]));
 }
 
+// One gateway speaks for the whole region.
+function lifeText(life) {
+  const missing = `${life.missing_is_lower_bound ? "at least " : ""}${plural(life.missing ?? 0, "write")} to receive`;
+  const left = [life.bytes_left && `about ${bytes(life.bytes_left)}`, life.left_ms && duration(life.left_ms / 1000)].filter(Boolean);
+  const received = life.bytes ? ` It has received ${bytes(life.bytes)}, now at ${bytes(life.bytes_per_second ?? 0)}/s.` : "";
+  return `The region is ${life.state}: ${missing}${left.length ? `, ${left.join(" and ")} left` : ""}.${received}`;
+}
+
 function movesOf({ nodes, gateways }) {
   const fills = nodes.filter(({ status }) => status?.filling).map(({ name, status: { filling } }) => {
     const left = filling.left_ms === undefined ? "" : `, ${duration(filling.left_ms / 1000)} left`;
     return `${name} is bootstrapping: ${filling.filled} of ${filling.partitions} partitions, ${filling.percent ?? 0} %${left}.`;
   });
   const lives = gateways.map(({ status }) => status?.region_state).filter((life) => life && life.state !== "ready").slice(0, 1)
-    .map((life) => `The region is ${life.state}: ${life.missing_is_lower_bound ? "at least " : ""}${plural(life.missing ?? 0, "write")} to receive${life.left_ms ? `, ${duration(life.left_ms / 1000)} left` : ""}.`);
+    .map(lifeText);
   const refusals = (nodes.some(({ status }) => status?.region_ready) ? [] : nodes)
     .map(({ status }) => status?.why_region_not_ready).filter(Boolean).slice(0, 1)
     .map((why) => `It is not ready for clients: ${why}.`);

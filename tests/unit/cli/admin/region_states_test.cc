@@ -16,5 +16,18 @@ TEST(RegionLookTest, CountsAreLowerBoundsWhileARegionHasNotAnswered) {
               testing::ElementsAre("r", "left", "10", "0", "100 %", "-", "-", "-"));
 }
 
+TEST(RegionLookTest, AJoinAndAReturnShowBytesRateAndTimeLeft) {
+  for (const char* const state : {"joining", "returning"}) {
+    const RegionLook look(topology::RegionState::kServing, {{"state", state},
+                                                            {"bytes", 30'000'000U},
+                                                            {"bytes_stored", 1U},
+                                                            {"bytes_per_second", 2'000'000U},
+                                                            {"bytes_left", 8'000'000U},
+                                                            {"left_ms", 4000}});
+    EXPECT_THAT(look.Cells("r"), testing::IsSupersetOf({"30.0 MB, 2.0 MB/s", "8.0 MB, 4 s"}));
+    EXPECT_EQ(look.FillText(), "received 30.0 MB, 2.0 MB/s; 8.0 MB, 4 s left");
+  }
+}
+
 }  // namespace
 }  // namespace meridian::cli

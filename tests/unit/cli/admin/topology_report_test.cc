@@ -49,6 +49,20 @@ TEST_F(TopologyReportTest, TheTimeIsThatOfTheNodeThatGainsMost) {
   EXPECT_EQ(Json()["seconds_at_least"], 1.5);
 }
 
+TEST_F(TopologyReportTest, TheTimeOfAnAddedRegionIsThatOfItsLink) {
+  RegionSizes& told = sizes[{1}];
+  told.bytes_per_second = 0;
+  told.from_elsewhere = {PlacementId{1}};
+  told.sources = {"there"};
+  EXPECT_THAT(PlanText(plan, sizes), HasSubstr("no cap; assuming a link of 1000 Mbit/s"));
+  EXPECT_TRUE(Json()["seconds_at_least"].is_null());
+  told.link_bits_per_second = 16'000'000;
+  EXPECT_THAT(
+      PlanText(plan, sizes),
+      HasSubstr("from there that takes at least 2.5 s, at 2.0 MB/s (the cap of 16 Mbit/s)"));
+  EXPECT_EQ(Json()["seconds_at_least"], 2.5);
+}
+
 TEST_F(TopologyReportTest, WithoutAnAnswerItSaysThatNobodyAnswered) {
   sizes.clear();
   EXPECT_THAT(PlanText(plan, sizes), HasSubstr("bytes unknown: no node was asked"));
