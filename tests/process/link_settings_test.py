@@ -13,8 +13,8 @@ PAUSED = "link between us-east and eu-west is paused"
 
 class LinkSettingsTest(SandboxTest):
     def apply(self, settings: str) -> str:
-        (self.folder / "next.yaml").write_text(
-            f"{self.box.topology.read_text()}links: [{{between: [us-east, eu-west], {settings}}}]\n")
+        links = f"links: [{{between: [us-east, eu-west], {settings}}}]\n"
+        (self.folder / "next.yaml").write_text(self.box.topology.read_text() + links)
         return self.shell("meridian topology apply next.yaml --yes --watch")
 
     def caps(self) -> list[float]:
