@@ -61,6 +61,8 @@ class PartitionReader {
   const crdt::SeenVector& seen() const { return seen_; }
   // Returns the row that it stands on, or null at the end.
   const SavedRow* row() const { return row_ ? &*row_ : nullptr; }
+  // Moves that row out. Only Advance may follow.
+  crdt::RowUpdate TakeRow() { return std::move(row_->update); }
   // Steps to the next row. At the end it fails if the rows do not match the root.
   Result<Done> Advance();
   // Steps to the end, and returns how many rows that were.

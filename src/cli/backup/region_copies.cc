@@ -9,18 +9,6 @@
 #include "cli/connect.h"
 
 namespace meridian::cli {
-namespace {
-
-// Locks whichever of the nodes is free first, and returns its place in the list.
-std::size_t LockAny(const std::vector<std::mutex*>& locks) {
-  for (;; io::SleepFor(std::chrono::milliseconds(1))) {
-    for (std::size_t i = 0; i < locks.size(); ++i) {
-      if (locks[i]->try_lock()) return i;
-    }
-  }
-}
-
-}  // namespace
 
 RegionCopies::RegionCopies(const topology::Topology& topology, const topology::Region& region,
                            io::RateCap* cap)
@@ -111,37 +99,11 @@ Result<Bytes> RegionCopies::SendInPieces(Peer& peer, const Bytes& whole) const {
   const std::size_t size = std::max<std::size_t>(topology_.limits.value_bytes, 1024);
   const std::uint64_t checksum = HashOf(whole);
   for (std::size_t at = 0;; at += size) {
-    const api::RestoreBackup piece{checksum, at, whole.substr(at, size), at + size >= whole.size()};
-    Result<Bytes> answer = Ask(peer, Piece{piece});
-    if (!answer || piece.is_last) return answer;
+    const bool is_last = at + size >= whole.size();
+    Result<Bytes> answer =
+        Ask(peer, Piece{api::RestoreBackup{checksum, at, whole.substr(at, size), is_last}});
+    if (!answer || is_last) return answer;
   }
-}
-
-// A node may take only the beginning of a page, and answers with where it wants the next one.
-Result<std::uint64_t> RegionCopies::RestoreAt(Peer& peer, crdt::PartitionKey partition,
-                                              PartitionReader& rows, const KeepsRow& keeps) {
-  api::BackupPage page{partition, rows.seen(), {}, {}, {}};
-  std::uint64_t kept = 0;
-  do {
-    std::erase_if(page.rows, [&](const auto& row) { return StorageKey(row.key) <= page.after; });
-    std::size_t bytes = 0;
-    for (const crdt::RowUpdate& row : page.rows) bytes += row.ApproximateBytes();
-    while (bytes < api::BackupPage::kBytes && rows.row() != nullptr) {
-      if (const crdt::RowUpdate& row = rows.row()->update; keeps(row.key)) {
-        bytes += page.rows.emplace_back(row).ApproximateBytes();
-        ++kept;
-      }
-      if (const auto advanced = rows.Advance(); !advanced) {
-        is_backup_unreadable_ = true;
-        return advanced.failure();
-      }
-    }
-    page.to = rows.row() == nullptr ? Bytes() : StorageKey(page.rows.back().key);
-    Result<Bytes> after = SendInPieces<api::RestoreBackup>(peer, Encode(page));
-    if (!after) return after.failure();
-    page.after = std::move(*after);
-  } while (!page.after.empty());
-  return kept;
 }
 
 Result<crdt::SeenVector> RegionCopies::SeenOf(crdt::PartitionKey partition) {
@@ -178,30 +140,32 @@ Result<api::HomeBackupResult> RegionCopies::AskHome(const api::HomeBackupStep& s
   return Patiently(once, [&] { return is_loading && !step.Writes(); });
 }
 
+// Replicas that are busy with another partition get this one later, so that none of the rest idles.
 Result<std::uint64_t> RegionCopies::Restore(const BackupFolder& folder, const SavedPartition& saved,
-                                            const KeepsRow& keeps,
-                                            std::deque<std::mutex>& node_locks) {
+                                            const PartitionSender::KeepsRow& keeps,
+                                            NodeClaims& claims) {
   FetchedFiles files(folder);
+  const auto send = [&](std::size_t node, const Bytes& page) {
+    return SendInPieces<api::RestoreBackup>(peers_[node], page);
+  };
   const auto once = [&]() -> Result<std::uint64_t> {
     Result<Primaries> primaries = FindPrimaries(saved.key);
     if (!primaries) return primaries.failure();
-    std::vector<Peer*>& left = primaries->peers;
+    std::vector<std::size_t> left;
+    for (const Peer* const peer : primaries->peers)
+      left.push_back(static_cast<std::size_t>(peer - peers_.data()));
     Result<std::uint64_t> kept = std::uint64_t{0};
     while (kept && !left.empty()) {
       const auto rows = PartitionReader::Open(files, saved);
       is_backup_unreadable_ = !rows;
       if (!rows) return rows.failure();
       if ((*rows)->seen().empty()) break;
-      std::vector<std::mutex*> locks;
-      locks.reserve(left.size());
-      for (const Peer* const peer : left) {
-        locks.push_back(&node_locks.at(static_cast<std::size_t>(peer - peers_.data())));
-      }
-      const std::size_t next = LockAny(locks);
-      const std::scoped_lock lock(std::adopt_lock, *locks[next]);
+      PartitionSender sender(saved.key, **rows, keeps);
+      const std::vector<std::size_t> nodes = claims.Claim(left);
       may_have_written_ = true;
-      kept = RestoreAt(*left[next], saved.key, **rows, keeps);
-      left.erase(left.begin() + static_cast<std::ptrdiff_t>(next));
+      kept = sender.To(nodes, send);
+      claims.Release(nodes);
+      is_backup_unreadable_ = sender.is_backup_unreadable();
     }
     return kept;
   };

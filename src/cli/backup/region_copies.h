@@ -8,14 +8,13 @@
 
 #pragma once
 
-#include <deque>
-#include <functional>
-#include <mutex>
+#include <vector>
 
 #include "api/command.h"
 #include "api/home_backup.h"
 #include "base/time.h"
 #include "cli/backup/partition_backup.h"
+#include "cli/backup/partition_sender.h"
 #include "io/http/http_client.h"
 
 namespace meridian::cli {
@@ -29,11 +28,9 @@ class RegionCopies {
   // Values that the backup has do not travel again.
   Result<BackedUp> BackUp(crdt::PartitionKey partition, PartitionBackup& backup);
 
-  using KeepsRow = std::function<bool(const crdt::RowKey&)>;
-  // A node restores one partition at a time, so all threads share a lock for each node. Returns how
-  // many rows were kept.
+  // Returns how many rows were kept.
   Result<std::uint64_t> Restore(const BackupFolder& folder, const SavedPartition& saved,
-                                const KeepsRow& keeps, std::deque<std::mutex>& node_locks);
+                                const PartitionSender::KeepsRow& keeps, NodeClaims& claims);
   // These two try once. The first returns what any of a quorum of the primaries has seen.
   Result<crdt::SeenVector> SeenOf(crdt::PartitionKey partition);
   Result<Done> HandLayout(const api::RestoredLayout& layout);
@@ -64,8 +61,6 @@ class RegionCopies {
   template <class Piece>
   Result<Bytes> SendInPieces(Peer& peer, const Bytes& whole) const;
   Result<Primaries> FindPrimaries(crdt::PartitionKey partition);
-  Result<std::uint64_t> RestoreAt(Peer& peer, crdt::PartitionKey partition, PartitionReader& rows,
-                                  const KeepsRow& keeps);
 
   const topology::Topology& topology_;
   RegionId region_;

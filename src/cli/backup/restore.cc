@@ -8,6 +8,7 @@
 #include <numeric>
 #include <optional>
 #include <set>
+#include <thread>
 #include <utility>
 
 #include "api/restore_plan.h"
@@ -25,10 +26,15 @@
 #include "cli/exit_codes.h"
 #include "cli/text.h"
 #include "io/loop/clocks.h"
+#include "io/process/memory_governor.h"
 #include "topology/topology_writer.h"
 
 namespace meridian::cli {
 namespace {
+
+// The allocator is set up as in a server of this size. Otherwise it would give each page's buffers
+// back to the kernel, and getting them again would take a third of the CPU.
+constexpr std::uint64_t kRestoreAllocatorBytes = std::uint64_t{512} << 20;
 
 struct OpenBackup {
   BackupFolder folder;
@@ -177,14 +183,14 @@ int RestoreRows(const OpenBackup& backup, const api::RestorePlan& plan,
   std::deque<RegionCopies> copies;
   for (std::size_t i = 0; i < backup.streams; ++i)
     copies.emplace_back(target, region, &backup.folder.cap());
-  std::deque<std::mutex> node_locks(region.nodes.size());
+  NodeClaims claims;
   std::vector<std::uint64_t> rows_by_stream(backup.streams);
   const auto restore = [&](crdt::PartitionKey partition, std::size_t stream) -> Result<Done> {
     const auto keeps = [&](const crdt::RowKey& key) {
       return plan.Keeps(key.placement, key.space);
     };
     const Result<std::uint64_t> kept = copies[stream].Restore(
-        backup.folder, SavedPartition::Of(backup.manifest, partition), keeps, node_locks);
+        backup.folder, SavedPartition::Of(backup.manifest, partition), keeps, claims);
     if (!kept) return kept.failure();
     rows_by_stream[stream] += *kept;
     return Done{};
@@ -387,6 +393,7 @@ int RequireRestorable(const BackupFolder& folder, std::uint64_t number, std::siz
 }
 
 int RestoreFromBackup(const CommonOptions& common, const RestoreOptions& options) {
+  io::FitAllocatorTo(kRestoreAllocatorBytes, std::thread::hardware_concurrency());
   const Result<BackupFolder> opened = OpenBackupPlace(options.place);
   if (!opened) return BackupFailed(opened.error());
   const BackupFolder& folder = *opened;
