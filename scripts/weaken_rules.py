@@ -207,6 +207,7 @@ WEAKENINGS = {
     "lost-vote": of_log("step_standby.cc", "own_.complete_at = common;", "TakeNewId();"),
     "sole-voter": of_log("member.cc", "voters.ids.size() > 1 || voters.may_serve_alone", "true"),
     "late-page": of_log("step_standby.cc", "page.after.at.index < own_.last.at.index", "false"),
+    "early-page": of_log("step_standby.cc", "if (from < page.from) return true;", ""),
     "early-trim": of_log("memory.cc", "own.is_home && !NeedsLease(*this, own) ?", "own.is_home ?"),
     "old-generation": of_log("step_election.cc", "NewestGeneration(memory, own);", "Generation{};"),
     "second-log": of_log("step_home.cc", "region) == nullptr) return;", "region) == nullptr) {}"),

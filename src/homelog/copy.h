@@ -23,14 +23,14 @@ class Rows {
  public:
   struct Listing {
     std::vector<Change> rows{};  // These are clients' rows, and all have values.
-    Bytes until{};               // The next listing begins at this place. It is empty at the end.
+    Bytes until{};               // The next listing begins at this place. It is `to` at the end.
   };
 
   virtual std::optional<Bytes> Read(const RowName& row) = 0;
   virtual void Write(const RowName& row, std::optional<Bytes> value) = 0;
-  // Looks at about `rows_max` rows, and need not show the transaction's own writes. The empty place
-  // is the first.
-  virtual Listing List(const Bytes& from, std::size_t rows_max) = 0;
+  // Looks at about `rows_max` rows before `to`, and need not show the transaction's own writes. An
+  // empty `from` is the first place, and an empty `to` is behind the last.
+  virtual Listing List(const Bytes& from, const Bytes& to, std::size_t rows_max) = 0;
   // Places order the rows, in the same way in every region.
   virtual Bytes PlaceOf(const RowName& row) const = 0;
 

@@ -19,10 +19,12 @@ constexpr std::size_t kAppendBytesMax = std::size_t{256} << 10;
 constexpr std::size_t kInboxMessagesMax = 2048;
 constexpr std::size_t kInboxBytesMax = std::size_t{8} << 20;
 
-// A page comes first, because entries must not pass the index at which it was read.
-std::uint64_t RankInInbox(const Message& message) {
+// Pages come first, in the order of their places, because entries must not pass the index at which
+// one was read.
+std::pair<std::uint64_t, ByteView> RankInInbox(const Message& message) {
   const Append& append = message.append;
-  return append.page || append.entries.empty() ? 0 : append.entries.front().header.at.index;
+  if (append.page) return {0, append.page->from};
+  return {append.entries.empty() ? 0 : append.entries.front().header.at.index, {}};
 }
 
 std::size_t BytesInInbox(const Message& message) {
@@ -128,7 +130,8 @@ Instant Member::StepDueAtHome(Instant now) const {
   for (const auto& [region, peer] : memory_.peers) {
     const Progress& progress = peer.progress;
     if (!memory_.SendsTo(now, region)) continue;
-    if (progress.WantedPage() || progress.WantsEntries(own, own.last.at.index)) return kLongAgo;
+    if (progress.WantedPage(memory_.settings.streams_pages)) return kLongAgo;
+    if (progress.WantsEntries(own, own.last.at.index)) return kLongAgo;
     due = std::min(due, progress.rewinds_at());
     if (!progress.is_matched() && !progress.is_copying())
       due = std::min(due, peer.probed_at + kBetweenProbes);

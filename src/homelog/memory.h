@@ -35,6 +35,7 @@ struct Settings {
   std::set<RegionId> leaving{};               // These members are to hand their part over.
   bool survives_region = false;
   std::uint64_t log_bytes_max = 0;  // With 0 the log waits for every member.
+  bool streams_pages = false;       // Every member keeps a page that has come too early.
 
   bool Stays(RegionId region) const {
     return members.contains(region) && !leaving.contains(region);

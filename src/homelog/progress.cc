@@ -21,10 +21,7 @@ void Progress::OnReport(Instant now, const Standing& standby, const State& home)
   }
   condition_ = standby.condition;
   cursor_ = standby.cursor;
-  if (page_until_ && (!cursor_ || (!page_until_->empty() && *cursor_ >= *page_until_))) {
-    page_until_.reset();
-    NoteProgress(now);
-  }
+  if (pages_.OnCursor(now, cursor_)) NoteProgress(now);
   const std::uint64_t index = standby.last.index;
   const bool was_matched =
       std::exchange(is_matched_, standby.condition >= Condition::kCopying && index >= home.floor &&
@@ -63,14 +60,19 @@ bool Progress::Take(Instant now, const Entry& entry) {
 
 void Progress::OnPageSent(Instant now, const Page& page) {
   if (IsIdle()) progress_at_ = now;
-  page_until_ = page.until;
-  page_bytes_ = SizeOf(page.rows);
-  page_index_ = page.after.at.index;
+  pages_.OnSent(now, page);
+}
+
+std::optional<PageOrder> Progress::WantedPage(bool streams) const {
+  if (!cursor_ || (!streams && !pages_.empty())) return std::nullopt;
+  std::optional<Bytes> from = pages_.empty() ? cursor_ : pages_.Next();
+  if (!from) return std::nullopt;
+  return PageOrder{*std::move(from), streams ? pages_.rows_of_next() : Budget::kRowsMax};
 }
 
 Instant Progress::rewinds_at() const {
   if (IsIdle()) return kNever;
-  const std::size_t bytes = flight_bytes_ + (page_until_ ? page_bytes_ : 0);
+  const std::size_t bytes = flight_bytes_ + pages_.bytes();
   const auto doubled = [&](Duration wait, std::uint32_t most) {
     return wait * (1U << std::min(rewinds_in_a_row_, most));
   };
@@ -82,7 +84,7 @@ Instant Progress::rewinds_at() const {
 void Progress::RewindIfLate(Instant now, const State& home) {
   if (now < rewinds_at()) return;
   Rewind(is_matched_ ? held_ : home.last.at.index);
-  page_until_.reset();
+  pages_.Rewind();
   ++rewinds_;
   ++rewinds_in_a_row_;
 }

@@ -4,8 +4,8 @@
 //                         a window of bytes
 //
 // Entries are sent without waiting for the earlier ones. If no report shows progress for a while,
-// all after `held` is sent again. A standby that is being copied gets one page at a time, and no
-// entry beyond the index at which that was read, so that it never has to refuse a page as too old.
+// all after `held` is sent again. A standby that is being copied gets no entry beyond the index at
+// which a page under way was read, so that it never has to refuse a page as too old.
 
 #pragma once
 
@@ -16,8 +16,14 @@
 
 #include "base/time.h"
 #include "homelog/messages.h"
+#include "homelog/page_flights.h"
 
 namespace meridian::homelog {
+
+struct PageOrder {
+  Bytes from;
+  std::size_t rows_max;
+};
 
 class Progress {
  public:
@@ -41,15 +47,15 @@ class Progress {
   bool KeepsUp(const State& home) const { return is_complete_ && sent_ >= home.last.at.index; }
   // Whether entries up to `last` have to be read from the rows for it.
   bool WantsEntries(const State& home, std::uint64_t last) const;
-  // Returns the place at which its next page begins, if that is to be sent now.
-  std::optional<Bytes> WantedPage() const { return page_until_ ? std::nullopt : cursor_; }
+  // Returns its next page, if that is to be sent now. Without `streams`, one is sent at a time.
+  std::optional<PageOrder> WantedPage(bool streams) const;
   bool is_copying() const { return cursor_.has_value(); }
   // It may still need the entries after the returned index.
   std::uint64_t Pin(const State& home) const;
 
   std::uint64_t sent() const { return sent_; }
   // No entry beyond this index is sent to it for now.
-  std::uint64_t limit() const { return cursor_ ? page_index_ : UINT64_MAX; }
+  std::uint64_t limit() const { return cursor_ ? pages_.index() : UINT64_MAX; }
   std::size_t room() const { return kWindowBytes - std::min(flight_bytes_, kWindowBytes); }
   // This counts all rewinds, so that each leads to another way.
   std::uint32_t detours() const { return rewinds_; }
@@ -57,7 +63,7 @@ class Progress {
  private:
   void Rewind(std::uint64_t to);
   void NoteProgress(Instant now);
-  bool IsIdle() const { return flights_.empty() && !page_until_; }
+  bool IsIdle() const { return flights_.empty() && pages_.empty(); }
 
   CopyId copy_{};
   std::optional<Condition> condition_;  // It has reported this in the present term.
@@ -68,9 +74,7 @@ class Progress {
   std::deque<std::pair<std::uint64_t, std::size_t>> flights_;  // These are indexes and sizes.
   std::size_t flight_bytes_ = 0;
   std::optional<Bytes> cursor_;
-  std::optional<Bytes> page_until_;  // A page that ends there is under way.
-  std::size_t page_bytes_ = 0;
-  std::uint64_t page_index_ = 0;
+  PageFlights pages_;
   Instant progress_at_{};
   std::uint32_t rewinds_ = 0;
   std::uint32_t rewinds_in_a_row_ = 0;

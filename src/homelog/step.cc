@@ -23,7 +23,7 @@ StepResult Step::Run() && {
   }
   if (HasLostEntries()) Doubt("a standby holds entries that it has forgotten");
   if (own_.condition == Condition::kBlank) {
-    const Rows::Listing first = copy_.rows().List({}, kRowsOfABlankCopy);
+    const Rows::Listing first = copy_.rows().List({}, {}, kRowsOfABlankCopy);
     result_.has_rows = !first.rows.empty() || !first.until.empty();
     BeginLog();
   }

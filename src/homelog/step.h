@@ -128,7 +128,9 @@ class Step {
   const StepInput& input_;
   Copy& copy_;
   State& own_;
-  Budget budget_;  // This is for changes of the clients' rows.
+  Budget budget_;  // This is for entries that are applied or undone.
+  // A step takes one page beside that budget, so that a stream of pages holds no entries up.
+  bool has_taken_page_ = false;
   StepResult result_;
 };
 

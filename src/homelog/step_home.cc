@@ -88,12 +88,10 @@ void Step::Lead() {
 // The requests of this batch send their entries themselves, unless their outcome is lost. Those are
 // found at the next beat.
 void Step::Supply(RegionId region, const Progress& progress) {
-  std::uint64_t limit = progress.limit();
-  if (const std::optional<Bytes> from = progress.WantedPage()) {
-    Rows::Listing listing = copy_.rows().List(*from, Budget::kRowsMax);
-    result_.pages[region] = {memory_.peers.at(region).standing.copy, *from,
+  if (const std::optional<PageOrder> page = progress.WantedPage(settings_.streams_pages)) {
+    Rows::Listing listing = copy_.rows().List(page->from, {}, page->rows_max);
+    result_.pages[region] = {memory_.peers.at(region).standing.copy, page->from,
                              std::move(listing.until), own_.last, std::move(listing.rows)};
-    limit = own_.last.at.index;
   }
   const std::uint64_t known = (result_.is_beat ? own_ : memory_.state).last.at.index;
   if (!progress.WantsEntries(own_, known)) return;
@@ -101,7 +99,7 @@ void Step::Supply(RegionId region, const Progress& progress) {
   std::uint64_t missing = 0;
   Budget budget(progress.room());
   for (std::uint64_t index = progress.sent() + 1;
-       index <= std::min(limit, own_.last.at.index) && !budget.IsSpent(); ++index) {
+       index <= std::min(progress.limit(), own_.last.at.index) && !budget.IsSpent(); ++index) {
     std::optional<Entry> entry = copy_.ReadEntry(index);
     budget.Spend(1, entry ? SizeOf(*entry) : 0);
     if (!entry) missing = index;

@@ -125,19 +125,17 @@ bool Step::TakePage(const Append& append) {
   if (!append.page || append.page->copy != own_.id || !own_.cursor) return false;
   const Page& page = *append.page;
   const Bytes from = *own_.cursor;
-  if (from < page.from || !IsBefore(from, page.until)) return false;
+  if (!IsBefore(from, page.until)) return false;
   if (page.after.at.index < own_.last.at.index) return false;
+  if (from < page.from) return true;  // It has overtaken another.
   // A listing does not show what this step has written.
-  if (budget_.HasBegun()) return result_.has_more = true;
+  if (budget_.HasBegun() || std::exchange(has_taken_page_, true)) return result_.has_more = true;
   Rows& rows = copy_.rows();
-  Rows::Listing listing = rows.List(from, 2 * Budget::kRowsMax);
-  const bool is_whole = listing.until.empty() || !IsBefore(listing.until, page.until);
-  const Bytes& until = is_whole ? page.until : listing.until;
+  Rows::Listing listing = rows.List(from, page.until, 2 * Budget::kRowsMax);
+  const Bytes& until = listing.until;
+  const bool is_whole = until == page.until;
   std::map<RowName, std::optional<Bytes>> own;
-  for (Change& row : listing.rows) {
-    if (IsBefore(rows.PlaceOf(row.row), until))
-      own.emplace(std::move(row.row), std::move(row.value));
-  }
+  for (Change& row : listing.rows) own.emplace(std::move(row.row), std::move(row.value));
   for (const Change& row : page.rows) {
     const Bytes place = rows.PlaceOf(row.row);
     if (place < from || !IsBefore(place, until)) continue;
@@ -145,7 +143,6 @@ bool Step::TakePage(const Append& append) {
     if (held.empty() || held.mapped() != row.value) rows.Write(row.row, row.value);
   }
   for (const auto& [name, value] : own) rows.Write(name, std::nullopt);
-  budget_.Spend(1 + page.rows.size() + own.size(), SizeOf(page.rows));
   if (own_.last.at.index == 0) {
     own_.last = page.after;
     own_.floor = page.after.at.index;

@@ -62,6 +62,12 @@ TEST(HomeLogTest, ALatePageOverwritesNothing) {
   ExpectSoundLog(schedule, 30);
 }
 
+TEST(HomeLogTest, APageThatOvertakesAnotherLeavesNoGap) {
+  std::string schedule = "region ABC";
+  for (int i = 0; i < 10; ++i) schedule += ", AAAAAAAA PUSH";
+  ExpectSoundLog(schedule + ", destroy C, A MOVE, A DEL, switch A, A MOVE, switch C, A MOVE");
+}
+
 TEST(HomeLogTest, StandbysAreNotErasedForEntriesThatAreNotCommitted) {
   ExpectSoundLog(
       "region ABC, A PUSH, lose append BC, A MOVE, A MOVE, trim A, heal, lose report A, A READ, "

@@ -18,6 +18,7 @@ class StandbySchedule : public HomeClients {
       : HomeClients(OptionsOf(survives, members)) {
     if (survives != topology::Survives::kUnset) AwaitWhole();
   }
+  explicit StandbySchedule(const ClusterOptions& options) : HomeClients(options) {}
 
   static ProcessId In(std::uint16_t region) { return Scenario::Node(region, 2); }
   std::uint16_t Home() { return RegionOfHome(s.cluster()).value; }

@@ -40,7 +40,7 @@ bool HomeBackupRun::IsSaved(ByteView row) const {
 // A page may show this batch's writes. They reach the journal when they are stored.
 void HomeBackupRun::ReadPage(const Bytes& place) {
   homelog::Rows::Listing listing =
-      CopyRows(rows_, topology_, placement_).List(place, kRowsOfASavedPage);
+      CopyRows(rows_, topology_, placement_).List(place, {}, kRowsOfASavedPage);
   for (auto& [name, value] : listing.rows) {
     if (IsSaved(name.key))
       result_.rows.push_back({name.space, std::move(name.key), std::move(value)});

@@ -39,16 +39,17 @@ void CopyRows::Write(const homelog::RowName& row, std::optional<Bytes> value) {
   touched.is_written = true;
 }
 
-homelog::Rows::Listing CopyRows::List(const Bytes& from, std::size_t rows_max) {
+homelog::Rows::Listing CopyRows::List(const Bytes& from, const Bytes& to, std::size_t rows_max) {
   const auto range = local::PartitionRange::Of({placement_, topology_.PartitionOfHome(placement_)},
                                                topology_.partition_bits);
   // The range of the very last partition has no end.
-  const Bytes end =
+  Bytes end =
       range.end.empty() ? Bytes(sizeof(PlacementId) + sizeof(Token) + 1, '\xff') : range.end;
+  if (!to.empty()) end = std::min(end, to);
   std::map<Bytes, crdt::Row> read;
   const Bytes until =
       rows_.Read({std::max(from, range.begin), end, static_cast<std::uint32_t>(rows_max)}, read);
-  Listing listing{.until = until == end ? Bytes() : until};
+  Listing listing{.until = until == end ? to : until};
   for (const auto& [place, row] : read) {
     Result<crdt::RowKey> key = crdt::ParseStorageKey(place);
     if (place >= until || !key || key->space == NamespaceId{}) continue;

@@ -24,7 +24,7 @@ class CopyRows final : public homelog::Rows {
 
   std::optional<Bytes> Read(const homelog::RowName& row) override { return Find(row).value; }
   void Write(const homelog::RowName& row, std::optional<Bytes> value) override;
-  Listing List(const Bytes& from, std::size_t rows_max) override;
+  Listing List(const Bytes& from, const Bytes& to, std::size_t rows_max) override;
   Bytes PlaceOf(const homelog::RowName& row) const override;
 
   // Without this, a written row gets the timestamp of the moment when it is minted.

@@ -68,7 +68,8 @@ homelog::Settings HomeLogs::SettingsOf(const topology::Placement& placement) con
   homelog::Settings settings{.self = ring_.self().region,
                              .first_home = placement.home,
                              .survives_region = placement.survives == topology::Survives::kRegion,
-                             .log_bytes_max = local::BudgetOf(topology.limits, space)};
+                             .log_bytes_max = local::BudgetOf(topology.limits, space),
+                             .streams_pages = ring_.Supports(Capability::kPageStreams)};
   for (const auto& [id, copies] : placement.replicas) {
     const topology::Region& region = *topology.FindRegion(id);
     settings.members[id] = region.name;

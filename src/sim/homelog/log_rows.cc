@@ -17,10 +17,11 @@ void LogTransaction::Write(const homelog::RowName& row, std::optional<Bytes> val
   written_[PlaceOf(row)] = {row, std::move(value)};
 }
 
-homelog::Rows::Listing LogTransaction::List(const Bytes& from, std::size_t) {
-  Listing listing;
+homelog::Rows::Listing LogTransaction::List(const Bytes& from, const Bytes& to, std::size_t) {
+  Listing listing{.until = to};
   const std::uint64_t most = random_.Between(2, 12);
-  for (auto at = disk_.lower_bound(from); at != disk_.end() && listing.until.empty(); ++at) {
+  const auto end = to.empty() ? disk_.end() : disk_.lower_bound(to);
+  for (auto at = disk_.lower_bound(from); at != end && listing.until == to; ++at) {
     if (at->second.row.space == NamespaceId{}) continue;
     listing.rows.size() < most ? listing.rows.push_back(at->second)
                                : void(listing.until = at->first);

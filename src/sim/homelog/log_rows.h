@@ -22,7 +22,7 @@ class LogTransaction final : public homelog::Rows {
   std::optional<Bytes> Read(const homelog::RowName& row) override;
   void Write(const homelog::RowName& row, std::optional<Bytes> value) override;
   // Lists only a few rows, so that a copy takes many pages.
-  Listing List(const Bytes& from, std::size_t rows_max) override;
+  Listing List(const Bytes& from, const Bytes& to, std::size_t rows_max) override;
   Bytes PlaceOf(const homelog::RowName& row) const override;
 
   void CommitTo(LogDisk& disk) const;

@@ -20,7 +20,7 @@ class MapRows final : public Rows {
   void Write(const RowName& row, std::optional<Bytes> value) override {
     value ? void(values[row] = *std::move(value)) : void(values.erase(row));
   }
-  Listing List(const Bytes&, std::size_t) override { return {}; }
+  Listing List(const Bytes&, const Bytes&, std::size_t) override { return {}; }
   Bytes PlaceOf(const RowName& row) const override { return row.key; }
 
   std::map<RowName, Bytes> values;
