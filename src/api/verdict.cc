@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+
 #include "topology/links.h"
 
 namespace meridian::api {

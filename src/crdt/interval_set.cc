@@ -1,7 +1,6 @@
 #include "crdt/interval_set.h"
 
 #include <algorithm>
-#include <iterator>
 
 namespace meridian::crdt {
 namespace {
@@ -44,10 +43,23 @@ void IntervalSet::Merge(const IntervalSet& other) {
   }
   std::vector<Interval> all;
   all.reserve(intervals_.size() + other.intervals_.size());
-  std::ranges::merge(intervals_, other.intervals_, std::back_inserter(all), {}, &Interval::first,
-                     &Interval::first);
-  intervals_.clear();
-  for (const Interval& interval : all) Add(interval);  // each at the end
+  auto next = intervals_.cbegin();
+  const auto end = intervals_.cend();
+  for (Interval added : other.intervals_) {
+    const auto touched =
+        std::find_if(next, end, [&](Interval one) { return one.last + 1 >= added.first; });
+    all.insert(all.end(), next, touched);
+    for (next = touched; next != end && next->first <= added.last + 1; ++next) {
+      added = {std::min(added.first, next->first), std::max(added.last, next->last)};
+    }
+    if (!all.empty() && all.back().last + 1 >= added.first) {
+      all.back().last = std::max(all.back().last, added.last);
+    } else {
+      all.push_back(added);
+    }
+  }
+  all.insert(all.end(), next, end);
+  intervals_ = std::move(all);
 }
 
 bool IntervalSet::Contains(std::uint64_t sequence) const {

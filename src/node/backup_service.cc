@@ -246,7 +246,7 @@ api::ClientAnswer BackupService::Take(api::BackupPage page) {
     return OutOfTurn();
   local::FillRows rows{0, page.partition, std::move(page.rows),
                        local::FillPage{page.to, page.seen, {}, true, page.seen}};
-  pass_->Take(turn_, replica_, rows);
+  pass_->Take(replica_, rows);
   expected_.after = pass_->Request(0, replica_.log()).after;
   if (expected_.after.empty()) pass_.reset();
   return {.values = {expected_.after}};

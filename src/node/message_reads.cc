@@ -17,13 +17,14 @@ DiskUse DiskUseOfBody(const T& message) {
     return message.kind == T::Kind::kRows ? DiskUse::kApplies : DiskUse::kNone;
   } else if constexpr (std::is_same_v<T, local::VoteCall>) {
     return message.vote.chain.decided.empty() ? DiskUse::kNone : DiskUse::kSettles;
+  } else if constexpr (std::is_same_v<T, local::FillRows>) {
+    return local::PartitionRefill::HasAsked(message) ? DiskUse::kNone : DiskUse::kApplies;
   } else if constexpr (kIsOneOf<T, local::ReadRow, local::ReadRange, local::CatchUpRequest,
                                 local::AbridgedCatchUpRequest, local::LogRead, local::JournalRead,
-                                local::FillRequest, local::FillElsewhere, local::AuditList,
-                                local::AuditMend, local::CopyRead>) {
+                                local::AuditList, local::AuditMend, local::CopyRead>) {
     return DiskUse::kReads;
   } else if constexpr (kIsOneOf<T, local::Replicate, local::Decided, local::KeepHint,
-                                local::CatchUpRows, local::FillRows, local::FilledElsewhere>) {
+                                local::CatchUpRows>) {
     return DiskUse::kApplies;
   } else {
     return DiskUse::kNone;
@@ -69,11 +70,6 @@ void RehearseRows(const local::RingMessage& message, const RowTakers& takers) {
       is_mine ? replica.RehearseApply(key) : takers.hints.Rehearse(key);
     }
   };
-  const auto fill = [&](const local::FillRows& answer) {
-    local::RehearseApplyAll(replica, answer.rows);
-    takers.receiver.RehearsePage(answer);
-    takers.refill.RehearsePage(answer);
-  };
   std::visit(Overloaded{
                  [&](const local::Replicate& m) { apply(m.rows); },
                  [&](const local::Decided& m) { apply(m.rows); },
@@ -81,8 +77,7 @@ void RehearseRows(const local::RingMessage& message, const RowTakers& takers) {
                  [&](const local::CatchUpRows& m) { apply(m.rows); },
                  [&](const local::BarrierCall& m) { apply(m.rows); },
                  [&](const local::KeepHint& m) { keep(m); },
-                 [&](const local::FillRows& m) { fill(m); },
-                 [&](const local::FilledElsewhere& m) { fill(m.answer); },
+                 [&](const local::FillRows& m) { takers.receiver.Rehearse(m); },
                  [](const auto&) {},
              },
              message);

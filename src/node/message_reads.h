@@ -32,7 +32,6 @@ struct RowTakers {
   local::Ordering& ordering;
   const local::HintStore& hints;
   const local::PartitionReceiver& receiver;
-  const local::PartitionRefill& refill;
 };
 
 void RehearseRows(const local::RingMessage& message, const RowTakers& takers);

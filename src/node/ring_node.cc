@@ -43,7 +43,7 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
       partition_handoff_(ring_, turn_, replica_, options_.partition_handoff),
       budget_(replica_, stable_cut_, view_change_, options_.gauge, log),
       dead_nodes_(ring_, liveness_, budget_, view_change_, log, options_.dead_nodes),
-      feed_(ring_, turn_, replica_),
+      feed_(ring_, turn_, replica_, options_.receiver.bytes_per_answer),
       upgrade_(ring_, turn_, log, view_change_, options_.protocol_ceiling, options_.chance),
       loading_(ring_, turn_, log, upgrade_.gossip(), options_.loading, options_.chance),
       clients_(options_, ring_, turn_, coordinator_, ordering_, liveness_, journal_, loading_,
@@ -57,6 +57,7 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
     timer_sweeper_.OnRow(storage_key, row);
   };
   turn_.prefetches().SetClock(&now_);
+  catch_up_.UsePages(refill_, options_.receiver.bytes_per_answer);
   replica_.log().note_budget() = options_.notes;
   replica_.summaries().Configure(options_.summaries, &now_);
   replica_.keys().Configure(options_.key_index, &now_);
@@ -237,7 +238,7 @@ bool RingNode::TryDispatch(Moment now, Arrival& arrival, ReadGate& gate) {
     return true;
   }
   const auto rehearse = [&] {
-    RehearseRows(arrival.message, {replica_, ordering_, hints_, receiver_, refill_});
+    RehearseRows(arrival.message, {replica_, ordering_, hints_, receiver_});
   };
   if (use != DiskUse::kNone && !gate.Try(turn_, rehearse)) return false;
   dispatch();

@@ -172,7 +172,9 @@ class RingNode final : public Machine {
   local::PartitionReceiver receiver_;
   local::PartitionBootstrap bootstrap_;
   local::PartitionHandoff partition_handoff_;
-  local::PartitionRefill refill_{turn_, replica_};
+  local::PartitionRefill refill_{turn_, replica_, {options_.parked_messages_bytes_max, [this] {
+                                                     return options_.IsStalled();
+                                                   }}};
   local::LogTrimmer trimmer_{turn_, replica_, options_.trimming};
   local::Clearance clearance_{turn_, replica_, hints_, partition_handoff_};
   local::StableCut stable_cut_{

@@ -113,6 +113,7 @@ void RingNode::OnFeedOrder(Moment now, ProcessId gateway, const local::FeedOrder
   news.hinted = replica_.open_votes().CastBefore(now.monotonic - kReportPatience);
   for (const auto& [key, rows] : hints_.partitions()) news.hinted.push_back(key);
   news.p99 = meter_.RecentP99(now.monotonic);
+  news.refills = refill_.Report(now);
   feed_.OnOrder(now, gateway, order, news);
 }
 
@@ -176,7 +177,10 @@ auto RingNode::ForMoves(Moment now, ProcessId from) {
 
 // Rows without an id come from a node that hands its partition on, and no pages went before them.
 void RingNode::OnFillRows(Moment now, ProcessId from, local::FillRows rows) {
-  if (refill_.OnRows(now, from, rows)) return;
+  if (local::PartitionRefill::HasAsked(rows)) {
+    refill_.OnRows(now, from, from, rows);
+    return;
+  }
   if (rows.id == 0) refill_.OnTrimmed(now, from, {0, {{rows.key, rows.trimmed}}, from});
   receiver_.OnRows(now, {from.number}, std::move(rows));
 }
@@ -188,7 +192,7 @@ auto RingNode::ForCollection(Moment now, ProcessId from) {
       [=, this](const local::CutAnswer& m) { stable_cut_.OnAnswer(now, from, m); },
       [=, this](const local::Trimmed& m) { refill_.OnTrimmed(now, from, m); },
       [=, this](const local::FillElsewhere& m) { sender_.OnAsk(from, m); },
-      [=, this](local::FilledElsewhere& m) { refill_.OnRows(now, m.peer, m.answer); },
+      [=, this](local::FilledElsewhere& m) { refill_.OnRows(now, from, m.peer, m.answer); },
       [=, this](const local::CaughtUp& m) { budget_.OnCaughtUp(now, m); },
       [=, this](const local::ClearedNodes& m) { clearance_.OnCleared(from, m); },
       [=, this](const local::LineCall& m) { lines_.OnCall(now, m); },

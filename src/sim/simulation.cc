@@ -144,6 +144,9 @@ ClusterOptions DrawOptions(Random& random, const RunOptions& run, std::uint64_t 
     options.notes = local::NoteBudget(of_all, notes.Between(4, 20));
   }
   if (HashOf("saves", seed) % 2 == 0) options.rows_between_saves = 10;
+  // A run has few rows, so only tiny pages make streams, and serve its backlogs.
+  if (HashOf("pages", seed) % 2 == 0)
+    options.page_bytes = std::size_t{256} << HashOf("page", seed) % 4;
   options.line_beat = std::chrono::milliseconds(200);
   TopologyShape shape = DrawShape(random);
   if (run.wide || plant == Plant::kClearEarly) shape = Widened(shape, Random(HashOf("wide", seed)));

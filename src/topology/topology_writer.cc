@@ -1,6 +1,7 @@
 #include "topology/topology_writer.h"
 
 #include <set>
+
 #include "topology/links.h"
 
 namespace meridian::topology {

@@ -44,27 +44,39 @@ void CutRelay::OnRegionAnswer(RegionId region, const RegionCutAnswer& answer) {
 
 void CutRelay::OnRegionTrimmed(RegionId region, const RegionTrimmed& trimmed) {
   for (const crdt::PartitionSeen& one : trimmed.partitions) {
-    constexpr int kTimesLeftToRing = 5;
-    int& times = left_to_ring_[one.key];
-    times = replicas_.HoldersOf(one.key, one.seen).empty() ? 0 : times + 1;
-    const std::optional<NodeId> node = replicas_.FirstToLack(one.key, one.seen);
-    if (!node || times % kTimesLeftToRing != 0) continue;
-    Tell(*node, local::Pack(local::Trimmed{0, {one}, NodeProcess(region, trimmed.source)}));
+    const std::optional<NodeId> node = ReceiverOf(one);
+    if (node)
+      Tell(*node, local::Pack(local::Trimmed{0, {one}, NodeProcess(region, trimmed.source)}));
   }
+}
+
+// The first primary is usually the sequencer, which would otherwise have to pull all that a voter
+// has.
+std::optional<NodeId> CutRelay::ReceiverOf(const crdt::PartitionSeen& offer) {
+  constexpr int kTimesLeftToRing = 5;
+  if (const std::optional<NodeId> node = replicas_.RefillerOf(offer.key)) return node;
+  const bool is_here = std::ranges::any_of(
+      replicas_.HoldersOf(offer.key, offer.seen),
+      [&](NodeId node) { return replicas_.Offers(node, offer.key, offer.seen); });
+  int& times = left_to_ring_[offer.key];
+  times = is_here ? times + 1 : 0;
+  return times % kTimesLeftToRing == 0 ? replicas_.FirstToLack(offer.key, offer.seen)
+                                       : std::nullopt;
 }
 
 // A region is shown only what it is to hold.
 void CutRelay::OnRegionFill(RegionId region, RegionFillRequest fill) {
   const auto* const placement = ring_.topology().FindPlacement(fill.request.key.placement);
   if (placement == nullptr || !placement->IsSharedWith(region)) return;
+  if (ring_.topology().LinkBetween(ring_.self().region, region).paused) return;
   Tell(fill.to,
        local::Pack(local::FillElsewhere{NodeProcess(region, fill.from), std::move(fill.request)}));
 }
 
 void CutRelay::OnRegionFill(RegionId region, RegionFillRows fill) {
-  for (const crdt::RowUpdate& row : fill.answer.rows) page_bytes_ += row.ApproximateBytes();
-  Tell(fill.to,
-       local::Pack(local::FilledElsewhere{NodeProcess(region, fill.from), std::move(fill.answer)}));
+  page_bytes_ += fill.answer.rest.size();
+  Tell(fill.to, TaggedCodec<local::OpaqueFilledElsewhere>::Pack(
+                    {NodeProcess(region, fill.from), std::move(fill.answer)}));
 }
 
 void CutRelay::OnRegionCaughtUp(RegionId region, const RegionCaughtUp& caught_up) {

@@ -44,6 +44,7 @@ class CutRelay {
   std::uint64_t page_bytes() const { return page_bytes_; }
 
  private:
+  std::optional<NodeId> ReceiverOf(const crdt::PartitionSeen& offer);
   // Nothing is sent when this ring has no such node.
   void Tell(NodeId node, Bytes message);
 

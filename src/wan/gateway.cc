@@ -110,6 +110,7 @@ void GatewayNode::Receive(Moment now, Message message) {
                                        " dropped: " + error.message);
   };
   if (message.from.region == options_.self.region) {
+    if (TakePage(message)) return;
     Result<local::RingMessage> decoded = local::UnpackRingMessage(message.body);
     if (!decoded) return refuse(decoded.error());
     FromNode(now, message.from, message.view, std::move(*decoded));
@@ -186,7 +187,6 @@ void GatewayNode::FromNode(Moment now, ProcessId from, std::uint64_t view,
           [&](local::FillElsewhere& m) {
             ask(m.peer.region, RegionFillRequest{node, {m.peer.number}, std::move(m.request)});
           },
-          [&](local::FilledElsewhere& m) { OfferPage(now, node, std::move(m)); },
           [&](const local::HeldRequest& m) { OnHeldRequest(now, from, m.id, QuestionOf(m)); },
           [&](local::MajorityRequest& m) {
             if (view <= ring_.view()) OnHeldRequest(now, from, m.id, {m.key, std::move(m.dots)});
@@ -221,10 +221,14 @@ void GatewayNode::AskRegion(Moment now, RegionId region, const WanMessage& quest
   turn_.Send(rescue->second.gateway, Pack(question));
 }
 
-void GatewayNode::OfferPage(Moment now, NodeId from, local::FilledElsewhere page) {
-  const auto remote = remotes_.find(page.peer.region);
-  if (remote == remotes_.end()) return;
-  remote->second.OfferPage(now, {from, {page.peer.number}, std::move(page.answer)});
+bool GatewayNode::TakePage(const Message& message) {
+  auto page = UnpackIf<local::OpaqueFilledElsewhere>(message.body);
+  if (!page) return false;
+  const auto remote = remotes_.find(page->peer.region);
+  if (remote != remotes_.end() && ring_.IsKnown()) {
+    remote->second.OfferPage({{message.from.number}, {page->peer.number}, std::move(page->answer)});
+  }
+  return true;
 }
 
 void GatewayNode::OnFeed(const local::FeedRows& rows) {

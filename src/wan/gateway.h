@@ -108,7 +108,11 @@ class GatewayNode final : public Machine {
   void FromRemovedRegion(Moment now, ProcessId from, WanMessage message);
   void BeatOfRegion(Moment now);
   void AskRegion(Moment now, RegionId region, const WanMessage& question);
-  void OfferPage(Moment now, NodeId from, local::FilledElsewhere page);
+  // Returns false unless the message is a node's page for another region.
+  bool TakePage(const Message& message);
+  // Of the rows that have come from other regions.
+  std::uint64_t ReceivedBytes() const;
+  void BeatOfFills(Moment now);
   void BeatOfExits(Moment now);
   void TellHandedOver(Moment now, const RegionHandedOver& word);
   void TellCaughtUp(Moment now);
@@ -189,6 +193,7 @@ class GatewayNode final : public Machine {
   FillSource source_;
   FillPace pace_;
   ByteRate stored_;  // of what other regions bring
+  std::uint64_t received_when_ready_ = 0;
   HeldQuestions held_questions_{turn_, [this](const HeldQuestion& one) { return IsHeld(one); }};
   struct Rescue {
     ProcessId gateway;

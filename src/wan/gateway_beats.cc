@@ -68,11 +68,7 @@ void GatewayNode::Beat(Moment now) {
     remote.SendCredit(writer_.CreditOf(senders));
     if (Ships()) remote.Beat(now);
   }
-  const bool fills =
-      std::ranges::any_of(remotes_, [&](const auto& remote) { return remote.second.bootstraps(); });
-  pace_.OnBeat(view_.SlowestP99(), fills);
-  for (auto& [id, remote] : remotes_) remote.SetFillRate(pace_.bytes_per_second());
-  stored_.Sample(now.monotonic, writer_.bytes_stored() + cuts_.page_bytes());
+  BeatOfFills(now);
   BeatOfRegion(now);
   BeatOfExits(now);
   TellStanding(now);
@@ -81,6 +77,25 @@ void GatewayNode::Beat(Moment now) {
   if (beats_ % options_.beats_per_held_dots == 0 && view_.ready() && IsFirst())
     ExchangeHeldDots(now);
   if (view_.ready()) BeatOfAudit(now);
+}
+
+// Before format 5, nodes do not report their pages, and each gateway knows only its own.
+std::uint64_t GatewayNode::ReceivedBytes() const {
+  return writer_.bytes_stored() + std::max(cuts_.page_bytes(), view_.page_bytes());
+}
+
+void GatewayNode::BeatOfFills(Moment now) {
+  const bool fills = std::ranges::any_of(
+      remotes_, [](const auto& remote) { return remote.second.IsBeingFilled(); });
+  pace_.OnBeat(view_.SlowestP99(), fills);
+  std::set<RegionId> silent;
+  for (auto& [id, remote] : remotes_) {
+    remote.SetFillRate(pace_.bytes_per_second());
+    if (!remote.Delivers(now)) silent.insert(id);
+  }
+  view_.SetSilentRegions(std::move(silent));
+  stored_.Sample(now.monotonic, ReceivedBytes());
+  if (life_.figures().phase == RegionPhase::kReady) received_when_ready_ = ReceivedBytes();
 }
 
 void GatewayNode::AskWhoIsCleared() {
@@ -100,7 +115,7 @@ void GatewayNode::BeatOfAudit(Moment now) {
     const Duration lag =
         std::max({remote.outbox().round_trip(), remote.backlog().age, remote.lag().Now(now).age});
     const std::uint64_t backlog = remote.backlog().mutations + remote.lag().Now(now).mutations;
-    neighbours.push_back({id, remote.Alive(now), lag, backlog});
+    neighbours.push_back({id, remote.Delivers(now), lag, backlog});
   }
   const std::vector<std::uint32_t>& sharing = view_.gateways();
   const auto mine = std::ranges::find(sharing, options_.self.number);
@@ -113,7 +128,8 @@ std::vector<FillSource::Candidate> GatewayNode::Sources(Moment now) const {
   std::vector<FillSource::Candidate> sources;
   for (const auto& [id, remote] : remotes_) {
     const std::optional<Duration> round_trip = life_.RoundTripToSource(id);
-    if (round_trip && remote.Alive(now)) sources.push_back({id, *round_trip});
+    if (!round_trip || !remote.Delivers(now)) continue;
+    sources.push_back({id, *round_trip, id == ring_.region().filled_from});
   }
   std::ranges::stable_sort(sources, {}, &FillSource::Candidate::round_trip);
   return sources;
@@ -163,11 +179,11 @@ void GatewayNode::TellCaughtUp(Moment now) {
 void GatewayNode::ChooseSource(Moment now) {
   if (life_.figures().phase != RegionPhase::kJoining || !IsFirst()) return source_.Reset();
   const std::optional<RegionId> before = source_.current();
-  // Until all regions have told what they hold, only the bytes that arrive show progress.
+  // Until all regions have told what they hold, only the bytes that arrive show progress. Pages
+  // do so too, because a quorum holds them only at the end of their partition.
   const bool knows_goal = life_.figures().awaited.empty();
-  source_.Choose(
-      now, Sources(now),
-      knows_goal ? life_.figures().missing : writer_.bytes_stored() + cuts_.page_bytes());
+  source_.Choose(now, Sources(now),
+                 knows_goal ? life_.figures().missing + view_.page_bytes() : ReceivedBytes());
   const std::optional<RegionId> source = source_.current();
   if (!source) return;
   for (auto& [id, remote] : remotes_) remote.AskAll(FillNotice{*source});
@@ -195,7 +211,7 @@ void GatewayNode::KeepLastWords(Moment now) {
 void GatewayNode::ExchangeHeldDots(Moment now) {
   std::vector<RegionId> alive;
   for (const auto& [id, remote] : remotes_) {
-    if (remote.Alive(now)) alive.push_back(id);
+    if (remote.Delivers(now)) alive.push_back(id);
   }
   if (alive.empty()) return;
   const std::size_t round = beats_ / options_.beats_per_held_dots;

@@ -161,7 +161,8 @@ std::string GatewayNode::StatusJson(Moment now) const {
   json["region"] = ring_.region().name;
   json["epoch"] = ring_.topology().epoch.value;
   json["ready"] = view_.ready();
-  json["region_state"] = StateJson(ring_.topology(), life_.figures(), stored_.PerSecond());
+  json["region_state"] = StateJson(ring_.topology(), life_.figures(), stored_.PerSecond(),
+                                   ReceivedBytes() - received_when_ready_);
   for (const ExitFigures& figures : exits_.figures()) {
     json["region_state"]["giving_up"].push_back(
         {{"placement", ring_.topology().FindPlacement(figures.placement)->name},

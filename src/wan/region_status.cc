@@ -18,7 +18,7 @@ nlohmann::json WaitingJson(const Outbox& outbox) {
 }  // namespace
 
 nlohmann::json StateJson(const topology::Topology& topology, const RegionLifeFigures& life,
-                         std::uint64_t bytes_per_second) {
+                         std::uint64_t bytes_per_second, std::uint64_t bytes) {
   nlohmann::json json{{"state", NameOf(life.phase)}};
   if (life.phase == RegionPhase::kReady || life.phase == RegionPhase::kRemoved) return json;
   json["mutations"] = life.mutations;
@@ -30,6 +30,12 @@ nlohmann::json StateJson(const topology::Topology& topology, const RegionLifeFig
     json["waits_for"].push_back(topology.FindRegion(region)->name);
   }
   if (life.left) json["left_ms"] = Milliseconds(*life.left);
+  if (life.phase == RegionPhase::kLeaving || life.phase == RegionPhase::kRescuing) return json;
+  json["bytes"] = bytes;
+  if (life.left && bytes_per_second != 0) {
+    json["bytes_left"] =
+        static_cast<std::uint64_t>(SecondsOf(*life.left) * static_cast<double>(bytes_per_second));
+  }
   return json;
 }
 
@@ -40,6 +46,7 @@ nlohmann::json LagJson(const RemoteRegion& remote, const std::string& own, Momen
                       {"mutations", state.mutations},   {"bytes", state.bytes}};
   // The origin counts them, so what it has acknowledged since it was last heard is left out.
   json["mutations_is_lower_bound"] = json["unknown"];
+  if (remote.is_paused()) json["paused"] = true;
   if (state.heard) json["seconds"] = SecondsOf(state.age);
   // What the origin had acknowledged until then, by its clock, is here.
   if (state.complete_until_ms != 0) json["complete_until_ms"] = state.complete_until_ms;
@@ -65,7 +72,8 @@ nlohmann::json OutboundJson(const RemoteRegion& remote, Moment now) {
   if (const auto complete = remote.CompleteFor(now)) {
     json["complete_until_seconds_ago"] = SecondsOf(*complete);
   }
-  if (remote.bootstraps()) json["fill_bytes_per_second"] = remote.fill_rate();
+  if (remote.is_paused()) json["paused"] = true;
+  if (remote.IsBeingFilled()) json["fill_bytes_per_second"] = remote.fill_rate();
   return json;
 }
 
@@ -90,6 +98,8 @@ void AddRemoteMetrics(const RemoteRegion& remote, Moment now, api::MetricSet& se
   add(gauge, "waiting_bytes",
       "Estimated bytes of mutations the target is not known to hold, before compression.", to,
       remote.backlog().bytes);
+  add(gauge, "link_paused", "1 while the topology holds back merged rows for the target.", to,
+      remote.is_paused() ? 1 : 0);
   add(counter, "resent_batches_total", "Batches resent because no acknowledgement arrived.", to,
       remote.outbox().resent_batches());
   for (const Priority priority : kAllPriorities) {

@@ -4,6 +4,7 @@
 #include <zstd.h>
 
 #include <set>
+
 #include "base/random.h"
 
 namespace meridian::io {

@@ -1,11 +1,8 @@
-// A wiped region is refilled by pages, from a store that has been overwritten and collected. Many
-// partitions are under way at once, so that the round trip does not limit the rate.
-
-#include <gtest/gtest.h>
+// What it costs to bring a region up to date by pages: time on the link, bytes, and rows read.
 
 #include <cstdlib>
 
-#include "sim/scenario.h"
+#include "support/used_store.h"
 
 namespace meridian::sim {
 namespace {
@@ -13,108 +10,166 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
-class WipedRegion {
- public:
-  static constexpr std::size_t kValueBytes = 8000;
-  static constexpr std::size_t kLinkBytesPerSecond = 5'000'000;
+constexpr std::size_t kHundredMegabits = 12'500'000;
 
-  WipedRegion(std::uint32_t nodes, std::size_t rows, Duration one_way)
-      : s({nodes, 1, 1, nodes, 5, 2, nodes}), bytes_(rows * kValueBytes * nodes) {
-    for (std::size_t row = 0; row < rows; ++row) Write(row, 'a');
-    for (std::size_t row = 0; row < 200; ++row) Write(row, 'b');
-    EXPECT_EQ(s.RunUntilQuiet(), "");
-    s.RunFor(seconds(20));
-    const Duration near = std::chrono::microseconds(200);
-    s.cluster().network().SetQuality({near, near}, {one_way, one_way});
-    s.cluster().network().SetRate(kLinkBytesPerSecond);
-    for (std::uint32_t node = 1; node <= nodes; ++node) {
-      s.Crash(Scenario::Node(2, node));
-      s.LoseDisk(Scenario::Node(2, node));
-      s.Restart(Scenario::Node(2, node));
-    }
-    s.cluster().network().Watch([this](const Message& message) {
-      if (message.from.region.value == 1 && message.to.region.value == 2)
-        sent += message.body.size();
-      if (message.from == Scenario::Gateway(2) && UnpackIf<local::FilledElsewhere>(message.body)) {
-        arrived += message.body.size();
-      }
-    });
-  }
+ClusterOptions ThreeCopiesEach(unsigned partition_bits = 4, std::uint32_t gateways = 1) {
+  return UsedStore::OptionsOf({3, 1, gateways, 3, partition_bits, 2, 3});
+}
 
-  static Bytes KeyOf(std::size_t row) { return "row" + std::to_string(row); }
-  void Write(std::size_t row, char filler) {
-    EXPECT_EQ(s.Put(Scenario::Node(1, 1), KeyOf(row), Bytes(kValueBytes, filler), {"last"}).status,
-              api::Status::kOk);
-  }
-  // Returns when so many percent of the values of all copies have arrived in pages.
-  Instant Await(std::size_t percent) {
-    const Instant deadline = s.now() + seconds(120);
-    while (arrived < bytes_ * percent / 100 && s.now() < deadline) s.RunFor(milliseconds(5));
-    EXPECT_GE(arrived, bytes_ * percent / 100);
-    return s.now();
-  }
-
-  Scenario s;
-  std::size_t sent = 0;
-  std::size_t arrived = 0;
-
- private:
-  const std::size_t bytes_;
-};
+// The link is measured from a tenth to nine tenths of the bytes.
+void ExpectBusyLinkAndEachRowOnce(UsedStore& store, std::size_t rate) {
+  const std::size_t stored = store.StoredBytes();
+  ASSERT_TRUE(store.AwaitPages(stored / 10));
+  const Instant began = store.s.now();
+  const std::size_t before = store.arrived;
+  ASSERT_TRUE(store.AwaitPages(stored * 9 / 10));
+  const auto took_ms = static_cast<std::size_t>(Milliseconds(store.s.now() - began));
+  const std::size_t busy_percent = (store.arrived - before) * 100'000 / took_ms / rate;
+  EXPECT_GE(busy_percent, 90U);
+  EXPECT_EQ(store.Fault(), "");
+  EXPECT_LE(store.sent, stored * 115 / 100);
+  testing::Test::RecordProperty("busy_percent", std::to_string(busy_percent));
+  testing::Test::RecordProperty("sent_permille", std::to_string(store.sent * 1000 / stored));
+}
 
 class RefillRateTest : public testing::TestWithParam<int> {};
 
+// Each fill lasts 100 round trips. Distant links have 100 Mbit/s only with MERIDIAN_LONG_FILLS.
 TEST_P(RefillRateTest, PagesKeepTheLinkBusyAndCrossItOnce) {
-  static constexpr std::size_t kRows = 5000;
-  WipedRegion region(1, kRows, milliseconds(GetParam()));
-  const Instant began = region.Await(10);
-  const std::size_t before = region.arrived;
-  const auto took_ms = static_cast<std::size_t>(Milliseconds(region.Await(90) - began));
-  EXPECT_GE((region.arrived - before) * 1000 / took_ms, WipedRegion::kLinkBytesPerSecond * 9 / 10);
-  EXPECT_EQ(region.s.RunUntilQuiet(), "");
-  EXPECT_LE(region.sent, kRows * WipedRegion::kValueBytes * 115 / 100);
+  const auto one_way_ms = static_cast<std::size_t>(GetParam());
+  const bool is_long = std::getenv("MERIDIAN_LONG_FILLS") != nullptr;
+  const std::size_t rate = is_long ? kHundredMegabits : kHundredMegabits * 5 / one_way_ms;
+  UsedStore store(ThreeCopiesEach(), {rate * one_way_ms / 5000});
+  store.SetLink(milliseconds(GetParam()), rate);
+  store.Wipe();
+  ExpectBusyLinkAndEachRowOnce(store, rate);
 }
 
 INSTANTIATE_TEST_SUITE_P(OneWayMs, RefillRateTest, testing::Values(5, 40, 150),
                          testing::PrintToStringParamName());
 
-TEST(RefillBesideWritesTest, AFreshRowPassesThePages) {
-  WipedRegion region(1, 3000, milliseconds(40));
-  region.Await(30);
-  ASSERT_EQ(region.s.Put(Scenario::Node(1, 1), "fresh", "v").status, api::Status::kOk);
-  region.s.RunFor(milliseconds(250));
-  EXPECT_TRUE(region.s.Stored(Scenario::Node(2, 1), "fresh"));
+TEST(RefillCostTest, OneLargeKeyFillsADistantLink) {
+  UsedStore store(UsedStore::OptionsOf({1, 1, 1, 1, 4, 2, 1}),
+                  {.count = 5000, .value_bytes = 8000, .is_one_key = true});
+  store.SetLink(milliseconds(150), 5'000'000);
+  store.Wipe();
+  ExpectBusyLinkAndEachRowOnce(store, 5'000'000);
 }
 
-// The other seeds have so little data that no window opens. MERIDIAN_SIM_SEEDS / 10 are run.
-TEST(RefillSwarmTest, KillsDeletesAndASlowLinkLoseNothing) {
-  const char* const wanted = std::getenv("MERIDIAN_SIM_SEEDS");
-  const std::uint64_t seeds =
-      1 + (wanted == nullptr ? 30 : std::strtoull(wanted, nullptr, 10) / 10);
-  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
-    SCOPED_TRACE("seed " + std::to_string(seed));
-    Random random(seed);
-    WipedRegion region(3, 1200, milliseconds(random.Between(40, 150)));
-    Scenario& s = region.s;
-    region.Await(random.Between(5, 25));
-    for (int fault = 0; fault < 3; ++fault) {
-      s.cluster().network().SetRate(WipedRegion::kLinkBytesPerSecond / random.Between(1, 20));
-      for (int i = 0; i < 10; ++i) {
-        region.Write(random.Below(1200), 'c');
-        s.Delete(Scenario::Node(1, 2), WipedRegion::KeyOf(random.Below(1200)), {"last"});
-      }
-      const ProcessId victim =
-          random.Pick(random.OneIn(3) ? s.cluster().gateways() : s.cluster().nodes());
-      s.Crash(victim);
-      s.RunFor(milliseconds(random.Below(random.OneIn(3) ? 40'000 : 2000)));
-      s.Restart(victim);
-      s.RunFor(seconds(2));
-    }
-    s.cluster().network().SetRate(WipedRegion::kLinkBytesPerSecond);
-    EXPECT_EQ(s.RunUntilQuiet(), "");
-    EXPECT_EQ(s.Violated(), "");
-    EXPECT_EQ(s.UnlikeTwin(), "");
+TEST(RefillCostTest, SingleRequestsOfFormat4FillADistantLink) {
+  ClusterOptions options = UsedStore::OptionsOf({1, 1, 1, 1, 5, 2, 1});
+  options.origin = Origin::kFormat4;
+  UsedStore store(options, {5000, 8000});
+  store.SetLink(milliseconds(150), 5'000'000);
+  store.Wipe();
+  ExpectBusyLinkAndEachRowOnce(store, 5'000'000);
+}
+
+TEST(RefillCostTest, ABacklogComesInPagesFromAllNodesAndThroughAllGateways) {
+  UsedStore store(ThreeCopiesEach(4, 2), {100, 4000});
+  store.Cut();
+  store.Write(0, 3000);
+  store.SetLink(milliseconds(40), 1'000'000);
+  store.Heal();
+  store.sent = 0;
+  ExpectBusyLinkAndEachRowOnce(store, 2'000'000);
+  EXPECT_EQ(store.pages_from.size(), 7U);
+  for (const auto& [process, bytes] : store.pages_from)
+    EXPECT_GE(bytes, store.arrived / 6) << ToString(process);
+}
+
+TEST(RefillCostTest, ABacklogComesFromTheLogIfItsReceiverIsFull) {
+  UsedStore store(ThreeCopiesEach(0), {20});
+  store.Cut();
+  store.Write(0, 500);
+  const std::vector<ProcessId> nodes = store.s.PrimariesOf(2, "any");
+  const ProcessId full = NodeProcess({2}, store.s.cluster().ring({2}).ListOf({{1}, {0}})->nodes[0]);
+  store.s.SetRoom(full, DiskRoom::kNone);
+  store.Heal();
+  store.s.RunFor(seconds(25));
+  EXPECT_EQ(store.s.Get(nodes[nodes[0] == full ? 1 : 0], store.KeyOf(499), {"last"}).status,
+            api::Status::kOk);
+  store.s.SetRoom(full, DiskRoom::kPlenty);
+  EXPECT_EQ(store.Fault(), "");
+}
+
+TEST(RefillCostTest, AFreshRowPassesThePagesEvenOnASlowLink) {
+  UsedStore store(ThreeCopiesEach(), {500, 8000});
+  store.SetLink(milliseconds(40), 200'000);
+  store.Wipe();
+  ASSERT_TRUE(store.AwaitPages(500'000));
+  for (std::size_t i = 0; i < 10; ++i) {
+    ASSERT_EQ(store.s.Put(Scenario::Node(1, 1), store.KeyOf(i), "v").status, api::Status::kOk);
+    store.s.RunFor(milliseconds(250));
+    EXPECT_TRUE(store.s.Stored(Scenario::Node(2, 1), store.KeyOf(i))) << i;
   }
+}
+
+TEST(RefillCostTest, AKilledProcessCostsOnlyWhatWasUnderWay) {
+  for (const ProcessId victim :
+       {Scenario::Node(1, 2), Scenario::Gateway(1), Scenario::Gateway(2), Scenario::Node(2, 2)}) {
+    SCOPED_TRACE(ToString(victim));
+    UsedStore store(ThreeCopiesEach(5, 2), {2500, 8000});
+    const std::size_t stored = store.StoredBytes();
+    store.SetLink(milliseconds(40), 1'000'000);
+    store.Wipe();
+    ASSERT_TRUE(store.AwaitPages(stored / 2));
+    store.s.Crash(victim);
+    EXPECT_TRUE(store.AwaitPages(stored * 95 / 100, seconds(25)));
+    store.s.Restart(victim);
+    EXPECT_EQ(store.Fault(), "");
+    EXPECT_LE(store.sent, stored * 115 / 100);
+  }
+}
+
+TEST(RefillCostTest, AReturnReadsWhatHasChanged) {
+  static constexpr std::size_t kRows = 20'000;  // That is ten for each leaf.
+  ClusterOptions options = ThreeCopiesEach();
+  options.audit.rebuild.interval = std::chrono::hours(1);  // The scrubber reads at all times.
+  UsedStore store(options, {.count = kRows, .partitions = 2});
+  store.CallAway();
+  store.Write(7, 1);
+  store.Write(7, 1);
+  ASSERT_EQ(store.s.Delete(Scenario::Node(1, 1), store.KeyOf(8), {"last"}).status,
+            api::Status::kOk);
+  store.Collect();
+  const auto rows_read = [&] {
+    std::uint64_t rows = 0;
+    for (const ProcessId node : store.s.cluster().nodes())
+      rows += store.s.cluster().at(node).disk().rows_read();
+    return rows;
+  };
+  const std::uint64_t before = rows_read();
+  store.Heal();
+  store.s.RunFor(seconds(15));
+  EXPECT_LE(rows_read() - before, kRows / 20) << "on all six disks together";
+  RecordProperty("rows_read", std::to_string(rows_read() - before));
+  EXPECT_GT(store.arrived, 0U);
+  EXPECT_FALSE(store.s.cluster().ring({1}).topology().IsAway({2}));
+  EXPECT_EQ(store.Fault(), "");
+}
+
+TEST(PausedLinkTest, RowsAndPagesWaitAndNoneIsLost) {
+  UsedStore store(ThreeCopiesEach(), {500, 8000});
+  store.SetLink(milliseconds(40), 200'000);
+  store.Wipe();
+  ASSERT_TRUE(store.AwaitPages(500'000));
+  topology::Topology next = store.NextTopology();
+  next.links = {{{1}, {2}, 0, true}};
+  store.Apply(next);
+  store.s.RunFor(seconds(5));
+  const std::size_t arrived = store.arrived;
+  ASSERT_EQ(store.s.Put(Scenario::Node(1, 1), "out", "v").status, api::Status::kOk);
+  ASSERT_EQ(store.s.Put(Scenario::Node(2, 1), "back", "v").status, api::Status::kOk);
+  store.s.RunFor(seconds(30));
+  EXPECT_EQ(store.arrived, arrived);
+  EXPECT_FALSE(store.s.Stored(Scenario::Node(2, 1), "out"));
+  EXPECT_FALSE(store.s.Stored(Scenario::Node(1, 1), "back"));
+  EXPECT_NE(store.s.Status(Scenario::Gateway(2)).find(R"("paused":true)"), std::string::npos);
+  next = store.NextTopology();
+  next.links.clear();
+  store.Apply(next);
+  EXPECT_EQ(store.Fault(), "");
 }
 
 }  // namespace

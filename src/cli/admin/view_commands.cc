@@ -4,10 +4,10 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
-#include <set>
 #include "cli/admin/clock_readings.h"
 #include "cli/admin/disk_growth.h"
 #include "cli/admin/home_status.h"

@@ -1,8 +1,9 @@
 #include "cli/backup/partition_sender.h"
 
-#include <algorithm>
 #include <future>
 #include <utility>
+
+#include "io/process/this_process.h"
 
 namespace meridian::cli {
 namespace {
@@ -14,20 +15,18 @@ constexpr std::size_t kRestoredPageRows = 3000;
 }  // namespace
 
 std::vector<std::size_t> NodeClaims::Claim(std::vector<std::size_t>& wanted) {
-  const auto is_claimed = [&](std::size_t node) { return claimed_.contains(node); };
-  std::unique_lock lock(mutex_);
-  released_.wait(lock, [&] { return !std::ranges::all_of(wanted, is_claimed); });
-  std::vector<std::size_t> won;
-  for (const std::size_t node : std::exchange(wanted, {})) {
-    (claimed_.insert(node).second ? won : wanted).push_back(node);
+  for (std::vector<std::size_t> won;; io::SleepFor(std::chrono::milliseconds(1))) {
+    const std::scoped_lock lock(mutex_);
+    for (const std::size_t node : std::exchange(wanted, {})) {
+      (claimed_.insert(node).second ? won : wanted).push_back(node);
+    }
+    if (!won.empty()) return won;
   }
-  return won;
 }
 
 void NodeClaims::Release(const std::vector<std::size_t>& nodes) {
   const std::scoped_lock lock(mutex_);
   for (const std::size_t node : nodes) claimed_.erase(node);
-  released_.notify_all();
 }
 
 PartitionSender::PartitionSender(crdt::PartitionKey partition, PartitionReader& rows,

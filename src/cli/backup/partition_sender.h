@@ -7,7 +7,6 @@
 
 #pragma once
 
-#include <condition_variable>
 #include <functional>
 #include <mutex>
 #include <set>
@@ -26,7 +25,6 @@ class NodeClaims {
 
  private:
   std::mutex mutex_;
-  std::condition_variable released_;
   std::set<std::size_t> claimed_;
 };
 

@@ -8,7 +8,6 @@
 #include <numeric>
 #include <optional>
 #include <set>
-#include <thread>
 #include <utility>
 
 #include "api/restore_plan.h"
@@ -393,7 +392,7 @@ int RequireRestorable(const BackupFolder& folder, std::uint64_t number, std::siz
 }
 
 int RestoreFromBackup(const CommonOptions& common, const RestoreOptions& options) {
-  io::FitAllocatorTo(kRestoreAllocatorBytes, std::thread::hardware_concurrency());
+  io::FitAllocatorTo(kRestoreAllocatorBytes, /*cores=*/1);
   const Result<BackupFolder> opened = OpenBackupPlace(options.place);
   if (!opened) return BackupFailed(opened.error());
   const BackupFolder& folder = *opened;

@@ -2,10 +2,10 @@
 
 #include <zstd.h>
 
-#include <string>
-
 #include <algorithm>
+#include <string>
 #include <utility>
+
 #include "base/check.h"
 
 namespace meridian::io {

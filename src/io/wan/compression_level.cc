@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+
 #include "io/compression/zstd_stream.h"
 
 namespace meridian::io {

@@ -1,11 +1,11 @@
 #include "io/wan/wan_dialer.h"
 
 #include <algorithm>
+#include <array>
 #include <boost/asio/read.hpp>
 #include <boost/asio/write.hpp>
 #include <utility>
 
-#include <array>
 #include "base/name.h"
 #include "io/loop/clocks.h"
 

@@ -65,6 +65,7 @@ struct CutAnswer {
 
 // Dots that were asked for, were replaced, and are in no log any more. Who lacks one is below the
 // floor of `source`, and has itself filled by that node (local/transfer/partition_refill.h).
+// From format 5 on, it may also name some dots of a backlog that is cheaper to send in pages.
 struct Trimmed {
   static constexpr std::uint8_t kNumber = 62;
   static constexpr Needs kNeeds{.room = true, .incarnation = true};

@@ -51,6 +51,27 @@ struct FeedRows {
   }
 };
 
+// Partitions whose pages come from one node, or wait for their turn to.
+struct RefillsFrom {
+  ProcessId source;
+  std::vector<crdt::PartitionKey> partitions;  // They ascend.
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(source, partitions);
+  }
+};
+struct RefillReport {
+  std::vector<RefillsFrom> under_way;
+  std::uint64_t remote_bytes = 0;  // They have come from other regions since the node started.
+
+  bool empty() const { return under_way.empty() && remote_bytes == 0; }
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(under_way, remote_bytes);
+  }
+};
+
 struct SeenReport {
   static constexpr std::uint8_t kNumber = 11;
   static constexpr Needs kNeeds{};
@@ -67,11 +88,13 @@ struct SeenReport {
   std::vector<crdt::PartitionKey> hinted;
   std::uint32_t p99_us = 0;    // of its clients' requests in the last seconds
   std::uint64_t clock_ms = 0;  // its own, since 1970
+  RefillReport refills = {};   // It is empty before format 5.
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(incarnation, since, number, gateways, partitions, asked_at_us, hinted, p99_us,
             clock_ms);
+    codec::Trailing(archive, refills);
   }
 };
 
@@ -82,10 +105,14 @@ struct LogRead {
 
   std::uint64_t id = 0;
   std::vector<crdt::PartitionSeen> wanted;
+  // From format 5 on, a large backlog of these partitions may be answered with Trimmed.
+  // They ascend.
+  std::vector<crdt::PartitionKey> pageable = {};
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(id, wanted);
+    codec::Trailing(archive, pageable);
   }
 };
 

@@ -8,5 +8,6 @@ template struct TaggedCodec<local::FillRequest>;
 template struct TaggedCodec<local::FillRows>;
 template struct TaggedCodec<local::FillElsewhere>;
 template struct TaggedCodec<local::FilledElsewhere>;
+template struct TaggedCodec<local::OpaqueFilledElsewhere>;
 
 }  // namespace meridian

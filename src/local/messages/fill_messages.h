@@ -4,10 +4,13 @@
 //     FillRequest(seen: -, after: k1)      ─>  page: the next ones .................... to the end
 //     FillRequest(seen: 1-900, passed)     ─>  rows of logged dots that are not in `seen` ... done
 //
-// The sender keeps nothing: every request says all. A page replaces its range: what its sender has
-// seen and does not show there was replaced or collected, and goes at the receiver too. What else
-// there is to know, overwritten dots, comes from the log. Who lacks little, and nothing that was
-// trimmed, is sent that from the log at once.
+// Each of these requests says all, so the sender need keep nothing. A page replaces its range: what
+// its sender has seen and does not show there was replaced or collected, and goes at the receiver
+// too. What else there is to know, overwritten dots, comes from the log. Who lacks little, and
+// nothing that was trimmed, is sent that from the log at once.
+//
+// From format 5 on, a request may open a stream. Its pages follow each other under rising ids, as
+// far as the asker has given credit (docs/adr/0074-page-streams.md).
 
 #pragma once
 
@@ -22,6 +25,42 @@
 
 namespace meridian::local {
 
+// The sum of both Merkle trees for one leaf.
+struct OfferedLeaf {
+  std::uint16_t leaf = 0;
+  Fixed64 sum;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(leaf, sum);
+  }
+};
+
+struct StreamCredit {
+  std::uint64_t number = 0;   // A stream replaces those of its asker and partition with lower ones.
+  std::uint64_t last_id = 0;  // Pages may be sent up to this id.
+  bool opens = false;         // Otherwise the rest of the request only names the partition.
+  std::vector<OfferedLeaf> leaves = {};  // These are the asker's, without those that are 0.
+
+  bool empty() const { return number == 0; }
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(number, last_id, opens, leaves);
+  }
+};
+
+// What a page of a stream says beside the others' fields.
+struct StreamedPage {
+  Bytes after;                // The page begins behind this key.
+  crdt::IntervalSet skipped;  // These leaves, counted from 1, were not read.
+
+  bool empty() const { return after.empty() && skipped.empty(); }
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(after, skipped);
+  }
+};
+
 struct FillRequest {
   static constexpr std::uint8_t kNumber = 36;
   static constexpr Needs kNeeds{.same_view = true};
@@ -31,10 +70,12 @@ struct FillRequest {
   crdt::SeenVector seen;  // of the asker; while `after` is set, as it was when the pass began
   Bytes after;            // where the last page ended; empty: from the beginning
   bool passed = false;    // all pages have come: only what is missing now
+  StreamCredit stream = {};
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(id, key, seen, after, passed);
+    codec::Trailing(archive, stream);
   }
 };
 // A row that is not sent: the asker has seen all that it shows, or it is too large for the way.
@@ -74,10 +115,31 @@ struct FillRows {
   crdt::SeenVector trimmed;      // wanted dots that are in no log any more: to be marked as seen
   bool more = false;             // false: the asker has everything that is here
   bool sound = false;            // the sender is not being filled itself
+  StreamedPage streamed = {};
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(id, key, rows, page, trimmed, more, sound);
+    codec::Trailing(archive, streamed);
+  }
+};
+
+// A FillRows as gateways pass it on. It has the same bytes, of which only the first are decoded, so
+// it must be the last field of its message.
+struct OpaqueFillRows {
+  std::uint64_t id = 0;
+  crdt::PartitionKey key;
+  Bytes rest;
+
+  template <class Archive>
+  void save(Archive& archive) const {
+    archive(id, key);
+    archive.Raw(rest.data(), rest.size());
+  }
+  template <class Archive>
+  void load(Archive& archive) {
+    archive(id, key);
+    rest = archive.Rest();
   }
 };
 
@@ -100,6 +162,19 @@ struct FilledElsewhere {
 
   ProcessId peer;
   FillRows answer;
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(peer, answer);
+  }
+};
+
+// A gateway reads and writes FilledElsewhere as this.
+struct OpaqueFilledElsewhere {
+  static constexpr std::uint8_t kNumber = FilledElsewhere::kNumber;
+
+  ProcessId peer;
+  OpaqueFillRows answer;
 
   template <class Archive>
   void serialize(Archive& archive) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "local/messages/collection_messages.h"
+#include "local/repair/page_choice.h"
 
 namespace meridian::local {
 
@@ -97,7 +98,13 @@ void CatchUp::OnProbe(Moment now, NodeId from, const SeenProbe& probe) {
     if (replica_.log().IsIncomplete(key)) continue;  // comes otherwise
     if (probe.digests[i].value != replica_.log().Digest(key)) differing.push_back(key);
   }
+  LeaveToPages(now, differing);
   if (!differing.empty()) Ask(now, from, peer, std::move(differing));
+}
+
+bool CatchUp::LeaveToPages(Moment now, std::vector<crdt::PartitionKey>& partitions) const {
+  const auto is_paged = [&](crdt::PartitionKey key) { return refill_->ComesFromPeer(now, key); };
+  return refill_ != nullptr && std::erase_if(partitions, is_paged) != 0;
 }
 
 void CatchUp::Ask(Moment now, NodeId node, Peer& peer, std::vector<crdt::PartitionKey> partitions) {
@@ -138,13 +145,20 @@ void CatchUp::OnAsk(Moment now, NodeId from, const AbridgedCatchUpRequest& ask) 
   OnAsk(now, from, whole);
 }
 
-void CatchUp::OnAsk(Moment, NodeId from, const CatchUpRequest& ask) {
+void CatchUp::OnAsk(Moment now, NodeId from, const CatchUpRequest& ask) {
+  const bool has_pages = refill_ != nullptr && ring_.Supports(Capability::kPageStreams);
+  PageChoice pages(replica_, page_bytes_);
   PartitionLog::Slice slice;
   for (const crdt::PartitionSeen& theirs : ask.partitions) {
     const auto settled = settled_.find(theirs.key);
     if (settled == settled_.end() || slice.more || !replica_.log().Holds(theirs.key)) continue;
-    const crdt::SeenVector missing = settled->second.vector().Without(theirs.seen);
+    crdt::SeenVector missing = settled->second.vector().Without(theirs.seen);
     if (missing.empty()) continue;
+    // What is arriving here is offered when all of it has come.
+    const crdt::SeenVector* const arriving =
+        has_pages ? refill_->Arriving(now, theirs.key) : nullptr;
+    if (arriving != nullptr) missing = missing.Without(*arriving);
+    if (has_pages && pages.Offer(theirs.key, missing, slice)) continue;
     replica_.log().Read(theirs.key, missing, options_.bytes_per_answer, slice);
   }
   if (turn_.HasMissed()) return;
@@ -164,7 +178,7 @@ void CatchUp::OnRows(Moment now, NodeId from, CatchUpRows rows) {
   if (peer == peers_.end() || rows.id != peer->second.ask_id) return;
   peer->second.ask_id = 0;
   // Without rows the next answer would be the same: everything left is orphaned there.
-  if (rows.more && !rows.rows.empty()) {
+  if (rows.more && (LeaveToPages(now, peer->second.asked) || !rows.rows.empty())) {
     Ask(now, from, peer->second, std::move(peer->second.asked));
   }
 }

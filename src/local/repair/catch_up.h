@@ -10,7 +10,7 @@
 // This is what completes a replica that was away, and repairs a lost message or a put that reached
 // only W of N replicas. The replica that lacks rows pulls them, so the sender keeps no state. Only
 // settled dots are sent, which leaves writes in flight alone. A seen vector is sent only when
-// everything that it claims is durable.
+// everything that it claims is durable. A large backlog is left to pages (repair/page_choice.h).
 //
 // A peer whose last probe showed what this node has is in sync. Those are probed in turn, two at
 // each beat, so that an idle node sends no more probes in a large ring than in a small one. All
@@ -32,6 +32,17 @@
 
 namespace meridian::local {
 
+// What this node is getting in pages, so that logs do not send it too.
+class PagesUnderWay {
+ public:
+  virtual bool ComesFromPeer(Moment now, crdt::PartitionKey key) const = 0;
+  // Returns the dots that a pass under way brings, or null.
+  virtual const crdt::SeenVector* Arriving(Moment now, crdt::PartitionKey key) const = 0;
+
+ protected:
+  ~PagesUnderWay() = default;
+};
+
 struct CatchUpOptions {
   Duration interval = std::chrono::seconds(1);
   Duration ask_timeout = std::chrono::seconds(3);
@@ -51,6 +62,11 @@ class CatchUp final : public Part {
   // All of these must outlive this object. Requires that the replica has started.
   CatchUp(const topology::Ring& ring, Turn& turn, Replica& replica, CatchUpOptions options);
 
+  // Lets pages of this size bring large backlogs. `refill` must outlive this object.
+  void UsePages(const PagesUnderWay& refill, std::size_t page_bytes) {
+    refill_ = &refill;
+    page_bytes_ = page_bytes;
+  }
   void Start(Moment now);
   // The ring has changed: works out again which partitions are shared with which peer.
   void FollowView(Moment now) override;
@@ -75,6 +91,8 @@ class CatchUp final : public Part {
     std::map<crdt::PartitionKey, std::uint64_t> floors;
   };
   void FindPeers();
+  // Takes out the partitions that come in pages. Returns whether there were any.
+  bool LeaveToPages(Moment now, std::vector<crdt::PartitionKey>& partitions) const;
   void Ask(Moment now, NodeId node, Peer& peer, std::vector<crdt::PartitionKey> partitions);
   Bytes RequestTo(Peer& peer) const;
   bool IsInSync(const Peer& peer) const;
@@ -84,6 +102,8 @@ class CatchUp final : public Part {
   Turn& turn_;
   Replica& replica_;
   CatchUpOptions options_;
+  const PagesUnderWay* refill_ = nullptr;
+  std::size_t page_bytes_ = 0;
   std::map<NodeId, Peer> peers_;
   std::map<crdt::PartitionKey, crdt::BasicSettled<SeenSnapshot>> settled_;
   std::size_t rotation_ = 0;  // The peers in sync take turns from here.

@@ -37,6 +37,8 @@ class LeafVerifier final : public Part {
 
   // Why no row is stored under this key. After kUnknown the caller asks again in a later turn.
   RowAbsence WhyAbsent(crdt::PartitionKey key, ByteView storage_key);
+  // Somebody waits for a verdict, so the cursor takes its next step at once.
+  void Hurry() { next_step_ = {}; }
 
   void Tick(Moment now) override;
   Instant NextDeadline() const override;

@@ -121,16 +121,16 @@ void PartitionLog::Load() {
 void PartitionLog::LoadOne(crdt::PartitionKey key, State& state) {
   turn_.prefetches().AllowBlocking();
   const auto stored = OrStop(turn_.Get(Column::kMeta, SeenCheckpointKey(key)));
-  if (stored) state.seen = OrStop(DecodeVersioned<crdt::SeenVector>(kSeenVersion, *stored));
+  if (stored) state.Seen() = OrStop(DecodeVersioned<crdt::SeenVector>(kSeenVersion, *stored));
   const auto floor = OrStop(turn_.Get(Column::kMeta, FloorKey(key)));
   if (floor) state.floor = OrStop(DecodeVersioned<crdt::SeenVector>(kSeenVersion, *floor));
-  state.checkpoint = state.seen;
+  state.checkpoint = state.Seen();
   state.filling = OrStop(turn_.Get(Column::kMeta, IncompleteKey(key))).has_value();
-  const std::uint64_t digest = state.seen.Digest();
+  const std::uint64_t digest = state.Seen().Digest();
   bool follows = true;
   for (LogFollower* const one : followers_) follows = one->OnCheckpointRead(key, digest) && follows;
   const bool has_tail = LoadTail(key, state) || !follows;
-  if (!state.seen.empty()) slots_.NoteAll(state.changed_at = ++changes_);
+  if (!state.Seen().empty()) slots_.NoteAll(state.changed_at = ++changes_);
   if (!has_tail) state.checkpointed_at = state.changed_at;
 }
 
@@ -162,12 +162,12 @@ bool PartitionLog::LoadTail(crdt::PartitionKey key, State& state) {
       return false;
     }));
     if (!actor) return found;
-    const crdt::IntervalSet* known = state.seen.SequencesOf(*actor);
+    const crdt::IntervalSet* known = state.Seen().SequencesOf(*actor);
     const bool unbroken = known != nullptr && known->intervals().front().first == 1;
     const std::uint64_t next = unbroken ? known->intervals().front().last + 1 : 1;
     const Bytes past = LogKey(key, {*actor, UINT64_MAX});  // above every sequence there is
     OrStop(turn_.Scan(Column::kLog, LogKey(key, {*actor, next}), past, [&](const Entry& entry) {
-      if (!state.seen.Add(DotOfLogKey(entry.key))) return true;
+      if (!state.Seen().Add(DotOfLogKey(entry.key))) return true;
       found = true;
       const Result<Bytes> row = StorageKeyOfLog(key, entry.value);
       for (LogFollower* const one : followers_) one->OnTail(key, row ? *row : ByteView());
@@ -195,15 +195,22 @@ const PartitionLog::State& PartitionLog::At(crdt::PartitionKey key) const {
 std::uint64_t PartitionLog::Digest(crdt::PartitionKey key) const {
   const State& state = At(key);
   if (state.digest_at != state.changed_at) {
-    state.digest = state.seen.Digest();
+    state.digest = state.Seen().Digest();
     state.digest_at = state.changed_at;
   }
   return state.digest;
 }
 
+bool PartitionLog::HasSeen(crdt::PartitionKey key, const crdt::Dot& dot) const {
+  const State& state = At(key);
+  return state.merged.Contains(dot) || state.gathered.Contains(dot);
+}
+
 bool PartitionLog::Record(crdt::PartitionKey key, const crdt::Dot& dot, ByteView storage_key) {
   State& state = At(key);
-  if (!state.seen.Add(dot)) return false;
+  if (gathers_ ? state.merged.Contains(dot) || !state.gathered.Add(dot) : !state.Seen().Add(dot)) {
+    return false;
+  }
   state.changed_at = ++changes_;
   if (dot.actor != state.ordered_actor) {
     slots_.Note(storage_key, dot.actor.region() == region_, changes_);
@@ -239,9 +246,9 @@ void PartitionLog::Checkpoint(std::size_t part, std::size_t parts) {
 
 void PartitionLog::WriteCheckpoint(crdt::PartitionKey key, State& state) {
   state.checkpointed_at = state.changed_at;
-  state.checkpoint = state.seen;
+  state.checkpoint = state.Seen();
   state.checkpoint_in = turn_.Open();
-  turn_.Put(Column::kMeta, SeenCheckpointKey(key), EncodeVersioned(kSeenVersion, state.seen));
+  turn_.Put(Column::kMeta, SeenCheckpointKey(key), EncodeVersioned(kSeenVersion, state.Seen()));
   for (LogFollower* const one : followers_) one->OnCheckpoint(key, Digest(key));
 }
 
@@ -283,14 +290,14 @@ void PartitionLog::RaiseFloor(crdt::PartitionKey key, const crdt::SeenVector& fl
 
 PartitionLog::Untrimmed PartitionLog::AboveFloors() const {
   std::uint64_t rows = 0;
-  for (const State& state : states_) rows += state.seen.Without(state.floor).Count();
+  for (const State& state : states_) rows += state.Seen().Without(state.floor).Count();
   return {rows, rows * (logged_.rows == 0 ? kUsualLogRowBytes : logged_.bytes / logged_.rows)};
 }
 
 void PartitionLog::TakeTrimmed(crdt::PartitionKey key, const crdt::SeenVector& trimmed) {
   State& state = At(key);
-  if (state.seen.Covers(trimmed)) return;
-  state.seen.Merge(trimmed);
+  if (state.Seen().Covers(trimmed)) return;
+  state.Seen().Merge(trimmed);
   slots_.NoteAll(state.changed_at = ++changes_);
   WriteCheckpoint(key, state);
 }
@@ -316,11 +323,11 @@ void PartitionLog::Read(crdt::PartitionKey key, const crdt::SeenVector& wanted,
 }
 
 std::optional<crdt::Dot> PartitionLog::FirstTrimmed(crdt::PartitionKey key,
-                                                    const crdt::SeenVector& wanted) const {
+                                                    const crdt::SeenVector& wanted,
+                                                    std::size_t budget) const {
   const State& state = At(key);
   if (!HasCheckpoint(state)) return std::nullopt;
   const crdt::SeenVector old = wanted.Common(state.floor).Common(state.checkpoint);
-  std::size_t budget = kDotsPerRead;
   for (const auto& [actor, sequences] : old.entries()) {
     for (const crdt::Interval& interval : sequences.intervals()) {
       crdt::Dot next{actor, interval.first};

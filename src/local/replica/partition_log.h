@@ -81,12 +81,26 @@ class PartitionLog {
   void Forget(crdt::PartitionKey key);
 
   // Requires Holds(key), as do all below.
-  const crdt::SeenVector& Seen(crdt::PartitionKey key) const { return At(key).seen; }
+  const crdt::SeenVector& Seen(crdt::PartitionKey key) const { return At(key).Seen(); }
+  bool HasSeen(crdt::PartitionKey key, const crdt::Dot& dot) const;
   std::uint64_t Digest(crdt::PartitionKey key) const;
 
   // Marks the dot as applied to the row and logs it. Returns false, and does nothing, if the dot
   // was marked before.
   bool Record(crdt::PartitionKey key, const crdt::Dot& dot, ByteView storage_key);
+
+  // A page's dots are scattered, and inserting each into a vector with many gaps would move much of
+  // it. While one of these lives, Record gathers them. They are merged when the vector is read.
+  class ScatteredDots {
+   public:
+    explicit ScatteredDots(PartitionLog& log) : log_(log) { log_.gathers_ = true; }
+    ~ScatteredDots() { log_.gathers_ = false; }
+    ScatteredDots(const ScatteredDots&) = delete;
+    ScatteredDots& operator=(const ScatteredDots&) = delete;
+
+   private:
+    PartitionLog& log_;
+  };
 
   // Counts the changes of all vectors, including the loading of one. ChangedAt is this count at a
   // partition's last change, and 0 while the partition is empty.
@@ -201,13 +215,19 @@ class PartitionLog {
   // behind missing ones are found.
   void Read(crdt::PartitionKey key, const crdt::SeenVector& wanted, std::size_t bytes_max,
             Slice& slice, std::size_t dots_max = kDotsPerRead) const;
-  // A trimmed one among the first kDotsPerRead of these dots that lie below the floor.
-  std::optional<crdt::Dot> FirstTrimmed(crdt::PartitionKey key,
-                                        const crdt::SeenVector& wanted) const;
+  // A trimmed one among the first `budget` of these dots that lie below the floor.
+  std::optional<crdt::Dot> FirstTrimmed(crdt::PartitionKey key, const crdt::SeenVector& wanted,
+                                        std::size_t budget = kDotsPerRead) const;
 
  private:
   struct State {
-    crdt::SeenVector seen;
+    crdt::SeenVector& Seen() const {
+      if (!gathered.empty()) merged.Merge(std::exchange(gathered, {}));
+      return merged;
+    }
+
+    mutable crdt::SeenVector merged;
+    mutable crdt::SeenVector gathered;
     std::uint64_t changed_at = 0;
     std::uint64_t checkpointed_at = 0;
     bool filling = false;
@@ -250,6 +270,7 @@ class PartitionLog {
   std::uint64_t forgotten_at_ = 0;
   Untrimmed logged_;  // since the start
   bool loaded_ = false;
+  bool gathers_ = false;
 };
 
 }  // namespace meridian::local

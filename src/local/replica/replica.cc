@@ -20,7 +20,6 @@ void Replica::Start() {
 namespace {
 
 constexpr std::size_t kUnreadableMax = 1000;  // names kept until the audit takes them
-constexpr std::size_t kRowsWorthAScan = 8;
 
 // What a copy becomes when the audit gives it `given`. Of two that claim to know the same, no
 // version is dropped; else who knows more is right about what was overwritten.
@@ -135,6 +134,7 @@ bool Replica::Restore(const crdt::RowUpdate& update, std::uint64_t expected, boo
   };
   if (std::ranges::any_of(update.row.versions, was_replaced)) return false;
   const crdt::Row row = anew ? update.row : Mended(*stored, update.row);
+  ++counters_.rows_restored;
   RecordAll(key, {update.key, row, update.listed}, storage_key);
   for (const crdt::Version& version : row.versions) log_.LogAgain(key, version.dot, storage_key);
   // The index may lack entries of a wrong copy, so all of the new ones are written.
@@ -153,7 +153,7 @@ bool Replica::Restore(const crdt::RowUpdate& update, std::uint64_t expected, boo
   return true;
 }
 
-bool Replica::Apply(crdt::RowUpdate update, bool absent) {
+bool Replica::Apply(crdt::RowUpdate update, const crdt::Row* scanned) {
   const Token token = update.key.token();
   const crdt::PartitionKey partition = ring_.PartitionOfToken(update.key.placement, token);
   // What is still kept of a partition that is given up only leaves.
@@ -163,29 +163,10 @@ bool Replica::Apply(crdt::RowUpdate update, bool absent) {
   }
   Bytes storage_key = crdt::StorageKey(update.key, token);
   crdt::Row scratch;
-  const crdt::Row* const stored = absent ? &scratch : Look(storage_key, scratch);
+  const crdt::Row* const stored = scanned != nullptr ? scanned : Look(storage_key, scratch);
   if (stored == nullptr) return false;
-  ApplyOver(std::move(storage_key), *stored, std::move(update), token);
+  ApplyOver(std::move(storage_key), *stored, std::move(update), token, scanned == nullptr);
   return true;
-}
-
-std::vector<bool> Replica::AbsentOf(const std::vector<crdt::RowUpdate>& rows) const {
-  std::vector<bool> absent(rows.size(), false);
-  std::vector<Bytes> keys;
-  keys.reserve(rows.size());
-  for (const crdt::RowUpdate& row : rows)
-    keys.push_back(crdt::StorageKey(row.key, row.key.token()));
-  const bool ascending = std::ranges::adjacent_find(keys, std::greater_equal()) == keys.end();
-  if (keys.size() < kRowsWorthAScan || !ascending) return absent;
-  std::size_t next = 0;
-  std::size_t left = 2 * keys.size();  // where more is stored than comes, look-ups are cheaper
-  OrStop(turn_.Scan(Column::kData, keys.front(), keys.back() + '\0', [&](const Entry& entry) {
-    while (keys[next] < entry.key) absent[next++] = true;
-    if (keys[next] == entry.key) ++next;
-    return next < keys.size() && --left > 0;
-  }));
-  while (left > 0 && next < keys.size()) absent[next++] = true;
-  return absent;
 }
 
 void Replica::Keep(crdt::PartitionKey key, bool from_nothing) {
@@ -225,7 +206,7 @@ void Replica::Hide(const Bytes& storage_key, const crdt::Row& before, crdt::Row 
 
 // `stored` may be in the cache, so it is gone once the joined row is.
 void Replica::ApplyOver(Bytes storage_key, const crdt::Row& stored, crdt::RowUpdate update,
-                        Token token) {
+                        Token token, bool caches) {
   const crdt::PartitionKey key = ring_.PartitionOfToken(update.key.placement, token);
   const std::uint64_t hash = crdt::RowHash(update.key, token);
   DropOverwritten(update, stored, key, storage_key);
@@ -245,7 +226,7 @@ void Replica::ApplyOver(Bytes storage_key, const crdt::Row& stored, crdt::RowUpd
     trees_.Change(key, token, storage_key, stored, joined, recorded);
     keys_.OnChange(storage_key, stored, joined);
     Bytes encoded = crdt::EncodeRow(joined);
-    cache_.Store(storage_key, std::move(joined));
+    caches ? cache_.Store(storage_key, std::move(joined)) : cache_.Forget(storage_key);
     turn_.Put(Column::kData, std::move(storage_key), std::move(encoded));
   }
   if (changed || recorded) dirty_.Mark(hash, turn_.Open());
@@ -270,10 +251,9 @@ bool Replica::WasPassed(crdt::PartitionKey key, ByteView storage_key, const crdt
 // or collected here; joined again it would come back from the dead.
 void Replica::DropOverwritten(crdt::RowUpdate& incoming, const crdt::Row& stored,
                               crdt::PartitionKey key, ByteView storage_key) {
-  const crdt::SeenVector& seen = log_.Seen(key);
   counters_.versions_dropped += std::erase_if(incoming.row.versions, [&](const auto& version) {
     if (stored.Has(version.dot)) return false;
-    if (seen.Contains(version.dot)) return true;
+    if (log_.HasSeen(key, version.dot)) return true;
     const bool was_passed = !passed_.empty() && WasPassed(key, storage_key, version.dot);
     if (was_passed) incoming.listed.push_back(version.dot);  // from now on it is seen here as well
     return was_passed;

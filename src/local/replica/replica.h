@@ -44,6 +44,7 @@ struct ReplicaCounters {
   std::uint64_t conflicts = 0;         // rows that came to hold one more concurrent version
   std::uint64_t rows_refused = 0;      // of a partition this node does not hold
   std::uint64_t rows_unreadable = 0;   // met where a row should be: bytes that are none
+  std::uint64_t rows_restored = 0;     // by the audit
 };
 
 class Replica {
@@ -111,14 +112,12 @@ class Replica {
 
   // Joins the row with the stored one, marks its dots as seen and logs them. False when this node
   // does not hold the row's partition, or its copy cannot be read until the audit has put it right.
-  // `absent`: AbsentOf has just said that nothing is stored under this key.
-  bool Apply(crdt::RowUpdate update, bool absent = false);
-  // Of rows in the order of their keys, as a page of a partition comes, those that are surely not
-  // stored. One scan finds out for all: a node that is being filled has next to nothing, and
-  // looking up every row costs it a tenth of its time.
-  std::vector<bool> AbsentOf(const std::vector<crdt::RowUpdate>& rows) const;
+  // `scanned` is what a scan has just found under this key. The row is then not looked up, and does
+  // not displace those of clients from the cache.
+  bool Apply(crdt::RowUpdate update, const crdt::Row* scanned = nullptr);
   // The same for a caller that has just looked at what is stored under this key.
-  void ApplyOver(Bytes storage_key, const crdt::Row& stored, crdt::RowUpdate update, Token token);
+  void ApplyOver(Bytes storage_key, const crdt::Row& stored, crdt::RowUpdate update, Token token,
+                 bool caches = true);
 
   // Puts a copy right that the audit has judged wrong: the one place where rule 4 does not bind.
   // `expected` is the digest of the bytes that were judged, 0 for none; when others are stored by

@@ -71,12 +71,23 @@ const crdt::Row* RowCache::Find(ByteView storage_key) const {
   return &cached->row;
 }
 
-void RowCache::Store(ByteView storage_key, crdt::Row row) {
+void RowCache::NoteElement(ByteView storage_key) {
   const std::size_t element_bytes = crdt::ElementOf(storage_key).size();
-  if (element_bytes != 0 && row != crdt::Row{}) {
-    Cached* const value = Lookup(storage_key.substr(0, storage_key.size() - element_bytes));
-    if (value != nullptr) value->has_no_elements = false;
-  }
+  if (element_bytes == 0) return;
+  Cached* const value = Lookup(storage_key.substr(0, storage_key.size() - element_bytes));
+  if (value != nullptr) value->has_no_elements = false;
+}
+
+void RowCache::Forget(ByteView storage_key) {
+  NoteElement(storage_key);
+  const std::uint64_t hash = HashOfStorageKey(storage_key);
+  Set& set = sets_[PlaceOf(hash)];
+  if (const std::size_t way = set.WayOf(hash, storage_key); way != kWays) Evict(set.slots[way]);
+  if (large_.storage_key == storage_key) large_ = {};
+}
+
+void RowCache::Store(ByteView storage_key, crdt::Row row) {
+  if (row != crdt::Row{}) NoteElement(storage_key);
   const std::uint64_t hash = HashOfStorageKey(storage_key);
   Set& set = sets_[PlaceOf(hash)];
   std::size_t way = set.WayOf(hash, storage_key);

@@ -30,6 +30,8 @@ class RowCache {
   // result is valid until the next Store.
   const crdt::Row* Find(ByteView storage_key) const;
   void Store(ByteView storage_key, crdt::Row row);
+  // Call this for a row that is written and not stored here.
+  void Forget(ByteView storage_key);
 
   // These two are about a key that has no rows but that of its value, which names it. That is
   // remembered while this row is cached, and until any other row of the key is stored.
@@ -61,6 +63,7 @@ class RowCache {
 
   std::size_t PlaceOf(std::uint64_t hash) const;
   Cached* Lookup(ByteView storage_key) const;
+  void NoteElement(ByteView storage_key);
   void Evict(Slot& slot);
   void MakeRoom(const Cached* kept);
 

@@ -8,26 +8,22 @@ namespace meridian::local {
 
 std::uint64_t ApplyAll(Replica& replica, std::vector<crdt::RowUpdate>& rows) {
   std::uint64_t bytes = 0;
-  const std::vector<bool> absent = replica.AbsentOf(rows);
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    const std::size_t size = rows[i].ApproximateBytes();
-    if (replica.Apply(std::move(rows[i]), absent[i])) bytes += size;
+  for (crdt::RowUpdate& row : rows) {
+    const std::size_t size = row.ApproximateBytes();
+    if (replica.Apply(std::move(row))) bytes += size;
   }
   return bytes;
 }
 
-void RehearseApplyAll(Replica& replica, const std::vector<crdt::RowUpdate>& rows) {
-  const std::vector<bool> absent = replica.AbsentOf(rows);
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    if (!absent[i]) replica.RehearseRead(rows[i].key);
-    if (!rows[i].key.element.empty()) replica.RehearseFollowers(crdt::StorageKey(rows[i].key));
-  }
+std::optional<PageRange> FillPass::Scan(Replica& replica, const FillRows& answer) const {
+  if (answer.page) return PageRange(replica, after_, answer, baseline_);
+  for (const crdt::RowUpdate& row : answer.rows) replica.RehearseApply(row.key);
+  return std::nullopt;
 }
 
-void FillPass::RehearsePage(Replica& replica, const FillRows& answer) const {
-  if (!answer.page) return;
-  const auto partition = PartitionRange::Of(key_, replica.ring().topology().partition_bits);
-  PageRange(partition, after_, {}, {.to = answer.page->to}).Rehearse(replica);
+std::vector<OfferedLeaf> FillPass::LeavesToSkip(const Replica& replica) {
+  if (!std::exchange(has_baseline_, true) && !passed_) baseline_ = LeafBaseline::Of(replica, key_);
+  return baseline_.sums;
 }
 
 FillRequest FillPass::Request(std::uint64_t id, const PartitionLog& log) {
@@ -42,15 +38,16 @@ FillRequest FillPass::Request(std::uint64_t id, const PartitionLog& log) {
   return {id, key_, seen_, after_, pages_came_};
 }
 
-std::uint64_t FillPass::Take(const Turn& turn, Replica& replica, FillRows& answer) {
-  std::optional<PageRange> range;
-  if (answer.page) {
+std::uint64_t FillPass::Take(Replica& replica, FillRows& answer, std::optional<PageRange> range) {
+  const std::uint64_t bytes = range ? range->Apply(answer.rows) : ApplyAll(replica, answer.rows);
+  const bool may_skip =
+      !baseline_.sums.empty() && baseline_.rows_restored == replica.counters().rows_restored;
+  if (!may_skip) baseline_ = {};
+  if (!may_skip && !answer.streamed.skipped.empty()) return bytes;  // The page is asked for again.
+  if (range) {
     answer.page->is_whole = is_whole_ = is_whole_ && answer.page->is_whole;
-    range.emplace(PartitionRange::Of(key_, replica.ring().topology().partition_bits), after_,
-                  answer.rows, *answer.page);
+    TakePage(replica, *range, *answer.page);
   }
-  const std::uint64_t bytes = ApplyAll(replica, answer.rows);
-  if (range) TakePage(turn, replica, *range, *answer.page);
   floor_.Merge(answer.trimmed);
   if (!answer.more && pages_came_) replica.log().TakeTrimmed(key_, BelowFloor());
   return bytes;
@@ -60,10 +57,10 @@ std::uint64_t FillPass::Take(const Turn& turn, Replica& replica, FillRows& answe
 void FillPass::Begin(Replica& replica, const FillPage& first) {
   passed_ = std::make_shared<Replica::Passed>(Replica::Passed{{}, first.seen});
   replica.KeepOut(key_, passed_);
+  brought_ = first.seen.Without(seen_);
 }
 
-void FillPass::TakePage(const Turn& turn, Replica& replica, const PageRange& range,
-                        const FillPage& page) {
+void FillPass::TakePage(Replica& replica, PageRange& range, const FillPage& page) {
   if (after_.empty()) Begin(replica, page);
   if (!is_whole_) passed_->seen = {};
   if (!page.seen.Covers(passed_->seen)) {  // it has lost something, and is another source now
@@ -73,8 +70,10 @@ void FillPass::TakePage(const Turn& turn, Replica& replica, const PageRange& ran
   NoteWithheld(page);
   floor_.Merge(page.floor);
   replica.log().RaiseFloor(key_, page.floor);
-  after_ = range.HideUnshown(turn, replica);
+  range.HideUnshown();
+  after_ = range.last_key();
   pages_came_ = after_.empty();
+  if (pages_came_) baseline_ = {};
   passed_->to = pages_came_ ? Bytes(11, '\xff') : after_;  // behind all placements and tokens
 }
 

@@ -6,8 +6,9 @@ namespace meridian::local {
 namespace {
 
 // Small answers say little about the link. Should all the next ones be full pages, the measured
-// rate must still bring them within this time, long before they are asked for again.
+// rate must still bring them within this time, unless they are few.
 constexpr Duration kWindowDrainsWithin = std::chrono::seconds(1);
+constexpr std::size_t kFewRequests = 8;
 
 // Scales an amount that came within `measured` to the time `wanted`.
 std::size_t AtSameRate(std::uint64_t amount, Duration measured, Duration wanted) {
@@ -21,16 +22,19 @@ std::size_t AtSameRate(std::uint64_t amount, Duration measured, Duration wanted)
 Instant FillWindow::NextRequestAt(std::size_t under_way) const {
   if (under_way < kRequestsMin) return Instant{};
   if (under_way >= limit_) return kNever;
+  if (has_answer_) return Instant{};
   return last_request_at_ + shortest_round_trip_ / static_cast<Duration::rep>(2 * limit_);
 }
 
 FillWindow::Request FillWindow::OnRequest(Instant now) {
   last_request_at_ = now;
+  has_answer_ = false;
   return {now, answers_, bytes_};
 }
 
 void FillWindow::OnAnswer(Instant now, const Request& request, std::size_t bytes) {
   ++answers_;
+  has_answer_ = true;
   bytes_ += bytes;
   expected_bytes_ = std::max({kPageBytes, bytes, expected_bytes_ - expected_bytes_ / 16});
   const Duration round_trip = std::max(now - request.sent_at, Duration(1));
@@ -39,7 +43,8 @@ void FillWindow::OnAnswer(Instant now, const Request& request, std::size_t bytes
                                                          shortest_round_trip_ * 3 / 2);
   const std::size_t by_rate =
       AtSameRate(bytes_ - request.bytes, round_trip, kWindowDrainsWithin) / expected_bytes_;
-  limit_ = std::max(kRequestsMin, std::min({by_delay, by_rate, memory_limit()}));
+  limit_ =
+      std::max(kRequestsMin, std::min({by_delay, std::max(by_rate, kFewRequests), memory_limit()}));
 }
 
 }  // namespace meridian::local

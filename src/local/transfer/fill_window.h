@@ -1,4 +1,4 @@
-// How many requests for pages may be under way to another region, and how far apart they leave.
+// How many requests for pages may be under way to one region, and how far apart they leave.
 //
 //     if (now >= window.NextRequestAt(under_way)) request = window.OnRequest(now);
 //     window.OnAnswer(now, request, bytes);
@@ -30,6 +30,9 @@ class FillWindow {
     std::uint64_t bytes = 0;
   };
 
+  FillWindow() = default;
+  explicit FillWindow(std::size_t bytes_max) : bytes_max_(bytes_max) {}
+
   // Returns kNever while the window is full.
   Instant NextRequestAt(std::size_t under_way) const;
   Request OnRequest(Instant now);
@@ -38,14 +41,16 @@ class FillWindow {
   void OnTimeout() { limit_ = kRequestsMin; }
 
   std::size_t limit() const { return limit_; }
-  // So many answers are expected to fit into kBytesMax.
-  std::size_t memory_limit() const { return kBytesMax / expected_bytes_; }
+  // So many answers are expected to fit into its bytes.
+  std::size_t memory_limit() const { return bytes_max_ / expected_bytes_; }
 
  private:
+  std::size_t bytes_max_ = kBytesMax;
   std::size_t limit_ = kRequestsMin;
   std::size_t expected_bytes_ = kPageBytes;
   Duration shortest_round_trip_ = Duration::max();
   Instant last_request_at_{};
+  bool has_answer_ = false;  // One has come since the last request.
   std::uint64_t answers_ = 0;
   std::uint64_t bytes_ = 0;
 };

@@ -9,36 +9,53 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "local/messages/fill_messages.h"
-#include "local/replica/partition_range.h"
 #include "local/replica/replica.h"
+#include "local/transfer/leaf_skipping.h"
 
 namespace meridian::local {
 
 class PageRange {
  public:
-  // The range of `page`, which came with `rows` when it was asked for what lies behind the key
-  // `after` (empty: from the beginning) in `partition`.
-  PageRange(const PartitionRange& partition, const Bytes& after,
-            const std::vector<crdt::RowUpdate>& rows, const FillPage& page);
+  // Scans the range of the answer's page, which begins behind the key `after` (empty: at the
+  // beginning). That may be rehearsed, and makes all the reads of Apply. The references must
+  // outlive this object.
+  PageRange(Replica& replica, const Bytes& after, const FillRows& answer,
+            const LeafBaseline& baseline);
 
-  // Hides what the page's sender had seen and does not show. Requires that the page's rows were
-  // applied before. Returns the last key that was looked at when there were too many for one turn;
-  // the page's end otherwise.
-  Bytes HideUnshown(const Turn& turn, Replica& replica) const;
-  // Makes its reads.
-  void Rehearse(Replica& replica) const;
+  // Joins the page's rows with the stored ones, and returns the bytes of those that were taken,
+  // roughly. Requires that nothing was written since the scan.
+  std::uint64_t Apply(std::vector<crdt::RowUpdate>& rows);
+  // Hides what the page's sender had seen and does not show. Call this after Apply.
+  void HideUnshown();
+  // This is the page's end, or the last key that was looked at if there were too many for one turn.
+  const Bytes& last_key() const { return last_key_; }
 
  private:
-  crdt::Row ShownOf(ByteView storage_key, const crdt::Row& stored) const;
+  struct Unshown {
+    Bytes key;
+    std::vector<crdt::Dot> dots;
+    std::optional<crdt::Row> stored;  // It is empty if Apply changes the row first.
+  };
+  void Scan(const Bytes& after);
+  void PassAbsent(const LeafRun& run, ByteView before);
+  void Compare(const Entry& entry);
+  bool IsShown(ByteView storage_key, const crdt::Version& version, const crdt::Row* sent) const;
 
-  Bytes begin_;
-  Bytes end_;       // exclusive
-  Bytes last_key_;  // empty: to the end of the partition
-  crdt::SeenVector seen_;
-  std::map<std::uint64_t, std::vector<crdt::Dot>> shown_;  // by hash of the storage key
+  Replica& replica_;
+  const FillRows& answer_;
+  const LeafBaseline& baseline_;
+  Bytes last_key_;
+  std::vector<std::pair<Bytes, std::size_t>>
+      sent_;              // The page's storage keys ascend, with their places.
+  std::size_t next_ = 0;  // The scan has passed so many of them.
+  std::vector<std::optional<crdt::Row>> scanned_;   // A row without one is looked up.
+  std::map<std::uint64_t, const KnownRow*> known_;  // by hash of the storage key
+  std::vector<Unshown> unshown_;
+  std::size_t kept_bytes_ = 0;
 };
 
 }  // namespace meridian::local

@@ -128,7 +128,7 @@ void PartitionReceiver::Apply(Moment now, FillRows& rows, FillPass* pass) {
   const bool gently = job != jobs_.end() && job->second.gently;
   const std::uint64_t applied = replica_.counters().rows_applied;
   const std::uint64_t bytes =
-      pass != nullptr ? pass->Take(turn_, replica_, rows) : ApplyAll(replica_, rows.rows);
+      pass != nullptr ? pass->Take(replica_, rows) : ApplyAll(replica_, rows.rows);
   rows_ += rows.rows.size();
   rows_new_ += replica_.counters().rows_applied - applied;
   bytes_ += bytes;
@@ -138,10 +138,13 @@ void PartitionReceiver::Apply(Moment now, FillRows& rows, FillPass* pass) {
   not_before_ = std::max(not_before_, now.monotonic) + std::chrono::duration_cast<Duration>(takes);
 }
 
-void PartitionReceiver::RehearsePage(const FillRows& rows) const {
+void PartitionReceiver::Rehearse(const FillRows& rows) const {
   const auto job = jobs_.find(rows.key);
-  if (job == jobs_.end() || rows.id == 0 || job->second.ask_id != rows.id) return;
-  job->second.sources[job->second.at].pass.RehearsePage(replica_, rows);
+  if (job != jobs_.end() && rows.id != 0 && job->second.ask_id == rows.id) {
+    job->second.sources[job->second.at].pass.Scan(replica_, rows);
+  } else {
+    for (const crdt::RowUpdate& row : rows.rows) replica_.RehearseApply(row.key);
+  }
 }
 
 void PartitionReceiver::OnRows(Moment now, NodeId from, FillRows rows) {

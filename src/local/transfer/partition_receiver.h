@@ -23,6 +23,7 @@
 
 #include "local/messages/fill_messages.h"
 #include "local/part.h"
+#include "local/repair/page_choice.h"
 #include "local/replica/replica.h"
 #include "local/transfer/fill_pass.h"
 
@@ -31,7 +32,7 @@ namespace meridian::local {
 struct PartitionReceiverOptions {
   std::uint64_t bytes_per_second = 100'000'000;
   std::uint64_t bytes_per_second_gently = 24'000'000;
-  std::size_t bytes_per_answer = 128 * 1024;
+  std::size_t bytes_per_answer = kUsualPageBytes;
   std::size_t asks_per_node = 2;
   std::size_t asks_in_all = 4;
   std::size_t gentle_asks_in_all = 16;  // Their answers are an eighth of the size.
@@ -76,8 +77,8 @@ class PartitionReceiver final : public Part {
   bool IsReceiving(crdt::PartitionKey key) const { return jobs_.contains(key); }
   bool idle() const { return jobs_.empty(); }
 
-  // Makes the reads of a page that answers a request of this object.
-  void RehearsePage(const FillRows& rows) const;
+  // Makes the reads of OnRows.
+  void Rehearse(const FillRows& rows) const;
   void OnRows(Moment now, NodeId from, FillRows rows);
   void Tick(Moment now) override;
   Instant NextDeadline() const override { return next_tick_; }

@@ -9,10 +9,14 @@ namespace {
 // A seen vector is full of gaps while its pages come, and is stored and reported whole. So a pass
 // waits while those before it have this many intervals.
 constexpr std::size_t kRefillIntervalsMax = 65'536;
-constexpr int kTriesOfRequest = 10;
-constexpr int kTriesOfSource = 5;  // after these another one may take its place
+constexpr int kRepeatsOfRequest = 9;
+// After so many a source takes up no window. From format 5 on, another one may then take its place.
+constexpr int kRepeatsOfSilentSource = 2;
+constexpr int kRepeatsOfLostSource = 5;
+constexpr Duration kRefillIsStuckAfter = std::chrono::seconds(30);
+constexpr Duration kOvertakenBy = std::chrono::seconds(1);
 constexpr Duration kFirstPatience = std::chrono::seconds(2);  // each try waits that much longer
-constexpr Duration kRefillTick = std::chrono::milliseconds(500);
+constexpr Duration kRefillTick = std::chrono::milliseconds(100);
 
 std::size_t IntervalCountOf(const crdt::SeenVector& seen) {
   std::size_t count = 0;
@@ -20,24 +24,25 @@ std::size_t IntervalCountOf(const crdt::SeenVector& seen) {
   return count;
 }
 
-std::size_t ApproximateBytesOf(const FillRows& answer) {
-  constexpr std::size_t kKnownRowBytes = 20;
-  std::size_t bytes = answer.page ? answer.page->known.size() * kKnownRowBytes : 0;
-  for (const crdt::RowUpdate& row : answer.rows) bytes += row.ApproximateBytes();
-  return bytes;
+ProcessId GatewayAfter(const topology::Region& region, ProcessId gateway) {
+  if (region.gateways.empty()) return gateway;
+  const auto next =
+      std::ranges::upper_bound(region.gateways, gateway.number, {}, &topology::Gateway::id);
+  gateway.number = next == region.gateways.end() ? region.gateways.front().id : next->id;
+  return gateway;
 }
 
 }  // namespace
 
 // PartitionReceiver gets the same kind of answers, and counts in the lower half of the ids.
 void PartitionRefill::Start(Actor actor) {
-  last_id_ = FirstIdOf(actor) + (std::uint64_t{1} << 31);
-  jobs_.clear();
+  last_id_ = FirstIdOf(actor) + kOwnIds;
+  while (!sources_.empty()) Drop(sources_.begin()->first);
 }
 
 // A partition may be erased and begin anew, and then no page has passed any of it.
 void PartitionRefill::FollowView(Moment) {
-  jobs_.clear();
+  while (!sources_.empty()) Drop(sources_.begin()->first);
   std::erase_if(ended_, [&](const auto& one) { return !IsWhole(one.first); });
 }
 
@@ -47,132 +52,239 @@ bool PartitionRefill::IsWhole(crdt::PartitionKey key) const {
   return ring.IsWritten(key, {ring.self().number}) && !replica_.Lacks(key);
 }
 
+void PartitionRefill::Drop(crdt::PartitionKey key) {
+  const auto source = sources_.extract(key);
+  if (!source) return;
+  const auto offers = offers_.find(source.mapped());
+  if (offers != offers_.end() && offers->second.erase(key) != 0) {
+    if (offers->second.empty()) offers_.erase(offers);
+  } else {
+    jobs_.remove_if([&](const Job& job) { return job.key == key; });
+  }
+}
+
+std::size_t PartitionRefill::CountRepeating(ProcessId source, int repeats) const {
+  return static_cast<std::size_t>(std::ranges::count_if(
+      jobs_, [&](const Job& job) { return job.repeats >= repeats && job.source == source; }));
+}
+
+// Before format 5, offers come every few seconds from any source, even if the link is only slow.
+bool PartitionRefill::GivesWay(crdt::PartitionKey key, ProcessId present, ProcessId offered) const {
+  const auto job = std::ranges::find(jobs_, key, &Job::key);
+  if (present == offered) return job == jobs_.end();
+  const int repeats = HasStreams() ? kRepeatsOfSilentSource : kRepeatsOfLostSource;
+  if (job != jobs_.end() && job->stream.under_way() != 0) return job->repeats >= repeats;
+  return CountRepeating(present, repeats) != 0 ||
+         (job == jobs_.end() && (!IsPeer(present) || IsPeer(offered)));
+}
+
 void PartitionRefill::OnTrimmed(Moment now, ProcessId from, const Trimmed& trimmed) {
   if (!replica_.HasStarted()) return;  // ids are of an incarnation that may be lost
+  if (sources_.empty()) moved_at_ = now.monotonic;
+  routes_.try_emplace(trimmed.source.region, Route{FillWindow(options_.window_bytes)})
+      .first->second.gateway = from;
   for (const auto& [key, dots] : trimmed.partitions) {
     if (!IsWhole(key) || replica_.log().Seen(key).Covers(dots)) continue;
-    const Job fresh{trimmed.source, from, FillPass(key, FillPass::Until::kFirstPageIsCovered)};
-    Job& job = jobs_.try_emplace(key, fresh).first->second;
-    const bool is_near = job.way == job.source;
-    if (!is_near && from != trimmed.source) job.way = from;  // that gateway runs
-    if (job.source != fresh.source && (!job.has_begun || job.tries > kTriesOfSource)) job = fresh;
+    const auto present = sources_.find(key);
+    if (present != sources_.end() && !GivesWay(key, present->second, trimmed.source)) continue;
+    Drop(key);
+    sources_.emplace(key, trimmed.source);
+    offers_[trimmed.source].emplace(key, dots);
   }
   Pump(now);
 }
 
-void PartitionRefill::RehearsePage(const FillRows& rows) const {
-  const auto job = jobs_.find(rows.key);
-  if (job == jobs_.end() || rows.id == 0 || job->second.id != rows.id) return;
-  job->second.pass.RehearsePage(replica_, rows);
-}
-
-bool PartitionRefill::OnRows(Moment now, ProcessId source, FillRows& rows) {
-  const auto found = jobs_.find(rows.key);
-  if (found == jobs_.end() || rows.id == 0) return false;
-  Job& job = found->second;
-  if (job.id != rows.id || job.source != source) return false;
-  if (job.tries == 1 && job.way != job.source) {
-    windows_[source.region].OnAnswer(now.monotonic, job.request, ApproximateBytesOf(rows));
-  }
-  job.pass.Take(turn_, replica_, rows);
-  job.id = 0;
-  job.tries = 0;
-  job.intervals = IntervalCountOf(replica_.log().Seen(rows.key));
-  if (rows.more) return Pump(now), true;
-  ++refilled_;
-  ended_.insert_or_assign(rows.key,
-                          std::pair(now.monotonic + kRepairsWaitAfterRefill, std::move(job.pass)));
-  jobs_.erase(found);
-  Pump(now);
+bool PartitionRefill::OnRows(Moment now, ProcessId from, ProcessId source, FillRows& rows) {
+  const auto job = std::ranges::find(jobs_, rows.key, &Job::key);
+  if (job == jobs_.end() || job->source != source || !job->stream.Receive(rows)) return false;
+  job->way = routes_.at(source.region).gateway = from;
+  TakeNext(now);
   return true;
 }
 
-// A request keeps its id when it is repeated, so that a slow answer counts.
-void PartitionRefill::Ask(Moment now, Job& job) {
-  FillWindow& window = windows_[job.source.region];
-  if (job.tries++ == 0) {
-    job.id = ++last_id_;
-    job.has_begun = true;
-    job.request = window.OnRequest(now.monotonic);
-  } else {
-    window.OnTimeout();
+void PartitionRefill::TakeNext(Moment now) {
+  const auto job = std::ranges::find_if(jobs_, [](const Job& one) { return one.stream.IsReady(); });
+  if (job == jobs_.end() || !MayWrite()) return;
+  Route& route = routes_.at(job->source.region);
+  if (job->stream.under_way() != 0 && job->repeats == 0) {
+    route.answered_until = std::max(route.answered_until, job->stream.asked_at());
   }
-  job.ask_again = now.monotonic + kFirstPatience * job.tries;
-  const FillRequest request = job.pass.Request(job.id, replica_.log());
-  turn_.Send(job.way,
-             job.way == job.source ? Pack(request) : Pack(FillElsewhere{job.source, request}));
+  const std::optional<std::size_t> bytes = job->stream.TakeNext(now.monotonic, route.window);
+  if (!bytes) return;
+  if (!IsPeer(job->source)) remote_bytes_ += *bytes;
+  moved_at_ = route.heard_at = job->waits_since = now.monotonic;
+  job->repeats = 0;
+  job->intervals = IntervalCountOf(replica_.log().Seen(job->key));
+  const bool is_measured = job->stream.pass().has_all_pages() || job->stream.has_ended();
+  route.usual_pages = std::max(job->stream.pages(), is_measured ? 1 : route.usual_pages);
+  if (job->stream.has_ended()) Finish(now, *job);
+  Pump(now);
+}
+
+void PartitionRefill::Finish(Moment now, const Job& job) {
+  ++refilled_;
+  const FillPass& pass = job.stream.pass();
+  ended_.insert_or_assign(job.key, std::pair(now.monotonic + kRepairsWaitAfterRefill, pass));
+  if (HasStreams() && !IsPeer(job.source) && !pass.brought().empty()) {
+    const topology::Ring& ring = replica_.ring();
+    const Bytes offer = Pack(Trimmed{0, {{job.key, pass.brought()}}, ring.self()});
+    for (const NodeId node : ring.Nodes()) {
+      const ProcessId peer = ring.Process(node);
+      if (peer != ring.self() && ring.IsWritten(job.key, node))
+        turn_.Send(peer, offer, turn_.Barrier());
+    }
+  }
+  Drop(job.key);
+}
+
+void PartitionRefill::Send(const Job& job, FillRequest request) {
+  turn_.Send(job.way, IsPeer(job.source) ? Pack(request)
+                                         : Pack(FillElsewhere{job.source, std::move(request)}));
+}
+
+// The sources take turns, so that they work side by side.
+PartitionRefill::Job* PartitionRefill::Begin(RegionId region, Route& route) {
+  const auto is_open = [&](const auto& one) {
+    return one.first.region == region && CountRepeating(one.first, 1) < FillWindow::kRequestsMin;
+  };
+  for (;;) {
+    auto next = std::find_if(offers_.upper_bound(route.last_source), offers_.end(), is_open);
+    if (next == offers_.end()) next = std::ranges::find_if(offers_, is_open);
+    if (next == offers_.end()) return nullptr;
+    const ProcessId source = route.last_source = next->first;
+    const auto [key, dots] = *next->second.begin();
+    Drop(key);
+    if (!IsWhole(key) || replica_.log().Seen(key).Covers(dots)) continue;
+    sources_.emplace(key, source);
+    jobs_.push_back(
+        {key, source, IsPeer(source) ? source : route.gateway, {replica_, key, last_id_}});
+    return &jobs_.back();
+  }
+}
+
+PartitionRefill::Job* PartitionRefill::NextToAsk(RegionId region, Route& route, bool is_urgent) {
+  std::size_t intervals = 0;
+  for (Job& job : jobs_) {
+    if (job.source.region != region || job.repeats >= kRepeatsOfSilentSource) continue;
+    if (job.stream.WantsCredit(route.usual_pages)) return &job;
+    intervals += job.intervals;
+    if (intervals > kRefillIntervalsMax && !is_urgent) return nullptr;
+  }
+  return Begin(region, route);
+}
+
+void PartitionRefill::Pump(Moment now, RegionId region, Route& route) {
+  std::size_t in_all = 0;
+  std::size_t under_way = 0;
+  for (const Job& job : jobs_) {
+    if (job.repeats >= kRepeatsOfSilentSource) continue;
+    in_all += job.stream.under_way();
+    if (job.source.region == region) under_way += job.stream.under_way();
+  }
+  for (;; ++in_all, ++under_way) {
+    const bool is_urgent = under_way < FillWindow::kRequestsMin;
+    if (!is_urgent && in_all >= route.window.memory_limit()) return;
+    if (const Instant at = route.window.NextRequestAt(under_way); at > now.monotonic) {
+      next_request_ = std::min(next_request_, at);
+      return;
+    }
+    Job* const job = NextToAsk(region, route, is_urgent);
+    if (job == nullptr) return;
+    if (job->stream.under_way() == 0) job->waits_since = now.monotonic;
+    Send(*job, job->stream.Grant(now.monotonic, route.window));
+  }
 }
 
 void PartitionRefill::Pump(Moment now) {
-  std::size_t under_way = 0;
-  std::map<RegionId, std::size_t> under_way_to;
-  for (const auto& [key, job] : jobs_) {
-    if (job.id == 0) continue;
-    ++under_way;
-    ++under_way_to[job.source.region];
-  }
-  std::size_t intervals_before = 0;
-  const auto turn_of = [&](const Job& job) {
-    if (under_way < FillWindow::kRequestsMin) return Instant{};
-    const FillWindow& window = windows_[job.source.region];
-    const bool has_room = window.limit() > FillWindow::kRequestsMin &&
-                          under_way < window.memory_limit() &&
-                          intervals_before <= kRefillIntervalsMax;
-    return has_room ? window.NextRequestAt(under_way_to[job.source.region]) : kNever;
-  };
   next_request_ = kNever;
-  for (const bool has_begun : {true, false}) {
-    for (auto& [key, job] : jobs_) {
-      if (job.has_begun != has_begun) continue;
-      const Instant turn = job.id == 0 ? turn_of(job) : kNever;
-      intervals_before += job.intervals;
-      if (turn > now.monotonic) {
-        next_request_ = std::min(next_request_, turn);
-        continue;
-      }
-      Ask(now, job);
-      ++under_way;
-      ++under_way_to[job.source.region];
-    }
-  }
-  if (jobs_.empty()) windows_.clear();  // The links may have changed before the next refill.
-  if (!jobs_.empty() || !ended_.empty()) next_ = std::min(next_, now.monotonic + kRefillTick);
+  for (auto& [region, route] : routes_) Pump(now, region, route);
+  if (sources_.empty()) routes_.clear();  // The links may have changed before the next refill.
+  if (!sources_.empty() || !ended_.empty()) next_ = std::min(next_, now.monotonic + kRefillTick);
 }
 
-// Paused passes would otherwise find out two at a time that their source is gone.
-void PartitionRefill::DropJobsOfSilentSources(Moment now) {
-  std::set<ProcessId> silent;
-  for (const auto& [key, job] : jobs_) {
-    if (job.tries >= kTriesOfSource) silent.insert(job.source);
+// While earlier requests are still being answered, this one only waits in a queue.
+bool PartitionRefill::IsOverdue(Moment now, const Job& job) const {
+  if (job.stream.under_way() == 0 || job.stream.HasNext()) return false;
+  const Route& route = routes_.at(job.source.region);
+  const bool is_overtaken = route.answered_until > job.stream.asked_at() + kOvertakenBy;
+  const Instant since = is_overtaken ? job.waits_since : std::max(job.waits_since, route.heard_at);
+  return now.monotonic >= since + kFirstPatience * (job.repeats + 1);
+}
+
+void PartitionRefill::RepeatOverdue(Moment now) {
+  std::set<ProcessId> lost;
+  for (Job& job : jobs_) {
+    if (!IsOverdue(now, job)) continue;
+    if (job.repeats == kRepeatsOfRequest) {
+      lost.insert(job.source);
+      continue;
+    }
+    if (job.repeats++ == 0) routes_.at(job.source.region).window.OnTimeout();
+    if (!IsPeer(job.source)) job.way = GatewayAfter(replica_.ring().region(), job.way);
+    job.waits_since = now.monotonic;
+    Send(job, job.stream.Repeat(now.monotonic));
   }
-  std::erase_if(jobs_, [&](const auto& one) {
-    const Job& job = one.second;
-    if (job.id == 0) return job.has_begun && silent.contains(job.source);
-    return job.tries == kTriesOfRequest && now.monotonic >= job.ask_again;
-  });
+  if (lost.empty()) return;
+  for (const auto& [key, source] : std::map(sources_)) {
+    if (lost.contains(source)) Drop(key);
+  }
 }
 
 void PartitionRefill::Tick(Moment now) {
+  TakeNext(now);
   if (now.monotonic >= next_request_) Pump(now);
   if (now.monotonic < next_) return;
   next_ = kNever;
   std::erase_if(ended_, [&](const auto& one) { return one.second.first <= now.monotonic; });
-  DropJobsOfSilentSources(now);
-  for (auto& [key, job] : jobs_) {
-    if (job.id != 0 && now.monotonic >= job.ask_again) Ask(now, job);
-  }
+  RepeatOverdue(now);
   Pump(now);
 }
 
+Instant PartitionRefill::NextDeadline() const {
+  const bool has_page =
+      std::ranges::any_of(jobs_, [](const Job& job) { return job.stream.IsReady(); });
+  return has_page && MayWrite() ? Instant{} : std::min(next_, next_request_);
+}
+
+bool PartitionRefill::IsMoving(Moment now, ProcessId source) const {
+  return HasStreams() && now.monotonic - moved_at_ < kRefillIsStuckAfter &&
+         !replica_.IsReadOnly() &&
+         CountRepeating(source, IsPeer(source) ? 1 : kRepeatsOfLostSource) == 0;
+}
+
+RefillReport PartitionRefill::Report(Moment now) const {
+  if (!HasStreams()) return {};
+  std::map<ProcessId, std::vector<crdt::PartitionKey>> by_source;
+  for (const auto& [key, source] : sources_) by_source[source].push_back(key);
+  RefillReport report{{}, remote_bytes_};
+  for (auto& [source, keys] : by_source) {
+    if (IsMoving(now, source)) report.under_way.push_back({source, std::move(keys)});
+  }
+  return report;
+}
+
+bool PartitionRefill::ComesFromPeer(Moment now, crdt::PartitionKey key) const {
+  const auto source = sources_.find(key);
+  return source != sources_.end() && IsPeer(source->second) && IsMoving(now, source->second);
+}
+
+const crdt::SeenVector* PartitionRefill::Arriving(Moment now, crdt::PartitionKey key) const {
+  const auto job = std::ranges::find(jobs_, key, &Job::key);
+  const bool arrives =
+      job != jobs_.end() && job->repeats < kRepeatsOfSilentSource && IsMoving(now, job->source);
+  return arrives ? &job->stream.pass().brought() : nullptr;
+}
+
 void PartitionRefill::Describe(Moment, api::Report& report) const {
-  report.Show({"refilling"}, jobs_.size());
+  report.Show({"refilling"}, sources_.size());
   report.Gauge(
       "partitions_refilling",
-      "Partitions that lack what others have trimmed, and are compared with them row by row.",
-      jobs_.size());
-  report.Counter("partitions_refilled_total",
-                 "Completed row-by-row comparisons of partitions that lacked trimmed log entries.",
-                 refilled_);
+      "Partitions that lack a large backlog or trimmed log entries, and get them in pages.",
+      sources_.size());
+  report.Counter(
+      "partitions_refilled_total",
+      "Completed passes over partitions that lacked a large backlog or trimmed log entries.",
+      refilled_);
 }
 
 }  // namespace meridian::local

@@ -8,67 +8,114 @@
 // ring, or of another region by way of the gateways. The copy serves meanwhile, as any that lags.
 // Nothing of this is on disk: who still lacks the dots is told so again.
 //
-// A pass has one request out at a time. Two passes always run, and from another region as many as
-// its FillWindow allows. Those that have begun go first, and pause when the window shrinks.
+// A large backlog comes the same way (repair/page_choice.h). One replica takes a partition from
+// another region, and then offers it to its peers.
+//
+// The sources of each region share a FillWindow. The oldest passes get all the credit that they can
+// use, so few partitions are under way at once.
 
 #pragma once
 
-#include <algorithm>
+#include <functional>
+#include <list>
 #include <map>
 
 #include "local/messages/collection_messages.h"
+#include "local/messages/feed_messages.h"
 #include "local/part.h"
-#include "local/transfer/fill_pass.h"
-#include "local/transfer/fill_window.h"
+#include "local/repair/catch_up.h"
+#include "local/transfer/page_stream.h"
 
 namespace meridian::local {
 
 // So long the audit may not put back what a pass has spoken of: it may have judged before that.
 inline constexpr Duration kRepairsWaitAfterRefill = std::chrono::seconds(20);
 
-class PartitionRefill final : public Part {
+struct PartitionRefillOptions {
+  std::size_t window_bytes = FillWindow::kBytesMax;         // All windows share these.
+  std::function<bool()> is_stalled = [] { return false; };  // Then pages wait.
+};
+
+class PartitionRefill final : public Part, public PagesUnderWay {
  public:
-  // Both must outlive this object.
-  PartitionRefill(Turn& turn, Replica& replica) : turn_(turn), replica_(replica) {}
+  // Both references must outlive this object.
+  PartitionRefill(Turn& turn, Replica& replica, PartitionRefillOptions options = {})
+      : turn_(turn), replica_(replica), options_(std::move(options)) {}
 
   // Call this each time the node begins.
   void Start(Actor actor);
-  // `from` is the source itself, or a gateway that leads to it.
+  // In both, `from` is the source itself, or a gateway that leads to it.
   void OnTrimmed(Moment now, ProcessId from, const Trimmed& trimmed);
-  // Makes the reads of a page that answers a request of this object.
-  void RehearsePage(const FillRows& rows) const;
-  // False, with the rows untouched, when they answer no request of this object.
-  bool OnRows(Moment now, ProcessId source, FillRows& rows);
+  // Returns false if the rows are not awaited.
+  bool OnRows(Moment now, ProcessId from, ProcessId source, FillRows& rows);
+  // Whether an answer is for this part, and not for PartitionReceiver.
+  static bool HasAsked(const FillRows& rows) { return (rows.id & kOwnIds) != 0; }
+
+  // These three keep logs from sending what pages are about to. They say nothing before format 5,
+  // or of passes that are stuck.
+  RefillReport Report(Moment now) const;
+  bool ComesFromPeer(Moment now, crdt::PartitionKey key) const override;
+  const crdt::SeenVector* Arriving(Moment now, crdt::PartitionKey key) const override;
 
   void FollowView(Moment) override;
   void Tick(Moment now) override;
-  Instant NextDeadline() const override { return std::min(next_, next_request_); }
+  Instant NextDeadline() const override;
   void Describe(Moment now, api::Report& report) const override;
 
  private:
+  static constexpr std::uint64_t kOwnIds = std::uint64_t{1} << 31;
   struct Job {
+    crdt::PartitionKey key;
     ProcessId source;
     ProcessId way;  // the source, or a gateway
-    FillPass pass;
-    std::uint64_t id = 0;  // of the request that is out; 0: it waits for its turn
-    int tries = 0;
-    Instant ask_again{};
-    bool has_begun = false;
-    FillWindow::Request request{};
+    PageStream stream;
+    int repeats = 0;
+    Instant waits_since{};
     std::size_t intervals = 0;  // The partition's seen vector had so many after the last page.
   };
+  // The way to the sources of one region.
+  struct Route {
+    FillWindow window;
+    ProcessId gateway = {};  // This one was heard last.
+    ProcessId last_source = {};
+    std::size_t usual_pages = 1;
+    Instant heard_at = {};
+    Instant answered_until = {};  // The newest request that has been answered left then.
+  };
+  using Jobs = std::list<Job>;
+  using Offers = std::map<crdt::PartitionKey, crdt::SeenVector>;
+
   bool IsWhole(crdt::PartitionKey key) const;
-  void DropJobsOfSilentSources(Moment now);
+  bool IsPeer(ProcessId source) const { return source.region == replica_.ring().self().region; }
+  bool HasStreams() const { return replica_.ring().Supports(Capability::kPageStreams); }
+  bool MayWrite() const { return !replica_.IsReadOnly() && !options_.is_stalled(); }
+  // Counts the source's passes whose request has been repeated at least so often.
+  std::size_t CountRepeating(ProcessId source, int repeats) const;
+  bool IsMoving(Moment now, ProcessId source) const;
+  bool GivesWay(crdt::PartitionKey key, ProcessId present, ProcessId offered) const;
+  void Drop(crdt::PartitionKey key);
+  void TakeNext(Moment now);
+  void Finish(Moment now, const Job& job);
   void Pump(Moment now);
-  void Ask(Moment now, Job& job);
+  void Pump(Moment now, RegionId region, Route& route);
+  Job* NextToAsk(RegionId region, Route& route, bool is_urgent);
+  Job* Begin(RegionId region, Route& route);
+  void Send(const Job& job, FillRequest request);
+  bool IsOverdue(Moment now, const Job& job) const;
+  void RepeatOverdue(Moment now);
 
   Turn& turn_;
   Replica& replica_;
-  std::map<crdt::PartitionKey, Job> jobs_;
+  PartitionRefillOptions options_;
+  std::map<crdt::PartitionKey, ProcessId> sources_;  // Each of these is either offered or a job.
+  std::map<ProcessId, Offers> offers_;
+  Jobs jobs_;                                                         // The oldest is first.
   std::map<crdt::PartitionKey, std::pair<Instant, FillPass>> ended_;  // kept until then
-  std::map<RegionId, FillWindow> windows_;
+  std::map<RegionId, Route> routes_;
   std::uint64_t last_id_ = 0;
   std::uint64_t refilled_ = 0;
+  std::uint64_t remote_bytes_ = 0;
+  Instant moved_at_{};
   Instant next_ = kNever;
   Instant next_request_ = kNever;
 };

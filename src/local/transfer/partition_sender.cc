@@ -2,39 +2,29 @@
 
 #include <algorithm>
 
-#include "base/fail_stop.h"
-#include "base/hash.h"
-#include "local/replica/partition_range.h"
+#include "local/repair/page_choice.h"
 
 namespace meridian::local {
 namespace {
 
-// Who lacks less than one dot in so many is served from the log: random reads, but few.
-constexpr std::uint64_t kFewOf = 8;
+// A cursor lasts for at least this long after its last request.
+constexpr Duration kCursorLifetime = std::chrono::seconds(60);
+constexpr Duration kVerifierPoll = std::chrono::milliseconds(2);
+// A page may follow these in the same turn.
+constexpr std::size_t kDotsTriedFromLog = 512;
 // Rows looked at for one answer, when the asker has most of them.
 constexpr std::size_t kRowsLookedAt = 4096;
 // A gentle piece is a part of a whole one, so that the turn of who takes it in, which serves
 // clients as well, is over within a millisecond.
 constexpr std::size_t kPiecesOfWhole = 8;
 
-bool HasAll(const crdt::SeenVector& seen, const crdt::Row& row) {
-  if (seen.empty() || row.versions.empty()) return false;
-  return std::ranges::all_of(
-      row.versions, [&](const crdt::Version& version) { return seen.Contains(version.dot); });
-}
-
-KnownRow Known(ByteView storage_key, const crdt::Row& row) {
-  KnownRow known{{HashOf(storage_key)}, {}};
-  for (const crdt::Version& version : row.versions) known.shown.push_back(version.dot);
-  return known;
-}
-
 // A message between regions is bounded. Gateways ship such rows in pieces.
 void WithholdLargeRows(FillRows& answer) {
   constexpr std::size_t kRowBytesMost = std::size_t{5} << 20;  // more than any one value
   std::erase_if(answer.rows, [&](const crdt::RowUpdate& update) {
     if (update.ApproximateBytes() <= kRowBytesMost) return false;
-    if (answer.page) answer.page->known.push_back(Known(crdt::StorageKey(update.key), update.row));
+    if (answer.page)
+      answer.page->known.push_back(KnownRowOf(crdt::StorageKey(update.key), update.row));
     return true;
   });
   if (!answer.page && answer.rows.empty()) answer.more = false;
@@ -43,99 +33,155 @@ void WithholdLargeRows(FillRows& answer) {
 }  // namespace
 
 void PartitionSender::OnAsk(ProcessId from, const FillRequest& ask, bool sound) {
-  if (!replica_.log().Holds(ask.key)) return;
-  const bool gently = from.role == Role::kNode && ring_.GainsPartition(ask.key, {from.number});
-  turn_.Send(from, Pack(AnswerTo(ask, sound, gently)));
+  Accept(from, std::nullopt, ask, sound);
 }
 
 void PartitionSender::OnAsk(ProcessId gateway, const FillElsewhere& ask) {
-  const crdt::PartitionKey key = ask.request.key;
-  if (!replica_.log().Holds(key) || replica_.Lacks(key)) return;
-  FillRows answer = AnswerTo(ask.request, true, false);
-  WithholdLargeRows(answer);
-  turn_.Send(gateway, Pack(FilledElsewhere{ask.peer, std::move(answer)}), turn_.Barrier());
+  Accept(ask.peer, gateway, ask.request, true);
 }
 
-FillRows PartitionSender::AnswerTo(const FillRequest& ask, bool sound, bool gently) {
-  FillRows answer{.id = ask.id, .key = ask.key, .sound = sound};
+void PartitionSender::Accept(ProcessId asker, std::optional<ProcessId> gateway,
+                             const FillRequest& ask, bool sound) {
+  if (!replica_.log().Holds(ask.key)) return;
+  const Asker name{asker, ask.key};
+  Cursor& cursor = cursors_[name];
+  const bool is_single = ask.stream.empty();
+  if (!is_single && ask.stream.number < cursor.stream) return;
+  if (is_single || ask.stream.number > cursor.stream) cursor = {ask.stream.number, cursor.gate};
+  if ((is_single || ask.stream.opens) && !std::exchange(cursor.was_opened, true)) {
+    cursor.ask = ask;
+    cursor.sound = sound;
+  }
+  cursor.last_id = std::max(cursor.last_id, is_single ? ask.id : ask.stream.last_id);
+  cursor.gateway = gateway;
+  cursor.is_idle = false;
+  if (!cursor.IsDue()) {
+    std::erase(due_, name);
+  } else if (std::ranges::find(due_, name) == due_.end()) {
+    due_.push_back(name);
+  }
+  AnswerNext();
+}
+
+bool PartitionSender::IsReady(const Cursor& cursor) const {
+  return !cursor.gate.IsWaiting(turn_) && cursor.unverified.empty();
+}
+
+void PartitionSender::AnswerNext() {
+  const auto next =
+      std::ranges::find_if(due_, [&](const Asker& one) { return IsReady(cursors_.at(one)); });
+  if (next == due_.end()) return;
+  const Asker name = *next;
+  due_.erase(next);
+  Cursor& cursor = cursors_.at(name);
+  Answer(name.first, cursor);
+  if (cursor.IsDue()) {
+    due_.push_back(name);
+  } else if (cursor.stream == 0) {
+    cursors_.erase(name);
+  }
+}
+
+void PartitionSender::Answer(ProcessId asker, Cursor& cursor) {
+  const FillRequest& ask = *cursor.ask;
+  if (!replica_.log().Holds(ask.key) || (cursor.gateway && replica_.Lacks(ask.key)))
+    return cursor.ask.reset();
+  const bool gently = !cursor.gateway && ring_.GainsPartition(ask.key, {asker.number});
   const std::size_t parts = gently ? kPiecesOfWhole : 1;
-  const Piece piece{bytes_per_answer_ / parts, kRowsLookedAt / parts};
-  const std::uint64_t dangling = dangling_;
-  if (!FillFromLog(ask, piece, answer) && !turn_.HasMissed()) FillFromData(ask, piece, answer);
-  if (turn_.HasMissed()) {
-    dangling_ = dangling;
-  } else {
-    rows_sent_ += answer.rows.size();
-  }
-  return answer;
-}
-
-void PartitionSender::FillFromData(const FillRequest& ask, const Piece& piece, FillRows& answer) {
-  const PartitionRange range = PartitionRange::Of(ask.key, ring_.topology().partition_bits);
-  const Bytes from = ask.after.empty() ? range.begin : std::max(range.begin, ask.after + '\0');
-  FillPage page;
-  page.seen = replica_.log().Seen(ask.key);
-  page.floor = replica_.log().Floor(ask.key);
-  answer.more = true;
-  std::size_t bytes = 0;
-  std::size_t looked_at = 0;
-  OrStop(turn_.Scan(Column::kData, from, range.end, [&](const Entry& entry) {
-    Result<crdt::Row> row = crdt::DecodeRow(entry.value);
-    crdt::RowUpdate update{OrStop(crdt::ParseStorageKey(entry.key)), {}, {}};
-    if (!row) {
-      ++dangling_;  // another node has it; the audit mends this copy
-      page.is_whole = false;
-    } else if (HasAll(ask.seen, *row)) {
-      page.known.push_back(Known(entry.key, *row));
-    } else {
-      update.row = std::move(*row);
-      bytes += update.ApproximateBytes();
-      answer.rows.push_back(std::move(update));
-    }
-    if (bytes < piece.bytes && ++looked_at < piece.rows_looked_at) return true;
-    page.to = Bytes(entry.key);
-    return false;
-  }));
-  const bool has_old_rows = !turn_.HasMissed() && !ask.seen.Common(page.floor).empty();
-  if (has_old_rows && HasLostRows(ask.key, ask.after, page.to)) page.is_whole = false;
-  answer.page = std::move(page);
-}
-
-// Of the leaves that begin in the page. A row that this disk has lost would pass for a collected
-// one, and go at the asker too; but the tree still counts it.
-bool PartitionSender::HasLostRows(crdt::PartitionKey key, const Bytes& after,
-                                  const Bytes& to) const {
-  const auto leaf_behind = [&](const Bytes& row) {
-    return crdt::LeafOf(OrStop(crdt::ParseStorageKey(row)).token(),
-                        ring_.topology().partition_bits) +
-           1;
+  const PageSize size{bytes_per_answer_ / parts, kRowsLookedAt / parts};
+  FillRows answer{
+      .id = ask.id, .key = ask.key, .sound = cursor.sound && !replica_.log().IsIncomplete(ask.key)};
+  PageReading reading;
+  const auto read = [&] {
+    if (ReadLog(ask, size, answer, reading) || turn_.HasMissed()) return;
+    const LeafSet skipped = cursor.skipper.Skippable(replica_, ask);
+    if (!turn_.HasMissed()) reading = ReadPage(replica_, ask, skipped, size, answer);
   };
-  const std::size_t end = to.empty() ? crdt::MerkleTree::kLeaves : leaf_behind(to);
-  for (std::size_t leaf = crdt::ParseStorageKey(after) ? leaf_behind(after) : 0; leaf < end;
-       ++leaf) {
-    const PartitionTrees& trees = replica_.trees();
-    const bool is_empty = trees.LeafMatches(key, leaf, {});
-    if (!is_empty && !trees.LeafMatches(key, leaf, trees.Recount(key, leaf))) return true;
+  if (!cursor.gate.Try(turn_, read)) return;
+  rows_read_ += reading.rows;
+  cursor.unverified = std::move(reading.unverified);
+  if (!cursor.unverified.empty()) return;
+  dangling_ += reading.unreadable;
+  Send(asker, cursor, std::move(answer));
+}
+
+void PartitionSender::Send(ProcessId asker, Cursor& cursor, FillRows answer) {
+  rows_sent_ += answer.rows.size();
+  if (answer.page && !answer.page->to.empty()) {
+    cursor.ask->after = answer.page->to;
+    ++cursor.ask->id;
+  } else {
+    cursor.ask.reset();
+    cursor.skipper = {};
   }
-  return false;
+  if (!cursor.gateway) return turn_.Send(asker, Pack(answer));
+  WithholdLargeRows(answer);
+  turn_.Send(*cursor.gateway, Pack(FilledElsewhere{asker, std::move(answer)}), turn_.Barrier());
+}
+
+// What was asked in this ring was asked in the view before.
+void PartitionSender::FollowView(Moment) {
+  std::erase_if(cursors_, [](const auto& one) { return !one.second.gateway; });
+  std::erase_if(due_, [&](const Asker& one) { return !cursors_.contains(one); });
+}
+
+void PartitionSender::PollVerifier() {
+  for (const Asker& name : due_) {
+    Bytes& row = cursors_.at(name).unverified;
+    if (row.empty()) continue;
+    replica_.verifier().Hurry();
+    if (replica_.verifier().WhyAbsent(name.second, row) != RowAbsence::kUnknown) row.clear();
+  }
+}
+
+void PartitionSender::Sweep() {
+  std::erase_if(due_, [&](const Asker& one) { return cursors_.at(one).is_idle; });
+  std::erase_if(cursors_, [](const auto& one) { return one.second.is_idle; });
+  for (auto& [name, cursor] : cursors_) cursor.is_idle = true;
+}
+
+// The sweep needs no deadline, because other parts tick often enough.
+void PartitionSender::Tick(Moment now) {
+  if (now.monotonic >= next_sweep_) {
+    next_sweep_ = now.monotonic + kCursorLifetime;
+    Sweep();
+  }
+  if (now.monotonic >= next_poll_) {
+    next_poll_ = now.monotonic + kVerifierPoll;
+    PollVerifier();
+  }
+  AnswerNext();
+}
+
+Instant PartitionSender::NextDeadline() const {
+  Instant next = kNever;
+  for (const Asker& name : due_) {
+    const Cursor& cursor = cursors_.at(name);
+    if (IsReady(cursor)) return Instant{};
+    if (!cursor.unverified.empty()) next = next_poll_;
+  }
+  return next;
 }
 
 // False when that is not the way: much is missing, or something that no log has any more. Then the
 // asker may show what was collected since.
-bool PartitionSender::FillFromLog(const FillRequest& ask, const Piece& piece, FillRows& answer) {
+bool PartitionSender::ReadLog(const FillRequest& ask, PageSize size, FillRows& answer,
+                              PageReading& reading) const {
   if (!ask.after.empty()) return false;
   const crdt::SeenVector& seen = replica_.log().Seen(ask.key);
   const crdt::SeenVector missing = seen.Without(ask.seen);
-  if (!ask.passed && missing.Count() >= seen.Count() / kFewOf) return false;
+  if (!ask.passed && PageChoice(replica_, size.bytes).IsDense(ask.key, missing)) return false;
   if (missing.empty()) return true;
+  if (!ask.passed && replica_.log().FirstTrimmed(ask.key, missing, kDotsTriedFromLog)) return false;
   PartitionLog::Slice slice;
-  replica_.log().Read(ask.key, missing, piece.bytes, slice);
+  replica_.log().Read(ask.key, missing, size.bytes, slice,
+                      ask.passed ? PartitionLog::kDotsPerRead : kDotsTriedFromLog);
   for (crdt::PartitionSeen& trimmed : slice.trimmed) answer.trimmed = std::move(trimmed.seen);
   if (!ask.passed && !answer.trimmed.empty()) {
     answer.trimmed = {};
     return false;
   }
-  dangling_ += slice.dangling;
+  reading = {slice.rows.size(), slice.dangling, {}};
   answer.rows = std::move(slice.rows);
   // Without rows the next answer would be the same. Then what is left may be on another node only.
   answer.more = slice.more && !answer.rows.empty();
@@ -145,6 +191,8 @@ bool PartitionSender::FillFromLog(const FillRequest& ask, const Piece& piece, Fi
 
 void PartitionSender::Describe(Moment, api::Report& report) const {
   report.Counter("fill_rows_sent_total", "Rows sent to bootstrap other nodes.", rows_sent_);
+  report.Counter("fill_rows_read_total",
+                 "Rows read to fill other nodes, whether they lacked them or not.", rows_read_);
 }
 
 }  // namespace meridian::local

@@ -11,10 +11,7 @@ namespace meridian::sim {
 namespace {
 
 // Remove an entry when its work is bounded. Do not add any.
-constexpr std::array<Step, 8> kUnboundedSteps = {{
-    // PartitionSender::HasLostRows recounts each leaf that begins in the page.
-    {Step::Kind::kMessage, local::FillRequest::kNumber},
-    {Step::Kind::kMessage, local::FillElsewhere::kNumber},
+constexpr std::array<Step, 6> kUnboundedSteps = {{
     // A repair recounts the leaf of each row that it restores, and each leaf that it adopts.
     {Step::Kind::kMessage, local::AuditRows::kNumber},
     {Step::Kind::kMessage, local::AuditRestore::kNumber},

@@ -150,6 +150,29 @@ Bytes TakeFloorFirst(const Bytes& body) {
   return local::Pack(*rows);
 }
 
+Bytes SkipChangedLeaves(const Bytes& body) {
+  std::optional<local::FilledElsewhere> filled = UnpackIf<local::FilledElsewhere>(body);
+  if (!filled || filled->answer.streamed.skipped.empty()) return body;
+  filled->answer.streamed.skipped.Add({1, crdt::MerkleTree::kLeaves});
+  return local::Pack(*filled);
+}
+
+Bytes SkipTombstones(const Bytes& body) {
+  std::optional<local::FilledElsewhere> filled = UnpackIf<local::FilledElsewhere>(body);
+  if (!filled || filled->answer.streamed.skipped.empty()) return body;
+  std::erase_if(filled->answer.rows, [](const crdt::RowUpdate& update) {
+    return crdt::SumsOf(crdt::StorageKey(update.key), update.row) == crdt::Sums{};
+  });
+  return local::Pack(*filled);
+}
+
+Bytes SpliceStreams(const Bytes& body) {
+  std::optional<local::FilledElsewhere> filled = UnpackIf<local::FilledElsewhere>(body);
+  if (!filled || filled->answer.streamed.after.empty() || filled->answer.rows.empty()) return body;
+  filled->answer.rows.erase(filled->answer.rows.begin());
+  return local::Pack(*filled);
+}
+
 Bytes HideVotes(const Bytes& body) {
   if (std::optional<local::VoteCall> vote = UnpackIf<local::VoteCall>(body)) {
     if (vote->kind != local::VoteCall::Kind::kPromise) return body;

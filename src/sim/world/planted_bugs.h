@@ -79,6 +79,13 @@ Bytes KeepDeleted(const Bytes& body, const SimStorage& disk);
 // seen before they came.
 Bytes TakeFloorFirst(const Bytes& body);
 
+// A page from another region that skips any leaf claims to have skipped them all.
+Bytes SkipChangedLeaves(const Bytes& body);
+// Such a page lacks the rows without a value, which no Merkle sum shows.
+Bytes SkipTombstones(const Bytes& body);
+// A later page of a stream lacks its first row, as if it began behind a page that was lost.
+Bytes SpliceStreams(const Bytes& body);
+
 // Who promises says that it has voted for nothing yet.
 Bytes HideVotes(const Bytes& body);
 

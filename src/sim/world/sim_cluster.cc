@@ -32,6 +32,9 @@ Bytes (*AlterationOf(Plant plant))(const Bytes&) {
     case Plant::kEraseAtCut:
     case Plant::kCloseInOneRound: return CloseInOneRound;
     case Plant::kAddPages: return AddPages;
+    case Plant::kSkipChangedLeaves: return SkipChangedLeaves;
+    case Plant::kSkipTombstones: return SkipTombstones;
+    case Plant::kSpliceStreams: return SpliceStreams;
     case Plant::kFloorFirst: return TakeFloorFirst;
     case Plant::kHideVotes: return HideVotes;
     case Plant::kHidePromises: return HidePromises;
@@ -324,6 +327,7 @@ node::RingNodeOptions SimCluster::OptionsOf(ProcessId process, const topology::T
   options.chance = HashOf(ToString(process), ++starts_);
   options.checkpoint_interval = options_.checkpoint_interval;
   options.catch_up.interval = options_.catch_up_interval;
+  options.receiver.bytes_per_answer = options_.page_bytes;
   options.audit = options_.audit;
   options.partition_handoff.erase_at_once = options_.erase_at_once;
   options.stable_cut.interval = options_.cut_interval;

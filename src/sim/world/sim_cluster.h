@@ -26,32 +26,35 @@ namespace meridian::sim {
 // A bug to plant, for the test of the checkers.
 enum class Plant {
   kNothing,
-  kAckBeforeSync,     // machines are told that writes are durable before they are
-  kReuseIncarnation,  // a node that lost its tail comes back under the incarnation it had
-  kSeenFromContext,   // replicas mark as seen what a row's context covers
-  kLoseRows,          // replicas acknowledge rows that they did not get
-  kDropVersions,      // replicas mark writes as seen that they do not keep
-  kHideRows,          // replicas that are asked for a row say that they have none
-  kAlterViews,        // nodes of a region have two views of one number
-  kForgetEnds,        // nodes are not told when a forwarded request is another's to do
-  kKeepRows,          // rows of partitions that were handed on stay on the disk
-  kKeepLogRows,       // the same of log rows
-  kKeepTrees,         // of pieces of trees
-  kKeepNotes,         // of what a disk notes of partitions: what it saw, what fills, what leaves
-  kDeleteUnread,      // a delete without a context covers what the asked node's copy has, no more
-  kDeleteAgain,       // a member's removal is done once more, and covers what nobody had observed
-  kDenyPlain,         // a plain write that is perhaps done is answered as not done
-  kDenyTyped,         // the same for counters, sets and maps
-  kDenyConditional,   // the same for conditional writes
-  kDenyTransactions,  // the same for transactions
-  kForgetIds,         // increments reach nodes without their ids
-  kAddVersionsUp,     // whoever reads a cell takes its versions for parts of it
-  kSeeTheFuture,      // the audit between regions takes what is on its way for lost
-  kAckWithoutList,    // gateways acknowledge rows of partitions that nobody there is to hold
-  kCountOneLayout,    // while partitions move, nodes that gain them acknowledge what they drop
-  kAddPages,          // pages that fill a partition replace nothing of what is there
-  kKeepDeleted,       // a region that returns takes the floor, and keeps what it showed
-  kFloorFirst,        // a fill takes the floor before any row has come
+  kAckBeforeSync,      // machines are told that writes are durable before they are
+  kReuseIncarnation,   // a node that lost its tail comes back under the incarnation it had
+  kSeenFromContext,    // replicas mark as seen what a row's context covers
+  kLoseRows,           // replicas acknowledge rows that they did not get
+  kDropVersions,       // replicas mark writes as seen that they do not keep
+  kHideRows,           // replicas that are asked for a row say that they have none
+  kAlterViews,         // nodes of a region have two views of one number
+  kForgetEnds,         // nodes are not told when a forwarded request is another's to do
+  kKeepRows,           // rows of partitions that were handed on stay on the disk
+  kKeepLogRows,        // the same of log rows
+  kKeepTrees,          // of pieces of trees
+  kKeepNotes,          // of what a disk notes of partitions: what it saw, what fills, what leaves
+  kDeleteUnread,       // a delete without a context covers what the asked node's copy has, no more
+  kDeleteAgain,        // a member's removal is done once more, and covers what nobody had observed
+  kDenyPlain,          // a plain write that is perhaps done is answered as not done
+  kDenyTyped,          // the same for counters, sets and maps
+  kDenyConditional,    // the same for conditional writes
+  kDenyTransactions,   // the same for transactions
+  kForgetIds,          // increments reach nodes without their ids
+  kAddVersionsUp,      // whoever reads a cell takes its versions for parts of it
+  kSeeTheFuture,       // the audit between regions takes what is on its way for lost
+  kAckWithoutList,     // gateways acknowledge rows of partitions that nobody there is to hold
+  kCountOneLayout,     // while partitions move, nodes that gain them acknowledge what they drop
+  kAddPages,           // pages that fill a partition replace nothing of what is there
+  kKeepDeleted,        // a region that returns takes the floor, and keeps what it showed
+  kFloorFirst,         // a fill takes the floor before any row has come
+  kSkipChangedLeaves,  // a source skips leaves whose sums differ from the asker's
+  kSkipTombstones,     // a source skips leaves with equal sums, whatever its log says
+  kSpliceStreams,      // a stream goes on although a page is missing
   kCloseInOneRound,  // who answers about a line neither waits for the promise nor tells what it has
   kCutUnasked,       // nodes are told that all hold what only the first primary had seen
   kHideVotes,        // voters that are asked for a promise do not tell what they voted for
@@ -125,6 +128,7 @@ struct ClusterOptions {
   local::NoteBudget notes;
   std::size_t erase_at_once = 4;            // so that what leaves is not gone in one turn
   std::size_t rows_between_saves = 30'000;  // of the scrubber's and the trimmer's places
+  std::size_t page_bytes = local::kUsualPageBytes;
   CacheOptions cache;
   std::uint64_t cache_seed = 0;
   std::size_t row_cache_bytes = local::RowCache::kUsualBytes;

@@ -42,6 +42,7 @@ void GatewayFeed::OnOrder(Moment now, ProcessId gateway, const local::FeedOrder&
   report.number = log.changes();
   report.asked_at_us = order.asked_at_us;
   report.hinted = news.hinted;
+  report.refills = news.refills;
   report.clock_ms = EpochMilliseconds(now.wall);
   report.p99_us = static_cast<std::uint32_t>(
       std::min<Duration::rep>(news.p99.count(), std::numeric_limits<std::uint32_t>::max()));
@@ -69,8 +70,11 @@ void GatewayFeed::AddPartitions(local::SeenReport& report) {
 void GatewayFeed::OnLogRead(ProcessId gateway, const local::LogRead& read) {
   if (replica_.WaitsForRoom(turn_.Barrier())) return;  // it asks another one
   local::PartitionLog::Slice slice;
+  local::PageChoice pages(replica_, page_bytes_);
   for (const crdt::PartitionSeen& wanted : read.wanted) {
     if (slice.more || !replica_.log().Holds(wanted.key)) continue;
+    const bool is_pageable = std::ranges::binary_search(read.pageable, wanted.key);
+    if (is_pageable && pages.Offer(wanted.key, wanted.seen, slice)) continue;
     // Rows from a log with gaps would leave as many gaps in the other region's seen vector.
     if (const auto dot = replica_.log().FirstTrimmed(wanted.key, wanted.seen)) {
       slice.trimmed.push_back({wanted.key, {}});

@@ -16,6 +16,7 @@
 
 #include "local/coordinator/put_coordinator.h"
 #include "local/messages/feed_messages.h"
+#include "local/repair/page_choice.h"
 #include "local/replica/replica.h"
 #include "wan/feed/seen_changes.h"
 
@@ -24,16 +25,18 @@ namespace meridian::wan {
 class GatewayFeed {
  public:
   // All of these must outlive this object.
-  GatewayFeed(const topology::Ring& ring, Turn& turn, local::Replica& replica)
-      : ring_(ring), turn_(turn), replica_(replica) {}
+  GatewayFeed(const topology::Ring& ring, Turn& turn, local::Replica& replica,
+              std::size_t page_bytes = local::kUsualPageBytes)
+      : ring_(ring), turn_(turn), replica_(replica), page_bytes_(page_bytes) {}
 
   // What the node knows besides, for the report.
   struct News {
     std::vector<crdt::PartitionKey> hinted;  // with writes that it keeps for others
     Duration p99{};                          // of its clients' requests lately
+    local::RefillReport refills;
   };
   void OnOrder(Moment now, ProcessId gateway, const local::FeedOrder& order,
-               const News& news = {{}, {}});
+               const News& news = {{}, {}, {}});
   void OnLogRead(ProcessId gateway, const local::LogRead& read);
   void Push(Moment now, std::vector<local::PutCoordinator::Minted> minted);
 
@@ -46,6 +49,7 @@ class GatewayFeed {
   const topology::Ring& ring_;
   Turn& turn_;
   local::Replica& replica_;
+  std::size_t page_bytes_;
   struct Order {
     Instant renewed;
     BatchId answered_after;  // what the last report waits for

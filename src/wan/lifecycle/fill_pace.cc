@@ -14,8 +14,9 @@ void FillPace::OnBeat(Duration p99, bool is_filling) {
   if (!is_filling) {
     usual_ = usual_ == Duration{} ? p99 : (3 * usual_ + p99) / 4;
     rate_ = kFirst;
-    return;
   }
+  if (p99 == Duration{}) rate_ = kMost;
+  if (!is_filling || p99 == Duration{}) return;
   if (usual_ == Duration{}) usual_ = p99;
   if (p99 <= 2 * usual_ + kUnfelt) {
     rate_ = std::min(rate_ + rate_ / 4, kMost);

@@ -1,7 +1,9 @@
-// How fast a region reads its old rows for one that joins: as fast as its own clients do not feel.
+// How fast a region sends pages, or old rows to one that joins: as fast as its own clients do not
+// feel.
 //
 //     beat: their p99 is as usual           a quarter faster
 //     beat: it is twice the usual           half as fast
+//     beat: there are no clients            as fast as it may
 //
 // What is usual is learned while nobody is filled. Filling that has been slowed down as far as it
 // may be is not what makes clients wait, and then what they see counts as usual.

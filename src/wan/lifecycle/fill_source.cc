@@ -12,6 +12,11 @@ constexpr Duration kFillPatience = std::chrono::seconds(4);
 void FillSource::Choose(Moment now, const std::vector<Candidate>& alive, std::uint64_t missing) {
   if (missing != missing_) changed_ = now.monotonic;
   missing_ = missing;
+  const auto named = std::ranges::find_if(alive, &Candidate::is_named);
+  if (named != alive.end() && current_ != named->id && !tried_.contains(named->id)) {
+    current_ = named->id;
+    changed_ = now.monotonic;
+  }
   if (current_) {
     const bool is_alive = std::ranges::find(alive, *current_, &Candidate::id) != alive.end();
     if (is_alive && now.monotonic - changed_ < kFillPatience) return;

@@ -24,6 +24,7 @@ class FillSource {
   struct Candidate {
     RegionId id;
     Duration round_trip{};
+    bool is_named = false;  // The topology prefers it to the nearest one.
   };
 
   // `alive`: the regions that hold what is to come and can be heard. `missing`: a figure that

@@ -15,6 +15,7 @@
 #include "crdt/partition_key.h"
 #include "crdt/row_update.h"
 #include "local/messages/collection_messages.h"
+#include "local/messages/feed_messages.h"
 #include "local/messages/fill_messages.h"
 #include "local/messages/home_messages.h"
 #include "wan/messages/region_audit_messages.h"
@@ -80,10 +81,12 @@ struct HeldDots {
 
   std::vector<RegionId> origins;
   std::vector<crdt::PartitionSeen> partitions;
+  std::vector<local::RefillsFrom> refills = {};  // These partitions need nothing from logs for now.
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(origins, partitions);
+    codec::Trailing(archive, refills);
   }
 };
 
@@ -361,7 +364,7 @@ struct RegionFillRows {
 
   NodeId from;
   NodeId to;
-  local::FillRows answer;
+  local::OpaqueFillRows answer;
 
   template <class Archive>
   void serialize(Archive& archive) {
@@ -445,7 +448,8 @@ struct RegionHandedOver {
   }
 };
 
-// A part of a message that is too large for one frame (wan/shipping/large_messages.h).
+// A part of a message that is too large for one frame (wan/shipping/large_messages.h), or from
+// format 5 on of a page for which the link has no room.
 struct Fragment {
   static constexpr std::uint8_t kNumber = 98;
 

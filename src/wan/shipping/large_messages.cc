@@ -7,6 +7,8 @@ namespace {
 
 constexpr Duration kFragmentsLookForRoom = std::chrono::milliseconds(5);
 constexpr Duration kNextFragmentWithin = std::chrono::seconds(30);
+constexpr std::size_t kMessagesArrivingMax = 8;  // from one gateway
+constexpr std::size_t kEarlyFragmentsMax = 16;
 
 bool IsRepeatedState(ByteView body) {
   const auto number = static_cast<std::uint8_t>(body[0]);
@@ -62,21 +64,31 @@ void LargeMessages::Split(Instant now, const LinkGauge& links, std::vector<Outgo
 std::optional<LargeMessages::Joined> LargeMessages::Join(Instant now, ProcessId from,
                                                          const Fragment& fragment) {
   if (fragment.size > options_.joined_bytes_max) return std::nullopt;
-  if (fragment.offset == 0) arriving_[from] = {{{}, now}, fragment.id, now};
-  const auto found = arriving_.find(from);
-  if (found == arriving_.end()) return std::nullopt;
-  Arriving& arriving = found->second;
-  Bytes& body = arriving.joined.body;
-  if (fragment.id != arriving.id || fragment.offset != body.size()) return std::nullopt;
+  std::vector<Arriving>& all = arriving_[from];
+  auto arriving = std::ranges::find(all, fragment.id, &Arriving::id);
+  if (arriving == all.end()) {
+    if (all.size() == kMessagesArrivingMax)
+      all.erase(std::ranges::min_element(all, {}, &Arriving::last));
+    arriving = all.insert(all.end(), {{{}, now}, fragment.id, now});
+  }
+  Bytes& body = arriving->joined.body;
+  if (fragment.offset > body.size() && arriving->early.size() < kEarlyFragmentsMax) {
+    arriving->early.emplace(fragment.offset, fragment.bytes);
+  }
+  if (fragment.offset != body.size()) return std::nullopt;
   body += fragment.bytes;
-  arriving.last = now;
+  while (const auto next = arriving->early.extract(body.size())) body += next.mapped();
+  arriving->last = now;
   if (body.size() < fragment.size) return std::nullopt;
-  return std::move(arriving_.extract(found).mapped().joined);
+  Joined joined = std::move(arriving->joined);
+  all.erase(arriving);
+  return joined;
 }
 
 void LargeMessages::Tick(Instant now) {
-  std::erase_if(arriving_,
-                [&](const auto& one) { return now - one.second.last > kNextFragmentWithin; });
+  for (auto& [from, all] : arriving_) {
+    std::erase_if(all, [&](const Arriving& one) { return now - one.last > kNextFragmentWithin; });
+  }
 }
 
 }  // namespace meridian::wan

@@ -54,6 +54,7 @@ class LargeMessages {
     Joined joined;
     std::uint64_t id = 0;
     Instant last;
+    std::map<std::uint64_t, Bytes> early = {};  // These have overtaken another fragment.
   };
 
   bool IsLarge(const Message& message) const;
@@ -64,7 +65,8 @@ class LargeMessages {
   LargeMessageOptions options_;
   std::uint64_t last_id_;
   std::map<ProcessId, std::deque<Leaving>> leaving_;
-  std::map<ProcessId, Arriving> arriving_;
+  // Fragments of pages (outbox.h) come between those of other messages.
+  std::map<ProcessId, std::vector<Arriving>> arriving_;
   Instant next_ = kNever;
 };
 

@@ -10,6 +10,8 @@ constexpr unsigned kDoublingsMax = 5;
 constexpr std::size_t kAssumedRowBytes = 200;  // before any was seen
 // A link with little room gets at least this much at a time: smaller ones compress badly.
 constexpr std::size_t kParcelBytesMin = 16 * 1024;
+// A gateway that is late by less than this loses nothing of the rate for pages.
+constexpr Duration kPageBurst = std::chrono::milliseconds(20);
 
 // Places in SendOrder. A live row that travels in pieces has a line of its own, so that small ones
 // need not wait until all of it has left.
@@ -81,6 +83,18 @@ bool Outbox::Offer(OutgoingRow row, Priority priority) {
   return true;
 }
 
+void Outbox::OfferPage(RegionFillRows page, Priority priority, bool may_split) {
+  Line& line = lines_[kLineOf[static_cast<std::size_t>(priority)]];
+  const bool waits = std::ranges::any_of(line.pages, [&](const Page& one) {
+    return one.message.answer.id == page.answer.id && one.message.to == page.to &&
+           one.message.answer.key == page.answer.key;
+  });
+  if (waits || line.page_bytes >= options_.page_bytes_max) return;
+  const std::size_t bytes = page.answer.rest.size();
+  line.page_bytes += bytes;
+  line.pages.push_back({std::move(page), now_, may_split, bytes});
+}
+
 std::size_t Outbox::usual_row_bytes() const {
   return offered_rows_ == 0 ? kAssumedRowBytes : offered_bytes_ / offered_rows_;
 }
@@ -129,7 +143,7 @@ std::size_t Outbox::waiting_bytes() const {
 
 std::size_t Outbox::waiting_bytes(Priority priority) const {
   const auto of = [this](std::size_t line) {
-    return lines_[line].pending_bytes + lines_[line].in_flight_bytes;
+    return lines_[line].pending_bytes + lines_[line].in_flight_bytes + lines_[line].page_bytes;
   };
   return of(kLineOf[static_cast<std::size_t>(priority)]) +
          (priority == Priority::kLive ? of(kLargeLive) : 0);
@@ -145,7 +159,11 @@ bool Outbox::IsOpen(const Line& line) const {
   return line.in_flight_bytes < options_.window_bytes && in_flight_bytes() < credit;
 }
 
-Instant Outbox::DueAt(const Line& line) const {
+Instant Outbox::PageDueAt(const Line& line) const {
+  return line.pages.empty() || !IsOpen(line) ? kNever : pages_after_;
+}
+
+Instant Outbox::RowsDueAt(const Line& line) const {
   if (!line.unsent.empty()) return Instant{};
   if (line.pending.empty() || !IsOpen(line)) return kNever;
   return IsFull(line) ? Instant{} : line.last_batch + options_.gather;
@@ -170,10 +188,47 @@ std::optional<Outbox::Parcel> Outbox::Next(Instant now, std::size_t room) {
   std::ranges::transform(lines_, ready.begin(), [&](const Line& line) { return IsDue(line, now); });
   const std::optional<std::size_t> line = order_.Choose(ready);
   if (!line) return std::nullopt;
-  const std::uint64_t number =
-      lines_[*line].unsent.empty() ? BeginBatch(now, *line, room) : lines_[*line].unsent.front();
-  Parcel parcel = Send(now, number, room);
+  Parcel parcel = SendFrom(now, *line, room);
   order_.OnSent(*line, parcel.bytes, ready);
+  return parcel;
+}
+
+// Of a row and a page, the one that has waited longer goes first.
+Outbox::Parcel Outbox::SendFrom(Instant now, std::size_t of, std::size_t room) {
+  Line& line = lines_[of];
+  if (!line.unsent.empty()) return Send(now, line.unsent.front(), room);
+  if (now < PageDueAt(line) ||
+      (now >= RowsDueAt(line) && line.pending.front().since <= line.pages.front().since)) {
+    return Send(now, BeginBatch(now, of, room), room);
+  }
+  Parcel parcel = SendPage(line, room);
+  const std::chrono::duration<double> takes(static_cast<double>(parcel.bytes) /
+                                            static_cast<double>(page_rate_));
+  pages_after_ =
+      std::max(pages_after_, now - kPageBurst) + std::chrono::duration_cast<Duration>(takes);
+  return parcel;
+}
+
+Outbox::Parcel Outbox::SendPage(Line& line, std::size_t room) {
+  Page& page = line.pages.front();
+  const std::size_t most =
+      std::clamp(room, kParcelBytesMin, std::max(kParcelBytesMin, options_.batch_bytes));
+  if (page.packed.empty() && page.may_split && page.bytes > most) {
+    page.packed = Pack(page.message);
+    page.fragments_id = boot_id_ - ++split_pages_;  // LargeMessages counts upwards.
+  }
+  Parcel parcel{{}, page.bytes};
+  if (page.packed.empty()) {
+    parcel.message = std::move(page.message);
+  } else {
+    parcel.bytes = std::min(most, page.packed.size() - page.offset);
+    parcel.message = Fragment{page.fragments_id, page.offset, page.packed.size(),
+                              page.packed.substr(page.offset, most)};
+    page.offset += parcel.bytes;
+    if (page.offset < page.packed.size()) return parcel;
+  }
+  line.page_bytes -= page.bytes;
+  line.pages.pop_front();
   return parcel;
 }
 
@@ -273,24 +328,41 @@ void Outbox::SendAgain(std::uint64_t number, InFlight& flight, std::size_t from)
 
 void Outbox::SendAllAgain() {
   for (auto& [number, flight] : in_flight_) SendAgain(number, flight, 0);
+  for (Line& line : lines_) {
+    if (!line.pages.empty()) line.pages.front().offset = 0;
+  }
 }
 
 void Outbox::WithdrawBacklog() {
   for (const Priority priority : {Priority::kCatchUp, Priority::kBootstrap}) {
-    const std::size_t line = kLineOf[static_cast<std::size_t>(priority)];
-    for (const Pending& pending : lines_[line].pending) NotOnWay(pending.row);
-    std::erase_if(in_flight_, [&](const auto& entry) {
-      if (entry.second.line != line) return false;
-      for (const OutgoingRow& row : entry.second.rows) NotOnWay(row);
-      return true;
-    });
-    lines_[line] = {};
+    WithdrawLine(kLineOf[static_cast<std::size_t>(priority)]);
   }
+}
+
+void Outbox::WithdrawAll() {
+  for (std::size_t line = 0; line < lines_.size(); ++line) WithdrawLine(line);
+}
+
+void Outbox::WithdrawLine(std::size_t line) {
+  for (const Pending& pending : lines_[line].pending) NotOnWay(pending.row);
+  std::erase_if(in_flight_, [&](const auto& entry) {
+    if (entry.second.line != line) return false;
+    for (const OutgoingRow& row : entry.second.rows) NotOnWay(row);
+    return true;
+  });
+  lines_[line] = {};
 }
 
 void Outbox::Withdraw(PlacementId placement) {
   const auto is_its = [&](const OutgoingRow& row) { return row.partition.placement == placement; };
-  for (Line& line : lines_) DropPending(line, is_its);
+  for (Line& line : lines_) {
+    DropPending(line, is_its);
+    std::erase_if(line.pages, [&](const Page& page) {
+      if (page.message.answer.key.placement != placement) return false;
+      line.page_bytes -= page.bytes;
+      return true;
+    });
+  }
   std::erase_if(in_flight_, [&](const auto& entry) {
     const auto& [number, flight] = entry;
     if (std::ranges::none_of(flight.rows, is_its)) return false;

@@ -17,10 +17,14 @@
 // fresh one comes: whatever the link carries, that one is soon there. Nothing in here needs to
 // survive the process: a new one asks the region what it holds.
 //
+// Pages (local/transfer/page_stream.h) wait in the same lines. They are not acknowledged, because
+// their receiver asks again.
+//
 // A pure core: no socket, no clock.
 
 #pragma once
 
+#include <algorithm>
 #include <deque>
 #include <functional>
 #include <map>
@@ -39,6 +43,7 @@ struct OutboxOptions {
   std::size_t batch_bytes = 256 * 1024;              // one batch
   std::size_t piece_bytes = 64 * 1024;               // larger rows travel in pieces of this size
   std::size_t pending_bytes_max = 8 << 20;           // of each line
+  std::size_t page_bytes_max = 32 << 20;             // of each line
   Duration live_wait_max = std::chrono::seconds(1);  // a fed row that waits longer gives way
   Duration rest = std::chrono::seconds(5);           // of a partition that was not stored there
   Duration gather = std::chrono::milliseconds(5);    // between batches that are not full
@@ -77,6 +82,11 @@ class Outbox {
   // False, and it is not queued, when its class is full or the partition rests.
   bool Offer(OutgoingRow row, Priority priority = Priority::kLive);
 
+  // Queues a page, unless it waits already or its class is full. `may_split` lets it travel in
+  // fragments where the link has little room.
+  void OfferPage(RegionFillRows page, Priority priority, bool may_split);
+  void SetPageRate(std::uint64_t bytes_per_second) { page_rate_ = bytes_per_second; }
+
   // What of `seen` is neither held there nor on its way.
   crdt::SeenVector Missing(crdt::PartitionKey partition, const crdt::SeenVector& seen) const;
   // What of `seen` is not held there, on its way or not.
@@ -100,6 +110,8 @@ class Outbox {
   void SendAllAgain();
   // Another region sends the backlog instead. What waits or is in flight is left to the logs.
   void WithdrawBacklog();
+  // The same for every class.
+  void WithdrawAll();
   // No row of the placement is sent any more, and none is believed to be held there. Other rows of
   // the same batches are left to the logs.
   void Withdraw(PlacementId placement);
@@ -131,6 +143,15 @@ class Outbox {
     OutgoingRow row;
     Instant since;
   };
+  struct Page {
+    RegionFillRows message;
+    Instant since;
+    bool may_split = false;
+    std::size_t bytes = 0;
+    std::uint64_t fragments_id = 0;
+    Bytes packed = {};       // the whole message, if it travels in fragments
+    std::size_t offset = 0;  // of the next fragment
+  };
   // What has a turn of its own in the SendOrder.
   struct Line {
     std::deque<Pending> pending;
@@ -138,6 +159,8 @@ class Outbox {
     std::size_t in_flight_bytes = 0;
     std::deque<std::uint64_t> unsent;  // batches in flight of which something is to be sent (again)
     Instant last_batch{};
+    std::deque<Page> pages;
+    std::size_t page_bytes = 0;
   };
   struct InFlight {
     std::size_t line = 0;
@@ -153,7 +176,12 @@ class Outbox {
   bool IsDue(const Line& line, Instant now) const;
   bool IsFull(const Line& line) const;
   bool IsOpen(const Line& line) const;
-  Instant DueAt(const Line& line) const;
+  Instant DueAt(const Line& line) const { return std::min(RowsDueAt(line), PageDueAt(line)); }
+  Instant RowsDueAt(const Line& line) const;
+  Instant PageDueAt(const Line& line) const;
+  Parcel SendFrom(Instant now, std::size_t line, std::size_t room);
+  Parcel SendPage(Line& line, std::size_t room);
+  void WithdrawLine(std::size_t line);
   std::uint64_t BeginBatch(Instant now, std::size_t line, std::size_t room);
   Parcel Send(Instant now, std::uint64_t number, std::size_t room);
   Parcel SendPiece(std::uint64_t number, InFlight& flight, std::size_t room) const;
@@ -184,6 +212,9 @@ class Outbox {
   std::map<std::uint64_t, InFlight> in_flight_;  // by batch number
   std::uint64_t last_number_ = 0;
   std::size_t credit_ = SIZE_MAX;
+  std::uint64_t page_rate_ = UINT64_MAX;
+  Instant pages_after_{};
+  std::uint64_t split_pages_ = 0;
   Instant now_{};           // of the last Next
   Instant had_room_{};      // when the link last had room
   bool held_up_ = false;    // it has had none since

@@ -21,6 +21,9 @@ bool CarriesRows(ByteView body) {
 }  // namespace
 
 bool MayRelay(const topology::Topology& topology, RegionId one, RegionId other, RegionId third) {
+  if (topology.LinkBetween(one, third).paused || topology.LinkBetween(other, third).paused) {
+    return false;
+  }
   return std::ranges::all_of(topology.placements, [&](const topology::Placement& placement) {
     const bool is_shared = placement.replicas.contains(one) && placement.replicas.contains(other);
     return !is_shared || topology.MayEnter(placement.id, third);

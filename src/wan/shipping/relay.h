@@ -7,7 +7,8 @@
 // which of their direct links work. A detour has one hop, and is used while the direct link does
 // not work in both directions.
 //
-// A region relays only if it may see every placement that the two ends share.
+// A region relays only if it may see every placement that the two ends share, and its links to
+// them are not paused.
 
 #pragma once
 

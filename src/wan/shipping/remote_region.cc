@@ -13,9 +13,6 @@ constexpr Duration kTakesOverFor = std::chrono::seconds(3);
 constexpr Duration kMarkEvery = std::chrono::milliseconds(250);
 // Who joins says each second by whom it is filled, and has so long to say it first.
 constexpr Duration kFilledElsewhereFor = std::chrono::seconds(4);
-// After that a region that still lacks what was trimmed is told again.
-constexpr Duration kPagedFor = std::chrono::seconds(3);
-constexpr Duration kPagesLookForRoom = std::chrono::milliseconds(10);
 
 }  // namespace
 
@@ -98,15 +95,11 @@ void RemoteRegion::SendRows(Moment now, const LinkGauge* links) {
     turn_.Send(*way_, Pack(parcel->message));
     room -= std::min(room, parcel->bytes);
   }
-  if (way_) SendPages(now, room);
 }
 
-void RemoteRegion::SendPages(Moment now, std::size_t room) {
-  while (auto page = pages_.Next(now.monotonic, room != 0 && now.monotonic >= fills_after_)) {
-    room -= std::min(room, page->size());
-    Pace(now.monotonic, page->size());
-    turn_.Send(*way_, std::move(*page));
-  }
+void RemoteRegion::OfferPage(RegionFillRows page) {
+  if (is_paused_) return;
+  outbox_.OfferPage(std::move(page), from_log_, ring_.Supports(Capability::kPageStreams));
 }
 
 void RemoteRegion::SendToAll(const WanMessage& message) {
@@ -155,7 +148,19 @@ crdt::SeenVector RemoteRegion::Wanted(crdt::PartitionKey key) const {
   return wanted;
 }
 
+// A partition whose source here has gone is offered again, by another node.
+void RemoteRegion::OnRefills(const std::vector<local::RefillsFrom>& refills) {
+  for (const auto& [source, partitions] : refills) {
+    for (const crdt::PartitionKey key : partitions) {
+      if (source.region != ring_.self().region || view_.Offers({source.number}, key)) {
+        offers_.OnUnderWay(pumped_at_, key);
+      }
+    }
+  }
+}
+
 void RemoteRegion::OnHeldDots(const HeldDots& held_dots) {
+  OnRefills(held_dots.refills);
   const auto named = [&](Actor actor) {
     return std::ranges::find(held_dots.origins, actor.region()) != held_dots.origins.end();
   };
@@ -172,7 +177,8 @@ void RemoteRegion::OnHeldDots(const HeldDots& held_dots) {
     const crdt::SeenVector lacking = view_.Settled(key).Only(named).Without(held);
     if (outbox_.NotHeld(key, lacking) != lacking) watermark_.Doubt(key);
     outbox_.Believe(key, held, lacking);
-    if (asks_for_others) owed_[key] = lacking.Only([this](Actor actor) { return !IsOwn(actor); });
+    if (!asks_for_others || offers_.IsOpen(key)) continue;
+    owed_[key] = lacking.Only([this](Actor actor) { return !IsOwn(actor); });
   }
   if (named(Actor::Of(ring_.self().region, {}, 0))) outbox_.HeldDotsKnown();
   look_ = true;
@@ -180,7 +186,7 @@ void RemoteRegion::OnHeldDots(const HeldDots& held_dots) {
 }
 
 void RemoteRegion::SendHeldDots(std::vector<RegionId> origins, std::optional<ProcessId> to) {
-  HeldDots held_dots{std::move(origins), {}};
+  HeldDots held_dots{std::move(origins), {}, view_.Refills()};
   for (const crdt::PartitionKey key : view_.partitions()) {
     if (!Concerns(key)) continue;
     crdt::SeenVector held = view_.HeldInBothLayouts(key, held_dots.origins);
@@ -194,10 +200,10 @@ void RemoteRegion::SendHeldDots(std::vector<RegionId> origins, std::optional<Pro
 }
 
 void RemoteRegion::Beat(Moment now) {
-  if (!outbox_.knows_held_dots() || !paged_until_.empty()) {
+  if (!outbox_.knows_held_dots() || offers_.HasOpen()) {
     Send(now, HeldDotsRequest{ring_.self().region});
   }
-  std::erase_if(paged_until_, [&](const auto& one) { return now.monotonic >= one.second; });
+  offers_.Beat(now.monotonic);
   look_ = true;
   Measure(now);
   wan::Heartbeat beat;
@@ -299,7 +305,8 @@ std::optional<NodeId> RemoteRegion::HolderOf(Moment now, crdt::PartitionKey key,
     return silent != silent_until_.end() && now.monotonic < silent->second;
   });
   if (holders.empty()) return std::nullopt;
-  return holders[last_read_id_ % holders.size()];
+  const auto reads = reads_of_.find(key);
+  return holders[reads == reads_of_.end() ? 0 : reads->second % holders.size()];
 }
 
 // What is not settled yet was in the hands of another gateway when the share was taken over from
@@ -321,13 +328,14 @@ void RemoteRegion::LookForMissing(Moment now) {
 bool RemoteRegion::Read(Moment now, Priority priority) {
   look_ = false;
   local::LogRead read{last_read_id_ + 1, {}};
+  const bool has_pages = priority != Priority::kLive && ring_.Supports(Capability::kPageStreams);
   std::optional<NodeId> from;
   const auto& keys = view_.partitions();
   const auto first = std::ranges::upper_bound(keys, look_after_) - keys.begin();
   for (std::size_t i = 0; i < keys.size(); ++i) {
     const auto key = keys[(static_cast<std::size_t>(first) + i) % keys.size()];
     if (!Concerns(key) || !IsMyShare(key) || outbox_.Rests(key)) continue;
-    if (priority != Priority::kLive && paged_until_.contains(key)) continue;
+    if (priority != Priority::kLive && offers_.IsOpen(key)) continue;
     crdt::SeenVector missing =
         outbox_.Missing(key, priority == Priority::kLive ? Fresh(key) : Wanted(key));
     if (missing.empty()) continue;
@@ -336,8 +344,11 @@ bool RemoteRegion::Read(Moment now, Priority priority) {
     if (!from) look_after_ = key;
     from = holder;
     read.wanted.push_back({key, std::move(missing)});
+    ++reads_of_[key];
+    if (has_pages && offers_.MayOffer(key)) read.pageable.push_back(key);
   }
   if (!from) return false;
+  std::ranges::sort(read.pageable);
   read_id_ = ++last_read_id_;
   read_at_ = now.monotonic;
   read_from_ = *from;
@@ -352,9 +363,10 @@ void RemoteRegion::OnTrimmed(Moment now, const local::Trimmed& trimmed) {
   if (read_id_ == 0 || trimmed.id != read_id_) return;
   Send(now, RegionTrimmed{trimmed.partitions, read_from_});
   for (const crdt::PartitionSeen& one : trimmed.partitions) {
-    paged_until_[one.key] = now.monotonic + kPagedFor;
+    offers_.OnOffered(now.monotonic, one.key);
     owed_.erase(one.key);
   }
+  if (read_as_ != Priority::kLive) offered_in_ = read_id_;
 }
 
 void RemoteRegion::OnLogRows(const local::LogRows& rows) {
@@ -374,7 +386,7 @@ void RemoteRegion::OnLogRows(const local::LogRows& rows) {
     }
   }
   // Nothing but orphans, or no room: asking again at once would bring the same.
-  look_ = taken;
+  look_ = taken || offered_in_ == rows.id;
   Pace(read_at_, bytes);
 }
 
@@ -398,14 +410,14 @@ void RemoteRegion::Pump(Moment now, const LinkGauge* links) {
     read_deadline_ = kNever;
     look_ = true;
   }
+  is_paused_ = ring_.topology().LinkBetween(ring_.self().region, id_).paused;
+  if (is_paused_) return outbox_.WithdrawAll();
   if (look_ && read_id_ == 0 && outbox_.knows_held_dots() && view_.ready()) LookForMissing(now);
   SendRows(now, links);
 }
 
 Instant RemoteRegion::NextDeadline() const {
   // Without a way there is nothing to wait for; a heartbeat or the next beat looks again.
-  if (way_ && !pages_.empty())
-    return std::min(pumped_at_ + kPagesLookForRoom, outbox_.NextDeadline());
   const bool is_paced = look_ && bootstraps() && read_id_ == 0 && fills_after_ > pumped_at_;
   if (way_ && is_paced) return std::min(fills_after_, outbox_.NextDeadline());
   return way_ ? std::min(outbox_.NextDeadline(), read_deadline_) : read_deadline_;

@@ -20,7 +20,7 @@
 #include "wan/shipping/lag.h"
 #include "wan/shipping/log_ages.h"
 #include "wan/shipping/outbox.h"
-#include "wan/shipping/page_queue.h"
+#include "wan/shipping/page_offers.h"
 #include "wan/shipping/replica_progress.h"
 #include "wan/shipping/watermark.h"
 
@@ -44,14 +44,20 @@ class RemoteRegion {
   // A row that a node of this region has just minted, or one that is to be repaired there. False
   // when it is not taken: to be offered again later, or to be read from a log.
   bool Offer(const OutgoingRow& row, Priority priority = Priority::kLive) {
-    return Concerns(row.partition) && outbox_.Offer(row, priority);
+    return !is_paused_ && Concerns(row.partition) && outbox_.Offer(row, priority);
   }
   // The region is being filled for the first time: what is read from logs for it comes last, at
   // this pace, and not at all while it says that another region fills it.
   void SetBootstraps(Moment now, bool bootstraps);
   bool bootstraps() const { return from_log_ == Priority::kBootstrap; }
   void OnFillNotice(Moment now, const FillNotice& notice);
-  void SetFillRate(std::uint64_t bytes_per_second) { fill_rate_ = bytes_per_second; }
+  void SetFillRate(std::uint64_t bytes_per_second) {
+    fill_rate_ = bytes_per_second;
+    outbox_.SetPageRate(bytes_per_second);
+  }
+  bool IsBeingFilled() const { return bootstraps() || offers_.HasOpen(); }
+  // The topology holds rows and pages back. They stay in the logs.
+  bool is_paused() const { return is_paused_; }
   std::uint64_t fill_rate() const { return fill_rate_; }
 
   void OnHeard(Moment now, ProcessId gateway);
@@ -64,14 +70,14 @@ class RemoteRegion {
   void OnPiecesWanted(const PiecesWanted& wanted) { outbox_.OnPiecesWanted(wanted); }
   void OnCredit(ProcessId gateway, const Credit& credit) { credits_[gateway] = credit.bytes; }
   void OnHeldDots(const HeldDots& held_dots);
-  // Ignored unless this had asked for them.
   // Forgets the placements that either region has given up, and sends no more of their rows.
   void DropReleased(Moment now);
+  // Ignored unless this had asked for them.
   void OnLogRows(const local::LogRows& rows);
   // The same, of what it asked a node for and what was trimmed there. The region is told, asks for
   // pages of these partitions, and is asked what it holds, since no ack will say it.
   void OnTrimmed(Moment now, const local::Trimmed& trimmed);
-  void OfferPage(Moment now, const RegionFillRows& page) { pages_.Add(now.monotonic, page); }
+  void OfferPage(RegionFillRows page);
   void OnHeartbeat(Moment now, ProcessId gateway, const Heartbeat& beat) {
     remote_digest_ = beat.digest.value;
     lag_.OnHeartbeat(now, gateway.number, beat);
@@ -103,6 +109,7 @@ class RemoteRegion {
   bool Concerns(crdt::PartitionKey key) const;
   bool Holds(crdt::PartitionKey key, const crdt::Dot& dot) const { return outbox_.Holds(key, dot); }
   bool Alive(Moment now) const { return GatewaysAlive(now) > 0; }
+  bool Delivers(Moment now) const { return Alive(now) && !is_paused_; }
   std::size_t GatewaysAlive(Moment now) const;  // that were heard of lately
   // So much each of them may send here.
   void SendCredit(std::size_t bytes) { SendToAll(Credit{bytes}); }
@@ -126,7 +133,7 @@ class RemoteRegion {
   std::vector<ProcessId> Listening(Moment now) const;
   std::optional<ProcessId> WayForRows(Moment now, const LinkGauge* links) const;
   void SendRows(Moment now, const LinkGauge* links);
-  void SendPages(Moment now, std::size_t room);
+  void OnRefills(const std::vector<local::RefillsFrom>& refills);
   void Pace(Instant since, std::size_t bytes);
   void LookForMissing(Moment now);
   // Asks for rows to ship in that class; false when none is missing.
@@ -163,8 +170,9 @@ class RemoteRegion {
   Instant waits_until_{};                 // another region fills it meanwhile
   bool is_waiting_ = false;               // as of the last Pump
   Instant pumped_at_{};
-  bool look_ = false;          // something may be missing there that is in a log here
-  std::uint64_t read_id_ = 0;  // of the LogRead that is out; 0: none
+  bool look_ = false;             // something may be missing there that is in a log here
+  std::uint64_t read_id_ = 0;     // of the LogRead that is out; 0: none
+  std::uint64_t offered_in_ = 0;  // This read was answered with an offer of pages.
   NodeId read_from_;
   Instant read_at_{};
   Priority read_as_ = Priority::kCatchUp;
@@ -175,8 +183,9 @@ class RemoteRegion {
   Backlog backlog_;
   std::uint64_t measured_at_ = UINT64_MAX;  // changes of the view at that time
   LogAges log_ages_;
-  std::map<crdt::PartitionKey, Instant> paged_until_;  // these are not read from logs before
-  PageQueue pages_;
+  std::map<crdt::PartitionKey, std::size_t> reads_of_;  // A partition's holders take turns.
+  PageOffers offers_;
+  bool is_paused_ = false;  // as of the last Pump
   Watermark watermark_;
   Instant next_mark_{};
 };

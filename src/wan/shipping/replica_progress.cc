@@ -77,6 +77,10 @@ void ReplicaProgress::OnReport(NodeId from, const local::SeenReport& report, boo
   reports.hinted = report.hinted;
   reports.p99 = Duration(report.p99_us);
   reports.clock_ms = report.clock_ms;
+  if (is_same_start && report.refills.remote_bytes > reports.refills.remote_bytes) {
+    page_bytes_ += report.refills.remote_bytes - reports.refills.remote_bytes;
+  }
+  reports.refills = report.refills;
   asked_last_ = std::max(asked_last_, reports.asked_at);
   for (const crdt::PartitionSeen& partition : report.partitions) {
     reports.seen[partition.key].Merge(partition.seen);
@@ -389,6 +393,33 @@ std::vector<NodeId> ReplicaProgress::HoldersOf(crdt::PartitionKey key,
     holders.push_back(list->nodes[i]);
   }
   return holders;
+}
+
+bool ReplicaProgress::Offers(NodeId node, crdt::PartitionKey key,
+                             const crdt::SeenVector& dots) const {
+  const auto reports = reports_.find(node);
+  if (reports == reports_.end() || !IsLive(reports->second)) return false;
+  const auto seen = reports->second.seen.find(key);
+  return seen != reports->second.seen.end() && seen->second.Covers(dots);
+}
+
+std::vector<local::RefillsFrom> ReplicaProgress::Refills() const {
+  std::vector<local::RefillsFrom> all;
+  for (const auto& [node, reports] : reports_) {
+    for (const local::RefillsFrom& one : reports.refills.under_way) {
+      if (IsLive(reports) && !silent_.contains(one.source.region)) all.push_back(one);
+    }
+  }
+  return all;
+}
+
+std::optional<NodeId> ReplicaProgress::RefillerOf(crdt::PartitionKey key) const {
+  for (const auto& [node, reports] : reports_) {
+    for (const local::RefillsFrom& one : reports.refills.under_way) {
+      if (IsLive(reports) && std::ranges::binary_search(one.partitions, key)) return node;
+    }
+  }
+  return std::nullopt;
 }
 
 }  // namespace meridian::wan

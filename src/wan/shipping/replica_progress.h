@@ -94,6 +94,16 @@ class ReplicaProgress {
 
   // The nodes that have reported any of `wanted`, in the order of the preference list.
   std::vector<NodeId> HoldersOf(crdt::PartitionKey key, const crdt::SeenVector& wanted) const;
+  // Whether the node is up, and has reported all of these dots and at least one of the partition.
+  bool Offers(NodeId node, crdt::PartitionKey key, const crdt::SeenVector& dots = {}) const;
+
+  // The pages that live nodes are fetching, without those from regions that send none now.
+  std::vector<local::RefillsFrom> Refills() const;
+  void SetSilentRegions(std::set<RegionId> regions) { silent_ = std::move(regions); }
+  // Returns a live node that fetches pages of the partition.
+  std::optional<NodeId> RefillerOf(crdt::PartitionKey key) const;
+  // What the nodes have taken in pages from other regions, through any gateway, from format 5 on.
+  std::uint64_t page_bytes() const { return page_bytes_; }
 
  private:
   struct Reports {
@@ -104,6 +114,7 @@ class ReplicaProgress {
     std::vector<crdt::PartitionKey> hinted;
     Duration p99{};
     std::uint64_t clock_ms = 0;
+    local::RefillReport refills = {};
   };
   // What the reports of the live nodes say together.
   struct Live {
@@ -144,6 +155,8 @@ class ReplicaProgress {
   std::uint64_t advanced_at_ = UINT64_MAX;  // `changes_` at the last beat and the one before
   std::uint64_t advanced_before_ = UINT64_MAX;
   std::vector<std::uint32_t> gateways_;
+  std::set<RegionId> silent_;
+  std::uint64_t page_bytes_ = 0;
   bool ready_ = false;
 };
 

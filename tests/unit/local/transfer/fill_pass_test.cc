@@ -13,7 +13,7 @@ class FillPassTest : public BelowFloorFixture {
   // False after the last answer.
   bool Step() {
     FillRows answer = AnswerTo(pass.Request(1, stale.replica.log()));
-    pass.Take(stale.turn, stale.replica, answer);
+    pass.Take(stale.replica, answer);
     stale.Sync();
     return answer.more;
   }
@@ -53,7 +53,7 @@ TEST_F(FillPassTest, APassFromAnotherSourceDoesNotLetInWhatThisOneKeepsOut) {
   ASSERT_TRUE(Step());
   FillPass other(key);
   FillRows page{.key = key, .page = FillPage{crdt::StorageKey(keys[0])}, .more = true};
-  other.Take(stale.turn, stale.replica, page);
+  other.Take(stale.replica, page);
   stale.replica.Apply({keys[1], Written({}, {kB, 2}, "late"), {}});
   EXPECT_TRUE(stale.Read(keys[1]).versions.empty());
 }
@@ -93,7 +93,7 @@ TEST_F(FillPassTest, ARowTooLargeForTheWayIsLeftToTheGateways) {
   for (FillRows answer{.more = true}; answer.more; stale.Sync()) {
     sender.OnAsk({}, FillElsewhere{{}, pass.Request(1, stale.replica.log())});
     answer = SentOf<FilledElsewhere>(source.End()).at(0).message.answer;
-    pass.Take(stale.turn, stale.replica, answer);
+    pass.Take(stale.replica, answer);
   }
   EXPECT_TRUE(stale.Seen(keys[0]).Contains({kB, 2}));
   EXPECT_FALSE(stale.Seen(keys[0]).Contains({kB, 3}));

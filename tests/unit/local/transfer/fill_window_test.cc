@@ -61,10 +61,10 @@ TEST_F(FillWindowTest, ItFollowsALinkThatSlowsDownAndRecovers) {
   EXPECT_GE(Fetch(500), 99);
 }
 
-TEST_F(FillWindowTest, SmallAnswersDoNotOpenItOnASlowLink) {
+TEST_F(FillWindowTest, SmallAnswersOpenItOnlyALittleOnASlowLink) {
   bytes_per_second_ = 125'000;
   Fetch(500, 100);
-  EXPECT_EQ(window_.limit(), FillWindow::kRequestsMin);
+  EXPECT_EQ(window_.limit(), 8U);
 }
 
 TEST_F(FillWindowTest, ItsAnswersFitItsMemory) {

@@ -21,9 +21,12 @@ class PageRangeTest : public testing::Test {
   // The keys that still show something, by place.
   std::vector<std::size_t> LeftBy(const Bytes& after, const std::vector<crdt::RowUpdate>& rows) {
     const crdt::PartitionKey key = node_.PartitionOf(keys_[0]);
-    const PageRange range(PartitionRange::Of(key, node_.ring.topology().partition_bits), after,
-                          rows, page_);
-    EXPECT_EQ(range.HideUnshown(node_.turn, node_.replica), page_.to);
+    FillRows answer{0, key, rows, page_};
+    const LeafBaseline none;
+    PageRange range(node_.replica, after, answer, none);
+    range.Apply(answer.rows);
+    range.HideUnshown();
+    EXPECT_EQ(range.last_key(), page_.to);
     node_.Sync();
     std::vector<std::size_t> left;
     for (std::size_t i = 0; i < keys_.size(); ++i) {
@@ -59,6 +62,23 @@ TEST_F(PageRangeTest, WhatItsSenderHasNotSeenStays) {
 TEST_F(PageRangeTest, APageWithARowThatCannotBeReadTellsNothingOfTheOthers) {
   page_.is_whole = false;
   EXPECT_EQ(LeftBy({}, {}), (Places{0, 1, 2, 3, 4}));
+}
+
+TEST_F(PageRangeTest, RowsAreJoinedEvenIfUnsortedRepeatedOrOutsideTheRange) {
+  page_ = {KeyAt(3)};
+  const auto sibling = [&](std::size_t place, Actor actor) {
+    return crdt::RowUpdate{keys_[place], Written({}, {actor, place + 1}, "w"), {}};
+  };
+  LeftBy(KeyAt(0),
+         {sibling(4, kB), sibling(2, kB), sibling(2, Actor::Of({2}, {3}, 1)), sibling(0, kB)});
+  EXPECT_EQ(node_.Read(keys_[0]).versions.size(), 2U);
+  EXPECT_EQ(node_.Read(keys_[2]).versions.size(), 3U);
+  EXPECT_EQ(node_.Read(keys_[4]).versions.size(), 2U);
+}
+
+TEST_F(PageRangeTest, ARowThatWasCollectedAndWrittenAnewLosesItsOldValue) {
+  LeftBy({}, {{keys_[0], Written({}, {kB, 1}, "anew"), {}}});
+  EXPECT_EQ(ValuesOf(node_.Read(keys_[0])), std::vector<Bytes>{"anew"});
 }
 
 }  // namespace

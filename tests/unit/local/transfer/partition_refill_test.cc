@@ -21,8 +21,8 @@ TEST_F(PartitionRefillTest, TrimmedDotsAreBelievedOnlyAfterThePages) {
   for (auto asked = Asked(); !asked.empty(); asked = Asked()) {
     EXPECT_FALSE(stale.Seen(keys[0]).Covers(collected));
     FillRows answer = AnswerTo(asked[0].message);
-    ASSERT_TRUE(refill.OnRows(At(0), NodeOf(2), answer));
-    EXPECT_FALSE(refill.OnRows(At(0), NodeOf(2), answer)) << "the same again";
+    ASSERT_TRUE(refill.OnRows(At(0), NodeOf(2), NodeOf(2), answer));
+    EXPECT_FALSE(refill.OnRows(At(0), NodeOf(2), NodeOf(2), answer)) << "the same again";
   }
   EXPECT_TRUE(stale.Read(keys[0]).versions.empty());
   Tell();

@@ -42,5 +42,16 @@ TEST(FillSourceTest, WhatNoRegionAloneCanGiveComesFromAll) {
   EXPECT_EQ(source.current(), kEu);
 }
 
+TEST(FillSourceTest, ANamedSourceTakesOverWhenItIsHeardAndGivesWayIfItBringsNothing) {
+  const std::vector<FillSource::Candidate> named{{kUs, 80ms, true}, {kEu, 20ms}};
+  FillSource source;
+  source.Choose(At(0s), {{kEu, 20ms}}, 1000);
+  source.Choose(At(1s), named, 900);
+  EXPECT_EQ(source.current(), kUs);
+  source.Choose(At(6s), named, 900);
+  source.Choose(At(7s), named, 800);
+  EXPECT_EQ(source.current(), kEu);
+}
+
 }  // namespace
 }  // namespace meridian::wan

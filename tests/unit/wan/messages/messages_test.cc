@@ -38,7 +38,10 @@ std::map<std::string, WanMessage> WanExamples() {
       {"region_cut_answer", RegionCutAnswer{{4}, {{{kEverywhere, {3}}, {9}}}}},
       {"region_fill_request",
        RegionFillRequest{{1}, {2}, {7, {kEverywhere, {3}}, Seen(kA, 1, 9), "after"}}},
-      {"region_fill_rows", RegionFillRows{{2}, {1}, {.id = 7, .trimmed = Seen(kA, 1, 9)}}},
+      {"region_fill_rows", RegionFillRows{{2},
+                                          {1},
+                                          *Decode<local::OpaqueFillRows>(Encode(local::FillRows{
+                                              .id = 7, .trimmed = Seen(kA, 1, 9)}))}},
       {"region_caught_up", RegionCaughtUp{{5}}},
       {"link_state", LinkState{false, {Gateway(kEu)}}},
       {"relayed", Relayed{Gateway(kUs), Gateway(kEu), "body"}},
@@ -154,6 +157,24 @@ TEST(WanMessagesTest, MessagesAreAsRelease03SentThem) {
   const std::map<std::string, WanMessage> examples = WanExamples();
   ASSERT_FALSE(golden.empty());
   for (const auto& [name, hex] : golden) EXPECT_EQ(HexOfBody(Pack(examples.at(name))), hex) << name;
+}
+
+TEST(WanMessagesTest, PageStreamsKeepTheirBytes) {
+  const crdt::PartitionKey key{kEverywhere, {3}};
+  const std::vector<local::RefillsFrom> refills{{Node(2), {key}}};
+  const local::FillRows page{.id = 7,
+                             .key = key,
+                             .page = local::FillPage{"to"},
+                             .streamed = {"after", crdt::IntervalSet({2, 9})}};
+  const std::map<std::string, std::string> found{
+      {"fill_request", HexOfBody(local::Pack(local::FillRequest{
+                           .id = 7, .key = key, .stream = {8, 9, true, {{3, {4}}}}}))},
+      {"fill_rows", HexOfBody(local::Pack(page))},
+      {"seen_report", HexOfBody(local::Pack(local::SeenReport{.refills = {refills, 5}}))},
+      {"log_read", HexOfBody(local::Pack(local::LogRead{7, {}, {key}}))},
+      {"held_dots", HexOfBody(Pack(HeldDots{{kUs}, {}, refills}))}};
+  EXPECT_EQ(found, GoldenHex(MERIDIAN_GOLDEN_DIR "/page_messages_format5.txt"));
+  EXPECT_EQ(Encode(*Decode<local::OpaqueFillRows>(Encode(page))), Encode(page));
 }
 
 TEST(WanMessagesTest, MessagesOfTheAuditAreAsTheyEverWere) {

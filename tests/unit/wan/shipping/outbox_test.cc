@@ -442,5 +442,30 @@ TEST_F(OutboxPiecesTest, QuestionsAboutOthersAreIgnored) {
   EXPECT_TRUE(Pieces(1ms).empty());
 }
 
+TEST_F(OutboxTest, APageWaitsOnceAndLetsLiveRowsPassBetweenItsFragments) {
+  const RegionFillRows page{{1}, {2}, {7, kPartition, Bytes(40'000, 'p')}};
+  outbox.OfferPage(page, Priority::kCatchUp, true);
+  outbox.OfferPage(page, Priority::kCatchUp, true);
+  EXPECT_EQ(outbox.waiting_bytes(Priority::kCatchUp), 40'000U);
+  Bytes joined = std::get<Fragment>(outbox.Next(Time(1s), 1).value().message).bytes;
+  Offer(1);
+  EXPECT_EQ(Next(1s).value().rows.size(), 1U);
+  while (const auto parcel = outbox.Next(Time(1s), 1))
+    joined += std::get<Fragment>(parcel->message).bytes;
+  EXPECT_EQ(joined, Pack(page));
+}
+
+TEST_F(OutboxTest, PagesKeepTheirRateAndGoWithTheirPlacement) {
+  outbox.SetPageRate(40'000);
+  for (std::uint64_t id = 1; id <= 3; ++id) {
+    outbox.OfferPage({{1}, {2}, {id, kPartition, Bytes(40'000, 'p')}}, Priority::kBootstrap, false);
+  }
+  EXPECT_EQ(outbox.Next(Time(1s), 1).value().bytes, 40'000U);
+  EXPECT_FALSE(outbox.Next(Time(1900ms)));
+  EXPECT_TRUE(outbox.Next(Time(2s)));
+  outbox.Withdraw(kPartition.placement);
+  EXPECT_FALSE(outbox.Next(Time(9s)));
+}
+
 }  // namespace
 }  // namespace meridian::wan
