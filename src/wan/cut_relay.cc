@@ -44,7 +44,7 @@ void CutRelay::OnRegionAnswer(RegionId region, const RegionCutAnswer& answer) {
 
 void CutRelay::OnRegionTrimmed(RegionId region, const RegionTrimmed& trimmed) {
   for (const crdt::PartitionSeen& one : trimmed.partitions) {
-    const std::optional<NodeId> node = ReceiverOf(one);
+    const std::optional<NodeId> node = ReceiverOf(region, one);
     if (node)
       Tell(*node, local::Pack(local::Trimmed{0, {one}, NodeProcess(region, trimmed.source)}));
   }
@@ -52,7 +52,7 @@ void CutRelay::OnRegionTrimmed(RegionId region, const RegionTrimmed& trimmed) {
 
 // The first primary is usually the sequencer, which would otherwise have to pull all that a voter
 // has.
-std::optional<NodeId> CutRelay::ReceiverOf(const crdt::PartitionSeen& offer) {
+std::optional<NodeId> CutRelay::ReceiverOf(RegionId region, const crdt::PartitionSeen& offer) {
   constexpr int kTimesLeftToRing = 5;
   if (const std::optional<NodeId> node = replicas_.RefillerOf(offer.key)) return node;
   const bool is_here = std::ranges::any_of(
@@ -60,8 +60,16 @@ std::optional<NodeId> CutRelay::ReceiverOf(const crdt::PartitionSeen& offer) {
       [&](NodeId node) { return replicas_.Offers(node, offer.key, offer.seen); });
   int& times = left_to_ring_[offer.key];
   times = is_here ? times + 1 : 0;
-  return times % kTimesLeftToRing == 0 ? replicas_.FirstToLack(offer.key, offer.seen)
-                                       : std::nullopt;
+  const std::vector<NodeId> lacking = replicas_.Lacking(offer.key, offer.seen);
+  if (lacking.empty() || times % kTimesLeftToRing != 0) return std::nullopt;
+  // Before format 5 no report tells a node that is fetching from one that is stuck.
+  if (!ring_.Supports(Capability::kPageStreams)) return lacking.front();
+  constexpr std::size_t kOffersToOneNode = 2;
+  Told& told = told_[{region, offer.key}];
+  const bool was_taken = told.dots.empty() || replicas_.Offers(told.node, offer.key, told.dots);
+  const std::size_t in_vain = was_taken ? 0 : told.in_vain + 1;
+  told = {lacking[in_vain / kOffersToOneNode % lacking.size()], offer.seen, in_vain};
+  return told.node;
 }
 
 // A region is shown only what it is to hold.

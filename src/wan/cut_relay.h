@@ -32,7 +32,7 @@ class CutRelay {
   void OnRegionQuestion(ProcessId gateway, const RegionCutQuestion& question);
   void OnRegionAnswer(RegionId region, const RegionCutAnswer& answer);
   // One primary of each partition is told, so that its pages cross the link once. The next one is
-  // when the ring does not pass them on.
+  // when the ring does not pass them on, or the first takes none.
   void OnRegionTrimmed(RegionId region, const RegionTrimmed& trimmed);
   void OnRegionFill(RegionId region, RegionFillRequest fill);
   void OnRegionFill(RegionId region, RegionFillRows fill);
@@ -44,7 +44,12 @@ class CutRelay {
   std::uint64_t page_bytes() const { return page_bytes_; }
 
  private:
-  std::optional<NodeId> ReceiverOf(const crdt::PartitionSeen& offer);
+  struct Told {
+    NodeId node;
+    crdt::SeenVector dots;
+    std::size_t in_vain = 0;  // So many offers before this one were not taken up.
+  };
+  std::optional<NodeId> ReceiverOf(RegionId region, const crdt::PartitionSeen& offer);
   // Nothing is sent when this ring has no such node.
   void Tell(NodeId node, Bytes message);
 
@@ -52,6 +57,7 @@ class CutRelay {
   const ReplicaProgress& replicas_;
   Turn& turn_;
   std::map<crdt::PartitionKey, int> left_to_ring_;  // how often in a row
+  std::map<std::pair<RegionId, crdt::PartitionKey>, Told> told_;
   std::uint64_t page_bytes_ = 0;
 };
 

@@ -288,7 +288,7 @@ void GatewayNode::FromGateway(Moment now, ProcessId from, WanMessage message, In
                  },
                  [&](const BatchAck& m) { remote.OnAck(now, m); },
                  [&](const HeldDotsRequest& m) {
-                   if (view_.ready()) remote.SendHeldDots({m.origin}, from);
+                   if (view_.ready() && !IsChoosingSource()) remote.SendHeldDots({m.origin}, from);
                  },
                  [&](const HeldDots& m) {
                    if (view_.ready()) remote.OnHeldDots(m);

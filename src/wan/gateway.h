@@ -116,6 +116,8 @@ class GatewayNode final : public Machine {
   void BeatOfExits(Moment now);
   void TellHandedOver(Moment now, const RegionHandedOver& word);
   void TellCaughtUp(Moment now);
+  // The other regions may not know yet which of them is to fill this one.
+  bool IsChoosingSource() const;
   void ChooseSource(Moment now);
   // Regions that hold what this one joins to hold, and can be heard; the nearest first.
   std::vector<FillSource::Candidate> Sources(Moment now) const;
@@ -194,6 +196,8 @@ class GatewayNode final : public Machine {
   FillPace pace_;
   ByteRate stored_;  // of what other regions bring
   std::uint64_t received_when_ready_ = 0;
+  std::uint64_t most_missing_ = 0;  // since the region was last ready
+  std::size_t beats_of_join_ = 0;
   HeldQuestions held_questions_{turn_, [this](const HeldQuestion& one) { return IsHeld(one); }};
   struct Rescue {
     ProcessId gateway;

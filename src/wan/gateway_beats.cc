@@ -12,6 +12,7 @@ namespace {
 // Nodes are told what other regions said last in the first beats of a silence, and now and then.
 constexpr std::size_t kBeatsOfSilence = 3;
 constexpr std::size_t kBeatsPerWords = 60;
+constexpr std::size_t kBeatsToChooseSource = 3;
 
 }  // namespace
 
@@ -95,7 +96,10 @@ void GatewayNode::BeatOfFills(Moment now) {
   }
   view_.SetSilentRegions(std::move(silent));
   stored_.Sample(now.monotonic, ReceivedBytes());
-  if (life_.figures().phase == RegionPhase::kReady) received_when_ready_ = ReceivedBytes();
+  const RegionLifeFigures& life = life_.figures();
+  if (life.phase == RegionPhase::kReady) received_when_ready_ = ReceivedBytes();
+  most_missing_ = life.phase == RegionPhase::kReady ? 0 : std::max(most_missing_, life.missing);
+  beats_of_join_ = life.phase == RegionPhase::kJoining ? beats_of_join_ + 1 : 0;
 }
 
 void GatewayNode::AskWhoIsCleared() {
@@ -175,14 +179,22 @@ void GatewayNode::TellCaughtUp(Moment now) {
   AskRegion(now, decides, word);
 }
 
+// A region that learned meanwhile what is missing here would offer all of it at once.
+bool GatewayNode::IsChoosingSource() const {
+  return ring_.IsJoining() && ring_.region().filled_from != RegionId{} &&
+         beats_of_join_ < kBeatsToChooseSource;
+}
+
 // One gateway chooses for all. Whom it has chosen is asked for rows of all origins.
 void GatewayNode::ChooseSource(Moment now) {
   if (life_.figures().phase != RegionPhase::kJoining || !IsFirst()) return source_.Reset();
+  const std::vector<FillSource::Candidate> sources = Sources(now);
+  if (IsChoosingSource() && std::ranges::none_of(sources, &FillSource::Candidate::is_named)) return;
   const std::optional<RegionId> before = source_.current();
   // Until all regions have told what they hold, only the bytes that arrive show progress. Pages
   // do so too, because a quorum holds them only at the end of their partition.
   const bool knows_goal = life_.figures().awaited.empty();
-  source_.Choose(now, Sources(now),
+  source_.Choose(now, sources,
                  knows_goal ? life_.figures().missing + view_.page_bytes() : ReceivedBytes());
   const std::optional<RegionId> source = source_.current();
   if (!source) return;
@@ -209,8 +221,11 @@ void GatewayNode::KeepLastWords(Moment now) {
 // One neighbour at a time is asked for what its own origin does not bring. Only it, one other
 // and a source of a fill are asked at all, so the cost does not grow with the number of regions.
 void GatewayNode::ExchangeHeldDots(Moment now) {
+  if (IsChoosingSource()) return;
   std::vector<RegionId> alive;
-  for (const auto& [id, remote] : remotes_) {
+  for (auto& [id, remote] : remotes_) {
+    // It sends nothing, but its figures of the lag must show what was lost here.
+    if (remote.is_paused() && !remote.HoldsTheSame()) remote.SendHeldDots({id}, std::nullopt);
     if (remote.Delivers(now)) alive.push_back(id);
   }
   if (alive.empty()) return;

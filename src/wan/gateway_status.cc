@@ -162,7 +162,7 @@ std::string GatewayNode::StatusJson(Moment now) const {
   json["epoch"] = ring_.topology().epoch.value;
   json["ready"] = view_.ready();
   json["region_state"] = StateJson(ring_.topology(), life_.figures(), stored_.PerSecond(),
-                                   ReceivedBytes() - received_when_ready_);
+                                   ReceivedBytes() - received_when_ready_, most_missing_);
   for (const ExitFigures& figures : exits_.figures()) {
     json["region_state"]["giving_up"].push_back(
         {{"placement", ring_.topology().FindPlacement(figures.placement)->name},

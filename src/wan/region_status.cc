@@ -18,7 +18,8 @@ nlohmann::json WaitingJson(const Outbox& outbox) {
 }  // namespace
 
 nlohmann::json StateJson(const topology::Topology& topology, const RegionLifeFigures& life,
-                         std::uint64_t bytes_per_second, std::uint64_t bytes) {
+                         std::uint64_t bytes_per_second, std::uint64_t bytes,
+                         std::uint64_t most_missing) {
   nlohmann::json json{{"state", NameOf(life.phase)}};
   if (life.phase == RegionPhase::kReady || life.phase == RegionPhase::kRemoved) return json;
   json["mutations"] = life.mutations;
@@ -32,9 +33,11 @@ nlohmann::json StateJson(const topology::Topology& topology, const RegionLifeFig
   if (life.left) json["left_ms"] = Milliseconds(*life.left);
   if (life.phase == RegionPhase::kLeaving || life.phase == RegionPhase::kRescuing) return json;
   json["bytes"] = bytes;
-  if (life.left && bytes_per_second != 0) {
-    json["bytes_left"] =
-        static_cast<std::uint64_t>(SecondsOf(*life.left) * static_cast<double>(bytes_per_second));
+  // Pages count as held only at the end of their partition, so the first ones would mislead.
+  if (bytes != 0 && life.missing < most_missing - most_missing / 20) {
+    const double each =
+        static_cast<double>(bytes) / static_cast<double>(most_missing - life.missing);
+    json["bytes_left"] = static_cast<std::uint64_t>(each * static_cast<double>(life.missing));
   }
   return json;
 }

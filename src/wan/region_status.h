@@ -17,9 +17,11 @@
 
 namespace meridian::wan {
 
-// How far this region is in joining, returning or leaving.
+// How far this region is in joining, returning or leaving. `bytes` have come while the missing
+// mutations fell from `most_missing`.
 nlohmann::json StateJson(const topology::Topology& topology, const RegionLifeFigures& life,
-                         std::uint64_t bytes_per_second, std::uint64_t bytes = 0);
+                         std::uint64_t bytes_per_second, std::uint64_t bytes = 0,
+                         std::uint64_t most_missing = 0);
 // What `own`, this region, lacks of the other one.
 nlohmann::json LagJson(const RemoteRegion& remote, const std::string& own, Moment now);
 // What the other one lacks of this region.

@@ -56,5 +56,26 @@ INSTANTIATE_TEST_SUITE_P(
                     Restarts{"ItsProcessesRestartByPages", kOwnProcesses, true}),
     [](const auto& one) { return one.param.name; });
 
+class NamedSourceTest : public FourthRegion {};
+
+TEST_F(NamedSourceTest, ItSendsEverythingThoughItAnswersLast) {
+  for (int i = 0; i < 300; ++i) {
+    ASSERT_EQ(s.Put(Scenario::Node(1, 1), Key(i % 200), Bytes(10'000, 'v'), {"last"}).status,
+              api::Status::kOk);
+  }
+  s.RunFor(seconds(20));
+  std::map<std::uint16_t, std::size_t> bytes;
+  s.cluster().network().Watch([&](const Message& message) {
+    if (message.to.region == kComer) bytes[message.from.region.value] += message.body.size();
+  });
+  four.regions.back().filled_from = {3};
+  s.Slow(Scenario::Gateway(3), std::chrono::milliseconds(200));
+  Join();
+  EXPECT_TRUE(BecomesComplete(kComer));
+  s.cluster().network().Watch(nullptr);
+  EXPECT_GT(bytes[3], 2'000'000U);
+  EXPECT_LT(bytes[1] + bytes[2], 50'000U);
+}
+
 }  // namespace
 }  // namespace meridian::sim

@@ -16,6 +16,10 @@ ClusterOptions ThreeCopiesEach(unsigned partition_bits = 4, std::uint32_t gatewa
   return UsedStore::OptionsOf({3, 1, gateways, 3, partition_bits, 2, 3});
 }
 
+bool RunsLongFills() {
+  return std::getenv("MERIDIAN_LONG_FILLS") != nullptr;
+}
+
 // The link is measured from a tenth to nine tenths of the bytes.
 void ExpectBusyLinkAndEachRowOnce(UsedStore& store, std::size_t rate) {
   const std::size_t stored = store.StoredBytes();
@@ -37,8 +41,7 @@ class RefillRateTest : public testing::TestWithParam<int> {};
 // Each fill lasts 100 round trips. Distant links have 100 Mbit/s only with MERIDIAN_LONG_FILLS.
 TEST_P(RefillRateTest, PagesKeepTheLinkBusyAndCrossItOnce) {
   const auto one_way_ms = static_cast<std::size_t>(GetParam());
-  const bool is_long = std::getenv("MERIDIAN_LONG_FILLS") != nullptr;
-  const std::size_t rate = is_long ? kHundredMegabits : kHundredMegabits * 5 / one_way_ms;
+  const std::size_t rate = RunsLongFills() ? kHundredMegabits : kHundredMegabits * 5 / one_way_ms;
   UsedStore store(ThreeCopiesEach(), {rate * one_way_ms / 5000});
   store.SetLink(milliseconds(GetParam()), rate);
   store.Wipe();
@@ -47,6 +50,17 @@ TEST_P(RefillRateTest, PagesKeepTheLinkBusyAndCrossItOnce) {
 
 INSTANTIATE_TEST_SUITE_P(OneWayMs, RefillRateTest, testing::Values(5, 40, 150),
                          testing::PrintToStringParamName());
+
+TEST(LongRefillRateTest, PartitionsOfLessThanAPageFillALink) {
+  if (!RunsLongFills()) GTEST_SKIP() << "scripts/nightly runs this";
+  UsedStore store(ThreeCopiesEach(8), {12'500});
+  store.Write(0, 2000);  // Now every partition has a trimmed log.
+  store.Collect();
+  store.SetLink(milliseconds(5), kHundredMegabits);
+  store.Wipe();
+  store.sent = 0;
+  ExpectBusyLinkAndEachRowOnce(store, kHundredMegabits);
+}
 
 TEST(RefillCostTest, OneLargeKeyFillsADistantLink) {
   UsedStore store(UsedStore::OptionsOf({1, 1, 1, 1, 4, 2, 1}),
@@ -78,18 +92,37 @@ TEST(RefillCostTest, ABacklogComesInPagesFromAllNodesAndThroughAllGateways) {
     EXPECT_GE(bytes, store.arrived / 6) << ToString(process);
 }
 
-TEST(RefillCostTest, ABacklogComesFromTheLogIfItsReceiverIsFull) {
-  UsedStore store(ThreeCopiesEach(0), {20});
+TEST(RefillFaultsTest, AnotherNodeFetchesWhenTheFirstRunsOutOfSpace) {
+  for (const bool is_wiped : {false, true}) {
+    UsedStore store(ThreeCopiesEach(0), {is_wiped ? 1000U : 20U});
+    store.SetLink(milliseconds(40), 500'000);
+    if (is_wiped) {
+      store.Wipe();
+    } else {
+      store.Cut();
+      store.Write(0, 1000);
+      store.Heal();
+    }
+    ASSERT_TRUE(store.AwaitPages(1));
+    const auto nodes = store.s.cluster().ring({2}).ListOf({{1}, {0}})->Primaries();
+    store.s.SetRoom(NodeProcess({2}, nodes[0]), DiskRoom::kNone);
+    store.s.RunFor(seconds(25));
+    const auto seen_by = [&](ProcessId node) {
+      return store.s.cluster().ring_node(node).replica().log().Seen({{1}, {0}}).Count();
+    };
+    EXPECT_EQ(seen_by(NodeProcess({2}, nodes[2])), seen_by(Scenario::Node(1, 1))) << is_wiped;
+    store.s.SetRoom(NodeProcess({2}, nodes[0]), DiskRoom::kPlenty);
+    EXPECT_EQ(store.Fault(), "");
+  }
+}
+
+TEST(RefillFaultsTest, ABacklogCrossesALinkOnWhichAPageTakesTenSeconds) {
+  UsedStore store(ThreeCopiesEach(), {20});
   store.Cut();
-  store.Write(0, 500);
-  const std::vector<ProcessId> nodes = store.s.PrimariesOf(2, "any");
-  const ProcessId full = NodeProcess({2}, store.s.cluster().ring({2}).ListOf({{1}, {0}})->nodes[0]);
-  store.s.SetRoom(full, DiskRoom::kNone);
+  store.Write(0, 3000);
+  store.SetLink(milliseconds(40), 12'500);
   store.Heal();
-  store.s.RunFor(seconds(25));
-  EXPECT_EQ(store.s.Get(nodes[nodes[0] == full ? 1 : 0], store.KeyOf(499), {"last"}).status,
-            api::Status::kOk);
-  store.s.SetRoom(full, DiskRoom::kPlenty);
+  store.s.RunFor(seconds(300));  // The rows alone take 250 seconds.
   EXPECT_EQ(store.Fault(), "");
 }
 
@@ -147,6 +180,18 @@ TEST(RefillCostTest, AReturnReadsWhatHasChanged) {
   EXPECT_GT(store.arrived, 0U);
   EXPECT_FALSE(store.s.cluster().ring({1}).topology().IsAway({2}));
   EXPECT_EQ(store.Fault(), "");
+}
+
+TEST(PausedLinkTest, ItsLagShowsWhatTheOtherSideHasLost) {
+  UsedStore store(ThreeCopiesEach(), {100});
+  topology::Topology next = store.NextTopology();
+  next.links = {{{1}, {2}, 0, true}};
+  store.Apply(next);
+  store.s.RunFor(seconds(5));
+  store.Wipe();
+  store.s.RunFor(seconds(20));
+  EXPECT_NE(store.s.Status(Scenario::Gateway(1)).find(R"("behind_mutations":105)"),
+            std::string::npos);
 }
 
 TEST(PausedLinkTest, RowsAndPagesWaitAndNoneIsLost) {

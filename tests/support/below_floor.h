@@ -31,6 +31,7 @@ class BelowFloorFixture : public testing::Test {
   }
   FillRows AnswerTo(const FillRequest& request) {
     sender.OnAsk(stale.ring.self(), request, true);
+    sender.Tick(At(0));
     return SentOf<FillRows>(source.End()).at(0).message;
   }
 

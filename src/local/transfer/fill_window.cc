@@ -9,11 +9,13 @@ namespace {
 // rate must still bring them within this time, unless they are few.
 constexpr Duration kWindowDrainsWithin = std::chrono::seconds(1);
 constexpr std::size_t kFewRequests = 8;
+// Half of a short round trip would not even out answers of different sizes, or a busy turn.
+constexpr Duration kHeadroomMin = std::chrono::milliseconds(40);
 
-// Scales an amount that came within `measured` to the time `wanted`.
+// Scales an amount that came within `measured` to the time `wanted`, and rounds it.
 std::size_t AtSameRate(std::uint64_t amount, Duration measured, Duration wanted) {
-  return amount * static_cast<std::uint64_t>(wanted.count()) /
-         static_cast<std::uint64_t>(measured.count());
+  const auto whole = static_cast<std::uint64_t>(measured.count());
+  return (amount * static_cast<std::uint64_t>(wanted.count()) + whole / 2) / whole;
 }
 
 }  // namespace
@@ -39,8 +41,9 @@ void FillWindow::OnAnswer(Instant now, const Request& request, std::size_t bytes
   expected_bytes_ = std::max({kPageBytes, bytes, expected_bytes_ - expected_bytes_ / 16});
   const Duration round_trip = std::max(now - request.sent_at, Duration(1));
   shortest_round_trip_ = std::min(shortest_round_trip_, round_trip);
+  const Duration headroom = std::max(shortest_round_trip_ / 2, kHeadroomMin);
   const std::size_t by_delay = kRequestsMin + AtSameRate(answers_ - request.answers, round_trip,
-                                                         shortest_round_trip_ * 3 / 2);
+                                                         shortest_round_trip_ + headroom);
   const std::size_t by_rate =
       AtSameRate(bytes_ - request.bytes, round_trip, kWindowDrainsWithin) / expected_bytes_;
   limit_ =

@@ -98,7 +98,8 @@ bool PartitionRefill::OnRows(Moment now, ProcessId from, ProcessId source, FillR
   const auto job = std::ranges::find(jobs_, rows.key, &Job::key);
   if (job == jobs_.end() || job->source != source || !job->stream.Receive(rows)) return false;
   job->way = routes_.at(source.region).gateway = from;
-  TakeNext(now);
+  // Other pages wait for a tick each, so that clients have their turns between them.
+  if (turn_.IsClean()) TakeNext(now);
   return true;
 }
 

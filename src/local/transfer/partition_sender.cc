@@ -18,6 +18,14 @@ constexpr std::size_t kRowsLookedAt = 4096;
 // clients as well, is over within a millisecond.
 constexpr std::size_t kPiecesOfWhole = 8;
 
+// A page takes at most a quarter of a second on a capped link, unless it would be tiny.
+std::size_t PageBytesOn(const topology::Link& link) {
+  constexpr std::size_t kPageBytesMin = 4096;
+  return link.cap_bits_per_second == 0
+             ? SIZE_MAX
+             : std::max<std::size_t>(link.cap_bits_per_second / 8 / 4, kPageBytesMin);
+}
+
 // A message between regions is bounded. Gateways ship such rows in pieces.
 void WithholdLargeRows(FillRows& answer) {
   constexpr std::size_t kRowBytesMost = std::size_t{5} << 20;  // more than any one value
@@ -60,7 +68,8 @@ void PartitionSender::Accept(ProcessId asker, std::optional<ProcessId> gateway,
   } else if (std::ranges::find(due_, name) == due_.end()) {
     due_.push_back(name);
   }
-  AnswerNext();
+  // A stream's pages wait for a tick each, so that clients have their turns between them.
+  if (is_single) AnswerNext();
 }
 
 bool PartitionSender::IsReady(const Cursor& cursor) const {
@@ -88,7 +97,9 @@ void PartitionSender::Answer(ProcessId asker, Cursor& cursor) {
     return cursor.ask.reset();
   const bool gently = !cursor.gateway && ring_.GainsPartition(ask.key, {asker.number});
   const std::size_t parts = gently ? kPiecesOfWhole : 1;
-  const PageSize size{bytes_per_answer_ / parts, kRowsLookedAt / parts};
+  const topology::Link link = ring_.topology().LinkBetween(ring_.self().region, asker.region);
+  const PageSize size{std::min(bytes_per_answer_ / parts, PageBytesOn(link)),
+                      kRowsLookedAt / parts};
   FillRows answer{
       .id = ask.id, .key = ask.key, .sound = cursor.sound && !replica_.log().IsIncomplete(ask.key)};
   PageReading reading;

@@ -6,6 +6,8 @@ namespace meridian::wan {
 namespace {
 
 constexpr Duration kFillPatience = std::chrono::seconds(4);
+// An operator's choice outlasts the restart of a node.
+constexpr Duration kNamedFillPatience = std::chrono::seconds(60);
 
 }  // namespace
 
@@ -19,7 +21,10 @@ void FillSource::Choose(Moment now, const std::vector<Candidate>& alive, std::ui
   }
   if (current_) {
     const bool is_alive = std::ranges::find(alive, *current_, &Candidate::id) != alive.end();
-    if (is_alive && now.monotonic - changed_ < kFillPatience) return;
+    const bool is_named = named != alive.end() && named->id == current_;
+    if (is_alive && now.monotonic - changed_ < (is_named ? kNamedFillPatience : kFillPatience)) {
+      return;
+    }
     tried_.insert(*current_);
     current_.reset();
   }

@@ -95,6 +95,12 @@ void Outbox::OfferPage(RegionFillRows page, Priority priority, bool may_split) {
   line.pages.push_back({std::move(page), now_, may_split, bytes});
 }
 
+bool Outbox::HasPageOlderThan(Instant instant) const {
+  return std::ranges::any_of(lines_, [&](const Line& line) {
+    return !line.pages.empty() && line.pages.front().since < instant;
+  });
+}
+
 std::size_t Outbox::usual_row_bytes() const {
   return offered_rows_ == 0 ? kAssumedRowBytes : offered_bytes_ / offered_rows_;
 }

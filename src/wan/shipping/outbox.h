@@ -85,6 +85,7 @@ class Outbox {
   // Queues a page, unless it waits already or its class is full. `may_split` lets it travel in
   // fragments where the link has little room.
   void OfferPage(RegionFillRows page, Priority priority, bool may_split);
+  bool HasPageOlderThan(Instant instant) const;
   void SetPageRate(std::uint64_t bytes_per_second) { page_rate_ = bytes_per_second; }
 
   // What of `seen` is neither held there nor on its way.

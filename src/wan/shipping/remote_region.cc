@@ -13,6 +13,7 @@ constexpr Duration kTakesOverFor = std::chrono::seconds(3);
 constexpr Duration kMarkEvery = std::chrono::milliseconds(250);
 // Who joins says each second by whom it is filled, and has so long to say it first.
 constexpr Duration kFilledElsewhereFor = std::chrono::seconds(4);
+constexpr Duration kSlowPageWait = std::chrono::seconds(5);
 
 }  // namespace
 
@@ -203,7 +204,8 @@ void RemoteRegion::Beat(Moment now) {
   if (!outbox_.knows_held_dots() || offers_.HasOpen()) {
     Send(now, HeldDotsRequest{ring_.self().region});
   }
-  offers_.Beat(now.monotonic);
+  // On a very slow link the receivers believe that they are stuck, and would begin again elsewhere.
+  if (!outbox_.HasPageOlderThan(now.monotonic - kSlowPageWait)) offers_.Beat(now.monotonic);
   look_ = true;
   Measure(now);
   wan::Heartbeat beat;

@@ -329,17 +329,18 @@ bool ReplicaProgress::IsHeldByAll(crdt::PartitionKey key, const crdt::SeenVector
   });
 }
 
-std::optional<NodeId> ReplicaProgress::FirstToLack(crdt::PartitionKey key,
-                                                   const crdt::SeenVector& dots) const {
+std::vector<NodeId> ReplicaProgress::Lacking(crdt::PartitionKey key,
+                                             const crdt::SeenVector& dots) const {
   const topology::PreferenceList* const list = ring_.ListOf(key);
-  if (list == nullptr) return std::nullopt;
+  if (list == nullptr) return {};
+  std::vector<NodeId> nodes;
   for (const NodeId node : list->Primaries()) {
     const auto reports = reports_.find(node);
     if (reports == reports_.end() || !IsLive(reports->second)) continue;
     const auto seen = reports->second.seen.find(key);
-    if (seen == reports->second.seen.end() || !seen->second.Covers(dots)) return node;
+    if (seen == reports->second.seen.end() || !seen->second.Covers(dots)) nodes.push_back(node);
   }
-  return std::nullopt;
+  return nodes;
 }
 
 std::uint64_t ReplicaProgress::EarliestClock(crdt::PartitionKey key) const {

@@ -74,8 +74,8 @@ class ReplicaProgress {
   // Whether every node that the partition is written to holds all of these dots, and no
   // possible holder keeps hints of it. Nodes that the view leaves out are not asked.
   bool IsHeldByAll(crdt::PartitionKey key, const crdt::SeenVector& dots) const;
-  // The first primary that is up and lacks some of these dots.
-  std::optional<NodeId> FirstToLack(crdt::PartitionKey key, const crdt::SeenVector& dots) const;
+  // The primaries that are up and lack some of these dots, in the order of the preference list.
+  std::vector<NodeId> Lacking(crdt::PartitionKey key, const crdt::SeenVector& dots) const;
   // What the clocks of the partition's possible holders have passed, in milliseconds since 1970.
   std::uint64_t EarliestClock(crdt::PartitionKey key) const;
   local::PossibleHolders& possible_holders() { return possible_; }

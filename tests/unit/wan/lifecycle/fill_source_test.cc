@@ -47,9 +47,10 @@ TEST(FillSourceTest, ANamedSourceTakesOverWhenItIsHeardAndGivesWayIfItBringsNoth
   FillSource source;
   source.Choose(At(0s), {{kEu, 20ms}}, 1000);
   source.Choose(At(1s), named, 900);
+  source.Choose(At(30s), named, 900);
   EXPECT_EQ(source.current(), kUs);
-  source.Choose(At(6s), named, 900);
-  source.Choose(At(7s), named, 800);
+  source.Choose(At(66s), named, 900);
+  source.Choose(At(67s), named, 800);
   EXPECT_EQ(source.current(), kEu);
 }
 
