@@ -14,6 +14,7 @@ constexpr int kRepeatsOfRequest = 9;
 constexpr int kRepeatsOfSilentSource = 2;
 constexpr int kRepeatsOfLostSource = 5;
 constexpr Duration kRefillIsStuckAfter = std::chrono::seconds(30);
+constexpr Duration kRoundTripAllowedMax = std::chrono::seconds(3);
 constexpr Duration kOvertakenBy = std::chrono::seconds(1);
 constexpr Duration kFirstPatience = std::chrono::seconds(2);  // each try waits that much longer
 constexpr Duration kRefillTick = std::chrono::milliseconds(100);
@@ -209,7 +210,10 @@ bool PartitionRefill::IsOverdue(Moment now, const Job& job) const {
   const Route& route = routes_.at(job.source.region);
   const bool is_overtaken = route.answered_until > job.stream.asked_at() + kOvertakenBy;
   const Instant since = is_overtaken ? job.waits_since : std::max(job.waits_since, route.heard_at);
-  return now.monotonic >= since + kFirstPatience * (job.repeats + 1);
+  // The pages of other nodes share that queue, and only the last round trip tells of them.
+  const Duration round_trip =
+      std::min<Duration>(route.heard_at - route.answered_until, kRoundTripAllowedMax);
+  return now.monotonic >= since + kFirstPatience * (job.repeats + 1) + 2 * round_trip;
 }
 
 void PartitionRefill::RepeatOverdue(Moment now) {
