@@ -6,6 +6,7 @@ forward again. In format 4 a home with two standbys is under load too, and moves
 releases. From 0.2, a single new node or gateway must give up; then the whole system is stopped and
 started anew, after which the old servers must be refused. No request may fail for a client that
 tries the next node, and every region must hold every acknowledged write.
+From 0.4, regions and nodes of each release then lose their disks, and are filled by the other.
 Last, the earlier release's clients must pass its whole conformance suite against the new servers.
 
 It listens on ports 18100 to 18339 of 127.0.0.1 and on free ones from 20000, as root in a network
@@ -27,6 +28,7 @@ from tests.harness.checks import Failure
 from tests.harness.programs import copy_programs, isolate_network
 
 from . import conformance, releases
+from .fills import Fills
 from .rollout import Rollout, report
 
 
@@ -43,17 +45,19 @@ def parse_arguments() -> argparse.Namespace:
                              f"client is tested only if {releases.CPP_RUNNER} is among them")
     parser.add_argument("--bin", type=Path, metavar="DIR",
                         help="use these programs instead of building this release")
-    parser.add_argument("--only", choices=("rollout", "conformance"), help="run one half")
+    parser.add_argument("--only", choices=("rollout", "fills", "conformance"), help="run one part")
     parser.add_argument("--plaintext", action="store_true", help="run without credentials")
     parser.add_argument("--plant-loss", action="store_true",
                         help="undo a few writes at the end, to show that the ledger check fails")
     parser.add_argument("--keep", action="store_true", help="keep the files after a success too")
     arguments = parser.parse_args()
-    if arguments.only == "conformance" and (arguments.plaintext or arguments.plant_loss
-                                            or arguments.unfinalized):
+    if arguments.only not in (None, "rollout") and (arguments.plaintext or arguments.plant_loss
+                                                    or arguments.unfinalized):
         parser.error("--plaintext, --plant-loss and --unfinalized concern the rollout")
     if arguments.unfinalized and releases.RELEASES[arguments.release].format < 4:
         parser.error("--unfinalized needs release 0.4 or later")
+    if arguments.only == "fills" and arguments.release != releases.PREVIOUS:
+        parser.error(f"--only fills needs release {releases.PREVIOUS}")
     return arguments
 
 
@@ -73,11 +77,13 @@ def main() -> int:
         return 2
     isolate_network()
     try:
-        if arguments.only != "conformance":
+        if arguments.only in (None, "rollout"):
             first_format = releases.OLDEST_RUN_FORMAT if arguments.unfinalized else release.format
             Rollout(folder, release, first_format, source, old, new).run(not arguments.plaintext,
                                                                          arguments.plant_loss)
-        if arguments.only != "rollout":
+        if arguments.only in (None, "fills") and arguments.release == releases.PREVIOUS:
+            Fills(folder / "fills", old, new).run()
+        if arguments.only in (None, "conformance"):
             for line in conformance.run(source, old, new, folder / "logs"):
                 report(line)
     except (Failure, subprocess.TimeoutExpired) as error:
@@ -87,7 +93,7 @@ def main() -> int:
         print(f"logs, disks and the ledger are in {folder}")
     else:
         shutil.rmtree(folder)
-    if arguments.only != "rollout" and not (old / releases.CPP_RUNNER).exists():
+    if arguments.only in (None, "conformance") and not (old / releases.CPP_RUNNER).exists():
         print(f"the old C++ client was not tested: {old} has no {releases.CPP_RUNNER}")
     print("PASSED")
     return 0
