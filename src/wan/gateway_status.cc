@@ -163,6 +163,11 @@ std::string GatewayNode::StatusJson(Moment now) const {
   json["ready"] = view_.ready();
   json["region_state"] = StateJson(ring_.topology(), life_.figures(), stored_.PerSecond(),
                                    ReceivedBytes() - received_when_ready_, most_missing_);
+  if (source_.current() && life_.figures().phase == RegionPhase::kJoining) {
+    if (const topology::Region* const source = ring_.topology().FindRegion(*source_.current())) {
+      json["region_state"]["source"] = source->name;
+    }
+  }
   for (const ExitFigures& figures : exits_.figures()) {
     json["region_state"]["giving_up"].push_back(
         {{"placement", ring_.topology().FindPlacement(figures.placement)->name},

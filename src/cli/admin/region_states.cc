@@ -101,6 +101,8 @@ std::string RegionLook::Remarks(const std::string& name) const {
     text = name + (State() == "refused" ? " refuses the request: " : " takes no clients: ") +
            told_.value("why_not", "") + '\n';
   }
+  if (told_.contains("source"))
+    text += name + " is filled from " + told_.value("source", "") + '\n';
   if (told_.contains("why_cut_off")) text += name + ": " + told_.value("why_cut_off", "") + '\n';
   for (const json& one : told_.value("giving_up", json::array())) {
     text += name + " is giving up placement " + one.value("placement", "");

@@ -7,6 +7,7 @@
 #include "api/clocks.h"
 #include "cli/connect.h"
 #include "io/http/http_client.h"
+#include "io/http/percent_encoding.h"
 #include "io/loop/clocks.h"
 
 namespace meridian::cli {
@@ -101,23 +102,6 @@ Answer Ask(const topology::Address& http) {
   return {std::move(told), IsReadyOver(client), {}, asked, answered};
 }
 
-// Every byte but letters, digits and what RFC 3986 calls unreserved.
-std::string PercentEncoded(ByteView text) {
-  constexpr std::string_view kDigits = "0123456789ABCDEF";
-  constexpr std::string_view kPlain =
-      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._~";
-  std::string encoded;
-  for (const char symbol : text) {
-    if (kPlain.find(symbol) != std::string_view::npos) {
-      encoded += symbol;
-    } else {
-      const auto byte = static_cast<unsigned char>(symbol);
-      encoded += {'%', kDigits[byte >> 4U], kDigits[byte & 15U]};
-    }
-  }
-  return encoded;
-}
-
 }  // namespace
 
 bool IsReady(const topology::Address& http) {
@@ -158,12 +142,13 @@ std::optional<json> HotKeysOf(const topology::Address& http) {
 }
 
 std::optional<json> CopyOf(const topology::Address& http, const std::string& space, ByteView key) {
-  return ObjectAt(http, "/ns/" + PercentEncoded(space) + "/ring/" + PercentEncoded(key));
+  return ObjectAt(http, "/ns/" + io::PercentEncoded(space) + "/ring/" + io::PercentEncoded(key));
 }
 
 std::optional<json> ConflictsOf(const topology::Address& http, const std::string& space,
                                 ByteView key) {
-  return ObjectAt(http, "/ns/" + PercentEncoded(space) + "/conflicts/" + PercentEncoded(key));
+  return ObjectAt(http,
+                  "/ns/" + io::PercentEncoded(space) + "/conflicts/" + io::PercentEncoded(key));
 }
 
 WanFigures AskGateways(const topology::Topology& topology) {

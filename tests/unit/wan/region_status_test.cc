@@ -1,5 +1,6 @@
 // What a gateway tells operators: /status and /metrics.
 
+#include "wan/region_status.h"
 #include "api/metrics.h"
 #include "support/gateway_fixture.h"
 
@@ -45,6 +46,17 @@ TEST_F(GatewayStatusTest, StatusHasALagOfEveryOriginAndAViewOfEveryTarget) {
   const nlohmann::json& to_ap = Of(status["outbound"], "target", "ap-south");
   EXPECT_EQ(to_ap["alive"], false);
   EXPECT_EQ(to_ap["behind_mutations"], 5);
+}
+
+TEST_F(GatewayStatusTest, BytesLeftFollowFromWhatHasComeOnceThatIsATwentieth) {
+  const auto state = [&](std::uint64_t missing, std::uint64_t bytes) {
+    return StateJson(ring.topology(), {RegionPhase::kReturning, {}, 5000, missing, {}}, 0, bytes,
+                     1000);
+  };
+  EXPECT_FALSE(state(1000, 30'000).contains("bytes_left"));
+  EXPECT_FALSE(state(990, 40'000).contains("bytes_left"));
+  EXPECT_EQ(state(750, 250'000)["bytes_left"], 750'000);
+  EXPECT_EQ(state(0, 1'000'000)["bytes_left"], 0);
 }
 
 TEST_F(GatewayStatusTest, LagCountsWhatWasHeldAndWhen) {

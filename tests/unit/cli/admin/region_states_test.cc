@@ -29,5 +29,10 @@ TEST(RegionLookTest, AJoinAndAReturnShowBytesRateAndTimeLeft) {
   }
 }
 
+TEST(RegionLookTest, AJoiningRegionNamesItsSource) {
+  const RegionLook look({}, {{"state", "joining"}, {"source", "eu-west"}});
+  EXPECT_EQ(look.Remarks("ap-south"), "ap-south is filled from eu-west\n");
+}
+
 }  // namespace
 }  // namespace meridian::cli
