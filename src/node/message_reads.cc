@@ -18,7 +18,7 @@ DiskUse DiskUseOfBody(const T& message) {
   } else if constexpr (std::is_same_v<T, local::VoteCall>) {
     return message.vote.chain.decided.empty() ? DiskUse::kNone : DiskUse::kSettles;
   } else if constexpr (std::is_same_v<T, local::FillRows>) {
-    return local::PartitionRefill::HasAsked(message) ? DiskUse::kNone : DiskUse::kApplies;
+    return message.id == 0 ? DiskUse::kApplies : DiskUse::kNone;
   } else if constexpr (kIsOneOf<T, local::ReadRow, local::ReadRange, local::CatchUpRequest,
                                 local::AbridgedCatchUpRequest, local::LogRead, local::JournalRead,
                                 local::AuditList, local::AuditMend, local::CopyRead>) {
@@ -77,7 +77,7 @@ void RehearseRows(const local::RingMessage& message, const RowTakers& takers) {
                  [&](const local::CatchUpRows& m) { apply(m.rows); },
                  [&](const local::BarrierCall& m) { apply(m.rows); },
                  [&](const local::KeepHint& m) { keep(m); },
-                 [&](const local::FillRows& m) { takers.receiver.Rehearse(m); },
+                 [&](const local::FillRows& m) { apply(m.rows); },
                  [](const auto&) {},
              },
              message);

@@ -5,8 +5,6 @@
 #include "local/hints/hint_store.h"
 #include "local/messages/ring_message.h"
 #include "local/ordered/ordering.h"
-#include "local/transfer/partition_receiver.h"
-#include "local/transfer/partition_refill.h"
 
 namespace meridian::node {
 
@@ -31,7 +29,6 @@ struct RowTakers {
   local::Replica& replica;
   local::Ordering& ordering;
   const local::HintStore& hints;
-  const local::PartitionReceiver& receiver;
 };
 
 void RehearseRows(const local::RingMessage& message, const RowTakers& takers);

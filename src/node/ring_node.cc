@@ -38,7 +38,7 @@ RingNode::RingNode(RingNodeOptions options, const Storage& disk, const Signer& s
       handoff_(ring_, turn_, replica_, hints_, liveness_, options_.handoff),
       audit_(ring_, turn_, replica_, options_.audit),
       sender_(ring_, turn_, replica_, options_.receiver.bytes_per_answer),
-      receiver_(ring_, turn_, replica_, options_.receiver),
+      receiver_(ring_, turn_, replica_, options_.receiver, intake_),
       bootstrap_(ring_, turn_, replica_, receiver_, ordering_.learner(), options_.filling),
       partition_handoff_(ring_, turn_, replica_, options_.partition_handoff),
       budget_(replica_, stable_cut_, view_change_, options_.gauge, log),
@@ -237,9 +237,7 @@ bool RingNode::TryDispatch(Moment now, Arrival& arrival, ReadGate& gate) {
     ++dropped_for_disk_;
     return true;
   }
-  const auto rehearse = [&] {
-    RehearseRows(arrival.message, {replica_, ordering_, hints_, receiver_});
-  };
+  const auto rehearse = [&] { RehearseRows(arrival.message, {replica_, ordering_, hints_}); };
   if (use != DiskUse::kNone && !gate.Try(turn_, rehearse)) return false;
   dispatch();
   return true;

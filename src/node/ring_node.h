@@ -169,12 +169,12 @@ class RingNode final : public Machine {
   local::Audit audit_;
   local::CopyTeller copy_teller_{ring_, turn_, replica_, audit_.peer()};
   local::PartitionSender sender_;
+  const local::PageIntake intake_{options_.parked_messages_bytes_max,
+                                  [this] { return options_.IsStalled(); }};
   local::PartitionReceiver receiver_;
   local::PartitionBootstrap bootstrap_;
   local::PartitionHandoff partition_handoff_;
-  local::PartitionRefill refill_{turn_, replica_, {options_.parked_messages_bytes_max, [this] {
-                                                     return options_.IsStalled();
-                                                   }}};
+  local::PartitionRefill refill_{turn_, replica_, intake_};
   local::LogTrimmer trimmer_{turn_, replica_, options_.trimming};
   local::Clearance clearance_{turn_, replica_, hints_, partition_handoff_};
   local::StableCut stable_cut_{

@@ -177,7 +177,7 @@ auto RingNode::ForMoves(Moment now, ProcessId from) {
 
 // Rows without an id come from a node that hands its partition on, and no pages went before them.
 void RingNode::OnFillRows(Moment now, ProcessId from, local::FillRows rows) {
-  if (local::PartitionRefill::HasAsked(rows)) {
+  if (local::IsRefillId(rows.id)) {
     refill_.OnRows(now, from, from, rows);
     return;
   }

@@ -23,12 +23,14 @@ bool AreOfOneSlot(ByteView one, ByteView other) {
 
 }  // namespace
 
-PageStream::PageStream(Replica& replica, crdt::PartitionKey key, std::uint64_t& last_id)
+PageStream::PageStream(Replica& replica, crdt::PartitionKey key, std::uint64_t& last_id, Copy copy)
     : replica_(replica),
       key_(key),
       last_id_(last_id),
       is_streamed_(replica.ring().Supports(Capability::kPageStreams)),
-      pass_(key, FillPass::Until::kFirstPageIsCovered) {
+      copy_(copy),
+      pass_(key, copy == Copy::kComplete ? FillPass::Until::kFirstPageIsCovered
+                                         : FillPass::Until::kNothingLacks) {
   Close();
 }
 
@@ -48,7 +50,8 @@ FillRequest PageStream::Open(Instant now) {
   FillRequest request = pass_.Request(next_id_, replica_.log());
   if (!is_streamed_) return request;
   number_ = ++last_id_;
-  request.stream = {number_, next_id_, true, pass_.LeavesToSkip(replica_)};
+  request.stream = {number_, next_id_, true};
+  if (copy_ == Copy::kComplete) request.stream.leaves = pass_.LeavesToSkip(replica_);
   return request;
 }
 

@@ -13,16 +13,37 @@
 #include <map>
 #include <optional>
 
+#include <functional>
 #include "local/transfer/fill_pass.h"
 #include "local/transfer/fill_window.h"
 
 namespace meridian::local {
 
+// PartitionRefill's requests have this bit in their ids, and PartitionReceiver's have not. So both
+// can have a stream of one partition from one source.
+inline constexpr std::uint64_t kRefillIdBit = std::uint64_t{1} << 31;
+constexpr bool IsRefillId(std::uint64_t id) {
+  return (id & kRefillIdBit) != 0;
+}
+
+// What a node can take in.
+struct PageIntake {
+  bool IsOpen(const Replica& replica) const { return !replica.IsReadOnly() && !is_stalled(); }
+
+  std::size_t window_bytes = FillWindow::kBytesMax;
+  std::function<bool()> is_stalled = [] { return false; };  // Then pages wait.
+};
+
 class PageStream {
  public:
+  // A complete copy skips equal leaves, and leaves the newest writes to the logs. An incomplete one
+  // cannot trust its tree, and goes on until it lacks nothing.
+  enum class Copy : std::uint8_t { kComplete, kIncomplete };
+
   // `last_id` is the highest id that any stream has used. It and the replica must outlive this
   // object.
-  PageStream(Replica& replica, crdt::PartitionKey key, std::uint64_t& last_id);
+  PageStream(Replica& replica, crdt::PartitionKey key, std::uint64_t& last_id,
+             Copy copy = Copy::kComplete);
 
   std::size_t under_way() const { return granted_.size(); }
   // Whether more credit would probably be used. `usual_pages` is the size of other partitions.
@@ -33,10 +54,13 @@ class PageStream {
   FillRequest Repeat(Instant now);
   // When the next answer was last asked for. Both require that one is under way.
   Instant asked_at() const { return granted_.front().request.sent_at; }
+  // Awaits no answer any more. The next request opens the stream again.
+  void Close();
 
   // Returns false, with the answer untouched, unless it is awaited.
   bool Receive(FillRows& answer);
   bool HasNext() const { return arrived_.contains(next_id_); }
+  const FillRows& next() const { return arrived_.at(next_id_); }
   bool IsReady() const { return HasNext() && !gate_.IsWaiting(replica_.turn()); }
   // Takes the next answer, and returns its bytes. It returns nothing if it waits for the disk.
   std::optional<std::size_t> TakeNext(Instant now, FillWindow& window);
@@ -51,12 +75,12 @@ class PageStream {
     bool is_first_try = false;
   };
   FillRequest Open(Instant now);
-  void Close();
 
   Replica& replica_;
   crdt::PartitionKey key_;
   std::uint64_t& last_id_;
   bool is_streamed_;
+  Copy copy_;
   FillPass pass_;
   ReadGate gate_;
   std::uint64_t next_id_ = 0;

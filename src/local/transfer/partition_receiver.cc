@@ -29,11 +29,13 @@ void PartitionReceiver::Add(Moment now, crdt::PartitionKey key, std::vector<Node
     began_ = now.monotonic;
     added_ = ended_ = 0;
     paces_.clear();
+    window_ = FillWindow(intake_.window_bytes);
   }
+  std::erase(asking_, key);
   Job job;
   job.sound_needed = sound_needed;
   job.gently = gently;
-  for (const NodeId node : nodes) job.sources.push_back({node, FillPass(key)});
+  for (const NodeId node : nodes) job.sources.push_back({node});
   if (gently) {
     for (const NodeId node : nodes) paces_.try_emplace(node);
   }
@@ -47,11 +49,24 @@ void PartitionReceiver::Add(Moment now, crdt::PartitionKey key, std::vector<Node
   next_tick_ = jobs_.empty() ? kNever : now.monotonic;
 }
 
-std::size_t PartitionReceiver::AsksOut(NodeId node) const {
-  return static_cast<std::size_t>(std::ranges::count_if(asks_, [&](const auto& ask) {
-    const auto job = jobs_.find(ask.second);
-    return job != jobs_.end() && job->second.sources[job->second.at].node == node;
-  }));
+std::size_t PartitionReceiver::StreamsFrom(NodeId node) const {
+  return static_cast<std::size_t>(std::ranges::count_if(
+      asking_, [&](crdt::PartitionKey key) { return jobs_.at(key).node() == node; }));
+}
+
+void PartitionReceiver::GrantCredit(Moment now) {
+  std::size_t under_way = 0;
+  for (const crdt::PartitionKey key : asking_) under_way += jobs_.at(key).stream().under_way();
+  for (const crdt::PartitionKey key : asking_) {
+    Job& job = jobs_.at(key);
+    for (; !job.gently && job.stream().WantsCredit(1); ++under_way) {
+      if (const Instant at = window_.NextRequestAt(under_way); at > now.monotonic) {
+        next_tick_ = std::min(next_tick_, at);
+        return;
+      }
+      turn_.Send(ring_.Process(job.node()), Pack(job.stream().Grant(now.monotonic, window_)));
+    }
+  }
 }
 
 // Partitions in their order, so those begun are ended before others are.
@@ -59,17 +74,19 @@ void PartitionReceiver::Pump(Moment now) {
   std::set<NodeId> rested = RestedSources(now);
   for (auto& [key, job] : jobs_) {
     if (now.monotonic + kBurst < not_before_) break;
-    const bool has_room = job.gently ? asks_.size() < options_.gentle_asks_in_all && !rested.empty()
-                                     : asks_.size() < options_.asks_in_all;
-    if (!has_room || job.ask_id != 0 || !Choose(now, job, rested)) continue;
+    const bool has_room = job.gently
+                              ? asking_.size() < options_.gentle_streams_in_all && !rested.empty()
+                              : asking_.size() < options_.streams_in_all;
+    if (!has_room || std::ranges::count(asking_, key) != 0 || !Choose(now, job, rested)) continue;
     Ask(now, key, job);
-    rested.erase(job.sources[job.at].node);
+    rested.erase(job.node());
   }
   next_tick_ = jobs_.empty() ? kNever : now.monotonic + kTick;
   for (const auto& [node, pace] : paces_) {
     if (now.monotonic < pace.rest_until) next_tick_ = std::min(next_tick_, pace.rest_until);
   }
-  if (now.monotonic + kBurst < not_before_) next_tick_ = std::min(next_tick_, not_before_ - kBurst);
+  if (now.monotonic + kBurst >= not_before_) return GrantCredit(now);
+  next_tick_ = std::min(next_tick_, not_before_ - kBurst);
 }
 
 bool PartitionReceiver::IsSilent(Moment now, NodeId node) const {
@@ -82,10 +99,7 @@ std::set<NodeId> PartitionReceiver::RestedSources(Moment now) const {
   for (const auto& [node, pace] : paces_) {
     if (now.monotonic >= pace.rest_until && !IsSilent(now, node)) rested.insert(node);
   }
-  for (const auto& [id, key] : asks_) {
-    const auto job = jobs_.find(key);
-    if (job != jobs_.end()) rested.erase(job->second.sources[job->second.at].node);
-  }
+  for (const crdt::PartitionKey key : asking_) rested.erase(jobs_.at(key).node());
   return rested;
 }
 
@@ -97,7 +111,7 @@ bool PartitionReceiver::Choose(Moment now, Job& job, const std::set<NodeId>& res
     if (IsSilent(now, source.node)) continue;
     // It waits for this one: another source would begin the partition again.
     if (job.gently && !rested.contains(source.node)) return false;
-    if (AsksOut(source.node) >= options_.asks_per_node) continue;
+    if (StreamsFrom(source.node) >= options_.streams_per_node) continue;
     job.at = at;
     return true;
   }
@@ -115,22 +129,18 @@ void PartitionReceiver::Rest(Moment now, NodeId source, Duration took) {
 
 void PartitionReceiver::Ask(Moment now, crdt::PartitionKey key, Job& job) {
   Source& source = job.sources[job.at];
-  job.ask_id = ++last_id_;
-  job.asked_at = now.monotonic;
-  asks_.emplace(job.ask_id, key);
-  turn_.Send(ring_.Process(source.node), Pack(source.pass.Request(job.ask_id, replica_.log())));
+  if (!source.stream) {
+    source.stream =
+        std::make_unique<PageStream>(replica_, key, last_id_, PageStream::Copy::kIncomplete);
+  }
+  job.waits_since = now.monotonic;
+  asking_.push_back(key);
+  turn_.Send(ring_.Process(source.node), Pack(source.stream->Grant(now.monotonic, window_)));
 }
 
-// The next ask waits for as long as these rows should have taken.
-void PartitionReceiver::Apply(Moment now, FillRows& rows, FillPass* pass) {
-  const auto ask = asks_.find(rows.id);
-  const auto job = ask == asks_.end() ? jobs_.end() : jobs_.find(ask->second);
-  const bool gently = job != jobs_.end() && job->second.gently;
-  const std::uint64_t applied = replica_.counters().rows_applied;
-  const std::uint64_t bytes =
-      pass != nullptr ? pass->Take(replica_, rows) : ApplyAll(replica_, rows.rows);
-  rows_ += rows.rows.size();
-  rows_new_ += replica_.counters().rows_applied - applied;
+// The next answer waits for as long as these rows should have taken.
+void PartitionReceiver::Count(Moment now, std::size_t rows, std::uint64_t bytes, bool gently) {
+  rows_ += rows;
   bytes_ += bytes;
   const std::chrono::duration<double> takes(
       static_cast<double>(bytes) /
@@ -138,41 +148,58 @@ void PartitionReceiver::Apply(Moment now, FillRows& rows, FillPass* pass) {
   not_before_ = std::max(not_before_, now.monotonic) + std::chrono::duration_cast<Duration>(takes);
 }
 
-void PartitionReceiver::Rehearse(const FillRows& rows) const {
-  const auto job = jobs_.find(rows.key);
-  if (job != jobs_.end() && rows.id != 0 && job->second.ask_id == rows.id) {
-    job->second.sources[job->second.at].pass.Scan(replica_, rows);
-  } else {
-    for (const crdt::RowUpdate& row : rows.rows) replica_.RehearseApply(row.key);
+void PartitionReceiver::OnRows(Moment now, NodeId from, FillRows rows) {
+  if (rows.id == 0) {
+    const std::uint64_t applied = replica_.counters().rows_applied;
+    Count(now, rows.rows.size(), ApplyAll(replica_, rows.rows), false);
+    rows_new_ += replica_.counters().rows_applied - applied;
+    return;
   }
+  if (std::ranges::count(asking_, rows.key) == 0) return;
+  Job& job = jobs_.at(rows.key);
+  // The last answer of a pass is short, and says nothing about how quick a full one can be.
+  const bool is_full = rows.more;
+  if (job.node() != from || !job.stream().Receive(rows)) return;
+  if (job.gently && is_full) Rest(now, from, now.monotonic - job.waits_since);
+  // Other pages wait for a tick each, so that clients have their turns between them.
+  if (turn_.IsClean()) TakeNext(now);
 }
 
-void PartitionReceiver::OnRows(Moment now, NodeId from, FillRows rows) {
-  const auto ask = asks_.find(rows.id);
-  const auto job = ask == asks_.end() ? jobs_.end() : jobs_.find(ask->second);
-  if (job != jobs_.end() && job->second.ask_id == rows.id) {
-    Source& source = job->second.sources[job->second.at];
-    if (source.node != from) return Apply(now, rows);
-    Apply(now, rows, &source.pass);
-    job->second.ask_id = 0;
-    // The last answer of a pass is short, and says nothing about how quick a full one can be.
-    if (job->second.gently && rows.more) Rest(now, from, now.monotonic - job->second.asked_at);
-    if (!rows.more) OnPassed(now, job->first, source, rows.sound);
-    EndIfFilled(now, job);
-  } else {
-    Apply(now, rows);
+std::optional<crdt::PartitionKey> PartitionReceiver::NextToTake() const {
+  const auto ready = std::ranges::find_if(
+      asking_, [&](crdt::PartitionKey key) { return jobs_.at(key).stream().IsReady(); });
+  if (ready == asking_.end() || !intake_.IsOpen(replica_)) return std::nullopt;
+  return *ready;
+}
+
+void PartitionReceiver::TakeNext(Moment now) {
+  const std::optional<crdt::PartitionKey> key = NextToTake();
+  if (!key || now.monotonic + kBurst < not_before_) return;
+  Job& job = jobs_.at(*key);
+  PageStream& stream = job.stream();
+  const bool sound = stream.next().sound;
+  const std::size_t rows = stream.next().rows.size();
+  std::uint64_t bytes = 0;
+  for (const crdt::RowUpdate& row : stream.next().rows) bytes += row.ApproximateBytes();
+  const std::uint64_t applied = replica_.counters().rows_applied;
+  if (!stream.TakeNext(now.monotonic, window_)) return;
+  rows_new_ += replica_.counters().rows_applied - applied;
+  Count(now, rows, bytes, job.gently);
+  job.waits_since = now.monotonic;
+  if (stream.under_way() == 0 || stream.has_ended()) std::erase(asking_, *key);
+  if (stream.has_ended()) {
+    OnPassed(now, job.sources[job.at], sound);
+    EndIfFilled(now, jobs_.find(*key));
   }
-  if (ask == asks_.end()) return;
-  asks_.erase(ask);
   Pump(now);
 }
 
 // Asked again later when it was not sound: by then it may be.
-void PartitionReceiver::OnPassed(Moment now, crdt::PartitionKey key, Source& source, bool sound) {
+void PartitionReceiver::OnPassed(Moment now, Source& source, bool sound) {
   source.passed = true;
-  source.sound = sound && source.pass.is_whole();
+  source.sound = sound && source.stream->pass().is_whole();
   source.not_before = now.monotonic + options_.pause;
-  source.pass = FillPass(key);
+  source.stream.reset();
 }
 
 bool PartitionReceiver::EndIfFilled(Moment now, Jobs::iterator job) {
@@ -189,22 +216,35 @@ bool PartitionReceiver::EndIfFilled(Moment now, Jobs::iterator job) {
   return true;
 }
 
-void PartitionReceiver::Tick(Moment now) {
-  if (now.monotonic < next_tick_) return;
-  for (auto ask = asks_.begin(); ask != asks_.end();) {
-    const auto job = jobs_.find(ask->second);
-    const bool current = job != jobs_.end() && job->second.ask_id == ask->first;
-    if (current && now.monotonic - job->second.asked_at < options_.ask_timeout) {
-      ++ask;
-      continue;
+// The sources forget their cursors.
+void PartitionReceiver::FollowView(Moment now) {
+  asking_.clear();
+  for (auto& [key, job] : jobs_) {
+    for (const Source& source : job.sources) {
+      if (source.stream) source.stream->Close();
     }
-    if (current) {
-      job->second.ask_id = 0;
-      silent_until_[job->second.sources[job->second.at].node] = now.monotonic + options_.pause;
-    }
-    ask = asks_.erase(ask);
+    next_tick_ = now.monotonic;
   }
+}
+
+void PartitionReceiver::Tick(Moment now) {
+  TakeNext(now);
+  if (now.monotonic < next_tick_) return;
+  std::erase_if(asking_, [&](crdt::PartitionKey key) {
+    const Job& job = jobs_.at(key);
+    if (job.stream().HasNext() || now.monotonic - job.waits_since < options_.ask_timeout)
+      return false;
+    job.stream().Close();
+    window_.OnTimeout();
+    silent_until_[job.node()] = now.monotonic + options_.pause;
+    return true;
+  });
   Pump(now);
+}
+
+Instant PartitionReceiver::NextDeadline() const {
+  return NextToTake() ? std::min(next_tick_, std::max(not_before_ - kBurst, Instant{}))
+                      : next_tick_;
 }
 
 ReceiveProgress PartitionReceiver::Progress(Moment now) const {
@@ -220,8 +260,9 @@ ReceiveProgress PartitionReceiver::Progress(Moment now) const {
   for (const auto& [key, job] : jobs_) {
     double share = 0;
     for (const Source& source : job.sources) {
-      const double of_rows = source.passed ? 1 : source.pass.Share(ring_.topology().partition_bits);
-      share = std::max(share, of_rows);
+      if (source.passed) share = 1;
+      if (source.stream)
+        share = std::max(share, source.stream->pass().Share(ring_.topology().partition_bits));
     }
     done += share;
   }

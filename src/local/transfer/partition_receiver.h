@@ -9,7 +9,7 @@
 // (A source that is being filled itself is not sound: it may lack what was lost, so it counts only
 // when no better one is left.) Sources that are silent or not sound are asked again after a pause.
 //
-// What is asked of one source, and what its answers mean, is in fill_pass.h.
+// Each source has a stream (page_stream.h). The oldest ones get what credit the window allows.
 //
 // The progress is kept in memory: after a restart the caller, partition_bootstrap, adds the
 // partitions again, and rows that are here already are not sent again.
@@ -21,11 +21,12 @@
 #include <set>
 #include <vector>
 
+#include <memory>
 #include "local/messages/fill_messages.h"
 #include "local/part.h"
 #include "local/repair/page_choice.h"
 #include "local/replica/replica.h"
-#include "local/transfer/fill_pass.h"
+#include "local/transfer/page_stream.h"
 
 namespace meridian::local {
 
@@ -33,9 +34,9 @@ struct PartitionReceiverOptions {
   std::uint64_t bytes_per_second = 100'000'000;
   std::uint64_t bytes_per_second_gently = 24'000'000;
   std::size_t bytes_per_answer = kUsualPageBytes;
-  std::size_t asks_per_node = 2;
-  std::size_t asks_in_all = 4;
-  std::size_t gentle_asks_in_all = 16;  // Their answers are an eighth of the size.
+  std::size_t streams_per_node = 2;
+  std::size_t streams_in_all = 4;
+  std::size_t gentle_streams_in_all = 16;  // Their answers are an eighth of the size.
   Duration ask_timeout = std::chrono::seconds(1);
   Duration pause = std::chrono::seconds(2);  // before a silent or unsound node is asked again
 };
@@ -58,8 +59,12 @@ class PartitionReceiver final : public Part {
  public:
   // All of these must outlive this object.
   PartitionReceiver(const topology::Ring& ring, Turn& turn, Replica& replica,
-                    PartitionReceiverOptions options)
-      : ring_(ring), turn_(turn), replica_(replica), options_(options) {}
+                    PartitionReceiverOptions options, PageIntake intake = {})
+      : ring_(ring),
+        turn_(turn),
+        replica_(replica),
+        options_(options),
+        intake_(std::move(intake)) {}
 
   // Ids of asks are above this.
   void Start(std::uint64_t first_id) { last_id_ = first_id; }
@@ -73,15 +78,18 @@ class PartitionReceiver final : public Part {
            bool gently = false);
   // The partition's fill does not end before it has been added again.
   void KeepOpen(crdt::PartitionKey key) { jobs_.at(key).is_kept_open = true; }
-  void Drop(crdt::PartitionKey key) { added_ -= jobs_.erase(key); }
+  void Drop(crdt::PartitionKey key) {
+    added_ -= jobs_.erase(key);
+    std::erase(asking_, key);
+  }
   bool IsReceiving(crdt::PartitionKey key) const { return jobs_.contains(key); }
   bool idle() const { return jobs_.empty(); }
 
-  // Makes the reads of OnRows.
-  void Rehearse(const FillRows& rows) const;
+  // Rows without an id are handed on by a node that leaves. Their reads must have been rehearsed.
   void OnRows(Moment now, NodeId from, FillRows rows);
+  void FollowView(Moment now) override;
   void Tick(Moment now) override;
-  Instant NextDeadline() const override { return next_tick_; }
+  Instant NextDeadline() const override;
   void Describe(Moment now, api::Report& report) const override;
 
   // The partitions that were filled since the last call. Their last rows are in the open turn at
@@ -92,19 +100,21 @@ class PartitionReceiver final : public Part {
  private:
   struct Source {
     NodeId node;
-    FillPass pass;
+    std::unique_ptr<PageStream> stream = {};  // It is null unless a pass has begun.
     bool passed = false;
     bool sound = false;
     Instant not_before{};
   };
   struct Job {
+    NodeId node() const { return sources[at].node; }
+    PageStream& stream() const { return *sources[at].stream; }
+
     std::vector<Source> sources;
     std::size_t sound_needed = 0;
     bool gently = false;
     bool is_kept_open = false;
-    std::size_t at = 0;        // the source that is asked
-    std::uint64_t ask_id = 0;  // of the ask that is out; 0: none
-    Instant asked_at;
+    std::size_t at = 0;  // the source that is asked
+    Instant waits_since;
   };
   // How a source is asked gently.
   struct Pace {
@@ -114,8 +124,11 @@ class PartitionReceiver final : public Part {
   };
   using Jobs = std::map<crdt::PartitionKey, Job>;
 
-  // Without a pass, of an answer that nobody waits for, only the rows are taken.
-  void Apply(Moment now, FillRows& rows, FillPass* pass = nullptr);
+  void Count(Moment now, std::size_t rows, std::uint64_t bytes, bool gently);
+  // Returns the oldest partition whose next answer can be taken, but for the rate.
+  std::optional<crdt::PartitionKey> NextToTake() const;
+  void TakeNext(Moment now);
+  void GrantCredit(Moment now);
   void Pump(Moment now);
   bool IsSilent(Moment now, NodeId node) const;
   // Returns the sources that may be asked gently now.
@@ -123,19 +136,21 @@ class PartitionReceiver final : public Part {
   bool Choose(Moment now, Job& job, const std::set<NodeId>& rested) const;
   void Rest(Moment now, NodeId source, Duration took);
   void Ask(Moment now, crdt::PartitionKey key, Job& job);
-  void OnPassed(Moment now, crdt::PartitionKey key, Source& source, bool sound);
+  void OnPassed(Moment now, Source& source, bool sound);
   bool EndIfFilled(Moment now, Jobs::iterator job);
-  std::size_t AsksOut(NodeId node) const;
+  std::size_t StreamsFrom(NodeId node) const;
 
   const topology::Ring& ring_;
   Turn& turn_;
   Replica& replica_;
   PartitionReceiverOptions options_;
+  PageIntake intake_;
+  FillWindow window_{intake_.window_bytes};
   Jobs jobs_;
-  std::map<std::uint64_t, crdt::PartitionKey> asks_;  // that are out
+  std::vector<crdt::PartitionKey> asking_;  // These await answers. The oldest is first.
   std::map<NodeId, Instant> silent_until_;
   std::uint64_t last_id_ = 0;
-  Instant not_before_{};  // when the rate allows the next ask
+  Instant not_before_{};  // when the rate allows the next answer
   std::map<NodeId, Pace> paces_;
   Instant next_tick_ = kNever;
   std::vector<crdt::PartitionKey> filled_;

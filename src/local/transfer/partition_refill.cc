@@ -35,9 +35,8 @@ ProcessId GatewayAfter(const topology::Region& region, ProcessId gateway) {
 
 }  // namespace
 
-// PartitionReceiver gets the same kind of answers, and counts in the lower half of the ids.
 void PartitionRefill::Start(Actor actor) {
-  last_id_ = FirstIdOf(actor) + kOwnIds;
+  last_id_ = FirstIdOf(actor) + kRefillIdBit;
   while (!sources_.empty()) Drop(sources_.begin()->first);
 }
 
@@ -82,7 +81,7 @@ bool PartitionRefill::GivesWay(crdt::PartitionKey key, ProcessId present, Proces
 void PartitionRefill::OnTrimmed(Moment now, ProcessId from, const Trimmed& trimmed) {
   if (!replica_.HasStarted()) return;  // ids are of an incarnation that may be lost
   if (sources_.empty()) moved_at_ = now.monotonic;
-  routes_.try_emplace(trimmed.source.region, Route{FillWindow(options_.window_bytes)})
+  routes_.try_emplace(trimmed.source.region, Route{FillWindow(intake_.window_bytes)})
       .first->second.gateway = from;
   for (const auto& [key, dots] : trimmed.partitions) {
     if (!IsWhole(key) || replica_.log().Seen(key).Covers(dots)) continue;
@@ -106,7 +105,7 @@ bool PartitionRefill::OnRows(Moment now, ProcessId from, ProcessId source, FillR
 
 void PartitionRefill::TakeNext(Moment now) {
   const auto job = std::ranges::find_if(jobs_, [](const Job& one) { return one.stream.IsReady(); });
-  if (job == jobs_.end() || !MayWrite()) return;
+  if (job == jobs_.end() || !intake_.IsOpen(replica_)) return;
   Route& route = routes_.at(job->source.region);
   if (job->stream.under_way() != 0 && job->repeats == 0) {
     route.answered_until = std::max(route.answered_until, job->stream.asked_at());
@@ -248,7 +247,7 @@ void PartitionRefill::Tick(Moment now) {
 Instant PartitionRefill::NextDeadline() const {
   const bool has_page =
       std::ranges::any_of(jobs_, [](const Job& job) { return job.stream.IsReady(); });
-  return has_page && MayWrite() ? Instant{} : std::min(next_, next_request_);
+  return has_page && intake_.IsOpen(replica_) ? Instant{} : std::min(next_, next_request_);
 }
 
 bool PartitionRefill::IsMoving(Moment now, ProcessId source) const {

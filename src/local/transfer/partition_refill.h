@@ -16,7 +16,6 @@
 
 #pragma once
 
-#include <functional>
 #include <list>
 #include <map>
 
@@ -31,16 +30,11 @@ namespace meridian::local {
 // So long the audit may not put back what a pass has spoken of: it may have judged before that.
 inline constexpr Duration kRepairsWaitAfterRefill = std::chrono::seconds(20);
 
-struct PartitionRefillOptions {
-  std::size_t window_bytes = FillWindow::kBytesMax;         // All windows share these.
-  std::function<bool()> is_stalled = [] { return false; };  // Then pages wait.
-};
-
 class PartitionRefill final : public Part, public PagesUnderWay {
  public:
   // Both references must outlive this object.
-  PartitionRefill(Turn& turn, Replica& replica, PartitionRefillOptions options = {})
-      : turn_(turn), replica_(replica), options_(std::move(options)) {}
+  PartitionRefill(Turn& turn, Replica& replica, PageIntake intake = {})
+      : turn_(turn), replica_(replica), intake_(std::move(intake)) {}
 
   // Call this each time the node begins.
   void Start(Actor actor);
@@ -48,8 +42,6 @@ class PartitionRefill final : public Part, public PagesUnderWay {
   void OnTrimmed(Moment now, ProcessId from, const Trimmed& trimmed);
   // Returns false if the rows are not awaited.
   bool OnRows(Moment now, ProcessId from, ProcessId source, FillRows& rows);
-  // Whether an answer is for this part, and not for PartitionReceiver.
-  static bool HasAsked(const FillRows& rows) { return (rows.id & kOwnIds) != 0; }
 
   // These three keep logs from sending what pages are about to. They say nothing before format 5,
   // or of passes that are stuck.
@@ -63,7 +55,6 @@ class PartitionRefill final : public Part, public PagesUnderWay {
   void Describe(Moment now, api::Report& report) const override;
 
  private:
-  static constexpr std::uint64_t kOwnIds = std::uint64_t{1} << 31;
   struct Job {
     crdt::PartitionKey key;
     ProcessId source;
@@ -88,7 +79,6 @@ class PartitionRefill final : public Part, public PagesUnderWay {
   bool IsWhole(crdt::PartitionKey key) const;
   bool IsPeer(ProcessId source) const { return source.region == replica_.ring().self().region; }
   bool HasStreams() const { return replica_.ring().Supports(Capability::kPageStreams); }
-  bool MayWrite() const { return !replica_.IsReadOnly() && !options_.is_stalled(); }
   // Counts the source's passes whose request has been repeated at least so often.
   std::size_t CountRepeating(ProcessId source, int repeats) const;
   bool IsMoving(Moment now, ProcessId source) const;
@@ -106,7 +96,7 @@ class PartitionRefill final : public Part, public PagesUnderWay {
 
   Turn& turn_;
   Replica& replica_;
-  PartitionRefillOptions options_;
+  PageIntake intake_;                                // All windows share its bytes.
   std::map<crdt::PartitionKey, ProcessId> sources_;  // Each of these is either offered or a job.
   std::map<ProcessId, Offers> offers_;
   Jobs jobs_;                                                         // The oldest is first.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "local/repair/page_choice.h"
+#include "local/transfer/page_stream.h"
 
 namespace meridian::local {
 namespace {
@@ -51,9 +52,9 @@ void PartitionSender::OnAsk(ProcessId gateway, const FillElsewhere& ask) {
 void PartitionSender::Accept(ProcessId asker, std::optional<ProcessId> gateway,
                              const FillRequest& ask, bool sound) {
   if (!replica_.log().Holds(ask.key)) return;
-  const Asker name{asker, ask.key};
-  Cursor& cursor = cursors_[name];
   const bool is_single = ask.stream.empty();
+  const Asker name{asker, ask.key, IsRefillId(is_single ? ask.id : ask.stream.number)};
+  Cursor& cursor = cursors_[name];
   if (!is_single && ask.stream.number < cursor.stream) return;
   if (is_single || ask.stream.number > cursor.stream) cursor = {ask.stream.number, cursor.gate};
   if ((is_single || ask.stream.opens) && !std::exchange(cursor.was_opened, true)) {
@@ -83,7 +84,7 @@ void PartitionSender::AnswerNext() {
   const Asker name = *next;
   due_.erase(next);
   Cursor& cursor = cursors_.at(name);
-  Answer(name.first, cursor);
+  Answer(name.process, cursor);
   if (cursor.IsDue()) {
     due_.push_back(name);
   } else if (cursor.stream == 0) {
@@ -141,7 +142,7 @@ void PartitionSender::PollVerifier() {
     Bytes& row = cursors_.at(name).unverified;
     if (row.empty()) continue;
     replica_.verifier().Hurry();
-    if (replica_.verifier().WhyAbsent(name.second, row) != RowAbsence::kUnknown) row.clear();
+    if (replica_.verifier().WhyAbsent(name.key, row) != RowAbsence::kUnknown) row.clear();
   }
 }
 

@@ -1,5 +1,5 @@
 // Sends whole partitions to nodes that lack them: the answering side of
-// local/transfer/partition_receiver.
+// page_stream.h.
 //
 //     FillRequest ──> much is missing, or what was trimmed: pages of rows in key order
 //                     little is:  the rows of the logged dots that the asker lacks
@@ -45,7 +45,13 @@ class PartitionSender final : public Part {
   std::uint64_t dangling() const { return dangling_; }
 
  private:
-  using Asker = std::pair<ProcessId, crdt::PartitionKey>;
+  struct Asker {
+    ProcessId process;
+    crdt::PartitionKey key;
+    bool is_refill = false;
+
+    friend auto operator<=>(const Asker&, const Asker&) = default;
+  };
   struct Cursor {
     bool IsDue() const { return ask && ask->id <= last_id; }
 

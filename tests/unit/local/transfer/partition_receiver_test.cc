@@ -173,7 +173,7 @@ TEST_F(PartitionReceiverTest, ADroppedPartitionIsAskedForNoMore) {
   ASSERT_FALSE(asks.empty());
   receiver_.Drop(key_);
   EXPECT_TRUE(Answer(asks[0]).empty());
-  EXPECT_GT(Seen().Count(), 0U) << "rows are welcome whenever they come";
+  EXPECT_EQ(Seen().Count(), 0U) << "a page counts only within its pass";
   EXPECT_FALSE(Filled());
 }
 
@@ -312,6 +312,60 @@ TEST_F(PartitionReceiverTest, SourcesAreAskedGentlySideBySideAndEachOnce) {
   const Asks asks = TickAt(0);
   ASSERT_EQ(asks.size(), 2U);
   EXPECT_NE(asks[0].to, asks[1].to);
+}
+
+class StreamingReceiverTest : public PartitionReceiverTest {
+ protected:
+  StreamingReceiverTest() {
+    const topology::View first = topology::FirstView(SmallTopology(), {});
+    node_.ring.Adopt(topology::ViewWithFormat(first, FirstFormatWith(Capability::kPageStreams)));
+    Give(two_, 1, 60);
+    receiver_.Add(At(0), key_, {{2}}, 1);
+  }
+  // Returns the requests that follow one round trip.
+  Asks RoundTrip(const Asks& asks) {
+    for (const auto& ask : asks) two_.source.OnAsk(node_.ring.self(), ask.message, true);
+    while (two_.source.NextDeadline() != kNever) two_.source.Tick(At(now_));
+    now_ += 10;
+    for (auto& sent : SentOf<FillRows>(two_.node.End())) {
+      receiver_.OnRows(At(now_), {2}, std::move(sent.message));
+    }
+    for (int tick = 0; tick < 20; ++tick) receiver_.Tick(At(++now_));
+    return SentOf<FillRequest>(node_.End());
+  }
+  void ExpectToFinish(Asks asks) {
+    for (int trip = 0; trip < 20 && !asks.empty(); ++trip) asks = RoundTrip(asks);
+    EXPECT_TRUE(Filled());
+    EXPECT_EQ(Seen().Count(), 60U);
+    EXPECT_EQ(two_.source.rows_sent(), 60U);
+  }
+};
+
+TEST_F(StreamingReceiverTest, OnePartitionHasSeveralPagesUnderWay) {
+  const Asks asks = RoundTrip(TickAt(0));
+  EXPECT_GT(asks.size(), 2U);
+  ExpectToFinish(asks);
+}
+
+TEST_F(StreamingReceiverTest, ALostCursorCostsNoRowTwice) {
+  const Asks asks = RoundTrip(TickAt(0));
+  two_.source.FollowView(At(now_));
+  EXPECT_TRUE(RoundTrip(asks).empty());
+  TickAt(2000);
+  ExpectToFinish(TickAt(5000));
+}
+
+TEST_F(StreamingReceiverTest, AnEarlierRefillDoesNotKeepTheStreamOut) {
+  two_.source.OnAsk(node_.ring.self(), {.key = key_, .stream = {kRefillIdBit + 1, 1}}, true);
+  ExpectToFinish(TickAt(0));
+}
+
+TEST_F(StreamingReceiverTest, AnIncompleteCopyOffersNoLeavesToSkip) {
+  node_.replica.Apply({keys_[0], Written({}, {kB, 1}, "left over"), {}});
+  node_.End();
+  const StreamCredit credit = TickAt(0).at(0).message.stream;
+  EXPECT_TRUE(credit.opens);
+  EXPECT_TRUE(credit.leaves.empty());
 }
 
 // The view changes in the turn in which the last rows come.
