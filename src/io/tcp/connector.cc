@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "io/tcp/name_lookup.h"
 
 namespace meridian::io {
 
@@ -14,19 +15,16 @@ class Connector::Attempts : public std::enable_shared_from_this<Attempts> {
   using Code = boost::system::error_code;
 
   Attempts(const asio::any_io_executor& loop, Connected connected)
-      : resolver_(loop), timer_(loop), connected_(std::move(connected)) {}
+      : timer_(loop), connected_(std::move(connected)) {}
 
   void Resolve(const Endpoint& to) {
     Code is_name;
     const asio::ip::address address = asio::ip::make_address(to.host, is_name);
     if (!is_name) return Try({tcp::endpoint(address, to.port)});
-    resolver_.async_resolve(
-        to.host, std::to_string(to.port), tcp::resolver::numeric_service,
-        [self = shared_from_this()](const Code& error, const tcp::resolver::results_type& found) {
-          if (!self->connected_) return;
-          if (error) return self->Finish(error, tcp::socket(self->timer_.get_executor()));
-          self->Try({found.begin(), found.end()});
-        });
+    lookup_.Start(timer_.get_executor(), to, [self = shared_from_this()](NameLookup::Answer found) {
+      if (found.error) return self->Finish(found.error, tcp::socket(self->timer_.get_executor()));
+      self->Try(std::move(found.addresses));
+    });
   }
 
   void Try(std::vector<tcp::endpoint> addresses) {
@@ -36,7 +34,7 @@ class Connector::Attempts : public std::enable_shared_from_this<Attempts> {
   }
 
   void Cancel() {
-    resolver_.cancel();
+    lookup_.Cancel();
     timer_.cancel();
     sockets_.clear();
     connected_ = nullptr;
@@ -77,7 +75,7 @@ class Connector::Attempts : public std::enable_shared_from_this<Attempts> {
     connected(error, std::move(socket));
   }
 
-  tcp::resolver resolver_;
+  NameLookup lookup_;
   asio::steady_timer timer_;
   Connected connected_;  // It is empty once finished or cancelled.
   std::vector<tcp::endpoint> untried_;

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "io/tcp/connector.h"
+#include "io/tcp/name_lookup.h"
 
 namespace meridian::io {
 namespace {
@@ -62,17 +63,13 @@ void ResolveThen(boost::asio::io_context& loop, const std::string& endpoint,
   if (address->host == "localhost") {
     return done(std::string(kTcp) + JoinHostPort("127.0.0.1", address->port));
   }
-  const auto resolver = std::make_shared<tcp::resolver>(loop);
-  resolver->async_resolve(address->host, std::to_string(address->port),
-                          tcp::resolver::numeric_service,
-                          [&loop, resolver, host = address->host, done = std::move(done)](
-                              const error_code& error, tcp::resolver::results_type found) {
-                            if (error)
-                              return done(Fail(ErrorCode::kIo, host + ": " + error.message()));
-                            if (found.size() == 1)
-                              return done(TcpEndpointOf(found.begin()->endpoint()));
-                            ProbeAddresses(loop, {found.begin(), found.end()}, done);
-                          });
+  auto choose = [&loop, host = address->host,
+                 done = std::move(done)](const NameLookup::Answer& found) {
+    if (found.error) return done(Fail(ErrorCode::kIo, host + ": " + found.error.message()));
+    if (found.addresses.size() == 1) return done(TcpEndpointOf(found.addresses.front()));
+    ProbeAddresses(loop, found.addresses, done);
+  };
+  NameLookup().Start(loop.get_executor(), {address->host, address->port}, std::move(choose));
 }
 
 }  // namespace meridian::io
