@@ -17,6 +17,12 @@ TEST(PasswordsTest, EachLineIsAPasswordHoweverTheFileWasSaved) {
   }
 }
 
+TEST(PasswordsTest, WhatLooksLikeACommentIsNoticed) {
+  for (const char* text : {"#production\nhidden", "hidden\n; old", "\xEF\xBB\xBF// new\nhidden"})
+    EXPECT_TRUE(Passwords::Parse(text)->may_have_comment()) << text;
+  EXPECT_FALSE(Passwords::Parse("/hid#den;")->may_have_comment());
+}
+
 TEST(PasswordsTest, MistakesAreRefusedWithoutQuotingThePassword) {
   const std::vector<std::pair<Result<Passwords>, std::string>> cases = {
       {Passwords::Parse("\r\n"), "is empty"},

@@ -42,7 +42,7 @@ Result<Passwords> Passwords::Parse(std::string_view text) {
     return Fail(ErrorCode::kInvalidArgument,
                 "the passwords have more than " + std::to_string(kPasswordTextBytesMax) + " bytes");
   }
-  ConsumePrefix(text, "\xEF\xBB\xBF");  // Some editors begin a file with a byte order mark.
+  text = WithoutByteOrderMark(text);
   Passwords passwords;
   while (!text.empty()) {
     const std::string_view line = text.substr(0, text.find_first_of("\r\n"));
@@ -55,6 +55,8 @@ Result<Passwords> Passwords::Parse(std::string_view text) {
     // Otherwise a comment would be a password that nobody meant to set.
     if (line == "#" || line.starts_with("# "))
       return Fail(ErrorCode::kInvalidArgument, "each line is a password, so remove the comments");
+    if (line.starts_with('#') || line.starts_with(';') || line.starts_with("//"))
+      passwords.may_have_comment_ = true;
     passwords.digests_.push_back(DigestOf(line));
   }
   if (passwords.empty()) return Fail(ErrorCode::kInvalidArgument, "the password is empty");

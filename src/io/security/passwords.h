@@ -25,6 +25,8 @@ class Passwords {
   // The time that this takes reveals nothing about the passwords. Any thread may call it.
   bool Contains(std::string_view offered) const;
   bool empty() const { return digests_.empty(); }
+  // Whether a password begins with #, ; or //, and so may have been meant as a comment.
+  bool may_have_comment() const { return may_have_comment_; }
 
  private:
   using Digest = std::array<unsigned char, 32>;
@@ -32,6 +34,7 @@ class Passwords {
   static Digest DigestOf(std::string_view password);
 
   std::vector<Digest> digests_;
+  bool may_have_comment_ = false;
 };
 
 }  // namespace meridian::io

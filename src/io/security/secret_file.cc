@@ -51,4 +51,9 @@ Result<Bytes> ReadSecretFile(const std::string& path, std::size_t most) {
   return content;
 }
 
+ByteView WithoutByteOrderMark(ByteView text) {
+  static constexpr ByteView kMark = "\xEF\xBB\xBF";
+  return text.substr(text.starts_with(kMark) ? kMark.size() : 0);
+}
+
 }  // namespace meridian::io
