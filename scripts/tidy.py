@@ -472,6 +472,9 @@ def runbooks(root):
     for source in root.glob("tests/**/*_test.cc"):
         tested.update(re.findall(r'\bRunbook(?: \w+)?\("([\w-]+)"\)',
                                  source.read_text(encoding="utf-8")))
+    for source in root.glob("tests/process/*_test.py"):
+        tested.update(re.findall(r'\bexamples\("docs/runbooks/([\w-]+)\.md"\)',
+                                 source.read_text(encoding="utf-8")))
     for page in sorted(root.glob("docs/runbooks/*.md")):
         if page.name != "README.md" and page.stem not in tested:
             yield (f"{page.relative_to(root).as_posix()}:1: no test runs it as "

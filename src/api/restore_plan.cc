@@ -235,7 +235,8 @@ bool RestorePlan::Keeps(PlacementId placement, NamespaceId space) const {
          });
 }
 
-Result<Done> RenameSaved(SavedRegion& saved, const std::vector<std::string>& renames) {
+Result<Done> RenameSaved(SavedRegion& saved, const std::vector<std::string>& renames,
+                         const std::string& only) {
   if (renames.empty()) return Done{};
   if (!saved.topology)
     return NoRestore("the backup has no names; --renamed needs --saved-topology");
@@ -249,9 +250,16 @@ Result<Done> RenameSaved(SavedRegion& saved, const std::vector<std::string>& ren
                        ": give OLD=NEW, where the backup has namespace OLD");
     std::ranges::find(spaces, was->id, &topology::Namespace::id)->name = rename.substr(sign + 1);
   }
+  if (std::ranges::count(spaces, only, &topology::Namespace::name) > 1) {
+    for (topology::Namespace& space : spaces) {
+      if (space.name == only && before.FindNamespace(space.id)->name == only)
+        space.name += " (left out)";
+    }
+  }
   for (const topology::Namespace& space : spaces) {
     if (std::ranges::count(spaces, space.name, &topology::Namespace::name) > 1)
-      return NoRestore("--renamed gives two namespaces of the backup the name " + space.name);
+      return NoRestore("--renamed gives two namespaces of the backup the name " + space.name +
+                       "; to restore one in the place of the other, use --namespace " + space.name);
   }
   return Done{};
 }

@@ -67,8 +67,10 @@ struct RestorePlan {
 // same, so that it cannot displace the topology of a region that was merely out of reach.
 topology::Topology TopologyFromNothing(const topology::Topology& file, const SavedRegion& backup);
 
-// Gives saved namespaces the names that they have now. Each rename has the form OLD=NEW.
-Result<Done> RenameSaved(SavedRegion& saved, const std::vector<std::string>& renames);
+// Gives saved namespaces the names that they have now. Each rename has the form OLD=NEW. If `only`
+// that namespace is to be restored, the backup may have another of that name.
+Result<Done> RenameSaved(SavedRegion& saved, const std::vector<std::string>& renames,
+                         const std::string& only = {});
 
 // For the whole backup. Fails with kInvalidArgument and a line for each obstacle.
 Result<RestorePlan> PlanRegionRestore(const SavedRegion& saved, const topology::Topology& target,

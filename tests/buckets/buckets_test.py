@@ -114,6 +114,23 @@ class MockTest(BucketTest):
         self.assertEqual(sorted(os.listdir(self.folder / "folder")), ["2", "lock"])
         self.shell(f"meridian restore folder --check {KEY}")
         self.says("meridian restore folder --check", 2, "is encrypted")
+        self.check_damaged_headers()
+
+    def check_damaged_headers(self):
+        for name in ("description", "1-3.zst", "manifest"):
+            file = self.folder / "folder/2" / name
+            whole = file.read_bytes()
+            for damaged in (whole[:8] + bytes(8) + whole[16:], bytes(len(whole))):
+                file.write_bytes(damaged)
+                self.says(f"meridian restore folder --check {KEY}", 1, f"2/{name} is damaged")
+            if name != "manifest":
+                file.write_bytes(whole)
+        self.says("meridian backup folder --full", 2, "is encrypted; pass --encryption-key")
+        self.says("meridian backup folder --full --encryption-key other.key", 2, "the same")
+        self.shell(f"meridian backup folder --full {KEY} && meridian restore folder --check {KEY}")
+        (self.folder / "folder/4").symlink_to("4")  # Even root cannot list this.
+        for command in ("restore folder --check", "backup folder --prune --keep 1"):
+            self.says(f"meridian {command} {KEY}", 4, "cannot list folder/4")
 
     def check_damage(self):
         objects, check = self.s3.objects, f"meridian restore {URL} {KEY} --check"
@@ -154,6 +171,7 @@ class MockTest(BucketTest):
             (unset, "a bucket needs credentials"),
         ]:
             self.says(f"{variables} {listing}", 2, complaint)
+        self.shell(f'AWS_SECRET_ACCESS_KEY="$AWS_SECRET_ACCESS_KEY\n" {listing}')
         for place, complaint in [("s3://other", "NoSuchBucket"), ("s3://", "is not like"),
                                  ("s3://backups/../x", "is not like"), ("gs://b", "is neither")]:
             self.says(f"meridian backup {place}", 2, complaint)

@@ -1,5 +1,6 @@
 """A small S3 service in a thread. It checks signatures, pages its listings, fails and fills up."""
 
+import base64
 import hashlib
 import hmac
 import re
@@ -121,6 +122,10 @@ class Handler(BaseHTTPRequestHandler):
             raise Refusal(403, "SignatureDoesNotMatch")
         if not required <= set(names):
             raise Refusal(403, "AccessDenied")
+        # A bucket with Object Lock requires this.
+        md5 = base64.b64encode(hashlib.md5(self.body).digest()).decode()
+        if self.command == "PUT" and self.headers["Content-MD5"] != md5:
+            raise Refusal(400, "InvalidRequest")
 
     def get(self):
         if "list-type" in self.query:

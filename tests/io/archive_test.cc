@@ -82,6 +82,12 @@ TEST_F(SealedFileTest, AnotherKeyIsToldFromDamage) {
   EXPECT_EQ(Opened("rows").error().message, "is not encrypted");
 }
 
+TEST_F(SealedFileTest, AKeyIsTheSameHoweverItsFileWasSaved) {
+  const Bytes sealed = Sealed("rows");
+  key_ = OrStop(KeyOf("\xEF\xBB\xBF " + Bytes(64, 'A') + "\t\r\n"));
+  EXPECT_EQ(OrStop(Opened(sealed)), "rows");
+}
+
 TEST_F(SealedFileTest, OnlyAPrivateFileOf64DigitsIsAKey) {
   for (const Bytes& text : {Bytes(), Bytes(63, 'a'), Bytes(66, 'a'), Bytes(64, 'g')})
     EXPECT_FALSE(KeyOf(text)) << text;

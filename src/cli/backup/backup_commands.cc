@@ -95,8 +95,12 @@ Result<BackupRun> PlanRun(const BackupFolder& folder, const topology::Topology& 
                 BackupDescription{}};
   if (*latest == 0) return BackupRun{next};
   const Result<Manifest> last = folder.Open(*latest);
-  if (!last && is_full && last.error().code != ErrorCode::kInvalidArgument) return BackupRun{next};
-  if (!last) return last.failure();
+  if (!last) {
+    const ErrorCode code = last.error().code;
+    if (!is_full || code == ErrorCode::kInvalidArgument || code == ErrorCode::kIo)
+      return last.failure();
+    return BackupRun{next};
+  }
   if (last->system != next.system || last->region != region ||
       last->partitions != next.partitions) {
     return Fail(ErrorCode::kInvalidArgument, "the backups there are of region " + last->region +

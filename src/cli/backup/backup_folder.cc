@@ -15,7 +15,6 @@ namespace {
 
 constexpr std::uint8_t kDescribedManifestVersion = 2;
 
-constexpr const char* kDescriptionFile = "description";
 constexpr const char* kRevocationsFile = "revocations";
 
 bool IsNameOfBackups(std::string_view name) {
@@ -180,7 +179,13 @@ Result<std::optional<Content>> BackupFolder::ReadCompanion(const std::string& na
 // No earlier release encrypts, so a file that an encrypted backup lacks was taken away.
 Result<Manifest> BackupFolder::Open(std::uint64_t number) const {
   const Result<std::optional<Bytes>> read = ReadWithChecksum(NameIn(number, kManifestFile));
-  if (!read) return read.failure();
+  if (!read) {
+    if (read.error().code != ErrorCode::kCorrupt) return read.failure();
+    // A damaged manifest must not let a backup with another key, or none, into this place.
+    const auto beside = ReadWithChecksum(NameIn(number, kDescriptionFile));
+    return !beside && beside.error().code != ErrorCode::kCorrupt ? beside.failure()
+                                                                 : read.failure();
+  }
   if (!*read) return MissingFile(PathOf(NameIn(number, kManifestFile)));
   const Bytes& content = **read;
   const bool is_described = static_cast<std::uint8_t>(content.front()) != kBackupVersion;

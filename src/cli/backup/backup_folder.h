@@ -30,6 +30,7 @@ namespace meridian::cli {
 
 inline constexpr std::uint8_t kBackupVersion = 1;
 inline constexpr const char* kManifestFile = "manifest";
+inline constexpr const char* kDescriptionFile = "description";
 
 using TokenIds = std::set<std::string>;
 

@@ -16,8 +16,10 @@ class FolderStore final : public BackupStore {
   explicit FolderStore(std::string path) : path_(std::move(path)) {}
 
   Result<std::vector<StoredFile>> List(const std::string& directory) override {
+    const Result<std::vector<std::string>> names = io::ListDirectory(PathOf(directory));
+    if (!names) return names.failure();
     std::vector<StoredFile> files;
-    for (const std::string& name : io::FilesIn(PathOf(directory))) {
+    for (const std::string& name : *names) {
       // A file that cannot be read is reported when it is needed.
       const Result<io::SharedFile> file = Get((directory + '/').append(name));
       files.push_back({name, file && *file ? (*file)->size() : 0});
@@ -40,7 +42,9 @@ class FolderStore final : public BackupStore {
       directories.insert(io::ParentOf(PathOf(name)));
     }
     for (const std::string& directory : directories) {
-      if (!io::FilesIn(directory).empty()) continue;
+      const Result<std::vector<std::string>> left = io::ListDirectory(directory);
+      if (!left) return left.failure();
+      if (!left->empty()) continue;
       if (auto removed = io::Remove(directory); !removed) return removed;
     }
     return names.empty() ? Done{} : io::SyncFiles(path_);

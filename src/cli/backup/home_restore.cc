@@ -189,7 +189,8 @@ int RestoreNamedHome(const HomeRestoreTerms& terms, const SavedHome& home) {
   if (!terms.options.key.empty() || terms.options.undeletes) {
     Complain(
         "a database of a home is restored only as a whole. For some of its keys, restore it "
-        "into an empty one with --renamed, and COPY them from there");
+        "into an empty one with `--namespace EMPTY --renamed " +
+        terms.options.space + "=EMPTY`, and COPY them from there");
     return kExitUsage;
   }
   const auto matches = PlanOf(terms, home);

@@ -376,7 +376,8 @@ int RestoreNamespace(const CommonOptions& common, const RestoreOptions& options,
 // A backup that has lost its manifest cannot be told from one that was interrupted.
 void WarnOfLaterRun(const BackupFolder& folder, std::uint64_t latest) {
   const Result<std::vector<std::uint64_t>> begun = NumberedDirectoriesOf(folder.store());
-  if (!begun || begun->empty() || begun->back() <= latest) return;
+  if (!begun) return Complain("warning: " + begun.error().message);
+  if (begun->empty() || begun->back() <= latest) return;
   Complain("warning: backup " + std::to_string(begun->back()) + " is incomplete, so backup " +
            std::to_string(latest) + " is used");
 }
@@ -414,7 +415,8 @@ int RestoreFromBackup(const CommonOptions& common, const RestoreOptions& options
   if (options.shows_topology) return ShowSavedTopology(*manifest);
   Result<api::SavedRegion> saved = SavedRegionOf(*manifest, options.saved_topology);
   if (!saved) return BackupFailed(saved.error());
-  if (const auto renamed = api::RenameSaved(*saved, options.renames); !renamed)
+  const std::string only = options.is_of_keys ? options.space : "";
+  if (const auto renamed = api::RenameSaved(*saved, options.renames, only); !renamed)
     return BackupFailed(renamed.error());
   OpenBackup backup{folder, std::move(*manifest), std::move(*saved), options.streams};
   if (options.only_checks) return CheckBackup(backup);

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include <ranges>
 #include "cli/backup/backup_folder.h"
 
 namespace meridian::cli {
@@ -22,6 +23,9 @@ class SealedStore final : public BackupStore {
     const Error& error = opened.error();
     if (error.code == ErrorCode::kCorrupt) return DamagedFile(place_ + '/' + name);
     if (error.code != ErrorCode::kInvalidArgument) return opened.failure();
+    const Result<bool> is_key_right = IsKeyOfPlace();
+    if (!is_key_right) return is_key_right.failure();
+    if (*is_key_right) return DamagedFile(place_ + '/' + name);
     return Fail(error.code, place_ + '/' + name + ' ' + error.message +
                                 "; all backups in one place have the same --encryption-key");
   }
@@ -44,6 +48,24 @@ class SealedStore final : public BackupStore {
   Result<Done> Confirm() override { return inner_->Confirm(); }
 
  private:
+  // A damaged header looks like another key, or none, so the newest backups' small files decide.
+  Result<bool> IsKeyOfPlace() {
+    static constexpr int kFilesAsked = 6;
+    const Result<std::vector<std::uint64_t>> numbers = NumberedDirectoriesOf(*inner_);
+    if (!numbers) return numbers.failure();
+    int asked = 0;
+    for (const std::uint64_t number : std::views::reverse(*numbers)) {
+      for (const char* const name : {kManifestFile, kDescriptionFile}) {
+        const Result<io::SharedFile> file = inner_->Get(NameIn(number, name));
+        if (!file) return file.failure();
+        if (!*file) continue;
+        Result<bool> is_named = key_.IsNamedIn(**file);
+        if (!is_named || *is_named || ++asked == kFilesAsked) return is_named;
+      }
+    }
+    return false;
+  }
+
   const std::unique_ptr<BackupStore> inner_;
   const io::SealingKey key_;
   const std::string place_;

@@ -12,6 +12,7 @@
 
 #include "io/archive/s3_signature.h"
 #include "io/archive/s3_xml.h"
+#include "io/http/base64.h"
 #include "io/loop/clocks.h"
 #include "io/process/this_process.h"
 
@@ -62,21 +63,34 @@ Result<Bytes> PieceOfBody(const S3Request& request, std::uint64_t at, std::size_
   return request.from->ReadAt(request.offset + at, size);
 }
 
-Result<std::string> Sha256OfBody(const S3Request& request) {
+// Returns no bytes if OpenSSL does not offer the algorithm.
+Result<Bytes> DigestOfBody(const S3Request& request, const EVP_MD* algorithm) {
   const std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)> context(EVP_MD_CTX_new(),
                                                                         EVP_MD_CTX_free);
-  bool is_hashed = context && EVP_DigestInit_ex(context.get(), EVP_sha256(), nullptr) == 1;
+  bool is_hashed = context && EVP_DigestInit_ex(context.get(), algorithm, nullptr) == 1;
   for (std::uint64_t at = 0; is_hashed && at < BodySizeOf(request); at += kS3PieceBytes) {
     const Result<Bytes> piece = PieceOfBody(request, at, kS3PieceBytes);
     if (!piece) return piece.failure();
     is_hashed = EVP_DigestUpdate(context.get(), piece->data(), piece->size()) == 1;
   }
-  std::array<unsigned char, 32> hash{};
-  is_hashed = is_hashed && EVP_DigestFinal_ex(context.get(), hash.data(), nullptr) == 1;
-  MERIDIAN_CHECK(is_hashed);
-  std::string digits;
-  boost::algorithm::hex_lower(hash, std::back_inserter(digits));
-  return digits;
+  std::array<unsigned char, EVP_MAX_MD_SIZE> hash{};
+  unsigned size = 0;
+  is_hashed = is_hashed && EVP_DigestFinal_ex(context.get(), hash.data(), &size) == 1;
+  return is_hashed ? Bytes(hash.begin(), hash.begin() + size) : Bytes();
+}
+
+struct BodyDigests {
+  std::string sha256_hex;
+  std::string md5_base64;  // A bucket with Object Lock requires this of each upload.
+};
+
+Result<BodyDigests> DigestsOfBody(const S3Request& request) {
+  const Result<Bytes> sha256 = DigestOfBody(request, EVP_sha256());
+  if (!sha256) return sha256.failure();
+  MERIDIAN_CHECK(!sha256->empty());
+  const Result<Bytes> md5 = request.method == "PUT" ? DigestOfBody(request, EVP_md5()) : Bytes();
+  if (!md5) return md5.failure();
+  return BodyDigests{boost::algorithm::hex_lower(*sha256), EncodeBase64(*md5)};
 }
 
 // How one try of a request has ended.
@@ -96,7 +110,8 @@ S3Outcome OutcomeOfRefusal(long status, const XmlTree& body) {
   }
   // A multipart upload that fails at its end says so after a status of 200.
   if (status >= 500 || status == 200 || status == 408 || status == 429 ||
-      code == "RequestTimeout" || code == "IncompleteBody" || code == "XAmzContentSHA256Mismatch") {
+      code == "RequestTimeout" || code == "IncompleteBody" || code == "BadDigest" ||
+      code == "XAmzContentSHA256Mismatch") {
     return {Fail(ErrorCode::kIo, why), true};
   }
   if (status / 100 == 3) why += "; check AWS_ENDPOINT_URL and AWS_REGION";
@@ -118,7 +133,7 @@ class S3Link::Transfer {
  public:
   explicit Transfer(S3Link& link) : link_(link) { MERIDIAN_CHECK(curl_ != nullptr); }
 
-  S3Outcome Try(const S3Request& request, const std::string& hash) {
+  S3Outcome Try(const S3Request& request, const BodyDigests& digests) {
     request_ = &request;
     sent_ = received_ = 0;
     resumed_at_ = request.into != nullptr ? request.into->size() : 0;
@@ -127,7 +142,7 @@ class S3Link::Transfer {
     cause_.front() = '\0';
     curl_easy_reset(curl_.get());
     Configure();
-    if (const auto done = AddressAndSign(hash); !done) return {done.failure()};
+    if (const auto done = AddressAndSign(digests); !done) return {done.failure()};
     Wire();
     const CURLcode code = curl_easy_perform(curl_.get());
     if (failure_) return {*failure_};
@@ -173,12 +188,13 @@ class S3Link::Transfer {
     if (resumed_at_ != 0) Set(CURLOPT_RANGE, (std::to_string(resumed_at_) + '-').c_str());
     if (!settings.authorities.empty()) Set(CURLOPT_CAINFO, settings.authorities.c_str());
   }
-  Result<Done> AddressAndSign(const std::string& hash) {
+  Result<Done> AddressAndSign(const BodyDigests& digests) {
     const Result<BucketAddress> bucket = ParseBucketAddress(link_.settings_.UrlOf(link_.bucket_));
     if (!bucket) return bucket.failure();
-    const SignedS3Request sent = SignS3Request(
-        {request_->method, bucket->host, bucket->path + request_->key, request_->query, hash},
-        link_.settings_, Now().wall);
+    const SignedS3Request sent =
+        SignS3Request({request_->method, bucket->host, bucket->path + request_->key,
+                       request_->query, digests.sha256_hex, digests.md5_base64},
+                      link_.settings_, Now().wall);
     headers_.reset();
     for (const std::string& line : sent.headers) AddHeader(line);
     Set(CURLOPT_HTTPHEADER, headers_.get());
@@ -260,15 +276,15 @@ std::unique_ptr<S3Link::Transfer> S3Link::TakeTransfer() {
 }
 
 Result<S3Reply> S3Link::Send(const S3Request& request) {
-  const Result<std::string> hash = Sha256OfBody(request);
-  if (!hash) return hash.failure();
+  const Result<BodyDigests> digests = DigestsOfBody(request);
+  if (!digests) return digests.failure();
   std::unique_ptr<Transfer> transfer = TakeTransfer();
-  S3Outcome outcome = transfer->Try(request, *hash);
+  S3Outcome outcome = transfer->Try(request, *digests);
   Duration pause = kS3FirstPause;
   int tries = 1;
   for (; outcome.may_pass && tries < settings_.attempts; ++tries) {
     SleepFor(std::exchange(pause, std::min(2 * pause, kS3LongestPause)));
-    outcome = transfer->Try(request, *hash);
+    outcome = transfer->Try(request, *digests);
   }
   const std::scoped_lock lock(mutex_);
   idle_.push_back(std::move(transfer));

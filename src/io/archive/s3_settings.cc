@@ -14,9 +14,10 @@ namespace {
 
 constexpr std::string_view kPlaceOfBucket = "{bucket}";
 
-// An empty variable counts as unset.
+// An empty variable counts as unset. One that was made with `echo` often ends with a line break.
 std::string VariableOr(const char* name, const std::string& otherwise = {}) {
-  const std::string value = EnvironmentVariable(name).value_or("");
+  std::string value = EnvironmentVariable(name).value_or("");
+  value.erase(value.find_last_not_of("\r\n") + 1);
   return value.empty() ? otherwise : value;
 }
 
@@ -34,7 +35,7 @@ Result<Done> ReadSharedCredentials(S3Settings& settings) {
   if (!text) return Fail(ErrorCode::kInvalidArgument, text.error().message);
   boost::property_tree::ptree profiles;
   try {
-    std::istringstream lines(*text);
+    std::istringstream lines{Bytes(WithoutByteOrderMark(*text))};
     boost::property_tree::read_ini(lines, profiles);
   } catch (const boost::property_tree::ini_parser_error& error) {
     return Fail(ErrorCode::kInvalidArgument,
@@ -78,7 +79,7 @@ Result<S3Settings> S3Settings::FromEnvironment() {
   if (parsed.ec != std::errc() || parsed.ptr != end || settings.attempts < 1)
     return Fail(ErrorCode::kInvalidArgument, "AWS_MAX_ATTEMPTS is not a positive number");
   if (const auto found = FindS3Credentials(settings); !found) return found.failure();
-  // These go into headers. A secret that was made with `echo` often ends with a line break.
+  // These go into headers.
   const std::string sent = settings.region + settings.key_id + settings.session_token;
   if (std::ranges::any_of(sent, [](char letter) { return letter <= ' '; })) {
     return Fail(ErrorCode::kInvalidArgument,

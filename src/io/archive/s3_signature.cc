@@ -78,6 +78,7 @@ SignedS3Request SignS3Request(const UnsignedS3Request& request, const S3Settings
   std::map<std::string, std::string> headers{{"host", request.host},
                                              {"x-amz-content-sha256", request.body_sha256},
                                              {"x-amz-date", timestamp}};
+  if (!request.body_md5.empty()) headers["content-md5"] = request.body_md5;
   if (!settings.session_token.empty()) headers["x-amz-security-token"] = settings.session_token;
 
   SignedS3Request sent{query.empty() ? path : path + '?' + query, {}};

@@ -21,6 +21,7 @@ struct UnsignedS3Request {
   std::string path;
   std::map<std::string, std::string> query;
   std::string body_sha256;  // This is in lower-case hex digits.
+  std::string body_md5{};   // This is in base64, or empty.
 };
 
 // All of this must be sent unchanged.

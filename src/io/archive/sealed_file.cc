@@ -77,7 +77,9 @@ class PieceCipher {
 Result<SealingKey> SealingKey::Read(const std::string& path) {
   Result<Bytes> digits = ReadSecretFile(path, 1024);
   if (!digits) return Fail(ErrorCode::kInvalidArgument, digits.error().message);
-  digits->erase(digits->find_last_not_of(" \r\n") + 1);
+  *digits = Bytes(WithoutByteOrderMark(*digits));
+  digits->erase(digits->find_last_not_of(" \t\r\n") + 1);
+  digits->erase(0, digits->find_first_not_of(" \t\r\n"));
   if (digits->size() != 2 * kSealKeyBytes ||
       digits->find_first_not_of("0123456789abcdefABCDEF") != Bytes::npos) {
     return Fail(ErrorCode::kInvalidArgument,
@@ -134,6 +136,12 @@ Result<Done> SealingKey::Unseal(const std::string& name, const OpenFile& sealed,
     if (auto written = plain.Append(*piece); !written) return written;
   }
   return Done{};
+}
+
+Result<bool> SealingKey::IsNamedIn(const OpenFile& sealed) const {
+  const Result<Bytes> head = sealed.ReadAt(0, kSealMagic.size() + kSealIdBytes);
+  if (!head) return head.failure();
+  return *head == Bytes(kSealMagic) + Id();
 }
 
 bool IsSealed(ByteView content) {

@@ -25,6 +25,8 @@ class SealingKey {
   // The error is kInvalidArgument for another key or none, and kCorrupt for damage. Their messages
   // continue a sentence that begins with the file's name.
   Result<Done> Unseal(const std::string& name, const OpenFile& sealed, OpenFile& plain) const;
+  // Whether the header has this key's id. Damage there looks like another key, or none.
+  Result<bool> IsNamedIn(const OpenFile& sealed) const;
 
  private:
   explicit SealingKey(Bytes secret) : secret_(std::move(secret)) {}

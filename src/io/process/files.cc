@@ -125,14 +125,23 @@ Result<Done> Remove(const std::string& path) {
   return Done{};
 }
 
-std::vector<std::string> FilesIn(const std::string& path) {
+Result<std::vector<std::string>> ListDirectory(const std::string& path) {
   std::vector<std::string> names;
   std::error_code error;
-  for (const auto& entry : fs::directory_iterator(path, error)) {
-    names.push_back(entry.path().filename().string());
+  fs::directory_iterator entry(path, error);
+  if (error == std::errc::no_such_file_or_directory || error == std::errc::not_a_directory)
+    return names;
+  for (; !error && entry != fs::directory_iterator(); entry.increment(error)) {
+    names.push_back(entry->path().filename().string());
   }
+  if (error) return Failed("list", path, error.message());
   std::sort(names.begin(), names.end());
   return names;
+}
+
+std::vector<std::string> FilesIn(const std::string& path) {
+  Result<std::vector<std::string>> names = ListDirectory(path);
+  return names ? *std::move(names) : std::vector<std::string>();
 }
 
 bool FileExists(const std::string& path) {

@@ -29,7 +29,9 @@ Result<Done> TruncateFile(const std::string& path, std::uint64_t size);
 // The file or the whole directory; no error if there is none.
 Result<Done> Remove(const std::string& path);
 
-// The names in a directory, sorted; empty if it cannot be read.
+// Returns the names in a directory, sorted. There are none if there is no such directory.
+Result<std::vector<std::string>> ListDirectory(const std::string& path);
+// The same, but also empty if it cannot be read.
 std::vector<std::string> FilesIn(const std::string& path);
 bool FileExists(const std::string& path);
 // When the file was created, in nanoseconds since 1970. A copy has another time, whatever tool made

@@ -37,7 +37,9 @@ bool BelongsToStore(const std::string& name) {
 }
 
 Result<Done> MoveStore(const std::filesystem::path& from, const std::filesystem::path& to) {
-  for (const std::string& name : FilesIn(from)) {
+  const Result<std::vector<std::string>> names = ListDirectory(from);
+  if (!names) return names.failure();
+  for (const std::string& name : *names) {
     if (!BelongsToStore(name)) continue;
     if (auto moved = MoveFile(from / name, to / name); !moved) return moved;
   }

@@ -161,6 +161,15 @@ TEST_F(RestorePlanTest, ARenamedNamespaceIsRestoredOnlyWhenTheOperatorSaysSo) {
   EXPECT_EQ(Matches(Plan()), "rows default:1>1 quick:2>2 here:3>3");
 }
 
+TEST_F(RestorePlanTest, ASingleNamespaceMayTakeThePlaceOfAnother) {
+  SavedRegion copy = saved_;
+  EXPECT_FALSE(RenameSaved(copy, {"fast=here"}, "fast"));
+  copy = saved_;
+  EXPECT_FALSE(RenameSaved(copy, {"fast=here", "default=here"}, "here"));
+  ASSERT_TRUE(RenameSaved(saved_, {"fast=here"}, "here"));
+  EXPECT_EQ(saved_.topology->FindNamespace("here")->id, NamespaceId{2});
+}
+
 TEST_F(RestorePlanTest, RowsOfARemovedNamespaceGoOnlyWhereItsIdHasItsName) {
   saved_.topology->retired = {saved_.topology->namespaces[1]};
   saved_.topology->namespaces.erase(saved_.topology->namespaces.begin() + 1);
