@@ -114,7 +114,8 @@ Instant Member::StepDue(Instant now) const {
   if (running_) return kNever;
   Instant due =
       has_work_ ? kLongAgo : std::min(memory_.beat_at, PollsAt(memory_, memory_.state, now));
-  if (memory_.Leads(memory_.state)) due = std::min(due, StepDueAtHome(now));
+  if (memory_.Leads(memory_.state) && !memory_.AwaitsStandby(now, memory_.state))
+    due = std::min(due, StepDueAtHome(now));
   return std::max(due, rests_until_);
 }
 
@@ -204,6 +205,10 @@ void Member::FollowRole(Instant now, const StepResult& result) {
     if (!own.is_home) memory.heard_home_at = now;
   }
   if (!own.is_home) return;
+  if (result.resumes) {
+    memory.resumed_at = own.last.at;
+    memory.listens_until = now + kListensAfterStart;
+  }
   if (memory.led != own.promised) {
     memory.led = own.promised;
     memory.led_since = now;

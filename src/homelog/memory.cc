@@ -37,15 +37,23 @@ const Peer* FreshPeer(const Memory& memory, Instant now, const State& own, Regio
   return is_fresh ? peer : nullptr;
 }
 
+bool MayBecomeVoter(const Memory& memory, Instant now, const State& own, RegionId region) {
+  const Peer* const peer = FreshPeer(memory, now, own, region);
+  return peer != nullptr && peer->progress.KeepsUp(memory.state) &&
+         peer->progress.HeldBy(peer->standing.copy) != 0;
+}
+
 // A region that leaves goes on voting while the others would be no majority, or a sole one that
-// waits for a successor.
+// waits for a successor. It also stays until its successor can take its place.
 bool IsNeeded(const Memory& memory, Instant now, const State& own, CopyId leaver) {
   Voters others = own.last.voters;
   std::erase(others.ids, leaver);
-  const bool has_successor = std::ranges::any_of(memory.settings.members, [&](const auto& member) {
-    return memory.settings.Stays(member.first) && !others.HasRegion(member.first);
-  });
-  return (others.ids.size() == 1 && has_successor) ||
+  const auto is_awaited = [&](const auto& member) {
+    const RegionId region = member.first;
+    if (!memory.settings.Stays(region) || others.HasRegion(region)) return false;
+    return others.ids.size() == 1 || !MayBecomeVoter(memory, now, own, region);
+  };
+  return std::ranges::any_of(memory.settings.members, is_awaited) ||
          !others.IsMajority([&](CopyId id) { return id == own.id || memory.HearsCopy(now, id); });
 }
 
@@ -107,6 +115,12 @@ std::uint64_t Memory::CommittedOf(const State& own) const {
   return std::max(own.committed, Leads(own) ? std::min(committed, own.last.at.index) : 0);
 }
 
+bool Memory::MayBeReplaced(Instant now, const State& own) const {
+  return !NeedsLease(*this, own) && std::ranges::any_of(own.last.voters.ids, [&](CopyId voter) {
+    return voter != own.id && peers.contains(voter.region) && Heard(now, voter.region) == nullptr;
+  });
+}
+
 std::optional<Refusal> Memory::RefusalOf(Instant now, const State& own) const {
   if (!own.is_home) return RefusalOfStandby(*this, now, own);
   const auto self = [&] { return settings.NameOf(settings.self); };
@@ -121,6 +135,9 @@ std::optional<Refusal> Memory::RefusalOf(Instant now, const State& own) const {
   const Voters& voters = own.last.voters;
   if (settings.survives_region && voters.ids.size() == 1 && !voters.may_serve_alone) {
     return Refusal{settings.self, "no other region than " + self() + " has a complete copy of it"};
+  }
+  if (AwaitsStandby(now, own)) {
+    return Refusal{settings.self, self() + " was down, and first tries to hear its standby"};
   }
   if (!NeedsLease(*this, own) || (Leads(own) && now - leased_at < kLease)) return std::nullopt;
   const bool is_new = !Leads(own) || now - std::max(led_since, reign_began) < kGrace;
@@ -140,10 +157,7 @@ std::optional<Voters> Memory::NextVoters(Instant now, const State& own) const {
   for (const auto& [region, peer] : peers) {
     if (voters.ids.size() >= kVotersMax || !settings.Stays(region) || voters.HasRegion(region))
       continue;
-    const bool is_ready = FreshPeer(*this, now, own, region) != nullptr &&
-                          peer.progress.KeepsUp(state) &&
-                          peer.progress.HeldBy(peer.standing.copy) != 0;
-    if (!is_ready) continue;
+    if (!MayBecomeVoter(*this, now, own, region)) continue;
     next.ids.push_back(peer.standing.copy);
     return next;
   }

@@ -25,6 +25,8 @@ inline constexpr Duration kLease = std::chrono::seconds(5);
 // This exceeds the lease by more than the rates of two clocks can differ.
 inline constexpr Duration kElectionWait = std::chrono::seconds(6);
 inline constexpr Duration kHeardFor = std::chrono::seconds(3);
+// A home that needs no lease tries so long to hear its standby after it was down.
+inline constexpr Duration kListensAfterStart = std::chrono::seconds(8);
 inline constexpr Instant kLongAgo = Instant{} - std::chrono::hours(24);
 
 // This is what the topology says.
@@ -76,6 +78,9 @@ struct Memory {
   std::map<RegionId, Peer> peers{};
   Campaign campaign{};
   Instant stands_until = kLongAgo;  // An operator has told it to stand for election.
+  // The log had stood still at this entry when this node took it over.
+  Position resumed_at{};
+  Instant listens_until = kLongAgo;
 
   // The rest is about the term in which this region was last seen to be the home.
   Term led{};
@@ -102,6 +107,11 @@ struct Memory {
   // The following are about the home, whose state may be later than the remembered one.
   bool Leads(const State& own) const { return own.is_home && own.promised == led; }
   std::uint64_t CommittedOf(const State& own) const;
+  // Whether a standby may have been forced in its place, and no lease would tell.
+  bool MayBeReplaced(Instant now, const State& own) const;
+  bool AwaitsStandby(Instant now, const State& own) const {
+    return now < listens_until && own.last.at == resumed_at && MayBeReplaced(now, own);
+  }
   std::optional<Refusal> RefusalOf(Instant now, const State& own) const;
   // Returns the voters for the next entry, if they are to change with it.
   std::optional<Voters> NextVoters(Instant now, const State& own) const;

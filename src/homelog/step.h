@@ -51,6 +51,7 @@ struct StepResult {
   bool has_rows = false;
   bool is_new_reign = false;
   bool is_beat = false;
+  bool resumes = false;             // It has found the home's log standing still.
   bool has_more = false;            // Its budget was spent, and the next step is due at once.
   std::vector<std::size_t> kept{};  // The messages at these places are for a later step.
   std::vector<std::pair<RegionId, Message::Kind>> replies{};
@@ -94,6 +95,7 @@ class Step {
   void BecomeHome(const Term& term, std::optional<Voters> voters, const std::string& how);
   bool HasLostEntries() const;
   void Lead();
+  bool ListensForStandby();
   void Write(EntryHeader header);
   void Supply(RegionId region, const Progress& progress);
   std::string ObjectionToMove(RegionId region) const;

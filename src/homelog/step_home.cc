@@ -61,8 +61,17 @@ void Step::Write(EntryHeader header) {
   copy_.Apply(*result_.written);
 }
 
+// It writes nothing meanwhile, so that a further sequencer finds the same gap in the log.
+bool Step::ListensForStandby() {
+  if (!memory_.MayBeReplaced(now_, own_)) return false;
+  if (own_.last.at == memory_.resumed_at) return now_ < memory_.listens_until;
+  const auto gap_ms = static_cast<std::uint64_t>(Milliseconds(kHeardFor));
+  result_.resumes = result_.is_new_reign && now_ms_ >= own_.last.time_ms + gap_ms;
+  return result_.resumes;
+}
+
 void Step::Lead() {
-  if (result_.written) return;
+  if (result_.written || ListensForStandby()) return;
   own_.committed = memory_.CommittedOf(own_);
   bool has_listener = own_.last.voters.ids.size() == 1 || result_.is_new_reign;
   for (const auto& [region, peer] : memory_.peers) {

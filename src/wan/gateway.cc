@@ -454,10 +454,10 @@ void GatewayNode::Tick(Moment now) {
 
 Instant GatewayNode::NextDeadline() const {
   if (formats_.MeetsFormat2()) return formats_.NextDeadline();
-  Instant next =
-      std::min({next_beat_, next_order_, writer_.NextDeadline(), reader_.NextDeadline(),
-                copies_.NextDeadline(), audit_.NextDeadline(), formats_.NextDeadline(),
-                relay_.NextDeadline(), large_.NextDeadline(), admin_log_.NextDeadline()});
+  Instant next = std::min({next_beat_, next_order_, writer_.NextDeadline(), reader_.NextDeadline(),
+                           copies_.NextDeadline(), audit_.NextDeadline(), formats_.NextDeadline(),
+                           relay_.NextDeadline(), client_traffic_.NextDeadline(),
+                           large_.NextDeadline(), admin_log_.NextDeadline()});
   for (const auto& [id, remote] : remotes_) next = std::min(next, remote.NextDeadline());
   return next;
 }
@@ -476,6 +476,7 @@ Output GatewayNode::TakeOutput() {
   admin_log_.Flush();
   Output output = turn_.Take();
   admin_log_.OnReplies(output.replies);
+  client_traffic_.Pace(now_.monotonic, relay_, output.messages);
   large_.Split(now_.monotonic, relay_, output.messages);
   relay_.Route(now_, output.messages);
   return output;

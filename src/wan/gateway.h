@@ -36,6 +36,7 @@
 #include "wan/lifecycle/placement_exit.h"
 #include "wan/lifecycle/region_life.h"
 #include "wan/shipping/byte_rate.h"
+#include "wan/shipping/client_traffic.h"
 #include "wan/shipping/held_questions.h"
 #include "wan/shipping/large_messages.h"
 #include "wan/shipping/peer_reports.h"
@@ -179,6 +180,7 @@ class GatewayNode final : public Machine {
   QuorumReader reader_;
   PieceGatherer pieces_;
   Relay relay_{ring_};
+  ClientTraffic client_traffic_;
   LargeMessages large_{options_.boot_id, options_.large_messages};
   PeerReports reports_{ring_};
   ClockWatch clocks_;

@@ -16,6 +16,7 @@ using std::chrono::milliseconds;
 
 constexpr std::uint32_t kTryTimeoutMs = 3000 + api::kHomeHoldMs;
 constexpr Duration kFarSilence = std::chrono::seconds(1);
+constexpr std::uint32_t kSilenceDoublingsMax = 2;
 constexpr std::size_t kFarBytesPerMs = 1000;  // A large request is given time to travel.
 constexpr Duration kPauseAfterFailure = milliseconds(20);
 constexpr std::uint32_t kPauseDoublingsMax = 4;
@@ -143,7 +144,14 @@ void HomeRequests::SendFar(Moment now, RequestMap::iterator at, PlacementId plac
   const bool may_be_held = request.step.home_use == api::HomeUse::kBlocking;
   const auto extra_ms = static_cast<std::int64_t>((may_be_held ? api::kHomeHoldMs : 0) +
                                                   request.step.program.size() / kFarBytesPerMs);
-  TryAgainAt(now.monotonic + kFarSilence + milliseconds(extra_ms), at);
+  // While that region answers others, the request probably waits for the link, and repeats only add
+  // to that. Otherwise they have to find the next home soon.
+  const auto served = served_at_.find(region);
+  const bool is_busy = served != served_at_.end() && now.monotonic - served->second < kFarSilence;
+  if (std::exchange(request.asked, region) != region || !is_busy) request.far_tries = 0;
+  const Duration silence =
+      kFarSilence * (1U << std::min(request.far_tries++, kSilenceDoublingsMax));
+  TryAgainAt(now.monotonic + silence + milliseconds(extra_ms), at);
 }
 
 void HomeRequests::TryAgainAt(Instant when, RequestMap::iterator at) {
@@ -161,6 +169,7 @@ void HomeRequests::OnAnswer(Moment now, ProcessId from, std::uint64_t id, Bytes 
   const api::HomeNote note = api::HomeNoteIn(*answer);
   NoteWhereabouts(request, *answer, note.home);
   if (answer->status == api::Status::kOk && note.overtaken_by == 0) {
+    if (from.role == Role::kGateway) served_at_[request.asked] = now.monotonic;
     return Succeed(now, at, std::move(encoded), note.owed);
   }
   // An earlier start of this node has had higher numbers, for its clock was ahead.
@@ -172,6 +181,7 @@ void HomeRequests::OnAnswer(Moment now, ProcessId from, std::uint64_t id, Bytes 
     const bool may_have_run = request.tries > 1 || answer->status == api::Status::kGone;
     return Fail(now, at, std::move(*answer), may_have_run);
   }
+  if (from.role == Role::kGateway) request.far_tries = 0;
   request.last_failure = api::CauseIn(answer->message);
   const Duration pause =
       kPauseAfterFailure * (1U << std::min(request.tries - 1, kPauseDoublingsMax));

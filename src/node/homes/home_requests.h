@@ -72,6 +72,8 @@ class HomeRequests {
     std::uint32_t misses = 0;  // So many tries since then have found no home.
     std::uint32_t failures = 0;
     bool is_unanswered = false;
+    RegionId asked{};             // Its last distant try went there.
+    std::uint32_t far_tries = 0;  // So many in a row did.
   };
   using RequestMap = std::map<std::uint64_t, Request>;
   // Its client has the reply, or is about to get it.
@@ -99,6 +101,7 @@ class HomeRequests {
   std::uint64_t last_number_ = 0;
   RequestMap requests_;
   std::map<PlacementId, RegionId> found_in_;  // These homes were last found there.
+  std::map<RegionId, Instant> served_at_;     // A request to that region last succeeded then.
   std::map<NamespaceId, HomeLanes> lanes_;
   std::map<std::uint64_t, Owed> owed_;  // These are keyed by their requests' numbers.
   TimerQueue timers_;

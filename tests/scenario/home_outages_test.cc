@@ -1,0 +1,86 @@
+// Homes under faults that are no clean failures.
+
+#include <gmock/gmock.h>
+
+#include "homelog/memory.h"
+#include "support/standby_schedule.h"
+
+namespace meridian::sim {
+namespace {
+
+using std::chrono::milliseconds;
+using std::chrono::seconds;
+using topology::Survives;
+
+TEST(UncleanOutagesTest, AnOldHomeThatStartsBeforeItsGatewayGivesNoLockTwice) {
+  StandbySchedule h(Survives::kNode, 2);
+  h.Kill(1);
+  h.s.RunFor(seconds(4));
+  ASSERT_EQ(h.Order(2, api::HomeOrder::kForce).status, api::Status::kOk);
+  ASSERT_EQ(h.Say(h.In(2), {"SETNX", "lock", "first"}), "1");
+  // The second replica is the sequencer until the first has started too.
+  const ProcessId first = h.Replica(1);
+  for (const ProcessId process : h.ProcessesOf(1)) {
+    if (process != first && process.role == Role::kNode) h.s.Restart(process);
+  }
+  h.s.RunFor(seconds(3));
+  const HomeClients::Sent second = h.Begin(h.Replica(1, 1), {{"SETNX", "lock", "second"}});
+  h.s.Restart(first);
+  h.s.RunFor(seconds(3));
+  h.s.Restart(Scenario::Gateway(1));
+  EXPECT_EQ(h.Await(second), "0");
+}
+
+TEST(UncleanOutagesTest, AHomeWaitsOnlyOnceForAStandbyThatIsDown) {
+  StandbySchedule h(Survives::kNode, 2);
+  h.Kill(2);
+  h.Kill(1);
+  h.s.RunFor(seconds(10));
+  h.Revive(1);
+  h.s.RunFor(seconds(2));
+  h.CountFrom(h.Replica(1, 1));
+  h.CountSomeMore();
+  EXPECT_LT(std::exchange(h.longest_wait, {}), homelog::kListensAfterStart + seconds(2));
+  h.s.Crash(h.Replica(1));
+  h.CountSomeMore();
+  EXPECT_LT(h.longest_wait, seconds(2));
+}
+
+TEST(UncleanOutagesTest, AReplacedStandbyVotesUntilItsSuccessorIsComplete) {
+  ClusterOptions options;
+  options.topology = MakeTopology({.partition_bits = 4, .regions = 4});
+  AddHome(options.topology, {1});
+  AddStandbys(options.topology, 3, Survives::kRegion);
+  StandbySchedule h(options);
+  h.AwaitWhole();
+  for (int i = 0; i < 20; ++i)
+    ASSERT_EQ(h.Say(h.In(1), {"SET", std::to_string(i), Bytes(100'000, 'v')}), "OK");
+  h.s.cluster().network().SetRate(500'000);
+  h.Change([](topology::Placement& home) { home.replicas = {{{1}, 3}, {{2}, 3}, {{4}, 3}}; });
+  h.AwaitThat([&] { return !h.StateOf(1).last.voters.HasRegion({3}); });
+  EXPECT_EQ(h.StateOf(4).condition, homelog::Condition::kComplete);
+  h.AwaitThat([&] { return h.s.cluster().ring({3}).WasReleased(kHomePlacement); });
+  h.Kill(1);
+  EXPECT_EQ(h.Say(h.In(2), {"DBSIZE"}), "20");
+}
+
+// The answers take nine seconds of each link, which is more than a lease.
+TEST(UncleanOutagesTest, DistantReadersThatFillTheLinksCauseNoElection) {
+  StandbySchedule h;
+  const Bytes page(75'000, 'v');
+  ASSERT_EQ(h.Say(h.In(1), {"SET", "page", page}), "OK");
+  const homelog::Term term = h.StateOf(1).promised;
+  h.s.cluster().network().SetRate(500'000);
+  h.CountFrom(h.In(1));
+  std::vector<HomeClients::Sent> reads;
+  reads.reserve(120);
+  for (int i = 0; i < 120; ++i)
+    reads.push_back(h.Begin(h.In(i % 2 == 0 ? 2 : 3), {{"GET", "page"}}));
+  for (const HomeClients::Sent& read : reads) ASSERT_EQ(h.Await(read).size(), page.size());
+  h.StopCounting();
+  EXPECT_EQ(h.StateOf(1).promised, term);
+  EXPECT_LT(h.longest_wait, milliseconds(1500));
+}
+
+}  // namespace
+}  // namespace meridian::sim
