@@ -63,11 +63,7 @@ std::string RemarksOnHome(const HomeSurvey& survey) {
   for (const auto& [region, why] : survey.silences) {
     text += survey.NameOf(region) + " does not report: " + why + '\n';
   }
-  if (const api::HomeReport* const copy = survey.CopyWithoutVoters()) {
-    text += "too many of its voters have lost their copies: `meridian home promote " +
-            survey.placement->name + ' ' + survey.NameOf(copy->region) +
-            " --force` lets it go on\n";
-  }
+  if (!survey.Serves() && !survey.is_forbidden) text += survey.Advice() + '\n';
   for (const auto& [region, report] : survey.reports) {
     if (report.why_not_serving.empty() && &report != survey.Home()) {
       text += Wrong(survey.NameOf(region) + " still acts as the home") +
@@ -94,6 +90,7 @@ void AddHomeWithStandbys(const HomeSurvey& survey, View& view) {
   } else {
     view.text += Wrong(survey.Outage()) + '\n';
     shown["why_not"] = survey.Outage();
+    if (!survey.is_forbidden) shown["advice"] = survey.Advice();
     view.code = std::max(view.code, survey.is_forbidden ? kExitUsage : kExitNo);
   }
   view.text += "survives: " + survives;

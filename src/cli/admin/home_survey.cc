@@ -146,12 +146,38 @@ const api::HomeReport* HomeSurvey::Candidate() const {
   return best;
 }
 
-const api::HomeReport* HomeSurvey::CopyWithoutVoters() const {
-  const api::HomeReport* const copy = Home() != nullptr ? Home() : Furthest();
-  if (copy == nullptr || Serves()) return nullptr;
-  const bool has_lost_them = std::ranges::all_of(copy->peers, &api::HomePeerReport::is_heard) &&
-                             2 * (1 + VotersHeardBy(*copy)) <= copy->voters.size();
-  return has_lost_them ? copy : nullptr;
+std::string HomeSurvey::Advice() const {
+  const auto promote = [&](const api::HomeReport& copy, const char* flag) {
+    return "`meridian home promote " + placement->name + ' ' + NameOf(copy.region) + flag + '`';
+  };
+  const auto follows = [&](const auto& one) { return silences.contains(one.second.follows); };
+  if (reports.empty() || std::ranges::any_of(reports, follows)) {
+    return "`meridian status` shows which nodes do not answer, or are still loading";
+  }
+  if (const api::HomeReport* const candidate = Candidate()) {
+    return "if this lasts, " + promote(*candidate, "") + " holds an election";
+  }
+  const std::string when =
+      silences.empty() ? "if this lasts, " : "start the silent regions. If they stay away, ";
+  const api::HomeReport* copy = Home() != nullptr ? Home() : Furthest();
+  if (copy != nullptr) return when + promote(*copy, " --force") + " lets it go on alone";
+  for (const auto& [region, report] : reports) {
+    const bool is_doubtful = report.condition == api::CopyCondition::kDoubtful;
+    if (is_doubtful && (copy == nullptr || EndsEarlier(copy->last, report.last))) copy = &report;
+  }
+  if (copy != nullptr)
+    return when + promote(*copy, " --force") + " lets it go on from a copy that may lack writes";
+  for (const auto& [region, report] : reports) {
+    const bool is_blank = report.condition == api::CopyCondition::kBlank;
+    if (is_blank && (copy == nullptr || region == placement->home)) copy = &report;
+  }
+  const std::string restore = "`meridian restore BACKUP --home " + placement->name + '`';
+  if (copy == nullptr)
+    return "all copies that report are incomplete: start its other regions. If their disks are "
+           "empty, " +
+           restore + " brings it back";
+  return when + promote(*copy, " --force") + " begins its log, and " + restore +
+         " brings lost keys back";
 }
 
 bool HomeSurvey::IsSettled() const {

@@ -44,9 +44,8 @@ struct HomeSurvey {
 
   // Returns the furthest standby that hears a majority of its voters, or null.
   const api::HomeReport* Candidate() const;
-  // Returns the home, or else the furthest copy, if that hears all of its regions and too few of
-  // them are the copies that may vote. Returns null otherwise.
-  const api::HomeReport* CopyWithoutVoters() const;
+  // Returns a sentence with the command that helps. Requires that it does not serve.
+  std::string Advice() const;
   // Whether each region that has reported hears exactly the others that have.
   bool IsSettled() const;
 
