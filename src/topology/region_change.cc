@@ -118,6 +118,11 @@ Result<Topology> WithRegion(const Topology& present, const NewRegion& wanted) {
   for (Placement& placement : next.placements) {
     const auto copies = placement.replicas.find(like->id);
     if (!placement.IsServedIn(like->id) || placement.restricted || placement.IsHome()) continue;
+    if (like->gateways.empty()) {
+      return Invalid(wanted.like + " has no gateway, so no other region can hold placement " +
+                     placement.name +
+                     ". Add one under its `gateways`, apply that, and run this again");
+    }
     placement.replicas[region.id] = copies->second;
   }
   next.regions.push_back(std::move(region));

@@ -5,11 +5,16 @@ import shutil
 import unittest
 
 from tests.harness import ROOT
+from tests.harness.layout import region_of, topology_text
 from tests.harness.pages import PageTest, examples
 
 
+def blocks(page, language):
+    return re.findall(rf"(?ms)^```{language}\n(.*?)^```", (ROOT / page).read_text())
+
+
 def block(page, language):
-    [code] = re.findall(rf"(?ms)^```{language}\n(.*?)^```", (ROOT / page).read_text())
+    [code] = blocks(page, language)
     return code
 
 
@@ -41,6 +46,36 @@ class GuidesTest(PageTest):
         self.follow("meridian home move queues us-east", ".*is in us-east, and serves")
         for step in steps:
             self.follow(*step)
+
+    def test_growing_a_system(self):
+        page = "docs/guides/growing.md"
+        for command, pattern in examples(page):
+            if command == "meridian topology plan topology.yaml":
+                self.edit_topology(blocks(page, "diff"))
+            self.follow(command.replace("../config", str(ROOT / "config")), pattern)
+
+    def edit_topology(self, diffs):
+        text = self.box.topology.read_text()
+        for diff in diffs:
+            before, after = ("".join(line[1:] for line in diff.splitlines(True) if line[0] != other)
+                             for other in "+-")
+            self.assertEqual(text.count(before), 1)
+            text = text.replace(before, after)
+        self.box.topology.write_text(text)
+
+
+class FlushedDatabaseTest(PageTest):
+    def test_saved_keys_come_back_beside_new_ones(self):
+        self.up(topology_text("test", None, region_of("us-east", 7100, nodes=1, gateways=0), {},
+                              ["queues: {id: 2, replicas: {us-east: 1}, home: us-east}"],
+                              ["db: {id: 100, placement: queues, databases: 0-1}"]))
+        client = self.connect(7131)
+        client.many([("RPUSH", "jobs", "old"), ("SET", "settings", "saved")])
+        self.shell("meridian backup backups/us-east")
+        client.many([("FLUSHDB",), ("RPUSH", "jobs", "new")])
+        for command, pattern in examples("docs/runbooks/a-database-was-flushed.md"):
+            self.follow(command.replace("redis-cli", "redis-cli -p 7131"), pattern)
+        self.assertEqual(client("GET", "settings"), b"saved")
 
 
 if __name__ == "__main__":

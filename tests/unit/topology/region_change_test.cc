@@ -47,6 +47,10 @@ TEST(RegionChangeTest, WhatCannotBeIsRefusedWithAReason) {
               HasSubstr("already"));
   EXPECT_THAT(WithRegion(present, {"x", "eu-west", {"one"}}).error().message,
               HasSubstr("has 3 nodes"));
+  Topology alone = present;
+  alone.regions[1].gateways.clear();
+  EXPECT_THAT(WithRegion(alone, {"x", "eu-west", {}}).error().message,
+              HasSubstr("eu-west has no gateway"));
   EXPECT_FALSE(WithoutRegion(present, "nowhere", false));
   EXPECT_THAT(WithoutRegion(present, "us-east", true).error().message,
               HasSubstr("us-only is held by us-east alone"));

@@ -7,5 +7,6 @@
     load        the clients that run during the upgrade
     old_clients runs an earlier release's clients against the upgraded system
     conformance runs its whole conformance suite against the new servers
+    fills       lets regions and nodes of the two releases fill each other
     rollout     the steps of the upgrade, and the report
 """
