@@ -117,7 +117,8 @@ class MockTest(BucketTest):
         self.check_damaged_headers()
 
     def check_damaged_headers(self):
-        for name in ("description", "1-3.zst", "manifest"):
+        rows = min(self.folder.glob("folder/2/*.zst")).name
+        for name in ("description", rows, "manifest"):
             file = self.folder / "folder/2" / name
             whole = file.read_bytes()
             for damaged in (whole[:8] + bytes(8) + whole[16:], bytes(len(whole))):

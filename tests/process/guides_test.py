@@ -66,7 +66,8 @@ class GuidesTest(PageTest):
 
 class FlushedDatabaseTest(PageTest):
     def test_saved_keys_come_back_beside_new_ones(self):
-        self.up(topology_text("test", None, region_of("us-east", 7100, nodes=1, gateways=0), {},
+        self.up(topology_text("test", None, region_of("us-east", 7100, nodes=1, gateways=0),
+                              {"default": "policy: siblings"},
                               ["queues: {id: 2, replicas: {us-east: 1}, home: us-east}"],
                               ["db: {id: 100, placement: queues, databases: 0-1}"]))
         client = self.connect(7131)

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from tests.harness.checks import poll, require, wait_until
 from tests.harness.layout import Process, nodes_of, region_of, topology_text
-from tests.harness.resp import Connection
+from tests.harness.resp import Connection, Line, Reply
 from tests.harness.system import System
 from tests.harness.web import fetch_metrics
 
@@ -19,6 +19,7 @@ PROCESSES = [*OLD_REGION, *NEW_REGION]
 ROWS = 8000  # Each partition then takes several pages.
 ROWS_AT_ONCE = 200
 FILL_SECONDS = 300
+ABSENT = Line(b"$-1")
 
 
 def _counted(processes: Sequence[Process], metric: str) -> float:
@@ -32,7 +33,7 @@ class Fills:
         self._system = System(folder, PROCESSES)
         self._old = old
         self._new = new
-        self._values: dict[str, bytes | None] = {}
+        self._values: dict[str, Reply] = {}
 
     def run(self) -> None:
         """Raises Failure unless everything held."""
@@ -66,7 +67,7 @@ class Fills:
                 self._values |= {key: chance.randbytes(1000) for key in keys}
                 client.many(("SET", key, self._values[key]) for key in keys)
                 client.many(("DEL", key) for key in keys[::10])
-                self._values |= dict.fromkeys(keys[::10])
+                self._values |= dict.fromkeys(keys[::10], ABSENT)
         for node in (one for one in PROCESSES if not one.is_gateway):
             wait_until(lambda: _counted([node], "node_log_rows_trimmed_total") >= ROWS // 10,
                        f"{node.name} to collect what was deleted", FILL_SECONDS)
