@@ -77,6 +77,10 @@ endfunction()
 # A binary that LISTENS uses ports.
 function(meridian_test name)
   cmake_parse_arguments(ARG "OPTIMISED;APART;LISTENS" "LABEL;TIMEOUT;ONLY" "FOLDERS;LIBRARIES" ${ARGN})
+  # The limit only ends a test that hangs. Under ASan a test takes 8 to 15 times as long.
+  if(MERIDIAN_SANITIZE)
+    math(EXPR ARG_TIMEOUT "4 * ${ARG_TIMEOUT}")
+  endif()
   set(sources)
   foreach(folder IN LISTS ARG_FOLDERS)
     file(GLOB_RECURSE found CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/${folder}/*.cc)
@@ -156,12 +160,7 @@ if(NOT MERIDIAN_SANITIZE)
 endif()
 meridian_test(property_tests LABEL unit TIMEOUT 300 OPTIMISED FOLDERS property
               LIBRARIES meridian_test_support meridian_sim meridian_node)
-# The limit only ends a test that hangs. Under ASan a simulation takes 8 to 15 times as long.
-set(sim_timeout 600)
-if(MERIDIAN_SANITIZE)
-  set(sim_timeout 2400)
-endif()
-meridian_test(sim_tests LABEL sim TIMEOUT ${sim_timeout} FOLDERS sim scenario
+meridian_test(sim_tests LABEL sim TIMEOUT 600 FOLDERS sim scenario
               LIBRARIES meridian_test_support meridian_sim)
 # Simulations take a seventh less CPU with tcmalloc. The sanitizers bring their own allocator.
 find_library(MERIDIAN_TCMALLOC libtcmalloc_minimal.so.4)
@@ -176,7 +175,7 @@ endforeach()
 if(MERIDIAN_SANITIZE STREQUAL "thread")
   # What has threads, without the client library, is half the compiling.
   meridian_test(io_tests LABEL io TIMEOUT 120 FOLDERS io
-                ONLY "/(client_port|committer|deletion|driver|hmac_signer|name_lookup|.*storage|rocksdb_fault|zmq_ring)"
+                ONLY "/(client_port|committer|deletion|driver|hmac_signer|moved_peers|name_lookup|.*storage|rocksdb_fault|zmq_ring)"
                 LIBRARIES meridian_test_support meridian_io LISTENS)
 else()
   meridian_test(io_tests LABEL io TIMEOUT 120 FOLDERS io
