@@ -166,7 +166,8 @@ std::map<RegionId, api::ClientAnswer> HomeLinks::Insist(std::vector<RegionId> re
 
 HomeSurvey HomeLinks::Survey(const topology::Placement& home) {
   HomeSurvey survey{&topology_, &home};
-  for (const auto& [region, answer] : Insist(RegionsOfHome(home), {home.name})) {
+  const std::map<RegionId, api::ClientAnswer> answers = Insist(RegionsOfHome(home), {home.name});
+  for (const auto& [region, answer] : answers) {
     Result<api::HomeReport> report = HomeReportIn(answer);
     if (report) {
       survey.reports[region] = std::move(*report);
@@ -175,6 +176,8 @@ HomeSurvey HomeLinks::Survey(const topology::Placement& home) {
       survey.is_forbidden = survey.is_forbidden || answer.status == api::Status::kForbidden;
     }
   }
+  if (survey.Serves() && answers.at(survey.Where()).values.size() > 1)
+    survey.hindrance = answers.at(survey.Where()).values[1];
   return survey;
 }
 

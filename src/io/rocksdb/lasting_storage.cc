@@ -145,10 +145,12 @@ DiskRoom LastingStorage::Room() const {
   measured_at_ = now;
   std::error_code unknown;
   const std::uint64_t free = std::filesystem::space(path_, unknown).available;
-  measured_ = unknown                      ? DiskRoom::kPlenty
-              : free < options_.none_bytes ? DiskRoom::kNone
-              : free < options_.low_bytes  ? DiskRoom::kLow
-                                           : DiskRoom::kPlenty;
+  measured_ = unknown                        ? DiskRoom::kPlenty
+              : free < options_.none_bytes   ? DiskRoom::kNone
+              : free < options_.scarce_bytes ? DiskRoom::kScarce
+              : free < options_.low_bytes    ? DiskRoom::kLow
+                                             : DiskRoom::kPlenty;
+  if (!unknown) disk_.NoteFreeSpace(free, measured_ != DiskRoom::kPlenty);
   return measured_;
 }
 
