@@ -60,7 +60,7 @@ TEST_F(AilingNodesTest, CommandsThatWaitForAHungDiskAreRunByAPeer) {
 TEST_F(AilingNodesTest, ADiskThatHasHungIsTrustedAgainAfterHalfAMinute) {
   s_.cluster().at(a_).SetReadsHang(true);
   r_.Say(a_, "GET other");
-  s_.RunFor(seconds(5));
+  s_.RunFor(seconds(7));
   EXPECT_EQ(HealthOf(a_).fitness(), Fitness::kUnable);
   s_.cluster().at(a_).SetReadsHang(false);
   s_.RunFor(seconds(25));
@@ -83,7 +83,8 @@ TEST_F(AilingNodesTest, AStandstillDoesNotCountAgainstTheDisk) {
 TEST_F(AilingNodesTest, AScarceDiskTakesDeletesButNoValues) {
   SetRoom({a_}, DiskRoom::kScarce);
   s_.cluster().network().SetRewrite([](const Message& message) {
-    return ThreeReplicas::Is<local::CatchUpRows>(message) ? Bytes() : message.body;
+    return ThreeReplicas::Is<local::CatchUpRows>(message) ? local::Pack(local::Ping{})
+                                                          : message.body;
   });
   EXPECT_EQ(r_.Say(a_, "SET near 1"), "OK");
   EXPECT_EQ(r_.Say(2, "SET far 1"), "OK");
@@ -96,6 +97,14 @@ TEST_F(AilingNodesTest, AScarceDiskTakesDeletesButNoValues) {
   SetRoom({a_}, DiskRoom::kPlenty);
   r_.Sync();
   EXPECT_TRUE(HoldsValue(a_, "near"));
+}
+
+TEST_F(AilingNodesTest, ASetThatLowDisksRefuseLeavesWhatItWouldHaveReplaced) {
+  SetRoom({a_, b_, c_}, DiskRoom::kLow);
+  for (const char* const command : {"SET k 1", "MSET k 1 other 2"}) {
+    EXPECT_THAT(r_.Say(a_, command), HasSubstr("ERR the disk of")) << command;
+    EXPECT_EQ(r_.Say(a_, "ZRANGE k 0 -1"), "ada") << command;
+  }
 }
 
 TEST_F(AilingNodesTest, AScarceMajorityRefusesValuesAtOnceAndServesTheRest) {

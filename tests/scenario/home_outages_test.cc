@@ -93,6 +93,20 @@ TEST(UncleanOutagesTest, AHomeLeavesLowDisksAndEveryRegionLogsThat) {
   EXPECT_EQ(page.events[0].second.detail, "queues from r1 to r2, by a handover");
 }
 
+TEST(UncleanOutagesTest, ANodeThatWasUnfilledForLongDoesNotSendTheHomeAway) {
+  StandbySchedule h(Survives::kNode, 2);
+  ASSERT_EQ(h.Say(h.In(3), {"INCR", "n"}), "1");
+  h.s.Crash(h.Replica(1, 2));
+  h.s.Crash(h.Replica(1));
+  h.s.LoseDisk(h.Replica(1));
+  h.s.Restart(h.Replica(1));
+  h.s.RunFor(seconds(10));
+  h.s.Restart(h.Replica(1, 2));
+  h.s.RunFor(seconds(15));
+  EXPECT_EQ(h.Say(h.In(3), {"INCR", "n"}), "2");
+  EXPECT_EQ(h.Home(), 1);
+}
+
 TEST(UncleanOutagesTest, AHomeStaysIfItsStandbysAreNoBetterOff) {
   StandbySchedule h;
   ASSERT_EQ(h.Say(h.In(3), {"RPUSH", "jobs", "a", "b"}), "2");

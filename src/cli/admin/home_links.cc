@@ -187,8 +187,8 @@ Result<api::HomeReport> HomeReportIn(const api::ClientAnswer& answer) {
   }
   if (WorthOfHomeAnswer(answer) != 1) return Fail(ErrorCode::kIo, answer.message);
   return Fail(ErrorCode::kIo,
-              "no node there runs the home's log: it lacks a quorum, or is loading, which "
-              "`meridian region undrain --force` ends");
+              "no node there runs the home's log: it lacks a quorum or disk space (see `meridian "
+              "status`), or is loading, which `meridian region undrain --force` ends");
 }
 
 HomeSurveys SurveyHomesFor(const topology::Topology& topology, RegionId region) {

@@ -68,6 +68,11 @@ void ManualCompactor::NoteFreeSpace(std::uint64_t free_bytes, bool is_low) {
   Wake();
 }
 
+bool ManualCompactor::IsReclaiming() const {
+  const std::lock_guard lock(mutex_);
+  return is_compacting_ && std::chrono::steady_clock::now() < reclaims_until_;
+}
+
 std::optional<std::uint64_t> ManualCompactor::TightBudget() const {
   const std::lock_guard lock(mutex_);
   if (std::chrono::steady_clock::now() >= reclaims_until_) return std::nullopt;

@@ -49,6 +49,7 @@ class ManualCompactor {
   void NoteMarkers(ByteView from, ByteView to);
   void LookAtBlobs();
   void NoteFreeSpace(std::uint64_t free_bytes, bool is_low);
+  bool IsReclaiming() const;
   std::uint64_t notes() const;
 
   // A compaction orders a flush, which it must not do while a full disk is being recovered from.

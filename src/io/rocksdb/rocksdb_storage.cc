@@ -283,6 +283,10 @@ void RocksdbStorage::NoteFreeSpace(std::uint64_t free_bytes, bool is_low) {
   compactor_->NoteFreeSpace(free_bytes, is_low);
 }
 
+bool RocksdbStorage::IsReclaiming() const {
+  return compactor_->IsReclaiming();
+}
+
 std::vector<RocksdbStorage::Table> RocksdbStorage::Tables() const {
   std::vector<rocksdb::LiveFileMetaData> files;
   db_->GetLiveFilesMetaData(&files);

@@ -96,6 +96,8 @@ class RocksdbStorage final : public Storage {
 
   // While space is low, and for a while after, garbage is compacted away in steps that fit into it.
   void NoteFreeSpace(std::uint64_t free_bytes, bool is_low);
+  // Whether such a step is running. It takes space until it ends.
+  bool IsReclaiming() const;
 
   // Evicts what no longer fits. Any thread may call this.
   void ResizeCache(std::size_t bytes) const;

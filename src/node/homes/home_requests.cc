@@ -248,9 +248,9 @@ void HomeRequests::Tick(Moment now) {
       if (request.tag) ++given_up_;
       if (request.IsOverdue(now.monotonic))
         unanswered_[request.space] = {now.monotonic, request.last_failure};
-      const std::string why = "the home of namespace '" + request.step.space +
-                              "' has not answered" +
-                              (request.last_failure.empty() ? "" : ": " + request.last_failure);
+      const std::string why =
+          "the home of namespace '" + request.step.space + "' has not answered" +
+          (request.last_failure.empty() ? "" : " (" + request.last_failure + ')');
       Fail(now, at, Refused(api::Status::kUnavailable, why), true);
     } else if (now.monotonic >= request.try_at) {
       Try(now, at);

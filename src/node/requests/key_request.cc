@@ -2,6 +2,7 @@
 
 #include "api/global_quorum.h"
 #include "api/request_rules.h"
+#include "api/room_refusal.h"
 #include "base/hash.h"
 #include "base/overloaded.h"
 #include "node/requests/write_condition.h"
@@ -72,12 +73,7 @@ local::Shortage ShortageFor(const KeyRequest& request, local::Shortage own,
 std::optional<api::ClientAnswer> RoomObjection(const topology::Ring& ring, local::Shortage shortage,
                                                const api::KeyCommand& command) {
   if (shortage.room <= LeastRoomFor(command)) return std::nullopt;  // kPlenty is the lowest
-  return Refused(api::Status::kUnavailable,
-                 "the disk of " + ring.topology().NameOf(ring.Process(shortage.node)) +
-                     (shortage.room == DiskRoom::kNone
-                          ? " is full: nothing is written, reads continue; free disk space"
-                          : " is nearly full: new values are refused, reads and deletes continue; "
-                            "delete keys, or free disk space"));
+  return api::RoomRefusal(ring.topology().NameOf(ring.Process(shortage.node)), shortage.room);
 }
 
 DiskRoom LeastRoomFor(const api::KeyCommand& command) {

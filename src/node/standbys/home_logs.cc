@@ -86,7 +86,8 @@ homelog::Settings HomeLogs::SettingsOf(const topology::Placement& placement,
     const topology::Namespace* const database = topology.FindNamespace(id);
     return database == nullptr || database->placement != placement.id;
   });
-  settings.is_unfit = home.unfit_since <= now_ - kHandsOverAfter;
+  settings.is_unfit =
+      settings.notes.fitness > Fitness::kSlow && home.unfit_since <= now_ - kHandsOverAfter;
   settings.has_served_alone = served_alone_.contains(placement.id);
   const types::HomeLayout layout(home.partition.partition, topology.partition_bits);
   settings.closing = {{{}, layout.ControlRow()}, Bytes(kControlOfARestore)};
@@ -112,7 +113,8 @@ void HomeLogs::WatchCondition(Instant now, Home& home) const {
   const std::optional<homelog::Refusal> refusal = memory.RefusalOf(now, memory.state);
   const bool is_lost = refusal && (memory.state.is_home || refusal->home == RegionId{});
   follow(home.is_active && is_lost, home.lost_since);
-  follow(memory.settings.notes.fitness > Fitness::kSlow, home.unfit_since);
+  // Only the sequencer speaks for its region.
+  follow(home.is_active && memory.settings.notes.fitness > Fitness::kSlow, home.unfit_since);
 }
 
 void HomeLogs::FollowView() {
