@@ -2,7 +2,6 @@
 //
 //     backup    read, read, ..., read            pages of rows, and the rows that changed meanwhile
 //     restore   look, begin, erase ..., write ..., end     clients are refused from begin to end
-//     await     the node that is asked keeps these databases closed while they have no rows at all
 //
 // Any node takes a step to the home, as it does its clients' requests. Each step may be repeated.
 
@@ -70,7 +69,7 @@ struct HomeRestoreId {
 };
 
 struct HomeBackupStep {
-  enum class Kind : std::uint8_t { kRead, kLook, kBegin, kErase, kWrite, kEnd, kAwait };
+  enum class Kind : std::uint8_t { kRead, kLook, kBegin, kErase, kWrite, kEnd };
 
   Kind kind = Kind::kRead;
   std::vector<NamespaceId> spaces{};  // These are of one home. A read names any one of them.
@@ -85,7 +84,7 @@ struct HomeBackupStep {
   template <class Archive>
   void serialize(Archive& archive) {
     archive(kind, spaces, reading, restore, number, replaces, saved_in, rows);
-    codec::Require(kind <= Kind::kAwait && !spaces.empty(), "unknown step of a home's backup");
+    codec::Require(kind <= Kind::kEnd && !spaces.empty(), "unknown step of a home's backup");
   }
 };
 

@@ -2,7 +2,6 @@
 //
 //     plenty    everything
 //     low       no new values of clients; deletes, copies of other nodes' writes, repair go on
-//     scarce    no copies of new values either; ballots, deletes and compaction go on
 //     none      nothing is written; reads go on
 //
 // A driver answers from a cached figure: cheap enough to ask for each request.
@@ -14,16 +13,11 @@
 
 namespace meridian {
 
-enum class DiskRoom : std::uint8_t { kPlenty, kLow, kScarce, kNone };
-
-// Status pages, metrics and gossip have three levels, of which the last stands for scarce and none.
-constexpr std::uint8_t LevelOf(DiskRoom room) {
-  return static_cast<std::uint8_t>(room == DiskRoom::kNone ? DiskRoom::kScarce : room);
-}
+enum class DiskRoom : std::uint8_t { kPlenty, kLow, kNone };
 
 inline const char* NameOf(DiskRoom room) {
   constexpr const char* kNames[] = {"plenty", "low", "none"};
-  return kNames[LevelOf(room)];
+  return kNames[static_cast<std::size_t>(room)];
 }
 
 struct DiskSpace {

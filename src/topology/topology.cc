@@ -106,11 +106,7 @@ Link Topology::LinkBetween(RegionId one, RegionId other) const {
   return found == links.end() ? Link{one, other} : *found;
 }
 
-bool Topology::HasCaches() const {
-  return std::ranges::any_of(placements, &Placement::IsCache);
-}
-
-bool Topology::HasLinkSettings() const {
+bool Topology::UsesFormat5() const {
   return !links.empty() || std::ranges::any_of(regions, [](const Region& region) {
     return region.filled_from != RegionId{};
   });

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <set>
 
-#include "topology/cache_settings.h"
 #include "topology/databases.h"
 #include "topology/links.h"
 
@@ -183,9 +182,8 @@ void CompareSurvival(const Placement& was, const Placement& is, TopologyPlan& pl
   if (!is.HasLog()) {
     plan.refusals.push_back(home + " has a log, which says where it is; keep `survives: node`");
   } else if (!was.HasLog()) {
-    plan.notes.push_back(home +
-                         " begins a log: its commands wait for a moment, or before format 5 " +
-                         "until each of its regions has this epoch");
+    plan.notes.push_back(home + " begins a log: its commands wait until each of its regions has " +
+                         "this epoch, so all of them must be running");
   } else if (is.survives == Survives::kNode) {
     plan.risks.push_back(home + " no longer waits for a second region: with its own it can lose " +
                          "answered writes, and it no longer fails over by itself");
@@ -376,7 +374,6 @@ void ComparePlacements(const Topology& present, const Topology& next, TopologyPl
           return CompareVacant(present, next, was, is, plan);
         CompareRestriction(was, is, plan);
         CompareHomes(was, is, plan);
-        CompareEviction(was, is, plan);
         if (was.Staying() == is.Staying()) return;
         plan.changes.push_back("placement " + is.name + " has a different replication factor");
         CompareHolders(present, next, was, is, plan);

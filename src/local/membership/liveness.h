@@ -1,4 +1,4 @@
-// What this node believes of its peers right now: whether they are alive, and how healthy.
+// What this node believes of its peers right now: alive, suspect, down or left.
 //
 // Written by the failure detector, read by whoever chooses nodes: the coordinators, hand-over,
 // catch-up. This is an opinion, never a fact: it may decide which nodes are asked first, but no
@@ -8,8 +8,9 @@
 #pragma once
 
 #include <map>
+#include <set>
 
-#include "base/health.h"
+#include "base/disk_room.h"
 #include "base/ids.h"
 #include "local/messages/liveness_messages.h"
 
@@ -18,20 +19,22 @@ namespace meridian::local {
 class Liveness {
  public:
   void Set(NodeId node, PeerState state) { states_[node] = state; }
+  void SetRoom(NodeId node, DiskRoom room) { rooms_[node] = room; }
   void SetIncarnation(NodeId node, std::uint32_t incarnation) { incarnations_[node] = incarnation; }
   // This one is also called for this node itself.
-  void SetHealth(NodeId node, const Health& health) {
-    if (health == Health{}) {
-      ailing_.erase(node);
+  void SetStarved(NodeId node, bool is_starved) {
+    if (is_starved) {
+      starved_.insert(node);
     } else {
-      ailing_[node] = health;
+      starved_.erase(node);
     }
   }
   // The node has left the ring. If it comes back, it starts with a clean record.
   void Forget(NodeId node) {
     states_.erase(node);
+    rooms_.erase(node);
     incarnations_.erase(node);
-    ailing_.erase(node);
+    starved_.erase(node);
   }
   PeerState StateOf(NodeId node) const {
     const auto found = states_.find(node);
@@ -40,12 +43,12 @@ class Liveness {
   // Worth sending to: a suspect still is, and may refute the suspicion by answering.
   bool IsUp(NodeId node) const { return StateOf(node) <= PeerState::kSuspect; }
 
-  // Returns what the node has last said of itself.
-  Health HealthOf(NodeId node) const {
-    const auto found = ailing_.find(node);
-    return found == ailing_.end() ? Health{} : found->second;
+  // Whether the node takes new values: it last said that its disk has room.
+  bool HasRoom(NodeId node) const {
+    const auto found = rooms_.find(node);
+    return found == rooms_.end() || found->second == DiskRoom::kPlenty;
   }
-  bool AreAllHealthy() const { return ailing_.empty(); }
+  bool IsStarved(NodeId node) const { return starved_.contains(node); }
   // Returns that of the node's last known start, or 0.
   std::uint32_t IncarnationOf(NodeId node) const {
     const auto found = incarnations_.find(node);
@@ -54,8 +57,9 @@ class Liveness {
 
  private:
   std::map<NodeId, PeerState> states_;
+  std::map<NodeId, DiskRoom> rooms_;
   std::map<NodeId, std::uint32_t> incarnations_;
-  std::map<NodeId, Health> ailing_;
+  std::set<NodeId> starved_;
 };
 
 }  // namespace meridian::local

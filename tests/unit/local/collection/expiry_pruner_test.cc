@@ -97,11 +97,11 @@ TEST_F(ExpiryPrunerTest, ARowThatCannotBeReadKeepsItsEntries) {
 
 TEST_F(ExpiryPrunerTest, NothingIsWrittenToAFullDisk) {
   AddStale(10);
-  node_.replica.SetRoom(DiskRoom::kNone);
+  node_.replica.SetReadOnly(true);
   pruner_.Add(now_, key_);
   Step();
   EXPECT_EQ(Entries(), 10U);
-  node_.replica.SetRoom(DiskRoom::kPlenty);
+  node_.replica.SetReadOnly(false);
   Step();
   EXPECT_EQ(Entries(), 0U);
 }
